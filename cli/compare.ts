@@ -10,7 +10,7 @@ import { describeComparison, formatSystemName } from '../reports/comparison/sent
 import { duration } from '../reports/times.ts';
 import { count } from '../reports/wording.ts';
 import { ordealCommand } from '../runtime/shell-quoting.ts';
-import { comparisonSpecs, contestantOf } from '../series/compare/compare.ts';
+import { buildComparisonSpecs, parseComparedSystem } from '../series/compare/compare.ts';
 import type { Runner } from '../series/runner.ts';
 import { runSeries } from '../series/series.ts';
 import type { TrialEvent, TrialSummary } from '../series/summary.ts';
@@ -70,11 +70,11 @@ export function compareCommand(finished: (exitCode: number) => void): Command {
 
 async function compare(names: readonly string[], flags: CompareFlags): Promise<number> {
   if (names.length < 2) throw new InputError('there is nothing to compare: name at least two systems');
-  const { tested, network } = await applyProjectToAll(names.map(contestantOf), flags);
+  const { tested, network } = await applyProjectToAll(names.map(parseComparedSystem), flags);
   const inNetwork = await runInNetwork(network);
   if (inNetwork !== null) return inNetwork;
   const given = { seed: freshSeed(), ...givenFields(flags), workload: tested[0]?.workload ?? 'set' };
-  const specs = comparisonSpecs(tested.map(specFieldsOf), { timeMs: TIME_MS, ...given });
+  const specs = buildComparisonSpecs(tested.map(specFieldsOf), { timeMs: TIME_MS, ...given });
   for (const spec of specs) requireHostSupport(spec);
   const [first] = specs as [CompleteSpec];
   const { seed, workload, nodes, clients, timeMs } = first;

@@ -11,12 +11,12 @@ import { ordealCommand } from '../runtime/shell-quoting.ts';
 import { type CheckedEntry, checkEntry } from '../series/corpus/check-entry.ts';
 import {
   addToCorpus,
+  buildEntry,
   CORPUS_DIRECTORY,
   type CorpusEntry,
-  corpusOf,
-  entryOf,
+  chooseEntryFile,
+  findCorpusDirectory,
   loadCorpus,
-  newEntryFile,
 } from '../series/corpus/corpus.ts';
 import { measureEntry } from '../series/corpus/measure-entry.ts';
 import { loadNight } from '../series/nightly/load-night.ts';
@@ -113,7 +113,7 @@ async function add(reference: string, flags: AddFlags): Promise<number> {
     // A shrunk history cannot run, but the trial that it was cut from can.
     const { historyOf } = named.provenance;
     const { trial } = await loadTrial(store, typeof historyOf === 'string' ? store.getTrial(historyOf) : named, flags);
-    const entry = entryOf(store, trial, flags);
+    const entry = buildEntry(store, trial, flags);
     return (await runInNetwork(flags.tries === undefined && trial.provenance.network)) ?? (await keep(entry, flags));
   } finally {
     store.close();
@@ -121,8 +121,8 @@ async function add(reference: string, flags: AddFlags): Promise<number> {
 }
 
 async function keep(given: CorpusEntry, flags: AddFlags): Promise<number> {
-  const directory = flags.corpus ?? corpusOf(openProject(flags.config));
-  const file = newEntryFile(directory, given.name);
+  const directory = flags.corpus ?? findCorpusDirectory(openProject(flags.config));
+  const file = chooseEntryFile(directory, given.name);
   const every = runsSlowly(given.spec) ? 1 : 50;
   const onRun = ({ same, tries }: KnownRate): void => {
     if (tries % every === 0) say(`measuring: ${same} of ${tries} failed\n`);
@@ -151,7 +151,7 @@ async function warnOfLength(entry: CorpusEntry, { config }: AddFlags): Promise<v
 
 async function run(flags: RunFlags): Promise<number> {
   const project = openProject(flags.config);
-  const directory = flags.corpus ?? corpusOf(project);
+  const directory = flags.corpus ?? findCorpusDirectory(project);
   const { node, ...files } = allowedByRole(flags);
   const definitions = await loadTarget(normalizeFileNames(files, '.'), normalizeFileNames({ node }, '.'));
   const chosen = { config: flags.config, system: flags.only, set: flags.set, definitions };

@@ -14,7 +14,7 @@ import {
   selectPhenomena,
 } from '../reports/isolation/survey.ts';
 import { ordealCommand } from '../runtime/shell-quoting.ts';
-import { levelSpecs, surveySystem } from '../series/compare/isolation-survey.ts';
+import { buildLevelSpecs, surveySystem } from '../series/compare/isolation-survey.ts';
 import { Tally } from '../series/tally.ts';
 import { InputError } from '../trial/input-error.ts';
 import { applyProjectToAll, type ProjectFlags, specFieldsOf } from '../trial/project/project.ts';
@@ -69,7 +69,7 @@ async function compare(names: readonly string[], flags: IsolationFlags): Promise
   if (inNetwork !== null) return inNetwork;
   const given = givenFields(flags);
   const { seed = 1, timeMs = 5000 } = given;
-  const levels = tested.map((target) => levelSpecs({ ...specFieldsOf(target), seed, timeMs }));
+  const levels = tested.map((target) => buildLevelSpecs({ ...specFieldsOf(target), seed, timeMs }));
   const store = openResultsDatabase(flags.store, 'write');
   const onTrial = (system: string, level: string | null): void => {
     if (!flags.quiet) say(`${system}${level === null ? '' : `, ${formatLevelName(level)}`} …\n`);

@@ -10,7 +10,7 @@ import { powerLossNotes } from '../reports/trial/sentence/power-loss.ts';
 import { verdictSentence } from '../reports/trial/sentence/sentence.ts';
 import { printIfKilled } from '../runtime/process/print-if-killed.ts';
 import { hasPrivateNetwork } from '../runtime/process/private-network.ts';
-import { singleTrial, withRunner } from '../series/runner.ts';
+import { createSingleTrialOptions, withRunner } from '../series/runner.ts';
 import type { TrialEvent } from '../series/summary.ts';
 import type { AnySystem } from '../systems/define/system.ts';
 import { InputError } from '../trial/input-error.ts';
@@ -146,7 +146,7 @@ export async function trial(options: TrialOptions = {}): Promise<PassedTrial> {
       // The caller's process is ending, so nobody could catch an error.
       if (inProcess && 'fatal' in event) writeSync(2, `ordeal: broken: ${event.fatal.summary}\n`);
     };
-    const settings = { ...singleTrial(), store: database, failFast, onEvent };
+    const settings = { ...createSingleTrialOptions(), store: database, failFast, onEvent };
     const { stored } = await withRunner({ inProcess, showsOutput: true }, (runner) => runner.record(spec, settings));
     const { id, reportPath } = stored;
     const data = loadTrialData(database, id);

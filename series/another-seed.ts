@@ -1,7 +1,10 @@
 /**
- * A drawn schedule may test nothing through no fault of the store: a cut hits a quiet link, or faults keep the cluster
- * down for all of a short trial. Where Ordeal chose the seed, it tries others. A store or a fault that does not work
- * is vacuous with those too.
+ * Retries a vacuous trial (one that tested too little to conclude anything) with other seeds. Callers use it only where
+ * Ordeal, not the user, chose the seed.
+ *
+ * A random fault schedule may be vacuous by bad luck: a partition hits an idle link, or faults keep the cluster down
+ * for all of a short trial. Retrying hides no real problem, because a store or a fault that does not work is vacuous
+ * with every seed.
  */
 
 import type { ReasonCode } from '../history/reasons/sentences.ts';
@@ -13,7 +16,7 @@ import type { TrialSummary } from './summary.ts';
 
 const REPLACEMENTS_MAX = 3;
 
-const BY_CHANCE: readonly ReasonCode[] = [
+const RETRYABLE_REASONS: readonly ReasonCode[] = [
   'fault-never-happened',
   'fault-without-effect',
   'few-succeeded',
@@ -21,29 +24,37 @@ const BY_CHANCE: readonly ReasonCode[] = [
   'kind-never-succeeded',
 ];
 
-/** Runs a spec whose schedule was drawn. Returns the last trial, and in `note` what it replaced, if anything. */
-export async function withAnotherSeed<Trial extends TrialSummary>(
-  first: CompleteSpec,
+/**
+ * Runs a spec with a randomly drawn schedule. Returns the last trial, and a `note` that names the seeds it replaced
+ * (empty if none).
+ */
+export async function runWithVacuousRetries<Trial extends TrialSummary>(
+  firstSpec: CompleteSpec,
   run: (spec: CompleteSpec) => Promise<Trial>,
-  mayGoOn = (): boolean => true,
+  canRetry = (): boolean => true,
 ): Promise<{ spec: CompleteSpec; trial: Trial; note: string }> {
-  const original = await run(first);
-  const replaced: number[] = [];
-  let spec = first;
+  const original = await run(firstSpec);
+  const replacedSeeds: number[] = [];
+  let spec = firstSpec;
   let trial = original;
-  while (replaced.length < REPLACEMENTS_MAX && mayBeChance(spec, trial) && mayGoOn()) {
-    replaced.push(spec.seed);
-    spec = parseSpec({ ...first, seed: draws(first.seed, 'another-seed')(replaced.length), schedule: null });
+  while (replacedSeeds.length < REPLACEMENTS_MAX && isRetryable(spec, trial) && canRetry()) {
+    replacedSeeds.push(spec.seed);
+    spec = parseSpec({
+      ...firstSpec,
+      seed: draws(firstSpec.seed, 'another-seed')(replacedSeeds.length),
+      schedule: null,
+    });
     trial = await run(spec);
   }
-  const note = `It replaces the vacuous ${replaced.length === 1 ? 'seed' : 'seeds'} ${replaced.join(', ')}`;
-  return { spec, trial, note: replaced.length === 0 ? '' : `${note}: ${original.summary}.` };
+  const note = `It replaces the vacuous ${replacedSeeds.length === 1 ? 'seed' : 'seeds'} ${replacedSeeds.join(', ')}`;
+  return { spec, trial, note: replacedSeeds.length === 0 ? '' : `${note}: ${original.summary}.` };
 }
 
-function mayBeChance(spec: CompleteSpec, { outcome, reasons }: TrialSummary): boolean {
+function isRetryable(spec: CompleteSpec, { outcome, reasons }: TrialSummary): boolean {
   if (outcome !== 'vacuous' || spec.faults.length === 0) return false;
   const codes = reasons.map(({ code }) => code as ReasonCode);
-  // A hook has had its second chance within the trial. Another seed could hide that it hits the wrong node.
+  // On an existing cluster, the user's hooks inject the faults, and the trial has already retried one that had no
+  // effect. Another seed could hide that the hook hits the wrong node.
   if (systemOf(spec).existingCluster !== undefined && codes.includes('fault-without-effect')) return false;
-  return codes.every((code) => BY_CHANCE.includes(code));
+  return codes.every((code) => RETRYABLE_REASONS.includes(code));
 }

@@ -1,45 +1,58 @@
-/** Whether a trial says something about the store. */
+/**
+ * Decides whether a trial counts as evidence about the store. The tally of a series uses this to count its conclusive
+ * trials.
+ *
+ * Normally passes and violations count, and vacuous trials (which tested too little) do not. Reruns of a recorded
+ * failure differ in two ways. A clean rerun does not count if its faults differed from the recorded ones. And a shrunk
+ * trial may be too small ever to pass, yet still show that the failure is gone, so some reasons for being vacuous are
+ * waived.
+ */
 
 import type { Reason } from '../history/reasons/reason.ts';
 import type { ReasonCode } from '../history/reasons/sentences.ts';
 import type { Oracle } from '../trial/verdict/oracle.ts';
 import type { TrialSummary } from './summary.ts';
 
-type Excuse = (trial: TrialSummary, reason: Reason) => boolean;
+/** Whether this reason for a vacuous outcome may be ignored in this trial. */
+type Waiver = (trial: TrialSummary, reason: Reason) => boolean;
 
-const mostSucceeded: Excuse = ({ ok, operations }) => ok > operations / 2;
-const anySucceeded: Excuse = ({ ok, operations }) => ok > 0 || operations === 0;
-/** The methods that stand in for a kind of operation. The recovery tries no compare-and-set, and no delete. */
-const STAND_INS: { readonly [kind: string]: readonly string[] } = {
+const mostSucceeded: Waiver = ({ ok, operations }) => ok > operations / 2;
+const anySucceeded: Waiver = ({ ok, operations }) => ok > 0 || operations === 0;
+/**
+ * The client methods whose success is accepted in place of an operation's. The recovery phase tries no compare-and-set
+ * and no delete.
+ */
+const SUBSTITUTE_METHODS: { readonly [kind: string]: readonly string[] } = {
   cas: ['write'],
   delete: ['write', 'append'],
   'read-only txn': ['txn'],
 };
-const succeededInAnotherPhase: Excuse = ({ methods }, { data: { name } }) =>
-  methods?.succeeded.some((method) => method === name || STAND_INS[String(name)]?.includes(method)) ?? false;
-const wasIdleBefore: Excuse = ({ idleBefore }, { data: { name } }) => idleBefore?.includes(String(name)) ?? false;
+const succeededInAnotherPhase: Waiver = ({ methods }, { data: { name } }) =>
+  methods?.succeeded.some((method) => method === name || SUBSTITUTE_METHODS[String(name)]?.includes(method)) ?? false;
+const hadNoEffectOriginally: Waiver = ({ idleBefore }, { data: { name } }) =>
+  idleBefore?.includes(String(name)) ?? false;
 
 /**
- * The rerun of a failure may be too small to pass, and still show that the failure is gone. These are the reasons for
- * which it may be vacuous: if its clients ran freely, and if shrinking has picked their operations. A store that has
- * stopped serving is never excused. A fault without effect is excused only if the failure occurred without its effect.
+ * The waivers by reason. `free` applies if the workload generated the operations, and `picked` if shrinking has listed
+ * them in the spec. Nothing is waived for a store that has stopped serving. A fault without effect is waived only if it
+ * had none in the recorded failure either.
  */
-const EXCUSES: { readonly [code in ReasonCode]?: { readonly free?: Excuse; readonly picked: Excuse } } = {
+const WAIVERS: { readonly [code in ReasonCode]?: { readonly free?: Waiver; readonly picked: Waiver } } = {
   'few-overlapped': { free: () => true, picked: () => true },
   'few-succeeded': { free: mostSucceeded, picked: anySucceeded },
-  'fault-never-happened': { free: wasIdleBefore, picked: wasIdleBefore },
-  'fault-without-effect': { free: wasIdleBefore, picked: wasIdleBefore },
+  'fault-never-happened': { free: hadNoEffectOriginally, picked: hadNoEffectOriginally },
+  'fault-without-effect': { free: hadNoEffectOriginally, picked: hadNoEffectOriginally },
   'no-operations': { picked: () => true },
   'kind-never-succeeded': { picked: succeededInAnotherPhase },
 };
 
-/** `repeats` is set if the trial repeats a failure, to the check that found it. */
-export function isEvidence(trial: TrialSummary, repeats: Oracle | null): boolean {
+/** If the trial reruns a failure, `originalOracle` is the check that found it. Otherwise it is null. */
+export function isEvidence(trial: TrialSummary, originalOracle: Oracle | null): boolean {
   const { outcome, reasons, hasPickedOperations } = trial;
   if (outcome === 'violation') return true;
-  if (repeats !== null && trial.differences !== undefined) return false;
+  if (originalOracle !== null && trial.differences !== undefined) return false;
   if (outcome === 'pass') return true;
-  if (outcome !== 'vacuous' || repeats === null) return false;
-  const clients = hasPickedOperations ? 'picked' : 'free';
-  return reasons.every((reason) => EXCUSES[reason.code as ReasonCode]?.[clients]?.(trial, reason));
+  if (outcome !== 'vacuous' || originalOracle === null) return false;
+  const operationSource = hasPickedOperations ? 'picked' : 'free';
+  return reasons.every((reason) => WAIVERS[reason.code as ReasonCode]?.[operationSource]?.(trial, reason));
 }

@@ -16,71 +16,87 @@ import { parseStoredVerdict, saveVerdictAndFinish } from '../trial/stored.ts';
 import { writeReport } from '../trial/trial-report.ts';
 import { findViolationBeforeExit } from '../trial/verdict/abrupt-end.ts';
 import { traitsOf } from '../world/traits.ts';
-import { type RecordedTrial, summaryOf } from './summary.ts';
+import { type RecordedTrial, summarizeTrial } from './summary.ts';
 
 /** Loading a large library may keep a busy machine in one call for seconds. */
 const LOOP_MS_MIN = 5000;
 /** The signals by which native code crashes. */
-const CRASHES = ['SIGSEGV', 'SIGABRT', 'SIGBUS', 'SIGILL', 'SIGFPE', 'SIGTRAP'];
+const CRASH_SIGNALS = ['SIGSEGV', 'SIGABRT', 'SIGBUS', 'SIGILL', 'SIGFPE', 'SIGTRAP'];
 
 export interface FatalWatch {
-  /** Call this before judging, which has a time limit of its own. */
+  /** Turns off the detection of endless loops. Call this before judging, which has a time limit of its own. */
   allowLoops(): void;
   stop(): void;
 }
 
-/** Calls `tell`, which cannot wait for anything, just before the user's code ends this process. A loop ends it, too. */
-export function watchUserCode(spec: CompleteSpec, tell: (reason: Reason) => void): FatalWatch {
-  const ignoreExit = onForeignExit((code, place) => tell(because('code-exited', { code, place })));
+/**
+ * Calls `onFatal` just before the user's code ends this process, so `onFatal` must be synchronous. An endless loop is
+ * detected, and ends the process too.
+ */
+export function watchUserCode(spec: CompleteSpec, onFatal: (reason: Reason) => void): FatalWatch {
+  const stopWatchingExit = onForeignExit((code, location) =>
+    onFatal(because('code-exited', { code, place: location })),
+  );
   const mayLoop =
     traitsOf(spec).hasRealTime &&
     !(BUILT_IN_DEFINITIONS.systems.has(spec.system) && BUILT_IN_DEFINITIONS.workloads.has(spec.workload));
   const limitMs = Math.max(LOOP_MS_MIN, spec.recoveryMs);
-  const looped = (place: string): void => {
-    ignoreExit();
-    tell(because('code-stuck', { place, seconds: limitMs / 1000 }));
+  const onLoop = (location: string): void => {
+    stopWatchingExit();
+    onFatal(because('code-stuck', { place: location, seconds: limitMs / 1000 }));
   };
-  const allowLoops = mayLoop ? onEndlessLoop(limitMs, looped) : () => {};
+  const allowLoops = mayLoop ? onEndlessLoop(limitMs, onLoop) : () => {};
   return {
     allowLoops,
     stop() {
       allowLoops();
-      ignoreExit();
+      stopWatchingExit();
     },
   };
 }
 
-/**
- * Why a trial's process ended without a result. `how` is "signal SIGSEGV" or "exit code 1", and `words` is what it
- * printed last.
- */
-export function reasonForDeath(how: string, words = ''): Reason {
-  if (how === 'signal SIGALRM') return because('code-blocked');
-  const isCrash = CRASHES.some((signal) => how === `signal ${signal}`);
+/** Why a trial's process ended without a result. `exitReason` is, for example, "signal SIGSEGV" or "exit code 1". */
+export function explainProcessExit(exitReason: string, stderrTail = ''): Reason {
+  if (exitReason === 'signal SIGALRM') return because('code-blocked');
+  const isCrash = CRASH_SIGNALS.some((signal) => exitReason === `signal ${signal}`);
   return isCrash
-    ? because('process-crashed', { name: how, words })
-    : because('item-exited', { name: how, cause: words });
+    ? because('process-crashed', { name: exitReason, words: stderrTail })
+    : because('item-exited', { name: exitReason, cause: stderrTail });
 }
 
 /**
- * Stores a trial as broken, unless it has ended already, and writes its report. If its spec is given as `loaded`, a
- * contradiction among the answers so far makes it a violation instead.
+ * Stores a trial as broken, unless it has ended already, and writes its report. With `loadedSpec`, the history so far
+ * is checked first, and an inconsistent one makes the trial a violation instead.
  */
-export function endAsBroken(store: ResultsDatabase, id: string, reason: Reason, loaded?: CompleteSpec): RecordedTrial {
+export function endAsBroken(
+  store: ResultsDatabase,
+  id: string,
+  reason: Reason,
+  loadedSpec?: CompleteSpec,
+): RecordedTrial {
   const { state, spec } = store.getTrial(id);
   if (state !== 'finished') {
     const operations = [...store.readOperations(id)];
     const statistics = { ...countHistory(operations), concurrencyMax: 0, steps: 0, ms: 0 };
-    const nothing = { anomalies: [], keys: [], statistics, ...buildVerdictReasons([reason]) };
-    const verdict: Verdict = { outcome: 'broken', valid: 'unknown', model: 'auto', ...nothing };
-    const violation = loaded && findViolationBeforeExit(loaded, operations, reason);
+    const emptyVerdict = { anomalies: [], keys: [], statistics, ...buildVerdictReasons([reason]) };
+    const verdict: Verdict = { outcome: 'broken', valid: 'unknown', model: 'auto', ...emptyVerdict };
+    const violation = loadedSpec && findViolationBeforeExit(loadedSpec, operations, reason);
     saveVerdictAndFinish(store, id, violation ?? verdict, operations);
   }
   const trial = store.getTrial(id);
-  const ran = { verdict: parseStoredVerdict(trial), faults: store.readFaults(id), virtualNs: trial.durationNs ?? 0 };
+  const finished = {
+    verdict: parseStoredVerdict(trial),
+    faults: store.readFaults(id),
+    virtualNs: trial.durationNs ?? 0,
+  };
   const recording = { operations: store.readOperations(id) };
   return {
-    ...summaryOf(spec as unknown as CompleteSpec, { ...ran, recording, traceHash: trial.traceHash, marks: {} }),
+    ...summarizeTrial(spec as unknown as CompleteSpec, {
+      ...finished,
+      recording,
+      traceHash: trial.traceHash,
+      marks: {},
+    }),
     stored: { id, ...writeReport(store, id), interrupted: false, recordingNs: 0 },
   };
 }

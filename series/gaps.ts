@@ -1,12 +1,17 @@
-/** Adds up the gaps of a series: what none of its passes covered, and what any of them took on trust. */
+/**
+ * Collects the coverage gaps that are printed with a passing series. An uncovered gap, such as a node that served no
+ * operation, remains only if every passing trial has it. An allowed gap is something that a trial had to assume, and
+ * remains if any passing trial has it.
+ */
 
 import { describeGaps, intersectGaps, kindOfGap, type SharedGaps } from '../reports/shared-gaps.ts';
 import type { TrialSummary } from './summary.ts';
 
-export class Gaps {
+export class CoverageGaps {
   /** The client's methods. */
   readonly offered = new Set<string>();
   readonly #succeeded = new Set<string>();
+  /** For each kind of allowed gap: its latest wording, and how many passes had it. */
   readonly #allowed = new Map<string, { readonly text: string; readonly passes: number }>();
   #uncovered: SharedGaps | undefined;
   #passes = 0;
@@ -18,10 +23,13 @@ export class Gaps {
     this.#passes++;
     for (const name of methods?.succeeded ?? []) this.#succeeded.add(name);
     const { uncovered = [], allowed = [] } = gaps ?? {};
-    const own = { silentNodes, uncalledMethods, gaps: uncovered };
-    this.#uncovered = intersectGaps(this.#uncovered ?? own, own);
-    const idle = idleBefore?.filter((name) => !tested.includes(name)) ?? [];
-    for (const text of [...allowed, ...idle.map((name) => `${name} had no effect, as in the recorded trial`)]) {
+    const trialGaps = { silentNodes, uncalledMethods, gaps: uncovered };
+    this.#uncovered = intersectGaps(this.#uncovered ?? trialGaps, trialGaps);
+    const ineffectiveFaults = idleBefore?.filter((name) => !tested.includes(name)) ?? [];
+    for (const text of [
+      ...allowed,
+      ...ineffectiveFaults.map((name) => `${name} had no effect, as in the recorded trial`),
+    ]) {
       const kind = kindOfGap(text);
       this.#allowed.set(kind, { text, passes: 1 + (this.#allowed.get(kind)?.passes ?? 0) });
     }

@@ -1,6 +1,7 @@
 /**
- * Holds the node files of failures that ran in a scratch store, until a series has chosen which failures to keep. The
- * files are too large for a bundle.
+ * Holds the nodes' data files of failed trials in a temporary folder, until the series has chosen which failures to
+ * store. Such a trial returns from its child process as a bundle (its record in one file), but the data files are too
+ * large for that. If they take too much disk space, the least useful ones are evicted.
  */
 
 import { createHash } from 'node:crypto';
@@ -11,35 +12,39 @@ import { moveNodeFiles } from '../history/store/node-files.ts';
 import { sumFileBytes } from '../history/store/results-folder.ts';
 import { BUNDLES_PER_SHAPE_MAX } from './tally.ts';
 
-interface Held {
+interface HeldFiles {
+  /** The process pool that ran the trial. It drops its files when it closes. */
   readonly owner: object;
   readonly folder: string;
   readonly shape: string;
   readonly bytes: number;
-  /** A hunt keeps the first failures of each shape. Shrinking keeps a late one. */
+  /**
+   * Whether it is among the first failures of its shape (kind of anomaly). A hunt stores those, whereas shrinking
+   * stores a recent one.
+   */
   readonly isEarly: boolean;
 }
 
 const BYTES_MAX = 4 * 2 ** 30;
-/** Running trials need the disk more. */
+/** Most of the free space is left to running trials. */
 const SHARE_OF_FREE_SPACE = 0.25;
 const PREFIX = 'ordeal-failure-';
 
 /** By the digest of the failure's bundle, oldest first. */
-const held = new Map<string, Held>();
+const held = new Map<string, HeldFiles>();
 const keyOf = (bundle: string): string => createHash('sha256').update(bundle).digest('hex');
 
 export async function holdFiles(owner: object, from: string, bundle: string, shape: string): Promise<void> {
   const bytes = await sumFileBytes(from, ['.']);
   if (held.size === 0) removeOrphans();
   const folder = join(mkdtempSync(join(tmpdir(), `${PREFIX}${process.pid}-`)), 'files');
-  const isEarly = [...held.values()].filter((one) => one.shape === shape).length < BUNDLES_PER_SHAPE_MAX;
+  const isEarly = [...held.values()].filter((entry) => entry.shape === shape).length < BUNDLES_PER_SHAPE_MAX;
   held.set(keyOf(bundle), { owner, folder, shape, bytes, isEarly });
   moveNodeFiles(from, folder);
-  makeRoom();
+  evictOverLimit();
 }
 
-/** Does nothing if the failure ran on another machine, or if there was no room for its files. */
+/** Moves a bundle's files to `to`. Does nothing if the trial ran on another machine, or if its files were evicted. */
 export function takeFiles(bundle: string, to: string): void {
   const key = keyOf(bundle);
   const files = held.get(key);
@@ -49,44 +54,48 @@ export function takeFiles(bundle: string, to: string): void {
   } catch {
     // The failure's record is stored, and must be reported even if the disk has no room for more.
   }
-  drop(key, files);
+  dropFiles(key, files);
 }
 
 export function dropFilesOf(owner: object): void {
-  for (const [key, files] of held) if (files.owner === owner) drop(key, files);
+  for (const [key, files] of held) if (files.owner === owner) dropFiles(key, files);
 }
 
-function makeRoom(): void {
+/**
+ * Evicts later failures from the oldest on, then early ones from the newest on. The very first failure always stays.
+ */
+function evictOverLimit(): void {
   const { bavail, bsize } = statfsSync(tmpdir());
   const all = [...held];
-  let total = all.reduce((sum, [, { bytes }]) => sum + bytes, 0);
-  const room = Math.min(BYTES_MAX, (bavail * bsize + total) * SHARE_OF_FREE_SPACE);
+  let totalBytes = all.reduce((sum, [, { bytes }]) => sum + bytes, 0);
+  const limitBytes = Math.min(BYTES_MAX, (bavail * bsize + totalBytes) * SHARE_OF_FREE_SPACE);
   const late = all.filter(([, { isEarly }]) => !isEarly);
   const early = all.filter(([, { isEarly }]) => isEarly);
   for (const [key, files] of [...late, ...early.slice(1).reverse()]) {
-    if (total <= room) return;
-    total -= files.bytes;
-    drop(key, files);
+    if (totalBytes <= limitBytes) return;
+    totalBytes -= files.bytes;
+    dropFiles(key, files);
   }
 }
 
-function drop(key: string, { folder }: Held): void {
+function dropFiles(key: string, { folder }: HeldFiles): void {
   held.delete(key);
-  remove(dirname(folder));
+  removeFolder(dirname(folder));
 }
 
 /** Removes what a killed command has left. */
 function removeOrphans(): void {
-  for (const name of readdirSync(tmpdir()).filter((one) => one.startsWith(PREFIX))) {
+  for (const name of readdirSync(tmpdir()).filter((entry) => entry.startsWith(PREFIX))) {
     try {
+      // A folder's name holds its owner's pid. Signal 0 only tests whether that process exists.
       process.kill(Number.parseInt(name.slice(PREFIX.length), 10), 0);
     } catch (error) {
-      if ((error as NodeJS.ErrnoException).code === 'ESRCH') remove(join(tmpdir(), name));
+      if ((error as NodeJS.ErrnoException).code === 'ESRCH') removeFolder(join(tmpdir(), name));
     }
   }
 }
 
-function remove(folder: string): void {
+function removeFolder(folder: string): void {
   try {
     rmSync(folder, { recursive: true, force: true });
   } catch {

@@ -1,4 +1,7 @@
-/** Takes a trial that ran in a scratch store, or on another machine, into the user's store. */
+/**
+ * Imports a trial that ran in a temporary database, or on another machine, into the user's results database, and writes
+ * its report. The trial arrives as a bundle: its whole record in one file, here in base64.
+ */
 
 import { readBundle } from '../history/bundle/bundle.ts';
 import { nodeFilesOf } from '../history/store/node-files.ts';
@@ -13,15 +16,16 @@ export interface KeptTrial {
   readonly reportPath: string | null;
 }
 
-/** A trial that the store already holds is not added again. `annotate` runs before the report is written. */
-export function keepBundle(
+/** A trial that the database already holds is not added again. `annotate` runs before the report is written. */
+export function importTrialBundle(
   store: ResultsDatabase,
   bundle: string,
   { definitions }: WithDefinitions,
   annotate: (id: string) => void = () => {},
 ): KeptTrial {
   const id = readBundle({ name: "the trial's bundle", bytes: Buffer.from(bundle, 'base64') }, store);
-  // A bundle has no paths. This process has loaded the same files, at the user's request.
+  // A bundle omits the paths of the user's files. This process has loaded the same files at the user's request, so it
+  // can supply them.
   const files = storedFilesOf({ ...(store.getTrial(id).spec as SpecNames), definitions });
   if (files.length > 0) store.addProvenance(id, { files });
   takeFiles(bundle, nodeFilesOf(store.directory, id));

@@ -1,6 +1,6 @@
 /**
- * Watches the machine, to decide how many trials it can carry and to tell when it was too busy for timing to mean
- * anything.
+ * Samples the machine's CPU and memory load for the runner. The samples drive admission control (how many trials run at
+ * once), and show when the machine was so overloaded that a missed deadline says nothing about the store.
  */
 
 import { readFileSync } from 'node:fs';
@@ -18,28 +18,28 @@ export interface LoadSample {
 
 const SAMPLE_EVERY_MS = 250;
 /** A timer this late shows a stall or a container's throttling, which the processors' times do not. */
-const LATE_MS = 150;
-const CROWDED = { busy: 0.95, threadsPerCore: 5 };
+const TIMER_LAG_MAX_MS = 150;
+const SATURATION = { busy: 0.95, threadsPerCore: 5 };
 
 /** Samples the load until the returned function is called. */
-export function watchLoad(take: (sample: LoadSample) => void): () => void {
-  const heedsOverload = process.env.ORDEAL_IGNORE_OVERLOAD !== '1';
-  let before = processorTimes();
+export function watchLoad(onSample: (sample: LoadSample) => void): () => void {
+  const detectsOverload = process.env.ORDEAL_IGNORE_OVERLOAD !== '1';
+  let before = readCpuTimes();
   const timer = setInterval(() => {
-    const now = processorTimes();
+    const now = readCpuTimes();
     const ms = now.at - before.at;
     // This process may be confined to some of the cores, and then the others' idle time is of no use.
     const busy = (now.busyMs - before.busyMs) / (ms * availableParallelism());
     // Newer kernels count threads that have just gone to sleep as runnable, so the count alone says little.
-    const isCrowded = busy > CROWDED.busy && runnableThreads() > CROWDED.threadsPerCore * now.cores;
-    const isOverloaded = heedsOverload && (ms > SAMPLE_EVERY_MS + LATE_MS || isCrowded);
+    const isSaturated = busy > SATURATION.busy && countRunnableThreads() > SATURATION.threadsPerCore * now.cores;
+    const isOverloaded = detectsOverload && (ms > SAMPLE_EVERY_MS + TIMER_LAG_MAX_MS || isSaturated);
     before = now;
-    take({ ms, busy: Math.min(1, busy), freeBytes: freeBytes(), isOverloaded });
+    onSample({ ms, busy: Math.min(1, busy), freeBytes: estimateFreeBytes(), isOverloaded });
   }, SAMPLE_EVERY_MS).unref();
   return () => clearInterval(timer);
 }
 
-function processorTimes() {
+function readCpuTimes() {
   const all = cpus();
   // Work at a lower priority is in the way only if Ordeal runs under `nice` too.
   const niceShare = getPriority() > 0 ? 1 : 0;
@@ -47,22 +47,23 @@ function processorTimes() {
   return { at: performance.now(), busyMs, cores: Math.max(1, all.length) };
 }
 
-/** Only Linux tells. The load average would lag by a minute. */
-function runnableThreads(): number {
-  return Number(/(\d+)\//.exec(textOf('/proc/loadavg'))?.[1] ?? 0);
+/** The current length of the run queue, or 0 outside Linux. The load average would lag by a minute. */
+function countRunnableThreads(): number {
+  return Number(/(\d+)\//.exec(readTextOrEmpty('/proc/loadavg'))?.[1] ?? 0);
 }
 
 /** Node counts the page cache as used, in a container and on macOS, although the kernel gives it up on demand. */
-function freeBytes(): number {
+function estimateFreeBytes(): number {
   if (process.platform === 'darwin') return totalmem();
-  const groups = textOf('/proc/self/cgroup');
+  const groups = readTextOrEmpty('/proc/self/cgroup');
   const [, v1 = '', group = ''] = /:(memory):(.*)/.exec(groups) ?? /^0:():(.*)/m.exec(groups) ?? [];
-  const stat = textOf(`/sys/fs/cgroup/${v1}${group}/memory.stat`) || textOf(`/sys/fs/cgroup/${v1}/memory.stat`);
+  const stat =
+    readTextOrEmpty(`/sys/fs/cgroup/${v1}${group}/memory.stat`) || readTextOrEmpty(`/sys/fs/cgroup/${v1}/memory.stat`);
   const cached = [...stat.matchAll(/^(?:in)?active_file (\d+)/gm)].reduce((sum, [, bytes]) => sum + Number(bytes), 0);
   return Math.min(freemem(), (process.availableMemory?.() ?? Infinity) + cached);
 }
 
-function textOf(file: string): string {
+function readTextOrEmpty(file: string): string {
   try {
     return readFileSync(file, 'utf8');
   } catch {
@@ -71,12 +72,12 @@ function textOf(file: string): string {
 }
 
 /** The share of the processors to aim at, and the share above which no further trial begins. */
-const BUSY = { aim: 0.85, full: 0.93 };
-/** A full machine does not show how much more its programs wanted. */
+const BUSY = { target: 0.85, full: 0.93 };
+/** The demand that is assumed while the CPUs are saturated, since utilisation cannot show more than 1. */
 const DEMAND_WHEN_FULL = 1.2;
 const SPARE_BYTES = 1e9;
 const GROW_EVERY_MS = 750;
-/** Over about this many samples the load is averaged: now, and in the long run. */
+/** The windows of the short-term and long-term exponential moving averages, in samples. */
 const SAMPLES = { now: 4, long: 40 };
 
 /**
@@ -84,37 +85,41 @@ const SAMPLES = { now: 4, long: 40 };
  * one. The limit follows what a trial costs in the long run, and while the machine is full, a trial that ends is not
  * replaced.
  */
-export class Admission {
+export class AdmissionControl {
   limit: number;
   readonly #max: number;
-  readonly #usual: number;
-  #steady: number;
+  readonly #baseLimit: number;
+  /**
+   * The limit while the machine is not saturated. It grows in steps of 10 %, up to what the long-term cost per trial
+   * allows.
+   */
+  #steadyLimit: number;
   #busyNow = 0;
-  readonly #long = { busy: 0, running: 0 };
-  #unchangedMs = 0;
+  readonly #longTerm = { busy: 0, running: 0 };
+  #sinceGrowthMs = 0;
 
   constructor(max: number) {
     this.#max = max;
-    this.#usual = Math.min(max, 2);
-    this.#steady = this.#usual;
-    this.limit = this.#usual;
+    this.#baseLimit = Math.min(max, 2);
+    this.#steadyLimit = this.#baseLimit;
+    this.limit = this.#baseLimit;
   }
 
-  take({ ms, busy, freeBytes, isOverloaded }: LoadSample, running: number): void {
+  update({ ms, busy, freeBytes, isOverloaded }: LoadSample, running: number): void {
     const load = isOverloaded ? 1 : busy;
-    const long = this.#long;
+    const longTerm = this.#longTerm;
     this.#busyNow += (load - this.#busyNow) / SAMPLES.now;
-    long.busy += ((load > BUSY.full ? DEMAND_WHEN_FULL : load) - long.busy) / SAMPLES.long;
-    long.running += (running - long.running) / SAMPLES.long;
-    this.#unchangedMs += ms;
-    const carried = Math.round((BUSY.aim * long.running) / Math.max(long.busy, Number.EPSILON));
-    const hasRoom = this.#busyNow < BUSY.aim && freeBytes > SPARE_BYTES && running >= this.#steady;
-    const grows = hasRoom && this.#unchangedMs >= GROW_EVERY_MS;
-    if (grows) this.#unchangedMs = 0;
-    const wanted = Math.min(this.#max, carried, grows ? Math.ceil(this.#steady * 1.1) : this.#steady);
-    this.#steady = Math.max(this.#usual, wanted);
+    longTerm.busy += ((load > BUSY.full ? DEMAND_WHEN_FULL : load) - longTerm.busy) / SAMPLES.long;
+    longTerm.running += (running - longTerm.running) / SAMPLES.long;
+    this.#sinceGrowthMs += ms;
+    const sustainable = Math.round((BUSY.target * longTerm.running) / Math.max(longTerm.busy, Number.EPSILON));
+    const hasHeadroom = this.#busyNow < BUSY.target && freeBytes > SPARE_BYTES && running >= this.#steadyLimit;
+    const grows = hasHeadroom && this.#sinceGrowthMs >= GROW_EVERY_MS;
+    if (grows) this.#sinceGrowthMs = 0;
+    const wanted = Math.min(this.#max, sustainable, grows ? Math.ceil(this.#steadyLimit * 1.1) : this.#steadyLimit);
+    this.#steadyLimit = Math.max(this.#baseLimit, wanted);
     const isFull = this.#busyNow > BUSY.full;
-    this.limit = isFull ? Math.max(this.#usual, Math.min(this.#steady, running - 1)) : this.#steady;
+    this.limit = isFull ? Math.max(this.#baseLimit, Math.min(this.#steadyLimit, running - 1)) : this.#steadyLimit;
     if (freeBytes < SPARE_BYTES / 2) this.limit = 1;
   }
 }

@@ -1,18 +1,26 @@
 /**
- * Keeps a busy machine from being blamed on the store. A contradiction among answers is final, however slow the
- * machine was. A missed deadline or a crash under overload runs again alone, and is undecided unless it recurs.
+ * Keeps a busy machine from being blamed on the store. The runner asks `needsRerunAlone` after each trial on real
+ * processes. If so, it runs the trial again with no other trial beside it, and `resolveRerun` decides which result
+ * counts.
+ *
+ * An inconsistent history is final, however slow the machine was. Only a failed start, a missed deadline or a crash can
+ * be due to load; a trial's `doubt` field marks the last two. If one of those two does not recur, the outcome is
+ * unknown, never a pass.
  */
 
 import { because } from '../history/reasons/reason.ts';
 import type { ReasonCode } from '../history/reasons/sentences.ts';
 import type { ResultsDatabase } from '../history/store/results-database.ts';
-import { withdrawn } from './confirm/revise.ts';
+import { withdrawViolation } from './confirm/revise.ts';
 import type { TrialSummary } from './summary.ts';
 
-/** What a first run has shown. `final` is anything that load cannot explain. */
-type Failure = 'final' | 'not-started' | 'late' | 'crashed' | 'crowded-out';
+/**
+ * The result of a first run. `final` is anything that load cannot explain, `late` a missed deadline, and `crowded-out`
+ * a failure that concurrent trials may have caused.
+ */
+type FirstRunResult = 'final' | 'not-started' | 'late' | 'crashed' | 'crowded-out';
 
-function failureOf(trial: TrialSummary): Failure {
+function classifyFirstRun(trial: TrialSummary): FirstRunResult {
   const { outcome, doubt, operations } = trial;
   if (doubt === undefined) return didNotStart(trial) ? 'not-started' : 'final';
   // Trials side by side may use up the memory, stall each other's messages, or need something that exists only once.
@@ -40,55 +48,63 @@ const START_FAILURES: readonly ReasonCode[] = [
 const didNotStart = ({ outcome, ok, reasons: [reason] }: TrialSummary): boolean =>
   outcome === 'broken' && ok === 0 && START_FAILURES.some((code) => code === reason?.code);
 
-/** Whether a failure runs again: after overload, and after other trials ran beside it. */
-const RUNS_AGAIN: Record<Failure, { readonly overloaded: boolean; readonly inCompany: boolean }> = {
-  final: { overloaded: false, inCompany: false },
-  late: { overloaded: true, inCompany: false },
-  crashed: { overloaded: true, inCompany: false },
-  'crowded-out': { overloaded: true, inCompany: true },
-  'not-started': { overloaded: true, inCompany: true },
+/** Whether a failure is rerun if the machine was overloaded, and if other trials ran concurrently. */
+const RERUN_POLICY: Record<FirstRunResult, { readonly overloaded: boolean; readonly concurrent: boolean }> = {
+  final: { overloaded: false, concurrent: false },
+  late: { overloaded: true, concurrent: false },
+  crashed: { overloaded: true, concurrent: false },
+  'crowded-out': { overloaded: true, concurrent: true },
+  'not-started': { overloaded: true, concurrent: true },
 };
 
-/** Whether the trial must run again before its outcome counts. `hadCompany`: other trials ran beside it. */
-export function isDoubtful(trial: TrialSummary, hadCompany: boolean): boolean {
-  const { overloaded, inCompany } = RUNS_AGAIN[failureOf(trial)];
-  return (overloaded && trial.overloaded === true) || (inCompany && hadCompany);
+/** Whether the trial must run again before its outcome counts. */
+export function needsRerunAlone(trial: TrialSummary, ranConcurrently: boolean): boolean {
+  const { overloaded, concurrent } = RERUN_POLICY[classifyFirstRun(trial)];
+  return (overloaded && trial.overloaded === true) || (concurrent && ranConcurrently);
 }
 
-type Rerun = 'stopped' | 'clean' | 'failed' | 'late-under-load';
+type RerunResult = 'stopped' | 'clean' | 'failed' | 'late-under-load';
 
-function rerunOf(alone: TrialSummary | null): Rerun {
+function classifyRerun(alone: TrialSummary | null): RerunResult {
   if (alone === null) return 'stopped';
   if (alone.outcome === 'violation') return alone.doubt === 'late' && alone.overloaded ? 'late-under-load' : 'failed';
   if (alone.outcome === 'broken') return 'failed';
   return alone.stored?.interrupted ? 'stopped' : 'clean';
 }
 
-/** Which run stands, after a first one that did not start or that accused the store. Otherwise, why neither does. */
-const STANDS: Record<Rerun, Record<'notStarted' | 'accused', 'first' | 'second' | keyof typeof UNDECIDED>> = {
+/**
+ * Which run counts, by the rerun's result and by whether the first run failed to start or blamed the store. Any other
+ * value says why the outcome is unknown.
+ */
+const RESOLUTIONS: Record<
+  RerunResult,
+  Record<'notStarted' | 'accused', 'first' | 'second' | keyof typeof UNKNOWN_EXPLANATIONS>
+> = {
   stopped: { notStarted: 'first', accused: 'not-rerun' },
   clean: { notStarted: 'second', accused: 'not-recurred' },
   failed: { notStarted: 'second', accused: 'second' },
   'late-under-load': { notStarted: 'still-busy', accused: 'still-busy' },
 };
 
-const UNDECIDED = {
-  'not-rerun': (what: string) => `${what}, and the trial could not run again alone`,
-  'not-recurred': (what: string) => `${what} on a busy machine, but not when the trial ran alone`,
+const UNKNOWN_EXPLANATIONS = {
+  'not-rerun': (symptom: string) => `${symptom}, and the trial could not run again alone`,
+  'not-recurred': (symptom: string) => `${symptom} on a busy machine, but not when the trial ran alone`,
   'still-busy': () => 'the store missed a deadline, but the machine was overloaded, also when the trial ran alone',
 };
 
-/** The result of a doubtful trial, given its second run. That is null if it was stopped. */
-export function settled(first: TrialSummary, alone: TrialSummary | null, store?: ResultsDatabase): TrialSummary {
-  const hasAccused = first.doubt !== undefined;
-  const stands = STANDS[rerunOf(alone)][hasAccused ? 'accused' : 'notStarted'];
+/** Combines a trial with its rerun. `alone` is null if the rerun was stopped or never began. */
+export function resolveRerun(first: TrialSummary, alone: TrialSummary | null, store?: ResultsDatabase): TrialSummary {
+  const blamedStore = first.doubt !== undefined;
+  const resolution = RESOLUTIONS[classifyRerun(alone)][blamedStore ? 'accused' : 'notStarted'];
   const second = alone ?? first;
-  if (stands === 'first') return first;
-  if (stands === 'second') return { ...second, overloaded: first.overloaded || second.overloaded };
-  const why = UNDECIDED[stands](first.doubt === 'late' ? 'the store missed a deadline' : 'a node crashed');
-  const excused = hasAccused ? undecided(first, why, store) : first;
-  return stands === 'still-busy' ? undecided(second, why, store) : excused;
+  if (resolution === 'first') return first;
+  if (resolution === 'second') return { ...second, overloaded: first.overloaded || second.overloaded };
+  const why = UNKNOWN_EXPLANATIONS[resolution](
+    first.doubt === 'late' ? 'the store missed a deadline' : 'a node crashed',
+  );
+  const revisedFirst = blamedStore ? markUnknown(first, why, store) : first;
+  return resolution === 'still-busy' ? markUnknown(second, why, store) : revisedFirst;
 }
 
-const undecided = (trial: TrialSummary, why: string, store: ResultsDatabase | undefined): TrialSummary =>
-  withdrawn(trial, because('machine-overloaded', { why: `${why}: ${trial.summary}` }), store);
+const markUnknown = (trial: TrialSummary, why: string, store: ResultsDatabase | undefined): TrialSummary =>
+  withdrawViolation(trial, because('machine-overloaded', { why: `${why}: ${trial.summary}` }), store);

@@ -1,4 +1,7 @@
-/** Chooses the old trials that a store can do without. */
+/**
+ * Chooses the old trials that `ordeal prune` deletes from the results database. Running trials stay, and by default so
+ * does the last example of each distinct failure.
+ */
 
 import { groupBy } from '../history/lists.ts';
 import { isRecord } from '../history/operation.ts';
@@ -37,16 +40,17 @@ export function planPrune(
 ): PrunePlan {
   const all = store.listAges();
   const old = all.filter(
-    ({ startedAt, outcome }) => now - startedAt >= olderThanMs && (outcomes?.some((one) => one === outcome) ?? true),
+    ({ startedAt, outcome }) =>
+      now - startedAt >= olderThanMs && (outcomes?.some((wanted) => wanted === outcome) ?? true),
   );
-  const ended = new Set(old.filter(({ state }) => state !== 'running').map(({ id }) => id));
+  const deletable = new Set(old.filter(({ state }) => state !== 'running').map(({ id }) => id));
   const failed = all.filter(({ outcome }) => outcome !== null && outcome !== 'pass').map(({ id }) => id);
-  const isAtStake = !lastExamples && failed.some((id) => ended.has(id));
-  const examples = isAtStake ? lastExamplesAmong(store, failed, ended) : new Map<string, string>();
+  const mayLoseExamples = !lastExamples && failed.some((id) => deletable.has(id));
+  const examples = mayLoseExamples ? findLastExamples(store, failed, deletable) : new Map<string, string>();
   const plan = { deleted: [] as OldTrial[], kept: [] as PrunePlan['kept'][number][] };
   for (const { id: trial, outcome } of old) {
     const failure = examples.get(trial);
-    if (!ended.has(trial)) plan.kept.push({ trial, outcome, why: 'running' });
+    if (!deletable.has(trial)) plan.kept.push({ trial, outcome, why: 'running' });
     else if (failure !== undefined) plan.kept.push({ trial, outcome, why: 'last-example', failure });
     else plan.deleted.push({ trial, outcome });
   }
@@ -54,12 +58,13 @@ export function planPrune(
 }
 
 /**
- * For each failure whose trials are all `chosen`, the newest one and the failure's title. Pass `failed` newest first.
+ * Finds the failures that would lose all their trials. Maps the id of each one's newest trial to its title. Pass
+ * `failed` newest first.
  */
-function lastExamplesAmong(
+function findLastExamples(
   store: ResultsDatabase,
   failed: readonly string[],
-  chosen: ReadonlySet<string>,
+  deletable: ReadonlySet<string>,
 ): Map<string, string> {
   const examples = failed.flatMap((id) => {
     const trial = store.getTrial(id);
@@ -72,12 +77,12 @@ function lastExamplesAmong(
     return { id, failure, title: fingerprint.title, isExcerpt: trial.provenance.historyOf !== undefined };
   });
   const last = new Map<string, string>();
-  for (const alike of groupBy(examples, ({ failure }) => failure).values()) {
+  for (const sameFailure of groupBy(examples, ({ failure }) => failure).values()) {
     // An excerpt of a history has no faults and no logs, so it counts only if there is no whole trial.
-    const whole = alike.filter(({ isExcerpt }) => !isExcerpt);
-    const candidates = whole.length > 0 ? whole : alike;
+    const whole = sameFailure.filter(({ isExcerpt }) => !isExcerpt);
+    const candidates = whole.length > 0 ? whole : sameFailure;
     const [newest] = candidates;
-    if (newest !== undefined && candidates.every(({ id }) => chosen.has(id))) last.set(newest.id, newest.title);
+    if (newest !== undefined && candidates.every(({ id }) => deletable.has(id))) last.set(newest.id, newest.title);
   }
   return last;
 }

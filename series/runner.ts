@@ -1,7 +1,12 @@
 /**
- * Runs trials on this machine for every command. It decides where a trial runs and when it may begin, ends one that
- * hangs, and runs one again that an overloaded machine or the simulator may have spoiled. Each trial goes to a tally,
- * with its purpose.
+ * Runs trials on this machine, for every command. For each trial, the runner:
+ *
+ * 1. chooses where it runs: an unrecorded simulation on a worker thread, and anything else in a child process, once
+ *    admission control (machine-load.ts) allows it;
+ * 2. ends it if it hangs;
+ * 3. reruns it alone if overload may have caused its failure (overload.ts);
+ * 4. cross-checks it on real processes if the simulator may have caused its failure (confirm/);
+ * 5. adds it to the caller's tally, tagged with the purpose for which it ran (purposes.ts).
  */
 
 import { availableParallelism } from 'node:os';
@@ -13,30 +18,30 @@ import type { CompleteSpec } from '../trial/spec/schema.ts';
 import { trialTimeLimitMs } from '../trial/spec/time-limit.ts';
 import { traitsOf, type WorldKind } from '../world/traits.ts';
 import { WorldComparison } from './confirm/compare-worlds.ts';
-import { type ConfirmOptions, confirmed } from './confirm/program-failure.ts';
-import { type ChildRun, Children } from './executors/children.ts';
-import { runStored, withScratchStore } from './executors/stored-run.ts';
-import { Threads } from './executors/threads.ts';
+import { type ConfirmOptions, confirmSimulatedFailure } from './confirm/program-failure.ts';
+import { type ChildRunOptions, TrialProcessPool } from './executors/children.ts';
+import { runStored, withScratchDatabase } from './executors/stored-run.ts';
+import { TrialThreadPool } from './executors/threads.ts';
 import { simulateUnrecorded } from './executors/unrecorded-run.ts';
-import { Admission, watchLoad } from './machine-load.ts';
-import { isDoubtful, settled } from './overload.ts';
-import type { Executor } from './series.ts';
+import { AdmissionControl, watchLoad } from './machine-load.ts';
+import { needsRerunAlone, resolveRerun } from './overload.ts';
+import type { JobExecutor } from './series.ts';
 import type { RecordedTrial, TrialSummary } from './summary.ts';
 import { Tally } from './tally.ts';
 
 export interface RunnerOptions {
-  /** The most trials at once. Default: all that the machine carries. */
+  /** The most trials at once. Default: as many as the machine's load allows. */
   readonly max?: number | undefined;
   /**
-   * Runs recorded trials in this process, which a client that loops or crashes then ends. Systems and models that are
-   * objects cannot leave it.
+   * Runs recorded trials in this process, so a client that loops or crashes takes it down. Systems and models that are
+   * given as objects need this, because they cannot be sent to a child.
    */
   readonly inProcess?: boolean;
   /** Shows what users' code prints in child processes. */
   readonly showsOutput?: boolean;
 }
 
-export interface TrialOptions extends ChildRun, ConfirmOptions {
+export interface RunnerTrialOptions extends ChildRunOptions, ConfirmOptions {
   /** Gets the trial, and its reruns if there are any. */
   readonly tally: Pick<Tally, 'add'>;
   /** Once this is aborted, the trial does not begin any more. */
@@ -45,8 +50,9 @@ export interface TrialOptions extends ChildRun, ConfirmOptions {
   readonly rank?: number;
   /** Shortens the deadline. */
   readonly limitMs?: number | undefined;
+  /** Adds details of the execution to the summary of an unrecorded simulation. */
   readonly withCourse?: boolean;
-  /** Needs a runner that is `inProcess`. */
+  /** Lets the user drive the trial interactively. Needs a runner that is `inProcess`. */
   readonly byHand?: ReplDriver;
   /** Called before the trial runs a second time. */
   readonly onRerun?: () => void;
@@ -54,42 +60,46 @@ export interface TrialOptions extends ChildRun, ConfirmOptions {
   readonly onComparing?: () => void;
 }
 
-/** For a trial whose outcome is the caller's whole result. */
-export const singleTrial = () => ({ purpose: 'single', tally: new Tally() }) as const;
+/** The options for a trial whose outcome is the caller's whole result. */
+export const createSingleTrialOptions = () => ({ purpose: 'single', tally: new Tally() }) as const;
 
-export type InTurn = <T>(signal: AbortSignal, run: (signal: AbortSignal) => Promise<T>) => Promise<T | null>;
+/** Calls `run` while holding a lock that all machines share. Resolves to null if it was aborted or lost the lock. */
+export type RunExclusively = <T>(signal: AbortSignal, run: (signal: AbortSignal) => Promise<T>) => Promise<T | null>;
 
-interface Waiting extends Pick<TrialOptions, 'signal' | 'closing' | 'rank'> {
+interface WaitingTrial extends Pick<RunnerTrialOptions, 'signal' | 'closing' | 'rank'> {
   readonly isAlone: boolean;
   admit(mayRun: boolean): void;
 }
 
 /** Trials on processes mostly wait, for timeouts and elections. */
 const TRIALS_PER_CORE_MAX = 6;
+/** A trial counts as overloaded if the machine was overloaded for more than this share of its time. */
 const OVERLOADED_SHARE = 0.4;
 
 export class Runner {
-  /** Set while other machines may test an existing cluster too. It runs a trial in its turn, or resolves to null. */
-  inTurn: InTurn = (signal, run) => run(signal);
+  /**
+   * Guards trials on an existing cluster. A queue replaces this default while other machines may test that cluster too.
+   */
+  inTurn: RunExclusively = (signal, run) => run(signal);
   /** How long the last run with `onlyStart` took. */
   startMs: number | undefined;
-  readonly #threads: Threads;
-  readonly #children: Children;
-  readonly #admission: Admission;
+  readonly #threads: TrialThreadPool;
+  readonly #children: TrialProcessPool;
+  readonly #admission: AdmissionControl;
   readonly #comparison = new WorldComparison();
   readonly #inProcess: boolean;
   #stopWatching: (() => void) | undefined;
-  #waiting: Waiting[] = [];
+  #waiting: WaitingTrial[] = [];
   #running = 0;
-  #begun = 0;
+  #startedCount = 0;
   #isExclusive = false;
   #isClosed = false;
   #overloadedMs = 0;
 
   constructor({ max, inProcess = false, showsOutput = false }: RunnerOptions = {}) {
-    this.#threads = new Threads(max ?? availableParallelism());
-    this.#children = new Children(showsOutput);
-    this.#admission = new Admission(max ?? TRIALS_PER_CORE_MAX * availableParallelism());
+    this.#threads = new TrialThreadPool(max ?? availableParallelism());
+    this.#children = new TrialProcessPool(showsOutput);
+    this.#admission = new AdmissionControl(max ?? TRIALS_PER_CORE_MAX * availableParallelism());
     this.#inProcess = inProcess;
   }
 
@@ -99,55 +109,59 @@ export class Runner {
   }
 
   /** Resolves to null if the trial never began, or was stopped without a record or a failure. */
-  async run(spec: CompleteSpec, options: TrialOptions): Promise<TrialSummary | null> {
+  async run(spec: CompleteSpec, options: RunnerTrialOptions): Promise<TrialSummary | null> {
     const { purpose, tally } = options;
-    const ran = await this.#runUntilSettled(spec, options);
-    if (ran === null) return null;
-    const compare = () => this.#comparison.of(spec, ran, (calm) => this.#runAside(calm, options));
-    const ended = await confirmed(spec, ran, options, compare);
-    const trial = { ...ended, purpose, ...(ran.outcome === 'violation' && purpose !== 'seed' && { spec }) };
+    const unconfirmed = await this.#runWithOverloadRetry(spec, options);
+    if (unconfirmed === null) return null;
+    const compare = () =>
+      this.#comparison.compare(spec, unconfirmed, (faultFree) => this.#runAuxiliary(faultFree, options));
+    const checked = await confirmSimulatedFailure(spec, unconfirmed, options, compare);
+    const trial = { ...checked, purpose, ...(unconfirmed.outcome === 'violation' && purpose !== 'seed' && { spec }) };
     tally.add(trial);
     return trial;
   }
 
   /** Runs a trial that only helps to judge another one, and is not recorded. */
-  async #runAside(spec: CompleteSpec, { tally, signal, onComparing }: TrialOptions): Promise<TrialSummary | null> {
+  async #runAuxiliary(
+    spec: CompleteSpec,
+    { tally, signal, onComparing }: RunnerTrialOptions,
+  ): Promise<TrialSummary | null> {
     const isStopped = () => signal?.aborted || this.#isClosed;
     if (isStopped()) return null;
     const { isSelfContained } = traitsOf(spec);
     if (!isSelfContained) onComparing?.();
     const options = { purpose: 'rerun', tally, signal, failFast: true, report: false } as const;
     let trial: TrialSummary | null;
-    if (!this.#inProcess) trial = await this.#runUntilSettled(spec, options);
+    if (!this.#inProcess) trial = await this.#runWithOverloadRetry(spec, options);
     else if (isSelfContained) trial = await simulateUnrecorded(spec, options);
-    else trial = await withScratchStore((store) => this.#runUntilSettled(spec, { ...options, store }));
+    else trial = await withScratchDatabase((store) => this.#runWithOverloadRetry(spec, { ...options, store }));
     if (trial === null || isStopped()) return null;
     tally.add({ ...trial, purpose: 'rerun' });
     return trial;
   }
 
-  async #runUntilSettled(spec: CompleteSpec, options: TrialOptions): Promise<TrialSummary | null> {
+  async #runWithOverloadRetry(spec: CompleteSpec, options: RunnerTrialOptions): Promise<TrialSummary | null> {
     const { isSelfContained, hasRealTime } = traitsOf(spec);
     if (isSelfContained && options.store === undefined && !options.onlyStart)
-      return this.#threads.run(spec, limitOf(spec, options), options.signal, options.withCourse);
+      return this.#threads.run(spec, timeLimitMsOf(spec, options), options.signal, options.withCourse);
     // Trials on an existing cluster would suffer each other's faults.
     const first = await this.#runOnce(spec, options, systemOf(spec).existingCluster !== undefined);
     if (first === null) return null;
     if (!hasRealTime || first.trial.stored?.interrupted) return first.trial;
     // Whatever stopped the trial may also have ended a node.
-    if (first.wasStopped && first.trial.doubt !== undefined) return settled(first.trial, null, options.store);
-    if (!isDoubtful(first.trial, first.hadCompany)) return first.trial;
-    if (spec.byHand) return settled(first.trial, null, options.store);
+    if (first.wasStopped && first.trial.doubt !== undefined) return resolveRerun(first.trial, null, options.store);
+    if (!needsRerunAlone(first.trial, first.ranConcurrently)) return first.trial;
+    if (spec.byHand) return resolveRerun(first.trial, null, options.store);
     options.onRerun?.();
     const alone = await this.#runOnce(spec, { ...options, closing: undefined, rank: -1 }, true);
     if (alone !== null) options.tally.add({ ...alone.trial, purpose: 'rerun' });
-    return settled(first.trial, alone?.trial ?? null, options.store);
+    return resolveRerun(first.trial, alone?.trial ?? null, options.store);
   }
 
   /** Runs a trial to its end and records it. Throws if its process crashed or hung, and left no verdict. */
   async record(
     spec: CompleteSpec,
-    options: TrialOptions & { readonly store: ResultsDatabase },
+    options: RunnerTrialOptions & { readonly store: ResultsDatabase },
   ): Promise<RecordedTrial> {
     const trial = await this.run(spec, options);
     if (trial?.stored === undefined) {
@@ -160,13 +174,13 @@ export class Runner {
   /** For `runSeries`. Recorded trials run one at a time, unless `atOnce` allows more. */
   executor(
     world: WorldKind,
-    options: Omit<TrialOptions, 'tally'>,
-    atOnce = (): number => (options.store ? 1 : Infinity),
-  ): Executor<CompleteSpec> {
+    options: Omit<RunnerTrialOptions, 'tally'>,
+    concurrency = (): number => (options.store ? 1 : Infinity),
+  ): JobExecutor<CompleteSpec> {
     return {
-      capacity: () => Math.min(atOnce(), this.capacity(world)),
+      capacity: () => Math.min(concurrency(), this.capacity(world)),
       run: async (spec, signals) => {
-        // The series adds these to its tally when the job's turn has come.
+        // Only collect the trials, because the series may have to tally them in the order of their jobs.
         const trials: TrialSummary[] = [];
         await this.run(spec, { ...options, ...signals, tally: { add: (trial) => void trials.push(trial) } });
         return trials;
@@ -181,10 +195,14 @@ export class Runner {
     await Promise.all([this.#threads.close(), this.#children.close()]);
   }
 
-  async #runOnce(spec: CompleteSpec, options: TrialOptions, isAlone: boolean) {
+  /**
+   * Waits for admission, runs the trial, and notes the load during it. With `isAlone`, no other trial is admitted
+   * meanwhile.
+   */
+  async #runOnce(spec: CompleteSpec, options: RunnerTrialOptions, isAlone: boolean) {
     this.#stopWatching ??= watchLoad((sample) => {
       if (sample.isOverloaded) this.#overloadedMs += sample.ms;
-      this.#admission.take(sample, this.#running);
+      this.#admission.update(sample, this.#running);
       this.#admitNext();
     });
     const mayRun = await new Promise<boolean>((admit) => {
@@ -194,18 +212,22 @@ export class Runner {
     if (!mayRun) return null;
     const { store, onEvent = () => {} } = options;
     const run = async (signal: AbortSignal) => {
-      const began = performance.now();
-      const overloadedMs = this.#overloadedMs;
-      const begun = this.#begun;
-      const running = this.#running;
+      const startedAt = performance.now();
+      const overloadedMsBefore = this.#overloadedMs;
+      const startedBefore = this.#startedCount;
+      const runningAtStart = this.#running;
       const trial = await (this.#inProcess && store !== undefined
         ? runStored(spec, { ...options, store }, onEvent)
-        : this.#children.run(spec, limitOf(spec, options), { ...options, signal }));
-      if (options.onlyStart) this.startMs = performance.now() - began;
+        : this.#children.run(spec, timeLimitMsOf(spec, options), { ...options, signal }));
+      if (options.onlyStart) this.startMs = performance.now() - startedAt;
       const wasStopped = signal.aborted || this.#isClosed;
       if (wasStopped && store === undefined && !hasFailed(trial)) return null;
-      const overloaded = this.#overloadedMs - overloadedMs > OVERLOADED_SHARE * (performance.now() - began);
-      return { trial: { ...trial, overloaded }, wasStopped, hadCompany: running > 1 || this.#begun > begun };
+      const overloaded = this.#overloadedMs - overloadedMsBefore > OVERLOADED_SHARE * (performance.now() - startedAt);
+      return {
+        trial: { ...trial, overloaded },
+        wasStopped,
+        ranConcurrently: runningAtStart > 1 || this.#startedCount > startedBefore,
+      };
     };
     try {
       const { signal = new AbortController().signal } = options;
@@ -218,15 +240,17 @@ export class Runner {
   }
 
   #admitNext(): void {
-    const isOff = ({ signal, closing }: Waiting) => this.#isClosed || signal?.aborted || closing?.aborted;
-    for (const waiting of this.#waiting.filter(isOff)) waiting.admit(false);
-    this.#waiting = this.#waiting.filter((waiting) => !isOff(waiting)).sort((a, b) => (a.rank ?? 0) - (b.rank ?? 0));
+    const isCancelled = ({ signal, closing }: WaitingTrial) => this.#isClosed || signal?.aborted || closing?.aborted;
+    for (const waiting of this.#waiting.filter(isCancelled)) waiting.admit(false);
+    this.#waiting = this.#waiting
+      .filter((waiting) => !isCancelled(waiting))
+      .sort((a, b) => (a.rank ?? 0) - (b.rank ?? 0));
     for (let [next] = this.#waiting; next !== undefined; [next] = this.#waiting) {
       if (this.#running > 0 && (this.#isExclusive || next.isAlone || this.#running >= this.#admission.limit)) return;
       this.#waiting.shift();
       this.#isExclusive = next.isAlone;
       this.#running++;
-      this.#begun++;
+      this.#startedCount++;
       next.admit(true);
     }
   }
@@ -236,10 +260,10 @@ export class Runner {
 const hasFailed = ({ outcome, ok }: TrialSummary): boolean =>
   outcome === 'violation' || (outcome === 'broken' && ok > 0);
 
-const limitOf = (spec: CompleteSpec, options: TrialOptions): number =>
+const timeLimitMsOf = (spec: CompleteSpec, options: RunnerTrialOptions): number =>
   Math.min(trialTimeLimitMs(spec), options.limitMs ?? Infinity);
 
-/** Lends a runner, and ends its threads and processes afterwards. */
+/** Calls `use` with a new runner, and ends its threads and processes afterwards. */
 export async function withRunner<T>(options: RunnerOptions, use: (runner: Runner) => Promise<T>): Promise<T> {
   const runner = new Runner(options);
   return use(runner).finally(() => runner.close());

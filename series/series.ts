@@ -1,4 +1,11 @@
-/** Hands out the jobs of a series, as many at once as its executor takes, and counts their trials in a tally. */
+/**
+ * The scheduling loop of a series: many trials that get one outcome together, such as a hunt or the reruns of a
+ * failure. It keeps an executor (this machine or a queue) supplied with jobs, and adds their trials to a tally.
+ *
+ * Jobs are numbered as they start. With `inOrder`, results wait in a reorder buffer until all earlier jobs are tallied,
+ * and a trial that ends the series aborts only the later jobs. So the lowest failing seed wins, whichever finishes
+ * first.
+ */
 
 import { setMaxListeners } from 'node:events';
 import { isCounted } from './purposes.ts';
@@ -15,7 +22,7 @@ export interface JobSignals {
 }
 
 /** A job is one trial on this machine, or a batch of seeds on a queue. */
-export interface Executor<Job> {
+export interface JobExecutor<Job> {
   /** How many jobs should be under way at present. */
   capacity(): number;
   /** Resolves to the trials that came to an end, whatever they ran for. */
@@ -26,7 +33,7 @@ export interface SeriesOptions {
   readonly tally: Tally;
   /** The series ends at the first trial for which this holds. */
   readonly endsAt?: (trial: TrialSummary) => boolean;
-  /** The series ends once this holds of the trials that it has counted. */
+  /** The series gives up once this holds, for example because every trial so far was broken. */
   readonly isHopeless?: ((tally: Tally) => boolean) | undefined;
   /**
    * Counts the trials in the order of their jobs, so that the result does not depend on which core or machine was
@@ -44,30 +51,31 @@ export interface SeriesOptions {
   readonly onProgress?: (() => void) | undefined;
 }
 
-const LOOK_EVERY_MS = 250;
+const POLL_INTERVAL_MS = 250;
 
 /** `jobs` is read only when there is room for one more, so it may depend on the tally. */
 export async function runSeries<Job>(
   jobs: Iterable<Job>,
-  executor: Executor<Job>,
+  executor: JobExecutor<Job>,
   options: SeriesOptions,
 ): Promise<Tally> {
   const { tally, endsAt = () => false, inOrder = false, signal } = options;
   const deadline = performance.now() + (options.budgetMs ?? Number.POSITIVE_INFINITY);
-  const waiting = jobs[Symbol.iterator]();
+  const pendingJobs = jobs[Symbol.iterator]();
   const running = new Map<number, AbortController>();
-  const early = new Map<number, readonly TrialSummary[]>();
+  const reorderBuffer = new Map<number, readonly TrialSummary[]>();
   const closing = new AbortController();
   setMaxListeners(0, closing.signal);
-  let begun = 0;
-  let due = 0;
-  let last = Number.POSITIVE_INFINITY;
+  let nextToStart = 0;
+  let nextToTally = 0;
+  let lastWanted = Number.POSITIVE_INFINITY;
 
-  const endAfter = (number: number): void => {
-    last = Math.min(last, number);
-    for (const [other, stop] of running) if (other > number) stop.abort();
+  // Aborts all jobs with a higher number, and starts no more. With -1, it aborts every job.
+  const endAfter = (jobNumber: number): void => {
+    lastWanted = Math.min(lastWanted, jobNumber);
+    for (const [other, stop] of running) if (other > jobNumber) stop.abort();
   };
-  const count = (trials: readonly TrialSummary[]): void => {
+  const tallyTrials = (trials: readonly TrialSummary[]): void => {
     for (const trial of trials) {
       tally.add(trial);
       if (isCounted(trial)) options.onTrial?.(trial);
@@ -76,40 +84,41 @@ export async function runSeries<Job>(
     tally.gaveUp = true;
     endAfter(-1);
   };
-  const take = (number: number, trials: readonly TrialSummary[]): void => {
-    running.delete(number);
-    if (inOrder) early.set(number, trials);
-    else count(trials);
-    const end = trials.findIndex((trial) => isCounted(trial) && endsAt(trial));
-    if (end >= 0 && inOrder) early.set(number, trials.slice(0, end + 1));
-    if (end >= 0) endAfter(inOrder ? number : -1);
-    for (; early.has(due) && due <= last; early.delete(due++)) count(early.get(due) ?? []);
+  const onJobFinished = (jobNumber: number, trials: readonly TrialSummary[]): void => {
+    running.delete(jobNumber);
+    if (inOrder) reorderBuffer.set(jobNumber, trials);
+    else tallyTrials(trials);
+    const endIndex = trials.findIndex((trial) => isCounted(trial) && endsAt(trial));
+    if (endIndex >= 0 && inOrder) reorderBuffer.set(jobNumber, trials.slice(0, endIndex + 1));
+    if (endIndex >= 0) endAfter(inOrder ? jobNumber : -1);
+    for (; reorderBuffer.has(nextToTally) && nextToTally <= lastWanted; reorderBuffer.delete(nextToTally++))
+      tallyTrials(reorderBuffer.get(nextToTally) ?? []);
   };
 
   let wake = (): void => {};
-  const timer = setInterval(() => wake(), LOOK_EVERY_MS);
+  const timer = setInterval(() => wake(), POLL_INTERVAL_MS);
   try {
     await new Promise<void>((resolve, reject) => {
-      const handOut = (): void => {
+      const dispatchJobs = (): void => {
         if (performance.now() >= deadline || signal?.aborted) closing.abort();
         if (signal?.aborted) for (const stop of running.values()) stop.abort();
-        while (begun <= last && !closing.signal.aborted && running.size < executor.capacity()) {
-          if (options.onlyNeeded && running.size + early.size >= tally.missing) break;
-          const { done, value: job } = waiting.next();
+        while (nextToStart <= lastWanted && !closing.signal.aborted && running.size < executor.capacity()) {
+          if (options.onlyNeeded && running.size + reorderBuffer.size >= tally.missing) break;
+          const { done, value: job } = pendingJobs.next();
           if (done) break;
-          const number = begun++;
+          const jobNumber = nextToStart++;
           const stop = new AbortController();
-          running.set(number, stop);
+          running.set(jobNumber, stop);
           executor
             .run(job, { signal: stop.signal, closing: closing.signal })
-            .then((trials) => take(number, trials))
+            .then((trials) => onJobFinished(jobNumber, trials))
             .then(() => wake(), reject);
         }
         if (running.size === 0) resolve();
       };
       wake = () => {
         try {
-          handOut();
+          dispatchJobs();
           options.onProgress?.();
         } catch (error) {
           reject(error);
@@ -122,8 +131,8 @@ export async function runSeries<Job>(
     wake = () => {};
     endAfter(-1);
   }
-  // These ended before their turn, which never came. A violation among them is still final.
-  const uncounted = [...early].sort(([a], [b]) => a - b).flatMap(([, trials]) => trials);
+  // The series ended while these were still in the reorder buffer. A violation among them must not be lost.
+  const uncounted = [...reorderBuffer].sort(([a], [b]) => a - b).flatMap(([, trials]) => trials);
   for (const trial of uncounted.filter(isCounted)) tally.addSurplus(trial);
   tally.interrupted ||= signal?.aborted ?? false;
   return tally;

@@ -1,3 +1,8 @@
+/**
+ * Separates trials that take seconds (real processes, simulated servers) from cheap simulations. Callers size their
+ * budgets and numbers of tries by it.
+ */
+
 import type { CompleteSpec } from '../trial/spec/schema.ts';
 import { trialTraits } from '../trial/spec/traits.ts';
 

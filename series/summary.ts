@@ -1,6 +1,6 @@
 /**
- * What a series needs to know of one trial. It is plain data, because it comes from a thread, a process or another
- * machine.
+ * The summary of one trial: all that a series (a hunt, a shrinking search, a set of reruns) needs to know of it. It is
+ * plain data, because it comes from a thread, a child process or another machine.
  */
 
 import type { Anomaly, CrossWorldResult, Verdict } from '../checker/verdict.ts';
@@ -26,7 +26,7 @@ import { isMissedDeadline } from '../trial/verdict/missed-deadline.ts';
 import { type Oracle, oracleOf } from '../trial/verdict/oracle.ts';
 import { findUnsyncedCuts } from '../trial/verdict/power-cuts.ts';
 import { traitsOf, type WorldKind } from '../world/traits.ts';
-import { shapeAsSymptom } from './alike-anomalies.ts';
+import { normalizeShape } from './alike-anomalies.ts';
 import type { Clues } from './shrink/servers/clues.ts';
 
 /** Why a trial runs. `purposes.ts` explains each. */
@@ -46,9 +46,9 @@ export type Purpose =
 export interface TrialSummary {
   readonly seed: number;
   readonly world: WorldKind;
-  /** The runner sets this. A trial that comes from a queue has none, and is a seed. */
+  /** The runner sets this. A trial that comes from a queue has none, which means 'seed'. */
   readonly purpose?: Purpose;
-  /** The runner adds this to a violation, unless the trial is a seed, which stands for its spec. */
+  /** The runner adds this to a violation, except in a hunt, where the spec can be rebuilt from the seed. */
   readonly spec?: CompleteSpec;
   readonly outcome: TrialOutcome;
   /** The check and the kind of the first anomaly. Null unless the outcome is a violation. */
@@ -56,10 +56,12 @@ export interface TrialSummary {
   readonly shape: string | null;
   /** The kinds of all its anomalies, if it has any. */
   readonly shapes?: readonly string[] | undefined;
+  /** One sentence on what went wrong. */
   readonly summary: string;
   /** Why the trial was broken, undecided or vacuous. */
   readonly reasons: readonly Reason[];
   readonly operations: number;
+  /** How many of the operations succeeded. */
   readonly ok: number;
   /** Its spec lists the operations to run, as after shrinking in the simulator. */
   readonly hasPickedOperations?: boolean;
@@ -75,9 +77,12 @@ export interface TrialSummary {
   readonly differences?: readonly string[] | undefined;
   /** In a rerun: the kinds of faults that had no effect in the recorded trial. */
   readonly idleBefore?: readonly string[] | undefined;
-  /** Set if load or the simulator could explain all that was found. `killed`: by SIGKILL, as when memory runs out. */
+  /**
+   * Set if machine load or the simulator could explain every anomaly. `late`: a missed deadline. `crashed`: a node
+   * crashed. `killed`: a node got SIGKILL, as when memory runs out.
+   */
   readonly doubt?: 'late' | 'crashed' | 'killed' | undefined;
-  /** Set if a simulated program failed without any fault. */
+  /** The result of the cross-check on real processes. Set if a simulated program failed without any fault. */
   readonly worlds?: CrossWorldResult | undefined;
   /** The failure is that of the simulated preflight, which all seeds share. */
   readonly onlyPreflightFailed?: boolean;
@@ -91,13 +96,13 @@ export interface TrialSummary {
   readonly silentNodes?: readonly string[] | undefined;
   /** The methods of a user's client that no operation called. */
   readonly uncalledMethods?: readonly string[] | undefined;
-  /** A trial on processes that failed and is in no store comes whole, as a bundle in base64. */
+  /** The whole record in base64, for a trial on processes that failed and is not in the results database. */
   readonly bundle?: string | undefined;
-  /** Present if the trial is in the user's store. */
+  /** Present if the trial is in the user's results database. */
   readonly stored?: StoredTrial;
-  /** Present on request: what shrinking builds on. */
-  readonly course?: Course;
-  /** This is also the answer to `onlyStart`. */
+  /** Details of a simulated execution, on which shrinking builds. Present if `withCourse` was set. */
+  readonly course?: ExecutionDetails;
+  /** The methods that the client has, and those that succeeded. A run with `onlyStart` reports nothing else. */
   readonly methods?: ClientMethods | undefined;
 }
 
@@ -105,15 +110,15 @@ export type StoredTrial = Pick<TrialResult, 'id' | 'reportPath' | 'reportError' 
 
 export type RecordedTrial = TrialSummary & { readonly stored: StoredTrial };
 
-/** What a running trial tells. */
+/** The events that a running trial emits. `began` carries its id. */
 export type TrialEvent =
   | { readonly began: string }
   | { readonly progress: TrialProgress }
   | { readonly violation: Anomaly }
-  /** The user's code is ending the process. Whoever hears this in that process cannot wait for anything. */
+  /** The user's code is ending the process. A listener in that process must be synchronous. */
   | { readonly fatal: RecordedTrial };
 
-export interface Course
+export interface ExecutionDetails
   extends Pick<DriveResult, 'performed' | 'elections'>,
     Pick<SimulatedTrial, 'loadedFiles' | 'hasOnlyRecordedVariables'> {
   /** When the first anomaly showed, from the start of the clients. */
@@ -122,21 +127,22 @@ export interface Course
   readonly clues?: Clues | undefined;
 }
 
-interface Ran extends Pick<TrialSummary, 'virtualNs' | 'traceHash' | 'marks' | 'methods'> {
+interface FinishedRun extends Pick<TrialSummary, 'virtualNs' | 'traceHash' | 'marks' | 'methods'> {
   readonly verdict: Verdict;
   readonly faults: readonly FaultRecord[];
   /** Read only to describe a violation. */
   readonly recording: { readonly operations: Iterable<Operation> };
 }
 
-export function summaryOf(spec: CompleteSpec, ran: Ran): TrialSummary {
-  const { verdict, faults, virtualNs, traceHash, marks, methods } = ran;
+export function summarizeTrial(spec: CompleteSpec, run: FinishedRun): TrialSummary {
+  const { verdict, faults, virtualNs, traceHash, marks, methods } = run;
   const { outcome, anomalies, statistics } = verdict;
-  // A hunt of simulated programs makes its chases from the faults that were asked for.
-  const isMadeOfOthers = traitsOf(spec).isDeterministic && systemOf(spec).runsPrograms;
+  // For simulated programs, a hunt composes the chase fault from the requested partitions, kills and pauses, so a chase
+  // tests those too.
+  const isChaseComposed = traitsOf(spec).isDeterministic && systemOf(spec).runsPrograms;
   const namesOf = (fault: FaultRecord): string[] => [
     ...namesOfFault(fault),
-    ...(isMadeOfOthers ? listProvedChaseFaults(fault) : []),
+    ...(isChaseComposed ? listProvedChaseFaults(fault) : []),
   ];
   const differences = describeFaultDifferences(spec, faults);
   const idleBefore = listIneffectiveKinds(spec.schedule);
@@ -148,8 +154,8 @@ export function summaryOf(spec: CompleteSpec, ran: Ran): TrialSummary {
     outcome,
     oracle: oracleOf(verdict),
     shape: anomalies[0]?.shape ?? null,
-    ...(anomalies.length > 0 && { shapes: [...new Set(anomalies.map(shapeAsSymptom))] }),
-    summary: sentenceOf(ran, differences),
+    ...(anomalies.length > 0 && { shapes: [...new Set(anomalies.map(normalizeShape))] }),
+    summary: describeResult(run, differences),
     reasons: reasonsOf(verdict),
     operations: statistics.operations,
     ok: statistics.ok,
@@ -158,23 +164,26 @@ export function summaryOf(spec: CompleteSpec, ran: Ran): TrialSummary {
     traceHash,
     marks,
     methods,
-    tested: [spec.workload, ...new Set(effectiveFaults(faults, verdict).flatMap(namesOf))],
+    tested: [spec.workload, ...new Set(findEffectiveFaults(faults, verdict).flatMap(namesOf))],
     peersConnected: verdict.coverage?.peersConnected ?? undefined,
     independentNodes: verdict.coverage?.independentNodes,
     silentNodes: trialTraits(spec).startsFaultFree ? verdict.coverage?.silentNodes : undefined,
     uncalledMethods: verdict.coverage?.uncalledMethods,
-    gaps: gapsOf(spec, verdict),
-    doubt: traitsOf(spec).hasRealTime || trialTraits(spec).isTraced ? doubtOf(verdict) : undefined,
+    gaps: findCoverageGaps(spec, verdict),
+    doubt: traitsOf(spec).hasRealTime || trialTraits(spec).isTraced ? classifyDoubt(verdict) : undefined,
   };
 }
 
-/** Cutting some nodes that synced nothing may pass one trial. It does not show a series where their data is. */
-function effectiveFaults(faults: readonly FaultRecord[], { outcome, coverage }: Verdict): FaultRecord[] {
+/**
+ * The faults that took effect (`bit`). A power cut of nodes that never synced may be enough for one trial to pass. A
+ * series does not count it, because it does not show that their data is on the disk that was cut.
+ */
+function findEffectiveFaults(faults: readonly FaultRecord[], { outcome, coverage }: Verdict): FaultRecord[] {
   const unproved = outcome === 'violation' ? [] : findUnsyncedCuts(faults);
   return markBypassedFaults(faults, coverage).filter((fault) => fault.bit && !unproved.includes(fault));
 }
 
-function sentenceOf({ verdict, recording }: Ran, differences: readonly string[]): string {
+function describeResult({ verdict, recording }: FinishedRun, differences: readonly string[]): string {
   const { outcome, anomalies, reasons } = verdict;
   const [first] = anomalies;
   // The arguments for a wrong answer and for a stall begin with their premises, which say nothing alone.
@@ -185,7 +194,7 @@ function sentenceOf({ verdict, recording }: Ran, differences: readonly string[])
   return first?.argument[0]?.text ?? [...(isClean ? differences : []), ...reasons].slice(0, 3).join('; ');
 }
 
-function gapsOf({ nodes }: CompleteSpec, { outcome, coverage, model }: Verdict): TrialSummary['gaps'] {
+function findCoverageGaps({ nodes }: CompleteSpec, { outcome, coverage, model }: Verdict): TrialSummary['gaps'] {
   if ((outcome !== 'pass' && outcome !== 'vacuous') || coverage === undefined) return undefined;
   // A series adds up silent nodes, methods and connections by itself.
   const rest = {
@@ -198,22 +207,22 @@ function gapsOf({ nodes }: CompleteSpec, { outcome, coverage, model }: Verdict):
   return { uncovered: listCoverageGaps(rest, nodes, model), allowed: coverage.allowedGaps ?? [] };
 }
 
-function doubtOf(verdict: Verdict): TrialSummary['doubt'] {
+function classifyDoubt(verdict: Verdict): TrialSummary['doubt'] {
   const { anomalies } = verdict;
   if (anomalies.length === 0) return hasReason(verdict, 'messages-stalled') ? 'late' : undefined;
-  if (!anomalies.every((one) => one.shape === 'crash' || isMissedDeadline(one))) return undefined;
+  if (!anomalies.every((anomaly) => anomaly.shape === 'crash' || isMissedDeadline(anomaly))) return undefined;
   const crash = anomalies.find(({ shape }) => shape === 'crash');
   if (crash === undefined) return 'late';
   return (crash.facts.detail as { readonly signal?: unknown } | null)?.signal === 'SIGKILL' ? 'killed' : 'crashed';
 }
 
 /** For a trial that came to no verdict, or whose verdict does not count. */
-export function withoutVerdict(
+export function summarizeWithoutVerdict(
   { seed, world }: Pick<TrialSummary, 'seed' | 'world'>,
   outcome: TrialOutcome,
   reason: Reason,
 ): TrialSummary {
-  const nothing = {
+  const emptyFields = {
     oracle: null,
     shape: null,
     operations: 0,
@@ -223,5 +232,5 @@ export function withoutVerdict(
     marks: {},
     tested: [],
   };
-  return { ...nothing, seed, world, outcome, summary: escapeToOneLine(reason.text), reasons: [reason] };
+  return { ...emptyFields, seed, world, outcome, summary: escapeToOneLine(reason.text), reasons: [reason] };
 }

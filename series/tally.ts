@@ -1,4 +1,11 @@
-/** Adds up the trials of a series, whatever they ran for, and decides what the series proves. */
+/**
+ * Adds up the trials of a series (such as a hunt, or the reruns of a failure) and decides its outcome. purposes.ts says
+ * how each trial counts.
+ *
+ * Any violation makes the series a violation. Otherwise a broken or unknown trial decides, and then an interruption. A
+ * pass needs positive evidence: enough conclusive trials, and each requested fault and workload in effect in a trial
+ * that passed. Without that, the series is vacuous.
+ */
 
 import { EXIT_INTERRUPTED, exitCodeOf, worstOf } from '../history/outcome.ts';
 import type { TrialOutcome } from '../history/trial-records.ts';
@@ -6,17 +13,17 @@ import { DEFAULT_FAULTS } from '../trial/spec/schema.ts';
 import { isSameOracle, type Oracle } from '../trial/verdict/oracle.ts';
 import { traitsOf } from '../world/traits.ts';
 import { isEvidence } from './evidence.ts';
-import { Gaps } from './gaps.ts';
+import { CoverageGaps } from './gaps.ts';
 import { effectOf, purposeOf } from './purposes.ts';
 import type { TrialSummary } from './summary.ts';
 
 export interface TallyOptions {
   /** The faults and workloads that were asked for by name. Each must take effect in a trial that passes. */
   readonly asked?: readonly string[] | undefined;
-  /** How many trials must count. Default: one. */
+  /** How many trials must be conclusive (see evidence.ts). Default: one. */
   readonly needed?: number;
-  /** Set if the trials repeat a failure, to the check that found it. */
-  readonly repeats?: Oracle | null;
+  /** If the trials rerun a failure: the check that found it. */
+  readonly originalOracle?: Oracle | null;
   /** Gets every trial too. It is the tally of a command that runs several series. */
   readonly parent?: Tally | undefined;
 }
@@ -30,12 +37,18 @@ export interface Effort {
   readonly wallMs: number;
 }
 
-/** A long hunt may fail thousands of times in the same way. */
+/** How many full records to keep for each kind of anomaly. A long hunt may fail thousands of times in the same way. */
 export const BUNDLES_PER_SHAPE_MAX = 5;
-const IDLE_FAULT = ['fault-without-effect', 'fault-never-happened'];
-const UNSERVED = ['nodes-silent', 'few-succeeded', 'none-succeeded', 'kind-never-succeeded', 'final-read-failed'];
+const INEFFECTIVE_FAULT_REASONS = ['fault-without-effect', 'fault-never-happened'];
+const UNSERVED_REASONS = [
+  'nodes-silent',
+  'few-succeeded',
+  'none-succeeded',
+  'kind-never-succeeded',
+  'final-read-failed',
+];
 /** Harsh faults keep a working program from serving in some seeds, but not in nearly all. */
-const HARDLY = { seedsMin: 3, share: 0.9 };
+const UNSERVED_THRESHOLD = { seedsMin: 3, share: 0.9 };
 
 export class Tally {
   readonly outcomes = { pass: 0, violation: 0, unknown: 0, vacuous: 0, broken: 0 };
@@ -53,8 +66,9 @@ export class Tally {
   ok = 0;
   virtualNs = 0;
   overloaded = 0;
-  /** The trials that are evidence, and among them those that failed like the repeated one. */
+  /** The number of conclusive trials; see evidence.ts. */
   counted = 0;
+  /** The number of trials that failed the same check as the failure that they rerun. */
   same = 0;
   interrupted = false;
   /** The series ended early, because further trials would be broken too. */
@@ -70,24 +84,25 @@ export class Tally {
   readonly stopped: number[] = [];
   /** For each cause of vacuous trials, one of its sentences and their number. */
   readonly vacuous = new Map<string, { readonly text: string; trials: number }>();
+  /** How often each rare state was reached, and in how many trials. */
   readonly marks = new Map<string, { readonly times: number; readonly seeds: number }>();
   /** In how many passes each workload and fault took effect. */
   readonly tested = new Map<string, number>();
   /** The faults that had no effect in some trial. */
   readonly idle = new Set<string>();
-  /** In a hunt on processes: the outcomes of each classic scenario's trials. */
+  /** In a hunt on processes: the outcomes of each standard scenario's trials. */
   readonly classics = new Map<string, readonly TrialOutcome[]>();
   /** In a hunt on processes: the time before its first seed, and what a trial needs to start, recover and be judged. */
   planningMs: number | undefined;
   overheadMs = 0;
-  readonly gaps = new Gaps();
+  readonly gaps = new CoverageGaps();
   /** The simulated seeds that were vacuous because too little succeeded. */
-  #unserved = 0;
+  #unservedSeeds = 0;
   readonly #effective = new Set<string>();
-  readonly #shapes = new Map<string, number>();
+  readonly #countsByShape = new Map<string, number>();
   readonly #options: TallyOptions;
-  readonly #began = performance.now();
-  readonly #usage = process.cpuUsage();
+  readonly #startedAt = performance.now();
+  readonly #cpuUsageAtStart = process.cpuUsage();
 
   constructor(options: TallyOptions = {}) {
     this.#options = options;
@@ -96,7 +111,7 @@ export class Tally {
 
   add(trial: TrialSummary): void {
     this.#options.parent?.add(trial);
-    countUp(this.purposes, purposeOf(trial));
+    increment(this.purposes, purposeOf(trial));
     switch (effectOf(trial)) {
       case 'counts':
         this.#count(trial);
@@ -137,32 +152,33 @@ export class Tally {
     if (trial.overloaded) this.overloaded++;
     this.independentNodes ||= trial.independentNodes === true;
     this.peersConnected ||= trial.peersConnected ?? this.peersConnected;
-    const { repeats = null } = this.#options;
-    const counts = isEvidence(trial, repeats);
-    if (counts) this.counted++;
-    this.gaps.add(trial, counts && outcome !== 'violation');
-    if (isSameOracle(trial.oracle, repeats)) this.same++;
+    const { originalOracle = null } = this.#options;
+    const isConclusive = isEvidence(trial, originalOracle);
+    if (isConclusive) this.counted++;
+    this.gaps.add(trial, isConclusive && outcome !== 'violation');
+    if (isSameOracle(trial.oracle, originalOracle)) this.same++;
     for (const [name, times] of Object.entries(trial.marks)) {
       const sum = this.marks.get(name) ?? { times: 0, seeds: 0 };
       this.marks.set(name, { times: sum.times + times, seeds: sum.seeds + 1 });
     }
     for (const name of trial.tested) {
       this.#effective.add(name);
-      if (outcome === 'pass') countUp(this.tested, name);
+      if (outcome === 'pass') increment(this.tested, name);
     }
     for (const { code, data } of reasons) {
       const name = String(data.name);
-      if (IDLE_FAULT.includes(code) && !trial.idleBefore?.includes(name)) this.idle.add(name);
+      if (INEFFECTIVE_FAULT_REASONS.includes(code) && !trial.idleBefore?.includes(name)) this.idle.add(name);
     }
     if (outcome === 'vacuous') {
       const isSimulatedSeed = traitsOf(trial).isDeterministic && purposeOf(trial) === 'seed';
-      if (isSimulatedSeed && (trial.ok === 0 || reasons.some(({ code }) => UNSERVED.includes(code)))) this.#unserved++;
+      if (isSimulatedSeed && (trial.ok === 0 || reasons.some(({ code }) => UNSERVED_REASONS.includes(code))))
+        this.#unservedSeeds++;
       const { code = '', data, text = '' } = reasons[0] ?? {};
       const cause = this.vacuous.get(`${code} ${data?.name}`) ?? { text: text.slice(0, 300), trials: 0 };
       this.vacuous.set(`${code} ${data?.name}`, { ...cause, trials: cause.trials + 1 });
     } else if (outcome !== 'pass') {
-      const isKept = countUp(this.#shapes, trial.shape ?? outcome) <= BUNDLES_PER_SHAPE_MAX;
-      const kept = isKept ? trial : { ...trial, bundle: undefined };
+      const keepsBundle = increment(this.#countsByShape, trial.shape ?? outcome) <= BUNDLES_PER_SHAPE_MAX;
+      const kept = keepsBundle ? trial : { ...trial, bundle: undefined };
       if (outcome === 'violation') this.finds.set(kept, this.effort);
       else this.spoiled.push(kept);
     }
@@ -170,12 +186,12 @@ export class Tally {
 
   get effort(): Effort {
     // Node 20 cannot measure processor time per thread.
-    const { user, system } = process.cpuUsage(this.#usage);
+    const { user, system } = process.cpuUsage(this.#cpuUsageAtStart);
     const { trials, virtualNs } = this;
-    return { trials, virtualNs, cpuMs: (user + system) / 1000, wallMs: performance.now() - this.#began };
+    return { trials, virtualNs, cpuMs: (user + system) / 1000, wallMs: performance.now() - this.#startedAt };
   }
 
-  /** How many more trials must count. */
+  /** How many more conclusive trials are needed. */
   get missing(): number {
     return Math.max(0, (this.#options.needed ?? 1) - this.counted);
   }
@@ -190,11 +206,15 @@ export class Tally {
   }
 
   /**
-   * In a hunt of both worlds: the simulated part tested next to nothing, which its few other seeds do not make up for.
+   * For a hunt in the simulator and on processes: whether the program served too little in nearly all simulated seeds.
+   * The few seeds on processes do not make up for that.
    */
   get hardlyServed(): boolean {
     const simulated = this.trials - this.onProcesses;
-    return this.onProcesses > 0 && this.#unserved >= Math.max(HARDLY.seedsMin, HARDLY.share * simulated);
+    return (
+      this.onProcesses > 0 &&
+      this.#unservedSeeds >= Math.max(UNSERVED_THRESHOLD.seedsMin, UNSERVED_THRESHOLD.share * simulated)
+    );
   }
 
   get outcome(): TrialOutcome {
@@ -209,7 +229,7 @@ export class Tally {
   }
 }
 
-function countUp(counts: Map<string, number>, name: string): number {
+function increment(counts: Map<string, number>, name: string): number {
   const count = (counts.get(name) ?? 0) + 1;
   counts.set(name, count);
   return count;

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { Command } from 'commander';
 import { EXIT_INTERRUPTED, exitCodeOf } from '../../history/outcome.ts';
 import { openResultsDatabase } from '../../history/store/results-database.ts';
-import { singleTrial } from '../../series/runner.ts';
+import { createSingleTrialOptions } from '../../series/runner.ts';
 import type { TestTarget } from '../../trial/project/project.ts';
 import { COMMAND_NAMES } from '../../trial/repl/commands.ts';
 import { DataFolder } from '../../trial/repl/data-folder.ts';
@@ -74,7 +74,7 @@ function runByHand(spec: CompleteSpec, folder: DataFolder | null, flags: Cluster
   const byHand = new ReplDriver(spec, terminal, folder);
   const began = performance.now();
   return interruptible({ inProcess: true }, async (runner, signal) => {
-    const options = { ...singleTrial(), store, signal, byHand };
+    const options = { ...createSingleTrialOptions(), store, signal, byHand };
     const trial = await runner.record(spec, options).finally(() => terminal.close());
     const ms = Math.round(performance.now() - began);
     printTrial(trial, spec, loadTrialData(store, trial.stored.id), { ...flags, ms }, say);

@@ -12,7 +12,7 @@ import { askedOf, plannedFaults, plannedWorkloads, slowPlanOf, specOfSeed } from
 import type { Hunted } from '../../series/hunt/hunted.ts';
 import { canBeKept, type KeepOptions, type KeptFind, keepFinds } from '../../series/hunt/keep-finds.ts';
 import { chooseWorlds, type HuntParts, NotRepeatable, partOf } from '../../series/hunt/worlds.ts';
-import { isCounted, nameOf, seedsFirst } from '../../series/purposes.ts';
+import { compareCountedFirst, formatTrialName, isCounted } from '../../series/purposes.ts';
 import type { Sender } from '../../series/queue/sender.ts';
 import { Tally } from '../../series/tally.ts';
 import { InputError } from '../../trial/input-error.ts';
@@ -197,8 +197,8 @@ async function huntOne(parts: HuntParts, hunting: Omit<Hunting, 'senders'>): Pro
   try {
     await huntWithProgress(parts, { ...hunting, senders });
     const { effort } = tally;
-    const finds = [...tally.finds.keys()].sort(seedsFirst);
-    const spoiled = tally.spoiled.toSorted(seedsFirst);
+    const finds = [...tally.finds.keys()].sort(compareCountedFirst);
+    const spoiled = tally.spoiled.toSorted(compareCountedFirst);
     const isResumed = senders.some((sender) => sender.isResumed);
     const { kept, error } = await keep({ finds, spoiled }, flags, { parts, tally, runner, signal, cutoff, isResumed });
     const next = rememberEnd(flags, parts.main.bugs, tally);
@@ -243,7 +243,9 @@ async function keep(
   const onProgress = (text: string): void => line.show(() => `shrinking: ${text}`);
   const onStored = ({ find, sentence }: KeptFind): void => {
     if (isSlow && shrinkMs > 0 && find === violations[0] && !flags.quiet)
-      say(`${nameOf(find)}: ${sentence}\nshrinking for up to ${shrinkMs / 1000} s; Ctrl-C keeps what was found\n`);
+      say(
+        `${formatTrialName(find)}: ${sentence}\nshrinking for up to ${shrinkMs / 1000} s; Ctrl-C keeps what was found\n`,
+      );
   };
   try {
     const store = openResultsDatabase(flags.store, 'write');

@@ -15,7 +15,7 @@ import type { HuntLimits } from '../../series/hunt/seeds.ts';
 import { describeLeftOut, describeOmissions, omissionsOf } from '../../series/hunt/untested.ts';
 import { HARDLY_SERVED, type HuntParts, notSimulated, partOf } from '../../series/hunt/worlds.ts';
 import type { KeptTrial } from '../../series/keep.ts';
-import { nameOf, purposeOf } from '../../series/purposes.ts';
+import { formatTrialName, purposeOf } from '../../series/purposes.ts';
 import type { TrialSize } from '../../series/shrink/shrink.ts';
 import type { TrialSummary } from '../../series/summary.ts';
 import type { Effort, Tally } from '../../series/tally.ts';
@@ -133,7 +133,7 @@ export function asText(result: HuntResult, flags: HuntFlags): string {
     );
   for (const find of finds) {
     const stored = kept.find((candidate) => candidate.find === find);
-    lines.push(`  ${nameOf(find)}: ${stored?.sentence ?? describeFinding(find)}`);
+    lines.push(`  ${formatTrialName(find)}: ${stored?.sentence ?? describeFinding(find)}`);
     lines.push(
       ...(stored === undefined
         ? [`    again    ${huntAgain(find, partOf(result, find), flags)}`]
@@ -196,7 +196,7 @@ function spoiledLines({ tally, spoiled, kept: [stored] }: HuntResult, flags: Hun
     const others = alike.filter((other) => purposeOf(other) === purposeOf(one)).length - 1;
     const more = others === 0 ? '' : ` and ${plural(others, 'other')}`;
     return [
-      `  ${nameOf(one)}${more} ended ${one.outcome}: ${escapeToOneLine(one.summary)}`,
+      `  ${formatTrialName(one)}${more} ended ${one.outcome}: ${escapeToOneLine(one.summary)}`,
       ...(shown && stored ? trialLines(stored.trial, flags) : []),
     ];
   });

@@ -6,7 +6,7 @@ import { systemOfTrial, withTested } from '../../reports/tested-system.ts';
 import { plural } from '../../reports/wording.ts';
 import { escapeToOneLine } from '../../runtime/escape-invisible.ts';
 import { ordealCommand } from '../../runtime/shell-quoting.ts';
-import { nameOf, purposeOf } from '../../series/purposes.ts';
+import { formatTrialName, purposeOf } from '../../series/purposes.ts';
 import { chanceToShow, describeCertainty, describeCleanSeeds, type KnownRate } from '../../series/repro/certainty.ts';
 import type { Difference } from '../../series/repro/differences.ts';
 import { hasDrifted } from '../../series/repro/mismatch.ts';
@@ -136,7 +136,7 @@ export function asText(repeated: Repeated): string {
   const now = judged.now === 'pass' ? 'no wrong answer reached a client before the trial ended' : judged.now;
   const reruns = asRecorded === undefined ? wanted : headline(asRecorded, repeated);
   const worse = otherFailure(repeated);
-  const found = worse === undefined ? reruns : `${worse.outcome} in a ${nameOf(worse)}; reruns: ${reruns}`;
+  const found = worse === undefined ? reruns : `${worse.outcome} in a ${formatTrialName(worse)}; reruns: ${reruns}`;
   const isMismatch = repeated.mismatch !== null && repeated.outcome === 'broken';
   const verdict = isMismatch ? `BROKEN: the rerun does not match the record; reruns: ${reruns}` : found;
   const lines = [

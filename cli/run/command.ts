@@ -2,7 +2,7 @@
 
 import { Command } from 'commander';
 import { openResultsDatabase, type ResultsDatabase } from '../../history/store/results-database.ts';
-import { type Runner, singleTrial } from '../../series/runner.ts';
+import { createSingleTrialOptions, type Runner } from '../../series/runner.ts';
 import { runSeries } from '../../series/series.ts';
 import type { RecordedTrial } from '../../series/summary.ts';
 import { Tally } from '../../series/tally.ts';
@@ -107,7 +107,7 @@ async function runOne(
     printTrial(trial, spec, loadTrialData(options.store, trial.stored.id), { ...flags, ms });
   };
   const trial = await runner.record(spec, {
-    ...singleTrial(),
+    ...createSingleTrialOptions(),
     ...options,
     failFast,
     warnsEarly: !quiet,

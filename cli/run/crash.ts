@@ -2,7 +2,7 @@
 
 import { exitCodeOf } from '../../history/outcome.ts';
 import { openResultsDatabase } from '../../history/store/results-database.ts';
-import { endAsBroken, reasonForDeath } from '../../series/fatal-end.ts';
+import { endAsBroken, explainProcessExit } from '../../series/fatal-end.ts';
 import type { CompleteSpec } from '../../trial/spec/schema.ts';
 import { loadTrialData } from '../../trial/trial-report.ts';
 import { complain, say } from '../output/print.ts';
@@ -17,7 +17,7 @@ export interface TrialNote {
 
 /** Stores and prints the trial as broken. Returns the exit code. */
 export function tellCrash(how: string, note: TrialNote | null): number {
-  const reason = reasonForDeath(how);
+  const reason = explainProcessExit(how);
   // The progress line is still open.
   if (process.stderr.isTTY) say('\n');
   const store = note && openResultsDatabase(note.store, 'write');

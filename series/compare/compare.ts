@@ -1,4 +1,7 @@
-/** Sets up the same trial on several systems. All get the same seed, fault schedule and cluster size. */
+/**
+ * Builds the specs for `ordeal compare`, which runs the same trial on several systems. All get the same seed, fault
+ * schedule and cluster size.
+ */
 
 import type { ScheduledFault } from '../../nemesis/scheduling/schedule.ts';
 import { InputError } from '../../trial/input-error.ts';
@@ -13,7 +16,7 @@ import { listSupportedFaults } from '../../trial/spec/supported.ts';
 import { faultsOf } from '../../trial/spec/system-faults.ts';
 
 /** Parses a name such as "redis:wait=1,min-replicas=1". A setting's value may itself contain colons and commas. */
-export function contestantOf(name: string): { readonly system: string; readonly set: OptionValues } {
+export function parseComparedSystem(name: string): { readonly system: string; readonly set: OptionValues } {
   const [, system = name, settings] = /^(.*?)(?::([\w-]+=.*))?$/s.exec(name) ?? [];
   const pairs = (settings ?? '').split(/,(?=[\w-]+=)/).filter((pair) => pair !== '');
   const options = pairs.map((pair) => [pair.slice(0, pair.indexOf('=')), pair.slice(pair.indexOf('=') + 1)]);
@@ -24,16 +27,19 @@ export function contestantOf(name: string): { readonly system: string; readonly 
  * Builds specs that differ only in their system. By default, the only fault cuts off the leader once. That is easy to
  * follow and enough to tell systems apart. Throws InputError if a system does not support the settings.
  */
-export function comparisonSpecs(contestants: readonly SpecFields[], common: Partial<SpecInput>): CompleteSpec[] {
-  const specs = contestants.map((tested) => parseSpec({ ...common, ...tested, faults: [] }));
-  const namings = new Set(specs.map((spec) => systemOf(spec).roles && nodesOf(spec).join()));
-  if (namings.size > 1) throw new InputError('these systems have different roles, so they cannot share a schedule');
-  const [names] = namings;
+export function buildComparisonSpecs(systems: readonly SpecFields[], common: Partial<SpecInput>): CompleteSpec[] {
+  const specs = systems.map((tested) => parseSpec({ ...common, ...tested, faults: [] }));
+  // A schedule names nodes, and a system with roles names its nodes after them.
+  const nodeNameLists = new Set(specs.map((spec) => systemOf(spec).roles && nodesOf(spec).join()));
+  if (nodeNameLists.size > 1)
+    throw new InputError('these systems have different roles, so they cannot share a schedule');
+  const [roleNodeNames] = nodeNameLists;
   const nodes = common.nodes ?? Math.min(...specs.map((spec) => spec.nodes));
-  const faults = sharedFaults(specs, nodes, common.faults ?? (specs.every(canBeCut) ? ['partition'] : []));
+  const faults = findSharedFaults(specs, nodes, common.faults ?? (specs.every(canBePartitioned) ? ['partition'] : []));
   const timeMs = Math.max(...specs.map((spec) => spec.timeMs));
-  let schedule = common.faults === undefined && faults.length > 0 && !names ? [leaderCutOff(timeMs, nodes)] : null;
-  return contestants.map((tested) => {
+  let schedule =
+    common.faults === undefined && faults.length > 0 && !roleNodeNames ? [buildLeaderPartition(timeMs, nodes)] : null;
+  return systems.map((tested) => {
     const spec = parseSpec({
       readers: true,
       bursts: true,
@@ -53,23 +59,25 @@ export function comparisonSpecs(contestants: readonly SpecFields[], common: Part
 }
 
 /** All systems get one schedule, so each fault must take the same parameters on all of them. */
-function sharedFaults(specs: readonly CompleteSpec[], nodes: number, names: readonly string[]): string[] {
-  const isAlike = (name: string): boolean =>
+function findSharedFaults(specs: readonly CompleteSpec[], nodes: number, names: readonly string[]): string[] {
+  const isSameEverywhere = (name: string): boolean =>
     new Set(specs.map((spec) => String(faultsOf(systemOf(spec), spec.world).get(name)?.summary))).size === 1;
-  const unlike = names.find((name) => !isAlike(name));
-  if (unlike !== undefined)
+  const differing = names.find((name) => !isSameEverywhere(name));
+  if (differing !== undefined)
     throw new InputError(
-      `the fault "${unlike}" is not the same on all of these systems, so they cannot share a schedule`,
+      `the fault "${differing}" is not the same on all of these systems, so they cannot share a schedule`,
     );
   if (!names.includes('all')) return [...names];
   const possible = specs.map((spec) => listPossibleFaults({ ...spec, nodes }, names));
-  return (possible[0] ?? []).filter((name) => isAlike(name) && possible.every((list) => list.includes(name)));
+  return (possible[0] ?? []).filter((name) => isSameEverywhere(name) && possible.every((list) => list.includes(name)));
 }
 
-const canBeCut = (spec: CompleteSpec): boolean => listSupportedFaults(systemOf(spec), spec.world).includes('partition');
+const canBePartitioned = (spec: CompleteSpec): boolean =>
+  listSupportedFaults(systemOf(spec), spec.world).includes('partition');
 
 /** Cuts off the leader long enough for the others to elect a new one, even if that takes two attempts. */
-function leaderCutOff(timeMs: number, nodes: number): ScheduledFault {
+function buildLeaderPartition(timeMs: number, nodes: number): ScheduledFault {
   const asked = { shape: 'leader', mode: 'drop', order: nodeNames(nodes) };
-  return { kind: 'partition', at: timeMs * 250_000, durationNs: timeMs * 500_000, asked };
+  const timeNs = timeMs * 1_000_000;
+  return { kind: 'partition', at: timeNs / 4, durationNs: timeNs / 2, asked };
 }

@@ -1,6 +1,7 @@
 /**
- * Runs transactions at each isolation level that a system offers. Each trial is first judged against the promised
- * level. It is then judged against strict serializability, to reveal the anomalies that the promised level permits.
+ * The survey behind `ordeal isolation`: runs Elle's list-append workload at each isolation level that a system offers.
+ * Each history is first checked against the level that the system claims. It is then checked against strict
+ * serializability, to reveal the anomalies that the claimed level permits.
  */
 
 import { join } from 'node:path';
@@ -45,48 +46,52 @@ export interface SurveyOptions {
   readonly onTrial: (system: string, level: string | null) => void;
 }
 
-/** `specs` are those of one system's levels. */
+/** Surveys one system. `specs` holds one spec for each of its isolation levels. */
 export async function surveySystem(specs: readonly CompleteSpec[], options: SurveyOptions): Promise<SurveyedSystem> {
   const { runner, store, signal } = options;
   const { system: name } = specs[0] as CompleteSpec;
   const levels: SurveyedLevel[] = [];
   let title = name;
   for (const spec of specs) {
-    function* seeds(): Generator<CompleteSpec> {
-      for (let which = 0; which < options.trials; which++) {
+    function* seededSpecs(): Generator<CompleteSpec> {
+      for (let offset = 0; offset < options.trials; offset++) {
         options.onTrial(name, levelOf(spec));
-        yield { ...spec, seed: spec.seed + which };
+        yield { ...spec, seed: spec.seed + offset };
       }
     }
-    const ran: TrialSummary[] = [];
+    const summaries: TrialSummary[] = [];
     const tally = new Tally({ needed: options.trials, parent: options.parent });
-    await runSeries(seeds(), runner.executor(spec.world, { purpose: 'single', store }), {
+    await runSeries(seededSpecs(), runner.executor(spec.world, { purpose: 'single', store }), {
       tally,
       signal,
-      onTrial: (trial) => ran.push(trial),
+      onTrial: (trial) => summaries.push(trial),
     });
     const trials: SurveyedTrial[] = [];
-    for (const { stored } of ran) {
+    for (const { stored } of summaries) {
       const data = stored && loadTrialData(store, stored.id);
       if (data)
-        trials.push({ data, strictly: await judge(data.operations, { model: 'list-append', everyKind: true }) });
+        trials.push({ data, strictVerdict: await judge(data.operations, { model: 'list-append', everyKind: true }) });
     }
-    title = trials.map(({ data }) => versionIn(data)).find((version) => version !== null) ?? title;
-    const doubts = ran.flatMap((trial) => trial.reasons.map(({ text }) => text));
-    const reasons = [...new Set([...trials.flatMap(otherFailures), ...doubts])];
-    if (ran.length > 0) levels.push({ ...levelFrom(spec, trials, options.out), outcome: tally.outcome, reasons });
+    title = trials.map(({ data }) => findServerVersion(data)).find((version) => version !== null) ?? title;
+    const reasonTexts = summaries.flatMap((trial) => trial.reasons.map(({ text }) => text));
+    const reasons = [...new Set([...trials.flatMap(describeOtherFailures), ...reasonTexts])];
+    if (summaries.length > 0)
+      levels.push({ ...summarizeLevel(spec, trials, options.out), outcome: tally.outcome, reasons });
   }
   return { name, title, levels };
 }
 
 /** Failures that have nothing to do with isolation. */
-const otherFailures = ({ data }: SurveyedTrial): string[] =>
+const describeOtherFailures = ({ data }: SurveyedTrial): string[] =>
   data.verdict.anomalies
     .filter(({ violation }) => violation !== 'linearizability')
     .map((anomaly) => anomalySentence(data, anomaly));
 
-/** Builds one spec per isolation level, weakest first. The levels take the place of a model and a promise. */
-export function levelSpecs({ model: _model, expect: _expect, ...given }: SpecFields): readonly CompleteSpec[] {
+/**
+ * Builds one spec per isolation level, weakest first. Any `model` or `expect` is ignored, because the level decides
+ * what is checked.
+ */
+export function buildLevelSpecs({ model: _model, expect: _expect, ...given }: SpecFields): readonly CompleteSpec[] {
   const shared = {
     ...{ ...given, workload: 'list-append', clients: CLIENTS, ratePerSecond: 0, faults: [] },
     // There are no faults, so a slow answer only means a busy machine.
@@ -95,60 +100,62 @@ export function levelSpecs({ model: _model, expect: _expect, ...given }: SpecFie
   const levels = listOptionChoices(given).find(({ name }) => name === 'isolation')?.values ?? [];
   if (levels.length === 0) return [parseSpec(shared)];
   const specs = levels.map((isolation) => parseSpec({ ...shared, options: { ...given.options, isolation } }));
-  return specs.sort((a, b) => LEVEL_NAMES.indexOf(promisedBy(b)) - LEVEL_NAMES.indexOf(promisedBy(a)));
+  return specs.sort((a, b) => LEVEL_NAMES.indexOf(claimedLevelOf(b)) - LEVEL_NAMES.indexOf(claimedLevelOf(a)));
 }
 
-const promisedBy = (spec: CompleteSpec): LevelName => systemOf(spec).promises?.isolation ?? 'strict-serializable';
+const claimedLevelOf = (spec: CompleteSpec): LevelName => systemOf(spec).promises?.isolation ?? 'strict-serializable';
 
 const levelOf = ({ options }: CompleteSpec): string | null => (options?.isolation as string | undefined) ?? null;
 
 interface SurveyedTrial {
   readonly data: TrialData;
-  readonly strictly: Verdict;
+  /** The verdict against strict serializability. */
+  readonly strictVerdict: Verdict;
 }
 
-function levelFrom(
+/** Counts the anomalies of one level by kind, and finds the strongest level that held in all of its trials. */
+function summarizeLevel(
   spec: CompleteSpec,
   trials: readonly SurveyedTrial[],
   out: string,
 ): Omit<SurveyedLevel, 'outcome' | 'reasons'> {
-  const promised = promisedBy(spec);
+  const promised = claimedLevelOf(spec);
   const found = new Map<Anomaly['shape'], SurveyFinding>();
-  for (const { data, strictly } of trials)
-    for (const anomaly of strictly.anomalies) {
+  for (const { data, strictVerdict } of trials)
+    for (const anomaly of strictVerdict.anomalies) {
       const { shape: kind } = anomaly;
-      const example = strictly.isolation?.anomalies[Number(anomaly.facts.example)];
+      const example = strictVerdict.isolation?.anomalies[Number(anomaly.facts.example)];
       const before = found.get(kind);
       found.set(kind, {
-        ...(before ?? { kind, ...exampleOf(anomaly, { ...data, verdict: strictly }, spec, out) }),
+        ...(before ?? { kind, ...writeExampleReport(anomaly, { ...data, verdict: strictVerdict }, spec, out) }),
         count: (example?.count ?? 1) + (before?.count ?? 0),
         forbidden: before?.forbidden === true || (example !== undefined && isAtLeast(promised, example.breaks)),
       });
     }
-  const held = trials.map(({ strictly }) => strictly.isolation?.strongest ?? 'none');
+  const held = trials.map(({ strictVerdict }) => strictVerdict.isolation?.strongest ?? 'none');
   return {
     name: levelOf(spec),
     promised,
-    held: held.sort((a, b) => placeOf(b) - placeOf(a))[0] ?? 'none',
+    held: held.sort((a, b) => rankOf(b) - rankOf(a))[0] ?? 'none',
     trials: trials.map(({ data }) => data.trial.id),
-    transactions: trials.reduce((sum, { strictly }) => sum + strictly.statistics.ok, 0),
+    transactions: trials.reduce((sum, { strictVerdict }) => sum + strictVerdict.statistics.ok, 0),
     findings: [...found.values()],
   };
 }
 
 /** Ranks the levels, strongest first. */
-const placeOf = (level: LevelName | 'none'): number =>
+const rankOf = (level: LevelName | 'none'): number =>
   level === 'none' ? LEVEL_NAMES.length : LEVEL_NAMES.indexOf(level);
 
 /** Writes a report about this anomaly alone. */
-function exampleOf(
+function writeExampleReport(
   anomaly: Anomaly,
   data: TrialData,
   spec: CompleteSpec,
   out: string,
 ): Pick<SurveyFinding, 'sentence' | 'report'> {
   const report = `reports/${[spec.system, levelOf(spec) ?? 'all', anomaly.shape].join('-').replace(/[^\w-]/g, '-')}.html`;
-  const about: TrialData = {
+  const exampleData: TrialData = {
     ...data,
     verdict: { ...data.verdict, anomalies: [anomaly] },
     trial: { ...data.trial, outcome: 'violation', exitCode: exitCodeOf('violation') },
@@ -157,12 +164,12 @@ function exampleOf(
       .filter(({ name }) => name === 'check')
       .map((command) => ({ ...command, command: command.command.replace(/ --expect \S+/, ''), expect: null })),
   };
-  writeAtomically(join(out, report), renderReport(about), 'give --out another directory');
-  return { sentence: anomalySentence(about, anomaly), report };
+  writeAtomically(join(out, report), renderReport(exampleData), 'give --out another directory');
+  return { sentence: anomalySentence(exampleData, anomaly), report };
 }
 
 /** The name and version that the server logs at startup. */
-function versionIn({ logs, trial }: TrialData): string | null {
+function findServerVersion({ logs, trial }: TrialData): string | null {
   const version = new RegExp(`\\b(${trial.system}\\w*) (\\d+(?:\\.\\d+)+)`, 'i');
   for (const { text } of logs) {
     const [, name, number] = version.exec(text) ?? [];

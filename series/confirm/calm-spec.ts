@@ -1,15 +1,19 @@
-/** The trials without faults in which the two worlds are compared. */
+/**
+ * Derives the fault-free version of a trial. It is used to compare how a program behaves in the simulator and on real
+ * processes.
+ */
 
 import { systemOf } from '../../trial/spec/definitions.ts';
 import type { CompleteSpec } from '../../trial/spec/schema.ts';
 import { parseSpec } from '../../trial/spec/spec.ts';
 
 /** The same seed and clients, without the nemesis and without the simulator's own faults. It prints no logs. */
-export function calmSpec(spec: CompleteSpec, changes: Partial<CompleteSpec> = {}): CompleteSpec {
-  // A system file's options are its own, whatever their names.
+export function buildFaultFreeSpec(spec: CompleteSpec, changes: Partial<CompleteSpec> = {}): CompleteSpec {
+  // Only for Maelstrom programs do the log-* options print logs. In a user's system file they may mean anything, and
+  // stay.
   const printsLogs = (name: string) => systemOf(spec).runsPrograms && name.startsWith('log-');
   const options = Object.fromEntries(Object.entries(spec.options ?? {}).filter(([name]) => !printsLogs(name)));
   return parseSpec({ ...spec, options, faults: [], schedule: [], simulation: undefined, ...changes });
 }
 
-export const isCalm = ({ schedule, simulation }: CompleteSpec): boolean => schedule.length === 0 && !simulation;
+export const isFaultFree = ({ schedule, simulation }: CompleteSpec): boolean => schedule.length === 0 && !simulation;

@@ -1,8 +1,13 @@
 /**
- * Keeps the simulator's own mistakes from being blamed on a program. A simulated failure that needs no fault is tried
- * on real processes. A clean run there proves little, because a bug may need a rare order of messages or threads. So
- * the accusation is withdrawn only if nothing about it is rare: every calm seed fails. A contradiction among answers is
- * never withdrawn.
+ * Keeps the simulator's own mistakes from being blamed on a program, by comparing the two worlds: the simulator and
+ * real processes. The runner calls this when a simulated program or server shows a violation.
+ *
+ * 1. Simulate the trial again without faults. If the failure needs faults, it stands and nothing is compared.
+ * 2. Run the fault-free trial on real processes. If it fails there too, the worlds agree.
+ * 3. A clean run there proves little, because a bug may need a rare order of messages or threads. So the violation is
+ *    withdrawn only if it is not rare: several further fault-free seeds must all fail in the simulator.
+ *
+ * Only a crash or a missed deadline (a trial with `doubt`) can be withdrawn. An inconsistent history never is.
  */
 
 import type { CrossWorldResult } from '../../checker/verdict.ts';
@@ -13,91 +18,104 @@ import type { CompleteSpec } from '../../trial/spec/schema.ts';
 import { isSameOracle } from '../../trial/verdict/oracle.ts';
 import { isEvidence } from '../evidence.ts';
 import type { TrialSummary } from '../summary.ts';
-import { calmSpec, isCalm } from './calm-spec.ts';
+import { buildFaultFreeSpec, isFaultFree } from './calm-spec.ts';
 
-/** Resolves to null if the trial was stopped. */
-export type RunAside = (spec: CompleteSpec) => Promise<TrialSummary | null>;
+/** Runs an unrecorded trial for the comparison. Resolves to null if it was stopped. */
+export type RunAuxiliaryTrial = (spec: CompleteSpec) => Promise<TrialSummary | null>;
 
-export const CALM_SEEDS = 5;
-/** Somebody waits for these in real time. */
+export const FAULT_FREE_SEEDS = 5;
+/** Limits for the trial on real processes, for which the user waits in real time. */
 const TIME_MAX_MS = 15_000;
 const RECOVERY_MAX_MS = 10_000;
 
 export class WorldComparison {
-  /** A hunt may meet one failure in every seed, so each kind of failure of a program goes to processes only once. */
-  readonly #known = new Map<string, CrossWorldResult>();
-  /** Contradictions of servers that have needed faults. No comparison would withdraw them, and each takes seconds. */
-  readonly #needFaults = new Set<string>();
-  #latest: Promise<unknown> = Promise.resolve();
+  /**
+   * Results by kind of failure. A hunt may hit the same failure in every seed, so each kind runs on processes only
+   * once.
+   */
+  readonly #resultsByKind = new Map<string, CrossWorldResult>();
+  /**
+   * Kinds of consistency violation in servers that turned out to need faults. They are not compared again: no
+   * comparison would withdraw them, and each takes seconds.
+   */
+  readonly #kindsNeedingFaults = new Set<string>();
+  #queueTail: Promise<unknown> = Promise.resolve();
 
-  /** Undefined if the failure did not show without faults. Comparisons take turns, to learn from each other. */
-  of(spec: CompleteSpec, failed: TrialSummary, run: RunAside): Promise<CrossWorldResult | undefined> {
-    const result = this.#latest.then(() => this.#compare(spec, failed, run));
-    this.#latest = result.catch(() => {});
+  /**
+   * Resolves to undefined if the failure needs faults. Comparisons run one at a time, so that each can use the cached
+   * results of earlier ones.
+   */
+  compare(spec: CompleteSpec, failed: TrialSummary, run: RunAuxiliaryTrial): Promise<CrossWorldResult | undefined> {
+    const result = this.#queueTail.then(() => this.#compare(spec, failed, run));
+    this.#queueTail = result.catch(() => {});
     return result;
   }
 
-  async #compare(spec: CompleteSpec, failed: TrialSummary, run: RunAside): Promise<CrossWorldResult | undefined> {
+  async #compare(
+    spec: CompleteSpec,
+    failed: TrialSummary,
+    run: RunAuxiliaryTrial,
+  ): Promise<CrossWorldResult | undefined> {
     const { system, options, workload, model, expect } = spec;
     // Only the simulator asks nodes for their state.
     if (failed.oracle?.violation === 'invariant' && options?.['raft-state']) return undefined;
     const kind = JSON.stringify([system, options, workload, model, expect, failed.oracle, failed.doubt]);
-    const known = this.#known.get(kind);
-    if (this.#needFaults.has(kind) && !isCalm(spec)) return undefined;
-    const calm = isCalm(spec) ? failed : await run(calmSpec(spec));
-    if (calm === null) return known?.withdrawn ? known : undefined;
-    if (!isAlike(calm, failed)) {
-      if (systemOf(spec).runsServers && failed.doubt === undefined) this.#needFaults.add(kind);
+    const cached = this.#resultsByKind.get(kind);
+    if (this.#kindsNeedingFaults.has(kind) && !isFaultFree(spec)) return undefined;
+    const faultFree = isFaultFree(spec) ? failed : await run(buildFaultFreeSpec(spec));
+    if (faultFree === null) return cached?.withdrawn ? cached : undefined;
+    if (!failsSameCheck(faultFree, failed)) {
+      if (systemOf(spec).runsServers && failed.doubt === undefined) this.#kindsNeedingFaults.add(kind);
       return undefined;
     }
-    const worlds = known ?? (await tryOnProcesses(spec, failed, run));
-    if (worlds === null) return undecided('the comparison was stopped');
-    this.#known.set(kind, worlds);
+    const worlds = cached ?? (await tryOnProcesses(spec, failed, run));
+    if (worlds === null) return buildUndecidedResult('the comparison was stopped');
+    this.#resultsByKind.set(kind, worlds);
     return worlds;
   }
 }
 
-const isAlike = (one: TrialSummary, other: TrialSummary): boolean =>
-  isSameOracle(one.oracle, other.oracle) && one.doubt === other.doubt;
+const failsSameCheck = (trial: TrialSummary, other: TrialSummary): boolean =>
+  isSameOracle(trial.oracle, other.oracle) && trial.doubt === other.doubt;
 
-/** Null if it was stopped. */
+/** Performs steps 2 and 3. Resolves to null if a trial was stopped. */
 async function tryOnProcesses(
   spec: CompleteSpec,
   failed: TrialSummary,
-  run: RunAside,
+  run: RunAuxiliaryTrial,
 ): Promise<CrossWorldResult | null> {
   const timeMs = Math.min(spec.timeMs, TIME_MAX_MS);
   // A slow server that got less time would seem to fail on processes too.
   const recoveryMs = systemOf(spec).runsServers ? spec.recoveryMs : Math.min(spec.recoveryMs, RECOVERY_MAX_MS);
-  const real = await run(calmSpec(spec, { world: 'processes', timeMs, recoveryMs }));
-  if (real === null) return null;
-  if (isSameOracle(real.oracle, failed.oracle)) {
-    const waited = real.doubt === 'late' ? `, where Ordeal waited ${recoveryMs / 1000} s` : '';
+  const realTrial = await run(buildFaultFreeSpec(spec, { world: 'processes', timeMs, recoveryMs }));
+  if (realTrial === null) return null;
+  if (isSameOracle(realTrial.oracle, failed.oracle)) {
+    const waited = realTrial.doubt === 'late' ? `, where Ordeal waited ${recoveryMs / 1000} s` : '';
     return { agree: true, withdrawn: false, text: `It needs no fault, and shows on real processes too${waited}.` };
   }
-  if (real.outcome === 'violation' || !isEvidence(real, failed.oracle))
-    return undecided(`a trial there ended as ${real.outcome} (${shortened(real.summary, 200)})`);
+  if (realTrial.outcome === 'violation' || !isEvidence(realTrial, failed.oracle))
+    return buildUndecidedResult(`a trial there ended as ${realTrial.outcome} (${shortened(realTrial.summary, 200)})`);
 
-  const clean = `a trial of ${timeMs / 1000} s on real processes`;
-  const stands = {
+  const cleanTrialText = `a trial of ${timeMs / 1000} s on real processes`;
+  const upheld = {
     agree: false,
     withdrawn: false,
     text:
-      `The worlds disagree: it needs no fault, but did not show in ${clean}. ` +
+      `The worlds disagree: it needs no fault, but did not show in ${cleanTrialText}. ` +
       'It may need a rare order of messages or threads, or timing that only the simulator has.',
   };
-  if (failed.doubt === undefined) return stands;
-  for (let step = 1; step <= CALM_SEEDS; step++) {
-    const other = await run(calmSpec(spec, { timeMs, seed: (spec.seed + step) % (SEED_MAX + 1) }));
+  if (failed.doubt === undefined) return upheld;
+  for (let step = 1; step <= FAULT_FREE_SEEDS; step++) {
+    const other = await run(buildFaultFreeSpec(spec, { timeMs, seed: (spec.seed + step) % (SEED_MAX + 1) }));
     if (other === null) return null;
     // All seeds share one preflight, so its failure says nothing about how rare it is.
-    if (!isAlike(other, failed) || other.onlyPreflightFailed) return stands;
+    if (!failsSameCheck(other, failed) || other.onlyPreflightFailed) return upheld;
   }
-  const text = `The worlds disagree: ${CALM_SEEDS} of ${CALM_SEEDS} simulated seeds fail without faults, but ${clean} does not.`;
+  const text = `The worlds disagree: ${FAULT_FREE_SEEDS} of ${FAULT_FREE_SEEDS} simulated seeds fail without faults, but ${cleanTrialText} does not.`;
   return { agree: false, withdrawn: true, text };
 }
 
-const undecided = (why: string): CrossWorldResult => ({
+const buildUndecidedResult = (why: string): CrossWorldResult => ({
   agree: null,
   withdrawn: false,
   text: `It needs no fault. Whether real processes have it is not known: ${why}.`,

@@ -1,4 +1,8 @@
-/** Decides which failures of simulated programs and servers are compared with real processes. */
+/**
+ * Decides whether a violation of a simulated program or server must be cross-checked on real processes, in case the
+ * simulator caused it. The runner passes every trial through here. The check itself is in compare-worlds.ts, and its
+ * result is the trial's `worlds` field.
+ */
 
 import type { ResultsDatabase } from '../../history/store/results-database.ts';
 import type { CompleteSpec } from '../../trial/spec/schema.ts';
@@ -6,41 +10,45 @@ import { trialTraits } from '../../trial/spec/traits.ts';
 import { parseStoredVerdict } from '../../trial/stored.ts';
 import { effectOf } from '../purposes.ts';
 import type { Purpose, TrialSummary } from '../summary.ts';
-import { withWorlds } from './revise.ts';
+import { applyWorldComparison } from './revise.ts';
 
-type Earlier = Pick<TrialSummary, 'traceHash' | 'worlds'>;
+type EarlierRun = Pick<TrialSummary, 'traceHash' | 'worlds'>;
 
 export interface ConfirmOptions {
   readonly purpose: Purpose;
-  /** An earlier run of this trial that is in no store. */
-  readonly earlier?: Earlier;
+  /** An earlier run of this trial that is not in the results database. */
+  readonly earlier?: EarlierRun;
 }
 
-interface Recording {
+interface RecordingOptions {
   readonly store?: ResultsDatabase | undefined;
   readonly origin?: { readonly repeatOf?: unknown } | undefined;
 }
 
-/** Trials for the other purposes look for a failure that is known already. */
-const DISCOVERING: readonly Purpose[] = ['seed', 'single', 'probe', 'baseline'];
+/** The purposes of trials that can discover a failure. All others look for one that is known already. */
+const DISCOVERY_PURPOSES: readonly Purpose[] = ['seed', 'single', 'probe', 'baseline'];
 
-export async function confirmed(
+/**
+ * Returns the trial with the result of the comparison, which may withdraw its violation. Trials that need none are
+ * returned unchanged.
+ */
+export async function confirmSimulatedFailure(
   spec: CompleteSpec,
   trial: TrialSummary,
-  options: ConfirmOptions & Recording,
+  options: ConfirmOptions & RecordingOptions,
   compare: () => Promise<TrialSummary['worlds']>,
 ): Promise<TrialSummary> {
   if (trial.outcome !== 'violation' || !trialTraits(spec).isTraced) return trial;
-  const { purpose, store, origin, earlier = storedRun(store, origin?.repeatOf) } = options;
-  const isNew = DISCOVERING.includes(purpose) && effectOf({ ...trial, purpose }) !== 'none';
+  const { purpose, store, origin, earlier = findStoredRun(store, origin?.repeatOf) } = options;
+  const isNew = DISCOVERY_PURPOSES.includes(purpose) && effectOf({ ...trial, purpose }) !== 'none';
   let worlds: TrialSummary['worlds'];
   // Processes may behave differently each time, but the same trace must get the same verdict.
   if (earlier?.traceHash === trial.traceHash) worlds = earlier.worlds;
   else if (isNew || earlier?.worlds?.withdrawn) worlds = await compare();
-  return worlds === undefined ? trial : withWorlds(trial, worlds, store);
+  return worlds === undefined ? trial : applyWorldComparison(trial, worlds, store);
 }
 
-function storedRun(store: ResultsDatabase | undefined, id: unknown): Earlier | undefined {
+function findStoredRun(store: ResultsDatabase | undefined, id: unknown): EarlierRun | undefined {
   const row = typeof id === 'string' ? store?.getTrial(id) : undefined;
   return row?.verdict ? { traceHash: row.traceHash, worlds: parseStoredVerdict(row).worlds } : undefined;
 }

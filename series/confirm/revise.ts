@@ -1,4 +1,8 @@
-/** Changes a trial's result after further trials, in the store and its report too. */
+/**
+ * Revises a trial's verdict after further runs have cast doubt on it, for example a rerun on an idle machine. Each
+ * function returns the new summary. If the trial is stored, it also updates the results database and rewrites the
+ * report.
+ */
 
 import type { CrossWorldResult, Verdict } from '../../checker/verdict.ts';
 import { because, buildVerdictReasons, type Reason } from '../../history/reasons/reason.ts';
@@ -6,12 +10,16 @@ import type { ResultsDatabase } from '../../history/store/results-database.ts';
 import { shortened } from '../../reports/wording.ts';
 import { parseStoredVerdict } from '../../trial/stored.ts';
 import { writeReport } from '../../trial/trial-report.ts';
-import { type TrialSummary, withoutVerdict } from '../summary.ts';
+import { summarizeWithoutVerdict, type TrialSummary } from '../summary.ts';
 
-/** Takes back the accusation. The trial is then undecided, and never a pass. */
-export function withdrawn(trial: TrialSummary, reason: Reason, store: ResultsDatabase | undefined): TrialSummary {
+/** Withdraws a violation. The outcome becomes unknown, never a pass. */
+export function withdrawViolation(
+  trial: TrialSummary,
+  reason: Reason,
+  store: ResultsDatabase | undefined,
+): TrialSummary {
   const { operations, ok, virtualNs, traceHash, overloaded, stored, worlds } = trial;
-  const kept = {
+  const keptFields = {
     operations,
     ok,
     virtualNs,
@@ -21,27 +29,35 @@ export function withdrawn(trial: TrialSummary, reason: Reason, store: ResultsDat
     ...(worlds && { worlds }),
   };
   const changes = { ...buildVerdictReasons([reason]), anomalies: [], keys: [], valid: 'unknown' } as const;
-  return saved({ ...withoutVerdict(trial, 'unknown', reason), ...kept }, store, changes);
+  return saveRevision({ ...summarizeWithoutVerdict(trial, 'unknown', reason), ...keptFields }, store, changes);
 }
 
-export function withWorlds(
+/**
+ * Attaches the result of comparing the simulator with real processes, and withdraws the violation if that result says
+ * so.
+ */
+export function applyWorldComparison(
   trial: TrialSummary,
   worlds: CrossWorldResult,
   store: ResultsDatabase | undefined,
 ): TrialSummary {
   const compared = { ...trial, worlds };
-  if (!worlds.withdrawn) return saved(compared, store);
+  if (!worlds.withdrawn) return saveRevision(compared, store);
   const failure = shortened(trial.summary, 400);
-  return withdrawn(compared, because('worlds-disagree', { name: trial.shape ?? '', failure }), store);
+  return withdrawViolation(compared, because('worlds-disagree', { name: trial.shape ?? '', failure }), store);
 }
 
-/** Adds to the stored verdict, whose outcome stays. */
-export function withReason(trial: TrialSummary, reason: Reason, store: ResultsDatabase): TrialSummary {
+/** Adds a reason to the stored verdict, without changing its outcome. */
+export function addReason(trial: TrialSummary, reason: Reason, store: ResultsDatabase): TrialSummary {
   const reasons = [reason, ...trial.reasons];
-  return saved({ ...trial, reasons }, store, buildVerdictReasons(reasons));
+  return saveRevision({ ...trial, reasons }, store, buildVerdictReasons(reasons));
 }
 
-function saved(trial: TrialSummary, store: ResultsDatabase | undefined, changes: Partial<Verdict> = {}): TrialSummary {
+function saveRevision(
+  trial: TrialSummary,
+  store: ResultsDatabase | undefined,
+  changes: Partial<Verdict> = {},
+): TrialSummary {
   const { stored, outcome, worlds } = trial;
   if (stored === undefined || store === undefined) return trial;
   const verdict = { ...parseStoredVerdict(store.getTrial(stored.id)), ...changes, outcome, ...(worlds && { worlds }) };

@@ -1,4 +1,10 @@
-/** Runs a corpus entry. A fixed bug must not come back, and a planted bug must still be caught. */
+/**
+ * Runs one entry of the corpus, the project's regression tests, for `ordeal corpus run` and nightly runs. An entry is
+ * the spec of a past failure, and is tried several times with small variations.
+ *
+ * An ordinary entry passes if no try fails. An entry with a planted bug (`spec.bugs`) tests Ordeal's checkers instead,
+ * and passes only if the bug is still caught.
+ */
 
 import type { ResultsDatabase } from '../../history/store/results-database.ts';
 import { discardTrials } from '../../history/store/results-folder.ts';
@@ -11,7 +17,7 @@ import { trialTraits } from '../../trial/spec/traits.ts';
 import { describeOracle } from '../../trial/verdict/oracle.ts';
 import { traitsOf } from '../../world/traits.ts';
 import { isEvidence } from '../evidence.ts';
-import { seedsFirst } from '../purposes.ts';
+import { compareCountedFirst } from '../purposes.ts';
 import { type Difference, differencesOf } from '../repro/differences.ts';
 import { nearbyFailure, untilNeighboursCount } from '../repro/nearby-failure.ts';
 import { untilCounted } from '../repro/repeat.ts';
@@ -19,12 +25,20 @@ import type { Runner } from '../runner.ts';
 import { runSeries } from '../series.ts';
 import type { StoredTrial, TrialSummary } from '../summary.ts';
 import { Tally } from '../tally.ts';
-import type { CorpusEntry, Tries } from './corpus.ts';
-import { failoverMsOf, fittedSpec, formerFailoverMs, NEARBY_SEEDS, neighbourOf, tryOnProcesses } from './fit-entry.ts';
+import type { CorpusEntry, TryRange } from './corpus.ts';
+import {
+  buildNeighbourSpec,
+  buildProcessTrySpec,
+  findRecordedFailoverMs,
+  fitSpecToFailover,
+  measureFailoverMs,
+  NEARBY_SEEDS,
+} from './fit-entry.ts';
 
 export interface CheckedEntry {
   /** A planted bug that is no longer caught is `broken`: the harness has become weaker. */
   readonly outcome: TrialOutcome;
+  /** Set if a planted bug was not caught. */
   readonly isMissed?: boolean;
   readonly sentence: string;
   /** What the runs that passed have not covered. */
@@ -35,60 +49,62 @@ export interface CheckedEntry {
   readonly trial: StoredTrial | null;
 }
 
-export interface CheckOptions {
+export interface CheckEntryOptions {
   readonly runner: Runner;
   /** Called only if a run has to be stored. */
   readonly store: () => ResultsDatabase;
   readonly signal?: AbortSignal;
   /** Default: all tries. */
-  readonly part?: Tries | undefined;
+  readonly part?: TryRange | undefined;
 }
 
-export async function checkEntry(entry: CorpusEntry, options: CheckOptions): Promise<CheckedEntry> {
-  const { spec, software: before } = entry;
+export async function checkEntry(entry: CorpusEntry, options: CheckEntryOptions): Promise<CheckedEntry> {
+  const { spec, software: recordedSoftware } = entry;
   let differences: Difference[] = [];
   const checked = await runEntry(entry, options, ({ seed, course, traceHash }) => {
     if (seed !== spec.seed || course?.loadedFiles === undefined) return;
     const { software } = fingerprintSoftware(spec, course.loadedFiles);
-    differences = differencesOf(spec, before, { ...course, software, traceHash });
+    differences = differencesOf(spec, recordedSoftware, { ...course, software, traceHash });
   });
   return differences.length === 0 ? checked : { ...checked, differences };
 }
 
 type OnTrial = (trial: TrialSummary) => void;
 
-async function runEntry(entry: CorpusEntry, options: CheckOptions, onTrial: OnTrial): Promise<CheckedEntry> {
+async function runEntry(entry: CorpusEntry, options: CheckEntryOptions, onTrial: OnTrial): Promise<CheckedEntry> {
   const { spec, name, oracle } = entry;
   const { isDeterministic: repeats } = traitsOf(spec);
   const isPlanted = spec.bugs.length > 0;
-  const told = (outcome: TrialOutcome, sentence: string): CheckedEntry => ({ outcome, sentence, trial: null });
-  const missed = (how: string): CheckedEntry => ({
-    ...told('broken', `${name} is not found any more${how}`),
+  const buildResult = (outcome: TrialOutcome, sentence: string): CheckedEntry => ({ outcome, sentence, trial: null });
+  const buildMissedResult = (detail: string): CheckedEntry => ({
+    ...buildResult('broken', `${name} is not found any more${detail}`),
     isMissed: true,
   });
-  const caught = told('pass', 'it is still caught');
-  const interrupted = told('unknown', `${name} was interrupted`);
+  const caught = buildResult('pass', 'it is still caught');
+  const interrupted = buildResult('unknown', `${name} was interrupted`);
   if (isPlanted && repeats) {
     const { isAlike, tally } = await nearbyFailure(spec, oracle, options.runner, { signal: options.signal });
     if (isAlike || tally.interrupted) return isAlike ? caught : interrupted;
-    return missed(
+    return buildMissedResult(
       `: no seed from ${spec.seed} to ${spec.seed + NEARBY_SEEDS - 1} fails by ${describeOracle(oracle)} or an invariant`,
     );
   }
   const { part = { from: 0, count: entry.tries ?? 1 } } = options;
   const { tally, bad, fitted } = await (repeats
-    ? simulated(entry, part, options, onTrial)
-    : onProcesses(entry, part, options));
+    ? runSimulatedTries(entry, part, options, onTrial)
+    : runTriesOnProcesses(entry, part, options));
   const { outcome } = tally;
   const trial = bad?.stored ?? null;
   if (bad?.oracle == null) {
     if (tally.interrupted) return interrupted;
     const runs = plural(tally.counted, repeats ? 'seed' : 'run');
-    if (outcome === 'pass' && isPlanted) return missed(` in ${runs}`);
-    const pace = fitted === spec ? '' : `, with its times scaled by ${(fitted.timeMs / spec.timeMs).toFixed(2)}`;
-    if (outcome === 'pass') return { ...told('pass', `not seen in ${runs}${pace}`), gaps: tally.gaps.shared };
-    const few = outcome === 'vacuous' ? `${tally.counted} of ${plural(tally.trials, 'run')} proved something: ` : '';
-    return { outcome, sentence: `${name} could not be checked: ${few}${bad?.summary ?? outcome}`, trial };
+    if (outcome === 'pass' && isPlanted) return buildMissedResult(` in ${runs}`);
+    const scalingNote = fitted === spec ? '' : `, with its times scaled by ${(fitted.timeMs / spec.timeMs).toFixed(2)}`;
+    if (outcome === 'pass')
+      return { ...buildResult('pass', `not seen in ${runs}${scalingNote}`), gaps: tally.gaps.shared };
+    const evidenceNote =
+      outcome === 'vacuous' ? `${tally.counted} of ${plural(tally.trials, 'run')} proved something: ` : '';
+    return { outcome, sentence: `${name} could not be checked: ${evidenceNote}${bad?.summary ?? outcome}`, trial };
   }
   if (!isPlanted)
     return {
@@ -100,62 +116,77 @@ async function runEntry(entry: CorpusEntry, options: CheckOptions, onTrial: OnTr
   return caught;
 }
 
-const isBad = ({ outcome }: TrialSummary): boolean => outcome !== 'pass' && outcome !== 'vacuous';
+const isFailure = ({ outcome }: TrialSummary): boolean => outcome !== 'pass' && outcome !== 'vacuous';
 
-/** The first try is the recorded trial itself. The others hunt near it, at the pace of today's program. */
-async function simulated(entry: CorpusEntry, { from, count }: Tries, options: CheckOptions, onTrial: OnTrial) {
+/**
+ * Try 0 is the recorded trial itself. The others vary its seed and times, scaled to the program's current election
+ * timeout. In the result, `bad` is the run that explains why the entry did not pass.
+ */
+async function runSimulatedTries(
+  entry: CorpusEntry,
+  { from, count }: TryRange,
+  options: CheckEntryOptions,
+  onTrial: OnTrial,
+) {
   const { runner, store, signal } = options;
   const { spec, oracle } = entry;
   const { simulatesServers, isTraced: isSupervised } = trialTraits(spec);
-  const tally = new Tally({ repeats: oracle, needed: simulatesServers ? count : 1 });
-  const mayFit = from + count > 1 && formerFailoverMs(entry) !== undefined;
-  const fitted = mayFit ? fittedSpec(entry, await failoverMsOf(spec, runner, { tally, signal })) : spec;
-  const variant = (n: number): CompleteSpec => (n === 0 ? spec : neighbourOf(fitted, n));
-  function* ofServers(): Generator<CompleteSpec> {
+  const tally = new Tally({ originalOracle: oracle, needed: simulatesServers ? count : 1 });
+  const mayFit = from + count > 1 && findRecordedFailoverMs(entry) !== undefined;
+  const fitted = mayFit ? fitSpecToFailover(entry, await measureFailoverMs(spec, runner, { tally, signal })) : spec;
+  const buildVariant = (n: number): CompleteSpec => (n === 0 ? spec : buildNeighbourSpec(fitted, n));
+  function* generateServerVariants(): Generator<CompleteSpec> {
     if (from === 0) yield spec;
     yield* untilNeighboursCount(fitted, from, tally);
   }
-  const variants = simulatesServers ? ofServers() : Array.from({ length: count }, (_, at) => variant(from + at));
+  const variants = simulatesServers
+    ? generateServerVariants()
+    : Array.from({ length: count }, (_, offset) => buildVariant(from + offset));
   const executor = runner.executor(spec.world, { purpose: 'repeat', withCourse: isSupervised });
   await runSeries(variants, executor, {
     tally,
     signal,
-    endsAt: isBad,
+    endsAt: isFailure,
     inOrder: true,
     onlyNeeded: simulatesServers,
     onTrial,
   });
-  const [find] = [...tally.finds.keys()].sort(seedsFirst);
+  const [find] = [...tally.finds.keys()].sort(compareCountedFirst);
   if (find === undefined && tally.outcome !== 'vacuous') return { tally, fitted, bad: tally.spoiled[0] };
-  const shown = find?.spec ?? variant(from);
-  const recorded = await runner.record(shown, { purpose: 'recording', tally, store: store() });
+  const specToRecord = find?.spec ?? buildVariant(from);
+  const recorded = await runner.record(specToRecord, { purpose: 'recording', tally, store: store() });
   if (find === undefined || recorded.outcome === 'violation') return { tally, fitted, bad: recorded };
-  // The program did not repeat itself. What the clients saw stands without its record.
+  // The program is nondeterministic, and did not fail when recorded. The violation still counts, without a stored
+  // trial.
   discardTrials(store(), [recorded.stored.id]);
   return { tally, fitted, bad: find };
 }
 
-/** Keeps only the run that explains the outcome. */
-async function onProcesses(entry: CorpusEntry, { from, count }: Tries, { runner, store, signal }: CheckOptions) {
+/** Records every run, then deletes all but `bad`, the one that explains why the entry did not pass. */
+async function runTriesOnProcesses(
+  entry: CorpusEntry,
+  { from, count }: TryRange,
+  { runner, store, signal }: CheckEntryOptions,
+) {
   const { spec, oracle } = entry;
-  const fitted = fittedSpec(entry);
-  const tally = new Tally({ needed: count, repeats: oracle });
+  const fitted = fitSpecToFailover(entry);
+  const tally = new Tally({ needed: count, originalOracle: oracle });
   const runs: TrialSummary[] = [];
   const executor = runner.executor(spec.world, { purpose: 'repeat', store: store(), failFast: true });
   function* specs() {
     let run = 0;
     // A try that proves nothing is replaced by the recorded scenario.
-    for (const usual of untilCounted(fitted, tally, count))
-      yield run < count ? tryOnProcesses(fitted, entry, from + run++) : usual;
+    for (const recordedSpec of untilCounted(fitted, tally, count))
+      yield run < count ? buildProcessTrySpec(fitted, entry, from + run++) : recordedSpec;
   }
   await runSeries(specs(), executor, {
     tally,
     signal,
-    endsAt: isBad,
+    endsAt: isFailure,
     onTrial: (run) => runs.push(run),
   });
   const bad = runs.findLast((run) =>
-    tally.outcome === 'vacuous' ? !isEvidence(run, oracle) : isBad(run) && run.outcome === tally.outcome,
+    tally.outcome === 'vacuous' ? !isEvidence(run, oracle) : isFailure(run) && run.outcome === tally.outcome,
   );
   for (const { stored } of runs)
     if (stored !== undefined && stored !== bad?.stored) discardTrials(store(), [stored.id]);

@@ -1,4 +1,7 @@
-/** The corpus: shrunk failures, kept as specs in the repository. Each is a regression test. */
+/**
+ * Reads and writes the corpus: a folder of regression tests in the user's repository. Each entry is a JSON file with
+ * the spec of a past failure, usually shrunk. check-entry.ts runs them.
+ */
 
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { basename, join, resolve } from 'node:path';
@@ -29,8 +32,8 @@ import { writeAtomically } from '../../trial/write-file.ts';
 import { knownRate } from '../repro/certainty.ts';
 import { softwareIn } from '../repro/differences.ts';
 import { rerunSpec } from '../repro/rerun-spec.ts';
-import { NEARBY_SEEDS, SERVER_SEEDS_MIN, usualSeeds } from './fit-entry.ts';
-import { movedSystem } from './moved-system.ts';
+import { defaultSeedCount, NEARBY_SEEDS, SERVER_SEEDS_MIN } from './fit-entry.ts';
+import { findMovedSystem } from './moved-system.ts';
 
 export const CORPUS_DIRECTORY = 'test/corpus';
 
@@ -45,9 +48,9 @@ const entrySchema = z.strictObject({
   note: z.string(),
   /** How many runs or seeds must be free of the failure. Default: 1. */
   tries: z.number().int().min(1).max(TRIES_MAX).optional(),
-  /** On processes: how many of the tries, the last ones, hunt near the scenario. */
+  /** On processes: how many of the tries, counted from the end, vary the scenario's seed and times. */
   nearbyTries: z.number().int().min(0).optional(),
-  /** How often a try failed while the bug was in. */
+  /** Before the bug was fixed, `same` of `tries` runs failed. */
   rate: z.strictObject({ same: z.number().int().min(0), tries: z.number().int().min(1) }).optional(),
   /** The system's failover time when the entry was added. If it changes, the scenario's times follow. */
   failoverMs: z.number().positive().optional(),
@@ -68,8 +71,8 @@ export interface UnloadableEntry {
   readonly problem: string;
 }
 
-/** Some of an entry's tries, which are numbered from 0. */
-export interface Tries {
+/** A range of an entry's tries, which are numbered from 0. */
+export interface TryRange {
   readonly from: number;
   readonly count: number;
 }
@@ -82,7 +85,7 @@ export interface LoadedCorpus {
 }
 
 /** The project's corpus, as a path from the working directory. */
-export function corpusOf({ root, config: { corpus } }: Project): string {
+export function findCorpusDirectory({ root, config: { corpus } }: Project): string {
   return relativePath('.', resolve(root, corpus === null || corpus === 'default' ? CORPUS_DIRECTORY : corpus)) || '.';
 }
 
@@ -91,7 +94,7 @@ export function corpusOf({ root, config: { corpus } }: Project): string {
  * invalid.
  */
 export function readCorpus(directory: string): CorpusEntry[] {
-  return filesIn(directory)
+  return listEntryFiles(directory)
     .map(readEntry)
     .map((entry) => ({ ...entry, spec: parseSpec(entry.spec) }));
 }
@@ -103,7 +106,7 @@ export function readCorpus(directory: string): CorpusEntry[] {
 export async function loadCorpus(directory: string, flags: ProjectFlags, flagOf?: FlagForRole): Promise<LoadedCorpus> {
   const given = normalizeFileNames(flags, '.');
   let definitions = await loadTarget(given);
-  const files = filesIn(directory).map((file) => relativePath('.', file));
+  const files = listEntryFiles(directory).map((file) => relativePath('.', file));
   const entries: CorpusEntry[] = [];
   const unloadable: UnloadableEntry[] = [];
   const project = openProject(flags.config);
@@ -112,29 +115,33 @@ export async function loadCorpus(directory: string, flags: ProjectFlags, flagOf?
     let entry: z.output<typeof entrySchema> | undefined;
     try {
       entry = readEntry(file);
-      const { system: written } = entry.spec;
-      const system = (await movedSystem({ file: written, name: entry.systemName }, project, definitions)) ?? written;
+      const { system: recordedSystem } = entry.spec;
+      const system =
+        (await findMovedSystem({ file: recordedSystem, name: entry.systemName }, project, definitions)) ??
+        recordedSystem;
       if (system !== (given.system ?? system)) continue;
-      if (system !== written) notes.add(`${written} holds no system any more, so its regressions run on ${system}`);
+      if (system !== recordedSystem)
+        notes.add(`${recordedSystem} holds no system any more, so its regressions run on ${system}`);
       const allowed = { config: flags.config, set: flags.set, definitions };
       const spec = parseSpec(await loadSpec({ ...entry.spec, system }, allowed, flagOf));
       definitions = spec.definitions;
       // Earlier versions, which stored no name of the system, gave every simulated entry this number unmeasured.
       const hasOldDefault = entry.systemName === undefined && entry.tries === NEARBY_SEEDS;
-      // Changed servers take another course, and one run of that says next to nothing.
+      // Any change to a server changes the execution of a seed, so a single run would prove almost nothing.
       if (trialTraits(spec).simulatesServers) entry.tries = Math.max(entry.tries ?? 1, SERVER_SEEDS_MIN);
-      entries.push({ ...entry, spec, ...(hasOldDefault && { tries: usualSeeds(spec) }) });
+      entries.push({ ...entry, spec, ...(hasOldDefault && { tries: defaultSeedCount(spec) }) });
     } catch (error) {
-      const problem = entry === undefined ? describe(error) : `${file} cannot be run: ${describe(error)}`;
+      const problem = entry === undefined ? describeError(error) : `${file} cannot be run: ${describeError(error)}`;
       unloadable.push({ name: basename(file), problem });
     }
   }
-  const others = files.length - entries.length - unloadable.length;
-  if (others > 0) notes.add(`left out: ${plural(others, 'regression')} of other systems than ${given.system}`);
+  const skippedCount = files.length - entries.length - unloadable.length;
+  if (skippedCount > 0)
+    notes.add(`left out: ${plural(skippedCount, 'regression')} of other systems than ${given.system}`);
   return { entries, unloadable, definitions, notes: [...notes] };
 }
 
-function filesIn(directory: string): string[] {
+function listEntryFiles(directory: string): string[] {
   try {
     const names = readdirSync(directory).filter((name) => name.endsWith('.json'));
     return names.sort().map((name) => join(directory, name));
@@ -148,19 +155,19 @@ function readEntry(file: string): z.output<typeof entrySchema> {
   try {
     return entrySchema.parse(JSON.parse(readFileSync(file, 'utf8').trim()));
   } catch (error) {
-    throw new InputError(`${file} is not a corpus entry: ${describe(error)}`);
+    throw new InputError(`${file} is not a corpus entry: ${describeError(error)}`);
   }
 }
 
 /** Describes an error in one line; zod's own message is a page of JSON. */
-function describe(error: unknown): string {
+function describeError(error: unknown): string {
   if (error instanceof z.ZodError)
     return error.issues.map(({ path, message }) => `${path.join('.') || 'top level'}: ${message}`).join('; ');
   return (error instanceof Error ? error.message : String(error)).replaceAll(/\s*\n\s*/g, ' ');
 }
 
 /** Throws InputError if the name is invalid or taken. */
-export function newEntryFile(directory: string, name: string): string {
+export function chooseEntryFile(directory: string, name: string): string {
   if (!/^[a-z0-9][a-z0-9-]{0,60}$/.test(name))
     throw new InputError(`"${name}" is not a valid entry name: use lowercase letters, digits and dashes`);
   const file = join(directory, `${name}.json`);
@@ -170,13 +177,13 @@ export function newEntryFile(directory: string, name: string): string {
 
 /** Writes a new entry and returns its file. Throws InputError. */
 export function addToCorpus(directory: string, { spec, software, ...entry }: CorpusEntry): string {
-  const file = newEntryFile(directory, entry.name);
+  const file = chooseEntryFile(directory, entry.name);
   writeAtomically(file, `${JSON.stringify({ ...entry, spec, software }, null, 2)}\n`, 'give --corpus another folder');
   return file;
 }
 
 /** The entry for a failed trial whose files are loaded, not yet measured. Throws InputError. */
-export function entryOf(
+export function buildEntry(
   store: ResultsDatabase,
   trial: TrialRow,
   given: { readonly name?: string; readonly note: string; readonly tries?: number },
@@ -184,9 +191,13 @@ export function entryOf(
   const oracle = oracleOf(parseStoredVerdict(trial));
   if (oracle === null) throw new InputError(`trial ${trial.id} shows no violation`);
   const spec = rerunSpec(store, trial);
-  const words = [...spec.bugs, oracle.invariant ?? oracle.violation, ...(spec.bugs.length === 0 ? [spec.seed] : [])];
+  const nameParts = [
+    ...spec.bugs,
+    oracle.invariant ?? oracle.violation,
+    ...(spec.bugs.length === 0 ? [spec.seed] : []),
+  ];
   const {
-    name = words
+    name = nameParts
       .join('-')
       .toLowerCase()
       .replace(/[^a-z0-9]+/g, '-')

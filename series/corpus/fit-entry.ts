@@ -1,6 +1,11 @@
 /**
- * Fits a regression's scenario to today's program. Faults that were timed for one election timeout miss their moments
- * under another, and any change to the code shifts the events of a seed.
+ * Adapts a corpus entry (the spec of a past failure, kept as a regression test) to the current build of the system.
+ * Replaying it unchanged would soon test nothing, for two reasons:
+ *
+ * - Faults that were timed for one election timeout miss their moments under another. So the failover time is measured
+ *   again, and the scenario's times are scaled to it.
+ * - Any code change shifts the events of a seed. So further tries run neighbours of the spec, which have other seeds
+ *   and stretched schedules.
  */
 
 import { MS } from '../../history/time-units.ts';
@@ -15,101 +20,116 @@ import type { Runner } from '../runner.ts';
 import type { SeriesOptions } from '../series.ts';
 
 /** A scenario, and the failover time that it was made for. */
-interface Paced {
+interface TimedScenario {
   readonly spec: CompleteSpec;
   readonly failoverMs?: number | undefined;
 }
 
-interface Tried {
+interface TryCounts {
   readonly tries?: number | undefined;
   readonly nearbyTries?: number | undefined;
 }
 
 /** How many seeds to try, starting with the spec's own. */
 export const NEARBY_SEEDS = 30;
-/** A seed of servers takes seconds, so the failure's rate decides how many run. But there are never fewer than this. */
+/**
+ * The fewest seeds for simulated servers. Each takes seconds, so beyond this the failure's rate decides how many run.
+ */
 export const SERVER_SEEDS_MIN = 5;
 /** Enough to show a failure rate of 5 % in 99 of 100 checks. */
 const PROGRAM_SEEDS = 100;
-const FACTOR_MAX = 20;
-/** A hunt's chase looks at the nodes this often in one election timeout. */
-const LOOKS_PER_ELECTION = 400;
+const SCALE_FACTOR_MAX = 20;
+/** How often the chase fault polls the nodes per election timeout, as set in hunt/programs/scenario.ts. */
+const POLLS_PER_ELECTION = 400;
 /** Election timeouts are random, often up to twice their minimum, so one probe says little. */
 const PROBES = 8;
 const ELECTIONS_PER_PROBE = 8;
-/** A smaller change of their mean may be chance. */
-const NOISE = 0.1;
+/** A smaller relative change of the measured failover time may be noise, and is ignored. */
+const NOISE_SHARE = 0.1;
 /**
- * Tries take these multiples of the times in turn, because no probe sees the program's other timers. Most are longer:
- * shrinking leaves just enough time for the events of one seed.
+ * Successive tries stretch the schedule by these factors, because the program's other timers cannot be measured. Most
+ * are above 1: shrinking leaves just enough time for the events of one seed.
  */
-const STRETCHES = [1.75, 1, 1.5, 1.25, 2, 0.75];
+const STRETCH_FACTORS = [1.75, 1, 1.5, 1.25, 2, 0.75];
 
 /** On processes no timer can be probed, and a shorter fault might have no effect. */
-export const STRETCHES_ON_PROCESSES = [1.5, 2];
+export const PROCESS_STRETCH_FACTORS = [1.5, 2];
 
-export const isProbed = (spec: CompleteSpec): boolean =>
+/** Only for simulated Maelstrom programs can short probe trials measure the election timeout. */
+export const canMeasureFailover = (spec: CompleteSpec): boolean =>
   traitsOf(spec).isDeterministic && systemOf(spec).runsPrograms === true;
 
 /** The fewest tries of a simulated entry. A program's failure rate may drop with any build, even of the same source. */
-export const usualSeeds = (spec: CompleteSpec): number => (isProbed(spec) ? PROGRAM_SEEDS : NEARBY_SEEDS);
+export const defaultSeedCount = (spec: CompleteSpec): number =>
+  canMeasureFailover(spec) ? PROGRAM_SEEDS : NEARBY_SEEDS;
 
 /** The time that the system needs to replace a leader: probed for simulated programs, and otherwise as it states. */
-export async function failoverMsOf(spec: CompleteSpec, runner: Runner, { tally, signal }: SeriesOptions) {
-  if (!isProbed(spec)) return systemOf(spec).failoverMs || undefined;
+export async function measureFailoverMs(spec: CompleteSpec, runner: Runner, { tally, signal }: SeriesOptions) {
+  if (!canMeasureFailover(spec)) return systemOf(spec).failoverMs || undefined;
   const { system, options, workload, model, expect, holdMs, check, nodes, definitions, startMs, recoveryMs } = spec;
   const tested = { system, options, workload, model, expect, holdMs, check, nodes, definitions, startMs, recoveryMs };
-  const probe = async (seed: number, timeMs: number) => {
+  const runProbe = async (seed: number, timeMs: number) => {
     const seeded = { ...tested, seed, world: spec.world, environment: spec.environment };
     const trial = await runner.run(probeSpec(seeded, timeMs), { purpose: 'probe', tally, signal, withCourse: true });
     return { ok: trial?.ok, elections: trial?.course?.elections };
   };
   for (const timeMs of PROBES_MS) {
-    const { ok, elections } = await probe(0, timeMs);
-    // The nodes serve, and are not known to be a Raft.
+    const { ok, elections } = await runProbe(0, timeMs);
+    // The nodes serve requests but were not recognised as Raft, so there is no election timeout to measure.
     if (elections === undefined && ok !== 0) break;
     if (!elections?.timeoutNs) continue;
-    const timeouts = [elections.timeoutNs];
+    const timeoutsNs = [elections.timeoutNs];
     const enoughMs = Math.max(Math.min(...PROBES_MS), Math.ceil((ELECTIONS_PER_PROBE * elections.timeoutNs) / MS));
     for (let seed = 1; seed < PROBES; seed++) {
-      const timeoutNs = (await probe(seed, enoughMs)).elections?.timeoutNs;
-      if (timeoutNs) timeouts.push(timeoutNs);
+      const timeoutNs = (await runProbe(seed, enoughMs)).elections?.timeoutNs;
+      if (timeoutNs) timeoutsNs.push(timeoutNs);
     }
-    return Math.ceil(timeouts.reduce((sum, ns) => sum + ns) / timeouts.length / MS);
+    return Math.ceil(timeoutsNs.reduce((sum, ns) => sum + ns) / timeoutsNs.length / MS);
   }
   return undefined;
 }
 
-/** The failover time that the entry was made for. If it states none, the chase that a hunt drew for it tells. */
-export function formerFailoverMs({ spec, failoverMs }: Paced): number | undefined {
-  if (failoverMs !== undefined || !isProbed(spec) || spec.simulation === null) return failoverMs;
+/**
+ * The failover time that the entry was made for. If the entry states none, it is inferred from the polling interval of
+ * its chase fault.
+ */
+export function findRecordedFailoverMs({ spec, failoverMs }: TimedScenario): number | undefined {
+  if (failoverMs !== undefined || !canMeasureFailover(spec) || spec.simulation === null) return failoverMs;
   const { lookNs } = Object(spec.schedule.find(({ kind }) => kind === 'chase')?.asked);
-  return typeof lookNs === 'number' ? Math.round((lookNs * LOOKS_PER_ELECTION) / MS) : undefined;
+  return typeof lookNs === 'number' ? Math.round((lookNs * POLLS_PER_ELECTION) / MS) : undefined;
 }
 
-/** Returns the entry's own spec if there is nothing to fit. */
-export function fittedSpec(entry: Paced, failoverMs = systemOf(entry.spec).failoverMs): CompleteSpec {
+/** Scales the entry's times to the current failover time. Returns the entry's spec itself if no scaling is needed. */
+export function fitSpecToFailover(entry: TimedScenario, failoverMs = systemOf(entry.spec).failoverMs): CompleteSpec {
   const { spec } = entry;
-  const formerMs = formerFailoverMs(entry);
-  if (!formerMs || !failoverMs || Math.abs(failoverMs / formerMs - 1) < NOISE) return spec;
-  const factor = Math.max(1 / FACTOR_MAX, Math.min(FACTOR_MAX, failoverMs / formerMs));
-  if (isProbed(spec)) return atPace(spec, factor);
+  const recordedMs = findRecordedFailoverMs(entry);
+  if (!recordedMs || !failoverMs || Math.abs(failoverMs / recordedMs - 1) < NOISE_SHARE) return spec;
+  const factor = Math.max(1 / SCALE_FACTOR_MAX, Math.min(SCALE_FACTOR_MAX, failoverMs / recordedMs));
+  if (canMeasureFailover(spec)) return atPace(spec, factor);
   // Nodes start and answer no faster for a shorter timeout, so shorter faults might have no effect.
   if (factor < 1) return spec;
   return { ...stretched(spec, factor), recoveryMs: Math.max(spec.recoveryMs, defaultRecoveryMs(systemOf(spec))) };
 }
 
-/** The n-th simulated scenario near a spec. Other events may need the operations that shrinking removed. */
-export function neighbourOf(spec: CompleteSpec, n: number): CompleteSpec {
-  return { ...varied(stretched(spec, STRETCHES[n % STRETCHES.length] ?? 1), n), operations: null };
+/**
+ * The n-th neighbour of a simulated spec. It restores the operations that shrinking removed, because another order of
+ * events may need them.
+ */
+export function buildNeighbourSpec(spec: CompleteSpec, n: number): CompleteSpec {
+  return { ...varied(stretched(spec, STRETCH_FACTORS[n % STRETCH_FACTORS.length] ?? 1), n), operations: null };
 }
 
 /**
- * The n-th try of an entry on processes. Those near the scenario hit the same nodes, with other operations and times.
+ * The spec of an entry's n-th try on processes. The last `nearbyTries` hit the same nodes, with other operations and
+ * times.
  */
-export function tryOnProcesses(spec: CompleteSpec, { tries = 1, nearbyTries = 0 }: Tried, n: number): CompleteSpec {
-  const nearby = n - Math.max(1, tries - nearbyTries);
-  if (nearby < 0) return spec;
-  const factor = STRETCHES_ON_PROCESSES[nearby % STRETCHES_ON_PROCESSES.length] ?? 1;
-  return { ...stretched(spec, factor), seed: spec.seed + nearby + 1 };
+export function buildProcessTrySpec(
+  spec: CompleteSpec,
+  { tries = 1, nearbyTries = 0 }: TryCounts,
+  n: number,
+): CompleteSpec {
+  const nearbyIndex = n - Math.max(1, tries - nearbyTries);
+  if (nearbyIndex < 0) return spec;
+  const factor = PROCESS_STRETCH_FACTORS[nearbyIndex % PROCESS_STRETCH_FACTORS.length] ?? 1;
+  return { ...stretched(spec, factor), seed: spec.seed + nearbyIndex + 1 };
 }

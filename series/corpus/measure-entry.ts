@@ -1,4 +1,8 @@
-/** Measures how often a new regression fails and how long it takes, and chooses its number of tries from that. */
+/**
+ * Calibrates a new corpus entry (a regression test made from a failure). It measures how often the entry fails and how
+ * long a run takes, and chooses enough tries to catch the bug reliably if it comes back. In a rate, `same` of `tries`
+ * runs failed.
+ */
 
 import { plural } from '../../reports/wording.ts';
 import type { CompleteSpec } from '../../trial/spec/schema.ts';
@@ -9,7 +13,13 @@ import { runSeries } from '../series.ts';
 import { runsSlowly } from '../slow-trials.ts';
 import { Tally } from '../tally.ts';
 import type { CorpusEntry } from './corpus.ts';
-import { failoverMsOf, neighbourOf, SERVER_SEEDS_MIN, STRETCHES_ON_PROCESSES, usualSeeds } from './fit-entry.ts';
+import {
+  buildNeighbourSpec,
+  defaultSeedCount,
+  measureFailoverMs,
+  PROCESS_STRETCH_FACTORS,
+  SERVER_SEEDS_MIN,
+} from './fit-entry.ts';
 
 /** A regression runs unattended, and its rate drifts as the code changes. So it must be surer than `repro`. */
 const CONFIDENCE = 0.99;
@@ -29,32 +39,37 @@ export interface MeasureOptions {
 
 export interface MeasuredEntry {
   readonly entry: CorpusEntry;
-  /** Sentences on how well it guards. */
+  /** Tells the user how likely the entry is to catch the bug again. */
   readonly notes: readonly string[];
 }
 
-/** An entry that states its tries is only probed. The rate that it comes with applies if no run fails any more. */
+/**
+ * If the entry already states its tries, only the failover time is measured. If no run fails any more, the entry's
+ * earlier failure rate is used.
+ */
 export async function measureEntry(given: CorpusEntry, options: MeasureOptions): Promise<MeasuredEntry> {
-  const { spec, rate: earlier = null } = given;
+  const { spec, rate: earlierRate = null } = given;
   const { isDeterministic: repeats } = traitsOf(spec);
-  const usualTries = repeats ? usualSeeds(spec) : triesFor(earlier);
-  const failoverMs = await failoverMsOf(spec, options.runner, { tally: new Tally(), signal: options.signal });
+  const defaultTries = repeats ? defaultSeedCount(spec) : triesFor(earlierRate);
+  const failoverMs = await measureFailoverMs(spec, options.runner, { tally: new Tally(), signal: options.signal });
   if (given.tries !== undefined || (repeats && spec.bugs.length > 0)) {
-    const { tries = usualTries } = given;
-    return { entry: { ...given, tries, failoverMs }, notes: repeats ? [] : [describeCertainty(earlier, tries)] };
+    const { tries = defaultTries } = given;
+    return { entry: { ...given, tries, failoverMs }, notes: repeats ? [] : [describeCertainty(earlierRate, tries)] };
   }
   const { tally, measured } = await runTries(given, options);
   const runMs = tally.counted === 0 ? undefined : Math.ceil(tally.effort.wallMs / measured.tries);
-  const rate = measured.same > 0 ? measured : earlier;
-  const tries = rate === null ? usualTries : triesToGuard(rate, spec);
-  const none = `it failed in none of ${plural(measured.tries, repeats ? 'nearby scenario' : 'run')} now`;
+  const rate = measured.same > 0 ? measured : earlierRate;
+  const tries = rate === null ? defaultTries : computeRegressionTries(rate, spec);
+  const noFailureNote = `it failed in none of ${plural(measured.tries, repeats ? 'nearby scenario' : 'run')} now`;
   const advice = 'so it may guard nothing: add it while the bug is in, with a longer --budget, or before shrinking';
   const notes = [
     ...tally.spoiled.slice(0, 1).map(({ outcome, summary }) => `a run was ${outcome}: ${summary}`),
-    ...(measured.same > 0 ? [] : [rate === null ? `${none}, ${advice}` : `${none}, as expected after a fix`]),
+    ...(measured.same > 0
+      ? []
+      : [rate === null ? `${noFailureNote}, ${advice}` : `${noFailureNote}, as expected after a fix`]),
     describeCertainty(rate, tries),
   ];
-  const nearbyTries = STRETCHES_ON_PROCESSES.length;
+  const nearbyTries = PROCESS_STRETCH_FACTORS.length;
   if (!repeats) notes.push(`${nearbyTries} more runs hunt near its scenario, in case the store's timing changes`);
   const counts = repeats ? { tries } : { tries: tries + nearbyTries, nearbyTries };
   return { entry: { ...given, ...counts, rate: rate ?? undefined, runMs, failoverMs }, notes };
@@ -64,16 +79,17 @@ export async function measureEntry(given: CorpusEntry, options: MeasureOptions):
 async function runTries({ spec, oracle, rate }: CorpusEntry, { runner, signal, budgetMs, onRun }: MeasureOptions) {
   const { isDeterministic: repeats } = traitsOf(spec);
   const { failures, runs } = runsSlowly(spec) ? LIMITS.slow : LIMITS.quick;
-  const tally = new Tally({ repeats: oracle });
-  // A check of slow trials replaces those that prove nothing.
-  const soFar = (): KnownRate => ({
+  const tally = new Tally({ originalOracle: oracle });
+  // When an entry of slow trials is checked, inconclusive runs are replaced, so they do not count as tries here.
+  const currentRate = (): KnownRate => ({
     same: tally.outcomes.violation,
     tries: runsSlowly(spec) ? tally.counted : tally.trials,
   });
-  const isFixed = (): boolean => rate !== undefined && soFar().same === 0 && tally.counted >= triesToGuard(rate, spec);
+  const isFixed = (): boolean =>
+    rate !== undefined && currentRate().same === 0 && tally.counted >= computeRegressionTries(rate, spec);
   function* specs() {
-    for (let n = 1; n <= runs && soFar().same < failures && !isFixed(); n++)
-      yield repeats ? neighbourOf(spec, n) : spec;
+    for (let n = 1; n <= runs && currentRate().same < failures && !isFixed(); n++)
+      yield repeats ? buildNeighbourSpec(spec, n) : spec;
   }
   const executor = runner.executor(spec.world, { purpose: 'repeat' }, () => 1);
   await runSeries(specs(), executor, {
@@ -81,16 +97,16 @@ async function runTries({ spec, oracle, rate }: CorpusEntry, { runner, signal, b
     signal,
     budgetMs,
     endsAt: ({ outcome }) => outcome === 'broken',
-    onTrial: () => onRun?.(soFar()),
+    onTrial: () => onRun?.(currentRate()),
   });
-  return { tally, measured: soFar() };
+  return { tally, measured: currentRate() };
 }
 
-function triesToGuard(rate: KnownRate, spec: CompleteSpec): number {
+function computeRegressionTries(rate: KnownRate, spec: CompleteSpec): number {
   const { isDeterministic: repeats } = traitsOf(spec);
   const { triesMax } = runsSlowly(spec) ? LIMITS.slow : LIMITS.quick;
-  const leastSeeds = runsSlowly(spec) ? SERVER_SEEDS_MIN : usualSeeds(spec);
-  let tries = repeats ? leastSeeds : triesFor(rate);
+  const seedsMin = runsSlowly(spec) ? SERVER_SEEDS_MIN : defaultSeedCount(spec);
+  let tries = repeats ? seedsMin : triesFor(rate);
   while (tries < triesMax && chanceToShow(rate, tries) < CONFIDENCE) tries++;
   return tries;
 }

@@ -1,6 +1,7 @@
 /**
- * A process that runs one trial at a time: in the user's store, or in a scratch store from which a failure returns as a
- * bundle.
+ * Entry point of the child processes that children.ts starts. Each runs one trial at a time. It records into the user's
+ * results database or into a temporary one. From a temporary one, only a failure is returned, as a bundle (the whole
+ * trial in one file).
  */
 
 import { mkdirSync, rmSync } from 'node:fs';
@@ -18,15 +19,16 @@ import { startSystem } from '../../trial/start-system.ts';
 import { TrialRun } from '../../trial/trial-run.ts';
 import { keepNetworkProcesses } from '../../world/processes/network/network-process.ts';
 import { watchUserCode } from '../fatal-end.ts';
-import { type TrialEvent, type TrialSummary, withoutVerdict } from '../summary.ts';
-import { type RunSettings, runStored } from './stored-run.ts';
+import { summarizeWithoutVerdict, type TrialEvent, type TrialSummary } from '../summary.ts';
+import { runStored, type StoredRunSettings } from './stored-run.ts';
 
 export interface ChildTask {
   readonly spec: CompleteSpec;
   readonly files: readonly UserFileRecord[];
-  readonly settings: RunSettings;
-  /** The store's directory. */
+  readonly settings: StoredRunSettings;
+  /** The directory of the results database. */
   readonly directory: string;
+  /** Whether that directory is temporary. */
   readonly isScratch: boolean;
   /** Only start the system, to learn which operations its client has. */
   readonly onlyStart: boolean;
@@ -40,21 +42,21 @@ const CLEAN_UP_MS = 3000;
 /** The logs and messages of a longer trial may not fit into memory. */
 const IN_MEMORY_MS_MAX = 30_000;
 
-async function run(
+async function runTask(
   spec: CompleteSpec,
   task: ChildTask,
   signal: AbortSignal,
-  tell: (event: TrialEvent) => void,
+  emit: (event: TrialEvent) => void,
 ): Promise<TrialSummary> {
   const store = openResultsDatabase(task.directory, 'write');
   try {
-    if (!task.isScratch) return await runStored(spec, { ...task.settings, store, signal }, tell);
-    const tellName = (event: TrialEvent): void => void ('began' in event && tell(event));
+    if (!task.isScratch) return await runStored(spec, { ...task.settings, store, signal }, emit);
+    const emitOnlyBegan = (event: TrialEvent): void => void ('began' in event && emit(event));
     const { failFast = true } = task.settings;
     const settings = { store, signal, failFast, report: false, storesOnlyFailure: spec.timeMs <= IN_MEMORY_MS_MAX };
-    const { stored, ...trial } = await runStored(spec, settings, tellName);
-    const isKept = trial.outcome === 'unknown' ? !signal.aborted : ['violation', 'broken'].includes(trial.outcome);
-    return { ...trial, ...(isKept && { bundle: packBundle(store, stored.id).toString('base64') }) };
+    const { stored, ...trial } = await runStored(spec, settings, emitOnlyBegan);
+    const needsBundle = trial.outcome === 'unknown' ? !signal.aborted : ['violation', 'broken'].includes(trial.outcome);
+    return { ...trial, ...(needsBundle && { bundle: packBundle(store, stored.id).toString('base64') }) };
   } finally {
     store.close();
   }
@@ -66,7 +68,7 @@ async function listMethods(spec: CompleteSpec, directory: string): Promise<Trial
     const started = await startSystem(spec, directory, new TrialRun(spec, new MemoryRecorder()).observer);
     await started.stop();
     return {
-      ...withoutVerdict(spec, 'vacuous', because('no-operations')),
+      ...summarizeWithoutVerdict(spec, 'vacuous', because('no-operations')),
       methods: summarizeClientMethods(started.system.operations, []),
     };
   } finally {
@@ -75,21 +77,21 @@ async function listMethods(spec: CompleteSpec, directory: string): Promise<Trial
 }
 
 serveTasks<ChildTask, TrialEvent, ChildResult>(
-  async (task, signal, tell) => {
+  async (task, signal, emit) => {
     const { directory, isScratch } = task;
     let trial: TrialSummary | undefined;
     try {
       if (isScratch) mkdirSync(directory);
       const spec = { ...task.spec, definitions: await loadDefinitions(task.files) };
-      trial = await (task.onlyStart ? listMethods(spec, directory) : run(spec, task, signal, tell));
+      trial = await (task.onlyStart ? listMethods(spec, directory) : runTask(spec, task, signal, emit));
       return trial;
     } catch (error) {
       if (error instanceof InputError && !isScratch) return { refusal: error.message };
-      return withoutVerdict(task.spec, 'broken', reasonFor(error));
+      return summarizeWithoutVerdict(task.spec, 'broken', reasonFor(error));
     } finally {
-      // A parent that is still there first takes the files of a failure.
-      const isWanted = trial?.bundle !== undefined && process.connected;
-      if (isScratch && !isWanted) rmSync(directory, { recursive: true, force: true, maxRetries: 3 });
+      // After a failure, a living parent takes the nodes' files and then deletes the directory itself.
+      const parentNeedsFiles = trial?.bundle !== undefined && process.connected;
+      if (isScratch && !parentNeedsFiles) rmSync(directory, { recursive: true, force: true, maxRetries: 3 });
     }
   },
   CLEAN_UP_MS,

@@ -1,6 +1,7 @@
 /**
- * Runs each trial in a child process: a system file may keep state, hang or leave errors unhandled, and one trial's
- * checker must not stall another's clients.
+ * The runner's pool of child processes, each of which runs one trial at a time (see child-main.ts). Trials need this
+ * isolation because a user's system file may keep state, hang or leave errors unhandled, and one trial's checker must
+ * not stall another's clients.
  */
 
 import { randomBytes } from 'node:crypto';
@@ -18,15 +19,16 @@ import { projectRoot } from '../../trial/project/root.ts';
 import { filesOf } from '../../trial/spec/definitions.ts';
 import type { CompleteSpec } from '../../trial/spec/schema.ts';
 import { traitsOf } from '../../world/traits.ts';
-import { endAsBroken, reasonForDeath } from '../fatal-end.ts';
+import { endAsBroken, explainProcessExit } from '../fatal-end.ts';
 import { dropFilesOf, holdFiles } from '../held-files.ts';
-import { type TrialEvent, type TrialSummary, withoutVerdict } from '../summary.ts';
+import { summarizeWithoutVerdict, type TrialEvent, type TrialSummary } from '../summary.ts';
 import type { ChildResult, ChildTask } from './child-main.ts';
-import type { RunSettings } from './stored-run.ts';
+import type { StoredRunSettings } from './stored-run.ts';
 
-export interface ChildRun extends RunSettings {
+export interface ChildRunOptions extends StoredRunSettings {
   /** Records the trial here. Without it, `failFast` is the default, and only a failure is kept, as a bundle. */
   readonly store?: ResultsDatabase | undefined;
+  /** Only starts the system, to learn which methods its client has. */
   readonly onlyStart?: boolean;
   readonly signal?: AbortSignal | undefined;
   readonly onEvent?: (event: TrialEvent) => void;
@@ -35,11 +37,11 @@ export interface ChildRun extends RunSettings {
 type TrialChild = TaskProcess<ChildTask, TrialEvent, ChildResult>;
 
 /** A process is replaced now and then, in case a client library leaks. */
-const TRIALS_MAX = 100;
+const TRIALS_PER_PROCESS_MAX = 100;
 
-export class Children {
+export class TrialProcessPool {
   /** Each living process, and how many trials it has run. */
-  readonly #trials = new Map<TrialChild, number>();
+  readonly #trialCounts = new Map<TrialChild, number>();
   readonly #showsOutput: boolean;
   #idle: TrialChild[] = [];
   #isClosed = false;
@@ -48,9 +50,11 @@ export class Children {
     this.#showsOutput = showsOutput;
   }
 
-  /** A trial whose process crashes or hangs is broken. Throws InputError if a trial for the store cannot begin. */
-  async run(spec: CompleteSpec, limitMs: number, options: ChildRun): Promise<TrialSummary> {
-    if (options.store !== undefined) return this.#runIn(options.store.directory, spec, limitMs, options);
+  /**
+   * A trial whose process crashes or hangs is broken. Throws InputError if a trial that is to be recorded cannot begin.
+   */
+  async run(spec: CompleteSpec, limitMs: number, options: ChildRunOptions): Promise<TrialSummary> {
+    if (options.store !== undefined) return this.#runInDirectory(options.store.directory, spec, limitMs, options);
     const scratch = join(tmpdir(), `ordeal-trial-${randomBytes(6).toString('hex')}`);
     let id = '';
     const onEvent = (event: TrialEvent): void => {
@@ -58,7 +62,7 @@ export class Children {
       options.onEvent?.(event);
     };
     try {
-      const trial = await this.#runIn(scratch, spec, limitMs, { ...options, onEvent });
+      const trial = await this.#runInDirectory(scratch, spec, limitMs, { ...options, onEvent });
       // A failure counts even if its files cannot be held.
       if (trial.bundle !== undefined)
         await holdFiles(this, nodeFilesOf(scratch, id), trial.bundle, trial.shape ?? trial.outcome).catch(() => {});
@@ -69,10 +73,15 @@ export class Children {
     }
   }
 
-  async #runIn(directory: string, spec: CompleteSpec, limitMs: number, options: ChildRun): Promise<TrialSummary> {
+  async #runInDirectory(
+    directory: string,
+    spec: CompleteSpec,
+    limitMs: number,
+    options: ChildRunOptions,
+  ): Promise<TrialSummary> {
     const { store, signal, onlyStart = false, onEvent = () => {}, failFast, warnsEarly, origin } = options;
     this.#idle = this.#idle.filter(({ isAlive }) => isAlive);
-    const child = this.#idle.pop() ?? this.#start();
+    const child = this.#idle.pop() ?? this.#spawnChild();
     const settings = { failFast, warnsEarly, ...(origin && { origin }) };
     const task = { spec, files: filesOf(spec), settings, directory, isScratch: store === undefined, onlyStart };
     const stop = (): void => child.stop();
@@ -86,13 +95,14 @@ export class Children {
     const end = await ended;
     signal?.removeEventListener('abort', stop);
 
-    const trials = (this.#trials.get(child) ?? 0) + 1;
-    this.#trials.set(child, trials);
-    // A recorded trial on processes leaves nothing to the next one, as if it had been run by hand.
-    const isFresh = traitsOf(spec).isSelfContained || (store === undefined && !hasPrivateNetwork());
-    const isSound = end.result !== undefined && 'outcome' in end.result && end.result.outcome !== 'broken';
-    if (isFresh && isSound && trials < TRIALS_MAX) this.#idle.push(child);
-    else await child.close().then(() => this.#trials.delete(child));
+    const trials = (this.#trialCounts.get(child) ?? 0) + 1;
+    this.#trialCounts.set(child, trials);
+    // After a recorded trial on real processes, the child is replaced, so that the next trial starts as clean as a
+    // separate command would.
+    const isReusable = traitsOf(spec).isSelfContained || (store === undefined && !hasPrivateNetwork());
+    const endedCleanly = end.result !== undefined && 'outcome' in end.result && end.result.outcome !== 'broken';
+    if (isReusable && endedCleanly && trials < TRIALS_PER_PROCESS_MAX) this.#idle.push(child);
+    else await child.close().then(() => this.#trialCounts.delete(child));
 
     const why = signal?.aborted ? 'it was told to end' : `its time of ${Math.round(limitMs / 1000)} s was over`;
     if (end.result !== undefined) {
@@ -102,32 +112,32 @@ export class Children {
     }
     const reason = end.wasKilled
       ? because('item-hung', { why })
-      : reasonForDeath(end.exitReason, end.stderrTail.slice(-1500));
+      : explainProcessExit(end.exitReason, end.stderrTail.slice(-1500));
     // A simulated trial records nothing before its end, and an interrupted one is left for `ordeal report` to judge.
     if (id === undefined || signal?.aborted || traitsOf(spec).isSelfContained)
-      return withoutVerdict(spec, 'broken', reason);
-    return store === undefined ? bundledAsBroken(directory, id, reason) : endAsBroken(store, id, reason);
+      return summarizeWithoutVerdict(spec, 'broken', reason);
+    return store === undefined ? bundleBrokenTrial(directory, id, reason) : endAsBroken(store, id, reason);
   }
 
   async close(): Promise<void> {
     this.#isClosed = true;
-    await Promise.all([...this.#trials.keys()].map((child) => child.close()));
+    await Promise.all([...this.#trialCounts.keys()].map((child) => child.close()));
     dropFilesOf(this);
   }
 
-  #start(): TrialChild {
+  #spawnChild(): TrialChild {
     const child: TrialChild = new TaskProcess('trial-child.mjs', {
       // Trials in namespaces all use the same addresses, so each needs a network of its own.
       prefix: hasPrivateNetwork() ? ['unshare', '-nm', '--'] : [],
       env: { ...process.env, ORDEAL_PROJECT: projectRoot() },
       showsOutput: this.#showsOutput,
     });
-    this.#trials.set(child, 0);
+    this.#trialCounts.set(child, 0);
     return child;
   }
 }
 
-function bundledAsBroken(directory: string, id: string, reason: Reason): TrialSummary {
+function bundleBrokenTrial(directory: string, id: string, reason: Reason): TrialSummary {
   const scratch = openResultsDatabase(directory, 'write');
   try {
     const { stored: _, ...trial } = endAsBroken(scratch, id, reason);

@@ -1,4 +1,7 @@
-/** Runs one trial in this process and records it in a store. */
+/**
+ * Runs one trial in this process, records it in a results database, and returns its summary. It is called by the
+ * runner's child processes, or by a runner that is `inProcess`.
+ */
 
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -7,40 +10,40 @@ import { openResultsDatabase, type ResultsDatabase } from '../../history/store/r
 import { type RunOptions, runTrial } from '../../trial/run.ts';
 import type { CompleteSpec } from '../../trial/spec/schema.ts';
 import { endAsBroken, watchUserCode } from '../fatal-end.ts';
-import { type RecordedTrial, summaryOf, type TrialEvent } from '../summary.ts';
+import { type RecordedTrial, summarizeTrial, type TrialEvent } from '../summary.ts';
 
-export interface RunSettings extends Pick<RunOptions, 'origin' | 'report' | 'storesOnlyFailure'> {
+export interface StoredRunSettings extends Pick<RunOptions, 'origin' | 'report' | 'storesOnlyFailure'> {
   readonly failFast?: boolean | undefined;
-  /** Judges the history while it grows, to tell a violation early. */
+  /** Checks the history while it grows, to report a violation before the trial ends. */
   readonly warnsEarly?: boolean | undefined;
 }
 
 export async function runStored(
   spec: CompleteSpec,
-  { warnsEarly, failFast = false, ...settings }: RunSettings & Pick<RunOptions, 'store' | 'signal' | 'byHand'>,
-  tell: (event: TrialEvent) => void,
+  { warnsEarly, failFast = false, ...settings }: StoredRunSettings & Pick<RunOptions, 'store' | 'signal' | 'byHand'>,
+  emit: (event: TrialEvent) => void,
 ): Promise<RecordedTrial> {
   let id = '';
-  const watch = watchUserCode(spec, (reason) => tell({ fatal: endAsBroken(settings.store, id, reason, spec) }));
+  const watch = watchUserCode(spec, (reason) => emit({ fatal: endAsBroken(settings.store, id, reason, spec) }));
   const { verdict, durationNs, traceHash, marks, methods, ...stored } = await runTrial(spec, {
     ...settings,
     failFast,
     onBegan(began) {
       id = began;
-      tell({ began });
+      emit({ began });
     },
     onStopped: watch.allowLoops,
-    onProgress: (progress) => tell({ progress }),
-    ...(warnsEarly && { onViolation: (violation) => tell({ violation }) }),
+    onProgress: (progress) => emit({ progress }),
+    ...(warnsEarly && { onViolation: (violation) => emit({ violation }) }),
   }).finally(watch.stop);
   const faults = settings.store.readFaults(stored.id);
   const recording = { operations: settings.store.readOperations(stored.id) };
-  const ran = { verdict, faults, recording, virtualNs: durationNs, traceHash, marks, methods };
-  return { ...summaryOf(spec, ran), stored };
+  const finished = { verdict, faults, recording, virtualNs: durationNs, traceHash, marks, methods };
+  return { ...summarizeTrial(spec, finished), stored };
 }
 
-/** Lends a store that is deleted afterwards. */
-export async function withScratchStore<T>(use: (store: ResultsDatabase) => Promise<T>): Promise<T> {
+/** Calls `use` with a temporary results database, and deletes it afterwards. */
+export async function withScratchDatabase<T>(use: (store: ResultsDatabase) => Promise<T>): Promise<T> {
   const directory = mkdtempSync(join(tmpdir(), 'ordeal-trial-'));
   try {
     const store = openResultsDatabase(directory, 'write');

@@ -1,4 +1,6 @@
-/** A thread that simulates and judges one trial at a time, in memory. */
+/**
+ * Entry point of the worker threads that threads.ts starts. Each simulates and judges one trial at a time, in memory.
+ */
 
 import type { Definitions, UserFileRecord } from '../../trial/spec/definitions.ts';
 import type { CompleteSpec } from '../../trial/spec/schema.ts';
@@ -10,16 +12,20 @@ export interface ThreadTask {
   /** As JSON, which is quicker to send than the object. */
   readonly spec: string;
   readonly files: readonly UserFileRecord[];
+  /** Whether the summary should include the details of the execution, which shrinking needs. */
   readonly withCourse: boolean;
 }
 
-/** Trials of the same files share their definitions, and so their preflight. */
-const loaded = new Map<string, Promise<Definitions>>();
+/**
+ * The systems and workloads loaded from each set of user files. Trials that share these also share one preflight (the
+ * fault-free check of each operation).
+ */
+const definitionsCache = new Map<string, Promise<Definitions>>();
 
 export async function simulate({ spec: text, files, withCourse }: ThreadTask): Promise<TrialSummary> {
   const key = JSON.stringify(files);
-  const definitions = loaded.get(key) ?? loadDefinitions(files);
-  loaded.set(key, definitions);
+  const definitions = definitionsCache.get(key) ?? loadDefinitions(files);
+  definitionsCache.set(key, definitions);
   const spec: CompleteSpec = { ...JSON.parse(text), definitions: await definitions };
   return simulateUnrecorded(spec, { withCourse });
 }

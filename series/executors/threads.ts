@@ -1,4 +1,7 @@
-/** Runs simulated trials that nobody records, on threads that start on first use and serve one series after another. */
+/**
+ * The runner's pool of worker threads, for simulated trials that are not recorded. Threads start on first use and are
+ * reused from one series to the next. Their code is in thread-main.ts.
+ */
 
 import type { Piscina } from 'piscina';
 import { toImportOnlyPath } from '../../checker/porcupine-ts/src/import-only.ts';
@@ -8,18 +11,18 @@ import { compiledPath } from '../../runtime/compiled.ts';
 import { replaceEndedThread } from '../../runtime/process/thread-pool.ts';
 import { filesOf } from '../../trial/spec/definitions.ts';
 import type { CompleteSpec } from '../../trial/spec/schema.ts';
-import { type TrialSummary, withoutVerdict } from '../summary.ts';
+import { summarizeWithoutVerdict, type TrialSummary } from '../summary.ts';
 import type { ThreadTask } from './thread-main.ts';
 
 /**
  * A runaway thread fails instead of exhausting the machine. The young generation holds several trials, so it is
  * collected less often.
  */
-const MEMORY = { maxOldGenerationSizeMb: 2000, maxYoungGenerationSizeMb: 96 };
+const MEMORY_LIMITS = { maxOldGenerationSizeMb: 2000, maxYoungGenerationSizeMb: 96 };
 /** A trial that is no longer wanted may still finish, because ending its thread would throw away the compiled code. */
-const FINISH_MS = 1000;
+const STOP_GRACE_MS = 1000;
 
-export class Threads {
+export class TrialThreadPool {
   readonly count: number;
   #pool: Promise<Piscina> | null = null;
 
@@ -41,21 +44,21 @@ export class Threads {
       minThreads: 0,
       maxThreads: this.count,
       idleTimeout: 60_000,
-      resourceLimits: MEMORY,
+      resourceLimits: MEMORY_LIMITS,
     };
     this.#pool ??= import('piscina').then(({ Piscina }) => new Piscina(options).on('error', ignoreLateReplies));
     const task: ThreadTask = { spec: JSON.stringify(spec), files: filesOf(spec), withCourse };
-    const end = new AbortController();
-    const timers = [setTimeout(() => end.abort(), Math.min(limitMs, 2 ** 31 - 1))];
-    const stop = (): void => void timers.push(setTimeout(() => end.abort(), FINISH_MS));
+    const termination = new AbortController();
+    const timers = [setTimeout(() => termination.abort(), Math.min(limitMs, 2 ** 31 - 1))];
+    const stop = (): void => void timers.push(setTimeout(() => termination.abort(), STOP_GRACE_MS));
     signal?.addEventListener('abort', stop);
     try {
-      return signal?.aborted ? null : await (await this.#pool).run(task, { signal: end.signal });
+      return signal?.aborted ? null : await (await this.#pool).run(task, { signal: termination.signal });
     } catch (error) {
       this.#pool.then(replaceEndedThread, () => {});
       if (signal?.aborted) return null;
       const hung = because('item-hung', { why: `its time of ${Math.round(limitMs / 1000)} s was over` });
-      return withoutVerdict(spec, 'broken', end.signal.aborted ? hung : reasonFor(error));
+      return summarizeWithoutVerdict(spec, 'broken', termination.signal.aborted ? hung : reasonFor(error));
     } finally {
       signal?.removeEventListener('abort', stop);
       for (const timer of timers) clearTimeout(timer);

@@ -1,7 +1,7 @@
 /** Stops the trials that outlast a hunt's budget, and decides whether the hunt may pass without them. */
 
 import { abortAfter } from '../../runtime/abort-after.ts';
-import type { Executor, JobSignals } from '../series.ts';
+import type { JobExecutor, JobSignals } from '../series.ts';
 import type { TrialSummary } from '../summary.ts';
 
 /** A trial may need as long again to stop, and a hunt must end within 15 s of its budget. */
@@ -30,7 +30,7 @@ export interface Cutoff<Job> {
   overdue(job: Job, seconds: number): TrialSummary;
 }
 
-export function withCutoff<Job>(executor: Executor<Job>, options: Cutoff<Job>): Executor<Job> {
+export function withCutoff<Job>(executor: JobExecutor<Job>, options: Cutoff<Job>): JobExecutor<Job> {
   const { cutoff } = options;
   let longestExtraMs = 0;
   const running = new Set<AbortController>();

@@ -6,7 +6,7 @@ import type { CompleteSpec } from '../../trial/spec/schema.ts';
 import { isSameOracle } from '../../trial/verdict/oracle.ts';
 import { traitsOf } from '../../world/traits.ts';
 import type { Runner } from '../runner.ts';
-import type { Executor } from '../series.ts';
+import type { JobExecutor } from '../series.ts';
 import { type Hunt, specOfSeed } from './hunt.ts';
 
 export interface Seeds {
@@ -14,7 +14,7 @@ export interface Seeds {
   readonly count: number;
 }
 
-export interface Hunters extends Executor<Seeds> {
+export interface Hunters extends JobExecutor<Seeds> {
   readonly seedsPerJob: number;
   /** How long the system took to start while the hunt was planned. */
   readonly startMs?: number | undefined;

@@ -12,7 +12,7 @@ import { trialTraits } from '../../trial/spec/traits.ts';
 import { loadTrialData, writeReport } from '../../trial/trial-report.ts';
 import { isSameOracle } from '../../trial/verdict/oracle.ts';
 import { traitsOf } from '../../world/traits.ts';
-import { type KeptTrial, keepBundle } from '../keep.ts';
+import { importTrialBundle, type KeptTrial } from '../keep.ts';
 import { isCounted } from '../purposes.ts';
 import type { Runner } from '../runner.ts';
 import { keepShrunk } from '../shrink/keep-shrunk.ts';
@@ -119,7 +119,7 @@ async function storeFind(find: TrialSummary, options: KeepOptions): Promise<Kept
   const { seed, bundle, traceHash } = find;
   const { store, parts, tally } = options;
   const { hunted } = parts.main;
-  if (bundle !== undefined) return keepBundle(store, bundle, hunted);
+  if (bundle !== undefined) return importTrialBundle(store, bundle, hunted);
   const spec = specOf(find, parts);
   const isSame = (row: TrialRow) =>
     row.traceHash === traceHash &&

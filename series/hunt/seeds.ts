@@ -4,8 +4,8 @@ import { because } from '../../history/reasons/reason.ts';
 import { SEED_MAX } from '../../seed/draw.ts';
 import { traitsOf } from '../../world/traits.ts';
 import { isCounted } from '../purposes.ts';
-import { type Executor, runSeries, type SeriesOptions } from '../series.ts';
-import { type TrialSummary, withoutVerdict } from '../summary.ts';
+import { type JobExecutor, runSeries, type SeriesOptions } from '../series.ts';
+import { summarizeWithoutVerdict, type TrialSummary } from '../summary.ts';
 import type { Tally } from '../tally.ts';
 import { withCutoff } from './budget.ts';
 import { type Hunt, huntCommandOf, slowPlanOf, specOfSeed } from './hunt.ts';
@@ -73,7 +73,7 @@ function ordered(hunt: Hunt, hunters: Hunters, end: number, limits: HuntLimits) 
   return { jobs: jobs(), executor: { capacity: () => hunters.capacity(), run } };
 }
 
-function stoppedAt(cutoff: AbortSignal, hunt: Hunt, executor: Executor<Seeds>, tally: Tally): Executor<Seeds> {
+function stoppedAt(cutoff: AbortSignal, hunt: Hunt, executor: JobExecutor<Seeds>, tally: Tally): JobExecutor<Seeds> {
   const { hasRealTime } = traitsOf(hunt);
   const code = hasRealTime ? 'budget-ended' : 'simulation-overdue';
   return withCutoff(executor, {
@@ -82,7 +82,7 @@ function stoppedAt(cutoff: AbortSignal, hunt: Hunt, executor: Executor<Seeds>, t
     onStopped: ({ from, count }) => tally.stopped.push(...Array.from({ length: count }, (_, at) => from + at)),
     overdue({ from, count }, seconds) {
       const reason = because(code, { seconds, command: huntCommandOf(hunt, from, count) });
-      return withoutVerdict({ seed: from, world: hunt.world }, 'unknown', reason);
+      return summarizeWithoutVerdict({ seed: from, world: hunt.world }, 'unknown', reason);
     },
   });
 }

@@ -17,7 +17,7 @@ import { runHunt } from '../hunt/driver.ts';
 import { huntCommandOf } from '../hunt/hunt.ts';
 import { localHunters } from '../hunt/hunters.ts';
 import { chooseWorlds } from '../hunt/worlds.ts';
-import { nameOf } from '../purposes.ts';
+import { formatTrialName } from '../purposes.ts';
 import { runSeries } from '../series.ts';
 import type { TrialSummary } from '../summary.ts';
 import { Tally } from '../tally.ts';
@@ -52,7 +52,7 @@ async function byHunting(item: CanaryItem, { runner, signal, onProgress }: ItemC
   const measures = { seeds, operations, virtualNs, detectedMs: find === undefined ? null : tally.effort.wallMs };
   const again = huntCommandOf(parts.main, item.seed, item.tries);
   if (find !== undefined)
-    return { ...caught(item, measures, `${describeOracle(find.oracle as Oracle)}, ${nameOf(find)}`), again };
+    return { ...caught(item, measures, `${describeOracle(find.oracle as Oracle)}, ${formatTrialName(find)}`), again };
   if (signal.aborted) return { ...stopped(item, measures, `it was looked for in ${seeds} seeds`), again };
   const note = finds.size > 0 ? `it was caught only by other checks, ${finds.size} times` : tally.spoiled[0]?.summary;
   return { ...missed(item, measures, `${seeds} seeds`, note ?? null), again };

@@ -15,7 +15,7 @@ import { canBeKept } from '../hunt/keep-finds.ts';
 import { describeClassics } from '../hunt/processes/classics/progress.ts';
 import { describeOmissions, describeUntested } from '../hunt/untested.ts';
 import { chooseWorlds, HARDLY_SERVED, type HuntParts, notSimulated, partOf } from '../hunt/worlds.ts';
-import { isCounted, nameOf, seedsFirst } from '../purposes.ts';
+import { compareCountedFirst, formatTrialName, isCounted } from '../purposes.ts';
 import type { TrialSummary } from '../summary.ts';
 import { Tally } from '../tally.ts';
 import { fingerprintOfReason } from './fingerprint.ts';
@@ -80,7 +80,7 @@ export async function doHunt(item: HuntItem, doing: ItemContext): Promise<ItemRe
   for (const find of tally.finds.keys()) if (!isCounted(find)) await keep(find);
   tally.interrupted = doing.signal.aborted;
   // Each violation is an item of its own, which has the fingerprint.
-  const spoiled = tally.spoiled.toSorted(seedsFirst);
+  const spoiled = tally.spoiled.toSorted(compareCountedFirst);
   const bad = spoiled.find(({ outcome }) => outcome === 'broken') ?? spoiled[0];
   const tested = new Set([...tally.tested.keys(), ...[...tally.finds.keys()].flatMap((find) => find.tested)]);
   const idle = tally.untested.filter((name) => !tested.has(name));
@@ -126,7 +126,7 @@ function describeHunt(parts: HuntParts, tally: Tally, { counts }: HuntFinds, bad
   const remedy = (budget: string): string => `the hunt needs ${budget} of the night${hasTime ? ', and no "time"' : ''}`;
   if (outcome === 'pass') clauses.push(...describeClassics(parts.main, tally, remedy));
   if (trials === 0 && !tally.interrupted) clauses.push('no trial ended within the budget');
-  if (bad !== undefined) clauses.push(`${nameOf(bad)} ended ${bad.outcome}: ${bad.summary}`);
+  if (bad !== undefined) clauses.push(`${formatTrialName(bad)} ended ${bad.outcome}: ${bad.summary}`);
   if (outcome === 'vacuous' && untested.length > 0)
     clauses.push(`${untested.join(', ')} took effect in no trial that passed`);
   if (['pass', 'vacuous'].includes(outcome) && tally.peersConnected === false) clauses.push(NO_PEER_CONNECTED);

@@ -5,8 +5,8 @@ import { openResultsDatabase, type ResultsDatabase } from '../../history/store/r
 import { abortAfter } from '../../runtime/abort-after.ts';
 import { formatRunCommand } from '../../trial/spec/fields.ts';
 import type { CompleteSpec } from '../../trial/spec/schema.ts';
-import { withAnotherSeed } from '../another-seed.ts';
-import { singleTrial } from '../runner.ts';
+import { runWithVacuousRetries } from '../another-seed.ts';
+import { createSingleTrialOptions } from '../runner.ts';
 import type { TrialEvent } from '../summary.ts';
 import { doCanary } from './do-canary.ts';
 import { doCorpus } from './do-corpus.ts';
@@ -46,10 +46,10 @@ async function doTrial(item: TrialItem, doing: ItemContext): Promise<ItemResult>
   const onEvent = (event: TrialEvent): void => {
     if ('progress' in event) onProgress(`${(event.progress.elapsedNs / 1e9).toFixed(0)} s, ${event.progress.ok} ok`);
   };
-  const single = singleTrial();
+  const single = createSingleTrialOptions();
   const run = (spec: CompleteSpec) => runner.record(spec, { ...single, store, signal, onEvent });
   const hasTime = (): boolean => !signal.aborted && single.tally.effort.wallMs + item.estimateMs < doing.limitMs;
-  const { spec, trial, note } = await withAnotherSeed(item.spec, run, hasTime);
+  const { spec, trial, note } = await runWithVacuousRetries(item.spec, run, hasTime);
   const result = resultOfTrial({ ...item, again: formatRunCommand(spec) }, trial.stored, doing);
   const sentence = `${result.sentence} ${note.slice(0, 1000)}`.trim();
   return { ...result, ...single.tally.gaps.shared, sentence, tested: trial.tested };

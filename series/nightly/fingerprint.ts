@@ -24,7 +24,7 @@ import type { TrialData } from '../../reports/trial/trial-data.ts';
 import { shortened } from '../../reports/wording.ts';
 import { asVerdict } from '../../trial/stored.ts';
 import { listedTitle, titleOf } from '../../trial/trial-report.ts';
-import { ALIKE, shapeAsSymptom } from '../alike-anomalies.ts';
+import { EQUIVALENT_SHAPES, normalizeShape } from '../alike-anomalies.ts';
 
 const MESSAGE_CHARS_MAX = 160;
 
@@ -84,7 +84,7 @@ export function distinctSymptoms(symptoms: readonly Fingerprint[]): Fingerprint[
 export function idsAlike(id: string, system: string | null): string[] {
   const idOf = (parts: string): string =>
     computeFailureId('violation', system, ['linearizability', ...parts.split(' ')]);
-  return ALIKE.map((group) => group.map(idOf)).find((ids) => ids.includes(id)) ?? [id];
+  return EQUIVALENT_SHAPES.map((group) => group.map(idOf)).find((ids) => ids.includes(id)) ?? [id];
 }
 
 /** The fingerprint of an outcome without an anomaly, such as a harness failure or a missed canary. */
@@ -95,7 +95,7 @@ export function fingerprintOfReason(outcome: TrialOutcome, reason: Reason, syste
 function ofAnomaly(anomaly: Anomaly, context: FingerprintContext): Fingerprint {
   const { operation } = context;
   const { violation, facts } = anomaly;
-  const shape = shapeAsSymptom(anomaly);
+  const shape = normalizeShape(anomaly);
   const title = context.title ?? kindOf(anomaly).title;
   switch (shape) {
     case 'invariant':

@@ -7,7 +7,7 @@ import { loadTrialData } from '../../trial/trial-report.ts';
 import { huntCommandOf } from '../hunt/hunt.ts';
 import { DID_NOT_REPEAT, type KeepOptions, type KeptFind, keepFinds, type SmallTrial } from '../hunt/keep-finds.ts';
 import { NotRepeatable, partOf } from '../hunt/worlds.ts';
-import { isCounted, nameOf, purposeOf } from '../purposes.ts';
+import { formatTrialName, isCounted, purposeOf } from '../purposes.ts';
 import type { TrialSummary } from '../summary.ts';
 import { distinctSymptoms, fingerprintOfReason, symptomsOf } from './fingerprint.ts';
 import { bareResult, type ItemContext, type ItemResult } from './item.ts';
@@ -66,14 +66,14 @@ export async function keepFind(
   doing: ItemContext & KeepOptions,
 ): Promise<ItemResult> {
   const { seed, outcome, summary } = find;
-  doing.onProgress(`keeping ${nameOf(find)}`);
+  doing.onProgress(`keeping ${formatTrialName(find)}`);
   const { kept, error } = await keepFinds([find], doing);
   const [whole] = kept;
   // The trials of planning all have the same seed, on every shard too.
   const number = [...doing.tally.finds.keys()].indexOf(find) + 1;
   const names = {
     id: isCounted(find) ? `hunt/s${seed}` : `hunt/s${item.seed}-${purposeOf(find)}-${number}`,
-    title: `found by hunting, ${nameOf(find)}`,
+    title: `found by hunting, ${formatTrialName(find)}`,
     again: huntCommandOf(partOf(doing.parts, find), seed, 1),
   };
   if (whole === undefined) {

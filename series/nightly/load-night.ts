@@ -17,7 +17,7 @@ import {
   targetsOf,
 } from '../../trial/project/project.ts';
 import { namedSystem } from '../../trial/spec/definitions.ts';
-import { corpusOf, loadCorpus } from '../corpus/corpus.ts';
+import { findCorpusDirectory, loadCorpus } from '../corpus/corpus.ts';
 import type { Regression } from './plan-item.ts';
 
 export interface LoadedNight {
@@ -50,7 +50,7 @@ export async function loadNight(flags: ProjectFlags & { readonly budget?: number
   const loaded = await loadTarget(...targetsOf(config));
   namedSystem({ system: target.system, definitions: loaded });
 
-  const directory = path.resolve(corpusOf(project));
+  const directory = path.resolve(findCorpusDirectory(project));
   const hasCorpus = config.corpus === 'default' ? existsSync(directory) : config.corpus !== null;
   const only = keepsName('system', written, given) ? undefined : target.system;
   const {

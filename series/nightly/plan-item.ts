@@ -5,7 +5,7 @@ import type { CanaryConfig } from '../../trial/project/config.ts';
 import type { SpecNames } from '../../trial/spec/definitions.ts';
 import type { CompleteSpec } from '../../trial/spec/schema.ts';
 import type { WorldKind } from '../../world/traits.ts';
-import type { CorpusEntry, Tries, UnloadableEntry } from '../corpus/corpus.ts';
+import type { CorpusEntry, TryRange, UnloadableEntry } from '../corpus/corpus.ts';
 import type { Hunted } from '../hunt/hunted.ts';
 
 /** One planned item. `estimateMs` is the time budgeted for it; after `limitMs` it is considered hung and is stopped. */
@@ -31,7 +31,7 @@ export interface CorpusItem extends Planned {
   readonly position: number;
   readonly regression: CorpusEntry | (UnloadableEntry & { readonly spec: SpecNames });
   /** Set if only these tries run tonight. */
-  readonly part?: Tries;
+  readonly part?: TryRange;
 }
 
 export interface Regression {

@@ -9,8 +9,8 @@ import { specFieldsOf } from '../../trial/project/project.ts';
 import { type SpecNames, systemOf } from '../../trial/spec/definitions.ts';
 import type { CompleteSpec } from '../../trial/spec/schema.ts';
 import { traitsOf } from '../../world/traits.ts';
-import { CORPUS_DIRECTORY, type CorpusEntry, readCorpus, type Tries } from '../corpus/corpus.ts';
-import { fittedSpec, tryOnProcesses } from '../corpus/fit-entry.ts';
+import { CORPUS_DIRECTORY, type CorpusEntry, readCorpus, type TryRange } from '../corpus/corpus.ts';
+import { buildProcessTrySpec, fitSpecToFailover } from '../corpus/fit-entry.ts';
 import { runsSlowly } from '../slow-trials.ts';
 import { hashOf, mainTarget, SLACK_MS, withoutTwins } from './make-items.ts';
 import { type Cell, estimateOf, longestRealMs } from './matrix.ts';
@@ -87,13 +87,13 @@ export function demandOf(entry: Regression['entry']): Demand {
 
 /** One for each try, as far as they are known without a probe. */
 function specsOf(entry: CorpusEntry): CompleteSpec[] {
-  const spec = fittedSpec(entry);
-  return Array.from({ length: entry.tries ?? 1 }, (_, n) => tryOnProcesses(spec, entry, n));
+  const spec = fitSpecToFailover(entry);
+  return Array.from({ length: entry.tries ?? 1 }, (_, n) => buildProcessTrySpec(spec, entry, n));
 }
 
 function runMsOf(entry: CorpusEntry): number {
   const { runMs, tries = 1 } = entry;
-  const spec = fittedSpec(entry);
+  const spec = fitSpecToFailover(entry);
   const { hasRealTime } = traitsOf(spec);
   const margin = hasRealTime ? MARGIN.realTime : MARGIN.simulated;
   const meanTimeMs = specsOf(entry).reduce((sum, { timeMs }) => sum + timeMs, 0) / tries;
@@ -105,7 +105,7 @@ function runMsOf(entry: CorpusEntry): number {
 /** An entry that cannot be loaded is listed under the night's own system, `tested`. */
 function itemOf(
   { id, position, directory, entry, tries, runMs }: Regression & Demand & Pick<CorpusItem, 'id' | 'position'>,
-  part: Tries,
+  part: TryRange,
   tested: SpecNames,
 ): CorpusItem {
   const { name } = entry;

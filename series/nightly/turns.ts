@@ -1,6 +1,6 @@
 /** Spreads the tries of regressions over nights. The date alone says whose turn it is, so no night needs a memory. */
 
-import type { Tries } from '../corpus/corpus.ts';
+import type { TryRange } from '../corpus/corpus.ts';
 
 export interface Demand {
   readonly tries: number;
@@ -14,9 +14,9 @@ const WEEK_DAYS = 7;
  * What runs in each night of one cycle. A demand is split only if it exceeds a whole night's room, and left out if a
  * single try does.
  */
-export function turnsOf<T extends Demand>(demands: readonly T[], roomMs: number): ReadonlyMap<T, Tries>[] {
-  const turns: { leftMs: number; readonly taken: Map<T, Tries> }[] = [];
-  const takes = (turn: (typeof turns)[number], demand: T, part: Tries): boolean => {
+export function turnsOf<T extends Demand>(demands: readonly T[], roomMs: number): ReadonlyMap<T, TryRange>[] {
+  const turns: { leftMs: number; readonly taken: Map<T, TryRange> }[] = [];
+  const takes = (turn: (typeof turns)[number], demand: T, part: TryRange): boolean => {
     if (turn.taken.has(demand) || part.count * demand.runMs > turn.leftMs) return false;
     turn.taken.set(demand, part);
     turn.leftMs -= part.count * demand.runMs;
@@ -33,7 +33,7 @@ export function turnsOf<T extends Demand>(demands: readonly T[], roomMs: number)
   return turns.map(({ taken }) => taken);
 }
 
-function partsOf({ tries, runMs }: Demand, roomMs: number): Tries[] {
+function partsOf({ tries, runMs }: Demand, roomMs: number): TryRange[] {
   if (runMs > roomMs) return [];
   const parts = Math.ceil(tries / Math.floor(roomMs / runMs));
   const startOf = (part: number): number => Math.ceil((part * tries) / parts);

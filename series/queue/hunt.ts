@@ -20,7 +20,7 @@ import { runHunt, type Share } from '../hunt/driver.ts';
 import { type Hunt, scenariosSchema } from '../hunt/hunt.ts';
 import { type Hunters, localHunters, type Seeds } from '../hunt/hunters.ts';
 import { Runner } from '../runner.ts';
-import { type TrialSummary, withoutVerdict } from '../summary.ts';
+import { summarizeWithoutVerdict, type TrialSummary } from '../summary.ts';
 import { Tally } from '../tally.ts';
 import { decode, ifSendable } from './payload.ts';
 import { Sender, type SenderOptions } from './sender.ts';
@@ -136,7 +136,7 @@ function brokenSeeds({ from, count: length, world }: Batch, problem: string): Tr
   const reason = because('other', {
     cause: `no worker finished the seeds ${from} to ${from + length - 1}: ${problem}`,
   });
-  return Array.from({ length }, (_, at) => withoutVerdict({ seed: from + at, world }, 'broken', reason));
+  return Array.from({ length }, (_, at) => summarizeWithoutVerdict({ seed: from + at, world }, 'broken', reason));
 }
 
 /** Throws if this project or this machine cannot run the hunt. */

@@ -9,7 +9,7 @@ import { abortAfter } from '../../runtime/abort-after.ts';
 import type { Definitions, WithDefinitions } from '../../trial/spec/definitions.ts';
 import type { Hunt } from '../hunt/hunt.ts';
 import type { Hunters } from '../hunt/hunters.ts';
-import { keepBundle } from '../keep.ts';
+import { importTrialBundle } from '../keep.ts';
 import { doItem } from '../nightly/do-item.ts';
 import { failedResult, type ItemOptions, type ItemResult, type Places } from '../nightly/item.ts';
 import type { Remote } from '../nightly/night.ts';
@@ -91,7 +91,7 @@ function broughtHome(item: PlanItem, sent: unknown, places: Places, definitions:
   if (packed === undefined) return { ...result, trial: null, report: null, bundle: null };
   const store = openResultsDatabase(places.store, 'write');
   try {
-    const kept = keepBundle(store, packed, { definitions });
+    const kept = importTrialBundle(store, packed, { definitions });
     const { sentence: _, ...here } = resultOfTrial(result, kept, { store, places, definitions });
     return { ...result, ...here, outcome: result.outcome, fingerprint: result.fingerprint };
   } finally {

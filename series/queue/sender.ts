@@ -11,7 +11,7 @@ import { plural } from '../../reports/wording.ts';
 import { messageOf } from '../../runtime/user-code/user-results.ts';
 import { withTimeout } from '../../runtime/with-timeout.ts';
 import type { UserFileRecord } from '../../trial/spec/definitions.ts';
-import type { InTurn } from '../runner.ts';
+import type { RunExclusively } from '../runner.ts';
 import type { JobSignals } from '../series.ts';
 import { type Answer, BEAT_MS, Board, PREFIX } from './board.ts';
 import { type Connection, connectQueue, LIMITS, type QueueOptions } from './connection.ts';
@@ -113,7 +113,7 @@ export class Sender {
   }
 
   /** For this machine's own trials on an existing cluster, such as those of shrinking. */
-  readonly inTurn: InTurn = (signal, run) =>
+  readonly inTurn: RunExclusively = (signal, run) =>
     withLease(this.#connection.redis, this.#options, signal, run).catch((error) => {
       if (signal.aborted) return null;
       throw error;

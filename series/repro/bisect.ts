@@ -7,7 +7,7 @@ import type { LoadedTrial } from '../../trial/project/recorded.ts';
 import { loadTrialData } from '../../trial/trial-report.ts';
 import { describeOracle, type Oracle } from '../../trial/verdict/oracle.ts';
 import { traitsOf } from '../../world/traits.ts';
-import { failsAlike, shapeAsSymptom } from '../alike-anomalies.ts';
+import { isSameFailure, normalizeShape } from '../alike-anomalies.ts';
 import { isEvidence } from '../evidence.ts';
 import { fingerprintOf, idsAlike } from '../nightly/fingerprint.ts';
 import type { TrialSummary } from '../summary.ts';
@@ -44,7 +44,7 @@ export function shapesOfFailure(store: ResultsDatabase, { id, system }: TrialRow
   const own = verdict.anomalies.filter(
     (anomaly) => !others.includes(fingerprintOf({ ...verdict, anomalies: [anomaly] }, context)?.id ?? ''),
   );
-  return (own.length > 0 ? own : verdict.anomalies).map(shapeAsSymptom);
+  return (own.length > 0 ? own : verdict.anomalies).map(normalizeShape);
 }
 
 export async function bisectStep(
@@ -55,7 +55,7 @@ export async function bisectStep(
   const { oracle, rate } = options;
   const spec = rerunSpec(store, trial);
   const usual = rate === null ? TRIES_WITHOUT_RATE : triesFor(rate, CONFIDENCE);
-  const isAlike = (run: TrialSummary): boolean => failsAlike(run, options);
+  const isAlike = (run: TrialSummary): boolean => isSameFailure(run, options);
   const runs = await repeat(store, spec, oracle, {
     ...options,
     tries: traitsOf(spec).isDeterministic ? 1 : (options.tries ?? usual),

@@ -6,7 +6,7 @@
 import type { CompleteSpec } from '../../trial/spec/schema.ts';
 import { trialTraits } from '../../trial/spec/traits.ts';
 import { isSameOracle, type Oracle } from '../../trial/verdict/oracle.ts';
-import { NEARBY_SEEDS, neighbourOf, SERVER_SEEDS_MIN } from '../corpus/fit-entry.ts';
+import { buildNeighbourSpec, NEARBY_SEEDS, SERVER_SEEDS_MIN } from '../corpus/fit-entry.ts';
 import type { Runner } from '../runner.ts';
 import { runSeries, type SeriesOptions } from '../series.ts';
 import type { TrialSummary } from '../summary.ts';
@@ -32,7 +32,7 @@ export function seedsNeeded(spec: CompleteSpec, rate: KnownRate | null, how: 'at
 export function* untilNeighboursCount(spec: CompleteSpec, from: number, tally: Tally): Generator<CompleteSpec> {
   const runsMax = RUNS_PER_SEED_MAX * tally.missing;
   for (let n = 1; n <= runsMax && tally.missing > 0 && tally.outcomes.broken === 0; n++)
-    yield neighbourOf(spec, from * RUNS_PER_SEED_MAX * MANY_SERVER_SEEDS + n);
+    yield buildNeighbourSpec(spec, from * RUNS_PER_SEED_MAX * MANY_SERVER_SEEDS + n);
 }
 
 export interface NearbyOptions extends Pick<SeriesOptions, 'signal' | 'budgetMs'>, Pick<TallyOptions, 'parent'> {
@@ -68,7 +68,7 @@ export async function nearbyFailure(
   const endsAt = (trial: TrialSummary): boolean =>
     isAlike?.(trial) ?? (isSameOracle(trial.oracle, oracle) || trial.oracle?.violation === 'invariant');
   const { simulatesServers } = trialTraits(spec);
-  const tally = new Tally({ repeats: oracle, parent, needed: simulatesServers ? seeds.count : 1 });
+  const tally = new Tally({ originalOracle: oracle, parent, needed: simulatesServers ? seeds.count : 1 });
   const executor = runner.executor(spec.world, { purpose: 'repeat' });
   await runSeries(simulatesServers ? untilNeighboursCount(spec, seeds.from, tally) : variants, executor, {
     ...limits,

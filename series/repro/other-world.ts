@@ -10,7 +10,7 @@ import type { CompleteSpec } from '../../trial/spec/schema.ts';
 import { parseSpec } from '../../trial/spec/spec.ts';
 import { parseStoredSpec, parseStoredVerdict } from '../../trial/stored.ts';
 import { isSameOracle, type Oracle, oracleOfAnomaly } from '../../trial/verdict/oracle.ts';
-import { failsAlike, shapeAsSymptom } from '../alike-anomalies.ts';
+import { isSameFailure, normalizeShape } from '../alike-anomalies.ts';
 import { Probe } from '../hunt/programs/probe.ts';
 import type { Runner } from '../runner.ts';
 import { suspectsOf } from '../shrink/processes/suspects.ts';
@@ -59,10 +59,10 @@ export async function searchInSimulator(trial: TrialRow, oracle: Oracle, options
   const suspects = suspectsOf(spec.schedule, faults, anomalies, operations).filter(
     (fault) => fault.recorded === undefined || mustReproduce(fault),
   );
-  const original = { oracle, shapes: anomalies.map(shapeAsSymptom) };
+  const original = { oracle, shapes: anomalies.map(normalizeShape) };
   const searched = await searchCandidates(
     (which) => serverCandidate(spec, suspects, which),
-    (run) => failsAlike(run, original),
+    (run) => isSameFailure(run, original),
     runner,
     // Trials that wait for a thread would run far beyond the budget.
     { ...options, signal: abortAfter(budgetMs, options.signal) },

@@ -99,7 +99,7 @@ export async function repeat(
   const schedule = spec.schedule.filter((fault) => isKept(qualifiedFaultName(fault)));
   const faults = spec.faults.filter(isKept);
   const rerun = async (one: CompleteSpec) => {
-    const tally = new Tally({ needed: options.tries, repeats: oracle, parent });
+    const tally = new Tally({ needed: options.tries, originalOracle: oracle, parent });
     const trials: TrialSummary[] = [];
     const sameAsBefore = (): number => (oracle === null ? tally.outcomes.pass : tally.same);
     const executor = runner.executor(spec.world, { purpose, store, origin: { repeatOf: options.of } }, () =>

@@ -10,7 +10,7 @@ import { plural } from '../../reports/wording.ts';
 import { draws } from '../../seed/draw.ts';
 import type { CompleteSpec } from '../../trial/spec/schema.ts';
 import { defaultRate, parseSpec } from '../../trial/spec/spec.ts';
-import { calmSpec } from '../confirm/calm-spec.ts';
+import { buildFaultFreeSpec } from '../confirm/calm-spec.ts';
 import { type Probe, Refusal } from '../hunt/programs/probe.ts';
 import { around } from '../shrink/processes/candidates.ts';
 
@@ -51,7 +51,7 @@ export function serverCandidate(recorded: CompleteSpec, suspects: readonly Sched
 
 /** Starts the servers twice, without faults. Resolves to why they cannot be simulated, or to null. */
 export async function refusalOfServers(recorded: CompleteSpec, probe: Probe): Promise<string | null> {
-  const brief = calmSpec(recorded, { world: 'simulator', timeMs: 100, overtimeMs: 0, ratePerSecond: 30 });
+  const brief = buildFaultFreeSpec(recorded, { world: 'simulator', timeMs: 100, overtimeMs: 0, ratePerSecond: 30 });
   try {
     const trial = await probe.requireRepeating(brief);
     if (trial === null) return 'the search ended before the servers had started there';

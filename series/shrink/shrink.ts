@@ -11,7 +11,7 @@ import { trialTraits } from '../../trial/spec/traits.ts';
 import { isSameOracle, type Oracle } from '../../trial/verdict/oracle.ts';
 import type { KnownRate } from '../repro/certainty.ts';
 import type { Runner } from '../runner.ts';
-import type { Course, TrialSummary } from '../summary.ts';
+import type { ExecutionDetails, TrialSummary } from '../summary.ts';
 import { Tally } from '../tally.ts';
 import { measureNearby, type Search, searchInSteps } from './servers/search.ts';
 import { simplerSpecs } from './simpler-specs.ts';
@@ -124,7 +124,7 @@ async function searchInPasses(search: Search): Promise<void> {
   for (let changed = true; changed && !search.isOver(); ) {
     changed = false;
     for (const pass of simplerSpecs) {
-      const candidates = pass.begin(search.best.spec, search.best.trial.course as Course);
+      const candidates = pass.begin(search.best.spec, search.best.trial.course as ExecutionDetails);
       // The pass needs to know whether its last candidate was accepted, so that it can continue from there.
       let accepted = false;
       for (let step = candidates.next(); !step.done && !search.isOver(); step = candidates.next(accepted)) {

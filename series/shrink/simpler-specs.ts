@@ -6,7 +6,7 @@ import { draws } from '../../seed/draw.ts';
 import type { CompleteSpec } from '../../trial/spec/schema.ts';
 import { nodesOf } from '../../trial/spec/spec.ts';
 import { CALM_DISK, CALM_NETWORK, CALM_PROCESS, TRUE_CLOCKS } from '../../world/simulator/options.ts';
-import type { Course } from '../summary.ts';
+import type { ExecutionDetails } from '../summary.ts';
 
 /**
  * Yields candidate specs. The caller tells `next` whether it accepted the previous one. Each pass must track the latest
@@ -16,7 +16,7 @@ export type Candidates = Generator<CompleteSpec, void, boolean>;
 
 export interface Pass {
   readonly name: string;
-  begin(spec: CompleteSpec, course: Course): Candidates;
+  begin(spec: CompleteSpec, course: ExecutionDetails): Candidates;
 }
 
 export const simplerSpecs: readonly Pass[] = [
@@ -34,7 +34,7 @@ export const simplerSpecs: readonly Pass[] = [
 ];
 
 /** Tries ending the trial earlier, for example right after the anomaly. */
-function* earlierEnd(spec: CompleteSpec, { shownAfterNs }: Course): Candidates {
+function* earlierEnd(spec: CompleteSpec, { shownAfterNs }: ExecutionDetails): Candidates {
   const shown = Math.ceil(shownAfterNs / MS) + 1;
   const ends = new Set([shown, Math.ceil(shown * 1.2) + 50]);
   for (const share of [8, 4, 2]) ends.add(Math.ceil(spec.timeMs / share));
@@ -101,7 +101,7 @@ function withHops(spec: CompleteSpec, at: number, hops: readonly Hop[]): Complet
   return { ...spec, schedule: spec.schedule.with(at, { ...fault, asked }) };
 }
 
-function* fewerOperations(spec: CompleteSpec, course: Course): Candidates {
+function* fewerOperations(spec: CompleteSpec, course: ExecutionDetails): Candidates {
   const performed = course.performed.map(([client, count]): [number, number] => [client, count]);
   const planned = spec.operations?.length ?? Number.POSITIVE_INFINITY;
   let start = spec;

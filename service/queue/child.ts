@@ -7,7 +7,7 @@ import { join } from 'node:path';
 import { openResultsDatabase, type ResultsDatabase } from '../../history/store/results-database.ts';
 import type { TrialOutcome } from '../../history/trial-records.ts';
 import { serveTasks } from '../../runtime/process/serve-tasks.ts';
-import { singleTrial, withRunner } from '../../series/runner.ts';
+import { createSingleTrialOptions, withRunner } from '../../series/runner.ts';
 import type { TrialEvent } from '../../series/summary.ts';
 import { importHistory } from '../../trial/imported/import-history.ts';
 import { parseSpec } from '../../trial/spec/spec.ts';
@@ -56,7 +56,7 @@ async function resultOf(
       const onEvent: Tell = (event) => ('progress' in event ? tellProgress(event) : tell(event));
       const options = { store, signal, origin: { job: mark }, onEvent, warnsEarly: true, failFast: task.failFast };
       const { outcome, stored } = await withRunner({ inProcess: true }, (runner) =>
-        runner.record(parseSpec({ ...task.spec, definitions }), { ...singleTrial(), ...options }),
+        runner.record(parseSpec({ ...task.spec, definitions }), { ...createSingleTrialOptions(), ...options }),
       );
       return { trial: stored.id, outcome, error: undrawn(stored.reportError), interrupted: stored.interrupted };
     }

@@ -13,7 +13,7 @@ import type { TrialOutcome } from '../../history/trial-records.ts';
 import { moment } from '../../reports/times.ts';
 import { keyWords } from '../../reports/wording.ts';
 import { killGroup, type TaskEnd, TaskProcess } from '../../runtime/process/task-process.ts';
-import { endAsBroken, reasonForDeath } from '../../series/fatal-end.ts';
+import { endAsBroken, explainProcessExit } from '../../series/fatal-end.ts';
 import type { TrialEvent } from '../../series/summary.ts';
 import type { Definitions } from '../../trial/spec/definitions.ts';
 import { trialTimeLimitMs } from '../../trial/spec/time-limit.ts';
@@ -198,7 +198,7 @@ export class JobRunner {
       // The service's own connection only reads.
       const writable = openResultsDatabase(store.directory, 'write');
       try {
-        endAsBroken(writable, trial, wasKilled ? hung : reasonForDeath(how, words.slice(-ERROR_CHARS_MAX)));
+        endAsBroken(writable, trial, wasKilled ? hung : explainProcessExit(how, words.slice(-ERROR_CHARS_MAX)));
       } finally {
         writable.close();
       }

@@ -15,7 +15,7 @@ import type { Hunters } from '../../series/hunt/hunters.ts';
 import { nextSeed, targetKey, withoutDefaults } from '../../series/hunt/next-seed.ts';
 import { planHunt } from '../../series/hunt/processes/plan.ts';
 import { runSeeds } from '../../series/hunt/seeds.ts';
-import { withoutVerdict } from '../../series/summary.ts';
+import { summarizeWithoutVerdict } from '../../series/summary.ts';
 import { Tally } from '../../series/tally.ts';
 import { sharedRunner } from '../series/shared-runner.ts';
 import { COMMAND } from './command.ts';
@@ -90,7 +90,7 @@ it('a hunt on processes that took its seeds out of order is continued without re
       capacity: () => 3,
       async run({ from: seed }) {
         if (tried.push(seed) % 6 === 0) interrupt.abort();
-        return [withoutVerdict({ seed, world: 'processes' }, 'vacuous', because('interrupted'))];
+        return [summarizeWithoutVerdict({ seed, world: 'processes' }, 'vacuous', because('interrupted'))];
       },
     };
     const limits = { from, seedsMax: null, signal: interrupt.signal, tally: new Tally() };

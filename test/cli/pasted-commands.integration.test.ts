@@ -11,7 +11,7 @@ import { StoreError } from '../../history/store/store-error.ts';
 import { escapeInvisible, escapeToOneLine } from '../../runtime/escape-invisible.ts';
 import { ordealCommand, quoteForPosixShell } from '../../runtime/shell-quoting.ts';
 import { hostedHunt } from '../../series/hunt/hunt.ts';
-import { withoutVerdict } from '../../series/summary.ts';
+import { summarizeWithoutVerdict } from '../../series/summary.ts';
 import { Tally } from '../../series/tally.ts';
 import { InputError } from '../../trial/input-error.ts';
 import { lacks } from '../needs.ts';
@@ -56,7 +56,7 @@ describe.skipIf(lacks('bash'))('a command that is printed to be pasted', () => {
   it("quotes a hunt's store, so that nothing in its name is executed", () => {
     const store = "my store $(touch X) `touch X` it's";
     const tally = new Tally();
-    const finds = [withoutVerdict({ seed: 5, world: 'simulator' }, 'violation', because('interrupted'))];
+    const finds = [summarizeWithoutVerdict({ seed: 5, world: 'simulator' }, 'violation', because('interrupted'))];
     const result = { main: hostedHunt({}, [], 5000), tally, effort: tally.effort, finds, spoiled: [], kept: [] };
     const text = asText({ ...result, next: null }, { store, seed: 1, words: [], shrink: false });
     const command = /again {4}(.*)/.exec(text)?.[1] ?? '';

@@ -6,7 +6,7 @@ import { Worker } from 'node:worker_threads';
 import { Piscina } from 'piscina';
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { ignoreLateReplies } from '../../checker/porcupine-ts/src/late-replies.ts';
-import { Threads } from '../../series/executors/threads.ts';
+import { TrialThreadPool } from '../../series/executors/threads.ts';
 import { BackgroundTasks } from '../../service/work/background-thread.ts';
 import { parseSpec } from '../../trial/spec/spec.ts';
 
@@ -35,7 +35,7 @@ async function closeBetweenReplies(pool: { close(): Promise<void> }, run: () => 
 }
 
 it('a series closes its threads while a reply is on its way', async () => {
-  const threads = new Threads(1);
+  const threads = new TrialThreadPool(1);
   const spec = parseSpec({ seed: 1, world: 'simulator', nodes: 3, faults: [], timeMs: 200 });
   expect(await closeBetweenReplies(threads, () => threads.run(spec, 20_000, undefined))).toEqual([]);
 });

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { judge } from '../../checker/judge.ts';
 import type { Operation } from '../../history/operation.ts';
-import { shapeAsSymptom } from '../../series/alike-anomalies.ts';
+import { normalizeShape } from '../../series/alike-anomalies.ts';
 
 /** 1 is written and read, then 2 is written, and then 1 is read again. */
 async function symptomIfFirstWriteEndsAt(end: number): Promise<string[]> {
@@ -14,7 +14,7 @@ async function symptomIfFirstWriteEndsAt(end: number): Promise<string[]> {
   const history = steps.map(
     (step, index): Operation => ({ ...step, index, process: index, key: 'k', outcome: 'ok', error: null, node: null }),
   );
-  return (await judge(history, { model: 'cas-register' })).anomalies.map(shapeAsSymptom);
+  return (await judge(history, { model: 'cas-register' })).anomalies.map(normalizeShape);
 }
 
 it('a missed write is another symptom than reads that disagree on the order of overlapping writes', async () => {

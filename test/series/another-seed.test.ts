@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { because } from '../../history/reasons/reason.ts';
-import { withAnotherSeed } from '../../series/another-seed.ts';
+import { runWithVacuousRetries } from '../../series/another-seed.ts';
 import type { CompleteSpec } from '../../trial/spec/schema.ts';
 import { parseSpec } from '../../trial/spec/spec.ts';
 import { buildIdleSummary, buildSummary } from './summaries.ts';
@@ -17,7 +17,7 @@ it.each([
   { name: 'has no time left', trials: [idle], hasTime: false, runs: 1 },
 ])('a trial that $name gets $runs schedules', async ({ trials, faults = ['kill'], hasTime = true, runs }) => {
   const specs: CompleteSpec[] = [];
-  const { spec, trial, note } = await withAnotherSeed(
+  const { spec, trial, note } = await runWithVacuousRetries(
     parseSpec({ seed: 1, faults }),
     async (next) => trials[specs.push(next) - 1] ?? idle,
     () => hasTime,

@@ -6,7 +6,7 @@ import { existsSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, it, vi } from 'vitest';
 import { trial } from '../../library/trial.ts';
-import { singleTrial, withRunner } from '../../series/runner.ts';
+import { createSingleTrialOptions, withRunner } from '../../series/runner.ts';
 import { BUILT_IN_DEFINITIONS } from '../../trial/spec/definitions.ts';
 import type { CompleteSpec } from '../../trial/spec/schema.ts';
 import { parseSpec } from '../../trial/spec/spec.ts';
@@ -60,7 +60,7 @@ describe.concurrent('while a system file loops,', () => {
   it('the runner ends its trial as broken at the deadline', async ({ expect }) => {
     const system = join(copyProject('hanging'), 'store.mjs');
     const spec = parseSpec({ seed: 1, system, definitions: await withFile(BUILT_IN_DEFINITIONS, 'system', system) });
-    const ended = await withRunner({}, (runner) => runner.run(spec, { ...singleTrial(), limitMs: 100 }));
+    const ended = await withRunner({}, (runner) => runner.run(spec, { ...createSingleTrialOptions(), limitMs: 100 }));
     expect(ended).toMatchObject({ outcome: 'broken', reasons: [{ code: 'item-hung' }] });
   });
 });

@@ -6,10 +6,10 @@
 import { describe, expect, it, vi } from 'vitest';
 import { packBundle } from '../../history/bundle/bundle.ts';
 import { because } from '../../history/reasons/reason.ts';
-import { Children } from '../../series/executors/children.ts';
-import { runStored, withScratchStore } from '../../series/executors/stored-run.ts';
+import { TrialProcessPool } from '../../series/executors/children.ts';
+import { runStored, withScratchDatabase } from '../../series/executors/stored-run.ts';
 import { type LoadSample, watchLoad } from '../../series/machine-load.ts';
-import { withoutVerdict } from '../../series/summary.ts';
+import { summarizeWithoutVerdict } from '../../series/summary.ts';
 import { inProcessShellIn } from '../project/projects.ts';
 import { until } from '../until.ts';
 import { COMMAND_LINES, listTrialsIn, useMoodyProject } from './moody-project.ts';
@@ -43,14 +43,14 @@ vi.mocked(runStored).mockImplementation(async (spec, options) => {
   return storeScriptedTrial(spec, result, options);
 });
 
-vi.spyOn(Children.prototype, 'run').mockImplementation(async (spec, limitMs, options) => {
+vi.spyOn(TrialProcessPool.prototype, 'run').mockImplementation(async (spec, limitMs, options) => {
   if (script.includes('hung')) {
     begun++;
     expect.soft(limitMs, 'the deadline of a short trial').toBeLessThan(3_600_000);
-    return withoutVerdict(spec, 'broken', because('item-hung', { why: 'its time was over' }));
+    return summarizeWithoutVerdict(spec, 'broken', because('item-hung', { why: 'its time was over' }));
   }
   if (options.store !== undefined) return runStored(spec, { ...options, store: options.store }, () => {});
-  return withScratchStore(async (store) => {
+  return withScratchDatabase(async (store) => {
     const { stored, ...trial } = await runStored(spec, { ...options, store }, () => {});
     const hasFailed = trial.outcome === 'violation' || trial.outcome === 'broken';
     return { ...trial, ...(hasFailed && { bundle: packBundle(store, stored.id).toString('base64') }) };

@@ -1,11 +1,11 @@
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { because } from '../../history/reasons/reason.ts';
-import { CALM_SEEDS, WorldComparison } from '../../series/confirm/compare-worlds.ts';
-import { withWorlds } from '../../series/confirm/revise.ts';
+import { FAULT_FREE_SEEDS, WorldComparison } from '../../series/confirm/compare-worlds.ts';
+import { applyWorldComparison } from '../../series/confirm/revise.ts';
 import { Probe, Refusal } from '../../series/hunt/programs/probe.ts';
-import type { TrialOptions } from '../../series/runner.ts';
-import { type TrialSummary, withoutVerdict } from '../../series/summary.ts';
+import type { RunnerTrialOptions } from '../../series/runner.ts';
+import { summarizeWithoutVerdict, type TrialSummary } from '../../series/summary.ts';
 import { Tally } from '../../series/tally.ts';
 import type { CompleteSpec } from '../../trial/spec/schema.ts';
 import { parseSpec } from '../../trial/spec/spec.ts';
@@ -25,7 +25,7 @@ const ENDS = {
 type End = keyof typeof ENDS;
 
 const ended = (one: Pick<CompleteSpec, 'seed' | 'world'>, end: End): TrialSummary => ({
-  ...withoutVerdict(one, 'vacuous', because('no-operations')),
+  ...summarizeWithoutVerdict(one, 'vacuous', because('no-operations')),
   ...ENDS[end],
 });
 
@@ -39,7 +39,7 @@ it('a violation is withdrawn only if it is no contradiction, every calm seed has
         fc.record({
           first: fc.constant(first),
           twin: mostly(first),
-          others: fc.array(mostly(first), { minLength: CALM_SEEDS, maxLength: CALM_SEEDS }),
+          others: fc.array(mostly(first), { minLength: FAULT_FREE_SEEDS, maxLength: FAULT_FREE_SEEDS }),
           real: mostly('pass'),
         }),
       ),
@@ -52,10 +52,10 @@ it('a violation is withdrawn only if it is no contradiction, every calm seed has
         };
         const comparison = new WorldComparison();
         const failed = ended(spec, first);
-        const [worlds, again] = await Promise.all([1, 2].map(() => comparison.of(spec, failed, run)));
+        const [worlds, again] = await Promise.all([1, 2].map(() => comparison.compare(spec, failed, run)));
         const needsNoFault = twin.startsWith(first);
         const isOurs = needsNoFault && real === 'pass' && [first, ...others].every((end) => end === 'loss');
-        const { outcome } = worlds === undefined ? failed : withWorlds(failed, worlds, undefined);
+        const { outcome } = worlds === undefined ? failed : applyWorldComparison(failed, worlds, undefined);
         expect({ outcome, realRuns, again }).toEqual({
           outcome: isOurs ? 'unknown' : 'violation',
           realRuns: Number(needsNoFault),
@@ -80,7 +80,7 @@ it.each([
   'a probe that is %s in the simulator and %s on processes refuses: %s, after %i trials, and leaves its hunt %s',
   async (simulated, real, ...expected) => {
     let runs = 0;
-    const run = async (one: CompleteSpec, { tally, purpose }: TrialOptions) => {
+    const run = async (one: CompleteSpec, { tally, purpose }: RunnerTrialOptions) => {
       const trial = { ...ended(one, one.world === 'processes' ? real : simulated), purpose };
       runs++;
       tally.add(trial);

@@ -1,18 +1,23 @@
 import { describe, expect, it } from 'vitest';
-import { comparisonSpecs, contestantOf } from '../../series/compare/compare.ts';
-import { levelSpecs } from '../../series/compare/isolation-survey.ts';
+import { buildComparisonSpecs, parseComparedSystem } from '../../series/compare/compare.ts';
+import { buildLevelSpecs } from '../../series/compare/isolation-survey.ts';
 import { specFieldsOf } from '../../trial/project/project.ts';
 
 describe('systems to compare', () => {
   it('are named with their options after a colon', () => {
-    expect(contestantOf('etcd')).toEqual({ system: 'etcd', set: {} });
+    expect(parseComparedSystem('etcd')).toEqual({ system: 'etcd', set: {} });
     const name = './my store.js:url=redis://a:1,redis://b:2,wait=1';
     const options = { url: 'redis://a:1,redis://b:2', wait: '1' };
-    expect(contestantOf(name)).toEqual({ system: './my store.js', set: options });
+    expect(parseComparedSystem(name)).toEqual({ system: './my store.js', set: options });
   });
 
-  const specs = (names: readonly string[], common: Parameters<typeof comparisonSpecs>[1]) =>
-    comparisonSpecs(names.map(contestantOf).map(specFieldsOf), { seed: 5, workload: 'set', timeMs: 12_000, ...common });
+  const specs = (names: readonly string[], common: Parameters<typeof buildComparisonSpecs>[1]) =>
+    buildComparisonSpecs(names.map(parseComparedSystem).map(specFieldsOf), {
+      seed: 5,
+      workload: 'set',
+      timeMs: 12_000,
+      ...common,
+    });
 
   it('get the same cluster, load and faults at the same times', () => {
     for (const common of [{}, { faults: ['partition', 'kill'] }]) {
@@ -42,7 +47,7 @@ describe('systems to compare', () => {
 });
 
 it('a survey of isolation tries each level without faults, the weakest first', () => {
-  expect(levelSpecs({ system: 'postgres', seed: 1 })).toMatchObject(
+  expect(buildLevelSpecs({ system: 'postgres', seed: 1 })).toMatchObject(
     ['read-committed', 'repeatable-read', 'serializable'].map((isolation) => ({
       options: { isolation },
       workload: 'list-append',

@@ -2,27 +2,27 @@ import { describe, expect, it } from 'vitest';
 import { because } from '../../history/reasons/reason.ts';
 import { untilCounted } from '../../series/repro/repeat.ts';
 import { runSeries } from '../../series/series.ts';
-import { type TrialSummary, withoutVerdict } from '../../series/summary.ts';
+import { summarizeWithoutVerdict, type TrialSummary } from '../../series/summary.ts';
 import { Tally, type TallyOptions } from '../../series/tally.ts';
 import { parseSpec } from '../../trial/spec/spec.ts';
 
 const oracle = { violation: 'linearizability', invariant: null } as const;
 const pass = (...tested: string[]): TrialSummary => ({
-  ...withoutVerdict({ seed: 1, world: 'processes' }, 'pass', because('interrupted')),
+  ...summarizeWithoutVerdict({ seed: 1, world: 'processes' }, 'pass', because('interrupted')),
   reasons: [],
   tested,
 });
-const idle = withoutVerdict(
+const idle = summarizeWithoutVerdict(
   { seed: 1, world: 'processes' },
   'vacuous',
   because('fault-without-effect', { name: 'partition', times: 1, why: '' }),
 );
-const small = withoutVerdict(
+const small = summarizeWithoutVerdict(
   { seed: 1, world: 'processes' },
   'vacuous',
   because('few-overlapped', { pairs: 0, needed: 10 }),
 );
-const empty = withoutVerdict({ seed: 1, world: 'processes' }, 'vacuous', because('no-operations'));
+const empty = summarizeWithoutVerdict({ seed: 1, world: 'processes' }, 'vacuous', because('no-operations'));
 const simulated = (trial: TrialSummary): TrialSummary => ({ ...trial, world: 'simulator' });
 const shrunk = (trial: TrialSummary): TrialSummary => ({ ...simulated(trial), hasPickedOperations: true });
 const refusing = (...succeeded: string[]): TrialSummary => ({
@@ -48,14 +48,14 @@ describe('a series', () => {
     ['in which it took effect in a pass', { asked: ['kill'] }, [pass('kill', 'partition'), idle], 'pass'],
     ['with an undecided trial among passes', {}, [pass(), { ...small, outcome: 'unknown' }], 'unknown'],
     ['of trials that are too small', {}, [small], 'vacuous'],
-    ['that repeats a shrunk failure', { repeats: oracle }, [small], 'pass'],
-    ['that repeats it on processes without any operation', { repeats: oracle }, [empty], 'vacuous'],
-    ['that repeats it in the simulator without any operation', { repeats: oracle }, [shrunk(empty)], 'pass'],
-    ['that repeats a whole trial, which is refused', { repeats: oracle }, [simulated(refusing())], 'vacuous'],
-    ['that repeats a shrunk trial, which is refused', { repeats: oracle }, [shrunk(refusing())], 'vacuous'],
-    ['whose writes are always refused', { repeats: oracle }, [shrunk(refusing('read'))], 'vacuous'],
-    ['whose writes succeed after the faults', { repeats: oracle }, [shrunk(refusing('write'))], 'pass'],
-    ['that repeats it in the simulator without its fault', { repeats: oracle }, [shrunk(idle)], 'vacuous'],
+    ['that repeats a shrunk failure', { originalOracle: oracle }, [small], 'pass'],
+    ['that repeats it on processes without any operation', { originalOracle: oracle }, [empty], 'vacuous'],
+    ['that repeats it in the simulator without any operation', { originalOracle: oracle }, [shrunk(empty)], 'pass'],
+    ['that repeats a whole trial, which is refused', { originalOracle: oracle }, [simulated(refusing())], 'vacuous'],
+    ['that repeats a shrunk trial, which is refused', { originalOracle: oracle }, [shrunk(refusing())], 'vacuous'],
+    ['whose writes are always refused', { originalOracle: oracle }, [shrunk(refusing('read'))], 'vacuous'],
+    ['whose writes succeed after the faults', { originalOracle: oracle }, [shrunk(refusing('write'))], 'pass'],
+    ['that repeats it in the simulator without its fault', { originalOracle: oracle }, [shrunk(idle)], 'vacuous'],
   ])('%s', (_, options, trials, outcome) => {
     const tally = new Tally(options);
     for (const trial of trials) tally.add(trial);
@@ -68,7 +68,7 @@ describe('a series', () => {
   ])(
     'of three reruns replaces those that prove nothing, and does not pass on one (%#)',
     async (runs, trials, outcome) => {
-      const tally = new Tally({ needed: 3, repeats: oracle });
+      const tally = new Tally({ needed: 3, originalOracle: oracle });
       const executor = { capacity: () => Math.min(2, tally.missing), run: async () => runs.splice(0, 1) };
       expect(await runSeries(untilCounted(parseSpec({ seed: 1 }), tally, 3), executor, { tally })).toMatchObject({
         trials,

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
-import { withScratchStore } from '../../series/executors/stored-run.ts';
-import { endAsBroken, reasonForDeath } from '../../series/fatal-end.ts';
+import { withScratchDatabase } from '../../series/executors/stored-run.ts';
+import { endAsBroken, explainProcessExit } from '../../series/fatal-end.ts';
 import { parseSpec } from '../../trial/spec/spec.ts';
 import { storeScriptedTrial } from './scripted-trial.ts';
 
@@ -11,11 +11,11 @@ it.each([
   ['signal SIGKILL', 'item-exited'],
   ['exit code 1', 'item-exited'],
 ])('a process that ends with %s is reported as %s', (how, code) => {
-  expect(reasonForDeath(how).code).toBe(code);
+  expect(explainProcessExit(how).code).toBe(code);
 });
 
 it('a trial keeps its verdict if its process dies afterwards', () =>
-  withScratchStore(async (store) => {
+  withScratchDatabase(async (store) => {
     const { stored } = await storeScriptedTrial(parseSpec({ seed: 1 }), 'wrong', { store });
-    expect(endAsBroken(store, stored.id, reasonForDeath('exit code 1')).outcome).toBe('violation');
+    expect(endAsBroken(store, stored.id, explainProcessExit('exit code 1')).outcome).toBe('violation');
   }));

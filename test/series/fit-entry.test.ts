@@ -1,6 +1,11 @@
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
-import { fittedSpec, formerFailoverMs, neighbourOf, tryOnProcesses } from '../../series/corpus/fit-entry.ts';
+import {
+  buildNeighbourSpec,
+  buildProcessTrySpec,
+  findRecordedFailoverMs,
+  fitSpecToFailover,
+} from '../../series/corpus/fit-entry.ts';
 import { programSpec, usualTimeMs } from '../../series/hunt/programs/scenario.ts';
 import { scenarioSpec } from '../../series/hunt/scenario-spec.ts';
 import { BUILT_IN_DEFINITIONS, withProgram } from '../../trial/spec/definitions.ts';
@@ -31,9 +36,9 @@ it('a scenario that is fitted to another election timeout has the times that a h
     fc.property(seeds, timeouts, timeouts, (seed, before, now) => {
       const spec = drawnFor(seed, before);
       fc.pre(chaseOf(spec) !== undefined && Math.abs(now / before - 1) > 0.1);
-      expect(formerFailoverMs({ spec })).toBe(before);
+      expect(findRecordedFailoverMs({ spec })).toBe(before);
       const drawn = timesOf(drawnFor(seed, now));
-      for (const [at, time] of timesOf(parseSpec(fittedSpec({ spec }, now))).entries())
+      for (const [at, time] of timesOf(parseSpec(fitSpecToFailover({ spec }, now))).entries())
         expect((time || 1) / (drawn[at] || 1)).toBeCloseTo(1, 2);
     }),
     { numRuns: 30 },
@@ -44,7 +49,7 @@ it('every neighbour is a valid spec', () => {
   fc.assert(
     fc.property(seeds, timeouts, fc.nat(1000), (seed, ms, n) => {
       for (const spec of [drawnFor(seed, ms), scenarioSpec(seed, { bugs: [], timeMs: ms })])
-        expect(parseSpec(neighbourOf(spec, n)).seed).toBe(seed + n);
+        expect(parseSpec(buildNeighbourSpec(spec, n)).seed).toBe(seed + n);
     }),
     { numRuns: 30 },
   );
@@ -53,8 +58,8 @@ it('every neighbour is a valid spec', () => {
 it('on processes, faults grow with the failover time that the system states, and never shrink', () => {
   const spec = parseSpec({ seed: 1, system: 'etcd', faults: ['kill'] });
   const lengths = ({ timeMs, schedule }: CompleteSpec) => [timeMs, ...schedule.map(({ durationNs }) => durationNs)];
-  expect(lengths(fittedSpec({ spec, failoverMs: 500 }))).toEqual(lengths(spec).map((length) => 2 * length));
-  expect(fittedSpec({ spec, failoverMs: 2000 })).toBe(spec);
+  expect(lengths(fitSpecToFailover({ spec, failoverMs: 500 }))).toEqual(lengths(spec).map((length) => 2 * length));
+  expect(fitSpecToFailover({ spec, failoverMs: 2000 })).toBe(spec);
 });
 
 it('on processes, the last tries hit the recorded nodes for longer', () => {
@@ -62,9 +67,9 @@ it('on processes, the last tries hit the recorded nodes for longer', () => {
   const recorded = { nodes: ['n2'] };
   const schedule = [{ kind: 'pause', at: 1e9, durationNs: 1e9, asked, recorded }];
   const spec = parseSpec({ seed: 1, nodes: 3, timeMs: 3000, schedule });
-  const tries = [0, 1, 2, 3].map((n) => parseSpec(tryOnProcesses(spec, { tries: 4, nearbyTries: 2 }, n)));
+  const tries = [0, 1, 2, 3].map((n) => parseSpec(buildProcessTrySpec(spec, { tries: 4, nearbyTries: 2 }, n)));
   expect(tries.map(({ schedule }) => schedule[0])).toMatchObject(
     [1e9, 1e9, 1.5e9, 2e9].map((durationNs) => ({ durationNs, recorded })),
   );
-  expect(tryOnProcesses(spec, { tries: 1, nearbyTries: 2 }, 0)).toBe(spec);
+  expect(buildProcessTrySpec(spec, { tries: 1, nearbyTries: 2 }, 0)).toBe(spec);
 });

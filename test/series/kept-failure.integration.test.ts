@@ -8,8 +8,8 @@ import { expect, it } from 'vitest';
 import { packBundle } from '../../history/bundle/bundle.ts';
 import { openConnection, openResultsDatabase } from '../../history/store/results-database.ts';
 import { indexTrials, TrialListing } from '../../history/store/trial-listing.ts';
-import { keepBundle } from '../../series/keep.ts';
-import { singleTrial, withRunner } from '../../series/runner.ts';
+import { importTrialBundle } from '../../series/keep.ts';
+import { createSingleTrialOptions, withRunner } from '../../series/runner.ts';
 import { BUILT_IN_DEFINITIONS } from '../../trial/spec/definitions.ts';
 import { parseSpec } from '../../trial/spec/spec.ts';
 import { withFile } from '../../trial/spec/user-files.ts';
@@ -36,8 +36,11 @@ it("has its nodes' files and the system's name, and no path of this machine", as
   const spec = parseSpec({ seed: 1, system: './ordeal.yaml', definitions, faults: [] });
   const store = openResultsDatabase(join(root, 'ordeal-data'), 'write');
   const { id, reportPath } = await withRunner({}, async (runner) => {
-    const [kept] = await Promise.all([runner.run(spec, singleTrial()), runner.run(spec, singleTrial())]);
-    return keepBundle(store, kept?.bundle ?? '', spec);
+    const [kept] = await Promise.all([
+      runner.run(spec, createSingleTrialOptions()),
+      runner.run(spec, createSingleTrialOptions()),
+    ]);
+    return importTrialBundle(store, kept?.bundle ?? '', spec);
   });
   expect(read(store.directory, 'nodes', id, 'nodes/n1/wal')).toBe('torn');
   expect(readdirSync(tmpdir()).filter((name) => name.startsWith(`ordeal-failure-${process.pid}-`))).toEqual([]);

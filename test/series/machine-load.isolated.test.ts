@@ -1,5 +1,5 @@
 import { afterEach, describe, expect, it, vi } from 'vitest';
-import { Admission, type LoadSample, watchLoad } from '../../series/machine-load.ts';
+import { AdmissionControl, type LoadSample, watchLoad } from '../../series/machine-load.ts';
 
 const machine = vi.hoisted(() => ({ files: {} as Record<string, string> }));
 vi.mock('node:fs', () => ({
@@ -20,8 +20,8 @@ function sampleOf(platform: string, files: Record<string, string>): LoadSample {
 }
 
 function limitAfter(sample: LoadSample): number {
-  const admission = new Admission(8);
-  for (let step = 0; step < 200; step++) admission.take(sample, admission.limit);
+  const admission = new AdmissionControl(8);
+  for (let step = 0; step < 200; step++) admission.update(sample, admission.limit);
   return admission.limit;
 }
 
@@ -41,11 +41,11 @@ it.each([
 });
 
 it('quiet moments admit no more trials than the machine carries on average', () => {
-  const admission = new Admission(12);
+  const admission = new AdmissionControl(12);
   const limits = Array.from({ length: 400 }, (_, step) => {
     // Each trial takes a fifth of the machine on average, but all of them are idle for two seconds in eight.
     const busy = step % 32 < 8 ? 0 : Math.min(1, (admission.limit * 0.2) / 0.75);
-    admission.take({ ms: 250, busy, freeBytes: 8e9, isOverloaded: false }, admission.limit);
+    admission.update({ ms: 250, busy, freeBytes: 8e9, isOverloaded: false }, admission.limit);
     return admission.limit;
   });
   expect(Math.max(...limits.slice(40))).toBeLessThanOrEqual(6);

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { because } from '../../history/reasons/reason.ts';
 import { runSeries } from '../../series/series.ts';
-import { withoutVerdict } from '../../series/summary.ts';
+import { summarizeWithoutVerdict } from '../../series/summary.ts';
 import { Tally } from '../../series/tally.ts';
 
 it('begins no more seeds than it needs, even if the first one ends last', async () => {
@@ -9,7 +9,7 @@ it('begins no more seeds than it needs, even if the first one ends last', async 
   const run = async (seed: number) => {
     begun.push(seed);
     if (seed === 1) await new Promise(setImmediate);
-    const trial = withoutVerdict({ seed, world: 'simulator' }, 'unknown', because('interrupted'));
+    const trial = summarizeWithoutVerdict({ seed, world: 'simulator' }, 'unknown', because('interrupted'));
     return [{ ...trial, outcome: 'pass' as const, reasons: [] }];
   };
   const tally = new Tally({ needed: 3 });

@@ -1,19 +1,19 @@
 import { describe, expect, it } from 'vitest';
 import type { Verdict } from '../../checker/verdict.ts';
 import { because } from '../../history/reasons/reason.ts';
-import { Admission } from '../../series/machine-load.ts';
-import { isDoubtful, settled } from '../../series/overload.ts';
-import { summaryOf, type TrialSummary, withoutVerdict } from '../../series/summary.ts';
+import { AdmissionControl } from '../../series/machine-load.ts';
+import { needsRerunAlone, resolveRerun } from '../../series/overload.ts';
+import { summarizeTrial, summarizeWithoutVerdict, type TrialSummary } from '../../series/summary.ts';
 import { parseSpec } from '../../trial/spec/spec.ts';
 
 const calm = { ms: 250, busy: 0, freeBytes: 8e9, isOverloaded: false };
 
 describe('the pool of trials', () => {
   it('settles at what the processors carry, and backs off when memory is short', () => {
-    const admission = new Admission(100);
+    const admission = new AdmissionControl(100);
     const settle = (busyPerTrial: number, freeBytes = calm.freeBytes): number => {
       for (let step = 0; step < 1000; step++)
-        admission.take({ ...calm, freeBytes, busy: Math.min(1, admission.limit * busyPerTrial) }, admission.limit);
+        admission.update({ ...calm, freeBytes, busy: Math.min(1, admission.limit * busyPerTrial) }, admission.limit);
       return admission.limit;
     };
     expect([8, 9]).toContain(settle(0.1));
@@ -43,7 +43,7 @@ describe('a failure on a busy machine', () => {
       statistics: { operations: 50, ok: 50 },
     } as unknown as Verdict;
     const ran = { verdict, faults: [], recording: { operations: [] }, virtualNs: 0, traceHash: null, marks: {} };
-    return { ...summaryOf({ ...parseSpec({ seed: 1 }), workload }, ran), overloaded };
+    return { ...summarizeTrial({ ...parseSpec({ seed: 1 }), workload }, ran), overloaded };
   }
   const stale = anomaly('linearizability', 'stale-read');
   const stalled = anomaly('liveness', 'no-progress');
@@ -75,7 +75,9 @@ describe('a failure on a busy machine', () => {
     ['a node that was killed beside other trials', 'register', false, [crash('SIGKILL', '')], 'unknown'],
   ])('then a clean run: %s', (_, workload, overloaded, anomalies, outcome) => {
     const first = trialWith(workload, overloaded, ...anomalies);
-    expect((isDoubtful(first, true) ? settled(first, trialWith(workload, false)) : first).outcome).toBe(outcome);
+    expect((needsRerunAlone(first, true) ? resolveRerun(first, trialWith(workload, false)) : first).outcome).toBe(
+      outcome,
+    );
   });
 
   it.each([
@@ -87,14 +89,16 @@ describe('a failure on a busy machine', () => {
     [because('item-hung', { why: '' }), 0, 'broken'],
   ])('is forgiven after a clean run only if the system did not start (%#)', (reason, ok, outcome) => {
     for (const overloaded of [false, true]) {
-      const first = { ...withoutVerdict({ seed: 1, world: 'processes' }, 'broken', reason), ok, overloaded };
-      expect((isDoubtful(first, true) ? settled(first, trialWith('set', false)) : first).outcome).toBe(outcome);
+      const first = { ...summarizeWithoutVerdict({ seed: 1, world: 'processes' }, 'broken', reason), ok, overloaded };
+      expect((needsRerunAlone(first, true) ? resolveRerun(first, trialWith('set', false)) : first).outcome).toBe(
+        outcome,
+      );
     }
   });
 
   it('counts if it recurs on a calm machine, and not if the machine stays busy or the second run is stopped', () => {
     const first = trialWith('register', true, stalled);
     const seconds = [trialWith('register', false, stalled), first, null];
-    expect(seconds.map((second) => settled(first, second).outcome)).toEqual(['violation', 'unknown', 'unknown']);
+    expect(seconds.map((second) => resolveRerun(first, second).outcome)).toEqual(['violation', 'unknown', 'unknown']);
   });
 });

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import type { FaultRecord } from '../../history/trial-records.ts';
-import { summaryOf } from '../../series/summary.ts';
+import { summarizeTrial } from '../../series/summary.ts';
 import { Tally } from '../../series/tally.ts';
 import { simulateTrial } from '../../trial/simulate.ts';
 import { parseSpec } from '../../trial/spec/spec.ts';
@@ -32,6 +32,6 @@ it.each([
   [1, 'pass'],
 ])('a series whose only cut hit one node after %s syncs ends as %s', (syncs, outcome) => {
   const tally = new Tally({ asked: ['power'] });
-  tally.add(summaryOf(spec, { ...passed, faults: [cutOf(['n1'], syncs)] }));
+  tally.add(summarizeTrial(spec, { ...passed, faults: [cutOf(['n1'], syncs)] }));
   expect(tally.outcome).toBe(outcome);
 });

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { recordAgain } from '../../series/confirm/record-again.ts';
-import { withScratchStore } from '../../series/executors/stored-run.ts';
+import { withScratchDatabase } from '../../series/executors/stored-run.ts';
 import { withRunner } from '../../series/runner.ts';
 import { Tally } from '../../series/tally.ts';
 import { parseSpec } from '../../trial/spec/spec.ts';
@@ -13,7 +13,7 @@ it.each([
 ] as const)(
   'a second run that is $result with the $traceHash trace is kept: $isKept',
   ({ result, traceHash, isKept, isExact }) =>
-    withScratchStore((store) =>
+    withScratchDatabase((store) =>
       withRunner({}, async (runner) => {
         runner.record = async (spec) => ({ ...(await storeScriptedTrial(spec, result, { store })), traceHash });
         const { kept, inexact } = await recordAgain(parseSpec({ seed: 1 }), 'same', runner, {

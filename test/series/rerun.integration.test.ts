@@ -5,9 +5,9 @@ import { because } from '../../history/reasons/reason.ts';
 import type { FaultRecord } from '../../history/trial-records.ts';
 import { readRecordedTargets } from '../../nemesis/records.ts';
 import { findTargetedLeaders } from '../../nemesis/rerun/targeting.ts';
-import { withAnotherSeed } from '../../series/another-seed.ts';
+import { runWithVacuousRetries } from '../../series/another-seed.ts';
 import { withRecordedFaults } from '../../series/repro/rerun-spec.ts';
-import { summaryOf, type TrialSummary, withoutVerdict } from '../../series/summary.ts';
+import { summarizeTrial, summarizeWithoutVerdict, type TrialSummary } from '../../series/summary.ts';
 import { Tally } from '../../series/tally.ts';
 import { simulateTrial } from '../../trial/simulate.ts';
 import type { CompleteSpec } from '../../trial/spec/schema.ts';
@@ -34,11 +34,11 @@ const fault = (kind: string, atMs: number, lengthMs: number, asked: object, reco
 
 async function run(spec: CompleteSpec) {
   const ran = await simulateTrial(spec, { details: false });
-  return { ...summaryOf(spec, ran), faults: ran.faults.toSorted((a, b) => a.index - b.index) };
+  return { ...summarizeTrial(spec, ran), faults: ran.faults.toSorted((a, b) => a.index - b.index) };
 }
 
 function asRerun(trial: TrialSummary): Tally {
-  const tally = new Tally({ repeats: { violation: 'linearizability', invariant: null } });
+  const tally = new Tally({ originalOracle: { violation: 'linearizability', invariant: null } });
   tally.add(trial);
   return tally;
 }
@@ -128,7 +128,7 @@ describe('another seed', () => {
     const notes = new Set<string>();
     for (const seed of SEEDS) {
       if (notes.size > 1 && !FIRST_SEEDS.includes(seed)) break;
-      const { trial, note } = await withAnotherSeed(specOf({ seed, faults: ['kill', 'partition'] }), run);
+      const { trial, note } = await runWithVacuousRetries(specOf({ seed, faults: ['kill', 'partition'] }), run);
       expect(trial.outcome, note).toBe('pass');
       notes.add(note);
     }
@@ -141,9 +141,9 @@ describe('another seed', () => {
     ['violation', because('fault-never-happened', { name: 'kill' }), 1],
   ] as const)('does not hide a store that is always %s (%#)', async (outcome, reason, runs) => {
     const seeds = new Set<number>();
-    const { trial } = await withAnotherSeed(specOf({}), async (spec) => {
+    const { trial } = await runWithVacuousRetries(specOf({}), async (spec) => {
       seeds.add(spec.seed);
-      return withoutVerdict(spec, outcome, reason);
+      return summarizeWithoutVerdict(spec, outcome, reason);
     });
     expect(trial.outcome).toEqual(outcome);
     expect(seeds.size).toEqual(runs);

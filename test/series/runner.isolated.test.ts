@@ -1,6 +1,6 @@
 import { expect, it, vi } from 'vitest';
-import { Children } from '../../series/executors/children.ts';
-import { type TrialOptions, withRunner } from '../../series/runner.ts';
+import { TrialProcessPool } from '../../series/executors/children.ts';
+import { type RunnerTrialOptions, withRunner } from '../../series/runner.ts';
 import type { TrialSummary } from '../../series/summary.ts';
 import { Tally } from '../../series/tally.ts';
 import { parseSpec } from '../../trial/spec/spec.ts';
@@ -12,9 +12,9 @@ vi.mock('../../series/machine-load.ts', async (original) => ({
 }));
 
 /** Starts one trial for each entry, with its position as the seed. The log has "+0" for a start and "-0" for an end. */
-async function runTogether(max: number, entries: Partial<TrialOptions>[], ...results: TrialSummary[]) {
+async function runTogether(max: number, entries: Partial<RunnerTrialOptions>[], ...results: TrialSummary[]) {
   const log: string[] = [];
-  vi.spyOn(Children.prototype, 'run').mockImplementation(async ({ seed }) => {
+  vi.spyOn(TrialProcessPool.prototype, 'run').mockImplementation(async ({ seed }) => {
     const result = results.shift() ?? buildSummary('pass');
     log.push(`+${seed}`);
     await new Promise(setImmediate);

@@ -7,8 +7,8 @@ import type { Verdict } from '../../checker/verdict.ts';
 import type { Json, Operation } from '../../history/operation.ts';
 import { because, buildVerdictReasons } from '../../history/reasons/reason.ts';
 import type { ResultsDatabase } from '../../history/store/results-database.ts';
-import type { RunSettings } from '../../series/executors/stored-run.ts';
-import { type RecordedTrial, summaryOf } from '../../series/summary.ts';
+import type { StoredRunSettings } from '../../series/executors/stored-run.ts';
+import { type RecordedTrial, summarizeTrial } from '../../series/summary.ts';
 import { collectProvenance } from '../../trial/provenance.ts';
 import type { CompleteSpec } from '../../trial/spec/schema.ts';
 import { nodesOf } from '../../trial/spec/spec.ts';
@@ -71,7 +71,7 @@ function buildHistory({ workload }: CompleteSpec, result: ScriptedResult): Opera
 export async function storeScriptedTrial(
   spec: CompleteSpec,
   result: ScriptedResult,
-  { store, origin }: RunSettings & { readonly store: ResultsDatabase },
+  { store, origin }: StoredRunSettings & { readonly store: ResultsDatabase },
 ): Promise<RecordedTrial> {
   const { seed, system, world, workload } = spec;
   const id = store.createTrial(
@@ -91,7 +91,14 @@ export async function storeScriptedTrial(
   store.writeOperations(id, operations);
   saveVerdictAndFinish(store, id, verdict, operations);
   return {
-    ...summaryOf(spec, { verdict, recording: { operations }, faults: [], virtualNs: 0, traceHash: null, marks: {} }),
+    ...summarizeTrial(spec, {
+      verdict,
+      recording: { operations },
+      faults: [],
+      virtualNs: 0,
+      traceHash: null,
+      marks: {},
+    }),
     stored: { id, reportPath: null, reportError: null, interrupted: result === 'interrupted', recordingNs: 0 },
   };
 }

@@ -5,15 +5,19 @@
 
 import { onTestFinished, vi } from 'vitest';
 import { because } from '../../history/reasons/reason.ts';
-import { Children } from '../../series/executors/children.ts';
-import { withoutVerdict } from '../../series/summary.ts';
+import { TrialProcessPool } from '../../series/executors/children.ts';
+import { summarizeWithoutVerdict } from '../../series/summary.ts';
 
 /** Trials in child processes run until one is a violation. For the rest of the test, they are vacuous at once. */
 export function skipTrialsAfterViolation(): void {
-  const { run } = Children.prototype;
+  const { run } = TrialProcessPool.prototype;
   let hasFailed = false;
-  const spy = vi.spyOn(Children.prototype, 'run').mockImplementation(async function (this: Children, spec, ...rest) {
-    if (hasFailed) return withoutVerdict(spec, 'vacuous', because('no-operations'));
+  const spy = vi.spyOn(TrialProcessPool.prototype, 'run').mockImplementation(async function (
+    this: TrialProcessPool,
+    spec,
+    ...rest
+  ) {
+    if (hasFailed) return summarizeWithoutVerdict(spec, 'vacuous', because('no-operations'));
     const trial = await run.call(this, spec, ...rest);
     hasFailed ||= trial.outcome === 'violation';
     return trial;

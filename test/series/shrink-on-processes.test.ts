@@ -5,7 +5,7 @@ import type { ScheduledFault } from '../../nemesis/scheduling/schedule.ts';
 import { chance, draws } from '../../seed/draw.ts';
 import { scenarioWords } from '../../series/shrink/processes/scenario-words.ts';
 import { searchSmaller } from '../../series/shrink/processes/search.ts';
-import { withoutVerdict } from '../../series/summary.ts';
+import { summarizeWithoutVerdict } from '../../series/summary.ts';
 import type { CompleteSpec } from '../../trial/spec/schema.ts';
 import { parseSpec } from '../../trial/spec/spec.ts';
 
@@ -21,7 +21,7 @@ function shrink(seed: number, failsPercent: (spec: CompleteSpec) => number, othe
   const run = async (spec: CompleteSpec) => {
     const fails = chance(draws(seed, 'fails')(runs++), failsPercent(spec) * 10_000);
     return {
-      ...withoutVerdict(spec, fails ? 'violation' : otherwise, because('other', { cause: 'why' })),
+      ...summarizeWithoutVerdict(spec, fails ? 'violation' : otherwise, because('other', { cause: 'why' })),
       oracle: fails ? oracle : null,
       overloaded: false,
     };

@@ -2,8 +2,8 @@
 
 import { because } from '../../history/reasons/reason.ts';
 import type { TrialOutcome } from '../../history/trial-records.ts';
-import { Runner, type TrialOptions } from '../../series/runner.ts';
-import { type TrialSummary, withoutVerdict } from '../../series/summary.ts';
+import { Runner, type RunnerTrialOptions } from '../../series/runner.ts';
+import { summarizeWithoutVerdict, type TrialSummary } from '../../series/summary.ts';
 import { Tally, type TallyOptions } from '../../series/tally.ts';
 import type { CompleteSpec } from '../../trial/spec/schema.ts';
 
@@ -12,7 +12,7 @@ export const OUTAGE = { violation: 'liveness', invariant: null } as const;
 
 export function buildSummary(outcome: TrialOutcome, change: Partial<TrialSummary> = {}): TrialSummary {
   return {
-    ...withoutVerdict({ seed: 1, world: 'processes' }, outcome, because('other', { cause: 'scripted' })),
+    ...summarizeWithoutVerdict({ seed: 1, world: 'processes' }, outcome, because('other', { cause: 'scripted' })),
     ...(outcome === 'violation' && { oracle: WRONG_ANSWER, shape: 'stale-read' }),
     ...change,
   };
@@ -29,7 +29,7 @@ export function tallyTrials(trials: readonly TrialSummary[], options: TallyOptio
 
 /** A runner that starts nothing, and so need not be closed. */
 export function scriptRunner(
-  script: (spec: CompleteSpec, options: TrialOptions) => TrialSummary | Promise<TrialSummary>,
+  script: (spec: CompleteSpec, options: RunnerTrialOptions) => TrialSummary | Promise<TrialSummary>,
 ): Runner {
   const runner = new Runner({ max: 1 });
   runner.run = async (spec, options) => {

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { runStored, withScratchStore } from '../../series/executors/stored-run.ts';
+import { runStored, withScratchDatabase } from '../../series/executors/stored-run.ts';
 import { simulateUnrecorded } from '../../series/executors/unrecorded-run.ts';
 import { parseSpec } from '../../trial/spec/spec.ts';
 
@@ -17,7 +17,7 @@ it.each(['register', 'kv', 'set', 'counter', 'long-fork'])(
   async (workload) => {
     const spec = parseSpec({ ...STALE_READS, workload });
     const unrecorded = await simulateUnrecorded(spec, {});
-    const stored = await withScratchStore((store) => runStored(spec, { store, report: false }, () => {}));
+    const stored = await withScratchDatabase((store) => runStored(spec, { store, report: false }, () => {}));
     expect(unrecorded.summary).toMatch(/^client \d+('s)? (read|get) .*\.$/);
     expect(stored.summary).toBe(unrecorded.summary);
   },

@@ -103,5 +103,5 @@ it.each([
     same: 0,
   },
 ])('counts a rerun that $name $counted times', ({ trial, counted, same }) => {
-  expect(tallyTrials([trial], { repeats: WRONG_ANSWER })).toMatchObject({ counted, same, untested: [] });
+  expect(tallyTrials([trial], { originalOracle: WRONG_ANSWER })).toMatchObject({ counted, same, untested: [] });
 });

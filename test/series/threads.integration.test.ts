@@ -1,9 +1,9 @@
 import { expect, it, onTestFinished } from 'vitest';
-import { Threads } from '../../series/executors/threads.ts';
+import { TrialThreadPool } from '../../series/executors/threads.ts';
 import { parseSpec } from '../../trial/spec/spec.ts';
 
 it('runs a waiting trial after the only thread was ended with another', async () => {
-  const threads = new Threads(1);
+  const threads = new TrialThreadPool(1);
   onTestFinished(() => threads.close());
   const run = (timeMs: number, limitMs: number) =>
     threads.run(parseSpec({ seed: 1, world: 'simulator', faults: [], timeMs }), limitMs, undefined);

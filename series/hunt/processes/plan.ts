@@ -13,7 +13,7 @@ import { parseSpec } from '../../../trial/spec/spec.ts';
 import { listSupportedWorkloads } from '../../../trial/spec/supported.ts';
 import { faultsOf } from '../../../trial/spec/system-faults.ts';
 import type { WorldKind } from '../../../world/traits.ts';
-import { resultOf } from '../../purposes.ts';
+import { classifyResult } from '../../purposes.ts';
 import type { Runner } from '../../runner.ts';
 import type { TrialSummary } from '../../summary.ts';
 import type { Tally } from '../../tally.ts';
@@ -120,10 +120,10 @@ async function workloadsOf(
   const unfit = new Map<string, TrialSummary>();
   async function examine(workload: string): Promise<void> {
     const first = await tryOut(workload, false);
-    if (first === null || resultOf(first) !== 'unfit') return;
+    if (first === null || classifyResult(first) !== 'unfit') return;
     // A workload that does not fit fails every time. Otherwise the store has given a bad answer.
     const second = isRegister(workload) ? null : await tryOut(workload, false);
-    if (second !== null && resultOf(second) === 'unfit') unfit.set(workload, first);
+    if (second !== null && classifyResult(second) === 'unfit') unfit.set(workload, first);
     else tally.spoiled.push(first);
   }
   await Promise.all(fitting.map(examine));

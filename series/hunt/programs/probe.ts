@@ -4,7 +4,7 @@ import type { Reason } from '../../../history/reasons/reason.ts';
 import { percent } from '../../../reports/wording.ts';
 import type { CompleteSpec } from '../../../trial/spec/schema.ts';
 import { unrepeatable } from '../../../world/simulator/programs/unrepeatable.ts';
-import { calmSpec } from '../../confirm/calm-spec.ts';
+import { buildFaultFreeSpec } from '../../confirm/calm-spec.ts';
 import { SIMULATOR_REFUSALS } from '../../purposes.ts';
 import type { Runner } from '../../runner.ts';
 import type { TrialSummary } from '../../summary.ts';
@@ -59,11 +59,11 @@ export class Probe {
   async requireService(spec: CompleteSpec, probed: TrialSummary): Promise<void> {
     if (!isSuspect(spec, probed)) return;
     refuseLastingFile(probed);
-    const calm = calmSpec(spec, SIMULATED);
+    const calm = buildFaultFreeSpec(spec, SIMULATED);
     const [simulated] = await this.#simulate(calm);
     if (!simulated || !isSuspect(calm, simulated)) return;
     refuseLastingFile(simulated);
-    const onProcesses = calmSpec(spec, { ...REAL, startMs: spec.startMs ?? REAL_START_MS });
+    const onProcesses = buildFaultFreeSpec(spec, { ...REAL, startMs: spec.startMs ?? REAL_START_MS });
     const real = await this.#run(onProcesses);
     // A trial that is broken in both worlds is not the simulator's fault, and the hunt tells its cause.
     if (real === null || (real.outcome === 'broken' && real.reasons[0]?.code === simulated.reasons[0]?.code)) return;

@@ -19,7 +19,7 @@ import { trialTraits } from '../../../trial/spec/traits.ts';
 import { parseStoredVerdict } from '../../../trial/stored.ts';
 import { describeOracle, isSameOracle, oracleOf } from '../../../trial/verdict/oracle.ts';
 import { traitsOf } from '../../../world/traits.ts';
-import type { Tries } from '../../corpus/corpus.ts';
+import type { TryRange } from '../../corpus/corpus.ts';
 import { isEvidence } from '../../evidence.ts';
 import { describeCertainty, describeCleanSeeds, type KnownRate, knownRate, triesFor } from '../../repro/certainty.ts';
 import { seedsNeeded } from '../../repro/nearby-failure.ts';
@@ -150,7 +150,7 @@ function rateOf({ last, cleanRuns }: FailureHistory, { finder, trial }: Example,
 }
 
 /** Ends at the first run that fails, or that ends after the failure's share of the time. */
-function rerun({ trial, spec }: Example, part: Tries, context: ReplayContext): Promise<Repetition> {
+function rerun({ trial, spec }: Example, part: TryRange, context: ReplayContext): Promise<Repetition> {
   const { store, runner, budgetMs, limitMs, signal } = context;
   const began = performance.now();
   const outOfTime = new AbortController();

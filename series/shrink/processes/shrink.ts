@@ -12,7 +12,7 @@ import type { CompleteSpec } from '../../../trial/spec/schema.ts';
 import { parseStoredVerdict } from '../../../trial/stored.ts';
 import { writeReport } from '../../../trial/trial-report.ts';
 import { describeOracle, isSameOracle, oracleOfAnomaly } from '../../../trial/verdict/oracle.ts';
-import { type KeptTrial, keepBundle } from '../../keep.ts';
+import { importTrialBundle, type KeptTrial } from '../../keep.ts';
 import { rerunSpec } from '../../repro/rerun-spec.ts';
 import { sizeOf, type TrialSize } from '../shrink.ts';
 import { scenarioWords } from './scenario-words.ts';
@@ -48,7 +48,7 @@ export async function shrinkByRerunning(
   if (smallest?.bundle === undefined) return { ...effort, found: null };
   const { tries, same, other } = smallest;
   let scenario = '';
-  const trial = keepBundle(store, smallest.bundle, spec, (id) => {
+  const trial = importTrialBundle(store, smallest.bundle, spec, (id) => {
     scenario = scenarioWords(smallest, control, store.readFaults(id));
     store.addProvenance(id, { scenario, shrunkFrom: original.id });
     saveReproCount(store.directory, id, {

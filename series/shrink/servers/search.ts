@@ -5,8 +5,8 @@
  */
 
 import type { CompleteSpec } from '../../../trial/spec/schema.ts';
-import { failsAlike } from '../../alike-anomalies.ts';
-import { neighbourOf } from '../../corpus/fit-entry.ts';
+import { isSameFailure } from '../../alike-anomalies.ts';
+import { buildNeighbourSpec } from '../../corpus/fit-entry.ts';
 import { isEvidence } from '../../evidence.ts';
 import type { KnownRate } from '../../repro/certainty.ts';
 import { varied } from '../../repro/varied-spec.ts';
@@ -35,7 +35,7 @@ export async function searchInSteps(search: Search): Promise<void> {
       const next = candidatesOf(step, search.best).find((spec) => !seen.has(JSON.stringify(spec)));
       if (next === undefined) break;
       seen.add(JSON.stringify(next));
-      await search.attempt(next, step.name, (trial) => failsAlike(trial, original));
+      await search.attempt(next, step.name, (trial) => isSameFailure(trial, original));
     }
 }
 
@@ -56,10 +56,10 @@ export async function measureNearby(
   let same = 0;
   let tries = 0;
   for (let n = 1; n <= MEASURED.runs && same < MEASURED.failures; n++) {
-    const trial = await run(neighbourOf(spec, n));
+    const trial = await run(buildNeighbourSpec(spec, n));
     if (trial === null) break;
     if (isEvidence(trial, original.oracle)) tries++;
-    if (failsAlike(trial, original)) same++;
+    if (isSameFailure(trial, original)) same++;
   }
   return { same, tries };
 }

@@ -5,12 +5,12 @@ import { dropRecordedTargets } from '../../../nemesis/rerun/targeting.ts';
 import { qualifiedFaultName, type ScheduledFault } from '../../../nemesis/scheduling/schedule.ts';
 import { workloadOf } from '../../../trial/spec/definitions.ts';
 import type { CompleteSpec } from '../../../trial/spec/schema.ts';
-import type { Course } from '../../summary.ts';
+import type { ExecutionDetails } from '../../summary.ts';
 import { around } from '../processes/candidates.ts';
 import type { Clues } from './clues.ts';
 
 /** A spec that failed, and how. */
-export interface Failing extends Clues, Pick<Course, 'performed'> {
+export interface Failing extends Clues, Pick<ExecutionDetails, 'performed'> {
   readonly spec: CompleteSpec;
 }
 

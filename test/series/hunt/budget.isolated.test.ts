@@ -6,7 +6,7 @@ import { cutoffAfter } from '../../../series/hunt/budget.ts';
 import { type Hunt, hostedHunt, specOfSeed } from '../../../series/hunt/hunt.ts';
 import type { Hunters } from '../../../series/hunt/hunters.ts';
 import { runSeeds } from '../../../series/hunt/seeds.ts';
-import { withoutVerdict } from '../../../series/summary.ts';
+import { summarizeWithoutVerdict } from '../../../series/summary.ts';
 import { Tally } from '../../../series/tally.ts';
 import { hunt, huntFor, plan, useVirtualTime } from './virtual-hunt.ts';
 
@@ -52,7 +52,8 @@ it('the first trials allow for a slow start that planning has shown', async () =
 async function withStuckSeed(stuck: Hunt, takenMs: number, cutoff = cutoffAfter(60_000)): Promise<Tally> {
   const run: Hunters['run'] = ({ from }, { signal, onTaken }) =>
     new Promise((resolve) => {
-      if (from === 1) resolve([withoutVerdict({ seed: 1, world: 'processes' }, 'pass', because('interrupted'))]);
+      if (from === 1)
+        resolve([summarizeWithoutVerdict({ seed: 1, world: 'processes' }, 'pass', because('interrupted'))]);
       setTimeout(() => onTaken?.(), takenMs);
       signal.addEventListener('abort', () => setTimeout(() => resolve([]), 6000));
     });
@@ -87,9 +88,9 @@ it.each([
 ])('with delays that had no effect, and peersConnected %s, a hunt is %s', (peersConnected, outcome) => {
   const tally = new Tally();
   const idle = because('fault-without-effect', { name: 'slow', times: 1, why: '' });
-  tally.add({ ...withoutVerdict({ seed: 1, world: 'processes' }, 'vacuous', idle), peersConnected });
+  tally.add({ ...summarizeWithoutVerdict({ seed: 1, world: 'processes' }, 'vacuous', idle), peersConnected });
   tally.add({
-    ...withoutVerdict({ seed: 2, world: 'processes' }, 'pass', idle),
+    ...summarizeWithoutVerdict({ seed: 2, world: 'processes' }, 'pass', idle),
     reasons: [],
     tested: ['kill'],
     peersConnected,

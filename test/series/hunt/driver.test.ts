@@ -8,7 +8,7 @@ import { type HuntOptions, runHunt } from '../../../series/hunt/driver.ts';
 import { type Hunt, hostedHunt } from '../../../series/hunt/hunt.ts';
 import type { Hunters } from '../../../series/hunt/hunters.ts';
 import { omissionsOf } from '../../../series/hunt/untested.ts';
-import { withoutVerdict } from '../../../series/summary.ts';
+import { summarizeWithoutVerdict } from '../../../series/summary.ts';
 import { Tally } from '../../../series/tally.ts';
 import { seriesLength } from '../../series-length.ts';
 import { buildSummary, tallyTrials } from '../summaries.ts';
@@ -17,7 +17,7 @@ const plan = { workloads: ['register'], sizes: [3], faults: [], timeMs: 100, sta
 const simulated = hostedHunt({}, [], 100);
 const real: Hunt = { kind: 'processes', world: 'processes', hunted: {}, bugs: [], plan };
 const trialOf = (seed: number, { world }: Hunt, outcome: TrialOutcome) =>
-  withoutVerdict({ seed, world }, outcome, because('interrupted'));
+  summarizeWithoutVerdict({ seed, world }, outcome, because('interrupted'));
 
 const outcome = fc.constantFrom<TrialOutcome>('pass', 'vacuous', 'broken', 'broken', 'broken', 'violation');
 const seeds = fc.array(fc.record({ outcome, turns: fc.nat(4) }), { minLength: 1, maxLength: 7 });

@@ -1,5 +1,5 @@
 import { expect, it, vi } from 'vitest';
-import { withScratchStore } from '../../../series/executors/stored-run.ts';
+import { withScratchDatabase } from '../../../series/executors/stored-run.ts';
 import { hostedHunt } from '../../../series/hunt/hunt.ts';
 import { type KeepOptions, type KeptFind, keepFinds } from '../../../series/hunt/keep-finds.ts';
 import { NotRepeatable } from '../../../series/hunt/worlds.ts';
@@ -10,7 +10,7 @@ import { buildSummary, OUTAGE, scriptRunner } from '../summaries.ts';
 
 /** Each seed fails with the trace "same" when it runs again. */
 function keepAll(finds: Partial<TrialSummary>[], options: Partial<KeepOptions> = {}) {
-  return withScratchStore(async (store) => {
+  return withScratchDatabase(async (store) => {
     const runner = scriptRunner(async (spec) => ({
       ...(await storeScriptedTrial(spec, 'wrong', { store })),
       traceHash: 'same',

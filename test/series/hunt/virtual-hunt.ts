@@ -6,7 +6,7 @@ import { cutoffAfter } from '../../../series/hunt/budget.ts';
 import { type Hunt, specOfSeed } from '../../../series/hunt/hunt.ts';
 import type { Hunters } from '../../../series/hunt/hunters.ts';
 import { runSeeds } from '../../../series/hunt/seeds.ts';
-import { withoutVerdict } from '../../../series/summary.ts';
+import { summarizeWithoutVerdict } from '../../../series/summary.ts';
 import { Tally } from '../../../series/tally.ts';
 
 export const plan = {
@@ -39,7 +39,7 @@ export async function huntFor(
       new Promise((resolve) => {
         const { timeMs, workload, faults } = specOfSeed(seed, hunt);
         const passed = {
-          ...withoutVerdict(
+          ...summarizeWithoutVerdict(
             { seed, world: 'processes' },
             faults.includes(idleFault) ? 'vacuous' : 'pass',
             because('interrupted'),

@@ -5,7 +5,7 @@ import { doItem } from '../../../series/nightly/do-item.ts';
 import type { ItemResult } from '../../../series/nightly/item.ts';
 import { planNight } from '../../../series/nightly/plan.ts';
 import type { CanaryItem } from '../../../series/nightly/plan-item.ts';
-import { Runner, type TrialOptions } from '../../../series/runner.ts';
+import { Runner, type RunnerTrialOptions } from '../../../series/runner.ts';
 import { parseConfig } from '../../../trial/project/config-file.ts';
 import type { CompleteSpec } from '../../../trial/spec/schema.ts';
 import { scratchDirectory } from '../../history/scratch.ts';
@@ -34,7 +34,7 @@ const canaries = planNight(config, { date: '2026-11-21', bugs: [] }).items.filte
 /** Runs a canary in this thread, where the sabotage applies. */
 async function tried(item: CanaryItem, tries: number): Promise<ItemResult> {
   const directory = scratchDirectory();
-  const run = async (spec: CompleteSpec, { purpose, tally }: TrialOptions) =>
+  const run = async (spec: CompleteSpec, { purpose, tally }: RunnerTrialOptions) =>
     tally.add({ ...(await simulate({ spec: JSON.stringify(spec), files: [], withCourse: false })), purpose });
   const runner = Object.assign(new Runner(), { run, capacity: () => 1 });
   const limits = { budgetMs: 0, limitMs: 600_000, signal: new AbortController().signal };

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import type { TrialOutcome } from '../../../history/trial-records.ts';
 import { buildFailureHistories } from '../../../reports/nightly/failure-history.ts';
-import { withScratchStore } from '../../../series/executors/stored-run.ts';
+import { withScratchDatabase } from '../../../series/executors/stored-run.ts';
 import type { Hunters } from '../../../series/hunt/hunters.ts';
 import { doHunt } from '../../../series/nightly/do-hunt.ts';
 import { KnownFailures } from '../../../series/nightly/failures/known-failures.ts';
@@ -20,7 +20,7 @@ const planned = { ...(plan.items.at(-1) as HuntItem), seed: 0 };
 
 /** The seeds have these outcomes, and then the hunters take no more. */
 function huntThrough(outcomes: TrialOutcome[], known = new KnownFailures(), asked: string[] = []) {
-  return withScratchStore((store) => {
+  return withScratchDatabase((store) => {
     const runner = scriptRunner((spec, { purpose }) =>
       purpose === 'recording' ? storeScriptedTrial(spec, 'wrong', { store }) : buildSummary('pass'),
     );

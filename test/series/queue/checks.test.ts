@@ -9,7 +9,7 @@ import { Board } from '../../../series/queue/board.ts';
 import { acceptHunt, runBatch, trialsOf } from '../../../series/queue/hunt.ts';
 import { differenceOf, ownIdentity } from '../../../series/queue/identity.ts';
 import { decode, encode } from '../../../series/queue/payload.ts';
-import { withoutVerdict } from '../../../series/summary.ts';
+import { summarizeWithoutVerdict } from '../../../series/summary.ts';
 import { scratchDirectory } from '../../history/scratch.ts';
 import { buildSummary, scriptRunner } from '../summaries.ts';
 
@@ -17,7 +17,7 @@ it('a result that is damaged or leaves seeds out makes its seeds broken', () => 
   const passes = (...seeds: number[]) =>
     encode(
       'result',
-      seeds.map((seed) => withoutVerdict({ seed, world: 'simulator' }, 'pass', because('interrupted'))),
+      seeds.map((seed) => summarizeWithoutVerdict({ seed, world: 'simulator' }, 'pass', because('interrupted'))),
     );
   const outcomes = (result: unknown) =>
     trialsOf({ from: 1, count: 3, world: 'simulator' }, result).map(({ outcome }) => outcome);

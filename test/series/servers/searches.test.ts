@@ -8,9 +8,9 @@ import type { ScheduledFault } from '../../../nemesis/scheduling/schedule.ts';
 import { chance, draws } from '../../../seed/draw.ts';
 import { nearbyFailure } from '../../../series/repro/nearby-failure.ts';
 import { serverCandidate } from '../../../series/repro/replay-servers.ts';
-import { Runner, type TrialOptions } from '../../../series/runner.ts';
+import { Runner, type RunnerTrialOptions } from '../../../series/runner.ts';
 import { shrinkSpec } from '../../../series/shrink/shrink.ts';
-import { type TrialSummary, withoutVerdict } from '../../../series/summary.ts';
+import { summarizeWithoutVerdict, type TrialSummary } from '../../../series/summary.ts';
 import type { CompleteSpec } from '../../../trial/spec/schema.ts';
 import { parseSpec } from '../../../trial/spec/spec.ts';
 import { seriesLength } from '../../series-length.ts';
@@ -19,8 +19,13 @@ const oracle = { violation: 'linearizability', invariant: null } as const;
 const ETCD = { system: 'etcd', world: 'simulator' } as const;
 
 function runnerWith(result: (spec: CompleteSpec) => Partial<TrialSummary>): Runner {
-  const run = async (spec: CompleteSpec, { tally, purpose }: TrialOptions) => {
-    const trial = { ...withoutVerdict(spec, 'vacuous', because('no-operations')), purpose, spec, ...result(spec) };
+  const run = async (spec: CompleteSpec, { tally, purpose }: RunnerTrialOptions) => {
+    const trial = {
+      ...summarizeWithoutVerdict(spec, 'vacuous', because('no-operations')),
+      purpose,
+      spec,
+      ...result(spec),
+    };
     tally.add(trial);
     return trial;
   };
