@@ -5,7 +5,7 @@
 
 import { Readable } from 'node:stream';
 import { readRawHistory } from '../history/files/read-history.ts';
-import { outcomeOf } from '../history/formats/dialect/words.ts';
+import { parseOutcome } from '../history/formats/dialect/vocabulary.ts';
 import { HistoryError } from '../history/formats/format.ts';
 import type { Operation } from '../history/operation.ts';
 import { cloneViaJson, describeNonJsonPart, hasToJson } from '../runtime/plain-data.ts';
@@ -63,7 +63,7 @@ function formatLine(listed: ListedOperation, position: number, isUserModel: bool
  */
 function skipsResultValidation({ f, outcome, result }: ListedOperation, isUserModel: boolean): boolean {
   if (outcome !== 'ok' || result === undefined) return false;
-  return isUserModel || (f === 'write' && typeof result === 'string' && outcomeOf(result) === 'ok');
+  return isUserModel || (f === 'write' && typeof result === 'string' && parseOutcome(result) === 'ok');
 }
 
 const createPositionError = (position: number, what: string): TypeError =>

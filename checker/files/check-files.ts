@@ -13,7 +13,7 @@ import {
 import { joinHistories, type NamedHistory } from '../../history/files/join-histories.ts';
 import { READING_BY_ERROR } from '../../history/files/read-history.ts';
 import { UnrecognisedError } from '../../history/files/unrecognised.ts';
-import { parseColumns, refuseMissing } from '../../history/formats/dialect/columns.ts';
+import { parseColumns, requireColumnsPresent } from '../../history/formats/dialect/columns.ts';
 import type { RawHistory } from '../../history/formats/file-history.ts';
 import { HistoryError } from '../../history/formats/format.ts';
 import { checkRun } from './check-run.ts';
@@ -98,7 +98,9 @@ async function readPart(read: HistorySource, options: FileCheckOptions): Promise
 }
 
 function joinParts(parts: readonly NamedHistory[], { columns }: FileCheckOptions): RawHistory {
-  refuseMissing(parseColumns(columns).columns, (field) => parts.every((part) => part.missingColumns?.includes(field)));
+  requireColumnsPresent(parseColumns(columns).columns, (field) =>
+    parts.every((part) => part.missingColumns?.includes(field)),
+  );
   const [first, ...others] = parts as [NamedHistory, ...NamedHistory[]];
   return others.length === 0 ? first : joinHistories([first, ...others]);
 }

@@ -6,9 +6,9 @@
  * A lenient choice only makes operations indeterminate, so it cannot turn a pass into a violation.
  */
 
-import { columnsOption } from '../../history/formats/dialect/columns.ts';
-import type { Choice, Doubt } from '../../history/formats/doubts/doubt.ts';
-import { plainName } from '../../history/formats/doubts/marks.ts';
+import { formatColumnsOption } from '../../history/formats/dialect/columns.ts';
+import type { AlternativeReading, Doubt } from '../../history/formats/doubts/doubt.ts';
+import { sanitiseFieldName } from '../../history/formats/doubts/marks.ts';
 import { type ParserOptions, shortJson } from '../../history/formats/format.ts';
 import { buildVerdictReasons } from '../../history/reasons/reason.ts';
 import type { TrialOutcome } from '../../history/trial-records.ts';
@@ -21,7 +21,7 @@ const COMBINATIONS_MAX = 16;
 /** One or more doubted fields, and the other ways to read them. */
 interface Alternatives {
   readonly group: readonly Doubt[];
-  readonly choices: readonly Choice[];
+  readonly choices: readonly AlternativeReading[];
 }
 
 /**
@@ -38,7 +38,7 @@ export async function resolveDoubts(
   if (outcome === 'unknown') return checked;
   const doubts = allDoubts.filter((doubt) => !doubt.needsProof || touchesCore(doubt, checked));
   const outcomeByColumns = new Map<string, TrialOutcome>();
-  const outcomeWith = async ({ columns }: Choice): Promise<TrialOutcome> => {
+  const outcomeWith = async ({ columns }: AlternativeReading): Promise<TrialOutcome> => {
     if (!outcomeByColumns.has(columns)) {
       const other = await reread({ columns });
       outcomeByColumns.set(columns, other instanceof Error ? 'broken' : (other?.outcome ?? 'unknown'));
@@ -47,9 +47,9 @@ export async function resolveDoubts(
   };
   const changesVerdict = (other?: TrialOutcome): boolean =>
     other !== outcome && (other === 'pass' || other === 'violation' || (other === 'vacuous' && outcome !== 'pass'));
-  const formatFlag = (columns: string): string => columnsOption(`${mergeFlags(options, { columns }).columns}`);
+  const formatFlag = (columns: string): string => formatColumnsOption(`${mergeFlags(options, { columns }).columns}`);
   const formatIgnoreFlag = (group: readonly Doubt[]): string =>
-    formatFlag([...new Set(group.map(({ field }) => `ignore=${plainName(field)}`))].join());
+    formatFlag([...new Set(group.map(({ field }) => `ignore=${sanitiseFieldName(field)}`))].join());
 
   for (const { group, choices } of listAlternatives(doubts, outcome)) {
     for (const choice of choices) if (outcome !== 'pass' || !choice.isLenient) await outcomeWith(choice);
@@ -106,7 +106,7 @@ function listAlternatives(doubts: readonly Doubt[], outcome: TrialOutcome): Alte
   if (withChoices.length < 2 || outcome === 'pass') return alone;
   // What passes with operations that had no effect also passes if their outcome is unknown.
   const useful = withChoices.map(({ field, choices }) => {
-    const prefixWithField = ({ condition, columns, stricter }: Choice): Choice => ({
+    const prefixWithField = ({ condition, columns, stricter }: AlternativeReading): AlternativeReading => ({
       condition: `in "${field}" ${condition}`,
       columns,
       ...(stricter && { stricter: prefixWithField(stricter) }),
@@ -114,7 +114,7 @@ function listAlternatives(doubts: readonly Doubt[], outcome: TrialOutcome): Alte
     const lenient = choices.filter(({ isLenient }) => isLenient);
     return (lenient.length > 0 ? lenient : choices.slice(0, 1)).map(prefixWithField);
   });
-  const combineChoices = (a: Choice, b: Choice): Choice => ({
+  const combineChoices = (a: AlternativeReading, b: AlternativeReading): AlternativeReading => ({
     condition: `${a.condition} and ${b.condition}`,
     columns: `${a.columns},${b.columns}`,
     ...((a.stricter ?? b.stricter) && { stricter: combineChoices(a.stricter ?? a, b.stricter ?? b) }),

@@ -4,9 +4,9 @@
  * changes. verify-advice.ts does the same for parse errors.
  */
 
-import { columnsOption, columnsText, likelyNames } from '../../history/formats/dialect/columns.ts';
+import { formatColumns, formatColumnsOption, guessFieldNames } from '../../history/formats/dialect/columns.ts';
 import { PAIRS_NOTE } from '../../history/formats/dialect/dialect.ts';
-import { F } from '../../history/formats/dialect/field-names.ts';
+import { FIELD } from '../../history/formats/dialect/field-names.ts';
 import { reasonsOf } from '../../history/reasons/reason.ts';
 import { isBuiltInModel } from '../models/registry.ts';
 import type { CheckedFile } from './checked-file.ts';
@@ -30,11 +30,11 @@ export async function verifyHints(checked: CheckedFile, reread: Reread): Promise
   const whyNoTuples = checked.notes.includes(PAIRS_NOTE) ? await whyNotJudged({ tuples: true }) : null;
   const notes = checked.notes.map((note) => (note === PAIRS_NOTE && whyNoTuples ? `${note} (${whyNoTuples})` : note));
   const hint = reading?.clientHint;
-  const clientField = likelyNames(reading?.ignoredFields ?? []).get(F.process);
+  const clientField = guessFieldNames(reading?.ignoredFields ?? []).get(FIELD.process);
   if (hint && clientField && reasonsOf(verdict).some(({ text }) => text.includes(hint))) {
-    const columns = columnsText([['process', clientField]]);
+    const columns = formatColumns([['process', clientField]]);
     const why = await whyNotJudged({ columns });
-    if (why !== null) notes.unshift(`${columnsOption(columns)} was ${why}`);
+    if (why !== null) notes.unshift(`${formatColumnsOption(columns)} was ${why}`);
   }
   return { ...checked, notes };
 }

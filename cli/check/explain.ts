@@ -2,7 +2,7 @@
 
 import type { CheckedFile } from '../../checker/files/checked-file.ts';
 import { shortName } from '../../history/formats/dialect/columns.ts';
-import type { Field } from '../../history/formats/dialect/field-names.ts';
+import type { RecordField } from '../../history/formats/dialect/field-names.ts';
 import type { FileReading } from '../../history/formats/read-audit.ts';
 import type { FileClock } from '../../history/notation.ts';
 import { count } from '../../reports/wording.ts';
@@ -53,8 +53,8 @@ export function explanationOf(checked: CheckedFile, isJoined: boolean): string {
 
 function rowsOf({ format, model, notation, operations, error }: CheckedFile, reading: FileReading): Row[] {
   const { fields, shape, ignoredFields, ignored, used } = reading;
-  const named = (field: Field): string | undefined => fields[field]?.map((name) => `"${name}"`).join(' or ');
-  const flag = (...some: Field[]): string =>
+  const named = (field: RecordField): string | undefined => fields[field]?.map((name) => `"${name}"`).join(' or ');
+  const flag = (...some: RecordField[]): string =>
     reading.syntax.endsWith('rows') ? '' : `--columns ${some.map((field) => `${shortName(field)}=NAME`).join(',')}`;
   const times = (['time', 'invokedAt', 'completedAt', 'duration'] as const).flatMap((field) =>
     field in fields ? [[field, `${field === 'time' ? '' : `${shortName(field)} `}${named(field)}`] as const] : [],

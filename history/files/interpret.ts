@@ -4,7 +4,7 @@
  * of a client that only reads does not show which workload it belongs to.
  */
 
-import { isOfEvents } from '../formats/dialect/dialect.ts';
+import { isEventDialect } from '../formats/dialect/dialect.ts';
 import type { RawHistory, ReadHistory } from '../formats/file-history.ts';
 import { HistoryError } from '../formats/format.ts';
 import { FORMATS } from '../formats/registry.ts';
@@ -34,7 +34,7 @@ export function interpretHistory(
       ...applyConventions(raw, typeof model === 'string' && /^auto$|\bset\b/.test(model)),
       ...history.notes,
     ];
-    const isKeyedEdn = reading?.syntax === 'EDN' && reading.keyed && isOfEvents(reading);
+    const isKeyedEdn = reading?.syntax === 'EDN' && reading.keyed && isEventDialect(reading);
     const detected = isKeyedEdn && operations.every(fitsPorcupineKv) ? 'porcupine-kv' : history.format;
     const format = EDN_FORMATS.test(wanted) && EDN_FORMATS.test(detected) ? wanted : detected;
     if (wanted !== 'auto' && wanted !== format)

@@ -110,7 +110,7 @@ function parseTestFromLog(log: string): EdnMap {
 /** Empty if the text does not begin with a whole map. */
 function parseEdnMap(text: string): EdnMap {
   try {
-    const value = text === '' ? null : ValueReader.of(text).passOver(0);
+    const value = text === '' ? null : ValueReader.of(text).readLeniently(0);
     return isRecord(value) ? value : {};
   } catch {
     return {};

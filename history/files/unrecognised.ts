@@ -4,7 +4,7 @@
  */
 
 import { isUtf8 } from 'node:buffer';
-import { advisingColumns, proposedColumns } from '../formats/dialect/columns.ts';
+import { addColumnsAdvice, proposeColumns } from '../formats/dialect/columns.ts';
 import { excerpt, HistoryError } from '../formats/format.ts';
 import { FORMATS } from '../formats/registry.ts';
 import { isOperationRow, type SignsOfHistory } from '../formats/syntax/signs-of-history.ts';
@@ -49,9 +49,9 @@ export function createUnrecognisedError(head: Buffer, signs: SignsOfHistory): Hi
   const rows = text
     .split(/\r\n|\r|\n/)
     .map((line) => line.split(/[;,\t|]/).map((name) => name.trim().replace(/^"|"$/g, '')));
-  signs.seeWhole(text, rows);
+  signs.inspectFileStart(text, rows);
   const isJson = /^\s*[[{]/.test(text);
-  const columns = isJson ? undefined : rows.map(proposedColumns).find((proposed) => proposed !== null);
+  const columns = isJson ? undefined : rows.map(proposeColumns).find((proposed) => proposed !== null);
   // Consecutive rows of equal width indicate a table.
   const names = rows.find((row, at) => row.length > 3 && rows[at + 1]?.length === row.length);
   const formatHint =
@@ -70,5 +70,5 @@ export function createUnrecognisedError(head: Buffer, signs: SignsOfHistory): Hi
     `no event of any known format was found; the file begins with ${excerpt(text.trimStart())}${hint}`,
     signs.found || columns !== undefined ? 'like a history' : 'other',
   );
-  return isText && columns !== undefined ? advisingColumns(error, '; try:', columns) : error;
+  return isText && columns !== undefined ? addColumnsAdvice(error, '; try:', columns) : error;
 }

@@ -2,7 +2,7 @@
 
 import type { Notation } from '../notation.ts';
 import type { Json, Operation } from '../operation.ts';
-import type { Unread } from './doubts/find-doubts.ts';
+import type { UnreadData } from './doubts/find-doubts.ts';
 import { HistoryError } from './format.ts';
 import type { FileReading } from './read-audit.ts';
 
@@ -37,7 +37,7 @@ export type ParsedHistory = Omit<ReadHistory, 'format' | 'initialUnknown'>;
  */
 export type RawHistory = Omit<ReadHistory, 'initialUnknown'> & {
   readonly functions: ReadonlyMap<string, string>;
-  readonly unread?: Unread | undefined;
+  readonly unread?: UnreadData | undefined;
 };
 
 /** Where an operation stands: "line 5", or "line 5 of ann.csv". Null if that is not known. */

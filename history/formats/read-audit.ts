@@ -4,8 +4,8 @@
  */
 
 import type { Dialect } from './dialect/dialect.ts';
-import { type Column, FIELDS, type Field } from './dialect/field-names.ts';
-import type { Fields } from './dialect/fields.ts';
+import { FIELDS, type FileColumn, type RecordField } from './dialect/field-names.ts';
+import type { RecordFields } from './dialect/fields.ts';
 
 export const OTHER_LINES = 'lines that are not events';
 export const INVOCATIONS_WITHOUT_PROCESS = 'invocations without a process';
@@ -17,7 +17,7 @@ type Counts = Map<string, { count: number; readonly firstLine: number }>;
 /** What the reader understood of a file. */
 export interface FileReading extends Dialect {
   /** The file's names for each field that it has. */
-  readonly fields: { readonly [field in Field]?: readonly string[] };
+  readonly fields: { readonly [field in RecordField]?: readonly string[] };
   readonly ignoredFields: readonly string[];
   /** Suggests a `--columns` flag, if an ignored field may name the client. */
   readonly clientHint: string | null;
@@ -29,7 +29,7 @@ export interface FileReading extends Dialect {
 export class ReadAudit {
   readonly ignored: Counts = new Map();
   readonly #assumed: Counts = new Map();
-  readonly #usedColumns = new Map<string, Column>();
+  readonly #usedColumns = new Map<string, FileColumn>();
   readonly #ignoredFields = new Set<string>();
   clientHint: string | null = null;
   used = 0;
@@ -56,19 +56,19 @@ export class ReadAudit {
     return found && `${what}${verb}: ${found.count}, the first on line ${found.firstLine}`;
   }
 
-  noteColumns(fields: Fields): void {
+  noteColumns(fields: RecordFields): void {
     const { plan } = fields;
     if (plan.isSeen) return;
     plan.isSeen = true;
     this.clientHint ??= fields.clientHint();
-    for (const column of [...plan.first, ...plan.further])
-      this.#usedColumns.set(`${column.place} ${column.name}`, column);
+    for (const column of [...plan.primary, ...plan.secondary])
+      this.#usedColumns.set(`${column.slot} ${column.name}`, column);
     for (const { name } of plan.unknown) if (name !== '' && !this.isMarked(name)) this.#ignoredFields.add(name);
   }
 
   reading(dialect: Dialect): FileReading {
     const fields: { [field: string]: string[] } = {};
-    for (const { place: slot, name } of this.#usedColumns.values())
+    for (const { slot, name } of this.#usedColumns.values())
       fields[`${FIELDS[slot]}`] = [...(fields[`${FIELDS[slot]}`] ?? []), name];
     const ignored = [...this.ignored].map(([what, counted]) => ({ what, ...counted }));
     const { clientHint, used } = this;
@@ -77,7 +77,7 @@ export class ReadAudit {
 
   notes(isTable: boolean): string[] {
     const aliases = [...this.#usedColumns.values()].flatMap((column) =>
-      column.isAlias ? `${column.name} as ${FIELDS[column.place]}` : [],
+      column.isAlias ? `${column.name} as ${FIELDS[column.slot]}` : [],
     );
     const unread =
       [...this.#ignoredFields].slice(0, NAMES_MAX).join(', ') + (this.#ignoredFields.size > NAMES_MAX ? ', …' : '');

@@ -15,23 +15,23 @@ import { ExportedEventsBuilder } from './builder/exported-events.ts';
 import { finishHistory } from './builder/finish.ts';
 import { PackedSteps } from './builder/packed-steps.ts';
 import { WholeOperationsBuilder } from './builder/whole-operations.ts';
-import { type ColumnsFlag, missingNote, parseColumns, refuseMissing } from './dialect/columns.ts';
-import { isOfEvents, notesOn, Sample } from './dialect/dialect.ts';
-import { F, FieldNames } from './dialect/field-names.ts';
-import { Fields } from './dialect/fields.ts';
-import { type Kind, kindOf } from './dialect/kinds.ts';
-import { refuseUnread } from './dialect/unknown-fields.ts';
-import { Failures } from './doubts/failures.ts';
+import { type ColumnsFlag, describeMissingColumn, parseColumns, requireColumnsPresent } from './dialect/columns.ts';
+import { DialectDetector, describeDialect, isEventDialect } from './dialect/dialect.ts';
+import { FIELD, FieldNames } from './dialect/field-names.ts';
+import { RecordFields } from './dialect/fields.ts';
+import { classifyRecord, type RecordKind } from './dialect/record-kind.ts';
+import { requireNoEssentialFieldIgnored } from './dialect/unknown-fields.ts';
+import { FailureCollector } from './doubts/failures.ts';
 import { MarkFinder } from './doubts/mark-finder.ts';
-import { isNamed, NO_WORD } from './doubts/marks.ts';
-import { Sightings } from './doubts/sightings.ts';
+import { matchesFieldName, NO_WORD } from './doubts/marks.ts';
 import { UnknownOutcomes } from './doubts/unknown-outcomes.ts';
+import { UnreadFieldCollector } from './doubts/unread-fields.ts';
 import type { RawHistory } from './file-history.ts';
 import { HistoryError, type ParserOptions } from './format.ts';
 import { type FileReading, INVOCATIONS_WITHOUT_PROCESS, OTHER_LINES, ReadAudit } from './read-audit.ts';
 import { formatOf } from './registry.ts';
-import { Document } from './syntax/document.ts';
-import type { Layout, RecordSink, Values } from './syntax/record.ts';
+import { DocumentParser } from './syntax/document.ts';
+import type { RecordLayout, RecordSink, RecordValues } from './syntax/record.ts';
 
 export const EMPTY_HISTORY = { operations: [], notes: [], functions: new Map(), lineOf: () => null };
 const isConditional = hasRole('tries');
@@ -45,21 +45,21 @@ const createLocator =
   (position: number) => ({ line: invocationLines.at(position) as number });
 
 export class HistoryReader implements RecordSink {
-  readonly document: Document;
+  readonly document: DocumentParser;
   readonly #options: ParserOptions;
   readonly #columnsFlag: ColumnsFlag;
   readonly #marks: MarkFinder | null;
   readonly #names: FieldNames;
-  readonly #fields: Fields;
+  readonly #fields: RecordFields;
   readonly #audit: ReadAudit;
-  readonly #unread: Sightings;
+  readonly #unread: UnreadFieldCollector;
   readonly #unknownOutcomes = new UnknownOutcomes();
   /** Null for the files of Jepsen, etcd and Ordeal, whose outcomes we know. */
-  #failures: Failures | null = null;
+  #failures: FailureCollector | null = null;
   /** Failures that the user's marks turn into results: false for a refused cas, null for an empty dequeue. */
   readonly #declaredResults = new Map<MutableOperation, false | null>();
   readonly #packed = new PackedSteps();
-  readonly #detector: Sample;
+  readonly #detector: DialectDetector;
   /** Records wait here until the dialect is decided. */
   readonly #buffered: Parameters<RecordSink['add']>[] = [];
   #builder: HistoryBuilder | null = null;
@@ -72,47 +72,47 @@ export class HistoryReader implements RecordSink {
     this.#columnsFlag = parseColumns(options.columns);
     const { columns, marks, ignored } = this.#columnsFlag;
     this.#marks = marks.length === 0 ? null : new MarkFinder(marks);
-    this.#audit = new ReadAudit((name) => marks.some(({ field }) => isNamed(name, field)));
-    this.#unread = new Sightings(ignored);
+    this.#audit = new ReadAudit((name) => marks.some(({ field }) => matchesFieldName(name, field)));
+    this.#unread = new UnreadFieldCollector(ignored);
     this.#names = new FieldNames(columns);
-    this.#fields = new Fields(this.#names);
-    this.#detector = new Sample(options.tuples);
-    this.document = new Document(this.#names, this, this.#audit);
+    this.#fields = new RecordFields(this.#names);
+    this.#detector = new DialectDetector(options.tuples);
+    this.document = new DocumentParser(this.#names, this, this.#audit);
   }
 
-  add(layout: Layout, values: Values, line: number): void {
+  add(layout: RecordLayout, values: RecordValues, line: number): void {
     const fields = this.#fields;
     fields.read(layout, values, line, this.#detector.first?.wrapped !== false);
-    const kind = kindOf(fields, this.#isEventFile);
+    const kind = classifyRecord(fields, this.#isEventFile);
     if (kind === null || kind === 'fault') this.#audit.ignore(kind === null ? OTHER_LINES : NEMESIS, line);
     else if (this.#builder !== null) this.#build(this.#builder, kind);
     else {
       this.#isEventFile ||= !this.begun && kind !== 'operation';
       this.begun = true;
-      this.#judging ??= fields.record[F['ordeal/judging']] ?? null;
+      this.#judging ??= fields.record[FIELD['ordeal/judging']] ?? null;
       this.#audit.noteColumns(fields);
       this.#buffered.push([layout, values.slice(0, layout.names.length), line]);
-      if (this.#detector.see(layout, fields, kind)) this.#startBuilding();
+      if (this.#detector.observe(layout, fields, kind)) this.#startBuilding();
     }
   }
 
-  #build(builder: HistoryBuilder, kind: Kind): void {
+  #build(builder: HistoryBuilder, kind: RecordKind): void {
     const { fields, operations, audit } = builder;
     const countBefore = operations.length;
     const isCompletion = kind !== 'invoke';
-    const meaning = isCompletion ? this.#marks?.meaningIn(fields) : undefined;
-    fields.marked = meaning === 'refused' ? 'fail' : meaning;
+    const meaning = isCompletion ? this.#marks?.findMeaning(fields) : undefined;
+    fields.declaredOutcome = meaning === 'refused' ? 'fail' : meaning;
     const position = builder.add(kind);
     if (position < 0) return;
     audit.used++;
     audit.noteColumns(fields);
-    this.#unread.see(fields, position, position === countBefore, isCompletion, this.#failures !== null);
+    this.#unread.observe(fields, position, position === countBefore, isCompletion, this.#failures !== null);
     if (!isCompletion) return;
     const operation = operations[position] as MutableOperation;
     if (meaning === 'refused' && isConditional(operation.f)) this.#declaredResults.set(operation, false);
     if (meaning === 'absent' && returnsFoundValue(operation.f) && !isRead(operation.f))
       this.#declaredResults.set(operation, null);
-    this.#failures?.see(fields, position, operation);
+    this.#failures?.observe(fields, position, operation);
     if (position < PACKING_THRESHOLD || this.#options.onlyVerdict !== true) return;
     if (operation.f === 'txn') operations[position] = this.#packed.pack(operation);
   }
@@ -120,7 +120,7 @@ export class HistoryReader implements RecordSink {
   #startBuilding(): void {
     const { dialect } = this.#detector;
     if (dialect === null || this.#builder !== null) return;
-    const BuilderClass = !isOfEvents(dialect)
+    const BuilderClass = !isEventDialect(dialect)
       ? WholeOperationsBuilder
       : dialect.records === 'own events'
         ? ExportedEventsBuilder
@@ -131,8 +131,8 @@ export class HistoryReader implements RecordSink {
       dialect.syntax !== 'name=value' &&
       !this.#buffered[0]?.[0].isJson;
     if (dialect.records === 'operations' || (BuilderClass === EventsBuilder && !isJepsens)) {
-      this.#failures = new Failures();
-      this.#fields.onUnknownOutcome = (...seen) => this.#unknownOutcomes.see(this.#fields, ...seen);
+      this.#failures = new FailureCollector();
+      this.#fields.onUnknownOutcome = (...seen) => this.#unknownOutcomes.observe(this.#fields, ...seen);
     }
     for (const record of this.#buffered.splice(0)) this.add(...record);
   }
@@ -160,25 +160,25 @@ export class HistoryReader implements RecordSink {
     // A table has all its columns in every row, but other files may leave out a field such as the error.
     if (document.isTable && missing.length > 0)
       throw new HistoryError(`--columns names ${missing.join(', ')}, but the table has no such column`);
-    refuseMissing(this.#columnsFlag.columns, (name) => missing.includes(name), this.#options.join === true);
+    requireColumnsPresent(this.#columnsFlag.columns, (name) => missing.includes(name), this.#options.join === true);
     if ((audit.ignored.get(INVOCATIONS_WITHOUT_PROCESS)?.count ?? 0) > builder.operations.length)
       throw new HistoryError('some invocations have neither a :process nor a completion');
     const unused = this.#marks?.missing ?? [];
     // A misspelt name would mark every record.
     const misspelt = unused.find(({ word }) => word === NO_WORD && this.#options.join !== true);
-    if (misspelt !== undefined) throw new HistoryError(missingNote(misspelt.field));
+    if (misspelt !== undefined) throw new HistoryError(describeMissingColumn(misspelt.field));
     const parsed = finishHistory(builder, reading);
-    this.#unknownOutcomes.refuse(builder.operations);
+    this.#unknownOutcomes.requireNone(builder.operations);
     const mayBeClient = reading.fields.process ? [] : reading.ignoredFields;
     const known = Object.values(reading.fields).flat();
     const undeclared = this.#unread.fields.filter(({ name }) => !audit.isMarked(name) && !known.includes(name));
-    refuseUnread(undeclared, builder.operations, this.#columnsFlag.columns, mayBeClient);
-    const failures = this.#failures?.of(builder.operations, reading.fields.result?.[0]);
-    const unread = failures && { ...failures, fields: this.#unread.fields, placeAt: createLocator(builder) };
+    requireNoEssentialFieldIgnored(undeclared, builder.operations, this.#columnsFlag.columns, mayBeClient);
+    const failures = this.#failures?.summarise(builder.operations, reading.fields.result?.[0]);
+    const unread = failures && { ...failures, fields: this.#unread.fields, locationAt: createLocator(builder) };
     for (const [operation, result] of this.#declaredResults)
       if (operation.completedAt !== null) Object.assign(operation, { outcome: 'ok', result });
     const lacking = new Set([...missing, ...unused.map(({ field }) => field)]);
-    parsed.notes.push(...notesOn(reading, this.#options.tuples), ...[...lacking].map(missingNote));
+    parsed.notes.push(...describeDialect(reading, this.#options.tuples), ...[...lacking].map(describeMissingColumn));
     if (this.#options.join !== true) parsed.notes.push(...(this.#marks?.notes ?? []));
     parsed.notes.push(...audit.notes(document.isTable), ...document.notes);
     const format = formatOf(reading, document.hadVector && builder.timeless && !reading.fields.index);

@@ -1,6 +1,6 @@
 /** The names of the formats, in the order in which --help lists them. One reader reads them all. */
 
-import { type Dialect, isOfEvents } from './dialect/dialect.ts';
+import { type Dialect, isEventDialect } from './dialect/dialect.ts';
 import type { HistoryFormat } from './format.ts';
 
 export const FORMATS: readonly HistoryFormat[] = [
@@ -24,8 +24,8 @@ export const FORMATS: readonly HistoryFormat[] = [
 /** @param isUntimedVector whether the events stand in a vector, without times or indexes */
 export function formatOf(dialect: Dialect, isUntimedVector: boolean): string {
   const { syntax } = dialect;
-  if (syntax === 'table' || (syntax === 'name=value' && !isOfEvents(dialect))) return 'table';
-  if (syntax === 'JSON') return isOfEvents(dialect) ? 'json-events' : 'ndjson';
+  if (syntax === 'table' || (syntax === 'name=value' && !isEventDialect(dialect))) return 'table';
+  if (syntax === 'JSON') return isEventDialect(dialect) ? 'json-events' : 'ndjson';
   if (syntax !== 'EDN') return syntax.startsWith('log') ? 'jepsen-log' : 'jepsen-txt';
   return isUntimedVector ? 'knossos-edn' : 'jepsen-edn';
 }

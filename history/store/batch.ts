@@ -4,7 +4,7 @@
  */
 
 import type { Database, Statement } from 'better-sqlite3';
-import { exactJson } from '../formats/writers/json-number.ts';
+import { formatExactJson } from '../formats/writers/json-number.ts';
 import type { Json, Operation } from '../operation.ts';
 import type { FaultRecord, LogLine, MessageRecord, NodeEvent } from '../trial-records.ts';
 
@@ -50,7 +50,7 @@ export function countBatchRows(batch: RecordBatch): number {
  * exactly.
  */
 export function encodeJsonCell(value: Json): SqliteCell {
-  return value === null || typeof value === 'number' ? value : exactJson(value);
+  return value === null || typeof value === 'number' ? value : formatExactJson(value);
 }
 
 export function decodeJsonCell(cell: unknown): Json {

@@ -9,7 +9,7 @@ import { buildTimeline } from '../../checker/porcupine-ts/src/timeline.ts';
 import { verify } from '../../checker/porcupine-ts/src/verify.ts';
 import { createDice } from '../../checker/porcupine-ts/test/histories.ts';
 import { readHistory } from '../../history/files/read-history.ts';
-import { etcdOperation } from '../../history/formats/dialect/etcd-reports.ts';
+import { parseEtcdOperation } from '../../history/formats/dialect/etcd-reports.ts';
 import type { Json, Operation } from '../../history/operation.ts';
 import { etcdReport } from './etcd-histories.ts';
 
@@ -88,7 +88,7 @@ it.each([
 
 function operationsOf(report: ReturnType<typeof etcdReport>): Operation[] {
   return report.map(({ ClientId, Input, Output, Call, Return }, index) => {
-    const { error, ...told } = etcdOperation(Input as unknown as Json, Output as Json);
+    const { error, ...told } = parseEtcdOperation(Input as unknown as Json, Output as Json);
     const outcome = error === null ? 'ok' : 'info';
     return {
       index,

@@ -3,7 +3,7 @@
  * know.
  */
 
-import type { Meaning } from '../../history/formats/doubts/marks.ts';
+import type { MarkMeaning } from '../../history/formats/doubts/marks.ts';
 import type { Json } from '../../history/operation.ts';
 import { below, draws } from '../../seed/draw.ts';
 
@@ -23,7 +23,7 @@ export interface LaidOut {
   readonly text: string;
   readonly truth: 'pass' | 'violation';
   /** The field that holds the marks, what they mean, and the word of a marked record. Null if there are none. */
-  readonly mark: { readonly field: string; readonly meaning: Meaning; readonly word: string } | null;
+  readonly mark: { readonly field: string; readonly meaning: MarkMeaning; readonly word: string } | null;
 }
 
 export function laidOut(seed: number): LaidOut {
@@ -31,7 +31,7 @@ export function laidOut(seed: number): LaidOut {
   let drawn = 0;
   const pick: Pick = (...among) => among[below(draw(drawn++), among.length)] as never;
   const invented = (): string => [0, 1, 2].map(() => pick('zu', 'bo', 'ki', 'va', 'mo', 'gi')).join('');
-  const meaning = pick<Meaning | null>(null, 'info', 'info', 'fail', 'absent', 'refused');
+  const meaning = pick<MarkMeaning | null>(null, 'info', 'info', 'fail', 'absent', 'refused');
   const truth = pick<LaidOut['truth']>('pass', 'violation');
   const calls = play(pick, meaning, truth === 'violation');
 
@@ -82,7 +82,7 @@ export function laidOut(seed: number): LaidOut {
 }
 
 /** One call after another. If there are marks, the verdict often depends on them. */
-function play(pick: Pick, meaning: Meaning | null, isSpoiled: boolean): Call[] {
+function play(pick: Pick, meaning: MarkMeaning | null, isSpoiled: boolean): Call[] {
   const calls: Call[] = [];
   const held = new Map<string, string>();
   const fresh = (): string => `v${calls.length}`;

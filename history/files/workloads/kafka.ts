@@ -10,7 +10,7 @@
 
 import { createErrorAt, deriveLocations, describeLocation, type ParsedHistory } from '../../formats/file-history.ts';
 import { HistoryError, READ_LIMITS, shortJson } from '../../formats/format.ts';
-import { canonical, keyOfName } from '../../formats/syntax/map-name.ts';
+import { canonicalJson, decodeMapKey } from '../../formats/syntax/map-keys.ts';
 import { isRecord, type Json, type Operation } from '../../operation.ts';
 import { sameJson } from '../../same-json.ts';
 
@@ -23,7 +23,7 @@ type LogOperation = Partial<Operation> & Pick<Operation, 'f' | 'key' | 'value' |
 const hasSteps = ({ f, key }: Operation): boolean => key === null && (f === 'send' || f === 'poll' || f === 'txn');
 const isSend = (step: Json): boolean => Array.isArray(step) && (step[0] === ':send' || step[0] === 'send');
 const isPoll = (step: Json): boolean => Array.isArray(step) && (step[0] === ':poll' || step[0] === 'poll');
-const keyNameOf = (key: Json = null): string => (typeof key === 'string' ? key : canonical(key));
+const keyNameOf = (key: Json = null): string => (typeof key === 'string' ? key : canonicalJson(key));
 
 export function isKafka(operations: readonly Operation[]): boolean {
   const first = operations.find(
@@ -133,7 +133,7 @@ function splitPollByKey(
   }
   return Object.entries((polled ?? {}) as { [name: string]: Step[] | null }).flatMap(([name, result]) => {
     if (result === null || result.length === 0) return [];
-    const key = keyNameOf(keyOfName(name));
+    const key = keyNameOf(decodeMapKey(name));
     const value = nextOffsets?.get(key) ?? null;
     nextOffsets?.set(key, Number(result.at(-1)?.[0]) + 1);
     return { f: 'poll', key, value, result };

@@ -10,13 +10,13 @@ import { pushToGroup } from '../../lists.ts';
 import type { FileTraits } from '../../notation.ts';
 import { FINAL_READ, type Json, type MutableOperation } from '../../operation.ts';
 import { isRead, returnsFoundValue } from '../../operation-names.ts';
-import { advisingColumns } from '../dialect/columns.ts';
-import { type Dialect, isOfEvents } from '../dialect/dialect.ts';
-import { F } from '../dialect/field-names.ts';
-import type { Fields } from '../dialect/fields.ts';
-import type { Kind } from '../dialect/kinds.ts';
-import { argumentIn, hasKeys, neededIn } from '../dialect/shapes.ts';
-import { type Became, bareName, functionNamed, isBlank, isNo, isYes } from '../dialect/words.ts';
+import { addColumnsAdvice } from '../dialect/columns.ts';
+import { type Dialect, isEventDialect } from '../dialect/dialect.ts';
+import { FIELD } from '../dialect/field-names.ts';
+import type { RecordFields } from '../dialect/fields.ts';
+import type { RecordKind } from '../dialect/record-kind.ts';
+import { describeShape, extractArgument, hasKeys } from '../dialect/shapes.ts';
+import { bareName, isBlank, isNo, isYes, type ReportedOutcome, standardFunctionName } from '../dialect/vocabulary.ts';
 import { HistoryError, READ_LIMITS, shortJson } from '../format.ts';
 import type { ReadAudit } from '../read-audit.ts';
 import { Int32List } from './int32-list.ts';
@@ -39,7 +39,7 @@ const IGNORED_EXPECTED_NOTE = 'operations other than cas with an expected value,
 
 export abstract class HistoryBuilder {
   readonly dialect: Dialect;
-  readonly fields: Fields;
+  readonly fields: RecordFields;
   readonly audit: ReadAudit;
   readonly times: RecordTimes;
   /** In the order of the file. */
@@ -58,12 +58,12 @@ export abstract class HistoryBuilder {
   keyedCount = 0;
   readonly #keys = new KeyNames();
 
-  constructor(dialect: Dialect, fields: Fields, audit: ReadAudit) {
+  constructor(dialect: Dialect, fields: RecordFields, audit: ReadAudit) {
     this.dialect = dialect;
     this.fields = fields;
     this.audit = audit;
     this.times = new RecordTimes(fields);
-    const [field, nothing] = isOfEvents(dialect) ? [':value', 'nil'] : ['"result"', 'null'];
+    const [field, nothing] = isEventDialect(dialect) ? [':value', 'nil'] : ['"result"', 'null'];
     this.missingResultNote = `operations with no ${field} that says what was found, taken as ${nothing}`;
   }
 
@@ -71,7 +71,7 @@ export abstract class HistoryBuilder {
    * Takes the record that `fields` holds. Returns the position of its operation, or -1 if the record was counted as
    * ignored.
    */
-  abstract add(kind: Kind): number;
+  abstract add(kind: RecordKind): number;
 
   /** Whether the file has no times of its own. */
   abstract readonly timeless: boolean;
@@ -104,8 +104,8 @@ export abstract class HistoryBuilder {
   /** The record's value, or `[expected, new]` for a compare-and-set with a separate field for the expected value. */
   protected readInvokedValue(f: string): Json {
     const { record, line } = this.fields;
-    const given = record[F.value] ?? null;
-    const expected = record[F.expected];
+    const given = record[FIELD.value] ?? null;
+    const expected = record[FIELD.expected];
     const value =
       given === '' && FUNCTIONS_WITHOUT_TEXT.has(f) && this.dialect.records !== 'own operations' ? null : given;
     if (expected === undefined) return value;
@@ -116,7 +116,7 @@ export abstract class HistoryBuilder {
   }
 
   /** Whether `"ok": false` may mean something other than a failure, which replies/flags.ts decides at the end. */
-  protected defersFlag(f: string, status: Became | null): boolean {
+  protected defersFlag(f: string, status: ReportedOutcome | null): boolean {
     return this.fields.plan.hasFlags && (isKnownFunction(f) || (status === 'ok' && f !== 'txn'));
   }
 
@@ -133,7 +133,7 @@ export abstract class HistoryBuilder {
       throw this.fields.error(`more than ${READ_LIMITS.operationsMax} operations`);
     if (typeof clientId !== 'number') pushToGroup(this.unnumbered, clientId, index);
     if (key !== null) this.keyedCount++;
-    const node = record[F.node];
+    const node = record[FIELD.node];
     const operation: MutableOperation = {
       index,
       process: typeof clientId === 'number' ? clientId : -1,
@@ -154,40 +154,40 @@ export abstract class HistoryBuilder {
   }
 
   protected isFinal(): boolean {
-    const flag = this.fields.record[F.final];
+    const flag = this.fields.record[FIELD.final];
     if (flag === undefined || isNo(flag)) return false;
     if (isYes(flag)) return true;
-    const error = this.fields.wrong(F.final, 'true or false');
-    throw advisingColumns(error, '; if it does not mark final reads, pass', [['final', 'none']]);
+    const error = this.fields.createFieldError(FIELD.final, 'true or false');
+    throw addColumnsAdvice(error, '; if it does not mark final reads, pass', [['final', 'none']]);
   }
 
   protected resolveFunction(f: string | number): string {
     const known = this.functions.get(f);
-    if (known === undefined) this.functions.set(f, functionNamed(bareName(String(f))));
+    if (known === undefined) this.functions.set(f, standardFunctionName(bareName(String(f))));
     return known ?? this.resolveFunction(f);
   }
 
   protected requireArgument(f: string, given: Json): Json {
-    const argument = argumentIn(this.dialect.shape, f, given);
+    const argument = extractArgument(this.dialect.shape, f, given);
     if (argument === undefined) throw this.createShapeError(`:${f} has the value ${shortJson(given)}`);
     return argument;
   }
 
   /** The key in its own field, or in the value. */
   protected readKey(given: Json): string | null {
-    const key = this.fields.record[F.key] ?? null;
+    const key = this.fields.record[FIELD.key] ?? null;
     if (!hasKeys(this.dialect.shape)) return key === null ? null : this.#keys.nameOf(key);
-    if (key !== null) throw this.createShapeError(`there is a field "${this.fields.nameOf(F.key)}"`);
+    if (key !== null) throw this.createShapeError(`there is a field "${this.fields.nameOf(FIELD.key)}"`);
     return this.#keys.nameOf((given as readonly Json[])[0] as Json);
   }
 
   /** A completion need not repeat its key, but must not have another. */
   protected requireSameKey({ key, index }: MutableOperation): void {
-    const given = this.fields.record[F.key] ?? null;
+    const given = this.fields.record[FIELD.key] ?? null;
     if (key === null || given === key || isBlank(given) || String(given) === key || this.#keys.nameOf(given) === key)
       return;
-    throw this.fields.wrong(
-      F.key,
+    throw this.fields.createFieldError(
+      FIELD.key,
       `${shortJson(key)}, the key of its invocation on line ${this.invocationLines.at(index)}`,
     );
   }
@@ -200,7 +200,7 @@ export abstract class HistoryBuilder {
 
   protected createShapeError(what: string, line = this.fields.line): HistoryError {
     const { shape } = this.dialect;
-    const error = new HistoryError(`${what}, but every value in this file needs ${neededIn(shape)}`, line);
+    const error = new HistoryError(`${what}, but every value in this file needs ${describeShape(shape)}`, line);
     return shape.packing === 'tuple'
       ? error.advising('; if it has no keys, pass --no-tuples', { tuples: false })
       : error;

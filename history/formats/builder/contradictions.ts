@@ -9,7 +9,7 @@
 
 import type { Json, Operation } from '../../operation.ts';
 import { sameJson } from '../../same-json.ts';
-import { isOfEvents } from '../dialect/dialect.ts';
+import { isEventDialect } from '../dialect/dialect.ts';
 import { isPair } from '../dialect/shapes.ts';
 import { stepsContradict } from '../dialect/steps.ts';
 import { excerpt, HistoryError, shortJson } from '../format.ts';
@@ -27,14 +27,15 @@ const hasValueOnlyInCompletion = ({ value, result, outcome }: Operation): boolea
 export function compareResults({ operations, completionLines, dialect }: HistoryBuilder): string[] {
   if (dialect.records === 'own events') return [];
   const areValuesInCompletions =
-    isOfEvents(dialect) && operations.every((operation) => !isWrite(operation) || hasValueOnlyInCompletion(operation));
+    isEventDialect(dialect) &&
+    operations.every((operation) => !isWrite(operation) || hasValueOnlyInCompletion(operation));
   const writesToFix = areValuesInCompletions ? operations.filter(isWrite) : [];
   for (const write of writesToFix) [write.value, write.result] = [write.result, null];
   operations.forEach((operation, at) => {
     if ((operation.f === 'write' || operation.f === 'cas') && operation.outcome === 'ok' && operation.result !== null)
       requireConsistentResult(
         operation,
-        !isOfEvents(dialect),
+        !isEventDialect(dialect),
         completionLines.at(at) as number,
         dialect.tuples === 'open',
       );

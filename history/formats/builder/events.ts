@@ -7,13 +7,19 @@ import type { FileTraits } from '../../notation.ts';
 import { FINAL_READ, type Json, type MutableOperation, type OperationOutcome } from '../../operation.ts';
 import { changesState, isRead, returnsFoundValue } from '../../operation-names.ts';
 import { sameJson } from '../../same-json.ts';
-import { advisingClient } from '../dialect/columns.ts';
-import { F } from '../dialect/field-names.ts';
-import type { Fields } from '../dialect/fields.ts';
-import type { Kind } from '../dialect/kinds.ts';
-import { hasKeys, isPair, PLAIN, resultIn } from '../dialect/shapes.ts';
-import { isSteps } from '../dialect/steps.ts';
-import { type Became, bareName, clientOf, functionNamed, outcomeOf } from '../dialect/words.ts';
+import { addClientAdvice } from '../dialect/columns.ts';
+import { FIELD } from '../dialect/field-names.ts';
+import type { RecordFields } from '../dialect/fields.ts';
+import type { RecordKind } from '../dialect/record-kind.ts';
+import { extractResult, hasKeys, isPair, PLAIN_SHAPE } from '../dialect/shapes.ts';
+import { isStepList } from '../dialect/steps.ts';
+import {
+  bareName,
+  parseClientId,
+  parseOutcome,
+  type ReportedOutcome,
+  standardFunctionName,
+} from '../dialect/vocabulary.ts';
 import { EXPECTED_EVENT, shortJson } from '../format.ts';
 import { INVOCATIONS_WITHOUT_PROCESS } from '../read-audit.ts';
 import { type ClientId, HistoryBuilder } from './builder.ts';
@@ -43,11 +49,11 @@ export class EventsBuilder extends HistoryBuilder {
     return this.#order.timeless;
   }
 
-  add(kind: Kind): number {
+  add(kind: RecordKind): number {
     const { fields } = this;
     if (kind === 'operation') throw fields.error('a whole operation among events; expected one or the other');
-    const clientId = clientOf(fields.record[F.process]) as ClientId;
-    const time = this.times.readTime(F.time);
+    const clientId = parseClientId(fields.record[FIELD.process]) as ClientId;
+    const time = this.times.readTime(FIELD.time);
     let client = clientId === undefined ? clientId : this.#clients[clientId];
     if (!Number.isSafeInteger(clientId) && this.#isIgnored(clientId, kind, client)) return -1;
     const f = this.#readFunction();
@@ -76,21 +82,21 @@ export class EventsBuilder extends HistoryBuilder {
    * Whether to skip an event whose process is not a number. Other tools name their clients, but a named process that
    * only logs :info events is a nemesis.
    */
-  #isIgnored(clientId: ClientId, kind: Kind, client: ClientState | undefined): boolean {
+  #isIgnored(clientId: ClientId, kind: RecordKind, client: ClientState | undefined): boolean {
     const { fields } = this;
     const hasNoProcess =
-      clientId === undefined && (this.dialect.records === 'completions' || isSteps(fields.record[F.value]));
+      clientId === undefined && (this.dialect.records === 'completions' || isStepList(fields.record[FIELD.value]));
     if (!hasNoProcess && typeof clientId !== 'string') {
       const error = fields.error(
         `:process is ${shortJson(clientId)}${fields.clientHint() ? '' : `; ${EXPECTED_EVENT}`}`,
       );
-      throw advisingClient(
+      throw addClientAdvice(
         error,
         fields.plan.unknown.map(({ name }) => name),
       );
     }
     if (hasNoProcess ? kind !== 'invoke' : kind !== 'info' || (client?.position ?? IDLE) !== IDLE) return false;
-    const f = functionNamed(bareName(String(fields.record[F.f])));
+    const f = standardFunctionName(bareName(String(fields.record[FIELD.f])));
     if (!hasNoProcess && client === undefined && !/nemesis/i.test(`${clientId}`) && (f === 'txn' || changesState(f)))
       return false;
     this.audit.ignore(
@@ -102,7 +108,9 @@ export class EventsBuilder extends HistoryBuilder {
 
   #readFunction(): string {
     const { record } = this.fields;
-    const f = record[F.f] ?? (isSteps(record[F.value]) || sameJson(record[F.value] ?? null, []) ? 'txn' : undefined);
+    const f =
+      record[FIELD.f] ??
+      (isStepList(record[FIELD.value]) || sameJson(record[FIELD.value] ?? null, []) ? 'txn' : undefined);
     if (typeof f === 'string' || typeof f === 'number') return this.resolveFunction(f);
     throw this.fields.error(`:f is ${shortJson(f)}; ${EXPECTED_EVENT}`);
   }
@@ -121,10 +129,10 @@ export class EventsBuilder extends HistoryBuilder {
         .advising(', or pass --no-tuples', { tuples: false });
     if (keyed && key === null)
       throw this.fields.error(`there is no :key, unlike earlier in this file; ${EXPECTED_EVENT}`);
-    const f = name !== 'txn' && isSteps(argument) ? 'txn' : name;
+    const f = name !== 'txn' && isStepList(argument) ? 'txn' : name;
     if (f !== name) this.audit.assume(TAKEN_AS_TXN_NOTE, this.fields.line);
     // Preprocessed histories have a read's result as its argument.
-    const hasArgument = !isRead(f) || (shape === PLAIN && Array.isArray(argument));
+    const hasArgument = !isRead(f) || (shape === PLAIN_SHAPE && Array.isArray(argument));
     return this.addOperation(clientId, f, key, hasArgument ? argument : null, invokedAt);
   }
 
@@ -144,7 +152,7 @@ export class EventsBuilder extends HistoryBuilder {
     const { record, line } = this.fields;
     // Only a read's tuple or steps are both its argument and its result.
     const isResult =
-      f === 'generate' || (returnsFoundValue(f) && !isSteps(record[F.value]) && !hasKeys(this.dialect.shape));
+      f === 'generate' || (returnsFoundValue(f) && !isStepList(record[FIELD.value]) && !hasKeys(this.dialect.shape));
     const invokedValue = isResult ? null : this.readInvokedValue(f);
     // A damaged process number would leave an invocation open, and make an excerpt of the file.
     for (const name of typeof clientId === 'number' ? this.unnumbered.keys() : []) {
@@ -173,14 +181,15 @@ export class EventsBuilder extends HistoryBuilder {
     const { record } = fields;
     const { f } = operation;
     // A generic type such as "response" does not imply success, so the other fields decide.
-    const isOk = record[F.type] === ':ok' || record[F.type] === 'ok';
-    const typeDecides = type !== 'ok' || (isOk && record[F.failed] === undefined);
+    const isOk = record[FIELD.type] === ':ok' || record[FIELD.type] === 'ok';
+    const typeDecides = type !== 'ok' || (isOk && record[FIELD.failed] === undefined);
     const status = typeDecides
       ? typeOrAbsence(fields, type, f)
       : (readStatus(fields) ?? (isOk && !readError(fields) ? 'ok' : null));
     const reported = readOutcome(fields, status, this.defersFlag(f, status)) ?? 'ok';
     operation.outcome = toOperationOutcome(f, reported);
-    if (record[F.error] !== undefined) operation.error = typeDecides ? errorText(record[F.error]) : readError(fields);
+    if (record[FIELD.error] !== undefined)
+      operation.error = typeDecides ? errorText(record[FIELD.error]) : readError(fields);
     if (status === 'info' && !typeDecides) operation.error ??= readVagueStatus(fields);
     const signals = this.replies.observe(fields, operation.index, f, status !== null);
     if (this.isFinal() && isRead(f)) operation.value = FINAL_READ;
@@ -188,15 +197,15 @@ export class EventsBuilder extends HistoryBuilder {
     if (invokedValue === null && hasKeys(this.dialect.shape))
       throw this.createShapeError(`:${f} has the value nil`, this.invocationLines.at(operation.index));
     const resultField = readResult(fields, f);
-    const rawResult = reported === 'absent' ? null : (resultField ?? record[F.value]);
+    const rawResult = reported === 'absent' ? null : (resultField ?? record[FIELD.value]);
     if (resultField !== undefined && reported !== 'absent' && returnsFoundValue(f))
-      this.replies.valueFields[operation.index] = resultIn(
+      this.replies.valueFields[operation.index] = extractResult(
         this.dialect.shape,
         f,
         invokedValue,
-        record[F.value] ?? null,
+        record[FIELD.value] ?? null,
       );
-    const result = rawResult === undefined ? null : resultIn(this.dialect.shape, f, invokedValue, rawResult);
+    const result = rawResult === undefined ? null : extractResult(this.dialect.shape, f, invokedValue, rawResult);
     if (rawResult === undefined) this.noteMissingResult(f, signals);
     if (result === undefined)
       throw fields.error(
@@ -220,10 +229,12 @@ export class EventsBuilder extends HistoryBuilder {
 }
 
 /** Beside a type that gives the outcome, a status matters only if it says that the key is missing. */
-const typeOrAbsence = ({ record }: Fields, type: OperationOutcome, f: string): Became =>
-  record[F.outcome] !== undefined && isRead(f) && outcomeOf(record[F.outcome] as Json) === 'absent' ? 'absent' : type;
+const typeOrAbsence = ({ record }: RecordFields, type: OperationOutcome, f: string): ReportedOutcome =>
+  record[FIELD.outcome] !== undefined && isRead(f) && parseOutcome(record[FIELD.outcome] as Json) === 'absent'
+    ? 'absent'
+    : type;
 
-function describeUnexpectedEvent(clientId: ClientId, kind: Kind, f: string, open: ClientState): string {
+function describeUnexpectedEvent(clientId: ClientId, kind: RecordKind, f: string, open: ClientState): string {
   if (kind === 'invoke')
     return `process ${clientId} invokes :${f} while its :${open.f} is still open (expected its :ok, :fail or :info first)`;
   return open.position === IDLE

@@ -7,7 +7,7 @@ import type { FileTraits } from '../../notation.ts';
 import type { Json, MutableOperation, OperationOutcome } from '../../operation.ts';
 import { isRead } from '../../operation-names.ts';
 import { sameJson } from '../../same-json.ts';
-import { F } from '../dialect/field-names.ts';
+import { FIELD } from '../dialect/field-names.ts';
 import { isPair } from '../dialect/shapes.ts';
 import { EXPECTED_EVENT } from '../format.ts';
 import type { ClientId } from './builder.ts';
@@ -15,19 +15,19 @@ import { requireConsistentResult } from './contradictions.ts';
 import { EventsBuilder } from './events.ts';
 import { errorText } from './outcomes.ts';
 
-const KEY = F['ordeal/key'];
-const VALUE = F['ordeal/value'];
-const RESULT = F['ordeal/result'];
-const OUTCOME = F['ordeal/outcome'];
-const INDEX = F['ordeal/index'];
-const PROCESS = F['ordeal/process'];
-const ERROR = F['ordeal/error'];
+const KEY = FIELD['ordeal/key'];
+const VALUE = FIELD['ordeal/value'];
+const RESULT = FIELD['ordeal/result'];
+const OUTCOME = FIELD['ordeal/outcome'];
+const INDEX = FIELD['ordeal/index'];
+const PROCESS = FIELD['ordeal/process'];
+const ERROR = FIELD['ordeal/error'];
 
 export class ExportedEventsBuilder extends EventsBuilder {
   protected override invoke(clientId: ClientId, f: string, _invokedValue: Json, invokedAt: number): MutableOperation {
     const { record } = this.fields;
     const key = (record[KEY] ?? null) as string | null;
-    const name = record[F['ordeal/f']] === ':delete' ? this.resolveFunction(':delete') : f;
+    const name = record[FIELD['ordeal/f']] === ':delete' ? this.resolveFunction(':delete') : f;
     const operation = this.addOperation(
       clientId,
       name,
@@ -47,7 +47,7 @@ export class ExportedEventsBuilder extends EventsBuilder {
 
   protected override readCompletion(operation: MutableOperation, type: OperationOutcome): void {
     const { record, line } = this.fields;
-    operation.error = errorText(record[F.error]);
+    operation.error = errorText(record[FIELD.error]);
     operation.outcome = record[OUTCOME] === ':ok' ? 'ok' : type;
     if (record[RESULT] !== undefined) operation.result = record[RESULT] as Json;
     if (record[RESULT] !== undefined || operation.outcome !== 'ok') return;
@@ -58,7 +58,7 @@ export class ExportedEventsBuilder extends EventsBuilder {
   }
 
   #readValueWithoutKey(key: string | null): Json | undefined {
-    const value = this.fields.record[F.value];
+    const value = this.fields.record[FIELD.value];
     if (key !== null && !isPair(value)) throw this.fields.error(`:value is not a [key value] tuple; ${EXPECTED_EVENT}`);
     return key === null ? value : (value as readonly Json[])[1];
   }

@@ -5,9 +5,9 @@
 
 import { formatFileTime } from '../../notation.ts';
 import type { MutableOperation, Operation } from '../../operation.ts';
-import { advisingClient, advisingColumns } from '../dialect/columns.ts';
-import { isOfEvents } from '../dialect/dialect.ts';
-import { bareName } from '../dialect/words.ts';
+import { addClientAdvice, addColumnsAdvice } from '../dialect/columns.ts';
+import { isEventDialect } from '../dialect/dialect.ts';
+import { bareName } from '../dialect/vocabulary.ts';
 import { excerpt, HistoryError } from '../format.ts';
 import type { FileReading } from '../read-audit.ts';
 import type { HistoryBuilder } from './builder.ts';
@@ -24,7 +24,7 @@ export function finishHistory(builder: HistoryBuilder, reading: FileReading) {
   const operations = builder.operations.slice();
   for (const operation of operations) if (Number.isNaN(operation.completedAt)) operation.completedAt = null;
   resolveReplies(builder, reading);
-  const hasJepsensTime = isOfEvents({ records }) && syntax !== 'table' && (fields.time?.[0] ?? 'time') === 'time';
+  const hasJepsensTime = isEventDialect({ records }) && syntax !== 'table' && (fields.time?.[0] ?? 'time') === 'time';
   const inNanoseconds = builder.timeless || hasJepsensTime || /^(?:own|etcd) /.test(records);
   const { clock, notes } = builder.times.clock.convertToNanoseconds(operations, inNanoseconds);
   const order = builder.order(operations, notes);
@@ -43,8 +43,8 @@ export function finishHistory(builder: HistoryBuilder, reading: FileReading) {
       lineOf(after.index),
     );
     if (records !== 'operations') throw error;
-    advisingClient(error, reading.ignoredFields);
-    throw advisingColumns(error, `; if "${client}" does not tell the clients apart, pass`, [['process', 'none']]);
+    addClientAdvice(error, reading.ignoredFields);
+    throw addColumnsAdvice(error, `; if "${client}" does not tell the clients apart, pass`, [['process', 'none']]);
   }
   if (reused > 0) notes.push(`operations that a process invoked after an unknown outcome, which retires it: ${reused}`);
   notes.push(...compareResults(builder));

@@ -1,7 +1,7 @@
 /** Converts keys to strings. Both `1` and `"1"` become "1", unless they occur in the same file. */
 
 import type { Json } from '../../operation.ts';
-import { canonical } from '../syntax/map-name.ts';
+import { canonicalJson } from '../syntax/map-keys.ts';
 
 export class KeyNames {
   /** Primitive keys are looked up directly; lists and maps by their canonical JSON. */
@@ -11,13 +11,13 @@ export class KeyNames {
 
   nameOf(key: Json): string {
     const isPrimitive = typeof key !== 'object' || key === null;
-    const known = isPrimitive ? this.#primitiveNames.get(key) : this.#compositeNames.get(canonical(key));
+    const known = isPrimitive ? this.#primitiveNames.get(key) : this.#compositeNames.get(canonicalJson(key));
     if (known !== undefined) return known;
-    let name = typeof key === 'string' ? key : canonical(key);
+    let name = typeof key === 'string' ? key : canonicalJson(key);
     while (this.#taken.has(name)) name = JSON.stringify(name);
     this.#taken.add(name);
     if (isPrimitive) this.#primitiveNames.set(key, name);
-    else this.#compositeNames.set(canonical(key), name);
+    else this.#compositeNames.set(canonicalJson(key), name);
     return name;
   }
 }

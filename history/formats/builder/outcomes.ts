@@ -6,61 +6,68 @@
 
 import type { Json, OperationOutcome } from '../../operation.ts';
 import { isRead } from '../../operation-names.ts';
-import { type Column, F } from '../dialect/field-names.ts';
-import type { Fields } from '../dialect/fields.ts';
-import { type Became, isNoError, isUnderstood, outcomeOf, saysFailed, truthOf } from '../dialect/words.ts';
-import { canonical } from '../syntax/map-name.ts';
+import { FIELD, type FileColumn } from '../dialect/field-names.ts';
+import type { RecordFields } from '../dialect/fields.ts';
+import {
+  isNoError,
+  isUnderstoodError,
+  parseBoolean,
+  parseOutcome,
+  type ReportedOutcome,
+  saysFailed,
+} from '../dialect/vocabulary.ts';
+import { canonicalJson } from '../syntax/map-keys.ts';
 
 export const errorText = (error: Json = null): string | null =>
-  error === null || typeof error === 'string' ? error : canonical(error);
+  error === null || typeof error === 'string' ? error : canonicalJson(error);
 
 /** The record's error, unless that is a word for "none". */
-export const readError = ({ record }: Fields): string | null =>
-  record[F.error] === undefined || isNoError(record[F.error] as Json) ? null : errorText(record[F.error]);
+export const readError = ({ record }: RecordFields): string | null =>
+  record[FIELD.error] === undefined || isNoError(record[FIELD.error] as Json) ? null : errorText(record[FIELD.error]);
 
 /** "Not found" means that a read returned null, or that any other operation had no effect. */
-export const toOperationOutcome = (f: string, reported: Became): OperationOutcome =>
+export const toOperationOutcome = (f: string, reported: ReportedOutcome): OperationOutcome =>
   reported !== 'absent' ? reported : isRead(f) ? 'ok' : 'fail';
 
 /** Databases store booleans as 0 and 1, but a status code of 0 may mean success, so go by the field's name. */
-const readFlag = ({ values }: Fields, { at, isFlag }: Column): boolean | undefined =>
-  isFlag ? truthOf(values[at]) : undefined;
+const readFlag = ({ values }: RecordFields, { at, isFlag }: FileColumn): boolean | undefined =>
+  isFlag ? parseBoolean(values[at]) : undefined;
 
 /** What a field such as `ok` or `success` says. */
-export function readSuccessFlag(fields: Fields): boolean | undefined {
+export function readSuccessFlag(fields: RecordFields): boolean | undefined {
   let success: boolean | undefined;
   for (const column of fields.plan.outcomes) if (success !== false) success = readFlag(fields, column) ?? success;
   return success;
 }
 
 /** The column with the record's status. Of several, one that reports trouble wins. */
-function findStatusColumn(fields: Fields): Column | undefined {
+function findStatusColumn(fields: RecordFields): FileColumn | undefined {
   const { values } = fields;
-  let found: Column | undefined;
+  let found: FileColumn | undefined;
   for (const column of fields.plan.outcomes) {
     const word = values[column.at] ?? '';
     if (word === '' || readFlag(fields, column) !== undefined) continue;
-    if (found === undefined || (outcomeOf(values[found.at] as Json) === 'ok' && outcomeOf(word))) found = column;
+    if (found === undefined || (parseOutcome(values[found.at] as Json) === 'ok' && parseOutcome(word))) found = column;
   }
   return found;
 }
 
 /** Null if the record has no status. */
-export function readStatus(fields: Fields): Became | null {
-  if (fields.marked !== undefined) return fields.marked;
-  if (fields.record[F.outcome] === 'ok' && fields.plan.outcomes.length === 1) return 'ok';
+export function readStatus(fields: RecordFields): ReportedOutcome | null {
+  if (fields.declaredOutcome !== undefined) return fields.declaredOutcome;
+  if (fields.record[FIELD.outcome] === 'ok' && fields.plan.outcomes.length === 1) return 'ok';
   const column = findStatusColumn(fields);
   if (column === undefined) return null;
   const word = fields.values[column.at] as Json;
-  const reported = outcomeOf(word);
+  const reported = parseOutcome(word);
   if (reported === undefined) fields.onUnknownOutcome(column.name, word, fields.line);
   return reported ?? 'info';
 }
 
 /** A status such as "ErrGone", which says only that something went wrong. */
-export function readVagueStatus(fields: Fields): string | null {
+export function readVagueStatus(fields: RecordFields): string | null {
   const word = fields.values[findStatusColumn(fields)?.at ?? -1];
-  return typeof word === 'string' && !isUnderstood(word) ? word : null;
+  return typeof word === 'string' && !isUnderstoodError(word) ? word : null;
 }
 
 /** Failure flags that fit a definite failure. Any other, such as `timedOut`, makes the outcome indeterminate. */
@@ -70,14 +77,18 @@ const REFUSAL_FLAG_NAME = /abort|reject|refus|fail|error|drop|cancel|expir/i;
  * Null if the record has no outcome and no sign of failure.
  * @param defers whether the meaning of a bare `"ok": false` is decided later, for the whole file
  */
-export function readOutcome(fields: Fields, status: Became | null, defers: boolean): Became | null {
-  if (fields.marked !== undefined) return fields.marked;
-  const failed = fields.record[F.failed];
+export function readOutcome(
+  fields: RecordFields,
+  status: ReportedOutcome | null,
+  defers: boolean,
+): ReportedOutcome | null {
+  if (fields.declaredOutcome !== undefined) return fields.declaredOutcome;
+  const failed = fields.record[FIELD.failed];
   if (failed !== undefined && saysFailed(failed)) {
     if (status === null || status === 'ok') return 'info';
     const { plan, values } = fields;
-    const raisedFlags = [...plan.first, ...plan.further].filter(
-      ({ place: slot, at }) => slot === F.failed && saysFailed(values[at]),
+    const raisedFlags = [...plan.primary, ...plan.secondary].filter(
+      ({ slot, at }) => slot === FIELD.failed && saysFailed(values[at]),
     );
     if (raisedFlags.some(({ name }) => !REFUSAL_FLAG_NAME.test(name))) return 'info';
   }

@@ -7,21 +7,21 @@ import type { FileTraits } from '../../notation.ts';
 import { FINAL_READ, type Json, type MutableOperation, sortByInvocation } from '../../operation.ts';
 import { isRead, returnsFoundValue } from '../../operation-names.ts';
 import { sameJson } from '../../same-json.ts';
-import { etcdOperation, isEtcdRequest } from '../dialect/etcd-reports.ts';
-import { F } from '../dialect/field-names.ts';
-import type { Kind } from '../dialect/kinds.ts';
-import { PLAIN, resultIn } from '../dialect/shapes.ts';
-import { isSteps } from '../dialect/steps.ts';
+import { isEtcdRequest, parseEtcdOperation } from '../dialect/etcd-reports.ts';
+import { FIELD } from '../dialect/field-names.ts';
+import type { RecordKind } from '../dialect/record-kind.ts';
+import { extractResult, PLAIN_SHAPE } from '../dialect/shapes.ts';
+import { isStepList } from '../dialect/steps.ts';
 import { isHarmless } from '../dialect/unknown-fields.ts';
 import {
-  type Became,
-  clientOf,
   EXPECTED_OUTCOME,
-  eventType,
   isBlank,
-  outcomeOf,
+  parseClientId,
+  parseEventType,
+  parseOutcome,
+  type ReportedOutcome,
   resemblesStatus,
-} from '../dialect/words.ts';
+} from '../dialect/vocabulary.ts';
 import { excerpt, shortJson } from '../format.ts';
 import { type ClientId, HistoryBuilder } from './builder.ts';
 import { requireConsistentResult } from './contradictions.ts';
@@ -33,25 +33,25 @@ const EXPORT_FIELDS = 'index, process, f, key, value, outcome, result, error, in
 export class WholeOperationsBuilder extends HistoryBuilder {
   readonly timeless = false;
 
-  add(kind: Kind): number {
+  add(kind: RecordKind): number {
     const { fields, operations } = this;
     const { record } = fields;
     if (kind !== 'operation') throw fields.error('an event among whole operations; expected one or the other');
     const { records } = this.dialect;
     const [start, end] = this.times.readSpan();
-    const clientId = clientOf(record[F.process]) as ClientId;
+    const clientId = parseClientId(record[FIELD.process]) as ClientId;
     if (
       typeof clientId !== 'string' &&
       !Number.isSafeInteger(clientId) &&
       (clientId !== undefined || records === 'own operations')
     )
-      throw fields.wrong(F.process, 'an integer');
+      throw fields.createFieldError(FIELD.process, 'an integer');
     const operation =
       records === 'etcd operations'
         ? this.#buildEtcdOperation(clientId, start, end)
         : this.#buildOperation(clientId, start, end);
-    const index = record[F.index] ?? (operations[operations.length - 2]?.index ?? -1) + 1;
-    if (!Number.isSafeInteger(index)) throw fields.wrong(F.index, 'an integer');
+    const index = record[FIELD.index] ?? (operations[operations.length - 2]?.index ?? -1) + 1;
+    if (!Number.isSafeInteger(index)) throw fields.createFieldError(FIELD.index, 'an integer');
     operation.index = index as number;
     return operations.length - 1;
   }
@@ -62,14 +62,14 @@ export class WholeOperationsBuilder extends HistoryBuilder {
     const { records, shape } = this.dialect;
     const isOrdealExport = records === 'own operations';
     // The type holds the outcome or the function.
-    const typeIsOutcome = eventType(record[F.type]) !== null;
-    const f = this.#requireFunction(record[F.f] ?? (typeIsOutcome ? undefined : record[F.type]));
-    const status = record[F.outcome] ?? (typeIsOutcome ? record[F.type] : undefined);
+    const typeIsOutcome = parseEventType(record[FIELD.type]) !== null;
+    const f = this.#requireFunction(record[FIELD.f] ?? (typeIsOutcome ? undefined : record[FIELD.type]));
+    const status = record[FIELD.outcome] ?? (typeIsOutcome ? record[FIELD.type] : undefined);
     if (isOrdealExport) this.#requireValidExport(f, status ?? null, end);
     // A transaction returns no text, so its status needs no evidence from the rest of the file.
-    const resultIsStatus = f === 'txn' && !isOrdealExport && resemblesStatus(record[F.result] ?? null);
-    const word = typeIsOutcome ? record[F.type] : resultIsStatus ? record[F.result] : undefined;
-    const explicitStatus = readStatus(fields) ?? (word === undefined ? null : (outcomeOf(word) ?? 'info'));
+    const resultIsStatus = f === 'txn' && !isOrdealExport && resemblesStatus(record[FIELD.result] ?? null);
+    const word = typeIsOutcome ? record[FIELD.type] : resultIsStatus ? record[FIELD.result] : undefined;
+    const explicitStatus = readStatus(fields) ?? (word === undefined ? null : (parseOutcome(word) ?? 'info'));
     const reported = readOutcome(fields, explicitStatus, end !== null && this.defersFlag(f, explicitStatus));
     if (end === null) this.#requireNoResult(f, reported);
     const value = this.readInvokedValue(f);
@@ -77,7 +77,7 @@ export class WholeOperationsBuilder extends HistoryBuilder {
     const operation = this.addOperation(clientId, f, this.readKey(value), argument, start);
     operation.completedAt = end;
     operation.outcome = toOperationOutcome(f, reported ?? (end === null ? 'info' : 'ok'));
-    operation.error = isOrdealExport ? errorText(record[F.error]) : readError(fields);
+    operation.error = isOrdealExport ? errorText(record[FIELD.error]) : readError(fields);
     if (explicitStatus === 'info' && !isOrdealExport) operation.error ??= readVagueStatus(fields);
     const signals =
       isOrdealExport && !fields.plan.hasFlags
@@ -85,13 +85,15 @@ export class WholeOperationsBuilder extends HistoryBuilder {
         : this.replies.observe(fields, operation.index, f, explicitStatus !== null);
     const resultField = reported === 'absent' ? null : resultIsStatus ? undefined : readResult(fields, f);
     const result =
-      shape === PLAIN || resultField === undefined ? (resultField ?? null) : resultIn(shape, f, value, resultField);
+      shape === PLAIN_SHAPE || resultField === undefined
+        ? (resultField ?? null)
+        : extractResult(shape, f, value, resultField);
     if (result === undefined) throw this.createShapeError(`the result ${shortJson(resultField)} has another key`);
     operation.result = result;
     if (reported === 'info' && status === undefined && !isBlank(result) && operation.error !== null)
       this.audit.assume('operations with both a result and an error, taken to have an unknown outcome', fields.line);
     if (operation.outcome !== 'ok') return operation;
-    if (operation.error !== null && !isOrdealExport && outcomeOf(operation.error) === 'info')
+    if (operation.error !== null && !isOrdealExport && parseOutcome(operation.error) === 'info')
       this.audit.assume('operations that report both success and an error, taken as successful', fields.line);
     if (f === 'txn') requireConsistentResult(operation, true, fields.line);
     if ((resultField !== undefined && argument === null) || !returnsFoundValue(f)) return operation;
@@ -109,18 +111,18 @@ export class WholeOperationsBuilder extends HistoryBuilder {
   #requireFunction(f: Json | undefined): string {
     if (typeof f === 'string') return this.resolveFunction(f);
     const hint = typeof f === 'number' ? ': replace each number by its name, such as "get", "put" or "append"' : '';
-    throw this.fields.wrong(F.f, `a name like "read"${hint}`, f);
+    throw this.fields.createFieldError(FIELD.f, `a name like "read"${hint}`, f);
   }
 
   /** An operation without an end counts as unanswered, so its result would never be checked. */
-  #requireNoResult(f: string, reported: Became | null): void {
+  #requireNoResult(f: string, reported: ReportedOutcome | null): void {
     const { fields } = this;
     const hint = this.dialect.records === 'operations' ? ': name that field with --columns end=…' : '';
     if (reported === 'ok' || (reported === 'absent' && isRead(f)))
-      throw fields.error(`an operation with outcome "ok" needs its ${fields.nameOf(F.completedAt)}${hint}`);
-    const isInValue = isRead(f) && this.dialect.shape === PLAIN && fields.record[F.value] !== FINAL_READ;
-    const answer = fields.record[F.result] ?? (isInValue ? fields.record[F.value] : null) ?? '';
-    const status = typeof answer === 'string' ? outcomeOf(answer) : undefined;
+      throw fields.error(`an operation with outcome "ok" needs its ${fields.nameOf(FIELD.completedAt)}${hint}`);
+    const isInValue = isRead(f) && this.dialect.shape === PLAIN_SHAPE && fields.record[FIELD.value] !== FINAL_READ;
+    const answer = fields.record[FIELD.result] ?? (isInValue ? fields.record[FIELD.value] : null) ?? '';
+    const status = typeof answer === 'string' ? parseOutcome(answer) : undefined;
     if (reported !== null || answer === '' || status === 'info' || status === 'fail') return;
     const what = `${excerpt(f)} has the result ${shortJson(answer)} but no end time`;
     throw fields.error(`${what}; add the time, or remove the result if no answer came`);
@@ -132,22 +134,27 @@ export class WholeOperationsBuilder extends HistoryBuilder {
     for (const { name } of fields.plan.unknown)
       if (!isHarmless(name))
         throw fields.error(`an unknown field ${JSON.stringify(name)}; expected only ${EXPORT_FIELDS}`);
-    const answer = end !== null ? 'completedAt' : (record[F.result] ?? null) !== null ? 'result' : null;
+    const answer = end !== null ? 'completedAt' : (record[FIELD.result] ?? null) !== null ? 'result' : null;
     if (explicitStatus === null && answer !== null)
       throw fields.error(`there is a "${answer}" and no "outcome"; expected ${EXPECTED_OUTCOME} as "outcome"`);
-    if (explicitStatus !== null && (eventType(explicitStatus) ?? 'invoke') === 'invoke')
-      throw fields.wrong(F.outcome, EXPECTED_OUTCOME);
-    if (record[F.result] !== undefined || (record[F.value] ?? null) === null || eventType(explicitStatus) !== 'ok')
+    if (explicitStatus !== null && (parseEventType(explicitStatus) ?? 'invoke') === 'invoke')
+      throw fields.createFieldError(FIELD.outcome, EXPECTED_OUTCOME);
+    if (
+      record[FIELD.result] !== undefined ||
+      (record[FIELD.value] ?? null) === null ||
+      parseEventType(explicitStatus) !== 'ok'
+    )
       return;
-    const what = `a ${excerpt(f)} that is ok has the "value" ${shortJson(record[F.value])} and no "result"`;
+    const what = `a ${excerpt(f)} that is ok has the "value" ${shortJson(record[FIELD.value])} and no "result"`;
     if (returnsFoundValue(f)) throw fields.error(`${what}; expected the returned value as "result"`);
   }
 
   /** A request that met an error may still take effect after its recorded return. */
   #buildEtcdOperation(clientId: ClientId, start: number, end: number | null): MutableOperation {
-    const { [F.value]: input = null, [F.result]: output = null } = this.fields.record;
-    if (!isEtcdRequest(input)) throw this.fields.wrong(F.value, "a request of etcd's, as earlier in this file");
-    const { f, value, result, error } = etcdOperation(input, output);
+    const { [FIELD.value]: input = null, [FIELD.result]: output = null } = this.fields.record;
+    if (!isEtcdRequest(input))
+      throw this.fields.createFieldError(FIELD.value, "a request of etcd's, as earlier in this file");
+    const { f, value, result, error } = parseEtcdOperation(input, output);
     const reported = error === null && end !== null ? { outcome: 'ok', result, completedAt: end } : {};
     return Object.assign(this.addOperation(clientId, f, null, value, start), reported, { error: errorText(error) });
   }
@@ -155,7 +162,9 @@ export class WholeOperationsBuilder extends HistoryBuilder {
   order(operations: MutableOperation[]): FileTraits {
     this.sortByIndex(operations);
     // The isolation check numbers transactions by their invocations, but a file may list them in any order.
-    const areTransactions = operations.every(({ f, value }) => f === 'txn' && (isSteps(value) || sameJson(value, [])));
+    const areTransactions = operations.every(
+      ({ f, value }) => f === 'txn' && (isStepList(value) || sameJson(value, [])),
+    );
     if (areTransactions) sortByInvocation(operations);
     return { timeless: false, excerpt: false };
   }

@@ -1,4 +1,7 @@
-/** Tells "the key is missing" from errors that only sound like it, such as "host not found". */
+/**
+ * Decides whether an error message in an imported history means "the key is missing", as opposed to errors that only
+ * sound like it, such as "host not found". The text is split into lower-case words and matched against phrase lists.
+ */
 
 const anyOf = (words: string): string => `(?:${words.replaceAll(', ', '|')})`;
 
@@ -13,8 +16,10 @@ const FILLER = new RegExp(
   `\\b${anyOf('err, error, exception, status, codes?, desc, g?rpc, http, the, is, was, get, read, failed, \\d+')}\\b`,
   'g',
 );
-const ALONE = new RegExp(`^${anyOf(`${MISSING}, (?:cache )?miss, redis nil, (?:keeper )?no ?node(?: for .*)?`)}$`);
-const OF_ITEM = new RegExp(
+const BARE_NOT_FOUND = new RegExp(
+  `^${anyOf(`${MISSING}, (?:cache )?miss, redis nil, (?:keeper )?no ?node(?: for .*)?`)}$`,
+);
+const ITEM_NOT_FOUND = new RegExp(
   anyOf(
     [
       `\\b${ITEM}(?: \\S+){0,3}? ?${MISSING}\\b`,
@@ -24,25 +29,28 @@ const OF_ITEM = new RegExp(
   ),
 );
 /** With one of these, the request may never have reached the key. */
-const OTHER = new RegExp(
+const INFRASTRUCTURE_WORD = new RegExp(
   `\\b${anyOf(
     'host, dns, lookup, dial, route, leader, peer, member, replica, shard, region, session, lease, connection, ' +
       'method, table, bucket, api, auth, tls, encryption, config, log, request, timeout, timed, deadline, unavailable',
   )}\\b`,
 );
 /** What may stand before a bare "not found": the name of a store, or the request. */
-const SOURCE = /^(?:\w*db|pebble|badger|bolt|etcd\w*|memcached?|redis|kv\w*|store|storage|gocql|(?:get|read) \S+): /i;
-const MAY_BE = /no|miss|absent|exist|nil|key/i;
+const SOURCE_PREFIX =
+  /^(?:\w*db|pebble|badger|bolt|etcd\w*|memcached?|redis|kv\w*|store|storage|gocql|(?:get|read) \S+): /i;
+const QUICK_FILTER = /no|miss|absent|exist|nil|key/i;
 
 export function meansAbsent(text: string): boolean {
-  if (!MAY_BE.test(text)) return false;
+  if (!QUICK_FILTER.test(text)) return false;
   const words = text
-    .replace(SOURCE, (source) => (text.endsWith('nil') ? source : ''))
+    // "redis: nil" is recognised only with its prefix.
+    .replace(SOURCE_PREFIX, (source) => (text.endsWith('nil') ? source : ''))
+    // Drop a quoted key, whose name could contain any word.
     .replace(/(?<=key:? )(["'`]).*?\1/i, '')
     .replace(/([a-z])([A-Z])/g, '$1 $2')
     .toLowerCase()
     .replace(/[^\p{L}\d']+/gu, ' ');
-  if (OTHER.test(words)) return false;
-  const core = words.replace(FILLER, '').replace(/ +/g, ' ').trim();
-  return ALONE.test(core.replace(/^not found (?=not found$)/, '')) || OF_ITEM.test(core);
+  if (INFRASTRUCTURE_WORD.test(words)) return false;
+  const phrase = words.replace(FILLER, '').replace(/ +/g, ' ').trim();
+  return BARE_NOT_FOUND.test(phrase.replace(/^not found (?=not found$)/, '')) || ITEM_NOT_FOUND.test(phrase);
 }

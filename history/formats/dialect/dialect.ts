@@ -1,16 +1,26 @@
 /**
- * How a file's records are to be read. It is decided once, from a sample: the shortest beginning of the file that
- * leaves no doubt. The rest of the file cannot change it, so a file's size never changes the rules.
+ * Infers a history file's dialect: whether its records are events or whole operations, and the shape of its values
+ * (plain, Jepsen's `[key value]` tuples, or argument lists; see shapes.ts). All possible shapes start as candidates,
+ * and each record may rule some out or prove one. The dialect is decided from the shortest prefix of the file that
+ * leaves no doubt. The rest cannot change it, so a file's size never changes the rules.
  */
 
 import type { Json } from '../../operation.ts';
-import type { Layout, Syntax } from '../syntax/record.ts';
+import type { RecordLayout, Syntax } from '../syntax/record.ts';
 import { isEtcdRequest } from './etcd-reports.ts';
-import { F } from './field-names.ts';
-import type { Fields } from './fields.ts';
-import type { Kind } from './kinds.ts';
-import { type Evidence, type Exchange, evidenceFor, hasKeys, PLAIN, SHAPES, type Shape } from './shapes.ts';
-import { bareName, functionNamed } from './words.ts';
+import { FIELD } from './field-names.ts';
+import type { RecordFields } from './fields.ts';
+import type { RecordKind } from './record-kind.ts';
+import {
+  hasKeys,
+  type OperationValues,
+  PLAIN_SHAPE,
+  SHAPES,
+  type ShapeEvidence,
+  type ValueShape,
+  weighShape,
+} from './shapes.ts';
+import { bareName, standardFunctionName } from './vocabulary.ts';
 
 export interface Dialect {
   readonly syntax: Syntax;
@@ -20,115 +30,132 @@ export interface Dialect {
   readonly wrapped: boolean;
   /** Whether keys have a field of their own. */
   readonly keyed: boolean;
-  readonly shape: Shape;
+  readonly shape: ValueShape;
   /**
-   * For plain values: whether the file leaves it open that they are tuples, or rules it out. Null if that is not for
-   * the file to say.
+   * For values that are read as plain: whether they could still be `[key value]` tuples. Null if the question does not
+   * arise, as when a flag answers it.
    */
   readonly tuples: 'open' | 'ruled out' | null;
   /** The line that rules it out. */
   readonly keylessLine?: number;
 }
 
-export const isOfEvents = ({ records }: Pick<Dialect, 'records'>): boolean => !records.endsWith('operations');
-const isTuple = ({ packing, versions }: Shape): boolean => packing === 'tuple' && !versions;
+export const isEventDialect = ({ records }: Pick<Dialect, 'records'>): boolean => !records.endsWith('operations');
+const isTuple = ({ packing, versions }: ValueShape): boolean => packing === 'tuple' && !versions;
 
-export class Sample {
+export class DialectDetector {
   readonly #tuples: boolean | undefined;
   /** What the first record shows. */
   first: Pick<Dialect, 'syntax' | 'records' | 'wrapped'> | null = null;
   #keyed: boolean | null = null;
   #keylessLine = 0;
   /** The shapes that nothing has ruled out, each with the best evidence for it. */
-  readonly #shapes = new Map<Shape, Evidence>();
-  readonly #asked = new Map<Json | undefined, Json>();
+  readonly #candidates = new Map<ValueShape, ShapeEvidence>();
+  readonly #invokedValueByClient = new Map<Json | undefined, Json>();
 
   /** @param tuples what --tuples or --no-tuples says */
   constructor(tuples: boolean | undefined) {
     this.#tuples = tuples;
   }
 
-  /** Returns whether the sample is enough. */
-  see(layout: Layout, fields: Fields, kind: Kind): boolean {
+  /** Takes the next record. Returns true once the dialect is certain. */
+  observe(layout: RecordLayout, fields: RecordFields, kind: RecordKind): boolean {
     const { record } = fields;
-    this.first ??= this.#begin(layout, fields, kind);
+    this.first ??= this.#inspectFirstRecord(layout, fields, kind);
     const isEvent = kind !== 'operation';
-    const [who, value = null] = [record[F.process], record[F.value]];
-    const asked = isEvent && kind !== 'invoke' ? this.#asked.get(who) : value;
-    if (kind === 'invoke') this.#asked.set(who, value);
-    if (asked === undefined && kind !== 'ok') return false;
-    const isKeyed = (record[F.key] ?? null) !== null;
+    const clientId = record[FIELD.process];
+    const value = record[FIELD.value] ?? null;
+    const invoked = isEvent && kind !== 'invoke' ? this.#invokedValueByClient.get(clientId) : value;
+    if (kind === 'invoke') this.#invokedValueByClient.set(clientId, value);
+    if (invoked === undefined && kind !== 'ok') return false;
+    const isKeyed = (record[FIELD.key] ?? null) !== null;
     this.#keyed ??= isKeyed;
-    const answered = kind === 'ok' ? (record[F.result] ?? value) : isEvent ? undefined : record[F.result];
-    const f = functionNamed(bareName(String(record[F.f] ?? 'txn')));
-    if ([...this.#shapes.keys()].some(isTuple)) this.#keylessLine = fields.line;
-    this.#weigh({ f, asked: asked === undefined ? value : asked, answered }, isKeyed);
+    const completed = kind === 'ok' ? (record[FIELD.result] ?? value) : isEvent ? undefined : record[FIELD.result];
+    const f = standardFunctionName(bareName(String(record[FIELD.f] ?? 'txn')));
+    if ([...this.#candidates.keys()].some(isTuple)) this.#keylessLine = fields.line;
+    this.#updateCandidates({ f, invoked: invoked === undefined ? value : invoked, completed }, isKeyed);
     // Any value is a plain one, so that shape is settled only as the last that is left.
     return (
-      [...this.#shapes].some(([shape, evidence], at) => evidence === 'proves' && (shape !== PLAIN || at === 0)) ||
-      this.#shapes.size === 0
+      [...this.#candidates].some(
+        ([shape, evidence], at) => evidence === 'proves' && (shape !== PLAIN_SHAPE || at === 0),
+      ) || this.#candidates.size === 0
     );
   }
 
-  #begin({ syntax, isJson }: Layout, fields: Fields, kind: Kind): NonNullable<Sample['first']> {
-    const records = recordsLike(fields, kind, isJson === true);
-    for (const shape of SHAPES) if (this.#allows(records, shape)) this.#shapes.set(shape, 'none');
+  #inspectFirstRecord(
+    { syntax, isJson }: RecordLayout,
+    fields: RecordFields,
+    kind: RecordKind,
+  ): NonNullable<DialectDetector['first']> {
+    const records = classifyRecords(fields, kind, isJson === true);
+    for (const shape of SHAPES) if (this.#allows(records, shape)) this.#candidates.set(shape, 'none');
     return { syntax, records, wrapped: fields.plan.isWrapped };
   }
 
-  #allows(records: Dialect['records'], { packing, versions }: Shape): boolean {
-    const isForeign = records === 'events' || records === 'completions';
+  #allows(records: Dialect['records'], { packing, versions }: ValueShape): boolean {
+    const isOtherToolsEvents = records === 'events' || records === 'completions';
     if (packing === 'tuple')
-      return isForeign ? this.#tuples !== false : this.#tuples === true && !versions && records !== 'own events';
-    if (this.#tuples === true && isForeign) return false;
-    return packing === 'plain' ? isForeign || !versions : isForeign || records === 'operations';
+      return isOtherToolsEvents
+        ? this.#tuples !== false
+        : this.#tuples === true && !versions && records !== 'own events';
+    if (this.#tuples === true && isOtherToolsEvents) return false;
+    return packing === 'plain' ? isOtherToolsEvents || !versions : isOtherToolsEvents || records === 'operations';
   }
 
-  #weigh(exchange: Exchange, isKeyed: boolean): void {
-    for (const [shape, before] of this.#shapes) {
-      const evidence = isKeyed && hasKeys(shape) ? 'rules out' : evidenceFor(shape, exchange);
-      if (evidence === 'rules out') this.#shapes.delete(shape);
-      else if (evidence !== 'none' && before !== 'proves') this.#shapes.set(shape, evidence);
+  #updateCandidates(exchange: OperationValues, isKeyed: boolean): void {
+    for (const [shape, before] of this.#candidates) {
+      const evidence = isKeyed && hasKeys(shape) ? 'rules out' : weighShape(shape, exchange);
+      if (evidence === 'rules out') this.#candidates.delete(shape);
+      else if (evidence !== 'none' && before !== 'proves') this.#candidates.set(shape, evidence);
     }
   }
 
   /** Null if there was no record. */
   get dialect(): Dialect | null {
     if (this.first === null) return null;
-    const left = [...this.#shapes];
-    const isForced = this.#tuples === true && isOfEvents(this.first) && this.first.records !== 'own events';
-    const [shape = (isForced && SHAPES.find(isTuple)) || PLAIN] =
-      left.find(([one, evidence]) => evidence === 'proves' && one !== PLAIN) ??
-      left.find(([one, evidence]) => evidence !== 'none' || (this.#tuples === true && isTuple(one))) ??
-      [];
+    const remaining = [...this.#candidates];
+    const isForced = this.#tuples === true && isEventDialect(this.first) && this.first.records !== 'own events';
+    const proved = remaining.find(([candidate, evidence]) => evidence === 'proves' && candidate !== PLAIN_SHAPE)?.[0];
+    const suggested = remaining.find(
+      ([candidate, evidence]) => evidence !== 'none' || (this.#tuples === true && isTuple(candidate)),
+    )?.[0];
+    const fallback = (isForced && SHAPES.find(isTuple)) || PLAIN_SHAPE;
+    const shape = proved ?? suggested ?? fallback;
     const keyed = this.#keyed === true;
-    const isAsked = shape === PLAIN && !keyed && this.#tuples === undefined && this.first.records === 'events';
-    const isOpen = left.some(([one]) => isTuple(one)) && this.#shapes.get(PLAIN) === 'proves';
-    const tuples = !isAsked ? null : isOpen ? 'open' : 'ruled out';
+    const infersTuples =
+      shape === PLAIN_SHAPE && !keyed && this.#tuples === undefined && this.first.records === 'events';
+    const mayBeTuples =
+      remaining.some(([candidate]) => isTuple(candidate)) && this.#candidates.get(PLAIN_SHAPE) === 'proves';
+    const tuples = !infersTuples ? null : mayBeTuples ? 'open' : 'ruled out';
     return { ...this.first, keyed, shape, tuples, ...(tuples === 'ruled out' && { keylessLine: this.#keylessLine }) };
   }
 }
 
-function recordsLike(fields: Fields, kind: Kind, isJson: boolean): Dialect['records'] {
+function classifyRecords(fields: RecordFields, kind: RecordKind, isJson: boolean): Dialect['records'] {
   const { record } = fields;
   if (kind === 'operation') {
-    if (isJson && fields.columnOf(F.invokedAt)?.name === 'invokedAt') return 'own operations';
-    return record[F.f] === undefined && isEtcdRequest(record[F.value] ?? null) ? 'etcd operations' : 'operations';
+    if (isJson && fields.columnOf(FIELD.invokedAt)?.name === 'invokedAt') return 'own operations';
+    return record[FIELD.f] === undefined && isEtcdRequest(record[FIELD.value] ?? null)
+      ? 'etcd operations'
+      : 'operations';
   }
-  if (record[F['ordeal/key']] !== undefined) return 'own events';
-  return kind !== 'invoke' && record[F.process] === undefined ? 'completions' : 'events';
+  if (record[FIELD['ordeal/key']] !== undefined) return 'own events';
+  return kind !== 'invoke' && record[FIELD.process] === undefined ? 'completions' : 'events';
 }
 
 export const PAIRS_NOTE = 'values were read as plain pairs; if they are [key value] tuples, pass --tuples';
 export const TUPLES_NOTE = 'values are [key value] tuples of an independent test: judged by key';
 
-/** What a user would not take for granted. */
-export function notesOn({ records, shape: { packing, versions }, tuples }: Dialect, tuplesAsked?: boolean): string[] {
+/** Notes for the user on those decisions that are not obvious. */
+export function describeDialect(
+  { records, shape: { packing, versions }, tuples }: Dialect,
+  tuplesFlag?: boolean,
+): string[] {
   return [
     records === 'etcd operations' && "read as a report of etcd's robustness tests; watches are not checked",
     packing === 'tuple'
       ? TUPLES_NOTE
-      : tuplesAsked && '--tuples does not fit the file: its values were read as they are',
+      : tuplesFlag && '--tuples does not fit the file: its values were read as they are',
     packing.endsWith('arguments') && 'values are argument lists: the key (if reads have one), then the written value',
     versions && 'values are [version value] pairs: only the values are judged',
     tuples === 'open' && PAIRS_NOTE,

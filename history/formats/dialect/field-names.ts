@@ -1,6 +1,7 @@
 /**
- * The table of field names. In every format, an event or operation is a record of these fields. Name matching ignores
- * case, colons, spaces, dashes and underscores, so `client_id`, `:client-id` and `ClientId` are equivalent.
+ * Maps the field names in a history file to Ordeal's fields. In every format, an event or operation is a record of
+ * FIELDS. Name matching ignores case, colons, spaces, dashes and underscores, so `client_id`, `:client-id` and
+ * `ClientId` are equivalent. To accept another name, add it to SYNONYMS.
  */
 
 import type { Json } from '../../operation.ts';
@@ -14,28 +15,28 @@ export const FIELDS = [
   'ordeal/key', 'ordeal/value', 'ordeal/result', 'ordeal/index', 'ordeal/process', 'ordeal/outcome', 'ordeal/error', 'ordeal/judging',
   'ordeal/f',
 ] as const;
-export type Field = (typeof FIELDS)[number];
-/** The index ("place") of each field in a record. */
-export const F = Object.fromEntries(FIELDS.map((field, place) => [field, place])) as {
-  readonly [field in Field]: number;
+export type RecordField = (typeof FIELDS)[number];
+/** The slot of each field: its index in an `EventRecord`. */
+export const FIELD = Object.fromEntries(FIELDS.map((field, slot) => [field, slot])) as {
+  readonly [field in RecordField]: number;
 };
-export const UNKNOWN = -1;
+export const UNKNOWN_SLOT = -1;
 
 /** Maps fields to their names in a file. */
-export type Columns = { readonly [field in Field]?: string };
+export type Columns = { readonly [field in RecordField]?: string };
 
 /** An event or operation as read from a file. Missing fields are undefined. */
 export type EventRecord = (Json | undefined)[];
 
 /** Generates the variants of a timestamp's name: startTime, t_start, started_at. */
-const timed = (words: string): string =>
+const expandTimeNames = (words: string): string =>
   words
     .split(' ')
     .flatMap((word) => ['', 'time', 'ts', 'at', 'timestamp'].flatMap((end) => [`${word}${end}`, `t${word}${end}`]))
     .join(' ');
 
 /** Aliases of each field, used if a record has no field with the canonical name. The earlier one wins. */
-const SYNONYMS: { readonly [field in Field]?: string } = {
+const SYNONYMS: { readonly [field in RecordField]?: string } = {
   process: 'client vu clientid clientname thread threadid threadname worker workerid proc procid processid goroutine',
   type: 'eventtype kind phase event',
   f: 'op operation optype opname operationtype operationname function fn func method action command cmd',
@@ -49,8 +50,8 @@ const SYNONYMS: { readonly [field in Field]?: string } = {
   found: 'exists present',
   absent: 'notfound',
   swapped: 'acquired granted matched',
-  invokedAt: timed('start started begin began invoke invoked invocation call'),
-  completedAt: timed('end ended finish finished return returned complete completed'),
+  invokedAt: expandTimeNames('start started begin began invoke invoked invocation call'),
+  completedAt: expandTimeNames('end ended finish finished return returned complete completed'),
   duration: 'latency elapsed took',
   outcome: 'status success succeeded ok statuscode httpstatus responsecode',
   message: 'msg',
@@ -59,17 +60,17 @@ const SYNONYMS: { readonly [field in Field]?: string } = {
 };
 
 /** Ambiguous names. They are only suggested to the user, never applied automatically. */
-const GUESSES: { readonly [field in Field]?: string } = {
+const GUESSES: { readonly [field in RecordField]?: string } = {
   process: 'consumer producer user session connection conn actor agent caller who pid',
   f: 'request verb type name call query',
   key: 'item object account id resource row record name path field variable slot bucket',
   value: 'qty quantity amount data payload content body new number count price balance text message',
-  invokedAt: `${timed('sent request requested')} from time timestamp t0`,
-  completedAt: `${timed('received done response responded answered acked')} to until t1`,
+  invokedAt: `${expandTimeNames('sent request requested')} from time timestamp t0`,
+  completedAt: `${expandTimeNames('received done response responded answered acked')} to until t1`,
   result: 'got read reply',
 };
 
-export function normalised(name: string): string {
+export function normaliseName(name: string): string {
   return name.toLowerCase().replace(/[^\p{L}\p{N}]/gu, '');
 }
 
@@ -79,86 +80,93 @@ const WITH_UNIT = new RegExp(`^(.*?)[\\s_.([-]+(${UNIT})[)\\]]?$`, 'i');
 /** Without a separator, it is a unit only behind a known name: `startms`, but not `begins`. */
 const WITH_JOINED_UNIT = /^(.*)([numµμ]s)$/i;
 /** `--columns duration=latency:ms` gives a unit that the name lacks. */
-const WITH_TOLD_UNIT = new RegExp(`^(.+):(${UNIT})$`);
+const WITH_DECLARED_UNIT = new RegExp(`^(.+):(${UNIT})$`);
 /** The rank of a name in `--columns`. */
-export const TOLD = -1;
-const TIMES: ReadonlySet<number | undefined> = new Set([F.time, F.invokedAt, F.completedAt, F.duration]);
+export const DECLARED_RANK = -1;
+const TIME_SLOTS: ReadonlySet<number | undefined> = new Set([
+  FIELD.time,
+  FIELD.invokedAt,
+  FIELD.completedAt,
+  FIELD.duration,
+]);
 
 /** What a name stands for. Of two names for one field, the one with the lower rank is read. */
-export interface Meaning {
-  readonly place: number;
+export interface FieldMatch {
+  readonly slot: number;
   readonly rank: number;
   /** Nanoseconds in the unit that the name of a time ends in. */
   readonly unit?: number | undefined;
 }
 
-const meanings = (names: Columns, firstRank: number): [string, Meaning][] =>
+const rankNames = (names: Columns, firstRank: number): [string, FieldMatch][] =>
   Object.entries(names).flatMap(([field, list]) =>
-    list.split(' ').map((name, at): [string, Meaning] => [name, { place: F[field as Field], rank: firstRank + at }]),
+    list
+      .split(' ')
+      .map((name, at): [string, FieldMatch] => [name, { slot: FIELD[field as RecordField], rank: firstRank + at }]),
   );
-const OWN_NAMES = Object.fromEntries(
-  FIELDS.filter((field) => !field.includes('/')).map((one) => [one, normalised(one)]),
+const CANONICAL_NAMES = Object.fromEntries(
+  FIELDS.filter((field) => !field.includes('/')).map((field) => [field, normaliseName(field)]),
 );
-const KNOWN = new Map([...meanings(SYNONYMS, 1), ...meanings(OWN_NAMES, 0)]);
-const GUESSED = new Map(meanings(GUESSES, 1000));
+const KNOWN = new Map([...rankNames(SYNONYMS, 1), ...rankNames(CANONICAL_NAMES, 0)]);
+const GUESSED = new Map(rankNames(GUESSES, 1000));
 
 /** The field that a name may stand for, if only as a guess. */
-export const likelyMeaning = (name: string): Meaning | undefined =>
-  KNOWN.get(normalised(name)) ?? GUESSED.get(normalised(name));
+export const guessField = (name: string): FieldMatch | undefined =>
+  KNOWN.get(normaliseName(name)) ?? GUESSED.get(normaliseName(name));
 
-const REMEMBERED_MAX = 10_000;
+const CACHE_SIZE_MAX = 10_000;
 
 /** Resolves the field names of one file, taking `--columns` into account. A name means the same wherever it stands. */
 export class FieldNames {
-  readonly #told = new Map<string, Meaning>();
+  readonly #declared = new Map<string, FieldMatch>();
   /** The fields that no other name than the one in `--columns` may match. */
   readonly #taken = new Set<number>();
   /** The names in `--columns` that have not occurred yet. */
   readonly #missing = new Map<string, string>();
-  readonly #meanings = new Map<string, Meaning | null>();
+  readonly #cache = new Map<string, FieldMatch | null>();
   /** The names in `--columns` that may lead into an object, such as `meta.gave_up`, as normalised steps. */
-  readonly paths: { readonly name: string; readonly steps: readonly string[]; readonly meaning: Meaning }[] = [];
+  readonly paths: { readonly name: string; readonly steps: readonly string[]; readonly match: FieldMatch }[] = [];
 
   constructor(columns: Columns) {
     for (const [field, given] of Object.entries(columns)) {
-      const place = F[field as Field];
-      const [, name = given, told = ''] = (TIMES.has(place) && WITH_TOLD_UNIT.exec(given)) || [];
-      const unit = TIMES.has(place) ? (NS_PER_UNIT.get(told) ?? splitUnit(name)?.unit) : undefined;
-      const meaning = { place, rank: TOLD, unit };
-      const steps = name.split('.').map(normalised);
-      this.#told.set(normalised(name), meaning);
-      if (normalised(name) !== 'none') this.#missing.set(normalised(name), name);
-      if (steps.length > 1) this.paths.push({ name, steps, meaning });
-      // A file may have several marks of failure, and `result=output.text` still needs the rest of `output`.
-      const isInOwnField = steps.length > 1 && KNOWN.get(steps[0] as string)?.place === place;
-      if (name === 'none' || (place !== F.failed && !isInOwnField)) this.#taken.add(place);
+      const slot = FIELD[field as RecordField];
+      const [, name = given, declared = ''] = (TIME_SLOTS.has(slot) && WITH_DECLARED_UNIT.exec(given)) || [];
+      const unit = TIME_SLOTS.has(slot) ? (NS_PER_UNIT.get(declared) ?? splitUnit(name)?.unit) : undefined;
+      const match: FieldMatch = { slot, rank: DECLARED_RANK, unit };
+      const steps = name.split('.').map(normaliseName);
+      this.#declared.set(normaliseName(name), match);
+      if (normaliseName(name) !== 'none') this.#missing.set(normaliseName(name), name);
+      if (steps.length > 1) this.paths.push({ name, steps, match });
+      // A file may have several failure flags, and `result=output.text` still needs the rest of `output`.
+      const isInOwnField = steps.length > 1 && KNOWN.get(steps[0] as string)?.slot === slot;
+      if (name === 'none' || (slot !== FIELD.failed && !isInOwnField)) this.#taken.add(slot);
     }
   }
 
-  meaningOf(name: string): Meaning | null {
-    const known = this.#meanings.get(name);
+  resolve(name: string): FieldMatch | null {
+    const known = this.#cache.get(name);
     if (known !== undefined) return known;
-    const meaning = this.#lookUp(name);
-    if (this.#meanings.size < REMEMBERED_MAX) this.#meanings.set(name, meaning);
-    return meaning;
+    const match = this.#lookUp(name);
+    if (this.#cache.size < CACHE_SIZE_MAX) this.#cache.set(name, match);
+    return match;
   }
 
-  #lookUp(name: string): Meaning | null {
-    if (name.startsWith('ordeal/')) return name in F ? { place: F[name as Field], rank: 0 } : null;
-    const plain = normalised(name);
+  #lookUp(name: string): FieldMatch | null {
+    if (name.startsWith('ordeal/')) return name in FIELD ? { slot: FIELD[name as RecordField], rank: 0 } : null;
+    const plain = normaliseName(name);
     this.#missing.delete(plain);
-    const told = this.#told.get(plain);
-    if (told !== undefined) return told;
-    const meaning = KNOWN.get(plain) ?? timeWithUnit(name);
-    return meaning === undefined || this.#taken.has(meaning.place) ? null : meaning;
+    const declared = this.#declared.get(plain);
+    if (declared !== undefined) return declared;
+    const match = KNOWN.get(plain) ?? matchTimeWithUnit(name);
+    return match === undefined || this.#taken.has(match.slot) ? null : match;
   }
 
-  placeOf(name: string): number {
-    return this.meaningOf(name)?.place ?? UNKNOWN;
+  slotOf(name: string): number {
+    return this.resolve(name)?.slot ?? UNKNOWN_SLOT;
   }
 
   isField(name: string): boolean {
-    return this.meaningOf(name) !== null;
+    return this.resolve(name) !== null;
   }
 
   get missing(): readonly string[] {
@@ -166,42 +174,46 @@ export class FieldNames {
   }
 
   /** Whether these names are enough for a record: they must include a function, and a type or a time. */
-  makeRecords(names: readonly string[]): boolean {
+  canFormRecord(names: readonly string[]): boolean {
     if (names.length < 3) return false;
-    const has = this.#among(names);
-    const isTimed = has(F.invokedAt) || (has(F.duration) && has(F.completedAt, F.time));
-    return (has(F.f) && has(F.type)) || (isTimed && has(F.f, F.type));
+    const has = this.#createSlotTest(names);
+    const isTimed = has(FIELD.invokedAt) || (has(FIELD.duration) && has(FIELD.completedAt, FIELD.time));
+    return (has(FIELD.f) && has(FIELD.type)) || (isTimed && has(FIELD.f, FIELD.type));
   }
 
   /**
    * Whether an object with these names is an operation or an event. A description of a test may look like one, but has
    * no client.
    */
-  describeOperation(names: readonly string[]): 'surely' | 'perhaps' | 'no' {
-    const has = this.#among(names);
-    if (!has(F.invokedAt, F.duration, F.time, F.type) || !has(F.f, F.type, F.value)) return 'no';
-    return has(F.process) ? 'surely' : has(F.key, F.value, F.result) ? 'perhaps' : 'no';
+  resemblesOperation(names: readonly string[]): 'surely' | 'perhaps' | 'no' {
+    const has = this.#createSlotTest(names);
+    if (!has(FIELD.invokedAt, FIELD.duration, FIELD.time, FIELD.type) || !has(FIELD.f, FIELD.type, FIELD.value))
+      return 'no';
+    return has(FIELD.process) ? 'surely' : has(FIELD.key, FIELD.value, FIELD.result) ? 'perhaps' : 'no';
   }
 
-  #among(names: readonly string[]): (...places: number[]) => boolean {
-    const found = new Set(names.map((name) => this.placeOf(name)));
-    return (...places) => places.some((place) => found.has(place));
+  #createSlotTest(names: readonly string[]): (...slots: number[]) => boolean {
+    const found = new Set(names.map((name) => this.slotOf(name)));
+    return (...slots) => slots.some((slot) => found.has(slot));
   }
 }
 
 function splitUnit(name: string): { readonly base: string; readonly unit: number | undefined } | undefined {
-  const apart = WITH_UNIT.exec(name.replace(/([a-z\d])([A-Z])/g, '$1 $2'));
-  const [, base = '', unit = ''] = apart ?? WITH_JOINED_UNIT.exec(name) ?? [];
-  return apart || likelyMeaning(base) ? { base, unit: NS_PER_UNIT.get(unit.toLowerCase()) } : undefined;
+  const separated = WITH_UNIT.exec(name.replace(/([a-z\d])([A-Z])/g, '$1 $2'));
+  const [, base = '', unit = ''] = separated ?? WITH_JOINED_UNIT.exec(name) ?? [];
+  return separated || guessField(base) ? { base, unit: NS_PER_UNIT.get(unit.toLowerCase()) } : undefined;
 }
 
-function timeWithUnit(name: string): Meaning | undefined {
+function matchTimeWithUnit(name: string): FieldMatch | undefined {
   const { base = '', unit } = splitUnit(name) ?? {};
-  const { place, rank = 0 } = KNOWN.get(normalised(base)) ?? {};
-  return place === undefined || unit === undefined || !TIMES.has(place) ? undefined : { place, rank: rank + 0.5, unit };
+  const { slot, rank = 0 } = KNOWN.get(normaliseName(base)) ?? {};
+  return slot === undefined || unit === undefined || !TIME_SLOTS.has(slot)
+    ? undefined
+    : { slot, rank: rank + 0.5, unit };
 }
 
-export interface Column extends Meaning {
+/** A named value in a file's records, with the field that it fills. */
+export interface FileColumn extends FieldMatch {
   /** For an unread field, this is its path. */
   readonly name: string;
   /** With the object that it stands in: `output.error`. */

@@ -1,19 +1,21 @@
 /**
- * Tells objects that hold more fields of a record, such as Porcupine's `Input`, from objects that are stored values.
+ * Decides whether a nested object in a history file holds more fields of its record, as Porcupine's `Input` does, or is
+ * a value that a client stored. The former is flattened into the record. The decision goes by the object's keys:
+ * whether they are known field names, and whether an object with the same keys was written.
  */
 
 import { isRecord, type Json } from '../../operation.ts';
 import { hasRole } from '../../operation-names.ts';
-import { type Column, F, type FieldNames, normalised, UNKNOWN } from './field-names.ts';
+import { FIELD, type FieldNames, type FileColumn, normaliseName, UNKNOWN_SLOT } from './field-names.ts';
 
 /** Names for all that a call was given or returned. */
-export const CALL = /^:?(?:args|arguments|input|response|output)$/i;
-const OF_ANSWER = [F.result, F.outcome, F.swapped];
-const OF_REPLY = [...OF_ANSWER, F.value, F.error, F.failed, F.found, F.absent];
-const updates = hasRole('puts', 'counts');
-const finds = hasRole('takes');
+export const CALL_WRAPPER_NAME = /^:?(?:args|arguments|input|response|output)$/i;
+const RESULT_SLOTS = [FIELD.result, FIELD.outcome, FIELD.swapped];
+const REPLY_SLOTS = [...RESULT_SLOTS, FIELD.value, FIELD.error, FIELD.failed, FIELD.found, FIELD.absent];
+const isUpdate = hasRole('puts', 'counts');
+const takesElement = hasRole('takes');
 
-export interface Surroundings {
+export interface NestingContext {
   /** The record's function under its standard name; empty if it is not known. */
   readonly f: string;
   readonly hasFunction: boolean;
@@ -22,63 +24,64 @@ export interface Surroundings {
 
 export class NestedObjects {
   readonly #names: FieldNames;
-  /** Objects are told apart by their names. These kinds were written, and those were opened in a read's result. */
-  readonly #stored = new Set<string>();
-  readonly #opened = new Map<string, string>();
-  /** Whether the answer to a write was an object of fields. That to a read is one too, then. */
+  /** The signatures (sorted keys) of the objects that were written. */
+  readonly #writtenSignatures = new Set<string>();
+  /** The signatures of the read results that were flattened, each with the name of its field. */
+  readonly #flattenedSignatures = new Map<string, string>();
+  /** Whether a write's result was an object of fields, which suggests that those of reads are too. */
   #hasReplies = false;
 
   constructor(names: FieldNames) {
     this.#names = names;
   }
 
-  /** Notes a written object. Returns the field in which one like it was wrongly opened, if any. */
-  stores(object: object): string | undefined {
-    const kind = kindOf(Object.keys(object));
-    this.#stored.add(kind);
-    return this.#opened.get(kind);
+  /** Notes a written object. Returns the field in which one like it was wrongly flattened, if any. */
+  noteWritten(object: object): string | undefined {
+    const signature = signatureOf(Object.keys(object));
+    this.#writtenSignatures.add(signature);
+    return this.#flattenedSignatures.get(signature);
   }
 
-  holdsFields(outer: Column, object: object, { f, hasFunction, mayBeWrapped }: Surroundings): boolean {
-    const { name, place } = outer;
-    const places = Object.keys(object).map((inner) => this.#names.placeOf(inner));
-    if (place === UNKNOWN) return mayBeWrapped && places.includes(F.f);
-    if (this.#names.paths.some(({ steps }) => steps[0] === normalised(name))) return true;
-    if (place === F.result) return this.#isReply(outer, object, places, f);
+  holdsFields(outer: FileColumn, object: object, { f, hasFunction, mayBeWrapped }: NestingContext): boolean {
+    const { name, slot } = outer;
+    const slots = Object.keys(object).map((inner) => this.#names.slotOf(inner));
+    if (slot === UNKNOWN_SLOT) return mayBeWrapped && slots.includes(FIELD.f);
+    if (this.#names.paths.some(({ steps }) => steps[0] === normaliseName(name))) return true;
+    if (slot === FIELD.result) return this.#isReply(outer, object, slots, f);
     // A checker's report also has nested events, but they are not part of the history.
-    if (place === F.f && places.includes(F.type)) return false;
-    if (!places.includes(UNKNOWN)) return true;
+    if (slot === FIELD.f && slots.includes(FIELD.type)) return false;
+    if (!slots.includes(UNKNOWN_SLOT)) return true;
     // With unknown fields, it may as well be a stored object.
-    if (CALL.test(name) && (places.includes(F.key) || places.includes(F.value))) return true;
-    return places.includes(F.f) && (place === F.f || !hasFunction);
+    if (CALL_WRAPPER_NAME.test(name) && (slots.includes(FIELD.key) || slots.includes(FIELD.value))) return true;
+    return slots.includes(FIELD.f) && (slot === FIELD.f || !hasFunction);
   }
 
-  #isReply({ name, isAlias }: Column, object: object, places: readonly number[], f: string): boolean {
+  #isReply({ name, isAlias }: FileColumn, object: object, slots: readonly number[], f: string): boolean {
     const names = Object.keys(object);
-    if (this.#stored.size > 0 && this.#stored.has(kindOf(names))) return false;
-    const has = (some: readonly number[]): boolean => places.some((place) => some.includes(place));
+    if (this.#writtenSignatures.size > 0 && this.#writtenSignatures.has(signatureOf(names))) return false;
+    const has = (wanted: readonly number[]): boolean => slots.some((slot) => wanted.includes(slot));
     this.#hasReplies ||= isAlias && (f === 'put' || f === 'write');
-    if (isAlias && (!places.includes(UNKNOWN) || (CALL.test(name) && has(OF_ANSWER)))) return true;
-    if (updates(f) || f === 'cas' || f === 'delete') return isAlias || names.length === 0 || has(OF_REPLY);
+    if (isAlias && (!slots.includes(UNKNOWN_SLOT) || (CALL_WRAPPER_NAME.test(name) && has(RESULT_SLOTS)))) return true;
+    if (isUpdate(f) || f === 'cas' || f === 'delete') return isAlias || names.length === 0 || has(REPLY_SLOTS);
     // What any other function returns is for its model to judge.
-    if (f !== 'read' && f !== 'get' && !finds(f)) return false;
-    const isMark =
-      CALL.test(name) &&
-      this.#stored.size === 0 &&
-      (this.#hasReplies || Object.values(object).some((one) => typeof one === 'boolean'));
-    if (names.length > 0 && !has(OF_REPLY) && !isMark) return false;
-    this.#opened.set(kindOf(names), name);
+    if (f !== 'read' && f !== 'get' && !takesElement(f)) return false;
+    const seemsStatusOnly =
+      CALL_WRAPPER_NAME.test(name) &&
+      this.#writtenSignatures.size === 0 &&
+      (this.#hasReplies || Object.values(object).some((value) => typeof value === 'boolean'));
+    if (names.length > 0 && !has(REPLY_SLOTS) && !seemsStatusOnly) return false;
+    this.#flattenedSignatures.set(signatureOf(names), name);
     return true;
   }
 }
 
-const kindOf = (names: string[]): string => names.sort().join();
+const signatureOf = (names: string[]): string => names.sort().join();
 
 /** @param path normalised names */
 export function valueAt(value: Json | undefined, path: readonly string[]): Json | undefined {
   return path.reduce<Json | undefined>(
     (outer, step) =>
-      isRecord(outer) ? Object.entries(outer).find(([name]) => normalised(name) === step)?.[1] : undefined,
+      isRecord(outer) ? Object.entries(outer).find(([name]) => normaliseName(name) === step)?.[1] : undefined,
     value,
   );
 }

@@ -1,22 +1,26 @@
-/** A doubt is a field or word that the reader did not understand, and that may be an outcome or a result. */
+/**
+ * The types and helpers that the detectors in this folder share. A doubt is a field or word in an imported history that
+ * the reader did not understand, and that may be an outcome or a result. Ignoring it could change the verdict, so a
+ * doubt comes with alternative readings of the file, each a value for `--columns`.
+ */
 
 import { groupBy } from '../../lists.ts';
 import type { Json, Operation } from '../../operation.ts';
-import { type Mark, MEANINGS, markText, NO_WORD } from './marks.ts';
+import { formatMark, MEANINGS, NO_WORD, type OutcomeMark } from './marks.ts';
 
 /** Another way to read the file. */
-export interface Choice {
+export interface AlternativeReading {
   /** The end of a sentence that begins with "if". */
   readonly condition: string;
   /** What to add to `--columns`. */
   readonly columns: string;
-  /** Whether it only takes answers back, and so cannot turn a pass into a violation. */
+  /** Whether it only makes operations indeterminate, and so cannot turn a pass into a violation. */
   readonly isLenient?: boolean;
-  /** The reading that takes the same words as answers. */
-  readonly stricter?: Choice;
+  /** The reading that takes the same words as definite results. */
+  readonly stricter?: AlternativeReading;
 }
 
-export interface Place {
+export interface RecordLocation {
   readonly line: number;
   readonly file?: string;
 }
@@ -26,9 +30,9 @@ export interface Doubt {
   /** What the field holds on the records in doubt. */
   readonly value: Json;
   /** Where their operations begin. The file is set if several were joined. */
-  readonly places: readonly Place[];
+  readonly places: readonly RecordLocation[];
   /** The likeliest comes first. None if the field sets records apart, but does not behave like an outcome. */
-  readonly choices: readonly Choice[];
+  readonly choices: readonly AlternativeReading[];
   /** Whether it counts only where it stands on a record of a violation's proof. */
   readonly needsProof?: boolean;
   /** What to do if no flag can read the field. */
@@ -38,17 +42,18 @@ export interface Doubt {
 /** A doubt with the positions of its operations. */
 export type Suspicion = Omit<Doubt, 'places'> & { readonly positions: readonly number[] };
 
-export function choiceOf(marks: readonly Mark[]): Choice {
-  const shown = (word = 'any text'): string => (word === NO_WORD ? 'no value' : word);
+/** The reading in which these words stand for outcomes. */
+export function buildAlternative(marks: readonly OutcomeMark[]): AlternativeReading {
+  const describeWord = (word = 'any text'): string => (word === NO_WORD ? 'no value' : word);
   const parts = [...groupBy(marks, ({ meaning }) => meaning)].map(
-    ([meaning, some]) => `${some.map(({ word }) => shown(word)).join(' or ')} means "${MEANINGS[meaning]}"`,
+    ([meaning, group]) => `${group.map(({ word }) => describeWord(word)).join(' or ')} means "${MEANINGS[meaning]}"`,
   );
   const isLenient = marks.every(({ meaning }) => meaning === 'info');
-  return { condition: parts.join(' and '), columns: marks.map(markText).join(), isLenient };
+  return { condition: parts.join(' and '), columns: marks.map(formatMark).join(), isLenient };
 }
 
 /** False for what a harness records in place of a value that it did not get. */
-export function isSomething(value: Json = null): boolean {
+export function hasContent(value: Json = null): boolean {
   if (typeof value === 'object') return value !== null && (!Array.isArray(value) || value.length > 0);
   return Boolean(value) && value !== -1;
 }
@@ -57,8 +62,11 @@ export function isSomething(value: Json = null): boolean {
 export const isLabel = (value: Json = null): boolean =>
   typeof value === 'string' && !/\s|^[A-Z]+\d*$|^\d{1,3}$/.test(value) && /\d|^.$/.test(value);
 
-export function positionsOf(operations: readonly Operation[], is: (one: Operation, at: number) => boolean): number[] {
+export function findPositions(
+  operations: readonly Operation[],
+  matches: (operation: Operation, at: number) => boolean,
+): number[] {
   const positions: number[] = [];
-  for (let at = 0; at < operations.length; at++) if (is(operations[at] as Operation, at)) positions.push(at);
+  for (let at = 0; at < operations.length; at++) if (matches(operations[at] as Operation, at)) positions.push(at);
   return positions;
 }

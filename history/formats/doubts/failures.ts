@@ -1,16 +1,20 @@
-/** Keeps what a file says about the operations that did not succeed. */
+/**
+ * Collects the errors and statuses of unsuccessful operations while a history file is read. Afterwards, find-doubts.ts
+ * examines the failures that no known word explains ("dropped"), since their errors may really be results, such as "not
+ * found".
+ */
 
 import type { Json, Operation } from '../../operation.ts';
 import { returnsFoundValue } from '../../operation-names.ts';
-import { F } from '../dialect/field-names.ts';
-import type { Fields } from '../dialect/fields.ts';
-import { eventType, isUnderstood, saysFailed, saysNoAnswer } from '../dialect/words.ts';
-import { isSomething, positionsOf } from './doubt.ts';
-import type { Unread } from './find-doubts.ts';
-import { isNamed, visitNested } from './marks.ts';
-import { kept } from './sightings.ts';
+import { FIELD } from '../dialect/field-names.ts';
+import type { RecordFields } from '../dialect/fields.ts';
+import { isUnderstoodError, parseEventType, saysFailed, saysNoAnswer } from '../dialect/vocabulary.ts';
+import { findPositions, hasContent } from './doubt.ts';
+import type { UnreadData } from './find-doubts.ts';
+import { matchesFieldName, visitNested } from './marks.ts';
+import { collapseValue } from './unread-fields.ts';
 
-export class Failures {
+export class FailureCollector {
   /** The errors and statuses of the operations that did not succeed, by field and position. */
   readonly #failures = new Map<string, Json[]>();
   /** The positions of the operations whose failure we understand, and of those that have a value all the same. */
@@ -18,44 +22,51 @@ export class Failures {
   readonly #withValue = new Set<number>();
 
   /** Takes the record that completes an operation. */
-  see(fields: Fields, position: number, { f, outcome }: Operation): void {
+  observe(fields: RecordFields, position: number, { f, outcome }: Operation): void {
     const { record } = fields;
-    if (outcome === 'ok' && record[F.outcome] !== false) return;
-    const places = [F.error, F.outcome].filter((place) => isSomething(record[place]) && !isBare(record[place]));
+    if (outcome === 'ok' && record[FIELD.outcome] !== false) return;
+    const slots = [FIELD.error, FIELD.outcome].filter(
+      (slot) => hasContent(record[slot]) && !isGenericWord(record[slot]),
+    );
     // In Go, "ok" often says whether the key was found.
-    const mayBeLookup = places.length === 0 && record[F.outcome] === false && isNamed(fields.nameOf(F.outcome), 'ok');
-    for (const place of mayBeLookup ? [F.outcome] : places)
-      visitNested(fields.nameOf(place), record[place], (path, word) => this.#keep(path, position, word));
-    // The user's marks and Jepsen's words leave no doubt.
-    const isDeclared = fields.marked !== undefined || record[F.type] === 'fail' || record[F.outcome] === 'info';
-    const explains = returnsFoundValue(f) ? isUnderstood : saysNoAnswer;
-    const isKnown = (said: Json = null): boolean =>
-      !isBare(said) && explains(typeof said === 'object' ? JSON.stringify(said) : String(said));
-    if (isDeclared || saysFailed(record[F.failed]) || [F.type, ...places].some((place) => isKnown(record[place])))
+    const mayBeLookup =
+      slots.length === 0 && record[FIELD.outcome] === false && matchesFieldName(fields.nameOf(FIELD.outcome), 'ok');
+    for (const slot of mayBeLookup ? [FIELD.outcome] : slots)
+      visitNested(fields.nameOf(slot), record[slot], (path, word) => this.#keep(path, position, word));
+    // An outcome that was declared with `--columns`, or is given in Jepsen's terms, needs no explanation.
+    const isDeclared =
+      fields.declaredOutcome !== undefined || record[FIELD.type] === 'fail' || record[FIELD.outcome] === 'info';
+    const explains = returnsFoundValue(f) ? isUnderstoodError : saysNoAnswer;
+    const isKnown = (reported: Json = null): boolean =>
+      !isGenericWord(reported) && explains(typeof reported === 'object' ? JSON.stringify(reported) : String(reported));
+    if (isDeclared || saysFailed(record[FIELD.failed]) || [FIELD.type, ...slots].some((slot) => isKnown(record[slot])))
       this.#explained.add(position);
-    else if (isSomething(record[F.result] ?? record[F.value])) this.#withValue.add(position);
+    else if (hasContent(record[FIELD.result] ?? record[FIELD.value])) this.#withValue.add(position);
   }
 
   #keep(name: string, position: number, word: Json | undefined): void {
-    const said = this.#failures.get(name) ?? [];
-    said[position] = kept(word);
-    this.#failures.set(name, said);
+    const reported = this.#failures.get(name) ?? [];
+    reported[position] = collapseValue(word);
+    this.#failures.set(name, reported);
   }
 
   /** @param result the file's name for the result, which may have held a status */
-  of(operations: readonly Operation[], result: string | undefined): Omit<Unread, 'fields' | 'placeAt'> {
+  summarise(operations: readonly Operation[], result: string | undefined): Omit<UnreadData, 'fields' | 'locationAt'> {
     const dropped = new Map<number, boolean>();
-    for (const at of positionsOf(operations, ({ outcome, completedAt }) => outcome !== 'ok' && completedAt !== null)) {
+    for (const at of findPositions(
+      operations,
+      ({ outcome, completedAt }) => outcome !== 'ok' && completedAt !== null,
+    )) {
       const { error } = operations[at] as Operation;
-      const isInResult = error !== null && [...this.#failures.values()].every((said) => said[at] === undefined);
-      if (result !== undefined && isInResult && !isBare(error)) this.#keep(result, at, error);
+      const isInResult = error !== null && [...this.#failures.values()].every((reported) => reported[at] === undefined);
+      if (result !== undefined && isInResult && !isGenericWord(error)) this.#keep(result, at, error);
       if (!this.#explained.has(at)) dropped.set(at, this.#withValue.has(at));
     }
-    const failures = [...this.#failures].map(([name, answered]) => ({ name, asked: [], answered }));
+    const failures = [...this.#failures].map(([name, atCompletion]) => ({ name, atInvocation: [], atCompletion }));
     return { operations, result, failures, dropped };
   }
 }
 
 /** Whether a word says only that an answer came or that something went wrong, but not what. */
-const isBare = (said: Json = null): boolean =>
-  eventType(String(said)) === 'ok' || /^(?:error|fail|failed|failure|no|false|f)$/i.test(String(said));
+const isGenericWord = (reported: Json = null): boolean =>
+  parseEventType(String(reported)) === 'ok' || /^(?:error|fail|failed|failure|no|false|f)$/i.test(String(reported));

@@ -1,20 +1,24 @@
-/** Finds the doubts about a whole run: the file of a client that only writes does not show which word means success. */
+/**
+ * Runs all detectors of this folder over an imported history. They return doubts: fields or words that the reader
+ * ignored, but that may hold an outcome or a result. They need all files of a run together, because the file of a
+ * client that only writes does not show which word means success.
+ */
 
 import type { Json, Operation } from '../../operation.ts';
 import { putsValue } from '../../operation-names.ts';
 import type { ColumnsFlag } from '../dialect/columns.ts';
-import type { Doubt, Place, Suspicion } from './doubt.ts';
-import { wordsOnDroppedReads, wordsOnDroppedUpdates } from './dropped-answers.ts';
-import { likelyData } from './likely-data.ts';
-import { likelyMarks } from './likely-marks.ts';
-import { likelyStatus } from './likely-status.ts';
-import { isNamed } from './marks.ts';
-import { missingNumbers } from './missing-numbers.ts';
-import { rareWords } from './rare-words.ts';
-import type { UnreadField } from './sightings.ts';
+import { suspectDataField } from './detectors/data-field.ts';
+import { suspectFailedReads, suspectFailedUpdates } from './detectors/failed-operations.ts';
+import { suspectMissingNumbers } from './detectors/missing-numbers.ts';
+import { suspectOutcomeField } from './detectors/outcome-field.ts';
+import { suspectRareWords } from './detectors/rare-words.ts';
+import { suspectStatusInResult } from './detectors/status-in-result.ts';
+import type { Doubt, RecordLocation, Suspicion } from './doubt.ts';
+import { matchesFieldName } from './marks.ts';
+import type { UnreadField } from './unread-fields.ts';
 
 /** What the reader did not understand, by the positions in `operations`. */
-export interface Unread {
+export interface UnreadData {
   readonly operations: readonly Operation[];
   readonly fields: readonly UnreadField[];
   /** The errors and statuses of the operations that did not succeed. */
@@ -23,64 +27,68 @@ export interface Unread {
   readonly dropped: ReadonlyMap<number, boolean>;
   /** The file's name for the result. */
   readonly result: string | undefined;
-  placeAt(position: number): Place;
+  locationAt(position: number): RecordLocation;
 }
 
-/** Call this before `interpret`, which renames functions. */
-export function findDoubts(unread: Unread, { marks, ignored }: ColumnsFlag): Doubt[] {
+/** Call this before `interpretHistory`, which renames functions. */
+export function findDoubts(unread: UnreadData, { marks, ignored }: ColumnsFlag): Doubt[] {
   const { operations, fields, failures, dropped, result } = unread;
   let written: ReadonlySet<Json> | undefined;
-  const isData = (value: Json): boolean => {
-    written ??= new Set(operations.flatMap((one) => (putsValue(one.f) || one.f === 'cas' ? one.value : [])));
+  const wasWritten = (value: Json): boolean => {
+    written ??= new Set(
+      operations.flatMap((operation) => (putsValue(operation.f) || operation.f === 'cas' ? operation.value : [])),
+    );
     return written.has(value);
   };
-  const isDeclared = ({ name }: UnreadField): boolean => marks.some(({ field }) => isNamed(name, field));
-  const suspect = (one: UnreadField): Suspicion | null => {
-    const likely = likelyData(one, operations, isData, result) ?? likelyMarks(one, operations, isData, isDeclared(one));
-    if (likely?.choices.length || likely?.remedy || isDeclared(one)) return likely;
-    return missingNumbers(one, operations) ?? rareWords(one, operations, isData) ?? likely;
+  const isDeclared = ({ name }: UnreadField): boolean => marks.some(({ field }) => matchesFieldName(name, field));
+  const suspect = (field: UnreadField): Suspicion | null => {
+    const likely =
+      suspectDataField(field, operations, wasWritten, result) ??
+      suspectOutcomeField(field, operations, wasWritten, isDeclared(field));
+    if (likely?.choices.length || likely?.remedy || isDeclared(field)) return likely;
+    return suspectMissingNumbers(field, operations) ?? suspectRareWords(field, operations, wasWritten) ?? likely;
   };
   return [
     ...fields.map(suspect),
-    ...[...failures, ...fields].flatMap((one) =>
-      [wordsOnDroppedReads, wordsOnDroppedUpdates].map((find) =>
-        find(one, operations, dropped, failures.includes(one)),
+    ...[...failures, ...fields].flatMap((field) =>
+      [suspectFailedReads, suspectFailedUpdates].map((detect) =>
+        detect(field, operations, dropped, failures.includes(field)),
       ),
     ),
-    result === undefined ? null : likelyStatus(result, operations, isData),
+    result === undefined ? null : suspectStatusInResult(result, operations, wasWritten),
   ]
     .filter((suspicion) => suspicion !== null)
-    .filter(({ field }) => !ignored.some((name) => isNamed(field, name)))
-    .map(({ positions, ...doubt }) => ({ ...doubt, places: positions.map(unread.placeAt) }));
+    .filter(({ field }) => !ignored.some((name) => matchesFieldName(field, name)))
+    .map(({ positions, ...doubt }) => ({ ...doubt, places: positions.map(unread.locationAt) }));
 }
 
 /** Puts the files of a run one after another. */
-export function joinUnread(files: readonly (Unread & { readonly file: string })[]): Unread {
+export function joinUnread(files: readonly (UnreadData & { readonly file: string })[]): UnreadData {
   let count = 0;
   const parts = files.map((part) => {
     count += part.operations.length;
     return { ...part, start: count - part.operations.length };
   });
-  const joined = (which: 'fields' | 'failures'): UnreadField[] =>
+  const joinFields = (which: 'fields' | 'failures'): UnreadField[] =>
     [...new Set(parts.flatMap((part) => part[which].map(({ name }) => name)))].map((name) => {
-      const values = (when: 'asked' | 'answered') =>
+      const values = (when: 'atInvocation' | 'atCompletion') =>
         parts.flatMap((part) => {
-          const own = part[which].find((field) => field.name === name)?.[when];
-          return part.operations.map((_, at) => own?.[at]);
+          const valuesInFile = part[which].find((field) => field.name === name)?.[when];
+          return part.operations.map((_, at) => valuesInFile?.[at]);
         });
-      return { name, asked: values('asked'), answered: values('answered') };
+      return { name, asked: values('atInvocation'), answered: values('atCompletion') };
     });
   return {
     operations: parts.flatMap(({ operations }) => operations),
-    fields: joined('fields'),
-    failures: joined('failures'),
+    fields: joinFields('fields'),
+    failures: joinFields('failures'),
     dropped: new Map(
-      parts.flatMap(({ dropped, start }) => [...dropped].map(([at, has]) => [start + at, has] as const)),
+      parts.flatMap(({ dropped, start }) => [...dropped].map(([at, hasValue]) => [start + at, hasValue] as const)),
     ),
     result: parts.find(({ result }) => result !== undefined)?.result,
-    placeAt(position) {
-      const { file, start, placeAt } = parts.findLast((part) => part.start <= position) as (typeof parts)[number];
-      return { ...placeAt(position - start), file };
+    locationAt(position) {
+      const { file, start, locationAt } = parts.findLast((part) => part.start <= position) as (typeof parts)[number];
+      return { ...locationAt(position - start), file };
     },
   };
 }

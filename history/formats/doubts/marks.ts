@@ -1,11 +1,12 @@
 /**
- * A mark is a word in a field that says what became of an operation. The user declares it: `--columns
- * info=gave_up:true`.
+ * Parses and formats marks. With a mark, the user declares that a word (a normalised value) in a field of an imported
+ * history stands for an outcome. `--columns info=gave_up:true` makes the operations whose `gave_up` is true
+ * indeterminate.
  */
 
 import { isRecord, type Json } from '../../operation.ts';
-import { normalised } from '../dialect/field-names.ts';
-import { functionNamed } from '../dialect/words.ts';
+import { normaliseName } from '../dialect/field-names.ts';
+import { standardFunctionName } from '../dialect/vocabulary.ts';
 
 /** What a mark can mean. */
 export const MEANINGS = {
@@ -15,62 +16,62 @@ export const MEANINGS = {
   absent: 'found nothing',
   refused: 'answered no',
 } as const;
-export type Meaning = keyof typeof MEANINGS;
+export type MarkMeaning = keyof typeof MEANINGS;
 
-export interface Mark {
-  readonly meaning: Meaning;
+export interface OutcomeMark {
+  readonly meaning: MarkMeaning;
   readonly field: string;
-  /** Without it, any word that is not blank. */
+  /** If absent, the mark matches any word that is not blank. */
   readonly word?: string | undefined;
-  /** Without them, any function. */
+  /** If absent, the mark applies to all functions. */
   readonly functions?: readonly string[] | undefined;
 }
 
 /** The word of a field that is null, empty or left out. */
 export const NO_WORD = 'null';
 /** Go writes these into the fields that it does not use. */
-export const isBlank = (word: string): boolean => word === NO_WORD || word === 'false' || word === '0';
+export const isBlankWord = (word: string): boolean => word === NO_WORD || word === 'false' || word === '0';
 
-/** After other words, a short number may be an error's code. */
+/** A number after one of these words is a serial number. After any other, a short number may be an error code. */
 const BEFORE_SERIAL = /^(?:req|request|rev|revision|version|id|seq|index|term|op|attempt|after|at|in)$/;
 
 /**
- * A value as a flag spells it. A sentence loses its key and its serial numbers, so that one word stands for all like
- * it.
+ * Normalises a value to the word by which `--columns` names it. A sentence loses the operation's key and its serial
+ * numbers, so that all messages of one kind give the same word.
  */
-export function wordOf(value: Json = null, key: Json = null): string {
+export function toMarkWord(value: Json = null, key: Json = null): string {
   if (Array.isArray(value)) return value.length === 0 ? NO_WORD : 'list';
   if (typeof value !== 'string') return isRecord(value) ? 'object' : String(value);
   if (/^-?[a-z\d.]+$/.test(value)) return value;
-  const partsOf = (text: string): string[] => text.toLowerCase().match(/[\p{L}\p{N}]+/gu) ?? [];
-  const parts = partsOf(value);
-  const ofKey = partsOf(String(key ?? ''));
+  const tokenise = (text: string): string[] => text.toLowerCase().match(/[\p{L}\p{N}]+/gu) ?? [];
+  const parts = tokenise(value);
+  const keyParts = tokenise(String(key ?? ''));
   const isConstant = (part: string, at: number): boolean =>
-    !ofKey.includes(part) && (!/\d/.test(part) || (part.length < 4 && !BEFORE_SERIAL.test(parts[at - 1] ?? '')));
+    !keyParts.includes(part) && (!/\d/.test(part) || (part.length < 4 && !BEFORE_SERIAL.test(parts[at - 1] ?? '')));
   const kept = value.includes(' ') ? parts.filter(isConstant) : parts;
   return kept.join('-') || (value.trim() === '' ? NO_WORD : 'sign');
 }
 
 /** Parses `gave_up`, `code:3` or `acked:false@put+cas`. */
-export function parseMark(meaning: Meaning, text: string): Mark {
+export function parseMark(meaning: MarkMeaning, text: string): OutcomeMark {
   const [, field = text, word, functions] = /^(.[^:@]*)(?::([^@]*))?(?:@(.+))?$/.exec(text) ?? [];
   return {
     meaning,
     field,
-    word: word === undefined ? word : wordOf(word),
-    functions: functions?.split('+').map(functionNamed),
+    word: word === undefined ? word : toMarkWord(word),
+    functions: functions?.split('+').map(standardFunctionName),
   };
 }
 
 /** Matching ignores the characters that this replaces. */
-export const plainName = (name: string): string => name.replace(/[^\p{L}\p{N}_.-]+/gu, '_');
+export const sanitiseFieldName = (name: string): string => name.replace(/[^\p{L}\p{N}_.-]+/gu, '_');
 
-export const markText = ({ meaning, field, word, functions }: Mark): string =>
-  `${meaning}=${plainName(field)}${word === undefined ? '' : `:${word}`}${functions ? `@${functions.join('+')}` : ''}`;
+export const formatMark = ({ meaning, field, word, functions }: OutcomeMark): string =>
+  `${meaning}=${sanitiseFieldName(field)}${word === undefined ? '' : `:${word}`}${functions ? `@${functions.join('+')}` : ''}`;
 
 /** A nested field goes by its path, or by the end of it. */
-export const isNamed = (path: string, name: string): boolean =>
-  path.split('.').some((_, at, parts) => normalised(parts.slice(at).join('')) === normalised(name));
+export const matchesFieldName = (path: string, name: string): boolean =>
+  path.split('.').some((_, at, parts) => normaliseName(parts.slice(at).join('')) === normaliseName(name));
 
 const DEPTH_MAX = 4;
 

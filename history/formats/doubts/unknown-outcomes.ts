@@ -1,63 +1,68 @@
-/** Collects the outcomes that are no known word, so that one refusal can give the flag for all of them. */
+/**
+ * Collects the unknown words in the outcome field of an imported history. The file is then rejected with one error,
+ * which guesses each word's meaning from the operations that have it, and suggests a `--columns` flag for all of them.
+ */
 
 import type { Json, Operation } from '../../operation.ts';
 import { hasRole, returnsFoundValue } from '../../operation-names.ts';
-import { F } from '../dialect/field-names.ts';
-import type { Fields } from '../dialect/fields.ts';
-import { bareName, EXPECTED_OUTCOME, functionNamed } from '../dialect/words.ts';
+import { FIELD } from '../dialect/field-names.ts';
+import type { RecordFields } from '../dialect/fields.ts';
+import { bareName, EXPECTED_OUTCOME, standardFunctionName } from '../dialect/vocabulary.ts';
 import { HistoryError, shortJson } from '../format.ts';
-import { choiceOf, isSomething } from './doubt.ts';
-import { type Mark, MEANINGS, plainName, wordOf } from './marks.ts';
+import { buildAlternative, hasContent } from './doubt.ts';
+import { MEANINGS, type OutcomeMark, sanitiseFieldName, toMarkWord } from './marks.ts';
 
 const WORDS_MAX = 20;
-const tries = hasRole('tries');
+const isConditional = hasRole('tries');
 
 export class UnknownOutcomes {
   /** For each word, on how many updates it stands, and on how many reads with a value. */
   readonly #words = new Map<string, { readonly field: string; updates: number; answers: number }>();
-  /** The words that stand on something other than a swap or a lock request. */
-  readonly #general = new Set<string>();
+  /** The words that occur on something other than a cas or a lock request. */
+  readonly #wordsOnUnconditional = new Set<string>();
   #error: HistoryError | null = null;
-  #isResult = false;
+  #isResultField = false;
 
   /**
    * Throws HistoryError if the field has too many words to be an outcome.
    * @param earlier the operation with that word, unless it is the record in `fields`
    */
-  see({ record }: Fields, field: string, said: Json, line: number, earlier?: Operation): void {
-    this.#error ??= new HistoryError(`"${field}" is ${shortJson(said)}; expected ${EXPECTED_OUTCOME}`, line);
-    this.#isResult ||= earlier !== undefined;
-    const f = earlier?.f ?? functionNamed(bareName(String(record[F.f] ?? record[F.type])));
-    const word = wordOf(said, earlier ? earlier.key : record[F.key]);
+  observe({ record }: RecordFields, field: string, status: Json, line: number, earlier?: Operation): void {
+    this.#error ??= new HistoryError(`"${field}" is ${shortJson(status)}; expected ${EXPECTED_OUTCOME}`, line);
+    this.#isResultField ||= earlier !== undefined;
+    const f = earlier?.f ?? standardFunctionName(bareName(String(record[FIELD.f] ?? record[FIELD.type])));
+    const word = toMarkWord(status, earlier ? earlier.key : record[FIELD.key]);
     const counts = this.#words.get(word) ?? { field, updates: 0, answers: 0 };
-    if (this.#words.set(word, counts).size > WORDS_MAX) throw this.#orIgnore(this.#error);
-    if (!tries(f)) this.#general.add(word);
+    if (this.#words.set(word, counts).size > WORDS_MAX) throw this.#addIgnoreAdvice(this.#error);
+    if (!isConditional(f)) this.#wordsOnUnconditional.add(word);
     if (!returnsFoundValue(f)) counts.updates++;
-    else if ((earlier ? [earlier.value] : [record[F.result], record[F.value]]).some(isSomething)) counts.answers++;
+    else if ((earlier ? [earlier.value] : [record[FIELD.result], record[FIELD.value]]).some(hasContent))
+      counts.answers++;
   }
 
   /** Throws HistoryError if there was such a word. */
-  refuse(operations: readonly Operation[]): void {
+  requireNone(operations: readonly Operation[]): void {
     if (this.#error === null) return;
     const counted = [...this.#words.values()];
     const hasSuccess =
       operations.some(({ f, outcome }) => outcome === 'ok' && !returnsFoundValue(f)) ||
       counted.some(({ updates, answers }) => updates > 0 && answers > 0);
-    const most = hasSuccess ? -1 : Math.max(1, ...counted.map(({ updates }) => updates));
-    const marks = [...this.#words].map(([word, { field, updates, answers }]): Mark => {
-      const failure = updates === 0 ? 'absent' : this.#general.has(word) ? 'info' : 'refused';
-      return { field, word, meaning: answers > 0 || updates === most ? 'ok' : failure };
+    // If no update is known to have succeeded, the commonest word on updates is taken for success.
+    const successUpdateCount = hasSuccess ? -1 : Math.max(1, ...counted.map(({ updates }) => updates));
+    const marks = [...this.#words].map(([word, { field, updates, answers }]): OutcomeMark => {
+      const failure = updates === 0 ? 'absent' : this.#wordsOnUnconditional.has(word) ? 'info' : 'refused';
+      return { field, word, meaning: answers > 0 || updates === successUpdateCount ? 'ok' : failure };
     });
-    const { condition, columns } = choiceOf(marks);
+    const { condition, columns } = buildAlternative(marks);
     const text = `; if ${condition}, pass --columns ${columns} (a word can be ${Object.keys(MEANINGS).join(', ')})`;
-    throw this.#orIgnore(this.#error.advising(text, { columns }));
+    throw this.#addIgnoreAdvice(this.#error.advising(text, { columns }));
   }
 
-  /** Without its results, a file would say nothing. */
-  #orIgnore(error: HistoryError): HistoryError {
-    const ignored = new Set([...this.#words.values()].map(({ field }) => `ignore=${plainName(field)}`));
+  /** Suggests ignoring the field, unless it is the result field, without which nothing could be judged. */
+  #addIgnoreAdvice(error: HistoryError): HistoryError {
+    const ignored = new Set([...this.#words.values()].map(({ field }) => `ignore=${sanitiseFieldName(field)}`));
     const columns = ['outcome=none', ...ignored].join();
-    return this.#isResult
+    return this.#isResultField
       ? error
       : error.advising(`; if the field means nothing, pass --columns ${columns}`, { columns });
   }

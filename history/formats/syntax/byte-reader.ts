@@ -1,6 +1,6 @@
 /**
- * A position in UTF-8 text that arrives in pieces. A read that runs into the end of a piece throws NEED_MORE, and is
- * tried again later.
+ * The cursor under the history parsers, over UTF-8 text that arrives in chunks. A read that runs past the buffered
+ * bytes throws NEED_MORE. The caller then rewinds, and tries again after the next `push`.
  */
 
 import { isUtf8 } from 'node:buffer';
@@ -33,19 +33,21 @@ export class ByteReader {
   /** Whether the last line that was taken was UTF-8. */
   lineIsText = true;
 
-  /** Appends a piece, and discards the bytes already consumed. */
-  push(piece: Uint8Array): void {
+  /** Appends a chunk, and discards the bytes already consumed. */
+  push(chunk: Uint8Array): void {
     const { rest } = this;
     if (rest > READ_LIMITS.itemCharsMax)
       throw this.error(`one value is longer than ${READ_LIMITS.itemCharsMax} characters`);
-    const end = rest + piece.length;
+    const end = rest + chunk.length;
     const fits = this.bytes.length >= end + SPARE_BYTES;
     const bytes = fits ? this.bytes : Buffer.allocUnsafeSlow(end + (end >> 1) + SPARE_BYTES);
     this.bytes.copy(bytes, 0, this.position, this.end);
-    bytes.set(piece, rest);
+    bytes.set(chunk, rest);
     bytes[end] = 0;
     if (!fits) this.#view = new DataView(bytes.buffer);
-    [this.bytes, this.position, this.end] = [bytes, 0, end];
+    this.bytes = bytes;
+    this.position = 0;
+    this.end = end;
   }
 
   finish(): void {
@@ -62,20 +64,20 @@ export class ByteReader {
     return this.end - this.position;
   }
 
-  /** Waits until this many bytes are held, or all that there are. */
-  hold(bytes: number): void {
+  /** Throws NEED_MORE unless this many bytes are buffered, or the input has ended. */
+  requireBuffered(bytes: number): void {
     if (this.rest < bytes && !this.final) throw NEED_MORE;
   }
 
   /** Peeks at the next bytes as text. */
-  ahead(bytes: number): string {
-    this.hold(bytes);
+  peekText(bytes: number): string {
+    this.requireBuffered(bytes);
     return this.bytes.toString('utf8', this.position, Math.min(this.end, this.position + bytes));
   }
 
   /** -1 at the end of the file. */
   protected peek(ahead: number): number {
-    this.hold(ahead + 1);
+    this.requireBuffered(ahead + 1);
     return ahead < this.rest ? (this.bytes[this.position + ahead] as number) : -1;
   }
 
@@ -140,10 +142,10 @@ export class ByteReader {
   }
 
   /** An excerpt of the input at the current position, for error messages. */
-  here(): string {
+  excerptHere(): string {
     return excerpt(this.bytes.toString('utf8', this.position, Math.min(this.end, this.position + 61)));
   }
 }
 
-export const notUtf8 = (text: string): string =>
+export const describeInvalidUtf8 = (text: string): string =>
   `${excerpt(text)} is not valid UTF-8: save the file as UTF-8, and check it again`;

@@ -1,6 +1,8 @@
-/** In a module without imports, the compiler puts these numbers in the place of their names. */
+/**
+ * The ASCII codes that the history parsers compare bytes with. Keep this module free of imports, so that the bundler
+ * inlines them.
+ */
 
-// biome-ignore format: a table
 export const LF = 10;
 export const CR = 13;
 export const SPACE = 32;

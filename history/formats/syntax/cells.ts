@@ -24,17 +24,21 @@ export function splitCells(line: string, separator: string): string[] {
 }
 
 /** Parses a cell as a number, nil, boolean or list, and otherwise as a string. */
-export function cellValue(cell: string): Json {
+export function parseCell(cell: string): Json {
   if (/^(?:0|[1-9]\d{0,14})$/.test(cell)) return Number(cell);
   if (/^(?:-|nil|null|none|undefined|\(nil\)|<(?:nil|null|none)>|#?n\/a)$/i.test(cell)) return null;
   if (/^(?:true|false)$/i.test(cell)) return cell.toLowerCase() === 'true';
   if (!/^(?:-?(?:0|[1-9]\d*)(?:\.\d+)?(?:[eE][+-]\d{1,2})?$|[[{"])/.test(cell)) return cell;
   // Sets, as Python and PostgreSQL print them, are lists.
   const text = cell.replace(/^\{([^:{}]*)\}$/, '[$1]');
-  return (/^[[{]/.test(text) && !/\{\s*:/.test(text) ? parsed(text, true) : undefined) ?? parsed(text, false) ?? cell;
+  return (
+    (/^[[{]/.test(text) && !/\{\s*:/.test(text) ? tryParseValue(text, true) : undefined) ??
+    tryParseValue(text, false) ??
+    cell
+  );
 }
 
-function parsed(text: string, json: boolean): Json | undefined {
+function tryParseValue(text: string, json: boolean): Json | undefined {
   try {
     const reader = Object.assign(ValueReader.of(text), { json, exactDecimals: true });
     const value = reader.value(0);

@@ -1,6 +1,8 @@
 /**
- * Splits a file into its items: maps, which may stand in a vector or a wrapper, lines of text, and the rows of a table.
- * Everything after the start of a checker's report is skipped, because it repeats the events.
+ * The top-level streaming parser of a history file. It finds the records and passes each to a `RecordSink`. They may be
+ * EDN or JSON maps (alone, in a vector, or in a wrapper object such as `{"history": […]}`), lines of a log, or rows of
+ * a table. An item that a chunk cuts off is parsed again when more bytes have arrived. Everything after the start of a
+ * checker's report is skipped, because it repeats the events.
  */
 
 import { stripVTControlCharacters } from 'node:util';
@@ -8,38 +10,38 @@ import type { Json } from '../../operation.ts';
 import type { FieldNames } from '../dialect/field-names.ts';
 import { EXPECTED_EVENT, HistoryError, READ_LIMITS } from '../format.ts';
 import { OTHER_LINES, type ReadAudit } from '../read-audit.ts';
-import { NEED_MORE, notUtf8 } from './byte-reader.ts';
+import { describeInvalidUtf8, NEED_MORE } from './byte-reader.ts';
 import { CLOSE_BRACKET, CLOSE_PAREN, HASH, OPEN_BRACE, OPEN_BRACKET, OPEN_PAREN } from './bytes.ts';
-import { Lines, PRINTED, TYPED } from './lines.ts';
-import { JSON_OBJECT, Maps } from './maps.ts';
-import { type Layout, type RecordSink, rowLayout } from './record.ts';
+import { EVENT_TYPE_FIELD, LineParser, PYTHON_OR_GO_MAP } from './lines.ts';
+import { JSON_OBJECT, MapParser } from './maps.ts';
+import { type RecordLayout, type RecordSink, rowLayout } from './record.ts';
 import { SignsOfHistory } from './signs-of-history.ts';
-import { Table } from './table.ts';
+import { TableParser } from './table.ts';
 import { ValueReader } from './value-reader.ts';
-import { Wrappers } from './wrappers.ts';
+import { WrapperScanner } from './wrappers.ts';
 
 const ROW_AS_VECTOR = /^[[(]\s*(?:"[^"]*"|[\w:-]+)[\s,]+:(?:invoke|ok|fail|info)[\s,]/;
 const VECTOR = /^[[(]\s*(?:[[({#;\])]|$)/;
 const TAGGED = /^#[\w.:/-]+\s*[[{(]/;
-const REPORT = /linearizable prefix was|^analysis invalid/i;
+const CHECKER_REPORT = /linearizable prefix was|^analysis invalid/i;
 const VECTOR_ROW = rowLayout('EDN');
 
-export class Document {
+export class DocumentParser {
   readonly #reader = new ValueReader();
   readonly #fields: FieldNames;
   readonly #sink: RecordSink;
-  readonly #account: ReadAudit;
-  readonly #maps: Maps;
-  readonly #lines: Lines;
-  readonly #wrappers: Wrappers;
-  #table: Table | null = null;
+  readonly #audit: ReadAudit;
+  readonly #maps: MapParser;
+  readonly #lines: LineParser;
+  readonly #wrappers: WrapperScanner;
+  #table: TableParser | null = null;
   /** The vector or list that encloses the records, with the byte that closes it. */
   #vector: { readonly closing: number; readonly line: number } | null = null;
   /**
    * Bytes to wait for before retrying an incomplete item. This backoff ensures that each byte is parsed only a few
    * times.
    */
-  #awaited = 0;
+  #awaitedBytes = 0;
   #bytes = 0;
   #hadMaps = false;
   readonly signs = new SignsOfHistory();
@@ -47,25 +49,25 @@ export class Document {
   /** Not empty once a checker's report has begun. */
   readonly notes: string[] = [];
 
-  constructor(fields: FieldNames, sink: RecordSink, account: ReadAudit) {
+  constructor(fields: FieldNames, sink: RecordSink, audit: ReadAudit) {
     this.#fields = fields;
     this.#sink = sink;
-    this.#account = account;
-    this.#maps = new Maps(fields);
-    this.#lines = new Lines(fields);
-    this.#wrappers = new Wrappers(this.#reader, fields, account);
+    this.#audit = audit;
+    this.#maps = new MapParser(fields);
+    this.#lines = new LineParser(fields);
+    this.#wrappers = new WrapperScanner(this.#reader, fields, audit);
   }
 
   get isTable(): boolean {
     return this.#table !== null;
   }
 
-  push(piece: Uint8Array): void {
+  push(chunk: Uint8Array): void {
     if (this.notes.length > 0) return;
-    this.#reader.push(piece);
-    this.#awaited -= piece.length;
-    if (this.#awaited <= 0) this.#readAll();
-    this.#bytes += piece.length;
+    this.#reader.push(chunk);
+    this.#awaitedBytes -= chunk.length;
+    if (this.#awaitedBytes <= 0) this.#readAll();
+    this.#bytes += chunk.length;
     if (!this.#sink.begun && this.#bytes > 2 * READ_LIMITS.itemCharsMax)
       throw new HistoryError(`there is no event in the first ${this.#bytes} bytes`);
   }
@@ -87,53 +89,53 @@ export class Document {
       try {
         if (this.#table !== null) {
           if (reader.rest === 0) return;
-          this.#row(this.#table, line);
+          this.#readRow(this.#table, line);
           continue;
         }
         const c = reader.next();
-        if (depth > 0 && this.#vector === null && c !== OPEN_BRACKET && c !== OPEN_PAREN) wrappers.goOn();
+        if (depth > 0 && this.#vector === null && c !== OPEN_BRACKET && c !== OPEN_PAREN) wrappers.advance();
         else if (c === -1) return;
-        else this.#item(c, position);
+        else this.#readItem(c, position);
       } catch (thrown) {
         if (thrown !== NEED_MORE) throw thrown;
         reader.rewind(position, line);
         wrappers.depth = depth;
-        this.#awaited = reader.rest;
+        this.#awaitedBytes = reader.rest;
         return;
       }
     }
   }
 
   /** Reads a map, a line of text, or a bracket that opens or closes a vector of records. */
-  #item(first: number, since: number): void {
+  #readItem(first: number, since: number): void {
     const reader = this.#reader;
     const { position, line } = reader;
     let c = first;
-    if (c === HASH && !reader.json && TAGGED.test(reader.ahead(100))) {
+    if (c === HASH && !reader.json && TAGGED.test(reader.peekText(100))) {
       reader.skipTag();
       c = reader.next();
     }
-    const isPrinted = c === OPEN_BRACE && !this.#hadMaps && PRINTED.test(reader.ahead(100));
-    if (c === OPEN_BRACE && !isPrinted) {
-      if (this.#map(position, line)) return;
+    const isPythonOrGo = c === OPEN_BRACE && !this.#hadMaps && PYTHON_OR_GO_MAP.test(reader.peekText(100));
+    if (c === OPEN_BRACE && !isPythonOrGo) {
+      if (this.#tryReadMap(position, line)) return;
     } else if (c === this.#vector?.closing) {
       this.#vector = null;
       reader.position++;
       return;
-    } else if ((c === OPEN_BRACKET || c === OPEN_PAREN) && this.#opens(line)) return;
+    } else if ((c === OPEN_BRACKET || c === OPEN_PAREN) && this.#tryReadVector(line)) return;
     reader.rewind(position, line);
     if (this.#vector !== null)
       throw reader.error(
-        `${isPrinted ? 'expected JSON, as json.dumps writes it' : EXPECTED_EVENT}, not ${reader.here()}`,
+        `${isPythonOrGo ? 'expected JSON, as json.dumps writes it' : EXPECTED_EVENT}, not ${reader.excerptHere()}`,
       );
-    this.#line(reader.wholeLine(since), line);
+    this.#readLine(reader.wholeLine(since), line);
   }
 
   /** False for other text that starts with a brace. */
-  #map(start: number, line: number): boolean {
+  #tryReadMap(start: number, line: number): boolean {
     const reader = this.#reader;
     const { begun } = this.#sink;
-    if (!begun) reader.json = JSON_OBJECT.test(reader.ahead(1000));
+    if (!begun) reader.json = JSON_OBJECT.test(reader.peekText(1000));
     if ((!begun || this.#wrappers.found) && this.#vector === null && this.#wrappers.enter()) return true;
     const layout = this.#layoutOfMap(start, line);
     if (layout !== null) this.#sink.add(layout, this.#maps.values, line);
@@ -141,16 +143,16 @@ export class Document {
     return layout !== null;
   }
 
-  #layoutOfMap(start: number, line: number): Layout | null {
+  #layoutOfMap(start: number, line: number): RecordLayout | null {
     const reader = this.#reader;
     try {
       return this.#maps.read(reader);
     } catch (thrown) {
       if (!(thrown instanceof HistoryError)) throw thrown;
       reader.rewind(start, line);
-      const text = reader.ahead(1000);
+      const text = reader.peekText(1000);
       const name = /^(?:#[^{]*)?\{\s*:?["“”]?([\w:/-]+)/.exec(text)?.[1] ?? '';
-      if (this.#vector === null && !TYPED.test(text) && !this.#fields.isField(name)) return null;
+      if (this.#vector === null && !EVENT_TYPE_FIELD.test(text) && !this.#fields.isField(name)) return null;
       // A missing bracket or quote is detected several lines later, so also report the line where the event began.
       if (thrown.line === null || thrown.line <= line) throw thrown;
       throw new HistoryError(`${thrown.what} (in the event that began on line ${line})`, thrown.line);
@@ -161,9 +163,9 @@ export class Document {
    * Opens a vector of records, or reads one such as `[0 :invoke :write 3]`. False for other text that starts with a
    * bracket.
    */
-  #opens(line: number): boolean {
+  #tryReadVector(line: number): boolean {
     const reader = this.#reader;
-    const ahead = reader.ahead(300);
+    const ahead = reader.peekText(300);
     if (ROW_AS_VECTOR.test(ahead)) {
       this.#sink.add(VECTOR_ROW, reader.value(1) as readonly Json[], line);
       return true;
@@ -175,26 +177,27 @@ export class Document {
     return true;
   }
 
-  #line(given: string, line: number): void {
+  #readLine(given: string, line: number): void {
     const text = given.includes('\x1b') ? stripVTControlCharacters(given) : given;
     const { begun } = this.#sink;
-    if (!begun) this.signs.see(text);
-    else if (REPORT.test(text)) {
+    if (!begun) this.signs.inspectLine(text);
+    else if (CHECKER_REPORT.test(text)) {
       this.notes.push(`the text after the checker report on line ${line} was ignored`);
       return;
     }
     const record = this.#lines.read(text, line);
-    if (record === null && !begun) this.#table = Table.under(text, this.#fields, this.#account);
-    if ((record ?? this.#table) !== null && !this.#reader.lineIsText) throw new HistoryError(notUtf8(text), line);
+    if (record === null && !begun) this.#table = TableParser.fromHeader(text, this.#fields, this.#audit);
+    if ((record ?? this.#table) !== null && !this.#reader.lineIsText)
+      throw new HistoryError(describeInvalidUtf8(text), line);
     if (record !== null) this.#sink.add(record.layout, record.values, line);
-    else if (this.#table === null && /[\p{L}\d]/u.test(text)) this.#account.ignore(OTHER_LINES, line);
+    else if (this.#table === null && /[\p{L}\d]/u.test(text)) this.#audit.ignore(OTHER_LINES, line);
   }
 
-  #row(table: Table, line: number): void {
+  #readRow(table: TableParser, line: number): void {
     const text = table.takeRow(this.#reader);
     const cells = table.cellsOf(text, line);
     if (cells === null) return;
-    if (!this.#reader.lineIsText) throw new HistoryError(notUtf8(text), line);
+    if (!this.#reader.lineIsText) throw new HistoryError(describeInvalidUtf8(text), line);
     this.#sink.add(table.layout, cells, line);
   }
 }

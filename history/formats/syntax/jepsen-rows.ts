@@ -4,10 +4,13 @@ import type { Json } from '../../operation.ts';
 import { isRead } from '../../operation-names.ts';
 import { excerpt, HistoryError } from '../format.ts';
 import { SEPARATORS, splitCells } from './cells.ts';
-import { type Layout, rowLayout, type Values } from './record.ts';
+import { type RecordLayout, type RecordValues, rowLayout } from './record.ts';
 import { ValueReader } from './value-reader.ts';
 
-/** The usual row in the usual log, whose value needs no parser. */
+/**
+ * A fast path for rows whose value needs no parser. Its groups: 1 log prefix, 2 process, 3 type, 4 function, 5 integer
+ * value, 6 and 7 a pair of integers, 8 error.
+ */
 const USUAL_ROW =
   /^(INFO +jepsen\.util - )?(\d+)\t(:invoke|:ok|:fail|:info)\t(:[a-z]+)\t(?:nil|(0|[1-9]\d{0,8})|\[(0|[1-9]\d{0,8}) (0|[1-9]\d{0,8})\]|(?<=:(?:fail|info)\t:[a-z]+\t):([a-z-]+))$/;
 const ROW = /(?:^|\s)(:?[^\s:]+)[ \t]+(:(?:invoke|ok|fail|info))[ \t]+(:[^\s]+)(?:[ \t]+(.*))?$/s;
@@ -17,7 +20,7 @@ const BARE_ROW = /^\s*(?:[\d:.,TZ/-]+[ \t]+)*(\d+)[ \t]+(invoke|ok|fail|info)[ \
  * Matches a malformed or truncated event. The signs are a type after a tab, a process with a keyword in one of the next
  * two tab-separated fields, or a jepsen.util log line with any whitespace between its fields.
  */
-const LIKE_ROW = new RegExp(
+const DAMAGED_ROW = new RegExp(
   [
     /\t:(?:invoke|ok|fail|info)\b/,
     /(?:^|\s)(?:\d+|:[^\s:]+)\t(?::|[^\t]*\t:)/,
@@ -27,64 +30,74 @@ const LIKE_ROW = new RegExp(
     .join('|'),
 );
 const EXPECTED = 'expected process, :type, :f and value separated by tabs, like "0\\t:invoke\\t:read\\tnil"';
-const PLAIN = rowLayout('rows');
-const PREFIXED = rowLayout('log rows');
+const PLAIN_LAYOUT = rowLayout('rows');
+const PREFIXED_LAYOUT = rowLayout('log rows');
 
 export interface LineRecord {
-  readonly layout: Layout;
-  readonly values: Values;
+  readonly layout: RecordLayout;
+  readonly values: RecordValues;
+  /** Whether the row was in a spreadsheet's form. */
   readonly inCells?: boolean;
 }
 
-export function usualRow(line: string): LineRecord | null {
+export function parseUsualRow(line: string): LineRecord | null {
   const row = USUAL_ROW.exec(line);
   if (row === null) return null;
   const value = row[5] !== undefined ? Number(row[5]) : row[6] === undefined ? null : [Number(row[6]), Number(row[7])];
-  return { layout: row[1] === undefined ? PLAIN : PREFIXED, values: [Number(row[2]), row[3], row[4], value, row[8]] };
+  return {
+    layout: row[1] === undefined ? PLAIN_LAYOUT : PREFIXED_LAYOUT,
+    values: [Number(row[2]), row[3], row[4], value, row[8]],
+  };
 }
 
-/** Null for other text. Words such as "ok" in a cell make a row only after an invocation in cells. */
-export function jepsenRow(line: string, number: number, hadCells: boolean): LineRecord | null {
+/**
+ * Null for other text. A word such as "ok" may occur in any table, so completions in a spreadsheet's form count only
+ * after an earlier row in that form (`hadCells`).
+ */
+export function parseJepsenRow(line: string, lineNumber: number, hadCells: boolean): LineRecord | null {
   const match = ROW.exec(line) ?? BARE_ROW.exec(line);
-  const [who = '', type = '', f = '', rest = ''] =
-    match?.slice(1) ?? (hadCells || /invoke|:info/.test(line) ? separatedRow(line) : []);
+  const [processText = '', type = '', f = '', rest = ''] =
+    match?.slice(1) ?? (hadCells || /invoke|:info/.test(line) ? splitSpreadsheetRow(line) : []);
   if (type === '') return null;
-  const process = /^\d+(?:\.0*)?(?:[eE]\+?0+)?$/.test(who) ? Number(who) : who;
+  const process = /^\d+(?:\.0*)?(?:[eE]\+?0+)?$/.test(processText) ? Number(processText) : processText;
   // Other programs log these words too, but Jepsen separates them with tabs.
-  const isAmidText = line.trimStart() !== line.slice(line.indexOf(who)) && !LIKE_ROW.test(line);
-  if (typeof process === 'string' && (isAmidText || who === ':type')) return null;
-  const prefix = line.slice(0, match === null ? line.indexOf(who) : match.index + match[0].indexOf(who));
+  const isAmidText = line.trimStart() !== line.slice(line.indexOf(processText)) && !DAMAGED_ROW.test(line);
+  if (typeof process === 'string' && (isAmidText || processText === ':type')) return null;
+  const prefix = line.slice(
+    0,
+    match === null ? line.indexOf(processText) : match.index + match[0].indexOf(processText),
+  );
   const needsValue = /ok$/.test(type) || (/invoke$/.test(type) && !isRead(f.replace(/^:/, '')));
   // Jepsen prints a value for every event. Allow it to be omitted only where it can be inferred.
   if (rest.trim() === '' && process !== ':nemesis' && needsValue)
-    throw new HistoryError(`${excerpt(line)} has no value (write nil for none); ${EXPECTED}`, number);
+    throw new HistoryError(`${excerpt(line)} has no value (write nil for none); ${EXPECTED}`, lineNumber);
   const isFailure = /(?:fail|info)$/.test(type);
-  const [value, after] = leadingValue(rest.trim(), number, isFailure);
+  const [value, after] = parseLeadingValue(rest.trim(), lineNumber, isFailure);
   // Any text after the value is the error, which Jepsen prints after a tab.
   if (needsValue && after !== '' && !rest.includes('\t'))
     throw new HistoryError(
       `${excerpt(rest)} is more than one value; expected one, like [x 1] for a key and a value`,
-      number,
+      lineNumber,
     );
   // Older logs print the error instead of the value: `:info :cas :timed-out`.
   const error = isFailure && typeof value === 'string' && value.startsWith(':') ? value.slice(1) : undefined;
   return {
-    layout: /^[\s"]*(?:\d+\s+)?$/.test(prefix) ? PLAIN : PREFIXED,
+    layout: /^[\s"]*(?:\d+\s+)?$/.test(prefix) ? PLAIN_LAYOUT : PREFIXED_LAYOUT,
     values: [process, type, f, error === undefined ? value : null, after || error],
     inCells: match === null,
   };
 }
 
 /** Throws HistoryError for a line that is no record, but looks like a damaged row. */
-export function refuseDamagedRow(line: string, number: number): void {
-  if (LIKE_ROW.test(line)) throw new HistoryError(`${excerpt(line)}; ${EXPECTED}`, number);
+export function requireNotDamagedRow(line: string, lineNumber: number): void {
+  if (DAMAGED_ROW.test(line)) throw new HistoryError(`${excerpt(line)}; ${EXPECTED}`, lineNumber);
 }
 
 /** A row that went through a spreadsheet, which uses other separators and may quote its cells. Empty for other text. */
-function separatedRow(line: string): string[] {
+function splitSpreadsheetRow(line: string): string[] {
   for (const separator of /invoke|ok|fail|info/.test(line) ? SEPARATORS : []) {
     const cells = splitCells(line, separator).map((cell) => cell.trim());
-    const at = cells.findIndex((cell, place) => place > 0 && /^:?(?:invoke|ok|fail|info)$/.test(cell));
+    const at = cells.findIndex((cell, index) => index > 0 && /^:?(?:invoke|ok|fail|info)$/.test(cell));
     const [before = '', type = '', f = '', ...rest] = at < 0 ? [] : cells.slice(at - 1);
     // The process number may follow a log prefix.
     if (/^:?[a-zA-Z][\w-]*$/.test(f)) return [/\s(\d+)$/.exec(before)?.[1] ?? before, type, f, rest.join(' ')];
@@ -93,7 +106,7 @@ function separatedRow(line: string): string[] {
 }
 
 /** Parses the leading EDN value, and returns it with the remaining text. A failure may carry anything. */
-function leadingValue(text: string, line: number, isFailure: boolean): [value: Json, after: string] {
+function parseLeadingValue(text: string, line: number, isFailure: boolean): [value: Json, after: string] {
   if (text === '' || /^:[a-z-]+$/.test(text)) return [text || null, ''];
   const reader = ValueReader.of(text);
   try {

@@ -1,20 +1,20 @@
 /** Finds the record in a line of a log: a map, a row of Jepsen's, or `name=value` fields. */
 
 import type { FieldNames } from '../dialect/field-names.ts';
-import { eventType } from '../dialect/words.ts';
-import { jepsenRow, type LineRecord, refuseDamagedRow, usualRow } from './jepsen-rows.ts';
-import { JSON_OBJECT, Maps } from './maps.ts';
-import type { Layout } from './record.ts';
+import { parseEventType } from '../dialect/vocabulary.ts';
+import { type LineRecord, parseJepsenRow, parseUsualRow, requireNotDamagedRow } from './jepsen-rows.ts';
+import { JSON_OBJECT, MapParser } from './maps.ts';
+import type { RecordLayout } from './record.ts';
 import { ValueReader } from './value-reader.ts';
 
 /** Matches an event's type field if it comes before any nested map. */
-export const TYPED = /^(?:[^{]*\{)?[^{]*[:"]type"?\s*:?\s*[:"]+(?:invoke|ok|fail|info)\b/;
+export const EVENT_TYPE_FIELD = /^(?:[^{]*\{)?[^{]*[:"]type"?\s*:?\s*[:"]+(?:invoke|ok|fail|info)\b/;
 /** Matches a field of a structured log line: client=1 op=read key="a b". */
 const FIELD_OF_LOG = /(?:^|[\s,[({])([\w.-]+)=("(?:[^"\\]|\\.)*"|\[[^\]]*\]|\S*?)(?=[,;)}\]]*(?:\s|$)|,[\w.-]+=)/g;
 
 /** A dictionary as Python prints it: like JSON, but with single quotes. */
 const PYTHON = /\{'\w+': /;
-const fromPython = (text: string): string =>
+const convertPythonToJson = (text: string): string =>
   text
     .replaceAll("'", '"')
     .replace(/\bNone\b/g, 'null')
@@ -22,51 +22,51 @@ const fromPython = (text: string): string =>
 
 /** A struct as Go prints it: {Client:1 Op:read}. */
 const GO = /\{[A-Za-z]\w*:[^\s:]/;
-const fromGo = (text: string): string => text.replace(/([\s{])([A-Za-z]\w*):(?=\S)/g, '$1$2=');
-export const PRINTED = new RegExp(`^(?:${PYTHON.source}|${GO.source})`);
+const convertGoToNameValue = (text: string): string => text.replace(/([\s{])([A-Za-z]\w*):(?=\S)/g, '$1$2=');
+export const PYTHON_OR_GO_MAP = new RegExp(`^(?:${PYTHON.source}|${GO.source})`);
 
-const jsonNames = (text: string): string[] =>
+const findJsonNames = (text: string): string[] =>
   /" ?:/.test(text) ? [...text.matchAll(/"([^"]+)"\s*:/g)].map(([, name = '']) => name) : [];
 
-export class Lines {
+export class LineParser {
   readonly #fields: FieldNames;
-  readonly #maps: Maps;
-  readonly #layouts = new Map<string, Layout>();
+  readonly #maps: MapParser;
+  readonly #layouts = new Map<string, RecordLayout>();
   #hadCells = false;
 
   constructor(fields: FieldNames) {
     this.#fields = fields;
-    this.#maps = new Maps(fields, 'log');
+    this.#maps = new MapParser(fields, 'log');
   }
 
   /** Null for other text. Throws HistoryError for a damaged record. */
   read(given: string, line: number): LineRecord | null {
-    const usual = usualRow(given);
+    const usual = parseUsualRow(given);
     if (usual !== null) return usual;
-    const text = PYTHON.test(given) ? fromPython(given) : GO.test(given) ? fromGo(given) : given;
-    if (text.includes('{') && (TYPED.test(text) || this.#fields.makeRecords(jsonNames(text)))) {
+    const text = PYTHON.test(given) ? convertPythonToJson(given) : GO.test(given) ? convertGoToNameValue(given) : given;
+    if (text.includes('{') && (EVENT_TYPE_FIELD.test(text) || this.#fields.canFormRecord(findJsonNames(text)))) {
       const map = text.slice(text.indexOf('{'));
       const reader = Object.assign(ValueReader.of(map), { json: JSON_OBJECT.test(map), line });
       return { layout: this.#maps.read(reader), values: this.#maps.values };
     }
-    const row = jepsenRow(text, line, this.#hadCells);
+    const row = parseJepsenRow(text, line, this.#hadCells);
     this.#hadCells ||= row?.inCells === true;
-    const record = row ?? (text.includes('=') ? this.#namedValues(text) : null);
-    if (record === null) refuseDamagedRow(text, line);
+    const record = row ?? (text.includes('=') ? this.#parseNameValuePairs(text) : null);
+    if (record === null) requireNotDamagedRow(text, line);
     return record;
   }
 
-  #namedValues(text: string): LineRecord | null {
+  #parseNameValuePairs(text: string): LineRecord | null {
     const found = [...text.matchAll(FIELD_OF_LOG)];
     const names = found.map(([, name = '']) => name);
     const values = found.map(([, , value = '']) => value.replace(/^"|"$/g, '').trim() || undefined);
     // The event type may appear between the log level and the fields.
     const message = /([a-z]+)[:\s]*$/i.exec(text.slice(0, text.indexOf(`${names[0]}=`)))?.[1] ?? '';
-    if (!this.#fields.makeRecords(names) && !/^(?:info|error)$/i.test(message) && eventType(message) !== null) {
+    if (!this.#fields.canFormRecord(names) && !/^(?:info|error)$/i.test(message) && parseEventType(message) !== null) {
       names.push('type');
       values.push(message);
     }
-    if (!this.#fields.makeRecords(names)) return null;
+    if (!this.#fields.canFormRecord(names)) return null;
     const layout = this.#layouts.get(names.join()) ?? { syntax: 'name=value', names, cells: { decimalComma: false } };
     this.#layouts.set(names.join(), layout);
     return { layout, values };

@@ -16,9 +16,9 @@ const HEXADECIMAL = /^([+-]?)(0[xX][0-9a-fA-F]+)N?$/;
  * Parses a token that begins like a number. Returns null if it is invalid, as 010 is in EDN. Hexadecimal (0x1a) is not
  * EDN either, but is accepted because Clojure prints object identities that way.
  */
-export function numberOf(token: string): number | string | null {
+export function parseEdnNumber(token: string): number | string | null {
   const hexadecimal = HEXADECIMAL.exec(token);
-  if (hexadecimal !== null) return numberOf(`${hexadecimal[1]}${BigInt(hexadecimal[2] ?? '')}`);
+  if (hexadecimal !== null) return parseEdnNumber(`${hexadecimal[1]}${BigInt(hexadecimal[2] ?? '')}`);
   const match = /^([+-]?)(0|[1-9]\d*)(?:(N)|(\.\d*)?(?:[eE]([+-]?\d+))?(M)?|\/(\d+))$/.exec(token);
   if (match === null) return null;
   const [, sign = '', whole = '', , fraction, exponent, exact, denominator] = match;
@@ -34,11 +34,11 @@ export function numberOf(token: string): number | string | null {
   // A decimal zero has no sign.
   if (digits === '') return 0;
   if (digits.length <= DOUBLE_DIGITS && Math.abs(Number(exponent ?? 0)) + whole.length < EXPONENT_MAX) return number;
-  return decimalText(minus, whole, (fraction ?? '').slice(1), Number(exponent ?? 0));
+  return formatDecimal(minus, whole, (fraction ?? '').slice(1), Number(exponent ?? 0));
 }
 
 /** The canonical text of a decimal, built from its significant digits and a power of ten. */
-function decimalText(minus: string, whole: string, fraction: string, exponent: number): string {
+function formatDecimal(minus: string, whole: string, fraction: string, exponent: number): string {
   const all = whole + fraction;
   const digits = all.replace(/0+$/, '');
   const power = exponent - fraction.length + (all.length - digits.length);
@@ -50,12 +50,12 @@ function decimalText(minus: string, whole: string, fraction: string, exponent: n
 }
 
 /** Parses a JSON number; null if it is invalid. A value that a double cannot hold exactly becomes its EDN text. */
-export function jsonNumber(token: string): number | string | null {
+export function parseJsonNumber(token: string): number | string | null {
   if (!/^-?(?:0|[1-9]\d*)(?:\.\d+)?(?:[eE][+-]?\d+)?$/.test(token)) return null;
   const number = Number(token);
   if (/^-?\d+$/.test(token))
-    return Number.isSafeInteger(number) || BigInt(number) === BigInt(token) ? number : numberOf(token);
-  return isExact(token, number) ? number : numberOf(`${token}M`);
+    return Number.isSafeInteger(number) || BigInt(number) === BigInt(token) ? number : parseEdnNumber(token);
+  return isExact(token, number) ? number : parseEdnNumber(`${token}M`);
 }
 
 /**

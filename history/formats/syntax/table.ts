@@ -1,45 +1,45 @@
-/** A table with a header row, as spreadsheets save it. */
+/** Parses a history in the form of a table with a header row, such as the CSV or TSV that a spreadsheet saves. */
 
-import { F, type FieldNames } from '../dialect/field-names.ts';
-import { eventType } from '../dialect/words.ts';
+import { FIELD, type FieldNames } from '../dialect/field-names.ts';
+import { parseEventType } from '../dialect/vocabulary.ts';
 import { excerpt, HistoryError } from '../format.ts';
 import type { ReadAudit } from '../read-audit.ts';
 import type { ByteReader } from './byte-reader.ts';
 import { BLANKS, SEPARATORS, splitCells } from './cells.ts';
-import type { Layout, Values } from './record.ts';
+import type { RecordLayout, RecordValues } from './record.ts';
 
 const CELL_LINES_MAX = 1000;
 const OTHER_ROWS = 'rows without an operation';
 const hasOddQuotes = (line: string): boolean => line.split('"').length % 2 === 0;
 
-export class Table {
-  readonly layout: Layout;
+export class TableParser {
+  readonly layout: RecordLayout;
   readonly #separator: string;
-  readonly #account: ReadAudit;
+  readonly #audit: ReadAudit;
   /** The columns of which an operation fills at least one, and those of its function. */
-  readonly #timed: readonly number[];
-  readonly #functions: readonly number[];
+  readonly #typeAndTimeColumns: readonly number[];
+  readonly #functionColumns: readonly number[];
   #isFirst = true;
 
   /** The table that this line is the header of. A header must name a function column, and a type or a start. */
-  static under(line: string, fields: FieldNames, account: ReadAudit): Table | null {
+  static fromHeader(line: string, fields: FieldNames, audit: ReadAudit): TableParser | null {
     for (const separator of [...SEPARATORS, BLANKS]) {
       const names = line.includes(separator) ? splitCells(line, separator).map((cell) => cell.trim()) : [];
       // Ordinary prose may contain these words too.
       const isProse = separator === BLANKS && (names.length < 4 || !names.every((name) => fields.isField(name)));
-      if (!isProse && fields.makeRecords(names)) return new Table(names, separator, fields, account);
+      if (!isProse && fields.canFormRecord(names)) return new TableParser(names, separator, fields, audit);
     }
     return null;
   }
 
-  private constructor(names: readonly string[], separator: string, fields: FieldNames, account: ReadAudit) {
+  private constructor(names: readonly string[], separator: string, fields: FieldNames, audit: ReadAudit) {
     this.layout = { syntax: 'table', names, cells: { decimalComma: separator === ';' } };
     this.#separator = separator;
-    this.#account = account;
-    const columnsOf = (...places: number[]): number[] =>
-      names.flatMap((name, at) => (places.includes(fields.placeOf(name)) ? at : []));
-    this.#timed = columnsOf(F.type, F.time, F.invokedAt, F.completedAt);
-    this.#functions = columnsOf(F.f);
+    this.#audit = audit;
+    const columnsOf = (...slots: number[]): number[] =>
+      names.flatMap((name, at) => (slots.includes(fields.slotOf(name)) ? at : []));
+    this.#typeAndTimeColumns = columnsOf(FIELD.type, FIELD.time, FIELD.invokedAt, FIELD.completedAt);
+    this.#functionColumns = columnsOf(FIELD.f);
   }
 
   /** A quoted cell may span several lines. */
@@ -47,40 +47,41 @@ export class Table {
     const { line } = reader;
     let text = reader.restOfLine();
     reader.endLine();
-    let isOpen = text.includes('"') && hasOddQuotes(text) && splitCells(text, this.#separator).at(-1)?.[0] === '"';
-    for (let lines = 1; isOpen; lines++) {
-      reader.hold(1);
+    let isInsideQuotes =
+      text.includes('"') && hasOddQuotes(text) && splitCells(text, this.#separator).at(-1)?.[0] === '"';
+    for (let lines = 1; isInsideQuotes; lines++) {
+      reader.requireBuffered(1);
       if (reader.rest === 0 || lines === CELL_LINES_MAX)
         throw new HistoryError('a quoted cell starts here and has no closing quote', line);
       const more = reader.restOfLine();
       reader.endLine();
       text += `\n${more}`;
-      isOpen = !hasOddQuotes(more);
+      isInsideQuotes = !hasOddQuotes(more);
     }
     return text;
   }
 
   /** Null for a row that holds no record. */
-  cellsOf(text: string, line: number): Values | null {
+  cellsOf(text: string, line: number): RecordValues | null {
     const { names } = this.layout;
     const cells = splitCells(text, this.#separator).map((cell) => cell.trim() || undefined);
     // Concatenated tables repeat their header.
     if (cells.every((cell, at) => cell === undefined || cell === names[at])) return null;
     // The header may be followed by a row of units or a divider, and the table by notes or totals.
-    const isOther =
-      (this.#isFirst && !/\d/.test(text) && cells.every((cell) => eventType(cell) === null)) ||
-      (this.#timed.every((at) => cells[at] === undefined) &&
-        !this.#functions.some((at) => /[a-z]/i.test(cells[at] ?? '')));
+    const holdsNoOperation =
+      (this.#isFirst && !/\d/.test(text) && cells.every((cell) => parseEventType(cell) === null)) ||
+      (this.#typeAndTimeColumns.every((at) => cells[at] === undefined) &&
+        !this.#functionColumns.some((at) => /[a-z]/i.test(cells[at] ?? '')));
     this.#isFirst = false;
-    if (isOther && /[\p{L}\d]/u.test(text)) this.#account.ignore(OTHER_ROWS, line);
-    if (isOther) return null;
+    if (holdsNoOperation && /[\p{L}\d]/u.test(text)) this.#audit.ignore(OTHER_ROWS, line);
+    if (holdsNoOperation) return null;
     const extra = cells.length - names.length;
     if (extra === 0) return cells;
     // A cell too many or too few shifts the columns, unless it is an empty one at the end. The file cannot tell which
     // it was.
     if (this.#separator === BLANKS || Math.abs(extra) > 1 || cells[names.length] !== undefined)
       throw new HistoryError(`${cells.length} cells in a table of ${names.length} columns: ${excerpt(text)}`, line);
-    this.#account.assume(
+    this.#audit.assume(
       extra > 0
         ? 'rows with one cell more than the header are taken to end in an empty cell'
         : 'rows with one cell fewer than the header are taken to lack the last column',

@@ -12,20 +12,21 @@
 import { isUtf8 } from 'node:buffer';
 import type { Json } from '../../operation.ts';
 import { excerpt, HistoryError, READ_LIMITS } from '../format.ts';
-import { ByteReader, NEED_MORE, notUtf8 } from './byte-reader.ts';
+import { ByteReader, describeInvalidUtf8, NEED_MORE } from './byte-reader.ts';
 import * as BYTE from './bytes.ts';
-import { canonical, mapName } from './map-name.ts';
-import { jsonNumber, numberOf } from './numbers.ts';
+import { canonicalJson, encodeMapKey } from './map-keys.ts';
+import { parseEdnNumber, parseJsonNumber } from './numbers.ts';
 
 const DIGITS_SAFE = 15;
 const BYTE_ORDER_MARK = [0xef, 0xbb, 0xbf];
 const NO_BREAK_SPACE = [0xc2, 0xa0];
 
-const bytesOf = (isOne: (c: number) => boolean): Uint8Array => new Uint8Array(256).map((_, c) => Number(isOne(c)));
+const buildByteTable = (matches: (c: number) => boolean): Uint8Array =>
+  new Uint8Array(256).map((_, c) => Number(matches(c)));
 /** Bytes that end a keyword, number or symbol, including the 0 at the end of the text. */
-const ENDS_TOKEN = bytesOf((c) => c <= BYTE.SPACE || '"(),;[]{}'.includes(String.fromCharCode(c)));
+const ENDS_TOKEN = buildByteTable((c) => c <= BYTE.SPACE || '"(),;[]{}'.includes(String.fromCharCode(c)));
 /** Bytes that may begin something other than a value. */
-const MAY_BE_BLANK = bytesOf(
+const MAY_BE_BLANK = buildByteTable(
   (c) => c <= BYTE.SPACE || c >= 0x80 || c === BYTE.COMMA || c === BYTE.SEMICOLON || c === BYTE.HASH,
 );
 
@@ -38,7 +39,7 @@ const ESCAPES: ReadonlyMap<string, string> = new Map(Object.entries({ n: '\n', t
 const OPAQUE_TAGS: ReadonlySet<string> = new Set(['object', 'error']);
 
 /** A cache of recent words, indexed by a hash of their bytes. Most words in a history repeat a million times. */
-const words: string[] = new Array(4096).fill('');
+const internedStrings: string[] = new Array(4096).fill('');
 const WORD_BYTES_MAX = 64;
 /** Reused, so that a list is allocated once, in its final size. */
 const integers: number[] = [];
@@ -64,10 +65,10 @@ export class ValueReader extends ByteReader {
   /** Skips blanks, commas, comments and `#_` values; returns the next byte, or -1 at the end of the file. */
   next(): number {
     const c = this.bytes[this.position] as number;
-    return MAY_BE_BLANK[c] === 0 ? c : this.#afterBlanks();
+    return MAY_BE_BLANK[c] === 0 ? c : this.#skipBlanks();
   }
 
-  #afterBlanks(): number {
+  #skipBlanks(): number {
     const bytes = this.bytes;
     for (;;) {
       const c = bytes[this.position] as number;
@@ -80,8 +81,8 @@ export class ValueReader extends ByteReader {
         this.position++;
       } else if (c === BYTE.SEMICOLON && !this.json) this.position = this.lineEnd();
       else if (c === BYTE.HASH && this.peek(1) === BYTE.UNDERSCORE) this.#discard();
-      else if (c >= 0x80 && this.#stands(BYTE_ORDER_MARK)) this.position += 3;
-      else if (c >= 0x80 && this.#stands(NO_BREAK_SPACE)) this.position += 2;
+      else if (c >= 0x80 && this.#startsWith(BYTE_ORDER_MARK)) this.position += 3;
+      else if (c >= 0x80 && this.#startsWith(NO_BREAK_SPACE)) this.position += 2;
       else return c;
     }
   }
@@ -100,13 +101,13 @@ export class ValueReader extends ByteReader {
     for (; values > 0; values--) this.value(1);
   }
 
-  #stands(sequence: readonly number[]): boolean {
+  #startsWith(sequence: readonly number[]): boolean {
     return sequence.every((byte, ahead) => this.peek(ahead) === byte);
   }
 
   /** Moves past the `#tag` that comes next. */
   skipTag(): void {
-    this.#token();
+    this.#readToken();
   }
 
   /** Reads a map key as a name: a keyword without its colon, or a JSON string unchanged. */
@@ -114,12 +115,13 @@ export class ValueReader extends ByteReader {
     const c = this.next();
     if (c === BYTE.COLON) {
       this.position++;
-      return this.#token();
+      return this.#readToken();
     }
-    if (!this.json) return mapName(this.value(depth));
-    if (c !== BYTE.QUOTE) throw this.error(`a name in quotes was expected: ${this.here()}`);
-    const name = this.#string();
-    if (this.next() !== BYTE.COLON) throw this.error(`a colon was expected after ${excerpt(name)}: ${this.here()}`);
+    if (!this.json) return encodeMapKey(this.value(depth));
+    if (c !== BYTE.QUOTE) throw this.error(`a name in quotes was expected: ${this.excerptHere()}`);
+    const name = this.#readString();
+    if (this.next() !== BYTE.COLON)
+      throw this.error(`a colon was expected after ${excerpt(name)}: ${this.excerptHere()}`);
     this.position++;
     return name;
   }
@@ -127,37 +129,37 @@ export class ValueReader extends ByteReader {
   /** Reads one value. `depth` is how deep the caller already is. */
   value(depth: number): Json {
     const c = this.next();
-    if (c >= BYTE.ZERO && c <= BYTE.NINE) return this.#number(c);
-    if (c === BYTE.COLON && !this.json) return this.#token();
+    if (c >= BYTE.ZERO && c <= BYTE.NINE) return this.#readNumber(c);
+    if (c === BYTE.COLON && !this.json) return this.#readToken();
     if (depth > READ_LIMITS.nestingMax)
       throw this.error(`values are nested deeper than ${READ_LIMITS.nestingMax} levels`);
     switch (c) {
       case -1:
         throw this.error('the file ends in the middle of a value: it is cut off');
       case BYTE.QUOTE:
-        return this.json ? this.#string() : imageOf(this.#string());
+        return this.json ? this.#readString() : encodeEdnString(this.#readString());
       case BYTE.OPEN_BRACKET:
       case BYTE.OPEN_PAREN:
         this.position++;
-        return this.#items(c === BYTE.OPEN_PAREN ? BYTE.CLOSE_PAREN : BYTE.CLOSE_BRACKET, depth);
+        return this.#readList(c === BYTE.OPEN_PAREN ? BYTE.CLOSE_PAREN : BYTE.CLOSE_BRACKET, depth);
       case BYTE.OPEN_BRACE:
         this.position++;
-        return this.#map(depth, null);
+        return this.#readMap(depth, null);
       case BYTE.HASH:
-        return this.#dispatch(depth);
+        return this.#readDispatchForm(depth);
       case BYTE.BACKSLASH:
-        return this.#character();
+        return this.#readCharacter();
       case BYTE.CLOSE_BRACKET:
       case BYTE.CLOSE_PAREN:
       case BYTE.CLOSE_BRACE:
         throw this.error(`a value was expected, not "${String.fromCharCode(c)}"`);
       default:
-        return this.#atom(c);
+        return this.#readAtom(c);
     }
   }
 
   /** Reads a value that will be ignored. Invalid EDN inside it is tolerated as long as its end can be found. */
-  passOver(depth: number): Json {
+  readLeniently(depth: number): Json {
     const before = this.#lenient;
     this.#lenient = true;
     try {
@@ -167,7 +169,7 @@ export class ValueReader extends ByteReader {
     }
   }
 
-  #token(): string {
+  #readToken(): string {
     const bytes = this.bytes;
     const start = this.position;
     let at = start;
@@ -175,36 +177,38 @@ export class ValueReader extends ByteReader {
     for (let c = bytes[at] as number; ENDS_TOKEN[c] === 0; c = bytes[++at] as number) hash = (hash * 31 + c) | 0;
     if (at >= this.end && !this.final) throw NEED_MORE;
     this.position = at;
-    return this.#word(start, at, hash);
+    return this.#intern(start, at, hash);
   }
 
   /** Decodes these bytes. Short strings are interned, so that repeats take no extra memory. */
-  #word(start: number, end: number, hash: number): string {
+  #intern(start: number, end: number, hash: number): string {
     const bytes = this.bytes;
-    const slot = (hash ^ (hash >>> 12)) & (words.length - 1);
-    const known = words[slot] as string;
+    const slot = (hash ^ (hash >>> 12)) & (internedStrings.length - 1);
+    const known = internedStrings[slot] as string;
     if (known.length === end - start) {
       let at = 0;
       while (at < known.length && known.charCodeAt(at) === bytes[start + at]) at++;
       if (at === known.length) return known;
     }
-    return this.#newWord(start, end, slot);
+    return this.#decodeAndCache(start, end, slot);
   }
 
-  #newWord(start: number, end: number, slot: number): string {
+  #decodeAndCache(start: number, end: number, slot: number): string {
     const bytes = this.bytes;
     let high = 0;
     for (let at = start; at < end; at++) high |= bytes[at] as number;
     const text = bytes.toString(high < 0x80 ? 'latin1' : 'utf8', start, end);
-    if (high >= 0x80 && !this.#lenient && !isUtf8(bytes.subarray(start, end))) throw this.error(notUtf8(text));
+    if (high >= 0x80 && !this.#lenient && !isUtf8(bytes.subarray(start, end)))
+      throw this.error(describeInvalidUtf8(text));
     if (end - start > WORD_BYTES_MAX) return text;
     // As a property name, a keyword becomes the one copy that V8 compares by address.
-    words[slot] = bytes[start] === BYTE.COLON && end - start < 12 ? (Object.keys({ [text]: 0 })[0] as string) : text;
-    return words[slot];
+    internedStrings[slot] =
+      bytes[start] === BYTE.COLON && end - start < 12 ? (Object.keys({ [text]: 0 })[0] as string) : text;
+    return internedStrings[slot];
   }
 
   /** Most tokens are integers, which are parsed without allocating a string. */
-  #number(first: number): Json {
+  #readNumber(first: number): Json {
     const { bytes, position: start } = this;
     let number = first - BYTE.ZERO;
     let at = start + 1;
@@ -212,15 +216,15 @@ export class ValueReader extends ByteReader {
     // A leading zero means octal in Clojure and is invalid in EDN.
     if (number > 0)
       for (; c >= BYTE.ZERO && c <= BYTE.NINE; c = bytes[++at] as number) number = number * 10 + (c - BYTE.ZERO);
-    if (ENDS_TOKEN[c] === 0 || at >= this.end || at - start > DIGITS_SAFE) return this.#atom(first);
+    if (ENDS_TOKEN[c] === 0 || at >= this.end || at - start > DIGITS_SAFE) return this.#readAtom(first);
     this.position = at;
     return number;
   }
 
-  #atom(c: number): Json {
+  #readAtom(c: number): Json {
     const start = this.position;
-    const token = this.#token();
-    if (token === '') throw this.error(`an unexpected character: ${this.here()}`);
+    const token = this.#readToken();
+    if (token === '') throw this.error(`an unexpected character: ${this.excerptHere()}`);
     if (token === 'nil' || token === 'null') return this.json || token === 'nil' ? null : `'${token}`;
     if (token === 'true') return true;
     if (token === 'false') return false;
@@ -231,8 +235,8 @@ export class ValueReader extends ByteReader {
       throw this.error(`${this.json ? 'not JSON' : "a symbol can't begin with an apostrophe"}: ${excerpt(token)}`);
     }
     const number = this.json
-      ? jsonNumber(token)
-      : ((this.exactDecimals && /[.e]/i.test(token) ? jsonNumber(token) : null) ?? numberOf(token));
+      ? parseJsonNumber(token)
+      : ((this.exactDecimals && /[.e]/i.test(token) ? parseJsonNumber(token) : null) ?? parseEdnNumber(token));
     if (number !== null) return number;
     if (this.#lenient) return `'${token}`;
     this.position = start;
@@ -240,7 +244,7 @@ export class ValueReader extends ByteReader {
   }
 
   /** Consumes a string and returns the raw text between its quotes. */
-  #quoted(): string {
+  #readRawString(): string {
     const bytes = this.bytes;
     const start = this.position + 1;
     let at = start;
@@ -260,13 +264,13 @@ export class ValueReader extends ByteReader {
       throw NEED_MORE;
     }
     this.position = at + 1;
-    const text = this.#word(start, at, hash);
+    const text = this.#intern(start, at, hash);
     this.line += lines;
     return text;
   }
 
-  #string(): string {
-    const raw = this.#quoted();
+  #readString(): string {
+    const raw = this.#readRawString();
     if (!this.#escaped) return raw;
     return raw.replace(/\\(u[0-9a-fA-F]{4}|[0-7]{1,3}|[\s\S])/g, (_, code: string) => {
       if (code === '"' || code === '\\' || (code === '/' && this.json)) return code;
@@ -279,12 +283,12 @@ export class ValueReader extends ByteReader {
     });
   }
 
-  #character(): string {
+  #readCharacter(): string {
     this.position++;
     const c = this.peek(0);
     if (c === -1) throw this.error('the file ends in the middle of a character: it is cut off');
     const start = this.position++;
-    this.#token();
+    this.#readToken();
     const name = this.bytes.toString('utf8', start, this.position);
     const unicode = /^u[0-9a-fA-F]{4}$/.test(name) ? String.fromCharCode(Number.parseInt(name.slice(1), 16)) : null;
     const character = unicode ?? CHARACTER_NAMES.get(name) ?? name;
@@ -296,8 +300,8 @@ export class ValueReader extends ByteReader {
     return `\\${printable ? character : `u${code.toString(16).padStart(4, '0')}`}`;
   }
 
-  #items(close: number, depth: number): Json[] {
-    const count = this.#smallIntegers(close);
+  #readList(close: number, depth: number): Json[] {
+    const count = this.#tryReadIntegerList(close);
     if (count >= 0) return count === 2 ? [integers[0] as number, integers[1] as number] : integers.slice(0, count);
     const { bytes } = this;
     let first: Json = null;
@@ -306,7 +310,7 @@ export class ValueReader extends ByteReader {
     for (let length = 0; ; length++) {
       let c = bytes[this.position] as number;
       if (c === BYTE.SPACE || c === BYTE.COMMA) c = bytes[++this.position] as number;
-      if (MAY_BE_BLANK[c] !== 0) c = this.#afterBlanks();
+      if (MAY_BE_BLANK[c] !== 0) c = this.#skipBlanks();
       if (c === close) {
         this.position++;
         // An array that grows reserves room for 17 items, and most lists are tuples or steps.
@@ -315,11 +319,11 @@ export class ValueReader extends ByteReader {
       }
       // The usual items skip the call of `value`, which is too large to be inlined.
       let item: Json;
-      if (c >= BYTE.ZERO && c <= BYTE.NINE) item = this.#number(c);
-      else if (c === BYTE.COLON && !this.json) item = this.#token();
+      if (c >= BYTE.ZERO && c <= BYTE.NINE) item = this.#readNumber(c);
+      else if (c === BYTE.COLON && !this.json) item = this.#readToken();
       else if (c === BYTE.OPEN_BRACKET && depth < READ_LIMITS.nestingMax) {
         this.position++;
-        item = this.#items(BYTE.CLOSE_BRACKET, depth + 1);
+        item = this.#readList(BYTE.CLOSE_BRACKET, depth + 1);
       } else item = this.value(depth + 1);
       if (length === 0) first = item;
       else if (length === 1) second = item;
@@ -329,10 +333,10 @@ export class ValueReader extends ByteReader {
   }
 
   /**
-   * Long lists of them are most of a file of transactions or sets. Reads one into `integers` and returns its length, or
-   * else -1.
+   * A fast path for lists of small integers, which make up most of a file of transactions or sets. Reads the list into
+   * `integers` and returns its length. Returns -1, and consumes nothing, for any other list.
    */
-  #smallIntegers(close: number): number {
+  #tryReadIntegerList(close: number): number {
     const { bytes } = this;
     for (let at = this.position, count = 0; ; at++) {
       let c = bytes[at] as number;
@@ -354,7 +358,7 @@ export class ValueReader extends ByteReader {
     }
   }
 
-  #closes(close: number): boolean {
+  #tryClose(close: number): boolean {
     if (this.bytes[this.position] === BYTE.SPACE) this.position++;
     if (this.next() !== close) return false;
     this.position++;
@@ -362,12 +366,12 @@ export class ValueReader extends ByteReader {
   }
 
   /** `namespace` is added to unqualified keywords, as `#:namespace{…}` requires. */
-  #map(depth: number, namespace: string | null): Json {
+  #readMap(depth: number, namespace: string | null): Json {
     const map: { [name: string]: Json } = {};
-    while (!this.#closes(BYTE.CLOSE_BRACE)) {
+    while (!this.#tryClose(BYTE.CLOSE_BRACE)) {
       if (this.next() === -1) throw this.error('the file ends in the middle of a value: it is cut off');
-      const key = this.json ? this.name(depth + 1) : mapName(qualified(this.value(depth + 1), namespace));
-      if (Object.hasOwn(map, key) && !this.#lenient) throw this.error(standsTwice(key));
+      const key = this.json ? this.name(depth + 1) : encodeMapKey(qualifyKeyword(this.value(depth + 1), namespace));
+      if (Object.hasOwn(map, key) && !this.#lenient) throw this.error(describeDuplicateKey(key));
       const value = this.value(depth + 1);
       // Plain assignment to `__proto__` would set the prototype.
       if (key === '__proto__')
@@ -377,40 +381,41 @@ export class ValueReader extends ByteReader {
     return map;
   }
 
-  #dispatch(depth: number): Json {
+  #readDispatchForm(depth: number): Json {
     const c = this.peek(1);
     if (c === BYTE.OPEN_BRACE) {
       this.position += 2;
-      const texts = new Map(this.#items(BYTE.CLOSE_BRACE, depth).map((item) => [canonical(item), item]));
+      const texts = new Map(this.#readList(BYTE.CLOSE_BRACE, depth).map((item) => [canonicalJson(item), item]));
       return [...texts.keys()].sort().map((text) => texts.get(text) ?? null);
     }
     this.position++;
     // A regular expression: its backslashes are literal.
-    if (c === BYTE.QUOTE) return `#"${this.#quoted()}"`;
-    const tag = this.#token();
+    if (c === BYTE.QUOTE) return `#"${this.#readRawString()}"`;
+    const tag = this.#readToken();
     // Symbolic values: ##Inf, ##-Inf, ##NaN; and vars: #'user/f.
     if (tag.startsWith('#') || tag.startsWith("'")) return `#${tag}`;
-    if (tag === '') throw this.error(`an unexpected character: ${this.here()}`);
+    if (tag === '') throw this.error(`an unexpected character: ${this.excerptHere()}`);
     const next = this.next();
-    if (next === BYTE.QUOTE) return `#${tag} ${JSON.stringify(this.#string())}`;
-    if (OPAQUE_TAGS.has(tag)) return this.passOver(depth + 1);
+    if (next === BYTE.QUOTE) return `#${tag} ${JSON.stringify(this.#readString())}`;
+    if (OPAQUE_TAGS.has(tag)) return this.readLeniently(depth + 1);
     if (next !== BYTE.OPEN_BRACE || !tag.startsWith(':') || depth >= READ_LIMITS.nestingMax)
       return this.value(depth + 1);
     this.position++;
-    return this.#map(depth + 1, tag.slice(1));
+    return this.#readMap(depth + 1, tag.slice(1));
   }
 }
 
-export const standsTwice = (name: string): string => `${excerpt(name)} appears twice in an object; expected it once`;
+export const describeDuplicateKey = (name: string): string =>
+  `${excerpt(name)} appears twice in an object; expected it once`;
 
 /** Encodes an EDN string as a JSON string, adding quotes if it could be mistaken for another EDN type. */
-function imageOf(text: string): string {
-  return text.charCodeAt(0) > BYTE.BACKSLASH || ednMeantBy(text) === null ? text : JSON.stringify(text);
+function encodeEdnString(text: string): string {
+  return text.charCodeAt(0) > BYTE.BACKSLASH || recoverEdn(text) === null ? text : JSON.stringify(text);
 }
 
-/** The inverse of `imageOf`: removes the disambiguating quotes. */
-export function stringMeantBy(image: string): string {
-  return image.startsWith('"') && ednMeantBy(image) !== null ? (JSON.parse(image) as string) : image;
+/** The inverse of `encodeEdnString`: removes the disambiguating quotes. */
+export function decodeEdnString(encoded: string): string {
+  return encoded.startsWith('"') && recoverEdn(encoded) !== null ? (JSON.parse(encoded) as string) : encoded;
 }
 
 /** Matches the start of a string that may encode another EDN type. */
@@ -420,7 +425,7 @@ const MAY_MEAN_EDN = /^(?:[:'\\"#]|[+-]?\d.*[NM/])/s;
  * Recovers the EDN that a JSON string encodes, such as a keyword, a symbol or a number that a double can't hold.
  * Returns null for an ordinary string, meaning one that does not parse back to the same text.
  */
-export function ednMeantBy(text: string): string | null {
+export function recoverEdn(text: string): string | null {
   if (!MAY_MEAN_EDN.test(text)) return null;
   const edn = text.startsWith("'") ? text.slice(1) : text;
   const reader = ValueReader.of(edn);
@@ -433,7 +438,7 @@ export function ednMeantBy(text: string): string | null {
 }
 
 /** Qualifies a keyword in a namespaced map. `:_/a` opts out of the namespace. */
-function qualified(key: Json, namespace: string | null): Json {
+function qualifyKeyword(key: Json, namespace: string | null): Json {
   if (namespace === null || typeof key !== 'string' || !key.startsWith(':')) return key;
   if (key.startsWith(':_/')) return `:${key.slice(3)}`;
   return key.includes('/') ? key : `:${namespace}/${key.slice(1)}`;

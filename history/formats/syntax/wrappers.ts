@@ -8,37 +8,37 @@ import { CLOSE_BRACE, OPEN_BRACE, OPEN_BRACKET, OPEN_PAREN } from './bytes.ts';
 import type { ValueReader } from './value-reader.ts';
 
 /** A list under one of these names holds the records, whatever they look like. */
-const LIST = /^(?:history|operations|ops|events|entries|records|calls|log)$/;
+const RECORD_LIST_NAME = /^(?:history|operations|ops|events|entries|records|calls|log)$/;
 /** An object's names are looked for this far ahead. */
-const LOOK_BYTES = 1 << 20;
+const LOOKAHEAD_BYTES = 1 << 20;
 
-export class Wrappers {
+export class WrapperScanner {
   readonly #reader: ValueReader;
   readonly #fields: FieldNames;
-  readonly #account: ReadAudit;
-  #isOperation: ReturnType<FieldNames['describeOperation']> = 'no';
+  readonly #audit: ReadAudit;
+  #isOperation: ReturnType<FieldNames['resemblesOperation']> = 'no';
   /** The number of objects that enclose the reader. */
   depth = 0;
   /** Whether the file has had a wrapper. */
   found = false;
 
-  constructor(reader: ValueReader, fields: FieldNames, account: ReadAudit) {
+  constructor(reader: ValueReader, fields: FieldNames, audit: ReadAudit) {
     this.#reader = reader;
     this.#fields = fields;
-    this.#account = account;
+    this.#audit = audit;
   }
 
   /** Enters the object that comes next if it is a wrapper. An operation is none, whatever lists it holds. */
   enter(): boolean {
     const reader = this.#reader;
-    this.#isOperation = this.#fields.describeOperation(this.#namesAhead());
+    this.#isOperation = this.#fields.resemblesOperation(this.#peekNames());
     if (this.#isOperation === 'surely') return false;
     const { position, line } = reader;
     reader.position++;
     this.depth = 1;
     try {
-      const passed = this.#toList();
-      if (this.depth > 0) return this.#entered(passed);
+      const skippedLines = this.#skipToRecordList();
+      if (this.depth > 0) return this.#noteWrapper(skippedLines);
     } catch (thrown) {
       if (!(thrown instanceof HistoryError)) throw thrown;
     }
@@ -48,20 +48,20 @@ export class Wrappers {
   }
 
   /** Advances to the next list of records, or past the end of the wrapper. */
-  goOn(): void {
-    this.#entered(this.#toList());
+  advance(): void {
+    this.#noteWrapper(this.#skipToRecordList());
   }
 
-  #entered(passed: readonly number[]): true {
-    for (const line of passed) this.#account.ignore('objects outside the lists of operations', line);
+  #noteWrapper(skippedLines: readonly number[]): true {
+    for (const line of skippedLines) this.#audit.ignore('objects outside the lists of operations', line);
     this.found = true;
     return true;
   }
 
-  /** Returns the lines of what it passes over that could be records. */
-  #toList(): number[] {
+  /** Returns the line numbers of the skipped values that could be records. */
+  #skipToRecordList(): number[] {
     const reader = this.#reader;
-    const passed: number[] = [];
+    const skippedLines: number[] = [];
     while (this.depth > 0) {
       const c = reader.next();
       if (c === -1) throw reader.error('the file ends inside this object: it is cut off');
@@ -72,37 +72,37 @@ export class Wrappers {
       }
       const name = reader.name(1);
       const opening = reader.next();
-      const first = opening === OPEN_BRACKET || opening === OPEN_PAREN ? this.#namesOfFirst() : null;
-      if (first !== null && this.#holdsRecords(name, first)) break;
-      const isRecord = opening === OPEN_BRACE && this.#fields.describeOperation(this.#namesAhead()) === 'surely';
-      if (first !== null || isRecord) passed.push(reader.line);
+      const firstItemNames = opening === OPEN_BRACKET || opening === OPEN_PAREN ? this.#peekFirstItemNames() : null;
+      if (firstItemNames !== null && this.#holdsRecords(name, firstItemNames)) break;
+      const isRecord = opening === OPEN_BRACE && this.#fields.resemblesOperation(this.#peekNames()) === 'surely';
+      if (firstItemNames !== null || isRecord) skippedLines.push(reader.line);
       if (opening === OPEN_BRACE && !isRecord && this.depth < READ_LIMITS.nestingMax) {
         this.depth++;
         reader.position++;
-      } else reader.passOver(1);
+      } else reader.readLeniently(1);
     }
-    return passed;
+    return skippedLines;
   }
 
-  #holdsRecords(name: string, first: readonly string[]): boolean {
-    const isNamed = LIST.test(name);
-    const hasRecords = this.#fields.makeRecords(first);
+  #holdsRecords(name: string, firstItemNames: readonly string[]): boolean {
+    const isNamed = RECORD_LIST_NAME.test(name);
+    const hasRecords = this.#fields.canFormRecord(firstItemNames);
     return this.#isOperation === 'no'
-      ? isNamed || (hasRecords && this.#reader.json && this.#fields.describeOperation(first) !== 'no')
+      ? isNamed || (hasRecords && this.#reader.json && this.#fields.resemblesOperation(firstItemNames) !== 'no')
       : isNamed && hasRecords;
   }
 
   /** The names of the first item of the list that comes next, with those of its objects. Null if it is no object. */
-  #namesOfFirst(): string[] | null {
+  #peekFirstItemNames(): string[] | null {
     const reader = this.#reader;
     const { position, line } = reader;
     reader.position++;
-    const names = reader.next() === OPEN_BRACE ? this.#namesAhead(true) : null;
+    const names = reader.next() === OPEN_BRACE ? this.#peekNames(true) : null;
     reader.rewind(position, line);
     return names;
   }
 
-  #namesAhead(withInner = false): string[] {
+  #peekNames(withInner = false): string[] {
     const reader = this.#reader;
     const { position, line } = reader;
     const names: string[] = [];
@@ -110,13 +110,13 @@ export class Wrappers {
       for (reader.position++; reader.next() !== CLOSE_BRACE; ) {
         names.push(reader.name(1));
         const isObject = reader.next() === OPEN_BRACE;
-        const value = reader.passOver(1);
+        const value = reader.readLeniently(1);
         if (withInner && isObject) for (const name of Object.keys(value as object)) names.push(name);
       }
     } catch (thrown) {
       if (thrown !== NEED_MORE && !(thrown instanceof HistoryError)) throw thrown;
       reader.rewind(position, line);
-      reader.hold(LOOK_BYTES);
+      reader.requireBuffered(LOOKAHEAD_BYTES);
     }
     reader.rewind(position, line);
     return names;

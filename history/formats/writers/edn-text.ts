@@ -1,16 +1,16 @@
 /** Serializes JSON as EDN that reads back as the same JSON. */
 
 import type { Json } from '../../operation.ts';
-import { keyOfName } from '../syntax/map-name.ts';
-import { ednMeantBy } from '../syntax/value-reader.ts';
+import { decodeMapKey } from '../syntax/map-keys.ts';
+import { recoverEdn } from '../syntax/value-reader.ts';
 
-export function edn(value: Json): string {
+export function formatEdn(value: Json): string {
   if (value === null) return 'nil';
-  if (typeof value === 'string') return ednMeantBy(value) ?? JSON.stringify(value);
-  if (Array.isArray(value)) return `[${value.map(edn).join(' ')}]`;
+  if (typeof value === 'string') return recoverEdn(value) ?? JSON.stringify(value);
+  if (Array.isArray(value)) return `[${value.map(formatEdn).join(' ')}]`;
   if (typeof value === 'object')
     return `{${Object.entries(value)
-      .map(([name, item]) => `${edn(keyOfName(name))} ${edn(item)}`)
+      .map(([name, item]) => `${formatEdn(decodeMapKey(name))} ${formatEdn(item)}`)
       .join(', ')}}`;
   // Clojure would read bare digits as an exact integer, but this value is an inexact double.
   if (typeof value === 'number' && Number.isInteger(value) && !Number.isSafeInteger(value))

@@ -21,23 +21,25 @@ export interface OrderedEvent {
 
 export function* eventsInOrder(operations: readonly Operation[]): Generator<OrderedEvent> {
   const invocations = [...operations].sort((a, b) => a.invokedAt - b.invokedAt || a.index - b.index);
-  const completions = operations.filter((o) => o.completedAt !== null);
-  completions.sort((a, b) => completionOf(a) - completionOf(b) || a.index - b.index);
-  const numbers = new Numbers(operations);
-  let i = 0;
-  let c = 0;
-  while (i < invocations.length || c < completions.length) {
-    const invocation = invocations[i];
-    const completion = completions[c];
+  const completions = operations.filter((operation) => operation.completedAt !== null);
+  completions.sort((a, b) => completionTimeOf(a) - completionTimeOf(b) || a.index - b.index);
+  const numbers = new ProcessNumbers(operations);
+  let nextInvocation = 0;
+  let nextCompletion = 0;
+  while (nextInvocation < invocations.length || nextCompletion < completions.length) {
+    const invocation = invocations[nextInvocation];
+    const completion = completions[nextCompletion];
     const time = Math.min(
       invocation?.invokedAt ?? Infinity,
-      completion === undefined ? Infinity : completionOf(completion),
+      completion === undefined ? Infinity : completionTimeOf(completion),
     );
     // Usually there is only one event at each time.
     const invoked: Operation[] = [];
-    for (let next = invocations[i]; next?.invokedAt === time; next = invocations[++i]) invoked.push(next);
+    for (let next = invocations[nextInvocation]; next?.invokedAt === time; next = invocations[++nextInvocation])
+      invoked.push(next);
     const completed: Operation[] = [];
-    for (let next = completions[c]; next?.completedAt === time; next = completions[++c]) completed.push(next);
+    for (let next = completions[nextCompletion]; next?.completedAt === time; next = completions[++nextCompletion])
+      completed.push(next);
     yield* eventsAt(time, invoked, completed, numbers);
   }
 }
@@ -46,34 +48,37 @@ function* eventsAt(
   time: number,
   invoked: readonly Operation[],
   completed: readonly Operation[],
-  numbers: Numbers,
+  numbers: ProcessNumbers,
 ): Generator<OrderedEvent> {
-  const done = new Set<Operation>();
-  let last: Operation[] = [];
+  const alreadyCompleted = new Set<Operation>();
+  let chainedInvocations: Operation[] = [];
   if (invoked.length > 0) {
     const seen = new Set<number>();
-    const twice = new Set<number>();
-    for (const { process } of invoked) (seen.has(process) ? twice : seen).add(process);
-    const inTheWay = ({ process }: Operation): boolean => twice.has(process) || numbers.openOf(process) !== undefined;
-    const first = invoked.find(inTheWay);
+    const invokingTwice = new Set<number>();
+    for (const { process } of invoked) (seen.has(process) ? invokingTwice : seen).add(process);
+    const needsCompletionFirst = ({ process }: Operation): boolean =>
+      invokingTwice.has(process) || numbers.openOf(process) !== undefined;
+    const firstChained = invoked.find(needsCompletionFirst);
     for (const operation of invoked)
-      if (operation.process !== first?.process) yield { operation, invokes: true, process: numbers.invoke(operation) };
-    if (first !== undefined) last = invoked.filter(({ process }) => process === first.process);
+      if (operation.process !== firstChained?.process)
+        yield { operation, invokes: true, process: numbers.invoke(operation) };
+    if (firstChained !== undefined)
+      chainedInvocations = invoked.filter(({ process }) => process === firstChained.process);
   }
-  for (const operation of last) {
+  for (const operation of chainedInvocations) {
     const before = numbers.openOf(operation.process);
     if (before?.completedAt === time) {
-      done.add(before);
+      alreadyCompleted.add(before);
       yield { operation: before, invokes: false, process: numbers.complete(before) };
     }
     yield { operation, invokes: true, process: numbers.invoke(operation) };
   }
   for (const operation of completed)
-    if (!done.has(operation)) yield { operation, invokes: false, process: numbers.complete(operation) };
+    if (!alreadyCompleted.has(operation)) yield { operation, invokes: false, process: numbers.complete(operation) };
 }
 
 /** Tracks the process number that each client currently uses. */
-class Numbers {
+class ProcessNumbers {
   readonly #open = new Map<number, Operation>();
   readonly #current = new Map<number, number>();
   readonly #ofOperation = new Map<Operation, number>();
@@ -106,6 +111,6 @@ class Numbers {
   }
 }
 
-function completionOf(operation: Operation): number {
+function completionTimeOf(operation: Operation): number {
   return operation.completedAt ?? Infinity;
 }

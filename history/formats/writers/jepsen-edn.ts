@@ -16,10 +16,10 @@
 
 import { isFinalRead, type Json, type Operation } from '../../operation.ts';
 import { isRead } from '../../operation-names.ts';
-import { canonical } from '../syntax/map-name.ts';
-import { edn } from './edn-text.ts';
+import { canonicalJson } from '../syntax/map-keys.ts';
+import { formatEdn } from './edn-text.ts';
 import { eventsInOrder } from './events-in-order.ts';
-import { completionOf, elementsOf, readsSets, valueAsked } from './jepsen-values.ts';
+import { completionOf, invocationValueOf, readsSets, sortAsSet } from './jepsen-values.ts';
 
 /**
  * A keyed operation's value becomes a `[key value]` tuple, as in Jepsen's independent tests. Yields chunks of about 64
@@ -27,17 +27,17 @@ import { completionOf, elementsOf, readsSets, valueAsked } from './jepsen-values
  */
 export function* writeJepsenEdn(operations: readonly Operation[], judging: Json = null): Generator<string> {
   let text = '';
-  let event = 0;
+  let eventIndex = 0;
   let position = 0;
-  const sets = readsSets(operations);
+  const hasSetReads = readsSets(operations);
   const hasRegisters = operations.some(({ f }) => f === 'write');
   for (const { operation, invokes, process } of eventsInOrder(operations)) {
     const isFinal = isFinalRead(operation);
     const writesNil = hasRegisters && operation.f === 'delete' && operation.value === null;
-    const o = isFinal ? { ...operation, value: null } : writesNil ? { ...operation, f: 'write' } : operation;
+    const exported = isFinal ? { ...operation, value: null } : writesNil ? { ...operation, f: 'write' } : operation;
     const fields = invokes
-      ? invocationFields(o, process, event++, position++, judging)
-      : completionFields(o, process, event++, sets);
+      ? invocationFields(exported, process, eventIndex++, position++, judging)
+      : completionFields(exported, process, eventIndex++, hasSetReads);
     if (writesNil && invokes) fields.push(':ordeal/f :delete');
     text += `{${fields.join(', ')}${isFinal ? ', :final? true' : ''}}\n`;
     if (text.length > 65_536) {
@@ -48,47 +48,66 @@ export function* writeJepsenEdn(operations: readonly Operation[], judging: Json 
   if (text !== '') yield text;
 }
 
-function invocationFields(o: Operation, process: number, event: number, position: number, judging: Json): string[] {
-  const value = valueAsked(o);
-  const fields = [common(o, process, event, 'invoke', o.invokedAt, edn(value)), `:ordeal/key ${edn(o.key)}`];
-  if (value !== o.value) fields.push(`:ordeal/value ${edn(o.value)}`);
-  if (o.index !== position) fields.push(`:ordeal/index ${o.index}`);
-  if (o.process !== process) fields.push(`:ordeal/process ${o.process}`);
-  if (o.completedAt === null) {
-    if (o.outcome !== 'info') fields.push(`:ordeal/outcome :${o.outcome}`);
-    if (o.error !== null) fields.push(`:ordeal/error ${edn(o.error)}`);
-    if (o.result !== null) fields.push(`:ordeal/result ${edn(o.result)}`);
+function invocationFields(
+  operation: Operation,
+  process: number,
+  eventIndex: number,
+  position: number,
+  judging: Json,
+): string[] {
+  const value = invocationValueOf(operation);
+  const fields = [
+    formatCommonFields(operation, process, eventIndex, 'invoke', operation.invokedAt, formatEdn(value)),
+    `:ordeal/key ${formatEdn(operation.key)}`,
+  ];
+  if (value !== operation.value) fields.push(`:ordeal/value ${formatEdn(operation.value)}`);
+  if (operation.index !== position) fields.push(`:ordeal/index ${operation.index}`);
+  if (operation.process !== process) fields.push(`:ordeal/process ${operation.process}`);
+  if (operation.completedAt === null) {
+    if (operation.outcome !== 'info') fields.push(`:ordeal/outcome :${operation.outcome}`);
+    if (operation.error !== null) fields.push(`:ordeal/error ${formatEdn(operation.error)}`);
+    if (operation.result !== null) fields.push(`:ordeal/result ${formatEdn(operation.result)}`);
   }
-  if (position === 0 && judging !== null) fields.push(`:ordeal/judging ${edn(judging)}`);
-  if (o.node !== null) fields.push(`:node ${edn(o.node)}`);
+  if (position === 0 && judging !== null) fields.push(`:ordeal/judging ${formatEdn(judging)}`);
+  if (operation.node !== null) fields.push(`:node ${formatEdn(operation.node)}`);
   return fields;
 }
 
-function completionFields(o: Operation, process: number, event: number, sets: boolean): string[] {
-  const { type, value } = completionOf(o);
-  const elements = sets && o.f === 'read' && type === 'ok' && Array.isArray(value) ? elementsOf(value) : null;
-  const text = elements === null ? edn(value) : `#{${elements.map(edn).join(' ')}}`;
-  const fields = [common(o, process, event, type, o.completedAt ?? 0, text)];
-  if (type !== o.outcome) fields.push(`:ordeal/outcome :${o.outcome}`);
-  if (o.error !== null) fields.push(`:error ${edn(o.error)}`);
-  if (elements === null ? !tells(o, value) : !inOrder(elements, value)) fields.push(`:ordeal/result ${edn(o.result)}`);
+function completionFields(operation: Operation, process: number, eventIndex: number, hasSetReads: boolean): string[] {
+  const { type, value } = completionOf(operation);
+  const elements =
+    hasSetReads && operation.f === 'read' && type === 'ok' && Array.isArray(value) ? sortAsSet(value) : null;
+  const text = elements === null ? formatEdn(value) : `#{${elements.map(formatEdn).join(' ')}}`;
+  const fields = [formatCommonFields(operation, process, eventIndex, type, operation.completedAt ?? 0, text)];
+  if (type !== operation.outcome) fields.push(`:ordeal/outcome :${operation.outcome}`);
+  if (operation.error !== null) fields.push(`:error ${formatEdn(operation.error)}`);
+  if (elements === null ? !isResultRecoverable(operation, value) : !hasSameOrder(elements, value))
+    fields.push(`:ordeal/result ${formatEdn(operation.result)}`);
   return fields;
 }
 
 /** Whether our reader can recover the result from this completion value. */
-function tells(o: Operation, value: Json): boolean {
-  if (o.outcome !== 'ok') return o.result === null;
-  if (valueAsked(o) !== o.value) return false;
-  const repeatsAsked = !isRead(o.f) && (value === o.value || canonical(value) === canonical(o.value));
-  return (repeatsAsked ? null : value) === o.result;
+function isResultRecoverable(operation: Operation, value: Json): boolean {
+  if (operation.outcome !== 'ok') return operation.result === null;
+  if (invocationValueOf(operation) !== operation.value) return false;
+  const repeatsArgument =
+    !isRead(operation.f) && (value === operation.value || canonicalJson(value) === canonicalJson(operation.value));
+  return (repeatsArgument ? null : value) === operation.result;
 }
 
-function inOrder(elements: readonly Json[], list: Json): boolean {
+function hasSameOrder(elements: readonly Json[], list: Json): boolean {
   return Array.isArray(list) && elements.every((element, at) => element === list[at]);
 }
 
-function common(o: Operation, process: number, event: number, type: string, time: number, value: string): string {
-  const tuple = o.key === null ? value : `[${edn(o.key)} ${value}]`;
-  const f = /^[A-Za-z][A-Za-z0-9*+!_?<>=.-]*$/.test(o.f) ? `:${o.f}` : JSON.stringify(o.f);
-  return `:index ${event}, :type :${type}, :process ${process}, :f ${f}, :value ${tuple}, :time ${time}`;
+function formatCommonFields(
+  operation: Operation,
+  process: number,
+  eventIndex: number,
+  type: string,
+  time: number,
+  value: string,
+): string {
+  const tuple = operation.key === null ? value : `[${formatEdn(operation.key)} ${value}]`;
+  const f = /^[A-Za-z][A-Za-z0-9*+!_?<>=.-]*$/.test(operation.f) ? `:${operation.f}` : JSON.stringify(operation.f);
+  return `:index ${eventIndex}, :type :${type}, :process ${process}, :f ${f}, :value ${tuple}, :time ${time}`;
 }

@@ -7,9 +7,9 @@
 
 import type { Json, Operation, OperationOutcome } from '../../operation.ts';
 import { dependsOnState, hasRole, isRead, returnsFoundValue } from '../../operation-names.ts';
-import { canonical } from '../syntax/map-name.ts';
+import { canonicalJson } from '../syntax/map-keys.ts';
 
-export interface Completion {
+export interface JepsenCompletion {
   readonly type: OperationOutcome;
   readonly value: Json;
 }
@@ -19,22 +19,23 @@ const isRefusable = hasRole('tries');
 const ABORTED = 'aborted';
 
 /** The invocation's :value: the argument, converted to Jepsen's notation for a transaction. */
-export function valueAsked({ f, value }: Operation): Json {
+export function invocationValueOf({ f, value }: Operation): Json {
   if (f !== 'txn') return value;
-  const steps = stepsOf(value);
-  return steps === null || isList(value, steps) ? value : steps.map(({ f, key, value }) => [f, key, value]);
+  const steps = parseSteps(value);
+  return steps === null || isInJepsenNotation(value, steps) ? value : steps.map(({ f, key, value }) => [f, key, value]);
 }
 
 /** The completion's type and value. An operation that is not ok repeats its argument. */
-export function completionOf(o: Operation): Completion {
-  const type = o.outcome;
-  if (type !== 'ok') return { type, value: valueAsked(o) };
-  if (isRefused(o)) return { type: 'fail', value: valueAsked(o) };
-  if (o.f === 'txn') return { type, value: transactionFound(o) };
-  if (isRead(o.f)) return { type, value: o.result };
-  const answers =
-    returnsFoundValue(o.f) || (dependsOnState(o.f) && o.f !== 'cas' && o.f !== 'release' && o.result !== true);
-  return { type, value: answers ? (o.result ?? o.value) : o.value };
+export function completionOf(operation: Operation): JepsenCompletion {
+  const type = operation.outcome;
+  if (type !== 'ok') return { type, value: invocationValueOf(operation) };
+  if (isRefused(operation)) return { type: 'fail', value: invocationValueOf(operation) };
+  if (operation.f === 'txn') return { type, value: fillInReads(operation) };
+  if (isRead(operation.f)) return { type, value: operation.result };
+  const reportsResult =
+    returnsFoundValue(operation.f) ||
+    (dependsOnState(operation.f) && operation.f !== 'cas' && operation.f !== 'release' && operation.result !== true);
+  return { type, value: reportsResult ? (operation.result ?? operation.value) : operation.value };
 }
 
 /** Whether the result shows that an attempted change did not happen. */
@@ -54,8 +55,8 @@ export function readsSets(operations: readonly Operation[]): boolean {
 }
 
 /** Sorts the elements as our reader sorts a set. Returns null if the list has duplicates. */
-export function elementsOf(list: readonly Json[]): readonly Json[] | null {
-  const byText = new Map(list.map((element) => [canonical(element), element]));
+export function sortAsSet(list: readonly Json[]): readonly Json[] | null {
+  const byText = new Map(list.map((element) => [canonicalJson(element), element]));
   if (byText.size < list.length) return null;
   return [...byText.keys()].sort().map((text) => byText.get(text) ?? null);
 }
@@ -77,7 +78,7 @@ const KEYWORDS: ReadonlyMap<Json, string> = new Map([
 ]);
 
 /** The steps of a transaction that only reads and writes; null for any other value. */
-function stepsOf(value: Json): readonly Step[] | null {
+function parseSteps(value: Json): readonly Step[] | null {
   const list = Array.isArray(value) ? value : ((value as { readonly steps?: Json } | null)?.steps ?? null);
   if (!Array.isArray(list)) return null;
   const steps: Step[] = [];
@@ -96,7 +97,7 @@ function fieldsOf(step: Json): readonly Json[] {
 }
 
 /** Whether the value already lists these steps in Jepsen's notation. */
-function isList(value: Json, steps: readonly Step[]): boolean {
+function isInJepsenNotation(value: Json, steps: readonly Step[]): boolean {
   return Array.isArray(value) && steps.every(({ f }, at) => Array.isArray(value[at]) && value[at][0] === f);
 }
 
@@ -104,26 +105,27 @@ function isList(value: Json, steps: readonly Step[]): boolean {
  * The transaction's steps with the read values filled in. `result` either repeats the steps or lists one result per
  * step.
  */
-function transactionFound(o: Operation): Json {
-  const { value, result } = o;
-  if (!Array.isArray(result)) return valueAsked(o);
-  if (repeats(value, result)) return valueAsked({ ...o, value: result });
-  const asked = stepsOf(value);
-  if (asked === null || result.length !== asked.length || stepsOf(result) !== null) return valueAsked(o);
-  return asked.map(({ f, key, value }, at) => [f, key, isReading(f) ? (result[at] as Json) : value]);
+function fillInReads(operation: Operation): Json {
+  const { value, result } = operation;
+  if (!Array.isArray(result)) return invocationValueOf(operation);
+  if (repeatsSteps(value, result)) return invocationValueOf({ ...operation, value: result });
+  const invoked = parseSteps(value);
+  if (invoked === null || result.length !== invoked.length || parseSteps(result) !== null)
+    return invocationValueOf(operation);
+  return invoked.map(({ f, key, value }, at) => [f, key, isReadStep(f) ? (result[at] as Json) : value]);
 }
 
 /** Whether the result repeats the steps, differing only in the values read. */
-function repeats(value: Json, result: readonly Json[]): boolean {
+function repeatsSteps(value: Json, result: readonly Json[]): boolean {
   if (!Array.isArray(value) || value.length !== result.length) return false;
-  return value.every((asked: Json, at) => {
-    const told = result[at];
-    if (!Array.isArray(asked) || !Array.isArray(told) || told.length < 2) return false;
-    const said = isReading(asked[0]) ? 2 : Math.max(asked.length, told.length);
-    return canonical(asked.slice(0, said)) === canonical(told.slice(0, said));
+  return value.every((invoked: Json, at) => {
+    const completed = result[at];
+    if (!Array.isArray(invoked) || !Array.isArray(completed) || completed.length < 2) return false;
+    const comparedLength = isReadStep(invoked[0]) ? 2 : Math.max(invoked.length, completed.length);
+    return canonicalJson(invoked.slice(0, comparedLength)) === canonicalJson(completed.slice(0, comparedLength));
   });
 }
 
-function isReading(f: Json): boolean {
+function isReadStep(f: Json): boolean {
   return f === 'get' || KEYWORDS.get(f) === ':r' || KEYWORDS.get(f) === ':read';
 }

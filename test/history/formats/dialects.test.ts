@@ -9,7 +9,7 @@ import { HistoryError } from '../../../history/formats/format.ts';
 import type { Json } from '../../../history/operation.ts';
 import { seriesLength } from '../../series-length.ts';
 import { type Call, calls, DIALECTS, type Fields, table } from './dialects.ts';
-import { read } from './text.ts';
+import { readText } from './text.ts';
 
 const RUNS = { numRuns: seriesLength({ suite: 4, nightly: 20 }) };
 
@@ -47,7 +47,7 @@ describe.each(Object.entries(DIALECTS))('%s', (_name, { records, text, isNamed }
   test('reads back the same, and every record is accounted for', async () => {
     await fc.assert(
       fc.asyncProperty(calls, async (written) => {
-        const history = await read(text(records(written)));
+        const history = await readText(text(records(written)));
         expect(callsOf(history)).toEqual(inOrder(written));
         expect(history.reading).toMatchObject({ used: records(written).length, ignored: [] });
       }),
@@ -63,7 +63,7 @@ describe.each(Object.entries(DIALECTS))('%s', (_name, { records, text, isNamed }
             const all = [...fields, ...draw(fc.subarray<Fields[number]>, [...EXTRAS])];
             return draw(fc.shuffledSubarray<Fields[number]>, all, { minLength: all.length });
           });
-          expect(callsOf(await read(text(varied)))).toEqual(inOrder(written));
+          expect(callsOf(await readText(text(varied)))).toEqual(inOrder(written));
         }),
         RUNS,
       );
@@ -75,7 +75,7 @@ describe.each(Object.entries(DIALECTS))('%s', (_name, { records, text, isNamed }
     const write = { client: 9, f: 'write', key: 'a', value: 0, result: null, outcome: 'ok' } as const;
     const padding = Array.from({ length: PADDING }, (_, at) => ({ ...write, start: 2 * at, end: 2 * at + 1 }));
     const later = written.map((call) => ({ ...call, start: call.start + 2 * PADDING, end: call.end + 2 * PADDING }));
-    const history = await read(text(records([...padding, ...later])));
+    const history = await readText(text(records([...padding, ...later])));
     expect(callsOf({ ...history, operations: history.operations.slice(PADDING) })).toEqual(inOrder(written));
   });
 });
@@ -91,7 +91,7 @@ test('a row that gains or loses a cell is refused or noted with its line', async
         .map((row) => row.split('\t'));
       const at = 1 + (some % written.length);
       rows[at]?.splice(column, added.length === 0 ? 1 : 0, ...added);
-      const said = await read(rows.map((cells) => cells.join('\t')).join('\n')).then(
+      const said = await readText(rows.map((cells) => cells.join('\t')).join('\n')).then(
         ({ notes }) => notes.join('\n'),
         (error) => (error instanceof HistoryError ? error.message : ''),
       );
@@ -124,13 +124,13 @@ describe.each([0, 3000])('after %i further operations', (count) => {
       /version/,
     ],
   ])('%s is refused with its line', async (_what, first, more, odd, cure) => {
-    const refused = read(first + more.repeat(count) + odd);
+    const refused = readText(first + more.repeat(count) + odd);
     await expect(refused).rejects.toMatchObject({ line: 2 * count + 3, message: expect.stringMatching(cure) });
   });
 
   test('a failed read may lack its key, before or after the first tuple', async () => {
     const bare = pair(1, 'read', 'nil', 'nil', 'fail');
-    const { operations } = await read(bare + pair(0, 'write', '[7 1]').repeat(count) + TUPLE_READ + bare);
+    const { operations } = await readText(bare + pair(0, 'write', '[7 1]').repeat(count) + TUPLE_READ + bare);
     expect(operations.slice(-2)).toMatchObject([
       { key: '7', result: 1 },
       { key: null, outcome: 'fail' },
@@ -141,7 +141,7 @@ describe.each([0, 3000])('after %i further operations', (count) => {
     const rows = [...Array<string>(count + 2).fill('a'), 'b'].map(
       (shelf, at) => `write,${shelf},1,${2 * at},${2 * at + 1}`,
     );
-    await expect(read(`op,shelf,value,start,end\n${rows.join('\n')}`)).rejects.toThrow('--columns key=shelf');
+    await expect(readText(`op,shelf,value,start,end\n${rows.join('\n')}`)).rejects.toThrow('--columns key=shelf');
   });
 });
 
@@ -170,12 +170,12 @@ test('the packed steps of a large file of transactions are the steps in the file
     },
   );
   const text = `${lines.join('\n')}\n${pair(9, 'txn', '[[:w 1 -2] [:r 2 nil] [:r 3 nil]]', '[[:w 1 -2] [:r 2 5] [:r 3 nil]]')}`;
-  const plain = await read(text);
-  const packed = await read(text, { onlyVerdict: true });
+  const plain = await readText(text);
+  const packed = await readText(text, { onlyVerdict: true });
   expect(Object.getOwnPropertyDescriptor(packed.operations.at(-1), 'value')).toHaveProperty('get');
   expect(packed.operations.map((operation) => ({ ...operation }))).toEqual(plain.operations);
   const extraStep = pair(9, 'txn', '[[:append 1 2]]', '[[:append 1 2] [:append 1 3]]');
-  await expect(read(text + extraStep, { onlyVerdict: true })).rejects.toThrow('expected the same steps again');
+  await expect(readText(text + extraStep, { onlyVerdict: true })).rejects.toThrow('expected the same steps again');
 });
 
 test.each([
@@ -185,8 +185,8 @@ test.each([
   ['a key that is no integer', '[[:r 1.5 nil]]', '[[:r 1.5 [1]]]'],
 ])('packing keeps a step with %s', async (_what, asked, answered) => {
   const text = pair(0, 'txn', '[[:r 1 nil]]', '[[:r 1 [1 2]]]').repeat(2100) + pair(1, 'txn', asked, answered);
-  const plain = await read(text);
-  const packed = await read(text, { onlyVerdict: true });
+  const plain = await readText(text);
+  const packed = await readText(text, { onlyVerdict: true });
   expect(Object.getOwnPropertyDescriptor(packed.operations.at(-2), 'value')).toHaveProperty('get');
   expect({ ...packed.operations.at(-1) }).toEqual(plain.operations.at(-1));
 });
@@ -196,7 +196,7 @@ describe('a promise about sessions', () => {
   const checked = async (header: string, rows = ROWS, columns?: string) =>
     checkHistory(
       'h.csv',
-      await read([`${header},op,value,result,start,end`, ...rows].join('\n'), columns ? { columns } : {}),
+      await readText([`${header},op,value,result,start,end`, ...rows].join('\n'), columns ? { columns } : {}),
       { expect: ['monotonic-reads'] },
     );
 
@@ -219,7 +219,7 @@ test('reads that list all writes are judged as a set', async () => {
     (
       await checkHistory(
         'h',
-        await read(pair(0, 'write', '1') + pair(0, 'write', '2') + pair(1, 'read', 'nil', found)),
+        await readText(pair(0, 'write', '1') + pair(0, 'write', '2') + pair(1, 'read', 'nil', found)),
         {},
       )
     ).outcome;
@@ -231,7 +231,7 @@ test('every list of a wrapper is read or counted, and so is every wrapper', asyn
   const call = (start: number) => ({ op: 'write', value: start, start, end: start + 1 });
   const wrapper = (start: number) =>
     JSON.stringify({ ops: [call(start)], nodes: [{ name: 'n1' }], final: [call(start + 2)] });
-  const { operations, notes } = await read(`${wrapper(0)}\n${wrapper(4)}`);
+  const { operations, notes } = await readText(`${wrapper(0)}\n${wrapper(4)}`);
   expect(operations.map(({ value }) => value)).toEqual([0, 2, 4, 6]);
   expect(notes).toContain('objects outside the lists of operations were ignored: 2, the first on line 1');
 });
@@ -239,7 +239,7 @@ test('every list of a wrapper is read or counted, and so is every wrapper', asyn
 test('a cell may hold JSON or EDN', async () => {
   const cells = ['{"a":1, "b":[null]}', '[null,2]', '{:a [nil]}'];
   const rows = cells.map((cell, at) => `put,k,"${cell.replaceAll('"', '""')}",${at},${at}`);
-  const { operations } = await read(`op,key,value,start,end\n${rows.join('\n')}`);
+  const { operations } = await readText(`op,key,value,start,end\n${rows.join('\n')}`);
   expect(operations.map(({ value }) => value)).toEqual([{ a: 1, b: [null] }, [null, 2], { ':a': [null] }]);
 });
 
@@ -252,10 +252,10 @@ test('unknown fields among the arguments and in the response change nothing', as
     start: 1,
     end: 2,
   };
-  expect((await read(JSON.stringify(call))).operations).toMatchObject([{ key: 'a', value: null, result: 1 }]);
+  expect((await readText(JSON.stringify(call))).operations).toMatchObject([{ key: 'a', value: null, result: 1 }]);
 });
 
 test('a result that an error sets aside is noted', async () => {
-  const { notes } = await read(JSON.stringify({ op: 'read', result: 99, error: {}, start: 1, end: 2 }));
+  const { notes } = await readText(JSON.stringify({ op: 'read', result: 99, error: {}, start: 1, end: 2 }));
   expect(notes).toContainEqual(expect.stringMatching(/both a result and an error.* line 1$/));
 });

@@ -13,7 +13,7 @@ import type { Json, Operation } from '../../../history/operation.ts';
 import { seriesLength } from '../../series-length.ts';
 import { anyJson } from '../sample.ts';
 import { scratchDirectory } from '../scratch.ts';
-import { operation, read } from './text.ts';
+import { operation, readText } from './text.ts';
 
 /** A write and then a read of another client, as events one after the other. */
 const writeThenRead = (written: string, found: string): string =>
@@ -24,7 +24,7 @@ const writeThenRead = (written: string, found: string): string =>
     `{:type :ok, :f :read, :value ${found}, :process 1, :time 40}`,
   ].join('\n');
 const outcome = async (text: string, options?: ReadHistoryOptions) =>
-  (await judge((await read(text, options)).operations)).outcome;
+  (await judge((await readText(text, options)).operations)).outcome;
 
 /** Each client starts an operation at the instant its previous one ends, so intervals touch everywhere. */
 const touching: fc.Arbitrary<Operation[]> = fc
@@ -47,10 +47,10 @@ test('operations that touch survive a round trip, and EDN lists them in time ord
   await fc.assert(
     fc.asyncProperty(touching, async (operations) => {
       const text = [...writeJepsenEdn(operations)].join('');
-      expect((await read(text, { format: 'jepsen-edn' })).operations).toEqual(operations);
+      expect((await readText(text, { format: 'jepsen-edn' })).operations).toEqual(operations);
       // Read it as Knossos does, using only line order and process numbers.
       const lines = text.replace(/, :ordeal\/[a-z]+ [^,}]+/g, '').replace(/, :time \d+/g, '');
-      const byOrder = (await read(lines, { format: 'jepsen-edn' })).operations;
+      const byOrder = (await readText(lines, { format: 'jepsen-edn' })).operations;
       const sameMoment = (a: Operation, b: Operation): boolean => a.process === b.process;
       const precedes = (a: Operation, b: Operation): boolean => (a.completedAt ?? 0) < b.invokedAt;
       const original = [...operations];
@@ -103,7 +103,7 @@ test('EDN preserves the fields of an open operation, and NDJSON round-trips larg
     value: { '1': 2 ** 60, ':a': 1 },
   });
   for (const write of [writeNdjson, writeJepsenEdn])
-    expect((await read([...write([open, failed])].join(''))).operations).toEqual([open, failed]);
+    expect((await readText([...write([open, failed])].join(''))).operations).toEqual([open, failed]);
 });
 
 test('any JSON value survives a round trip through EDN, even if it resembles other syntax', async () => {
@@ -130,7 +130,7 @@ test('any JSON value survives a round trip through EDN, even if it resembles oth
   await fc.assert(
     fc.asyncProperty(fc.oneof(odd, exact), async (value) => {
       const written = [operation({ f: 'put', value, error: typeof value === 'string' ? value : null })];
-      expect((await read([...writeJepsenEdn(written)].join(''))).operations).toEqual(written);
+      expect((await readText([...writeJepsenEdn(written)].join(''))).operations).toEqual(written);
     }),
     { numRuns: seriesLength({ suite: 100, nightly: 500 }) },
   );
@@ -164,7 +164,7 @@ test.each([
   ['1e-400', '0'],
 ])('%s and %s stay distinct in JSON, although they round to the same double', async (one, other) => {
   const value = async (literal: string) =>
-    (await read(`{"process":0,"f":"write","value":[${literal}],"invokedAt":0}\n`)).operations[0]?.value;
+    (await readText(`{"process":0,"f":"write","value":[${literal}],"invokedAt":0}\n`)).operations[0]?.value;
   expect(await value(one)).not.toEqual(await value(other));
 });
 
@@ -186,7 +186,7 @@ test.each([
   ['comments and discards', `; {\n#_{:x 1} [ #_ 1 ;c\n${LINES.join('\n')}]`, 'jepsen-edn'],
   ['a tagged vector', `#jepsen.history/history [${LINES.join('\n')}]`, 'jepsen-edn'],
 ])('%s is recognised', async (_what, text, format) => {
-  const found = await read(text);
+  const found = await readText(text);
   expect(found.format).toBe(format);
   expect(found.operations.length).toBeGreaterThan(0);
 });
@@ -213,14 +213,14 @@ test.each(['(1 2)', '[1 2]', '{:t 1, :u 2}', '#{1}', 'nil', 'true', '\\a', '"a"'
   'tuples whose key is %s are recognised',
   async (key) => {
     const text = writeThenRead(`[${key} 1]`, `[${key} 1]`).replace(':read, :value nil', `:read, :value [${key} nil]`);
-    const { operations, notes } = await read(text);
+    const { operations, notes } = await readText(text);
     expect(operations.map(({ value, result }) => [value, result])).toEqual([
       [1, null],
       [null, 1],
     ]);
     expect(new Set(operations.map((o) => o.key)).size).toBe(1);
     expect(notes.join()).toContain('tuples');
-    expect((await read(text, { tuples: false })).operations[0]?.key).toBeNull();
+    expect((await readText(text, { tuples: false })).operations[0]?.key).toBeNull();
   },
 );
 
@@ -235,16 +235,16 @@ test.each([
   ["[#'user/f 1 2]", ["#'user/f", 1, 2]],
   ['\\backspace', '\\backspace'],
 ])("Clojure's printed forms are accepted: %s", async (text, value) => {
-  const { operations } = await read(`{:type :invoke, :process 0, :f :write, :value ${text}}`);
+  const { operations } = await readText(`{:type :invoke, :process 0, :f :write, :value ${text}}`);
   expect(operations[0]?.value).toEqual(value);
   const again = [...writeJepsenEdn([operation({ f: 'write', value })])].join('');
-  expect((await read(again)).operations[0]?.value).toEqual(value);
+  expect((await readText(again)).operations[0]?.value).toEqual(value);
 });
 
 test.each(['0x', '0xg', '#jepsen.independent.Tuple [0 3x]', '[09]', '"\\q"'])(
   'a value that is neither EDN nor Clojure output is rejected: %s',
   async (text) => {
-    await expect(read(`{:type :invoke, :process 0, :f :write, :value ${text}}`)).rejects.toThrow(/^line 1: /);
+    await expect(readText(`{:type :invoke, :process 0, :f :write, :value ${text}}`)).rejects.toThrow(/^line 1: /);
   },
 );
 
@@ -253,26 +253,26 @@ test.each(['0x', '[1 09 2]', '"\\q"', "'x", '\\nochar', '{:a 1, :a 2}', '#foo.Ba
   async (text) => {
     const events = (field: string): string =>
       `{:debug ${text}, :type :invoke, :process 0, :f :write, :value 1}\n{:type :ok, :process 0, :f :write, :value 1, ${field} ${text}}`;
-    expect((await read(events(':debug'))).operations).toHaveLength(1);
-    await expect(read(events(':error'))).rejects.toThrow(/^line 2: /);
+    expect((await readText(events(':debug'))).operations).toHaveLength(1);
+    await expect(readText(events(':error'))).rejects.toThrow(/^line 2: /);
   },
 );
 
 test("tuples are detected from a compare-and-set's [key pair] alone; two-step lists are not tuples", async () => {
   const event = (f: string, value: string): string =>
     `{:type :invoke :f :${f} :value ${value} :process 0 :time 1}\n{:type :ok :f :${f} :value ${value} :process 0 :time 2}`;
-  expect((await read(event('cas', '[0 [nil 5]]'))).operations[0]).toMatchObject({ key: '0', value: [null, 5] });
-  const ambiguous = await read(event('cas', '[[1 2] [3 4]]'));
+  expect((await readText(event('cas', '[0 [nil 5]]'))).operations[0]).toMatchObject({ key: '0', value: [null, 5] });
+  const ambiguous = await readText(event('cas', '[[1 2] [3 4]]'));
   expect(ambiguous.operations[0]?.key).toBeNull();
   expect(ambiguous.notes.join()).toContain('--tuples');
-  expect((await read(event('txn', '[[:r 1 nil] [:w 2 3]]'))).operations[0]?.key).toBeNull();
-  expect((await read(event('txn', '[7 [[:r 1 nil] [:w 2 3]]]'))).operations[0]?.key).toBe('7');
+  expect((await readText(event('txn', '[[:r 1 nil] [:w 2 3]]'))).operations[0]?.key).toBeNull();
+  expect((await readText(event('txn', '[7 [[:r 1 nil] [:w 2 3]]]'))).operations[0]?.key).toBe('7');
 });
 
 test('clients may have names; processes that only log are skipped, with a note', async () => {
   const nemesis =
     '{:type :info, :f :start, :process :nemesis, :time 11}\n{:type :info, :f :cut, :process :chaos, :time 11}\n';
-  const { operations, notes } = await read(
+  const { operations, notes } = await readText(
     nemesis + writeThenRead('1', '2').replaceAll(':process 1', ':process :worker-1'),
   );
   expect(operations.map(({ process }) => process)).toEqual([0, 1]);
@@ -285,7 +285,7 @@ test('clients may have names; processes that only log are skipped, with a note',
 
 test('epoch times are made relative to the first event without losing precision', async () => {
   const text = writeThenRead('1', '1').replace(/:time (\d+)/g, ':time 17000000000000000$1');
-  expect((await read(text)).operations.map((o) => [o.invokedAt, o.completedAt])).toEqual([
+  expect((await readText(text)).operations.map((o) => [o.invokedAt, o.completedAt])).toEqual([
     [0, 10],
     [20, 30],
   ]);
@@ -294,7 +294,7 @@ test('epoch times are made relative to the first event without losing precision'
 test('history.txt may have CRLF and lines without a value', async () => {
   const text =
     '0\t:invoke\t:write\t1\r\n:nemesis\t:info\t:start\r\n0\t:ok\t:write\t1\r\n1\t:invoke\t:read\r\n1\t:ok\t:read\t2\r\n';
-  expect((await read(text)).operations.map(({ f, result }) => [f, result])).toEqual([
+  expect((await readText(text)).operations.map(({ f, result }) => [f, result])).toEqual([
     ['write', null],
     ['read', 2],
   ]);

@@ -2,15 +2,15 @@
 
 import { expect, test } from 'vitest';
 import { createWrittenValueSet } from '../../../history/formats/builder/replies/written-values.ts';
-import { outcomeOf } from '../../../history/formats/dialect/words.ts';
+import { parseOutcome } from '../../../history/formats/dialect/vocabulary.ts';
 import type { Operation } from '../../../history/operation.ts';
-import { operation, read } from './text.ts';
+import { operation, readText } from './text.ts';
 
 const put = (fields = {}) => ({ op: 'put', value: 1, ...fields });
 const get = (fields = {}) => ({ op: 'get', ...fields });
 const cas = (fields = {}) => ({ op: 'cas', expected: 1, value: 2, ...fields });
 const readRows = (rows: readonly object[]) =>
-  read(
+  readText(
     rows.map((row, at) => JSON.stringify({ client: at, key: 'k', start: 2 * at, end: 2 * at + 1, ...row })).join('\n'),
   );
 
@@ -111,7 +111,7 @@ test.each([
 
 test('only client errors of HTTP are definite, and not those that mean a timeout', () => {
   for (const [outcome, codes] of Object.entries({ ok: [200, 299], fail: [400, 498], info: [300, 399, 408, 499, 500] }))
-    expect(codes.filter((code) => outcomeOf(code) !== outcome)).toEqual([]);
+    expect(codes.filter((code) => parseOutcome(code) !== outcome)).toEqual([]);
 });
 
 test('a swap writes its new value, however many values are looked up', () => {

@@ -8,7 +8,7 @@ import type { Json, Operation } from '../../../history/operation.ts';
 import { reasonSchema } from '../../../history/reasons/schema.ts';
 import { seriesLength } from '../../series-length.ts';
 import { table } from './dialects.ts';
-import { read } from './text.ts';
+import { readText } from './text.ts';
 
 const RUNS = { numRuns: seriesLength({ suite: 40, nightly: 250 }), seed: 1 };
 const STEPS = [
@@ -111,7 +111,7 @@ function stepOf({ f, value, result, outcome }: Operation): string {
 test.each(Object.entries(ANSWERS))('a run with %s reads back the same in every style', async (_habit, answer) => {
   await fc.assert(
     fc.asyncProperty(runs, styles, async (steps, style) => {
-      expect((await read(written(steps, answer, style))).operations.map(stepOf)).toEqual(steps);
+      expect((await readText(written(steps, answer, style))).operations.map(stepOf)).toEqual(steps);
     }),
     RUNS,
   );
@@ -120,7 +120,7 @@ test.each(Object.entries(ANSWERS))('a run with %s reads back the same in every s
 const inTurn = (...rows: Row[]): string =>
   jsonLines(rows.map((row, at) => ({ client: at, key: 'k', start: 10 * at + 1, end: 10 * at + 5, ...row })));
 const outcomeOf = async (text: string, columns?: string) =>
-  (await checkHistory('h', await read(text, columns ? { columns } : {}), {})).outcome;
+  (await checkHistory('h', await readText(text, columns ? { columns } : {}), {})).outcome;
 
 test('stored values that look like statuses or replies stay values', async () => {
   const value = fc.constantFrom<Json>('ok', 'unknown', 'timeout', 'not found', 'red', '', 0, 200, {
@@ -138,7 +138,7 @@ test('stored values that look like statuses or replies stay values', async () =>
           { op: 'put', value: one, [name]: ack === 'echo' ? one : ack },
           { op: 'get', [name]: one },
         ]);
-        const { operations } = await read(inTurn(...rows));
+        const { operations } = await readText(inTurn(...rows));
         expect(operations.filter(({ outcome }) => outcome !== 'ok')).toEqual([]);
         expect(operations.filter(({ f }) => f === 'get').map(({ result }) => result)).toEqual(values);
       },
@@ -172,7 +172,7 @@ test('a mark inside any object can be named by its path', async () => {
     { op: 'put', value: 2, meta: { rpc: { late: true } } },
     { op: 'get', output: { text: 2, error: '' } },
   );
-  const { operations, reading } = await read(text, { columns: 'failed=meta.rpc.late,result=output.text' });
+  const { operations, reading } = await readText(text, { columns: 'failed=meta.rpc.late,result=output.text' });
   expect(operations).toMatchObject([{ outcome: 'ok' }, { outcome: 'info' }, { result: 2 }]);
   expect(reading?.ignoredFields).toContain('output.gave_up');
 });
@@ -204,7 +204,7 @@ describe('numbers in answers', () => {
 
   test('a repeated total is blamed on the increment that repeats it', async () => {
     const rows = [...[1, 2, 2].map((result) => ({ f: 'inc', result })), { f: 'read', result: 3 }];
-    const { verdict } = await checkHistory('h', await read(own(rows)), {});
+    const { verdict } = await checkHistory('h', await readText(own(rows)), {});
     expect(verdict?.anomalies[0]?.shape).toBe('lost-increment');
     expect(reasonSchema.parse(verdict?.codedReasons?.at(-1)).code).toBe('totals-assumed');
   });
@@ -240,7 +240,7 @@ describe('numbers in answers', () => {
         fc.nat(3),
         async (list, kind) => {
           const counted = list.map((value, at) => ({ f: 'inc', value, result: [1, value, 100 + at, 2 + at][kind] }));
-          const history = await read(own([...counted, { f: 'read', result: sums(list).at(-1) }]));
+          const history = await readText(own([...counted, { f: 'read', result: sums(list).at(-1) }]));
           const { verdict } = await checkHistory('h', history, {});
           expect(verdict).toMatchObject({ outcome: 'pass', reasons: [expect.stringContaining('add-and-get')] });
         },
@@ -252,7 +252,7 @@ describe('numbers in answers', () => {
 
 describe('times', () => {
   const spansIn = async (text: string, columns?: string) =>
-    (await read(text, columns ? { columns } : {})).operations.map((one) => [one.invokedAt, one.completedAt]);
+    (await readText(text, columns ? { columns } : {})).operations.map((one) => [one.invokedAt, one.completedAt]);
   const event = (process: number, type: string, time: number, key = 'a') => ({
     process,
     type,
@@ -287,12 +287,14 @@ describe('times', () => {
   test('times that contradict the order of the file are refused', async () => {
     const pair = (process: number, time: number) => [event(process, 'invoke', time), event(process, 'ok', time + 1)];
     const text = jsonLines([event(0, 'invoke', 1), ...pair(1, 50), ...pair(2, 10), event(0, 'ok', 60)]);
-    await expect(read(text)).rejects.toThrow(/line 4.*--columns time=none/);
+    await expect(readText(text)).rejects.toThrow(/line 4.*--columns time=none/);
     expect(await spansIn(text, 'time=none')).toHaveLength(3);
   });
 
   test('a completion with another key is refused', async () => {
-    await expect(read(jsonLines([event(0, 'invoke', 1), event(0, 'ok', 2, 'b')]))).rejects.toThrow(/line 2.*line 1/);
+    await expect(readText(jsonLines([event(0, 'invoke', 1), event(0, 'ok', 2, 'b')]))).rejects.toThrow(
+      /line 2.*line 1/,
+    );
   });
 
   test('a unit counts wherever it is given', async () => {
@@ -318,7 +320,7 @@ describe('times', () => {
 
   test.each(['2026-03-04T10:00:00Z', '1772618400.25', '1.5s'])('beside %s, a duration needs a unit', async (start) => {
     const text = `op,start,latency\nread,${start},40`;
-    await expect(read(text)).rejects.toThrow('--columns duration=latency:ms');
+    await expect(readText(text)).rejects.toThrow('--columns duration=latency:ms');
     const [[from, to] = []] = await spansIn(text, 'duration=latency:ms');
     expect(Number(to) - Number(from)).toBe(40e6);
   });

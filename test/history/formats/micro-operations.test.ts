@@ -5,7 +5,7 @@ import { judge } from '../../../checker/judge.ts';
 import { TAKEN_AS_TXN_NOTE } from '../../../history/formats/builder/events.ts';
 import { TUPLES_NOTE } from '../../../history/formats/dialect/dialect.ts';
 import { ednHistory } from '../edn-history.ts';
-import { read } from './text.ts';
+import { readText } from './text.ts';
 
 const TRANSACTIONS_NOTE = expect.stringContaining(TAKEN_AS_TXN_NOTE);
 
@@ -18,7 +18,7 @@ const LONG_FORK = [
 ].join('\n');
 
 test('reads and writes of micro-operations are judged as transactions', async () => {
-  const { operations, notes } = await read(LONG_FORK);
+  const { operations, notes } = await readText(LONG_FORK);
   expect(operations.map(({ f, value, result }) => [f, value, result])).toEqual([
     ['txn', [[':w', 3, 1]], null],
     [
@@ -35,7 +35,7 @@ test('reads and writes of micro-operations are judged as transactions', async ()
   ]);
   expect(notes).toContainEqual(TRANSACTIONS_NOTE);
   expect(await judge(operations)).toMatchObject({ outcome: 'pass', model: 'rw-register' });
-  const stale = await read(LONG_FORK.replace('[:r 3 1]', '[:r 3 nil]'));
+  const stale = await readText(LONG_FORK.replace('[:r 3 1]', '[:r 3 nil]'));
   expect(await judge(stale.operations)).toMatchObject({ outcome: 'violation', model: 'rw-register' });
 });
 
@@ -48,13 +48,13 @@ test.each([
   ['one that read and wrote', ednHistory(['write', '[[:r 0 nil] [:w 0 3]]', '[[:r 0 5] [:w 0 3]]']), TRANSACTIONS_NOTE],
   ['appending', ednHistory(['add', '[[:append 0 3]]', '[[:append 0 3]]']), TRANSACTIONS_NOTE],
 ])('transactions: %s', async (_what, text, note) => {
-  const { operations, notes } = await read(text);
+  const { operations, notes } = await readText(text);
   expect(operations.map(({ f, key }) => [f, key])).toEqual([['txn', null]]);
   expect(notes.filter((told) => !told.startsWith('the file has no times'))).toEqual([note]);
 });
 
 test('micro-operations inside keyed tuples are transactions too', async () => {
-  const { operations, notes } = await read(
+  const { operations, notes } = await readText(
     ednHistory(
       ['write', '[1 [[:w 0 3] [:w 1 3]]]', '[1 [[:w 0 3] [:w 1 3]]]'],
       ['read', '[2 [[:r 0 nil]]]', '[2 [[:r 0 7]]]'],
@@ -79,14 +79,14 @@ test.each([
   ['lists of something else', ednHistory(['write', '[[:x 0 3]]', '[[:x 0 3]]'])],
   ['empty lists', ednHistory(['write', '[]', '[]'], ['read', '[]', '[]'])],
 ])('operations keep their names if %s', async (_what, text) => {
-  const { operations, notes } = await read(text);
+  const { operations, notes } = await readText(text);
   expect(operations[0]?.f).toBe('write');
   expect(notes).not.toContainEqual(TRANSACTIONS_NOTE);
 });
 
 test('the value of a failed completion is ignored', async () => {
   const failed = LONG_FORK.replace(':ok, :f :write, :value [[:w 3 1]]', ':info, :f :write, :value :timeout');
-  const { operations } = await read(failed);
+  const { operations } = await readText(failed);
   expect(operations.map(({ f }) => f)).toEqual(['txn', 'txn']);
 });
 
@@ -102,7 +102,7 @@ test.each([
   ['another value written, behind a key', 'txn', '[7 [[:w 3 1]]]', '[7 [[:w 3 2]]]'],
   ['another value written, behind a key, by another name', 'read', '[7 [[:w 3 1]]]', '[7 [[:w 3 2]]]'],
 ])('an ok transaction with %s is rejected with its line number', async (_what, f, asked, answered) => {
-  await expect(read(ednHistory([f, asked, answered]))).rejects.toThrow(
+  await expect(readText(ednHistory([f, asked, answered]))).rejects.toThrow(
     /^line 2: :ok of :\w+ .* expected the same steps again, with the values read filled in$/,
   );
 });
@@ -113,5 +113,5 @@ test.each([
   ['nothing of what it wrote', '[[:w 3 1]]', '[[:w 3 nil]]'],
   ['answers alone', '[[:put "x" 1] [:get "x"]]', '[nil 1]'],
 ])('a transaction may return %s', async (_what, asked, answered) => {
-  expect((await read(ednHistory(['txn', asked, answered]))).operations).toHaveLength(1);
+  expect((await readText(ednHistory(['txn', asked, answered]))).operations).toHaveLength(1);
 });

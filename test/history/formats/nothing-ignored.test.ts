@@ -7,7 +7,7 @@ import { checkProcessesAreSequential } from '../../../history/formats/builder/se
 import { writeJepsenEdn } from '../../../history/formats/writers/jepsen-edn.ts';
 import { writeNdjson } from '../../../history/formats/writers/ndjson.ts';
 import type { Json, Operation } from '../../../history/operation.ts';
-import { operation, read } from './text.ts';
+import { operation, readText } from './text.ts';
 
 const WRITE = '{"process":0,"f":"write","value":1,"outcome":"ok","invokedAt":0,"completedAt":1}\n';
 
@@ -43,7 +43,7 @@ test.each([
     /^line 2: a "read" that is ok has the "value" 5 and no "result"; expected the returned value as "result"$/,
   ],
 ])('NDJSON rejects %s with its line number', async (_what, line, message) => {
-  await expect(read(WRITE + line)).rejects.toThrow(message);
+  await expect(readText(WRITE + line)).rejects.toThrow(message);
 });
 
 test.each([
@@ -51,13 +51,15 @@ test.each([
   ['{"process":1,"f":"write","value":[{"a":1},{"a":1,"b:":"\\":","\\u0061":2}],"invokedAt":2}', 'a'],
   ['{"process":1,"f" :"write","value":{"":{"f":1},"f":2, "" : 3},"invokedAt":2}', ''],
 ])('NDJSON rejects a duplicate field name: %s', async (line, name) => {
-  await expect(read(WRITE + line)).rejects.toThrow(`line 2: "${name}" appears twice in an object; expected it once`);
+  await expect(readText(WRITE + line)).rejects.toThrow(
+    `line 2: "${name}" appears twice in an object; expected it once`,
+  );
 });
 
 test('a field name may recur in other objects and inside strings', async () => {
   const line =
     '{"process":1,"f":"write","value":{"f":{"f":1},"a":[{"f":"\\"f\\":","f ":1}]},"invokedAt":2,"error":"n1:8080 \\"f\\":1"}';
-  expect((await read(WRITE + line)).operations[1]?.value).toEqual({ f: { f: 1 }, a: [{ f: '"f":', 'f ': 1 }] });
+  expect((await readText(WRITE + line)).operations[1]?.value).toEqual({ f: { f: 1 }, a: [{ f: '"f":', 'f ': 1 }] });
 });
 
 test.each([
@@ -66,7 +68,7 @@ test.each([
   ['{:type :ok, :process 0, :f :write, :value {:a 1, :b 2, :a 3}}', '":a" appears twice in an object'],
   ['{:type :ok, :process 0, :f :write, :value {1 1, 1.0 2}}', '"1" appears twice in an object'],
 ])('EDN refuses a key that appears twice, as Clojure does: %s', async (event, message) => {
-  await expect(read(`{:type :invoke, :process 0, :f :write, :value 1}\n${event}`)).rejects.toThrow(
+  await expect(readText(`{:type :invoke, :process 0, :f :write, :value 1}\n${event}`)).rejects.toThrow(
     `line 2: ${message}`,
   );
 });
@@ -74,7 +76,7 @@ test.each([
 test('in NDJSON an open operation needs no outcome, and a missing result gets a note', async () => {
   const began = '{"process":1,"f":"write","value":2,"invokedAt":2}';
   const untold = '{"process":2,"f":"read","outcome":"ok","invokedAt":2,"completedAt":3}';
-  const { operations, notes } = await read(`${WRITE}${began}\n${untold}`);
+  const { operations, notes } = await readText(`${WRITE}${began}\n${untold}`);
   expect(operations.map(({ outcome, result }) => [outcome, result])).toEqual([
     ['ok', null],
     ['info', null],
@@ -89,21 +91,21 @@ test('NDJSON rejects overlapping operations of one process, in any line order', 
   const first = '{"process":0,"f":"write","value":1,"outcome":"ok","invokedAt":0,"completedAt":10}\n';
   const second = '{"process":0,"f":"write","value":2,"outcome":"ok","invokedAt":2,"completedAt":13}\n';
   const other = '{"process":1,"f":"write","value":3,"outcome":"ok","invokedAt":1,"completedAt":30}\n';
-  await expect(read(first + other + second)).rejects.toThrow(
+  await expect(readText(first + other + second)).rejects.toThrow(
     'line 3: process 0 invokes "write" at 2 while its "write" of line 1 is open until 10; expected one operation at a time per process',
   );
-  await expect(read(second + other + first)).rejects.toThrow('line 1: process 0 invokes "write" at 2 while');
-  expect((await read(first + other)).notes).toEqual([]);
+  await expect(readText(second + other + first)).rejects.toThrow('line 1: process 0 invokes "write" at 2 while');
+  expect((await readText(first + other)).notes).toEqual([]);
 });
 
 test('a process that continues after an unknown outcome gets a note, with or without an end time', async () => {
   const gaveUp = (end: string): string => `{"process":0,"f":"write","value":1,"outcome":"info","invokedAt":0${end}}\n`;
   const next = '{"process":0,"f":"write","value":2,"outcome":"ok","invokedAt":4,"completedAt":9}\n';
   for (const end of ['', ',"completedAt":null', ',"completedAt":4'])
-    expect((await read(gaveUp(end) + next)).notes).toEqual([
+    expect((await readText(gaveUp(end) + next)).notes).toEqual([
       'operations that a process invoked after an unknown outcome, which retires it: 1',
     ]);
-  await expect(read(gaveUp(',"completedAt":5') + next)).rejects.toThrow('line 2: process 0 invokes');
+  await expect(readText(gaveUp(',"completedAt":5') + next)).rejects.toThrow('line 2: process 0 invokes');
 });
 
 test('two operations of one process overlap exactly if they share more than an instant, in either order', () => {
@@ -160,18 +162,18 @@ test.each([
   ':client\t:okk\t:read\t7',
 ])('the malformed event %j is reported with its line number, in both a log and a history.txt', async (spoilt) => {
   const line = 4;
-  await expect(read([...READ_1, spoilt].join('\n'))).rejects.toThrow(`line ${line}: `);
+  await expect(readText([...READ_1, spoilt].join('\n'))).rejects.toThrow(`line ${line}: `);
   for (const prefix of PREFIXES) {
     const text = [...READ_1, spoilt].map((event) => `${prefix}${event}`).join('\n');
-    await expect(read(text)).rejects.toThrow(`line ${line}: `);
+    await expect(readText(text)).rejects.toThrow(`line ${line}: `);
   }
 });
 
 test('a jepsen.util event is recognised with spaces instead of tabs', async () => {
   const log = (last: string): string => [...READ_1, last].map((event) => `INFO  jepsen.util - ${event}\n`).join('');
-  await expect(read(log('1 :okk :read 7'))).rejects.toThrow('line 4: ');
-  await expect(read(log('1'))).rejects.toThrow('line 4: ');
-  expect((await read(log('1 :ok :read 7'))).operations[1]?.result).toBe(7);
+  await expect(readText(log('1 :okk :read 7'))).rejects.toThrow('line 4: ');
+  await expect(readText(log('1'))).rejects.toThrow('line 4: ');
+  expect((await readText(log('1 :ok :read 7'))).operations[1]?.result).toBe(7);
 });
 
 test('other log lines are skipped', async () => {
@@ -183,7 +185,9 @@ test('other log lines are skipped', async () => {
     'java.net.ConnectException: Connection refused 10.0.0.1:8080',
     '12\tfiles copied',
   ];
-  const { operations } = await read([...READ_1, ...other, '1\t:ok\t:read\t1'].map((line) => `INFO ${line}`).join('\n'));
+  const { operations } = await readText(
+    [...READ_1, ...other, '1\t:ok\t:read\t1'].map((line) => `INFO ${line}`).join('\n'),
+  );
   expect(operations.map(({ outcome, result }) => [outcome, result])).toEqual([
     ['ok', null],
     ['ok', 1],
@@ -211,7 +215,7 @@ test.each([
   ['cas', '[[1 2] [3 4]]', '[1 2 3]'],
 ])('an ok %s of %s completed with %s is rejected with its line number', async (f, asked, answered) => {
   for (const written of EVENT_FORMATS)
-    await expect(read(written(f, asked, answered))).rejects.toThrow(
+    await expect(readText(written(f, asked, answered))).rejects.toThrow(
       new RegExp(`^line 2: :ok of :${f} .* expected that value`),
     );
 });
@@ -228,11 +232,11 @@ test.each([
   ['txn', '[[:append 1 2] [:r 1 nil]]', '[[:append 1 2] [:r 1 [2]]]'],
 ])('an ok %s of %s may be completed with %s', async (f, asked, answered) => {
   for (const written of EVENT_FORMATS)
-    expect((await read(written(f, asked, answered))).notes.join()).not.toContain('completed');
+    expect((await readText(written(f, asked, answered))).notes.join()).not.toContain('completed');
 });
 
 const answered = (f: string, value: Json, result: Json, outcome: 'ok' | 'info' = 'ok') =>
-  read([...writeNdjson([operation({ f, value, result, outcome })])].join(''));
+  readText([...writeNdjson([operation({ f, value, result, outcome })])].join(''));
 
 test.each<[string, Json, Json]>([
   ['write', 1, 5],
@@ -274,7 +278,7 @@ test.each(['enqueue', 'put', 'add'])('NDJSON notes an ok %s that returned a diff
 test('NDJSON notes a mix of operations with and without keys, except for transactions', async () => {
   const keyed = operation({ key: 'x' });
   const bare = operation({ index: 1, process: 1 });
-  const notes = async (...operations: Operation[]) => (await read([...writeNdjson(operations)].join(''))).notes;
+  const notes = async (...operations: Operation[]) => (await readText([...writeNdjson(operations)].join(''))).notes;
   expect(await notes(keyed, bare)).toEqual([
     'operations with no key, unlike others, taken to act on one separate object: 1, the first on line 2',
   ]);
@@ -284,12 +288,12 @@ test('NDJSON notes a mix of operations with and without keys, except for transac
 
 test.each(['fail', 'info'])('a write that is %s may carry any value', async (type) => {
   for (const written of EVENT_FORMATS)
-    expect((await read(written('write', '1', '9', type))).operations).toHaveLength(1);
+    expect((await readText(written('write', '1', '9', type))).operations).toHaveLength(1);
 });
 
 test('a put that returned a different value gets a note', async () => {
   for (const written of EVENT_FORMATS)
-    expect((await read(written('put', '1', '9'))).notes).toContain(
+    expect((await readText(written('put', '1', '9'))).notes).toContain(
       'operations that were completed with a different value, taken with the invoked one: 1, the first on line 1',
     );
 });
@@ -297,14 +301,16 @@ test('a put that returned a different value gets a note', async () => {
 test('tuple values are compared without their keys, however late they are detected as tuples', async () => {
   const provesTuples = asEvents('read', '[7 nil]', '[7 nil]');
   const swapped = asEvents('cas', '[7 [1 2]]', '[7 2]');
-  expect((await read(swapped + provesTuples)).operations[0]).toMatchObject({ key: '7', value: [1, 2], result: 2 });
-  await expect(read(asEvents('cas', '[7 [1 2]]', '[7 3]') + provesTuples)).rejects.toThrow('line 2: :ok of :cas 3');
-  await expect(read(provesTuples + asEvents('write', '[7 1]', '[7 9]'))).rejects.toThrow('line 4: :ok of :write 9');
-  await expect(read(provesTuples + asEvents('write', '[7 1]', '[8 1]'))).rejects.toThrow('line 4: :ok of :write [8,1]');
+  expect((await readText(swapped + provesTuples)).operations[0]).toMatchObject({ key: '7', value: [1, 2], result: 2 });
+  await expect(readText(asEvents('cas', '[7 [1 2]]', '[7 3]') + provesTuples)).rejects.toThrow('line 2: :ok of :cas 3');
+  await expect(readText(provesTuples + asEvents('write', '[7 1]', '[7 9]'))).rejects.toThrow('line 4: :ok of :write 9');
+  await expect(readText(provesTuples + asEvents('write', '[7 1]', '[8 1]'))).rejects.toThrow(
+    'line 4: :ok of :write [8,1]',
+  );
   // Pairs of pairs are ambiguous; read as tuples, they agree.
   const ambiguous = asEvents('cas', '[[1 2] [3 4]]', '[[1 2] 4]');
-  await expect(read(ambiguous)).rejects.toThrow(/^line 2: .* unless values are \[key value\] tuples: --tuples$/);
-  expect((await read(ambiguous, { tuples: true })).operations[0]).toMatchObject({
+  await expect(readText(ambiguous)).rejects.toThrow(/^line 2: .* unless values are \[key value\] tuples: --tuples$/);
+  expect((await readText(ambiguous, { tuples: true })).operations[0]).toMatchObject({
     key: '[1,2]',
     value: [3, 4],
     result: 4,
@@ -317,9 +323,9 @@ test('our own EDN follows the same rules: completions match invocations, and a p
     operation({ index: 1, process: 1, f: 'cas', value: [1, 2], result: 7, key: 'x' }),
   ];
   const text = [...writeJepsenEdn(written)].join('');
-  expect((await read(text)).operations).toEqual(written);
+  expect((await readText(text)).operations).toEqual(written);
   await expect(
-    read(
+    readText(
       text.replace(
         ':type :ok, :process 0, :f :write, :value ["x" 1]',
         ':type :ok, :process 0, :f :write, :value ["x" 2]',
@@ -328,14 +334,14 @@ test('our own EDN follows the same rules: completions match invocations, and a p
   ).rejects.toThrow(
     'line 3: :ok of :write 2, whose invocation of process 0 has the value 1; expected that value again',
   );
-  await expect(read(text.replace(':ordeal/key "x"}', ':ordeal/key "x", :ordeal/process 1}'))).rejects.toThrow(
+  await expect(readText(text.replace(':ordeal/key "x"}', ':ordeal/key "x", :ordeal/process 1}'))).rejects.toThrow(
     'process 1 invokes "cas" at 0 while its "write" of line 1 is open until 5; expected one operation at a time',
   );
 });
 
 test('an ok read without a value in EDN gets a note', async () => {
   const text = '{:type :invoke, :f :read, :process 0}\n{:type :ok, :f :read, :process 0}';
-  expect((await read(text)).notes).toContain(
+  expect((await readText(text)).notes).toContain(
     'operations with no :value that says what was found, taken as nil: 1, the first on line 2',
   );
 });
@@ -343,7 +349,7 @@ test('an ok read without a value in EDN gets a note', async () => {
 test.each(['-0', '-0N', '-0M', '-0.00M', '0e-400M'])(
   '%s is 0, as only a double has a signed zero in Clojure',
   async (zero) => {
-    const { operations } = await read(`{:type :invoke, :process 0, :f :write, :value ${zero}}`);
+    const { operations } = await readText(`{:type :invoke, :process 0, :f :write, :value ${zero}}`);
     expect(operations[0]?.value).toBe(0);
   },
 );
@@ -355,7 +361,7 @@ test('every double survives a round trip through both export formats', async () 
     fc.asyncProperty(doubles, async (value) => {
       const written = [operation({ f: 'write', value })];
       for (const write of [writeNdjson, writeJepsenEdn])
-        expect((await read([...write(written)].join(''))).operations).toStrictEqual(written);
+        expect((await readText([...write(written)].join(''))).operations).toStrictEqual(written);
     }),
     { numRuns: 300 },
   );
@@ -369,7 +375,7 @@ test('-0 keeps its sign in both exports, and is equal to 0', async () => {
   ];
   expect((await judge(written)).outcome).toBe('pass');
   for (const write of [writeNdjson, writeJepsenEdn]) {
-    const { operations } = await read([...write(written)].join(''));
+    const { operations } = await readText([...write(written)].join(''));
     expect(operations).toStrictEqual(written);
     expect(operations[0]?.value).toBe(-0);
   }

@@ -9,10 +9,10 @@ import { HistoryError } from '../../../history/formats/format.ts';
 import { FORMATS } from '../../../history/formats/registry.ts';
 import { seriesLength } from '../../series-length.ts';
 import { scratchDirectory } from '../scratch.ts';
-import { read } from './text.ts';
+import { readText } from './text.ts';
 
 async function refused(text: string | Buffer, options?: ReadHistoryOptions): Promise<string> {
-  const error = await read(text, options).then(
+  const error = await readText(text, options).then(
     () => null,
     (thrown: unknown) => thrown,
   );
@@ -22,7 +22,7 @@ async function refused(text: string | Buffer, options?: ReadHistoryOptions): Pro
 
 /** The fields that the tests compare: process, f, key, value, outcome, result, error, times. */
 async function summary(text: string, options?: ReadHistoryOptions): Promise<unknown[][]> {
-  const { operations } = await read(text, options);
+  const { operations } = await readText(text, options);
   return operations.map((o) => [
     o.process,
     o.f,
@@ -51,8 +51,8 @@ const EXAMPLES: { readonly [format: string]: string } = {
 test.each(FORMATS.map(({ name }) => [name, EXAMPLES[name] ?? '']))(
   'the example of %s is recognised as that format',
   async (name, example) => {
-    expect((await read(`${example}\n`)).format).toBe(name);
-    expect((await read(example, { format: name })).operations).toHaveLength(1);
+    expect((await readText(`${example}\n`)).format).toBe(name);
+    expect((await readText(example, { format: name })).operations).toHaveLength(1);
   },
 );
 
@@ -120,7 +120,7 @@ test('file order is used if times run backwards, and equal times mean concurrent
   const at = (type: string, process: number, time: number): string =>
     `{:type :${type} :process ${process} :f :write :value 1 :time ${time}}`;
   const times = async (...events: string[]) => {
-    const { operations, notes } = await read(events.join('\n'));
+    const { operations, notes } = await readText(events.join('\n'));
     return [operations.map((o) => [o.process, o.invokedAt, o.completedAt]), notes];
   };
   expect(await times(at('invoke', 0, 5), at('ok', 0, 7), at('invoke', 1, 7), at('ok', 1, 9))).toEqual([
@@ -154,15 +154,15 @@ test('file order is used if times run backwards, and equal times mean concurrent
 
 test('integers too large for a double stay distinct', async () => {
   const write = (value: string): string => `{:type :invoke :process 0 :f :write :value ${value} :time 0}`;
-  expect((await read(write('9007199254740993'))).operations[0]?.value).toBe('9007199254740993N');
-  expect((await read(write('12N'))).operations[0]?.value).toBe(12);
+  expect((await readText(write('9007199254740993'))).operations[0]?.value).toBe('9007199254740993N');
+  expect((await readText(write('12N'))).operations[0]?.value).toBe(12);
   const json = '{"process":0,"f":"write","value":9007199254740993,"invokedAt":0}';
-  expect((await read(json)).operations[0]?.value).toBe('9007199254740993N');
+  expect((await readText(json)).operations[0]?.value).toBe('9007199254740993N');
 });
 
 test('__proto__ is a name like any other', async () => {
   const edn = '{:type :invoke :process 0 :f :put :key "__proto__" :value {"__proto__" {"polluted" 1}} :time 0}';
-  const [operation] = (await read(edn)).operations;
+  const [operation] = (await readText(edn)).operations;
   expect(operation?.key).toBe('__proto__');
   expect(Object.keys(operation?.value as object)).toEqual(['__proto__']);
   expect(({} as { polluted?: number }).polluted).toBeUndefined();
@@ -309,7 +309,7 @@ test('an arbitrarily mutated file is either read or rejected with a reason', asy
   await fc.assert(
     fc.asyncProperty(spoilt, fc.constantFrom('auto', ...FORMATS.map((format) => format.name)), async (text, format) => {
       try {
-        await read(text, { format });
+        await readText(text, { format });
         seen.read++;
       } catch (error) {
         expect(error).toBeInstanceOf(HistoryError);

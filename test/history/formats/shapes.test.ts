@@ -7,7 +7,7 @@ import { judge } from '../../../checker/judge.ts';
 import { readHistory } from '../../../history/files/read-history.ts';
 import { parseColumns } from '../../../history/formats/dialect/columns.ts';
 import { FORMATS } from '../../../history/formats/registry.ts';
-import { read } from './text.ts';
+import { readText } from './text.ts';
 
 type Event = readonly [process: number, type: string, f: string, value: number | null];
 const EVENTS: readonly Event[] = [
@@ -178,7 +178,7 @@ test.each<[string, string | Buffer]>([
     }),
   ],
 ])('%s', async (_what, text) => {
-  const { operations } = await read(text);
+  const { operations } = await readText(text);
   expect(operations.map(({ f, outcome }) => [f.replace('put', 'write').replace('get', 'read'), outcome])).toEqual([
     ['write', 'ok'],
     ['write', 'ok'],
@@ -218,7 +218,7 @@ test.each([
   ['typographic spaces', EDN.replaceAll(' ', '\u00a0'), /and plain spaces/],
   ['two values without brackets', '0 invoke write x 1\n0 ok write x 1', /"x 1" is more than one value/],
 ])('%s is rejected with a suggested fix', async (_what, text, message) => {
-  await expect(read(text)).rejects.toThrow(message);
+  await expect(readText(text)).rejects.toThrow(message);
 });
 
 test('an object that wraps lists can be read in chunks, at any nesting depth', async () => {
@@ -232,8 +232,8 @@ test('an object that wraps lists can be read in chunks, at any nesting depth', a
 
 test('the suggested --columns can be pasted, whatever characters the names contain', async () => {
   const text = table('client,op,key,"Value, sent ($)",start,end,"Value: seen"');
-  const [, columns = ''] = /read it with --columns "([^"$`]*)"/.exec(String(await read(text).catch(String))) ?? [];
-  expect((await read(text, { columns })).operations).toMatchObject([
+  const [, columns = ''] = /read it with --columns "([^"$`]*)"/.exec(String(await readText(text).catch(String))) ?? [];
+  expect((await readText(text, { columns })).operations).toMatchObject([
     { value: 'one' },
     { value: 'two' },
     { result: 'one' },
@@ -242,7 +242,7 @@ test('the suggested --columns can be pasted, whatever characters the names conta
 
 test('a word may signal an empty queue, unless that word was enqueued', async () => {
   const results = async (first: string) =>
-    (await read(`op,value,start,end,result\nenqueue,${first},1,2,\ndequeue,,3,4,EMPTY`)).operations[1]?.result;
+    (await readText(`op,value,start,end,result\nenqueue,${first},1,2,\ndequeue,,3,4,EMPTY`)).operations[1]?.result;
   expect(await results('a')).toBe(null);
   expect(await results('EMPTY')).toBe('EMPTY');
 });
@@ -253,7 +253,7 @@ test.each([
 ])('an increment that returns %s is checked against that result', async (_what, right, wrong) => {
   const outcome = async (results: readonly number[]) => {
     const rows = results.map((result, at) => `incr,${at * 2},${at * 2 + 1},${result}`);
-    return (await judge((await read(`op,start,end,result\n${rows.join('\n')}`)).operations)).outcome;
+    return (await judge((await readText(`op,start,end,result\n${rows.join('\n')}`)).operations)).outcome;
   };
   expect(await outcome(right)).toBe('pass');
   expect(await outcome(wrong)).toBe('violation');
@@ -263,27 +263,30 @@ test('a refused lock may be indicated by a separate field', async () => {
   const rows = [true, false].map((acquired, worker) =>
     JSON.stringify({ worker, op: 'acquire', start: worker * 2, end: worker * 2 + 1, acquired }),
   );
-  expect((await judge((await read(rows.join('\n'))).operations)).outcome).toBe('pass');
+  expect((await judge((await readText(rows.join('\n'))).operations)).outcome).toBe('pass');
   const both = rows.join('\n').replace('false', 'true');
-  expect((await judge((await read(both)).operations)).outcome).toBe('violation');
+  expect((await judge((await readText(both)).operations)).outcome).toBe('violation');
 });
 
 test('IDs shared by several operations look like keys', async () => {
   const rows = [7, 8, 7, 8].map((id, at) => `write,${id},${at},${at * 2},${at * 2 + 1}`);
-  await expect(read(`op,id,value,start,end\n${rows.join('\n')}`)).rejects.toThrow(/--columns key=id/);
+  await expect(readText(`op,id,value,start,end\n${rows.join('\n')}`)).rejects.toThrow(/--columns key=id/);
 });
 
 test('an outcome field with an unusual name is not ignored', async () => {
   const rows = ['write,1,1,2,,done', 'write,2,3,4,,failed', 'read,,5,6,1,done'];
   const text = `op,value,start,end,result,state\n${rows.join('\n')}`;
-  await expect(read(text)).rejects.toThrow(/:state looks like the outcome: read it with --columns outcome=state/);
-  const { operations } = await read(text, { columns: 'outcome=state' });
+  await expect(readText(text)).rejects.toThrow(/:state looks like the outcome: read it with --columns outcome=state/);
+  const { operations } = await readText(text, { columns: 'outcome=state' });
   expect(operations.map(({ outcome }) => outcome)).toEqual(['ok', 'info', 'ok']);
 });
 
 test('a folder scan does not skip a table in an unknown language', async () => {
   const text = 'wer;was;womit;wann\n1;write;5;1\n1;read;5;2';
-  await expect(read(text)).rejects.toMatchObject({ holds: 'like a history', message: /columns wer, was, womit, wann/ });
+  await expect(readText(text)).rejects.toMatchObject({
+    holds: 'like a history',
+    message: /columns wer, was, womit, wann/,
+  });
 });
 
 test.each([
@@ -292,7 +295,7 @@ test.each([
   ['tables of locks', 'time,client,event\n1,a,acquire\n2,a,release'],
   ['YAML', '- client: 0\n  op: write\n  value: 1\n- client: 1\n  op: read\n  value: 1'],
 ])('a folder scan does not skip %s that mention writes and reads', async (_what, text) => {
-  await expect(read(text)).rejects.toMatchObject({ holds: 'like a history' });
+  await expect(readText(text)).rejects.toMatchObject({ holds: 'like a history' });
 });
 
 test.each([
@@ -305,7 +308,7 @@ test.each([
     'YCSB Client 0.17.0\n[READ], Operations, 4993\n[INSERT], Operations, 5007\n[INSERT], Return=OK, 5007',
   ],
 ])('the log of %s is not mistaken for a history', async (_what, text) => {
-  await expect(read(text)).rejects.toMatchObject({ holds: 'other' });
+  await expect(readText(text)).rejects.toMatchObject({ holds: 'other' });
 });
 
 test.each<[string, object[], object]>([
@@ -321,20 +324,20 @@ test.each<[string, object[], object]>([
   ['old and new value have fields', [{ op: 'cas', old: 1, new: 2, start: 1, end: 2 }], { value: [1, 2] }],
   ['answers have a version', [{ op: 'read', start: 1, end: 2, result: { value: 5, version: 3 } }], { result: 5 }],
 ])('%s', async (_what, rows, operation) => {
-  const { operations } = await read(rows.map((row) => JSON.stringify(row)).join('\n'));
+  const { operations } = await readText(rows.map((row) => JSON.stringify(row)).join('\n'));
   expect(operations).toMatchObject([operation]);
 });
 
 test('null placeholders in a table are read as null, and a set may have braces', async () => {
   const results = ['(nil)', 'None', '<nil>', '-', '"{1, 2}"'];
   const rows = results.map((result, at) => `read,${at},${at + 0.5},${result}`);
-  const { operations } = await read(`op,start,end,result\n${rows.join('\n')}`);
+  const { operations } = await readText(`op,start,end,result\n${rows.join('\n')}`);
   expect(operations.map(({ result }) => result)).toEqual([null, null, null, null, [1, 2]]);
 });
 
 test('an HTTP status determines the outcome, and "not found" is a read of null', async () => {
   const rows = ['PUT,1,1,2,,201', 'GET,,3,4,,404', 'PUT,2,5,6,,409', 'PUT,3,7,8,,503'];
-  const { operations } = await read(`method,value,start,end,result,status\n${rows.join('\n')}`);
+  const { operations } = await readText(`method,value,start,end,result,status\n${rows.join('\n')}`);
   expect(operations.map(({ outcome }) => outcome)).toEqual(['ok', 'ok', 'fail', 'info']);
   expect((await judge(operations)).outcome).toBe('violation');
 });
@@ -367,24 +370,24 @@ test.each([
     ).join('\n'),
   ],
 ])('a timeout may be indicated by %s', async (_what, text) => {
-  const { operations } = await read(text);
+  const { operations } = await readText(text);
   expect(operations.map(({ outcome }) => outcome)).toEqual(['ok', 'info', 'ok']);
   expect((await judge(operations)).outcome).toBe('pass');
-  expect((await judge((await read(text.replace(/true|yes/g, 'false').replace('504', '200'))).operations)).outcome).toBe(
-    'violation',
-  );
+  expect(
+    (await judge((await readText(text.replace(/true|yes/g, 'false').replace('504', '200'))).operations)).outcome,
+  ).toBe('violation');
 });
 
 test('a column with the timeout setting does not mean that operations timed out', async () => {
-  const { operations } = await read('op,value,start,end,timeout\nwrite,1,1,2,5000\nwrite,2,3,4,1s');
+  const { operations } = await readText('op,value,start,end,timeout\nwrite,1,1,2,5000\nwrite,2,3,4,1s');
   expect(operations.map(({ outcome }) => outcome)).toEqual(['ok', 'ok']);
 });
 
 test('uncertain column names are only suggested, and are used once given', async () => {
   const text = table('who,verb,item,qty,sent,received,reply');
   const columns = 'process=who,f=verb,key=item,value=qty,start=sent,end=received,result=reply';
-  await expect(read(text)).rejects.toThrow(`try: --columns ${columns}`);
-  expect((await read(text, { columns })).operations[2]).toMatchObject({
+  await expect(readText(text)).rejects.toThrow(`try: --columns ${columns}`);
+  expect((await readText(text, { columns })).operations[2]).toMatchObject({
     f: 'get',
     key: 'cart',
     result: 'one',
@@ -397,19 +400,19 @@ test.each([
   [':key 1, :value', ':shelf 1, :value', null],
 ])('an event that has %s under another name, %s, is not judged without it', async (name, other, message) => {
   const events = EDN.replaceAll(':value', name).replaceAll(name, other);
-  if (message === null) expect((await read(events)).operations).toHaveLength(3);
-  else await expect(read(events)).rejects.toThrow(message);
+  if (message === null) expect((await readText(events)).operations).toHaveLength(3);
+  else await expect(readText(events)).rejects.toThrow(message);
   const found = table('client,op,key,value,start,end,seen');
-  await expect(read(found)).rejects.toThrow(/unknown field :seen looks like the result.*--columns result=seen/);
-  expect((await read(found, { columns: 'result=seen' })).operations[2]).toMatchObject({ result: 'one' });
+  await expect(readText(found)).rejects.toThrow(/unknown field :seen looks like the result.*--columns result=seen/);
+  expect((await readText(found, { columns: 'result=seen' })).operations[2]).toMatchObject({ result: 'one' });
   const keyed = EDN.replace(/:value 2/g, ':shelf "b", :value 2').replace(/:value (?=1|nil)/g, ':shelf "a", :value ');
-  await expect(read(keyed)).rejects.toThrow(/unknown field :shelf looks like the key.*--columns key=shelf/);
+  await expect(readText(keyed)).rejects.toThrow(/unknown field :shelf looks like the key.*--columns key=shelf/);
 });
 
 test('a byte that is not UTF-8 matters within an event only', async () => {
   const bytes = (text: string): Buffer => Buffer.from(text, 'latin1');
-  expect((await read(bytes(`INFO café is up\n${LOG}`))).operations).toHaveLength(3);
-  await expect(read(bytes(`${TXT}\n2\t:invoke\t:write\t"café"`))).rejects.toThrow(
+  expect((await readText(bytes(`INFO café is up\n${LOG}`))).operations).toHaveLength(3);
+  await expect(readText(bytes(`${TXT}\n2\t:invoke\t:write\t"café"`))).rejects.toThrow(
     /^line 7: .* is not valid UTF-8: save the file as UTF-8/,
   );
 });
@@ -417,7 +420,7 @@ test('a byte that is not UTF-8 matters within an event only', async () => {
 test('times may be strings, or epoch times in nanoseconds or fractional seconds', async () => {
   const timed = (...times: unknown[]): string =>
     times.map((start, process) => JSON.stringify({ process, op: 'read', start, end: start, result: null })).join('\n');
-  const starts = async (text: string) => (await read(text)).operations.map(({ invokedAt }) => invokedAt);
+  const starts = async (text: string) => (await readText(text)).operations.map(({ invokedAt }) => invokedAt);
   expect(await starts(timed(0.5, 1, 1.25))).toEqual([5e8, 1e9, 1.25e9]);
   expect(await starts(timed('2024-01-02T10:00:00.000001Z', '2024-01-02T10:00:01Z'))).toEqual([0, 999_999_000]);
   expect(
@@ -434,7 +437,7 @@ test('each example of docs/reference/history-formats.md is read as the same hist
   const examples = [...registers.matchAll(/^```\w+\n([\s\S]*?)^```$/gm)].map(([, text = '']) => text);
   expect(examples).toHaveLength(5);
   for (const example of examples) {
-    const { operations } = await read(example);
+    const { operations } = await readText(example);
     expect((await judge(operations)).anomalies).toMatchObject([{ shape: 'stale-read', core: [0, 1, 2] }]);
   }
 });

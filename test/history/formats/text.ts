@@ -4,7 +4,7 @@ import { Readable } from 'node:stream';
 import { type ReadHistoryOptions, readHistory } from '../../../history/files/read-history.ts';
 import type { Operation } from '../../../history/operation.ts';
 
-export const read = (text: string | Buffer, options?: ReadHistoryOptions): ReturnType<typeof readHistory> =>
+export const readText = (text: string | Buffer, options?: ReadHistoryOptions): ReturnType<typeof readHistory> =>
   readHistory(Readable.from([Buffer.from(text)]), options);
 
 /** Defaults to a read of null from time 0 to 5. */

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { checkProcessesAreSequential } from '../../../history/formats/builder/sequential-processes.ts';
-import { operation, read } from './text.ts';
+import { operation, readText } from './text.ts';
 
 test.each([
   ['2026-03-04T10:00:00Z', '2026-03-04T06:30:01-03:30', 1],
@@ -19,7 +19,7 @@ test.each([
   [1772618400.1, 1772618400.3, 0.2],
   [1_500_000_000, 2_500_000_000, 1],
 ])('from %s to %s is %d s', async (start, end, seconds) => {
-  const { operations } = await read(JSON.stringify({ op: 'read', start, end }));
+  const { operations } = await readText(JSON.stringify({ op: 'read', start, end }));
   expect(operations.map(({ invokedAt, completedAt }) => (Number(completedAt) - invokedAt) / 1e9)).toEqual([seconds]);
 });
 
@@ -42,7 +42,7 @@ test.each([
   [{ start: 1, end: 0, error: 'timeout' }, { completedAt: null }],
   [{ start: 0, end: 0, error: 'timeout' }, { completedAt: 0 }],
 ])('%j is read as %j', async (times, expected) => {
-  expect((await read(JSON.stringify({ op: 'write', value: 1, ...times }))).operations).toMatchObject([expected]);
+  expect((await readText(JSON.stringify({ op: 'write', value: 1, ...times }))).operations).toMatchObject([expected]);
 });
 
 test.each([
@@ -52,7 +52,7 @@ test.each([
   [{ start: 1, result: 5 }, 'no end time'],
   [{ start: 1, status: 404 }, 'needs its'],
 ])('a read with %j is refused', async (fields, message) => {
-  await expect(read(JSON.stringify({ op: 'read', ...fields }))).rejects.toThrow(message);
+  await expect(readText(JSON.stringify({ op: 'read', ...fields }))).rejects.toThrow(message);
 });
 
 test("a lone completion begins after its client's previous one, and a final read stays last", async () => {
@@ -62,7 +62,7 @@ test("a lone completion begins after its client's previous one, and a final read
     { process: 1, time: 30 },
     { process: 2, time: 40, final: true },
   ];
-  const { operations, notation } = await read(
+  const { operations, notation } = await readText(
     JSON.stringify(events.map((event) => ({ type: 'ok', f: 'read', value: 1, ...event }))),
   );
   expect(operations.map(({ invokedAt, completedAt }) => `${invokedAt}-${completedAt}`)).toEqual([

@@ -6,7 +6,7 @@
 
 import { FINAL_READ, isRecord, type Json } from '../../../operation.ts';
 import { returnsFoundValue } from '../../../operation-names.ts';
-import { isBlank } from '../../dialect/words.ts';
+import { isBlank } from '../../dialect/vocabulary.ts';
 import type { HistoryBuilder } from '../builder.ts';
 import { findOkPositions, isConditional, isUpdate, SIGNAL } from './signals.ts';
 import { createWrittenValueSet, writtenValueOf } from './written-values.ts';

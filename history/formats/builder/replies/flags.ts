@@ -6,7 +6,7 @@
  */
 
 import { collectFunctionNames, isRead, putsValue, returnsFoundValue } from '../../../operation-names.ts';
-import { isBlank } from '../../dialect/words.ts';
+import { isBlank } from '../../dialect/vocabulary.ts';
 import type { FileReading } from '../../read-audit.ts';
 import type { HistoryBuilder } from '../builder.ts';
 import { findOkPositions, isConditional, isKnownFunction, SIGNAL } from './signals.ts';

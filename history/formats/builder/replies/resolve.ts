@@ -5,7 +5,7 @@
 
 import type { Json } from '../../../operation.ts';
 import { isRead } from '../../../operation-names.ts';
-import { outcomeOf } from '../../dialect/words.ts';
+import { parseOutcome } from '../../dialect/vocabulary.ts';
 import type { FileReading } from '../../read-audit.ts';
 import type { HistoryBuilder } from '../builder.ts';
 import { chooseReadResultField, clearBlankResults, clearMetadataOnlyResults } from './blanks.ts';
@@ -57,7 +57,7 @@ function resolveMissingKeyErrors(builder: HistoryBuilder, isFromOtherTool: boole
       operation.error === null ||
       !isRead(operation.f) ||
       operation.completedAt === null ||
-      outcomeOf(operation.error) !== 'absent'
+      parseOutcome(operation.error) !== 'absent'
     )
       return;
     if (builder.replies.has(at, SIGNAL.declared) || (operation.key === null && builder.keyedCount > 0)) return;

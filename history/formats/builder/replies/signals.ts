@@ -6,10 +6,10 @@
 
 import type { Json, MutableOperation } from '../../../operation.ts';
 import { hasRole, returnsFoundValue } from '../../../operation-names.ts';
-import { advisingColumns } from '../../dialect/columns.ts';
-import { F } from '../../dialect/field-names.ts';
-import type { Fields } from '../../dialect/fields.ts';
-import { isBlank, truthOf } from '../../dialect/words.ts';
+import { addColumnsAdvice } from '../../dialect/columns.ts';
+import { FIELD } from '../../dialect/field-names.ts';
+import type { RecordFields } from '../../dialect/fields.ts';
+import { isBlank, parseBoolean } from '../../dialect/vocabulary.ts';
 import { Int32List } from '../int32-list.ts';
 import { readSuccessFlag } from '../outcomes.ts';
 
@@ -50,20 +50,22 @@ export class ReplySignals {
   hasBlanks = false;
 
   /** Stores and returns the signals of the record that completes an operation. */
-  observe(fields: Fields, position: number, f: string, hasStatus: boolean): number {
+  observe(fields: RecordFields, position: number, f: string, hasStatus: boolean): number {
     const { record } = fields;
     let signals =
-      (record[F.result] === undefined ? 0 : SIGNAL.result) | (fields.marked === undefined ? 0 : SIGNAL.declared);
-    this.hasBlanks ||= isBlank(record[F.result] ?? true) || isBlank(record[F.value] ?? true);
+      (record[FIELD.result] === undefined ? 0 : SIGNAL.result) |
+      (fields.declaredOutcome === undefined ? 0 : SIGNAL.declared);
+    this.hasBlanks ||= isBlank(record[FIELD.result] ?? true) || isBlank(record[FIELD.value] ?? true);
     if (fields.plan.hasFlags) {
       signals |= bitFor(readSuccessFlag(fields), SIGNAL.succeeded, SIGNAL.notSucceeded);
-      if ((record[F.found] ?? record[F.absent]) !== undefined && returnsFoundValue(f))
+      if ((record[FIELD.found] ?? record[FIELD.absent]) !== undefined && returnsFoundValue(f))
         signals |= bitFor(readFoundFlag(fields), SIGNAL.found, SIGNAL.notFound);
     }
-    const answer = (fields.plan.hasFlags ? truthOf(readSwappedField(fields, f)) : undefined) ?? record[F.result];
+    const answer =
+      (fields.plan.hasFlags ? parseBoolean(readSwappedField(fields, f)) : undefined) ?? record[FIELD.result];
     if (typeof answer === 'boolean' && isConditional(f)) signals |= answer ? SIGNAL.swapped : SIGNAL.notSwapped;
     // Jepsen's events say nothing more, and need no memory here.
-    if (signals === 0 && record[F.outcome] === undefined) return 0;
+    if (signals === 0 && record[FIELD.outcome] === undefined) return 0;
     if (hasStatus) signals |= SIGNAL.status;
     this.add(position, signals);
     return signals;
@@ -83,16 +85,21 @@ export class ReplySignals {
 }
 
 /** A release has no use for `acquired`. */
-const readSwappedField = (fields: Fields, f: string): Json | undefined =>
-  f === 'release' && /acquired$/i.test(fields.nameOf(F.swapped)) ? undefined : fields.record[F.swapped];
+const readSwappedField = (fields: RecordFields, f: string): Json | undefined =>
+  f === 'release' && /acquired$/i.test(fields.nameOf(FIELD.swapped)) ? undefined : fields.record[FIELD.swapped];
 
-function readFoundFlag(fields: Fields): boolean | undefined {
-  const { [F.found]: found = null, [F.absent]: absent, [F.result]: result, [F.value]: value } = fields.record;
-  if (truthOf(absent) === true) return false;
-  if (isBlank(found) || (found !== 1 && truthOf(found) !== undefined) || (result ?? value ?? null) !== null)
-    return truthOf(found);
-  const name = fields.nameOf(F.found);
-  throw advisingColumns(fields.wrong(F.found, 'true or false'), '; if it holds what was read, pass', [
+function readFoundFlag(fields: RecordFields): boolean | undefined {
+  const {
+    [FIELD.found]: found = null,
+    [FIELD.absent]: absent,
+    [FIELD.result]: result,
+    [FIELD.value]: value,
+  } = fields.record;
+  if (parseBoolean(absent) === true) return false;
+  if (isBlank(found) || (found !== 1 && parseBoolean(found) !== undefined) || (result ?? value ?? null) !== null)
+    return parseBoolean(found);
+  const name = fields.nameOf(FIELD.found);
+  throw addColumnsAdvice(fields.createFieldError(FIELD.found, 'true or false'), '; if it holds what was read, pass', [
     ['result', name],
   ]);
 }
@@ -100,11 +107,11 @@ function readFoundFlag(fields: Fields): boolean | undefined {
 /**
  * The record's result. A field such as `granted` or `found` stands in for it, unless the function has no use for one.
  */
-export function readResult(fields: Fields, f: string): Json | undefined {
+export function readResult(fields: RecordFields, f: string): Json | undefined {
   const { record, plan } = fields;
-  const result = record[F.result];
+  const result = record[FIELD.result];
   if (!plan.hasFlags || !isBlank(result) || returnsFoundValue(f) || isUpdate(f)) return result;
-  const flag = isConditional(f) ? readSwappedField(fields, f) : (record[F.swapped] ?? record[F.found]);
+  const flag = isConditional(f) ? readSwappedField(fields, f) : (record[FIELD.swapped] ?? record[FIELD.found]);
   return flag === undefined || (result === 0 && !isConditional(f)) ? result : flag;
 }
 

@@ -7,8 +7,8 @@
 
 import type { Json } from '../../../operation.ts';
 import { returnsFoundValue } from '../../../operation-names.ts';
-import { isOfEvents } from '../../dialect/dialect.ts';
-import { isBlank, isStatus, outcomeOf, resemblesStatus } from '../../dialect/words.ts';
+import { isEventDialect } from '../../dialect/dialect.ts';
+import { isBlank, isStatus, parseOutcome, resemblesStatus } from '../../dialect/vocabulary.ts';
 import type { HistoryBuilder } from '../builder.ts';
 import { toOperationOutcome } from '../outcomes.ts';
 import { isKnownFunction, SIGNAL } from './signals.ts';
@@ -33,7 +33,7 @@ export function resolveStatusResults(builder: HistoryBuilder, name: string): voi
   const resultAt = (at: number): Json => builder.at(at).result;
   const hasStatusWord = (at: number): boolean => resemblesStatus(resultAt(at));
   const isUnwritten = (at: number): boolean => !written.has(resultAt(at));
-  const saysOk = (at: number): boolean => mayBeStatus(resultAt(at)) && outcomeOf(resultAt(at)) === 'ok';
+  const saysOk = (at: number): boolean => mayBeStatus(resultAt(at)) && parseOutcome(resultAt(at)) === 'ok';
   const isEcho = (at: number): boolean => resultAt(at) === builder.at(at).value;
   // An append may return the concatenated text, which nobody wrote as such, but which ends with its argument.
   const provesStatus = (at: number): boolean =>
@@ -62,7 +62,7 @@ export function resolveStatusResults(builder: HistoryBuilder, name: string): voi
   const isFailedRead = (at: number): boolean =>
     updatesReturnStatus && hasStatusWord(at) && isUnwritten(at) && !saysOk(at) && !replies.has(at, SIGNAL.status);
   const isStatusOfOther = (at: number): boolean =>
-    isStatus(resultAt(at)) && !isOfEvents(builder.dialect) && !replies.has(at, SIGNAL.status);
+    isStatus(resultAt(at)) && !isEventDialect(builder.dialect) && !replies.has(at, SIGNAL.status);
   const statuses = [
     ...updates.filter(isStatusOfUpdate),
     ...(allReturnStatus ? reads : reads.filter(isFailedRead)),
@@ -72,14 +72,14 @@ export function resolveStatusResults(builder: HistoryBuilder, name: string): voi
 }
 
 const isTextOrStatusCode = (result: Json): boolean =>
-  typeof result === 'string' || (typeof result === 'number' && outcomeOf(result) !== undefined);
+  typeof result === 'string' || (typeof result === 'number' && parseOutcome(result) !== undefined);
 
 function convertResultToOutcome(builder: HistoryBuilder, at: number, name: string): void {
   const { replies, fields } = builder;
   const operation = builder.at(at);
   const word = operation.result;
   const isDeclared = replies.has(at, SIGNAL.declared);
-  const reported = isDeclared ? 'ok' : outcomeOf(word);
+  const reported = isDeclared ? 'ok' : parseOutcome(word);
   if (reported === undefined) fields.onUnknownOutcome(name, word, builder.completionLines.at(at) as number, operation);
   const mayOverrideOutcome = operation.outcome === 'ok' || (reported === 'fail' && !replies.has(at, SIGNAL.status));
   if (mayOverrideOutcome) operation.outcome = toOperationOutcome(operation.f, reported ?? 'info');

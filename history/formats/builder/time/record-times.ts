@@ -4,9 +4,9 @@
  * `FIELD.time`.
  */
 
-import { advisingColumns } from '../../dialect/columns.ts';
-import { F } from '../../dialect/field-names.ts';
-import type { Fields } from '../../dialect/fields.ts';
+import { addColumnsAdvice } from '../../dialect/columns.ts';
+import { FIELD } from '../../dialect/field-names.ts';
+import type { RecordFields } from '../../dialect/fields.ts';
 import type { HistoryError } from '../../format.ts';
 import { readOutcome, readStatus } from '../outcomes.ts';
 import { TimeParser } from './parser.ts';
@@ -14,21 +14,23 @@ import { describeExpectedTime, inferUnixTimeUnit, parseDurationNs } from './unit
 
 const UNIT_HINT = 'give it one of ns, us, ms and s';
 const addUnitAdvice = (error: HistoryError, field: string, name: string): HistoryError =>
-  advisingColumns(error, ', as in', [[field, `${name}:ms`]]);
+  addColumnsAdvice(error, ', as in', [[field, `${name}:ms`]]);
 
 /** Go leaves the end of a call that never returned at its zero value. */
-function isEndUnset(fields: Fields): boolean {
-  const end = fields.record[F.completedAt];
+function isEndUnset(fields: RecordFields): boolean {
+  const end = fields.record[FIELD.completedAt];
   if (typeof end === 'number' ? end !== 0 : end !== '0' && end !== '0001-01-01T00:00:00Z') return false;
-  return !(Number(fields.record[F.invokedAt] ?? 0) <= 0) && readOutcome(fields, readStatus(fields), false) === 'info';
+  return (
+    !(Number(fields.record[FIELD.invokedAt] ?? 0) <= 0) && readOutcome(fields, readStatus(fields), false) === 'info'
+  );
 }
 
 export class RecordTimes {
   readonly clock = new TimeParser();
-  readonly #fields: Fields;
+  readonly #fields: RecordFields;
   #sharesUnit = false;
 
-  constructor(fields: Fields) {
+  constructor(fields: RecordFields) {
     this.#fields = fields;
   }
 
@@ -36,7 +38,7 @@ export class RecordTimes {
   readTime(slot: number, unit = this.#unitOf(slot)): number | null {
     const given = this.#fields.record[slot];
     const time = this.clock.read(given, unit);
-    if (time === undefined) throw this.#fields.wrong(slot, describeExpectedTime(given));
+    if (time === undefined) throw this.#fields.createFieldError(slot, describeExpectedTime(given));
     return time;
   }
 
@@ -44,63 +46,65 @@ export class RecordTimes {
   #unitOf(slot: number): number | undefined {
     const fields = this.#fields;
     if (!fields.plan.hasUnits) return undefined;
-    return fields.columnOf(slot)?.unit ?? fields.columnOf(F.invokedAt)?.unit ?? fields.columnOf(F.completedAt)?.unit;
+    return (
+      fields.columnOf(slot)?.unit ?? fields.columnOf(FIELD.invokedAt)?.unit ?? fields.columnOf(FIELD.completedAt)?.unit
+    );
   }
 
   readSpan(): readonly [start: number, end: number | null] {
     const fields = this.#fields;
     const { record } = fields;
-    if (isEndUnset(fields)) record[F.completedAt] = null;
-    const hasBoth = (record[F.invokedAt] ?? null) !== null && (record[F.completedAt] ?? null) !== null;
+    if (isEndUnset(fields)) record[FIELD.completedAt] = null;
+    const hasBoth = (record[FIELD.invokedAt] ?? null) !== null && (record[FIELD.completedAt] ?? null) !== null;
     const span =
-      hasBoth || (record[F.duration] ?? null) === null
-        ? ([this.readTime(F.invokedAt), this.readTime(F.completedAt)] as const)
+      hasBoth || (record[FIELD.duration] ?? null) === null
+        ? ([this.readTime(FIELD.invokedAt), this.readTime(FIELD.completedAt)] as const)
         : this.#spanFromDuration();
     const [start, end] = span;
-    if (start === null && !fields.columnOf(F.invokedAt) && fields.columnOf(F.completedAt)?.isAlias)
+    if (start === null && !fields.columnOf(FIELD.invokedAt) && fields.columnOf(FIELD.completedAt)?.isAlias)
       throw fields.error(
-        `the operation has "${fields.nameOf(F.completedAt)}" but no start time; write it even if it is 0`,
+        `the operation has "${fields.nameOf(FIELD.completedAt)}" but no start time; write it even if it is 0`,
       );
-    if (start === null) throw fields.wrong(F.invokedAt, describeExpectedTime(null));
+    if (start === null) throw fields.createFieldError(FIELD.invokedAt, describeExpectedTime(null));
     if (end === null || end >= start) return span as readonly [number, number | null];
     const describeField = (slot: number): string => `${fields.nameOf(slot)} (${record[slot]})`;
     throw fields.error(
       hasBoth
-        ? `${describeField(F.completedAt)} is before ${describeField(F.invokedAt)}`
-        : `${describeField(F.duration)} is negative`,
+        ? `${describeField(FIELD.completedAt)} is before ${describeField(FIELD.invokedAt)}`
+        : `${describeField(FIELD.duration)} is negative`,
     );
   }
 
   #spanFromDuration(): readonly [start: number, end: number] {
     const fields = this.#fields;
     const { record } = fields;
-    const slot = (record[F.invokedAt] ?? null) === null ? F.completedAt : F.invokedAt;
+    const slot = (record[FIELD.invokedAt] ?? null) === null ? FIELD.completedAt : FIELD.invokedAt;
     const name = fields.nameOf(slot);
-    const time = fields.nameOf(F.time);
+    const time = fields.nameOf(FIELD.time);
     if ((record[slot] ?? null) === null) {
       const error = fields.error(`"${time}" could be the start or the end of an operation`);
-      throw advisingColumns(advisingColumns(error, ': choose with', [['start', time]]), ' or', [['end', time]]);
+      throw addColumnsAdvice(addColumnsAdvice(error, ': choose with', [['start', time]]), ' or', [['end', time]]);
     }
-    const given = record[F.duration];
+    const given = record[FIELD.duration];
     const durationWithUnit = typeof given === 'string' ? parseDurationNs(given) : undefined;
-    const duration = durationWithUnit ?? this.readTime(F.duration) ?? 0;
+    const duration = durationWithUnit ?? this.readTime(FIELD.duration) ?? 0;
     let unit = this.#unitOf(slot);
-    if (unit === undefined && (durationWithUnit !== undefined || this.#unitOf(F.duration) !== undefined)) {
+    if (unit === undefined && (durationWithUnit !== undefined || this.#unitOf(FIELD.duration) !== undefined)) {
       const number = Number(record[slot]);
       unit = inferUnixTimeUnit(number);
       if (unit === undefined && !Number.isNaN(number))
         throw addUnitAdvice(
           fields.error(
-            `"${fields.nameOf(F.duration)}" has a unit and "${name}" has none; expected a name with a unit, like ${name}_ms, or ${UNIT_HINT}`,
+            `"${fields.nameOf(FIELD.duration)}" has a unit and "${name}" has none; expected a name with a unit, like ${name}_ms, or ${UNIT_HINT}`,
           ),
-          slot === F.invokedAt ? 'start' : 'end',
+          slot === FIELD.invokedAt ? 'start' : 'end',
           name,
         );
     }
     const anchorTime = this.readTime(slot, unit) as number;
-    if (durationWithUnit === undefined && duration !== 0 && this.#unitOf(F.duration) === undefined)
+    if (durationWithUnit === undefined && duration !== 0 && this.#unitOf(FIELD.duration) === undefined)
       this.#requireSharedUnit(slot, duration);
-    return slot === F.invokedAt ? [anchorTime, anchorTime + duration] : [anchorTime - duration, anchorTime];
+    return slot === FIELD.invokedAt ? [anchorTime, anchorTime + duration] : [anchorTime - duration, anchorTime];
   }
 
   /** A duration without a unit has that of the time beside it. The file's first one shows whether that can be so. */
@@ -114,7 +118,7 @@ export class RecordTimes {
     this.#sharesUnit =
       isNumber && !(inferUnixTimeUnit(time) === 1e9 && !Number.isInteger(time) && Number.isInteger(duration));
     if (this.#sharesUnit) return;
-    const name = fields.nameOf(F.duration);
+    const name = fields.nameOf(FIELD.duration);
     throw addUnitAdvice(fields.error(`"${name}" has no unit: ${UNIT_HINT}`), 'duration', name);
   }
 }

@@ -1,0 +1,119 @@
+/**
+ * Collects the values of the fields that the history reader does not understand, by operation. Once the whole file is
+ * read, the detectors in this folder examine whether such a field holds an outcome or data.
+ */
+
+import type { Json } from '../../operation.ts';
+import { FIELD } from '../dialect/field-names.ts';
+import type { RecordFields } from '../dialect/fields.ts';
+import { matchesFieldName, visitNested } from './marks.ts';
+
+export interface UnreadField {
+  readonly name: string;
+  /** The field's value at invocation and at completion, by the operation's position. One list for whole operations. */
+  readonly atInvocation: (Json | undefined)[];
+  readonly atCompletion: (Json | undefined)[];
+}
+
+/**
+ * The last word of a name that tells where or how a request ran. A name that is missing here is judged by its values.
+ */
+const METADATA_WORD =
+  /^(?:node|host|hostname|server|replica|peer|leader|follower|endpoint|addr|address|conn|connection|port|dc|zone|region|session|user|thread|worker|consumer|producer|link|logger|lat|latency|duration|elapsed|rtt|uuid|nonce|trace|span|term|epoch|ballot|attempts?|tries|retry|retries|retried|redirects|redirected)(?:id)?$|^(?:request|req|rpc|op)id$/;
+const SUFFIX = /^(?:id|name|count|number|no|[num]?s)$/;
+
+export const splitIntoWords = (name: string): string[] =>
+  name
+    .replace(/(\p{Ll})(\p{Lu})/gu, '$1 $2')
+    .toLowerCase()
+    .match(/[\p{L}\p{N}]+/gu) ?? [];
+
+function isMetadataName(name: string): boolean {
+  const [last = '', before = ''] = splitIntoWords(name).reverse();
+  // "wrong_leader" reports a failure.
+  if (/^(?:no|not|wrong|stale|lost|needs|should|must)$/.test(before)) return false;
+  return [last, ...(SUFFIX.test(last) ? [before, before + last] : [])].some((word) => METADATA_WORD.test(word));
+}
+
+const OBJECT: Json = {};
+const LIST: Json = [null];
+const EMPTY_LIST: Json = [];
+
+/** Replaces a list or object, which would take too much memory, by one that stands for all. */
+export function collapseValue(value: Json = null): Json {
+  if (typeof value !== 'object' || value === null) return value;
+  return !Array.isArray(value) ? OBJECT : value.length === 0 ? EMPTY_LIST : LIST;
+}
+
+/** An object whose names are data would add fields without end. */
+const NESTED_MAX = 200;
+
+export class UnreadFieldCollector {
+  /** Null for a field that cannot matter. */
+  readonly #fields = new Map<string, UnreadField | null>();
+  readonly #ignored: readonly string[];
+
+  constructor(ignored: readonly string[]) {
+    this.#ignored = ignored;
+  }
+
+  get fields(): UnreadField[] {
+    return [...this.#fields.values()].filter((field) => field !== null);
+  }
+
+  /**
+   * Assigns the unread fields of a record to an operation's invocation, its completion, or both.
+   * @param isThorough whether to look into objects and messages too
+   */
+  observe(
+    fields: RecordFields,
+    position: number,
+    isInvocation: boolean,
+    isCompletion: boolean,
+    isThorough: boolean,
+  ): void {
+    const { plan, values, record } = fields;
+    for (const { name, at } of plan.unknown) {
+      const value = values[at];
+      if (this.#keep(name, value, position, isInvocation, isCompletion) && isThorough && typeof value === 'object')
+        this.#keepNested(name, value, position, isInvocation, isCompletion);
+    }
+    if (!isThorough || !isCompletion) return;
+    if (typeof record[FIELD.failed] === 'string')
+      this.#keep(fields.nameOf(FIELD.failed), record[FIELD.failed], position, isInvocation, true);
+    if (!isInvocation) return;
+    // A whole operation has no use for these.
+    if (record[FIELD.message] !== undefined)
+      this.#keep(fields.nameOf(FIELD.message), record[FIELD.message], position, true, true);
+    if (record[FIELD.type] !== undefined && record[FIELD.f] !== undefined)
+      this.#keep(fields.nameOf(FIELD.type), record[FIELD.type], position, true, true);
+  }
+
+  #keepNested(name: string, object: Json, position: number, isInvocation: boolean, isCompletion: boolean): void {
+    visitNested(name, object, (path, value) => {
+      if (this.#fields.size < NESTED_MAX || this.#fields.has(path))
+        this.#keep(path, value, position, isInvocation, isCompletion);
+    });
+  }
+
+  #keep(
+    name: string,
+    value: Json | undefined,
+    position: number,
+    isInvocation: boolean,
+    isCompletion: boolean,
+  ): boolean {
+    let field = this.#fields.get(name);
+    if (field === undefined) {
+      const atInvocation: Json[] = [];
+      const isIgnored =
+        name === '' || isMetadataName(name) || this.#ignored.some((ignoredName) => matchesFieldName(name, ignoredName));
+      field = isIgnored ? null : { name, atInvocation, atCompletion: isInvocation && isCompletion ? atInvocation : [] };
+      this.#fields.set(name, field);
+    }
+    if (field === null) return false;
+    if (isInvocation) field.atInvocation[position] = collapseValue(value);
+    if (isCompletion) field.atCompletion[position] = collapseValue(value);
+    return true;
+  }
+}
