@@ -2,7 +2,7 @@
 
 import { Command, Option } from 'commander';
 import { escapeToOneLine } from '../runtime/escape-invisible.ts';
-import type { OptionValues } from '../trial/project/project.ts';
+import type { OptionOverrides } from '../trial/project/project.ts';
 import { FILE_ROLES } from '../trial/spec/definitions.ts';
 import { parseSettingFlag } from '../trial/spec/flag-values.ts';
 import { onEnding } from './ending.ts';
@@ -14,7 +14,7 @@ import { say } from './output/print.ts';
 
 interface WorkerFlags extends AllowFlags {
   readonly config?: string;
-  readonly allowSet?: OptionValues;
+  readonly allowSet?: OptionOverrides;
   readonly queue: string;
   readonly threads?: number;
 }

@@ -166,8 +166,8 @@ export async function collectRecordedOperations(
   await withTimeout(Promise.all(clientRecordings.flatMap(({ pending }) => [...pending])), SETTLE_MS, 'no answer').catch(
     () => {},
   );
-  for (const { invalidAnswer: nonsense } of clientRecordings) if (nonsense !== null) throw nonsense;
-  const start = Math.min(...clientRecordings.map(({ startedAtNs: began }) => began));
+  for (const { invalidAnswer } of clientRecordings) if (invalidAnswer !== null) throw invalidAnswer;
+  const start = Math.min(...clientRecordings.map(({ startedAtNs }) => startedAtNs));
   const calls = clientRecordings
     .flatMap(({ calls }, clientIndex) =>
       calls.map((call) => ({ ...call, process: call.process * clientRecordings.length + clientIndex })),

@@ -156,13 +156,13 @@ function buildReproCommands(database: ResultsDatabase, id: string, bundle: strin
   if (trial.workload === null) return buildCheckCommands(trial, storeArgs);
   if (isReplTrial(trial))
     return [...buildReplayCommands(trial), ...(bundle === null ? buildCheckCommands(trial, storeArgs) : [])];
-  const { isDeterministic: repeats } = traitsOf(trial);
-  const [rate, earlier] = repeats ? [] : sumReproRates(readReproCounts(database.directory, id));
+  const { isDeterministic } = traitsOf(trial);
+  const [rate, earlier] = isDeterministic ? [] : sumReproRates(readReproCounts(database.directory, id));
   const condition = trial.provenance.simulated === 'servers' ? ', with the same files and kind of machine' : '';
   const repro: RepeatCommand = {
     name: 'repro',
     command: ordealCommand('repro', ...trialArgs),
-    expect: repeats
+    expect: isDeterministic
       ? trial.outcome === 'violation' && hasReason(parseStoredVerdict(trial), 'program-unrepeatable')
         ? 'a similar trial: a second run differed, because the program reads something that the simulator does not control'
         : `exactly the same trial, event by event${condition}`
@@ -176,7 +176,7 @@ function buildReproCommands(database: ResultsDatabase, id: string, bundle: strin
   const shrink: RepeatCommand = {
     name: 'shrink',
     command: ordealCommand('shrink', ...trialArgs),
-    expect: repeats ? 'a smaller trial with the same failure' : PROCESSES_SHRINK,
+    expect: isDeterministic ? 'a smaller trial with the same failure' : PROCESSES_SHRINK,
   };
   return [repro, shrink, ...check];
 }

@@ -4,6 +4,6 @@ import { tableLines } from '../output/print.ts';
 const NODES = 'NODE is n1, n2, ..., leader, follower, all, or last (the latest fault hit it).';
 
 export function commandHelp(names: readonly CommandName[]): string {
-  const lines = tableLines(names.map((name) => [`${name} ${COMMANDS[name][0]}`, COMMANDS[name][1]]));
+  const lines = tableLines(names.map((name) => [`${name} ${COMMANDS[name].usage}`, COMMANDS[name].summary]));
   return [...lines, ...(lines.some((line) => line.includes('NODE')) ? ['', NODES] : [])].join('\n');
 }

@@ -5,7 +5,7 @@
 
 import type { ScheduledFault } from '../../nemesis/scheduling/schedule.ts';
 import { InputError } from '../../trial/input-error.ts';
-import type { OptionValues } from '../../trial/project/project.ts';
+import type { OptionOverrides } from '../../trial/project/project.ts';
 import { systemOf } from '../../trial/spec/definitions.ts';
 import type { SpecFields } from '../../trial/spec/fields.ts';
 import { requireHoldTimeUsed } from '../../trial/spec/hold-time.ts';
@@ -16,7 +16,7 @@ import { listSupportedFaults } from '../../trial/spec/supported.ts';
 import { faultsOf } from '../../trial/spec/system-faults.ts';
 
 /** Parses a name such as "redis:wait=1,min-replicas=1". A setting's value may itself contain colons and commas. */
-export function parseComparedSystem(name: string): { readonly system: string; readonly set: OptionValues } {
+export function parseComparedSystem(name: string): { readonly system: string; readonly set: OptionOverrides } {
   const [, system = name, settings] = /^(.*?)(?::([\w-]+=.*))?$/s.exec(name) ?? [];
   const pairs = (settings ?? '').split(/,(?=[\w-]+=)/).filter((pair) => pair !== '');
   const options = pairs.map((pair) => [pair.slice(0, pair.indexOf('=')), pair.slice(pair.indexOf('=') + 1)]);

@@ -130,7 +130,7 @@ async function runSimulatedTries(
 ) {
   const { runner, store, signal } = options;
   const { spec, oracle } = entry;
-  const { simulatesServers, isTraced: isSupervised } = trialTraits(spec);
+  const { simulatesServers, isTraced } = trialTraits(spec);
   const tally = new Tally({ originalOracle: oracle, needed: simulatesServers ? count : 1 });
   const mayFit = from + count > 1 && findRecordedFailoverMs(entry) !== undefined;
   const fitted = mayFit ? fitSpecToFailover(entry, await measureFailoverMs(spec, runner, { tally, signal })) : spec;
@@ -142,7 +142,7 @@ async function runSimulatedTries(
   const variants = simulatesServers
     ? generateServerVariants()
     : Array.from({ length: count }, (_, offset) => buildVariant(from + offset));
-  const executor = runner.executor(spec.world, { purpose: 'repeat', withCourse: isSupervised });
+  const executor = runner.executor(spec.world, { purpose: 'repeat', withCourse: isTraced });
   await runSeries(variants, executor, {
     tally,
     signal,

@@ -1,5 +1,5 @@
 /**
- * Another process for repeatable.integration.test.ts: prints hashes of seeds (`hashes FROM TO TIME`) or the trace of
+ * Another process for determinism.integration.test.ts: prints hashes of seeds (`hashes FROM TO TIME`) or the trace of
  * one (`trace SEED TIME`).
  */
 

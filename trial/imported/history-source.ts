@@ -41,10 +41,10 @@ const historySourceSchema = judgingSchema.extend({
   operations: z.number().int(),
 });
 
-export type HistorySource = Readonly<z.output<typeof historySourceSchema>>;
+export type ImportedHistorySource = Readonly<z.output<typeof historySourceSchema>>;
 
 /** Null unless the trial is an imported history. */
-export function historySourceOf({ spec, workload }: Pick<TrialRow, 'spec' | 'workload'>): HistorySource | null {
+export function historySourceOf({ spec, workload }: Pick<TrialRow, 'spec' | 'workload'>): ImportedHistorySource | null {
   if (workload !== null) return null;
   const source = historySourceSchema.safeParse(spec).data;
   if (source === undefined) return null;

@@ -22,9 +22,9 @@ const { judging, operationsPerKey, named, files } = workerData as LiveSettings;
 
 /** Loaded only when needed, because it imports every system. */
 async function loadUserModel() {
-  const { loadDefinitions: definitionsOf } = await import('../spec/user-files.ts');
+  const { loadDefinitions } = await import('../spec/user-files.ts');
   const { modelOf } = await import('../spec/definitions.ts');
-  return { model: modelOf({ ...named, definitions: await definitionsOf(files) }) };
+  return { model: modelOf({ ...named, definitions: await loadDefinitions(files) }) };
 }
 
 const history = new GrowingHistory({ ...judging, ...(files.length > 0 && (await loadUserModel())) }, operationsPerKey);

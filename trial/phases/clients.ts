@@ -236,7 +236,7 @@ export class Clients {
 
   #notifyIfIdle(): void {
     const done = this.#onIdle;
-    if (done === null || this.all.some(({ inFlightIndex: open }) => open !== null)) return;
+    if (done === null || this.all.some(({ inFlightIndex }) => inFlightIndex !== null)) return;
     this.#onIdle = null;
     done();
   }

@@ -200,18 +200,18 @@ export class Driver {
     const { spec, system, clients } = this.#trial;
     const { clock } = system.world;
     const result = this.#result;
-    const { startsFaultFree: startsCalm } = trialTraits(spec);
+    const { startsFaultFree } = trialTraits(spec);
     if (spec.clientsAfterMs === null && !spec.idle) {
       // Unless connecting proves service, a node that refuses clients may just be a follower. The preflight decides.
       result.neverServed = !(yield* connectClients(this.#trial)) && system.provesService;
-      if (startsCalm && result.neverServed) return;
-      if (startsCalm) yield* this.#runPreflight();
+      if (startsFaultFree && result.neverServed) return;
+      if (startsFaultFree) yield* this.#runPreflight();
     }
     if (result.misunderstanding !== undefined) return;
     const { traffic } = system;
     if (traffic !== undefined) yield* awaitCallback((done) => traffic.settle(done));
     this.#sentBefore = traffic?.sent ?? 0;
-    if (startsCalm) this.#scheduleShardingCheck();
+    if (startsFaultFree) this.#scheduleShardingCheck();
 
     this.#phase = 'ordeal';
     result.mainFrom = clients.invoked;

@@ -32,8 +32,8 @@ export class LeaseHolders {
     let hasEnded = this.#holds.delete(holdId);
     if (f === 'acquire' && outcome === 'ok' && result !== false)
       this.#holds.set(holdId, { key, value, connection, expiresAt: now + this.#holdNs });
-    for (const [oldest, { expiresAt: until }] of this.#holds) {
-      if (until > now) break;
+    for (const [oldest, { expiresAt }] of this.#holds) {
+      if (expiresAt > now) break;
       hasEnded = this.#holds.delete(oldest);
     }
     if (hasEnded) this.#closeIdle();

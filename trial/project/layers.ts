@@ -16,13 +16,13 @@ import type { NetworkMode } from './network.ts';
 
 export const DEFAULT_WORKLOAD = 'register';
 
-export type OptionValues = { readonly [name: string]: string | number | boolean };
+export type OptionOverrides = { readonly [name: string]: string | number | boolean };
 type Names = { readonly [role in FileRole]?: string | undefined };
 
 /** What is tested, as flags or the configuration name it. */
 export interface TestTarget extends Names, WithDefinitions {
   /** The system's options, as with `--set`. */
-  readonly set?: OptionValues | undefined;
+  readonly set?: OptionOverrides | undefined;
   readonly expect?: string | undefined;
   readonly network?: NetworkMode | undefined;
 }

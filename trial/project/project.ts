@@ -11,7 +11,7 @@ import type { Config } from './config.ts';
 import { parseConfig, readConfig } from './config-file.ts';
 import {
   DEFAULT_WORKLOAD,
-  type OptionValues,
+  type OptionOverrides,
   type ResolvedTarget,
   resolveLayers,
   type SettingsLayer,
@@ -24,7 +24,7 @@ import { printNotes } from './notes.ts';
 import { CONFIG_FILE, configName, findConfigFiles, projectRoot, setProjectRoot } from './root.ts';
 import { findSettingsBesideSystem } from './yaml-system.ts';
 
-export type { OptionValues, TestTarget };
+export type { OptionOverrides, TestTarget };
 
 export interface ProjectFlags extends TestTarget {
   readonly config?: string | undefined;
@@ -146,7 +146,7 @@ export function chooseNightlyNetwork(config: Config): NetworkMode | undefined {
 
 /** A target as fields of a spec. */
 export function specFieldsOf({ system, node, set, workload, model, expect, definitions }: TestTarget) {
-  const options: OptionValues | undefined = node === undefined ? set : { ...set, node };
+  const options: OptionOverrides | undefined = node === undefined ? set : { ...set, node };
   return withoutUndefined({ system, options, workload, model, expect, definitions });
 }
 

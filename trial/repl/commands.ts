@@ -8,25 +8,25 @@ import { parseDuration } from '../spec/duration.ts';
 import { formatToken, NIL, type ReplToken, tokenize } from './tokens.ts';
 
 export const COMMANDS = {
-  put: ['KEY VALUE [via NODE]', 'write a value; quote one that has spaces'],
-  get: ['KEY [via NODE]', `print a value, or ${NIL} for a missing key`],
-  cas: ['KEY OLD NEW [via NODE]', 'write NEW if the key holds OLD: true or false'],
-  delete: ['KEY [via NODE]', 'remove a key'],
-  kill: ['NODE...', 'kill processes; unsynced data is lost'],
-  restart: ['[NODE...]', 'start nodes again (default: all that are down)'],
-  pause: ['NODE...', 'freeze processes'],
-  resume: ['[NODE...]', 'let them go on (default: all that are paused)'],
-  partition: ['NODE... [| NODE...]', 'cut each group off from all other nodes'],
-  clock: ['NODE +2s|-500ms|0.5x', 'make a clock jump, or change its speed'],
-  heal: ['', 'end every fault'],
-  add: ['[NODE...]', 'add members (default: one new node)'],
-  remove: ['NODE...', 'remove members'],
-  status: ['', 'show the nodes and the active faults'],
-  log: ['[NODE] [COUNT]', "show the last entries of a node's Raft log"],
-  wait: ['DURATION', 'let time pass, such as 500ms or 2s'],
-  help: ['[COMMAND]', 'list the commands'],
-  quit: ['', 'heal, read the keys back, and judge (Ctrl-D)'],
-} as const satisfies Record<string, readonly [usage: string, summary: string]>;
+  put: { usage: 'KEY VALUE [via NODE]', summary: 'write a value; quote one that has spaces' },
+  get: { usage: 'KEY [via NODE]', summary: `print a value, or ${NIL} for a missing key` },
+  cas: { usage: 'KEY OLD NEW [via NODE]', summary: 'write NEW if the key holds OLD: true or false' },
+  delete: { usage: 'KEY [via NODE]', summary: 'remove a key' },
+  kill: { usage: 'NODE...', summary: 'kill processes; unsynced data is lost' },
+  restart: { usage: '[NODE...]', summary: 'start nodes again (default: all that are down)' },
+  pause: { usage: 'NODE...', summary: 'freeze processes' },
+  resume: { usage: '[NODE...]', summary: 'let them go on (default: all that are paused)' },
+  partition: { usage: 'NODE... [| NODE...]', summary: 'cut each group off from all other nodes' },
+  clock: { usage: 'NODE +2s|-500ms|0.5x', summary: 'make a clock jump, or change its speed' },
+  heal: { usage: '', summary: 'end every fault' },
+  add: { usage: '[NODE...]', summary: 'add members (default: one new node)' },
+  remove: { usage: 'NODE...', summary: 'remove members' },
+  status: { usage: '', summary: 'show the nodes and the active faults' },
+  log: { usage: '[NODE] [COUNT]', summary: "show the last entries of a node's Raft log" },
+  wait: { usage: 'DURATION', summary: 'let time pass, such as 500ms or 2s' },
+  help: { usage: '[COMMAND]', summary: 'list the commands' },
+  quit: { usage: '', summary: 'heal, read the keys back, and judge (Ctrl-D)' },
+} as const satisfies Record<string, { readonly usage: string; readonly summary: string }>;
 
 export type CommandName = keyof typeof COMMANDS;
 export const COMMAND_NAMES = Object.keys(COMMANDS) as CommandName[];
@@ -71,7 +71,7 @@ export function parseCommand(line: string): ReplCommand | null {
   if (command !== null) return command;
   const needsQuotes = name === 'put' && (words.length > OPERAND_COUNTS.put || line.includes(' #'));
   const hint = needsQuotes ? '; quote a value that has spaces or begins with #' : '';
-  throw new InputError(`usage: ${name} ${COMMANDS[name][0]}${hint}`.trimEnd());
+  throw new InputError(`usage: ${name} ${COMMANDS[name].usage}${hint}`.trimEnd());
 }
 
 function parseCommandName(typed: string): CommandName {
@@ -166,7 +166,7 @@ export function completeLine(line: string, nodes: readonly string[], keys: reado
       return before.length === 0
         ? keys.map(formatToken)
         : ([['via'], targets][before.length - OPERAND_COUNTS[name]] ?? []);
-    return COMMAND_NAMES.some((command) => command === name && COMMANDS[command][0].includes('NODE')) ? targets : [];
+    return COMMAND_NAMES.some((command) => command === name && COMMANDS[command].usage.includes('NODE')) ? targets : [];
   };
   const matches = choices().filter((word) => word.startsWith(prefix));
   return [matches.map((word) => `${word} `), prefix];

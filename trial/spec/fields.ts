@@ -6,7 +6,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import { ordealCommand } from '../../runtime/shell-quoting.ts';
 import { traitsOf, WORLD_KINDS } from '../../world/traits.ts';
-import { type OptionValues, withoutUndefined } from '../project/project.ts';
+import { type OptionOverrides, withoutUndefined } from '../project/project.ts';
 import { deletesByDefault } from './deletes.ts';
 import {
   joinRepeatedFlag,
@@ -49,7 +49,7 @@ export const FIELDS = {
     flag: '--set <name=value>',
     help: "set one of the system's options; repeatable",
     parse: parseSettingFlag,
-    print: (options: OptionValues, flag) =>
+    print: (options: OptionOverrides, flag) =>
       Object.entries(options).flatMap(([name, value]) => [flag, `${name}=${value}`]),
   },
   workload: { flag: '--workload <name>', help: 'what clients do: a name or a file of your own (default: register)' },

@@ -93,45 +93,57 @@ type Reasons = readonly (Reason | string)[];
  * The outcome 'untrusted' becomes 'broken', and discards all anomalies. A rule that applies returns its reasons, which
  * may be an empty list.
  */
-type Rule = readonly [outcome: TrialOutcome | 'untrusted', applies: (one: Assessment) => Reasons | false | undefined];
+interface Rule {
+  readonly outcome: TrialOutcome | 'untrusted';
+  readonly applies: (assessment: Assessment) => Reasons | false | undefined;
+}
 
 /** The first rule that applies decides; if none does, the trial passes. The checker's own reasons are added later. */
 const PRECEDENCE: readonly Rule[] = [
   // A client that never passed the preflight can make any store look wrong.
-  ['untrusted', (assessment) => assessment.drive?.service === undefined && whyPreflightFailed(assessment)],
-  ['untrusted', whyHistoryUnreliable],
-  ['untrusted', whyHarnessStalled],
+  {
+    outcome: 'untrusted',
+    applies: (assessment) => assessment.drive?.service === undefined && whyPreflightFailed(assessment),
+  },
+  { outcome: 'untrusted', applies: whyHistoryUnreliable },
+  { outcome: 'untrusted', applies: whyHarnessStalled },
   // A host out of reach is like a partition that never heals: it excuses all that is late, but no contradiction.
-  [
-    'untrusted',
-    ({ obstacles = [], found }) =>
+  {
+    outcome: 'untrusted',
+    applies: ({ obstacles = [], found }) =>
       hasReason(buildVerdictReasons(obstacles), 'program-unfit') && areAllMissedDeadlines(found) && [],
-  ],
-  ['violation', ({ found, judged }) => (found.length > 0 || judged.outcome === 'violation') && []],
-  ['untrusted', whyPreflightFailed],
-  ['broken', ({ failures }) => failures.length > 0 && failures.map(({ reason }) => reason)],
-  ['broken', ({ drive, spec }) => drive?.neverServed && trialTraits(spec).startsFaultFree && [because('never-served')]],
-  ['broken', ({ doubt }) => doubt?.code === 'healing-unproved' && [doubt]],
-  ['broken', ({ judged }) => judged.outcome === 'broken' && []],
+  },
+  { outcome: 'violation', applies: ({ found, judged }) => (found.length > 0 || judged.outcome === 'violation') && [] },
+  { outcome: 'untrusted', applies: whyPreflightFailed },
+  { outcome: 'broken', applies: ({ failures }) => failures.length > 0 && failures.map(({ reason }) => reason) },
+  {
+    outcome: 'broken',
+    applies: ({ drive, spec }) => drive?.neverServed && trialTraits(spec).startsFaultFree && [because('never-served')],
+  },
+  { outcome: 'broken', applies: ({ doubt }) => doubt?.code === 'healing-unproved' && [doubt] },
+  { outcome: 'broken', applies: ({ judged }) => judged.outcome === 'broken' && [] },
   // The cluster served only after the world's own faults had stopped.
-  ['vacuous', ({ drive }) => drive?.neverServed && [because('start-too-harsh')]],
-  ['unknown', ({ interrupted }) => interrupted && [because('interrupted')]],
-  ['unknown', ({ drive }) => drive?.abandoned && [because('ended-early')]],
-  ['unknown', ({ judged }) => judged.outcome === 'unknown' && hasReason(judged, ...UNDECIDED_CODES) && []],
-  ['vacuous', ({ spec }) => spec.idle && [because('no-operations')]],
-  ['vacuous', ({ doubt }) => doubt && [doubt]],
-  ['unknown', ({ judged }) => judged.outcome === 'unknown' && []],
-  ['vacuous', ({ judged }) => judged.outcome === 'vacuous' && []],
-  [
-    'vacuous',
-    (assessment) =>
+  { outcome: 'vacuous', applies: ({ drive }) => drive?.neverServed && [because('start-too-harsh')] },
+  { outcome: 'unknown', applies: ({ interrupted }) => interrupted && [because('interrupted')] },
+  { outcome: 'unknown', applies: ({ drive }) => drive?.abandoned && [because('ended-early')] },
+  {
+    outcome: 'unknown',
+    applies: ({ judged }) => judged.outcome === 'unknown' && hasReason(judged, ...UNDECIDED_CODES) && [],
+  },
+  { outcome: 'vacuous', applies: ({ spec }) => spec.idle && [because('no-operations')] },
+  { outcome: 'vacuous', applies: ({ doubt }) => doubt && [doubt] },
+  { outcome: 'unknown', applies: ({ judged }) => judged.outcome === 'unknown' && [] },
+  { outcome: 'vacuous', applies: ({ judged }) => judged.outcome === 'vacuous' && [] },
+  {
+    outcome: 'vacuous',
+    applies: (assessment) =>
       assessment.gaps.vacuous.length > 0 && [...explainSilentNodes(assessment), ...assessment.gaps.vacuous],
-  ],
+  },
 ];
 
 export function conclude(evidence: TrialEvidence): Verdict {
   const assessment = assessEvidence(evidence);
-  for (const [outcome, applies] of PRECEDENCE) {
+  for (const { outcome, applies } of PRECEDENCE) {
     const ruleReasons = applies(assessment);
     if (!ruleReasons) continue;
     const reasons = hasReason(buildVerdictReasons(ruleReasons), 'program-unfit')
