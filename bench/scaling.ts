@@ -13,8 +13,8 @@ import { checkFiles } from '../checker/files/check-files.ts';
 import { OFFERED_MODELS } from '../checker/models/registry.ts';
 import { generateBusyHistory } from '../checker/porcupine-ts/bench/histories.ts';
 import type { Json } from '../history/operation.ts';
-import { etcdReport } from '../test/checker/etcd-histories.ts';
-import { type Call, KINDS } from '../test/checker/object-histories.ts';
+import { buildEtcdReport } from '../test/checker/models/etcd-histories.ts';
+import { OBJECT_KINDS, type ObjectCall } from '../test/checker/object-histories.ts';
 import { directory, load } from './command.ts';
 
 const CLIENTS = 5;
@@ -22,16 +22,16 @@ const PERMITS = 2;
 
 /** A correct object: `call` draws the n-th request, and `answer` carries one out. `last` follows all other requests. */
 interface Subject {
-  call(n: number, roll: (below: number) => number): Call;
-  answer(call: Call): Json;
-  last?(): readonly Call[];
+  call(n: number, roll: (below: number) => number): ObjectCall;
+  answer(call: ObjectCall): Json;
+  last?(): readonly ObjectCall[];
 }
 
-const ask = (f: string, value: Json = null): Call => ({ f, value });
+const ask = (f: string, value: Json = null): ObjectCall => ({ f, value });
 
 /** One of the objects that the tests use, with its usual requests or with others. */
 function tested(model: string, call?: Subject['call']): Subject {
-  const kind = KINDS.find((one) => one.model === model);
+  const kind = OBJECT_KINDS.find((one) => one.model === model);
   if (kind === undefined) throw new Error(`the tests have no ${model}`);
   const carryOut = kind.object();
   return { call: call ?? ((n, roll) => kind.call(roll(10), roll(100), n, 0)), answer: (one) => carryOut(one, 0, null) };
@@ -126,7 +126,7 @@ function bank(): Subject {
 
 function log(): Subject {
   const held: Json[] = [];
-  const poll = (): Call => ask('poll', Math.max(0, held.length - 10));
+  const poll = (): ObjectCall => ask('poll', Math.max(0, held.length - 10));
   return {
     call: (n, roll) => (roll(2) === 0 ? ask('append', n) : poll()),
     answer: ({ f, value }) =>
@@ -172,7 +172,7 @@ const SUBJECTS: { readonly [model: string]: (size: number) => Subject } = {
 };
 
 function recordsOf(model: string, operations: number): readonly object[] {
-  if (model === 'etcd') return etcdReport({ operations, clients: CLIENTS });
+  if (model === 'etcd') return buildEtcdReport({ operations, clients: CLIENTS });
   const subject = SUBJECTS[model]?.(operations);
   if (subject === undefined) throw new Error(`no history for the model ${model}`);
   let n = 0;

@@ -102,8 +102,8 @@ function judgeObject(
   if (expect.length > 0 && expect.every(isWeakConsistency))
     return judgeWeakConsistency(model, operations, expect, options, startedMs);
   const verdict = judgeLinearizable(model, operations, options, startedMs);
-  if (model.reconsider !== undefined) return model.reconsider(verdict, operations, options);
-  if (verdict.outcome !== 'violation' || !model.takes?.includes('sessions')) return verdict;
+  if (model.reviseVerdict !== undefined) return model.reviseVerdict(verdict, operations, options);
+  if (verdict.outcome !== 'violation' || !model.acceptedOptions?.includes('sessions')) return verdict;
   const promises = findSurvivingConsistency(
     model,
     nilReads === 'any' ? operations.filter(isNotNilRead) : operations,

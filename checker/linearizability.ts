@@ -91,7 +91,7 @@ function searchAndCertify(
   initial: Value,
   startedMs: number,
 ): Verdict {
-  const model = historyModel.checked(initial);
+  const model = historyModel.createStateMachine(initial);
   const effort = { concurrencyMax: 0, steps: 0 };
   const addEffort = ({ statistics: { concurrencyMax, steps } }: CheckResult): void => {
     effort.concurrencyMax = Math.max(effort.concurrencyMax, concurrencyMax);
@@ -139,7 +139,7 @@ export function translateOperations(
   operations: readonly Operation[],
   model: HistoryModel,
 ): CheckOperation<unknown, Value>[] {
-  model.refuse?.(operations);
+  model.validateHistory?.(operations);
   const calls = new Array<CheckOperation<unknown, Value>>(operations.length);
   const unknownName = [...collectFunctionNames(operations)].find((f) => !supportsFunction(model, f));
   let count = 0;
@@ -151,7 +151,7 @@ export function translateOperations(
     const { index, process, invokedAt, completedAt, outcome } = operation;
     if (outcome !== 'info' && completedAt === null)
       throw new ModelError(`operation ${index} is ${outcome}, but has no time of completion`, index);
-    const { input, output } = model.meaning(moveValueToResult(operation, model));
+    const { input, output } = model.translate(moveValueToResult(operation, model));
     const end = outcome === 'info' ? null : completedAt;
     calls[count++] = { id: index, process, input, output, call: invokedAt, return: end };
   }

@@ -103,7 +103,7 @@ export function findVacuousHistoryReasons(operations: readonly Operation[], mode
   // A model that judges a history as a whole says itself when nothing was tested, unless it is about isolation levels.
   const resolvedModel = model === undefined ? undefined : resolveModel(model, operations);
   const detectsVacuityItself =
-    resolvedModel !== undefined && 'judge' in resolvedModel && !resolvedModel.takes?.includes('isolation');
+    resolvedModel !== undefined && 'judge' in resolvedModel && !resolvedModel.acceptedOptions?.includes('isolation');
   if (
     operations.some(
       (operation) =>
@@ -133,9 +133,9 @@ function hasStateDependentAnswer(model: HistoryModel, ok: readonly Operation[]):
     .map((operation) => moveValueToResult(operation, model))
     .filter(({ f, result }) => result !== null && f !== 'txn');
   if (answered.length === 0) return false;
-  const stateMachine = model.checked(model.initial);
+  const stateMachine = model.createStateMachine(model.initial);
   return answered.some((operation) => {
-    const { input, output } = model.meaning(operation);
+    const { input, output } = model.translate(operation);
     return stateMachine.step(stateMachine.init(), input, output) === undefined;
   });
 }

@@ -49,12 +49,7 @@ const CORE_MS = 5000;
  */
 export function explainAnomaly(request: ExplainRequest): Anomaly | readonly number[] | null {
   const { model, initial, timeMs, operations, rejection } = request;
-  const {
-    inWhole: scanners = [],
-    byRecounting,
-    byRevisions,
-    ofCore: classifyCore,
-  } = request.historyModel.explainers ?? {};
+  const { scanners = [], byRecounting, byRevisions, classifyCore } = request.historyModel.explainers ?? {};
   const startedMs = performance.now();
   const scanDeadlineMs = startedMs + SCAN_TIME_SHARE * timeMs;
   const calls = rejection.timeline.operations as readonly CheckedCall[];

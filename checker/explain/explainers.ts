@@ -14,11 +14,11 @@ export type Recount = ClassifiedAnomaly & { readonly why: string };
 
 export interface Explainers {
   /** These scan a whole partition and yield anomalies with proofs. They scale no worse than the check itself. */
-  readonly inWhole?: readonly Scan<Iterable<ClassifiedAnomaly>>[];
+  readonly scanners?: readonly Scan<Iterable<ClassifiedAnomaly>>[];
   /** Confirms a wrong count by adding up, where no search would end in time. */
   readonly byRecounting?: Scan<Recount | null>;
   /** Finds an answer that contradicts the order of the store's own revisions. */
   readonly byRevisions?: Scan<ClassifiedAnomaly | null>;
   /** Classifies a core, a small subhistory that is confirmed not to be linearizable. Returns null if no kind fits. */
-  readonly ofCore?: (part: RejectedPartition, core: readonly CheckedCall[]) => ClassifiedAnomaly | null;
+  readonly classifyCore?: (part: RejectedPartition, core: readonly CheckedCall[]) => ClassifiedAnomaly | null;
 }

@@ -25,7 +25,7 @@ type Order = Discipline['isAhead'];
 export const createQueueExplainers = (discipline: Discipline): Explainers => ({
   byRecounting: (part, timeline) =>
     confirmSkipsByCounting(part, timeline as Timeline<ContainerInput, Value>, discipline),
-  ofCore: (part, core) => classifyQueueCore(part, core, discipline.isAhead),
+  classifyCore: (part, core) => classifyQueueCore(part, core, discipline.isAhead),
 });
 
 const putsOf = ({ calls }: RejectedPartition, value: Value): readonly CheckedCall[] =>

@@ -63,7 +63,7 @@ export async function tryAlternativeInterpretations(
   const nilReadIndexes = new Set(operations.filter((operation) => !isNotNilRead(operation)).map(({ index }) => index));
   const hasNilRead =
     nilReadIndexes.size > 0 && verdict.anomalies.every(({ core }) => core.some((index) => nilReadIndexes.has(index)));
-  for (const { options: overrides, note } of model.otherReadings ?? [])
+  for (const { options: overrides, note } of model.alternatives ?? [])
     if ((overrides.nilReads === undefined || hasNilRead) && (await passes(overrides))) return addNote(verdict, note);
   if (hint?.verdict.valid !== false) return hint === null ? verdict : addNote(verdict, hint.note);
   // A core must be a violation by itself. If it is one only with the initial value, it needs the first read that shows

@@ -19,11 +19,11 @@ import { HistoryError } from '../../history/formats/format.ts';
 import { checkRun } from './check-run.ts';
 import { buildBrokenResult, type CheckedFile, type FileCheckOptions } from './checked-file.ts';
 import { createReread } from './rereading.ts';
-import { createHistorySource, type HistorySource } from './sources.ts';
+import { createRereadableHistory, type RereadableHistory } from './sources.ts';
 import { verifyAdvice } from './verify-advice.ts';
 
 /** A file of a run, as it was read with the user's flags. */
-type RunPart = NamedHistory & { readonly read: HistorySource };
+type RunPart = NamedHistory & { readonly read: RereadableHistory };
 
 /** Throws HistoryError for a missing path. An unreadable file yields an ordinary result, with outcome `broken`. */
 export async function* checkFiles(
@@ -43,7 +43,7 @@ export async function* checkFiles(
       options.onSkipped?.(path, `${path}: this type of file is not a history`);
       continue;
     }
-    const read = createHistorySource(file);
+    const read = createRereadableHistory(file);
     try {
       if (options.join === true) toJoin.push({ ...(await readPart(read, options)), path, read });
       else yield await checkRun(path, read, options);
@@ -72,7 +72,7 @@ export async function* checkFiles(
   const name =
     paths.length === 1 ? paths.join() : `${first.path}${others.length === 0 ? '' : ` and ${others.length} more`}`;
   try {
-    const read: HistorySource = async (flags) => {
+    const read: RereadableHistory = async (flags) => {
       if (flags === options) return joinParts(toJoin, flags);
       const parts: NamedHistory[] = [];
       for (const { path, read } of toJoin) parts.push({ ...(await read(flags)), path });
@@ -89,7 +89,7 @@ export async function* checkFiles(
  * Parses one file of a joined run. If that fails, the flags that the error suggests are tried on parsing only, because
  * a part cannot be judged alone.
  */
-async function readPart(read: HistorySource, options: FileCheckOptions): Promise<RawHistory> {
+async function readPart(read: RereadableHistory, options: FileCheckOptions): Promise<RawHistory> {
   const reread = createReread(read, options, performance.now());
   return read(options).catch(async (error: unknown) => {
     if (error instanceof HistoryError) await verifyAdvice(error, reread);

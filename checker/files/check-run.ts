@@ -18,7 +18,7 @@ import { checkHistory } from './check-history.ts';
 import type { CheckedFile, FileCheckOptions } from './checked-file.ts';
 import { createReread } from './rereading.ts';
 import { resolveDoubts } from './resolve-doubts.ts';
-import type { HistorySource } from './sources.ts';
+import type { RereadableHistory } from './sources.ts';
 import { verifyAdvice } from './verify-advice.ts';
 import { verifyHints } from './verify-hints.ts';
 
@@ -28,7 +28,7 @@ import { verifyHints } from './verify-hints.ts';
  */
 export async function checkRun(
   path: string,
-  read: HistorySource,
+  read: RereadableHistory,
   requested: FileCheckOptions,
   name = path,
   startedMs = performance.now(),

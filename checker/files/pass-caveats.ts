@@ -20,7 +20,8 @@ export async function listPassCaveats(
   options: JudgeOptions,
 ): Promise<string[]> {
   const { holds, finalReads } = modelTraits(model);
-  if (findBuiltInModel(model)?.takes?.includes('holdMs') && options.holdMs === undefined) return [EXCLUSION_UNCHECKED];
+  if (findBuiltInModel(model)?.acceptedOptions?.includes('holdMs') && options.holdMs === undefined)
+    return [EXCLUSION_UNCHECKED];
   if (holds === 'balances' && (options.total ?? options.initial) === undefined)
     return ['all reads agree on the total; to find money that was lost before the first read, pass --total'];
   if (finalReads === 'converging' && !history.notation?.anonymous) {

@@ -10,9 +10,9 @@ import { HistoryError } from '../../history/formats/format.ts';
 import { ReadOnceError } from './rereading.ts';
 
 /** Parses the input with these options. Throws HistoryError, or ReadOnceError if it cannot be read again. */
-export type HistorySource = (options: ReadHistoryOptions) => Promise<RawHistory>;
+export type RereadableHistory = (options: ReadHistoryOptions) => Promise<RawHistory>;
 
-export function createHistorySource({ path, bytes }: Omit<HistoryFile, 'named'>): HistorySource {
+export function createRereadableHistory({ path, bytes }: Omit<HistoryFile, 'named'>): RereadableHistory {
   if (path === STANDARD_INPUT) {
     let chunks: Buffer[] | undefined;
     return async (options) => {

@@ -54,10 +54,10 @@ export const setModel: HistoryModel = {
     if (operation.f !== 'contains') return checkListReadForm(operation);
     return parseBooleanResult(operation.result) === null ? 'true or false' : null;
   },
-  otherReadings: [suggestEventualModel('g-set'), suggestEventualModel('set-full')],
-  explainers: { inWhole: [findSetAnomalies], ofCore: classifySetCore },
+  alternatives: [suggestEventualModel('g-set'), suggestEventualModel('set-full')],
+  explainers: { scanners: [findSetAnomalies], classifyCore: classifySetCore },
   functions: SET,
-  takes: ['initial', 'nilReads'],
+  acceptedOptions: ['initial', 'nilReads'],
   recognises(operations) {
     const answers = readResultsOf(operations);
     return (
@@ -67,8 +67,8 @@ export const setModel: HistoryModel = {
   },
   initial: null,
   byKey: false,
-  checked: () => partitionByKey(set()),
-  meaning(operation): TranslatedOperation {
+  createStateMachine: () => partitionByKey(set()),
+  translate(operation): TranslatedOperation {
     const { f, key, value, result, outcome } = operation;
     if (f === 'read') {
       // A set may not exist before its first add, so treat null as empty.
@@ -97,10 +97,10 @@ const buildQueueFields = (
     conventions: `${put} v, ${take} → v, ${peek} → v; null if empty${functions !== STACK ? '; drain → [v, …], read as that many dequeues' : ''}`,
     expectedForm: acceptAnyForm,
     functions,
-    takes: ['initial'],
+    acceptedOptions: ['initial'],
     initial: null,
     byKey: true,
-    meaning(operation): TranslatedOperation {
+    translate(operation): TranslatedOperation {
       const { f, key, value, result, outcome } = operation;
       if (functions[f] === 'puts') {
         if (value === null) throw createOperationError(operation, 'has no value', 'the value to add');
@@ -137,9 +137,9 @@ export const queueModel: HistoryModel = {
   name: 'queue',
   summary: 'a queue: first in, first out',
   traits: { ...TOTAL_ORDER_TRAITS, holds: 'queue', readBack: 'value' },
-  otherReadings: [IN_ANY_ORDER, AT_LEAST_ONCE],
+  alternatives: [IN_ANY_ORDER, AT_LEAST_ONCE],
   explainers: createQueueExplainers(OLDEST_FIRST),
-  checked: () => partitionByKey(queue()),
+  createStateMachine: () => partitionByKey(queue()),
 };
 
 export const stackModel: HistoryModel = {
@@ -148,7 +148,7 @@ export const stackModel: HistoryModel = {
   summary: 'a stack: last in, first out',
   traits: { ...TOTAL_ORDER_TRAITS, holds: 'stack', readBack: 'value' },
   explainers: createQueueExplainers(NEWEST_FIRST),
-  checked: () => partitionByKey(stack()),
+  createStateMachine: () => partitionByKey(stack()),
 };
 
 export const priorityQueueModel: HistoryModel = {
@@ -157,7 +157,7 @@ export const priorityQueueModel: HistoryModel = {
   summary: 'a priority queue: the smallest first, by number or else by text',
   traits: { ...TOTAL_ORDER_TRAITS, holds: 'queue', readBack: 'value' },
   explainers: createQueueExplainers(SMALLEST_FIRST),
-  checked: () => partitionByKey(priorityQueue()),
+  createStateMachine: () => partitionByKey(priorityQueue()),
 };
 
 /** The sorted elements, and the number of takes with unknown outcome. Each such take may have removed any element. */
@@ -234,7 +234,7 @@ export const unorderedQueueModel: HistoryModel = {
   name: 'unordered-queue',
   summary: 'a queue that returns each element once, in any order',
   traits: { ...TOTAL_ORDER_TRAITS, holds: 'queue', readBack: 'value' },
-  otherReadings: [AT_LEAST_ONCE],
+  alternatives: [AT_LEAST_ONCE],
   explainers: createQueueExplainers(ANY_ORDER),
-  checked: () => partitionByKey(unorderedQueue),
+  createStateMachine: () => partitionByKey(unorderedQueue),
 };

@@ -38,23 +38,23 @@ export const counterModel: HistoryModel = {
     if (typeof result === 'number' || (f === 'read' && result === null)) return null;
     return isBigNumber(result) ? 'a number, but this has too many digits; --model pn-counter is exact' : 'a number';
   },
-  otherReadings: [suggestEventualModel('pn-counter')],
-  explainers: { byRecounting: confirmByRecounting, ofCore: classifyCounterCore },
+  alternatives: [suggestEventualModel('pn-counter')],
+  explainers: { byRecounting: confirmByRecounting, classifyCore: classifyCounterCore },
   functions: COUNTER,
-  takes: ['initial', 'nilReads'],
+  acceptedOptions: ['initial', 'nilReads'],
   recognises: (operations) =>
     readResultsOf(operations).every((answer) => answer === null || typeof answer === 'number' || isBigNumber(answer)) &&
     operations.every(({ f, value }) => f !== 'add' || typeof value === 'number' || isBigNumber(value)),
-  fittedTo: specialiseCounter,
-  refuse: requireExactSums,
+  specialiseFor: specialiseCounter,
+  validateHistory: requireExactSums,
   initial: 0,
   byKey: true,
-  checked(initial) {
+  createStateMachine(initial) {
     if (typeof initial !== 'number')
       throw new ModelError(`a counter can't hold ${shortJson(initial)} at first; expected a number`);
     return partitionByKey(counter({ initial }));
   },
-  meaning(operation): TranslatedOperation {
+  translate(operation): TranslatedOperation {
     const { f, key, result, outcome } = operation;
     const returnsCount = f === 'read' || f === 'add-and-get';
     // A counter may not exist before its first add, so treat null as 0.
@@ -81,16 +81,16 @@ function specialiseCounter(operations: readonly Operation[]): HistoryModel {
   const totals = guessIncrementResults(operations, (guess) => passesWithTotals(guess, operations));
   if (totals === 'none') return counterModel;
   if (totals === 'other numbers')
-    return { ...counterModel, reconsider: addNoteOnOutcome('pass', because('totals-unjudged')) };
+    return { ...counterModel, reviseVerdict: addNoteOnOutcome('pass', because('totals-unjudged')) };
   return {
     ...counterModel,
-    reconsider: addNoteOnOutcome('violation', because('totals-assumed', { totals })),
-    meaning: (operation) => translateWithTotals(totals, operation),
+    reviseVerdict: addNoteOnOutcome('violation', because('totals-assumed', { totals })),
+    translate: (operation) => translateWithTotals(totals, operation),
   };
 }
 
 function translateWithTotals(totals: IncrementResultKind, operation: Operation): TranslatedOperation {
-  const plain = counterModel.meaning(operation);
+  const plain = counterModel.translate(operation);
   if (numberReturnedBy(operation) === undefined) return plain;
   const input = { ...(plain.input as object), f: 'add-and-get' };
   return { input, output: withoutRoundingError(totalAfter(operation, totals)) };
@@ -115,7 +115,10 @@ function passesWithTotals(totals: IncrementResultKind, operations: readonly Oper
       ...translateWithTotals(totals, operation),
     };
   });
-  return checkPartitions(counterModel.checked(0), calls, { stepsMax: GUESS_LIMITS.stepsMax }).result.outcome === 'pass';
+  return (
+    checkPartitions(counterModel.createStateMachine(0), calls, { stepsMax: GUESS_LIMITS.stepsMax }).result.outcome ===
+    'pass'
+  );
 }
 
 /** Whether this is a number too precise for a double, which the parsers keep as a string with EDN's suffix M or N. */
@@ -174,12 +177,12 @@ export const mutexModel: HistoryModel = {
   conventions: 'acquire, release; both return false if refused. The value names the owner (default: the process)',
   traits: { ...TOTAL_ORDER_TRAITS, holds: 'other', readBack: null, finalReads: 'none' },
   expectedForm: acceptAnyForm,
-  explainers: { ofCore: classifyLockCore },
+  explainers: { classifyCore: classifyLockCore },
   functions: LOCK,
   initial: null,
   byKey: true,
-  checked: () => partitionByKey(mutex()),
-  meaning: translateLockOperation,
+  createStateMachine: () => partitionByKey(mutex()),
+  translate: translateLockOperation,
 };
 
 export const semaphoreModel: HistoryModel = {
@@ -189,17 +192,17 @@ export const semaphoreModel: HistoryModel = {
     'acquire, release; both return false if refused. Each moves one permit, so the value must be a name, 1 or empty',
   traits: { ...TOTAL_ORDER_TRAITS, holds: 'other', readBack: null, finalReads: 'none' },
   expectedForm: acceptAnyForm,
-  explainers: { ofCore: classifyLockCore },
-  takes: ['initial'],
+  explainers: { classifyCore: classifyLockCore },
+  acceptedOptions: ['initial'],
   functions: LOCK,
   initial: null,
   byKey: true,
-  checked(initial) {
+  createStateMachine(initial) {
     if (typeof initial !== 'number' || !Number.isSafeInteger(initial) || initial < 1)
       throw new ModelError('the model semaphore needs its number of permits as the initial value (--initial 3)');
     return partitionByKey(semaphore({ permits: initial }));
   },
-  meaning(operation) {
+  translate(operation) {
     const { f, key, value, result, outcome } = operation;
     // A number might be a count of permits. Reject it, because the model would treat it as one permit.
     if (value !== null && value !== 1 && typeof value !== 'string')

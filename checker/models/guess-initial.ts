@@ -49,7 +49,7 @@ export function guessInitialValues(
   deadlineMs = Number.POSITIVE_INFINITY,
 ): InitialGuess[] {
   const { holds } = model.traits;
-  if (!model.takes?.includes('initial') || holds === 'balances') return [];
+  if (!model.acceptedOptions?.includes('initial') || holds === 'balances') return [];
   const hasElements = isCollection(model.traits);
   const empty = hasElements ? [] : (model.initial ?? null);
   const ignoresRealTime =

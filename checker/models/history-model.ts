@@ -66,9 +66,9 @@ export interface NamedModel {
    * The model never gets such an answer: see malformed.ts.
    */
   expectedForm(operation: Operation): string | null;
-  readonly otherReadings?: readonly AlternativeInterpretation[];
+  readonly alternatives?: readonly AlternativeInterpretation[];
   /** The options that it uses; others are refused. `isolation`, `sessions` and `jobs` are the families of `expect`. */
-  readonly takes?: readonly (
+  readonly acceptedOptions?: readonly (
     | 'initial'
     | 'nilReads'
     | 'total'
@@ -88,16 +88,16 @@ export interface HistoryModel extends NamedModel {
   /** Whether the history belongs to this model. Used to choose between models that share operation names. */
   recognises?(operations: readonly Operation[]): boolean;
   /** Returns a variant of the model for this history, if only all answers together show how to interpret them. */
-  fittedTo?(operations: readonly Operation[]): HistoryModel;
+  specialiseFor?(operations: readonly Operation[]): HistoryModel;
   /**
    * Builds the checker's model. `initial` is the initial value of each register or key; throws ModelError if that value
    * is invalid.
    */
-  checked(initial: Value): Model<unknown, unknown, Value>;
+  createStateMachine(initial: Value): Model<unknown, unknown, Value>;
   /** Throws ModelError for operations that are valid individually but not in combination. */
-  refuse?(operations: readonly Operation[]): void;
+  validateHistory?(operations: readonly Operation[]): void;
   /** Revises the linearizability check's verdict, for a model that requires more or less than linearizability. */
-  reconsider?(verdict: Verdict, operations: readonly Operation[], options: JudgeOptions): Verdict;
+  reviseVerdict?(verdict: Verdict, operations: readonly Operation[], options: JudgeOptions): Verdict;
   readonly explainers?: Explainers;
   /** The default initial value. */
   readonly initial: Value;
@@ -107,7 +107,7 @@ export interface HistoryModel extends NamedModel {
    * Translates an ok or info operation, or an observed mismatch. Throws ModelError if the operation is invalid for the
    * model.
    */
-  meaning(operation: Operation): TranslatedOperation;
+  translate(operation: Operation): TranslatedOperation;
 }
 
 /** The `expectedForm` of a model for which no answer is malformed. A strange answer is then just a wrong value. */

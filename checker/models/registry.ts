@@ -60,14 +60,14 @@ const registerModel: HistoryModel = {
   conventions: 'read → v, write v, delete',
   traits: { ...TOTAL_ORDER_TRAITS, holds: 'value', readBack: 'value' },
   expectedForm: acceptAnyForm,
-  otherReadings: [NIL_AS_UNKNOWN],
-  explainers: { inWhole: [findRegisterAnomalies] },
+  alternatives: [NIL_AS_UNKNOWN],
+  explainers: { scanners: [findRegisterAnomalies] },
   functions: REGISTER,
-  takes: ['initial', 'nilReads', 'sessions'],
+  acceptedOptions: ['initial', 'nilReads', 'sessions'],
   initial: null,
   byKey: true,
-  checked: (initial) => partitionByKey(register({ initial })),
-  meaning(operation) {
+  createStateMachine: (initial) => partitionByKey(register({ initial })),
+  translate(operation) {
     const { f, key, result, outcome } = operation;
     // Stores differ in what a delete returns: true may mean that the key existed, or only that the call worked.
     if (f === 'delete') return { input: { f: 'write', key, value: null }, output: outcome === 'ok' ? null : undefined };
@@ -85,9 +85,9 @@ const casRegisterModel: HistoryModel = {
   synonym: 'lin-kv',
   summary: 'registers, one per key, with compare-and-set',
   conventions: 'read → v, write v, cas [expected, new], delete; a cas that did not match fails, or returns false',
-  explainers: { inWhole: [findRegisterAnomalies], ofCore: findRefusedCas },
+  explainers: { scanners: [findRegisterAnomalies], classifyCore: findRefusedCas },
   functions: CAS_REGISTER,
-  checked: (initial) => partitionByKey(casRegister({ initial })),
+  createStateMachine: (initial) => partitionByKey(casRegister({ initial })),
 };
 
 const kvModel: HistoryModel = {
@@ -98,15 +98,15 @@ const kvModel: HistoryModel = {
   traits: { ...TOTAL_ORDER_TRAITS, holds: 'value', readBack: 'text' },
   expectedForm: acceptAnyForm,
   explainers: {
-    inWhole: [findRegisterAnomalies, findTextAnomalies],
-    ofCore: (part, core) => findRefusedCas(part, core) ?? classifyTransactionCore(part, core),
+    scanners: [findRegisterAnomalies, findTextAnomalies],
+    classifyCore: (part, core) => findRefusedCas(part, core) ?? classifyTransactionCore(part, core),
   },
   functions: KV,
-  takes: ['initial', 'nilReads', 'sessions'],
+  acceptedOptions: ['initial', 'nilReads', 'sessions'],
   initial: null,
   byKey: false,
-  checked: (initial) => partitionByKey(kv({ initial }), storeNameOf),
-  refuse(operations) {
+  createStateMachine: (initial) => partitionByKey(kv({ initial }), storeNameOf),
+  validateHistory(operations) {
     requireNotListAppend(operations);
     if (operations.every(({ f }) => f === 'txn')) return;
     const keyed = operations.find(({ f, key }) => f === 'txn' && key !== null);
@@ -117,7 +117,7 @@ const kvModel: HistoryModel = {
         'a transaction without a key, or a history of transactions only',
       );
   },
-  meaning(operation) {
+  translate(operation) {
     const { f, result, outcome } = operation;
     if (f === 'txn') {
       const steps = parseKvSteps(operation);
@@ -209,7 +209,7 @@ export function resolveModel(
   const fits = (model: WholeModel): boolean =>
     name === 'auto' ? model.recognises?.(operations) === true : model.name === name;
   const model = WHOLE_MODELS.find(fits) ?? resolveLinearizableModel(name, operations);
-  return 'judge' in model ? model : (model.fittedTo?.(operations) ?? model);
+  return 'judge' in model ? model : (model.specialiseFor?.(operations) ?? model);
 }
 
 /**
@@ -285,7 +285,7 @@ function findFirstError(model: HistoryModel, operations: readonly Operation[]): 
     const { malformed } = separateMalformed(model, [operation]);
     if (malformed !== null) return malformed;
     try {
-      model.meaning(operation);
+      model.translate(operation);
     } catch (error) {
       if (error instanceof ModelError) return error;
       throw error;

@@ -68,15 +68,15 @@ export const fencedLockModel: HistoryModel = {
     if (isToken(result)) return 'a token of at most 15 digits; --model lease compares longer ones';
     return `the fencing token, a number, or false${result === true ? ' (a lock without tokens needs --workload lease)' : ''}`;
   },
-  explainers: { inWhole: [findTwoHolders, findTokensNotHigher], ofCore: classifyLockCore },
+  explainers: { scanners: [findTwoHolders, findTokensNotHigher], classifyCore: classifyLockCore },
   functions: LOCK,
   // Some histories echo the argument as the result; that is not a token.
   recognises: (operations) =>
     operations.some(({ f, value, result }) => f === 'acquire' && isToken(result) && result !== value),
   initial: null,
   byKey: true,
-  checked: () => partitionByKey(fencedLock),
-  meaning(operation) {
+  createStateMachine: () => partitionByKey(fencedLock),
+  translate(operation) {
     const { f, key, process, value, result, outcome } = operation;
     if (outcome !== 'ok') return { input: { f, key, owner: String(value ?? process) }, output: undefined };
     return {
@@ -111,12 +111,12 @@ export const uniqueIdsModel: HistoryModel = {
   conventions: 'generate → the id',
   traits: { ...TOTAL_ORDER_TRAITS, holds: 'other', readBack: null, finalReads: 'none', needsLeader: false },
   expectedForm: ({ result }) => (result === null ? 'an id' : null),
-  explainers: { ofCore: classifyIdCore },
+  explainers: { classifyCore: classifyIdCore },
   functions: IDS,
   initial: null,
   byKey: false,
-  checked: () => partitionByKey(uniqueIds),
-  meaning(operation) {
+  createStateMachine: () => partitionByKey(uniqueIds),
+  translate(operation) {
     const { f, key, result, outcome } = operation;
     return { input: { f, key }, output: outcome === 'ok' ? result : undefined };
   },

@@ -19,15 +19,15 @@ const FLAGS = {
 export function whyOptionsUnsupported(model: NamedModel, options: JudgeOptions): string | null {
   const given = { ...options, nilReads: options.nilReads === 'any' ? true : null };
   for (const setting of Object.keys(FLAGS) as (keyof typeof FLAGS)[])
-    if ((given[setting] ?? null) !== null && !model.takes?.includes(setting))
+    if ((given[setting] ?? null) !== null && !model.acceptedOptions?.includes(setting))
       return `${FLAGS[setting]} has no meaning for the model ${model.name}`;
   const level = options.expect?.find((expected) => !canDecide(model, expected));
   if (level === undefined) return null;
-  const supported = model.takes?.includes('isolation')
+  const supported = model.acceptedOptions?.includes('isolation')
     ? 'isolation levels, such as serializable'
-    : model.takes?.includes('sessions')
+    : model.acceptedOptions?.includes('sessions')
       ? 'linearizable, sequential-across-keys, sequential, read-your-writes and monotonic-reads'
-      : model.takes?.includes('jobs')
+      : model.acceptedOptions?.includes('jobs')
         ? 'at-least-once and exactly-once'
         : `only ${'judge' in model ? 'its own promise' : 'linearizability'}`;
   return `${level} cannot be decided with the model ${model.name}, which checks ${supported}`;
@@ -40,9 +40,9 @@ export function applyDefaultExpect(model: NamedModel, options: JudgeOptions): Ju
 }
 
 function canDecide(model: NamedModel, level: Expectation): boolean {
-  if (isJobGuarantee(level)) return model.takes?.includes('jobs') === true;
-  if ('judge' in model) return model.takes?.includes('isolation') === true && !isRegisterConsistency(level);
+  if (isJobGuarantee(level)) return model.acceptedOptions?.includes('jobs') === true;
+  if ('judge' in model) return model.acceptedOptions?.includes('isolation') === true && !isRegisterConsistency(level);
   // For single operations, strict serializability is linearizability.
   if (level === 'linearizable' || level === 'strict-serializable') return true;
-  return model.takes?.includes('sessions') === true && isRegisterConsistency(level);
+  return model.acceptedOptions?.includes('sessions') === true && isRegisterConsistency(level);
 }

@@ -51,11 +51,11 @@ export function explainViolation(
   const members = new Set([...core, ...shownWriters.flat()]);
   const operations = registers.all.filter((member) => members.has(member)).map(({ operation }) => operation);
   const key = operations[0]?.key ?? null;
-  const spansKeys = operations.some((member) => member.key !== key);
+  const spansKeys = operations.some((operation) => operation.key !== key);
   // If each read of the core has only one possible writer, the version order gives a more precise explanation.
   const hasAllWriters =
     !spansKeys && [...members].every((member) => writersFor(member).every((write) => members.has(write)));
-  const failed = registers.failed.filter((member) => member.key === key);
+  const failed = registers.failed.filter((operation) => operation.key === key);
   const versions = hasAllWriters ? buildVersions([...operations, ...failed], initialOf(key)) : null;
   const [exact] =
     versions === null || consistency === 'sequential-across-keys'

@@ -99,12 +99,12 @@ export class WeakConsistencyChecker {
 
   /** Every key gets a short search first, so that a hard one cannot hide a plain violation on another. */
   searchBriefly(models: readonly RegisterConsistency[] = this.#expected): void {
-    this.#search(EFFORT_MIN, models);
+    this.#searchOpenChecks(EFFORT_MIN, models);
   }
 
   searchToTheLimits(): void {
     for (let effort = 4 * EFFORT_MIN; !this.isDecided && !this.#limits.interrupted(); effort *= 4)
-      this.#search(effort, this.#expected);
+      this.#searchOpenChecks(effort, this.#expected);
   }
 
   /** Call this if the history is linearizable, which implies every weaker model. */
@@ -112,7 +112,7 @@ export class WeakConsistencyChecker {
     for (const check of this.#checks.filter(isOpen)) check.status = 'kept';
   }
 
-  #search(effort: number, models: readonly RegisterConsistency[]): void {
+  #searchOpenChecks(effort: number, models: readonly RegisterConsistency[]): void {
     for (const check of this.#checks) {
       const { consistency, operations } = check;
       propagate(check);

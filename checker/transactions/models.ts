@@ -17,7 +17,7 @@ export const TRANSACTION_MODELS: readonly WholeModel[] = [
     conventions: 'txn [["append", x, 1], ["r", x, null]] → the same list with the values read in place of null',
     traits: { ...TOTAL_ORDER_TRAITS, holds: 'other', readBack: 'list' },
     expectedForm: checkListTransactionForm,
-    takes: ['isolation'],
+    acceptedOptions: ['isolation'],
     recognises: isListAppend,
     judge: judgeTransactions,
   },
@@ -29,7 +29,7 @@ export const TRANSACTION_MODELS: readonly WholeModel[] = [
     conventions: 'txn [["w", x, 1], ["r", x, null]] → the same list with the values read in place of null',
     traits: { ...TOTAL_ORDER_TRAITS, holds: 'value', readBack: 'value' },
     expectedForm: checkTransactionForm,
-    takes: ['isolation', 'initial'],
+    acceptedOptions: ['isolation', 'initial'],
     recognises: isRwRegister,
     judge: judgeTransactions,
   },
@@ -39,7 +39,7 @@ export const TRANSACTION_MODELS: readonly WholeModel[] = [
     conventions: 'txn [["r", x, null], ["w", y, 2]] → the same list with the values read in place of null',
     traits: { ...TOTAL_ORDER_TRAITS, holds: 'value', readBack: 'value' },
     expectedForm: checkTransactionForm,
-    takes: ['isolation', 'initial'],
+    acceptedOptions: ['isolation', 'initial'],
     judge: judgeTransactions,
   },
   {
@@ -49,7 +49,7 @@ export const TRANSACTION_MODELS: readonly WholeModel[] = [
     conventions: 'txn [["w", x, 1]], txn [["r", x, null], ["r", y, null]] → the same list with the values read',
     traits: { ...TOTAL_ORDER_TRAITS, holds: 'value', readBack: 'value' },
     expectedForm: checkTransactionForm,
-    takes: ['isolation'],
+    acceptedOptions: ['isolation'],
     judge: (operations, options) =>
       (options.expect === undefined ? createPerKeyJudge(['txn'], findLongFork) : judgeTransactions)(
         operations,

@@ -3,7 +3,7 @@
 import { checkRun } from '../../checker/files/check-run.ts';
 import type { CheckedFile } from '../../checker/files/checked-file.ts';
 import { buildBrokenResult } from '../../checker/files/checked-file.ts';
-import { createHistorySource } from '../../checker/files/sources.ts';
+import { createRereadableHistory } from '../../checker/files/sources.ts';
 import type { JudgeOptions } from '../../checker/judge-options.ts';
 import { rewriteAsAddAndGet } from '../../checker/models/totals.ts';
 import { extractSmallHistory } from '../../checker/transactions/small-history.ts';
@@ -105,7 +105,7 @@ export async function shrinkHistoryFile(file: string, target: string, options: J
 /** Judges one file as `ordeal check` does. Throws InputError if it is not a history at all. */
 export async function checkFile(file: string, options: JudgeOptions = {}): Promise<CheckedFile> {
   try {
-    return await checkRun(file, createHistorySource({ path: file }), options);
+    return await checkRun(file, createRereadableHistory({ path: file }), options);
   } catch (error) {
     if (error instanceof UnrecognisedError) throw new InputError(error.message);
     if (error instanceof HistoryError) return buildBrokenResult(file, error.message, 0);

@@ -100,7 +100,7 @@ function refuseInitial(name: string, initial: Json | undefined): void {
   const model = LINEARIZABLE_MODELS.find((one) => one.name === name);
   if (model === undefined) return;
   try {
-    model.checked(initial ?? model.initial);
+    model.createStateMachine(initial ?? model.initial);
   } catch (error) {
     if (!(error instanceof ModelError)) throw error;
     throw invalid('initial', error.message);

@@ -5,7 +5,7 @@ import { judge, judgeOrError } from '../../checker/judge.ts';
 import * as verifier from '../../checker/porcupine-ts/src/verify.ts';
 import type { Json, Operation } from '../../history/operation.ts';
 import { seriesLength } from '../series-length.ts';
-import { carriedOut, drawnOperation, hasOrder, uniquelyCarriedOut } from './random-histories.ts';
+import { drawnOperation, hasOrder, runOnRegister, runWithUniqueValues } from './random-histories.ts';
 
 vi.mock('../../checker/porcupine-ts/src/verify.ts', { spy: true });
 vi.mock('../../checker/explain/explain.ts', { spy: true });
@@ -31,7 +31,7 @@ test('verdicts agree with brute force', async () => {
   const violations = { found: 0, passed: 0 };
   await fc.assert(
     fc.asyncProperty(fc.array(drawnOperation(3), { maxLength: 6 }), async (drawn) => {
-      const operations = carriedOut(drawn);
+      const operations = runOnRegister(drawn);
       const verdict = await judge(operations, { model: 'cas-register' });
       const expected = hasOrder(operations);
       expect(verdict.valid).toBe(expected);
@@ -49,7 +49,7 @@ test('verdicts agree with brute force', async () => {
 test('a history from a correct register passes, despite failed and open operations', async () => {
   await fc.assert(
     fc.asyncProperty(fc.array(drawnOperation(4), { maxLength: 40 }), async (drawn) => {
-      const honest = carriedOut(drawn.map((one) => ({ ...one, lie: null })));
+      const honest = runOnRegister(drawn.map((one) => ({ ...one, lie: null })));
       expect((await judge(honest)).outcome).toBe('pass');
     }),
     { numRuns: 200 },
@@ -59,7 +59,7 @@ test('a history from a correct register passes, despite failed and open operatio
 test('a long correct history with unique values passes on the first search', async () => {
   await fc.assert(
     fc.asyncProperty(fc.array(drawnOperation(9), { minLength: 10, maxLength: 120 }), async (drawn) => {
-      const verdict = await judge(uniquelyCarriedOut(drawn));
+      const verdict = await judge(runWithUniqueValues(drawn));
       expect(verdict).toMatchObject({ outcome: 'pass', reasons: [] });
     }),
     { numRuns: seriesLength({ suite: 150, nightly: 500 }) },

@@ -16,10 +16,10 @@ import { verdictSentence } from '../../reports/trial/sentence/sentence.ts';
 import { trialOfHistory } from '../../reports/trial/trial-data.ts';
 import { GrowingHistory } from '../../trial/live/growing-history.ts';
 import { seriesLength } from '../series-length.ts';
-import { type Move, played, SUBJECTS, type Subject } from './played-histories.ts';
+import { type ClientMove, type ModelSubject, playMoves, SUBJECTS } from './played-histories.ts';
 
 const RUNS = { numRuns: seriesLength({ suite: 5, nightly: 25 }) };
-const movesOf = (...moves: Move[]) => fc.array(fc.constantFrom(...moves), { minLength: 6, maxLength: 20 });
+const movesOf = (...moves: ClientMove[]) => fc.array(fc.constantFrom(...moves), { minLength: 6, maxLength: 20 });
 const picks = fc.array(fc.nat(), { minLength: 1, maxLength: 8 });
 const forms = fc.nat();
 
@@ -41,7 +41,7 @@ function garbled(history: readonly Operation[], victims: readonly (Operation | u
 const picked = (all: readonly Operation[], numbers: readonly number[]) => numbers.map((one) => all[one % all.length]);
 
 describe.each(OFFERED_MODELS)('with the model $name', ({ name, traits }) => {
-  const subject = SUBJECTS[name] as Subject;
+  const subject = SUBJECTS[name] as ModelSubject;
   const judged = (history: readonly Operation[]) => judge(history, { model: name, ...subject.options });
   const hasForms = subject.formed.length > 0;
   // A lock without tokens takes any answer but false for a success.
@@ -52,7 +52,7 @@ describe.each(OFFERED_MODELS)('with the model $name', ({ name, traits }) => {
   it('garbling a correct history gives no pass, and accuses no other answer', async () => {
     const correct = movesOf('change', 'look', mayLag ? 'stale' : 'look');
     const property = fc.asyncProperty(correct, picks, forms, fc.boolean(), async (moves, numbers, form, atEnd) => {
-      const history = played(subject, moves);
+      const history = playMoves(subject, moves);
       expect((await judged(history)).outcome).toBe('pass');
       const all = history.filter(canGarble);
       const victims = [...picked(all, numbers), ...(atEnd || !hasForms ? all.slice(-4) : [])];
@@ -72,7 +72,7 @@ describe.each(OFFERED_MODELS)('with the model $name', ({ name, traits }) => {
     let isRendered = false;
     const flawed = movesOf('change', 'change', 'look', 'forget');
     const property = fc.asyncProperty(flawed, picks, forms, async (moves, numbers, form) => {
-      const history = played(subject, moves);
+      const history = playMoves(subject, moves);
       const before = await judged(history);
       const [anomaly] = before.anomalies;
       fc.pre(anomaly !== undefined);
@@ -106,7 +106,7 @@ describe.each(OFFERED_MODELS)('with the model $name', ({ name, traits }) => {
 
   if (hasForms)
     it('a client that always answers in the wrong form is broken, which does not clear the store', async () => {
-      const history = played(subject, ['change', 'look', 'forget', 'change']);
+      const history = playMoves(subject, ['change', 'look', 'forget', 'change']);
       const recorded = garbled(history, history.filter(canGarble));
       const sentence = verdictSentence(trialOfHistory('', recorded, await judged(recorded), {}, []));
       expect(sentence).toMatch(/^Broken: .*store or its client/);
@@ -114,12 +114,12 @@ describe.each(OFFERED_MODELS)('with the model $name', ({ name, traits }) => {
 });
 
 it('a malformed final poll does not make an earlier, empty one the end of the log', async () => {
-  const history = played(SUBJECTS.log as Subject, ['stale']);
+  const history = playMoves(SUBJECTS.log as ModelSubject, ['stale']);
   expect((await judge(garbled(history, history.slice(2)), { model: 'log' })).outcome).toBe('broken');
 });
 
 describe.each(['set', 'counter'])('a %s with a loss and a malformed answer', (model) => {
-  const history = played(SUBJECTS[model] as Subject, ['look', 'change', 'forget']);
+  const history = playMoves(SUBJECTS[model] as ModelSubject, ['look', 'change', 'forget']);
   const recorded = garbled(history, [history[1]]);
 
   it('is recognised in a file, and is a violation', async () => {
@@ -133,7 +133,7 @@ describe.each(['set', 'counter'])('a %s with a loss and a malformed answer', (mo
 });
 
 it.each(['g-set', 'broadcast'])('with %s, an element that nobody added is a violation in any read', async (model) => {
-  const history = played(SUBJECTS[model] as Subject, ['look', 'change']).map((one) =>
+  const history = playMoves(SUBJECTS[model] as ModelSubject, ['look', 'change']).map((one) =>
     one.index === 1 ? { ...one, result: ['corrupt'] } : one,
   );
   for (const recorded of [history, history.slice(0, 3)])

@@ -5,22 +5,22 @@
 import fc from 'fast-check';
 import type { Json, Operation } from '../../history/operation.ts';
 
-export interface Call {
+export interface ObjectCall {
   readonly f: string;
   readonly value: Json;
   readonly key?: string;
 }
 
 /** A real object, and how its clients use it. */
-export interface Kind {
+export interface ObjectKind {
   readonly model: string;
   /** Set if a model has several objects. */
   readonly name?: string;
   readonly initial: Json;
   /** The n-th request; `choice` and `value` are random. */
-  readonly call: (choice: number, value: number, n: number, process: number) => Call;
+  readonly call: (choice: number, value: number, n: number, process: number) => ObjectCall;
   /** Executes calls sequentially and returns their results. A random number, if given, selects a way to misbehave. */
-  readonly object: () => (call: Call, process: number, error: number | null) => Json;
+  readonly object: () => (call: ObjectCall, process: number, error: number | null) => Json;
 }
 
 export interface DrawnCall {
@@ -54,7 +54,7 @@ export const drawnCalls = (most: number): fc.Arbitrary<DrawnCall[]> =>
  * The clients' history, with one operation per process at a time. Linearizable by construction unless the object
  * misbehaves.
  */
-export function lived(kind: Kind, drawn: readonly DrawnCall[], errs: boolean): Operation[] {
+export function runOnObject(kind: ObjectKind, drawn: readonly DrawnCall[], errs: boolean): Operation[] {
   const free = [0, 0, 0, 0];
   const names = [0, 1, 2, 3];
   const timed = drawn.map((one, n) => {
@@ -91,7 +91,7 @@ export function lived(kind: Kind, drawn: readonly DrawnCall[], errs: boolean): O
     });
 }
 
-const putAndTake = (model: string, put: string, take: string, next: (held: readonly Json[]) => number): Kind => ({
+const putAndTake = (model: string, put: string, take: string, next: (held: readonly Json[]) => number): ObjectKind => ({
   model,
   initial: null,
   call: (choice, value, n) =>
@@ -121,7 +121,7 @@ const putAndTake = (model: string, put: string, take: string, next: (held: reado
 const least = (held: readonly Json[]): number =>
   held.reduce<number>((best, one, at) => ((one as number) < (held[best] as number) ? at : best), 0);
 
-const lock = (model: string, permits: number): Kind => ({
+const lock = (model: string, permits: number): ObjectKind => ({
   model,
   initial: model === 'semaphore' ? permits : null,
   // Clients may share an owner name, so one may be releasing while another acquires.
@@ -147,7 +147,7 @@ const KEYS = ['x', 'y', 'z'];
 type Step = readonly ['r' | 'w', string, Json];
 
 /** Store operations, issued singly or as a transaction. */
-function storeCall(choice: number, drawn: number, n: number): Call {
+function storeCall(choice: number, drawn: number, n: number): ObjectCall {
   const step = (k: number): readonly [string, string, ...Json[]] => {
     const key = KEYS[(drawn + k) % 3] ?? 'x';
     const what = (choice + drawn * (k + 1)) % 9;
@@ -160,7 +160,7 @@ function storeCall(choice: number, drawn: number, n: number): Call {
   return { f, key, value: f === 'cas' ? given : (given[0] ?? null) };
 }
 
-const store = (): ReturnType<Kind['object']> => {
+const store = (): ReturnType<ObjectKind['object']> => {
   const versions: Map<string, Json>[] = [new Map()];
   return ({ f, key, value }, _, error) => {
     const now = versions.at(-1) ?? new Map<string, Json>();
@@ -188,7 +188,7 @@ const store = (): ReturnType<Kind['object']> => {
 };
 
 /** Puts, appends and compares on a string. Pieces are mostly distinct, and none is a prefix of another. */
-const growing: Kind = {
+const growing: ObjectKind = {
   model: 'kv',
   name: 'kv, of texts that grow',
   initial: null,
@@ -237,7 +237,7 @@ function transaction(choice: number, drawn: number, n: number): Step[] {
   return steps;
 }
 
-export const KINDS: readonly Kind[] = [
+export const OBJECT_KINDS: readonly ObjectKind[] = [
   putAndTake('queue', 'enqueue', 'dequeue', () => 0),
   putAndTake('stack', 'push', 'pop', (held) => held.length - 1),
   putAndTake('priority-queue', 'insert', 'delete-min', least),

@@ -7,7 +7,7 @@ type Exchange = readonly [f: string, value: Json, result: Json];
 /** `held` is the store's data, and `fresh` a number that no other operation gets. */
 type Act = (held: number[], fresh: number) => Exchange;
 
-export interface Subject {
+export interface ModelSubject {
   readonly change: Act;
   readonly look: Act;
   /** The operations whose answers have a form. Any answer to another is a value, or is ignored. */
@@ -22,31 +22,31 @@ const adding =
   (held, fresh) => [f, fresh, answer(held.push(fresh))];
 const sum = (held: readonly number[]): number => held.reduce((a, b) => a + b, 0);
 
-const register = (put: string, get: string): Subject => ({
+const register = (put: string, get: string): ModelSubject => ({
   change: adding(put),
   look: (held) => [get, null, held.at(-1) ?? null],
   formed: [],
   key: 'k',
 });
-const set = (add: string): Subject => ({
+const set = (add: string): ModelSubject => ({
   change: adding(add),
   look: (held) => ['read', null, [...held]],
   formed: ['read'],
 });
-const counter: Subject = { change: adding('add'), look: (held) => ['read', null, sum(held)], formed: ['read'] };
-const queue: Subject = {
+const counter: ModelSubject = { change: adding('add'), look: (held) => ['read', null, sum(held)], formed: ['read'] };
+const queue: ModelSubject = {
   change: adding('enqueue'),
   look: (held) => ['dequeue', null, held.shift() ?? null],
   formed: [],
 };
-const lock = (isFenced: boolean): Subject => ({
+const lock = (isFenced: boolean): ModelSubject => ({
   change: (held) => ['acquire', 'me', held.length % 2 === 0 && held.push(0) > 0 && (!isFenced || held.length)],
   look: (held) => ['release', 'me', held.length % 2 === 1 && held.push(0) > 0],
   formed: isFenced ? ['acquire'] : [],
 });
-const only = (act: Act, ...formed: string[]): Subject => ({ change: act, look: act, formed });
+const only = (act: Act, ...formed: string[]): ModelSubject => ({ change: act, look: act, formed });
 
-const transactions = (write: string, read: (held: number[]) => Json): Subject => ({
+const transactions = (write: string, read: (held: number[]) => Json): ModelSubject => ({
   change(held, fresh) {
     const step = [write, 'x', fresh];
     const found = read(held);
@@ -58,7 +58,7 @@ const transactions = (write: string, read: (held: number[]) => Json): Subject =>
 });
 const registers = transactions('w', (held) => held.at(-1) ?? null);
 
-export const SUBJECTS: { readonly [model: string]: Subject } = {
+export const SUBJECTS: { readonly [model: string]: ModelSubject } = {
   'cas-register': register('write', 'read'),
   register: register('write', 'read'),
   kv: register('put', 'get'),
@@ -122,10 +122,10 @@ export const SUBJECTS: { readonly [model: string]: Subject } = {
 };
 
 /** 'forget' drops the latest change. 'stale' looks at the data without it. */
-export type Move = 'change' | 'look' | 'forget' | 'stale';
+export type ClientMove = 'change' | 'look' | 'forget' | 'stale';
 
 /** Three clients take turns, each through its own node. Until the final reads, an operation overlaps the next. */
-export function played({ change, look, key }: Subject, moves: readonly Move[]): Operation[] {
+export function playMoves({ change, look, key }: ModelSubject, moves: readonly ClientMove[]): Operation[] {
   const held: number[] = [];
   const history: Operation[] = [];
   const record = (act: Act, data: number[], lasts: number): void => {

@@ -3,7 +3,7 @@
 import fc from 'fast-check';
 import type { Json, Operation } from '../../history/operation.ts';
 
-export interface Drawn {
+export interface DrawnOperation {
   readonly kind: 'read' | 'write' | 'cas';
   /** The written value, or the expected and new values of a cas, from a small range. */
   readonly a: number;
@@ -17,7 +17,7 @@ export interface Drawn {
   readonly lie: number | null;
 }
 
-export const drawnOperation = (values: number): fc.Arbitrary<Drawn> =>
+export const drawnOperation = (values: number): fc.Arbitrary<DrawnOperation> =>
   fc.record({
     kind: fc.constantFrom('read' as const, 'read' as const, 'write' as const, 'cas' as const),
     a: fc.nat(values),
@@ -33,13 +33,13 @@ export const drawnOperation = (values: number): fc.Arbitrary<Drawn> =>
  * Runs the operations on a real register and records what clients see. The history is linearizable unless results are
  * falsified.
  */
-export function carriedOut(drawn: readonly Drawn[], initial: Json = null): Operation[] {
+export function runOnRegister(drawn: readonly DrawnOperation[], initial: Json = null): Operation[] {
   const moments = drawn.map(({ start, length, when }, i) => ({ i, at: start + (length * when) / 1000 }));
   moments.sort((x, y) => x.at - y.at || x.i - y.i);
   let register: Json = initial;
   const answers = new Map<number, Json>();
   for (const { i } of moments) {
-    const { kind, a, b, fate, lie } = drawn[i] as Drawn;
+    const { kind, a, b, fate, lie } = drawn[i] as DrawnOperation;
     const value = valueNumbered(a);
     if (kind === 'read') answers.set(i, lie === null ? register : valueNumbered(lie));
     else if (kind === 'write' && fate !== 'fail') register = value;
@@ -57,7 +57,7 @@ export function carriedOut(drawn: readonly Drawn[], initial: Json = null): Opera
 
 const valueNumbered = (n: number): Json => (n === 0 ? null : n);
 
-function recorded({ kind, a, b, start, length, fate }: Drawn, index: number, answer: Json): Operation {
+function recorded({ kind, a, b, start, length, fate }: DrawnOperation, index: number, answer: Json): Operation {
   const value = kind === 'read' ? null : kind === 'write' ? valueNumbered(a) : [valueNumbered(a), valueNumbered(b)];
   // A cas that did not match is a definite failure that was observed.
   const mismatch = kind === 'cas' && fate === 'ok' && answer !== true;
@@ -80,21 +80,21 @@ function recorded({ kind, a, b, start, length, fate }: Drawn, index: number, ans
  * The same with unique written values, as in our workloads, and compare-and-sets that often match. Uses more than 40
  * time points, so that long histories are not entirely concurrent.
  */
-export function uniquelyCarriedOut(drawn: readonly Drawn[]): Operation[] {
+export function runWithUniqueValues(drawn: readonly DrawnOperation[]): Operation[] {
   const spread = drawn.map((one, i) => ({ ...one, start: one.start + 4 * i, lie: null }));
   const moments = spread.map(({ start, length, when }, i) => ({ i, at: start + (length * when) / 1000 }));
   moments.sort((x, y) => x.at - y.at || x.i - y.i);
-  const unique: Drawn[] = [...spread];
+  const unique: DrawnOperation[] = [...spread];
   let present = 0;
   for (const { i } of moments) {
-    const one = spread[i] as Drawn;
+    const one = spread[i] as DrawnOperation;
     const expected = one.a % 4 === 0 ? one.b : present;
     const [a, b] = one.kind === 'cas' ? [expected, i + 1] : [i + 1, 0];
     unique[i] = { ...one, a, b };
     if (one.fate === 'fail' || one.kind === 'read') continue;
     if (one.kind === 'write' || expected === present) present = i + 1;
   }
-  return carriedOut(unique);
+  return runOnRegister(unique);
 }
 
 /** Tries every order. Straight from the definition (Herlihy and Wing 1990), with nothing shared with the checker. */

@@ -13,10 +13,10 @@ import { lossOf } from '../../reports/trial/loss/loss.ts';
 import { accountOf } from '../../reports/trial/sentence/anomaly-sentence.ts';
 import type { Detail } from '../../reports/trial/sentence/phrases.ts';
 import { type TrialData, trialOfHistory } from '../../reports/trial/trial-data.ts';
-import { laggingHistory } from '../checker/lagging-store.ts';
-import { drawnCalls, KINDS, lived } from '../checker/object-histories.ts';
-import { type Move, played, SUBJECTS, type Subject } from '../checker/played-histories.ts';
-import { carriedOut, type Drawn, drawnOperation } from '../checker/random-histories.ts';
+import { drawnCalls, OBJECT_KINDS, runOnObject } from '../checker/object-histories.ts';
+import { type ClientMove, type ModelSubject, playMoves, SUBJECTS } from '../checker/played-histories.ts';
+import { type DrawnOperation, drawnOperation, runOnRegister } from '../checker/random-histories.ts';
+import { buildLaggingHistory } from '../checker/sessions/lagging-store.ts';
 import { seriesLength } from '../series-length.ts';
 import {
   addsOfElements,
@@ -88,31 +88,31 @@ async function expectProofs(histories: fc.Arbitrary<Operation[]>, options: Judge
 }
 
 /** With slow writes, only reads show which value is the newer one. */
-const withSlowWrites = (one: Drawn, at: number): Drawn =>
+const withSlowWrites = (one: DrawnOperation, at: number): DrawnOperation =>
   at < 2
     ? { ...one, kind: 'write', a: at + 1, start: 0, length: 4 * one.length }
     : { ...one, length: 1, lie: 1 + (one.b % 2) };
 
 test.each([
-  ['any operations', (one: Drawn) => one],
+  ['any operations', (one: DrawnOperation) => one],
   ['slow writes', withSlowWrites],
 ])('a sentence about a register is a proof: %s', (_, change) => {
   const drawn = fc.array(drawnOperation(3), { minLength: 5, maxLength: 9 });
   return expectProofs(
-    drawn.map((all) => carriedOut(all.map(change))),
+    drawn.map((all) => runOnRegister(all.map(change))),
     { model: 'cas-register' },
     3 * RUNS,
   );
 });
 
-test.each(KINDS.map((kind) => [kind.name ?? kind.model, kind] as const))(
+test.each(OBJECT_KINDS.map((kind) => [kind.name ?? kind.model, kind] as const))(
   'a sentence about a faulty object is a proof: %s',
   (_, kind) => {
     // With fewer errors, the first one is seldom the most obvious kind.
     const drawn = drawnCalls(12).map((all) => all.map((one) => (one.when % 3 > 0 ? { ...one, error: null } : one)));
     const options = { model: kind.model, ...(kind.initial !== null && { initial: kind.initial }) };
     return expectProofs(
-      drawn.map((all) => lived(kind, all, true)),
+      drawn.map((all) => runOnObject(kind, all, true)),
       options,
     );
   },
@@ -124,13 +124,13 @@ const MODELS = OFFERED_MODELS.map(({ name }) => name).filter(
 );
 
 test.each(MODELS)('a sentence about a forgetful store is a proof: %s', (model) => {
-  const subject = SUBJECTS[model] as Subject;
-  const moves = fc.array(fc.constantFrom<Move>('change', 'change', 'look', 'forget', 'stale'), {
+  const subject = SUBJECTS[model] as ModelSubject;
+  const moves = fc.array(fc.constantFrom<ClientMove>('change', 'change', 'look', 'forget', 'stale'), {
     minLength: 4,
     maxLength: 12,
   });
   return expectProofs(
-    moves.map((all) => played(subject, all)),
+    moves.map((all) => playMoves(subject, all)),
     { model, ...subject.options },
     Math.max(20, Math.ceil(RUNS / 5)),
   );
@@ -139,7 +139,7 @@ test.each(MODELS)('a sentence about a forgetful store is a proof: %s', (model) =
 test.each(WEAK_CONSISTENCY_MODELS)('a sentence about a weaker promise is a proof: %s', (promise) => {
   const keys = promise === 'sequential-across-keys' ? 2 : 1;
   const store = { operations: 16, clients: 3, keys, lag: 3, waitsFor: 'nothing', timeouts: 8 } as const;
-  const histories = fc.nat().map((seed) => laggingHistory(seed, { ...store, values: seed % 3 === 0 ? 4 : 0 }));
+  const histories = fc.nat().map((seed) => buildLaggingHistory(seed, { ...store, values: seed % 3 === 0 ? 4 : 0 }));
   return expectProofs(histories, { model: 'cas-register', expect: [promise] });
 });
 

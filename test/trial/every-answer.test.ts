@@ -8,7 +8,7 @@ import { simulateTrial } from '../../trial/simulate.ts';
 import { startSystem } from '../../trial/start-system.ts';
 import { TrialRun } from '../../trial/trial-run.ts';
 import { findViolationBeforeExit } from '../../trial/verdict/abrupt-end.ts';
-import { played, SUBJECTS, type Subject } from '../checker/played-histories.ts';
+import { type ModelSubject, playMoves, SUBJECTS } from '../checker/played-histories.ts';
 import { addFile, ownSpec } from '../own-definitions.ts';
 
 const system = fileURLToPath(new URL('stores/odd-once.mjs', import.meta.url));
@@ -55,8 +55,8 @@ it('a trial that is stopped while the preflight waits for a mistaken client accu
 it("a client's exit leaves a contradiction standing, unless it came in the preflight", () => {
   const exit = because('code-exited', { code: 1, place: 'system.mjs:1' });
   const spec = specOf('none');
-  const store = SUBJECTS.kv as Subject;
-  expect(findViolationBeforeExit(spec, played(store, ['look', 'forget']), exit)?.outcome).toBe('violation');
-  expect(findViolationBeforeExit(spec, played(store, ['look']), exit)).toBeNull();
-  expect(findViolationBeforeExit(spec, played(store, ['forget']), exit)).toBeNull();
+  const store = SUBJECTS.kv as ModelSubject;
+  expect(findViolationBeforeExit(spec, playMoves(store, ['look', 'forget']), exit)?.outcome).toBe('violation');
+  expect(findViolationBeforeExit(spec, playMoves(store, ['look']), exit)).toBeNull();
+  expect(findViolationBeforeExit(spec, playMoves(store, ['forget']), exit)).toBeNull();
 });

@@ -4,7 +4,7 @@
  */
 
 import { checkRun } from '../../checker/files/check-run.ts';
-import { createHistorySource, type HistorySource } from '../../checker/files/sources.ts';
+import { createRereadableHistory, type RereadableHistory } from '../../checker/files/sources.ts';
 import { HistoryError } from '../../history/formats/format.ts';
 import type { Json } from '../../history/operation.ts';
 import type { ResultsDatabase } from '../../history/store/results-database.ts';
@@ -38,8 +38,8 @@ export async function importHistory(
   const rethrowAsInputError = (error: unknown): never => {
     throw error instanceof HistoryError ? new InputError(error.message.replaceAll(path, name)) : error;
   };
-  const file = createHistorySource({ path });
-  const read: HistorySource = async (flags) => {
+  const file = createRereadableHistory({ path });
+  const read: RereadableHistory = async (flags) => {
     const run = await file(flags);
     requireOperationLimit(name, run.operations.length);
     return run;

@@ -10,7 +10,8 @@ import { modelOf, namedSystem, type SpecNames } from './definitions.ts';
 
 type SpecWithHoldTime = SpecNames & { readonly holdMs?: number | undefined };
 
-const takesHoldTime = (spec: SpecNames): boolean => findBuiltInModel(modelOf(spec))?.takes?.includes('holdMs') === true;
+const takesHoldTime = (spec: SpecNames): boolean =>
+  findBuiltInModel(modelOf(spec))?.acceptedOptions?.includes('holdMs') === true;
 
 /** What the spec or else the system states. Throws InputError. */
 export function knownHoldMs(spec: SpecWithHoldTime): number | undefined {

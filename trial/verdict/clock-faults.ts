@@ -20,7 +20,7 @@ export function clockFaultsOf(
   spec: SpecWithClocks,
   records?: readonly FaultRecord[],
 ): Pick<JudgeOptions, 'clockFaults'> {
-  if (!findBuiltInModel(modelOf(spec))?.takes?.includes('clockFaults')) return {};
+  if (!findBuiltInModel(modelOf(spec))?.acceptedOptions?.includes('clockFaults')) return {};
   const isPlanned = spec.schedule?.some(isClockFault) === true;
   const injected = records?.filter((record) => isClockFault(record) && record.targets.length > 0).map(toClockFault);
   const driftMs = Math.ceil(((holdMsOf(spec) ?? 0) * (spec.simulation?.clock?.rateMaxPpm ?? 0)) / 1e6);

@@ -91,8 +91,8 @@ export const etcdModel: HistoryModel = {
   },
   initial: null,
   byKey: true,
-  checked: () => partitionByKey(createEtcdStateMachine()),
-  meaning(operation) {
+  createStateMachine: () => partitionByKey(createEtcdStateMachine()),
+  translate(operation) {
     const { f, key, value, outcome, result } = operation;
     const requestFields = f === 'range' ? ['get', 'to'] : f === 'transaction' ? ['if', 'do', 'else'] : null;
     const isInvalid =

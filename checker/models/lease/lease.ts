@@ -32,7 +32,7 @@ export const leaseModel: WholeModel = {
     needsOverlap: false,
     needsLeader: true,
   },
-  takes: ['holdMs', 'clockFaults'],
+  acceptedOptions: ['holdMs', 'clockFaults'],
   expectedForm: ({ f, result }) =>
     f !== 'acquire' || typeof result === 'boolean' || isToken(result) ? null : GRANT_FORM,
   judge(operations, options) {

@@ -18,10 +18,10 @@ export const lockOrLeaseModel: HistoryModel = {
   ...fencedLockModel,
   name: 'lock-or-lease',
   summary: `like fenced-lock, but unknown if a lease of ${SHORTEST_HOLD_MS} ms or more could explain the violation`,
-  takes: ['clockFaults'],
+  acceptedOptions: ['clockFaults'],
   recognises: () => false,
   expectedForm: leaseModel.expectedForm,
-  reconsider(asLock, operations, options) {
+  reviseVerdict(asLock, operations, options) {
     const asLease = leaseModel.judge(operations, { ...options, holdMs: SHORTEST_HOLD_MS });
     if (asLease.outcome === 'violation') return { ...asLease, anomalies: asLease.anomalies.map(noteAssumedHoldTime) };
     const lacksTokens = operations.some((operation) => isGrant(operation) && operation.result === true);

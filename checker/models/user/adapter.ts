@@ -32,8 +32,8 @@ function adaptStateMachine(name: string, userModel: Model, operations: readonly 
     functions: Object.fromEntries([...new Set(operations.map(({ f }) => f))].map((f) => [f, 'other'])),
     initial: null,
     byKey: true,
-    checked: () => partitionByKey(model),
-    meaning(operation) {
+    createStateMachine: () => partitionByKey(model),
+    translate(operation) {
       const { f, key, value, result, outcome } = operation;
       const output = outcome === 'ok' ? result : isObservedMismatch(operation) ? false : undefined;
       return { input: { f, key, value: isFinalRead(operation) ? null : value }, output };

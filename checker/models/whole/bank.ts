@@ -19,14 +19,14 @@ export const bankModel: WholeModel = {
   conventions: 'read → {"0": 10, "1": 5} or [10, 5], transfer {"from": 0, "to": 1, "amount": 3}',
   traits: { ...TOTAL_ORDER_TRAITS, holds: 'balances', readBack: 'balances' },
   expectedForm: ({ f, result }) => (f !== 'read' || hasOnlyAmounts(result) ? null : 'the balance of each account'),
-  otherReadings: [
+  alternatives: [
     {
       options: { negativeBalances: true },
       note: 'the total holds; if accounts may be overdrawn, it passes: --negative-balances',
     },
     NIL_AS_UNKNOWN,
   ],
-  takes: ['initial', 'nilReads', 'total', 'negativeBalances'],
+  acceptedOptions: ['initial', 'nilReads', 'total', 'negativeBalances'],
   recognises: (operations) =>
     operations.every(({ f }) => f === 'transfer' || f === 'read') &&
     operations.some(({ f, result }) => f === 'transfer' || isBalances(result)),

@@ -186,7 +186,7 @@ export const CONVERGENCE_MODELS: readonly WholeModel[] = [
     conventions: 'add n, inc n, dec n, read → n',
     traits: { ...CONVERGING, holds: 'count', readBack: 'sum' },
     expectedForm: ({ f, result }) => (f !== 'read' || parseDecimal(result ?? 0) !== null ? null : 'a number'),
-    takes: ['initial'],
+    acceptedOptions: ['initial'],
     judge: createConvergenceJudge(Object.keys(COUNTER), buildCounterCheck),
   },
 ];

@@ -25,7 +25,7 @@ export const jobsModel: WholeModel = {
     needsLeader: false,
   },
   expectedForm: checkListReadForm,
-  takes: ['jobs'],
+  acceptedOptions: ['jobs'],
   judge: createPerKeyJudge(['submit', 'read'], checkJobs),
 };
 

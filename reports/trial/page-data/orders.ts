@@ -65,7 +65,7 @@ function searchKeys(data: TrialData, shown: readonly Operation[]): Order[] {
     data.operations,
     judging.initial ?? judging.initialOfFormat,
   );
-  const model = named.checked(initial);
+  const model = named.createStateMachine(initial);
   const search = searchWith(model);
   const failing = new Set(data.verdict.anomalies.filter(({ core }) => core.length > 0).map(({ key }) => key));
   for (const { key, valid } of data.verdict.keys) if (valid === false) failing.add(key);
@@ -74,7 +74,9 @@ function searchKeys(data: TrialData, shown: readonly Operation[]): Order[] {
   const orders: Order[] = [];
   let room = OPERATIONS_MAX;
   for (const [key, operations] of keys) {
-    if (operations.length > Math.min(room, named.takes?.includes('sessions') ? room : COLLECTION_OPERATIONS_MAX))
+    if (
+      operations.length > Math.min(room, named.acceptedOptions?.includes('sessions') ? room : COLLECTION_OPERATIONS_MAX)
+    )
       continue;
     room -= operations.length;
     const part = translateOperations(operations, named);

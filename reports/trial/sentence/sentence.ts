@@ -108,7 +108,7 @@ function passSentence({ verdict, faults }: TrialData): string {
     const notes = verdict.reasons.map((reason) => ` ${capital(reason)}.`).join('');
     return `${plural(operations, 'operation')}${on} kept ${kept}${active}.${notes}`;
   }
-  if (findBuiltInModel(verdict.model)?.takes?.includes('jobs'))
+  if (findBuiltInModel(verdict.model)?.acceptedOptions?.includes('jobs'))
     return `every accepted job was done ${verdict.judging?.expect?.includes('exactly-once') ? 'exactly' : 'at least'} once, in ${plural(operations, 'operation')}${active}.`;
   const holdMs = verdict.judging?.holdMs;
   if (holdMs)

@@ -6,8 +6,8 @@ import type { Json, Operation } from '../../../history/operation.ts';
 import { queue } from '../../../workload/queue.ts';
 import type { KnownWorkload } from '../../../workload/registry.ts';
 import { listIn } from '../../self-test/store/data-types.ts';
-import { throughOutages } from './outage.ts';
-import type { Store } from './stores.ts';
+import { runThroughOutages } from './outage.ts';
+import type { StoreStateMachine } from './stores.ts';
 
 const growing: KnownWorkload = {
   ...queue,
@@ -26,14 +26,14 @@ it.each<[string, typeof sorted]>([
   const named = (one: Operation) => (model === 'stack' ? { ...one, f: one.f === 'enqueue' ? 'push' : 'pop' } : one);
   for (let seed = 0; seed < 6; seed++) {
     const loses = seed % 2 === 1;
-    const store: Store = (state, request) => {
+    const store: StoreStateMachine = (state, request) => {
       const { f, value, index } = request as Operation;
       // One of these requests gets through, even in an outage.
       const held = loses && index >= 450 && index < 550 ? [] : listIn(state);
       return f === 'enqueue' ? [insert(held, value), null] : [held.slice(1), held[0] ?? null];
     };
     const outage = { seed, operations: 600, timeouts: [20, 60, 200][seed % 3] as number, clients: 8, flaw: null };
-    const history = throughOutages(growing, store, outage).map(named);
+    const history = runThroughOutages(growing, store, outage).map(named);
     const { outcome, anomalies } = await judge(history, { model, stepsMax: 300_000 });
     expect({ seed, outcome }).toEqual({ seed, outcome: loses ? 'violation' : 'pass' });
     for (const { core } of anomalies) {

@@ -7,8 +7,8 @@ import { writeNdjson } from '../../../history/formats/writers/ndjson.ts';
 import { shrinkHistoryFile } from '../../../series/shrink/shrink-history.ts';
 import { type KnownWorkload, WORKLOADS } from '../../../workload/registry.ts';
 import { seriesLength } from '../../series-length.ts';
-import { FLAWS, throughOutages } from './outage.ts';
-import { STORES, type Store } from './stores.ts';
+import { FLAWS, runThroughOutages } from './outage.ts';
+import { STORES, type StoreStateMachine } from './stores.ts';
 
 it.each(['counter', 'kv', 'lock', 'queue'])(
   'a violation of %s among timeouts can be shrunk to its core',
@@ -21,7 +21,7 @@ it.each(['counter', 'kv', 'lock', 'queue'])(
     for (let seed = 0; seed < seriesLength({ suite: 3, nightly: 5 }); seed++)
       for (const flaw of FLAWS) {
         const outage = { seed, operations: 100, timeouts: 20, clients: 4, flaw };
-        const history = throughOutages(workload, STORES[String(model)] as Store, outage);
+        const history = runThroughOutages(workload, STORES[String(model)] as StoreStateMachine, outage);
         if ((await judge(history, { model })).outcome !== 'violation') continue;
         writeFileSync(join(folder, 'whole.ndjson'), [...writeNdjson(history)].join(''));
         const { after } = await shrinkHistoryFile(join(folder, 'whole.ndjson'), join(folder, 'core.ndjson'), { model });

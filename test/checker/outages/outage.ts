@@ -4,7 +4,7 @@ import type { Invocation, Json, Operation } from '../../../history/operation.ts'
 import { below, draws } from '../../../seed/draw.ts';
 import type { KnownWorkload } from '../../../workload/registry.ts';
 import { WorkloadRun } from '../../../workload/run.ts';
-import type { Store } from './stores.ts';
+import type { StoreStateMachine } from './stores.ts';
 
 /**
  * The store answers once from an older state, forgets its last changes, executes a request twice, or alters an answer.
@@ -26,7 +26,7 @@ const NS = { link: 2000, slowLink: 18_000, pause: 4000, timeout: 40_000, late: 3
 /**
  * Without a flaw, each request takes effect at one instant. One that times out does so at once, much later or never.
  */
-export function throughOutages(workload: KnownWorkload, store: Store, outage: Outage): Operation[] {
+export function runThroughOutages(workload: KnownWorkload, store: StoreStateMachine, outage: Outage): Operation[] {
   const { seed, operations, timeouts, clients } = outage;
   const drawn = draws(seed, `outage.${outage.flaw}`);
   let count = 0;
@@ -90,7 +90,7 @@ export function throughOutages(workload: KnownWorkload, store: Store, outage: Ou
 }
 
 /** The flaw strikes once: at the first answered request, from number `from` on, for which it makes a difference. */
-function flawed(store: Store, flaw: Outage['flaw'], from: number, age: number) {
+function flawed(store: StoreStateMachine, flaw: Outage['flaw'], from: number, age: number) {
   const versions = new Map<string | null, Json[]>();
   let hasStruck = false;
   return (request: Operation, isAnswered: boolean): Json => {

@@ -6,17 +6,17 @@ import type { Json, Operation } from '../../../history/operation.ts';
 import { hasReason } from '../../../history/reasons/reason.ts';
 import { type KnownWorkload, WORKLOADS } from '../../../workload/registry.ts';
 import { seriesLength } from '../../series-length.ts';
-import { FLAWS, type Outage, throughOutages } from './outage.ts';
-import { BANK_TOTAL, LINEARIZABLE, STORES, type Store, silent } from './stores.ts';
+import { FLAWS, type Outage, runThroughOutages } from './outage.ts';
+import { BANK_TOTAL, LINEARIZABLE, STORES, type StoreStateMachine, withoutUpdateResults } from './stores.ts';
 
 const SEEDS = Number(process.env.OUTAGE_SEEDS ?? seriesLength({ suite: 1, nightly: 3 }));
 const ALL = [...WORKLOADS.values()];
 
 async function judged(workload: KnownWorkload, outage: Outage) {
   const { model } = workload;
-  const answering = STORES[String(model)] as Store;
-  const store = outage.seed % 2 === 0 ? answering : silent(answering);
-  const history = throughOutages(workload, store, outage);
+  const answering = STORES[String(model)] as StoreStateMachine;
+  const store = outage.seed % 2 === 0 ? answering : withoutUpdateResults(answering);
+  const history = runThroughOutages(workload, store, outage);
   return { store, history, verdict: await judge(history, { model, ...(model === 'bank' && { total: BANK_TOTAL }) }) };
 }
 
@@ -40,7 +40,7 @@ it.each(ALL)('$name is decided with up to 200 timeouts on a key', async (workloa
 });
 
 /** Tries every order that the times allow, with every choice of the requests that timed out. */
-const hasOrder = (store: Store, left: readonly Operation[], state: Json = null): boolean =>
+const hasOrder = (store: StoreStateMachine, left: readonly Operation[], state: Json = null): boolean =>
   left.every(({ outcome }) => outcome === 'info') ||
   left.some((one, at) => {
     if (left.some((other) => other.outcome !== 'info' && Number(other.completedAt) < one.invokedAt)) return false;
@@ -51,7 +51,7 @@ const hasOrder = (store: Store, left: readonly Operation[], state: Json = null):
   });
 
 /** A lock may give out any higher token. One that nobody received sets no bound. */
-function withRecordedToken(store: Store, state: Json, one: Operation): ReturnType<Store> {
+function withRecordedToken(store: StoreStateMachine, state: Json, one: Operation): ReturnType<StoreStateMachine> {
   const [next, least] = store(state, one);
   if (one.f !== 'acquire' || typeof least !== 'number') return [next, least];
   const token = one.outcome === 'info' ? least - 1 : Math.max(least, Number(one.result));

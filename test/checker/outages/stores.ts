@@ -4,28 +4,29 @@ import type { Invocation, Json } from '../../../history/operation.ts';
 import { apply, listIn, type TransactionStep } from '../../self-test/store/data-types.ts';
 
 /** The state of a key is null until its first change. */
-export type Store = (state: Json, request: Invocation) => readonly [state: Json, result: Json];
+export type StoreStateMachine = (state: Json, request: Invocation) => readonly [state: Json, result: Json];
 
-const kv: Store = (state, request) => (request.f === 'put' ? [request.value, null] : apply(state, request));
+const kv: StoreStateMachine = (state, request) => (request.f === 'put' ? [request.value, null] : apply(state, request));
 
-const set: Store = (state, { f, value }) =>
+const set: StoreStateMachine = (state, { f, value }) =>
   f === 'read' ? [state, listIn(state)] : [[...new Set([...listIn(state), value])], null];
 
-const counter: Store = (state, { f, value }) => {
+const counter: StoreStateMachine = (state, { f, value }) => {
   const total = Number(state) + Number(value);
   return [f === 'read' ? state : total, total];
 };
 
-const lock: Store = (state, { f, value }) => {
+const lock: StoreStateMachine = (state, { f, value }) => {
   const [owner = null, token = 0] = listIn(state);
   if (owner !== (f === 'acquire' ? null : value)) return [state, false];
   return f === 'acquire' ? [[value, Number(token) + 1], Number(token) + 1] : [[null, token], true];
 };
 
 /** Each hold has expired by the next request. */
-const lease: Store = (state, { f }) => (f === 'acquire' ? [Number(state) + 1, Number(state) + 1] : [state, false]);
+const lease: StoreStateMachine = (state, { f }) =>
+  f === 'acquire' ? [Number(state) + 1, Number(state) + 1] : [state, false];
 
-const registers: Store = (state, { value }) => {
+const registers: StoreStateMachine = (state, { value }) => {
   let held = state as { [key: string]: Json } | null;
   const result = (value as TransactionStep[]).map(([f, key, written]) => {
     if (f === 'w') held = { ...held, [key]: written };
@@ -36,14 +37,14 @@ const registers: Store = (state, { value }) => {
 
 export const BANK_TOTAL = 80_000;
 
-const bank: Store = (state, { f, value }) => {
+const bank: StoreStateMachine = (state, { f, value }) => {
   const balances = (state as number[] | null) ?? new Array<number>(8).fill(BANK_TOTAL / 8);
   if (f === 'read') return [state, balances];
   const { from, to, amount } = value as { from: string; to: string; amount: number };
   return [balances.map((one, at) => one + (`${at}` === to ? amount : `${at}` === from ? -amount : 0)), null];
 };
 
-const log: Store = (state, request) => {
+const log: StoreStateMachine = (state, request) => {
   const [messages = [], committed = null] = listIn(state);
   const { f, value } = request;
   if (f === 'poll') return [state, apply(messages, request)[1]];
@@ -53,15 +54,15 @@ const log: Store = (state, request) => {
 };
 
 /** Some stores do not tell what an append or an increment has led to. */
-export const silent =
-  (store: Store): Store =>
+export const withoutUpdateResults =
+  (store: StoreStateMachine): StoreStateMachine =>
   (state, request) => {
     const [next, result] = store(state, request);
     return [next, request.f === 'inc' || (request.f === 'append' && typeof result === 'string') ? null : result];
   };
 
 /** The models that demand one order of all operations, in agreement with their times. */
-export const LINEARIZABLE: { readonly [model: string]: Store } = {
+export const LINEARIZABLE: { readonly [model: string]: StoreStateMachine } = {
   'cas-register': apply,
   kv,
   set,
@@ -72,12 +73,12 @@ export const LINEARIZABLE: { readonly [model: string]: Store } = {
   'rw-register': registers,
 };
 
-export const STORES: { readonly [model: string]: Store } = {
+export const STORES: { readonly [model: string]: StoreStateMachine } = {
   ...LINEARIZABLE,
   'lock-or-lease': lock,
   'unique-ids': apply,
   'g-set': set,
-  'pn-counter': silent(counter),
+  'pn-counter': withoutUpdateResults(counter),
   broadcast: set,
   jobs: set,
   echo: (state, { value }) => [state, value],

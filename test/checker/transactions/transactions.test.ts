@@ -1,0 +1,135 @@
+import { readdirSync } from 'node:fs';
+import { fileURLToPath } from 'node:url';
+import { expect, it, test } from 'vitest';
+import { EXPECTATION_NAMES, parseExpectation } from '../../../checker/expectations.ts';
+import { checkFiles } from '../../../checker/files/check-files.ts';
+import { checkHistory } from '../../../checker/files/check-history.ts';
+import type { FileCheckOptions } from '../../../checker/files/checked-file.ts';
+import { readCases } from '../../../checker/isolation/test/data.ts';
+import { extractSmallHistory } from '../../../checker/transactions/small-history.ts';
+import type { Verdict } from '../../../checker/verdict.ts';
+import { checkedFileJson } from '../../../cli/check/json.ts';
+import type { Operation } from '../../../history/operation.ts';
+
+const DATA = fileURLToPath(new URL('../../../checker/isolation/test/data/', import.meta.url));
+
+interface Told {
+  readonly valid: boolean | 'unknown';
+  readonly outcome: string;
+  readonly model: string;
+  readonly strongest: string;
+  readonly holds: readonly string[];
+  readonly broken: readonly string[];
+  readonly anomalies: readonly string[];
+  readonly reasons: readonly string[];
+}
+
+const told = async (file: string, options: FileCheckOptions = {}): Promise<Told> => {
+  for await (const checked of checkFiles([DATA + file], options)) return checkedFileJson(checked) as Told;
+  throw new Error(`${file} is no history`);
+};
+
+it.each(['list-append', 'rw-register'] as const)(
+  'reports the right levels for histories with proved verdicts: %s',
+  async (kind) => {
+    const named = readCases(kind).filter(({ name }) => name !== undefined);
+    for (const { operations, name, ...expected } of named) {
+      const recorded = operations.map((operation, index) => ({
+        ...{ index, key: null, error: null, node: null, result: null, completedAt: null },
+        ...operation,
+        f: 'txn',
+      }));
+      const history = { format: 'ndjson', initialUnknown: false, notes: [], lineOf: () => null };
+      const at = recorded as unknown as Operation[];
+      const checked = await checkHistory('a file', { ...history, operations: at }, { model: kind });
+      const { strongest, holds, broken, anomalies } = checkedFileJson(checked) as Told;
+      const sorted = (names: readonly string[]): readonly string[] => [...names].sort();
+      expect({ name, strongest, holds: sorted(holds), broken: sorted(broken), anomalies: sorted(anomalies) }).toEqual({
+        name,
+        strongest: expected.strongest,
+        holds: sorted(expected.holds),
+        broken: sorted(expected.broken),
+        anomalies: sorted(expected.anomalies),
+      });
+      // Each example is self-contained.
+      const verdict = checked.verdict as Verdict;
+      for (const example of verdict.isolation?.anomalies ?? [])
+        expect({ name, anomaly: example.name, size: extractSmallHistory(example, at, verdict)?.length }).toEqual({
+          name,
+          anomaly: example.name,
+          size: expect.any(Number),
+        });
+    }
+  },
+);
+
+test("Elle's files are recognised, in EDN and JSON", async () => {
+  for (const file of readdirSync(`${DATA}elle-cli`).filter((name) => name.startsWith('elle--paper')))
+    expect(await told(`elle-cli/${file}`)).toMatchObject({
+      valid: false,
+      model: 'list-append',
+      anomalies: ['G-single'],
+    });
+  for (const file of ['elle--rw-register.edn', 'elle--rw-register.json'])
+    expect(await told(`elle-cli/${file}`)).toMatchObject({
+      outcome: 'violation',
+      model: 'rw-register',
+      strongest: 'none',
+      anomalies: ['garbage-read'],
+    });
+});
+
+test('a history passes if it satisfies the promised level', async () => {
+  const file = 'elle/paper-example.edn';
+  expect(await told(file, { expect: ['prefix'] })).toMatchObject({ outcome: 'pass', strongest: 'prefix' });
+  expect(await told(file, { expect: ['prefix', 'snapshot-isolation'] })).toMatchObject({
+    outcome: 'violation',
+    strongest: 'prefix',
+    anomalies: ['G-single'],
+  });
+});
+
+test('a bank fails if money appears or disappears, or a balance is negative', async () => {
+  expect(await told('elle-cli/jepsen--bank-neg.edn')).toMatchObject({ outcome: 'pass', model: 'bank' });
+  expect(await told('elle-cli/jepsen--bank-negative-balances.json')).toMatchObject({
+    outcome: 'violation',
+    anomalies: [{ shape: 'wrong-balance', culprit: 1, facts: { balance: -1, account: '7' } }],
+  });
+});
+
+test("Elle's names for levels are accepted", () => {
+  expect(['strong-serializable', ':snapshot-isolation', 'Repeatable read', 'toString'].map(parseExpectation)).toEqual([
+    'strict-serializable',
+    'snapshot-isolation',
+    'serializable',
+    undefined,
+  ]);
+  const same = {
+    'PL-1': 'read-uncommitted',
+    ':PL-2': 'read-committed',
+    'pl-2+': 'consistent-view',
+    'PL-2L': 'monotonic-view',
+    'PL-2.99': 'repeatable-read',
+    'PL-3': 'serializable',
+    'PL-3U': 'update-serializable',
+    'PL-CS': 'cursor-stability',
+    'PL-FCV': 'forward-consistent-view',
+    'PL-MSR': 'monotonic-snapshot-read',
+    'PL-SI': 'snapshot-isolation',
+    'PL-SS': 'strict-serializable',
+    'strong-PL-1': 'strong-read-uncommitted',
+    ':strong-session-PL-2': 'strong-session-read-committed',
+    '1SR': 'serializable',
+  };
+  for (const [name, other] of Object.entries(same))
+    expect(parseExpectation(name) ?? name).toBe(parseExpectation(other));
+  expect(EXPECTATION_NAMES.filter((name) => parseExpectation(`:${name.toUpperCase()}`) === undefined)).toEqual([]);
+});
+
+test('a level that implies no other passes with a stronger one, and fails only on a value that nobody wrote', async () => {
+  const outcomeOf = async (file: string): Promise<string> => (await told(file, { expect: ['pram'] })).outcome;
+  expect(await outcomeOf('elle/huge-scc.edn.gz')).toBe('pass');
+  // It is a promise about sessions, and this file names no clients.
+  expect(await outcomeOf('elle/paper-example.edn')).toBe('unknown');
+  expect(await outcomeOf('elle-cli/elle--rw-register.edn')).toBe('violation');
+});
