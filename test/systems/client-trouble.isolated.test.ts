@@ -16,7 +16,7 @@ vi.mock('../../world/processes/supervisor/readiness.ts', async (original) => ({
   ...(await original<object>()),
   acceptsConnections: async () => node.isUp,
   tryToConnect: async () => (node.isUp ? 'connect' : 'ECONNREFUSED'),
-  knock: async () => (node.isUp ? 'end' : 'error'),
+  connectAndHalfClose: async () => (node.isUp ? 'end' : 'error'),
   refusesConnections: async () => false,
 }));
 beforeEach(

@@ -57,7 +57,7 @@ export type Leftovers = 'nothing' | 'processes' | 'listener';
 
 export type LifecycleContext = Pick<Testbed, 'clock' | 'restarts' | 'observer' | 'ports' | 'portsOf'>;
 
-export class NodeLifecycle<I extends Incarnation> {
+export class ProgramNodeLifecycle<I extends Incarnation> {
   current: I | null = null;
   starts = 0;
   /** Whether the latest start was the first one, or the first after a wipe. */

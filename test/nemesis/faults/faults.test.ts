@@ -312,11 +312,11 @@ it.each([
 );
 
 it('a fault without a hook tells the witness while it begins and while it heals', () => {
-  const otherFault = () => {
+  const beginOtherFault = () => {
     cluster.calls.push('changing');
     return () => void cluster.calls.push('changed');
   };
-  const begin = wrapWithWitness(power, { otherFault } as unknown as FaultWitness);
+  const begin = wrapWithWitness(power, { beginOtherFault } as unknown as FaultWitness);
   cluster.heal(cluster.begin({ begin }, { target: 'one' }));
   expect(cluster.calls).toEqual([
     'changing',

@@ -1,6 +1,6 @@
 import { fileURLToPath } from 'node:url';
 
-export const WAYS = fileURLToPath(new URL('ways-to-write.py', import.meta.url));
+export const WRITE_SCRIPT = fileURLToPath(new URL('ways-to-write.py', import.meta.url));
 export const [OLD, NEW, ZEROS] = ['O', 'N', '\0'].map((byte) => byte.repeat(4096)) as [string, string, string];
 
 /**
@@ -18,4 +18,6 @@ const CASES = [
   [ZEROS, 'punch_fsync O_DIRECT_hole O_DIRECT_preallocated'],
 ] as const;
 
-export const LEFT_BY = CASES.flatMap(([left, names]) => names.split(' ').map((name) => [name, left] as const));
+export const DURABLE_CONTENT_BY_CASE = CASES.flatMap(([left, names]) =>
+  names.split(' ').map((name) => [name, left] as const),
+);

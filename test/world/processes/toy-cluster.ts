@@ -20,11 +20,16 @@ export const TOY: NodeCommands = {
   start: (place) => [{ command: [...toyProgram(place), ...place.peers] }],
 };
 
-export const QUIET: WorldObserver = { nodeEvent: () => {}, logLine: () => {}, message: () => {}, failure: () => {} };
+export const SILENT_OBSERVER: WorldObserver = {
+  nodeEvent: () => {},
+  logLine: () => {},
+  message: () => {},
+  failure: () => {},
+};
 
 export async function startToys(
   directory: string,
-  observer = QUIET,
+  observer = SILENT_OBSERVER,
   system = TOY,
   startMs?: number,
 ): Promise<ProcessesWorld> {

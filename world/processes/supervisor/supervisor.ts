@@ -1,14 +1,14 @@
 /**
  * Starts, kills and pauses the real processes of one node. It verifies each action through process states and ports, to
- * detect a server that runs outside the processes that it controls. It reports what happens to a `NodeLifecycle`, which
- * records the node's events and decides whether an exit is a crash.
+ * detect a server that runs outside the processes that it controls. It reports what happens to a
+ * `ProgramNodeLifecycle`, which records the node's events and decides whether an exit is a crash.
  */
 
 import fs from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { because } from '../../../history/reasons/reason.ts';
 import { buildNsenterPrefix } from '../../../runtime/process/private-network.ts';
-import { type Incarnation, type Leftovers, NodeLifecycle } from '../../lifecycle/node-lifecycle.ts';
+import { type Incarnation, type Leftovers, ProgramNodeLifecycle } from '../../lifecycle/node-lifecycle.ts';
 import { LogLimit } from '../../log-limit.ts';
 import type { BitChoice, Evidence, NodeId, NodeState } from '../../world.ts';
 import { flipBitOnDisk } from '../flip-bit.ts';
@@ -42,7 +42,7 @@ interface ProcessIncarnation extends Incarnation {
 
 export class Supervisor {
   readonly location: NodeLocation;
-  readonly lifecycle: NodeLifecycle<ProcessIncarnation>;
+  readonly lifecycle: ProgramNodeLifecycle<ProcessIncarnation>;
   readonly #system: NodeCommands;
   readonly #testbed: Testbed;
   readonly #logLimit = new LogLimit();
@@ -56,7 +56,7 @@ export class Supervisor {
       output: { get: () => lines().join('\n') },
       firstStart: { get: () => this.lifecycle.firstStart },
     });
-    this.lifecycle = new NodeLifecycle(id, testbed, {
+    this.lifecycle = new ProgramNodeLifecycle(id, testbed, {
       restart: () => void this.start(),
       clear: ({ processes }) => {
         this.#cleared = processes.kill();

@@ -6,7 +6,7 @@ import fc from 'fast-check';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { MountedDisk } from '../../../../world/processes/disk/mounted-disk.ts';
 import { lacks } from '../../../needs.ts';
-import { LEFT_BY, NEW, OLD, WAYS } from '../../disk/ways-to-write.ts';
+import { DURABLE_CONTENT_BY_CASE, NEW, OLD, WRITE_SCRIPT } from '../../disk/ways-to-write.ts';
 
 const CUT = { order: 'cut', tearSeed: null } as const;
 
@@ -26,9 +26,9 @@ async function mount(fill = (directory: string) => fs.writeFileSync(`${directory
 }
 
 describe.skipIf(lacks('mount'))('a mounted disk', () => {
-  it.each(LEFT_BY)('keeps what %s makes durable, and no more', async (name, left) => {
+  it.each(DURABLE_CONTENT_BY_CASE)('keeps what %s makes durable, and no more', async (name, left) => {
     const { directory, file, disk } = await mount();
-    execFileSync('python3', ['-IS', WAYS, directory, name]);
+    execFileSync('python3', ['-IS', WRITE_SCRIPT, directory, name]);
     await disk.ask(CUT);
     expect(fs.readFileSync(file, 'latin1')).toBe(left);
   });
@@ -38,7 +38,7 @@ describe.skipIf(lacks('mount'))('a mounted disk', () => {
     ['loses what was stored through mmap without', false, OLD],
   ])('%s the order to sync', async (_, syncs, left) => {
     const { directory, file, disk } = await mount();
-    const program = spawn('python3', ['-IS', WAYS, directory, 'mmap_held']);
+    const program = spawn('python3', ['-IS', WRITE_SCRIPT, directory, 'mmap_held']);
     onTestFinished(() => void program.kill('SIGKILL'));
     await once(program.stdout, 'data');
     if (syncs) await disk.ask({ order: 'sync' });
@@ -57,7 +57,7 @@ describe.skipIf(lacks('mount'))('a mounted disk', () => {
       // This sync also shows that the healthy disk reports no error of an earlier sequence.
       fs.writeFileSync(file, OLD, { flag: 'rs+' });
       await disk.ask({ order: 'trouble', trouble: { kind } });
-      const failed = String(execFileSync('python3', ['-IS', WAYS, directory, 'mmap_calls', ...calls]));
+      const failed = String(execFileSync('python3', ['-IS', WRITE_SCRIPT, directory, 'mmap_calls', ...calls]));
       await disk.ask({ order: 'trouble', trouble: { kind: 'none' } });
       expect(failed).toBe(calls.filter((call) => failsSyncs && call === 'msync').join(''));
       expect(fs.readFileSync(file, 'latin1').match(/^N*/)?.[0]).toHaveLength(calls.length);
@@ -90,14 +90,14 @@ describe.skipIf(lacks('mount'))('a mounted disk', () => {
   it('loses mapped pages whose write-back failed in a power cut', async () => {
     const { directory, file, disk } = await mount();
     await disk.ask({ order: 'trouble', trouble: { kind: 'write-error' } });
-    execFileSync('python3', ['-IS', WAYS, directory, 'mmap_calls', 'msync']);
+    execFileSync('python3', ['-IS', WRITE_SCRIPT, directory, 'mmap_calls', 'msync']);
     await disk.ask(CUT);
     expect(fs.readFileSync(file, 'latin1')).toBe(OLD);
   });
 
   it('when full, takes a write into reserved space, and refuses one into a hole', async () => {
     const { directory, file, disk } = await mount();
-    execFileSync('python3', ['-IS', WAYS, directory, 'reserve_and_hole']);
+    execFileSync('python3', ['-IS', WRITE_SCRIPT, directory, 'reserve_and_hole']);
     await disk.ask({ order: 'trouble', trouble: { kind: 'full' } });
     const descriptor = fs.openSync(file, 'r+');
     onTestFinished(() => fs.closeSync(descriptor));
@@ -108,7 +108,7 @@ describe.skipIf(lacks('mount'))('a mounted disk', () => {
   it('refuses and names the features that it lacks', async () => {
     const { directory, disk, told } = await mount();
     for (const name of ['O_TMPFILE', 'xattr'])
-      expect(String(spawnSync('python3', ['-IS', WAYS, directory, name]).stderr)).toContain('Errno 95');
+      expect(String(spawnSync('python3', ['-IS', WRITE_SCRIPT, directory, name]).stderr)).toContain('Errno 95');
     await disk.ask(CUT);
     expect(told).toContain('extended attributes');
   });

@@ -8,7 +8,7 @@ import type { ProcessesWorld } from '../../../../world/processes/world.ts';
 import { CLEAR_LINK, type LinkCounts, type LinkRule } from '../../../../world/world.ts';
 import { lacks } from '../../../needs.ts';
 import { until } from '../../../until.ts';
-import { QUIET, startToys, THREE, TOY, toyProgram } from '../toy-cluster.ts';
+import { SILENT_OBSERVER, startToys, THREE, TOY, toyProgram } from '../toy-cluster.ts';
 
 let directory: string;
 let world: ProcessesWorld;
@@ -23,7 +23,7 @@ afterEach(() => world.stop());
 async function start(system: NodeCommands = TOY, failure: (reason: string) => void = () => {}): Promise<void> {
   world = await startToys(
     path.join(directory, String(++trials)),
-    { ...QUIET, failure: ({ text }) => failure(text) },
+    { ...SILENT_OBSERVER, failure: ({ text }) => failure(text) },
     system,
   );
 }

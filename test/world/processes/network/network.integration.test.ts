@@ -12,7 +12,7 @@ import {
 import { NetworkProcess } from '../../../../world/processes/network/network-process.ts';
 import { CLEAR_LINK, type LinkCounts, type LinkRule } from '../../../../world/world.ts';
 import { until } from '../../../until.ts';
-import { QUIET } from '../toy-cluster.ts';
+import { SILENT_OBSERVER } from '../toy-cluster.ts';
 
 const TOKEN = 'secret';
 const MS = 1_000_000;
@@ -72,7 +72,7 @@ describe('the network process', () => {
 
   async function start(): Promise<void> {
     const config = { nodes: ['a', 'b'], seed: 5, token: TOKEN, origin: process.hrtime() };
-    network = new NetworkProcess({ ...config, directory, links: 'messages', ports: [] }, QUIET);
+    network = new NetworkProcess({ ...config, directory, links: 'messages', ports: [] }, SILENT_OBSERVER);
     port = (await network.listening).relayPort;
     receiver = new Receiver();
     network.send({ type: 'node-port', node: 'b', port: await receiver.listen() });

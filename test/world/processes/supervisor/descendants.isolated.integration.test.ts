@@ -15,7 +15,7 @@ import { SocketOwners } from '../../../../world/processes/supervisor/sockets.ts'
 import type { Evidence, NodeAction } from '../../../../world/world.ts';
 import { lacks } from '../../../needs.ts';
 import { until } from '../../../until.ts';
-import { QUIET, startToys, toyProgram } from '../toy-cluster.ts';
+import { SILENT_OBSERVER, startToys, toyProgram } from '../toy-cluster.ts';
 
 vi.mock('../../../../world/processes/supervisor/reaper.ts', { spy: true });
 afterEach(() => void vi.mocked(hasReaper).mockReset());
@@ -37,7 +37,7 @@ describe.skipIf(lacks('linux'))('a server that its command detaches', () => {
     const failure = vi.fn();
     const world = await startToys(
       scratch(),
-      { ...QUIET, failure },
+      { ...SILENT_OBSERVER, failure },
       { start: (place) => [{ command: ['sh', '-c', script, 'sh', ...toyProgram(place)] }] },
     );
     onTestFinished(() => world.stop());

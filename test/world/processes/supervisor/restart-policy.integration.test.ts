@@ -7,7 +7,7 @@ import { openTestbed } from '../../../../world/processes/testbed.ts';
 import { createTestbedLinks, ProcessesWorld } from '../../../../world/processes/world.ts';
 import { CLEAR_LINK, type NodeAction, requireControl } from '../../../../world/world.ts';
 import { until } from '../../../until.ts';
-import { QUIET } from '../toy-cluster.ts';
+import { SILENT_OBSERVER } from '../toy-cluster.ts';
 
 const AFTER = { db: [], web: ['db'], worker: ['web'], cache: [] };
 const RULES = {
@@ -83,7 +83,7 @@ describe('a worker that exits', () => {
     const nodeEvent = (event: NodeEvent) => event.node === 'worker' && event.kind === 'exited' && onExit(event);
     const failure = vi.fn();
     const plan = { nodes: Object.keys(AFTER), seed: 1, directory, restartRules: RULES };
-    const site = await openTestbed(plan, ['main'], { ...QUIET, nodeEvent, failure });
+    const site = await openTestbed(plan, ['main'], { ...SILENT_OBSERVER, nodeEvent, failure });
     const system = { start: () => [{ command: ['sleep', '1000'] }], ready: () => true };
     const world = await new ProcessesWorld(site, system, createTestbedLinks(site)).start();
     onTestFinished(() => world.stop());

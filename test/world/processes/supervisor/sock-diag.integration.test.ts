@@ -10,7 +10,7 @@ import { lacks } from '../../../needs.ts';
 const source = new URL('../../../../world/processes/supervisor/sock-diag.ts', import.meta.url).href;
 
 async function listed(only?: readonly SocketPorts[]): Promise<TcpSocket[]> {
-  const script = `import(${JSON.stringify(source)}).then((found) => console.log(JSON.stringify(found.socketsByNetlink(${JSON.stringify(only)}))))`;
+  const script = `import(${JSON.stringify(source)}).then((found) => console.log(JSON.stringify(found.listSocketsByNetlink(${JSON.stringify(only)}))))`;
   const [program = '', ...words] = withSockDiag([process.execPath, '--import', 'tsx', '-e', script]).command;
   return JSON.parse((await promisify(execFile)(program, words, { maxBuffer: 2 ** 26 })).stdout);
 }

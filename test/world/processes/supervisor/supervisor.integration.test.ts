@@ -15,7 +15,7 @@ import type { ProcessesWorld } from '../../../../world/processes/world.ts';
 import type { Evidence, WorldObserver } from '../../../../world/world.ts';
 import { lacks } from '../../../needs.ts';
 import { until } from '../../../until.ts';
-import { QUIET, startToys, TOY, toyProgram } from '../toy-cluster.ts';
+import { SILENT_OBSERVER, startToys, TOY, toyProgram } from '../toy-cluster.ts';
 
 let directory: string;
 let world: ProcessesWorld | null = null;
@@ -36,7 +36,12 @@ async function start(
   observer: Partial<WorldObserver> = {},
   system: NodeCommands & { startMs?: number } = TOY,
 ): Promise<ProcessesWorld> {
-  world = await startToys(path.join(directory, String(++trials)), { ...QUIET, ...observer }, system, system.startMs);
+  world = await startToys(
+    path.join(directory, String(++trials)),
+    { ...SILENT_OBSERVER, ...observer },
+    system,
+    system.startMs,
+  );
   return world;
 }
 

@@ -53,7 +53,7 @@ export class SharedCallers {
 
   /** `ports` are the caller's and the proxy's. */
   add(connection: ProxiedConnection, ports: SocketPorts, to: NodeId): void {
-    const entry = { connection, ports, to, isWaiting: true, looks: 0, isClient: false };
+    const entry = { connection, ports, to, isWaiting: true, scans: 0, isClient: false };
     this.#unidentified.set(keyOf(ports), entry);
     this.#admit(entry);
   }

@@ -2,7 +2,7 @@
 
 import type { Reason } from '../../../../history/reasons/reason.ts';
 import { DiskFaultHistory } from '../../../lifecycle/disk-fault-history.ts';
-import { type Incarnation as AnyLife, NodeLifecycle } from '../../../lifecycle/node-lifecycle.ts';
+import { type Incarnation as AnyLife, ProgramNodeLifecycle } from '../../../lifecycle/node-lifecycle.ts';
 import { ProgramOutput } from '../../../lifecycle/program-output.ts';
 import type { DiskCounts, Done, Evidence, FileDamage, FileSystemFault, NodeId } from '../../../world.ts';
 import type { Step } from '../../programs/bridge.ts';
@@ -23,7 +23,7 @@ interface Life extends AnyLife {
 }
 
 export class ServerNode {
-  readonly lives: NodeLifecycle<Life>;
+  readonly lives: ProgramNodeLifecycle<Life>;
   readonly machine: ServerMachine;
   readonly log: NodeLog;
   readonly #id: NodeId;
@@ -37,7 +37,7 @@ export class ServerNode {
     this.#refused = new RefusedCalls(id, site);
     this.machine = new ServerMachine(id, site);
     this.log = new NodeLog(id, site);
-    this.lives = new NodeLifecycle(id, site, {
+    this.lives = new ProgramNodeLifecycle(id, site, {
       restart: () => this.start(() => {}),
       clear: () => this.machine.killPrograms(),
       stateChanged: (state) => {

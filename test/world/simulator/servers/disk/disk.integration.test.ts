@@ -2,7 +2,7 @@ import fs from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { MS } from '../../../../../history/time-units.ts';
 import { lacks, lacksPtrace } from '../../../../needs.ts';
-import { LEFT_BY, NEW, OLD, WAYS } from '../../../disk/ways-to-write.ts';
+import { DURABLE_CONTENT_BY_CASE, NEW, OLD, WRITE_SCRIPT } from '../../../disk/ways-to-write.ts';
 import { newMachine } from './machine.ts';
 
 /** Unlike a mount, the simulator sees syncfs, and does not see writes through a mapping. */
@@ -10,11 +10,13 @@ const KEPT_ONLY_HERE = ['syncfs', 'mmap'];
 
 describe.skipIf(lacks('python3') || (await lacksPtrace()))("a simulated server's disk", () => {
   const lacksDirect = lacks('direct-writes');
-  const cases = LEFT_BY.filter(([name]) => name !== 'copy_file_range' && !(lacksDirect && name.includes('O_DIRECT')));
+  const cases = DURABLE_CONTENT_BY_CASE.filter(
+    ([name]) => name !== 'copy_file_range' && !(lacksDirect && name.includes('O_DIRECT')),
+  );
   it.each(cases)('keeps what %s makes durable on processes, and no more', async (name, left) => {
     const machine = await newMachine();
     fs.writeFileSync(`${machine.folder}/f`, OLD);
-    const program = machine.start('n1', [fs.readFileSync(WAYS, 'utf8'), '.', name]);
+    const program = machine.start('n1', [fs.readFileSync(WRITE_SCRIPT, 'utf8'), '.', name]);
     machine.bench.runUntil(() => program.outcome !== 'waiting');
     expect(program).toMatchObject({ outcome: 'exited', detail: 0, errors: '' });
     expect(machine.cut().unseen).toEqual(name.startsWith('mmap') ? ['f'] : []);

@@ -1,8 +1,8 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { encodeFrame, forEachFrame, parseFrame } from '../../../../world/processes/network/messages/frames.ts';
-import { MessageLink, QUEUE_BYTES_MAX } from '../../../../world/processes/network/messages/link.ts';
-import { CLEAR_LINK, type LinkRule } from '../../../../world/world.ts';
+import { encodeFrame, forEachFrame, parseFrame } from '../../../../../world/processes/network/messages/frames.ts';
+import { MessageLink, QUEUE_BYTES_MAX } from '../../../../../world/processes/network/messages/link.ts';
+import { CLEAR_LINK, type LinkRule } from '../../../../../world/world.ts';
 
 const MS = 1_000_000;
 

@@ -9,7 +9,7 @@ import {
   FrameWriter,
   forEachFrame,
   parseFrame,
-} from '../../../../world/processes/network/messages/frames.ts';
+} from '../../../../../world/processes/network/messages/frames.ts';
 
 /** The frames that a splitter extracts from these chunks. */
 function valuesOf(chunks: readonly Buffer[]): unknown[] {

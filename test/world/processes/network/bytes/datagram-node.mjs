@@ -1,4 +1,5 @@
-// A node that talks UDP to its peers. Usage: node datagram-node.mjs HOST PORT. PUT sends its path by every route; GET tells what it knows.
+// A node that talks UDP to its peers. Usage: node datagram-node.mjs HOST PORT. PUT sends its path by every route; GET
+// tells what it knows.
 import dgram from 'node:dgram';
 import { once } from 'node:events';
 import fs from 'node:fs';

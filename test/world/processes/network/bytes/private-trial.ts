@@ -2,11 +2,11 @@
  * Re-executes itself in a private network and isolates one node. Prints each node's response and the traffic counts.
  */
 
-import { enterPrivateNetwork } from '../../../../runtime/process/private-network.ts';
-import type { NodeCommands } from '../../../../world/processes/node-commands.ts';
-import { CLEAR_LINK, type LinkCounts } from '../../../../world/world.ts';
-import { until } from '../../../until.ts';
-import { startToys, TOY, toyProgram } from '../toy-cluster.ts';
+import { enterPrivateNetwork } from '../../../../../runtime/process/private-network.ts';
+import type { NodeCommands } from '../../../../../world/processes/node-commands.ts';
+import { CLEAR_LINK, type LinkCounts } from '../../../../../world/world.ts';
+import { until } from '../../../../until.ts';
+import { startToys, TOY, toyProgram } from '../../toy-cluster.ts';
 
 const system: NodeCommands = {
   ...TOY,

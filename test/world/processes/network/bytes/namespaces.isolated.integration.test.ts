@@ -4,8 +4,8 @@ import os from 'node:os';
 import path from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
-import { whyNoPrivateNetwork } from '../../../../runtime/process/private-network.ts';
-import { lacks } from '../../../needs.ts';
+import { whyNoPrivateNetwork } from '../../../../../runtime/process/private-network.ts';
+import { lacks } from '../../../../needs.ts';
 
 let directory: string;
 beforeEach(() => {

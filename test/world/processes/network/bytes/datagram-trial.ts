@@ -5,20 +5,20 @@
  */
 
 import { fileURLToPath } from 'node:url';
-import { enterPrivateNetwork } from '../../../../runtime/process/private-network.ts';
-import type { NodeCommands } from '../../../../world/processes/node-commands.ts';
-import { openTestbed } from '../../../../world/processes/testbed.ts';
-import { createTestbedLinks, ProcessesWorld } from '../../../../world/processes/world.ts';
-import { CLEAR_LINK, type LinkCounts } from '../../../../world/world.ts';
-import { until } from '../../../until.ts';
-import { QUIET } from '../toy-cluster.ts';
+import { enterPrivateNetwork } from '../../../../../runtime/process/private-network.ts';
+import type { NodeCommands } from '../../../../../world/processes/node-commands.ts';
+import { openTestbed } from '../../../../../world/processes/testbed.ts';
+import { createTestbedLinks, ProcessesWorld } from '../../../../../world/processes/world.ts';
+import { CLEAR_LINK, type LinkCounts } from '../../../../../world/world.ts';
+import { until } from '../../../../until.ts';
+import { SILENT_OBSERVER } from '../../toy-cluster.ts';
 
 const ROUTES = 6;
 const program = fileURLToPath(new URL('datagram-node.mjs', import.meta.url));
 const system: NodeCommands = { start: ({ host, port }) => [{ command: [process.execPath, program, host, `${port}`] }] };
 
 async function trial([directory = '', ...nodes]: string[]): Promise<number> {
-  const open = () => openTestbed({ nodes, seed: 1, directory }, ['main'], QUIET);
+  const open = () => openTestbed({ nodes, seed: 1, directory }, ['main'], SILENT_OBSERVER);
   // A trial that is run again comes second in its private network.
   await (await open()).network.end();
   const site = await open();
