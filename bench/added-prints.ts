@@ -7,8 +7,8 @@
  */
 
 import { isDeepStrictEqual, parseArgs } from 'node:util';
-import { specOfSeed } from '../series/hunt/hunt.ts';
-import { chooseWorlds } from '../series/hunt/worlds.ts';
+import { buildSeedSpec } from '../series/hunt/hunt.ts';
+import { planHuntParts } from '../series/hunt/worlds.ts';
 import { withRunner } from '../series/runner.ts';
 import { Tally } from '../series/tally.ts';
 import { MISTAKES, writeRaft } from '../test/systems/simulated-programs/mistakes.ts';
@@ -38,8 +38,8 @@ async function huntOf(node: string, mistake: string) {
     definitions: await withFile(BUILT_IN_DEFINITIONS, 'node', node),
   };
   const options = { world: 'simulator', bugs: [], tally: new Tally() } as const;
-  const { main } = await withRunner({}, (runner) => chooseWorlds(hunted, runner, options));
-  return (seed: number) => simulateTrial(specOfSeed(seed, main), { details: false });
+  const { main } = await withRunner({}, (runner) => planHuntParts(hunted, runner, options));
+  return (seed: number) => simulateTrial(buildSeedSpec(seed, main), { details: false });
 }
 
 const total = { failures: 0, sameOperations: 0, sameTrace: 0 };

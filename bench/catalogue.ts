@@ -8,9 +8,9 @@ import type { Bug } from '../cluster/bugs/bug.ts';
 import { BUGS } from '../cluster/bugs/catalogue.ts';
 import { plural } from '../reports/wording.ts';
 import { runHunt } from '../series/hunt/driver.ts';
-import { hostedHunt } from '../series/hunt/hunt.ts';
-import { localHunters } from '../series/hunt/hunters.ts';
-import { scenarioSpec } from '../series/hunt/scenario-spec.ts';
+import { createHostedHunt } from '../series/hunt/hunt.ts';
+import { createLocalExecutor } from '../series/hunt/hunters.ts';
+import { buildScenarioSpec } from '../series/hunt/scenario-spec.ts';
 import { Runner } from '../series/runner.ts';
 import { shrinkSpec } from '../series/shrink/shrink.ts';
 import type { TrialSummary } from '../series/summary.ts';
@@ -32,10 +32,13 @@ const runner = new Runner();
 
 /** The first seed that shows the bug itself, or null if none of `seeds` does. */
 async function firstFind(bug: Bug, invariants: boolean): Promise<(Found & { readonly find: TrialSummary }) | null> {
-  const hunt = hostedHunt({ check: { invariants } }, [bug.name], TIME_MS);
+  const hunt = createHostedHunt({ check: { invariants } }, [bug.name], TIME_MS);
   const endsAt = ({ oracle }: TrialSummary): boolean => invariants || oracle?.violation === 'linearizability';
   const tally = new Tally();
-  await runHunt({ main: hunt }, { from: 1, seedsMax: seeds, tally, endsAt, hunters: () => localHunters(hunt, runner) });
+  await runHunt(
+    { main: hunt },
+    { from: 1, seedsMax: seeds, tally, endsAt, hunters: () => createLocalExecutor(hunt, runner) },
+  );
   const [find, effort] = [...tally.finds].find(([trial]) => endsAt(trial)) ?? [];
   return find === undefined || effort === undefined ? null : { bug, seed: find.seed, cpuMs: effort.cpuMs, find };
 }
@@ -60,7 +63,7 @@ for (const bug of wanted) {
   found.push(first);
   const { seed, find } = first;
   if (find.oracle === null) throw new Error(`seed ${seed} of ${bug.name} failed without an oracle`);
-  const spec = scenarioSpec(seed, { bugs: [bug.name], timeMs: TIME_MS });
+  const spec = buildScenarioSpec(seed, { bugs: [bug.name], timeMs: TIME_MS });
   const small = await shrinkSpec(spec, { runner, oracle: find.oracle, budgetMs: shrinkMs });
   if (small === null) throw new Error(`seed ${seed} of ${bug.name} did not fail again`);
   sizes.push(small.after);

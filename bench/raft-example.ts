@@ -6,7 +6,7 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
-import { scenarioSpec } from '../series/hunt/scenario-spec.ts';
+import { buildScenarioSpec } from '../series/hunt/scenario-spec.ts';
 import { MISTAKES, writeEdited } from '../test/systems/raft-example/mistakes.ts';
 import { simulateTrial } from '../trial/simulate.ts';
 import { BUILT_IN_DEFINITIONS } from '../trial/spec/definitions.ts';
@@ -21,7 +21,7 @@ async function firstFind(system: string): Promise<string> {
   const definitions = await withFile(BUILT_IN_DEFINITIONS, 'system', system);
   const began = cpuSeconds();
   for (let seed = Number(first); cpuSeconds() - began < BUDGET_SECONDS; seed++) {
-    const spec = scenarioSpec(seed, { hunted: { system, definitions }, bugs: [], timeMs: 5000 });
+    const spec = buildScenarioSpec(seed, { hunted: { system, definitions }, bugs: [], timeMs: 5000 });
     const [found] = (await simulateTrial(spec, { details: false })).verdict.anomalies;
     if (found !== undefined)
       return `seed ${seed}, ${(cpuSeconds() - began).toFixed(1)} s, ${found.facts.invariant ?? found.violation}: ${found.argument[0]?.text}`;

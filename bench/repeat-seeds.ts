@@ -2,9 +2,9 @@
 
 import { spawn } from 'node:child_process';
 import { availableParallelism } from 'node:os';
-import { specOfSeed } from '../series/hunt/hunt.ts';
-import type { Hunted } from '../series/hunt/hunted.ts';
-import { chooseWorlds } from '../series/hunt/worlds.ts';
+import { buildSeedSpec } from '../series/hunt/hunt.ts';
+import type { HuntTarget } from '../series/hunt/hunted.ts';
+import { planHuntParts } from '../series/hunt/worlds.ts';
 import { withRunner } from '../series/runner.ts';
 import type { TrialSummary } from '../series/summary.ts';
 import { Tally } from '../series/tally.ts';
@@ -19,7 +19,7 @@ export function keepCoresBusy(): void {
   }
 }
 
-export async function repeatSeeds(name: string, hunted: Hunted, count: number): Promise<void> {
+export async function repeatSeeds(name: string, hunted: HuntTarget, count: number): Promise<void> {
   const seeds = Array.from({ length: count }, (_, at) => at + 1);
   // The second series has other threads and supervisors, and takes the seeds in another order.
   const first = await series(hunted, seeds);
@@ -38,15 +38,15 @@ export async function repeatSeeds(name: string, hunted: Hunted, count: number): 
   for (const { seed, outcome, summary } of failed) console.log(`  seed ${seed}, ${outcome}: ${summary.slice(0, 200)}`);
 }
 
-function series(hunted: Hunted, seeds: readonly number[]): Promise<ReadonlyMap<number, TrialSummary>> {
+function series(hunted: HuntTarget, seeds: readonly number[]): Promise<ReadonlyMap<number, TrialSummary>> {
   return withRunner({}, async (runner) => {
     const tally = new Tally();
-    const { main } = await chooseWorlds(hunted, runner, { world: 'simulator', bugs: [], tally });
+    const { main } = await planHuntParts(hunted, runner, { world: 'simulator', bugs: [], tally });
     const trials = new Map<number, TrialSummary>();
     const waiting = [...seeds];
     const work = async (): Promise<void> => {
       for (let seed = waiting.pop(); seed !== undefined; seed = waiting.pop()) {
-        const trial = await runner.run(specOfSeed(seed, main), { purpose: 'rerun', tally });
+        const trial = await runner.run(buildSeedSpec(seed, main), { purpose: 'rerun', tally });
         if (trial !== null) trials.set(seed, trial);
       }
     };

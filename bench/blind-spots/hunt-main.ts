@@ -2,7 +2,7 @@
 
 import { createHash } from 'node:crypto';
 import { hasReason, type Reason } from '../../history/reasons/reason.ts';
-import { scenarioSpec } from '../../series/hunt/scenario-spec.ts';
+import { buildScenarioSpec } from '../../series/hunt/scenario-spec.ts';
 import { simulateTrial } from '../../trial/simulate.ts';
 import { describeOracle, oracleOf } from '../../trial/verdict/oracle.ts';
 import type { HuntEnd } from './edited-hunt.ts';
@@ -12,7 +12,7 @@ const TIME_MS = 5000;
 async function hunt(seeds: number): Promise<HuntEnd> {
   const traces = createHash('sha256');
   for (let seed = 1; seed <= seeds; seed++) {
-    const spec = scenarioSpec(seed, { bugs: [], timeMs: TIME_MS });
+    const spec = buildScenarioSpec(seed, { bugs: [], timeMs: TIME_MS });
     const { verdict, traceHash } = await simulateTrial(spec, { details: false });
     const oracle = oracleOf(verdict);
     const detail = `seed ${seed}: ${oracle === null ? verdict.outcome : describeOracle(oracle)}`;

@@ -7,11 +7,17 @@ import { EXIT_INTERRUPTED, exitCodeOf, worstOf } from '../../history/outcome.ts'
 import { openResultsDatabase } from '../../history/store/results-database.ts';
 import { StoreError } from '../../history/store/store-error.ts';
 import { SEED_MAX } from '../../seed/draw.ts';
-import { cutoffAfter } from '../../series/hunt/budget.ts';
-import { askedOf, plannedFaults, plannedWorkloads, slowPlanOf, specOfSeed } from '../../series/hunt/hunt.ts';
-import type { Hunted } from '../../series/hunt/hunted.ts';
+import { createCutoffSignal } from '../../series/hunt/budget.ts';
+import {
+  buildSeedSpec,
+  listPlannedFaults,
+  listPlannedWorkloads,
+  listRequestedNames,
+  slowPlanOf,
+} from '../../series/hunt/hunt.ts';
+import type { HuntTarget } from '../../series/hunt/hunted.ts';
 import { canBeKept, type KeepOptions, type KeptFind, keepFinds } from '../../series/hunt/keep-finds.ts';
-import { chooseWorlds, type HuntParts, NotRepeatable, partOf } from '../../series/hunt/worlds.ts';
+import { type HuntParts, huntPartOf, NotRepeatable, planHuntParts } from '../../series/hunt/worlds.ts';
 import { compareCountedFirst, formatTrialName, isCounted } from '../../series/purposes.ts';
 import type { Sender } from '../../series/queue/sender.ts';
 import { Tally } from '../../series/tally.ts';
@@ -134,7 +140,7 @@ async function huntAll(typed: HuntFlags): Promise<number> {
   if (inNetwork !== null) return inNetwork;
   if (flags.learn === true) complain('--learn has no effect any more: it did not find violations sooner');
   return interruptible({ max: flags.threads }, async (runner, signal) => {
-    const startBudget = () => ({ tally: new Tally(), cutoff: cutoffAfter(flags.budget) });
+    const startBudget = () => ({ tally: new Tally(), cutoff: createCutoffSignal(flags.budget) });
     // Planning may run trials, which count against the budget of the first hunt.
     const first = startBudget();
     const stop = AbortSignal.any([signal, first.cutoff]);
@@ -172,8 +178,8 @@ async function huntOf(
   { runner, tally, signal }: Pick<Hunting, 'runner' | 'tally' | 'signal'>,
 ) {
   const { world, timeMs, startMs, recoveryMs, bugs: _, seed: __, faults, ...fields } = givenFields(flags);
-  const hunted: Hunted = { ...fields, ...(faults !== undefined && !isAll(faults) && { faults }) };
-  const parts = await chooseWorlds(hunted, runner, {
+  const hunted: HuntTarget = { ...fields, ...(faults !== undefined && !isAll(faults) && { faults }) };
+  const parts = await planHuntParts(hunted, runner, {
     world,
     bugs,
     startMs,
@@ -183,11 +189,14 @@ async function huntOf(
     tally,
     signal,
   });
-  specOfSeed(flags.seed, parts.main);
+  buildSeedSpec(flags.seed, parts.main);
   // If the system did not start, its workloads are not known, and the first trial will say why.
-  if (!signal.aborted && tally.spoiled.length === 0) requireHoldTimeUsed(hunted, [...plannedWorkloads(parts.main)]);
-  const all = plannedFaults(parts.main);
-  return { parts, asked: askedOf({ ...hunted, faults: faults?.flatMap((name) => (name === 'all' ? all : name)) }) };
+  if (!signal.aborted && tally.spoiled.length === 0) requireHoldTimeUsed(hunted, [...listPlannedWorkloads(parts.main)]);
+  const all = listPlannedFaults(parts.main);
+  return {
+    parts,
+    asked: listRequestedNames({ ...hunted, faults: faults?.flatMap((name) => (name === 'all' ? all : name)) }),
+  };
 }
 
 async function huntOne(parts: HuntParts, hunting: Omit<Hunting, 'senders'>): Promise<HuntResult> {
@@ -237,7 +246,7 @@ async function keep(
   const wanted = violations.length > 0 ? violations : spoiled.filter(canBeKept).slice(0, 1);
   const [first] = wanted;
   if (first === undefined) return { kept: [], error: null };
-  const isSlow = slowPlanOf(partOf(options.parts, first)) !== null;
+  const isSlow = slowPlanOf(huntPartOf(options.parts, first)) !== null;
   const shrinkMs = flags.shrink ? (all ? SHRINK_BUDGET_ALL_MS : SHRINK_BUDGET_MS[isSlow ? 'slow' : 'quick']) : 0;
   const line = passingLine(process.stderr, flags.quiet === true);
   const onProgress = (text: string): void => line.show(() => `shrinking: ${text}`);

@@ -5,7 +5,7 @@ import { raiseNextSeed, readNextSeed } from '../../history/store/hunts.ts';
 import { StoreError } from '../../history/store/store-error.ts';
 import { ordealCommand } from '../../runtime/shell-quoting.ts';
 import { SEED_MAX } from '../../seed/draw.ts';
-import { nextSeed, targetKey, withoutDefaults } from '../../series/hunt/next-seed.ts';
+import { findNextSeed, hashTarget, withoutDefaults } from '../../series/hunt/next-seed.ts';
 import type { Tally } from '../../series/tally.ts';
 import { DEFAULT_SYSTEM } from '../../systems/registry.ts';
 import { specFieldsOf } from '../../trial/project/project.ts';
@@ -45,15 +45,15 @@ export function firstSeeds(flags: HuntFlags, hunts: readonly (readonly string[])
 function storedSeed(flags: HuntFlags, bugs: readonly string[]): number | null {
   const written = specFieldsOf(flags);
   const targets = [written, withoutDefaults(written)];
-  const seeds = targets.flatMap((target) => readNextSeed(flags.store, targetKey(target, bugs)) ?? []);
+  const seeds = targets.flatMap((target) => readNextSeed(flags.store, hashTarget(target, bugs)) ?? []);
   return seeds.length === 0 ? null : Math.max(...seeds);
 }
 
 /** Notes in the store where a hunt ended. If `--continue` cannot go on from there, the command names the seed. */
 export function rememberEnd(flags: HuntFlags, bugs: readonly string[], tally: Tally): NextHunt | null {
-  const own = nextSeed(flags.seed, tally);
+  const own = findNextSeed(flags.seed, tally);
   try {
-    const key = targetKey(withoutDefaults(specFieldsOf(flags)), bugs);
+    const key = hashTarget(withoutDefaults(specFieldsOf(flags)), bugs);
     const seed = raiseNextSeed(flags.store, key, Math.max(own, storedSeed(flags, bugs) ?? 0));
     if (seed <= SEED_MAX) return { seed, command: ordealCommand('hunt', ...flags.words, '--continue') };
   } catch (error) {

@@ -8,12 +8,12 @@ import { INDEPENDENT_NODES, NO_PEER_CONNECTED } from '../../reports/trial/covera
 import { capital, plural, shortened } from '../../reports/wording.ts';
 import { escapeToOneLine } from '../../runtime/escape-invisible.ts';
 import { ordealCommand } from '../../runtime/shell-quoting.ts';
-import { type Hunt, huntCommandOf, plannedWorkloads, slowPlanOf } from '../../series/hunt/hunt.ts';
-import { DID_NOT_REPEAT, type KeptFind, type SmallTrial } from '../../series/hunt/keep-finds.ts';
-import { classicsOf, describeClassics } from '../../series/hunt/processes/classics/progress.ts';
+import { formatHuntCommand, type Hunt, listPlannedWorkloads, slowPlanOf } from '../../series/hunt/hunt.ts';
+import { type KeptFind, NOT_REPRODUCED_MESSAGE, type ShrunkFind } from '../../series/hunt/keep-finds.ts';
+import { computeStandardCoverage, describeStandardCoverage } from '../../series/hunt/processes/classics/progress.ts';
 import type { HuntLimits } from '../../series/hunt/seeds.ts';
-import { describeLeftOut, describeOmissions, omissionsOf } from '../../series/hunt/untested.ts';
-import { HARDLY_SERVED, type HuntParts, notSimulated, partOf } from '../../series/hunt/worlds.ts';
+import { describeLeftOut, describeOmissions, findOmissions } from '../../series/hunt/untested.ts';
+import { describeNotSimulated, HARDLY_SERVED_MESSAGE, type HuntParts, huntPartOf } from '../../series/hunt/worlds.ts';
 import type { KeptTrial } from '../../series/keep.ts';
 import { formatTrialName, purposeOf } from '../../series/purposes.ts';
 import type { TrialSize } from '../../series/shrink/shrink.ts';
@@ -77,8 +77,8 @@ export function describeParts({ main, onProcesses, unsimulated }: HuntParts): st
   const pace = electionMs === null ? '' : `; a Raft that campaigns after ${electionMs} ms`;
   const nodes = `${sizes.length > 2 ? `${sizes[0]} to ${sizes.at(-1)}` : sizes.join(' or ')} node${sizes.join() === '1' ? '' : 's'}`;
   const lines = [
-    `hunting ${where}: ${nodes}; ${plannedWorkloads(main).join(', ')}; ${faults.join(', ') || 'no faults'}${pace}`,
-    ...(unsimulated === undefined ? [] : [`  ${notSimulated(unsimulated)}`]),
+    `hunting ${where}: ${nodes}; ${listPlannedWorkloads(main).join(', ')}; ${faults.join(', ') || 'no faults'}${pace}`,
+    ...(unsimulated === undefined ? [] : [`  ${describeNotSimulated(unsimulated)}`]),
     ...describeLeftOut(leftOut).map(indented),
   ];
   return `${lines.map(escapeToOneLine).join('\n')}\n`;
@@ -117,7 +117,7 @@ function limitsOfPass(result: HuntResult, { seeds, time }: HuntFlags): string[] 
     ' and ',
   );
   const remedy = (budget: string): string => `--budget ${budget} would do${inTheWay && `, without ${inTheWay}`}`;
-  return describeClassics(result.main, result.tally, remedy).map((sentence) => `${capital(sentence)}.`);
+  return describeStandardCoverage(result.main, result.tally, remedy).map((sentence) => `${capital(sentence)}.`);
 }
 
 export function asText(result: HuntResult, flags: HuntFlags): string {
@@ -126,7 +126,7 @@ export function asText(result: HuntResult, flags: HuntFlags): string {
   const totals = `${describeTotals(result)}${tally.interrupted ? ', interrupted' : ''}`;
   const headline = [`${outcomeOf(result).toUpperCase()}  ${totals}.`, ...limitsOfPass(result, flags)].join(' ');
   const lines = [withTested(headline, testedSystem(main.hunted))];
-  if (tally.hardlyServed) lines.push(`  note     ${HARDLY_SERVED}`);
+  if (tally.hardlyServed) lines.push(`  note     ${HARDLY_SERVED_MESSAGE}`);
   else if (tally.outcome === 'vacuous' && tally.outcomes.pass > 0)
     lines.push(
       `  untested ${tally.untested.join(', ')}: took effect in no trial that passed; hunt longer, or choose the faults with --faults`,
@@ -136,11 +136,11 @@ export function asText(result: HuntResult, flags: HuntFlags): string {
     lines.push(`  ${formatTrialName(find)}: ${stored?.sentence ?? describeFinding(find)}`);
     lines.push(
       ...(stored === undefined
-        ? [`    again    ${huntAgain(find, partOf(result, find), flags)}`]
+        ? [`    again    ${huntAgain(find, huntPartOf(result, find), flags)}`]
         : trialLines(stored.trial, flags)),
     );
     if (stored === undefined && find.worlds) lines.push(`    note     ${escapeToOneLine(find.worlds.text)}`);
-    if (stored?.repeats === false) lines.push(`    note     ${DID_NOT_REPEAT}`);
+    if (stored?.repeats === false) lines.push(`    note     ${NOT_REPRODUCED_MESSAGE}`);
     if (stored?.small != null) lines.push(...smallLines(stored.small, flags));
   }
   lines.push(...spoiledLines(result, flags));
@@ -158,7 +158,8 @@ export function asText(result: HuntResult, flags: HuntFlags): string {
   );
   if (result.onProcesses !== undefined)
     lines.push(`  worlds   ${tally.trials - tally.onProcesses} simulated, ${tally.onProcesses} on processes`);
-  if (result.unsimulated !== undefined) lines.push(`  note     ${escapeToOneLine(notSimulated(result.unsimulated))}`);
+  if (result.unsimulated !== undefined)
+    lines.push(`  note     ${escapeToOneLine(describeNotSimulated(result.unsimulated))}`);
   // Coverage is meaningless if the hunt stopped at its first failure.
   const isWhole = finds.length === 0 || flags.keepGoing;
   for (const { text, trials } of isWhole
@@ -203,7 +204,7 @@ function spoiledLines({ tally, spoiled, kept: [stored] }: HuntResult, flags: Hun
   return tally.gaveUp ? [...lines, '  stopped  the hunt gave up, because it began with broken seeds'] : lines;
 }
 
-function smallLines({ trial, before, after, minimal, scenario, change }: SmallTrial, flags: HuntFlags): string[] {
+function smallLines({ trial, before, after, minimal, scenario, change }: ShrunkFind, flags: HuntFlags): string[] {
   return [
     `  shrunk from ${describeSize(before)} to ${describeSize(after)}${minimal ? '' : ' (shrinking ended early)'}`,
     ...(scenario === undefined ? [] : [`    scenario ${escapeToOneLine(scenario)}`]),
@@ -228,7 +229,7 @@ function huntAgain({ seed }: Pick<TrialSummary, 'seed'>, hunt: Hunt, { config, n
   const named = Object.entries({ '--config': config, '--network': network }).flatMap(([flag, value]) =>
     value ? [flag, value] : [],
   );
-  return huntCommandOf(hunt, seed, 1, ...named, ...storeWords(store));
+  return formatHuntCommand(hunt, seed, 1, ...named, ...storeWords(store));
 }
 
 function reproCommand(trial: string, { store }: HuntFlags): string {
@@ -323,8 +324,8 @@ export function asJson(result: HuntResult, flags: HuntFlags): object {
     outcomes: tally.outcomes,
     purposes: Object.fromEntries(tally.purposes),
     vacuous: Object.fromEntries([...tally.vacuous.values()].map(({ text, trials }) => [text, trials])),
-    ...omissionsOf(main, tally),
-    classics: classicsOf(main, tally),
+    ...findOmissions(main, tally),
+    classics: computeStandardCoverage(main, tally),
     silentNodes: tally.gaps.shared.silentNodes ?? [],
     peersConnected: tally.peersConnected ?? null,
     interrupted: tally.interrupted,
@@ -340,7 +341,9 @@ export function asJson(result: HuntResult, flags: HuntFlags): object {
         trial: stored?.trial.id ?? null,
         report: stored?.trial.reportPath ?? null,
         again:
-          stored === undefined ? huntAgain(find, partOf(result, find), flags) : reproCommand(stored.trial.id, flags),
+          stored === undefined
+            ? huntAgain(find, huntPartOf(result, find), flags)
+            : reproCommand(stored.trial.id, flags),
         shrunk: stored === undefined ? null : smallJson(stored.small),
       };
     }),
@@ -359,7 +362,7 @@ function seedJson(trial: TrialSummary): object {
   return { ...told, worlds: trial.worlds, purpose: purposeOf(trial), batchSeeds: 1, batchVirtualNs: virtualNs };
 }
 
-function smallJson(small: SmallTrial | null): object | null {
+function smallJson(small: ShrunkFind | null): object | null {
   if (small === null) return null;
   const { before, after, minimal, scenario } = small;
   return { trial: small.trial.id, report: small.trial.reportPath, before, after, minimal, scenario };

@@ -2,7 +2,7 @@
 
 import { runHunt } from '../../series/hunt/driver.ts';
 import type { Hunt } from '../../series/hunt/hunt.ts';
-import { localHunters } from '../../series/hunt/hunters.ts';
+import { createLocalExecutor } from '../../series/hunt/hunters.ts';
 import { describeUntested } from '../../series/hunt/untested.ts';
 import type { HuntParts } from '../../series/hunt/worlds.ts';
 import type { Sender } from '../../series/queue/sender.ts';
@@ -41,7 +41,7 @@ export async function huntWithProgress(parts: HuntParts, hunting: Hunting): Prom
   await runHunt(parts, {
     ...limits,
     async hunters(hunt, share) {
-      if (url === undefined) return localHunters(hunt, runner);
+      if (url === undefined) return createLocalExecutor(hunt, runner);
       const { queueHunt } = await import('../../series/queue/hunt.ts');
       const queued = await queueHunt(hunt, { ...share, keepGoing }, { url, tell });
       senders.push(queued.sender);

@@ -13,7 +13,7 @@ import { systemOf } from '../../trial/spec/definitions.ts';
 import type { CompleteSpec } from '../../trial/spec/schema.ts';
 import { defaultRecoveryMs } from '../../trial/spec/timing.ts';
 import { traitsOf } from '../../world/traits.ts';
-import { PROBES_MS, probeSpec } from '../hunt/programs/plan.ts';
+import { buildProbeSpec, PROBE_LENGTHS_MS } from '../hunt/programs/plan.ts';
 import { atPace, stretched } from '../repro/scaled-spec.ts';
 import { varied } from '../repro/varied-spec.ts';
 import type { Runner } from '../runner.ts';
@@ -70,16 +70,24 @@ export async function measureFailoverMs(spec: CompleteSpec, runner: Runner, { ta
   const tested = { system, options, workload, model, expect, holdMs, check, nodes, definitions, startMs, recoveryMs };
   const runProbe = async (seed: number, timeMs: number) => {
     const seeded = { ...tested, seed, world: spec.world, environment: spec.environment };
-    const trial = await runner.run(probeSpec(seeded, timeMs), { purpose: 'probe', tally, signal, withCourse: true });
+    const trial = await runner.run(buildProbeSpec(seeded, timeMs), {
+      purpose: 'probe',
+      tally,
+      signal,
+      withCourse: true,
+    });
     return { ok: trial?.ok, elections: trial?.course?.elections };
   };
-  for (const timeMs of PROBES_MS) {
+  for (const timeMs of PROBE_LENGTHS_MS) {
     const { ok, elections } = await runProbe(0, timeMs);
     // The nodes serve requests but were not recognised as Raft, so there is no election timeout to measure.
     if (elections === undefined && ok !== 0) break;
     if (!elections?.timeoutNs) continue;
     const timeoutsNs = [elections.timeoutNs];
-    const enoughMs = Math.max(Math.min(...PROBES_MS), Math.ceil((ELECTIONS_PER_PROBE * elections.timeoutNs) / MS));
+    const enoughMs = Math.max(
+      Math.min(...PROBE_LENGTHS_MS),
+      Math.ceil((ELECTIONS_PER_PROBE * elections.timeoutNs) / MS),
+    );
     for (let seed = 1; seed < PROBES; seed++) {
       const timeoutNs = (await runProbe(seed, enoughMs)).elections?.timeoutNs;
       if (timeoutNs) timeoutsNs.push(timeoutNs);

@@ -1,27 +1,36 @@
-/** Stops the trials that outlast a hunt's budget, and decides whether the hunt may pass without them. */
+/**
+ * Enforces the time budget of a hunt (a search through many seeds). No job starts after the budget, and those that
+ * still run at the cutoff, a grace period later, are aborted. An aborted job is normally left out of the result. But
+ * one that had overrun far more than any finished job may hide a hang, so it is reported as overdue and keeps the hunt
+ * from passing.
+ */
 
 import { abortAfter } from '../../runtime/abort-after.ts';
 import type { JobExecutor, JobSignals } from '../series.ts';
 import type { TrialSummary } from '../summary.ts';
 
-/** A trial may need as long again to stop, and a hunt must end within 15 s of its budget. */
+/**
+ * The time from the end of the budget to the cutoff. A trial may need as long again to stop, and a hunt must end within
+ * 15 s of its budget.
+ */
 export const GRACE_MS = 7000;
 /**
  * A trial that tests something new may be planned to end this long after the budget. If it hangs, it is still overdue
  * at the cutoff.
  */
 export const UNTESTED_EXTRA_MS = 2000;
+/** A job is overdue if its overrun exceeds both `minMs` and `factor` times the longest overrun of a finished job. */
 const OVERDUE = { minMs: GRACE_MS - UNTESTED_EXTRA_MS, factor: 1.5 };
 
 /** Aborted when a hunt that begins now must stop whatever it still runs. */
-export const cutoffAfter = (budgetMs: number | undefined): AbortSignal =>
+export const createCutoffSignal = (budgetMs: number | undefined): AbortSignal =>
   budgetMs === undefined ? new AbortController().signal : abortAfter(budgetMs + GRACE_MS);
 
-export interface Cutoff<Job> {
+export interface CutoffOptions<Job> {
   readonly cutoff: AbortSignal;
   /** How long the job runs by design. */
   plannedMs(job: Job): number;
-  /** The job was no slower than others. */
+  /** Called for a job that was aborted at the cutoff, and was not overdue. */
   onStopped(job: Job): void;
   /**
    * The result of a job that ran far longer beyond its planned time than any other. It may have been about to show an
@@ -30,9 +39,9 @@ export interface Cutoff<Job> {
   overdue(job: Job, seconds: number): TrialSummary;
 }
 
-export function withCutoff<Job>(executor: JobExecutor<Job>, options: Cutoff<Job>): JobExecutor<Job> {
+export function withCutoff<Job>(executor: JobExecutor<Job>, options: CutoffOptions<Job>): JobExecutor<Job> {
   const { cutoff } = options;
-  let longestExtraMs = 0;
+  let longestOverrunMs = 0;
   const running = new Set<AbortController>();
   const stopAll = (): void => {
     for (const stop of running) stop.abort();
@@ -43,22 +52,22 @@ export function withCutoff<Job>(executor: JobExecutor<Job>, options: Cutoff<Job>
     // `AbortSignal.any` would leave a reference in `cutoff` for each of millions of seeds.
     const stop = new AbortController();
     signal.addEventListener('abort', () => stop.abort());
-    let began = performance.now();
+    let startedAt = performance.now();
     let stoppedAt: number | undefined;
     stop.signal.addEventListener('abort', () => {
       stoppedAt = performance.now();
     });
     const onTaken = (): void => {
-      began = performance.now();
+      startedAt = performance.now();
     };
     running.add(stop);
     const trials = await executor.run(job, { signal: stop.signal, closing, onTaken });
     running.delete(stop);
-    const extraMs = (stoppedAt ?? performance.now()) - began - options.plannedMs(job);
-    if (trials.length > 0) longestExtraMs = Math.max(longestExtraMs, extraMs);
+    const overrunMs = (stoppedAt ?? performance.now()) - startedAt - options.plannedMs(job);
+    if (trials.length > 0) longestOverrunMs = Math.max(longestOverrunMs, overrunMs);
     if (trials.length > 0 || signal.aborted || !cutoff.aborted) return trials;
-    if (extraMs > Math.max(OVERDUE.minMs, OVERDUE.factor * longestExtraMs))
-      return [options.overdue(job, Math.round(extraMs / 1000))];
+    if (overrunMs > Math.max(OVERDUE.minMs, OVERDUE.factor * longestOverrunMs))
+      return [options.overdue(job, Math.round(overrunMs / 1000))];
     options.onStopped(job);
     return [];
   }

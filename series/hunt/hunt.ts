@@ -1,4 +1,7 @@
-/** What a seed means in one hunt. A worker on another machine gets the same. */
+/**
+ * Defines a hunt: a search for violations through many short, varied trials. A `Hunt` is plain data that maps each seed
+ * to the spec of one trial, so a worker on another machine derives the same trial from the same seed.
+ */
 
 import { z } from 'zod';
 import { ordealCommand } from '../../runtime/shell-quoting.ts';
@@ -7,31 +10,36 @@ import { namedSystem } from '../../trial/spec/definitions.ts';
 import { formatFlags, type SpecFields } from '../../trial/spec/fields.ts';
 import { listPossibleFaults } from '../../trial/spec/possible-faults.ts';
 import { type CompleteSpec, specSchema } from '../../trial/spec/schema.ts';
-import type { Hunted } from './hunted.ts';
+import type { HuntTarget } from './hunted.ts';
 import { type ProcessPlan, planSchema } from './processes/plan.ts';
-import { processSpec } from './processes/scenario.ts';
+import { buildProcessSpec } from './processes/scenario.ts';
 import { programPlanSchema } from './programs/plan.ts';
-import { programSpec } from './programs/scenario.ts';
-import { scenarioSpec } from './scenario-spec.ts';
-import { serverSpec } from './servers/scenario.ts';
-import { hostedWorkloads } from './workloads.ts';
+import { buildProgramSpec } from './programs/scenario.ts';
+import { buildScenarioSpec } from './scenario-spec.ts';
+import { buildServerSpec } from './servers/scenario.ts';
+import { chooseHostedWorkloads } from './workloads.ts';
 
-const simulated = { world: z.literal('simulator'), timeMs: specSchema.shape.timeMs };
+const simulatedFields = { world: z.literal('simulator'), timeMs: specSchema.shape.timeMs };
 
-/** Hosted nodes, Maelstrom programs or servers in the simulator, or anything on real processes. */
+/**
+ * The kinds of hunt, each with its own generator of scenarios. Three are simulated: hosted nodes (which do all I/O
+ * through Ordeal), Maelstrom programs, and servers. The fourth runs any system on real processes.
+ */
 export const scenariosSchema = z.discriminatedUnion('kind', [
-  z.object({ kind: z.literal('hosted'), ...simulated }),
-  z.object({ kind: z.literal('programs'), ...simulated, plan: programPlanSchema }),
+  z.object({ kind: z.literal('hosted'), ...simulatedFields }),
+  z.object({ kind: z.literal('programs'), ...simulatedFields, plan: programPlanSchema }),
   z.object({ kind: z.literal('servers'), world: z.literal('simulator'), plan: planSchema }),
   z.object({ kind: z.literal('processes'), world: z.literal('processes'), plan: planSchema }),
 ]);
 
 export type Hunt = Readonly<z.output<typeof scenariosSchema>> & {
-  readonly hunted: Hunted;
+  /** The system under test, and the settings that the user has fixed. */
+  readonly hunted: HuntTarget;
+  /** The planted bugs to enable. */
   readonly bugs: readonly string[];
 };
 
-export const hostedHunt = (hunted: Hunted, bugs: readonly string[], timeMs: number): Hunt => ({
+export const createHostedHunt = (hunted: HuntTarget, bugs: readonly string[], timeMs: number): Hunt => ({
   kind: 'hosted',
   world: 'simulator',
   hunted,
@@ -39,16 +47,16 @@ export const hostedHunt = (hunted: Hunted, bugs: readonly string[], timeMs: numb
   timeMs,
 });
 
-export function specOfSeed(seed: number, hunt: Hunt): CompleteSpec {
+export function buildSeedSpec(seed: number, hunt: Hunt): CompleteSpec {
   switch (hunt.kind) {
     case 'hosted':
-      return scenarioSpec(seed, hunt);
+      return buildScenarioSpec(seed, hunt);
     case 'programs':
-      return programSpec(seed, hunt.hunted, hunt.plan, hunt.timeMs);
+      return buildProgramSpec(seed, hunt.hunted, hunt.plan, hunt.timeMs);
     case 'servers':
-      return serverSpec(seed, hunt);
+      return buildServerSpec(seed, hunt);
     case 'processes':
-      return processSpec(seed, hunt.hunted, hunt.plan, hunt.bugs);
+      return buildProcessSpec(seed, hunt.hunted, hunt.plan, hunt.bugs);
   }
 }
 
@@ -57,32 +65,32 @@ export const slowPlanOf = (hunt: Hunt): ProcessPlan | null =>
   hunt.kind === 'processes' || hunt.kind === 'servers' ? hunt.plan : null;
 
 /** The workloads that the seeds choose from. */
-export function plannedWorkloads(hunt: Hunt): readonly string[] {
-  if (hunt.kind === 'hosted') return hostedWorkloads(hunt.hunted);
-  return hunt.kind === 'programs' ? [specOfSeed(0, hunt).workload] : hunt.plan.workloads;
+export function listPlannedWorkloads(hunt: Hunt): readonly string[] {
+  if (hunt.kind === 'hosted') return chooseHostedWorkloads(hunt.hunted);
+  return hunt.kind === 'programs' ? [buildSeedSpec(0, hunt).workload] : hunt.plan.workloads;
 }
 
 /** The faults that the seeds choose from. */
-export function plannedFaults(hunt: Hunt): readonly string[] {
+export function listPlannedFaults(hunt: Hunt): readonly string[] {
   if (hunt.kind !== 'hosted') return hunt.plan.faults;
   const { faults = ['all'], nodes = namedSystem(hunt.hunted).size.usual } = hunt.hunted;
-  return faults.includes('all') ? listPossibleFaults({ ...specOfSeed(0, hunt), nodes }, faults) : faults;
+  return faults.includes('all') ? listPossibleFaults({ ...buildSeedSpec(0, hunt), nodes }, faults) : faults;
 }
 
 /** The faults and the workload that the hunt was asked for. */
-export const askedOf = ({ faults = [], workload }: Hunted): string[] => [
+export const listRequestedNames = ({ faults = [], workload }: HuntTarget): string[] => [
   ...faults,
   ...(workload === undefined ? [] : [workload]),
 ];
 
 /** The command that tries these seeds again. */
-export function huntCommandOf(hunt: Hunt, from: number, seeds: number, ...more: readonly string[]): string {
+export function formatHuntCommand(hunt: Hunt, from: number, seeds: number, ...extraArgs: readonly string[]): string {
   const { hunted, world, bugs } = hunt;
-  const flags = formatFlags({ system: DEFAULT_SYSTEM, ...hunted, world, ...timesOf(hunt), bugs: [...bugs] });
-  return ordealCommand('hunt', ...flags, '--seed', from, '--seeds', seeds, ...more);
+  const flags = formatFlags({ system: DEFAULT_SYSTEM, ...hunted, world, ...timeFieldsOf(hunt), bugs: [...bugs] });
+  return ordealCommand('hunt', ...flags, '--seed', from, '--seeds', seeds, ...extraArgs);
 }
 
-function timesOf(hunt: Hunt): SpecFields {
+function timeFieldsOf(hunt: Hunt): SpecFields {
   if (hunt.kind === 'hosted') return { timeMs: hunt.timeMs };
   const { startMs, recoveryMs } = hunt.plan;
   return { timeMs: hunt.kind === 'programs' ? hunt.timeMs : (hunt.plan.timeMs ?? undefined), startMs, recoveryMs };

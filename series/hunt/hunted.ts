@@ -1,7 +1,10 @@
 import type { SpecInput } from '../../trial/spec/schema.ts';
 
-/** The target of a hunt. Default: the built-in cluster. `nodes` and `faults` pin what seeds would vary. */
-export type Hunted = Pick<
+/**
+ * What a hunt (a search through many seeds) tests: the fields of a spec that all its trials share. The default is the
+ * built-in Raft cluster. Seeds vary `nodes` and `faults` unless they are set here.
+ */
+export type HuntTarget = Pick<
   SpecInput,
   | 'system'
   | 'options'

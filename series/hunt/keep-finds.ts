@@ -1,4 +1,8 @@
-/** Stores a hunt's first failures with their reports, and shrinks one of each kind. */
+/**
+ * Stores the failing trials ("finds") of a hunt in the results database, writes their reports, and shrinks the first
+ * one of each check. A hunt records nothing while it searches. So a simulated find is run again with recording, and a
+ * find on real processes is imported from the bundle (its whole record) that it came with.
+ */
 
 import { hasReason } from '../../history/reasons/reason.ts';
 import type { ResultsDatabase } from '../../history/store/results-database.ts';
@@ -20,10 +24,10 @@ import { shrinkByRerunning } from '../shrink/processes/shrink.ts';
 import { shrinkSpec, type TrialSize } from '../shrink/shrink.ts';
 import type { TrialSummary } from '../summary.ts';
 import type { Tally } from '../tally.ts';
-import { specOfSeed } from './hunt.ts';
-import { type HuntParts, NotRepeatable, partOf } from './worlds.ts';
+import { buildSeedSpec } from './hunt.ts';
+import { type HuntParts, huntPartOf, NotRepeatable } from './worlds.ts';
 
-export const DID_NOT_REPEAT =
+export const NOT_REPRODUCED_MESSAGE =
   'it did not repeat exactly: the program reads something that the simulator does not control';
 
 /** A failing seed, its stored trial, and the shrunk version. */
@@ -32,18 +36,18 @@ export interface KeptFind {
   readonly trial: KeptTrial;
   /** The verdict in one sentence, as `ordeal run` prints it. */
   readonly sentence: string;
-  /** False if a simulated program took another course when its seed ran again. */
+  /** False if a simulated program behaved differently when its seed ran again. */
   readonly repeats: boolean;
-  readonly small: SmallTrial | null;
+  readonly small: ShrunkFind | null;
 }
 
-export interface SmallTrial {
+export interface ShrunkFind {
   readonly trial: KeptTrial;
   readonly before: TrialSize;
   readonly after: TrialSize;
   /** False if time ran out first. */
   readonly minimal: boolean;
-  /** On processes: what to do, and how often that fails. */
+  /** On processes: the steps that reproduce the failure, and how often they do. */
   readonly scenario?: string;
   /** Set if the smaller trial shows another anomaly. */
   readonly change: string | null;
@@ -69,15 +73,18 @@ export interface KeepOptions {
   readonly onProgress?: (text: string) => void;
 }
 
-/** A trial that does not repeat can be stored only if it came with its record. */
+/** A trial can be stored if it came with its record, or if it is a simulated failure, which can be run again. */
 export const canBeKept = (trial: TrialSummary): boolean =>
   trial.bundle !== undefined ||
   (traitsOf(trial).isDeterministic && (trial.outcome === 'violation' || trial.worlds !== undefined));
 
 const specOf = (find: TrialSummary, parts: HuntParts): CompleteSpec =>
-  find.spec ?? specOfSeed(find.seed, partOf(parts, find));
+  find.spec ?? buildSeedSpec(find.seed, huntPartOf(parts, find));
 
-/** Returns the failures that were stored, seeds first, and the first error. Skips those that cannot be kept. */
+/**
+ * Returns the stored failures and the first error. Those of the hunt's seeds come before those of auxiliary trials,
+ * such as planning. Skips finds that cannot be stored.
+ */
 export async function keepFinds(
   finds: readonly TrialSummary[],
   options: KeepOptions,
@@ -85,33 +92,36 @@ export async function keepFinds(
   const { shouldShrink = () => true } = options;
   const kept: KeptFind[] = [];
   const errors: Error[] = [];
-  const note = (error: unknown): null => {
+  const collectError = (error: unknown): null => {
     errors.push(error instanceof Error ? error : new Error(String(error)));
     return null;
   };
   // The seeds are stored last, so that "latest" means one of them.
-  for (const find of finds.filter((one) => canBeKept(one) && !isCounted(one)))
-    await keepWhole(find, options).then((whole) => kept.push(whole), note);
-  const seeds: KeptFind[] = [];
-  for (const find of finds.filter((one) => canBeKept(one) && isCounted(one))) {
-    if (options.cutoff?.aborted && seeds.length > 0 && find.bundle === undefined) continue;
-    await keepWhole(find, options).then((whole) => seeds.push(whole), note);
+  for (const find of finds.filter((trial) => canBeKept(trial) && !isCounted(trial)))
+    await keepOriginal(find, options).then((original) => kept.push(original), collectError);
+  const seedFinds: KeptFind[] = [];
+  for (const find of finds.filter((trial) => canBeKept(trial) && isCounted(trial))) {
+    if (options.cutoff?.aborted && seedFinds.length > 0 && find.bundle === undefined) continue;
+    await keepOriginal(find, options).then((original) => seedFinds.push(original), collectError);
   }
-  kept.unshift(...seeds);
-  for (const [at, whole] of (seeds.length > 0 ? seeds : kept).entries())
-    if (kept.findIndex(({ find }) => isSameOracle(find.oracle, whole.find.oracle)) === at && shouldShrink(whole))
-      kept[at] = { ...whole, small: await shrinkFind(whole, options).catch(note) };
+  kept.unshift(...seedFinds);
+  const shrinkable = seedFinds.length > 0 ? seedFinds : kept;
+  for (const [index, original] of shrinkable.entries()) {
+    const isFirstOfCheck = kept.findIndex(({ find }) => sameOracle(find.oracle, original.find.oracle)) === index;
+    if (isFirstOfCheck && shouldShrink(original))
+      kept[index] = { ...original, small: await shrinkFind(original, options).catch(collectError) };
+  }
   return { kept, error: errors[0] ?? null };
 }
 
-async function keepWhole(find: TrialSummary, options: KeepOptions): Promise<KeptFind> {
+async function keepOriginal(find: TrialSummary, options: KeepOptions): Promise<KeptFind> {
   const trial = await storeFind(find, options);
   const data = loadTrialData(options.store, trial.id);
   const repeats =
     options.store.getTrial(trial.id).traceHash === find.traceHash && !hasReason(data.verdict, 'program-unrepeatable');
-  const whole = { find, trial, sentence: verdictSentence(data), repeats, small: null };
-  options.onStored?.(whole);
-  return whole;
+  const original = { find, trial, sentence: verdictSentence(data), repeats, small: null };
+  options.onStored?.(original);
+  return original;
 }
 
 /** A simulated seed runs again with full recording, unless a hunt that was killed has stored it already. */
@@ -124,19 +134,19 @@ async function storeFind(find: TrialSummary, options: KeepOptions): Promise<Kept
   const isSame = (row: TrialRow) =>
     row.traceHash === traceHash &&
     JSON.stringify({ ...Object(row.spec), environment: undefined }) === JSON.stringify(spec);
-  const known = options.isResumed ? store.listTrials().find(isSame) : undefined;
-  if (known !== undefined) return { id: known.id, ...writeReport(store, known.id) };
+  const alreadyStored = options.isResumed ? store.listTrials().find(isSame) : undefined;
+  if (alreadyStored !== undefined) return { id: alreadyStored.id, ...writeReport(store, alreadyStored.id) };
   const trial = await options.runner.record(spec, { purpose: 'recording', tally, store, earlier: find });
   if (trial.traceHash === traceHash) return trial.stored;
-  const differs = `seed ${seed} did not repeat: trace ${trial.traceHash} instead of ${traceHash}`;
+  const mismatch = `seed ${seed} did not repeat: trace ${trial.traceHash} instead of ${traceHash}`;
   if (trialTraits(spec).isTraced) {
     if (trial.outcome === 'violation') return trial.stored;
-    // What the clients saw stands without its record. A trial that passed must not take its place.
+    // The violation still counts without a record, but a trial that passed must not be stored in its place.
     discardTrials(store, [trial.stored.id]);
-    throw new Error(`${differs}; the program reads something that the simulator does not control`);
+    throw new Error(`${mismatch}; the program reads something that the simulator does not control`);
   }
   throw new NotRepeatable(
-    `${differs}; ` +
+    `${mismatch}; ` +
       (spec.system === DEFAULT_SYSTEM
         ? 'the simulator is not deterministic here, which is a bug in Ordeal'
         : `perhaps ${hunted.system} keeps state outside "start", where all nodes and trials share it`),
@@ -144,7 +154,7 @@ async function storeFind(find: TrialSummary, options: KeepOptions): Promise<Kept
 }
 
 /** Null if the failure does not recur. */
-async function shrinkFind({ find, trial, repeats }: KeptFind, options: KeepOptions): Promise<SmallTrial | null> {
+async function shrinkFind({ find, trial, repeats }: KeptFind, options: KeepOptions): Promise<ShrunkFind | null> {
   const { store, runner, parts, tally, shrinkMs: budgetMs, signal } = options;
   const { oracle } = find;
   if (budgetMs <= 0 || oracle === null || !repeats) return null;

@@ -1,53 +1,61 @@
-/** Turns a seed into a simulated trial of hosted nodes, by drawing its scenario. */
+/**
+ * Turns a seed of a hunt into the spec of a simulated trial of hosted nodes: the built-in Raft cluster, or a user's
+ * node that does all I/O through Ordeal. It draws a scenario (scenarios/), adapts it to the system and the user's
+ * settings, and copies it into a spec.
+ */
 
 import { namedSystem, workloadOf } from '../../trial/spec/definitions.ts';
 import { listPossibleFaults } from '../../trial/spec/possible-faults.ts';
 import type { CompleteSpec } from '../../trial/spec/schema.ts';
 import { nodeNames, parseSpec } from '../../trial/spec/spec.ts';
-import type { Hunted } from './hunted.ts';
+import type { HuntTarget } from './hunted.ts';
 import { drawBatching, drawLearners, drawScenario, drawsStrayRequests } from './scenarios/draw-scenario.ts';
-import { effective, forUserNode } from './scenarios/fitting.ts';
-import { scheduleOf } from './scenarios/schedule.ts';
+import { adaptToUserNode, avoidVacuousTrial } from './scenarios/fitting.ts';
+import { drawScenarioSchedule } from './scenarios/schedule.ts';
 import { drawLimits, drawPadding } from './scenarios/sizes.ts';
-import { drawWorkload, hostedWorkloads } from './workloads.ts';
+import { chooseHostedWorkloads, drawWorkload } from './workloads.ts';
 
-/** Timeouts pile up on a key that lives longer, and its check may then run out of time. */
+/** Indeterminate operations pile up on a key that lives longer, and its check may then run out of time. */
 const OPERATIONS_PER_KEY = 60;
 const NO_CRASHES = { crashAtDiskPpm: 0, crashAtEventPpm: 0, crashInInstallPpm: 0 };
 
 export interface ScenarioOptions {
-  readonly hunted?: Hunted;
+  readonly hunted?: HuntTarget;
   readonly bugs: readonly string[];
   /** How long clients and faults run, in virtual milliseconds. */
   readonly timeMs: number;
 }
 
-export function scenarioSpec(seed: number, options: ScenarioOptions): CompleteSpec {
+export function buildScenarioSpec(seed: number, options: ScenarioOptions): CompleteSpec {
   const { hunted = {} } = options;
   const system = namedSystem(hunted);
-  const possible = listPossibleFaults({ ...hunted, world: 'simulator', nodes: hunted.nodes ?? system.size.usual });
+  const supportedFaults = listPossibleFaults({
+    ...hunted,
+    world: 'simulator',
+    nodes: hunted.nodes ?? system.size.usual,
+  });
   const isBuiltIn = system.selfTest !== undefined;
-  const general = drawScenario(seed, hunted.faults ?? possible, isBuiltIn);
-  const fitted = possible.includes('membership') ? general : forUserNode(general, system.size.usual);
+  const general = drawScenario(seed, hunted.faults ?? supportedFaults, isBuiltIn);
+  const fitted = supportedFaults.includes('membership') ? general : adaptToUserNode(general, system.size.usual);
   const timeMs = Math.max(100, Math.round(options.timeMs * fitted.timeShare));
-  const scenario = effective(fitted, timeMs);
+  const scenario = avoidVacuousTrial(fitted, timeMs);
   // A small cluster that loses a node needs a spare one.
-  const spares = possible.includes('membership') ? Math.max(1, scenario.spares) : 0;
+  const spares = supportedFaults.includes('membership') ? Math.max(1, scenario.spares) : 0;
   const drawn = hunted.nodes === undefined ? scenario : { ...scenario, founders: hunted.nodes, spares };
   const { reads, maxClockDriftPpm, snapshotThresholdBytes, ...replica } = drawn.replica;
   const { network, disk, process, clock, clientsAfterMs } = drawn;
-  const workload = drawWorkload(seed, hostedWorkloads(hunted));
-  const own = workloadOf({ ...hunted, workload });
-  const isHardToCheck = own.traits.isAdjustable && !own.traits.allowsManyClients;
+  const workload = drawWorkload(seed, chooseHostedWorkloads(hunted));
+  const workloadDefinition = workloadOf({ ...hunted, workload });
+  const isHardToCheck = workloadDefinition.traits.isAdjustable && !workloadDefinition.traits.allowsManyClients;
   // The commands of a user's workload may all exceed the limit that comes with padding.
-  const padding = isBuiltIn && hostedWorkloads({}).includes(workload) ? drawPadding(drawn) : undefined;
+  const padding = isBuiltIn && chooseHostedWorkloads({}).includes(workload) ? drawPadding(drawn) : undefined;
   const learners = isBuiltIn && drawLearners(seed, nodeNames(drawn.founders + drawn.spares));
   // A user who leaves out kills may have a node that does not promise to survive them.
-  const mayCrash = isBuiltIn || (hunted.faults ?? possible).some((name) => ['kill', 'chase'].includes(name));
+  const mayCrash = isBuiltIn || (hunted.faults ?? supportedFaults).some((name) => ['kill', 'chase'].includes(name));
   return parseSpec({
     ...hunted,
     workload,
-    ...(isHardToCheck && { operationsPerKey: own.operationsPerKey ?? OPERATIONS_PER_KEY }),
+    ...(isHardToCheck && { operationsPerKey: workloadDefinition.operationsPerKey ?? OPERATIONS_PER_KEY }),
     deletes: hunted.deletes ?? true,
     seed,
     world: 'simulator',
@@ -61,7 +69,7 @@ export function scenarioSpec(seed: number, options: ScenarioOptions): CompleteSp
     faults: [...drawn.faults],
     clientsAfterMs,
     ...(drawn.clientsMoveOn && { clientsMoveOn: true }),
-    schedule: scheduleOf(drawn, timeMs),
+    schedule: drawScenarioSchedule(drawn, timeMs),
     bugs: [...options.bugs],
     timeMs,
     reads,

@@ -1,4 +1,8 @@
-/** Runs a range of seeds in one world, until one shows a violation or a limit is reached. */
+/**
+ * Runs a range of a hunt's seeds as one series, until a trial shows a violation or a limit is reached. Simulated seeds
+ * run in numerical order. On real processes, `SeedOrder` chooses the most useful seed next. driver.ts calls this for
+ * each world of a hunt.
+ */
 
 import { because } from '../../history/reasons/reason.ts';
 import { SEED_MAX } from '../../seed/draw.ts';
@@ -8,10 +12,10 @@ import { type JobExecutor, runSeries, type SeriesOptions } from '../series.ts';
 import { summarizeWithoutVerdict, type TrialSummary } from '../summary.ts';
 import type { Tally } from '../tally.ts';
 import { withCutoff } from './budget.ts';
-import { type Hunt, huntCommandOf, slowPlanOf, specOfSeed } from './hunt.ts';
-import type { Hunters, Seeds } from './hunters.ts';
+import { buildSeedSpec, formatHuntCommand, type Hunt, slowPlanOf } from './hunt.ts';
+import type { SeedBatch, SeedExecutor } from './hunters.ts';
 import { SeedOrder } from './processes/seed-order.ts';
-import { expectedMs } from './processes/trial-length.ts';
+import { estimateMainPhaseMs } from './processes/trial-length.ts';
 
 export interface HuntLimits
   extends Pick<SeriesOptions, 'signal' | 'budgetMs' | 'onProgress' | 'onTrial' | 'isHopeless'> {
@@ -26,62 +30,70 @@ export interface HuntLimits
   readonly tally: Tally;
 }
 
-export function runSeeds(hunt: Hunt, hunters: Hunters, limits: HuntLimits): Promise<Tally> {
+export function runSeeds(hunt: Hunt, seedExecutor: SeedExecutor, limits: HuntLimits): Promise<Tally> {
   const { from, seedsMax, keepGoing = false, endsAt = () => true, tally } = limits;
   const end = Math.min(from + (seedsMax ?? Infinity), SEED_MAX + 1);
   const { hasRealTime, isDeterministic: repeats } = traitsOf(hunt);
   const { jobs, executor } = hasRealTime
-    ? ordered(hunt, hunters, end, limits)
-    : { jobs: batches(from, end, hunters.seedsPerJob), executor: hunters };
+    ? prioritizeSeeds(hunt, seedExecutor, end, limits)
+    : { jobs: generateBatches(from, end, seedExecutor.seedsPerJob), executor: seedExecutor };
   const isFirstPart = tally.trials === 0;
-  const cutoff = hunters.haveDeadline ? undefined : limits.cutoff;
-  const limited = cutoff === undefined ? executor : stoppedAt(cutoff, hunt, executor, tally);
+  const cutoff = seedExecutor.hasDeadline ? undefined : limits.cutoff;
+  const limited = cutoff === undefined ? executor : applyCutoff(cutoff, hunt, executor, tally);
   // A short budget may skip the lowest seeds.
   let firstSeed: number | undefined;
-  const run: Hunters['run'] = (seeds, signals) => {
+  const run: SeedExecutor['run'] = (seeds, signals) => {
     firstSeed ??= seeds.from;
     return limited.run(seeds, signals);
   };
-  const noting = { capacity: () => limited.capacity(), run };
-  return runSeries(jobs, noting, {
-    isHopeless: () => isFirstPart && beganBroken(hunt, firstSeed ?? from, tally),
+  const trackingExecutor = { capacity: () => limited.capacity(), run };
+  return runSeries(jobs, trackingExecutor, {
+    isHopeless: () => isFirstPart && areFirstSeedsBroken(hunt, firstSeed ?? from, tally),
     ...limits,
     // A failure on processes may not recur, so there is no point in waiting for a lower seed.
     // Nor should one slow batch on a queue hold up the count of a hunt that keeps going.
-    inOrder: repeats && (!keepGoing || hunters.seedsPerJob === 1),
+    inOrder: repeats && (!keepGoing || seedExecutor.seedsPerJob === 1),
     endsAt: (trial) => trial.outcome === 'violation' && !keepGoing && endsAt(trial),
   });
 }
 
-function* batches(from: number, end: number, size: number): Generator<Seeds> {
+function* generateBatches(from: number, end: number, size: number): Generator<SeedBatch> {
   for (let seed = from; seed < end; seed += size) yield { from: seed, count: Math.min(size, end - seed) };
 }
 
-/** Seeds on processes, in the order that tests most. */
-function ordered(hunt: Hunt, hunters: Hunters, end: number, limits: HuntLimits) {
+/** Yields seeds in the order that `SeedOrder` chooses, and wraps the executor to report each result back to it. */
+function prioritizeSeeds(hunt: Hunt, seedExecutor: SeedExecutor, end: number, limits: HuntLimits) {
   const { from, tally, budgetMs } = limits;
-  const range = { from, end, endsAt: performance.now() + (budgetMs ?? Infinity), startMs: hunters.startMs ?? 0 };
+  const range = { from, end, endsAt: performance.now() + (budgetMs ?? Infinity), startMs: seedExecutor.startMs ?? 0 };
   const order = new SeedOrder(hunt, tally, range);
-  function* jobs(): Generator<Seeds> {
+  function* jobs(): Generator<SeedBatch> {
     for (let seed = order.next(); seed !== null; seed = order.next()) yield { from: seed, count: 1 };
   }
-  const run: Hunters['run'] = async (seeds, signals) => {
-    const trials = await hunters.run(seeds, signals);
-    order.ended(seeds.from, trials.findLast(isCounted)?.outcome);
+  const run: SeedExecutor['run'] = async (seeds, signals) => {
+    const trials = await seedExecutor.run(seeds, signals);
+    order.recordEnd(seeds.from, trials.findLast(isCounted)?.outcome);
     return trials;
   };
-  return { jobs: jobs(), executor: { capacity: () => hunters.capacity(), run } };
+  return { jobs: jobs(), executor: { capacity: () => seedExecutor.capacity(), run } };
 }
 
-function stoppedAt(cutoff: AbortSignal, hunt: Hunt, executor: JobExecutor<Seeds>, tally: Tally): JobExecutor<Seeds> {
+/**
+ * Wraps the executor to abort its jobs at the cutoff. One that had overrun suspiciously long gets the outcome unknown.
+ */
+function applyCutoff(
+  cutoff: AbortSignal,
+  hunt: Hunt,
+  executor: JobExecutor<SeedBatch>,
+  tally: Tally,
+): JobExecutor<SeedBatch> {
   const { hasRealTime } = traitsOf(hunt);
   const code = hasRealTime ? 'budget-ended' : 'simulation-overdue';
   return withCutoff(executor, {
     cutoff,
-    plannedMs: ({ from }) => (slowPlanOf(hunt) ? expectedMs(specOfSeed(from, hunt), tally.overheadMs) : 0),
-    onStopped: ({ from, count }) => tally.stopped.push(...Array.from({ length: count }, (_, at) => from + at)),
+    plannedMs: ({ from }) => (slowPlanOf(hunt) ? estimateMainPhaseMs(buildSeedSpec(from, hunt), tally.overheadMs) : 0),
+    onStopped: ({ from, count }) => tally.stopped.push(...Array.from({ length: count }, (_, offset) => from + offset)),
     overdue({ from, count }, seconds) {
-      const reason = because(code, { seconds, command: huntCommandOf(hunt, from, count) });
+      const reason = because(code, { seconds, command: formatHuntCommand(hunt, from, count) });
       return summarizeWithoutVerdict({ seed: from, world: hunt.world }, 'unknown', reason);
     },
   });
@@ -94,7 +106,7 @@ const BROKEN_SEEDS_MAX = { hosted: 3, programs: 3, servers: 3, processes: 1 };
  * A system that does not start, or a file with a mistake, would break every further trial. The seeds that began first
  * decide, and not those that ended first, which depend on the number of threads.
  */
-function beganBroken({ kind }: Hunt, from: number, { spoiled }: Tally): boolean {
+function areFirstSeedsBroken({ kind }: Hunt, from: number, { spoiled }: Tally): boolean {
   const needed = BROKEN_SEEDS_MAX[kind];
   const broken = spoiled.filter((trial) => trial.outcome === 'broken' && isCounted(trial));
   return broken.filter(({ seed }) => seed >= from && seed < from + needed).length >= needed;

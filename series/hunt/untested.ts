@@ -1,4 +1,7 @@
-/** What a system offered, or a user asked for, and a hunt has not put to the test. */
+/**
+ * Lists what a hunt (a search through many seeds) has not tested: faults, workloads and client methods that the system
+ * offers or the user asked for. The hunt prints these with its result, so that a pass claims no more than it showed.
+ */
 
 import { groupBy } from '../../history/lists.ts';
 import { describeGaps } from '../../reports/shared-gaps.ts';
@@ -9,8 +12,8 @@ import { explainExcludedFaults, listPossibleFaults } from '../../trial/spec/poss
 import type { CompleteSpec } from '../../trial/spec/schema.ts';
 import { listRoleFaultNames } from '../../trial/spec/system-faults.ts';
 import type { Tally } from '../tally.ts';
-import { type Hunt, plannedFaults, plannedWorkloads, slowPlanOf, specOfSeed } from './hunt.ts';
-import { fittingWorkloads, isOtherLock, isWeakerTwin } from './workloads.ts';
+import { buildSeedSpec, type Hunt, listPlannedFaults, listPlannedWorkloads, slowPlanOf } from './hunt.ts';
+import { findSupportedWorkloads, isOtherLock, isWeakerVariant } from './workloads.ts';
 
 export interface Omissions {
   /** The faults and workloads that seeds choose from, and that are in no trial that passed. */
@@ -21,44 +24,44 @@ export interface Omissions {
   readonly gaps: readonly string[];
 }
 
-export function omissionsOf(hunt: Hunt, tally: Tally): Omissions {
-  const spec = specOfSeed(0, hunt);
+export function findOmissions(hunt: Hunt, tally: Tally): Omissions {
+  const spec = buildSeedSpec(0, hunt);
   const system = systemOf(spec);
   // A Maelstrom node is written for one workload, although its client has the methods of all.
   const offered = system.runsPrograms ? new Set<string>() : (system.operations ?? tally.gaps.offered);
   const { nodes = system.size.usual } = hunt.hunted;
   const reasons = [
-    ...otherWorkloads(hunt, fittingWorkloads(spec, offered)),
-    ...otherFaults(hunt, { ...spec, nodes }),
+    ...findExcludedWorkloads(hunt, findSupportedWorkloads(spec, offered)),
+    ...findExcludedFaults(hunt, { ...spec, nodes }),
     ...Object.entries(hunt.kind === 'hosted' ? {} : hunt.plan.leftOut),
   ];
   return {
-    untested: untestedIn(hunt, tally),
+    untested: findUntested(hunt, tally),
     leftOut: Object.fromEntries(reasons.filter(([name]) => !tally.tested.has(name))),
     untestedMethods: tally.gaps.untestedMethods.filter((name) => offered.has(name)),
     gaps: describeGaps({ ...tally.gaps.shared, uncalledMethods: [] }),
   };
 }
 
-type LeftOut = readonly [name: string, why: string];
+type LeftOutEntry = readonly [name: string, why: string];
 
-function otherWorkloads(hunt: Hunt, fitting: readonly string[]): LeftOut[] {
-  const taken = plannedWorkloads(hunt);
+function findExcludedWorkloads(hunt: Hunt, fitting: readonly string[]): LeftOutEntry[] {
+  const planned = listPlannedWorkloads(hunt);
   return fitting
-    .filter((name) => !taken.includes(name) && !isWeakerTwin(name, fitting) && !isOtherLock(name, taken))
+    .filter((name) => !planned.includes(name) && !isWeakerVariant(name, fitting) && !isOtherLock(name, planned))
     .map((name) => [name, 'the client has the methods; hunt each with --workload']);
 }
 
-function otherFaults(hunt: Hunt, spec: CompleteSpec): LeftOut[] {
-  const taken = plannedFaults(hunt);
-  const unchosen = listPossibleFaults(spec).filter((name) => !taken.includes(name));
+function findExcludedFaults(hunt: Hunt, spec: CompleteSpec): LeftOutEntry[] {
+  const planned = listPlannedFaults(hunt);
+  const unchosen = listPossibleFaults(spec).filter((name) => !planned.includes(name));
   if (hunt.hunted.faults !== undefined) return unchosen.map((name) => [name, 'not among the faults that were named']);
   return hunt.kind === 'hosted' ? [...explainExcludedFaults(spec)] : [];
 }
 
-function untestedIn(hunt: Hunt, tally: Tally): string[] {
-  const faults = withRoles(plannedFaults(hunt), namedSystem(hunt.hunted));
-  const planned = [...plannedWorkloads(hunt), ...faults, ...tally.idle];
+function findUntested(hunt: Hunt, tally: Tally): string[] {
+  const faults = withRoles(listPlannedFaults(hunt), namedSystem(hunt.hunted));
+  const planned = [...listPlannedWorkloads(hunt), ...faults, ...tally.idle];
   return [...new Set([...tally.untested, ...planned])].filter((name) => !tally.tested.has(name));
 }
 
@@ -76,21 +79,21 @@ export function describeLeftOut(leftOut: Omissions['leftOut']): string[] {
 
 /** One sentence for each kind of omission. The faults and workloads that make a hunt vacuous are told elsewhere. */
 export function describeOmissions(hunt: Hunt, tally: Tally): string[] {
-  const { untested, untestedMethods, leftOut, gaps } = omissionsOf(hunt, tally);
-  const isTold = (name: string) =>
+  const { untested, untestedMethods, leftOut, gaps } = findOmissions(hunt, tally);
+  const isReportedElsewhere = (name: string) =>
     tally.outcome === 'vacuous' && tally.outcomes.pass > 0 && tally.untested.includes(name);
-  const names = untested.filter((name) => !isTold(name)).join(', ');
+  const names = untested.filter((name) => !isReportedElsewhere(name)).join(', ');
   const advice = tally.outcomes.pass > 0 ? '; a longer hunt may reach them' : '';
   const sentences = [
     names !== '' && `untested ${names}: in no trial that passed${advice}`,
     untestedMethods.length > 0 && `untested client methods: ${untestedMethods.join(', ')}`,
     gaps.length > 0 && `gaps     ${gaps.join('; ')}`,
   ];
-  return [...sentences.filter((one) => one !== false).map(escapeToOneLine), ...describeLeftOut(leftOut)];
+  return [...sentences.filter((sentence) => sentence !== false).map(escapeToOneLine), ...describeLeftOut(leftOut)];
 }
 
 /** The end of the progress line of a hunt with few seeds. */
 export function describeUntested(hunt: Hunt, tally: Tally): string {
-  const untested = slowPlanOf(hunt) ? untestedIn(hunt, tally) : [];
+  const untested = slowPlanOf(hunt) ? findUntested(hunt, tally) : [];
   return untested.length === 0 ? '' : `; ${untested.length} untested: ${escapeToOneLine(untested.join(', '))}`;
 }

@@ -1,4 +1,8 @@
-/** Which of the built-in workloads a client's methods stand for. */
+/**
+ * Chooses the built-in workloads of a hunt from the methods that the system's client has. Several workloads can use the
+ * same methods but check different consistency models. A hunt must not check more than the system claims, or it would
+ * report false violations.
+ */
 
 import { resolveModel } from '../../checker/models/registry.ts';
 import { whyOptionsUnsupported } from '../../checker/models/settings.ts';
@@ -13,28 +17,33 @@ import { listSupportedWorkloads } from '../../trial/spec/supported.ts';
 import { buildJudgeOptions } from '../../trial/verdict/judging.ts';
 import { WORKLOADS } from '../../workload/registry.ts';
 import type { WorkloadTraits } from '../../workload/traits.ts';
-import type { Hunted } from './hunted.ts';
+import type { HuntTarget } from './hunted.ts';
 
-/** A register's history shows the most about reads, and is the quickest to check. */
+/**
+ * How often the first workload, usually the register, is taken outright, in parts per million. Its history shows the
+ * most about reads, and is the quickest to check.
+ */
 const FIRST_WORKLOAD_PPM = 500_000;
 
 export const isRegister = (workload: string): boolean => workloadOf({ workload }).traits.isRegister;
+/** False for a workload that checks only eventual consistency. */
 const isStrict = (workload: string): boolean => workloadOf({ workload }).agreesInMs === undefined;
+/** Whether the workload's locks may expire. Null if it tests no locks. */
 const expiryOf = (workload: string) => workloadOf({ workload }).traits.expiry;
-const needsOf = (workload: string): readonly string[] => workloadOf({ workload }).needs ?? [];
+const requiredMethodsOf = (workload: string): readonly string[] => workloadOf({ workload }).needs ?? [];
 
 /** The workloads that the client has methods for, without those that test nothing more than another one. */
-export function fittingWorkloads(spec: CompleteSpec, operations: ReadonlySet<string>): string[] {
+export function findSupportedWorkloads(spec: CompleteSpec, operations: ReadonlySet<string>): string[] {
   const all = listSupportedWorkloads({ ...systemOf(spec), operations });
   const locks = all.filter((workload) => expiryOf(workload) !== null);
-  const lock = locks.find((workload) => expiryOf(workload) === expiryMeant(spec)) ?? locks[0];
+  const lock = locks.find((workload) => expiryOf(workload) === inferLockExpiry(spec)) ?? locks[0];
   return all.filter((workload) =>
     locks.includes(workload) ? workload === lock : workloadOf({ workload }).traits.variantOf === null,
   );
 }
 
 /** Locks and leases have the same methods. Only a hold time tells them apart. */
-function expiryMeant(spec: CompleteSpec): WorkloadTraits['expiry'] {
+function inferLockExpiry(spec: CompleteSpec): WorkloadTraits['expiry'] {
   const holdMs = knownHoldMs(spec);
   if (holdMs === undefined) return 'unknown';
   return holdMs === 0 ? 'never' : 'allowed';
@@ -45,16 +54,16 @@ export const isOtherLock = (workload: string, others: readonly string[]): boolea
   expiryOf(workload) !== null && others.some((other) => WORKLOADS.get(other)?.traits.expiry);
 
 /**
- * The workloads of a simulated hunt of hosted nodes. Only the built-in cluster is known to keep the promise of every
- * workload that fits: the `add` of a user's node may be meant for a set that converges later.
+ * The workloads of a simulated hunt of hosted nodes, which do all I/O through Ordeal. Only the built-in cluster is
+ * known to satisfy every workload that fits: the `add` of a user's node may be meant for an eventually consistent set.
  */
-export function hostedWorkloads(hunted: Hunted): readonly string[] {
-  const { workload, model, expect } = hunted;
-  const system = namedSystem(hunted);
+export function chooseHostedWorkloads(target: HuntTarget): readonly string[] {
+  const { workload, model, expect } = target;
+  const system = namedSystem(target);
   const varies = system.selfTest !== undefined && (workload ?? model ?? expect) === undefined;
   // Convergence takes a read from each node, and this cluster's clients turn to the leader.
-  const isTaken = (name: string): boolean => isStrict(name) && expiryOf(name) !== 'unknown';
-  return varies ? listSupportedWorkloads(system).filter(isTaken) : [workload ?? DEFAULT_WORKLOAD];
+  const isEligible = (name: string): boolean => isStrict(name) && expiryOf(name) !== 'unknown';
+  return varies ? listSupportedWorkloads(system).filter(isEligible) : [workload ?? DEFAULT_WORKLOAD];
 }
 
 export function drawWorkload(seed: number, workloads: readonly string[]): string {
@@ -63,33 +72,41 @@ export function drawWorkload(seed: number, workloads: readonly string[]): string
 }
 
 /** Whether a workload only asks less of the same methods than one of the others, as `g-set` does beside `set`. */
-export const isWeakerTwin = (workload: string, others: readonly string[]): boolean =>
+export const isWeakerVariant = (workload: string, others: readonly string[]): boolean =>
   !isStrict(workload) &&
-  others.filter(isStrict).some((other) => needsOf(workload).every((method) => needsOf(other).includes(method)));
+  others
+    .filter(isStrict)
+    .some((other) => requiredMethodsOf(workload).every((method) => requiredMethodsOf(other).includes(method)));
 
-function canExpect({ expect }: CompleteSpec, workload: string): boolean {
+function supportsExpectedModel({ expect }: CompleteSpec, workload: string): boolean {
   if (expect === undefined) return true;
   return (
     whyOptionsUnsupported(resolveModel(workloadOf({ workload }).model), { expect: parseExpectations(expect) }) === null
   );
 }
 
-/** The workloads that fit the client and ask no more than the system promises. Throws InputError. */
-export function promisedWorkloads(usual: CompleteSpec, operations: ReadonlySet<string>): string[] {
-  const fitting = fittingWorkloads(usual, operations).filter((name) => canExpect(usual, name));
-  if (fitting.length === 0) {
+/**
+ * The workloads that fit the client and check no stronger consistency model than the system claims. Throws InputError.
+ */
+export function chooseClaimedWorkloads(baseSpec: CompleteSpec, operations: ReadonlySet<string>): string[] {
+  const supported = findSupportedWorkloads(baseSpec, operations).filter((name) =>
+    supportsExpectedModel(baseSpec, name),
+  );
+  if (supported.length === 0) {
     const methods = [...operations].join(', ') || 'no method';
     throw new InputError(`no built-in workload fits a client with ${methods}: name yours with --workload`);
   }
-  const withLevels = fitting.filter(
-    (workload) => buildJudgeOptions({ ...usual, workload, expect: undefined }).expect !== undefined,
+  const withLevels = supported.filter(
+    (workload) => buildJudgeOptions({ ...baseSpec, workload, expect: undefined }).expect !== undefined,
   );
   if (withLevels.length > 0) return withLevels;
-  // A method cannot keep two promises: `read` returns either a register's value, or sooner or later all jobs.
-  const strictMethods = fitting.filter(isStrict).flatMap(needsOf);
-  const taken = fitting.filter((name) => isStrict(name) || !needsOf(name).some((f) => strictMethods.includes(f)));
-  if (taken.length === fitting.length || taken.some(isRegister)) return taken;
+  // A method cannot have two meanings: `read` returns either a register's value, or eventually all jobs.
+  const strictMethods = supported.filter(isStrict).flatMap(requiredMethodsOf);
+  const selected = supported.filter(
+    (name) => isStrict(name) || !requiredMethodsOf(name).some((method) => strictMethods.includes(method)),
+  );
+  if (selected.length === supported.length || selected.some(isRegister)) return selected;
   throw new InputError(
-    `the workloads ${fitting.join(', ')} fit, but promise different things: choose one with --workload`,
+    `the workloads ${supported.join(', ')} fit, but promise different things: choose one with --workload`,
   );
 }

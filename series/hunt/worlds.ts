@@ -1,6 +1,13 @@
 /**
- * Chooses where a hunt runs. Ordinary programs are hunted in both worlds: the simulator cannot show a race between two
- * of their calls.
+ * Plans a hunt (a search for violations through many seeds) and chooses its world: the deterministic simulator, real
+ * processes, or both. driver.ts runs the result. Unless the user gives `--world`, the kind of system decides:
+ *
+ * - Hosted nodes, which do all I/O through Ordeal, run in the simulator.
+ * - Maelstrom programs run in the simulator and then on processes, because the simulator cannot show a race between two
+ *   of their system calls. If they fail the determinism check, they run only on processes.
+ * - Servers and all other systems run on processes.
+ *
+ * With `--world simulator` there is no fallback, so a failed determinism check is an error.
  */
 
 import { InputError } from '../../trial/input-error.ts';
@@ -9,21 +16,23 @@ import { parseSpec } from '../../trial/spec/spec.ts';
 import type { WorldKind } from '../../world/traits.ts';
 import type { Runner } from '../runner.ts';
 import { GRACE_MS } from './budget.ts';
-import { type Hunt, hostedHunt } from './hunt.ts';
-import type { Hunted } from './hunted.ts';
-import { type PlanOptions, planHunt, usualWorld } from './processes/plan.ts';
+import { createHostedHunt, type Hunt } from './hunt.ts';
+import type { HuntTarget } from './hunted.ts';
+import { chooseDefaultWorld, type HuntPlanOptions, planHunt } from './processes/plan.ts';
 import { planProgramHunt } from './programs/plan.ts';
-import { usualTimeMs } from './programs/scenario.ts';
+import { defaultProgramTimeMs } from './programs/scenario.ts';
 import { planServerHunt } from './servers/plan.ts';
 
-export interface WorldOptions extends PlanOptions {
-  /** Present if the user has chosen. */
+export interface HuntPartsOptions extends HuntPlanOptions {
+  /** The value of `--world`, if the user gave one. */
   readonly world?: WorldKind | undefined;
+  /** The planted bugs to enable. */
   readonly bugs: readonly string[];
   readonly budgetMs?: number | undefined;
 }
 
 export interface HuntParts {
+  /** The part that runs first, and often the only one. */
   readonly main: Hunt;
   /** The hunt on processes that follows one of simulated programs. */
   readonly onProcesses?: Hunt;
@@ -36,55 +45,69 @@ export class NotRepeatable extends Error {
   override readonly name = 'NotRepeatable';
 }
 
-export const SIMULATED_MS = 5000;
+/** The default virtual length of a trial of hosted nodes. */
+export const HOSTED_TRIAL_MS = 5000;
 
 /** May run a few trials. Throws InputError. */
-export async function chooseWorlds(hunted: Hunted, runner: Runner, options: WorldOptions): Promise<HuntParts> {
+export async function planHuntParts(hunted: HuntTarget, runner: Runner, options: HuntPartsOptions): Promise<HuntParts> {
   const { world, bugs, timeMs = null } = options;
-  const onProcesses = async (): Promise<Hunt> => {
+  const planOnProcesses = async (): Promise<Hunt> => {
     const plan = await planHunt(hunted, runner, options);
     return { kind: 'processes', world: 'processes', hunted, bugs, plan };
   };
   const { runsPrograms = false, runsServers = false } = namedSystem(hunted);
-  const mayBeBoth = runsPrograms && world === undefined;
-  if (!mayBeBoth && (world ?? usualWorld(hunted)) === 'processes') return { main: await onProcesses() };
-  const limitMs = probeLimitMs(options.budgetMs ?? Infinity, mayBeBoth);
+  const usesBothWorlds = runsPrograms && world === undefined;
+  if (!usesBothWorlds && (world ?? chooseDefaultWorld(hunted)) === 'processes')
+    return { main: await planOnProcesses() };
+  const limitMs = computeCheckLimitMs(options.budgetMs ?? Infinity, usesBothWorlds);
   if (runsServers) {
     const { plan, refusal } = await planServerHunt(hunted, runner, { ...options, limitMs });
     requireSimulator(refusal, options);
     return { main: { kind: 'servers', world: 'simulator', hunted, bugs, plan } };
   }
-  if (!mayBeBoth) {
+  if (!usesBothWorlds) {
+    // Parsed only for validation: this throws if the system or its settings do not suit the simulator.
     parseSpec({ ...hunted, seed: 0, world: world ?? 'simulator' }, (field) => (field === 'world' ? '--world' : field));
     if (!runsPrograms && (options.startMs ?? options.recoveryMs) !== undefined)
       throw new InputError('--start-time and --recovery-time need --world processes');
   }
-  if (!runsPrograms) return { main: hostedHunt(hunted, bugs, timeMs ?? SIMULATED_MS) };
+  if (!runsPrograms) return { main: createHostedHunt(hunted, bugs, timeMs ?? HOSTED_TRIAL_MS) };
 
-  const real = mayBeBoth ? await onProcesses() : undefined;
+  const processHunt = usesBothWorlds ? await planOnProcesses() : undefined;
   const { plan, refusal } = await planProgramHunt(hunted, runner, { ...options, limitMs });
-  if (real === undefined) requireSimulator(refusal, options);
-  if (refusal !== null && real !== undefined) return { main: real, unsimulated: refusal };
-  const main: Hunt = { kind: 'programs', world: 'simulator', hunted, bugs, plan, timeMs: timeMs ?? usualTimeMs(plan) };
-  return real === undefined ? { main } : { main, onProcesses: real };
+  if (processHunt === undefined) requireSimulator(refusal, options);
+  else if (refusal !== null) return { main: processHunt, unsimulated: refusal };
+  const main: Hunt = {
+    kind: 'programs',
+    world: 'simulator',
+    hunted,
+    bugs,
+    plan,
+    timeMs: timeMs ?? defaultProgramTimeMs(plan),
+  };
+  return processHunt === undefined ? { main } : { main, onProcesses: processHunt };
 }
 
-function requireSimulator(refusal: string | null, { tally }: WorldOptions): void {
-  // A failure in the probe is told with its report, whatever else is wrong.
+/** Throws if the determinism check gave a reason (`refusal`) why the system cannot be simulated. */
+function requireSimulator(refusal: string | null, { tally }: HuntPartsOptions): void {
+  // If the check's own trials found a failure, the hunt must go on to report it.
   const hasFailed = tally.finds.size > 0 || tally.spoiled.some(({ worlds }) => worlds !== undefined);
   if (refusal !== null && !hasFailed) throw new NotRepeatable(`--world simulator: ${refusal}`);
 }
 
-/** The probe leaves half of the budget to processes. Without them, it need only end before the hunt is cut off. */
-function probeLimitMs(budgetMs: number, mayFallBack: boolean): number {
+/**
+ * The time limit of the determinism check. If the hunt can fall back to processes, half of the budget is left for them.
+ * Otherwise the check need only end before the hunt is cut off.
+ */
+function computeCheckLimitMs(budgetMs: number, mayFallBack: boolean): number {
   const shortestMs = GRACE_MS - 1000;
   return mayFallBack ? Math.max(shortestMs, budgetMs / 2) : budgetMs + shortestMs;
 }
 
 /** The part of a hunt that a trial belongs to. */
-export const partOf = ({ main, onProcesses }: HuntParts, { world }: { readonly world: WorldKind }): Hunt =>
+export const huntPartOf = ({ main, onProcesses }: HuntParts, { world }: { readonly world: WorldKind }): Hunt =>
   onProcesses?.world === world ? onProcesses : main;
 
-export const HARDLY_SERVED = 'the program served in hardly any simulated seed; try --world processes';
+export const HARDLY_SERVED_MESSAGE = 'the program served in hardly any simulated seed; try --world processes';
 
-export const notSimulated = (why: string): string => `not simulated, so a failure may not repeat: ${why}`;
+export const describeNotSimulated = (why: string): string => `not simulated, so a failure may not repeat: ${why}`;

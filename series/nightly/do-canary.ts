@@ -14,9 +14,9 @@ import { parseStoredVerdict } from '../../trial/stored.ts';
 import { describeOracle, type Oracle } from '../../trial/verdict/oracle.ts';
 import { traitsOf } from '../../world/traits.ts';
 import { runHunt } from '../hunt/driver.ts';
-import { huntCommandOf } from '../hunt/hunt.ts';
-import { localHunters } from '../hunt/hunters.ts';
-import { chooseWorlds } from '../hunt/worlds.ts';
+import { formatHuntCommand } from '../hunt/hunt.ts';
+import { createLocalExecutor } from '../hunt/hunters.ts';
+import { planHuntParts } from '../hunt/worlds.ts';
 import { formatTrialName } from '../purposes.ts';
 import { runSeries } from '../series.ts';
 import type { TrialSummary } from '../summary.ts';
@@ -39,18 +39,18 @@ async function byHunting(item: CanaryItem, { runner, signal, onProgress }: ItemC
   const bugs = bug === undefined ? [] : [bug];
   const tally = new Tally();
   const options = { world: item.canary.world, bugs, timeMs: item.canary.time ?? null, tally, signal };
-  const parts = await chooseWorlds(hunted, runner, options);
+  const parts = await planHuntParts(hunted, runner, options);
   const endsAt = ({ oracle }: TrialSummary): boolean => oracle?.violation === by;
   const limits = { from: item.seed, seedsMax: item.tries, tally, endsAt, signal };
   await runHunt(parts, {
     ...limits,
-    hunters: (hunt) => localHunters(hunt, runner),
+    hunters: (hunt) => createLocalExecutor(hunt, runner),
     onProgress: () => onProgress(plural(tally.trials, 'seed')),
   });
   const { trials: seeds, operations, virtualNs, finds } = tally;
   const find = [...finds.keys()].find(endsAt);
   const measures = { seeds, operations, virtualNs, detectedMs: find === undefined ? null : tally.effort.wallMs };
-  const again = huntCommandOf(parts.main, item.seed, item.tries);
+  const again = formatHuntCommand(parts.main, item.seed, item.tries);
   if (find !== undefined)
     return { ...caught(item, measures, `${describeOracle(find.oracle as Oracle)}, ${formatTrialName(find)}`), again };
   if (signal.aborted) return { ...stopped(item, measures, `it was looked for in ${seeds} seeds`), again };

@@ -7,14 +7,20 @@ import { NO_PEER_CONNECTED } from '../../reports/trial/coverage.ts';
 import { plural } from '../../reports/wording.ts';
 import { abortAfter } from '../../runtime/abort-after.ts';
 import { traitsOf } from '../../world/traits.ts';
-import { cutoffAfter, GRACE_MS } from '../hunt/budget.ts';
+import { createCutoffSignal, GRACE_MS } from '../hunt/budget.ts';
 import { runHunt } from '../hunt/driver.ts';
-import { huntCommandOf, slowPlanOf } from '../hunt/hunt.ts';
-import { localHunters } from '../hunt/hunters.ts';
+import { formatHuntCommand, slowPlanOf } from '../hunt/hunt.ts';
+import { createLocalExecutor } from '../hunt/hunters.ts';
 import { canBeKept } from '../hunt/keep-finds.ts';
-import { describeClassics } from '../hunt/processes/classics/progress.ts';
+import { describeStandardCoverage } from '../hunt/processes/classics/progress.ts';
 import { describeOmissions, describeUntested } from '../hunt/untested.ts';
-import { chooseWorlds, HARDLY_SERVED, type HuntParts, notSimulated, partOf } from '../hunt/worlds.ts';
+import {
+  describeNotSimulated,
+  HARDLY_SERVED_MESSAGE,
+  type HuntParts,
+  huntPartOf,
+  planHuntParts,
+} from '../hunt/worlds.ts';
 import { compareCountedFirst, formatTrialName, isCounted } from '../purposes.ts';
 import type { TrialSummary } from '../summary.ts';
 import { Tally } from '../tally.ts';
@@ -38,9 +44,9 @@ export async function doHunt(item: HuntItem, doing: ItemContext): Promise<ItemRe
   const tally = new Tally({ asked: item.asked });
   const budgetMs = doing.budgetMs - ENDING_MS;
   const leftMs = (): number => Math.max(0, budgetMs - tally.effort.wallMs);
-  const cutoff = cutoffAfter(budgetMs);
+  const cutoff = createCutoffSignal(budgetMs);
   const lateOrInterrupted = abortAfter(budgetMs + GRACE_MS, signal);
-  const parts = await chooseWorlds(item.hunted, runner, {
+  const parts = await planHuntParts(item.hunted, runner, {
     world: item.mayUseBothWorlds ? undefined : item.world,
     bugs: item.bugs,
     timeMs: item.timeMs,
@@ -50,7 +56,7 @@ export async function doHunt(item: HuntItem, doing: ItemContext): Promise<ItemRe
   });
   const keeping = { ...doing, parts, tally, signal: lateOrInterrupted };
   const finds = new HuntFinds(item, keeping);
-  const shrinkMs = (find: TrialSummary) => (slowPlanOf(partOf(parts, find)) ? SHRINK_MS.slow : SHRINK_MS.quick);
+  const shrinkMs = (find: TrialSummary) => (slowPlanOf(huntPartOf(parts, find)) ? SHRINK_MS.slow : SHRINK_MS.quick);
   const keep = (find: TrialSummary): Promise<void> => finds.add(find, Math.min(shrinkMs(find), leftMs()));
   const wantsMore = (): boolean => finds.counts.new < item.finds;
   let mainSeeds = 1;
@@ -63,7 +69,7 @@ export async function doHunt(item: HuntItem, doing: ItemContext): Promise<ItemRe
     signal,
     hunters:
       doing.hunters ??
-      ((part) => localHunters(part, runner, slowPlanOf(part) ? undefined : () => leftMs() + HANGING_MS)),
+      ((part) => createLocalExecutor(part, runner, slowPlanOf(part) ? undefined : () => leftMs() + HANGING_MS)),
     endsAt: (find) => !finds.looksKnown(find),
     async afterFind() {
       for (const find of [...tally.finds.keys()].filter(isCounted)) if (wantsMore()) await keep(find);
@@ -98,7 +104,7 @@ export async function doHunt(item: HuntItem, doing: ItemContext): Promise<ItemRe
     tested: [...tested],
     trial: shown?.trial ?? null,
     report: shown?.report ?? null,
-    again: huntCommandOf(parts.main, item.seed, mainSeeds),
+    again: formatHuntCommand(parts.main, item.seed, mainSeeds),
     measures: {
       ...NOTHING_MEASURED,
       seeds,
@@ -124,7 +130,7 @@ function describeHunt(parts: HuntParts, tally: Tally, { counts }: HuntFinds, bad
   const clauses = [`${plural(trials, 'seed')}, ${where}: ${found}${vacuous}`];
   const hasTime = parts.main.kind === 'processes' && parts.main.plan.timeMs !== null;
   const remedy = (budget: string): string => `the hunt needs ${budget} of the night${hasTime ? ', and no "time"' : ''}`;
-  if (outcome === 'pass') clauses.push(...describeClassics(parts.main, tally, remedy));
+  if (outcome === 'pass') clauses.push(...describeStandardCoverage(parts.main, tally, remedy));
   if (trials === 0 && !tally.interrupted) clauses.push('no trial ended within the budget');
   if (bad !== undefined) clauses.push(`${formatTrialName(bad)} ended ${bad.outcome}: ${bad.summary}`);
   if (outcome === 'vacuous' && untested.length > 0)
@@ -132,8 +138,8 @@ function describeHunt(parts: HuntParts, tally: Tally, { counts }: HuntFinds, bad
   if (['pass', 'vacuous'].includes(outcome) && tally.peersConnected === false) clauses.push(NO_PEER_CONNECTED);
   if (outcome === 'pass' || (outcome === 'violation' && counts.new === 0))
     clauses.push(...describeOmissions(parts.main, tally).map((one) => one.replace(/ {2,}/, ': ')));
-  if (tally.hardlyServed) clauses.push(HARDLY_SERVED);
-  if (parts.unsimulated !== undefined) clauses.push(notSimulated(parts.unsimulated));
+  if (tally.hardlyServed) clauses.push(HARDLY_SERVED_MESSAGE);
+  if (parts.unsimulated !== undefined) clauses.push(describeNotSimulated(parts.unsimulated));
   if (tally.interrupted) clauses.push('interrupted');
   return clauses.join('; ');
 }

@@ -4,9 +4,15 @@ import { maskVaryingParts } from '../../history/reasons/failure-id.ts';
 import { because } from '../../history/reasons/reason.ts';
 import { count, plural } from '../../reports/wording.ts';
 import { loadTrialData } from '../../trial/trial-report.ts';
-import { huntCommandOf } from '../hunt/hunt.ts';
-import { DID_NOT_REPEAT, type KeepOptions, type KeptFind, keepFinds, type SmallTrial } from '../hunt/keep-finds.ts';
-import { NotRepeatable, partOf } from '../hunt/worlds.ts';
+import { formatHuntCommand } from '../hunt/hunt.ts';
+import {
+  type KeepOptions,
+  type KeptFind,
+  keepFinds,
+  NOT_REPRODUCED_MESSAGE,
+  type ShrunkFind,
+} from '../hunt/keep-finds.ts';
+import { huntPartOf, NotRepeatable } from '../hunt/worlds.ts';
 import { formatTrialName, isCounted, purposeOf } from '../purposes.ts';
 import type { TrialSummary } from '../summary.ts';
 import { distinctSymptoms, fingerprintOfReason, symptomsOf } from './fingerprint.ts';
@@ -74,7 +80,7 @@ export async function keepFind(
   const names = {
     id: isCounted(find) ? `hunt/s${seed}` : `hunt/s${item.seed}-${purposeOf(find)}-${number}`,
     title: `found by hunting, ${formatTrialName(find)}`,
-    again: huntCommandOf(partOf(doing.parts, find), seed, 1),
+    again: formatHuntCommand(huntPartOf(doing.parts, find), seed, 1),
   };
   if (whole === undefined) {
     if (error instanceof NotRepeatable) throw error;
@@ -94,7 +100,7 @@ export async function keepFind(
       result.sentence,
       whole.small === null ? [] : describeShrinking(whole.small),
       whole.small?.scenario?.slice(0, 1000) ?? [],
-      whole.repeats ? [] : `But ${DID_NOT_REPEAT}.`,
+      whole.repeats ? [] : `But ${NOT_REPRODUCED_MESSAGE}.`,
     ]
       .flat()
       .join(' '),
@@ -117,7 +123,7 @@ function resultOfFind(names: ItemNames, { trial, small }: KeptFind, doing: ItemC
   };
 }
 
-function describeShrinking({ before, after, change }: SmallTrial): string {
+function describeShrinking({ before, after, change }: ShrunkFind): string {
   const sizes = `Shrunk from ${count(before.operations)} to ${plural(after.operations, 'operation')}`;
   return change === null ? `${sizes}.` : `${sizes}; ${change}.`;
 }

@@ -13,7 +13,7 @@ import type { SharedGaps } from '../../reports/shared-gaps.ts';
 import type { WithDefinitions } from '../../trial/spec/definitions.ts';
 import { formatRunCommand } from '../../trial/spec/fields.ts';
 import type { Hunt } from '../hunt/hunt.ts';
-import type { Hunters } from '../hunt/hunters.ts';
+import type { SeedExecutor } from '../hunt/hunters.ts';
 import type { Runner } from '../runner.ts';
 import type { KnownFailures } from './failures/known-failures.ts';
 import { fingerprintOfReason } from './fingerprint.ts';
@@ -45,7 +45,7 @@ export interface ItemContext extends ItemOptions, WithDefinitions {
   readonly store: ResultsDatabase;
   readonly runner: Runner;
   /** Where the seeds of the night's hunt run. Default: on this machine. */
-  readonly hunters?: (hunt: Hunt) => Hunters;
+  readonly hunters?: (hunt: Hunt) => SeedExecutor;
 }
 
 /** An item's result. A hunt also returns an extra result for each failure, with its own `id`. */

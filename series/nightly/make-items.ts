@@ -16,8 +16,8 @@ import { listPossibleFaults } from '../../trial/spec/possible-faults.ts';
 import type { CompleteSpec } from '../../trial/spec/schema.ts';
 import { parseSpec } from '../../trial/spec/spec.ts';
 import { trialTraits } from '../../trial/spec/traits.ts';
-import { usualWorld } from '../hunt/processes/plan.ts';
-import { hostedWorkloads } from '../hunt/workloads.ts';
+import { chooseDefaultWorld } from '../hunt/processes/plan.ts';
+import { chooseHostedWorkloads } from '../hunt/workloads.ts';
 import { runsSlowly } from '../slow-trials.ts';
 import { type Cell, configuredSpec, estimateOf, longestRealMs } from './matrix.ts';
 import type { CanaryItem, HuntItem, TrialItem } from './plan-item.ts';
@@ -57,7 +57,7 @@ export function canaryItems(config: Config, day: number): CanaryItem[] {
     const hunted = specFieldsOf({ ...target, workload: listDefaultWorkloads(target)[0] });
     const { system = DEFAULT_SYSTEM } = hunted;
     const name = canaryName({ ...given, system });
-    const { by, world = usualWorld(configuredSpec(`the canary ${name}`, { ...hunted, seed: 0 })) } = given;
+    const { by, world = chooseDefaultWorld(configuredSpec(`the canary ${name}`, { ...hunted, seed: 0 })) } = given;
     const canary = { ...given, system, world };
     const seed = below(draws(day, `nightly.canary.${name}`)(), SEEDS);
     const spec = canarySpec({ canary, hunted, seed }, 0);
@@ -161,7 +161,7 @@ const PROGRAM_HUNT_MIN_MS = 10_000;
 /** Plans no hunt of slow trials if its share of the budget is too short for one trial. */
 export function huntItems(config: Config, day: number, bugs: readonly string[], share: number): HuntItem[] {
   const target = mainTarget(config);
-  const { time = null, finds, world = usualWorld(target) } = config.hunt;
+  const { time = null, finds, world = chooseDefaultWorld(target) } = config.hunt;
   // A user's matrices say which faults and sizes the store is meant to survive.
   const isBuiltIn = (target.system ?? DEFAULT_SYSTEM) === DEFAULT_SYSTEM;
   const own = isBuiltIn
@@ -186,7 +186,7 @@ export function huntItems(config: Config, day: number, bugs: readonly string[], 
   const mayUseBothWorlds = config.hunt.world === undefined && systemOf(spec).runsPrograms === true;
   const leastMs = mayUseBothWorlds ? PROGRAM_HUNT_MIN_MS : runsSlowly(spec) ? estimateOf(spec) : 0;
   if (config.matrices.length > 0 && share * config.budget < leastMs) return [];
-  const choosesWorkloads = runsSlowly(spec) || hostedWorkloads(fields).length > 1;
+  const choosesWorkloads = runsSlowly(spec) || chooseHostedWorkloads(fields).length > 1;
   const hunted = {
     ...(written !== null && {
       faults: listPossibleFaults(spec, written).filter((name) => written.includes(name) || written.includes('all')),

@@ -6,7 +6,7 @@ import type { SpecNames } from '../../trial/spec/definitions.ts';
 import type { CompleteSpec } from '../../trial/spec/schema.ts';
 import type { WorldKind } from '../../world/traits.ts';
 import type { CorpusEntry, TryRange, UnloadableEntry } from '../corpus/corpus.ts';
-import type { Hunted } from '../hunt/hunted.ts';
+import type { HuntTarget } from '../hunt/hunted.ts';
 
 /** One planned item. `estimateMs` is the time budgeted for it; after `limitMs` it is considered hung and is stopped. */
 export type PlanItem = CorpusItem | CanaryItem | TrialItem | HuntItem;
@@ -42,7 +42,7 @@ export interface Regression {
 export interface CanaryItem extends Planned {
   readonly kind: 'canary';
   readonly canary: CanaryConfig & { readonly world: WorldKind };
-  readonly hunted: Hunted;
+  readonly hunted: HuntTarget;
   readonly seed: number;
   readonly tries: number;
 }
@@ -59,7 +59,7 @@ export interface HuntItem extends Planned {
   readonly kind: 'hunt';
   readonly seed: number;
   readonly bugs: readonly string[];
-  readonly hunted: Hunted;
+  readonly hunted: HuntTarget;
   readonly world: WorldKind;
   /** Set for ordinary programs, unless the configuration names the world. */
   readonly mayUseBothWorlds?: true;

@@ -15,7 +15,7 @@ import { filesOf, type WithDefinitions } from '../../trial/spec/definitions.ts';
 import { parseStoredVerdict } from '../../trial/stored.ts';
 import { loadTrialData } from '../../trial/trial-report.ts';
 import { traitsOf } from '../../world/traits.ts';
-import type { Hunted } from '../hunt/hunted.ts';
+import type { HuntTarget } from '../hunt/hunted.ts';
 import type { KeptTrial } from '../keep.ts';
 import { fingerprintOf, symptomsOf } from './fingerprint.ts';
 import type { ItemResult, Places } from './item.ts';
@@ -42,7 +42,7 @@ export function resultOfTrial(
   const failed = verdict.outcome !== 'pass';
   const bundle = failed ? bundleOf(store, trial.id, places, file) : null;
   const data = loadTrialData(store, trial.id, bundle);
-  const files = unlistedFiles({ ...(data.trial.spec as Hunted), definitions });
+  const files = unlistedFiles({ ...(data.trial.spec as HuntTarget), definitions });
   const symptoms = symptomsOf(data);
   return {
     id,
@@ -85,7 +85,7 @@ function withoutStore(data: TrialData, command: string | null): TrialData {
 }
 
 /** A bundle may not load files, so its commands name those that the configuration does not. */
-function unlistedFiles(spec: Hunted): string[] {
+function unlistedFiles(spec: HuntTarget): string[] {
   const files = filesOf(spec);
   const listed = files.length === 0 ? [] : targetsOf(openProject().config);
   return files.flatMap(({ role, name }) => (listed.some((target) => target[role] === name) ? [] : [`--${role}`, name]));

@@ -16,9 +16,9 @@ import { specSchema } from '../../trial/spec/schema.ts';
 import { parseSpec } from '../../trial/spec/spec.ts';
 import { oracleSchema } from '../../trial/verdict/oracle.ts';
 import { WORLD_KINDS } from '../../world/traits.ts';
-import { runHunt, type Share } from '../hunt/driver.ts';
+import { runHunt, type SeedShare } from '../hunt/driver.ts';
 import { type Hunt, scenariosSchema } from '../hunt/hunt.ts';
-import { type Hunters, localHunters, type Seeds } from '../hunt/hunters.ts';
+import { createLocalExecutor, type SeedBatch, type SeedExecutor } from '../hunt/hunters.ts';
 import { Runner } from '../runner.ts';
 import { summarizeWithoutVerdict, type TrialSummary } from '../summary.ts';
 import { Tally } from '../tally.ts';
@@ -89,9 +89,9 @@ export const scenariosOf = ({ hunted: _, bugs: __, ...scenarios }: Hunt) => scen
 /** Offers a hunt to the workers. */
 export async function queueHunt(
   hunt: Hunt,
-  { from, seedsMax, keepGoing }: Share & { readonly keepGoing: boolean },
+  { from, seedsMax, keepGoing }: SeedShare & { readonly keepGoing: boolean },
   options: Omit<SenderOptions, 'files'>,
-): Promise<Hunters & { readonly sender: Sender }> {
+): Promise<SeedExecutor & { readonly sender: Sender }> {
   const { hunted, bugs } = hunt;
   const work = { kind: 'hunt', scenarios: scenariosOf(hunt), hunted, bugs, stopAtFind: !keepGoing, from, seedsMax };
   const sender = await Sender.open(work, { ...options, files: filesOf(hunted) }, sharesFaults(hunted));
@@ -105,7 +105,7 @@ export function sharesFaults(hunted: SpecNames): boolean {
 }
 
 /** `more` is what a job needs besides its seeds and the offer. */
-export function huntersOn(sender: Sender, { kind, world }: Hunt, more: object = {}): Hunters {
+export function huntersOn(sender: Sender, { kind, world }: Hunt, more: object = {}): SeedExecutor {
   return {
     seedsPerJob: SEEDS_PER_JOB[kind],
     capacity: () => Math.max(AHEAD.least, AHEAD.times * sender.capacity),
@@ -118,7 +118,7 @@ export function huntersOn(sender: Sender, { kind, world }: Hunt, more: object = 
   };
 }
 
-type Batch = Seeds & Pick<Hunt, 'world'>;
+type Batch = SeedBatch & Pick<Hunt, 'world'>;
 
 /** A result that does not account for each of its seeds makes them broken. Only a violation may end a batch early. */
 export function trialsOf(seeds: Batch, result: unknown): readonly TrialSummary[] {
@@ -174,14 +174,14 @@ export function acceptHunt(
 /** Runs the seeds one after the other, because the worker takes as many jobs at once as its machine carries. */
 export async function runBatch(
   hunt: Hunt,
-  { from, count: seedsMax }: Seeds,
+  { from, count: seedsMax }: SeedBatch,
   runner: Runner,
   signal: AbortSignal,
   stopAtFind = true,
 ): Promise<TrialSummary[]> {
   const trials: TrialSummary[] = [];
   const onTrial = (trial: TrialSummary): void => void trials.push({ ...trial, bundle: ifSendable(trial.bundle) });
-  const hunters = (): Hunters => ({ ...localHunters(hunt, runner), capacity: () => 1 });
+  const hunters = (): SeedExecutor => ({ ...createLocalExecutor(hunt, runner), capacity: () => 1 });
   // Only the sender sees all seeds, so only it may give up.
   const limits = { from, seedsMax, signal, keepGoing: !stopAtFind, isHopeless: undefined };
   await runHunt({ main: hunt }, { ...limits, tally: new Tally(), hunters, onTrial });

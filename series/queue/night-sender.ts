@@ -8,7 +8,7 @@ import { plural } from '../../reports/wording.ts';
 import { abortAfter } from '../../runtime/abort-after.ts';
 import type { Definitions, WithDefinitions } from '../../trial/spec/definitions.ts';
 import type { Hunt } from '../hunt/hunt.ts';
-import type { Hunters } from '../hunt/hunters.ts';
+import type { SeedExecutor } from '../hunt/hunters.ts';
 import { importTrialBundle } from '../keep.ts';
 import { doItem } from '../nightly/do-item.ts';
 import { failedResult, type ItemOptions, type ItemResult, type Places } from '../nightly/item.ts';
@@ -101,9 +101,9 @@ function broughtHome(item: PlanItem, sent: unknown, places: Places, definitions:
 
 /** The workers run the batches. This machine stores and shrinks what they find. */
 function hunt(sender: Sender, item: HuntItem, options: ItemOptions & WithDefinitions, counts: { trials: number }) {
-  const hunters = (planned: Hunt): Hunters => {
+  const hunters = (planned: Hunt): SeedExecutor => {
     const remote = huntersOn(sender, planned, { scenarios: scenariosOf(planned) });
-    const run: Hunters['run'] = async (seeds, signals) => {
+    const run: SeedExecutor['run'] = async (seeds, signals) => {
       const trials = await remote.run(seeds, signals);
       counts.trials += trials.length;
       return trials;

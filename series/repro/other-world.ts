@@ -11,7 +11,7 @@ import { parseSpec } from '../../trial/spec/spec.ts';
 import { parseStoredSpec, parseStoredVerdict } from '../../trial/stored.ts';
 import { isSameOracle, type Oracle, oracleOfAnomaly } from '../../trial/verdict/oracle.ts';
 import { isSameFailure, normalizeShape } from '../alike-anomalies.ts';
-import { Probe } from '../hunt/programs/probe.ts';
+import { DeterminismCheck } from '../hunt/programs/probe.ts';
 import type { Runner } from '../runner.ts';
 import { suspectsOf } from '../shrink/processes/suspects.ts';
 import {
@@ -50,7 +50,7 @@ export async function searchInSimulator(trial: TrialRow, oracle: Oracle, options
   }
   const spec = rerunSpec(store, trial);
   const signal = abortAfter(budgetMs, options.signal);
-  const probe = new Probe(runner, { tally, signal, limitMs: Infinity, timeMs: null });
+  const probe = new DeterminismCheck(runner, { tally, signal, limitMs: Infinity, timeMs: null });
   const problem = await refusalOfServers(spec, probe);
   if (problem !== null) {
     probe.finish(true);

@@ -11,7 +11,7 @@ import { draws } from '../../seed/draw.ts';
 import type { CompleteSpec } from '../../trial/spec/schema.ts';
 import { defaultRate, parseSpec } from '../../trial/spec/spec.ts';
 import { buildFaultFreeSpec } from '../confirm/calm-spec.ts';
-import { type Probe, Refusal } from '../hunt/programs/probe.ts';
+import { CannotSimulateError, type DeterminismCheck } from '../hunt/programs/probe.ts';
 import { around } from '../shrink/processes/candidates.ts';
 
 /** Candidates take these in turn. A race needs the load more than the faults. */
@@ -50,14 +50,14 @@ export function serverCandidate(recorded: CompleteSpec, suspects: readonly Sched
 }
 
 /** Starts the servers twice, without faults. Resolves to why they cannot be simulated, or to null. */
-export async function refusalOfServers(recorded: CompleteSpec, probe: Probe): Promise<string | null> {
+export async function refusalOfServers(recorded: CompleteSpec, probe: DeterminismCheck): Promise<string | null> {
   const brief = buildFaultFreeSpec(recorded, { world: 'simulator', timeMs: 100, overtimeMs: 0, ratePerSecond: 30 });
   try {
-    const trial = await probe.requireRepeating(brief);
+    const trial = await probe.requireDeterminism(brief);
     if (trial === null) return 'the search ended before the servers had started there';
     return trial.outcome === 'broken' ? trial.summary : null;
   } catch (error) {
-    if (error instanceof Refusal) return error.message;
+    if (error instanceof CannotSimulateError) return error.message;
     throw error;
   }
 }

@@ -5,7 +5,7 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { asRow, asText, type HuntFlags, type HuntResult, summaryOfAll } from '../../cli/hunt/output.ts';
 import { openResultsDatabase } from '../../history/store/results-database.ts';
 import { readCorpus } from '../../series/corpus/corpus.ts';
-import { hostedHunt } from '../../series/hunt/hunt.ts';
+import { createHostedHunt } from '../../series/hunt/hunt.ts';
 import { keepFinds } from '../../series/hunt/keep-finds.ts';
 import { Tally } from '../../series/tally.ts';
 import { sharedRunner } from '../series/shared-runner.ts';
@@ -27,7 +27,7 @@ beforeAll(async () => {
   const hunt = { bugs, timeMs: TIME_MS };
   const tally = await hunted(hunt, { seedsMax: 30 });
   result = {
-    main: hostedHunt({}, bugs, TIME_MS),
+    main: createHostedHunt({}, bugs, TIME_MS),
     tally,
     effort: tally.effort,
     finds: [...tally.finds.keys()],
@@ -38,7 +38,7 @@ beforeAll(async () => {
 });
 
 const keeping = {
-  parts: { main: hostedHunt({}, ['ack-at-append'], TIME_MS) },
+  parts: { main: createHostedHunt({}, ['ack-at-append'], TIME_MS) },
   tally: new Tally(),
   runner,
   shrinkMs: 0,

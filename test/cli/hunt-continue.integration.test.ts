@@ -11,8 +11,8 @@ import { wordsToRepeat } from '../../cli/hunt/continue.ts';
 import { because } from '../../history/reasons/reason.ts';
 import { raiseNextSeed, readNextSeed } from '../../history/store/hunts.ts';
 import { SEED_MAX } from '../../seed/draw.ts';
-import type { Hunters } from '../../series/hunt/hunters.ts';
-import { nextSeed, targetKey, withoutDefaults } from '../../series/hunt/next-seed.ts';
+import type { SeedExecutor } from '../../series/hunt/hunters.ts';
+import { findNextSeed, hashTarget, withoutDefaults } from '../../series/hunt/next-seed.ts';
 import { planHunt } from '../../series/hunt/processes/plan.ts';
 import { runSeeds } from '../../series/hunt/seeds.ts';
 import { summarizeWithoutVerdict } from '../../series/summary.ts';
@@ -41,7 +41,7 @@ it('a hunt prints the command that goes on after it, and trying an old seed agai
 });
 
 it('a hunt that Ctrl-C ends says where to continue', async () => {
-  raiseNextSeed(join(folder, 'cut'), targetKey({}, []), 50);
+  raiseNextSeed(join(folder, 'cut'), hashTarget({}, []), 50);
   const words = `hunt --system raft --continue --budget 1h --store cut --json ${QUICK} --threads 2`.split(' ');
   const child = spawn(process.execPath, [COMMAND, ...words], { cwd: folder });
   const out = text(child.stdout);
@@ -52,11 +52,11 @@ it('a hunt that Ctrl-C ends says where to continue', async () => {
   const { seeds, interrupted, continue: next } = JSON.parse(await out);
   expect(interrupted).toBe(true);
   expect(next.seed).toBeGreaterThanOrEqual(50 + seeds);
-  expect(readNextSeed(join(folder, 'cut'), targetKey({}, []))).toBe(next.seed);
+  expect(readNextSeed(join(folder, 'cut'), hashTarget({}, []))).toBe(next.seed);
 });
 
 it('--continue is refused beside --seed and after the last seed', async () => {
-  raiseNextSeed(join(folder, 'other'), targetKey({}, []), SEED_MAX + 1);
+  raiseNextSeed(join(folder, 'other'), hashTarget({}, []), SEED_MAX + 1);
   const refusals = {
     '--store other': 'give a lower --seed',
     '--seed 3': 'cannot be used with',
@@ -69,7 +69,7 @@ it('--continue is refused beside --seed and after the last seed', async () => {
 });
 
 it('--continue begins at seed 1, and says so, if the store has only hunts of other targets', async () => {
-  raiseNextSeed(join(folder, 'first'), targetKey({}, []), 50);
+  raiseNextSeed(join(folder, 'first'), hashTarget({}, []), 50);
   const { out, err } = await ordealInProcess(
     folder,
     ...`hunt --continue --store first --workload kv --seeds 1 --json ${QUICK}`.split(' '),
@@ -85,7 +85,7 @@ it('a hunt on processes that took its seeds out of order is continued without re
   const tried: number[] = [];
   const part = async (from: number): Promise<number> => {
     const interrupt = new AbortController();
-    const hunters: Hunters = {
+    const hunters: SeedExecutor = {
       seedsPerJob: 1,
       capacity: () => 3,
       async run({ from: seed }) {
@@ -94,7 +94,7 @@ it('a hunt on processes that took its seeds out of order is continued without re
       },
     };
     const limits = { from, seedsMax: null, signal: interrupt.signal, tally: new Tally() };
-    return nextSeed(
+    return findNextSeed(
       from,
       await runSeeds({ kind: 'processes', world: 'processes', hunted: {}, bugs: [], plan }, hunters, limits),
     );
@@ -107,23 +107,23 @@ it('a hunt on processes that took its seeds out of order is continued without re
 
 it('a seed that the budget cut short is not tried again', () => {
   const tally = new Tally();
-  expect(nextSeed(4, tally)).toBe(4);
+  expect(findNextSeed(4, tally)).toBe(4);
   tally.stopped.push(9);
-  expect(nextSeed(4, tally)).toBe(10);
+  expect(findNextSeed(4, tally)).toBe(10);
 });
 
 it('a stated default is the same target', () => {
-  const keyOf = (more: object) => targetKey(withoutDefaults({ system: 'redis', ...more }), []);
+  const keyOf = (more: object) => hashTarget(withoutDefaults({ system: 'redis', ...more }), []);
   const stated = { workload: 'register', model: 'cas-register', expect: 'linearizable', options: { wait: '0' } };
-  expect(keyOf(stated)).toBe(targetKey({ system: 'redis' }, []));
+  expect(keyOf(stated)).toBe(hashTarget({ system: 'redis' }, []));
   expect([keyOf({ workload: 'set' }), keyOf({ options: { wait: '1' } })]).not.toContain(keyOf({}));
 });
 
 it('a target is its system, options, workload, model, promise and bugs, however they are written', () => {
-  const key = targetKey({ options: { a: 1, b: 'x' } }, ['p', 'q']);
-  expect(targetKey({ system: 'raft', options: { b: 'x', a: '1' }, faults: ['kill'], nodes: 3 }, ['q', 'p'])).toBe(key);
+  const key = hashTarget({ options: { a: 1, b: 'x' } }, ['p', 'q']);
+  expect(hashTarget({ system: 'raft', options: { b: 'x', a: '1' }, faults: ['kill'], nodes: 3 }, ['q', 'p'])).toBe(key);
   const others = [{}, { system: 'x' }, { options: { x: 1 } }, { workload: 'x' }, { model: 'x' }, { expect: 'x' }];
-  expect(new Set([...others.map((one) => targetKey(one, [])), targetKey({}, ['x'])]).size).toBe(others.length + 1);
+  expect(new Set([...others.map((one) => hashTarget(one, [])), hashTarget({}, ['x'])]).size).toBe(others.length + 1);
 });
 
 it('a store of version 5 remembers no hunt, and is upgraded by the first', () => {

@@ -10,7 +10,7 @@ import { because } from '../../history/reasons/reason.ts';
 import { StoreError } from '../../history/store/store-error.ts';
 import { escapeInvisible, escapeToOneLine } from '../../runtime/escape-invisible.ts';
 import { ordealCommand, quoteForPosixShell } from '../../runtime/shell-quoting.ts';
-import { hostedHunt } from '../../series/hunt/hunt.ts';
+import { createHostedHunt } from '../../series/hunt/hunt.ts';
 import { summarizeWithoutVerdict } from '../../series/summary.ts';
 import { Tally } from '../../series/tally.ts';
 import { InputError } from '../../trial/input-error.ts';
@@ -57,7 +57,7 @@ describe.skipIf(lacks('bash'))('a command that is printed to be pasted', () => {
     const store = "my store $(touch X) `touch X` it's";
     const tally = new Tally();
     const finds = [summarizeWithoutVerdict({ seed: 5, world: 'simulator' }, 'violation', because('interrupted'))];
-    const result = { main: hostedHunt({}, [], 5000), tally, effort: tally.effort, finds, spoiled: [], kept: [] };
+    const result = { main: createHostedHunt({}, [], 5000), tally, effort: tally.effort, finds, spoiled: [], kept: [] };
     const text = asText({ ...result, next: null }, { store, seed: 1, words: [], shrink: false });
     const command = /again {4}(.*)/.exec(text)?.[1] ?? '';
     expect(wordsOf(command).slice(-6)).toEqual(['--seed', '5', '--seeds', '1', '--store', store]);

@@ -12,7 +12,7 @@ import { judge } from '../../checker/judge.ts';
 import type { Json, Operation } from '../../history/operation.ts';
 import { renderReport } from '../../reports/trial/report.ts';
 import { type TrialData, trialOfHistory } from '../../reports/trial/trial-data.ts';
-import { scenarioSpec } from '../../series/hunt/scenario-spec.ts';
+import { buildScenarioSpec } from '../../series/hunt/scenario-spec.ts';
 import { suggestRemedy } from '../../trial/remedy.ts';
 import { parseSpec } from '../../trial/spec/spec.ts';
 import { lacks } from '../needs.ts';
@@ -63,7 +63,7 @@ async function ownRaft(): Promise<TrialData> {
   const system = writeEdited(join(folder, 'raft.js'), [MISTAKES['log-check-by-length']?.edit ?? ['', '']]);
   await addFile('system', system);
   for (let seed = 20; seed < 100; seed++) {
-    const data = await simulatedData(scenarioSpec(seed, { hunted: { system, ...own }, bugs: [], timeMs: 5000 }));
+    const data = await simulatedData(buildScenarioSpec(seed, { hunted: { system, ...own }, bugs: [], timeMs: 5000 }));
     if (data.trial.outcome === 'violation') return data;
   }
   throw new Error('no seed exposed the mistake');

@@ -1,7 +1,7 @@
 /** Spells a case as a user would: the words of its command, its configuration and its spec. */
 
-import { CLASSIC_NAMES } from '../../series/hunt/processes/classics/scenarios.ts';
-import { CYCLE } from '../../series/hunt/processes/classics/seeds.ts';
+import { STANDARD_SCENARIO_NAMES } from '../../series/hunt/processes/classics/scenarios.ts';
+import { STANDARD_SEED_PERIOD } from '../../series/hunt/processes/classics/seeds.ts';
 import { type Case, type Command, LABELS, SETTINGS, type Setting, STORE, type Switch } from './case.ts';
 import { programOf, recoveryMsOf } from './descriptions/plain-fields.ts';
 
@@ -129,7 +129,7 @@ function commandOf(attempt: Attempt): string[] {
       const shrink = attempt.switches.includes('shrink') ? [] : ['--no-shrink'];
       const classics = attempt.switches.includes('classics') && {
         time: null,
-        seed: CYCLE * seed + 1 + (seed % CLASSIC_NAMES.length),
+        seed: STANDARD_SEED_PERIOD * seed + 1 + (seed % STANDARD_SCENARIO_NAMES.length),
       };
       return ['hunt', ...flags({ ...trial, ...classics, world, seeds, ...(!isCheap && recovery) }), ...shrink];
     }

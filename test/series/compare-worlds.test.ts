@@ -3,7 +3,7 @@ import { expect, it } from 'vitest';
 import { because } from '../../history/reasons/reason.ts';
 import { FAULT_FREE_SEEDS, WorldComparison } from '../../series/confirm/compare-worlds.ts';
 import { applyWorldComparison } from '../../series/confirm/revise.ts';
-import { Probe, Refusal } from '../../series/hunt/programs/probe.ts';
+import { CannotSimulateError, DeterminismCheck } from '../../series/hunt/programs/probe.ts';
 import type { RunnerTrialOptions } from '../../series/runner.ts';
 import { summarizeWithoutVerdict, type TrialSummary } from '../../series/summary.ts';
 import { Tally } from '../../series/tally.ts';
@@ -87,13 +87,13 @@ it.each([
       return trial;
     };
     const tally = new Tally();
-    const probe = new Probe({ run }, { tally, limitMs: Infinity });
+    const probe = new DeterminismCheck({ run }, { tally, limitMs: Infinity });
     const error = await probe
-      .requireRepeating(spec)
+      .requireDeterminism(spec)
       .then((trial) => probe.requireService(spec, trial as TrialSummary))
       .catch((thrown: unknown) => thrown);
-    probe.finish(error instanceof Refusal);
-    expect([error instanceof Refusal, runs, tally.outcome]).toEqual(expected);
+    probe.finish(error instanceof CannotSimulateError);
+    expect([error instanceof CannotSimulateError, runs, tally.outcome]).toEqual(expected);
   },
 );
 

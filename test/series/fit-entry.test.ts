@@ -6,8 +6,8 @@ import {
   findRecordedFailoverMs,
   fitSpecToFailover,
 } from '../../series/corpus/fit-entry.ts';
-import { programSpec, usualTimeMs } from '../../series/hunt/programs/scenario.ts';
-import { scenarioSpec } from '../../series/hunt/scenario-spec.ts';
+import { buildProgramSpec, defaultProgramTimeMs } from '../../series/hunt/programs/scenario.ts';
+import { buildScenarioSpec } from '../../series/hunt/scenario-spec.ts';
 import { BUILT_IN_DEFINITIONS, withProgram } from '../../trial/spec/definitions.ts';
 import type { CompleteSpec } from '../../trial/spec/schema.ts';
 import { parseSpec } from '../../trial/spec/spec.ts';
@@ -18,7 +18,12 @@ const timeouts = fc.integer({ min: 100, max: 1000 });
 function drawnFor(seed: number, electionMs: number): CompleteSpec {
   const definitions = withProgram(BUILT_IN_DEFINITIONS, './raft', ['/bin/true']);
   const plan = { workload: 'lin-kv', sizes: [3], faults: ['partition', 'pause'], electionMs, leftOut: {} };
-  return programSpec(seed, { system: 'maelstrom', options: { node: './raft' }, definitions }, plan, usualTimeMs(plan));
+  return buildProgramSpec(
+    seed,
+    { system: 'maelstrom', options: { node: './raft' }, definitions },
+    plan,
+    defaultProgramTimeMs(plan),
+  );
 }
 
 const chaseOf = ({ schedule }: CompleteSpec) => schedule.find(({ kind }) => kind === 'chase');
@@ -48,7 +53,7 @@ it('a scenario that is fitted to another election timeout has the times that a h
 it('every neighbour is a valid spec', () => {
   fc.assert(
     fc.property(seeds, timeouts, fc.nat(1000), (seed, ms, n) => {
-      for (const spec of [drawnFor(seed, ms), scenarioSpec(seed, { bugs: [], timeMs: ms })])
+      for (const spec of [drawnFor(seed, ms), buildScenarioSpec(seed, { bugs: [], timeMs: ms })])
         expect(parseSpec(buildNeighbourSpec(spec, n)).seed).toBe(seed + n);
     }),
     { numRuns: 30 },

@@ -2,8 +2,8 @@
 
 import { afterAll } from 'vitest';
 import { runHunt } from '../../series/hunt/driver.ts';
-import { askedOf, hostedHunt } from '../../series/hunt/hunt.ts';
-import { localHunters } from '../../series/hunt/hunters.ts';
+import { createHostedHunt, listRequestedNames } from '../../series/hunt/hunt.ts';
+import { createLocalExecutor } from '../../series/hunt/hunters.ts';
 import type { ScenarioOptions } from '../../series/hunt/scenario-spec.ts';
 import type { HuntLimits } from '../../series/hunt/seeds.ts';
 import { Runner } from '../../series/runner.ts';
@@ -13,9 +13,9 @@ export function sharedRunner(threads = 1) {
   const runner = new Runner({ max: threads });
   afterAll(() => runner.close());
   async function hunted(options: ScenarioOptions, limits: Omit<HuntLimits, 'from' | 'tally'>): Promise<Tally> {
-    const main = hostedHunt(options.hunted ?? {}, options.bugs, options.timeMs);
-    const tally = new Tally({ asked: askedOf(main.hunted) });
-    await runHunt({ main }, { from: 1, ...limits, tally, hunters: () => localHunters(main, runner) });
+    const main = createHostedHunt(options.hunted ?? {}, options.bugs, options.timeMs);
+    const tally = new Tally({ asked: listRequestedNames(main.hunted) });
+    await runHunt({ main }, { from: 1, ...limits, tally, hunters: () => createLocalExecutor(main, runner) });
     return tally;
   }
   return { runner, hunted };

@@ -1,5 +1,5 @@
 import { beforeAll, describe, expect, it } from 'vitest';
-import { scenarioSpec } from '../../series/hunt/scenario-spec.ts';
+import { buildScenarioSpec } from '../../series/hunt/scenario-spec.ts';
 import { type ShrinkProgress, shrinkSpec } from '../../series/shrink/shrink.ts';
 import { type Pass, simplerSpecs } from '../../series/shrink/simpler-specs.ts';
 import { type SimulatedTrial, simulateTrial } from '../../trial/simulate.ts';
@@ -13,7 +13,7 @@ const BUG = 'no-dedupe';
 
 async function firstFailing(): Promise<{ spec: CompleteSpec; simulated: SimulatedTrial }> {
   for (let seed = 1; seed < 100; seed++) {
-    const spec = scenarioSpec(seed, { bugs: [BUG], timeMs: 1000, hunted: { nodes: 3 } });
+    const spec = buildScenarioSpec(seed, { bugs: [BUG], timeMs: 1000, hunted: { nodes: 3 } });
     const simulated = await simulateTrial(spec, { details: false });
     if (oracleOf(simulated.verdict) !== null) return { spec, simulated };
   }
@@ -60,7 +60,7 @@ describe('shrinking', () => {
 });
 
 describe('the passes', () => {
-  const planned = scenarioSpec(4, { bugs: [], timeMs: 3000 });
+  const planned = buildScenarioSpec(4, { bugs: [], timeMs: 3000 });
   const spec = { ...planned, operations: Array.from({ length: 20 }, (_, count): [number, number] => [0, count]) };
   const course = { shownAfterNs: 1e9, performed: spec.operations };
 

@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
-import { scenarioSpec } from '../../series/hunt/scenario-spec.ts';
+import { buildScenarioSpec } from '../../series/hunt/scenario-spec.ts';
 import { shrinkSpec } from '../../series/shrink/shrink.ts';
 import type { TrialSummary } from '../../series/summary.ts';
 import { simulateTrial } from '../../trial/simulate.ts';
@@ -97,7 +97,7 @@ describe('a user-defined node', () => {
     await addFile('system', EXAMPLE);
     const options = { hunted: { ...own, system: EXAMPLE, options: { acknowledge: 'early' } }, bugs: [], timeMs: 5000 };
     const [{ seed, oracle, traceHash }] = [...(await hunted(options, { seedsMax: 20 })).finds.keys()] as [TrialSummary];
-    const spec = scenarioSpec(seed, options);
+    const spec = buildScenarioSpec(seed, options);
     expect((await simulateTrial(spec)).traceHash).toBe(traceHash);
     const shrunk = await shrinkSpec(spec, { runner, oracle: oracle as Oracle, budgetMs: 10_000 });
     expect(shrunk?.after.operations).toBeLessThan(20);

@@ -2,7 +2,7 @@ import { execFileSync } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
 import { describe, expect, it } from 'vitest';
 import { draws, shuffle } from '../../seed/draw.ts';
-import { scenarioSpec } from '../../series/hunt/scenario-spec.ts';
+import { buildScenarioSpec } from '../../series/hunt/scenario-spec.ts';
 import { simulateTrial } from '../../trial/simulate.ts';
 import type { TraceEvent } from '../../world/simulator/trace.ts';
 import { seriesLength } from '../series-length.ts';
@@ -12,7 +12,7 @@ const SEEDS = seriesLength({ suite: 6, nightly: 50 });
 const TIME_MS = 600;
 const CHILD = fileURLToPath(new URL('./trace-child.ts', import.meta.url));
 
-const specOf = (seed: number) => scenarioSpec(seed, { bugs: [], timeMs: TIME_MS });
+const specOf = (seed: number) => buildScenarioSpec(seed, { bugs: [], timeMs: TIME_MS });
 
 const hashes = new Map<number, string>();
 async function hashOf(seed: number): Promise<string> {

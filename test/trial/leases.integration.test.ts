@@ -7,7 +7,7 @@ import { judge } from '../../checker/judge.ts';
 import type { JudgeOptions } from '../../checker/judge-options.ts';
 import type { Judging } from '../../checker/verdict.ts';
 import { trial } from '../../library/trial.ts';
-import { promisedWorkloads } from '../../series/hunt/workloads.ts';
+import { chooseClaimedWorkloads } from '../../series/hunt/workloads.ts';
 import { defineSystem } from '../../systems/define/system.ts';
 import { simulateTrial } from '../../trial/simulate.ts';
 import type { SpecInput } from '../../trial/spec/schema.ts';
@@ -74,7 +74,7 @@ it.each<[Partial<SpecInput>, string]>([
   [{ system: 'redis', options: { 'lock-expiry-ms': 500 } }, 'lease'],
 ])('a hunt chooses between lock and lease by the hold time: %#', (fields, workload) => {
   const spec = ownSpec({ seed: 1, workload: 'lease', faults: [], ...fields });
-  expect(promisedWorkloads(spec, new Set(['acquire', 'release']))).toEqual([workload]);
+  expect(chooseClaimedWorkloads(spec, new Set(['acquire', 'release']))).toEqual([workload]);
 });
 
 it('a lock of a session is not blamed for letting it in again, or for ending with it', async () => {

@@ -3,7 +3,7 @@
  * one (`trace SEED TIME`).
  */
 
-import { scenarioSpec } from '../../series/hunt/scenario-spec.ts';
+import { buildScenarioSpec } from '../../series/hunt/scenario-spec.ts';
 import { simulateTrial } from '../../trial/simulate.ts';
 import type { TraceEvent } from '../../world/simulator/trace.ts';
 
@@ -12,13 +12,13 @@ const [first = 0, second = 0, third = 0] = numbers.map(Number);
 if (what === 'hashes') {
   const hashes: string[] = [];
   for (let seed = first; seed < second; seed++) {
-    const spec = scenarioSpec(seed, { bugs: [], timeMs: third });
+    const spec = buildScenarioSpec(seed, { bugs: [], timeMs: third });
     hashes.push((await simulateTrial(spec, { details: false })).traceHash);
   }
   process.stdout.write(JSON.stringify(hashes));
 } else {
   const events: TraceEvent[] = [];
-  const spec = scenarioSpec(first, { bugs: [], timeMs: second });
+  const spec = buildScenarioSpec(first, { bugs: [], timeMs: second });
   await simulateTrial(spec, { trace: (event) => events.push(event) });
   process.stdout.write(JSON.stringify(events));
 }

@@ -6,7 +6,7 @@ import type { Json, Operation } from '../../history/operation.ts';
 import { because } from '../../history/reasons/reason.ts';
 import { findLostRegisterWrites } from '../../reports/trial/loss/registers.ts';
 import { below, draws } from '../../seed/draw.ts';
-import { scenarioSpec } from '../../series/hunt/scenario-spec.ts';
+import { buildScenarioSpec } from '../../series/hunt/scenario-spec.ts';
 import { workloadOf } from '../../trial/spec/definitions.ts';
 import { formatRunCommand } from '../../trial/spec/fields.ts';
 import { parseSpec } from '../../trial/spec/spec.ts';
@@ -35,7 +35,7 @@ it('a plain hunt sends every command of the built-in cluster', () => {
     return command;
   };
   for (let seed = 0; seed < 150; seed++)
-    generateHistory({ ...scenarioSpec(seed, { bugs: [], timeMs: 100 }), rounds: 10, outagePercent: 0, intercept });
+    generateHistory({ ...buildScenarioSpec(seed, { bugs: [], timeMs: 100 }), rounds: 10, outagePercent: 0, intercept });
   expect(Object.entries(sent).filter(([, times]) => times === 0)).toEqual([]);
 });
 

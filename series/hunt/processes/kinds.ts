@@ -1,13 +1,15 @@
 /**
- * The kinds of scenario in a hunt on processes. Such a hunt has tens of trials, not thousands, so consecutive seeds
- * take the kinds in turn instead of drawing them. Within a kind, a seed draws from each list.
+ * The templates from which a hunt on real processes generates its random scenarios. Such a hunt has tens of trials, not
+ * thousands, so consecutive seeds take the templates in rotation. scenario.ts then draws one value from each of the
+ * template's lists; a value that is listed twice is twice as likely. Fields that end in `Ppm` are probabilities in
+ * parts per million.
  */
 
-import { LASTING, type LoadChoices, SPARSE, WATCHED } from './load.ts';
-import { type Rhythm, stragglers, unevenDelays } from './schedule.ts';
+import { HOT_KEY_LOAD, type LoadChoices, READ_MOSTLY_LOAD, SPARSE_LOAD } from './load.ts';
+import { drawStragglerDelays, drawUnevenDelays, type FaultTiming } from './schedule.ts';
 
-/** What a rhythm may depend on. */
-export interface Timing {
+/** The facts about the system on which the timing of faults may depend. */
+export interface FailoverInfo {
   /** How long the system takes to fail over, as stated or guessed. */
   readonly failoverMs: number;
   readonly isStated: boolean;
@@ -15,36 +17,37 @@ export interface Timing {
   readonly waitsForLeader: boolean;
 }
 
-export interface Kind extends LoadChoices {
-  /**
-   * `none`: only delays. `removing`: kinds that can take the leader away, with the `favourite` first in `favouritePpm`
-   * of the seeds.
-   */
+export interface ScenarioTemplate extends LoadChoices {
+  /** Which faults to draw. `none`: only network delays. `removing`: those that can take the leader away. */
   readonly faults: 'none' | 'any' | 'removing';
-  readonly favourite?: string;
-  readonly favouritePpm?: number;
-  readonly faultKinds: readonly number[];
+  /** A fault that is chosen first, with the probability `preferredFaultPpm`. */
+  readonly preferredFault?: string;
+  readonly preferredFaultPpm?: number;
+  /** How many different kinds of fault a trial has. */
+  readonly faultKindCounts: readonly number[];
   /** How often a fault of another kind joins the removing ones. */
-  readonly otherPpm?: number;
-  rhythm(timing: Timing): Rhythm & { readonly lastsMs: number };
-  readonly delays: typeof unevenDelays;
+  readonly extraFaultPpm?: number;
+  /** The lengths of the faults and of the gaps between them. `trialMs` is the length of the trial. */
+  faultTiming(timing: FailoverInfo): FaultTiming & { readonly trialMs: number };
+  /** Generates background network delays. A trial with other faults gets them with the probability `delayedPpm`. */
+  readonly delays: typeof drawUnevenDelays;
   readonly delayedPpm: number;
   readonly delaysMaxMs: readonly number[];
   /** A short timeout frees the clients of a lost node. A long one lets them see its late answers. */
   readonly timeoutsMs: readonly number[];
 }
 
-const SHORT_MS = 5000;
+const BASE_TRIAL_MS = 5000;
 
 /** Many brief faults, for what goes wrong as one begins or ends. Only a restart shows what a node forgets. */
-const flicker: Kind = {
+const briefFaults: ScenarioTemplate = {
   faults: 'removing',
-  favourite: 'kill',
-  favouritePpm: 500_000,
-  faultKinds: [1, 2],
-  otherPpm: 600_000,
-  rhythm: () => ({ lastsMs: SHORT_MS, lengthMs: [20, 400], calmMs: [200, 700], atLeaderPpm: 300_000 }),
-  delays: unevenDelays,
+  preferredFault: 'kill',
+  preferredFaultPpm: 500_000,
+  faultKindCounts: [1, 2],
+  extraFaultPpm: 600_000,
+  faultTiming: () => ({ trialMs: BASE_TRIAL_MS, lengthMs: [20, 400], gapMs: [200, 700], atLeaderPpm: 300_000 }),
+  delays: drawUnevenDelays,
   delayedPpm: 600_000,
   delaysMaxMs: [20, 60, 60, 120, 250],
   timeoutsMs: [400, 1000, 1000, 3000],
@@ -52,28 +55,34 @@ const flicker: Kind = {
   clients: [6, 12, 18, 24],
   rates: [150, 300, 500],
   readPercents: [undefined, undefined, 20, 70, 85],
-  registerLoads: [{}, {}, SPARSE],
+  registerLoads: [{}, {}, SPARSE_LOAD],
 };
 
 /**
  * Power cuts while clients write to many keys. A write is acknowledged during a hanging sync only if no other is in its
  * way.
  */
-const blackout: Kind = {
-  ...flicker,
-  favourite: 'power',
-  favouritePpm: 1_000_000,
-  faultKinds: [1],
-  otherPpm: 0,
-  rhythm: () => ({ lastsMs: SHORT_MS, lengthMs: [20, 200], calmMs: [800, 1400], atLeaderPpm: 300_000, isCalm: true }),
+const powerCuts: ScenarioTemplate = {
+  ...briefFaults,
+  preferredFault: 'power',
+  preferredFaultPpm: 1_000_000,
+  faultKindCounts: [1],
+  extraFaultPpm: 0,
+  faultTiming: () => ({
+    trialMs: BASE_TRIAL_MS,
+    lengthMs: [20, 200],
+    gapMs: [800, 1400],
+    atLeaderPpm: 300_000,
+    alwaysLeavesGap: true,
+  }),
   delayedPpm: 0,
   rates: [100, 150],
-  registerLoads: [SPARSE],
+  registerLoads: [SPARSE_LOAD],
 };
 
 /** Many clients on a hot key, over uneven links. */
-export const race: Kind = {
-  ...flicker,
+export const hotKeyRace: ScenarioTemplate = {
+  ...briefFaults,
   faults: 'none',
   keys: [1, 1, 1, 2],
   clients: [12, 24, 24],
@@ -83,90 +92,91 @@ export const race: Kind = {
 };
 
 /** A race in which only one node's messages are late. */
-const straggler: Kind = {
-  ...race,
-  delays: stragglers,
+const straggler: ScenarioTemplate = {
+  ...hotKeyRace,
+  delays: drawStragglerDelays,
   delaysMaxMs: [30, 60],
   rates: [800, 1500],
-  registerLoads: [WATCHED],
+  registerLoads: [HOT_KEY_LOAD],
 };
 
 /** Any faults, some of them while the store recovers from another. */
-export const mixed: Kind = {
-  ...flicker,
+export const mixedFaults: ScenarioTemplate = {
+  ...briefFaults,
   faults: 'any',
-  faultKinds: [2, 3, 4],
-  rhythm: ({ failoverMs }) => ({
-    lastsMs: SHORT_MS + failoverMs,
+  faultKindCounts: [2, 3, 4],
+  faultTiming: ({ failoverMs }) => ({
+    trialMs: BASE_TRIAL_MS + failoverMs,
     lengthMs: [200, 500 + 2 * failoverMs],
-    calmMs: [200, 800],
+    gapMs: [200, 800],
     atLeaderPpm: 300_000,
   }),
 };
 
 /** The leader is taken away again and again. Only a partition leaves it serving its clients. */
-const failover: Kind = {
-  ...flicker,
-  favourite: 'partition',
-  otherPpm: 0,
-  rhythm: ({ failoverMs, waitsForLeader }) => ({
-    lastsMs: SHORT_MS + 3 * failoverMs,
+const failover: ScenarioTemplate = {
+  ...briefFaults,
+  preferredFault: 'partition',
+  extraFaultPpm: 0,
+  faultTiming: ({ failoverMs, waitsForLeader }) => ({
+    trialMs: BASE_TRIAL_MS + 3 * failoverMs,
     lengthMs: [Math.ceil(0.8 * failoverMs), 3 * failoverMs],
-    calmMs: [300, 1000],
+    gapMs: [300, 1000],
     atLeaderPpm: 800_000,
-    ...(waitsForLeader && { holdMs: SHORT_MS + 3 * failoverMs - 1500 }),
+    ...(waitsForLeader && { holdMs: BASE_TRIAL_MS + 3 * failoverMs - 1500 }),
   }),
   hasReaders: true,
-  registerLoads: [{}, {}, LASTING, SPARSE],
+  registerLoads: [{}, {}, READ_MOSTLY_LOAD, SPARSE_LOAD],
 };
 
 /** The old leader comes back just as a new one takes over, while its clients are still waiting. */
-const comeback: Kind = {
+const returningLeader: ScenarioTemplate = {
   ...failover,
-  favouritePpm: 600_000,
-  faultKinds: [1],
-  rhythm: (timing) => ({
-    ...failover.rhythm(timing),
+  preferredFaultPpm: 600_000,
+  faultKindCounts: [1],
+  faultTiming: (timing) => ({
+    ...failover.faultTiming(timing),
     lengthMs: [Math.ceil(0.7 * timing.failoverMs), Math.ceil(1.3 * timing.failoverMs)],
-    calmMs: [400, 600],
+    gapMs: [400, 600],
     atLeaderPpm: 1_000_000,
-    isCalm: true,
+    alwaysLeavesGap: true,
   }),
   delayedPpm: 0,
   timeoutsMs: [3000],
   rates: [300, 500],
-  registerLoads: [SPARSE],
+  registerLoads: [SPARSE_LOAD],
 };
 
 /**
- * Each new leader is taken away as soon as it has served, for what one leader inherits from the one before the last.
+ * Each new leader is taken away as soon as it has served. This tests the state that a leader inherits from two terms
+ * back.
  */
-const succession: Kind = {
-  ...comeback,
-  favouritePpm: 850_000,
-  rhythm: ({ failoverMs }) => ({
-    lastsMs: Math.max(SHORT_MS, Math.min(12 * failoverMs, 8000 + 5 * failoverMs)),
+const successiveFailovers: ScenarioTemplate = {
+  ...returningLeader,
+  preferredFaultPpm: 850_000,
+  faultTiming: ({ failoverMs }) => ({
+    trialMs: Math.max(BASE_TRIAL_MS, Math.min(12 * failoverMs, 8000 + 5 * failoverMs)),
     lengthMs: [Math.ceil(1.4 * failoverMs), Math.ceil(1.8 * failoverMs)],
-    calmMs: [400, 700],
+    gapMs: [400, 700],
     atLeaderPpm: 1_000_000,
-    isCalm: true,
+    alwaysLeavesGap: true,
   }),
   timeoutsMs: [400],
   rates: [200],
-  registerLoads: [LASTING],
+  registerLoads: [READ_MOSTLY_LOAD],
 };
 
 /** Faults that outlast long timeouts and leases. */
-const outage: Kind = {
+const longOutage: ScenarioTemplate = {
   ...failover,
-  rhythm({ failoverMs, isStated }) {
+  faultTiming({ failoverMs, isStated }) {
     const longestMs = Math.max(3 * failoverMs, isStated ? 8000 : 16_000);
     const lengthMs = [Math.ceil(longestMs / 3), longestMs] as const;
-    return { lastsMs: longestMs + 3000, lengthMs, calmMs: [500, 1500], atLeaderPpm: 700_000 };
+    return { trialMs: longestMs + 3000, lengthMs, gapMs: [500, 1500], atLeaderPpm: 700_000 };
   },
   rates: [100],
-  registerLoads: [{}, {}, LASTING],
+  registerLoads: [{}, {}, READ_MOSTLY_LOAD],
 };
 
 // biome-ignore format: one turn of the cycle
-export const KINDS: readonly Kind[] = [outage, failover, race, flicker, mixed, straggler, blackout, succession, comeback, mixed, straggler, flicker, succession];
+export const TEMPLATE_ROTATION: readonly ScenarioTemplate[] = [longOutage, failover, hotKeyRace, briefFaults, mixedFaults, straggler, powerCuts, successiveFailovers, returningLeader, mixedFaults, straggler, briefFaults, successiveFailovers];

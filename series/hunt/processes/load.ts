@@ -1,13 +1,18 @@
-/** What the clients do in one trial of a hunt on processes. */
+/**
+ * Draws the client load for one trial of a hunt on real processes or simulated servers: the numbers of keys and
+ * clients, the rate, and the share of reads. The scenario supplies the choices, and the workload's own settings limit
+ * them.
+ */
 
 import { draws, pick } from '../../../seed/draw.ts';
 import { workloadOf } from '../../../trial/spec/definitions.ts';
 import type { CompleteSpec, SpecInput } from '../../../trial/spec/schema.ts';
 
-export type Load = Pick<SpecInput, 'keys' | 'clients' | 'readPercent' | 'operationsPerKey'>;
+export type ClientLoad = Pick<SpecInput, 'keys' | 'clients' | 'readPercent' | 'operationsPerKey'>;
 
 /** A seed draws from each list. */
 export interface LoadChoices {
+  /** Whether some clients only read. */
   readonly hasReaders?: boolean;
   readonly keys: readonly number[];
   readonly clients: readonly number[];
@@ -15,16 +20,19 @@ export interface LoadChoices {
   readonly rates: readonly number[];
   readonly readPercents: readonly (number | undefined)[];
   /** For the register workloads, one of these overrides the drawn load. */
-  readonly registerLoads: readonly Load[];
-  readonly transactionLoad?: Load;
+  readonly registerLoads: readonly ClientLoad[];
+  readonly transactionLoad?: ClientLoad;
 }
 
-/** Nearly all writes come in bursts. What one of them left half done stays, and is read again and again. */
-export const LASTING: Load = { keys: 32, clients: 18, readPercent: 99, operationsPerKey: 500 };
-/** Most keys are not touched again before the final reads, so no later operation mends them. */
-export const SPARSE: Load = { keys: 200, clients: 18, readPercent: 20 };
-/** Many reads watch each write spread. */
-export const WATCHED: Load = { keys: 1, clients: 24, readPercent: 93, operationsPerKey: 500 };
+/**
+ * Almost only reads, apart from bursts in which all clients act on one key. A half-applied write therefore stays, and
+ * is read many times.
+ */
+export const READ_MOSTLY_LOAD: ClientLoad = { keys: 32, clients: 18, readPercent: 99, operationsPerKey: 500 };
+/** Most keys are not touched again before the final reads, so no later write hides a loss. */
+export const SPARSE_LOAD: ClientLoad = { keys: 200, clients: 18, readPercent: 20 };
+/** Many readers of one key observe each write while it replicates. */
+export const HOT_KEY_LOAD: ClientLoad = { keys: 1, clients: 24, readPercent: 93, operationsPerKey: 500 };
 
 /** A store that does its work after answering cannot slow its clients down, and its backlog would look like a loss. */
 const BACKLOG_RATE_MAX = 1500;
@@ -36,21 +44,24 @@ const BACKLOG_RATE_MAX = 1500;
 export function drawLoad(seed: number, choices: LoadChoices, spec: CompleteSpec) {
   const { nodes } = spec;
   const draw = draws(seed, 'hunt.load');
-  const own = workloadOf(spec);
-  const { isAdjustable, isRegister, allowsManyClients } = own.traits;
-  const keys = pick(draw(0), own.keys === undefined ? choices.keys : isAdjustable ? [3, own.keys] : [own.keys]);
+  const workload = workloadOf(spec);
+  const { isAdjustable, isRegister, allowsManyClients } = workload.traits;
+  const keys = pick(
+    draw(0),
+    workload.keys === undefined ? choices.keys : isAdjustable ? [3, workload.keys] : [workload.keys],
+  );
   const clientsMax = allowsManyClients ? Infinity : 6 * keys;
-  const rateMax = own.ratePerSecond ?? (own.agreesInMs === undefined ? Infinity : BACKLOG_RATE_MAX);
+  const rateMax = workload.ratePerSecond ?? (workload.agreesInMs === undefined ? Infinity : BACKLOG_RATE_MAX);
   const rate = Math.min(pick(draw(3), choices.rates) || Infinity, rateMax);
   const load = {
     keys,
     bursts: true,
     readers: choices.hasReaders ?? false,
-    operationsPerKey: own.operationsPerKey ?? pick(draw(2), isRegister ? [30, 150, 500] : [30, 100]),
+    operationsPerKey: workload.operationsPerKey ?? pick(draw(2), isRegister ? [30, 150, 500] : [30, 100]),
     ratePerSecond: rate === Infinity ? 0 : rate,
     readPercent: pick(draw(4), choices.readPercents),
     ...(isAdjustable && isRegister && pick(draw(5), choices.registerLoads)),
-    ...(isAdjustable && own.needs?.includes('txn') && choices.transactionLoad),
+    ...(isAdjustable && workload.needs?.includes('txn') && choices.transactionLoad),
   };
   return { ...load, clients: Math.max(nodes, load.clients ?? Math.min(pick(draw(1), choices.clients), clientsMax)) };
 }

@@ -1,5 +1,7 @@
 /**
- * Decides once what a hunt of processes or simulated servers may vary, so that a seed means the same trial everywhere.
+ * Plans a hunt (a search through many seeds) on real processes or simulated servers: decides which workloads, cluster
+ * sizes and faults its seeds choose from. This may take a few brief trials. The plan is made once and sent to any
+ * workers, so that a seed means the same trial everywhere.
  */
 
 import { z } from 'zod';
@@ -17,16 +19,16 @@ import { classifyResult } from '../../purposes.ts';
 import type { Runner } from '../../runner.ts';
 import type { TrialSummary } from '../../summary.ts';
 import type { Tally } from '../../tally.ts';
-import type { Hunted } from '../hunted.ts';
-import { isRegister, promisedWorkloads } from '../workloads.ts';
+import type { HuntTarget } from '../hunted.ts';
+import { chooseClaimedWorkloads, isRegister } from '../workloads.ts';
 
-const names = z.array(z.string().max(1000)).max(100);
+const namesSchema = z.array(z.string().max(1000)).max(100);
 
 export const planSchema = z.strictObject({
-  /** The first workload and the first size are the usual ones. */
-  workloads: names.min(1),
+  /** The first workload and the first cluster size are the defaults, and are drawn most often. */
+  workloads: namesSchema.min(1),
   sizes: z.array(z.number().int()).min(1).max(9),
-  faults: names,
+  faults: namesSchema,
   /** The length of every trial; null lets each scenario choose. */
   timeMs: z.number().int().nullable(),
   startMs: specSchema.shape.startMs,
@@ -37,96 +39,107 @@ export const planSchema = z.strictObject({
 
 export type ProcessPlan = z.output<typeof planSchema>;
 
-export interface PlanOptions extends Partial<Pick<ProcessPlan, 'timeMs' | 'startMs' | 'recoveryMs'>> {
+export interface HuntPlanOptions extends Partial<Pick<ProcessPlan, 'timeMs' | 'startMs' | 'recoveryMs'>> {
   /** The hunt's tally, which gets the trials of planning too. */
   readonly tally: Tally;
   readonly signal?: AbortSignal;
 }
 
-export const ONLY_BY_NAME = 'this kind of system gets it only if --faults names it';
+export const OPT_IN_FAULT_REASON = 'this kind of system gets it only if --faults names it';
 /** Faults that only change timing, which no store may rely on. */
 const TIMING_FAULTS = ['slow', 'pause'];
 
-/** The simulator, if the system is sure to run there. */
-export function usualWorld({ system = DEFAULT_SYSTEM, definitions = BUILT_IN_DEFINITIONS }: SpecNames): WorldKind {
+/** The simulator if the system is sure to run there, and otherwise real processes. */
+export function chooseDefaultWorld({
+  system = DEFAULT_SYSTEM,
+  definitions = BUILT_IN_DEFINITIONS,
+}: SpecNames): WorldKind {
   const { worlds, runsPrograms, runsServers } = definitions.systems.get(system) ?? {};
   return worlds?.simulator === undefined || runsPrograms || runsServers ? 'processes' : 'simulator';
 }
 
 /** May start the system, to see which operations its client has. Throws InputError. */
 export async function planHunt(
-  hunted: Hunted,
+  target: HuntTarget,
   runner: Runner,
-  options: PlanOptions,
+  options: HuntPlanOptions,
   world: WorldKind = 'processes',
 ): Promise<ProcessPlan> {
   const { timeMs = null, startMs, recoveryMs } = options;
-  const { system = DEFAULT_SYSTEM, definitions = BUILT_IN_DEFINITIONS } = hunted;
-  const named = definitions.systems.get(system);
-  const workload = hunted.workload ?? (named && listSupportedWorkloads(named)[0]);
-  const usual = parseSpec({ ...hunted, workload, startMs, recoveryMs, seed: 0, world });
-  requireHostSupport(usual);
+  const { system = DEFAULT_SYSTEM, definitions = BUILT_IN_DEFINITIONS } = target;
+  const definition = definitions.systems.get(system);
+  const workload = target.workload ?? (definition && listSupportedWorkloads(definition)[0]);
+  const baseSpec = parseSpec({ ...target, workload, startMs, recoveryMs, seed: 0, world });
+  requireHostSupport(baseSpec);
   const leftOut: Record<string, string> = {};
-  const workloads = isPinned(hunted, usual) ? [usual.workload] : await workloadsOf(usual, runner, options, leftOut);
-  const faults = hunted.faults === undefined ? faultsToTake(usual, leftOut) : usual.faults;
-  const varies = hunted.nodes === undefined && usual.nodes >= 3 && !systemOf(usual).size.isFixed;
-  return { workloads, sizes: varies ? [3, 5] : [usual.nodes], faults, timeMs, startMs, recoveryMs, leftOut };
+  const workloads = isWorkloadFixed(target, baseSpec)
+    ? [baseSpec.workload]
+    : await discoverWorkloads(baseSpec, runner, options, leftOut);
+  const faults = target.faults === undefined ? chooseDefaultFaults(baseSpec, leftOut) : baseSpec.faults;
+  const variesSize = target.nodes === undefined && baseSpec.nodes >= 3 && !systemOf(baseSpec).size.isFixed;
+  return { workloads, sizes: variesSize ? [3, 5] : [baseSpec.nodes], faults, timeMs, startMs, recoveryMs, leftOut };
 }
 
-function isPinned({ workload }: Hunted, usual: CompleteSpec): boolean {
-  if (workload !== undefined || usual.model !== undefined) return true;
+function isWorkloadFixed({ workload }: HuntTarget, baseSpec: CompleteSpec): boolean {
+  if (workload !== undefined || baseSpec.model !== undefined) return true;
   // A Maelstrom node is written for one workload, and cannot be asked for which.
-  if (usual.system === 'maelstrom') return true;
-  // Stating what the system promises anyway must not narrow the hunt.
-  const promised = systemOf(usual).promises?.isolation ?? 'linearizable';
-  return usual.expect !== undefined && parseExpectations(usual.expect).join() !== promised;
+  if (baseSpec.system === 'maelstrom') return true;
+  // Naming the consistency model that the system claims anyway must not narrow the hunt.
+  const claimedModel = systemOf(baseSpec).promises?.isolation ?? 'linearizable';
+  return baseSpec.expect !== undefined && parseExpectations(baseSpec.expect).join() !== claimedModel;
 }
 
-function faultsToTake(spec: CompleteSpec, leftOut: Record<string, string>): string[] {
+/** Chooses the faults if the user named none. Adds the others to `leftOut`, with the reason. */
+function chooseDefaultFaults(spec: CompleteSpec, leftOut: Record<string, string>): string[] {
   const possible = listPossibleFaults(spec);
   const system = systemOf(spec);
   for (const [name, why] of explainExcludedFaults(spec)) {
-    const isLacking = faultsOf(system, spec.world)
+    const isUnsupported = faultsOf(system, spec.world)
       .get(name)
       ?.needs.some((need) => !system.worlds[spec.world]?.has(need));
-    leftOut[name] = isLacking && spec.nodes > 1 && !hasPrivateNetwork() ? 'not supported by this system' : why;
+    leftOut[name] = isUnsupported && spec.nodes > 1 && !hasPrivateNetwork() ? 'not supported by this system' : why;
   }
-  const stated = system.faults?.(spec.workload);
-  if (stated === undefined) return possible;
-  const taken = possible.filter((name) => stated.includes(name) || (stated.length > 0 && TIMING_FAULTS.includes(name)));
-  for (const name of possible.filter((one) => !taken.includes(one))) leftOut[name] = ONLY_BY_NAME;
-  return taken;
+  const declared = system.faults?.(spec.workload);
+  if (declared === undefined) return possible;
+  const selected = possible.filter(
+    (name) => declared.includes(name) || (declared.length > 0 && TIMING_FAULTS.includes(name)),
+  );
+  for (const name of possible.filter((fault) => !selected.includes(fault))) leftOut[name] = OPT_IN_FAULT_REASON;
+  return selected;
 }
 
-async function workloadsOf(
-  usual: CompleteSpec,
+/**
+ * Finds the workloads that the client supports, if necessary by trying each briefly. Adds those that fail to `leftOut`.
+ */
+async function discoverWorkloads(
+  baseSpec: CompleteSpec,
   runner: Runner,
-  { tally, signal }: PlanOptions,
+  { tally, signal }: HuntPlanOptions,
   leftOut: Record<string, string>,
 ): Promise<string[]> {
-  const { operations } = systemOf(usual);
-  if (operations !== undefined) return promisedWorkloads(usual, operations);
-  const tryOut = (workload: string, onlyStart: boolean) => {
-    const { keys: _, operationsPerKey: __, ...rest } = usual;
+  const { operations } = systemOf(baseSpec);
+  if (operations !== undefined) return chooseClaimedWorkloads(baseSpec, operations);
+  const runPlanningTrial = (workload: string, onlyStart: boolean) => {
+    const { keys: _, operationsPerKey: __, ...rest } = baseSpec;
     const spec = parseSpec({ ...rest, workload, timeMs: 100, faults: [], schedule: [] });
     return runner.run(spec, { purpose: 'planning', tally, onlyStart, signal });
   };
-  const methods = (await tryOut(usual.workload, true))?.methods?.offered;
+  const methods = (await runPlanningTrial(baseSpec.workload, true))?.methods?.offered;
   // The hunt's first trial will show, with a report, why the system does not start.
-  if (methods === undefined) return [usual.workload];
-  const fitting = promisedWorkloads(usual, new Set(methods));
+  if (methods === undefined) return [baseSpec.workload];
+  const fitting = chooseClaimedWorkloads(baseSpec, new Set(methods));
   if (fitting.length === 1) return fitting;
   // A method's name does not prove that it serves a workload: `txn` may know lists but no registers.
   const unfit = new Map<string, TrialSummary>();
-  async function examine(workload: string): Promise<void> {
-    const first = await tryOut(workload, false);
+  async function checkWorkload(workload: string): Promise<void> {
+    const first = await runPlanningTrial(workload, false);
     if (first === null || classifyResult(first) !== 'unfit') return;
     // A workload that does not fit fails every time. Otherwise the store has given a bad answer.
-    const second = isRegister(workload) ? null : await tryOut(workload, false);
+    const second = isRegister(workload) ? null : await runPlanningTrial(workload, false);
     if (second !== null && classifyResult(second) === 'unfit') unfit.set(workload, first);
     else tally.spoiled.push(first);
   }
-  await Promise.all(fitting.map(examine));
+  await Promise.all(fitting.map(checkWorkload));
   if (unfit.size === fitting.length) {
     tally.spoiled.push(...unfit.values());
     return fitting;

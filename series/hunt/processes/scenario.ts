@@ -1,4 +1,8 @@
-/** Turns a seed into a trial on processes. */
+/**
+ * Turns a seed of a hunt into the spec of a trial on real processes. A few seeds stand for standard scenarios
+ * (standard/). The others take a template (templates.ts) in rotation, and draw the workload, cluster size, faults and
+ * client load within it. Probabilities are in parts per million.
+ */
 
 import type { Fault } from '../../../nemesis/fault.ts';
 import { chance, draws, pick, shuffle } from '../../../seed/draw.ts';
@@ -8,97 +12,107 @@ import type { CompleteSpec } from '../../../trial/spec/schema.ts';
 import { nodesOf, parseSpec } from '../../../trial/spec/spec.ts';
 import { faultsOf } from '../../../trial/spec/system-faults.ts';
 import type { WorldKind } from '../../../world/traits.ts';
-import type { Hunted } from '../hunted.ts';
-import { classicTrial } from './classics/seeds.ts';
-import { KINDS, type Kind, mixed, race, type Timing } from './kinds.ts';
+import type { HuntTarget } from '../hunted.ts';
+import { buildStandardTrial } from './classics/seeds.ts';
+import { type FailoverInfo, hotKeyRace, mixedFaults, type ScenarioTemplate, TEMPLATE_ROTATION } from './kinds.ts';
 import { drawLoad } from './load.ts';
 import type { ProcessPlan } from './plan.ts';
-import { faultSequence } from './schedule.ts';
+import { drawFaultSequence } from './schedule.ts';
 
-const CHANGE_MEMBERS = ['membership', 'wipe', 'flip'];
+const MEMBERSHIP_FAULTS = ['membership', 'wipe', 'flip'];
 /** A change of members comes late in a trial, which then lasts this much longer. */
-const MEMBERSHIP_MS = 2000;
+const MEMBERSHIP_EXTRA_MS = 2000;
 const GUESSED_FAILOVER_MS = 1000;
 
-export function processSpec(
+export function buildProcessSpec(
   seed: number,
-  hunted: Hunted,
+  hunted: HuntTarget,
   plan: ProcessPlan,
   bugs: readonly string[] = [],
 ): CompleteSpec {
-  const inTurn = KINDS[seed % KINDS.length] as Kind;
-  const kind = inTurn.faults === 'none' && !allowsRaces(hunted, plan) ? mixed : inTurn;
+  const rotated = TEMPLATE_ROTATION[seed % TEMPLATE_ROTATION.length] as ScenarioTemplate;
+  const template = rotated.faults === 'none' && !allowsDelaysOnly(hunted, plan) ? mixedFaults : rotated;
   return (
-    classicTrial(seed, hunted, plan, bugs)?.spec ?? drawnSpec(seed, kind, { hunted, plan, bugs, world: 'processes' })
+    buildStandardTrial(seed, hunted, plan, bugs)?.spec ??
+    drawSpecFromTemplate(seed, template, { hunted, plan, bugs, world: 'processes' })
   );
 }
 
-/** A race has only delays, but whoever names the faults expects them in every trial. */
-export const allowsRaces = ({ faults }: Hunted, plan: ProcessPlan): boolean =>
+/**
+ * Whether templates with no fault but network delays may be used. A user who names the faults expects them in every
+ * trial.
+ */
+export const allowsDelaysOnly = ({ faults }: HuntTarget, plan: ProcessPlan): boolean =>
   faults === undefined || plan.faults.includes('slow');
 
 export interface PlannedHunt {
-  readonly hunted: Hunted;
+  readonly hunted: HuntTarget;
   readonly plan: ProcessPlan;
   readonly bugs: readonly string[];
   readonly world: WorldKind;
 }
 
-export function drawnSpec(seed: number, kind: Kind, { hunted, plan, bugs, world }: PlannedHunt): CompleteSpec {
+export function drawSpecFromTemplate(
+  seed: number,
+  template: ScenarioTemplate,
+  { hunted, plan, bugs, world }: PlannedHunt,
+): CompleteSpec {
   const draw = draws(seed, 'hunt.scenario');
   const { workloads, sizes, startMs, recoveryMs } = plan;
   const canDelay = plan.faults.includes('slow');
   const workload = pick(draw(0), chance(draw(1), 300_000) ? workloads.slice(0, 1) : workloads);
   const nodes = pick(draw(2), chance(draw(3), 500_000) ? sizes.slice(0, 1) : sizes);
-  const given = { ...hunted, seed, world, workload, nodes, bugs, startMs, recoveryMs };
-  const known = faultsOf(systemOf(parseSpec({ ...given, faults: [] })), world);
-  const kinds = faultKinds(
+  const baseFields = { ...hunted, seed, world, workload, nodes, bugs, startMs, recoveryMs };
+  const faultsByName = faultsOf(systemOf(parseSpec({ ...baseFields, faults: [] })), world);
+  const kinds = drawFaultKinds(
     seed,
-    kind,
-    plan.faults.flatMap((name) => known.get(name) ?? []),
+    template,
+    plan.faults.flatMap((name) => faultsByName.get(name) ?? []),
   );
-  const usual = parseSpec({ ...given, faults: kinds.map(({ name }) => name), schedule: [] });
+  const baseSpec = parseSpec({ ...baseFields, faults: kinds.map(({ name }) => name), schedule: [] });
 
-  const { lastsMs, ...rhythm } = (kinds.length === 0 && kind.faults !== 'none' ? race : kind).rhythm(
-    timingOf(systemOf(usual), seed),
-  );
-  const timeMs = plan.timeMs ?? lastsMs + (kinds.some(({ name }) => name === 'membership') ? MEMBERSHIP_MS : 0);
-  const stage = { seed, nodes: nodesOf({ ...usual, nodes, schedule: null }), timeMs };
-  const isUneven = canDelay && nodes > 1 && (kinds.length === 0 || chance(draw(4), kind.delayedPpm));
-  const delayMaxMs = isUneven ? pick(draw(5), kind.delaysMaxMs) : 0;
-  const periods = kinds.length === 0 ? 5 : rhythm.holdMs === undefined ? 2 : 1;
-  const delays = isUneven ? kind.delays(stage, periods, delayMaxMs) : [];
+  const { trialMs, ...faultTiming } = (
+    kinds.length === 0 && template.faults !== 'none' ? hotKeyRace : template
+  ).faultTiming(drawFailoverInfo(systemOf(baseSpec), seed));
+  const timeMs = plan.timeMs ?? trialMs + (kinds.some(({ name }) => name === 'membership') ? MEMBERSHIP_EXTRA_MS : 0);
+  const context = { seed, nodes: nodesOf({ ...baseSpec, nodes, schedule: null }), timeMs };
+  const hasDelays = canDelay && nodes > 1 && (kinds.length === 0 || chance(draw(4), template.delayedPpm));
+  const delayMaxMs = hasDelays ? pick(draw(5), template.delaysMaxMs) : 0;
+  // The pattern of delays changes from one period of the trial to the next.
+  const periods = kinds.length === 0 ? 5 : faultTiming.holdMs === undefined ? 2 : 1;
+  const delays = hasDelays ? template.delays(context, periods, delayMaxMs) : [];
   return parseSpec({
-    ...given,
-    ...drawLoad(seed, kind, usual),
+    ...baseFields,
+    ...drawLoad(seed, template, baseSpec),
     deletes: hunted.deletes ?? true,
-    spares: usual.spares,
+    spares: baseSpec.spares,
     timeMs,
-    operationTimeoutMs: Math.max(8 * delayMaxMs, pick(draw(6), kind.timeoutsMs)),
+    operationTimeoutMs: Math.max(8 * delayMaxMs, pick(draw(6), template.timeoutsMs)),
     faults: undefined,
-    schedule: [...delays, ...faultSequence(stage, kinds, rhythm)].sort((a, b) => a.at - b.at),
+    schedule: [...delays, ...drawFaultSequence(context, kinds, faultTiming)].sort((a, b) => a.at - b.at),
   });
 }
 
 /** A few kinds at a time, so that each occurs often and none hides another (swarm testing). */
-function faultKinds(seed: number, kind: Kind, possible: readonly Fault[]): Fault[] {
-  if (kind.faults === 'none') return [];
+function drawFaultKinds(seed: number, template: ScenarioTemplate, possible: readonly Fault[]): Fault[] {
+  if (template.faults === 'none') return [];
   const draw = draws(seed, 'hunt.kinds');
   const drawn = shuffle(draw, 0, possible);
   // One change of members excludes the next, so a short trial has room for only one such kind.
-  const changing = drawn.filter(({ name }) => CHANGE_MEMBERS.includes(name));
-  const all = drawn.filter((fault) => !changing.slice(1).includes(fault));
-  const removing = all.filter(({ atLeader }) => atLeader !== undefined);
-  if (kind.faults === 'any' || removing.length === 0) return all.slice(0, pick(draw(1), mixed.faultKinds));
-  const favourite = chance(draw(2), kind.favouritePpm ?? 0)
-    ? all.filter((one) => (one.kind ?? one.name) === kind.favourite)
+  const membershipFaults = drawn.filter(({ name }) => MEMBERSHIP_FAULTS.includes(name));
+  const all = drawn.filter((fault) => !membershipFaults.slice(1).includes(fault));
+  const leaderFaults = all.filter(({ atLeader }) => atLeader !== undefined);
+  if (template.faults === 'any' || leaderFaults.length === 0)
+    return all.slice(0, pick(draw(1), mixedFaults.faultKindCounts));
+  const preferred = chance(draw(2), template.preferredFaultPpm ?? 0)
+    ? all.filter((fault) => (fault.kind ?? fault.name) === template.preferredFault)
     : [];
-  const chosen = [...new Set([...favourite, ...removing])].slice(0, pick(draw(3), kind.faultKinds));
-  const others = all.filter((fault) => !removing.includes(fault) && fault.name !== 'slow');
-  return chance(draw(4), kind.otherPpm ?? 0) ? [...chosen, ...others.slice(0, 1)] : chosen;
+  const chosen = [...new Set([...preferred, ...leaderFaults])].slice(0, pick(draw(3), template.faultKindCounts));
+  const others = all.filter((fault) => !leaderFaults.includes(fault) && fault.name !== 'slow');
+  return chance(draw(4), template.extraFaultPpm ?? 0) ? [...chosen, ...others.slice(0, 1)] : chosen;
 }
 
-function timingOf({ failoverMs, hasStatus = false }: TrialSystem, seed: number): Timing {
+function drawFailoverInfo({ failoverMs, hasStatus = false }: TrialSystem, seed: number): FailoverInfo {
   return {
     failoverMs: failoverMs || GUESSED_FAILOVER_MS,
     isStated: failoverMs !== undefined,

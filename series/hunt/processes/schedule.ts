@@ -1,4 +1,7 @@
-/** The faults of one trial in a hunt on processes. */
+/**
+ * Draws the nemesis schedule for one trial of a hunt on real processes or simulated servers: a sequence of faults, and
+ * background network delays. A fault's `asked` field holds its parameters. Probabilities are in parts per million.
+ */
 
 import { MS } from '../../../history/time-units.ts';
 import type { Fault } from '../../../nemesis/fault.ts';
@@ -6,64 +9,68 @@ import type { ScheduledFault } from '../../../nemesis/scheduling/schedule.ts';
 import { isNetworkFault } from '../../../nemesis/targets/roles/aims.ts';
 import { between, chance, draws, pick, shuffle } from '../../../seed/draw.ts';
 import { allLinks, type DirectedLink } from '../../../world/world.ts';
-import { magnitude } from '../scenarios/ranges.ts';
+import { drawLogUniform } from '../scenarios/ranges.ts';
 
-export interface Stage {
+export interface ScheduleContext {
   readonly seed: number;
   readonly nodes: readonly string[];
   readonly timeMs: number;
 }
 
-export interface Rhythm {
+export interface FaultTiming {
   readonly lengthMs: readonly [min: number, max: number];
   /** The time without faults, in which operations can succeed and show the damage. */
-  readonly calmMs: readonly [min: number, max: number];
+  readonly gapMs: readonly [min: number, max: number];
+  /** The probability that a fault targets the current leader. */
   readonly atLeaderPpm: number;
-  /** Every fault is followed by calm. */
-  readonly isCalm?: boolean;
+  /** If set, a fault-free gap follows every fault, so that none overlap. */
+  readonly alwaysLeavesGap?: boolean;
   /** If set, a fault on the leader lasts until the failover, at most this long. */
   readonly holdMs?: number;
 }
 
 /**
- * One fault after another. Most are followed by calm, but some overlap the next one or end just before it, because a
- * store is weakest while it recovers. Independent timelines, as in `run`, would leave a short trial with no time in
- * which the store serves.
+ * Draws one fault after another, beginning with each kind once. Most are followed by a fault-free gap, but some overlap
+ * the next one or end just before it, because a store is weakest while it recovers. An independent timeline for each
+ * kind, as in `ordeal run`, would leave a short trial with no time in which the store serves.
  */
-export function faultSequence(
-  { seed, nodes, timeMs }: Stage,
+export function drawFaultSequence(
+  { seed, nodes, timeMs }: ScheduleContext,
   kinds: readonly Fault[],
-  rhythm: Rhythm,
+  timing: FaultTiming,
 ): ScheduledFault[] {
   const draw = draws(seed, 'hunt.sequence');
   const schedule: ScheduledFault[] = [];
   // Stores such as etcd refuse to change their members just after they have started.
-  const late = kinds.filter(({ name }) => name === 'membership');
-  const freeAt = new Map(late.map((fault) => [fault, Math.floor(timeMs / 3)]));
-  const firstRound = [...kinds.filter((fault) => !late.includes(fault)), ...late];
+  const lateFaults = kinds.filter(({ name }) => name === 'membership');
+  const earliestStartMs = new Map(lateFaults.map((fault) => [fault, Math.floor(timeMs / 3)]));
+  const firstRound = [...kinds.filter((fault) => !lateFaults.includes(fault)), ...lateFaults];
   const endMs = Math.floor(timeMs * 0.92);
-  let at = Math.min(between(draw(), 200, 600), Math.floor(timeMs / 8));
-  for (let which = 0; kinds.length > 0; which++) {
-    const fault = firstRound[which] ?? pick(draw(which, 1), kinds);
-    at = Math.max(at, freeAt.get(fault) ?? 0);
-    const lengthMs = Math.min(magnitude(draw(which, 2), ...rhythm.lengthMs), endMs - at);
-    if (which > 0 && lengthMs < rhythm.lengthMs[0]) break;
+  let atMs = Math.min(between(draw(), 200, 600), Math.floor(timeMs / 8));
+  for (let index = 0; kinds.length > 0; index++) {
+    const fault = firstRound[index] ?? pick(draw(index, 1), kinds);
+    atMs = Math.max(atMs, earliestStartMs.get(fault) ?? 0);
+    const lengthMs = Math.min(drawLogUniform(draw(index, 2), ...timing.lengthMs), endMs - atMs);
+    if (index > 0 && lengthMs < timing.lengthMs[0]) break;
     const occurrence = schedule.filter(({ kind }) => kind === fault.name).length;
     const drawn = fault.draw(draws(seed, `nemesis.${fault.name}`), occurrence, nodes);
-    const isAimed = fault.atLeader !== undefined && chance(draw(which, 3), rhythm.atLeaderPpm);
-    const asked = (isAimed ? { ...(drawn as object), ...fault.atLeader } : drawn) as ScheduledFault['asked'];
-    const planned = { kind: fault.name, at: at * MS, durationNs: lengthMs * MS, asked };
-    const calmMs = between(draw(which, 4), ...rhythm.calmMs);
-    if (isAimed && rhythm.holdMs !== undefined) {
-      schedule.push({ ...planned, durationNs: rhythm.holdMs * MS, until: 'failover', withoutStatusNs: lengthMs * MS });
-      at += calmMs;
+    const targetsLeader = fault.atLeader !== undefined && chance(draw(index, 3), timing.atLeaderPpm);
+    const asked = (targetsLeader ? { ...(drawn as object), ...fault.atLeader } : drawn) as ScheduledFault['asked'];
+    const planned = { kind: fault.name, at: atMs * MS, durationNs: lengthMs * MS, asked };
+    const gapMs = between(draw(index, 4), ...timing.gapMs);
+    if (targetsLeader && timing.holdMs !== undefined) {
+      schedule.push({ ...planned, durationNs: timing.holdMs * MS, until: 'failover', withoutStatusNs: lengthMs * MS });
+      // The schedule's clock stands still until the failover, so this fault's length is not added.
+      atMs += gapMs;
       continue;
     }
     schedule.push({ ...planned, ...(isNetworkFault(fault) && { movable: true }) });
-    freeAt.set(fault, at + lengthMs + 1);
-    const overlapping = between(draw(which, 5), 1, lengthMs);
-    const usual = lengthMs + calmMs;
-    at += rhythm.isCalm ? usual : pick(draw(which, 6), [overlapping, lengthMs + 1, usual, usual]);
+    earliestStartMs.set(fault, atMs + lengthMs + 1);
+    const overlappingMs = between(draw(index, 5), 1, lengthMs);
+    const afterGapMs = lengthMs + gapMs;
+    atMs += timing.alwaysLeavesGap
+      ? afterGapMs
+      : pick(draw(index, 6), [overlappingMs, lengthMs + 1, afterGapMs, afterGapMs]);
   }
   return schedule;
 }
@@ -72,17 +79,21 @@ export function faultSequence(
  * Delays some links and not others, so that a message which usually comes first comes last. The pattern changes every
  * few seconds. Delays stay below `delayMaxMs`, so that operations still succeed.
  */
-export function unevenDelays({ seed, nodes, timeMs }: Stage, periods: number, delayMaxMs: number): ScheduledFault[] {
+export function drawUnevenDelays(
+  { seed, nodes, timeMs }: ScheduleContext,
+  periods: number,
+  delayMaxMs: number,
+): ScheduledFault[] {
   const draw = draws(seed, 'hunt.delays');
   const periodMs = Math.floor(timeMs / periods);
-  return Array.from({ length: 2 * periods }, (_, which): ScheduledFault[] => {
+  return Array.from({ length: 2 * periods }, (_, index): ScheduledFault[] => {
     // Half of the periods have a second pattern on top of the first.
-    if (which % 2 === 1 && chance(draw(which, 0), 500_000)) return [];
-    const all = shuffle(draws(seed, 'hunt.links'), which, allLinks(nodes));
-    const node = pick(draw(which, 1), nodes);
+    if (index % 2 === 1 && chance(draw(index, 0), 500_000)) return [];
+    const all = shuffle(draws(seed, 'hunt.links'), index, allLinks(nodes));
+    const node = pick(draw(index, 1), nodes);
     // Most races need one node that knows something before all others do.
     const outgoing = all.filter(({ from }) => from === node);
-    const links = pick(draw(which, 2), [
+    const links = pick(draw(index, 2), [
       all.slice(0, 1),
       all.slice(0, all.length / 2),
       outgoing,
@@ -91,9 +102,9 @@ export function unevenDelays({ seed, nodes, timeMs }: Stage, periods: number, de
       all.filter(({ to }) => to === node),
       all,
     ]);
-    const totalNs = magnitude(draw(which, 3), Math.ceil(delayMaxMs / 4), delayMaxMs) * MS;
-    const jitterNs = links.length === all.length ? totalNs : pick(draw(which, 4), [0, totalNs, totalNs]);
-    return [slowLinks(nodes, links, Math.floor(which / 2), periodMs, totalNs - jitterNs, jitterNs)];
+    const totalNs = drawLogUniform(draw(index, 3), Math.ceil(delayMaxMs / 4), delayMaxMs) * MS;
+    const jitterNs = links.length === all.length ? totalNs : pick(draw(index, 4), [0, totalNs, totalNs]);
+    return [buildSlowLinksFault(nodes, links, Math.floor(index / 2), periodMs, totalNs - jitterNs, jitterNs)];
   }).flat();
 }
 
@@ -101,16 +112,20 @@ export function unevenDelays({ seed, nodes, timeMs }: Stage, periods: number, de
  * In each period, one node's messages are late by random amounts, so that they overtake each other while all other
  * nodes go on.
  */
-export function stragglers({ seed, nodes, timeMs }: Stage, periods: number, delayMaxMs: number): ScheduledFault[] {
+export function drawStragglerDelays(
+  { seed, nodes, timeMs }: ScheduleContext,
+  periods: number,
+  delayMaxMs: number,
+): ScheduledFault[] {
   const draw = draws(seed, 'hunt.delays');
   return Array.from({ length: periods }, (_, period) => {
     const node = pick(draw(period), nodes);
     const links = allLinks(nodes).filter(({ from }) => from === node);
-    return slowLinks(nodes, links, period, Math.floor(timeMs / periods), 0, delayMaxMs * MS);
+    return buildSlowLinksFault(nodes, links, period, Math.floor(timeMs / periods), 0, delayMaxMs * MS);
   });
 }
 
-function slowLinks(
+function buildSlowLinksFault(
   nodes: readonly string[],
   links: readonly DirectedLink[],
   period: number,

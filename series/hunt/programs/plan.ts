@@ -1,13 +1,17 @@
-/** Finds out whether ordinary programs can be hunted in the simulator, and at what pace. */
+/**
+ * Plans a simulated hunt (a search through many seeds) of Maelstrom node programs. A few short probe trials check that
+ * the simulator can run them deterministically, and measure their election timeout by pausing the leader. scenario.ts
+ * scales all times by that timeout.
+ */
 
 import { z } from 'zod';
 import { MS } from '../../../history/time-units.ts';
 import { listPossibleFaults } from '../../../trial/spec/possible-faults.ts';
 import { nodesOf, parseSpec } from '../../../trial/spec/spec.ts';
 import type { Runner } from '../../runner.ts';
-import type { Hunted } from '../hunted.ts';
-import { ONLY_BY_NAME, planHunt, planSchema } from '../processes/plan.ts';
-import { Probe, type ProbeOptions, Refusal } from './probe.ts';
+import type { HuntTarget } from '../hunted.ts';
+import { OPT_IN_FAULT_REASON, planHunt, planSchema } from '../processes/plan.ts';
+import { CannotSimulateError, DeterminismCheck, type DeterminismCheckOptions } from './probe.ts';
 
 export const programPlanSchema = planSchema.omit({ workloads: true, timeMs: true }).extend({
   workload: z.string().max(1000),
@@ -16,39 +20,46 @@ export const programPlanSchema = planSchema.omit({ workloads: true, timeMs: true
 });
 
 /** The probe is simulated, too, so the plan is the same whenever the hunt is repeated. */
-export type ProgramPlan = z.output<typeof programPlanSchema>;
+export type ProgramHuntPlan = z.output<typeof programPlanSchema>;
 
-export interface Probed {
-  readonly plan: ProgramPlan;
+export interface ProgramPlanResult {
+  readonly plan: ProgramHuntPlan;
   /** Why the simulator does not suit these programs; null if it does. */
   readonly refusal: string | null;
 }
 
-/** A short trial is enough for most. Maelstrom's own Raft waits 2 to 4 s for its leader. */
-export const PROBES_MS = [1500, 15_000];
+/**
+ * The lengths of probe trials, tried in order. The short one is enough for most programs, but Maelstrom's own Raft
+ * waits 2 to 4 s for its leader.
+ */
+export const PROBE_LENGTHS_MS = [1500, 15_000];
 const PROBE_OPERATIONS = 30;
 const MORE_ELECTIONS = 4;
 
 /** Throws InputError. */
-export async function planProgramHunt(hunted: Hunted, runner: Runner, options: ProbeOptions): Promise<Probed> {
+export async function planProgramHunt(
+  target: HuntTarget,
+  runner: Runner,
+  options: DeterminismCheckOptions,
+): Promise<ProgramPlanResult> {
   const { startMs, recoveryMs } = options;
-  const usual = await planHunt({ ...hunted, faults: undefined }, runner, options);
-  const [workload = 'register'] = usual.workloads;
+  const processPlan = await planHunt({ ...target, faults: undefined }, runner, options);
+  const [workload = 'register'] = processPlan.workloads;
   const tested = {
-    ...hunted,
+    ...target,
     workload,
     startMs,
     recoveryMs,
     seed: 0,
     world: 'simulator',
-    nodes: usual.sizes[0] ?? 3,
+    nodes: processPlan.sizes[0] ?? 3,
   } as const;
   const possible = listPossibleFaults(tested);
-  const faults = [...(hunted.faults ?? usual.faults)];
-  const unnamed =
-    hunted.faults === undefined ? possible.filter((name) => !faults.includes(name) && name !== 'chase') : [];
-  const leftOut = Object.fromEntries(unnamed.map((name) => [name, ONLY_BY_NAME]));
-  const sizes = usual.sizes.length > 1 ? [3, 4, 5] : usual.sizes;
+  const faults = [...(target.faults ?? processPlan.faults)];
+  const optInFaults =
+    target.faults === undefined ? possible.filter((name) => !faults.includes(name) && name !== 'chase') : [];
+  const leftOut = Object.fromEntries(optInFaults.map((name) => [name, OPT_IN_FAULT_REASON]));
+  const sizes = processPlan.sizes.length > 1 ? [3, 4, 5] : processPlan.sizes;
   const plan = {
     workload,
     sizes,
@@ -61,56 +72,64 @@ export async function planProgramHunt(hunted: Hunted, runner: Runner, options: P
   const impossible = faults.find((name) => !possible.includes(name));
   if (impossible !== undefined) return { plan, refusal: `the fault "${impossible}" needs real processes` };
 
-  const probe = new Probe(runner, options);
+  const check = new DeterminismCheck(runner, options);
   try {
-    const electionMs = await examine(tested, probe);
-    probe.finish(false);
+    const electionMs = await checkAndMeasureElectionMs(tested, check);
+    check.finish(false);
     return { plan: { ...plan, electionMs }, refusal: null };
   } catch (error) {
-    if (!(error instanceof Refusal)) throw error;
-    probe.finish(true);
+    if (!(error instanceof CannotSimulateError)) throw error;
+    check.finish(true);
     return { plan, refusal: error.message };
   }
 }
 
-/** Resolves to the nodes' election timeout, if they show one. Throws Refusal. */
-async function examine(tested: Hunted & { readonly nodes: number }, probe: Probe): Promise<number | null> {
-  for (const timeMs of PROBES_MS) {
-    const spec = probeSpec(tested, timeMs);
-    const trial = await probe.requireRepeating(spec);
+/** Resolves to the nodes' election timeout in milliseconds, if they show one. Throws CannotSimulateError. */
+async function checkAndMeasureElectionMs(
+  tested: HuntTarget & { readonly nodes: number },
+  check: DeterminismCheck,
+): Promise<number | null> {
+  for (const timeMs of PROBE_LENGTHS_MS) {
+    const spec = buildProbeSpec(tested, timeMs);
+    const trial = await check.requireDeterminism(spec);
     if (trial === null) break;
     const { elections } = trial.course ?? {};
     const mayElectLater = elections === undefined ? trial.ok === 0 : !elections.timeoutNs;
-    if (mayElectLater && trial.outcome !== 'broken' && timeMs !== PROBES_MS.at(-1)) continue;
-    await probe.requireService(spec, trial);
-    return elections?.timeoutNs ? Math.ceil((await shortestTimeoutNs(tested, probe, elections.timeoutNs)) / MS) : null;
+    if (mayElectLater && trial.outcome !== 'broken' && timeMs !== PROBE_LENGTHS_MS.at(-1)) continue;
+    await check.requireService(spec, trial);
+    return elections?.timeoutNs
+      ? Math.ceil((await measureShortestTimeoutNs(tested, check, elections.timeoutNs)) / MS)
+      : null;
   }
   return null;
 }
 
 /** Pauses the leader for the second half, so that its followers show how long they wait for it. */
-export function probeSpec(tested: Hunted & { readonly nodes: number }, timeMs: number) {
-  return withPausedLeaders(tested, timeMs, [(timeMs * MS) / 2], (timeMs * MS) / 2);
+export function buildProbeSpec(tested: HuntTarget & { readonly nodes: number }, timeMs: number) {
+  return buildLeaderPauseSpec(tested, timeMs, [(timeMs * MS) / 2], (timeMs * MS) / 2);
 }
 
-/** Nodes draw their timeouts, so one election may show twice the shortest, and all seeds would be twice as long. */
-async function shortestTimeoutNs(tested: Hunted, probe: Probe, firstNs: number): Promise<number> {
-  const times = Array.from({ length: MORE_ELECTIONS }, (_, at) => 3 * (at + 1) * firstNs);
+/**
+ * Forces several more elections. Timeouts are randomised, so a single one may be twice the shortest, which would make
+ * every trial twice as long.
+ */
+async function measureShortestTimeoutNs(tested: HuntTarget, check: DeterminismCheck, firstNs: number): Promise<number> {
+  const pauseTimesNs = Array.from({ length: MORE_ELECTIONS }, (_, at) => 3 * (at + 1) * firstNs);
   const timeMs = Math.ceil((3 * (MORE_ELECTIONS + 1) * firstNs) / MS);
-  const trial = await probe.runLikeSeed(withPausedLeaders(tested, timeMs, times, 2 * firstNs));
+  const trial = await check.runExtraTrial(buildLeaderPauseSpec(tested, timeMs, pauseTimesNs, 2 * firstNs));
   const seenNs = trial?.course?.elections?.timeoutNs ?? firstNs;
   // A much shorter one comes from a timer that ran out during a pause.
   return seenNs < firstNs / 2 ? firstNs : Math.min(firstNs, seenNs);
 }
 
-function withPausedLeaders(tested: Hunted, timeMs: number, times: readonly number[], durationNs: number) {
-  const calm = parseSpec({
+function buildLeaderPauseSpec(tested: HuntTarget, timeMs: number, pauseTimesNs: readonly number[], durationNs: number) {
+  const faultFree = parseSpec({
     ...tested,
     timeMs,
     faults: [],
     ratePerSecond: Math.ceil((1000 * PROBE_OPERATIONS) / timeMs),
   });
-  const asked = { target: 'leader', order: nodesOf(calm) };
-  const schedule = times.map((at) => ({ kind: 'pause', at, durationNs, asked }));
-  return parseSpec({ ...calm, faults: ['pause'], schedule });
+  const asked = { target: 'leader', order: nodesOf(faultFree) };
+  const schedule = pauseTimesNs.map((at) => ({ kind: 'pause', at, durationNs, asked }));
+  return parseSpec({ ...faultFree, faults: ['pause'], schedule });
 }

@@ -1,6 +1,10 @@
 /**
- * Turns a seed into a simulated trial of ordinary programs. Their events cost far more than those of our own nodes, so
- * trials are short and dense, and all their times are multiples of the nodes' own election timeout.
+ * Turns a seed of a hunt into the spec of a simulated trial of Maelstrom node programs. Their events cost far more than
+ * those of the built-in cluster, so trials are short and dense, and all times are multiples of the nodes' measured
+ * election timeout.
+ *
+ * Many trials use the chase fault (nemesis/faults/chase.ts), which attacks each new leader in turn. One attack is a
+ * hop, and what it does to the leader is its strike. Probabilities are in parts per million.
  */
 
 import { MS } from '../../../history/time-units.ts';
@@ -19,27 +23,28 @@ import {
   type NetworkOptions,
   TRUE_CLOCKS,
 } from '../../../world/simulator/options.ts';
-import type { Hunted } from '../hunted.ts';
-import { magnitude } from '../scenarios/ranges.ts';
-import type { ProgramPlan } from './plan.ts';
+import type { HuntTarget } from '../hunted.ts';
+import { drawLogUniform } from '../scenarios/ranges.ts';
+import type { ProgramHuntPlan } from './plan.ts';
 
 /**
  * Nodes that are not known to be a Raft get these in place of an election timeout. Some gossip only every few seconds.
  */
-const GUESSED_PACES_MS = [200, 200, 200, 1000];
+const GUESSED_TIMEOUTS_MS = [200, 200, 200, 1000];
 const ELECTION_MIN_MS = 20;
 const ELECTIONS_PER_TRIAL = 14;
-/** The timeout for which the hops of a chase were made. */
+/** The election timeout that the waits of `drawHops` assume. */
 const HOP_ELECTION_MS = 100;
-/** After the faults, clients use the state that they left. */
+/** Faults end after this share of the trial, so that clients can observe the state that they left. */
 const FAULTS_END_AT = 0.68;
 /**
- * On a network with much loss or lateness, no leader lasts. It recovers in time for the clients to see what the leaders
- * left.
+ * From `fromPpm` of lost or very late messages on, no leader lasts. Such a network heals after the share `endsAt` of
+ * the trial, so that clients can observe the result.
  */
-const HARSH = { fromPpm: 250_000, endsAt: 0.78 };
+const HARSH_NETWORK = { fromPpm: 250_000, endsAt: 0.78 };
 /**
- * When a leader is stranded, as shares of the trial. Each span lets the others elect a new one, and write through it.
+ * When the leader is cut off or paused in a 'stranded' trial, as shares of its length. Each span lets the others elect
+ * a new leader, and write through it.
  */
 const STRANDED_SPANS = [
   [
@@ -57,28 +62,37 @@ const LATE_REPLIES = { ppm: 40_000, waitMs: 6000 };
  */
 type Style = 'chased' | 'busy' | 'quiet' | 'stranded';
 
-export const usualTimeMs = ({ electionMs }: ProgramPlan): number =>
-  ELECTIONS_PER_TRIAL * Math.max(ELECTION_MIN_MS, electionMs ?? Math.max(...GUESSED_PACES_MS));
+export const defaultProgramTimeMs = ({ electionMs }: ProgramHuntPlan): number =>
+  ELECTIONS_PER_TRIAL * Math.max(ELECTION_MIN_MS, electionMs ?? Math.max(...GUESSED_TIMEOUTS_MS));
 
-export function programSpec(seed: number, hunted: Hunted, plan: ProgramPlan, timeMaxMs: number): CompleteSpec {
+export function buildProgramSpec(
+  seed: number,
+  target: HuntTarget,
+  plan: ProgramHuntPlan,
+  timeMaxMs: number,
+): CompleteSpec {
   const draw = draws(seed, 'hunt.program');
-  const electionMs = Math.max(ELECTION_MIN_MS, plan.electionMs ?? pick(draw(11), GUESSED_PACES_MS));
+  const electionMs = Math.max(ELECTION_MIN_MS, plan.electionMs ?? pick(draw(11), GUESSED_TIMEOUTS_MS));
   const timeMs = plan.electionMs === null ? Math.min(timeMaxMs, ELECTIONS_PER_TRIAL * electionMs) : timeMaxMs;
   const nodes = pick(draw(0), chance(draw(1), 500_000) ? plan.sizes.slice(0, 1) : plan.sizes);
   const { workload, startMs, recoveryMs } = plan;
-  const given = { ...hunted, seed, world: 'simulator', workload, nodes, timeMs, startMs, recoveryMs };
-  const stage = {
+  const baseFields = { ...target, seed, world: 'simulator', workload, nodes, timeMs, startMs, recoveryMs };
+  const context = {
     seed,
     plan,
     electionMs,
-    names: nodesOf({ ...given, spares: 0 }),
+    names: nodesOf({ ...baseFields, spares: 0 }),
     windowNs: Math.floor(timeMs * MS * FAULTS_END_AT),
   };
-  const own = workloadOf(given);
-  const style = drawStyle(draw, stage, own.traits.isAdjustable && own.agreesInMs === undefined);
+  const workloadDefinition = workloadOf(baseFields);
+  const style = drawStyle(
+    draw,
+    context,
+    workloadDefinition.traits.isAdjustable && workloadDefinition.agreesInMs === undefined,
+  );
   const isIdle = style === 'quiet' || style === 'stranded';
-  const chase = style === 'chased' ? drawChase(stage) : [];
-  const others = style === 'stranded' ? drawStranding(stage, timeMs * MS) : drawFaults(stage, chase.length > 0);
+  const chase = style === 'chased' ? drawChase(context) : [];
+  const others = style === 'stranded' ? drawStranding(context, timeMs * MS) : drawFaults(context, chase.length > 0);
   const schedule = [...chase, ...others].sort((a, b) => a.at - b.at);
   const operationsPerElection = pick(draw(7), style === 'quiet' ? [4, 5] : [9, 9, 12, 12, 12, 30]);
   const crashes = plan.faults.includes('kill') && chance(draw(3), 250_000);
@@ -86,15 +100,15 @@ export function programSpec(seed: number, hunted: Hunted, plan: ProgramPlan, tim
   const hasSlowDisk = chance(draw(15), plan.faults.includes('kill') ? 200_000 : 50_000);
   const slowSyncs = { slowSyncPpm: 200_000, slowSyncNs: { min: MS, max: Math.ceil((electionMs * MS) / 20) } };
   const network = drawNetwork(draws(seed, 'hunt.program.network'), isIdle ? [] : plan.faults, electionMs * MS);
-  const isHarsh = network.lossPpm + network.veryLatePpm >= HARSH.fromPpm;
+  const isHarsh = network.lossPpm + network.veryLatePpm >= HARSH_NETWORK.fromPpm;
   // A request may be passed to the leader, and from there to a follower and back.
   const travelNs = 2 * network.latencyNs.max + (network.reorderPpm > 0 ? network.reorderNs.max : 0);
   return parseSpec({
-    ...given,
+    ...baseFields,
     faults: undefined,
     schedule,
     clients: Math.max(nodes, pick(draw(4), [5, 6, 8])),
-    keys: own.keys ?? (isIdle ? 1 : pick(draw(5), [1, 2, 2, 3])),
+    keys: workloadDefinition.keys ?? (isIdle ? 1 : pick(draw(5), [1, 2, 2, 3])),
     bursts: true,
     // Clients that have gathered at the stranded leader would leave nobody to write.
     ...(style === 'stranded' ? { targetsOnlyRead: true } : { clientsMoveOn: chance(draw(6), 850_000) }),
@@ -103,15 +117,15 @@ export function programSpec(seed: number, hunted: Hunted, plan: ProgramPlan, tim
     operationTimeoutMs:
       Math.round(electionMs * pick(draw(8), plan.electionMs === null ? [2, 5] : [0.3, 0.6, 1.5])) +
       Math.round(travelNs / MS) +
-      4 * latencyMsOf(hunted),
+      4 * latencyMsOf(target),
     simulation: {
       replica: TUNING,
-      network: { ...network, ...(isHarsh && { troubledUntilNs: Math.floor(timeMs * MS * HARSH.endsAt) }) },
+      network: { ...network, ...(isHarsh && { troubledUntilNs: Math.floor(timeMs * MS * HARSH_NETWORK.endsAt) }) },
       disk: { ...CALM_DISK, ...(hasSlowDisk && slowSyncs) },
       process: {
         ...CALM_PROCESS,
         startNs: { min: MS, max: pick(draw(9), [5, 20, 150]) * MS },
-        crashAtEventPpm: crashes ? magnitude(draw(10), 100, 2000) : 0,
+        crashAtEventPpm: crashes ? drawLogUniform(draw(10), 100, 2000) : 0,
         crashAtDiskPpm: hasSlowDisk && plan.faults.includes('kill') ? 300_000 : 0,
         downNs: { min: MS, max: electionMs * MS },
       },
@@ -120,41 +134,41 @@ export function programSpec(seed: number, hunted: Hunted, plan: ProgramPlan, tim
   });
 }
 
-const latencyMsOf = ({ options }: Hunted): number => Number(options?.latency ?? 0);
+const latencyMsOf = ({ options }: HuntTarget): number => Number(options?.latency ?? 0);
 
-interface Stage {
+interface ScheduleContext {
   readonly seed: number;
-  readonly plan: ProgramPlan;
+  readonly plan: ProgramHuntPlan;
   readonly electionMs: number;
   readonly names: readonly string[];
   readonly windowNs: number;
 }
 
-const strandingFaults = ({ faults }: ProgramPlan): string[] =>
+const listStrandingFaults = ({ faults }: ProgramHuntPlan): string[] =>
   ['partition', 'partition', 'partition', 'pause'].filter((kind) => faults.includes(kind));
 
-function drawStyle(draw: Draw, { plan, names }: Stage, forbidsStaleReads: boolean): Style {
+function drawStyle(draw: Draw, { plan, names }: ScheduleContext, forbidsStaleReads: boolean): Style {
   if (names.length === 1) return 'busy';
   if (chance(draw(2), plan.electionMs === null ? 200_000 : 750_000)) return 'chased';
-  if (forbidsStaleReads && strandingFaults(plan).length > 0 && chance(draw(12), 500_000)) return 'stranded';
+  if (forbidsStaleReads && listStrandingFaults(plan).length > 0 && chance(draw(12), 500_000)) return 'stranded';
   return chance(draw(13), 300_000) ? 'quiet' : 'busy';
 }
 
 /** If no leader is recognised, each fault takes another node. */
-function drawStranding({ seed, plan, names }: Stage, timeNs: number): ScheduledFault[] {
+function drawStranding({ seed, plan, names }: ScheduleContext, timeNs: number): ScheduledFault[] {
   const draw = draws(seed, 'hunt.program.stranding');
   const nodes = shuffle(draw, 0, names);
-  return pick(draw(1), STRANDED_SPANS).map(({ from, to }, at) => {
-    const kind = pick(draw(2, at), strandingFaults(plan));
-    const order = [...nodes.slice(at), ...nodes.slice(0, at)];
-    const shape = pick(draw(3, at), ['leader', 'leader-with-minority']);
+  return pick(draw(1), STRANDED_SPANS).map(({ from, to }, index) => {
+    const kind = pick(draw(2, index), listStrandingFaults(plan));
+    const order = [...nodes.slice(index), ...nodes.slice(0, index)];
+    const shape = pick(draw(3, index), ['leader', 'leader-with-minority']);
     const asked = kind === 'pause' ? { target: 'leader', order } : { shape, mode: 'drop', order };
     return { kind, at: Math.floor(from * timeNs), durationNs: Math.floor((to - from) * timeNs), asked };
   });
 }
 
 /** A few kinds at a time, so that none hides another. */
-function drawFaults({ seed, plan, electionMs, names, windowNs }: Stage, isChased: boolean): ScheduledFault[] {
+function drawFaults({ seed, plan, electionMs, names, windowNs }: ScheduleContext, isChased: boolean): ScheduledFault[] {
   const draw = draws(seed, 'hunt.program.faults');
   const kinds = shuffle(draw, 0, plan.faults)
     .slice(0, isChased ? pick(draw(1), [0, 0, 0, 1]) : pick(draw(1), [1, 1, 2]))
@@ -166,7 +180,7 @@ function drawFaults({ seed, plan, electionMs, names, windowNs }: Stage, isChased
 }
 
 /** The faults of which each strike is made. Most programs keep nothing on disk, and are killed only on request. */
-const NEEDS: { readonly [strike in Hop['strike']]: readonly string[] } = {
+const FAULTS_BY_STRIKE: { readonly [strike in Hop['strike']]: readonly string[] } = {
   isolate: ['partition'],
   narrow: ['partition'],
   deafen: ['partition'],
@@ -177,19 +191,19 @@ const NEEDS: { readonly [strike in Hop['strike']]: readonly string[] } = {
   spare: [],
 };
 
-function drawChase({ seed, plan, electionMs, names, windowNs }: Stage): ScheduledFault[] {
+function drawChase({ seed, plan, electionMs, names, windowNs }: ScheduleContext): ScheduledFault[] {
   const isAllowed = (strike: Hop['strike']): boolean =>
-    plan.faults.includes('chase') || NEEDS[strike].every((name) => plan.faults.includes(name));
+    plan.faults.includes('chase') || FAULTS_BY_STRIKE[strike].every((name) => plan.faults.includes(name));
   const strikes = (['isolate', 'kill', 'pause'] as const).filter(isAllowed);
   if (strikes.length === 0) return [];
   const draw = draws(seed, 'nemesis.chase');
   const scale = electionMs / HOP_ELECTION_MS;
   const hops = drawHops(draw, 0).map(
-    (hop, at): Hop => ({
+    (hop, index): Hop => ({
       ...hop,
       order: 'none',
       moment: hop.moment === 'members' || hop.moment === 'behind' ? 'elected' : hop.moment,
-      strike: isAllowed(hop.strike) && hop.strike !== 'spare' ? hop.strike : pick(draw(1, at), strikes),
+      strike: isAllowed(hop.strike) && hop.strike !== 'spare' ? hop.strike : pick(draw(1, index), strikes),
       patienceNs: Math.round(Math.min(hop.patienceNs, 100 * MS) * scale),
     }),
   );
@@ -202,23 +216,23 @@ function drawChase({ seed, plan, electionMs, names, windowNs }: Stage): Schedule
  * Maelstrom never does.
  */
 function drawNetwork(draw: Draw, faults: readonly string[], electionNs: number): NetworkOptions {
-  const latencyMax = Math.ceil(electionNs / pick(draw(0), [300, 100, 20, 10]));
-  const calm = { ...CALM_NETWORK, latencyNs: { min: Math.ceil(latencyMax / 5), max: latencyMax } };
-  if (faults.length === 0 || chance(draw(1), 250_000)) return calm;
-  const sometimes = (which: number, maxPpm: number): number =>
-    chance(draw(which, 0), 500_000) ? between(draw(which, 1), 20_000, maxPpm) : 0;
-  // Trouble for a few types of messages, while the others get through, reaches states that even trouble rarely does.
-  const isAimed = chance(draw(2), 750_000);
-  const repeats = faults.includes('lossy');
+  const latencyMaxNs = Math.ceil(electionNs / pick(draw(0), [300, 100, 20, 10]));
+  const faultFree = { ...CALM_NETWORK, latencyNs: { min: Math.ceil(latencyMaxNs / 5), max: latencyMaxNs } };
+  if (faults.length === 0 || chance(draw(1), 250_000)) return faultFree;
+  const drawPpmOrZero = (drawKey: number, maxPpm: number): number =>
+    chance(draw(drawKey, 0), 500_000) ? between(draw(drawKey, 1), 20_000, maxPpm) : 0;
+  // Disturbing a few message types while the others get through reaches states that uniform faults rarely do.
+  const targetsMessageTypes = chance(draw(2), 750_000);
+  const mayDuplicate = faults.includes('lossy');
   return {
-    ...calm,
-    troubledChoice: isAimed ? between(draw(3), 1, 1_000_000) : 0,
-    lossPpm: repeats || faults.includes('partition') ? sometimes(4, 300_000) : 0,
-    duplicatePpm: repeats ? sometimes(5, 300_000) : 0,
-    oldMessagesPpm: repeats ? sometimes(6, 500_000) : 0,
-    reorderPpm: sometimes(7, 800_000),
+    ...faultFree,
+    troubledChoice: targetsMessageTypes ? between(draw(3), 1, 1_000_000) : 0,
+    lossPpm: mayDuplicate || faults.includes('partition') ? drawPpmOrZero(4, 300_000) : 0,
+    duplicatePpm: mayDuplicate ? drawPpmOrZero(5, 300_000) : 0,
+    oldMessagesPpm: mayDuplicate ? drawPpmOrZero(6, 500_000) : 0,
+    reorderPpm: drawPpmOrZero(7, 800_000),
     reorderNs: { min: 0, max: Math.ceil(electionNs / pick(draw(8), [2, 5, 20])) },
-    veryLatePpm: sometimes(9, isAimed ? 700_000 : 200_000),
-    veryLateNs: { min: latencyMax, max: electionNs * between(draw(10), 2, 4) },
+    veryLatePpm: drawPpmOrZero(9, targetsMessageTypes ? 700_000 : 200_000),
+    veryLateNs: { min: latencyMaxNs, max: electionNs * between(draw(10), 2, 4) },
   };
 }

@@ -1,20 +1,21 @@
 /**
- * Targeted scenarios: small clusters with short timeouts. In "chased" scenarios and their "lagging" variants, the
- * nemesis attacks each leader in turn (nemesis/faults/chase/chase.ts), and network faults hit only a few message types,
- * but hard. A trial has dozens of elections instead of a few, which exposes bugs that need several leader changes in
- * the right order. In "gentle" scenarios, single nodes are isolated, stopped or removed for a long time and then
- * return. This must not disrupt the other nodes, so the liveness oracles apply. Nothing here is specific to any planted
- * bug.
+ * Targeted scenarios for simulated hunts: small Raft clusters with short timeouts. draw-scenario.ts picks one of these
+ * generators for a seed. All build on `drawChased`, and none is specific to any planted bug. Probabilities are in parts
+ * per million.
+ *
+ * In "chased" scenarios and their variants, the nemesis attacks each leader in turn (nemesis/faults/chase.ts), and
+ * network faults hit only a few message types (`troubledFrames`), but hard. A trial has dozens of elections instead of
+ * a few, which exposes bugs that need several leader changes in the right order.
  */
 
 import { MS, US } from '../../../history/time-units.ts';
 import { below, between, chance, type Draw, draws, pick, shuffle } from '../../../seed/draw.ts';
 import { CALM_DISK, CALM_NETWORK, CALM_PROCESS, type NetworkOptions } from '../../../world/simulator/options.ts';
-import { heartbeatTicksOf, leastPatienceMs, magnitude, roundTripNs } from './ranges.ts';
+import { drawHeartbeatTicks, drawLogUniform, minAttemptTimeoutMs, roundTripNs } from './ranges.ts';
 import type { Scenario } from './scenario.ts';
 
 /** The frame types that network faults may target. */
-const FRAMES = [
+const FRAME_TYPES = [
   'append',
   'append-reply',
   'vote',
@@ -28,27 +29,31 @@ const FRAMES = [
 ] as const;
 
 /** A log of this size holds a few dozen entries. */
-const OFTEN_BYTES = 5_000;
+const FREQUENT_SNAPSHOT_BYTES = 5_000;
 
 /** Faults that do not slow down links or disks. */
 const GENTLE_FAULTS = ['partition', 'kill', 'pause', 'clock', 'membership', 'transfer', 'compact'];
 
+/**
+ * Scenarios in which single nodes are isolated, stopped or removed for a long time and then return. This must not
+ * disrupt the other nodes, so the liveness checks apply.
+ */
 export function drawGentle(seed: number, faults: readonly string[]): Scenario {
-  const drawn = drawChased(seed, faults);
+  const base = drawChased(seed, faults);
   const draw = draws(seed, 'swarm.gentle');
-  const chosen = faults.filter((name, at) => GENTLE_FAULTS.includes(name) && chance(draw(0, at), 400_000));
-  const lease = drawn.replica.reads === 'lease';
-  const syncMax = pick(draw(1), [100 * US, 500 * US]);
+  const chosen = faults.filter((name, index) => GENTLE_FAULTS.includes(name) && chance(draw(0, index), 400_000));
+  const usesLeases = base.replica.reads === 'lease';
+  const syncMaxNs = pick(draw(1), [100 * US, 500 * US]);
   return {
-    ...drawn,
+    ...base,
     kind: 'gentle',
     timeShare: 0.5,
     clientsAfterMs: null,
     spares: chosen.includes('membership') ? between(draw(2), 1, 2) : 0,
-    faults: lease ? chosen.filter((name) => name !== 'clock') : chosen,
+    faults: usesLeases ? chosen.filter((name) => name !== 'clock') : chosen,
     pace: pick(draw(3), [1, 2, 4]),
     network: { ...CALM_NETWORK, latencyNs: { min: 100 * US, max: pick(draw(4), [200 * US, 500 * US]) } },
-    disk: { ...CALM_DISK, syncNs: { min: Math.floor(syncMax / 2), max: syncMax } },
+    disk: { ...CALM_DISK, syncNs: { min: Math.floor(syncMaxNs / 2), max: syncMaxNs } },
     process: CALM_PROCESS,
   };
 }
@@ -59,40 +64,40 @@ export function drawGentle(seed: number, faults: readonly string[]): Scenario {
  * acknowledgements are reordered.
  */
 export function drawLagging(seed: number, faults: readonly string[]): Scenario {
-  const drawn = drawChased(seed, faults);
+  const base = drawChased(seed, faults);
   const draw = draws(seed, 'swarm.lagging');
-  const busy = chance(draw(0), 500_000);
-  const syncMax = between(draw(1), 3, 6) * MS;
+  const isBusy = chance(draw(0), 500_000);
+  const syncMaxNs = between(draw(1), 3, 6) * MS;
   return {
-    ...drawn,
+    ...base,
     kind: 'lagging',
-    ratePerSecond: busy ? 1000 : drawn.ratePerSecond,
-    clients: busy ? 12 : drawn.clients,
+    ratePerSecond: isBusy ? 1000 : base.ratePerSecond,
+    clients: isBusy ? 12 : base.clients,
     attemptTimeoutMs: Math.max(
-      drawn.attemptTimeoutMs,
-      leastPatienceMs(roundTripNs(drawn.network.latencyNs.max, syncMax)),
+      base.attemptTimeoutMs,
+      minAttemptTimeoutMs(roundTripNs(base.network.latencyNs.max, syncMaxNs)),
     ),
     replica: {
-      ...drawn.replica,
+      ...base.replica,
       snapshotThresholdBytes: 1_000,
       snapshotChunkBytes: pick(draw(2), [40, 40, 200]),
       appendEntriesMax: 512,
       inflightMax: 64,
     },
     network: {
-      ...drawn.network,
+      ...base.network,
       troubledFrames: ['append', 'append-reply'],
       reorderPpm: between(draw(3), 300_000, 1_000_000),
-      reorderNs: { min: 0, max: drawn.network.latencyNs.max * between(draw(4), 2, 20) },
+      reorderNs: { min: 0, max: base.network.latencyNs.max * between(draw(4), 2, 20) },
       lossPpm: chance(draw(5), 500_000) ? between(draw(6), 20_000, 600_000) : 0,
     },
     disk: {
-      ...drawn.disk,
-      syncNs: busy ? { min: Math.floor(syncMax / 2), max: syncMax } : drawn.disk.syncNs,
+      ...base.disk,
+      syncNs: isBusy ? { min: Math.floor(syncMaxNs / 2), max: syncMaxNs } : base.disk.syncNs,
       keptSectorPpm: 300_000,
       tornSectorPpm: 400_000,
     },
-    process: { ...drawn.process, crashAtEventPpm: busy ? 2_000 : drawn.process.crashAtEventPpm },
+    process: { ...base.process, crashAtEventPpm: isBusy ? 2_000 : base.process.crashAtEventPpm },
   };
 }
 
@@ -101,16 +106,16 @@ export function drawLagging(seed: number, faults: readonly string[]): Scenario {
  * their own.
  */
 export function drawLateSnapshots(seed: number, faults: readonly string[]): Scenario {
-  const drawn = drawChased(seed, faults);
+  const base = drawChased(seed, faults);
   const draw = draws(seed, 'swarm.late snapshots');
-  const { latencyNs } = drawn.network;
-  const electionNs = drawn.replica.tickNs * drawn.replica.electionTicks;
+  const { latencyNs } = base.network;
+  const electionNs = base.replica.tickNs * base.replica.electionTicks;
   return {
-    ...drawn,
+    ...base,
     kind: 'lagging',
     clients: pick(draw(0), [5, 8]),
     ratePerSecond: 400,
-    replica: { ...drawn.replica, snapshotThresholdBytes: 1_000, snapshotChunkBytes: 1_000 },
+    replica: { ...base.replica, snapshotThresholdBytes: 1_000, snapshotChunkBytes: 1_000 },
     network: {
       ...CALM_NETWORK,
       latencyNs,
@@ -126,28 +131,28 @@ export function drawLateSnapshots(seed: number, faults: readonly string[]): Scen
  * Scenarios in which snapshots replace longer or conflicting logs, and nodes crash between the disk operations of an
  * install.
  */
-export function drawInstalls(seed: number, faults: readonly string[]): Scenario {
-  const drawn = drawChased(seed, faults);
+export function drawSnapshotInstalls(seed: number, faults: readonly string[]): Scenario {
+  const base = drawChased(seed, faults);
   const draw = draws(seed, 'swarm.installs');
   // Clients that wait long at the old leader add nothing to the log of the new one.
-  const patienceMs = Math.max(
-    drawn.attemptTimeoutMs,
-    Math.round((3 * drawn.replica.tickNs * drawn.replica.electionTicks) / MS),
+  const attemptTimeoutMs = Math.max(
+    base.attemptTimeoutMs,
+    Math.round((3 * base.replica.tickNs * base.replica.electionTicks) / MS),
   );
   return {
-    ...drawn,
+    ...base,
     kind: 'installs',
     clientsAfterMs: null,
     clients: pick(draw(0), [8, 12]),
     ratePerSecond: 300,
-    attemptTimeoutMs: patienceMs,
-    operationTimeoutMs: 3 * patienceMs,
+    attemptTimeoutMs,
+    operationTimeoutMs: 3 * attemptTimeoutMs,
     faults: ['chase'],
-    replica: { ...drawn.replica, snapshotThresholdBytes: pick(draw(1), [2_000, 4_000_000]), snapshotChunkBytes: 40 },
+    replica: { ...base.replica, snapshotThresholdBytes: pick(draw(1), [2_000, 4_000_000]), snapshotChunkBytes: 40 },
     network: { ...CALM_NETWORK, latencyNs: { min: 50 * US, max: 200 * US } },
-    disk: { ...drawn.disk, keptSectorPpm: 300_000, tornSectorPpm: 300_000 },
+    disk: { ...base.disk, keptSectorPpm: 300_000, tornSectorPpm: 300_000 },
     process: {
-      ...drawn.process,
+      ...base.process,
       startNs: { min: MS, max: 5 * MS },
       crashInInstallPpm: pick(draw(2), [300_000, 600_000]),
     },
@@ -158,21 +163,21 @@ export function drawInstalls(seed: number, faults: readonly string[]): Scenario 
  * Scenarios in which leaders fail at each step of a membership change. Busy clients and one entry per round trip keep
  * the steps apart: otherwise a single message commits one step and carries the next.
  */
-export function drawChanges(seed: number, faults: readonly string[]): Scenario {
-  const drawn = drawChased(seed, faults);
-  if (!faults.includes('membership')) return drawn;
+export function drawMembershipChanges(seed: number, faults: readonly string[]): Scenario {
+  const base = drawChased(seed, faults);
+  if (!faults.includes('membership')) return base;
   return {
-    ...drawn,
+    ...base,
     kind: 'changes',
     clientsAfterMs: null,
-    spares: Math.max(1, drawn.spares),
+    spares: Math.max(1, base.spares),
     clients: 8,
     ratePerSecond: 600,
     attemptTimeoutMs: 60,
     operationTimeoutMs: 240,
     faults: ['chase'],
     replica: {
-      ...drawn.replica,
+      ...base.replica,
       tickNs: 2 * MS,
       electionTicks: 20,
       heartbeatTicks: 5,
@@ -180,102 +185,112 @@ export function drawChanges(seed: number, faults: readonly string[]): Scenario {
       inflightMax: 1,
     },
     network: { ...CALM_NETWORK, latencyNs: { min: MS, max: 2 * MS } },
-    disk: { ...drawn.disk, syncNs: { min: 100 * US, max: MS } },
+    disk: { ...base.disk, syncNs: { min: 100 * US, max: MS } },
   };
 }
 
 export function drawChased(seed: number, faults: readonly string[]): Scenario {
-  const of = (purpose: string): Draw => draws(seed, `swarm.aimed.${purpose}`);
-  const size = of('size');
-  const founders = pick(size(0), [3, 3, 4, 4, 5, 5]);
-  const electionTicks = 2 * pick(size(1), [1, 1, 2]) * between(size(2), 5, 10);
-  const heartbeatTicks = heartbeatTicksOf(size(22), electionTicks);
-  const tickNs = pick(size(3), [1000, 1500, 2500]) * US;
+  const drawsFor = (purpose: string): Draw => draws(seed, `swarm.aimed.${purpose}`);
+  const draw = drawsFor('size');
+  const founders = pick(draw(0), [3, 3, 4, 4, 5, 5]);
+  const electionTicks = 2 * pick(draw(1), [1, 1, 2]) * between(draw(2), 5, 10);
+  const heartbeatTicks = drawHeartbeatTicks(draw(22), electionTicks);
+  const tickNs = pick(draw(3), [1000, 1500, 2500]) * US;
   const electionNs = tickNs * electionTicks;
-  const latencyMax = Math.min(pick(size(4), [200 * US, MS, MS, 3 * MS]), Math.floor(electionNs / 12));
-  const lease = chance(size(6), 300_000);
-  const snapshotThresholdBytes = pick(size(18), [1_000, 2_000, 5_000, 4_000_000]);
-  const drift = pick(size(7), [1_000, 20_000]);
-  const others = faults.filter((name, at) => name !== 'chase' && chance(size(8, at), 150_000));
-  const process = of('process');
-  const clock = of('clock');
-  const syncMax = pick(of('disk')(0), [100 * US, MS, 3 * MS]);
-  const patienceMs = Math.max(
+  const latencyMaxNs = Math.min(pick(draw(4), [200 * US, MS, MS, 3 * MS]), Math.floor(electionNs / 12));
+  const usesLeases = chance(draw(6), 300_000);
+  const snapshotThresholdBytes = pick(draw(18), [1_000, 2_000, 5_000, 4_000_000]);
+  const driftPpm = pick(draw(7), [1_000, 20_000]);
+  const otherFaults = faults.filter((name, index) => name !== 'chase' && chance(draw(8, index), 150_000));
+  const processDraw = drawsFor('process');
+  const clockDraw = drawsFor('clock');
+  const syncMaxNs = pick(drawsFor('disk')(0), [100 * US, MS, 3 * MS]);
+  const attemptTimeoutMs = Math.max(
     10,
-    Math.round((electionNs * between(size(5), 50, 300)) / 100 / MS),
-    leastPatienceMs(roundTripNs(latencyMax, syncMax)),
+    Math.round((electionNs * between(draw(5), 50, 300)) / 100 / MS),
+    minAttemptTimeoutMs(roundTripNs(latencyMaxNs, syncMaxNs)),
   );
   return {
     seed,
     kind: 'chased',
     timeShare: 0.5,
-    clientsAfterMs: chance(size(9), 300_000) ? between(size(10), 0, 400) : null,
+    clientsAfterMs: chance(draw(9), 300_000) ? between(draw(10), 0, 400) : null,
     founders,
     spares:
       // Give clusters of even size a spare node. Adding one node and removing one then yield configurations with
       // disjoint majorities.
       founders % 2 === 0 ||
-      chance(size(11), 500_000) ||
-      others.some((name) => ['membership', 'wipe', 'flip'].includes(name))
-        ? between(size(12), 1, 2)
+      chance(draw(11), 500_000) ||
+      otherFaults.some((name) => ['membership', 'wipe', 'flip'].includes(name))
+        ? between(draw(12), 1, 2)
         : 0,
-    clients: pick(size(13), [3, 5, 8, 12]),
-    keys: pick(size(14), [1, 2, 3]),
-    ratePerSecond: pick(size(15), [50, 100, 200, 400]),
-    attemptTimeoutMs: patienceMs,
-    operationTimeoutMs: patienceMs * between(size(16), 2, 6),
-    faults: ['chase', ...(lease ? others.filter((name) => name !== 'clock') : others)],
-    pace: pick(size(17), [4, 8, 16]),
+    clients: pick(draw(13), [3, 5, 8, 12]),
+    keys: pick(draw(14), [1, 2, 3]),
+    ratePerSecond: pick(draw(15), [50, 100, 200, 400]),
+    attemptTimeoutMs,
+    operationTimeoutMs: attemptTimeoutMs * between(draw(16), 2, 6),
+    faults: ['chase', ...(usesLeases ? otherFaults.filter((name) => name !== 'clock') : otherFaults)],
+    pace: pick(draw(17), [4, 8, 16]),
     replica: {
       tickNs,
       heartbeatTicks,
       electionTicks,
-      reads: lease ? 'lease' : 'read-index',
-      maxClockDriftPpm: drift,
+      reads: usesLeases ? 'lease' : 'read-index',
+      maxClockDriftPpm: driftPpm,
       snapshotThresholdBytes,
-      snapshotChunkBytes: pick(size(19), [40, 200, 1_000, 10_000]),
-      appendEntriesMax: pick(size(20), [1, 1, 3, 16, 512]),
-      inflightMax: pick(size(21), [1, 1, 4, 64]),
+      snapshotChunkBytes: pick(draw(19), [40, 200, 1_000, 10_000]),
+      appendEntriesMax: pick(draw(20), [1, 1, 3, 16, 512]),
+      inflightMax: pick(draw(21), [1, 1, 4, 64]),
     },
-    network: drawNetwork(of('network'), latencyMax, electionNs, snapshotThresholdBytes <= OFTEN_BYTES),
+    network: drawNetwork(
+      drawsFor('network'),
+      latencyMaxNs,
+      electionNs,
+      snapshotThresholdBytes <= FREQUENT_SNAPSHOT_BYTES,
+    ),
     disk: {
       ...CALM_DISK,
-      syncNs: { min: below(of('disk')(1), syncMax), max: syncMax },
-      keptSectorPpm: pick(of('disk')(2), [0, 300_000, 1_000_000]),
+      syncNs: { min: below(drawsFor('disk')(1), syncMaxNs), max: syncMaxNs },
+      keptSectorPpm: pick(drawsFor('disk')(2), [0, 300_000, 1_000_000]),
       tornSectorPpm: 0,
     },
     process: {
       ...CALM_PROCESS,
-      startNs: { min: MS, max: pick(process(0), [5, 20, 300]) * MS },
-      crashAtDiskPpm: chance(process(1), 200_000) ? magnitude(process(2), 100, 10_000) : 0,
-      crashAtEventPpm: chance(process(3), 200_000) ? magnitude(process(4), 30, 1_000) : 0,
-      crashInInstallPpm: chance(process(6), 300_000) ? 300_000 : 0,
+      startNs: { min: MS, max: pick(processDraw(0), [5, 20, 300]) * MS },
+      crashAtDiskPpm: chance(processDraw(1), 200_000) ? drawLogUniform(processDraw(2), 100, 10_000) : 0,
+      crashAtEventPpm: chance(processDraw(3), 200_000) ? drawLogUniform(processDraw(4), 30, 1_000) : 0,
+      crashInInstallPpm: chance(processDraw(6), 300_000) ? 300_000 : 0,
       downNs: { min: MS, max: 2 * electionNs },
-      downMax: chance(process(5), 250_000) ? founders : Math.max(1, Math.floor((founders - 1) / 2)),
+      downMax: chance(processDraw(5), 250_000) ? founders : Math.max(1, Math.floor((founders - 1) / 2)),
     },
     clock: {
       offsetMaxNs: 0,
-      rateMaxPpm: chance(clock(0), 300_000) ? magnitude(clock(1), 10, lease ? drift : 50_000) : 0,
+      rateMaxPpm: chance(clockDraw(0), 300_000) ? drawLogUniform(clockDraw(1), 10, usesLeases ? driftPpm : 50_000) : 0,
     },
   };
 }
 
-/** If `snapshots` is set, some snapshot is always in flight, and faults target snapshots more often. */
-export function drawNetwork(draw: Draw, latencyMax: number, electionNs: number, snapshots: boolean): NetworkOptions {
-  const drawn = shuffle(draw, 0, FRAMES).slice(0, pick(draw(1), [1, 1, 2, 3]));
-  const focused = snapshots && chance(draw(14), 250_000) ? [...new Set([...drawn, 'snapshot'])] : drawn;
-  const calm = { ...CALM_NETWORK, latencyNs: { min: below(draw(2), latencyMax), max: latencyMax } };
+/** With `snapshotsOften`, some snapshot is always in flight, and faults target snapshots more often. */
+export function drawNetwork(
+  draw: Draw,
+  latencyMaxNs: number,
+  electionNs: number,
+  snapshotsOften: boolean,
+): NetworkOptions {
+  const frames = shuffle(draw, 0, FRAME_TYPES).slice(0, pick(draw(1), [1, 1, 2, 3]));
+  const focused = snapshotsOften && chance(draw(14), 250_000) ? [...new Set([...frames, 'snapshot'])] : frames;
+  const faultFree = { ...CALM_NETWORK, latencyNs: { min: below(draw(2), latencyMaxNs), max: latencyMaxNs } };
   // A third of these scenarios have no background network faults.
-  if (chance(draw(3), 333_000)) return calm;
+  if (chance(draw(3), 333_000)) return faultFree;
   return {
-    ...calm,
+    ...faultFree,
     troubledFrames: focused,
     oldRepliesPpm: chance(draw(15), 400_000) ? between(draw(16), 20_000, 1_000_000) : 0,
     lossPpm: chance(draw(4), 400_000) ? between(draw(5), 20_000, 600_000) : 0,
     duplicatePpm: chance(draw(6), 400_000) ? between(draw(7), 20_000, 500_000) : 0,
     reorderPpm: chance(draw(8), 400_000) ? between(draw(9), 20_000, 1_000_000) : 0,
-    reorderNs: { min: 0, max: latencyMax * between(draw(10), 2, 20) },
+    reorderNs: { min: 0, max: latencyMaxNs * between(draw(10), 2, 20) },
     veryLatePpm: chance(draw(11), 400_000) ? between(draw(12), 20_000, 300_000) : 0,
-    veryLateNs: { min: latencyMax, max: electionNs * between(draw(13), 1, 10) },
+    veryLateNs: { min: latencyMaxNs, max: electionNs * between(draw(13), 1, 10) },
   };
 }

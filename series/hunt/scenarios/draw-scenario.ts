@@ -1,9 +1,11 @@
 /**
- * Swarm testing (Groce and others, "Swarm Testing", ISSTA 2012): each seed selects which fault types are enabled and
- * how intense they are, so different seeds explore different scenarios. Enabling all would hide bugs that need some of
- * them absent.
+ * Draws the scenario of one seed in a simulated hunt: the cluster, clients, faults, network, disks and clocks.
  *
- * A scenario is a plain record: it can be stored in a trial's spec, edited, and run again.
+ * This is swarm testing (Groce and others, "Swarm Testing", ISSTA 2012): each seed selects which fault types are
+ * enabled and how intense they are. Enabling all would hide bugs that need some of them absent.
+ *
+ * A scenario is a plain record: it can be stored in a trial's spec, edited, and run again. `draw(n)` is a pure function
+ * of the seed, a label and n, so a new setting needs an unused n. Probabilities are in parts per million.
  */
 
 import { MS, US } from '../../../history/time-units.ts';
@@ -17,16 +19,23 @@ import {
   type NetworkOptions,
   type ProcessOptions,
 } from '../../../world/simulator/options.ts';
-import { drawChanges, drawChased, drawGentle, drawInstalls, drawLagging, drawLateSnapshots } from './aimed.ts';
+import {
+  drawChased,
+  drawGentle,
+  drawLagging,
+  drawLateSnapshots,
+  drawMembershipChanges,
+  drawSnapshotInstalls,
+} from './aimed.ts';
 import { drawRestarts, drawRetries } from './forgetting.ts';
 import {
-  heartbeatTicksOf,
-  leastPatienceMs,
-  magnitude,
-  range,
+  COMMON_REORDER_PPM,
+  drawHeartbeatTicks,
+  drawLogUniform,
+  drawSubrange,
+  minAttemptTimeoutMs,
   roundTripNs,
-  USUAL_PPM,
-  usualLatencyMaxNs,
+  typicalLatencyMaxNs,
 } from './ranges.ts';
 import type { Scenario } from './scenario.ts';
 
@@ -34,22 +43,20 @@ import type { Scenario } from './scenario.ts';
  * Each seed picks one of twenty slots. Kinds of scenario that find more planted bugs get more slots, while the rest add
  * variety.
  */
-const KINDS = (
-  [
-    [drawBroad, 3],
-    [drawRetries, 1],
-    [drawChased, 6],
-    [drawRestarts, 1],
-    [drawChanges, 2],
-    [drawLateSnapshots, 1],
-    [drawInstalls, 2],
-    [drawGentle, 2],
-    [drawLagging, 2],
-  ] as const
-).flatMap(([draw, share]) => Array.from({ length: share }, () => draw));
+const GENERATOR_SLOTS = [
+  { generator: drawBroad, slots: 3 },
+  { generator: drawRetries, slots: 1 },
+  { generator: drawChased, slots: 6 },
+  { generator: drawRestarts, slots: 1 },
+  { generator: drawMembershipChanges, slots: 2 },
+  { generator: drawLateSnapshots, slots: 1 },
+  { generator: drawSnapshotInstalls, slots: 2 },
+  { generator: drawGentle, slots: 2 },
+  { generator: drawLagging, slots: 2 },
+].flatMap(({ generator, slots }) => Array.from({ length: slots }, () => generator));
 
 /** These rely on the built-in cluster's sessions and short timeouts, so a user's node gets others. */
-const FOR_USER_NODES = new Map([
+const USER_NODE_SUBSTITUTES = new Map([
   [drawRetries, drawBroad],
   [drawRestarts, drawChased],
 ]);
@@ -58,19 +65,19 @@ const FOR_USER_NODES = new Map([
 export function drawScenario(seed: number, faults: readonly string[], isBuiltIn = true): Scenario {
   // The other kinds need the chase fault.
   if (!faults.includes('chase')) return drawBroad(seed, faults);
-  const kind = pick(draws(seed, 'swarm.kind')(), KINDS);
-  return (isBuiltIn ? kind : (FOR_USER_NODES.get(kind) ?? kind))(seed, faults);
+  const generator = pick(draws(seed, 'swarm.kind')(), GENERATOR_SLOTS);
+  return (isBuiltIn ? generator : (USER_NODE_SUBSTITUTES.get(generator) ?? generator))(seed, faults);
 }
 
 /** In one seed out of four, most nodes stay as learners when they lose their vote, and most spares become learners. */
 export function drawLearners(seed: number, nodes: readonly string[]): string[] | undefined {
   const draw = draws(seed, 'swarm.learners');
-  return chance(draw(0), 250_000) ? nodes.filter((_, at) => chance(draw(1, at), 750_000)) : undefined;
+  return chance(draw(0), 250_000) ? nodes.filter((_, index) => chance(draw(1, index), 750_000)) : undefined;
 }
 
 export const drawsStrayRequests = (seed: number): boolean => chance(draws(seed, 'swarm.strays')(0), 100_000);
 
-/** Real processes run with both. Without them, batches are smaller and followers serve more reads. */
+/** On real processes, both settings are on. Without them, batches are smaller and followers serve more reads. */
 export function drawBatching(seed: number): { readonly batching?: true; readonly clientsKeepLeader?: true } {
   const draw = draws(seed, 'swarm.batching');
   return {
@@ -79,63 +86,67 @@ export function drawBatching(seed: number): { readonly batching?: true; readonly
   };
 }
 
+/** Draws every setting from its full range, without targeting any situation. */
 function drawBroad(seed: number, faults: readonly string[]): Scenario {
-  const of = (purpose: string): Draw => draws(seed, `swarm.${purpose}`);
-  const founders = pick(of('founders')(), [3, 3, 3, 5, 5, 7]);
-  const network = drawNetwork(of('network'));
-  const chosen = drawFaults(of('faults'), faults);
-  const disk = drawDisk(of('disk'));
-  const replica = drawReplica(of('replica'), usualLatencyMaxNs(network));
-  const size = of('size');
+  const drawsFor = (purpose: string): Draw => draws(seed, `swarm.${purpose}`);
+  const founders = pick(drawsFor('founders')(), [3, 3, 3, 5, 5, 7]);
+  const network = drawNetwork(drawsFor('network'));
+  const enabledFaults = drawFaults(drawsFor('faults'), faults);
+  const disk = drawDisk(drawsFor('disk'));
+  const replica = drawReplica(drawsFor('replica'), typicalLatencyMaxNs(network));
+  const sizeDraw = drawsFor('size');
   const electionMs = (replica.tickNs * replica.electionTicks) / MS;
-  const clients = pick(size(0), [2, 3, 5, 8, 12]);
+  const clients = pick(sizeDraw(0), [2, 3, 5, 8, 12]);
   // When few entries fit into a round trip, clients must not retry faster than the cluster can commit: the trial would
   // only show a growing queue.
-  const roundNs = roundTripNs(usualLatencyMaxNs(network), disk.syncNs.max);
-  const perRound = replica.appendEntriesMax * replica.inflightMax;
-  const patienceMs = Math.max(
-    Math.round((electionMs * between(size(3), 50, 300)) / 100),
-    Math.ceil((4 * clients * roundNs) / perRound / MS),
-    leastPatienceMs(roundNs),
+  const roundNs = roundTripNs(typicalLatencyMaxNs(network), disk.syncNs.max);
+  const entriesPerRound = replica.appendEntriesMax * replica.inflightMax;
+  const attemptTimeoutMs = Math.max(
+    Math.round((electionMs * between(sizeDraw(3), 50, 300)) / 100),
+    Math.ceil((4 * clients * roundNs) / entriesPerRound / MS),
+    minAttemptTimeoutMs(roundNs),
   );
   // A slow cluster needs longer to get over each fault.
-  const timeShare = patienceMs > 500 ? 2 : 1;
+  const timeShare = attemptTimeoutMs > 500 ? 2 : 1;
   // Leases are safe only within their drift bound, so larger drift is tested only with read-index.
-  const lease = replica.reads === 'lease';
+  const usesLeases = replica.reads === 'lease';
   return {
     seed,
     kind: 'broad',
     timeShare,
     clientsAfterMs: null,
     founders,
-    spares: ['membership', 'wipe', 'flip'].some((name) => chosen.includes(name)) ? between(size(4), 1, 2) : 0,
+    spares: ['membership', 'wipe', 'flip'].some((name) => enabledFaults.includes(name))
+      ? between(sizeDraw(4), 1, 2)
+      : 0,
     clients,
-    keys: pick(size(1), [1, 2, 3, 5, 10]),
+    keys: pick(sizeDraw(1), [1, 2, 3, 5, 10]),
     ratePerSecond: Math.min(
-      pick(size(2), [20, 50, 100, 200]) / timeShare,
-      Math.max(10, Math.floor((perRound * 5e8) / roundNs)),
+      pick(sizeDraw(2), [20, 50, 100, 200]) / timeShare,
+      // Half of what the cluster can commit in a second.
+      Math.max(10, Math.floor((entriesPerRound * 5e8) / roundNs)),
     ),
-    attemptTimeoutMs: patienceMs,
-    operationTimeoutMs: patienceMs * between(size(5), 2, 6),
-    faults: lease ? chosen.filter((name) => name !== 'clock') : chosen,
-    pace: pick(size(6), [1, 2, 4, 8]),
+    attemptTimeoutMs,
+    operationTimeoutMs: attemptTimeoutMs * between(sizeDraw(5), 2, 6),
+    faults: usesLeases ? enabledFaults.filter((name) => name !== 'clock') : enabledFaults,
+    pace: pick(sizeDraw(6), [1, 2, 4, 8]),
     replica,
     network,
     disk,
-    process: drawProcess(of('process'), founders),
-    clock: drawClock(of('clock'), lease ? replica.maxClockDriftPpm : 50_000),
+    process: drawProcess(drawsFor('process'), founders),
+    clock: drawClock(drawsFor('clock'), usesLeases ? replica.maxClockDriftPpm : 50_000),
   };
 }
 
 function drawFaults(draw: Draw, faults: readonly string[]): string[] {
   // One seed in eight enables all faults; the others enable about half.
   if (chance(draw(0), 125_000)) return [...faults];
-  return faults.filter((_, at) => chance(draw(1, at), 500_000));
+  return faults.filter((_, index) => chance(draw(1, index), 500_000));
 }
 
 function drawReplica(draw: Draw, latencyMaxNs: number): Scenario['replica'] {
   const electionTicks = between(draw(0), 1, 6) * between(draw(1), 4, 10);
-  const heartbeatTicks = heartbeatTicksOf(draw(9), electionTicks);
+  const heartbeatTicks = drawHeartbeatTicks(draw(9), electionTicks);
   // An election needs several round trips within its timeout, or there is never a leader.
   const tickNs = Math.max(pick(draw(2), [5, 10, 10, 20]) * MS, Math.ceil((latencyMaxNs * 12) / electionTicks));
   return {
@@ -152,55 +163,55 @@ function drawReplica(draw: Draw, latencyMaxNs: number): Scenario['replica'] {
 }
 
 function drawNetwork(draw: Draw): NetworkOptions {
-  const latencyMax = pick(draw(0), [200 * US, MS, 5 * MS, 20 * MS]);
-  const on = (which: number, ppm: number): boolean => chance(draw(which, 0), ppm);
-  const reorderPpm = on(4, 500_000) ? magnitude(draw(4, 1), 1_000, 1_000_000) : 0;
+  const latencyMaxNs = pick(draw(0), [200 * US, MS, 5 * MS, 20 * MS]);
+  const isEnabled = (drawKey: number, ppm: number): boolean => chance(draw(drawKey, 0), ppm);
+  const reorderPpm = isEnabled(4, 500_000) ? drawLogUniform(draw(4, 1), 1_000, 1_000_000) : 0;
   return {
     ...CALM_NETWORK,
-    latencyNs: { min: below(draw(1), latencyMax), max: latencyMax },
-    lossPpm: on(2, 400_000) ? magnitude(draw(2, 1), 100, 100_000) : 0,
-    duplicatePpm: on(3, 400_000) ? magnitude(draw(3, 1), 100, 100_000) : 0,
+    latencyNs: { min: below(draw(1), latencyMaxNs), max: latencyMaxNs },
+    lossPpm: isEnabled(2, 400_000) ? drawLogUniform(draw(2, 1), 100, 100_000) : 0,
+    duplicatePpm: isEnabled(3, 400_000) ? drawLogUniform(draw(3, 1), 100, 100_000) : 0,
     reorderPpm,
     // If reordering is common, keep its delay small enough for elections to succeed with the chosen timeouts.
-    reorderNs: { min: 0, max: latencyMax * between(draw(5), 1, reorderPpm > USUAL_PPM ? 3 : 20) },
-    veryLatePpm: on(6, 400_000) ? magnitude(draw(6, 1), 100, 30_000) : 0,
+    reorderNs: { min: 0, max: latencyMaxNs * between(draw(5), 1, reorderPpm > COMMON_REORDER_PPM ? 3 : 20) },
+    veryLatePpm: isEnabled(6, 400_000) ? drawLogUniform(draw(6, 1), 100, 30_000) : 0,
     veryLateNs: { min: 100 * MS, max: between(draw(7), 500, 8_000) * MS },
-    clogPpm: on(8, 300_000) ? magnitude(draw(8, 1), 20, 3_000) : 0,
-    clogNs: range(draw(9), MS, 800 * MS),
-    oldRepliesPpm: on(11, 300_000) ? magnitude(draw(11, 1), 1_000, 1_000_000) : 0,
-    clientLossPpm: on(10, 300_000) ? magnitude(draw(10, 1), 100, 100_000) : 0,
+    clogPpm: isEnabled(8, 300_000) ? drawLogUniform(draw(8, 1), 20, 3_000) : 0,
+    clogNs: drawSubrange(draw(9), MS, 800 * MS),
+    oldRepliesPpm: isEnabled(11, 300_000) ? drawLogUniform(draw(11, 1), 1_000, 1_000_000) : 0,
+    clientLossPpm: isEnabled(10, 300_000) ? drawLogUniform(draw(10, 1), 100, 100_000) : 0,
   };
 }
 
 function drawDisk(draw: Draw): DiskOptions {
-  const syncMax = pick(draw(0), [100 * US, MS, MS, 5 * MS, 15 * MS]);
-  const kept = between(draw(1), 0, 1_000_000);
+  const syncMaxNs = pick(draw(0), [100 * US, MS, MS, 5 * MS, 15 * MS]);
+  const keptSectorPpm = between(draw(1), 0, 1_000_000);
   return {
     ...CALM_DISK,
-    syncNs: { min: below(draw(2), syncMax), max: syncMax },
-    slowSyncPpm: chance(draw(3), 300_000) ? magnitude(draw(4), 100, 30_000) : 0,
-    slowSyncNs: range(draw(5), 5 * MS, 500 * MS),
-    keptSectorPpm: kept,
-    tornSectorPpm: below(draw(6), 1_000_001 - kept),
+    syncNs: { min: below(draw(2), syncMaxNs), max: syncMaxNs },
+    slowSyncPpm: chance(draw(3), 300_000) ? drawLogUniform(draw(4), 100, 30_000) : 0,
+    slowSyncNs: drawSubrange(draw(5), 5 * MS, 500 * MS),
+    keptSectorPpm,
+    tornSectorPpm: below(draw(6), 1_000_001 - keptSectorPpm),
   };
 }
 
 function drawProcess(draw: Draw, founders: number): ProcessOptions {
-  const majorityLeft = Math.floor((founders - 1) / 2);
+  const largestMinority = Math.floor((founders - 1) / 2);
   return {
     ...CALM_PROCESS,
-    startNs: range(draw(0), MS, 300 * MS),
-    crashAtDiskPpm: chance(draw(1), 300_000) ? magnitude(draw(2), 50, 3_000) : 0,
-    crashAtEventPpm: chance(draw(3), 300_000) ? magnitude(draw(4), 10, 300) : 0,
-    downNs: range(draw(5), MS, 2_000 * MS),
+    startNs: drawSubrange(draw(0), MS, 300 * MS),
+    crashAtDiskPpm: chance(draw(1), 300_000) ? drawLogUniform(draw(2), 50, 3_000) : 0,
+    crashAtEventPpm: chance(draw(3), 300_000) ? drawLogUniform(draw(4), 10, 300) : 0,
+    downNs: drawSubrange(draw(5), MS, 2_000 * MS),
     // Sometimes allow a majority, or all nodes, to be down.
-    downMax: chance(draw(6), 250_000) ? founders : Math.max(1, majorityLeft),
+    downMax: chance(draw(6), 250_000) ? founders : Math.max(1, largestMinority),
   };
 }
 
 function drawClock(draw: Draw, ratePpmMax: number): ClockOptions {
   return {
-    offsetMaxNs: chance(draw(0), 500_000) ? magnitude(draw(1), MS, 10_000 * MS) : 0,
-    rateMaxPpm: chance(draw(2), 500_000) ? magnitude(draw(3), 10, ratePpmMax) : 0,
+    offsetMaxNs: chance(draw(0), 500_000) ? drawLogUniform(draw(1), MS, 10_000 * MS) : 0,
+    rateMaxPpm: chance(draw(2), 500_000) ? drawLogUniform(draw(3), 10, ratePpmMax) : 0,
   };
 }

@@ -1,4 +1,7 @@
-/** Fits a drawn scenario to the system that is hunted, and to what a trial needs in order to prove something. */
+/**
+ * Adjusts a randomly drawn scenario of a simulated hunt before it becomes a spec: to a user's node instead of the
+ * built-in Raft cluster, and so that the trial is unlikely to be vacuous (to test too little for a pass).
+ */
 
 import { MS } from '../../../history/time-units.ts';
 import { between, chance, draws, pick } from '../../../seed/draw.ts';
@@ -13,7 +16,7 @@ const NODE_RATE_MAX = 100;
  * Adapts a scenario to a user's node, whose timing, message names and members Ordeal does not control. `usualSize` is
  * from its file.
  */
-export function forUserNode(scenario: Scenario, usualSize: number): Scenario {
+export function adaptToUserNode(scenario: Scenario, usualSize: number): Scenario {
   const { seed, kind, network, replica } = scenario;
   const draw = draws(seed, 'swarm.user node');
   const stretch = kind === 'broad' ? 1 : Math.ceil((ELECTION_MS * MS) / (replica.tickNs * replica.electionTicks));
@@ -29,6 +32,7 @@ export function forUserNode(scenario: Scenario, usualSize: number): Scenario {
     operationTimeoutMs: Math.max(scenario.attemptTimeoutMs, ELECTION_MS * between(draw(1), 1, 3)),
     network: {
       ...network,
+      // The node's message types are unknown, so use the equivalent settings that need no names.
       troubledFrames: [],
       troubledChoice: network.troubledFrames.length === 0 ? 0 : between(draw(2), 1, 1_000_000),
       oldRepliesPpm: 0,
@@ -41,27 +45,30 @@ export function forUserNode(scenario: Scenario, usualSize: number): Scenario {
 /**
  * Each of these holds the lock on membership changes until it has healed, so in a short trial one starves the others.
  */
-const EXCLUSIVE = ['membership', 'wipe', 'flip'];
-/** Several times what a pass needs, because faults keep clients waiting. */
+const MEMBERSHIP_FAULTS = ['membership', 'wipe', 'flip'];
+/**
+ * The number of concurrent pairs of operations to aim for. It is several times what a pass needs, because faults keep
+ * clients waiting.
+ */
 const OVERLAPS_WANTED = 50;
 const CLIENT_TRIP_NS = MS / 2;
 
 /** Removes two usual causes of a vacuous trial: faults that block each other, and operations too sparse to overlap. */
-export function effective(scenario: Scenario, timeMs: number): Scenario {
+export function avoidVacuousTrial(scenario: Scenario, timeMs: number): Scenario {
   const { seed, faults, network, disk, clients } = scenario;
   const draw = draws(seed, 'swarm.effective');
-  const rivals = faults.filter((name) => EXCLUSIVE.includes(name));
+  const conflicting = faults.filter((name) => MEMBERSHIP_FAULTS.includes(name));
   // A few seeds keep them all, so that their combinations are still tried.
-  const kept = rivals.length < 2 || chance(draw(0), 150_000) ? rivals : [pick(draw(1), rivals)];
+  const kept = conflicting.length < 2 || chance(draw(0), 150_000) ? conflicting : [pick(draw(1), conflicting)];
 
   const operationSeconds = (CLIENT_TRIP_NS + roundTripNs(network.latencyNs.max, disk.syncNs.max) / 3) / 1e9;
   // On one key, the number of overlapping pairs is about this factor times the square of the rate.
-  const factor = (operationSeconds * (timeMs / 1000) * (clients - 1)) / clients;
-  const ratePerSecond = Math.max(scenario.ratePerSecond, Math.ceil(Math.sqrt(OVERLAPS_WANTED / factor)));
-  const keysMax = Math.max(1, Math.floor((factor * ratePerSecond * ratePerSecond) / OVERLAPS_WANTED));
+  const overlapFactor = (operationSeconds * (timeMs / 1000) * (clients - 1)) / clients;
+  const ratePerSecond = Math.max(scenario.ratePerSecond, Math.ceil(Math.sqrt(OVERLAPS_WANTED / overlapFactor)));
+  const keysMax = Math.max(1, Math.floor((overlapFactor * ratePerSecond * ratePerSecond) / OVERLAPS_WANTED));
   return {
     ...scenario,
-    faults: faults.filter((name) => !rivals.includes(name) || kept.includes(name)),
+    faults: faults.filter((name) => !conflicting.includes(name) || kept.includes(name)),
     pace: Math.max(scenario.pace, Math.ceil(faults.length / 2)),
     ratePerSecond,
     keys: Math.min(scenario.keys, keysMax),

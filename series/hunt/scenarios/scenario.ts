@@ -1,10 +1,13 @@
-/** The scenario that a seed draws, as plain data. */
+/**
+ * The random settings of one trial in a simulated hunt, as plain data. draw-scenario.ts draws them from a seed, and
+ * ../scenario-spec.ts turns them into the trial's spec.
+ */
 
 import type { ClockOptions, DiskOptions, NetworkOptions, ProcessOptions } from '../../../world/simulator/options.ts';
 
 export interface Scenario {
   readonly seed: number;
-  /** 'broad' is drawn from the full range of scenarios; aimed.ts and forgetting.ts describe the others. */
+  /** 'broad' is drawn from the full range of scenarios; targeted.ts and stale-messages.ts describe the others. */
   readonly kind: 'broad' | 'chased' | 'gentle' | 'lagging' | 'installs' | 'changes' | 'retries' | 'restarts';
   /** The trial's virtual duration, as a fraction of the usual one. */
   readonly timeShare: number;
@@ -13,6 +16,7 @@ export interface Scenario {
    * clients are served.
    */
   readonly clientsAfterMs: number | null;
+  /** Whether a client that is refused moves on to the next node. */
   readonly clientsMoveOn?: boolean;
   /** The numbers of initial members and of spare nodes that may be added later. */
   readonly founders: number;
@@ -26,6 +30,7 @@ export interface Scenario {
   readonly faults: readonly string[];
   /** Speed-up factor for starting and healing faults. */
   readonly pace: number;
+  /** The Raft settings of each node. */
   readonly replica: {
     readonly tickNs: number;
     readonly heartbeatTicks: number;

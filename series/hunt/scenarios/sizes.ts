@@ -1,4 +1,7 @@
-/** Draws the built-in cluster's limits and the sizes of its commands, so that each falls on both sides of the other. */
+/**
+ * Draws the built-in Raft cluster's resource limits, and the padding of its commands, for a scenario of a simulated
+ * hunt. Some seeds get small limits or large commands, so that each limit is tested from both sides.
+ */
 
 import { chance, draws, pick } from '../../../seed/draw.ts';
 import type { Padding } from '../../../systems/raft/settings.ts';
@@ -11,18 +14,18 @@ const COMMAND_BYTES = 1_500;
 
 /** Makes each limit small in one seed out of ten, and some as small as they can be in a few more. */
 export function drawLimits({ seed, clients, kind }: Scenario, padding: Padding | undefined): Limits {
-  const some = (limits: Limits, purpose: string, ppm: number): Limits => {
+  const drawSubset = (limits: Limits, purpose: string, ppm: number): Limits => {
     const draw = draws(seed, purpose);
-    return Object.fromEntries(Object.entries(limits).filter((_, at) => chance(draw(at), ppm)));
+    return Object.fromEntries(Object.entries(limits).filter((_, index) => chance(draw(index), ppm)));
   };
   const small = { sessionsMax: Math.max(2, clients - 1), pendingMax: 4, uncommittedMax: 4, appendBytesMax: 300 };
-  const least = { pendingMax: 1, uncommittedMax: 1, appendBytesMax: 1 };
+  const smallest = { pendingMax: 1, uncommittedMax: 1, appendBytesMax: 1 };
   return {
     // The slow networks of broad scenarios would commit too little for their clients.
-    ...(kind !== 'broad' && some(least, 'swarm.least limits', 50_000)),
-    ...some(small, 'swarm.limits', 100_000),
+    ...(kind !== 'broad' && drawSubset(smallest, 'swarm.least limits', 50_000)),
+    ...drawSubset(small, 'swarm.limits', 100_000),
     ...(kind === 'retries' && { sessionsMax: small.sessionsMax }),
-    ...(padding?.keyLength === 0 && some({ commandBytesMax: COMMAND_BYTES }, 'swarm.command limit', 500_000)),
+    ...(padding?.keyLength === 0 && drawSubset({ commandBytesMax: COMMAND_BYTES }, 'swarm.command limit', 500_000)),
   };
 }
 
@@ -33,6 +36,6 @@ export function drawPadding({ seed, replica, kind }: Scenario): Padding | undefi
   const draw = draws(seed, 'swarm.padding');
   if (!chance(draw(0), 200_000)) return undefined;
   // A snapshot with long keys would take too long to send in small chunks.
-  const longKey = replica.snapshotChunkBytes >= 10_000 ? 600 : 16;
-  return { keyLength: pick(draw(1), [0, longKey]), bytesMax: pick(draw(2), [600, 3_000, 3_000, 3_000, 100_000]) };
+  const longKeyLength = replica.snapshotChunkBytes >= 10_000 ? 600 : 16;
+  return { keyLength: pick(draw(1), [0, longKeyLength]), bytesMax: pick(draw(2), [600, 3_000, 3_000, 3_000, 100_000]) };
 }

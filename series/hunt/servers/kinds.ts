@@ -1,28 +1,37 @@
 /**
- * The kinds of scenario for simulated servers. An operation costs about as much as a tenth of a second of waiting, so
- * clients are few and slow, and faults may be long. Consecutive seeds take the kinds in turn.
+ * The scenario templates for a hunt of simulated servers. Consecutive seeds take them in rotation, and draw one value
+ * from each list; ../processes/templates.ts explains the fields. Simulating one operation costs about as much as a
+ * tenth of a second of idle time, so clients are few and slow, and faults may be long.
  */
 
-import type { Kind } from '../processes/kinds.ts';
-import { stragglers, unevenDelays } from '../processes/schedule.ts';
+import type { ScenarioTemplate } from '../processes/kinds.ts';
+import { drawStragglerDelays, drawUnevenDelays } from '../processes/schedule.ts';
 
-export interface ServerKind extends Kind {
+export interface ServerTemplate extends ScenarioTemplate {
   /** Each fault waits until the system serves again. The trial gets longer by that, and by waits for a failover. */
   readonly awaitsService: boolean;
-  /** What the hunt must have, or else its seeds do without this kind. */
+  /**
+   * The template is skipped unless the hunt allows its `preferredFault` ('favourite'), or has several nodes ('peers').
+   */
   readonly needs?: 'favourite' | 'peers';
 }
 
 /** Kills while clients write, most of them at crash points. */
-const crashes: ServerKind = {
+const crashes: ServerTemplate = {
   faults: 'removing',
-  favourite: 'kill',
-  favouritePpm: 1_000_000,
+  preferredFault: 'kill',
+  preferredFaultPpm: 1_000_000,
   needs: 'favourite',
-  faultKinds: [1],
-  rhythm: () => ({ lastsMs: 2000, lengthMs: [20, 200], calmMs: [300, 400], atLeaderPpm: 300_000, isCalm: true }),
+  faultKindCounts: [1],
+  faultTiming: () => ({
+    trialMs: 2000,
+    lengthMs: [20, 200],
+    gapMs: [300, 400],
+    atLeaderPpm: 300_000,
+    alwaysLeavesGap: true,
+  }),
   awaitsService: true,
-  delays: unevenDelays,
+  delays: drawUnevenDelays,
   delayedPpm: 0,
   delaysMaxMs: [10, 20, 60, 120],
   timeoutsMs: [400, 1000],
@@ -33,20 +42,20 @@ const crashes: ServerKind = {
   registerLoads: [{ keys: 8, readPercent: 10 }],
 };
 
-const blackout: ServerKind = { ...crashes, favourite: 'power' };
+const powerCuts: ServerTemplate = { ...crashes, preferredFault: 'power' };
 
-/** The leader is taken away until another has served, and then that one. */
-const failover: ServerKind = {
+/** The leader is taken away until a new one has served, and then the new one is taken away. */
+const failover: ServerTemplate = {
   ...crashes,
-  favourite: 'partition',
-  favouritePpm: 750_000,
+  preferredFault: 'partition',
+  preferredFaultPpm: 750_000,
   needs: 'peers',
-  rhythm: ({ failoverMs, waitsForLeader }) => ({
-    lastsMs: waitsForLeader ? 1500 : 1500 + 4 * failoverMs,
+  faultTiming: ({ failoverMs, waitsForLeader }) => ({
+    trialMs: waitsForLeader ? 1500 : 1500 + 4 * failoverMs,
     lengthMs: waitsForLeader ? [400, 1000] : [Math.ceil(1.5 * failoverMs), 3 * failoverMs],
-    calmMs: [500, 700],
+    gapMs: [500, 700],
     atLeaderPpm: 1_000_000,
-    isCalm: true,
+    alwaysLeavesGap: true,
     ...(waitsForLeader && { holdMs: 5000 + 3 * failoverMs }),
   }),
   hasReaders: true,
@@ -56,38 +65,44 @@ const failover: ServerKind = {
   registerLoads: [{}],
 };
 
-const { needs: _, ...onAnySystem } = failover;
+const { needs: _, ...baseTemplate } = failover;
 
 /** One fault that outlasts long timeouts and leases. */
-const outage: ServerKind = {
-  ...onAnySystem,
-  favouritePpm: 400_000,
+const longOutage: ServerTemplate = {
+  ...baseTemplate,
+  preferredFaultPpm: 400_000,
   // A shorter fault would be over before the few clients have given up their writes.
   timeoutsMs: [1000, 3000],
-  rhythm({ failoverMs, isStated }) {
+  faultTiming({ failoverMs, isStated }) {
     const longestMs = Math.max(3 * failoverMs, isStated ? 8000 : 35_000);
     const lengthMs = [Math.ceil(0.7 * longestMs), longestMs] as const;
-    return { lastsMs: longestMs + 2000, lengthMs, calmMs: [500, 1500], atLeaderPpm: 700_000, isCalm: true };
+    return { trialMs: longestMs + 2000, lengthMs, gapMs: [500, 1500], atLeaderPpm: 700_000, alwaysLeavesGap: true };
   },
   rates: [10],
 };
 
 /** Any faults, one after another. */
-const variety: ServerKind = {
-  ...onAnySystem,
+const sequentialFaults: ServerTemplate = {
+  ...baseTemplate,
   faults: 'any',
-  rhythm: () => ({ lastsMs: 4000, lengthMs: [300, 1200], calmMs: [200, 400], atLeaderPpm: 300_000, isCalm: true }),
+  faultTiming: () => ({
+    trialMs: 4000,
+    lengthMs: [300, 1200],
+    gapMs: [200, 400],
+    atLeaderPpm: 300_000,
+    alwaysLeavesGap: true,
+  }),
   hasReaders: false,
   readPercents: [undefined, undefined, 20, 70],
 };
 
 /** Any faults over uneven links, some of them while the store recovers from another. */
-const mixed: ServerKind = {
-  ...variety,
-  rhythm: ({ failoverMs }) => ({
-    lastsMs: 3000 + 2 * failoverMs,
+const mixedFaults: ServerTemplate = {
+  ...sequentialFaults,
+  faultTiming: ({ failoverMs }) => ({
+    trialMs: 3000 + 2 * failoverMs,
     lengthMs: [200, 500 + failoverMs],
-    calmMs: [400, 400 + failoverMs],
+    gapMs: [400, 400 + failoverMs],
     atLeaderPpm: 300_000,
   }),
   awaitsService: false,
@@ -95,10 +110,10 @@ const mixed: ServerKind = {
 };
 
 /** A moment of many clients on a hot key, over uneven links. */
-const race: ServerKind = {
-  ...mixed,
+const hotKeyRace: ServerTemplate = {
+  ...mixedFaults,
   faults: 'none',
-  rhythm: (timing) => ({ ...mixed.rhythm(timing), lastsMs: 1000 }),
+  faultTiming: (timing) => ({ ...mixedFaults.faultTiming(timing), trialMs: 1000 }),
   delaysMaxMs: [5, 10, 20, 40],
   keys: [1, 1, 2],
   clients: [9, 12],
@@ -107,7 +122,12 @@ const race: ServerKind = {
 };
 
 /** A race in which only one node's messages are late. */
-const straggler: ServerKind = { ...race, needs: 'peers', delays: stragglers, readPercents: [75, 85] };
+const straggler: ServerTemplate = {
+  ...hotKeyRace,
+  needs: 'peers',
+  delays: drawStragglerDelays,
+  readPercents: [75, 85],
+};
 
 // biome-ignore format: one turn of the cycle
-export const SERVER_KINDS: readonly ServerKind[] = [outage, failover, crashes, blackout, race, variety, crashes, mixed, straggler, failover, blackout, variety, crashes];
+export const SERVER_TEMPLATE_ROTATION: readonly ServerTemplate[] = [longOutage, failover, crashes, powerCuts, hotKeyRace, sequentialFaults, crashes, mixedFaults, straggler, failover, powerCuts, sequentialFaults, crashes];

@@ -4,8 +4,8 @@ import type { ExpectedFailure, NightlyItem, NightlyRun } from '../../../history/
 import { buildFailureHistories, type FailureHistory } from '../../../reports/nightly/failure-history.ts';
 import type { Config } from '../../../trial/project/config.ts';
 import type { CompleteSpec } from '../../../trial/spec/schema.ts';
-import type { Hunted } from '../../hunt/hunted.ts';
-import { targetKey, withoutDefaults } from '../../hunt/next-seed.ts';
+import type { HuntTarget } from '../../hunt/hunted.ts';
+import { hashTarget, withoutDefaults } from '../../hunt/next-seed.ts';
 import { matricesOf } from '../defaults.ts';
 import { cellsOf } from '../matrix.ts';
 import type { Plan, Shard } from '../plan.ts';
@@ -55,9 +55,9 @@ export function recallFailures(plan: Plan, { config, earlier, shard, today }: Re
   };
 }
 
-function covers(configured: Hunted, spec: CompleteSpec): boolean {
+function covers(configured: HuntTarget, spec: CompleteSpec): boolean {
   const { workload = spec.workload, faults = ['all'] } = configured;
-  const keyOf = (target: Hunted): string => targetKey(withoutDefaults(target), []);
+  const keyOf = (target: HuntTarget): string => hashTarget(withoutDefaults(target), []);
   const hasFaults = faults.includes('all') || spec.faults.every((name) => faults.includes(name));
   return hasFaults && keyOf({ ...configured, workload }) === keyOf(spec);
 }

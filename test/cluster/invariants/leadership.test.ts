@@ -1,7 +1,7 @@
 /** Each liveness oracle must fire for its target bug, and stay silent for the correct replica in the same scenario. */
 
 import { describe, expect, it } from 'vitest';
-import { scenarioSpec } from '../../../series/hunt/scenario-spec.ts';
+import { buildScenarioSpec } from '../../../series/hunt/scenario-spec.ts';
 import { TUNING } from '../../../systems/raft/raft.ts';
 import { simulateTrial } from '../../../trial/simulate.ts';
 import { parseSpec } from '../../../trial/spec/spec.ts';
@@ -116,7 +116,7 @@ describe('a node whose successive leaders are attacked', () => {
 
 it('no liveness oracle fires for the correct replica under mild faults, where the oracles apply most often', async () => {
   for (let seed = 1, seen = 0; seen < seriesLength({ suite: 2, nightly: 6 }); seed++) {
-    const spec = scenarioSpec(seed, { bugs: [], timeMs: 3000 });
+    const spec = buildScenarioSpec(seed, { bugs: [], timeMs: 3000 });
     if (spec.timeMs !== 1500) continue;
     seen++;
     const { verdict } = await simulateTrial(spec, { details: false });

@@ -2,9 +2,9 @@
 
 import { expect, it, vi } from 'vitest';
 import { because } from '../../../history/reasons/reason.ts';
-import { cutoffAfter } from '../../../series/hunt/budget.ts';
-import { type Hunt, hostedHunt, specOfSeed } from '../../../series/hunt/hunt.ts';
-import type { Hunters } from '../../../series/hunt/hunters.ts';
+import { createCutoffSignal } from '../../../series/hunt/budget.ts';
+import { buildSeedSpec, createHostedHunt, type Hunt } from '../../../series/hunt/hunt.ts';
+import type { SeedExecutor } from '../../../series/hunt/hunters.ts';
 import { runSeeds } from '../../../series/hunt/seeds.ts';
 import { summarizeWithoutVerdict } from '../../../series/summary.ts';
 import { Tally } from '../../../series/tally.ts';
@@ -16,7 +16,7 @@ it('seeds go first to what no passing trial has tested', async () => {
   const { tally, seeds } = await huntFor(50_000, null);
   const all = [...plan.workloads, ...plan.faults];
   expect([...tally.tested.keys()].sort()).toEqual(all.sort());
-  const inOrder = seeds.map((_, at) => specOfSeed(1 + at, hunt)).flatMap((spec) => [spec.workload, ...spec.faults]);
+  const inOrder = seeds.map((_, at) => buildSeedSpec(1 + at, hunt)).flatMap((spec) => [spec.workload, ...spec.faults]);
   expect(new Set(inOrder).size).toBeLessThan(all.length);
 });
 
@@ -49,8 +49,8 @@ it('the first trials allow for a slow start that planning has shown', async () =
 });
 
 /** Seed 1 passes at once. Seed 2 is taken after `takenMs`, and never ends. */
-async function withStuckSeed(stuck: Hunt, takenMs: number, cutoff = cutoffAfter(60_000)): Promise<Tally> {
-  const run: Hunters['run'] = ({ from }, { signal, onTaken }) =>
+async function withStuckSeed(stuck: Hunt, takenMs: number, cutoff = createCutoffSignal(60_000)): Promise<Tally> {
+  const run: SeedExecutor['run'] = ({ from }, { signal, onTaken }) =>
     new Promise((resolve) => {
       if (from === 1)
         resolve([summarizeWithoutVerdict({ seed: 1, world: 'processes' }, 'pass', because('interrupted'))]);
@@ -72,7 +72,7 @@ it.each([
 });
 
 it('a simulation that hangs is stopped, and the hunt does not pass', async () => {
-  const tally = await withStuckSeed(hostedHunt({}, [], 1000), 0);
+  const tally = await withStuckSeed(createHostedHunt({}, [], 1000), 0);
   expect(tally.outcome).toBe('unknown');
   expect(tally.spoiled[0]?.summary).toMatch(/simulation had run for 67 s.*--seed 2 --seeds 1/);
 });

@@ -1,8 +1,8 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { classicsOf, describeClassics } from '../../../series/hunt/processes/classics/progress.ts';
-import { CLASSICS } from '../../../series/hunt/processes/classics/scenarios.ts';
-import { CYCLE, classicTrial } from '../../../series/hunt/processes/classics/seeds.ts';
+import { computeStandardCoverage, describeStandardCoverage } from '../../../series/hunt/processes/classics/progress.ts';
+import { STANDARD_SCENARIOS } from '../../../series/hunt/processes/classics/scenarios.ts';
+import { buildStandardTrial, STANDARD_SEED_PERIOD } from '../../../series/hunt/processes/classics/seeds.ts';
 import type { TrialSystem } from '../../../systems/running-system.ts';
 import { namedSystem } from '../../../trial/spec/definitions.ts';
 import { listFaultKinds } from '../../../trial/spec/system-faults.ts';
@@ -10,16 +10,16 @@ import { seriesLength } from '../../series-length.ts';
 import { hunt, huntFor, plan, useVirtualTime } from './virtual-hunt.ts';
 
 const POSSIBLE = ['full speed', 'leader cut off', 'restart of all nodes'];
-const namesOf = (seed: number) => classicTrial(seed, hunt.hunted, plan)?.names ?? [];
+const namesOf = (seed: number) => buildStandardTrial(seed, hunt.hunted, plan)?.names ?? [];
 
 describe('a hunt on processes', () => {
   useVirtualTime();
 
   it('begins with the classics, from any seed', async () => {
-    for (let from = 1000; from < 1000 + CYCLE; from += 5) {
+    for (let from = 1000; from < 1000 + STANDARD_SEED_PERIOD; from += 5) {
       const { seeds, tally } = await huntFor(25_000, null, { from });
       expect(seeds.slice(0, 3).flatMap(namesOf)).toEqual(POSSIBLE);
-      expect(describeClassics(hunt, tally, String)).toEqual([]);
+      expect(describeStandardCoverage(hunt, tally, String)).toEqual([]);
     }
   });
 
@@ -32,24 +32,25 @@ describe('a hunt on processes', () => {
     fc.assert(
       fc.asyncProperty(fc.nat(30_000), fc.nat(1000), fc.constantFrom(1, 2), async (startMs, from, atOnce) => {
         const machine = { startMs, from, atOnce, overheadMs: () => startMs };
-        const budgetMs = classicsOf(hunt, (await huntFor(6000, null, machine)).tally)?.budgetMs ?? 0;
+        const budgetMs = computeStandardCoverage(hunt, (await huntFor(6000, null, machine)).tally)?.budgetMs ?? 0;
         expect(budgetMs).toBeGreaterThan(6000);
-        expect(classicsOf(hunt, (await huntFor(budgetMs, null, machine)).tally)?.tested).toEqual(POSSIBLE);
+        expect(computeStandardCoverage(hunt, (await huntFor(budgetMs, null, machine)).tally)?.tested).toEqual(POSSIBLE);
       }),
       { numRuns: seriesLength({ suite: 3, nightly: 12 }) },
     ));
 
   it('tries a vacuous one again, and does not count it as tested', async () => {
     const { seeds, tally } = await huntFor(40_000, null, { idleFault: 'kill', atOnce: 1 });
-    expect(seeds.slice(0, 4)).toEqual([4, 1, 2, 2 + CYCLE]);
-    expect(describeClassics(hunt, tally, String)).toEqual([
+    expect(seeds.slice(0, 4)).toEqual([4, 1, 2, 2 + STANDARD_SEED_PERIOD]);
+    expect(describeStandardCoverage(hunt, tally, String)).toEqual([
       'classic scenarios that proved nothing: restart of all nodes',
     ]);
   });
 });
 
 describe('the classics', () => {
-  const specOf = (seed: number, changes: object = {}) => classicTrial(seed, hunt.hunted, { ...plan, ...changes })?.spec;
+  const specOf = (seed: number, changes: object = {}) =>
+    buildStandardTrial(seed, hunt.hunted, { ...plan, ...changes })?.spec;
 
   it('give way to the faults, the size and the time that were asked for', () => {
     expect(specOf(1, { timeMs: 60_000 })).toMatchObject({ faults: ['partition'], timeMs: 60_000 });
@@ -91,6 +92,6 @@ describe('the classics', () => {
       nodes: ['n1', 'n2'],
       faults: listFaultKinds(raft, 'processes'),
     };
-    expect(CLASSICS['leader cut off'].steps(cluster)).toMatchObject([step]);
+    expect(STANDARD_SCENARIOS['leader cut off'].steps(cluster)).toMatchObject([step]);
   });
 });

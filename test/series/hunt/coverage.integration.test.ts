@@ -2,7 +2,7 @@
 
 import { describe, expect, it } from 'vitest';
 import { FAULTS } from '../../../nemesis/registry.ts';
-import { scenarioSpec } from '../../../series/hunt/scenario-spec.ts';
+import { buildScenarioSpec } from '../../../series/hunt/scenario-spec.ts';
 import { drawScenario } from '../../../series/hunt/scenarios/draw-scenario.ts';
 import { createSingleTrialOptions } from '../../../series/runner.ts';
 import { seriesLength } from '../../series-length.ts';
@@ -48,7 +48,7 @@ it('most install scenarios put a snapshot over a longer log, and crash in an ins
     .slice(0, seriesLength({ suite: 3, nightly: 10 }));
   let reached = 0;
   for (const seed of seeds) {
-    const trial = await runner.run(scenarioSpec(seed, { bugs: [], timeMs: 5000 }), createSingleTrialOptions());
+    const trial = await runner.run(buildScenarioSpec(seed, { bugs: [], timeMs: 5000 }), createSingleTrialOptions());
     expect(trial?.oracle).toBeNull();
     if (trial?.marks['snapshot-over-longer-log'] && trial.marks['crash-in-install']) reached++;
   }

@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
-import { scenarioSpec } from '../../../series/hunt/scenario-spec.ts';
+import { buildScenarioSpec } from '../../../series/hunt/scenario-spec.ts';
 import { BUILT_IN_DEFINITIONS } from '../../../trial/spec/definitions.ts';
 import { withFile } from '../../../trial/spec/user-files.ts';
 import { scratchDirectory } from '../../history/scratch.ts';
@@ -10,7 +10,7 @@ it("a hunt crashes a user's node only if it may kill it", async () => {
   const system = writeSolo(scratchDirectory());
   const definitions = await withFile(BUILT_IN_DEFINITIONS, 'system', system);
   const crashes = (seed: number, faults: string[]): boolean => {
-    const { simulation } = scenarioSpec(seed, { hunted: { system, definitions, faults }, bugs: [], timeMs: 1000 });
+    const { simulation } = buildScenarioSpec(seed, { hunted: { system, definitions, faults }, bugs: [], timeMs: 1000 });
     return Boolean(simulation?.process.crashAtDiskPpm || simulation?.process.crashAtEventPpm);
   };
   const gentle = fc.subarray(['partition', 'pause', 'clock', 'slow']);

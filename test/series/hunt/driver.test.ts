@@ -5,16 +5,16 @@ import { expect, it, vi } from 'vitest';
 import { because } from '../../../history/reasons/reason.ts';
 import type { TrialOutcome } from '../../../history/trial-records.ts';
 import { type HuntOptions, runHunt } from '../../../series/hunt/driver.ts';
-import { type Hunt, hostedHunt } from '../../../series/hunt/hunt.ts';
-import type { Hunters } from '../../../series/hunt/hunters.ts';
-import { omissionsOf } from '../../../series/hunt/untested.ts';
+import { createHostedHunt, type Hunt } from '../../../series/hunt/hunt.ts';
+import type { SeedExecutor } from '../../../series/hunt/hunters.ts';
+import { findOmissions } from '../../../series/hunt/untested.ts';
 import { summarizeWithoutVerdict } from '../../../series/summary.ts';
 import { Tally } from '../../../series/tally.ts';
 import { seriesLength } from '../../series-length.ts';
 import { buildSummary, tallyTrials } from '../summaries.ts';
 
 const plan = { workloads: ['register'], sizes: [3], faults: [], timeMs: 100, startMs: undefined, leftOut: {} };
-const simulated = hostedHunt({}, [], 100);
+const simulated = createHostedHunt({}, [], 100);
 const real: Hunt = { kind: 'processes', world: 'processes', hunted: {}, bugs: [], plan };
 const trialOf = (seed: number, { world }: Hunt, outcome: TrialOutcome) =>
   summarizeWithoutVerdict({ seed, world }, outcome, because('interrupted'));
@@ -27,7 +27,7 @@ const threads = fc.integer({ min: 2, max: 5 });
 async function hunt(main: Hunt, drawn: readonly { outcome: TrialOutcome; turns: number }[], atOnce: number) {
   const tally = new Tally();
   const ran: number[] = [];
-  const run: Hunters['run'] = async ({ from }) => {
+  const run: SeedExecutor['run'] = async ({ from }) => {
     for (let turn = 0; turn < drawn[from]!.turns; turn++) await new Promise(setImmediate);
     ran.push(from);
     return [trialOf(from, main, drawn[from]!.outcome)];
@@ -79,8 +79,8 @@ it('a simulated hunt names the faults that no seed drew, and the gaps that no pa
   const pass = { ...trialOf(0, simulated, 'pass'), tested: ['register', 'kill'] };
   tally.add({ ...pass, gaps: { uncovered: ['no restart', 'only 3 succeeded'], allowed: ['a hook was trusted'] } });
   tally.add({ ...pass, gaps: { uncovered: ['only 4 succeeded'], allowed: [] } });
-  const { untested, gaps } = omissionsOf(simulated, tally);
-  const { leftOut } = omissionsOf(hostedHunt({ workload: 'register' }, [], 100), tally);
+  const { untested, gaps } = findOmissions(simulated, tally);
+  const { leftOut } = findOmissions(createHostedHunt({ workload: 'register' }, [], 100), tally);
   expect(untested).toContain('queue');
   expect(untested.includes('pause')).toBe(true);
   expect(untested.includes('kill')).toBe(false);
@@ -132,7 +132,7 @@ it.each<{
   },
 ])('a hunt in both worlds $name', async ({ outcomes, options, trials, onProcesses }) => {
   const tally = options?.tally ?? new Tally();
-  const hunters = (part: Hunt): Hunters => ({
+  const hunters = (part: Hunt): SeedExecutor => ({
     seedsPerJob: 1,
     capacity: () => 1,
     run: async ({ from }) => [trialOf(from, part, outcomes?.[from] ?? 'pass')],
@@ -142,7 +142,7 @@ it.each<{
 });
 
 it('the last batch of a hunt ends with its range, and then the hunters are released', async () => {
-  const run = vi.fn<Hunters['run']>(async () => []);
+  const run = vi.fn<SeedExecutor['run']>(async () => []);
   const release = vi.fn();
   await runHunt(
     { main: simulated },

@@ -1,6 +1,6 @@
 import { expect, it, vi } from 'vitest';
 import { withScratchDatabase } from '../../../series/executors/stored-run.ts';
-import { hostedHunt } from '../../../series/hunt/hunt.ts';
+import { createHostedHunt } from '../../../series/hunt/hunt.ts';
 import { type KeepOptions, type KeptFind, keepFinds } from '../../../series/hunt/keep-finds.ts';
 import { NotRepeatable } from '../../../series/hunt/worlds.ts';
 import type { TrialSummary } from '../../../series/summary.ts';
@@ -19,7 +19,7 @@ function keepAll(finds: Partial<TrialSummary>[], options: Partial<KeepOptions> =
     const { kept, error } = await keepFinds(
       finds.map((find, seed) => buildSummary('violation', { seed, world: 'simulator', traceHash: 'same', ...find })),
       {
-        parts: { main: hostedHunt({ workload: 'register' }, [], 100) },
+        parts: { main: createHostedHunt({ workload: 'register' }, [], 100) },
         tally: new Tally(),
         store,
         runner,

@@ -1,27 +1,27 @@
 import { expect, it } from 'vitest';
-import type { Hunted } from '../../../series/hunt/hunted.ts';
-import { nextSeed, targetKey, withoutDefaults } from '../../../series/hunt/next-seed.ts';
+import type { HuntTarget } from '../../../series/hunt/hunted.ts';
+import { findNextSeed, hashTarget, withoutDefaults } from '../../../series/hunt/next-seed.ts';
 import { Tally } from '../../../series/tally.ts';
 import { buildSummary, tallyTrials } from '../summaries.ts';
 
 it('the next hunt begins after every seed that ran or was stopped', () => {
-  expect(nextSeed(5, new Tally())).toBe(5);
+  expect(findNextSeed(5, new Tally())).toBe(5);
   const tally = tallyTrials([9, 6].map((seed) => buildSummary('pass', { seed })));
-  expect(nextSeed(5, tally)).toBe(10);
+  expect(findNextSeed(5, tally)).toBe(10);
   tally.stopped.push(12);
-  expect(nextSeed(5, tally)).toBe(13);
+  expect(findNextSeed(5, tally)).toBe(13);
 });
 
 it('a hunt continues after a change of faults, size or order, or if it states a default', () => {
-  expect(targetKey({ options: { a: 1, b: 2 }, nodes: 5, faults: [] }, ['x', 'y'])).toBe(
-    targetKey({ options: { b: 2, a: 1 } }, ['y', 'x']),
+  expect(hashTarget({ options: { a: 1, b: 2 }, nodes: 5, faults: [] }, ['x', 'y'])).toBe(
+    hashTarget({ options: { b: 2, a: 1 } }, ['y', 'x']),
   );
   const stated = { system: 'etcd', workload: 'register', expect: 'linearizable', options: { reads: 'linearizable' } };
-  expect(targetKey(withoutDefaults(stated), [])).toBe(targetKey({ system: 'etcd' }, []));
+  expect(hashTarget(withoutDefaults(stated), [])).toBe(hashTarget({ system: 'etcd' }, []));
 });
 
 it('a hunt of another target begins anew', () => {
-  const targets: Hunted[] = [
+  const targets: HuntTarget[] = [
     {},
     { system: 'etcd' },
     { options: { a: 1 } },
@@ -30,6 +30,6 @@ it('a hunt of another target begins anew', () => {
     { model: 'set' },
     { expect: 'sequential' },
   ];
-  const keys = [...targets.map((target) => targetKey(target, [])), targetKey({}, ['no-dedupe'])];
+  const keys = [...targets.map((target) => hashTarget(target, [])), hashTarget({}, ['no-dedupe'])];
   expect(new Set(keys).size).toBe(keys.length);
 });

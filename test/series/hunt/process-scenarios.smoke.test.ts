@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest';
-import type { Hunted } from '../../../series/hunt/hunted.ts';
+import type { HuntTarget } from '../../../series/hunt/hunted.ts';
 import { planHunt } from '../../../series/hunt/processes/plan.ts';
-import { processSpec } from '../../../series/hunt/processes/scenario.ts';
-import { scenarioSpec } from '../../../series/hunt/scenario-spec.ts';
-import { promisedWorkloads } from '../../../series/hunt/workloads.ts';
+import { buildProcessSpec } from '../../../series/hunt/processes/scenario.ts';
+import { buildScenarioSpec } from '../../../series/hunt/scenario-spec.ts';
+import { chooseClaimedWorkloads } from '../../../series/hunt/workloads.ts';
 import { Tally } from '../../../series/tally.ts';
 import { parseSpec } from '../../../trial/spec/spec.ts';
 import { register } from '../../../workload/register.ts';
@@ -13,9 +13,9 @@ import { sharedRunner } from '../shared-runner.ts';
 const { runner } = sharedRunner();
 const seeds = Array.from({ length: 200 }, (_, at) => at);
 
-async function specsOf(hunted: Hunted, timeMs: number | null = null) {
+async function specsOf(hunted: HuntTarget, timeMs: number | null = null) {
   const plan = await planHunt(hunted, runner, { timeMs, tally: new Tally() });
-  return { plan, specs: seeds.map((seed) => processSpec(seed, hunted, plan)) };
+  return { plan, specs: seeds.map((seed) => buildProcessSpec(seed, hunted, plan)) };
 }
 
 describe('scenarios on processes', () => {
@@ -35,21 +35,21 @@ describe('scenarios on processes', () => {
   it('keep what is pinned, as do simulated ones', async () => {
     const hunted = { nodes: 4, faults: ['pause'], workload: 'set' };
     for (const spec of (await specsOf(hunted, 100)).specs) expect(spec).toMatchObject({ ...hunted, timeMs: 100 });
-    const simulated = seeds.map((seed) => scenarioSpec(seed, { hunted, bugs: [], timeMs: 1000 }));
+    const simulated = seeds.map((seed) => buildScenarioSpec(seed, { hunted, bugs: [], timeMs: 1000 }));
     expect(new Set(simulated.flatMap(({ nodes, schedule }) => [nodes, ...schedule.map(({ kind }) => kind)]))).toEqual(
       new Set([4, 'pause']),
     );
   });
 
   it('keep their workloads if the usual promise is stated', async () => {
-    const workloads = async (hunted: Hunted) => (await planHunt(hunted, runner, { tally: new Tally() })).workloads;
+    const workloads = async (hunted: HuntTarget) => (await planHunt(hunted, runner, { tally: new Tally() })).workloads;
     expect(await workloads({ expect: 'linearizable' })).toEqual(expect.arrayContaining(['register', 'set', 'queue']));
     expect(await workloads({ expect: 'sequential' })).toEqual(['register']);
   });
 
   it('ask no more of a store than it promises', () => {
     const fitting = (system: string, ...methods: string[]) =>
-      promisedWorkloads(parseSpec({ seed: 1, system }), new Set(methods));
+      chooseClaimedWorkloads(parseSpec({ seed: 1, system }), new Set(methods));
     expect(fitting('raft', 'read', 'write', 'add')).toEqual(['register', 'set']);
     expect(fitting('raft', 'read', 'write', 'append', 'poll')).toEqual(['register', 'log']);
     expect(() => fitting('raft', 'read', 'add')).toThrow('choose one with --workload');

@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import { because } from '../../../history/reasons/reason.ts';
-import { probeSpec } from '../../../series/hunt/programs/plan.ts';
-import { Probe, Refusal } from '../../../series/hunt/programs/probe.ts';
-import { programSpec } from '../../../series/hunt/programs/scenario.ts';
+import { buildProbeSpec } from '../../../series/hunt/programs/plan.ts';
+import { CannotSimulateError, DeterminismCheck } from '../../../series/hunt/programs/probe.ts';
+import { buildProgramSpec } from '../../../series/hunt/programs/scenario.ts';
 import type { TrialSummary } from '../../../series/summary.ts';
 import { Tally } from '../../../series/tally.ts';
 import { BUILT_IN_DEFINITIONS, withProgram } from '../../../trial/spec/definitions.ts';
@@ -18,7 +18,7 @@ it.each(['partition', 'kill', 'pause', 'lossy'])(
   'a program that is hunted with %s suffers only what that allows',
   (fault) => {
     const plan = { workload: 'lin-kv', sizes: [3], faults: [fault], electionMs: 100, leftOut: {} };
-    const specs = Array.from({ length: 60 }, (_, seed) => programSpec(seed, hunted, plan, 1400));
+    const specs = Array.from({ length: 60 }, (_, seed) => buildProgramSpec(seed, hunted, plan, 1400));
     const schedules = JSON.stringify(specs.map(({ schedule }) => schedule));
     expect({
       kills: /"(kill|bounce)"/.test(schedules),
@@ -43,16 +43,16 @@ it.each(['partition', 'kill', 'pause', 'lossy'])(
 );
 
 describe('the probe', () => {
-  const spec = probeSpec({ ...hunted, ...{ seed: 0, world: 'simulator' }, nodes: 3 }, 1500);
+  const spec = buildProbeSpec({ ...hunted, ...{ seed: 0, world: 'simulator' }, nodes: 3 }, 1500);
   const probeWith = (trials: TrialSummary[], tally = new Tally()) =>
-    new Probe(
+    new DeterminismCheck(
       scriptRunner(() => trials.shift() ?? expect.unreachable('one trial too many')),
       { tally, limitMs: 600_000 },
     );
 
   it('allows a program a warm-up', async () => {
     const repeat = (traces: string) =>
-      probeWith([...traces].map((traceHash) => buildSummary('pass', { traceHash }))).requireRepeating(spec);
+      probeWith([...traces].map((traceHash) => buildSummary('pass', { traceHash }))).requireDeterminism(spec);
     expect(await repeat('aa')).toMatchObject({ traceHash: 'a' });
     expect(await repeat('abcc')).toMatchObject({ traceHash: 'c' });
   });
@@ -62,14 +62,16 @@ describe('the probe', () => {
     await probeWith([]).requireService(spec, serving(500));
     await probeWith([serving(500)]).requireService(spec, serving(0));
     await probeWith([serving(200), serving(400)]).requireService(spec, serving(0));
-    await expect(probeWith([serving(199), serving(400)]).requireService(spec, serving(499))).rejects.toThrow(Refusal);
+    await expect(probeWith([serving(199), serving(400)]).requireService(spec, serving(499))).rejects.toThrow(
+      CannotSimulateError,
+    );
   });
 
   it('refuses a program that hangs in the simulator, without breaking the hunt', async () => {
     const hung = buildSummary('broken', { reasons: [because('item-hung', { why: 'late' })] });
     const tally = new Tally();
     const probe = probeWith([hung, hung], tally);
-    await expect(probe.requireRepeating(spec)).rejects.toThrow('ran out of real time');
+    await expect(probe.requireDeterminism(spec)).rejects.toThrow('ran out of real time');
     probe.finish(true);
     expect(tally.spoiled).toEqual([]);
   });

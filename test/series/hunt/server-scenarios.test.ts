@@ -1,21 +1,21 @@
 import { expect, it } from 'vitest';
-import { type Hunt, scenariosSchema, specOfSeed } from '../../../series/hunt/hunt.ts';
-import type { Hunted } from '../../../series/hunt/hunted.ts';
-import { planHunt, usualWorld } from '../../../series/hunt/processes/plan.ts';
+import { buildSeedSpec, type Hunt, scenariosSchema } from '../../../series/hunt/hunt.ts';
+import type { HuntTarget } from '../../../series/hunt/hunted.ts';
+import { chooseDefaultWorld, planHunt } from '../../../series/hunt/processes/plan.ts';
 import { scenariosOf } from '../../../series/queue/hunt.ts';
 import { withRunner } from '../../../series/runner.ts';
 import { Tally } from '../../../series/tally.ts';
 import { listPossibleFaults } from '../../../trial/spec/possible-faults.ts';
 import { parseSpec } from '../../../trial/spec/spec.ts';
 
-async function seedsOf(hunted: Hunted, timeMs: number | null = null, length = 80) {
+async function seedsOf(hunted: HuntTarget, timeMs: number | null = null, length = 80) {
   const plan = await withRunner({}, (runner) => planHunt(hunted, runner, { tally: new Tally(), timeMs }, 'simulator'));
   const hunt: Hunt = { kind: 'servers', world: 'simulator', hunted, bugs: [], plan };
-  return { hunt, plan, specs: Array.from({ length }, (_, seed) => specOfSeed(seed, hunt)) };
+  return { hunt, plan, specs: Array.from({ length }, (_, seed) => buildSeedSpec(seed, hunt)) };
 }
 
 it('servers stay on processes unless asked, and get crash points and a light load only in the simulator', () => {
-  expect(usualWorld({ system: 'etcd' })).toBe('processes');
+  expect(chooseDefaultWorld({ system: 'etcd' })).toBe('processes');
   const specIn = (world: string) => parseSpec({ system: 'etcd', seed: 1, faults: ['kill'], world });
   expect(specIn('processes').ratePerSecond).toBe(400);
   expect(specIn('simulator').ratePerSecond).toBe(30);
@@ -36,7 +36,7 @@ it.each(['etcd', 'redis', 'postgres'])(
     expect(new Set(specs.map(({ workload }) => workload))).toEqual(new Set(plan.workloads));
     for (const { ratePerSecond, timeMs } of specs) expect((ratePerSecond * timeMs) / 1000).toBeLessThan(250);
     const sent = scenariosSchema.parse(JSON.parse(JSON.stringify(scenariosOf(hunt))));
-    expect(specOfSeed(7, { ...sent, hunted: { system }, bugs: [] })).toEqual(specs[7]);
+    expect(buildSeedSpec(7, { ...sent, hunted: { system }, bugs: [] })).toEqual(specs[7]);
   },
 );
 

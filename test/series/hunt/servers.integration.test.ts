@@ -1,8 +1,8 @@
 import { fileURLToPath } from 'node:url';
 import { describe, expect, it } from 'vitest';
 import { verdictSentence } from '../../../reports/trial/sentence/sentence.ts';
-import { specOfSeed } from '../../../series/hunt/hunt.ts';
-import { chooseWorlds } from '../../../series/hunt/worlds.ts';
+import { buildSeedSpec } from '../../../series/hunt/hunt.ts';
+import { planHuntParts } from '../../../series/hunt/worlds.ts';
 import { withRunner } from '../../../series/runner.ts';
 import { Tally } from '../../../series/tally.ts';
 import { BUILT_IN_DEFINITIONS } from '../../../trial/spec/definitions.ts';
@@ -17,9 +17,9 @@ describe.skipIf((await lacksPtrace()) || lacks('python3'))('a store that answers
     const definitions = await withFile(BUILT_IN_DEFINITIONS, 'system', system);
     const hunted = { system, definitions, options: { answers: 'early' }, faults: ['kill'] };
     const planning = { world: 'simulator', bugs: [], tally: new Tally() } as const;
-    const { main } = await withRunner({ max: 1 }, (runner) => chooseWorlds(hunted, runner, planning));
+    const { main } = await withRunner({ max: 1 }, (runner) => planHuntParts(hunted, runner, planning));
     for (let seed = 1; seed <= 60; seed++) {
-      const spec = specOfSeed(seed, main);
+      const spec = buildSeedSpec(seed, main);
       // A plain kill may hit a slow write, too.
       if (!/n1 was killed after answering client \d+/.test(verdictSentence(await simulatedData(spec)))) continue;
       const mended = await simulatedData({ ...spec, options: { answers: 'late' } });

@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest';
-import { scenarioSpec } from '../../../series/hunt/scenario-spec.ts';
+import { buildScenarioSpec } from '../../../series/hunt/scenario-spec.ts';
 
 it('a hunt makes each limit small in about one seed in ten, independently of the others', () => {
-  const specs = Array.from({ length: 400 }, (_, seed) => scenarioSpec(seed, { bugs: [], timeMs: 100 }));
+  const specs = Array.from({ length: 400 }, (_, seed) => buildScenarioSpec(seed, { bugs: [], timeMs: 100 }));
   const seeds = (['sessionsMax', 'pendingMax', 'uncommittedMax', 'appendBytesMax'] as const).map((name) => {
     const limited = specs.filter(({ clients, simulation }) => {
       const small = { sessionsMax: Math.max(2, clients - 1), pendingMax: 4, uncommittedMax: 4, appendBytesMax: 300 };

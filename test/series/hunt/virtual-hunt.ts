@@ -2,9 +2,9 @@
 
 import { afterEach, beforeEach, vi } from 'vitest';
 import { because } from '../../../history/reasons/reason.ts';
-import { cutoffAfter } from '../../../series/hunt/budget.ts';
-import { type Hunt, specOfSeed } from '../../../series/hunt/hunt.ts';
-import type { Hunters } from '../../../series/hunt/hunters.ts';
+import { createCutoffSignal } from '../../../series/hunt/budget.ts';
+import { buildSeedSpec, type Hunt } from '../../../series/hunt/hunt.ts';
+import type { SeedExecutor } from '../../../series/hunt/hunters.ts';
 import { runSeeds } from '../../../series/hunt/seeds.ts';
 import { summarizeWithoutVerdict } from '../../../series/summary.ts';
 import { Tally } from '../../../series/tally.ts';
@@ -31,13 +31,13 @@ export async function huntFor(
   { overheadMs = (_seed: number): number => 1000, startMs = 0, from = 1, atOnce = 2, idleFault = '' } = {},
 ) {
   const seeds: number[] = [];
-  const hunters: Hunters = {
+  const hunters: SeedExecutor = {
     seedsPerJob: 1,
     startMs,
     capacity: () => atOnce,
     run: ({ from: seed }, { signal }) =>
       new Promise((resolve) => {
-        const { timeMs, workload, faults } = specOfSeed(seed, hunt);
+        const { timeMs, workload, faults } = buildSeedSpec(seed, hunt);
         const passed = {
           ...summarizeWithoutVerdict(
             { seed, world: 'processes' },
@@ -58,7 +58,7 @@ export async function huntFor(
     tally: new Tally(),
     seedsMax,
     budgetMs,
-    cutoff: cutoffAfter(budgetMs ?? undefined),
+    cutoff: createCutoffSignal(budgetMs ?? undefined),
   }).then((tally) => ({
     tally,
     seeds,

@@ -1,7 +1,7 @@
 import { expect, it, vi } from 'vitest';
 import { CORRECT_RULES } from '../../../cluster/raft/rules.ts';
 import { CORRECT_REPLICA_RULES } from '../../../cluster/replica/rules.ts';
-import { scenarioSpec } from '../../../series/hunt/scenario-spec.ts';
+import { buildScenarioSpec } from '../../../series/hunt/scenario-spec.ts';
 import { createSingleTrialOptions } from '../../../series/runner.ts';
 import { simulateTrial } from '../../../trial/simulate.ts';
 import { seriesLength } from '../../series-length.ts';
@@ -25,7 +25,7 @@ it(`trace hashes with all bugs off equal those without the catalogue, for ${SEED
   const withCatalogue: unknown[] = [];
   const without: string[] = [];
   for (let seed = 0; seed < SEEDS; seed++) {
-    const spec = scenarioSpec(seed, { bugs: [], timeMs: TIME_MS });
+    const spec = buildScenarioSpec(seed, { bugs: [], timeMs: TIME_MS });
     withCatalogue.push((await runner.run(spec, createSingleTrialOptions()))?.traceHash);
     without.push((await simulateTrial(spec, { details: false })).traceHash);
   }

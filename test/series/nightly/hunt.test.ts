@@ -2,7 +2,7 @@ import { expect, it } from 'vitest';
 import type { TrialOutcome } from '../../../history/trial-records.ts';
 import { buildFailureHistories } from '../../../reports/nightly/failure-history.ts';
 import { withScratchDatabase } from '../../../series/executors/stored-run.ts';
-import type { Hunters } from '../../../series/hunt/hunters.ts';
+import type { SeedExecutor } from '../../../series/hunt/hunters.ts';
 import { doHunt } from '../../../series/nightly/do-hunt.ts';
 import { KnownFailures } from '../../../series/nightly/failures/known-failures.ts';
 import { planNight } from '../../../series/nightly/plan.ts';
@@ -24,7 +24,7 @@ function huntThrough(outcomes: TrialOutcome[], known = new KnownFailures(), aske
     const runner = scriptRunner((spec, { purpose }) =>
       purpose === 'recording' ? storeScriptedTrial(spec, 'wrong', { store }) : buildSummary('pass'),
     );
-    const hunters = (): Hunters => ({
+    const hunters = (): SeedExecutor => ({
       seedsPerJob: 1,
       capacity: () => Math.min(1, outcomes.length),
       run: async ({ from }) => [buildSummary(outcomes.shift()!, { seed: from, world: 'simulator', operations: 10 })],

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { hostedHunt, specOfSeed } from '../../../series/hunt/hunt.ts';
+import { buildSeedSpec, createHostedHunt } from '../../../series/hunt/hunt.ts';
 import { type Plan, planNight, shardOf } from '../../../series/nightly/plan.ts';
 import { parseConfig } from '../../../trial/project/config-file.ts';
 import { namedSystem } from '../../../trial/spec/definitions.ts';
@@ -51,7 +51,9 @@ describe('the plan of a night', () => {
     const { items, unplanned, budgetMs } = planNight(parseConfig(text, 'the test'), { date: '2026-11-21', bugs: [] });
     const specs = items.flatMap((item) => {
       if (item.kind !== 'hunt') return item.kind === 'trial' ? item.spec : [];
-      return Array.from({ length: 200 }, (_, at) => specOfSeed(item.seed + at, hostedHunt(item.hunted, [], 5000)));
+      return Array.from({ length: 200 }, (_, at) =>
+        buildSeedSpec(item.seed + at, createHostedHunt(item.hunted, [], 5000)),
+      );
     });
     const tested = new Set(specs.flatMap(({ workload, schedule }) => [workload, ...schedule.map(({ kind }) => kind)]));
     const offered = [...listSupportedWorkloads(namedSystem({})), ...listSupportedFaults(namedSystem({}))];

@@ -4,7 +4,7 @@ import { deflateRawSync } from 'node:zlib';
 import { expect, it, vi } from 'vitest';
 import { z } from 'zod';
 import { because } from '../../../history/reasons/reason.ts';
-import { hostedHunt } from '../../../series/hunt/hunt.ts';
+import { createHostedHunt } from '../../../series/hunt/hunt.ts';
 import { Board } from '../../../series/queue/board.ts';
 import { acceptHunt, runBatch, trialsOf } from '../../../series/queue/hunt.ts';
 import { differenceOf, ownIdentity } from '../../../series/queue/identity.ts';
@@ -81,7 +81,7 @@ it.each([true, false])(
   async (stopAtFind) => {
     const runner = scriptRunner(({ seed }) => buildSummary(seed === 4 ? 'violation' : 'broken'));
     const trials = await runBatch(
-      hostedHunt({}, [], 100),
+      createHostedHunt({}, [], 100),
       { from: 0, count: 6 },
       runner,
       new AbortController().signal,

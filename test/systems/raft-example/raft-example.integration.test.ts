@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
-import { scenarioSpec } from '../../../series/hunt/scenario-spec.ts';
+import { buildScenarioSpec } from '../../../series/hunt/scenario-spec.ts';
 import { simulateTrial } from '../../../trial/simulate.ts';
 import type { SpecInput } from '../../../trial/spec/schema.ts';
 import { ordealInProcess } from '../../cli/in-process.ts';
@@ -22,7 +22,7 @@ async function edited(edits: readonly Edit[]): Promise<string> {
 }
 
 const specOf = (system: string, seed: number) =>
-  scenarioSpec(seed, { hunted: { system, ...own }, bugs: [], timeMs: 5000 });
+  buildScenarioSpec(seed, { hunted: { system, ...own }, bugs: [], timeMs: 5000 });
 
 /**
  * Seeds that are known to show a mistake late in the search. They only save time: if one no longer does, the search

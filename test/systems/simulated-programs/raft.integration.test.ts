@@ -5,7 +5,7 @@ import { trial } from '../../../library/trial.ts';
 import { verdictSentence } from '../../../reports/trial/sentence/sentence.ts';
 import { trialOfHistory } from '../../../reports/trial/trial-data.ts';
 import { quoteForPosixShell } from '../../../runtime/shell-quoting.ts';
-import { programSpec, usualTimeMs } from '../../../series/hunt/programs/scenario.ts';
+import { buildProgramSpec, defaultProgramTimeMs } from '../../../series/hunt/programs/scenario.ts';
 import { simulateTrial } from '../../../trial/simulate.ts';
 import { ordealInProcess } from '../../cli/in-process.ts';
 import { lacks, lacksPtrace } from '../../needs.ts';
@@ -32,9 +32,12 @@ async function findInSeeds(mistake: string, faults: string[], firstSeed: number,
   const hunted = { system: 'maelstrom', options: { node, ...options }, ...own };
   const plan = { workload: 'lin-kv', sizes: [3], faults, electionMs: 170, leftOut: {} };
   for (let seed = firstSeed; seed < firstSeed + 60; seed++) {
-    const { verdict, recording } = await simulateTrial(programSpec(seed, hunted, plan, usualTimeMs(plan)), {
-      details: false,
-    });
+    const { verdict, recording } = await simulateTrial(
+      buildProgramSpec(seed, hunted, plan, defaultProgramTimeMs(plan)),
+      {
+        details: false,
+      },
+    );
     if (verdict.outcome === 'violation')
       return { verdict, sentence: verdictSentence(trialOfHistory('', recording.operations, verdict, {}, [])) };
   }

@@ -3,7 +3,7 @@ import fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { givenFields } from '../../../cli/flags/spec.ts';
 import { programFor } from '../../../cli/main.ts';
-import { type Hunt, hostedHunt, huntCommandOf, specOfSeed } from '../../../series/hunt/hunt.ts';
+import { buildSeedSpec, createHostedHunt, formatHuntCommand, type Hunt } from '../../../series/hunt/hunt.ts';
 import { planHunt } from '../../../series/hunt/processes/plan.ts';
 import { Tally } from '../../../series/tally.ts';
 import { withoutUndefined } from '../../../trial/project/project.ts';
@@ -111,15 +111,15 @@ it('the command that is printed for a seed of a hunt draws the same trial', asyn
   const { workload, model, expect: promise, nodes, faults, check, startMs, recoveryMs, timeMs, seed } = general;
   const pinned = fc.record({ workload, model, expect: promise, nodes, faults, check, startMs, recoveryMs, timeMs });
   const huntOf = async ({ world, timeMs, startMs, recoveryMs, bugs = [], ...hunted }: SpecFields): Promise<Hunt> => {
-    if (world !== 'processes') return hostedHunt(hunted, bugs, timeMs ?? 5000);
+    if (world !== 'processes') return createHostedHunt(hunted, bugs, timeMs ?? 5000);
     const plan = await planHunt(hunted, runner, { timeMs: timeMs ?? null, startMs, recoveryMs, tally: new Tally() });
     return { kind: 'processes', world, hunted, bugs, plan };
   };
   await fc.assert(
     fc.asyncProperty(pinned, fc.constantFrom('simulator', 'processes'), seed, async (fields, world, from) => {
       const hunt = await huntOf({ ...withoutUndefined(fields), world, bugs: ['no-dedupe'] });
-      const again = await huntOf(await fieldsIn(huntCommandOf(hunt, from, 1)));
-      expect(specOfSeed(from, again)).toEqual(specOfSeed(from, hunt));
+      const again = await huntOf(await fieldsIn(formatHuntCommand(hunt, from, 1)));
+      expect(buildSeedSpec(from, again)).toEqual(buildSeedSpec(from, hunt));
     }),
     { seed: SEED, numRuns: seriesLength({ suite: 15, nightly: 60 }) },
   );

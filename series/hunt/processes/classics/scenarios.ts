@@ -1,5 +1,7 @@
 /**
- * The few scenarios that found most published bugs. Each is a list of faults, with the load that shows their damage.
+ * The standard scenarios: the few that found most published bugs. A hunt on real processes runs them before its random
+ * ones. Each is a list of faults, with a client load that exposes their damage. seeds.ts assigns them to seeds and sets
+ * the faults' start times.
  */
 
 import { MS } from '../../../../history/time-units.ts';
@@ -9,12 +11,12 @@ import { draws } from '../../../../seed/draw.ts';
 import type { TrialSystem } from '../../../../systems/running-system.ts';
 import { holdLimitMs } from '../../../../trial/spec/timing.ts';
 import { listAppend } from '../../../../workload/list-append.ts';
-import { type LoadChoices, SPARSE } from '../load.ts';
+import { type LoadChoices, SPARSE_LOAD } from '../load.ts';
 
-export const CLASSIC_NAMES = ['full speed', 'leader cut off', 'restart of all nodes', 'power cut'] as const;
-export type ClassicName = (typeof CLASSIC_NAMES)[number];
+export const STANDARD_SCENARIO_NAMES = ['full speed', 'leader cut off', 'restart of all nodes', 'power cut'] as const;
+export type StandardScenarioName = (typeof STANDARD_SCENARIO_NAMES)[number];
 
-export interface Cluster {
+export interface ScenarioCluster {
   readonly seed: number;
   readonly system: TrialSystem;
   readonly nodes: readonly string[];
@@ -22,14 +24,18 @@ export interface Cluster {
   readonly faults: readonly Fault[];
 }
 
-export type Step = Omit<ScheduledFault, 'at'>;
+/** A fault without a start time. Its `asked` field holds its parameters. */
+export type UntimedFault = Omit<ScheduledFault, 'at'>;
 
-interface Classic {
+interface StandardScenario {
   /** Null if the system or the hunt's faults rule the scenario out. */
-  steps(cluster: Cluster): Step[] | null;
+  steps(cluster: ScenarioCluster): UntimedFault[] | null;
   readonly load: LoadChoices;
-  /** Taken if the hunt has it, in place of its first workload. If it is the first, the trial lasts `timeMs`. */
-  readonly favourite?: { readonly workload: string; readonly timeMs: number };
+  /**
+   * The workload to use if the hunt includes it, instead of the hunt's first one. If it is also the first, the trial
+   * lasts `timeMs`.
+   */
+  readonly preferred?: { readonly workload: string; readonly timeMs: number };
 }
 
 /** A restart shows its damage only if the right operation comes just before or after it. */
@@ -40,24 +46,24 @@ const SYNCS_HANG_NS = 150 * MS;
 /** After a failover, both sides of the partition get this long to serve. */
 const SERVING_MS = 2000;
 
-const LONG_LIVED = { keys: 24, operationsPerKey: 500 };
+const LONG_LIVED_KEYS = { keys: 24, operationsPerKey: 500 };
 
-const STEADY: LoadChoices = {
+const STEADY_LOAD: LoadChoices = {
   keys: [8],
   clients: [12],
   rates: [200],
   readPercents: [undefined],
-  registerLoads: [SPARSE],
+  registerLoads: [SPARSE_LOAD],
 };
 
-export const CLASSICS: Readonly<Record<ClassicName, Classic>> = {
+export const STANDARD_SCENARIOS: Readonly<Record<StandardScenarioName, StandardScenario>> = {
   'full speed': {
     steps: () => [],
     // A database may get one in many thousands of transactions wrong.
-    favourite: { workload: listAppend.name, timeMs: 20_000 },
+    preferred: { workload: listAppend.name, timeMs: 20_000 },
     // A key's first write inserts a row, which databases isolate by other means than an update.
     load: {
-      ...STEADY,
+      ...STEADY_LOAD,
       keys: [4],
       clients: [18],
       rates: [0],
@@ -66,22 +72,33 @@ export const CLASSICS: Readonly<Record<ClassicName, Classic>> = {
     },
   },
   'leader cut off': {
-    steps: leaderCutOff,
+    steps: buildLeaderPartition,
     // Keys must outlast the failover, so that the new leader is asked for what the old one acknowledged.
-    load: { ...STEADY, rates: [100], hasReaders: true, registerLoads: [LONG_LIVED], transactionLoad: LONG_LIVED },
+    load: {
+      ...STEADY_LOAD,
+      rates: [100],
+      hasReaders: true,
+      registerLoads: [LONG_LIVED_KEYS],
+      transactionLoad: LONG_LIVED_KEYS,
+    },
   },
   'restart of all nodes': {
-    steps: (cluster) => totalOutages(cluster, 'kill', {}),
-    // The first write after a restart may mend what a read would have shown.
-    load: { ...STEADY, rates: [400], hasReaders: true, registerLoads: [{ readPercent: 90, operationsPerKey: 500 }] },
+    steps: (cluster) => buildTotalOutages(cluster, 'kill', {}),
+    // Mostly reads, because the first write after a restart may overwrite the damage.
+    load: {
+      ...STEADY_LOAD,
+      rates: [400],
+      hasReaders: true,
+      registerLoads: [{ readPercent: 90, operationsPerKey: 500 }],
+    },
   },
   'power cut': {
-    steps: (cluster) => totalOutages(cluster, 'power', { holdNs: SYNCS_HANG_NS, tearSeed: null }),
-    load: STEADY,
+    steps: (cluster) => buildTotalOutages(cluster, 'power', { holdNs: SYNCS_HANG_NS, tearSeed: null }),
+    load: STEADY_LOAD,
   },
 };
 
-function leaderCutOff({ system, nodes, faults }: Cluster): Step[] | null {
+function buildLeaderPartition({ system, nodes, faults }: ScenarioCluster): UntimedFault[] | null {
   const { roles, failoverMs, hasStatus } = system;
   const replicated = roles?.filter((role) => role.keepsData && role.nodes.length > 1);
   const role = replicated?.find(({ takesClients }) => takesClients) ?? replicated?.at(-1);
@@ -89,25 +106,33 @@ function leaderCutOff({ system, nodes, faults }: Cluster): Step[] | null {
   const order = roles === undefined ? nodes : (role?.nodes ?? []);
   const fault = faults.find(({ name }) => name === 'partition' || name === `partition:${role?.name}`);
   if (fault === undefined || order.length < 2) return null;
-  const cut = {
+  const partition = {
     kind: fault.name,
     asked: { shape: 'leader', mode: 'drop', order: [...order], ...(role && { aim: role.name }) },
   };
   const limitNs = holdLimitMs(system) * MS;
   const withoutStatusNs = failoverMs === undefined ? limitNs : (2 * failoverMs + SERVING_MS) * MS;
-  if (!hasStatus || failoverMs === 0) return [{ ...cut, durationNs: withoutStatusNs }];
-  // A client program says only at its start whether it answers `status`, and a status may serve other roles.
-  return [{ ...cut, durationNs: limitNs, until: 'failover', withoutStatusNs }];
+  if (!hasStatus || failoverMs === 0) return [{ ...partition, durationNs: withoutStatusNs }];
+  // Hold the partition until a new leader is reported. A fallback duration is still needed: a client program says only
+  // at its start whether it implements `status`, and the status may cover only other roles.
+  return [{ ...partition, durationNs: limitNs, until: 'failover', withoutStatusNs }];
 }
 
-/** If the hunt may hit only certain roles, all nodes of each go down in turn. */
-function totalOutages({ seed, nodes, faults }: Cluster, kind: string, parameters: object): Step[] | null {
-  const aimed = faults.filter((fault) => fault.kind === kind);
+/**
+ * Takes all nodes down at once, several times. If the hunt may hit only certain roles, it takes down one whole role at
+ * a time.
+ */
+function buildTotalOutages(
+  { seed, nodes, faults }: ScenarioCluster,
+  kind: string,
+  parameters: object,
+): UntimedFault[] | null {
+  const roleFaults = faults.filter((fault) => fault.kind === kind);
   const isTotal = faults.some(({ name }) => name === kind);
-  if (!isTotal && aimed.length === 0) return null;
-  return Array.from({ length: Math.max(RESTARTS, aimed.length) }, (_, which) => {
-    const fault = isTotal ? undefined : aimed[which % aimed.length];
-    const drawn = (fault?.draw(draws(seed, 'hunt.classic'), which, nodes) ?? { order: [...nodes] }) as object;
+  if (!isTotal && roleFaults.length === 0) return null;
+  return Array.from({ length: Math.max(RESTARTS, roleFaults.length) }, (_, index) => {
+    const fault = isTotal ? undefined : roleFaults[index % roleFaults.length];
+    const drawn = (fault?.draw(draws(seed, 'hunt.classic'), index, nodes) ?? { order: [...nodes] }) as object;
     return { kind: fault?.name ?? kind, durationNs: DOWN_NS, asked: { ...drawn, ...parameters, target: 'all' } };
   });
 }
