@@ -53,7 +53,7 @@ function described({ rate, p50, p99 }: Figures): string {
 
 async function measure({ name, checkout, system }: Subject, seed: number): Promise<Figures> {
   const load = (file: string) => import(pathToFileURL(resolve(checkout, file)).href);
-  const { openStore: openResultsDatabase }: typeof import('../history/store/results-database.ts') = await load(
+  const { openResultsDatabase }: typeof import('../history/store/results-database.ts') = await load(
     'history/store/results-database.ts',
   );
   const { runTrial }: typeof import('../trial/run.ts') = await load('trial/run.ts');

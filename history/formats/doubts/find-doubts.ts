@@ -76,7 +76,7 @@ export function joinUnread(files: readonly (UnreadData & { readonly file: string
           const valuesInFile = part[which].find((field) => field.name === name)?.[when];
           return part.operations.map((_, at) => valuesInFile?.[at]);
         });
-      return { name, asked: values('atInvocation'), answered: values('atCompletion') };
+      return { name, atInvocation: values('atInvocation'), atCompletion: values('atCompletion') };
     });
   return {
     operations: parts.flatMap(({ operations }) => operations),

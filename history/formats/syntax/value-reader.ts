@@ -2,7 +2,7 @@
  * A streaming parser for EDN (https://github.com/edn-format/edn) and JSON in UTF-8. Existing packages build whole
  * documents in memory and are several times slower, which matters because a history of a million operations is 200 MB.
  *
- * Values become JSON: nil is null, lists and vectors are arrays, maps are objects (map-name.ts), sets are sorted
+ * Values become JSON: nil is null, lists and vectors are arrays, maps are objects (map-keys.ts), sets are sorted
  * arrays, and numbers stay numbers if that is exact (numbers.ts). Types that JSON lacks become their EDN text: a
  * keyword is the string ":a", a character "\\a", a tagged string '#inst "2020…"', and a symbol "'a". A string that
  * could be mistaken for one of these gets extra quotes, so that distinct values stay distinct. Any other tagged value

@@ -122,7 +122,8 @@ test('two operations of one process overlap exactly if they share more than an i
       if (overlap === null) seen.none++;
       else {
         seen.overlap++;
-        const [earlier, later] = overlap.map((at) => operations[at] as Operation) as [Operation, Operation];
+        const earlier = operations[overlap.earlier] as Operation;
+        const later = operations[overlap.later] as Operation;
         expect(shareTime(earlier, later)).toBe(true);
         expect(earlier.invokedAt).toBeLessThanOrEqual(later.invokedAt);
       }

@@ -76,5 +76,5 @@ test("a lone completion begins after its client's previous one, and a final read
 
 test('an operation without length does not hide an overlap', () => {
   const operations = [{ completedAt: 9 }, { completedAt: 0 }, { invokedAt: 3 }].map(operation);
-  expect(checkProcessesAreSequential(operations).overlap).toEqual([0, 2]);
+  expect(checkProcessesAreSequential(operations).overlap).toEqual({ earlier: 0, later: 2 });
 });

@@ -29,7 +29,10 @@ interface WordGroup {
 const WORDS_MAX = 12;
 /** Stands for all the texts of a field that has too many to list. */
 const ANY_TEXT = '*';
-/** Free text, which counts only if it speaks of a failure. A message that answered reads lack counts in any case. */
+/**
+ * Names of free-text fields, which count only if they speak of a failure. A message is treated so only if some read
+ * that returned a value has one too.
+ */
 const REMARK_NAME = /^(?:debug|phase|tag|label)$/;
 const MESSAGE_NAME = /^(?:note|message|msg|comment|remark)$/;
 /**
@@ -72,7 +75,8 @@ export function suspectOutcomeField(
     // Reads may have words of their own, such as "hit" and "cached".
     const isOnlyOnReads = (group: WordGroup): boolean =>
       typeof group.value === 'string' && countOperations(group, isUpdate) === 0;
-    if (!groups.every((one) => one.readsWithValue === 0 || isOnlyOnReads(one))) return suspectRareFlag(field, groups);
+    if (!groups.every((group) => group.readsWithValue === 0 || isOnlyOnReads(group)))
+      return suspectRareFlag(field, groups);
     const atCompletion = operations.map(({ f }, at) => (isUpdate(f) ? field.atCompletion[at] : null));
     return (
       suspectOutcomeField({ ...field, atCompletion }, operations, wasWritten, isDeclared) ??

@@ -38,7 +38,7 @@ function parseScript(script: string, name = 'x') {
   const dropped = new Map(
     operations.flatMap(({ outcome, result }, at) => (outcome === 'ok' ? [] : [[at, result !== null] as const])),
   );
-  return { field: { name, asked: answered, answered }, operations, dropped };
+  return { field: { name, atInvocation: answered, atCompletion: answered }, operations, dropped };
 }
 
 test.each([
