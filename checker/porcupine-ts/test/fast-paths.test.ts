@@ -118,8 +118,8 @@ const takenOnly =
 const unhurried =
   (orderOf: OrderFinder): OrderFinder =>
   (spans, ids, empties) => {
-    const first = spans.first.map((_, id) => spans.timeline.returns[spans.put[id]!]!);
-    return orderOf({ ...spans, first } satisfies Spans, ids, empties);
+    const first = spans.firstReturn.map((_, id) => spans.timeline.returns[spans.put[id]!]!);
+    return orderOf({ ...spans, firstReturn: first } satisfies Spans, ids, empties);
   };
 
 const smallestFirst = createPriorityOrderFinder(precedes);

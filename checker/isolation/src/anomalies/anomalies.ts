@@ -95,7 +95,7 @@ interface CycleKind {
   readonly closingEdge: number;
 }
 
-type CycleQuery = Pick<CycleKind, 'name' | 'walks' | 'closing'>;
+type CycleQuery = Pick<CycleKind, 'name' | 'pathLevel' | 'closingEdge'>;
 
 /**
  * The cycles without rw edges, then those with them. Within a group, a cycle of one kind also breaks the levels of the

@@ -91,6 +91,6 @@ const buildPolygraph = (edges: Edges, groups: readonly (readonly number[])[]): P
   const writers = Int32Array.from(groups.flat());
   const key = Int32Array.from(groups.flatMap((group, at) => group.map(() => at)));
   // Each unread append is a chain of one version that has no readers.
-  const chains = { key, first: writers, last: writers, readers: groupItems(writers.length, 0, () => -1) };
+  const chains = { key, firstWriter: writers, lastWriter: writers, readers: groupItems(writers.length, 0, () => -1) };
   return { edges, chains, estimatedTime: new Float64Array(edges.transactions).map((_, at) => at) };
 };

@@ -16,7 +16,7 @@ const EMPTY = 0.25;
 const COMING = 0.5;
 
 export const findBagOrder: OrderFinder = (spans, ids, empties) => {
-  const { calls, first: firstReturn, last: lastCall, timeline } = spans;
+  const { calls, firstReturn, lastCall, timeline } = spans;
   const nextFreeGap = findFreeGaps(spans, ids);
   const placed: Placement[] = [];
   for (const index of empties) {

@@ -75,7 +75,7 @@ function* decide(
       ? result.order
       : (likely ?? (yield* guessUnknownTakes(recorded, ids, findOrder)));
   if (order === null) return null;
-  const unknownPeeks = recorded.silent.map((index) => ({ index, gap: recorded.calls[index]! + 1 }));
+  const unknownPeeks = recorded.unknownPeeks.map((index) => ({ index, gap: recorded.calls[index]! + 1 }));
   return { outcome: 'pass', order: insertPlacements(recorded.calls, order, unknownPeeks) };
 }
 

@@ -49,7 +49,7 @@ const chooseGaps = (
   smallestFirst: readonly number[],
   empties: readonly number[],
 ): { readonly gaps: Int32Array } | Contradiction => {
-  const { calls, put, take, first: firstReturn, last: lastCall, timeline } = spans;
+  const { calls, put, take, firstReturn, lastCall, timeline } = spans;
   const { returns, events, operations } = timeline;
   const gaps = new Int32Array(operations.length);
   const coverage = createCoverage(events.length + 1);
@@ -93,7 +93,7 @@ const buildOrder = (
   empties: readonly number[],
   gaps: Int32Array,
 ): readonly number[] => {
-  const { calls, put, first: firstReturn, last: lastCall, timeline } = spans;
+  const { calls, put, firstReturn, lastCall, timeline } = spans;
   const points = createPoints(timeline.events.length + 1);
   /** Within a gap, lower ranks come first. */
   const placed: (Placement & { readonly rank: number })[] = [];

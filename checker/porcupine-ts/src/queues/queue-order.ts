@@ -37,7 +37,7 @@ import {
 } from './spans.ts';
 
 export const findQueueOrder: OrderFinder = (spans, ids, empties) => {
-  const { calls, first: firstReturn, last: lastCall, timeline } = spans;
+  const { calls, firstReturn, lastCall, timeline } = spans;
   const nextFreeGap = findFreeGaps(spans, ids);
   const byGap = new Map<number, number[]>();
   for (const index of empties) {
@@ -83,7 +83,7 @@ const countBelow = (ascending: Int32Array, limit: number): number => {
 type ValueOrder = { readonly order: readonly number[] } | { readonly cycle: readonly number[] };
 
 const sortValues = (spans: Spans, ids: readonly number[]): ValueOrder => {
-  const { calls, put, first: firstReturn, last: lastCall, timeline } = spans;
+  const { calls, put, firstReturn, lastCall, timeline } = spans;
   const end = timeline.events.length;
   // From here on, values are identified by their index in `ids`.
   const putCall = ids.map((id) => calls[put[id]!]!);
@@ -174,7 +174,7 @@ const createMinTracker = (keys: readonly number[]) => {
 const placeOperations = (spans: Spans, values: readonly number[], start: number): readonly number[] => {
   const { calls, put } = spans;
   const puts: Placement[] = [];
-  const seers: Placement[] = [];
+  const readers: Placement[] = [];
   let putGap = start;
   let seenGap = start;
   for (const id of values) {
@@ -182,8 +182,8 @@ const placeOperations = (spans: Spans, values: readonly number[], start: number)
     puts.push({ index: put[id]!, gap: putGap });
     for (const index of readersOf(spans, id)) {
       seenGap = Math.max(seenGap, putGap, calls[index]! + 1);
-      seers.push({ index, gap: seenGap });
+      readers.push({ index, gap: seenGap });
     }
   }
-  return mergeByGap(puts, seers);
+  return mergeByGap(puts, readers);
 };

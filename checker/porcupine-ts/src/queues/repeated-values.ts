@@ -1,22 +1,22 @@
 /**
  * FIFO queues with repeated values, searched in queue order instead of time order. In time order, two misordered puts
  * are detected only when their values come out, after everything in between has been tried. This search builds an order
- * value by value, choosing the i-th put together with the takes and peeks ("seers") that see its value. Sound and
+ * value by value, choosing the i-th put together with the takes and peeks ("readers") that see its value. Sound and
  * complete, even with unknown outputs.
  *
  * Time is counted in gaps, as in spans.ts: an operation called at event c that returns at event r takes effect in one
  * of the gaps c + 1 … r. Let each take effect as early as possible. The i-th put then takes effect at P, the maximum c
- * + 1 of the puts so far. A seer of its value takes effect at S, the maximum of P and the c + 1 of the seers so far. A
- * seer that found nothing takes effect between two values, at S, and the next put no earlier. The order is valid if no
- * required operation misses its return: P must not pass the first return of a remaining put, and S must not pass the
- * first return of a remaining seer. So a put is a candidate only if it was called before the former return, and a seer
- * only if it was called before the latter.
+ * + 1 of the puts so far. A reader of its value takes effect at S, the maximum of P and the c + 1 of the readers so
+ * far. A reader that found nothing takes effect between two values, at S, and the next put no earlier. The order is
+ * valid if no required operation misses its return: P must not pass the first return of a remaining put, and S must not
+ * pass the first return of a remaining reader. So a put is a candidate only if it was called before the former return,
+ * and a reader only if it was called before the latter.
  *
  * Of two equivalent candidates, only the one that returns first is tried, unless its later call would delay something.
  * Proof: swap the two in an order that has the other first; nothing then takes effect later than before.
  *
  * A failed configuration is memoized as those two returns, P, S, the front value, and one bit per operation that took
- * effect and is still open at P (puts) or S (seers). This determines the rest. Operations called later have not taken
+ * effect and is still open at P (puts) or S (readers). This determines the rest. Operations called later have not taken
  * effect, because P and S are no earlier than any that has. Operations that returned earlier either have taken effect
  * or no longer can.
  *
@@ -43,7 +43,7 @@ import {
 /** A put (or NONE), and the take or peek that sees the front value or finds nothing. */
 interface Move {
   readonly put: number;
-  readonly seer: number;
+  readonly reader: number;
 }
 
 /** A choice point: its candidate moves, and the state to restore when a move is undone. */
@@ -80,8 +80,8 @@ class RepeatedQueueSearch implements Search {
   /** Tracks the operations that have not taken effect: all their calls, and the returns of those that are required. */
   private readonly putCalls: EventList;
   private readonly putReturns: EventList;
-  private readonly seerCalls: EventList;
-  private readonly seerReturns: EventList;
+  private readonly readerCalls: EventList;
+  private readonly readerReturns: EventList;
   /** P and S in the comment at the top. */
   private putMoment = 0;
   private seenMoment = 0;
@@ -92,11 +92,11 @@ class RepeatedQueueSearch implements Search {
   private readonly record: Int32Array;
   private readonly words: number;
   /**
-   * For each slot, the latest put and the latest seer that took effect. `latestBefore` keeps the entry that each
+   * For each slot, the latest put and the latest reader that took effect. `latestBefore` keeps the entry that each
    * operation replaced.
    */
   private readonly putsLatest: Int32Array;
-  private readonly seersLatest: Int32Array;
+  private readonly readersLatest: Int32Array;
   private readonly latestBefore: Int32Array;
   private status: SearchStatus = 'more';
 
@@ -110,20 +110,20 @@ class RepeatedQueueSearch implements Search {
     this.calls = findCallPositions(timeline);
     this.putCalls = new EventList(end);
     this.putReturns = new EventList(end);
-    this.seerCalls = new EventList(end);
-    this.seerReturns = new EventList(end);
+    this.readerCalls = new EventList(end);
+    this.readerReturns = new EventList(end);
     for (let at = 0; at < end; at++) {
       const index = events[at]! < 0 ? ~events[at]! : events[at]!;
       const { f } = operations[index]!.input;
       // A peek with an unknown output fits anywhere.
       if (f === 'peek' && this.values[index] === UNKNOWN) continue;
-      const [calls, returns] = f === 'put' ? [this.putCalls, this.putReturns] : [this.seerCalls, this.seerReturns];
+      const [calls, returns] = f === 'put' ? [this.putCalls, this.putReturns] : [this.readerCalls, this.readerReturns];
       if (events[at]! >= 0) calls.append(at);
       else if (!this.isOptional(index)) returns.append(at);
     }
     this.words = (slotCount + 31) >>> 5;
     this.putsLatest = new Int32Array(slotCount).fill(NONE);
-    this.seersLatest = new Int32Array(slotCount).fill(NONE);
+    this.readersLatest = new Int32Array(slotCount).fill(NONE);
     this.latestBefore = new Int32Array(operations.length);
     this.record = new Int32Array(HEADER_WORDS + 2 * this.words);
     this.failed = new ConfigurationSet(this.record.length);
@@ -133,7 +133,7 @@ class RepeatedQueueSearch implements Search {
   advance(budget: number, interrupted: () => boolean): SearchStatus {
     for (let spent = 0; this.status === 'more' && spent < budget; spent++) {
       if (interrupted()) break;
-      if (this.seerReturns.first() === this.end) this.status = 'pass';
+      if (this.readerReturns.first() === this.end) this.status = 'pass';
       else this.step();
     }
     return this.status;
@@ -159,7 +159,7 @@ class RepeatedQueueSearch implements Search {
 
   private createFrame(): Frame {
     const { putMoment, seenMoment, front } = this;
-    const blocked = Math.max(this.firstReturn(this.putReturns), this.firstReturn(this.seerReturns));
+    const blocked = Math.max(this.firstReturn(this.putReturns), this.firstReturn(this.readerReturns));
     if (blocked > this.furthestEvent) this.furthestEvent = blocked;
     return { moves: this.listMoves(), next: 0, putMoment, seenMoment, front };
   }
@@ -169,31 +169,31 @@ class RepeatedQueueSearch implements Search {
   }
 
   /** Whether the move made an operation miss its return, or reached a configuration that has already failed. */
-  private isHopeless({ put, seer }: Move): boolean {
+  private isHopeless({ put, reader }: Move): boolean {
     const { putMoment, seenMoment } = this;
     const { returns } = this.timeline;
-    if (putMoment > this.putReturns.first() || seenMoment > this.seerReturns.first()) return true;
-    if (seenMoment > returns[seer]! || (put !== NONE && putMoment > returns[put]!)) return true;
+    if (putMoment > this.putReturns.first() || seenMoment > this.readerReturns.first()) return true;
+    if (seenMoment > returns[reader]! || (put !== NONE && putMoment > returns[put]!)) return true;
     this.fillRecord();
     return this.failed.has(this.record);
   }
 
-  private applyMove({ put, seer }: Move): void {
+  private applyMove({ put, reader }: Move): void {
     const { calls, values, timeline } = this;
     if (put !== NONE) {
       this.putMoment = Math.max(this.putMoment, calls[put]! + 1);
       this.front = values[put]!;
       this.markLinearized(put, this.putCalls, this.putReturns, this.putsLatest);
     }
-    this.seenMoment = Math.max(this.seenMoment, calls[seer]! + 1);
+    this.seenMoment = Math.max(this.seenMoment, calls[reader]! + 1);
     if (this.front === NONE) this.putMoment = Math.max(this.putMoment, this.seenMoment);
     else this.seenMoment = Math.max(this.seenMoment, this.putMoment);
-    if (timeline.operations[seer]!.input.f === 'take') this.front = NONE;
-    this.markLinearized(seer, this.seerCalls, this.seerReturns, this.seersLatest);
+    if (timeline.operations[reader]!.input.f === 'take') this.front = NONE;
+    this.markLinearized(reader, this.readerCalls, this.readerReturns, this.readersLatest);
   }
 
-  private undo({ put, seer }: Move, before: Frame): void {
-    this.unmarkLinearized(seer, this.seerCalls, this.seerReturns, this.seersLatest);
+  private undo({ put, reader }: Move, before: Frame): void {
+    this.unmarkLinearized(reader, this.readerCalls, this.readerReturns, this.readersLatest);
     if (put !== NONE) this.unmarkLinearized(put, this.putCalls, this.putReturns, this.putsLatest);
     this.putMoment = before.putMoment;
     this.seenMoment = before.seenMoment;
@@ -231,49 +231,52 @@ class RepeatedQueueSearch implements Search {
   private fillRecord(): void {
     const { record } = this;
     this.fillOpen(this.putsLatest, this.putMoment, 0);
-    this.fillOpen(this.seersLatest, this.seenMoment, this.words);
+    this.fillOpen(this.readersLatest, this.seenMoment, this.words);
     record[0] = this.putReturns.first();
-    record[1] = this.seerReturns.first();
+    record[1] = this.readerReturns.first();
     record[2] = this.putMoment;
     record[3] = this.seenMoment;
     record[4] = this.front;
   }
 
   /**
-   * The possible next moves: a seer of the front value, a seer that found nothing, or a new put with a seer of its
-   * value.
+   * The possible next moves: a reader of the front value, a reader that found nothing, or a new put with a reader of
+   * its value.
    */
   private listMoves(): readonly Move[] {
     const { values, front, calls } = this;
     const { returns } = this.timeline;
-    const before = this.seerReturns.first();
-    const seers = this.listCandidates(this.seerCalls, before, this.seenMoment);
+    const before = this.readerReturns.first();
+    const readers = this.listCandidates(this.readerCalls, before, this.seenMoment);
     const moves: Move[] = [];
     if (front !== NONE) {
-      for (const seer of seers) if (values[seer] === front || values[seer] === UNKNOWN) moves.push({ put: NONE, seer });
+      for (const reader of readers)
+        if (values[reader] === front || values[reader] === UNKNOWN) moves.push({ put: NONE, reader });
     } else {
       // An unreturned take is never tried on an empty queue, since it can simply be left out.
-      for (const seer of seers)
-        if (values[seer] === NOTHING || (values[seer] === UNKNOWN && returns[seer]! < this.end))
-          moves.push({ put: NONE, seer });
-      // Skip puts called after the first return of a remaining seer: their values would be seen too late.
+      for (const reader of readers)
+        if (values[reader] === NOTHING || (values[reader] === UNKNOWN && returns[reader]! < this.end))
+          moves.push({ put: NONE, reader });
+      // Skip puts called after the first return of a remaining reader: their values would be seen too late.
       for (const put of this.listCandidates(this.putCalls, Math.min(this.putReturns.first(), before), this.putMoment)) {
         const seen = Math.max(this.seenMoment, this.putMoment, calls[put]! + 1);
-        // An optional seer may return too early to see this value, and must not then prune the other seers.
-        const inTime = this.optional === null ? seers : this.listCandidates(this.seerCalls, before, seen);
-        for (const seer of inTime)
-          if (values[seer] === values[put] || values[seer] === UNKNOWN) moves.push({ put, seer });
+        // An optional reader may return too early to see this value, and must not then prune the other readers.
+        const inTime = this.optional === null ? readers : this.listCandidates(this.readerCalls, before, seen);
+        for (const reader of inTime)
+          if (values[reader] === values[put] || values[reader] === UNKNOWN) moves.push({ put, reader });
       }
     }
     return moves.length < 2 ? moves : moves.sort((a, b) => this.sortKeyOf(a) - this.sortKeyOf(b));
   }
 
-  /** Sort key: known outputs, then unknown outputs, then unreturned seers; within each group, earliest return first. */
-  private sortKeyOf({ put, seer }: Move): number {
+  /**
+   * Sort key: known outputs, then unknown outputs, then unreturned readers; within each group, earliest return first.
+   */
+  private sortKeyOf({ put, reader }: Move): number {
     const { returns } = this.timeline;
-    const first = Math.min(returns[seer]!, put === NONE ? this.end : returns[put]!);
-    if (this.values[seer] !== UNKNOWN) return first;
-    return first + (returns[seer]! < this.end ? 1 : 2) * (this.end + 1);
+    const first = Math.min(returns[reader]!, put === NONE ? this.end : returns[put]!);
+    if (this.values[reader] !== UNKNOWN) return first;
+    return first + (returns[reader]! < this.end ? 1 : 2) * (this.end + 1);
   }
 
   /** Lists the operations called before event `before`, in call order. Skips any that another operation can replace. */
@@ -302,15 +305,15 @@ class RepeatedQueueSearch implements Search {
   linearization(): readonly number[] {
     const { calls, timeline } = this;
     const puts: Placement[] = [];
-    const seers: Placement[] = [];
+    const readers: Placement[] = [];
     /** Increases after each empty result, so that a later put in the same gap cannot be ordered before it. */
     let base = 0;
     for (let at = 0; at + 1 < this.frames.length; at++) {
       const { moves, next, front } = this.frames[at]!;
-      const { put, seer } = moves[next - 1]!;
+      const { put, reader } = moves[next - 1]!;
       const after = this.frames[at + 1]!;
       if (put !== NONE) puts.push({ index: put, gap: base + after.putMoment });
-      seers.push({ index: seer, gap: base + after.seenMoment });
+      readers.push({ index: reader, gap: base + after.seenMoment });
       if (put === NONE && front === NONE) base += this.end + 1;
     }
     const mustReturn = (index: number): boolean => timeline.returns[index]! < this.end && !this.isOptional(index);
@@ -324,7 +327,7 @@ class RepeatedQueueSearch implements Search {
     for (const [index, { input }] of timeline.operations.entries())
       if (input.f === 'peek' && this.values[index] === UNKNOWN && mustReturn(index))
         unknownPeeks.push({ index, gap: calls[index]! + 1 });
-    return insertPlacements(calls, mergeByGap(puts, seers), unknownPeeks);
+    return insertPlacements(calls, mergeByGap(puts, readers), unknownPeeks);
   }
 
   get memoryBytes(): number {

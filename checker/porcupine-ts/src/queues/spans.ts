@@ -55,17 +55,17 @@ export interface Spans {
   /** NONE for a value that is not taken. */
   readonly take: readonly number[];
   /** Peeks that saw the value, in order of call. */
-  readonly looks: readonly (readonly number[])[];
+  readonly peeks: readonly (readonly number[])[];
   /** The first return of any of the value's operations. */
-  readonly first: Int32Array;
+  readonly firstReturn: Int32Array;
   /** The last call among the value's operations. If the value is never taken, this is the number of events. */
-  readonly last: Int32Array;
+  readonly lastCall: Int32Array;
   /** Takes and peeks that found nothing. */
   readonly empties: readonly number[];
   /** Takes that returned with an unknown answer, and takes that never returned. */
   readonly unknownTakes: readonly number[];
   /** Peeks that returned with an unknown answer: they fit anywhere. */
-  readonly silent: readonly number[];
+  readonly unknownPeeks: readonly number[];
 }
 
 /** Operations that no order explains. */
@@ -115,10 +115,10 @@ export const buildSpans = (timeline: Timeline<ContainerInput, Value>): Spans | C
     values,
     put,
     take,
-    looks: peeks,
+    peeks,
     empties,
     unknownTakes,
-    silent: unknownPeeks,
+    unknownPeeks,
   });
 };
 
@@ -144,12 +144,11 @@ export const addPresenceIntervals = (spans: Omit<Spans, 'firstReturn' | 'lastCal
     }
     if (takeIndex === NONE) lastCall[id] = events.length;
   }
-  return { ...spans, first: firstReturn, last: lastCall };
+  return { ...spans, firstReturn, lastCall };
 };
 
 /** Whether any operation saw the value. If none did and its put never returned, the put need not have happened. */
-export const isSeen = ({ take, looks: peeks }: Spans, id: number): boolean =>
-  take[id] !== NONE || peeks[id]!.length > 0;
+export const isSeen = ({ take, peeks }: Spans, id: number): boolean => take[id] !== NONE || peeks[id]!.length > 0;
 
 /** Values that must have been put, in order of their puts' calls. */
 export const listRequiredValues = (spans: Spans): number[] => {
@@ -172,7 +171,7 @@ export const readersOf = ({ take, peeks }: Pick<Spans, 'take' | 'peeks'>, id: nu
  * present in it.
  */
 export const findFreeGaps = (spans: Spans, ids: readonly number[]): Int32Array => {
-  const { first: firstReturn, last: lastCall, timeline } = spans;
+  const { firstReturn, lastCall, timeline } = spans;
   const gaps = timeline.events.length + 1;
   const changes = new Int32Array(gaps + 1);
   for (const id of ids) {
@@ -191,7 +190,7 @@ export const findFreeGaps = (spans: Spans, ids: readonly number[]): Int32Array =
  * Picks a few of `ids` so that at least one is definitely present in every gap of the range. Such a cover must exist.
  */
 export const findCoveringValues = (spans: Spans, ids: readonly number[], from: number, to: number): number[] => {
-  const { first: firstReturn, last: lastCall } = spans;
+  const { firstReturn, lastCall } = spans;
   const ascending = ids.filter(
     (id) => firstReturn[id]! < lastCall[id]! && firstReturn[id]! < to && lastCall[id]! >= from,
   );

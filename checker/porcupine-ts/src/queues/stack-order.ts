@@ -67,7 +67,7 @@ interface Level {
 }
 
 const decompose = (spans: Spans, ids: readonly number[], empties: readonly number[]): Decomposition => {
-  const { calls, put, take, first: firstReturn, last: lastCall, timeline } = spans;
+  const { calls, put, take, firstReturn, lastCall, timeline } = spans;
   const { returns } = timeline;
   const gaps = timeline.events.length + 1;
   const forward = ids
@@ -102,7 +102,7 @@ const decompose = (spans: Spans, ids: readonly number[], empties: readonly numbe
     for (let at = candidates.find(start, end, from, to); at !== NONE; at = candidates.find(at + 1, end, from, to)) {
       const bottom = forward[at]!;
       coverage.add(firstReturn[bottom]! + 1, lastCall[bottom]!, -1);
-      const found = placePeeks(spans.looks[bottom]!, from, to + 1);
+      const found = placePeeks(spans.peeks[bottom]!, from, to + 1);
       if (typeof found !== 'number') {
         candidates.remove(at);
         return { bottom, peeks: found, nextPeek: 0, next: start, end };
