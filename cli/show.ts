@@ -7,7 +7,7 @@ import { originalOf, type TrialRow } from '../history/store/stored-trial.ts';
 import { systemLabel, systemOfTrial, withTested } from '../reports/tested-system.ts';
 import { duration } from '../reports/times.ts';
 import { faultPeriodsOf } from '../reports/trial/faults/periods.ts';
-import { verdictSentence } from '../reports/trial/sentence/sentence.ts';
+import { describeTrialVerdict } from '../reports/trial/sentence/verdict.ts';
 import { escapeToOneLine } from '../runtime/escape-invisible.ts';
 import { ordealCommand } from '../runtime/shell-quoting.ts';
 import { buildShrinkLinks } from '../trial/shrunk.ts';
@@ -95,7 +95,9 @@ function showOne(store: ResultsDatabase, trial: TrialRow, flags: ShowFlags): voi
       `  not judged yet; \`${ordealCommand('report', trial.id, ...storeWords(flags.store))}\` judges what was recorded\n`,
     );
   else
-    print(`  ${escapeToOneLine(withTested(verdictSentence(loadTrialData(store, trial.id)), systemOfTrial(trial)))}\n`);
+    print(
+      `  ${escapeToOneLine(withTested(describeTrialVerdict(loadTrialData(store, trial.id)), systemOfTrial(trial)))}\n`,
+    );
   for (const { text } of buildShrinkLinks(store, trial)) print(`  ${escapeToOneLine(text)}\n`);
   print(`  operations ${store.countOperations(trial.id)}\n`);
   for (const fault of faultPeriodsOf({

@@ -9,7 +9,7 @@ import type { Judge, Model } from '../checker/models/user/user-model.ts';
 import { markVacuousIfUntested } from '../checker/vacuous.ts';
 import type { Verdict } from '../checker/verdict.ts';
 import { renderReport } from '../reports/trial/report.ts';
-import { verdictSentence } from '../reports/trial/sentence/sentence.ts';
+import { describeTrialVerdict } from '../reports/trial/sentence/verdict.ts';
 import { trialOfHistory } from '../reports/trial/trial-data.ts';
 import { describeUnknownName } from '../trial/input-error.ts';
 import { collectProvenance } from '../trial/provenance.ts';
@@ -69,7 +69,7 @@ export async function check(
   if (verdict.outcome === 'pass') return verdict;
   const name = `history-${new Date().toISOString().replace(/\D/g, '').slice(0, 17)}`;
   const data = trialOfHistory(name, operations, verdict, { ...collectProvenance() }, []);
-  const sentence = verdictSentence(data);
+  const sentence = describeTrialVerdict(data);
   const reportPath = path.join(reports, `${name}.html`);
   const html = renderReport(data);
   try {

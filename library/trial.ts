@@ -6,8 +6,8 @@ import type { Model } from '../checker/models/user/user-model.ts';
 import type { Verdict } from '../checker/verdict.ts';
 import { openResultsDatabase } from '../history/store/results-database.ts';
 import { testedSystem, withTested } from '../reports/tested-system.ts';
-import { powerLossNotes } from '../reports/trial/sentence/power-loss.ts';
-import { verdictSentence } from '../reports/trial/sentence/sentence.ts';
+import { describePowerLoss } from '../reports/trial/sentence/power-loss.ts';
+import { describeTrialVerdict } from '../reports/trial/sentence/verdict.ts';
 import { printIfKilled } from '../runtime/process/print-if-killed.ts';
 import { hasPrivateNetwork } from '../runtime/process/private-network.ts';
 import { createSingleTrialOptions, withRunner } from '../series/runner.ts';
@@ -151,7 +151,7 @@ export async function trial(options: TrialOptions = {}): Promise<PassedTrial> {
     const { id, reportPath } = stored;
     const data = loadTrialData(database, id);
     const { verdict } = data;
-    const sentence = [verdictSentence(data), ...powerLossNotes(data)].join(' ');
+    const sentence = [describeTrialVerdict(data), ...describePowerLoss(data)].join(' ');
     if (verdict.outcome !== 'pass')
       throw new OrdealError(withTested(sentence, testedSystem(spec)), verdict, verdict.outcome, reportPath);
     return { trial: id, seed: spec.seed, sentence, report: reportPath, verdict };

@@ -11,7 +11,7 @@ import type { FaultRecord, TrialOutcome } from '../history/trial-records.ts';
 import { listProvedChaseFaults } from '../nemesis/faults/chase/chase.ts';
 import { describeFaultDifferences, listIneffectiveKinds } from '../nemesis/rerun/differences.ts';
 import { listCoverageGaps } from '../reports/trial/coverage.ts';
-import { briefFact } from '../reports/trial/sentence/anomaly-sentence.ts';
+import { describeAnomalyBriefly } from '../reports/trial/sentence/anomaly-sentence.ts';
 import { trialOfHistory } from '../reports/trial/trial-data.ts';
 import { escapeToOneLine } from '../runtime/escape-invisible.ts';
 import type { ClientMethods } from '../trial/client-methods.ts';
@@ -188,7 +188,7 @@ function describeResult({ verdict, recording }: FinishedRun, differences: readon
   const [first] = anomalies;
   // The arguments for a wrong answer and for a stall begin with their premises, which say nothing alone.
   if (first?.violation === 'linearizability')
-    return briefFact(trialOfHistory('', [...recording.operations], verdict, {}, []), first);
+    return describeAnomalyBriefly(trialOfHistory('', [...recording.operations], verdict, {}, []), first);
   if (first?.violation === 'liveness' && typeof first.facts.summary === 'string') return first.facts.summary;
   const isClean = outcome === 'pass' || outcome === 'vacuous';
   return first?.argument[0]?.text ?? [...(isClean ? differences : []), ...reasons].slice(0, 3).join('; ');

@@ -7,7 +7,7 @@ import { z } from 'zod';
 import { isRecord, type Json } from '../history/operation.ts';
 import type { TrialRow } from '../history/store/stored-trial.ts';
 import type { FaultRecord } from '../history/trial-records.ts';
-import type { HeadedSentence } from '../reports/trial/sentence/sentence.ts';
+import type { HeadedSentence } from '../reports/trial/sentence/verdict.ts';
 import { asVerdict } from '../trial/stored.ts';
 import type { TrialService } from './trial-service.ts';
 import type { TrialSeries } from './work/background-tasks.ts';

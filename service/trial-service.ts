@@ -6,7 +6,7 @@ import type { ResultsDatabase } from '../history/store/results-database.ts';
 import { StoreError } from '../history/store/store-error.ts';
 import type { TrialRow } from '../history/store/stored-trial.ts';
 import type { TrialListing } from '../history/store/trial-listing.ts';
-import type { HeadedSentence } from '../reports/trial/sentence/sentence.ts';
+import type { HeadedSentence } from '../reports/trial/sentence/verdict.ts';
 import { rerunSpec } from '../series/repro/rerun-spec.ts';
 import { isImportedHistory } from '../trial/imported/history-source.ts';
 import type { JudgeNames } from '../trial/imported/import-options.ts';

@@ -8,7 +8,7 @@ import type { Operation } from '../history/operation.ts';
 import { emptyBatch } from '../history/store/batch.ts';
 import type { ResultsDatabase } from '../history/store/results-database.ts';
 import { listDiagramTimes } from '../reports/trial/messages/focus.ts';
-import { MESSAGES_MAX, nearest } from '../reports/trial/page-data/selection.ts';
+import { keepLowestRanked, MESSAGES_MAX } from '../reports/trial/page-data/selection.ts';
 import { trialOfHistory } from '../reports/trial/trial-data.ts';
 import { takeJournal } from '../world/processes/network/messages/journal.ts';
 import { EnvironmentMask } from './environment/masking.ts';
@@ -32,7 +32,9 @@ export function saveMessages(
         nodeEvents: database.readNodeEvents(id),
       });
       const max = verdict.outcome === 'violation' ? MESSAGES_MAX : SAMPLE_SIZE;
-      return nearest(lines, max, ({ sentAt }) => Math.min(...moments.map((moment) => Math.abs(moment - sentAt))));
+      return keepLowestRanked(lines, max, ({ sentAt }) =>
+        Math.min(...moments.map((moment) => Math.abs(moment - sentAt))),
+      );
     });
     const mask = new EnvironmentMask();
     const masked = messages.map((message) => ({ ...message, detail: mask.maskData(message.detail) }));

@@ -13,11 +13,16 @@ import { readReproCounts } from '../history/store/repro-counts.ts';
 import type { ResultsDatabase } from '../history/store/results-database.ts';
 import type { TrialRow } from '../history/store/stored-trial.ts';
 import { listDiagramTimes } from '../reports/trial/messages/focus.ts';
-import { MESSAGES_MAX, momentsOf } from '../reports/trial/page-data/selection.ts';
-import { anomaliesInOrder } from '../reports/trial/primary-anomaly.ts';
+import { listTimesOfInterest, MESSAGES_MAX } from '../reports/trial/page-data/selection.ts';
+import { rankAnomalies } from '../reports/trial/primary-anomaly.ts';
 import { renderReport } from '../reports/trial/report.ts';
-import { anomalyTitle } from '../reports/trial/sentence/anomaly-sentence.ts';
-import { asJudged, asRead, type RepeatCommand, type TrialData } from '../reports/trial/trial-data.ts';
+import { anomalyTitleOf } from '../reports/trial/sentence/anomaly-sentence.ts';
+import {
+  buildImportFields,
+  markMalformedIndeterminate,
+  type SuggestedCommand,
+  type TrialData,
+} from '../reports/trial/trial-data.ts';
 import { ordealCommand, WITHOUT_NPX_HINT } from '../runtime/shell-quoting.ts';
 import { relativePath } from '../runtime/slashes.ts';
 import { traitsOf } from '../world/traits.ts';
@@ -52,7 +57,7 @@ export function loadTrialSummary(database: ResultsDatabase, trial: TrialRow) {
     verdict: parseStoredVerdict(trial),
     faults: database.readFaults(id),
     marks,
-    ...(source === null ? {} : asRead(source.notes, source.notation)),
+    ...(source === null ? {} : buildImportFields(source.notes, source.notation)),
     ...(lines && { placeOf: (index: number) => describeLocation(index, { lineOf: (at) => lines[at] ?? null }) }),
   };
 }
@@ -64,11 +69,11 @@ export function loadTrialSummary(database: ResultsDatabase, trial: TrialRow) {
 export function loadTrialData(database: ResultsDatabase, id: string, bundle: string | null = null): TrialData {
   const trial = database.getTrial(id);
   const head = loadTrialSummary(database, trial);
-  const moments = momentsOf(head.verdict, head.faults, head.trial.durationNs);
+  const moments = listTimesOfInterest(head.verdict, head.faults, head.trial.durationNs);
   const { messages, total } = database.readMessagesNear(id, moments, MESSAGES_MAX);
   const record: TrialData = {
     ...head,
-    operations: asJudged([...database.readOperations(id)], head.verdict),
+    operations: markMalformedIndeterminate([...database.readOperations(id)], head.verdict),
     nodeEvents: database.readNodeEvents(id),
     messages,
     messageTotal: total,
@@ -95,8 +100,8 @@ export function loadTrialData(database: ResultsDatabase, id: string, bundle: str
 
 /** The anomaly that a violation's report is titled with; null for other outcomes. */
 export function titleOf(data: TrialData): string | null {
-  const [first] = data.trial.outcome === 'violation' ? anomaliesInOrder(data) : [];
-  return first === undefined ? null : anomalyTitle(data, first);
+  const [first] = data.trial.outcome === 'violation' ? rankAnomalies(data) : [];
+  return first === undefined ? null : anomalyTitleOf(data, first);
 }
 
 /**
@@ -149,7 +154,7 @@ function storeFlag(database: ResultsDatabase): string[] {
   return resultsFolderName(database) === DEFAULT_RESULTS_FOLDER ? [] : ['--store', resultsFolderName(database)];
 }
 
-function buildReproCommands(database: ResultsDatabase, id: string, bundle: string | null): RepeatCommand[] {
+function buildReproCommands(database: ResultsDatabase, id: string, bundle: string | null): SuggestedCommand[] {
   const trial = database.getTrial(id);
   const storeArgs = storeFlag(database);
   const trialArgs = bundle === null ? [trial.id, ...storeArgs] : [bundle];
@@ -159,7 +164,7 @@ function buildReproCommands(database: ResultsDatabase, id: string, bundle: strin
   const { isDeterministic } = traitsOf(trial);
   const [rate, earlier] = isDeterministic ? [] : sumReproRates(readReproCounts(database.directory, id));
   const condition = trial.provenance.simulated === 'servers' ? ', with the same files and kind of machine' : '';
-  const repro: RepeatCommand = {
+  const repro: SuggestedCommand = {
     name: 'repro',
     command: ordealCommand('repro', ...trialArgs),
     expect: isDeterministic
@@ -173,7 +178,7 @@ function buildReproCommands(database: ResultsDatabase, id: string, bundle: strin
   // A bundle needs no check command, because repro judges it again. There is also no database to export from.
   const check = bundle === null ? buildCheckCommands(trial, storeArgs) : [];
   if (trial.outcome !== 'violation' || trial.provenance.shrunkFrom !== undefined) return [repro, ...check];
-  const shrink: RepeatCommand = {
+  const shrink: SuggestedCommand = {
     name: 'shrink',
     command: ordealCommand('shrink', ...trialArgs),
     expect: isDeterministic ? 'a smaller trial with the same failure' : PROCESSES_SHRINK,
@@ -181,7 +186,7 @@ function buildReproCommands(database: ResultsDatabase, id: string, bundle: strin
   return [repro, shrink, ...check];
 }
 
-function buildReplayCommands(trial: TrialRow): RepeatCommand[] {
+function buildReplayCommands(trial: TrialRow): SuggestedCommand[] {
   const command = formatReplayCommand(trial);
   const expect = 'the same commands on an empty cluster; the leader and the timing may differ, and so may the outcome';
   return command === null ? [] : [{ name: 'repro', command, expect }];
@@ -199,7 +204,7 @@ const PROCESSES_REPRO = {
 };
 
 /** The command that checks the history again in the same way. There is none if the model was an object in a test. */
-function buildCheckCommands(trial: TrialRow, storeArgs: readonly string[]): RepeatCommand[] {
+function buildCheckCommands(trial: TrialRow, storeArgs: readonly string[]): SuggestedCommand[] {
   const judging = readStoredJudging(trial);
   if (!isBuiltInModel(judging.model) && !isFileName(judging.workload ?? judging.model)) return [];
   const source = historySourceOf(trial);

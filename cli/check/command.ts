@@ -13,9 +13,9 @@ import { FORMATS } from '../../history/formats/registry.ts';
 import type { Json } from '../../history/operation.ts';
 import { exitCodeOf, worstOf } from '../../history/outcome.ts';
 import { makeDirectory } from '../../history/store/directory.ts';
-import { levelsOf } from '../../reports/trial/sentence/levels.ts';
-import { verdictSentence } from '../../reports/trial/sentence/sentence.ts';
-import { type Provenance, type TrialData, trialOfHistory } from '../../reports/trial/trial-data.ts';
+import { describeConsistencyLevels } from '../../reports/trial/sentence/levels.ts';
+import { describeTrialVerdict } from '../../reports/trial/sentence/verdict.ts';
+import { type ReportProvenance, type TrialData, trialOfHistory } from '../../reports/trial/trial-data.ts';
 import { capital, clientName } from '../../reports/wording.ts';
 import { escapeToOneLine } from '../../runtime/escape-invisible.ts';
 import { CHECK_MEMORY_MB, CHECK_TIME_MS, formatCheckCommand } from '../../trial/imported/check-command-line.ts';
@@ -202,9 +202,10 @@ function describe(checked: CheckedFile, flags: CheckFlags): string {
   const { file, outcome, ops, ms, model, format, error, notes } = checked;
   if (error !== null) return `${outcome.padEnd(10)} ${escapeToOneLine(error)}\n`;
   const data = asTrial(outcome === 'pass' ? { ...checked, operations: [] } : checked, flags, {});
-  const sentence = data === null || outcome === 'pass' ? '' : `\n           ${escapeToOneLine(verdictSentence(data))}`;
+  const sentence =
+    data === null || outcome === 'pass' ? '' : `\n           ${escapeToOneLine(describeTrialVerdict(data))}`;
   // For an unknown outcome, the verdict sentence already says what is undecided.
-  const held = data === null || outcome === 'unknown' ? null : levelsOf(data.verdict, data);
+  const held = data === null || outcome === 'unknown' ? null : describeConsistencyLevels(data.verdict, data);
   const levels = held === null ? '' : `\n           ${escapeToOneLine(capital(held))}.`;
   // Don't repeat reasons that the verdict sentence already includes.
   const isTold = outcome !== 'pass' && (outcome !== 'violation' || checked.verdict?.anomalies.length === 0);
@@ -213,7 +214,7 @@ function describe(checked: CheckedFile, flags: CheckFlags): string {
   return `${outcome.padEnd(10)} ${escapeToOneLine(file)}  (${ops} operations, ${model}, ${format}, ${ms} ms)${sentence}${levels}${asides}\n`;
 }
 
-function asTrial(checked: CheckedFile, flags: CheckFlags, from: Provenance): TrialData | null {
+function asTrial(checked: CheckedFile, flags: CheckFlags, from: ReportProvenance): TrialData | null {
   if (checked.verdict?.judging === undefined) return null;
   const { format, tuples, columns } = flags;
   const how = { ...checked.verdict.judging, format, tuples, columns };

@@ -10,9 +10,9 @@ import { testedSystem, withTested } from '../../reports/tested-system.ts';
 import { moment } from '../../reports/times.ts';
 import { describeCoverage, describeUnusedLinks, listCoverageGaps } from '../../reports/trial/coverage.ts';
 import { formatPerformanceRows } from '../../reports/trial/performance-figures.ts';
-import { levelsOf } from '../../reports/trial/sentence/levels.ts';
-import { powerLossNotes } from '../../reports/trial/sentence/power-loss.ts';
-import { headedVerdict, undecidedNote } from '../../reports/trial/sentence/sentence.ts';
+import { describeConsistencyLevels } from '../../reports/trial/sentence/levels.ts';
+import { describePowerLoss } from '../../reports/trial/sentence/power-loss.ts';
+import { buildHeadedVerdict, describeUndecidedKeys } from '../../reports/trial/sentence/verdict.ts';
 import type { TrialData } from '../../reports/trial/trial-data.ts';
 import { plural } from '../../reports/wording.ts';
 import { escapeToOneLine } from '../../runtime/escape-invisible.ts';
@@ -67,8 +67,8 @@ export function printTrial(
   printText = print,
 ): void {
   const result = { ...trial, verdict: data.verdict };
-  const { whole: sentence, body } = headedVerdict(data);
-  const powerLoss = powerLossNotes(data);
+  const { whole: sentence, body } = buildHeadedVerdict(data);
+  const powerLoss = describePowerLoss(data);
   if (flags.json)
     printJson({ ...asJson(result, spec, flags.ms, sentence), ...(powerLoss.length > 0 && { powerLoss }) });
   else printText(asText(result, spec, trial.outcome === 'violation' ? sentence : body, noteOnErrors(data), powerLoss));
@@ -100,7 +100,7 @@ function asText(
   note: string | null,
   powerLoss: readonly string[],
 ): string {
-  const levels = levelsOf(result.verdict);
+  const levels = describeConsistencyLevels(result.verdict);
   const { isolation, statistics } = result.verdict;
   const { ok, fail, info, keys, ms } = statistics;
   const on = isolation === undefined ? ` on ${plural(keys, 'key')}` : '';
@@ -122,7 +122,7 @@ function asText(
     ...reasonsOf(result.verdict)
       .filter(({ code }) => code === 'totals-unjudged' || code === 'totals-assumed')
       .map(({ text }) => `  note    ${text}`),
-    ...undecidedNote(result.verdict).map((line) => `  note    ${line}`),
+    ...describeUndecidedKeys(result.verdict).map((line) => `  note    ${line}`),
     ...(note === null ? [] : [`  note    ${note}`]),
     ...(isForWantOfTime(result) ? ['  hint    a longer trial gives each kind of fault more chances: --time 30s'] : []),
   ];

@@ -7,8 +7,8 @@ import { field } from '../json-field.ts';
 import { duration, gap, moment, stretch, tellingApart } from '../times.ts';
 import { showsNoEffect } from '../trial/faults/describe.ts';
 import { describeUndelivered } from '../trial/messages/content.ts';
-import { nodeStateAt, roleWords, whereWords } from '../trial/nodes/timeline.ts';
-import { offsetAt } from '../trial/page-data/clocks.ts';
+import { describeNodeState, describeServingNode, nodeStateAt } from '../trial/nodes/timeline.ts';
+import { interpolateOffset } from '../trial/page-data/clocks.ts';
 import type { PageFault } from '../trial/page-data/page-data.ts';
 import { asked, client, count, isRead, listed, plural, value } from '../wording.ts';
 import { findTimedOrder } from './linearization-points.ts';
@@ -74,7 +74,7 @@ function describeOperation(model: TimelineModel, operation: Operation): Selectio
     ['began', moment(invokedAt, scale)],
     ['ended', completedAt === null ? 'the client received no answer' : moment(completedAt, scale)],
     ['took', completedAt !== null && !trial.timeless && gap(completedAt - invokedAt, model.scale)],
-    ['node', whereWords(model.spans, operation)],
+    ['node', describeServingNode(model.spans, operation)],
     ['in the file', sourceLocationOf(model, operation)],
     ['in the order', describeOrderStep(model, operation)],
     ['part of', anomalies.find((anomaly) => anomaly.core.includes(index))?.title],
@@ -146,18 +146,18 @@ function describeNode(model: TimelineModel, node: string, at: number): Selection
   const status = past.findLast((event) => event.kind === 'status' && event.commitIndex !== null);
   const commitStatus = status?.commitIndex === 0 ? undefined : status;
   const offsetNs = Math.round(
-    offsetAt(Object.hasOwn(model.page.clocks, node) ? (model.page.clocks[node] ?? []) : [], at) ?? 0,
+    interpolateOffset(Object.hasOwn(model.page.clocks, node) ? (model.page.clocks[node] ?? []) : [], at) ?? 0,
   );
   const facts: Fact[] = [
     ['at', moment(at, model.scale)],
-    ['state', roleWords(state) || (state === null ? 'not started yet' : 'running')],
+    ['state', describeNodeState(state) || (state === null ? 'not started yet' : 'running')],
     [
       'committed',
       commitStatus && `up to entry ${commitStatus.commitIndex}, as reported ${duration(at - commitStatus.at)} earlier`,
     ],
     ['applied', typeof commitStatus?.appliedIndex === 'number' && `up to entry ${commitStatus.appliedIndex}`],
     ['clock', offsetNs !== 0 && `${duration(Math.abs(offsetNs))} ${offsetNs > 0 ? 'ahead' : 'behind'}`],
-    ['two leaders', model.leaderOverlaps.find((overlap) => overlap.from <= at && at < overlap.to)?.words],
+    ['two leaders', model.leaderOverlaps.find((overlap) => overlap.from <= at && at < overlap.to)?.description],
   ];
   return { title: `node ${node}`, facts, raw: past.at(-1) ?? null, node, since: at, at, key: null };
 }

@@ -7,7 +7,7 @@
  */
 
 import { endTimeOf, type Operation } from '../../history/operation.ts';
-import type { Order } from '../trial/page-data/orders.ts';
+import type { KeyOrder } from '../trial/page-data/orders.ts';
 import type { TimelineModel } from './model.ts';
 
 export interface LinearizationPoint {
@@ -18,12 +18,12 @@ export interface LinearizationPoint {
 export interface TimedOrder {
   readonly steps: readonly LinearizationPoint[];
   /** The model's state before each step, and after the last. */
-  readonly states: Order['states'];
+  readonly states: KeyOrder['states'];
   /** If the key is not linearizable, the operation that could not extend the longest order. */
   readonly stuck: Operation | null;
 }
 
-const timedOrderCache = new WeakMap<Order, TimedOrder>();
+const timedOrderCache = new WeakMap<KeyOrder, TimedOrder>();
 
 /** Null if the page has no order for this key. A history without keys has its order under null. */
 export function findTimedOrder({ page, byIndex }: TimelineModel, key: string | null): TimedOrder | null {
@@ -35,7 +35,7 @@ export function findTimedOrder({ page, byIndex }: TimelineModel, key: string | n
 }
 
 export function placeLinearizationPoints(
-  { steps, states, stuckAt }: Order,
+  { steps, states, stuckAt }: KeyOrder,
   byIndex: TimelineModel['byIndex'],
 ): TimedOrder {
   const operations = steps.flatMap((index) => byIndex.get(index) ?? []);

@@ -18,7 +18,7 @@ import {
   toNodeEntries,
 } from '../log/entries.ts';
 import { filterEntries } from '../log/filter.ts';
-import { inOrder } from '../trial/nodes/timeline.ts';
+import { sortNodeNames } from '../trial/nodes/timeline.ts';
 import type { PageData } from '../trial/page-data/page-data.ts';
 import { count, plural } from '../wording.ts';
 import { createElement } from './element.ts';
@@ -43,7 +43,7 @@ export class LogView {
   constructor(root: HTMLElement, page: PageData) {
     this.#page = page;
     this.#allEntries = collectEntries(page, false);
-    const nodes = inOrder([...new Set(this.#allEntries.flatMap(({ node }) => node ?? []))]);
+    const nodes = sortNodeNames([...new Set(this.#allEntries.flatMap(({ node }) => node ?? []))]);
     this.#nodeWidth = nodeColumnWidth(nodes);
     this.#node.append(...nodes.map((node) => createElement('option', { value: node }, node)));
     const createField = (name: string, input: HTMLElement): HTMLElement =>

@@ -7,10 +7,10 @@ import { countLeading, groupBy } from '../../history/lists.ts';
 import type { Operation } from '../../history/operation.ts';
 import type { MessageRecord, NodeEvent } from '../../history/trial-records.ts';
 import { scaleOf, type TimeScale, tellingApart } from '../times.ts';
-import { concurrentLeaders, type LeadersAtOnce } from '../trial/nodes/concurrent-leaders.ts';
-import { type NodeSpan, nodeSpans } from '../trial/nodes/timeline.ts';
+import { findConcurrentLeaders, type LeaderOverlap } from '../trial/nodes/concurrent-leaders.ts';
+import { buildNodeSpans, type NodeSpan } from '../trial/nodes/timeline.ts';
+import { unpackLocation } from '../trial/page-data/locations.ts';
 import type { PageData, PageFault } from '../trial/page-data/page-data.ts';
-import { placeAt } from '../trial/page-data/places.ts';
 import { letter } from '../wording.ts';
 
 /** Maximum number of lanes. Any further clients share the last one. */
@@ -59,7 +59,7 @@ export interface TimelineModel {
   readonly sharesLanes: boolean;
   readonly nodes: readonly string[];
   readonly spans: ReadonlyMap<string, readonly NodeSpan[]>;
-  readonly leaderOverlaps: readonly LeadersAtOnce[];
+  readonly leaderOverlaps: readonly LeaderOverlap[];
   readonly events: ReadonlyMap<string, readonly NodeEvent[]>;
   readonly messages: readonly MessageRecord[];
   readonly messageTypes: readonly string[];
@@ -78,7 +78,7 @@ export function endOf(operation: Operation, end: number): number {
 export function sourceLocationOf({ page }: TimelineModel, { index }: Operation): string | null {
   return (
     page.places &&
-    placeAt(
+    unpackLocation(
       page.places,
       countLeading(page.operations, (operation) => operation.index < index),
     )
@@ -96,7 +96,7 @@ export function buildTimelineModel(page: PageData): TimelineModel {
   end = Math.max(end, 1);
   const events = groupBy(page.nodeEvents, (event) => event.node);
   const nodes = [...new Set([...page.trial.nodes, ...events.keys()])];
-  const spans = nodeSpans(page.nodeEvents, end);
+  const spans = buildNodeSpans(page.nodeEvents, end);
   const { lanes, laneOf, sharesLanes } = assignLanes(page.operations, end);
   const messages = [...page.messages].sort((a, b) => a.sentAt - b.sentAt);
   return {
@@ -110,7 +110,7 @@ export function buildTimelineModel(page: PageData): TimelineModel {
     sharesLanes,
     nodes,
     spans,
-    leaderOverlaps: concurrentLeaders(spans),
+    leaderOverlaps: findConcurrentLeaders(spans),
     events,
     messages,
     messageTypes: [...new Set(messages.map((message) => message.type))].sort(),

@@ -3,8 +3,8 @@
 import { endTimeOf, type Operation } from '../../history/operation.ts';
 import type { FaultRecord, TrialOutcome } from '../../history/trial-records.ts';
 import { faultPeriodsOf } from '../trial/faults/periods.ts';
-import { seriesOf } from '../trial/page-data/series.ts';
-import { verdictSentence } from '../trial/sentence/sentence.ts';
+import { computeChartSeries } from '../trial/page-data/series.ts';
+import { describeTrialVerdict } from '../trial/sentence/verdict.ts';
 import type { TrialData } from '../trial/trial-data.ts';
 import { findAcknowledgedWrites } from './lost-writes.ts';
 
@@ -65,7 +65,7 @@ export function summarizeForComparison(
     summary,
     trial: trial.id,
     outcome: trial.outcome,
-    sentence: verdictSentence(data),
+    sentence: describeTrialVerdict(data),
     answeredWrongly: data.verdict.anomalies.some(({ violation }) => violation === 'linearizability'),
     report,
     confirmed: writes.length,
@@ -73,7 +73,7 @@ export function summarizeForComparison(
     operations: operations.length,
     unanswered: operations.length - answered.length,
     silenceNs: findLongestOutageNs(answered, beganAt, beganAt + lengthNs),
-    latency: seriesOf(operations, faults, [], trial.durationNs).overall,
+    latency: computeChartSeries(operations, faults, [], trial.durationNs).overall,
     beganAt,
     lengthNs,
     durationNs: trial.durationNs,

@@ -10,7 +10,7 @@ import { field, textField } from '../json-field.ts';
 import { duration } from '../times.ts';
 import { showsNoEffect } from '../trial/faults/describe.ts';
 import { contentOf, describeUndelivered, timeOf } from '../trial/messages/content.ts';
-import { offsetOf } from '../trial/nodes/timeline.ts';
+import { clockOffsetOf } from '../trial/nodes/timeline.ts';
 import type { PageAnomaly, PageFault } from '../trial/page-data/page-data.ts';
 import { asked, client, isRead, keyWords, shortened } from '../wording.ts';
 
@@ -105,7 +105,7 @@ export function toNodeEntries(events: readonly NodeEvent[]): TrialLogEntry[] {
   });
 }
 
-const clockOffsetNs = (event: NodeEvent): number => Math.round(offsetOf(event) ?? 0);
+const clockOffsetNs = (event: NodeEvent): number => Math.round(clockOffsetOf(event) ?? 0);
 
 function describeNodeEvent(event: NodeEvent): string {
   const { kind, role, term, detail } = event;

@@ -2,7 +2,7 @@
 
 import type { NodeEvent } from '../../history/trial-records.ts';
 import { field } from '../json-field.ts';
-import { inOrder } from '../trial/nodes/timeline.ts';
+import { sortNodeNames } from '../trial/nodes/timeline.ts';
 import { listed } from '../wording.ts';
 
 /**
@@ -14,7 +14,9 @@ export function describeSilentNodes(events: readonly NodeEvent[], nodesWithOutpu
     ({ kind, detail }) =>
       kind === 'started' && field(detail, 'commands') !== null && field(detail, 'isHosted') !== true,
   );
-  const silent = inOrder([...new Set(started.map(({ node }) => node))]).filter((node) => !nodesWithOutput.has(node));
+  const silent = sortNodeNames([...new Set(started.map(({ node }) => node))]).filter(
+    (node) => !nodesWithOutput.has(node),
+  );
   if (silent.length === 0) return null;
   return (
     `${listed(silent)} logged nothing. A program that buffers its output loses it when it is killed: ` +

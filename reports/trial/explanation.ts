@@ -25,17 +25,22 @@ import {
 } from '../wording.ts';
 import { type ShownCore, selectShownCore } from './core/selection.ts';
 import { renderLogExcerpt } from './log/quote.ts';
-import { nodesThen } from './nodes/at-anomaly.ts';
-import { whereWords } from './nodes/timeline.ts';
-import { anomaliesInOrder } from './primary-anomaly.ts';
-import { toldKind } from './sentence/anomaly-sentence.ts';
-import { type Context, isElement, keysTogether } from './sentence/context.ts';
-import { powerLossNotes } from './sentence/power-loss.ts';
-import { scaleFor } from './sentence/precision.ts';
-import { anomalyTitle, headedAnomaly, malformedNote, undecidedNote } from './sentence/sentence.ts';
-import { staleAnswerMeaning, staleAnswerOf } from './sentence/stale-answer.ts';
-import { observed } from './system-anomaly.ts';
-import { aloneAsHistory, levels, occurrences } from './transaction-levels.ts';
+import { renderNodesAtAnomaly } from './nodes/at-anomaly.ts';
+import { describeServingNode } from './nodes/timeline.ts';
+import { rankAnomalies } from './primary-anomaly.ts';
+import { displayedKindOf } from './sentence/anomaly-sentence.ts';
+import { describeKeyGroup, isElement, type ReportContext } from './sentence/context.ts';
+import { describePowerLoss } from './sentence/power-loss.ts';
+import { chooseAnomalyScale } from './sentence/precision.ts';
+import { explainStaleAnswer, staleAnswerOf } from './sentence/stale-answer.ts';
+import {
+  anomalyTitleOf,
+  buildHeadedAnomaly,
+  describeMalformedAnswer,
+  describeUndecidedKeys,
+} from './sentence/verdict.ts';
+import { renderSystemAnomaly } from './system-anomaly.ts';
+import { renderAnomalyCounts, renderConsistencyLevels, renderStandaloneHistory } from './transaction-levels.ts';
 import type { TrialData } from './trial-data.ts';
 
 const OTHERS_MAX = 20;
@@ -43,7 +48,7 @@ const OTHERS_MAX = 20;
 const LETTERS_MAX = 8;
 
 /** `pictures` are those that are not shown at the top of the report. */
-export function renderExplanation(context: Context, anomaly: Anomaly, pictures: Content): Markup | null {
+export function renderExplanation(context: ReportContext, anomaly: Anomaly, pictures: Content): Markup | null {
   const { data, byIndex, spans } = context;
   const core = selectShownCore(byIndex, anomaly);
   const subject =
@@ -53,16 +58,18 @@ export function renderExplanation(context: Context, anomaly: Anomaly, pictures: 
     // For a file, these name the assumptions that the violation rests on.
     data.trial.world === null
       ? data.verdict.reasons.map((note) => paragraph(`Note: ${note}`, 'meaning'))
-      : [...malformedNote(data.verdict), ...undecidedNote(data.verdict)].map((note) => paragraph(note, 'meaning')),
-    anomaly.core.length === 0 ? observed(data, anomaly) : renderProofSteps(data, anomaly, core),
+      : [...describeMalformedAnswer(data.verdict), ...describeUndecidedKeys(data.verdict)].map((note) =>
+          paragraph(note, 'meaning'),
+        ),
+    anomaly.core.length === 0 ? renderSystemAnomaly(data, anomaly) : renderProofSteps(data, anomaly, core),
     pictures,
-    paragraph(powerLossNotes(data).join(' '), 'meaning'),
-    nodesThen(data, anomaly, spans),
-    data.verdict.isolation === undefined ? levels(data) : null,
+    paragraph(describePowerLoss(data).join(' '), 'meaning'),
+    renderNodesAtAnomaly(data, anomaly, spans),
+    data.verdict.isolation === undefined ? renderConsistencyLevels(data) : null,
     folded(`${subject} as a table`, renderCoreTable(context, core, anomaly), 'core-table'),
     renderLogExcerpt(data, anomaly),
-    aloneAsHistory(data, anomaly),
-    data.verdict.isolation === undefined ? renderOtherAnomaliesLink(data) : occurrences(data),
+    renderStandaloneHistory(data, anomaly),
+    data.verdict.isolation === undefined ? renderOtherAnomaliesLink(data) : renderAnomalyCounts(data),
   ];
   return section(
     anomaly.core.length === 0 ? 'What was seen' : ['Why this is impossible', renderKeyName(data, anomaly)],
@@ -73,13 +80,13 @@ export function renderExplanation(context: Context, anomaly: Anomaly, pictures: 
 
 function renderKeyName(data: TrialData, { key }: Anomaly): Markup | null {
   if (key === null) return null;
-  return html`<span class="of-key">${keysTogether(data, key) ?? `${isElement(data, key) ? 'element' : 'key'} ${keyName(key)}`}</span>`;
+  return html`<span class="of-key">${describeKeyGroup(data, key) ?? `${isElement(data, key) ? 'element' : 'key'} ${keyName(key)}`}</span>`;
 }
 
 function explainAnomalyKind(data: TrialData, anomaly: Anomaly): string {
   const stale = staleAnswerOf(data, anomaly);
-  if (stale !== null) return staleAnswerMeaning(stale);
-  return toldKind(data, anomaly).meaning;
+  if (stale !== null) return explainStaleAnswer(stale);
+  return displayedKindOf(data, anomaly).meaning;
 }
 
 /** The numbered proof. Each step ends with the letters of the operations it uses. */
@@ -103,9 +110,9 @@ const OUTCOME_LABELS: { readonly [outcome in OperationOutcome]: string } = {
   info: '? info',
 };
 
-function renderCoreTable({ data, spans }: Context, { operations }: ShownCore, anomaly: Anomaly): Markup | null {
+function renderCoreTable({ data, spans }: ReportContext, { operations }: ShownCore, anomaly: Anomaly): Markup | null {
   if (operations.length === 0) return null;
-  const scale = scaleFor(data, anomaly);
+  const scale = chooseAnomalyScale(data, anomaly);
   const from = { title: 'from', kind: 'number' } as const;
   const to = { title: 'to', kind: 'number' } as const;
   return table(
@@ -127,7 +134,7 @@ function renderCoreTable({ data, spans }: Context, { operations }: ShownCore, an
       `${OUTCOME_LABELS[operation.outcome]}${operation.error === null ? '' : ` (${shortened(operation.error, 60)})`}`,
       moment(operation.invokedAt, scale),
       operation.completedAt === null ? '–' : moment(operation.completedAt, scale),
-      whereWords(spans, operation) || '–',
+      describeServingNode(spans, operation) || '–',
       html`<a href="#op=${operation.index}">${data.placeOf?.(operation.index) ?? operation.index}</a>`,
     ]),
   );
@@ -135,8 +142,8 @@ function renderCoreTable({ data, spans }: Context, { operations }: ShownCore, an
 
 /** Groups by title all anomalies except the one at the top of the report. */
 function groupOtherAnomalies(data: TrialData): (readonly [string, readonly Anomaly[]])[] {
-  const others = anomaliesInOrder(data).slice(data.trial.outcome === 'violation' ? 1 : 0);
-  return [...groupBy(others, (anomaly) => anomalyTitle(data, anomaly))];
+  const others = rankAnomalies(data).slice(data.trial.outcome === 'violation' ? 1 : 0);
+  return [...groupBy(others, (anomaly) => anomalyTitleOf(data, anomaly))];
 }
 
 function renderOtherAnomaliesLink(data: TrialData): Markup | null {
@@ -148,11 +155,11 @@ function renderOtherAnomaliesLink(data: TrialData): Markup | null {
 }
 
 /** Lists the remaining anomalies, with one sentence for each. */
-export function renderOtherAnomalies(context: Context): Markup | null {
+export function renderOtherAnomalies(context: ReportContext): Markup | null {
   const { data, byIndex } = context;
   const renderItem = (anomaly: Anomaly): Content => {
     const core = selectShownCore(byIndex, anomaly);
-    const { body } = headedAnomaly(data, anomaly);
+    const { body } = buildHeadedAnomaly(data, anomaly);
     return folded(body, [renderProofSteps(data, anomaly, core), renderCoreTable(context, core, anomaly)]) ?? body;
   };
   const groups = groupOtherAnomalies(data).map(([title, group]) => [

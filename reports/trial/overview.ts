@@ -6,8 +6,16 @@ import { hasTimeUnit, scaleOf } from '../times.ts';
 import { shortened } from '../wording.ts';
 import { showsNoEffect } from './faults/describe.ts';
 import { faultPeriodsOf } from './faults/periods.ts';
-import type { Series } from './page-data/series.ts';
-import { axisStrip, block, faultBlock, placingOf, stackedBars, strip, strips } from './strips.ts';
+import type { ChartSeries } from './page-data/series.ts';
+import {
+  createPercentScale,
+  renderAxisStrip,
+  renderBlock,
+  renderFaultBlock,
+  renderStackedBars,
+  renderStrip,
+  renderStrips,
+} from './strips.ts';
 import type { TrialData } from './trial-data.ts';
 
 const HEIGHT = 64;
@@ -22,23 +30,25 @@ export function hasRates(data: TrialData): boolean {
 }
 
 /** Null if the record has no usable times. */
-export function renderOverview(data: TrialData, { ok, fail, info, binNs }: Series): Markup | null {
+export function renderOverview(data: TrialData, { ok, fail, info, binNs }: ChartSeries): Markup | null {
   if (!hasRates(data)) return null;
   const end = binNs * ok.length;
-  const toPercent = placingOf(0, end);
+  const toPercent = createPercentScale(0, end);
   const faults = [...groupBy(faultPeriodsOf(data).slice(0, FAULTS_MAX), ({ kind }) => kind)].map(([kind, periods]) => {
-    const bands = periods.map((period) => faultBlock(showsNoEffect(period) ? 'fail' : 'fault-band', period, toPercent));
-    return strip(html`<span class="of-fault">${shortened(kind, 24)}</span>`, bands, 12);
+    const bands = periods.map((period) =>
+      renderFaultBlock(showsNoEffect(period) ? 'fail' : 'fault-band', period, toPercent),
+    );
+    return renderStrip(html`<span class="of-fault">${shortened(kind, 24)}</span>`, bands, 12);
   });
   const anomalies = data.verdict.anomalies
     .slice(0, ANOMALIES_MAX)
-    .map(({ at }) => block('lost', toPercent(at), toPercent(at)));
+    .map(({ at }) => renderBlock('lost', toPercent(at), toPercent(at)));
   const legend = html`<b>Operations</b> <span class="key ok">ok</span> <span class="key info">info</span> <span class="key refused">fail</span>`;
   const rows = [
     faults,
-    strip(legend, stackedBars({ ok, info, refused: fail }, HEIGHT), HEIGHT),
-    anomalies.length === 0 ? null : strip(html`<b>Anomalies</b>`, anomalies, 12),
-    axisStrip(0, end, scaleOf(data.trial.durationNs, data)),
+    renderStrip(legend, renderStackedBars({ ok, info, refused: fail }, HEIGHT), HEIGHT),
+    anomalies.length === 0 ? null : renderStrip(html`<b>Anomalies</b>`, anomalies, 12),
+    renderAxisStrip(0, end, scaleOf(data.trial.durationNs, data)),
   ];
-  return strips('Faults and operations over time', rows, 'glance');
+  return renderStrips('Faults and operations over time', rows, 'glance');
 }

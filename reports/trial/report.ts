@@ -21,10 +21,10 @@ import { renderLogSection } from './log/section.ts';
 import { selectLogs } from './log/selection.ts';
 import { renderMessageDiagram } from './messages/diagram.ts';
 import { hasRates, renderOverview } from './overview.ts';
-import { clocksOf } from './page-data/clocks.ts';
+import { buildClockLines } from './page-data/clocks.ts';
 import { packOperations } from './page-data/columns.ts';
 import type { PageRecord } from './page-data/page-data.ts';
-import { sampleOf } from './page-data/sample.ts';
+import { buildPageSample } from './page-data/sample.ts';
 import {
   OPERATIONS_MAX,
   SAMPLE_MAX,
@@ -32,58 +32,62 @@ import {
   selectNodeEvents,
   selectOperations,
 } from './page-data/selection.ts';
-import { densityOf, type Series, seriesOf } from './page-data/series.ts';
-import { anomaliesInOrder } from './primary-anomaly.ts';
-import { coverage, provenance } from './sections.ts';
-import { contextOf, lookupOf } from './sentence/context.ts';
-import { scaleFor } from './sentence/precision.ts';
-import { anomalyTitle, headedAnomaly, verdictSentence } from './sentence/sentence.ts';
+import { type ChartSeries, computeChartSeries, computeDensity } from './page-data/series.ts';
+import { rankAnomalies } from './primary-anomaly.ts';
+import { renderCoverageSection, renderProvenanceSection } from './sections.ts';
+import { createReportContext, trialIndexesOf } from './sentence/context.ts';
+import { chooseAnomalyScale } from './sentence/precision.ts';
 import { staleAnswerOf } from './sentence/stale-answer.ts';
+import { anomalyTitleOf, buildHeadedAnomaly, describeTrialVerdict } from './sentence/verdict.ts';
 import type { TrialData } from './trial-data.ts';
 
 /** Anomalies that the timeline can jump between; the record may hold more. */
 const ANOMALIES_MAX = 500;
 /** A record with fewer operations than this always fits in the page, so it needs no density row. */
-const DENSITY_FROM = 10_000;
+const DENSITY_OPERATIONS_MIN = 10_000;
 /** Limits the embedded data so that the whole page, including script and styles, stays within 2 MB. */
 const PACKED_CHARACTERS_MAX = 1_600_000;
 
 /** Renders the whole page. The result does not depend on the clock, random numbers or the environment. */
 export function renderReport(data: TrialData): string {
-  const context = contextOf(data);
-  const series = seriesOf(data.operations, data.faults, data.nodeEvents, data.trial.durationNs);
+  const context = createReportContext(data);
+  const series = computeChartSeries(data.operations, data.faults, data.nodeEvents, data.trial.durationNs);
   const diagram = renderMessageDiagram(context);
-  const [anomaly] = data.trial.outcome === 'violation' ? anomaliesInOrder(data) : [];
+  const [anomaly] = data.trial.outcome === 'violation' ? rankAnomalies(data) : [];
   const [picture = null, ...pictures] = anomaly === undefined ? [] : renderProofPictures(context, anomaly);
   // A trial that broke before its clients began has nothing to draw or count.
   const hasRecord = data.operations.length > 0 || anomaly !== undefined;
-  const whole = hasRecord ? recordOf(data, series) : null;
-  const log = renderLogSection(data, whole?.logs.length ?? 0);
-  const written = (diagram?.markup.length ?? 0) + (log?.markup.length ?? 0);
-  const record = [
+  const pageRecord = hasRecord ? buildPageRecord(data, series) : null;
+  const log = renderLogSection(data, pageRecord?.logs.length ?? 0);
+  const usedCharacters = (diagram?.markup.length ?? 0) + (log?.markup.length ?? 0);
+  const sections = [
     anomaly === undefined ? null : [renderExplanation(context, anomaly, pictures), diagram],
-    atAGlance(data, series),
-    interactive(data, hasRates(data)),
+    renderOverviewSection(data, series),
+    renderScriptContainers(data, hasRates(data)),
     log,
     anomaly === undefined ? diagram : null,
-    coverage(data, series),
+    renderCoverageSection(data, series),
     renderOtherAnomalies(context),
   ];
-  const titleParts = [shortened(verdictSentence(data), 90), systemOfTrial(data.trial), shortened(data.trial.id, 40)];
+  const titleParts = [
+    shortened(describeTrialVerdict(data), 90),
+    systemOfTrial(data.trial),
+    shortened(data.trial.id, 40),
+  ];
   const title = html`${titleParts.filter((part) => part !== null).join(' · ')}`;
   const body = html`${hasRecord ? html`<a class="skip" href="#timeline">Skip to the timeline</a>` : null}
 <main>
 ${renderHeader(data)}
 ${picture === null ? renderNonViolation(data) : html`<section class="proof" aria-label="The proof">${picture}</section>`}
 ${renderSuggestedCommands(data)}
-${hasRecord ? record : log}
-${provenance(data, hasRecord ? renderDownloads(data) : null)}
+${hasRecord ? sections : log}
+${renderProvenanceSection(data, hasRecord ? renderDownloads(data) : null)}
 </main>
-${whole && packed(data, whole, PACKED_CHARACTERS_MAX - written)}`;
+${pageRecord && renderEmbeddedData(data, pageRecord, PACKED_CHARACTERS_MAX - usedCharacters)}`;
   return staticPage(title, loadPageStyle('timeline', 'proof', 'diagram'), body, loadPageScript());
 }
 
-function atAGlance(data: TrialData, series: Series): Markup | null {
+function renderOverviewSection(data: TrialData, series: ChartSeries): Markup | null {
   const shown = section(
     `The ${data.trial.world === null ? 'history' : 'trial'} at a glance`,
     renderOverview(data, series),
@@ -95,41 +99,45 @@ function atAGlance(data: TrialData, series: Series): Markup | null {
 /**
  * Renders empty containers for the page's script to fill. Charts need times, and both charts and table need operations.
  */
-function interactive({ trial, operations }: TrialData, charted: boolean): Markup {
-  const part = (id: string, title: string): Markup =>
+function renderScriptContainers({ trial, operations }: TrialData, hasCharts: boolean): Markup {
+  const renderContainer = (id: string, title: string): Markup =>
     html`<section id="${id}" class="js-only" aria-labelledby="${id}-title"><h2 id="${id}-title">${title}</h2><div id="${id}-root"></div></section>`;
-  const charts = charted ? part('charts', `The whole ${trial.world === null ? 'history' : 'trial'} in numbers`) : null;
-  return html`${part('timeline', 'Timeline')}${operations.length === 0 ? null : [charts, part('operations', 'Operations')]}`;
+  const charts = hasCharts
+    ? renderContainer('charts', `The whole ${trial.world === null ? 'history' : 'trial'} in numbers`)
+    : null;
+  return html`${renderContainer('timeline', 'Timeline')}${operations.length === 0 ? null : [charts, renderContainer('operations', 'Operations')]}`;
 }
 
 /**
  * Embeds the record and the operations for the page's script, each deflated and in base64. If they exceed their size
  * budget, the operations are sampled, never truncated.
  */
-function packed(data: TrialData, whole: PageRecord, charactersMax: number): Markup {
+function renderEmbeddedData(data: TrialData, pageRecord: PageRecord, charactersMax: number): Markup {
   let max = data.operations.length <= OPERATIONS_MAX ? OPERATIONS_MAX : SAMPLE_MAX;
   for (;;) {
     const selected = selectOperations(data, max);
-    const record = deflated(new TextEncoder().encode(JSON.stringify({ ...whole, ...sampleOf(data, selected) })));
-    const operations = deflated(packOperations(selected.shown));
+    const record = deflateToBase64(
+      new TextEncoder().encode(JSON.stringify({ ...pageRecord, ...buildPageSample(data, selected) })),
+    );
+    const operations = deflateToBase64(packOperations(selected.shown));
     const length = record.length + operations.length;
     if (length <= charactersMax || max < 1000)
       return html`<script type="application/octet-stream" id="page-record">${trusted(record)}</script>
 <script type="application/octet-stream" id="page-operations">${trusted(operations)}</script>`;
-    const room = Math.max(0.05, (charactersMax - record.length) / operations.length);
-    max = Math.floor(selected.shown.length * Math.min(0.97, room * 0.98));
+    const fittingShare = Math.max(0.05, (charactersMax - record.length) / operations.length);
+    max = Math.floor(selected.shown.length * Math.min(0.97, fittingShare * 0.98));
   }
 }
 
-function deflated(bytes: Uint8Array): string {
+function deflateToBase64(bytes: Uint8Array): string {
   return deflateRawSync(bytes, { level: 7 }).toString('base64');
 }
 
-function recordOf(data: TrialData, series: Series): PageRecord {
+function buildPageRecord(data: TrialData, series: ChartSeries): PageRecord {
   const messages = selectMessages(data);
   const logs = selectLogs(data);
   const events = selectNodeEvents(data);
-  const first = anomaliesInOrder(data)[0];
+  const first = rankAnomalies(data)[0];
   return {
     trial: {
       id: data.trial.id,
@@ -142,22 +150,26 @@ function recordOf(data: TrialData, series: Series): PageRecord {
       spec: data.trial.spec,
     },
     letters:
-      first === undefined ? [] : selectShownCore(lookupOf(data).byIndex, first).operations.map(({ index }) => index),
-    scale: first === undefined ? scaleOf(data.trial.durationNs, data) : scaleFor(data, first),
-    anomalies: anomaliesInOrder(data)
+      first === undefined
+        ? []
+        : selectShownCore(trialIndexesOf(data).byIndex, first).operations.map(({ index }) => index),
+    scale: first === undefined ? scaleOf(data.trial.durationNs, data) : chooseAnomalyScale(data, first),
+    anomalies: rankAnomalies(data)
       .slice(0, ANOMALIES_MAX)
       .map((anomaly) => {
         // An anomaly found inside a node has no core, but a stale answer still belongs to a client's operation.
         const stale = staleAnswerOf(data, anomaly);
-        const concerned = [stale?.change?.operation?.index, stale?.read?.index].filter((index) => index !== undefined);
+        const staleOperations = [stale?.change?.operation?.index, stale?.read?.index].filter(
+          (index) => index !== undefined,
+        );
         // In a cycle, no transaction is more to blame than the others.
-        const graph = buildTransactionGraph(contextOf(data), anomaly);
+        const graph = buildTransactionGraph(createReportContext(data), anomaly);
         const isCycle = graph !== null && graph.arrows.length === graph.boxes.length;
         return {
-          title: anomalyTitle(data, anomaly),
-          sentence: headedAnomaly(data, anomaly).body,
+          title: anomalyTitleOf(data, anomaly),
+          sentence: buildHeadedAnomaly(data, anomaly).body,
           key: stale?.key ?? anomaly.key,
-          core: stale === null ? anomaly.core : concerned,
+          core: stale === null ? anomaly.core : staleOperations,
           culprit: isCycle ? null : (stale?.read?.index ?? anomaly.culprit),
           at: anomaly.at,
         };
@@ -168,8 +180,9 @@ function recordOf(data: TrialData, series: Series): PageRecord {
     messages: messages.shown,
     logs: logs.shown,
     series,
-    clocks: clocksOf(data.nodeEvents, data.trial),
-    density: data.operations.length > DENSITY_FROM ? densityOf(data.operations, data.trial.durationNs) : null,
+    clocks: buildClockLines(data.nodeEvents, data.trial),
+    density:
+      data.operations.length > DENSITY_OPERATIONS_MIN ? computeDensity(data.operations, data.trial.durationNs) : null,
     totals: {
       operations: data.operations.length,
       messages: messages.total,

@@ -7,15 +7,15 @@ import { count, percent, plural, shortened } from '../wording.ts';
 import { renderFaultTable } from './faults/table.ts';
 import { requestedStepsOf } from './loss/collections.ts';
 import { hasRates } from './overview.ts';
-import type { Series } from './page-data/series.ts';
+import type { ChartSeries } from './page-data/series.ts';
 import { formatPerformanceRows } from './performance-figures.ts';
 import type { TrialData } from './trial-data.ts';
 
 /** Shows the amount of activity, the faults that took effect, and the checker's effort. */
-export function coverage(data: TrialData, series: Series): Markup | null {
+export function renderCoverageSection(data: TrialData, series: ChartSeries): Markup | null {
   const { statistics, model, keys, figures, isolation } = data.verdict;
   const { operations, ok, fail, info, overlappingPairs, concurrencyMax, ms, steps } = statistics;
-  const atOnce = concurrencyMax === 0 ? '' : `, up to ${count(concurrencyMax)} at once`;
+  const concurrencyNote = concurrencyMax === 0 ? '' : `, up to ${count(concurrencyMax)} at once`;
   const latency =
     series.overall === null || !hasTimeUnit(data)
       ? []
@@ -28,13 +28,13 @@ export function coverage(data: TrialData, series: Series): Markup | null {
       `${count(operations)}${hasRates(data) ? `, ${count((1e9 * operations) / data.trial.durationNs)} a second` : ''}`,
     ],
     ['ok / fail / info', [ok, fail, info].map((part) => percent(part, operations)).join(' / ')],
-    ['Keys', count(isolation === undefined ? statistics.keys : keysInTransactions(data))],
+    ['Keys', count(isolation === undefined ? statistics.keys : countTransactionKeys(data))],
     [
       'Overlap',
-      `${plural(overlappingPairs, 'pair')} ${isolation === undefined ? 'on one key' : 'of transactions'}${atOnce}`,
+      `${plural(overlappingPairs, 'pair')} ${isolation === undefined ? 'on one key' : 'of transactions'}${concurrencyNote}`,
     ],
     ['Latency of ok answers', latency.join(', ')],
-    ['Elections won', electionsOf(data)],
+    ['Elections won', describeElections(data)],
     ['Checker', `${model}: ${duration(ms * 1e6)}${steps === 0 ? '' : `, ${plural(steps, 'step')}`}`],
     ['Undecided', undecided === 0 ? null : plural(undecided, 'key')],
   ];
@@ -44,44 +44,47 @@ export function coverage(data: TrialData, series: Series): Markup | null {
       ([name, times]) =>
         html`<li class="${times === 0 ? 'zero' : 'hit'}"><span>${name}</span><b>${times === 0 ? 'never' : count(times)}</b></li>`,
     );
-  const rare = marks.length === 0 ? null : html`<div><h3>Rare states reached</h3><ul class="marks">${marks}</ul></div>`;
+  const rareStates =
+    marks.length === 0 ? null : html`<div><h3>Rare states reached</h3><ul class="marks">${marks}</ul></div>`;
   return section(
     'Coverage',
-    [html`<div class="columns">${facts(rows)}${rare}</div>`, renderFaultTable(data, series)],
+    [html`<div class="columns">${facts(rows)}${rareStates}</div>`, renderFaultTable(data, series)],
     'coverage',
   );
 }
 
-function keysInTransactions({ operations }: TrialData): number {
+function countTransactionKeys({ operations }: TrialData): number {
   const keys = new Set<string>();
-  for (const one of operations)
-    for (const [, key] of one.f === 'txn' ? requestedStepsOf(one) : []) keys.add(`${one.key} ${key}`);
+  for (const operation of operations)
+    for (const [, key] of operation.f === 'txn' ? requestedStepsOf(operation) : []) keys.add(`${operation.key} ${key}`);
   return keys.size;
 }
 
 /** Null for a store without terms. */
-function electionsOf({ nodeEvents }: TrialData): string | null {
-  const won = [
+function describeElections({ nodeEvents }: TrialData): string | null {
+  const wonTerms = [
     ...new Set(
       nodeEvents.flatMap(({ kind, role, term }) => (kind === 'status' && role === 'leader' && term ? term : [])),
     ),
   ];
-  const first = Math.min(...won);
-  const last = Math.max(...won);
-  return won.length === 0 ? null : `${won.length} (${first === last ? `term ${first}` : `terms ${first} to ${last}`})`;
+  const first = Math.min(...wonTerms);
+  const last = Math.max(...wonTerms);
+  return wonTerms.length === 0
+    ? null
+    : `${wonTerms.length} (${first === last ? `term ${first}` : `terms ${first} to ${last}`})`;
 }
 
-const ORIGINS: { readonly [name: string]: string } = {
+const PROVENANCE_LABELS: { readonly [name: string]: string } = {
   commit: 'Ordeal commit',
   version: 'Ordeal version',
   node: 'Node.js',
 };
 
-/** A file's path is of the machine that ran the trial. */
-const withoutPath = (name: string, value: unknown): unknown => (name === 'path' ? undefined : value);
+/** A JSON replacer that drops file paths, which mean nothing outside the machine that ran the trial. */
+const omitPaths = (name: string, value: unknown): unknown => (name === 'path' ? undefined : value);
 
 /** Shows where the report came from, and offers the history and the spec for download. */
-export function provenance(data: TrialData, downloads: Markup | null): Markup | null {
+export function renderProvenanceSection(data: TrialData, downloads: Markup | null): Markup | null {
   const { trial } = data;
   const recorded = Object.entries(trial.provenance).filter(([, value]) => value !== null);
   const rows: (readonly [string, string | null])[] = [
@@ -93,8 +96,8 @@ export function provenance(data: TrialData, downloads: Markup | null): Markup | 
   ];
   const origin = recorded.map(
     ([name, value]): Fact => [
-      ORIGINS[name] ?? name,
-      shortened(typeof value === 'string' ? value : JSON.stringify(value, withoutPath), 300),
+      PROVENANCE_LABELS[name] ?? name,
+      shortened(typeof value === 'string' ? value : JSON.stringify(value, omitPaths), 300),
     ],
   );
   const spec = trial.spec === null ? null : html`<pre tabindex="0">${JSON.stringify(trial.spec, null, 2)}</pre>`;

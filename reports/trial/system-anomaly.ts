@@ -1,4 +1,7 @@
-/** The words that explain a broken invariant, a stall or a crash. These anomalies have no operations. */
+/**
+ * Renders a report's explanation of a broken invariant, a stall or a crash. These anomalies are observed in the nodes,
+ * so they have no client operations to show.
+ */
 
 import type { Anomaly } from '../../checker/verdict.ts';
 import type { Json } from '../../history/operation.ts';
@@ -7,37 +10,38 @@ import { html, type Markup } from '../escape.ts';
 import { facts as factRows, folded, paragraph } from '../parts.ts';
 import { duration, moment } from '../times.ts';
 import { asClients, asked, client, keyWords, STEP_MAX, shortened, value, verb, withoutMiddle } from '../wording.ts';
-import { isWrong, staleAnswerOf } from './sentence/stale-answer.ts';
+import { isWrongAnswer, staleAnswerOf } from './sentence/stale-answer.ts';
 import type { TrialData } from './trial-data.ts';
 
 /** Renders the steps, whether clients noticed, and the recorded facts. */
-export function observed(data: TrialData, anomaly: Anomaly): Content {
-  const steps = stepsOf(data, anomaly).map((step) => html`<li>${asClients(withoutMiddle(step, STEP_MAX))}</li>`);
+export function renderSystemAnomaly(data: TrialData, anomaly: Anomaly): Content {
+  const steps = listProofSteps(data, anomaly).map((step) => html`<li>${asClients(withoutMiddle(step, STEP_MAX))}</li>`);
   return [
     steps.length === 0 ? null : html`<ol class="argument">${steps}</ol>`,
-    paragraph(whetherNoticed(data, anomaly), 'noticed'),
-    factList(anomaly),
+    paragraph(describeClientImpact(data, anomaly), 'noticed'),
+    renderRawFacts(anomaly),
   ];
 }
 
 /** The proof steps that the verdict sentence does not already cover. */
-export function stepsOf(data: TrialData, anomaly: Anomaly): string[] {
+export function listProofSteps(data: TrialData, anomaly: Anomaly): string[] {
   const { facts, argument } = anomaly;
   const stale = staleAnswerOf(data, anomaly);
   if (stale === null) {
-    const bare = (text: unknown): string => String(text).replace(/[.\s]+$/, '');
-    const told = [facts.summary, facts.reason].map(bare);
-    return argument.map(({ text }) => text).filter((text) => !told.includes(bare(text)));
+    const stripFullStop = (text: unknown): string => String(text).replace(/[.\s]+$/, '');
+    const alreadyShown = [facts.summary, facts.reason].map(stripFullStop);
+    return argument.map(({ text }) => text).filter((text) => !alreadyShown.includes(stripFullStop(text)));
   }
   const steps = argument.map(({ text }) => (text.endsWith('.') ? text : `${text}.`));
   const { change, key, wouldBe, node } = stale;
   if (change !== null) {
     const { operation, index, by, term, f } = change;
-    const what = operation === null ? `a ${verb(f)} of ${keyWords(key)}` : `${client(operation)}'s ${asked(operation)}`;
+    const entry =
+      operation === null ? `a ${verb(f)} of ${keyWords(key)}` : `${client(operation)}'s ${asked(operation)}`;
     const committed = by === null ? '' : `; ${by} committed it first${term === null ? '' : `, in term ${term}`}`;
-    steps.push(`Entry ${index} of the log is ${what}${committed}.`);
+    steps.push(`Entry ${index} of the log is ${entry}${committed}.`);
   }
-  if (isWrong(stale) && wouldBe !== undefined)
+  if (isWrongAnswer(stale) && wouldBe !== undefined)
     steps.push(`With that entry applied, ${node} would have answered ${value(wouldBe)}.`);
   return steps;
 }
@@ -45,43 +49,55 @@ export function stepsOf(data: TrialData, anomaly: Anomaly): string[] {
 /**
  * Says whether clients were affected. An error inside a node may not have reached them yet. Returns null if unknown.
  */
-function whetherNoticed(data: TrialData, anomaly: Anomaly): string | null {
+function describeClientImpact(data: TrialData, anomaly: Anomaly): string | null {
   const { verdict } = data;
   const { event } = anomaly.facts;
   if (typeof event !== 'number') return null;
   const reader = staleAnswerOf(data, anomaly)?.read ?? null;
-  const ofClients = verdict.anomalies.filter(({ violation }) => violation === 'linearizability').length;
+  const clientAnomalies = verdict.anomalies.filter(({ violation }) => violation === 'linearizability').length;
   const early = reader === null ? '' : ` before ${client(reader)} received the answer`;
-  const seen = `The simulator saw this inside the nodes, and ended the trial${early}.`;
-  if (ofClients > 0) return `${seen} Clients got wrong answers, too: see the other anomalies.`;
-  if (verdict.keys.length > 0 || verdict.statistics.operations === 0) return seen;
+  const detection = `The simulator saw this inside the nodes, and ended the trial${early}.`;
+  if (clientAnomalies > 0) return `${detection} Clients got wrong answers, too: see the other anomalies.`;
+  if (verdict.keys.length > 0 || verdict.statistics.operations === 0) return detection;
   return anomaly.violation === 'liveness'
-    ? `${seen} Clients may have waited, but got no wrong answer.`
-    : `${seen} No client had received a wrong answer yet.`;
+    ? `${detection} Clients may have waited, but got no wrong answer.`
+    : `${detection} No client had received a wrong answer yet.`;
 }
 
 /** Facts already shown in the sentence and the line below it. */
-const TOLD = new Set(['codedReason', 'oracle', 'title', 'summary', 'meaning', 'nodes', 'reason', 'logs', 'messages']);
+const FACTS_SHOWN_ELSEWHERE = new Set([
+  'codedReason',
+  'oracle',
+  'title',
+  'summary',
+  'meaning',
+  'nodes',
+  'reason',
+  'logs',
+  'messages',
+]);
 
 /** Lists the raw facts of an anomaly that has no operations. */
-function factList(anomaly: Anomaly): Markup | null {
-  const shown = Object.entries(anomaly.facts).filter(([name, fact]) => fact !== null && fact !== '' && !TOLD.has(name));
+function renderRawFacts(anomaly: Anomaly): Markup | null {
+  const shown = Object.entries(anomaly.facts).filter(
+    ([name, fact]) => fact !== null && fact !== '' && !FACTS_SHOWN_ELSEWHERE.has(name),
+  );
   return folded(
     'Recorded details',
-    factRows(shown.map(([name, fact]) => [factName(name), factValue(name, fact)])),
+    factRows(shown.map(([name, fact]) => [formatFactName(name), formatFactValue(name, fact)])),
     'facts-recorded',
   );
 }
 
 /** Turns a field name into words: "committedBefore" becomes "committed before", and "waitedNs" becomes "waited". */
-function factName(name: string): string {
+function formatFactName(name: string): string {
   return shortened(
     name.replace(/(Ns|At)$/, '').replace(/([a-z])([A-Z])/g, (_, a: string, b: string) => `${a} ${b.toLowerCase()}`),
     60,
   );
 }
 
-function factValue(name: string, fact: Json): string {
+function formatFactValue(name: string, fact: Json): string {
   if (typeof fact === 'number' && name.endsWith('Ns')) return duration(fact);
   if (typeof fact === 'number' && name.endsWith('At')) return moment(fact);
   if (typeof fact === 'string') return shortened(fact, 300);

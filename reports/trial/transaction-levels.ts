@@ -10,17 +10,17 @@ import { writeNdjson } from '../../history/formats/writers/ndjson.ts';
 import { html, type Markup } from '../escape.ts';
 import { folded } from '../parts.ts';
 import { capital, count, plural } from '../wording.ts';
-import { levelsOf } from './sentence/levels.ts';
+import { describeConsistencyLevels } from './sentence/levels.ts';
 import type { TrialData } from './trial-data.ts';
 
-/** Names the promises that hold, and the one that was expected. */
-export function levels(data: TrialData): Markup | null {
-  const sentence = levelsOf(data.verdict, data);
+/** Names the consistency models that hold, and the one that was expected. */
+export function renderConsistencyLevels(data: TrialData): Markup | null {
+  const sentence = describeConsistencyLevels(data.verdict, data);
   return sentence === null ? null : html`<p class="levels">${capital(sentence)}.</p>`;
 }
 
 /** Counts each kind of anomaly, and gives its name in the literature. */
-export function occurrences({ verdict }: TrialData): Markup | null {
+export function renderAnomalyCounts({ verdict }: TrialData): Markup | null {
   const { isolation } = verdict;
   if (isolation === undefined || isolation.anomalies.length === 0) return null;
   return html`<p class="more">How often: ${isolation.anomalies.map(
@@ -30,12 +30,12 @@ export function occurrences({ verdict }: TrialData): Markup | null {
 }
 
 /** Renders the anomaly's transactions as a standalone history for a bug report. That history gets the same verdict. */
-export function aloneAsHistory({ verdict, operations }: TrialData, anomaly: Anomaly): Markup | null {
+export function renderStandaloneHistory({ verdict, operations }: TrialData, anomaly: Anomaly): Markup | null {
   const example = verdict.isolation?.anomalies[Number(anomaly.facts.example ?? -1)];
-  const small = example === undefined ? null : extractSmallHistory(example, operations, verdict);
-  if (small === null) return null;
-  const text = [...writeNdjson(small)].join('');
+  const history = example === undefined ? null : extractSmallHistory(example, operations, verdict);
+  if (history === null) return null;
+  const text = [...writeNdjson(history)].join('');
   const button = html`<button type="button" class="copy" data-copy="${text}" aria-label="Copy the history">Copy</button>`;
-  const summary = `${plural(small.length, 'transaction')} as a standalone history with the same verdict`;
+  const summary = `${plural(history.length, 'transaction')} as a standalone history with the same verdict`;
   return folded(summary, html`<pre class="log" tabindex="0">${text}</pre>${button}`, 'core-table');
 }

@@ -14,9 +14,9 @@ import { hasReason } from '../../history/reasons/reason.ts';
 import type { FaultRecord, LogLine, MessageRecord, NodeEvent, TrialOutcome } from '../../history/trial-records.ts';
 
 /** The record's origin, for the page footer. Names and values are shown unchanged, in this order. */
-export type Provenance = { readonly [name: string]: Json };
+export type ReportProvenance = { readonly [name: string]: Json };
 
-export interface TrialSummary {
+export interface ReportedTrial {
   /** Name of the trial, or of the file a history came from. */
   readonly id: string;
   /** Everything that determines the trial; null for an imported history. */
@@ -31,7 +31,7 @@ export interface TrialSummary {
   readonly startedAt: string | null;
   readonly durationNs: number;
   /** `commit`, `version`, `node`, `host`, … */
-  readonly provenance: Provenance;
+  readonly provenance: ReportProvenance;
   /** Hash over all events of a simulated trial. */
   readonly traceHash: string | null;
   readonly outcome: TrialOutcome;
@@ -39,7 +39,7 @@ export interface TrialSummary {
 }
 
 /** A command that a reader can copy. */
-export interface RepeatCommand {
+export interface SuggestedCommand {
   readonly name: 'repro' | 'shrink' | 'check' | 'remedy';
   readonly command: string;
   /** The expected result, e.g. "exactly the same trial"; null if unknown. */
@@ -47,7 +47,7 @@ export interface RepeatCommand {
 }
 
 export interface TrialData {
-  readonly trial: TrialSummary;
+  readonly trial: ReportedTrial;
   readonly verdict: Verdict;
   /** In order of `index`. */
   readonly operations: readonly Operation[];
@@ -57,13 +57,14 @@ export interface TrialData {
   /** The total number of recorded messages. Set when `messages` holds only those that the page shows. */
   readonly messageTotal?: number;
   readonly logs: readonly LogLine[];
-  /** Prints the whole log. Absent if the reader has neither the store nor a bundle. */
+  /** The command that prints the whole log. Absent if the reader has neither the results database nor a bundle. */
   readonly logCommand?: string | undefined;
   /** Interesting states and how often they were reached. */
   readonly marks: { readonly [name: string]: number };
-  readonly repeat: readonly RepeatCommand[];
+  /** Commands that reproduce, shrink or recheck the trial. */
+  readonly repeat: readonly SuggestedCommand[];
   /** For a vacuous trial: a command that tests more. */
-  readonly remedy?: RepeatCommand;
+  readonly remedy?: SuggestedCommand;
   /** Describes the folder in which to run the commands; absent if unknown. */
   readonly repeatIn?: string;
   /** A sentence shown with the commands. */
@@ -72,15 +73,16 @@ export interface TrialData {
   readonly notes?: readonly string[];
   /** Whether the file has no times. If so, time fields hold event positions instead of nanoseconds. */
   readonly timeless?: boolean;
+  /** How the imported file writes times and names clients. */
   readonly notation?: Notation;
-  /** Where an operation stands in its file: "line 5". */
+  /** Locates an operation in the imported file: "line 5". */
   readonly placeOf?: (index: number) => string | null;
-  /** The trials and the night that this one belongs with. `href` is null if the reader has no such page. */
+  /** Related trials, and this trial's nightly run. `href` is null if the reader has no such page. */
   readonly related?: readonly { readonly text: string; readonly href: string | null }[];
 }
 
 /** Derives the page's fields from how the history was read. */
-export function asRead(
+export function buildImportFields(
   notes: readonly string[],
   notation?: Notation,
 ): Pick<TrialData, 'notes' | 'timeless' | 'notation'> {
@@ -99,8 +101,8 @@ export function trialOfHistory(
   id: string,
   operations: readonly Operation[],
   verdict: Verdict,
-  provenance: Provenance,
-  repeat: readonly RepeatCommand[],
+  provenance: ReportProvenance,
+  repeat: readonly SuggestedCommand[],
   notes: readonly string[] = [],
   notation?: Notation,
 ): TrialData {
@@ -127,19 +129,19 @@ export function trialOfHistory(
       exitCode: exitCodeOf(verdict.outcome),
     },
     verdict,
-    operations: asJudged(operations, verdict),
+    operations: markMalformedIndeterminate(operations, verdict),
     faults: [],
     nodeEvents: [],
     messages: [],
     logs: [],
     marks: {},
     repeat,
-    ...asRead(notes, notation),
+    ...buildImportFields(notes, notation),
   };
 }
 
 /** A report shows a malformed answer as the checker took it: with an unknown outcome, and the answer as its error. */
-export function asJudged(operations: readonly Operation[], verdict: Verdict): readonly Operation[] {
+export function markMalformedIndeterminate(operations: readonly Operation[], verdict: Verdict): readonly Operation[] {
   const model = hasReason(verdict, 'answer-malformed') ? findBuiltInModel(verdict.model) : undefined;
   return model === undefined ? operations : separateMalformed(model, operations).wellFormed;
 }

@@ -12,7 +12,7 @@ import { exitCodeOf } from '../../history/outcome.ts';
 import type { ResultsDatabase } from '../../history/store/results-database.ts';
 import type { SurveyedLevel, SurveyedSystem, SurveyFinding } from '../../reports/isolation/survey.ts';
 import { renderReport } from '../../reports/trial/report.ts';
-import { anomalySentence } from '../../reports/trial/sentence/sentence.ts';
+import { buildAnomalySentence } from '../../reports/trial/sentence/verdict.ts';
 import type { TrialData } from '../../reports/trial/trial-data.ts';
 import { systemOf } from '../../trial/spec/definitions.ts';
 import type { SpecFields } from '../../trial/spec/fields.ts';
@@ -85,7 +85,7 @@ export async function surveySystem(specs: readonly CompleteSpec[], options: Surv
 const describeOtherFailures = ({ data }: SurveyedTrial): string[] =>
   data.verdict.anomalies
     .filter(({ violation }) => violation !== 'linearizability')
-    .map((anomaly) => anomalySentence(data, anomaly));
+    .map((anomaly) => buildAnomalySentence(data, anomaly));
 
 /**
  * Builds one spec per isolation level, weakest first. Any `model` or `expect` is ignored, because the level decides
@@ -165,7 +165,7 @@ function writeExampleReport(
       .map((command) => ({ ...command, command: command.command.replace(/ --expect \S+/, ''), expect: null })),
   };
   writeAtomically(join(out, report), renderReport(exampleData), 'give --out another directory');
-  return { sentence: anomalySentence(exampleData, anomaly), report };
+  return { sentence: buildAnomalySentence(exampleData, anomaly), report };
 }
 
 /** The name and version that the server logs at startup. */

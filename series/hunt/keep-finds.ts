@@ -8,7 +8,7 @@ import { hasReason } from '../../history/reasons/reason.ts';
 import type { ResultsDatabase } from '../../history/store/results-database.ts';
 import { discardTrials } from '../../history/store/results-folder.ts';
 import type { TrialRow } from '../../history/store/stored-trial.ts';
-import { verdictSentence } from '../../reports/trial/sentence/sentence.ts';
+import { describeTrialVerdict } from '../../reports/trial/sentence/verdict.ts';
 import { DEFAULT_SYSTEM } from '../../systems/registry.ts';
 import { describeShrunkAnomaly } from '../../trial/shrunk.ts';
 import type { CompleteSpec } from '../../trial/spec/schema.ts';
@@ -119,7 +119,7 @@ async function keepOriginal(find: TrialSummary, options: KeepOptions): Promise<K
   const data = loadTrialData(options.store, trial.id);
   const repeats =
     options.store.getTrial(trial.id).traceHash === find.traceHash && !hasReason(data.verdict, 'program-unrepeatable');
-  const original = { find, trial, sentence: verdictSentence(data), repeats, small: null };
+  const original = { find, trial, sentence: describeTrialVerdict(data), repeats, small: null };
   options.onStored?.(original);
   return original;
 }

@@ -19,7 +19,7 @@ import type { ResultsDatabase } from '../../history/store/results-database.ts';
 import type { TrialRow } from '../../history/store/stored-trial.ts';
 import type { TrialOutcome } from '../../history/trial-records.ts';
 import { systemLabel } from '../../reports/tested-system.ts';
-import { anomaliesInOrder } from '../../reports/trial/primary-anomaly.ts';
+import { rankAnomalies } from '../../reports/trial/primary-anomaly.ts';
 import type { TrialData } from '../../reports/trial/trial-data.ts';
 import { shortened } from '../../reports/wording.ts';
 import { asVerdict } from '../../trial/stored.ts';
@@ -66,7 +66,7 @@ export function symptomsOf(data: TrialData): Fingerprint[] {
   const byIndex = new Map(data.operations.map((operation) => [operation.index, operation]));
   const { system, outcome, provenance } = data.trial;
   const context = { system, systemName: provenance.systemName, operation: (index: number) => byIndex.get(index) };
-  const [opening] = outcome === 'violation' ? anomaliesInOrder(data) : [];
+  const [opening] = outcome === 'violation' ? rankAnomalies(data) : [];
   if (opening === undefined) return [];
   const titled = ofAnomaly(opening, { ...context, title: titleOf(data) });
   const all = data.verdict.anomalies.map((anomaly) => ofAnomaly(anomaly, context));

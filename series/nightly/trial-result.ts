@@ -5,9 +5,9 @@ import { join } from 'node:path';
 import { writeBundle } from '../../history/bundle/bundle.ts';
 import type { Measurements } from '../../history/store/nightly-run.ts';
 import type { ResultsDatabase } from '../../history/store/results-database.ts';
-import { seriesOf } from '../../reports/trial/page-data/series.ts';
+import { computeChartSeries } from '../../reports/trial/page-data/series.ts';
 import { renderReport } from '../../reports/trial/report.ts';
-import { verdictSentence } from '../../reports/trial/sentence/sentence.ts';
+import { describeTrialVerdict } from '../../reports/trial/sentence/verdict.ts';
 import type { TrialData } from '../../reports/trial/trial-data.ts';
 import { ordealCommand, quoteForUserShell } from '../../runtime/shell-quoting.ts';
 import { openProject, targetsOf } from '../../trial/project/project.ts';
@@ -48,7 +48,7 @@ export function resultOfTrial(
     id,
     title,
     outcome: verdict.outcome,
-    sentence: verdictSentence(data).slice(0, SENTENCE_CHARS_MAX),
+    sentence: describeTrialVerdict(data).slice(0, SENTENCE_CHARS_MAX),
     fingerprint: symptoms[0] ?? fingerprintOf(verdict, { system: data.trial.system }),
     ...(symptoms.length > 0 && { symptoms }),
     ...(failed && keepNodeOutput(store, trial.id, places.out, `reports/${file}`)),
@@ -121,7 +121,7 @@ function reportOf(data: TrialData, { out, date }: Places, file: string): string 
 
 function measuresOf(data: TrialData): Measurements {
   const { trial, verdict, operations, faults } = data;
-  const { overall, recoveries } = seriesOf(operations, faults, data.nodeEvents, trial.durationNs);
+  const { overall, recoveries } = computeChartSeries(operations, faults, data.nodeEvents, trial.durationNs);
   const recovered = recoveries.flatMap(({ recoveredAfterNs }) => recoveredAfterNs ?? []);
   const simulated = !traitsOf(trial).hasRealTime;
   return {

@@ -14,7 +14,7 @@ import { writeNdjson } from '../../history/formats/writers/ndjson.ts';
 import type { Operation } from '../../history/operation.ts';
 import type { ResultsDatabase } from '../../history/store/results-database.ts';
 import type { TrialRow } from '../../history/store/stored-trial.ts';
-import { asJudged } from '../../reports/trial/trial-data.ts';
+import { markMalformedIndeterminate } from '../../reports/trial/trial-data.ts';
 import { historySourceOf } from '../../trial/imported/history-source.ts';
 import { InputError } from '../../trial/input-error.ts';
 import type { WithDefinitions } from '../../trial/spec/definitions.ts';
@@ -42,7 +42,7 @@ export interface ShrunkFile extends ShrunkTo {
 
 /** Extracts and renumbers the operations of a verdict's first core. Returns null if no anomaly has a core. */
 function coreOf(verdict: Verdict, recorded: readonly Operation[]): Operation[] | null {
-  const operations = rewriteAsAddAndGet(asJudged(recorded, verdict), verdict);
+  const operations = rewriteAsAddAndGet(markMalformedIndeterminate(recorded, verdict), verdict);
   const anomaly = verdict.anomalies.find(({ core }) => core.length > 0);
   if (anomaly === undefined) return null;
   const example = verdict.isolation?.anomalies[Number(anomaly.facts.example)];

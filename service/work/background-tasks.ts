@@ -5,8 +5,8 @@
 import { writeBundle } from '../../history/bundle/bundle.ts';
 import { openResultsDatabase, type ResultsDatabase } from '../../history/store/results-database.ts';
 import { discardTrials } from '../../history/store/results-folder.ts';
-import { type Series, seriesOf } from '../../reports/trial/page-data/series.ts';
-import type { HeadedSentence } from '../../reports/trial/sentence/sentence.ts';
+import { type ChartSeries, computeChartSeries } from '../../reports/trial/page-data/series.ts';
+import type { HeadedSentence } from '../../reports/trial/sentence/verdict.ts';
 import { type PrunePlan, type PruneRule, planPrune } from '../../series/prune.ts';
 import { asVerdict } from '../../trial/stored.ts';
 import { sentenceOf } from './sentence.ts';
@@ -35,7 +35,7 @@ export function findOldTrials({ store, rule }: { store: string; rule: PruneRule 
 }
 
 /** A trial's time series, for comparisons. It covers the first OPERATIONS_MAX operations. */
-export interface TrialSeries extends Pick<Series, 'overall' | 'binNs' | 'ok' | 'p99'> {
+export interface TrialSeries extends Pick<ChartSeries, 'overall' | 'binNs' | 'ok' | 'p99'> {
   /** The longest time that the system took to recover after a fault ended. Null if it never recovered. */
   readonly recoveryNs: number | null;
 }
@@ -48,7 +48,7 @@ export function summarise({ store, trial }: { store: string; trial: string }): T
     const operations = [];
     for (const operation of opened.readOperations(trial)) if (operations.push(operation) === OPERATIONS_MAX) break;
     const { durationNs } = opened.getTrial(trial);
-    const series = seriesOf(operations, opened.readFaults(trial), [], durationNs ?? 0);
+    const series = computeChartSeries(operations, opened.readFaults(trial), [], durationNs ?? 0);
     const recovered = series.recoveries.flatMap(({ recoveredAfterNs }) => recoveredAfterNs ?? []);
     return {
       overall: series.overall,

@@ -5,7 +5,7 @@ import { toImportOnlyPath } from '../../checker/porcupine-ts/src/import-only.ts'
 import { ignoreLateReplies } from '../../checker/porcupine-ts/src/late-replies.ts';
 import { StoreError } from '../../history/store/store-error.ts';
 import type { TrialRow } from '../../history/store/stored-trial.ts';
-import type { HeadedSentence } from '../../reports/trial/sentence/sentence.ts';
+import type { HeadedSentence } from '../../reports/trial/sentence/verdict.ts';
 import { compiledPath } from '../../runtime/compiled.ts';
 import { replaceEndedThread } from '../../runtime/process/thread-pool.ts';
 import type { PrunePlan, PruneRule } from '../../series/prune.ts';

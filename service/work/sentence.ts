@@ -4,8 +4,8 @@ import type { Operation } from '../../history/operation.ts';
 import type { ResultsDatabase } from '../../history/store/results-database.ts';
 import type { TrialRow } from '../../history/store/stored-trial.ts';
 import type { NodeEvent } from '../../history/trial-records.ts';
-import { type HeadedSentence, headedVerdict } from '../../reports/trial/sentence/sentence.ts';
-import { asJudged } from '../../reports/trial/trial-data.ts';
+import { buildHeadedVerdict, type HeadedSentence } from '../../reports/trial/sentence/verdict.ts';
+import { markMalformedIndeterminate } from '../../reports/trial/trial-data.ts';
 import { asVerdict } from '../../trial/stored.ts';
 import { loadTrialSummary } from '../../trial/trial-report.ts';
 
@@ -18,6 +18,6 @@ export function sentenceOf(
 ): HeadedSentence | null {
   if (asVerdict(trial.verdict) === null || trial.outcome === null) return null;
   const head = loadTrialSummary(store, trial);
-  const judged = asJudged(operations, head.verdict);
-  return headedVerdict({ ...head, operations: judged, nodeEvents, messages: [], logs: [], repeat: [] });
+  const judged = markMalformedIndeterminate(operations, head.verdict);
+  return buildHeadedVerdict({ ...head, operations: judged, nodeEvents, messages: [], logs: [], repeat: [] });
 }

@@ -12,7 +12,7 @@ import { writeNdjson } from '../../history/formats/writers/ndjson.ts';
 import type { Json, Operation } from '../../history/operation.ts';
 import { hasReason } from '../../history/reasons/reason.ts';
 import { renderReport } from '../../reports/trial/report.ts';
-import { verdictSentence } from '../../reports/trial/sentence/sentence.ts';
+import { describeTrialVerdict } from '../../reports/trial/sentence/verdict.ts';
 import { trialOfHistory } from '../../reports/trial/trial-data.ts';
 import { GrowingHistory } from '../../trial/live/growing-history.ts';
 import { seriesLength } from '../series-length.ts';
@@ -97,7 +97,7 @@ describe.each(OFFERED_MODELS)('with the model $name', ({ name, traits }) => {
         ok: history.length,
       });
       const data = trialOfHistory('', recorded, verdict, {}, []);
-      expect(/malformed/.test(verdictSentence(data))).toBe(hasForms);
+      expect(/malformed/.test(describeTrialVerdict(data))).toBe(hasForms);
       if (hasForms && !isRendered) expect(renderReport(data).includes('Note: operation')).toBe(true);
       isRendered = true;
     });
@@ -108,7 +108,7 @@ describe.each(OFFERED_MODELS)('with the model $name', ({ name, traits }) => {
     it('a client that always answers in the wrong form is broken, which does not clear the store', async () => {
       const history = playMoves(subject, ['change', 'look', 'forget', 'change']);
       const recorded = garbled(history, history.filter(canGarble));
-      const sentence = verdictSentence(trialOfHistory('', recorded, await judged(recorded), {}, []));
+      const sentence = describeTrialVerdict(trialOfHistory('', recorded, await judged(recorded), {}, []));
       expect(sentence).toMatch(/^Broken: .*store or its client/);
     });
 });

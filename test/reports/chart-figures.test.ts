@@ -1,12 +1,14 @@
 import { expect, it } from 'vitest';
-import { availabilityOf } from '../../reports/trial/page-data/availability.ts';
+import { computeAvailability } from '../../reports/trial/page-data/availability.ts';
 import { selectNodeEvents, selectOperations } from '../../reports/trial/page-data/selection.ts';
-import { seriesOf } from '../../reports/trial/page-data/series.ts';
+import { computeChartSeries } from '../../reports/trial/page-data/series.ts';
 import { operation, read, status, trialWith } from './records.ts';
 
 it('latency percentiles are nearest ranks among the ok answers', () => {
   const answers = Array.from({ length: 30 }, (_, at) => operation(0, 'read', null, { completedAt: 30 - at }));
-  expect(seriesOf([...answers, operation(0, 'read', null, { outcome: 'fail' })], [], [], 1e9).overall).toEqual({
+  expect(
+    computeChartSeries([...answers, operation(0, 'read', null, { outcome: 'fail' })], [], [], 1e9).overall,
+  ).toEqual({
     p50: 15,
     p95: 29,
     p99: 30,
@@ -16,7 +18,7 @@ it('latency percentiles are nearest ranks among the ok answers', () => {
 
 it('the most frequent kinds of operation get their own charts, and the rest share one', () => {
   const operations = [...'abccdddeeee'].map((f) => operation(0, f, null));
-  expect(seriesOf(operations, [], [], 1e9).kinds.map(({ f }) => f)).toEqual(['e', 'd', 'c', null]);
+  expect(computeChartSeries(operations, [], [], 1e9).kinds.map(({ f }) => f)).toEqual(['e', 'd', 'c', null]);
 });
 
 it('commit lag is measured from the highest index so far', () => {
@@ -25,12 +27,12 @@ it('commit lag is measured from the highest index so far', () => {
     commitIndex,
   });
   const events = [committed(2, 'n2', 4), committed(3, 'n2', 7), committed(1, 'n1', 9)];
-  expect(seriesOf([], [], events, 4e9).commitLag.n2?.map(([, lag]) => lag)).toEqual([5, 2]);
+  expect(computeChartSeries([], [], events, 4e9).commitLag.n2?.map(([, lag]) => lag)).toEqual([5, 2]);
 });
 
 it('availability is unknown where nobody asked, and 0 while a client waits', () => {
   const operations = [read(0, 1), operation(0, 'write', 1, { outcome: 'fail' }), { ...read(2, 1), completedAt: 4.5e9 }];
-  expect(availabilityOf(operations, 20e9, 0.5e9).percent.slice(0, 6)).toEqual([50, null, 0, 0, 100, null]);
+  expect(computeAvailability(operations, 20e9, 0.5e9).percent.slice(0, 6)).toEqual([50, null, 0, 0, 100, null]);
 });
 
 it('a page with too many node events drops repeated statuses before distant changes', async () => {

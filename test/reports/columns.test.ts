@@ -2,7 +2,7 @@ import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import type { Json, Operation } from '../../history/operation.ts';
 import { packOperations, unpackOperations } from '../../reports/trial/page-data/columns.ts';
-import { packPlaces, placeAt } from '../../reports/trial/page-data/places.ts';
+import { packLocations, unpackLocation } from '../../reports/trial/page-data/locations.ts';
 import { seriesLength } from '../series-length.ts';
 import { staleRead } from './fixtures.ts';
 
@@ -72,8 +72,8 @@ test('places in a file come back as they were written', () => {
     .map((parts) => `line ${parts.join('')}`);
   fc.assert(
     fc.property(fc.array(fc.option(place)), (texts) => {
-      const places = packPlaces(texts);
-      expect(texts.map((_, position) => placeAt(places, position))).toEqual(texts);
+      const places = packLocations(texts);
+      expect(texts.map((_, position) => unpackLocation(places, position))).toEqual(texts);
     }),
   );
 });

@@ -5,7 +5,7 @@ import { renderDownloads } from '../../reports/trial/downloads.ts';
 import { renderSuggestedCommands } from '../../reports/trial/first-screen/commands.ts';
 import { renderNonViolation } from '../../reports/trial/first-screen/non-violation.ts';
 import { renderReport } from '../../reports/trial/report.ts';
-import { verdictSentence } from '../../reports/trial/sentence/sentence.ts';
+import { describeTrialVerdict } from '../../reports/trial/sentence/verdict.ts';
 import { anomaly, event, fault, logLine, operation, read, status, textOf, trialWith } from './records.ts';
 
 const COMPLETE: Coverage = {
@@ -84,7 +84,7 @@ it('an undecided trial names three open keys, and counts the decided ones', asyn
   const operations = [...'abcdefg'].map((key, at) => operation(at, 'write', 1, { key }));
   const keys = [...'abcde'].map((key) => ({ key, valid: 'unknown', operations: 1, ms: 1, reason: 'no time' }) as const);
   const data = await trialWith({ operations, verdict: { outcome: 'unknown', keys } });
-  expect(verdictSentence(data)).toContain(
+  expect(describeTrialVerdict(data)).toContain(
     'keys a, b, c and 2 more: no time. No inconsistency was found on the other 2 keys.',
   );
   expect(textOf(renderNonViolation(data))).toContain('2 of 7 keys were checked');

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import type { Json } from '../../history/operation.ts';
-import { verdictSentence } from '../../reports/trial/sentence/sentence.ts';
+import { describeTrialVerdict } from '../../reports/trial/sentence/verdict.ts';
 import { oneEachSecond } from './small-trial.ts';
 
 const ANSWERED = { node: 'n1', call: 'send', when: 'after', peer: 'clients', unwritten: [], unsynced: ['wal/0.wal'] };
@@ -12,7 +12,7 @@ async function sentence(crashPoint: Json, afterNs: number): Promise<string> {
   const struckAt = operations[1]!.completedAt! + afterNs;
   const times = { startedAt: struckAt, endedAt: struckAt + 1e8 };
   const kill = { index: 0, kind: 'kill', targets: ['n1'], ...times, effect: null, bit: true };
-  return verdictSentence({ ...data, operations, faults: [{ ...kill, asked: { struckAt, crashPoint } }] });
+  return describeTrialVerdict({ ...data, operations, faults: [{ ...kill, asked: { struckAt, crashPoint } }] });
 }
 
 it('names the client whose answer was on its way', async () => {

@@ -11,7 +11,7 @@ import { writeJepsenEdn } from '../../history/formats/writers/jepsen-edn.ts';
 import { writeNdjson } from '../../history/formats/writers/ndjson.ts';
 import type { Json, Operation } from '../../history/operation.ts';
 import { renderDownloads } from '../../reports/trial/downloads.ts';
-import { sampleOf } from '../../reports/trial/page-data/sample.ts';
+import { buildPageSample } from '../../reports/trial/page-data/sample.ts';
 import { selectOperations } from '../../reports/trial/page-data/selection.ts';
 import type { TrialData } from '../../reports/trial/trial-data.ts';
 import { seriesLength } from '../series-length.ts';
@@ -25,7 +25,7 @@ async function checked(text: Iterable<string>, options: JudgeOptions = {}) {
 /** What the page's button saves if the page has room for `max` operations; null if there is no button. */
 function downloadOf(data: TrialData, max?: number): Iterable<string> | null {
   const selected = selectOperations(data, max);
-  const { download } = sampleOf(data, selected);
+  const { download } = buildPageSample(data, selected);
   return download && writeNdjson(selected.shown, download.judging);
 }
 

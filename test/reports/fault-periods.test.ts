@@ -3,7 +3,7 @@
 import { expect, it } from 'vitest';
 import { field } from '../../reports/json-field.ts';
 import { faultPeriodsOf } from '../../reports/trial/faults/periods.ts';
-import { nodeSpans } from '../../reports/trial/nodes/timeline.ts';
+import { buildNodeSpans } from '../../reports/trial/nodes/timeline.ts';
 import { parseSpec } from '../../trial/spec/spec.ts';
 import { fault, MS } from './cluster-model.ts';
 import { simulatedData } from './simulated.ts';
@@ -13,7 +13,7 @@ const simulated = (seed: number, faults: readonly string[], more: object = {}) =
 
 it.each([1, 2, 3, 4, 5, 6])('a stop lasts exactly as long as its nodes were down or paused (seed %i)', async (seed) => {
   const data = await simulated(seed, seed % 2 === 0 ? ['kill', 'pause', 'power'] : ['chase', 'kill']);
-  const spans = nodeSpans(data.nodeEvents, data.trial.durationNs);
+  const spans = buildNodeSpans(data.nodeEvents, data.trial.durationNs);
   const stops = faultPeriodsOf(data).filter(({ kind, bit }) => bit && ['kill', 'pause', 'power'].includes(kind));
   expect(stops.length).toBeGreaterThan(0);
   for (const { kind, targets, startedAt, endedAt } of stops)

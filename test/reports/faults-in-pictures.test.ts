@@ -4,8 +4,8 @@ import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import type { Anomaly } from '../../checker/verdict.ts';
 import { renderProofPictures } from '../../reports/trial/first-screen/proof.ts';
-import { contextOf } from '../../reports/trial/sentence/context.ts';
-import { headline, verdictSentence } from '../../reports/trial/sentence/sentence.ts';
+import { createReportContext } from '../../reports/trial/sentence/context.ts';
+import { buildHeadline, describeTrialVerdict } from '../../reports/trial/sentence/verdict.ts';
 import type { TrialData } from '../../reports/trial/trial-data.ts';
 import { seriesLength } from '../series-length.ts';
 import { fault, MS } from './cluster-model.ts';
@@ -41,7 +41,7 @@ const drawnFaults = fc
   );
 
 const pictureOf = (data: TrialData): string =>
-  renderProofPictures(contextOf(data), data.verdict.anomalies[0] as Anomaly)[0]?.markup ?? '';
+  renderProofPictures(createReportContext(data), data.verdict.anomalies[0] as Anomaly)[0]?.markup ?? '';
 
 test.each(Object.entries(TRIALS))('the picture of %s shows the faults that its sentences name', async (name, make) => {
   const trial = await make();
@@ -49,10 +49,10 @@ test.each(Object.entries(TRIALS))('the picture of %s shows the faults that its s
   fc.assert(
     fc.property(drawnFaults, (faults) => {
       const data = { ...trial, faults };
-      const { fact, more } = headline(data);
+      const { fact, more } = buildHeadline(data);
       // Both forms of a cycle share one picture of the faults.
       const forms = name === 'a cycle' ? [pictureOf(data)] : pictureOf(data).split('narrow-only');
-      for (const victim of [fact, ...more, verdictSentence(data)].join().match(/victim\d/g) ?? []) {
+      for (const victim of [fact, ...more, describeTrialVerdict(data)].join().match(/victim\d/g) ?? []) {
         for (const form of forms) expect(form).toContain(victim);
         named++;
       }

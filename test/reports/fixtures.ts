@@ -6,7 +6,7 @@ import type { Anomaly, Verdict } from '../../checker/verdict.ts';
 import type { Json, Operation, OperationOutcome } from '../../history/operation.ts';
 import type { FaultRecord, MessageRecord, NodeEvent } from '../../history/trial-records.ts';
 import type { ComparisonPage } from '../../reports/comparison/page.ts';
-import type { RepeatCommand, TrialData } from '../../reports/trial/trial-data.ts';
+import type { SuggestedCommand, TrialData } from '../../reports/trial/trial-data.ts';
 import {
   background,
   type Draft,
@@ -21,10 +21,14 @@ import {
 } from './cluster-model.ts';
 
 /** The values that a store would return for this trial. */
-function repeatOf({ id, world }: Story, { outcome }: Verdict): readonly RepeatCommand[] {
+function repeatOf({ id, world }: Story, { outcome }: Verdict): readonly SuggestedCommand[] {
   const failed = outcome === 'violation';
   const rate = 'failed again in 3 of 20 runs, 15 %, 95 % CI 5–36 %';
-  const repro: RepeatCommand = { name: 'repro', command: `npx ordeal repro ${id}`, expect: 'the same plan, run again' };
+  const repro: SuggestedCommand = {
+    name: 'repro',
+    command: `npx ordeal repro ${id}`,
+    expect: 'the same plan, run again',
+  };
   const counted = { ...repro, expect: `${rate} (at commit 3f9c2ab81d04, 2026-11-21)` };
   const exact = { ...repro, expect: 'exactly the same trial, event by event' };
   const again = world === 'simulator' ? exact : failed ? counted : repro;

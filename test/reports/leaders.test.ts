@@ -1,13 +1,13 @@
 import { expect, it } from 'vitest';
 import type { NodeEvent } from '../../history/trial-records.ts';
-import { nodesThen } from '../../reports/trial/nodes/at-anomaly.ts';
-import { concurrentLeaders } from '../../reports/trial/nodes/concurrent-leaders.ts';
+import { renderNodesAtAnomaly } from '../../reports/trial/nodes/at-anomaly.ts';
+import { findConcurrentLeaders } from '../../reports/trial/nodes/concurrent-leaders.ts';
 import { groupOf } from '../../reports/trial/nodes/groups.ts';
-import { minorityLeaders } from '../../reports/trial/nodes/minority-leaders.ts';
-import { shareOf } from '../../reports/trial/nodes/partition-sides.ts';
-import { nodeSpans } from '../../reports/trial/nodes/timeline.ts';
-import { contextTitle } from '../../reports/trial/sentence/anomaly-context.ts';
-import { contextOf, sentenceContext } from '../../reports/trial/sentence/context.ts';
+import { findMinorityLeaders } from '../../reports/trial/nodes/minority-leaders.ts';
+import { measureSide } from '../../reports/trial/nodes/partition-sides.ts';
+import { buildNodeSpans } from '../../reports/trial/nodes/timeline.ts';
+import { createReportContext, createSentenceContext } from '../../reports/trial/sentence/context.ts';
+import { describeTitleContext } from '../../reports/trial/sentence/title-context.ts';
 import { anomaly, event, fault, operation, read, status, textOf, trialWith } from './records.ts';
 
 const cutOff = fault('partition', 1, 9, { effect: { blockedLinks: ['n1>n2', 'n1>n3', 'n2>n1', 'n3>n1'] } });
@@ -21,7 +21,7 @@ it('leaders are concurrent only within one shard, and while both run', () => {
     event(5, 'n1', 'resumed'),
     event(6, 'n2', 'exited'),
   ];
-  expect(concurrentLeaders(nodeSpans(events, 9e9))).toEqual([
+  expect(findConcurrentLeaders(buildNodeSpans(events, 9e9))).toEqual([
     { from: 2e9, to: 4e9, words: 'n1 t1, n2 t2' },
     { from: 5e9, to: 6e9, words: 'n1 t1, n2 t2' },
   ]);
@@ -44,7 +44,7 @@ it('a side is measured against the voters that it last reported, and half is no 
     status(3, 'n2', 'follower', 1, alone),
     status(9, 'n1', 'leader', 1, alone),
   ];
-  expect(shareOf(await trialWith({ nodeEvents }), ['n1', 'n3'], 5e9)).toEqual({
+  expect(measureSide(await trialWith({ nodeEvents }), ['n1', 'n3'], 5e9)).toEqual({
     has: 1,
     of: 2,
     unit: 'voters',
@@ -65,7 +65,7 @@ it('a minority leader is charged only with the writes that it acknowledged while
       operation(8, 'write', 5),
     ],
   });
-  expect(minorityLeaders(data, contextOf(data).spans, [3e9, 4e9])).toMatchObject([
+  expect(findMinorityLeaders(data, createReportContext(data).spans, [3e9, 4e9])).toMatchObject([
     { node: 'n1', changes: 1, until: 7e9 },
   ]);
 });
@@ -90,13 +90,13 @@ it.each([
     nodeEvents: [status(0, 'n1', 'leader', 1)],
     operations: [operation(2, 'write', 1), read(5, null)],
   });
-  expect(contextTitle(sentenceContext(data, data.verdict.anomalies[0]!))).toBe(title);
+  expect(describeTitleContext(createSentenceContext(data, data.verdict.anomalies[0]!))).toBe(title);
 });
 
 it('two running leaders are called a bug only if they share a term', async () => {
   const textWith = async (...events: NodeEvent[]) => {
     const data = await trialWith({ nodeEvents: [status(0, 'n1', 'leader', 1), ...events] });
-    return textOf(nodesThen(data, anomaly(5), contextOf(data).spans));
+    return textOf(renderNodesAtAnomaly(data, anomaly(5), createReportContext(data).spans));
   };
   expect(await textWith(status(1, 'n2', 'leader', 1))).toContain('never be two in one term');
   expect(await textWith(status(1, 'n2', 'leader', 2))).toContain('until n1 learns of the higher term');

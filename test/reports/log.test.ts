@@ -8,7 +8,7 @@ import { createWordMatcher } from '../../reports/log/filter.ts';
 import { renderLogSection } from '../../reports/trial/log/section.ts';
 import { selectLogs, selectQuotedLines } from '../../reports/trial/log/selection.ts';
 import { renderReport } from '../../reports/trial/report.ts';
-import { verdictSentence } from '../../reports/trial/sentence/sentence.ts';
+import { describeTrialVerdict } from '../../reports/trial/sentence/verdict.ts';
 import type { TrialData } from '../../reports/trial/trial-data.ts';
 import { staleRead } from './fixtures.ts';
 
@@ -82,7 +82,7 @@ it('a log that does not compress keeps its telling lines, and the page says what
 
 function sentenceOf(logged: TrialData, fields: Partial<Anomaly>): string {
   const anomalies = [{ ...anomaly, key: null, core: [], culprit: null, ...fields }];
-  return verdictSentence({ ...logged, verdict: { ...data.verdict, anomalies } });
+  return describeTrialVerdict({ ...logged, verdict: { ...data.verdict, anomalies } });
 }
 
 it('a stall quotes the exception that came once, before those that are routine or preceded a restart', () => {

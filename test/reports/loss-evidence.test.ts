@@ -4,9 +4,9 @@ import { findLostAppends, findLostQueueElements, findLostSetElements } from '../
 import { buildLossEvidence } from '../../reports/trial/loss/evidence.ts';
 import { lossOf, lostWritesOf, mayBeLost } from '../../reports/trial/loss/loss.ts';
 import { findLostRegisterWrites } from '../../reports/trial/loss/registers.ts';
-import { anomaliesInOrder } from '../../reports/trial/primary-anomaly.ts';
+import { rankAnomalies } from '../../reports/trial/primary-anomaly.ts';
 import { renderReport } from '../../reports/trial/report.ts';
-import { headline } from '../../reports/trial/sentence/sentence.ts';
+import { buildHeadline } from '../../reports/trial/sentence/verdict.ts';
 import { anomaly, event, fault, operation, read, status, textOf, trialWith } from './records.ts';
 
 const older = operation(1, 'write', 1);
@@ -15,11 +15,11 @@ const newer = operation(2, 'write', 2);
 describe('answers that lack a write', () => {
   it('speak for the store if they come from a leader or from more than half of the nodes', async () => {
     const data = await trialWith({ nodeEvents: [status(0, 'n4', 'leader', 1)] });
-    const { areAuthoritative: speakForStore } = buildLossEvidence({
+    const { areAuthoritative } = buildLossEvidence({
       ...data,
       trial: { ...data.trial, nodes: ['n1', 'n2', 'n3', 'n4'] },
     });
-    const suffice = (...nodes: string[]) => speakForStore(nodes.map((node) => read(5, 1, node)));
+    const suffice = (...nodes: string[]) => areAuthoritative(nodes.map((node) => read(5, 1, node)));
     expect({
       half: suffice('n1', 'n2', 'n2'),
       majority: suffice('n1', 'n2', 'n3'),
@@ -63,7 +63,7 @@ it.each([
   {
     after: 'a minority misses it',
     later: [read(3, 1), read(4, 1)],
-    evidence: { speakForStore: () => false },
+    evidence: { areAuthoritative: () => false },
     isLost: false,
   },
   { after: 'the older value is swapped', later: [operation(3, 'cas', [1, 3])], isLost: true },
@@ -127,10 +127,10 @@ it('the count of lost elements is exact only if a majority lacks each', async ()
       { operations: [operation(1, 'add', 1), operation(2, 'add', 2), read(3, found), read(4, [], 'n2')] },
       'set',
     );
-    return { count: lostWritesOf(data).found.size, isAll: lostWritesOf(data).isExhaustive };
+    return { count: lostWritesOf(data).found.size, isExhaustive: lostWritesOf(data).isExhaustive };
   };
-  expect(await lossAfter([])).toEqual({ count: 2, isAll: true });
-  expect(await lossAfter([2])).toEqual({ count: 1, isAll: false });
+  expect(await lossAfter([])).toEqual({ count: 2, isExhaustive: true });
+  expect(await lossAfter([2])).toEqual({ count: 1, isExhaustive: false });
 });
 
 it('a loss opens the report, before an earlier stale read, and its picture counts the other writes', async () => {
@@ -139,8 +139,8 @@ it('a loss opens the report, before an earlier stale read, and its picture count
     operations: [...onlyLate, older, newer, read(8, 1), read(9, 1, 'n2')],
     faults: [fault('power', 3.1, 4)],
   });
-  expect(anomaliesInOrder(data).map(({ key }) => key)).toEqual(['k', 'a']);
-  expect(headline(data).fact).toBe(
+  expect(rankAnomalies(data).map(({ key }) => key)).toEqual(['k', 'a']);
+  expect(buildHeadline(data).fact).toBe(
     'n1 acknowledged the write of 2 to k, lost power 1 s later, and returned the older value 1 after its restart. At least 1 acknowledged write was lost.',
   );
   const text = textOf(renderReport(data));

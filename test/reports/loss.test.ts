@@ -7,8 +7,8 @@ import { expect, it } from 'vitest';
 import type { Operation } from '../../history/operation.ts';
 import type { NodeEvent } from '../../history/trial-records.ts';
 import { lossOf, lostWritesOf } from '../../reports/trial/loss/loss.ts';
-import { anomaliesInOrder } from '../../reports/trial/primary-anomaly.ts';
-import { anomalyTitle, headline, verdictSentence } from '../../reports/trial/sentence/sentence.ts';
+import { rankAnomalies } from '../../reports/trial/primary-anomaly.ts';
+import { anomalyTitleOf, buildHeadline, describeTrialVerdict } from '../../reports/trial/sentence/verdict.ts';
 import { trialOfHistory } from '../../reports/trial/trial-data.ts';
 import { draws } from '../../seed/draw.ts';
 import { fault, MS } from './cluster-model.ts';
@@ -79,7 +79,7 @@ it('counts only writes that the store did lose, and all of them on the keys that
   let violations = 0;
   for (const seed of SEEDS) {
     const data = await played(seed, 'crash');
-    const [first] = anomaliesInOrder(data);
+    const [first] = rankAnomalies(data);
     if (first === undefined) continue;
     violations++;
     const failing = data.verdict.keys.map(({ key }) => key);
@@ -87,8 +87,8 @@ it('counts only writes that the store did lose, and all of them on the keys that
       ({ f, index, key }) => f === 'write' && index >= SYNCED && index < CRASH && failing.includes(key),
     );
     expect(new Set(lossOf(data, first)?.lost), `seed ${seed}`).toEqual(new Set(truth));
-    expect(anomalyTitle(data, first)).toBe('Acknowledged write lost');
-    expect(headline(data).fact).toMatch(
+    expect(anomalyTitleOf(data, first)).toBe('Acknowledged write lost');
+    expect(buildHeadline(data).fact).toMatch(
       /^n1 acknowledged the write of \d+ to ., lost power \d+ ms later, and returned the older value \d+ after its restart\. At least \d+ /,
     );
   }
@@ -99,7 +99,7 @@ it('does not call a write lost that was only late', async () => {
   const titles = new Set<string>();
   for (const seed of SEEDS) {
     const data = await played(seed, 'lag');
-    for (const anomaly of data.verdict.anomalies) titles.add(anomalyTitle(data, anomaly));
+    for (const anomaly of data.verdict.anomalies) titles.add(anomalyTitleOf(data, anomaly));
     expect(lostWritesOf(data).found.size, `seed ${seed}`).toBe(0);
   }
   expect([...titles]).toEqual(['Stale read']);
@@ -147,7 +147,7 @@ it.each([4999, 5050, 5101])('names the kill nearest to the submit of a job that 
     fault(1, 'disk', ['n1'], 5600, 5700, '', null),
     fault(2, 'kill', ['worker2'], 6500, 6600, '', null),
   ];
-  const { fact, more } = headline({ ...data, faults });
+  const { fact, more } = buildHeadline({ ...data, faults });
   expect(fact).toContain('1 acknowledged job was lost or still waiting for a retry');
   expect(more[0]).toMatch(/the kill of worker1\.$/);
 });
@@ -157,7 +157,7 @@ it.each<[string, Call, (list: number[]) => Call]>([
   ['list-append', ['txn', [['append', 'x', 1]]], (list) => ['txn', [['r', 'x', list]]]],
 ])('without final reads, says that an element may be lost unless it came back (%s)', async (model, add, read) => {
   const told = async (last: number[]) =>
-    verdictSentence(await oneEachSecond({ model, cutShort: true }, add, read([]), read(last)));
+    describeTrialVerdict(await oneEachSecond({ model, cutShort: true }, add, read([]), read(last)));
   expect(await told([])).toMatch(/^Stale read or loss: .* may be lost/);
   expect(await told([1])).toMatch(/^Stale read: (?!.*lost)/);
 });

@@ -3,9 +3,9 @@ import { chooseDecisive, chooseMessages } from '../../reports/trial/messages/cho
 import { carriesEntry } from '../../reports/trial/messages/content.ts';
 import { findDecisiveMessages } from '../../reports/trial/messages/decisive.ts';
 import { chooseDiagramFocus } from '../../reports/trial/messages/focus.ts';
-import { rowsOf } from '../../reports/trial/messages/rows.ts';
-import { logsPicture } from '../../reports/trial/raft/logs.ts';
-import { contextOf } from '../../reports/trial/sentence/context.ts';
+import { buildDiagramRows } from '../../reports/trial/messages/rows.ts';
+import { renderRaftLogs } from '../../reports/trial/raft/logs.ts';
+import { createReportContext } from '../../reports/trial/sentence/context.ts';
 import { anomaly, fault, message, status, textOf, trialWith } from './records.ts';
 
 describe('the decisive messages of an election', () => {
@@ -47,7 +47,7 @@ describe('the decisive messages of an election', () => {
   });
 
   it('stand beside logs that mark the committed entries', () => {
-    const picture = logsPicture(anomaly(4, { facts: { logs: [candidate] } }));
+    const picture = renderRaftLogs(anomaly(4, { facts: { logs: [candidate] } }));
     expect(picture?.markup.match(/(?<=class="entry )[^"]*/g)).toEqual(['term-1 committed', 'term-1', 'term-3']);
   });
 });
@@ -105,8 +105,8 @@ it('the rows tell duplicates, losses, faults and changes of leader in order of t
     nodeEvents: [status(0, 'n1', 'leader', 3), status(4, 'n1', 'follower', 4)],
   });
   expect(
-    rowsOf(contextOf(data), chooseDiagramFocus(data), messages, ['n1', 'n2'], new Map()).map(({ words }) =>
-      textOf(words),
+    buildDiagramRows(createReportContext(data), chooseDiagramFocus(data), messages, ['n1', 'n2'], new Map()).map(
+      ({ words }) => textOf(words),
     ),
   ).toEqual([
     'n1 → n2 vote term 3',

@@ -5,7 +5,7 @@ import { describe, expect, it } from 'vitest';
 import type { Json } from '../../history/operation.ts';
 import type { MessageRecord, NodeEvent } from '../../history/trial-records.ts';
 import { renderMessageDiagram } from '../../reports/trial/messages/diagram.ts';
-import { contextOf } from '../../reports/trial/sentence/context.ts';
+import { createReportContext } from '../../reports/trial/sentence/context.ts';
 import { toInvariantAnomaly } from '../../trial/verdict/conclude.ts';
 import { encodeFrame } from '../../world/processes/network/messages/frames.ts';
 import { MessageJournal, takeJournal } from '../../world/processes/network/messages/journal.ts';
@@ -58,7 +58,7 @@ async function doubleVote(text: string): Promise<string> {
       event(2002, 'n3', 'status', 'leader'),
     ],
   };
-  return renderMessageDiagram(contextOf(data))?.markup ?? '';
+  return renderMessageDiagram(createReportContext(data))?.markup ?? '';
 }
 
 describe('the diagram of messages', () => {

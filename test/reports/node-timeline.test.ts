@@ -2,7 +2,12 @@ import { describe, expect, test } from 'vitest';
 import type { Operation } from '../../history/operation.ts';
 import type { NodeEvent } from '../../history/trial-records.ts';
 import { buildFaultClause, buildFaultSentence, faultNameOf } from '../../reports/trial/faults/describe.ts';
-import { nodeSpans, nodeStateAt, roleWords, whereWords } from '../../reports/trial/nodes/timeline.ts';
+import {
+  buildNodeSpans,
+  describeNodeState,
+  describeServingNode,
+  nodeStateAt,
+} from '../../reports/trial/nodes/timeline.ts';
 import { fault } from './cluster-model.ts';
 
 function event(
@@ -16,7 +21,7 @@ function event(
 }
 
 describe("a node's state at a given time", () => {
-  const spans = nodeSpans(
+  const spans = buildNodeSpans(
     [
       event(5, 'started'),
       event(10, 'status', 'follower', 1),
@@ -31,7 +36,7 @@ describe("a node's state at a given time", () => {
     ],
     100,
   );
-  const at = (moment: number): string => roleWords(nodeStateAt(spans, 'n1', moment));
+  const at = (moment: number): string => describeNodeState(nodeStateAt(spans, 'n1', moment));
 
   test('is its last reported status, until a restart clears it', () => {
     expect([4, 9, 15, 25, 35, 45, 55, 65, 75, 85].map(at)).toEqual([
@@ -49,11 +54,11 @@ describe("a node's state at a given time", () => {
   });
 
   test('is "running" once it serves, if it reports nothing else', () => {
-    const silent = nodeSpans(
+    const silent = buildNodeSpans(
       [event(5, 'started'), event(10, 'serving'), event(20, 'paused'), event(30, 'resumed')],
       100,
     );
-    expect([7, 15, 25, 35].map((moment) => roleWords(nodeStateAt(silent, 'n1', moment)))).toEqual([
+    expect([7, 15, 25, 35].map((moment) => describeNodeState(nodeStateAt(silent, 'n1', moment)))).toEqual([
       '',
       'running',
       'paused',
@@ -83,7 +88,7 @@ describe("a node's state at a given time", () => {
 });
 
 describe('the node of an operation', () => {
-  const spans = nodeSpans(
+  const spans = buildNodeSpans(
     [
       event(0, 'status', 'leader', 4),
       event(30, 'paused'),
@@ -94,7 +99,7 @@ describe('the node of an operation', () => {
     100,
   );
   const where = (invokedAt: number, completedAt: number | null, outcome: Operation['outcome'] = 'ok'): string =>
-    whereWords(spans, {
+    describeServingNode(spans, {
       index: 0,
       process: 1,
       f: 'read',

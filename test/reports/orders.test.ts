@@ -5,7 +5,7 @@ import { judge } from '../../checker/judge.ts';
 import { isConstraining } from '../../checker/models/registry.ts';
 import { endTimeOf, type Json, type Operation } from '../../history/operation.ts';
 import { placeLinearizationPoints } from '../../reports/browser/linearization-points.ts';
-import { ordersOf } from '../../reports/trial/page-data/orders.ts';
+import { findKeyOrders } from '../../reports/trial/page-data/orders.ts';
 import { trialOfHistory } from '../../reports/trial/trial-data.ts';
 import { staleRead } from './fixtures.ts';
 import { simulated, withOldAnswer } from './simulated.ts';
@@ -28,7 +28,7 @@ test('every key has an order that explains its answers, each step within its ope
     const passed = await simulated({ seed, faults: ['partition', 'kill'], timeMs: 2000, ratePerSecond: 300 });
     const data = seed === 1 ? passed : await withOldAnswer(passed);
     const byIndex = new Map(data.operations.map((one) => [one.index, one]));
-    const orders = ordersOf(data, data.operations);
+    const orders = findKeyOrders(data, data.operations);
     expect(new Set(orders.map(({ key }) => key))).toEqual(new Set(data.operations.map(({ key }) => key)));
     for (const order of orders) {
       const { steps, states, stuck } = placeLinearizationPoints(order, byIndex);
@@ -56,7 +56,7 @@ test('every key has an order that explains its answers, each step within its ope
 
 test('the longest order of a stale read ends before that read, in the newer state', async () => {
   const data = await staleRead();
-  const [order] = ordersOf(data, data.operations);
+  const [order] = findKeyOrders(data, data.operations);
   expect(order).toMatchObject({ key: 'k77', states: ['nil', '12', '15', '15', '15'] });
   expect(order?.stuckAt).toBe(data.verdict.anomalies[0]?.culprit);
 });
@@ -64,7 +64,7 @@ test('the longest order of a stale read ends before that read, in the newer stat
 test('an order begins in the given first state, and is left out if only a weaker promise was checked', async () => {
   const operations = (await staleRead()).operations.filter(({ key }) => key === 'k77');
   const statesUnder = async (options: Parameters<typeof judge>[1], some: readonly Operation[]) =>
-    ordersOf(trialOfHistory('', some, await judge(some, options), {}, []), some).map(({ states }) => states);
+    findKeyOrders(trialOfHistory('', some, await judge(some, options), {}, []), some).map(({ states }) => states);
   expect(await statesUnder({ initial: { k77: 15 } }, operations.slice(3, 4))).toEqual([['15', '15']]);
   expect(await statesUnder({ expect: ['sequential'] }, operations.slice(0, 2))).toEqual([]);
 });

@@ -5,7 +5,7 @@ import { describe, expect, onTestFinished, test } from 'vitest';
 import { renderComparison } from '../../reports/comparison/page.ts';
 import { renderIsolationPage } from '../../reports/isolation/page.ts';
 import { renderReport } from '../../reports/trial/report.ts';
-import { headline } from '../../reports/trial/sentence/sentence.ts';
+import { buildHeadline } from '../../reports/trial/sentence/verdict.ts';
 import type { TrialData } from '../../reports/trial/trial-data.ts';
 import { escapeInvisible } from '../../runtime/escape-invisible.ts';
 import { lacks } from '../needs.ts';
@@ -62,7 +62,8 @@ describe.skipIf(lacks('chromium'))('the page in a browser', () => {
     await untilTrue(page, "document.querySelectorAll('#charts-root canvas').length > 3");
     const heading = (await page.locator('h1').textContent()) ?? '';
     expect(heading.length, name).toBeGreaterThan(20);
-    if (name !== 'hostile' && name !== 'broken') expect(heading).toBe(headline(written.get(name) as TrialData).fact);
+    if (name !== 'hostile' && name !== 'broken')
+      expect(heading).toBe(buildHeadline(written.get(name) as TrialData).fact);
     expect(troubles, name).toEqual([]);
     expect(await page.evaluate("'hacked' in window"), name).toBe(false);
     if (audit === undefined) return;

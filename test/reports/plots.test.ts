@@ -3,15 +3,15 @@
 import { expect, test } from 'vitest';
 import { isObservedMismatch } from '../../checker/models/mismatch.ts';
 import { buildPlots, type Datum, type Plot } from '../../reports/browser/plots.ts';
-import { clocksOf } from '../../reports/trial/page-data/clocks.ts';
-import { seriesOf } from '../../reports/trial/page-data/series.ts';
+import { buildClockLines } from '../../reports/trial/page-data/clocks.ts';
+import { computeChartSeries } from '../../reports/trial/page-data/series.ts';
 import type { TrialData } from '../../reports/trial/trial-data.ts';
 import { seriesLength } from '../series-length.ts';
 import { simulated } from './simulated.ts';
 
 function plots({ operations, faults, nodeEvents, trial }: TrialData): readonly Plot[] {
-  const series = seriesOf(operations, faults, nodeEvents, trial.durationNs);
-  return buildPlots({ series, clocks: clocksOf(nodeEvents, trial) });
+  const series = computeChartSeries(operations, faults, nodeEvents, trial.durationNs);
+  return buildPlots({ series, clocks: buildClockLines(nodeEvents, trial) });
 }
 
 /** A chart's lines by their labels. Each colour is its own name. */
@@ -65,7 +65,7 @@ test('availability is 0 where clients wait unanswered, and 100 in a trial withou
   for (let seed = 1; seed <= seriesLength({ suite: 2, nightly: 5 }); seed++) {
     const data = await simulated({ seed, faults: ['partition', 'pause'], timeMs: 5000, ratePerSecond: 100 });
     const { operations, trial } = data;
-    const { binNs } = seriesOf(operations, [], [], trial.durationNs).availability;
+    const { binNs } = computeChartSeries(operations, [], [], trial.durationNs).availability;
     const line = linesOf(data, 'Availability').get('answered')?.data;
     const answers = operations.filter((one) => one.outcome === 'ok' || isObservedMismatch(one));
     for (let at = 1; at < trial.durationNs; at += 7e6) {

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import type { Json } from '../../history/operation.ts';
-import { powerLossNotes } from '../../reports/trial/sentence/power-loss.ts';
+import { describePowerLoss } from '../../reports/trial/sentence/power-loss.ts';
 import { FILE_TYPE, type Inode } from '../../world/disk/inode.ts';
 import { summarizeLoss } from '../../world/disk/loss.ts';
 import { DiskModel } from '../../world/disk/model.ts';
@@ -13,7 +13,7 @@ const violation = await staleRead();
 function notesOn(lost: Json, provenance = {}): string[] {
   const effect = [{ node: 'n1', at: 0, lost }];
   const cut = { index: 0, kind: 'power', targets: ['n1'], startedAt: 0, endedAt: 1, asked: {}, effect, bit: true };
-  return powerLossNotes({ ...violation, trial: { ...violation.trial, provenance }, faults: [cut] });
+  return describePowerLoss({ ...violation, trial: { ...violation.trial, provenance }, faults: [cut] });
 }
 
 /** What a store does on a disk whose contents do not matter. */

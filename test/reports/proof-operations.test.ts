@@ -3,7 +3,7 @@ import type { Json, Operation } from '../../history/operation.ts';
 import { selectShownCore } from '../../reports/trial/core/selection.ts';
 import { trimToRelevantSteps } from '../../reports/trial/core/transaction-steps.ts';
 import { buildTransactionGraph } from '../../reports/trial/cycle/graph.ts';
-import { contextOf } from '../../reports/trial/sentence/context.ts';
+import { createReportContext } from '../../reports/trial/sentence/context.ts';
 import { anomaly, operation, read, trialWith } from './records.ts';
 
 const transaction = (at: number, ...steps: Json[]) => operation(at, 'txn', steps, { key: null, result: steps });
@@ -57,7 +57,7 @@ it.each<{ name: string; operations: Operation[]; arrows: string[] }>([
   },
 ])('the arrows of $name join the steps that prove it', async ({ operations, arrows }) => {
   const data = await trialWith({ operations }, 'list-append');
-  const graph = buildTransactionGraph(contextOf(data), data.verdict.anomalies[0]!)!;
+  const graph = buildTransactionGraph(createReportContext(data), data.verdict.anomalies[0]!)!;
   const stepAt = ([box, line]: readonly [number, number]) =>
     `${graph.boxes[box]?.letter} ${graph.boxes[box]?.lines[line]?.text}`;
   expect(graph.arrows.map(({ from, phrase: words, to }) => `${stepAt(from)} ${words} ${stepAt(to)}`).sort()).toEqual(

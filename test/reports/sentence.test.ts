@@ -2,7 +2,7 @@ import { beforeAll, describe, expect, test } from 'vitest';
 import { ANOMALY_KINDS, kindOf, STORED_KIND_NAMES, toCurrentKindName } from '../../checker/explain/kinds.ts';
 import type { Anomaly, AnomalyShape } from '../../checker/verdict.ts';
 import type { NodeEvent } from '../../history/trial-records.ts';
-import { verdictSentence } from '../../reports/trial/sentence/sentence.ts';
+import { describeTrialVerdict } from '../../reports/trial/sentence/verdict.ts';
 import type { TrialData } from '../../reports/trial/trial-data.ts';
 import { fault } from './cluster-model.ts';
 import { broken, invariant, passing, splitBrain, staleRead, unknown, vacuous, withVerdict } from './fixtures.ts';
@@ -11,19 +11,19 @@ const MS = 1e6;
 
 describe('the sentence of a violation', () => {
   test('describes a stale read with who, when, where, and the fault that was active', async () => {
-    expect(verdictSentence(await staleRead())).toBe(
+    expect(describeTrialVerdict(await staleRead())).toBe(
       "Stale read: client 3's read of k77 from 8.409 to 8.412 s (via n2, leader, term 4) returned 12, although client 1's write of 15 (n1, leader, term 5) had been acknowledged 310 ms before the read began. The read ran during the partition {n2} | {n1,n3,n4,n5}.",
     );
   });
 
   test('describes two compare-and-sets that succeeded on one value', async () => {
-    expect(verdictSentence(await splitBrain())).toBe(
+    expect(describeTrialVerdict(await splitBrain())).toBe(
       "Two compare-and-sets from one value: client 901's compare-and-set 3→4 on lock from 4.806 to 4.809 s (via n1, leader, term 7) and client 902's compare-and-set 3→5 on lock from 4.813 to 4.816 s (via n3, leader, term 8) both replaced the same value. Client 902's compare-and-set ran during the partition {n1,n2} | {n3,n4,n5}.",
     );
   });
 
   test('names a violated invariant', async () => {
-    expect(verdictSentence(await invariant())).toBe(
+    expect(describeTrialVerdict(await invariant())).toBe(
       'Two leaders in one term: n1 and n3 were both leader of term 8, at 4.420 s, during the partition {n1,n2} | {n3,n4,n5}.',
     );
   });
@@ -46,7 +46,7 @@ describe('anomalies without operations or with missing facts', () => {
       argument: [],
       facts,
     };
-    return verdictSentence(withVerdict(base, { ...base.verdict, outcome: 'violation', anomalies: [anomaly] }));
+    return describeTrialVerdict(withVerdict(base, { ...base.verdict, outcome: 'violation', anomalies: [anomaly] }));
   };
 
   test('a lack of progress is given with its start and duration', () => {
@@ -102,7 +102,7 @@ describe('anomalies without operations or with missing facts', () => {
         argument: [],
         facts: {},
       };
-      const sentence = verdictSentence(
+      const sentence = describeTrialVerdict(
         withVerdict(base, { ...base.verdict, outcome: 'violation', anomalies: [anomaly] }),
       );
       expect(sentence.startsWith(`${ANOMALY_KINDS[toCurrentKindName(shape)].title}: `)).toBe(true);
@@ -122,7 +122,7 @@ describe('anomalies without operations or with missing facts', () => {
     ];
     const facts = { reason: 'n2 ended', detail: { node: 'n2' } };
     const anomalies = [{ ...(base.verdict.anomalies[0] as Anomaly), shape: 'crash' as const, facts, at: 7000 * MS }];
-    expect(verdictSentence({ ...withVerdict(base, { ...base.verdict, anomalies }), faults, nodeEvents })).toBe(
+    expect(describeTrialVerdict({ ...withVerdict(base, { ...base.verdict, anomalies }), faults, nodeEvents })).toBe(
       `Crash: n2 ended, at 7.000 s, ${words} the disk fault (disk of n2 full).`,
     );
   });
@@ -138,11 +138,11 @@ describe('anomalies without operations or with missing facts', () => {
       },
     ];
     const violation = { ...base.verdict, anomalies };
-    expect(verdictSentence({ ...withVerdict(base, violation), faults })).toBe(
+    expect(describeTrialVerdict({ ...withVerdict(base, violation), faults })).toBe(
       'Crash: n2 ended, at 7.000 s, during the pause of n1 (which shows no effect).',
     );
     const three = ['n1', 'n2', 'n3'].map((node, i) => fault(i, 'kill', [node], 6000, 8000, `${node} killed`, null));
-    expect(verdictSentence({ ...withVerdict(base, violation), faults: three })).toContain(
+    expect(describeTrialVerdict({ ...withVerdict(base, violation), faults: three })).toContain(
       'during the kill of n1, the kill of n2 and 1 other fault',
     );
   });
@@ -150,14 +150,14 @@ describe('anomalies without operations or with missing facts', () => {
 
 describe('the sentence of other outcomes', () => {
   test('says what was proved, what is open, or why nothing is known', async () => {
-    expect(verdictSentence(await passing())).toMatch(
+    expect(describeTrialVerdict(await passing())).toMatch(
       /^Pass: no inconsistency found in [\d,]+ operations on 12 keys, with 4 faults that took effect\.$/,
     );
-    expect(verdictSentence(await unknown())).toBe(
+    expect(describeTrialVerdict(await unknown())).toBe(
       'Unknown: the checker could not decide keys k3 and k9: out of time after 30 s, 61 unknown outcomes on this key. No inconsistency was found on the other 10 keys.',
     );
-    expect(verdictSentence(await vacuous())).toMatch(/^Inconclusive: no two operations on one key overlapped; /);
-    expect(verdictSentence(await broken())).toMatch(
+    expect(describeTrialVerdict(await vacuous())).toMatch(/^Inconclusive: no two operations on one key overlapped; /);
+    expect(describeTrialVerdict(await broken())).toMatch(
       /^Broken: the test itself failed, which says nothing about the system: n4 ended by itself/,
     );
   });

@@ -3,16 +3,16 @@ import { describe, expect, test } from 'vitest';
 import type { Json, Operation } from '../../history/operation.ts';
 import type { NodeEvent } from '../../history/trial-records.ts';
 import { formatEvidence } from '../../reports/trial/faults/table.ts';
-import { clocksOf, offsetAt } from '../../reports/trial/page-data/clocks.ts';
+import { buildClockLines, interpolateOffset } from '../../reports/trial/page-data/clocks.ts';
 import { selectOperations } from '../../reports/trial/page-data/selection.ts';
-import { densityOf, seriesOf } from '../../reports/trial/page-data/series.ts';
+import { computeChartSeries, computeDensity } from '../../reports/trial/page-data/series.ts';
 import { fault } from './cluster-model.ts';
 import { passing, staleRead, withVerdict } from './fixtures.ts';
 
 describe('time series', () => {
   test('represent every operation in the density plot of a long record', async () => {
     const { operations, trial } = await passing();
-    const { ok, fail, info, binNs, peak } = densityOf(operations, trial.durationNs);
+    const { ok, fail, info, binNs, peak } = computeDensity(operations, trial.durationNs);
     const sum = (counts: readonly number[]): number => counts.reduce((total, n) => total + n, 0);
     for (const [outcome, counts] of Object.entries({ ok, fail, info }))
       expect(sum(counts)).toBe(operations.filter((one) => one.outcome === outcome).length);
@@ -44,7 +44,7 @@ describe('time series', () => {
             node: null,
           }),
         );
-        const series = seriesOf(operations, [], [], 1e9);
+        const series = computeChartSeries(operations, [], [], 1e9);
         for (const outcome of ['ok', 'fail', 'info'] as const)
           expect(series[outcome].reduce((a, b) => a + b, 0)).toBe(
             operations.filter((one) => one.outcome === outcome).length,
@@ -77,7 +77,12 @@ describe('time series', () => {
           completedAt: ms * 1e6 + 1e6,
           node: null,
         });
-    const [recovery] = seriesOf(operations, [fault(0, 'kill', ['n1'], 2000, 3000, '', null)], [], 6e9).recoveries;
+    const [recovery] = computeChartSeries(
+      operations,
+      [fault(0, 'kill', ['n1'], 2000, 3000, '', null)],
+      [],
+      6e9,
+    ).recoveries;
     expect(recovery?.silenceNs).toBe(1e9);
     // The half-second window at 3.3 s has 30 of the usual 50 responses; the one at 3.2 s has 20.
     expect(recovery?.recoveredAfterNs).toBe(3e8);
@@ -99,7 +104,7 @@ describe('recorded events', () => {
       completedAt: index + 1,
       node: null,
     });
-    const { availability, fail } = seriesOf([cas(0, 'mismatch'), cas(1, 'no connection')], [], [], 1e9);
+    const { availability, fail } = computeChartSeries([cas(0, 'mismatch'), cas(1, 'no connection')], [], [], 1e9);
     expect(availability.percent[0]).toBe(50);
     expect(fail[0]).toBe(2);
   });
@@ -120,8 +125,10 @@ describe('recorded events', () => {
       clock(2000, { readsNs: 2000e6, offsetNs: 0, ratePpm: 100_000 }),
       clock(3000, { readsNs: 3000e6, offsetNs: 0, ratePpm: 0 }),
     ];
-    const { n1 = [] } = clocksOf(events, (await passing()).trial);
-    const offsets = [999, 1000, 1999, 2000, 2500, 3000, 9000].map((ms) => (offsetAt(n1, ms * 1e6) ?? Number.NaN) / 1e6);
+    const { n1 = [] } = buildClockLines(events, (await passing()).trial);
+    const offsets = [999, 1000, 1999, 2000, 2500, 3000, 9000].map(
+      (ms) => (interpolateOffset(n1, ms * 1e6) ?? Number.NaN) / 1e6,
+    );
     expect(offsets).toEqual([0, -167, -167, 0, 50, 0, 0]);
   });
 

@@ -5,16 +5,16 @@ import type { Json, Operation } from '../../history/operation.ts';
 import type { FaultRecord, NodeEvent } from '../../history/trial-records.ts';
 import { SECONDS } from '../../reports/times.ts';
 import { buildArrowCurve, placeLabels } from '../../reports/trial/core/labels.ts';
-import { splitBrainOf } from '../../reports/trial/nodes/at-anomaly.ts';
-import { minorityLeaderWords } from '../../reports/trial/nodes/minority-leaders.ts';
-import { sidesAt } from '../../reports/trial/nodes/partition-sides.ts';
-import { anomaliesInOrder } from '../../reports/trial/primary-anomaly.ts';
+import { findSplitBrain } from '../../reports/trial/nodes/at-anomaly.ts';
+import { describeMinorityLeader } from '../../reports/trial/nodes/minority-leaders.ts';
+import { findPartitionAt } from '../../reports/trial/nodes/partition-sides.ts';
+import { rankAnomalies } from '../../reports/trial/primary-anomaly.ts';
 import { renderReport } from '../../reports/trial/report.ts';
-import { contextTitle } from '../../reports/trial/sentence/anomaly-context.ts';
-import { sentenceContext } from '../../reports/trial/sentence/context.ts';
-import { scaleFor } from '../../reports/trial/sentence/precision.ts';
-import { verdictSentence } from '../../reports/trial/sentence/sentence.ts';
-import { situationOf } from '../../reports/trial/sentence/situation.ts';
+import { createSentenceContext } from '../../reports/trial/sentence/context.ts';
+import { chooseAnomalyScale } from '../../reports/trial/sentence/precision.ts';
+import { describeSituation } from '../../reports/trial/sentence/situation.ts';
+import { describeTitleContext } from '../../reports/trial/sentence/title-context.ts';
+import { describeTrialVerdict } from '../../reports/trial/sentence/verdict.ts';
 import { type TrialData, trialOfHistory } from '../../reports/trial/trial-data.ts';
 import { judged } from './fixtures.ts';
 
@@ -95,12 +95,12 @@ function status(node: string, at: number, role: string, term: number): NodeEvent
 }
 
 function facts(data: TrialData): readonly string[] {
-  const anomaly = anomaliesInOrder(data)[0] as Anomaly;
-  return situationOf(sentenceContext(data, anomaly), scaleFor(data, anomaly));
+  const anomaly = rankAnomalies(data)[0] as Anomaly;
+  return describeSituation(createSentenceContext(data, anomaly), chooseAnomalyScale(data, anomaly));
 }
 
 function titled(data: TrialData): string | null {
-  return contextTitle(sentenceContext(data, anomaliesInOrder(data)[0] as Anomaly));
+  return describeTitleContext(createSentenceContext(data, rankAnomalies(data)[0] as Anomaly));
 }
 
 const MISSED: readonly Row[] = [
@@ -130,8 +130,8 @@ describe('the line of facts', () => {
     const before = status('n3', 0.4e9, 'follower', 1);
     const elected = async (...events: readonly NodeEvent[]): Promise<readonly string[]> => {
       const data = await trial(ofKey('k', MISSED), [partition(0.5e9, 2e9, HALVES)], events);
-      return splitBrainOf(sentenceContext(data, anomaliesInOrder(data)[0] as Anomaly)).map((one) =>
-        minorityLeaderWords(one, SECONDS),
+      return findSplitBrain(createSentenceContext(data, rankAnomalies(data)[0] as Anomaly)).map((one) =>
+        describeMinorityLeader(one, SECONDS),
       );
     };
     const leads = status('n3', 0.9e9, 'leader', 2);
@@ -178,7 +178,7 @@ describe('the line of facts', () => {
         const links = all.filter((link) => side(link.slice(0, 2)) !== side(link.slice(3)));
         const data = trialOfHistory('t', [], { reasons: [], anomalies: [] } as never, {}, []);
         const of = (blocked: readonly string[]): readonly (readonly string[])[] | null =>
-          sidesAt({ ...data, faults: [partition(0, null, blocked)], trial: { ...data.trial, nodes: NODES } }, 1)
+          findPartitionAt({ ...data, faults: [partition(0, null, blocked)], trial: { ...data.trial, nodes: NODES } }, 1)
             ?.sides ?? null;
         const expected = [...new Set(groups)].map((group) => NODES.filter((node) => side(node) === group));
         expect(of(links)).toEqual(expected.length > 1 ? expected : null);
@@ -232,9 +232,9 @@ describe('the times of a sentence', () => {
           ]),
           [],
         );
-        const match = /from ([\d.]+) to ([\d.]+) s /.exec(verdictSentence(data));
+        const match = /from ([\d.]+) to ([\d.]+) s /.exec(describeTrialVerdict(data));
         expect(match?.[1]).not.toBe(match?.[2]);
-        const scale = scaleFor(data, data.verdict.anomalies[0] as Anomaly);
+        const scale = chooseAnomalyScale(data, data.verdict.anomalies[0] as Anomaly);
         const shown = Number(match?.[1]) - Number((acknowledged / 1e9).toFixed(scale.decimals));
         expect(Math.abs(shown * 1e9 - gap)).toBeLessThanOrEqual(gap / 100 + 1);
       }),
@@ -249,7 +249,7 @@ describe('the primary anomaly', () => {
       [key.charCodeAt(1), 'write', 7, null, 'n3', acknowledged - 1e6, acknowledged],
       [key.charCodeAt(1) + 20, 'read', null, null, node, from, from + 1e6],
     ]);
-  const keyOf = (data: TrialData): string | null | undefined => anomaliesInOrder(data)[0]?.key;
+  const keyOf = (data: TrialData): string | null | undefined => rankAnomalies(data)[0]?.key;
 
   test('is chosen by these criteria in order: write acknowledged well before the fault, oldest write, answered by a leader', async () => {
     const events = [status('n1', 0, 'follower', 3), status('n4', 0, 'leader', 3)];
@@ -276,7 +276,7 @@ describe('the primary anomaly', () => {
 
   test('does not hide the others, which the page counts by kind', async () => {
     const data = await trial([...missing('k1', 2e9, 2.1e9, 'n1'), ...missing('k2', 2e9, 4e9, 'n1')], []);
-    expect(anomaliesInOrder(data).map(({ key }) => key)).toEqual(['k2', 'k1']);
+    expect(rankAnomalies(data).map(({ key }) => key)).toEqual(['k2', 'k1']);
     expect(renderReport(data)).toContain('One other anomaly</a> in this history: 1 × Acknowledged write not found');
   });
 });

@@ -5,8 +5,8 @@ import type { Json, Operation } from '../../history/operation.ts';
 import { renderCore } from '../../reports/trial/core/standalone.ts';
 import type { PageRecord } from '../../reports/trial/page-data/page-data.ts';
 import { renderReport } from '../../reports/trial/report.ts';
-import { anomalySentence, anomalyTitle } from '../../reports/trial/sentence/sentence.ts';
-import { staleAnswerMeaning, staleAnswerOf } from '../../reports/trial/sentence/stale-answer.ts';
+import { explainStaleAnswer, staleAnswerOf } from '../../reports/trial/sentence/stale-answer.ts';
+import { anomalyTitleOf, buildAnomalySentence } from '../../reports/trial/sentence/verdict.ts';
 import type { TrialData } from '../../reports/trial/trial-data.ts';
 import { simulateTrial } from '../../trial/simulate.ts';
 import { parseSpec } from '../../trial/spec/spec.ts';
@@ -72,12 +72,12 @@ describe('a stale response detected inside a node', () => {
     changeTerm: 5,
   };
   const told = (anomaly: Anomaly, of: TrialData = data): string =>
-    anomalySentence(withVerdict(of, { ...of.verdict, anomalies: [anomaly] }), anomaly);
+    buildAnomalySentence(withVerdict(of, { ...of.verdict, anomalies: [anomaly] }), anomaly);
 
   test('is described like any stale read: reader, value, time, node, and the acknowledged write', async () => {
     const anomaly = seen({ ...PUT, operation: read.index });
     const fromHistory = await staleRead();
-    expect(told(anomaly)).toBe(anomalySentence(fromHistory, fromHistory.verdict.anomalies[0] as Anomaly));
+    expect(told(anomaly)).toBe(buildAnomalySentence(fromHistory, fromHistory.verdict.anomalies[0] as Anomaly));
     const page = renderReport(withVerdict(data, { ...data.verdict, anomalies: [anomaly] }));
     for (const part of [
       'Entry 42 of the log is client 1&#39;s write of 15 to k77; n1 committed it first, in term 5.',
@@ -108,12 +108,12 @@ describe('a stale response detected inside a node', () => {
       "returned 12, although client 1's write of 15 (n1, leader, term 5) had been committed before n2 was asked",
     );
     const stale = staleAnswerOf({ ...data, operations }, seen({ ...PUT, operation: read.index }));
-    expect(stale === null ? '' : staleAnswerMeaning(stale)).toContain('so clients could not notice');
+    expect(stale === null ? '' : explainStaleAnswer(stale)).toContain('so clients could not notice');
   });
 
   test('is called right by luck if the missing entries do not change the key', () => {
     const anomaly = seen({ wouldBe: 12, missed: 0, operation: read.index });
-    expect(anomalyTitle(data, anomaly)).toBe('Read from an old state');
+    expect(anomalyTitleOf(data, anomaly)).toBe('Read from an old state');
     expect(told(anomaly)).toMatch(
       /^Read from an old state: .*returned 12, while n2 lacked the newest 3 log entries\. The answer was right by luck, because they do not touch k77\. The read ran during the partition /,
     );
@@ -122,7 +122,7 @@ describe('a stale response detected inside a node', () => {
   test('calls an answer right by luck only if the up-to-date answer is known', () => {
     const meaning = (anomaly: Anomaly): string => {
       const stale = staleAnswerOf(data, anomaly);
-      return stale === null ? '' : staleAnswerMeaning(stale);
+      return stale === null ? '' : explainStaleAnswer(stale);
     };
     expect(meaning(seen({ wouldBe: 12, missed: 0 }))).toContain('right by luck');
     expect(meaning(seen({}))).not.toContain('right by luck');

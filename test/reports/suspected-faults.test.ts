@@ -4,13 +4,13 @@ import { describeAnomalyCrashPoint } from '../../reports/trial/faults/crash-poin
 import { faultPeriodsOf } from '../../reports/trial/faults/periods.ts';
 import { selectFaultsToDraw } from '../../reports/trial/faults/selection.ts';
 import { renderFaultTable } from '../../reports/trial/faults/table.ts';
-import { killTimes } from '../../reports/trial/nodes/kill-times.ts';
-import { seriesOf } from '../../reports/trial/page-data/series.ts';
-import { lastFaults, latestFault } from '../../reports/trial/sentence/circumstances.ts';
-import { sentenceContext } from '../../reports/trial/sentence/context.ts';
-import { faultBeforeRestart } from '../../reports/trial/sentence/failed-restart.ts';
-import { powerLossNotes } from '../../reports/trial/sentence/power-loss.ts';
-import { situationOf } from '../../reports/trial/sentence/situation.ts';
+import { deriveKillTimes } from '../../reports/trial/nodes/kill-times.ts';
+import { computeChartSeries } from '../../reports/trial/page-data/series.ts';
+import { describeLastFaults, describeLatestFault } from '../../reports/trial/sentence/circumstances.ts';
+import { createSentenceContext } from '../../reports/trial/sentence/context.ts';
+import { findFaultBeforeRestart } from '../../reports/trial/sentence/failed-restart.ts';
+import { describePowerLoss } from '../../reports/trial/sentence/power-loss.ts';
+import { describeSituation } from '../../reports/trial/sentence/situation.ts';
 import { anomaly, event, fault, operation, read, textOf, trialWith } from './records.ts';
 
 it('a kill is timed by the exits of its own targets, after any hang of their disks', () => {
@@ -22,7 +22,7 @@ it('a kill is timed by the exits of its own targets, after any hang of their dis
     event(9, 'n1', 'exited'),
   ];
   const timesWith = (holdNs: number, disksHung: boolean) =>
-    killTimes(fault('kill', 1, 6, { targets: ['n1', 'n2'], asked: { drawn: { holdNs }, disksHung } }), exits);
+    deriveKillTimes(fault('kill', 1, 6, { targets: ['n1', 'n2'], asked: { drawn: { holdNs }, disksHung } }), exits);
   expect(timesWith(2e9, true)).toEqual({ hungAt: 1e9, killedAt: 3e9, deadBy: 4e9 });
   expect(timesWith(2e9, false)).toEqual({ hungAt: null, killedAt: 1e9, deadBy: 4e9 });
   expect(timesWith(2.5e9, true).hungAt).toBeNull();
@@ -40,9 +40,9 @@ it('sentences and pictures prefer the latest faults that took effect', async () 
   const data = await trialWith({ faults: [1, 2, 3, 4, 5].map((at) => fault('clock', at, at + 0.5, { bit: at < 5 })) });
   const startsOf = ({ faults }: { faults: readonly { startedAt: number }[] }) =>
     faults.map(({ startedAt }) => startedAt / 1e9);
-  expect(startsOf(lastFaults(data))).toEqual([3, 4]);
-  expect(startsOf(latestFault(data, 3.9e9))).toEqual([3]);
-  expect(startsOf(latestFault(data, 9e9))).toEqual([4]);
+  expect(startsOf(describeLastFaults(data))).toEqual([3, 4]);
+  expect(startsOf(describeLatestFault(data, 3.9e9))).toEqual([3]);
+  expect(startsOf(describeLatestFault(data, 9e9))).toEqual([4]);
   const drawn = selectFaultsToDraw(data, anomaly(6), 0, 6e9);
   expect(startsOf(drawn)).toEqual([2, 3, 4]);
   expect(drawn.note).toContain('2 other faults');
@@ -55,8 +55,8 @@ it('a crash belongs to a restart only until its node serves', async () => {
     nodeEvents: [event(2, 'n1', 'started'), event(4, 'n1', 'serving')],
   });
   const crashAt = (at: number) => anomaly(at, { shape: 'crash', facts: { detail: { node: 'n1' } } });
-  expect(faultBeforeRestart(data, crashAt(3))?.kind).toBe('kill');
-  expect(faultBeforeRestart(data, crashAt(5))).toBeUndefined();
+  expect(findFaultBeforeRestart(data, crashAt(3))?.kind).toBe('kill');
+  expect(findFaultBeforeRestart(data, crashAt(5))).toBeUndefined();
 });
 
 describe('among several power cuts', () => {
@@ -72,10 +72,10 @@ describe('among several power cuts', () => {
 
   it('a lost write is tied to the first after it, and another anomaly to the last before it', async () => {
     const data = await trialWith({ operations, faults });
-    expect(powerLossNotes(data)[0]).toContain('at 3.000 s');
+    expect(describePowerLoss(data)[0]).toContain('at 3.000 s');
     expect(describeAnomalyCrashPoint(data, anomaly(8), write)[0]).toContain('At 3.000 s');
     const other = anomaly(8, { facts: { nodes: ['n1'] } });
-    expect(powerLossNotes(await trialWith({ operations, faults, verdict: { anomalies: [other] } }))[0]).toContain(
+    expect(describePowerLoss(await trialWith({ operations, faults, verdict: { anomalies: [other] } }))[0]).toContain(
       'at 5.000 s',
     );
     expect(describeAnomalyCrashPoint(data, other)[0]).toContain('At 5.000 s');
@@ -83,7 +83,7 @@ describe('among several power cuts', () => {
 
   it('a cut of all nodes is the likelier cause', async () => {
     const data = await trialWith({ operations, faults: [cutAt(3), cutAt(5, ['n1', 'n2', 'n3'])] });
-    expect(powerLossNotes(data)[0]).toContain('at 5.000 s');
+    expect(describePowerLoss(data)[0]).toContain('at 5.000 s');
   });
 });
 
@@ -102,7 +102,7 @@ it('the situation tells only effective faults that met the write or the read', a
     operations: [operation(2, 'write', 1), read(5, null)],
     faults: [...unrelated, fault('kill', 3, 4, { targets: ['n1', 'n2'], effect }), fault('pause', 4.5, 5.05)],
   });
-  expect(situationOf(sentenceContext(data, data.verdict.anomalies[0]!), scaleOf(20e9))).toEqual([
+  expect(describeSituation(createSentenceContext(data, data.verdict.anomalies[0]!), scaleOf(20e9))).toEqual([
     'n1 and n2 were killed after the write was acknowledged (acknowledged at 2.100 s, kill at 3.000 s).',
     'n1, which answered the read, was paused from 4.500 to 5.050 s.',
   ]);
@@ -113,6 +113,9 @@ it('the table gives a fault’s recovery only in the row of its last period', as
     faults: [fault('kill', 1, 9, { targets: ['n1', 'n2'] })],
     nodeEvents: [event(1, 'n1', 'exited'), event(2, 'n2', 'exited')],
   });
-  const series = { ...seriesOf([], [], [], 20e9), recoveries: [{ fault: 0, silenceNs: 3e9, recoveredAfterNs: 0 }] };
+  const series = {
+    ...computeChartSeries([], [], [], 20e9),
+    recoveries: [{ fault: 0, silenceNs: 3e9, recoveredAfterNs: 0 }],
+  };
   expect(textOf(renderFaultTable(data, series))).toMatch(/kill of n1 .* – – kill of n2 .* 3 s at once/);
 });

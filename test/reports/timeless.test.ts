@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { checkFiles } from '../../checker/files/check-files.ts';
 import { renderReport } from '../../reports/trial/report.ts';
-import { verdictSentence } from '../../reports/trial/sentence/sentence.ts';
+import { describeTrialVerdict } from '../../reports/trial/sentence/verdict.ts';
 import { type TrialData, trialOfHistory } from '../../reports/trial/trial-data.ts';
 
 const EVENTS = [
@@ -33,7 +33,7 @@ describe('a history without times', () => {
   afterAll(() => rmSync(directory, { recursive: true, force: true }));
 
   test('is described by event positions, without durations', () => {
-    expect(verdictSentence(data)).toBe(
+    expect(describeTrialVerdict(data)).toBe(
       "Stale read: client 1's read from event 4 to 5 returned 1, although client 0's write of 2 had been acknowledged before the read began.",
     );
   });

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import type { Json, Operation } from '../../history/operation.ts';
-import { cutToDifference, tellApart } from '../../reports/trial/sentence/long-values.ts';
+import { shortenDistinctly, trimCommonPrefixes } from '../../reports/trial/sentence/long-values.ts';
 import { asked, keyNames, label, letter, percent, shortened, withoutMiddle } from '../../reports/wording.ts';
 import { operation } from './records.ts';
 
@@ -79,7 +79,7 @@ test('a shortened text keeps the part that tells it from others', () => {
   expect(shortened('abcde', 5)).toBe('abcde');
   expect(shortened('abcdef', 5)).toBe('abcd…');
   expect(withoutMiddle('abcdefghijkl', 9)).toBe('abc … jkl');
-  expect(tellApart('long-client-name-1', ['long-client-name-2'], 7)).toBe('…name-1');
+  expect(shortenDistinctly('long-client-name-1', ['long-client-name-2'], 7)).toBe('…name-1');
   const writes = [1, 2].map((at) => operation(at, 'write', `${'x'.repeat(60)}${at}`));
-  expect(writes.map((one) => cutToDifference(one, writes).value)).toEqual(['…xxxx1', '…xxxx2']);
+  expect(writes.map((one) => trimCommonPrefixes(one, writes).value)).toEqual(['…xxxx1', '…xxxx2']);
 });

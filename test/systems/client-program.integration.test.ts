@@ -12,7 +12,7 @@ import { fileURLToPath } from 'node:url';
 import { afterAll, describe, expect, it } from 'vitest';
 import { openResultsDatabase } from '../../history/store/results-database.ts';
 import { listCoverageGaps } from '../../reports/trial/coverage.ts';
-import { verdictSentence } from '../../reports/trial/sentence/sentence.ts';
+import { describeTrialVerdict } from '../../reports/trial/sentence/verdict.ts';
 import type { ProgramSystem } from '../../systems/define/system.ts';
 import { runTrial } from '../../trial/run.ts';
 import { BUILT_IN_DEFINITIONS, withSystem } from '../../trial/spec/definitions.ts';
@@ -60,7 +60,7 @@ async function trialWith(flaw: string, changes: Partial<ProgramSystem> = {}, fie
   });
   const gaps = verdict.coverage === undefined ? [] : listCoverageGaps(verdict.coverage, 1, verdict.model);
   const data = loadTrialData(store, id);
-  return { told: [verdictSentence(data), ...gaps].join(' '), data, left: findProcessesByEnv(`NOTE=${note}`) };
+  return { told: [describeTrialVerdict(data), ...gaps].join(' '), data, left: findProcessesByEnv(`NOTE=${note}`) };
 }
 
 const QUICK = { recoveryMs: 1500 };

@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { afterAll, describe, expect, it, onTestFinished } from 'vitest';
 import { openResultsDatabase } from '../../history/store/results-database.ts';
-import { verdictSentence } from '../../reports/trial/sentence/sentence.ts';
+import { describeTrialVerdict } from '../../reports/trial/sentence/verdict.ts';
 import { runTrial } from '../../trial/run.ts';
 import { loadTrialData } from '../../trial/trial-report.ts';
 import { ordealInProcess } from '../cli/in-process.ts';
@@ -42,7 +42,7 @@ describe('ordeal maelstrom test', () => {
     onTestFinished(() => store.close());
     // The command has no flag for this, and would wait 30 s for the element.
     const { id, verdict, reportPath } = await runTrial({ ...spec, recoveryMs: 300 }, { store });
-    expect(verdictSentence(loadTrialData(store, id))).toMatch(/^Lost element/);
+    expect(describeTrialVerdict(loadTrialData(store, id))).toMatch(/^Lost element/);
     expect(verdict.figures?.stableLatency?.lost).toBeGreaterThan(0);
     const [, diagram = ''] = /<section id="messages"(.*?)<\/ol>/s.exec(readFileSync(reportPath ?? '', 'utf8')) ?? [];
     const [, element] = /asks n\d: <b>\D+(\d+)/.exec(diagram) ?? [];

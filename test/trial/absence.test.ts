@@ -9,7 +9,7 @@ import { describe, expect, it } from 'vitest';
 import { judge } from '../../checker/judge.ts';
 import { verdictSchema } from '../../checker/verdict-schema.ts';
 import type { Operation } from '../../history/operation.ts';
-import { verdictSentence } from '../../reports/trial/sentence/sentence.ts';
+import { describeTrialVerdict } from '../../reports/trial/sentence/verdict.ts';
 import { trialOfHistory } from '../../reports/trial/trial-data.ts';
 import { type SimulatedTrial, type SimulateOptions, simulateTrial } from '../../trial/simulate.ts';
 import { systemOf } from '../../trial/spec/definitions.ts';
@@ -62,7 +62,7 @@ const specOf = (tested: Tested, options: object = {}) =>
 const simulate = (tested: Tested, options?: object, more?: SimulateOptions) =>
   simulateTrial(specOf(tested, options), more);
 const sentenceOf = ({ recording, verdict }: SimulatedTrial): string =>
-  verdictSentence(trialOfHistory('', recording.operations, verdict, {}, []));
+  describeTrialVerdict(trialOfHistory('', recording.operations, verdict, {}, []));
 
 describe.each(LATE)('with $workload', (tested) => {
   it('a store that is 40 s late passes, and a quick one does not wait', async () => {

@@ -6,7 +6,7 @@ import path from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterAll, describe, expect, it } from 'vitest';
 import { openResultsDatabase } from '../../history/store/results-database.ts';
-import { verdictSentence } from '../../reports/trial/sentence/sentence.ts';
+import { describeTrialVerdict } from '../../reports/trial/sentence/verdict.ts';
 import { runTrial } from '../../trial/run.ts';
 import type { SpecInput } from '../../trial/spec/schema.ts';
 import { loadTrialData } from '../../trial/trial-report.ts';
@@ -46,7 +46,7 @@ async function runWith(fields: Partial<SpecInput>) {
     report: false,
     storesOnlyFailure: true,
   });
-  return `${verdict.outcome}: ${verdictSentence(loadTrialData(store, id))}`;
+  return `${verdict.outcome}: ${describeTrialVerdict(loadTrialData(store, id))}`;
 }
 
 describe.concurrent('a store', () => {
@@ -86,7 +86,7 @@ it('a fault that is due before the end still happens if Ordeal stalls past both'
     schedule: killAll.map((kill) => ({ ...kill, at: 1.499e9 })),
   };
   const { id } = await runTrial(ownSpec(spec), { store, report: false, storesOnlyFailure: true });
-  expect(verdictSentence(loadTrialData(store, id))).toMatch(/found nothing/);
+  expect(describeTrialVerdict(loadTrialData(store, id))).toMatch(/found nothing/);
 });
 
 it('a store with a leader for each shard does not wait for a single one', async () => {

@@ -7,7 +7,7 @@ import { scratchDirectory } from '../history/scratch.ts';
 
 const asked = vi.hoisted(() => ({ times: 0 }));
 vi.mock('../../reports/trial/messages/focus.ts', () => ({
-  diagramMoments() {
+  listDiagramTimes() {
     asked.times++;
     throw new Error('a mistake in the report');
   },

@@ -1,7 +1,7 @@
 /** The real driver and judge, around a system that a test has put together. */
 
 import { MemoryRecorder } from '../../history/store/memory-recorder.ts';
-import { verdictSentence } from '../../reports/trial/sentence/sentence.ts';
+import { describeTrialVerdict } from '../../reports/trial/sentence/verdict.ts';
 import { trialOfHistory } from '../../reports/trial/trial-data.ts';
 import type { SystemObserver, SystemRun } from '../../systems/running-system.ts';
 import type { CompleteSpec } from '../../trial/spec/schema.ts';
@@ -17,5 +17,5 @@ export async function runScriptedTrial(spec: CompleteSpec, start: Start) {
   const { operations } = recorder.recording();
   const verdict = await trial.conclude(operations, false);
   const data = { ...trialOfHistory('', operations, verdict, {}, []), faults: [...trial.faults.values()] };
-  return { verdict, sentence: verdictSentence(data) };
+  return { verdict, sentence: describeTrialVerdict(data) };
 }

@@ -7,7 +7,7 @@ import type { MessageRecord, NodeEvent } from '../../../history/trial-records.ts
 import { numberField } from '../../json-field.ts';
 import { duration } from '../../times.ts';
 import { showsNoEffect } from '../../trial/faults/describe.ts';
-import { nodeStateAt, offsetOf, roleWords } from '../../trial/nodes/timeline.ts';
+import { clockOffsetOf, describeNodeState, nodeStateAt } from '../../trial/nodes/timeline.ts';
 import type { TimelineModel } from '../model.ts';
 import { shadeFaults } from './fault-bands.ts';
 import { mergeFaultLabels } from './fault-labels.ts';
@@ -123,7 +123,7 @@ export function drawNodeRow(pen: Pen, row: TimelineRow & { readonly kind: 'node'
       context.fillRect(x, y, 1, height);
     }
     context.font = isLeader ? FONT_BOLD : FONT;
-    const roleText = roleWords(span, true) || (reportsRoles ? 'running' : '');
+    const roleText = describeNodeState(span, true) || (reportsRoles ? 'running' : '');
     context.fillStyle = isLeader && !span.paused ? palette['leader-ink'] : palette.ink;
     const text = truncateToWidth(context, roleText, width - 10);
     if (span.paused || !span.up) drawTextBackground(pen, text, x + 5, y + 12);
@@ -166,7 +166,7 @@ function drawNodeMarks(pen: Pen, node: string, y: number): void {
 function describeClockChange(event: NodeEvent): string {
   const ratePpm = numberField(event.detail, 'ratePpm') ?? 0;
   if (ratePpm !== 0) return `${(1e6 + ratePpm) / 1e6} × speed`;
-  const offsetNs = offsetOf(event);
+  const offsetNs = clockOffsetOf(event);
   if (offsetNs === null) return '';
   // On real processes, even an unskewed clock is measured a few microseconds off.
   return Math.abs(offsetNs) < 1e5 ? 'on time' : `${offsetNs > 0 ? '+' : ''}${duration(offsetNs)}`;
@@ -187,7 +187,7 @@ export function drawConcurrentLeaders(pen: Pen, y: number): void {
     context.fillRect(x, y + 17, width, 3);
     context.font = FONT_BOLD;
     if (width <= 60 || x < nextLabelX) continue;
-    const text = truncateToWidth(context, `two leaders at once: ${overlap.words}`, pen.right - x - 4);
+    const text = truncateToWidth(context, `two leaders at once: ${overlap.description}`, pen.right - x - 4);
     drawOutlinedText(pen, text, x, y + 13);
     nextLabelX = x + measureText(context, text) + 8;
   }
@@ -302,6 +302,6 @@ function addCross(path: Path2D, [, , x2, y2]: Line): void {
 /** A node's role at the cursor. Omits a follower's leader, because the gutter is too narrow. */
 export function formatNodeLabel(model: TimelineModel, node: string, at: number): string {
   const state = nodeStateAt(model.spans, node, at);
-  const roleText = roleWords(state, true);
+  const roleText = describeNodeState(state, true);
   return roleText === '' ? node : `${node}  ${roleText}`;
 }

@@ -11,10 +11,10 @@ import { gap, moment, SECONDS, stretch, type TimeScale } from '../../times.ts';
 import { client, label, letter, plural, shortened } from '../../wording.ts';
 import type { FaultPeriod } from '../faults/periods.ts';
 import { type DrawnFaults, selectFaultsToDraw } from '../faults/selection.ts';
-import { attendance, type NodeSpan, tellingRole } from '../nodes/timeline.ts';
-import { tellApart } from '../sentence/long-values.ts';
-import { scaleFor } from '../sentence/precision.ts';
-import { periodTimes } from '../strips.ts';
+import { describeServingRole, findServingStates, type NodeSpan } from '../nodes/timeline.ts';
+import { shortenDistinctly } from '../sentence/long-values.ts';
+import { chooseAnomalyScale } from '../sentence/precision.ts';
+import { formatPeriodTimes } from '../strips.ts';
 import type { TrialData } from '../trial-data.ts';
 import {
   BAR_HEIGHT,
@@ -82,12 +82,12 @@ export function renderCorePicture(
     return { x, end: Math.max(end, x + 4), y: rowTop(operation) + 21 };
   };
   const bars = operations.map(barOf);
-  const scale = scaleFor(data, anomaly);
+  const scale = chooseAnomalyScale(data, anomaly);
   const arrows = selectArrows(operations, anomaly).map(([a, b]) => buildArrowCurve(bars[a] as Bar, bars[b] as Bar));
   const summary = `${plural(operations.length, 'operation')} of ${plural(clients.length, 'client')}`;
   const names = clients.map((process) => data.notation?.clients?.[process] ?? client({ process }));
   const rows = names.map((fullName, i) => {
-    const name = tellApart(fullName, names, NAME_MAX);
+    const name = shortenDistinctly(fullName, names, NAME_MAX);
     return html`<rect class="${i % 2 === 0 ? 'row' : 'row alt'}" x="0" y="${top + i * ROW_HEIGHT}" width="${WIDTH}" height="${ROW_HEIGHT}"/>
 <text class="row-name" x="10" y="${top + i * ROW_HEIGHT + 34}">${name}</text>`;
   });
@@ -163,7 +163,7 @@ function renderFaultBand(
     `${startedAt < from ? '← ' : ''}${text}${endedAt === null || endedAt > to ? ' →' : ''}`;
   const maxCharacters = Math.floor((PLOT_RIGHT - PLOT_LEFT - 12) / SMALL_CHARACTER_WIDTH);
   const text =
-    [addArrows(`${words}, ${periodTimes(fault, scale)}`), addArrows(words)].find(
+    [addArrows(`${words}, ${formatPeriodTimes(fault, scale)}`), addArrows(words)].find(
       (candidate) => candidate.length <= maxCharacters,
     ) ?? shortened(words, maxCharacters);
   const start = Math.max(PLOT_LEFT + 6, Math.min(x + 6, PLOT_RIGHT - 6 - text.length * SMALL_CHARACTER_WIDTH));
@@ -320,9 +320,9 @@ export function formatOperationTimes(operation: Operation, scale: TimeScale): st
  */
 export function formatNodeLabel(operation: Operation, spans: ReadonlyMap<string, readonly NodeSpan[]>): string {
   if (operation.node === null) return '';
-  const { call, end } = attendance(spans, operation);
-  const first = tellingRole(call, true);
-  const last = tellingRole(end, true);
+  const { call, end } = findServingStates(spans, operation);
+  const first = describeServingRole(call, true);
+  const last = describeServingRole(end, true);
   const roles = first === last || last === '' ? first : first === '' ? last : `${first}→${last}`;
   return `${shortened(operation.node, 16)} ${roles}`.trim();
 }

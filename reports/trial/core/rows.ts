@@ -7,9 +7,9 @@ import type { Anomaly } from '../../../checker/verdict.ts';
 import { html, type Markup } from '../../escape.ts';
 import { client, letter } from '../../wording.ts';
 import { selectFaultsToDraw } from '../faults/selection.ts';
-import type { Context } from '../sentence/context.ts';
-import { scaleFor } from '../sentence/precision.ts';
-import { block, faultBlock, faultStrips, strip, strips } from '../strips.ts';
+import type { ReportContext } from '../sentence/context.ts';
+import { chooseAnomalyScale } from '../sentence/precision.ts';
+import { renderBlock, renderFaultBlock, renderFaultStrips, renderStrip, renderStrips } from '../strips.ts';
 import { buildTimeMapping } from './layout.ts';
 import { formatNodeLabel, formatOperationTimes } from './picture.ts';
 import { formatCoreLabel, type ShownCore } from './selection.ts';
@@ -18,12 +18,12 @@ import { formatCoreLabel, type ShownCore } from './selection.ts';
 const WIDTH = 400;
 const MARGIN = 0.02;
 
-export function renderCoreRows({ data, spans }: Context, anomaly: Anomaly, { operations }: ShownCore): Markup {
+export function renderCoreRows({ data, spans }: ReportContext, anomaly: Anomaly, { operations }: ShownCore): Markup {
   const mapping = buildTimeMapping(operations, MARGIN * WIDTH, (1 - 2 * MARGIN) * WIDTH);
   const from = operations[0]?.invokedAt ?? 0;
   const to = mapping.segments.at(-1)?.to ?? from;
   const toPercent = (at: number): number => (at < from ? 0 : at > to ? 100 : (100 * mapping.x(at)) / WIDTH);
-  const scale = scaleFor(data, anomaly);
+  const scale = chooseAnomalyScale(data, anomaly);
   const shownFaults = selectFaultsToDraw(data, anomaly, from, to);
   const rows = operations.map((operation, position) => {
     const { index, invokedAt, completedAt, outcome } = operation;
@@ -35,12 +35,16 @@ export function renderCoreRows({ data, spans }: Context, anomaly: Anomaly, { ope
     ];
     const heading = html`<a class="letter ${kind}" href="#op=${index}">${letter(position)}</a>
 <b>${formatCoreLabel(operation, operations)}</b> <small>${details.filter(Boolean).join(', ')}</small>`;
-    const bar = block(
+    const bar = renderBlock(
       kind,
       toPercent(invokedAt),
       completedAt === null || outcome === 'info' ? 100 : toPercent(completedAt),
     );
-    return strip(heading, [shownFaults.faults.map((fault) => faultBlock('fault-ground', fault, toPercent)), bar], 12);
+    return renderStrip(
+      heading,
+      [shownFaults.faults.map((fault) => renderFaultBlock('fault-ground', fault, toPercent)), bar],
+      12,
+    );
   });
-  return strips('The operations in order of time', [faultStrips(shownFaults, toPercent, scale), rows]);
+  return renderStrips('The operations in order of time', [renderFaultStrips(shownFaults, toPercent, scale), rows]);
 }

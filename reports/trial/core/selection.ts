@@ -6,7 +6,7 @@
 import type { Anomaly } from '../../../checker/verdict.ts';
 import type { Operation } from '../../../history/operation.ts';
 import { keyWords, label } from '../../wording.ts';
-import { cutToDifference } from '../sentence/long-values.ts';
+import { trimCommonPrefixes } from '../sentence/long-values.ts';
 import { trimToRelevantSteps } from './transaction-steps.ts';
 
 /** More operations than this are unreadable; only those nearest to the anomaly are drawn. */
@@ -28,7 +28,7 @@ export function selectShownCore(byIndex: ReadonlyMap<number, Operation>, anomaly
     operations: nearest
       .slice(0, OPERATIONS_MAX)
       .sort((a, b) => a.invokedAt - b.invokedAt || a.index - b.index)
-      .map((operation, _, shown) => cutToDifference(trimToRelevantSteps(operation, anomaly), shown)),
+      .map((operation, _, shown) => trimCommonPrefixes(trimToRelevantSteps(operation, anomaly), shown)),
     total: all.length,
   };
 }

@@ -12,16 +12,16 @@ import { moment, type TimeScale } from '../../times.ts';
 import { asClients, client, keyWords, label, letter, plural } from '../../wording.ts';
 import { buildTransactionGraph } from '../cycle/graph.ts';
 import { renderCyclePicture } from '../cycle/picture.ts';
-import { splitBrainOf } from '../nodes/at-anomaly.ts';
-import { minorityLeaderWords } from '../nodes/minority-leaders.ts';
-import { nodesPicture } from '../nodes/picture.ts';
-import { whereWords } from '../nodes/timeline.ts';
-import { anomaliesInOrder } from '../primary-anomaly.ts';
-import { type Context, contextOf, sentenceContext } from '../sentence/context.ts';
-import { scaleFor } from '../sentence/precision.ts';
-import { verdictSentence } from '../sentence/sentence.ts';
-import { situationOf } from '../sentence/situation.ts';
-import { stepsOf } from '../system-anomaly.ts';
+import { findSplitBrain } from '../nodes/at-anomaly.ts';
+import { describeMinorityLeader } from '../nodes/minority-leaders.ts';
+import { renderNodesPicture } from '../nodes/picture.ts';
+import { describeServingNode } from '../nodes/timeline.ts';
+import { rankAnomalies } from '../primary-anomaly.ts';
+import { createReportContext, createSentenceContext, type ReportContext } from '../sentence/context.ts';
+import { chooseAnomalyScale } from '../sentence/precision.ts';
+import { describeSituation } from '../sentence/situation.ts';
+import { describeTrialVerdict } from '../sentence/verdict.ts';
+import { listProofSteps } from '../system-anomaly.ts';
 import type { TrialData } from '../trial-data.ts';
 import { renderCorePicture } from './picture.ts';
 import { type ShownCore, selectShownCore } from './selection.ts';
@@ -37,9 +37,9 @@ const LINE_HEIGHT = 19;
 const LINE_CHARACTERS_MAX = 128;
 
 function renderCoreSvg(data: TrialData): string {
-  const context = contextOf(data);
-  const anomaly = anomaliesInOrder(data)[0];
-  const lines = wrapText(verdictSentence(data), LINE_CHARACTERS_MAX);
+  const context = createReportContext(data);
+  const anomaly = rankAnomalies(data)[0];
+  const lines = wrapText(describeTrialVerdict(data), LINE_CHARACTERS_MAX);
   const picture = anomaly === undefined ? null : renderAnomalyPicture(context, anomaly);
   const innerSvg = picture === null ? '' : picture.markup;
   const viewBox = /viewBox="0 0 \d+ (\d+)"/.exec(innerSvg);
@@ -50,17 +50,17 @@ function renderCoreSvg(data: TrialData): string {
     (line, i) => html`<text x="12" y="${(i + 1) * LINE_HEIGHT + 3}" font-weight="600">${line}</text>`,
   );
   return html`<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 ${WIDTH} ${height}" width="${WIDTH}" height="${height}"
- role="img" aria-label="${verdictSentence(data)}"><style>${trusted(loadPictureStyle())}</style>
+ role="img" aria-label="${describeTrialVerdict(data)}"><style>${trusted(loadPictureStyle())}</style>
 <rect width="${WIDTH}" height="${height}" fill="#ffffff"/><g class="core" font-size="13.5">${text}</g>${trusted(positionedSvg)}</svg>
 `.markup;
 }
 
-function renderAnomalyPicture(context: Context, anomaly: Anomaly): Markup | null {
+function renderAnomalyPicture(context: ReportContext, anomaly: Anomaly): Markup | null {
   const { data, byIndex, spans } = context;
   const graph = buildTransactionGraph(context, anomaly);
   if (graph !== null) return renderCyclePicture(graph, 'row');
   return anomaly.core.length === 0
-    ? nodesPicture(data, anomaly, spans)
+    ? renderNodesPicture(data, anomaly, spans)
     : renderCorePicture(data, anomaly, selectShownCore(byIndex, anomaly), spans);
 }
 
@@ -79,10 +79,10 @@ function wrapText(text: string, max: number): string[] {
 }
 
 function renderCoreMarkdown(data: TrialData): string {
-  const context = contextOf(data);
+  const context = createReportContext(data);
   const { trial } = data;
-  const anomaly = anomaliesInOrder(data)[0];
-  const lines = [`**${escapeMarkdown(verdictSentence(data))}**`, ''];
+  const anomaly = rankAnomalies(data)[0];
+  const lines = [`**${escapeMarkdown(describeTrialVerdict(data))}**`, ''];
   const setup = [trial.system, trial.world, trial.workload].filter((part) => part !== null).join(', ');
   const seed = trial.seed === null ? '' : `, seed ${trial.seed}`;
   lines.push(
@@ -90,11 +90,11 @@ function renderCoreMarkdown(data: TrialData): string {
     '',
   );
   if (anomaly !== undefined) {
-    const anomalyContext = sentenceContext(data, anomaly);
-    const scale = scaleFor(data, anomaly);
+    const anomalyContext = createSentenceContext(data, anomaly);
+    const scale = chooseAnomalyScale(data, anomaly);
     const facts = [
-      ...splitBrainOf(anomalyContext).map((leader) => minorityLeaderWords(leader, scale)),
-      ...situationOf(anomalyContext, scale),
+      ...findSplitBrain(anomalyContext).map((leader) => describeMinorityLeader(leader, scale)),
+      ...describeSituation(anomalyContext, scale),
     ];
     if (facts.length > 0) lines.push(escapeMarkdown(facts.join(' ')), '');
     const core = selectShownCore(context.byIndex, anomaly);
@@ -102,7 +102,7 @@ function renderCoreMarkdown(data: TrialData): string {
     const steps =
       core.operations.length > 0
         ? anomaly.argument
-        : stepsOf(data, anomaly).map((text): Anomaly['argument'][number] => ({ text, operations: [] }));
+        : listProofSteps(data, anomaly).map((text): Anomaly['argument'][number] => ({ text, operations: [] }));
     steps.forEach((step, i) => {
       const names = step.operations.map((index) => letters.get(index)).filter((name) => name !== undefined);
       lines.push(
@@ -119,7 +119,7 @@ function renderCoreMarkdown(data: TrialData): string {
   return `${lines.join('\n')}\n`;
 }
 
-function formatOperationsTable(context: Context, core: ShownCore, scale: TimeScale): string[] {
+function formatOperationsTable(context: ReportContext, core: ShownCore, scale: TimeScale): string[] {
   const formatCells = (row: readonly string[]): string => `| ${row.map(escapeMarkdown).join(' | ')} |`;
   const formatRow = (operation: Operation, i: number): string =>
     formatCells([
@@ -129,7 +129,7 @@ function formatOperationsTable(context: Context, core: ShownCore, scale: TimeSca
       operation.outcome,
       moment(operation.invokedAt, scale),
       operation.completedAt === null ? '–' : moment(operation.completedAt, scale),
-      whereWords(context.spans, operation) || '–',
+      describeServingNode(context.spans, operation) || '–',
     ]);
   const note =
     core.operations.length < core.total

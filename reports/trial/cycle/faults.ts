@@ -9,26 +9,26 @@ import { html, type Markup } from '../../escape.ts';
 import { stretch } from '../../times.ts';
 import { selectShownCore } from '../core/selection.ts';
 import { selectFaultsToDraw } from '../faults/selection.ts';
-import type { Context } from '../sentence/context.ts';
-import { scaleFor } from '../sentence/precision.ts';
-import { block, faultStrips, placingOf, strip, strips } from '../strips.ts';
+import type { ReportContext } from '../sentence/context.ts';
+import { chooseAnomalyScale } from '../sentence/precision.ts';
+import { createPercentScale, renderBlock, renderFaultStrips, renderStrip, renderStrips } from '../strips.ts';
 
 /** Null if no fault was near. */
-export function renderCycleFaults({ data, byIndex }: Context, anomaly: Anomaly): Markup | null {
+export function renderCycleFaults({ data, byIndex }: ReportContext, anomaly: Anomaly): Markup | null {
   const { operations } = selectShownCore(byIndex, anomaly);
   const from = operations[0]?.invokedAt ?? anomaly.at;
   const to = Math.max(from, ...operations.map(endTimeOf));
   const shownFaults = selectFaultsToDraw(data, anomaly, from, to);
   if (shownFaults.faults.length === 0) return null;
   const times = [from, to, ...shownFaults.faults.flatMap(({ startedAt, endedAt }) => [startedAt, endedAt ?? to])];
-  const toPercent = placingOf(Math.min(...times), Math.max(...times));
-  const scale = scaleFor(data, anomaly);
+  const toPercent = createPercentScale(Math.min(...times), Math.max(...times));
+  const scale = chooseAnomalyScale(data, anomaly);
   const label = html`<b>These transactions</b> <small>${stretch(from, to, scale, '–')}</small>`;
   const bars = operations.map((transaction) =>
-    block('lost', toPercent(transaction.invokedAt), toPercent(endTimeOf(transaction))),
+    renderBlock('lost', toPercent(transaction.invokedAt), toPercent(endTimeOf(transaction))),
   );
-  return strips('The faults around these transactions', [
-    faultStrips(shownFaults, toPercent, scale),
-    strip(label, bars),
+  return renderStrips('The faults around these transactions', [
+    renderFaultStrips(shownFaults, toPercent, scale),
+    renderStrip(label, bars),
   ]);
 }

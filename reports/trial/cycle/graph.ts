@@ -10,8 +10,8 @@ import type { Json, Operation } from '../../../history/operation.ts';
 import { sameJson } from '../../../history/same-json.ts';
 import { client, letter } from '../../wording.ts';
 import { selectShownCore } from '../core/selection.ts';
-import type { Context } from '../sentence/context.ts';
-import { tellApart } from '../sentence/long-values.ts';
+import type { ReportContext } from '../sentence/context.ts';
+import { shortenDistinctly } from '../sentence/long-values.ts';
 
 /** An anomaly as the isolation checker stores it. Its `circle` holds the edges of the dependency cycle. */
 type StoredAnomaly = IsolationVerdict['anomalies'][number];
@@ -52,7 +52,7 @@ export interface TransactionGraph {
   readonly arrows: readonly DependencyArrow[];
 }
 
-const EDGE_LABELS: { readonly [kind in Edge['kind']]: Pick<DependencyArrow, 'kind' | 'words'> } = {
+const EDGE_LABELS: { readonly [kind in Edge['kind']]: Pick<DependencyArrow, 'kind' | 'phrase'> } = {
   rw: { kind: 'rw', phrase: 'did not see' },
   wr: { kind: 'wr', phrase: 'was seen by' },
   ww: { kind: 'ww', phrase: 'came before' },
@@ -64,7 +64,7 @@ const VALUE_CHARACTERS_MAX = 11;
 const BOXES_MAX = 36;
 
 /** Null unless the isolation checker found this anomaly. */
-export function buildTransactionGraph({ data, byIndex }: Context, anomaly: Anomaly): TransactionGraph | null {
+export function buildTransactionGraph({ data, byIndex }: ReportContext, anomaly: Anomaly): TransactionGraph | null {
   const example = data.verdict.isolation?.anomalies[Number(anomaly.facts.example ?? -1)];
   if (example === undefined || example.name === 'no-order') return null;
   const relevantSteps = listRelevantSteps(example, (index) => byIndex.get(index));
@@ -157,7 +157,7 @@ function createShortener(transactions: readonly Operation[]): Shortener {
     stepsOf(transaction).flatMap(([, key = null, value = null]) => (Array.isArray(value) ? [key] : [key, value])),
   );
   const texts = [...new Set(parts.map(textOf))];
-  return (part) => (part === null ? 'nothing' : tellApart(textOf(part), texts, VALUE_CHARACTERS_MAX));
+  return (part) => (part === null ? 'nothing' : shortenDistinctly(textOf(part), texts, VALUE_CHARACTERS_MAX));
 }
 
 /** Formats a step. A long list is cut to the part that ends with `relevantValue`, or else to its end. */

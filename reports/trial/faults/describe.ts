@@ -9,7 +9,7 @@ import type { FaultRecord } from '../../../history/trial-records.ts';
 import { field, textField } from '../../json-field.ts';
 import { duration } from '../../times.ts';
 import { capital, listed, plural, shortened } from '../../wording.ts';
-import { inOrder } from '../nodes/timeline.ts';
+import { sortNodeNames } from '../nodes/timeline.ts';
 
 /** A fault that healed at most this long ago is still mentioned. */
 const RECENT_NS = 2e9;
@@ -31,7 +31,7 @@ export function describeFaultRecord(fault: FaultRecord): string {
   if (fault.kind === 'chase') return 'series of attacks on the leader';
   const summary = shortened(textField(fault.asked, 'summary') ?? '', 90) || null;
   const kind = shortened(fault.kind, 24);
-  const targets = shortened(listed(inOrder(fault.targets)), 60);
+  const targets = shortened(listed(sortNodeNames(fault.targets)), 60);
   if ((fault.kind === 'kill' || fault.kind === 'pause') && targets !== '') return `${kind} of ${targets}`;
   if (fault.kind === 'power' && targets !== '') return `power cut of ${targets}`;
   const hasSides =

@@ -11,7 +11,7 @@ import type { FaultRecord, NodeEvent } from '../../../history/trial-records.ts';
 import { traitsOf } from '../../../world/traits.ts';
 import { field, numberField } from '../../json-field.ts';
 import { listed } from '../../wording.ts';
-import { inOrder } from '../nodes/timeline.ts';
+import { sortNodeNames } from '../nodes/timeline.ts';
 import type { TrialData } from '../trial-data.ts';
 import { strikeTimeOf } from './crash-points.ts';
 import { describeFaultRecord, findFaultsDuring } from './describe.ts';
@@ -157,13 +157,13 @@ function buildStrikePeriod(
   const blockedLinks = nodes.flatMap((from) =>
     nodes.filter((to) => cutsLink(action, side, from, to)).map((to) => `${from}>${to}`),
   );
-  const others = inOrder(nodes.filter((other) => !side.includes(other)));
+  const others = sortNodeNames(nodes.filter((other) => !side.includes(other)));
   const words =
     {
       deafen: `cut of all links to ${node}`,
       mute: `cut of all links from ${node}`,
       narrow: `cut of ${node} from ${listed(others)}`,
-    }[action] ?? `partition {${inOrder(side)}} | {${others}}`;
+    }[action] ?? `partition {${sortNodeNames(side)}} | {${others}}`;
   return {
     ...period,
     kind: 'partition',

@@ -5,8 +5,8 @@
 
 import type { Anomaly } from '../../../checker/verdict.ts';
 import { plural } from '../../wording.ts';
-import { accountOf } from '../sentence/anomaly-sentence.ts';
-import { lookupOf } from '../sentence/context.ts';
+import { describeAnomaly } from '../sentence/anomaly-sentence.ts';
+import { trialIndexesOf } from '../sentence/context.ts';
 import type { TrialData } from '../trial-data.ts';
 import { showsNoEffect } from './describe.ts';
 import { type FaultPeriod, findBandsDuring } from './periods.ts';
@@ -23,12 +23,12 @@ export interface DrawnFaults {
 
 export function selectFaultsToDraw(data: TrialData, anomaly: Anomaly, from: number, to: number): DrawnFaults {
   const bands = findBandsDuring(data, from, to);
-  const named = accountOf(data, anomaly, 'brief').faults;
+  const named = describeAnomaly(data, anomaly, 'brief').faults;
   const drawn = new Set(named.map((period) => bands.find((band) => coversPeriod(band, period)) ?? period));
   const distance = ({ startedAt, endedAt }: FaultPeriod): number =>
     Math.max(0, startedAt - anomaly.at, anomaly.at - (endedAt ?? Infinity));
   // Prefer crashes of the nodes that served the anomaly's operations, because the text below the picture mentions them.
-  const servingNodes = anomaly.core.map((index) => lookupOf(data).byIndex.get(index)?.node);
+  const servingNodes = anomaly.core.map((index) => trialIndexesOf(data).byIndex.get(index)?.node);
   const crashesServingNode = ({ kind, targets }: FaultPeriod): boolean =>
     (kind === 'kill' || kind === 'power') && targets.some((node) => servingNodes.includes(node));
   const ranked = bands.toSorted(

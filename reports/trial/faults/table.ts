@@ -9,9 +9,9 @@ import { field, numberField } from '../../json-field.ts';
 import { paragraph, table } from '../../parts.ts';
 import { duration, moment } from '../../times.ts';
 import { count, plural, shortened } from '../../wording.ts';
-import { killTimes } from '../nodes/kill-times.ts';
-import type { Series } from '../page-data/series.ts';
-import { keptWholeIn, lossesOf } from '../sentence/power-loss.ts';
+import { deriveKillTimes } from '../nodes/kill-times.ts';
+import type { ChartSeries } from '../page-data/series.ts';
+import { describeNodeLosses, describeSparedFiles } from '../sentence/power-loss.ts';
 import type { TrialData } from '../trial-data.ts';
 import { describeCrashPoint, strikeTimeOf } from './crash-points.ts';
 import { showsNoEffect } from './describe.ts';
@@ -24,7 +24,7 @@ const NOTE =
   '“Longest silence” is the longest time without an ok answer during the fault. “Recovered after” is measured from when the fault was healed. ' +
   'The system counts as recovered once ok answers reach half their usual rate for half a second.';
 
-export function renderFaultTable(data: TrialData, series: Series): Content {
+export function renderFaultTable(data: TrialData, series: ChartSeries): Content {
   const periods = faultPeriodsOf(data);
   if (periods.length === 0) return data.trial.world === null ? null : paragraph('No faults were recorded.');
   const recoveries = new Map(series.recoveries.map((recovery) => [recovery.fault, recovery]));
@@ -94,10 +94,10 @@ function describeEffect(period: FaultPeriod, data: TrialData): string {
   switch (kind) {
     case 'kill':
     case 'power': {
-      const losses = [...lossesOf(period), ...keptWholeIn(period)];
+      const losses = [...describeNodeLosses(period), ...describeSparedFiles(period)];
       if (strikeTimeOf(period) !== null)
         return [`${describeCrashPoint(period, data) ?? 'The crash point was not reached'}.`, ...losses].join(' ');
-      const { hungAt, killedAt } = killTimes(faults.find((fault) => fault.index === index) ?? period, nodeEvents);
+      const { hungAt, killedAt } = deriveKillTimes(faults.find((fault) => fault.index === index) ?? period, nodeEvents);
       const hung = hungAt === null ? '' : `Syncs hung for ${duration(killedAt - hungAt)} before.`;
       return losses.join(' ') || hung || (period.bit ? 'seen to stop' : '');
     }

@@ -8,17 +8,17 @@ import { type Content, html } from '../../escape.ts';
 import { field, textField } from '../../json-field.ts';
 import { facts, list, section } from '../../parts.ts';
 import { capital, listed, plural, shortened } from '../../wording.ts';
-import type { Account } from '../sentence/anomaly-sentence.ts';
-import { distinctReasons, meaningOfBroken } from '../sentence/sentence.ts';
+import type { Description } from '../sentence/anomaly-sentence.ts';
+import { explainBrokenOutcome, listDistinctReasons } from '../sentence/verdict.ts';
 import type { TrialData } from '../trial-data.ts';
 
 const LINES_MAX = 10;
 const TEXT_MAX = 600;
 
 /** A node's output is left out, because it follows as a block. */
-export function buildBrokenHeadline(data: TrialData): Account {
+export function buildBrokenHeadline(data: TrialData): Description {
   const { verdict } = data;
-  const [first] = distinctReasons(verdict);
+  const [first] = listDistinctReasons(verdict);
   const { output } = first?.data ?? {};
   const text = first?.text ?? 'no reason was recorded';
   const cause = findLastLogLines(data).length > 0 && output ? text.replace(`; ${output}`, '') : text;
@@ -28,7 +28,7 @@ export function buildBrokenHeadline(data: TrialData): Account {
     fact: `${capital(shortened(cause, TEXT_MAX).replace(/[.\s]+$/, ''))}.`,
     more: [
       others.length === 0 ? '' : `${listed(others)} failed too.`,
-      `${capital(meaningOfBroken(verdict))}. Mend the cause, and run it again.`,
+      `${capital(explainBrokenOutcome(verdict))}. Mend the cause, and run it again.`,
       operations === 0
         ? ''
         : `It had recorded ${plural(operations, 'operation')}${verdict.valid === true ? ', without a violation' : ''}.`,
@@ -62,7 +62,7 @@ export function renderBrokenTrial(data: TrialData): Content {
         : [renderCode(logPath.slice(relativePathStart + 1)), 'in Ordeal’s data folder (--store)'],
     ],
   ]);
-  const others = distinctReasons(data.verdict).slice(1);
+  const others = listDistinctReasons(data.verdict).slice(1);
   return section('What failed', [
     rows,
     list(

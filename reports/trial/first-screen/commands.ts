@@ -5,9 +5,9 @@
 
 import { html, type Markup } from '../../escape.ts';
 import { command, folded, list, paragraph } from '../../parts.ts';
-import type { RepeatCommand, TrialData } from '../trial-data.ts';
+import type { SuggestedCommand, TrialData } from '../trial-data.ts';
 
-const TITLES: { readonly [name in RepeatCommand['name']]: string } = {
+const TITLES: { readonly [name in SuggestedCommand['name']]: string } = {
   remedy: 'Test more',
   repro: 'Run it again',
   shrink: 'Make it smaller',
@@ -29,7 +29,7 @@ export function renderSuggestedCommands({
 ${folded(others.map(({ name }) => TITLES[name]).join(' · '), list(others.map(renderCommandRow), 'others'))}</section>`;
 }
 
-function renderCommandRow({ name, command: text, expect }: RepeatCommand): Markup {
+function renderCommandRow({ name, command: text, expect }: SuggestedCommand): Markup {
   const expected = expect === null ? null : html`<span class="expect">${expect}</span>`;
   return html`<b class="repeat-name">${TITLES[name]}</b>${command(text, TITLES[name].toLowerCase())}${expected}`;
 }

@@ -13,17 +13,17 @@ import { systemLabel } from '../../tested-system.ts';
 import { duration, hasTimeUnit } from '../../times.ts';
 import { capital, count, listed, plural, shortened } from '../../wording.ts';
 import { describeUnusedLinks } from '../coverage.ts';
-import { anomaliesInOrder } from '../primary-anomaly.ts';
-import { contextTitle } from '../sentence/anomaly-context.ts';
-import { coreOperations, sentenceContext } from '../sentence/context.ts';
-import { anomalyTitle, headline } from '../sentence/sentence.ts';
-import { levels } from '../transaction-levels.ts';
+import { rankAnomalies } from '../primary-anomaly.ts';
+import { coreOperationsOf, createSentenceContext } from '../sentence/context.ts';
+import { describeTitleContext } from '../sentence/title-context.ts';
+import { anomalyTitleOf, buildHeadline } from '../sentence/verdict.ts';
+import { renderConsistencyLevels } from '../transaction-levels.ts';
 import type { TrialData } from '../trial-data.ts';
 import { buildBrokenHeadline } from './broken.ts';
 
 export function renderHeader(data: TrialData): Markup {
   const { outcome, provenance } = data.trial;
-  const { fact, more } = outcome === 'broken' ? buildBrokenHeadline(data) : headline(data);
+  const { fact, more } = outcome === 'broken' ? buildBrokenHeadline(data) : buildHeadline(data);
   const { scenario } = provenance;
   const related = (data.related ?? []).map(({ text, href }) =>
     href === null ? html`<span>${text}</span>` : html`<a href="${href}">${text}</a>`,
@@ -33,22 +33,22 @@ export function renderHeader(data: TrialData): Markup {
 <h1>${renderWithAsides(fact)}</h1>
 ${paragraph(more.join(' '), 'circumstances')}
 ${typeof scenario === 'string' ? paragraph(html`<strong>To reproduce:</strong> ${shortened(scenario, 1500)}`, 'scenario') : null}
-${outcome === 'violation' && data.verdict.isolation === undefined ? null : levels(data)}${paragraph(related, 'related')}
+${outcome === 'violation' && data.verdict.isolation === undefined ? null : renderConsistencyLevels(data)}${paragraph(related, 'related')}
 ${renderCaveats(data)}${renderSettings(data)}
 </header>`;
 }
 
 function renderAnomalyTitle(data: TrialData): Markup | null {
-  const [first] = data.trial.outcome === 'violation' ? anomaliesInOrder(data) : [];
+  const [first] = data.trial.outcome === 'violation' ? rankAnomalies(data) : [];
   if (first === undefined) return null;
-  const circumstance = contextTitle(sentenceContext(data, first));
+  const circumstance = describeTitleContext(createSentenceContext(data, first));
   const aside = circumstance === null ? null : html`<span class="circumstance">, ${circumstance}</span>`;
-  return html`<span class="shape">${anomalyTitle(data, first)}${aside}</span>`;
+  return html`<span class="shape">${anomalyTitleOf(data, first)}${aside}</span>`;
 }
 
 /** Renders reasons to doubt a violation: signs that the history or the setup is at fault, and not the system. */
 function renderCaveats(data: TrialData): (Markup | null)[] {
-  const [first] = data.trial.outcome === 'violation' ? anomaliesInOrder(data) : [];
+  const [first] = data.trial.outcome === 'violation' ? rankAnomalies(data) : [];
   if (first === undefined) return [];
   // An empty answer in the anomaly may only mean that the file did not record the result.
   const missingResultsNote = data.notation?.traits?.untold;
@@ -59,7 +59,7 @@ function renderCaveats(data: TrialData): (Markup | null)[] {
     (operation.value === null || isFinalRead(operation));
   const linksNote = describeUnusedLinks(data.verdict.coverage);
   const mayLackResults =
-    missingResultsNote !== undefined && coreOperations(sentenceContext(data, first)).some(isEmptyAnswer);
+    missingResultsNote !== undefined && coreOperationsOf(createSentenceContext(data, first)).some(isEmptyAnswer);
   return [
     mayLackResults ? `Note on the file: ${shortened(missingResultsNote, 300)}.` : null,
     linksNote && `${capital(linksNote)}.`,

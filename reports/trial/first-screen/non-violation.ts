@@ -11,7 +11,7 @@ import { duration } from '../../times.ts';
 import { capital, count, keyName, percent, plural, shortened } from '../../wording.ts';
 import { describeCoverage, listCoverageGaps } from '../coverage.ts';
 import { showsNoEffect } from '../faults/describe.ts';
-import { keysTogether } from '../sentence/context.ts';
+import { describeKeyGroup } from '../sentence/context.ts';
 import type { TrialData } from '../trial-data.ts';
 import { renderBrokenTrial } from './broken.ts';
 
@@ -91,7 +91,7 @@ function renderUnknown(data: TrialData): Content {
   const rows = undecidedKeys
     .slice(0, KEYS_MAX)
     .map(({ key, operations, ms, reason }) => [
-      keysTogether(data, key) ?? keyName(key),
+      describeKeyGroup(data, key) ?? keyName(key),
       count(operations),
       duration(ms * 1e6),
       shortened(reason ?? (undecidedKeys.length === 1 ? reasons[0] : undefined) ?? '–', 200),

@@ -19,14 +19,14 @@ import { renderCyclePicture } from '../cycle/picture.ts';
 import { lossOf } from '../loss/loss.ts';
 import { renderLossPicture } from '../loss/picture.ts';
 import { renderDecisiveDiagram } from '../messages/diagram.ts';
-import { nodeRows, nodesPicture } from '../nodes/picture.ts';
-import { logsPicture } from '../raft/logs.ts';
-import type { Context } from '../sentence/context.ts';
-import { scaleFor } from '../sentence/precision.ts';
+import { renderNodeRows, renderNodesPicture } from '../nodes/picture.ts';
+import { renderRaftLogs } from '../raft/logs.ts';
+import type { ReportContext } from '../sentence/context.ts';
+import { chooseAnomalyScale } from '../sentence/precision.ts';
 import type { TrialData } from '../trial-data.ts';
 
 /** Returns the anomaly's pictures, the most informative first. */
-export function renderProofPictures(context: Context, anomaly: Anomaly): Markup[] {
+export function renderProofPictures(context: ReportContext, anomaly: Anomaly): Markup[] {
   const loss = lossOf(context.data, anomaly);
   const cycle = renderCycleFigure(context, anomaly);
   // A cycle needs no second picture: bars cannot show a transaction's steps, and the table gives the times.
@@ -46,7 +46,7 @@ function renderFigure(picture: Content, caption: Content = null): Markup {
 const renderResponsive = (wide: Markup, narrow: Markup): Markup =>
   html`<div class="wide-only">${wide}</div><div class="narrow-only">${narrow}</div>`;
 
-function renderCycleFigure(context: Context, anomaly: Anomaly): Markup | null {
+function renderCycleFigure(context: ReportContext, anomaly: Anomaly): Markup | null {
   const graph = buildTransactionGraph(context, anomaly);
   if (graph === null) return null;
   const isCycle = graph.arrows.length > 1;
@@ -57,8 +57,8 @@ function renderCycleFigure(context: Context, anomaly: Anomaly): Markup | null {
   return renderFigure([cycle, renderCycleFaults(context, anomaly)], caption);
 }
 
-function renderRaftFigure(context: Context, anomaly: Anomaly): Markup | null {
-  const logs = logsPicture(anomaly);
+function renderRaftFigure(context: ReportContext, anomaly: Anomaly): Markup | null {
+  const logs = renderRaftLogs(anomaly);
   const diagram = renderDecisiveDiagram(context);
   const caption = [
     logs && 'Each entry of a log shows its term, and is filled if the node had committed it.',
@@ -71,13 +71,13 @@ function renderRaftFigure(context: Context, anomaly: Anomaly): Markup | null {
   );
 }
 
-function renderNodesFigure({ data, spans }: Context, anomaly: Anomaly): Markup | null {
-  const picture = nodesPicture(data, anomaly, spans);
+function renderNodesFigure({ data, spans }: ReportContext, anomaly: Anomaly): Markup | null {
+  const picture = renderNodesPicture(data, anomaly, spans);
   const caption = 'The nodes and the roles that they reported. The red line marks the anomaly.';
-  return picture && renderFigure(renderResponsive(picture, nodeRows(data, anomaly, spans)), caption);
+  return picture && renderFigure(renderResponsive(picture, renderNodeRows(data, anomaly, spans)), caption);
 }
 
-function renderCoreFigure(context: Context, anomaly: Anomaly): Markup | null {
+function renderCoreFigure(context: ReportContext, anomaly: Anomaly): Markup | null {
   const core = selectShownCore(context.byIndex, anomaly);
   const picture = renderCorePicture(context.data, anomaly, core, context.spans, true);
   if (picture === null) return null;
@@ -93,7 +93,7 @@ function renderCoreFigure(context: Context, anomaly: Anomaly): Markup | null {
 
 function renderLegend(data: TrialData, { operations }: ShownCore, anomaly: Anomaly): Markup {
   const { confirmedBy, culprit } = anomaly;
-  const since = `in ${unitWords(scaleFor(data, anomaly))} since ${data.trial.world === null ? 'the start of the record' : 'the trial began'}`;
+  const since = `in ${unitWords(chooseAnomalyScale(data, anomaly))} since ${data.trial.world === null ? 'the start of the record' : 'the trial began'}`;
   const inFile =
     data.timeless === true
       ? 'by the positions of these events in the file, which has no times'

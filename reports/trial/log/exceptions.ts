@@ -11,7 +11,7 @@ import { field, textField } from '../../json-field.ts';
 import { stripAnsiColours } from '../../log/filter.ts';
 import { moment } from '../../times.ts';
 import { count, listed, shortened } from '../../wording.ts';
-import { inOrder } from '../nodes/timeline.ts';
+import { sortNodeNames } from '../nodes/timeline.ts';
 import type { TrialData } from '../trial-data.ts';
 
 interface ThrownException {
@@ -56,7 +56,14 @@ function findThrownByNode({ nodeEvents }: TrialData, node: string, logged: reado
     }
   return findStackTraces(texts).map(({ from, to, error, place }) => {
     const { at } = sourceRecords[from] as LogLine;
-    return { at, node, error, place, lines: [...new Set(sourceRecords.slice(from, to))], isOfLastRun: at >= startedAt };
+    return {
+      at,
+      node,
+      error,
+      place,
+      lines: [...new Set(sourceRecords.slice(from, to))],
+      isOfLastIncarnation: at >= startedAt,
+    };
   });
 }
 
@@ -89,7 +96,7 @@ export function describeRelatedExceptions(data: TrialData, { violation, facts }:
 }
 
 export function describeException({ at, node, error, place, times, nodes }: LoggedException): string {
-  const others = inOrder(nodes.filter((other) => other !== node));
+  const others = sortNodeNames(nodes.filter((other) => other !== node));
   return [
     `At ${moment(at)}, ${shortened(node)} logged “${shortened(error, ERROR_CHARS_MAX)}”`,
     place === undefined ? '' : ` (${shortened(place, 80)})`,

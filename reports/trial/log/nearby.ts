@@ -8,7 +8,7 @@ import type { Anomaly } from '../../../checker/verdict.ts';
 import { groupBy } from '../../../history/lists.ts';
 import { endTimeOf, type Json } from '../../../history/operation.ts';
 import type { LogLine } from '../../../history/trial-records.ts';
-import { nearest } from '../page-data/selection.ts';
+import { keepLowestRanked } from '../page-data/selection.ts';
 import type { TrialData } from '../trial-data.ts';
 
 /** Lines further from the anomaly than this are treated as unrelated. */
@@ -50,7 +50,7 @@ export function findLinesNearAnomaly(
       isWanted(line),
   );
   const byNode = groupBy(nearbyLines, ({ node }) => node);
-  return [...byNode.values()].flatMap((lines) => nearest(lines, Math.ceil(max / byNode.size), distanceNs));
+  return [...byNode.values()].flatMap((lines) => keepLowestRanked(lines, Math.ceil(max / byNode.size), distanceNs));
 }
 
 /** The node that became leader last. */

@@ -17,8 +17,8 @@ import {
 } from '../../log/entries.ts';
 import { count, letter, listed, plural } from '../../wording.ts';
 import { faultPeriodsOf } from '../faults/periods.ts';
-import { inOrder } from '../nodes/timeline.ts';
-import { nearest } from '../page-data/selection.ts';
+import { sortNodeNames } from '../nodes/timeline.ts';
+import { keepLowestRanked } from '../page-data/selection.ts';
 import type { TrialData } from '../trial-data.ts';
 import { buildAnomalyTopic, selectQuotedLines } from './selection.ts';
 
@@ -38,12 +38,12 @@ export function renderLogExcerpt(data: TrialData, anomaly: Anomaly): Markup | nu
   const entries = [...lines.map(toLineEntry), ...answers];
   const until = Math.max(...entries.map(({ at }) => at));
   const faults = toFaultEntries(faultPeriodsOf(data)).filter(({ at }) => at <= until);
-  const nodes = inOrder([...new Set(lines.map(({ node }) => node))]);
+  const nodes = sortNodeNames([...new Set(lines.map(({ node }) => node))]);
   const faultsNote = faults.length > FAULTS_MAX ? ', with only the nearest faults' : '';
   // Start collapsed for an isolation anomaly, because a database logs unrelated conflicts all the time.
   const open = data.verdict.isolation === undefined ? html` open` : null;
   return html`<details class="core-table"${open}><summary>What ${listed(nodes)} logged</summary>
-${renderLogEntries([...nearest(faults, FAULTS_MAX, distance), ...entries])}
+${renderLogEntries([...keepLowestRanked(faults, FAULTS_MAX, distance), ...entries])}
 <p class="note">${count(lines.length)} of ${plural(data.logs.length, 'log line')}${faultsNote}; times are in seconds.
 ${traitsOf(data.trial).hasRealTime ? TIMESTAMP_CAVEAT : null}
 <a href="#log">Search the log</a></p></details>`;

@@ -13,9 +13,9 @@ import { keysOf, LINES_AFTER_START, sortByTime } from '../../log/entries.ts';
 import { createWordMatcher, toWireKeys } from '../../log/filter.ts';
 import { selectShownCore } from '../core/selection.ts';
 import { collectScalars } from '../messages/content.ts';
-import { nearest, nearness, type Selected } from '../page-data/selection.ts';
-import { anomaliesInOrder } from '../primary-anomaly.ts';
-import { lookupOf } from '../sentence/context.ts';
+import { createDistanceMeasure, keepLowestRanked, type Selected } from '../page-data/selection.ts';
+import { rankAnomalies } from '../primary-anomaly.ts';
+import { trialIndexesOf } from '../sentence/context.ts';
 import { staleAnswerOf } from '../sentence/stale-answer.ts';
 import type { TrialData } from '../trial-data.ts';
 import { findLoggedExceptions } from './exceptions.ts';
@@ -38,7 +38,7 @@ export interface AnomalyTopic {
 }
 
 export function buildAnomalyTopic(data: TrialData, anomaly: Anomaly): AnomalyTopic {
-  const { operations } = selectShownCore(lookupOf(data).byIndex, anomaly);
+  const { operations } = selectShownCore(trialIndexesOf(data).byIndex, anomaly);
   const key = staleAnswerOf(data, anomaly)?.key ?? anomaly.key;
   const keys = [...new Set([...(key?.split(', ') ?? []), ...operations.flatMap(keysOf)])];
   const values = operations
@@ -66,7 +66,7 @@ export function selectQuotedLines(data: TrialData, anomaly: Anomaly): LogLine[] 
   const restarts = findLinesAfterRestarts(data, anomaly.violation === 'liveness' ? Infinity : anomaly.at).filter(
     ({ line, position }) => position === 0 || !namesOtherKey(line),
   );
-  const afterRestarts = nearest(
+  const afterRestarts = keepLowestRanked(
     restarts,
     QUOTE_LIMITS.afterRestarts,
     (entry) => entry.position * TIER_WEIGHT + topic.distance(entry.line),
@@ -85,10 +85,10 @@ export function selectQuotedLines(data: TrialData, anomaly: Anomaly): LogLine[] 
 /** The lines for the page's searchable log, in order of time. */
 export function selectLogs(data: TrialData): Selected<LogLine> {
   const { logs } = data;
-  const [anomaly] = anomaliesInOrder(data);
-  const distanceOf = nearness(data);
+  const [anomaly] = rankAnomalies(data);
+  const distanceOf = createDistanceMeasure(data);
   const keepNearest = (lines: readonly LogLine[]): LogLine[] =>
-    nearest(lines, PAGE_LIMITS.forEachReason, ({ at }) => distanceOf(at));
+    keepLowestRanked(lines, PAGE_LIMITS.forEachReason, ({ at }) => distanceOf(at));
   const traces = findLoggedExceptions(data).slice(0, PAGE_LIMITS.exceptions);
   const topic = anomaly && buildAnomalyTopic(data, anomaly);
   const keyLines = topic === undefined ? [] : findKeyLines(data, topic, PAGE_LIMITS.forEachReason);
@@ -103,12 +103,12 @@ export function selectLogs(data: TrialData): Selected<LogLine> {
     const tier = preferred.findIndex((lines) => lines.has(line));
     return (tier < 0 ? preferred.length : tier) * TIER_WEIGHT + distanceOf(line.at);
   };
-  let kept = nearest(logs, PAGE_LIMITS.lines, rank);
+  let kept = keepLowestRanked(logs, PAGE_LIMITS.lines, rank);
   for (;;) {
     const shown = sortByTime(kept).map(truncateLine);
     const fittingShare = PAGE_LIMITS.packedBytes / deflateRawSync(JSON.stringify(shown)).length;
     if (fittingShare >= 1) return { shown, total: logs.length };
-    kept = nearest(kept, Math.floor(kept.length * fittingShare * 0.95), rank);
+    kept = keepLowestRanked(kept, Math.floor(kept.length * fittingShare * 0.95), rank);
   }
 }
 
@@ -123,7 +123,7 @@ function findKeyLines({ logs, trial }: TrialData, { keys, values, distance }: An
   const namesValue = createWordMatcher(values);
   const namesKey = keys.length === 0 ? namesValue : createWordMatcher(toWireKeys(keys, trial.system));
   const lines = logs.filter(({ text }) => namesKey(text));
-  return nearest(lines, max, (line) => (namesValue(line.text) ? 0 : TIER_WEIGHT) + distance(line));
+  return keepLowestRanked(lines, max, (line) => (namesValue(line.text) ? 0 : TIER_WEIGHT) + distance(line));
 }
 
 function createOtherKeyMatcher({ operations }: TrialData, { keys }: AnomalyTopic): (line: LogLine) => boolean {
@@ -140,7 +140,7 @@ function findLinesAfterRestarts({ logs, nodeEvents }: TrialData, until: number):
     nodeStarts.slice(1).flatMap(({ at }) => {
       const lines = linesByNode.get(node) ?? [];
       const first = countLeading(lines, (line) => line.at < at);
-      return lines.slice(first, first + LINES_AFTER_START).map((line, position) => ({ line, place: position }));
+      return lines.slice(first, first + LINES_AFTER_START).map((line, position) => ({ line, position }));
     }),
   );
 }

@@ -4,8 +4,8 @@
  */
 
 import { endTimeOf, type Operation } from '../../../history/operation.ts';
-import { attendance } from '../nodes/timeline.ts';
-import { lookupOf } from '../sentence/context.ts';
+import { findServingStates } from '../nodes/timeline.ts';
+import { trialIndexesOf } from '../sentence/context.ts';
 import type { TrialData } from '../trial-data.ts';
 
 /** `misses` are answers that began after a write was acknowledged, and lack it. */
@@ -25,10 +25,11 @@ export interface LossEvidence {
 }
 
 export function buildLossEvidence(data: TrialData): LossEvidence {
-  const { spans } = lookupOf(data);
+  const { spans } = trialIndexesOf(data);
   const { nodes } = data.trial;
   const clusterSize = Math.max(nodes.length, new Set(data.operations.map(({ node }) => node)).size);
-  const wasSentToLeader = (operation: Operation): boolean => attendance(spans, operation).call?.role === 'leader';
+  const wasSentToLeader = (operation: Operation): boolean =>
+    findServingStates(spans, operation).call?.role === 'leader';
   const hasStopped = (node: string, write: Operation, read: Operation): boolean =>
     (spans.get(node) ?? []).some(({ up, from }) => !up && from >= write.invokedAt && from < endTimeOf(read));
   return {

@@ -12,7 +12,7 @@ import { changesState } from '../../../history/operation-names.ts';
 import { isRead } from '../../wording.ts';
 import { findFaultsDuring, showsNoEffect } from '../faults/describe.ts';
 import { type FaultPeriod, faultPeriodsOf } from '../faults/periods.ts';
-import { lookupOf, type SentenceContext, sentenceContext, witnessesOf } from '../sentence/context.ts';
+import { createSentenceContext, type SentenceContext, trialIndexesOf, witnessesOf } from '../sentence/context.ts';
 import type { TrialData } from '../trial-data.ts';
 import {
   findLostAppends,
@@ -52,7 +52,7 @@ const lostWritesCache = new WeakMap<TrialData, LostWrites>();
 export function lossOf(data: TrialData, anomaly: Anomaly): DataLoss | null {
   const cached = lossCache.get(data) ?? new Map<Anomaly, DataLoss | null>();
   lossCache.set(data, cached);
-  if (!cached.has(anomaly)) cached.set(anomaly, findLoss(sentenceContext(data, anomaly)));
+  if (!cached.has(anomaly)) cached.set(anomaly, findLoss(createSentenceContext(data, anomaly)));
   return cached.get(anomaly) ?? null;
 }
 
@@ -61,7 +61,7 @@ export function mayBeLost(data: TrialData, { shape, facts, at }: Anomaly): boole
   if (shape !== 'stale-read' || data.verdict.judging?.cutShort !== true) return false;
   // The checker calls an append missing only if no later read has it.
   if (facts.missing !== undefined) return true;
-  const { byIndex, byKey } = lookupOf(data);
+  const { byIndex, byKey } = trialIndexesOf(data);
   const add = byIndex.get(Number(facts.overwrittenBy ?? -1));
   if (add?.f !== 'add') return false;
   const isElement = (element: Json): boolean => toMapKey(element) === toMapKey(add.value);
@@ -85,16 +85,16 @@ function findLoss(context: SentenceContext): DataLoss | null {
   const isLossShape = LOSS_SHAPES.includes(anomaly.shape);
   const witnesses = isLossShape || POSSIBLE_LOSS_SHAPES.includes(anomaly.shape) ? witnessesOf(context) : null;
   if (witnesses === null) return null;
-  const { seen, other } = witnesses;
+  const { impossible, contradicted } = witnesses;
   const { evidence, found, isExhaustive } = lostWritesOf(data);
   // An anomaly may name a read of the lost value instead of its write.
   const candidates = isLossShape
-    ? [other ?? seen]
-    : [other, ...anomaly.core.map((index) => byIndex.get(index)).reverse()];
+    ? [contradicted ?? impossible]
+    : [contradicted, ...anomaly.core.map((index) => byIndex.get(index)).reverse()];
   const isLost = (operation: Operation): boolean => {
-    if (operation === seen) return isLossShape;
-    if (found.has(operation)) return endTimeOf(operation) < seen.invokedAt;
-    return isLossShape && !isSetOrListWrite(operation) && evidence.areAuthoritative([seen]);
+    if (operation === impossible) return isLossShape;
+    if (found.has(operation)) return endTimeOf(operation) < impossible.invokedAt;
+    return isLossShape && !isSetOrListWrite(operation) && evidence.areAuthoritative([impossible]);
   };
   const write = candidates.find(
     (operation) => operation != null && isAcknowledgedWrite(operation) && isLost(operation),
@@ -106,7 +106,7 @@ function findLoss(context: SentenceContext): DataLoss | null {
   const isCounted = isSetOrListWrite(write);
   const isOfRegister = !isCounted && !isLossShape;
   const count = Math.max(lost.size, isCounted || isOfRegister ? 0 : Number(checkerCount ?? Number(more ?? 0) + 1));
-  const read = write === seen ? null : seen;
+  const read = write === impossible ? null : impossible;
   const isExact = isCounted && isExhaustive;
   return { write, read, lost, count, isExact, isOfRegister, fault: findRelatedFault(data, write, read) };
 }
@@ -134,7 +134,7 @@ function findLostWrites(data: TrialData): LostWrites {
     return isProved;
   };
   const failingKeys = new Set(data.verdict.keys.map(({ key }) => key));
-  const lost = [...lookupOf(data).byKey].flatMap(([key, operations]) => {
+  const lost = [...trialIndexesOf(data).byKey].flatMap(([key, operations]) => {
     const has = (f: string): boolean => operations.some((operation) => operation.f === f);
     if (has('txn'))
       return modelTraits(data.verdict.model).readBack === 'list' ? findLostAppends(operations, provesLoss) : [];

@@ -9,17 +9,17 @@ import { html, type Markup } from '../../escape.ts';
 import { gap, moment, scaleOf } from '../../times.ts';
 import { asked, count, keyWords, label, shortened } from '../../wording.ts';
 import { selectFaultsToDraw } from '../faults/selection.ts';
-import { cutToDifference } from '../sentence/long-values.ts';
+import { trimCommonPrefixes } from '../sentence/long-values.ts';
 import {
-  axisStrip,
-  block,
-  faultBlock,
-  faultStrips,
-  type Placing,
-  placingOf,
-  stackedBars,
-  strip,
-  strips,
+  createPercentScale,
+  type PercentScale,
+  renderAxisStrip,
+  renderBlock,
+  renderFaultBlock,
+  renderFaultStrips,
+  renderStackedBars,
+  renderStrip,
+  renderStrips,
 } from '../strips.ts';
 import type { TrialData } from '../trial-data.ts';
 import { lostNounOf } from './describe.ts';
@@ -31,10 +31,10 @@ const HEIGHT = 96;
 export function renderLossPicture(data: TrialData, anomaly: Anomaly, loss: DataLoss): Markup {
   const { write, read } = loss;
   const { from, to } = chooseWindow(loss, data.trial.durationNs);
-  const toPercent = placingOf(from, to);
+  const toPercent = createPercentScale(from, to);
   const scale = scaleOf(data.trial.durationNs, data);
   const shownFaults = selectFaultsToDraw(data, anomaly, from, to);
-  const shade = shownFaults.faults.map((period) => faultBlock('fault-ground', period, toPercent));
+  const shade = shownFaults.faults.map((period) => renderFaultBlock('fault-ground', period, toPercent));
   const shown = data.operations.filter(
     (operation) => isAcknowledgedWrite(operation) && endTimeOf(operation) >= from && endTimeOf(operation) <= to,
   );
@@ -47,7 +47,7 @@ export function renderLossPicture(data: TrialData, anomaly: Anomaly, loss: DataL
     describe: (shown: Operation) => string,
     style: string,
   ): Markup => {
-    const text = describe(cutToDifference(operation, [write, read ?? write]));
+    const text = describe(trimCommonPrefixes(operation, [write, read ?? write]));
     const where = [
       operation.node === null ? '' : `via ${shortened(operation.node, 24)}`,
       `at ${moment(endTimeOf(operation), scale)}`,
@@ -55,21 +55,21 @@ export function renderLossPicture(data: TrialData, anomaly: Anomaly, loss: DataL
     const isAfterWindow = endTimeOf(operation) > to;
     const mark = isAfterWindow
       ? html`<text x="100%" dx="-4" y="12" text-anchor="end">later →</text>`
-      : block(style, toPercent(operation.invokedAt), toPercent(endTimeOf(operation)));
+      : renderBlock(style, toPercent(operation.invokedAt), toPercent(endTimeOf(operation)));
     const name = html`<b>${title}:</b> <a href="#op=${operation.index}">${text}</a> <small>${where}</small>`;
-    return strip(name, [shade, mark]);
+    return renderStrip(name, [shade, mark]);
   };
   const describeMiss = (operation: Operation): string => {
     if (loss.isOfRegister)
       return `${label(operation)}${operation.key === null ? '' : ` on ${keyWords(operation.key)}`}`;
     return operation.f === 'txn' ? 'a later transaction read the list without it' : `${asked(operation)}, without it`;
   };
-  return strips('What was acknowledged, and what was lost', [
-    faultStrips(shownFaults, toPercent, scale),
-    strip(legend, [shade, renderHistogram(shown, loss, toPercent)], HEIGHT),
+  return renderStrips('What was acknowledged, and what was lost', [
+    renderFaultStrips(shownFaults, toPercent, scale),
+    renderStrip(legend, [shade, renderHistogram(shown, loss, toPercent)], HEIGHT),
     renderExample(write, 'One of the lost', asked, 'lost'),
     read === null ? null : renderExample(read, 'What was left', describeMiss, 'found'),
-    axisStrip(from, to, scale),
+    renderAxisStrip(from, to, scale),
   ]);
 }
 
@@ -91,7 +91,7 @@ function chooseWindow(
   return { from: Math.max(0, first - margin), to: Math.min(Math.max(durationNs, end), end + margin) };
 }
 
-function renderHistogram(acknowledged: readonly Operation[], loss: DataLoss, toPercent: Placing): Markup[] {
+function renderHistogram(acknowledged: readonly Operation[], loss: DataLoss, toPercent: PercentScale): Markup[] {
   const ok = new Array<number>(BINS).fill(0);
   const lost = new Array<number>(BINS).fill(0);
   for (const operation of acknowledged) {
@@ -99,5 +99,5 @@ function renderHistogram(acknowledged: readonly Operation[], loss: DataLoss, toP
     const bin = Math.min(BINS - 1, Math.floor((toPercent(endTimeOf(operation)) * BINS) / 100));
     counts[bin] = (counts[bin] ?? 0) + 1;
   }
-  return stackedBars({ ok, lost }, HEIGHT);
+  return renderStackedBars({ ok, lost }, HEIGHT);
 }

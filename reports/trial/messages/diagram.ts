@@ -10,14 +10,14 @@ import { html, type Markup } from '../../escape.ts';
 import { folded, paragraph, section } from '../../parts.ts';
 import { moment } from '../../times.ts';
 import { count, plural, shortened } from '../../wording.ts';
-import { inOrder, type NodeState, nodeStateAt } from '../nodes/timeline.ts';
-import { termClass } from '../raft/logs.ts';
-import type { Context } from '../sentence/context.ts';
+import { nodeStateAt, type ReportedNodeState, sortNodeNames } from '../nodes/timeline.ts';
+import { termClassOf } from '../raft/logs.ts';
+import type { ReportContext } from '../sentence/context.ts';
 import { chooseDecisive, chooseMessages, LANES_MAX } from './choose.ts';
 import { isStillInFlight, termOf } from './content.ts';
 import { findDecisiveMessages } from './decisive.ts';
 import { chooseDiagramFocus, type DiagramFocus } from './focus.ts';
-import { faultsShown, type Row, rowsOf } from './rows.ts';
+import { buildDiagramRows, type DiagramRow, selectDiagramFaults } from './rows.ts';
 
 const DECISIVE_MESSAGES_MAX = 4;
 /** Besides messages, the short diagram has at most this many rows. */
@@ -32,7 +32,7 @@ const MARK_Y = 14;
 const UNCROWDED_LANES_MAX = 5;
 
 /** Null if no message was recorded. */
-export function renderMessageDiagram(context: Context): Markup | null {
+export function renderMessageDiagram(context: ReportContext): Markup | null {
   const { data } = context;
   if (data.messages.length === 0) return null;
   const focus = chooseDiagramFocus(data);
@@ -54,7 +54,7 @@ export function renderMessageDiagram(context: Context): Markup | null {
   ];
   const renderMessages = (messages: readonly MessageRecord[]): Markup => {
     const lanes = chooseLanes(context, focus, messages);
-    return renderDiagram(context, lanes, rowsOf(context, focus, messages, lanes, decisive));
+    return renderDiagram(context, lanes, buildDiagramRows(context, focus, messages, lanes, decisive));
   };
   const body = [
     paragraph(legend.filter(Boolean).join(' '), 'sequence-key'),
@@ -68,14 +68,14 @@ const NONE_KEPT = html`No message from before this violation was kept.
 A long trial keeps only its latest messages; <code>--fail-fast</code> ends it in time.`;
 
 /** Only the messages that decided a broken rule of Raft, and the latest events among them. Null if there are none. */
-export function renderDecisiveDiagram(context: Context): Markup | null {
+export function renderDecisiveDiagram(context: ReportContext): Markup | null {
   const focus = chooseDiagramFocus(context.data);
   const decisive = findDecisiveMessages(context.data, focus);
   if (decisive.size === 0) return null;
   const messages = chooseDecisive(context.data.messages, [...decisive.keys()], DECISIVE_MESSAGES_MAX);
   const lanes = chooseLanes(context, focus, messages);
-  const rows = rowsOf(context, focus, messages, lanes, decisive);
-  const isEvent = ({ kind }: Row): boolean => kind === 'state' || kind === 'fault';
+  const rows = buildDiagramRows(context, focus, messages, lanes, decisive);
+  const isEvent = ({ kind }: DiagramRow): boolean => kind === 'state' || kind === 'fault';
   const events = rows.filter(isEvent).slice(-EVENT_ROWS_MAX);
   return renderDiagram(
     context,
@@ -85,17 +85,17 @@ export function renderDecisiveDiagram(context: Context): Markup | null {
 }
 
 function chooseLanes(
-  { data: { trial } }: Context,
+  { data: { trial } }: ReportContext,
   focus: DiagramFocus,
   messages: readonly MessageRecord[],
 ): readonly string[] {
   const involved = [...messages.flatMap(({ from, to }) => [from, to]), ...focus.nodes];
-  return inOrder(
+  return sortNodeNames(
     [...new Set([...involved, ...(trial.nodes.length <= UNCROWDED_LANES_MAX ? trial.nodes : [])])].slice(0, LANES_MAX),
   );
 }
 
-function renderDiagram(context: Context, lanes: readonly string[], rows: readonly Row[]): Markup {
+function renderDiagram(context: ReportContext, lanes: readonly string[], rows: readonly DiagramRow[]): Markup {
   const isCrowded = lanes.length > UNCROWDED_LANES_MAX || lanes.some(({ length }) => length > 3);
   const names = html`<span class="lanes">${lanes.map((lane) => html`<b>${shortened(lane, 8)}</b>`)}</span>`;
   const items = rows.map((row, position) => {
@@ -108,10 +108,17 @@ function renderDiagram(context: Context, lanes: readonly string[], rows: readonl
 }
 
 /** Above the row's mark, the lines continue those of the row before. */
-function renderLaneSlice(context: Context, lanes: readonly string[], row: Row, previousRow: Row): Markup {
+function renderLaneSlice(
+  context: ReportContext,
+  lanes: readonly string[],
+  row: DiagramRow,
+  previousRow: DiagramRow,
+): Markup {
   const x = (lane: number): string => `${(((lane + 0.5) * 100) / lanes.length).toFixed(1)}%`;
   const laneStylesAt = (at: number): string[] => {
-    const faulted = faultsShown(context, at + 1, at).flatMap(({ targets }) => (targets.length > 0 ? targets : lanes));
+    const faulted = selectDiagramFaults(context, at + 1, at).flatMap(({ targets }) =>
+      targets.length > 0 ? targets : lanes,
+    );
     return lanes.map((node) => laneStyleOf(nodeStateAt(context.spans, node, at), faulted.includes(node)));
   };
   const above = laneStylesAt(previousRow.at);
@@ -131,10 +138,10 @@ function renderLaneSlice(context: Context, lanes: readonly string[], row: Row, p
 }
 
 /** The classes of a node's band, if it has one, and of its line, separated by a comma. */
-function laneStyleOf(state: NodeState | null, isFaulted: boolean): string {
+function laneStyleOf(state: ReportedNodeState | null, isFaulted: boolean): string {
   if (state?.up === false) return 'stopped';
   const band = state?.paused ? 'stopped,' : isFaulted ? 'faulted,' : '';
-  return `${band}${termClass(state?.term ?? null)}${state?.role === 'leader' ? ' leads' : ''}`;
+  return `${band}${termClassOf(state?.term ?? null)}${state?.role === 'leader' ? ' leads' : ''}`;
 }
 
 /** A lost message ends in a cross, short of its receiver. */
@@ -148,5 +155,5 @@ function renderArrow(message: MessageRecord, lanes: readonly string[], x: (lane:
   const head = isCrossed ? 'M-4-4 4 4M-4 4 4-4' : `M${-2 * direction} 0l${-8 * direction} -4v8z`;
   const line = html`<line x1="${x(from)}" x2="${end}" y1="${MARK_Y}" y2="${MARK_Y}"/>`;
   const tip = html`<svg x="${end}" y="${MARK_Y}"><path class="${isCrossed ? 'cross' : 'arrowhead'}" d="${head}"/></svg>`;
-  return html`<g class="${termClass(termOf(message))}${isLost ? ' undelivered' : ''}">${line}${tip}</g>`;
+  return html`<g class="${termClassOf(termOf(message))}${isLost ? ' undelivered' : ''}">${line}${tip}</g>`;
 }

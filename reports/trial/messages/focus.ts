@@ -6,7 +6,7 @@
 import type { Anomaly, RaftClue } from '../../../checker/verdict.ts';
 import type { Operation } from '../../../history/operation.ts';
 import type { NodeEvent } from '../../../history/trial-records.ts';
-import { anomaliesInOrder } from '../primary-anomaly.ts';
+import { rankAnomalies } from '../primary-anomaly.ts';
 import { staleAnswerOf } from '../sentence/stale-answer.ts';
 import type { TrialData } from '../trial-data.ts';
 import { fieldsOf } from './content.ts';
@@ -34,7 +34,7 @@ const ELECTIONS_MAX = 3;
 const REACTION_NS = 1e9;
 
 export function chooseDiagramFocus(data: TrialData): DiagramFocus {
-  const [anomaly] = anomaliesInOrder(data);
+  const [anomaly] = rankAnomalies(data);
   if (anomaly === undefined) {
     const { durationNs, nodes } = data.trial;
     const at = Math.min(durationNs, (data.faults.find(({ bit }) => bit)?.startedAt ?? durationNs / 2) + REACTION_NS);

@@ -1,4 +1,7 @@
-/** The rows of the diagram: the chosen messages, and between them what clients, faults and nodes did. */
+/**
+ * Builds the rows of a report's sequence diagram, in order of time: the chosen messages, and between them client calls,
+ * faults, role changes, log lines and the anomaly. `lanes` are the nodes that the diagram shows.
+ */
 
 import type { MessageRecord } from '../../../history/trial-records.ts';
 import { html, type Markup } from '../../escape.ts';
@@ -6,20 +9,21 @@ import { duration } from '../../times.ts';
 import { asked, capital, client, label, shortened } from '../../wording.ts';
 import { faultNameOf, findFaultsDuring, showsNoEffect } from '../faults/describe.ts';
 import { faultPeriodsOf } from '../faults/periods.ts';
-import { type NodeSpan, nodeStateAt, roleWords } from '../nodes/timeline.ts';
-import { nearest } from '../page-data/selection.ts';
-import { termClass } from '../raft/logs.ts';
-import type { Context } from '../sentence/context.ts';
-import { anomalyTitle } from '../sentence/sentence.ts';
+import { describeNodeState, type NodeSpan, nodeStateAt } from '../nodes/timeline.ts';
+import { keepLowestRanked } from '../page-data/selection.ts';
+import { termClassOf } from '../raft/logs.ts';
+import type { ReportContext } from '../sentence/context.ts';
+import { anomalyTitleOf } from '../sentence/verdict.ts';
 import { contentOf, describeUndelivered, formatMessageField, termOf, timeOf } from './content.ts';
 import type { DecisiveNote } from './decisive.ts';
 import type { DiagramFocus } from './focus.ts';
 
-export interface Row {
+export interface DiagramRow {
   readonly kind: 'message' | 'decisive' | 'state' | 'log' | 'client' | 'fault' | 'anomaly';
   readonly at: number;
   /** The nodes whose lines get a mark. */
   readonly nodes: readonly string[];
+  /** The text beside the lanes. */
   readonly words: Markup;
   readonly message?: MessageRecord;
 }
@@ -30,112 +34,129 @@ const TEXT_MAX = 200;
 const SLOW_NS = 50e6;
 const LOG_NEAR_NS = 250e6;
 
-export function rowsOf(
-  context: Context,
+export function buildDiagramRows(
+  context: ReportContext,
   focus: DiagramFocus,
   messages: readonly MessageRecord[],
   lanes: readonly string[],
   decisive: ReadonlyMap<MessageRecord, DecisiveNote>,
-): Row[] {
+): DiagramRow[] {
   const { data, spans } = context;
-  const main = [
-    ...messages.map((message) => messageRow(context, message, decisive.get(message))),
-    ...clientRows(focus),
+  const mainRows = [
+    ...messages.map((message) => buildMessageRow(context, message, decisive.get(message))),
+    ...buildClientRows(focus),
   ];
-  const times = [...main.map(({ at }) => at), focus.at];
+  const times = [...mainRows.map(({ at }) => at), focus.at];
   const from = Math.min(...times);
   const to = Math.max(...times);
   const distance = ({ at }: { readonly at: number }): number => Math.min(...times.map((time) => Math.abs(time - at)));
   const isShown = (at: number, node: string): boolean => at >= from && at <= to && lanes.includes(node);
-  const room = Math.max(8, Math.ceil(messages.length / 2));
+  const contextRowsMax = Math.max(8, Math.ceil(messages.length / 2));
 
-  const states = lanes.flatMap((node) => stateRows(spans.get(node) ?? []).filter(({ at }) => isShown(at, node)));
+  const states = lanes.flatMap((node) => buildStateRows(spans.get(node) ?? []).filter(({ at }) => isShown(at, node)));
   const lines = data.logs.filter(({ at, node }) => isShown(at, node));
   // A talkative node must not fill the diagram, so each row gets only the nearest line of each of its nodes.
-  const beside = new Set(
-    [...main, ...nearest(states, room, distance), ...anomalyRows(context, focus)].flatMap(({ at, nodes, message }) =>
-      (message === undefined ? nodes : [message.to]).flatMap((node) =>
-        nearest(
-          lines.filter((line) => line.node === node && Math.abs(line.at - at) <= LOG_NEAR_NS),
-          1,
-          (line) => Math.abs(line.at - at),
+  const nearestLines = new Set(
+    [...mainRows, ...keepLowestRanked(states, contextRowsMax, distance), ...buildAnomalyRows(context, focus)].flatMap(
+      ({ at, nodes, message }) =>
+        (message === undefined ? nodes : [message.to]).flatMap((node) =>
+          keepLowestRanked(
+            lines.filter((line) => line.node === node && Math.abs(line.at - at) <= LOG_NEAR_NS),
+            1,
+            (line) => Math.abs(line.at - at),
+          ),
         ),
-      ),
     ),
   );
-  const telling = lines.length <= room ? lines : lines.filter((line) => beside.has(line));
-  const logs = nearest(telling.reverse(), room, distance)
+  const relevantLines = lines.length <= contextRowsMax ? lines : lines.filter((line) => nearestLines.has(line));
+  const logs = keepLowestRanked(relevantLines.reverse(), contextRowsMax, distance)
     .reverse()
     .map(
-      ({ at, node, text }): Row => ({
+      ({ at, node, text }): DiagramRow => ({
         kind: 'log',
         at,
         nodes: [node],
         words: html`${node} logs: <code>${shortened(text, TEXT_MAX)}</code>`,
       }),
     );
-  const undelivered = main.filter(({ message }) => message?.arrivedAt === null);
+  const undelivered = mainRows.filter(({ message }) => message?.arrivedAt === null);
   // The sort is stable, so at one instant an arrival comes before what it caused.
   return [
-    ...faultRows(context, from, to, room / 2),
-    ...main.filter((row) => !undelivered.includes(row)),
-    ...nearest(states, 2 * room, distance),
+    ...buildFaultRows(context, from, to, contextRowsMax / 2),
+    ...mainRows.filter((row) => !undelivered.includes(row)),
+    ...keepLowestRanked(states, 2 * contextRowsMax, distance),
     ...logs,
     ...undelivered,
-    ...anomalyRows(context, focus),
+    ...buildAnomalyRows(context, focus),
   ].sort((a, b) => a.at - b.at);
 }
 
-function messageRow({ data, spans }: Context, message: MessageRecord, decisive: DecisiveNote | undefined): Row {
+function buildMessageRow(
+  { data, spans }: ReportContext,
+  message: MessageRecord,
+  decisive: DecisiveNote | undefined,
+): DiagramRow {
   const { id, from, to, type, sentAt, arrivedAt } = message;
   const at = decisive?.isOfSender ? sentAt : timeOf(message);
   const term = termOf(message);
   const fields = Object.entries(contentOf(message))
     .filter(([name]) => name !== 'term' || term === null)
     .map(([name, field]) => `${shortened(name, 30)}=${formatMessageField(field, TEXT_MAX)}`);
-  const [then, now] = [sentAt, at].map((time) => nodeStateAt(spans, from, time));
-  const role = then?.term !== now?.term || then?.up !== now?.up ? roleWords(then ?? null) : '';
-  const isCopy = data.messages.some((one) => one.id === id && one.arrivedAt !== null && one.arrivedAt < at);
+  const senderAtSend = nodeStateAt(spans, from, sentAt);
+  const senderAtRow = nodeStateAt(spans, from, at);
+  const formerRole =
+    senderAtSend?.term !== senderAtRow?.term || senderAtSend?.up !== senderAtRow?.up
+      ? describeNodeState(senderAtSend)
+      : '';
+  const isDuplicate = data.messages.some(
+    (other) => other.id === id && other.arrivedAt !== null && other.arrivedAt < at,
+  );
   const notes = [
     arrivedAt === null && describeUndelivered(message),
-    isCopy && 'a duplicate',
-    (at - sentAt > SLOW_NS || role !== '') && `sent ${duration(at - sentAt)} earlier${role && `, as ${role}`}`,
+    isDuplicate && 'a duplicate',
+    (at - sentAt > SLOW_NS || formerRole !== '') &&
+      `sent ${duration(at - sentAt)} earlier${formerRole && `, as ${formerRole}`}`,
   ].filter((note) => note !== false);
   const content = html`<code>${fields.slice(0, FIELDS_MAX).join(' ')}${fields.length > FIELDS_MAX ? ' …' : ''}</code>`;
   const words = [
-    html`${shortened(from, 16)} → ${shortened(to, 16)} <b>${shortened(type, 40)}</b>${termWords(term)} ${content}`,
+    html`${shortened(from, 16)} → ${shortened(to, 16)} <b>${shortened(type, 40)}</b>${renderTerm(term)} ${content}`,
     notes.length === 0 ? null : html` <em>${notes.join('; ')}</em>`,
     decisive?.note ? html` <strong class="grave">${capital(decisive.note)}.</strong>` : null,
   ];
   return { kind: decisive === undefined ? 'message' : 'decisive', at, nodes: [], words: html`${words}`, message };
 }
 
-function termWords(term: number | null): Markup | null {
-  return term ? html` <span class="term ${termClass(term)}">term ${term}</span>` : null;
+function renderTerm(term: number | null): Markup | null {
+  return term ? html` <span class="term ${termClassOf(term)}">term ${term}</span>` : null;
 }
 
-function clientRows({ operations, at: end }: DiagramFocus): Row[] {
+function buildClientRows({ operations, at: end }: DiagramFocus): DiagramRow[] {
   return operations.flatMap((operation) => {
     const { node, invokedAt, completedAt, outcome } = operation;
     const who = capital(client(operation));
-    const row = (at: number, words: Markup): Row => ({ kind: 'client', at, nodes: node === null ? [] : [node], words });
+    const row = (at: number, words: Markup): DiagramRow => ({
+      kind: 'client',
+      at,
+      nodes: node === null ? [] : [node],
+      words,
+    });
     const call = row(invokedAt, html`${who} asks ${node ?? 'the store'}: <b>${asked(operation)}</b>`);
     if (completedAt === null || completedAt > end) return [call];
-    const how = { ok: 'is answered', fail: 'is refused', info: 'gives up' }[outcome];
-    return [call, row(completedAt, html`${who} ${how}: <b>${shortened(label(operation), TEXT_MAX)}</b>`)];
+    const outcomePhrase = { ok: 'is answered', fail: 'is refused', info: 'gives up' }[outcome];
+    return [call, row(completedAt, html`${who} ${outcomePhrase}: <b>${shortened(label(operation), TEXT_MAX)}</b>`)];
   });
 }
 
-function stateRows(spans: readonly NodeSpan[]): Row[] {
-  return spans.flatMap((span, at): Row[] => {
-    const change = changeOf(spans[at - 1] ?? span, span);
-    const words = html`<b>${span.node} ${change}</b>${termWords(span.term)}`;
+function buildStateRows(spans: readonly NodeSpan[]): DiagramRow[] {
+  return spans.flatMap((span, position): DiagramRow[] => {
+    const change = describeStateChange(spans[position - 1] ?? span, span);
+    const words = html`<b>${span.node} ${change}</b>${renderTerm(span.term)}`;
     return change === null ? [] : [{ kind: 'state', at: span.from, nodes: [span.node], words }];
   });
 }
 
 /** Other changes show in the colour of the node's line. */
-function changeOf(before: NodeSpan, now: NodeSpan): string | null {
+function describeStateChange(before: NodeSpan, now: NodeSpan): string | null {
   if (before.up !== now.up) return now.up ? 'restarts' : 'goes down';
   if (before.paused !== now.paused) return now.paused ? 'is paused' : 'resumes';
   if (now.role === 'leader') return 'becomes leader';
@@ -143,40 +164,40 @@ function changeOf(before: NodeSpan, now: NodeSpan): string | null {
 }
 
 /** Kills, power cuts and pauses are left out, because they show as states of their nodes. */
-export function faultsShown({ data }: Context, from: number, to: number) {
+export function selectDiagramFaults({ data }: ReportContext, from: number, to: number) {
   return findFaultsDuring(faultPeriodsOf(data), from, to).filter(
-    (one) => !showsNoEffect(one) && !['kill', 'power', 'pause'].includes(one.kind),
+    (period) => !showsNoEffect(period) && !['kill', 'power', 'pause'].includes(period.kind),
   );
 }
 
-function faultRows(context: Context, from: number, to: number, max: number): Row[] {
-  return faultsShown(context, from, to)
+function buildFaultRows(context: ReportContext, from: number, to: number, max: number): DiagramRow[] {
+  return selectDiagramFaults(context, from, to)
     .slice(-max)
     .flatMap((fault) => {
-      const row = (at: number, what: string): Row => ({
+      const row = (at: number, event: string): DiagramRow => ({
         kind: 'fault',
         at,
         nodes: [],
-        words: html`The ${faultNameOf(fault)} ${what}`,
+        words: html`The ${faultNameOf(fault)} ${event}`,
       });
       const { startedAt, endedAt } = fault;
       return [row(startedAt, 'begins'), ...(endedAt === null || endedAt > to ? [] : [row(endedAt, 'ends')])];
     });
 }
 
-function anomalyRows({ data }: Context, { anomaly, at, nodes, clues }: DiagramFocus): Row[] {
+function buildAnomalyRows({ data }: ReportContext, { anomaly, at, nodes, clues }: DiagramFocus): DiagramRow[] {
   if (anomaly === null) return [];
   const { summary } = anomaly.facts;
-  const words = html`<b>${anomalyTitle(data, anomaly)}</b>${typeof summary === 'string' ? `: ${shortened(summary, 2 * TEXT_MAX)}` : null}`;
-  const beside = clues
+  const words = html`<b>${anomalyTitleOf(data, anomaly)}</b>${typeof summary === 'string' ? `: ${shortened(summary, 2 * TEXT_MAX)}` : null}`;
+  const clueRows = clues
     .filter(({ text }) => text !== '')
     .map(
-      (clue): Row => ({
+      (clue): DiagramRow => ({
         kind: 'anomaly',
         at: clue.at,
         nodes: clue.nodes.slice(0, 1),
         words: html`<b>${clue.text}</b>`,
       }),
     );
-  return [...beside, { kind: 'anomaly', at, nodes, words }];
+  return [...clueRows, { kind: 'anomaly', at, nodes, words }];
 }

@@ -1,19 +1,23 @@
 /**
- * Which nodes belong together, in a system with roles or shards. Leaders and majorities are meant within such a group.
+ * Works out which nodes form a replication group, in a system whose nodes have different roles (such as proxy and
+ * storage) or shards. Reports count leaders and majorities within such a group.
  */
 
 import { groupOfEvent } from '../../../history/trial-records.ts';
 import { field } from '../../json-field.ts';
 import type { TrialData } from '../trial-data.ts';
 
-/** The nodes of a node's role and shard, itself included. */
+/** The nodes that have the same role and shard as `node`, itself included. A node that reports no shard matches any. */
 export function groupOf({ trial, nodeEvents }: TrialData, node: string): readonly string[] {
   const roles = Object.values(trial.provenance.roles ?? {}).filter(Array.isArray);
-  const ofRole: readonly string[] = roles.find((nodes) => nodes.includes(node)) ?? trial.nodes;
-  const told = new Map(
-    nodeEvents.filter(({ detail }) => field(detail, 'group')).map((one) => [one.node, groupOfEvent(one)]),
+  const sameRole: readonly string[] = roles.find((nodes) => nodes.includes(node)) ?? trial.nodes;
+  const reportedGroups = new Map(
+    nodeEvents.filter(({ detail }) => field(detail, 'group')).map((event) => [event.node, groupOfEvent(event)]),
   );
-  return ofRole.filter((other) => !told.has(node) || !told.has(other) || told.get(other) === told.get(node));
+  return sameRole.filter(
+    (other) =>
+      !reportedGroups.has(node) || !reportedGroups.has(other) || reportedGroups.get(other) === reportedGroups.get(node),
+  );
 }
 
 export const hasGroups = (data: TrialData): boolean =>

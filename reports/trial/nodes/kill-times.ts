@@ -20,7 +20,7 @@ export interface KillTimes {
  * Derives the times from the exits recorded during the fault. If there are none, uses the time at which the fault
  * began.
  */
-export function killTimes(
+export function deriveKillTimes(
   { targets, startedAt, endedAt, asked }: FaultRecord,
   events: readonly NodeEvent[],
 ): KillTimes {
@@ -30,13 +30,13 @@ export function killTimes(
         kind === 'exited' && targets.includes(node) && at >= startedAt && (endedAt === null || at <= endedAt),
     )
     .map(({ at }) => at);
-  const hold = numberField(field(asked, 'drawn'), 'holdNs') ?? numberField(asked, 'holdNs') ?? 0;
-  // A hold is drawn for any system, but not every system's disks can hang.
-  const wasHeld = hold > 0 && (field(asked, 'disksHung') ?? didDisksHang(field(asked, 'summary'))) === true;
-  const hung = wasHeld && exits.length > 0 && exits.every((at) => at >= startedAt + hold);
+  const stallNs = numberField(field(asked, 'drawn'), 'holdNs') ?? numberField(asked, 'holdNs') ?? 0;
+  // `asked` holds the fault's parameters. A stall time (`holdNs`) is drawn even for a system whose disks cannot hang.
+  const wasStalled = stallNs > 0 && (field(asked, 'disksHung') ?? didDisksHang(field(asked, 'summary'))) === true;
+  const hung = wasStalled && exits.length > 0 && exits.every((at) => at >= startedAt + stallNs);
   return {
     hungAt: hung ? startedAt : null,
-    killedAt: hung ? startedAt + hold : (numberField(asked, 'struckAt') ?? startedAt),
+    killedAt: hung ? startedAt + stallNs : (numberField(asked, 'struckAt') ?? startedAt),
     deadBy: exits.length === 0 ? null : Math.max(...exits),
   };
 }

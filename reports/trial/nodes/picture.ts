@@ -11,112 +11,127 @@ import { shortened } from '../../wording.ts';
 import { heightOfBands, renderFaultBands } from '../core/picture.ts';
 import { faultPeriodsOf } from '../faults/periods.ts';
 import { selectFaultsToDraw } from '../faults/selection.ts';
-import { axisStrip, block, faultStrips, placingOf, strip, strips } from '../strips.ts';
+import {
+  createPercentScale,
+  renderAxisStrip,
+  renderBlock,
+  renderFaultStrips,
+  renderStrip,
+  renderStrips,
+} from '../strips.ts';
 import type { TrialData } from '../trial-data.ts';
-import { type NodeSpan, nodeStateAt, roleWords } from './timeline.ts';
+import { describeNodeState, type NodeSpan, nodeStateAt } from './timeline.ts';
 
 const WIDTH = 960;
-const LEFT = 92;
-const RIGHT = 20;
-const ROW = 30;
-const BAR = 18;
+const LEFT_MARGIN = 92;
+const RIGHT_MARGIN = 20;
+const ROW_HEIGHT = 30;
+const BAR_HEIGHT = 18;
 const LAST_FAULTS = 3;
-const AXIS = 30;
+const AXIS_HEIGHT = 30;
 const NODES_MAX = 16;
 /** Time shown before and after the moment. */
-const AROUND_NS = 1e9;
-const AFTER = 0.12;
+const MARGIN_NS = 1e9;
+const TRAILING_SHARE = 0.12;
 /** Average width of a character of the label font, in pixels. */
-const CHARACTER = 6.9;
+const CHARACTER_WIDTH = 6.9;
 
 type Spans = ReadonlyMap<string, readonly NodeSpan[]>;
 
-/** What both forms of the picture show. For a store that did not recover, it reaches back to the last faults. */
-function sceneOf(data: TrialData, anomaly: Anomaly, spans: Spans) {
+/**
+ * Gathers what the wide and the narrow picture both show. If the system did not recover, the window includes the last
+ * faults.
+ */
+function buildScene(data: TrialData, anomaly: Anomaly, spans: Spans) {
   const { healedAt, waitedNs, nodes: named, detail } = anomaly.facts;
   const at = typeof healedAt === 'number' ? healedAt + Number(waitedNs ?? 0) : anomaly.at;
-  const last =
+  const lastFaults =
     typeof healedAt === 'number'
       ? faultPeriodsOf(data)
           .filter(({ bit }) => bit)
           .slice(-LAST_FAULTS)
       : [];
-  const from = Math.max(0, Math.min(at, last[0]?.startedAt ?? at) - AROUND_NS);
+  const from = Math.max(0, Math.min(at, lastFaults[0]?.startedAt ?? at) - MARGIN_NS);
   const end = Math.max(data.trial.durationNs, at);
-  // If the trial ended at the anomaly, some room after it shows the states that the nodes had just reached.
-  const to = Math.max(from + 1, Math.min(at + AROUND_NS, Math.max(end, at + (at - from) * AFTER)));
+  // If the trial ended at the anomaly, extend the window a little, to show the states that the nodes had just reached.
+  const to = Math.max(from + 1, Math.min(at + MARGIN_NS, Math.max(end, at + (at - from) * TRAILING_SHARE)));
   const nodes = [...new Set([...data.trial.nodes, ...spans.keys()])].slice(0, NODES_MAX);
   const faults = selectFaultsToDraw(data, anomaly, from, to);
-  const concerned = [named, field(detail ?? null, 'node')].flat();
+  const involvedNodes = [named, field(detail ?? null, 'node')].flat();
   const spansOf = (node: string) =>
     (spans.get(node) ?? [])
-      .map((span, place, all) => (place === all.length - 1 && concerned.includes(node) ? { ...span, to } : span))
+      .map((span, position, all) =>
+        position === all.length - 1 && involvedNodes.includes(node) ? { ...span, to } : span,
+      )
       .filter((span) => span.to >= from && span.from <= to && span.to > span.from);
-  return { at, from, to, nodes, faults, concerned, spansOf };
+  return { at, from, to, nodes, faults, concerned: involvedNodes, spansOf };
 }
 
-/** The same for a narrow screen. Each row says in words what its node was at the anomaly. */
-export function nodeRows(data: TrialData, anomaly: Anomaly, spans: Spans): Markup {
-  const { at, from, to, nodes, faults, concerned, spansOf } = sceneOf(data, anomaly, spans);
-  const x = placingOf(from, to);
+/** Renders the picture for a narrow screen. Each row's label gives its node's state at the anomaly. */
+export function renderNodeRows(data: TrialData, anomaly: Anomaly, spans: Spans): Markup {
+  const { at, from, to, nodes, faults, concerned: involvedNodes, spansOf } = buildScene(data, anomaly, spans);
+  const x = createPercentScale(from, to);
   const rows = nodes.map((node) => {
     const state = nodeStateAt(spans, node, at);
-    const name = html`<b class="${concerned.includes(node) ? 'grave' : ''}">${shortened(node, 24)}</b>`;
-    const words = html`${name} <small>${roleWords(state) || (state === null ? 'not known' : 'running')}</small>`;
-    const bars = spansOf(node).map((span) => block(lookOf(span), x(span.from), x(span.to)));
-    return strip(words, [bars, block('lost', x(at), x(at))], 12);
+    const name = html`<b class="${involvedNodes.includes(node) ? 'grave' : ''}">${shortened(node, 24)}</b>`;
+    const label = html`${name} <small>${describeNodeState(state) || (state === null ? 'not known' : 'running')}</small>`;
+    const bars = spansOf(node).map((span) => renderBlock(spanStyleOf(span), x(span.from), x(span.to)));
+    return renderStrip(label, [bars, renderBlock('lost', x(at), x(at))], 12);
   });
-  return strips('The nodes over time', [faultStrips(faults, x), rows, axisStrip(from, to)]);
+  return renderStrips('The nodes over time', [renderFaultStrips(faults, x), rows, renderAxisStrip(from, to)]);
 }
 
 /**
  * Draws roles and terms from a second before the anomaly to a second after. Returns null if no node state was recorded.
  */
-export function nodesPicture(data: TrialData, anomaly: Anomaly, spans: Spans): Markup | null {
+export function renderNodesPicture(data: TrialData, anomaly: Anomaly, spans: Spans): Markup | null {
   if (spans.size === 0) return null;
-  const { at, from, to, nodes, faults, concerned, spansOf } = sceneOf(data, anomaly, spans);
-  const x = (time: number): number => LEFT + ((time - from) / (to - from)) * (WIDTH - LEFT - RIGHT);
+  const { at, from, to, nodes, faults, concerned: involvedNodes, spansOf } = buildScene(data, anomaly, spans);
+  const x = (time: number): number =>
+    LEFT_MARGIN + ((time - from) / (to - from)) * (WIDTH - LEFT_MARGIN - RIGHT_MARGIN);
   const top = 6 + heightOfBands(faults);
-  const bottom = top + nodes.length * ROW;
-  const height = bottom + AXIS;
-  const here = x(at);
+  const bottom = top + nodes.length * ROW_HEIGHT;
+  const height = bottom + AXIS_HEIGHT;
+  const anomalyX = x(at);
   const rows = nodes.map((node, i) => {
-    const y = top + i * ROW;
+    const y = top + i * ROW_HEIGHT;
     const bars = spansOf(node).map((span) =>
-      bar(span, Math.max(x(span.from), LEFT), Math.min(x(span.to), WIDTH - RIGHT), y + 6),
+      renderSpan(span, Math.max(x(span.from), LEFT_MARGIN), Math.min(x(span.to), WIDTH - RIGHT_MARGIN), y + 6),
     );
-    return html`<text class="row-name${concerned.includes(node) ? ' concerned' : ''}" x="10" y="${y + 19}">${shortened(node, 11)}</text>${bars}`;
+    return html`<text class="row-name${involvedNodes.includes(node) ? ' concerned' : ''}" x="10" y="${y + 19}">${shortened(node, 11)}</text>${bars}`;
   });
   return html`<svg class="core nodes" viewBox="0 0 ${WIDTH} ${height}" width="${WIDTH}" height="${height}" role="img"
  aria-label="Roles and terms of ${nodes.length} nodes between ${moment(from)} and ${moment(to)}" xmlns="http://www.w3.org/2000/svg">
 ${renderFaultBands(faults, x, [from, to], bottom)}
 ${rows}
-<line class="axis" x1="${LEFT}" x2="${WIDTH - RIGHT}" y1="${bottom + 4.5}" y2="${bottom + 4.5}"/>
-<path class="moment" d="M${here.toFixed(1)} ${top} V${bottom + 8}"/>
-${[from, at, to].map((time, i) => tick(time, x(time), i === 1 ? 'here' : '', bottom, here))}
+<line class="axis" x1="${LEFT_MARGIN}" x2="${WIDTH - RIGHT_MARGIN}" y1="${bottom + 4.5}" y2="${bottom + 4.5}"/>
+<path class="moment" d="M${anomalyX.toFixed(1)} ${top} V${bottom + 8}"/>
+${[from, at, to].map((time, i) => renderTick(time, x(time), i === 1 ? 'here' : '', bottom, anomalyX))}
 </svg>`;
 }
 
-function lookOf({ up, paused, role }: NodeSpan): string {
+function spanStyleOf({ up, paused, role }: NodeSpan): string {
   return !up || paused
     ? 'down'
-    : (['leader', 'candidate', 'pre-candidate'].find((one) => one === role) ??
+    : (['leader', 'candidate', 'pre-candidate'].find((name) => name === role) ??
         (role === null ? 'starting' : 'follower'));
 }
 
-function bar(span: NodeSpan, x: number, end: number, y: number): Markup {
+function renderSpan(span: NodeSpan, x: number, end: number, y: number): Markup {
   const width = Math.max(1, end - x);
-  const words = roleWords(span) || 'running';
-  const text = words.length * CHARACTER + 10 <= width ? words : roleWords(span, true) || words;
+  const label = describeNodeState(span) || 'running';
+  const text = label.length * CHARACTER_WIDTH + 10 <= width ? label : describeNodeState(span, true) || label;
   const name =
-    text.length * CHARACTER + 10 <= width ? html`<text x="${(x + 6).toFixed(1)}" y="${y + 13}">${text}</text>` : null;
-  return html`<g class="span ${lookOf(span)}"><title>${words}, ${moment(span.from)} to ${moment(span.to)}</title>
-<rect x="${x.toFixed(1)}" y="${y}" width="${width.toFixed(1)}" height="${BAR}"/>${name}</g>`;
+    text.length * CHARACTER_WIDTH + 10 <= width
+      ? html`<text x="${(x + 6).toFixed(1)}" y="${y + 13}">${text}</text>`
+      : null;
+  return html`<g class="span ${spanStyleOf(span)}"><title>${label}, ${moment(span.from)} to ${moment(span.to)}</title>
+<rect x="${x.toFixed(1)}" y="${y}" width="${width.toFixed(1)}" height="${BAR_HEIGHT}"/>${name}</g>`;
 }
 
-function tick(at: number, x: number, kind: string, bottom: number, here: number): Markup | null {
+function renderTick(at: number, x: number, kind: string, bottom: number, anomalyX: number): Markup | null {
   // Drop the label at the end of the axis if it would collide with the anomaly's label.
-  if (kind === '' && Math.abs(x - here) < 70) return null;
-  const anchor = x < LEFT + 30 ? 'start' : x > WIDTH - RIGHT - 30 ? 'end' : 'middle';
+  if (kind === '' && Math.abs(x - anomalyX) < 70) return null;
+  const anchor = x < LEFT_MARGIN + 30 ? 'start' : x > WIDTH - RIGHT_MARGIN - 30 ? 'end' : 'middle';
   return html`<text class="tick-text ${kind}" x="${x.toFixed(1)}" y="${bottom + 21}" text-anchor="${anchor}">${moment(at)}</text>`;
 }

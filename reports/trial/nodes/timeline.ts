@@ -1,4 +1,7 @@
-/** Reconstructs the state at any given time: each node's role and term, and whether it was up. */
+/**
+ * Reconstructs each node's state over time from the recorded node events (its role, its term, and whether it was up or
+ * paused), and describes that state for reports.
+ */
 
 import { groupBy } from '../../../history/lists.ts';
 import { isRecord, type Operation } from '../../../history/operation.ts';
@@ -7,19 +10,19 @@ import { textField } from '../../json-field.ts';
 import { shortened } from '../../wording.ts';
 
 /** A node's last reported state at some time. */
-export interface NodeState {
+export interface ReportedNodeState {
   readonly up: boolean;
   readonly paused: boolean;
   readonly role: string | null;
   readonly term: number | null;
   /** The leader that a follower reported, if any. */
   readonly leader: string | null;
-  /** Its role in the system or its shard, if leaders are meant within these. */
+  /** The node's replication group, such as its shard, if each group has its own leader. */
   readonly group?: string;
 }
 
 /** A period in which a node's role, term and liveness did not change. The last span runs to the end of the record. */
-export interface NodeSpan extends NodeState {
+export interface NodeSpan extends ReportedNodeState {
   readonly node: string;
   readonly from: number;
   readonly to: number;
@@ -28,28 +31,28 @@ export interface NodeSpan extends NodeState {
 /** The role shown for a node that is serving but never reports a role. */
 const RUNNING = 'running';
 
-/** Splits the life of each node into spans, in order of time. Nodes without events have no spans. */
-export function nodeSpans(events: readonly NodeEvent[], endNs: number): ReadonlyMap<string, readonly NodeSpan[]> {
+/** Splits each node's history into spans, in order of time. Nodes without events have no spans. */
+export function buildNodeSpans(events: readonly NodeEvent[], endNs: number): ReadonlyMap<string, readonly NodeSpan[]> {
   const byNode = groupBy(events, (event) => event.node);
   const spans = new Map<string, NodeSpan[]>();
   // A store without elections reports term 0 throughout.
   const hasTerms = events.some(({ term }) => (term ?? 0) > 0);
   for (const node of [...byNode.keys()].sort()) {
-    const list = (byNode.get(node) ?? []).slice().sort((a, b) => a.at - b.at);
-    const out: NodeSpan[] = [];
-    const tellsRole = list.some(({ kind }) => kind === 'status');
-    let state: NodeState | null = null;
+    const nodeEvents = (byNode.get(node) ?? []).slice().sort((a, b) => a.at - b.at);
+    const spansOfNode: NodeSpan[] = [];
+    const reportsRole = nodeEvents.some(({ kind }) => kind === 'status');
+    let state: ReportedNodeState | null = null;
     let from = 0;
-    for (const event of list) {
-      const told = after(state, hasTerms ? event : { ...event, term: null });
-      const next = event.kind === 'serving' && !tellsRole ? { ...told, role: RUNNING } : told;
-      if (state !== null && same(state, next)) continue;
-      if (state !== null && event.at > from) out.push({ node, from, to: event.at, ...state });
+    for (const event of nodeEvents) {
+      const updated = applyEvent(state, hasTerms ? event : { ...event, term: null });
+      const next = event.kind === 'serving' && !reportsRole ? { ...updated, role: RUNNING } : updated;
+      if (state !== null && isSameState(state, next)) continue;
+      if (state !== null && event.at > from) spansOfNode.push({ node, from, to: event.at, ...state });
       state = next;
       from = event.at;
     }
-    if (state !== null) out.push({ node, from, to: Math.max(endNs, from), ...state });
-    spans.set(node, out);
+    if (state !== null) spansOfNode.push({ node, from, to: Math.max(endNs, from), ...state });
+    spans.set(node, spansOfNode);
   }
   return spans;
 }
@@ -58,8 +61,8 @@ export function nodeSpans(events: readonly NodeEvent[], endNs: number): Readonly
  * Only status events report a node's current role and term. A node's status is forgotten when it restarts, because a
  * killed leader does not return as leader.
  */
-function after(state: NodeState | null, event: NodeEvent): NodeState {
-  const before: NodeState = state ?? { up: true, paused: false, role: null, term: null, leader: null };
+function applyEvent(state: ReportedNodeState | null, event: NodeEvent): ReportedNodeState {
+  const before: ReportedNodeState = state ?? { up: true, paused: false, role: null, term: null, leader: null };
   const group = textField(event.detail, 'group');
   switch (event.kind) {
     case 'exited':
@@ -85,7 +88,7 @@ function after(state: NodeState | null, event: NodeEvent): NodeState {
   }
 }
 
-function same(a: NodeState, b: NodeState): boolean {
+function isSameState(a: ReportedNodeState, b: ReportedNodeState): boolean {
   return a.up === b.up && a.paused === b.paused && a.role === b.role && a.term === b.term && a.leader === b.leader;
 }
 
@@ -94,7 +97,7 @@ export function nodeStateAt(
   spans: ReadonlyMap<string, readonly NodeSpan[]>,
   node: string | null,
   at: number,
-): NodeState | null {
+): ReportedNodeState | null {
   if (node === null) return null;
   return spans.get(node)?.findLast(({ from }) => from <= at) ?? null;
 }
@@ -103,26 +106,26 @@ export function nodeStateAt(
  * Describes a node's state, e.g. "follower of n1, term 4" or "down"; in short, "follower t4". Returns '' if the state
  * is unknown.
  */
-export function roleWords(state: NodeState | null, inShort = false): string {
+export function describeNodeState(state: ReportedNodeState | null, isShort = false): string {
   if (state === null) return '';
   if (!state.up) return 'down';
   if (state.role === null || (state.paused && state.role === RUNNING)) return state.paused ? 'paused' : '';
-  const of = state.leader === null || inShort ? '' : ` of ${shortened(state.leader, 16)}`;
-  const term = state.term === null ? '' : `${inShort ? ' t' : ', term '}${state.term}`;
-  return `${state.paused ? 'paused ' : ''}${shortened(state.role, 20)}${of}${term}`;
+  const leaderSuffix = state.leader === null || isShort ? '' : ` of ${shortened(state.leader, 16)}`;
+  const term = state.term === null ? '' : `${isShort ? ' t' : ', term '}${state.term}`;
+  return `${state.paused ? 'paused ' : ''}${shortened(state.role, 20)}${leaderSuffix}${term}`;
 }
 
-/** As `roleWords`, for a node that took part in an operation: that it was running goes without saying. */
-export function tellingRole(state: NodeState | null, inShort = false): string {
-  const words = roleWords(state, inShort);
-  return words === RUNNING ? '' : words;
+/** Like `describeNodeState`, but omits "running", which is obvious for a node that served an operation. */
+export function describeServingRole(state: ReportedNodeState | null, isShort = false): string {
+  const description = describeNodeState(state, isShort);
+  return description === RUNNING ? '' : description;
 }
 
 /** The state of an operation's node at the call, and at the answer (or when the client gave up). */
-export interface Attendance {
-  readonly call: NodeState | null;
+export interface ServingStates {
+  readonly call: ReportedNodeState | null;
   /** Same as `call` if nothing changed or the operation never completed. */
-  readonly end: NodeState | null;
+  readonly end: ReportedNodeState | null;
   /** Whether a pause of the node began between the call and the answer. */
   readonly pausedMeanwhile: boolean;
 }
@@ -132,7 +135,10 @@ export interface Attendance {
  * that was deposed during a pause answers from its old state when it resumes. Only then does it report that it is a
  * follower.
  */
-export function attendance(spans: ReadonlyMap<string, readonly NodeSpan[]>, operation: Operation): Attendance {
+export function findServingStates(
+  spans: ReadonlyMap<string, readonly NodeSpan[]>,
+  operation: Operation,
+): ServingStates {
   const { node, invokedAt, completedAt } = operation;
   const call = nodeStateAt(spans, node, invokedAt);
   const end = completedAt === null ? call : nodeStateAt(spans, node, completedAt);
@@ -149,29 +155,35 @@ export function attendance(spans: ReadonlyMap<string, readonly NodeSpan[]>, oper
  * as leader. After any other change, both states are shown: "n2, leader, term 4 at the call; follower, term 5 at the
  * answer". Empty if the node is unknown.
  */
-export function whereWords(spans: ReadonlyMap<string, readonly NodeSpan[]>, operation: Operation): string {
+export function describeServingNode(spans: ReadonlyMap<string, readonly NodeSpan[]>, operation: Operation): string {
   if (operation.node === null) return '';
-  const { call, end, pausedMeanwhile } = attendance(spans, operation);
-  const first = tellingRole(call);
-  const last = tellingRole(end);
+  const { call, end, pausedMeanwhile } = findServingStates(spans, operation);
+  const roleAtCall = describeServingRole(call);
+  const roleAtEnd = describeServingRole(end);
   const node = shortened(operation.node, 24);
   const pause = pausedMeanwhile ? ', paused meanwhile' : '';
   const ok = operation.outcome === 'ok';
   // An answer may still be on its way when its node stops.
-  if (ok && first === '' && end?.up === false) return `${node}${pause}`;
-  if (ok && last === '' && call?.up === false) return `${node}, down at the call${pause}`;
-  const one = last === '' || first === last ? first : first === '' || (ok && end?.role === 'leader') ? last : null;
-  if (one === null) return `${node}, ${first} at the call${pause}; ${last} at the ${ok ? 'answer' : 'end'}`;
-  return `${node}${one === '' ? '' : `, ${one}`}${pause}`;
+  if (ok && roleAtCall === '' && end?.up === false) return `${node}${pause}`;
+  if (ok && roleAtEnd === '' && call?.up === false) return `${node}, down at the call${pause}`;
+  const singleRole =
+    roleAtEnd === '' || roleAtCall === roleAtEnd
+      ? roleAtCall
+      : roleAtCall === '' || (ok && end?.role === 'leader')
+        ? roleAtEnd
+        : null;
+  if (singleRole === null)
+    return `${node}, ${roleAtCall} at the call${pause}; ${roleAtEnd} at the ${ok ? 'answer' : 'end'}`;
+  return `${node}${singleRole === '' ? '' : `, ${singleRole}`}${pause}`;
 }
 
 /** Sorts node names so that n2 comes before n10. */
-export function inOrder(nodes: readonly string[]): readonly string[] {
-  return [...nodes].sort(byName);
+export function sortNodeNames(nodes: readonly string[]): readonly string[] {
+  return [...nodes].sort(compareNodeNames);
 }
 
 /** Sorts n2 before n10, regardless of locale. */
-function byName(a: string, b: string): number {
+function compareNodeNames(a: string, b: string): number {
   return a.length - b.length || (a < b ? -1 : a > b ? 1 : 0);
 }
 
@@ -179,7 +191,7 @@ function byName(a: string, b: string): number {
  * Returns how far a node's clock was ahead of the trial's clock, in nanoseconds. Uses the measurement in `aheadNs` or
  * `readsNs`, or the configured `offsetNs`. Returns null if the event has none of them.
  */
-export function offsetOf(event: Pick<NodeEvent, 'at' | 'detail'>): number | null {
+export function clockOffsetOf(event: Pick<NodeEvent, 'at' | 'detail'>): number | null {
   const { at, detail } = event;
   if (!isRecord(detail)) return null;
   const { aheadNs, clockOffsetNs, readsNs, offsetNs } = detail;

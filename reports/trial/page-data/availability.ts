@@ -1,4 +1,7 @@
-/** The share of operations that the system answered, over time. */
+/**
+ * Computes the data for a report's availability chart: the share of operations that the system answered in each time
+ * bin.
+ */
 
 import { isObservedMismatch } from '../../../checker/models/mismatch.ts';
 import { endTimeOf, type Operation } from '../../../history/operation.ts';
@@ -8,12 +11,12 @@ const BINS_MIN = 20;
 
 export interface Availability {
   readonly binNs: number;
-  /** 0 where clients waited and nobody was answered. Null where nobody asked. */
+  /** One value per bin. It is 0 if clients were waiting and got no answer, and null if there were no requests. */
   readonly percent: readonly (number | null)[];
 }
 
-/** A compare-and-set that found another value failed, but was answered. */
-export function availabilityOf(operations: readonly Operation[], endNs: number, p95Ns: number): Availability {
+/** A compare-and-set that failed on a different value counts as answered. `p95Ns` is the 95th percentile of latency. */
+export function computeAvailability(operations: readonly Operation[], endNs: number, p95Ns: number): Availability {
   // In a bin that is shorter than a slow but ordinary answer, waiting for that answer would look like an outage.
   const binNs = Math.ceil(Math.max((endNs + 1) / BINS_MAX, Math.min(2 * p95Ns, endNs / BINS_MIN)));
   const bins = Array.from({ length: Math.floor(endNs / binNs) + 1 }, () => ({ ended: 0, answered: 0, waited: false }));

@@ -1,18 +1,22 @@
 /**
- * Packs operations into columns of bytes. A list of records repeats every field name and compresses badly; a column of
- * similar numbers compresses well and decodes without building strings. This file both encodes (in Node) and decodes
- * (in the browser).
+ * Packs the operations that a report embeds into columns of bytes. A list of records repeats every field name and
+ * compresses badly; a column of similar numbers compresses well and decodes without building strings. This file both
+ * encodes (in Node) and decodes (in the browser).
+ *
+ * Layout: the number of operations, the length of each part, the string dictionary as JSON, and then the columns.
  */
 
 import type { Json, Operation, OperationOutcome } from '../../../history/operation.ts';
 
 const OUTCOMES: readonly OperationOutcome[] = ['ok', 'fail', 'info'];
-const COLUMNS = 13;
+const COLUMN_COUNT = 13;
 /** The encoder looks for an answer among this many of its key's most recently written values. */
 const RECENT_MAX = 12;
+/** How a value is encoded. A compare-and-set's [expected, new] has the tag `pair` plus the tag of `expected`. */
+const TAG = { null: 0, integer: 1, json: 2, recent: 3, pair: 4 } as const;
 
-const columnsOf = <C>(column: (place: number) => C) =>
-  Array.from({ length: COLUMNS }, (_, place) => column(place)) as [C, C, C, C, C, C, C, C, C, C, C, C, C];
+const createColumns = <C>(column: (position: number) => C) =>
+  Array.from({ length: COLUMN_COUNT }, (_, position) => column(position)) as [C, C, C, C, C, C, C, C, C, C, C, C, C];
 
 /** Keeps small negative numbers short: 0, -1, 1, -2, … become 0, 1, 2, 3, … */
 const zigzag = (value: number): number => (value < 0 ? -2 * value - 1 : 2 * value);
@@ -80,14 +84,14 @@ class ByteReader {
 /** Assigns ids to strings in order of first appearance. 0 is null. */
 class Dictionary {
   readonly strings: string[] = [];
-  readonly #numbers = new Map<string, number>();
+  readonly #ids = new Map<string, number>();
 
   number(text: string | null): number {
     if (text === null) return 0;
-    const known = this.#numbers.get(text);
+    const known = this.#ids.get(text);
     if (known !== undefined) return known;
     this.strings.push(text);
-    this.#numbers.set(text, this.strings.length);
+    this.#ids.set(text, this.strings.length);
     return this.strings.length;
   }
 }
@@ -95,10 +99,10 @@ class Dictionary {
 /** Lossless: `unpackOperations` restores every field. */
 export function packOperations(operations: readonly Operation[]): Uint8Array {
   const dictionary = new Dictionary();
-  const columns = columnsOf(() => new ByteWriter());
-  const [index, process, f, key, valueKind, value, outcome, resultKind, result, error, invokedAt, completedAt, node] =
+  const columns = createColumns(() => new ByteWriter());
+  const [index, process, f, key, valueTag, value, outcome, resultTag, result, error, invokedAt, completedAt, node] =
     columns;
-  const memory = new Memory();
+  const predictor = new ValuePredictor();
   let lastIndex = -1;
   let lastInvokedAt = 0;
   for (const operation of operations) {
@@ -107,10 +111,10 @@ export function packOperations(operations: readonly Operation[]): Uint8Array {
     process.signed(operation.process);
     f.varint(dictionary.number(operation.f));
     key.varint(dictionary.number(operation.key));
-    packArgument(operation, memory, valueKind, value, dictionary);
+    packArgument(operation, predictor, valueTag, value, dictionary);
     outcome.varint(OUTCOMES.indexOf(operation.outcome));
-    packJson(operation.result, memory.recent(operation.key), resultKind, result, dictionary);
-    memory.learn(operation);
+    packJson(operation.result, predictor.recent(operation.key), resultTag, result, dictionary);
+    predictor.learn(operation);
     error.varint(dictionary.number(operation.error));
     invokedAt.signed(operation.invokedAt - lastInvokedAt);
     lastInvokedAt = operation.invokedAt;
@@ -119,18 +123,18 @@ export function packOperations(operations: readonly Operation[]): Uint8Array {
     node.varint(dictionary.number(operation.node));
   }
   const strings = new TextEncoder().encode(JSON.stringify(dictionary.strings));
-  const head = new ByteWriter();
-  head.varint(operations.length);
+  const header = new ByteWriter();
+  header.varint(operations.length);
   const parts = [strings, ...columns.map((column) => column.bytes())];
-  for (const part of parts) head.varint(part.length);
-  return joined([head.bytes(), ...parts]);
+  for (const part of parts) header.varint(part.length);
+  return concatBytes([header.bytes(), ...parts]);
 }
 
 /**
  * The encoder and decoder both remember recent values, so that new ones can be stored as small numbers. This works
  * because an answer usually repeats a recent write to its key, and a client's arguments grow in small steps.
  */
-class Memory {
+class ValuePredictor {
   readonly #recent = new Map<string | null, number[]>();
   readonly #lastArgument = new Map<number, number>();
 
@@ -144,8 +148,8 @@ class Memory {
   }
 
   learn({ process, key, value }: Pick<Operation, 'process' | 'key' | 'value'>): void {
-    const written = isPair(value) ? value[1] : value;
-    if (!isSmall(written)) return;
+    const written = isCasPair(value) ? value[1] : value;
+    if (!isPackableInteger(written)) return;
     this.#lastArgument.set(process, written);
     const list = this.#recent.get(key);
     if (list === undefined) this.#recent.set(key, [written]);
@@ -156,65 +160,60 @@ class Memory {
   }
 }
 
-function isSmall(json: Json): json is number {
+function isPackableInteger(json: Json): json is number {
   return typeof json === 'number' && Number.isSafeInteger(json) && Math.abs(json) < 2 ** 50 && !Object.is(json, -0);
 }
 
-function isPair(json: Json): json is readonly [Json, number] {
+function isCasPair(json: Json): json is readonly [Json, number] {
   return (
     Array.isArray(json) &&
     json.length === 2 &&
-    isSmall(json[1] as Json) &&
-    (json[0] === null || isSmall(json[0] as Json))
+    isPackableInteger(json[1] as Json) &&
+    (json[0] === null || isPackableInteger(json[0] as Json))
   );
 }
 
-/**
- * Writes a value with a tag: 0 for null, 1 for an integer, 2 for JSON text, or 3 for one of the key's recent values.
- */
+/** Writes a tagged value. An integer that was recently written to the key is stored as its position in `recent`. */
 function packJson(
   json: Json,
   recent: readonly number[],
-  kinds: ByteWriter,
+  tags: ByteWriter,
   values: ByteWriter,
   dictionary: Dictionary,
 ): void {
-  if (json === null) kinds.varint(0);
-  else if (isSmall(json)) {
+  if (json === null) tags.varint(TAG.null);
+  else if (isPackableInteger(json)) {
     const position = recent.indexOf(json);
-    kinds.varint(position < 0 ? 1 : 3);
+    tags.varint(position < 0 ? TAG.integer : TAG.recent);
     if (position < 0) values.signed(json);
     else values.varint(position);
   } else {
-    kinds.varint(2);
+    tags.varint(TAG.json);
     values.varint(dictionary.number(JSON.stringify(json)));
   }
 }
 
-/**
- * Writes an argument with a tag: 0 for null, 1 for an integer, or 2 for JSON text. An integer is stored as the
- * difference from the client's last argument. For an [expected, new] pair, the tag is 4 plus the tag of `expected`.
- */
+/** Writes a tagged argument. An integer is stored as the difference from the client's last argument. */
 function packArgument(
   operation: Operation,
-  memory: Memory,
-  kinds: ByteWriter,
+  predictor: ValuePredictor,
+  tags: ByteWriter,
   values: ByteWriter,
   dictionary: Dictionary,
 ): void {
   const { value, process, key } = operation;
-  if (isSmall(value)) {
-    kinds.varint(1);
-    values.signed(value - memory.lastArgument(process));
-  } else if (isPair(value)) {
+  if (isPackableInteger(value)) {
+    tags.varint(TAG.integer);
+    values.signed(value - predictor.lastArgument(process));
+  } else if (isCasPair(value)) {
     const inner = new ByteWriter();
-    packJson(value[0], memory.recent(key), inner, values, dictionary);
-    kinds.varint(4 + (inner.bytes()[0] ?? 0));
-    values.signed(value[1] - memory.lastArgument(process));
-  } else packJson(value, [], kinds, values, dictionary);
+    packJson(value[0], predictor.recent(key), inner, values, dictionary);
+    tags.varint(TAG.pair + (inner.bytes()[0] ?? 0));
+    values.signed(value[1] - predictor.lastArgument(process));
+  } else packJson(value, [], tags, values, dictionary);
 }
 
-function joined(parts: readonly Uint8Array[]): Uint8Array {
+function concatBytes(parts: readonly Uint8Array[]): Uint8Array {
   const out = new Uint8Array(parts.reduce((sum, part) => sum + part.length, 0));
   let at = 0;
   for (const part of parts) {
@@ -226,26 +225,26 @@ function joined(parts: readonly Uint8Array[]): Uint8Array {
 
 /** The reverse of `packOperations`. Throws RangeError when bytes are missing. */
 export function unpackOperations(bytes: Uint8Array): Operation[] {
-  const start = new ByteReader(bytes);
-  const count = start.varint();
-  const lengths = Array.from({ length: COLUMNS + 1 }, () => start.varint());
-  const strings = JSON.parse(new TextDecoder().decode(start.take(lengths[0] ?? 0))) as string[];
-  const [index, process, f, key, valueKind, value, outcome, resultKind, result, error, invokedAt, completedAt, node] =
-    columnsOf((place) => new ByteReader(start.take(lengths[1 + place] ?? 0)));
-  const text = (number: number): string | null => (number === 0 ? null : (strings[number - 1] ?? null));
-  const json = (kind: number, values: ByteReader, recent: readonly number[]): Json => {
-    if (kind === 0) return null;
-    if (kind === 1) return values.signed();
+  const reader = new ByteReader(bytes);
+  const count = reader.varint();
+  const lengths = Array.from({ length: COLUMN_COUNT + 1 }, () => reader.varint());
+  const strings = JSON.parse(new TextDecoder().decode(reader.take(lengths[0] ?? 0))) as string[];
+  const [index, process, f, key, valueTag, value, outcome, resultTag, result, error, invokedAt, completedAt, node] =
+    createColumns((position) => new ByteReader(reader.take(lengths[1 + position] ?? 0)));
+  const lookUpString = (number: number): string | null => (number === 0 ? null : (strings[number - 1] ?? null));
+  const readJson = (tag: number, values: ByteReader, recent: readonly number[]): Json => {
+    if (tag === TAG.null) return null;
+    if (tag === TAG.integer) return values.signed();
     const number = values.varint();
-    return kind === 3 ? (recent[number] ?? null) : (JSON.parse(text(number) ?? 'null') as Json);
+    return tag === TAG.recent ? (recent[number] ?? null) : (JSON.parse(lookUpString(number) ?? 'null') as Json);
   };
-  const memory = new Memory();
-  const argument = (by: number, of: string | null): Json => {
-    const kind = valueKind.varint();
-    if (kind === 1) return memory.lastArgument(by) + value.signed();
-    if (kind < 4) return json(kind, value, []);
-    const expected = json(kind - 4, value, memory.recent(of));
-    return [expected, memory.lastArgument(by) + value.signed()];
+  const predictor = new ValuePredictor();
+  const readArgument = (processId: number, operationKey: string | null): Json => {
+    const tag = valueTag.varint();
+    if (tag === TAG.integer) return predictor.lastArgument(processId) + value.signed();
+    if (tag < TAG.pair) return readJson(tag, value, []);
+    const expected = readJson(tag - TAG.pair, value, predictor.recent(operationKey));
+    return [expected, predictor.lastArgument(processId) + value.signed()];
   };
   const operations: Operation[] = [];
   let lastIndex = -1;
@@ -253,24 +252,24 @@ export function unpackOperations(bytes: Uint8Array): Operation[] {
   for (let i = 0; i < count; i++) {
     lastIndex += 1 + index.signed();
     lastInvokedAt += invokedAt.signed();
-    const after = completedAt.varint();
-    const elapsed = after === 0 ? null : after - 1;
-    const by = process.signed();
-    const of = text(key.varint());
+    const durationCode = completedAt.varint();
+    const elapsed = durationCode === 0 ? null : durationCode - 1;
+    const processId = process.signed();
+    const operationKey = lookUpString(key.varint());
     const operation: Operation = {
       index: lastIndex,
-      process: by,
-      f: text(f.varint()) ?? '',
-      key: of,
-      value: argument(by, of),
+      process: processId,
+      f: lookUpString(f.varint()) ?? '',
+      key: operationKey,
+      value: readArgument(processId, operationKey),
       outcome: OUTCOMES[outcome.varint()] ?? 'info',
-      result: json(resultKind.varint(), result, memory.recent(of)),
-      error: text(error.varint()),
+      result: readJson(resultTag.varint(), result, predictor.recent(operationKey)),
+      error: lookUpString(error.varint()),
       invokedAt: lastInvokedAt,
       completedAt: elapsed === null ? null : lastInvokedAt + unzigzag(elapsed),
-      node: text(node.varint()),
+      node: lookUpString(node.varint()),
     };
-    memory.learn(operation);
+    predictor.learn(operation);
     operations.push(operation);
   }
   return operations;

@@ -1,7 +1,7 @@
 /**
- * The order in which each key's operations can have taken effect, with the state after each step. Verdicts do not store
- * their orders, so the checker searches again. Its limit is in steps, not time, so that the same trial always gives the
- * same page.
+ * Finds a linearization of each key for the report's timeline to draw, with the model's state after each step. For a
+ * failing key, it linearizes the longest prefix that allows it. Verdicts do not store their orders, so the checker
+ * searches again. Its limit is in steps, not time, so that the same trial always gives the same page.
  */
 
 import { isNotNilRead, translateOperations } from '../../../checker/linearizability.ts';
@@ -17,7 +17,7 @@ import { groupByKey } from '../../../history/lists.ts';
 import type { Operation } from '../../../history/operation.ts';
 import { shortened } from '../../wording.ts';
 import type { TrialData } from '../trial-data.ts';
-import { judgingOf, modelOfEachKey } from './judged.ts';
+import { findPerKeyModel, judgingOf } from './judging.ts';
 
 /** Limits for all keys of a page together. Failing keys come first. */
 const OPERATIONS_MAX = 20_000;
@@ -28,7 +28,7 @@ const SEARCH_STEPS_MAX = 100_000;
 const COLLECTION_OPERATIONS_MAX = 2000;
 const STATE_CHARACTERS_MAX = 60;
 
-export interface Order {
+export interface KeyOrder {
   readonly key: string | null;
   /** Indexes of operations. Those that certainly had no effect and say nothing about the state are left out. */
   readonly steps: readonly number[];
@@ -39,14 +39,14 @@ export interface Order {
 }
 
 type KeyModel = Model<unknown, unknown, Value>;
-type Part = readonly CheckOperation<unknown, Value>[];
+type KeyHistory = readonly CheckOperation<unknown, Value>[];
 /** The ids in order, or why there are none. */
-type Search = (part: Part) => readonly number[] | 'violation' | 'unknown';
+type Search = (history: KeyHistory) => readonly number[] | 'violation' | 'unknown';
 
 /**
  * `shown` must hold whole keys. A key gets no order if it exceeds a limit, or if the search differs from the verdict.
  */
-export function ordersOf(data: TrialData, shown: readonly Operation[]): Order[] {
+export function findKeyOrders(data: TrialData, shown: readonly Operation[]): KeyOrder[] {
   try {
     return searchKeys(data, shown);
   } catch (error) {
@@ -56,84 +56,92 @@ export function ordersOf(data: TrialData, shown: readonly Operation[]): Order[] 
   }
 }
 
-function searchKeys(data: TrialData, shown: readonly Operation[]): Order[] {
-  const named = modelOfEachKey(data);
-  if (named === null) return [];
+function searchKeys(data: TrialData, shown: readonly Operation[]): KeyOrder[] {
+  const historyModel = findPerKeyModel(data);
+  if (historyModel === null) return [];
   const judging = judgingOf(data.verdict);
   const { initial, initialWrites: opening } = resolveInitial(
-    named,
+    historyModel,
     data.operations,
     judging.initial ?? judging.initialOfFormat,
   );
-  const model = named.createStateMachine(initial);
-  const search = searchWith(model);
+  const model = historyModel.createStateMachine(initial);
+  const search = createBudgetedSearch(model);
   const failing = new Set(data.verdict.anomalies.filter(({ core }) => core.length > 0).map(({ key }) => key));
   for (const { key, valid } of data.verdict.keys) if (valid === false) failing.add(key);
   const keys = [...groupByKey([...opening, ...(judging.nilReads === 'any' ? shown.filter(isNotNilRead) : shown)])];
   keys.sort(([a], [b]) => Number(failing.has(b)) - Number(failing.has(a)));
-  const orders: Order[] = [];
-  let room = OPERATIONS_MAX;
+  const orders: KeyOrder[] = [];
+  let operationsLeft = OPERATIONS_MAX;
   for (const [key, operations] of keys) {
     if (
-      operations.length > Math.min(room, named.acceptedOptions?.includes('sessions') ? room : COLLECTION_OPERATIONS_MAX)
+      operations.length >
+      Math.min(
+        operationsLeft,
+        historyModel.acceptedOptions?.includes('sessions') ? operationsLeft : COLLECTION_OPERATIONS_MAX,
+      )
     )
       continue;
-    room -= operations.length;
-    const part = translateOperations(operations, named);
-    const whole = search(part);
-    if (whole === 'unknown' || (whole === 'violation') !== failing.has(key)) continue;
-    const found = whole === 'violation' ? longestOrder(part, search) : { ids: whole, stuckAt: null };
-    if (found !== null) orders.push({ key, stuckAt: found.stuckAt, ...replayed(model, part, found.ids) });
+    operationsLeft -= operations.length;
+    const history = translateOperations(operations, historyModel);
+    const result = search(history);
+    if (result === 'unknown' || (result === 'violation') !== failing.has(key)) continue;
+    const found = result === 'violation' ? findLongestOrder(history, search) : { ids: result, stuckAt: null };
+    if (found !== null) orders.push({ key, stuckAt: found.stuckAt, ...replayOrder(model, history, found.ids) });
   }
   return orders;
 }
 
-function searchWith(model: KeyModel): Search {
+function createBudgetedSearch(model: KeyModel): Search {
   let stepsLeft = STEPS_MAX;
-  return (part) => {
-    if (part.length === 0) return [];
+  return (history) => {
+    if (history.length === 0) return [];
     // Some models split a key further, such as a set by element. No single order is searched for then.
-    if (stepsLeft <= 0 || (model.partition?.(part).length ?? 1) > 1) return 'unknown';
+    if (stepsLeft <= 0 || (model.partition?.(history).length ?? 1) > 1) return 'unknown';
     const stepsMax = Math.min(stepsLeft, SEARCH_STEPS_MAX);
-    const { outcome, partitions, statistics } = check(model, part, { stepsMax, explainMax: 0 });
+    const { outcome, partitions, statistics } = check(model, history, { stepsMax, explainMax: 0 });
     stepsLeft -= statistics.steps;
     const ids = partitions[0]?.linearization ?? [];
-    return outcome !== 'pass' ? outcome : verify(model, part, ids) === null ? ids : 'unknown';
+    return outcome !== 'pass' ? outcome : verify(model, history, ids) === null ? ids : 'unknown';
   };
 }
 
 /**
- * Finds by bisection the first answer at which the history so far has no order. Once it has none, no later answer gives
- * it one.
+ * Finds by binary search the first return at which the history's prefix is not linearizable. This works because every
+ * longer prefix then fails too.
  */
-function longestOrder(
-  part: Part,
+function findLongestOrder(
+  history: KeyHistory,
   search: Search,
 ): { readonly ids: readonly number[]; readonly stuckAt: number } | null {
-  const timeline = buildTimeline(part);
-  const answers = [...timeline.events.entries()].filter(([, event]) => event < 0);
+  const timeline = buildTimeline(history);
+  // An event is an operation's position for a call, and the bitwise complement of that for a return.
+  const returns = [...timeline.events.entries()].filter(([, event]) => event < 0);
   let ids: readonly number[] = [];
-  let explained = -1;
-  let stuck = answers.length - 1;
-  while (stuck - explained > 1) {
-    const middle = (explained + stuck) >> 1;
-    const found = search(listCalledBefore(timeline, answers[middle]?.[0] ?? 0));
+  let lastLinearizable = -1;
+  let firstFailing = returns.length - 1;
+  while (firstFailing - lastLinearizable > 1) {
+    const middle = (lastLinearizable + firstFailing) >> 1;
+    const found = search(listCalledBefore(timeline, returns[middle]?.[0] ?? 0));
     if (found === 'unknown') return null;
-    if (found === 'violation') stuck = middle;
-    else [explained, ids] = [middle, found];
+    if (found === 'violation') firstFailing = middle;
+    else {
+      lastLinearizable = middle;
+      ids = found;
+    }
   }
-  const stuckAt = timeline.operations[~(answers[stuck]?.[1] ?? 0)]?.id;
+  const stuckAt = timeline.operations[~(returns[firstFailing]?.[1] ?? 0)]?.id;
   return stuckAt === undefined ? null : { ids, stuckAt };
 }
 
-function replayed(model: KeyModel, part: Part, ids: readonly number[]): Pick<Order, 'steps' | 'states'> {
-  const byId = new Map(part.map((operation) => [operation.id, operation]));
-  const described = (state: unknown): string => shortened(describeState(model, state), STATE_CHARACTERS_MAX);
+function replayOrder(model: KeyModel, history: KeyHistory, ids: readonly number[]): Pick<KeyOrder, 'steps' | 'states'> {
+  const byId = new Map(history.map((operation) => [operation.id, operation]));
+  const formatState = (state: unknown): string => shortened(describeState(model, state), STATE_CHARACTERS_MAX);
   let state = model.init();
-  const states = [described(state)];
+  const states = [formatState(state)];
   for (const id of ids) {
     state = model.step(state, byId.get(id)?.input, byId.get(id)?.output);
-    states.push(described(state));
+    states.push(formatState(state));
   }
   // Initial values are written by operations that precede all recorded ones, and have negative ids.
   const steps = ids.filter((id) => id >= 0);

@@ -1,23 +1,29 @@
-/** The compressed data that is embedded in the page. The page's script draws it and offers it for download. */
+/**
+ * The types of the data that a trial's report embeds, compressed, for its script to draw and to offer for download.
+ * Times are nanoseconds since the trial began.
+ */
 
 import type { Notation } from '../../../history/notation.ts';
 import type { Json, Operation } from '../../../history/operation.ts';
 import type { FaultRecord, LogLine, MessageRecord, NodeEvent } from '../../../history/trial-records.ts';
 import type { TimeScale } from '../../times.ts';
 import type { Clocks } from './clocks.ts';
-import type { Order } from './orders.ts';
-import type { Places } from './places.ts';
-import type { Density, Series } from './series.ts';
+import type { PackedLocations } from './locations.ts';
+import type { KeyOrder } from './orders.ts';
+import type { ChartSeries, Density } from './series.ts';
 
 export interface PageAnomaly {
   readonly title: string;
   readonly sentence: string;
   readonly key: string | null;
+  /** Indexes of the operations of the minimal violating subhistory. */
   readonly core: readonly number[];
+  /** Index of the operation whose answer is impossible, if there is a single one. */
   readonly culprit: number | null;
   readonly at: number;
 }
 
+/** A period in which a fault was active. `words` is its name, such as "kill of n1". */
 export type PageFault = FaultRecord & { readonly words: string };
 
 export interface PageRecord {
@@ -44,7 +50,7 @@ export interface PageRecord {
   readonly nodeEvents: readonly NodeEvent[];
   readonly messages: readonly MessageRecord[];
   readonly logs: readonly LogLine[];
-  readonly series: Series;
+  readonly series: ChartSeries;
   readonly clocks: Clocks;
   /** Null for records so short that the page holds all of their operations. */
   readonly density: Density | null;
@@ -58,7 +64,7 @@ export interface PageRecord {
 }
 
 export interface Download {
-  /** What the file must say about how to judge it; null if nothing. */
+  /** The checker settings to write into the downloaded history; null if it needs none. */
   readonly judging: Json;
 }
 
@@ -68,9 +74,9 @@ export interface PageSample {
   readonly sampledKeys: { readonly shown: number; readonly total: number } | null;
   /** Null if a file of the page's operations might get another verdict. */
   readonly download: Download | null;
-  readonly orders: readonly Order[];
-  /** Null unless the history comes from a file. */
-  readonly places: Places | null;
+  readonly orders: readonly KeyOrder[];
+  /** Each operation's location in the imported file; null if the history comes from no file. */
+  readonly places: PackedLocations | null;
 }
 
 export interface PageData extends PageRecord, PageSample {

@@ -1,11 +1,14 @@
-/** Chooses which parts of a long record go into the page, preferring those that are relevant to its anomalies. */
+/**
+ * Chooses which operations, messages and node events of a long trial its report embeds, preferring those that are
+ * relevant to its anomalies. An anomaly's core is the minimal set of operations that proves it.
+ */
 
 import type { Verdict } from '../../../checker/verdict.ts';
 import { groupByKey } from '../../../history/lists.ts';
 import type { Operation } from '../../../history/operation.ts';
 import type { FaultRecord, MessageRecord, NodeEvent } from '../../../history/trial-records.ts';
 import type { TrialData } from '../trial-data.ts';
-import { modelOfEachKey } from './judged.ts';
+import { findPerKeyModel } from './judging.ts';
 import type { PageSample } from './page-data.ts';
 
 /** The page includes every operation if there are at most this many. */
@@ -16,7 +19,7 @@ export const MESSAGES_MAX = 12_000;
 export const NODE_EVENTS_MAX = 20_000;
 /** Everything this close to an anomaly is kept. */
 export const NEAR_NS = 2e9;
-/** Whole keys are sampled only if they fill this share of the room. Otherwise the timeline would be nearly empty. */
+/** Whole keys are sampled only if they fill this share of the limit. Otherwise the timeline would be nearly empty. */
 const FILLED_MIN = 1 / 4;
 
 export interface Selected<T> {
@@ -36,42 +39,47 @@ export function selectOperations(data: TrialData, max: number = OPERATIONS_MAX):
   const cores = new Set(verdict.anomalies.flatMap((anomaly) => anomaly.core));
   const failing = new Set(verdict.keys.filter((key) => key.valid !== true).map((key) => key.key));
   for (const anomaly of verdict.anomalies) failing.add(anomaly.key);
-  const whole = modelOfEachKey(data) === null ? null : wholeKeys(data, cores, failing, max);
-  return { total, ...(whole ?? { shown: singleOperations(data, cores, failing, max), keys: null }) };
+  const whole = findPerKeyModel(data) === null ? null : sampleWholeKeys(data, cores, failing, max);
+  return { total, ...(whole ?? { shown: sampleSingleOperations(data, cores, failing, max), keys: null }) };
 }
 
 /**
  * Takes the failed and undecided keys, then those used near an anomaly, then an even sample of the rest. Null if the
  * first do not fit.
  */
-function wholeKeys(
+function sampleWholeKeys(
   data: TrialData,
   cores: ReadonlySet<number>,
   failing: ReadonlySet<string | null>,
   max: number,
 ): Omit<SelectedOperations, 'total'> | null {
-  const near = data.verdict.anomalies.length > 0 ? nearness(data) : () => Number.POSITIVE_INFINITY;
+  const distanceOf = data.verdict.anomalies.length > 0 ? createDistanceMeasure(data) : () => Number.POSITIVE_INFINITY;
   const keys = [...groupByKey(data.operations)].map(([key, operations]) => ({
     key,
     size: operations.length,
     isNeeded: failing.has(key) || operations.some(({ index }) => cores.has(index)),
-    distance: operations.reduce((least, { invokedAt }) => Math.min(least, near(invokedAt)), Number.POSITIVE_INFINITY),
+    distance: operations.reduce(
+      (least, { invokedAt }) => Math.min(least, distanceOf(invokedAt)),
+      Number.POSITIVE_INFINITY,
+    ),
   }));
   // A model that splits keys further, such as a set by element, reports its parts under other names.
-  const isKey = new Set(keys.map(({ key }) => key));
-  if (data.verdict.keys.some(({ key, valid }) => valid === 'unknown' && !isKey.has(key))) return null;
+  const keyNames = new Set(keys.map(({ key }) => key));
+  if (data.verdict.keys.some(({ key, valid }) => valid === 'unknown' && !keyNames.has(key))) return null;
   const taken = new Set<string | null>();
-  let room = max;
+  let capacity = max;
   const take = ({ key, size }: (typeof keys)[number]): void => {
     taken.add(key);
-    room -= size;
+    capacity -= size;
   };
   keys.filter(({ isNeeded }) => isNeeded).forEach(take);
-  if (room < 0) return null;
+  if (capacity < 0) return null;
   const nearby = keys.filter(({ isNeeded, distance }) => !isNeeded && distance <= NEAR_NS);
-  for (const key of nearby.sort((a, b) => a.distance - b.distance)) if (key.size <= room) take(key);
+  for (const key of nearby.sort((a, b) => a.distance - b.distance)) if (key.size <= capacity) take(key);
   const rest = keys.filter(({ key }) => !taken.has(key));
-  const share = room / rest.reduce((sum, { size }) => sum + size, 0);
+  const share = capacity / rest.reduce((sum, { size }) => sum + size, 0);
+  // Each key earns credit in proportion to its size, and is taken if the credit covers it. This spreads the sample
+  // evenly.
   let credit = 0;
   for (const key of rest) {
     credit += key.size * share;
@@ -79,7 +87,7 @@ function wholeKeys(
     credit -= key.size;
     take(key);
   }
-  if (max - room < FILLED_MIN * max) return null;
+  if (max - capacity < FILLED_MIN * max) return null;
   return {
     shown: data.operations.filter(({ key }) => taken.has(key)),
     keys: { shown: taken.size, total: keys.length },
@@ -90,50 +98,52 @@ function wholeKeys(
  * Operations in cores, on failed or undecided keys, or near anomalies have priority. Any room left is filled with an
  * even sample of the rest. If too many have priority, those nearest in time to an anomaly win.
  */
-function singleOperations(
+function sampleSingleOperations(
   data: TrialData,
   cores: ReadonlySet<number>,
   keys: ReadonlySet<string | null>,
   max: number,
 ): Operation[] {
   const { operations } = data;
-  const near = nearness(data);
+  const distanceOf = createDistanceMeasure(data);
   const wanted: Operation[] = [];
   const rest: Operation[] = [];
   for (const operation of operations) {
-    const matters =
+    const hasPriority =
       cores.has(operation.index) ||
       keys.has(operation.key) ||
-      (data.verdict.anomalies.length > 0 && near(operation.invokedAt) <= NEAR_NS);
-    (matters ? wanted : rest).push(operation);
+      (data.verdict.anomalies.length > 0 && distanceOf(operation.invokedAt) <= NEAR_NS);
+    (hasPriority ? wanted : rest).push(operation);
   }
   const shown =
     wanted.length > max
-      ? nearest(wanted, max, (operation) => (cores.has(operation.index) ? -1 : near(operation.invokedAt)))
-      : wanted.concat(everyKth(rest, max - wanted.length));
+      ? keepLowestRanked(wanted, max, (operation) =>
+          cores.has(operation.index) ? -1 : distanceOf(operation.invokedAt),
+        )
+      : wanted.concat(sampleEvenly(rest, max - wanted.length));
   return shown.sort((a, b) => a.index - b.index);
 }
 
 export function selectMessages(data: TrialData): Selected<MessageRecord> {
-  const near = nearness(data);
+  const distanceOf = createDistanceMeasure(data);
   return {
-    shown: nearest(data.messages, MESSAGES_MAX, (message) => near(message.sentAt)),
+    shown: keepLowestRanked(data.messages, MESSAGES_MAX, (message) => distanceOf(message.sentAt)),
     total: data.messageTotal ?? data.messages.length,
   };
 }
 
 /** If there are too many events, first drops those with no visible change, such as a repeated status. */
 export function selectNodeEvents(data: TrialData): Selected<NodeEvent> {
-  const near = nearness(data);
+  const distanceOf = createDistanceMeasure(data);
   const last = new Map<string, string>();
   const rank = new Map<NodeEvent, number>();
   for (const event of data.nodeEvents) {
     const state = `${event.kind} ${event.role} ${event.term}`;
-    rank.set(event, (last.get(event.node) === state ? 1e18 : 0) + near(event.at));
+    rank.set(event, (last.get(event.node) === state ? 1e18 : 0) + distanceOf(event.at));
     last.set(event.node, state);
   }
   return {
-    shown: nearest(data.nodeEvents, NODE_EVENTS_MAX, (event) => rank.get(event) ?? 0),
+    shown: keepLowestRanked(data.nodeEvents, NODE_EVENTS_MAX, (event) => rank.get(event) ?? 0),
     total: data.nodeEvents.length,
   };
 }
@@ -142,24 +152,28 @@ export function selectNodeEvents(data: TrialData): Selected<NodeEvent> {
  * Returns the anomalies' times in nanoseconds. Falls back to the faults' start times, and then to the middle of the
  * trial.
  */
-export function momentsOf(verdict: Verdict, faults: readonly FaultRecord[], durationNs: number): readonly number[] {
-  const moments = verdict.anomalies.slice(0, 200).map((anomaly) => anomaly.at);
-  if (moments.length === 0) moments.push(...faults.slice(0, 200).map((fault) => fault.startedAt));
-  return moments.length === 0 ? [durationNs / 2] : moments;
+export function listTimesOfInterest(
+  verdict: Verdict,
+  faults: readonly FaultRecord[],
+  durationNs: number,
+): readonly number[] {
+  const times = verdict.anomalies.slice(0, 200).map((anomaly) => anomaly.at);
+  if (times.length === 0) times.push(...faults.slice(0, 200).map((fault) => fault.startedAt));
+  return times.length === 0 ? [durationNs / 2] : times;
 }
 
-/** The distance of a time from the nearest of `momentsOf`. */
-export function nearness({ verdict, faults, trial }: TrialData): (at: number) => number {
-  const moments = momentsOf(verdict, faults, trial.durationNs);
+/** Returns a function that gives a time's distance from the nearest of `listTimesOfInterest`. */
+export function createDistanceMeasure({ verdict, faults, trial }: TrialData): (at: number) => number {
+  const times = listTimesOfInterest(verdict, faults, trial.durationNs);
   return (at) => {
     let least = Number.POSITIVE_INFINITY;
-    for (const moment of moments) least = Math.min(least, Math.abs(at - moment));
+    for (const time of times) least = Math.min(least, Math.abs(at - time));
     return least;
   };
 }
 
 /** The `max` items of lowest rank, in their original order. */
-export function nearest<T>(items: readonly T[], max: number, rank: (item: T) => number): T[] {
+export function keepLowestRanked<T>(items: readonly T[], max: number, rank: (item: T) => number): T[] {
   if (items.length <= max) return [...items];
   const ranked = items.map((item, i) => ({ item, i, rank: rank(item) }));
   ranked.sort((a, b) => a.rank - b.rank || a.i - b.i);
@@ -169,8 +183,8 @@ export function nearest<T>(items: readonly T[], max: number, rank: (item: T) => 
     .map((entry) => entry.item);
 }
 
-function everyKth<T>(items: readonly T[], room: number): T[] {
-  if (room <= 0) return [];
-  const step = Math.max(1, Math.ceil(items.length / room));
+function sampleEvenly<T>(items: readonly T[], capacity: number): T[] {
+  if (capacity <= 0) return [];
+  const step = Math.max(1, Math.ceil(items.length / capacity));
   return items.filter((_, i) => i % step === 0);
 }

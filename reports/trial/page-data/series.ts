@@ -1,9 +1,12 @@
-/** Time series for the charts and the map. They count every recorded operation, even those that the page leaves out. */
+/**
+ * Computes the time series for a report's charts and minimap: rates, latencies, commit lag, and recovery after each
+ * fault. They count every recorded operation, even those that the page leaves out.
+ */
 
 import { countLeading, groupBy, pushToGroup } from '../../../history/lists.ts';
 import { endTimeOf, type Operation } from '../../../history/operation.ts';
 import type { FaultRecord, NodeEvent } from '../../../history/trial-records.ts';
-import { type Availability, availabilityOf } from './availability.ts';
+import { type Availability, computeAvailability } from './availability.ts';
 
 const BINS = 240;
 const DENSITY_BINS = 4000;
@@ -17,10 +20,9 @@ const RECOVERY_BIN_NS = 1e8;
 /** Recovery is judged by the average over this many bins, which cover half a second. */
 const RECOVERY_BINS = 5;
 
-/** A point in milliseconds: [time, value]. */
-export type Point = readonly [number, number];
+export type Point = readonly [timeMs: number, value: number];
 
-export interface Recovery {
+export interface FaultRecovery {
   /** Index of the fault. */
   readonly fault: number;
   /** Longest time without any ok answer while the fault lasted. */
@@ -50,7 +52,7 @@ export interface KindLatency {
   readonly max: Percentiles;
 }
 
-export interface Series extends Bins {
+export interface ChartSeries extends Bins {
   readonly availability: Availability;
   /** Of all kinds of operation together. */
   readonly p99: Percentiles;
@@ -60,49 +62,52 @@ export interface Series extends Bins {
   readonly latency: { readonly ok: readonly Point[]; readonly fail: readonly Point[]; readonly info: readonly Point[] };
   /** How many entries each node's commit index lags behind the highest known index. */
   readonly commitLag: { readonly [node: string]: readonly Point[] };
-  readonly recoveries: readonly Recovery[];
+  readonly recoveries: readonly FaultRecovery[];
   /** Percentiles of all ok answers, in nanoseconds; null without any. */
   readonly overall: { readonly p50: number; readonly p95: number; readonly p99: number; readonly max: number } | null;
 }
 
-export function seriesOf(
+export function computeChartSeries(
   operations: readonly Operation[],
   faults: readonly FaultRecord[],
   events: readonly NodeEvent[],
   durationNs: number,
-): Series {
+): ChartSeries {
   const end = endOf(operations, durationNs);
-  const { binNs, ...counts } = binsOf(operations, end, BINS);
+  const { binNs, ...counts } = countPerBin(operations, end, BINS);
   const binOf = (operation: Operation): number =>
     Math.min(BINS - 1, Math.max(0, Math.floor(endTimeOf(operation) / binNs)));
   const cells = { ok: new Map<number, Point>(), fail: new Map<number, Point>(), info: new Map<number, Point>() };
   const completed = operations.filter(({ completedAt }) => completedAt !== null);
   for (const operation of completed) {
-    const latency = plotted(latencyOf(operation));
+    const latency = toPlottableMs(latencyOf(operation));
     const cell = binOf(operation) * 1000 + Math.floor(Math.log10(latency * 1e6) * CELLS_PER_DECADE);
     const map = cells[operation.outcome];
-    if (!map.has(cell)) map.set(cell, [round(endTimeOf(operation) / 1e6, 1), significant(latency)]);
+    if (!map.has(cell)) map.set(cell, [round(endTimeOf(operation) / 1e6, 1), roundToFourDigits(latency)]);
   }
   const oks = completed.filter(({ outcome }) => outcome === 'ok');
-  const percentilesOf = (some: readonly Operation[], merged: number): Omit<KindLatency, 'f'> => {
-    const byBin = groupBy(some, (operation) => Math.floor(binOf(operation) / merged));
-    const bins = Array.from({ length: BINS / merged }, (_, bin) => sortedLatencies(byBin.get(bin) ?? []));
+  const percentilesOf = (group: readonly Operation[], binsPerPoint: number): Omit<KindLatency, 'f'> => {
+    const byBin = groupBy(group, (operation) => Math.floor(binOf(operation) / binsPerPoint));
+    const bins = Array.from({ length: BINS / binsPerPoint }, (_, bin) => sortedLatencies(byBin.get(bin) ?? []));
     const line = (permille: number): Percentiles =>
-      bins.map((list) => (list.length === 0 ? null : significant(plotted(percentile(list, permille)))));
-    return { binNs: binNs * merged, p50: line(500), p95: line(950), p99: line(990), max: line(1000) };
+      bins.map((list) => (list.length === 0 ? null : roundToFourDigits(toPlottableMs(percentile(list, permille)))));
+    return { binNs: binNs * binsPerPoint, p50: line(500), p95: line(950), p99: line(990), max: line(1000) };
   };
-  const all = sortedLatencies(oks);
-  const at = (permille: number): number => percentile(all, permille);
-  const overall = all.length === 0 ? null : { p50: at(500), p95: at(950), p99: at(990), max: at(1000) };
+  const latencies = sortedLatencies(oks);
+  const latencyAt = (permille: number): number => percentile(latencies, permille);
+  const overall =
+    latencies.length === 0
+      ? null
+      : { p50: latencyAt(500), p95: latencyAt(950), p99: latencyAt(990), max: latencyAt(1000) };
   return {
     binNs,
     ...counts,
-    availability: availabilityOf(operations, end, overall?.p95 ?? 0),
+    availability: computeAvailability(operations, end, overall?.p95 ?? 0),
     p99: percentilesOf(oks, 1).p99,
-    kinds: kindsOf(oks).map(([f, some]) => ({ f, ...percentilesOf(some, BINS_PER_KIND_BIN) })),
+    kinds: groupByFunction(oks).map(([f, group]) => ({ f, ...percentilesOf(group, BINS_PER_KIND_BIN) })),
     latency: { ok: [...cells.ok.values()], fail: [...cells.fail.values()], info: [...cells.info.values()] },
-    commitLag: commitLagOf(events),
-    recoveries: recoveriesOf(operations, faults, end),
+    commitLag: computeCommitLag(events),
+    recoveries: measureRecoveries(operations, faults, end),
     overall,
   };
 }
@@ -113,14 +118,14 @@ const sortedLatencies = (operations: readonly Operation[]): Float64Array =>
   new Float64Array(operations.map(latencyOf)).sort();
 
 /** Converts a latency to milliseconds for a logarithmic axis, which cannot show zero. */
-const plotted = (ns: number): number => Math.max(1, ns) / 1e6;
+const toPlottableMs = (ns: number): number => Math.max(1, ns) / 1e6;
 
-const significant = (value: number): number => Number(value.toPrecision(4));
+const roundToFourDigits = (value: number): number => Number(value.toPrecision(4));
 
-function kindsOf(operations: readonly Operation[]): (readonly [f: string | null, readonly Operation[]])[] {
+function groupByFunction(operations: readonly Operation[]): (readonly [f: string | null, readonly Operation[]])[] {
   const kinds = [...groupBy(operations, ({ f }) => f)].sort(([, a], [, b]) => b.length - a.length);
   if (kinds.length <= KINDS_MAX) return kinds;
-  return [...kinds.slice(0, KINDS_MAX - 1), [null, kinds.slice(KINDS_MAX - 1).flatMap(([, some]) => some)]];
+  return [...kinds.slice(0, KINDS_MAX - 1), [null, kinds.slice(KINDS_MAX - 1).flatMap(([, group]) => group)]];
 }
 
 /**
@@ -131,8 +136,8 @@ export interface Density extends Bins {
   readonly peak: number;
 }
 
-export function densityOf(operations: readonly Operation[], durationNs: number): Density {
-  const bins = binsOf(operations, endOf(operations, durationNs), DENSITY_BINS);
+export function computeDensity(operations: readonly Operation[], durationNs: number): Density {
+  const bins = countPerBin(operations, endOf(operations, durationNs), DENSITY_BINS);
   const sums = bins.ok.map((ok, i) => ok + (bins.fail[i] ?? 0) + (bins.info[i] ?? 0));
   return { ...bins, peak: Math.max(1, ...sums) };
 }
@@ -140,7 +145,7 @@ export function densityOf(operations: readonly Operation[], durationNs: number):
 const endOf = (operations: readonly Operation[], durationNs: number): number =>
   operations.reduce((end, operation) => Math.max(end, endTimeOf(operation)), durationNs);
 
-function binsOf(operations: readonly Operation[], endNs: number, count: number): Bins {
+function countPerBin(operations: readonly Operation[], endNs: number, count: number): Bins {
   const binNs = Math.max(1, Math.ceil((endNs + 1) / count));
   const zeros = (): number[] => new Array<number>(count).fill(0);
   const counts = { ok: zeros(), fail: zeros(), info: zeros() };
@@ -160,7 +165,7 @@ function round(value: number, digits: number): number {
 }
 
 /** Keeps only the points needed to draw the line: its ends, and those on either side of a change. */
-function thinned(points: readonly Point[]): readonly Point[] {
+function dropRedundantPoints(points: readonly Point[]): readonly Point[] {
   return points.filter((point, i) => {
     const before = points[i - 1];
     const after = points[i + 1];
@@ -168,7 +173,7 @@ function thinned(points: readonly Point[]): readonly Point[] {
   });
 }
 
-function commitLagOf(events: readonly NodeEvent[]): Series['commitLag'] {
+function computeCommitLag(events: readonly NodeEvent[]): ChartSeries['commitLag'] {
   const lag = new Map<string, Point[]>();
   let highest = 0;
   for (const { kind, node, at, commitIndex } of [...events].sort((a, b) => a.at - b.at)) {
@@ -176,14 +181,18 @@ function commitLagOf(events: readonly NodeEvent[]): Series['commitLag'] {
     highest = Math.max(highest, commitIndex);
     pushToGroup(lag, node, [round(at / 1e6, 1), highest - commitIndex]);
   }
-  return Object.fromEntries([...lag.keys()].sort().map((node) => [node, thinned(lag.get(node) ?? [])]));
+  return Object.fromEntries([...lag.keys()].sort().map((node) => [node, dropRedundantPoints(lag.get(node) ?? [])]));
 }
 
 /**
  * Recovery time runs from the end of a fault to the first half second in which ok answers reach half the usual rate.
  * The usual rate is the median of the fault-free bins. Empty if there are no such bins or that rate is zero.
  */
-function recoveriesOf(operations: readonly Operation[], faults: readonly FaultRecord[], endNs: number): Recovery[] {
+function measureRecoveries(
+  operations: readonly Operation[],
+  faults: readonly FaultRecord[],
+  endNs: number,
+): FaultRecovery[] {
   const bins = new Array<number>(Math.ceil((endNs + 1) / RECOVERY_BIN_NS)).fill(0);
   const oks: number[] = [];
   for (const operation of operations) {
@@ -193,10 +202,12 @@ function recoveriesOf(operations: readonly Operation[], faults: readonly FaultRe
     oks.push(operation.completedAt);
   }
   oks.sort((a, b) => a - b);
-  const last = Math.floor((oks.at(-1) ?? 0) / RECOVERY_BIN_NS);
-  const calm = bins.filter((_, i) => i < last && !faults.some((fault) => overlaps(fault, i))).sort((a, b) => a - b);
-  const usual = calm[Math.floor(calm.length / 2)] ?? 0;
-  if (usual === 0) return [];
+  const lastBin = Math.floor((oks.at(-1) ?? 0) / RECOVERY_BIN_NS);
+  const faultFreeCounts = bins
+    .filter((_, i) => i < lastBin && !faults.some((fault) => overlapsBin(fault, i)))
+    .sort((a, b) => a - b);
+  const usualCount = faultFreeCounts[Math.floor(faultFreeCounts.length / 2)] ?? 0;
+  if (usualCount === 0) return [];
   return faults.map((fault) => {
     const end = fault.endedAt ?? endNs;
     let silenceNs = 0;
@@ -209,23 +220,23 @@ function recoveriesOf(operations: readonly Operation[], faults: readonly FaultRe
       before = at;
     }
     silenceNs = Math.max(silenceNs, end - before);
-    return { fault: fault.index, silenceNs, recoveredAfterNs: recoveredAfter(bins, usual, end, last) };
+    return { fault: fault.index, silenceNs, recoveredAfterNs: measureRecoveryNs(bins, usualCount, end, lastBin) };
   });
 }
 
-function overlaps(fault: FaultRecord, bin: number): boolean {
+function overlapsBin(fault: FaultRecord, bin: number): boolean {
   return (
     fault.startedAt < (bin + 1) * RECOVERY_BIN_NS && (fault.endedAt === null || fault.endedAt >= bin * RECOVERY_BIN_NS)
   );
 }
 
-function recoveredAfter(bins: readonly number[], usual: number, end: number, last: number): number | null {
+function measureRecoveryNs(bins: readonly number[], usualCount: number, end: number, lastBin: number): number | null {
   const first = Math.floor(end / RECOVERY_BIN_NS);
-  for (let bin = first; bin <= last; bin++) {
+  for (let bin = first; bin <= lastBin; bin++) {
     let sum = 0;
-    const until = Math.min(bin + RECOVERY_BINS, last + 1);
+    const until = Math.min(bin + RECOVERY_BINS, lastBin + 1);
     for (let i = bin; i < until; i++) sum += bins[i] ?? 0;
-    if (sum * 2 >= usual * (until - bin)) return bin === first ? 0 : bin * RECOVERY_BIN_NS - end;
+    if (sum * 2 >= usualCount * (until - bin)) return bin === first ? 0 : bin * RECOVERY_BIN_NS - end;
   }
   return null;
 }

@@ -1,6 +1,6 @@
 /**
- * Draws the nodes' logs at a broken rule as figure 8 of the Raft paper does: a row for each node, and in each entry its
- * term.
+ * Renders the nodes' Raft logs at a broken invariant, as figure 8 of the Raft paper does: a row for each node, with
+ * each entry showing its term.
  */
 
 import type { Anomaly } from '../../../checker/verdict.ts';
@@ -11,43 +11,46 @@ import { shortened } from '../../wording.ts';
 const TERM_COLOURS = 6;
 const NODES_MAX = 9;
 
-export const termClass = (term: number | null): string => (term ? `term-${term % TERM_COLOURS}` : 'term-none');
+export const termClassOf = (term: number | null): string => (term ? `term-${term % TERM_COLOURS}` : 'term-none');
 
-/** Empty unless the simulator could see the logs. A bundle may hold anything here. */
+/**
+ * Empty unless the simulator could see the logs. Their shape is checked, because an imported trial may hold anything
+ * here.
+ */
 export function logsOf({ facts: { logs } }: Anomaly): readonly LogExcerpt[] {
   const isLog = (log: Partial<LogExcerpt> | null): boolean =>
     typeof log?.node === 'string' && typeof log.from === 'number' && Array.isArray(log.terms);
   return Array.isArray(logs) && logs.every(isLog) ? (logs as LogExcerpt[]) : [];
 }
 
-export function logsPicture(anomaly: Anomaly): Markup | null {
-  const { index: named, nodes } = anomaly.facts;
-  const [accused] = Array.isArray(nodes) ? nodes : [];
-  const logs = logsOf(anomaly).filter(({ node }, at) => at < NODES_MAX || node === accused);
+export function renderRaftLogs(anomaly: Anomaly): Markup | null {
+  const { index: violatingIndex, nodes } = anomaly.facts;
+  const [violatingNode] = Array.isArray(nodes) ? nodes : [];
+  const logs = logsOf(anomaly).filter(({ node }, position) => position < NODES_MAX || node === violatingNode);
   const [{ from = 1 } = {}] = logs;
   if (logs.length === 0) return null;
   const last = Math.max(...logs.map(({ terms }) => from + terms.length - 1), from);
-  const indexes = Array.from({ length: last - from + 1 }, (_, at) => from + at);
-  const style = (index: number): string => (index === named ? 'named' : '');
+  const indexes = Array.from({ length: last - from + 1 }, (_, position) => from + position);
+  const style = (index: number): string => (index === violatingIndex ? 'named' : '');
   // Long numbers do not fit above every entry.
   const isNumbered = (index: number): boolean =>
-    last < 1000 || (index - (typeof named === 'number' ? named : last)) % 2 === 0;
+    last < 1000 || (index - (typeof violatingIndex === 'number' ? violatingIndex : last)) % 2 === 0;
   const head = indexes.map(
     (index) => html`<th scope="col" class="${style(index)}"><span>${isNumbered(index) ? index : ''}</span></th>`,
   );
   const rows = logs.map((log) => {
-    const cells = indexes.map((index) => html`<td class="${style(index)}">${entry(log, index)}</td>`);
+    const cells = indexes.map((index) => html`<td class="${style(index)}">${renderEntry(log, index)}</td>`);
     const state = log.isUp ? `${shortened(String(log.role), 14)}, term ${log.term}` : 'down';
-    const name = html`<b${log.node === accused ? html` class="grave"` : null}>${shortened(log.node, 10)}</b> <small>${state}</small>`;
+    const name = html`<b${log.node === violatingNode ? html` class="grave"` : null}>${shortened(log.node, 10)}</b> <small>${state}</small>`;
     return html`<tr><th scope="row">${name}</th>${cells}<td class="more">${log.lastIndex > last ? '…' : ''}</td></tr>`;
   });
   return html`<table class="raft-logs" aria-label="The logs">
 <thead><tr><th scope="col">index</th>${head}<td></td></tr></thead><tbody>${rows}</tbody></table>`;
 }
 
-function entry({ from, terms, commit }: LogExcerpt, index: number): Markup | null {
+function renderEntry({ from, terms, commit }: LogExcerpt, index: number): Markup | null {
   const term = terms[index - from];
   if (term === undefined) return null;
   if (term === null) return html`<span class="entry term-none" title="in a snapshot">·</span>`;
-  return html`<span class="entry ${termClass(term)}${index <= commit ? ' committed' : ''}"><span>${String(term)}</span></span>`;
+  return html`<span class="entry ${termClassOf(term)}${index <= commit ? ' committed' : ''}"><span>${String(term)}</span></span>`;
 }

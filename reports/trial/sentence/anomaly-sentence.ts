@@ -1,6 +1,8 @@
 /**
- * The title and the sentences of one anomaly. They name the faults that were near, but never claim that one was the
- * cause.
+ * Writes the title and the sentences that describe one anomaly. The checker gives an anomaly a kind (`shape`), and
+ * `facts` that map the kind's roles, such as "read" and "write", to operations. Each kind has a sentence template,
+ * which this file fills in; losses, transactions and anomalies inside nodes have their own wording. The sentences name
+ * nearby faults, but never claim that one was the cause.
  */
 
 import { describeRecoveryWait } from '../../../checker/absence.ts';
@@ -20,30 +22,36 @@ import { lossOf, mayBeLost } from '../loss/loss.ts';
 import type { TrialData } from '../trial-data.ts';
 import {
   type Circumstance,
-  faultsAt,
-  faultsOfAnswer,
-  faultsOver,
-  lastFaults,
-  latestFault,
+  describeFaultsAt,
+  describeFaultsDuring,
+  describeFaultsDuringAnswer,
+  describeLastFaults,
+  describeLatestFault,
   NO_CIRCUMSTANCE,
 } from './circumstances.ts';
-import { coreOperations, isElement, keysTogether, type SentenceContext, sentenceContext } from './context.ts';
-import { faultBeforeRestart } from './failed-restart.ts';
-import { cutToDifference } from './long-values.ts';
-import { type Detail, phrasesOf } from './phrases.ts';
-import { scaleFor } from './precision.ts';
-import { backAndForth, premisesOf, premisesOfLoss, premiseWords } from './premises.ts';
-import { acknowledgedBefore, isWrong, type StaleAnswer, staleAnswerOf } from './stale-answer.ts';
+import {
+  coreOperationsOf,
+  createSentenceContext,
+  describeKeyGroup,
+  isElement,
+  type SentenceContext,
+} from './context.ts';
+import { findFaultBeforeRestart } from './failed-restart.ts';
+import { trimCommonPrefixes } from './long-values.ts';
+import { buildPhrases, type Detail } from './phrases.ts';
+import { chooseAnomalyScale } from './precision.ts';
+import { describePremises, describeValueFlipFlop, premisesOf, premisesOfLoss } from './premises.ts';
+import { findMissedAcknowledgedWrite, isWrongAnswer, type StaleAnswer, staleAnswerOf } from './stale-answer.ts';
 
 /** Whole sentences, except that the first has no capital. */
-export interface Account {
+export interface Description {
   /** What happened. */
   readonly fact: string;
   /** The faults around it, and whatever else the reader needs. */
   readonly more: readonly string[];
 }
 
-export interface AnomalyAccount extends Account {
+export interface AnomalyDescription extends Description {
   /** The faults that the sentences name. */
   readonly faults: readonly FaultPeriod[];
 }
@@ -59,144 +67,173 @@ const LOST_WRITE = {
     'An acknowledged write must stay until another replaces it. The store went back to an older value, and this write never came back.',
 };
 
-export function anomalyTitle(data: TrialData, anomaly: Anomaly): string {
+export function anomalyTitleOf(data: TrialData, anomaly: Anomaly): string {
   const stale = staleAnswerOf(data, anomaly);
-  if (stale !== null && isWrong(stale)) return 'Stale read';
-  return toldKind(data, anomaly).title;
+  if (stale !== null && isWrongAnswer(stale)) return 'Stale read';
+  return displayedKindOf(data, anomaly).title;
 }
 
 /** The checker's kind, unless the whole record shows that what one read missed is lost. */
-export function toldKind(data: TrialData, anomaly: Anomaly): Pick<AnomalyKind, 'title' | 'meaning'> {
+export function displayedKindOf(data: TrialData, anomaly: Anomaly): Pick<AnomalyKind, 'title' | 'meaning'> {
   if (mayBeLost(data, anomaly)) return STALE_OR_LOST;
   const loss = lossOf(data, anomaly);
   return loss?.isOfRegister ? LOST_WRITE : loss?.write.f === 'add' ? ANOMALY_KINDS['lost-element'] : kindOf(anomaly);
 }
 
-export function accountOf(data: TrialData, anomaly: Anomaly, detail: Detail): AnomalyAccount {
-  const context = sentenceContext(data, anomaly);
-  const scale = scaleFor(data, anomaly);
-  const [fact, near] = told(context, scale, detail);
+export function describeAnomaly(data: TrialData, anomaly: Anomaly, detail: Detail): AnomalyDescription {
+  const context = createSentenceContext(data, anomaly);
+  const scale = chooseAnomalyScale(data, anomaly);
+  const { fact, circumstance } = buildStatement(context, scale, detail);
   const notes = [
     describeRecoveryWait(anomaly) ?? '',
-    mayBeLost(data, anomaly) ? MAY_BE_LOST : '',
-    data.trial.provenance.client === 'program' && reliesOnFail(data, anomaly) ? CHECK_FAIL : '',
+    mayBeLost(data, anomaly) ? MAY_BE_LOST_NOTE : '',
+    data.trial.provenance.client === 'program' && reliesOnFail(data, anomaly) ? WRONG_FAIL_NOTE : '',
   ];
   const loss = lossOf(data, anomaly);
-  const account = (first: string, { text, faults }: Circumstance, count = ''): AnomalyAccount => ({
+  const buildDescription = (first: string, { text, faults }: Circumstance, count = ''): AnomalyDescription => ({
     fact: first,
     more: [count, text, ...notes].filter(Boolean),
     faults,
   });
   if (loss === null)
-    return account(`${fact}.`, near.text === '' && detail === 'brief' ? latestFault(data, anomaly.at) : near);
-  const ofLoss = loss.fault === null ? near : { text: describeLossFault(loss), faults: [loss.fault] };
-  if (detail === 'full') return account(`${fact}.`, ofLoss, loss.count > 1 ? describeLossCount(loss) : '');
+    return buildDescription(
+      `${fact}.`,
+      circumstance.text === '' && detail === 'brief' ? describeLatestFault(data, anomaly.at) : circumstance,
+    );
+  const lossCircumstance = loss.fault === null ? circumstance : { text: describeLossFault(loss), faults: [loss.fault] };
+  if (detail === 'full')
+    return buildDescription(`${fact}.`, lossCircumstance, loss.count > 1 ? describeLossCount(loss) : '');
   const { missing, of } = anomaly.facts;
-  const shown = (one: Operation): Operation => cutToDifference(one, [loss.write, loss.read ?? loss.write]);
-  const story = describeLoss(
-    { ...loss, write: shown(loss.write), read: loss.read && shown(loss.read) },
+  const trimValues = (operation: Operation): Operation =>
+    trimCommonPrefixes(operation, [loss.write, loss.read ?? loss.write]);
+  const lossText = describeLoss(
+    { ...loss, write: trimValues(loss.write), read: loss.read && trimValues(loss.read) },
     missing === undefined ? undefined : `the append of ${shortened(String(missing))} to ${keyWords(String(of))}`,
   );
-  const premises = premiseWords(context, scale, detail, premisesOfLoss(context, loss));
-  return account(
-    `${story}${places(context)}${premises}. ${describeLossCount(loss)}`,
-    describeWriterCrash(loss) === null ? ofLoss : { ...ofLoss, text: '' },
+  const premises = describePremises(context, scale, detail, premisesOfLoss(context, loss));
+  return buildDescription(
+    `${lossText}${formatCoreLocations(context)}${premises}. ${describeLossCount(loss)}`,
+    describeWriterCrash(loss) === null ? lossCircumstance : { ...lossCircumstance, text: '' },
   );
 }
 
 /** Only what happened, for a line in a list of failures. It needs no record of faults or nodes. */
-export function briefFact(data: TrialData, anomaly: Anomaly): string {
-  const [fact] = told(sentenceContext(data, anomaly), scaleFor(data, anomaly), 'brief');
+export function describeAnomalyBriefly(data: TrialData, anomaly: Anomaly): string {
+  const { fact } = buildStatement(createSentenceContext(data, anomaly), chooseAnomalyScale(data, anomaly), 'brief');
   return `${fact}.`;
 }
 
-const MAY_BE_LOST = 'What is missing may be lost: the trial stopped before the final reads that would show it.';
+const MAY_BE_LOST_NOTE = 'What is missing may be lost: the trial stopped before the final reads that would show it.';
 
-const CHECK_FAIL =
+const WRONG_FAIL_NOTE =
   'The client program answered "fail", which means that the operation surely did not happen. If it may have, the program must answer "unknown" (docs/reference/client-protocol.md, "Replies").';
 
 /** Whether the anomaly is that a failed operation took effect. Its sentence quotes the client's reason. */
 function reliesOnFail({ operations }: TrialData, { shape, core }: Anomaly): boolean {
-  const hasFailed = (one: Operation): boolean =>
-    one.outcome === 'fail' && !isObservedMismatch(one) && core.includes(one.index);
+  const hasFailed = (operation: Operation): boolean =>
+    operation.outcome === 'fail' && !isObservedMismatch(operation) && core.includes(operation.index);
   return shape === 'failed-write-read' || shape === 'failed-add-seen' || operations.some(hasFailed);
 }
 
-/** The fact without a full stop, and a sentence about the faults. */
-function told(context: SentenceContext, scale: TimeScale, detail: Detail): readonly [string, Circumstance] {
+interface Statement {
+  /** What happened, without a full stop. */
+  readonly fact: string;
+  /** A sentence about the faults around it. */
+  readonly circumstance: Circumstance;
+}
+
+function buildStatement(context: SentenceContext, scale: TimeScale, detail: Detail): Statement {
   const { anomaly, data, byIndex } = context;
   const { roles, sentence, headline = sentence } = kindOf(anomaly);
   const stale = staleAnswerOf(data, anomaly);
   if (stale !== null) {
     const during = [stale.read?.invokedAt ?? anomaly.at, anomaly.at] as const;
-    return [staleAnswer(context, stale, scale, detail), faultsOver(data, during, 'the read')];
+    return {
+      fact: describeStaleAnswer(context, stale, scale, detail),
+      circumstance: describeFaultsDuring(data, during, 'the read'),
+    };
   }
-  const seen = ofTransactions(context, (ns) => gap(ns, scale), detail);
-  if (seen !== null) {
+  const transactionText = describeIsolationAnomaly(context, (ns) => gap(ns, scale), detail);
+  if (transactionText !== null) {
     const during = [byIndex.get(anomaly.culprit ?? -1)?.invokedAt ?? anomaly.at, anomaly.at] as const;
-    return [`${asClients(seen, data.notation)}${places(context)}`, faultsOver(data, during, 'the transaction')];
+    return {
+      fact: `${asClients(transactionText, data.notation)}${formatCoreLocations(context)}`,
+      circumstance: describeFaultsDuring(data, during, 'the transaction'),
+    };
   }
-  if (roles.length === 0 && anomaly.shape in SYSTEM_KINDS) return ofSystem(context, detail);
+  if (roles.length === 0 && anomaly.shape in SYSTEM_KINDS) return buildSystemStatement(context, detail);
   const operations = roles.map((role) => [role, byIndex.get(Number(anomaly.facts[role] ?? -1))] as const);
   const phrases: { [role: string]: OperationPhrases } = {};
   for (const [role, operation] of operations)
-    if (operation !== undefined) phrases[role] = phrasesOf(context, scale, operation, detail);
-  const isTold = roles.length > 0 && roles.every((role) => phrases[role] !== undefined);
+    if (operation !== undefined) phrases[role] = buildPhrases(context, scale, operation, detail);
+  const hasAllRoles = roles.length > 0 && roles.every((role) => phrases[role] !== undefined);
   const { summary } = anomaly.facts;
   const facts =
     typeof summary === 'string' ? { ...anomaly.facts, summary: asClients(summary, data.notation) } : anomaly.facts;
-  if (isTold) {
+  if (hasAllRoles) {
     const fact = (detail === 'full' ? sentence : headline)(phrases, facts);
-    const premises = premiseWords(context, scale, detail, premisesOf(context));
-    return [backAndForth(context, scale, detail) ?? fact + premises, faultsOfAnswer(context)];
+    const premises = describePremises(context, scale, detail, premisesOf(context));
+    return {
+      fact: describeValueFlipFlop(context, scale, detail) ?? fact + premises,
+      circumstance: describeFaultsDuringAnswer(context),
+    };
   }
-  if (anomaly.shape === 'judged' && anomaly.core.length === 0) return [String(facts.summary), NO_CIRCUMSTANCE];
+  if (anomaly.shape === 'judged' && anomaly.core.length === 0)
+    return { fact: String(facts.summary), circumstance: NO_CIRCUMSTANCE };
   const opening = `The anomaly appears at ${moment(anomaly.at, scale)}`;
-  return [noOrder(context, scale, detail), faultsAt(data, anomaly.at, opening)];
+  return {
+    fact: describeUnorderable(context, scale, detail),
+    circumstance: describeFaultsAt(data, anomaly.at, opening),
+  };
 }
 
-/** An anomaly of the system has a time but no operations. */
-function ofSystem({ anomaly, data }: SentenceContext, detail: Detail): readonly [string, Circumstance] {
+/** Describes a crash, a stall or a broken invariant. These have a time but no operations. */
+function buildSystemStatement({ anomaly, data }: SentenceContext, detail: Detail): Statement {
   const fact = shortened(kindOf(anomaly).sentence({}, anomaly.facts), 300);
   const { healedAt, waitedNs, withinNs, sinceNs } = anomaly.facts;
   const at = typeof sinceNs === 'number' ? sinceNs : anomaly.at;
-  const after = (ns: Json | undefined, since: string): string =>
+  const formatDeadline = (ns: Json | undefined, since: string): string =>
     typeof ns === 'number' ? ` within ${duration(ns)} after ${since}` : `, at ${moment(at)}`;
   if (typeof healedAt === 'number')
     return detail === 'full'
-      ? [fact + after(waitedNs, `healing had ended at ${moment(healedAt)}`), NO_CIRCUMSTANCE]
-      : [fact + after(waitedNs, 'the faults'), lastFaults(data)];
-  const healed = faultBeforeRestart(data, anomaly);
+      ? {
+          fact: fact + formatDeadline(waitedNs, `healing had ended at ${moment(healedAt)}`),
+          circumstance: NO_CIRCUMSTANCE,
+        }
+      : { fact: fact + formatDeadline(waitedNs, 'the faults'), circumstance: describeLastFaults(data) };
+  const healed = findFaultBeforeRestart(data, anomaly);
   const clause = healed
     ? `, when Ordeal restarted it after the ${healed.words}`
     : buildFaultClause(faultPeriodsOf(data), at);
   const opening = `This was at ${moment(at)}`;
-  const near = healed ? { text: `${opening}${clause}.`, faults: [healed] } : faultsAt(data, at, opening);
-  const timed = fact + after(withinNs, moment(at));
-  if (detail === 'full') return [timed + clause, { ...near, text: '' }];
-  return [typeof withinNs === 'number' ? timed : fact, near];
+  const circumstance = healed
+    ? { text: `${opening}${clause}.`, faults: [healed] }
+    : describeFaultsAt(data, at, opening);
+  const timed = fact + formatDeadline(withinNs, moment(at));
+  if (detail === 'full') return { fact: timed + clause, circumstance: { ...circumstance, text: '' } };
+  return { fact: typeof withinNs === 'number' ? timed : fact, circumstance };
 }
 
-const PLACES_MAX = 6;
-/** A headline leaves a longer account of a cycle to the picture. */
+const LOCATIONS_MAX = 6;
+/** A headline replaces a longer description of a cycle with a summary, since the picture has the details. */
 const CYCLE_CHARACTERS_MAX = 200;
 
-/** Where the core's operations stand in their file: " (line 3, line 5)". */
-function places({ anomaly: { core }, data }: SentenceContext): string {
-  const known = new Set(core.slice(0, PLACES_MAX).flatMap((index) => data.placeOf?.(index) ?? []));
-  return known.size === 0 ? '' : ` (${[...known].join(', ')}${core.length > PLACES_MAX ? ', …' : ''})`;
+/** The locations of the core's operations in the imported file: " (line 3, line 5)". */
+function formatCoreLocations({ anomaly: { core }, data }: SentenceContext): string {
+  const locations = new Set(core.slice(0, LOCATIONS_MAX).flatMap((index) => data.placeOf?.(index) ?? []));
+  return locations.size === 0 ? '' : ` (${[...locations].join(', ')}${core.length > LOCATIONS_MAX ? ', …' : ''})`;
 }
 
 /** Describes a violation of an isolation level; null for other anomalies. */
-function ofTransactions(
+function describeIsolationAnomaly(
   { anomaly, data, byIndex }: SentenceContext,
-  apart: (ns: number) => string,
+  formatInterval: (ns: number) => string,
   detail: Detail,
 ): string | null {
-  const at = (index: number): Operation | undefined => byIndex.get(index);
+  const operationAt = (index: number): Operation | undefined => byIndex.get(index);
   const example = data.verdict.isolation?.anomalies[Number(anomaly.facts.example ?? -1)];
   if (example !== undefined && example.name !== 'no-order') {
-    const sentence = describeExample(example, at, apart);
+    const sentence = describeExample(example, operationAt, formatInterval);
     const { length } = example.circle;
     const isShort = length <= 2 || anomaly.shape === 'long-fork' || isCauseUnseen(example.circle);
     const isTooLong = sentence.length > CYCLE_CHARACTERS_MAX || !isShort;
@@ -204,43 +241,43 @@ function ofTransactions(
     const order = length === 2 ? 'the other' : 'the next, and the last before the first';
     return `each of ${inWords(length)} transactions must have run before ${order}`;
   }
-  return anomaly.facts.missing === undefined ? null : describeLostAppend(anomaly.facts, at, apart);
+  return anomaly.facts.missing === undefined ? null : describeLostAppend(anomaly.facts, operationAt, formatInterval);
 }
 
 /** Describes a read that a node answered from stale state, as observed by the simulator. */
-function staleAnswer(context: SentenceContext, stale: StaleAnswer, scale: TimeScale, detail: Detail): string {
+function describeStaleAnswer(context: SentenceContext, stale: StaleAnswer, scale: TimeScale, detail: Detail): string {
   const { read, node, key, answer, lacks, change } = stale;
-  const words = (operation: Operation) => phrasesOf(context, scale, operation, detail);
-  const phrases = read === null ? null : words(read);
-  const told = phrases?.answered() ?? `a read of ${keyWords(key)} (via ${node}) returned ${value(answer)}`;
-  if (!isWrong(stale)) {
+  const phrasesFor = (operation: Operation) => buildPhrases(context, scale, operation, detail);
+  const phrases = read === null ? null : phrasesFor(read);
+  const answerText = phrases?.answered() ?? `a read of ${keyWords(key)} (via ${node}) returned ${value(answer)}`;
+  if (!isWrongAnswer(stale)) {
     const entries = lacks === 1 ? 'the newest log entry' : `the newest ${count(lacks)} log entries`;
-    if (stale.wouldBe === undefined) return `${told}, while ${node} lacked ${entries}`;
-    return `${told}, while ${node} lacked ${entries}. The answer was right by luck, because ${lacks === 1 ? 'that entry does' : 'they do'} not touch ${keyWords(key)}`;
+    if (stale.wouldBe === undefined) return `${answerText}, while ${node} lacked ${entries}`;
+    return `${answerText}, while ${node} lacked ${entries}. The answer was right by luck, because ${lacks === 1 ? 'that entry does' : 'they do'} not touch ${keyWords(key)}`;
   }
-  const write = acknowledgedBefore(stale);
+  const write = findMissedAcknowledgedWrite(stale);
   if (write !== null && phrases !== null)
-    return `${told}, although ${words(write).name} ${words(write).acknowledgedBefore(phrases)}`;
-  const by = change?.operation == null ? 'a newer value' : words(change.operation).name;
-  return `${told}, although ${by} had been committed before ${node} was asked`;
+    return `${answerText}, although ${phrasesFor(write).name} ${phrasesFor(write).acknowledgedBefore(phrases)}`;
+  const missedChange = change?.operation == null ? 'a newer value' : phrasesFor(change.operation).name;
+  return `${answerText}, although ${missedChange} had been committed before ${node} was asked`;
 }
 
 /** The fallback for anomalies without a sentence of their own. */
-function noOrder(context: SentenceContext, scale: TimeScale, detail: Detail): string {
+function describeUnorderable(context: SentenceContext, scale: TimeScale, detail: Detail): string {
   const { anomaly, data } = context;
-  const operations = coreOperations(context);
+  const operations = coreOperationsOf(context);
   const key =
     anomaly.key === null
       ? ''
-      : ` on ${keysTogether(data, anomaly.key) ?? (isElement(data, anomaly.key) ? `element ${keyName(anomaly.key)}` : keyWords(anomaly.key))}`;
-  const what = operations.length === 0 ? 'the operations' : `these ${plural(operations.length, 'operation')}`;
+      : ` on ${describeKeyGroup(data, anomaly.key) ?? (isElement(data, anomaly.key) ? `element ${keyName(anomaly.key)}` : keyWords(anomaly.key))}`;
+  const subject = operations.length === 0 ? 'the operations' : `these ${plural(operations.length, 'operation')}`;
   const [only, second] = operations;
   if (only !== undefined && second === undefined)
-    return `${phrasesOf(context, scale, only, detail).answered()}, which no other operation explains`;
+    return `${buildPhrases(context, scale, only, detail).answered()}, which no other operation explains`;
   const from = Math.min(...operations.map(({ invokedAt }) => invokedAt));
-  const then =
+  const timeRange =
     operations.length === 0 || detail === 'brief'
       ? ''
       : `, from ${stretch(from, Math.max(...operations.map(endTimeOf)), scale)},`;
-  return `no order of ${what}${places(context)}${key}${then} explains what they returned`;
+  return `no order of ${subject}${formatCoreLocations(context)}${key}${timeRange} explains what they returned`;
 }

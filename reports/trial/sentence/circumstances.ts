@@ -1,4 +1,7 @@
-/** The sentences about the faults around an anomaly. Each comes with the faults that it names, for the picture. */
+/**
+ * Writes the sentence about the faults around an anomaly, for a report's headline. Each sentence comes with the faults
+ * that it names, so that the picture can show the same ones.
+ */
 
 import { endTimeOf } from '../../../history/operation.ts';
 import { moment } from '../../times.ts';
@@ -19,37 +22,46 @@ export const NO_CIRCUMSTANCE: Circumstance = { text: '', faults: [] };
 const LAST_FAULTS = 2;
 
 /** "The read ran during the partition …." */
-export function faultsOver(
+export function describeFaultsDuring(
   data: TrialData,
   time: readonly [number, number],
-  what: string,
-  over = 'was answered',
+  subject: string,
+  ending = 'was answered',
 ): Circumstance {
   return {
-    text: buildFaultSentence(faultPeriodsOf(data), time, what, over),
+    text: buildFaultSentence(faultPeriodsOf(data), time, subject, ending),
     faults: findMentionedFaults(faultPeriodsOf(data), ...time),
   };
 }
 
 /** Completes an opening such as "This was at 4.420 s", if a fault was near. */
-export function faultsAt(data: TrialData, at: number, opening: string): Circumstance {
+export function describeFaultsAt(data: TrialData, at: number, opening: string): Circumstance {
   const clause = buildFaultClause(faultPeriodsOf(data), at);
   return { text: clause && `${opening}${clause}.`, faults: findMentionedFaults(faultPeriodsOf(data), at) };
 }
 
 /** The faults during the impossible operation. */
-export function faultsOfAnswer(context: SentenceContext): Circumstance {
-  const { seen, other } = witnessesOf(context) ?? {};
-  if (seen === undefined) return NO_CIRCUMSTANCE;
-  const isAlike = other != null && other.f === seen.f;
-  const later = other != null && other.invokedAt > seen.invokedAt ? 'the earlier' : 'the later';
-  const whose = !isAlike ? 'the' : other.process === seen.process ? later : `${client(seen, context.data.notation)}'s`;
-  const over = seen.outcome === 'ok' ? 'was answered' : 'was over';
-  return faultsOver(context.data, [seen.invokedAt, endTimeOf(seen)], `${whose} ${verb(seen.f)}`, over);
+export function describeFaultsDuringAnswer(context: SentenceContext): Circumstance {
+  const { impossible, contradicted } = witnessesOf(context) ?? {};
+  if (impossible === undefined) return NO_CIRCUMSTANCE;
+  const isSameFunction = contradicted != null && contradicted.f === impossible.f;
+  const ordinal = contradicted != null && contradicted.invokedAt > impossible.invokedAt ? 'the earlier' : 'the later';
+  const determiner = !isSameFunction
+    ? 'the'
+    : contradicted.process === impossible.process
+      ? ordinal
+      : `${client(impossible, context.data.notation)}'s`;
+  const ending = impossible.outcome === 'ok' ? 'was answered' : 'was over';
+  return describeFaultsDuring(
+    context.data,
+    [impossible.invokedAt, endTimeOf(impossible)],
+    `${determiner} ${verb(impossible.f)}`,
+    ending,
+  );
 }
 
-/** For a store that did not recover. */
-export function lastFaults(data: TrialData): Circumstance {
+/** Names the last faults that took effect, for a system that did not recover. */
+export function describeLastFaults(data: TrialData): Circumstance {
   const faults = faultPeriodsOf(data)
     .filter(({ bit }) => bit)
     .slice(-LAST_FAULTS);
@@ -58,11 +70,11 @@ export function lastFaults(data: TrialData): Circumstance {
   return faults.length === 0 ? NO_CIRCUMSTANCE : { text, faults };
 }
 
-/** For an anomaly that no fault was near. */
-export function latestFault(data: TrialData, at: number): Circumstance {
+/** Names the latest earlier fault, for an anomaly that had none nearby. An imported history has no faults to name. */
+export function describeLatestFault(data: TrialData, at: number): Circumstance {
   if (data.trial.world === null) return NO_CIRCUMSTANCE;
   const when = `This was at ${moment(at)}`;
-  const last = faultPeriodsOf(data).findLast((one) => !showsNoEffect(one) && one.startedAt <= at);
+  const last = faultPeriodsOf(data).findLast((period) => !showsNoEffect(period) && period.startedAt <= at);
   if (last !== undefined)
     return { text: `${when}. The latest fault was the ${last.words}, at ${moment(last.startedAt)}.`, faults: [last] };
   const why = data.faults.length === 0 ? 'without any fault' : 'before any fault had taken effect';

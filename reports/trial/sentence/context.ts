@@ -8,77 +8,81 @@ import type { Anomaly } from '../../../checker/verdict.ts';
 import { groupBy } from '../../../history/lists.ts';
 import type { Operation } from '../../../history/operation.ts';
 import { keyNames } from '../../wording.ts';
-import { type NodeSpan, nodeSpans } from '../nodes/timeline.ts';
+import { buildNodeSpans, type NodeSpan } from '../nodes/timeline.ts';
 import type { TrialData } from '../trial-data.ts';
-import { acknowledgedBefore, staleAnswerOf } from './stale-answer.ts';
+import { findMissedAcknowledgedWrite, staleAnswerOf } from './stale-answer.ts';
 
 /** Indexes that are built once per trial. */
-interface Lookup {
+interface TrialIndexes {
   readonly byIndex: ReadonlyMap<number, Operation>;
   readonly byKey: ReadonlyMap<string | null, readonly Operation[]>;
   readonly spans: ReadonlyMap<string, readonly NodeSpan[]>;
 }
 
 /** The trial data and the indexes that all parts of a report share. */
-export interface Context extends Lookup {
+export interface ReportContext extends TrialIndexes {
   readonly data: TrialData;
 }
 
-export interface SentenceContext extends Context {
+export interface SentenceContext extends ReportContext {
   readonly anomaly: Anomaly;
 }
 
-const lookups = new WeakMap<TrialData, Lookup>();
+const indexCache = new WeakMap<TrialData, TrialIndexes>();
 
-export function lookupOf(data: TrialData): Lookup {
-  const known = lookups.get(data);
-  if (known !== undefined) return known;
+export function trialIndexesOf(data: TrialData): TrialIndexes {
+  const cached = indexCache.get(data);
+  if (cached !== undefined) return cached;
   const byKey = groupBy(data.operations, (operation) => operation.key);
-  const lookup = {
+  const indexes = {
     byIndex: new Map(data.operations.map((operation) => [operation.index, operation])),
     byKey,
-    spans: nodeSpans(data.nodeEvents, data.trial.durationNs),
+    spans: buildNodeSpans(data.nodeEvents, data.trial.durationNs),
   };
-  lookups.set(data, lookup);
-  return lookup;
+  indexCache.set(data, indexes);
+  return indexes;
 }
 
-export const contextOf = (data: TrialData): Context => ({ ...lookupOf(data), data });
+export const createReportContext = (data: TrialData): ReportContext => ({ ...trialIndexesOf(data), data });
 
-export function sentenceContext(data: TrialData, anomaly: Anomaly): SentenceContext {
-  return { ...lookupOf(data), data, anomaly };
+export function createSentenceContext(data: TrialData, anomaly: Anomaly): SentenceContext {
+  return { ...trialIndexesOf(data), data, anomaly };
 }
 
 /**
- * The impossible answer and the operation that it contradicts. `other` is null if the sentence names no second
- * operation.
+ * The two operations that an anomaly's sentence sets against each other, such as a stale read and the write that it
+ * missed. `contradicted` is null if the sentence names only one.
  */
 export interface Witnesses {
-  readonly seen: Operation;
-  readonly other: Operation | null;
+  readonly impossible: Operation;
+  readonly contradicted: Operation | null;
 }
 
 /** Null for anomalies whose sentence names no operation. */
 export function witnessesOf({ data, anomaly, byIndex }: SentenceContext): Witnesses | null {
   const stale = staleAnswerOf(data, anomaly);
-  if (stale !== null) return stale.read === null ? null : { seen: stale.read, other: acknowledgedBefore(stale) };
+  if (stale !== null)
+    return stale.read === null ? null : { impossible: stale.read, contradicted: findMissedAcknowledgedWrite(stale) };
   const [first, ...others] = kindOf(anomaly).roles.map((role) => byIndex.get(Number(anomaly.facts[role] ?? -1)));
   if (first === undefined) return null;
-  return { seen: first, other: others.find((one) => one !== undefined) ?? null };
+  return { impossible: first, contradicted: others.find((operation) => operation !== undefined) ?? null };
 }
 
 /**
  * Describes a group of keys that transactions touch together. Null for a single key, even if its name contains a comma.
  */
-export function keysTogether(data: TrialData, key: string | null): string | null {
-  return key === null || !key.includes(', ') || lookupOf(data).byKey.has(key) ? null : keyNames(key);
+export function describeKeyGroup(data: TrialData, key: string | null): string | null {
+  return key === null || !key.includes(', ') || trialIndexesOf(data).byKey.has(key) ? null : keyNames(key);
 }
 
-/** The checker splits a set by element, and names the part after it if the set has no key. */
+/**
+ * Whether an anomaly's `key` is really a set element. The checker splits a set by element, and names each part after
+ * its element if the set has no key.
+ */
 export const isElement = (data: TrialData, key: string): boolean =>
-  isCheckedByElement(data.verdict.model) && !lookupOf(data).byKey.has(key);
+  isCheckedByElement(data.verdict.model) && !trialIndexesOf(data).byKey.has(key);
 
-export function coreOperations({ anomaly, byIndex }: SentenceContext): readonly Operation[] {
+export function coreOperationsOf({ anomaly, byIndex }: SentenceContext): readonly Operation[] {
   return anomaly.core.flatMap((index) => byIndex.get(index) ?? []);
 }
 

@@ -1,6 +1,6 @@
 /**
- * A fault's record lasts until its nodes serve again. A node that crashes as it starts is then no longer under the
- * fault.
+ * Recognises a crash that happened while Ordeal was restarting a node after a fault. The fault's record lasts until its
+ * nodes serve again, so the report would otherwise say that the node crashed during the fault.
  */
 
 import type { Anomaly } from '../../../checker/verdict.ts';
@@ -9,7 +9,7 @@ import { type FaultPeriod, faultPeriodsOf } from '../faults/periods.ts';
 import type { TrialData } from '../trial-data.ts';
 
 /** The fault at whose end Ordeal was restarting the node, if the anomaly is a crash in that restart. */
-export function faultBeforeRestart(data: TrialData, { shape, facts, at }: Anomaly): FaultPeriod | undefined {
+export function findFaultBeforeRestart(data: TrialData, { shape, facts, at }: Anomaly): FaultPeriod | undefined {
   const node = textField(facts.detail ?? null, 'node');
   if (shape !== 'crash' || node === null) return undefined;
   const start = data.nodeEvents.findLast(
@@ -18,7 +18,7 @@ export function faultBeforeRestart(data: TrialData, { shape, facts, at }: Anomal
   if (start?.kind !== 'started') return undefined;
   const fault = data.faults.findLast(({ targets, startedAt, endedAt, effect }) => {
     const restarts = field(field(effect, 'whileItLasted'), 'restarted');
-    const hasFailed = Array.isArray(restarts) && restarts.some((one) => field(one, 'served') === false);
+    const hasFailed = Array.isArray(restarts) && restarts.some((restart) => field(restart, 'served') === false);
     return hasFailed && targets.includes(node) && startedAt <= start.at && start.at <= (endedAt ?? at);
   });
   return faultPeriodsOf(data).find(({ index, targets }) => index === fault?.index && targets.includes(node));

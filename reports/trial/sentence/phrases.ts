@@ -1,13 +1,17 @@
-/** Builds the phrases that describe one operation: its client, request, time, node and answer. */
+/**
+ * Builds the phrases that describe one operation: its client, request, time, node and answer. The checker's sentence
+ * templates for each kind of anomaly are filled in with these.
+ */
 
 import type { OperationPhrases, ResultExcerpt } from '../../../checker/explain/kinds/kind.ts';
 import { endTimeOf, KEY_ABSENT_ERROR, type Operation } from '../../../history/operation.ts';
 import { gap, moment, shownBetween, stretch, type TimeScale } from '../../times.ts';
 import { asked, client, isRead, keyWords, shortened, value, verb } from '../../wording.ts';
-import { whereWords } from '../nodes/timeline.ts';
-import { coreOperations, type SentenceContext, witnessesOf } from './context.ts';
-import { cutToDifference } from './long-values.ts';
+import { describeServingNode } from '../nodes/timeline.ts';
+import { coreOperationsOf, type SentenceContext, witnessesOf } from './context.ts';
+import { trimCommonPrefixes } from './long-values.ts';
 
+/** A long value is trimmed so that it differs visibly from those of this many core operations. */
 const COMPARED_MAX = 36;
 
 export interface Phrases extends OperationPhrases {
@@ -17,39 +21,40 @@ export interface Phrases extends OperationPhrases {
 /** `brief` leaves out times and roles, for a sentence that stands above a picture of them. */
 export type Detail = 'full' | 'brief';
 
-export function phrasesOf(
+export function buildPhrases(
   context: SentenceContext,
   scale: TimeScale,
   recorded: Operation,
   detail: Detail = 'full',
 ): Phrases {
   const { notation, placeOf } = context.data;
-  const operation = cutToDifference(recorded, coreOperations(context).slice(0, COMPARED_MAX));
-  const node = detail === 'full' ? whereWords(context.spans, operation) : shortened(operation.node ?? '', 24);
-  const where = (via: string): string => {
+  const operation = trimCommonPrefixes(recorded, coreOperationsOf(context).slice(0, COMPARED_MAX));
+  const node = detail === 'full' ? describeServingNode(context.spans, operation) : shortened(operation.node ?? '', 24);
+  const formatLocation = (via: string): string => {
     const parts = [placeOf?.(operation.index), node && (detail === 'full' ? via : 'via ') + node].filter(Boolean);
     return parts.length === 0 ? '' : ` (${parts.join(', ')})`;
   };
   // Don't repeat the key if the sentence already named it when describing the impossible answer.
-  const seen = witnessesOf(context)?.seen;
-  const isToldAlready = seen !== undefined && operation.index !== seen.index && operation.key === seen.key;
-  const call = `${client(operation, notation)}'s ${asked(operation)}${detail === 'full' ? ` ${when(operation, scale)}` : ''}${where('via ')}`;
+  const impossible = witnessesOf(context)?.impossible;
+  const isKeyNamedAlready =
+    impossible !== undefined && operation.index !== impossible.index && operation.key === impossible.key;
+  const call = `${client(operation, notation)}'s ${asked(operation)}${detail === 'full' ? ` ${describeTimeRange(operation, scale)}` : ''}${formatLocation('via ')}`;
   const before = (other: OperationPhrases): string => {
     const later = (other as Phrases).operation;
-    const whose =
+    const determiner =
       later.f === operation.f && later.process !== operation.process ? `${client(later, notation)}'s` : 'the';
-    const began = `before ${whose} ${verb(later.f)} began`;
-    const apart = Math.max(0, shownBetween(endTimeOf(operation), later.invokedAt, scale));
-    return scale.unit === 'event' ? began : `${gap(apart, scale)} ${began}`;
+    const began = `before ${determiner} ${verb(later.f)} began`;
+    const gapNs = Math.max(0, shownBetween(endTimeOf(operation), later.invokedAt, scale));
+    return scale.unit === 'event' ? began : `${gap(gapNs, scale)} ${began}`;
   };
   return {
     operation,
     object: operation.key === null ? null : keyWords(operation.key),
     call,
     before,
-    name: `${client(operation, notation)}'s ${asked(isToldAlready ? { ...operation, key: null } : operation)}${where('')}`,
-    answered: (aside) => `${call} ${answerOf(context, operation, aside)}`,
-    hadAnswered: `had ${answerOf(context, operation)}`,
+    name: `${client(operation, notation)}'s ${asked(isKeyNamedAlready ? { ...operation, key: null } : operation)}${formatLocation('')}`,
+    answered: (aside) => `${call} ${describeAnswer(context, operation, aside)}`,
+    hadAnswered: `had ${describeAnswer(context, operation)}`,
     error: operation.error === null ? '' : ` (“${shortened(operation.error, 80)}”)`,
     acknowledgedBefore: (other) =>
       `${operation.outcome === 'ok' ? 'had been acknowledged' : 'had taken effect'} ${before(other)}`,
@@ -60,8 +65,8 @@ export function phrasesOf(
  * Describes an answer, e.g. "returned 12" or "found nothing". For a long answer, `aside` says what it contains or
  * lacks.
  */
-function answerOf({ anomaly }: SentenceContext, operation: Operation, aside?: ResultExcerpt): string {
-  const { f, result, value: given } = operation;
+function describeAnswer({ anomaly }: SentenceContext, operation: Operation, aside?: ResultExcerpt): string {
+  const { f, result, value: argument } = operation;
   const { of, found, piece } = anomaly.facts;
   if (f === 'txn')
     return operation.index === anomaly.culprit && typeof of === 'string'
@@ -69,7 +74,7 @@ function answerOf({ anomaly }: SentenceContext, operation: Operation, aside?: Re
       : 'seen a newer value';
   if (f === 'cas') return operation.error === KEY_ABSENT_ERROR ? 'was told that the key does not exist' : 'succeeded';
   // Some histories store the answer in the argument field.
-  const answer = result ?? (isRead(operation) ? null : given);
+  const answer = result ?? (isRead(operation) ? null : argument);
   if (typeof answer === 'boolean') return answer ? 'found it' : 'did not find it';
   if (answer === null || (Array.isArray(answer) && answer.length === 0)) return 'found nothing';
   const isLonger = Array.isArray(answer) ? answer.length > 1 || aside?.isLacking : answer !== piece;
@@ -77,7 +82,7 @@ function answerOf({ anomaly }: SentenceContext, operation: Operation, aside?: Re
 }
 
 /** Says when an operation ran, e.g. "from 8.409 to 8.412 s". */
-function when(operation: Operation, scale: TimeScale): string {
+function describeTimeRange(operation: Operation, scale: TimeScale): string {
   const { invokedAt } = operation;
   if (endTimeOf(operation) === invokedAt) return `at ${moment(invokedAt, scale)}`;
   return `from ${stretch(invokedAt, endTimeOf(operation), scale)}`;

@@ -1,4 +1,7 @@
-/** Ties a violation to the data that a power cut dropped before it. */
+/**
+ * Describes the unsynced data that a power cut dropped before a violation. A power fault's evidence has one record for
+ * each node that was cut, with the `files` that lost data and the directory changes that were `undone`.
+ */
 
 import type { Json } from '../../../history/operation.ts';
 import type { FaultRecord } from '../../../history/trial-records.ts';
@@ -6,135 +9,144 @@ import { field } from '../../json-field.ts';
 import { duration, moment } from '../../times.ts';
 import { listed, plural, withoutMiddle } from '../../wording.ts';
 import { IN_FLIGHT_NS, strikeTimeOf } from '../faults/crash-points.ts';
-import { anomaliesInOrder } from '../primary-anomaly.ts';
+import { rankAnomalies } from '../primary-anomaly.ts';
 import type { TrialData } from '../trial-data.ts';
 
-const NODES_TOLD_MAX = 3;
+const NODES_NAMED_MAX = 3;
 const CHANGE_NOUNS: { readonly [kind: string]: string } = {
   rename: 'rename',
   delete: 'deletion',
   create: 'creation',
   resize: 'change of size',
 };
-const UNSEEN = "Ordeal's disk does not see sync, syncfs or sync_file_range";
-const UNSEEN_SYNCS = `${UNSEEN}: if the store relies on one of them, this loss may not be real. If it does not, give the system "syncsWithFsync: true".`;
+const UNSEEN_CALLS_NOTE = "Ordeal's disk does not see sync, syncfs or sync_file_range";
+const UNSEEN_CALLS_WARNING = `${UNSEEN_CALLS_NOTE}: if the store relies on one of them, this loss may not be real. If it does not, give the system "syncsWithFsync: true".`;
 const MAYBE_UNRELATED = 'A power cut dropped unsynced data earlier, which may be unrelated.';
 
 /**
  * Sentences on what the likeliest cut dropped, and on the limits of that evidence. None if no cut came before a
  * violation.
  */
-export function powerLossNotes(data: TrialData): string[] {
-  const lossy = data.faults.filter((fault) => lossesOf(fault).length > 0);
-  const [anomaly] = data.trial.outcome === 'violation' && lossy.length > 0 ? anomaliesInOrder(data) : [];
+export function describePowerLoss(data: TrialData): string[] {
+  const lossy = data.faults.filter((fault) => describeNodeLosses(fault).length > 0);
+  const [anomaly] = data.trial.outcome === 'violation' && lossy.length > 0 ? rankAnomalies(data) : [];
   if (anomaly === undefined) return [];
   const core = new Set(anomaly.core);
-  const ends = data.operations.flatMap((one) => (core.has(one.index) ? (one.completedAt ?? one.invokedAt) : []));
+  const ends = data.operations.flatMap((operation) =>
+    core.has(operation.index) ? (operation.completedAt ?? operation.invokedAt) : [],
+  );
   const cuts = lossy.filter(({ startedAt }) => startedAt <= Math.max(anomaly.at, ...ends));
   // At a crash point, the answer may arrive after the cut.
   const writtenAt = Math.min(...ends) - (cuts.some((fault) => strikeTimeOf(fault) !== null) ? IN_FLIGHT_NS : 0);
   // A write is lost in the first cut after it. For a crash or an outage, the latest cut is the suspect.
-  const between = cuts.filter((fault) => Number(field(cutsOf(fault)[0] ?? null, 'at')) >= writtenAt);
-  const isTotal = ({ targets }: FaultRecord): boolean => targets.length >= data.trial.nodes.length;
-  const cut = between.find(isTotal) ?? between[0] ?? cuts.at(-1);
+  const cutsAfterWrite = cuts.filter((fault) => Number(field(cutsOf(fault)[0] ?? null, 'at')) >= writtenAt);
+  const hitsAllNodes = ({ targets }: FaultRecord): boolean => targets.length >= data.trial.nodes.length;
+  const cut = cutsAfterWrite.find(hitsAllNodes) ?? cutsAfterWrite[0] ?? cuts.at(-1);
   if (cut === undefined) return [];
   const { syncs, simulated } = data.trial.provenance;
   // The simulator sees every kind of sync.
   const sawAllSyncs = syncs !== undefined || simulated === 'servers';
   if (core.size > 0) {
-    const told = nodeLosses(cut).slice(0, NODES_TOLD_MAX);
-    const isSure = sawAllSyncs || told.every(({ usesFsync }) => usesFsync);
-    return [...told.map(({ words }) => words), ...(isSure ? [] : [UNSEEN_SYNCS])];
+    const losses = findNodeLosses(cut).slice(0, NODES_NAMED_MAX);
+    const isSure = sawAllSyncs || losses.every(({ usesFsync }) => usesFsync);
+    return [...losses.map(({ sentence }) => sentence), ...(isSure ? [] : [UNSEEN_CALLS_WARNING])];
   }
-  const failing = [...listOf(anomaly.facts.nodes ?? null), field(anomaly.facts.detail ?? null, 'node')];
+  const failing = [...asList(anomaly.facts.nodes ?? null), field(anomaly.facts.detail ?? null, 'node')];
   return [
-    ...lossesOf(cut, failing).slice(0, NODES_TOLD_MAX),
-    sawAllSyncs ? MAYBE_UNRELATED : `${MAYBE_UNRELATED} ${UNSEEN}.`,
+    ...describeNodeLosses(cut, failing).slice(0, NODES_NAMED_MAX),
+    sawAllSyncs ? MAYBE_UNRELATED : `${MAYBE_UNRELATED} ${UNSEEN_CALLS_NOTE}.`,
   ];
 }
 
 /** What each node lost in this fault. */
-export function lossesOf(fault: FaultRecord, nodes: readonly Json[] = fault.targets): string[] {
-  return nodeLosses(fault, nodes).map(({ words }) => words);
+export function describeNodeLosses(fault: FaultRecord, nodes: readonly Json[] = fault.targets): string[] {
+  return findNodeLosses(fault, nodes).map(({ sentence }) => sentence);
 }
 
-/** The files that a simulated cut had to keep whole. */
-export function keptWholeIn(fault: FaultRecord): string[] {
-  const paths = new Set(cutsOf(fault).flatMap((cut) => listOf(field(cut, 'unseen')).map(pathWords)));
+/** Names the files from which a simulated cut dropped nothing, because they were written through mmap. */
+export function describeSparedFiles(fault: FaultRecord): string[] {
+  const paths = new Set(cutsOf(fault).flatMap((cut) => asList(field(cut, 'unseen')).map(formatPath)));
   if (paths.size === 0) return [];
   const names = listed(paths.size > 2 ? [...[...paths].slice(0, 2), 'other files'] : [...paths]);
   return [`The cut spared ${names}, because the simulator does not see writes through a mapping.`];
 }
 
 interface NodeLoss {
-  readonly words: string;
+  readonly sentence: string;
   /** The store was seen to use fsync on what it lost, so it does not rely on a call that the disk cannot see. */
   readonly usesFsync: boolean;
 }
 
-function nodeLosses(fault: FaultRecord, nodes: readonly Json[] = fault.targets): NodeLoss[] {
+function findNodeLosses(fault: FaultRecord, nodes: readonly Json[] = fault.targets): NodeLoss[] {
   return cutsOf(fault).flatMap((cut): NodeLoss[] => {
     const node = field(cut, 'node');
     const lost = field(cut, 'lost');
     if (!nodes.includes(node)) return [];
     const when = `the power cut at ${moment(Number(field(cut, 'at')))}`;
-    const files = listOf(field(lost, 'files'));
-    const undone = listOf(field(lost, 'undone'));
+    const files = asList(field(lost, 'files'));
+    const undone = asList(field(lost, 'undone'));
     const [change = null] = undone;
     if (field(change, 'onlyFileSynced') === true) {
       // The next version of the temporary file is lost too, which is harmless.
       const [other] = files.filter((file) => field(file, 'path') !== field(change, 'path'));
-      const also = other === undefined ? '' : ` It also lost ${partOf(other)}.`;
-      const words = `${node} lost ${changeWords(change)} in ${when}: it had synced the file, but not the directory.${also}`;
-      return [{ words, usesFsync: true }];
+      const also = other === undefined ? '' : ` It also lost ${describeLostBytes(other)}.`;
+      const sentence = `${node} lost ${describeDirectoryChange(change)} in ${when}: it had synced the file, but not the directory.${also}`;
+      return [{ sentence, usesFsync: true }];
     }
     if (files[0] !== undefined) {
-      // The creation of a file that lost data is no news.
+      // Don't mention the undone creation of a file whose lost data is mentioned already.
       const paths = files.map((file) => field(file, 'path'));
-      const news = undone.filter((one) => field(one, 'kind') !== 'create' || !paths.includes(field(one, 'path')));
-      const also = news.length === 0 ? '' : ` It also lost ${firstTwo(news.map(changeWords))}.`;
+      const otherChanges = undone.filter(
+        (entry) => field(entry, 'kind') !== 'create' || !paths.includes(field(entry, 'path')),
+      );
+      const also =
+        otherChanges.length === 0 ? '' : ` It also lost ${listFirstTwo(otherChanges.map(describeDirectoryChange))}.`;
       // One sync may belong to the file's creation.
       return [
-        { words: `${node} lost ${dataWords(files, when)}.${also}`, usesFsync: Number(field(files[0], 'syncs')) > 1 },
+        {
+          sentence: `${node} lost ${describeLostData(files, when)}.${also}`,
+          usesFsync: Number(field(files[0], 'syncs')) > 1,
+        },
       ];
     }
     // Older records only count the changes.
     const count = Number(field(lost, 'directoryChanges'));
     if (change === null && count === 0) return [];
-    const what = change === null ? plural(count, 'unsynced directory change') : firstTwo(undone.map(changeWords));
-    return [{ words: `${node} lost ${what} in ${when}.`, usesFsync: false }];
+    const what =
+      change === null ? plural(count, 'unsynced directory change') : listFirstTwo(undone.map(describeDirectoryChange));
+    return [{ sentence: `${node} lost ${what} in ${when}.`, usesFsync: false }];
   });
 }
 
-function dataWords([file = null, other, ...rest]: readonly Json[], when: string): string {
+function describeLostData([file = null, other, ...rest]: readonly Json[], when: string): string {
   const agoMs = field(file, 'syncedAgoMs');
   const synced =
     agoMs === null ? "not synced between the node's start and" : `last synced ${duration(Number(agoMs) * 1e6)} before`;
-  const also = other === undefined ? '' : `, and ${partOf(other)}${rest.length > 0 ? ', among others' : ''}`;
-  return `${partOf(file)}, ${synced} ${when}${also}`;
+  const also = other === undefined ? '' : `, and ${describeLostBytes(other)}${rest.length > 0 ? ', among others' : ''}`;
+  return `${describeLostBytes(file)}, ${synced} ${when}${also}`;
 }
 
-function changeWords(change: Json): string {
+function describeDirectoryChange(change: Json): string {
   const to = field(change, 'to');
-  return `the ${CHANGE_NOUNS[String(field(change, 'kind'))]} of ${pathWords(field(change, 'path'))}${to === null ? '' : ` to ${pathWords(to)}`}`;
+  return `the ${CHANGE_NOUNS[String(field(change, 'kind'))]} of ${formatPath(field(change, 'path'))}${to === null ? '' : ` to ${formatPath(to)}`}`;
 }
 
-const firstTwo = (items: readonly string[]): string =>
+const listFirstTwo = (items: readonly string[]): string =>
   listed(items.length > 2 ? [...items.slice(0, 2), 'other changes'] : items);
 
-const pathWords = (path: Json): string => withoutMiddle(String(path), 80);
+const formatPath = (path: Json): string => withoutMiddle(String(path), 80);
 
 function cutsOf({ kind, effect }: FaultRecord): readonly Json[] {
-  return kind === 'power' ? listOf(field(effect, 'atBegin') ?? effect) : [];
+  return kind === 'power' ? asList(field(effect, 'atBegin') ?? effect) : [];
 }
 
-const listOf = (json: Json): readonly Json[] => (Array.isArray(json) ? json : []);
+const asList = (json: Json): readonly Json[] => (Array.isArray(json) ? json : []);
 
-function partOf(file: Json): string {
-  return `${size(Number(field(file, 'bytes')))} of ${pathWords(field(file, 'path'))}`;
+function describeLostBytes(file: Json): string {
+  return `${formatBytes(Number(field(file, 'bytes')))} of ${formatPath(field(file, 'path'))}`;
 }
 
-function size(bytes: number): string {
+function formatBytes(bytes: number): string {
   if (bytes < 1000) return plural(bytes, 'byte');
   return bytes < 1e6 ? `${Math.round(bytes / 1000)} kB` : `${(bytes / 1e6).toFixed(1)} MB`;
 }

@@ -6,7 +6,7 @@ import { measuring, scaleOf, type TimeScale, tellingApart } from '../../times.ts
 import { findPrecedenceArrows } from '../core/layout.ts';
 import { faultPeriodsOf } from '../faults/periods.ts';
 import type { TrialData } from '../trial-data.ts';
-import { coreOperations, sentenceContext, witnessesOf } from './context.ts';
+import { coreOperationsOf, createSentenceContext, witnessesOf } from './context.ts';
 
 /**
  * If a fault begins or ends this close to an operation's start or end, more digits are needed to show which came first.
@@ -19,32 +19,32 @@ const ORDERED_MAX = 36;
  * Picks enough decimals to show the gap between the two conflicting operations to within 1%. These times must also look
  * different: each one's start and end, the two ends of each arrow, and a fault and a nearby operation.
  */
-export function scaleFor(data: TrialData, anomaly: Anomaly): TimeScale {
-  const context = sentenceContext(data, anomaly);
+export function chooseAnomalyScale(data: TrialData, anomaly: Anomaly): TimeScale {
+  const context = createSentenceContext(data, anomaly);
   const witnesses = witnessesOf(context);
   let scale = scaleOf(data.trial.durationNs, data);
-  const apart = (a: number, b: number): void => {
+  const distinguish = (a: number, b: number): void => {
     scale = tellingApart(scale, a, b);
   };
-  const near = (moment: number): void => {
+  const distinguishFromFaults = (time: number): void => {
     for (const { startedAt, endedAt } of faultPeriodsOf(data))
-      for (const at of [startedAt, endedAt]) if (at !== null && Math.abs(at - moment) < CLOSE_NS) apart(at, moment);
+      for (const at of [startedAt, endedAt]) if (at !== null && Math.abs(at - time) < CLOSE_NS) distinguish(at, time);
   };
   if (witnesses !== null) {
-    const { seen, other } = witnesses;
-    for (const operation of other === null ? [seen] : [seen, other]) {
-      apart(operation.invokedAt, endTimeOf(operation));
-      near(operation.invokedAt);
-      near(endTimeOf(operation));
+    const { impossible, contradicted } = witnesses;
+    for (const operation of contradicted === null ? [impossible] : [impossible, contradicted]) {
+      distinguish(operation.invokedAt, endTimeOf(operation));
+      distinguishFromFaults(operation.invokedAt);
+      distinguishFromFaults(endTimeOf(operation));
     }
-    if (other !== null) apart(endTimeOf(other), seen.invokedAt);
+    if (contradicted !== null) distinguish(endTimeOf(contradicted), impossible.invokedAt);
     // The sentence for a double compare-and-set does not mention the gap.
-    if (other !== null && anomaly.shape !== 'double-cas' && endTimeOf(other) < seen.invokedAt)
-      scale = measuring(scale, endTimeOf(other), seen.invokedAt);
+    if (contradicted !== null && anomaly.shape !== 'double-cas' && endTimeOf(contradicted) < impossible.invokedAt)
+      scale = measuring(scale, endTimeOf(contradicted), impossible.invokedAt);
   }
-  const operations = coreOperations(context);
+  const operations = coreOperationsOf(context);
   if (operations.length <= ORDERED_MAX)
     for (const [a, b] of findPrecedenceArrows(operations))
-      apart(operations[a]?.completedAt ?? 0, operations[b]?.invokedAt ?? 0);
+      distinguish(operations[a]?.completedAt ?? 0, operations[b]?.invokedAt ?? 0);
   return scale;
 }

@@ -1,4 +1,8 @@
-/** Words for an anomaly's premises: the operations without which the others of its sentence would be legal. */
+/**
+ * Describes an anomaly's premises, for a report's headline. The headline sets two operations against each other; the
+ * premises are further operations without which those two would be legal, such as a read that fixes the order of two
+ * writes.
+ */
 
 import { premisesIn } from '../../../checker/explain/detection.ts';
 import { isObservedMismatch } from '../../../checker/models/mismatch.ts';
@@ -7,7 +11,7 @@ import type { TimeScale } from '../../times.ts';
 import { isRead, listed, plural, value } from '../../wording.ts';
 import type { DataLoss } from '../loss/loss.ts';
 import { type SentenceContext, witnessesOf } from './context.ts';
-import { type Detail, type Phrases, phrasesOf } from './phrases.ts';
+import { buildPhrases, type Detail, type Phrases } from './phrases.ts';
 
 /** Further premises are counted, and left to the picture. */
 const NAMED_MAX = 3;
@@ -15,15 +19,20 @@ const NAMED_MAX = 3;
 export const premisesOf = ({ anomaly, byIndex }: SentenceContext): Operation[] =>
   premisesIn(anomaly.facts).flatMap((index) => byIndex.get(index) ?? []);
 
-/** The story of a loss names a write and a read. If that write overlaps the older one, others show their order. */
+/**
+ * The sentence about a loss names a write and a read. If that write overlaps the older one, the premises prove their
+ * order.
+ */
 export function premisesOfLoss(context: SentenceContext, { write }: DataLoss): Operation[] {
   const older = context.byIndex.get(Number(context.anomaly.facts.write ?? -1));
-  if (older !== undefined && isOverBefore(older, write)) return [];
-  return [...premisesOf(context), witnessesOf(context)?.other ?? write].filter((one) => one !== write);
+  if (older !== undefined && hasEndedBefore(older, write)) return [];
+  return [...premisesOf(context), witnessesOf(context)?.contradicted ?? write].filter(
+    (operation) => operation !== write,
+  );
 }
 
 /** Continues a sentence that has no full stop yet: ". Earlier, client 3's read returned 5". Empty without premises. */
-export function premiseWords(
+export function describePremises(
   context: SentenceContext,
   scale: TimeScale,
   detail: Detail,
@@ -31,24 +40,28 @@ export function premiseWords(
 ): string {
   const witnesses = witnessesOf(context);
   if (premises.length === 0 || witnesses === null) return '';
-  const { seen, other } = witnesses;
-  const isEarlier = premises.every((one) => isOverBefore(one, seen) && isOverBefore(one, other ?? seen));
+  const { impossible, contradicted } = witnesses;
+  const isEarlier = premises.every(
+    (operation) => hasEndedBefore(operation, impossible) && hasEndedBefore(operation, contradicted ?? impossible),
+  );
   const named = premises
     .toSorted((a, b) => a.invokedAt - b.invokedAt)
     .slice(0, NAMED_MAX)
-    .map((one) => withOutcome(phrasesOf(context, scale, one, detail)));
+    .map((operation) => describeWithOutcome(buildPhrases(context, scale, operation, detail)));
   const more = premises.length - named.length;
   const rest = more === 0 ? '' : `; the proof has ${plural(more, 'more operation')}`;
   return `. ${isEarlier ? 'Earlier' : 'Also'}, ${listed(named)}${rest}`;
 }
 
-/** Three reads of overlapping writes, of which any one may be the wrong one. Null for other anomalies. */
-export function backAndForth(context: SentenceContext, scale: TimeScale, detail: Detail): string | null {
+/**
+ * Describes three reads that return A, B and A again, of which any one may be the wrong one. Null for other anomalies.
+ */
+export function describeValueFlipFlop(context: SentenceContext, scale: TimeScale, detail: Detail): string | null {
   const { shape, facts } = context.anomaly;
   if (shape !== 'newer-then-older' || facts.write === undefined) return null;
-  const { seen, other } = witnessesOf(context) ?? {};
-  const [first, second, third] = [premisesOf(context)[0], other, seen].map((one) =>
-    one != null && isRead(one) ? phrasesOf(context, scale, one, detail) : null,
+  const { impossible, contradicted } = witnessesOf(context) ?? {};
+  const [first, second, third] = [premisesOf(context)[0], contradicted, impossible].map((operation) =>
+    operation != null && isRead(operation) ? buildPhrases(context, scale, operation, detail) : null,
   );
   if (!first || !second || !third || first.operation.result === null) return null;
   const [from, to] = [first, second].map(({ operation }) => value(operation.result));
@@ -56,10 +69,10 @@ export function backAndForth(context: SentenceContext, scale: TimeScale, detail:
   return `the value went from ${from} to ${to} and back, but ${from} had been written only once: ${reads}`;
 }
 
-const isOverBefore = (one: Operation, other: Operation): boolean =>
-  one.outcome !== 'info' && endTimeOf(one) < other.invokedAt;
+const hasEndedBefore = (operation: Operation, other: Operation): boolean =>
+  operation.outcome !== 'info' && endTimeOf(operation) < other.invokedAt;
 
-function withOutcome({ operation, call, answered }: Phrases): string {
+function describeWithOutcome({ operation, call, answered }: Phrases): string {
   const { f, outcome, result } = operation;
   if (outcome === 'info') return `${call} may have taken effect`;
   if (isRead(operation) || f === 'contains') return answered();

@@ -11,134 +11,149 @@ import { capital, count, inWords, isRead, listed, shortened, verb } from '../../
 import { showsNoEffect } from '../faults/describe.ts';
 import { faultPeriodsOf } from '../faults/periods.ts';
 import { hasGroups } from '../nodes/groups.ts';
-import { killTimes } from '../nodes/kill-times.ts';
-import { shareOf, sidesAt } from '../nodes/partition-sides.ts';
-import { attendance, inOrder, nodeStateAt } from '../nodes/timeline.ts';
+import { deriveKillTimes } from '../nodes/kill-times.ts';
+import { findPartitionAt, measureSide } from '../nodes/partition-sides.ts';
+import { findServingStates, nodeStateAt, sortNodeNames } from '../nodes/timeline.ts';
 import { type SentenceContext, type Witnesses, witnessesOf } from './context.ts';
 
 /** Readers can't take in more facts than this at a glance. */
 const FACTS_MAX = 4;
 
 /** At most four sentences; empty if nothing is known. `scale` is the time format used throughout this anomaly. */
-export function situationOf(context: SentenceContext, scale: TimeScale): readonly string[] {
+export function describeSituation(context: SentenceContext, scale: TimeScale): readonly string[] {
   const witnesses = witnessesOf(context);
   if (witnesses === null) return [];
   return [
-    ...sideFacts(context, witnesses),
-    ...laterFaults(context, witnesses, scale),
-    ...pauses(context, witnesses, scale),
+    ...describePartitionSides(context, witnesses),
+    ...describeInterveningFaults(context, witnesses, scale),
+    ...describePauses(context, witnesses, scale),
   ].slice(0, FACTS_MAX);
 }
 
 /**
  * Says what a node did, e.g. "acknowledged the write". Adds the client's name to tell two reads, or two writes, apart.
  */
-export function deedOf(operation: Operation, { seen, other }: Witnesses): string {
-  const alike = other !== null && isRead(other) === isRead(seen) && (isRead(seen) || other.f === seen.f);
+export function describeNodeAction(operation: Operation, { impossible, contradicted }: Witnesses): string {
+  const needsClientName =
+    contradicted !== null &&
+    isRead(contradicted) === isRead(impossible) &&
+    (isRead(impossible) || contradicted.f === impossible.f);
   const noun = verb(operation.f);
-  const what = alike ? `client ${operation.process}'s ${noun}` : `the ${noun}`;
-  if (operation.outcome !== 'ok') return `was asked for ${what}`;
-  return `${isRead(operation) ? 'answered' : 'acknowledged'} ${what}`;
+  const object = needsClientName ? `client ${operation.process}'s ${noun}` : `the ${noun}`;
+  if (operation.outcome !== 'ok') return `was asked for ${object}`;
+  return `${isRead(operation) ? 'answered' : 'acknowledged'} ${object}`;
 }
 
-function named(operation: Operation, witnesses: Witnesses): string {
-  return `${shortened(operation.node ?? '', 24)}, which ${deedOf(operation, witnesses)},`;
+function introduceNode(operation: Operation, witnesses: Witnesses): string {
+  return `${shortened(operation.node ?? '', 24)}, which ${describeNodeAction(operation, witnesses)},`;
 }
 
-function sideFacts(context: SentenceContext, witnesses: Witnesses): string[] {
+function describePartitionSides(context: SentenceContext, witnesses: Witnesses): string[] {
   const { data } = context;
-  const { seen, other } = witnesses;
-  const out: string[] = [];
-  let before: { readonly fault: FaultRecord; readonly side: readonly string[] } | null = null;
-  for (const operation of [other, seen]) {
+  const { impossible, contradicted } = witnesses;
+  const sentences: string[] = [];
+  let previous: { readonly fault: FaultRecord; readonly side: readonly string[] } | null = null;
+  for (const operation of [contradicted, impossible]) {
     if (operation === null || operation.node === null || operation.outcome !== 'ok') continue;
     const at = endTimeOf(operation);
-    const split = sidesAt(data, at);
-    const side = split?.sides.find((one) => one.includes(operation.node as string));
+    const partition = findPartitionAt(data, at);
+    const side = partition?.sides.find((nodes) => nodes.includes(operation.node as string));
     // The partition must cover the whole read; otherwise the answer may predate it.
-    if (split === null || side === undefined || (isRead(operation) && split.fault.startedAt > operation.invokedAt))
+    if (
+      partition === null ||
+      side === undefined ||
+      (isRead(operation) && partition.fault.startedAt > operation.invokedAt)
+    )
       continue;
-    const who = named(operation, witnesses);
-    if (before !== null && before.fault === split.fault && before.side.join() === side.join()) {
-      out.push(`${who} was on the same side.`);
+    const subject = introduceNode(operation, witnesses);
+    if (previous !== null && previous.fault === partition.fault && previous.side.join() === side.join()) {
+      sentences.push(`${subject} was on the same side.`);
       continue;
     }
     if (hasGroups(data)) {
-      out.push(`${who} was cut off from ${listed(data.trial.nodes.filter((node) => !side.includes(node)))}.`);
+      sentences.push(`${subject} was cut off from ${listed(data.trial.nodes.filter((node) => !side.includes(node)))}.`);
       continue;
     }
-    const { has, of, unit, majority } = shareOf(data, side, at);
-    const { call, end } = attendance(context.spans, operation);
+    const { has, of, unit, majority } = measureSide(data, side, at);
+    const { call, end } = findServingStates(context.spans, operation);
     // Don't mention a majority if the node's role or term changed since the call. It would wrongly seem to justify the
     // answer.
     const changed = call !== null && end !== null && (call.role !== end.role || call.term !== end.term);
-    const counted = majority ? (changed ? '' : ', a majority') : ', not a majority';
-    const share = `${count(has)} of ${count(of)} ${unit}${counted}`;
+    const majorityNote = majority ? (changed ? '' : ', a majority') : ', not a majority';
+    const share = `${count(has)} of ${count(of)} ${unit}${majorityNote}`;
     const term = end?.term ?? null;
-    const then = changed ? ` when it ${isRead(operation) ? 'answered' : 'acknowledged'}` : '';
+    const timeNote = changed ? ` when it ${isRead(operation) ? 'answered' : 'acknowledged'}` : '';
     const others = data.trial.nodes.length - 1;
-    out.push(
+    sentences.push(
       side.length === 1
-        ? `${who} was cut off from the other ${inWords(others)}: its side was ${share}.`
-        : `${who} was ${term === null ? 'on' : `in term ${term}${then}, on`} the side {${inOrder(side).join(',')}}: ${share}.`,
+        ? `${subject} was cut off from the other ${inWords(others)}: its side was ${share}.`
+        : `${subject} was ${term === null ? 'on' : `in term ${term}${timeNote}, on`} the side {${sortNodeNames(side).join(',')}}: ${share}.`,
     );
-    before = { fault: split.fault, side };
+    previous = { fault: partition.fault, side };
   }
-  return out;
+  return sentences;
 }
 
 /** Describes the kills and partitions that happened between the acknowledged write and the impossible answer. */
-function laterFaults({ data }: SentenceContext, { seen, other }: Witnesses, scale: TimeScale): string[] {
-  if (other === null || other.outcome !== 'ok' || isRead(other)) return [];
-  const acknowledged = endTimeOf(other);
-  const noun = `the ${verb(other.f)}`;
-  const out: string[] = [];
-  const ack = `acknowledged at ${moment(acknowledged, scale)}`;
+function describeInterveningFaults(
+  { data }: SentenceContext,
+  { impossible, contradicted }: Witnesses,
+  scale: TimeScale,
+): string[] {
+  if (contradicted === null || contradicted.outcome !== 'ok' || isRead(contradicted)) return [];
+  const acknowledgedAt = endTimeOf(contradicted);
+  const noun = `the ${verb(contradicted.f)}`;
+  const sentences: string[] = [];
+  const ack = `acknowledged at ${moment(acknowledgedAt, scale)}`;
   const strikes = faultPeriodsOf(data).filter(({ strike }) => strike !== undefined);
   for (const fault of [...data.faults, ...strikes]) {
     if (showsNoEffect(fault)) continue;
-    const { hungAt, killedAt, deadBy } = killTimes(fault, data.nodeEvents);
-    if (killedAt <= acknowledged || killedAt >= endTimeOf(seen)) continue;
+    const { hungAt, killedAt, deadBy } = deriveKillTimes(fault, data.nodeEvents);
+    if (killedAt <= acknowledgedAt || killedAt >= endTimeOf(impossible)) continue;
     if (fault.kind === 'partition') {
-      if (fault.startedAt <= seen.invokedAt)
-        out.push(
+      if (fault.startedAt <= impossible.invokedAt)
+        sentences.push(
           `The partition began after ${noun} was acknowledged (${ack}, partition at ${moment(fault.startedAt, scale)}).`,
         );
     } else if (fault.kind === 'kill') {
-      const all = data.trial.nodes.length > 1 && data.trial.nodes.every((node) => fault.targets.includes(node));
-      const met = [seen.node, other.node].some((node) => node !== null && fault.targets.includes(node));
+      const killedAll = data.trial.nodes.length > 1 && data.trial.nodes.every((node) => fault.targets.includes(node));
+      const killedWitnessNode = [impossible.node, contradicted.node].some(
+        (node) => node !== null && fault.targets.includes(node),
+      );
       // With roles, the data is often not on the node that answered.
-      if (!all && !met && !hasGroups(data)) continue;
+      if (!killedAll && !killedWitnessNode && !hasGroups(data)) continue;
       const everyNode = data.trial.nodes.length === 2 ? 'Both nodes' : `All ${inWords(data.trial.nodes.length)} nodes`;
-      const who = all ? everyNode : listed(inOrder(fault.targets));
-      const were = all || fault.targets.length > 1 ? 'were' : 'was';
+      const subject = killedAll ? everyNode : listed(sortNodeNames(fault.targets));
+      const were = killedAll || fault.targets.length > 1 ? 'were' : 'was';
       const order =
         hungAt === null || deadBy === null
           ? `(${ack}, kill at ${moment(deadBy ?? killedAt, scale)})`
           : `(${ack}; disks hung from ${moment(hungAt, scale)}, dead by ${moment(deadBy, scale)})`;
-      const again = servedAgain(fault)
+      const restartNote = haveAllRestarted(fault)
         ? `, and ${were} serving again by ${moment(fault.endedAt as number, scale)}`
         : '';
-      out.push(`${capital(shortened(who, 80))} ${were} killed after ${noun} was acknowledged ${order}${again}.`);
+      sentences.push(
+        `${capital(shortened(subject, 80))} ${were} killed after ${noun} was acknowledged ${order}${restartNote}.`,
+      );
     }
   }
-  return out;
+  return sentences;
 }
 
 /** Whether the evidence shows that every killed node served again. If so, `endedAt` is when the last one did. */
-function servedAgain(fault: FaultRecord): boolean {
+function haveAllRestarted(fault: FaultRecord): boolean {
   if (fault.kind !== 'kill' || fault.endedAt === null) return false;
   const restarted = field(field(fault.effect, 'whileItLasted'), 'restarted');
   return (
     Array.isArray(restarted) &&
     restarted.length >= fault.targets.length &&
-    restarted.every((one) => field(one, 'served') === true || field(one, 'serving') === true)
+    restarted.every((restart) => field(restart, 'served') === true || field(restart, 'serving') === true)
   );
 }
 
-function pauses({ data, spans }: SentenceContext, witnesses: Witnesses, scale: TimeScale): string[] {
-  const out: string[] = [];
-  for (const operation of [witnesses.other, witnesses.seen]) {
+function describePauses({ data, spans }: SentenceContext, witnesses: Witnesses, scale: TimeScale): string[] {
+  const sentences: string[] = [];
+  for (const operation of [witnesses.contradicted, witnesses.impossible]) {
     if (operation === null || operation.node === null) continue;
     const { node } = operation;
     const pause = faultPeriodsOf(data).find(
@@ -154,9 +169,12 @@ function pauses({ data, spans }: SentenceContext, witnesses: Witnesses, scale: T
       pause.endedAt === null
         ? `from ${moment(pause.startedAt, scale)} on`
         : `from ${stretch(pause.startedAt, pause.endedAt, scale)}`;
-    const before = nodeStateAt(spans, node, pause.startedAt);
-    const as = before?.role === 'leader' ? `, as leader${before.term === null ? '' : ` of term ${before.term}`}` : '';
-    out.push(`${named(operation, witnesses)} was paused ${when}${as}.`);
+    const stateAtPause = nodeStateAt(spans, node, pause.startedAt);
+    const roleNote =
+      stateAtPause?.role === 'leader'
+        ? `, as leader${stateAtPause.term === null ? '' : ` of term ${stateAtPause.term}`}`
+        : '';
+    sentences.push(`${introduceNode(operation, witnesses)} was paused ${when}${roleNote}.`);
   }
-  return out;
+  return sentences;
 }

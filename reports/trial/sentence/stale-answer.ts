@@ -40,24 +40,25 @@ export interface MissingChange {
   readonly value: Json;
 }
 
-const answers = new WeakMap<Anomaly, StaleAnswer | null>();
+const staleAnswerCache = new WeakMap<Anomaly, StaleAnswer | null>();
 
 /** Null for any other anomaly, or if too few facts were recorded. */
 export function staleAnswerOf(data: TrialData, anomaly: Anomaly): StaleAnswer | null {
-  const known = answers.get(anomaly);
-  if (known !== undefined) return known;
-  const told = read(data, anomaly);
-  answers.set(anomaly, told);
-  return told;
+  const cached = staleAnswerCache.get(anomaly);
+  if (cached !== undefined) return cached;
+  const stale = parseStaleAnswer(data, anomaly);
+  staleAnswerCache.set(anomaly, stale);
+  return stale;
 }
 
-function read(data: TrialData, { facts, at }: Anomaly): StaleAnswer | null {
+function parseStaleAnswer(data: TrialData, { facts, at }: Anomaly): StaleAnswer | null {
   if (facts.invariant !== 'current reads') return null;
   const { key, answer, wouldBe, appliedIndex, committedBefore, nodes, operation } = facts;
   const node = Array.isArray(nodes) ? nodes[0] : undefined;
   if (typeof key !== 'string' || typeof node !== 'string' || answer === undefined) return null;
   if (typeof appliedIndex !== 'number' || typeof committedBefore !== 'number') return null;
-  const asked = typeof operation === 'number' ? data.operations.find(({ index }) => index === operation) : undefined;
+  const pendingRead =
+    typeof operation === 'number' ? data.operations.find(({ index }) => index === operation) : undefined;
   return {
     node,
     role: typeof facts.role === 'string' ? facts.role : null,
@@ -66,22 +67,26 @@ function read(data: TrialData, { facts, at }: Anomaly): StaleAnswer | null {
     answer,
     wouldBe,
     lacks: committedBefore - appliedIndex,
-    read: asked === undefined ? null : { ...asked, node, outcome: 'ok', result: answer, completedAt: at },
-    change: changeOf(data, facts, key),
+    read: pendingRead === undefined ? null : { ...pendingRead, node, outcome: 'ok', result: answer, completedAt: at },
+    change: parseMissingChange(data, facts, key),
   };
 }
 
-function changeOf(data: TrialData, facts: Anomaly['facts'], key: string): MissingChange | null {
+function parseMissingChange(data: TrialData, facts: Anomaly['facts'], key: string): MissingChange | null {
   const { change, changeIndex, changeBy, changeTerm } = facts;
   if (typeof changeIndex !== 'number' || change === null || typeof change !== 'object' || Array.isArray(change))
     return null;
   const { f, expected, value } = change as { readonly [name: string]: Json };
   if (typeof f !== 'string') return null;
-  const given = f === 'cas' ? [expected ?? null, value ?? null] : (value ?? null);
+  const argument = f === 'cas' ? [expected ?? null, value ?? null] : (value ?? null);
   const names = f === 'put' ? ['put', 'write'] : [f];
-  const same = JSON.stringify(given);
+  const argumentJson = JSON.stringify(argument);
   const [operation, another] = data.operations.filter(
-    (one) => one.key === key && one.outcome !== 'fail' && names.includes(one.f) && JSON.stringify(one.value) === same,
+    (candidate) =>
+      candidate.key === key &&
+      candidate.outcome !== 'fail' &&
+      names.includes(candidate.f) &&
+      JSON.stringify(candidate.value) === argumentJson,
   );
   return {
     index: changeIndex,
@@ -89,12 +94,12 @@ function changeOf(data: TrialData, facts: Anomaly['facts'], key: string): Missin
     term: typeof changeTerm === 'number' ? changeTerm : null,
     operation: another === undefined ? (operation ?? null) : null,
     f,
-    value: given,
+    value: argument,
   };
 }
 
 /** Whether the answer differs from the one that an up-to-date node would have given. */
-export function isWrong({ answer, wouldBe, change }: StaleAnswer): boolean {
+export function isWrongAnswer({ answer, wouldBe, change }: StaleAnswer): boolean {
   return change !== null && wouldBe !== undefined && JSON.stringify(answer) !== JSON.stringify(wouldBe);
 }
 
@@ -102,18 +107,18 @@ export function isWrong({ answer, wouldBe, change }: StaleAnswer): boolean {
  * Returns the missed write if it was acknowledged before the read began. The client history alone then proves the
  * anomaly.
  */
-export function acknowledgedBefore({ read, change }: StaleAnswer): Operation | null {
+export function findMissedAcknowledgedWrite({ read, change }: StaleAnswer): Operation | null {
   const write = change?.operation ?? null;
   if (read === null || write?.outcome !== 'ok' || write.completedAt === null) return null;
   return write.completedAt <= read.invokedAt ? write : null;
 }
 
 /** Explains which guarantee was broken, and whether clients could have noticed. */
-export function staleAnswerMeaning(stale: StaleAnswer): string {
-  const promise = 'A node may answer a read only after applying every entry that was committed when the read arrived.';
+export function explainStaleAnswer(stale: StaleAnswer): string {
+  const rule = 'A node may answer a read only after applying every entry that was committed when the read arrived.';
   if (stale.wouldBe === undefined)
-    return `${promise} The record does not show whether this answer was wrong; it is the same bug as a stale read.`;
-  if (!isWrong(stale)) return `${promise} This answer was right by luck; it is the same bug as a stale read.`;
-  if (acknowledgedBefore(stale) !== null) return ANOMALY_KINDS['stale-read'].meaning;
-  return `${promise} No client had seen the newer value yet, so clients could not notice. A moment later they would have: it is the same bug as a stale read.`;
+    return `${rule} The record does not show whether this answer was wrong; it is the same bug as a stale read.`;
+  if (!isWrongAnswer(stale)) return `${rule} This answer was right by luck; it is the same bug as a stale read.`;
+  if (findMissedAcknowledgedWrite(stale) !== null) return ANOMALY_KINDS['stale-read'].meaning;
+  return `${rule} No client had seen the newer value yet, so clients could not notice. A moment later they would have: it is the same bug as a stale read.`;
 }

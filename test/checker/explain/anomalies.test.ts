@@ -4,7 +4,7 @@ import { expect, test } from 'vitest';
 import { ANOMALY_KINDS } from '../../../checker/explain/kinds.ts';
 import { judge } from '../../../checker/judge.ts';
 import type { Json, Operation, OperationOutcome } from '../../../history/operation.ts';
-import { verdictSentence } from '../../../reports/trial/sentence/sentence.ts';
+import { describeTrialVerdict } from '../../../reports/trial/sentence/verdict.ts';
 import { trialOfHistory } from '../../../reports/trial/trial-data.ts';
 import { parseExpectations } from '../../../trial/spec/expect.ts';
 
@@ -56,7 +56,7 @@ async function told(block: string): Promise<string> {
   const [anomaly] = verdict.anomalies;
   for (const { shape } of verdict.anomalies) kinds.add(shape);
   const steps = anomaly?.argument.map(({ text, operations: on }) => `  - ${text} (${on.join(', ')})`) ?? [];
-  const sentence = verdictSentence(trialOfHistory('h', operations, verdict, {}, []));
+  const sentence = describeTrialVerdict(trialOfHistory('h', operations, verdict, {}, []));
   return [
     title,
     ...lines,

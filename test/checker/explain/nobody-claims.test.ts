@@ -3,7 +3,7 @@ import { describe, expect, test } from 'vitest';
 import { judge } from '../../../checker/judge.ts';
 import type { Anomaly } from '../../../checker/verdict.ts';
 import type { Operation } from '../../../history/operation.ts';
-import { verdictSentence } from '../../../reports/trial/sentence/sentence.ts';
+import { describeTrialVerdict } from '../../../reports/trial/sentence/verdict.ts';
 import { trialOfHistory } from '../../../reports/trial/trial-data.ts';
 import { seriesLength } from '../../series-length.ts';
 import { drawnCalls, OBJECT_KINDS, runOnObject } from '../object-histories.ts';
@@ -112,7 +112,7 @@ describe.each(OBJECT_KINDS.map((kind) => [kind.model, kind] as const))('%s', (_,
         const [anomaly] = verdict.anomalies;
         const told = anomaly === undefined ? null : toldOf(operations, anomaly);
         if (told === null) return;
-        const sentence = verdictSentence(trialOfHistory('h', operations, verdict, {}, []));
+        const sentence = describeTrialVerdict(trialOfHistory('h', operations, verdict, {}, []));
         for (const { says, against } of CLAIMS) {
           const match = says.exec(sentence);
           if (match === null) continue;

@@ -12,7 +12,7 @@ import { searchOrder, UNBOUNDED } from '../../../checker/sessions/search.ts';
 import { buildSteps, encodeHistory } from '../../../checker/sessions/steps.ts';
 import type { Json, Operation } from '../../../history/operation.ts';
 import { formatCoreLabel } from '../../../reports/trial/core/selection.ts';
-import { verdictSentence } from '../../../reports/trial/sentence/sentence.ts';
+import { describeTrialVerdict } from '../../../reports/trial/sentence/verdict.ts';
 import { trialOfHistory } from '../../../reports/trial/trial-data.ts';
 import { seriesLength } from '../../series-length.ts';
 import { buildLaggingHistory, type LaggingStoreOptions } from './lagging-store.ts';
@@ -118,7 +118,7 @@ it.each([0, 5])('four operations far apart are the core of a long history with %
 it('a pass key by key names the promise across keys', async () => {
   const history = withCalls([], ...FLAG_BEFORE_DATA);
   const told = async (some: Operation[]) =>
-    verdictSentence(trialOfHistory('h', some, await judged(some, 'sequential'), {}, []));
+    describeTrialVerdict(trialOfHistory('h', some, await judged(some, 'sequential'), {}, []));
   expect(await told(history)).toMatch(/^Pass.*sequential-across-keys/);
   expect(await told(history.filter(({ key }) => key === 'data'))).toMatch(/^Pass(?!.*across)/);
 });

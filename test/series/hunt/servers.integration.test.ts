@@ -1,6 +1,6 @@
 import { fileURLToPath } from 'node:url';
 import { describe, expect, it } from 'vitest';
-import { verdictSentence } from '../../../reports/trial/sentence/sentence.ts';
+import { describeTrialVerdict } from '../../../reports/trial/sentence/verdict.ts';
 import { buildSeedSpec } from '../../../series/hunt/hunt.ts';
 import { planHuntParts } from '../../../series/hunt/worlds.ts';
 import { withRunner } from '../../../series/runner.ts';
@@ -21,7 +21,7 @@ describe.skipIf((await lacksPtrace()) || lacks('python3'))('a store that answers
     for (let seed = 1; seed <= 60; seed++) {
       const spec = buildSeedSpec(seed, main);
       // A plain kill may hit a slow write, too.
-      if (!/n1 was killed after answering client \d+/.test(verdictSentence(await simulatedData(spec)))) continue;
+      if (!/n1 was killed after answering client \d+/.test(describeTrialVerdict(await simulatedData(spec)))) continue;
       const mended = await simulatedData({ ...spec, options: { answers: 'late' } });
       expect(mended.verdict.outcome).toBe('pass');
       return;

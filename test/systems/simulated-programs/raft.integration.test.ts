@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import { beforeAll, describe, expect, it } from 'vitest';
 import { trial } from '../../../library/trial.ts';
-import { verdictSentence } from '../../../reports/trial/sentence/sentence.ts';
+import { describeTrialVerdict } from '../../../reports/trial/sentence/verdict.ts';
 import { trialOfHistory } from '../../../reports/trial/trial-data.ts';
 import { quoteForPosixShell } from '../../../runtime/shell-quoting.ts';
 import { buildProgramSpec, defaultProgramTimeMs } from '../../../series/hunt/programs/scenario.ts';
@@ -39,7 +39,7 @@ async function findInSeeds(mistake: string, faults: string[], firstSeed: number,
       },
     );
     if (verdict.outcome === 'violation')
-      return { verdict, sentence: verdictSentence(trialOfHistory('', recording.operations, verdict, {}, [])) };
+      return { verdict, sentence: describeTrialVerdict(trialOfHistory('', recording.operations, verdict, {}, [])) };
   }
   throw new Error(`no seed shows the mistake ${mistake}`);
 }

@@ -4,7 +4,7 @@ import { expect, it, onTestFinished } from 'vitest';
 import { checkFiles } from '../../../checker/files/check-files.ts';
 import type { CheckedFile, FileCheckOptions } from '../../../checker/files/checked-file.ts';
 import { openResultsDatabase } from '../../../history/store/results-database.ts';
-import { verdictSentence } from '../../../reports/trial/sentence/sentence.ts';
+import { describeTrialVerdict } from '../../../reports/trial/sentence/verdict.ts';
 import { shrinkHistory } from '../../../series/shrink/shrink-history.ts';
 import { sentenceOf } from '../../../service/work/sentence.ts';
 import { formatCheckCommand } from '../../../trial/imported/check-command-line.ts';
@@ -125,7 +125,7 @@ it.each(HISTORIES)(
           expect([said, await rejudge(store, core, true)]).toMatchObject([said, { agrees: true }]);
           expect({ said, outcome: (await judgeRecord(store, core)).outcome }).toEqual({ said, outcome });
         }
-        const told = verdictSentence(loadTrialData(store, id));
+        const told = describeTrialVerdict(loadTrialData(store, id));
         expect(sentenceOf(store, trial, [...store.readOperations(id)], [])?.whole).toBe(told);
         // A file without times has events, but no nanoseconds.
         expect(told).not.toMatch(/\d ns\b/);

@@ -6,7 +6,7 @@ import path from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { describe, expect, it } from 'vitest';
 import { openResultsDatabase } from '../../../../history/store/results-database.ts';
-import { verdictSentence } from '../../../../reports/trial/sentence/sentence.ts';
+import { describeTrialVerdict } from '../../../../reports/trial/sentence/verdict.ts';
 import { planNight } from '../../../../series/nightly/plan.ts';
 import type { System } from '../../../../systems/define/system.ts';
 import type { DriveResult } from '../../../../trial/phases/driver.ts';
@@ -57,7 +57,7 @@ describe('after a flip of the only node that has the data', () => {
     };
     const store = openResultsDatabase(scratchDirectory(), 'write');
     const { id } = await runTrial(ownSpec({ ...spec, ...rest }), { store, report: false, storesOnlyFailure: true });
-    const sentence = verdictSentence(loadTrialData(store, id));
+    const sentence = describeTrialVerdict(loadTrialData(store, id));
     store.close();
     return sentence;
   }

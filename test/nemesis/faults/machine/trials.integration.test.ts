@@ -6,8 +6,8 @@ import { fileURLToPath } from 'node:url';
 import { afterAll, describe, expect, it, vi } from 'vitest';
 import { openResultsDatabase } from '../../../../history/store/results-database.ts';
 import { renderReport } from '../../../../reports/trial/report.ts';
-import { powerLossNotes } from '../../../../reports/trial/sentence/power-loss.ts';
-import { verdictSentence } from '../../../../reports/trial/sentence/sentence.ts';
+import { describePowerLoss } from '../../../../reports/trial/sentence/power-loss.ts';
+import { describeTrialVerdict } from '../../../../reports/trial/sentence/verdict.ts';
 import type { System } from '../../../../systems/define/system.ts';
 import { runTrial } from '../../../../trial/run.ts';
 import { simulateTrial } from '../../../../trial/simulate.ts';
@@ -43,7 +43,7 @@ async function run(...given: Parameters<typeof specOf>) {
   const data = loadTrialData(store, id);
   if (process.platform === 'linux')
     expect(readFileSync('/proc/mounts', 'utf8')).not.toContain(`${basename(folder)}/nodes/${id}/`);
-  return { data, told: `${data.trial.outcome}: ${verdictSentence(data)}` };
+  return { data, told: `${data.trial.outcome}: ${describeTrialVerdict(data)}` };
 }
 
 describe.skipIf(lacks('mount')).concurrent('on a mounted disk', () => {
@@ -54,7 +54,7 @@ describe.skipIf(lacks('mount')).concurrent('on a mounted disk', () => {
   it('a store that never syncs loses data, and the report says which', async () => {
     const { told, data } = await run(['power'], { options: { sync: 'never' }, ...IMPATIENT });
     expect(told).toMatch(LOSS);
-    expect(powerLossNotes(data)[0]).toMatch(/^n1 lost \d+ (bytes|kB) of journal, not synced/);
+    expect(describePowerLoss(data)[0]).toMatch(/^n1 lost \d+ (bytes|kB) of journal, not synced/);
     expect(renderReport(data)).toMatch(/of journal, not synced[^<]*syncfs/);
   });
 

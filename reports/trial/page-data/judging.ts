@@ -1,4 +1,7 @@
-/** How a report's history was judged, as far as the page's data depends on it. */
+/**
+ * Recovers from a verdict how its history was checked. A report needs that to know whether it can sample keys
+ * independently, search for their linearization orders, and offer a download that gets the same verdict.
+ */
 
 import { isWeakConsistency } from '../../../checker/expectations.ts';
 import type { HistoryModel } from '../../../checker/models/history-model.ts';
@@ -6,7 +9,7 @@ import { LINEARIZABLE_MODELS } from '../../../checker/models/registry.ts';
 import type { Judging, Verdict } from '../../../checker/verdict.ts';
 import type { TrialData } from '../trial-data.ts';
 
-/** Verdicts of earlier versions do not say, but name their model and promise. */
+/** The checker's settings. Verdicts of earlier versions lack them, but name their model and expected consistency. */
 export function judgingOf({ judging, model, isolation, promises }: Verdict): Judging {
   const expect = (isolation ?? promises)?.expected;
   return judging ?? { model, ...(expect && { expect }) };
@@ -16,7 +19,7 @@ export function judgingOf({ judging, model, isolation, promises }: Verdict): Jud
  * The model, if it is built in and checked each key for linearizability by itself. Null for transactions and all other
  * models.
  */
-export function modelOfEachKey({ verdict, operations }: TrialData): HistoryModel | null {
+export function findPerKeyModel({ verdict, operations }: TrialData): HistoryModel | null {
   if (judgingOf(verdict).expect?.some(isWeakConsistency) || operations.some(({ f }) => f === 'txn')) return null;
   return LINEARIZABLE_MODELS.find(({ name }) => name === verdict.model) ?? null;
 }

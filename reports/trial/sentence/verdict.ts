@@ -1,0 +1,186 @@
+/** The verdict of a trial in plain text, for pages, pictures and the command line. */
+
+import { formatLevel } from '../../../checker/explain/describe-isolation.ts';
+import { findBuiltInModel } from '../../../checker/models/registry.ts';
+import type { Anomaly, Verdict } from '../../../checker/verdict.ts';
+import { stablePartsOf } from '../../../history/reasons/failure-id.ts';
+import { hasReason, type Reason, reasonsOf } from '../../../history/reasons/reason.ts';
+import { moment } from '../../times.ts';
+import { asClients, capital, count, keyName, listed, plural, shortened } from '../../wording.ts';
+import { describeAnomalyCrashPoint, strikeTimeOf } from '../faults/crash-points.ts';
+import { describeRelatedExceptions } from '../log/exceptions.ts';
+import { describeLossCount } from '../loss/describe.ts';
+import { lossOf, lostWritesOf } from '../loss/loss.ts';
+import { rankAnomalies } from '../primary-anomaly.ts';
+import type { TrialData } from '../trial-data.ts';
+import { anomalyTitleOf, type Description, describeAnomaly } from './anomaly-sentence.ts';
+import { describeKeyGroup } from './context.ts';
+import { CONSISTENCY_NAMES } from './levels.ts';
+import { describeSimulatedCrashes } from './simulated-crashes.ts';
+
+export { anomalyTitleOf };
+
+/** A sentence that begins with a heading, such as "Stale read". */
+export interface HeadedSentence {
+  readonly whole: string;
+  /** The sentence without its heading, for where that is shown separately. */
+  readonly body: string;
+}
+
+/** The length limit for reasons that quote a program's output and then give advice. */
+const WITH_ADVICE_CHARS_MAX = 1000;
+
+const addHeading = (heading: string, rest: string): HeadedSentence => ({
+  whole: `${heading}: ${rest}`,
+  body: capital(rest),
+});
+
+export const describeTrialVerdict = (data: TrialData): string => buildHeadedVerdict(data).whole;
+
+/**
+ * For a violation, describes the first anomaly: client, time, node and active fault. Never claims that the fault was
+ * the cause.
+ */
+export function buildHeadedVerdict(data: TrialData): HeadedSentence {
+  const { verdict } = data;
+  switch (data.trial.outcome) {
+    case 'violation': {
+      const first = rankAnomalies(data)[0];
+      if (first === undefined) return addHeading('Violation', joinReasons(verdict.reasons, 'no details were recorded'));
+      const { whole, body } = buildHeadedAnomaly(data, first);
+      const clues = [...describeFurtherEvidence(data, first), ...describeMalformedAnswer(verdict)]
+        .map((clue) => ` ${clue}`)
+        .join('');
+      return { whole: whole + clues, body: body + clues };
+    }
+    case 'pass':
+      return addHeading('Pass', [describePass(data), ...describeClues(verdict)].join(' '));
+    case 'unknown':
+      return addHeading('Unknown', describeUnknown(data));
+    case 'vacuous': {
+      const advice = hasReason(verdict, 'few-overlapped') ? ' Use more clients or fewer keys.' : '';
+      return addHeading('Inconclusive', joinReasons(verdict.reasons, 'too little happened to test anything') + advice);
+    }
+    case 'broken': {
+      const reasons = joinReasons(
+        listDistinctReasons(verdict).map(({ text }) => text),
+        'no reason was recorded',
+        hasReason(verdict, 'program-unrepeatable') ? WITH_ADVICE_CHARS_MAX : undefined,
+      );
+      return addHeading('Broken', `${explainBrokenOutcome(verdict)}: ${reasons}`);
+    }
+  }
+}
+
+/** A bad answer may be the store's own, so it must not be played down as a mistake in the test. */
+export function explainBrokenOutcome(verdict: Verdict): string {
+  if (hasReason(verdict, 'answer-malformed', 'cas-not-boolean', 'answer-not-json'))
+    return 'the store or its client gave a malformed answer';
+  if (hasReason(verdict, 'preflight-failed', 'contradiction-untrusted'))
+    return 'either the test or the store is at fault';
+  return 'the test itself failed, which says nothing about the system';
+}
+
+export function describeMalformedAnswer(verdict: Verdict): string[] {
+  const reason = reasonsOf(verdict).find(({ code }) => code === 'answer-malformed');
+  return reason === undefined ? [] : [`There was also a malformed answer: ${shortened(reason.text, 300)}.`];
+}
+
+export function describeUndecidedKeys(verdict: Verdict): string[] {
+  return reasonsOf(verdict).flatMap(({ code, text }) => (code === 'keys-undecided' ? `${text}.` : []));
+}
+
+function joinReasons(reasons: readonly string[], fallback: string, charsMax = 300): string {
+  const text =
+    reasons.length === 0
+      ? fallback
+      : reasons.map((reason) => shortened(reason, charsMax).replace(/[.\s]+$/, '')).join('; ');
+  return `${text}.`;
+}
+
+function describePass({ verdict, faults }: TrialData): string {
+  const { operations, keys } = verdict.statistics;
+  const keysPhrase = keys > 1 ? ` on ${count(keys)} keys` : '';
+  const faultsPhrase =
+    faults.length === 0 ? '' : `, with ${plural(faults.filter(({ bit }) => bit).length, 'fault')} that took effect`;
+  if (verdict.isolation !== undefined)
+    return `none of ${plural(operations, 'transaction')} saw anything that ${verdict.isolation.expected.map(formatLevel).join(' or ')} forbids${faultsPhrase}.`;
+  if (verdict.promises !== undefined) {
+    const kept = listed(verdict.promises.expected.map((model) => CONSISTENCY_NAMES[model]));
+    const notes = verdict.reasons.map((reason) => ` ${capital(reason)}.`).join('');
+    return `${plural(operations, 'operation')}${keysPhrase} kept ${kept}${faultsPhrase}.${notes}`;
+  }
+  if (findBuiltInModel(verdict.model)?.acceptedOptions?.includes('jobs'))
+    return `every accepted job was done ${verdict.judging?.expect?.includes('exactly-once') ? 'exactly' : 'at least'} once, in ${plural(operations, 'operation')}${faultsPhrase}.`;
+  const holdMs = verdict.judging?.holdMs;
+  if (holdMs)
+    return `no lease had two holders within its ${count(holdMs)} ms, in ${plural(operations, 'operation')}${keysPhrase}${faultsPhrase}.`;
+  return `no inconsistency found in ${plural(operations, 'operation')}${keysPhrase}${faultsPhrase}.`;
+}
+
+function describeUnknown(data: TrialData): string {
+  const { verdict } = data;
+  if (verdict.worlds?.withdrawn) return joinReasons(verdict.reasons, verdict.worlds.text, WITH_ADVICE_CHARS_MAX);
+  const undecided = verdict.keys.filter((key) => key.valid === 'unknown');
+  const [first] = undecided;
+  if (first === undefined) {
+    const reasons = joinReasons(verdict.reasons, 'no reason was recorded');
+    return verdict.valid === true
+      ? `no inconsistency up to the point where the trial ended: ${reasons}`
+      : `the checker could not decide: ${asClients(reasons, data.notation)}`;
+  }
+  const names = undecided.slice(0, 3).map(({ key }) => describeKeyGroup(data, key) ?? keyName(key));
+  if (undecided.length > 3) names.push(`${undecided.length - 3} more`);
+  const isNamed = first.key !== null && describeKeyGroup(data, first.key) === null;
+  const subject = isNamed ? `${undecided.length === 1 ? 'key' : 'keys'} ${listed(names)}` : listed(names);
+  const why = shortened(first.reason ?? verdict.reasons[0] ?? 'no reason was recorded', 300).replace(/[.\s]+$/, '');
+  const decided = verdict.statistics.keys - undecided.length;
+  const rest = decided > 0 ? ` No inconsistency was found on the other ${plural(decided, 'key')}.` : '';
+  return `the checker could not decide ${subject}: ${why}.${rest}`;
+}
+
+export const buildAnomalySentence = (data: TrialData, anomaly: Anomaly): string =>
+  buildHeadedAnomaly(data, anomaly).whole;
+
+/** Describes an anomaly with its times and nodes. The first anomaly's sentence also serves as the trial's verdict. */
+export function buildHeadedAnomaly(data: TrialData, anomaly: Anomaly): HeadedSentence {
+  const { fact, more } = describeAnomaly(data, anomaly, 'full');
+  return addHeading(anomalyTitleOf(data, anomaly), [fact, ...more].join(' '));
+}
+
+/** The short form for the top of a report, where a picture has the times and roles. */
+export function buildHeadline(data: TrialData): Description {
+  const [first] = data.trial.outcome === 'violation' ? rankAnomalies(data) : [];
+  if (first === undefined) return { fact: buildHeadedVerdict(data).body, more: [] };
+  const { fact, more } = describeAnomaly(data, first, 'brief');
+  return { fact: capital(fact), more: [...more, ...describeFurtherEvidence(data, first)] };
+}
+
+const describeClues = ({ clues = [] }: Verdict): string[] => clues.map(({ text, at }) => `At ${moment(at)}, ${text}.`);
+
+/**
+ * Further sentences for the first anomaly: lost writes, crashes, broken Raft rules, exceptions, and how the simulator
+ * and real processes compared.
+ */
+function describeFurtherEvidence(data: TrialData, first: Anomaly): string[] {
+  const mayHaveUnmentionedLoss =
+    first.violation === 'linearizability' && data.verdict.keys.length > 0 && lossOf(data, first) === null;
+  const lost = mayHaveUnmentionedLoss
+    ? [...lostWritesOf(data).found].filter(({ f }) => ['write', 'put', 'cas'].includes(f))
+    : [];
+  const [write] = lost;
+  const clues = [...describeSimulatedCrashes(data, first), ...describeClues(data.verdict)];
+  if (data.faults.some((fault) => strikeTimeOf(fault) !== null))
+    clues.unshift(...describeAnomalyCrashPoint(data, first, lossOf(data, first)?.write));
+  clues.push(...describeRelatedExceptions(data, first));
+  if (data.verdict.worlds !== undefined) clues.push(data.verdict.worlds.text);
+  return write === undefined ? clues : [describeLossCount({ write, count: lost.length, isExact: false }), ...clues];
+}
+
+/** One reason for each cause: all nodes of a system tend to fail in the same way. */
+export function listDistinctReasons(verdict: Verdict): Reason[] {
+  const all = reasonsOf(verdict);
+  const causeOf = (reason: Reason): string => ('node' in reason.data ? stablePartsOf(reason).join() : reason.text);
+  const causes = all.map(causeOf);
+  return all.filter((reason, at) => causes.indexOf(causeOf(reason)) === at);
+}
