@@ -19,8 +19,8 @@ import {
   loadCorpus,
 } from '../series/corpus/corpus.ts';
 import { measureEntry } from '../series/corpus/measure-entry.ts';
-import { loadNight } from '../series/nightly/load-night.ts';
-import { warningOfLength } from '../series/nightly/plan.ts';
+import { loadNightlyInputs } from '../series/nightly/load-night.ts';
+import { whyRegressionTooLong } from '../series/nightly/plan.ts';
 import type { KnownRate } from '../series/repro/certainty.ts';
 import { subjectOf } from '../series/repro/resolve-input.ts';
 import { runsSlowly } from '../series/slow-trials.ts';
@@ -140,8 +140,8 @@ async function keep(given: CorpusEntry, flags: AddFlags): Promise<number> {
 
 async function warnOfLength(entry: CorpusEntry, { config }: AddFlags): Promise<void> {
   try {
-    const night = await loadNight({ config });
-    const warning = night.file === null ? null : warningOfLength(night.config, entry);
+    const night = await loadNightlyInputs({ config });
+    const warning = night.file === null ? null : whyRegressionTooLong(night.config, entry);
     if (warning !== null) complain(warning);
   } catch (error) {
     if (!(error instanceof InputError)) throw error;

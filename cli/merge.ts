@@ -6,8 +6,8 @@ import { openNightlyRunLog } from '../history/store/nightly-run-log.ts';
 import { DEFAULT_OUT } from '../reports/nightly/commit-range.ts';
 import { DEFAULT_LOOKBACK_RUNS } from '../reports/nightly/failure-history.ts';
 import { nightlyExitCodeOf } from '../reports/nightly/outcome.ts';
-import { copyShardFiles, mergeShards, readShards, withStoredViolations } from '../series/nightly/merge.ts';
-import { prepareOut } from '../series/nightly/out-directory.ts';
+import { copyShardFiles, importViolations, mergeShards, readShards } from '../series/nightly/merge.ts';
+import { prepareOutputDirectory } from '../series/nightly/out-directory.ts';
 import { startPublisher } from '../series/nightly/publisher.ts';
 import { InputError } from '../trial/input-error.ts';
 import { DEFAULT_STORE } from './flags/parsers.ts';
@@ -47,15 +47,15 @@ export function mergeCommand(finished: (exitCode: number) => void): Command {
 
 function merge(directories: readonly string[], flags: MergeFlags, onPrepared: () => void): number {
   const shards = readShards(directories, flags.shards ?? null);
-  prepareOut(flags.out);
+  prepareOutputDirectory(flags.out);
   onPrepared();
   const memory = openNightlyRunLog(flags.store, 'write');
   try {
     const merged = mergeShards(shards, (date) => memory.freshId(date), today());
     copyShardFiles(shards, flags.out);
-    const night = withStoredViolations(merged, flags);
+    const night = importViolations(merged, flags);
     const earlier = memory.list();
-    const page = startPublisher({ out: flags.out, earlier, nights: DEFAULT_LOOKBACK_RUNS, memory }).ended(night);
+    const page = startPublisher({ out: flags.out, earlier, nights: DEFAULT_LOOKBACK_RUNS, memory }).finish(night);
     report(page, flags);
     return nightlyExitCodeOf(night);
   } finally {

@@ -47,13 +47,13 @@ export function workerCommand(finished: (exitCode: number) => void): Command {
     .addHelpText('after', EXAMPLES)
     .action(async (flags: WorkerFlags) => {
       // Loaded here, so that the list of commands does not wait for BullMQ.
-      const { workForQueue } = await import('../series/queue/assignments.ts');
+      const { runProjectWorker: workForQueue } = await import('../series/queue/assignments.ts');
       const interrupt = new AbortController();
       const stopListening = onEnding(() => interrupt.abort());
       const tell = (text: string): void => say(`${escapeToOneLine(text)}\n`);
       await workForQueue(
         { ...flags, ...allowedByRole(flags), set: flags.allowSet },
-        { url: flags.queue, signal: interrupt.signal, tell },
+        { url: flags.queue, signal: interrupt.signal, notify: tell },
       ).finally(stopListening);
       finished(0);
     });

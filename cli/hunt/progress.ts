@@ -43,7 +43,7 @@ export async function huntWithProgress(parts: HuntParts, hunting: Hunting): Prom
     async hunters(hunt, share) {
       if (url === undefined) return createLocalExecutor(hunt, runner);
       const { queueHunt } = await import('../../series/queue/hunt.ts');
-      const queued = await queueHunt(hunt, { ...share, keepGoing }, { url, tell });
+      const queued = await queueHunt(hunt, { ...share, keepGoing }, { url, notify: tell });
       senders.push(queued.sender);
       runner.inTurn = queued.sender.inTurn;
       return queued;

@@ -8,13 +8,13 @@ import { NO_HUNT_REASONS } from '../../reports/nightly/gaps.ts';
 import { nightlyExitCodeOf } from '../../reports/nightly/outcome.ts';
 import { escapeToOneLine } from '../../runtime/escape-invisible.ts';
 import { recallFailures } from '../../series/nightly/failures/memory.ts';
-import { loadNight } from '../../series/nightly/load-night.ts';
-import { runNight } from '../../series/nightly/night.ts';
-import { prepareOut } from '../../series/nightly/out-directory.ts';
-import { planNight, type Shard, shardOf } from '../../series/nightly/plan.ts';
+import { loadNightlyInputs } from '../../series/nightly/load-night.ts';
+import { executeNightlyRun } from '../../series/nightly/night.ts';
+import { prepareOutputDirectory } from '../../series/nightly/out-directory.ts';
+import { planNightlyRun, type Shard, selectShard } from '../../series/nightly/plan.ts';
 import { startPublisher } from '../../series/nightly/publisher.ts';
-import { forgetPasses } from '../../series/nightly/retention.ts';
-import type { QueuedNight } from '../../series/queue/night-sender.ts';
+import { deleteOldPasses } from '../../series/nightly/retention.ts';
+import type { QueuedNightlyRun } from '../../series/queue/night-sender.ts';
 import type { Config } from '../../trial/project/config.ts';
 import { withoutUndefined } from '../../trial/project/project.ts';
 import { CONFIG_FILE } from '../../trial/project/root.ts';
@@ -96,24 +96,24 @@ export function nightlyCommand(finished: (exitCode: number) => void): Command {
 }
 
 async function nightly(flags: NightlyFlags, onPrepared?: () => void): Promise<number> {
-  const { file, config, regressions, notes } = await loadNight(flags);
+  const { file, config, regressions, notes } = await loadNightlyInputs(flags);
   const exitCode = await runInNetwork(config.network, flags.queue);
   if (exitCode !== null) return exitCode;
   for (const note of notes) complain(note);
   const date = flags.seedOf ?? today();
-  const whole = planNight(config, { date, bugs: flags.bug ?? [], regressions, shards: flags.shard?.count });
+  const whole = planNightlyRun(config, { date, bugs: flags.bug ?? [], regressions, shards: flags.shard?.count });
   const hasHunt = whole.items.some(({ kind }) => kind === 'hunt');
   const noHunt = hasHunt ? undefined : config.hunt.share === 0 ? 'off' : 'no-time';
   if (noHunt === 'no-time') complain(NO_HUNT_REASONS[noHunt]);
   const shard = flags.shard ?? null;
-  const plan = shard === null ? whole : shardOf(whole, shard);
+  const plan = shard === null ? whole : selectShard(whole, shard);
   if (flags.dryRun) {
     if (flags.json) printJson(plan);
     else print(describePlan(plan, shard));
     return 0;
   }
   for (const item of plan.items) if (item.kind === 'trial') requireHostSupport(item.spec);
-  prepareOut(flags.out);
+  prepareOutputDirectory(flags.out);
   onPrepared?.();
   const say = (text: string): void => {
     if (!flags.quiet) sayAloud(text);
@@ -127,12 +127,12 @@ async function nightly(flags: NightlyFlags, onPrepared?: () => void): Promise<nu
     interrupt.abort();
   };
   const stopListening = onEnding(onSignal);
-  let queued: QueuedNight | undefined;
+  let queued: QueuedNightlyRun | undefined;
   let isFinished = false;
   try {
     if (flags.queue !== undefined) {
-      const { queueNight } = await import('../../series/queue/night-sender.ts');
-      queued = await queueNight(plan, { url: flags.queue, tell: complain }, (text) =>
+      const { queueNightlyRun: queueNight } = await import('../../series/queue/night-sender.ts');
+      queued = await queueNight(plan, { url: flags.queue, notify: complain }, (text) =>
         say(`          queue: ${text}\n`),
       );
     }
@@ -141,7 +141,7 @@ async function nightly(flags: NightlyFlags, onPrepared?: () => void): Promise<nu
     const publisher = startPublisher({ out: flags.out, earlier, nights, memory: shard === null ? memory : null });
     const told = new Set<string>();
     let lastProgress = 0;
-    const night = await runNight(plan, {
+    const night = await executeNightlyRun(plan, {
       id: memory.freshId(plan.date),
       remote: queued,
       shard,
@@ -152,7 +152,7 @@ async function nightly(flags: NightlyFlags, onPrepared?: () => void): Promise<nu
       places: { store: flags.store, out: flags.out },
       signal: interrupt.signal,
       onChange: (state) => {
-        publisher.changed(state);
+        publisher.update(state);
         for (const item of state.items) {
           if (item.state !== 'done' || told.has(item.id)) continue;
           told.add(item.id);
@@ -167,7 +167,7 @@ async function nightly(flags: NightlyFlags, onPrepared?: () => void): Promise<nu
         say(`          ${item.id}: ${text}\n`);
       },
     });
-    const page = publisher.ended(night);
+    const page = publisher.finish(night);
     if (shard === null) forget(flags.store, config, [...earlier, night]);
     report(page, flags);
     isFinished = !night.interrupted;
@@ -179,10 +179,10 @@ async function nightly(flags: NightlyFlags, onPrepared?: () => void): Promise<nu
   }
 }
 
-function forget(directory: string, config: Config, nights: Parameters<typeof forgetPasses>[1]): void {
+function forget(directory: string, config: Config, nights: Parameters<typeof deleteOldPasses>[1]): void {
   const store = openResultsDatabase(directory, 'write');
   try {
-    forgetPasses(store, nights, config.memory.keepTrials);
+    deleteOldPasses(store, nights, config.memory.keepTrials);
   } finally {
     store.close();
   }

@@ -17,8 +17,8 @@ import { renderProblem, renderSummary } from '../../reports/nightly/summary.ts';
 import { formatNightlyHeadline, systemsOf } from '../../reports/nightly/systems.ts';
 import { describeRecurrence, type EarlierFailure } from '../../reports/nightly/trends.ts';
 import { escapeToOneLine } from '../../runtime/escape-invisible.ts';
-import { failureJson, writeOnlySummary } from '../../series/nightly/out-directory.ts';
-import type { Plan, Shard } from '../../series/nightly/plan.ts';
+import { buildFailureJson, writeOnlySummary } from '../../series/nightly/out-directory.ts';
+import type { NightlyPlan, Shard } from '../../series/nightly/plan.ts';
 import { gapLines } from '../output/gap-lines.ts';
 import { complain, print, printJson, say } from '../output/print.ts';
 
@@ -60,7 +60,7 @@ export function report(page: NightlyPage, flags: { readonly out: string; readonl
   const outcome = nightlyOutcomeOf(night);
   if (flags.json) {
     const { id, date, plan, commit } = night;
-    const failures = page.failures.map((failure) => failureJson(night, failure, flags.out));
+    const failures = page.failures.map((failure) => buildFailureJson(night, failure, flags.out));
     const exitCode = nightlyExitCodeOf(night);
     const sentence = describeNightlyRun(night);
     printJson({
@@ -122,7 +122,7 @@ function asText({ night, failures, gone, untested, gaps }: NightlyPage, out: str
   return `${lines.join('\n')}\n`;
 }
 
-export function describePlan(plan: Plan, shard: Shard | null): string {
+export function describePlan(plan: NightlyPlan, shard: Shard | null): string {
   const part = shard === null ? '' : `, shard ${shard.index} of ${shard.count}`;
   const bugs = plan.bugs.length === 0 ? '' : `, with the bug ${plan.bugs.join(' and ')} planted everywhere`;
   const minutes = (plan.budgetMs / (shard?.count ?? 1) / 60_000).toFixed(1).replace(/\.0$/, '');

@@ -1,6 +1,7 @@
 /**
- * Canaries are known bugs that a specified check must catch. If one is missed, part of the harness is not working and a
- * green night would mean nothing. The outcome is then broken, not a violation.
+ * Runs a canary of a nightly run: a known bug that a specified check (`canary.by`) must catch. If it is missed, part of
+ * the harness is not working, and the run's passes would mean nothing. The outcome is then broken, not a violation. In
+ * a result, `again` is the command that reruns the item.
  */
 
 import { because } from '../../history/reasons/reason.ts';
@@ -22,18 +23,20 @@ import { runSeries } from '../series.ts';
 import type { TrialSummary } from '../summary.ts';
 import { Tally } from '../tally.ts';
 import { fingerprintOfReason } from './fingerprint.ts';
-import { bareResult, type ItemContext, type ItemResult } from './item.ts';
-import { canaryName, canarySpec } from './make-items.ts';
+import { buildBareResult, type ItemContext, type ItemResult } from './item.ts';
+import { buildCanarySpec, formatCanaryName } from './make-items.ts';
 import type { CanaryItem } from './plan-item.ts';
-import { resultOfTrial } from './trial-result.ts';
+import { exportTrialResult } from './trial-result.ts';
 
-export function doCanary(item: CanaryItem, doing: ItemContext): Promise<ItemResult> {
+export function runCanaryItem(item: CanaryItem, context: ItemContext): Promise<ItemResult> {
   const { world, faults } = item.canary;
-  return traitsOf({ world }).isDeterministic && faults === undefined ? byHunting(item, doing) : byTrials(item, doing);
+  return traitsOf({ world }).isDeterministic && faults === undefined
+    ? huntForCanary(item, context)
+    : runCanaryTrials(item, context);
 }
 
 /** Hunts for the canary. If it is meant to test the history checker, invariant checks are turned off. */
-async function byHunting(item: CanaryItem, { runner, signal, onProgress }: ItemContext): Promise<ItemResult> {
+async function huntForCanary(item: CanaryItem, { runner, signal, onProgress }: ItemContext): Promise<ItemResult> {
   const { by, bug } = item.canary;
   const hunted = { ...item.hunted, check: { invariants: by !== 'linearizability' } };
   const bugs = bug === undefined ? [] : [bug];
@@ -52,21 +55,25 @@ async function byHunting(item: CanaryItem, { runner, signal, onProgress }: ItemC
   const measures = { seeds, operations, virtualNs, detectedMs: find === undefined ? null : tally.effort.wallMs };
   const again = formatHuntCommand(parts.main, item.seed, item.tries);
   if (find !== undefined)
-    return { ...caught(item, measures, `${describeOracle(find.oracle as Oracle)}, ${formatTrialName(find)}`), again };
-  if (signal.aborted) return { ...stopped(item, measures, `it was looked for in ${seeds} seeds`), again };
+    return {
+      ...buildCaughtResult(item, measures, `${describeOracle(find.oracle as Oracle)}, ${formatTrialName(find)}`),
+      again,
+    };
+  if (signal.aborted) return { ...buildStoppedResult(item, measures, `it was looked for in ${seeds} seeds`), again };
   const note = finds.size > 0 ? `it was caught only by other checks, ${finds.size} times` : tally.spoiled[0]?.summary;
-  return { ...missed(item, measures, `${seeds} seeds`, note ?? null), again };
+  return { ...buildMissedResult(item, measures, `${seeds} seeds`, note ?? null), again };
 }
 
-async function byTrials(item: CanaryItem, doing: ItemContext): Promise<ItemResult> {
-  const { runner, store, signal } = doing;
+/** Runs the canary's fixed spec with successive seeds, until the specified check catches it. */
+async function runCanaryTrials(item: CanaryItem, context: ItemContext): Promise<ItemResult> {
+  const { runner, store, signal } = context;
   const { by, world } = item.canary;
   const tally = new Tally();
   const runs: TrialSummary[] = [];
   function* specs(): Generator<CompleteSpec> {
     for (let attempt = 0; attempt < item.tries; attempt++) {
-      doing.onProgress(`try ${attempt + 1}`);
-      yield canarySpec(item, attempt);
+      context.onProgress(`try ${attempt + 1}`);
+      yield buildCanarySpec(item, attempt);
     }
   }
   const endsAt = ({ stored }: TrialSummary): boolean =>
@@ -77,61 +84,72 @@ async function byTrials(item: CanaryItem, doing: ItemContext): Promise<ItemResul
   const measures = { seeds: 0, operations: tally.operations, virtualNs: null, detectedMs: null };
   // Prefer an earlier complete attempt to an interrupted one.
   const run = runs.find(endsAt) ?? runs.findLast(({ stored }) => !stored?.interrupted) ?? runs.at(-1);
-  const again = formatRunCommand(canarySpec(item, (run?.seed ?? item.seed) - item.seed));
+  const again = formatRunCommand(buildCanarySpec(item, (run?.seed ?? item.seed) - item.seed));
   if (run?.stored !== undefined && endsAt(run)) {
     // A caught canary is expected, so its trial is not kept as a failure.
     discardTrials(store, [run.stored.id]);
     return {
-      ...caught(item, { ...measures, detectedMs: tally.effort.wallMs }, `${by}, on try ${tally.trials}`),
+      ...buildCaughtResult(item, { ...measures, detectedMs: tally.effort.wallMs }, `${by}, on try ${tally.trials}`),
       again,
     };
   }
-  const last = run?.stored && resultOfTrial({ ...item, again }, run.stored, doing);
-  const said = run === undefined ? null : `the last one says: ${last?.sentence ?? run.summary}`;
+  const lastResult = run?.stored && exportTrialResult({ ...item, again }, run.stored, context);
+  const lastTrialNote = run === undefined ? null : `the last one says: ${lastResult?.sentence ?? run.summary}`;
   const failed = signal.aborted
-    ? stopped(item, measures, said ?? 'no try came to its end')
-    : missed(item, measures, `${tally.trials} trials`, said);
-  return last === undefined
+    ? buildStoppedResult(item, measures, lastTrialNote ?? 'no try came to its end')
+    : buildMissedResult(item, measures, `${tally.trials} trials`, lastTrialNote);
+  return lastResult === undefined
     ? { ...failed, again }
-    : { ...failed, trial: last.trial, report: last.report, bundle: last.bundle, again: last.again };
+    : {
+        ...failed,
+        trial: lastResult.trial,
+        report: lastResult.report,
+        bundle: lastResult.bundle,
+        again: lastResult.again,
+      };
 }
 
-type Measured = Pick<Measurements, 'seeds' | 'operations' | 'virtualNs' | 'detectedMs'>;
+type CanaryMeasures = Pick<Measurements, 'seeds' | 'operations' | 'virtualNs' | 'detectedMs'>;
 
-function resultOf(item: CanaryItem, measured: Measured, outcome: TrialOutcome, sentence: string): ItemResult {
-  return { ...bareResult(item, outcome, sentence), measures: { ...NOTHING_MEASURED, ...measured } };
+function buildResult(item: CanaryItem, measured: CanaryMeasures, outcome: TrialOutcome, sentence: string): ItemResult {
+  return { ...buildBareResult(item, outcome, sentence), measures: { ...NOTHING_MEASURED, ...measured } };
 }
 
-function caught(item: CanaryItem, measured: Measured, how: string): ItemResult {
-  return resultOf(item, measured, 'pass', `caught after ${((measured.detectedMs ?? 0) / 1000).toFixed(1)} s by ${how}`);
+function buildCaughtResult(item: CanaryItem, measured: CanaryMeasures, caughtBy: string): ItemResult {
+  return buildResult(
+    item,
+    measured,
+    'pass',
+    `caught after ${((measured.detectedMs ?? 0) / 1000).toFixed(1)} s by ${caughtBy}`,
+  );
 }
 
-function missed(item: CanaryItem, measured: Measured, tried: string, note: string | null): ItemResult {
+function buildMissedResult(item: CanaryItem, measured: CanaryMeasures, tried: string, note: string | null): ItemResult {
   const { bug, by, world } = item.canary;
   const cause =
     bug === undefined
       ? 'either a checker is broken, or the system no longer fails'
       : 'either a checker is broken, or a change to the replica hides this bug';
-  const sentence = `${whatIs(item)} was NOT caught by ${by} in ${tried}, so this night's passes cannot be trusted: ${note ?? cause}`;
+  const sentence = `${describeCanary(item)} was NOT caught by ${by} in ${tried}, so this night's passes cannot be trusted: ${note ?? cause}`;
   return {
-    ...resultOf(item, measured, 'broken', sentence),
+    ...buildResult(item, measured, 'broken', sentence),
     fingerprint: fingerprintOfReason(
       'broken',
-      because('canary-missed', { name: canaryName(item.canary), cause: `${by} (${world})` }),
+      because('canary-missed', { name: formatCanaryName(item.canary), cause: `${by} (${world})` }),
       item.system,
     ),
   };
 }
 
 /** A canary that ran out of time counts as missed. */
-function stopped(item: CanaryItem, measured: Measured, note: string): ItemResult {
-  const sentence = `stopped before ${whatIs(item)} was caught by ${item.canary.by}: ${note}`;
+function buildStoppedResult(item: CanaryItem, measured: CanaryMeasures, note: string): ItemResult {
+  const sentence = `stopped before ${describeCanary(item)} was caught by ${item.canary.by}: ${note}`;
   return {
-    ...resultOf(item, measured, 'broken', sentence),
+    ...buildResult(item, measured, 'broken', sentence),
     fingerprint: fingerprintOfReason('broken', because('other', { cause: sentence }), item.system),
   };
 }
 
-function whatIs({ canary }: CanaryItem): string {
-  return `${canary.bug === undefined ? 'the failure of' : 'the planted bug'} ${canaryName(canary)}`;
+function describeCanary({ canary }: CanaryItem): string {
+  return `${canary.bug === undefined ? 'the failure of' : 'the planted bug'} ${formatCanaryName(canary)}`;
 }

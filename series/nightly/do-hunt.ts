@@ -1,4 +1,8 @@
-/** Runs random trials for the rest of the night. Only new failures can end it early. */
+/**
+ * Runs the hunt of a nightly run: random trials for the rest of the budget. Each violation (a "find") is stored as soon
+ * as it appears, and shrunk if it is new. The hunt ends early after `item.finds` new failures; those known from earlier
+ * runs do not count.
+ */
 
 import { because } from '../../history/reasons/reason.ts';
 import { NOTHING_MEASURED } from '../../history/store/nightly-run.ts';
@@ -26,23 +30,23 @@ import type { TrialSummary } from '../summary.ts';
 import { Tally } from '../tally.ts';
 import { fingerprintOfReason } from './fingerprint.ts';
 import { HuntFinds, keepFind } from './hunt-finds.ts';
-import { bareResult, type ItemContext, type ItemResult } from './item.ts';
+import { buildBareResult, type ItemContext, type ItemResult } from './item.ts';
 import type { HuntItem } from './plan-item.ts';
 
 const SHRINK_MS = { quick: 20_000, slow: 120_000 };
 /** Time reserved for closing files after a hunt. */
-const ENDING_MS = 500;
+const CLEANUP_MS = 500;
 /**
  * Without servers, a simulated trial takes less than a second. It counts as hung if it runs this far past the hunt's
  * deadline.
  */
-const HANGING_MS = 14_000;
+const HANG_LIMIT_MS = 14_000;
 
 /** Returns a result for the hunt itself, followed by one for each failure that it found. */
-export async function doHunt(item: HuntItem, doing: ItemContext): Promise<ItemResult[]> {
-  const { runner, signal } = doing;
+export async function runHuntItem(item: HuntItem, context: ItemContext): Promise<ItemResult[]> {
+  const { runner, signal } = context;
   const tally = new Tally({ asked: item.asked });
-  const budgetMs = doing.budgetMs - ENDING_MS;
+  const budgetMs = context.budgetMs - CLEANUP_MS;
   const leftMs = (): number => Math.max(0, budgetMs - tally.effort.wallMs);
   const cutoff = createCutoffSignal(budgetMs);
   const lateOrInterrupted = abortAfter(budgetMs + GRACE_MS, signal);
@@ -54,12 +58,12 @@ export async function doHunt(item: HuntItem, doing: ItemContext): Promise<ItemRe
     tally,
     signal: lateOrInterrupted,
   });
-  const keeping = { ...doing, parts, tally, signal: lateOrInterrupted };
-  const finds = new HuntFinds(item, keeping);
+  const keepContext = { ...context, parts, tally, signal: lateOrInterrupted };
+  const finds = new HuntFinds(item, keepContext);
   const shrinkMs = (find: TrialSummary) => (slowPlanOf(huntPartOf(parts, find)) ? SHRINK_MS.slow : SHRINK_MS.quick);
   const keep = (find: TrialSummary): Promise<void> => finds.add(find, Math.min(shrinkMs(find), leftMs()));
   const wantsMore = (): boolean => finds.counts.new < item.finds;
-  let mainSeeds = 1;
+  let mainSeedCount = 1;
   await runHunt(parts, {
     from: item.seed,
     seedsMax: null,
@@ -68,43 +72,49 @@ export async function doHunt(item: HuntItem, doing: ItemContext): Promise<ItemRe
     tally,
     signal,
     hunters:
-      doing.hunters ??
-      ((part) => createLocalExecutor(part, runner, slowPlanOf(part) ? undefined : () => leftMs() + HANGING_MS)),
+      context.hunters ??
+      ((part) => createLocalExecutor(part, runner, slowPlanOf(part) ? undefined : () => leftMs() + HANG_LIMIT_MS)),
     endsAt: (find) => !finds.looksKnown(find),
     async afterFind() {
       for (const find of [...tally.finds.keys()].filter(isCounted)) if (wantsMore()) await keep(find);
       return wantsMore();
     },
     onTrial({ seed, world }) {
-      if (world === parts.main.world) mainSeeds = Math.max(mainSeeds, seed + 1 - item.seed);
+      if (world === parts.main.world) mainSeedCount = Math.max(mainSeedCount, seed + 1 - item.seed);
     },
     onProgress: (part) =>
-      doing.onProgress(
+      context.onProgress(
         `${plural(tally.trials, 'seed')}, ${plural(finds.counts.new, 'new find')}${describeUntested(part, tally)}`,
       ),
   });
   for (const find of tally.finds.keys()) if (!isCounted(find)) await keep(find);
-  tally.interrupted = doing.signal.aborted;
-  // Each violation is an item of its own, which has the fingerprint.
+  tally.interrupted = context.signal.aborted;
+  // Each violation has a result of its own. So the hunt's result is fingerprinted only by a broken or unknown trial, or
+  // by a fault that never took effect.
   const spoiled = tally.spoiled.toSorted(compareCountedFirst);
-  const bad = spoiled.find(({ outcome }) => outcome === 'broken') ?? spoiled[0];
+  const spoiledTrial = spoiled.find(({ outcome }) => outcome === 'broken') ?? spoiled[0];
   const tested = new Set([...tally.tested.keys(), ...[...tally.finds.keys()].flatMap((find) => find.tested)]);
-  const idle = tally.untested.filter((name) => !tested.has(name));
+  const neverEffective = tally.untested.filter((name) => !tested.has(name));
   // Known failures may be expected, and must not then hide that a fault never worked.
-  const isIdle = finds.counts.known > 0 && finds.counts.new === 0 && idle.length > 0 && !tally.interrupted;
-  const outcome = bad?.outcome ?? (isIdle ? 'vacuous' : tally.outcome);
-  const shown = bad === undefined || !canBeKept(bad) ? null : await keepFind(bad, item, { ...keeping, shrinkMs: 0 });
-  const [untested] = outcome === 'vacuous' ? idle : [];
-  const reason = bad?.reasons[0] ?? (untested === undefined ? undefined : because('never-tested', { name: untested }));
+  const hasIneffectiveFault =
+    finds.counts.known > 0 && finds.counts.new === 0 && neverEffective.length > 0 && !tally.interrupted;
+  const outcome = spoiledTrial?.outcome ?? (hasIneffectiveFault ? 'vacuous' : tally.outcome);
+  const spoiledResult =
+    spoiledTrial === undefined || !canBeKept(spoiledTrial)
+      ? null
+      : await keepFind(spoiledTrial, item, { ...keepContext, shrinkMs: 0 });
+  const [untested] = outcome === 'vacuous' ? neverEffective : [];
+  const reason =
+    spoiledTrial?.reasons[0] ?? (untested === undefined ? undefined : because('never-tested', { name: untested }));
   const { trials: seeds, operations, virtualNs } = tally;
-  const own = {
-    ...bareResult(item, outcome, describeHunt(parts, tally, finds, bad)),
+  const huntResult = {
+    ...buildBareResult(item, outcome, describeHunt(parts, tally, finds, spoiledTrial)),
     fingerprint: reason === undefined ? null : fingerprintOfReason(outcome, reason, item.system),
     ...tally.gaps.shared,
     tested: [...tested],
-    trial: shown?.trial ?? null,
-    report: shown?.report ?? null,
-    again: formatHuntCommand(parts.main, item.seed, mainSeeds),
+    trial: spoiledResult?.trial ?? null,
+    report: spoiledResult?.report ?? null,
+    again: formatHuntCommand(parts.main, item.seed, mainSeedCount),
     measures: {
       ...NOTHING_MEASURED,
       seeds,
@@ -112,10 +122,15 @@ export async function doHunt(item: HuntItem, doing: ItemContext): Promise<ItemRe
       virtualNs: traitsOf(parts.main).hasRealTime ? null : virtualNs,
     },
   };
-  return [own, ...finds.results];
+  return [huntResult, ...finds.results];
 }
 
-function describeHunt(parts: HuntParts, tally: Tally, { counts }: HuntFinds, bad: TrialSummary | undefined): string {
+function describeHunt(
+  parts: HuntParts,
+  tally: Tally,
+  { counts }: HuntFinds,
+  spoiledTrial: TrialSummary | undefined,
+): string {
   const { trials, outcome, outcomes, untested } = tally;
   const where =
     parts.onProcesses === undefined
@@ -129,15 +144,17 @@ function describeHunt(parts: HuntParts, tally: Tally, { counts }: HuntFinds, bad
   const vacuous = outcomes.vacuous === 0 ? '' : `, ${outcomes.vacuous} inconclusive`;
   const clauses = [`${plural(trials, 'seed')}, ${where}: ${found}${vacuous}`];
   const hasTime = parts.main.kind === 'processes' && parts.main.plan.timeMs !== null;
-  const remedy = (budget: string): string => `the hunt needs ${budget} of the night${hasTime ? ', and no "time"' : ''}`;
-  if (outcome === 'pass') clauses.push(...describeStandardCoverage(parts.main, tally, remedy));
+  const formatRemedy = (budget: string): string =>
+    `the hunt needs ${budget} of the night${hasTime ? ', and no "time"' : ''}`;
+  if (outcome === 'pass') clauses.push(...describeStandardCoverage(parts.main, tally, formatRemedy));
   if (trials === 0 && !tally.interrupted) clauses.push('no trial ended within the budget');
-  if (bad !== undefined) clauses.push(`${formatTrialName(bad)} ended ${bad.outcome}: ${bad.summary}`);
+  if (spoiledTrial !== undefined)
+    clauses.push(`${formatTrialName(spoiledTrial)} ended ${spoiledTrial.outcome}: ${spoiledTrial.summary}`);
   if (outcome === 'vacuous' && untested.length > 0)
     clauses.push(`${untested.join(', ')} took effect in no trial that passed`);
   if (['pass', 'vacuous'].includes(outcome) && tally.peersConnected === false) clauses.push(NO_PEER_CONNECTED);
   if (outcome === 'pass' || (outcome === 'violation' && counts.new === 0))
-    clauses.push(...describeOmissions(parts.main, tally).map((one) => one.replace(/ {2,}/, ': ')));
+    clauses.push(...describeOmissions(parts.main, tally).map((sentence) => sentence.replace(/ {2,}/, ': ')));
   if (tally.hardlyServed) clauses.push(HARDLY_SERVED_MESSAGE);
   if (parts.unsimulated !== undefined) clauses.push(describeNotSimulated(parts.unsimulated));
   if (tally.interrupted) clauses.push('interrupted');

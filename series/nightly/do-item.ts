@@ -1,4 +1,7 @@
-/** Runs one item of a plan and returns its results, whether it passed or failed. */
+/**
+ * Runs one item of a nightly run's plan: a regression, a canary (a bug that must be caught), a matrix trial or the
+ * hunt. It is called by the nightly run itself and by queue workers. Only the hunt returns more than one result.
+ */
 
 import { reasonFor } from '../../history/reasons/reason.ts';
 import { openResultsDatabase, type ResultsDatabase } from '../../history/store/results-database.ts';
@@ -8,49 +11,49 @@ import type { CompleteSpec } from '../../trial/spec/schema.ts';
 import { runWithVacuousRetries } from '../another-seed.ts';
 import { createSingleTrialOptions } from '../runner.ts';
 import type { TrialEvent } from '../summary.ts';
-import { doCanary } from './do-canary.ts';
-import { doCorpus } from './do-corpus.ts';
-import { doHunt } from './do-hunt.ts';
-import { failedResult, type ItemContext, type ItemResult } from './item.ts';
+import { runCanaryItem } from './do-canary.ts';
+import { runCorpusItem } from './do-corpus.ts';
+import { runHuntItem } from './do-hunt.ts';
+import { buildFailedResult, type ItemContext, type ItemResult } from './item.ts';
 import type { PlanItem, TrialItem } from './plan-item.ts';
-import { resultOfTrial } from './trial-result.ts';
+import { exportTrialResult } from './trial-result.ts';
 
-/** Never rejects. Trials run in the runner's threads and processes, so none can take the night down. */
-export async function doItem(item: PlanItem, options: Omit<ItemContext, 'store'>): Promise<ItemResult[]> {
+/** Never rejects. Trials run in the runner's threads and child processes, so none can crash the nightly run. */
+export async function runPlanItem(item: PlanItem, options: Omit<ItemContext, 'store'>): Promise<ItemResult[]> {
   let store: ResultsDatabase | undefined;
   try {
     store = openResultsDatabase(options.places.store, 'write');
-    // A hunt keeps its own time.
-    if (item.kind === 'hunt') return await doHunt(item, { ...options, store });
-    const doing = { ...options, store, signal: abortAfter(options.limitMs, options.signal) };
+    // A hunt enforces its own deadline.
+    if (item.kind === 'hunt') return await runHuntItem(item, { ...options, store });
+    const context = { ...options, store, signal: abortAfter(options.limitMs, options.signal) };
     const result = await (item.kind === 'canary'
-      ? doCanary(item, doing)
+      ? runCanaryItem(item, context)
       : item.kind === 'corpus'
-        ? doCorpus(item, doing)
-        : doTrial(item, doing));
-    // What the night's interruption cut short is no fault of the harness.
+        ? runCorpusItem(item, context)
+        : runTrialItem(item, context));
+    // An item that an interruption cut short is unknown, not broken: the harness did nothing wrong.
     return [
       options.signal.aborted && result.outcome === 'broken'
         ? { ...result, outcome: 'unknown', fingerprint: null }
         : result,
     ];
   } catch (error) {
-    return [failedResult(item, reasonFor(error), options.signal.aborted)];
+    return [buildFailedResult(item, reasonFor(error), options.signal.aborted)];
   } finally {
     store?.close();
   }
 }
 
-async function doTrial(item: TrialItem, doing: ItemContext): Promise<ItemResult> {
-  const { runner, store, signal, onProgress } = doing;
+async function runTrialItem(item: TrialItem, context: ItemContext): Promise<ItemResult> {
+  const { runner, store, signal, onProgress } = context;
   const onEvent = (event: TrialEvent): void => {
     if ('progress' in event) onProgress(`${(event.progress.elapsedNs / 1e9).toFixed(0)} s, ${event.progress.ok} ok`);
   };
   const single = createSingleTrialOptions();
   const run = (spec: CompleteSpec) => runner.record(spec, { ...single, store, signal, onEvent });
-  const hasTime = (): boolean => !signal.aborted && single.tally.effort.wallMs + item.estimateMs < doing.limitMs;
+  const hasTime = (): boolean => !signal.aborted && single.tally.effort.wallMs + item.estimateMs < context.limitMs;
   const { spec, trial, note } = await runWithVacuousRetries(item.spec, run, hasTime);
-  const result = resultOfTrial({ ...item, again: formatRunCommand(spec) }, trial.stored, doing);
+  const result = exportTrialResult({ ...item, again: formatRunCommand(spec) }, trial.stored, context);
   const sentence = `${result.sentence} ${note.slice(0, 1000)}`.trim();
   return { ...result, ...single.tally.gaps.shared, sentence, tested: trial.tested };
 }

@@ -57,31 +57,36 @@ export function fingerprintOfTrial(store: ResultsDatabase, trial: TrialRow): Fin
 export function fingerprintOf(verdict: Verdict, context: FingerprintContext): Fingerprint | null {
   if (verdict.outcome === 'pass') return null;
   const [anomaly] = verdict.anomalies;
-  if (verdict.outcome === 'violation' && anomaly !== undefined) return ofAnomaly(anomaly, context);
+  if (verdict.outcome === 'violation' && anomaly !== undefined) return fingerprintOfAnomaly(anomaly, context);
   return fingerprintOfReason(verdict.outcome, reasonsOf(verdict)[0] ?? reasonFor(''), context.system);
 }
 
-/** The different fingerprints of a violation's anomalies. The one that its report opens with comes first. */
+/**
+ * A violation's symptoms: the distinct fingerprints of its anomalies. The one that its report opens with comes first.
+ */
 export function symptomsOf(data: TrialData): Fingerprint[] {
   const byIndex = new Map(data.operations.map((operation) => [operation.index, operation]));
   const { system, outcome, provenance } = data.trial;
   const context = { system, systemName: provenance.systemName, operation: (index: number) => byIndex.get(index) };
   const [opening] = outcome === 'violation' ? rankAnomalies(data) : [];
   if (opening === undefined) return [];
-  const titled = ofAnomaly(opening, { ...context, title: titleOf(data) });
-  const all = data.verdict.anomalies.map((anomaly) => ofAnomaly(anomaly, context));
-  // Among anomalies that are alike, the verdict's order decides, as in `fingerprintOf`.
-  const alike = idsAlike(titled.id, system);
-  const { id } = all.find((one) => alike.includes(one.id)) ?? titled;
-  return distinctSymptoms([{ ...titled, id }, ...all]);
+  const titled = fingerprintOfAnomaly(opening, { ...context, title: titleOf(data) });
+  const all = data.verdict.anomalies.map((anomaly) => fingerprintOfAnomaly(anomaly, context));
+  // Among equivalent anomalies, the first in the verdict gives the id, as in `fingerprintOf`.
+  const equivalentIds = findEquivalentIds(titled.id, system);
+  const { id } = all.find((fingerprint) => equivalentIds.includes(fingerprint.id)) ?? titled;
+  return dedupeSymptoms([{ ...titled, id }, ...all]);
 }
 
-export function distinctSymptoms(symptoms: readonly Fingerprint[]): Fingerprint[] {
+export function dedupeSymptoms(symptoms: readonly Fingerprint[]): Fingerprint[] {
   return [...groupBy(symptoms, ({ id }) => id).values()].flatMap((same) => same.slice(0, 1));
 }
 
-/** The ids of all fingerprints that are like this one. It needs no trial, so it works for any id that was stored. */
-export function idsAlike(id: string, system: string | null): string[] {
+/**
+ * The ids of all fingerprints whose anomalies differ from this one's only by chance. It needs no trial, so it works for
+ * any stored id.
+ */
+export function findEquivalentIds(id: string, system: string | null): string[] {
   const idOf = (parts: string): string =>
     computeFailureId('violation', system, ['linearizability', ...parts.split(' ')]);
   return EQUIVALENT_SHAPES.map((group) => group.map(idOf)).find((ids) => ids.includes(id)) ?? [id];
@@ -89,38 +94,49 @@ export function idsAlike(id: string, system: string | null): string[] {
 
 /** The fingerprint of an outcome without an anomaly, such as a harness failure or a missed canary. */
 export function fingerprintOfReason(outcome: TrialOutcome, reason: Reason, system: string | null): Fingerprint {
-  return { ...made(outcome, { system }, stablePartsOf(reason), withMessage(outcome, reason)), code: reason.code };
+  return {
+    ...buildFingerprint(outcome, { system }, stablePartsOf(reason), appendMessage(outcome, reason)),
+    code: reason.code,
+  };
 }
 
-function ofAnomaly(anomaly: Anomaly, context: FingerprintContext): Fingerprint {
+function fingerprintOfAnomaly(anomaly: Anomaly, context: FingerprintContext): Fingerprint {
   const { operation } = context;
   const { violation, facts } = anomaly;
   const shape = normalizeShape(anomaly);
   const title = context.title ?? kindOf(anomaly).title;
   switch (shape) {
     case 'invariant':
-      return made('violation', context, [violation, String(facts.invariant)], title);
+      return buildFingerprint('violation', context, [violation, String(facts.invariant)], title);
     case 'crash': {
       const reason = reasonSchema.safeParse(facts.codedReason).data ?? parseLegacyReason(String(facts.reason ?? ''));
       return {
-        ...made('violation', context, [violation, ...stablePartsOf(reason)], withMessage(title, reason)),
+        ...buildFingerprint('violation', context, [violation, ...stablePartsOf(reason)], appendMessage(title, reason)),
         code: reason.code,
       };
     }
     case 'no-order':
-      return made('violation', context, [violation, shape, ...kindsOf(anomaly.core, operation)], title);
+      return buildFingerprint(
+        'violation',
+        context,
+        [violation, shape, ...listOperationTypes(anomaly.core, operation)],
+        title,
+      );
     default:
-      return made('violation', context, [violation, shape], title);
+      return buildFingerprint('violation', context, [violation, shape], title);
   }
 }
 
-function withMessage(title: string, { text }: Reason): string {
+function appendMessage(title: string, { text }: Reason): string {
   const message = shortened(text.replace(/\s+/g, ' ').trim(), MESSAGE_CHARS_MAX);
   return message === '' ? title : `${title}: ${message}`;
 }
 
-/** Lists the distinct operation types in a core. A "?" marks an unknown outcome, as in "write?". */
-function kindsOf(core: readonly number[], operation: FingerprintContext['operation']): string[] {
+/**
+ * Lists the distinct operation types in a core (a minimal violating subhistory). A "?" marks an indeterminate
+ * operation, as in "write?".
+ */
+function listOperationTypes(core: readonly number[], operation: FingerprintContext['operation']): string[] {
   const kinds = core.flatMap((index) => {
     const found = operation?.(index);
     return found === undefined ? [] : [`${found.f}${found.outcome === 'info' ? '?' : ''}`];
@@ -128,7 +144,7 @@ function kindsOf(core: readonly number[], operation: FingerprintContext['operati
   return [...new Set(kinds)].sort();
 }
 
-function made(
+function buildFingerprint(
   outcome: TrialOutcome,
   { system, systemName }: FingerprintContext,
   parts: readonly string[],

@@ -1,4 +1,7 @@
-/** Turns the finds of a night's hunt into items. A new failure is shrunk; of a known one, an example is enough. */
+/**
+ * Stores the failing trials ("finds") of a nightly run's hunt, and turns each into a result of its own. A new failure
+ * is shrunk. For one that is known from earlier runs, an unshrunk example is enough.
+ */
 
 import { maskVaryingParts } from '../../history/reasons/failure-id.ts';
 import { because } from '../../history/reasons/reason.ts';
@@ -15,92 +18,96 @@ import {
 import { huntPartOf, NotRepeatable } from '../hunt/worlds.ts';
 import { formatTrialName, isCounted, purposeOf } from '../purposes.ts';
 import type { TrialSummary } from '../summary.ts';
-import { distinctSymptoms, fingerprintOfReason, symptomsOf } from './fingerprint.ts';
-import { bareResult, type ItemContext, type ItemResult } from './item.ts';
+import { dedupeSymptoms, fingerprintOfReason, symptomsOf } from './fingerprint.ts';
+import { buildBareResult, type ItemContext, type ItemResult } from './item.ts';
 import type { HuntItem } from './plan-item.ts';
-import { type ItemNames, resultOfTrial } from './trial-result.ts';
+import { exportTrialResult, type ItemNames } from './trial-result.ts';
 
-type Keeping = ItemContext & Omit<KeepOptions, 'shrinkMs'>;
+type KeepContext = ItemContext & Omit<KeepOptions, 'shrinkMs'>;
 
 export class HuntFinds {
   readonly results: ItemResult[] = [];
   /** How many finds were new, and how many were known failures. */
   readonly counts = { new: 0, known: 0 };
   readonly #item: HuntItem;
-  readonly #keeping: Keeping;
-  readonly #taken = new Set<TrialSummary>();
+  readonly #context: KeepContext;
+  readonly #added = new Set<TrialSummary>();
   readonly #knownKinds = new Set<string>();
 
-  constructor(item: HuntItem, keeping: Keeping) {
+  constructor(item: HuntItem, context: KeepContext) {
     this.#item = item;
-    this.#keeping = keeping;
+    this.#context = context;
   }
 
   /** Whether a find of the same kind has turned out to be a known failure. */
   looksKnown(find: TrialSummary): boolean {
-    return this.#knownKinds.has(kindOf(find));
+    return this.#knownKinds.has(approximateFingerprint(find));
   }
 
-  /** Ignores a find that it has already. */
+  /** Stores and counts a find, unless it was added before. */
   async add(find: TrialSummary, shrinkMs: number): Promise<void> {
-    if (this.#taken.has(find)) return;
-    this.#taken.add(find);
+    if (this.#added.has(find)) return;
+    this.#added.add(find);
     // To record each of thousands of simulated seeds would take longer than the hunt.
     if (this.looksKnown(find) && find.bundle === undefined) {
       this.counts.known++;
       return;
     }
-    const { store, known } = this.#keeping;
+    const { store, known } = this.#context;
     let isKnown = false;
     const shouldShrink = ({ trial }: KeptFind): boolean => {
       isKnown = known?.isKnown(symptomsOf(loadTrialData(store, trial.id)), this.#item.system) ?? false;
       return !isKnown;
     };
-    this.results.push(await keepFind(find, this.#item, { ...this.#keeping, shrinkMs, shouldShrink }));
+    this.results.push(await keepFind(find, this.#item, { ...this.#context, shrinkMs, shouldShrink }));
     this.counts[isKnown ? 'known' : 'new']++;
-    if (isKnown) this.#knownKinds.add(kindOf(find));
+    if (isKnown) this.#knownKinds.add(approximateFingerprint(find));
   }
 }
 
-/** As much of a fingerprint as a trial tells without its record. The first that it tested is its workload. */
-const kindOf = ({ oracle, shape, summary, tested }: TrialSummary): string =>
+/** Approximates a fingerprint from the summary alone, without the trial's record. `tested[0]` is the workload. */
+const approximateFingerprint = ({ oracle, shape, summary, tested }: TrialSummary): string =>
   JSON.stringify([oracle, shape, tested[0], shape === 'crash' && maskVaryingParts(summary)]);
 
 export async function keepFind(
   find: TrialSummary,
   item: HuntItem,
-  doing: ItemContext & KeepOptions,
+  context: ItemContext & KeepOptions,
 ): Promise<ItemResult> {
   const { seed, outcome, summary } = find;
-  doing.onProgress(`keeping ${formatTrialName(find)}`);
-  const { kept, error } = await keepFinds([find], doing);
-  const [whole] = kept;
-  // The trials of planning all have the same seed, on every shard too.
-  const number = [...doing.tally.finds.keys()].indexOf(find) + 1;
+  context.onProgress(`keeping ${formatTrialName(find)}`);
+  const { kept, error } = await keepFinds([find], context);
+  const [keptFind] = kept;
+  // Planning trials all have the same seed, on every shard, so their ids need the hunt's seed and a number.
+  const number = [...context.tally.finds.keys()].indexOf(find) + 1;
   const names = {
     id: isCounted(find) ? `hunt/s${seed}` : `hunt/s${item.seed}-${purposeOf(find)}-${number}`,
     title: `found by hunting, ${formatTrialName(find)}`,
-    again: formatHuntCommand(huntPartOf(doing.parts, find), seed, 1),
+    again: formatHuntCommand(huntPartOf(context.parts, find), seed, 1),
   };
-  if (whole === undefined) {
+  if (keptFind === undefined) {
     if (error instanceof NotRepeatable) throw error;
-    // The finding stands without its record.
+    // The failure is reported even though its trial could not be stored.
     const fingerprint = fingerprintOfReason(outcome, because('other', { cause: summary }), item.system);
     return {
-      ...bareResult(item, outcome, `${summary} (no record: ${error?.message ?? 'it was too large, or one of many'})`),
+      ...buildBareResult(
+        item,
+        outcome,
+        `${summary} (no record: ${error?.message ?? 'it was too large, or one of many'})`,
+      ),
       ...names,
       seed,
       fingerprint,
     };
   }
-  const result = resultOfFind(names, whole, doing);
+  const result = buildFindResult(names, keptFind, context);
   return {
     ...result,
     sentence: [
       result.sentence,
-      whole.small === null ? [] : describeShrinking(whole.small),
-      whole.small?.scenario?.slice(0, 1000) ?? [],
-      whole.repeats ? [] : `But ${NOT_REPRODUCED_MESSAGE}.`,
+      keptFind.small === null ? [] : describeShrinking(keptFind.small),
+      keptFind.small?.scenario?.slice(0, 1000) ?? [],
+      keptFind.repeats ? [] : `But ${NOT_REPRODUCED_MESSAGE}.`,
     ]
       .flat()
       .join(' '),
@@ -110,15 +117,18 @@ export async function keepFind(
   };
 }
 
-/** The original names the failure: a shrunk trial may show another anomaly, and depends on the time that was left. */
-function resultOfFind(names: ItemNames, { trial, small }: KeptFind, doing: ItemContext): ItemResult {
-  if (small === null) return resultOfTrial(names, trial, doing);
-  const original = resultOfTrial({ ...names, id: `${names.id}-original` }, trial, doing);
-  const shrunk = resultOfTrial(names, small.trial, doing);
+/**
+ * The fingerprint comes from the original trial: a shrunk one may show another anomaly, and depends on the time that
+ * was left.
+ */
+function buildFindResult(names: ItemNames, { trial, small }: KeptFind, context: ItemContext): ItemResult {
+  if (small === null) return exportTrialResult(names, trial, context);
+  const original = exportTrialResult({ ...names, id: `${names.id}-original` }, trial, context);
+  const shrunk = exportTrialResult(names, small.trial, context);
   return {
     ...shrunk,
     fingerprint: original.fingerprint,
-    symptoms: distinctSymptoms([original, shrunk].flatMap(({ symptoms = [] }) => symptoms)),
+    symptoms: dedupeSymptoms([original, shrunk].flatMap(({ symptoms = [] }) => symptoms)),
     ...(original.report !== null && { original: original.report }),
   };
 }

@@ -1,4 +1,6 @@
-/** What a running item of a night is given, and what it returns. */
+/**
+ * The inputs and the result of running one item of a nightly run: a regression, a canary, a matrix trial or the hunt.
+ */
 
 import type { Reason } from '../../history/reasons/reason.ts';
 import {
@@ -20,22 +22,22 @@ import { fingerprintOfReason } from './fingerprint.ts';
 import type { PlanItem } from './plan-item.ts';
 
 /** Where an item's results go. */
-export interface Places {
-  /** Directory of the store. */
+export interface OutputPaths {
+  /** The directory of the results database. */
   readonly store: string;
-  /** Directory of the night, for reports and bundles. */
+  /** The nightly run's output directory, for reports and bundles. */
   readonly out: string;
-  /** The night's date, for the links from its reports. */
+  /** The nightly run's date, for the links from its reports. */
   readonly date?: string;
 }
 
 export interface ItemOptions {
-  readonly places: Places;
+  readonly places: OutputPaths;
   /** How long a hunt may run. */
   readonly budgetMs: number;
   /** After this much wall time, the item is stopped. */
   readonly limitMs: number;
-  /** Tells a hunt which finds are not new. */
+  /** Tells a hunt which violations are known from earlier runs. */
   readonly known?: KnownFailures;
   readonly onProgress: (text: string) => void;
   readonly signal: AbortSignal;
@@ -44,7 +46,7 @@ export interface ItemOptions {
 export interface ItemContext extends ItemOptions, WithDefinitions {
   readonly store: ResultsDatabase;
   readonly runner: Runner;
-  /** Where the seeds of the night's hunt run. Default: on this machine. */
+  /** Creates the executor for the hunt's seeds. Default: they run on this machine. */
   readonly hunters?: (hunt: Hunt) => SeedExecutor;
 }
 
@@ -57,11 +59,13 @@ export interface ItemResult
   readonly outcome: TrialOutcome;
   readonly sentence: string;
   readonly fingerprint: Fingerprint | null;
+  /** The id of its trial in the results database. */
   readonly trial: string | null;
   readonly seed: number | null;
-  /** Relative to the night's directory. */
+  /** Relative to the output directory, like `bundle`. */
   readonly report: string | null;
   readonly bundle: string | null;
+  /** The command that reruns the item. */
   readonly again: string | null;
   readonly measures: Measurements;
   /** How long it took on another machine, without the wait in the queue. */
@@ -69,8 +73,8 @@ export interface ItemResult
 }
 
 /** The result of an item that left no trial and measured nothing. */
-export function bareResult({ id, title, seed }: PlanItem, outcome: TrialOutcome, sentence: string): ItemResult {
-  const nothing = {
+export function buildBareResult({ id, title, seed }: PlanItem, outcome: TrialOutcome, sentence: string): ItemResult {
+  const emptyFields = {
     fingerprint: null,
     trial: null,
     report: null,
@@ -78,13 +82,13 @@ export function bareResult({ id, title, seed }: PlanItem, outcome: TrialOutcome,
     again: null,
     measures: NOTHING_MEASURED,
   };
-  return { ...nothing, id, title, seed, outcome, sentence: sentence.slice(0, 3000) };
+  return { ...emptyFields, id, title, seed, outcome, sentence: sentence.slice(0, 3000) };
 }
 
-/** The result of an item that could not be done. It is broken, unless the night was interrupted. */
-export function failedResult(item: PlanItem, problem: Reason, interrupted: boolean): ItemResult {
+/** The result of an item that could not be run. It is broken, unless the nightly run was interrupted. */
+export function buildFailedResult(item: PlanItem, problem: Reason, interrupted: boolean): ItemResult {
   return {
-    ...bareResult(item, interrupted ? 'unknown' : 'broken', problem.text),
+    ...buildBareResult(item, interrupted ? 'unknown' : 'broken', problem.text),
     fingerprint: interrupted ? null : fingerprintOfReason('broken', problem, item.system),
     again: item.kind === 'trial' ? formatRunCommand(item.spec) : null,
   };

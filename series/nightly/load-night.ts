@@ -1,4 +1,7 @@
-/** Combines the configuration with the flags of a night, and loads every file that the night needs. */
+/**
+ * Prepares the input for planning a nightly run: applies the command's flags to the project's configuration, loads the
+ * user's files that it names, and reads the corpus of regression tests.
+ */
 
 import { existsSync } from 'node:fs';
 import path from 'node:path';
@@ -20,7 +23,7 @@ import { namedSystem } from '../../trial/spec/definitions.ts';
 import { findCorpusDirectory, loadCorpus } from '../corpus/corpus.ts';
 import type { Regression } from './plan-item.ts';
 
-export interface LoadedNight {
+export interface NightlyInputs {
   /** The configuration's path; null if there is none. */
   readonly file: string | null;
   readonly config: Config;
@@ -30,35 +33,45 @@ export interface LoadedNight {
 }
 
 /** Throws InputError. */
-export async function loadNight(flags: ProjectFlags & { readonly budget?: number | undefined }): Promise<LoadedNight> {
+export async function loadNightlyInputs(
+  flags: ProjectFlags & { readonly budget?: number | undefined },
+): Promise<NightlyInputs> {
   const project = openProject(flags.config);
-  const { config: written, file } = project;
+  const { config: fileConfig, file } = project;
   const layer = await loadFlagLayer(flags);
-  const given = layer.target;
+  const flagTarget = layer.target;
   const target = resolveProjectTarget(project, layer);
-  const follows = (matrix: TestTarget): boolean => keepsName('system', target, matrix);
-  const flag = (['system', 'workload'] as const).find((name) => given[name] !== undefined);
-  if (flag !== undefined && written.matrices.length > 0 && !written.matrices.some(follows))
-    throw new InputError(`--${flag} ${given[flag]} would not be tested: every matrix in ${file} names another system`);
-  const replaced = written.matrices.filter((one) => given.workload !== undefined && follows(one) && one.workloads);
+  const testsTargetSystem = (matrix: TestTarget): boolean => keepsName('system', target, matrix);
+  const flag = (['system', 'workload'] as const).find((name) => flagTarget[name] !== undefined);
+  if (flag !== undefined && fileConfig.matrices.length > 0 && !fileConfig.matrices.some(testsTargetSystem))
+    throw new InputError(
+      `--${flag} ${flagTarget[flag]} would not be tested: every matrix in ${file} names another system`,
+    );
+  const overriddenMatrices = fileConfig.matrices.filter(
+    (matrix) => flagTarget.workload !== undefined && testsTargetSystem(matrix) && matrix.workloads,
+  );
   const config: Config = {
-    ...written,
+    ...fileConfig,
     ...target,
-    budget: flags.budget ?? written.budget,
-    matrices: written.matrices.map((one) => (replaced.includes(one) ? { ...one, workloads: undefined } : one)),
+    budget: flags.budget ?? fileConfig.budget,
+    matrices: fileConfig.matrices.map((matrix) =>
+      overriddenMatrices.includes(matrix) ? { ...matrix, workloads: undefined } : matrix,
+    ),
   };
   const loaded = await loadTarget(...targetsOf(config));
+  // Throws if the system is unknown.
   namedSystem({ system: target.system, definitions: loaded });
 
   const directory = path.resolve(findCorpusDirectory(project));
   const hasCorpus = config.corpus === 'default' ? existsSync(directory) : config.corpus !== null;
-  const only = keepsName('system', written, given) ? undefined : target.system;
+  // If the flags select another system than the configuration, only that system's regressions run.
+  const systemFilter = keepsName('system', fileConfig, flagTarget) ? undefined : target.system;
   const {
     entries = [],
     unloadable = [],
     notes = [],
     definitions = loaded,
-  } = hasCorpus ? await loadCorpus(directory, { config: flags.config, system: only, definitions: loaded }) : {};
+  } = hasCorpus ? await loadCorpus(directory, { config: flags.config, system: systemFilter, definitions: loaded }) : {};
   const network = chooseNetworkMode(
     entries.map(({ spec }) => spec),
     chooseNightlyNetwork({ ...config, definitions }),
@@ -67,6 +80,9 @@ export async function loadNight(flags: ProjectFlags & { readonly budget?: number
     file,
     config: { ...config, definitions, network },
     regressions: [...entries, ...unloadable].map((entry) => ({ directory, entry })),
-    notes: [...replaced.map(({ name }) => `--workload replaces the workloads of the matrix "${name}"`), ...notes],
+    notes: [
+      ...overriddenMatrices.map(({ name }) => `--workload replaces the workloads of the matrix "${name}"`),
+      ...notes,
+    ],
   };
 }

@@ -1,4 +1,8 @@
-/** Turns each part of the configuration into items of a plan. */
+/**
+ * Builds the items of a nightly run's plan from the configuration, for plan.ts: canaries (known bugs that a check must
+ * catch), trials for the cells of the test matrices, and the hunt (a random search in the remaining time). All seeds
+ * derive from `day`, the date as YYYYMMDD, so every machine builds the same items.
+ */
 
 import { createHash } from 'node:crypto';
 import { NIGHTLY_ITEMS_MAX } from '../../history/store/nightly-run.ts';
@@ -19,7 +23,7 @@ import { trialTraits } from '../../trial/spec/traits.ts';
 import { chooseDefaultWorld } from '../hunt/processes/plan.ts';
 import { chooseHostedWorkloads } from '../hunt/workloads.ts';
 import { runsSlowly } from '../slow-trials.ts';
-import { type Cell, configuredSpec, estimateOf, longestRealMs } from './matrix.ts';
+import { estimateTrialMs, longestRealMs, type MatrixCell, parseConfiguredSpec } from './matrix.ts';
 import type { CanaryItem, HuntItem, TrialItem } from './plan-item.ts';
 
 const SIMULATED_CANARY_ESTIMATE_MS = 5000;
@@ -28,74 +32,78 @@ const CANARY_TRIAL_MS = 8000;
 export const SLACK_MS = 120_000;
 const CANARY_TRIES = { inVirtualTime: 200, servers: 40, plantedBug: 3, system: 10 } as const;
 /** Keeps seeds short enough to type, like those of `ordeal run`. */
-const SEEDS = 1_000_000_000;
+const SEED_LIMIT = 1_000_000_000;
 
 export const hashOf = (value: unknown): string =>
   createHash('sha256').update(JSON.stringify(value)).digest('hex').slice(0, 12);
 
 /** What the hunt and the default canaries test: the project's system, or else the one that the matrices test. */
-export function mainTarget(config: Config): TestTarget {
+export function resolveMainTarget(config: Config): TestTarget {
   const { matrices } = config;
   const matrix =
-    matrices.find((one) => keepsName('system', config, one)) ?? (config.system === undefined ? matrices[0] : undefined);
+    matrices.find((candidate) => keepsName('system', config, candidate)) ??
+    (config.system === undefined ? matrices[0] : undefined);
   const { target } = resolveEntry(config, matrix ?? {});
   if (matrix?.workloads === undefined) return target;
   const workload = target.workload ?? matrix.workloads[0];
-  // The model and the promise of a matrix are those of its own workloads.
+  // A matrix's `model` and `expect` apply only to its own workloads.
   const isOfMatrix = matrix.workloads.some((name) => keepsName('workload', { workload }, { workload: name }));
   return resolveEntry(config, { ...matrix, workload, ...(!isOfMatrix && { model: undefined, expect: undefined }) })
     .target;
 }
 
-export function canaryItems(config: Config, day: number): CanaryItem[] {
-  const usual = selfTestOf(mainTarget(config).system).canaries ?? [];
-  const items = (config.canaries ?? usual.map((one) => canarySchema.parse(one))).map((given): CanaryItem => {
-    // Planted bugs test Ordeal's checkers, whatever the project's system is.
-    const project = given.bug === undefined ? config : { definitions: config.definitions };
-    const { target, notes } = resolveEntry(project, given, 'a canary');
-    printNotes(notes);
-    const hunted = specFieldsOf({ ...target, workload: listDefaultWorkloads(target)[0] });
-    const { system = DEFAULT_SYSTEM } = hunted;
-    const name = canaryName({ ...given, system });
-    const { by, world = chooseDefaultWorld(configuredSpec(`the canary ${name}`, { ...hunted, seed: 0 })) } = given;
-    const canary = { ...given, system, world };
-    const seed = below(draws(day, `nightly.canary.${name}`)(), SEEDS);
-    const spec = canarySpec({ canary, hunted, seed }, 0);
-    const { hasRealTime, simulatesServers } = trialTraits(spec);
-    const inRealTime = given.bug === undefined ? CANARY_TRIES.system : CANARY_TRIES.plantedBug;
-    const inVirtualTime = simulatesServers ? CANARY_TRIES.servers : CANARY_TRIES.inVirtualTime;
-    const tries = canary.tries ?? (hasRealTime ? inRealTime : inVirtualTime);
-    const id = `canary/${world}/${name.slice(0, 200)}/${by}`;
-    return {
-      id,
-      kind: 'canary',
-      system,
-      check: hashOf(id),
-      title: `${name} must be caught by ${by} (${world})`,
-      canary,
-      hunted,
-      seed,
-      tries,
-      estimateMs: runsSlowly(spec) ? estimateOf(spec) : SIMULATED_CANARY_ESTIMATE_MS,
-      limitMs: SLACK_MS + (runsSlowly(spec) ? tries * estimateOf(spec) + longestRealMs(spec) : 0),
-    };
-  });
-  return withoutTwins(items, 'canary');
+export function buildCanaryItems(config: Config, day: number): CanaryItem[] {
+  const defaultCanaries = selfTestOf(resolveMainTarget(config).system).canaries ?? [];
+  const items = (config.canaries ?? defaultCanaries.map((canary) => canarySchema.parse(canary))).map(
+    (given): CanaryItem => {
+      // Planted bugs test Ordeal's checkers, whatever the project's system is.
+      const project = given.bug === undefined ? config : { definitions: config.definitions };
+      const { target, notes } = resolveEntry(project, given, 'a canary');
+      printNotes(notes);
+      const hunted = specFieldsOf({ ...target, workload: listDefaultWorkloads(target)[0] });
+      const { system = DEFAULT_SYSTEM } = hunted;
+      const name = formatCanaryName({ ...given, system });
+      const { by, world = chooseDefaultWorld(parseConfiguredSpec(`the canary ${name}`, { ...hunted, seed: 0 })) } =
+        given;
+      const canary = { ...given, system, world };
+      const seed = below(draws(day, `nightly.canary.${name}`)(), SEED_LIMIT);
+      const spec = buildCanarySpec({ canary, hunted, seed }, 0);
+      const { hasRealTime, simulatesServers } = trialTraits(spec);
+      const realTimeTries = given.bug === undefined ? CANARY_TRIES.system : CANARY_TRIES.plantedBug;
+      const simulatedTries = simulatesServers ? CANARY_TRIES.servers : CANARY_TRIES.inVirtualTime;
+      const tries = canary.tries ?? (hasRealTime ? realTimeTries : simulatedTries);
+      const id = `canary/${world}/${name.slice(0, 200)}/${by}`;
+      return {
+        id,
+        kind: 'canary',
+        system,
+        check: hashOf(id),
+        title: `${name} must be caught by ${by} (${world})`,
+        canary,
+        hunted,
+        seed,
+        tries,
+        estimateMs: runsSlowly(spec) ? estimateTrialMs(spec) : SIMULATED_CANARY_ESTIMATE_MS,
+        limitMs: SLACK_MS + (runsSlowly(spec) ? tries * estimateTrialMs(spec) + longestRealMs(spec) : 0),
+      };
+    },
+  );
+  return requireUniqueIds(items, 'canary');
 }
 
 /** Names a canary after its planted bug, or after its system and settings, e.g. "etcd:reads=serializable". */
-export function canaryName({ bug, system, node, set = {} }: CanaryConfig): string {
+export function formatCanaryName({ bug, system, node, set = {} }: CanaryConfig): string {
   const settings = Object.entries(set).map(([name, value]) => `${name}=${value}`);
   return bug ?? `${node ?? system}${settings.length === 0 ? '' : `:${settings.join()}`}`;
 }
 
 /** The spec for one attempt at a canary. */
-export function canarySpec(
+export function buildCanarySpec(
   { canary, hunted, seed }: Pick<CanaryItem, 'canary' | 'hunted' | 'seed'>,
   attempt: number,
 ): CompleteSpec {
   const { bug, world, by, faults, time } = canary;
-  return configuredSpec(`the canary ${canaryName(canary)}`, {
+  return parseConfiguredSpec(`the canary ${formatCanaryName(canary)}`, {
     ...hunted,
     seed: seed + attempt,
     world,
@@ -106,39 +114,42 @@ export function canarySpec(
 }
 
 /**
- * Plans rounds of trials until the time in `room` is used up. Each round covers every cell once, in a new random order.
+ * Plans rounds of trials. Each round covers every cell once, in a new random order. A matrix with a number of `seeds`
+ * gets that many rounds, and the others go on until `availableMs` is used up. `unplanned` lists the cells that got no
+ * trial.
  */
-export function trialItems(given: readonly Cell[], day: number, room: number) {
-  const all = withoutTwins(given, 'matrix cell');
-  const cells = all.filter(({ matrix, estimateMs }) => matrix.seeds !== null || estimateMs <= room);
+export function buildTrialItems(given: readonly MatrixCell[], day: number, availableMs: number) {
+  const all = requireUniqueIds(given, 'matrix cell');
+  const cells = all.filter(({ matrix, estimateMs }) => matrix.seeds !== null || estimateMs <= availableMs);
   const starved = all.find(({ matrix }) => !cells.some((cell) => cell.matrix === matrix));
   if (starved !== undefined)
     throw new InputError(
       `the budget leaves no time for a single trial of the matrix "${starved.matrix.name}" ` +
-        `after canaries and the hunt (${Math.ceil((starved.estimateMs - room) / 1000)} s short): ` +
+        `after canaries and the hunt (${Math.ceil((starved.estimateMs - availableMs) / 1000)} s short): ` +
         'raise --budget, or shorten the time in the matrices',
     );
   const order = draws(day, 'nightly.order');
   const items: TrialItem[] = [];
   const unplanned = new Set(all.map(({ id }) => id));
-  let left = room;
+  let leftMs = availableMs;
   let isFull = false;
-  for (let [round, before] = [0, -1]; items.length > before && items.length <= NIGHTLY_ITEMS_MAX; round++) {
-    before = items.length;
+  let countBeforeRound = -1;
+  for (let round = 0; items.length > countBeforeRound && items.length <= NIGHTLY_ITEMS_MAX; round++) {
+    countBeforeRound = items.length;
     for (const cell of shuffle(order, round, cells)) {
       const { matrix, estimateMs } = cell;
-      isFull ||= matrix.seeds === null && left < estimateMs;
+      isFull ||= matrix.seeds === null && leftMs < estimateMs;
       if (matrix.seeds === null ? isFull : round >= matrix.seeds) continue;
-      items.push(trialItem(cell, day, round));
+      items.push(buildTrialItem(cell, day, round));
       unplanned.delete(cell.id);
-      left -= estimateMs;
+      leftMs -= estimateMs;
     }
   }
   return { items, unplanned: [...unplanned] };
 }
 
-function trialItem({ id, matrix, spec: unseeded, estimateMs }: Cell, day: number, round: number): TrialItem {
-  const seed = below(draws(day, `nightly.trial.${id}`)(round), SEEDS);
+function buildTrialItem({ id, matrix, spec: unseeded, estimateMs }: MatrixCell, day: number, round: number): TrialItem {
+  const seed = below(draws(day, `nightly.trial.${id}`)(round), SEED_LIMIT);
   const spec = parseSpec({ ...unseeded, seed });
   const { system, world, workload, model, faults, nodes, reads } = spec;
   return {
@@ -155,27 +166,29 @@ function trialItem({ id, matrix, spec: unseeded, estimateMs }: Cell, day: number
   };
 }
 
-/** Enough for the probe and a few seeds, also if they must run on processes. */
+/** Enough for the determinism check and a few seeds, even if they must run on processes. */
 const PROGRAM_HUNT_MIN_MS = 10_000;
 
 /** Plans no hunt of slow trials if its share of the budget is too short for one trial. */
-export function huntItems(config: Config, day: number, bugs: readonly string[], share: number): HuntItem[] {
-  const target = mainTarget(config);
+export function buildHuntItems(config: Config, day: number, bugs: readonly string[], share: number): HuntItem[] {
+  const target = resolveMainTarget(config);
   const { time = null, finds, world = chooseDefaultWorld(target) } = config.hunt;
   // A user's matrices say which faults and sizes the store is meant to survive.
   const isBuiltIn = (target.system ?? DEFAULT_SYSTEM) === DEFAULT_SYSTEM;
-  const own = isBuiltIn
+  const userMatrices = isBuiltIn
     ? []
-    : config.matrices.filter((one) => resolveEntry(config, one).target.system === target.system);
-  const written =
-    own.length > 0 && own.every((one) => one.faults) ? own.flatMap(({ faults = [] }) => faults.flat()) : null;
-  const sizes = [...new Set(own.flatMap(({ nodes }) => nodes))];
+    : config.matrices.filter((matrix) => resolveEntry(config, matrix).target.system === target.system);
+  const matrixFaults =
+    userMatrices.length > 0 && userMatrices.every((matrix) => matrix.faults)
+      ? userMatrices.flatMap(({ faults = [] }) => faults.flat())
+      : null;
+  const sizes = [...new Set(userMatrices.flatMap(({ nodes }) => nodes))];
   const [workload] = listDefaultWorkloads(target);
   const fields = {
     ...specFieldsOf(target),
     ...withoutUndefined({ nodes: sizes.length === 1 ? sizes[0] : undefined, faults: config.hunt.faults }),
   };
-  const spec = configuredSpec('the hunt', {
+  const spec = parseConfiguredSpec('the hunt', {
     ...fields,
     workload,
     world,
@@ -184,12 +197,14 @@ export function huntItems(config: Config, day: number, bugs: readonly string[], 
     bugs: [...bugs],
   });
   const mayUseBothWorlds = config.hunt.world === undefined && systemOf(spec).runsPrograms === true;
-  const leastMs = mayUseBothWorlds ? PROGRAM_HUNT_MIN_MS : runsSlowly(spec) ? estimateOf(spec) : 0;
+  const leastMs = mayUseBothWorlds ? PROGRAM_HUNT_MIN_MS : runsSlowly(spec) ? estimateTrialMs(spec) : 0;
   if (config.matrices.length > 0 && share * config.budget < leastMs) return [];
   const choosesWorkloads = runsSlowly(spec) || chooseHostedWorkloads(fields).length > 1;
   const hunted = {
-    ...(written !== null && {
-      faults: listPossibleFaults(spec, written).filter((name) => written.includes(name) || written.includes('all')),
+    ...(matrixFaults !== null && {
+      faults: listPossibleFaults(spec, matrixFaults).filter(
+        (name) => matrixFaults.includes(name) || matrixFaults.includes('all'),
+      ),
     }),
     ...(!choosesWorkloads && { workload: spec.workload }),
     ...fields,
@@ -216,11 +231,11 @@ export function huntItems(config: Config, day: number, bugs: readonly string[], 
 }
 
 /** Throws InputError for duplicate IDs, whose results would be indistinguishable. */
-export function withoutTwins<T extends { readonly id: string }>(items: readonly T[], what: string): T[] {
+export function requireUniqueIds<T extends { readonly id: string }>(items: readonly T[], noun: string): T[] {
   const seen = new Set<string>();
   for (const { id } of items) {
     if (seen.has(id))
-      throw new InputError(`the configuration has the ${what} ${id} twice: give each matrix a unique name`);
+      throw new InputError(`the configuration has the ${noun} ${id} twice: give each matrix a unique name`);
     seen.add(id);
   }
   return [...items];

@@ -1,6 +1,7 @@
 /**
- * Expands a matrix into its combinations. What the configuration says is obeyed or refused; what it leaves open suits
- * the system.
+ * Expands a test matrix of the nightly configuration into cells, one for each combination of workload, cluster size,
+ * faults and read mode, and estimates how long a trial takes. Omitted settings get the system's defaults. A setting
+ * that the system cannot run is an error, and is never skipped silently.
  */
 
 import { InputError } from '../../trial/input-error.ts';
@@ -19,11 +20,14 @@ import { traitsOf } from '../../world/traits.ts';
 /** Overhead of a trial on processes: startup, healing, final reads, judging and the report. */
 const PROCESSES_EXTRA_MS = 7000;
 const SIMULATED_ESTIMATE_MS = 4000;
-/** What simulated servers add: for each node's start, each operation, and each millisecond of their own time. */
-const SERVERS = { startMs: 500, operationMs: 8, share: 0.25, fullRate: 2000 };
+/**
+ * The real time that simulated servers cost: per node start, per operation, and as a share of virtual time. `fullRate`
+ * is the rate assumed for unthrottled clients.
+ */
+const SERVER_COSTS = { startMs: 500, operationMs: 8, share: 0.25, fullRate: 2000 };
 
 /** One combination: a trial's spec without the seed. */
-export interface Cell {
+export interface MatrixCell {
   readonly id: string;
   readonly matrix: Matrix;
   readonly spec: Omit<SpecInput, 'seed'>;
@@ -31,9 +35,9 @@ export interface Cell {
 }
 
 /** Throws InputError for a combination that the system cannot run. */
-export function cellsOf(project: TestTarget, matrix: Matrix, bugs: readonly string[]): Cell[] {
+export function expandMatrix(project: TestTarget, matrix: Matrix, bugs: readonly string[]): MatrixCell[] {
   const where = `the matrix "${matrix.name}"`;
-  const cells: Cell[] = [];
+  const cells: MatrixCell[] = [];
   for (const workload of matrix.workloads ?? listDefaultWorkloads(resolveEntry(project, matrix).target)) {
     const { target, notes } = resolveEntry(project, { ...matrix, workload }, where);
     printNotes(notes);
@@ -44,24 +48,29 @@ export function cellsOf(project: TestTarget, matrix: Matrix, bugs: readonly stri
       clients: matrix.clients,
       bugs: [...bugs],
     };
-    const usual = configuredSpec(where, { ...common, seed: 0, faults: [] });
-    if (matrix.reads.includes('lease') && systemOf(usual).promises?.driftMaxPpm === undefined)
+    const baseSpec = parseConfiguredSpec(where, { ...common, seed: 0, faults: [] });
+    if (matrix.reads.includes('lease') && systemOf(baseSpec).promises?.driftMaxPpm === undefined)
       throw new InputError(
-        `${where}: the system "${usual.system}" has no lease reads; its own options belong in "set"`,
+        `${where}: the system "${baseSpec.system}" has no lease reads; its own options belong in "set"`,
       );
-    for (const nodes of matrix.nodes ?? [usual.nodes])
-      for (const faults of matrix.faults ?? listDefaultFaultSets({ ...usual, nodes }))
+    for (const nodes of matrix.nodes ?? [baseSpec.nodes])
+      for (const faults of matrix.faults ?? listDefaultFaultSets({ ...baseSpec, nodes }))
         for (const reads of matrix.reads) {
           const spec = { ...common, faults, nodes, reads };
           const id = `${matrix.name}/${fileStem(workload)}/${faults.join('+') || 'none'}/${nodes}n${reads === 'lease' ? '/lease' : ''}`;
-          cells.push({ id, matrix, spec, estimateMs: estimateOf(configuredSpec(where, { ...spec, seed: 0 })) });
+          cells.push({
+            id,
+            matrix,
+            spec,
+            estimateMs: estimateTrialMs(parseConfiguredSpec(where, { ...spec, seed: 0 })),
+          });
         }
   }
   return cells;
 }
 
 /** Like `parseSpec`, but an error says which part of the configuration is wrong. */
-export function configuredSpec(where: string, input: SpecInput): CompleteSpec {
+export function parseConfiguredSpec(where: string, input: SpecInput): CompleteSpec {
   try {
     return parseSpec(input);
   } catch (error) {
@@ -70,20 +79,22 @@ export function configuredSpec(where: string, input: SpecInput): CompleteSpec {
 }
 
 /** A guess for a system that states no failover time. */
-const SERVES_AGAIN_MS = 1000;
+const GUESSED_FAILOVER_MS = 1000;
 
 /** The time to plan for a trial. A slow store also needs a failover to start, and one to recover. */
-export function estimateOf(spec: CompleteSpec): number {
+export function estimateTrialMs(spec: CompleteSpec): number {
   const { failoverMs, runsPrograms } = systemOf(spec);
   if (trialTraits(spec).simulatesServers) {
-    const virtualMs = spec.timeMs + serviceWaitsMs(spec, failoverMs || SERVES_AGAIN_MS);
-    const share = SERVERS.share + ((spec.ratePerSecond || SERVERS.fullRate) * SERVERS.operationMs) / 1000;
-    return SIMULATED_ESTIMATE_MS + spec.nodes * SERVERS.startMs + Math.ceil(share * virtualMs);
+    const virtualMs = spec.timeMs + serviceWaitsMs(spec, failoverMs || GUESSED_FAILOVER_MS);
+    const realPerVirtualMs =
+      SERVER_COSTS.share + ((spec.ratePerSecond || SERVER_COSTS.fullRate) * SERVER_COSTS.operationMs) / 1000;
+    return SIMULATED_ESTIMATE_MS + spec.nodes * SERVER_COSTS.startMs + Math.ceil(realPerVirtualMs * virtualMs);
   }
   // At a matrix's rate, simulated programs are not much quicker than real ones.
   if (!traitsOf(spec).hasRealTime) return SIMULATED_ESTIMATE_MS + (runsPrograms ? spec.timeMs : 0);
   const overtimeMs = spec.schedule.some(({ until }) => until !== undefined) ? (spec.overtimeMs ?? 0) : 0;
-  const waitsMs = Math.min(overtimeMs, failoverMs ?? overtimeMs) + serviceWaitsMs(spec, failoverMs || SERVES_AGAIN_MS);
+  const waitsMs =
+    Math.min(overtimeMs, failoverMs ?? overtimeMs) + serviceWaitsMs(spec, failoverMs || GUESSED_FAILOVER_MS);
   return spec.timeMs + waitsMs + 2 * (failoverMs ?? 0) + PROCESSES_EXTRA_MS;
 }
 

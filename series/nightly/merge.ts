@@ -1,6 +1,6 @@
 /**
- * Merges a night's shards into one record, and collects their reports and bundles in one directory. A missing or
- * unfinished shard counts as broken, because it might have found a failure.
+ * Merges the shards of a nightly run, which ran on separate machines, into one record, and collects their reports and
+ * bundles in one directory. A missing or unfinished shard counts as broken, because it might have found a failure.
  */
 
 import { cpSync, existsSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
@@ -23,7 +23,7 @@ import { ordealVersion } from '../../runtime/compiled.ts';
 import { InputError } from '../../trial/input-error.ts';
 import { requireValidVerdict } from '../../trial/stored.ts';
 import { fingerprintOfReason } from './fingerprint.ts';
-import type { Places } from './item.ts';
+import type { OutputPaths } from './item.ts';
 import { INDEX_FROM_REPORT, RESULT_FILE, readResult } from './out-directory.ts';
 
 const RESULT_BYTES_MAX = 200_000_000;
@@ -51,31 +51,33 @@ export interface Shards {
 export function readShards(directories: readonly string[], count: number | null = null): Shards {
   const damaged: string[] = [];
   const results = directories.flatMap((directory) => {
-    const night = readNight(directory);
+    const night = readNightlyRun(directory);
     if (typeof night === 'string') damaged.push(night);
     return night === null || typeof night === 'string' ? [] : [{ directory, night }];
   });
-  refuseStrangers(results, count);
-  const known = results[0]?.night.shard?.count ?? count;
-  if (known === null && damaged.length === 0)
+  requireSameRun(results, count);
+  const shardCount = results[0]?.night.shard?.count ?? count;
+  if (shardCount === null && damaged.length === 0)
     throw new InputError(
       `there is no ${RESULT_FILE} in ${directories.join(', ')}: give the --out directories of \`ordeal nightly --shard\`, ` +
         'and add --shards N to get a result even if all shards are missing',
     );
   results.sort((a, b) => (a.night.shard?.index ?? 0) - (b.night.shard?.index ?? 0));
-  return { results, damaged, count: known ?? directories.length };
+  return { results, damaged, count: shardCount ?? directories.length };
 }
 
 /** Throws InputError if the shards do not belong to the same night. */
-function refuseStrangers(shards: readonly ShardResult[], count: number | null): void {
+function requireSameRun(shards: readonly ShardResult[], count: number | null): void {
   const [first] = shards;
   if (first === undefined) return;
   const seen = new Map<number, string>();
   for (const { directory, night } of shards) {
     if (night.shard === null) throw new InputError(`${directory} holds a whole night, not a shard of one`);
-    const twin = seen.get(night.shard.index);
-    if (twin !== undefined)
-      throw new InputError(`${twin} and ${directory} both hold shard ${night.shard.index} of ${night.shard.count}`);
+    const duplicate = seen.get(night.shard.index);
+    if (duplicate !== undefined)
+      throw new InputError(
+        `${duplicate} and ${directory} both hold shard ${night.shard.index} of ${night.shard.count}`,
+      );
     seen.set(night.shard.index, directory);
     for (const field of ['plan', 'date', 'commit'] as const)
       if (night[field] !== first.night[field])
@@ -97,36 +99,37 @@ export function mergeShards(
   id: (date: string) => string,
   today: string,
 ): NightlyRun {
-  const base = shards[0]?.night ?? unheardOf(today);
-  const items: NightlyItem[] = damaged.map((problem, at) => brokenItem(`shard/damaged-${at + 1}`, null, problem));
+  const base = shards[0]?.night ?? createEmptyRun(today);
+  const items: NightlyItem[] = damaged.map((problem, at) => buildBrokenItem(`shard/damaged-${at + 1}`, null, problem));
   for (let index = 1; index <= count; index++) {
     const shard = shards.find(({ night }) => night.shard?.index === index);
     if (shard === undefined) {
-      items.push(brokenShard(index, count, 'is missing: it left no result that can be read'));
+      items.push(buildBrokenShardItem(index, count, 'is missing: it left no result that can be read'));
       continue;
     }
-    items.push(...shard.night.items.map((item) => moved(item, index)));
-    if (shard.night.endedAt === null) items.push(brokenShard(index, count, 'did not come to its end: it was killed'));
-    else if (shard.night.interrupted) items.push(brokenShard(index, count, 'was interrupted'));
+    items.push(...shard.night.items.map((item) => relocateItem(item, index)));
+    if (shard.night.endedAt === null)
+      items.push(buildBrokenShardItem(index, count, 'did not come to its end: it was killed'));
+    else if (shard.night.interrupted) items.push(buildBrokenShardItem(index, count, 'was interrupted'));
   }
-  const nights = shards.map(({ night }) => night);
+  const runs = shards.map(({ night }) => night);
   return {
     ...base,
     id: id(base.date),
     shard: null,
-    host: [...new Set(nights.map(({ host }) => host))].join(', ').slice(0, 500),
+    host: [...new Set(runs.map(({ host }) => host))].join(', ').slice(0, 500),
     // Includes the missing shards, because the night was planned with the full budget.
     budgetMs: base.budgetMs * count,
-    startedAt: Math.min(base.startedAt, ...nights.map(({ startedAt }) => startedAt)),
-    endedAt: Math.max(base.startedAt, ...nights.map(({ startedAt, endedAt }) => endedAt ?? startedAt)),
+    startedAt: Math.min(base.startedAt, ...runs.map(({ startedAt }) => startedAt)),
+    endedAt: Math.max(base.startedAt, ...runs.map(({ startedAt, endedAt }) => endedAt ?? startedAt)),
     interrupted: false,
-    replays: nights.flatMap(({ replays = [] }) => replays),
+    replays: runs.flatMap(({ replays = [] }) => replays),
     items: items.sort((a, b) => NIGHTLY_ITEM_KINDS.indexOf(a.kind) - NIGHTLY_ITEM_KINDS.indexOf(b.kind)),
   };
 }
 
 /** A placeholder for a night in which no shard left a result. */
-function unheardOf(date: string): NightlyRun {
+function createEmptyRun(date: string): NightlyRun {
   return {
     format: 'ordeal-night 1',
     id: date,
@@ -149,23 +152,26 @@ function unheardOf(date: string): NightlyRun {
 /** Copies each shard's reports and bundles into its own subdirectory, because file names may collide. */
 export function copyShardFiles({ results }: Shards, out: string): void {
   for (const { directory, night } of results) {
-    const place = join(out, placeOf(night.shard?.index ?? 0));
+    const folder = join(out, shardFolderOf(night.shard?.index ?? 0));
     for (const kind of ['reports', 'bundles'])
-      if (existsSync(join(directory, kind))) cpSync(join(directory, kind), join(place, kind), { recursive: true });
-    if (existsSync(join(place, 'reports'))) linkToMergedIndex(join(place, 'reports'));
+      if (existsSync(join(directory, kind))) cpSync(join(directory, kind), join(folder, kind), { recursive: true });
+    if (existsSync(join(folder, 'reports'))) linkToMergedIndex(join(folder, 'reports'));
   }
 }
 
-/** Takes one trial of each violation into the store, for the next night to replay. Its name there may differ. */
-export function withStoredViolations(night: NightlyRun, places: Places): NightlyRun {
+/**
+ * Imports one trial of each distinct violation into the results database, for the next nightly run to replay. Returns
+ * the record with the trials' new ids.
+ */
+export function importViolations(night: NightlyRun, paths: OutputPaths): NightlyRun {
   if (night.bugs.length > 0) return night;
   const stored = new Map<NightlyItem, string>();
-  const store = openResultsDatabase(places.store, 'write');
+  const store = openResultsDatabase(paths.store, 'write');
   for (const item of rankExamples(night.items)) {
     const isKept = [...stored.keys()].some(({ fingerprint }) => fingerprint?.id === item.fingerprint?.id);
     if (item.outcome !== 'violation' || item.bundle === null || isKept) continue;
     try {
-      stored.set(item, readBundle(join(places.out, item.bundle), store, requireValidVerdict));
+      stored.set(item, readBundle(join(paths.out, item.bundle), store, requireValidVerdict));
     } catch (error) {
       // The violation stands without its bundle. The next night says that it has no trial to replay.
       if (!(error instanceof StoreError)) throw error;
@@ -185,25 +191,26 @@ function linkToMergedIndex(reports: string): void {
   }
 }
 
-function placeOf(index: number): string {
+function shardFolderOf(index: number): string {
   return `shards/${index}`;
 }
 
-function moved(item: NightlyItem, index: number): NightlyItem {
-  const place = (file: string | null): string | null => (file === null ? null : `${placeOf(index)}/${file}`);
-  const bundle = place(item.bundle);
-  const again = buildItemReproCommand(placeOf(index), item);
+/** Rewrites an item's paths, and its rerun command (`again`), for the shard's subdirectory. */
+function relocateItem(item: NightlyItem, index: number): NightlyItem {
+  const relocate = (file: string | null): string | null => (file === null ? null : `${shardFolderOf(index)}/${file}`);
+  const bundle = relocate(item.bundle);
+  const again = buildItemReproCommand(shardFolderOf(index), item);
   const [log, nodeFiles, original] = [item.log, item.nodeFiles, item.original].map(
-    (file) => file && `${placeOf(index)}/${file}`,
+    (file) => file && `${shardFolderOf(index)}/${file}`,
   );
-  return { ...item, log, nodeFiles, original, shard: index, report: place(item.report), bundle, again };
+  return { ...item, log, nodeFiles, original, shard: index, report: relocate(item.report), bundle, again };
 }
 
-function brokenShard(index: number, count: number, problem: string): NightlyItem {
-  return brokenItem(`shard/${index}`, index, `shard ${index} of ${count} ${problem}`);
+function buildBrokenShardItem(index: number, count: number, problem: string): NightlyItem {
+  return buildBrokenItem(`shard/${index}`, index, `shard ${index} of ${count} ${problem}`);
 }
 
-function brokenItem(id: string, index: number | null, sentence: string): NightlyItem {
+function buildBrokenItem(id: string, index: number | null, sentence: string): NightlyItem {
   return {
     id,
     kind: 'trial',
@@ -225,7 +232,7 @@ function brokenItem(id: string, index: number | null, sentence: string): Nightly
 }
 
 /** Returns the night, null if there is no result, or an error message if the result is damaged. */
-export function readNight(directory: string): NightlyRun | string | null {
+export function readNightlyRun(directory: string): NightlyRun | string | null {
   if (existsSync(directory) && !statSync(directory).isDirectory())
     throw new InputError(`${directory} is not a directory: give the --out directories of \`ordeal nightly --shard\``);
   const file = join(directory, RESULT_FILE);

@@ -1,4 +1,7 @@
-/** Puts a failed trial's log and its nodes' files among a night's results, for a reader who has no store. */
+/**
+ * Copies a failed trial's log and its nodes' data files into a nightly run's output directory. Someone who downloads
+ * that directory from CI can then debug without the results database.
+ */
 
 import { isUtf8 } from 'node:buffer';
 import { existsSync, lstatSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
@@ -9,15 +12,15 @@ import type { ResultsDatabase } from '../../history/store/results-database.ts';
 import { learnSecrets, maskSecrets } from '../../runtime/secrets.ts';
 import { writeTrialLog } from '../../trial/log/write.ts';
 
-/** For each trial. A bad night has dozens that fail. */
+/** The limit for each trial. A bad run has dozens that fail. */
 const MEGABYTES_MAX = 10;
 /** GitHub refuses a whole artifact for one of these in a name. */
-const UNFIT_IN_NAME = /[":<>|*?\r\n]/g;
+const FORBIDDEN_NAME_CHARACTERS = /[":<>|*?\r\n]/g;
 /** Ordeal's copies of the programs' output. The log has the same lines, without secrets and absolute paths. */
 const RAW_OUTPUT = /^(nodes\/)?[^/]+\.log$/;
 
 /** `folder` and the result are relative to `out`. */
-export function keepNodeOutput(
+export function exportNodeOutput(
   store: ResultsDatabase,
   id: string,
   out: string,
@@ -54,14 +57,17 @@ export function copySmallestFiles(from: string, to: string): void {
     });
   visit('.');
   if (files.length + leftOut.length > 0) mkdirSync(to, { recursive: true });
-  let total = 0;
+  let totalBytes = 0;
   for (const { name, bytes } of files.sort((a, b) => a.bytes - b.bytes)) {
-    total += bytes;
+    totalBytes += bytes;
     const target = join(
       to,
-      name.replace(/^nodes\//, '').replace(UNFIT_IN_NAME, (character) => `%${Buffer.from(character).toString('hex')}`),
+      name
+        .replace(/^nodes\//, '')
+        .replace(FORBIDDEN_NAME_CHARACTERS, (character) => `%${Buffer.from(character).toString('hex')}`),
     );
-    if (total > MEGABYTES_MAX * 1e6) leftOut.push(`${name}: ${bytes} bytes, and a trial may keep ${MEGABYTES_MAX} MB`);
+    if (totalBytes > MEGABYTES_MAX * 1e6)
+      leftOut.push(`${name}: ${bytes} bytes, and a trial may keep ${MEGABYTES_MAX} MB`);
     else
       attempt(name, () => {
         mkdirSync(dirname(target), { recursive: true });

@@ -17,53 +17,58 @@ import { createWriteError } from '../../trial/write-file.ts';
 export const RESULT_FILE = 'result.json';
 export const INDEX_FROM_REPORT = '../index.html';
 /** Everything that a night writes. These entries are removed before the next night. */
-const WRITTEN = [RESULT_FILE, 'junit.xml', 'summary.md', 'index.html', 'reports', 'bundles', 'shards'];
+const OUTPUT_NAMES = [RESULT_FILE, 'junit.xml', 'summary.md', 'index.html', 'reports', 'bundles', 'shards'];
 /** Where a night that cannot start puts the earlier results, so that nobody takes them for its own. */
-const PREVIOUS = 'previous-night';
+const PREVIOUS_RUN_FOLDER = 'previous-night';
 
 /**
  * Creates the directory, or clears an earlier night's output. Throws InputError if it is not empty but holds no night's
  * result.
  */
-export function prepareOut(directory: string): void {
+export function prepareOutputDirectory(directory: string): void {
   try {
-    claim(directory);
-    if (holdsNight(join(directory, PREVIOUS))) rmSync(join(directory, PREVIOUS), { recursive: true });
-    for (const name of WRITTEN) rmSync(join(directory, name), { recursive: true, force: true });
+    claimDirectory(directory);
+    if (hasNightlyOutput(join(directory, PREVIOUS_RUN_FOLDER)))
+      rmSync(join(directory, PREVIOUS_RUN_FOLDER), { recursive: true });
+    for (const name of OUTPUT_NAMES) rmSync(join(directory, name), { recursive: true, force: true });
   } catch (error) {
     if (error instanceof InputError) throw error;
     throw createWriteError(directory, error, 'give --out another directory');
   }
 }
 
-function claim(directory: string): void {
+/** Creates the directory. Throws InputError if it holds unrelated files and no nightly output. */
+function claimDirectory(directory: string): void {
   makeDirectory(directory);
-  const strange = readdirSync(directory).find((name) => !WRITTEN.includes(name) && !name.endsWith('.tmp'));
-  if (strange !== undefined && !holdsNight(directory))
+  const unrelated = readdirSync(directory).find((name) => !OUTPUT_NAMES.includes(name) && !name.endsWith('.tmp'));
+  if (unrelated !== undefined && !hasNightlyOutput(directory))
     throw new InputError(
-      `${directory} contains files that are not nightly output (${strange}): give --out an empty or a new directory`,
+      `${directory} contains files that are not nightly output (${unrelated}): give --out an empty or a new directory`,
     );
 }
 
-function holdsNight(directory: string): boolean {
+function hasNightlyOutput(directory: string): boolean {
   if (existsSync(join(directory, RESULT_FILE))) return true;
   const summary = join(directory, 'summary.md');
   return existsSync(summary) && readFileSync(summary, 'utf8').startsWith(SUMMARY_HEAD);
 }
 
-/** For a night that could not end. Unless it `hasResults`, those in the directory are an earlier night's. */
+/**
+ * Writes the summary of a run that could not finish. Unless it `hasResults`, those in the directory are an earlier
+ * run's, and are moved aside.
+ */
 export function writeOnlySummary(directory: string, summary: string, hasResults: boolean): void {
-  claim(directory);
+  claimDirectory(directory);
   if (!hasResults && existsSync(join(directory, RESULT_FILE))) {
-    makeDirectory(join(directory, PREVIOUS));
-    for (const name of WRITTEN.filter((one) => existsSync(join(directory, one))))
-      renameSync(join(directory, name), join(directory, PREVIOUS, name));
+    makeDirectory(join(directory, PREVIOUS_RUN_FOLDER));
+    for (const name of OUTPUT_NAMES.filter((entry) => existsSync(join(directory, entry))))
+      renameSync(join(directory, name), join(directory, PREVIOUS_RUN_FOLDER, name));
   }
   writeFileSync(join(directory, 'summary.md'), summary);
 }
 
-/** `out`: where the reader has the night's results. */
-export function failureJson(night: NightlyRun, failure: NightlyFailure, out?: string) {
+/** A failure as it appears in JSON output. `out` is the path of the output directory, for the bisect command. */
+export function buildFailureJson(night: NightlyRun, failure: NightlyFailure, out?: string) {
   const { fingerprint, memory, items, expected, range } = failure;
   const bisect = buildBisectCommand(night, failure, out);
   return {
@@ -81,13 +86,13 @@ export function failureJson(night: NightlyRun, failure: NightlyFailure, out?: st
  * Writes the JUnit file, summary, page and result, each atomically. The result comes last, as it signals that the
  * others exist.
  */
-export function writeNight(directory: string, page: NightlyPage): void {
+export function writeNightlyOutput(directory: string, page: NightlyPage): void {
   const { night, failures, gone, untested, gaps } = page;
   const result = {
     outcome: nightlyOutcomeOf(night),
     exitCode: nightlyExitCodeOf(night),
     sentence: describeNightlyRun(night),
-    failures: failures.map((failure) => failureJson(night, failure)),
+    failures: failures.map((failure) => buildFailureJson(night, failure)),
     gaps,
     gone,
     untested,

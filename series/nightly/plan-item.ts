@@ -1,4 +1,7 @@
-/** The items of a night's plan. */
+/**
+ * The four kinds of item in the plan of a nightly run. Items are hashed as JSON to identify the plan, so a change to
+ * their fields changes that hash.
+ */
 
 import type { NightlyItemKind } from '../../history/store/nightly-run.ts';
 import type { CanaryConfig } from '../../trial/project/config.ts';
@@ -11,7 +14,7 @@ import type { HuntTarget } from '../hunt/hunted.ts';
 /** One planned item. `estimateMs` is the time budgeted for it; after `limitMs` it is considered hung and is stopped. */
 export type PlanItem = CorpusItem | CanaryItem | TrialItem | HuntItem;
 
-interface Planned {
+interface PlanItemBase {
   readonly id: string;
   readonly kind: NightlyItemKind;
   readonly system: string;
@@ -23,7 +26,8 @@ interface Planned {
   readonly limitMs: number;
 }
 
-export interface CorpusItem extends Planned {
+/** A regression test from the corpus of past failures. */
+export interface CorpusItem extends PlanItemBase {
   readonly kind: 'corpus';
   readonly directory: string;
   readonly entry: string;
@@ -39,7 +43,8 @@ export interface Regression {
   readonly entry: CorpusEntry | UnloadableEntry;
 }
 
-export interface CanaryItem extends Planned {
+/** A known bug that must be caught within `tries` seeds, to show that the checkers work. */
+export interface CanaryItem extends PlanItemBase {
   readonly kind: 'canary';
   readonly canary: CanaryConfig & { readonly world: WorldKind };
   readonly hunted: HuntTarget;
@@ -47,7 +52,8 @@ export interface CanaryItem extends Planned {
   readonly tries: number;
 }
 
-export interface TrialItem extends Planned {
+/** One seed of one cell of a test matrix. */
+export interface TrialItem extends PlanItemBase {
   readonly kind: 'trial';
   readonly seed: number;
   readonly spec: CompleteSpec;
@@ -55,22 +61,24 @@ export interface TrialItem extends Planned {
   readonly isSpare: boolean;
 }
 
-export interface HuntItem extends Planned {
+/** A search through random trials, from `seed` on, in the time that remains. */
+export interface HuntItem extends PlanItemBase {
   readonly kind: 'hunt';
   readonly seed: number;
   readonly bugs: readonly string[];
   readonly hunted: HuntTarget;
   readonly world: WorldKind;
-  /** Set for ordinary programs, unless the configuration names the world. */
+  /** Hunts in the simulator and on processes. Set for Maelstrom programs, unless the configuration names the world. */
   readonly mayUseBothWorlds?: true;
   /** The length of each trial; null for the hunt's default. */
   readonly timeMs: number | null;
   /** The part of the budget that spare trials must leave to it. */
   readonly share: number;
+  /** The hunt ends after this many new failures. */
   readonly finds: number;
   /** The faults that must take effect. Those that it takes from the matrices have trials of their own. */
   readonly asked?: readonly string[] | undefined;
 }
 
-export const testedBy = (item: PlanItem): SpecNames =>
+export const itemTargetOf = (item: PlanItem): SpecNames =>
   'spec' in item ? item.spec : 'hunted' in item ? item.hunted : item.regression.spec;

@@ -1,14 +1,25 @@
+/**
+ * Plans a nightly run: divides its time budget among regressions, canaries (known bugs that must be caught), the trials
+ * of the test matrices, and a hunt (a random search). Planning uses no clock and no earlier results, so shards and
+ * queue workers each compute the same plan, and compare its hash.
+ */
+
 import { NIGHTLY_ITEMS_MAX, type NightlyItem, NOTHING_MEASURED } from '../../history/store/nightly-run.ts';
 import { InputError } from '../../trial/input-error.ts';
 import type { Config } from '../../trial/project/config.ts';
 import { BUILT_IN_DEFINITIONS, type Definitions } from '../../trial/spec/definitions.ts';
-import { huntShareOf, matricesOf } from './defaults.ts';
-import { canaryItems, hashOf, huntItems, trialItems } from './make-items.ts';
-import { cellsOf } from './matrix.ts';
+import { computeHuntShare, resolveMatrices } from './defaults.ts';
+import { buildCanaryItems, buildHuntItems, buildTrialItems, hashOf } from './make-items.ts';
+import { expandMatrix } from './matrix.ts';
 import type { PlanItem, Regression } from './plan-item.ts';
-import { testedBy } from './plan-item.ts';
-import { demandOf, oneTrialMs, regressionItems, regressionRoomMs } from './regression-items.ts';
-import { turnsOf } from './turns.ts';
+import { itemTargetOf } from './plan-item.ts';
+import {
+  buildRegressionItems,
+  computeRegressionBudgetMs,
+  estimateDemand,
+  longestFillerTrialMs,
+} from './regression-items.ts';
+import { packTurns } from './turns.ts';
 
 export interface Shard {
   /** One-based. */
@@ -16,7 +27,7 @@ export interface Shard {
   readonly count: number;
 }
 
-export interface Plan {
+export interface NightlyPlan {
   readonly date: string;
   /** The budget of the whole night, divided among its shards. */
   readonly budgetMs: number;
@@ -25,11 +36,11 @@ export interface Plan {
   readonly definitions: Definitions;
   /** A hash of the fields above, as twelve hexadecimal digits. */
   readonly hash: string;
-  /** The regressions and combinations that the budget has no room for on this date. */
+  /** The regressions and matrix cells for which the budget has no time on this date. */
   readonly unplanned: readonly string[];
 }
 
-export interface PlanOptions {
+export interface NightlyPlanOptions {
   readonly date: string;
   readonly bugs: readonly string[];
   readonly regressions?: readonly Regression[];
@@ -37,7 +48,8 @@ export interface PlanOptions {
   readonly shards?: number | undefined;
 }
 
-const totalMs = (items: readonly PlanItem[]): number => items.reduce((sum, { estimateMs }) => sum + estimateMs, 0);
+const sumEstimatesMs = (items: readonly PlanItem[]): number =>
+  items.reduce((sum, { estimateMs }) => sum + estimateMs, 0);
 
 /** The shards start hunting this many seeds apart, so that their ranges never overlap. */
 const SHARD_STRIDE = 100_000_000;
@@ -45,21 +57,27 @@ const SHARD_STRIDE = 100_000_000;
 /**
  * Plans a night whose files are loaded. Throws InputError for an invalid matrix, or a budget too small for any trial.
  */
-export function planNight(config: Config, { date, bugs, regressions = [], shards = 1 }: PlanOptions): Plan {
+export function planNightlyRun(
+  config: Config,
+  { date, bugs, regressions = [], shards = 1 }: NightlyPlanOptions,
+): NightlyPlan {
   const day = Number(date.replaceAll('-', ''));
   const budgetMs = config.budget;
-  const canaries = canaryItems(config, day);
-  const cells = matricesOf(config).flatMap((matrix) => cellsOf(config, matrix, bugs));
-  const roomMs = regressionRoomMs(config, cells, shards * totalMs(canaries));
-  const corpus = regressionItems(config, regressions, { date, roomMs, shards });
-  const first = [...corpus.items, ...canaries];
-  const share = huntShareOf(config, cells, totalMs(first));
-  const beforeHuntMs = budgetMs * (1 - share) - totalMs(canaries);
+  const canaries = buildCanaryItems(config, day);
+  const cells = resolveMatrices(config).flatMap((matrix) => expandMatrix(config, matrix, bugs));
+  const regressionBudgetMs = computeRegressionBudgetMs(config, cells, shards * sumEstimatesMs(canaries));
+  const corpus = buildRegressionItems(config, regressions, { date, budgetMs: regressionBudgetMs, shards });
+  const leadingItems = [...corpus.items, ...canaries];
+  const share = computeHuntShare(config, cells, sumEstimatesMs(leadingItems));
+  const beforeHuntMs = budgetMs * (1 - share) - sumEstimatesMs(canaries);
   // Regressions take their time from the trials, down to the last one, and then from the hunt.
-  const room = Math.max(beforeHuntMs - totalMs(corpus.items), Math.min(beforeHuntMs, oneTrialMs(cells)));
-  const { items: trials, unplanned } = trialItems(cells, day, room);
-  const items: PlanItem[] = [...first, ...trials];
-  if (share > 0) items.push(...huntItems(config, day, bugs, share));
+  const trialBudgetMs = Math.max(
+    beforeHuntMs - sumEstimatesMs(corpus.items),
+    Math.min(beforeHuntMs, longestFillerTrialMs(cells)),
+  );
+  const { items: trials, unplanned } = buildTrialItems(cells, day, trialBudgetMs);
+  const items: PlanItem[] = [...leadingItems, ...trials];
+  if (share > 0) items.push(...buildHuntItems(config, day, bugs, share));
   if (items.length > NIGHTLY_ITEMS_MAX)
     throw new InputError(
       `the plan has ${items.length} items, more than ${NIGHTLY_ITEMS_MAX}: give it a smaller budget`,
@@ -69,29 +87,29 @@ export function planNight(config: Config, { date, bugs, regressions = [], shards
     budgetMs,
     bugs,
     items,
-    unplanned: [...corpus.waiting, ...unplanned],
+    unplanned: [...corpus.deferred, ...unplanned],
     definitions: config.definitions ?? BUILT_IN_DEFINITIONS,
     hash: hashOf([date, budgetMs, bugs, items.map(withoutPaths)]),
   };
 }
 
 /** A warning if a new regression does not fit one of the project's nights, and otherwise null. Throws InputError. */
-export function warningOfLength(config: Config, entry: Regression['entry']): string | null {
-  const cells = matricesOf(config).flatMap((matrix) => cellsOf(config, matrix, []));
-  const roomMs = regressionRoomMs(config, cells, totalMs(canaryItems(config, 0)));
-  const demand = demandOf(entry);
-  const nights = turnsOf([demand], roomMs).length;
-  if (nights === 1) return null;
-  const room = `a night has ${Math.floor(roomMs / 1000)} s for regressions`;
-  const result = nights === 0 ? 'no night will run it' : `its tries are spread over at least ${nights} nights`;
-  return `${room} and a try needs ${Math.ceil(demand.runMs / 100) / 10} s, so ${result}: raise the night's budget`;
+export function whyRegressionTooLong(config: Config, entry: Regression['entry']): string | null {
+  const cells = resolveMatrices(config).flatMap((matrix) => expandMatrix(config, matrix, []));
+  const regressionBudgetMs = computeRegressionBudgetMs(config, cells, sumEstimatesMs(buildCanaryItems(config, 0)));
+  const demand = estimateDemand(entry);
+  const runCount = packTurns([demand], regressionBudgetMs).length;
+  if (runCount === 1) return null;
+  const budgetText = `a night has ${Math.floor(regressionBudgetMs / 1000)} s for regressions`;
+  const result = runCount === 0 ? 'no night will run it' : `its tries are spread over at least ${runCount} nights`;
+  return `${budgetText} and a try needs ${Math.ceil(demand.runMs / 100) / 10} s, so ${result}: raise the night's budget`;
 }
 
 /**
  * Selects one machine's share of a plan. It gets every n-th regression and trial, which spreads a matrix evenly, and
  * its own range of seeds to hunt. It runs every canary, because its pass means nothing unless its own checkers work.
  */
-export function shardOf(plan: Plan, { index, count }: Shard): Plan {
+export function selectShard(plan: NightlyPlan, { index, count }: Shard): NightlyPlan {
   let trials = 0;
   const items = plan.items.flatMap((item): PlanItem[] => {
     switch (item.kind) {
@@ -109,12 +127,12 @@ export function shardOf(plan: Plan, { index, count }: Shard): Plan {
 }
 
 /** The record of a planned item that has not run yet. */
-export function unrun(item: PlanItem, shard: Shard | null): NightlyItem {
+export function createPendingItem(item: PlanItem, shard: Shard | null): NightlyItem {
   return {
     id: item.id,
     kind: item.kind,
     system: item.system,
-    ...(item.system === 'maelstrom' && { node: String(testedBy(item).options?.node) }),
+    ...(item.system === 'maelstrom' && { node: String(itemTargetOf(item).options?.node) }),
     check: item.check,
     title: item.title,
     shard: shard?.index ?? null,

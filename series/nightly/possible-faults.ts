@@ -1,12 +1,17 @@
-/** The faults that a night could have used. Its pages name those that took effect in no trial. */
+/**
+ * Lists, for each system in a nightly run's plan, the faults that it supports. The run's report compares them with the
+ * faults that took effect, to name the untested ones.
+ */
 
 import { namedSystem } from '../../trial/spec/definitions.ts';
 import { listPossibleFaults } from '../../trial/spec/possible-faults.ts';
-import type { Plan } from './plan.ts';
+import type { NightlyPlan } from './plan.ts';
 
-export function possibleFaultsOf({ items }: Plan): { [system: string]: string[] } {
+export function listFaultsBySystem({ items }: NightlyPlan): { [system: string]: string[] } {
   const bySystem = new Map<string, string[]>();
-  for (const item of new Map(items.map((one) => [one.check, one])).values()) {
+  // Items with the same `check` hash test the same thing, so one of each is enough.
+  const itemsByCheck = new Map(items.map((item) => [item.check, item]));
+  for (const item of itemsByCheck.values()) {
     if (item.kind !== 'trial' && item.kind !== 'hunt') continue;
     const faults = listPossibleFaults(
       item.kind === 'trial'

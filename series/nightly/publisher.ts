@@ -1,14 +1,14 @@
 /**
- * Keeps a running night's output directory and stored row up to date. Writes at most once a second, so that many quick
- * items do not spend the budget on file writes. A SIGKILL loses at most that second.
+ * Keeps the output directory and the database row of a nightly run up to date while it runs. Writes at most once a
+ * second, so that many quick items do not spend the budget on file writes. A SIGKILL loses at most that second.
  */
 
 import type { NightlyRun } from '../../history/store/nightly-run.ts';
 import type { NightlyRunLog } from '../../history/store/nightly-run-log.ts';
 import { buildNightlyPage, type NightlyPage } from '../../reports/nightly/page-data.ts';
-import { writeNight } from './out-directory.ts';
+import { writeNightlyOutput } from './out-directory.ts';
 
-const EVERY_MS = 1000;
+const WRITE_INTERVAL_MS = 1000;
 
 export interface PublishOptions {
   readonly out: string;
@@ -22,38 +22,38 @@ export interface PublishOptions {
 
 export interface Publisher {
   /** Schedules a write of the night's current state. */
-  changed(night: NightlyRun): void;
+  update(run: NightlyRun): void;
   /** Writes the night's final state immediately. */
-  ended(night: NightlyRun): NightlyPage;
+  finish(run: NightlyRun): NightlyPage;
 }
 
 export function startPublisher({ out, earlier, nights, memory }: PublishOptions): Publisher {
   let latest: NightlyRun | null = null;
-  let waiting: NodeJS.Timeout | null = null;
+  let timer: NodeJS.Timeout | null = null;
   let writtenAt = Number.NEGATIVE_INFINITY;
-  const write = (night: NightlyRun): NightlyPage => {
-    const page = buildNightlyPage(night, earlier, nights);
-    writeNight(out, page);
-    memory?.save(night);
+  const write = (run: NightlyRun): NightlyPage => {
+    const page = buildNightlyPage(run, earlier, nights);
+    writeNightlyOutput(out, page);
+    memory?.save(run);
     writtenAt = performance.now();
     return page;
   };
   const flush = (): void => {
-    waiting = null;
+    timer = null;
     if (latest !== null) write(latest);
   };
   return {
-    changed(night) {
-      latest = night;
-      const wait = writtenAt + EVERY_MS - performance.now();
-      if (waiting !== null) return;
-      if (wait <= 0) flush();
-      else waiting = setTimeout(flush, wait);
+    update(run) {
+      latest = run;
+      const waitMs = writtenAt + WRITE_INTERVAL_MS - performance.now();
+      if (timer !== null) return;
+      if (waitMs <= 0) flush();
+      else timer = setTimeout(flush, waitMs);
     },
-    ended(night) {
-      if (waiting !== null) clearTimeout(waiting);
-      waiting = null;
-      return write(night);
+    finish(run) {
+      if (timer !== null) clearTimeout(timer);
+      timer = null;
+      return write(run);
     },
   };
 }

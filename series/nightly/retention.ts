@@ -1,19 +1,22 @@
-/** Deletes the records of old passing trials. The night log keeps their statistics. */
+/**
+ * Deletes the passing trials of old nightly runs from the results database. The records of the runs keep their
+ * statistics.
+ */
 
 import type { NightlyRun } from '../../history/store/nightly-run.ts';
 import type { ResultsDatabase } from '../../history/store/results-database.ts';
 import { discardTrials } from '../../history/store/results-folder.ts';
 
 /** Each cleanup scans this many expired nights, in case earlier cleanups were skipped. */
-const NIGHTS_BEHIND = 30;
+const EXPIRED_RUNS_SCANNED = 30;
 
 /**
- * Deletes passing trials and their reports, except in the last `keep` nights. Pass `nights` oldest first. Returns the
- * count.
+ * Deletes passing trials and their reports, except in the last `keep` runs. Pass `runs` oldest first. Returns how many
+ * were deleted.
  */
-export function forgetPasses(store: ResultsDatabase, nights: readonly NightlyRun[], keep: number): number {
-  const old = nights.slice(Math.max(0, nights.length - keep - NIGHTS_BEHIND), Math.max(0, nights.length - keep));
-  const passed = old.flatMap(({ items }) =>
+export function deleteOldPasses(store: ResultsDatabase, runs: readonly NightlyRun[], keep: number): number {
+  const expired = runs.slice(Math.max(0, runs.length - keep - EXPIRED_RUNS_SCANNED), Math.max(0, runs.length - keep));
+  const passed = expired.flatMap(({ items }) =>
     items.flatMap(({ trial, outcome }) => (outcome === 'pass' ? (trial ?? []) : [])),
   );
   return discardTrials(store, passed).length;

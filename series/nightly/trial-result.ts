@@ -1,4 +1,8 @@
-/** Converts a stored trial to a nightly item: its summary sentence, fingerprint, statistics and saved files. */
+/**
+ * Converts a stored trial to the result of an item of a nightly run: its summary sentence, fingerprint and statistics.
+ * It also writes the trial's report to the output directory and, unless it passed, its bundle (the whole trial in one
+ * file, for `ordeal repro`).
+ */
 
 import { mkdirSync, renameSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -18,8 +22,8 @@ import { traitsOf } from '../../world/traits.ts';
 import type { HuntTarget } from '../hunt/hunted.ts';
 import type { KeptTrial } from '../keep.ts';
 import { fingerprintOf, symptomsOf } from './fingerprint.ts';
-import type { ItemResult, Places } from './item.ts';
-import { keepNodeOutput } from './node-output.ts';
+import type { ItemResult, OutputPaths } from './item.ts';
+import { exportNodeOutput } from './node-output.ts';
 import { INDEX_FROM_REPORT } from './out-directory.ts';
 
 const SENTENCE_CHARS_MAX = 2000;
@@ -32,17 +36,17 @@ export interface ItemNames {
 }
 
 /** Writes the trial's report to the night's directory, bundles the trial if it failed, and returns its result. */
-export function resultOfTrial(
+export function exportTrialResult(
   { id, title, again }: ItemNames,
   trial: KeptTrial,
-  { store, places, definitions }: { readonly store: ResultsDatabase; readonly places: Places } & WithDefinitions,
+  { store, places, definitions }: { readonly store: ResultsDatabase; readonly places: OutputPaths } & WithDefinitions,
 ): ItemResult {
   const file = fileNameOf(id);
   const verdict = parseStoredVerdict(store.getTrial(trial.id));
   const failed = verdict.outcome !== 'pass';
-  const bundle = failed ? bundleOf(store, trial.id, places, file) : null;
+  const bundle = failed ? exportBundle(store, trial.id, places, file) : null;
   const data = loadTrialData(store, trial.id, bundle);
-  const files = unlistedFiles({ ...(data.trial.spec as HuntTarget), definitions });
+  const fileFlags = buildFileFlags({ ...(data.trial.spec as HuntTarget), definitions });
   const symptoms = symptomsOf(data);
   return {
     id,
@@ -51,16 +55,16 @@ export function resultOfTrial(
     sentence: describeTrialVerdict(data).slice(0, SENTENCE_CHARS_MAX),
     fingerprint: symptoms[0] ?? fingerprintOf(verdict, { system: data.trial.system }),
     ...(symptoms.length > 0 && { symptoms }),
-    ...(failed && keepNodeOutput(store, trial.id, places.out, `reports/${file}`)),
+    ...(failed && exportNodeOutput(store, trial.id, places.out, `reports/${file}`)),
     trial: trial.id,
     seed: data.trial.seed,
     report:
       trial.reportPath === null
         ? null
-        : reportOf(bundle === null ? withoutStore(data, again) : withFiles(data, files), places, file),
+        : exportReport(bundle === null ? withRerunCommand(data, again) : withFileFlags(data, fileFlags), places, file),
     bundle,
-    again: bundle === null ? again : ordealCommand('repro', bundle, ...files),
-    measures: measuresOf(data),
+    again: bundle === null ? again : ordealCommand('repro', bundle, ...fileFlags),
+    measures: computeMeasures(data),
   };
 }
 
@@ -69,33 +73,36 @@ export function fileNameOf(id: string): string {
   return id.replace(/[^\w+.-]+/g, '-').slice(0, 150);
 }
 
-function bundleOf(store: ResultsDatabase, id: string, places: Places, file: string): string {
+function exportBundle(store: ResultsDatabase, id: string, places: OutputPaths, file: string): string {
   mkdirSync(join(places.out, 'bundles'), { recursive: true });
   writeBundle(store, id, join(places.out, 'bundles', `${file}.ordeal`));
   return `bundles/${file}.ordeal`;
 }
 
 /**
- * Shows a command that runs the trial from scratch. It is needed if there is no usable bundle, since downloads have no
- * store.
+ * Makes the report show a command that runs the trial from scratch. That is needed without a bundle, because downloaded
+ * results have no database.
  */
-function withoutStore(data: TrialData, command: string | null): TrialData {
+function withRerunCommand(data: TrialData, command: string | null): TrialData {
   const repeat = command === null ? [] : [{ name: 'repro', command, expect: null } as const];
   return { ...data, repeat, logCommand: undefined, repeatIn: 'the project in which the night ran' };
 }
 
-/** A bundle may not load files, so its commands name those that the configuration does not. */
-function unlistedFiles(spec: HuntTarget): string[] {
+/**
+ * A bundle is not allowed to load code by itself. Returns the flags that name the user's files which the configuration
+ * does not list.
+ */
+function buildFileFlags(spec: HuntTarget): string[] {
   const files = filesOf(spec);
   const listed = files.length === 0 ? [] : targetsOf(openProject().config);
   return files.flatMap(({ role, name }) => (listed.some((target) => target[role] === name) ? [] : [`--${role}`, name]));
 }
 
-function withFiles(data: TrialData, files: readonly string[]): TrialData {
+function withFileFlags(data: TrialData, fileFlags: readonly string[]): TrialData {
   if (data.trial.provenance.files === undefined) return data;
-  const repeat = data.repeat.map((one) => ({
-    ...one,
-    command: [one.command, ...files.map(quoteForUserShell)].join(' '),
+  const repeat = data.repeat.map((entry) => ({
+    ...entry,
+    command: [entry.command, ...fileFlags.map(quoteForUserShell)].join(' '),
   }));
   return {
     ...data,
@@ -105,8 +112,8 @@ function withFiles(data: TrialData, files: readonly string[]): TrialData {
 }
 
 /** Writes the trial's page into the night's directory. */
-function reportOf(data: TrialData, { out, date }: Places, file: string): string {
-  // The store's other reports are not in this folder.
+function exportReport(data: TrialData, { out, date }: OutputPaths, file: string): string {
+  // The reports of related trials are not in this folder, so they get no links.
   const related = [
     { text: date === undefined ? 'All results of this night' : `Night of ${date}`, href: INDEX_FROM_REPORT },
     ...(data.trial.outcome === 'pass' ? [] : [{ text: 'The whole log', href: `${file}/log.txt` }]),
@@ -119,7 +126,7 @@ function reportOf(data: TrialData, { out, date }: Places, file: string): string 
   return `reports/${file}.html`;
 }
 
-function measuresOf(data: TrialData): Measurements {
+function computeMeasures(data: TrialData): Measurements {
   const { trial, verdict, operations, faults } = data;
   const { overall, recoveries } = computeChartSeries(operations, faults, data.nodeEvents, trial.durationNs);
   const recovered = recoveries.flatMap(({ recoveredAfterNs }) => recoveredAfterNs ?? []);

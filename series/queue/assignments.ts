@@ -1,16 +1,19 @@
-/** The kinds of work that a worker accepts. */
+/**
+ * The top level of `ordeal worker`. It loads the worker's own project, and then serves the Redis queue: each offer of
+ * work is validated, and prepared as a hunt or as a nightly run.
+ */
 
 import { z } from 'zod';
 import type { ProjectFlags } from '../../trial/project/project.ts';
 import { loadTarget, normalizeFileNames, openProject, targetsOf } from '../../trial/project/project.ts';
 import { refusalOfSimulator } from '../../world/simulator/programs/site.ts';
 import { acceptHunt, huntWorkSchema } from './hunt.ts';
-import { acceptNight, nightWorkSchema } from './night-worker.ts';
-import { type WorkerOptions, work } from './worker.ts';
+import { acceptNightlyRun, nightlyWorkSchema } from './night-worker.ts';
+import { runWorker, type WorkerOptions } from './worker.ts';
 
-const workSchema = z.discriminatedUnion('kind', [huntWorkSchema, nightWorkSchema]);
+const workSchema = z.discriminatedUnion('kind', [huntWorkSchema, nightlyWorkSchema]);
 
-export async function workForQueue(
+export async function runProjectWorker(
   flags: ProjectFlags & { readonly threads?: number },
   options: Omit<WorkerOptions, 'accept' | 'files'>,
 ): Promise<void> {
@@ -18,7 +21,7 @@ export async function workForQueue(
   // A job only chooses among the files and option texts that the worker's own configuration and flags name.
   const targets = [normalizeFileNames(flags, '.'), ...targetsOf(config)];
   const definitions = await loadTarget(...targets);
-  await work({
+  await runWorker({
     ...options,
     files: definitions.files,
     async accept(offered, signal) {
@@ -30,7 +33,7 @@ export async function workForQueue(
           : null;
       if (refusal !== null) throw new Error(`this worker cannot simulate programs: ${refusal}`);
       return data.kind === 'night'
-        ? acceptNight(data, flags, signal)
+        ? acceptNightlyRun(data, flags, signal)
         : acceptHunt(data, { targets, definitions }, flags.threads);
     },
   });

@@ -1,4 +1,8 @@
-/** A hunt on a queue: its batches are the jobs. */
+/**
+ * Distributes a hunt (a search through many seeds) over the workers of a Redis queue. A job is a batch of consecutive
+ * seeds, and its result is a summary of each trial. The sender's side begins at `queueHunt`, and the worker's at
+ * `acceptHunt`.
+ */
 
 import { z } from 'zod';
 import { worldsSchema } from '../../checker/verdict-schema.ts';
@@ -22,64 +26,70 @@ import { createLocalExecutor, type SeedBatch, type SeedExecutor } from '../hunt/
 import { Runner } from '../runner.ts';
 import { summarizeWithoutVerdict, type TrialSummary } from '../summary.ts';
 import { Tally } from '../tally.ts';
-import { decode, ifSendable } from './payload.ts';
+import { decodePayload, dropIfTooLarge } from './payload.ts';
 import { Sender, type SenderOptions } from './sender.ts';
 import type { Assignment } from './worker.ts';
 
-/** About a second of work, against a round trip to Redis. */
+/** About a second of work, which makes the round trip to Redis negligible. */
 export const SEEDS_PER_BATCH = 32;
 const SEEDS_PER_JOB = { hosted: SEEDS_PER_BATCH, programs: 4, servers: 1, processes: 1 };
-/** Jobs wait in Redis, so that a worker that joins or finishes has its next one at once. */
-const AHEAD = { times: 2, least: 16 };
+/**
+ * The sender keeps `factor` times the workers' capacity in Redis, so that a worker that joins or finishes has its next
+ * job at once.
+ */
+const BACKLOG = { factor: 2, min: 16 };
 
-const count = z.number().int().min(0);
-const name = z.string().max(1000);
+const countSchema = z.number().int().min(0);
+const nameSchema = z.string().max(1000);
 
 export const huntWorkSchema = z.object({
   kind: z.literal('hunt'),
   hunted: z
     .strictObject({
-      system: name,
-      workload: name,
-      model: name,
-      expect: name,
-      holdMs: count,
+      system: nameSchema,
+      workload: nameSchema,
+      model: nameSchema,
+      expect: nameSchema,
+      holdMs: countSchema,
       options: specSchema.shape.options,
-      nodes: count,
+      nodes: countSchema,
       deletes: z.boolean(),
-      faults: z.array(name),
+      faults: z.array(nameSchema),
       check: z.strictObject({ invariants: z.boolean() }),
     })
     .partial(),
   scenarios: scenariosSchema,
-  bugs: z.array(name),
+  bugs: z.array(nameSchema),
   stopAtFind: z.boolean(),
 });
 
-export const batchJobSchema = z.strictObject({ from: count.max(SEED_MAX), count: count.min(1).max(SEEDS_PER_BATCH) });
+export const batchJobSchema = z.strictObject({
+  from: countSchema.max(SEED_MAX),
+  count: countSchema.min(1).max(SEEDS_PER_BATCH),
+});
 
 const summarySchema = z.object({
-  seed: count,
+  seed: countSchema,
   world: z.enum(WORLD_KINDS),
   outcome: z.enum(OUTCOMES),
   oracle: oracleSchema.nullable(),
-  shape: name.nullable(),
+  shape: nameSchema.nullable(),
   summary: z.string(),
   reasons: z.array(reasonSchema),
-  operations: count,
-  ok: count,
+  operations: countSchema,
+  ok: countSchema,
   virtualNs: z.number(),
-  traceHash: name.nullable(),
-  marks: z.record(name, count),
-  tested: z.array(name),
+  traceHash: nameSchema.nullable(),
+  marks: z.record(nameSchema, countSchema),
+  tested: z.array(nameSchema),
   gaps: z.object({ uncovered: z.array(z.string()), allowed: z.array(z.string()) }).optional(),
-  methods: z.object({ offered: z.array(name), succeeded: z.array(name) }).optional(),
+  methods: z.object({ offered: z.array(nameSchema), succeeded: z.array(nameSchema) }).optional(),
   worlds: worldsSchema.optional(),
   overloaded: z.boolean().optional(),
   independentNodes: z.boolean().optional(),
   peersConnected: z.boolean().optional(),
-  silentNodes: z.array(name).optional(),
-  uncalledMethods: z.array(name).optional(),
+  silentNodes: z.array(nameSchema).optional(),
+  uncalledMethods: z.array(nameSchema).optional(),
   bundle: z.string().optional(),
 });
 
@@ -94,26 +104,26 @@ export async function queueHunt(
 ): Promise<SeedExecutor & { readonly sender: Sender }> {
   const { hunted, bugs } = hunt;
   const work = { kind: 'hunt', scenarios: scenariosOf(hunt), hunted, bugs, stopAtFind: !keepGoing, from, seedsMax };
-  const sender = await Sender.open(work, { ...options, files: filesOf(hunted) }, sharesFaults(hunted));
-  return { ...huntersOn(sender, hunt), sender, release: () => sender.withdraw() };
+  const sender = await Sender.open(work, { ...options, files: filesOf(hunted) }, usesExistingCluster(hunted));
+  return { ...createQueueExecutor(sender, hunt), sender, release: () => sender.withdraw() };
 }
 
 /** Trials on an existing cluster would suffer each other's faults, so they run one at a time. */
-export function sharesFaults(hunted: SpecNames): boolean {
+export function usesExistingCluster(hunted: SpecNames): boolean {
   const options = namedSystem(hunted).options.parse(hunted.options ?? {});
   return systemOf({ ...hunted, options }).existingCluster !== undefined;
 }
 
-/** `more` is what a job needs besides its seeds and the offer. */
-export function huntersOn(sender: Sender, { kind, world }: Hunt, more: object = {}): SeedExecutor {
+/** An executor that sends each batch to the queue. `extraFields` are added to every job. */
+export function createQueueExecutor(sender: Sender, { kind, world }: Hunt, extraFields: object = {}): SeedExecutor {
   return {
     seedsPerJob: SEEDS_PER_JOB[kind],
-    capacity: () => Math.max(AHEAD.least, AHEAD.times * sender.capacity),
+    capacity: () => Math.max(BACKLOG.min, BACKLOG.factor * sender.capacity),
     async run(seeds, signals) {
-      const end = await sender.run(`seed-${seeds.from}`, { ...seeds, ...more }, signals);
+      const end = await sender.run(`seed-${seeds.from}`, { ...seeds, ...extraFields }, signals);
       if (end === null) return [];
       const batch = { ...seeds, world };
-      return 'problem' in end ? brokenSeeds(batch, end.problem) : trialsOf(batch, end.result);
+      return 'problem' in end ? markSeedsBroken(batch, end.problem) : parseBatchResult(batch, end.result);
     },
   };
 }
@@ -121,22 +131,24 @@ export function huntersOn(sender: Sender, { kind, world }: Hunt, more: object = 
 type Batch = SeedBatch & Pick<Hunt, 'world'>;
 
 /** A result that does not account for each of its seeds makes them broken. Only a violation may end a batch early. */
-export function trialsOf(seeds: Batch, result: unknown): readonly TrialSummary[] {
+export function parseBatchResult(seeds: Batch, result: unknown): readonly TrialSummary[] {
   try {
-    const trials = decode('result', result, z.array(summarySchema).max(seeds.count));
-    const isWhole = trials.length === seeds.count || trials.at(-1)?.outcome === 'violation';
-    if (isWhole && trials.every(({ seed }, at) => seed === seeds.from + at)) return trials;
-    return brokenSeeds(seeds, 'the result does not account for its seeds');
+    const trials = decodePayload('result', result, z.array(summarySchema).max(seeds.count));
+    const isComplete = trials.length === seeds.count || trials.at(-1)?.outcome === 'violation';
+    if (isComplete && trials.every(({ seed }, offset) => seed === seeds.from + offset)) return trials;
+    return markSeedsBroken(seeds, 'the result does not account for its seeds');
   } catch (error) {
-    return brokenSeeds(seeds, messageOf(error));
+    return markSeedsBroken(seeds, messageOf(error));
   }
 }
 
-function brokenSeeds({ from, count: length, world }: Batch, problem: string): TrialSummary[] {
+function markSeedsBroken({ from, count: length, world }: Batch, problem: string): TrialSummary[] {
   const reason = because('other', {
     cause: `no worker finished the seeds ${from} to ${from + length - 1}: ${problem}`,
   });
-  return Array.from({ length }, (_, at) => summarizeWithoutVerdict({ seed: from + at, world }, 'broken', reason));
+  return Array.from({ length }, (_, offset) =>
+    summarizeWithoutVerdict({ seed: from + offset, world }, 'broken', reason),
+  );
 }
 
 /** Throws if this project or this machine cannot run the hunt. */
@@ -152,13 +164,13 @@ export function acceptHunt(
     faults: scenarios.plan.faults,
     workload: scenarios.plan.workloads[0],
   };
-  const [foreign] = findUntrustedOptions(
+  const [disallowedOption] = findUntrustedOptions(
     hunted,
     project.targets.map((target) => specFieldsOf(target).options),
   );
-  if (foreign !== undefined)
+  if (disallowedOption !== undefined)
     throw new Error(
-      `the option ${foreign} has a text that the worker's project does not use: give it to the worker with --allow-set`,
+      `the option ${disallowedOption} has a text that the worker's project does not use: give it to the worker with --allow-set`,
     );
   requireHostSupport(parseSpec({ ...hunted, ...planned, world, bugs, seed: 0 }));
   const runner = new Runner({ max: threads });
@@ -166,7 +178,13 @@ export function acceptHunt(
     title: `a hunt of ${hunted.system ?? DEFAULT_SYSTEM}`,
     capacity: () => runner.capacity(world),
     run: (job, signal) =>
-      runBatch({ ...scenarios, hunted, bugs }, decode('job', job, batchJobSchema), runner, signal, work.stopAtFind),
+      runBatch(
+        { ...scenarios, hunted, bugs },
+        decodePayload('job', job, batchJobSchema),
+        runner,
+        signal,
+        work.stopAtFind,
+      ),
     close: () => runner.close(),
   };
 }
@@ -180,7 +198,7 @@ export async function runBatch(
   stopAtFind = true,
 ): Promise<TrialSummary[]> {
   const trials: TrialSummary[] = [];
-  const onTrial = (trial: TrialSummary): void => void trials.push({ ...trial, bundle: ifSendable(trial.bundle) });
+  const onTrial = (trial: TrialSummary): void => void trials.push({ ...trial, bundle: dropIfTooLarge(trial.bundle) });
   const hunters = (): SeedExecutor => ({ ...createLocalExecutor(hunt, runner), capacity: () => 1 });
   // Only the sender sees all seeds, so only it may give up.
   const limits = { from, seedsMax, signal, keepGoing: !stopAtFind, isHopeless: undefined };

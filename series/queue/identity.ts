@@ -1,4 +1,8 @@
-/** What a worker must have in common with the sender, so that its passes are about the same code. */
+/**
+ * Identifies the code under test: Ordeal's build, the project's commit, and digests of the user's files. The sender of
+ * distributed work publishes its identity, and a queue worker whose own differs refuses the work, because its passes
+ * would be about other code.
+ */
 
 import { createHash } from 'node:crypto';
 import { readFileSync, statSync } from 'node:fs';
@@ -14,6 +18,7 @@ import type { UserFileRecord } from '../../trial/spec/definitions.ts';
 
 export const identitySchema = z.object({
   version: z.string(),
+  /** Identifies the build of Ordeal. */
   code: z.string(),
   /** The project's commit; null if it has none, or if none of its files take part. */
   commit: z.string().nullable(),
@@ -21,14 +26,14 @@ export const identitySchema = z.object({
   files: z.record(z.string(), z.string()),
 });
 
-export type Identity = z.output<typeof identitySchema>;
+export type CodeIdentity = z.output<typeof identitySchema>;
 
 const RELATIVE_PATH = /['"`](\.\.?\/[^'"`\n]{1,200})['"`]/g;
 
 /** Covers the user files that were loaded, as they are on disk now. */
-export function ownIdentity(loaded: readonly UserFileRecord[]): Identity {
+export function computeCodeIdentity(loaded: readonly UserFileRecord[]): CodeIdentity {
   const { version, code } = collectProvenance();
-  const paths = loaded.flatMap(filesBehind).filter(isFile).sort();
+  const paths = loaded.flatMap(listDependencies).filter(isFile).sort();
   const digestOf = (file: string): string => createHash('sha256').update(readFileSync(file)).digest('hex');
   const files = Object.fromEntries(paths.map((file) => [relativePath(projectRoot(), file), digestOf(file)]));
   const commit = paths.length === 0 ? null : (projectCommit()?.replace('-dirty', '') ?? null);
@@ -36,11 +41,13 @@ export function ownIdentity(loaded: readonly UserFileRecord[]): Identity {
 }
 
 /** A file, what it imports, and the programs that it names, such as the store itself. */
-function filesBehind({ role, path: file }: UserFileRecord): string[] {
-  const named = (part: ReturnType<typeof readSystemSources>[number]): string[] =>
-    Array.from(part.text.matchAll(RELATIVE_PATH), ([, name = '']) => path.resolve(part.file, '..', name));
+function listDependencies({ role, path: file }: UserFileRecord): string[] {
+  const findMentionedPaths = (source: ReturnType<typeof readSystemSources>[number]): string[] =>
+    Array.from(source.text.matchAll(RELATIVE_PATH), ([, name = '']) => path.resolve(source.file, '..', name));
   const programs =
-    role === 'node' ? wordsOf(file).filter(path.isAbsolute) : [file, ...readSystemSources(file).flatMap(named)];
+    role === 'node'
+      ? wordsOf(file).filter(path.isAbsolute)
+      : [file, ...readSystemSources(file).flatMap(findMentionedPaths)];
   return programs
     .filter(isFile)
     .flatMap((program) => (/\.[cm]?[jt]s$/.test(program) ? listFileAndImports(program) : program));
@@ -49,16 +56,16 @@ function filesBehind({ role, path: file }: UserFileRecord): string[] {
 const isFile = (file: string): boolean => statSync(file, { throwIfNoEntry: false })?.isFile() ?? false;
 
 /** Why a worker cannot do the sender's work; null if it can. The worker may have further files. */
-export function differenceOf(sender: Identity, worker: Identity): string | null {
+export function whyIncompatible(sender: CodeIdentity, worker: CodeIdentity): string | null {
   if (sender.version !== worker.version)
     return `the worker has Ordeal ${worker.version}, and the sender ${sender.version}`;
   if (sender.code !== worker.code)
     return `the worker has another build of Ordeal ${worker.version} (${worker.code}) than the sender (${sender.code})`;
-  const names = Object.keys(sender.files).filter((name) => sender.files[name] !== worker.files[name]);
-  const changed = names.filter((name) => Object.hasOwn(worker.files, name));
+  const mismatched = Object.keys(sender.files).filter((name) => sender.files[name] !== worker.files[name]);
+  const changed = mismatched.filter((name) => Object.hasOwn(worker.files, name));
   if (changed.length > 0) return `these files differ from the sender's: ${changed.join(', ')}`;
-  if (names.length > 0)
-    return `the worker's project lacks ${names.join(', ')}: name the system, workload and model in its ${configName()} or its flags`;
+  if (mismatched.length > 0)
+    return `the worker's project lacks ${mismatched.join(', ')}: name the system, workload and model in its ${configName()} or its flags`;
   if (sender.commit !== null && worker.commit !== null && sender.commit !== worker.commit)
     return `the worker's project is at commit ${worker.commit}, and the sender's at ${sender.commit}`;
   return null;

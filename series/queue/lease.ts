@@ -11,11 +11,15 @@
 import { randomUUID } from 'node:crypto';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Redis } from 'ioredis';
-import { PREFIX } from './board.ts';
+import { KEY_PREFIX } from './board.ts';
 import { LIMITS, type QueueOptions } from './connection.ts';
 
-/** The replication id changes with each restart and failover, either of which can bring back an old value. */
-const SCRIPT = `
+/**
+ * Takes, renews or frees the lease atomically. The key holds the holder's id, or "free" and the primary's replication
+ * id. That id changes with each restart and failover, either of which can bring back an old value. Returns 'refused',
+ * 'handed over' if the lease was freed on this primary, and otherwise 'held'.
+ */
+const LEASE_SCRIPT = `
   local step, holder, was = ARGV[1], ARGV[2], redis.call('GET', KEYS[1])
   local free = 'free ' .. redis.call('INFO', 'replication'):match('master_replid:(%x+)')
   if was ~= holder and (step ~= 'take' or was and not was:find('^free')) then return 'refused' end
@@ -25,14 +29,15 @@ const SCRIPT = `
 /** Calls `run` while no other trial runs. Resolves to null if the lease was lost. May reject once `stop` is aborted. */
 export async function withLease<T>(
   redis: Redis,
-  { tell, limits: { silenceMs, leaseMs } = LIMITS }: QueueOptions,
+  { notify, limits: { silenceMs, leaseMs } = LIMITS }: QueueOptions,
   stop: AbortSignal,
   run: (signal: AbortSignal) => Promise<T>,
 ): Promise<T | null> {
   const holder = randomUUID();
-  const send = (step: 'take' | 'renew' | 'free') => redis.eval(SCRIPT, 1, `${PREFIX}:lease`, step, holder, leaseMs);
-  let taken = await send('take');
-  for (; taken === 'refused'; taken = await send('take')) await sleep(silenceMs / 16, null, { signal: stop });
+  const send = (step: 'take' | 'renew' | 'free') =>
+    redis.eval(LEASE_SCRIPT, 1, `${KEY_PREFIX}:lease`, step, holder, leaseMs);
+  let takeResult = await send('take');
+  for (; takeResult === 'refused'; takeResult = await send('take')) await sleep(silenceMs / 16, null, { signal: stop });
   const lost = new AbortController();
   const signal = AbortSignal.any([stop, lost.signal]);
   // A renewal counts from when it was sent, because its answer may have been held up.
@@ -44,8 +49,8 @@ export async function withLease<T>(
   };
   const timer = setInterval(renew, silenceMs / 16);
   try {
-    if (taken !== 'handed over') {
-      tell(`waiting ${leaseMs / 1000} s, in case an earlier trial is still running on the cluster`);
+    if (takeResult !== 'handed over') {
+      notify(`waiting ${leaseMs / 1000} s, in case an earlier trial is still running on the cluster`);
       await sleep(leaseMs, null, { signal });
     }
     await renew();

@@ -1,4 +1,7 @@
-/** The sender's side of a night. Each item is a job, and so is each batch of the hunt. */
+/**
+ * Distributes a nightly run over the workers of a Redis queue. Each item of the plan is a job, and so is each batch of
+ * the hunt's seeds. Workers compute the same plan (worker.ts), so a job only names its item.
+ */
 
 import { z } from 'zod';
 import { reasonFor } from '../../history/reasons/reason.ts';
@@ -10,15 +13,15 @@ import type { Definitions, WithDefinitions } from '../../trial/spec/definitions.
 import type { Hunt } from '../hunt/hunt.ts';
 import type { SeedExecutor } from '../hunt/hunters.ts';
 import { importTrialBundle } from '../keep.ts';
-import { doItem } from '../nightly/do-item.ts';
-import { failedResult, type ItemOptions, type ItemResult, type Places } from '../nightly/item.ts';
-import type { Remote } from '../nightly/night.ts';
-import type { Plan } from '../nightly/plan.ts';
-import { type HuntItem, type PlanItem, testedBy } from '../nightly/plan-item.ts';
-import { resultOfTrial } from '../nightly/trial-result.ts';
+import { runPlanItem } from '../nightly/do-item.ts';
+import { buildFailedResult, type ItemOptions, type ItemResult, type OutputPaths } from '../nightly/item.ts';
+import type { RemoteItemRunner } from '../nightly/night.ts';
+import type { NightlyPlan } from '../nightly/plan.ts';
+import { type HuntItem, itemTargetOf, type PlanItem } from '../nightly/plan-item.ts';
+import { exportTrialResult } from '../nightly/trial-result.ts';
 import { withRunner } from '../runner.ts';
-import { huntersOn, scenariosOf, sharesFaults } from './hunt.ts';
-import { decode } from './payload.ts';
+import { createQueueExecutor, scenariosOf, usesExistingCluster } from './hunt.ts';
+import { decodePayload } from './payload.ts';
 import { Sender, type SenderOptions } from './sender.ts';
 
 const resultSchema = z.object({
@@ -37,26 +40,31 @@ const resultSchema = z.object({
   }).shape,
   outcome: nightlyItemSchema.shape.outcome.unwrap(),
   wallMs: z.number().min(0),
+  /** The bundle (the whole record) of a trial that did not pass, in base64. */
   packed: z.string().optional(),
 });
 
 const PROGRESS_EVERY_MS = 5000;
 
-export interface QueuedNight extends Remote, Pick<Sender, 'close'> {}
+export interface QueuedNightlyRun extends RemoteItemRunner, Pick<Sender, 'close'> {}
 
 /** Offers a night to the workers. */
-export async function queueNight(
-  plan: Plan,
+export async function queueNightlyRun(
+  plan: NightlyPlan,
   options: Omit<SenderOptions, 'files'>,
   onProgress: (text: string) => void,
-): Promise<QueuedNight> {
-  const { items, definitions, ...named } = plan;
-  const isExclusive = items.some((item) => sharesFaults(testedBy(item)));
-  const sender = await Sender.open({ kind: 'night', ...named }, { ...options, files: definitions.files }, isExclusive);
-  const began = performance.now();
+): Promise<QueuedNightlyRun> {
+  const { items, definitions, ...planHeader } = plan;
+  const isExclusive = items.some((item) => usesExistingCluster(itemTargetOf(item)));
+  const sender = await Sender.open(
+    { kind: 'night', ...planHeader },
+    { ...options, files: definitions.files },
+    isExclusive,
+  );
+  const startedAt = performance.now();
   const counts = { trials: 0, itemsLeft: items.length };
   const timer = setInterval(() => {
-    const seconds = (performance.now() - began) / 1000;
+    const seconds = (performance.now() - startedAt) / 1000;
     const left = `${plural(counts.itemsLeft, 'item')} and ${Math.max(0, Math.round(plan.budgetMs / 1000 - seconds))} s left`;
     onProgress(`${sender.status}; ${(counts.trials / seconds).toFixed(1)} trials/s, ${left}`);
   }, PROGRESS_EVERY_MS);
@@ -66,17 +74,21 @@ export async function queueNight(
       clearInterval(timer);
       return sender.close(isFinished);
     },
-    async run(item, given) {
+    async run(item, itemOptions) {
       try {
-        if (item.kind === 'hunt') return await hunt(sender, item, { ...given, definitions }, counts);
-        const signals = { closing: abortAfter(given.budgetMs), signal: abortAfter(given.limitMs, given.signal) };
+        if (item.kind === 'hunt')
+          return await runDistributedHunt(sender, item, { ...itemOptions, definitions }, counts);
+        const signals = {
+          closing: abortAfter(itemOptions.budgetMs),
+          signal: abortAfter(itemOptions.limitMs, itemOptions.signal),
+        };
         const end = await sender.run(`item-${items.indexOf(item)}`, { item: item.id }, signals);
         if (end === null) return ['no worker finished it in time', ...sender.refusals].join('; ');
         if ('problem' in end) throw new Error(end.problem);
         counts.trials++;
-        return [broughtHome(item, end.result, given.places, definitions)];
+        return [importWorkerResult(item, end.result, itemOptions.places, definitions)];
       } catch (error) {
-        return [failedResult(item, reasonFor(error), given.signal.aborted)];
+        return [buildFailedResult(item, reasonFor(error), itemOptions.signal.aborted)];
       } finally {
         counts.itemsLeft--;
       }
@@ -85,24 +97,34 @@ export async function queueNight(
 }
 
 /** Stores a failed trial and renders its report here, so that no page or path comes from a worker. */
-function broughtHome(item: PlanItem, sent: unknown, places: Places, definitions: Definitions): ItemResult {
-  const { packed, ...result } = decode('result', sent, resultSchema);
+function importWorkerResult(
+  item: PlanItem,
+  payload: unknown,
+  places: OutputPaths,
+  definitions: Definitions,
+): ItemResult {
+  const { packed, ...result } = decodePayload('result', payload, resultSchema);
   if (result.id !== item.id) throw new Error('the result belongs to another item');
   if (packed === undefined) return { ...result, trial: null, report: null, bundle: null };
   const store = openResultsDatabase(places.store, 'write');
   try {
     const kept = importTrialBundle(store, packed, { definitions });
-    const { sentence: _, ...here } = resultOfTrial(result, kept, { store, places, definitions });
-    return { ...result, ...here, outcome: result.outcome, fingerprint: result.fingerprint };
+    const { sentence: _, ...localResult } = exportTrialResult(result, kept, { store, places, definitions });
+    return { ...result, ...localResult, outcome: result.outcome, fingerprint: result.fingerprint };
   } finally {
     store.close();
   }
 }
 
 /** The workers run the batches. This machine stores and shrinks what they find. */
-function hunt(sender: Sender, item: HuntItem, options: ItemOptions & WithDefinitions, counts: { trials: number }) {
+function runDistributedHunt(
+  sender: Sender,
+  item: HuntItem,
+  options: ItemOptions & WithDefinitions,
+  counts: { trials: number },
+) {
   const hunters = (planned: Hunt): SeedExecutor => {
-    const remote = huntersOn(sender, planned, { scenarios: scenariosOf(planned) });
+    const remote = createQueueExecutor(sender, planned, { scenarios: scenariosOf(planned) });
     const run: SeedExecutor['run'] = async (seeds, signals) => {
       const trials = await remote.run(seeds, signals);
       counts.trials += trials.length;
@@ -112,6 +134,6 @@ function hunt(sender: Sender, item: HuntItem, options: ItemOptions & WithDefinit
   };
   return withRunner({}, (runner) => {
     runner.inTurn = sender.inTurn;
-    return doItem(item, { ...options, runner, hunters });
+    return runPlanItem(item, { ...options, runner, hunters });
   });
 }

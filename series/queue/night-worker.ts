@@ -1,6 +1,7 @@
 /**
- * A worker's side of a night. It plans the night from its own configuration, so a job only names an item. It takes no
- * job until it has caught every canary itself.
+ * A queue worker's side of a nightly run. The worker computes the plan from its own configuration and compares its hash
+ * with the sender's, so a job only names an item. It takes no job until it has caught the canaries (known bugs that
+ * show that its checkers work).
  */
 
 import { chmodSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
@@ -13,17 +14,17 @@ import type { Definitions } from '../../trial/spec/definitions.ts';
 import { requireHostSupport } from '../../trial/spec/possible-faults.ts';
 import type { WorldKind } from '../../world/traits.ts';
 import { scenariosSchema } from '../hunt/hunt.ts';
-import { doItem } from '../nightly/do-item.ts';
+import { runPlanItem } from '../nightly/do-item.ts';
 import type { ItemResult } from '../nightly/item.ts';
-import { loadNight } from '../nightly/load-night.ts';
-import { planNight } from '../nightly/plan.ts';
+import { loadNightlyInputs } from '../nightly/load-night.ts';
+import { planNightlyRun } from '../nightly/plan.ts';
 import type { PlanItem } from '../nightly/plan-item.ts';
 import { Runner, withRunner } from '../runner.ts';
-import { batchJobSchema, runBatch, sharesFaults } from './hunt.ts';
-import { decode, ifSendable } from './payload.ts';
+import { batchJobSchema, runBatch, usesExistingCluster } from './hunt.ts';
+import { decodePayload, dropIfTooLarge } from './payload.ts';
 import type { Assignment } from './worker.ts';
 
-export const nightWorkSchema = z.object({
+export const nightlyWorkSchema = z.object({
   kind: z.literal('night'),
   date: z.iso.date(),
   budgetMs: z.number().positive(),
@@ -36,41 +37,43 @@ const jobSchema = z.union([
   batchJobSchema.extend({ scenarios: scenariosSchema }),
 ]);
 
-/** Throws if this worker plans another night, or misses a canary. */
-export async function acceptNight(
-  { date, bugs, budgetMs, hash }: z.output<typeof nightWorkSchema>,
+/** Throws if this worker's plan differs from the sender's, or if it misses a canary. */
+export async function acceptNightlyRun(
+  { date, bugs, budgetMs, hash }: z.output<typeof nightlyWorkSchema>,
   { config: file, system, node, workload, threads }: ProjectFlags & { readonly threads?: number },
   signal: AbortSignal,
 ): Promise<Assignment> {
-  const planFor = async (target: ProjectFlags) => {
-    const { config, regressions } = await loadNight({ ...target, config: file, budget: budgetMs });
-    return planNight(config, { date, bugs, regressions });
+  const buildPlan = async (target: ProjectFlags) => {
+    const { config, regressions } = await loadNightlyInputs({ ...target, config: file, budget: budgetMs });
+    return planNightlyRun(config, { date, bugs, regressions });
   };
-  // The flags only permit files, so the night may as well be that of the configuration alone.
-  const usual = await planFor({}).catch(() => null);
-  const { items, definitions, ...own } = usual?.hash === hash ? usual : await planFor({ system, node, workload });
-  if (own.hash !== hash)
+  // The worker's flags only permit files, and the sender may not have used them. So first try the plan of the
+  // configuration alone.
+  const defaultPlan = await buildPlan({}).catch(() => null);
+  const { items, definitions, ...localPlan } =
+    defaultPlan?.hash === hash ? defaultPlan : await buildPlan({ system, node, workload });
+  if (localPlan.hash !== hash)
     throw new Error(
-      `the worker plans another night (${own.hash}) than the sender (${hash}): its ${configName()}, its corpus, its flags or the faults that its machine allows differ`,
+      `the worker plans another night (${localPlan.hash}) than the sender (${hash}): its ${configName()}, its corpus, its flags or the faults that its machine allows differ`,
     );
   for (const item of items) if (item.kind === 'trial') requireHostSupport(item.spec);
   const canaries = new Map<string, SentResult>();
-  // A canary on an existing cluster waits for its turn, as a job.
-  for (const item of items.filter((one) => one.kind === 'canary' && !sharesFaults(one.hunted))) {
+  // A canary on an existing cluster needs exclusive access, so it runs later, as a job.
+  for (const item of items.filter((planned) => planned.kind === 'canary' && !usesExistingCluster(planned.hunted))) {
     const result = await runItem(item, definitions, signal);
     if (result.outcome !== 'pass') throw new Error(`the worker missed ${item.id}: ${result.sentence}`);
     canaries.set(item.id, result);
   }
   const runner = new Runner({ max: threads });
   const hunt = items.find((item) => item.kind === 'hunt');
-  let huntedIn: WorldKind | null = null;
+  let huntWorld: WorldKind | null = null;
   return {
     title: `the night of ${date}`,
     // The trials of a matrix have the machine to themselves, because their latencies are compared from night to night.
-    capacity: () => (huntedIn === null ? 1 : runner.capacity(huntedIn)),
+    capacity: () => (huntWorld === null ? 1 : runner.capacity(huntWorld)),
     async run(data, stop) {
-      const job = decode('job', data, jobSchema);
-      huntedIn = 'from' in job ? job.scenarios.world : null;
+      const job = decodePayload('job', data, jobSchema);
+      huntWorld = 'from' in job ? job.scenarios.world : null;
       if ('from' in job && hunt !== undefined)
         return runBatch({ ...job.scenarios, hunted: hunt.hunted, bugs }, job, runner, stop);
       const item = items.find(({ id, kind }) => 'item' in job && id === job.item && kind !== 'hunt');
@@ -86,7 +89,7 @@ type SentResult = ItemResult & { readonly packed: string | undefined; readonly w
 /** Runs an item as a local night does, in a folder that is deleted afterwards. */
 async function runItem(item: PlanItem, definitions: Definitions, signal: AbortSignal): Promise<SentResult> {
   signal.throwIfAborted();
-  const began = performance.now();
+  const startedAt = performance.now();
   const out = mkdtempSync(join(tmpdir(), 'ordeal-item-'));
   // A server may run as a user of its own.
   chmodSync(out, 0o755);
@@ -99,9 +102,10 @@ async function runItem(item: PlanItem, definitions: Definitions, signal: AbortSi
       places: { store: out, out },
       onProgress() {},
     };
-    const [result] = (await withRunner({}, (runner) => doItem(item, { ...options, runner }))) as [ItemResult];
-    const packed = result.bundle === null ? undefined : ifSendable(readFileSync(join(out, result.bundle), 'base64'));
-    return { ...result, packed, wallMs: Math.round(performance.now() - began) };
+    const [result] = (await withRunner({}, (runner) => runPlanItem(item, { ...options, runner }))) as [ItemResult];
+    const packed =
+      result.bundle === null ? undefined : dropIfTooLarge(readFileSync(join(out, result.bundle), 'base64'));
+    return { ...result, packed, wallMs: Math.round(performance.now() - startedAt) };
   } finally {
     rmSync(out, { recursive: true, force: true, maxRetries: 3 });
   }

@@ -1,24 +1,29 @@
-/** Whatever comes out of Redis is data from outside: limited in size, and parsed before it is used. */
+/**
+ * Encodes the offers, jobs and results that travel through the Redis queue, as deflated JSON in base64. Whatever comes
+ * out of Redis is untrusted: it is limited in size, and validated before use.
+ */
 
 import { deflateRawSync, inflateRawSync } from 'node:zlib';
 import type { z } from 'zod';
 
 export const BYTES_MAX = { offer: 1_000_000, job: 10_000, result: 64_000_000 } as const;
-type Kind = keyof typeof BYTES_MAX;
+type PayloadKind = keyof typeof BYTES_MAX;
 
-/** A violation still counts if its bundle is too large to go with it. */
-export function ifSendable(bundle: string | undefined): string | undefined {
+/**
+ * Drops a bundle (a trial's whole record) that would make its result too large. The violation still counts without it.
+ */
+export function dropIfTooLarge(bundle: string | undefined): string | undefined {
   return (bundle?.length ?? 0) < 0.9 * BYTES_MAX.result ? bundle : undefined;
 }
 
 /** Compressed, because results stay in Redis until their run ends. */
-export function encode(kind: Kind, value: unknown): string {
+export function encodePayload(kind: PayloadKind, value: unknown): string {
   const bytes = Buffer.from(JSON.stringify(value));
   if (bytes.length > BYTES_MAX[kind]) throw new Error(`the ${kind} is larger than ${BYTES_MAX[kind]} bytes`);
   return deflateRawSync(bytes).toString('base64');
 }
 
-export function decode<T>(kind: Kind, text: unknown, schema: z.ZodType<T>): T {
+export function decodePayload<T>(kind: PayloadKind, text: unknown, schema: z.ZodType<T>): T {
   let value: unknown;
   try {
     const bytes = inflateRawSync(Buffer.from(String(text), 'base64'), { maxOutputLength: BYTES_MAX[kind] });

@@ -1,4 +1,8 @@
-/** A worker serves one run at a time, until it is told to stop. */
+/**
+ * The main loop of a queue worker. It polls Redis for offered runs (hunts or nightly runs; see board.ts), checks that
+ * it has the same code as the sender, and takes that run's BullMQ jobs until the offer is withdrawn. It serves one run
+ * at a time, until it is told to stop. A job that is cut short returns to the queue.
+ */
 
 import { randomBytes } from 'node:crypto';
 import { setMaxListeners } from 'node:events';
@@ -9,11 +13,11 @@ import { z } from 'zod';
 import { messageOf } from '../../runtime/user-code/user-results.ts';
 import { withTimeout } from '../../runtime/with-timeout.ts';
 import type { UserFileRecord } from '../../trial/spec/definitions.ts';
-import { BEAT_MS, Board, PREFIX } from './board.ts';
-import { type Connection, connectQueue, LIMITS, type QueueOptions } from './connection.ts';
-import { differenceOf, type Identity, identitySchema, ownIdentity } from './identity.ts';
+import { HEARTBEAT_MS, KEY_PREFIX, OfferBoard } from './board.ts';
+import { connectQueue, LIMITS, type QueueConnection, type QueueOptions } from './connection.ts';
+import { type CodeIdentity, computeCodeIdentity, identitySchema, whyIncompatible } from './identity.ts';
 import { withLease } from './lease.ts';
-import { decode, encode } from './payload.ts';
+import { decodePayload, encodePayload } from './payload.ts';
 
 /** The worker's side of a hunt or a night. */
 export interface Assignment {
@@ -33,12 +37,12 @@ export interface WorkerOptions extends QueueOptions {
   readonly accept: (work: unknown, signal: AbortSignal) => Promise<Assignment>;
 }
 
-/** Losing a machine is not the job's fault. */
-const STALLS = { maxStalledCount: 10, runRetryDelay: 1000 };
+/** A job may stall many times, because losing a machine is not the job's fault. */
+const STALL_SETTINGS = { maxStalledCount: 10, runRetryDelay: 1000 };
 const STOP_MS = 15_000;
 const offerSchema = z.object({ identity: identitySchema, work: z.unknown(), isExclusive: z.boolean().optional() });
 
-export async function work(options: WorkerOptions): Promise<void> {
+export async function runWorker(options: WorkerOptions): Promise<void> {
   const { signal } = options;
   const connection = await connectQueue(options);
   const working = new QueueWorker(connection, options).serveAll();
@@ -52,122 +56,131 @@ export async function work(options: WorkerOptions): Promise<void> {
 
 class QueueWorker {
   readonly #name = `${hostname()}-${randomBytes(3).toString('hex')}`;
-  readonly #loaded: Identity;
-  readonly #connection: Connection;
-  readonly #board: Board;
+  readonly #identityAtStart: CodeIdentity;
+  readonly #connection: QueueConnection;
+  readonly #board: OfferBoard;
   readonly #options: WorkerOptions;
-  readonly #performing = new Set<Promise<unknown>>();
+  readonly #activeJobs = new Set<Promise<unknown>>();
 
-  constructor(connection: Connection, options: WorkerOptions) {
+  constructor(connection: QueueConnection, options: WorkerOptions) {
     this.#connection = connection;
-    this.#board = new Board(connection.redis);
+    this.#board = new OfferBoard(connection.redis);
     this.#options = options;
-    this.#loaded = ownIdentity(options.files);
+    this.#identityAtStart = computeCodeIdentity(options.files);
   }
 
   async serveAll(): Promise<void> {
-    const { signal, tell } = this.#options;
+    const { signal, notify } = this.#options;
     const refusals = new Map<string, string>();
-    tell(`worker ${this.#name} is waiting for work`);
+    notify(`worker ${this.#name} is waiting for work`);
     while (!signal.aborted) {
       const offers = await this.#board.offers();
       for (const run of refusals.keys()) if (!offers.has(run)) refusals.delete(run);
       for (const [run, offer] of offers) {
         const refusal = refusals.get(run) ?? (await this.#serve(run, offer));
         if (refusal === null) break;
-        if (!refusals.has(run)) tell(`refused: ${refusal}`);
+        if (!refusals.has(run)) notify(`refused: ${refusal}`);
         refusals.set(run, refusal);
         await this.#board.answer(run, this.#name, { capacity: 0, refusal });
       }
-      await sleep(BEAT_MS);
+      await sleep(HEARTBEAT_MS);
     }
   }
 
   /** Works on a run until it ends. Returns the reason if it refuses. */
   async #serve(run: string, offer: string): Promise<string | null> {
-    const { signal, accept, tell } = this.#options;
-    const over = new AbortController();
-    setMaxListeners(0, over.signal);
+    const { signal, accept, notify } = this.#options;
+    const runEnded = new AbortController();
+    setMaxListeners(0, runEnded.signal);
     let assignment: Assignment | undefined;
-    const answer = async (): Promise<void> => {
+    const sendHeartbeat = async (): Promise<void> => {
       const capacity = assignment?.capacity() ?? 0;
-      if (!(await this.#board.answer(run, this.#name, { capacity, refusal: null }).catch(() => false))) over.abort();
+      if (!(await this.#board.answer(run, this.#name, { capacity, refusal: null }).catch(() => false)))
+        runEnded.abort();
     };
-    const stop = (): void => over.abort();
+    const stop = (): void => runEnded.abort();
     signal.addEventListener('abort', stop);
-    const timer = setInterval(() => this.#connection.outage === null && void answer(), BEAT_MS);
+    const timer = setInterval(() => this.#connection.outage === null && void sendHeartbeat(), HEARTBEAT_MS);
     try {
-      const { identity, work, isExclusive = false } = decode('offer', offer, offerSchema);
-      this.#expectSameCode(identity);
-      assignment = await accept(work, over.signal);
-      await answer();
-      if (over.signal.aborted || signal.aborted) return null;
-      tell(`joined ${assignment.title}`);
-      tell(`left ${assignment.title}; jobs done: ${await this.#takeJobs(run, assignment, isExclusive, over.signal)}`);
+      const { identity, work, isExclusive = false } = decodePayload('offer', offer, offerSchema);
+      this.#requireSameCode(identity);
+      assignment = await accept(work, runEnded.signal);
+      await sendHeartbeat();
+      if (runEnded.signal.aborted || signal.aborted) return null;
+      notify(`joined ${assignment.title}`);
+      notify(
+        `left ${assignment.title}; jobs done: ${await this.#takeJobs(run, assignment, isExclusive, runEnded.signal)}`,
+      );
       return null;
     } catch (error) {
-      return over.signal.aborted ? null : messageOf(error).slice(0, 2000);
+      return runEnded.signal.aborted ? null : messageOf(error).slice(0, 2000);
     } finally {
       clearInterval(timer);
       signal.removeEventListener('abort', stop);
-      const closed = Promise.allSettled(this.#performing).then(() => assignment?.close());
+      const closed = Promise.allSettled(this.#activeJobs).then(() => assignment?.close());
       await Promise.all([this.#board.leave(run, this.#name), closed]);
     }
   }
 
   /** Resolves to null as soon as the run is over, so that its sender need not wait for the trial to stop. */
-  #unlessOver(job: Promise<object>, over: AbortSignal): Promise<object | null> {
+  #raceWithRunEnd(job: Promise<object>, runEnded: AbortSignal): Promise<object | null> {
     return new Promise((resolve, reject) => {
-      const giveBack = (): void => resolve(null);
-      over.addEventListener('abort', giveBack);
-      this.#performing.add(job);
+      const abandon = (): void => resolve(null);
+      runEnded.addEventListener('abort', abandon);
+      this.#activeJobs.add(job);
       job.then(resolve, reject).finally(() => {
-        over.removeEventListener('abort', giveBack);
-        this.#performing.delete(job);
+        runEnded.removeEventListener('abort', abandon);
+        this.#activeJobs.delete(job);
       });
     });
   }
 
-  #expectSameCode(identity: Identity): void {
-    const difference = differenceOf(identity, ownIdentity(this.#options.files));
+  #requireSameCode(identity: CodeIdentity): void {
+    const difference = whyIncompatible(identity, computeCodeIdentity(this.#options.files));
     if (difference !== null) throw new Error(difference);
-    if (differenceOf({ ...identity, commit: null }, this.#loaded) !== null)
+    if (whyIncompatible({ ...identity, commit: null }, this.#identityAtStart) !== null)
       throw new Error("the worker's files have changed since it loaded them: restart it");
   }
 
-  async #takeJobs(run: string, assignment: Assignment, isExclusive: boolean, over: AbortSignal): Promise<number> {
+  async #takeJobs(run: string, assignment: Assignment, isExclusive: boolean, runEnded: AbortSignal): Promise<number> {
     const { redis } = this.#connection;
     const { lockMs, silenceMs } = this.#options.limits ?? LIMITS;
     let done = 0;
     // BullMQ passes a signal only to a function that declares three parameters.
-    const process = async (job: Job, token?: string, cancelled?: AbortSignal): Promise<string> => {
-      const stop = AbortSignal.any([over, cancelled ?? over]);
+    const processJob = async (job: Job, token?: string, cancelled?: AbortSignal): Promise<string> => {
+      const stop = AbortSignal.any([runEnded, cancelled ?? runEnded]);
       const perform = (signal: AbortSignal) => assignment.run(job.data, signal);
       try {
         stop.throwIfAborted();
         const result = await (isExclusive
           ? withLease(redis, this.#options, stop, perform)
-          : this.#unlessOver(perform(stop), over));
-        if (result !== null && !stop.aborted) return encode('result', result);
+          : this.#raceWithRunEnd(perform(stop), runEnded));
+        if (result !== null && !stop.aborted) return encodePayload('result', result);
       } catch (error) {
         if (!stop.aborted) throw error;
       }
-      // A job that was cut short goes back whole.
-      if (!over.aborted) this.#options.tell(`job ${job.id} lost its lock, and will run again`);
+      // Discard any partial result, and return the job to the queue.
+      if (!runEnded.aborted) this.#options.notify(`job ${job.id} lost its lock, and will run again`);
       await job.moveToWait(token);
       throw new WaitingError();
     };
     // A wait for jobs must end before it looks like a silent server.
     const times = { lockDuration: lockMs, stalledInterval: Math.ceil(0.3 * lockMs), drainDelay: silenceMs / 2000 };
-    const settings = { ...STALLS, ...times, connection: redis, prefix: PREFIX, concurrency: assignment.capacity() };
-    const worker: Worker = new Worker(run, process, settings)
+    const settings = {
+      ...STALL_SETTINGS,
+      ...times,
+      connection: redis,
+      prefix: KEY_PREFIX,
+      concurrency: assignment.capacity(),
+    };
+    const worker: Worker = new Worker(run, processJob, settings)
       .on('lockRenewalFailed', (ids) => ids.map((id) => worker.cancelJob(id)))
       .on('error', () => {})
       .on('completed', () => done++)
-      .on('failed', (job, error) => this.#options.tell(`job ${job?.id} failed: ${error.message}`));
-    while (!over.aborted) {
+      .on('failed', (job, error) => this.#options.notify(`job ${job?.id} failed: ${error.message}`));
+    while (!runEnded.aborted) {
       worker.concurrency = assignment.capacity();
-      await sleep(BEAT_MS, null, { signal: over }).catch(() => {});
+      await sleep(HEARTBEAT_MS, null, { signal: runEnded }).catch(() => {});
     }
     await worker.close(this.#connection.outage !== null);
     return done;

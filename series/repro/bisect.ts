@@ -9,7 +9,7 @@ import { describeOracle, type Oracle } from '../../trial/verdict/oracle.ts';
 import { traitsOf } from '../../world/traits.ts';
 import { isSameFailure, normalizeShape } from '../alike-anomalies.ts';
 import { isEvidence } from '../evidence.ts';
-import { fingerprintOf, idsAlike } from '../nightly/fingerprint.ts';
+import { findEquivalentIds, fingerprintOf } from '../nightly/fingerprint.ts';
 import type { TrialSummary } from '../summary.ts';
 import { describeCertainty, describeCleanSeeds, type KnownRate, triesFor } from './certainty.ts';
 import { othersInNight } from './downloaded-night.ts';
@@ -39,7 +39,7 @@ interface StepOptions extends Pick<RepeatOptions, 'runner' | 'signal' | 'atOnce'
 /** A trial may show several failures. If its bundle lies in a night's results, the night tells them apart. */
 export function shapesOfFailure(store: ResultsDatabase, { id, system }: TrialRow, bundle: string | null): string[] {
   const { verdict, operations } = loadTrialData(store, id);
-  const others = bundle === null ? [] : othersInNight(bundle).flatMap((other) => idsAlike(other, system));
+  const others = bundle === null ? [] : othersInNight(bundle).flatMap((other) => findEquivalentIds(other, system));
   const context = { system, operation: (index: number) => operations[index] };
   const own = verdict.anomalies.filter(
     (anomaly) => !others.includes(fingerprintOf({ ...verdict, anomalies: [anomaly] }, context)?.id ?? ''),

@@ -8,7 +8,7 @@ import { quoteForUserShell } from '../../runtime/shell-quoting.ts';
 import { relativePath } from '../../runtime/slashes.ts';
 import { InputError } from '../../trial/input-error.ts';
 import { listAncestors } from '../../trial/project/root.ts';
-import { readNight } from '../nightly/merge.ts';
+import { readNightlyRun } from '../nightly/merge.ts';
 import type { KnownRate } from './certainty.ts';
 
 /** A merged night keeps its bundles in shards/N/bundles. */
@@ -16,7 +16,7 @@ const DEPTH_MAX = 4;
 
 /** One bundle for each different violation of a night. Null if `folder` holds no night. Throws InputError. */
 export function bundlesOfNight(folder: string): string[] | null {
-  const night = existsSync(folder) && statSync(folder).isDirectory() ? readNight(folder) : null;
+  const night = existsSync(folder) && statSync(folder).isDirectory() ? readNightlyRun(folder) : null;
   if (night === null) return null;
   if (typeof night === 'string') throw new InputError(night);
   const bundles = night.items.flatMap(({ outcome, fingerprint, bundle }) =>
@@ -70,7 +70,7 @@ function nightsOf(bundle: string): { readonly night: NightlyRun; readonly failed
   const file = path.resolve(bundle);
   const folders = listAncestors(path.dirname(file)).slice(0, DEPTH_MAX);
   return folders.flatMap((folder) => {
-    const night = readNight(folder);
+    const night = readNightlyRun(folder);
     if (night === null || typeof night === 'string') return [];
     const failed = night.items.find((item) => item.bundle === relativePath(folder, file));
     return failed === undefined ? [] : { night, failed };

@@ -3,7 +3,7 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { idsAlike } from '../../series/nightly/fingerprint.ts';
+import { findEquivalentIds } from '../../series/nightly/fingerprint.ts';
 import {
   type Asked,
   ask,
@@ -41,7 +41,7 @@ interface Night {
  * If a dropped write happens to overlap another, reads disagree on their order, and the night rightly lists a new
  * failure. These are its possible ids. The replay has the recorded clients, so it cannot avoid that.
  */
-const IDS_OF_OVERLAP = idsAlike('f8bae23f7de1', './programs/system.yaml');
+const IDS_OF_OVERLAP = findEquivalentIds('f8bae23f7de1', './programs/system.yaml');
 
 /** With one client, the night's own trial of dropped writes shows only the known failure. */
 async function preventOverlap(folder: string): Promise<void> {

@@ -7,7 +7,7 @@ import { parse } from 'yaml';
 import { formatRebuildCommand } from '../../history/store/sqlite.ts';
 import { trial } from '../../library/trial.ts';
 import { quoteForPosixShell } from '../../runtime/shell-quoting.ts';
-import { loadNight } from '../../series/nightly/load-night.ts';
+import { loadNightlyInputs } from '../../series/nightly/load-night.ts';
 import { ignoreOutput } from '../../trial/project/gitignore.ts';
 import { planProjectFiles } from '../../trial/project/init.ts';
 import { buildInstallCommands } from '../../trial/project/install-steps.ts';
@@ -115,7 +115,7 @@ describe('namespaces', () => {
 
   it('are chosen for a night if one of its matrices needs them', async () => {
     const root = projectWith({ ...NEEDING, 'ordeal.yaml': 'matrices: [{ system: ./store.js }]' });
-    expect((await loadNight({ config: path.join(root, 'ordeal.yaml') })).config.network).toBe('namespaces');
+    expect((await loadNightlyInputs({ config: path.join(root, 'ordeal.yaml') })).config.network).toBe('namespaces');
     expect((await init(root)).script).toMatch(RUNNER);
   });
 

@@ -7,8 +7,8 @@ import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { judgingFor } from '../../cli/flags/checker.ts';
 import { specToRun } from '../../cli/run/spec.ts';
 import { loadCorpus } from '../../series/corpus/corpus.ts';
-import { loadNight } from '../../series/nightly/load-night.ts';
-import { planNight } from '../../series/nightly/plan.ts';
+import { loadNightlyInputs } from '../../series/nightly/load-night.ts';
+import { planNightlyRun } from '../../series/nightly/plan.ts';
 import { subjectOf } from '../../series/repro/resolve-input.ts';
 import { acceptSpec, resolveRequest } from '../../service/accept-spec.ts';
 import { resolveLayers } from '../../trial/project/layers.ts';
@@ -48,8 +48,8 @@ const asSpec = (target: TestTarget) => ({ seed: 1, faults: [], ...specFieldsOf(t
 const run = (flags: object) => specToRun({ store: 'unused', ...flags });
 
 async function itemsOfNight(flags: TestTarget = {}) {
-  const { config, regressions } = await loadNight(flags);
-  return planNight(config, { date: '2026-11-20', bugs: [], regressions }).items;
+  const { config, regressions } = await loadNightlyInputs(flags);
+  return planNightlyRun(config, { date: '2026-11-20', bugs: [], regressions }).items;
 }
 
 function essence(fields: object | undefined) {

@@ -1,25 +1,34 @@
 /**
- * Decides which failure a violation belongs to. One bug may have several symptoms, so a failure collects them: those of
- * the trial that first showed it, of its shrunk trial, and of its replays.
+ * Deduplicates violations across nightly runs: decides whether each belongs to a known failure or is a new one.
+ *
+ * A symptom is the fingerprint of one anomaly (see ../fingerprint.ts). One bug may have several, so a failure owns a
+ * set of them, collected from the trial that first showed it, from its shrunk trial, and from its replays. A violation
+ * belongs to the failure that owns its primary symptom.
+ *
+ * An expected failure is one that the configuration lists, so that it does not fail the run. The rules here keep a new
+ * bug from hiding behind one.
  */
 
 import type { ExpectedFailure, Fingerprint, NightlyItem } from '../../../history/store/nightly-run.ts';
 import { collectSymptoms, type FailureHistory } from '../../../reports/nightly/failure-history.ts';
-import { idsAlike } from '../fingerprint.ts';
+import { findEquivalentIds } from '../fingerprint.ts';
 
-type Identity = Pick<NightlyItem, 'fingerprint' | 'symptoms' | 'isExpected'>;
+type FailureFields = Pick<NightlyItem, 'fingerprint' | 'symptoms' | 'isExpected'>;
 
-interface Failure {
+interface TrackedFailure {
   readonly id: string;
   /** Missing if only the configuration names the failure. */
   readonly fingerprint?: Fingerprint;
-  /** The ids of fingerprints, with its own. */
+  /** The ids of its symptoms, including its own id. */
   readonly symptoms: Set<string>;
+  /**
+   * `new`: first seen in this run. `open`: seen earlier, or listed in the configuration. `gone`: no longer reproduces.
+   */
   state: 'new' | 'open' | 'gone';
 }
 
 export class KnownFailures {
-  readonly #failures = new Map<string, Failure>();
+  readonly #failures = new Map<string, TrackedFailure>();
   readonly #expected: ReadonlySet<string>;
 
   constructor(histories: readonly FailureHistory[] = [], expected: readonly ExpectedFailure[] = []) {
@@ -37,10 +46,10 @@ export class KnownFailures {
     }
   }
 
-  /** Whether a violation is one that an earlier night left open, or that is expected. */
+  /** Whether a violation belongs to a failure that an earlier run left open, or to an expected one. */
   isKnown(symptoms: readonly Fingerprint[], system: string): boolean {
-    const leading = this.#leading(symptoms, system);
-    const owner = leading && this.#ownerOf(leading, system);
+    const primary = this.#findPrimarySymptom(symptoms, system);
+    const owner = primary && this.#findOwner(primary, system);
     return owner !== undefined && (owner.state === 'open' || this.#expected.has(owner.id));
   }
 
@@ -49,55 +58,66 @@ export class KnownFailures {
     if (failure !== undefined) failure.state = 'gone';
   }
 
-  /** Gives a violation its failure's fingerprint. `replayOf`: the failure whose trial failed its check again. */
-  identify<Result extends Identity>(result: Result, system: string, replayOf?: string): Result {
+  /**
+   * Returns the result with the fingerprint of its failure, which is created if necessary. `replayOf` is set if the
+   * result comes from replaying that failure, and failed the same check.
+   */
+  identify<Result extends FailureFields>(result: Result, system: string, replayOf?: string): Result {
     const { symptoms = [] } = result;
-    const leading = this.#leading(symptoms, system);
-    if (leading === undefined) return result;
-    const crash = this.#newCrash(symptoms, system);
-    const isOld = replayOf !== undefined || this.#ownerOf(leading, system) !== undefined;
-    if (crash !== undefined && isOld) return this.identify({ ...result, symptoms: [crash] }, system);
-    // An expected failure gains no symptoms: they might be those of a new bug, which would then never fail a night.
+    const primary = this.#findPrimarySymptom(symptoms, system);
+    if (primary === undefined) return result;
+    const crash = this.#findNewCrash(symptoms, system);
+    const isTracked = replayOf !== undefined || this.#findOwner(primary, system) !== undefined;
+    if (crash !== undefined && isTracked) return this.identify({ ...result, symptoms: [crash] }, system);
+    // An expected failure gains no symptoms: they might be those of a new bug, which would then never fail a run.
     const replayed = replayOf === undefined || this.#expected.has(replayOf) ? undefined : this.#failures.get(replayOf);
-    const failure = replayed ?? this.#ownerOf(leading, system) ?? this.#add(leading);
+    const failure = replayed ?? this.#findOwner(primary, system) ?? this.#addFailure(primary);
     const isExpected = this.#expected.has(failure.id);
     if (!isExpected && (failure === replayed || failure.state !== 'open'))
       for (const { id } of symptoms) failure.symptoms.add(id);
     return {
       ...result,
-      fingerprint: failure.id === leading.id ? leading : (failure.fingerprint ?? { ...leading, id: failure.id }),
-      symptoms: symptoms.filter((symptom) => isAmong(failure.symptoms, symptom, system)),
+      fingerprint: failure.id === primary.id ? primary : (failure.fingerprint ?? { ...primary, id: failure.id }),
+      symptoms: symptoms.filter((symptom) => includesSymptom(failure.symptoms, symptom, system)),
       ...(isExpected && { isExpected }),
     };
   }
 
   /** A crash beside a known wrong answer is more likely a new bug than a new symptom. Only crashes have a code. */
-  #newCrash(symptoms: readonly Fingerprint[], system: string): Fingerprint | undefined {
+  #findNewCrash(symptoms: readonly Fingerprint[], system: string): Fingerprint | undefined {
     if (symptoms.every(({ code }) => code !== undefined)) return undefined;
-    return symptoms.find((one) => one.code !== undefined && this.#ownerOf(one, system) === undefined);
+    return symptoms.find((symptom) => symptom.code !== undefined && this.#findOwner(symptom, system) === undefined);
   }
 
-  /** A trial is expected to fail only if all of its symptoms are. */
-  #leading(symptoms: readonly Fingerprint[], system: string): Fingerprint | undefined {
-    return symptoms.find((one) => !this.#expected.has(this.#ownerOf(one, system)?.id ?? '')) ?? symptoms[0];
+  /**
+   * The first symptom that is not expected, or else the first of all. So a violation is expected only if all of its
+   * symptoms are.
+   */
+  #findPrimarySymptom(symptoms: readonly Fingerprint[], system: string): Fingerprint | undefined {
+    return symptoms.find((symptom) => !this.#expected.has(this.#findOwner(symptom, system)?.id ?? '')) ?? symptoms[0];
   }
 
   /** Prefers a failure that is not gone, and then the one that is named after the symptom. */
-  #ownerOf(symptom: Fingerprint, system: string): Failure | undefined {
-    const all = [...this.#failures.values()].filter(({ symptoms }) => isAmong(symptoms, symptom, system));
+  #findOwner(symptom: Fingerprint, system: string): TrackedFailure | undefined {
+    const all = [...this.#failures.values()].filter(({ symptoms }) => includesSymptom(symptoms, symptom, system));
     const present = all.filter(({ state }) => state !== 'gone');
     const owners = present.length > 0 ? present : all;
-    return owners.find(({ id }) => isAmong([id], symptom, system)) ?? owners[0];
+    return owners.find(({ id }) => includesSymptom([id], symptom, system)) ?? owners[0];
   }
 
-  #add(fingerprint: Fingerprint): Failure {
-    const failure: Failure = { id: fingerprint.id, fingerprint, symptoms: new Set([fingerprint.id]), state: 'new' };
+  #addFailure(fingerprint: Fingerprint): TrackedFailure {
+    const failure: TrackedFailure = {
+      id: fingerprint.id,
+      fingerprint,
+      symptoms: new Set([fingerprint.id]),
+      state: 'new',
+    };
     this.#failures.set(failure.id, failure);
     return failure;
   }
 }
 
-function isAmong(ids: Iterable<string>, symptom: Fingerprint, system: string): boolean {
-  const alike = idsAlike(symptom.id, system);
-  return [...ids].some((id) => alike.includes(id));
+function includesSymptom(ids: Iterable<string>, symptom: Fingerprint, system: string): boolean {
+  const equivalentIds = findEquivalentIds(symptom.id, system);
+  return [...ids].some((id) => equivalentIds.includes(id));
 }

@@ -1,4 +1,7 @@
-/** What a night knows about failures before it begins. */
+/**
+ * Collects what a nightly run knows about failures before it begins: their histories in earlier runs, the open ones
+ * that it must replay, and those that the configuration lists as expected.
+ */
 
 import type { ExpectedFailure, NightlyItem, NightlyRun } from '../../../history/store/nightly-run.ts';
 import { buildFailureHistories, type FailureHistory } from '../../../reports/nightly/failure-history.ts';
@@ -6,56 +9,67 @@ import type { Config } from '../../../trial/project/config.ts';
 import type { CompleteSpec } from '../../../trial/spec/schema.ts';
 import type { HuntTarget } from '../../hunt/hunted.ts';
 import { hashTarget, withoutDefaults } from '../../hunt/next-seed.ts';
-import { matricesOf } from '../defaults.ts';
-import { cellsOf } from '../matrix.ts';
-import type { Plan, Shard } from '../plan.ts';
+import { resolveMatrices } from '../defaults.ts';
+import { expandMatrix } from '../matrix.ts';
+import type { NightlyPlan, Shard } from '../plan.ts';
 
 export interface FailureMemory {
   readonly histories: readonly FailureHistory[];
   /** The violations that this machine replays, in order. */
   readonly open: readonly FailureHistory[];
   readonly expected: readonly ExpectedFailure[];
-  /** False once the user has given up the failure's option, promise or fault. Its replay would fail forever. */
+  /**
+   * False once the configuration no longer has the failure's option, consistency model or fault, in which case its
+   * replay would fail forever. `finder` is the item that found it.
+   */
   isStillTested(finder: NightlyItem, spec: CompleteSpec): boolean;
 }
 
 export const NO_MEMORY: FailureMemory = { histories: [], open: [], expected: [], isStillTested: () => false };
 
-interface Recalling {
+interface RecallOptions {
   readonly config: Config;
   /** Oldest first. */
   readonly earlier: readonly NightlyRun[];
   readonly shard: Shard | null;
-  /** Not the plan's date, so that repeating an old plan does not revive an expectation. */
+  /**
+   * Expected failures expire by this date. It is not the plan's date, so that rerunning an old plan does not revive
+   * them.
+   */
   readonly today: string;
 }
 
-/** Takes the plan of the whole night. Planted bugs have nothing to do with the failures of other nights. */
-export function recallFailures(plan: Plan, { config, earlier, shard, today }: Recalling): FailureMemory {
+/**
+ * Takes the whole plan, not one shard's. A run with planted bugs recalls nothing, because its failures are unrelated to
+ * those of other runs.
+ */
+export function recallFailures(plan: NightlyPlan, { config, earlier, shard, today }: RecallOptions): FailureMemory {
   if (plan.bugs.length > 0) return NO_MEMORY;
   const histories = buildFailureHistories(earlier, config.memory.nights).filter(
-    ({ system, fingerprint }) => fingerprint.outcome === 'violation' && plan.items.some((one) => one.system === system),
+    ({ system, fingerprint }) =>
+      fingerprint.outcome === 'violation' && plan.items.some((item) => item.system === system),
   );
   const open = histories
     .filter(({ isGone }) => !isGone)
-    .filter((_, at) => shard === null || at % shard.count === shard.index - 1)
-    // If time is short, they take turns.
+    .filter((_, index) => shard === null || index % shard.count === shard.index - 1)
+    // Those that have waited longest go first, in case there is no time for all.
     .sort((a, b) => b.idleRuns - a.idleRuns);
   return {
     histories,
     open,
     expected: config.expectedFailures.map((entry) => ({ ...entry, hasExpired: entry.until < today })),
     isStillTested(finder, spec) {
-      // The check of a trial leaves out its promise, and its cell may not have its turn tonight.
+      // `check` is a hash of what an item tests. It is not enough for a matrix trial: it omits the consistency model,
+      // and the trial's cell may not be in this plan.
       if (plan.items.some(({ kind, check }) => kind !== 'trial' && check === finder.check)) return true;
-      const cells = matricesOf(config).flatMap((matrix) => cellsOf(config, matrix, []));
+      const cells = resolveMatrices(config).flatMap((matrix) => expandMatrix(config, matrix, []));
       const hunts = plan.items.flatMap((item) => (item.kind === 'hunt' ? item.hunted : []));
-      return [...cells.map((cell) => cell.spec), ...hunts].some((configured) => covers(configured, spec));
+      return [...cells.map((cell) => cell.spec), ...hunts].some((configured) => coversSpec(configured, spec));
     },
   };
 }
 
-function covers(configured: HuntTarget, spec: CompleteSpec): boolean {
+function coversSpec(configured: HuntTarget, spec: CompleteSpec): boolean {
   const { workload = spec.workload, faults = ['all'] } = configured;
   const keyOf = (target: HuntTarget): string => hashTarget(withoutDefaults(target), []);
   const hasFaults = faults.includes('all') || spec.faults.every((name) => faults.includes(name));

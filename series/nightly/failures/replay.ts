@@ -1,6 +1,10 @@
 /**
- * Runs the trial of an open failure again. Nothing else can show that the failure is gone. Only a violation changes the
- * night's outcome: a replay that proves nothing leaves the failure open, and says why.
+ * Replays the stored trial of a failure that an earlier nightly run left open. Only this can show that the failure is
+ * gone.
+ *
+ * A failure may recur only sometimes, so it takes several clean runs (in the simulator: nearby seeds), more for a rarer
+ * one. They add up over nightly runs, but count only on another commit than the one that failed. Only a violation
+ * changes the nightly run's outcome: an inconclusive replay leaves the failure open, and says why.
  */
 
 import { reasonFor } from '../../../history/reasons/reason.ts';
@@ -26,7 +30,7 @@ import { seedsNeeded } from '../../repro/nearby-failure.ts';
 import { type Repetition, repeat } from '../../repro/repeat.ts';
 import { rerunSpec } from '../../repro/rerun-spec.ts';
 import type { ItemContext, ItemResult } from '../item.ts';
-import { resultOfTrial } from '../trial-result.ts';
+import { exportTrialResult } from '../trial-result.ts';
 import type { FailureMemory } from './memory.ts';
 
 /** `budgetMs` is this failure's share of the time. A run that has begun may take until `limitMs`. */
@@ -35,43 +39,47 @@ export interface ReplayContext extends ItemContext, Pick<FailureMemory, 'isStill
   readonly config: string | undefined;
 }
 
-export interface Replayed extends Omit<Replay, 'failure'> {
+export interface FailureReplayResult extends Omit<Replay, 'failure'> {
   /** `finder` is the earlier item whose trial ran. `isSame`: it failed the same check as then. */
   readonly violation?: { readonly result: ItemResult; readonly finder: NightlyItem; readonly isSame: boolean };
 }
 
-interface Example {
+interface FailureExample {
   readonly finder: NightlyItem;
   readonly trial: TrialRow;
   readonly spec: CompleteSpec;
 }
 
-/** The runner allows fewer on a busy machine. */
-const AT_ONCE_MAX = 3;
+/** The most concurrent runs. The runner allows fewer on a busy machine. */
+const CONCURRENCY_MAX = 3;
 const RUNS_MIN = { recurred: 5, seenOnce: 10 };
 const CAUSE_CHARS_MAX = 500;
 const NO_TIME = 'the budget left too little time';
 
-const stillOpen = (sentence: string, cleanRuns = 0): Replayed => ({ isGone: false, cleanRuns, sentence });
+const buildOpenResult = (sentence: string, cleanRuns = 0): FailureReplayResult => ({
+  isGone: false,
+  cleanRuns,
+  sentence,
+});
 
 /** Never rejects. */
-export async function replay(failure: FailureHistory, context: ReplayContext): Promise<Replayed> {
+export async function replay(failure: FailureHistory, context: ReplayContext): Promise<FailureReplayResult> {
   try {
-    const example = await exampleOf(failure, context);
-    if (typeof example === 'string') return stillOpen(`not replayed: ${example}`);
+    const example = await findExample(failure, context);
+    if (typeof example === 'string') return buildOpenResult(`not replayed: ${example}`);
     const leastMs = traitsOf(example.spec).hasRealTime ? example.spec.timeMs : 0;
-    if (context.limitMs <= leastMs) return stillOpen(`not replayed: ${NO_TIME}`);
+    if (context.limitMs <= leastMs) return buildOpenResult(`not replayed: ${NO_TIME}`);
     return await replayExample(failure, example, context);
   } catch (error) {
-    return stillOpen(`not replayed: ${shortened(reasonFor(error).text, CAUSE_CHARS_MAX)}`);
+    return buildOpenResult(`not replayed: ${shortened(reasonFor(error).text, CAUSE_CHARS_MAX)}`);
   }
 }
 
-/** The best trial of the latest night that has one, or why there is none. */
-async function exampleOf(
+/** Returns the best stored trial of the latest nightly run that has one, or a sentence on why there is none. */
+async function findExample(
   { occurrences: sightings }: FailureHistory,
   context: ReplayContext,
-): Promise<Example | string> {
+): Promise<FailureExample | string> {
   const { store, config, definitions } = context;
   const stored = new Set(store.listAges().flatMap(({ id, outcome }) => (outcome === 'violation' ? id : [])));
   let problem = 'its trial is not in the results folder';
@@ -85,27 +93,33 @@ async function exampleOf(
   return problem;
 }
 
-async function replayExample(failure: FailureHistory, example: Example, context: ReplayContext): Promise<Replayed> {
+async function replayExample(
+  failure: FailureHistory,
+  example: FailureExample,
+  context: ReplayContext,
+): Promise<FailureReplayResult> {
   const { store, commit } = context;
   const { isDeterministic: repeats } = traitsOf(example.spec);
   const oracle = oracleOf(parseStoredVerdict(example.trial));
-  const rate = rateOf(failure, example, store);
+  const rate = estimateFailureRate(failure, example, store);
   const nearbyRate = knownRate(store, example.trial);
-  const before = failure.cleanRuns.changed;
-  const needed = repeats ? seedsNeeded(example.spec, nearbyRate, 'unattended') : runsNeeded(rate);
-  const part = { from: before, count: Math.max(1, needed - before) };
-  const { trials, tally, tries, cleanSeeds = 0 } = await rerun(example, part, context);
+  const earlierCleanRuns = failure.cleanRuns.changed;
+  const needed = repeats ? seedsNeeded(example.spec, nearbyRate, 'unattended') : computeRunsNeeded(rate);
+  const part = { from: earlierCleanRuns, count: Math.max(1, needed - earlierCleanRuns) };
+  const { trials, tally, tries, cleanSeeds = 0 } = await rerunExample(example, part, context);
   const failed = trials.find(({ outcome }) => outcome === 'violation');
-  const others = trials.flatMap((run) => (run === failed ? [] : (run.stored?.id ?? [])));
-  discardTrials(store, others);
+  const otherTrialIds = trials.flatMap((run) => (run === failed ? [] : (run.stored?.id ?? [])));
+  discardTrials(store, otherTrialIds);
 
   if (failed?.stored !== undefined) {
     const isSame = isSameOracle(failed.oracle, oracle);
-    // The next night replays this run, and `repro` gets its bundle, so it inherits the rate.
-    const runs = repeats ? nearbyRate : { same: rate.same + tally.same, tries: rate.tries + before + tries };
-    if (isSame && oracle !== null && runs !== null) {
+    // The next nightly run replays this new trial, and `repro` gets its bundle, so it inherits the failure rate.
+    const updatedRate = repeats
+      ? nearbyRate
+      : { same: rate.same + tally.same, tries: rate.tries + earlierCleanRuns + tries };
+    if (isSame && oracle !== null && updatedRate !== null) {
       saveReproCount(store.directory, failed.stored.id, {
-        ...runs,
+        ...updatedRate,
         other: 0,
         at: Date.now(),
         commit,
@@ -113,46 +127,56 @@ async function replayExample(failure: FailureHistory, example: Example, context:
       });
     }
     const names = { id: `replay/${failure.fingerprint.id}`, title: `replay of ${example.finder.id}`, again: null };
-    const result = { ...resultOfTrial(names, failed.stored, context), tested: failed.tested };
+    const result = { ...exportTrialResult(names, failed.stored, context), tested: failed.tested };
     const sentence = isSame ? 'its replay failed' : 'its replay failed another check';
-    return { ...stillOpen(sentence), violation: { result, finder: example.finder, isSame } };
+    return { ...buildOpenResult(sentence), violation: { result, finder: example.finder, isSame } };
   }
 
   const seeds = tally.counted > 0 && tally.outcomes.broken === 0 ? cleanSeeds : 0;
-  const clean = repeats ? seeds : tries;
-  const unproved = tally.spoiled[0] ?? trials.find((run) => !isEvidence(run, oracle));
-  const cause = tally.interrupted || unproved === undefined ? NO_TIME : shortened(unproved.summary, CAUSE_CHARS_MAX);
-  if (clean === 0) return stillOpen(`its replay proved nothing: ${cause}`);
+  const cleanCount = repeats ? seeds : tries;
+  const inconclusive = tally.spoiled[0] ?? trials.find((run) => !isEvidence(run, oracle));
+  const cause =
+    tally.interrupted || inconclusive === undefined ? NO_TIME : shortened(inconclusive.summary, CAUSE_CHARS_MAX);
+  if (cleanCount === 0) return buildOpenResult(`its replay proved nothing: ${cause}`);
   if (isSameCommit(failure.last.night.commit, commit))
-    return stillOpen('its replay passed, but the commit is still the one that failed', clean);
-  const total = before + clean;
-  if (total < needed) return stillOpen(`its replay has passed ${total} of the ${needed} runs needed: ${cause}`, clean);
+    return buildOpenResult('its replay passed, but the commit is still the one that failed', cleanCount);
+  const total = earlierCleanRuns + cleanCount;
+  if (total < needed)
+    return buildOpenResult(`its replay has passed ${total} of the ${needed} runs needed: ${cause}`, cleanCount);
   const proof = repeats
     ? `in the simulator; ${describeCleanSeeds(total, nearbyRate)}`
     : `${plural(total, 'time')}; ${describeProof(rate, total)}`;
-  return { isGone: true, cleanRuns: clean, sentence: `its replay passed ${proof}` };
+  return { isGone: true, cleanRuns: cleanCount, sentence: `its replay passed ${proof}` };
 }
 
 /** The rate errs on the high side, because it may count the trial that was chosen for having failed. */
-const runsNeeded = (rate: KnownRate): number =>
+const computeRunsNeeded = (rate: KnownRate): number =>
   Math.max(triesFor(rate), rate.same > 1 ? RUNS_MIN.recurred : RUNS_MIN.seenOnce);
 
 const describeProof = (rate: KnownRate, runs: number): string =>
   rate.same > 1 ? describeCertainty(rate, runs) : 'no rerun had ever failed, so a rare bug may still be there';
 
-/** If no rerun has failed yet, the other seeds of the same combination show how rare the failure is. */
-function rateOf({ last, cleanRuns }: FailureHistory, { finder, trial }: Example, store: ResultsDatabase): KnownRate {
-  const alike = (item: NightlyItem): boolean => item !== finder && item.kind === 'trial' && isSameCheck(item, finder);
-  const failed = 1 + last.items.filter(alike).length;
-  const passed = last.night.items.filter((item) => alike(item) && item.outcome === 'pass').length;
+/**
+ * Estimates the failure rate as `same` failures in `tries` runs. If no rerun has failed yet, it uses the other seeds of
+ * the same matrix cell.
+ */
+function estimateFailureRate(
+  { last, cleanRuns }: FailureHistory,
+  { finder, trial }: FailureExample,
+  store: ResultsDatabase,
+): KnownRate {
+  const isSameCell = (item: NightlyItem): boolean =>
+    item !== finder && item.kind === 'trial' && isSameCheck(item, finder);
+  const failed = 1 + last.items.filter(isSameCell).length;
+  const passed = last.night.items.filter((item) => isSameCell(item) && item.outcome === 'pass').length;
   const { same, tries } = knownRate(store, trial) ?? { same: failed, tries: failed + passed };
   return { same, tries: tries + cleanRuns.unchanged };
 }
 
 /** Ends at the first run that fails, or that ends after the failure's share of the time. */
-function rerun({ trial, spec }: Example, part: TryRange, context: ReplayContext): Promise<Repetition> {
+function rerunExample({ trial, spec }: FailureExample, part: TryRange, context: ReplayContext): Promise<Repetition> {
   const { store, runner, budgetMs, limitMs, signal } = context;
-  const began = performance.now();
+  const startedAt = performance.now();
   const outOfTime = new AbortController();
   let runs = 0;
   return repeat(store, spec, oracleOf(parseStoredVerdict(trial)), {
@@ -161,14 +185,14 @@ function rerun({ trial, spec }: Example, part: TryRange, context: ReplayContext)
     seeds: part,
     budgetMs: trialTraits(spec).simulatesServers ? budgetMs : null,
     enough: 1,
-    atOnce: AT_ONCE_MAX,
+    atOnce: CONCURRENCY_MAX,
     without: [],
     of: trial.id,
     traceHash: trial.traceHash,
     signal: abortAfter(limitMs, signal, outOfTime.signal),
     onTry() {
       context.onProgress(plural(++runs, 'run'));
-      if (!traitsOf(spec).isDeterministic && performance.now() - began > budgetMs) outOfTime.abort();
+      if (!traitsOf(spec).isDeterministic && performance.now() - startedAt > budgetMs) outOfTime.abort();
     },
   });
 }

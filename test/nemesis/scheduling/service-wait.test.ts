@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { estimateOf } from '../../../series/nightly/matrix.ts';
+import { estimateTrialMs } from '../../../series/nightly/matrix.ts';
 import { simulateTrial } from '../../../trial/simulate.ts';
 import { parseSpec } from '../../../trial/spec/spec.ts';
 import { longestTrialMs } from '../../../trial/spec/time-limit.ts';
@@ -43,5 +43,5 @@ it('time limits and estimates allow for the waits', () => {
   const plain = specOf({}, 'processes');
   const waiting = specOf({ awaitServiceNs: 10e9 }, 'processes');
   expect(longestTrialMs(waiting) - longestTrialMs(plain)).toBe(30_000);
-  expect(estimateOf(waiting) - estimateOf(plain)).toSatisfy((ms: number) => ms > 0 && ms < 30_000);
+  expect(estimateTrialMs(waiting) - estimateTrialMs(plain)).toSatisfy((ms: number) => ms > 0 && ms < 30_000);
 });

@@ -3,13 +3,13 @@
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 import type { NightlyRun } from '../../../history/store/nightly-run.ts';
 import { buildFailureHistories } from '../../../reports/nightly/failure-history.ts';
-import { doItem } from '../../../series/nightly/do-item.ts';
+import { runPlanItem } from '../../../series/nightly/do-item.ts';
 import { NO_MEMORY } from '../../../series/nightly/failures/memory.ts';
 import { replay } from '../../../series/nightly/failures/replay.ts';
-import { bareResult } from '../../../series/nightly/item.ts';
-import { readNight } from '../../../series/nightly/merge.ts';
-import { type NightOptions, type Remote, runNight } from '../../../series/nightly/night.ts';
-import { planNight } from '../../../series/nightly/plan.ts';
+import { buildBareResult } from '../../../series/nightly/item.ts';
+import { readNightlyRun } from '../../../series/nightly/merge.ts';
+import { executeNightlyRun, type NightlyRunOptions, type RemoteItemRunner } from '../../../series/nightly/night.ts';
+import { planNightlyRun } from '../../../series/nightly/plan.ts';
 import type { PlanItem } from '../../../series/nightly/plan-item.ts';
 import { startPublisher } from '../../../series/nightly/publisher.ts';
 import { parseConfig } from '../../../trial/project/config-file.ts';
@@ -24,7 +24,7 @@ beforeEach(() => {
 });
 afterEach(() => void vi.useRealTimers());
 
-const plan = planNight(parseConfig('budget: 10m', 'a test'), { date: '2026-11-20', bugs: [] });
+const plan = planNightlyRun(parseConfig('budget: 10m', 'a test'), { date: '2026-11-20', bugs: [] });
 const planItem = (id: string) =>
   ({
     ...plan.items.find(({ kind }) => kind === id.replace('spare', 'trial')),
@@ -35,13 +35,13 @@ const planItem = (id: string) =>
   }) as PlanItem;
 
 /** The night has 100 s, of which the hunt is due 25 s. Each item is planned with 10 s, and takes the given seconds. */
-function runItems(seconds: Record<string, number>, options: Partial<NightOptions> = {}): Promise<NightlyRun> {
-  vi.mocked(doItem).mockImplementation(async (planned) => {
+function runItems(seconds: Record<string, number>, options: Partial<NightlyRunOptions> = {}): Promise<NightlyRun> {
+  vi.mocked(runPlanItem).mockImplementation(async (planned) => {
     vi.advanceTimersByTime(1000 * (seconds[planned.id] ?? 0));
-    return [bareResult(planned, 'pass', 'fine')];
+    return [buildBareResult(planned, 'pass', 'fine')];
   });
   const out = scratchDirectory();
-  return runNight(
+  return executeNightlyRun(
     { ...plan, budgetMs: 100_000, items: Object.keys(seconds).map(planItem) },
     {
       id: 'tonight',
@@ -74,7 +74,7 @@ it.each<[string, Record<string, number>, string | undefined]>([
 
 it('a shard hunts for the rest of its part of the budget', async () => {
   await runItems({ trial: 10, hunt: 0 }, { shard: { index: 1, count: 2 } });
-  expect(vi.mocked(doItem).mock.lastCall?.[1]).toMatchObject({ budgetMs: 40_000, limitMs: 55_000 });
+  expect(vi.mocked(runPlanItem).mock.lastCall?.[1]).toMatchObject({ budgetMs: 40_000, limitMs: 55_000 });
 });
 
 it('an interrupted night begins nothing', async () => {
@@ -93,11 +93,11 @@ it('replays share half of the night, and the hunt still gets its time', async ()
   const { replays } = await runItems({ trial: 55, hunt: 0 }, { memory: { ...NO_MEMORY, open } });
   expect(replays).toMatchObject(open.map(({ fingerprint }) => ({ failure: fingerprint.id, isGone: true })));
   expect(vi.mocked(replay).mock.calls.map(([, { budgetMs }]) => budgetMs)).toEqual([25_000, 30_000]);
-  expect(vi.mocked(doItem).mock.lastCall?.[1].budgetMs).toBe(25_000);
+  expect(vi.mocked(runPlanItem).mock.lastCall?.[1].budgetMs).toBe(25_000);
 });
 
 it('a queue gets the hunt last, and only spare trials may go undone without mention', async () => {
-  const run = vi.fn<Remote['run']>(async () => 'no worker');
+  const run = vi.fn<RemoteItemRunner['run']>(async () => 'no worker');
   const ended = await runItems({ hunt: 0, trial: 0, spare: 0 }, { remote: { run, inTurn: async () => null } });
   expect(statesOf(ended)).toEqual({ hunt: 'not-run', trial: 'not-run' });
   expect(run.mock.calls.map(([{ id }, { budgetMs }]) => `${id} ${budgetMs}`)).toEqual([
@@ -108,9 +108,9 @@ it('a queue gets the hunt last, and only spare trials may go undone without ment
 });
 
 it.each([true, false])('a hunt is expected to fail only if all of its finds are (%s)', async (isExpected) => {
-  const own = bareResult(planItem('hunt'), 'violation', 'two finds');
+  const own = buildBareResult(planItem('hunt'), 'violation', 'two finds');
   const find = { ...own, fingerprint: failing('violation', 'stale').fingerprint };
-  vi.mocked(doItem).mockResolvedValueOnce([
+  vi.mocked(runPlanItem).mockResolvedValueOnce([
     own,
     { ...find, id: 'hunt/s1', isExpected: true },
     { ...find, id: 'hunt/s2', ...(isExpected && { isExpected }) },
@@ -124,15 +124,15 @@ it('a night writes its latest state once a second, and nothing after its end', (
   const out = scratchDirectory();
   const publisher = startPublisher({ out, earlier: [], nights: 1, memory: null });
   const stateAt = (id: string) => night(1, [], { id });
-  for (const id of ['first', 'second', 'third']) publisher.changed(stateAt(id));
-  expect(readNight(out)).toMatchObject({ id: 'first' });
+  for (const id of ['first', 'second', 'third']) publisher.update(stateAt(id));
+  expect(readNightlyRun(out)).toMatchObject({ id: 'first' });
   vi.advanceTimersByTime(1000);
-  expect(readNight(out)).toMatchObject({ id: 'third' });
-  publisher.changed(stateAt('fourth'));
+  expect(readNightlyRun(out)).toMatchObject({ id: 'third' });
+  publisher.update(stateAt('fourth'));
   vi.advanceTimersByTime(1000);
-  expect(readNight(out)).toMatchObject({ id: 'fourth' });
-  publisher.changed(stateAt('fifth'));
-  publisher.ended(stateAt('last'));
+  expect(readNightlyRun(out)).toMatchObject({ id: 'fourth' });
+  publisher.update(stateAt('fifth'));
+  publisher.finish(stateAt('last'));
   vi.advanceTimersByTime(1000);
-  expect(readNight(out)).toMatchObject({ id: 'last' });
+  expect(readNightlyRun(out)).toMatchObject({ id: 'last' });
 });

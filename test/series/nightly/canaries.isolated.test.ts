@@ -1,9 +1,9 @@
 import { afterEach, describe, expect, it, vi } from 'vitest';
 import type { Verdict } from '../../../checker/verdict.ts';
 import { simulate } from '../../../series/executors/thread-main.ts';
-import { doItem } from '../../../series/nightly/do-item.ts';
+import { runPlanItem } from '../../../series/nightly/do-item.ts';
 import type { ItemResult } from '../../../series/nightly/item.ts';
-import { planNight } from '../../../series/nightly/plan.ts';
+import { planNightlyRun } from '../../../series/nightly/plan.ts';
 import type { CanaryItem } from '../../../series/nightly/plan-item.ts';
 import { Runner, type RunnerTrialOptions } from '../../../series/runner.ts';
 import { parseConfig } from '../../../trial/project/config-file.ts';
@@ -27,7 +27,7 @@ afterEach(() => {
 });
 
 const config = parseConfig('corpus: null\nbudget: 2h\n', 'the defaults');
-const canaries = planNight(config, { date: '2026-11-21', bugs: [] }).items.filter(
+const canaries = planNightlyRun(config, { date: '2026-11-21', bugs: [] }).items.filter(
   (item): item is CanaryItem => item.kind === 'canary' && item.canary.world === 'simulator',
 );
 
@@ -38,7 +38,7 @@ async function tried(item: CanaryItem, tries: number): Promise<ItemResult> {
     tally.add({ ...(await simulate({ spec: JSON.stringify(spec), files: [], withCourse: false })), purpose });
   const runner = Object.assign(new Runner(), { run, capacity: () => 1 });
   const limits = { budgetMs: 0, limitMs: 600_000, signal: new AbortController().signal };
-  const [result] = await doItem(
+  const [result] = await runPlanItem(
     { ...item, tries },
     { ...limits, places: { store: directory, out: directory }, runner, onProgress() {} },
   );

@@ -2,12 +2,12 @@ import { Ajv2020 } from 'ajv/dist/2020.js';
 import formats from 'ajv-formats';
 import { describe, expect, it } from 'vitest';
 import { parse } from 'yaml';
-import { planNight } from '../../../series/nightly/plan.ts';
+import { planNightlyRun } from '../../../series/nightly/plan.ts';
 import { buildConfigJsonSchema } from '../../../trial/project/config.ts';
 import { parseConfig } from '../../../trial/project/config-file.ts';
 import { formatConfigTemplate, formatWorkflowTemplate } from '../../../trial/project/templates.ts';
 
-const planOf = (text: string) => planNight(parseConfig(text, 'ordeal.yaml'), { date: '2026-11-20', bugs: [] });
+const planOf = (text: string) => planNightlyRun(parseConfig(text, 'ordeal.yaml'), { date: '2026-11-20', bugs: [] });
 
 const said = (text: string): string => {
   try {

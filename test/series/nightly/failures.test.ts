@@ -8,7 +8,7 @@ import { buildNightlyPage } from '../../../reports/nightly/page-data.ts';
 import { KnownFailures } from '../../../series/nightly/failures/known-failures.ts';
 import { recallFailures } from '../../../series/nightly/failures/memory.ts';
 import type { ItemResult } from '../../../series/nightly/item.ts';
-import { planNight, type Shard } from '../../../series/nightly/plan.ts';
+import { planNightlyRun, type Shard } from '../../../series/nightly/plan.ts';
 import type { TrialItem } from '../../../series/nightly/plan-item.ts';
 import { parseConfig } from '../../../trial/project/config-file.ts';
 import { failing, item, night, replayed } from './nights.ts';
@@ -107,7 +107,7 @@ describe('the memory of a night', () => {
     const entry = `{ failure: "${stale.id}", reason: later, until: 2026-11-30 }`;
     const text = `matrices: [{ system: etcd, seeds: 1, ${matrix} }]\nexpectedFailures: [${entry}]`;
     const config = parseConfig(text, 'a test');
-    const plan = planNight(config, { date: '2026-11-01', bugs: [] });
+    const plan = planNightlyRun(config, { date: '2026-11-01', bugs: [] });
     const trial = plan.items.find(({ kind }) => kind === 'trial') as TrialItem;
     return { ...recallFailures(plan, { config, earlier: [], shard: null, today }), trial };
   }
@@ -162,7 +162,7 @@ it('a hunt that met an expected failure still has the gaps of its passes', () =>
 
 it('the open violations of tonight’s systems are replayed on one shard each, the longest waiting first', () => {
   const config = parseConfig('budget: 10m', 'a test');
-  const plan = planNight(config, { date: '2026-11-03', bugs: [] });
+  const plan = planNightlyRun(config, { date: '2026-11-03', bugs: [] });
   const others = [failing('broken', 'no disk'), failing('violation', 'lost', { system: 'etcd' })];
   const earlier = [
     night(1, [showing(stale), showing(older), showing(invented), ...others]),

@@ -10,7 +10,7 @@ import { type Fingerprint, fingerprintSchema, type NightlyRun } from '../../../h
 import { openResultsDatabase } from '../../../history/store/results-database.ts';
 import type { TrialOutcome } from '../../../history/trial-records.ts';
 import { fingerprintOf, fingerprintOfReason, fingerprintOfTrial } from '../../../series/nightly/fingerprint.ts';
-import { readNight } from '../../../series/nightly/merge.ts';
+import { readNightlyRun } from '../../../series/nightly/merge.ts';
 import { writeReport } from '../../../trial/trial-report.ts';
 import { scratchDirectory } from '../../history/scratch.ts';
 
@@ -123,7 +123,7 @@ describe('the fingerprint of a failure', () => {
     ['format-3/data/night', 1],
   ])('of each bundle in %s is the one that its release stored', (name, bundles) => {
     const folder = fileURLToPath(new URL(`../../${name}`, import.meta.url));
-    const items = (readNight(folder) as NightlyRun).items.filter(({ bundle }) => bundle !== null);
+    const items = (readNightlyRun(folder) as NightlyRun).items.filter(({ bundle }) => bundle !== null);
     const store = openResultsDatabase(scratchDirectory(), 'write');
     const today = items.map(({ bundle }) => {
       const id = readBundle(join(folder, bundle ?? ''), store);

@@ -3,16 +3,16 @@ import type { TrialOutcome } from '../../../history/trial-records.ts';
 import { buildFailureHistories } from '../../../reports/nightly/failure-history.ts';
 import { withScratchDatabase } from '../../../series/executors/stored-run.ts';
 import type { SeedExecutor } from '../../../series/hunt/hunters.ts';
-import { doHunt } from '../../../series/nightly/do-hunt.ts';
+import { runHuntItem } from '../../../series/nightly/do-hunt.ts';
 import { KnownFailures } from '../../../series/nightly/failures/known-failures.ts';
-import { planNight } from '../../../series/nightly/plan.ts';
+import { planNightlyRun } from '../../../series/nightly/plan.ts';
 import type { HuntItem } from '../../../series/nightly/plan-item.ts';
 import { parseConfig } from '../../../trial/project/config-file.ts';
 import { storeScriptedTrial } from '../scripted-trial.ts';
 import { buildSummary, scriptRunner } from '../summaries.ts';
 import { item, night } from './nights.ts';
 
-const plan = planNight(parseConfig('budget: 10m\nworkload: register\nhunt: { finds: 2 }', 'a test'), {
+const plan = planNightlyRun(parseConfig('budget: 10m\nworkload: register\nhunt: { finds: 2 }', 'a test'), {
   date: '2026-11-20',
   bugs: [],
 });
@@ -29,7 +29,7 @@ function huntThrough(outcomes: TrialOutcome[], known = new KnownFailures(), aske
       capacity: () => Math.min(1, outcomes.length),
       run: async ({ from }) => [buildSummary(outcomes.shift()!, { seed: from, world: 'simulator', operations: 10 })],
     });
-    return doHunt(
+    return runHuntItem(
       { ...planned, asked },
       {
         store,

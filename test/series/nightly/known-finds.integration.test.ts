@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
-import { doItem } from '../../../series/nightly/do-item.ts';
+import { runPlanItem } from '../../../series/nightly/do-item.ts';
 import { KnownFailures } from '../../../series/nightly/failures/known-failures.ts';
-import { planNight } from '../../../series/nightly/plan.ts';
+import { planNightlyRun } from '../../../series/nightly/plan.ts';
 import type { PlanItem } from '../../../series/nightly/plan-item.ts';
 import { withRunner } from '../../../series/runner.ts';
 import { parseConfig } from '../../../trial/project/config-file.ts';
@@ -13,11 +13,11 @@ class AllKnown extends KnownFailures {
 
 it('known failures neither end a night’s hunt, nor are they shrunk or all recorded', async () => {
   const config = parseConfig('workload: register\nmatrices: []\nhunt: { finds: 1, time: 300ms }', 'a test');
-  const { items, definitions } = planNight(config, { date: '2026-11-20', bugs: ['follower-read'] });
+  const { items, definitions } = planNightlyRun(config, { date: '2026-11-20', bugs: ['follower-read'] });
   const out = scratchDirectory();
   const enough = new AbortController();
   const [hunt, ...finds] = await withRunner({ max: 1 }, (runner) =>
-    doItem(items.at(-1) as PlanItem, {
+    runPlanItem(items.at(-1) as PlanItem, {
       runner,
       definitions,
       known: new AllKnown(),

@@ -1,7 +1,7 @@
 import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
-import { prepareOut, writeOnlySummary } from '../../../series/nightly/out-directory.ts';
+import { prepareOutputDirectory, writeOnlySummary } from '../../../series/nightly/out-directory.ts';
 import { scratchDirectory } from '../../history/scratch.ts';
 
 function createFolder(...names: string[]): string {
@@ -21,12 +21,12 @@ it('a night removes the earlier results, and leaves other files alone', () => {
     'shards',
     'notes',
   );
-  prepareOut(out);
+  prepareOutputDirectory(out);
   expect(readdirSync(out)).toEqual(['notes']);
 });
 
 it('a night takes a folder that was left in the middle of a write', () => {
-  expect(() => prepareOut(createFolder('junit.xml', 'summary.md.tmp'))).not.toThrow();
+  expect(() => prepareOutputDirectory(createFolder('junit.xml', 'summary.md.tmp'))).not.toThrow();
 });
 
 it.each([true, false])('a night that cannot end leaves results in place only if they are its own (%s)', (isOwn) => {

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
-import { canarySpec } from '../../../series/nightly/make-items.ts';
-import { planNight } from '../../../series/nightly/plan.ts';
+import { buildCanarySpec } from '../../../series/nightly/make-items.ts';
+import { planNightlyRun } from '../../../series/nightly/plan.ts';
 import type { CanaryItem } from '../../../series/nightly/plan-item.ts';
 import { parseConfig } from '../../../trial/project/config-file.ts';
 import { formatRunCommand } from '../../../trial/spec/fields.ts';
@@ -13,7 +13,8 @@ addSystem(
   '.',
 );
 const itemsOf = (text: string) =>
-  planNight({ ...parseConfig(`system: ./mine.js\n${text}`, 'a test'), ...own }, { date: '2026-12-18', bugs: [] }).items;
+  planNightlyRun({ ...parseConfig(`system: ./mine.js\n${text}`, 'a test'), ...own }, { date: '2026-12-18', bugs: [] })
+    .items;
 const trialsOf = (text: string) => itemsOf(text).filter((item) => item.kind === 'trial');
 
 it('a night tests only the project’s system, and gives it the time that its failovers need', () => {
@@ -48,9 +49,12 @@ matrices:
   - { name: etcd, system: etcd, set: { reads: linearizable }, seeds: 1 }`,
     'a test',
   );
-  const [canary, ...trials] = planNight(config, { date: '2026-12-18', bugs: [] }).items;
+  const [canary, ...trials] = planNightlyRun(config, { date: '2026-12-18', bugs: [] }).items;
   expect(canary?.id).toBe('canary/processes/etcd:reads=serializable/linearizability');
-  expect(canarySpec(canary as CanaryItem, 0)).toMatchObject({ system: 'etcd', options: { reads: 'serializable' } });
+  expect(buildCanarySpec(canary as CanaryItem, 0)).toMatchObject({
+    system: 'etcd',
+    options: { reads: 'serializable' },
+  });
   const specs = trials.flatMap((item) => (item.kind === 'trial' ? item.spec : []));
   expect(specs.length).toBeGreaterThan(4);
   for (const spec of specs) expect(spec).toMatchObject({ system: 'etcd', workload: 'register', nodes: 3 });

@@ -2,15 +2,15 @@ import { readFileSync } from 'node:fs';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { buildSeedSpec, createHostedHunt } from '../../../series/hunt/hunt.ts';
-import { type Plan, planNight, shardOf } from '../../../series/nightly/plan.ts';
+import { type NightlyPlan, planNightlyRun, selectShard } from '../../../series/nightly/plan.ts';
 import { parseConfig } from '../../../trial/project/config-file.ts';
 import { namedSystem } from '../../../trial/spec/definitions.ts';
 import { listSupportedFaults, listSupportedWorkloads } from '../../../trial/spec/supported.ts';
 
 const config = parseConfig('', 'the defaults');
-const plan = (date = '2026-11-21', budget = config.budget, bugs: string[] = []): Plan =>
-  planNight({ ...config, budget }, { date, bugs });
-const ids = ({ items }: Plan, kind?: string): string[] =>
+const plan = (date = '2026-11-21', budget = config.budget, bugs: string[] = []): NightlyPlan =>
+  planNightlyRun({ ...config, budget }, { date, bugs });
+const ids = ({ items }: NightlyPlan, kind?: string): string[] =>
   items.filter((item) => kind === undefined || item.kind === kind).map(({ id }) => id);
 
 describe('the plan of a night', () => {
@@ -48,7 +48,10 @@ describe('the plan of a night', () => {
     ['by default', ''],
     ['in this repository', readFileSync('.github/ordeal.yaml', 'utf8')],
   ])('covers every workload and fault of the cluster %s, and mostly hunts', (_, text) => {
-    const { items, unplanned, budgetMs } = planNight(parseConfig(text, 'the test'), { date: '2026-11-21', bugs: [] });
+    const { items, unplanned, budgetMs } = planNightlyRun(parseConfig(text, 'the test'), {
+      date: '2026-11-21',
+      bugs: [],
+    });
     const specs = items.flatMap((item) => {
       if (item.kind !== 'hunt') return item.kind === 'trial' ? item.spec : [];
       return Array.from({ length: 200 }, (_, at) =>
@@ -65,7 +68,7 @@ describe('the plan of a night', () => {
 
   it('keeps room for a trial in a short night, and leaves the hunt of another system a quarter', () => {
     expect(ids(plan('2026-11-21', 120_000), 'trial')).not.toEqual([]);
-    const { items } = planNight(parseConfig('system: etcd', 'the test'), { date: '2026-11-21', bugs: [] });
+    const { items } = planNightlyRun(parseConfig('system: etcd', 'the test'), { date: '2026-11-21', bugs: [] });
     expect(items.at(-1)).toMatchObject({ kind: 'hunt', share: 0.25 });
   });
 
@@ -79,7 +82,7 @@ describe('the plan of a night', () => {
     const whole = plan();
     fc.assert(
       fc.property(fc.integer({ min: 1, max: 40 }), (count) => {
-        const shards = Array.from({ length: count }, (_, at) => shardOf(whole, { index: at + 1, count }));
+        const shards = Array.from({ length: count }, (_, at) => selectShard(whole, { index: at + 1, count }));
         for (const kind of ['trial', 'corpus'])
           expect(shards.flatMap((shard) => ids(shard, kind)).sort()).toEqual(ids(whole, kind).sort());
         for (const shard of shards) expect(ids(shard, 'canary')).toEqual(ids(whole, 'canary'));
@@ -106,7 +109,7 @@ describe('the plan of a night', () => {
 
   it('runs a fixed number of trials per cell if the matrix sets seeds, whatever the budget', () => {
     const text = 'corpus: null\ncanaries: []\nmatrices: [{ faults: [[kill], []], seeds: 3 }]\nhunt: { share: 0 }\n';
-    const { items } = planNight({ ...parseConfig(text, 'x'), budget: 1000 }, { date: '2026-11-21', bugs: [] });
+    const { items } = planNightlyRun({ ...parseConfig(text, 'x'), budget: 1000 }, { date: '2026-11-21', bugs: [] });
     expect(items).toHaveLength(12);
   });
 
@@ -114,7 +117,7 @@ describe('the plan of a night', () => {
     const text =
       'corpus: null\ncanaries: []\nmatrices: [{ faults: [[kill], [pause]], time: 3s }]\nhunt: { share: 0 }\n';
     const [short, long] = [15_000, 60_000].map((budget) =>
-      planNight({ ...parseConfig(text, 'x'), budget }, { date: '2026-11-21', bugs: [] }),
+      planNightlyRun({ ...parseConfig(text, 'x'), budget }, { date: '2026-11-21', bugs: [] }),
     );
     expect(short?.items.length).toBe(1);
     expect(short?.unplanned.length).toBe(3);
@@ -125,6 +128,8 @@ describe('the plan of a night', () => {
   it('rejects a budget too small for a trial, and duplicate cell names', () => {
     expect(() => plan('2026-11-21', 30_000)).toThrow(/no time for a single trial/);
     const twins = parseConfig('matrices: [{ faults: [[kill], [kill]] }]', 'x');
-    expect(() => planNight(twins, { date: '2026-11-21', bugs: [] })).toThrow(/twice: give each matrix a unique name/);
+    expect(() => planNightlyRun(twins, { date: '2026-11-21', bugs: [] })).toThrow(
+      /twice: give each matrix a unique name/,
+    );
   });
 });

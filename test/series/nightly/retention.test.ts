@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { openResultsDatabase, type ResultsDatabase } from '../../../history/store/results-database.ts';
-import { forgetPasses } from '../../../series/nightly/retention.ts';
+import { deleteOldPasses } from '../../../series/nightly/retention.ts';
 import { scratchDirectory } from '../../history/scratch.ts';
 import { failing, item, night } from './nights.ts';
 
@@ -30,10 +30,10 @@ it('deletes only passing trials older than the retained nights', () => {
     night(2, [item({ trial: recent ?? null })]),
     night(3, []),
   ];
-  expect(forgetPasses(store, nights, 2)).toBe(1);
+  expect(deleteOldPasses(store, nights, 2)).toBe(1);
   expect(store.listTrials().map(({ id }) => id)).toEqual([mine, recent, oldFailure]);
-  expect(forgetPasses(store, nights, 2)).toBe(0);
-  expect(forgetPasses(store, nights, 0)).toBe(1);
+  expect(deleteOldPasses(store, nights, 2)).toBe(0);
+  expect(deleteOldPasses(store, nights, 0)).toBe(1);
   expect(store.listTrials().map(({ id }) => id)).toEqual([mine, oldFailure]);
   store.close();
 });

@@ -1,7 +1,7 @@
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { nightlyOutcomeOf } from '../../../reports/nightly/outcome.ts';
-import { runNight } from '../../../series/nightly/night.ts';
-import { planNight } from '../../../series/nightly/plan.ts';
+import { executeNightlyRun } from '../../../series/nightly/night.ts';
+import { planNightlyRun } from '../../../series/nightly/plan.ts';
 import { parseConfig } from '../../../trial/project/config-file.ts';
 import { scratchDirectory } from '../../history/scratch.ts';
 
@@ -12,14 +12,14 @@ hunt: { share: 0 }`;
 const BUDGET_MS = 50_000;
 
 it('a regression that takes the whole budget keeps no planned trial from running', async () => {
-  const plan = planNight(parseConfig(CONFIG, 'the test'), { date: '2026-11-20', bugs: [] });
+  const plan = planNightlyRun(parseConfig(CONFIG, 'the test'), { date: '2026-11-20', bugs: [] });
   const items = ['corpus', 'trial'].flatMap((kind) => plan.items.find((item) => item.kind === kind) ?? []);
   const now = performance.now.bind(performance);
   let aheadMs = 0;
   vi.spyOn(performance, 'now').mockImplementation(() => now() + aheadMs);
   onTestFinished(() => void vi.restoreAllMocks());
   const directory = scratchDirectory();
-  const night = await runNight(
+  const night = await executeNightlyRun(
     { ...plan, items, budgetMs: BUDGET_MS },
     {
       id: 'test',

@@ -1,8 +1,8 @@
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
 import type { CorpusEntry } from '../../../series/corpus/corpus.ts';
-import { planNight, shardOf, warningOfLength } from '../../../series/nightly/plan.ts';
-import { turnOn, turnsOf } from '../../../series/nightly/turns.ts';
+import { planNightlyRun, selectShard, whyRegressionTooLong } from '../../../series/nightly/plan.ts';
+import { packTurns, selectTurn } from '../../../series/nightly/turns.ts';
 import { parseConfig } from '../../../trial/project/config-file.ts';
 import { parseSpec } from '../../../trial/spec/spec.ts';
 
@@ -24,7 +24,7 @@ const ENTRY: CorpusEntry = {
 it('a cycle of nights runs every try that fits a night, and no night exceeds its room', () => {
   fc.assert(
     fc.property(demands, upTo(300_000), (all, roomMs) => {
-      const turns = turnsOf(all, roomMs);
+      const turns = packTurns(all, roomMs);
       for (const turn of turns)
         expect(sum([...turn].map(([{ runMs }, { count }]) => runMs * count))).toBeLessThanOrEqual(roomMs);
       for (const demand of all) {
@@ -37,12 +37,12 @@ it('a cycle of nights runs every try that fits a night, and no night exceeds its
 
 it('two long entries alternate', () => {
   const both = ['a', 'b'].map((name) => ({ name, tries: 3, runMs: 1000 }));
-  expect(turnsOf(both, 1000).flatMap((turn) => [...turn.keys()])).toEqual([...both, ...both, ...both]);
+  expect(packTurns(both, 1000).flatMap((turn) => [...turn.keys()])).toEqual([...both, ...both, ...both]);
 });
 
 it.each([1, 7])('a job that runs every %i days reaches every turn', (step) => {
   for (const turns of range(30, 1).map((length) => range(length)))
-    expect(new Set(range(turns.length + 1).map((at) => turnOn(dateOf(at * step), turns)))).toEqual(new Set(turns));
+    expect(new Set(range(turns.length + 1).map((at) => selectTurn(dateOf(at * step), turns)))).toEqual(new Set(turns));
 });
 
 it('no corpus takes the last trial or half of a shard, and the plan names each entry that waits', () => {
@@ -50,10 +50,10 @@ it('no corpus takes the last trial or half of a shard, and the plan names each e
     fc.property(demands, upTo(10), upTo(3), upTo(31), (all, minutes, shards, day) => {
       const regressions = all.map((one, at) => ({ directory: '.', entry: { ...ENTRY, ...one, name: `e${at}` } }));
       const budget = minutes * 60_000;
-      const plan = planNight({ ...config, budget }, { date: dateOf(day), bugs: [], regressions, shards });
+      const plan = planNightlyRun({ ...config, budget }, { date: dateOf(day), bugs: [], regressions, shards });
       expect(plan.items.slice(-2).map(({ kind }) => kind)).toEqual(['trial', 'hunt']);
       for (const index of range(shards, 1)) {
-        const own = shardOf(plan, { index, count: shards }).items.filter(({ kind }) => kind === 'corpus');
+        const own = selectShard(plan, { index, count: shards }).items.filter(({ kind }) => kind === 'corpus');
         expect(sum(own.map(({ estimateMs }) => estimateMs))).toBeLessThan(budget / shards / 2);
       }
       for (const id of regressions.map(({ entry }) => `corpus/${entry.name}`)) {
@@ -66,7 +66,7 @@ it('no corpus takes the last trial or half of a shard, and the plan names each e
 });
 
 it('warns of an entry that needs several nights, or fits none', () => {
-  const warning = (runMs: number) => warningOfLength({ ...config, budget: 75_000 }, { ...ENTRY, tries: 4, runMs });
+  const warning = (runMs: number) => whyRegressionTooLong({ ...config, budget: 75_000 }, { ...ENTRY, tries: 4, runMs });
   expect(warning(1000)).toBeNull();
   expect(warning(10_000)).toContain('at least 2 nights');
   expect(warning(60_000)).toContain('no night will run it');

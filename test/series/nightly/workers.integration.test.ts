@@ -1,8 +1,8 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
 import { buildNightlyPage } from '../../../reports/nightly/page-data.ts';
-import { runNight } from '../../../series/nightly/night.ts';
-import { type Plan, planNight } from '../../../series/nightly/plan.ts';
+import { executeNightlyRun } from '../../../series/nightly/night.ts';
+import { type NightlyPlan, planNightlyRun } from '../../../series/nightly/plan.ts';
 import { parseConfig } from '../../../trial/project/config-file.ts';
 import { scratchDirectory } from '../../history/scratch.ts';
 import { lacks } from '../../needs.ts';
@@ -36,7 +36,7 @@ it.skipIf(lacks('linux'))(
   'a trial whose process dies, hangs, or takes too long is reported, and the night continues',
   async () => {
     const directory = scratchDirectory();
-    const plan: Plan = planNight(config, { date: '2026-11-20', bugs: [] });
+    const plan: NightlyPlan = planNightlyRun(config, { date: '2026-11-20', bugs: [] });
     const [killed, stopped] = plan.items.map(({ id }) => id);
     const signals = new Map([
       [killed, 'SIGKILL'],
@@ -51,7 +51,7 @@ it.skipIf(lacks('linux'))(
         ? { ...item, limitMs, spec: { ...item.spec, timeMs: 86_400_000 } }
         : item;
     });
-    const night = await runNight(
+    const night = await executeNightlyRun(
       { ...plan, items },
       {
         id: 'test',
@@ -81,7 +81,7 @@ it.skipIf(lacks('linux'))(
 it('a canary that runs out of time is broken with a reason and a fingerprint, so that it is listed among the failures', async () => {
   const directory = scratchDirectory();
   const withCanary = parseConfig('budget: 1h\ncorpus: null\nhunt: { share: 0 }\n', 'the test');
-  const plan = planNight(withCanary, { date: '2026-11-20', bugs: [] });
+  const plan = planNightlyRun(withCanary, { date: '2026-11-20', bugs: [] });
   const items = plan.items
     .filter((item) => item.kind === 'canary' && item.canary.world === 'simulator' && item.canary.by !== 'liveness')
     .slice(0, 1)
@@ -93,7 +93,10 @@ it('a canary that runs out of time is broken with a reason and a fingerprint, so
     );
   const options = { id: 'test', shard: null, config: null, signal: new AbortController().signal };
   const places = { store: directory, out: directory };
-  const night = await runNight({ ...plan, items }, { ...options, places, onChange: () => {}, onProgress: () => {} });
+  const night = await executeNightlyRun(
+    { ...plan, items },
+    { ...options, places, onChange: () => {}, onProgress: () => {} },
+  );
   expect(night.items[0]).toMatchObject({ outcome: 'broken', fingerprint: { outcome: 'broken' } });
   expect(night.items[0]?.sentence).toMatch(/^stopped before the planted bug .+ was caught by liveness: .+ \d+ seeds$/);
   expect(buildNightlyPage(night, []).failures).toHaveLength(1);

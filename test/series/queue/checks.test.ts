@@ -5,42 +5,42 @@ import { expect, it, vi } from 'vitest';
 import { z } from 'zod';
 import { because } from '../../../history/reasons/reason.ts';
 import { createHostedHunt } from '../../../series/hunt/hunt.ts';
-import { Board } from '../../../series/queue/board.ts';
-import { acceptHunt, runBatch, trialsOf } from '../../../series/queue/hunt.ts';
-import { differenceOf, ownIdentity } from '../../../series/queue/identity.ts';
-import { decode, encode } from '../../../series/queue/payload.ts';
+import { OfferBoard } from '../../../series/queue/board.ts';
+import { acceptHunt, parseBatchResult, runBatch } from '../../../series/queue/hunt.ts';
+import { computeCodeIdentity, whyIncompatible } from '../../../series/queue/identity.ts';
+import { decodePayload, encodePayload } from '../../../series/queue/payload.ts';
 import { summarizeWithoutVerdict } from '../../../series/summary.ts';
 import { scratchDirectory } from '../../history/scratch.ts';
 import { buildSummary, scriptRunner } from '../summaries.ts';
 
 it('a result that is damaged or leaves seeds out makes its seeds broken', () => {
   const passes = (...seeds: number[]) =>
-    encode(
+    encodePayload(
       'result',
       seeds.map((seed) => summarizeWithoutVerdict({ seed, world: 'simulator' }, 'pass', because('interrupted'))),
     );
   const outcomes = (result: unknown) =>
-    trialsOf({ from: 1, count: 3, world: 'simulator' }, result).map(({ outcome }) => outcome);
+    parseBatchResult({ from: 1, count: 3, world: 'simulator' }, result).map(({ outcome }) => outcome);
   expect(outcomes(passes(1, 2, 3))).toEqual(['pass', 'pass', 'pass']);
-  for (const result of [passes(1, 2), passes(1, 2, 3, 4), passes(1, 2, 2), encode('result', {}), 'text', null])
+  for (const result of [passes(1, 2), passes(1, 2, 3, 4), passes(1, 2, 2), encodePayload('result', {}), 'text', null])
     expect(outcomes(result)).toEqual(['broken', 'broken', 'broken']);
 });
 
 it('a job over the size limit is neither sent nor read', () => {
   const large = 'x'.repeat(20_000);
-  expect(() => encode('job', large)).toThrow('larger than');
-  expect(() => decode('job', deflateRawSync(JSON.stringify(large)).toString('base64'), z.string())).toThrow(
+  expect(() => encodePayload('job', large)).toThrow('larger than');
+  expect(() => decodePayload('job', deflateRawSync(JSON.stringify(large)).toString('base64'), z.string())).toThrow(
     'larger than',
   );
 });
 
 it('a worker says how it differs from the sender', () => {
   const sender = { version: '1.0.0', code: 'a', commit: 'c1', files: { 'store.js': 'x' } };
-  expect(differenceOf(sender, { ...sender, commit: null, files: { ...sender.files, more: 'y' } })).toBeNull();
-  expect(differenceOf(sender, { ...sender, version: '1.1.0' })).toMatch(/1\.1\.0.*1\.0\.0/);
-  expect(differenceOf(sender, { ...sender, code: 'b' })).toContain('another build');
-  expect(differenceOf(sender, { ...sender, commit: 'c2' })).toMatch(/c2.*c1/);
-  expect(differenceOf(sender, { ...sender, files: {} })).toContain("the worker's project lacks store.js");
+  expect(whyIncompatible(sender, { ...sender, commit: null, files: { ...sender.files, more: 'y' } })).toBeNull();
+  expect(whyIncompatible(sender, { ...sender, version: '1.1.0' })).toMatch(/1\.1\.0.*1\.0\.0/);
+  expect(whyIncompatible(sender, { ...sender, code: 'b' })).toContain('another build');
+  expect(whyIncompatible(sender, { ...sender, commit: 'c2' })).toMatch(/c2.*c1/);
+  expect(whyIncompatible(sender, { ...sender, files: {} })).toContain("the worker's project lacks store.js");
 });
 
 it('an offer cannot make a worker load a file or run a program', () => {
@@ -73,7 +73,7 @@ it('a violation may end a batch early, and arrives with all that the sender adds
     }),
     buildSummary('violation', { seed: 2, bundle: 'abc' }),
   ];
-  expect(trialsOf({ from: 1, count: 3, world: 'processes' }, encode('result', trials))).toEqual(trials);
+  expect(parseBatchResult({ from: 1, count: 3, world: 'processes' }, encodePayload('result', trials))).toEqual(trials);
 });
 
 it.each([true, false])(
@@ -97,9 +97,9 @@ it('a worker differs from the sender if a program that the system file names has
   writeFileSync(path, 'export default { command: "./store.py" };');
   const identityWith = (text: string) => {
     writeFileSync(join(folder, 'store.py'), text);
-    return ownIdentity([{ role: 'system', name: './system.js', path, sha256: '' }]);
+    return computeCodeIdentity([{ role: 'system', name: './system.js', path, sha256: '' }]);
   };
-  expect(differenceOf(identityWith('old'), identityWith('new'))).toMatch(/files differ.*store\.py$/);
+  expect(whyIncompatible(identityWith('old'), identityWith('new'))).toMatch(/files differ.*store\.py$/);
 });
 
 it('a worker that has not answered for over ten seconds is forgotten', async () => {
@@ -109,7 +109,7 @@ it('a worker that has not answered for over ten seconds is forgotten', async () 
     hgetall: async () => ({ alive: `90 ${JSON.stringify(answer)}`, dead: `89 ${JSON.stringify(answer)}` }),
     hdel: vi.fn(),
   };
-  const board = new Board(redis as unknown as ConstructorParameters<typeof Board>[0]);
+  const board = new OfferBoard(redis as unknown as ConstructorParameters<typeof OfferBoard>[0]);
   expect(await board.answers('run')).toEqual(new Map([['alive', answer]]));
   expect(redis.hdel).toHaveBeenCalledExactlyOnceWith(expect.any(String), 'dead');
 });

@@ -89,7 +89,7 @@ describe.skipIf(lacks('redis-server')).concurrent('the Redis of a queue', () => 
   });
 
   async function refusal(url: string): Promise<string> {
-    const error = await connectQueue({ url, tell() {}, limits: LIMITS }).catch((error) => error);
+    const error = await connectQueue({ url, notify() {}, limits: LIMITS }).catch((error) => error);
     expect(error).toBeInstanceOf(InputError);
     return error.message;
   }

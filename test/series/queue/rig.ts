@@ -9,9 +9,9 @@ import { join } from 'node:path';
 import { Redis } from 'ioredis';
 import type { TestContext } from 'vitest';
 import { z } from 'zod';
-import { decode } from '../../../series/queue/payload.ts';
+import { decodePayload } from '../../../series/queue/payload.ts';
 import { Sender } from '../../../series/queue/sender.ts';
-import { type Assignment, work } from '../../../series/queue/worker.ts';
+import { type Assignment, runWorker } from '../../../series/queue/worker.ts';
 import { freePort } from '../../systems/existing/servers.ts';
 import { until } from '../../until.ts';
 
@@ -55,12 +55,12 @@ export async function rig({ onTestFinished }: TestContext, ...settings: readonly
 
     async sender({ at = url, isExclusive = false, offered = {}, limits = LIMITS } = {}) {
       const { tell, ...heard } = listener();
-      const sender = await Sender.open(offered, { url: at, files: [], tell, limits }, isExclusive);
+      const sender = await Sender.open(offered, { url: at, files: [], notify: tell, limits }, isExclusive);
       onTestFinished(() => sender.close(false));
       const { signal } = new AbortController();
       const run = async (id: string): Promise<unknown> => {
         const end = await sender.run(id, { id }, { signal, closing: signal });
-        return end !== null && 'result' in end ? decode('result', end.result, z.unknown()) : end;
+        return end !== null && 'result' in end ? decodePayload('result', end.result, z.unknown()) : end;
       };
       return { ...heard, sender, run };
     },
@@ -69,7 +69,7 @@ export async function rig({ onTestFinished }: TestContext, ...settings: readonly
       const { tell, ...heard } = listener();
       const stop = new AbortController();
       const accept = async () => ({ title: 'a test', capacity: () => 2, run, close: async () => {} });
-      const ended = work({ url: at, files: [], signal: stop.signal, tell, accept, limits: LIMITS });
+      const ended = runWorker({ url: at, files: [], signal: stop.signal, notify: tell, accept, limits: LIMITS });
       onTestFinished(() => {
         stop.abort();
         return ended;

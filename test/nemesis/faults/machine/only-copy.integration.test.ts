@@ -7,7 +7,7 @@ import { fileURLToPath } from 'node:url';
 import { describe, expect, it } from 'vitest';
 import { openResultsDatabase } from '../../../../history/store/results-database.ts';
 import { describeTrialVerdict } from '../../../../reports/trial/sentence/verdict.ts';
-import { planNight } from '../../../../series/nightly/plan.ts';
+import { planNightlyRun } from '../../../../series/nightly/plan.ts';
 import type { System } from '../../../../systems/define/system.ts';
 import type { DriveResult } from '../../../../trial/phases/driver.ts';
 import { parseConfig } from '../../../../trial/project/config-file.ts';
@@ -110,7 +110,7 @@ describe('the choice of faults', () => {
   it("keeps flip in a night's hunt if a matrix names it", () => {
     const hunted = (faults: string) => {
       const config = parseConfig(`{ system: ${system()}, matrices: [{ faults: ${faults}, seeds: 1 }] }`, 'test');
-      const { items } = planNight({ ...config, ...own }, { date: '2026-11-21', bugs: [] });
+      const { items } = planNightlyRun({ ...config, ...own }, { date: '2026-11-21', bugs: [] });
       return items.flatMap((item) => (item.kind === 'hunt' ? item.hunted.faults : []));
     };
     expect(hunted('[[kill], [flip]]')).toEqual(['kill', 'flip']);
