@@ -255,7 +255,7 @@ export const CHECKED_ELSEWHERE: { readonly [what: string]: Partial<Case> } = {
   // test/world/processes/supervisor/restart-policy
   // With this seed, the kill hits the primary.
   'nodes that exit without their primary': { description: 'yaml', quirks: ['needs-primary'], seed: 4 },
-  // test/trial/leases and test/checker/lease
+  // test/trial/leases and test/checker/models/lease
   'a hunt of a lease that expires in a pause': {
     description: 'yaml',
     command: 'hunt',
