@@ -197,10 +197,10 @@ async function simulator(): Promise<Line> {
 
 /** The exit code is about the machine, so a mistake in the configuration is only a note. */
 async function configuration(): Promise<Finding> {
-  const { openProject, specFieldsOf, resolveProjectTarget: testedIn } = await import('../trial/project/project.ts');
+  const { openProject, specFieldsOf, resolveProjectTarget } = await import('../trial/project/project.ts');
   const finding = attempt('project', () => {
     const project = openProject();
-    const system = testedSystem(specFieldsOf(testedIn(project)));
+    const system = testedSystem(specFieldsOf(resolveProjectTarget(project)));
     return `${project.file ?? 'no configuration'}: commands test ${system}`;
   });
   return finding.ok ? finding : { ...finding, ok: true, limited: true };

@@ -251,8 +251,8 @@ async function writeFileReport(
 ): Promise<boolean> {
   // Loaded only here, because most checks write no report.
   const { renderReport } = await import('../../reports/trial/report.ts');
-  const { collectProvenance: provenance } = await import('../../trial/provenance.ts');
-  const data = asTrial(checked, flags, { ...provenance() });
+  const { collectProvenance } = await import('../../trial/provenance.ts');
+  const data = asTrial(checked, flags, { ...collectProvenance() });
   if (data === null) return true;
   const name = checked.file === STANDARD_INPUT ? 'standard-input' : basename(checked.file);
   let free = name;
