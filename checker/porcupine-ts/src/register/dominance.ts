@@ -1,8 +1,9 @@
 /**
  * Stores the failed configurations of the register search, so that no worse one is tried. An open operation is owed (it
- * must still take effect), done, or free (it may, but need not). An observer is a read or a failed cas. *
- * * A configuration is (event, state) and a record of words:
- * `done` and `free` bits per slot, then a count per class of operations that never return.
+ * must still take effect), done, or free (it may, but need not). An observer is a read or a failed cas.
+ *
+ * A configuration is (event, state) and a record of words: `done` and `free` bits per slot, then a count per class of
+ * operations that never return.
  *
  * Dominance. Given the same event and state, E is at least as good as C if three conditions hold. E has linearized
  * every observer that C has. Each open write or compare-and-set has the same status in both, or is free in E (usable
