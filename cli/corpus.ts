@@ -21,8 +21,8 @@ import {
 import { measureEntry } from '../series/corpus/measure-entry.ts';
 import { loadNightlyInputs } from '../series/nightly/load-night.ts';
 import { whyRegressionTooLong } from '../series/nightly/plan.ts';
-import type { KnownRate } from '../series/repro/certainty.ts';
-import { subjectOf } from '../series/repro/resolve-input.ts';
+import type { FailureRate } from '../series/repro/certainty.ts';
+import { resolveInput } from '../series/repro/resolve-input.ts';
 import { runsSlowly } from '../series/slow-trials.ts';
 import { InputError } from '../trial/input-error.ts';
 import { chooseNetworkMode } from '../trial/project/network.ts';
@@ -102,7 +102,7 @@ function withEntryFlags(command: Command): Command {
 }
 
 async function add(reference: string, flags: AddFlags): Promise<number> {
-  const subject = await subjectOf(reference, flags);
+  const subject = await resolveInput(reference, flags);
   if (subject.kind === 'spec' || subject.kind === 'history')
     throw new InputError(
       `${reference} is a ${subject.kind}, not a trial: \`ordeal export TRIAL --bundle FILE\` writes a trial to a file`,
@@ -124,7 +124,7 @@ async function keep(given: CorpusEntry, flags: AddFlags): Promise<number> {
   const directory = flags.corpus ?? findCorpusDirectory(openProject(flags.config));
   const file = chooseEntryFile(directory, given.name);
   const every = runsSlowly(given.spec) ? 1 : 50;
-  const onRun = ({ same, tries }: KnownRate): void => {
+  const onRun = ({ same, tries }: FailureRate): void => {
     if (tries % every === 0) say(`measuring: ${same} of ${tries} failed\n`);
   };
   return interruptible({ max: 1, showsOutput: true }, async (runner, signal) => {

@@ -6,7 +6,7 @@ import { Command, InvalidArgumentError, Option } from 'commander';
 import { isBundle, openBundle } from '../history/bundle/bundle.ts';
 import { openResultsDatabase } from '../history/store/results-database.ts';
 import { ENTRY_KINDS, type EntryKind } from '../reports/log/entries.ts';
-import { bundlesOfNight, hintForBundle } from '../series/repro/downloaded-night.ts';
+import { formatMissingBundleHint, listViolationBundles } from '../series/repro/downloaded-night.ts';
 import { describeUnknownName, InputError } from '../trial/input-error.ts';
 import { DEFAULT_ENTRY_KINDS, type LogQuery, readTrialLog, type TrialLog } from '../trial/log/read.ts';
 import { parseDurationFlag, parseListFlag } from '../trial/spec/flag-values.ts';
@@ -81,11 +81,11 @@ function queryOf(flags: LogsFlags): LogQuery {
 
 /** Null for the name of a trial, which has no dot or slash. A night's folder stands for its only violation. */
 function bundleAt(reference: string): string | null {
-  const ofNight = bundlesOfNight(reference) ?? [];
+  const ofNight = listViolationBundles(reference) ?? [];
   if (ofNight.length > 1) throw new InputError(`this night has several violations; give one of ${ofNight.join(', ')}`);
   const [file = reference] = ofNight;
   if (!isBundle(file) && !/[./]/.test(file)) return null;
-  if (!existsSync(file)) throw new InputError(`${file}: there is no such file${hintForBundle(file)}`);
+  if (!existsSync(file)) throw new InputError(`${file}: there is no such file${formatMissingBundleHint(file)}`);
   return file;
 }
 

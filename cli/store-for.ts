@@ -5,10 +5,10 @@ import { join } from 'node:path';
 import { readBundle, verifyBundle } from '../history/bundle/bundle.ts';
 import { DATABASE_FILE, openResultsDatabase, type ResultsDatabase } from '../history/store/results-database.ts';
 import type { TrialRow } from '../history/store/stored-trial.ts';
-import type { Subject } from '../series/repro/resolve-input.ts';
+import type { ResolvedInput } from '../series/repro/resolve-input.ts';
 import { requireValidVerdict } from '../trial/stored.ts';
 
-type InStore = Exclude<Subject, { kind: 'history' }>;
+type InStore = Exclude<ResolvedInput, { kind: 'history' }>;
 
 /**
  * Opens the store for a command's argument. A missing store is created only if the argument is a spec or a valid
@@ -21,7 +21,10 @@ export function openStoreFor(directory: string, subject: InStore): ResultsDataba
 }
 
 /** Looks up a trial by name, or imports a bundle and returns its trial. Throws StoreError. */
-export function trialIn(store: ResultsDatabase, subject: Extract<Subject, { kind: 'trial' | 'bundle' }>): TrialRow {
+export function trialIn(
+  store: ResultsDatabase,
+  subject: Extract<ResolvedInput, { kind: 'trial' | 'bundle' }>,
+): TrialRow {
   return store.getTrial(
     subject.kind === 'bundle' ? readBundle(subject.file, store, requireValidVerdict) : subject.reference,
   );

@@ -27,7 +27,7 @@ import { type Oracle, oracleOf } from '../trial/verdict/oracle.ts';
 import { findUnsyncedCuts } from '../trial/verdict/power-cuts.ts';
 import { traitsOf, type WorldKind } from '../world/traits.ts';
 import { normalizeShape } from './alike-anomalies.ts';
-import type { Clues } from './shrink/servers/clues.ts';
+import type { ShrinkClues } from './shrink/servers/clues.ts';
 
 /** Why a trial runs. `purposes.ts` explains each. */
 export type Purpose =
@@ -124,7 +124,7 @@ export interface ExecutionDetails
   /** When the first anomaly showed, from the start of the clients. */
   readonly shownAfterNs: number;
   /** For a failure of servers. */
-  readonly clues?: Clues | undefined;
+  readonly clues?: ShrinkClues | undefined;
 }
 
 interface FinishedRun extends Pick<TrialSummary, 'virtualNs' | 'traceHash' | 'marks' | 'methods'> {

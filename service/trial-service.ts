@@ -7,7 +7,7 @@ import { StoreError } from '../history/store/store-error.ts';
 import type { TrialRow } from '../history/store/stored-trial.ts';
 import type { TrialListing } from '../history/store/trial-listing.ts';
 import type { HeadedSentence } from '../reports/trial/sentence/verdict.ts';
-import { rerunSpec } from '../series/repro/rerun-spec.ts';
+import { buildRerunSpec } from '../series/repro/rerun-spec.ts';
 import { isImportedHistory } from '../trial/imported/history-source.ts';
 import type { JudgeNames } from '../trial/imported/import-options.ts';
 import { isReplTrial } from '../trial/repl/record.ts';
@@ -126,7 +126,7 @@ export class TrialService {
     // This refuses a trial whose system the service does not offer.
     const { spec } = resolveRequest(trial.spec, offers, definitions, 'record');
     acceptSpec(spec, offers, definitions);
-    const { schedule } = rerunSpec(store, { ...trial, spec: spec as TrialRow['spec'], definitions });
+    const { schedule } = buildRerunSpec(store, { ...trial, spec: spec as TrialRow['spec'], definitions });
     return this.start({ ...(trial.spec as object), schedule }, false, 'record');
   }
 

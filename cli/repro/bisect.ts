@@ -7,10 +7,10 @@ import type { ResultsDatabase } from '../../history/store/results-database.ts';
 import type { TrialRow } from '../../history/store/stored-trial.ts';
 import { escapeToOneLine } from '../../runtime/escape-invisible.ts';
 import { hasPrivateNetwork } from '../../runtime/process/private-network.ts';
-import { bisectStep, type Step, shapesOfFailure } from '../../series/repro/bisect.ts';
-import { knownRate } from '../../series/repro/certainty.ts';
-import { bundlesOfNight, rateInNight } from '../../series/repro/downloaded-night.ts';
-import { subjectOf } from '../../series/repro/resolve-input.ts';
+import { type BisectVerdict, findFailureShapes, runBisectStep } from '../../series/repro/bisect.ts';
+import { readFailureRate } from '../../series/repro/certainty.ts';
+import { findNightlyFailureRate, listViolationBundles } from '../../series/repro/downloaded-night.ts';
+import { resolveInput } from '../../series/repro/resolve-input.ts';
 import { isImportedHistory } from '../../trial/imported/history-source.ts';
 import { InputError } from '../../trial/input-error.ts';
 import type { ProjectFlags } from '../../trial/project/project.ts';
@@ -34,18 +34,18 @@ const EXIT_CODES = { good: 0, bad: 1, skip: 125 } as const;
 
 /** Throws if no commit could be judged. A problem that another commit may not have only skips this one. */
 export async function reproForBisect(reference: string, flags: BisectFlags): Promise<number> {
-  const [first = reference, ...others] = bundlesOfNight(reference) ?? [];
+  const [first = reference, ...others] = listViolationBundles(reference) ?? [];
   if (others.length > 0)
     throw new InputError(`--bisect follows one failure; name one of ${[first, ...others].join(', ')}`);
-  const subject = await subjectOf(first, flags);
+  const subject = await resolveInput(first, flags);
   if (subject.kind !== 'trial' && subject.kind !== 'bundle')
     throw new InputError(`--bisect needs a trial or a bundle that failed, and ${reference} is a ${subject.kind}`);
   const store = openStoreFor(flags.store, subject);
   try {
     const trial = trialIn(store, subject);
     const oracle = failureOf(store, trial);
-    const shapes = shapesOfFailure(store, trial, subject.kind === 'bundle' ? subject.file : null);
-    const tell = (step: Step): number => {
+    const shapes = findFailureShapes(store, trial, subject.kind === 'bundle' ? subject.file : null);
+    const tell = (step: BisectVerdict): number => {
       if (flags.json) printJson({ trial: trial.id, ...step });
       else print(`${trial.id}: ${step.commit}: ${escapeToOneLine(step.why)}\n`);
       return EXIT_CODES[step.commit];
@@ -57,11 +57,14 @@ export async function reproForBisect(reference: string, flags: BisectFlags): Pro
     }
     const exitCode = await runInNetwork(trial.provenance.network);
     if (exitCode !== null) return exitCode;
-    const rate = knownRate(store, trial) ?? (subject.kind === 'bundle' ? rateInNight(subject.file) : null);
+    const rate =
+      readFailureRate(store, trial) ?? (subject.kind === 'bundle' ? findNightlyFailureRate(subject.file) : null);
     const { tries, threads } = flags;
     return await interruptible({ max: threads, showsOutput: true }, async (runner, signal) => {
       const step = await loadTrial(store, trial, flags)
-        .then((loaded) => bisectStep(store, loaded, { runner, signal, oracle, shapes, rate, tries, atOnce: threads }))
+        .then((loaded) =>
+          runBisectStep(store, loaded, { runner, signal, oracle, shapes, rate, tries, atOnce: threads }),
+        )
         .catch(skipFor);
       return signal.aborted ? EXIT_INTERRUPTED : tell(step);
     });
@@ -81,7 +84,7 @@ function failureOf(store: ResultsDatabase, trial: TrialRow): Oracle {
 }
 
 /** At this commit, the project's files may be missing or invalid. */
-function skipFor(error: unknown): Step {
+function skipFor(error: unknown): BisectVerdict {
   if (error instanceof InputError) return { commit: 'skip', why: error.message };
   throw error;
 }

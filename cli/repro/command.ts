@@ -5,14 +5,23 @@ import { EXIT_INTERRUPTED, exitCodeOf, WORST_FIRST, worstOf } from '../../histor
 import { describeHistoryChange } from '../../history/store/changed-history.ts';
 import type { ResultsDatabase } from '../../history/store/results-database.ts';
 import { escapeToOneLine } from '../../runtime/escape-invisible.ts';
-import { type KnownRate, knownRate, triesFor } from '../../series/repro/certainty.ts';
-import { asRerun, differencesOf, softwareIn } from '../../series/repro/differences.ts';
-import { bundlesOfNight, rateInNight } from '../../series/repro/downloaded-night.ts';
-import { hasDrifted, mayHaveChanged, mismatchOf, outcomeDespite } from '../../series/repro/mismatch.ts';
-import { seedsNeeded } from '../../series/repro/nearby-failure.ts';
-import { keepRate, otherVersion, type Repetition, repeat } from '../../series/repro/repeat.ts';
-import { rerunSpec } from '../../series/repro/rerun-spec.ts';
-import { subjectOf } from '../../series/repro/resolve-input.ts';
+import { computeTriesNeeded, type FailureRate, readFailureRate } from '../../series/repro/certainty.ts';
+import {
+  findEnvironmentDifferences,
+  readRecordedSoftware,
+  readRerunEnvironment,
+} from '../../series/repro/differences.ts';
+import { findNightlyFailureRate, listViolationBundles } from '../../series/repro/downloaded-night.ts';
+import { adjustOutcomeForMismatch, findMismatch, hasDrifted, mayHaveChanged } from '../../series/repro/mismatch.ts';
+import { computeSeedsNeeded } from '../../series/repro/nearby-failure.ts';
+import {
+  describeVersionChange,
+  type ReproductionResult,
+  reproduceTrial,
+  saveFailureRate,
+} from '../../series/repro/repeat.ts';
+import { buildRerunSpec } from '../../series/repro/rerun-spec.ts';
+import { resolveInput } from '../../series/repro/resolve-input.ts';
 import { checkFile } from '../../series/shrink/shrink-history.ts';
 import { Tally } from '../../series/tally.ts';
 import { isImportedHistory } from '../../trial/imported/history-source.ts';
@@ -102,7 +111,7 @@ async function reproAll(reference: string, flags: ReproFlags): Promise<number> {
   if (tries < 1 || tries > 10_000) throw new InputError('--tries: give 1 to 10000');
   if (flags.bisect) return reproForBisect(reference, flags);
   if (flags.build !== undefined) throw new InputError('--build needs --bisect');
-  const bundles = bundlesOfNight(reference);
+  const bundles = listViolationBundles(reference);
   if (bundles === null) return reproSubject(reference, flags);
   const { config } = openProject(flags.config);
   const definitions = await loadTarget(...targetsOf(config));
@@ -115,7 +124,7 @@ async function reproAll(reference: string, flags: ReproFlags): Promise<number> {
 }
 
 async function reproSubject(reference: string, flags: ReproFlags): Promise<number> {
-  const subject = await subjectOf(reference, flags);
+  const subject = await resolveInput(reference, flags);
   if (subject.kind === 'history') return rejudgeFile(subject.file, flags);
   const tally = new Tally();
   const store = openStoreFor(flags.store, subject);
@@ -127,8 +136,8 @@ async function reproSubject(reference: string, flags: ReproFlags): Promise<numbe
       for (const { text } of changes) complain(text);
       // A night's other simulated trials are not near this one.
       const rate =
-        knownRate(store, trial) ??
-        (subject.kind === 'bundle' && !traitsOf(trial).isDeterministic ? rateInNight(subject.file) : null);
+        readFailureRate(store, trial) ??
+        (subject.kind === 'bundle' && !traitsOf(trial).isDeterministic ? findNightlyFailureRate(subject.file) : null);
       return await repro(store, { trial, changes, rate, tally, oracle: oracleOf(parseStoredVerdict(trial)) }, flags);
     }
     const exitCode = await runInNetwork(chooseNetworkMode([subject.spec], subject.network));
@@ -166,7 +175,7 @@ async function rejudgeFile(file: string, flags: ReproFlags): Promise<number> {
 interface Recorded extends LoadedTrial {
   /** The check that the trial failed, or null. */
   readonly oracle: Oracle | null;
-  readonly rate: KnownRate | null;
+  readonly rate: FailureRate | null;
   /** Gets every run of the command. */
   readonly tally: Tally;
 }
@@ -205,11 +214,11 @@ async function repro(
   if (flags.world !== undefined && flags.world !== trial.world)
     return reproInWorld(flags.world, { store, trial, oracle, flags });
   // If the baseline of a corpus entry did not fail, its faults are not those of the failure.
-  const spec = oracle !== null && trial.outcome !== 'violation' ? parseStoredSpec(trial) : rerunSpec(store, trial);
-  const warning = otherVersion(trial);
+  const spec = oracle !== null && trial.outcome !== 'violation' ? parseStoredSpec(trial) : buildRerunSpec(store, trial);
+  const warning = describeVersionChange(trial);
   if (warning !== null) complain(warning);
   const exact = traitsOf(spec).isDeterministic;
-  const tries = flags.tries ?? (exact ? 1 : triesFor(oracle && rate));
+  const tries = flags.tries ?? (exact ? 1 : computeTriesNeeded(oracle && rate));
   const kinds = [...new Set(spec.schedule.map(({ kind }) => kind))];
   if (flags.without !== undefined && kinds.length === 0)
     complain('this trial has no faults: there is nothing to leave out');
@@ -219,7 +228,7 @@ async function repro(
     if (!kinds.includes(kind)) throw new InputError(describeUnknownName('fault of this trial', kind, kinds));
 
   const mayDiffer = mayHaveChanged({ trial, changes, oracle });
-  const rows: Repetition[] = [];
+  const rows: ReproductionResult[] = [];
   const { interrupted, probe } = await interruptible(
     { max: flags.threads, showsOutput: true },
     async (runner, signal) => {
@@ -230,7 +239,7 @@ async function repro(
         tries,
         traceHash: hasDrifted(trial, oracle) ? null : trial.traceHash,
         of: trial.id,
-        seeds: { from: 0, count: seedsNeeded(spec, rate, 'attended') },
+        seeds: { from: 0, count: computeSeedsNeeded(spec, rate, 'attended') },
         enough: flags.tries ?? PROCESS_TRIES,
         atOnce: flags.threads,
         onNearby() {
@@ -245,7 +254,7 @@ async function repro(
           const result = sound === 0 ? 'no run counts yet' : `${same} of ${sound} the same as before`;
           if (!flags.quiet) say(`run ${done} of ${Math.max(done, tries)}${what}: ${result}\n`);
         };
-        if (!signal.aborted) rows.push(await repeat(store, spec, oracle, { ...options, without: left, onTry }));
+        if (!signal.aborted) rows.push(await reproduceTrial(store, spec, oracle, { ...options, without: left, onTry }));
       }
       const isUnexplained = rows[0]?.sameTrace === false && rows[0].nearby === null;
       const probe = isUnexplained && mayDiffer ? await runner.run(spec, { purpose: 'probe', tally, signal }) : null;
@@ -256,7 +265,7 @@ async function repro(
   const [first] = rows;
   if (first?.nearby && without.length > 0)
     complain('--without used the recorded trial, which no longer fails, so it does not show which faults are needed');
-  const kept = first === undefined || flags.set !== undefined ? null : keepRate(store, trial, oracle, first);
+  const kept = first === undefined || flags.set !== undefined ? null : saveFailureRate(store, trial, oracle, first);
   const page = kept === null ? null : writeReport(store, trial.id).reportPath;
   const wanted = oracle === null ? NO_FAILURE : describeOracle(oracle);
   // Only the unchanged reruns can show that a failure is gone, but any run can show one.
@@ -264,10 +273,14 @@ async function repro(
   const ofRuns = worstOf([first?.tally.outcome ?? 'unknown', ...failures.map((one) => one.outcome)]);
   const isCutShort = interrupted && ofRuns !== 'violation';
   const mismatch =
-    first === undefined || isCutShort ? null : mismatchOf(store, first, { trial, changes, oracle, probe, interrupted });
-  const outcome = outcomeDespite(mismatch, ofRuns, spec);
+    first === undefined || isCutShort
+      ? null
+      : findMismatch(store, first, { trial, changes, oracle, probe, interrupted });
+  const outcome = adjustOutcomeForMismatch(mismatch, ofRuns, spec);
   const rerun = first?.trials[0]?.stored;
-  const differs = rerun ? differencesOf(spec, softwareIn(trial), asRerun(store.getTrial(rerun.id))) : [];
+  const differs = rerun
+    ? findEnvironmentDifferences(spec, readRecordedSoftware(trial), readRerunEnvironment(store.getTrial(rerun.id)))
+    : [];
   const repeated = {
     trial,
     oracle,

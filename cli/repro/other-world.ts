@@ -8,8 +8,8 @@ import { plural } from '../../reports/wording.ts';
 import { escapeToOneLine } from '../../runtime/escape-invisible.ts';
 import { ordealCommand } from '../../runtime/shell-quoting.ts';
 import { recordAgain } from '../../series/confirm/record-again.ts';
-import { refusalOfTrial, searchInSimulator, specOnProcesses } from '../../series/repro/other-world.ts';
-import { repeat } from '../../series/repro/repeat.ts';
+import { convertSpecToProcesses, searchInSimulator, whyNotSimulatable } from '../../series/repro/other-world.ts';
+import { reproduceTrial } from '../../series/repro/repeat.ts';
 import type { Runner } from '../../series/runner.ts';
 import type { TrialSummary } from '../../series/summary.ts';
 import { Tally } from '../../series/tally.ts';
@@ -71,7 +71,7 @@ function outcomeOf({ failed, problem }: Tried) {
 
 async function inSimulator(context: Context): Promise<Tried> {
   const { trial, oracle, flags, store, runner } = context;
-  const refusal = refusalOfTrial(trial);
+  const refusal = whyNotSimulatable(trial);
   if (refusal !== null) throw new InputError(`--world simulator: ${refusal}`);
   const tally = new Tally();
   const line = passingLine(process.stderr, flags.quiet === true);
@@ -91,7 +91,7 @@ async function inSimulator(context: Context): Promise<Tried> {
 
 async function onProcesses({ store, trial, oracle, flags, runner, signal }: Context): Promise<Tried> {
   const line = passingLine(process.stderr, flags.quiet === true);
-  const { tries, same, trials } = await repeat(store, specOnProcesses(store, trial), oracle, {
+  const { tries, same, trials } = await reproduceTrial(store, convertSpecToProcesses(store, trial), oracle, {
     runner,
     signal,
     tries: flags.tries ?? PROCESS_TRIES,

@@ -7,11 +7,16 @@ import { plural } from '../../reports/wording.ts';
 import { escapeToOneLine } from '../../runtime/escape-invisible.ts';
 import { ordealCommand } from '../../runtime/shell-quoting.ts';
 import { formatTrialName, purposeOf } from '../../series/purposes.ts';
-import { chanceToShow, describeCertainty, describeCleanSeeds, type KnownRate } from '../../series/repro/certainty.ts';
-import type { Difference } from '../../series/repro/differences.ts';
+import {
+  computeDetectionChance,
+  describeCertainty,
+  describeCleanSeeds,
+  type FailureRate,
+} from '../../series/repro/certainty.ts';
+import type { EnvironmentDifference } from '../../series/repro/differences.ts';
 import { hasDrifted } from '../../series/repro/mismatch.ts';
-import { refusalOfTrial } from '../../series/repro/other-world.ts';
-import type { Repetition } from '../../series/repro/repeat.ts';
+import { whyNotSimulatable } from '../../series/repro/other-world.ts';
+import type { ReproductionResult } from '../../series/repro/repeat.ts';
 import type { TrialSummary } from '../../series/summary.ts';
 import type { ProjectFlags } from '../../trial/project/project.ts';
 import { describeRate, wilsonInterval } from '../../trial/repro-rate.ts';
@@ -32,8 +37,8 @@ export interface Repeated {
   /** The outcome of judging the record again. */
   readonly judged: { readonly now: string; readonly agrees: boolean };
   readonly warning: string | null;
-  readonly rate: KnownRate | null;
-  readonly rows: readonly Repetition[];
+  readonly rate: FailureRate | null;
+  readonly rows: readonly ReproductionResult[];
   /** The report that now shows the rate. */
   readonly page: string | null;
   /** The outcome of all runs, and those among them that failed, whatever they ran for. */
@@ -41,7 +46,7 @@ export interface Repeated {
   readonly failures: readonly TrialSummary[];
   /** Why a simulated rerun does not match its record, although it should. */
   readonly mismatch: string | null;
-  readonly differs: readonly Difference[];
+  readonly differs: readonly EnvironmentDifference[];
   readonly flags: ProjectFlags & { readonly store: string };
 }
 
@@ -89,12 +94,12 @@ function inSimulator(repeated: Repeated): string | null {
   if (traitsOf(trial).isDeterministic || wanted === NO_FAILURE || first === undefined) return null;
   // Clean runs of a failure that was frequent point to a fix.
   const { same, tries } = first.same > 0 ? first : (rate ?? first);
-  if (same >= tries / 2 || refusalOfTrial(trial) !== null) return null;
+  if (same >= tries / 2 || whyNotSimulatable(trial) !== null) return null;
   return ordealCommand('repro', trial.id, ...sameFiles(repeated), '--world', 'simulator', ...storeWords(flags.store));
 }
 
 /** How the faults of each run differed from the record. A broken run has a better explanation. */
-const differencesIn = ({ trials }: Repetition): (readonly string[])[] =>
+const differencesIn = ({ trials }: ReproductionResult): (readonly string[])[] =>
   trials.flatMap(({ outcome, differences }) => (differences && outcome !== 'broken' ? [differences] : []));
 
 /** How many runs on processes were free of the failure, if all were. */
@@ -105,7 +110,10 @@ function cleanRuns({ trial, wanted, rows: [first] }: Repeated): number {
 }
 
 /** Summarises the reruns in which no faults were left out. */
-function headline({ tries, same, other, nearby, sameTrace, tally }: Repetition, { trial, wanted }: Repeated): string {
+function headline(
+  { tries, same, other, nearby, sameTrace, tally }: ReproductionResult,
+  { trial, wanted }: Repeated,
+): string {
   const failed = wanted !== NO_FAILURE;
   if (tally.outcome !== 'pass' && tally.outcome !== 'violation') {
     const unusable = tries === 0 ? 'no rerun gave a usable result' : 'not all reruns gave a usable result';
@@ -218,7 +226,7 @@ export function asJson(repeated: Repeated): object {
     oracle: wanted,
     record: judged.now,
     knownRate: rate,
-    confidence: rate === null || clean === 0 ? null : chanceToShow(rate, clean),
+    confidence: rate === null || clean === 0 ? null : computeDetectionChance(rate, clean),
     warning,
     differs: repeated.differs,
     gaps: gapsOf(repeated),

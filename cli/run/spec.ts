@@ -4,7 +4,7 @@ import { readFileSync } from 'node:fs';
 import { isDeepStrictEqual } from 'node:util';
 import { openResultsDatabase } from '../../history/store/results-database.ts';
 import { messageOf } from '../../runtime/user-code/user-results.ts';
-import { rerunSpec } from '../../series/repro/rerun-spec.ts';
+import { buildRerunSpec } from '../../series/repro/rerun-spec.ts';
 import { InputError } from '../../trial/input-error.ts';
 import { isSameName } from '../../trial/project/names.ts';
 import type { NetworkMode } from '../../trial/project/network.ts';
@@ -81,7 +81,7 @@ async function recordedBase(reference: string, flags: SpecFlags): Promise<Base> 
     if (!isSameName('system', trial.system ?? '', recorded.system ?? ''))
       return { fields: withKnownOptions(fields, flags), network: flags.network, isOtherSystem: true };
     const { world = trial.world } = givenFields(flags);
-    if (fields.schedule && world === trial.world) fields.schedule = rerunSpec(store, trial).schedule;
+    if (fields.schedule && world === trial.world) fields.schedule = buildRerunSpec(store, trial).schedule;
     return { fields, network: flags.network ?? (trial.provenance.network === 'namespaces' ? 'namespaces' : undefined) };
   } finally {
     store.close();

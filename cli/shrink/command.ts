@@ -7,10 +7,10 @@ import type { ResultsDatabase } from '../../history/store/results-database.ts';
 import type { TrialRow } from '../../history/store/stored-trial.ts';
 import { escapeToOneLine } from '../../runtime/escape-invisible.ts';
 import { ordealCommand } from '../../runtime/shell-quoting.ts';
-import { refusalOfTrial, searchInSimulator } from '../../series/repro/other-world.ts';
-import { subjectOf } from '../../series/repro/resolve-input.ts';
+import { searchInSimulator, whyNotSimulatable } from '../../series/repro/other-world.ts';
+import { resolveInput } from '../../series/repro/resolve-input.ts';
 import type { Runner } from '../../series/runner.ts';
-import { keepShrunk } from '../../series/shrink/keep-shrunk.ts';
+import { storeShrunkTrial } from '../../series/shrink/keep-shrunk.ts';
 import { shrinkByRerunning } from '../../series/shrink/processes/shrink.ts';
 import { type ShrinkProgress, shrinkSpec } from '../../series/shrink/shrink.ts';
 import { shrinkHistory, shrinkHistoryFile } from '../../series/shrink/shrink-history.ts';
@@ -83,7 +83,7 @@ export function shrinkCommand(finished: (exitCode: number) => void): Command {
 }
 
 async function shrink(reference: string, flags: ShrinkFlags): Promise<number> {
-  const subject = await subjectOf(reference, flags);
+  const subject = await resolveInput(reference, flags);
   if (subject.kind === 'history') return shrinkFile(subject.file, flags);
   if (subject.kind === 'spec' && !traitsOf(subject.spec).isDeterministic)
     throw new InputError(
@@ -190,7 +190,7 @@ async function shrinkAndKeep(
   });
   line.clear();
   if (shrunk === null) return null;
-  const kept = await keepShrunk(shrunk, original, { store, runner, tally });
+  const kept = await storeShrunkTrial(shrunk, original, { store, runner, tally });
   if ('problem' in kept) return kept;
   return { shrunk, kept, change: describeShrunkAnomaly(store, kept.stored.id) };
 }
@@ -206,7 +206,7 @@ async function shrinkOnProcesses(trial: TrialRow, oracle: Oracle, context: Conte
     else print('simulator  a history without a spec: there are no faults to replay\n');
     return exitCodeOf('violation');
   }
-  const refusal = refusalOfTrial(trial);
+  const refusal = whyNotSimulatable(trial);
   if (flags.world === 'simulator' && refusal !== null) throw new InputError(`--world simulator: ${refusal}`);
   const replayed = refusal === null && flags.world !== 'processes' ? await replay(trial, oracle, context) : null;
   const line = passingLine(process.stderr, flags.quiet === true);

@@ -7,8 +7,8 @@ import { plural } from '../../reports/wording.ts';
 import { escapeToOneLine } from '../../runtime/escape-invisible.ts';
 import { ordealCommand } from '../../runtime/shell-quoting.ts';
 import type { ReplayResult } from '../../series/repro/replay-in-simulator.ts';
-import type { Rerun } from '../../series/shrink/processes/shrink.ts';
-import type { Shrunk, TrialSize } from '../../series/shrink/shrink.ts';
+import type { ProcessShrinkResult } from '../../series/shrink/processes/shrink.ts';
+import type { ShrinkResult, TrialSize } from '../../series/shrink/shrink.ts';
 import type { ShrunkHistory } from '../../series/shrink/shrink-history.ts';
 import type { RecordedTrial } from '../../series/summary.ts';
 import type { Effort } from '../../series/tally.ts';
@@ -25,7 +25,7 @@ export interface ShrinkFlags extends ProjectFlags, OutputFlags {
 }
 
 export interface Small {
-  readonly shrunk: Shrunk;
+  readonly shrunk: ShrinkResult;
   readonly kept: RecordedTrial;
   /** Set if the smaller trial shows another anomaly. */
   readonly change: string | null;
@@ -103,7 +103,7 @@ export function replayJson(search: ReplayResult, small: Small | null) {
 }
 
 export function rerunText(
-  { found, tried, minimal, problem }: Rerun,
+  { found, tried, minimal, problem }: ProcessShrinkResult,
   change: string | null,
   flags: ShrinkFlags,
 ): string {
@@ -123,7 +123,7 @@ export function rerunText(
   );
 }
 
-export function rerunJson({ found, ...effort }: Rerun): object {
+export function rerunJson({ found, ...effort }: ProcessShrinkResult): object {
   return { ...effort, ...found, trial: found?.trial.id ?? null, report: found?.trial.reportPath ?? null };
 }
 

@@ -18,9 +18,9 @@ import { describeOracle } from '../../trial/verdict/oracle.ts';
 import { traitsOf } from '../../world/traits.ts';
 import { isEvidence } from '../evidence.ts';
 import { compareCountedFirst } from '../purposes.ts';
-import { type Difference, differencesOf } from '../repro/differences.ts';
-import { nearbyFailure, untilNeighboursCount } from '../repro/nearby-failure.ts';
-import { untilCounted } from '../repro/repeat.ts';
+import { type EnvironmentDifference, findEnvironmentDifferences } from '../repro/differences.ts';
+import { generateNeighbours, searchNearbySeeds } from '../repro/nearby-failure.ts';
+import { generateReruns } from '../repro/repeat.ts';
 import type { Runner } from '../runner.ts';
 import { runSeries } from '../series.ts';
 import type { StoredTrial, TrialSummary } from '../summary.ts';
@@ -44,7 +44,7 @@ export interface CheckedEntry {
   /** What the runs that passed have not covered. */
   readonly gaps?: SharedGaps;
   /** For simulated programs: what has changed since the entry was added. */
-  readonly differences?: readonly Difference[];
+  readonly differences?: readonly EnvironmentDifference[];
   /** The stored run that went wrong, if there is one. */
   readonly trial: StoredTrial | null;
 }
@@ -60,11 +60,11 @@ export interface CheckEntryOptions {
 
 export async function checkEntry(entry: CorpusEntry, options: CheckEntryOptions): Promise<CheckedEntry> {
   const { spec, software: recordedSoftware } = entry;
-  let differences: Difference[] = [];
+  let differences: EnvironmentDifference[] = [];
   const checked = await runEntry(entry, options, ({ seed, course, traceHash }) => {
     if (seed !== spec.seed || course?.loadedFiles === undefined) return;
     const { software } = fingerprintSoftware(spec, course.loadedFiles);
-    differences = differencesOf(spec, recordedSoftware, { ...course, software, traceHash });
+    differences = findEnvironmentDifferences(spec, recordedSoftware, { ...course, software, traceHash });
   });
   return differences.length === 0 ? checked : { ...checked, differences };
 }
@@ -83,7 +83,7 @@ async function runEntry(entry: CorpusEntry, options: CheckEntryOptions, onTrial:
   const caught = buildResult('pass', 'it is still caught');
   const interrupted = buildResult('unknown', `${name} was interrupted`);
   if (isPlanted && repeats) {
-    const { isAlike, tally } = await nearbyFailure(spec, oracle, options.runner, { signal: options.signal });
+    const { isAlike, tally } = await searchNearbySeeds(spec, oracle, options.runner, { signal: options.signal });
     if (isAlike || tally.interrupted) return isAlike ? caught : interrupted;
     return buildMissedResult(
       `: no seed from ${spec.seed} to ${spec.seed + NEARBY_SEEDS - 1} fails by ${describeOracle(oracle)} or an invariant`,
@@ -137,7 +137,7 @@ async function runSimulatedTries(
   const buildVariant = (n: number): CompleteSpec => (n === 0 ? spec : buildNeighbourSpec(fitted, n));
   function* generateServerVariants(): Generator<CompleteSpec> {
     if (from === 0) yield spec;
-    yield* untilNeighboursCount(fitted, from, tally);
+    yield* generateNeighbours(fitted, from, tally);
   }
   const variants = simulatesServers
     ? generateServerVariants()
@@ -176,7 +176,7 @@ async function runTriesOnProcesses(
   function* specs() {
     let run = 0;
     // A try that proves nothing is replaced by the recorded scenario.
-    for (const recordedSpec of untilCounted(fitted, tally, count))
+    for (const recordedSpec of generateReruns(fitted, tally, count))
       yield run < count ? buildProcessTrySpec(fitted, entry, from + run++) : recordedSpec;
   }
   await runSeries(specs(), executor, {

@@ -29,9 +29,9 @@ import { trialTraits } from '../../trial/spec/traits.ts';
 import { parseStoredVerdict } from '../../trial/stored.ts';
 import { oracleOf, oracleSchema } from '../../trial/verdict/oracle.ts';
 import { writeAtomically } from '../../trial/write-file.ts';
-import { knownRate } from '../repro/certainty.ts';
-import { softwareIn } from '../repro/differences.ts';
-import { rerunSpec } from '../repro/rerun-spec.ts';
+import { readFailureRate } from '../repro/certainty.ts';
+import { readRecordedSoftware } from '../repro/differences.ts';
+import { buildRerunSpec } from '../repro/rerun-spec.ts';
 import { defaultSeedCount, NEARBY_SEEDS, SERVER_SEEDS_MIN } from './fit-entry.ts';
 import { findMovedSystem } from './moved-system.ts';
 
@@ -190,7 +190,7 @@ export function buildEntry(
 ): CorpusEntry {
   const oracle = oracleOf(parseStoredVerdict(trial));
   if (oracle === null) throw new InputError(`trial ${trial.id} shows no violation`);
-  const spec = rerunSpec(store, trial);
+  const spec = buildRerunSpec(store, trial);
   const nameParts = [
     ...spec.bugs,
     oracle.invariant ?? oracle.violation,
@@ -207,7 +207,7 @@ export function buildEntry(
   } = given;
   if ((tries ?? 1) > TRIES_MAX) throw new InputError(`--tries: give 1 to ${TRIES_MAX}`);
   const commit = testedCommit(trial.provenance);
-  const rate = knownRate(store, trial) ?? undefined;
+  const rate = readFailureRate(store, trial) ?? undefined;
   return {
     name,
     oracle,
@@ -216,7 +216,7 @@ export function buildEntry(
     tries,
     rate,
     systemName: namedSystem(spec).name,
-    software: softwareIn(trial),
+    software: readRecordedSoftware(trial),
     spec,
   };
 }

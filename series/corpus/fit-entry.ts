@@ -14,8 +14,8 @@ import type { CompleteSpec } from '../../trial/spec/schema.ts';
 import { defaultRecoveryMs } from '../../trial/spec/timing.ts';
 import { traitsOf } from '../../world/traits.ts';
 import { buildProbeSpec, PROBE_LENGTHS_MS } from '../hunt/programs/plan.ts';
-import { atPace, stretched } from '../repro/scaled-spec.ts';
-import { varied } from '../repro/varied-spec.ts';
+import { scaleAllTimes, stretchSchedule } from '../repro/scaled-spec.ts';
+import { varySpec } from '../repro/varied-spec.ts';
 import type { Runner } from '../runner.ts';
 import type { SeriesOptions } from '../series.ts';
 
@@ -113,10 +113,10 @@ export function fitSpecToFailover(entry: TimedScenario, failoverMs = systemOf(en
   const recordedMs = findRecordedFailoverMs(entry);
   if (!recordedMs || !failoverMs || Math.abs(failoverMs / recordedMs - 1) < NOISE_SHARE) return spec;
   const factor = Math.max(1 / SCALE_FACTOR_MAX, Math.min(SCALE_FACTOR_MAX, failoverMs / recordedMs));
-  if (canMeasureFailover(spec)) return atPace(spec, factor);
+  if (canMeasureFailover(spec)) return scaleAllTimes(spec, factor);
   // Nodes start and answer no faster for a shorter timeout, so shorter faults might have no effect.
   if (factor < 1) return spec;
-  return { ...stretched(spec, factor), recoveryMs: Math.max(spec.recoveryMs, defaultRecoveryMs(systemOf(spec))) };
+  return { ...stretchSchedule(spec, factor), recoveryMs: Math.max(spec.recoveryMs, defaultRecoveryMs(systemOf(spec))) };
 }
 
 /**
@@ -124,7 +124,7 @@ export function fitSpecToFailover(entry: TimedScenario, failoverMs = systemOf(en
  * events may need them.
  */
 export function buildNeighbourSpec(spec: CompleteSpec, n: number): CompleteSpec {
-  return { ...varied(stretched(spec, STRETCH_FACTORS[n % STRETCH_FACTORS.length] ?? 1), n), operations: null };
+  return { ...varySpec(stretchSchedule(spec, STRETCH_FACTORS[n % STRETCH_FACTORS.length] ?? 1), n), operations: null };
 }
 
 /**
@@ -139,5 +139,5 @@ export function buildProcessTrySpec(
   const nearbyIndex = n - Math.max(1, tries - nearbyTries);
   if (nearbyIndex < 0) return spec;
   const factor = PROCESS_STRETCH_FACTORS[nearbyIndex % PROCESS_STRETCH_FACTORS.length] ?? 1;
-  return { ...stretched(spec, factor), seed: spec.seed + nearbyIndex + 1 };
+  return { ...stretchSchedule(spec, factor), seed: spec.seed + nearbyIndex + 1 };
 }

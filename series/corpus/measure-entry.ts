@@ -7,7 +7,7 @@
 import { plural } from '../../reports/wording.ts';
 import type { CompleteSpec } from '../../trial/spec/schema.ts';
 import { traitsOf } from '../../world/traits.ts';
-import { chanceToShow, describeCertainty, type KnownRate, triesFor } from '../repro/certainty.ts';
+import { computeDetectionChance, computeTriesNeeded, describeCertainty, type FailureRate } from '../repro/certainty.ts';
 import type { Runner } from '../runner.ts';
 import { runSeries } from '../series.ts';
 import { runsSlowly } from '../slow-trials.ts';
@@ -34,7 +34,7 @@ export interface MeasureOptions {
   readonly signal: AbortSignal;
   /** No run begins after this time. */
   readonly budgetMs: number;
-  readonly onRun?: (rate: KnownRate) => void;
+  readonly onRun?: (rate: FailureRate) => void;
 }
 
 export interface MeasuredEntry {
@@ -50,7 +50,7 @@ export interface MeasuredEntry {
 export async function measureEntry(given: CorpusEntry, options: MeasureOptions): Promise<MeasuredEntry> {
   const { spec, rate: earlierRate = null } = given;
   const { isDeterministic: repeats } = traitsOf(spec);
-  const defaultTries = repeats ? defaultSeedCount(spec) : triesFor(earlierRate);
+  const defaultTries = repeats ? defaultSeedCount(spec) : computeTriesNeeded(earlierRate);
   const failoverMs = await measureFailoverMs(spec, options.runner, { tally: new Tally(), signal: options.signal });
   if (given.tries !== undefined || (repeats && spec.bugs.length > 0)) {
     const { tries = defaultTries } = given;
@@ -81,7 +81,7 @@ async function runTries({ spec, oracle, rate }: CorpusEntry, { runner, signal, b
   const { failures, runs } = runsSlowly(spec) ? LIMITS.slow : LIMITS.quick;
   const tally = new Tally({ originalOracle: oracle });
   // When an entry of slow trials is checked, inconclusive runs are replaced, so they do not count as tries here.
-  const currentRate = (): KnownRate => ({
+  const currentRate = (): FailureRate => ({
     same: tally.outcomes.violation,
     tries: runsSlowly(spec) ? tally.counted : tally.trials,
   });
@@ -102,11 +102,11 @@ async function runTries({ spec, oracle, rate }: CorpusEntry, { runner, signal, b
   return { tally, measured: currentRate() };
 }
 
-function computeRegressionTries(rate: KnownRate, spec: CompleteSpec): number {
+function computeRegressionTries(rate: FailureRate, spec: CompleteSpec): number {
   const { isDeterministic: repeats } = traitsOf(spec);
   const { triesMax } = runsSlowly(spec) ? LIMITS.slow : LIMITS.quick;
   const seedsMin = runsSlowly(spec) ? SERVER_SEEDS_MIN : defaultSeedCount(spec);
-  let tries = repeats ? seedsMin : triesFor(rate);
-  while (tries < triesMax && chanceToShow(rate, tries) < CONFIDENCE) tries++;
+  let tries = repeats ? seedsMin : computeTriesNeeded(rate);
+  while (tries < triesMax && computeDetectionChance(rate, tries) < CONFIDENCE) tries++;
   return tries;
 }

@@ -6,7 +6,7 @@
 import { type SimulateOptions, simulateTrial } from '../../trial/simulate.ts';
 import type { CompleteSpec } from '../../trial/spec/schema.ts';
 import { trialTraits } from '../../trial/spec/traits.ts';
-import { cluesOf } from '../shrink/servers/clues.ts';
+import { extractClues } from '../shrink/servers/clues.ts';
 import { summarizeTrial, type TrialSummary } from '../summary.ts';
 
 export async function simulateUnrecorded(
@@ -17,7 +17,7 @@ export async function simulateUnrecorded(
   const { performed = [], ordealBeganAt = 0, elections } = simulated.drive ?? {};
   const shownAfterNs = (simulated.verdict.anomalies[0]?.at ?? Number.MAX_SAFE_INTEGER) - ordealBeganAt;
   const { loadedFiles, hasOnlyRecordedVariables } = simulated;
-  const clues = withCourse && trialTraits(spec).simulatesServers ? cluesOf(spec, simulated) : undefined;
+  const clues = withCourse && trialTraits(spec).simulatesServers ? extractClues(spec, simulated) : undefined;
   return {
     ...summarizeTrial(spec, simulated),
     ...(simulated.onlyPreflightFailed && { onlyPreflightFailed: true }),

@@ -19,7 +19,7 @@ import { traitsOf } from '../../world/traits.ts';
 import { importTrialBundle, type KeptTrial } from '../keep.ts';
 import { isCounted } from '../purposes.ts';
 import type { Runner } from '../runner.ts';
-import { keepShrunk } from '../shrink/keep-shrunk.ts';
+import { storeShrunkTrial } from '../shrink/keep-shrunk.ts';
 import { shrinkByRerunning } from '../shrink/processes/shrink.ts';
 import { shrinkSpec, type TrialSize } from '../shrink/shrink.ts';
 import type { TrialSummary } from '../summary.ts';
@@ -172,7 +172,7 @@ async function shrinkFind({ find, trial, repeats }: KeptFind, options: KeepOptio
   }
   const shrunk = await shrinkSpec(specOf(find, parts), { runner, tally, oracle, budgetMs, signal });
   if (shrunk === null) return null;
-  const kept = await keepShrunk(shrunk, trial.id, options);
+  const kept = await storeShrunkTrial(shrunk, trial.id, options);
   return 'problem' in kept
     ? null
     : { ...shrunk, trial: kept.stored, change: describeShrunkAnomaly(store, kept.stored.id) };

@@ -1,4 +1,8 @@
-/** Decides whether the code that is checked out has a recorded failure, for one step of `git bisect`. */
+/**
+ * Answers one step of `git bisect` for `ordeal repro --bisect`, by rerunning a recorded failure on the code that is
+ * checked out. The commit is bad if a run fails the same check (oracle) with an equivalent anomaly, and good after
+ * enough clean runs. It is skipped if the runs were inconclusive or showed only another failure.
+ */
 
 import type { ResultsDatabase } from '../../history/store/results-database.ts';
 import type { TrialRow } from '../../history/store/stored-trial.ts';
@@ -11,13 +15,13 @@ import { isSameFailure, normalizeShape } from '../alike-anomalies.ts';
 import { isEvidence } from '../evidence.ts';
 import { findEquivalentIds, fingerprintOf } from '../nightly/fingerprint.ts';
 import type { TrialSummary } from '../summary.ts';
-import { describeCertainty, describeCleanSeeds, type KnownRate, triesFor } from './certainty.ts';
-import { othersInNight } from './downloaded-night.ts';
-import { seedsNeeded } from './nearby-failure.ts';
-import { keepRate, type RepeatOptions, type Repetition, repeat } from './repeat.ts';
-import { rerunSpec } from './rerun-spec.ts';
+import { computeTriesNeeded, describeCertainty, describeCleanSeeds, type FailureRate } from './certainty.ts';
+import { listOtherFailureIds } from './downloaded-night.ts';
+import { computeSeedsNeeded } from './nearby-failure.ts';
+import { type ReproduceOptions, type ReproductionResult, reproduceTrial, saveFailureRate } from './repeat.ts';
+import { buildRerunSpec } from './rerun-spec.ts';
 
-export interface Step {
+export interface BisectVerdict {
   readonly commit: 'good' | 'bad' | 'skip';
   readonly why: string;
 }
@@ -28,38 +32,42 @@ const TRIES_WITHOUT_RATE = 20;
 /** One failure makes a commit bad. A few more runs measure the rate, which saves runs on the good commits. */
 const TRIES_WHEN_BAD = 3;
 
-interface StepOptions extends Pick<RepeatOptions, 'runner' | 'signal' | 'atOnce'> {
+interface BisectOptions extends Pick<ReproduceOptions, 'runner' | 'signal' | 'atOnce'> {
   readonly oracle: Oracle;
   /** The kinds of anomaly that make a commit bad. */
   readonly shapes: readonly string[];
-  readonly rate: KnownRate | null;
+  readonly rate: FailureRate | null;
   readonly tries?: number | undefined;
 }
 
-/** A trial may show several failures. If its bundle lies in a night's results, the night tells them apart. */
-export function shapesOfFailure(store: ResultsDatabase, { id, system }: TrialRow, bundle: string | null): string[] {
+/**
+ * The kinds of anomaly to bisect for. A trial may show several failures. If its bundle lies in a nightly run's output,
+ * the anomalies that belong to that run's other failures are left out.
+ */
+export function findFailureShapes(store: ResultsDatabase, { id, system }: TrialRow, bundle: string | null): string[] {
   const { verdict, operations } = loadTrialData(store, id);
-  const others = bundle === null ? [] : othersInNight(bundle).flatMap((other) => findEquivalentIds(other, system));
+  const otherFailureIds =
+    bundle === null ? [] : listOtherFailureIds(bundle).flatMap((other) => findEquivalentIds(other, system));
   const context = { system, operation: (index: number) => operations[index] };
-  const own = verdict.anomalies.filter(
-    (anomaly) => !others.includes(fingerprintOf({ ...verdict, anomalies: [anomaly] }, context)?.id ?? ''),
+  const relevant = verdict.anomalies.filter(
+    (anomaly) => !otherFailureIds.includes(fingerprintOf({ ...verdict, anomalies: [anomaly] }, context)?.id ?? ''),
   );
-  return (own.length > 0 ? own : verdict.anomalies).map(normalizeShape);
+  return (relevant.length > 0 ? relevant : verdict.anomalies).map(normalizeShape);
 }
 
-export async function bisectStep(
+export async function runBisectStep(
   store: ResultsDatabase,
   { trial, changes }: LoadedTrial,
-  options: StepOptions,
-): Promise<Step> {
+  options: BisectOptions,
+): Promise<BisectVerdict> {
   const { oracle, rate } = options;
-  const spec = rerunSpec(store, trial);
-  const usual = rate === null ? TRIES_WITHOUT_RATE : triesFor(rate, CONFIDENCE);
+  const spec = buildRerunSpec(store, trial);
+  const defaultTries = rate === null ? TRIES_WITHOUT_RATE : computeTriesNeeded(rate, CONFIDENCE);
   const isAlike = (run: TrialSummary): boolean => isSameFailure(run, options);
-  const runs = await repeat(store, spec, oracle, {
+  const runs = await reproduceTrial(store, spec, oracle, {
     ...options,
-    tries: traitsOf(spec).isDeterministic ? 1 : (options.tries ?? usual),
-    seeds: { from: 0, count: options.tries ?? seedsNeeded(spec, rate, 'unattended') },
+    tries: traitsOf(spec).isDeterministic ? 1 : (options.tries ?? defaultTries),
+    seeds: { from: 0, count: options.tries ?? computeSeedsNeeded(spec, rate, 'unattended') },
     isAlike,
     enough: TRIES_WHEN_BAD,
     traceHash: trial.traceHash,
@@ -67,18 +75,21 @@ export async function bisectStep(
     without: [],
   });
   const same = runs.trials.filter(isAlike).length;
-  if (same > 0 && !changes.some(({ of }) => of === 'option')) keepRate(store, trial, oracle, runs);
-  return stepOf({ ...runs, same }, options);
+  if (same > 0 && !changes.some(({ of }) => of === 'option')) saveFailureRate(store, trial, oracle, runs);
+  return decideVerdict({ ...runs, same }, options);
 }
 
-function stepOf({ same, tries, trials, tally, nearby, cleanSeeds }: Repetition, { oracle, rate }: StepOptions): Step {
+function decideVerdict(
+  { same, tries, trials, tally, nearby, cleanSeeds }: ReproductionResult,
+  { oracle, rate }: BisectOptions,
+): BisectVerdict {
   if (same > 0) return { commit: 'bad', why: `${describeOracle(oracle)} in ${same} of ${plural(tries, 'run')}` };
   const [other] = tally.finds.keys();
   if (other?.oracle)
     return { commit: 'skip', why: `another failure may hide it: ${describeOracle(other.oracle)} (${other.shape})` };
   if (nearby !== null) return { commit: 'skip', why: `seed ${nearby.seed} failed once, and then did not` };
   if (tally.outcome !== 'pass') {
-    const run = tally.spoiled[0] ?? trials.findLast((one) => !isEvidence(one, oracle));
+    const run = tally.spoiled[0] ?? trials.findLast((trial) => !isEvidence(trial, oracle));
     return { commit: 'skip', why: run === undefined ? tally.outcome : `${tally.outcome}: ${run.summary}` };
   }
   const certainty = cleanSeeds === undefined ? describeCertainty(rate, tries) : describeCleanSeeds(cleanSeeds, rate);

@@ -1,4 +1,7 @@
-/** How many clean runs it takes to call a failure gone, when it recurs only sometimes. */
+/**
+ * The statistics of flaky failures: how many clean reruns it takes to call one gone, and what a given number of them
+ * proves. `ordeal repro`, bisecting, the corpus and nightly replays all use it.
+ */
 
 import { readReproCounts } from '../../history/store/repro-counts.ts';
 import type { ResultsDatabase } from '../../history/store/results-database.ts';
@@ -7,8 +10,8 @@ import { plural } from '../../reports/wording.ts';
 import { testedCommit } from '../../trial/provenance.ts';
 import { PROCESS_TRIES } from '../../trial/repro-rate.ts';
 
-/** How often the failure occurred while its bug was there. */
-export interface KnownRate {
+/** While the bug was present, `same` of `tries` runs reproduced the failure. */
+export interface FailureRate {
   readonly same: number;
   readonly tries: number;
 }
@@ -20,52 +23,56 @@ const TRIES_MAX = 100;
 /**
  * Sums the reruns of code that had the bug: series that failed, and series at the recorded commit. Null if none failed.
  */
-export function knownRate(store: ResultsDatabase, trial: TrialRow): KnownRate | null {
-  const recorded = testedCommit(trial.provenance);
+export function readFailureRate(store: ResultsDatabase, trial: TrialRow): FailureRate | null {
+  const recordedCommit = testedCommit(trial.provenance);
   const counts = readReproCounts(store.directory, trial.id).filter(
-    ({ same, commit }) => same > 0 || (commit !== null && commit === recorded && !commit.endsWith('-dirty')),
+    ({ same, commit }) => same > 0 || (commit !== null && commit === recordedCommit && !commit.endsWith('-dirty')),
   );
-  const sum = (field: keyof KnownRate): number => counts.reduce((total, count) => total + count[field], 0);
+  const sum = (field: keyof FailureRate): number => counts.reduce((total, count) => total + count[field], 0);
   return sum('same') === 0 ? null : { same: sum('same'), tries: sum('tries') };
 }
 
 /**
- * The chance that an unfixed bug shows in so many runs. Laplace's rule of succession allows for a rate that rests on
- * few runs.
+ * The probability that an unfixed bug shows at least once in so many runs. By Laplace's rule of succession, which
+ * allows for a rate that rests on few runs, the next run is clean with probability (clean runs + 1) / (all runs + 2).
  */
-export function chanceToShow({ same, tries }: KnownRate, runs: number): number {
-  let hidden = 1;
-  for (let run = 0; run < runs; run++) hidden *= (tries - same + 1 + run) / (tries + 2 + run);
-  return 1 - hidden;
+export function computeDetectionChance({ same, tries }: FailureRate, runs: number): number {
+  let allCleanChance = 1;
+  for (let run = 0; run < runs; run++) allCleanChance *= (tries - same + 1 + run) / (tries + 2 + run);
+  return 1 - allCleanChance;
 }
 
-export function triesFor(rate: KnownRate | null, confidence = CONFIDENCE): number {
+export function computeTriesNeeded(rate: FailureRate | null, confidence = CONFIDENCE): number {
   if (rate === null) return PROCESS_TRIES;
   let tries = TRIES_MIN;
-  while (tries < TRIES_MAX && chanceToShow(rate, tries) < confidence) tries++;
+  while (tries < TRIES_MAX && computeDetectionChance(rate, tries) < confidence) tries++;
   return tries;
 }
 
+/** The lowest failure rate p that so many clean runs rule out. It solves (1 - p) ** runs = 1 - CONFIDENCE. */
 const percentRuledOut = (runs: number): number => Math.ceil(100 * (1 - (1 - CONFIDENCE) ** (1 / runs)));
 
 /** Says what so many clean seeds near a simulated failure prove. */
-export function describeCleanSeeds(seeds: number, rate: KnownRate | null = null): string {
+export function describeCleanSeeds(seeds: number, rate: FailureRate | null = null): string {
   if (rate === null)
     return `${plural(seeds, 'nearby seed')} can rule out only a bug that hits ${percentRuledOut(seeds)} % of them or more (95 % confidence)`;
-  const percent = Math.min(99, Math.floor(100 * chanceToShow(rate, seeds)));
+  const percent = Math.min(99, Math.floor(100 * computeDetectionChance(rate, seeds)));
   return `it failed on ${rate.same} of ${plural(rate.tries, 'nearby seed')} before, so ${seeds} would show an unfixed bug ${percent} % of the time`;
 }
 
 /** Says what so many clean runs prove. */
-export function describeCertainty(rate: KnownRate | null, runs: number): string {
+export function describeCertainty(rate: FailureRate | null, runs: number): string {
   const tries = `${runs} ${runs === 1 ? 'try' : 'tries'}`;
   if (rate === null) {
     const ruledOut = percentRuledOut(runs);
-    const more = ruledOut > 10 ? `; 10 % takes --tries ${Math.ceil(Math.log(1 - CONFIDENCE) / Math.log(0.9))}` : '';
-    return `its failure rate is unknown: ${tries} can rule out only a rate of ${ruledOut} % or more (95 % confidence)${more}`;
+    const advice = ruledOut > 10 ? `; 10 % takes --tries ${Math.ceil(Math.log(1 - CONFIDENCE) / Math.log(0.9))}` : '';
+    return `its failure rate is unknown: ${tries} can rule out only a rate of ${ruledOut} % or more (95 % confidence)${advice}`;
   }
-  const chance = chanceToShow(rate, runs);
-  const more = chance < CONFIDENCE && runs < triesFor(rate) ? `; to be surer, use --tries ${triesFor(rate)}` : '';
+  const chance = computeDetectionChance(rate, runs);
+  const advice =
+    chance < CONFIDENCE && runs < computeTriesNeeded(rate)
+      ? `; to be surer, use --tries ${computeTriesNeeded(rate)}`
+      : '';
   const percent = Math.min(99, Math.floor(100 * chance));
-  return `it failed in ${rate.same} of ${plural(rate.tries, 'run')} before, so ${tries} would show an unfixed bug ${percent} % of the time${more}`;
+  return `it failed in ${rate.same} of ${plural(rate.tries, 'run')} before, so ${tries} would show an unfixed bug ${percent} % of the time${advice}`;
 }

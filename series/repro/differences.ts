@@ -1,4 +1,8 @@
-/** Names what differs between the record of simulated programs and their rerun, the user's own files first. */
+/**
+ * Explains why a simulated program may behave differently than when its trial was recorded. It compares what both runs
+ * depended on: the user's own files, environment variables, interpreters, libraries, the simulator and the processor.
+ * `ordeal repro` and the corpus print the differences in that order.
+ */
 
 import path from 'node:path';
 import { reasonsOf } from '../../history/reasons/reason.ts';
@@ -12,14 +16,14 @@ import type { CompleteSpec } from '../../trial/spec/schema.ts';
 import { trialTraits } from '../../trial/spec/traits.ts';
 import { parseStoredVerdict } from '../../trial/stored.ts';
 
-export interface Difference {
+export interface EnvironmentDifference {
   readonly of: SoftwareKind | 'variables' | 'simulator' | 'processor';
   /** All the files or variables. The text names only a few. */
   readonly names: readonly string[];
   readonly text: string;
 }
 
-export interface Rerun {
+export interface RerunEnvironment {
   readonly software: Software | undefined;
   readonly traceHash: string | null;
   readonly hasOnlyRecordedVariables?: boolean | undefined;
@@ -30,55 +34,71 @@ export interface Rerun {
 const NAMES_MAX = 3;
 const TITLES = { own: 'your files', interpreters: 'programs', libraries: 'libraries' };
 
-export const softwareIn = ({ provenance }: TrialRow): Software | undefined =>
+export const readRecordedSoftware = ({ provenance }: TrialRow): Software | undefined =>
   softwareSchema.safeParse(provenance.software).data;
 
-export const asRerun = (trial: TrialRow): Rerun => ({
-  software: softwareIn(trial),
+export const readRerunEnvironment = (trial: TrialRow): RerunEnvironment => ({
+  software: readRecordedSoftware(trial),
   traceHash: trial.traceHash,
   hasOnlyRecordedVariables: trial.provenance.hasOnlyRecordedVariables === true,
   lastingFile: reasonsOf(parseStoredVerdict(trial)).find(({ code }) => code === 'file-outlasts-trial')?.text,
 });
 
 /** `before` is undefined for the records of earlier releases. */
-export function differencesOf(spec: CompleteSpec, before: Software | undefined, rerun: Rerun): Difference[] {
+export function findEnvironmentDifferences(
+  spec: CompleteSpec,
+  before: Software | undefined,
+  rerun: RerunEnvironment,
+): EnvironmentDifference[] {
   const { software: now } = rerun;
   if (now === undefined) return [];
-  const simulator = told('simulator', [], 'the simulator has changed since this was recorded');
+  const simulator = createDifference('simulator', [], 'the simulator has changed since this was recorded');
   if (before === undefined) return [simulator];
-  const processor = told('processor', [], `the processor: ${now.processor} instead of ${before.processor}`);
+  const processor = createDifference('processor', [], `the processor: ${now.processor} instead of ${before.processor}`);
   return [
-    ...ofFiles('own', before, now),
+    ...diffFiles('own', before, now),
     // With such a file, runs differ anyway, and so tell nothing about variables.
-    ...(rerun.lastingFile === undefined ? ofVariables(spec, rerun) : [told('own', [], rerun.lastingFile)]),
-    ...ofFiles('interpreters', before, now),
-    ...ofFiles('libraries', before, now),
+    ...(rerun.lastingFile === undefined
+      ? diffVariables(spec, rerun)
+      : [createDifference('own', [], rerun.lastingFile)]),
+    ...diffFiles('interpreters', before, now),
+    ...diffFiles('libraries', before, now),
     ...(before.simulator === now.simulator ? [] : [simulator]),
     ...(before.processor === now.processor ? [] : [processor]),
   ];
 }
 
-/** A file that has only moved is the same file. */
-function ofFiles(kind: SoftwareKind, before: Software, now: Software): Difference[] {
-  const gone = unmatched(before[kind], now);
-  const come = unmatched(now[kind], before);
-  const isAmong = (names: string[], name: string) => names.some((one) => path.basename(one) === path.basename(name));
-  const dropped = gone.filter((name) => !isAmong(come, name));
-  const names = [...come, ...dropped];
+/** Compares the loaded files of one kind by their digests. A file that has only moved counts as unchanged. */
+function diffFiles(kind: SoftwareKind, before: Software, now: Software): EnvironmentDifference[] {
+  const onlyBefore = findUnmatchedFiles(before[kind], now);
+  const onlyNow = findUnmatchedFiles(now[kind], before);
+  const hasBasename = (names: string[], name: string) =>
+    names.some((file) => path.basename(file) === path.basename(name));
+  const dropped = onlyBefore.filter((name) => !hasBasename(onlyNow, name));
+  const names = [...onlyNow, ...dropped];
   if (names.length === 0) return [];
-  if (kind === 'interpreters' && gone.length > 0 && come.length > 0 && String(gone) !== String(come))
-    return [told(kind, names, `${TITLES[kind]}: ${few(come)} instead of ${few(gone)}`)];
+  if (kind === 'interpreters' && onlyBefore.length > 0 && onlyNow.length > 0 && String(onlyBefore) !== String(onlyNow))
+    return [
+      createDifference(
+        kind,
+        names,
+        `${TITLES[kind]}: ${formatShortList(onlyNow)} instead of ${formatShortList(onlyBefore)}`,
+      ),
+    ];
   const parts = Object.entries({
-    changed: come.filter((name) => isAmong(gone, name)),
-    'newly loaded': come.filter((name) => !isAmong(gone, name)),
+    changed: onlyNow.filter((name) => hasBasename(onlyBefore, name)),
+    'newly loaded': onlyNow.filter((name) => !hasBasename(onlyBefore, name)),
     'no longer loaded': dropped,
   })
     .filter(([, files]) => files.length > 0)
-    .map(([how, files]) => `${few(kind === 'libraries' ? files.map((one) => path.basename(one)) : files)} ${how}`);
-  return [told(kind, names, `${TITLES[kind]}: ${parts.join('; ')}`)];
+    .map(
+      ([change, files]) =>
+        `${formatShortList(kind === 'libraries' ? files.map((file) => path.basename(file)) : files)} ${change}`,
+    );
+  return [createDifference(kind, names, `${TITLES[kind]}: ${parts.join('; ')}`)];
 }
 
-function unmatched(files: Software[SoftwareKind], { own, interpreters, libraries }: Software): string[] {
+function findUnmatchedFiles(files: Software[SoftwareKind], { own, interpreters, libraries }: Software): string[] {
   const others = { ...own, ...interpreters, ...libraries };
   const digests = new Set(Object.values(others));
   return Object.entries(files)
@@ -86,31 +106,40 @@ function unmatched(files: Software[SoftwareKind], { own, interpreters, libraries
     .map(([name]) => name);
 }
 
-function ofVariables(spec: CompleteSpec, { traceHash, hasOnlyRecordedVariables }: Rerun): Difference[] {
+/** Compares the recorded environment with this shell's. Of `withheld` variables, only the names were recorded. */
+function diffVariables(
+  spec: CompleteSpec,
+  { traceHash, hasOnlyRecordedVariables }: RerunEnvironment,
+): EnvironmentDifference[] {
   const { variables, withheld } = getRecordedVariables(spec);
-  const isSame = traceHash === spec.environment?.trace;
+  const isSameTrace = traceHash === spec.environment?.trace;
   const replaced = Object.entries(variables)
     .filter(([name, value]) => (process.env[name] ?? (isRuntimeSetting(name, value) ? value : null)) !== value)
     .map(([name]) => name);
-  const unset = isSame ? [] : withheld.filter((name) => process.env[name] === undefined);
-  const unknown = isSame ? [] : withheld.filter((name) => !unset.includes(name));
+  const unset = isSameTrace ? [] : withheld.filter((name) => process.env[name] === undefined);
+  const unknown = isSameTrace ? [] : withheld.filter((name) => !unset.includes(name));
   const parts = [
-    replaced.length > 0 && `nodes got the recorded ${few(replaced.map((name) => `${name}=${variables[name]}`))}`,
+    replaced.length > 0 &&
+      `nodes got the recorded ${formatShortList(replaced.map((name) => `${name}=${variables[name]}`))}`,
     hasOnlyRecordedVariables && 'those of this shell change the trial, and were left out',
     (replaced.length > 0 || hasOnlyRecordedVariables) &&
       !trialTraits(spec).simulatesServers &&
       '--set env.NAME=VALUE sets one',
     unset.length > 0 && `${unset.join(', ')} not set here`,
-    unknown.length > 0 && `perhaps ${few(unknown)}, recorded without a value`,
-    !isSame && spec.environment?.isConfirmed === false && 'perhaps some that were not recorded',
+    unknown.length > 0 && `perhaps ${formatShortList(unknown)}, recorded without a value`,
+    !isSameTrace && spec.environment?.isConfirmed === false && 'perhaps some that were not recorded',
   ].filter(Boolean);
   const names = [...replaced, ...unset, ...unknown];
-  return parts.length === 0 ? [] : [told('variables', names, `variables: ${parts.join('; ')}`)];
+  return parts.length === 0 ? [] : [createDifference('variables', names, `variables: ${parts.join('; ')}`)];
 }
 
-const few = (names: readonly string[]): string =>
+const formatShortList = (names: readonly string[]): string =>
   names.slice(0, NAMES_MAX).join(', ') + (names.length > NAMES_MAX ? ` and ${names.length - NAMES_MAX} more` : '');
 
-function told(of: Difference['of'], names: readonly string[], text: string): Difference {
+function createDifference(
+  of: EnvironmentDifference['of'],
+  names: readonly string[],
+  text: string,
+): EnvironmentDifference {
   return { of, names, text: shortened(escapeToOneLine(text), 400) };
 }

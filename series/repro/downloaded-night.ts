@@ -1,4 +1,8 @@
-/** What a night's folder of results tells about repeating its failures. */
+/**
+ * Reads the output directory of a nightly run, usually downloaded from CI, for `ordeal repro`. It finds the bundles
+ * (whole trials, one file each) of the run's violations, and what the run knows about a bundle: its failure rate, and
+ * the other failures beside it.
+ */
 
 import { existsSync, readdirSync, statSync } from 'node:fs';
 import path from 'node:path';
@@ -9,17 +13,19 @@ import { relativePath } from '../../runtime/slashes.ts';
 import { InputError } from '../../trial/input-error.ts';
 import { listAncestors } from '../../trial/project/root.ts';
 import { readNightlyRun } from '../nightly/merge.ts';
-import type { KnownRate } from './certainty.ts';
+import type { FailureRate } from './certainty.ts';
 
-/** A merged night keeps its bundles in shards/N/bundles. */
+/**
+ * How many folders above a bundle to search for the run's result. A merged run keeps its bundles in shards/N/bundles.
+ */
 const DEPTH_MAX = 4;
 
 /** One bundle for each different violation of a night. Null if `folder` holds no night. Throws InputError. */
-export function bundlesOfNight(folder: string): string[] | null {
-  const night = existsSync(folder) && statSync(folder).isDirectory() ? readNightlyRun(folder) : null;
-  if (night === null) return null;
-  if (typeof night === 'string') throw new InputError(night);
-  const bundles = night.items.flatMap(({ outcome, fingerprint, bundle }) =>
+export function listViolationBundles(folder: string): string[] | null {
+  const run = existsSync(folder) && statSync(folder).isDirectory() ? readNightlyRun(folder) : null;
+  if (run === null) return null;
+  if (typeof run === 'string') throw new InputError(run);
+  const bundles = run.items.flatMap(({ outcome, fingerprint, bundle }) =>
     outcome === 'violation' && bundle !== null ? [[fingerprint?.id, path.join(folder, bundle)] as const] : [],
   );
   if (bundles.length === 0) throw new InputError(`the night in ${folder} has no violation`);
@@ -28,9 +34,10 @@ export function bundlesOfNight(folder: string): string[] | null {
 }
 
 /**
- * A night's pages name bundles relative to their own folder. Returns what to add to the error for one that is not here.
+ * A nightly report names bundles relative to its own folder. Returns a hint for the error message when such a path is
+ * not found.
  */
-export function hintForBundle(missing: string): string {
+export function formatMissingBundleHint(missing: string): string {
   if (!/^(shards\/\d+\/)?bundles\/[^/]+$/.test(missing)) return '';
   const found = readdirSync('.')
     .map((folder) => path.join(folder, missing))
@@ -44,35 +51,35 @@ export function hintForBundle(missing: string): string {
  * How many of the night's trials with a bundle's workload and faults failed. Null without the night, or with just one
  * such trial.
  */
-export function rateInNight(bundle: string): KnownRate | null {
-  for (const { night, failed } of nightsOf(bundle).filter((one) => one.failed.kind === 'trial')) {
-    const alike = night.items.filter((item) => item.state === 'done' && isSameCheck(item, failed));
-    if (alike.length > 1)
+export function findNightlyFailureRate(bundle: string): FailureRate | null {
+  for (const { run, failed } of findEnclosingRuns(bundle).filter((enclosing) => enclosing.failed.kind === 'trial')) {
+    const sameCell = run.items.filter((item) => item.state === 'done' && isSameCheck(item, failed));
+    if (sameCell.length > 1)
       return {
-        same: alike.filter(({ fingerprint }) => fingerprint?.id === failed.fingerprint?.id).length,
-        tries: alike.length,
+        same: sameCell.filter(({ fingerprint }) => fingerprint?.id === failed.fingerprint?.id).length,
+        tries: sameCell.length,
       };
   }
   return null;
 }
 
 /** The ids of the failures that a bundle's night saw, replayed or expected, apart from the bundle's own. */
-export function othersInNight(bundle: string): string[] {
-  return nightsOf(bundle).flatMap(({ night, failed }) => {
-    const earlier = [...(night.replays ?? []), ...(night.expected ?? [])].map(({ failure }) => failure);
-    const seen = night.items.flatMap(({ fingerprint }) => fingerprint?.id ?? []);
+export function listOtherFailureIds(bundle: string): string[] {
+  return findEnclosingRuns(bundle).flatMap(({ run, failed }) => {
+    const earlier = [...(run.replays ?? []), ...(run.expected ?? [])].map(({ failure }) => failure);
+    const seen = run.items.flatMap(({ fingerprint }) => fingerprint?.id ?? []);
     return [...earlier, ...seen].filter((id) => id !== failed.fingerprint?.id);
   });
 }
 
 /** The shard and the night whose results hold a bundle, each with the bundle's item. */
-function nightsOf(bundle: string): { readonly night: NightlyRun; readonly failed: NightlyItem }[] {
+function findEnclosingRuns(bundle: string): { readonly run: NightlyRun; readonly failed: NightlyItem }[] {
   const file = path.resolve(bundle);
   const folders = listAncestors(path.dirname(file)).slice(0, DEPTH_MAX);
   return folders.flatMap((folder) => {
-    const night = readNightlyRun(folder);
-    if (night === null || typeof night === 'string') return [];
-    const failed = night.items.find((item) => item.bundle === relativePath(folder, file));
-    return failed === undefined ? [] : { night, failed };
+    const run = readNightlyRun(folder);
+    if (run === null || typeof run === 'string') return [];
+    const failed = run.items.find((item) => item.bundle === relativePath(folder, file));
+    return failed === undefined ? [] : { night: run, failed };
   });
 }

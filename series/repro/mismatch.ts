@@ -1,4 +1,8 @@
-/** A simulated trial must repeat its record exactly, unless the code has changed. This finds out why one did not. */
+/**
+ * A simulated trial must reproduce its record exactly, unless the code has changed. After `ordeal repro` has rerun one,
+ * this looks for three mismatches: the same code gave another trace (nondeterminism), the same trace has another
+ * history (an edited record), or the same trace has another verdict.
+ */
 
 import { hasReason } from '../../history/reasons/reason.ts';
 import type { ResultsDatabase } from '../../history/store/results-database.ts';
@@ -10,55 +14,67 @@ import { parseStoredVerdict } from '../../trial/stored.ts';
 import { describeOracle, isSameOracle, type Oracle, oracleOf } from '../../trial/verdict/oracle.ts';
 import { findDifferingOperation } from '../../trial/verdict/rejudge.ts';
 import type { TrialSummary } from '../summary.ts';
-import { otherVersion, type Repetition } from './repeat.ts';
+import { describeVersionChange, type ReproductionResult } from './repeat.ts';
 
-interface Loaded extends LoadedTrial {
+interface OriginalTrial extends LoadedTrial {
   readonly oracle: Oracle | null;
 }
 
-export interface Circumstances extends Loaded {
+export interface MismatchContext extends OriginalTrial {
   /** One more run, if the rerun differed from the record and the user's code may have changed. */
   readonly probe: TrialSummary | null;
   readonly interrupted: boolean;
 }
 
-/** Whether the trial is the baseline of a corpus entry, and did not fail like it. The trace that failed is unknown. */
-export const hasDrifted = (trial: Loaded['trial'], oracle: Oracle | null): boolean =>
+/**
+ * Whether the trial is a fresh run of a corpus entry that did not fail the entry's check (`oracle`). The trace of the
+ * original failure is then unknown.
+ */
+export const hasDrifted = (trial: OriginalTrial['trial'], oracle: Oracle | null): boolean =>
   oracle !== null && !isSameOracle(oracle, oracleOf(parseStoredVerdict(trial)));
 
 /**
  * A user's code may change in ways that its hash does not show, such as in a package that it imports. So may a server.
  */
-export const mayHaveChanged = ({ trial, changes, oracle }: Loaded): boolean =>
+export const mayHaveChanged = ({ trial, changes, oracle }: OriginalTrial): boolean =>
   changes.length > 0 ||
   hasDrifted(trial, oracle) ||
   trial.provenance.files !== undefined ||
   trial.provenance.simulated === 'servers';
 
-const UNREPEATABLE =
+const NONDETERMINISM_MESSAGE =
   'the same code produced a different trial from the same spec: the simulator is not repeatable here';
 
 /** Why the record or the rerun cannot be trusted; null if both can. The first rule that applies decides. */
-export function mismatchOf(store: ResultsDatabase, rerun: Repetition, given: Circumstances): string | null {
+export function findMismatch(
+  store: ResultsDatabase,
+  rerun: ReproductionResult,
+  context: MismatchContext,
+): string | null {
   if (rerun.sameTrace === null) return null;
-  if (!rerun.sameTrace) return isUnrepeatable(rerun, given) ? UNREPEATABLE : null;
-  if (mayHaveChanged(given)) return null;
-  return changedRecord(store, rerun, given) ?? changedVerdict(rerun, given);
+  if (!rerun.sameTrace) return isNondeterministic(rerun, context) ? NONDETERMINISM_MESSAGE : null;
+  if (mayHaveChanged(context)) return null;
+  return describeChangedRecord(store, rerun, context) ?? describeChangedVerdict(rerun, context);
 }
 
 /**
- * A mismatch makes the command broken, as in a hunt: the usual cause is state that a node's trials share, and that can
- * look like a violation. Programs share none, so what their clients saw stands.
+ * A mismatch makes the command broken, as in a hunt: the usual cause is state that an in-process node shares between
+ * trials, and that can look like a violation. Separate programs share none, so their violation stands despite
+ * nondeterminism.
  */
-export function outcomeDespite(mismatch: string | null, outcome: TrialOutcome, spec: CompleteSpec): TrialOutcome {
-  const stands = outcome === 'violation' && mismatch === UNREPEATABLE && trialTraits(spec).isTraced;
-  return mismatch === null || stands ? outcome : 'broken';
+export function adjustOutcomeForMismatch(
+  mismatch: string | null,
+  outcome: TrialOutcome,
+  spec: CompleteSpec,
+): TrialOutcome {
+  const violationStands = outcome === 'violation' && mismatch === NONDETERMINISM_MESSAGE && trialTraits(spec).isTraced;
+  return mismatch === null || violationStands ? outcome : 'broken';
 }
 
-function isUnrepeatable({ nearby, trials }: Repetition, given: Circumstances): boolean {
-  const { trial, changes, probe, interrupted } = given;
+function isNondeterministic({ nearby, trials }: ReproductionResult, context: MismatchContext): boolean {
+  const { trial, changes, probe, interrupted } = context;
   // No code has changed.
-  if (!mayHaveChanged(given) && otherVersion(trial) === null) return true;
+  if (!mayHaveChanged(context) && describeVersionChange(trial) === null) return true;
   // Two runs of today's code differ.
   if (probe !== null && probe.traceHash !== trials[0]?.traceHash) return true;
   if (interrupted) return false;
@@ -67,10 +83,10 @@ function isUnrepeatable({ nearby, trials }: Repetition, given: Circumstances): b
   return changes.length === 0 && hasReason(parseStoredVerdict(trial), 'program-unrepeatable');
 }
 
-function changedRecord(
+function describeChangedRecord(
   store: ResultsDatabase,
-  { trials }: Repetition,
-  { trial: { id } }: Circumstances,
+  { trials }: ReproductionResult,
+  { trial: { id } }: MismatchContext,
 ): string | null {
   const difference = findDifferingOperation(store, id, trials[0]?.stored?.id ?? id);
   if (difference === null) return null;
@@ -80,10 +96,15 @@ function changedRecord(
   );
 }
 
-function changedVerdict({ same, tries, trials }: Repetition, { oracle }: Circumstances): string | null {
+function describeChangedVerdict(
+  { same, tries, trials }: ReproductionResult,
+  { oracle }: MismatchContext,
+): string | null {
   if (same >= tries) return null;
-  const now = trials.find((one) => one.oracle !== oracle && !isSameOracle(one.oracle, oracle))?.oracle ?? null;
-  const [before, after] = [oracle, now].map((one) => (one === null ? 'no failure' : describeOracle(one)));
+  const now = trials.find((run) => run.oracle !== oracle && !isSameOracle(run.oracle, oracle))?.oracle ?? null;
+  const describe = (check: Oracle | null): string => (check === null ? 'no failure' : describeOracle(check));
+  const before = describe(oracle);
+  const after = describe(now);
   return (
     `THE SAME TRIAL, EVENT BY EVENT, IS JUDGED DIFFERENTLY: ${before} then, ${after} now.\n` +
     '        Either the recorded verdict or the checks have changed.'

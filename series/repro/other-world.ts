@@ -1,4 +1,7 @@
-/** Looks for a recorded failure in the world in which it was not found. */
+/**
+ * Carries a recorded failure over to the other world, for `ordeal repro`. A failure on real processes is searched for
+ * in the simulator, where it would reproduce exactly. A simulated failure is converted to a spec for real processes.
+ */
 
 import type { ResultsDatabase } from '../../history/store/results-database.ts';
 import type { TrialRow } from '../../history/store/stored-trial.ts';
@@ -13,67 +16,82 @@ import { isSameOracle, type Oracle, oracleOfAnomaly } from '../../trial/verdict/
 import { isSameFailure, normalizeShape } from '../alike-anomalies.ts';
 import { DeterminismCheck } from '../hunt/programs/probe.ts';
 import type { Runner } from '../runner.ts';
-import { suspectsOf } from '../shrink/processes/suspects.ts';
+import { rankSuspectFaults } from '../shrink/processes/suspects.ts';
 import {
   planReplay,
   type ReplayOptions,
   type ReplayResult,
-  refusalOfReplay,
   searchCandidates,
   searchReplay,
+  whyNotReplayable,
 } from './replay-in-simulator.ts';
-import { refusalOfServers, serverCandidate } from './replay-servers.ts';
-import { rerunSpec, withRecordedFaults } from './rerun-spec.ts';
+import { buildServerCandidate, whyServersNotSimulatable } from './replay-servers.ts';
+import { buildRerunSpec, withRecordedFaults } from './rerun-spec.ts';
 
 /** Why a failure of processes cannot be tried in the simulator, as far as its record tells; null if it can. */
-export const refusalOfTrial = (trial: TrialRow): string | null =>
+export const whyNotSimulatable = (trial: TrialRow): string | null =>
   trial.provenance.network === 'namespaces'
     ? 'the simulator has no network namespaces'
-    : refusalOfReplay(parseStoredSpec(trial));
+    : whyNotReplayable(parseStoredSpec(trial));
 
-interface Searching extends ReplayOptions {
+interface SimulatorSearchOptions extends ReplayOptions {
   readonly store: ResultsDatabase;
   readonly runner: Runner;
   readonly signal: AbortSignal;
   readonly budgetMs: number;
 }
 
-export async function searchInSimulator(trial: TrialRow, oracle: Oracle, options: Searching): Promise<ReplayResult> {
+/**
+ * Tries simulated variations of the trial until one fails the same check (`oracle`). Servers first get a determinism
+ * check, and then cheaper candidates with only the faults nearest to the anomaly.
+ */
+export async function searchInSimulator(
+  trial: TrialRow,
+  oracle: Oracle,
+  options: SimulatorSearchOptions,
+): Promise<ReplayResult> {
   const { store, runner, tally, budgetMs } = options;
-  const anomalies = parseStoredVerdict(trial).anomalies.filter((one) => isSameOracle(oracleOfAnomaly(one), oracle));
+  const anomalies = parseStoredVerdict(trial).anomalies.filter((entry) => isSameOracle(oracleOfAnomaly(entry), oracle));
   const faults = store.readFaults(trial.id);
   const operations = [...store.readOperations(trial.id)];
   if (!systemOf(parseStoredSpec(trial)).runsServers) {
-    const beganAtNs = operations.reduce((first, one) => Math.min(first, one.invokedAt), operations[0]?.invokedAt ?? 0);
+    const beganAtNs = operations.reduce(
+      (first, entry) => Math.min(first, entry.invokedAt),
+      operations[0]?.invokedAt ?? 0,
+    );
     const plan = planReplay(parseStoredSpec(trial), faults, oracle, { beganAtNs, shownAtNs: anomalies[0]?.at ?? null });
     return searchReplay(plan, runner, options);
   }
-  const spec = rerunSpec(store, trial);
+  const spec = buildRerunSpec(store, trial);
   const signal = abortAfter(budgetMs, options.signal);
-  const probe = new DeterminismCheck(runner, { tally, signal, limitMs: Infinity, timeMs: null });
-  const problem = await refusalOfServers(spec, probe);
+  const check = new DeterminismCheck(runner, { tally, signal, limitMs: Infinity, timeMs: null });
+  const problem = await whyServersNotSimulatable(spec, check);
   if (problem !== null) {
-    probe.finish(true);
+    check.finish(true);
     return { ...tally.effort, found: null, problem };
   }
-  const suspects = suspectsOf(spec.schedule, faults, anomalies, operations).filter(
+  const suspects = rankSuspectFaults(spec.schedule, faults, anomalies, operations).filter(
     (fault) => fault.recorded === undefined || mustReproduce(fault),
   );
   const original = { oracle, shapes: anomalies.map(normalizeShape) };
-  const searched = await searchCandidates(
-    (which) => serverCandidate(spec, suspects, which),
+  const result = await searchCandidates(
+    (index) => buildServerCandidate(spec, suspects, index),
     (run) => isSameFailure(run, original),
     runner,
     // Trials that wait for a thread would run far beyond the budget.
     { ...options, signal: abortAfter(budgetMs, options.signal) },
   );
-  // A violation in the probe counts, but the search must not take it for one of its candidates.
-  probe.finish(false);
-  return searched;
+  // Tally the determinism check's trials only now: a violation among them counts, but the search must not take it for
+  // one of its candidates.
+  check.finish(false);
+  return result;
 }
 
-/** A simulated trial with all its operations, and with its faults on the same nodes or roles. Throws InputError. */
-export function specOnProcesses(store: ResultsDatabase, trial: TrialRow): CompleteSpec {
+/**
+ * Converts a simulated trial for real processes. It gets back all its operations, and its faults hit the same nodes or
+ * roles. Throws InputError.
+ */
+export function convertSpecToProcesses(store: ResultsDatabase, trial: TrialRow): CompleteSpec {
   const spec = parseSpec({ ...parseStoredSpec(trial), world: 'processes', operations: null, simulation: null });
   requireHostSupport(spec);
   return systemOf(spec).runsServers ? withRecordedFaults(spec, store.readFaults(trial.id)) : spec;

@@ -1,4 +1,9 @@
-/** Reruns a recorded trial to see whether its outcome recurs. To recheck only its stored verdict, see rejudge.ts. */
+/**
+ * Reruns a recorded trial to see whether its outcome recurs, for `ordeal repro`, bisecting and nightly replays. A trial
+ * on real processes runs several times, which gives a failure rate. A simulated one should give the same trace hash. If
+ * it does not, and the failure is missing, nearby seeds are searched too, because a code change may only have shifted
+ * the events.
+ */
 
 import { type ReproCount, saveReproCount } from '../../history/store/repro-counts.ts';
 import type { ResultsDatabase } from '../../history/store/results-database.ts';
@@ -12,21 +17,21 @@ import type { Runner } from '../runner.ts';
 import { runSeries } from '../series.ts';
 import type { TrialSummary } from '../summary.ts';
 import { Tally } from '../tally.ts';
-import { type NearbyOptions, nearbyFailure } from './nearby-failure.ts';
+import { type NearbyOptions, searchNearbySeeds } from './nearby-failure.ts';
 
 /** Returns a warning if the trial was recorded by a different version of the code, and null otherwise. */
-export function otherVersion({ provenance: recorded }: Pick<TrialRow, 'provenance'>): string | null {
+export function describeVersionChange({ provenance: recorded }: Pick<TrialRow, 'provenance'>): string | null {
   if (isRecordedByThisCode(recorded)) return null;
-  const name = (commit: unknown): string => (typeof commit === 'string' ? commit : 'an unknown commit');
+  const formatCommit = (commit: unknown): string => (typeof commit === 'string' ? commit : 'an unknown commit');
   const { commit, version } = collectProvenance();
   if (typeof recorded.version === 'string' && recorded.version !== version)
     return `the trial was recorded by different code: Ordeal ${recorded.version}, this is ${version}`;
   return commit === recorded.commit
-    ? `the trial was recorded by different code: both are based on ${name(commit)}, but uncommitted changes differ`
-    : `the trial was recorded by different code: ${name(recorded.commit)}, this is ${name(commit)}`;
+    ? `the trial was recorded by different code: both are based on ${formatCommit(commit)}, but uncommitted changes differ`
+    : `the trial was recorded by different code: ${formatCommit(recorded.commit)}, this is ${formatCommit(commit)}`;
 }
 
-export interface Repetition {
+export interface ReproductionResult {
   /** The kinds of faults left out; empty for the unmodified trial. */
   readonly without: readonly string[];
   /** The number of tries, excluding those that were broken or proved nothing. */
@@ -50,7 +55,7 @@ export interface Repetition {
   readonly tally: Tally;
 }
 
-export interface RepeatOptions extends Pick<NearbyOptions, 'seeds' | 'isAlike' | 'budgetMs'> {
+export interface ReproduceOptions extends Pick<NearbyOptions, 'seeds' | 'isAlike' | 'budgetMs'> {
   readonly runner: Runner;
   /** The command's tally, which gets every run. */
   readonly parent?: Tally;
@@ -59,26 +64,31 @@ export interface RepeatOptions extends Pick<NearbyOptions, 'seeds' | 'isAlike' |
   readonly tries: number;
   /** Once a run has failed, stop after this many tries. */
   readonly enough?: number;
+  /** The trace hash of the recorded trial; null on processes. */
   readonly traceHash: string | null;
   /** Kinds of faults to leave out. */
   readonly without: readonly string[];
-  /** The trial being repeated. Stored with each rerun, so that a rerun is never mistaken for the latest trial. */
+  /**
+   * The id of the recorded trial. It is stored with each rerun, so that a rerun is never mistaken for the latest trial.
+   */
   readonly of: string;
   readonly signal?: AbortSignal;
   /** Called after each try. */
-  readonly onTry?: (so: { readonly tries: number; readonly same: number }) => void;
+  readonly onTry?: (progress: { readonly tries: number; readonly same: number }) => void;
   /** Called before nearby seeds are tried, which takes minutes for servers. */
   readonly onNearby?: () => void;
 }
 
-/** Yields a spec until enough of its runs count. Runs that prove nothing are replaced, up to the same number. */
-export function* untilCounted(
+/**
+ * Yields the spec until the tally has enough conclusive runs. Inconclusive ones are replaced, at most `tries` times.
+ */
+export function* generateReruns(
   spec: CompleteSpec,
   tally: Tally,
   tries: number,
-  { enough = tries, isAlike = () => true }: Pick<RepeatOptions, 'enough' | 'isAlike'> = {},
+  { enough = tries, isAlike = () => true }: Pick<ReproduceOptions, 'enough' | 'isAlike'> = {},
 ): Generator<CompleteSpec> {
-  // A simulated run would prove nothing again.
+  // A simulated run is deterministic, so its replacement would be inconclusive too.
   const runsMax = traitsOf(spec).isDeterministic ? tries : 2 * tries;
   for (let run = 0; run < runsMax && tally.missing > 0; run++) {
     if (run >= enough && (tally.spoiled.length > 0 || [...tally.finds.keys()].some(isAlike))) return;
@@ -87,30 +97,30 @@ export function* untilCounted(
 }
 
 /** Runs a spec `tries` times and stores each run. `oracle` is the one that detected the recorded failure, or null. */
-export async function repeat(
+export async function reproduceTrial(
   store: ResultsDatabase,
   spec: CompleteSpec,
   oracle: Oracle | null,
-  options: RepeatOptions,
-): Promise<Repetition> {
+  options: ReproduceOptions,
+): Promise<ReproductionResult> {
   const { runner, parent, without, signal, seeds, isAlike, budgetMs = null, atOnce = 1 } = options;
   const purpose = without.length === 0 ? 'repeat' : 'variant';
   const isKept = (name: string): boolean => !without.includes(name) && !without.includes(name.replace(/:.*/, ''));
   const schedule = spec.schedule.filter((fault) => isKept(qualifiedFaultName(fault)));
   const faults = spec.faults.filter(isKept);
-  const rerun = async (one: CompleteSpec) => {
+  const rerun = async (specToRun: CompleteSpec) => {
     const tally = new Tally({ needed: options.tries, originalOracle: oracle, parent });
     const trials: TrialSummary[] = [];
-    const sameAsBefore = (): number => (oracle === null ? tally.outcomes.pass : tally.same);
+    const countReproduced = (): number => (oracle === null ? tally.outcomes.pass : tally.same);
     const executor = runner.executor(spec.world, { purpose, store, origin: { repeatOf: options.of } }, () =>
       Math.min(atOnce, tally.missing),
     );
-    await runSeries(untilCounted(one, tally, options.tries, options), executor, {
+    await runSeries(generateReruns(specToRun, tally, options.tries, options), executor, {
       tally,
       signal,
       onTrial(trial) {
         trials.push(trial);
-        options.onTry?.({ tries: tally.counted, same: sameAsBefore() });
+        options.onTry?.({ tries: tally.counted, same: countReproduced() });
       },
     });
     const { counted: tries, outcomes } = tally;
@@ -121,7 +131,7 @@ export async function repeat(
       tries,
       broken: outcomes.broken,
       inconclusive: tally.trials - tries - outcomes.broken,
-      same: sameAsBefore(),
+      same: countReproduced(),
       other: outcomes.violation - tally.same,
       sameTrace: isExact ? trials.every(({ traceHash }) => traceHash === options.traceHash) : null,
       nearby: null,
@@ -129,18 +139,18 @@ export async function repeat(
       tally,
     };
   };
-  const again = await rerun({ ...spec, schedule, faults });
-  const { outcome } = again.tally;
-  const isAnother = outcome === 'violation' && isAlike !== undefined && !again.trials.some(isAlike);
-  const isMissed = outcome === 'pass' || outcome === 'vacuous' || isAnother;
-  if (again.sameTrace !== false || oracle === null || !isMissed) return again;
+  const result = await rerun({ ...spec, schedule, faults });
+  const { outcome } = result.tally;
+  const isOtherFailure = outcome === 'violation' && isAlike !== undefined && !result.trials.some(isAlike);
+  const isMissed = outcome === 'pass' || outcome === 'vacuous' || isOtherFailure;
+  if (result.sameTrace !== false || oracle === null || !isMissed) return result;
   options.onNearby?.();
   const {
     spec: variant,
     tally,
     tried,
-  } = await nearbyFailure(spec, oracle, runner, { signal, parent, seeds, isAlike, budgetMs });
-  if (variant === null) return isAnother ? again : { ...again, tally, cleanSeeds: tried };
+  } = await searchNearbySeeds(spec, oracle, runner, { signal, parent, seeds, isAlike, budgetMs });
+  if (variant === null) return isOtherFailure ? result : { ...result, tally, cleanSeeds: tried };
   const nearby = { seed: variant.seed, operationsRestored: variant.operations !== spec.operations };
   return { ...(await rerun(variant)), sameTrace: false, nearby };
 }
@@ -149,11 +159,11 @@ export async function repeat(
  * Stores and returns how often a trial on real processes was reproduced. Returns null if no try completed or if faults
  * were left out. Also returns null for a simulated trial, which always repeats exactly.
  */
-export function keepRate(
+export function saveFailureRate(
   store: ResultsDatabase,
   trial: TrialRow,
   oracle: Oracle | null,
-  { without, tries, same, other, trials }: Omit<Repetition, 'nearby' | 'inconclusive' | 'tally'>,
+  { without, tries, same, other, trials }: Omit<ReproductionResult, 'nearby' | 'inconclusive' | 'tally'>,
 ): ReproCount | null {
   const first = trials.find(({ stored }) => stored !== undefined)?.stored;
   if (traitsOf(trial).isDeterministic || without.length > 0 || first === undefined || tries === 0) return null;

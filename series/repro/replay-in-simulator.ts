@@ -35,7 +35,8 @@ export interface ReplayPlan {
   readonly oracle: Oracle;
 }
 
-export interface Candidate {
+export interface ReplayCandidate {
+  /** The candidate's number, from 0. */
   readonly which: number;
   readonly spec: CompleteSpec;
   /** A readable description of how this candidate differs from the recorded trial. */
@@ -44,15 +45,16 @@ export interface Candidate {
 
 /** How much of the schedule before the anomaly a candidate keeps. Null keeps all of it. */
 const WINDOWS_NS = [3 * SECOND, 6 * SECOND, 3 * SECOND, 12 * SECOND, 6 * SECOND, null] as const;
-const AFTER_NS = 1_000 * MS;
+const AFTER_ANOMALY_NS = 1_000 * MS;
 const SHIFT_MAX_MS = 200;
+/** The search gives up if its first so many trials are all broken. */
 const BROKEN_MAX = 3;
 /** Network and disk latencies, ranging from an idle machine to a very busy one. */
 const LATENCY_MAX_NS = [MS, MS, 5 * MS, 20 * MS, 40 * MS] as const;
 const SYNC_MAX_NS = [MS, MS, 5 * MS, 20 * MS] as const;
 
 /** Why a trial on processes cannot be replayed; null if it can. */
-export function refusalOfReplay(spec: CompleteSpec): string | null {
+export function whyNotReplayable(spec: CompleteSpec): string | null {
   const system = systemOf(spec);
   if (system.worlds.simulator === undefined) return `the system "${spec.system}" runs on processes only`;
   // Servers have the same faults in both worlds.
@@ -60,8 +62,10 @@ export function refusalOfReplay(spec: CompleteSpec): string | null {
   const real = faultsOf(system, 'processes');
   const simulated = faultsOf(system, 'simulator');
   const possible = listSupportedFaults(system, 'simulator');
-  const other = spec.schedule.find(({ kind }) => !possible.includes(kind) || real.get(kind) !== simulated.get(kind));
-  return other === undefined ? null : `the fault "${other.kind}" of real processes cannot be simulated`;
+  const unsupported = spec.schedule.find(
+    ({ kind }) => !possible.includes(kind) || real.get(kind) !== simulated.get(kind),
+  );
+  return unsupported === undefined ? null : `the fault "${unsupported.kind}" of real processes cannot be simulated`;
 }
 
 /** Plans the replay of a recorded trial. `beganAtNs` is when its clients started, on the trial's clock. */
@@ -72,35 +76,35 @@ export function planReplay(
   moments: { readonly beganAtNs: number; readonly shownAtNs: number | null },
 ): ReplayPlan {
   const { beganAtNs } = moments;
-  const happened = new Map(faults.map((fault) => [fault.index, fault]));
+  const recordsByIndex = new Map(faults.map((fault) => [fault.index, fault]));
   // The recorded times already include the waits for service.
   const schedule = spec.schedule
     .map(dropRecordedTargets)
     .flatMap(({ awaitServiceNs, optional: _, ...planned }, index) => {
-      const seen = happened.get(index);
-      if (seen === undefined) return awaitServiceNs === undefined ? planned : [];
-      const at = Math.max(0, seen.startedAt - beganAtNs);
-      return { ...planned, at, durationNs: Math.max(0, (seen.endedAt ?? seen.startedAt) - seen.startedAt) };
+      const record = recordsByIndex.get(index);
+      if (record === undefined) return awaitServiceNs === undefined ? planned : [];
+      const at = Math.max(0, record.startedAt - beganAtNs);
+      return { ...planned, at, durationNs: Math.max(0, (record.endedAt ?? record.startedAt) - record.startedAt) };
     });
   const shownAtNs = moments.shownAtNs === null ? null : Math.max(0, moments.shownAtNs - beganAtNs);
   return { spec, schedule, shownAtNs, oracle };
 }
 
-export function replayCandidate(plan: ReplayPlan, which: number): Candidate {
+export function buildReplayCandidate(plan: ReplayPlan, number: number): ReplayCandidate {
   const draw = draws(plan.spec.seed, 'carry');
   const windowNs =
-    plan.shownAtNs === null ? null : (WINDOWS_NS[which % WINDOWS_NS.length] as (typeof WINDOWS_NS)[number]);
-  const shifted = which % 2 === 1;
-  const latencyMaxNs = pick(draw(which, 1), LATENCY_MAX_NS);
-  const syncMaxNs = pick(draw(which, 2), SYNC_MAX_NS);
-  const [from, to] = span(plan, windowNs);
-  const kept = plan.schedule.filter(({ at, durationNs }) => at + durationNs >= from && at <= to);
+    plan.shownAtNs === null ? null : (WINDOWS_NS[number % WINDOWS_NS.length] as (typeof WINDOWS_NS)[number]);
+  const isShifted = number % 2 === 1;
+  const latencyMaxNs = pick(draw(number, 1), LATENCY_MAX_NS);
+  const syncMaxNs = pick(draw(number, 2), SYNC_MAX_NS);
+  const { fromNs, toNs } = computeWindow(plan, windowNs);
+  const kept = plan.schedule.filter(({ at, durationNs }) => at + durationNs >= fromNs && at <= toNs);
   const schedule = kept.map((planned, index) => {
-    const shift = (component: number): number =>
-      shifted ? (below(draw(which, 3 + component, index), 2 * SHIFT_MAX_MS + 1) - SHIFT_MAX_MS) * MS : 0;
+    const drawShiftNs = (component: number): number =>
+      isShifted ? (below(draw(number, 3 + component, index), 2 * SHIFT_MAX_MS + 1) - SHIFT_MAX_MS) * MS : 0;
     // A fault that was already active starts at the beginning of the window.
-    const at = Math.max(0, Math.max(planned.at, from) - from + shift(0));
-    const durationNs = Math.max(0, planned.durationNs - Math.max(0, from - planned.at) + shift(1));
+    const at = Math.max(0, Math.max(planned.at, fromNs) - fromNs + drawShiftNs(0));
+    const durationNs = Math.max(0, planned.durationNs - Math.max(0, fromNs - planned.at) + drawShiftNs(1));
     return { ...planned, at, durationNs };
   });
   const spec = parseSpec({
@@ -109,9 +113,9 @@ export function replayCandidate(plan: ReplayPlan, which: number): Candidate {
     clientsKeepLeader: true,
     ...plan.spec,
     faults: plan.spec.faults.filter((name) => schedule.some(({ kind }) => kind === name)),
-    seed: between(draw(which, 0), 0, 0xffff_ffff),
+    seed: between(draw(number, 0), 0, 0xffff_ffff),
     world: 'simulator',
-    timeMs: Math.max(500, Math.ceil((to - from) / MS)),
+    timeMs: Math.max(500, Math.ceil((toNs - fromNs) / MS)),
     schedule,
     simulation: {
       replica: TUNING,
@@ -124,23 +128,23 @@ export function replayCandidate(plan: ReplayPlan, which: number): Candidate {
     check: { ...plan.spec.check, invariants: plan.oracle.violation === 'invariant' },
   });
   const part = windowNs === null ? 'all its faults' : `the faults of the ${windowNs / SECOND} s before the anomaly`;
-  const when = shifted ? `, each shifted by up to ${SHIFT_MAX_MS} ms` : ' at their original times';
+  const when = isShifted ? `, each shifted by up to ${SHIFT_MAX_MS} ms` : ' at their original times';
   return {
-    which,
+    which: number,
     spec,
     how: `${part}${when}; latencies up to ${latencyMaxNs / MS} ms, syncs up to ${syncMaxNs / MS} ms`,
   };
 }
 
-function span(plan: ReplayPlan, windowNs: number | null): readonly [from: number, to: number] {
+function computeWindow(plan: ReplayPlan, windowNs: number | null): { readonly fromNs: number; readonly toNs: number } {
   const wholeNs = plan.spec.timeMs * MS;
-  if (windowNs === null || plan.shownAtNs === null) return [0, wholeNs];
-  return [Math.max(0, plan.shownAtNs - windowNs), Math.min(wholeNs, plan.shownAtNs + AFTER_NS)];
+  if (windowNs === null || plan.shownAtNs === null) return { fromNs: 0, toNs: wholeNs };
+  return { fromNs: Math.max(0, plan.shownAtNs - windowNs), toNs: Math.min(wholeNs, plan.shownAtNs + AFTER_ANOMALY_NS) };
 }
 
 export interface ReplayResult extends Effort {
   /** The lowest-numbered candidate that fails with the plan's oracle; null if none was found. */
-  readonly found: Candidate | null;
+  readonly found: ReplayCandidate | null;
   /** Why the simulator could not run the system; null if it could. */
   readonly problem: string | null;
 }
@@ -151,21 +155,21 @@ export interface ReplayOptions extends Pick<SeriesOptions, 'tally' | 'budgetMs' 
 
 export function searchReplay(plan: ReplayPlan, runner: Runner, options: ReplayOptions): Promise<ReplayResult> {
   const isAlike = ({ oracle }: TrialSummary): boolean => isSameOracle(oracle, plan.oracle);
-  return searchCandidates((which) => replayCandidate(plan, which), isAlike, runner, options);
+  return searchCandidates((number) => buildReplayCandidate(plan, number), isAlike, runner, options);
 }
 
 /** Tries candidates on all cores, until one fails like the original or time runs out. */
 export async function searchCandidates(
-  candidate: (which: number) => Candidate,
+  buildCandidate: (number: number) => ReplayCandidate,
   endsAt: (trial: TrialSummary) => boolean,
   runner: Runner,
   { triesMax = Infinity, ...options }: ReplayOptions,
 ): Promise<ReplayResult> {
-  const numbers = new Map<number, number>();
+  const numbersBySeed = new Map<number, number>();
   function* specs(): Generator<CompleteSpec> {
-    for (let which = 0; which < triesMax; which++) {
-      const { spec } = candidate(which);
-      numbers.set(spec.seed, which);
+    for (let number = 0; number < triesMax; number++) {
+      const { spec } = buildCandidate(number);
+      numbersBySeed.set(spec.seed, number);
       yield spec;
     }
   }
@@ -182,5 +186,5 @@ export async function searchCandidates(
   );
   const find = [...finds.keys()].find(endsAt);
   const problem = outcomes.broken === effort.trials ? (spoiled[0]?.summary ?? null) : null;
-  return { ...effort, problem, found: find === undefined ? null : candidate(numbers.get(find.seed) ?? 0) };
+  return { ...effort, problem, found: find === undefined ? null : buildCandidate(numbersBySeed.get(find.seed) ?? 0) };
 }

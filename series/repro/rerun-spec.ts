@@ -1,4 +1,8 @@
-/** The spec that repeats what happened in a trial, which on real processes is more than what was planned. */
+/**
+ * Builds the spec for rerunning a recorded trial. A simulated trial needs only its stored spec. On real processes, the
+ * nodes that a fault hit depended on timing, such as who was the leader. So each scheduled fault gets a `recorded`
+ * field, with which the rerun can hit the same nodes or roles, and notice if it did not.
+ */
 
 import { qualifyFaultKind } from '../../history/fault-names.ts';
 import type { ResultsDatabase } from '../../history/store/results-database.ts';
@@ -17,7 +21,7 @@ import { asVerdict, parseStoredSpec } from '../../trial/stored.ts';
 import { traitsOf } from '../../world/traits.ts';
 
 /** Throws InputError if the trial cannot run again. */
-export function rerunSpec(store: ResultsDatabase, trial: TrialRow & WithDefinitions): CompleteSpec {
+export function buildRerunSpec(store: ResultsDatabase, trial: TrialRow & WithDefinitions): CompleteSpec {
   const spec = parseStoredSpec(trial);
   // A rerun that did not fail may have missed its targets, so it does not replace them.
   const isCleanRerun = trial.outcome !== 'violation' && spec.schedule.some(({ recorded }) => recorded !== undefined);
@@ -27,36 +31,41 @@ export function rerunSpec(store: ResultsDatabase, trial: TrialRow & WithDefiniti
   const lacksRoles =
     faults.every(({ asked }) => field(asked, 'leaders') === null) &&
     (systemOf(spec).roles !== undefined || store.readNodeEvents(trial.id).some(({ role }) => role === 'leader'));
-  return lacksRoles ? spec : withRecordedFaults(spec, faults, failedAt(store, trial));
+  return lacksRoles ? spec : withRecordedFaults(spec, faults, findFailureTimeNs(store, trial));
 }
 
-/** Adds to each fault whom it hit. `failedAtNs` is on the clock of the records. */
+/**
+ * Annotates each fault with the nodes that it hit, and marks it `idle` if it had no effect. In a record, `bit` means
+ * that the fault took effect, and `asked` holds its parameters. `failedAtNs` is on the clock of the records.
+ */
 export function withRecordedFaults(
   spec: CompleteSpec,
   faults: readonly FaultRecord[],
   failedAtNs = Infinity,
 ): CompleteSpec {
   const hasLeaders = faults.some((record) => readRecordedTargets(record)?.leaders?.length);
-  // A user's hook may act without showing it.
+  // On an existing cluster, the user's hooks inject the faults, and may have an effect that Ordeal cannot observe.
   const showsEffects = systemOf(spec).existingCluster === undefined;
-  const schedule = [...spec.schedule.map(dropRecordedTargets), ...retriesOf(spec, faults)].map((planned, index) => {
-    const record = faults.find((one) => one.index === index);
-    const hit = record && readRecordedTargets(record);
-    if (!record || !hit) return showsEffects ? { ...planned, recorded: { nodes: [], idle: true } } : planned;
-    const recorded = {
-      nodes: FAULTS.get(record.kind)?.followsCluster ? [] : hit.nodes,
-      ...(hasLeaders && { leaders: hit.leaders }),
-      ...(showsEffects && !record.bit && record.endedAt !== null && { idle: true }),
-      ...(record.startedAt > failedAtNs && { afterFailure: true }),
-    };
-    // If the trial was a rerun itself, its nodes may have swapped names.
-    return { ...planned, asked: field(record.asked, 'drawn') ?? planned.asked, recorded };
-  });
+  const schedule = [...spec.schedule.map(dropRecordedTargets), ...scheduleRecordedRetries(spec, faults)].map(
+    (planned, index) => {
+      const record = faults.find((fault) => fault.index === index);
+      const hit = record && readRecordedTargets(record);
+      if (!record || !hit) return showsEffects ? { ...planned, recorded: { nodes: [], idle: true } } : planned;
+      const recorded = {
+        nodes: FAULTS.get(record.kind)?.followsCluster ? [] : hit.nodes,
+        ...(hasLeaders && { leaders: hit.leaders }),
+        ...(showsEffects && !record.bit && record.endedAt !== null && { idle: true }),
+        ...(record.startedAt > failedAtNs && { afterFailure: true }),
+      };
+      // If the trial was a rerun itself, its nodes may have swapped names.
+      return { ...planned, asked: field(record.asked, 'drawn') ?? planned.asked, recorded };
+    },
+  );
   return parseSpec({ ...spec, schedule });
 }
 
 /** The faults that were added after the schedule; see nemesis/scheduling/retries.ts. */
-function retriesOf({ schedule, timeMs }: CompleteSpec, faults: readonly FaultRecord[]): ScheduledFault[] {
+function scheduleRecordedRetries({ schedule, timeMs }: CompleteSpec, faults: readonly FaultRecord[]): ScheduledFault[] {
   const retries = faults.filter(({ index }) => index >= schedule.length);
   return retries.map(({ kind, asked, startedAt, endedAt }) => ({
     kind: schedule.find((planned) => qualifiedFaultName(planned) === qualifyFaultKind(kind, asked))?.kind ?? kind,
@@ -67,12 +76,12 @@ function retriesOf({ schedule, timeMs }: CompleteSpec, faults: readonly FaultRec
 }
 
 /** When the proof of the first anomaly was complete. Infinity if that is not known. */
-function failedAt(store: ResultsDatabase, trial: TrialRow): number {
+function findFailureTimeNs(store: ResultsDatabase, trial: TrialRow): number {
   const [anomaly] = asVerdict(trial.verdict)?.anomalies ?? [];
   if (anomaly === undefined || anomaly.core.length === 0) return Infinity;
   const core = new Set(anomaly.core);
-  let latest = anomaly.at;
+  let latestNs = anomaly.at;
   for (const { index, completedAt } of store.readOperations(trial.id))
-    if (core.has(index)) latest = Math.max(latest, completedAt ?? 0);
-  return latest;
+    if (core.has(index)) latestNs = Math.max(latestNs, completedAt ?? 0);
+  return latestNs;
 }

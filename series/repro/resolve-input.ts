@@ -10,9 +10,9 @@ import { resolveSpec } from '../../trial/project/recorded.ts';
 import type { CompleteSpec } from '../../trial/spec/schema.ts';
 import { parseSpec } from '../../trial/spec/spec.ts';
 import type { Oracle } from '../../trial/verdict/oracle.ts';
-import { hintForBundle } from './downloaded-night.ts';
+import { formatMissingBundleHint } from './downloaded-night.ts';
 
-export type Subject =
+export type ResolvedInput =
   | { readonly kind: 'trial'; readonly reference: string }
   | { readonly kind: 'bundle'; readonly file: string }
   /** A trial that has not been run here. `oracle`: the check that it fails, if known. */
@@ -31,12 +31,12 @@ const SPEC_BYTES_MAX = 64 * 1024 * 1024;
  * Classifies a reference without opening a store. Loads the project's files that a spec names. Throws InputError for an
  * invalid spec.
  */
-export async function subjectOf(reference: string, flags: ProjectFlags = {}): Promise<Subject> {
+export async function resolveInput(reference: string, flags: ProjectFlags = {}): Promise<ResolvedInput> {
   if (isBundle(reference)) return { kind: 'bundle', file: reference };
   if (withSlashes(reference).includes('/') && !existsSync(reference))
-    throw new InputError(`${reference}: there is no such file${hintForBundle(reference)}`);
+    throw new InputError(`${reference}: there is no such file${formatMissingBundleHint(reference)}`);
   if (!isFile(reference)) return { kind: 'trial', reference };
-  return (await specIn(reference, flags)) ?? { kind: 'history', file: reference };
+  return (await readSpecFile(reference, flags)) ?? { kind: 'history', file: reference };
 }
 
 /** A file name must contain a dot or a slash. Trial names never do, so a file can't shadow a trial. */
@@ -48,7 +48,7 @@ function isFile(reference: string): boolean {
  * Reads a spec from a file. Returns null if the file holds something else, and throws InputError if the spec is
  * invalid.
  */
-async function specIn(file: string, flags: ProjectFlags): Promise<Subject | null> {
+async function readSpecFile(file: string, flags: ProjectFlags): Promise<ResolvedInput | null> {
   if (statSync(file).size > SPEC_BYTES_MAX) return null;
   let parsed: unknown;
   try {

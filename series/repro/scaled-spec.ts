@@ -1,52 +1,63 @@
-/** Multiplies the times of a scenario. The results stay within the limits of a spec. */
+/**
+ * Scales the times in a trial's spec, so that a regression test still hits its bug after the system's timeouts have
+ * changed. A field keeps its old value if the scaled one would exceed the limits of a spec.
+ */
 
 import type { ScheduledFault } from '../../nemesis/scheduling/schedule.ts';
 import { type CompleteSpec, specSchema } from '../../trial/spec/schema.ts';
 import type { Range } from '../../world/simulator/options.ts';
 
-/** The parameters that say when a fault strikes. Others, such as a clock's offset, say how hard, and stay. */
-const WAITS = ['patienceNs', 'holdNs'];
+/**
+ * The fault parameters (in `asked`) that are waits, and are scaled. Others, such as a clock's offset, set the fault's
+ * strength, and stay.
+ */
+const WAIT_PARAMETERS = ['patienceNs', 'holdNs'];
 
-function scaledField(spec: CompleteSpec, name: 'timeMs' | 'operationTimeoutMs' | 'ratePerSecond', factor: number) {
+function scaleField(spec: CompleteSpec, name: 'timeMs' | 'operationTimeoutMs' | 'ratePerSecond', factor: number) {
   return specSchema.shape[name].safeParse(Math.ceil(spec[name] * factor)).data ?? spec[name];
 }
 
 /** The same faults in the same order, over a longer or shorter time. */
-export function stretched(spec: CompleteSpec, wanted: number): CompleteSpec {
-  const timeMs = scaledField(spec, 'timeMs', wanted);
-  const scaled = (ns: number): number => Math.round(ns * (timeMs / spec.timeMs));
+export function stretchSchedule(spec: CompleteSpec, factor: number): CompleteSpec {
+  const timeMs = scaleField(spec, 'timeMs', factor);
+  const scaleNs = (ns: number): number => Math.round(ns * (timeMs / spec.timeMs));
   const schedule = spec.schedule.map(
     (fault): ScheduledFault => ({
       ...fault,
-      at: scaled(fault.at),
-      durationNs: scaled(fault.at + fault.durationNs) - scaled(fault.at),
-      asked: JSON.parse(JSON.stringify(fault.asked), (name, value) => (WAITS.includes(name) ? scaled(value) : value)),
+      at: scaleNs(fault.at),
+      durationNs: scaleNs(fault.at + fault.durationNs) - scaleNs(fault.at),
+      asked: JSON.parse(JSON.stringify(fault.asked), (name, value) =>
+        WAIT_PARAMETERS.includes(name) ? scaleNs(value) : value,
+      ),
     }),
   );
   const { simulation } = spec;
   if (simulation?.network.troubledUntilNs === undefined) return { ...spec, timeMs, schedule };
-  const network = { ...simulation.network, troubledUntilNs: scaled(simulation.network.troubledUntilNs) };
+  const network = { ...simulation.network, troubledUntilNs: scaleNs(simulation.network.troubledUntilNs) };
   return { ...spec, timeMs, schedule, simulation: { ...simulation, network } };
 }
 
-/** For nodes whose timers are `factor` times as long: the clients and the network keep their proportions too. */
-export function atPace(spec: CompleteSpec, factor: number): CompleteSpec {
-  const { simulation, ...rest } = stretched(spec, factor);
-  const scaled = ({ min, max }: Range): Range => ({ min: Math.round(min * factor), max: Math.round(max * factor) });
+/**
+ * Adapts a spec to nodes whose timers are `factor` times as long: scales the client rate, timeouts, latencies and
+ * downtimes as well as the schedule.
+ */
+export function scaleAllTimes(spec: CompleteSpec, factor: number): CompleteSpec {
+  const { simulation, ...rest } = stretchSchedule(spec, factor);
+  const scaleRange = ({ min, max }: Range): Range => ({ min: Math.round(min * factor), max: Math.round(max * factor) });
   return {
     ...rest,
-    ratePerSecond: scaledField(spec, 'ratePerSecond', 1 / factor),
+    ratePerSecond: scaleField(spec, 'ratePerSecond', 1 / factor),
     // An answer may take as long as before, whatever the timers.
-    operationTimeoutMs: scaledField(spec, 'operationTimeoutMs', Math.max(1, factor)),
+    operationTimeoutMs: scaleField(spec, 'operationTimeoutMs', Math.max(1, factor)),
     simulation: simulation && {
       ...simulation,
       network: {
         ...simulation.network,
-        latencyNs: scaled(simulation.network.latencyNs),
-        reorderNs: scaled(simulation.network.reorderNs),
-        veryLateNs: scaled(simulation.network.veryLateNs),
+        latencyNs: scaleRange(simulation.network.latencyNs),
+        reorderNs: scaleRange(simulation.network.reorderNs),
+        veryLateNs: scaleRange(simulation.network.veryLateNs),
       },
-      process: { ...simulation.process, downNs: scaled(simulation.process.downNs) },
+      process: { ...simulation.process, downNs: scaleRange(simulation.process.downNs) },
     },
   };
 }

@@ -1,10 +1,15 @@
+/**
+ * Makes small variations of a simulated trial, for shrinking and for searching near a failure. A fault's crash point
+ * (`asked.point`) makes a node crash at its `count`-th system call of some kind.
+ */
+
 import type { ScheduledFault } from '../../nemesis/scheduling/schedule.ts';
 import { between, draws, SEED_MAX } from '../../seed/draw.ts';
 import type { CompleteSpec } from '../../trial/spec/schema.ts';
 
 /** The same scenario with a later seed, and with its crash points up to two calls earlier or one later. */
-export function varied(spec: CompleteSpec, n: number): CompleteSpec {
-  const seed = (spec.seed + n) % (SEED_MAX + 1);
+export function varySpec(spec: CompleteSpec, seedOffset: number): CompleteSpec {
+  const seed = (spec.seed + seedOffset) % (SEED_MAX + 1);
   const draw = draws(seed, 'varied.count');
   const schedule = spec.schedule.map((fault, index): ScheduledFault => {
     const asked = Object(fault.asked);

@@ -1,4 +1,7 @@
-/** Stores the result of shrinking in the simulator. */
+/**
+ * Stores the result of shrinking a simulated failure. The search records nothing, so this runs the smallest spec once
+ * more with recording. If the search measured how often nearby seeds fail, that rate is saved with it.
+ */
 
 import { saveReproCount } from '../../history/store/repro-counts.ts';
 import type { ResultsDatabase } from '../../history/store/results-database.ts';
@@ -10,18 +13,18 @@ import { recordAgain } from '../confirm/record-again.ts';
 import type { Runner } from '../runner.ts';
 import type { RecordedTrial } from '../summary.ts';
 import type { Tally } from '../tally.ts';
-import type { Shrunk } from './shrink.ts';
+import type { ShrinkResult } from './shrink.ts';
 
 /**
- * `original` is the stored trial that was shrunk, or null for a spec; the two reports link to each other. A result that
- * does not repeat exactly is not kept.
+ * `originalId` is the stored trial that was shrunk, or null for a spec; the two reports link to each other. A result
+ * that does not reproduce exactly is discarded.
  */
-export async function keepShrunk(
-  { spec, traceHash, nearby }: Shrunk,
-  original: string | null,
+export async function storeShrunkTrial(
+  { spec, traceHash, nearby }: ShrinkResult,
+  originalId: string | null,
   { store, runner, tally }: { readonly store: ResultsDatabase; readonly runner: Runner; readonly tally: Tally },
 ): Promise<RecordedTrial | { readonly problem: string }> {
-  const options = { tally, store, ...(original !== null && { origin: { shrunkFrom: original } }) };
+  const options = { tally, store, ...(originalId !== null && { origin: { shrunkFrom: originalId } }) };
   const { kept, inexact } = await recordAgain(spec, traceHash, runner, options);
   if (kept === null || inexact !== null) {
     if (kept !== null) discardTrials(store, [kept.stored.id]);
@@ -33,6 +36,6 @@ export async function keepShrunk(
     const oracle = kept.oracle && describeOracle(kept.oracle);
     saveReproCount(store.directory, id, { ...nearby, other: 0, at: Date.now(), commit, oracle });
   }
-  if (original !== null) writeReport(store, original);
+  if (originalId !== null) writeReport(store, originalId);
   return kept;
 }

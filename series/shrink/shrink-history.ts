@@ -1,4 +1,8 @@
-/** Shrinks a history that cannot be replayed exactly, by keeping only the operations of its first core. */
+/**
+ * Shrinks a history without running anything, for stored trials and history files that cannot be replayed exactly. It
+ * keeps only the first core (a minimal violating subhistory, which the checker has found), and checks that this is a
+ * violation by itself.
+ */
 
 import { checkRun } from '../../checker/files/check-run.ts';
 import type { CheckedFile } from '../../checker/files/checked-file.ts';
@@ -24,24 +28,24 @@ import { judgeAsStored } from '../../trial/verdict/stored-judging.ts';
 import { writeAtomically } from '../../trial/write-file.ts';
 
 /** Operation counts of the whole history and of its core. */
-export interface ShrunkTo {
+export interface OperationCounts {
   readonly before: number;
   readonly after: number;
 }
 
-export interface ShrunkHistory extends ShrunkTo {
+export interface ShrunkHistory extends OperationCounts {
   readonly id: string;
   readonly reportPath: string | null;
 }
 
-export interface ShrunkFile extends ShrunkTo {
+export interface ShrunkFile extends OperationCounts {
   readonly file: string;
   readonly model: string;
   readonly judging: Judging;
 }
 
 /** Extracts and renumbers the operations of a verdict's first core. Returns null if no anomaly has a core. */
-function coreOf(verdict: Verdict, recorded: readonly Operation[]): Operation[] | null {
+function extractCore(verdict: Verdict, recorded: readonly Operation[]): Operation[] | null {
   const operations = rewriteAsAddAndGet(markMalformedIndeterminate(recorded, verdict), verdict);
   const anomaly = verdict.anomalies.find(({ core }) => core.length > 0);
   if (anomaly === undefined) return null;
@@ -64,17 +68,17 @@ export async function shrinkHistory(
 ): Promise<ShrunkHistory | null> {
   const verdict = parseStoredVerdict(trial);
   const all = [...store.readOperations(trial.id)];
-  const operations = coreOf(verdict, all);
+  const operations = extractCore(verdict, all);
   if (operations === null) return null;
-  const judged = await judgeAsStored(trial, operations);
-  if (judged.outcome !== 'violation')
+  const coreVerdict = await judgeAsStored(trial, operations);
+  if (coreVerdict.outcome !== 'violation')
     throw new InputError(`the core of trial ${trial.id} is not a violation by itself, so the verdict may be wrong`);
   const source = historySourceOf(trial);
   const spec = source === null ? trial.spec : { ...source, operations: operations.length };
   const id = store.createTrial({ ...trial, spec, provenance: { ...trial.provenance, historyOf: trial.id } });
   store.writeOperations(id, operations);
-  store.saveVerdict(id, judged.outcome, judged);
-  store.finishTrial(id, { durationNs: trial.durationNs ?? 0, outcome: judged.outcome });
+  store.saveVerdict(id, coreVerdict.outcome, coreVerdict);
+  store.finishTrial(id, { durationNs: trial.durationNs ?? 0, outcome: coreVerdict.outcome });
   const { reportPath } = writeReport(store, id);
   // The original's report links to the new trial.
   writeReport(store, trial.id);
@@ -88,18 +92,24 @@ export async function shrinkHistory(
 export async function shrinkHistoryFile(file: string, target: string, options: JudgeOptions = {}): Promise<ShrunkFile> {
   const { verdict, error, operations, format } = await checkFile(file, options);
   if (verdict === null) throw new InputError(error ?? `${file} can't be judged`);
-  const core = coreOf(verdict, operations);
+  const core = extractCore(verdict, operations);
   if (core === null) throw new InputError(`${file} has no violation (${verdict.outcome}): there is nothing to shrink`);
   writeAtomically(target, [...writeNdjson(core)].join(''), 'give --core another file');
   // The core alone might suggest another model. It is read back, so that the command for it is known to work.
   const model = typeof options.model === 'object' ? options.model : (verdict.judging?.model ?? verdict.model);
-  const { verdict: small } = await checkFile(target, { ...options, model });
-  if (small?.outcome !== 'violation' || small.judging === undefined)
+  const { verdict: coreVerdict } = await checkFile(target, { ...options, model });
+  if (coreVerdict?.outcome !== 'violation' || coreVerdict.judging === undefined)
     throw new InputError(
       `${core.length} operations contradict each other only under the conventions of ${format ?? 'its format'} ` +
         `(the initial value of a key); ${target} contains them, but is not a violation by itself`,
     );
-  return { file: target, model: verdict.model, judging: small.judging, before: operations.length, after: core.length };
+  return {
+    file: target,
+    model: verdict.model,
+    judging: coreVerdict.judging,
+    before: operations.length,
+    after: core.length,
+  };
 }
 
 /** Judges one file as `ordeal check` does. Throws InputError if it is not a history at all. */

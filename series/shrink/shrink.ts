@@ -1,20 +1,23 @@
 /**
- * Shrinks a failing simulated trial. Tries smaller specs, one change at a time, and keeps each that still fails with
- * the same oracle, until no change works. Lists use delta debugging (Zeller and Hildebrandt, "Simplifying and Isolating
- * Failure-Inducing Input", 2002). Because random draws are keyed, removing one thing leaves the others unchanged, so
- * small changes usually preserve the failure. That does not hold for servers, which have a search of their own.
+ * Shrinks a failing simulated trial. It tries smaller specs (passes.ts), one change at a time, and keeps each that
+ * still fails the same check (oracle), until no change works. Lists use delta debugging (Zeller and Hildebrandt,
+ * "Simplifying and Isolating Failure-Inducing Input", 2002).
+ *
+ * Each random draw depends only on the seed and on what it is for, so removing one event leaves the others unchanged,
+ * and small changes usually preserve the failure. That does not hold for simulated servers, which have their own search
+ * in servers/.
  */
 
 import type { CompleteSpec } from '../../trial/spec/schema.ts';
 import { parseSpec } from '../../trial/spec/spec.ts';
 import { trialTraits } from '../../trial/spec/traits.ts';
 import { isSameOracle, type Oracle } from '../../trial/verdict/oracle.ts';
-import type { KnownRate } from '../repro/certainty.ts';
+import type { FailureRate } from '../repro/certainty.ts';
 import type { Runner } from '../runner.ts';
 import type { ExecutionDetails, TrialSummary } from '../summary.ts';
 import { Tally } from '../tally.ts';
-import { measureNearby, type Search, searchInSteps } from './servers/search.ts';
-import { simplerSpecs } from './simpler-specs.ts';
+import { measureNearbyRate, type ShrinkSearch, searchInSteps } from './servers/search.ts';
+import { SHRINK_PASSES } from './simpler-specs.ts';
 
 export interface ShrinkOptions {
   readonly runner: Pick<Runner, 'run'>;
@@ -47,7 +50,7 @@ export interface TrialSize {
   readonly virtualMs: number;
 }
 
-export interface Shrunk {
+export interface ShrinkResult {
   readonly spec: CompleteSpec;
   readonly traceHash: string | null;
   readonly before: TrialSize;
@@ -57,10 +60,10 @@ export interface Shrunk {
   /** True if nothing more could be removed; false if time ran out first. */
   readonly minimal: boolean;
   /** For servers: how often the trials near the result fail like it. */
-  readonly nearby?: KnownRate;
+  readonly nearby?: FailureRate;
 }
 
-/** The rest of the budget is for measuring. */
+/** For servers, the search gets this share of the budget. The rest is for measuring how often nearby seeds fail. */
 const SEARCH_SHARE = 0.85;
 
 export function sizeOf(
@@ -81,11 +84,13 @@ export function sizeOf(
  * Shrinks the spec of a simulated trial. Returns null if the original spec does not fail with the given oracle, or was
  * stopped.
  */
-export async function shrinkSpec(spec: CompleteSpec, options: ShrinkOptions): Promise<Shrunk | null> {
+export async function shrinkSpec(spec: CompleteSpec, options: ShrinkOptions): Promise<ShrinkResult | null> {
   const { runner, signal, tally = new Tally() } = options;
-  const began = performance.now();
-  const isPast = (share: number) => performance.now() > began + share * options.budgetMs || (signal?.aborted ?? false);
-  const run = (one: CompleteSpec) => runner.run(one, { purpose: 'shrinking', tally, signal, withCourse: true });
+  const startedAt = performance.now();
+  const hasUsedBudgetShare = (share: number) =>
+    performance.now() > startedAt + share * options.budgetMs || (signal?.aborted ?? false);
+  const run = (trialSpec: CompleteSpec) =>
+    runner.run(trialSpec, { purpose: 'shrinking', tally, signal, withCourse: true });
   const first = await run(spec);
   if (first === null || !isSameOracle(first.oracle, options.oracle)) return null;
   const { simulatesServers } = trialTraits(spec);
@@ -93,11 +98,11 @@ export async function shrinkSpec(spec: CompleteSpec, options: ShrinkOptions): Pr
   let kept = 0;
   const search = {
     best: { spec, trial: first },
-    isOver: () => isPast(simulatesServers ? SEARCH_SHARE : 1),
-    async attempt(given, trying, isAlike = () => true): Promise<boolean> {
+    isOver: () => hasUsedBudgetShare(simulatesServers ? SEARCH_SHARE : 1),
+    async attempt(proposed, trying, isAlike = () => true): Promise<boolean> {
       options.onProgress?.({ tried, kept, size: sizeOf(search.best.spec, search.best.trial), trying });
       tried++;
-      const candidate = wellFormed(given);
+      const candidate = parseSpecOrNull(proposed);
       const trial = candidate && (await run(candidate));
       if (candidate === null || trial === null || !isSameOracle(trial.oracle, options.oracle) || !isAlike(trial))
         return false;
@@ -105,7 +110,7 @@ export async function shrinkSpec(spec: CompleteSpec, options: ShrinkOptions): Pr
       kept++;
       return true;
     },
-  } satisfies Search;
+  } satisfies ShrinkSearch;
   await (simulatesServers ? searchInSteps(search) : searchInPasses(search));
   const { best } = search;
   return {
@@ -116,14 +121,16 @@ export async function shrinkSpec(spec: CompleteSpec, options: ShrinkOptions): Pr
     tried,
     kept,
     minimal: !search.isOver(),
-    ...(simulatesServers && { nearby: await measureNearby(best, async (one) => (isPast(1) ? null : run(one))) }),
+    ...(simulatesServers && {
+      nearby: await measureNearbyRate(best, async (trialSpec) => (hasUsedBudgetShare(1) ? null : run(trialSpec))),
+    }),
   };
 }
 
-async function searchInPasses(search: Search): Promise<void> {
+async function searchInPasses(search: ShrinkSearch): Promise<void> {
   for (let changed = true; changed && !search.isOver(); ) {
     changed = false;
-    for (const pass of simplerSpecs) {
+    for (const pass of SHRINK_PASSES) {
       const candidates = pass.begin(search.best.spec, search.best.trial.course as ExecutionDetails);
       // The pass needs to know whether its last candidate was accepted, so that it can continue from there.
       let accepted = false;
@@ -135,7 +142,7 @@ async function searchInPasses(search: Search): Promise<void> {
   }
 }
 
-function wellFormed(candidate: unknown): CompleteSpec | null {
+function parseSpecOrNull(candidate: unknown): CompleteSpec | null {
   try {
     return parseSpec(candidate);
   } catch {

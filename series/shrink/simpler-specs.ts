@@ -1,4 +1,8 @@
-/** The shrinking passes. Each proposes smaller specs in one way, and those that save the most run first. */
+/**
+ * The passes with which shrink.ts shrinks a failing simulated trial. Each proposes smaller specs in one respect, and
+ * those that save the most run first. Background faults are the simulator's own, such as message loss
+ * (`spec.simulation`), as opposed to the nemesis's (`spec.schedule`).
+ */
 
 import { MS } from '../../history/time-units.ts';
 import type { ScheduledFault } from '../../nemesis/scheduling/schedule.ts';
@@ -12,31 +16,31 @@ import type { ExecutionDetails } from '../summary.ts';
  * Yields candidate specs. The caller tells `next` whether it accepted the previous one. Each pass must track the latest
  * accepted spec, because further candidates build on it.
  */
-export type Candidates = Generator<CompleteSpec, void, boolean>;
+export type CandidateGenerator = Generator<CompleteSpec, void, boolean>;
 
-export interface Pass {
+export interface ShrinkPass {
   readonly name: string;
-  begin(spec: CompleteSpec, course: ExecutionDetails): Candidates;
+  begin(spec: CompleteSpec, details: ExecutionDetails): CandidateGenerator;
 }
 
-export const simplerSpecs: readonly Pass[] = [
-  { name: 'an earlier end', begin: earlierEnd },
-  { name: 'no background faults', begin: calmWorld },
-  { name: 'fewer faults', begin: fewerFaults },
-  { name: 'fewer attacks on the leader', begin: fewerHops },
-  { name: 'fewer operations', begin: fewerOperations },
-  { name: 'fewer nodes', begin: fewerNodes },
-  { name: 'fewer clients', begin: fewerClients },
-  { name: 'fewer keys', begin: fewerKeys },
-  { name: 'fewer background faults', begin: calmer },
-  { name: 'smaller numbers', begin: smallerNumbers },
-  { name: 'fewer operations, with different random choices', begin: otherDice },
+export const SHRINK_PASSES: readonly ShrinkPass[] = [
+  { name: 'an earlier end', begin: endEarlier },
+  { name: 'no background faults', begin: removeAllBackgroundFaults },
+  { name: 'fewer faults', begin: removeFaults },
+  { name: 'fewer attacks on the leader', begin: removeHops },
+  { name: 'fewer operations', begin: removeOperations },
+  { name: 'fewer nodes', begin: removeNodes },
+  { name: 'fewer clients', begin: removeClients },
+  { name: 'fewer keys', begin: removeKeys },
+  { name: 'fewer background faults', begin: removeEachBackgroundFault },
+  { name: 'smaller numbers', begin: simplifySettings },
+  { name: 'fewer operations, with different random choices', begin: halveWithOtherSeeds },
 ];
 
 /** Tries ending the trial earlier, for example right after the anomaly. */
-function* earlierEnd(spec: CompleteSpec, { shownAfterNs }: ExecutionDetails): Candidates {
-  const shown = Math.ceil(shownAfterNs / MS) + 1;
-  const ends = new Set([shown, Math.ceil(shown * 1.2) + 50]);
+function* endEarlier(spec: CompleteSpec, { shownAfterNs }: ExecutionDetails): CandidateGenerator {
+  const anomalyMs = Math.ceil(shownAfterNs / MS) + 1;
+  const ends = new Set([anomalyMs, Math.ceil(anomalyMs * 1.2) + 50]);
   for (const share of [8, 4, 2]) ends.add(Math.ceil(spec.timeMs / share));
   ends.add(Math.ceil((spec.timeMs * 3) / 4));
   for (const timeMs of [...ends].filter((end) => end >= 100 && end < spec.timeMs).sort((a, b) => a - b)) {
@@ -45,42 +49,45 @@ function* earlierEnd(spec: CompleteSpec, { shownAfterNs }: ExecutionDetails): Ca
   }
 }
 
-function* calmWorld(spec: CompleteSpec): Candidates {
+function* removeAllBackgroundFaults(spec: CompleteSpec): CandidateGenerator {
   const { simulation } = spec;
   if (simulation === null) return;
   if (yield { ...spec, simulation: null }) return;
-  const calm = { network: CALM_NETWORK, disk: CALM_DISK, process: CALM_PROCESS, clock: TRUE_CLOCKS };
-  const candidate = { ...spec, simulation: { ...simulation, ...calm } };
-  if (!same(candidate, spec)) yield candidate;
+  const faultFree = { network: CALM_NETWORK, disk: CALM_DISK, process: CALM_PROCESS, clock: TRUE_CLOCKS };
+  const candidate = { ...spec, simulation: { ...simulation, ...faultFree } };
+  if (!isSameJson(candidate, spec)) yield candidate;
 }
 
-function* fewerFaults(spec: CompleteSpec): Candidates {
-  yield* fewerOf(spec.schedule, (schedule) => withSchedule(spec, schedule));
+function* removeFaults(spec: CompleteSpec): CandidateGenerator {
+  yield* removeChunks(spec.schedule, (schedule) => withSchedule(spec, schedule));
 }
 
-/** Removes hops from each chase, then simplifies the remaining ones. */
-function* fewerHops(spec: CompleteSpec): Candidates {
+/**
+ * A chase fault is a list of attacks on the leader, called hops. This removes hops, and then simplifies the remaining
+ * ones.
+ */
+function* removeHops(spec: CompleteSpec): CandidateGenerator {
   let current = spec;
-  for (let at = 0; at < current.schedule.length; at++) {
-    const hops = hopsOf(current.schedule[at]);
+  for (let faultIndex = 0; faultIndex < current.schedule.length; faultIndex++) {
+    const hops = hopsOf(current.schedule[faultIndex]);
     if (hops === null) continue;
-    const make = (rest: readonly Hop[]): CompleteSpec => withHops(spec, at, rest);
+    const buildSpec = (rest: readonly Hop[]): CompleteSpec => withHops(spec, faultIndex, rest);
     let kept = hops;
-    const pass = fewerOf(hops, make);
+    const pass = removeChunks(hops, buildSpec);
     for (let step = pass.next(); !step.done; ) {
       const accepted = yield {
         ...step.value,
-        schedule: current.schedule.with(at, step.value.schedule[at] as ScheduledFault),
+        schedule: current.schedule.with(faultIndex, step.value.schedule[faultIndex] as ScheduledFault),
       };
-      if (accepted) kept = hopsOf(step.value.schedule[at]) ?? kept;
+      if (accepted) kept = hopsOf(step.value.schedule[faultIndex]) ?? kept;
       step = pass.next(accepted);
     }
-    current = withHops(current, at, kept);
-    for (const plain of [{ order: 'none' }, { company: 0 }, { lagNs: 0 }])
+    current = withHops(current, faultIndex, kept);
+    for (const defaults of [{ order: 'none' }, { company: 0 }, { lagNs: 0 }])
       for (let hop = 0; hop < kept.length; hop++) {
-        const simpler = { ...(kept[hop] as Hop), ...plain };
-        if (same(simpler, kept[hop])) continue;
-        const candidate = withHops(current, at, kept.with(hop, simpler));
+        const simpler = { ...(kept[hop] as Hop), ...defaults };
+        if (isSameJson(simpler, kept[hop])) continue;
+        const candidate = withHops(current, faultIndex, kept.with(hop, simpler));
         if (!(yield candidate)) continue;
         current = candidate;
         kept = kept.with(hop, simpler);
@@ -95,14 +102,14 @@ function hopsOf(fault: ScheduledFault | undefined): readonly Hop[] | null {
   return Array.isArray(asked?.hops) ? asked.hops : null;
 }
 
-function withHops(spec: CompleteSpec, at: number, hops: readonly Hop[]): CompleteSpec {
-  const fault = spec.schedule[at] as ScheduledFault;
+function withHops(spec: CompleteSpec, faultIndex: number, hops: readonly Hop[]): CompleteSpec {
+  const fault = spec.schedule[faultIndex] as ScheduledFault;
   const asked = { ...(fault.asked as object), hops } as unknown as ScheduledFault['asked'];
-  return { ...spec, schedule: spec.schedule.with(at, { ...fault, asked }) };
+  return { ...spec, schedule: spec.schedule.with(faultIndex, { ...fault, asked }) };
 }
 
-function* fewerOperations(spec: CompleteSpec, course: ExecutionDetails): Candidates {
-  const performed = course.performed.map(([client, count]): [number, number] => [client, count]);
+function* removeOperations(spec: CompleteSpec, details: ExecutionDetails): CandidateGenerator {
+  const performed = details.performed.map(([client, count]): [number, number] => [client, count]);
   const planned = spec.operations?.length ?? Number.POSITIVE_INFINITY;
   let start = spec;
   // Start by listing only the operations that actually ran. This drops those planned for after the trial's end.
@@ -110,29 +117,29 @@ function* fewerOperations(spec: CompleteSpec, course: ExecutionDetails): Candida
     start = { ...spec, operations: performed };
     if (!(yield start)) return;
   }
-  yield* fewerOf(start.operations ?? [], (operations) => ({ ...start, operations }));
+  yield* removeChunks(start.operations ?? [], (operations) => ({ ...start, operations }));
 }
 
-/** Other seeds are worth trying only with at least MANY_OPERATIONS operations. DICE is how many seeds to try. */
+/** Other seeds are worth trying only with at least this many operations. */
 const MANY_OPERATIONS = 10;
-const DICE = 16;
+const OTHER_SEEDS = 16;
 
 /**
  * Some failures depend on byte offsets in a file, or on the order of two messages. Removing any one operation then
  * shifts everything after it and loses the failure. So this pass tries half of the operations with other seeds, which
  * may fail the same way.
  */
-function* otherDice(spec: CompleteSpec): Candidates {
+function* halveWithOtherSeeds(spec: CompleteSpec): CandidateGenerator {
   const { operations } = spec;
   if (operations === null || operations.length < MANY_OPERATIONS) return;
   const half = Math.ceil(operations.length / 2);
   const draw = draws(spec.seed, 'shrink.dice');
-  for (let which = 0; which < DICE; which++)
+  for (let attempt = 0; attempt < OTHER_SEEDS; attempt++)
     for (const rest of [operations.slice(half), operations.slice(0, half), operations.filter((_, at) => at % 2 === 0)])
-      if (yield { ...spec, seed: draw(which), operations: rest }) return;
+      if (yield { ...spec, seed: draw(attempt), operations: rest }) return;
 }
 
-function* fewerNodes(spec: CompleteSpec): Candidates {
+function* removeNodes(spec: CompleteSpec): CandidateGenerator {
   for (let spares = 0; spares < spec.spares; spares++) if (yield withNodes(spec, spec.nodes, spares)) return;
   for (const nodes of [1, 2, 3, 4, 5, 6]) {
     if (nodes >= spec.nodes) return;
@@ -140,7 +147,7 @@ function* fewerNodes(spec: CompleteSpec): Candidates {
   }
 }
 
-function* fewerClients(spec: CompleteSpec): Candidates {
+function* removeClients(spec: CompleteSpec): CandidateGenerator {
   for (let clients = 1; clients < spec.clients; clients++) {
     const operations = spec.operations?.filter(([client]) => client < clients) ?? null;
     // Scale the total rate, so that the rate per client stays the same.
@@ -149,20 +156,20 @@ function* fewerClients(spec: CompleteSpec): Candidates {
   }
 }
 
-function* fewerKeys(spec: CompleteSpec): Candidates {
+function* removeKeys(spec: CompleteSpec): CandidateGenerator {
   for (let keys = 1; keys < spec.keys; keys++) if (yield { ...spec, keys }) return;
 }
 
 /** Resets the simulator's settings to their fault-free values, one by one. */
-function* calmer(spec: CompleteSpec): Candidates {
+function* removeEachBackgroundFault(spec: CompleteSpec): CandidateGenerator {
   let current = spec;
-  const calm = { network: CALM_NETWORK, disk: CALM_DISK, process: CALM_PROCESS, clock: TRUE_CLOCKS };
+  const faultFree = { network: CALM_NETWORK, disk: CALM_DISK, process: CALM_PROCESS, clock: TRUE_CLOCKS };
   for (const group of ['network', 'disk', 'process', 'clock'] as const) {
-    for (const [name, value] of Object.entries(calm[group])) {
+    for (const [name, value] of Object.entries(faultFree[group])) {
       const { simulation } = current;
       if (simulation === null) return;
       const settings = simulation[group] as Record<string, unknown>;
-      if (same(settings[name], value)) continue;
+      if (isSameJson(settings[name], value)) continue;
       const candidate = { ...current, simulation: { ...simulation, [group]: { ...settings, [name]: value } } };
       if (yield candidate as CompleteSpec) current = candidate as CompleteSpec;
     }
@@ -170,23 +177,23 @@ function* calmer(spec: CompleteSpec): Candidates {
 }
 
 /** Restores default replica settings and shortens faults. */
-function* smallerNumbers(spec: CompleteSpec): Candidates {
+function* simplifySettings(spec: CompleteSpec): CandidateGenerator {
   let current = spec;
-  const plain: Partial<CompleteSpec>[] = [
+  const defaults: Partial<CompleteSpec>[] = [
     { reads: 'read-index' },
     { snapshotThresholdBytes: 4_000_000 },
     { clientsAfterMs: null },
   ];
-  for (const change of plain) {
+  for (const change of defaults) {
     const candidate = { ...current, ...change };
-    if (!same(candidate, current) && (yield candidate)) current = candidate;
+    if (!isSameJson(candidate, current) && (yield candidate)) current = candidate;
   }
-  for (let at = 0; at < current.schedule.length; at++) {
+  for (let faultIndex = 0; faultIndex < current.schedule.length; faultIndex++) {
     for (let tries = 0; tries < 6; tries++) {
-      const fault = current.schedule[at] as ScheduledFault;
+      const fault = current.schedule[faultIndex] as ScheduledFault;
       const durationNs = Math.floor(fault.durationNs / 2 / MS) * MS;
       if (durationNs < 10 * MS) break;
-      const schedule = current.schedule.with(at, { ...fault, durationNs });
+      const schedule = current.schedule.with(faultIndex, { ...fault, durationNs });
       const candidate = { ...current, schedule };
       if (!(yield candidate)) break;
       current = candidate;
@@ -195,16 +202,16 @@ function* smallerNumbers(spec: CompleteSpec): Candidates {
 }
 
 /** Delta debugging over a list: tries removing everything, then smaller and smaller chunks. */
-function* fewerOf<T>(list: readonly T[], make: (rest: T[]) => CompleteSpec): Candidates {
+function* removeChunks<T>(list: readonly T[], buildSpec: (rest: T[]) => CompleteSpec): CandidateGenerator {
   let rest = [...list];
-  if (rest.length === 0 || (yield make([]))) return;
-  for (let part = Math.ceil(rest.length / 2); ; part = Math.ceil(part / 2)) {
+  if (rest.length === 0 || (yield buildSpec([]))) return;
+  for (let chunkSize = Math.ceil(rest.length / 2); ; chunkSize = Math.ceil(chunkSize / 2)) {
     // Start at the end: the last elements are the least likely to have caused the failure.
-    for (let to = rest.length; to > 0; to -= part) {
-      const without = [...rest.slice(0, Math.max(0, to - part)), ...rest.slice(to)];
-      if (without.length > 0 && without.length < rest.length && (yield make(without))) rest = without;
+    for (let to = rest.length; to > 0; to -= chunkSize) {
+      const without = [...rest.slice(0, Math.max(0, to - chunkSize)), ...rest.slice(to)];
+      if (without.length > 0 && without.length < rest.length && (yield buildSpec(without))) rest = without;
     }
-    if (part === 1) return;
+    if (chunkSize === 1) return;
   }
 }
 
@@ -216,17 +223,17 @@ function withSchedule(spec: CompleteSpec, schedule: readonly ScheduledFault[]): 
 
 /** The spec with fewer nodes. Removed nodes are also dropped from the faults' parameters. */
 function withNodes(spec: CompleteSpec, nodes: number, spares: number): CompleteSpec {
-  const left = nodesOf(spec).slice(0, nodes + spares);
+  const remainingNodes = nodesOf(spec).slice(0, nodes + spares);
   const schedule = spec.schedule.map((fault) => {
     const asked = fault.asked as { readonly order?: readonly string[]; readonly size?: number } | null;
     if (asked === null || !Array.isArray(asked.order)) return fault;
-    const order = asked.order.filter((node: string) => left.includes(node));
+    const order = asked.order.filter((node: string) => remainingNodes.includes(node));
     const size = typeof asked.size === 'number' ? { size: Math.min(asked.size, order.length) } : {};
     return { ...fault, asked: { ...asked, order, ...size } as ScheduledFault['asked'] };
   });
   return { ...spec, nodes, spares, schedule };
 }
 
-function same(a: unknown, b: unknown): boolean {
+function isSameJson(a: unknown, b: unknown): boolean {
   return JSON.stringify(a) === JSON.stringify(b);
 }

@@ -9,7 +9,7 @@ import { specToRun } from '../../cli/run/spec.ts';
 import { loadCorpus } from '../../series/corpus/corpus.ts';
 import { loadNightlyInputs } from '../../series/nightly/load-night.ts';
 import { planNightlyRun } from '../../series/nightly/plan.ts';
-import { subjectOf } from '../../series/repro/resolve-input.ts';
+import { resolveInput } from '../../series/repro/resolve-input.ts';
 import { acceptSpec, resolveRequest } from '../../service/accept-spec.ts';
 import { resolveLayers } from '../../trial/project/layers.ts';
 import { applyProject, applyProjectToAll, specFieldsOf, type TestTarget } from '../../trial/project/project.ts';
@@ -106,7 +106,7 @@ it('stating a default, or moving a setting between the project, a spec and flags
 
     const direct = await run(flags);
     const fromSpec = await run({ ...layers.flags, spec: 'spec.json' });
-    const subject = await subjectOf('spec.json', layers.flags);
+    const subject = await resolveInput('spec.json', layers.flags);
     if (subject.kind !== 'spec') throw new Error('the spec was not recognised');
     const hunt = await applyProject(flags);
     const compared = await applyProjectToAll([{ system: stated.system }], flags);

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import { parse } from 'yaml';
 import { ordealDirectory, ordealVersion } from '../../runtime/compiled.ts';
-import { otherVersion } from '../../series/repro/repeat.ts';
+import { describeVersionChange } from '../../series/repro/repeat.ts';
 import { ordeal } from '../cli/command.ts';
 import { lacks } from '../needs.ts';
 
@@ -19,7 +19,7 @@ it('the command, the lock file and the changelog have the version of package.jso
 });
 
 it("the rerun of an earlier version's trial names both versions", () => {
-  const warning = otherVersion({ provenance: { version: '0.1.0', commit: null, code: 'other' } });
+  const warning = describeVersionChange({ provenance: { version: '0.1.0', commit: null, code: 'other' } });
   expect(warning).toContain(`Ordeal 0.1.0, this is ${ordealVersion()}`);
 });
 

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { chanceToShow, describeCertainty, triesFor } from '../../series/repro/certainty.ts';
+import { computeDetectionChance, computeTriesNeeded, describeCertainty } from '../../series/repro/certainty.ts';
 
 it.each([
   [1, 1],
@@ -7,7 +7,7 @@ it.each([
   [5, 10],
   [2, 20],
 ])('the tries for a failure in %i of %i runs show it 95 %% of the time', (same, tries) => {
-  const runs = triesFor({ same, tries });
+  const runs = computeTriesNeeded({ same, tries });
   // Averages over all true rates, weighted by how well each explains the known runs.
   let weights = 0;
   let shown = 0;
@@ -17,7 +17,7 @@ it.each([
     shown += weight * (1 - (1 - rate) ** runs);
   }
   expect(shown / weights).toBeGreaterThan(0.95);
-  expect(chanceToShow({ same, tries }, runs)).toBeCloseTo(shown / weights, 3);
+  expect(computeDetectionChance({ same, tries }, runs)).toBeCloseTo(shown / weights, 3);
 });
 
 it('too few clean runs come with the number that is needed', () => {

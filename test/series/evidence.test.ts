@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { because } from '../../history/reasons/reason.ts';
-import { untilCounted } from '../../series/repro/repeat.ts';
+import { generateReruns } from '../../series/repro/repeat.ts';
 import { runSeries } from '../../series/series.ts';
 import { summarizeWithoutVerdict, type TrialSummary } from '../../series/summary.ts';
 import { Tally, type TallyOptions } from '../../series/tally.ts';
@@ -70,7 +70,7 @@ describe('a series', () => {
     async (runs, trials, outcome) => {
       const tally = new Tally({ needed: 3, originalOracle: oracle });
       const executor = { capacity: () => Math.min(2, tally.missing), run: async () => runs.splice(0, 1) };
-      expect(await runSeries(untilCounted(parseSpec({ seed: 1 }), tally, 3), executor, { tally })).toMatchObject({
+      expect(await runSeries(generateReruns(parseSpec({ seed: 1 }), tally, 3), executor, { tally })).toMatchObject({
         trials,
         outcome,
       });

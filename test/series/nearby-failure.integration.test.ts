@@ -2,7 +2,7 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { nearbyFailure } from '../../series/repro/nearby-failure.ts';
+import { searchNearbySeeds } from '../../series/repro/nearby-failure.ts';
 import { simulateTrial } from '../../trial/simulate.ts';
 import { parseSpec } from '../../trial/spec/spec.ts';
 import { ordealInProcess } from '../cli/in-process.ts';
@@ -25,7 +25,7 @@ const SHRUNK = parseSpec({
 it('reproduces a failure that needs operations removed by shrinking', async () => {
   const spec = { ...SHRUNK, bugs: ['ack-at-append'] };
   expect((await simulateTrial(spec)).verdict.outcome).toBe('vacuous');
-  expect((await nearbyFailure(spec, ORACLE, runner)).spec).toMatchObject({ operations: null });
+  expect((await searchNearbySeeds(spec, ORACLE, runner)).spec).toMatchObject({ operations: null });
 });
 
 describe('repro of a corpus entry whose own seed no longer fails', () => {

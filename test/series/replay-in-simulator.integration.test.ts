@@ -1,7 +1,12 @@
 import fc from 'fast-check';
 import { beforeAll, describe, expect, it } from 'vitest';
-import type { Candidate } from '../../series/repro/replay-in-simulator.ts';
-import { planReplay, type ReplayPlan, replayCandidate, searchReplay } from '../../series/repro/replay-in-simulator.ts';
+import type { ReplayCandidate } from '../../series/repro/replay-in-simulator.ts';
+import {
+  buildReplayCandidate,
+  planReplay,
+  type ReplayPlan,
+  searchReplay,
+} from '../../series/repro/replay-in-simulator.ts';
 import { Tally } from '../../series/tally.ts';
 import { simulateTrial } from '../../trial/simulate.ts';
 import { parseSpec } from '../../trial/spec/spec.ts';
@@ -33,7 +38,7 @@ describe('a trial on processes, replayed in the simulator', () => {
   it('fails the same oracle there, and repeats exactly', async () => {
     const { found } = await searchReplay(plan, runner, { tally: new Tally(), budgetMs: 300_000 });
     expect(found).not.toBeNull();
-    const { spec } = found as Candidate;
+    const { spec } = found as ReplayCandidate;
     const first = await simulateTrial(spec);
     const second = await simulateTrial(spec);
     expect(isSameOracle(oracleOf(first.verdict), plan.oracle)).toBe(true);
@@ -61,8 +66,8 @@ describe('a trial on processes, replayed in the simulator', () => {
   it('keeps the faults from the window before the anomaly, at their original times or slightly shifted', () => {
     fc.assert(
       fc.property(fc.nat(10_000), (which) => {
-        const { spec } = replayCandidate(plan, which);
-        expect(spec).toEqual(replayCandidate(plan, which).spec);
+        const { spec } = buildReplayCandidate(plan, which);
+        expect(spec).toEqual(buildReplayCandidate(plan, which).spec);
         expect(parseSpec(JSON.parse(JSON.stringify(spec)))).toEqual(spec);
         expect(spec).toMatchObject({ world: 'simulator', bugs: ['ack-at-append'], nodes: plan.spec.nodes });
         expect(spec.schedule.length).toBeLessThanOrEqual(plan.schedule.length);

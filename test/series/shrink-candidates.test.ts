@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest';
 import type { FaultRecord } from '../../history/trial-records.ts';
-import { around, earlierEnd, fewerClients } from '../../series/shrink/processes/candidates.ts';
-import { scenarioWords } from '../../series/shrink/processes/scenario-words.ts';
-import { suspectsOf } from '../../series/shrink/processes/suspects.ts';
+import { proposeEarlierEnds, proposeFewerClients, trimToFaults } from '../../series/shrink/processes/candidates.ts';
+import { describeShrunkScenario } from '../../series/shrink/processes/scenario-words.ts';
+import { rankSuspectFaults } from '../../series/shrink/processes/suspects.ts';
 import { parseSpec } from '../../trial/spec/spec.ts';
 
 const buildFault = (kind: string, atMs: number, lengthMs: number) => ({
@@ -27,18 +27,20 @@ const recordFaults = (faults: typeof schedule) =>
   );
 
 it('a candidate loses its idle time, but leaves clients time before, between and after the faults', () => {
-  expect(around(spec, schedule.toReversed())).toMatchObject({
+  expect(trimToFaults(spec, schedule.toReversed())).toMatchObject({
     timeMs: 10_000,
     schedule: [buildFault('kill', 500, 4000), buildFault('pause', 7500, 1000)],
   });
 });
 
 it('an earlier end cuts off no fault', () => {
-  expect(earlierEnd(spec).map(({ timeMs }) => timeMs)).toEqual([22_500, 30_000]);
+  expect(proposeEarlierEnds(spec).map(({ timeMs }) => timeMs)).toEqual([22_500, 30_000]);
 });
 
 it('the fewest clients are tried first, each at its old rate', () => {
-  expect(fewerClients(spec)).toMatchObject([2, 3, 6].map((clients) => ({ clients, ratePerSecond: 10 * clients })));
+  expect(proposeFewerClients(spec)).toMatchObject(
+    [2, 3, 6].map((clients) => ({ clients, ratePerSecond: 10 * clients })),
+  );
 });
 
 it('the suspects are the faults before the first anomaly, the nearest first', () => {
@@ -54,13 +56,13 @@ it('the suspects are the faults before the first anomaly, the nearest first', ()
     key: null,
     at,
   }));
-  expect(suspectsOf(faults, recordFaults(faults), anomalies, [])).toEqual(schedule.toReversed());
+  expect(rankSuspectFaults(faults, recordFaults(faults), anomalies, [])).toEqual(schedule.toReversed());
 });
 
 it('a scenario tells its steps, and how often it fails with and without them', () => {
   const runs = { spec, same: 7, tries: 10, other: 0, wasted: 0 };
-  expect(scenarioWords(runs, { ...runs, same: 1, tries: 9 }, recordFaults(schedule))).toBe(
+  expect(describeShrunkScenario(runs, { ...runs, same: 1, tries: 9 }, recordFaults(schedule))).toBe(
     'At 5 s, kill n1 and keep it down for 4 s. At 20 s, pause n1 for 1 s. Fails in 7 of 10 runs; without the faults in 1 of 9.',
   );
-  expect(scenarioWords(runs, { ...runs, tries: 0 }, [])).toContain('no time was left');
+  expect(describeShrunkScenario(runs, { ...runs, tries: 0 }, [])).toContain('no time was left');
 });

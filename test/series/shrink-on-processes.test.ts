@@ -3,8 +3,8 @@ import { because } from '../../history/reasons/reason.ts';
 import type { TrialOutcome } from '../../history/trial-records.ts';
 import type { ScheduledFault } from '../../nemesis/scheduling/schedule.ts';
 import { chance, draws } from '../../seed/draw.ts';
-import { scenarioWords } from '../../series/shrink/processes/scenario-words.ts';
-import { searchSmaller } from '../../series/shrink/processes/search.ts';
+import { describeShrunkScenario } from '../../series/shrink/processes/scenario-words.ts';
+import { searchSmallerTrial } from '../../series/shrink/processes/search.ts';
 import { summarizeWithoutVerdict } from '../../series/summary.ts';
 import type { CompleteSpec } from '../../trial/spec/schema.ts';
 import { parseSpec } from '../../trial/spec/spec.ts';
@@ -26,7 +26,7 @@ function shrink(seed: number, failsPercent: (spec: CompleteSpec) => number, othe
       overloaded: false,
     };
   };
-  return searchSmaller(original(seed), original(seed).schedule, {
+  return searchSmallerTrial(original(seed), original(seed).schedule, {
     runner: { run, capacity: () => 8 },
     oracle,
     budgetMs: 600_000,
@@ -54,9 +54,9 @@ describe('shrinking on processes', () => {
       bit: true,
     };
     expect(smallest?.spec.schedule).toHaveLength(1);
-    expect(scenarioWords({ ...smallest!, spec: { ...smallest!.spec, schedule: [cut] } }, control, [record])).toMatch(
-      /^Cut n1 off for 1(\.[1-3])? s\. Fails in 10 of 10 runs; without the cut in 0 of 10\.$/,
-    );
+    expect(
+      describeShrunkScenario({ ...smallest!, spec: { ...smallest!.spec, schedule: [cut] } }, control, [record]),
+    ).toMatch(/^Cut n1 off for 1(\.[1-3])? s\. Fails in 10 of 10 runs; without the cut in 0 of 10\.$/);
   });
 
   it('mostly finds both faults of a failure that recurs in one run of three', async () => {

@@ -1,7 +1,7 @@
 import { beforeAll, describe, expect, it } from 'vitest';
 import { buildScenarioSpec } from '../../series/hunt/scenario-spec.ts';
 import { type ShrinkProgress, shrinkSpec } from '../../series/shrink/shrink.ts';
-import { type Pass, simplerSpecs } from '../../series/shrink/simpler-specs.ts';
+import { SHRINK_PASSES, type ShrinkPass } from '../../series/shrink/simpler-specs.ts';
 import { type SimulatedTrial, simulateTrial } from '../../trial/simulate.ts';
 import type { CompleteSpec } from '../../trial/spec/schema.ts';
 import { parseSpec } from '../../trial/spec/spec.ts';
@@ -64,7 +64,7 @@ describe('the passes', () => {
   const spec = { ...planned, operations: Array.from({ length: 20 }, (_, count): [number, number] => [0, count]) };
   const course = { shownAfterNs: 1e9, performed: spec.operations };
 
-  function run(pass: Pass, accept: (candidate: CompleteSpec) => boolean): CompleteSpec {
+  function run(pass: ShrinkPass, accept: (candidate: CompleteSpec) => boolean): CompleteSpec {
     const candidates = pass.begin(spec, course);
     let best: CompleteSpec = spec;
     let accepted = false;
@@ -75,7 +75,7 @@ describe('the passes', () => {
     return best;
   }
 
-  it.each(simplerSpecs.map((pass) => [pass.name, pass] as const))(
+  it.each(SHRINK_PASSES.map((pass) => [pass.name, pass] as const))(
     '"%s" yields only specs that can be run',
     (_, pass) => {
       run(pass, (candidate) => parseSpec(candidate) !== null);
@@ -84,7 +84,7 @@ describe('the passes', () => {
   );
 
   it('find the one pair of operations that matters among twenty', () => {
-    const pass = simplerSpecs.find(({ name }) => name === 'fewer operations') as Pass;
+    const pass = SHRINK_PASSES.find(({ name }) => name === 'fewer operations') as ShrinkPass;
     const needs = (candidate: CompleteSpec): boolean =>
       [3, 17].every((count) => candidate.operations?.some(([, has]) => has === count));
     expect(run(pass, needs).operations).toEqual([

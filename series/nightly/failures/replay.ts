@@ -25,10 +25,16 @@ import { describeOracle, isSameOracle, oracleOf } from '../../../trial/verdict/o
 import { traitsOf } from '../../../world/traits.ts';
 import type { TryRange } from '../../corpus/corpus.ts';
 import { isEvidence } from '../../evidence.ts';
-import { describeCertainty, describeCleanSeeds, type KnownRate, knownRate, triesFor } from '../../repro/certainty.ts';
-import { seedsNeeded } from '../../repro/nearby-failure.ts';
-import { type Repetition, repeat } from '../../repro/repeat.ts';
-import { rerunSpec } from '../../repro/rerun-spec.ts';
+import {
+  computeTriesNeeded,
+  describeCertainty,
+  describeCleanSeeds,
+  type FailureRate,
+  readFailureRate,
+} from '../../repro/certainty.ts';
+import { computeSeedsNeeded } from '../../repro/nearby-failure.ts';
+import { type ReproductionResult, reproduceTrial } from '../../repro/repeat.ts';
+import { buildRerunSpec } from '../../repro/rerun-spec.ts';
 import type { ItemContext, ItemResult } from '../item.ts';
 import { exportTrialResult } from '../trial-result.ts';
 import type { FailureMemory } from './memory.ts';
@@ -86,7 +92,7 @@ async function findExample(
   for (const finder of sightings.toReversed().flatMap(({ items }) => rankExamples(items))) {
     if (finder.trial === null || !stored.has(finder.trial)) continue;
     const { trial } = await loadTrial(store, store.getTrial(finder.trial), { config, definitions });
-    const spec = rerunSpec(store, trial);
+    const spec = buildRerunSpec(store, trial);
     if (context.isStillTested(finder, spec)) return { finder, trial, spec };
     problem = 'the configuration no longer has its options, workload, promise or faults';
   }
@@ -102,9 +108,9 @@ async function replayExample(
   const { isDeterministic: repeats } = traitsOf(example.spec);
   const oracle = oracleOf(parseStoredVerdict(example.trial));
   const rate = estimateFailureRate(failure, example, store);
-  const nearbyRate = knownRate(store, example.trial);
+  const nearbyRate = readFailureRate(store, example.trial);
   const earlierCleanRuns = failure.cleanRuns.changed;
-  const needed = repeats ? seedsNeeded(example.spec, nearbyRate, 'unattended') : computeRunsNeeded(rate);
+  const needed = repeats ? computeSeedsNeeded(example.spec, nearbyRate, 'unattended') : computeRunsNeeded(rate);
   const part = { from: earlierCleanRuns, count: Math.max(1, needed - earlierCleanRuns) };
   const { trials, tally, tries, cleanSeeds = 0 } = await rerunExample(example, part, context);
   const failed = trials.find(({ outcome }) => outcome === 'violation');
@@ -150,10 +156,10 @@ async function replayExample(
 }
 
 /** The rate errs on the high side, because it may count the trial that was chosen for having failed. */
-const computeRunsNeeded = (rate: KnownRate): number =>
-  Math.max(triesFor(rate), rate.same > 1 ? RUNS_MIN.recurred : RUNS_MIN.seenOnce);
+const computeRunsNeeded = (rate: FailureRate): number =>
+  Math.max(computeTriesNeeded(rate), rate.same > 1 ? RUNS_MIN.recurred : RUNS_MIN.seenOnce);
 
-const describeProof = (rate: KnownRate, runs: number): string =>
+const describeProof = (rate: FailureRate, runs: number): string =>
   rate.same > 1 ? describeCertainty(rate, runs) : 'no rerun had ever failed, so a rare bug may still be there';
 
 /**
@@ -164,22 +170,26 @@ function estimateFailureRate(
   { last, cleanRuns }: FailureHistory,
   { finder, trial }: FailureExample,
   store: ResultsDatabase,
-): KnownRate {
+): FailureRate {
   const isSameCell = (item: NightlyItem): boolean =>
     item !== finder && item.kind === 'trial' && isSameCheck(item, finder);
   const failed = 1 + last.items.filter(isSameCell).length;
   const passed = last.night.items.filter((item) => isSameCell(item) && item.outcome === 'pass').length;
-  const { same, tries } = knownRate(store, trial) ?? { same: failed, tries: failed + passed };
+  const { same, tries } = readFailureRate(store, trial) ?? { same: failed, tries: failed + passed };
   return { same, tries: tries + cleanRuns.unchanged };
 }
 
 /** Ends at the first run that fails, or that ends after the failure's share of the time. */
-function rerunExample({ trial, spec }: FailureExample, part: TryRange, context: ReplayContext): Promise<Repetition> {
+function rerunExample(
+  { trial, spec }: FailureExample,
+  part: TryRange,
+  context: ReplayContext,
+): Promise<ReproductionResult> {
   const { store, runner, budgetMs, limitMs, signal } = context;
   const startedAt = performance.now();
   const outOfTime = new AbortController();
   let runs = 0;
-  return repeat(store, spec, oracleOf(parseStoredVerdict(trial)), {
+  return reproduceTrial(store, spec, oracleOf(parseStoredVerdict(trial)), {
     runner,
     tries: traitsOf(spec).isDeterministic ? 1 : part.count,
     seeds: part,

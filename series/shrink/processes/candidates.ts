@@ -1,4 +1,7 @@
-/** Smaller versions of a trial on processes. Each list has the most promising first. */
+/**
+ * Proposes smaller versions of a failing trial on real processes: with fewer or shorter faults, fewer clients, or an
+ * earlier end. Each list has the most promising candidate first. search.ts runs them and decides which to accept.
+ */
 
 import { MS } from '../../../history/time-units.ts';
 import { dropRecordedTargets } from '../../../nemesis/rerun/targeting.ts';
@@ -24,10 +27,14 @@ export function withSchedule(spec: CompleteSpec, schedule: readonly ScheduledFau
   return { ...spec, overtimeMs: 0, faults: [...new Set(schedule.map(qualifiedFaultName))], schedule: required };
 }
 
-/** A trial of only these faults, without the idle time around them. */
-export function around(spec: CompleteSpec, faults: readonly ScheduledFault[], tailNs = TAIL_NS): CompleteSpec {
+/**
+ * A trial of only these faults. Idle time is cut to LEAD_NS before the first, GAP_MAX_NS between two, and `tailNs`
+ * after the last.
+ */
+export function trimToFaults(spec: CompleteSpec, faults: readonly ScheduledFault[], tailNs = TAIL_NS): CompleteSpec {
   if (faults.length === 0) return withSchedule({ ...spec, timeMs: Math.min(spec.timeMs, WITHOUT_FAULTS_MS) }, []);
   let savedNs = 0;
+  // This initial value limits the first gap to LEAD_NS.
   let endNs = LEAD_NS - GAP_MAX_NS;
   const schedule = faults
     .toSorted((a, b) => a.at - b.at)
@@ -39,24 +46,27 @@ export function around(spec: CompleteSpec, faults: readonly ScheduledFault[], ta
   return withSchedule({ ...spec, timeMs: Math.ceil((endNs - savedNs + tailNs) / MS) }, schedule);
 }
 
-/** Bold guesses: no fault, one fault, then twice as many each time. `suspects` has the likeliest cause first. */
-export function firstGuesses(spec: CompleteSpec, suspects: readonly ScheduledFault[]): CompleteSpec[] {
-  const groups: (readonly ScheduledFault[])[] = [[], ...singles(spec, suspects)];
+/**
+ * The first candidates: no fault, single faults, then the 2, 4, 8, … likeliest, and last the unchanged trial.
+ * `suspects` has the likeliest cause first.
+ */
+export function proposeFirstGuesses(spec: CompleteSpec, suspects: readonly ScheduledFault[]): CompleteSpec[] {
+  const groups: (readonly ScheduledFault[])[] = [[], ...listSingleFaultSchedules(spec, suspects)];
   for (let count = 2; count < 2 * suspects.length; count *= 2) groups.push(suspects.slice(0, count));
-  return [...groups.map((faults) => around(spec, faults)), spec];
+  return [...groups.map((faults) => trimToFaults(spec, faults)), spec];
 }
 
 /**
- * Earlier faults often matter only because they made some node the leader, or began a timeout. So a fault is also tried
- * alone on the leader, and for longer.
+ * Schedules of a single fault. Earlier faults often matter only because they made some node the leader, or began a
+ * timeout. So each kind is also tried alone on the leader, and for longer.
  */
-function singles(spec: CompleteSpec, faults: readonly ScheduledFault[]): ScheduledFault[][] {
+function listSingleFaultSchedules(spec: CompleteSpec, faults: readonly ScheduledFault[]): ScheduledFault[][] {
   const { hasStatus, failoverMs = 0, roles } = systemOf(spec);
   const likeliest = faults.slice(0, SINGLES_MAX);
   const onePerKind = faults.filter(
-    (fault, at) => faults.map(qualifiedFaultName).indexOf(qualifiedFaultName(fault)) === at,
+    (fault, index) => faults.map(qualifiedFaultName).indexOf(qualifiedFaultName(fault)) === index,
   );
-  const aimed = onePerKind.map(dropRecordedTargets).flatMap((fault): ScheduledFault[] => {
+  const retargeted = onePerKind.map(dropRecordedTargets).flatMap((fault): ScheduledFault[] => {
     const atLeader = faultsOf(systemOf(spec), spec.world).get(fault.kind)?.atLeader;
     // A fault that hit all nodes is tried on each role.
     if (roles !== undefined && atLeader !== undefined && !qualifiedFaultName(fault).includes(':'))
@@ -66,68 +76,71 @@ function singles(spec: CompleteSpec, faults: readonly ScheduledFault[]): Schedul
     // If the nodes do not say who leads, it is usually the first or the last.
     return (hasStatus ? [nodes] : [nodes, nodes.toReversed()]).map((order) => ({
       ...fault,
-      durationNs: Math.max(rounded(1.5 * fault.durationNs), 2 * failoverMs * MS),
+      durationNs: Math.max(roundDurationNs(1.5 * fault.durationNs), 2 * failoverMs * MS),
       asked: { ...(fault.asked as object), ...atLeader, order },
     }));
   });
-  return [...likeliest.slice(0, 1), ...aimed, ...likeliest.slice(1)].map((fault) => [fault]);
+  return [...likeliest.slice(0, 1), ...retargeted, ...likeliest.slice(1)].map((fault) => [fault]);
 }
 
 /** Delta debugging: single faults, then the schedule without each kind, each half, each quarter, and so on. */
-export function fewerFaults(spec: CompleteSpec): CompleteSpec[] {
+export function proposeFewerFaults(spec: CompleteSpec): CompleteSpec[] {
   const { schedule } = spec;
   if (schedule.length === 0) return [];
-  const rests = [...new Set(schedule.map(qualifiedFaultName))].map((name) =>
-    schedule.filter((one) => qualifiedFaultName(one) !== name),
+  const subsets = [...new Set(schedule.map(qualifiedFaultName))].map((name) =>
+    schedule.filter((fault) => qualifiedFaultName(fault) !== name),
   );
   for (let parts = 2; parts < 2 * schedule.length && parts <= 16; parts *= 2) {
     const size = Math.ceil(schedule.length / parts);
-    for (let from = 0; from < schedule.length; from += size) rests.push(schedule.toSpliced(from, size));
+    for (let from = 0; from < schedule.length; from += size) subsets.push(schedule.toSpliced(from, size));
   }
-  const smaller = [...singles(spec, schedule), ...rests]
-    .filter((rest) => rest.length > 0 && (rest.length < schedule.length || rest[0]?.kind !== schedule[0]?.kind))
+  const smaller = [...listSingleFaultSchedules(spec, schedule), ...subsets]
+    .filter((subset) => subset.length > 0 && (subset.length < schedule.length || subset[0]?.kind !== schedule[0]?.kind))
     .sort((a, b) => a.length - b.length);
   // A store may need the idle time, for example to fill its log.
-  const inPlace = smaller.filter((rest) => rests.includes(rest) && around(spec, rest).timeMs < spec.timeMs / 2);
+  const untrimmed = smaller.filter(
+    (subset) => subsets.includes(subset) && trimToFaults(spec, subset).timeMs < spec.timeMs / 2,
+  );
   return [
     withSchedule(spec, []),
-    ...smaller.map((rest) => around(spec, rest)),
-    ...inPlace.map((rest) => withSchedule(spec, rest)),
+    ...smaller.map((subset) => trimToFaults(spec, subset)),
+    ...untrimmed.map((subset) => withSchedule(spec, subset)),
   ];
 }
 
-/** What follows a shortened fault moves up with its end. */
-export function shorterFaults(spec: CompleteSpec): CompleteSpec[] {
+/** Shortens one of the two longest faults, and moves the later faults forward by the time saved. */
+export function proposeShorterFaults(spec: CompleteSpec): CompleteSpec[] {
   const longest = spec.schedule.toSorted((a, b) => b.durationNs - a.durationNs).slice(0, 2);
   return [0.25, 0.5, 0.75].flatMap((share) =>
     longest.flatMap((fault) => {
-      const durationNs = rounded(share * fault.durationNs);
+      const durationNs = roundDurationNs(share * fault.durationNs);
       const savedNs = fault.durationNs - durationNs;
       if (savedNs < 2 * LENGTH_MIN_NS || fault.until !== undefined) return [];
-      const moved = (other: ScheduledFault) => (other.at < endOf(fault) ? other : { ...other, at: other.at - savedNs });
-      return around(
+      const shiftIfLater = (other: ScheduledFault) =>
+        other.at < endOf(fault) ? other : { ...other, at: other.at - savedNs };
+      return trimToFaults(
         spec,
-        spec.schedule.map((other) => (other === fault ? { ...fault, durationNs } : moved(other))),
+        spec.schedule.map((other) => (other === fault ? { ...fault, durationNs } : shiftIfLater(other))),
       );
     }),
   );
 }
 
 /** Each client keeps its own rate. */
-export function fewerClients(spec: CompleteSpec): CompleteSpec[] {
+export function proposeFewerClients(spec: CompleteSpec): CompleteSpec[] {
   return [2, spec.nodes, Math.max(spec.nodes, Math.ceil(spec.clients / 2))]
     .filter((clients) => clients < spec.clients)
     .sort((a, b) => a - b)
     .map((clients) => ({ ...spec, clients, ratePerSecond: Math.ceil((spec.ratePerSecond * clients) / spec.clients) }));
 }
 
-export function earlierEnd(spec: CompleteSpec): CompleteSpec[] {
+export function proposeEarlierEnds(spec: CompleteSpec): CompleteSpec[] {
   const leastMs = Math.max(TIME_MIN_MS, ...spec.schedule.map((fault) => Math.ceil((endOf(fault) + TAIL_NS) / MS)));
   return [leastMs, Math.max(leastMs, Math.ceil(spec.timeMs / 2))]
     .filter((timeMs) => timeMs < 0.8 * spec.timeMs)
     .map((timeMs) => ({ ...spec, timeMs }));
 }
 
-function rounded(ns: number): number {
+function roundDurationNs(ns: number): number {
   return Math.max(1, Math.round(ns / LENGTH_MIN_NS)) * LENGTH_MIN_NS;
 }

@@ -1,6 +1,6 @@
 /**
- * A shrunk trial as steps that a maintainer can follow: "Cut n1 off for 6 s. Fails in 9 of 10 runs; without the cut in
- * 0 of 10."
+ * Describes a trial that was shrunk on real processes as steps that a maintainer can follow: "Cut n1 off for 6 s. Fails
+ * in 9 of 10 runs; without the cut in 0 of 10."
  */
 
 import type { Json } from '../../../history/operation.ts';
@@ -8,10 +8,10 @@ import type { FaultRecord } from '../../../history/trial-records.ts';
 import { qualifiedFaultName, type ScheduledFault } from '../../../nemesis/scheduling/schedule.ts';
 import { field } from '../../../reports/json-field.ts';
 import { capital, listed, plural } from '../../../reports/wording.ts';
-import type { Runs } from './search.ts';
+import type { CandidateRuns } from './search.ts';
 
 const STEPS_MAX = 6;
-const NOUNS: { readonly [kind: string]: string } = {
+const FAULT_NOUNS: { readonly [kind: string]: string } = {
   partition: 'cut',
   kill: 'kill',
   pause: 'pause',
@@ -19,34 +19,43 @@ const NOUNS: { readonly [kind: string]: string } = {
   power: 'power cut',
 };
 
-/** `records` are the faults of one failing run, which name the nodes that were hit. */
-export function scenarioWords(
-  { spec, same, tries }: Runs,
-  control: Runs | null,
+/**
+ * `control` holds the runs without faults. `records` are the faults of one failing run, which name the nodes that were
+ * hit.
+ */
+export function describeShrunkScenario(
+  { spec, same, tries }: CandidateRuns,
+  control: CandidateRuns | null,
   records: readonly FaultRecord[],
 ): string {
   const { schedule, clients, timeMs } = spec;
   const rate = `Fails in ${same} of ${plural(tries, 'run')}`;
   const [first, second] = schedule;
   if (first === undefined)
-    return `No fault is needed: run ${plural(clients, 'client')} for ${time(timeMs * 1e6)}. ${rate}.`;
-  const steps = schedule.slice(0, STEPS_MAX).map((fault, at) => {
-    const record = records.find(({ index }) => index === at);
-    const step = `${stepWords(fault, record)}${qualifiedFaultName(fault).includes(':') ? ` (${qualifiedFaultName(fault)})` : ''}`;
-    const when = at > 0 && fault.awaitServiceNs !== undefined ? 'Once the system serves again' : `At ${time(fault.at)}`;
+    return `No fault is needed: run ${plural(clients, 'client')} for ${formatTime(timeMs * 1e6)}. ${rate}.`;
+  const steps = schedule.slice(0, STEPS_MAX).map((fault, position) => {
+    const record = records.find(({ index }) => index === position);
+    const step = `${describeFaultStep(fault, record)}${qualifiedFaultName(fault).includes(':') ? ` (${qualifiedFaultName(fault)})` : ''}`;
+    const when =
+      position > 0 && fault.awaitServiceNs !== undefined
+        ? 'Once the system serves again'
+        : `At ${formatTime(fault.at)}`;
     return second === undefined ? `${capital(step)}.` : `${when}, ${step}.`;
   });
   if (schedule.length > STEPS_MAX)
     steps.push(`The timeline shows ${plural(schedule.length - STEPS_MAX, 'more fault')}.`);
-  const cause = second === undefined ? (NOUNS[records[0]?.kind ?? first.kind] ?? 'fault') : 'faults';
-  const without = control?.tries
+  const cause = second === undefined ? (FAULT_NOUNS[records[0]?.kind ?? first.kind] ?? 'fault') : 'faults';
+  const controlText = control?.tries
     ? `without the ${cause} in ${control.same} of ${control.tries}`
     : `no time was left to try without the ${cause}`;
-  return `${steps.join(' ')} ${rate}; ${without}.`;
+  return `${steps.join(' ')} ${rate}; ${controlText}.`;
 }
 
-function stepWords({ kind, durationNs, asked, until }: ScheduledFault, record: FaultRecord | undefined): string {
-  const length = until === undefined ? `for ${time(durationNs)}` : 'until another node leads';
+function describeFaultStep(
+  { kind, durationNs, asked, until }: ScheduledFault,
+  record: FaultRecord | undefined,
+): string {
+  const length = until === undefined ? `for ${formatTime(durationNs)}` : 'until another node leads';
   const summary = field(record?.asked ?? null, 'summary');
   if (record === undefined || typeof summary !== 'string') return `apply the fault "${kind}" ${length}`;
   const nodes = listed(record.targets);
@@ -69,6 +78,6 @@ function stepWords({ kind, durationNs, asked, until }: ScheduledFault, record: F
   }
 }
 
-function time(ns: number): string {
+function formatTime(ns: number): string {
   return ns > 0 && ns < 1e8 ? `${Math.round(ns / 1e6)} ms` : `${Number((ns / 1e9).toFixed(1))} s`;
 }

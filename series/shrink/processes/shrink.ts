@@ -1,6 +1,6 @@
 /**
- * Shrinks a recorded trial by rerunning it on processes, and stores one failing run of the result with its scenario and
- * failure rate.
+ * Shrinks a recorded failure on real processes. It ranks the trial's faults (suspects.ts), searches for a smaller trial
+ * that still fails (search.ts), and stores one failing run of that with a description and its failure rate.
  */
 
 import { saveReproCount } from '../../../history/store/repro-counts.ts';
@@ -13,43 +13,45 @@ import { parseStoredVerdict } from '../../../trial/stored.ts';
 import { writeReport } from '../../../trial/trial-report.ts';
 import { describeOracle, isSameOracle, oracleOfAnomaly } from '../../../trial/verdict/oracle.ts';
 import { importTrialBundle, type KeptTrial } from '../../keep.ts';
-import { rerunSpec } from '../../repro/rerun-spec.ts';
+import { buildRerunSpec } from '../../repro/rerun-spec.ts';
 import { sizeOf, type TrialSize } from '../shrink.ts';
-import { scenarioWords } from './scenario-words.ts';
-import { type SearchOptions, type SearchResult, searchSmaller } from './search.ts';
-import { suspectsOf } from './suspects.ts';
+import { describeShrunkScenario } from './scenario-words.ts';
+import { type ProcessSearchResult, type ProcessShrinkOptions, searchSmallerTrial } from './search.ts';
+import { rankSuspectFaults } from './suspects.ts';
 
-export interface Scenario {
+export interface ShrunkScenario {
   readonly trial: KeptTrial;
+  /** The steps that reproduce the failure, in sentences. */
   readonly scenario: string;
   readonly before: TrialSize;
   readonly after: TrialSize;
+  /** The shrunk trial reproduced the failure in `same` of `tries` runs. */
   readonly runs: { readonly tries: number; readonly same: number };
-  readonly withoutFaults: Scenario['runs'] | null;
+  readonly withoutFaults: ShrunkScenario['runs'] | null;
 }
 
-export interface Rerun extends Pick<SearchResult, 'tried' | 'minimal' | 'problem'> {
+export interface ProcessShrinkResult extends Pick<ProcessSearchResult, 'tried' | 'minimal' | 'problem'> {
   /** Null if the failure never recurred. */
-  readonly found: Scenario | null;
+  readonly found: ShrunkScenario | null;
 }
 
 export async function shrinkByRerunning(
   store: ResultsDatabase,
   original: TrialRow & WithDefinitions,
-  options: SearchOptions,
-): Promise<Rerun> {
-  const spec = rerunSpec(store, original);
-  const anomalies = parseStoredVerdict(original).anomalies.filter((one) =>
-    isSameOracle(oracleOfAnomaly(one), options.oracle),
+  options: ProcessShrinkOptions,
+): Promise<ProcessShrinkResult> {
+  const spec = buildRerunSpec(store, original);
+  const anomalies = parseStoredVerdict(original).anomalies.filter((anomaly) =>
+    isSameOracle(oracleOfAnomaly(anomaly), options.oracle),
   );
   const operations = [...store.readOperations(original.id)];
-  const suspects = suspectsOf(spec.schedule, store.readFaults(original.id), anomalies, operations);
-  const { smallest, control, ...effort } = await searchSmaller(spec, suspects, options);
+  const suspects = rankSuspectFaults(spec.schedule, store.readFaults(original.id), anomalies, operations);
+  const { smallest, control, ...effort } = await searchSmallerTrial(spec, suspects, options);
   if (smallest?.bundle === undefined) return { ...effort, found: null };
   const { tries, same, other } = smallest;
   let scenario = '';
   const trial = importTrialBundle(store, smallest.bundle, spec, (id) => {
-    scenario = scenarioWords(smallest, control, store.readFaults(id));
+    scenario = describeShrunkScenario(smallest, control, store.readFaults(id));
     store.addProvenance(id, { scenario, shrunkFrom: original.id });
     saveReproCount(store.directory, id, {
       commit: testedCommit(store.getTrial(id).provenance),
@@ -62,9 +64,10 @@ export async function shrinkByRerunning(
   });
   // The original's report links to the new trial.
   writeReport(store, original.id);
-  const size = (of: CompleteSpec, operations: number) => sizeOf(of, { operations, virtualNs: of.timeMs * 1e6 });
-  const before = size(spec, operations.length);
-  const after = size(smallest.spec, store.countOperations(trial.id));
+  const measureSize = (trialSpec: CompleteSpec, operations: number) =>
+    sizeOf(trialSpec, { operations, virtualNs: trialSpec.timeMs * 1e6 });
+  const before = measureSize(spec, operations.length);
+  const after = measureSize(smallest.spec, store.countOperations(trial.id));
   const withoutFaults = control && { tries: control.tries, same: control.same };
   return { ...effort, found: { trial, scenario, before, after, runs: { tries, same }, withoutFaults } };
 }

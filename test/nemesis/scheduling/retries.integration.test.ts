@@ -1,6 +1,6 @@
 import { expect, it, onTestFinished } from 'vitest';
 import { openResultsDatabase } from '../../../history/store/results-database.ts';
-import { rerunSpec } from '../../../series/repro/rerun-spec.ts';
+import { buildRerunSpec } from '../../../series/repro/rerun-spec.ts';
 import { runTrial } from '../../../trial/run.ts';
 import { parseSpec } from '../../../trial/spec/spec.ts';
 import { scratchDirectory } from '../../history/scratch.ts';
@@ -17,7 +17,7 @@ it('a partition of dead nodes is tried again alone, and a rerun plans that try t
     parseSpec({ seed: 1, nodes: 3, clients: 3, ratePerSecond: 30, timeMs: 2000, schedule }),
     { store, report: false },
   );
-  const [, masked, retry] = rerunSpec(store, store.getTrial(id)).schedule;
+  const [, masked, retry] = buildRerunSpec(store, store.getTrial(id)).schedule;
   expect(masked?.recorded?.idle).toBe(true);
   expect(retry).toMatchObject({ kind: 'partition', recorded: { nodes: ['n1'] } });
   expect(retry?.recorded?.idle).toBeUndefined();

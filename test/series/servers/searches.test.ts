@@ -6,8 +6,8 @@ import { because } from '../../../history/reasons/reason.ts';
 import { MS } from '../../../history/time-units.ts';
 import type { ScheduledFault } from '../../../nemesis/scheduling/schedule.ts';
 import { chance, draws } from '../../../seed/draw.ts';
-import { nearbyFailure } from '../../../series/repro/nearby-failure.ts';
-import { serverCandidate } from '../../../series/repro/replay-servers.ts';
+import { searchNearbySeeds } from '../../../series/repro/nearby-failure.ts';
+import { buildServerCandidate } from '../../../series/repro/replay-servers.ts';
 import { Runner, type RunnerTrialOptions } from '../../../series/runner.ts';
 import { shrinkSpec } from '../../../series/shrink/shrink.ts';
 import { summarizeWithoutVerdict, type TrialSummary } from '../../../series/summary.ts';
@@ -93,12 +93,12 @@ it('a failure is gone only after enough different seeds that proved something', 
       const runner = runnerWith(({ seed }) =>
         chance(draws(seed, 'proves')(), ppm) && passed.add(seed) ? { outcome: 'pass' } : {},
       );
-      const first = await nearbyFailure(specWith(1, 0), oracle, runner, { seeds: { from: 0, count } });
+      const first = await searchNearbySeeds(specWith(1, 0), oracle, runner, { seeds: { from: 0, count } });
       expect({ tried: first.tried, outcome: first.tally.outcome }).toEqual({
         tried: passed.size,
         outcome: passed.size >= count ? 'pass' : 'vacuous',
       });
-      const next = await nearbyFailure(specWith(1, 0), oracle, runner, { seeds: { from: first.tried, count } });
+      const next = await searchNearbySeeds(specWith(1, 0), oracle, runner, { seeds: { from: first.tried, count } });
       expect(first.tried + next.tried).toBe(passed.size);
     }),
     { seed: 1, numRuns: 30 },
@@ -106,7 +106,7 @@ it('a failure is gone only after enough different seeds that proved something', 
 
 it('a failure of processes is tried with other seeds, less load, and with and without crash points', () => {
   const recorded = parseSpec({ system: 'etcd', seed: 1, faults: ['kill', 'partition'], ratePerSecond: 0 });
-  const specs = Array.from({ length: 6 }, (_, which) => serverCandidate(recorded, recorded.schedule, which).spec);
+  const specs = Array.from({ length: 6 }, (_, which) => buildServerCandidate(recorded, recorded.schedule, which).spec);
   expect(new Set(specs.map(({ seed }) => seed)).size).toBe(6);
   expect(new Set(specs.map(({ schedule }) => schedule.some(({ asked }) => Object(asked).point))).size).toBe(2);
   for (const { ratePerSecond } of specs) expect(ratePerSecond > 0 && ratePerSecond < 400).toBe(true);

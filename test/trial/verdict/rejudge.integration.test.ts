@@ -5,7 +5,7 @@ import BetterSqlite from 'better-sqlite3';
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
 import { main } from '../../../cli/main.ts';
 import { DATABASE_FILE, openResultsDatabase, type ResultsDatabase } from '../../../history/store/results-database.ts';
-import { repeat } from '../../../series/repro/repeat.ts';
+import { reproduceTrial } from '../../../series/repro/repeat.ts';
 import { runTrial, type TrialResult } from '../../../trial/run.ts';
 import { parseSpec } from '../../../trial/spec/spec.ts';
 import { parseStoredSpec, parseStoredVerdict } from '../../../trial/stored.ts';
@@ -102,7 +102,7 @@ describe('a record', () => {
     await inStore(changed, async (store) => {
       const trial = store.getTrial('latest');
       const options = { runner, tries: 1, traceHash: trial.traceHash, without: [], of: trial.id };
-      const again = await repeat(store, parseStoredSpec(trial), oracleOf(parseStoredVerdict(trial)), options);
+      const again = await reproduceTrial(store, parseStoredSpec(trial), oracleOf(parseStoredVerdict(trial)), options);
       expect(again).toMatchObject({ sameTrace: true, same: 1 });
       expect(findDifferingOperation(store, trial.id, again.trials[0]?.stored?.id ?? '')).toMatch(
         /^operation 0 is recorded as/,
