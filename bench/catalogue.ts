@@ -6,7 +6,7 @@
 
 import type { Bug } from '../cluster/bugs/bug.ts';
 import { BUGS } from '../cluster/bugs/catalogue.ts';
-import { plural } from '../reports/wording.ts';
+import { pluralize } from '../reports/wording.ts';
 import { runHunt } from '../series/hunt/driver.ts';
 import { createHostedHunt } from '../series/hunt/hunt.ts';
 import { createLocalExecutor } from '../series/hunt/hunters.ts';
@@ -92,5 +92,5 @@ console.log(`
 * Found: ${found.length} of ${real.length}, after a median of ${seconds(median(cpuOf(found)))} of processor time and ${seconds(Math.max(...cpuOf(found)))} at most.
 * By the clients' history alone, as in a system that can't be looked into: ${byHistory.length} of the ${visible.length} that break linearizability, after a median of
   ${seconds(median(cpuOf(byHistory)))} and ${seconds(Math.max(...cpuOf(byHistory)))} at most.
-* Shrunk for at most ${shrinkMs / 1000} s each, half of the finds have at most ${plural(median(sizes.map(({ operations }) => operations)), 'operation')} and ${plural(median(sizes.map(({ faults }) => faults)), 'fault')}.
+* Shrunk for at most ${shrinkMs / 1000} s each, half of the finds have at most ${pluralize(median(sizes.map(({ operations }) => operations)), 'operation')} and ${pluralize(median(sizes.map(({ faults }) => faults)), 'fault')}.
 * The harmless change that must not be found: ${falseFinds.length === 0 ? 'not found' : `FOUND: ${falseFinds.join(', ')}`}.`);

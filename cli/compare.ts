@@ -4,11 +4,11 @@ import { writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { Command } from 'commander';
 import { openResultsDatabase, type ResultsDatabase } from '../history/store/results-database.ts';
-import { type ComparedTrial, summarizeForComparison } from '../reports/comparison/compared-trial.ts';
+import { type SystemResult, summarizeForComparison } from '../reports/comparison/compared-trial.ts';
 import { renderComparison } from '../reports/comparison/page.ts';
 import { describeComparison, formatSystemName } from '../reports/comparison/sentence.ts';
-import { duration } from '../reports/times.ts';
-import { count } from '../reports/wording.ts';
+import { formatDuration } from '../reports/times.ts';
+import { formatCount } from '../reports/wording.ts';
 import { ordealCommand } from '../runtime/shell-quoting.ts';
 import { buildComparisonSpecs, parseComparedSystem } from '../series/compare/compare.ts';
 import type { Runner } from '../series/runner.ts';
@@ -108,7 +108,7 @@ async function runAll(
   { quiet }: CompareFlags,
   { runner, signal, store }: { runner: Runner; signal: AbortSignal; store: ResultsDatabase },
 ) {
-  const trials: ComparedTrial[] = [];
+  const trials: SystemResult[] = [];
   const tally = new Tally({ needed: specs.length });
   let line = progressLine(process.stderr);
   function* announced(): Generator<CompleteSpec> {
@@ -141,15 +141,15 @@ async function runAll(
   return { tally, trials };
 }
 
-function asText(trials: readonly ComparedTrial[], violations: string, gaps: readonly string[], page: string): string {
+function asText(trials: readonly SystemResult[], violations: string, gaps: readonly string[], page: string): string {
   const rows = [
     ['', 'lost', 'longest outage', 'median latency', 'p99 latency', 'verdict'],
     ...trials.map(({ system, lost, confirmed, silenceNs, latency, outcome }) => [
       formatSystemName(system),
-      lost === null ? 'unknown' : `${count(lost)} of ${count(confirmed)}`,
-      duration(silenceNs),
-      latency === null ? '–' : duration(latency.p50),
-      latency === null ? '–' : duration(latency.p99),
+      lost === null ? 'unknown' : `${formatCount(lost)} of ${formatCount(confirmed)}`,
+      formatDuration(silenceNs),
+      latency === null ? '–' : formatDuration(latency.p50),
+      latency === null ? '–' : formatDuration(latency.p99),
       outcome,
     ]),
   ];
@@ -160,7 +160,7 @@ function asText(trials: readonly ComparedTrial[], violations: string, gaps: read
   return `${describeComparison(trials)}\n\n${table}\n${reasons.join('')}${violations}\n${closing}\n`;
 }
 
-function asJson(trials: readonly ComparedTrial[], page: string, seed: number, workload: string): object {
+function asJson(trials: readonly SystemResult[], page: string, seed: number, workload: string): object {
   return {
     sentence: describeComparison(trials),
     seed,

@@ -5,7 +5,7 @@ import { EXIT_INTERRUPTED, exitCodeOf, worstOf } from '../history/outcome.ts';
 import { openResultsDatabase, type ResultsDatabase } from '../history/store/results-database.ts';
 import type { TrialOutcome } from '../history/trial-records.ts';
 import { describeGaps } from '../reports/shared-gaps.ts';
-import { testedSystem, withTested } from '../reports/tested-system.ts';
+import { appendTestedSystem, describeTestedSystem } from '../reports/tested-system.ts';
 import { escapeToOneLine } from '../runtime/escape-invisible.ts';
 import { ordealCommand } from '../runtime/shell-quoting.ts';
 import { type CheckedEntry, checkEntry } from '../series/corpus/check-entry.ts';
@@ -191,7 +191,10 @@ function asText({ name, spec }: CorpusEntry, checked: CheckedEntry, flags: RunFl
   const gaps = describeGaps(checked.gaps ?? {});
   const verdict =
     outcome === 'pass' ? `as expected  ${escapeToOneLine(name)}: ${sentence}` : `WRONG  ${escapeToOneLine(sentence)}`;
-  const lines = [withTested(verdict.replace(/\.?$/, '.'), testedSystem(spec)), ...gapLines('gaps    ', gaps)];
+  const lines = [
+    appendTestedSystem(verdict.replace(/\.?$/, '.'), describeTestedSystem(spec)),
+    ...gapLines('gaps    ', gaps),
+  ];
   for (const { text } of checked.differences ?? []) lines.push(`  differs ${text}`);
   if (trial?.reportPath) lines.push(`  report  ${trial.reportPath}`);
   if (trial !== null) lines.push(`  again   ${ordealCommand('repro', trial.id, ...storeWords(flags.store))}`);

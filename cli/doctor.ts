@@ -18,7 +18,7 @@ import { dirname, join, resolve } from 'node:path';
 import { Command } from 'commander';
 import { exitCodeOf } from '../history/outcome.ts';
 import { openSqlite } from '../history/store/sqlite.ts';
-import { testedSystem } from '../reports/tested-system.ts';
+import { describeTestedSystem } from '../reports/tested-system.ts';
 import { escapeToOneLine } from '../runtime/escape-invisible.ts';
 import { type Feature, whyPlatformLacks } from '../runtime/platform.ts';
 import { whyNoPrivateNetwork } from '../runtime/process/private-network.ts';
@@ -200,7 +200,7 @@ async function configuration(): Promise<Finding> {
   const { openProject, specFieldsOf, resolveProjectTarget } = await import('../trial/project/project.ts');
   const finding = attempt('project', () => {
     const project = openProject();
-    const system = testedSystem(specFieldsOf(resolveProjectTarget(project)));
+    const system = describeTestedSystem(specFieldsOf(resolveProjectTarget(project)));
     return `${project.file ?? 'no configuration'}: commands test ${system}`;
   });
   return finding.ok ? finding : { ...finding, ok: true, limited: true };

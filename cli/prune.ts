@@ -4,7 +4,7 @@ import { Command } from 'commander';
 import { openResultsDatabase } from '../history/store/results-database.ts';
 import { discardTrials, measureResultsFolder } from '../history/store/results-folder.ts';
 import type { TrialOutcome } from '../history/trial-records.ts';
-import { plural } from '../reports/wording.ts';
+import { pluralize } from '../reports/wording.ts';
 import { escapeToOneLine } from '../runtime/escape-invisible.ts';
 import { type PrunePlan, planPrune } from '../series/prune.ts';
 import { ageFlag, DEFAULT_STORE, outcomesFlag } from './flags/parsers.ts';
@@ -83,7 +83,7 @@ async function prune({
 }
 
 function asText({ dryRun, deleted, kept, bytesBefore, bytesAfter }: Pruned): string {
-  const trials = plural(deleted.length, 'trial');
+  const trials = pluralize(deleted.length, 'trial');
   const lines = dryRun
     ? [
         `would delete ${trials}; the results folder takes ${megabytes(bytesBefore)}`,

@@ -4,8 +4,8 @@ import { Command } from 'commander';
 import { describeHistoryChange } from '../history/store/changed-history.ts';
 import { openResultsDatabase, type ResultsDatabase } from '../history/store/results-database.ts';
 import { originalOf, type TrialRow } from '../history/store/stored-trial.ts';
-import { systemLabel, systemOfTrial, withTested } from '../reports/tested-system.ts';
-import { duration } from '../reports/times.ts';
+import { appendTestedSystem, describeTrialSystem, formatSystemLabel } from '../reports/tested-system.ts';
+import { formatDuration } from '../reports/times.ts';
 import { faultPeriodsOf } from '../reports/trial/faults/periods.ts';
 import { describeTrialVerdict } from '../reports/trial/sentence/verdict.ts';
 import { escapeToOneLine } from '../runtime/escape-invisible.ts';
@@ -69,9 +69,9 @@ function row(store: ResultsDatabase, trial: TrialRow): string {
   const cells = [
     (trial.outcome ?? trial.state).padEnd(10),
     trial.id.padEnd(44),
-    (systemLabel(trial.system, trial.provenance.systemName) ?? '').padEnd(16),
+    (formatSystemLabel(trial.system, trial.provenance.systemName) ?? '').padEnd(16),
     (trial.world ?? '').padEnd(10),
-    (trial.durationNs === null || trial.workload === null ? '' : duration(trial.durationNs)).padStart(8),
+    (trial.durationNs === null || trial.workload === null ? '' : formatDuration(trial.durationNs)).padStart(8),
     ` ${listedTitle(store, trial) ?? ''}`,
   ];
   return escapeToOneLine(cells.join(' ').trimEnd());
@@ -96,7 +96,7 @@ function showOne(store: ResultsDatabase, trial: TrialRow, flags: ShowFlags): voi
     );
   else
     print(
-      `  ${escapeToOneLine(withTested(describeTrialVerdict(loadTrialData(store, trial.id)), systemOfTrial(trial)))}\n`,
+      `  ${escapeToOneLine(appendTestedSystem(describeTrialVerdict(loadTrialData(store, trial.id)), describeTrialSystem(trial)))}\n`,
     );
   for (const { text } of buildShrinkLinks(store, trial)) print(`  ${escapeToOneLine(text)}\n`);
   print(`  operations ${store.countOperations(trial.id)}\n`);

@@ -5,7 +5,7 @@ import { url as debuggerUrl } from 'node:inspector';
 import type { Model } from '../checker/models/user/user-model.ts';
 import type { Verdict } from '../checker/verdict.ts';
 import { openResultsDatabase } from '../history/store/results-database.ts';
-import { testedSystem, withTested } from '../reports/tested-system.ts';
+import { appendTestedSystem, describeTestedSystem } from '../reports/tested-system.ts';
 import { describePowerLoss } from '../reports/trial/sentence/power-loss.ts';
 import { describeTrialVerdict } from '../reports/trial/sentence/verdict.ts';
 import { printIfKilled } from '../runtime/process/print-if-killed.ts';
@@ -153,7 +153,12 @@ export async function trial(options: TrialOptions = {}): Promise<PassedTrial> {
     const { verdict } = data;
     const sentence = [describeTrialVerdict(data), ...describePowerLoss(data)].join(' ');
     if (verdict.outcome !== 'pass')
-      throw new OrdealError(withTested(sentence, testedSystem(spec)), verdict, verdict.outcome, reportPath);
+      throw new OrdealError(
+        appendTestedSystem(sentence, describeTestedSystem(spec)),
+        verdict,
+        verdict.outcome,
+        reportPath,
+      );
     return { trial: id, seed: spec.seed, sentence, report: reportPath, verdict };
   } finally {
     cancelMessage();

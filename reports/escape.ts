@@ -6,7 +6,9 @@
 
 import { escapeInvisible } from '../runtime/escape-invisible.ts';
 
-/** Text that needs no more escaping. Only this file creates it; use `trusted` for markup that our own code wrote. */
+/**
+ * Text that needs no more escaping. Only this file creates it; use `trustMarkup` for markup that our own code wrote.
+ */
 export interface Markup {
   readonly markup: string;
 }
@@ -24,7 +26,7 @@ export function escapeText(text: string): string {
 }
 
 /** Marks text that our own code wrote (a style sheet, a bundle, a picture) as markup. Never for recorded text. */
-export function trusted(markup: string): Markup {
+export function trustMarkup(markup: string): Markup {
   return { markup };
 }
 
@@ -37,14 +39,14 @@ function render(content: Content): string {
 }
 
 /** A template tag that escapes interpolated values. `null` renders as nothing, and a list is concatenated. */
-export function html(strings: TemplateStringsArray, ...holes: readonly Content[]): Markup {
+export function html(strings: TemplateStringsArray, ...values: readonly Content[]): Markup {
   let out = strings[0] ?? '';
-  for (let i = 0; i < holes.length; i++) out += render(holes[i] ?? null) + (strings[i + 1] ?? '');
+  for (let i = 0; i < values.length; i++) out += render(values[i] ?? null) + (strings[i + 1] ?? '');
   return { markup: out };
 }
 
 /** JSON that is safe inside a script element: it has no `<`, so neither `</script>` nor `<!--` can appear. */
-export function scriptJson(value: unknown): Markup {
+export function escapeScriptJson(value: unknown): Markup {
   return {
     markup: JSON.stringify(value)
       .replace(/</g, '\\u003c')
@@ -63,6 +65,6 @@ export function escapeMarkdown(text: string): string {
 }
 
 /** Wraps wide content in a scrolling box that works with a keyboard and a screen reader. */
-export function scrolling(name: string, content: Markup): Markup {
+export function renderScrollBox(name: string, content: Markup): Markup {
   return html`<div class="scroll" tabindex="0" role="region" aria-label="${name}">${content}</div>`;
 }

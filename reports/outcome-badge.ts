@@ -1,6 +1,8 @@
+/** The badge that pages show for each of a trial's five outcomes. */
+
 import type { TrialOutcome } from '../history/trial-records.ts';
-import { html, type Markup, trusted } from './escape.ts';
-import { capital } from './wording.ts';
+import { html, type Markup, trustMarkup } from './escape.ts';
+import { capitalize } from './wording.ts';
 
 const ICONS: { readonly [outcome in TrialOutcome]: string } = {
   pass: '<circle cx="16" cy="16" r="14"/><path d="M9.5 16.5l4.5 4.5 8.5-9.5"/>',
@@ -12,7 +14,7 @@ const ICONS: { readonly [outcome in TrialOutcome]: string } = {
 };
 
 /** Shows an outcome as an icon and a word, so that it does not depend on colour. */
-export function outcomeBadge(outcome: TrialOutcome): Markup {
-  const icon = html`<svg viewBox="0 0 32 32" aria-hidden="true">${trusted(ICONS[outcome])}</svg>`;
-  return html`<span class="outcome ${outcome}">${icon}${capital(outcome)}</span>`;
+export function renderOutcomeBadge(outcome: TrialOutcome): Markup {
+  const icon = html`<svg viewBox="0 0 32 32" aria-hidden="true">${trustMarkup(ICONS[outcome])}</svg>`;
+  return html`<span class="outcome ${outcome}">${icon}${capitalize(outcome)}</span>`;
 }

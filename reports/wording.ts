@@ -1,10 +1,10 @@
-/** Formats numbers, values and operations, so that they read the same in every part of a report. */
+/** Formats numbers, values and operations, so that they read the same in every part of a report and on the terminal. */
 
 import { type Notation, replaceProcessMentions } from '../history/notation.ts';
 import { isFinalRead, type Json, type Operation } from '../history/operation.ts';
 import { hasRole } from '../history/operation-names.ts';
 import { escapeInvisible } from '../runtime/escape-invisible.ts';
-import { withoutZeros } from './times.ts';
+import { stripTrailingZeros } from './times.ts';
 
 /** A recorded value is shortened to this many characters when it appears in a sentence. */
 const VALUE_CHARACTERS_MAX = 48;
@@ -15,78 +15,78 @@ const STEPS_CHARACTERS_MAX = 72;
 const BAR_CHARACTERS_MAX = 30;
 
 /** Maximum characters in a proof step. Nobody reads a step that lists dozens of operations. */
-export const STEP_MAX = 480;
+export const PROOF_STEP_CHARACTERS_MAX = 480;
 
 const NUMBERS = ['no', 'one', 'two', 'three', 'four', 'five', 'six', 'seven', 'eight', 'nine'];
 
 /** Spells out numbers below ten, and uses digits for the rest. */
-export function inWords(value: number): string {
-  return NUMBERS[value] ?? count(value);
+export function spellNumber(value: number): string {
+  return NUMBERS[value] ?? formatCount(value);
 }
 
 /** Adds thousands separators, e.g. "12,345". */
-export function count(value: number): string {
+export function formatCount(value: number): string {
   return String(Math.round(value)).replace(/\B(?=(\d{3})+(?!\d))/g, ',');
 }
 
 /** Formats a count with its noun, e.g. "3 operations". Pass `many` for an irregular plural. */
-export function plural(value: number, noun: string, many = `${noun}s`): string {
-  return `${count(value)} ${value === 1 ? noun : many}`;
+export function pluralize(value: number, noun: string, many = `${noun}s`): string {
+  return `${formatCount(value)} ${value === 1 ? noun : many}`;
 }
 
 /** Formats a percentage, e.g. "12%" or "0.4%". Never rounds to "0%" or "100%". */
-export function percent(part: number, whole: number): string {
+export function formatPercent(part: number, whole: number): string {
   if (whole === 0) return '–';
   if (part === 0) return '0%';
   if (part === whole) return '100%';
   const share = (100 * part) / whole;
   if (share < 0.1) return '<0.1%';
   if (share > 99.9) return '>99.9%';
-  return `${withoutZeros(share.toFixed(1))}%`;
+  return `${stripTrailingZeros(share.toFixed(1))}%`;
 }
 
 /**
  * Formats a value as shortened JSON for use in a sentence. Hidden characters are escaped, and null becomes "nothing".
  */
-export function value(recorded: Json): string {
+export function formatValue(recorded: Json): string {
   if (recorded === null) return 'nothing';
   // Quote numeric strings, because they do not behave like numbers: "10" sorts before "9".
   const isPlain = typeof recorded === 'string' && /^[\w.:-]+$/.test(recorded) && !/^-?\d+(\.\d+)?$/.test(recorded);
-  return shortened(isPlain ? recorded : JSON.stringify(recorded));
+  return truncate(isPlain ? recorded : JSON.stringify(recorded));
 }
 
-export function shortened(text: string, max: number = VALUE_CHARACTERS_MAX): string {
+export function truncate(text: string, max: number = VALUE_CHARACTERS_MAX): string {
   const shown = escapeInvisible(text).replace(/\n/g, '\\n');
   return shown.length <= max ? shown : `${[...shown].slice(0, max - 1).join('')}…`;
 }
 
 /** Shortens a text by cutting out its middle, for when both ends matter. */
-export function withoutMiddle(text: string, max: number): string {
+export function truncateMiddle(text: string, max: number): string {
   const shown = escapeInvisible(text).replace(/\n/g, '\\n');
   if (shown.length <= max) return shown;
   const tail = Math.floor(max / 3);
   return `${[...shown].slice(0, max - tail - 3).join('')} … ${[...shown].slice(-tail).join('')}`;
 }
 
-function pair(recorded: Json): readonly [Json, Json] | null {
+function asPair(recorded: Json): readonly [Json, Json] | null {
   return Array.isArray(recorded) && recorded.length === 2 ? [recorded[0] ?? null, recorded[1] ?? null] : null;
 }
 
 /** A key's name in running text; null means the whole history. A blank name is quoted to make it visible. */
-export function keyName(key: string | null): string {
+export function formatKeyName(key: string | null): string {
   if (key === null) return 'the whole history';
-  return key.trim() === '' ? shortened(`“${key}”`, 32) : shortened(key, 32);
+  return key.trim() === '' ? truncate(`“${key}”`, 32) : truncate(key, 32);
 }
 
-/** Like `keyName`, but puts "key" before a numeric name so that it is not mistaken for a value. */
-export function keyWords(key: string | null): string {
-  return key !== null && /^[-+]?\d[\d.]*$/.test(key) ? `key ${keyName(key)}` : keyName(key);
+/** Like `formatKeyName`, but puts "key" before a numeric name so that it is not mistaken for a value. */
+export function describeKey(key: string | null): string {
+  return key !== null && /^[-+]?\d[\d.]*$/.test(key) ? `key ${formatKeyName(key)}` : formatKeyName(key);
 }
 
 /**
  * Keeps as many items as fit in `max` characters, but at least one. The rest are replaced by a count such as "12 more".
  */
-function withMore(items: readonly string[], max: number): readonly string[] {
+function limitItems(items: readonly string[], max: number): readonly string[] {
   let shown = items.length;
   while (shown > 1 && items.slice(0, shown).join(', ').length > max) shown--;
   return shown === items.length ? items : [...items.slice(0, shown), `${items.length - shown} more`];
@@ -95,13 +95,13 @@ function withMore(items: readonly string[], max: number): readonly string[] {
 /**
  * Turns the checker's comma-separated name for a group of keys into a phrase: "keys account-0, account-1 and 12 more".
  */
-export function keyNames(joined: string): string {
-  const names = joined.split(', ').map(keyName);
-  return `keys ${listed(withMore(names, KEYS_CHARACTERS_MAX))}`;
+export function formatKeyList(joined: string): string {
+  const names = joined.split(', ').map(formatKeyName);
+  return `keys ${joinWithAnd(limitItems(names, KEYS_CHARACTERS_MAX))}`;
 }
 
 /** Maps operation names to common terms, so that reports call a get a read and a put a write. */
-const VERBS: { readonly [f: string]: string } = {
+const OPERATION_NOUNS: { readonly [f: string]: string } = {
   get: 'read',
   put: 'write',
   cas: 'compare-and-set',
@@ -113,66 +113,74 @@ const VERBS: { readonly [f: string]: string } = {
 /**
  * Formats each step of a transaction with its result, e.g. "w x 1" or "get y → 2". Returns null for other operations.
  */
-function stepsOf({ f, value: given, outcome, result }: Operation, answered: boolean): readonly string[] | null {
-  if (f !== 'txn' || !Array.isArray(given) || given.length === 0) return null;
+function formatTransactionSteps(
+  { f, value: argument, outcome, result }: Operation,
+  withResults: boolean,
+): readonly string[] | null {
+  if (f !== 'txn' || !Array.isArray(argument) || argument.length === 0) return null;
   const steps: string[] = [];
-  for (const [i, step] of given.entries()) {
+  for (const [i, step] of argument.entries()) {
     if (!Array.isArray(step) || typeof step[0] !== 'string' || step.length < 2) return null;
-    const [named, key = null, ...rest] = step;
+    const [keyword, key = null, ...rest] = step;
     // Parsed EDN keywords keep their colon.
-    const name = named.replace(/^:/, '');
+    const name = keyword.replace(/^:/, '');
     const reads = name === 'r' || name === 'read' || name === 'get';
-    const words = [name, shortValue(key), ...(reads ? [] : rest.map(shortValue))].join(' ');
-    const answer = answered && outcome === 'ok' && Array.isArray(result) ? (result[i] ?? null) : undefined;
+    const request = [name, formatShortValue(key), ...(reads ? [] : rest.map(formatShortValue))].join(' ');
+    const answer = withResults && outcome === 'ok' && Array.isArray(result) ? (result[i] ?? null) : undefined;
     // If the result echoes the steps, the value read is in the argument's position.
     const found = name !== 'get' && Array.isArray(answer) ? (answer[2] ?? null) : answer;
-    steps.push(reads && found !== undefined ? `${words} → ${shortened(partOfList(found) ?? nilOr(found), 20)}` : words);
+    steps.push(
+      reads && found !== undefined
+        ? `${request} → ${truncate(formatListExcerpt(found) ?? formatValueOrNil(found), 20)}`
+        : request,
+    );
   }
   return steps;
 }
 
 /** Placeholder for omitted list elements. */
-export const LEFT_OUT = '…';
+export const ELLIPSIS = '…';
 
 /** Formats a shortened list, e.g. "[… 5, 6]". Returns null for any other value. */
-function partOfList(found: Json): string | null {
-  if (!Array.isArray(found) || !found.includes(LEFT_OUT)) return null;
-  const elements = found.map((element) => (element === LEFT_OUT ? LEFT_OUT : shortValue(element as Json)));
+function formatListExcerpt(found: Json): string | null {
+  if (!Array.isArray(found) || !found.includes(ELLIPSIS)) return null;
+  const elements = found.map((element) => (element === ELLIPSIS ? ELLIPSIS : formatShortValue(element as Json)));
   return `[${elements.join(', ').replace('…, ', '… ').replace(', …', ' …')}]`;
 }
 
 /** Returns the noun for a type of operation, e.g. "read" or "compare-and-set". */
-export function verb(f: string): string {
-  return VERBS[f] ?? shortened(f, 24);
+export function operationNounOf(f: string): string {
+  return OPERATION_NOUNS[f] ?? truncate(f, 24);
 }
 
 /**
  * Describes a request without its client or time: "read of k7", "write of 15 to k7", "compare-and-set 3→4 on k7",
  * "enqueue of 5", "dequeue". A history without keys acts on a single object, which needs no name.
  */
-export function asked(operation: Operation): string {
-  const { f, key, value: given } = operation;
-  const of = key === null ? '' : ` of ${keyWords(key)}`;
-  const cas = pair(given);
+export function describeRequest(operation: Operation): string {
+  const { f, key, value: argument } = operation;
+  const of = key === null ? '' : ` of ${describeKey(key)}`;
+  const cas = asPair(argument);
   switch (f) {
     case 'read':
     case 'get':
     case 'delete':
-      return `${verb(f)}${of}`;
+      return `${operationNounOf(f)}${of}`;
     case 'write':
     case 'put':
     case 'append':
-      return `${verb(f)} of ${value(given)}${key === null ? '' : ` to ${keyWords(key)}`}`;
+      return `${operationNounOf(f)} of ${formatValue(argument)}${key === null ? '' : ` to ${describeKey(key)}`}`;
     case 'cas':
       if (cas !== null)
-        return `${verb(f)} ${nilOr(cas[0])}→${nilOr(cas[1])}${key === null ? '' : ` on ${keyWords(key)}`}`;
+        return `${operationNounOf(f)} ${formatValueOrNil(cas[0])}→${formatValueOrNil(cas[1])}${key === null ? '' : ` on ${describeKey(key)}`}`;
       break;
   }
-  const steps = stepsOf(operation, false);
-  if (steps !== null) return `${verb(f)} (${withMore(steps, STEPS_CHARACTERS_MAX).join('; ')})`;
+  const steps = formatTransactionSteps(operation, false);
+  if (steps !== null) return `${operationNounOf(f)} (${limitItems(steps, STEPS_CHARACTERS_MAX).join('; ')})`;
   // A lock operation's argument is the holder, not the thing locked.
-  const argument = given === null ? '' : ` ${f === 'acquire' || f === 'release' ? 'for' : 'of'} ${value(given)}`;
-  return `${verb(f)}${argument}${key === null ? '' : ` on ${keyWords(key)}`}`;
+  const argumentPhrase =
+    argument === null ? '' : ` ${f === 'acquire' || f === 'release' ? 'for' : 'of'} ${formatValue(argument)}`;
+  return `${operationNounOf(f)}${argumentPhrase}${key === null ? '' : ` on ${describeKey(key)}`}`;
 }
 
 export function isRead(operation: Operation): boolean {
@@ -182,15 +190,15 @@ export function isRead(operation: Operation): boolean {
 const returnsValue = hasRole('reads', 'asks', 'takes', 'issues');
 
 /** Returns a short label for an operation's bar, e.g. "read → 12", "cas 3→4 ✗" or "write 7 ?". */
-export function label(operation: Operation): string {
-  const cas = operation.f === 'cas' ? pair(operation.value) : null;
+export function formatOperationLabel(operation: Operation): string {
+  const cas = operation.f === 'cas' ? asPair(operation.value) : null;
   // Bars are short, so keep the abbreviation. The caption explains "cas".
-  let text = operation.f === 'cas' || operation.f === 'txn' ? operation.f : shortened(verb(operation.f), 16);
-  const steps = stepsOf(operation, true);
-  if (cas !== null) text += ` ${shortened(nilOr(cas[0]), 20)}→${shortened(nilOr(cas[1]), 20)}`;
-  else if (steps !== null) text += ` ${withMore(steps, BAR_CHARACTERS_MAX).join('; ')}`;
+  let text = operation.f === 'cas' || operation.f === 'txn' ? operation.f : truncate(operationNounOf(operation.f), 16);
+  const steps = formatTransactionSteps(operation, true);
+  if (cas !== null) text += ` ${truncate(formatValueOrNil(cas[0]), 20)}→${truncate(formatValueOrNil(cas[1]), 20)}`;
+  else if (steps !== null) text += ` ${limitItems(steps, BAR_CHARACTERS_MAX).join('; ')}`;
   else if (isFinalRead(operation)) text = `final ${text}`;
-  else if (operation.value !== null) text += ` ${shortValue(operation.value)}`;
+  else if (operation.value !== null) text += ` ${formatShortValue(operation.value)}`;
   if (operation.outcome === 'fail') return `${text} ✗`;
   if (operation.outcome === 'info') return `${text} ?`;
   if (
@@ -203,43 +211,43 @@ export function label(operation: Operation): string {
       operation.result !== operation.value &&
       operation.result !== true)
   )
-    text += ` → ${shortValue(operation.result)}`;
+    text += ` → ${formatShortValue(operation.result)}`;
   return text;
 }
 
 /** Formats the expected or new value of a compare-and-set, with "nil" for null. */
-export function nilOr(recorded: Json): string {
-  return recorded === null ? 'nil' : value(recorded);
+export function formatValueOrNil(recorded: Json): string {
+  return recorded === null ? 'nil' : formatValue(recorded);
 }
 
-function shortValue(recorded: Json): string {
-  return shortened(value(recorded), 20);
+function formatShortValue(recorded: Json): string {
+  return truncate(formatValue(recorded), 20);
 }
 
 /** A client's name in its file, or else its process number. A client gets a new number after each unknown outcome. */
-export function clientName(process: number, notation?: Notation): string {
-  return shortened(notation?.clients?.[process] ?? String(process));
+export function clientNameOf(process: number, notation?: Notation): string {
+  return truncate(notation?.clients?.[process] ?? String(process));
 }
 
 /** "client 3", or "client ann". */
-export function client({ process }: Pick<Operation, 'process'>, notation?: Notation): string {
-  return `client ${clientName(process, notation)}`;
+export function formatClient({ process }: Pick<Operation, 'process'>, notation?: Notation): string {
+  return `client ${clientNameOf(process, notation)}`;
 }
 
 /** Returns the letter for a core's n-th operation, counting from 0: "A", "B", …, "Z", "AA". */
-export function letter(n: number): string {
+export function letterOf(n: number): string {
   const last = String.fromCharCode(65 + (n % 26));
-  return n < 26 ? last : letter(Math.floor(n / 26) - 1) + last;
+  return n < 26 ? last : letterOf(Math.floor(n / 26) - 1) + last;
 }
 
 /** Joins items into an English list, e.g. "a, b and c". */
-export function listed(items: readonly string[]): string {
+export function joinWithAnd(items: readonly string[]): string {
   if (items.length <= 1) return items.join('');
   return `${items.slice(0, -1).join(', ')} and ${items.at(-1)}`;
 }
 
 /** Capitalises the first letter, except in a name such as n1. */
-export function capital(text: string): string {
+export function capitalize(text: string): string {
   if (/^[\w-]*\d/.test(text)) return text;
   return text.slice(0, 1).toUpperCase() + text.slice(1);
 }
@@ -248,6 +256,6 @@ export function capital(text: string): string {
 export function asClients(text: string, notation?: Notation): string {
   return replaceProcessMentions(
     text,
-    (process, isFirst) => `${isFirst ? 'Client' : 'client'} ${clientName(process, notation)}`,
+    (process, isFirst) => `${isFirst ? 'Client' : 'client'} ${clientNameOf(process, notation)}`,
   );
 }

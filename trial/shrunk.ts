@@ -3,7 +3,7 @@
 import type { ResultsDatabase } from '../history/store/results-database.ts';
 import { originalOf, type TrialRow } from '../history/store/stored-trial.ts';
 import type { TrialData } from '../reports/trial/trial-data.ts';
-import { count, plural } from '../reports/wording.ts';
+import { formatCount, pluralize } from '../reports/wording.ts';
 
 /** The links for a trial's report. They lead to the other reports in the results folder. */
 export function buildShrinkLinks(database: ResultsDatabase, trial: TrialRow): NonNullable<TrialData['related']> {
@@ -28,7 +28,7 @@ export function describeShrunkAnomaly(database: ResultsDatabase, shrunk: string)
 }
 
 function describeChange(database: ResultsDatabase, original: TrialRow, small: TrialRow): string {
-  const sizes = `${count(database.countOperations(original.id))} → ${plural(database.countOperations(small.id), 'operation')}`;
+  const sizes = `${formatCount(database.countOperations(original.id))} → ${pluralize(database.countOperations(small.id), 'operation')}`;
   return [sizes, describeAnomalyChange(original, small) ?? []].flat().join('; ');
 }
 

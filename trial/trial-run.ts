@@ -9,7 +9,7 @@ import type { Operation } from '../history/operation.ts';
 import { type Reason, ReasonError, reasonFor } from '../history/reasons/reason.ts';
 import type { TrialRecorder } from '../history/store/recorder.ts';
 import type { FaultRecord } from '../history/trial-records.ts';
-import { field } from '../reports/json-field.ts';
+import { fieldOf } from '../reports/json-field.ts';
 import type { SystemObserver, SystemRun } from '../systems/running-system.ts';
 import { guardWorkload } from '../workload/guard.ts';
 import type { KnownWorkload } from '../workload/registry.ts';
@@ -158,7 +158,7 @@ export class TrialRun {
   async driveRepl({ system }: SystemRun, driver: ReplDriver, { signal }: DriveOptions): Promise<void> {
     this.#now = () => system.world.clock.now();
     this.#onProblem = () => {
-      if (this.failures.some(({ detail }) => field(detail, 'node') === null)) driver.abandon();
+      if (this.failures.some(({ detail }) => fieldOf(detail, 'node') === null)) driver.abandon();
     };
     this.#driveResult = await driver.drive(system, this.#createDriverRecorder(), signal);
     // Links are not inspected: most of the world's nodes may never have been started.

@@ -16,7 +16,7 @@ import { makeDirectory } from '../../history/store/directory.ts';
 import { describeConsistencyLevels } from '../../reports/trial/sentence/levels.ts';
 import { describeTrialVerdict } from '../../reports/trial/sentence/verdict.ts';
 import { type ReportProvenance, type TrialData, trialOfHistory } from '../../reports/trial/trial-data.ts';
-import { capital, clientName } from '../../reports/wording.ts';
+import { capitalize, clientNameOf } from '../../reports/wording.ts';
 import { escapeToOneLine } from '../../runtime/escape-invisible.ts';
 import { CHECK_MEMORY_MB, CHECK_TIME_MS, formatCheckCommand } from '../../trial/imported/check-command-line.ts';
 import { describeUnknownName, InputError } from '../../trial/input-error.ts';
@@ -191,7 +191,7 @@ async function check(flags: CheckFlags): Promise<number> {
 }
 
 const clientsOf = ({ operations, notation }: CheckedFile): string[] =>
-  [...new Set(operations.map(({ process }) => process))].map((process) => clientName(process, notation));
+  [...new Set(operations.map(({ process }) => process))].map((process) => clientNameOf(process, notation));
 
 function lookLikeOneRun(clientsByFile: readonly (readonly string[])[]): boolean {
   const all = clientsByFile.flat();
@@ -206,7 +206,7 @@ function describe(checked: CheckedFile, flags: CheckFlags): string {
     data === null || outcome === 'pass' ? '' : `\n           ${escapeToOneLine(describeTrialVerdict(data))}`;
   // For an unknown outcome, the verdict sentence already says what is undecided.
   const held = data === null || outcome === 'unknown' ? null : describeConsistencyLevels(data.verdict, data);
-  const levels = held === null ? '' : `\n           ${escapeToOneLine(capital(held))}.`;
+  const levels = held === null ? '' : `\n           ${escapeToOneLine(capitalize(held))}.`;
   // Don't repeat reasons that the verdict sentence already includes.
   const isTold = outcome !== 'pass' && (outcome !== 'violation' || checked.verdict?.anomalies.length === 0);
   const reasons = isTold ? [] : (checked.verdict?.reasons ?? []);

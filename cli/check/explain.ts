@@ -5,7 +5,7 @@ import { shortName } from '../../history/formats/dialect/columns.ts';
 import type { RecordField } from '../../history/formats/dialect/field-names.ts';
 import type { FileReading } from '../../history/formats/read-audit.ts';
 import type { FileClock } from '../../history/notation.ts';
-import { count } from '../../reports/wording.ts';
+import { formatCount } from '../../reports/wording.ts';
 import { escapeToOneLine } from '../../runtime/escape-invisible.ts';
 
 type Row = readonly [topic: string, understood: string, flag?: string];
@@ -81,7 +81,7 @@ function rowsOf({ format, model, notation, operations, error }: CheckedFile, rea
     ...OTHER_FIELDS.flatMap((field): Row[] => (field in fields ? [[field, named(field) ?? '', flag(field)]] : [])),
     ...(ignoredFields.length === 0 ? [] : [['unused', ignoredFields.map((name) => `"${name}"`).join(', ')] as const]),
     ...(model === null ? [] : [['model', `${model}, for ${functions}`, '--model'] as const]),
-    ['read', `${count(used)} ${used === 1 ? 'record' : 'records'}${error === null ? '' : ' before the error'}`],
+    ['read', `${formatCount(used)} ${used === 1 ? 'record' : 'records'}${error === null ? '' : ' before the error'}`],
     ...ignored.map(
       ({ what, count: times, firstLine }): Row => ['ignored', `${what}: ${times}, the first on line ${firstLine}`],
     ),

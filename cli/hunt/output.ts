@@ -2,10 +2,10 @@
 
 import { groupBy } from '../../history/lists.ts';
 import { stablePartsOf } from '../../history/reasons/failure-id.ts';
-import { testedSystem, withTested } from '../../reports/tested-system.ts';
-import { duration } from '../../reports/times.ts';
+import { appendTestedSystem, describeTestedSystem } from '../../reports/tested-system.ts';
+import { formatDuration } from '../../reports/times.ts';
 import { INDEPENDENT_NODES, NO_PEER_CONNECTED } from '../../reports/trial/coverage.ts';
-import { capital, plural, shortened } from '../../reports/wording.ts';
+import { capitalize, pluralize, truncate } from '../../reports/wording.ts';
 import { escapeToOneLine } from '../../runtime/escape-invisible.ts';
 import { ordealCommand } from '../../runtime/shell-quoting.ts';
 import { formatHuntCommand, type Hunt, listPlannedWorkloads, slowPlanOf } from '../../series/hunt/hunt.ts';
@@ -91,14 +91,14 @@ const indented = (line: string): string => `  ${line}`;
 /** Formats the progress line. It shows only counts, so that nobody mistakes it for a verdict. */
 export function describeProgress({ effort: { trials, wallMs }, finds }: Tally): string {
   const crashes = [...finds.keys()].filter(({ oracle }) => oracle?.violation === 'crash').length;
-  return `${plural(trials, 'seed')} in ${duration(wallMs * 1e6)}, ${plural(finds.size, 'violation')}, ${plural(crashes, 'crash', 'crashes')}`;
+  return `${pluralize(trials, 'seed')} in ${formatDuration(wallMs * 1e6)}, ${pluralize(finds.size, 'violation')}, ${pluralize(crashes, 'crash', 'crashes')}`;
 }
 
 /** The speed of a hunt on a queue, and the seeds and time that are left. */
 export function describeRest({ effort: { trials, wallMs } }: Tally, { seedsMax, budgetMs = null }: HuntLimits): string {
   const left = [
-    ...(seedsMax === null ? [] : [plural(seedsMax - trials, 'seed')]),
-    ...(budgetMs === null ? [] : [duration(Math.max(0, budgetMs - wallMs) * 1e6)]),
+    ...(seedsMax === null ? [] : [pluralize(seedsMax - trials, 'seed')]),
+    ...(budgetMs === null ? [] : [formatDuration(Math.max(0, budgetMs - wallMs) * 1e6)]),
   ];
   return `${((1000 * trials) / wallMs).toFixed(1)} trials/s, ${left.join(' or ')} left`;
 }
@@ -106,9 +106,9 @@ export function describeRest({ effort: { trials, wallMs } }: Tally, { seedsMax, 
 function describeTotals({ effort: { trials, wallMs, virtualNs }, tally, main, onProcesses }: HuntResult): string {
   const perSecond = (trials / Math.max(0.001, wallMs / 1000)).toFixed(1);
   const work = traitsOf(onProcesses ?? main).hasRealTime
-    ? plural(tally.operations, 'operation')
-    : `${duration(virtualNs)} of virtual time`;
-  return `${plural(trials, 'seed')} in ${duration(wallMs * 1e6)} (${perSecond}/s), ${work}, ${plural(tally.finds.size, 'violation')}`;
+    ? pluralize(tally.operations, 'operation')
+    : `${formatDuration(virtualNs)} of virtual time`;
+  return `${pluralize(trials, 'seed')} in ${formatDuration(wallMs * 1e6)} (${perSecond}/s), ${work}, ${pluralize(tally.finds.size, 'violation')}`;
 }
 
 function limitsOfPass(result: HuntResult, { seeds, time }: HuntFlags): string[] {
@@ -117,7 +117,7 @@ function limitsOfPass(result: HuntResult, { seeds, time }: HuntFlags): string[] 
     ' and ',
   );
   const remedy = (budget: string): string => `--budget ${budget} would do${inTheWay && `, without ${inTheWay}`}`;
-  return describeStandardCoverage(result.main, result.tally, remedy).map((sentence) => `${capital(sentence)}.`);
+  return describeStandardCoverage(result.main, result.tally, remedy).map((sentence) => `${capitalize(sentence)}.`);
 }
 
 export function asText(result: HuntResult, flags: HuntFlags): string {
@@ -125,7 +125,7 @@ export function asText(result: HuntResult, flags: HuntFlags): string {
   const real = result.onProcesses ?? main;
   const totals = `${describeTotals(result)}${tally.interrupted ? ', interrupted' : ''}`;
   const headline = [`${outcomeOf(result).toUpperCase()}  ${totals}.`, ...limitsOfPass(result, flags)].join(' ');
-  const lines = [withTested(headline, testedSystem(main.hunted))];
+  const lines = [appendTestedSystem(headline, describeTestedSystem(main.hunted))];
   if (tally.hardlyServed) lines.push(`  note     ${HARDLY_SERVED_MESSAGE}`);
   else if (tally.outcome === 'vacuous' && tally.outcomes.pass > 0)
     lines.push(
@@ -152,7 +152,7 @@ export function asText(result: HuntResult, flags: HuntFlags): string {
     );
   const { pass, vacuous, violation, unknown, broken } = tally.outcomes;
   const others = [...finds, ...result.spoiled].filter((trial) => purposeOf(trial) !== 'seed').length;
-  const besides = others > 0 ? `; not counting ${plural(others, 'trial')} beside the seeds` : '';
+  const besides = others > 0 ? `; not counting ${pluralize(others, 'trial')} beside the seeds` : '';
   lines.push(
     `  outcomes ${violation} violation, ${broken} broken, ${unknown} unknown, ${vacuous} vacuous, ${pass} pass${besides}`,
   );
@@ -165,7 +165,7 @@ export function asText(result: HuntResult, flags: HuntFlags): string {
   for (const { text, trials } of isWhole
     ? [...tally.vacuous.values()].sort((a, b) => b.trials - a.trials).slice(0, 3)
     : [])
-    lines.push(`  vacuous  ${plural(trials, 'seed')}${trials > 1 ? ', such as' : ''}: ${escapeToOneLine(text)}`);
+    lines.push(`  vacuous  ${pluralize(trials, 'seed')}${trials > 1 ? ', such as' : ''}: ${escapeToOneLine(text)}`);
   const known = main.kind === 'hosted' && isWhole ? (selfTestOf(flags.system).marks ?? []) : [];
   const missing = known.filter((name) => !tally.marks.has(name));
   if (known.length > 0)
@@ -181,7 +181,7 @@ export function asText(result: HuntResult, flags: HuntFlags): string {
     lines.push(`  stopped  also ${tally.stopped.slice(SPOILED_SHOWN_MAX).join(', ')}`);
   if (tally.overloaded > 0)
     lines.push(
-      `  note     the machine was overloaded during ${plural(tally.overloaded, 'trial')}; a missed deadline there counts only if it recurs alone`,
+      `  note     the machine was overloaded during ${pluralize(tally.overloaded, 'trial')}; a missed deadline there counts only if it recurs alone`,
     );
   if (result.next !== null) lines.push(`  continue from seed ${result.next.seed}: ${result.next.command}`);
   return `${lines.join('\n')}\n`;
@@ -195,7 +195,7 @@ function spoiledLines({ tally, spoiled, kept: [stored] }: HuntResult, flags: Hun
     const one = shown ?? (at < SPOILED_SHOWN_MAX ? alike[0] : undefined);
     if (one === undefined) return [];
     const others = alike.filter((other) => purposeOf(other) === purposeOf(one)).length - 1;
-    const more = others === 0 ? '' : ` and ${plural(others, 'other')}`;
+    const more = others === 0 ? '' : ` and ${pluralize(others, 'other')}`;
     return [
       `  ${formatTrialName(one)}${more} ended ${one.outcome}: ${escapeToOneLine(one.summary)}`,
       ...(shown && stored ? trialLines(stored.trial, flags) : []),
@@ -214,7 +214,7 @@ function smallLines({ trial, before, after, minimal, scenario, change }: ShrunkF
 }
 
 const describeSize = ({ operations, faults }: TrialSize): string =>
-  `${plural(operations, 'operation')} and ${plural(faults, 'fault')}`;
+  `${pluralize(operations, 'operation')} and ${pluralize(faults, 'fault')}`;
 
 function trialLines({ id, reportPath }: KeptTrial, flags: HuntFlags): string[] {
   return [
@@ -244,10 +244,10 @@ function describeFinding(find: TrialSummary): string {
 /** One row of the output of `--bug all`. */
 export function asRow({ main, tally, finds: [find], kept: [stored] }: HuntResult, flags: HuntFlags): string {
   const missed = tally.interrupted ? 'interrupted before anything was found' : 'not found';
-  const found = find === undefined ? missed : `seed ${find.seed}, ${shortened(describeFinding(find), 100)}`;
+  const found = find === undefined ? missed : `seed ${find.seed}, ${truncate(describeFinding(find), 100)}`;
   const [first] = tally.finds.values();
-  const after = first === undefined ? '' : `after ${duration(first.wallMs * 1e6)}: `;
-  const share = `${tally.finds.size} of ${plural(tally.trials, 'seed')}`;
+  const after = first === undefined ? '' : `after ${formatDuration(first.wallMs * 1e6)}: `;
+  const share = `${tally.finds.size} of ${pluralize(tally.trials, 'seed')}`;
   const row = `${main.bugs.join(',').padEnd(ROW_INDENT)} ${after}${found} (${share})\n`;
   if (find === undefined) return row;
   const small = stored?.small ?? null;
@@ -277,7 +277,7 @@ export function summaryOfAll(
   const missed = planted.filter((one) => !isFound(one));
   const controls = told.filter(isControl);
   const lines = [
-    `\n${interrupted ? 'INTERRUPTED: ' : ''}${planted.length - missed.length} of ${plural(planted.length, 'bug')} found in ${testedSystem({ system })}`,
+    `\n${interrupted ? 'INTERRUPTED: ' : ''}${planted.length - missed.length} of ${pluralize(planted.length, 'bug')} found in ${describeTestedSystem({ system })}`,
   ];
   if (cut.length > 0) lines.push(`interrupted while hunting: ${names(cut)}`);
   if (untried.length > 0) lines.push(`not tried: ${untried.map((bugs) => bugs.join()).join(', ')}`);

@@ -3,8 +3,8 @@
 import { EXIT_INTERRUPTED, exitCodeOf } from '../../history/outcome.ts';
 import type { ResultsDatabase } from '../../history/store/results-database.ts';
 import type { TrialRow } from '../../history/store/stored-trial.ts';
-import { systemOfTrial, withTested } from '../../reports/tested-system.ts';
-import { plural } from '../../reports/wording.ts';
+import { appendTestedSystem, describeTrialSystem } from '../../reports/tested-system.ts';
+import { pluralize } from '../../reports/wording.ts';
 import { escapeToOneLine } from '../../runtime/escape-invisible.ts';
 import { ordealCommand } from '../../runtime/shell-quoting.ts';
 import { recordAgain } from '../../series/confirm/record-again.ts';
@@ -108,17 +108,17 @@ async function onProcesses({ store, trial, oracle, flags, runner, signal }: Cont
 
 function headline(world: WorldKind, { tries, same, failed, problem }: Tried, wanted: string): string {
   const where = traitsOf({ world }).isDeterministic ? 'in the simulator' : 'on processes';
-  if (same > 0) return `violation ${where} too, in ${same} of ${plural(tries, 'run')}: ${wanted}`;
+  if (same > 0) return `violation ${where} too, in ${same} of ${pluralize(tries, 'run')}: ${wanted}`;
   if (failed !== undefined) return `a different violation ${where}; the original was ${wanted}`;
   if (problem !== null) return `BROKEN: it could not run ${where}`;
-  return `UNKNOWN: not seen in ${plural(tries, 'run')} ${where}, which does not show that it is gone; before: ${wanted}`;
+  return `UNKNOWN: not seen in ${pluralize(tries, 'run')} ${where}, which does not show that it is gone; before: ${wanted}`;
 }
 
 function asText(world: WorldKind, tried: Tried, { trial, oracle, flags }: Context): string {
   const { failed, isExact, problem } = tried;
   const stored = failed?.stored;
   const lines = [
-    withTested(`${trial.id}: ${headline(world, tried, describeOracle(oracle))}.`, systemOfTrial(trial)),
+    appendTestedSystem(`${trial.id}: ${headline(world, tried, describeOracle(oracle))}.`, describeTrialSystem(trial)),
     isExact && `  trace     ${failed?.traceHash}: a second run was the same, event by event`,
     problem !== null && `  ${failed ? 'not exact' : 'why      '} ${escapeToOneLine(problem)}`,
     stored?.reportPath && `  report    ${stored.reportPath}`,

@@ -2,8 +2,8 @@
 
 import type { TrialRow } from '../../history/store/stored-trial.ts';
 import type { TrialOutcome } from '../../history/trial-records.ts';
-import { systemOfTrial, withTested } from '../../reports/tested-system.ts';
-import { plural } from '../../reports/wording.ts';
+import { appendTestedSystem, describeTrialSystem } from '../../reports/tested-system.ts';
+import { pluralize } from '../../reports/wording.ts';
 import { escapeToOneLine } from '../../runtime/escape-invisible.ts';
 import { ordealCommand } from '../../runtime/shell-quoting.ts';
 import { formatTrialName, purposeOf } from '../../series/purposes.ts';
@@ -148,7 +148,7 @@ export function asText(repeated: Repeated): string {
   const isMismatch = repeated.mismatch !== null && repeated.outcome === 'broken';
   const verdict = isMismatch ? `BROKEN: the rerun does not match the record; reruns: ${reruns}` : found;
   const lines = [
-    withTested(`${trial.id}: ${verdict}.`, systemOfTrial(trial)),
+    appendTestedSystem(`${trial.id}: ${verdict}.`, describeTrialSystem(trial)),
     `  history   the old record, judged again: ${now}, ${judged.agrees ? 'the same as before' : 'by a changed model'}`,
   ];
   for (const row of rows) {
@@ -167,7 +167,7 @@ export function asText(repeated: Repeated): string {
     const [example] = differing.flat();
     if (example !== undefined)
       lines.push(
-        `  faults    differed in ${differing.length} of ${plural(row.trials.length, 'run')}: ${escapeToOneLine(example)}`,
+        `  faults    differed in ${differing.length} of ${pluralize(row.trials.length, 'run')}: ${escapeToOneLine(example)}`,
       );
   }
   const clean = cleanRuns(repeated);

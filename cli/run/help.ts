@@ -2,7 +2,7 @@
 
 import { parseArgs } from 'node:util';
 import type { Command } from 'commander';
-import { plural } from '../../reports/wording.ts';
+import { pluralize } from '../../reports/wording.ts';
 import { escapeToOneLine } from '../../runtime/escape-invisible.ts';
 import { messageOf } from '../../runtime/user-code/user-results.ts';
 import { DEFAULT_SYSTEM } from '../../systems/registry.ts';
@@ -63,7 +63,7 @@ export async function withRunHelp(command: Command, argv: readonly string[]): Pr
 function defaultsOf(fields: object): string {
   try {
     const { nodes, workload, faults } = parseSpec({ ...fields, seed: 1 });
-    return `\n\nIts default trial: ${plural(nodes, 'node')}; workload ${workload}; ${faults.join(', ') || 'no faults'}.`;
+    return `\n\nIts default trial: ${pluralize(nodes, 'node')}; workload ${workload}; ${faults.join(', ') || 'no faults'}.`;
   } catch (error) {
     if (error instanceof InputError) return '';
     throw error;

@@ -6,15 +6,15 @@ import type { Anomaly, Verdict } from '../../checker/verdict.ts';
 import { findMostCommonError } from '../../history/common-error.ts';
 import { hasReason, reasonsOf } from '../../history/reasons/reason.ts';
 import type { TrialOutcome } from '../../history/trial-records.ts';
-import { testedSystem, withTested } from '../../reports/tested-system.ts';
-import { moment } from '../../reports/times.ts';
+import { appendTestedSystem, describeTestedSystem } from '../../reports/tested-system.ts';
+import { formatTime } from '../../reports/times.ts';
 import { describeCoverage, describeUnusedLinks, listCoverageGaps } from '../../reports/trial/coverage.ts';
 import { formatPerformanceRows } from '../../reports/trial/performance-figures.ts';
 import { describeConsistencyLevels } from '../../reports/trial/sentence/levels.ts';
 import { describePowerLoss } from '../../reports/trial/sentence/power-loss.ts';
 import { buildHeadedVerdict, describeUndecidedKeys } from '../../reports/trial/sentence/verdict.ts';
 import type { TrialData } from '../../reports/trial/trial-data.ts';
-import { plural } from '../../reports/wording.ts';
+import { pluralize } from '../../reports/wording.ts';
 import { escapeToOneLine } from '../../runtime/escape-invisible.ts';
 import { ordealCommand } from '../../runtime/shell-quoting.ts';
 import type { RecordedTrial } from '../../series/summary.ts';
@@ -41,10 +41,10 @@ export function announce(spec: CompleteSpec, named: readonly string[] | undefine
   const without = leftOut.length === 0 ? '' : ` (left out for ${spec.system}: ${leftOut.join(', ')})`;
   const promise = spec.expect === undefined ? '' : `, promise ${spec.expect}`;
   const judged = escapeToOneLine(`workload ${spec.workload}, model ${nameOfModel(modelOf(spec))}${promise}`);
-  const nodes = systemOf(spec).roles === undefined ? plural(spec.nodes, 'node') : nodesOf(spec).join(', ');
+  const nodes = systemOf(spec).roles === undefined ? pluralize(spec.nodes, 'node') : nodesOf(spec).join(', ');
   return (
-    `seed ${spec.seed}: ${testedSystem(spec)}, ${nodes} (${spec.world}), ` +
-    `${plural(spec.clients, 'client')} at ${rate} for ${spec.timeMs / 1000} s; ` +
+    `seed ${spec.seed}: ${describeTestedSystem(spec)}, ${nodes} (${spec.world}), ` +
+    `${pluralize(spec.clients, 'client')} at ${rate} for ${spec.timeMs / 1000} s; ` +
     `${faults}${without}${bugs}; ${judged}` +
     [...notHere, ...notInAll].map(([name, why]) => `\n  left out: ${name} ${escapeToOneLine(why)}`).join('')
   );
@@ -53,7 +53,7 @@ export function announce(spec: CompleteSpec, named: readonly string[] | undefine
 export function earlyWarning(anomaly: Anomaly, failFast: boolean): string {
   const key = anomaly.key === null ? '' : ` on key ${anomaly.key}`;
   const next = failFast ? 'ending the trial' : 'the trial goes on (Ctrl-C or --fail-fast ends it)';
-  return escapeToOneLine(`violation at ${moment(anomaly.at)}: ${kindOf(anomaly).title}${key}; ${next}`);
+  return escapeToOneLine(`violation at ${formatTime(anomaly.at)}: ${kindOf(anomaly).title}${key}; ${next}`);
 }
 
 /** A trial as the runner tells it, with its whole verdict. */
@@ -103,9 +103,9 @@ function asText(
   const levels = describeConsistencyLevels(result.verdict);
   const { isolation, statistics } = result.verdict;
   const { ok, fail, info, keys, ms } = statistics;
-  const on = isolation === undefined ? ` on ${plural(keys, 'key')}` : '';
+  const on = isolation === undefined ? ` on ${pluralize(keys, 'key')}` : '';
   const lines = [
-    withTested(`${result.verdict.outcome.toUpperCase()}  ${sentence}`, testedSystem(spec)),
+    appendTestedSystem(`${result.verdict.outcome.toUpperCase()}  ${sentence}`, describeTestedSystem(spec)),
     ...(levels === null ? [] : [`  levels  ${levels}`]),
     ...powerLoss.map((line) => `  disk    ${escapeToOneLine(line)}`),
     ...formatPerformanceRows(result.verdict.figures).map(

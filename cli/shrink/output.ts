@@ -1,9 +1,9 @@
 /** Formats the results of `ordeal shrink`, as text or as JSON. */
 
 import type { TrialRow } from '../../history/store/stored-trial.ts';
-import { systemOfTrial, testedSystem, withTested } from '../../reports/tested-system.ts';
-import { duration } from '../../reports/times.ts';
-import { plural } from '../../reports/wording.ts';
+import { appendTestedSystem, describeTestedSystem, describeTrialSystem } from '../../reports/tested-system.ts';
+import { formatDuration } from '../../reports/times.ts';
+import { pluralize } from '../../reports/wording.ts';
 import { escapeToOneLine } from '../../runtime/escape-invisible.ts';
 import { ordealCommand } from '../../runtime/shell-quoting.ts';
 import type { ReplayResult } from '../../series/repro/replay-in-simulator.ts';
@@ -32,7 +32,7 @@ export interface Small {
 }
 
 export function historyText(trial: TrialRow, oracle: Oracle, history: ShrunkHistory | null): string {
-  const head = `${withTested(`${trial.id}: ${describeOracle(oracle)}, on processes.`, systemOfTrial(trial))}\n`;
+  const head = `${appendTestedSystem(`${trial.id}: ${describeOracle(oracle)}, on processes.`, describeTrialSystem(trial))}\n`;
   if (history === null) return `${head}history    its clients saw no contradiction, so there is nothing to shrink\n`;
   const report = history.reportPath === null ? '' : `  report  ${history.reportPath}\n`;
   return `${head}history    ${history.before} operations, of which ${history.after} contradict each other\n  trial   ${history.id}\n${report}`;
@@ -59,7 +59,7 @@ export function searchText(
 }
 
 export function effort({ trials: tried, virtualNs, wallMs }: Effort): string {
-  return `${tried} tried in ${duration(wallMs * 1e6)} (${duration(virtualNs)} of virtual time)`;
+  return `${tried} tried in ${formatDuration(wallMs * 1e6)} (${formatDuration(virtualNs)} of virtual time)`;
 }
 
 export function smallText(
@@ -69,12 +69,12 @@ export function smallText(
   const finished = nearby === undefined ? 'nothing more can be removed' : 'no further step kept the failure';
   const ended = `${minimal ? finished : 'the search ended early'} (${tried} tries).`;
   return (
-    `${withTested(ended, testedSystem(spec))}\n` +
+    `${appendTestedSystem(ended, describeTestedSystem(spec))}\n` +
     (kept.shape === 'crash' ? `  crash   seed ${kept.seed}: ${escapeToOneLine(kept.summary)}\n` : '') +
     noteLine(change) +
     `  before  ${describeSize(before)}\n  after   ${describeSize(after)}\n  trial   ${kept.stored.id}\n` +
     `  trace   ${kept.traceHash}: a second run was the same, event by event\n` +
-    (nearby?.tries ? `  nearby  ${nearby.same} of ${plural(nearby.tries, 'other seed')} failed too\n` : '') +
+    (nearby?.tries ? `  nearby  ${nearby.same} of ${pluralize(nearby.tries, 'other seed')} failed too\n` : '') +
     (kept.stored.reportPath === null ? '' : `  report  ${kept.stored.reportPath}\n`) +
     `  again   ${ordealCommand('repro', kept.stored.id, ...storeWords(flags.store))}\n`
   );
@@ -110,12 +110,12 @@ export function rerunText(
   if (problem !== null) return `processes  NOT shrunk, because no run proved anything: ${escapeToOneLine(problem)}\n`;
   if (found === null) {
     const why = minimal ? 'it is rare, or it has been fixed' : 'it was interrupted, or needs a longer --budget';
-    return `processes  NOT shrunk: the failure did not recur in ${plural(tried, 'run')}; ${why}\n`;
+    return `processes  NOT shrunk: the failure did not recur in ${pluralize(tried, 'run')}; ${why}\n`;
   }
   const { scenario, before, after, trial } = found;
   return (
     `scenario   ${escapeToOneLine(scenario)}\n` +
-    `  search  ${minimal ? 'no smaller trial failed about as often' : 'ended early'} (${plural(tried, 'run')})\n` +
+    `  search  ${minimal ? 'no smaller trial failed about as often' : 'ended early'} (${pluralize(tried, 'run')})\n` +
     noteLine(change) +
     `  before  ${describeSize(before, '')}\n  after   ${describeSize(after, '')}\n  trial   ${trial.id}\n` +
     (trial.reportPath === null ? '' : `  report  ${trial.reportPath}\n`) +
@@ -132,11 +132,11 @@ export function describeSize(
   clock = ' of virtual time',
 ): string {
   const counts = [
-    plural(operations, 'operation'),
-    plural(faults, 'fault'),
-    plural(nodes, 'node'),
-    plural(clients, 'client'),
-    plural(keys, 'key'),
+    pluralize(operations, 'operation'),
+    pluralize(faults, 'fault'),
+    pluralize(nodes, 'node'),
+    pluralize(clients, 'client'),
+    pluralize(keys, 'key'),
   ];
-  return `${counts.join(', ')}, ${duration(virtualMs * 1e6)}${clock}`;
+  return `${counts.join(', ')}, ${formatDuration(virtualMs * 1e6)}${clock}`;
 }

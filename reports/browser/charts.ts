@@ -19,7 +19,7 @@ import {
   type Scale,
   ScatterController,
 } from 'chart.js';
-import { axisScale, moment } from '../times.ts';
+import { chooseAxisScale, formatTime } from '../times.ts';
 import { showsNoEffect } from '../trial/faults/describe.ts';
 import { ChartOverlay } from './chart-overlay.ts';
 import { createElement } from './element.ts';
@@ -159,7 +159,7 @@ function buildChartConfiguration(
             maxTicksLimit: 9,
             includeBounds: false,
             callback: (tick, _, ticks) =>
-              moment(Number(tick) * 1e9, axisScale(model.scale, tickSpacingOf(ticks) * 1e9)),
+              formatTime(Number(tick) * 1e9, chooseAxisScale(model.scale, tickSpacingOf(ticks) * 1e9)),
             maxRotation: 0,
           },
         },

@@ -2,7 +2,7 @@
  * Controls above the timeline: key selector, search, message filters, and buttons that mirror the keyboard shortcuts.
  */
 
-import { count, keyName } from '../wording.ts';
+import { formatCount, formatKeyName } from '../wording.ts';
 import { createElement } from './element.ts';
 import { findTimedOrder } from './linearization-points.ts';
 import type { TimelineModel } from './model.ts';
@@ -66,7 +66,11 @@ function createKeySelector(model: TimelineModel, view: View): HTMLElement {
   ].slice(0, KEYS_LISTED_MAX);
   for (const key of listed)
     select.append(
-      createElement('option', { value: `=${key}` }, failing.has(key) ? `${keyName(key)} (anomaly)` : keyName(key)),
+      createElement(
+        'option',
+        { value: `=${key}` },
+        failing.has(key) ? `${formatKeyName(key)} (anomaly)` : formatKeyName(key),
+      ),
     );
   const syncFromView = (): void => {
     select.value = view.state.key === null ? '' : `=${view.state.key}`;
@@ -125,9 +129,9 @@ function createSearchField(
     if (search !== before.search && input.value !== search) input.value = search;
     const hits = findOperations(model, search);
     const selectedHit = selected?.kind === 'op' ? (hits?.findIndex(({ index }) => index === selected.index) ?? -1) : -1;
-    const total = hits === null ? '' : count(hits.length);
+    const total = hits === null ? '' : formatCount(hits.length);
     hitCounter.textContent =
-      hits === null ? '' : selectedHit < 0 ? `${total} found` : `${count(selectedHit + 1)} of ${total}`;
+      hits === null ? '' : selectedHit < 0 ? `${total} found` : `${formatCount(selectedHit + 1)} of ${total}`;
   });
   input.addEventListener('keydown', (event) => {
     if (event.key === 'Enter') {

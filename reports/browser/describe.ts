@@ -3,14 +3,14 @@
 import { countLeading } from '../../history/lists.ts';
 import { endTimeOf, type Operation } from '../../history/operation.ts';
 import type { MessageRecord } from '../../history/trial-records.ts';
-import { field } from '../json-field.ts';
-import { duration, gap, moment, stretch, tellingApart } from '../times.ts';
+import { fieldOf } from '../json-field.ts';
+import { formatDuration, formatGap, formatTime, formatTimeRange, refineToDistinguish } from '../times.ts';
 import { showsNoEffect } from '../trial/faults/describe.ts';
 import { describeUndelivered } from '../trial/messages/content.ts';
 import { describeNodeState, describeServingNode, nodeStateAt } from '../trial/nodes/timeline.ts';
 import { interpolateOffset } from '../trial/page-data/clocks.ts';
 import type { PageFault } from '../trial/page-data/page-data.ts';
-import { asked, client, count, isRead, listed, plural, value } from '../wording.ts';
+import { describeRequest, formatClient, formatCount, formatValue, isRead, joinWithAnd, pluralize } from '../wording.ts';
 import { findTimedOrder } from './linearization-points.ts';
 import { sourceLocationOf, type TimelineModel } from './model.ts';
 import type { Selection } from './timeline/view.ts';
@@ -66,20 +66,20 @@ function describeOperation(model: TimelineModel, operation: Operation): Selectio
   const { index, completedAt, invokedAt, node, outcome, key } = operation;
   const { trial, anomalies } = model.page;
   const at = endTimeOf(operation);
-  const scale = tellingApart(model.scale, invokedAt, at);
+  const scale = refineToDistinguish(model.scale, invokedAt, at);
   const facts: Fact[] = [
     ['outcome', OUTCOME_DESCRIPTIONS[outcome]],
-    ['answer', outcome === 'ok' && (isRead(operation) || operation.result !== null) && value(operation.result)],
+    ['answer', outcome === 'ok' && (isRead(operation) || operation.result !== null) && formatValue(operation.result)],
     ['error', operation.error],
-    ['began', moment(invokedAt, scale)],
-    ['ended', completedAt === null ? 'the client received no answer' : moment(completedAt, scale)],
-    ['took', completedAt !== null && !trial.timeless && gap(completedAt - invokedAt, model.scale)],
+    ['began', formatTime(invokedAt, scale)],
+    ['ended', completedAt === null ? 'the client received no answer' : formatTime(completedAt, scale)],
+    ['took', completedAt !== null && !trial.timeless && formatGap(completedAt - invokedAt, model.scale)],
     ['node', describeServingNode(model.spans, operation)],
     ['in the file', sourceLocationOf(model, operation)],
     ['in the order', describeOrderStep(model, operation)],
     ['part of', anomalies.find((anomaly) => anomaly.core.includes(index))?.title],
   ];
-  const title = `${client(operation, trial.notation)}: ${asked(operation)}`;
+  const title = `${formatClient(operation, trial.notation)}: ${describeRequest(operation)}`;
   return { title, facts, raw: operation, node, since: invokedAt, at, key };
 }
 
@@ -89,13 +89,13 @@ function describeOrderStep(model: TimelineModel, operation: Operation): string |
   if (order === null) return null;
   const { steps, states, stuck } = order;
   if (operation === stuck)
-    return `it fits nowhere; the longest order has ${plural(steps.length, 'step')} and ends in the state ${states.at(-1)}`;
+    return `it fits nowhere; the longest order has ${pluralize(steps.length, 'step')} and ends in the state ${states.at(-1)}`;
   const step = steps.findIndex((candidate) => candidate.operation === operation);
   if (step < 0) return null;
   const before = states[step];
   const after = states[step + 1];
   const change = before === after ? `stays ${after}` : `changes from ${before} to ${after}`;
-  return `step ${count(step + 1)} of ${count(steps.length)}; the state ${change}`;
+  return `step ${formatCount(step + 1)} of ${formatCount(steps.length)}; the state ${change}`;
 }
 
 /** A fault can be active in several periods. A period's `bit` is true if the fault provably took effect. */
@@ -106,27 +106,27 @@ function describeFault(
 ): SelectionDetails {
   const periods = [first, ...others];
   const formatPeriod = ({ startedAt, endedAt }: PageFault): string =>
-    endedAt === null ? `from ${moment(startedAt, scale)} to the end` : stretch(startedAt, endedAt, scale);
+    endedAt === null ? `from ${formatTime(startedAt, scale)} to the end` : formatTimeRange(startedAt, endedAt, scale);
   const isSinglePeriod = others.length === 0;
   const times: Fact[] = isSinglePeriod
     ? [
         ['time', formatPeriod(first)],
-        ['lasted', duration((first.endedAt ?? end) - first.startedAt)],
+        ['lasted', formatDuration((first.endedAt ?? end) - first.startedAt)],
       ]
     : periods.slice(0, PERIODS_MAX).map((period, i) => [`period ${i + 1}`, `${period.words}, ${formatPeriod(period)}`]);
   const effect = periods.every(showsNoEffect)
     ? '✗ none was seen'
     : 'not known: it was still active when the record ended';
   const facts: Fact[] = [
-    ['nodes', listed([...new Set(periods.flatMap(({ targets }) => targets))])],
+    ['nodes', joinWithAnd([...new Set(periods.flatMap(({ targets }) => targets))])],
     ...times,
-    ['and', periods.length > PERIODS_MAX && `${count(periods.length - PERIODS_MAX)} more`],
+    ['and', periods.length > PERIODS_MAX && `${formatCount(periods.length - PERIODS_MAX)} more`],
     ['effect', periods.some(({ bit }) => bit) ? '✓ it took effect' : effect],
   ];
   return {
     title: isSinglePeriod
       ? first.words
-      : `${listed([...new Set(periods.map(({ kind }) => kind))])}: ${plural(periods.length, 'period')}`,
+      : `${joinWithAnd([...new Set(periods.map(({ kind }) => kind))])}: ${pluralize(periods.length, 'period')}`,
     facts,
     raw: { asked: first.asked, effect: first.effect },
     node: first.targets[0] ?? null,
@@ -149,14 +149,15 @@ function describeNode(model: TimelineModel, node: string, at: number): Selection
     interpolateOffset(Object.hasOwn(model.page.clocks, node) ? (model.page.clocks[node] ?? []) : [], at) ?? 0,
   );
   const facts: Fact[] = [
-    ['at', moment(at, model.scale)],
+    ['at', formatTime(at, model.scale)],
     ['state', describeNodeState(state) || (state === null ? 'not started yet' : 'running')],
     [
       'committed',
-      commitStatus && `up to entry ${commitStatus.commitIndex}, as reported ${duration(at - commitStatus.at)} earlier`,
+      commitStatus &&
+        `up to entry ${commitStatus.commitIndex}, as reported ${formatDuration(at - commitStatus.at)} earlier`,
     ],
     ['applied', typeof commitStatus?.appliedIndex === 'number' && `up to entry ${commitStatus.appliedIndex}`],
-    ['clock', offsetNs !== 0 && `${duration(Math.abs(offsetNs))} ${offsetNs > 0 ? 'ahead' : 'behind'}`],
+    ['clock', offsetNs !== 0 && `${formatDuration(Math.abs(offsetNs))} ${offsetNs > 0 ? 'ahead' : 'behind'}`],
     ['two leaders', model.leaderOverlaps.find((overlap) => overlap.from <= at && at < overlap.to)?.description],
   ];
   return { title: `node ${node}`, facts, raw: past.at(-1) ?? null, node, since: at, at, key: null };
@@ -164,14 +165,14 @@ function describeNode(model: TimelineModel, node: string, at: number): Selection
 
 function describeMessage(model: TimelineModel, message: MessageRecord): SelectionDetails {
   const { id, type, from, to, term, sentAt, arrivedAt } = message;
-  const content = field(message.detail, 'message');
-  const scale = tellingApart(model.scale, sentAt, arrivedAt ?? sentAt);
+  const content = fieldOf(message.detail, 'message');
+  const scale = refineToDistinguish(model.scale, sentAt, arrivedAt ?? sentAt);
   const facts: Fact[] = [
     ['content', content !== null && JSON.stringify(content)],
     ['term', content === null && term > 0 && String(term)],
-    ['sent', moment(sentAt, scale)],
-    arrivedAt === null ? ['outcome', describeUndelivered(message)] : ['arrived', moment(arrivedAt, scale)],
-    ['took', arrivedAt !== null && duration(arrivedAt - sentAt)],
+    ['sent', formatTime(sentAt, scale)],
+    arrivedAt === null ? ['outcome', describeUndelivered(message)] : ['arrived', formatTime(arrivedAt, scale)],
+    ['took', arrivedAt !== null && formatDuration(arrivedAt - sentAt)],
     ['duplicated', model.messages.some((other) => other !== message && other.id === id) && 'it arrived more than once'],
   ];
   return {

@@ -2,8 +2,8 @@
 
 import { countLeading } from '../../history/lists.ts';
 import type { LogLine } from '../../history/trial-records.ts';
-import { duration } from '../times.ts';
-import { value } from '../wording.ts';
+import { formatDuration } from '../times.ts';
+import { formatValue } from '../wording.ts';
 import { describeSelection } from './describe.ts';
 import { createElement } from './element.ts';
 import type { TimelineModel } from './model.ts';
@@ -66,7 +66,7 @@ export class DetailsPane {
     facts.append(list);
     if (details.key !== null && details.key !== this.#view.state.key) {
       const keyToFollow = details.key;
-      const button = createElement('button', { type: 'button' }, `Follow key ${value(keyToFollow)}`);
+      const button = createElement('button', { type: 'button' }, `Follow key ${formatValue(keyToFollow)}`);
       button.addEventListener('click', () => this.#view.set({ key: keyToFollow }));
       facts.append(button);
     }
@@ -92,7 +92,7 @@ export class DetailsPane {
     const middle = countLeading(lines, (line) => line.at < at);
     const first = Math.max(0, middle - LOG_LINES_MAX / 2);
     const formatLine = (line: LogLine): string =>
-      `${line.at >= at ? '+' : '−'}${duration(Math.abs(line.at - at))}  ${line.level}  ${line.text}`;
+      `${line.at >= at ? '+' : '−'}${formatDuration(Math.abs(line.at - at))}  ${line.level}  ${line.text}`;
     return [
       createElement('h3', {}, `Log of ${node} around that time`),
       createElement(

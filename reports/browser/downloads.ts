@@ -5,7 +5,7 @@
 
 import { writeNdjson } from '../../history/formats/writers/ndjson.ts';
 import type { PageData } from '../trial/page-data/page-data.ts';
-import { count } from '../wording.ts';
+import { formatCount } from '../wording.ts';
 import { createElement, requireElement } from './element.ts';
 
 export function wireDownloads({ trial, operations, download, sampledKeys }: PageData): void {
@@ -18,7 +18,9 @@ export function wireDownloads({ trial, operations, download, sampledKeys }: Page
   const historyButton = findButton('history');
   if (historyButton === null || download === null) return;
   const contents =
-    sampledKeys === null ? 'the history' : `${count(sampledKeys.shown)} of ${count(sampledKeys.total)} keys`;
+    sampledKeys === null
+      ? 'the history'
+      : `${formatCount(sampledKeys.shown)} of ${formatCount(sampledKeys.total)} keys`;
   const fileSuffix = sampledKeys === null ? '' : `-${sampledKeys.shown}-of-${sampledKeys.total}-keys`;
   historyButton.textContent = `Download ${contents} (NDJSON)`;
   historyButton.hidden = false;

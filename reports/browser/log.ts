@@ -20,7 +20,7 @@ import {
 import { filterEntries } from '../log/filter.ts';
 import { sortNodeNames } from '../trial/nodes/timeline.ts';
 import type { PageData } from '../trial/page-data/page-data.ts';
-import { count, plural } from '../wording.ts';
+import { formatCount, pluralize } from '../wording.ts';
 import { createElement } from './element.ts';
 
 const ROWS_MAX = 200;
@@ -100,10 +100,10 @@ export class LogView {
     this.#rows.replaceChildren(...rows);
     this.#previousButton.disabled = this.#firstShown === 0;
     this.#nextButton.disabled = end === total;
-    const range = rows.length < total ? `${count(this.#firstShown + 1)} to ${count(end)} of ` : '';
+    const range = rows.length < total ? `${formatCount(this.#firstShown + 1)} to ${formatCount(end)} of ` : '';
     const help = this.#isSearching ? ' Click a time to see the lines around it.' : '';
     this.#status.textContent =
-      total === 0 ? 'No line of this page matches.' : `${range}${plural(total, 'line')}.${help}`;
+      total === 0 ? 'No line of this page matches.' : `${range}${pluralize(total, 'line')}.${help}`;
     const row = rows[middle - this.#firstShown] ?? rows.at(-1);
     this.#rows.scrollTop = (row?.offsetTop ?? 0) - this.#rows.clientHeight / 2;
     return row;

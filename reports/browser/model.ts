@@ -6,12 +6,12 @@
 import { countLeading, groupBy } from '../../history/lists.ts';
 import type { Operation } from '../../history/operation.ts';
 import type { MessageRecord, NodeEvent } from '../../history/trial-records.ts';
-import { scaleOf, type TimeScale, tellingApart } from '../times.ts';
+import { chooseTimeScale, refineToDistinguish, type TimeScale } from '../times.ts';
 import { findConcurrentLeaders, type LeaderOverlap } from '../trial/nodes/concurrent-leaders.ts';
 import { buildNodeSpans, type NodeSpan } from '../trial/nodes/timeline.ts';
 import { unpackLocation } from '../trial/page-data/locations.ts';
 import type { PageData, PageFault } from '../trial/page-data/page-data.ts';
-import { letter } from '../wording.ts';
+import { letterOf } from '../wording.ts';
 
 /** Maximum number of lanes. Any further clients share the last one. */
 const LANES_MAX = 240;
@@ -104,7 +104,7 @@ export function buildTimelineModel(page: PageData): TimelineModel {
     scale: page.scale,
     end,
     byIndex: new Map(page.operations.map((operation) => [operation.index, operation])),
-    letters: new Map(page.letters.map((index, i) => [index, letter(i)])),
+    letters: new Map(page.letters.map((index, i) => [index, letterOf(i)])),
     lanes,
     laneOf,
     sharesLanes,
@@ -131,7 +131,7 @@ export function chooseWindowScale(
   { from, to }: { readonly from: number; readonly to: number },
   resolution: number,
 ): TimeScale {
-  return tellingApart(scaleOf(page.trial.durationNs, page.trial), 0, (to - from) / resolution);
+  return refineToDistinguish(chooseTimeScale(page.trial.durationNs, page.trial), 0, (to - from) / resolution);
 }
 
 /**

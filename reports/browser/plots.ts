@@ -8,7 +8,7 @@ import { escapeInvisible } from '../../runtime/escape-invisible.ts';
 import type { Clocks } from '../trial/page-data/clocks.ts';
 import type { PageRecord } from '../trial/page-data/page-data.ts';
 import type { Point } from '../trial/page-data/series.ts';
-import { verb } from '../wording.ts';
+import { operationNounOf } from '../wording.ts';
 
 type Palette = { readonly [name in (typeof COLOURS | typeof OUTCOMES)[number]]: string };
 
@@ -80,7 +80,7 @@ export function buildPlots({ series, clocks }: Pick<PageRecord, 'series' | 'cloc
     },
     ...kinds.map(
       (kind): Plot => ({
-        title: `Latency of ok answers: ${kind.f === null ? 'all other operations' : verb(kind.f)}`,
+        title: `Latency of ok answers: ${kind.f === null ? 'all other operations' : operationNounOf(kind.f)}`,
         about: 'percentiles over time, milliseconds on a logarithmic axis',
         unit: 'ms',
         decades,

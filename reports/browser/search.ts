@@ -1,7 +1,7 @@
 /** Finds operations by what a reader types: key, value, error, node, kind, "client 3" or an index like "#1734". */
 
 import type { Operation } from '../../history/operation.ts';
-import { clientName, verb } from '../wording.ts';
+import { clientNameOf, operationNounOf } from '../wording.ts';
 import type { TimelineModel } from './model.ts';
 
 /** Caches the last search, because the timeline, the table and navigation all need its results. */
@@ -32,9 +32,9 @@ function runSearch(model: TimelineModel, search: string): readonly Operation[] |
 function matches({ page }: TimelineModel, operation: Operation, word: string): boolean {
   if (word.startsWith('#')) return String(operation.index) === word.slice(1);
   if (word.startsWith('client='))
-    return clientName(operation.process, page.trial.notation).toLowerCase() === word.slice(7);
+    return clientNameOf(operation.process, page.trial.notation).toLowerCase() === word.slice(7);
   if (word === 'ok' || word === 'fail' || word === 'info') return operation.outcome === word;
-  const texts = [operation.key, operation.f, verb(operation.f), operation.node, operation.error];
+  const texts = [operation.key, operation.f, operationNounOf(operation.f), operation.node, operation.error];
   if (texts.some((text) => text?.toLowerCase().includes(word))) return true;
   return [operation.value, operation.result].some(
     (json) => json !== null && json !== undefined && valueMatches(JSON.stringify(json).toLowerCase(), word),

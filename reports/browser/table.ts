@@ -3,8 +3,8 @@
  */
 
 import type { Operation } from '../../history/operation.ts';
-import { gap, moment, stretch } from '../times.ts';
-import { asked, clientName, count, isRead, plural, value } from '../wording.ts';
+import { formatGap, formatTime, formatTimeRange } from '../times.ts';
+import { clientNameOf, describeRequest, formatCount, formatValue, isRead, pluralize } from '../wording.ts';
 import { createElement } from './element.ts';
 import { chooseWindowScale, sourceLocationOf, type TimelineModel, WINDOW_RESOLUTION } from './model.ts';
 import { findOperations } from './search.ts';
@@ -47,13 +47,14 @@ export function mountOperationsTable(root: HTMLElement, model: TimelineModel, vi
     const first = page * ROWS_MAX;
     const shown = inWindow.slice(first, first + ROWS_MAX);
     body.replaceChildren(...shown.map((operation) => createRow(operation, model, view)));
-    const keyPhrase = key === null || search !== '' ? '' : ` on key ${value(key)}`;
-    const rangePhrase = pageCount > 1 ? `Showing ${count(first + 1)} to ${count(first + shown.length)} of ` : '';
-    const windowPhrase = stretch(from, to, chooseWindowScale(model, view.state, WINDOW_RESOLUTION));
+    const keyPhrase = key === null || search !== '' ? '' : ` on key ${formatValue(key)}`;
+    const rangePhrase =
+      pageCount > 1 ? `Showing ${formatCount(first + 1)} to ${formatCount(first + shown.length)} of ` : '';
+    const windowPhrase = formatTimeRange(from, to, chooseWindowScale(model, view.state, WINDOW_RESOLUTION));
     status.textContent =
       inWindow.length === 0
         ? `No operation${keyPhrase} in this window.`
-        : `${rangePhrase}${plural(inWindow.length, 'operation')}${keyPhrase} from ${windowPhrase}.`;
+        : `${rangePhrase}${pluralize(inWindow.length, 'operation')}${keyPhrase} from ${windowPhrase}.`;
     buttons.hidden = pageCount === 1;
     previousButton.disabled = page === 0;
     nextButton.disabled = page >= pageCount - 1;
@@ -105,8 +106,8 @@ function createRow(operation: Operation, model: TimelineModel, view: View): HTML
     'tr',
     {},
     createElement('th', { scope: 'row', class: 'n' }, link),
-    createElement('td', {}, clientName(process, model.page.trial.notation)),
-    createElement('td', {}, asked(operation)),
+    createElement('td', {}, clientNameOf(process, model.page.trial.notation)),
+    createElement('td', {}, describeRequest(operation)),
     createElement(
       'td',
       {},
@@ -115,17 +116,17 @@ function createRow(operation: Operation, model: TimelineModel, view: View): HTML
     createElement(
       'td',
       {},
-      outcome === 'ok' && (isRead(operation) || operation.result !== null) ? value(operation.result) : '–',
+      outcome === 'ok' && (isRead(operation) || operation.result !== null) ? formatValue(operation.result) : '–',
     ),
-    createElement('td', { class: 'n' }, moment(invokedAt, model.scale)),
+    createElement('td', { class: 'n' }, formatTime(invokedAt, model.scale)),
     createElement(
       'td',
       { class: 'n' },
       completedAt === null
         ? '–'
         : model.page.trial.timeless
-          ? moment(completedAt, model.scale)
-          : gap(completedAt - invokedAt, model.scale),
+          ? formatTime(completedAt, model.scale)
+          : formatGap(completedAt - invokedAt, model.scale),
     ),
   );
   if (model.nodes.length > 0) row.append(createElement('td', {}, operation.node ?? '–'));

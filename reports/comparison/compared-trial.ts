@@ -11,7 +11,7 @@ import { findAcknowledgedWrites } from './lost-writes.ts';
 /** Number of bars in the chart over time. */
 export const BIN_COUNT = 120;
 
-export interface ComparedTrial {
+export interface SystemResult {
   /** The system's name as the user typed it, e.g. "redis:wait=1". */
   readonly system: string;
   /** A one-line description of the system; '' if it has none. */
@@ -50,7 +50,7 @@ export function summarizeForComparison(
   data: TrialData,
   report: string | null,
   lengthNs: number,
-): ComparedTrial {
+): SystemResult {
   const { operations, faults, trial } = data;
   const { writes, lost } = findAcknowledgedWrites(operations);
   const answered = operations.filter(({ outcome }) => outcome === 'ok');

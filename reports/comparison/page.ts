@@ -5,18 +5,18 @@
 
 import type { FaultRecord } from '../../history/trial-records.ts';
 import { loadPageStyle } from '../browser-bundle.ts';
-import { html, type Markup, scrolling } from '../escape.ts';
-import { outcomeBadge } from '../outcome-badge.ts';
-import { facts, folded, paragraph, section } from '../parts.ts';
-import { staticPage } from '../static-page.ts';
-import { duration, moment, stretch, type TimeScale, withoutZeros } from '../times.ts';
+import { html, type Markup, renderScrollBox } from '../escape.ts';
+import { renderOutcomeBadge } from '../outcome-badge.ts';
+import { renderCollapsed, renderFacts, renderParagraph, renderSection } from '../parts.ts';
+import { renderStaticPage } from '../static-page.ts';
+import { formatDuration, formatTime, formatTimeRange, stripTrailingZeros, type TimeScale } from '../times.ts';
 import { faultNameOf } from '../trial/faults/describe.ts';
-import { count, percent, plural, shortened } from '../wording.ts';
-import type { ComparedTrial } from './compared-trial.ts';
+import { formatCount, formatPercent, pluralize, truncate } from '../wording.ts';
+import type { SystemResult } from './compared-trial.ts';
 import { describeComparison, formatSystemName } from './sentence.ts';
 
 export interface ComparisonPage {
-  readonly trials: readonly ComparedTrial[];
+  readonly trials: readonly SystemResult[];
   readonly nodes: number;
   readonly clients: number;
   readonly timeMs: number;
@@ -40,25 +40,25 @@ export function renderComparison(comparison: ComparisonPage): string {
 <div class="systems">${trials.map(renderSystemCard)}</div>
 ${renderTimelines(comparison)}
 ${renderFaultTable(trials)}
-${section('Run it yourself', [paragraph(html`<code>${command}</code>`), paragraph(sameSeed, 'note')])}
+${renderSection('Run it yourself', [renderParagraph(html`<code>${command}</code>`), renderParagraph(sameSeed, 'note')])}
 </main>`;
-  return staticPage(html`${shortened(sentence, 90)} · Ordeal`, loadPageStyle('comparison'), body);
+  return renderStaticPage(html`${truncate(sentence, 90)} · Ordeal`, loadPageStyle('comparison'), body);
 }
 
 function renderIntroduction({ trials, nodes, clients, timeMs, workload }: ComparisonPage): Markup {
-  const usage = `${plural(clients, 'client')} used it for ${duration(timeMs * 1e6)}${workload.summary === '' ? '' : ` (${workload.summary})`}`;
-  return html`<p>Each system ran as ${plural(nodes, 'node')} on one machine, while ${usage}. ${describeFaults(trials)}</p>
+  const usage = `${pluralize(clients, 'client')} used it for ${formatDuration(timeMs * 1e6)}${workload.summary === '' ? '' : ` (${workload.summary})`}`;
+  return html`<p>Each system ran as ${pluralize(nodes, 'node')} on one machine, while ${usage}. ${describeFaults(trials)}</p>
 <p>A write is <em>confirmed</em> when the system has told the client that it is done. From then on the write must survive any fault.</p>`;
 }
 
-function describeFaults([first]: readonly ComparedTrial[]): string {
+function describeFaults([first]: readonly SystemResult[]): string {
   const [fault, another] = first?.faults ?? [];
   if (first === undefined || fault === undefined) return 'There were no faults.';
   const from = fault.startedAt - first.beganAt;
   const to = (fault.endedAt ?? first.durationNs) - first.beganAt;
   const singleFaultText = isLeaderCutOff(fault)
-    ? `After ${moment(from, TENTHS_OF_SECOND)} each system’s leader (the node that accepts writes) ` +
-      `was cut off from the other nodes for about ${moment(to - from, TENTHS_OF_SECOND)}.`
+    ? `After ${formatTime(from, TENTHS_OF_SECOND)} each system’s leader (the node that accepts writes) ` +
+      `was cut off from the other nodes for about ${formatTime(to - from, TENTHS_OF_SECOND)}.`
     : 'There was one fault, the same for all.';
   return `${another === undefined ? singleFaultText : 'All had the same faults at the same times.'} Then everything was repaired, and the clients read the data back.`;
 }
@@ -68,30 +68,30 @@ function isLeaderCutOff({ kind, asked }: FaultRecord): boolean {
   return kind === 'partition' && drawn?.shape === 'leader';
 }
 
-function renderSystemCard(trial: ComparedTrial): Markup {
+function renderSystemCard(trial: SystemResult): Markup {
   const { system, summary, outcome, lost, confirmed, silenceNs, latency, unanswered, operations, report, sentence } =
     trial;
-  const measures = facts([
-    ['Longest outage', silenceNs < 1e8 ? '< 0.1 s' : duration(silenceNs)],
-    ['Median latency', latency === null ? '–' : duration(latency.p50)],
-    ['p99 latency', latency === null ? '–' : duration(latency.p99)],
-    ['Refused, or no answer', percent(unanswered, operations)],
+  const measures = renderFacts([
+    ['Longest outage', silenceNs < 1e8 ? '< 0.1 s' : formatDuration(silenceNs)],
+    ['Median latency', latency === null ? '–' : formatDuration(latency.p50)],
+    ['p99 latency', latency === null ? '–' : formatDuration(latency.p99)],
+    ['Refused, or no answer', formatPercent(unanswered, operations)],
   ]);
   return html`<article class="system ${outcome}">
 <h2>${formatSystemName(system)}</h2><p class="what">${summary}</p>
 ${
   lost === null
-    ? html`<p class="lost">${outcomeBadge(outcome)}</p>`
-    : html`<p class="lost ${lost > 0 ? 'some' : 'none'}"><strong>${count(lost)} lost</strong> of ${plural(confirmed, 'confirmed write')}</p>`
+    ? html`<p class="lost">${renderOutcomeBadge(outcome)}</p>`
+    : html`<p class="lost ${lost > 0 ? 'some' : 'none'}"><strong>${formatCount(lost)} lost</strong> of ${pluralize(confirmed, 'confirmed write')}</p>`
 }
 ${measures}
 <p class="why">${explainOutcome(trial)}</p>
-${folded('In detail', [paragraph(sentence), paragraph(report && html`<a href="${report}">Full report</a>`)])}
+${renderCollapsed('In detail', [renderParagraph(sentence), renderParagraph(report && html`<a href="${report}">Full report</a>`)])}
 </article>`;
 }
 
 /** The verdict in words for a newcomer. */
-function explainOutcome({ outcome, lost, answeredWrongly }: ComparedTrial): string {
+function explainOutcome({ outcome, lost, answeredWrongly }: SystemResult): string {
   switch (outcome) {
     case 'pass':
       return 'Every answer was right.';
@@ -108,7 +108,9 @@ function explainOutcome({ outcome, lost, answeredWrongly }: ComparedTrial): stri
 /** One row of bars per system, all on the same axes. */
 function renderTimelines({ trials, timeMs }: ComparisonPage): Markup {
   const peak = Math.max(1, ...trials.flatMap(({ bins }) => bins.map(({ kept, lost }) => kept + lost)));
-  const tickLabels = [0, 1, 2, 3, 4].map((quarter) => `${withoutZeros(((timeMs / 4000) * quarter).toFixed(2))} s`);
+  const tickLabels = [0, 1, 2, 3, 4].map(
+    (quarter) => `${stripTrailingZeros(((timeMs / 4000) * quarter).toFixed(2))} s`,
+  );
   const lostLegend = trials.every(({ lost }) => lost === null)
     ? null
     : html`<span class="swatch lost"></span>confirmed, and lost later `;
@@ -120,7 +122,7 @@ function renderTimelines({ trials, timeMs }: ComparisonPage): Markup {
 }
 
 function renderBarChart(
-  { system, bins, faults, periods = faults, beganAt, lengthNs }: ComparedTrial,
+  { system, bins, faults, periods = faults, beganAt, lengthNs }: SystemResult,
   peak: number,
 ): Markup {
   const width = bins.length * BAR_WIDTH;
@@ -141,15 +143,15 @@ function renderBarChart(
 role="img" aria-label="Answers of ${formatSystemName(system)} over time">${shades}${bars}</svg>`;
 }
 
-function renderFaultTable(trials: readonly ComparedTrial[]): Markup | null {
+function renderFaultTable(trials: readonly SystemResult[]): Markup | null {
   const trialWithMostFaults = trials.reduce((longest, trial) =>
     trial.faults.length > longest.faults.length ? trial : longest,
   );
   if (trialWithMostFaults.faults.length === 0) return null;
-  const formatPeriod = ({ beganAt }: ComparedTrial, { startedAt, endedAt }: FaultRecord): string =>
+  const formatPeriod = ({ beganAt }: SystemResult, { startedAt, endedAt }: FaultRecord): string =>
     endedAt === null
-      ? `${moment(startedAt - beganAt, TENTHS_OF_SECOND)} to the end`
-      : stretch(startedAt - beganAt, endedAt - beganAt, TENTHS_OF_SECOND);
+      ? `${formatTime(startedAt - beganAt, TENTHS_OF_SECOND)} to the end`
+      : formatTimeRange(startedAt - beganAt, endedAt - beganAt, TENTHS_OF_SECOND);
   const rows = trialWithMostFaults.faults.map(({ index }) => {
     const cells = trials.map((trial) => {
       const periods = (trial.periods ?? trial.faults).filter((period) => period.index === index);
@@ -164,5 +166,5 @@ function renderFaultTable(trials: readonly ComparedTrial[]): Markup | null {
   const note =
     '{n1} | {n2,n3} means that n1 and the other two could not reach each other. Which node is the leader differs from system to system.';
   const grid = html`<table><thead><tr>${head}</tr></thead><tbody>${rows}</tbody></table>`;
-  return section('Injected faults', [scrolling('Faults', grid), paragraph(note, 'note')]);
+  return renderSection('Injected faults', [renderScrollBox('Faults', grid), renderParagraph(note, 'note')]);
 }

@@ -1,16 +1,16 @@
 /** Writes the headline of a comparison of systems: which lost writes, which answered wrongly, and which passed. */
 
-import { count, listed, shortened } from '../wording.ts';
-import type { ComparedTrial } from './compared-trial.ts';
+import { formatCount, joinWithAnd, truncate } from '../wording.ts';
+import type { SystemResult } from './compared-trial.ts';
 
 /** Turns "redis:wait=1" into "redis with wait=1". */
 export function formatSystemName(name: string): string {
-  return shortened(name.replace(/:(?=[\w-]+=)/, ' with '), 60);
+  return truncate(name.replace(/:(?=[\w-]+=)/, ' with '), 60);
 }
 
-export function describeComparison(trials: readonly ComparedTrial[]): string {
-  const listNames = (group: readonly ComparedTrial[]): string =>
-    listed(group.map(({ system }) => formatSystemName(system)));
+export function describeComparison(trials: readonly SystemResult[]): string {
+  const listNames = (group: readonly SystemResult[]): string =>
+    joinWithAnd(group.map(({ system }) => formatSystemName(system)));
   const losing = trials.filter(({ lost }) => lost !== null && lost > 0);
   const others = trials.filter((trial) => !losing.includes(trial));
   const wrong = others.filter(({ answeredWrongly }) => answeredWrongly);
@@ -19,11 +19,11 @@ export function describeComparison(trials: readonly ComparedTrial[]): string {
   const passing = others.filter(({ outcome }) => outcome === 'pass');
   const losses = losing.map(
     ({ system, lost, confirmed }) =>
-      `${formatSystemName(system)} lost ${count(lost ?? 0)} of ${count(confirmed)} writes that it had confirmed`,
+      `${formatSystemName(system)} lost ${formatCount(lost ?? 0)} of ${formatCount(confirmed)} writes that it had confirmed`,
   );
-  const hasLostNothing = (group: readonly ComparedTrial[]): boolean => group.every(({ lost }) => lost === 0);
+  const hasLostNothing = (group: readonly SystemResult[]): boolean => group.every(({ lost }) => lost === 0);
   const sentences = [
-    losses.length > 0 && listed(losses),
+    losses.length > 0 && joinWithAnd(losses),
     wrong.length > 0 && `${listNames(wrong)} ${hasLostNothing(wrong) ? 'lost none, but ' : ''}gave some wrong answers`,
     failing.length > 0 && `${listNames(failing)} failed without giving a wrong answer`,
     passing.length > 0 &&

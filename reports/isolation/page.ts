@@ -5,9 +5,9 @@
 
 import { loadPageStyle } from '../browser-bundle.ts';
 import { html, type Markup } from '../escape.ts';
-import { section } from '../parts.ts';
-import { staticPage } from '../static-page.ts';
-import { capital, count, listed, plural } from '../wording.ts';
+import { renderSection } from '../parts.ts';
+import { renderStaticPage } from '../static-page.ts';
+import { capitalize, formatCount, joinWithAnd, pluralize } from '../wording.ts';
 import {
   countOccurrences,
   formatLevelName,
@@ -29,32 +29,32 @@ export interface IsolationPage {
 
 export function renderIsolationPage({ systems, date, command }: IsolationPage): string {
   const phenomena = selectPhenomena(systems);
-  const title = `What isolation levels really allow: ${listed(systems.map((system) => system.title))}`;
+  const title = `What isolation levels really allow: ${joinWithAnd(systems.map((system) => system.title))}`;
   const transactions = systems.flatMap(({ levels }) => levels).reduce((sum, level) => sum + level.transactions, 0);
   const meanings = phenomena.map(
     (phenomenon) => html`<div><dt>${phenomenon.title}</dt><dd>${phenomenon.meaning}</dd></div>`,
   );
   const body = html`<main class="isolation">
 <header><h1>${title}</h1>
-<p>${count(transactions)} transactions ran concurrently at the levels that each database offers.
+<p>${formatCount(transactions)} transactions ran concurrently at the levels that each database offers.
 An anomaly is a result that no serial order explains. Each number counts anomalies and links to an example.
 Each kind is either <span class="allowed">allowed</span> by the level, or <span class="forbidden">forbidden</span> by the level’s definition.</p></header>
 ${systems.map((system) => renderSurveyTable(system, phenomena))}
-${section('What the columns mean', html`<dl class="meanings">${meanings}</dl>`, 'meanings')}
-${section('Examples', systems.map(renderExamples), 'examples')}
+${renderSection('What the columns mean', html`<dl class="meanings">${meanings}</dl>`, 'meanings')}
+${renderSection('Examples', systems.map(renderExamples), 'examples')}
 <footer class="note"><p>${date}. A zero is not a guarantee: a test can show that an anomaly happens, but not that it never does.</p>
 <p>Run it yourself: <code>${command}</code></p></footer>
 </main>`;
-  return staticPage(title, loadPageStyle('isolation'), body);
+  return renderStaticPage(title, loadPageStyle('isolation'), body);
 }
 
 function renderSurveyTable(system: SurveyedSystem, phenomena: readonly Phenomenon[]): Markup | null {
   const head = phenomena.map(({ title }) => html`<th scope="col" class="seen">${title}</th>`);
   const rows = system.levels.map((level) => {
     const cells = phenomena.map((phenomenon) => renderPhenomenonCell(system, level, phenomenon));
-    return html`<tr><th scope="row">${capital(formatLevelName(level.name ?? 'all transactions'))}</th>${renderHeldLevelCell(level)}${cells}</tr>`;
+    return html`<tr><th scope="row">${capitalize(formatLevelName(level.name ?? 'all transactions'))}</th>${renderHeldLevelCell(level)}${cells}</tr>`;
   });
-  return section(
+  return renderSection(
     system.title,
     html`<table class="survey"><thead><tr><th scope="col">Level</th><th scope="col">What held</th>${head}</tr></thead><tbody>${rows}</tbody></table>`,
   );
@@ -66,7 +66,7 @@ function renderHeldLevelCell(level: SurveyedLevel): Markup {
     ? `weaker than ${formatLevelName(level.promised)}`
     : level.reasons.join(' ');
   const failureNote = level.outcome === 'violation' ? html`<span class="less">${failure}</span>` : null;
-  return html`<td class="held">${capital(formatLevelName(level.held))}${failureNote}</td>`;
+  return html`<td class="held">${capitalize(formatLevelName(level.held))}${failureNote}</td>`;
 }
 
 function renderPhenomenonCell(system: SurveyedSystem, level: SurveyedLevel, phenomenon: Phenomenon): Markup {
@@ -76,8 +76,8 @@ function renderPhenomenonCell(system: SurveyedSystem, level: SurveyedLevel, phen
   const [example] = findings;
   if (example === undefined) return html`<td class="seen none" data-name="${title}">0</td>`;
   const judgement = findings.some(({ forbidden }) => forbidden) ? 'forbidden' : 'allowed';
-  const label = `${title}: ${plural(occurrences, 'time')}, ${judgement}`;
-  const link = html`<a class="${judgement}" href="#${exampleAnchorOf(system, level, example.kind)}" aria-label="${label}">${count(occurrences)}</a>`;
+  const label = `${title}: ${pluralize(occurrences, 'time')}, ${judgement}`;
+  const link = html`<a class="${judgement}" href="#${exampleAnchorOf(system, level, example.kind)}" aria-label="${label}">${formatCount(occurrences)}</a>`;
   return html`<td class="seen" data-name="${title}">${link}</td>`;
 }
 

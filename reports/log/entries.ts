@@ -6,13 +6,13 @@
 import { endTimeOf, type Operation } from '../../history/operation.ts';
 import type { LogLine, MessageRecord, NodeEvent } from '../../history/trial-records.ts';
 import { escapeInvisible, escapeToOneLine } from '../../runtime/escape-invisible.ts';
-import { field, textField } from '../json-field.ts';
-import { duration } from '../times.ts';
+import { fieldOf, textFieldOf } from '../json-field.ts';
+import { formatDuration } from '../times.ts';
 import { showsNoEffect } from '../trial/faults/describe.ts';
 import { contentOf, describeUndelivered, timeOf } from '../trial/messages/content.ts';
 import { clockOffsetOf } from '../trial/nodes/timeline.ts';
 import type { PageAnomaly, PageFault } from '../trial/page-data/page-data.ts';
-import { asked, client, isRead, keyWords, shortened } from '../wording.ts';
+import { describeKey, describeRequest, formatClient, isRead, truncate } from '../wording.ts';
 
 export const ENTRY_KINDS = ['log', 'client', 'fault', 'node', 'message', 'anomaly'] as const;
 export type EntryKind = (typeof ENTRY_KINDS)[number];
@@ -50,19 +50,29 @@ export function keysOf({ f, key, value }: Operation): string[] {
 }
 
 export function toInvocationEntry(operation: Operation): TrialLogEntry {
-  return toClientEntry(operation, operation.invokedAt, `calls ${asked(operation)}`);
+  return toClientEntry(operation, operation.invokedAt, `calls ${describeRequest(operation)}`);
 }
 
 export function toCompletionEntry(operation: Operation): TrialLogEntry {
   const { outcome, result, error } = operation;
   const hasResult = outcome === 'ok' && (result !== null || isRead(operation));
-  const answer = hasResult ? ` → ${shortened(JSON.stringify(result), RESULT_CHARS_MAX)}` : '';
-  const errorNote = error === null ? '' : ` (${shortened(error, RESULT_CHARS_MAX)})`;
-  return toClientEntry(operation, endTimeOf(operation), `${outcome}: ${asked(operation)}${answer}${errorNote}`);
+  const answer = hasResult ? ` → ${truncate(JSON.stringify(result), RESULT_CHARS_MAX)}` : '';
+  const errorNote = error === null ? '' : ` (${truncate(error, RESULT_CHARS_MAX)})`;
+  return toClientEntry(
+    operation,
+    endTimeOf(operation),
+    `${outcome}: ${describeRequest(operation)}${answer}${errorNote}`,
+  );
 }
 
 function toClientEntry(operation: Operation, at: number, text: string): TrialLogEntry {
-  return { at, kind: 'client', node: operation.node, text: `${client(operation)} ${text}`, keys: keysOf(operation) };
+  return {
+    at,
+    kind: 'client',
+    node: operation.node,
+    text: `${formatClient(operation)} ${text}`,
+    keys: keysOf(operation),
+  };
 }
 
 /** A message is logged at the time it arrived, or, if it was lost, at the time it was sent. */
@@ -75,7 +85,7 @@ export function toMessageEntry(message: MessageRecord): TrialLogEntry {
 
 export function toAnomalyEntry({ at, title, key }: Pick<PageAnomaly, 'at' | 'title' | 'key'>): TrialLogEntry {
   const entry = { at, kind: 'anomaly', node: null, text: title } as const;
-  return key === null ? entry : { ...entry, text: `${title} (${keyWords(key)})`, keys: key.split(', ') };
+  return key === null ? entry : { ...entry, text: `${title} (${describeKey(key)})`, keys: key.split(', ') };
 }
 
 export function toFaultEntries(periods: readonly PageFault[]): TrialLogEntry[] {
@@ -84,7 +94,7 @@ export function toFaultEntries(periods: readonly PageFault[]): TrialLogEntry[] {
     const { kind, startedAt, endedAt, words: description } = period;
     if (endedAt === null) return [entry(startedAt, description)];
     const effect = showsNoEffect(period) ? ' (no effect seen)' : '';
-    const start = entry(startedAt, `${description}, for ${duration(endedAt - startedAt)}${effect}`);
+    const start = entry(startedAt, `${description}, for ${formatDuration(endedAt - startedAt)}${effect}`);
     return NODE_STOPPING_FAULTS.includes(kind) ? [start] : [start, entry(endedAt, `end of the ${description}`)];
   });
   return sortByTime(entries);
@@ -113,17 +123,17 @@ function describeNodeEvent(event: NodeEvent): string {
     case 'status':
       return term === null ? `is ${role}` : `is ${role} in term ${term}`;
     case 'exited': {
-      const code = field(detail, 'code');
-      const exitReason = textField(detail, 'signal') ?? (typeof code === 'number' ? `exit code ${code}` : code);
+      const code = fieldOf(detail, 'code');
+      const exitReason = textFieldOf(detail, 'signal') ?? (typeof code === 'number' ? `exit code ${code}` : code);
       const exited = typeof exitReason === 'string' ? `exited (${exitReason})` : 'exited';
-      const dependency = textField(detail, 'faultedDependency');
+      const dependency = textFieldOf(detail, 'faultedDependency');
       return dependency ? `${exited} after a fault on ${dependency}, and will be started again` : exited;
     }
     case 'clock': {
       const offset = clockOffsetNs(event);
       return offset === 0
         ? 'clock is on time'
-        : `clock is ${duration(Math.abs(offset))} ${offset > 0 ? 'ahead' : 'behind'}`;
+        : `clock is ${formatDuration(Math.abs(offset))} ${offset > 0 ? 'ahead' : 'behind'}`;
     }
     default:
       return kind;

@@ -1,9 +1,9 @@
 /** Explains an empty node log: the usual cause is output that was still buffered when the node was killed. */
 
 import type { NodeEvent } from '../../history/trial-records.ts';
-import { field } from '../json-field.ts';
+import { fieldOf } from '../json-field.ts';
 import { sortNodeNames } from '../trial/nodes/timeline.ts';
-import { listed } from '../wording.ts';
+import { joinWithAnd } from '../wording.ts';
 
 /**
  * Returns a hint about the nodes that Ordeal started and that logged nothing, or null if there are none. Hosted nodes
@@ -12,14 +12,14 @@ import { listed } from '../wording.ts';
 export function describeSilentNodes(events: readonly NodeEvent[], nodesWithOutput: ReadonlySet<string>): string | null {
   const started = events.filter(
     ({ kind, detail }) =>
-      kind === 'started' && field(detail, 'commands') !== null && field(detail, 'isHosted') !== true,
+      kind === 'started' && fieldOf(detail, 'commands') !== null && fieldOf(detail, 'isHosted') !== true,
   );
   const silent = sortNodeNames([...new Set(started.map(({ node }) => node))]).filter(
     (node) => !nodesWithOutput.has(node),
   );
   if (silent.length === 0) return null;
   return (
-    `${listed(silent)} logged nothing. A program that buffers its output loses it when it is killed: ` +
+    `${joinWithAnd(silent)} logged nothing. A program that buffers its output loses it when it is killed: ` +
     'flush after each line, or log to standard error.'
   );
 }

@@ -5,7 +5,7 @@
 
 import type { NightlyRun } from '../../history/store/nightly-run.ts';
 import { html, type Markup } from '../escape.ts';
-import { paragraph } from '../parts.ts';
+import { renderParagraph } from '../parts.ts';
 
 export const NO_CANARY_WARNING =
   'No canary ran, so nothing shows that the checker works. To run one, add this line to the configuration:';
@@ -13,5 +13,5 @@ export const CANARY_SETTING = 'canaries: [{ bug: follower-read }]';
 
 export function renderCanaryWarning({ items }: NightlyRun): Markup | null {
   if (items.some(({ kind }) => kind === 'canary')) return null;
-  return paragraph(html`<b>Warning:</b> ${NO_CANARY_WARNING} <code>${CANARY_SETTING}</code>`, 'no-canary');
+  return renderParagraph(html`<b>Warning:</b> ${NO_CANARY_WARNING} <code>${CANARY_SETTING}</code>`, 'no-canary');
 }

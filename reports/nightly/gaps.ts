@@ -5,7 +5,7 @@
 
 import type { NightlyItem, NightlyRun } from '../../history/store/nightly-run.ts';
 import { describeGaps, intersectGaps, type SharedGaps } from '../shared-gaps.ts';
-import { listed } from '../wording.ts';
+import { joinWithAnd } from '../wording.ts';
 import { systemOfItem, systemsOf } from './systems.ts';
 
 /** Pass `earlier` oldest first. */
@@ -51,7 +51,7 @@ function describeNewlySilentNodes(
   for (const run of earlier.toReversed()) {
     const before = findSharedGaps(run, system);
     const nodes = before === null ? [] : silentNodes.filter((node) => !before.silentNodes?.includes(node));
-    if (nodes.length > 0) return [`${listed(nodes)} fell silent after the night of ${run.date}`];
+    if (nodes.length > 0) return [`${joinWithAnd(nodes)} fell silent after the night of ${run.date}`];
   }
   return [];
 }

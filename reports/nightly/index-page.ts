@@ -5,10 +5,10 @@
 
 import { loadNightlyScript, loadPageStyle } from '../browser-bundle.ts';
 import { html } from '../escape.ts';
-import { command } from '../parts.ts';
-import { staticPage } from '../static-page.ts';
-import { withTested } from '../tested-system.ts';
-import { shortened } from '../wording.ts';
+import { renderCopyableCommand } from '../parts.ts';
+import { renderStaticPage } from '../static-page.ts';
+import { appendTestedSystem } from '../tested-system.ts';
+import { truncate } from '../wording.ts';
 import { describeNightlyRun } from './outcome.ts';
 import { type NightlyLinks, renderNightlyBody } from './page-body.ts';
 import type { NightlyPage } from './page-data.ts';
@@ -19,13 +19,15 @@ const RELATIVE_LINKS: NightlyLinks = {
   file: encodeURI,
   // index-script.js completes the bundle's path.
   again: ({ again, bundle, id }) =>
-    again === null ? null : html`<span data-bundle="${bundle ?? ''}">${command(again, `repeat ${id}`)}</span>`,
+    again === null
+      ? null
+      : html`<span data-bundle="${bundle ?? ''}">${renderCopyableCommand(again, `repeat ${id}`)}</span>`,
   night: () => null,
 };
 
 export function renderIndex(page: NightlyPage): string {
-  const title = html`${withTested(shortened(describeNightlyRun(page.night), 90), describeTestedSystems(page.night))} · Ordeal`;
+  const title = html`${appendTestedSystem(truncate(describeNightlyRun(page.night), 90), describeTestedSystems(page.night))} · Ordeal`;
   const body = html`<a class="skip" href="#trials">Skip to the trials</a>
 <main>${renderNightlyBody(page, RELATIVE_LINKS)}</main>`;
-  return staticPage(title, loadPageStyle('night'), body, loadNightlyScript());
+  return renderStaticPage(title, loadPageStyle('night'), body, loadNightlyScript());
 }

@@ -8,7 +8,7 @@ import { EXIT_INTERRUPTED, exitCodeOf, worstOf } from '../../history/outcome.ts'
 import type { NightlyItem, NightlyRun } from '../../history/store/nightly-run.ts';
 import type { TrialOutcome } from '../../history/trial-records.ts';
 import { ordealCommand, WITHOUT_NPX_HINT } from '../../runtime/shell-quoting.ts';
-import { count, listed, plural, shortened } from '../wording.ts';
+import { formatCount, joinWithAnd, pluralize, truncate } from '../wording.ts';
 
 /**
  * An item that did not run counts as unknown. A canary (a known bug that must be caught) that did not run counts as
@@ -67,8 +67,8 @@ export function buildNightlySentences(run: NightlyRun): readonly [result: string
   const missedCanaries = items.filter((item) => item.kind === 'canary' && item.outcome === 'broken').length;
   const expected = selectCountedItems(items).filter(({ isExpected }) => isExpected).length;
   const problems = [
-    ...(tally.violation > expected ? [plural(tally.violation - expected, 'violation')] : []),
-    ...(expected > 0 ? [plural(expected, 'expected violation')] : []),
+    ...(tally.violation > expected ? [pluralize(tally.violation - expected, 'violation')] : []),
+    ...(expected > 0 ? [pluralize(expected, 'expected violation')] : []),
     ...(missedCanaries > 0
       ? [`${missedCanaries === 1 ? '1 canary' : `${missedCanaries} canaries`} not caught, so don’t trust a pass`]
       : []),
@@ -78,7 +78,7 @@ export function buildNightlySentences(run: NightlyRun): readonly [result: string
   ];
   const operations = items.reduce((sum, { measures }) => sum + measures.operations, 0);
   const result =
-    problems.length > 0 ? listed(problems) : `no inconsistency found in ${plural(operations, 'operation')}`;
+    problems.length > 0 ? joinWithAnd(problems) : `no inconsistency found in ${pluralize(operations, 'operation')}`;
   const state = run.interrupted ? 'Interrupted: ' : run.endedAt === null ? 'Still running: ' : '';
   const skipped = items.filter(({ outcome }) => outcome === null);
   const { unplanned = [] } = run;
@@ -88,20 +88,20 @@ export function buildNightlySentences(run: NightlyRun): readonly [result: string
   ]
     .map((note) => ` ${note}`)
     .join('');
-  if (skipped.length === 0) return [`${title}: ${result}.`, `${state}${plural(items.length, 'check')} ran.${notes}`];
-  const ran = `${count(items.length - skipped.length)} of ${plural(items.length, 'check')} ran`;
+  if (skipped.length === 0) return [`${title}: ${result}.`, `${state}${pluralize(items.length, 'check')} ran.${notes}`];
+  const ran = `${formatCount(items.length - skipped.length)} of ${pluralize(items.length, 'check')} ran`;
   return [`${title}: ${result}.`, `${state}${ran}; not run: ${listFirstIds(skipped.map(({ id }) => id))}.${notes}`];
 }
 
 function describeOpenFailures({ replays = [], items }: NightlyRun): string[] {
   const seen = new Set(items.map(({ fingerprint }) => fingerprint?.id));
   const open = replays.filter(({ failure, isGone }) => !isGone && !seen.has(failure)).length;
-  return open === 0 ? [] : [`${plural(open, 'earlier failure')} may still be there.`];
+  return open === 0 ? [] : [`${pluralize(open, 'earlier failure')} may still be there.`];
 }
 
 function listFirstIds(ids: readonly string[]): string {
-  const names = ids.slice(0, NAMED_MAX).map((id) => shortened(id, 80));
-  return listed(ids.length > NAMED_MAX ? [...names, `${ids.length - NAMED_MAX} more`] : names);
+  const names = ids.slice(0, NAMED_MAX).map((id) => truncate(id, 80));
+  return joinWithAnd(ids.length > NAMED_MAX ? [...names, `${ids.length - NAMED_MAX} more`] : names);
 }
 
 /** Explains the commands that reproduce a run's failures. */

@@ -6,11 +6,19 @@
 import { WORST_FIRST } from '../../history/outcome.ts';
 import type { NightlyItem, NightlyRun } from '../../history/store/nightly-run.ts';
 import { type Content, html, type Markup } from '../escape.ts';
-import { outcomeBadge } from '../outcome-badge.ts';
-import { command, facts, folded, list, paragraph, section, table } from '../parts.ts';
-import { systemLabel, withTested } from '../tested-system.ts';
-import { duration } from '../times.ts';
-import { capital, count, plural, shortened } from '../wording.ts';
+import { renderOutcomeBadge } from '../outcome-badge.ts';
+import {
+  renderCollapsed,
+  renderCopyableCommand,
+  renderFacts,
+  renderList,
+  renderParagraph,
+  renderSection,
+  renderTable,
+} from '../parts.ts';
+import { appendTestedSystem, formatSystemLabel } from '../tested-system.ts';
+import { formatDuration } from '../times.ts';
+import { capitalize, formatCount, pluralize, truncate } from '../wording.ts';
 import { renderCanaryWarning } from './canary-warning.ts';
 import { buildBisectCommand, describeRange, HOW_TO_BISECT } from './commit-range.ts';
 import { describeExpected, describeUnusedExpectations } from './expected.ts';
@@ -69,7 +77,7 @@ export function renderNightlyBody(page: NightlyPage, links: NightlyLinks): Marku
 ${renderFailures(page, links)}
 ${renderSkippedItems(run)}
 ${renderEarlierFailures(page)}
-${section('Expected, but not seen', list(describeUnusedExpectations(run)))}
+${renderSection('Expected, but not seen', renderList(describeUnusedExpectations(run)))}
 ${renderTrends(page, links)}
 ${ITEM_SECTIONS.map((kind) => renderItemTable(run, kind, links))}
 ${renderAbout(run)}`;
@@ -79,29 +87,30 @@ function renderHeader({ night: run, gaps }: NightlyPage): Markup {
   const outcome = nightlyOutcomeOf(run);
   const state = run.interrupted ? 'interrupted' : run.endedAt === null ? 'not ended' : null;
   const names = systemsOf(run).map((systemId) =>
-    systemLabel(systemId, run.items.findLast(({ system }) => system === systemId)?.systemName),
+    formatSystemLabel(systemId, run.items.findLast(({ system }) => system === systemId)?.systemName),
   );
-  const tested = facts(
+  const tested = renderFacts(
     [
-      ['System', shortened(names.join(', '), 200) || 'none'],
-      ['Commit', run.commit && shortened(run.commit, 20)],
+      ['System', truncate(names.join(', '), 200) || 'none'],
+      ['Commit', run.commit && truncate(run.commit, 20)],
       ['Planted in every trial', run.bugs.join(', ')],
     ],
     'facts',
   );
-  const notCovered = gaps.length === 0 ? null : html`<div class="not-covered"><b>Not covered</b>${list(gaps)}</div>`;
+  const notCovered =
+    gaps.length === 0 ? null : html`<div class="not-covered"><b>Not covered</b>${renderList(gaps)}</div>`;
   const [result, ...extent] = buildNightlySentences(run);
   return html`<header class="verdict ${outcome}">
-<div class="verdict-line">${outcomeBadge(outcome)}${state && html`<span class="shape">${state}</span>`}<span class="brand">Ordeal nightly</span></div>
-<h1>${withTested(result, describeTestedSystems(run))}</h1>
-${paragraph(extent, 'circumstances')}${notCovered}${renderCanaryWarning(run)}${tested}
+<div class="verdict-line">${renderOutcomeBadge(outcome)}${state && html`<span class="shape">${state}</span>`}<span class="brand">Ordeal nightly</span></div>
+<h1>${appendTestedSystem(result, describeTestedSystems(run))}</h1>
+${renderParagraph(extent, 'circumstances')}${notCovered}${renderCanaryWarning(run)}${tested}
 </header>`;
 }
 
 function renderFailures({ night: run, failures }: NightlyPage, links: NightlyLinks): Markup | null {
   if (failures.length === 0) return null;
-  const instructions = folded('Where to run these commands', paragraph(HOW_TO_REPRODUCE));
-  return section(
+  const instructions = renderCollapsed('Where to run these commands', renderParagraph(HOW_TO_REPRODUCE));
+  return renderSection(
     'What failed',
     [failures.map((failure) => renderFailure(run, failure, links)), instructions],
     'failures',
@@ -114,29 +123,35 @@ function renderFailure(run: NightlyRun, failure: NightlyFailure, links: NightlyL
   const [first = null, ...others] = items
     .slice(0, ITEMS_MAX)
     .map((item) => [
-      paragraph([renderItemName(item, links.report(item)), ': ', shortened(item.sentence, 700)]),
+      renderParagraph([renderItemName(item, links.report(item)), ': ', truncate(item.sentence, 700)]),
       renderFileLinks(item, links),
       links.again(item),
     ]);
   return html`<article class="failure ${outcome}" id="failure-${id}">
-<h3>${capital(failureTitle(fingerprint))}${memory.seenOn === 0 ? html` <span class="fresh">new</span>` : null}</h3>
-<p class="note">${outcomeBadge(outcome)} <span>${describeRecurrence(memory)}</span> <code>${id}</code></p>
-${expected && paragraph(html`<b>${capital(describeExpected(expected))}</b>`)}
-${aliases.length === 0 ? null : paragraph(`Also seen as: ${aliases.join('; ')}`, 'note')}
-${first}${renderCommitRange(run, failure)}${folded(`${count(items.length - 1)} more with this failure`, list(others))}</article>`;
+<h3>${capitalize(failureTitle(fingerprint))}${memory.seenOn === 0 ? html` <span class="fresh">new</span>` : null}</h3>
+<p class="note">${renderOutcomeBadge(outcome)} <span>${describeRecurrence(memory)}</span> <code>${id}</code></p>
+${expected && renderParagraph(html`<b>${capitalize(describeExpected(expected))}</b>`)}
+${aliases.length === 0 ? null : renderParagraph(`Also seen as: ${aliases.join('; ')}`, 'note')}
+${first}${renderCommitRange(run, failure)}${renderCollapsed(`${formatCount(items.length - 1)} more with this failure`, renderList(others))}</article>`;
 }
 
 function renderFileLinks({ log, nodeFiles, original }: NightlyItem, { file }: NightlyLinks): Markup | null {
   const named = Object.entries({ 'Whole log': log, 'Nodes’ files': nodeFiles, 'Report before shrinking': original });
   const links = named.map(([name, path]) => (path && file ? html`<a href="${file(path)}">${name}</a>` : null));
-  return paragraph(links, 'note');
+  return renderParagraph(links, 'note');
 }
 
 function renderCommitRange(run: NightlyRun, failure: NightlyFailure): Content {
   if (failure.range === null) return null;
   const bisect = buildBisectCommand(run, failure);
-  const bisectHelp = bisect && [command(bisect, `bisect ${failure.fingerprint.id}`), paragraph(HOW_TO_BISECT, 'note')];
-  return [paragraph(`It ${describeRange(failure.range)}.${bisect === null ? '' : ' To find the commit:'}`), bisectHelp];
+  const bisectHelp = bisect && [
+    renderCopyableCommand(bisect, `bisect ${failure.fingerprint.id}`),
+    renderParagraph(HOW_TO_BISECT, 'note'),
+  ];
+  return [
+    renderParagraph(`It ${describeRange(failure.range)}.${bisect === null ? '' : ' To find the commit:'}`),
+    bisectHelp,
+  ];
 }
 
 /** Planned items that did not run, each with its reason. */
@@ -144,26 +159,29 @@ export function renderSkippedItems({ items }: Pick<NightlyRun, 'items'>, max = I
   const skipped = items.filter(({ state }) => state === 'not-run');
   const lines = skipped
     .slice(0, max)
-    .map((item) => [renderItemName(item, null), ': ', shortened(item.sentence.replace(/^not run: /, ''), 300)]);
-  return section('Not run', list([...lines, skipped.length > max ? `and ${count(skipped.length - max)} more` : null]));
+    .map((item) => [renderItemName(item, null), ': ', truncate(item.sentence.replace(/^not run: /, ''), 300)]);
+  return renderSection(
+    'Not run',
+    renderList([...lines, skipped.length > max ? `and ${formatCount(skipped.length - max)} more` : null]),
+  );
 }
 
 export function renderEarlierFailures({ untested, gone }: Pick<NightlyPage, 'untested' | 'gone'>): Content {
   const renderLine = ({ fingerprint, last, seenOn, replay }: EarlierFailure): Content => [
-    `${shortened(failureTitle(fingerprint), 300)}: seen on ${plural(seenOn, 'night')}, most recently on ${last} `,
+    `${truncate(failureTitle(fingerprint), 300)}: seen on ${pluralize(seenOn, 'night')}, most recently on ${last} `,
     html`<code>${fingerprint.id}</code>`,
-    replay === undefined ? null : html`<br>${capital(replay)}.`,
+    replay === undefined ? null : html`<br>${capitalize(replay)}.`,
   ];
   return [
-    section('Failed earlier, still open', list(untested.map(renderLine))),
-    section('No longer failing', list(gone.map(renderLine))),
+    renderSection('Failed earlier, still open', renderList(untested.map(renderLine))),
+    renderSection('No longer failing', renderList(gone.map(renderLine))),
   ];
 }
 
 function renderTrends({ strip, trends }: NightlyPage, links: NightlyLinks): Markup | null {
   if (strip.length < 2) return null;
   const measured = trends.filter(({ points }) => points.some(({ value }) => value !== null));
-  return section(
+  return renderSection(
     'Trends',
     [renderOutcomeStrip(strip, links.night), html`<div class="trends">${measured.map(renderSparkline)}</div>`],
     'trends',
@@ -193,19 +211,21 @@ function renderItemTable(
     ...measures.map(({ name }) => ({ title: name, kind: 'number' }) as const),
   ] as const;
   const body = [
-    paragraph(note, 'note'),
-    html`<div class="items">${table(`${title} as a table`, columns, rows)}</div>`,
-    items.length > ROWS_MAX ? paragraph(`and ${count(items.length - ROWS_MAX)} more, all in result.json`) : null,
+    renderParagraph(note, 'note'),
+    html`<div class="items">${renderTable(`${title} as a table`, columns, rows)}</div>`,
+    items.length > ROWS_MAX
+      ? renderParagraph(`and ${formatCount(items.length - ROWS_MAX)} more, all in result.json`)
+      : null,
   ];
-  return section(html`${title} <span class="count">${items.length}</span>`, body, id);
+  return renderSection(html`${title} <span class="count">${items.length}</span>`, body, id);
 }
 
 /** The note below an item's name. For a failure it only links to the full description further up the page. */
 function renderItemNote({ fingerprint, state, kind, outcome, sentence }: NightlyItem): Markup | null {
   if (fingerprint !== null)
-    return html`<span class="said"><a href="#failure-${fingerprint.id}">${shortened(capital(failureTitle(fingerprint)), 60)}</a></span>`;
+    return html`<span class="said"><a href="#failure-${fingerprint.id}">${truncate(capitalize(failureTitle(fingerprint)), 60)}</a></span>`;
   if (state !== 'done' || (outcome === 'pass' && kind === 'trial')) return null;
-  return html`<span class="said">${shortened(sentence, kind === 'hunt' ? 1500 : 260)}</span>`;
+  return html`<span class="said">${truncate(sentence, kind === 'hunt' ? 1500 : 260)}</span>`;
 }
 
 interface MeasureColumn {
@@ -217,28 +237,34 @@ const formatOptional = (value: number | null, format: (value: number) => string)
   value === null ? null : format(value);
 
 const MEASURE_COLUMNS: readonly MeasureColumn[] = [
-  { name: 'operations', format: ({ measures }) => (measures.operations === 0 ? null : count(measures.operations)) },
+  {
+    name: 'operations',
+    format: ({ measures }) => (measures.operations === 0 ? null : formatCount(measures.operations)),
+  },
   {
     name: 'faults with effect',
     format: ({ measures }) => (measures.faults === 0 ? null : `${measures.faultsBit} of ${measures.faults}`),
   },
-  { name: 'p50', format: ({ measures }) => formatOptional(measures.p50Ns, duration) },
-  { name: 'p99', format: ({ measures }) => formatOptional(measures.p99Ns, duration) },
-  { name: 'recovery', format: ({ measures }) => formatOptional(measures.recoveryNs, duration) },
-  { name: 'checker', format: ({ measures }) => formatOptional(measures.checkMs, (ms) => duration(ms * 1e6)) },
+  { name: 'p50', format: ({ measures }) => formatOptional(measures.p50Ns, formatDuration) },
+  { name: 'p99', format: ({ measures }) => formatOptional(measures.p99Ns, formatDuration) },
+  { name: 'recovery', format: ({ measures }) => formatOptional(measures.recoveryNs, formatDuration) },
+  { name: 'checker', format: ({ measures }) => formatOptional(measures.checkMs, (ms) => formatDuration(ms * 1e6)) },
   {
     name: 'seeds',
-    format: ({ measures, kind }) => (measures.seeds === 0 || kind === 'trial' ? null : count(measures.seeds)),
+    format: ({ measures, kind }) => (measures.seeds === 0 || kind === 'trial' ? null : formatCount(measures.seeds)),
   },
-  { name: 'caught after', format: ({ measures }) => formatOptional(measures.detectedMs, (ms) => duration(ms * 1e6)) },
-  { name: 'took', format: ({ wallMs }) => formatOptional(wallMs, (ms) => duration(ms * 1e6)) },
+  {
+    name: 'caught after',
+    format: ({ measures }) => formatOptional(measures.detectedMs, (ms) => formatDuration(ms * 1e6)),
+  },
+  { name: 'took', format: ({ wallMs }) => formatOptional(wallMs, (ms) => formatDuration(ms * 1e6)) },
 ];
 
 /** The item's outcome as a coloured icon and word. */
 function renderItemOutcome(item: NightlyItem): Markup {
   if (item.outcome === null)
     return html`<span class="waiting">${item.state === 'running' ? 'running' : 'not run'}</span>`;
-  return html`<span class="sign ${item.outcome}">${outcomeBadge(item.outcome)}</span>`;
+  return html`<span class="sign ${item.outcome}">${renderOutcomeBadge(item.outcome)}</span>`;
 }
 
 function renderItemName({ id, shard }: NightlyItem, address: string | null): Content {
@@ -248,25 +274,25 @@ function renderItemName({ id, shard }: NightlyItem, address: string | null): Con
 
 function renderAbout(run: NightlyRun): Markup | null {
   const total = (name: 'operations' | 'seeds'): string =>
-    count(run.items.reduce((sum, { measures }) => sum + measures[name], 0));
+    formatCount(run.items.reduce((sum, { measures }) => sum + measures[name], 0));
   const instructions = `To run this night again, type this in the project where it ran${run.commit === null ? '' : ', at the same commit'}:`;
-  return section('About this night', [
-    facts(
+  return renderSection('About this night', [
+    renderFacts(
       [
         ['Began', `${new Date(run.startedAt).toISOString().slice(0, 19)}Z`],
-        ['Took', run.endedAt && duration((run.endedAt - run.startedAt) * 1e6)],
-        ['Budget', duration(run.budgetMs * 1e6)],
+        ['Took', run.endedAt && formatDuration((run.endedAt - run.startedAt) * 1e6)],
+        ['Budget', formatDuration(run.budgetMs * 1e6)],
         ['Operations judged', total('operations')],
         ['Seeds', total('seeds')],
         ['Plan', run.plan],
-        ['Host', shortened(run.host, 40)],
+        ['Host', truncate(run.host, 40)],
         ['Exit code', nightlyExitCodeOf(run)],
       ],
       'facts',
     ),
-    paragraph(instructions),
-    command(buildNightlyCommand(run), 'run this night again'),
-    paragraph(
+    renderParagraph(instructions),
+    renderCopyableCommand(buildNightlyCommand(run), 'run this night again'),
+    renderParagraph(
       'Simulated trials repeat exactly. Trials on real processes get the same faults at the same times but can end differently.',
       'note',
     ),

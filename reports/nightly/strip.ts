@@ -4,15 +4,15 @@
  */
 
 import { html, type Markup } from '../escape.ts';
-import { outcomeBadge } from '../outcome-badge.ts';
-import { plural } from '../wording.ts';
+import { renderOutcomeBadge } from '../outcome-badge.ts';
+import { pluralize } from '../wording.ts';
 import type { OutcomeStripCell } from './trends.ts';
 
 /** `urlOf` maps a run's id to its page, or to null if the reader cannot reach it. */
 export function renderOutcomeStrip(runs: readonly OutcomeStripCell[], urlOf: (runId: string) => string | null): Markup {
   const cells = runs.map(({ night: runId, outcome, failures }) => {
-    const tooltip = `${runId}: ${outcome}, ${plural(failures, 'distinct failure')}`;
-    const content = html`${outcomeBadge(outcome)}<b>${failures}</b><span class="day">${runId.slice(5)}</span>`;
+    const tooltip = `${runId}: ${outcome}, ${pluralize(failures, 'distinct failure')}`;
+    const content = html`${renderOutcomeBadge(outcome)}<b>${failures}</b><span class="day">${runId.slice(5)}</span>`;
     const url = urlOf(runId);
     return html`<li class="sign ${outcome}" title="${tooltip}">${url === null ? content : html`<a href="${url}">${content}</a>`}</li>`;
   });

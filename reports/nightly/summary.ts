@@ -11,8 +11,8 @@ import {
 } from '../../history/store/nightly-run.ts';
 import { escapeInvisible } from '../../runtime/escape-invisible.ts';
 import { escapeMarkdown } from '../escape.ts';
-import { duration } from '../times.ts';
-import { capital, plural, shortened } from '../wording.ts';
+import { formatDuration } from '../times.ts';
+import { capitalize, pluralize, truncate } from '../wording.ts';
 import { CANARY_SETTING, NO_CANARY_WARNING } from './canary-warning.ts';
 import { buildBisectCommand, describeRange, HOW_TO_BISECT } from './commit-range.ts';
 import { describeExpected, describeUnusedExpectations } from './expected.ts';
@@ -45,7 +45,7 @@ export function renderProblem(problem: string): string {
     .split('\n')
     .filter(Boolean)
     .slice(0, 20)
-    .map((line) => formatCodeSpan(shortened(line, 1000)));
+    .map((line) => formatCodeSpan(truncate(line, 1000)));
   return `${SUMMARY_HEAD}NO VERDICT\n\nThe night could not be completed: ${lines.join('\n\n')}\n`;
 }
 
@@ -116,7 +116,7 @@ function formatFailureContext(run: NightlyRun, failure: NightlyFailure): string[
   const { expected, aliases, range } = failure;
   const bisect = buildBisectCommand(run, failure);
   return [
-    expected && `**${escapeMarkdown(capital(describeExpected(expected)))}**`,
+    expected && `**${escapeMarkdown(capitalize(describeExpected(expected)))}**`,
     aliases.length === 0 ? null : `Also seen as ${aliases.map(formatCodeSpan).join(', ')}.`,
     range && `It ${escapeMarkdown(describeRange(range))}.${bisect === null ? '' : ' To find the commit:'}`,
     bisect && `    ${escapeInvisible(bisect.replace(/\s+/g, ' '))}`,
@@ -141,7 +141,7 @@ function formatCodeSpan(text: string): string {
 function formatItemLines(item: NightlyItem): string[] {
   const files = [item.report, item.log, item.nodeFiles].flatMap((file) => (file ? `\`${escapeInvisible(file)}\`` : []));
   const report = files.length === 0 ? '' : ` (${files.join(', ')})`;
-  const lines = [`* **${escapeMarkdown(item.id)}**${report}: ${formatCodeSpan(shortened(item.sentence, 500))}`];
+  const lines = [`* **${escapeMarkdown(item.id)}**${report}: ${formatCodeSpan(truncate(item.sentence, 500))}`];
   if (item.again !== null) lines.push('', `      ${escapeInvisible(item.again.replace(/\s+/g, ' '))}`, '');
   return lines;
 }
@@ -152,7 +152,7 @@ function formatEarlierFailures(title: string, failures: NightlyPage['gone']): st
     .slice(-FAILURES_MAX)
     .map(
       ({ fingerprint, last, seenOn, replay }) =>
-        `* ${formatTitle(fingerprint)}: last seen on ${last} (failed on ${plural(seenOn, 'night')})` +
+        `* ${formatTitle(fingerprint)}: last seen on ${last} (failed on ${pluralize(seenOn, 'night')})` +
         (replay === undefined ? '' : `; ${formatCodeSpan(replay)}`),
     );
   return [`### ${title}`, '', ...lines].join('\n');
@@ -209,11 +209,11 @@ function formatTrends({ strip, trends }: NightlyPage): string {
 }
 
 function formatFooter({ night: run }: NightlyPage): string {
-  const took = run.endedAt === null ? 'not ended' : `took ${duration((run.endedAt - run.startedAt) * 1e6)}`;
+  const took = run.endedAt === null ? 'not ended' : `took ${formatDuration((run.endedAt - run.startedAt) * 1e6)}`;
   const bugs = run.bugs.length === 0 ? '' : `, with the bug ${run.bugs.join(' and ')} planted in every trial`;
   const text =
     `Plan ${run.plan} of ${run.date}${bugs}; tested ${systemsOf(run).join(', ') || 'nothing'}; ` +
     `commit ${run.commit ?? 'unknown'}; ${took}, budget ` +
-    `${duration(run.budgetMs * 1e6)}; exit code ${nightlyExitCodeOf(run)}. To repeat this plan, run this in the project where the night ran:`;
+    `${formatDuration(run.budgetMs * 1e6)}; exit code ${nightlyExitCodeOf(run)}. To repeat this plan, run this in the project where the night ran:`;
   return `${escapeMarkdown(text)} \`${buildNightlyCommand(run)}\``;
 }

@@ -5,8 +5,8 @@
 import { worstOf } from '../../history/outcome.ts';
 import type { NightlyItem, NightlyRun } from '../../history/store/nightly-run.ts';
 import type { TrialOutcome } from '../../history/trial-records.ts';
-import { testedSystem, withTested } from '../tested-system.ts';
-import { listed, shortened } from '../wording.ts';
+import { appendTestedSystem, describeTestedSystem } from '../tested-system.ts';
+import { joinWithAnd, truncate } from '../wording.ts';
 import { describeNightlyRun, effectiveOutcomeOf, nightlyOutcomeOf } from './outcome.ts';
 
 /**
@@ -38,13 +38,13 @@ export function describeTestedSystems(run: NightlyRun): string | null {
     const system = systemOfItem(run, item);
     return system === null
       ? []
-      : testedSystem({ system, name: item.systemName, options: { node: item.node ?? run.node } });
+      : describeTestedSystem({ system, name: item.systemName, options: { node: item.node ?? run.node } });
   });
-  return names.length === 0 ? null : shortened(listed([...new Set(names)]), 200);
+  return names.length === 0 ? null : truncate(joinWithAnd([...new Set(names)]), 200);
 }
 
 export const formatNightlyHeadline = (run: NightlyRun): string =>
-  withTested(describeNightlyRun(run), describeTestedSystems(run));
+  appendTestedSystem(describeNightlyRun(run), describeTestedSystems(run));
 
 /** A run's outcome for one system alone. A missed canary or a missing shard counts against every system. */
 export function outcomeOfSystem(run: NightlyRun, system: string | null): TrialOutcome {

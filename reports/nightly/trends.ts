@@ -6,8 +6,8 @@
 import { WORST_FIRST } from '../../history/outcome.ts';
 import type { ExpectedFailure, Fingerprint, NightlyItem, NightlyRun } from '../../history/store/nightly-run.ts';
 import type { TrialOutcome } from '../../history/trial-records.ts';
-import { duration } from '../times.ts';
-import { count, percent } from '../wording.ts';
+import { formatDuration } from '../times.ts';
+import { formatCount, formatPercent } from '../wording.ts';
 import { type CommitRange, findCommitRange } from './commit-range.ts';
 import {
   buildFailureHistories,
@@ -276,13 +276,13 @@ export function formatTrendValue(unit: Trend['unit'], value: number | null): str
   if (value === null) return '–';
   switch (unit) {
     case 'count':
-      return count(value);
+      return formatCount(value);
     case 'share':
-      return percent(value, 1);
+      return formatPercent(value, 1);
     case 'ns':
-      return duration(value);
+      return formatDuration(value);
     case 'ms':
-      return duration(value * 1e6);
+      return formatDuration(value * 1e6);
   }
 }
 

@@ -4,7 +4,7 @@
 
 import { modelTraits } from '../../checker/models/registry.ts';
 import type { Coverage } from '../../checker/verdict.ts';
-import { count, listed, plural } from '../wording.ts';
+import { formatCount, joinWithAnd, pluralize } from '../wording.ts';
 
 /** It is a gap if less than this share of the requested operations ran, or less than this share of those succeeded. */
 const SHARE_MIN = 0.5;
@@ -16,20 +16,20 @@ export function describeCoverage(
   model: string,
 ): string {
   const counted = [
-    ...(leaderChanges === null ? [] : [plural(leaderChanges, 'leader change')]),
-    plural(restarts, 'restart') + describeDependantExits(dependantExits),
-    `${plural(okDuringFaults, 'successful operation')} during faults`,
-    ...(lateReplies ? [`${plural(lateReplies, 'operation')} answered after the timeout`] : []),
+    ...(leaderChanges === null ? [] : [pluralize(leaderChanges, 'leader change')]),
+    pluralize(restarts, 'restart') + describeDependantExits(dependantExits),
+    `${pluralize(okDuringFaults, 'successful operation')} during faults`,
+    ...(lateReplies ? [`${pluralize(lateReplies, 'operation')} answered after the timeout`] : []),
     ...(keysRead === 0 && modelTraits(model).finalReads === 'none'
       ? []
-      : [`${plural(keysRead, 'key')} read at the end`]),
+      : [`${pluralize(keysRead, 'key')} read at the end`]),
   ].join(', ');
   return independentNodes ? `${counted}; ${INDEPENDENT_NODES}` : counted;
 }
 
 function describeDependantExits(dependantExits: Coverage['dependantExits'] = {}): string {
-  const exits = Object.entries(dependantExits).map(([node, times]) => `${node} exited ${plural(times, 'time')}`);
-  return exits.length === 0 ? '' : ` (${listed(exits)} after a fault on a dependency)`;
+  const exits = Object.entries(dependantExits).map(([node, times]) => `${node} exited ${pluralize(times, 'time')}`);
+  return exits.length === 0 ? '' : ` (${joinWithAnd(exits)} after a fault on a dependency)`;
 }
 
 export function listCoverageGaps(coverage: Coverage, nodeCount: number, model: string): string[] {
@@ -49,15 +49,15 @@ export function listCoverageGaps(coverage: Coverage, nodeCount: number, model: s
     nodeCount > 1 && traits.needsLeader && coverage.sparedRoles === undefined && !coverage.independentNodes;
   const gaps: readonly (readonly [applies: boolean, text: string])[] = [
     [silentNodes.length > 0, describeNeverAnswered(silentNodes)],
-    [clientRestarts > 0, `the client program crashed or hung, and was restarted ${plural(clientRestarts, 'time')}`],
+    [clientRestarts > 0, `the client program crashed or hung, and was restarted ${pluralize(clientRestarts, 'time')}`],
     [sparedRoles.length > 0, `no fault hit ${sparedRoles.join(', ')}`],
     [unconnected.length > 0 && coverage.peersConnected === true, describeNeverConnected(unconnected)],
     [coverage.writesSpread === false, "no node saw another node's write"],
     [
       ran < SHARE_MIN * requested,
-      `only ${count(ran)} of the ${count(requested)} operations that the rate asked for were run, ${ONLY_MAIN_PHASE}`,
+      `only ${formatCount(ran)} of the ${formatCount(requested)} operations that the rate asked for were run, ${ONLY_MAIN_PHASE}`,
     ],
-    [ok < SHARE_MIN * ran, `only ${count(ok)} of ${count(ran)} operations succeeded, ${ONLY_MAIN_PHASE}`],
+    [ok < SHARE_MIN * ran, `only ${formatCount(ok)} of ${formatCount(ran)} operations succeeded, ${ONLY_MAIN_PHASE}`],
     [hasState && coverage.peersConnected === false, 'no peer connected'],
     [nodeCount > 1 && coverage.leaderChanges === 0, 'the leader never changed'],
     [needsLeader && coverage.leaderChanges === null, 'no node reported a leader, so no fault was aimed at one'],
@@ -87,9 +87,9 @@ export function describeUnusedLinks(coverage: Coverage | undefined): string | nu
 }
 
 export const describeNeverAnswered = (nodes: readonly string[]): string =>
-  `${listed(nodes)} never answered a client with success while the workload ran`;
+  `${joinWithAnd(nodes)} never answered a client with success while the workload ran`;
 
 export const describeNeverCalled = (methods: readonly string[]): string => `never called: ${methods.join(', ')}`;
 
 export const describeNeverConnected = (nodes: readonly string[]): string =>
-  `${listed(nodes)} exchanged nothing with any other node`;
+  `${joinWithAnd(nodes)} exchanged nothing with any other node`;

@@ -6,7 +6,7 @@
 
 import { ordealCommand } from '../../runtime/shell-quoting.ts';
 import { html, type Markup } from '../escape.ts';
-import { command, paragraph } from '../parts.ts';
+import { renderCopyableCommand, renderParagraph } from '../parts.ts';
 import type { TrialData } from './trial-data.ts';
 
 export function renderDownloads(data: TrialData): Markup {
@@ -21,16 +21,17 @@ export function renderDownloads(data: TrialData): Markup {
     ? 'A history holds only what clients saw. This anomaly is not in their answers, so the history may pass.'
     : null;
   return html`<p class="downloads js-only">${historyButton}${specButton}</p>
-${historyButton && html`<div id="whole-history">${renderExportHelp(data)}</div>${paragraph(caveat, 'note')}`}`;
+${historyButton && html`<div id="whole-history">${renderExportHelp(data)}</div>${renderParagraph(caveat, 'note')}`}`;
 }
 
 function renderExportHelp({ trial, repeat }: TrialData): Markup | null {
-  if (trial.workload === null) return paragraph('To check the whole history again, use the original file.', 'note');
+  if (trial.workload === null)
+    return renderParagraph('To check the whole history again, use the original file.', 'note');
   const checkCommand = repeat.find(({ name }) => name === 'check')?.command;
   const introduction =
     checkCommand === undefined
       ? 'To export the whole history (if you have the trial as a bundle, run “ordeal import” on it first):'
       : 'To export the whole history and check it:';
   const commandLine = checkCommand ?? `${ordealCommand('export', trial.id)} > history.ndjson`;
-  return html`${paragraph(introduction, 'note')}<p>${command(commandLine, 'export the history')}</p>`;
+  return html`${renderParagraph(introduction, 'note')}<p>${renderCopyableCommand(commandLine, 'export the history')}</p>`;
 }

@@ -8,20 +8,20 @@ import type { Anomaly } from '../../checker/verdict.ts';
 import { groupBy } from '../../history/lists.ts';
 import type { OperationOutcome } from '../../history/operation.ts';
 import { type Content, html, type Markup } from '../escape.ts';
-import { folded, list, paragraph, section, table } from '../parts.ts';
-import { moment } from '../times.ts';
+import { renderCollapsed, renderList, renderParagraph, renderSection, renderTable } from '../parts.ts';
+import { formatTime } from '../times.ts';
 import {
   asClients,
-  clientName,
-  count,
-  keyName,
-  keyWords,
-  label,
-  letter,
-  plural,
-  STEP_MAX,
-  shortened,
-  withoutMiddle,
+  clientNameOf,
+  describeKey,
+  formatCount,
+  formatKeyName,
+  formatOperationLabel,
+  letterOf,
+  PROOF_STEP_CHARACTERS_MAX,
+  pluralize,
+  truncate,
+  truncateMiddle,
 } from '../wording.ts';
 import { type ShownCore, selectShownCore } from './core/selection.ts';
 import { renderLogExcerpt } from './log/quote.ts';
@@ -52,26 +52,26 @@ export function renderExplanation(context: ReportContext, anomaly: Anomaly, pict
   const { data, byIndex, spans } = context;
   const core = selectShownCore(byIndex, anomaly);
   const subject =
-    core.operations.length === 1 ? 'This operation' : `These ${plural(core.operations.length, 'operation')}`;
+    core.operations.length === 1 ? 'This operation' : `These ${pluralize(core.operations.length, 'operation')}`;
   const body = [
-    paragraph(explainAnomalyKind(data, anomaly), 'meaning'),
+    renderParagraph(explainAnomalyKind(data, anomaly), 'meaning'),
     // For a file, these name the assumptions that the violation rests on.
     data.trial.world === null
-      ? data.verdict.reasons.map((note) => paragraph(`Note: ${note}`, 'meaning'))
+      ? data.verdict.reasons.map((note) => renderParagraph(`Note: ${note}`, 'meaning'))
       : [...describeMalformedAnswer(data.verdict), ...describeUndecidedKeys(data.verdict)].map((note) =>
-          paragraph(note, 'meaning'),
+          renderParagraph(note, 'meaning'),
         ),
     anomaly.core.length === 0 ? renderSystemAnomaly(data, anomaly) : renderProofSteps(data, anomaly, core),
     pictures,
-    paragraph(describePowerLoss(data).join(' '), 'meaning'),
+    renderParagraph(describePowerLoss(data).join(' '), 'meaning'),
     renderNodesAtAnomaly(data, anomaly, spans),
     data.verdict.isolation === undefined ? renderConsistencyLevels(data) : null,
-    folded(`${subject} as a table`, renderCoreTable(context, core, anomaly), 'core-table'),
+    renderCollapsed(`${subject} as a table`, renderCoreTable(context, core, anomaly), 'core-table'),
     renderLogExcerpt(data, anomaly),
     renderStandaloneHistory(data, anomaly),
     data.verdict.isolation === undefined ? renderOtherAnomaliesLink(data) : renderAnomalyCounts(data),
   ];
-  return section(
+  return renderSection(
     anomaly.core.length === 0 ? 'What was seen' : ['Why this is impossible', renderKeyName(data, anomaly)],
     body,
     'why',
@@ -80,7 +80,7 @@ export function renderExplanation(context: ReportContext, anomaly: Anomaly, pict
 
 function renderKeyName(data: TrialData, { key }: Anomaly): Markup | null {
   if (key === null) return null;
-  return html`<span class="of-key">${describeKeyGroup(data, key) ?? `${isElement(data, key) ? 'element' : 'key'} ${keyName(key)}`}</span>`;
+  return html`<span class="of-key">${describeKeyGroup(data, key) ?? `${isElement(data, key) ? 'element' : 'key'} ${formatKeyName(key)}`}</span>`;
 }
 
 function explainAnomalyKind(data: TrialData, anomaly: Anomaly): string {
@@ -91,7 +91,7 @@ function explainAnomalyKind(data: TrialData, anomaly: Anomaly): string {
 
 /** The numbered proof. Each step ends with the letters of the operations it uses. */
 function renderProofSteps({ notation }: TrialData, anomaly: Anomaly, core: ShownCore): Markup | null {
-  const letters = new Map(core.operations.map((operation, i) => [operation.index, letter(i)]));
+  const letters = new Map(core.operations.map((operation, i) => [operation.index, letterOf(i)]));
   const link = (index: number): Markup => {
     // `facts.example` marks an isolation anomaly. No transaction of a cycle is more to blame than the others.
     const style = index === anomaly.culprit && anomaly.facts.example === undefined ? 'letter culprit' : 'letter';
@@ -99,7 +99,7 @@ function renderProofSteps({ notation }: TrialData, anomaly: Anomaly, core: Shown
   };
   const steps = anomaly.argument.map(({ text, operations }) => {
     const lettered = operations.filter((index) => letters.has(index));
-    return html`<li>${asClients(withoutMiddle(text, STEP_MAX), notation)}${lettered.length > LETTERS_MAX ? null : lettered.map(link)}</li>`;
+    return html`<li>${asClients(truncateMiddle(text, PROOF_STEP_CHARACTERS_MAX), notation)}${lettered.length > LETTERS_MAX ? null : lettered.map(link)}</li>`;
   });
   return steps.length === 0 ? null : html`<ol class="argument">${steps}</ol>`;
 }
@@ -115,7 +115,7 @@ function renderCoreTable({ data, spans }: ReportContext, { operations }: ShownCo
   const scale = chooseAnomalyScale(data, anomaly);
   const from = { title: 'from', kind: 'number' } as const;
   const to = { title: 'to', kind: 'number' } as const;
-  return table(
+  return renderTable(
     'Operations of the core',
     [
       { title: '#', kind: 'head' },
@@ -128,12 +128,12 @@ function renderCoreTable({ data, spans }: ReportContext, { operations }: ShownCo
       data.placeOf === undefined ? 'index' : 'where',
     ],
     operations.map((operation, i) => [
-      html`<span class="letter${operation.index === anomaly.culprit && anomaly.facts.example === undefined ? ' culprit' : ''}">${letter(i)}</span>`,
-      clientName(operation.process, data.notation),
-      `${label(operation)}${operation.key === null ? '' : ` on ${keyWords(operation.key)}`}`,
-      `${OUTCOME_LABELS[operation.outcome]}${operation.error === null ? '' : ` (${shortened(operation.error, 60)})`}`,
-      moment(operation.invokedAt, scale),
-      operation.completedAt === null ? '–' : moment(operation.completedAt, scale),
+      html`<span class="letter${operation.index === anomaly.culprit && anomaly.facts.example === undefined ? ' culprit' : ''}">${letterOf(i)}</span>`,
+      clientNameOf(operation.process, data.notation),
+      `${formatOperationLabel(operation)}${operation.key === null ? '' : ` on ${describeKey(operation.key)}`}`,
+      `${OUTCOME_LABELS[operation.outcome]}${operation.error === null ? '' : ` (${truncate(operation.error, 60)})`}`,
+      formatTime(operation.invokedAt, scale),
+      operation.completedAt === null ? '–' : formatTime(operation.completedAt, scale),
       describeServingNode(spans, operation) || '–',
       html`<a href="#op=${operation.index}">${data.placeOf?.(operation.index) ?? operation.index}</a>`,
     ]),
@@ -149,9 +149,12 @@ function groupOtherAnomalies(data: TrialData): (readonly [string, readonly Anoma
 function renderOtherAnomaliesLink(data: TrialData): Markup | null {
   const others = data.verdict.anomalies.length - 1;
   if (others === 0) return null;
-  const kinds = groupOtherAnomalies(data).map(([title, group]) => `${count(group.length)} × ${title}`);
-  const link = html`<a href="#others">${others === 1 ? 'One other anomaly' : `${count(others)} other anomalies`}</a>`;
-  return paragraph([link, ` in this ${data.trial.world === null ? 'history' : 'trial'}: ${kinds.join(', ')}`], 'more');
+  const kinds = groupOtherAnomalies(data).map(([title, group]) => `${formatCount(group.length)} × ${title}`);
+  const link = html`<a href="#others">${others === 1 ? 'One other anomaly' : `${formatCount(others)} other anomalies`}</a>`;
+  return renderParagraph(
+    [link, ` in this ${data.trial.world === null ? 'history' : 'trial'}: ${kinds.join(', ')}`],
+    'more',
+  );
 }
 
 /** Lists the remaining anomalies, with one sentence for each. */
@@ -160,14 +163,16 @@ export function renderOtherAnomalies(context: ReportContext): Markup | null {
   const renderItem = (anomaly: Anomaly): Content => {
     const core = selectShownCore(byIndex, anomaly);
     const { body } = buildHeadedAnomaly(data, anomaly);
-    return folded(body, [renderProofSteps(data, anomaly, core), renderCoreTable(context, core, anomaly)]) ?? body;
+    return (
+      renderCollapsed(body, [renderProofSteps(data, anomaly, core), renderCoreTable(context, core, anomaly)]) ?? body
+    );
   };
   const groups = groupOtherAnomalies(data).map(([title, group]) => [
     html`<h3>${title} <span class="count">${group.length}</span></h3>`,
-    list(group.slice(0, OTHERS_MAX).map(renderItem), 'anomalies'),
+    renderList(group.slice(0, OTHERS_MAX).map(renderItem), 'anomalies'),
     group.length > OTHERS_MAX
-      ? paragraph(`and ${count(group.length - OTHERS_MAX)} more of this kind, all in the record`)
+      ? renderParagraph(`and ${formatCount(group.length - OTHERS_MAX)} more of this kind, all in the record`)
       : null,
   ]);
-  return section('Other anomalies', groups, 'others');
+  return renderSection('Other anomalies', groups, 'others');
 }

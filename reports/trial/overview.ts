@@ -2,8 +2,8 @@
 
 import { groupBy } from '../../history/lists.ts';
 import { html, type Markup } from '../escape.ts';
-import { hasTimeUnit, scaleOf } from '../times.ts';
-import { shortened } from '../wording.ts';
+import { chooseTimeScale, hasTimeUnit } from '../times.ts';
+import { truncate } from '../wording.ts';
 import { showsNoEffect } from './faults/describe.ts';
 import { faultPeriodsOf } from './faults/periods.ts';
 import type { ChartSeries } from './page-data/series.ts';
@@ -38,7 +38,7 @@ export function renderOverview(data: TrialData, { ok, fail, info, binNs }: Chart
     const bands = periods.map((period) =>
       renderFaultBlock(showsNoEffect(period) ? 'fail' : 'fault-band', period, toPercent),
     );
-    return renderStrip(html`<span class="of-fault">${shortened(kind, 24)}</span>`, bands, 12);
+    return renderStrip(html`<span class="of-fault">${truncate(kind, 24)}</span>`, bands, 12);
   });
   const anomalies = data.verdict.anomalies
     .slice(0, ANOMALIES_MAX)
@@ -48,7 +48,7 @@ export function renderOverview(data: TrialData, { ok, fail, info, binNs }: Chart
     faults,
     renderStrip(legend, renderStackedBars({ ok, info, refused: fail }, HEIGHT), HEIGHT),
     anomalies.length === 0 ? null : renderStrip(html`<b>Anomalies</b>`, anomalies, 12),
-    renderAxisStrip(0, end, scaleOf(data.trial.durationNs, data)),
+    renderAxisStrip(0, end, chooseTimeScale(data.trial.durationNs, data)),
   ];
   return renderStrips('Faults and operations over time', rows, 'glance');
 }

@@ -4,7 +4,7 @@
  */
 
 import type { PerformanceFigures } from '../../checker/verdict.ts';
-import { count, percent, plural } from '../wording.ts';
+import { formatCount, formatPercent, pluralize } from '../wording.ts';
 
 export function formatPerformanceRows(
   figures: PerformanceFigures | undefined,
@@ -12,10 +12,10 @@ export function formatPerformanceRows(
   if (figures === undefined) return [];
   const { availability, messages, operations, messagesPerOperation, stableLatency } = figures;
   const rows: [string, string][] = [
-    ['Availability', percent(availability, 1)],
+    ['Availability', formatPercent(availability, 1)],
     [
       'Messages per operation',
-      `${messagesPerOperation.toFixed(2)} (${count(messages)} between servers, ${plural(operations, 'operation')})`,
+      `${messagesPerOperation.toFixed(2)} (${formatCount(messages)} between servers, ${pluralize(operations, 'operation')})`,
     ],
   ];
   if (stableLatency === undefined) return rows;
@@ -26,7 +26,7 @@ export function formatPerformanceRows(
     ...rows,
     [
       'Elements',
-      `${count(stable)} stable (${count(stale)} stale at first), ${count(lost)} lost, ${count(neverRead)} never read`,
+      `${formatCount(stable)} stable (${formatCount(stale)} stale at first), ${formatCount(lost)} lost, ${formatCount(neverRead)} never read`,
     ],
   ];
 }

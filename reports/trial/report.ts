@@ -2,12 +2,12 @@
 
 import { deflateRawSync } from 'node:zlib';
 import { loadPageScript, loadPageStyle } from '../browser-bundle.ts';
-import { html, type Markup, trusted } from '../escape.ts';
-import { section } from '../parts.ts';
-import { staticPage } from '../static-page.ts';
-import { systemOfTrial } from '../tested-system.ts';
-import { scaleOf } from '../times.ts';
-import { shortened } from '../wording.ts';
+import { html, type Markup, trustMarkup } from '../escape.ts';
+import { renderSection } from '../parts.ts';
+import { renderStaticPage } from '../static-page.ts';
+import { describeTrialSystem } from '../tested-system.ts';
+import { chooseTimeScale } from '../times.ts';
+import { truncate } from '../wording.ts';
 import { selectShownCore } from './core/selection.ts';
 import { buildTransactionGraph } from './cycle/graph.ts';
 import { renderDownloads } from './downloads.ts';
@@ -70,9 +70,9 @@ export function renderReport(data: TrialData): string {
     renderOtherAnomalies(context),
   ];
   const titleParts = [
-    shortened(describeTrialVerdict(data), 90),
-    systemOfTrial(data.trial),
-    shortened(data.trial.id, 40),
+    truncate(describeTrialVerdict(data), 90),
+    describeTrialSystem(data.trial),
+    truncate(data.trial.id, 40),
   ];
   const title = html`${titleParts.filter((part) => part !== null).join(' · ')}`;
   const body = html`${hasRecord ? html`<a class="skip" href="#timeline">Skip to the timeline</a>` : null}
@@ -84,11 +84,11 @@ ${hasRecord ? sections : log}
 ${renderProvenanceSection(data, hasRecord ? renderDownloads(data) : null)}
 </main>
 ${pageRecord && renderEmbeddedData(data, pageRecord, PACKED_CHARACTERS_MAX - usedCharacters)}`;
-  return staticPage(title, loadPageStyle('timeline', 'proof', 'diagram'), body, loadPageScript());
+  return renderStaticPage(title, loadPageStyle('timeline', 'proof', 'diagram'), body, loadPageScript());
 }
 
 function renderOverviewSection(data: TrialData, series: ChartSeries): Markup | null {
-  const shown = section(
+  const shown = renderSection(
     `The ${data.trial.world === null ? 'history' : 'trial'} at a glance`,
     renderOverview(data, series),
     'at-a-glance',
@@ -122,8 +122,8 @@ function renderEmbeddedData(data: TrialData, pageRecord: PageRecord, charactersM
     const operations = deflateToBase64(packOperations(selected.shown));
     const length = record.length + operations.length;
     if (length <= charactersMax || max < 1000)
-      return html`<script type="application/octet-stream" id="page-record">${trusted(record)}</script>
-<script type="application/octet-stream" id="page-operations">${trusted(operations)}</script>`;
+      return html`<script type="application/octet-stream" id="page-record">${trustMarkup(record)}</script>
+<script type="application/octet-stream" id="page-operations">${trustMarkup(operations)}</script>`;
     const fittingShare = Math.max(0.05, (charactersMax - record.length) / operations.length);
     max = Math.floor(selected.shown.length * Math.min(0.97, fittingShare * 0.98));
   }
@@ -153,7 +153,7 @@ function buildPageRecord(data: TrialData, series: ChartSeries): PageRecord {
       first === undefined
         ? []
         : selectShownCore(trialIndexesOf(data).byIndex, first).operations.map(({ index }) => index),
-    scale: first === undefined ? scaleOf(data.trial.durationNs, data) : chooseAnomalyScale(data, first),
+    scale: first === undefined ? chooseTimeScale(data.trial.durationNs, data) : chooseAnomalyScale(data, first),
     anomalies: rankAnomalies(data)
       .slice(0, ANOMALIES_MAX)
       .map((anomaly) => {

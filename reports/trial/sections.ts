@@ -1,9 +1,9 @@
 /** The sections at the end of a report: how much the trial tested, and where the record came from. */
 
 import { html, type Markup } from '../escape.ts';
-import { type Fact, facts, folded, section } from '../parts.ts';
-import { duration, hasTimeUnit } from '../times.ts';
-import { count, percent, plural, shortened } from '../wording.ts';
+import { type Fact, renderCollapsed, renderFacts, renderSection } from '../parts.ts';
+import { formatDuration, hasTimeUnit } from '../times.ts';
+import { formatCount, formatPercent, pluralize, truncate } from '../wording.ts';
 import { renderFaultTable } from './faults/table.ts';
 import { requestedStepsOf } from './loss/collections.ts';
 import { hasRates } from './overview.ts';
@@ -15,40 +15,40 @@ import type { TrialData } from './trial-data.ts';
 export function renderCoverageSection(data: TrialData, series: ChartSeries): Markup | null {
   const { statistics, model, keys, figures, isolation } = data.verdict;
   const { operations, ok, fail, info, overlappingPairs, concurrencyMax, ms, steps } = statistics;
-  const concurrencyNote = concurrencyMax === 0 ? '' : `, up to ${count(concurrencyMax)} at once`;
+  const concurrencyNote = concurrencyMax === 0 ? '' : `, up to ${formatCount(concurrencyMax)} at once`;
   const latency =
     series.overall === null || !hasTimeUnit(data)
       ? []
-      : (['p50', 'p95', 'p99', 'max'] as const).map((name) => `${name} ${duration(series.overall?.[name] ?? 0)}`);
+      : (['p50', 'p95', 'p99', 'max'] as const).map((name) => `${name} ${formatDuration(series.overall?.[name] ?? 0)}`);
   const undecided = keys.filter((key) => key.valid === 'unknown').length;
   const rows: Fact[] = [
     ...formatPerformanceRows(figures),
     [
       'Operations',
-      `${count(operations)}${hasRates(data) ? `, ${count((1e9 * operations) / data.trial.durationNs)} a second` : ''}`,
+      `${formatCount(operations)}${hasRates(data) ? `, ${formatCount((1e9 * operations) / data.trial.durationNs)} a second` : ''}`,
     ],
-    ['ok / fail / info', [ok, fail, info].map((part) => percent(part, operations)).join(' / ')],
-    ['Keys', count(isolation === undefined ? statistics.keys : countTransactionKeys(data))],
+    ['ok / fail / info', [ok, fail, info].map((part) => formatPercent(part, operations)).join(' / ')],
+    ['Keys', formatCount(isolation === undefined ? statistics.keys : countTransactionKeys(data))],
     [
       'Overlap',
-      `${plural(overlappingPairs, 'pair')} ${isolation === undefined ? 'on one key' : 'of transactions'}${concurrencyNote}`,
+      `${pluralize(overlappingPairs, 'pair')} ${isolation === undefined ? 'on one key' : 'of transactions'}${concurrencyNote}`,
     ],
     ['Latency of ok answers', latency.join(', ')],
     ['Elections won', describeElections(data)],
-    ['Checker', `${model}: ${duration(ms * 1e6)}${steps === 0 ? '' : `, ${plural(steps, 'step')}`}`],
-    ['Undecided', undecided === 0 ? null : plural(undecided, 'key')],
+    ['Checker', `${model}: ${formatDuration(ms * 1e6)}${steps === 0 ? '' : `, ${pluralize(steps, 'step')}`}`],
+    ['Undecided', undecided === 0 ? null : pluralize(undecided, 'key')],
   ];
   const marks = Object.entries(data.marks)
     .sort(([a], [b]) => (a < b ? -1 : 1))
     .map(
       ([name, times]) =>
-        html`<li class="${times === 0 ? 'zero' : 'hit'}"><span>${name}</span><b>${times === 0 ? 'never' : count(times)}</b></li>`,
+        html`<li class="${times === 0 ? 'zero' : 'hit'}"><span>${name}</span><b>${times === 0 ? 'never' : formatCount(times)}</b></li>`,
     );
   const rareStates =
     marks.length === 0 ? null : html`<div><h3>Rare states reached</h3><ul class="marks">${marks}</ul></div>`;
-  return section(
+  return renderSection(
     'Coverage',
-    [html`<div class="columns">${facts(rows)}${rareStates}</div>`, renderFaultTable(data, series)],
+    [html`<div class="columns">${renderFacts(rows)}${rareStates}</div>`, renderFaultTable(data, series)],
     'coverage',
   );
 }
@@ -97,15 +97,15 @@ export function renderProvenanceSection(data: TrialData, downloads: Markup | nul
   const origin = recorded.map(
     ([name, value]): Fact => [
       PROVENANCE_LABELS[name] ?? name,
-      shortened(typeof value === 'string' ? value : JSON.stringify(value, omitPaths), 300),
+      truncate(typeof value === 'string' ? value : JSON.stringify(value, omitPaths), 300),
     ],
   );
   const spec = trial.spec === null ? null : html`<pre tabindex="0">${JSON.stringify(trial.spec, null, 2)}</pre>`;
   const body = [
     downloads,
-    facts(rows.map(([name, text]) => [name, shortened(text ?? '', 300)])),
-    folded('Versions and machine', facts(origin)),
-    folded('The spec', spec, 'spec'),
+    renderFacts(rows.map(([name, text]) => [name, truncate(text ?? '', 300)])),
+    renderCollapsed('Versions and machine', renderFacts(origin)),
+    renderCollapsed('The spec', spec, 'spec'),
   ];
-  return section('Evidence and provenance', body, 'evidence');
+  return renderSection('Evidence and provenance', body, 'evidence');
 }

@@ -4,8 +4,8 @@
  */
 
 import { type Content, html, type Markup } from '../escape.ts';
-import { moment, SECONDS, stretch, type TimeScale } from '../times.ts';
-import { capital } from '../wording.ts';
+import { formatTime, formatTimeRange, SECONDS, type TimeScale } from '../times.ts';
+import { capitalize } from '../wording.ts';
 import type { FaultPeriod } from './faults/periods.ts';
 import type { DrawnFaults } from './faults/selection.ts';
 
@@ -66,14 +66,16 @@ export function renderFaultStrips({ faults, note }: DrawnFaults, x: PercentScale
 }
 
 function renderFaultStrip(period: FaultPeriod, x: PercentScale, scale = SECONDS): Markup {
-  const label = html`<span class="of-fault">${capital(period.words)}</span> <small>${formatPeriodTimes(period, scale)}</small>`;
+  const label = html`<span class="of-fault">${capitalize(period.words)}</span> <small>${formatPeriodTimes(period, scale)}</small>`;
   return renderStrip(label, renderFaultBlock('fault-band', period, x));
 }
 
 export function formatPeriodTimes({ startedAt, endedAt }: FaultPeriod, scale: TimeScale): string {
-  return endedAt === null ? `from ${moment(startedAt, scale)} to the end` : stretch(startedAt, endedAt, scale, '–');
+  return endedAt === null
+    ? `from ${formatTime(startedAt, scale)} to the end`
+    : formatTimeRange(startedAt, endedAt, scale, '–');
 }
 
 export function renderAxisStrip(from: number, to: number, scale = SECONDS): Markup {
-  return html`<div class="strip-axis"><span>${moment(from, scale)}</span><span>${moment(to, scale)}</span></div>`;
+  return html`<div class="strip-axis"><span>${formatTime(from, scale)}</span><span>${formatTime(to, scale)}</span></div>`;
 }

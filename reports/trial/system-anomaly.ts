@@ -7,18 +7,30 @@ import type { Anomaly } from '../../checker/verdict.ts';
 import type { Json } from '../../history/operation.ts';
 import type { Content } from '../escape.ts';
 import { html, type Markup } from '../escape.ts';
-import { facts as factRows, folded, paragraph } from '../parts.ts';
-import { duration, moment } from '../times.ts';
-import { asClients, asked, client, keyWords, STEP_MAX, shortened, value, verb, withoutMiddle } from '../wording.ts';
+import { renderFacts as factRows, renderCollapsed, renderParagraph } from '../parts.ts';
+import { formatDuration, formatTime } from '../times.ts';
+import {
+  asClients,
+  describeKey,
+  describeRequest,
+  formatClient,
+  formatValue,
+  operationNounOf,
+  PROOF_STEP_CHARACTERS_MAX,
+  truncate,
+  truncateMiddle,
+} from '../wording.ts';
 import { isWrongAnswer, staleAnswerOf } from './sentence/stale-answer.ts';
 import type { TrialData } from './trial-data.ts';
 
 /** Renders the steps, whether clients noticed, and the recorded facts. */
 export function renderSystemAnomaly(data: TrialData, anomaly: Anomaly): Content {
-  const steps = listProofSteps(data, anomaly).map((step) => html`<li>${asClients(withoutMiddle(step, STEP_MAX))}</li>`);
+  const steps = listProofSteps(data, anomaly).map(
+    (step) => html`<li>${asClients(truncateMiddle(step, PROOF_STEP_CHARACTERS_MAX))}</li>`,
+  );
   return [
     steps.length === 0 ? null : html`<ol class="argument">${steps}</ol>`,
-    paragraph(describeClientImpact(data, anomaly), 'noticed'),
+    renderParagraph(describeClientImpact(data, anomaly), 'noticed'),
     renderRawFacts(anomaly),
   ];
 }
@@ -37,12 +49,14 @@ export function listProofSteps(data: TrialData, anomaly: Anomaly): string[] {
   if (change !== null) {
     const { operation, index, by, term, f } = change;
     const entry =
-      operation === null ? `a ${verb(f)} of ${keyWords(key)}` : `${client(operation)}'s ${asked(operation)}`;
+      operation === null
+        ? `a ${operationNounOf(f)} of ${describeKey(key)}`
+        : `${formatClient(operation)}'s ${describeRequest(operation)}`;
     const committed = by === null ? '' : `; ${by} committed it first${term === null ? '' : `, in term ${term}`}`;
     steps.push(`Entry ${index} of the log is ${entry}${committed}.`);
   }
   if (isWrongAnswer(stale) && wouldBe !== undefined)
-    steps.push(`With that entry applied, ${node} would have answered ${value(wouldBe)}.`);
+    steps.push(`With that entry applied, ${node} would have answered ${formatValue(wouldBe)}.`);
   return steps;
 }
 
@@ -55,7 +69,7 @@ function describeClientImpact(data: TrialData, anomaly: Anomaly): string | null 
   if (typeof event !== 'number') return null;
   const reader = staleAnswerOf(data, anomaly)?.read ?? null;
   const clientAnomalies = verdict.anomalies.filter(({ violation }) => violation === 'linearizability').length;
-  const early = reader === null ? '' : ` before ${client(reader)} received the answer`;
+  const early = reader === null ? '' : ` before ${formatClient(reader)} received the answer`;
   const detection = `The simulator saw this inside the nodes, and ended the trial${early}.`;
   if (clientAnomalies > 0) return `${detection} Clients got wrong answers, too: see the other anomalies.`;
   if (verdict.keys.length > 0 || verdict.statistics.operations === 0) return detection;
@@ -82,7 +96,7 @@ function renderRawFacts(anomaly: Anomaly): Markup | null {
   const shown = Object.entries(anomaly.facts).filter(
     ([name, fact]) => fact !== null && fact !== '' && !FACTS_SHOWN_ELSEWHERE.has(name),
   );
-  return folded(
+  return renderCollapsed(
     'Recorded details',
     factRows(shown.map(([name, fact]) => [formatFactName(name), formatFactValue(name, fact)])),
     'facts-recorded',
@@ -91,17 +105,17 @@ function renderRawFacts(anomaly: Anomaly): Markup | null {
 
 /** Turns a field name into words: "committedBefore" becomes "committed before", and "waitedNs" becomes "waited". */
 function formatFactName(name: string): string {
-  return shortened(
+  return truncate(
     name.replace(/(Ns|At)$/, '').replace(/([a-z])([A-Z])/g, (_, a: string, b: string) => `${a} ${b.toLowerCase()}`),
     60,
   );
 }
 
 function formatFactValue(name: string, fact: Json): string {
-  if (typeof fact === 'number' && name.endsWith('Ns')) return duration(fact);
-  if (typeof fact === 'number' && name.endsWith('At')) return moment(fact);
-  if (typeof fact === 'string') return shortened(fact, 300);
+  if (typeof fact === 'number' && name.endsWith('Ns')) return formatDuration(fact);
+  if (typeof fact === 'number' && name.endsWith('At')) return formatTime(fact);
+  if (typeof fact === 'string') return truncate(fact, 300);
   if (Array.isArray(fact) && fact.every((item) => typeof item === 'string' || typeof item === 'number'))
-    return shortened(fact.join(', '), 300);
-  return shortened(JSON.stringify(fact), 300);
+    return truncate(fact.join(', '), 300);
+  return truncate(JSON.stringify(fact), 300);
 }

@@ -8,15 +8,15 @@ import { extractSmallHistory } from '../../checker/transactions/small-history.ts
 import type { Anomaly } from '../../checker/verdict.ts';
 import { writeNdjson } from '../../history/formats/writers/ndjson.ts';
 import { html, type Markup } from '../escape.ts';
-import { folded } from '../parts.ts';
-import { capital, count, plural } from '../wording.ts';
+import { renderCollapsed } from '../parts.ts';
+import { capitalize, formatCount, pluralize } from '../wording.ts';
 import { describeConsistencyLevels } from './sentence/levels.ts';
 import type { TrialData } from './trial-data.ts';
 
 /** Names the consistency models that hold, and the one that was expected. */
 export function renderConsistencyLevels(data: TrialData): Markup | null {
   const sentence = describeConsistencyLevels(data.verdict, data);
-  return sentence === null ? null : html`<p class="levels">${capital(sentence)}.</p>`;
+  return sentence === null ? null : html`<p class="levels">${capitalize(sentence)}.</p>`;
 }
 
 /** Counts each kind of anomaly, and gives its name in the literature. */
@@ -25,7 +25,7 @@ export function renderAnomalyCounts({ verdict }: TrialData): Markup | null {
   if (isolation === undefined || isolation.anomalies.length === 0) return null;
   return html`<p class="more">How often: ${isolation.anomalies.map(
     ({ name, count: times }, at) =>
-      html`${at === 0 ? '' : ', '}${kindOf({ shape: KIND_OF_ISOLATION_ANOMALY[name], facts: {} }).title} ${count(times)} × <small>(${name})</small>`,
+      html`${at === 0 ? '' : ', '}${kindOf({ shape: KIND_OF_ISOLATION_ANOMALY[name], facts: {} }).title} ${formatCount(times)} × <small>(${name})</small>`,
   )}.${verdict.anomalies.length > 1 ? html` <a href="#others">An example of each</a>` : null}</p>`;
 }
 
@@ -36,6 +36,6 @@ export function renderStandaloneHistory({ verdict, operations }: TrialData, anom
   if (history === null) return null;
   const text = [...writeNdjson(history)].join('');
   const button = html`<button type="button" class="copy" data-copy="${text}" aria-label="Copy the history">Copy</button>`;
-  const summary = `${plural(history.length, 'transaction')} as a standalone history with the same verdict`;
-  return folded(summary, html`<pre class="log" tabindex="0">${text}</pre>${button}`, 'core-table');
+  const summary = `${pluralize(history.length, 'transaction')} as a standalone history with the same verdict`;
+  return renderCollapsed(summary, html`<pre class="log" tabindex="0">${text}</pre>${button}`, 'core-table');
 }

@@ -11,7 +11,7 @@
  */
 
 import type { CrossWorldResult } from '../../checker/verdict.ts';
-import { shortened } from '../../reports/wording.ts';
+import { truncate } from '../../reports/wording.ts';
 import { SEED_MAX } from '../../seed/draw.ts';
 import { systemOf } from '../../trial/spec/definitions.ts';
 import type { CompleteSpec } from '../../trial/spec/schema.ts';
@@ -94,7 +94,7 @@ async function tryOnProcesses(
     return { agree: true, withdrawn: false, text: `It needs no fault, and shows on real processes too${waited}.` };
   }
   if (realTrial.outcome === 'violation' || !isEvidence(realTrial, failed.oracle))
-    return buildUndecidedResult(`a trial there ended as ${realTrial.outcome} (${shortened(realTrial.summary, 200)})`);
+    return buildUndecidedResult(`a trial there ended as ${realTrial.outcome} (${truncate(realTrial.summary, 200)})`);
 
   const cleanTrialText = `a trial of ${timeMs / 1000} s on real processes`;
   const upheld = {

@@ -7,7 +7,7 @@
 import type { CrossWorldResult, Verdict } from '../../checker/verdict.ts';
 import { because, buildVerdictReasons, type Reason } from '../../history/reasons/reason.ts';
 import type { ResultsDatabase } from '../../history/store/results-database.ts';
-import { shortened } from '../../reports/wording.ts';
+import { truncate } from '../../reports/wording.ts';
 import { parseStoredVerdict } from '../../trial/stored.ts';
 import { writeReport } from '../../trial/trial-report.ts';
 import { summarizeWithoutVerdict, type TrialSummary } from '../summary.ts';
@@ -43,7 +43,7 @@ export function applyWorldComparison(
 ): TrialSummary {
   const compared = { ...trial, worlds };
   if (!worlds.withdrawn) return saveRevision(compared, store);
-  const failure = shortened(trial.summary, 400);
+  const failure = truncate(trial.summary, 400);
   return withdrawViolation(compared, because('worlds-disagree', { name: trial.shape ?? '', failure }), store);
 }
 

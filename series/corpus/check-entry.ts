@@ -10,7 +10,7 @@ import type { ResultsDatabase } from '../../history/store/results-database.ts';
 import { discardTrials } from '../../history/store/results-folder.ts';
 import type { TrialOutcome } from '../../history/trial-records.ts';
 import type { SharedGaps } from '../../reports/shared-gaps.ts';
-import { plural } from '../../reports/wording.ts';
+import { pluralize } from '../../reports/wording.ts';
 import { fingerprintSoftware } from '../../trial/environment/software.ts';
 import type { CompleteSpec } from '../../trial/spec/schema.ts';
 import { trialTraits } from '../../trial/spec/traits.ts';
@@ -97,13 +97,13 @@ async function runEntry(entry: CorpusEntry, options: CheckEntryOptions, onTrial:
   const trial = bad?.stored ?? null;
   if (bad?.oracle == null) {
     if (tally.interrupted) return interrupted;
-    const runs = plural(tally.counted, repeats ? 'seed' : 'run');
+    const runs = pluralize(tally.counted, repeats ? 'seed' : 'run');
     if (outcome === 'pass' && isPlanted) return buildMissedResult(` in ${runs}`);
     const scalingNote = fitted === spec ? '' : `, with its times scaled by ${(fitted.timeMs / spec.timeMs).toFixed(2)}`;
     if (outcome === 'pass')
       return { ...buildResult('pass', `not seen in ${runs}${scalingNote}`), gaps: tally.gaps.shared };
     const evidenceNote =
-      outcome === 'vacuous' ? `${tally.counted} of ${plural(tally.trials, 'run')} proved something: ` : '';
+      outcome === 'vacuous' ? `${tally.counted} of ${pluralize(tally.trials, 'run')} proved something: ` : '';
     return { outcome, sentence: `${name} could not be checked: ${evidenceNote}${bad?.summary ?? outcome}`, trial };
   }
   if (!isPlanted)

@@ -8,7 +8,7 @@ import { basename, join, resolve } from 'node:path';
 import { z } from 'zod';
 import type { ResultsDatabase } from '../../history/store/results-database.ts';
 import type { TrialRow } from '../../history/store/stored-trial.ts';
-import { plural } from '../../reports/wording.ts';
+import { pluralize } from '../../reports/wording.ts';
 import { relativePath } from '../../runtime/slashes.ts';
 import { DEFAULT_SYSTEM } from '../../systems/registry.ts';
 import { softwareSchema } from '../../trial/environment/software.ts';
@@ -137,7 +137,7 @@ export async function loadCorpus(directory: string, flags: ProjectFlags, flagOf?
   }
   const skippedCount = files.length - entries.length - unloadable.length;
   if (skippedCount > 0)
-    notes.add(`left out: ${plural(skippedCount, 'regression')} of other systems than ${given.system}`);
+    notes.add(`left out: ${pluralize(skippedCount, 'regression')} of other systems than ${given.system}`);
   return { entries, unloadable, definitions, notes: [...notes] };
 }
 

@@ -4,7 +4,7 @@
  * runs failed.
  */
 
-import { plural } from '../../reports/wording.ts';
+import { pluralize } from '../../reports/wording.ts';
 import type { CompleteSpec } from '../../trial/spec/schema.ts';
 import { traitsOf } from '../../world/traits.ts';
 import { computeDetectionChance, computeTriesNeeded, describeCertainty, type FailureRate } from '../repro/certainty.ts';
@@ -60,7 +60,7 @@ export async function measureEntry(given: CorpusEntry, options: MeasureOptions):
   const runMs = tally.counted === 0 ? undefined : Math.ceil(tally.effort.wallMs / measured.tries);
   const rate = measured.same > 0 ? measured : earlierRate;
   const tries = rate === null ? defaultTries : computeRegressionTries(rate, spec);
-  const noFailureNote = `it failed in none of ${plural(measured.tries, repeats ? 'nearby scenario' : 'run')} now`;
+  const noFailureNote = `it failed in none of ${pluralize(measured.tries, repeats ? 'nearby scenario' : 'run')} now`;
   const advice = 'so it may guard nothing: add it while the bug is in, with a longer --budget, or before shrinking';
   const notes = [
     ...tally.spoiled.slice(0, 1).map(({ outcome, summary }) => `a run was ${outcome}: ${summary}`),

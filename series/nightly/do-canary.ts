@@ -8,7 +8,7 @@ import { because } from '../../history/reasons/reason.ts';
 import { type Measurements, NOTHING_MEASURED } from '../../history/store/nightly-run.ts';
 import { discardTrials } from '../../history/store/results-folder.ts';
 import type { TrialOutcome } from '../../history/trial-records.ts';
-import { plural } from '../../reports/wording.ts';
+import { pluralize } from '../../reports/wording.ts';
 import { formatRunCommand } from '../../trial/spec/fields.ts';
 import type { CompleteSpec } from '../../trial/spec/schema.ts';
 import { parseStoredVerdict } from '../../trial/stored.ts';
@@ -48,7 +48,7 @@ async function huntForCanary(item: CanaryItem, { runner, signal, onProgress }: I
   await runHunt(parts, {
     ...limits,
     hunters: (hunt) => createLocalExecutor(hunt, runner),
-    onProgress: () => onProgress(plural(tally.trials, 'seed')),
+    onProgress: () => onProgress(pluralize(tally.trials, 'seed')),
   });
   const { trials: seeds, operations, virtualNs, finds } = tally;
   const find = [...finds.keys()].find(endsAt);

@@ -6,9 +6,9 @@
 
 import { because } from '../../history/reasons/reason.ts';
 import { NOTHING_MEASURED } from '../../history/store/nightly-run.ts';
-import { duration } from '../../reports/times.ts';
+import { formatDuration } from '../../reports/times.ts';
 import { NO_PEER_CONNECTED } from '../../reports/trial/coverage.ts';
-import { plural } from '../../reports/wording.ts';
+import { pluralize } from '../../reports/wording.ts';
 import { abortAfter } from '../../runtime/abort-after.ts';
 import { traitsOf } from '../../world/traits.ts';
 import { createCutoffSignal, GRACE_MS } from '../hunt/budget.ts';
@@ -84,7 +84,7 @@ export async function runHuntItem(item: HuntItem, context: ItemContext): Promise
     },
     onProgress: (part) =>
       context.onProgress(
-        `${plural(tally.trials, 'seed')}, ${plural(finds.counts.new, 'new find')}${describeUntested(part, tally)}`,
+        `${pluralize(tally.trials, 'seed')}, ${pluralize(finds.counts.new, 'new find')}${describeUntested(part, tally)}`,
       ),
   });
   for (const find of tally.finds.keys()) if (!isCounted(find)) await keep(find);
@@ -134,15 +134,15 @@ function describeHunt(
   const { trials, outcome, outcomes, untested } = tally;
   const where =
     parts.onProcesses === undefined
-      ? `${duration(tally.virtualNs)} ${traitsOf(parts.main).hasRealTime ? 'on processes' : 'of virtual time'}`
+      ? `${formatDuration(tally.virtualNs)} ${traitsOf(parts.main).hasRealTime ? 'on processes' : 'of virtual time'}`
       : `${tally.onProcesses} of them on processes and the others simulated`;
   const violations = [
-    ...(counts.new > 0 ? [`${plural(counts.new, 'violation')}, listed separately`] : []),
-    ...(counts.known > 0 ? [`${plural(counts.known, 'trial')} with a known failure`] : []),
+    ...(counts.new > 0 ? [`${pluralize(counts.new, 'violation')}, listed separately`] : []),
+    ...(counts.known > 0 ? [`${pluralize(counts.known, 'trial')} with a known failure`] : []),
   ];
   const found = violations.join(', and ') || 'no violation';
   const vacuous = outcomes.vacuous === 0 ? '' : `, ${outcomes.vacuous} inconclusive`;
-  const clauses = [`${plural(trials, 'seed')}, ${where}: ${found}${vacuous}`];
+  const clauses = [`${pluralize(trials, 'seed')}, ${where}: ${found}${vacuous}`];
   const hasTime = parts.main.kind === 'processes' && parts.main.plan.timeMs !== null;
   const formatRemedy = (budget: string): string =>
     `the hunt needs ${budget} of the night${hasTime ? ', and no "time"' : ''}`;

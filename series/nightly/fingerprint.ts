@@ -18,10 +18,10 @@ import type { Fingerprint } from '../../history/store/nightly-run.ts';
 import type { ResultsDatabase } from '../../history/store/results-database.ts';
 import type { TrialRow } from '../../history/store/stored-trial.ts';
 import type { TrialOutcome } from '../../history/trial-records.ts';
-import { systemLabel } from '../../reports/tested-system.ts';
+import { formatSystemLabel } from '../../reports/tested-system.ts';
 import { rankAnomalies } from '../../reports/trial/primary-anomaly.ts';
 import type { TrialData } from '../../reports/trial/trial-data.ts';
-import { shortened } from '../../reports/wording.ts';
+import { truncate } from '../../reports/wording.ts';
 import { asVerdict } from '../../trial/stored.ts';
 import { listedTitle, titleOf } from '../../trial/trial-report.ts';
 import { EQUIVALENT_SHAPES, normalizeShape } from '../alike-anomalies.ts';
@@ -128,7 +128,7 @@ function fingerprintOfAnomaly(anomaly: Anomaly, context: FingerprintContext): Fi
 }
 
 function appendMessage(title: string, { text }: Reason): string {
-  const message = shortened(text.replace(/\s+/g, ' ').trim(), MESSAGE_CHARS_MAX);
+  const message = truncate(text.replace(/\s+/g, ' ').trim(), MESSAGE_CHARS_MAX);
   return message === '' ? title : `${title}: ${message}`;
 }
 
@@ -150,6 +150,6 @@ function buildFingerprint(
   parts: readonly string[],
   title: string,
 ): Fingerprint {
-  const suffix = system === null ? '' : ` (${systemLabel(system, systemName)})`;
+  const suffix = system === null ? '' : ` (${formatSystemLabel(system, systemName)})`;
   return { id: computeFailureId(outcome, system, parts), outcome, title: `${title}${suffix}` };
 }

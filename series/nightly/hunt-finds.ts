@@ -5,7 +5,7 @@
 
 import { maskVaryingParts } from '../../history/reasons/failure-id.ts';
 import { because } from '../../history/reasons/reason.ts';
-import { count, plural } from '../../reports/wording.ts';
+import { formatCount, pluralize } from '../../reports/wording.ts';
 import { loadTrialData } from '../../trial/trial-report.ts';
 import { formatHuntCommand } from '../hunt/hunt.ts';
 import {
@@ -134,6 +134,6 @@ function buildFindResult(names: ItemNames, { trial, small }: KeptFind, context: 
 }
 
 function describeShrinking({ before, after, change }: ShrunkFind): string {
-  const sizes = `Shrunk from ${count(before.operations)} to ${plural(after.operations, 'operation')}`;
+  const sizes = `Shrunk from ${formatCount(before.operations)} to ${pluralize(after.operations, 'operation')}`;
   return change === null ? `${sizes}.` : `${sizes}; ${change}.`;
 }

@@ -7,7 +7,7 @@ import { z } from 'zod';
 import { reasonFor } from '../../history/reasons/reason.ts';
 import { nightlyItemSchema } from '../../history/store/nightly-run.ts';
 import { openResultsDatabase } from '../../history/store/results-database.ts';
-import { plural } from '../../reports/wording.ts';
+import { pluralize } from '../../reports/wording.ts';
 import { abortAfter } from '../../runtime/abort-after.ts';
 import type { Definitions, WithDefinitions } from '../../trial/spec/definitions.ts';
 import type { Hunt } from '../hunt/hunt.ts';
@@ -65,7 +65,7 @@ export async function queueNightlyRun(
   const counts = { trials: 0, itemsLeft: items.length };
   const timer = setInterval(() => {
     const seconds = (performance.now() - startedAt) / 1000;
-    const left = `${plural(counts.itemsLeft, 'item')} and ${Math.max(0, Math.round(plan.budgetMs / 1000 - seconds))} s left`;
+    const left = `${pluralize(counts.itemsLeft, 'item')} and ${Math.max(0, Math.round(plan.budgetMs / 1000 - seconds))} s left`;
     onProgress(`${sender.status}; ${(counts.trials / seconds).toFixed(1)} trials/s, ${left}`);
   }, PROGRESS_EVERY_MS);
   return {

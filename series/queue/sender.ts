@@ -10,7 +10,7 @@
 import { createHash } from 'node:crypto';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { Queue, QueueEvents } from 'bullmq';
-import { plural } from '../../reports/wording.ts';
+import { pluralize } from '../../reports/wording.ts';
 import { messageOf } from '../../runtime/user-code/user-results.ts';
 import { withTimeout } from '../../runtime/with-timeout.ts';
 import type { UserFileRecord } from '../../trial/spec/definitions.ts';
@@ -99,7 +99,9 @@ export class Sender {
     const refused = this.#answers.filter(({ refusal }) => refusal !== null).length;
     const workers = this.#answers.length - refused;
     const others = refused === 0 ? '' : ` (${refused} refused)`;
-    return workers === 0 ? `no worker is there${others}: start \`ordeal worker\`` : plural(workers, 'worker') + others;
+    return workers === 0
+      ? `no worker is there${others}: start \`ordeal worker\``
+      : pluralize(workers, 'worker') + others;
   }
 
   /** Rejects if Redis refuses the job, or if no worker comes for a long time. */
@@ -150,7 +152,7 @@ export class Sender {
     await this.#events.waitUntilReady();
     const done = await this.#queue.getCompletedCount();
     this.isResumed = done > 0;
-    if (this.isResumed) this.#options.notify(`resuming: ${plural(done, 'job')} of an earlier command had finished`);
+    if (this.isResumed) this.#options.notify(`resuming: ${pluralize(done, 'job')} of an earlier command had finished`);
     await this.#renewOffer();
   }
 

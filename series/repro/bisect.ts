@@ -6,7 +6,7 @@
 
 import type { ResultsDatabase } from '../../history/store/results-database.ts';
 import type { TrialRow } from '../../history/store/stored-trial.ts';
-import { plural } from '../../reports/wording.ts';
+import { pluralize } from '../../reports/wording.ts';
 import type { LoadedTrial } from '../../trial/project/recorded.ts';
 import { loadTrialData } from '../../trial/trial-report.ts';
 import { describeOracle, type Oracle } from '../../trial/verdict/oracle.ts';
@@ -83,7 +83,7 @@ function decideVerdict(
   { same, tries, trials, tally, nearby, cleanSeeds }: ReproductionResult,
   { oracle, rate }: BisectOptions,
 ): BisectVerdict {
-  if (same > 0) return { commit: 'bad', why: `${describeOracle(oracle)} in ${same} of ${plural(tries, 'run')}` };
+  if (same > 0) return { commit: 'bad', why: `${describeOracle(oracle)} in ${same} of ${pluralize(tries, 'run')}` };
   const [other] = tally.finds.keys();
   if (other?.oracle)
     return { commit: 'skip', why: `another failure may hide it: ${describeOracle(other.oracle)} (${other.shape})` };
@@ -93,5 +93,5 @@ function decideVerdict(
     return { commit: 'skip', why: run === undefined ? tally.outcome : `${tally.outcome}: ${run.summary}` };
   }
   const certainty = cleanSeeds === undefined ? describeCertainty(rate, tries) : describeCleanSeeds(cleanSeeds, rate);
-  return { commit: 'good', why: `not seen in ${plural(tally.counted, 'run')}; ${certainty}` };
+  return { commit: 'good', why: `not seen in ${pluralize(tally.counted, 'run')}; ${certainty}` };
 }

@@ -6,7 +6,7 @@
 import { readReproCounts } from '../../history/store/repro-counts.ts';
 import type { ResultsDatabase } from '../../history/store/results-database.ts';
 import type { TrialRow } from '../../history/store/stored-trial.ts';
-import { plural } from '../../reports/wording.ts';
+import { pluralize } from '../../reports/wording.ts';
 import { testedCommit } from '../../trial/provenance.ts';
 import { PROCESS_TRIES } from '../../trial/repro-rate.ts';
 
@@ -55,9 +55,9 @@ const percentRuledOut = (runs: number): number => Math.ceil(100 * (1 - (1 - CONF
 /** Says what so many clean seeds near a simulated failure prove. */
 export function describeCleanSeeds(seeds: number, rate: FailureRate | null = null): string {
   if (rate === null)
-    return `${plural(seeds, 'nearby seed')} can rule out only a bug that hits ${percentRuledOut(seeds)} % of them or more (95 % confidence)`;
+    return `${pluralize(seeds, 'nearby seed')} can rule out only a bug that hits ${percentRuledOut(seeds)} % of them or more (95 % confidence)`;
   const percent = Math.min(99, Math.floor(100 * computeDetectionChance(rate, seeds)));
-  return `it failed on ${rate.same} of ${plural(rate.tries, 'nearby seed')} before, so ${seeds} would show an unfixed bug ${percent} % of the time`;
+  return `it failed on ${rate.same} of ${pluralize(rate.tries, 'nearby seed')} before, so ${seeds} would show an unfixed bug ${percent} % of the time`;
 }
 
 /** Says what so many clean runs prove. */
@@ -74,5 +74,5 @@ export function describeCertainty(rate: FailureRate | null, runs: number): strin
       ? `; to be surer, use --tries ${computeTriesNeeded(rate)}`
       : '';
   const percent = Math.min(99, Math.floor(100 * chance));
-  return `it failed in ${rate.same} of ${plural(rate.tries, 'run')} before, so ${tries} would show an unfixed bug ${percent} % of the time${advice}`;
+  return `it failed in ${rate.same} of ${pluralize(rate.tries, 'run')} before, so ${tries} would show an unfixed bug ${percent} % of the time${advice}`;
 }

@@ -7,7 +7,7 @@
 import path from 'node:path';
 import { reasonsOf } from '../../history/reasons/reason.ts';
 import type { TrialRow } from '../../history/store/stored-trial.ts';
-import { shortened } from '../../reports/wording.ts';
+import { truncate } from '../../reports/wording.ts';
 import { escapeToOneLine } from '../../runtime/escape-invisible.ts';
 import { type Software, type SoftwareKind, softwareSchema } from '../../trial/environment/software.ts';
 import { getRecordedVariables } from '../../trial/environment/spec-variables.ts';
@@ -141,5 +141,5 @@ function createDifference(
   names: readonly string[],
   text: string,
 ): EnvironmentDifference {
-  return { of, names, text: shortened(escapeToOneLine(text), 400) };
+  return { of, names, text: truncate(escapeToOneLine(text), 400) };
 }

@@ -7,7 +7,7 @@
 import { MS } from '../../history/time-units.ts';
 import { addCrashPoints, isCrashFault } from '../../nemesis/crash-point.ts';
 import type { ScheduledFault } from '../../nemesis/scheduling/schedule.ts';
-import { plural } from '../../reports/wording.ts';
+import { pluralize } from '../../reports/wording.ts';
 import { draws } from '../../seed/draw.ts';
 import type { CompleteSpec } from '../../trial/spec/schema.ts';
 import { defaultRate, parseSpec } from '../../trial/spec/spec.ts';
@@ -45,7 +45,7 @@ export function buildServerCandidate(recorded: CompleteSpec, suspects: readonly 
   const operations = isBusy ? BUSY_OPERATIONS * Math.ceil((number + 1) / STYLES.length) : 0;
   const affordableRate = Math.max(defaultRate(base), Math.round((1000 * operations) / base.timeMs));
   const ratePerSecond = Math.min(recorded.ratePerSecond || Infinity, affordableRate);
-  const faults = `${schedule.length} of its ${plural(recorded.schedule.length, 'fault')}`;
+  const faults = `${schedule.length} of its ${pluralize(recorded.schedule.length, 'fault')}`;
   return {
     which: number,
     spec: parseSpec({ ...base, schedule, ratePerSecond }),

@@ -13,7 +13,7 @@ import { readRecordedTargets } from '../../nemesis/records.ts';
 import { FAULTS } from '../../nemesis/registry.ts';
 import { dropRecordedTargets } from '../../nemesis/rerun/targeting.ts';
 import { qualifiedFaultName, type ScheduledFault } from '../../nemesis/scheduling/schedule.ts';
-import { field } from '../../reports/json-field.ts';
+import { fieldOf } from '../../reports/json-field.ts';
 import { systemOf, type WithDefinitions } from '../../trial/spec/definitions.ts';
 import type { CompleteSpec } from '../../trial/spec/schema.ts';
 import { parseSpec } from '../../trial/spec/spec.ts';
@@ -29,7 +29,7 @@ export function buildRerunSpec(store: ResultsDatabase, trial: TrialRow & WithDef
   const faults = store.readFaults(trial.id);
   // Earlier versions did not record the roles of a fault's nodes.
   const lacksRoles =
-    faults.every(({ asked }) => field(asked, 'leaders') === null) &&
+    faults.every(({ asked }) => fieldOf(asked, 'leaders') === null) &&
     (systemOf(spec).roles !== undefined || store.readNodeEvents(trial.id).some(({ role }) => role === 'leader'));
   return lacksRoles ? spec : withRecordedFaults(spec, faults, findFailureTimeNs(store, trial));
 }
@@ -58,7 +58,7 @@ export function withRecordedFaults(
         ...(record.startedAt > failedAtNs && { afterFailure: true }),
       };
       // If the trial was a rerun itself, its nodes may have swapped names.
-      return { ...planned, asked: field(record.asked, 'drawn') ?? planned.asked, recorded };
+      return { ...planned, asked: fieldOf(record.asked, 'drawn') ?? planned.asked, recorded };
     },
   );
   return parseSpec({ ...spec, schedule });

@@ -2,11 +2,11 @@
 
 import { z } from 'zod';
 import type { FaultRecord } from '../../history/trial-records.ts';
-import { html, type Markup, scriptJson } from '../../reports/escape.ts';
+import { escapeScriptJson, html, type Markup } from '../../reports/escape.ts';
 import { formatTrendValue } from '../../reports/nightly/trends.ts';
-import { list, paragraph, section, table } from '../../reports/parts.ts';
-import { moment } from '../../reports/times.ts';
-import { plural, shortened } from '../../reports/wording.ts';
+import { renderList, renderParagraph, renderSection, renderTable } from '../../reports/parts.ts';
+import { formatTime } from '../../reports/times.ts';
+import { pluralize, truncate } from '../../reports/wording.ts';
 import { faultJson, trialParams } from '../api/schemas.ts';
 import { type ComparedTrial, compare, type Measure } from '../compare.ts';
 import { invalidRequest } from '../problem.ts';
@@ -59,21 +59,21 @@ async function compared(trialService: TrialService, left: string, right: string)
     chartFigure('p99 latency of ok answers (ms)', html`data-compare="p99"`, '99th percentile of latency, A and B'),
   ];
   const sections = [
-    section(
+    renderSection(
       'Spec',
       spec.length === 0
-        ? paragraph('Both trials have the same spec.')
-        : table('Differences between the specs', [{ title: 'field', kind: 'head' }, 'A', 'B'], differences),
+        ? renderParagraph('Both trials have the same spec.')
+        : renderTable('Differences between the specs', [{ title: 'field', kind: 'head' }, 'A', 'B'], differences),
     ),
-    section('Latency and rate', [
-      html`<div class="charts js-only">${charts}</div><script type="application/json" id="compare-data">${scriptJson(data)}</script>`,
+    renderSection('Latency and rate', [
+      html`<div class="charts js-only">${charts}</div><script type="application/json" id="compare-data">${escapeScriptJson(data)}</script>`,
       measureTable('Numbers', measures),
     ]),
-    section('Schedule', [
-      paragraph(sameSchedule ? 'Both had the same schedule of faults.' : 'The schedules of faults differ.'),
+    renderSection('Schedule', [
+      renderParagraph(sameSchedule ? 'Both had the same schedule of faults.' : 'The schedules of faults differ.'),
       html`<div class="pair">${faults('A', a.faults)}${faults('B', b.faults)}</div>`,
     ]),
-    marks.length === 0 ? null : section('Coverage', measureTable('Rare states reached', marks)),
+    marks.length === 0 ? null : renderSection('Coverage', measureTable('Rare states reached', marks)),
   ];
   return html`<div class="pair">${side('A', a)}${side('B', b)}</div>${sections}`;
 }
@@ -81,19 +81,19 @@ async function compared(trialService: TrialService, left: string, right: string)
 function side(name: string, { trial, sentence }: ComparedTrial): Markup {
   return html`<section class="verdict ${trial.outcome ?? 'none'}">
 <div class="verdict-line"><b>${name}</b> ${outcome(trial.outcome, trial.state)}</div>
-${paragraph(trialLink(trial.id))}${paragraph(sentence === null ? 'Not judged.' : shortened(sentence.body, 400))}</section>`;
+${renderParagraph(trialLink(trial.id))}${renderParagraph(sentence === null ? 'Not judged.' : truncate(sentence.body, 400))}</section>`;
 }
 
 function faults(name: string, all: readonly FaultRecord[]): Markup {
   const lines = all.slice(0, FAULTS_SHOWN).map((fault) => {
     const { summary, tookEffect } = faultJson(fault);
-    return html`<code>${moment(fault.startedAt)}</code> ${shortened(summary, 120)}${tookEffect ? '' : ' (no effect seen)'}`;
+    return html`<code>${formatTime(fault.startedAt)}</code> ${truncate(summary, 120)}${tookEffect ? '' : ' (no effect seen)'}`;
   });
-  return html`<div><h3>${name}: ${plural(all.length, 'fault')}</h3>${list(lines, 'plain')}</div>`;
+  return html`<div><h3>${name}: ${pluralize(all.length, 'fault')}</h3>${renderList(lines, 'plain')}</div>`;
 }
 
 function measureTable(label: string, all: readonly Measure[]): Markup {
-  return table(
+  return renderTable(
     label,
     [
       { title: label.toLowerCase(), kind: 'head' },

@@ -3,8 +3,8 @@
 import type { TrialListing } from '../../history/store/trial-listing.ts';
 import { html, type Markup } from '../../reports/escape.ts';
 import { failureTitle } from '../../reports/nightly/trends.ts';
-import { list, paragraph } from '../../reports/parts.ts';
-import { capital, count, plural, shortened } from '../../reports/wording.ts';
+import { renderList, renderParagraph } from '../../reports/parts.ts';
+import { capitalize, formatCount, pluralize, truncate } from '../../reports/wording.ts';
 import { type FailureGroup, withMessages } from '../failures.ts';
 import type { TrialService } from '../trial-service.ts';
 import { outcome, type Page, trialLink, when } from './layout.ts';
@@ -17,8 +17,8 @@ export async function failuresPage(trialService: TrialService): Promise<Page> {
   const { groups, complete } = failures.groups();
   const quoted = await withMessages(groups.slice(0, GROUPS_MAX), (trial) => trialService.quote(trial));
   const body = html`<h1>Failures</h1>
-${paragraph(groups.length === 0 ? 'There were no failures.' : 'Failures with the same symptom are grouped together.')}
-${complete ? null : paragraph('Older failures are still being grouped: load the page again to see more.', 'note')}
+${renderParagraph(groups.length === 0 ? 'There were no failures.' : 'Failures with the same symptom are grouped together.')}
+${complete ? null : renderParagraph('Older failures are still being grouped: load the page again to see more.', 'note')}
 ${quoted.map((one) => group(listing, one, one.message))}`;
   return { title: 'Failures', under: '/failures', body };
 }
@@ -30,14 +30,14 @@ function group(listing: TrialListing, failure: FailureGroup, message: string | n
       ? ''
       : planted === times
         ? `, ${times === 1 ? '' : 'all '}with a planted bug`
-        : `, ${count(planted)} of them with a planted bug`;
+        : `, ${formatCount(planted)} of them with a planted bug`;
   const lines = trials.map((trial) => [
     trialLink(trial.id),
     trial.bugs.length === 0 ? null : html` <small>${trial.bugs.join(', ')}</small>`,
     shrunkLinks(listing, trial),
   ]);
-  return html`<article class="group"><h2>${outcome(fingerprint.outcome, '')} ${shortened(capital(failureTitle(fingerprint)), 300)}</h2>
-${message === null ? null : html`<blockquote>${shortened(message, 500)}</blockquote>`}
-<p class="note">${plural(times, 'trial')}${bugs}; first ${when(first.startedAt)}, last ${when(last.startedAt)} · fingerprint <code>${fingerprint.id}</code></p>
-${list([...lines, times > trials.length ? `and ${count(times - trials.length)} more` : null], 'plain')}</article>`;
+  return html`<article class="group"><h2>${outcome(fingerprint.outcome, '')} ${truncate(capitalize(failureTitle(fingerprint)), 300)}</h2>
+${message === null ? null : html`<blockquote>${truncate(message, 500)}</blockquote>`}
+<p class="note">${pluralize(times, 'trial')}${bugs}; first ${when(first.startedAt)}, last ${when(last.startedAt)} · fingerprint <code>${fingerprint.id}</code></p>
+${renderList([...lines, times > trials.length ? `and ${formatCount(times - trials.length)} more` : null], 'plain')}</article>`;
 }

@@ -2,7 +2,7 @@
 
 import type { TrialOutcome } from '../../history/trial-records.ts';
 import { type Content, html, type Markup } from '../../reports/escape.ts';
-import { outcomeBadge } from '../../reports/outcome-badge.ts';
+import { renderOutcomeBadge } from '../../reports/outcome-badge.ts';
 import type { Assets } from '../assets.ts';
 import { ageOf } from '../badge.ts';
 
@@ -69,7 +69,7 @@ ${page.body}
 export function outcome(of: TrialOutcome | null, otherwise: string): Markup {
   return of === null
     ? html`<span class="outcome none">${otherwise}</span>`
-    : html`<span class="tone ${of}">${outcomeBadge(of)}</span>`;
+    : html`<span class="tone ${of}">${renderOutcomeBadge(of)}</span>`;
 }
 
 export function trialLink(id: string): Markup {

@@ -8,8 +8,8 @@ import { buildNightlyPage } from '../../reports/nightly/page-data.ts';
 import { renderOutcomeStrip } from '../../reports/nightly/strip.ts';
 import { systemsOf } from '../../reports/nightly/systems.ts';
 import { failureTitle, groupFailures, toStripCell } from '../../reports/nightly/trends.ts';
-import { command, list, paragraph, table } from '../../reports/parts.ts';
-import { capital, shortened } from '../../reports/wording.ts';
+import { renderCopyableCommand, renderList, renderParagraph, renderTable } from '../../reports/parts.ts';
+import { capitalize, truncate } from '../../reports/wording.ts';
 import { ordealCommand } from '../../runtime/shell-quoting.ts';
 import { nightFilterFields } from '../api/nights.ts';
 import { nightsMatching } from '../nights.ts';
@@ -42,23 +42,23 @@ export function nightsPage({ parts: { nights, listing } }: TrialService, query: 
       : html`No nights yet: run <code>npx ordeal nightly</code> with this results folder.`;
   const found =
     matching.length === 0
-      ? paragraph(nothing)
+      ? renderParagraph(nothing)
       : [
           renderOutcomeStrip(matching.map(toStripCell), nightAddress),
-          table('Nights', COLUMNS, matching.map(row).reverse()),
+          renderTable('Nights', COLUMNS, matching.map(row).reverse()),
         ];
   return { title: 'Nights', under: '/nights', body: html`<h1>Nights</h1>${filters}${found}` };
 }
 
 function row(night: NightlyRun): Content[] {
-  const titles = groupFailures(night, []).map(({ fingerprint }) => shortened(capital(failureTitle(fingerprint)), 80));
+  const titles = groupFailures(night, []).map(({ fingerprint }) => truncate(capitalize(failureTitle(fingerprint)), 80));
   const more = titles.length > FAILURES_NAMED ? `and ${titles.length - FAILURES_NAMED} more` : null;
   return [
     night.endedAt === null ? outcome(null, 'not ended') : outcome(toStripCell(night).outcome, ''),
     nightLink(night.id),
-    list([...titles.slice(0, FAILURES_NAMED), more], 'plain') ?? '–',
+    renderList([...titles.slice(0, FAILURES_NAMED), more], 'plain') ?? '–',
     systemsOf(night).join(', ') || '–',
-    shortened(night.commit ?? '–', 20),
+    truncate(night.commit ?? '–', 20),
     when(night.startedAt),
   ];
 }
@@ -74,10 +74,10 @@ export function oneNightPage({ parts: { nights, listing } }: TrialService, id: s
       const trial = storedTrial(item);
       const name = `repeat ${item.id}`;
       if (again === null) return null;
-      if (trial === null || bundle === null) return command(again, name);
+      if (trial === null || bundle === null) return renderCopyableCommand(again, name);
       const downloaded = again.replace(ordealCommand('repro', bundle), ordealCommand('repro', `${trial}.ordeal`));
       const step = html`<a href="/api/v1/trials/${trial}/bundle" download>Download the bundle</a> into your project, then type:`;
-      return html`${paragraph(step)}${command(downloaded, name)}`;
+      return html`${renderParagraph(step)}${renderCopyableCommand(downloaded, name)}`;
     },
     night: nightAddress,
   };

@@ -2,7 +2,7 @@
 
 import type { NightlyItem, NightlyRun } from '../../history/store/nightly-run.ts';
 import type { TrialListing } from '../../history/store/trial-listing.ts';
-import { type Content, html, type Markup, scriptJson } from '../../reports/escape.ts';
+import { type Content, escapeScriptJson, html, type Markup } from '../../reports/escape.ts';
 import { renderCanaryWarning } from '../../reports/nightly/canary-warning.ts';
 import { describeExpected } from '../../reports/nightly/expected.ts';
 import { selectCountedItems } from '../../reports/nightly/outcome.ts';
@@ -19,9 +19,9 @@ import {
   groupFailures,
   toStripCell,
 } from '../../reports/nightly/trends.ts';
-import { folded, paragraph, section, table } from '../../reports/parts.ts';
-import { systemLabel, testedSystem, withTested } from '../../reports/tested-system.ts';
-import { capital, count, plural, shortened } from '../../reports/wording.ts';
+import { renderCollapsed, renderParagraph, renderSection, renderTable } from '../../reports/parts.ts';
+import { appendTestedSystem, describeTestedSystem, formatSystemLabel } from '../../reports/tested-system.ts';
+import { capitalize, formatCount, pluralize, truncate } from '../../reports/wording.ts';
 import { ageOf } from '../badge.ts';
 import { type Standing, standingOf, standingsOf } from '../standing.ts';
 import type { TrialService } from '../trial-service.ts';
@@ -71,7 +71,7 @@ function standing(
       anomaly === null ? 'Latest' : `${anomaly} in the latest`,
       ' trial without a planted bug: ',
       trialLink(name),
-      withTested(`, ${ago}.`, system && testedSystem({ system, name: listing.nameOfSystem(system) })),
+      appendTestedSystem(`, ${ago}.`, system && describeTestedSystem({ system, name: listing.nameOfSystem(system) })),
     ];
     return verdict(title);
   }
@@ -79,10 +79,10 @@ function standing(
   const note = [
     nightLink(night.id),
     ` ended ${ago}`,
-    system === null ? null : `, system ${systemLabel(system, listing.nameOfSystem(system))}`,
+    system === null ? null : `, system ${formatSystemLabel(system, listing.nameOfSystem(system))}`,
     commit,
   ];
-  return verdict(formatNightlyHeadline(night), [renderCanaryWarning(night), paragraph(note, 'note')]);
+  return verdict(formatNightlyHeadline(night), [renderCanaryWarning(night), renderParagraph(note, 'note')]);
 }
 
 function systemTable(standings: readonly Standing[], listing: TrialListing): Markup | null {
@@ -93,7 +93,7 @@ function systemTable(standings: readonly Standing[], listing: TrialListing): Mar
   };
   const rows = standings.map(({ system, what, outcome: of, at, name }) => [
     outcome(of, ''),
-    systemLabel(system, listing.nameOfSystem(system)) ?? '–',
+    formatSystemLabel(system, listing.nameOfSystem(system)) ?? '–',
     name === null ? '–' : tested(what, name),
     at === null ? '–' : ageOf(Date.now() - at),
   ]);
@@ -103,7 +103,7 @@ function systemTable(standings: readonly Standing[], listing: TrialListing): Mar
     'last tested',
     'when',
   ] as const;
-  return section('Systems', table('Standing of each system', columns, rows));
+  return renderSection('Systems', renderTable('Standing of each system', columns, rows));
 }
 
 /** Lists the failures of each system's latest night. */
@@ -117,7 +117,7 @@ function attention(
     const trial = items.find((item) => item.trial !== null && listing.line(item.trial) !== null)?.trial ?? null;
     return [
       outcome(items[0]?.outcome ?? null, ''),
-      html`${shortened(title, 200)}<br><small>${shortened(items[0]?.sentence ?? '', 300)}</small>`,
+      html`${truncate(title, 200)}<br><small>${truncate(items[0]?.sentence ?? '', 300)}</small>`,
       items.length,
       memory,
       trial === null ? '–' : trialLink(trial),
@@ -127,7 +127,7 @@ function attention(
     .flatMap((night) => groupFailures(night, nights))
     .map(({ fingerprint, items, memory, expected }) => {
       const note = expected === null ? '' : `; ${describeExpected(expected)}`;
-      return row(capital(failureTitle(fingerprint)), items, describeRecurrence(memory) + note);
+      return row(capitalize(failureTitle(fingerprint)), items, describeRecurrence(memory) + note);
     });
   // List interrupted items too. They have no fingerprint, but they keep the night from passing.
   for (const item of current.flatMap(({ items }) => selectCountedItems(items)))
@@ -140,27 +140,31 @@ function attention(
     'seen before',
     'trial',
   ] as const;
-  return rows.length === 0 ? null : section('Needs attention', table('Failures of the night', columns, rows));
+  return rows.length === 0
+    ? null
+    : renderSection('Needs attention', renderTable('Failures of the night', columns, rows));
 }
 
 function now({ parts: { jobs } }: TrialService, latest: NightlyRun | undefined): Markup | null {
   const running = jobs.in('running');
   const waiting = jobs.count('waiting');
-  return section('Now', [
+  return renderSection('Now', [
     latest?.endedAt === null && !latest.interrupted
-      ? paragraph(html`<a href="${nightAddress(latest.id)}">${formatNightlyHeadline(latest)}</a>`)
+      ? renderParagraph(html`<a href="${nightAddress(latest.id)}">${formatNightlyHeadline(latest)}</a>`)
       : null,
-    running.length === 0 ? paragraph(html`Nothing is running. <a href="/start">Start a trial</a>`) : jobTable(running),
-    waiting === 0 ? null : paragraph(html`<a href="/queue">${plural(waiting, 'job')} waiting</a>`),
+    running.length === 0
+      ? renderParagraph(html`Nothing is running. <a href="/start">Start a trial</a>`)
+      : jobTable(running),
+    waiting === 0 ? null : renderParagraph(html`<a href="/queue">${pluralize(waiting, 'job')} waiting</a>`),
   ]);
 }
 
 function latestTrials(listing: TrialListing): Markup | null {
   const { trials, total } = listing.page({ foldsShrunk: true }, LATEST);
-  const all = paragraph(html`<a href="/trials">All trials (${count(total)})</a>`);
-  return section(
+  const all = renderParagraph(html`<a href="/trials">All trials (${formatCount(total)})</a>`);
+  return renderSection(
     'Latest trials',
-    total === 0 ? paragraph(NO_TRIALS) : [trialTable(listing, trials, 'Latest trials'), all],
+    total === 0 ? renderParagraph(NO_TRIALS) : [trialTable(listing, trials, 'Latest trials'), all],
   );
 }
 
@@ -182,10 +186,10 @@ function trends(nights: readonly NightlyRun[], of: NightlyRun | undefined): Mark
   );
   const columns = [{ title: 'night', kind: 'head' }, { title: 'outcome', kind: 'bare' }, ...numbers] as const;
   const body = [
-    of === undefined ? null : paragraph(`Nights of ${systemsOf(of).join(', ')}`, 'note'),
+    of === undefined ? null : renderParagraph(`Nights of ${systemsOf(of).join(', ')}`, 'note'),
     renderOutcomeStrip(marks, nightAddress),
-    html`<div class="charts js-only">${charts}</div><script type="application/json" id="trend-data">${scriptJson(told)}</script>`,
-    folded('The last nights as a table', table('Trends', columns, rows.slice(-TABLE_NIGHTS).reverse())),
+    html`<div class="charts js-only">${charts}</div><script type="application/json" id="trend-data">${escapeScriptJson(told)}</script>`,
+    renderCollapsed('The last nights as a table', renderTable('Trends', columns, rows.slice(-TABLE_NIGHTS).reverse())),
   ];
-  return section('Trends', body, 'trends');
+  return renderSection('Trends', body, 'trends');
 }

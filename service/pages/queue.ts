@@ -1,8 +1,8 @@
 /** The queue page and the job page. The job page shows an upload's progress until its trial exists. */
 
 import { html, type Markup } from '../../reports/escape.ts';
-import { paragraph, section, table } from '../../reports/parts.ts';
-import { shortened } from '../../reports/wording.ts';
+import { renderParagraph, renderSection, renderTable } from '../../reports/parts.ts';
+import { truncate } from '../../reports/wording.ts';
 import type { ImportOptions } from '../../trial/imported/import-options.ts';
 import type { Job } from '../queue/jobs.ts';
 import { notesOf } from '../queue/tasks.ts';
@@ -16,9 +16,9 @@ export function queuePage(trialService: TrialService): Page {
   const waiting = jobs.in('waiting');
   const ended = jobs.ended(50);
   const body = html`<h1>Queue</h1>
-${section('Running', running.length === 0 ? paragraph('Nothing.') : jobTable(running))}
-${section('Waiting', waiting.length === 0 ? paragraph(html`Nothing. <a href="/start">Start a trial</a>`) : jobTable(waiting))}
-${section('Ended', ended.length === 0 ? paragraph('Nothing yet.') : jobTable(ended))}`;
+${renderSection('Running', running.length === 0 ? renderParagraph('Nothing.') : jobTable(running))}
+${renderSection('Waiting', waiting.length === 0 ? renderParagraph(html`Nothing. <a href="/start">Start a trial</a>`) : jobTable(waiting))}
+${renderSection('Ended', ended.length === 0 ? renderParagraph('Nothing yet.') : jobTable(ended))}`;
   return { title: 'Queue', under: '/queue', body };
 }
 
@@ -27,12 +27,12 @@ export function jobPage(trialService: TrialService, number: number): Page {
   const live = job.state === 'running' || job.state === 'waiting';
   const body = html`<h1>Job ${number}: ${whatOf(job)}</h1>
 ${live ? livePanel(trialService, job) : null}
-<section>${jobTable([job])}${job.error === null ? null : html`<h2>Why</h2><p class="error">${shortened(job.error, 1000)}</p>`}</section>`;
+<section>${jobTable([job])}${job.error === null ? null : html`<h2>Why</h2><p class="error">${truncate(job.error, 1000)}</p>`}</section>`;
   return { title: `Job ${number}`, under: '/queue', body };
 }
 
 export function jobTable(jobs: readonly Job[]): Markup {
-  return table(
+  return renderTable(
     'Jobs',
     [
       { title: 'job', kind: 'head' },
@@ -58,7 +58,7 @@ export function jobTable(jobs: readonly Job[]): Markup {
 
 const remarksOn = ({ task, error }: Job): string[] => [
   ...notesOf(task),
-  ...(error === null ? [] : [shortened(error, 120)]),
+  ...(error === null ? [] : [truncate(error, 120)]),
 ];
 
 function whatOf({ task }: Job): string {
@@ -70,9 +70,9 @@ function whatOf({ task }: Job): string {
     case 'judge':
       return 'judge a record again';
     case 'check':
-      return `judge the upload ${[shortened(task.name, 60), ...settingsOf(task)].join(', ')}`;
+      return `judge the upload ${[truncate(task.name, 60), ...settingsOf(task)].join(', ')}`;
     case 'import':
-      return `import the bundle ${shortened(task.name, 60)}`;
+      return `import the bundle ${truncate(task.name, 60)}`;
   }
 }
 
@@ -81,10 +81,10 @@ function settingsOf({ model, format, initial, nilReads, tuples, columns }: Impor
   return [
     ...(model === 'auto' ? [] : [`model ${model}`]),
     ...(format === 'auto' ? [] : [`format ${format}`]),
-    ...(initial === undefined ? [] : [`initial value ${shortened(JSON.stringify(initial), 60)}`]),
+    ...(initial === undefined ? [] : [`initial value ${truncate(JSON.stringify(initial), 60)}`]),
     ...(nilReads === undefined ? [] : [nilReads === 'any' ? 'nil means unknown' : 'nil means empty']),
     ...(tuples === undefined ? [] : [tuples ? 'tuples' : 'no tuples']),
-    ...(columns === undefined ? [] : [`columns ${shortened(columns, 60)}`]),
+    ...(columns === undefined ? [] : [`columns ${truncate(columns, 60)}`]),
   ];
 }
 

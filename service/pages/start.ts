@@ -2,7 +2,7 @@
 
 import { z } from 'zod';
 import { html, type Markup } from '../../reports/escape.ts';
-import { section } from '../../reports/parts.ts';
+import { renderSection } from '../../reports/parts.ts';
 import { listTrialChoices } from '../../trial/spec/choices.ts';
 import { BUILT_IN_DEFINITIONS } from '../../trial/spec/definitions.ts';
 import { listOptionChoices, type OptionChoice } from '../../trial/spec/option-choices.ts';
@@ -32,7 +32,7 @@ export function startPage(given: unknown, own: readonly Offer[] = [], definition
   const body = html`<h1>Start a trial</h1>
 <nav class="systems" aria-label="System">${links}</nav>
 ${formOf({ ...offer, definitions })}
-${section('A whole spec', specForm(offer))}`;
+${renderSection('A whole spec', specForm(offer))}`;
   return { title: 'Start a trial', under: '/start', body };
 }
 

@@ -2,16 +2,16 @@
 
 import type { TrialLine, TrialListing } from '../../history/store/trial-listing.ts';
 import { html, type Markup } from '../../reports/escape.ts';
-import { table } from '../../reports/parts.ts';
-import { systemLabel } from '../../reports/tested-system.ts';
-import { duration } from '../../reports/times.ts';
+import { renderTable } from '../../reports/parts.ts';
+import { formatSystemLabel } from '../../reports/tested-system.ts';
+import { formatDuration } from '../../reports/times.ts';
 import { outcome, trialLink, when } from './layout.ts';
 
 /** `pick` adds checkboxes for choosing two trials to compare. */
 export function trialTable(listing: TrialListing, trials: readonly TrialLine[], label: string, pick = false): Markup {
   const chosen = ({ id }: TrialLine): Markup =>
     html`<input type="checkbox" name="t" value="${id}" aria-label="Compare ${id}">`;
-  return table(
+  return renderTable(
     label,
     [
       ...(pick ? [{ title: 'compare', kind: 'bare' } as const] : []),
@@ -30,12 +30,12 @@ export function trialTable(listing: TrialListing, trials: readonly TrialLine[], 
       outcome(trial.outcome, trial.state),
       trial.anomaly === null ? '–' : html`<b>${trial.anomaly}</b>`,
       [trialLink(trial.id), shrunkLinks(listing, trial)],
-      systemLabel(trial.system, trial.systemName) ?? '–',
+      formatSystemLabel(trial.system, trial.systemName) ?? '–',
       trial.world ?? '–',
       trial.workload ?? '–',
       trial.bugs.join(', ') || '–',
       when(trial.startedAt),
-      trial.durationNs === null || trial.workload === null ? '–' : duration(trial.durationNs),
+      trial.durationNs === null || trial.workload === null ? '–' : formatDuration(trial.durationNs),
     ]),
   );
 }

@@ -2,10 +2,10 @@
 
 import type { TrialRow } from '../../history/store/stored-trial.ts';
 import { html, type Markup } from '../../reports/escape.ts';
-import { facts, folded, list, paragraph } from '../../reports/parts.ts';
-import { systemLabel, systemOfTrial, withTested } from '../../reports/tested-system.ts';
-import { duration } from '../../reports/times.ts';
-import { shortened } from '../../reports/wording.ts';
+import { renderCollapsed, renderFacts, renderList, renderParagraph } from '../../reports/parts.ts';
+import { appendTestedSystem, describeTrialSystem, formatSystemLabel } from '../../reports/tested-system.ts';
+import { formatDuration } from '../../reports/times.ts';
+import { truncate } from '../../reports/wording.ts';
 import { historySourceOf, isImportedHistory } from '../../trial/imported/history-source.ts';
 import { isReplTrial } from '../../trial/repl/record.ts';
 import { progressJson } from '../api/schemas.ts';
@@ -33,7 +33,7 @@ export function reportBar(trialService: TrialService, id: string, readOnly: bool
 export function managePage(trialService: TrialService, id: string): Page {
   const row = trialService.trial(id);
   const body = html`<h1>${trialLink(id)}</h1>
-<p>${outcome(row.outcome, row.state)}${withTested('', systemOfTrial(row))}</p>
+<p>${outcome(row.outcome, row.state)}${appendTestedSystem('', describeTrialSystem(row))}</p>
 ${actions(row, null, trialService.hasReport(row))}`;
   return { title: id, under: '/trials', body };
 }
@@ -45,7 +45,7 @@ export async function trialPage(trialService: TrialService, id: string): Promise
   const sentence = (await trialService.sentence(row))?.body ?? null;
   const bugs = trialService.parts.listing.line(id)?.bugs ?? [];
   const body = html`${head(row, bugs, sentence, busy === null ? (job?.error ?? null) : null)}
-${job === null ? null : list(notesOf(job.task), 'reading')}
+${job === null ? null : renderList(notesOf(job.task), 'reading')}
 ${busy === null ? null : livePanel(trialService, busy)}
 ${actions(row, busy, trialService.hasReport(row))}
 ${spec(row)}`;
@@ -56,7 +56,7 @@ ${spec(row)}`;
 function head(row: TrialRow, bugs: readonly string[], sentence: string | null, failure: string | null): Markup {
   const source = historySourceOf(row);
   const timeless = source?.notation?.traits?.timeless === true;
-  const what = [systemLabel(row.system, row.provenance.systemName), row.world, row.workload]
+  const what = [formatSystemLabel(row.system, row.provenance.systemName), row.world, row.workload]
     .filter((part) => part !== null)
     .join(' · ');
   const told =
@@ -67,22 +67,22 @@ function head(row: TrialRow, bugs: readonly string[], sentence: string | null, f
         ? 'The recording of this trial was cut short. You can still judge the part that was recorded.'
         : failure === null
           ? 'This history has not been judged yet.'
-          : `This history could not be judged: ${shortened(failure, 600)}`);
-  const notes = (source?.notes ?? []).slice(0, NOTES_SHOWN).map((note) => shortened(note, 600));
-  const about = facts(
+          : `This history could not be judged: ${truncate(failure, 600)}`);
+  const notes = (source?.notes ?? []).slice(0, NOTES_SHOWN).map((note) => truncate(note, 600));
+  const about = renderFacts(
     [
       ['Trial', row.id],
-      ['File', source && shortened(source.history, 60)],
+      ['File', source && truncate(source.history, 60)],
       ['System', what],
       [bugs.length === 1 ? 'Planted bug' : 'Planted bugs', bugs.join(', ')],
       ['Seed', row.seed],
       ['Started (UTC)', when(row.startedAt)],
-      ['Lasted', timeless || row.durationNs === null ? null : duration(row.durationNs)],
+      ['Lasted', timeless || row.durationNs === null ? null : formatDuration(row.durationNs)],
     ],
     'facts',
   );
   return html`<header class="verdict ${row.outcome ?? 'none'}"><div class="verdict-line">${outcome(row.outcome, row.state)}</div>
-<h1>${withTested(told, systemOfTrial(row))}</h1>${list(notes, 'reading')}${about}</header>`;
+<h1>${appendTestedSystem(told, describeTrialSystem(row))}</h1>${renderList(notes, 'reading')}${about}</header>`;
 }
 
 /** Renders the job's current state. The browser script then replays its events from the start. */
@@ -93,7 +93,7 @@ export function livePanel(trialService: TrialService, job: Job): Markup {
   const progress = job.progress === null ? null : progressJson(job.progress);
   const live = (name: string, text: string | number): Markup => html`<span data-live="${name}">${text}</span>`;
   const phase = progress === null || progress.phase === 'ordeal' ? '' : progress.phase;
-  const counters = facts(
+  const counters = renderFacts(
     [
       ...(['ok', 'fail', 'info'] as const).map((name) => [name, live(name, progress?.[name] ?? '–')] as const),
       ['per second', live('rate', '–')],
@@ -107,7 +107,7 @@ export function livePanel(trialService: TrialService, job: Job): Markup {
   return html`<section class="live" id="live" data-job="${job.number}" data-after="${seen}" aria-labelledby="live-title"><h2 id="live-title">Live</h2>
 <p class="live-violation" role="alert" data-live="violation">${events.violationOf(job.number)}</p>
 <p class="live-state" role="status"><b data-live="state">${job.state}</b> ${live('phase', phase)}
-${live('elapsed', progress === null ? '' : duration(progress.elapsedMs * 1e6))}</p>
+${live('elapsed', progress === null ? '' : formatDuration(progress.elapsedMs * 1e6))}</p>
 ${counters}
 <ul class="roles" data-live="roles" aria-label="Roles of the nodes">${roles}</ul>
 <p>Faults now: ${live('faults', progress?.faults.join('; ') || 'none')}</p>
@@ -135,18 +135,18 @@ function actions(row: TrialRow, busy: Job | null, report: boolean): Markup {
     html`<a href="/compare?t=${row.id}">compare with …</a>`,
   ];
   const removal = [
-    paragraph('This also deletes all of the trial’s recorded data.'),
+    renderParagraph('This also deletes all of the trial’s recorded data.'),
     action(`${path}/delete`, `Delete ${row.id}`, null, 'danger'),
   ];
   return html`<section class="actions" aria-label="Actions"><div class="buttons">${buttons}</div>
-${paragraph(
+${renderParagraph(
   links.map((link, at) => [at === 0 ? '' : ' · ', link]),
   'links',
 )}
-${row.state === 'running' || busy !== null ? null : folded('Delete', removal, 'remove')}</section>`;
+${row.state === 'running' || busy !== null ? null : renderCollapsed('Delete', removal, 'remove')}</section>`;
 }
 
 function spec(row: TrialRow): Markup {
   const text = html`<pre tabindex="0">${JSON.stringify(row.spec, null, 2)}</pre>`;
-  return html`<section>${folded(isImportedHistory(row) ? 'Where it came from' : 'The spec', text, 'spec')}</section>`;
+  return html`<section>${renderCollapsed(isImportedHistory(row) ? 'Where it came from' : 'The spec', text, 'spec')}</section>`;
 }

@@ -4,8 +4,8 @@ import { z } from 'zod';
 import type { TrialListing } from '../../history/store/trial-listing.ts';
 import { OUTCOMES } from '../../history/trial-records.ts';
 import { html, type Markup } from '../../reports/escape.ts';
-import { paragraph } from '../../reports/parts.ts';
-import { count } from '../../reports/wording.ts';
+import { renderParagraph } from '../../reports/parts.ts';
+import { formatCount } from '../../reports/wording.ts';
 import { listTrialChoices } from '../../trial/spec/choices.ts';
 import { filterFields } from '../api/trials.ts';
 import type { TrialService } from '../trial-service.ts';
@@ -24,8 +24,10 @@ export function trialsPage({ parts: { listing } }: TrialService, query: object):
   given.delete('before');
   const { trials, total, newer, next } = listing.page({ ...filter, foldsShrunk: true }, PAGE, before ?? null);
   const shown =
-    trials.length === 0 ? 'none' : `${count(newer + 1)} to ${count(newer + trials.length)} of ${count(total)}`;
-  const nothing = paragraph(given.size > 0 ? 'No trial matches these filters.' : NO_TRIALS);
+    trials.length === 0
+      ? 'none'
+      : `${formatCount(newer + 1)} to ${formatCount(newer + trials.length)} of ${formatCount(total)}`;
+  const nothing = renderParagraph(given.size > 0 ? 'No trial matches these filters.' : NO_TRIALS);
   const body = html`<h1>Trials</h1>
 ${filters(listing, given)}
 <form method="get" action="/compare">

@@ -6,7 +6,7 @@
 import { OFFERED_MODELS } from '../../checker/models/registry.ts';
 import { FORMATS } from '../../history/formats/registry.ts';
 import { type Content, html, type Markup } from '../../reports/escape.ts';
-import { section } from '../../reports/parts.ts';
+import { renderSection } from '../../reports/parts.ts';
 import { INITIAL_CHARS_MAX } from '../api/uploads.ts';
 import type { Page } from './layout.ts';
 
@@ -31,7 +31,7 @@ The file can be up to ${Math.floor(bytesMax / 2 ** 20)} MiB, and may be gzipped.
 <p><button type="submit" class="primary">Upload</button> <progress max="1" value="0" hidden aria-label="Uploaded"></progress></p>
 <p role="status" id="upload-said"></p>
 </form>
-${section('From the command line', BY_COMMAND)}`;
+${renderSection('From the command line', BY_COMMAND)}`;
   return { title: 'Check a history', under: '/upload', body };
 }
 

@@ -10,8 +10,8 @@ import { openResultsDatabase, type ResultsDatabase } from '../../history/store/r
 import type { TrialListing } from '../../history/store/trial-listing.ts';
 import { readProcessStartTime } from '../../history/store/writer-identity.ts';
 import type { TrialOutcome } from '../../history/trial-records.ts';
-import { moment } from '../../reports/times.ts';
-import { keyWords } from '../../reports/wording.ts';
+import { formatTime } from '../../reports/times.ts';
+import { describeKey } from '../../reports/wording.ts';
 import { killGroup, type TaskEnd, TaskProcess } from '../../runtime/process/task-process.ts';
 import { endAsBroken, explainProcessExit } from '../../series/fatal-end.ts';
 import type { TrialEvent } from '../../series/summary.ts';
@@ -166,7 +166,7 @@ export class JobRunner {
     } else if ('violation' in event) {
       const { at, key } = event.violation;
       const anomaly = kindOf(event.violation).title;
-      const text = `Violation at ${moment(at)}: ${anomaly}${key === null ? '' : ` on ${keyWords(key)}`}`;
+      const text = `Violation at ${formatTime(at)}: ${anomaly}${key === null ? '' : ` on ${describeKey(key)}`}`;
       events.append('violation', number, jobs.get(number)?.trial ?? null, { elapsedMs: at / 1e6, anomaly, text });
     }
   }

@@ -3,7 +3,7 @@
 import path from 'node:path';
 import { expect, it } from 'vitest';
 import { trial } from '../../library/trial.ts';
-import { testedSystem } from '../../reports/tested-system.ts';
+import { describeTestedSystem } from '../../reports/tested-system.ts';
 import { ordealInProcess } from '../cli/in-process.ts';
 import { CHECKOUT, inProcessShellIn, projectWith, read } from './projects.ts';
 
@@ -21,7 +21,7 @@ it('a failure of trial() names the system', async () => {
 });
 
 it('a Maelstrom node goes by its program', () => {
-  expect(testedSystem({ system: 'maelstrom', options: { node: './node.py' } })).toBe('./node.py');
+  expect(describeTestedSystem({ system: 'maelstrom', options: { node: './node.py' } })).toBe('./node.py');
 });
 
 it('each headline of a night names the system', async () => {

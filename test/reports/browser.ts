@@ -22,7 +22,7 @@ const ARGUMENTS = [
 ];
 
 /** A guard against a hang: the machine may be busy. */
-export const PATIENCE_MS = 120_000;
+export const BROWSER_TIMEOUT_MS = 120_000;
 
 /** Starts a headless browser. Throws if none is available. */
 export async function launchBrowser(): Promise<Browser> {
@@ -32,7 +32,7 @@ export async function launchBrowser(): Promise<Browser> {
     executablePath: installedChromium() ?? (await unpacked()),
     args: ARGUMENTS,
     env: { ...process.env, XDG_CONFIG_HOME: own, XDG_DATA_HOME: own },
-    timeout: PATIENCE_MS,
+    timeout: BROWSER_TIMEOUT_MS,
   });
 }
 
@@ -72,7 +72,7 @@ export interface WatchedPage {
   readonly troubles: string[];
 }
 
-export interface Looks {
+export interface PageOptions {
   readonly width?: number;
   readonly height?: number;
   readonly dark?: boolean;
@@ -85,17 +85,25 @@ export interface Looks {
  */
 export interface Tab {
   readonly page: Page;
-  load(path: string, looks?: Omit<Looks, 'javaScript'>, hash?: string): Promise<WatchedPage>;
+  load(path: string, options?: Omit<PageOptions, 'javaScript'>, hash?: string): Promise<WatchedPage>;
 }
 
 /** Opens a file in a context of its own. */
-export async function openFile(browser: Browser, path: string, looks: Looks = {}, hash = ''): Promise<WatchedPage> {
-  return (await openTab(browser, looks)).load(path, looks, hash);
+export async function openFile(
+  browser: Browser,
+  path: string,
+  options: PageOptions = {},
+  hash = '',
+): Promise<WatchedPage> {
+  return (await openTab(browser, options)).load(path, options, hash);
 }
 
-export async function openTab(browser: Browser, { javaScript = true }: Pick<Looks, 'javaScript'> = {}): Promise<Tab> {
+export async function openTab(
+  browser: Browser,
+  { javaScript = true }: Pick<PageOptions, 'javaScript'> = {},
+): Promise<Tab> {
   const context = await browser.newContext({ javaScriptEnabled: javaScript, acceptDownloads: true });
-  context.setDefaultTimeout(PATIENCE_MS);
+  context.setDefaultTimeout(BROWSER_TIMEOUT_MS);
   const page = await context.newPage();
   let troubles: string[] = [];
   let url = '';

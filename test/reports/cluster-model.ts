@@ -24,7 +24,7 @@ export type Draft = Omit<Operation, 'index'>;
 /**
  * Correct clients of a correct store: each operation takes effect at a random moment between its call and its answer.
  */
-export function background({ seed, durationMs, clients, keys, timeoutsDuring }: Background): Draft[] {
+export function generateBackgroundLoad({ seed, durationMs, clients, keys, timeoutsDuring }: Background): Draft[] {
   const draw = draws(seed, 'fixture.operation');
   interface Planned extends Draft {
     readonly effectAt: number;
@@ -84,13 +84,13 @@ export function background({ seed, durationMs, clients, keys, timeoutsDuring }: 
 }
 
 /** Numbers operations in order of invocation. */
-export function indexed(drafts: readonly Draft[]): Operation[] {
+export function assignIndexes(drafts: readonly Draft[]): Operation[] {
   return [...drafts]
     .sort((a, b) => a.invokedAt - b.invokedAt || a.process - b.process)
     .map((draft, index) => ({ index, ...draft }));
 }
 
-export interface Reign {
+export interface LeaderPeriod {
   readonly node: string;
   readonly term: number;
   readonly fromMs: number;
@@ -101,7 +101,7 @@ export interface Reign {
 export function nodeEvents(
   seed: number,
   durationMs: number,
-  reigns: readonly Reign[],
+  leaderPeriods: readonly LeaderPeriod[],
   faults: readonly FaultRecord[],
 ): NodeEvent[] {
   const draw = draws(seed, 'fixture.node');
@@ -111,8 +111,8 @@ export function nodeEvents(
     const frozen = faults.filter((fault) => fault.kind === 'pause' && fault.targets.includes(node));
     const skewed = faults.filter((fault) => fault.kind === 'clock' && fault.targets.includes(node));
     const event = (ms: number, kind: NodeEvent['kind'], detail: Json): void => {
-      const reign = reigns.find((one) => one.node === node && one.fromMs <= ms && ms < one.toMs);
-      const known = reigns.filter((one) => one.fromMs <= ms).reduce((term, one) => Math.max(term, one.term), 1);
+      const reign = leaderPeriods.find((one) => one.node === node && one.fromMs <= ms && ms < one.toMs);
+      const known = leaderPeriods.filter((one) => one.fromMs <= ms).reduce((term, one) => Math.max(term, one.term), 1);
       const behind = below(draw(n, ms), 4);
       const commitIndex = Math.max(0, Math.floor(ms * 1.4) - behind);
       const silent = kind === 'exited';

@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { escapeMarkdown, escapeText, html, scriptJson, trusted } from '../../reports/escape.ts';
+import { escapeMarkdown, escapeScriptJson, escapeText, html, trustMarkup } from '../../reports/escape.ts';
 import { escapeInvisible } from '../../runtime/escape-invisible.ts';
 
 describe('text that becomes part of a page', () => {
@@ -19,13 +19,13 @@ describe('text that becomes part of a page', () => {
   });
 
   test('is left unescaped only if our own code marks it as trusted', () => {
-    expect(html`${trusted('<b>')}${'<b>'}${null}${[1, '&']}`.markup).toBe('<b>&lt;b&gt;1&amp;');
+    expect(html`${trustMarkup('<b>')}${'<b>'}${null}${[1, '&']}`.markup).toBe('<b>&lt;b&gt;1&amp;');
   });
 
   test('cannot close a script element or open a comment inside one', () => {
     const value = { text: '</script><!--<script>\u2028' };
-    expect(scriptJson(value).markup).not.toMatch(/[<\u2028]/);
-    expect(JSON.parse(scriptJson(value).markup)).toEqual(value);
+    expect(escapeScriptJson(value).markup).not.toMatch(/[<\u2028]/);
+    expect(JSON.parse(escapeScriptJson(value).markup)).toEqual(value);
   });
 
   test('cannot form a link, emphasis, cell or HTML in Markdown', () => {

@@ -8,16 +8,16 @@ import type { FaultRecord, MessageRecord, NodeEvent } from '../../history/trial-
 import type { ComparisonPage } from '../../reports/comparison/page.ts';
 import type { SuggestedCommand, TrialData } from '../../reports/trial/trial-data.ts';
 import {
-  background,
+  assignIndexes,
   type Draft,
   fault,
-  indexed,
+  generateBackgroundLoad,
+  type LeaderPeriod,
   logs,
   MS,
   messages,
   NODES,
   nodeEvents,
-  type Reign,
 } from './cluster-model.ts';
 
 /** The values that a store would return for this trial. */
@@ -114,7 +114,7 @@ export function dataOf(story: Story, verdict: Verdict): TrialData {
 }
 
 /** Fix the checker's timing, which would otherwise vary between runs. */
-export async function judged(operations: readonly Operation[], model = 'cas-register'): Promise<Verdict> {
+export async function judgeWithFixedTiming(operations: readonly Operation[], model = 'cas-register'): Promise<Verdict> {
   const verdict = await judge(operations, { model });
   return {
     ...verdict,
@@ -144,7 +144,7 @@ const FAULTS: readonly FaultRecord[] = [
   fault(4, 'pause', ['n1'], 16_500, 16_520, 'n1 paused (leader)', { state: 'R (running)' }, false),
 ];
 
-const REIGNS: readonly Reign[] = [
+const REIGNS: readonly LeaderPeriod[] = [
   { node: 'n2', term: 4, fromMs: 150, toMs: 9420 },
   { node: 'n1', term: 5, fromMs: 8050, toMs: 20_000 },
 ];
@@ -177,7 +177,7 @@ function draft(
 
 /** During a partition, a deposed leader keeps serving reads from its own state. */
 export const staleRead = memoize(async () => {
-  const rest = background({
+  const rest = generateBackgroundLoad({
     seed: 41,
     durationMs: 20_000,
     clients: 8,
@@ -185,7 +185,7 @@ export const staleRead = memoize(async () => {
     faults: FAULTS,
     timeoutsDuring: FAULTS,
   });
-  const operations = indexed([
+  const operations = assignIndexes([
     ...rest.filter(
       (one) =>
         (one.process !== 1 && one.process !== 3 && one.process !== 5) || Math.abs(one.invokedAt / MS - 8250) > 400,
@@ -207,7 +207,7 @@ export const staleRead = memoize(async () => {
     events: nodeEvents(41, 20_000, REIGNS, FAULTS),
     messages: messages(41, 7700, 9600, ['n2'], 7900, 9400),
   };
-  return dataOf(story, await judged(operations));
+  return dataOf(story, await judgeWithFixedTiming(operations));
 });
 
 /** An acknowledged write that no later read shows: the leader answered before a majority had it, and died. */
@@ -219,8 +219,15 @@ export async function lostWrite(): Promise<TrialData> {
       restarted: [{ served: true }],
     }),
   ];
-  const rest = background({ seed: 52, durationMs: 15_000, clients: 6, keys: 10, faults, timeoutsDuring: faults });
-  const operations = indexed([
+  const rest = generateBackgroundLoad({
+    seed: 52,
+    durationMs: 15_000,
+    clients: 6,
+    keys: 10,
+    faults,
+    timeoutsDuring: faults,
+  });
+  const operations = assignIndexes([
     ...rest,
     draft(900, 'write', 'cart', 31, null, 'n1', 6100.4, 6103.2),
     draft(901, 'write', 'cart', 32, null, 'n1', 6204.4, 6206.0),
@@ -241,7 +248,7 @@ export async function lostWrite(): Promise<TrialData> {
     world: 'simulator',
     messages: messages(52, 6000, 7000, ['n1'], 6210, 7000),
   };
-  return dataOf(story, await judged(operations));
+  return dataOf(story, await judgeWithFixedTiming(operations));
 }
 
 /** Two leaders at once, each of which lets a compare-and-set from the same value succeed. */
@@ -249,8 +256,15 @@ export async function splitBrain(): Promise<TrialData> {
   const faults = [
     fault(0, 'partition', ['n1', 'n2'], 4100, 6000, '{n1,n2} | {n3,n4,n5}', { dropped: 1290, delivered: 0 }),
   ];
-  const rest = background({ seed: 63, durationMs: 12_000, clients: 6, keys: 10, faults, timeoutsDuring: [] });
-  const operations = indexed([
+  const rest = generateBackgroundLoad({
+    seed: 63,
+    durationMs: 12_000,
+    clients: 6,
+    keys: 10,
+    faults,
+    timeoutsDuring: [],
+  });
+  const operations = assignIndexes([
     ...rest,
     draft(900, 'write', 'lock', 3, null, 'n1', 3900.0, 3903.5),
     draft(901, 'cas', 'lock', [3, 4], null, 'n1', 4806.2, 4809.3),
@@ -271,12 +285,19 @@ export async function splitBrain(): Promise<TrialData> {
     faults,
     events: nodeEvents(63, 12_000, reigns, faults),
   };
-  return dataOf(story, await judged(operations));
+  return dataOf(story, await judgeWithFixedTiming(operations));
 }
 
 export const passing = memoize(async () => {
-  const operations = indexed(
-    background({ seed: 7, durationMs: 20_000, clients: 8, keys: 12, faults: FAULTS, timeoutsDuring: FAULTS }),
+  const operations = assignIndexes(
+    generateBackgroundLoad({
+      seed: 7,
+      durationMs: 20_000,
+      clients: 8,
+      keys: 12,
+      faults: FAULTS,
+      timeoutsDuring: FAULTS,
+    }),
   );
   const reigns = [
     { node: 'n2', term: 4, fromMs: 150, toMs: 7990 },
@@ -290,7 +311,7 @@ export const passing = memoize(async () => {
     faults: FAULTS,
     events: nodeEvents(7, 20_000, reigns, FAULTS),
   };
-  const verdict = await judged(operations);
+  const verdict = await judgeWithFixedTiming(operations);
   return dataOf(story, verdict);
 });
 
@@ -323,8 +344,10 @@ export async function unknown(): Promise<TrialData> {
 
 export async function vacuous(): Promise<TrialData> {
   const pass = await passing();
-  const operations = indexed(pass.operations.filter((one) => one.process === 1 || one.outcome === 'info').slice(0, 60));
-  const judgedVerdict = await judged(operations);
+  const operations = assignIndexes(
+    pass.operations.filter((one) => one.process === 1 || one.outcome === 'info').slice(0, 60),
+  );
+  const judgedVerdict = await judgeWithFixedTiming(operations);
   return withVerdict(
     { ...pass, operations },
     {
@@ -415,7 +438,7 @@ export async function large(count: number): Promise<TrialData> {
   const durationMs = 20_000;
   const drafts: Draft[] = [];
   for (let round = 0; drafts.length < count; round++) {
-    const part = background({
+    const part = generateBackgroundLoad({
       seed: 1000 + round,
       durationMs,
       clients: 48,
@@ -426,11 +449,11 @@ export async function large(count: number): Promise<TrialData> {
     drafts.push(...part.map((one) => ({ ...one, process: one.process + round * 48, key: `r${round}-${one.key}` })));
   }
   const plantedAs = planted.map(({ index: _, ...one }, i) => ({ ...one, process: 5000 + i }));
-  const operations = indexed([...drafts.slice(0, count - plantedAs.length), ...plantedAs]);
+  const operations = assignIndexes([...drafts.slice(0, count - plantedAs.length), ...plantedAs]);
   const story = { id: 'large', seed: 9, durationMs, operations, faults: FAULTS, events: small.nodeEvents };
   const key = small.verdict.anomalies[0]?.key ?? null;
   const part = operations.filter((one) => one.key === key);
-  const verdict = await judged(part);
+  const verdict = await judgeWithFixedTiming(part);
   return dataOf(story, {
     ...verdict,
     statistics: { ...small.verdict.statistics, operations: operations.length, ok: operations.length },

@@ -3,7 +3,7 @@
 import type { Operation } from '../../history/operation.ts';
 import type { TrialData } from '../../reports/trial/trial-data.ts';
 import { fault } from './cluster-model.ts';
-import { dataOf, judged } from './fixtures.ts';
+import { dataOf, judgeWithFixedTiming } from './fixtures.ts';
 
 export const HOSTILE_TEXT =
   '</script><script>window.hacked=1</script><img src=x onerror="window.hacked=1"><!-- \' " \u0000 \u202e evil \u2028 ]]>';
@@ -41,7 +41,7 @@ export async function hostile(): Promise<TrialData> {
     completedAt: 34e6,
     node: null,
   });
-  const verdict = await judged(operations.slice(0, 3));
+  const verdict = await judgeWithFixedTiming(operations.slice(0, 3));
   const status = {
     at: 1e6,
     node: t,

@@ -8,7 +8,7 @@ import { afterAll, beforeAll, onTestFinished } from 'vitest';
 import { renderReport } from '../../reports/trial/report.ts';
 import type { TrialData } from '../../reports/trial/trial-data.ts';
 import { until } from '../until.ts';
-import { type Looks, launchBrowser, openFile, openTab, type Tab, type WatchedPage } from './browser.ts';
+import { launchBrowser, openFile, openTab, type PageOptions, type Tab, type WatchedPage } from './browser.ts';
 
 /** Browser code is written as strings, because these tests are type-checked for Node, without DOM types. */
 export const NEXT_FRAME = 'new Promise(requestAnimationFrame)';
@@ -40,14 +40,14 @@ export function useReportPages(makers: { readonly [name: string]: () => Promise<
     rmSync(directory, { recursive: true, force: true });
   });
 
-  async function open(name: string, looks: Omit<Looks, 'javaScript'> = {}, hash = ''): Promise<WatchedPage> {
+  async function open(name: string, looks: Omit<PageOptions, 'javaScript'> = {}, hash = ''): Promise<WatchedPage> {
     const watched = await tab.load(join(directory, `${name}.html`), looks, hash);
     await watched.page.waitForSelector('html[data-ready]');
     return watched;
   }
 
   /** Opens a page in a tab of its own, which draws the charts when it is idle. */
-  async function openAlone(name: string, looks: Looks = {}): Promise<WatchedPage> {
+  async function openAlone(name: string, looks: PageOptions = {}): Promise<WatchedPage> {
     const watched = await openFile(browser, join(directory, `${name}.html`), looks);
     onTestFinished(() => watched.page.context().close());
     return watched;

@@ -8,10 +8,10 @@ import type { CompleteSpec } from '../../trial/spec/schema.ts';
 import { nodesOf, parseSpec } from '../../trial/spec/spec.ts';
 import { withVerdict } from './fixtures.ts';
 
-export const simulated = (asked: object): Promise<TrialData> =>
-  simulatedData(parseSpec({ world: 'simulator', nodes: 3, ...asked }));
+export const simulated = (options: object): Promise<TrialData> =>
+  simulateSpec(parseSpec({ world: 'simulator', nodes: 3, ...options }));
 
-export async function simulatedData(spec: CompleteSpec): Promise<TrialData> {
+export async function simulateSpec(spec: CompleteSpec): Promise<TrialData> {
   const { verdict, recording, virtualNs } = await simulateTrial(spec);
   const { operations, faults, nodeEvents, messages, logLines } = recording;
   const repro = { name: 'repro', command: `npx ordeal repro s${spec.seed}`, expect: null } as const;

@@ -8,7 +8,7 @@ import { type TrialData, trialOfHistory } from '../../reports/trial/trial-data.t
 export type Call = readonly [f: string, value: Json, result?: Json];
 
 /** The calls begin at 5 s, 6 s and so on, and each takes 100 ms. */
-export async function oneEachSecond(options: JudgeOptions, ...calls: Call[]): Promise<TrialData> {
+export async function buildSequentialTrial(options: JudgeOptions, ...calls: Call[]): Promise<TrialData> {
   const operations = calls.map(([f, value, result = null], index): Operation => {
     const times = { invokedAt: (5 + index) * 1e9, completedAt: (5 + index) * 1e9 + 1e8 };
     return { index, process: index, f, key: null, value, result, outcome: 'ok', error: null, node: 'n1', ...times };

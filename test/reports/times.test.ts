@@ -3,18 +3,18 @@ import { describe, expect, test } from 'vitest';
 import type { Operation } from '../../history/operation.ts';
 import { chooseAxisTicks } from '../../reports/browser/timeline/ticks.ts';
 import {
-  axisScale,
-  duration,
-  measuring,
-  moment,
-  scaleOf,
-  shownBetween,
-  stretch,
-  tellingApart,
+  chooseAxisScale,
+  chooseTimeScale,
+  computeDisplayedGap,
+  formatDuration,
+  formatTime,
+  formatTimeRange,
+  refineToDistinguish,
+  refineToMeasure,
 } from '../../reports/times.ts';
 import { renderReport } from '../../reports/trial/report.ts';
 import { trialOfHistory } from '../../reports/trial/trial-data.ts';
-import { judged } from './fixtures.ts';
+import { judgeWithFixedTiming } from './fixtures.ts';
 
 /** Record durations, from a few logical ticks to months. */
 const length = fc.integer({ min: 0, max: 53 }).chain((bits) => fc.integer({ min: 0, max: 2 ** bits - 1 }));
@@ -31,23 +31,25 @@ describe('the timestamps of one record', () => {
     );
     fc.assert(
       fc.property(record, ({ end, from, to, timeless }) => {
-        const scale = tellingApart(scaleOf(end, { timeless }), from, to);
-        const texts = [moment(from, scale), moment(to, scale)];
+        const scale = refineToDistinguish(chooseTimeScale(end, { timeless }), from, to);
+        const texts = [formatTime(from, scale), formatTime(to, scale)];
         const units = texts.map((text) => text.replace(/[\d.,]+/, '#'));
         expect(units[0]).toBe(units[1]);
         expect(texts[0] === texts[1]).toBe(from === to);
-        expect(stretch(from, to, scale).match(/s\b|event/g)).toHaveLength(1);
+        expect(formatTimeRange(from, to, scale).match(/s\b|event/g)).toHaveLength(1);
       }),
     );
   });
 
   test("have no more decimals than the record's resolution", () => {
-    expect(stretch(0, 4, scaleOf(12))).toBe('0 to 4 ns');
-    expect(stretch(0, 1500, tellingApart(scaleOf(9e5), 0, 1500))).toBe('0 to 2 µs');
-    expect(stretch(70, 120, tellingApart(scaleOf(5e9), 70, 120))).toBe('0.00000007 to 0.00000012 s');
-    expect(stretch(5.411e9, 5.412e9, scaleOf(2e10))).toBe('5.411 to 5.412 s');
-    expect(stretch(7.2e13, 9e13, scaleOf(9e13))).toBe('72,000.000 to 90,000.000 s');
-    expect(stretch(3, 12345, scaleOf(20000, { timeless: true }))).toBe('event 3 to 12,345');
+    expect(formatTimeRange(0, 4, chooseTimeScale(12))).toBe('0 to 4 ns');
+    expect(formatTimeRange(0, 1500, refineToDistinguish(chooseTimeScale(9e5), 0, 1500))).toBe('0 to 2 µs');
+    expect(formatTimeRange(70, 120, refineToDistinguish(chooseTimeScale(5e9), 70, 120))).toBe(
+      '0.00000007 to 0.00000012 s',
+    );
+    expect(formatTimeRange(5.411e9, 5.412e9, chooseTimeScale(2e10))).toBe('5.411 to 5.412 s');
+    expect(formatTimeRange(7.2e13, 9e13, chooseTimeScale(9e13))).toBe('72,000.000 to 90,000.000 s');
+    expect(formatTimeRange(3, 12345, chooseTimeScale(20000, { timeless: true }))).toBe('event 3 to 12,345');
   });
 
   test('are precise enough to recompute the interval between two', () => {
@@ -55,7 +57,7 @@ describe('the timestamps of one record', () => {
       fc.property(length, length, (a, b) => {
         const from = Math.min(a, b);
         const to = Math.max(a, b);
-        const between = shownBetween(from, to, measuring(scaleOf(to), from, to));
+        const between = computeDisplayedGap(from, to, refineToMeasure(chooseTimeScale(to), from, to));
         expect(Math.abs(between - (to - from))).toBeLessThanOrEqual((to - from) / 100 + 1e-6 * to);
       }),
     );
@@ -65,7 +67,7 @@ describe('the timestamps of one record', () => {
     fc.assert(
       fc.property(length, fc.integer({ min: 1, max: 2000 }), fc.boolean(), (end, width, timeless) => {
         const { at, step } = chooseAxisTicks(0, Math.max(1, end), width);
-        const texts = at.map((tick) => moment(tick, axisScale(scaleOf(end, { timeless }), step)));
+        const texts = at.map((tick) => formatTime(tick, chooseAxisScale(chooseTimeScale(end, { timeless }), step)));
         expect(new Set(texts).size).toBe(texts.length);
         expect(at.length).toBeLessThanOrEqual(2 + width / 75);
       }),
@@ -75,7 +77,7 @@ describe('the timestamps of one record', () => {
 
 test('a duration gets a suitable unit', () => {
   const shown = [0, 7, 4_200, 1.5e6, 2.5e9, 125e9, 3600e9, 7200e9, 18_000e9, 20_000e9, 2 * 86400e9, 100.5 * 86400e9];
-  expect(shown.map(duration)).toEqual([
+  expect(shown.map(formatDuration)).toEqual([
     '0 s',
     '7 ns',
     '4.2 µs',
@@ -106,7 +108,7 @@ describe('the page of a record of a few ticks', () => {
   });
   const page = async (...operations: readonly Omit<Operation, 'index'>[]): Promise<string> => {
     const record = operations.map((operation, index) => ({ ...operation, index }));
-    return renderReport(trialOfHistory('ticks', record, await judged(record), {}, []));
+    return renderReport(trialOfHistory('ticks', record, await judgeWithFixedTiming(record), {}, []));
   };
 
   test('has one unit, and no rates over time', async () => {

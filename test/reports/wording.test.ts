@@ -1,7 +1,15 @@
 import { expect, test } from 'vitest';
 import type { Json, Operation } from '../../history/operation.ts';
 import { shortenDistinctly, trimCommonPrefixes } from '../../reports/trial/sentence/long-values.ts';
-import { asked, keyNames, label, letter, percent, shortened, withoutMiddle } from '../../reports/wording.ts';
+import {
+  describeRequest,
+  formatKeyList,
+  formatOperationLabel,
+  formatPercent,
+  letterOf,
+  truncate,
+  truncateMiddle,
+} from '../../reports/wording.ts';
 import { operation } from './records.ts';
 
 function transaction(value: Json, result: Json = null, outcome: Operation['outcome'] = 'ok'): Operation {
@@ -22,8 +30,8 @@ test('a transaction is described by its steps, and its bar includes their result
       ['w', 'y', 1],
     ],
   );
-  expect(asked(mixed)).toBe('transaction (r x; w y 1)');
-  expect(label(mixed)).toBe('txn r x → 7; w y 1');
+  expect(describeRequest(mixed)).toBe('transaction (r x; w y 1)');
+  expect(formatOperationLabel(mixed)).toBe('txn r x → 7; w y 1');
   const kv = transaction(
     [
       ['get', 'x'],
@@ -32,9 +40,9 @@ test('a transaction is described by its steps, and its bar includes their result
     ],
     ['1', null, null],
   );
-  expect(asked(kv)).toBe('transaction (get x; append y "a b"; get z)');
+  expect(describeRequest(kv)).toBe('transaction (get x; append y "a b"; get z)');
   expect(
-    label(
+    formatOperationLabel(
       transaction(
         [
           ['get', 'x'],
@@ -44,25 +52,27 @@ test('a transaction is described by its steps, and its bar includes their result
       ),
     ),
   ).toBe('txn get x → "1"; get z → nil');
-  expect(label(transaction([['w', 'x', 1]], null, 'info'))).toBe('txn w x 1 ?');
+  expect(formatOperationLabel(transaction([['w', 'x', 1]], null, 'info'))).toBe('txn w x 1 ?');
 });
 
 test('long transactions and key lists show the first items and count the rest', () => {
   const long = transaction(KEYS.map((key) => ['w', key, 1]));
-  expect(label(long)).toBe('txn w account-0 1; w account-1 1; 12 more');
-  expect(asked(long)).toBe('transaction (w account-0 1; w account-1 1; w account-2 1; w account-3 1; 10 more)');
-  expect(keyNames(KEYS.join(', '))).toBe('keys account-0, account-1, account-2 and 11 more');
-  expect(keyNames('x, y')).toBe('keys x and y');
+  expect(formatOperationLabel(long)).toBe('txn w account-0 1; w account-1 1; 12 more');
+  expect(describeRequest(long)).toBe(
+    'transaction (w account-0 1; w account-1 1; w account-2 1; w account-3 1; 10 more)',
+  );
+  expect(formatKeyList(KEYS.join(', '))).toBe('keys account-0, account-1, account-2 and 11 more');
+  expect(formatKeyList('x, y')).toBe('keys x and y');
 });
 
 test('a transaction without recognisable steps is shown verbatim', () => {
-  expect(asked(transaction('all of it'))).toBe('transaction of "all of it"');
-  expect(asked(transaction([['w']]))).toBe('transaction of [["w"]]');
-  expect(asked(transaction([]))).toBe('transaction of []');
+  expect(describeRequest(transaction('all of it'))).toBe('transaction of "all of it"');
+  expect(describeRequest(transaction([['w']]))).toBe('transaction of [["w"]]');
+  expect(describeRequest(transaction([]))).toBe('transaction of []');
 });
 
 test('a share is never rounded to none or all', () => {
-  expect([0, 1, 1250, 9999, 10_000].map((part) => percent(part, 10_000))).toEqual([
+  expect([0, 1, 1250, 9999, 10_000].map((part) => formatPercent(part, 10_000))).toEqual([
     '0%',
     '<0.1%',
     '12.5%',
@@ -72,13 +82,13 @@ test('a share is never rounded to none or all', () => {
 });
 
 test('letters continue after Z', () => {
-  expect([0, 25, 26, 52].map((at) => letter(at))).toEqual(['A', 'Z', 'AA', 'BA']);
+  expect([0, 25, 26, 52].map((at) => letterOf(at))).toEqual(['A', 'Z', 'AA', 'BA']);
 });
 
 test('a shortened text keeps the part that tells it from others', () => {
-  expect(shortened('abcde', 5)).toBe('abcde');
-  expect(shortened('abcdef', 5)).toBe('abcd…');
-  expect(withoutMiddle('abcdefghijkl', 9)).toBe('abc … jkl');
+  expect(truncate('abcde', 5)).toBe('abcde');
+  expect(truncate('abcdef', 5)).toBe('abcd…');
+  expect(truncateMiddle('abcdefghijkl', 9)).toBe('abc … jkl');
   expect(shortenDistinctly('long-client-name-1', ['long-client-name-2'], 7)).toBe('…name-1');
   const writes = [1, 2].map((at) => operation(at, 'write', `${'x'.repeat(60)}${at}`));
   expect(writes.map((one) => trimCommonPrefixes(one, writes).value)).toEqual(['…xxxx1', '…xxxx2']);

@@ -6,8 +6,8 @@
 import { once } from 'node:events';
 import { join } from 'node:path';
 import { MS } from '../../history/time-units.ts';
-import { field, textField } from '../../reports/json-field.ts';
-import { listed, plural } from '../../reports/wording.ts';
+import { fieldOf, textFieldOf } from '../../reports/json-field.ts';
+import { joinWithAnd, pluralize } from '../../reports/wording.ts';
 import { newestLog, valuesIn } from '../../systems/raft/stored-log.ts';
 import type { RunningSystem, SystemObserver, SystemRun } from '../../systems/running-system.ts';
 import type { NodeId } from '../../world/world.ts';
@@ -105,7 +105,7 @@ export class ReplDriver {
     const log = newestLog(nodes.home, nodes.system.world.nodes);
     client.recordExistingValues(log === undefined ? [] : valuesIn(log));
     const existingKeysNote =
-      this.#folder === null ? '' : `, with ${plural(client.keys.size, 'key')} in ${this.#folder.path}`;
+      this.#folder === null ? '' : `, with ${pluralize(client.keys.size, 'key')} in ${this.#folder.path}`;
     terminal.note(`the cluster is ready: ${nodes.members().latest.join(', ')}${existingKeysNote}`);
 
     result.mainFrom = client.trial.clients.invoked;
@@ -129,12 +129,14 @@ export class ReplDriver {
     const { bugs } = this.#spec;
     const earlier = this.#folder?.list('bugs').filter((bug) => !bugs.includes(bug)) ?? [];
     if (earlier.length > 0)
-      this.#terminal.problem(`this cluster once ran with the bug ${listed(earlier)}, which may have damaged its data`);
+      this.#terminal.problem(
+        `this cluster once ran with the bug ${joinWithAnd(earlier)}, which may have damaged its data`,
+      );
     this.#folder?.add('bugs', bugs);
     const { latest } = this.#nodes.members();
     const lost = latest.filter((node) => this.#nodes.lostNodes.lost.has(node));
     if (2 * lost.length >= latest.length)
-      throw new InputError(`the files of ${listed(lost)} are missing or damaged, which leaves no majority`);
+      throw new InputError(`the files of ${joinWithAnd(lost)} are missing or damaged, which leaves no majority`);
     for (const node of lost) this.#terminal.problem(describeLostNode(node));
   }
 
@@ -186,7 +188,7 @@ export class ReplDriver {
       },
       failure: (reason, detail) => {
         // SIGKILL is no crash: the user may kill a node from another terminal, and no replica does that to itself.
-        if (textField(detail, 'node') === null || field(detail, 'signal') !== 'SIGKILL')
+        if (textFieldOf(detail, 'node') === null || fieldOf(detail, 'signal') !== 'SIGKILL')
           observer.failure(reason, detail);
       },
     };

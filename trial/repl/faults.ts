@@ -15,7 +15,7 @@ import { LinkTable } from '../../nemesis/links.ts';
 import { addEffect, buildFaultRecord } from '../../nemesis/records.ts';
 import { currentLeader, currentVoters } from '../../nemesis/targets/targets.ts';
 import { changeVoters, formatNodeSet } from '../../nemesis/targets/voters.ts';
-import { listed } from '../../reports/wording.ts';
+import { joinWithAnd } from '../../reports/wording.ts';
 import { createStatusOnlyOperator } from '../../world/operator.ts';
 import { whyCannotPause } from '../../world/processes/supervisor/process-tree.ts';
 import { allLinks, type ClockSetting, type DirectedLink, type NodeId, type NodeState } from '../../world/world.ts';
@@ -55,7 +55,7 @@ export class ReplFaults {
     const nodes = this.#requireSomeInState(named, 'running', 'paused');
     await this.#injectOnEach(kill, nodes);
     await this.#end(pause, nodes);
-    return `killed ${listed(nodes)}`;
+    return `killed ${joinWithAnd(nodes)}`;
   }
 
   /** A named node that is up is killed first. */
@@ -67,7 +67,7 @@ export class ReplFaults {
     if (nodes.some(isUp)) await this.kill(nodes);
     await this.#end(kill, nodes);
     await this.#nodes.start(nodes);
-    return `restarted ${listed(nodes)}`;
+    return `restarted ${joinWithAnd(nodes)}`;
   }
 
   async pause(named: readonly NodeId[]): Promise<string> {
@@ -75,20 +75,20 @@ export class ReplFaults {
     if (refusal !== null) throw new InputError(`pause is not possible here: ${refusal}`);
     const nodes = this.#requireSomeInState(named, 'running');
     await this.#injectOnEach(pause, nodes);
-    return `paused ${listed(nodes)}`;
+    return `paused ${joinWithAnd(nodes)}`;
   }
 
   async resume(named: readonly NodeId[]): Promise<string> {
     const nodes = this.#requireSomeInState(named.length > 0 ? named : this.#nodes.known, 'paused');
     await this.#end(pause, nodes);
-    return `resumed ${listed(nodes)}`;
+    return `resumed ${joinWithAnd(nodes)}`;
   }
 
   /** Replaces the nodes' earlier settings. */
   async clock(named: readonly NodeId[], setting: ClockSetting): Promise<string> {
     const nodes = this.#requireSomeInState(named, 'running');
     await this.#end(clock, nodes);
-    if (setting.offsetNs === 0 && setting.ratePpm === 0) return `clock of ${listed(nodes)} runs at normal speed`;
+    if (setting.offsetNs === 0 && setting.ratePpm === 0) return `clock of ${joinWithAnd(nodes)} runs at normal speed`;
     return (await this.#injectOnEach(clock, nodes, setting)).join('; ');
   }
 

@@ -3,7 +3,7 @@
  * is judged, but schedules no operations or faults.
  */
 
-import { plural } from '../../reports/wording.ts';
+import { pluralize } from '../../reports/wording.ts';
 import { membersIn, newestLog } from '../../systems/raft/stored-log.ts';
 import { InputError } from '../input-error.ts';
 import { FIELDS, type FieldName, flagOf, type SpecFields } from '../spec/fields.ts';
@@ -34,7 +34,7 @@ export function buildSpecForFolder(given: SpecFields, folder: DataFolder): Compl
   const latest = readMembersAtStart(spec, folder);
   if (![undefined, founders.length, latest.length].includes(given.nodes))
     throw new InputError(
-      `${folder.path} holds a cluster of ${plural(latest.length, 'node')}, not ${given.nodes}: ` +
+      `${folder.path} holds a cluster of ${pluralize(latest.length, 'node')}, not ${given.nodes}: ` +
         'leave out --nodes, and resize it with the commands "add" and "remove"',
     );
   folder.add('founders', founders);

@@ -1,7 +1,7 @@
 /** Builds the tables that the REPL commands `status` and `log` print. */
 
 import { formatNodeSet } from '../../nemesis/targets/voters.ts';
-import { shortened } from '../../reports/wording.ts';
+import { truncate } from '../../reports/wording.ts';
 import { type LoggedCommand, type RecoveredLog, readLog } from '../../systems/raft/stored-log.ts';
 import type { NodeId } from '../../world/world.ts';
 import { InputError } from '../input-error.ts';
@@ -48,5 +48,5 @@ function describeEntry(entry: RecoveredLog['entries'][number]): string {
   const logged = entry.data as unknown as LoggedCommand;
   if (logged.op === 'open') return 'new client session';
   const operands = ['f', 'key', 'expected', 'value'].filter((name) => name in logged.command);
-  return operands.map((name) => shortened(formatToken(Reflect.get(logged.command, name)), 40)).join(' ');
+  return operands.map((name) => truncate(formatToken(Reflect.get(logged.command, name)), 40)).join(' ');
 }

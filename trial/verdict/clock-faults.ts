@@ -5,7 +5,7 @@ import { findBuiltInModel } from '../../checker/models/registry.ts';
 import { MS } from '../../history/time-units.ts';
 import type { FaultRecord } from '../../history/trial-records.ts';
 import { clock } from '../../nemesis/faults/clock.ts';
-import { field, numberField } from '../../reports/json-field.ts';
+import { fieldOf, numberFieldOf } from '../../reports/json-field.ts';
 import { modelOf, type SpecNames } from '../spec/definitions.ts';
 import { holdMsOf } from '../spec/hold-time.ts';
 import type { Spec } from '../spec/schema.ts';
@@ -33,8 +33,8 @@ const isClockFault = ({ kind }: { readonly kind: string }): boolean => kind === 
 
 /** Only one jump of a wall clock has a simple bound. A jump backwards gains as much when it is undone. */
 function toClockFault({ startedAt, endedAt, asked }: FaultRecord): ClockFault {
-  const drawn = field(asked, 'drawn');
-  const jumpMs = field(drawn, 'pattern') === 'jump' ? numberField(drawn, 'offsetMs') : null;
+  const drawn = fieldOf(asked, 'drawn');
+  const jumpMs = fieldOf(drawn, 'pattern') === 'jump' ? numberFieldOf(drawn, 'offsetMs') : null;
   return {
     from: startedAt,
     ...(endedAt !== null && { to: endedAt + SETTLE_NS }),

@@ -21,7 +21,7 @@ import { because, buildVerdictReasons, hasReason, type Reason, reasonsOf } from 
 import type { FaultRecord, TrialOutcome } from '../../history/trial-records.ts';
 import { describeFaultDifferences } from '../../nemesis/rerun/differences.ts';
 import { describeNeverConnected, NO_PEER_CONNECTED } from '../../reports/trial/coverage.ts';
-import { listed, percent, shortened } from '../../reports/wording.ts';
+import { formatPercent, joinWithAnd, truncate } from '../../reports/wording.ts';
 import { escapeToOneLine } from '../../runtime/escape-invisible.ts';
 import { operationKindOf } from '../../workload/operation-kinds.ts';
 import type { InvariantViolation } from '../../world/simulator/watch.ts';
@@ -213,7 +213,7 @@ function whyHarnessStalled({ drive, found }: Assessment): Reasons | false {
   const share = drive?.stalledShare ?? 0;
   return (
     share > STALLED_SHARE_MAX &&
-    areAllMissedDeadlines(found) && [because('messages-stalled', { share: percent(share, 1) })]
+    areAllMissedDeadlines(found) && [because('messages-stalled', { share: formatPercent(share, 1) })]
   );
 }
 
@@ -270,7 +270,7 @@ function explainSilentNodes({ operations, coverage }: TrialEvidence): Reason[] {
     const outcomes = operations.filter((operation) => operation.node === node).map(({ outcome }) => outcome);
     return !outcomes.includes('ok') && outcomes.at(-1) === 'info';
   });
-  return nodes.length === 0 ? [] : [because('nodes-silent', { nodes: listed(nodes) })];
+  return nodes.length === 0 ? [] : [because('nodes-silent', { nodes: joinWithAnd(nodes) })];
 }
 
 const wasAnswered = (operation: Operation): boolean => operation.outcome === 'ok' || isObservedMismatch(operation);
@@ -297,7 +297,7 @@ function withoutFindings({ model, judging, statistics }: Verdict, outcome: Trial
 
 function preflightReasons({ call, node, got, expected, place, hint }: PreflightMismatch): (Reason | string)[] {
   return [
-    onOneLine(because('preflight-failed', { name: call.replace(/\(.*/s, ''), call, node, got: shortened(got, 200) })),
+    onOneLine(because('preflight-failed', { name: call.replace(/\(.*/s, ''), call, node, got: truncate(got, 200) })),
     escapeToOneLine(`expected ${expected}${place === null ? '' : ` (see ${place})`}`),
     ...(hint === undefined ? [] : [hint]),
   ];

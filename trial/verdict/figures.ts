@@ -8,7 +8,7 @@ import type { Anomaly, PerformanceFigures, StableLatency } from '../../checker/v
 import { findMostCommonError } from '../../history/common-error.ts';
 import type { Json, Operation } from '../../history/operation.ts';
 import { COMMIT } from '../../history/operation-names.ts';
-import { count, percent } from '../../reports/wording.ts';
+import { formatCount, formatPercent } from '../../reports/wording.ts';
 import { escapeToOneLine } from '../../runtime/escape-invisible.ts';
 import type { DriveResult } from '../phases/driver.ts';
 
@@ -90,7 +90,7 @@ export function checkAvailability(operations: readonly Operation[], drive: Drive
   const ok = main.length - failed.length;
   const [first] = failed;
   if (first === undefined || ok / main.length >= required) return [];
-  const summary = `${count(ok)} of ${count(main.length)} operations succeeded (${percent(ok, main.length)}), but ${required === 1 ? 'all' : `${+(100 * required).toFixed(4)}%`} must; the first failure was through ${first.node}`;
+  const summary = `${formatCount(ok)} of ${formatCount(main.length)} operations succeeded (${formatPercent(ok, main.length)}), but ${required === 1 ? 'all' : `${+(100 * required).toFixed(4)}%`} must; the first failure was through ${first.node}`;
   const text = `The most common error: ${escapeToOneLine(findMostCommonError(failed)?.[0] ?? first.error ?? 'none')}.`;
   return [
     {

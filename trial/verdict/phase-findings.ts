@@ -6,7 +6,7 @@
 import type { Anomaly } from '../../checker/verdict.ts';
 import { changesState, dependsOnState } from '../../history/operation-names.ts';
 import { because, type Reason } from '../../history/reasons/reason.ts';
-import { listed } from '../../reports/wording.ts';
+import { joinWithAnd } from '../../reports/wording.ts';
 import { escapeToOneLine } from '../../runtime/escape-invisible.ts';
 import { formatClientCall, operationKindOf } from '../../workload/operation-kinds.ts';
 import type { DriveResult } from '../phases/driver.ts';
@@ -42,7 +42,7 @@ export function assessRecovery(spec: CompleteSpec, drive: DriveResult): PhaseFin
   if (drive.unfinishedChange)
     return { doubt: because('change-unfinished', { problem: drive.unfinishedChange, failure }) };
   if (damaged.length === 0) return findings;
-  const damage = escapeToOneLine(listed(damaged.map(({ node, how }) => `${node} (${how})`)));
+  const damage = escapeToOneLine(joinWithAnd(damaged.map(({ node, how }) => `${node} (${how})`)));
   // Damaged nodes are not probed. Where only the leader serves, a damaged node that runs may be that leader.
   const mayLead =
     damaged.some(({ isRunning }) => isRunning) && Math.min(...service.values()) < clientNodesOf(spec).length;
@@ -57,7 +57,7 @@ function assessOutage(spec: CompleteSpec, drive: DriveResult): PhaseFindings {
   if (drive.recoveredAfterNs !== null) return {};
   const { nodes = [], exchange = null } = drive.outage ?? {};
   if (exchange === null) {
-    const summary = nodes.length === 0 ? 'no client was served' : `${listed(nodes)} did not become ready again`;
+    const summary = nodes.length === 0 ? 'no client was served' : `${joinWithAnd(nodes)} did not become ready again`;
     return { anomaly: buildLivenessAnomaly(spec, drive, 'no-progress', summary, nodes, null) };
   }
   const { f } = exchange.invocation;
@@ -66,7 +66,7 @@ function assessOutage(spec: CompleteSpec, drive: DriveResult): PhaseFindings {
     return {
       doubt: because('recovery-refused', { name: f, failure: describeFailedCall(exchange) }),
     };
-  const summary = `no ${f} succeeded through ${listed(nodes)} (${escapeToOneLine(exchange.answer.error ?? '')})`;
+  const summary = `no ${f} succeeded through ${joinWithAnd(nodes)} (${escapeToOneLine(exchange.answer.error ?? '')})`;
   return { anomaly: buildLivenessAnomaly(spec, drive, 'no-progress', summary, nodes, exchange) };
 }
 

@@ -6,7 +6,7 @@ import type { Operation } from '../../history/operation.ts';
 import { hasReason } from '../../history/reasons/reason.ts';
 import type { ResultsDatabase } from '../../history/store/results-database.ts';
 import type { TrialRow } from '../../history/store/stored-trial.ts';
-import { plural } from '../../reports/wording.ts';
+import { pluralize } from '../../reports/wording.ts';
 import { isRecordedByThisCode } from '../provenance.ts';
 import type { WithDefinitions } from '../spec/definitions.ts';
 import { parseStoredVerdict } from '../stored.ts';
@@ -47,7 +47,7 @@ export async function rejudge(
     return {
       agrees: false,
       recorded: stored.outcome,
-      now: `${plural(stored.anomalies.length, 'anomaly', 'anomalies')} recorded`,
+      now: `${pluralize(stored.anomalies.length, 'anomaly', 'anomalies')} recorded`,
     };
   const recorded = stored.anomalies.some(({ violation }) => violation === 'linearizability')
     ? 'violation'

@@ -5,7 +5,7 @@
 
 import { countLeading } from '../../../history/lists.ts';
 import type { Operation } from '../../../history/operation.ts';
-import { label } from '../../wording.ts';
+import { formatOperationLabel } from '../../wording.ts';
 import { endOf } from '../model.ts';
 import type { TimelineRow } from './layout.ts';
 import { drawOutlinedText, drawText, FONT_BOLD, measureText, type Pen, truncateToWidth } from './pen.ts';
@@ -42,7 +42,7 @@ function layOutCaptions({ context, model, state, left, right, x }: Pen, row: Cap
   const captions = shown.map((operation): Caption => {
     const letter = model.letters.get(operation.index);
     const fixedWidth = (letter === undefined ? 0 : LETTER_WIDTH) + GAP;
-    const text = truncateToWidth(context, label(operation), (right - left) / shown.length - fixedWidth);
+    const text = truncateToWidth(context, formatOperationLabel(operation), (right - left) / shown.length - fixedWidth);
     const anchor = Math.max(left, x(operation.invokedAt));
     return {
       operation,

@@ -5,7 +5,7 @@
 
 import { countLeading } from '../../../history/lists.ts';
 import type { Operation } from '../../../history/operation.ts';
-import { label } from '../../wording.ts';
+import { formatOperationLabel } from '../../wording.ts';
 import { type ClientLane, endOf, type TimelineModel } from '../model.ts';
 import type { TimelineRow } from './layout.ts';
 import { drawOutlinedText, drawText, FONT, measureText, type Pen } from './pen.ts';
@@ -180,7 +180,7 @@ function drawLabel(pen: Pen, row: LaneRow, operation: Operation, emphasis: Empha
   const next = lane[countLeading(lane, ({ index }) => index <= operation.index)];
   const limit = Math.min(pen.right, next === undefined ? pen.right : pen.x(next.invokedAt));
   const focused = isFocused(pen, operation, emphasis) || emphasis.core.has(operation.index);
-  const text = label(operation);
+  const text = formatOperationLabel(operation);
   context.font = FONT;
   const width = measureText(context, text);
   const fitsInside = x + 5 + width + 3 <= Math.min(end, limit);

@@ -6,7 +6,7 @@
 
 import { countLeading } from '../../../history/lists.ts';
 import { endTimeOf, type Operation } from '../../../history/operation.ts';
-import { label } from '../../wording.ts';
+import { formatOperationLabel } from '../../wording.ts';
 import type { LinearizationPoint, TimedOrder } from '../linearization-points.ts';
 import type { TimelineLayout, TimelineRow } from './layout.ts';
 import { drawText, FONT, FONT_BOLD, type Pen, truncateToWidth } from './pen.ts';
@@ -104,5 +104,5 @@ export function drawStates(pen: Pen, row: TimelineRow, order: TimedOrder): void 
     currentState = nextState;
   }
   drawBox(since, end, currentState);
-  if (stuck !== null) drawBox(end, model.end, `✕ stuck: ${label(stuck)} fits nowhere`, true);
+  if (stuck !== null) drawBox(end, model.end, `✕ stuck: ${formatOperationLabel(stuck)} fits nowhere`, true);
 }

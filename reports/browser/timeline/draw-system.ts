@@ -4,8 +4,8 @@
 
 import { countLeading } from '../../../history/lists.ts';
 import type { MessageRecord, NodeEvent } from '../../../history/trial-records.ts';
-import { numberField } from '../../json-field.ts';
-import { duration } from '../../times.ts';
+import { numberFieldOf } from '../../json-field.ts';
+import { formatDuration } from '../../times.ts';
 import { showsNoEffect } from '../../trial/faults/describe.ts';
 import { clockOffsetOf, describeNodeState, nodeStateAt } from '../../trial/nodes/timeline.ts';
 import type { TimelineModel } from '../model.ts';
@@ -164,12 +164,12 @@ function drawNodeMarks(pen: Pen, node: string, y: number): void {
 
 /** What a clock was set to, e.g. "+1.6 s" or "1.1 × speed". */
 function describeClockChange(event: NodeEvent): string {
-  const ratePpm = numberField(event.detail, 'ratePpm') ?? 0;
+  const ratePpm = numberFieldOf(event.detail, 'ratePpm') ?? 0;
   if (ratePpm !== 0) return `${(1e6 + ratePpm) / 1e6} × speed`;
   const offsetNs = clockOffsetOf(event);
   if (offsetNs === null) return '';
   // On real processes, even an unskewed clock is measured a few microseconds off.
-  return Math.abs(offsetNs) < 1e5 ? 'on time' : `${offsetNs > 0 ? '+' : ''}${duration(offsetNs)}`;
+  return Math.abs(offsetNs) < 1e5 ? 'on time' : `${offsetNs > 0 ? '+' : ''}${formatDuration(offsetNs)}`;
 }
 
 /**

@@ -3,8 +3,8 @@
 import { countLeading } from '../../../history/lists.ts';
 import type { Notation } from '../../../history/notation.ts';
 import type { Operation } from '../../../history/operation.ts';
-import { moment } from '../../times.ts';
-import { client, clientName } from '../../wording.ts';
+import { formatTime } from '../../times.ts';
+import { clientNameOf, formatClient } from '../../wording.ts';
 import { type ClientLane, chooseWindowScale } from '../model.ts';
 import { formatNodeLabel } from './draw-system.ts';
 import type { TimelineRow } from './layout.ts';
@@ -26,7 +26,7 @@ export function drawGutter(pen: Pen, rows: readonly TimelineRow[], top: number, 
       // Node labels show the state at the cursor, so the heading gives that time.
       const showsCursorTime = row.ofNodes && state.cursor !== null;
       const text = showsCursorTime
-        ? `nodes at ${moment(state.cursor ?? 0, chooseWindowScale(pen.model, state, pen.right))}`
+        ? `nodes at ${formatTime(state.cursor ?? 0, chooseWindowScale(pen.model, state, pen.right))}`
         : row.text;
       const shown = truncateToWidth(context, text, row.ofNodes ? left - 8 : pen.right);
       // A heading may extend past the gutter. Clear its background so that no plot line crosses it.
@@ -70,7 +70,7 @@ function formatRowLabel({ model, state }: Pen, row: TimelineRow): string {
  */
 function formatLaneLabel(lane: ClientLane | undefined, { cursor, from, to }: ViewState, notation?: Notation): string {
   if (lane === undefined) return '';
-  if (cursor !== null) return client(findNearestOperation(lane, cursor) ?? { process: -1 }, notation);
+  if (cursor !== null) return formatClient(findNearestOperation(lane, cursor) ?? { process: -1 }, notation);
   const { processes } = lane;
   const last = Math.max(
     0,
@@ -83,7 +83,7 @@ function formatLaneLabel(lane: ClientLane | undefined, { cursor, from, to }: Vie
       processes.findLastIndex((process) => process.from <= from),
     ),
   );
-  const names = processes.slice(first, last + 1).map(({ process }) => clientName(process, notation));
+  const names = processes.slice(first, last + 1).map(({ process }) => clientNameOf(process, notation));
   if (names.length < 2) return `client ${names[0] ?? '?'}`;
   return `client ${names[0]} → ${names.length > 2 ? '… ' : ''}${names.at(-1)}`;
 }

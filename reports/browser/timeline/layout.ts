@@ -2,7 +2,7 @@
 
 import { groupBy } from '../../../history/lists.ts';
 import type { Operation } from '../../../history/operation.ts';
-import { count, keyName } from '../../wording.ts';
+import { formatCount, formatKeyName } from '../../wording.ts';
 import { findTimedOrder, type TimedOrder } from '../linearization-points.ts';
 import type { TimelineModel } from '../model.ts';
 import type { ViewState } from './view.ts';
@@ -64,7 +64,7 @@ export function layOutTimeline(model: TimelineModel, { key, anomaly, showsOrder 
   if (density !== null && operations.length < totals.operations) {
     addRow(HEADING_HEIGHT, {
       kind: 'heading',
-      text: `all ${count(totals.operations)} operations, by end time`,
+      text: `all ${formatCount(totals.operations)} operations, by end time`,
     });
     addRow(DENSITY_ROW_HEIGHT, { kind: 'density' });
   }
@@ -91,7 +91,7 @@ export function layOutTimeline(model: TimelineModel, { key, anomaly, showsOrder 
     (lane) => key !== null && model.lanes[lane]?.operations.some((operation) => operation.key === key),
   );
   const otherLanes = allLanes.filter((lane) => !lanesUsingKey.includes(lane));
-  addLanes(`clients that used ${keyName(key)}`, lanesUsingKey, LABELLED_ROW_HEIGHT);
+  addLanes(`clients that used ${formatKeyName(key)}`, lanesUsingKey, LABELLED_ROW_HEIGHT);
   addLanes(lanesUsingKey.length > 0 ? 'other clients' : 'clients', otherLanes, laneHeight(allLanes.length));
   const nodeRows = new Map(rows.flatMap((row) => (row.kind === 'node' ? [[row.node, row.y + row.height / 2]] : [])));
   const laneRows = new Map(rows.flatMap((row) => (row.kind === 'lane' ? [[row.lane, row]] : [])));

@@ -3,8 +3,8 @@
  * above. This class owns the canvas and redraws it whenever the `View` changes; the draw-*.ts files paint the rows.
  */
 
-import { axisScale, gap, moment, stretch } from '../../times.ts';
-import { count, plural } from '../../wording.ts';
+import { chooseAxisScale, formatGap, formatTime, formatTimeRange } from '../../times.ts';
+import { formatCount, pluralize } from '../../wording.ts';
 import { createElement } from '../element.ts';
 import { chooseWindowScale, type TimelineModel, WINDOW_RESOLUTION } from '../model.ts';
 import { onSchemeChange, type Palette, readPalette } from '../palette.ts';
@@ -301,10 +301,10 @@ export class TimelineCanvas {
     context.font = FONT;
     context.fillStyle = palette.muted;
     const { at, step } = chooseAxisTicks(state.from, state.to, this.#plotWidth());
-    const tickScale = axisScale(this.#model.scale, step);
+    const tickScale = chooseAxisScale(this.#model.scale, step);
     let nextLabelX = this.#gutterWidth;
     for (const tick of at) {
-      const text = moment(tick, tickScale);
+      const text = formatTime(tick, tickScale);
       const left = pen.x(tick) + 3;
       const width = measureText(context, text);
       // Large timestamps may be too wide to fit between two ticks.
@@ -324,7 +324,7 @@ export class TimelineCanvas {
       context.fill();
     }
     if (state.cursor === null) return;
-    const text = moment(state.cursor, chooseWindowScale(this.#model, state, this.#plotWidth()));
+    const text = formatTime(state.cursor, chooseWindowScale(this.#model, state, this.#plotWidth()));
     const width = measureText(context, text);
     const x = Math.min(this.#width - width - 8, Math.max(this.#gutterWidth, pen.x(state.cursor) - width / 2));
     context.fillStyle = palette.ink;
@@ -336,8 +336,8 @@ export class TimelineCanvas {
   #updateNotes(pen: Pen): void {
     const { from, to, key } = this.#view.state;
     const { page } = this.#model;
-    const length = gap(to - from, page.scale);
-    this.#windowLabel.textContent = `${stretch(from, to, chooseWindowScale(this.#model, { from, to }, WINDOW_RESOLUTION))} (${length})`;
+    const length = formatGap(to - from, page.scale);
+    this.#windowLabel.textContent = `${formatTimeRange(from, to, chooseWindowScale(this.#model, { from, to }, WINDOW_RESOLUTION))} (${length})`;
     const notes: string[] = [];
     const { totals, sampledKeys, operations, messages } = page;
     const { order } = this.#layout;
@@ -350,14 +350,16 @@ export class TimelineCanvas {
       notes.push('Choose a key to see the order that the checker found');
     if (operations.length < totals.operations) {
       const keys =
-        sampledKeys === null ? '' : `: all those of ${count(sampledKeys.shown)} of ${plural(sampledKeys.total, 'key')}`;
-      notes.push(`Showing ${plural(operations.length, 'operation')} of ${count(totals.operations)}${keys}`);
+        sampledKeys === null
+          ? ''
+          : `: all those of ${formatCount(sampledKeys.shown)} of ${pluralize(sampledKeys.total, 'key')}`;
+      notes.push(`Showing ${pluralize(operations.length, 'operation')} of ${formatCount(totals.operations)}${keys}`);
       if (page.anomalies.length > 0) notes.push('Failing keys and operations near anomalies have priority');
       notes.push('The map and the row “all operations” count every one');
     }
     if (messages.length < totals.messages) {
       const which = page.anomalies.length === 0 ? '' : ', those nearest to anomalies';
-      notes.push(`${count(messages.length)} of ${count(totals.messages)} messages are kept${which}`);
+      notes.push(`${formatCount(messages.length)} of ${formatCount(totals.messages)} messages are kept${which}`);
     }
     const text = notes.length === 0 ? '' : `${notes.join('. ')}.`;
     if (this.#note.textContent !== text) this.#note.textContent = text;

@@ -6,9 +6,9 @@
 
 import type { Anomaly } from '../../../checker/verdict.ts';
 import type { Operation } from '../../../history/operation.ts';
-import { html, type Markup, trusted } from '../../escape.ts';
-import { gap, moment, SECONDS, stretch, type TimeScale } from '../../times.ts';
-import { client, label, letter, plural, shortened } from '../../wording.ts';
+import { html, type Markup, trustMarkup } from '../../escape.ts';
+import { formatGap, formatTime, formatTimeRange, SECONDS, type TimeScale } from '../../times.ts';
+import { formatClient, formatOperationLabel, letterOf, pluralize, truncate } from '../../wording.ts';
 import type { FaultPeriod } from '../faults/periods.ts';
 import { type DrawnFaults, selectFaultsToDraw } from '../faults/selection.ts';
 import { describeServingRole, findServingStates, type NodeSpan } from '../nodes/timeline.ts';
@@ -84,15 +84,15 @@ export function renderCorePicture(
   const bars = operations.map(barOf);
   const scale = chooseAnomalyScale(data, anomaly);
   const arrows = selectArrows(operations, anomaly).map(([a, b]) => buildArrowCurve(bars[a] as Bar, bars[b] as Bar));
-  const summary = `${plural(operations.length, 'operation')} of ${plural(clients.length, 'client')}`;
-  const names = clients.map((process) => data.notation?.clients?.[process] ?? client({ process }));
+  const summary = `${pluralize(operations.length, 'operation')} of ${pluralize(clients.length, 'client')}`;
+  const names = clients.map((process) => data.notation?.clients?.[process] ?? formatClient({ process }));
   const rows = names.map((fullName, i) => {
     const name = shortenDistinctly(fullName, names, NAME_MAX);
     return html`<rect class="${i % 2 === 0 ? 'row' : 'row alt'}" x="0" y="${top + i * ROW_HEIGHT}" width="${WIDTH}" height="${ROW_HEIGHT}"/>
 <text class="row-name" x="10" y="${top + i * ROW_HEIGHT + 34}">${name}</text>`;
   });
   return html`<svg class="core" viewBox="0 0 ${WIDTH} ${height}" width="${WIDTH}" height="${height}" role="${linked ? 'group' : 'img'}"
- aria-label="${summary} between ${moment(from, scale)} and ${moment(to, scale)}" xmlns="http://www.w3.org/2000/svg">
+ aria-label="${summary} between ${formatTime(from, scale)} and ${formatTime(to, scale)}" xmlns="http://www.w3.org/2000/svg">
 ${DEFINITIONS}
 ${rows}
 ${renderFaultBands(faults, mapping.x, [from, to], bottom, scale)}
@@ -165,7 +165,7 @@ function renderFaultBand(
   const text =
     [addArrows(`${words}, ${formatPeriodTimes(fault, scale)}`), addArrows(words)].find(
       (candidate) => candidate.length <= maxCharacters,
-    ) ?? shortened(words, maxCharacters);
+    ) ?? truncate(words, maxCharacters);
   const start = Math.max(PLOT_LEFT + 6, Math.min(x + 6, PLOT_RIGHT - 6 - text.length * SMALL_CHARACTER_WIDTH));
   const renderArea = (style: string, height: number): Markup =>
     html`<rect class="${style}" x="${formatPixels(x)}" y="${y}" width="${formatPixels(Math.max(end - x, 3))}" height="${height}"/>`;
@@ -212,7 +212,7 @@ function layOutBreakLabels({ segments }: TimeMapping, bottom: number, scale: Tim
 }
 
 function formatSegmentLength({ from, to }: AxisSegment, scale: TimeScale): string {
-  return gap(to - from, scale);
+  return formatGap(to - from, scale);
 }
 
 function middleOf({ x, width }: AxisSegment): number {
@@ -225,7 +225,7 @@ function renderAxis(mapping: TimeMapping, from: number, top: number, bottom: num
   let nextLabelX = 0;
   const addTick = (at: number): void => {
     const x = mapping.x(at);
-    const text = moment(at, scale);
+    const text = formatTime(at, scale);
     const halfWidth = (text.length * SMALL_CHARACTER_WIDTH) / 2;
     marks.push(html`<line class="tick" x1="${formatPixels(x)}" x2="${formatPixels(x)}" y1="${top}" y2="${y + 5}"/>`);
     if (x - halfWidth < nextLabelX) return;
@@ -267,7 +267,7 @@ function renderOperations(
 ): Markup {
   const cuts = mapping.segments.filter((segment) => segment.cut);
   const texts = operations.map((operation) => ({
-    text: shortened(formatCoreLabel(operation, operations), 34),
+    text: truncate(formatCoreLabel(operation, operations), 34),
     where: formatNodeLabel(operation, spans),
     times: formatOperationTimes(operation, scale),
   }));
@@ -282,14 +282,14 @@ function renderOperations(
     const { x, end, y } = bars[i] as Bar;
     const { text, where, times } = texts[i] as (typeof texts)[number];
     const placement = placements[i] as PlacedLabel;
-    const name = letter(i);
+    const name = letterOf(i);
     const culprit = operation.index === anomaly.culprit;
     const kind = operation.completedAt === null ? 'info' : operation.outcome;
-    const mask = kind === 'info' ? trusted(' mask="url(#core-mask)"') : null;
+    const mask = kind === 'info' ? trustMarkup(' mask="url(#core-mask)"') : null;
     const breaks = cuts.map(middleOf).filter((middle) => middle > x + 6 && middle < end - 6);
     const aside = (content: string): Markup => html`<tspan class="op-node" dx="7">${content}</tspan>`;
     const content = [text, aside(where), placement.form === 'full' ? aside(times) : null];
-    const group = html`<g class="op ${kind}${culprit ? ' culprit' : ''}"><title>${label(operation)}, ${times}</title>
+    const group = html`<g class="op ${kind}${culprit ? ' culprit' : ''}"><title>${formatOperationLabel(operation)}, ${times}</title>
 <rect class="bar" x="${formatPixels(x)}" y="${y}" width="${formatPixels(end - x)}" height="${BAR_HEIGHT}" rx="3"${mask}/>
 ${breaks.map((middle) => renderBreakMark(middle, y))}<circle class="badge" cx="${formatPixels(placement.x + 8)}" cy="${placement.baseline - 4}" r="8"/>
 <text class="badge-text${name.length > 1 ? ' long' : ''}" x="${formatPixels(placement.x + 8)}" y="${placement.baseline}" text-anchor="middle">${name}</text>
@@ -309,9 +309,9 @@ function renderBreakMark(middle: number, y: number): Markup {
 
 export function formatOperationTimes(operation: Operation, scale: TimeScale): string {
   if (operation.outcome === 'info' || operation.completedAt === null)
-    return `${moment(operation.invokedAt, scale)} to ?`;
-  if (operation.completedAt === operation.invokedAt) return `at ${moment(operation.invokedAt, scale)}`;
-  return stretch(operation.invokedAt, operation.completedAt, scale, '–');
+    return `${formatTime(operation.invokedAt, scale)} to ?`;
+  if (operation.completedAt === operation.invokedAt) return `at ${formatTime(operation.invokedAt, scale)}`;
+  return formatTimeRange(operation.invokedAt, operation.completedAt, scale, '–');
 }
 
 /**
@@ -324,5 +324,5 @@ export function formatNodeLabel(operation: Operation, spans: ReadonlyMap<string,
   const first = describeServingRole(call, true);
   const last = describeServingRole(end, true);
   const roles = first === last || last === '' ? first : first === '' ? last : `${first}→${last}`;
-  return `${shortened(operation.node, 16)} ${roles}`.trim();
+  return `${truncate(operation.node, 16)} ${roles}`.trim();
 }

@@ -5,7 +5,7 @@
 
 import type { Anomaly } from '../../../checker/verdict.ts';
 import { html, type Markup } from '../../escape.ts';
-import { client, letter } from '../../wording.ts';
+import { formatClient, letterOf } from '../../wording.ts';
 import { selectFaultsToDraw } from '../faults/selection.ts';
 import type { ReportContext } from '../sentence/context.ts';
 import { chooseAnomalyScale } from '../sentence/precision.ts';
@@ -29,11 +29,11 @@ export function renderCoreRows({ data, spans }: ReportContext, anomaly: Anomaly,
     const { index, invokedAt, completedAt, outcome } = operation;
     const kind = index === anomaly.culprit ? 'culprit' : completedAt === null ? 'info' : outcome;
     const details = [
-      client(operation, data.notation),
+      formatClient(operation, data.notation),
       formatNodeLabel(operation, spans),
       formatOperationTimes(operation, scale),
     ];
-    const heading = html`<a class="letter ${kind}" href="#op=${index}">${letter(position)}</a>
+    const heading = html`<a class="letter ${kind}" href="#op=${index}">${letterOf(position)}</a>
 <b>${formatCoreLabel(operation, operations)}</b> <small>${details.filter(Boolean).join(', ')}</small>`;
     const bar = renderBlock(
       kind,

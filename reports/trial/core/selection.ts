@@ -5,7 +5,7 @@
 
 import type { Anomaly } from '../../../checker/verdict.ts';
 import type { Operation } from '../../../history/operation.ts';
-import { keyWords, label } from '../../wording.ts';
+import { describeKey, formatOperationLabel } from '../../wording.ts';
 import { trimCommonPrefixes } from '../sentence/long-values.ts';
 import { trimToRelevantSteps } from './transaction-steps.ts';
 
@@ -36,7 +36,7 @@ export function selectShownCore(byIndex: ReadonlyMap<number, Operation>, anomaly
 /** Labels an operation, and adds its key if the operations shown with it have other keys. */
 export function formatCoreLabel(operation: Operation, all: readonly Operation[]): string {
   const needsKey = operation.key !== null && all.some(({ key }) => key !== null && key !== operation.key);
-  return `${needsKey ? `${keyWords(operation.key)}: ` : ''}${label(operation)}`;
+  return `${needsKey ? `${describeKey(operation.key)}: ` : ''}${formatOperationLabel(operation)}`;
 }
 
 /** The operation with the impossible answer (the `culprit`) counts as nearest, so that it is always shown. */

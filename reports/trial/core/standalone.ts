@@ -7,9 +7,9 @@ import type { Anomaly } from '../../../checker/verdict.ts';
 import type { Operation } from '../../../history/operation.ts';
 import { escapeInvisible } from '../../../runtime/escape-invisible.ts';
 import { loadPictureStyle } from '../../browser-bundle.ts';
-import { escapeMarkdown, html, type Markup, trusted } from '../../escape.ts';
-import { moment, type TimeScale } from '../../times.ts';
-import { asClients, client, keyWords, label, letter, plural } from '../../wording.ts';
+import { escapeMarkdown, html, type Markup, trustMarkup } from '../../escape.ts';
+import { formatTime, type TimeScale } from '../../times.ts';
+import { asClients, describeKey, formatClient, formatOperationLabel, letterOf, pluralize } from '../../wording.ts';
 import { buildTransactionGraph } from '../cycle/graph.ts';
 import { renderCyclePicture } from '../cycle/picture.ts';
 import { findSplitBrain } from '../nodes/at-anomaly.ts';
@@ -50,8 +50,8 @@ function renderCoreSvg(data: TrialData): string {
     (line, i) => html`<text x="12" y="${(i + 1) * LINE_HEIGHT + 3}" font-weight="600">${line}</text>`,
   );
   return html`<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 ${WIDTH} ${height}" width="${WIDTH}" height="${height}"
- role="img" aria-label="${describeTrialVerdict(data)}"><style>${trusted(loadPictureStyle())}</style>
-<rect width="${WIDTH}" height="${height}" fill="#ffffff"/><g class="core" font-size="13.5">${text}</g>${trusted(positionedSvg)}</svg>
+ role="img" aria-label="${describeTrialVerdict(data)}"><style>${trustMarkup(loadPictureStyle())}</style>
+<rect width="${WIDTH}" height="${height}" fill="#ffffff"/><g class="core" font-size="13.5">${text}</g>${trustMarkup(positionedSvg)}</svg>
 `.markup;
 }
 
@@ -98,7 +98,7 @@ function renderCoreMarkdown(data: TrialData): string {
     ];
     if (facts.length > 0) lines.push(escapeMarkdown(facts.join(' ')), '');
     const core = selectShownCore(context.byIndex, anomaly);
-    const letters = new Map(core.operations.map((operation, i) => [operation.index, letter(i)]));
+    const letters = new Map(core.operations.map((operation, i) => [operation.index, letterOf(i)]));
     const steps =
       core.operations.length > 0
         ? anomaly.argument
@@ -123,17 +123,17 @@ function formatOperationsTable(context: ReportContext, core: ShownCore, scale: T
   const formatCells = (row: readonly string[]): string => `| ${row.map(escapeMarkdown).join(' | ')} |`;
   const formatRow = (operation: Operation, i: number): string =>
     formatCells([
-      letter(i),
-      client(operation, context.data.notation),
-      `${label(operation)}${operation.key === null ? '' : ` on ${keyWords(operation.key)}`}`,
+      letterOf(i),
+      formatClient(operation, context.data.notation),
+      `${formatOperationLabel(operation)}${operation.key === null ? '' : ` on ${describeKey(operation.key)}`}`,
       operation.outcome,
-      moment(operation.invokedAt, scale),
-      operation.completedAt === null ? '–' : moment(operation.completedAt, scale),
+      formatTime(operation.invokedAt, scale),
+      operation.completedAt === null ? '–' : formatTime(operation.completedAt, scale),
       describeServingNode(context.spans, operation) || '–',
     ]);
   const note =
     core.operations.length < core.total
-      ? ['', `${core.operations.length} of ${plural(core.total, 'operation')} shown.`]
+      ? ['', `${core.operations.length} of ${pluralize(core.total, 'operation')} shown.`]
       : [];
   return [
     '| | client | operation | outcome | from | to | node |',

@@ -7,7 +7,7 @@ import { stepsOf } from '../../../checker/explain/describe-isolation.ts';
 import type { Anomaly } from '../../../checker/verdict.ts';
 import type { Json, Operation } from '../../../history/operation.ts';
 import { sameJson } from '../../../history/same-json.ts';
-import { LEFT_OUT } from '../../wording.ts';
+import { ELLIPSIS } from '../../wording.ts';
 
 /** How many list elements to keep on each side of the relevant one. */
 const NEIGHBOURS = 1;
@@ -34,5 +34,5 @@ function excerptList(list: readonly Json[], value: Json): Json {
   const middle = position < 0 ? list.length - 1 : position;
   const from = Math.max(0, middle - NEIGHBOURS);
   const to = Math.min(list.length, middle + NEIGHBOURS + 1);
-  return [...(from > 0 ? [LEFT_OUT] : []), ...list.slice(from, to), ...(to < list.length ? [LEFT_OUT] : [])];
+  return [...(from > 0 ? [ELLIPSIS] : []), ...list.slice(from, to), ...(to < list.length ? [ELLIPSIS] : [])];
 }

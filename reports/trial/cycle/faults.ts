@@ -6,7 +6,7 @@
 import type { Anomaly } from '../../../checker/verdict.ts';
 import { endTimeOf } from '../../../history/operation.ts';
 import { html, type Markup } from '../../escape.ts';
-import { stretch } from '../../times.ts';
+import { formatTimeRange } from '../../times.ts';
 import { selectShownCore } from '../core/selection.ts';
 import { selectFaultsToDraw } from '../faults/selection.ts';
 import type { ReportContext } from '../sentence/context.ts';
@@ -23,7 +23,7 @@ export function renderCycleFaults({ data, byIndex }: ReportContext, anomaly: Ano
   const times = [from, to, ...shownFaults.faults.flatMap(({ startedAt, endedAt }) => [startedAt, endedAt ?? to])];
   const toPercent = createPercentScale(Math.min(...times), Math.max(...times));
   const scale = chooseAnomalyScale(data, anomaly);
-  const label = html`<b>These transactions</b> <small>${stretch(from, to, scale, '–')}</small>`;
+  const label = html`<b>These transactions</b> <small>${formatTimeRange(from, to, scale, '–')}</small>`;
   const bars = operations.map((transaction) =>
     renderBlock('lost', toPercent(transaction.invokedAt), toPercent(endTimeOf(transaction))),
   );

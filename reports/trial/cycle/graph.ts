@@ -8,7 +8,7 @@ import { listRelevantSteps, stepsOf, transactionsOf } from '../../../checker/exp
 import type { Anomaly, IsolationVerdict } from '../../../checker/verdict.ts';
 import type { Json, Operation } from '../../../history/operation.ts';
 import { sameJson } from '../../../history/same-json.ts';
-import { client, letter } from '../../wording.ts';
+import { formatClient, letterOf } from '../../wording.ts';
 import { selectShownCore } from '../core/selection.ts';
 import type { ReportContext } from '../sentence/context.ts';
 import { shortenDistinctly } from '../sentence/long-values.ts';
@@ -77,7 +77,7 @@ export function buildTransactionGraph({ data, byIndex }: ReportContext, anomaly:
   const boxes = transactions.map((operation): TransactionBox => {
     const where = data.placeOf?.(operation.index) ?? (operation.node === null ? null : `via ${operation.node}`);
     const outcome = { ok: null, fail: 'failed', info: 'no answer' }[operation.outcome];
-    const title = [client(operation, data.notation), outcome, where].filter((part) => part !== null).join(', ');
+    const title = [formatClient(operation, data.notation), outcome, where].filter((part) => part !== null).join(', ');
     const relevantValues = new Map(
       relevantSteps.flatMap(([transaction, step, relevantValue]) =>
         transaction === operation.index ? [[step, relevantValue]] : [],
@@ -85,7 +85,7 @@ export function buildTransactionGraph({ data, byIndex }: ReportContext, anomaly:
     );
     return {
       index: operation.index,
-      letter: letter(Math.max(0, lettered.indexOf(operation.index))),
+      letter: letterOf(Math.max(0, lettered.indexOf(operation.index))),
       title,
       lines: buildStepLines(operation, relevantValues, shorten),
     };

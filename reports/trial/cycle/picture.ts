@@ -4,7 +4,7 @@
  */
 
 import { html, type Markup } from '../../escape.ts';
-import { shortened, withoutMiddle } from '../../wording.ts';
+import { truncate, truncateMiddle } from '../../wording.ts';
 import type { DependencyArrow, TransactionBox, TransactionGraph } from './graph.ts';
 
 /** `row` puts the boxes side by side, and `column` one below the other, which fits a phone. */
@@ -143,11 +143,11 @@ function renderBox({ index, letter, title, lines }: TransactionBox, frame: Frame
   const steps = lines.map(({ text, isRelevant }, index) => {
     const middle = lineYOf(frame, index);
     const highlight = html`<rect class="matters" x="${x + 1}" y="${middle - LINE_HEIGHT / 2 + 1}" width="${width - 2}" height="${LINE_HEIGHT - 2}"/>`;
-    const shown = withoutMiddle(text, Math.floor((width - 2 * PADDING) / STEP_CHARACTER_WIDTH));
+    const shown = truncateMiddle(text, Math.floor((width - 2 * PADDING) / STEP_CHARACTER_WIDTH));
     const stepText = html`<text class="step${isRelevant ? '' : ' other'}" x="${x + PADDING}" y="${middle + 4}">${shown}</text>`;
     return html`<g><title>${text}</title>${isRelevant ? highlight : null}${stepText}</g>`;
   });
-  const name = shortened(title, Math.floor((width - TITLE_LEFT - 4) / TITLE_CHARACTER_WIDTH));
+  const name = truncate(title, Math.floor((width - TITLE_LEFT - 4) / TITLE_CHARACTER_WIDTH));
   return html`<a href="#op=${index}"><rect class="box" x="${x}" y="${y}" width="${width}" height="${height}" rx="6"/>
 <circle class="badge" cx="${x + 16}" cy="${y + 14}" r="8"/>
 <text class="badge-text" x="${x + 16}" y="${y + 18}" text-anchor="middle">${letter}</text>

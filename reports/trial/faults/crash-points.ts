@@ -8,9 +8,9 @@ import type { Anomaly } from '../../../checker/verdict.ts';
 import { endTimeOf, type Json, type Operation } from '../../../history/operation.ts';
 import { MS } from '../../../history/time-units.ts';
 import type { FaultRecord } from '../../../history/trial-records.ts';
-import { field, numberField, textField } from '../../json-field.ts';
-import { moment } from '../../times.ts';
-import { client, shortened, withoutMiddle } from '../../wording.ts';
+import { fieldOf, numberFieldOf, textFieldOf } from '../../json-field.ts';
+import { formatTime } from '../../times.ts';
+import { formatClient, truncate, truncateMiddle } from '../../wording.ts';
 import type { TrialData } from '../trial-data.ts';
 
 /**
@@ -20,19 +20,19 @@ import type { TrialData } from '../trial-data.ts';
 export const IN_FLIGHT_NS = 15 * MS;
 
 /** When a fault that waited for a crash point struck, whether or not the point was reached. Null for other faults. */
-export const strikeTimeOf = ({ asked }: FaultRecord): number | null => numberField(asked, 'struckAt');
+export const strikeTimeOf = ({ asked }: FaultRecord): number | null => numberFieldOf(asked, 'struckAt');
 
 /** "n1 was killed after answering client 3, before it synced `wal/0.wal`". Null if no crash point was reached. */
 export function describeCrashPoint(fault: FaultRecord, data: TrialData, suspect?: Operation): string | null {
-  const point = field(fault.asked, 'crashPoint');
-  const node = textField(point, 'node');
+  const point = fieldOf(fault.asked, 'crashPoint');
+  const node = textFieldOf(point, 'node');
   if (node === null) return null;
-  const isAnswer = field(point, 'peer') === 'clients' && field(point, 'when') === 'after';
+  const isAnswer = fieldOf(point, 'peer') === 'clients' && fieldOf(point, 'when') === 'after';
   // A client may silently use another node, so name one only if the node was seen to answer, or is the only node.
   const answers =
     isAnswer || data.trial.nodes.length === 1 ? findAnswersInFlight(data, node, strikeTimeOf(fault) ?? 0) : [];
   const answer = answers.find((operation) => operation === suspect) ?? answers.at(-1);
-  const answering = answer && `after answering ${client(answer, data.notation)}`;
+  const answering = answer && `after answering ${formatClient(answer, data.notation)}`;
   const clauses = [answering, answering && isAnswer ? null : describeSystemCall(point), describePendingWrite(point)];
   return `${describeCrash(fault, node)} ${clauses.filter(Boolean).join(', ')}`;
 }
@@ -48,30 +48,30 @@ function findAnswersInFlight({ operations, nodeEvents }: TrialData, node: string
 }
 
 function describeSystemCall(point: Json): string {
-  const when = field(point, 'when') === 'before' ? 'just before' : 'just after';
-  const file = textField(point, 'file');
-  const peer = textField(point, 'peer');
-  switch (field(point, 'call')) {
+  const when = fieldOf(point, 'when') === 'before' ? 'just before' : 'just after';
+  const file = textFieldOf(point, 'file');
+  const peer = textFieldOf(point, 'peer');
+  switch (fieldOf(point, 'call')) {
     case 'sync':
       return `${when} it synced ${file === null ? 'its files' : formatPath(file)}`;
     case 'rename':
       return `${when} it renamed a file${file === null ? '' : ` to ${formatPath(file)}`}`;
     default:
-      return `${when} it sent data${peer === null ? '' : ` to ${peer === 'clients' ? 'a client' : shortened(peer, 24)}`}`;
+      return `${when} it sent data${peer === null ? '' : ` to ${peer === 'clients' ? 'a client' : truncate(peer, 24)}`}`;
   }
 }
 
 function describePendingWrite(point: Json): string | null {
-  const firstPathIn = (name: string) => [field(point, name)].flat()[0];
+  const firstPathIn = (name: string) => [fieldOf(point, name)].flat()[0];
   const unwritten = firstPathIn('unwritten');
   const unsynced = firstPathIn('unsynced');
   if (typeof unwritten === 'string') return `before it wrote ${formatPath(unwritten)}`;
-  const isWorthMentioning = typeof unsynced === 'string' && field(point, 'call') !== 'sync';
+  const isWorthMentioning = typeof unsynced === 'string' && fieldOf(point, 'call') !== 'sync';
   return isWorthMentioning ? `before it synced ${formatPath(unsynced)}` : null;
 }
 
 const formatPath = (path: string): string =>
-  path === '' || path === '.' ? 'its folder' : `\`${withoutMiddle(path, 80)}\``;
+  path === '' || path === '.' ? 'its folder' : `\`${truncateMiddle(path, 80)}\``;
 
 /**
  * The crash point that belongs to an anomaly: that of the first crash after a lost write began. Otherwise, that of the
@@ -92,9 +92,9 @@ export function describeAnomalyCrashPoint(data: TrialData, { core, at }: Anomaly
   const description =
     describeCrashPoint(crash, data, lostWrite ?? answer) ??
     (answer &&
-      `${describeCrash(crash, answer.node ?? '')} while ${client(answer, data.notation)}'s answer was on its way`);
-  return description ? [`At ${moment(timeOf(crash))}, ${description}.`] : [];
+      `${describeCrash(crash, answer.node ?? '')} while ${formatClient(answer, data.notation)}'s answer was on its way`);
+  return description ? [`At ${formatTime(timeOf(crash))}, ${description}.`] : [];
 }
 
 const describeCrash = ({ kind }: FaultRecord, node: string): string =>
-  `${shortened(node, 24)} ${kind === 'power' ? 'lost power' : 'was killed'}`;
+  `${truncate(node, 24)} ${kind === 'power' ? 'lost power' : 'was killed'}`;

@@ -6,9 +6,9 @@
 import { groupBy } from '../../../history/lists.ts';
 import type { Json } from '../../../history/operation.ts';
 import type { FaultRecord } from '../../../history/trial-records.ts';
-import { field, textField } from '../../json-field.ts';
-import { duration } from '../../times.ts';
-import { capital, listed, plural, shortened } from '../../wording.ts';
+import { fieldOf, textFieldOf } from '../../json-field.ts';
+import { formatDuration } from '../../times.ts';
+import { capitalize, joinWithAnd, pluralize, truncate } from '../../wording.ts';
 import { sortNodeNames } from '../nodes/timeline.ts';
 
 /** A fault that healed at most this long ago is still mentioned. */
@@ -29,13 +29,13 @@ export const faultNameOf = (fault: FaultRecord & { readonly words?: string }): s
 
 export function describeFaultRecord(fault: FaultRecord): string {
   if (fault.kind === 'chase') return 'series of attacks on the leader';
-  const summary = shortened(textField(fault.asked, 'summary') ?? '', 90) || null;
-  const kind = shortened(fault.kind, 24);
-  const targets = shortened(listed(sortNodeNames(fault.targets)), 60);
+  const summary = truncate(textFieldOf(fault.asked, 'summary') ?? '', 90) || null;
+  const kind = truncate(fault.kind, 24);
+  const targets = truncate(joinWithAnd(sortNodeNames(fault.targets)), 60);
   if ((fault.kind === 'kill' || fault.kind === 'pause') && targets !== '') return `${kind} of ${targets}`;
   if (fault.kind === 'power' && targets !== '') return `power cut of ${targets}`;
   const hasSides =
-    fault.kind === 'partition' && !SHAPES_WITHOUT_SIDES.includes(field(field(fault.asked, 'drawn'), 'shape'));
+    fault.kind === 'partition' && !SHAPES_WITHOUT_SIDES.includes(fieldOf(fieldOf(fault.asked, 'drawn'), 'shape'));
   if (summary !== null) return hasSides ? `${kind} ${summary}` : `${kind} fault (${summary})`;
   return targets === '' ? `${kind} fault` : `${kind} of ${targets}`;
 }
@@ -62,7 +62,7 @@ export function findFaultsDuring<Fault extends FaultRecord>(
 export function buildFaultClause(faults: readonly FaultRecord[], at: number): string {
   const { active, last } = selectFaultsToMention(faults, at, at);
   if (active.length > 0) return `, during ${listActiveFaults(active)}`;
-  return last === undefined ? '' : `, ${duration(at - endOf(last))} after the ${faultNameOf(last)} ended`;
+  return last === undefined ? '' : `, ${formatDuration(at - endOf(last))} after the ${faultNameOf(last)} ended`;
 }
 
 /**
@@ -76,9 +76,9 @@ export function buildFaultSentence(
   ending: string,
 ): string {
   const { active, last } = selectFaultsToMention(faults, from, to);
-  if (active.length > 0) return `${capital(subject)} ran during ${listActiveFaults(active)}.`;
+  if (active.length > 0) return `${capitalize(subject)} ran during ${listActiveFaults(active)}.`;
   if (last === undefined) return '';
-  return `The ${faultNameOf(last)} had ended ${duration(to - endOf(last))} before ${subject} ${ending}.`;
+  return `The ${faultNameOf(last)} had ended ${formatDuration(to - endOf(last))} before ${subject} ${ending}.`;
 }
 
 /** The faults that `buildFaultClause` and `buildFaultSentence` name for this time. */
@@ -127,6 +127,6 @@ function listActiveFaults(periods: readonly FaultRecord[]): string {
     const name = group.length === 1 ? faultNameOf(first) : describeFaultRecord({ ...first, targets });
     return `the ${name}${showsNoEffect(first) ? ' (which shows no effect)' : ''}`;
   });
-  if (groups.length > NAMED_MAX) names.push(plural(groups.length - NAMED_MAX, 'other fault'));
-  return listed(names);
+  if (groups.length > NAMED_MAX) names.push(pluralize(groups.length - NAMED_MAX, 'other fault'));
+  return joinWithAnd(names);
 }

@@ -9,8 +9,8 @@ import { groupBy } from '../../../history/lists.ts';
 import { cutsLink, type Strike, strikesOf } from '../../../history/strikes.ts';
 import type { FaultRecord, NodeEvent } from '../../../history/trial-records.ts';
 import { traitsOf } from '../../../world/traits.ts';
-import { field, numberField } from '../../json-field.ts';
-import { listed } from '../../wording.ts';
+import { fieldOf, numberFieldOf } from '../../json-field.ts';
+import { joinWithAnd } from '../../wording.ts';
 import { sortNodeNames } from '../nodes/timeline.ts';
 import type { TrialData } from '../trial-data.ts';
 import { strikeTimeOf } from './crash-points.ts';
@@ -85,8 +85,9 @@ function findStops(fault: FaultRecord, events: EventsByNode): FaultRecord[] {
   const begins = STOP_EVENTS[kind]?.begins;
   // These faults stall the node's syncs for `holdNs` before they kill it. Another fault may stop the same node
   // meanwhile, so look first for a stop after the wait.
-  const stallsFirst = kind === 'power' || field(asked, 'disksHung') === true;
-  const dueAt = strikeTimeOf(fault) ?? startedAt + ((stallsFirst && numberField(field(asked, 'drawn'), 'holdNs')) || 0);
+  const stallsFirst = kind === 'power' || fieldOf(asked, 'disksHung') === true;
+  const dueAt =
+    strikeTimeOf(fault) ?? startedAt + ((stallsFirst && numberFieldOf(fieldOf(asked, 'drawn'), 'holdNs')) || 0);
   return fault.targets.flatMap((node) => {
     const nodeEvents = events.get(node) ?? [];
     const first = [dueAt, startedAt]
@@ -162,7 +163,7 @@ function buildStrikePeriod(
     {
       deafen: `cut of all links to ${node}`,
       mute: `cut of all links from ${node}`,
-      narrow: `cut of ${node} from ${listed(others)}`,
+      narrow: `cut of ${node} from ${joinWithAnd(others)}`,
     }[action] ?? `partition {${sortNodeNames(side)}} | {${others}}`;
   return {
     ...period,

@@ -4,7 +4,7 @@
  */
 
 import type { Anomaly } from '../../../checker/verdict.ts';
-import { plural } from '../../wording.ts';
+import { pluralize } from '../../wording.ts';
 import { describeAnomaly } from '../sentence/anomaly-sentence.ts';
 import { trialIndexesOf } from '../sentence/context.ts';
 import type { TrialData } from '../trial-data.ts';
@@ -44,7 +44,7 @@ export function selectFaultsToDraw(data: TrialData, anomaly: Anomaly, from: numb
   if (only !== undefined && another === undefined) drawn.add(only);
   return {
     faults: [...drawn].sort((a, b) => a.startedAt - b.startedAt),
-    note: another === undefined ? null : `Not drawn: ${plural(omitted.length, 'other fault')} in this time`,
+    note: another === undefined ? null : `Not drawn: ${pluralize(omitted.length, 'other fault')} in this time`,
   };
 }
 

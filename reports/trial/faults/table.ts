@@ -5,10 +5,10 @@
 
 import type { Json } from '../../../history/operation.ts';
 import { type Content, html } from '../../escape.ts';
-import { field, numberField } from '../../json-field.ts';
-import { paragraph, table } from '../../parts.ts';
-import { duration, moment } from '../../times.ts';
-import { count, plural, shortened } from '../../wording.ts';
+import { fieldOf, numberFieldOf } from '../../json-field.ts';
+import { renderParagraph, renderTable } from '../../parts.ts';
+import { formatDuration, formatTime } from '../../times.ts';
+import { formatCount, pluralize, truncate } from '../../wording.ts';
 import { deriveKillTimes } from '../nodes/kill-times.ts';
 import type { ChartSeries } from '../page-data/series.ts';
 import { describeNodeLosses, describeSparedFiles } from '../sentence/power-loss.ts';
@@ -26,7 +26,7 @@ const NOTE =
 
 export function renderFaultTable(data: TrialData, series: ChartSeries): Content {
   const periods = faultPeriodsOf(data);
-  if (periods.length === 0) return data.trial.world === null ? null : paragraph('No faults were recorded.');
+  if (periods.length === 0) return data.trial.world === null ? null : renderParagraph('No faults were recorded.');
   const recoveries = new Map(series.recoveries.map((recovery) => [recovery.fault, recovery]));
   const lastOfFault = new Map(periods.map((period) => [period.index, period]));
   const rows = periods.slice(0, ROWS_MAX).map((period) => {
@@ -35,11 +35,11 @@ export function renderFaultTable(data: TrialData, series: ChartSeries): Content 
     const afterNs = recovery?.recoveredAfterNs;
     return [
       html`<a href="#fault=${index}">${description}</a>`,
-      moment(startedAt),
-      endedAt === null ? 'to the end' : duration(endedAt - startedAt),
+      formatTime(startedAt),
+      endedAt === null ? 'to the end' : formatDuration(endedAt - startedAt),
       period.bit ? '✓ yes' : showsNoEffect(period) ? '✗ no effect seen' : 'still active',
       describeEffect(period, data) || '–',
-      recovery === undefined ? '–' : duration(recovery.silenceNs),
+      recovery === undefined ? '–' : formatDuration(recovery.silenceNs),
       afterNs === undefined ? '–' : formatRecoveryTime(afterNs),
     ];
   });
@@ -47,7 +47,7 @@ export function renderFaultTable(data: TrialData, series: ChartSeries): Content 
   const head = { title: 'fault', kind: 'head' } as const;
   return [
     html`<h3>Faults</h3>`,
-    table(
+    renderTable(
       'Faults',
       [
         head,
@@ -60,14 +60,14 @@ export function renderFaultTable(data: TrialData, series: ChartSeries): Content 
       ],
       rows,
     ),
-    periods.length > ROWS_MAX ? paragraph(`showing ${ROWS_MAX} of ${count(periods.length)} faults`) : null,
-    paragraph(NOTE, 'note'),
+    periods.length > ROWS_MAX ? renderParagraph(`showing ${ROWS_MAX} of ${formatCount(periods.length)} faults`) : null,
+    renderParagraph(NOTE, 'note'),
   ];
 }
 
 function formatRecoveryTime(afterNs: number | null): string {
   if (afterNs === null) return 'not in this record';
-  return afterNs === 0 ? 'at once' : duration(afterNs);
+  return afterNs === 0 ? 'at once' : formatDuration(afterNs);
 }
 
 /** A chase is a fault that attacks each new leader once it reaches one of these states. */
@@ -84,13 +84,13 @@ function describeEffect(period: FaultPeriod, data: TrialData): string {
   const { faults, nodeEvents } = data;
   const { kind, effect, strike, index } = period;
   if (strike !== undefined) return `a chase struck ${strike.node} ${STRIKE_TRIGGERS[strike.moment ?? ''] ?? ''}`.trim();
-  const finalEvidence = field(effect, 'whileItLasted');
-  const observed = ['kill', 'pause', 'partition'].includes(kind) ? field(finalEvidence, 'observed') : null;
-  const recordedText = [field(effect, 'atBegin'), field(finalEvidence, 'noEffect'), observed].find(
+  const finalEvidence = fieldOf(effect, 'whileItLasted');
+  const observed = ['kill', 'pause', 'partition'].includes(kind) ? fieldOf(finalEvidence, 'observed') : null;
+  const recordedText = [fieldOf(effect, 'atBegin'), fieldOf(finalEvidence, 'noEffect'), observed].find(
     (text) => typeof text === 'string',
   );
-  if (typeof recordedText === 'string') return shortened(recordedText, 300);
-  const dropped = numberField(finalEvidence ?? effect, 'dropped');
+  if (typeof recordedText === 'string') return truncate(recordedText, 300);
+  const dropped = numberFieldOf(finalEvidence ?? effect, 'dropped');
   switch (kind) {
     case 'kill':
     case 'power': {
@@ -98,7 +98,7 @@ function describeEffect(period: FaultPeriod, data: TrialData): string {
       if (strikeTimeOf(period) !== null)
         return [`${describeCrashPoint(period, data) ?? 'The crash point was not reached'}.`, ...losses].join(' ');
       const { hungAt, killedAt } = deriveKillTimes(faults.find((fault) => fault.index === index) ?? period, nodeEvents);
-      const hung = hungAt === null ? '' : `Syncs hung for ${duration(killedAt - hungAt)} before.`;
+      const hung = hungAt === null ? '' : `Syncs hung for ${formatDuration(killedAt - hungAt)} before.`;
       return losses.join(' ') || hung || (period.bit ? 'seen to stop' : '');
     }
     case 'pause':
@@ -107,7 +107,7 @@ function describeEffect(period: FaultPeriod, data: TrialData): string {
       return period.bit ? 'the clock was set' : '';
     case 'partition':
     case 'chase':
-      return dropped === null ? '' : `${plural(dropped, 'message')} dropped`;
+      return dropped === null ? '' : `${pluralize(dropped, 'message')} dropped`;
     default:
       return formatEvidence(finalEvidence ?? effect);
   }
@@ -125,7 +125,7 @@ export function formatEvidence(effect: Json): string {
     else if (typeof json === 'object') for (const [key, inner] of Object.entries(json)) walk(inner, key);
     else {
       const isDuration = typeof json === 'number' && /Ns$/.test(name);
-      const text = isDuration ? duration(json) : json === true ? '' : shortened(String(json), 40);
+      const text = isDuration ? formatDuration(json) : json === true ? '' : truncate(String(json), 40);
       const label = isDuration ? name.slice(0, -2) : name;
       const list = facts.get(label);
       if (list === undefined) facts.set(label, [text]);
@@ -136,7 +136,7 @@ export function formatEvidence(effect: Json): string {
   if (facts.size === 0) return '–';
   const parts = [...facts].slice(0, FACTS_MAX).map(([name, values]) => {
     const more = values.length > 5 ? ` … ${values.length - 4} more` : '';
-    return `${shortened(name.replace(/([a-z])([A-Z])/g, '$1 $2').toLowerCase(), 30)} ${values.slice(0, more === '' ? 5 : 4).join(', ')}${more}`.trim();
+    return `${truncate(name.replace(/([a-z])([A-Z])/g, '$1 $2').toLowerCase(), 30)} ${values.slice(0, more === '' ? 5 : 4).join(', ')}${more}`.trim();
   });
   return parts.join('; ');
 }

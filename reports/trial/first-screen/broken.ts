@@ -5,10 +5,10 @@
 
 import type { NodeEvent } from '../../../history/trial-records.ts';
 import { type Content, html } from '../../escape.ts';
-import { field, textField } from '../../json-field.ts';
-import { facts, list, section } from '../../parts.ts';
-import { capital, listed, plural, shortened } from '../../wording.ts';
-import type { Description } from '../sentence/anomaly-sentence.ts';
+import { fieldOf, textFieldOf } from '../../json-field.ts';
+import { renderFacts, renderList, renderSection } from '../../parts.ts';
+import { capitalize, joinWithAnd, pluralize, truncate } from '../../wording.ts';
+import type { VerdictText } from '../sentence/anomaly-sentence.ts';
 import { explainBrokenOutcome, listDistinctReasons } from '../sentence/verdict.ts';
 import type { TrialData } from '../trial-data.ts';
 
@@ -16,7 +16,7 @@ const LINES_MAX = 10;
 const TEXT_MAX = 600;
 
 /** A node's output is left out, because it follows as a block. */
-export function buildBrokenHeadline(data: TrialData): Description {
+export function buildBrokenHeadline(data: TrialData): VerdictText {
   const { verdict } = data;
   const [first] = listDistinctReasons(verdict);
   const { output } = first?.data ?? {};
@@ -25,13 +25,13 @@ export function buildBrokenHeadline(data: TrialData): Description {
   const others = findFailingNodes(data).slice(1);
   const { operations } = verdict.statistics;
   return {
-    fact: `${capital(shortened(cause, TEXT_MAX).replace(/[.\s]+$/, ''))}.`,
+    fact: `${capitalize(truncate(cause, TEXT_MAX).replace(/[.\s]+$/, ''))}.`,
     more: [
-      others.length === 0 ? '' : `${listed(others)} failed too.`,
-      `${capital(explainBrokenOutcome(verdict))}. Mend the cause, and run it again.`,
+      others.length === 0 ? '' : `${joinWithAnd(others)} failed too.`,
+      `${capitalize(explainBrokenOutcome(verdict))}. Mend the cause, and run it again.`,
       operations === 0
         ? ''
-        : `It had recorded ${plural(operations, 'operation')}${verdict.valid === true ? ', without a violation' : ''}.`,
+        : `It had recorded ${pluralize(operations, 'operation')}${verdict.valid === true ? ', without a violation' : ''}.`,
     ].filter(Boolean),
   };
 }
@@ -40,15 +40,15 @@ export function renderBrokenTrial(data: TrialData): Content {
   const { misunderstanding } = data.verdict;
   const [node] = findFailingNodes(data);
   const started = data.nodeEvents.findLast((event) => event.node === node && event.kind === 'started');
-  const commands = field(started?.detail ?? null, 'commands');
-  const logPath = textField(started?.detail ?? null, 'log') ?? '';
+  const commands = fieldOf(started?.detail ?? null, 'commands');
+  const logPath = textFieldOf(started?.detail ?? null, 'log') ?? '';
   const relativePathStart = logPath.indexOf(`/nodes/${data.trial.id}/`);
-  const renderCode = (text: unknown): Content => html`<code>${shortened(String(text), TEXT_MAX)}</code> `;
+  const renderCode = (text: unknown): Content => html`<code>${truncate(String(text), TEXT_MAX)}</code> `;
   const lines = findLastLogLines(data).map(
-    ({ node: author, text }) => `${node === undefined ? `${author}  ` : ''}${shortened(text, 300)}\n`,
+    ({ node: author, text }) => `${node === undefined ? `${author}  ` : ''}${truncate(text, 300)}\n`,
   );
-  const rows = facts([
-    ['Expected', misunderstanding === undefined ? null : shortened(misunderstanding.expected, TEXT_MAX)],
+  const rows = renderFacts([
+    ['Expected', misunderstanding === undefined ? null : truncate(misunderstanding.expected, TEXT_MAX)],
     ['Look at', misunderstanding?.place ?? null],
     [`Command of ${node}`, Array.isArray(commands) ? commands.map(renderCode) : null],
     [
@@ -63,10 +63,10 @@ export function renderBrokenTrial(data: TrialData): Content {
     ],
   ]);
   const others = listDistinctReasons(data.verdict).slice(1);
-  return section('What failed', [
+  return renderSection('What failed', [
     rows,
-    list(
-      others.map(({ text }) => capital(shortened(text, TEXT_MAX))),
+    renderList(
+      others.map(({ text }) => capitalize(truncate(text, TEXT_MAX))),
       'reasons',
     ),
   ]);
@@ -78,7 +78,7 @@ function findFailingNodes({ verdict, nodeEvents, trial }: TrialData): string[] {
     .map(({ data }) => String(data.node))
     .filter((node) => trial.nodes.includes(node));
   const isUnexpectedExit = ({ kind, detail }: NodeEvent): boolean =>
-    kind === 'exited' && field(detail, 'asked') === false && !field(detail, 'faultedDependency');
+    kind === 'exited' && fieldOf(detail, 'asked') === false && !fieldOf(detail, 'faultedDependency');
   return [...new Set(named.length > 0 ? named : nodeEvents.filter(isUnexpectedExit).map(({ node }) => node))];
 }
 

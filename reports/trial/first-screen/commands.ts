@@ -4,7 +4,7 @@
  */
 
 import { html, type Markup } from '../../escape.ts';
-import { command, folded, list, paragraph } from '../../parts.ts';
+import { renderCollapsed, renderCopyableCommand, renderList, renderParagraph } from '../../parts.ts';
 import type { SuggestedCommand, TrialData } from '../trial-data.ts';
 
 const TITLES: { readonly [name in SuggestedCommand['name']]: string } = {
@@ -25,11 +25,11 @@ export function renderSuggestedCommands({
   const [first, ...others] = [...(remedy === undefined ? [] : [remedy]), ...useful];
   if (first === undefined) return null;
   const instructions = [repeatIn === undefined ? '' : `Type this in ${repeatIn}.`, repeatNote ?? ''].join(' ').trim();
-  return html`<section class="repeat" aria-label="Commands">${list([renderCommandRow(first)])}${paragraph(instructions, 'where')}
-${folded(others.map(({ name }) => TITLES[name]).join(' · '), list(others.map(renderCommandRow), 'others'))}</section>`;
+  return html`<section class="repeat" aria-label="Commands">${renderList([renderCommandRow(first)])}${renderParagraph(instructions, 'where')}
+${renderCollapsed(others.map(({ name }) => TITLES[name]).join(' · '), renderList(others.map(renderCommandRow), 'others'))}</section>`;
 }
 
 function renderCommandRow({ name, command: text, expect }: SuggestedCommand): Markup {
   const expected = expect === null ? null : html`<span class="expect">${expect}</span>`;
-  return html`<b class="repeat-name">${TITLES[name]}</b>${command(text, TITLES[name].toLowerCase())}${expected}`;
+  return html`<b class="repeat-name">${TITLES[name]}</b>${renderCopyableCommand(text, TITLES[name].toLowerCase())}${expected}`;
 }

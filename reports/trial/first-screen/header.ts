@@ -6,12 +6,12 @@
 import { isFinalRead, type Json, type Operation } from '../../../history/operation.ts';
 import { returnsFoundValue } from '../../../history/operation-names.ts';
 import { html, type Markup } from '../../escape.ts';
-import { field, textField } from '../../json-field.ts';
-import { outcomeBadge } from '../../outcome-badge.ts';
-import { facts, folded, paragraph } from '../../parts.ts';
-import { systemLabel } from '../../tested-system.ts';
-import { duration, hasTimeUnit } from '../../times.ts';
-import { capital, count, listed, plural, shortened } from '../../wording.ts';
+import { fieldOf, textFieldOf } from '../../json-field.ts';
+import { renderOutcomeBadge } from '../../outcome-badge.ts';
+import { renderCollapsed, renderFacts, renderParagraph } from '../../parts.ts';
+import { formatSystemLabel } from '../../tested-system.ts';
+import { formatDuration, hasTimeUnit } from '../../times.ts';
+import { capitalize, formatCount, joinWithAnd, pluralize, truncate } from '../../wording.ts';
 import { describeUnusedLinks } from '../coverage.ts';
 import { rankAnomalies } from '../primary-anomaly.ts';
 import { coreOperationsOf, createSentenceContext } from '../sentence/context.ts';
@@ -29,11 +29,11 @@ export function renderHeader(data: TrialData): Markup {
     href === null ? html`<span>${text}</span>` : html`<a href="${href}">${text}</a>`,
   );
   return html`<header class="verdict ${outcome}">
-<div class="verdict-line">${outcomeBadge(outcome)}${renderAnomalyTitle(data)}<span class="brand">Ordeal</span></div>
+<div class="verdict-line">${renderOutcomeBadge(outcome)}${renderAnomalyTitle(data)}<span class="brand">Ordeal</span></div>
 <h1>${renderWithAsides(fact)}</h1>
-${paragraph(more.join(' '), 'circumstances')}
-${typeof scenario === 'string' ? paragraph(html`<strong>To reproduce:</strong> ${shortened(scenario, 1500)}`, 'scenario') : null}
-${outcome === 'violation' && data.verdict.isolation === undefined ? null : renderConsistencyLevels(data)}${paragraph(related, 'related')}
+${renderParagraph(more.join(' '), 'circumstances')}
+${typeof scenario === 'string' ? renderParagraph(html`<strong>To reproduce:</strong> ${truncate(scenario, 1500)}`, 'scenario') : null}
+${outcome === 'violation' && data.verdict.isolation === undefined ? null : renderConsistencyLevels(data)}${renderParagraph(related, 'related')}
 ${renderCaveats(data)}${renderSettings(data)}
 </header>`;
 }
@@ -61,9 +61,9 @@ function renderCaveats(data: TrialData): (Markup | null)[] {
   const mayLackResults =
     missingResultsNote !== undefined && coreOperationsOf(createSentenceContext(data, first)).some(isEmptyAnswer);
   return [
-    mayLackResults ? `Note on the file: ${shortened(missingResultsNote, 300)}.` : null,
-    linksNote && `${capital(linksNote)}.`,
-  ].map((text) => paragraph(text, 'meaning'));
+    mayLackResults ? `Note on the file: ${truncate(missingResultsNote, 300)}.` : null,
+    linksNote && `${capitalize(linksNote)}.`,
+  ].map((text) => renderParagraph(text, 'meaning'));
 }
 
 /** Shows text in parentheses in a lighter font weight, so that the main clause stands out. */
@@ -77,45 +77,52 @@ function renderSettings(data: TrialData): Markup | null {
   const { operations, ok, fail, info } = verdict.statistics;
   const { commit, projectCommit, systemVersion, heldKeys } = trial.provenance;
   const planted = plantedBugsOf(trial.spec);
-  const program = trial.system === 'maelstrom' ? textField(field(trial.spec, 'options'), 'node') : null;
+  const program = trial.system === 'maelstrom' ? textFieldOf(fieldOf(trial.spec, 'options'), 'node') : null;
   const summaryParts = [
-    shortened(program ?? systemLabel(trial.system, trial.provenance.systemName) ?? trial.id, 80),
-    trial.nodes.length > 0 && plural(trial.nodes.length, 'node'),
+    truncate(program ?? formatSystemLabel(trial.system, trial.provenance.systemName) ?? trial.id, 80),
+    trial.nodes.length > 0 && pluralize(trial.nodes.length, 'node'),
     trial.world,
-    field(trial.spec, 'byHand') === true ? 'typed by hand' : trial.workload,
-    Number(heldKeys) > 0 && `with ${plural(Number(heldKeys), 'key')} from earlier runs (shown as writes of client 0)`,
+    fieldOf(trial.spec, 'byHand') === true ? 'typed by hand' : trial.workload,
+    Number(heldKeys) > 0 &&
+      `with ${pluralize(Number(heldKeys), 'key')} from earlier runs (shown as writes of client 0)`,
   ];
-  const options = Object.entries(field(trial.spec, 'options') ?? {}).filter(([, value]) => value !== '');
+  const options = Object.entries(fieldOf(trial.spec, 'options') ?? {}).filter(([, value]) => value !== '');
   const formatOptional = (json: Json | undefined, max: number, prefix = ''): string | null =>
-    typeof json === 'string' ? prefix + shortened(json, max) : null;
+    typeof json === 'string' ? prefix + truncate(json, max) : null;
   const times =
     data.timeless === true
       ? 'none in the file; event positions (from 0) are used instead'
       : 'as in the file, which names no unit';
-  const rows = facts(
+  const rows = renderFacts(
     [
-      [trial.world === null ? 'File' : 'Trial', shortened(trial.id, 60)],
+      [trial.world === null ? 'File' : 'Trial', truncate(trial.id, 60)],
       ['Version', formatOptional(systemVersion, 120)],
-      ['Settings', shortened(options.map(([name, value]) => `${name}=${value}`).join(', '), 300)],
+      ['Settings', truncate(options.map(([name, value]) => `${name}=${value}`).join(', '), 300)],
       ['Seed', trial.seed],
       ['Project', formatOptional(projectCommit, 20, 'commit ')],
       ['Ordeal', formatOptional(commit, 20, 'commit ')],
-      hasTimeUnit(data) ? ['Duration', trial.durationNs === 0 ? null : duration(trial.durationNs)] : ['Times', times],
+      hasTimeUnit(data)
+        ? ['Duration', trial.durationNs === 0 ? null : formatDuration(trial.durationNs)]
+        : ['Times', times],
       [
         'Operations',
-        operations === 0 ? null : `${count(operations)}: ${count(ok)} ok, ${count(fail)} fail, ${count(info)} info`,
+        operations === 0
+          ? null
+          : `${formatCount(operations)}: ${formatCount(ok)} ok, ${formatCount(fail)} fail, ${formatCount(info)} info`,
       ],
     ],
     'facts',
   );
-  const legend = operations === 0 ? null : paragraph(OUTCOME_LEGEND, 'outcome-legend');
+  const legend = operations === 0 ? null : renderParagraph(OUTCOME_LEGEND, 'outcome-legend');
   const bugs =
-    planted.length === 0 ? null : html`, <b>planted ${planted.length === 1 ? 'bug' : 'bugs'} ${listed(planted)}</b>`;
-  return folded([`Tested: ${summaryParts.filter(Boolean).join(', ')}`, bugs], [rows, legend], 'settings');
+    planted.length === 0
+      ? null
+      : html`, <b>planted ${planted.length === 1 ? 'bug' : 'bugs'} ${joinWithAnd(planted)}</b>`;
+  return renderCollapsed([`Tested: ${summaryParts.filter(Boolean).join(', ')}`, bugs], [rows, legend], 'settings');
 }
 
 function plantedBugsOf(spec: Json): readonly string[] {
-  const bugs = field(spec, 'bugs');
+  const bugs = fieldOf(spec, 'bugs');
   return Array.isArray(bugs) ? bugs.map(String) : [];
 }
 

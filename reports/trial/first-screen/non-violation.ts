@@ -6,9 +6,9 @@
 import { formatLevel } from '../../../checker/explain/describe-isolation.ts';
 import { hasReason } from '../../../history/reasons/reason.ts';
 import { type Content, html } from '../../escape.ts';
-import { list, paragraph, section, table } from '../../parts.ts';
-import { duration } from '../../times.ts';
-import { capital, count, keyName, percent, plural, shortened } from '../../wording.ts';
+import { renderList, renderParagraph, renderSection, renderTable } from '../../parts.ts';
+import { formatDuration } from '../../times.ts';
+import { capitalize, formatCount, formatKeyName, formatPercent, pluralize, truncate } from '../../wording.ts';
 import { describeCoverage, listCoverageGaps } from '../coverage.ts';
 import { showsNoEffect } from '../faults/describe.ts';
 import { describeKeyGroup } from '../sentence/context.ts';
@@ -24,13 +24,16 @@ export function renderNonViolation(data: TrialData): Content {
     case 'unknown':
       // The system behaved differently in the simulator and on real processes.
       if (data.verdict.worlds !== undefined)
-        return section('What to do', paragraph(`${data.verdict.worlds.text} ${WORLDS_DISAGREE_ADVICE}`));
+        return renderSection('What to do', renderParagraph(`${data.verdict.worlds.text} ${WORLDS_DISAGREE_ADVICE}`));
       return html`<div class="columns">${renderUnknown(data)}</div>`;
     case 'broken':
       return renderBrokenTrial(data);
     case 'vacuous':
       return data.remedy === undefined
-        ? section('What to do', paragraph(data.trial.world === null ? VACUOUS_FILE_ADVICE : VACUOUS_TRIAL_ADVICE))
+        ? renderSection(
+            'What to do',
+            renderParagraph(data.trial.world === null ? VACUOUS_FILE_ADVICE : VACUOUS_TRIAL_ADVICE),
+          )
         : null;
     case 'violation':
       return null;
@@ -62,27 +65,30 @@ function renderPass(data: TrialData): Content {
   const effective = data.faults.filter((fault) => fault.bit);
   const kinds = [...new Set(effective.map((fault) => fault.kind))].sort();
   const ineffectiveCount = data.faults.filter(showsNoEffect).length;
-  const concurrencyNote = concurrencyMax === 0 ? '' : `, up to ${plural(concurrencyMax, 'operation')} at once`;
+  const concurrencyNote = concurrencyMax === 0 ? '' : `, up to ${pluralize(concurrencyMax, 'operation')} at once`;
   const tested = [
     coverage === undefined ? null : `${describeCoverage(coverage, model)}.`,
     describeWhatHolds(data),
     overlappingPairs === 0
       ? null
-      : `${plural(overlappingPairs, 'pair')} of operations on one key overlapped${concurrencyNote}.`,
+      : `${pluralize(overlappingPairs, 'pair')} of operations on one key overlapped${concurrencyNote}.`,
     data.faults.length === 0
       ? null
-      : `${plural(effective.length, 'fault')} took effect${kinds.length === 0 ? '' : `: ${kinds.join(', ')}`}.`,
+      : `${pluralize(effective.length, 'fault')} took effect${kinds.length === 0 ? '' : `: ${kinds.join(', ')}`}.`,
   ];
-  const unanswered = `${plural(info, 'operation')} (${percent(info, operations)}) got no answer`;
+  const unanswered = `${pluralize(info, 'operation')} (${formatPercent(info, operations)}) got no answer`;
   const untested = [
-    ...[...gaps, ...(data.trial.world === null ? data.verdict.reasons : [])].map((gap) => `${capital(gap)}.`),
+    ...[...gaps, ...(data.trial.world === null ? data.verdict.reasons : [])].map((gap) => `${capitalize(gap)}.`),
     'Other timings: a trial tests only one of many possible orders of events.',
     overlappingPairs > 0 ? null : 'Concurrency: no two operations on one key overlapped.',
     info === 0 ? null : `${unanswered}; ${info === 1 ? 'it' : 'they'} may or may not have happened.`,
     data.faults.length === 0 ? 'Behaviour under faults: there were none.' : null,
-    ineffectiveCount === 0 ? null : `${plural(ineffectiveCount, 'fault')} showed no effect.`,
+    ineffectiveCount === 0 ? null : `${pluralize(ineffectiveCount, 'fault')} showed no effect.`,
   ];
-  return [section('What was tested', list(tested)), section('What was not tested', list(untested))];
+  return [
+    renderSection('What was tested', renderList(tested)),
+    renderSection('What was not tested', renderList(untested)),
+  ];
 }
 
 function renderUnknown(data: TrialData): Content {
@@ -91,10 +97,10 @@ function renderUnknown(data: TrialData): Content {
   const rows = undecidedKeys
     .slice(0, KEYS_MAX)
     .map(({ key, operations, ms, reason }) => [
-      describeKeyGroup(data, key) ?? keyName(key),
-      count(operations),
-      duration(ms * 1e6),
-      shortened(reason ?? (undecidedKeys.length === 1 ? reasons[0] : undefined) ?? '–', 200),
+      describeKeyGroup(data, key) ?? formatKeyName(key),
+      formatCount(operations),
+      formatDuration(ms * 1e6),
+      truncate(reason ?? (undecidedKeys.length === 1 ? reasons[0] : undefined) ?? '–', 200),
     ]);
   const columns = [
     { title: 'key', kind: 'head' },
@@ -103,20 +109,22 @@ function renderUnknown(data: TrialData): Content {
     'why',
   ] as const;
   const undecided = [
-    undecidedKeys.length === 0 ? null : table('Undecided keys', columns, rows),
-    undecidedKeys.length > KEYS_MAX ? paragraph(`and ${plural(undecidedKeys.length - KEYS_MAX, 'more key')}`) : null,
+    undecidedKeys.length === 0 ? null : renderTable('Undecided keys', columns, rows),
+    undecidedKeys.length > KEYS_MAX
+      ? renderParagraph(`and ${pluralize(undecidedKeys.length - KEYS_MAX, 'more key')}`)
+      : null,
   ];
   const decided = Math.max(0, statistics.keys - undecidedKeys.length);
   const known = [
     'No violation was found, but that is no proof.',
     statistics.keys <= 1 || undecidedKeys.length === 0
       ? null
-      : `${count(decided)} of ${plural(statistics.keys, 'key')} ${decided === 1 ? 'was' : 'were'} checked completely, without a violation.`,
+      : `${formatCount(decided)} of ${pluralize(statistics.keys, 'key')} ${decided === 1 ? 'was' : 'were'} checked completely, without a violation.`,
     hasReason(data.verdict, 'search-undecided', 'levels-undecided')
-      ? `${HARD_SEARCH_ADVICE} Here they are ${percent(statistics.info, statistics.operations)} of the total.`
+      ? `${HARD_SEARCH_ADVICE} Here they are ${formatPercent(statistics.info, statistics.operations)} of the total.`
       : null,
   ];
-  return [section('What could not be decided', undecided), section('What is known', list(known))];
+  return [renderSection('What could not be decided', undecided), renderSection('What is known', renderList(known))];
 }
 
 const HARD_SEARCH_ADVICE =

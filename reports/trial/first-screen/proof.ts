@@ -6,9 +6,9 @@
 
 import type { Anomaly } from '../../../checker/verdict.ts';
 import { type Content, html, type Markup } from '../../escape.ts';
-import { folded } from '../../parts.ts';
-import { unitWords } from '../../times.ts';
-import { label, plural, shortened } from '../../wording.ts';
+import { renderCollapsed } from '../../parts.ts';
+import { unitNameOf } from '../../times.ts';
+import { formatOperationLabel, pluralize, truncate } from '../../wording.ts';
 import { findPrecedenceArrows, hasAxisBreak } from '../core/layout.ts';
 import { renderCorePicture } from '../core/picture.ts';
 import { renderCoreRows } from '../core/rows.ts';
@@ -84,27 +84,27 @@ function renderCoreFigure(context: ReportContext, anomaly: Anomaly): Markup | nu
   const summary =
     core.operations.length < core.total
       ? `${core.operations.length} of ${core.total} operations that no order explains, nearest to the anomaly`
-      : `The ${core.total === 1 ? 'operation' : plural(core.total, 'operation')} that no order explains`;
+      : `The ${core.total === 1 ? 'operation' : pluralize(core.total, 'operation')} that no order explains`;
   return renderFigure(
     renderResponsive(picture, renderCoreRows(context, anomaly, core)),
-    folded(summary, renderLegend(context.data, core, anomaly)),
+    renderCollapsed(summary, renderLegend(context.data, core, anomaly)),
   );
 }
 
 function renderLegend(data: TrialData, { operations }: ShownCore, anomaly: Anomaly): Markup {
   const { confirmedBy, culprit } = anomaly;
-  const since = `in ${unitWords(chooseAnomalyScale(data, anomaly))} since ${data.trial.world === null ? 'the start of the record' : 'the trial began'}`;
+  const since = `in ${unitNameOf(chooseAnomalyScale(data, anomaly))} since ${data.trial.world === null ? 'the start of the record' : 'the trial began'}`;
   const inFile =
     data.timeless === true
       ? 'by the positions of these events in the file, which has no times'
       : 'in the times of the file';
   const sentences = [
-    confirmedBy !== null && `Confirmed by ${CONFIRMATIONS[confirmedBy] ?? shortened(confirmedBy, 40)}.`,
+    confirmedBy !== null && `Confirmed by ${CONFIRMATIONS[confirmedBy] ?? truncate(confirmedBy, 40)}.`,
     `A bar runs from the call to the answer, ${data.timeless === true || data.notation?.clock !== undefined ? inFile : since}.`,
     hasAxisBreak(operations) && 'Long waits are shortened; // marks such a break in the time axis.',
     findPrecedenceArrows(operations).length > 0 && 'An arrow means “ended before the other began”.',
     operations.some(({ f }) => f === 'cas') && '“cas” is a compare-and-set.',
-    operations.some((operation) => /\bnil\b/.test(label(operation))) && '“nil” means no value.',
+    operations.some((operation) => /\bnil\b/.test(formatOperationLabel(operation))) && '“nil” means no value.',
   ];
   const kinds = new Set<string>(
     operations.map(({ completedAt, outcome }) => (completedAt === null ? 'info' : outcome)),

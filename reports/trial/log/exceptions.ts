@@ -7,10 +7,10 @@ import type { Anomaly } from '../../../checker/verdict.ts';
 import { groupBy } from '../../../history/lists.ts';
 import { findStackTraces } from '../../../history/stack-trace.ts';
 import type { LogLine } from '../../../history/trial-records.ts';
-import { field, textField } from '../../json-field.ts';
+import { fieldOf, textFieldOf } from '../../json-field.ts';
 import { stripAnsiColours } from '../../log/filter.ts';
-import { moment } from '../../times.ts';
-import { count, listed, shortened } from '../../wording.ts';
+import { formatTime } from '../../times.ts';
+import { formatCount, joinWithAnd, truncate } from '../../wording.ts';
 import { sortNodeNames } from '../nodes/timeline.ts';
 import type { TrialData } from '../trial-data.ts';
 
@@ -88,7 +88,7 @@ export function findLoggedExceptions(data: TrialData): LoggedException[] {
 export function describeRelatedExceptions(data: TrialData, { violation, facts }: Anomaly): string[] {
   if (violation === 'liveness') return findLoggedExceptions(data).slice(0, SENTENCES_MAX).map(describeException);
   if (violation !== 'crash') return [];
-  const node = textField(field(facts, 'detail'), 'node');
+  const node = textFieldOf(fieldOf(facts, 'detail'), 'node');
   const last = findAllThrown(data).findLast((thrown) => thrown.node === node && thrown.isOfLastIncarnation);
   // The reason quotes the exception already, unless many lines followed it.
   if (last === undefined || String(facts.reason).includes(last.error)) return [];
@@ -98,9 +98,9 @@ export function describeRelatedExceptions(data: TrialData, { violation, facts }:
 export function describeException({ at, node, error, place, times, nodes }: LoggedException): string {
   const others = sortNodeNames(nodes.filter((other) => other !== node));
   return [
-    `At ${moment(at)}, ${shortened(node)} logged “${shortened(error, ERROR_CHARS_MAX)}”`,
-    place === undefined ? '' : ` (${shortened(place, 80)})`,
-    others.length === 0 ? '' : `; so did ${shortened(listed(others), 80)}`,
-    times > nodes.length ? `, ${count(times)} times in all.` : '.',
+    `At ${formatTime(at)}, ${truncate(node)} logged “${truncate(error, ERROR_CHARS_MAX)}”`,
+    place === undefined ? '' : ` (${truncate(place, 80)})`,
+    others.length === 0 ? '' : `; so did ${truncate(joinWithAnd(others), 80)}`,
+    times > nodes.length ? `, ${formatCount(times)} times in all.` : '.',
   ].join('');
 }

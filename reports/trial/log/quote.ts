@@ -15,7 +15,7 @@ import {
   toFaultEntries,
   toLineEntry,
 } from '../../log/entries.ts';
-import { count, letter, listed, plural } from '../../wording.ts';
+import { formatCount, joinWithAnd, letterOf, pluralize } from '../../wording.ts';
 import { faultPeriodsOf } from '../faults/periods.ts';
 import { sortNodeNames } from '../nodes/timeline.ts';
 import { keepLowestRanked } from '../page-data/selection.ts';
@@ -34,7 +34,7 @@ export function renderLogExcerpt(data: TrialData, anomaly: Anomaly): Markup | nu
   const { operations, distance } = buildAnomalyTopic(data, anomaly);
   const answers = operations
     .map(toCompletionEntry)
-    .map((entry, position) => ({ ...entry, text: `${entry.text} (${letter(position)})` }));
+    .map((entry, position) => ({ ...entry, text: `${entry.text} (${letterOf(position)})` }));
   const entries = [...lines.map(toLineEntry), ...answers];
   const until = Math.max(...entries.map(({ at }) => at));
   const faults = toFaultEntries(faultPeriodsOf(data)).filter(({ at }) => at <= until);
@@ -42,9 +42,9 @@ export function renderLogExcerpt(data: TrialData, anomaly: Anomaly): Markup | nu
   const faultsNote = faults.length > FAULTS_MAX ? ', with only the nearest faults' : '';
   // Start collapsed for an isolation anomaly, because a database logs unrelated conflicts all the time.
   const open = data.verdict.isolation === undefined ? html` open` : null;
-  return html`<details class="core-table"${open}><summary>What ${listed(nodes)} logged</summary>
+  return html`<details class="core-table"${open}><summary>What ${joinWithAnd(nodes)} logged</summary>
 ${renderLogEntries([...keepLowestRanked(faults, FAULTS_MAX, distance), ...entries])}
-<p class="note">${count(lines.length)} of ${plural(data.logs.length, 'log line')}${faultsNote}; times are in seconds.
+<p class="note">${formatCount(lines.length)} of ${pluralize(data.logs.length, 'log line')}${faultsNote}; times are in seconds.
 ${traitsOf(data.trial).hasRealTime ? TIMESTAMP_CAVEAT : null}
 <a href="#log">Search the log</a></p></details>`;
 }

@@ -6,8 +6,8 @@
 import { html, type Markup } from '../../escape.ts';
 import { toLineEntry } from '../../log/entries.ts';
 import { describeSilentNodes } from '../../log/silent-nodes.ts';
-import { command, folded, paragraph, section } from '../../parts.ts';
-import { count, plural } from '../../wording.ts';
+import { renderCollapsed, renderCopyableCommand, renderParagraph, renderSection } from '../../parts.ts';
+import { formatCount, pluralize } from '../../wording.ts';
 import type { TrialData } from '../trial-data.ts';
 import { describeException, findLoggedExceptions } from './exceptions.ts';
 import { renderLogEntries } from './quote.ts';
@@ -18,8 +18,8 @@ const TRACE_LINES_MAX = 40;
 /** `embeddedCount` is the number of log lines that the page embeds. */
 export function renderLogSection(data: TrialData, embeddedCount: number): Markup | null {
   const { logs, nodeEvents, logCommand } = data;
-  const hint = paragraph(describeSilentNodes(nodeEvents, new Set(logs.map(({ node }) => node))), 'note');
-  if (logs.length === 0) return section('Log', hint, 'log');
+  const hint = renderParagraph(describeSilentNodes(nodeEvents, new Set(logs.map(({ node }) => node))), 'note');
+  if (logs.length === 0) return renderSection('Log', hint, 'log');
   const exceptions = findLoggedExceptions(data);
   const others = exceptions.length - EXCEPTIONS_MAX;
   const body = [
@@ -27,27 +27,27 @@ export function renderLogSection(data: TrialData, embeddedCount: number): Markup
     exceptions
       .slice(0, EXCEPTIONS_MAX)
       .map((exception) =>
-        folded(
+        renderCollapsed(
           describeException(exception),
           renderLogEntries(exception.lines.slice(0, TRACE_LINES_MAX).map(toLineEntry)),
         ),
       ),
-    others > 0 ? paragraph(`The log has ${plural(others, 'other exception')}.`, 'note') : null,
+    others > 0 ? renderParagraph(`The log has ${pluralize(others, 'other exception')}.`, 'note') : null,
     embeddedCount === 0 ? null : html`<div id="log-root" class="js-only"></div>`,
     embeddedCount === 0 || embeddedCount === logs.length
       ? null
-      : paragraph(describeOmittedLines(data, embeddedCount), 'note'),
+      : renderParagraph(describeOmittedLines(data, embeddedCount), 'note'),
     logCommand === undefined
       ? null
-      : [paragraph('To print the whole log:', 'note'), command(logCommand, 'print the whole log')],
+      : [renderParagraph('To print the whole log:', 'note'), renderCopyableCommand(logCommand, 'print the whole log')],
   ];
-  return section('Log', body, 'log');
+  return renderSection('Log', body, 'log');
 }
 
 function describeOmittedLines({ logs, verdict }: TrialData, embeddedCount: number): string {
   const anomalyNote = verdict.anomalies.length > 0 ? ', and those that name the anomaly’s key or are near it' : '';
   return (
-    `This page holds ${count(embeddedCount)} of ${plural(logs.length, 'log line')}, and leaves out ` +
-    `${count(logs.length - embeddedCount)}. It prefers stack traces, warnings, the lines after a restart${anomalyNote}.`
+    `This page holds ${formatCount(embeddedCount)} of ${pluralize(logs.length, 'log line')}, and leaves out ` +
+    `${formatCount(logs.length - embeddedCount)}. It prefers stack traces, warnings, the lines after a restart${anomalyNote}.`
   );
 }

@@ -1,8 +1,16 @@
 /** Writes a report's sentences about lost writes. They give the order of events, and never claim a cause. */
 
 import { endTimeOf } from '../../../history/operation.ts';
-import { duration } from '../../times.ts';
-import { asked, capital, isRead, plural, shortened, value, verb } from '../../wording.ts';
+import { formatDuration } from '../../times.ts';
+import {
+  capitalize,
+  describeRequest,
+  formatValue,
+  isRead,
+  operationNounOf,
+  pluralize,
+  truncate,
+} from '../../wording.ts';
 import type { DataLoss } from './loss.ts';
 
 const NOUNS: { readonly [f: string]: string } = {
@@ -19,10 +27,10 @@ export const lostNounOf = ({ write }: Pick<DataLoss, 'write'>): string => NOUNS[
 
 /** "At least 14 acknowledged writes were lost." */
 export function describeLossCount(loss: Pick<DataLoss, 'write' | 'count' | 'isExact'>): string {
-  const amount = `${loss.isExact ? '' : 'at least '}${plural(loss.count, `acknowledged ${lostNounOf(loss)}`)}`;
+  const amount = `${loss.isExact ? '' : 'at least '}${pluralize(loss.count, `acknowledged ${lostNounOf(loss)}`)}`;
   if (loss.write.f === 'txn') return `Appends of ${amount} were lost.`;
   const fate = loss.write.f === 'submit' ? 'lost or still waiting for a retry' : 'lost';
-  return `${capital(amount)} ${loss.count === 1 ? 'was' : 'were'} ${fate}.`;
+  return `${capitalize(amount)} ${loss.count === 1 ? 'was' : 'were'} ${fate}.`;
 }
 
 const CRASH_VERBS: { readonly [kind: string]: string } = { power: 'lost power', kill: 'was killed' };
@@ -32,23 +40,26 @@ export function describeWriterCrash({ write, fault }: DataLoss): string | null {
   const crashVerb = fault?.targets.includes(write.node ?? '') ? CRASH_VERBS[fault.kind] : undefined;
   if (fault === null || crashVerb === undefined || fault.startedAt <= write.invokedAt) return null;
   if (fault.startedAt < endTimeOf(write)) return `${crashVerb} while the answer was on its way`;
-  return `${crashVerb} ${duration(fault.startedAt - endTimeOf(write))} later`;
+  return `${crashVerb} ${formatDuration(fault.startedAt - endTimeOf(write))} later`;
 }
 
 /** "n1 acknowledged the write of 23 to k5, lost power 24 ms later, and returned 9 after its restart" */
 export function describeLoss(loss: DataLoss, missing?: string): string {
   const { write, read, isOfRegister } = loss;
-  const subject = missing ?? `the ${asked(write)}`;
+  const subject = missing ?? `the ${describeRequest(write)}`;
   // What the register held instead: a read's result, or the value that a compare-and-set expected.
   const found =
     read === null || !isOfRegister ? undefined : isRead(read) ? read.result : (read.value as readonly [never])[0];
   let answer = 'did not have it';
   if (found === null) answer = 'found nothing';
-  else if (found !== undefined) answer = `${read?.f === 'cas' ? 'had' : 'returned'} the older value ${value(found)}`;
-  const writer = write.node == null ? null : shortened(write.node, 24);
-  const reader = read?.node == null ? null : shortened(read.node, 24);
+  else if (found !== undefined)
+    answer = `${read?.f === 'cas' ? 'had' : 'returned'} the older value ${formatValue(found)}`;
+  const writer = write.node == null ? null : truncate(write.node, 24);
+  const reader = read?.node == null ? null : truncate(read.node, 24);
   const missClause =
-    read === null ? 'it never came out' : `${reader ?? `a later ${verb(read.f)}`} ${reader ? 'later ' : ''}${answer}`;
+    read === null
+      ? 'it never came out'
+      : `${reader ?? `a later ${operationNounOf(read.f)}`} ${reader ? 'later ' : ''}${answer}`;
   if (writer === null) return `${subject} was acknowledged, but ${missClause}`;
   const stopped = describeWriterCrash(loss);
   if (stopped === null) return `${writer} acknowledged ${subject}, but ${missClause}`;
@@ -64,6 +75,6 @@ export function describeLossFault(loss: DataLoss): string {
   if (describeWriterCrash(loss) !== null && fault.startedAt < endTimeOf(write))
     return `The acknowledgement was on its way at the ${fault.words}.`;
   const when =
-    fault.startedAt >= endTimeOf(write) ? `${duration(fault.startedAt - endTimeOf(write))} before` : 'during';
-  return `${capital(`the ${lostNounOf(loss)}`)} was acknowledged ${when} the ${fault.words}.`;
+    fault.startedAt >= endTimeOf(write) ? `${formatDuration(fault.startedAt - endTimeOf(write))} before` : 'during';
+  return `${capitalize(`the ${lostNounOf(loss)}`)} was acknowledged ${when} the ${fault.words}.`;
 }

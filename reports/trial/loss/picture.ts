@@ -6,8 +6,8 @@
 import type { Anomaly } from '../../../checker/verdict.ts';
 import { endTimeOf, type Operation } from '../../../history/operation.ts';
 import { html, type Markup } from '../../escape.ts';
-import { gap, moment, scaleOf } from '../../times.ts';
-import { asked, count, keyWords, label, shortened } from '../../wording.ts';
+import { chooseTimeScale, formatGap, formatTime } from '../../times.ts';
+import { describeKey, describeRequest, formatCount, formatOperationLabel, truncate } from '../../wording.ts';
 import { selectFaultsToDraw } from '../faults/selection.ts';
 import { trimCommonPrefixes } from '../sentence/long-values.ts';
 import {
@@ -32,15 +32,15 @@ export function renderLossPicture(data: TrialData, anomaly: Anomaly, loss: DataL
   const { write, read } = loss;
   const { from, to } = chooseWindow(loss, data.trial.durationNs);
   const toPercent = createPercentScale(from, to);
-  const scale = scaleOf(data.trial.durationNs, data);
+  const scale = chooseTimeScale(data.trial.durationNs, data);
   const shownFaults = selectFaultsToDraw(data, anomaly, from, to);
   const shade = shownFaults.faults.map((period) => renderFaultBlock('fault-ground', period, toPercent));
   const shown = data.operations.filter(
     (operation) => isAcknowledgedWrite(operation) && endTimeOf(operation) >= from && endTimeOf(operation) <= to,
   );
   const lost = shown.filter((operation) => loss.lost.has(operation)).length;
-  const legend = html`<b>Acknowledged ${lostNounOf(loss)}s</b> <small>per ${gap((to - from) / BINS, scale)}</small>
-<span class="key culprit">${count(lost)} lost</span> <span class="key ok">${count(shown.length - lost)} others</span>`;
+  const legend = html`<b>Acknowledged ${lostNounOf(loss)}s</b> <small>per ${formatGap((to - from) / BINS, scale)}</small>
+<span class="key culprit">${formatCount(lost)} lost</span> <span class="key ok">${formatCount(shown.length - lost)} others</span>`;
   const renderExample = (
     operation: Operation,
     title: string,
@@ -49,8 +49,8 @@ export function renderLossPicture(data: TrialData, anomaly: Anomaly, loss: DataL
   ): Markup => {
     const text = describe(trimCommonPrefixes(operation, [write, read ?? write]));
     const where = [
-      operation.node === null ? '' : `via ${shortened(operation.node, 24)}`,
-      `at ${moment(endTimeOf(operation), scale)}`,
+      operation.node === null ? '' : `via ${truncate(operation.node, 24)}`,
+      `at ${formatTime(endTimeOf(operation), scale)}`,
     ].join(' ');
     const isAfterWindow = endTimeOf(operation) > to;
     const mark = isAfterWindow
@@ -61,13 +61,15 @@ export function renderLossPicture(data: TrialData, anomaly: Anomaly, loss: DataL
   };
   const describeMiss = (operation: Operation): string => {
     if (loss.isOfRegister)
-      return `${label(operation)}${operation.key === null ? '' : ` on ${keyWords(operation.key)}`}`;
-    return operation.f === 'txn' ? 'a later transaction read the list without it' : `${asked(operation)}, without it`;
+      return `${formatOperationLabel(operation)}${operation.key === null ? '' : ` on ${describeKey(operation.key)}`}`;
+    return operation.f === 'txn'
+      ? 'a later transaction read the list without it'
+      : `${describeRequest(operation)}, without it`;
   };
   return renderStrips('What was acknowledged, and what was lost', [
     renderFaultStrips(shownFaults, toPercent, scale),
     renderStrip(legend, [shade, renderHistogram(shown, loss, toPercent)], HEIGHT),
-    renderExample(write, 'One of the lost', asked, 'lost'),
+    renderExample(write, 'One of the lost', describeRequest, 'lost'),
     read === null ? null : renderExample(read, 'What was left', describeMiss, 'found'),
     renderAxisStrip(from, to, scale),
   ]);

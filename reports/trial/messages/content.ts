@@ -6,7 +6,7 @@
 
 import type { Json } from '../../../history/operation.ts';
 import { type MessageRecord, STILL_IN_FLIGHT } from '../../../history/trial-records.ts';
-import { shortened } from '../../wording.ts';
+import { truncate } from '../../wording.ts';
 
 type Fields = { readonly [name: string]: Json };
 
@@ -25,7 +25,7 @@ export function contentOf({ detail }: MessageRecord): Fields {
 /** A list that has to be cut still shows its length. */
 export function formatMessageField(field: Json, charsMax: number): string {
   const text = typeof field === 'string' ? field : JSON.stringify(field);
-  return shortened(Array.isArray(field) && text.length > charsMax ? `${field.length} items: ${text}` : text, charsMax);
+  return truncate(Array.isArray(field) && text.length > charsMax ? `${field.length} items: ${text}` : text, charsMax);
 }
 
 export function termOf(message: MessageRecord): number | null {

@@ -7,9 +7,9 @@
 import type { MessageRecord } from '../../../history/trial-records.ts';
 import { traitsOf } from '../../../world/traits.ts';
 import { html, type Markup } from '../../escape.ts';
-import { folded, paragraph, section } from '../../parts.ts';
-import { moment } from '../../times.ts';
-import { count, plural, shortened } from '../../wording.ts';
+import { renderCollapsed, renderParagraph, renderSection } from '../../parts.ts';
+import { formatTime } from '../../times.ts';
+import { formatCount, pluralize, truncate } from '../../wording.ts';
 import { nodeStateAt, type ReportedNodeState, sortNodeNames } from '../nodes/timeline.ts';
 import { termClassOf } from '../raft/logs.ts';
 import type { ReportContext } from '../sentence/context.ts';
@@ -42,10 +42,10 @@ export function renderMessageDiagram(context: ReportContext): Markup | null {
   );
   if (initial.length === 0)
     return data.trial.world !== null && !traitsOf(data.trial).isDeterministic
-      ? paragraph(NONE_KEPT, 'sequence-key')
+      ? renderParagraph(NONE_KEPT, 'sequence-key')
       : null;
   const legend = [
-    `${count(initial.length)} of ${plural(data.messageTotal ?? data.messages.length, 'recorded message')}, each at its arrival.`,
+    `${formatCount(initial.length)} of ${pluralize(data.messageTotal ?? data.messages.length, 'recorded message')}, each at its arrival.`,
     'Time runs down, not to scale.',
     focus.clues.length > 0 && 'Those that broke a rule of Raft are marked, and stand where they were sent.',
     initial.some((message) => termOf(message) !== null) && 'Colours are terms.',
@@ -57,11 +57,17 @@ export function renderMessageDiagram(context: ReportContext): Markup | null {
     return renderDiagram(context, lanes, buildDiagramRows(context, focus, messages, lanes, decisive));
   };
   const body = [
-    paragraph(legend.filter(Boolean).join(' '), 'sequence-key'),
+    renderParagraph(legend.filter(Boolean).join(' '), 'sequence-key'),
     renderMessages(initial),
-    expanded.length > initial.length ? folded(`Show ${expanded.length} messages`, renderMessages(expanded)) : null,
+    expanded.length > initial.length
+      ? renderCollapsed(`Show ${expanded.length} messages`, renderMessages(expanded))
+      : null,
   ];
-  return section(focus.anomaly === null ? 'A sample of the messages' : 'The messages that led to it', body, 'messages');
+  return renderSection(
+    focus.anomaly === null ? 'A sample of the messages' : 'The messages that led to it',
+    body,
+    'messages',
+  );
 }
 
 const NONE_KEPT = html`No message from before this violation was kept.
@@ -97,10 +103,10 @@ function chooseLanes(
 
 function renderDiagram(context: ReportContext, lanes: readonly string[], rows: readonly DiagramRow[]): Markup {
   const isCrowded = lanes.length > UNCROWDED_LANES_MAX || lanes.some(({ length }) => length > 3);
-  const names = html`<span class="lanes">${lanes.map((lane) => html`<b>${shortened(lane, 8)}</b>`)}</span>`;
+  const names = html`<span class="lanes">${lanes.map((lane) => html`<b>${truncate(lane, 8)}</b>`)}</span>`;
   const items = rows.map((row, position) => {
     const window = [Math.max(0, row.at - LINK_MARGIN_NS), row.at + LINK_MARGIN_NS].map((ns) => (ns / 1e9).toFixed(4));
-    const when = html`<a class="when" href="#t=${window.join()}" title="show it in the timeline">${moment(row.at)}</a>`;
+    const when = html`<a class="when" href="#t=${window.join()}" title="show it in the timeline">${formatTime(row.at)}</a>`;
     const lines = html`<span class="lanes"><svg aria-hidden="true">${renderLaneSlice(context, lanes, row, rows[position - 1] ?? row)}</svg></span>`;
     return html`<li class="is-${row.kind}">${when}${lines}<span class="what">${row.words}</span></li>\n`;
   });

@@ -5,8 +5,8 @@
 
 import type { MessageRecord } from '../../../history/trial-records.ts';
 import { html, type Markup } from '../../escape.ts';
-import { duration } from '../../times.ts';
-import { asked, capital, client, label, shortened } from '../../wording.ts';
+import { formatDuration } from '../../times.ts';
+import { capitalize, describeRequest, formatClient, formatOperationLabel, truncate } from '../../wording.ts';
 import { faultNameOf, findFaultsDuring, showsNoEffect } from '../faults/describe.ts';
 import { faultPeriodsOf } from '../faults/periods.ts';
 import { describeNodeState, type NodeSpan, nodeStateAt } from '../nodes/timeline.ts';
@@ -76,7 +76,7 @@ export function buildDiagramRows(
         kind: 'log',
         at,
         nodes: [node],
-        words: html`${node} logs: <code>${shortened(text, TEXT_MAX)}</code>`,
+        words: html`${node} logs: <code>${truncate(text, TEXT_MAX)}</code>`,
       }),
     );
   const undelivered = mainRows.filter(({ message }) => message?.arrivedAt === null);
@@ -101,7 +101,7 @@ function buildMessageRow(
   const term = termOf(message);
   const fields = Object.entries(contentOf(message))
     .filter(([name]) => name !== 'term' || term === null)
-    .map(([name, field]) => `${shortened(name, 30)}=${formatMessageField(field, TEXT_MAX)}`);
+    .map(([name, field]) => `${truncate(name, 30)}=${formatMessageField(field, TEXT_MAX)}`);
   const senderAtSend = nodeStateAt(spans, from, sentAt);
   const senderAtRow = nodeStateAt(spans, from, at);
   const formerRole =
@@ -115,13 +115,13 @@ function buildMessageRow(
     arrivedAt === null && describeUndelivered(message),
     isDuplicate && 'a duplicate',
     (at - sentAt > SLOW_NS || formerRole !== '') &&
-      `sent ${duration(at - sentAt)} earlier${formerRole && `, as ${formerRole}`}`,
+      `sent ${formatDuration(at - sentAt)} earlier${formerRole && `, as ${formerRole}`}`,
   ].filter((note) => note !== false);
   const content = html`<code>${fields.slice(0, FIELDS_MAX).join(' ')}${fields.length > FIELDS_MAX ? ' …' : ''}</code>`;
   const words = [
-    html`${shortened(from, 16)} → ${shortened(to, 16)} <b>${shortened(type, 40)}</b>${renderTerm(term)} ${content}`,
+    html`${truncate(from, 16)} → ${truncate(to, 16)} <b>${truncate(type, 40)}</b>${renderTerm(term)} ${content}`,
     notes.length === 0 ? null : html` <em>${notes.join('; ')}</em>`,
-    decisive?.note ? html` <strong class="grave">${capital(decisive.note)}.</strong>` : null,
+    decisive?.note ? html` <strong class="grave">${capitalize(decisive.note)}.</strong>` : null,
   ];
   return { kind: decisive === undefined ? 'message' : 'decisive', at, nodes: [], words: html`${words}`, message };
 }
@@ -133,17 +133,20 @@ function renderTerm(term: number | null): Markup | null {
 function buildClientRows({ operations, at: end }: DiagramFocus): DiagramRow[] {
   return operations.flatMap((operation) => {
     const { node, invokedAt, completedAt, outcome } = operation;
-    const who = capital(client(operation));
+    const who = capitalize(formatClient(operation));
     const row = (at: number, words: Markup): DiagramRow => ({
       kind: 'client',
       at,
       nodes: node === null ? [] : [node],
       words,
     });
-    const call = row(invokedAt, html`${who} asks ${node ?? 'the store'}: <b>${asked(operation)}</b>`);
+    const call = row(invokedAt, html`${who} asks ${node ?? 'the store'}: <b>${describeRequest(operation)}</b>`);
     if (completedAt === null || completedAt > end) return [call];
     const outcomePhrase = { ok: 'is answered', fail: 'is refused', info: 'gives up' }[outcome];
-    return [call, row(completedAt, html`${who} ${outcomePhrase}: <b>${shortened(label(operation), TEXT_MAX)}</b>`)];
+    return [
+      call,
+      row(completedAt, html`${who} ${outcomePhrase}: <b>${truncate(formatOperationLabel(operation), TEXT_MAX)}</b>`),
+    ];
   });
 }
 
@@ -188,7 +191,7 @@ function buildFaultRows(context: ReportContext, from: number, to: number, max: n
 function buildAnomalyRows({ data }: ReportContext, { anomaly, at, nodes, clues }: DiagramFocus): DiagramRow[] {
   if (anomaly === null) return [];
   const { summary } = anomaly.facts;
-  const words = html`<b>${anomalyTitleOf(data, anomaly)}</b>${typeof summary === 'string' ? `: ${shortened(summary, 2 * TEXT_MAX)}` : null}`;
+  const words = html`<b>${anomalyTitleOf(data, anomaly)}</b>${typeof summary === 'string' ? `: ${truncate(summary, 2 * TEXT_MAX)}` : null}`;
   const clueRows = clues
     .filter(({ text }) => text !== '')
     .map(

@@ -6,8 +6,8 @@
 import type { Anomaly } from '../../../checker/verdict.ts';
 import { endTimeOf } from '../../../history/operation.ts';
 import { html, type Markup } from '../../escape.ts';
-import { moment } from '../../times.ts';
-import { capital, inWords, listed, verb } from '../../wording.ts';
+import { formatTime } from '../../times.ts';
+import { capitalize, joinWithAnd, operationNounOf, spellNumber } from '../../wording.ts';
 import { createSentenceContext, type SentenceContext, witnessesOf } from '../sentence/context.ts';
 import { chooseAnomalyScale } from '../sentence/precision.ts';
 import { describeNodeAction, describeSituation } from '../sentence/situation.ts';
@@ -50,7 +50,7 @@ export function renderNodesAtAnomaly(
     const actions = [witnesses.contradicted, witnesses.impossible]
       .filter((operation) => operation !== null && operation.node === node)
       .map((operation) => describeNodeAction(operation as NonNullable<typeof operation>, witnesses));
-    return actions.length === 0 ? '' : `: ${listed(actions)}`;
+    return actions.length === 0 ? '' : `: ${joinWithAnd(actions)}`;
   };
   const renderNode = (node: string): Markup => {
     const state = nodeStateAt(spans, node, at);
@@ -68,15 +68,17 @@ export function renderNodesAtAnomaly(
     partition === null
       ? nodes.map(renderNode)
       : partition.sides.map((side) => {
-          const { has, of: total, unit } = measureSide(data, side, at);
-          const sideLabel = hasGroups(data) ? 'one side' : `${has} of ${total} ${unit}`;
+          const { has: sideSize, of: total, unit } = measureSide(data, side, at);
+          const sideLabel = hasGroups(data) ? 'one side' : `${sideSize} of ${total} ${unit}`;
           return html`<span class="side"><span class="then">${sideLabel}:</span> ${sortNodeNames(side)
             .filter((node) => nodes.includes(node))
             .map(renderNode)}</span> `;
         });
-  const when = data.timeless === true ? '' : ` (${moment(at, scale)})`;
+  const when = data.timeless === true ? '' : ` (${formatTime(at, scale)})`;
   const timePhrase =
-    culprit === null ? 'then' : `when that ${verb(culprit.f)} ${usesAnswerTime ? 'was answered' : 'began'}${when}`;
+    culprit === null
+      ? 'then'
+      : `when that ${operationNounOf(culprit.f)} ${usesAnswerTime ? 'was answered' : 'began'}${when}`;
   const renderLeadersAt = (time: number, introduction: string): Markup | undefined =>
     (hasGroups(data) ? nodes.map((node) => groupOf(data, node)) : [nodes])
       .map((group) => renderConcurrentLeaders(group, spans, time, introduction, leadersOfMinority))
@@ -120,9 +122,9 @@ function renderConcurrentLeaders(
   if (leaders.length < 2) return null;
   const terms = leaders.map(({ term }) => term);
   const sharedTerm = terms.find((term, i) => term !== null && terms.indexOf(term) !== i);
-  const leaderCount = inWords(leaders.length);
-  const named = listed(leaders.map(({ node, term }) => (term === null ? node : `${node} (term ${term})`)));
-  const sentence = `${introduction === '' ? capital(leaderCount) : `${introduction}${leaderCount}`} leaders at once: ${named}.`;
+  const leaderCount = spellNumber(leaders.length);
+  const named = joinWithAnd(leaders.map(({ node, term }) => (term === null ? node : `${node} (term ${term})`)));
+  const sentence = `${introduction === '' ? capitalize(leaderCount) : `${introduction}${leaderCount}`} leaders at once: ${named}.`;
   if (sharedTerm !== undefined)
     return html`<strong class="rivals">${sentence} There must never be two in one term.</strong>`;
   if (terms.includes(null)) return html`<span class="rivals">${sentence}</span>`;
@@ -131,6 +133,6 @@ function renderConcurrentLeaders(
     ({ node, term }) => !leadersOfMinority.some((leader) => leader.node === node && leader.term === term),
   );
   const highest = Math.max(...terms.map((term) => term ?? 0));
-  const deposed = listed(leaders.filter(({ term }) => term !== highest).map(({ node }) => node));
+  const deposed = joinWithAnd(leaders.filter(({ term }) => term !== highest).map(({ node }) => node));
   return html`<span class="rivals">${sentence}${areValidlyElected ? ` That can happen for a moment, until ${deposed} learns of the higher term.` : null}</span>`;
 }

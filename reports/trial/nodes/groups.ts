@@ -4,7 +4,7 @@
  */
 
 import { groupOfEvent } from '../../../history/trial-records.ts';
-import { field } from '../../json-field.ts';
+import { fieldOf } from '../../json-field.ts';
 import type { TrialData } from '../trial-data.ts';
 
 /** The nodes that have the same role and shard as `node`, itself included. A node that reports no shard matches any. */
@@ -12,7 +12,7 @@ export function groupOf({ trial, nodeEvents }: TrialData, node: string): readonl
   const roles = Object.values(trial.provenance.roles ?? {}).filter(Array.isArray);
   const sameRole: readonly string[] = roles.find((nodes) => nodes.includes(node)) ?? trial.nodes;
   const reportedGroups = new Map(
-    nodeEvents.filter(({ detail }) => field(detail, 'group')).map((event) => [event.node, groupOfEvent(event)]),
+    nodeEvents.filter(({ detail }) => fieldOf(detail, 'group')).map((event) => [event.node, groupOfEvent(event)]),
   );
   return sameRole.filter(
     (other) =>

@@ -5,7 +5,7 @@
 
 import { didDisksHang } from '../../../history/reasons/legacy-sentences.ts';
 import type { FaultRecord, NodeEvent } from '../../../history/trial-records.ts';
-import { field, numberField } from '../../json-field.ts';
+import { fieldOf, numberFieldOf } from '../../json-field.ts';
 
 export interface KillTimes {
   /** When the nodes' disks began to hang; null if they did not. */
@@ -30,13 +30,13 @@ export function deriveKillTimes(
         kind === 'exited' && targets.includes(node) && at >= startedAt && (endedAt === null || at <= endedAt),
     )
     .map(({ at }) => at);
-  const stallNs = numberField(field(asked, 'drawn'), 'holdNs') ?? numberField(asked, 'holdNs') ?? 0;
+  const stallNs = numberFieldOf(fieldOf(asked, 'drawn'), 'holdNs') ?? numberFieldOf(asked, 'holdNs') ?? 0;
   // `asked` holds the fault's parameters. A stall time (`holdNs`) is drawn even for a system whose disks cannot hang.
-  const wasStalled = stallNs > 0 && (field(asked, 'disksHung') ?? didDisksHang(field(asked, 'summary'))) === true;
+  const wasStalled = stallNs > 0 && (fieldOf(asked, 'disksHung') ?? didDisksHang(fieldOf(asked, 'summary'))) === true;
   const hung = wasStalled && exits.length > 0 && exits.every((at) => at >= startedAt + stallNs);
   return {
     hungAt: hung ? startedAt : null,
-    killedAt: hung ? startedAt + stallNs : (numberField(asked, 'struckAt') ?? startedAt),
+    killedAt: hung ? startedAt + stallNs : (numberFieldOf(asked, 'struckAt') ?? startedAt),
     deadBy: exits.length === 0 ? null : Math.max(...exits),
   };
 }

@@ -1,7 +1,7 @@
 /** Finds leaders that were elected on the minority side of a partition. Such an election proves a split brain. */
 
-import { duration, moment, type TimeScale } from '../../times.ts';
-import { isRead, plural, shortened } from '../../wording.ts';
+import { formatDuration, formatTime, type TimeScale } from '../../times.ts';
+import { isRead, pluralize, truncate } from '../../wording.ts';
 import type { TrialData } from '../trial-data.ts';
 import { findPartitionAt, measureSide, type SideShare } from './partition-sides.ts';
 import { type NodeSpan, nodeStateAt } from './timeline.ts';
@@ -84,8 +84,8 @@ function findLeadershipEnd(spansOfNode: readonly NodeSpan[], first: number, term
 export function describeMinorityLeader(leader: MinorityLeader, scale: TimeScale): string {
   const { node, term, electedAt, share, until, changes } = leader;
   const needed = Math.floor(share.of / 2) + 1;
-  const name = shortened(node, 24);
-  const elected = `${name} became leader of term ${term} at ${moment(electedAt, scale)} with at most ${share.has} of ${share.of} ${share.unit} reachable; ${needed} are needed (split brain).`;
+  const name = truncate(node, 24);
+  const elected = `${name} became leader of term ${term} at ${formatTime(electedAt, scale)} with at most ${share.has} of ${share.of} ${share.unit} reachable; ${needed} are needed (split brain).`;
   if (changes === 0) return elected;
-  return `${elected} It acknowledged ${plural(changes, 'change')} in the next ${duration(until - electedAt)}.`;
+  return `${elected} It acknowledged ${pluralize(changes, 'change')} in the next ${formatDuration(until - electedAt)}.`;
 }

@@ -3,7 +3,7 @@
 import type { Json } from '../../../history/operation.ts';
 import { parsePartitionSides } from '../../../history/reasons/legacy-sentences.ts';
 import type { FaultRecord } from '../../../history/trial-records.ts';
-import { field } from '../../json-field.ts';
+import { fieldOf } from '../../json-field.ts';
 import { showsNoEffect } from '../faults/describe.ts';
 import { faultPeriodsOf } from '../faults/periods.ts';
 import type { TrialData } from '../trial-data.ts';
@@ -29,8 +29,8 @@ export function findPartitionAt(data: TrialData, at: number): PartitionSides | n
 }
 
 function blockedLinksOf(effect: Json): readonly string[] | null {
-  const initialEvidence = field(effect, 'atBegin') ?? effect;
-  const links = field(initialEvidence, 'blockedLinks');
+  const initialEvidence = fieldOf(effect, 'atBegin') ?? effect;
+  const links = fieldOf(initialEvidence, 'blockedLinks');
   return Array.isArray(links) ? links.filter((link) => typeof link === 'string') : null;
 }
 
@@ -61,8 +61,8 @@ function deriveSidesFromLinks(
  * Falls back to the requested sides when the evidence names no links. The evidence must still show dropped messages.
  */
 function parseRequestedSides(fault: FaultRecord, nodes: readonly string[]): readonly (readonly string[])[] | null {
-  const sides = parsePartitionSides(field(fault.asked, 'summary'));
-  const dropped = field(field(fault.effect, 'whileItLasted') ?? fault.effect, 'dropped');
+  const sides = parsePartitionSides(fieldOf(fault.asked, 'summary'));
+  const dropped = fieldOf(fieldOf(fault.effect, 'whileItLasted') ?? fault.effect, 'dropped');
   if (!fault.bit || typeof dropped !== 'number' || dropped === 0) return null;
   return sides?.flat().sort().join() === [...nodes].sort().join() ? sides : null;
 }
@@ -81,7 +81,7 @@ export function measureSide(data: TrialData, side: readonly string[], at: number
   let reportedAt = Number.NEGATIVE_INFINITY;
   for (const event of data.nodeEvents) {
     if (event.at > at || event.at < reportedAt || event.kind !== 'status' || !side.includes(event.node)) continue;
-    const list = field(event.detail, 'voters');
+    const list = fieldOf(event.detail, 'voters');
     if (!Array.isArray(list) || list.length === 0 || !list.every((name) => typeof name === 'string')) continue;
     voters = list as readonly string[];
     reportedAt = event.at;

@@ -5,9 +5,9 @@
 
 import type { Anomaly } from '../../../checker/verdict.ts';
 import { html, type Markup } from '../../escape.ts';
-import { field } from '../../json-field.ts';
-import { moment } from '../../times.ts';
-import { shortened } from '../../wording.ts';
+import { fieldOf } from '../../json-field.ts';
+import { formatTime } from '../../times.ts';
+import { truncate } from '../../wording.ts';
 import { heightOfBands, renderFaultBands } from '../core/picture.ts';
 import { faultPeriodsOf } from '../faults/periods.ts';
 import { selectFaultsToDraw } from '../faults/selection.ts';
@@ -57,23 +57,23 @@ function buildScene(data: TrialData, anomaly: Anomaly, spans: Spans) {
   const to = Math.max(from + 1, Math.min(at + MARGIN_NS, Math.max(end, at + (at - from) * TRAILING_SHARE)));
   const nodes = [...new Set([...data.trial.nodes, ...spans.keys()])].slice(0, NODES_MAX);
   const faults = selectFaultsToDraw(data, anomaly, from, to);
-  const involvedNodes = [named, field(detail ?? null, 'node')].flat();
+  const involvedNodes = [named, fieldOf(detail ?? null, 'node')].flat();
   const spansOf = (node: string) =>
     (spans.get(node) ?? [])
       .map((span, position, all) =>
         position === all.length - 1 && involvedNodes.includes(node) ? { ...span, to } : span,
       )
       .filter((span) => span.to >= from && span.from <= to && span.to > span.from);
-  return { at, from, to, nodes, faults, concerned: involvedNodes, spansOf };
+  return { at, from, to, nodes, faults, involvedNodes, spansOf };
 }
 
 /** Renders the picture for a narrow screen. Each row's label gives its node's state at the anomaly. */
 export function renderNodeRows(data: TrialData, anomaly: Anomaly, spans: Spans): Markup {
-  const { at, from, to, nodes, faults, concerned: involvedNodes, spansOf } = buildScene(data, anomaly, spans);
+  const { at, from, to, nodes, faults, involvedNodes, spansOf } = buildScene(data, anomaly, spans);
   const x = createPercentScale(from, to);
   const rows = nodes.map((node) => {
     const state = nodeStateAt(spans, node, at);
-    const name = html`<b class="${involvedNodes.includes(node) ? 'grave' : ''}">${shortened(node, 24)}</b>`;
+    const name = html`<b class="${involvedNodes.includes(node) ? 'grave' : ''}">${truncate(node, 24)}</b>`;
     const label = html`${name} <small>${describeNodeState(state) || (state === null ? 'not known' : 'running')}</small>`;
     const bars = spansOf(node).map((span) => renderBlock(spanStyleOf(span), x(span.from), x(span.to)));
     return renderStrip(label, [bars, renderBlock('lost', x(at), x(at))], 12);
@@ -86,7 +86,7 @@ export function renderNodeRows(data: TrialData, anomaly: Anomaly, spans: Spans):
  */
 export function renderNodesPicture(data: TrialData, anomaly: Anomaly, spans: Spans): Markup | null {
   if (spans.size === 0) return null;
-  const { at, from, to, nodes, faults, concerned: involvedNodes, spansOf } = buildScene(data, anomaly, spans);
+  const { at, from, to, nodes, faults, involvedNodes, spansOf } = buildScene(data, anomaly, spans);
   const x = (time: number): number =>
     LEFT_MARGIN + ((time - from) / (to - from)) * (WIDTH - LEFT_MARGIN - RIGHT_MARGIN);
   const top = 6 + heightOfBands(faults);
@@ -98,10 +98,10 @@ export function renderNodesPicture(data: TrialData, anomaly: Anomaly, spans: Spa
     const bars = spansOf(node).map((span) =>
       renderSpan(span, Math.max(x(span.from), LEFT_MARGIN), Math.min(x(span.to), WIDTH - RIGHT_MARGIN), y + 6),
     );
-    return html`<text class="row-name${involvedNodes.includes(node) ? ' concerned' : ''}" x="10" y="${y + 19}">${shortened(node, 11)}</text>${bars}`;
+    return html`<text class="row-name${involvedNodes.includes(node) ? ' concerned' : ''}" x="10" y="${y + 19}">${truncate(node, 11)}</text>${bars}`;
   });
   return html`<svg class="core nodes" viewBox="0 0 ${WIDTH} ${height}" width="${WIDTH}" height="${height}" role="img"
- aria-label="Roles and terms of ${nodes.length} nodes between ${moment(from)} and ${moment(to)}" xmlns="http://www.w3.org/2000/svg">
+ aria-label="Roles and terms of ${nodes.length} nodes between ${formatTime(from)} and ${formatTime(to)}" xmlns="http://www.w3.org/2000/svg">
 ${renderFaultBands(faults, x, [from, to], bottom)}
 ${rows}
 <line class="axis" x1="${LEFT_MARGIN}" x2="${WIDTH - RIGHT_MARGIN}" y1="${bottom + 4.5}" y2="${bottom + 4.5}"/>
@@ -125,7 +125,7 @@ function renderSpan(span: NodeSpan, x: number, end: number, y: number): Markup {
     text.length * CHARACTER_WIDTH + 10 <= width
       ? html`<text x="${(x + 6).toFixed(1)}" y="${y + 13}">${text}</text>`
       : null;
-  return html`<g class="span ${spanStyleOf(span)}"><title>${label}, ${moment(span.from)} to ${moment(span.to)}</title>
+  return html`<g class="span ${spanStyleOf(span)}"><title>${label}, ${formatTime(span.from)} to ${formatTime(span.to)}</title>
 <rect x="${x.toFixed(1)}" y="${y}" width="${width.toFixed(1)}" height="${BAR_HEIGHT}"/>${name}</g>`;
 }
 
@@ -133,5 +133,5 @@ function renderTick(at: number, x: number, kind: string, bottom: number, anomaly
   // Drop the label at the end of the axis if it would collide with the anomaly's label.
   if (kind === '' && Math.abs(x - anomalyX) < 70) return null;
   const anchor = x < LEFT_MARGIN + 30 ? 'start' : x > WIDTH - RIGHT_MARGIN - 30 ? 'end' : 'middle';
-  return html`<text class="tick-text ${kind}" x="${x.toFixed(1)}" y="${bottom + 21}" text-anchor="${anchor}">${moment(at)}</text>`;
+  return html`<text class="tick-text ${kind}" x="${x.toFixed(1)}" y="${bottom + 21}" text-anchor="${anchor}">${formatTime(at)}</text>`;
 }

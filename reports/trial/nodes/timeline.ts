@@ -6,8 +6,8 @@
 import { groupBy } from '../../../history/lists.ts';
 import { isRecord, type Operation } from '../../../history/operation.ts';
 import type { NodeEvent } from '../../../history/trial-records.ts';
-import { textField } from '../../json-field.ts';
-import { shortened } from '../../wording.ts';
+import { textFieldOf } from '../../json-field.ts';
+import { truncate } from '../../wording.ts';
 
 /** A node's last reported state at some time. */
 export interface ReportedNodeState {
@@ -63,7 +63,7 @@ export function buildNodeSpans(events: readonly NodeEvent[], endNs: number): Rea
  */
 function applyEvent(state: ReportedNodeState | null, event: NodeEvent): ReportedNodeState {
   const before: ReportedNodeState = state ?? { up: true, paused: false, role: null, term: null, leader: null };
-  const group = textField(event.detail, 'group');
+  const group = textFieldOf(event.detail, 'group');
   switch (event.kind) {
     case 'exited':
       return { up: false, paused: false, role: null, term: null, leader: null };
@@ -82,7 +82,7 @@ function applyEvent(state: ReportedNodeState | null, event: NodeEvent): Reported
         paused: before.paused,
         role: event.role,
         term: event.term,
-        leader: event.role === 'follower' ? textField(event.detail, 'leader') : null,
+        leader: event.role === 'follower' ? textFieldOf(event.detail, 'leader') : null,
         ...(group !== null && { group }),
       };
   }
@@ -110,9 +110,9 @@ export function describeNodeState(state: ReportedNodeState | null, isShort = fal
   if (state === null) return '';
   if (!state.up) return 'down';
   if (state.role === null || (state.paused && state.role === RUNNING)) return state.paused ? 'paused' : '';
-  const leaderSuffix = state.leader === null || isShort ? '' : ` of ${shortened(state.leader, 16)}`;
+  const leaderSuffix = state.leader === null || isShort ? '' : ` of ${truncate(state.leader, 16)}`;
   const term = state.term === null ? '' : `${isShort ? ' t' : ', term '}${state.term}`;
-  return `${state.paused ? 'paused ' : ''}${shortened(state.role, 20)}${leaderSuffix}${term}`;
+  return `${state.paused ? 'paused ' : ''}${truncate(state.role, 20)}${leaderSuffix}${term}`;
 }
 
 /** Like `describeNodeState`, but omits "running", which is obvious for a node that served an operation. */
@@ -160,7 +160,7 @@ export function describeServingNode(spans: ReadonlyMap<string, readonly NodeSpan
   const { call, end, pausedMeanwhile } = findServingStates(spans, operation);
   const roleAtCall = describeServingRole(call);
   const roleAtEnd = describeServingRole(end);
-  const node = shortened(operation.node, 24);
+  const node = truncate(operation.node, 24);
   const pause = pausedMeanwhile ? ', paused meanwhile' : '';
   const ok = operation.outcome === 'ok';
   // An answer may still be on its way when its node stops.

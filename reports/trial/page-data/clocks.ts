@@ -5,7 +5,7 @@
 
 import { countLeading, groupBy } from '../../../history/lists.ts';
 import type { NodeEvent } from '../../../history/trial-records.ts';
-import { field, numberField } from '../../json-field.ts';
+import { fieldOf, numberFieldOf } from '../../json-field.ts';
 import { clockOffsetOf } from '../nodes/timeline.ts';
 import type { ReportedTrial } from '../trial-data.ts';
 
@@ -16,8 +16,8 @@ export type Clocks = { readonly [node: string]: readonly ClockPoint[] };
 /** Has only the nodes whose offset was recorded at some time. */
 export function buildClockLines(events: readonly NodeEvent[], { spec, durationNs }: ReportedTrial): Clocks {
   // The simulator can skew clocks from the start, which no event records.
-  const skew = field(field(spec, 'simulation'), 'clock');
-  const startsUnskewed = !numberField(skew, 'offsetMaxNs') && !numberField(skew, 'rateMaxPpm');
+  const skew = fieldOf(fieldOf(spec, 'simulation'), 'clock');
+  const startsUnskewed = !numberFieldOf(skew, 'offsetMaxNs') && !numberFieldOf(skew, 'rateMaxPpm');
   const readings = events.filter((event) => ['clock', 'status'].includes(event.kind) && clockOffsetOf(event) !== null);
   const byNode = groupBy(
     readings.sort((a, b) => a.at - b.at),
@@ -40,7 +40,7 @@ function buildClockLine(readings: readonly NodeEvent[], startsUnskewed: boolean,
   };
   for (const event of readings) {
     const offset = clockOffsetOf(event) ?? 0;
-    const rate = numberField(event.detail, 'ratePpm') ?? 0;
+    const rate = numberFieldOf(event.detail, 'ratePpm') ?? 0;
     if (rate === 0 && ratePpm === 0 && offset === points.at(-1)?.[1]) continue;
     extendTo(event.at);
     if (offset !== points.at(-1)?.[1]) points.push([event.at, offset]);

@@ -86,7 +86,7 @@ class Dictionary {
   readonly strings: string[] = [];
   readonly #ids = new Map<string, number>();
 
-  number(text: string | null): number {
+  intern(text: string | null): number {
     if (text === null) return 0;
     const known = this.#ids.get(text);
     if (known !== undefined) return known;
@@ -109,18 +109,18 @@ export function packOperations(operations: readonly Operation[]): Uint8Array {
     index.signed(operation.index - lastIndex - 1);
     lastIndex = operation.index;
     process.signed(operation.process);
-    f.varint(dictionary.number(operation.f));
-    key.varint(dictionary.number(operation.key));
+    f.varint(dictionary.intern(operation.f));
+    key.varint(dictionary.intern(operation.key));
     packArgument(operation, predictor, valueTag, value, dictionary);
     outcome.varint(OUTCOMES.indexOf(operation.outcome));
     packJson(operation.result, predictor.recent(operation.key), resultTag, result, dictionary);
     predictor.learn(operation);
-    error.varint(dictionary.number(operation.error));
+    error.varint(dictionary.intern(operation.error));
     invokedAt.signed(operation.invokedAt - lastInvokedAt);
     lastInvokedAt = operation.invokedAt;
     if (operation.completedAt === null) completedAt.varint(0);
     else completedAt.varint(1 + zigzag(operation.completedAt - operation.invokedAt));
-    node.varint(dictionary.number(operation.node));
+    node.varint(dictionary.intern(operation.node));
   }
   const strings = new TextEncoder().encode(JSON.stringify(dictionary.strings));
   const header = new ByteWriter();
@@ -189,7 +189,7 @@ function packJson(
     else values.varint(position);
   } else {
     tags.varint(TAG.json);
-    values.varint(dictionary.number(JSON.stringify(json)));
+    values.varint(dictionary.intern(JSON.stringify(json)));
   }
 }
 

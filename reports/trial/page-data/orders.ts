@@ -15,7 +15,7 @@ import { buildTimeline } from '../../../checker/porcupine-ts/src/timeline.ts';
 import { verify } from '../../../checker/porcupine-ts/src/verify.ts';
 import { groupByKey } from '../../../history/lists.ts';
 import type { Operation } from '../../../history/operation.ts';
-import { shortened } from '../../wording.ts';
+import { truncate } from '../../wording.ts';
 import type { TrialData } from '../trial-data.ts';
 import { findPerKeyModel, judgingOf } from './judging.ts';
 
@@ -136,7 +136,7 @@ function findLongestOrder(
 
 function replayOrder(model: KeyModel, history: KeyHistory, ids: readonly number[]): Pick<KeyOrder, 'steps' | 'states'> {
   const byId = new Map(history.map((operation) => [operation.id, operation]));
-  const formatState = (state: unknown): string => shortened(describeState(model, state), STATE_CHARACTERS_MAX);
+  const formatState = (state: unknown): string => truncate(describeState(model, state), STATE_CHARACTERS_MAX);
   let state = model.init();
   const states = [formatState(state)];
   for (const id of ids) {

@@ -13,8 +13,17 @@ import { ANOMALY_KINDS, kindOf } from '../../../checker/explain/kinds.ts';
 import { isObservedMismatch } from '../../../checker/models/mismatch.ts';
 import type { Anomaly } from '../../../checker/verdict.ts';
 import { endTimeOf, type Json, type Operation } from '../../../history/operation.ts';
-import { duration, gap, moment, stretch, type TimeScale } from '../../times.ts';
-import { asClients, count, inWords, keyName, keyWords, plural, shortened, value } from '../../wording.ts';
+import { formatDuration, formatGap, formatTime, formatTimeRange, type TimeScale } from '../../times.ts';
+import {
+  asClients,
+  describeKey,
+  formatCount,
+  formatKeyName,
+  formatValue,
+  pluralize,
+  spellNumber,
+  truncate,
+} from '../../wording.ts';
 import { buildFaultClause } from '../faults/describe.ts';
 import { type FaultPeriod, faultPeriodsOf } from '../faults/periods.ts';
 import { describeLoss, describeLossCount, describeLossFault, describeWriterCrash } from '../loss/describe.ts';
@@ -44,14 +53,14 @@ import { describePremises, describeValueFlipFlop, premisesOf, premisesOfLoss } f
 import { findMissedAcknowledgedWrite, isWrongAnswer, type StaleAnswer, staleAnswerOf } from './stale-answer.ts';
 
 /** Whole sentences, except that the first has no capital. */
-export interface Description {
+export interface VerdictText {
   /** What happened. */
   readonly fact: string;
   /** The faults around it, and whatever else the reader needs. */
   readonly more: readonly string[];
 }
 
-export interface AnomalyDescription extends Description {
+export interface AnomalyDescription extends VerdictText {
   /** The faults that the sentences name. */
   readonly faults: readonly FaultPeriod[];
 }
@@ -108,7 +117,7 @@ export function describeAnomaly(data: TrialData, anomaly: Anomaly, detail: Detai
     trimCommonPrefixes(operation, [loss.write, loss.read ?? loss.write]);
   const lossText = describeLoss(
     { ...loss, write: trimValues(loss.write), read: loss.read && trimValues(loss.read) },
-    missing === undefined ? undefined : `the append of ${shortened(String(missing))} to ${keyWords(String(of))}`,
+    missing === undefined ? undefined : `the append of ${truncate(String(missing))} to ${describeKey(String(of))}`,
   );
   const premises = describePremises(context, scale, detail, premisesOfLoss(context, loss));
   return buildDescription(
@@ -153,7 +162,7 @@ function buildStatement(context: SentenceContext, scale: TimeScale, detail: Deta
       circumstance: describeFaultsDuring(data, during, 'the read'),
     };
   }
-  const transactionText = describeIsolationAnomaly(context, (ns) => gap(ns, scale), detail);
+  const transactionText = describeIsolationAnomaly(context, (ns) => formatGap(ns, scale), detail);
   if (transactionText !== null) {
     const during = [byIndex.get(anomaly.culprit ?? -1)?.invokedAt ?? anomaly.at, anomaly.at] as const;
     return {
@@ -180,7 +189,7 @@ function buildStatement(context: SentenceContext, scale: TimeScale, detail: Deta
   }
   if (anomaly.shape === 'judged' && anomaly.core.length === 0)
     return { fact: String(facts.summary), circumstance: NO_CIRCUMSTANCE };
-  const opening = `The anomaly appears at ${moment(anomaly.at, scale)}`;
+  const opening = `The anomaly appears at ${formatTime(anomaly.at, scale)}`;
   return {
     fact: describeUnorderable(context, scale, detail),
     circumstance: describeFaultsAt(data, anomaly.at, opening),
@@ -189,15 +198,15 @@ function buildStatement(context: SentenceContext, scale: TimeScale, detail: Deta
 
 /** Describes a crash, a stall or a broken invariant. These have a time but no operations. */
 function buildSystemStatement({ anomaly, data }: SentenceContext, detail: Detail): Statement {
-  const fact = shortened(kindOf(anomaly).sentence({}, anomaly.facts), 300);
+  const fact = truncate(kindOf(anomaly).sentence({}, anomaly.facts), 300);
   const { healedAt, waitedNs, withinNs, sinceNs } = anomaly.facts;
   const at = typeof sinceNs === 'number' ? sinceNs : anomaly.at;
   const formatDeadline = (ns: Json | undefined, since: string): string =>
-    typeof ns === 'number' ? ` within ${duration(ns)} after ${since}` : `, at ${moment(at)}`;
+    typeof ns === 'number' ? ` within ${formatDuration(ns)} after ${since}` : `, at ${formatTime(at)}`;
   if (typeof healedAt === 'number')
     return detail === 'full'
       ? {
-          fact: fact + formatDeadline(waitedNs, `healing had ended at ${moment(healedAt)}`),
+          fact: fact + formatDeadline(waitedNs, `healing had ended at ${formatTime(healedAt)}`),
           circumstance: NO_CIRCUMSTANCE,
         }
       : { fact: fact + formatDeadline(waitedNs, 'the faults'), circumstance: describeLastFaults(data) };
@@ -205,11 +214,11 @@ function buildSystemStatement({ anomaly, data }: SentenceContext, detail: Detail
   const clause = healed
     ? `, when Ordeal restarted it after the ${healed.words}`
     : buildFaultClause(faultPeriodsOf(data), at);
-  const opening = `This was at ${moment(at)}`;
+  const opening = `This was at ${formatTime(at)}`;
   const circumstance = healed
     ? { text: `${opening}${clause}.`, faults: [healed] }
     : describeFaultsAt(data, at, opening);
-  const timed = fact + formatDeadline(withinNs, moment(at));
+  const timed = fact + formatDeadline(withinNs, formatTime(at));
   if (detail === 'full') return { fact: timed + clause, circumstance: { ...circumstance, text: '' } };
   return { fact: typeof withinNs === 'number' ? timed : fact, circumstance };
 }
@@ -239,7 +248,7 @@ function describeIsolationAnomaly(
     const isTooLong = sentence.length > CYCLE_CHARACTERS_MAX || !isShort;
     if (detail === 'full' || length === 0 || !isTooLong) return sentence;
     const order = length === 2 ? 'the other' : 'the next, and the last before the first';
-    return `each of ${inWords(length)} transactions must have run before ${order}`;
+    return `each of ${spellNumber(length)} transactions must have run before ${order}`;
   }
   return anomaly.facts.missing === undefined ? null : describeLostAppend(anomaly.facts, operationAt, formatInterval);
 }
@@ -249,11 +258,12 @@ function describeStaleAnswer(context: SentenceContext, stale: StaleAnswer, scale
   const { read, node, key, answer, lacks, change } = stale;
   const phrasesFor = (operation: Operation) => buildPhrases(context, scale, operation, detail);
   const phrases = read === null ? null : phrasesFor(read);
-  const answerText = phrases?.answered() ?? `a read of ${keyWords(key)} (via ${node}) returned ${value(answer)}`;
+  const answerText =
+    phrases?.answered() ?? `a read of ${describeKey(key)} (via ${node}) returned ${formatValue(answer)}`;
   if (!isWrongAnswer(stale)) {
-    const entries = lacks === 1 ? 'the newest log entry' : `the newest ${count(lacks)} log entries`;
+    const entries = lacks === 1 ? 'the newest log entry' : `the newest ${formatCount(lacks)} log entries`;
     if (stale.wouldBe === undefined) return `${answerText}, while ${node} lacked ${entries}`;
-    return `${answerText}, while ${node} lacked ${entries}. The answer was right by luck, because ${lacks === 1 ? 'that entry does' : 'they do'} not touch ${keyWords(key)}`;
+    return `${answerText}, while ${node} lacked ${entries}. The answer was right by luck, because ${lacks === 1 ? 'that entry does' : 'they do'} not touch ${describeKey(key)}`;
   }
   const write = findMissedAcknowledgedWrite(stale);
   if (write !== null && phrases !== null)
@@ -269,8 +279,8 @@ function describeUnorderable(context: SentenceContext, scale: TimeScale, detail:
   const key =
     anomaly.key === null
       ? ''
-      : ` on ${describeKeyGroup(data, anomaly.key) ?? (isElement(data, anomaly.key) ? `element ${keyName(anomaly.key)}` : keyWords(anomaly.key))}`;
-  const subject = operations.length === 0 ? 'the operations' : `these ${plural(operations.length, 'operation')}`;
+      : ` on ${describeKeyGroup(data, anomaly.key) ?? (isElement(data, anomaly.key) ? `element ${formatKeyName(anomaly.key)}` : describeKey(anomaly.key))}`;
+  const subject = operations.length === 0 ? 'the operations' : `these ${pluralize(operations.length, 'operation')}`;
   const [only, second] = operations;
   if (only !== undefined && second === undefined)
     return `${buildPhrases(context, scale, only, detail).answered()}, which no other operation explains`;
@@ -278,6 +288,6 @@ function describeUnorderable(context: SentenceContext, scale: TimeScale, detail:
   const timeRange =
     operations.length === 0 || detail === 'brief'
       ? ''
-      : `, from ${stretch(from, Math.max(...operations.map(endTimeOf)), scale)},`;
+      : `, from ${formatTimeRange(from, Math.max(...operations.map(endTimeOf)), scale)},`;
   return `no order of ${subject}${formatCoreLocations(context)}${key}${timeRange} explains what they returned`;
 }

@@ -4,8 +4,8 @@
  */
 
 import { endTimeOf } from '../../../history/operation.ts';
-import { moment } from '../../times.ts';
-import { client, listed, verb } from '../../wording.ts';
+import { formatTime } from '../../times.ts';
+import { formatClient, joinWithAnd, operationNounOf } from '../../wording.ts';
 import { buildFaultClause, buildFaultSentence, findMentionedFaults, showsNoEffect } from '../faults/describe.ts';
 import { type FaultPeriod, faultPeriodsOf } from '../faults/periods.ts';
 import type { TrialData } from '../trial-data.ts';
@@ -50,12 +50,12 @@ export function describeFaultsDuringAnswer(context: SentenceContext): Circumstan
     ? 'the'
     : contradicted.process === impossible.process
       ? ordinal
-      : `${client(impossible, context.data.notation)}'s`;
+      : `${formatClient(impossible, context.data.notation)}'s`;
   const ending = impossible.outcome === 'ok' ? 'was answered' : 'was over';
   return describeFaultsDuring(
     context.data,
     [impossible.invokedAt, endTimeOf(impossible)],
-    `${determiner} ${verb(impossible.f)}`,
+    `${determiner} ${operationNounOf(impossible.f)}`,
     ending,
   );
 }
@@ -65,7 +65,7 @@ export function describeLastFaults(data: TrialData): Circumstance {
   const faults = faultPeriodsOf(data)
     .filter(({ bit }) => bit)
     .slice(-LAST_FAULTS);
-  const names = listed(faults.map(({ words }) => `the ${words}`));
+  const names = joinWithAnd(faults.map(({ words }) => `the ${words}`));
   const text = `The last ${faults.length === 1 ? 'fault was' : 'faults were'} ${names}.`;
   return faults.length === 0 ? NO_CIRCUMSTANCE : { text, faults };
 }
@@ -73,10 +73,13 @@ export function describeLastFaults(data: TrialData): Circumstance {
 /** Names the latest earlier fault, for an anomaly that had none nearby. An imported history has no faults to name. */
 export function describeLatestFault(data: TrialData, at: number): Circumstance {
   if (data.trial.world === null) return NO_CIRCUMSTANCE;
-  const when = `This was at ${moment(at)}`;
+  const when = `This was at ${formatTime(at)}`;
   const last = faultPeriodsOf(data).findLast((period) => !showsNoEffect(period) && period.startedAt <= at);
   if (last !== undefined)
-    return { text: `${when}. The latest fault was the ${last.words}, at ${moment(last.startedAt)}.`, faults: [last] };
+    return {
+      text: `${when}. The latest fault was the ${last.words}, at ${formatTime(last.startedAt)}.`,
+      faults: [last],
+    };
   const why = data.faults.length === 0 ? 'without any fault' : 'before any fault had taken effect';
   return { text: `${when}, ${why}.`, faults: [] };
 }

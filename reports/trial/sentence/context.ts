@@ -7,7 +7,7 @@ import { modelTraits } from '../../../checker/models/registry.ts';
 import type { Anomaly } from '../../../checker/verdict.ts';
 import { groupBy } from '../../../history/lists.ts';
 import type { Operation } from '../../../history/operation.ts';
-import { keyNames } from '../../wording.ts';
+import { formatKeyList } from '../../wording.ts';
 import { buildNodeSpans, type NodeSpan } from '../nodes/timeline.ts';
 import type { TrialData } from '../trial-data.ts';
 import { findMissedAcknowledgedWrite, staleAnswerOf } from './stale-answer.ts';
@@ -72,7 +72,7 @@ export function witnessesOf({ data, anomaly, byIndex }: SentenceContext): Witnes
  * Describes a group of keys that transactions touch together. Null for a single key, even if its name contains a comma.
  */
 export function describeKeyGroup(data: TrialData, key: string | null): string | null {
-  return key === null || !key.includes(', ') || trialIndexesOf(data).byKey.has(key) ? null : keyNames(key);
+  return key === null || !key.includes(', ') || trialIndexesOf(data).byKey.has(key) ? null : formatKeyList(key);
 }
 
 /**

@@ -4,21 +4,21 @@
  */
 
 import type { Anomaly } from '../../../checker/verdict.ts';
-import { field, textField } from '../../json-field.ts';
+import { fieldOf, textFieldOf } from '../../json-field.ts';
 import { type FaultPeriod, faultPeriodsOf } from '../faults/periods.ts';
 import type { TrialData } from '../trial-data.ts';
 
 /** The fault at whose end Ordeal was restarting the node, if the anomaly is a crash in that restart. */
 export function findFaultBeforeRestart(data: TrialData, { shape, facts, at }: Anomaly): FaultPeriod | undefined {
-  const node = textField(facts.detail ?? null, 'node');
+  const node = textFieldOf(facts.detail ?? null, 'node');
   if (shape !== 'crash' || node === null) return undefined;
   const start = data.nodeEvents.findLast(
     (event) => event.node === node && event.at <= at && (event.kind === 'started' || event.kind === 'serving'),
   );
   if (start?.kind !== 'started') return undefined;
   const fault = data.faults.findLast(({ targets, startedAt, endedAt, effect }) => {
-    const restarts = field(field(effect, 'whileItLasted'), 'restarted');
-    const hasFailed = Array.isArray(restarts) && restarts.some((restart) => field(restart, 'served') === false);
+    const restarts = fieldOf(fieldOf(effect, 'whileItLasted'), 'restarted');
+    const hasFailed = Array.isArray(restarts) && restarts.some((restart) => fieldOf(restart, 'served') === false);
     return hasFailed && targets.includes(node) && startedAt <= start.at && start.at <= (endedAt ?? at);
   });
   return faultPeriodsOf(data).find(({ index, targets }) => index === fault?.index && targets.includes(node));

@@ -6,8 +6,8 @@
 import type { RegisterConsistency } from '../../../checker/expectations.ts';
 import { describeLevels } from '../../../checker/explain/describe-isolation.ts';
 import type { Verdict } from '../../../checker/verdict.ts';
-import { gap, SECONDS, scaleOf } from '../../times.ts';
-import { listed } from '../../wording.ts';
+import { chooseTimeScale, formatGap, SECONDS } from '../../times.ts';
+import { joinWithAnd } from '../../wording.ts';
 import type { TrialData } from '../trial-data.ts';
 
 export const CONSISTENCY_NAMES: { readonly [model in RegisterConsistency]: string } = {
@@ -25,16 +25,16 @@ export function describeConsistencyLevels({ isolation, promises }: Verdict, data
   const { expected, holds, broken, stalest } = promises;
   const mayBeLinearizable = stalest === null && broken.length === 0 && !expected.includes('linearizable');
   const listModels = (heading: string, models: readonly RegisterConsistency[]): string[] =>
-    models.length === 0 ? [] : [`${heading}: ${listed(models.map((model) => CONSISTENCY_NAMES[model]))}`];
+    models.length === 0 ? [] : [`${heading}: ${joinWithAnd(models.map((model) => CONSISTENCY_NAMES[model]))}`];
   const parts = [
     ...listModels('kept', holds),
     ...listModels('not kept', mayBeLinearizable ? [] : ['linearizable', ...broken]),
   ];
   if (stalest !== null) {
-    const scale = data === undefined ? SECONDS : scaleOf(data.trial.durationNs, data);
+    const scale = data === undefined ? SECONDS : chooseTimeScale(data.trial.durationNs, data);
     const location = data?.placeOf?.(stalest.read) ?? null;
     parts.push(
-      `the worst read${location === null ? '' : ` (${location})`} was stale by ${gap(stalest.staleByNs, scale)}`,
+      `the worst read${location === null ? '' : ` (${location})`} was stale by ${formatGap(stalest.staleByNs, scale)}`,
     );
   }
   return parts.length === 0 ? null : parts.join('; ');

@@ -4,7 +4,7 @@
  */
 
 import type { Json, Operation } from '../../../history/operation.ts';
-import { shortened } from '../../wording.ts';
+import { truncate } from '../../wording.ts';
 
 /** A common prefix up to this length is kept, since the difference still fits in every label. */
 const COMMON_PREFIX_MAX = 12;
@@ -41,13 +41,13 @@ export function trimCommonPrefixes(operation: Operation, others: readonly Operat
  * Shortens a name to about `max` characters, keeping the part in which it differs from the most similar of the others.
  */
 export function shortenDistinctly(name: string, others: readonly string[], max: number): string {
-  if (name.length <= max) return shortened(name, max);
+  if (name.length <= max) return truncate(name, max);
   const common = Math.max(
     0,
     ...others.filter((other) => other !== name).map((other) => commonPrefixLength(name, other)),
   );
   const from = Math.min(common - 1, name.length - max + 1);
-  return shortened(common < max - 3 ? name : `…${name.slice(from).replace(/^[\udc00-\udfff]/, '')}`, max);
+  return truncate(common < max - 3 ? name : `…${name.slice(from).replace(/^[\udc00-\udfff]/, '')}`, max);
 }
 
 const valuesOf = ({ f, value, result }: Operation): readonly Json[] =>

@@ -5,8 +5,16 @@
 
 import type { OperationPhrases, ResultExcerpt } from '../../../checker/explain/kinds/kind.ts';
 import { endTimeOf, KEY_ABSENT_ERROR, type Operation } from '../../../history/operation.ts';
-import { gap, moment, shownBetween, stretch, type TimeScale } from '../../times.ts';
-import { asked, client, isRead, keyWords, shortened, value, verb } from '../../wording.ts';
+import { computeDisplayedGap, formatGap, formatTime, formatTimeRange, type TimeScale } from '../../times.ts';
+import {
+  describeKey,
+  describeRequest,
+  formatClient,
+  formatValue,
+  isRead,
+  operationNounOf,
+  truncate,
+} from '../../wording.ts';
 import { describeServingNode } from '../nodes/timeline.ts';
 import { coreOperationsOf, type SentenceContext, witnessesOf } from './context.ts';
 import { trimCommonPrefixes } from './long-values.ts';
@@ -29,7 +37,7 @@ export function buildPhrases(
 ): Phrases {
   const { notation, placeOf } = context.data;
   const operation = trimCommonPrefixes(recorded, coreOperationsOf(context).slice(0, COMPARED_MAX));
-  const node = detail === 'full' ? describeServingNode(context.spans, operation) : shortened(operation.node ?? '', 24);
+  const node = detail === 'full' ? describeServingNode(context.spans, operation) : truncate(operation.node ?? '', 24);
   const formatLocation = (via: string): string => {
     const parts = [placeOf?.(operation.index), node && (detail === 'full' ? via : 'via ') + node].filter(Boolean);
     return parts.length === 0 ? '' : ` (${parts.join(', ')})`;
@@ -38,24 +46,24 @@ export function buildPhrases(
   const impossible = witnessesOf(context)?.impossible;
   const isKeyNamedAlready =
     impossible !== undefined && operation.index !== impossible.index && operation.key === impossible.key;
-  const call = `${client(operation, notation)}'s ${asked(operation)}${detail === 'full' ? ` ${describeTimeRange(operation, scale)}` : ''}${formatLocation('via ')}`;
+  const call = `${formatClient(operation, notation)}'s ${describeRequest(operation)}${detail === 'full' ? ` ${describeTimeRange(operation, scale)}` : ''}${formatLocation('via ')}`;
   const before = (other: OperationPhrases): string => {
     const later = (other as Phrases).operation;
     const determiner =
-      later.f === operation.f && later.process !== operation.process ? `${client(later, notation)}'s` : 'the';
-    const began = `before ${determiner} ${verb(later.f)} began`;
-    const gapNs = Math.max(0, shownBetween(endTimeOf(operation), later.invokedAt, scale));
-    return scale.unit === 'event' ? began : `${gap(gapNs, scale)} ${began}`;
+      later.f === operation.f && later.process !== operation.process ? `${formatClient(later, notation)}'s` : 'the';
+    const began = `before ${determiner} ${operationNounOf(later.f)} began`;
+    const gapNs = Math.max(0, computeDisplayedGap(endTimeOf(operation), later.invokedAt, scale));
+    return scale.unit === 'event' ? began : `${formatGap(gapNs, scale)} ${began}`;
   };
   return {
     operation,
-    object: operation.key === null ? null : keyWords(operation.key),
+    object: operation.key === null ? null : describeKey(operation.key),
     call,
     before,
-    name: `${client(operation, notation)}'s ${asked(isKeyNamedAlready ? { ...operation, key: null } : operation)}${formatLocation('')}`,
+    name: `${formatClient(operation, notation)}'s ${describeRequest(isKeyNamedAlready ? { ...operation, key: null } : operation)}${formatLocation('')}`,
     answered: (aside) => `${call} ${describeAnswer(context, operation, aside)}`,
     hadAnswered: `had ${describeAnswer(context, operation)}`,
-    error: operation.error === null ? '' : ` (“${shortened(operation.error, 80)}”)`,
+    error: operation.error === null ? '' : ` (“${truncate(operation.error, 80)}”)`,
     acknowledgedBefore: (other) =>
       `${operation.outcome === 'ok' ? 'had been acknowledged' : 'had taken effect'} ${before(other)}`,
   };
@@ -78,12 +86,12 @@ function describeAnswer({ anomaly }: SentenceContext, operation: Operation, asid
   if (typeof answer === 'boolean') return answer ? 'found it' : 'did not find it';
   if (answer === null || (Array.isArray(answer) && answer.length === 0)) return 'found nothing';
   const isLonger = Array.isArray(answer) ? answer.length > 1 || aside?.isLacking : answer !== piece;
-  return `returned ${value(answer)}${aside === undefined || !isLonger ? '' : `, ${aside.text}`}`;
+  return `returned ${formatValue(answer)}${aside === undefined || !isLonger ? '' : `, ${aside.text}`}`;
 }
 
 /** Says when an operation ran, e.g. "from 8.409 to 8.412 s". */
 function describeTimeRange(operation: Operation, scale: TimeScale): string {
   const { invokedAt } = operation;
-  if (endTimeOf(operation) === invokedAt) return `at ${moment(invokedAt, scale)}`;
-  return `from ${stretch(invokedAt, endTimeOf(operation), scale)}`;
+  if (endTimeOf(operation) === invokedAt) return `at ${formatTime(invokedAt, scale)}`;
+  return `from ${formatTimeRange(invokedAt, endTimeOf(operation), scale)}`;
 }

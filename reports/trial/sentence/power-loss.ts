@@ -5,9 +5,9 @@
 
 import type { Json } from '../../../history/operation.ts';
 import type { FaultRecord } from '../../../history/trial-records.ts';
-import { field } from '../../json-field.ts';
-import { duration, moment } from '../../times.ts';
-import { listed, plural, withoutMiddle } from '../../wording.ts';
+import { fieldOf } from '../../json-field.ts';
+import { formatDuration, formatTime } from '../../times.ts';
+import { joinWithAnd, pluralize, truncateMiddle } from '../../wording.ts';
 import { IN_FLIGHT_NS, strikeTimeOf } from '../faults/crash-points.ts';
 import { rankAnomalies } from '../primary-anomaly.ts';
 import type { TrialData } from '../trial-data.ts';
@@ -39,7 +39,7 @@ export function describePowerLoss(data: TrialData): string[] {
   // At a crash point, the answer may arrive after the cut.
   const writtenAt = Math.min(...ends) - (cuts.some((fault) => strikeTimeOf(fault) !== null) ? IN_FLIGHT_NS : 0);
   // A write is lost in the first cut after it. For a crash or an outage, the latest cut is the suspect.
-  const cutsAfterWrite = cuts.filter((fault) => Number(field(cutsOf(fault)[0] ?? null, 'at')) >= writtenAt);
+  const cutsAfterWrite = cuts.filter((fault) => Number(fieldOf(cutsOf(fault)[0] ?? null, 'at')) >= writtenAt);
   const hitsAllNodes = ({ targets }: FaultRecord): boolean => targets.length >= data.trial.nodes.length;
   const cut = cutsAfterWrite.find(hitsAllNodes) ?? cutsAfterWrite[0] ?? cuts.at(-1);
   if (cut === undefined) return [];
@@ -51,7 +51,7 @@ export function describePowerLoss(data: TrialData): string[] {
     const isSure = sawAllSyncs || losses.every(({ usesFsync }) => usesFsync);
     return [...losses.map(({ sentence }) => sentence), ...(isSure ? [] : [UNSEEN_CALLS_WARNING])];
   }
-  const failing = [...asList(anomaly.facts.nodes ?? null), field(anomaly.facts.detail ?? null, 'node')];
+  const failing = [...asList(anomaly.facts.nodes ?? null), fieldOf(anomaly.facts.detail ?? null, 'node')];
   return [
     ...describeNodeLosses(cut, failing).slice(0, NODES_NAMED_MAX),
     sawAllSyncs ? MAYBE_UNRELATED : `${MAYBE_UNRELATED} ${UNSEEN_CALLS_NOTE}.`,
@@ -65,9 +65,9 @@ export function describeNodeLosses(fault: FaultRecord, nodes: readonly Json[] = 
 
 /** Names the files from which a simulated cut dropped nothing, because they were written through mmap. */
 export function describeSparedFiles(fault: FaultRecord): string[] {
-  const paths = new Set(cutsOf(fault).flatMap((cut) => asList(field(cut, 'unseen')).map(formatPath)));
+  const paths = new Set(cutsOf(fault).flatMap((cut) => asList(fieldOf(cut, 'unseen')).map(formatPath)));
   if (paths.size === 0) return [];
-  const names = listed(paths.size > 2 ? [...[...paths].slice(0, 2), 'other files'] : [...paths]);
+  const names = joinWithAnd(paths.size > 2 ? [...[...paths].slice(0, 2), 'other files'] : [...paths]);
   return [`The cut spared ${names}, because the simulator does not see writes through a mapping.`];
 }
 
@@ -79,25 +79,25 @@ interface NodeLoss {
 
 function findNodeLosses(fault: FaultRecord, nodes: readonly Json[] = fault.targets): NodeLoss[] {
   return cutsOf(fault).flatMap((cut): NodeLoss[] => {
-    const node = field(cut, 'node');
-    const lost = field(cut, 'lost');
+    const node = fieldOf(cut, 'node');
+    const lost = fieldOf(cut, 'lost');
     if (!nodes.includes(node)) return [];
-    const when = `the power cut at ${moment(Number(field(cut, 'at')))}`;
-    const files = asList(field(lost, 'files'));
-    const undone = asList(field(lost, 'undone'));
+    const when = `the power cut at ${formatTime(Number(fieldOf(cut, 'at')))}`;
+    const files = asList(fieldOf(lost, 'files'));
+    const undone = asList(fieldOf(lost, 'undone'));
     const [change = null] = undone;
-    if (field(change, 'onlyFileSynced') === true) {
+    if (fieldOf(change, 'onlyFileSynced') === true) {
       // The next version of the temporary file is lost too, which is harmless.
-      const [other] = files.filter((file) => field(file, 'path') !== field(change, 'path'));
+      const [other] = files.filter((file) => fieldOf(file, 'path') !== fieldOf(change, 'path'));
       const also = other === undefined ? '' : ` It also lost ${describeLostBytes(other)}.`;
       const sentence = `${node} lost ${describeDirectoryChange(change)} in ${when}: it had synced the file, but not the directory.${also}`;
       return [{ sentence, usesFsync: true }];
     }
     if (files[0] !== undefined) {
       // Don't mention the undone creation of a file whose lost data is mentioned already.
-      const paths = files.map((file) => field(file, 'path'));
+      const paths = files.map((file) => fieldOf(file, 'path'));
       const otherChanges = undone.filter(
-        (entry) => field(entry, 'kind') !== 'create' || !paths.includes(field(entry, 'path')),
+        (entry) => fieldOf(entry, 'kind') !== 'create' || !paths.includes(fieldOf(entry, 'path')),
       );
       const also =
         otherChanges.length === 0 ? '' : ` It also lost ${listFirstTwo(otherChanges.map(describeDirectoryChange))}.`;
@@ -105,48 +105,52 @@ function findNodeLosses(fault: FaultRecord, nodes: readonly Json[] = fault.targe
       return [
         {
           sentence: `${node} lost ${describeLostData(files, when)}.${also}`,
-          usesFsync: Number(field(files[0], 'syncs')) > 1,
+          usesFsync: Number(fieldOf(files[0], 'syncs')) > 1,
         },
       ];
     }
     // Older records only count the changes.
-    const count = Number(field(lost, 'directoryChanges'));
+    const count = Number(fieldOf(lost, 'directoryChanges'));
     if (change === null && count === 0) return [];
     const what =
-      change === null ? plural(count, 'unsynced directory change') : listFirstTwo(undone.map(describeDirectoryChange));
+      change === null
+        ? pluralize(count, 'unsynced directory change')
+        : listFirstTwo(undone.map(describeDirectoryChange));
     return [{ sentence: `${node} lost ${what} in ${when}.`, usesFsync: false }];
   });
 }
 
 function describeLostData([file = null, other, ...rest]: readonly Json[], when: string): string {
-  const agoMs = field(file, 'syncedAgoMs');
+  const agoMs = fieldOf(file, 'syncedAgoMs');
   const synced =
-    agoMs === null ? "not synced between the node's start and" : `last synced ${duration(Number(agoMs) * 1e6)} before`;
+    agoMs === null
+      ? "not synced between the node's start and"
+      : `last synced ${formatDuration(Number(agoMs) * 1e6)} before`;
   const also = other === undefined ? '' : `, and ${describeLostBytes(other)}${rest.length > 0 ? ', among others' : ''}`;
   return `${describeLostBytes(file)}, ${synced} ${when}${also}`;
 }
 
 function describeDirectoryChange(change: Json): string {
-  const to = field(change, 'to');
-  return `the ${CHANGE_NOUNS[String(field(change, 'kind'))]} of ${formatPath(field(change, 'path'))}${to === null ? '' : ` to ${formatPath(to)}`}`;
+  const to = fieldOf(change, 'to');
+  return `the ${CHANGE_NOUNS[String(fieldOf(change, 'kind'))]} of ${formatPath(fieldOf(change, 'path'))}${to === null ? '' : ` to ${formatPath(to)}`}`;
 }
 
 const listFirstTwo = (items: readonly string[]): string =>
-  listed(items.length > 2 ? [...items.slice(0, 2), 'other changes'] : items);
+  joinWithAnd(items.length > 2 ? [...items.slice(0, 2), 'other changes'] : items);
 
-const formatPath = (path: Json): string => withoutMiddle(String(path), 80);
+const formatPath = (path: Json): string => truncateMiddle(String(path), 80);
 
 function cutsOf({ kind, effect }: FaultRecord): readonly Json[] {
-  return kind === 'power' ? asList(field(effect, 'atBegin') ?? effect) : [];
+  return kind === 'power' ? asList(fieldOf(effect, 'atBegin') ?? effect) : [];
 }
 
 const asList = (json: Json): readonly Json[] => (Array.isArray(json) ? json : []);
 
 function describeLostBytes(file: Json): string {
-  return `${formatBytes(Number(field(file, 'bytes')))} of ${formatPath(field(file, 'path'))}`;
+  return `${formatBytes(Number(fieldOf(file, 'bytes')))} of ${formatPath(fieldOf(file, 'path'))}`;
 }
 
 function formatBytes(bytes: number): string {
-  if (bytes < 1000) return plural(bytes, 'byte');
+  if (bytes < 1000) return pluralize(bytes, 'byte');
   return bytes < 1e6 ? `${Math.round(bytes / 1000)} kB` : `${(bytes / 1e6).toFixed(1)} MB`;
 }

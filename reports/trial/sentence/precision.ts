@@ -2,7 +2,7 @@
 
 import type { Anomaly } from '../../../checker/verdict.ts';
 import { endTimeOf } from '../../../history/operation.ts';
-import { measuring, scaleOf, type TimeScale, tellingApart } from '../../times.ts';
+import { chooseTimeScale, refineToDistinguish, refineToMeasure, type TimeScale } from '../../times.ts';
 import { findPrecedenceArrows } from '../core/layout.ts';
 import { faultPeriodsOf } from '../faults/periods.ts';
 import type { TrialData } from '../trial-data.ts';
@@ -22,9 +22,9 @@ const ORDERED_MAX = 36;
 export function chooseAnomalyScale(data: TrialData, anomaly: Anomaly): TimeScale {
   const context = createSentenceContext(data, anomaly);
   const witnesses = witnessesOf(context);
-  let scale = scaleOf(data.trial.durationNs, data);
+  let scale = chooseTimeScale(data.trial.durationNs, data);
   const distinguish = (a: number, b: number): void => {
-    scale = tellingApart(scale, a, b);
+    scale = refineToDistinguish(scale, a, b);
   };
   const distinguishFromFaults = (time: number): void => {
     for (const { startedAt, endedAt } of faultPeriodsOf(data))
@@ -40,7 +40,7 @@ export function chooseAnomalyScale(data: TrialData, anomaly: Anomaly): TimeScale
     if (contradicted !== null) distinguish(endTimeOf(contradicted), impossible.invokedAt);
     // The sentence for a double compare-and-set does not mention the gap.
     if (contradicted !== null && anomaly.shape !== 'double-cas' && endTimeOf(contradicted) < impossible.invokedAt)
-      scale = measuring(scale, endTimeOf(contradicted), impossible.invokedAt);
+      scale = refineToMeasure(scale, endTimeOf(contradicted), impossible.invokedAt);
   }
   const operations = coreOperationsOf(context);
   if (operations.length <= ORDERED_MAX)

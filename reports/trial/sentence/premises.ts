@@ -8,7 +8,7 @@ import { premisesIn } from '../../../checker/explain/detection.ts';
 import { isObservedMismatch } from '../../../checker/models/mismatch.ts';
 import { endTimeOf, type Operation } from '../../../history/operation.ts';
 import type { TimeScale } from '../../times.ts';
-import { isRead, listed, plural, value } from '../../wording.ts';
+import { formatValue, isRead, joinWithAnd, pluralize } from '../../wording.ts';
 import type { DataLoss } from '../loss/loss.ts';
 import { type SentenceContext, witnessesOf } from './context.ts';
 import { buildPhrases, type Detail, type Phrases } from './phrases.ts';
@@ -49,8 +49,8 @@ export function describePremises(
     .slice(0, NAMED_MAX)
     .map((operation) => describeWithOutcome(buildPhrases(context, scale, operation, detail)));
   const more = premises.length - named.length;
-  const rest = more === 0 ? '' : `; the proof has ${plural(more, 'more operation')}`;
-  return `. ${isEarlier ? 'Earlier' : 'Also'}, ${listed(named)}${rest}`;
+  const rest = more === 0 ? '' : `; the proof has ${pluralize(more, 'more operation')}`;
+  return `. ${isEarlier ? 'Earlier' : 'Also'}, ${joinWithAnd(named)}${rest}`;
 }
 
 /**
@@ -64,7 +64,7 @@ export function describeValueFlipFlop(context: SentenceContext, scale: TimeScale
     operation != null && isRead(operation) ? buildPhrases(context, scale, operation, detail) : null,
   );
   if (!first || !second || !third || first.operation.result === null) return null;
-  const [from, to] = [first, second].map(({ operation }) => value(operation.result));
+  const [from, to] = [first, second].map(({ operation }) => formatValue(operation.result));
   const reads = [first, second, third].map((read) => read.answered()).join(', then ');
   return `the value went from ${from} to ${to} and back, but ${from} had been written only once: ${reads}`;
 }

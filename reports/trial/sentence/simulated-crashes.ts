@@ -4,22 +4,22 @@
  */
 
 import type { Anomaly } from '../../../checker/verdict.ts';
-import { field } from '../../json-field.ts';
-import { moment } from '../../times.ts';
-import { listed, plural } from '../../wording.ts';
+import { fieldOf } from '../../json-field.ts';
+import { formatTime } from '../../times.ts';
+import { joinWithAnd, pluralize } from '../../wording.ts';
 import type { TrialData } from '../trial-data.ts';
 
 const NAMED_MAX = 2;
 
 /** Names the crashes between the first operation of the proof and the anomaly, if there were any. */
 export function describeSimulatedCrashes({ nodeEvents, operations }: TrialData, { core, at }: Anomaly): string[] {
-  const allCrashes = nodeEvents.filter(({ kind, detail }) => kind === 'exited' && field(detail, 'code') === 'crash');
+  const allCrashes = nodeEvents.filter(({ kind, detail }) => kind === 'exited' && fieldOf(detail, 'code') === 'crash');
   if (allCrashes.length === 0) return [];
   const proof = new Set(core);
   const from = operations.find(({ index }) => proof.has(index))?.invokedAt ?? Infinity;
   const crashes = allCrashes.filter((crash) => crash.at >= from && crash.at <= at);
   if (crashes.length === 0) return [];
-  const named = crashes.slice(0, NAMED_MAX).map((crash) => `${crash.node} at ${moment(crash.at)}`);
-  const rest = crashes.length > NAMED_MAX ? `, among ${plural(crashes.length, 'crash', 'crashes')}` : '';
-  return [`Meanwhile, the simulator crashed ${listed(named)}${rest}.`];
+  const named = crashes.slice(0, NAMED_MAX).map((crash) => `${crash.node} at ${formatTime(crash.at)}`);
+  const rest = crashes.length > NAMED_MAX ? `, among ${pluralize(crashes.length, 'crash', 'crashes')}` : '';
+  return [`Meanwhile, the simulator crashed ${joinWithAnd(named)}${rest}.`];
 }

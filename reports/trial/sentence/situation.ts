@@ -5,9 +5,9 @@
 
 import { endTimeOf, type Operation } from '../../../history/operation.ts';
 import type { FaultRecord } from '../../../history/trial-records.ts';
-import { field } from '../../json-field.ts';
-import { moment, stretch, type TimeScale } from '../../times.ts';
-import { capital, count, inWords, isRead, listed, shortened, verb } from '../../wording.ts';
+import { fieldOf } from '../../json-field.ts';
+import { formatTime, formatTimeRange, type TimeScale } from '../../times.ts';
+import { capitalize, formatCount, isRead, joinWithAnd, operationNounOf, spellNumber, truncate } from '../../wording.ts';
 import { showsNoEffect } from '../faults/describe.ts';
 import { faultPeriodsOf } from '../faults/periods.ts';
 import { hasGroups } from '../nodes/groups.ts';
@@ -38,14 +38,14 @@ export function describeNodeAction(operation: Operation, { impossible, contradic
     contradicted !== null &&
     isRead(contradicted) === isRead(impossible) &&
     (isRead(impossible) || contradicted.f === impossible.f);
-  const noun = verb(operation.f);
+  const noun = operationNounOf(operation.f);
   const object = needsClientName ? `client ${operation.process}'s ${noun}` : `the ${noun}`;
   if (operation.outcome !== 'ok') return `was asked for ${object}`;
   return `${isRead(operation) ? 'answered' : 'acknowledged'} ${object}`;
 }
 
 function introduceNode(operation: Operation, witnesses: Witnesses): string {
-  return `${shortened(operation.node ?? '', 24)}, which ${describeNodeAction(operation, witnesses)},`;
+  return `${truncate(operation.node ?? '', 24)}, which ${describeNodeAction(operation, witnesses)},`;
 }
 
 function describePartitionSides(context: SentenceContext, witnesses: Witnesses): string[] {
@@ -71,7 +71,9 @@ function describePartitionSides(context: SentenceContext, witnesses: Witnesses):
       continue;
     }
     if (hasGroups(data)) {
-      sentences.push(`${subject} was cut off from ${listed(data.trial.nodes.filter((node) => !side.includes(node)))}.`);
+      sentences.push(
+        `${subject} was cut off from ${joinWithAnd(data.trial.nodes.filter((node) => !side.includes(node)))}.`,
+      );
       continue;
     }
     const { has, of, unit, majority } = measureSide(data, side, at);
@@ -80,13 +82,13 @@ function describePartitionSides(context: SentenceContext, witnesses: Witnesses):
     // answer.
     const changed = call !== null && end !== null && (call.role !== end.role || call.term !== end.term);
     const majorityNote = majority ? (changed ? '' : ', a majority') : ', not a majority';
-    const share = `${count(has)} of ${count(of)} ${unit}${majorityNote}`;
+    const share = `${formatCount(has)} of ${formatCount(of)} ${unit}${majorityNote}`;
     const term = end?.term ?? null;
     const timeNote = changed ? ` when it ${isRead(operation) ? 'answered' : 'acknowledged'}` : '';
     const others = data.trial.nodes.length - 1;
     sentences.push(
       side.length === 1
-        ? `${subject} was cut off from the other ${inWords(others)}: its side was ${share}.`
+        ? `${subject} was cut off from the other ${spellNumber(others)}: its side was ${share}.`
         : `${subject} was ${term === null ? 'on' : `in term ${term}${timeNote}, on`} the side {${sortNodeNames(side).join(',')}}: ${share}.`,
     );
     previous = { fault: partition.fault, side };
@@ -102,9 +104,9 @@ function describeInterveningFaults(
 ): string[] {
   if (contradicted === null || contradicted.outcome !== 'ok' || isRead(contradicted)) return [];
   const acknowledgedAt = endTimeOf(contradicted);
-  const noun = `the ${verb(contradicted.f)}`;
+  const noun = `the ${operationNounOf(contradicted.f)}`;
   const sentences: string[] = [];
-  const ack = `acknowledged at ${moment(acknowledgedAt, scale)}`;
+  const ack = `acknowledged at ${formatTime(acknowledgedAt, scale)}`;
   const strikes = faultPeriodsOf(data).filter(({ strike }) => strike !== undefined);
   for (const fault of [...data.faults, ...strikes]) {
     if (showsNoEffect(fault)) continue;
@@ -113,7 +115,7 @@ function describeInterveningFaults(
     if (fault.kind === 'partition') {
       if (fault.startedAt <= impossible.invokedAt)
         sentences.push(
-          `The partition began after ${noun} was acknowledged (${ack}, partition at ${moment(fault.startedAt, scale)}).`,
+          `The partition began after ${noun} was acknowledged (${ack}, partition at ${formatTime(fault.startedAt, scale)}).`,
         );
     } else if (fault.kind === 'kill') {
       const killedAll = data.trial.nodes.length > 1 && data.trial.nodes.every((node) => fault.targets.includes(node));
@@ -122,18 +124,19 @@ function describeInterveningFaults(
       );
       // With roles, the data is often not on the node that answered.
       if (!killedAll && !killedWitnessNode && !hasGroups(data)) continue;
-      const everyNode = data.trial.nodes.length === 2 ? 'Both nodes' : `All ${inWords(data.trial.nodes.length)} nodes`;
-      const subject = killedAll ? everyNode : listed(sortNodeNames(fault.targets));
+      const everyNode =
+        data.trial.nodes.length === 2 ? 'Both nodes' : `All ${spellNumber(data.trial.nodes.length)} nodes`;
+      const subject = killedAll ? everyNode : joinWithAnd(sortNodeNames(fault.targets));
       const were = killedAll || fault.targets.length > 1 ? 'were' : 'was';
       const order =
         hungAt === null || deadBy === null
-          ? `(${ack}, kill at ${moment(deadBy ?? killedAt, scale)})`
-          : `(${ack}; disks hung from ${moment(hungAt, scale)}, dead by ${moment(deadBy, scale)})`;
+          ? `(${ack}, kill at ${formatTime(deadBy ?? killedAt, scale)})`
+          : `(${ack}; disks hung from ${formatTime(hungAt, scale)}, dead by ${formatTime(deadBy, scale)})`;
       const restartNote = haveAllRestarted(fault)
-        ? `, and ${were} serving again by ${moment(fault.endedAt as number, scale)}`
+        ? `, and ${were} serving again by ${formatTime(fault.endedAt as number, scale)}`
         : '';
       sentences.push(
-        `${capital(shortened(subject, 80))} ${were} killed after ${noun} was acknowledged ${order}${restartNote}.`,
+        `${capitalize(truncate(subject, 80))} ${were} killed after ${noun} was acknowledged ${order}${restartNote}.`,
       );
     }
   }
@@ -143,11 +146,11 @@ function describeInterveningFaults(
 /** Whether the evidence shows that every killed node served again. If so, `endedAt` is when the last one did. */
 function haveAllRestarted(fault: FaultRecord): boolean {
   if (fault.kind !== 'kill' || fault.endedAt === null) return false;
-  const restarted = field(field(fault.effect, 'whileItLasted'), 'restarted');
+  const restarted = fieldOf(fieldOf(fault.effect, 'whileItLasted'), 'restarted');
   return (
     Array.isArray(restarted) &&
     restarted.length >= fault.targets.length &&
-    restarted.every((restart) => field(restart, 'served') === true || field(restart, 'serving') === true)
+    restarted.every((restart) => fieldOf(restart, 'served') === true || fieldOf(restart, 'serving') === true)
   );
 }
 
@@ -167,8 +170,8 @@ function describePauses({ data, spans }: SentenceContext, witnesses: Witnesses, 
     if (pause === undefined) continue;
     const when =
       pause.endedAt === null
-        ? `from ${moment(pause.startedAt, scale)} on`
-        : `from ${stretch(pause.startedAt, pause.endedAt, scale)}`;
+        ? `from ${formatTime(pause.startedAt, scale)} on`
+        : `from ${formatTimeRange(pause.startedAt, pause.endedAt, scale)}`;
     const stateAtPause = nodeStateAt(spans, node, pause.startedAt);
     const roleNote =
       stateAtPause?.role === 'leader'

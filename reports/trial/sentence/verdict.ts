@@ -5,15 +5,15 @@ import { findBuiltInModel } from '../../../checker/models/registry.ts';
 import type { Anomaly, Verdict } from '../../../checker/verdict.ts';
 import { stablePartsOf } from '../../../history/reasons/failure-id.ts';
 import { hasReason, type Reason, reasonsOf } from '../../../history/reasons/reason.ts';
-import { moment } from '../../times.ts';
-import { asClients, capital, count, keyName, listed, plural, shortened } from '../../wording.ts';
+import { formatTime } from '../../times.ts';
+import { asClients, capitalize, formatCount, formatKeyName, joinWithAnd, pluralize, truncate } from '../../wording.ts';
 import { describeAnomalyCrashPoint, strikeTimeOf } from '../faults/crash-points.ts';
 import { describeRelatedExceptions } from '../log/exceptions.ts';
 import { describeLossCount } from '../loss/describe.ts';
 import { lossOf, lostWritesOf } from '../loss/loss.ts';
 import { rankAnomalies } from '../primary-anomaly.ts';
 import type { TrialData } from '../trial-data.ts';
-import { anomalyTitleOf, type Description, describeAnomaly } from './anomaly-sentence.ts';
+import { anomalyTitleOf, describeAnomaly, type VerdictText } from './anomaly-sentence.ts';
 import { describeKeyGroup } from './context.ts';
 import { CONSISTENCY_NAMES } from './levels.ts';
 import { describeSimulatedCrashes } from './simulated-crashes.ts';
@@ -32,7 +32,7 @@ const WITH_ADVICE_CHARS_MAX = 1000;
 
 const addHeading = (heading: string, rest: string): HeadedSentence => ({
   whole: `${heading}: ${rest}`,
-  body: capital(rest),
+  body: capitalize(rest),
 });
 
 export const describeTrialVerdict = (data: TrialData): string => buildHeadedVerdict(data).whole;
@@ -83,7 +83,7 @@ export function explainBrokenOutcome(verdict: Verdict): string {
 
 export function describeMalformedAnswer(verdict: Verdict): string[] {
   const reason = reasonsOf(verdict).find(({ code }) => code === 'answer-malformed');
-  return reason === undefined ? [] : [`There was also a malformed answer: ${shortened(reason.text, 300)}.`];
+  return reason === undefined ? [] : [`There was also a malformed answer: ${truncate(reason.text, 300)}.`];
 }
 
 export function describeUndecidedKeys(verdict: Verdict): string[] {
@@ -94,28 +94,28 @@ function joinReasons(reasons: readonly string[], fallback: string, charsMax = 30
   const text =
     reasons.length === 0
       ? fallback
-      : reasons.map((reason) => shortened(reason, charsMax).replace(/[.\s]+$/, '')).join('; ');
+      : reasons.map((reason) => truncate(reason, charsMax).replace(/[.\s]+$/, '')).join('; ');
   return `${text}.`;
 }
 
 function describePass({ verdict, faults }: TrialData): string {
   const { operations, keys } = verdict.statistics;
-  const keysPhrase = keys > 1 ? ` on ${count(keys)} keys` : '';
+  const keysPhrase = keys > 1 ? ` on ${formatCount(keys)} keys` : '';
   const faultsPhrase =
-    faults.length === 0 ? '' : `, with ${plural(faults.filter(({ bit }) => bit).length, 'fault')} that took effect`;
+    faults.length === 0 ? '' : `, with ${pluralize(faults.filter(({ bit }) => bit).length, 'fault')} that took effect`;
   if (verdict.isolation !== undefined)
-    return `none of ${plural(operations, 'transaction')} saw anything that ${verdict.isolation.expected.map(formatLevel).join(' or ')} forbids${faultsPhrase}.`;
+    return `none of ${pluralize(operations, 'transaction')} saw anything that ${verdict.isolation.expected.map(formatLevel).join(' or ')} forbids${faultsPhrase}.`;
   if (verdict.promises !== undefined) {
-    const kept = listed(verdict.promises.expected.map((model) => CONSISTENCY_NAMES[model]));
-    const notes = verdict.reasons.map((reason) => ` ${capital(reason)}.`).join('');
-    return `${plural(operations, 'operation')}${keysPhrase} kept ${kept}${faultsPhrase}.${notes}`;
+    const kept = joinWithAnd(verdict.promises.expected.map((model) => CONSISTENCY_NAMES[model]));
+    const notes = verdict.reasons.map((reason) => ` ${capitalize(reason)}.`).join('');
+    return `${pluralize(operations, 'operation')}${keysPhrase} kept ${kept}${faultsPhrase}.${notes}`;
   }
   if (findBuiltInModel(verdict.model)?.acceptedOptions?.includes('jobs'))
-    return `every accepted job was done ${verdict.judging?.expect?.includes('exactly-once') ? 'exactly' : 'at least'} once, in ${plural(operations, 'operation')}${faultsPhrase}.`;
+    return `every accepted job was done ${verdict.judging?.expect?.includes('exactly-once') ? 'exactly' : 'at least'} once, in ${pluralize(operations, 'operation')}${faultsPhrase}.`;
   const holdMs = verdict.judging?.holdMs;
   if (holdMs)
-    return `no lease had two holders within its ${count(holdMs)} ms, in ${plural(operations, 'operation')}${keysPhrase}${faultsPhrase}.`;
-  return `no inconsistency found in ${plural(operations, 'operation')}${keysPhrase}${faultsPhrase}.`;
+    return `no lease had two holders within its ${formatCount(holdMs)} ms, in ${pluralize(operations, 'operation')}${keysPhrase}${faultsPhrase}.`;
+  return `no inconsistency found in ${pluralize(operations, 'operation')}${keysPhrase}${faultsPhrase}.`;
 }
 
 function describeUnknown(data: TrialData): string {
@@ -129,13 +129,13 @@ function describeUnknown(data: TrialData): string {
       ? `no inconsistency up to the point where the trial ended: ${reasons}`
       : `the checker could not decide: ${asClients(reasons, data.notation)}`;
   }
-  const names = undecided.slice(0, 3).map(({ key }) => describeKeyGroup(data, key) ?? keyName(key));
+  const names = undecided.slice(0, 3).map(({ key }) => describeKeyGroup(data, key) ?? formatKeyName(key));
   if (undecided.length > 3) names.push(`${undecided.length - 3} more`);
   const isNamed = first.key !== null && describeKeyGroup(data, first.key) === null;
-  const subject = isNamed ? `${undecided.length === 1 ? 'key' : 'keys'} ${listed(names)}` : listed(names);
-  const why = shortened(first.reason ?? verdict.reasons[0] ?? 'no reason was recorded', 300).replace(/[.\s]+$/, '');
+  const subject = isNamed ? `${undecided.length === 1 ? 'key' : 'keys'} ${joinWithAnd(names)}` : joinWithAnd(names);
+  const why = truncate(first.reason ?? verdict.reasons[0] ?? 'no reason was recorded', 300).replace(/[.\s]+$/, '');
   const decided = verdict.statistics.keys - undecided.length;
-  const rest = decided > 0 ? ` No inconsistency was found on the other ${plural(decided, 'key')}.` : '';
+  const rest = decided > 0 ? ` No inconsistency was found on the other ${pluralize(decided, 'key')}.` : '';
   return `the checker could not decide ${subject}: ${why}.${rest}`;
 }
 
@@ -149,14 +149,15 @@ export function buildHeadedAnomaly(data: TrialData, anomaly: Anomaly): HeadedSen
 }
 
 /** The short form for the top of a report, where a picture has the times and roles. */
-export function buildHeadline(data: TrialData): Description {
+export function buildHeadline(data: TrialData): VerdictText {
   const [first] = data.trial.outcome === 'violation' ? rankAnomalies(data) : [];
   if (first === undefined) return { fact: buildHeadedVerdict(data).body, more: [] };
   const { fact, more } = describeAnomaly(data, first, 'brief');
-  return { fact: capital(fact), more: [...more, ...describeFurtherEvidence(data, first)] };
+  return { fact: capitalize(fact), more: [...more, ...describeFurtherEvidence(data, first)] };
 }
 
-const describeClues = ({ clues = [] }: Verdict): string[] => clues.map(({ text, at }) => `At ${moment(at)}, ${text}.`);
+const describeClues = ({ clues = [] }: Verdict): string[] =>
+  clues.map(({ text, at }) => `At ${formatTime(at)}, ${text}.`);
 
 /**
  * Further sentences for the first anomaly: lost writes, crashes, broken Raft rules, exceptions, and how the simulator

@@ -6,7 +6,7 @@
  */
 
 import type { Reason } from '../../../history/reasons/reason.ts';
-import { percent } from '../../../reports/wording.ts';
+import { formatPercent } from '../../../reports/wording.ts';
 import type { CompleteSpec } from '../../../trial/spec/schema.ts';
 import { unrepeatable } from '../../../world/simulator/programs/unrepeatable.ts';
 import { buildFaultFreeSpec } from '../../confirm/calm-spec.ts';
@@ -83,7 +83,7 @@ export class DeterminismCheck {
     const simulatedShare = computeSuccessShare(faultFree, simulated);
     const realShare = computeSuccessShare(onProcesses, real);
     if (simulatedShare >= SUCCESS_SHARE_MIN * realShare) return;
-    const shares = `${percent(simulatedShare, 1)} of the requests succeeded in the simulator, but ${percent(realShare, 1)} on processes`;
+    const shares = `${formatPercent(simulatedShare, 1)} of the requests succeeded in the simulator, but ${formatPercent(realShare, 1)} on processes`;
     throw new CannotSimulateError(
       `without faults, ${shares}${simulated.outcome === 'broken' ? `: ${simulated.summary}` : ''}`,
     );

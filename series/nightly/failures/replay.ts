@@ -15,7 +15,7 @@ import { discardTrials } from '../../../history/store/results-folder.ts';
 import type { TrialRow } from '../../../history/store/stored-trial.ts';
 import { type FailureHistory, isSameCommit, rankExamples } from '../../../reports/nightly/failure-history.ts';
 import { isSameCheck } from '../../../reports/nightly/systems.ts';
-import { plural, shortened } from '../../../reports/wording.ts';
+import { pluralize, truncate } from '../../../reports/wording.ts';
 import { abortAfter } from '../../../runtime/abort-after.ts';
 import { loadTrial } from '../../../trial/project/recorded.ts';
 import type { CompleteSpec } from '../../../trial/spec/schema.ts';
@@ -77,7 +77,7 @@ export async function replay(failure: FailureHistory, context: ReplayContext): P
     if (context.limitMs <= leastMs) return buildOpenResult(`not replayed: ${NO_TIME}`);
     return await replayExample(failure, example, context);
   } catch (error) {
-    return buildOpenResult(`not replayed: ${shortened(reasonFor(error).text, CAUSE_CHARS_MAX)}`);
+    return buildOpenResult(`not replayed: ${truncate(reasonFor(error).text, CAUSE_CHARS_MAX)}`);
   }
 }
 
@@ -142,7 +142,7 @@ async function replayExample(
   const cleanCount = repeats ? seeds : tries;
   const inconclusive = tally.spoiled[0] ?? trials.find((run) => !isEvidence(run, oracle));
   const cause =
-    tally.interrupted || inconclusive === undefined ? NO_TIME : shortened(inconclusive.summary, CAUSE_CHARS_MAX);
+    tally.interrupted || inconclusive === undefined ? NO_TIME : truncate(inconclusive.summary, CAUSE_CHARS_MAX);
   if (cleanCount === 0) return buildOpenResult(`its replay proved nothing: ${cause}`);
   if (isSameCommit(failure.last.night.commit, commit))
     return buildOpenResult('its replay passed, but the commit is still the one that failed', cleanCount);
@@ -151,7 +151,7 @@ async function replayExample(
     return buildOpenResult(`its replay has passed ${total} of the ${needed} runs needed: ${cause}`, cleanCount);
   const proof = repeats
     ? `in the simulator; ${describeCleanSeeds(total, nearbyRate)}`
-    : `${plural(total, 'time')}; ${describeProof(rate, total)}`;
+    : `${pluralize(total, 'time')}; ${describeProof(rate, total)}`;
   return { isGone: true, cleanRuns: cleanCount, sentence: `its replay passed ${proof}` };
 }
 
@@ -201,7 +201,7 @@ function rerunExample(
     traceHash: trial.traceHash,
     signal: abortAfter(limitMs, signal, outOfTime.signal),
     onTry() {
-      context.onProgress(plural(++runs, 'run'));
+      context.onProgress(pluralize(++runs, 'run'));
       if (!traitsOf(spec).isDeterministic && performance.now() - startedAt > budgetMs) outOfTime.abort();
     },
   });

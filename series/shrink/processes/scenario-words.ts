@@ -6,8 +6,8 @@
 import type { Json } from '../../../history/operation.ts';
 import type { FaultRecord } from '../../../history/trial-records.ts';
 import { qualifiedFaultName, type ScheduledFault } from '../../../nemesis/scheduling/schedule.ts';
-import { field } from '../../../reports/json-field.ts';
-import { capital, listed, plural } from '../../../reports/wording.ts';
+import { fieldOf } from '../../../reports/json-field.ts';
+import { capitalize, joinWithAnd, pluralize } from '../../../reports/wording.ts';
 import type { CandidateRuns } from './search.ts';
 
 const STEPS_MAX = 6;
@@ -29,10 +29,10 @@ export function describeShrunkScenario(
   records: readonly FaultRecord[],
 ): string {
   const { schedule, clients, timeMs } = spec;
-  const rate = `Fails in ${same} of ${plural(tries, 'run')}`;
+  const rate = `Fails in ${same} of ${pluralize(tries, 'run')}`;
   const [first, second] = schedule;
   if (first === undefined)
-    return `No fault is needed: run ${plural(clients, 'client')} for ${formatTime(timeMs * 1e6)}. ${rate}.`;
+    return `No fault is needed: run ${pluralize(clients, 'client')} for ${formatTime(timeMs * 1e6)}. ${rate}.`;
   const steps = schedule.slice(0, STEPS_MAX).map((fault, position) => {
     const record = records.find(({ index }) => index === position);
     const step = `${describeFaultStep(fault, record)}${qualifiedFaultName(fault).includes(':') ? ` (${qualifiedFaultName(fault)})` : ''}`;
@@ -40,10 +40,10 @@ export function describeShrunkScenario(
       position > 0 && fault.awaitServiceNs !== undefined
         ? 'Once the system serves again'
         : `At ${formatTime(fault.at)}`;
-    return second === undefined ? `${capital(step)}.` : `${when}, ${step}.`;
+    return second === undefined ? `${capitalize(step)}.` : `${when}, ${step}.`;
   });
   if (schedule.length > STEPS_MAX)
-    steps.push(`The timeline shows ${plural(schedule.length - STEPS_MAX, 'more fault')}.`);
+    steps.push(`The timeline shows ${pluralize(schedule.length - STEPS_MAX, 'more fault')}.`);
   const cause = second === undefined ? (FAULT_NOUNS[records[0]?.kind ?? first.kind] ?? 'fault') : 'faults';
   const controlText = control?.tries
     ? `without the ${cause} in ${control.same} of ${control.tries}`
@@ -56,13 +56,13 @@ function describeFaultStep(
   record: FaultRecord | undefined,
 ): string {
   const length = until === undefined ? `for ${formatTime(durationNs)}` : 'until another node leads';
-  const summary = field(record?.asked ?? null, 'summary');
+  const summary = fieldOf(record?.asked ?? null, 'summary');
   if (record === undefined || typeof summary !== 'string') return `apply the fault "${kind}" ${length}`;
-  const nodes = listed(record.targets);
+  const nodes = joinWithAnd(record.targets);
   switch (record.kind) {
     case 'partition':
-      if (field(record.asked, 'aim') != null) return `partition ${summary} ${length}`;
-      return /^(ring|bridge|one-way)/.test(String(field(asked as Json, 'shape')))
+      if (fieldOf(record.asked, 'aim') != null) return `partition ${summary} ${length}`;
+      return /^(ring|bridge|one-way)/.test(String(fieldOf(asked as Json, 'shape')))
         ? `partition the network ${length} (${summary})`
         : `cut ${nodes} off ${length}`;
     case 'kill':

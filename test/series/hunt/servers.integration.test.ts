@@ -8,7 +8,7 @@ import { Tally } from '../../../series/tally.ts';
 import { BUILT_IN_DEFINITIONS } from '../../../trial/spec/definitions.ts';
 import { withFile } from '../../../trial/spec/user-files.ts';
 import { lacks, lacksPtrace } from '../../needs.ts';
-import { simulatedData } from '../../reports/simulated.ts';
+import { simulateSpec } from '../../reports/simulated.ts';
 
 describe.skipIf((await lacksPtrace()) || lacks('python3'))('a store that answers one call before it writes', () => {
   const system = fileURLToPath(new URL('hasty-store.mjs', import.meta.url));
@@ -21,8 +21,8 @@ describe.skipIf((await lacksPtrace()) || lacks('python3'))('a store that answers
     for (let seed = 1; seed <= 60; seed++) {
       const spec = buildSeedSpec(seed, main);
       // A plain kill may hit a slow write, too.
-      if (!/n1 was killed after answering client \d+/.test(describeTrialVerdict(await simulatedData(spec)))) continue;
-      const mended = await simulatedData({ ...spec, options: { answers: 'late' } });
+      if (!/n1 was killed after answering client \d+/.test(describeTrialVerdict(await simulateSpec(spec)))) continue;
+      const mended = await simulateSpec({ ...spec, options: { answers: 'late' } });
       expect(mended.verdict.outcome).toBe('pass');
       return;
     }

@@ -6,7 +6,7 @@ import { readHistory } from '../../../../history/files/read-history.ts';
 import { writeJepsenEdn } from '../../../../history/formats/writers/jepsen-edn.ts';
 import { writeNdjson } from '../../../../history/formats/writers/ndjson.ts';
 import { FINAL_READ, type Operation } from '../../../../history/operation.ts';
-import { label } from '../../../../reports/wording.ts';
+import { formatOperationLabel } from '../../../../reports/wording.ts';
 
 /** Turns are written as "0+6" (client 0 adds 6), "1=6" (reads 6), "1!6" (a marked read) and "1=?" (a timeout). */
 const historyOf = (turns: string): Operation[] =>
@@ -61,5 +61,5 @@ it('keeps the mark in exports and labels', async () => {
   for (const write of [writeNdjson, writeJepsenEdn])
     expect((await readHistory(Readable.from(write(operations)))).operations).toEqual(operations);
   expect([...writeJepsenEdn(operations)].join('').split('\n')[2]).toMatch(/:value nil, .*:final\? true}$/);
-  expect(operations.map(label)).toEqual(['add 2', 'final read → 2', 'final read ?']);
+  expect(operations.map(formatOperationLabel)).toEqual(['add 2', 'final read → 2', 'final read ?']);
 });

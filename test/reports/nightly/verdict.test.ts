@@ -1,0 +1,256 @@
+import { describe, expect, it } from 'vitest';
+import { type NightlyItem, type NightlyRun, NOTHING_MEASURED } from '../../../history/store/nightly-run.ts';
+import { formatAnnotations } from '../../../reports/nightly/annotations.ts';
+import { buildBisectCommand } from '../../../reports/nightly/commit-range.ts';
+import { describeUnusedExpectations } from '../../../reports/nightly/expected.ts';
+import { buildFailureHistories, rankExamples } from '../../../reports/nightly/failure-history.ts';
+import { describeNightlyGaps } from '../../../reports/nightly/gaps.ts';
+import { renderIndex } from '../../../reports/nightly/index-page.ts';
+import { renderJUnit } from '../../../reports/nightly/junit.ts';
+import { describeNightlyRun, nightlyOutcomeOf } from '../../../reports/nightly/outcome.ts';
+import { buildNightlyPage } from '../../../reports/nightly/page-data.ts';
+import { renderSparkline } from '../../../reports/nightly/sparkline.ts';
+import { renderSummary } from '../../../reports/nightly/summary.ts';
+import { isSameCheck, outcomeOfSystem, systemsOf } from '../../../reports/nightly/systems.ts';
+import {
+  computeTrendPoint,
+  findOpenFailures,
+  groupFailures,
+  isComplete,
+  toStripCell,
+} from '../../../reports/nightly/trends.ts';
+import { failing, item, night, replayed } from '../../series/nightly/nights.ts';
+import { textOf } from '../records.ts';
+
+const stale = failing('violation', 'stale read', {
+  id: 'trial/stale',
+  again: 'npx ordeal repro b.zip',
+  bundle: 'b.zip',
+  report: 'stale.html',
+});
+const excused = failing('violation', 'lost write', { id: 'trial/excused', isExpected: true });
+const undecided = failing('unknown', 'out of time', { id: 'trial/undecided' });
+const broken = failing('broken', 'no program', { id: 'trial/broken' });
+const canary = item({ id: 'canary/bug', kind: 'canary', wallMs: 1500, shard: 2 });
+const skipped = item({
+  id: 'trial/skipped',
+  state: 'not-run',
+  outcome: null,
+  sentence: 'not run: no time',
+  wallMs: null,
+});
+const mixed = night(9, [canary, item(), excused, undecided, broken, stale, skipped]);
+
+describe('a night with mixed outcomes', () => {
+  it('gives each JUnit suite its own counts and time, and skips an expected violation', () => {
+    const xml = renderJUnit(mixed);
+    expect(xml).toMatch(/<testsuites .* tests="7" failures="1" errors="3" time="101.500"/);
+    expect(xml.match(/(?<=<testsuite ).*(?= timestamp)/g)).toEqual([
+      'name="canaries" tests="1" failures="0" errors="0" time="1.500" skipped="0"',
+      'name="trials" tests="6" failures="1" errors="3" time="100.000" skipped="1"',
+    ]);
+    expect(xml.match(/<testcase /g)).toHaveLength(7);
+    expect(xml).toContain('<skipped>expected violation: lost write');
+    expect(xml).toContain('canary/bug (shard 2)');
+    expect(xml).toContain('again: npx ordeal repro b.zip\nreport: stale.html');
+  });
+
+  it('annotates the worst failure first, and only warns of undecided and expected ones', () => {
+    const lines = formatAnnotations(buildNightlyPage(mixed, [])).slice(1);
+    expect(lines.map((line) => line.replace(/^::(\w+) .*::trial\/(\w+).*/, '$1 $2'))).toEqual([
+      'error stale',
+      'error broken',
+      'warning undecided',
+      'warning excused',
+    ]);
+  });
+
+  it('counts each item once in its sentence', () => {
+    const items = [...mixed.items, item({ kind: 'canary', outcome: 'broken' })];
+    expect(describeNightlyRun(night(9, items))).toContain(
+      '1 violation, 1 expected violation, 1 canary not caught, so don’t trust a pass, 1 broken and 1 undecided. 7 of 8 checks ran',
+    );
+  });
+
+  it('tallies each kind of item in the summary', () => {
+    const summary = renderSummary(buildNightlyPage(night(9, [...mixed.items, broken, broken]), []));
+    expect(summary).toContain('| canary | 1 | 1 | · | · | · | · | · |\n| trial | 8 | 1 | 2 | 3 | 1 | · | 1 |');
+    expect(summary).toContain('| bug (shard 2) | caught |');
+    expect(summary).toContain('### Not run\n\n* trial/skipped');
+  });
+
+  it('lists the worst trials first in the index, and marks only new failures', () => {
+    const index = renderIndex(buildNightlyPage(night(9, [item(), broken, stale, skipped]), [night(8, [stale])]));
+    expect(textOf(index)).toMatch(/Trials 4 .*Violation stale .*Broken broken .*not run skipped .*Pass register/);
+    expect(textOf(index)).toContain('Not run skipped: no time');
+    expect(index.match(/<h3>.*class="fresh"/g)).toEqual([expect.stringMatching(/no program/i)]);
+  });
+});
+
+it('an interrupted night is incomplete and annotated as an error, even if all passed', () => {
+  const interrupted = night(9, [item()], { interrupted: true });
+  expect(isComplete(interrupted)).toBe(false);
+  expect(formatAnnotations(buildNightlyPage(interrupted, []))).toEqual([
+    expect.stringMatching(/^::error.*Interrupted/),
+  ]);
+});
+
+it('a night passes with an expected violation, or with only a hunt', () => {
+  expect(nightlyOutcomeOf(night(9, [excused]))).toBe('pass');
+  expect(nightlyOutcomeOf(night(9, [item({ kind: 'hunt' })]))).toBe('pass');
+});
+
+it('the summary shows five items of a failure and the latest eight nights', () => {
+  const earlier = Array.from({ length: 9 }, (_, day) => night(day + 1, [item()]));
+  const summary = renderSummary(buildNightlyPage(night(10, Array(7).fill(stale)), earlier));
+  expect(summary.match(/\* \*\*trial\/stale/g)).toHaveLength(5);
+  expect(summary).toContain('* and 2 more');
+  expect(summary).toMatch(/\| \| 11-03 .* 11-10 \|/);
+  expect(summary).toContain(`| trials | ${'1 | '.repeat(7)}7 |`);
+});
+
+it('only a whole, finished night reports an expectation that nothing met', () => {
+  const expected = [stale, excused].map(({ fingerprint, id }) => ({
+    failure: fingerprint!.id,
+    reason: id,
+    until: '2027-01-01',
+    hasExpired: false,
+  }));
+  const unused = (change: Partial<NightlyRun>) =>
+    describeUnusedExpectations(night(9, [item(), excused], { expected, ...change }));
+  expect(unused({})).toEqual([expect.stringContaining('trial/stale')]);
+  expect(unused({ endedAt: null })).toEqual([]);
+  expect(unused({ shard: { index: 1, count: 2 } })).toEqual([]);
+});
+
+describe('with several systems', () => {
+  const etcd = item({ system: 'etcd' });
+
+  it.each([
+    { what: 'a violation of another system', other: stale, outcome: 'pass' },
+    { what: 'its own violation', other: { ...stale, system: 'etcd' }, outcome: 'violation' },
+    { what: 'its expected violation', other: { ...excused, system: 'etcd' }, outcome: 'pass' },
+    { what: 'a missed canary', other: item({ kind: 'canary', outcome: 'broken' }), outcome: 'broken' },
+    { what: 'a missing shard', other: item({ id: 'shard/2', outcome: null }), outcome: 'unknown' },
+  ])('$what gives a system the outcome $outcome', ({ other, outcome }) => {
+    expect(outcomeOfSystem(night(9, [etcd, item(), other]), 'etcd')).toBe(outcome);
+  });
+
+  it('canaries and regressions do not count as tests of a system', () => {
+    expect(systemsOf(night(9, [canary, item({ kind: 'corpus' }), etcd, etcd]))).toEqual(['etcd']);
+  });
+
+  it('a night is compared only with others that share a system', () => {
+    const tonight = night(9, [etcd]);
+    const { strip, untested } = buildNightlyPage(tonight, [night(7, [etcd, item()]), night(8, [stale]), tonight]);
+    expect(strip.map(({ date }) => date)).toEqual(['2026-11-07', '2026-11-09']);
+    expect(untested).toEqual([]);
+  });
+
+  it('a failure ages only on nights of its system that do not replay it', () => {
+    const remembered = (...later: NightlyRun[]) =>
+      buildFailureHistories([night(1, [stale]), night(2, [item()]), ...later], 1);
+    expect(remembered(night(3, [etcd]))).toHaveLength(1);
+    expect(remembered(night(3, [item()]))).toHaveLength(0);
+    expect(remembered(night(3, [item()], replayed(stale, false)), night(4, [item()]))).toHaveLength(1);
+  });
+
+  it('each system has its own unused faults, once the night has ended', () => {
+    const possibleFaults = { raft: ['kill', 'pause'], etcd: ['kill'] };
+    const tonight = night(9, [item({ tested: ['kill'] }), etcd], { possibleFaults });
+    expect(describeNightlyGaps(tonight, [])).toEqual([
+      'raft: faults that took effect in no trial: pause',
+      'etcd: faults that took effect in no trial: kill',
+    ]);
+    expect(describeNightlyGaps({ ...tonight, endedAt: null }, [])).toEqual([]);
+  });
+});
+
+it('a night has the gaps that all its passes share, whatever their figures', () => {
+  const items = [
+    item({ gaps: ['only 3 ran', 'no restart'], silentNodes: ['n1', 'n2'], uncalledMethods: ['cas', 'delete'] }),
+    item({ gaps: ['only 1,200 ran'], silentNodes: ['n2'], uncalledMethods: ['cas'] }),
+    item({ kind: 'corpus', gaps: [] }),
+    { ...stale, gaps: [] },
+  ];
+  const earlier = [7, 8].map((day) => night(day, [item({ gaps: [] })]));
+  expect(describeNightlyGaps(night(9, items, { noHunt: 'off' }), earlier)).toEqual([
+    expect.stringMatching(/^n2 never answered/),
+    'only 3 ran',
+    'never called: cas',
+    'n2 fell silent after the night of 2026-11-08',
+    expect.stringContaining('hunt.share is 0'),
+  ]);
+});
+
+describe('an earlier failure', () => {
+  it('counts clean replays of the same code apart from those of other code', () => {
+    const cleanRuns = (...commits: string[]) =>
+      buildFailureHistories(
+        commits.map((commit, day) =>
+          night(day + 1, [day === 0 ? stale : item()], { commit, ...replayed(stale, false) }),
+        ),
+      )[0]?.cleanRuns;
+    expect(cleanRuns('aa', 'aa', 'bb', 'cc')).toEqual({ unchanged: 1, changed: 2 });
+    expect(cleanRuns('aa-dirty', 'aa-dirty')).toEqual({ unchanged: 0, changed: 1 });
+  });
+
+  it('stays open only if it is a violation that is neither seen nor gone', () => {
+    const says = (one: NightlyItem, isGone: boolean) =>
+      describeNightlyRun(night(9, [one], replayed(stale, isGone))).includes('may still be there');
+    expect({ open: says(item(), false), gone: says(item(), true), seen: says(stale, false) }).toEqual({
+      open: true,
+      gone: false,
+      seen: false,
+    });
+    expect(findOpenFailures(night(9, [item()]), [night(7, [stale]), night(8, [stale, broken])])).toMatchObject([
+      { fingerprint: stale.fingerprint, seenOn: 2, last: '2026-11-08' },
+    ]);
+  });
+
+  it('is not taken from a later night', () => {
+    expect(groupFailures(night(8, [stale]), [night(9, [stale])])[0]?.memory.seenOn).toBe(0);
+  });
+
+  it('prefers an example that has recurred, and needs its trial', () => {
+    for (const recurred of [item({ kind: 'replay' }), item({ kind: 'corpus' }), item({ original: 'a.html' })])
+      expect(rankExamples([item({ trial: null }), stale, recurred])).toEqual([recurred, stale]);
+  });
+
+  it('belongs to a check, whatever the seed', () => {
+    expect(isSameCheck(item({ id: 'a/s1' }), item({ id: 'a/s22', check: 'x' }))).toBe(true);
+    expect(isSameCheck(item({ check: 'x' }), item({ check: 'y' }))).toBe(false);
+  });
+
+  it('is bisected from the last clean commit, at the top of the repository', () => {
+    const tonight = night(9, [stale], { commit: 'dd', folder: 'a/b' });
+    const earlier = [
+      night(6, [item({ id: stale.id })], { commit: 'aa' }),
+      night(7, [item({ id: stale.id })], { commit: 'bb' }),
+      night(8, [{ ...excused, id: stale.id }], { commit: 'cc' }),
+    ];
+    const command = buildBisectCommand(tonight, groupFailures(tonight, earlier)[0]!);
+    expect(command).toContain('git -C ../.. bisect start dd bb && git -C ../.. checkout -q bb');
+    expect(command).toContain('a/b npx ordeal repro ordeal-nightly/b.zip --bisect');
+  });
+});
+
+describe('trends', () => {
+  it('count an unfinished check against the pass rate only after the night', () => {
+    expect(computeTrendPoint(night(9, [item(), skipped]))).toMatchObject({ trials: 1, passRate: 0.5 });
+    expect(computeTrendPoint(night(9, [item(), skipped], { endedAt: null })).passRate).toBe(1);
+  });
+
+  it('take medians without the hunt, and count distinct failures', () => {
+    const items = [1000, 100, 9, 20, 30].map((p99Ns, at) =>
+      item({ kind: at === 0 ? 'hunt' : 'trial', measures: { ...NOTHING_MEASURED, p99Ns } }),
+    );
+    expect(computeTrendPoint(night(9, items)).p99Ns).toBe(25);
+    expect(toStripCell(night(9, [item(), stale, stale, broken])).failures).toBe(2);
+  });
+
+  it('break their line at a night without a value', () => {
+    const points = [1, 2, null, 3].map((value) => ({ night: '', date: '', value }));
+    expect(renderSparkline({ name: 'seeds', unit: 'count', points }).markup).toMatch(/d="M[\d. ]+L[\d. ]+M[\d. ]+"/);
+  });
+});

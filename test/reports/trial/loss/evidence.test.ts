@@ -1,0 +1,171 @@
+import { describe, expect, it } from 'vitest';
+import type { Json, Operation } from '../../../../history/operation.ts';
+import {
+  findLostAppends,
+  findLostQueueElements,
+  findLostSetElements,
+} from '../../../../reports/trial/loss/collections.ts';
+import { buildLossEvidence } from '../../../../reports/trial/loss/evidence.ts';
+import { lossOf, lostWritesOf, mayBeLost } from '../../../../reports/trial/loss/loss.ts';
+import { findLostRegisterWrites } from '../../../../reports/trial/loss/registers.ts';
+import { rankAnomalies } from '../../../../reports/trial/primary-anomaly.ts';
+import { renderReport } from '../../../../reports/trial/report.ts';
+import { buildHeadline } from '../../../../reports/trial/sentence/verdict.ts';
+import { anomaly, event, fault, operation, read, status, textOf, trialWith } from '../../records.ts';
+
+const older = operation(1, 'write', 1);
+const newer = operation(2, 'write', 2);
+
+describe('answers that lack a write', () => {
+  it('speak for the store if they come from a leader or from more than half of the nodes', async () => {
+    const data = await trialWith({ nodeEvents: [status(0, 'n4', 'leader', 1)] });
+    const { areAuthoritative } = buildLossEvidence({
+      ...data,
+      trial: { ...data.trial, nodes: ['n1', 'n2', 'n3', 'n4'] },
+    });
+    const suffice = (...nodes: string[]) => areAuthoritative(nodes.map((node) => read(5, 1, node)));
+    expect({
+      half: suffice('n1', 'n2', 'n2'),
+      majority: suffice('n1', 'n2', 'n3'),
+      leader: suffice('n1', 'n4'),
+    }).toEqual({ half: false, majority: true, leader: true });
+  });
+
+  it.each([
+    { exits: [3, 3, 3], misses: 1, isAfter: true },
+    { exits: [3, 3, 1], misses: 1, isAfter: false },
+    { exits: [3, 3, 9], misses: 1, isAfter: false },
+    { exits: [3], misses: 1, isAfter: false },
+    { exits: [3], misses: 2, isAfter: true },
+    { exits: [], misses: 2, isAfter: false },
+  ])(
+    'follow a restart, given exits at $exits and $misses misses by a new leader: $isAfter',
+    async ({ exits, misses, isAfter }) => {
+      const nodeEvents = [
+        status(0, 'n1', 'leader', 1),
+        status(4, 'n2', 'leader', 2),
+        ...exits.map((at, node) => event(at, `n${node + 1}`, 'exited')),
+      ];
+      expect(
+        buildLossEvidence(await trialWith({ nodeEvents })).hasRestarted(newer, Array(misses).fill(read(5, 1, 'n2'))),
+      ).toBe(isAfter);
+    },
+  );
+});
+
+it.each([
+  { after: 'two last reads miss it', later: [read(3, 1), read(4, 1)], isLost: true },
+  { after: 'one read misses it', later: [read(3, 1)], isLost: false },
+  {
+    after: 'one read misses it after a restart',
+    later: [read(3, 1)],
+    evidence: { hasRestarted: () => true },
+    isLost: true,
+  },
+  { after: 'it comes back', later: [read(3, 1), read(4, 2), read(5, 1)], isLost: false },
+  { after: 'the trial is cut short', later: [read(3, 1), read(4, 1)], evidence: { isComplete: false }, isLost: false },
+  {
+    after: 'a minority misses it',
+    later: [read(3, 1), read(4, 1)],
+    evidence: { areAuthoritative: () => false },
+    isLost: false,
+  },
+  { after: 'the older value is swapped', later: [operation(3, 'cas', [1, 3])], isLost: true },
+  { after: 'a value is written twice', later: [read(3, 1), read(4, 1), operation(5, 'write', 2)], isLost: false },
+])('a write to a register is lost if $after: $isLost', ({ later, evidence, isLost }) => {
+  const lost = findLostRegisterWrites([older, newer, ...later], {
+    isComplete: true,
+    areAuthoritative: () => true,
+    hasRestarted: () => false,
+    ...evidence,
+  });
+  expect(lost).toEqual(isLost ? [newer] : []);
+});
+
+it('an element is not lost if it was removed, the last read has it or overlaps it, or its queue was not drained', () => {
+  const add = operation(1, 'add', 1);
+  expect(findLostSetElements([add, read(2, [1]), read(3, [1], 'n2'), read(4, [])])).toEqual([add]);
+  expect(findLostSetElements([add, read(2, []), read(3, [], 'n2'), read(4, [1])])).toEqual([]);
+  expect(findLostSetElements([add, operation(2, 'remove', 1, { outcome: 'info' }), read(3, [])])).toEqual([]);
+  expect(findLostSetElements([add, read(1.1, [])])).toEqual([]);
+  const enqueue = operation(1, 'enqueue', 1);
+  expect(
+    findLostQueueElements([enqueue, operation(2, 'dequeue', null), operation(3, 'dequeue', null, { result: 2 })]),
+  ).toEqual([]);
+  expect(findLostQueueElements([enqueue, operation(1.1, 'dequeue', null)])).toEqual([]);
+});
+
+it('a committed transaction is lost if a list lacks one of its appends', () => {
+  const transaction = (at: number, ...steps: Json[]) => operation(at, 'txn', steps, { result: steps });
+  const lost = transaction(1, ['append', 'x', 1], ['append', 'y', 2]);
+  const others: Operation[] = [
+    transaction(2, ['append', 'y', 3]),
+    { ...transaction(3, ['append', 'y', 4]), outcome: 'info' },
+    transaction(4, ['r', 'x', [1]], ['r', 'y', [3]]),
+  ];
+  expect(findLostAppends([lost, ...others], () => true)).toEqual([lost]);
+});
+
+it('a loss is told with the partition around it, else its node’s stop, else any stop, else the next fault', async () => {
+  const operations = [older, newer, read(8, 1), read(9, 1, 'n2')];
+  const preferred = [
+    fault('partition', 1.5, 3),
+    fault('power', 6, 7),
+    fault('kill', 5, 6, { targets: ['n2'] }),
+    fault('clock', 4, 5),
+  ];
+  const unrelated = [fault('kill', 0, 0.5), fault('kill', 3, 4, { bit: false }), fault('kill', 12, 13)];
+  for (const [at, expected] of preferred.entries()) {
+    const data = await trialWith({ operations, faults: [...unrelated, ...preferred.slice(at)] });
+    expect(lossOf(data, data.verdict.anomalies[0]!)).toMatchObject({
+      count: 1,
+      isExact: false,
+      fault: { startedAt: expected.startedAt },
+    });
+  }
+});
+
+it('the count of lost elements is exact only if a majority lacks each', async () => {
+  const lossAfter = async (found: Json) => {
+    const data = await trialWith(
+      { operations: [operation(1, 'add', 1), operation(2, 'add', 2), read(3, found), read(4, [], 'n2')] },
+      'set',
+    );
+    return { count: lostWritesOf(data).found.size, isExhaustive: lostWritesOf(data).isExhaustive };
+  };
+  expect(await lossAfter([])).toEqual({ count: 2, isExhaustive: true });
+  expect(await lossAfter([2])).toEqual({ count: 1, isExhaustive: false });
+});
+
+it('a loss opens the report, before an earlier stale read, and its picture counts the other writes', async () => {
+  const onlyLate = [operation(0, 'write', 1), read(0.3, null), read(0.6, 1)].map((one) => ({ ...one, key: 'a' }));
+  const data = await trialWith({
+    operations: [...onlyLate, older, newer, read(8, 1), read(9, 1, 'n2')],
+    faults: [fault('power', 3.1, 4)],
+  });
+  expect(rankAnomalies(data).map(({ key }) => key)).toEqual(['k', 'a']);
+  expect(buildHeadline(data).fact).toBe(
+    'n1 acknowledged the write of 2 to k, lost power 1 s later, and returned the older value 1 after its restart. At least 1 acknowledged write was lost.',
+  );
+  const text = textOf(renderReport(data));
+  expect(text).toContain('after a power cut');
+  expect(text).toContain('1 lost 0 others');
+});
+
+it.each([
+  { isCutShort: true, later: [], mayBe: true },
+  { isCutShort: true, later: [read(4, [1])], mayBe: false },
+  { isCutShort: false, later: [], mayBe: false },
+])(
+  'a missed element may be lost only if the trial stopped before it was seen again (case %#)',
+  async ({ isCutShort, later, mayBe }) => {
+    const data = await trialWith(
+      {
+        operations: [operation(1, 'add', 1), read(2, [1]), read(3, []), ...later],
+        verdict: isCutShort ? { judging: { model: 'set', cutShort: true } } : {},
+      },
+      'set',
+    );
+    expect(mayBeLost(data, anomaly(3.1, { shape: 'stale-read', facts: { overwrittenBy: 0 } }))).toBe(mayBe);
+  },
+);

@@ -1,0 +1,104 @@
+import { expect, it } from 'vitest';
+import type { NodeEvent } from '../../../../history/trial-records.ts';
+import { renderNodesAtAnomaly } from '../../../../reports/trial/nodes/at-anomaly.ts';
+import { findConcurrentLeaders } from '../../../../reports/trial/nodes/concurrent-leaders.ts';
+import { groupOf } from '../../../../reports/trial/nodes/groups.ts';
+import { findMinorityLeaders } from '../../../../reports/trial/nodes/minority-leaders.ts';
+import { measureSide } from '../../../../reports/trial/nodes/partition-sides.ts';
+import { buildNodeSpans } from '../../../../reports/trial/nodes/timeline.ts';
+import { createReportContext, createSentenceContext } from '../../../../reports/trial/sentence/context.ts';
+import { describeTitleContext } from '../../../../reports/trial/sentence/title-context.ts';
+import { anomaly, event, fault, operation, read, status, textOf, trialWith } from '../../records.ts';
+
+const cutOff = fault('partition', 1, 9, { effect: { blockedLinks: ['n1>n2', 'n1>n3', 'n2>n1', 'n3>n1'] } });
+
+it('leaders are concurrent only within one shard, and while both run', () => {
+  const events = [
+    status(0, 'n1', 'leader', 1),
+    status(2, 'n2', 'leader', 2),
+    status(3, 'n3', 'leader', 1, { group: 'other' }),
+    event(4, 'n1', 'paused'),
+    event(5, 'n1', 'resumed'),
+    event(6, 'n2', 'exited'),
+  ];
+  expect(findConcurrentLeaders(buildNodeSpans(events, 9e9))).toEqual([
+    { from: 2e9, to: 4e9, description: 'n1 t1, n2 t2' },
+    { from: 5e9, to: 6e9, description: 'n1 t1, n2 t2' },
+  ]);
+});
+
+it('a node’s group has the nodes of its role that report no other shard', async () => {
+  const data = await trialWith({
+    nodeEvents: [status(0, 'n1', 'leader', 1, { group: 'a' }), status(0, 'n2', 'leader', 1, { group: 'b' })],
+  });
+  expect(groupOf(data, 'n1')).toEqual(['n1', 'n3']);
+  const provenance = { roles: { proxy: ['n1'], store: ['n2', 'n3'] } };
+  expect(groupOf({ ...data, trial: { ...data.trial, provenance } }, 'n3')).toEqual(['n2', 'n3']);
+});
+
+it('a side is measured against the voters that it last reported, and half is no majority', async () => {
+  const alone = { voters: ['n1'] };
+  const nodeEvents = [
+    status(2, 'n1', 'leader', 1, { voters: ['n1', 'n2'] }),
+    status(1, 'n1', 'leader', 1, alone),
+    status(3, 'n2', 'follower', 1, alone),
+    status(9, 'n1', 'leader', 1, alone),
+  ];
+  expect(measureSide(await trialWith({ nodeEvents }), ['n1', 'n3'], 5e9)).toEqual({
+    has: 1,
+    of: 2,
+    unit: 'voters',
+    majority: false,
+  });
+});
+
+it('a minority leader is charged only with the writes that it acknowledged while it led', async () => {
+  const data = await trialWith({
+    faults: [cutOff],
+    nodeEvents: [status(0, 'n1', 'follower', 1), status(2, 'n1', 'leader', 2), status(7, 'n1', 'follower', 3)],
+    operations: [
+      operation(1, 'write', 1),
+      operation(3, 'write', 2),
+      read(4, 2),
+      operation(5, 'write', 3, { node: 'n2' }),
+      operation(6, 'write', 4, { outcome: 'info' }),
+      operation(8, 'write', 5),
+    ],
+  });
+  expect(findMinorityLeaders(data, createReportContext(data).spans, [3e9, 4e9])).toMatchObject([
+    { node: 'n1', changes: 1, until: 7e9 },
+  ]);
+});
+
+const targets = ['n1', 'n2', 'n3'];
+
+it.each([
+  { what: 'a partition around the write', one: cutOff, title: 'acknowledged by a leader without a majority' },
+  {
+    what: 'a partition around the read',
+    one: { ...cutOff, startedAt: 3e9 },
+    title: 'answered by a leader without a majority',
+  },
+  { what: 'a partition that began during the read', one: { ...cutOff, startedAt: 5.05e9 }, title: null },
+  { what: 'a kill of all nodes', one: fault('kill', 3, 4, { targets }), title: 'after every node had been killed' },
+  { what: 'a kill of one node', one: fault('kill', 3, 4), title: null },
+  { what: 'a kill before the write', one: fault('kill', 0, 1, { targets }), title: null },
+  { what: 'a kill after the read', one: fault('kill', 6, 7, { targets }), title: null },
+])('$what adds $title to the title of a stale read', async ({ one, title }) => {
+  const data = await trialWith({
+    faults: [one],
+    nodeEvents: [status(0, 'n1', 'leader', 1)],
+    operations: [operation(2, 'write', 1), read(5, null)],
+  });
+  expect(describeTitleContext(createSentenceContext(data, data.verdict.anomalies[0]!))).toBe(title);
+});
+
+it('two running leaders are called a bug only if they share a term', async () => {
+  const textWith = async (...events: NodeEvent[]) => {
+    const data = await trialWith({ nodeEvents: [status(0, 'n1', 'leader', 1), ...events] });
+    return textOf(renderNodesAtAnomaly(data, anomaly(5), createReportContext(data).spans));
+  };
+  expect(await textWith(status(1, 'n2', 'leader', 1))).toContain('never be two in one term');
+  expect(await textWith(status(1, 'n2', 'leader', 2))).toContain('until n1 learns of the higher term');
+  expect(await textWith(status(1, 'n2', 'leader', 2), event(2, 'n1', 'paused'))).not.toContain('at once');
+});

@@ -1,0 +1,105 @@
+import { describe, expect, it } from 'vitest';
+import type { Json } from '../../../../history/operation.ts';
+import { describePowerLoss } from '../../../../reports/trial/sentence/power-loss.ts';
+import { FILE_TYPE, type Inode } from '../../../../world/disk/inode.ts';
+import { summarizeLoss } from '../../../../world/disk/loss.ts';
+import { DiskModel } from '../../../../world/disk/model.ts';
+import { staleRead } from '../../fixtures.ts';
+
+const OWNER = { uid: 0, gid: 0 };
+const UNSURE = expect.stringContaining('may not be real');
+const violation = await staleRead();
+
+function notesOn(lost: Json, provenance = {}): string[] {
+  const effect = [{ node: 'n1', at: 0, lost }];
+  const cut = { index: 0, kind: 'power', targets: ['n1'], startedAt: 0, endedAt: 1, asked: {}, effect, bit: true };
+  return describePowerLoss({ ...violation, trial: { ...violation.trial, provenance }, faults: [cut] });
+}
+
+/** What a store does on a disk whose contents do not matter. */
+function store() {
+  const contents = {
+    read: (_: number, __: number, length: number) => new Uint8Array(length),
+    endOfData: (_: number, at: number) => at,
+    write() {},
+    resize() {},
+    free() {},
+  };
+  const disk = new DiskModel({ mode: FILE_TYPE.directory, ...OWNER }, contents, () => 0);
+  const { root } = disk;
+  return {
+    disk,
+    append(name: string): Inode {
+      const file = root.entries.get(name) ?? disk.create(root, name, { mode: FILE_TYPE.file, ...OWNER });
+      disk.write(file, file.size, new Uint8Array(10));
+      return file;
+    },
+    sync(inode: Inode): void {
+      inode.syncs++;
+      disk.sync(inode);
+    },
+    rename: (name: string, to: string) => disk.rename(root, name, root, to),
+    notes: (provenance = {}) => notesOn(summarizeLoss(disk.cutPower(() => 0)), provenance),
+  };
+}
+
+describe("a power cut's explanation", () => {
+  it('does not doubt a loss if the system file says how its store syncs', () => {
+    const [unsure, sure] = [{}, { syncs: 'with fsync' }].map((provenance) => {
+      const { append, notes } = store();
+      append('log');
+      return notes(provenance);
+    });
+    expect(unsure).toEqual([...(sure ?? []), UNSURE]);
+  });
+
+  it('leads with an undone rename of a synced file, and leaves out the temporary file', () => {
+    const { append, sync, rename, notes } = store();
+    sync(append('data.tmp'));
+    rename('data.tmp', 'data');
+    append('data.tmp');
+    expect(notes()).toEqual([
+      expect.stringMatching(/^n1 lost the rename of data.tmp to data in .*synced the file, but not the directory\.$/),
+    ]);
+  });
+
+  it('leads with lost data if the sync of the directory was under way', () => {
+    const { disk, append, sync, rename, notes } = store();
+    sync(append('meta.tmp'));
+    rename('meta.tmp', 'meta');
+    disk.root.syncs++;
+    append('log');
+    expect(notes()).toEqual([
+      expect.stringMatching(/^n1 lost 10 bytes of log, not synced.* It also lost the rename of meta.tmp to meta\.$/),
+      UNSURE,
+    ]);
+  });
+
+  it('names other undone changes, with their folders', () => {
+    const { disk, append, sync, notes } = store();
+    const folder = disk.create(disk.root, 'keys', { mode: FILE_TYPE.directory, ...OWNER });
+    disk.create(folder, 'k1', { mode: FILE_TYPE.file, ...OWNER });
+    const log = append('log');
+    sync(log);
+    disk.truncate(log, 5);
+    disk.remove(folder, 'k1');
+    disk.remove(disk.root, 'keys');
+    expect(notes()[0]).toMatch(
+      /^n1 lost the deletion of keys\/k1, the deletion of keys and other changes in the power/,
+    );
+  });
+
+  it('does not doubt the loss in a file that the store syncs again and again', () => {
+    const { append, sync, notes } = store();
+    for (const _ of [1, 2]) sync(append('log'));
+    append('log');
+    expect(notes()).toEqual([expect.stringMatching(/^n1 lost 10 bytes of log, last synced/)]);
+  });
+
+  it('reads a record that only counts directory changes', () => {
+    expect(notesOn({ files: [], directoryChanges: 2 })).toEqual([
+      expect.stringMatching(/^n1 lost 2 unsynced directory changes in/),
+      UNSURE,
+    ]);
+  });
+});
