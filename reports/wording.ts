@@ -253,7 +253,7 @@ export function capitalize(text: string): string {
 }
 
 /** Replaces the checker's term "process 3" with the page's term "client 3". */
-export function asClients(text: string, notation?: Notation): string {
+export function nameProcessesAsClients(text: string, notation?: Notation): string {
   return replaceProcessMentions(
     text,
     (process, isFirst) => `${isFirst ? 'Client' : 'client'} ${clientNameOf(process, notation)}`,

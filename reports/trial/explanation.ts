@@ -11,13 +11,13 @@ import { type Content, html, type Markup } from '../escape.ts';
 import { renderCollapsed, renderList, renderParagraph, renderSection, renderTable } from '../parts.ts';
 import { formatTime } from '../times.ts';
 import {
-  asClients,
   clientNameOf,
   describeKey,
   formatCount,
   formatKeyName,
   formatOperationLabel,
   letterOf,
+  nameProcessesAsClients,
   PROOF_STEP_CHARACTERS_MAX,
   pluralize,
   truncate,
@@ -99,7 +99,7 @@ function renderProofSteps({ notation }: TrialData, anomaly: Anomaly, core: Shown
   };
   const steps = anomaly.argument.map(({ text, operations }) => {
     const lettered = operations.filter((index) => letters.has(index));
-    return html`<li>${asClients(truncateMiddle(text, PROOF_STEP_CHARACTERS_MAX), notation)}${lettered.length > LETTERS_MAX ? null : lettered.map(link)}</li>`;
+    return html`<li>${nameProcessesAsClients(truncateMiddle(text, PROOF_STEP_CHARACTERS_MAX), notation)}${lettered.length > LETTERS_MAX ? null : lettered.map(link)}</li>`;
   });
   return steps.length === 0 ? null : html`<ol class="argument">${steps}</ol>`;
 }

@@ -7,14 +7,14 @@ import type { Anomaly } from '../../checker/verdict.ts';
 import type { Json } from '../../history/operation.ts';
 import type { Content } from '../escape.ts';
 import { html, type Markup } from '../escape.ts';
-import { renderFacts as factRows, renderCollapsed, renderParagraph } from '../parts.ts';
+import { renderCollapsed, renderFacts, renderParagraph } from '../parts.ts';
 import { formatDuration, formatTime } from '../times.ts';
 import {
-  asClients,
   describeKey,
   describeRequest,
   formatClient,
   formatValue,
+  nameProcessesAsClients,
   operationNounOf,
   PROOF_STEP_CHARACTERS_MAX,
   truncate,
@@ -26,7 +26,7 @@ import type { TrialData } from './trial-data.ts';
 /** Renders the steps, whether clients noticed, and the recorded facts. */
 export function renderSystemAnomaly(data: TrialData, anomaly: Anomaly): Content {
   const steps = listProofSteps(data, anomaly).map(
-    (step) => html`<li>${asClients(truncateMiddle(step, PROOF_STEP_CHARACTERS_MAX))}</li>`,
+    (step) => html`<li>${nameProcessesAsClients(truncateMiddle(step, PROOF_STEP_CHARACTERS_MAX))}</li>`,
   );
   return [
     steps.length === 0 ? null : html`<ol class="argument">${steps}</ol>`,
@@ -98,7 +98,7 @@ function renderRawFacts(anomaly: Anomaly): Markup | null {
   );
   return renderCollapsed(
     'Recorded details',
-    factRows(shown.map(([name, fact]) => [formatFactName(name), formatFactValue(name, fact)])),
+    renderFacts(shown.map(([name, fact]) => [formatFactName(name), formatFactValue(name, fact)])),
     'facts-recorded',
   );
 }

@@ -8,7 +8,7 @@ import type { CompleteSpec } from '../../trial/spec/schema.ts';
 import { nodesOf, parseSpec } from '../../trial/spec/spec.ts';
 import { withVerdict } from './fixtures.ts';
 
-export const simulated = (options: object): Promise<TrialData> =>
+export const simulateReportData = (options: object): Promise<TrialData> =>
   simulateSpec(parseSpec({ world: 'simulator', nodes: 3, ...options }));
 
 export async function simulateSpec(spec: CompleteSpec): Promise<TrialData> {

@@ -9,7 +9,14 @@ import { escapeInvisible } from '../../../runtime/escape-invisible.ts';
 import { loadPictureStyle } from '../../browser-bundle.ts';
 import { escapeMarkdown, html, type Markup, trustMarkup } from '../../escape.ts';
 import { formatTime, type TimeScale } from '../../times.ts';
-import { asClients, describeKey, formatClient, formatOperationLabel, letterOf, pluralize } from '../../wording.ts';
+import {
+  describeKey,
+  formatClient,
+  formatOperationLabel,
+  letterOf,
+  nameProcessesAsClients,
+  pluralize,
+} from '../../wording.ts';
 import { buildTransactionGraph } from '../cycle/graph.ts';
 import { renderCyclePicture } from '../cycle/picture.ts';
 import { findSplitBrain } from '../nodes/at-anomaly.ts';
@@ -106,7 +113,7 @@ function renderCoreMarkdown(data: TrialData): string {
     steps.forEach((step, i) => {
       const names = step.operations.map((index) => letters.get(index)).filter((name) => name !== undefined);
       lines.push(
-        `${i + 1}. ${escapeMarkdown(asClients(step.text, data.notation))}${names.length === 0 || names.length > 8 ? '' : ` (${names.join(', ')})`}`,
+        `${i + 1}. ${escapeMarkdown(nameProcessesAsClients(step.text, data.notation))}${names.length === 0 || names.length > 8 ? '' : ` (${names.join(', ')})`}`,
       );
     });
     if (core.operations.length > 0) lines.push('', ...formatOperationsTable(context, core, scale));

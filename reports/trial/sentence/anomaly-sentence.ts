@@ -15,11 +15,11 @@ import type { Anomaly } from '../../../checker/verdict.ts';
 import { endTimeOf, type Json, type Operation } from '../../../history/operation.ts';
 import { formatDuration, formatGap, formatTime, formatTimeRange, type TimeScale } from '../../times.ts';
 import {
-  asClients,
   describeKey,
   formatCount,
   formatKeyName,
   formatValue,
+  nameProcessesAsClients,
   pluralize,
   spellNumber,
   truncate,
@@ -166,7 +166,7 @@ function buildStatement(context: SentenceContext, scale: TimeScale, detail: Deta
   if (transactionText !== null) {
     const during = [byIndex.get(anomaly.culprit ?? -1)?.invokedAt ?? anomaly.at, anomaly.at] as const;
     return {
-      fact: `${asClients(transactionText, data.notation)}${formatCoreLocations(context)}`,
+      fact: `${nameProcessesAsClients(transactionText, data.notation)}${formatCoreLocations(context)}`,
       circumstance: describeFaultsDuring(data, during, 'the transaction'),
     };
   }
@@ -178,7 +178,9 @@ function buildStatement(context: SentenceContext, scale: TimeScale, detail: Deta
   const hasAllRoles = roles.length > 0 && roles.every((role) => phrases[role] !== undefined);
   const { summary } = anomaly.facts;
   const facts =
-    typeof summary === 'string' ? { ...anomaly.facts, summary: asClients(summary, data.notation) } : anomaly.facts;
+    typeof summary === 'string'
+      ? { ...anomaly.facts, summary: nameProcessesAsClients(summary, data.notation) }
+      : anomaly.facts;
   if (hasAllRoles) {
     const fact = (detail === 'full' ? sentence : headline)(phrases, facts);
     const premises = describePremises(context, scale, detail, premisesOf(context));

@@ -6,7 +6,15 @@ import type { Anomaly, Verdict } from '../../../checker/verdict.ts';
 import { stablePartsOf } from '../../../history/reasons/failure-id.ts';
 import { hasReason, type Reason, reasonsOf } from '../../../history/reasons/reason.ts';
 import { formatTime } from '../../times.ts';
-import { asClients, capitalize, formatCount, formatKeyName, joinWithAnd, pluralize, truncate } from '../../wording.ts';
+import {
+  capitalize,
+  formatCount,
+  formatKeyName,
+  joinWithAnd,
+  nameProcessesAsClients,
+  pluralize,
+  truncate,
+} from '../../wording.ts';
 import { describeAnomalyCrashPoint, strikeTimeOf } from '../faults/crash-points.ts';
 import { describeRelatedExceptions } from '../log/exceptions.ts';
 import { describeLossCount } from '../loss/describe.ts';
@@ -127,7 +135,7 @@ function describeUnknown(data: TrialData): string {
     const reasons = joinReasons(verdict.reasons, 'no reason was recorded');
     return verdict.valid === true
       ? `no inconsistency up to the point where the trial ended: ${reasons}`
-      : `the checker could not decide: ${asClients(reasons, data.notation)}`;
+      : `the checker could not decide: ${nameProcessesAsClients(reasons, data.notation)}`;
   }
   const names = undecided.slice(0, 3).map(({ key }) => describeKeyGroup(data, key) ?? formatKeyName(key));
   if (undecided.length > 3) names.push(`${undecided.length - 3} more`);

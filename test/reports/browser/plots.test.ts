@@ -7,7 +7,7 @@ import { buildClockLines } from '../../../reports/trial/page-data/clocks.ts';
 import { computeChartSeries } from '../../../reports/trial/page-data/series.ts';
 import type { TrialData } from '../../../reports/trial/trial-data.ts';
 import { seriesLength } from '../../series-length.ts';
-import { simulated } from '../simulated.ts';
+import { simulateReportData } from '../simulated.ts';
 
 function plots({ operations, faults, nodeEvents, trial }: TrialData): readonly Plot[] {
   const series = computeChartSeries(operations, faults, nodeEvents, trial.durationNs);
@@ -34,7 +34,7 @@ function heightAt(points: readonly Datum[] = [], ns: number): number | null {
 test('the clock chart equals the recorded offset at every moment', async () => {
   const seen = { jumps: 0, drifts: 0 };
   for (let seed = 1; seed <= 6; seed++) {
-    const data = await simulated({ seed, faults: ['clock'], timeMs: 6000, ratePerSecond: 10 });
+    const data = await simulateReportData({ seed, faults: ['clock'], timeMs: 6000, ratePerSecond: 10 });
     const lines = linesOf(data, 'Clock offsets');
     for (const node of new Set(data.faults.flatMap(({ targets }) => targets))) {
       const settings = data.nodeEvents
@@ -54,7 +54,7 @@ test('the clock chart equals the recorded offset at every moment', async () => {
 
 test('the clock chart begins at the first record if the clocks were skewed from the start', async () => {
   const simulation = { clock: { offsetMaxNs: 1e9, rateMaxPpm: 0 } };
-  const plain = await simulated({ seed: 1, faults: ['clock'], timeMs: 3000, ratePerSecond: 10 });
+  const plain = await simulateReportData({ seed: 1, faults: ['clock'], timeMs: 3000, ratePerSecond: 10 });
   const data = { ...plain, trial: { ...plain.trial, spec: { simulation } } };
   const first = data.nodeEvents.find(({ kind }) => kind === 'clock');
   expect(linesOf(data, 'Clock offsets').get(first?.node)?.data[0]?.x).toBe((first?.at ?? 0) / 1e9);
@@ -63,7 +63,7 @@ test('the clock chart begins at the first record if the clocks were skewed from 
 test('availability is 0 where clients wait unanswered, and 100 in a trial without faults', async () => {
   let outages = 0;
   for (let seed = 1; seed <= seriesLength({ suite: 2, nightly: 5 }); seed++) {
-    const data = await simulated({ seed, faults: ['partition', 'pause'], timeMs: 5000, ratePerSecond: 100 });
+    const data = await simulateReportData({ seed, faults: ['partition', 'pause'], timeMs: 5000, ratePerSecond: 100 });
     const { operations, trial } = data;
     const { binNs } = computeChartSeries(operations, [], [], trial.durationNs).availability;
     const line = linesOf(data, 'Availability').get('answered')?.data;
@@ -78,7 +78,7 @@ test('availability is 0 where clients wait unanswered, and 100 in a trial withou
     }
   }
   expect(outages).toBeGreaterThan(50);
-  const calm = await simulated({ seed: 1, faults: [], timeMs: 300, clients: 1 });
+  const calm = await simulateReportData({ seed: 1, faults: [], timeMs: 300, clients: 1 });
   const heights = linesOf(calm, 'Availability')
     .get('answered')
     ?.data.flatMap(({ y }) => y ?? []);
@@ -87,7 +87,7 @@ test('availability is 0 where clients wait unanswered, and 100 in a trial withou
 });
 
 test('each kind of operation has a latency chart, with a colour for each quantile and numbers around a constant', async () => {
-  const data = await simulated({ seed: 1, faults: [], timeMs: 500 });
+  const data = await simulateReportData({ seed: 1, faults: [], timeMs: 500 });
   const lasting = ({ f }: { f: string }): number => (f === 'read' ? 1e6 : 30e6);
   const operations = data.operations.map((one) => ({ ...one, completedAt: one.invokedAt + lasting(one) }));
   for (const [kind, ms] of [

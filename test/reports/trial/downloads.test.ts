@@ -16,7 +16,7 @@ import { selectOperations } from '../../../reports/trial/page-data/selection.ts'
 import type { TrialData } from '../../../reports/trial/trial-data.ts';
 import { seriesLength } from '../../series-length.ts';
 import { invariant, staleRead } from '../fixtures.ts';
-import { simulated, withOldAnswer } from '../simulated.ts';
+import { simulateReportData, withOldAnswer } from '../simulated.ts';
 
 async function checked(text: Iterable<string>, options: JudgeOptions = {}) {
   return checkHistory('file', await readHistory(Readable.from([Buffer.from([...text].join(''))])), options);
@@ -39,7 +39,7 @@ test.each([
 ])('a download of a %s trial keeps its verdict, whole or sampled', async (workload, expected) => {
   const sampled = new Set<string>();
   for (const seed of seriesLength({ suite: [1], nightly: [1, 2] })) {
-    const passed = await simulated({
+    const passed = await simulateReportData({
       seed,
       workload,
       faults: ['partition'],

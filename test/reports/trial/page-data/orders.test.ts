@@ -8,7 +8,7 @@ import { placeLinearizationPoints } from '../../../../reports/browser/linearizat
 import { findKeyOrders } from '../../../../reports/trial/page-data/orders.ts';
 import { trialOfHistory } from '../../../../reports/trial/trial-data.ts';
 import { staleRead } from '../../fixtures.ts';
-import { simulated, withOldAnswer } from '../../simulated.ts';
+import { simulateReportData, withOldAnswer } from '../../simulated.ts';
 
 /** The register's value after the operation. Fails if its answer does not fit. */
 function applied(state: Json, { f, value, outcome, result }: Operation): Json {
@@ -25,7 +25,7 @@ function applied(state: Json, { f, value, outcome, result }: Operation): Json {
 test('every key has an order that explains its answers, each step within its operation, up to where it gets stuck', async () => {
   let failing = 0;
   for (let seed = 1; seed <= 4; seed++) {
-    const passed = await simulated({ seed, faults: ['partition', 'kill'], timeMs: 2000, ratePerSecond: 300 });
+    const passed = await simulateReportData({ seed, faults: ['partition', 'kill'], timeMs: 2000, ratePerSecond: 300 });
     const data = seed === 1 ? passed : await withOldAnswer(passed);
     const byIndex = new Map(data.operations.map((one) => [one.index, one]));
     const orders = findKeyOrders(data, data.operations);
