@@ -19,7 +19,7 @@ import {
   loadCorpus,
 } from '../series/corpus/corpus.ts';
 import { measureEntry } from '../series/corpus/measure-entry.ts';
-import { loadNightlyInputs } from '../series/nightly/load-night.ts';
+import { loadNightlyInputs } from '../series/nightly/load-inputs.ts';
 import { whyRegressionTooLong } from '../series/nightly/plan.ts';
 import type { FailureRate } from '../series/repro/certainty.ts';
 import { resolveInput } from '../series/repro/resolve-input.ts';

@@ -6,7 +6,7 @@ import { Command, InvalidArgumentError, Option } from 'commander';
 import { isBundle, openBundle } from '../history/bundle/bundle.ts';
 import { openResultsDatabase } from '../history/store/results-database.ts';
 import { ENTRY_KINDS, type EntryKind } from '../reports/log/entries.ts';
-import { formatMissingBundleHint, listViolationBundles } from '../series/repro/downloaded-night.ts';
+import { formatMissingBundleHint, listViolationBundles } from '../series/repro/nightly-output.ts';
 import { describeUnknownName, InputError } from '../trial/input-error.ts';
 import { DEFAULT_ENTRY_KINDS, type LogQuery, readTrialLog, type TrialLog } from '../trial/log/read.ts';
 import { parseDurationFlag, parseListFlag } from '../trial/spec/flag-values.ts';

@@ -47,11 +47,11 @@ export function workerCommand(finished: (exitCode: number) => void): Command {
     .addHelpText('after', EXAMPLES)
     .action(async (flags: WorkerFlags) => {
       // Loaded here, so that the list of commands does not wait for BullMQ.
-      const { runProjectWorker: workForQueue } = await import('../series/queue/assignments.ts');
+      const { runProjectWorker } = await import('../series/queue/assignments.ts');
       const interrupt = new AbortController();
       const stopListening = onEnding(() => interrupt.abort());
       const tell = (text: string): void => say(`${escapeToOneLine(text)}\n`);
-      await workForQueue(
+      await runProjectWorker(
         { ...flags, ...allowedByRole(flags), set: flags.allowSet },
         { url: flags.queue, signal: interrupt.signal, notify: tell },
       ).finally(stopListening);

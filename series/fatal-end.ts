@@ -69,27 +69,27 @@ export function explainProcessExit(exitReason: string, stderrTail = ''): Reason 
  * is checked first, and an inconsistent one makes the trial a violation instead.
  */
 export function endAsBroken(
-  store: ResultsDatabase,
+  database: ResultsDatabase,
   id: string,
   reason: Reason,
   loadedSpec?: CompleteSpec,
 ): RecordedTrial {
-  const { state, spec } = store.getTrial(id);
+  const { state, spec } = database.getTrial(id);
   if (state !== 'finished') {
-    const operations = [...store.readOperations(id)];
+    const operations = [...database.readOperations(id)];
     const statistics = { ...countHistory(operations), concurrencyMax: 0, steps: 0, ms: 0 };
     const emptyVerdict = { anomalies: [], keys: [], statistics, ...buildVerdictReasons([reason]) };
     const verdict: Verdict = { outcome: 'broken', valid: 'unknown', model: 'auto', ...emptyVerdict };
     const violation = loadedSpec && findViolationBeforeExit(loadedSpec, operations, reason);
-    saveVerdictAndFinish(store, id, violation ?? verdict, operations);
+    saveVerdictAndFinish(database, id, violation ?? verdict, operations);
   }
-  const trial = store.getTrial(id);
+  const trial = database.getTrial(id);
   const finished = {
     verdict: parseStoredVerdict(trial),
-    faults: store.readFaults(id),
+    faults: database.readFaults(id),
     virtualNs: trial.durationNs ?? 0,
   };
-  const recording = { operations: store.readOperations(id) };
+  const recording = { operations: database.readOperations(id) };
   return {
     ...summarizeTrial(spec as unknown as CompleteSpec, {
       ...finished,
@@ -97,6 +97,6 @@ export function endAsBroken(
       traceHash: trial.traceHash,
       marks: {},
     }),
-    stored: { id, ...writeReport(store, id), interrupted: false, recordingNs: 0 },
+    stored: { id, ...writeReport(database, id), interrupted: false, recordingNs: 0 },
   };
 }

@@ -93,7 +93,11 @@ const UNKNOWN_EXPLANATIONS = {
 };
 
 /** Combines a trial with its rerun. `alone` is null if the rerun was stopped or never began. */
-export function resolveRerun(first: TrialSummary, alone: TrialSummary | null, store?: ResultsDatabase): TrialSummary {
+export function resolveRerun(
+  first: TrialSummary,
+  alone: TrialSummary | null,
+  database?: ResultsDatabase,
+): TrialSummary {
   const blamedStore = first.doubt !== undefined;
   const resolution = RESOLUTIONS[classifyRerun(alone)][blamedStore ? 'accused' : 'notStarted'];
   const second = alone ?? first;
@@ -102,9 +106,9 @@ export function resolveRerun(first: TrialSummary, alone: TrialSummary | null, st
   const why = UNKNOWN_EXPLANATIONS[resolution](
     first.doubt === 'late' ? 'the store missed a deadline' : 'a node crashed',
   );
-  const revisedFirst = blamedStore ? markUnknown(first, why, store) : first;
-  return resolution === 'still-busy' ? markUnknown(second, why, store) : revisedFirst;
+  const revisedFirst = blamedStore ? markUnknown(first, why, database) : first;
+  return resolution === 'still-busy' ? markUnknown(second, why, database) : revisedFirst;
 }
 
-const markUnknown = (trial: TrialSummary, why: string, store: ResultsDatabase | undefined): TrialSummary =>
-  withdrawViolation(trial, because('machine-overloaded', { why: `${why}: ${trial.summary}` }), store);
+const markUnknown = (trial: TrialSummary, why: string, database: ResultsDatabase | undefined): TrialSummary =>
+  withdrawViolation(trial, because('machine-overloaded', { why: `${why}: ${trial.summary}` }), database);

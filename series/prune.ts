@@ -34,11 +34,11 @@ export interface PrunePlan {
 
 /** Changes nothing. `now` is in milliseconds since 1970. */
 export function planPrune(
-  store: ResultsDatabase,
+  database: ResultsDatabase,
   { olderThanMs, outcomes, lastExamples }: PruneRule,
   now: number,
 ): PrunePlan {
-  const all = store.listAges();
+  const all = database.listAges();
   const old = all.filter(
     ({ startedAt, outcome }) =>
       now - startedAt >= olderThanMs && (outcomes?.some((wanted) => wanted === outcome) ?? true),
@@ -46,7 +46,7 @@ export function planPrune(
   const deletable = new Set(old.filter(({ state }) => state !== 'running').map(({ id }) => id));
   const failed = all.filter(({ outcome }) => outcome !== null && outcome !== 'pass').map(({ id }) => id);
   const mayLoseExamples = !lastExamples && failed.some((id) => deletable.has(id));
-  const examples = mayLoseExamples ? findLastExamples(store, failed, deletable) : new Map<string, string>();
+  const examples = mayLoseExamples ? findLastExamples(database, failed, deletable) : new Map<string, string>();
   const plan = { deleted: [] as OldTrial[], kept: [] as PrunePlan['kept'][number][] };
   for (const { id: trial, outcome } of old) {
     const failure = examples.get(trial);
@@ -62,18 +62,18 @@ export function planPrune(
  * `failed` newest first.
  */
 function findLastExamples(
-  store: ResultsDatabase,
+  database: ResultsDatabase,
   failed: readonly string[],
   deletable: ReadonlySet<string>,
 ): Map<string, string> {
   const examples = failed.flatMap((id) => {
-    const trial = store.getTrial(id);
-    const fingerprint = fingerprintOfTrial(store, trial);
+    const trial = database.getTrial(id);
+    const fingerprint = fingerprintOfTrial(database, trial);
     if (fingerprint === null) return [];
     // A planted bug is no example of a real failure, nor a stale read of a lost write, although their fingerprints are
     // the same.
     const bugs = isRecord(trial.spec) ? (trial.spec.bugs ?? []) : [];
-    const failure = JSON.stringify([fingerprint.id, bugs, trial.workload, listedTitle(store, trial)]);
+    const failure = JSON.stringify([fingerprint.id, bugs, trial.workload, listedTitle(database, trial)]);
     return { id, failure, title: fingerprint.title, isExcerpt: trial.provenance.historyOf !== undefined };
   });
   const last = new Map<string, string>();

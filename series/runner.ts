@@ -134,7 +134,10 @@ export class Runner {
     let trial: TrialSummary | null;
     if (!this.#inProcess) trial = await this.#runWithOverloadRetry(spec, options);
     else if (isSelfContained) trial = await simulateUnrecorded(spec, options);
-    else trial = await withScratchDatabase((store) => this.#runWithOverloadRetry(spec, { ...options, store }));
+    else
+      trial = await withScratchDatabase((database) =>
+        this.#runWithOverloadRetry(spec, { ...options, store: database }),
+      );
     if (trial === null || isStopped()) return null;
     tally.add({ ...trial, purpose: 'rerun' });
     return trial;
@@ -171,7 +174,7 @@ export class Runner {
     return { ...trial, stored: trial.stored };
   }
 
-  /** For `runSeries`. Recorded trials run one at a time, unless `atOnce` allows more. */
+  /** An executor for `runSeries`. Recorded trials run one at a time, unless `concurrency` allows more. */
   executor(
     world: WorldKind,
     options: Omit<RunnerTrialOptions, 'tally'>,
@@ -210,18 +213,18 @@ export class Runner {
       this.#admitNext();
     });
     if (!mayRun) return null;
-    const { store, onEvent = () => {} } = options;
+    const { store: database, onEvent = () => {} } = options;
     const run = async (signal: AbortSignal) => {
       const startedAt = performance.now();
       const overloadedMsBefore = this.#overloadedMs;
       const startedBefore = this.#startedCount;
       const runningAtStart = this.#running;
-      const trial = await (this.#inProcess && store !== undefined
-        ? runStored(spec, { ...options, store }, onEvent)
+      const trial = await (this.#inProcess && database !== undefined
+        ? runStored(spec, { ...options, store: database }, onEvent)
         : this.#children.run(spec, timeLimitMsOf(spec, options), { ...options, signal }));
       if (options.onlyStart) this.startMs = performance.now() - startedAt;
       const wasStopped = signal.aborted || this.#isClosed;
-      if (wasStopped && store === undefined && !hasFailed(trial)) return null;
+      if (wasStopped && database === undefined && !hasFailed(trial)) return null;
       const overloaded = this.#overloadedMs - overloadedMsBefore > OVERLOADED_SHARE * (performance.now() - startedAt);
       return {
         trial: { ...trial, overloaded },

@@ -26,7 +26,7 @@ import { isMissedDeadline } from '../trial/verdict/missed-deadline.ts';
 import { type Oracle, oracleOf } from '../trial/verdict/oracle.ts';
 import { findUnsyncedCuts } from '../trial/verdict/power-cuts.ts';
 import { traitsOf, type WorldKind } from '../world/traits.ts';
-import { normalizeShape } from './alike-anomalies.ts';
+import { normalizeShape } from './equivalent-anomalies.ts';
 import type { ShrinkClues } from './shrink/servers/clues.ts';
 
 /** Why a trial runs. `purposes.ts` explains each. */

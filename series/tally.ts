@@ -12,8 +12,8 @@ import type { TrialOutcome } from '../history/trial-records.ts';
 import { DEFAULT_FAULTS } from '../trial/spec/schema.ts';
 import { isSameOracle, type Oracle } from '../trial/verdict/oracle.ts';
 import { traitsOf } from '../world/traits.ts';
+import { CoverageGaps } from './coverage-gaps.ts';
 import { isEvidence } from './evidence.ts';
-import { CoverageGaps } from './gaps.ts';
 import { effectOf, purposeOf } from './purposes.ts';
 import type { TrialSummary } from './summary.ts';
 

@@ -15,8 +15,8 @@ import {
   listRequestedNames,
   slowPlanOf,
 } from '../../series/hunt/hunt.ts';
-import type { HuntTarget } from '../../series/hunt/hunted.ts';
 import { canBeKept, type KeepOptions, type KeptFind, keepFinds } from '../../series/hunt/keep-finds.ts';
+import type { HuntTarget } from '../../series/hunt/target.ts';
 import { type HuntParts, huntPartOf, NotRepeatable, planHuntParts } from '../../series/hunt/worlds.ts';
 import { compareCountedFirst, formatTrialName, isCounted } from '../../series/purposes.ts';
 import type { Sender } from '../../series/queue/sender.ts';

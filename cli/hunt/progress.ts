@@ -2,7 +2,7 @@
 
 import { runHunt } from '../../series/hunt/driver.ts';
 import type { Hunt } from '../../series/hunt/hunt.ts';
-import { createLocalExecutor } from '../../series/hunt/hunters.ts';
+import { createLocalExecutor } from '../../series/hunt/seed-executor.ts';
 import { describeUntested } from '../../series/hunt/untested.ts';
 import type { HuntParts } from '../../series/hunt/worlds.ts';
 import type { Sender } from '../../series/queue/sender.ts';

@@ -8,13 +8,13 @@ import { NO_HUNT_REASONS } from '../../reports/nightly/gaps.ts';
 import { nightlyExitCodeOf } from '../../reports/nightly/outcome.ts';
 import { escapeToOneLine } from '../../runtime/escape-invisible.ts';
 import { recallFailures } from '../../series/nightly/failures/memory.ts';
-import { loadNightlyInputs } from '../../series/nightly/load-night.ts';
-import { executeNightlyRun } from '../../series/nightly/night.ts';
+import { loadNightlyInputs } from '../../series/nightly/load-inputs.ts';
 import { prepareOutputDirectory } from '../../series/nightly/out-directory.ts';
 import { planNightlyRun, type Shard, selectShard } from '../../series/nightly/plan.ts';
 import { startPublisher } from '../../series/nightly/publisher.ts';
 import { deleteOldPasses } from '../../series/nightly/retention.ts';
-import type { QueuedNightlyRun } from '../../series/queue/night-sender.ts';
+import { executeNightlyRun } from '../../series/nightly/run.ts';
+import type { QueuedNightlyRun } from '../../series/queue/nightly/sender.ts';
 import type { Config } from '../../trial/project/config.ts';
 import { withoutUndefined } from '../../trial/project/project.ts';
 import { CONFIG_FILE } from '../../trial/project/root.ts';
@@ -131,8 +131,8 @@ async function nightly(flags: NightlyFlags, onPrepared?: () => void): Promise<nu
   let isFinished = false;
   try {
     if (flags.queue !== undefined) {
-      const { queueNightlyRun: queueNight } = await import('../../series/queue/night-sender.ts');
-      queued = await queueNight(plan, { url: flags.queue, notify: complain }, (text) =>
+      const { queueNightlyRun } = await import('../../series/queue/nightly/sender.ts');
+      queued = await queueNightlyRun(plan, { url: flags.queue, notify: complain }, (text) =>
         say(`          queue: ${text}\n`),
       );
     }

@@ -9,7 +9,7 @@ import { escapeToOneLine } from '../../runtime/escape-invisible.ts';
 import { hasPrivateNetwork } from '../../runtime/process/private-network.ts';
 import { type BisectVerdict, findFailureShapes, runBisectStep } from '../../series/repro/bisect.ts';
 import { readFailureRate } from '../../series/repro/certainty.ts';
-import { findNightlyFailureRate, listViolationBundles } from '../../series/repro/downloaded-night.ts';
+import { findNightlyFailureRate, listViolationBundles } from '../../series/repro/nightly-output.ts';
 import { resolveInput } from '../../series/repro/resolve-input.ts';
 import { isImportedHistory } from '../../trial/imported/history-source.ts';
 import { InputError } from '../../trial/input-error.ts';

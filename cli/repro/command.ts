@@ -11,15 +11,15 @@ import {
   readRecordedSoftware,
   readRerunEnvironment,
 } from '../../series/repro/differences.ts';
-import { findNightlyFailureRate, listViolationBundles } from '../../series/repro/downloaded-night.ts';
 import { adjustOutcomeForMismatch, findMismatch, hasDrifted, mayHaveChanged } from '../../series/repro/mismatch.ts';
 import { computeSeedsNeeded } from '../../series/repro/nearby-failure.ts';
+import { findNightlyFailureRate, listViolationBundles } from '../../series/repro/nightly-output.ts';
 import {
   describeVersionChange,
   type ReproductionResult,
   reproduceTrial,
   saveFailureRate,
-} from '../../series/repro/repeat.ts';
+} from '../../series/repro/reproduce.ts';
 import { buildRerunSpec } from '../../series/repro/rerun-spec.ts';
 import { resolveInput } from '../../series/repro/resolve-input.ts';
 import { checkFile } from '../../series/shrink/shrink-history.ts';

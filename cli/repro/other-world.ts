@@ -9,7 +9,7 @@ import { escapeToOneLine } from '../../runtime/escape-invisible.ts';
 import { ordealCommand } from '../../runtime/shell-quoting.ts';
 import { recordAgain } from '../../series/confirm/record-again.ts';
 import { convertSpecToProcesses, searchInSimulator, whyNotSimulatable } from '../../series/repro/other-world.ts';
-import { reproduceTrial } from '../../series/repro/repeat.ts';
+import { reproduceTrial } from '../../series/repro/reproduce.ts';
 import type { Runner } from '../../series/runner.ts';
 import type { TrialSummary } from '../../series/summary.ts';
 import { Tally } from '../../series/tally.ts';

@@ -16,7 +16,7 @@ import {
 import type { EnvironmentDifference } from '../../series/repro/differences.ts';
 import { hasDrifted } from '../../series/repro/mismatch.ts';
 import { whyNotSimulatable } from '../../series/repro/other-world.ts';
-import type { ReproductionResult } from '../../series/repro/repeat.ts';
+import type { ReproductionResult } from '../../series/repro/reproduce.ts';
 import type { TrialSummary } from '../../series/summary.ts';
 import type { ProjectFlags } from '../../trial/project/project.ts';
 import { describeRate, wilsonInterval } from '../../trial/repro-rate.ts';

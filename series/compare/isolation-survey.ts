@@ -48,7 +48,7 @@ export interface SurveyOptions {
 
 /** Surveys one system. `specs` holds one spec for each of its isolation levels. */
 export async function surveySystem(specs: readonly CompleteSpec[], options: SurveyOptions): Promise<SurveyedSystem> {
-  const { runner, store, signal } = options;
+  const { runner, store: database, signal } = options;
   const { system: name } = specs[0] as CompleteSpec;
   const levels: SurveyedLevel[] = [];
   let title = name;
@@ -61,14 +61,14 @@ export async function surveySystem(specs: readonly CompleteSpec[], options: Surv
     }
     const summaries: TrialSummary[] = [];
     const tally = new Tally({ needed: options.trials, parent: options.parent });
-    await runSeries(seededSpecs(), runner.executor(spec.world, { purpose: 'single', store }), {
+    await runSeries(seededSpecs(), runner.executor(spec.world, { purpose: 'single', store: database }), {
       tally,
       signal,
       onTrial: (trial) => summaries.push(trial),
     });
     const trials: SurveyedTrial[] = [];
     for (const { stored } of summaries) {
-      const data = stored && loadTrialData(store, stored.id);
+      const data = stored && loadTrialData(database, stored.id);
       if (data)
         trials.push({ data, strictVerdict: await judge(data.operations, { model: 'list-append', everyKind: true }) });
     }

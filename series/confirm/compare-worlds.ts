@@ -18,7 +18,7 @@ import type { CompleteSpec } from '../../trial/spec/schema.ts';
 import { isSameOracle } from '../../trial/verdict/oracle.ts';
 import { isEvidence } from '../evidence.ts';
 import type { TrialSummary } from '../summary.ts';
-import { buildFaultFreeSpec, isFaultFree } from './calm-spec.ts';
+import { buildFaultFreeSpec, isFaultFree } from './fault-free-spec.ts';
 
 /** Runs an unrecorded trial for the comparison. Resolves to null if it was stopped. */
 export type RunAuxiliaryTrial = (spec: CompleteSpec) => Promise<TrialSummary | null>;

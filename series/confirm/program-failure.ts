@@ -39,16 +39,16 @@ export async function confirmSimulatedFailure(
   compare: () => Promise<TrialSummary['worlds']>,
 ): Promise<TrialSummary> {
   if (trial.outcome !== 'violation' || !trialTraits(spec).isTraced) return trial;
-  const { purpose, store, origin, earlier = findStoredRun(store, origin?.repeatOf) } = options;
+  const { purpose, store: database, origin, earlier = findStoredRun(database, origin?.repeatOf) } = options;
   const isNew = DISCOVERY_PURPOSES.includes(purpose) && effectOf({ ...trial, purpose }) !== 'none';
   let worlds: TrialSummary['worlds'];
   // Processes may behave differently each time, but the same trace must get the same verdict.
   if (earlier?.traceHash === trial.traceHash) worlds = earlier.worlds;
   else if (isNew || earlier?.worlds?.withdrawn) worlds = await compare();
-  return worlds === undefined ? trial : applyWorldComparison(trial, worlds, store);
+  return worlds === undefined ? trial : applyWorldComparison(trial, worlds, database);
 }
 
-function findStoredRun(store: ResultsDatabase | undefined, id: unknown): EarlierRun | undefined {
-  const row = typeof id === 'string' ? store?.getTrial(id) : undefined;
+function findStoredRun(database: ResultsDatabase | undefined, id: unknown): EarlierRun | undefined {
+  const row = typeof id === 'string' ? database?.getTrial(id) : undefined;
   return row?.verdict ? { traceHash: row.traceHash, worlds: parseStoredVerdict(row).worlds } : undefined;
 }

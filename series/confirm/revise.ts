@@ -16,7 +16,7 @@ import { summarizeWithoutVerdict, type TrialSummary } from '../summary.ts';
 export function withdrawViolation(
   trial: TrialSummary,
   reason: Reason,
-  store: ResultsDatabase | undefined,
+  database: ResultsDatabase | undefined,
 ): TrialSummary {
   const { operations, ok, virtualNs, traceHash, overloaded, stored, worlds } = trial;
   const keptFields = {
@@ -29,7 +29,7 @@ export function withdrawViolation(
     ...(worlds && { worlds }),
   };
   const changes = { ...buildVerdictReasons([reason]), anomalies: [], keys: [], valid: 'unknown' } as const;
-  return saveRevision({ ...summarizeWithoutVerdict(trial, 'unknown', reason), ...keptFields }, store, changes);
+  return saveRevision({ ...summarizeWithoutVerdict(trial, 'unknown', reason), ...keptFields }, database, changes);
 }
 
 /**
@@ -39,28 +39,33 @@ export function withdrawViolation(
 export function applyWorldComparison(
   trial: TrialSummary,
   worlds: CrossWorldResult,
-  store: ResultsDatabase | undefined,
+  database: ResultsDatabase | undefined,
 ): TrialSummary {
   const compared = { ...trial, worlds };
-  if (!worlds.withdrawn) return saveRevision(compared, store);
+  if (!worlds.withdrawn) return saveRevision(compared, database);
   const failure = truncate(trial.summary, 400);
-  return withdrawViolation(compared, because('worlds-disagree', { name: trial.shape ?? '', failure }), store);
+  return withdrawViolation(compared, because('worlds-disagree', { name: trial.shape ?? '', failure }), database);
 }
 
 /** Adds a reason to the stored verdict, without changing its outcome. */
-export function addReason(trial: TrialSummary, reason: Reason, store: ResultsDatabase): TrialSummary {
+export function addReason(trial: TrialSummary, reason: Reason, database: ResultsDatabase): TrialSummary {
   const reasons = [reason, ...trial.reasons];
-  return saveRevision({ ...trial, reasons }, store, buildVerdictReasons(reasons));
+  return saveRevision({ ...trial, reasons }, database, buildVerdictReasons(reasons));
 }
 
 function saveRevision(
   trial: TrialSummary,
-  store: ResultsDatabase | undefined,
+  database: ResultsDatabase | undefined,
   changes: Partial<Verdict> = {},
 ): TrialSummary {
   const { stored, outcome, worlds } = trial;
-  if (stored === undefined || store === undefined) return trial;
-  const verdict = { ...parseStoredVerdict(store.getTrial(stored.id)), ...changes, outcome, ...(worlds && { worlds }) };
-  store.saveVerdict(stored.id, outcome, verdict);
-  return { ...trial, stored: { ...stored, ...writeReport(store, stored.id) } };
+  if (stored === undefined || database === undefined) return trial;
+  const verdict = {
+    ...parseStoredVerdict(database.getTrial(stored.id)),
+    ...changes,
+    outcome,
+    ...(worlds && { worlds }),
+  };
+  database.saveVerdict(stored.id, outcome, verdict);
+  return { ...trial, stored: { ...stored, ...writeReport(database, stored.id) } };
 }

@@ -20,7 +20,7 @@ import { isEvidence } from '../evidence.ts';
 import { compareCountedFirst } from '../purposes.ts';
 import { type EnvironmentDifference, findEnvironmentDifferences } from '../repro/differences.ts';
 import { generateNeighbours, searchNearbySeeds } from '../repro/nearby-failure.ts';
-import { generateReruns } from '../repro/repeat.ts';
+import { generateReruns } from '../repro/reproduce.ts';
 import type { Runner } from '../runner.ts';
 import { runSeries } from '../series.ts';
 import type { StoredTrial, TrialSummary } from '../summary.ts';
@@ -128,7 +128,7 @@ async function runSimulatedTries(
   options: CheckEntryOptions,
   onTrial: OnTrial,
 ) {
-  const { runner, store, signal } = options;
+  const { runner, store: database, signal } = options;
   const { spec, oracle } = entry;
   const { simulatesServers, isTraced } = trialTraits(spec);
   const tally = new Tally({ originalOracle: oracle, needed: simulatesServers ? count : 1 });
@@ -154,11 +154,11 @@ async function runSimulatedTries(
   const [find] = [...tally.finds.keys()].sort(compareCountedFirst);
   if (find === undefined && tally.outcome !== 'vacuous') return { tally, fitted, bad: tally.spoiled[0] };
   const specToRecord = find?.spec ?? buildVariant(from);
-  const recorded = await runner.record(specToRecord, { purpose: 'recording', tally, store: store() });
+  const recorded = await runner.record(specToRecord, { purpose: 'recording', tally, store: database() });
   if (find === undefined || recorded.outcome === 'violation') return { tally, fitted, bad: recorded };
   // The program is nondeterministic, and did not fail when recorded. The violation still counts, without a stored
   // trial.
-  discardTrials(store(), [recorded.stored.id]);
+  discardTrials(database(), [recorded.stored.id]);
   return { tally, fitted, bad: find };
 }
 
@@ -166,13 +166,13 @@ async function runSimulatedTries(
 async function runTriesOnProcesses(
   entry: CorpusEntry,
   { from, count }: TryRange,
-  { runner, store, signal }: CheckEntryOptions,
+  { runner, store: database, signal }: CheckEntryOptions,
 ) {
   const { spec, oracle } = entry;
   const fitted = fitSpecToFailover(entry);
   const tally = new Tally({ needed: count, originalOracle: oracle });
   const runs: TrialSummary[] = [];
-  const executor = runner.executor(spec.world, { purpose: 'repeat', store: store(), failFast: true });
+  const executor = runner.executor(spec.world, { purpose: 'repeat', store: database(), failFast: true });
   function* specs() {
     let run = 0;
     // A try that proves nothing is replaced by the recorded scenario.
@@ -189,6 +189,6 @@ async function runTriesOnProcesses(
     tally.outcome === 'vacuous' ? !isEvidence(run, oracle) : isFailure(run) && run.outcome === tally.outcome,
   );
   for (const { stored } of runs)
-    if (stored !== undefined && stored !== bad?.stored) discardTrials(store(), [stored.id]);
+    if (stored !== undefined && stored !== bad?.stored) discardTrials(database(), [stored.id]);
   return { tally, fitted, bad };
 }

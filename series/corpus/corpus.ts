@@ -184,13 +184,13 @@ export function addToCorpus(directory: string, { spec, software, ...entry }: Cor
 
 /** The entry for a failed trial whose files are loaded, not yet measured. Throws InputError. */
 export function buildEntry(
-  store: ResultsDatabase,
+  database: ResultsDatabase,
   trial: TrialRow,
   given: { readonly name?: string; readonly note: string; readonly tries?: number },
 ): CorpusEntry {
   const oracle = oracleOf(parseStoredVerdict(trial));
   if (oracle === null) throw new InputError(`trial ${trial.id} shows no violation`);
-  const spec = buildRerunSpec(store, trial);
+  const spec = buildRerunSpec(database, trial);
   const nameParts = [
     ...spec.bugs,
     oracle.invariant ?? oracle.violation,
@@ -207,7 +207,7 @@ export function buildEntry(
   } = given;
   if ((tries ?? 1) > TRIES_MAX) throw new InputError(`--tries: give 1 to ${TRIES_MAX}`);
   const commit = testedCommit(trial.provenance);
-  const rate = readFailureRate(store, trial) ?? undefined;
+  const rate = readFailureRate(database, trial) ?? undefined;
   return {
     name,
     oracle,

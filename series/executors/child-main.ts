@@ -48,17 +48,23 @@ async function runTask(
   signal: AbortSignal,
   emit: (event: TrialEvent) => void,
 ): Promise<TrialSummary> {
-  const store = openResultsDatabase(task.directory, 'write');
+  const database = openResultsDatabase(task.directory, 'write');
   try {
-    if (!task.isScratch) return await runStored(spec, { ...task.settings, store, signal }, emit);
+    if (!task.isScratch) return await runStored(spec, { ...task.settings, store: database, signal }, emit);
     const emitOnlyBegan = (event: TrialEvent): void => void ('began' in event && emit(event));
     const { failFast = true } = task.settings;
-    const settings = { store, signal, failFast, report: false, storesOnlyFailure: spec.timeMs <= IN_MEMORY_MS_MAX };
+    const settings = {
+      store: database,
+      signal,
+      failFast,
+      report: false,
+      storesOnlyFailure: spec.timeMs <= IN_MEMORY_MS_MAX,
+    };
     const { stored, ...trial } = await runStored(spec, settings, emitOnlyBegan);
     const needsBundle = trial.outcome === 'unknown' ? !signal.aborted : ['violation', 'broken'].includes(trial.outcome);
-    return { ...trial, ...(needsBundle && { bundle: packBundle(store, stored.id).toString('base64') }) };
+    return { ...trial, ...(needsBundle && { bundle: packBundle(database, stored.id).toString('base64') }) };
   } finally {
-    store.close();
+    database.close();
   }
 }
 

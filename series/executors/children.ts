@@ -79,11 +79,11 @@ export class TrialProcessPool {
     limitMs: number,
     options: ChildRunOptions,
   ): Promise<TrialSummary> {
-    const { store, signal, onlyStart = false, onEvent = () => {}, failFast, warnsEarly, origin } = options;
+    const { store: database, signal, onlyStart = false, onEvent = () => {}, failFast, warnsEarly, origin } = options;
     this.#idle = this.#idle.filter(({ isAlive }) => isAlive);
     const child = this.#idle.pop() ?? this.#spawnChild();
     const settings = { failFast, warnsEarly, ...(origin && { origin }) };
-    const task = { spec, files: filesOf(spec), settings, directory, isScratch: store === undefined, onlyStart };
+    const task = { spec, files: filesOf(spec), settings, directory, isScratch: database === undefined, onlyStart };
     const stop = (): void => child.stop();
     let id: string | undefined;
     const ended = child.run(task, limitMs, (event) => {
@@ -99,7 +99,7 @@ export class TrialProcessPool {
     this.#trialCounts.set(child, trials);
     // After a recorded trial on real processes, the child is replaced, so that the next trial starts as clean as a
     // separate command would.
-    const isReusable = traitsOf(spec).isSelfContained || (store === undefined && !hasPrivateNetwork());
+    const isReusable = traitsOf(spec).isSelfContained || (database === undefined && !hasPrivateNetwork());
     const endedCleanly = end.result !== undefined && 'outcome' in end.result && end.result.outcome !== 'broken';
     if (isReusable && endedCleanly && trials < TRIALS_PER_PROCESS_MAX) this.#idle.push(child);
     else await child.close().then(() => this.#trialCounts.delete(child));
@@ -116,7 +116,7 @@ export class TrialProcessPool {
     // A simulated trial records nothing before its end, and an interrupted one is left for `ordeal report` to judge.
     if (id === undefined || signal?.aborted || traitsOf(spec).isSelfContained)
       return summarizeWithoutVerdict(spec, 'broken', reason);
-    return store === undefined ? bundleBrokenTrial(directory, id, reason) : endAsBroken(store, id, reason);
+    return database === undefined ? bundleBrokenTrial(directory, id, reason) : endAsBroken(database, id, reason);
   }
 
   async close(): Promise<void> {

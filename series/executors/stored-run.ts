@@ -43,11 +43,11 @@ export async function runStored(
 }
 
 /** Calls `use` with a temporary results database, and deletes it afterwards. */
-export async function withScratchDatabase<T>(use: (store: ResultsDatabase) => Promise<T>): Promise<T> {
+export async function withScratchDatabase<T>(use: (database: ResultsDatabase) => Promise<T>): Promise<T> {
   const directory = mkdtempSync(join(tmpdir(), 'ordeal-trial-'));
   try {
-    const store = openResultsDatabase(directory, 'write');
-    return await use(store).finally(() => store.close());
+    const database = openResultsDatabase(directory, 'write');
+    return await use(database).finally(() => database.close());
   } finally {
     rmSync(directory, { recursive: true, force: true, maxRetries: 3 });
   }

@@ -5,8 +5,8 @@
  */
 
 import type { Hunt } from './hunt.ts';
-import type { SeedExecutor } from './hunters.ts';
 import { findNextSeed } from './next-seed.ts';
+import type { SeedExecutor } from './seed-executor.ts';
 import { type HuntLimits, runSeeds } from './seeds.ts';
 import type { HuntParts } from './worlds.ts';
 

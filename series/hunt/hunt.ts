@@ -10,13 +10,13 @@ import { namedSystem } from '../../trial/spec/definitions.ts';
 import { formatFlags, type SpecFields } from '../../trial/spec/fields.ts';
 import { listPossibleFaults } from '../../trial/spec/possible-faults.ts';
 import { type CompleteSpec, specSchema } from '../../trial/spec/schema.ts';
-import type { HuntTarget } from './hunted.ts';
 import { type ProcessPlan, planSchema } from './processes/plan.ts';
 import { buildProcessSpec } from './processes/scenario.ts';
 import { programPlanSchema } from './programs/plan.ts';
 import { buildProgramSpec } from './programs/scenario.ts';
 import { buildScenarioSpec } from './scenario-spec.ts';
 import { buildServerSpec } from './servers/scenario.ts';
+import type { HuntTarget } from './target.ts';
 import { chooseHostedWorkloads } from './workloads.ts';
 
 const simulatedFields = { world: z.literal('simulator'), timeMs: specSchema.shape.timeMs };

@@ -16,12 +16,12 @@ import { trialTraits } from '../../trial/spec/traits.ts';
 import { loadTrialData, writeReport } from '../../trial/trial-report.ts';
 import { isSameOracle } from '../../trial/verdict/oracle.ts';
 import { traitsOf } from '../../world/traits.ts';
-import { importTrialBundle, type KeptTrial } from '../keep.ts';
+import { importTrialBundle, type KeptTrial } from '../import-bundle.ts';
 import { isCounted } from '../purposes.ts';
 import type { Runner } from '../runner.ts';
-import { storeShrunkTrial } from '../shrink/keep-shrunk.ts';
 import { shrinkByRerunning } from '../shrink/processes/shrink.ts';
 import { shrinkSpec, type TrialSize } from '../shrink/shrink.ts';
+import { storeShrunkTrial } from '../shrink/store-shrunk.ts';
 import type { TrialSummary } from '../summary.ts';
 import type { Tally } from '../tally.ts';
 import { buildSeedSpec } from './hunt.ts';
@@ -107,7 +107,7 @@ export async function keepFinds(
   kept.unshift(...seedFinds);
   const shrinkable = seedFinds.length > 0 ? seedFinds : kept;
   for (const [index, original] of shrinkable.entries()) {
-    const isFirstOfCheck = kept.findIndex(({ find }) => sameOracle(find.oracle, original.find.oracle)) === index;
+    const isFirstOfCheck = kept.findIndex(({ find }) => isSameOracle(find.oracle, original.find.oracle)) === index;
     if (isFirstOfCheck && shouldShrink(original))
       kept[index] = { ...original, small: await shrinkFind(original, options).catch(collectError) };
   }
@@ -127,22 +127,22 @@ async function keepOriginal(find: TrialSummary, options: KeepOptions): Promise<K
 /** A simulated seed runs again with full recording, unless a hunt that was killed has stored it already. */
 async function storeFind(find: TrialSummary, options: KeepOptions): Promise<KeptTrial> {
   const { seed, bundle, traceHash } = find;
-  const { store, parts, tally } = options;
+  const { store: database, parts, tally } = options;
   const { hunted } = parts.main;
-  if (bundle !== undefined) return importTrialBundle(store, bundle, hunted);
+  if (bundle !== undefined) return importTrialBundle(database, bundle, hunted);
   const spec = specOf(find, parts);
   const isSame = (row: TrialRow) =>
     row.traceHash === traceHash &&
     JSON.stringify({ ...Object(row.spec), environment: undefined }) === JSON.stringify(spec);
-  const alreadyStored = options.isResumed ? store.listTrials().find(isSame) : undefined;
-  if (alreadyStored !== undefined) return { id: alreadyStored.id, ...writeReport(store, alreadyStored.id) };
-  const trial = await options.runner.record(spec, { purpose: 'recording', tally, store, earlier: find });
+  const alreadyStored = options.isResumed ? database.listTrials().find(isSame) : undefined;
+  if (alreadyStored !== undefined) return { id: alreadyStored.id, ...writeReport(database, alreadyStored.id) };
+  const trial = await options.runner.record(spec, { purpose: 'recording', tally, store: database, earlier: find });
   if (trial.traceHash === traceHash) return trial.stored;
   const mismatch = `seed ${seed} did not repeat: trace ${trial.traceHash} instead of ${traceHash}`;
   if (trialTraits(spec).isTraced) {
     if (trial.outcome === 'violation') return trial.stored;
     // The violation still counts without a record, but a trial that passed must not be stored in its place.
-    discardTrials(store, [trial.stored.id]);
+    discardTrials(database, [trial.stored.id]);
     throw new Error(`${mismatch}; the program reads something that the simulator does not control`);
   }
   throw new NotRepeatable(
@@ -155,25 +155,25 @@ async function storeFind(find: TrialSummary, options: KeepOptions): Promise<Kept
 
 /** Null if the failure does not recur. */
 async function shrinkFind({ find, trial, repeats }: KeptFind, options: KeepOptions): Promise<ShrunkFind | null> {
-  const { store, runner, parts, tally, shrinkMs: budgetMs, signal } = options;
+  const { store: database, runner, parts, tally, shrinkMs: budgetMs, signal } = options;
   const { oracle } = find;
   if (budgetMs <= 0 || oracle === null || !repeats) return null;
   if (!traitsOf(find).isDeterministic) {
     const { found, minimal } = await shrinkByRerunning(
-      store,
-      { ...store.getTrial(trial.id), definitions: parts.main.hunted.definitions },
+      database,
+      { ...database.getTrial(trial.id), definitions: parts.main.hunted.definitions },
       {
         ...options,
         oracle,
         budgetMs,
       },
     );
-    return found && { ...found, minimal, change: describeShrunkAnomaly(store, found.trial.id) };
+    return found && { ...found, minimal, change: describeShrunkAnomaly(database, found.trial.id) };
   }
   const shrunk = await shrinkSpec(specOf(find, parts), { runner, tally, oracle, budgetMs, signal });
   if (shrunk === null) return null;
   const kept = await storeShrunkTrial(shrunk, trial.id, options);
   return 'problem' in kept
     ? null
-    : { ...shrunk, trial: kept.stored, change: describeShrunkAnomaly(store, kept.stored.id) };
+    : { ...shrunk, trial: kept.stored, change: describeShrunkAnomaly(database, kept.stored.id) };
 }

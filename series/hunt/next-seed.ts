@@ -8,7 +8,7 @@ import { DEFAULT_SYSTEM } from '../../systems/registry.ts';
 import { BUILT_IN_DEFINITIONS } from '../../trial/spec/definitions.ts';
 import { listSupportedWorkloads } from '../../trial/spec/supported.ts';
 import type { Tally } from '../tally.ts';
-import type { HuntTarget } from './hunted.ts';
+import type { HuntTarget } from './target.ts';
 
 /**
  * The seed after the highest one that was tried. The number of trials would not do: trials end out of order, and a hunt

@@ -8,11 +8,11 @@ import { namedSystem, workloadOf } from '../../trial/spec/definitions.ts';
 import { listPossibleFaults } from '../../trial/spec/possible-faults.ts';
 import type { CompleteSpec } from '../../trial/spec/schema.ts';
 import { nodeNames, parseSpec } from '../../trial/spec/spec.ts';
-import type { HuntTarget } from './hunted.ts';
+import { adaptToUserNode, avoidVacuousTrial } from './scenarios/adapt.ts';
 import { drawBatching, drawLearners, drawScenario, drawsStrayRequests } from './scenarios/draw-scenario.ts';
-import { adaptToUserNode, avoidVacuousTrial } from './scenarios/fitting.ts';
 import { drawScenarioSchedule } from './scenarios/schedule.ts';
 import { drawLimits, drawPadding } from './scenarios/sizes.ts';
+import type { HuntTarget } from './target.ts';
 import { chooseHostedWorkloads, drawWorkload } from './workloads.ts';
 
 /** Indeterminate operations pile up on a key that lives longer, and its check may then run out of time. */

@@ -13,9 +13,9 @@ import { summarizeWithoutVerdict, type TrialSummary } from '../summary.ts';
 import type { Tally } from '../tally.ts';
 import { withCutoff } from './budget.ts';
 import { buildSeedSpec, formatHuntCommand, type Hunt, slowPlanOf } from './hunt.ts';
-import type { SeedBatch, SeedExecutor } from './hunters.ts';
 import { SeedOrder } from './processes/seed-order.ts';
 import { estimateMainPhaseMs } from './processes/trial-length.ts';
+import type { SeedBatch, SeedExecutor } from './seed-executor.ts';
 
 export interface HuntLimits
   extends Pick<SeriesOptions, 'signal' | 'budgetMs' | 'onProgress' | 'onTrial' | 'isHopeless'> {

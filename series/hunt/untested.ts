@@ -77,7 +77,10 @@ export function describeLeftOut(leftOut: Omissions['leftOut']): string[] {
   return [...groups].map(([why, names]) => escapeToOneLine(`left out ${names.join(', ')}: ${why}`));
 }
 
-/** One sentence for each kind of omission. The faults and workloads that make a hunt vacuous are told elsewhere. */
+/**
+ * One sentence for each kind of omission. The faults and workloads that make a hunt vacuous are left to the caller,
+ * which reports them with the outcome.
+ */
 export function describeOmissions(hunt: Hunt, tally: Tally): string[] {
   const { untested, untestedMethods, leftOut, gaps } = findOmissions(hunt, tally);
   const isReportedElsewhere = (name: string) =>

@@ -17,7 +17,7 @@ import { listSupportedWorkloads } from '../../trial/spec/supported.ts';
 import { buildJudgeOptions } from '../../trial/verdict/judging.ts';
 import { WORKLOADS } from '../../workload/registry.ts';
 import type { WorkloadTraits } from '../../workload/traits.ts';
-import type { HuntTarget } from './hunted.ts';
+import type { HuntTarget } from './target.ts';
 
 /**
  * How often the first workload, usually the register, is taken outright, in parts per million. Its history shows the

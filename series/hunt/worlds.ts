@@ -17,11 +17,11 @@ import type { WorldKind } from '../../world/traits.ts';
 import type { Runner } from '../runner.ts';
 import { GRACE_MS } from './budget.ts';
 import { createHostedHunt, type Hunt } from './hunt.ts';
-import type { HuntTarget } from './hunted.ts';
 import { chooseDefaultWorld, type HuntPlanOptions, planHunt } from './processes/plan.ts';
 import { planProgramHunt } from './programs/plan.ts';
 import { defaultProgramTimeMs } from './programs/scenario.ts';
 import { planServerHunt } from './servers/plan.ts';
+import type { HuntTarget } from './target.ts';
 
 export interface HuntPartsOptions extends HuntPlanOptions {
   /** The value of `--world`, if the user gave one. */

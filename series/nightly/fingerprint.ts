@@ -24,7 +24,7 @@ import type { TrialData } from '../../reports/trial/trial-data.ts';
 import { truncate } from '../../reports/wording.ts';
 import { asVerdict } from '../../trial/stored.ts';
 import { listedTitle, titleOf } from '../../trial/trial-report.ts';
-import { EQUIVALENT_SHAPES, normalizeShape } from '../alike-anomalies.ts';
+import { EQUIVALENT_SHAPES, normalizeShape } from '../equivalent-anomalies.ts';
 
 const MESSAGE_CHARS_MAX = 160;
 
@@ -40,15 +40,15 @@ export interface FingerprintContext {
 }
 
 /** Null for a pass, for a trial without a valid verdict, and for one that was only interrupted. */
-export function fingerprintOfTrial(store: ResultsDatabase, trial: TrialRow): Fingerprint | null {
+export function fingerprintOfTrial(database: ResultsDatabase, trial: TrialRow): Fingerprint | null {
   const verdict = asVerdict(trial.verdict);
   if (verdict === null || (verdict.outcome === 'unknown' && hasReason(verdict, 'interrupted'))) return null;
   const operation = (index: number): Operation | undefined => {
-    const [found] = store.readOperations(trial.id, index);
+    const [found] = database.readOperations(trial.id, index);
     return found;
   };
   const { systemName } = trial.provenance;
-  return fingerprintOf(verdict, { system: trial.system, systemName, operation, title: listedTitle(store, trial) });
+  return fingerprintOf(verdict, { system: trial.system, systemName, operation, title: listedTitle(database, trial) });
 }
 
 /**

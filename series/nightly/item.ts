@@ -15,7 +15,7 @@ import type { SharedGaps } from '../../reports/shared-gaps.ts';
 import type { WithDefinitions } from '../../trial/spec/definitions.ts';
 import { formatRunCommand } from '../../trial/spec/fields.ts';
 import type { Hunt } from '../hunt/hunt.ts';
-import type { SeedExecutor } from '../hunt/hunters.ts';
+import type { SeedExecutor } from '../hunt/seed-executor.ts';
 import type { Runner } from '../runner.ts';
 import type { KnownFailures } from './failures/known-failures.ts';
 import { fingerprintOfReason } from './fingerprint.ts';
@@ -32,6 +32,7 @@ export interface OutputPaths {
 }
 
 export interface ItemOptions {
+  /** Where the item's trials, reports and bundles go. */
   readonly places: OutputPaths;
   /** How long a hunt may run. */
   readonly budgetMs: number;

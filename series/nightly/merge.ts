@@ -39,21 +39,21 @@ export interface Shards {
   readonly results: readonly ShardResult[];
   /** An error message for each unreadable result. */
   readonly damaged: readonly string[];
-  /** How many shards the night has. */
+  /** How many shards the nightly run has. */
   readonly count: number;
 }
 
 /**
  * Reads the shards' results and reports any that are damaged. Skips directories without a result, since a machine may
  * die before writing one. `count` is the expected number of shards, if known. Throws InputError if the results belong
- * to different nights, or if there are no results and `count` is null.
+ * to different nightly runs, or if there are no results and `count` is null.
  */
 export function readShards(directories: readonly string[], count: number | null = null): Shards {
   const damaged: string[] = [];
   const results = directories.flatMap((directory) => {
-    const night = readNightlyRun(directory);
-    if (typeof night === 'string') damaged.push(night);
-    return night === null || typeof night === 'string' ? [] : [{ directory, night }];
+    const run = readNightlyRun(directory);
+    if (typeof run === 'string') damaged.push(run);
+    return run === null || typeof run === 'string' ? [] : [{ directory, night: run }];
   });
   requireSameRun(results, count);
   const shardCount = results[0]?.night.shard?.count ?? count;
@@ -66,34 +66,34 @@ export function readShards(directories: readonly string[], count: number | null 
   return { results, damaged, count: shardCount ?? directories.length };
 }
 
-/** Throws InputError if the shards do not belong to the same night. */
+/** Throws InputError if the shards do not belong to the same nightly run. */
 function requireSameRun(shards: readonly ShardResult[], count: number | null): void {
   const [first] = shards;
   if (first === undefined) return;
   const seen = new Map<number, string>();
-  for (const { directory, night } of shards) {
-    if (night.shard === null) throw new InputError(`${directory} holds a whole night, not a shard of one`);
-    const duplicate = seen.get(night.shard.index);
+  for (const { directory, night: run } of shards) {
+    if (run.shard === null) throw new InputError(`${directory} holds a whole night, not a shard of one`);
+    const duplicate = seen.get(run.shard.index);
     if (duplicate !== undefined)
-      throw new InputError(
-        `${duplicate} and ${directory} both hold shard ${night.shard.index} of ${night.shard.count}`,
-      );
-    seen.set(night.shard.index, directory);
+      throw new InputError(`${duplicate} and ${directory} both hold shard ${run.shard.index} of ${run.shard.count}`);
+    seen.set(run.shard.index, directory);
     for (const field of ['plan', 'date', 'commit'] as const)
-      if (night[field] !== first.night[field])
+      if (run[field] !== first.night[field])
         throw new InputError(
-          `${first.directory} and ${directory} are from different nights: their ${field} is ${first.night[field]} and ${night[field]}`,
+          `${first.directory} and ${directory} are from different nights: their ${field} is ${first.night[field]} and ${run[field]}`,
         );
-    if (night.shard.count !== first.night.shard?.count)
+    if (run.shard.count !== first.night.shard?.count)
       throw new InputError(
-        `${first.directory} is one of ${first.night.shard?.count} shards, ${directory} one of ${night.shard.count}`,
+        `${first.directory} is one of ${first.night.shard?.count} shards, ${directory} one of ${run.shard.count}`,
       );
   }
   if (count !== null && first.night.shard?.count !== count)
     throw new InputError(`--shards says ${count}, but ${first.directory} is one of ${first.night.shard?.count} shards`);
 }
 
-/** Merges all shards into one night. `id` gives its stored name; `today` is its date if no shard left a result. */
+/**
+ * Merges all shards into one nightly run. `id` gives its stored name; `today` is its date if no shard left a result.
+ */
 export function mergeShards(
   { results: shards, damaged, count }: Shards,
   id: (date: string) => string,
@@ -102,7 +102,7 @@ export function mergeShards(
   const base = shards[0]?.night ?? createEmptyRun(today);
   const items: NightlyItem[] = damaged.map((problem, at) => buildBrokenItem(`shard/damaged-${at + 1}`, null, problem));
   for (let index = 1; index <= count; index++) {
-    const shard = shards.find(({ night }) => night.shard?.index === index);
+    const shard = shards.find(({ night: run }) => run.shard?.index === index);
     if (shard === undefined) {
       items.push(buildBrokenShardItem(index, count, 'is missing: it left no result that can be read'));
       continue;
@@ -112,13 +112,13 @@ export function mergeShards(
       items.push(buildBrokenShardItem(index, count, 'did not come to its end: it was killed'));
     else if (shard.night.interrupted) items.push(buildBrokenShardItem(index, count, 'was interrupted'));
   }
-  const runs = shards.map(({ night }) => night);
+  const runs = shards.map(({ night: run }) => run);
   return {
     ...base,
     id: id(base.date),
     shard: null,
     host: [...new Set(runs.map(({ host }) => host))].join(', ').slice(0, 500),
-    // Includes the missing shards, because the night was planned with the full budget.
+    // Includes the missing shards, because the nightly run was planned with the full budget.
     budgetMs: base.budgetMs * count,
     startedAt: Math.min(base.startedAt, ...runs.map(({ startedAt }) => startedAt)),
     endedAt: Math.max(base.startedAt, ...runs.map(({ startedAt, endedAt }) => endedAt ?? startedAt)),
@@ -128,7 +128,7 @@ export function mergeShards(
   };
 }
 
-/** A placeholder for a night in which no shard left a result. */
+/** A placeholder for a nightly run in which no shard left a result. */
 function createEmptyRun(date: string): NightlyRun {
   return {
     format: 'ordeal-night 1',
@@ -151,8 +151,8 @@ function createEmptyRun(date: string): NightlyRun {
 
 /** Copies each shard's reports and bundles into its own subdirectory, because file names may collide. */
 export function copyShardFiles({ results }: Shards, out: string): void {
-  for (const { directory, night } of results) {
-    const folder = join(out, shardFolderOf(night.shard?.index ?? 0));
+  for (const { directory, night: run } of results) {
+    const folder = join(out, shardFolderOf(run.shard?.index ?? 0));
     for (const kind of ['reports', 'bundles'])
       if (existsSync(join(directory, kind))) cpSync(join(directory, kind), join(folder, kind), { recursive: true });
     if (existsSync(join(folder, 'reports'))) linkToMergedIndex(join(folder, 'reports'));
@@ -163,22 +163,22 @@ export function copyShardFiles({ results }: Shards, out: string): void {
  * Imports one trial of each distinct violation into the results database, for the next nightly run to replay. Returns
  * the record with the trials' new ids.
  */
-export function importViolations(night: NightlyRun, paths: OutputPaths): NightlyRun {
-  if (night.bugs.length > 0) return night;
+export function importViolations(run: NightlyRun, paths: OutputPaths): NightlyRun {
+  if (run.bugs.length > 0) return run;
   const stored = new Map<NightlyItem, string>();
-  const store = openResultsDatabase(paths.store, 'write');
-  for (const item of rankExamples(night.items)) {
+  const database = openResultsDatabase(paths.store, 'write');
+  for (const item of rankExamples(run.items)) {
     const isKept = [...stored.keys()].some(({ fingerprint }) => fingerprint?.id === item.fingerprint?.id);
     if (item.outcome !== 'violation' || item.bundle === null || isKept) continue;
     try {
-      stored.set(item, readBundle(join(paths.out, item.bundle), store, requireValidVerdict));
+      stored.set(item, readBundle(join(paths.out, item.bundle), database, requireValidVerdict));
     } catch (error) {
-      // The violation stands without its bundle. The next night says that it has no trial to replay.
+      // The violation counts without its bundle. The next nightly run reports that it has no trial to replay.
       if (!(error instanceof StoreError)) throw error;
     }
   }
-  store.close();
-  return { ...night, items: night.items.map((item) => ({ ...item, trial: stored.get(item) ?? item.trial })) };
+  database.close();
+  return { ...run, items: run.items.map((item) => ({ ...item, trial: stored.get(item) ?? item.trial })) };
 }
 
 /** The merged index is two folders further up than the shard's was. */
@@ -231,7 +231,7 @@ function buildBrokenItem(id: string, index: number | null, sentence: string): Ni
   };
 }
 
-/** Returns the night, null if there is no result, or an error message if the result is damaged. */
+/** Returns the nightly run, null if there is no result, or an error message if the result is damaged. */
 export function readNightlyRun(directory: string): NightlyRun | string | null {
   if (existsSync(directory) && !statSync(directory).isDirectory())
     throw new InputError(`${directory} is not a directory: give the --out directories of \`ordeal nightly --shard\``);

@@ -21,15 +21,15 @@ const RAW_OUTPUT = /^(nodes\/)?[^/]+\.log$/;
 
 /** `folder` and the result are relative to `out`. */
 export function exportNodeOutput(
-  store: ResultsDatabase,
+  database: ResultsDatabase,
   id: string,
   out: string,
   folder: string,
 ): Pick<NightlyItem, 'log' | 'nodeFiles'> {
   const log = `${folder}/log.txt`;
   const nodeFiles = `${folder}/nodes`;
-  writeTrialLog(store, id, join(out, log));
-  copySmallestFiles(nodeFilesOf(store.directory, id), join(out, nodeFiles));
+  writeTrialLog(database, id, join(out, log));
+  copySmallestFiles(nodeFilesOf(database.directory, id), join(out, nodeFiles));
   return existsSync(join(out, nodeFiles)) ? { log, nodeFiles } : { log };
 }
 

@@ -1,4 +1,4 @@
-/** A night's output directory. Preparing it leaves unrelated files alone, and every write is atomic. */
+/** A nightly run's output directory. Preparing it leaves unrelated files alone, and every write is atomic. */
 
 import { existsSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -16,14 +16,14 @@ import { createWriteError } from '../../trial/write-file.ts';
 
 export const RESULT_FILE = 'result.json';
 export const INDEX_FROM_REPORT = '../index.html';
-/** Everything that a night writes. These entries are removed before the next night. */
+/** Everything that a nightly run writes. These entries are removed before the next nightly run. */
 const OUTPUT_NAMES = [RESULT_FILE, 'junit.xml', 'summary.md', 'index.html', 'reports', 'bundles', 'shards'];
-/** Where a night that cannot start puts the earlier results, so that nobody takes them for its own. */
+/** Where a nightly run that cannot start puts the earlier results, so that nobody takes them for its own. */
 const PREVIOUS_RUN_FOLDER = 'previous-night';
 
 /**
- * Creates the directory, or clears an earlier night's output. Throws InputError if it is not empty but holds no night's
- * result.
+ * Creates the directory, or clears an earlier nightly run's output. Throws InputError if it is not empty but holds no
+ * nightly run's result.
  */
 export function prepareOutputDirectory(directory: string): void {
   try {
@@ -110,7 +110,7 @@ export function writeNightlyOutput(directory: string, page: NightlyPage): void {
   }
 }
 
-/** Reads a directory's result file. Returns null if the night never wrote one. */
+/** Reads a directory's result file. Returns null if the nightly run never wrote one. */
 export function readResult(directory: string): string | null {
   try {
     return readFileSync(join(directory, RESULT_FILE), 'utf8');

@@ -9,7 +9,7 @@ import type { SpecNames } from '../../trial/spec/definitions.ts';
 import type { CompleteSpec } from '../../trial/spec/schema.ts';
 import type { WorldKind } from '../../world/traits.ts';
 import type { CorpusEntry, TryRange, UnloadableEntry } from '../corpus/corpus.ts';
-import type { HuntTarget } from '../hunt/hunted.ts';
+import type { HuntTarget } from '../hunt/target.ts';
 
 /** One planned item. `estimateMs` is the time budgeted for it; after `limitMs` it is considered hung and is stopped. */
 export type PlanItem = CorpusItem | CanaryItem | TrialItem | HuntItem;
@@ -34,7 +34,7 @@ export interface CorpusItem extends PlanItemBase {
   /** Its place in the whole corpus, which decides its shard. */
   readonly position: number;
   readonly regression: CorpusEntry | (UnloadableEntry & { readonly spec: SpecNames });
-  /** Set if only these tries run tonight. */
+  /** Set if only these tries run on this date. */
   readonly part?: TryRange;
 }
 
@@ -57,7 +57,7 @@ export interface TrialItem extends PlanItemBase {
   readonly kind: 'trial';
   readonly seed: number;
   readonly spec: CompleteSpec;
-  /** It only fills the budget, so a slow night may leave it out. */
+  /** It only fills the budget, so a slow nightly run may leave it out. */
   readonly isSpare: boolean;
 }
 

@@ -8,8 +8,8 @@ import { NIGHTLY_ITEMS_MAX, type NightlyItem, NOTHING_MEASURED } from '../../his
 import { InputError } from '../../trial/input-error.ts';
 import type { Config } from '../../trial/project/config.ts';
 import { BUILT_IN_DEFINITIONS, type Definitions } from '../../trial/spec/definitions.ts';
+import { buildCanaryItems, buildHuntItems, buildTrialItems, hashOf } from './build-items.ts';
 import { computeHuntShare, resolveMatrices } from './defaults.ts';
-import { buildCanaryItems, buildHuntItems, buildTrialItems, hashOf } from './make-items.ts';
 import { expandMatrix } from './matrix.ts';
 import type { PlanItem, Regression } from './plan-item.ts';
 import { itemTargetOf } from './plan-item.ts';
@@ -19,7 +19,7 @@ import {
   estimateDemand,
   longestFillerTrialMs,
 } from './regression-items.ts';
-import { packTurns } from './turns.ts';
+import { packTurns } from './rotation.ts';
 
 export interface Shard {
   /** One-based. */
@@ -29,7 +29,7 @@ export interface Shard {
 
 export interface NightlyPlan {
   readonly date: string;
-  /** The budget of the whole night, divided among its shards. */
+  /** The budget of the whole nightly run, divided among its shards. */
   readonly budgetMs: number;
   readonly bugs: readonly string[];
   readonly items: readonly PlanItem[];
@@ -55,7 +55,8 @@ const sumEstimatesMs = (items: readonly PlanItem[]): number =>
 const SHARD_STRIDE = 100_000_000;
 
 /**
- * Plans a night whose files are loaded. Throws InputError for an invalid matrix, or a budget too small for any trial.
+ * Plans a nightly run whose files are loaded. Throws InputError for an invalid matrix, or a budget too small for any
+ * trial.
  */
 export function planNightlyRun(
   config: Config,
@@ -93,7 +94,9 @@ export function planNightlyRun(
   };
 }
 
-/** A warning if a new regression does not fit one of the project's nights, and otherwise null. Throws InputError. */
+/**
+ * A warning if a new regression does not fit one of the project's nightly runs, and otherwise null. Throws InputError.
+ */
 export function whyRegressionTooLong(config: Config, entry: Regression['entry']): string | null {
   const cells = resolveMatrices(config).flatMap((matrix) => expandMatrix(config, matrix, []));
   const regressionBudgetMs = computeRegressionBudgetMs(config, cells, sumEstimatesMs(buildCanaryItems(config, 0)));

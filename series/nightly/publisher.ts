@@ -12,18 +12,18 @@ const WRITE_INTERVAL_MS = 1000;
 
 export interface PublishOptions {
   readonly out: string;
-  /** Nights before this one, oldest first. */
+  /** Nightly runs before this one, oldest first. */
   readonly earlier: readonly NightlyRun[];
-  /** How many earlier nights to compare with. */
+  /** How many earlier nightly runs to compare with. */
   readonly nights: number;
-  /** The log that stores the night; null for a shard, since only the merged night is stored. */
+  /** The log that stores the nightly run; null for a shard, since only the merged nightly run is stored. */
   readonly memory: NightlyRunLog | null;
 }
 
 export interface Publisher {
-  /** Schedules a write of the night's current state. */
+  /** Schedules a write of the nightly run's current state. */
   update(run: NightlyRun): void;
-  /** Writes the night's final state immediately. */
+  /** Writes the nightly run's final state immediately. */
   finish(run: NightlyRun): NightlyPage;
 }
 

@@ -15,15 +15,15 @@ import { traitsOf } from '../../world/traits.ts';
 import { CORPUS_DIRECTORY, type CorpusEntry, readCorpus, type TryRange } from '../corpus/corpus.ts';
 import { buildProcessTrySpec, fitSpecToFailover } from '../corpus/fit-entry.ts';
 import { runsSlowly } from '../slow-trials.ts';
-import { hashOf, requireUniqueIds, resolveMainTarget, SLACK_MS } from './make-items.ts';
+import { hashOf, requireUniqueIds, resolveMainTarget, SLACK_MS } from './build-items.ts';
 import { estimateTrialMs, longestRealMs, type MatrixCell } from './matrix.ts';
 import type { CorpusItem, Regression } from './plan-item.ts';
-import { packTurns, type RegressionDemand, selectTurn } from './turns.ts';
+import { packTurns, type RegressionDemand, selectTurn } from './rotation.ts';
 
 /** For simulated entries that were not measured. */
 const HOSTED_ENTRY_MS = 1500;
 const PROGRAM_RUN_MS = 500;
-/** The night's machine may be slower than the one that measured. That matters less where a trial mostly waits. */
+/** The nightly run's machine may be slower than the one that measured. That matters less where a trial mostly waits. */
 const MARGIN = { realTime: 1.2, simulated: 2 };
 
 /** The longest trial of the matrices that have no fixed number of seeds. The plan must leave time for one. */
@@ -118,7 +118,7 @@ function estimateTryMs(entry: CorpusEntry): number {
   return systemOf(spec).runsPrograms ? PROGRAM_RUN_MS : Math.ceil(HOSTED_ENTRY_MS / tries);
 }
 
-/** An entry that cannot be loaded is listed under the night's own system, `tested`. */
+/** An entry that cannot be loaded is listed under the nightly run's own system, `tested`. */
 function buildCorpusItem(
   { id, position, directory, entry, tries, runMs }: Regression & RegressionDemand & Pick<CorpusItem, 'id' | 'position'>,
   part: TryRange,

@@ -19,8 +19,8 @@ import { filesOf, type WithDefinitions } from '../../trial/spec/definitions.ts';
 import { parseStoredVerdict } from '../../trial/stored.ts';
 import { loadTrialData } from '../../trial/trial-report.ts';
 import { traitsOf } from '../../world/traits.ts';
-import type { HuntTarget } from '../hunt/hunted.ts';
-import type { KeptTrial } from '../keep.ts';
+import type { HuntTarget } from '../hunt/target.ts';
+import type { KeptTrial } from '../import-bundle.ts';
 import { fingerprintOf, symptomsOf } from './fingerprint.ts';
 import type { ItemResult, OutputPaths } from './item.ts';
 import { exportNodeOutput } from './node-output.ts';
@@ -35,17 +35,21 @@ export interface ItemNames {
   readonly again: string | null;
 }
 
-/** Writes the trial's report to the night's directory, bundles the trial if it failed, and returns its result. */
+/** Writes the trial's report to the nightly run's directory, bundles the trial if it failed, and returns its result. */
 export function exportTrialResult(
   { id, title, again }: ItemNames,
   trial: KeptTrial,
-  { store, places, definitions }: { readonly store: ResultsDatabase; readonly places: OutputPaths } & WithDefinitions,
+  {
+    store: database,
+    places,
+    definitions,
+  }: { readonly store: ResultsDatabase; readonly places: OutputPaths } & WithDefinitions,
 ): ItemResult {
   const file = fileNameOf(id);
-  const verdict = parseStoredVerdict(store.getTrial(trial.id));
+  const verdict = parseStoredVerdict(database.getTrial(trial.id));
   const failed = verdict.outcome !== 'pass';
-  const bundle = failed ? exportBundle(store, trial.id, places, file) : null;
-  const data = loadTrialData(store, trial.id, bundle);
+  const bundle = failed ? exportBundle(database, trial.id, places, file) : null;
+  const data = loadTrialData(database, trial.id, bundle);
   const fileFlags = buildFileFlags({ ...(data.trial.spec as HuntTarget), definitions });
   const symptoms = symptomsOf(data);
   return {
@@ -55,7 +59,7 @@ export function exportTrialResult(
     sentence: describeTrialVerdict(data).slice(0, SENTENCE_CHARS_MAX),
     fingerprint: symptoms[0] ?? fingerprintOf(verdict, { system: data.trial.system }),
     ...(symptoms.length > 0 && { symptoms }),
-    ...(failed && exportNodeOutput(store, trial.id, places.out, `reports/${file}`)),
+    ...(failed && exportNodeOutput(database, trial.id, places.out, `reports/${file}`)),
     trial: trial.id,
     seed: data.trial.seed,
     report:
@@ -73,9 +77,9 @@ export function fileNameOf(id: string): string {
   return id.replace(/[^\w+.-]+/g, '-').slice(0, 150);
 }
 
-function exportBundle(store: ResultsDatabase, id: string, places: OutputPaths, file: string): string {
+function exportBundle(database: ResultsDatabase, id: string, places: OutputPaths, file: string): string {
   mkdirSync(join(places.out, 'bundles'), { recursive: true });
-  writeBundle(store, id, join(places.out, 'bundles', `${file}.ordeal`));
+  writeBundle(database, id, join(places.out, 'bundles', `${file}.ordeal`));
   return `bundles/${file}.ordeal`;
 }
 
@@ -111,7 +115,7 @@ function withFileFlags(data: TrialData, fileFlags: readonly string[]): TrialData
   };
 }
 
-/** Writes the trial's page into the night's directory. */
+/** Writes the trial's page into the nightly run's directory. */
 function exportReport(data: TrialData, { out, date }: OutputPaths, file: string): string {
   // The reports of related trials are not in this folder, so they get no links.
   const related = [

@@ -8,7 +8,7 @@ import type { ProjectFlags } from '../../trial/project/project.ts';
 import { loadTarget, normalizeFileNames, openProject, targetsOf } from '../../trial/project/project.ts';
 import { refusalOfSimulator } from '../../world/simulator/programs/site.ts';
 import { acceptHunt, huntWorkSchema } from './hunt.ts';
-import { acceptNightlyRun, nightlyWorkSchema } from './night-worker.ts';
+import { acceptNightlyRun, nightlyWorkSchema } from './nightly/worker.ts';
 import { runWorker, type WorkerOptions } from './worker.ts';
 
 const workSchema = z.discriminatedUnion('kind', [huntWorkSchema, nightlyWorkSchema]);

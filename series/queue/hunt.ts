@@ -22,7 +22,7 @@ import { oracleSchema } from '../../trial/verdict/oracle.ts';
 import { WORLD_KINDS } from '../../world/traits.ts';
 import { runHunt, type SeedShare } from '../hunt/driver.ts';
 import { type Hunt, scenariosSchema } from '../hunt/hunt.ts';
-import { createLocalExecutor, type SeedBatch, type SeedExecutor } from '../hunt/hunters.ts';
+import { createLocalExecutor, type SeedBatch, type SeedExecutor } from '../hunt/seed-executor.ts';
 import { Runner } from '../runner.ts';
 import { summarizeWithoutVerdict, type TrialSummary } from '../summary.ts';
 import { Tally } from '../tally.ts';
@@ -189,7 +189,7 @@ export function acceptHunt(
   };
 }
 
-/** Runs the seeds one after the other, because the worker takes as many jobs at once as its machine carries. */
+/** Runs the seeds in sequence, because the worker already takes as many jobs at once as its machine can handle. */
 export async function runBatch(
   hunt: Hunt,
   { from, count: seedsMax }: SeedBatch,

@@ -19,7 +19,7 @@ import { type CodeIdentity, computeCodeIdentity, identitySchema, whyIncompatible
 import { withLease } from './lease.ts';
 import { decodePayload, encodePayload } from './payload.ts';
 
-/** The worker's side of a hunt or a night. */
+/** The worker's side of a hunt or a nightly run. */
 export interface Assignment {
   readonly title: string;
   /** How many jobs to take at once at present. */

@@ -11,14 +11,14 @@ import type { LoadedTrial } from '../../trial/project/recorded.ts';
 import { loadTrialData } from '../../trial/trial-report.ts';
 import { describeOracle, type Oracle } from '../../trial/verdict/oracle.ts';
 import { traitsOf } from '../../world/traits.ts';
-import { isSameFailure, normalizeShape } from '../alike-anomalies.ts';
+import { isSameFailure, normalizeShape } from '../equivalent-anomalies.ts';
 import { isEvidence } from '../evidence.ts';
 import { findEquivalentIds, fingerprintOf } from '../nightly/fingerprint.ts';
 import type { TrialSummary } from '../summary.ts';
 import { computeTriesNeeded, describeCertainty, describeCleanSeeds, type FailureRate } from './certainty.ts';
-import { listOtherFailureIds } from './downloaded-night.ts';
 import { computeSeedsNeeded } from './nearby-failure.ts';
-import { type ReproduceOptions, type ReproductionResult, reproduceTrial, saveFailureRate } from './repeat.ts';
+import { listOtherFailureIds } from './nightly-output.ts';
+import { type ReproduceOptions, type ReproductionResult, reproduceTrial, saveFailureRate } from './reproduce.ts';
 import { buildRerunSpec } from './rerun-spec.ts';
 
 export interface BisectVerdict {
@@ -44,8 +44,12 @@ interface BisectOptions extends Pick<ReproduceOptions, 'runner' | 'signal' | 'at
  * The kinds of anomaly to bisect for. A trial may show several failures. If its bundle lies in a nightly run's output,
  * the anomalies that belong to that run's other failures are left out.
  */
-export function findFailureShapes(store: ResultsDatabase, { id, system }: TrialRow, bundle: string | null): string[] {
-  const { verdict, operations } = loadTrialData(store, id);
+export function findFailureShapes(
+  database: ResultsDatabase,
+  { id, system }: TrialRow,
+  bundle: string | null,
+): string[] {
+  const { verdict, operations } = loadTrialData(database, id);
   const otherFailureIds =
     bundle === null ? [] : listOtherFailureIds(bundle).flatMap((other) => findEquivalentIds(other, system));
   const context = { system, operation: (index: number) => operations[index] };
@@ -56,15 +60,15 @@ export function findFailureShapes(store: ResultsDatabase, { id, system }: TrialR
 }
 
 export async function runBisectStep(
-  store: ResultsDatabase,
+  database: ResultsDatabase,
   { trial, changes }: LoadedTrial,
   options: BisectOptions,
 ): Promise<BisectVerdict> {
   const { oracle, rate } = options;
-  const spec = buildRerunSpec(store, trial);
+  const spec = buildRerunSpec(database, trial);
   const defaultTries = rate === null ? TRIES_WITHOUT_RATE : computeTriesNeeded(rate, CONFIDENCE);
   const isAlike = (run: TrialSummary): boolean => isSameFailure(run, options);
-  const runs = await reproduceTrial(store, spec, oracle, {
+  const runs = await reproduceTrial(database, spec, oracle, {
     ...options,
     tries: traitsOf(spec).isDeterministic ? 1 : (options.tries ?? defaultTries),
     seeds: { from: 0, count: options.tries ?? computeSeedsNeeded(spec, rate, 'unattended') },
@@ -75,7 +79,7 @@ export async function runBisectStep(
     without: [],
   });
   const same = runs.trials.filter(isAlike).length;
-  if (same > 0 && !changes.some(({ of }) => of === 'option')) saveFailureRate(store, trial, oracle, runs);
+  if (same > 0 && !changes.some(({ of }) => of === 'option')) saveFailureRate(database, trial, oracle, runs);
   return decideVerdict({ ...runs, same }, options);
 }
 

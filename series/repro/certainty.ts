@@ -23,9 +23,9 @@ const TRIES_MAX = 100;
 /**
  * Sums the reruns of code that had the bug: series that failed, and series at the recorded commit. Null if none failed.
  */
-export function readFailureRate(store: ResultsDatabase, trial: TrialRow): FailureRate | null {
+export function readFailureRate(database: ResultsDatabase, trial: TrialRow): FailureRate | null {
   const recordedCommit = testedCommit(trial.provenance);
-  const counts = readReproCounts(store.directory, trial.id).filter(
+  const counts = readReproCounts(database.directory, trial.id).filter(
     ({ same, commit }) => same > 0 || (commit !== null && commit === recordedCommit && !commit.endsWith('-dirty')),
   );
   const sum = (field: keyof FailureRate): number => counts.reduce((total, count) => total + count[field], 0);

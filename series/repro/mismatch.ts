@@ -14,7 +14,7 @@ import { parseStoredVerdict } from '../../trial/stored.ts';
 import { describeOracle, isSameOracle, type Oracle, oracleOf } from '../../trial/verdict/oracle.ts';
 import { findDifferingOperation } from '../../trial/verdict/rejudge.ts';
 import type { TrialSummary } from '../summary.ts';
-import { describeVersionChange, type ReproductionResult } from './repeat.ts';
+import { describeVersionChange, type ReproductionResult } from './reproduce.ts';
 
 interface OriginalTrial extends LoadedTrial {
   readonly oracle: Oracle | null;
@@ -47,14 +47,14 @@ const NONDETERMINISM_MESSAGE =
 
 /** Why the record or the rerun cannot be trusted; null if both can. The first rule that applies decides. */
 export function findMismatch(
-  store: ResultsDatabase,
+  database: ResultsDatabase,
   rerun: ReproductionResult,
   context: MismatchContext,
 ): string | null {
   if (rerun.sameTrace === null) return null;
   if (!rerun.sameTrace) return isNondeterministic(rerun, context) ? NONDETERMINISM_MESSAGE : null;
   if (mayHaveChanged(context)) return null;
-  return describeChangedRecord(store, rerun, context) ?? describeChangedVerdict(rerun, context);
+  return describeChangedRecord(database, rerun, context) ?? describeChangedVerdict(rerun, context);
 }
 
 /**
@@ -84,11 +84,11 @@ function isNondeterministic({ nearby, trials }: ReproductionResult, context: Mis
 }
 
 function describeChangedRecord(
-  store: ResultsDatabase,
+  database: ResultsDatabase,
   { trials }: ReproductionResult,
   { trial: { id } }: MismatchContext,
 ): string | null {
-  const difference = findDifferingOperation(store, id, trials[0]?.stored?.id ?? id);
+  const difference = findDifferingOperation(database, id, trials[0]?.stored?.id ?? id);
   if (difference === null) return null;
   return (
     `THE RECORD OF ${id} IS NOT WHAT HAPPENED: the same trial, event by event; ${difference}.\n` +

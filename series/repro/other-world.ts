@@ -13,8 +13,8 @@ import type { CompleteSpec } from '../../trial/spec/schema.ts';
 import { parseSpec } from '../../trial/spec/spec.ts';
 import { parseStoredSpec, parseStoredVerdict } from '../../trial/stored.ts';
 import { isSameOracle, type Oracle, oracleOfAnomaly } from '../../trial/verdict/oracle.ts';
-import { isSameFailure, normalizeShape } from '../alike-anomalies.ts';
-import { DeterminismCheck } from '../hunt/programs/probe.ts';
+import { isSameFailure, normalizeShape } from '../equivalent-anomalies.ts';
+import { DeterminismCheck } from '../hunt/programs/determinism-check.ts';
 import type { Runner } from '../runner.ts';
 import { rankSuspectFaults } from '../shrink/processes/suspects.ts';
 import {
@@ -50,10 +50,10 @@ export async function searchInSimulator(
   oracle: Oracle,
   options: SimulatorSearchOptions,
 ): Promise<ReplayResult> {
-  const { store, runner, tally, budgetMs } = options;
+  const { store: database, runner, tally, budgetMs } = options;
   const anomalies = parseStoredVerdict(trial).anomalies.filter((entry) => isSameOracle(oracleOfAnomaly(entry), oracle));
-  const faults = store.readFaults(trial.id);
-  const operations = [...store.readOperations(trial.id)];
+  const faults = database.readFaults(trial.id);
+  const operations = [...database.readOperations(trial.id)];
   if (!systemOf(parseStoredSpec(trial)).runsServers) {
     const beganAtNs = operations.reduce(
       (first, entry) => Math.min(first, entry.invokedAt),
@@ -62,7 +62,7 @@ export async function searchInSimulator(
     const plan = planReplay(parseStoredSpec(trial), faults, oracle, { beganAtNs, shownAtNs: anomalies[0]?.at ?? null });
     return searchReplay(plan, runner, options);
   }
-  const spec = buildRerunSpec(store, trial);
+  const spec = buildRerunSpec(database, trial);
   const signal = abortAfter(budgetMs, options.signal);
   const check = new DeterminismCheck(runner, { tally, signal, limitMs: Infinity, timeMs: null });
   const problem = await whyServersNotSimulatable(spec, check);
@@ -91,8 +91,8 @@ export async function searchInSimulator(
  * Converts a simulated trial for real processes. It gets back all its operations, and its faults hit the same nodes or
  * roles. Throws InputError.
  */
-export function convertSpecToProcesses(store: ResultsDatabase, trial: TrialRow): CompleteSpec {
+export function convertSpecToProcesses(database: ResultsDatabase, trial: TrialRow): CompleteSpec {
   const spec = parseSpec({ ...parseStoredSpec(trial), world: 'processes', operations: null, simulation: null });
   requireHostSupport(spec);
-  return systemOf(spec).runsServers ? withRecordedFaults(spec, store.readFaults(trial.id)) : spec;
+  return systemOf(spec).runsServers ? withRecordedFaults(spec, database.readFaults(trial.id)) : spec;
 }

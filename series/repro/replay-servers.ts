@@ -11,8 +11,8 @@ import { pluralize } from '../../reports/wording.ts';
 import { draws } from '../../seed/draw.ts';
 import type { CompleteSpec } from '../../trial/spec/schema.ts';
 import { defaultRate, parseSpec } from '../../trial/spec/spec.ts';
-import { buildFaultFreeSpec } from '../confirm/calm-spec.ts';
-import { CannotSimulateError, type DeterminismCheck } from '../hunt/programs/probe.ts';
+import { buildFaultFreeSpec } from '../confirm/fault-free-spec.ts';
+import { CannotSimulateError, type DeterminismCheck } from '../hunt/programs/determinism-check.ts';
 import { trimToFaults } from '../shrink/processes/candidates.ts';
 
 /**

@@ -21,17 +21,17 @@ import { asVerdict, parseStoredSpec } from '../../trial/stored.ts';
 import { traitsOf } from '../../world/traits.ts';
 
 /** Throws InputError if the trial cannot run again. */
-export function buildRerunSpec(store: ResultsDatabase, trial: TrialRow & WithDefinitions): CompleteSpec {
+export function buildRerunSpec(database: ResultsDatabase, trial: TrialRow & WithDefinitions): CompleteSpec {
   const spec = parseStoredSpec(trial);
   // A rerun that did not fail may have missed its targets, so it does not replace them.
   const isCleanRerun = trial.outcome !== 'violation' && spec.schedule.some(({ recorded }) => recorded !== undefined);
   if (traitsOf(spec).isDeterministic || isCleanRerun) return spec;
-  const faults = store.readFaults(trial.id);
+  const faults = database.readFaults(trial.id);
   // Earlier versions did not record the roles of a fault's nodes.
   const lacksRoles =
     faults.every(({ asked }) => fieldOf(asked, 'leaders') === null) &&
-    (systemOf(spec).roles !== undefined || store.readNodeEvents(trial.id).some(({ role }) => role === 'leader'));
-  return lacksRoles ? spec : withRecordedFaults(spec, faults, findFailureTimeNs(store, trial));
+    (systemOf(spec).roles !== undefined || database.readNodeEvents(trial.id).some(({ role }) => role === 'leader'));
+  return lacksRoles ? spec : withRecordedFaults(spec, faults, findFailureTimeNs(database, trial));
 }
 
 /**
@@ -76,12 +76,12 @@ function scheduleRecordedRetries({ schedule, timeMs }: CompleteSpec, faults: rea
 }
 
 /** When the proof of the first anomaly was complete. Infinity if that is not known. */
-function findFailureTimeNs(store: ResultsDatabase, trial: TrialRow): number {
+function findFailureTimeNs(database: ResultsDatabase, trial: TrialRow): number {
   const [anomaly] = asVerdict(trial.verdict)?.anomalies ?? [];
   if (anomaly === undefined || anomaly.core.length === 0) return Infinity;
   const core = new Set(anomaly.core);
   let latestNs = anomaly.at;
-  for (const { index, completedAt } of store.readOperations(trial.id))
+  for (const { index, completedAt } of database.readOperations(trial.id))
     if (core.has(index)) latestNs = Math.max(latestNs, completedAt ?? 0);
   return latestNs;
 }

@@ -10,7 +10,7 @@ import { resolveSpec } from '../../trial/project/recorded.ts';
 import type { CompleteSpec } from '../../trial/spec/schema.ts';
 import { parseSpec } from '../../trial/spec/spec.ts';
 import type { Oracle } from '../../trial/verdict/oracle.ts';
-import { formatMissingBundleHint } from './downloaded-night.ts';
+import { formatMissingBundleHint } from './nightly-output.ts';
 
 export type ResolvedInput =
   | { readonly kind: 'trial'; readonly reference: string }
@@ -28,8 +28,8 @@ export type ResolvedInput =
 const SPEC_BYTES_MAX = 64 * 1024 * 1024;
 
 /**
- * Classifies a reference without opening a store. Loads the project's files that a spec names. Throws InputError for an
- * invalid spec.
+ * Classifies a reference without opening the results database. Loads the project's files that a spec names. Throws
+ * InputError for an invalid spec.
  */
 export async function resolveInput(reference: string, flags: ProjectFlags = {}): Promise<ResolvedInput> {
   if (isBundle(reference)) return { kind: 'bundle', file: reference };

@@ -63,11 +63,11 @@ function extractCore(verdict: Verdict, recorded: readonly Operation[]): Operatio
  * if clients saw no contradiction. Throws InputError if the core alone is not a violation.
  */
 export async function shrinkHistory(
-  store: ResultsDatabase,
+  database: ResultsDatabase,
   trial: TrialRow & WithDefinitions,
 ): Promise<ShrunkHistory | null> {
   const verdict = parseStoredVerdict(trial);
-  const all = [...store.readOperations(trial.id)];
+  const all = [...database.readOperations(trial.id)];
   const operations = extractCore(verdict, all);
   if (operations === null) return null;
   const coreVerdict = await judgeAsStored(trial, operations);
@@ -75,13 +75,13 @@ export async function shrinkHistory(
     throw new InputError(`the core of trial ${trial.id} is not a violation by itself, so the verdict may be wrong`);
   const source = historySourceOf(trial);
   const spec = source === null ? trial.spec : { ...source, operations: operations.length };
-  const id = store.createTrial({ ...trial, spec, provenance: { ...trial.provenance, historyOf: trial.id } });
-  store.writeOperations(id, operations);
-  store.saveVerdict(id, coreVerdict.outcome, coreVerdict);
-  store.finishTrial(id, { durationNs: trial.durationNs ?? 0, outcome: coreVerdict.outcome });
-  const { reportPath } = writeReport(store, id);
+  const id = database.createTrial({ ...trial, spec, provenance: { ...trial.provenance, historyOf: trial.id } });
+  database.writeOperations(id, operations);
+  database.saveVerdict(id, coreVerdict.outcome, coreVerdict);
+  database.finishTrial(id, { durationNs: trial.durationNs ?? 0, outcome: coreVerdict.outcome });
+  const { reportPath } = writeReport(database, id);
   // The original's report links to the new trial.
-  writeReport(store, trial.id);
+  writeReport(database, trial.id);
   return { id, reportPath, before: all.length, after: operations.length };
 }
 

@@ -16,8 +16,8 @@ import type { FailureRate } from '../repro/certainty.ts';
 import type { Runner } from '../runner.ts';
 import type { ExecutionDetails, TrialSummary } from '../summary.ts';
 import { Tally } from '../tally.ts';
+import { SHRINK_PASSES } from './passes.ts';
 import { measureNearbyRate, type ShrinkSearch, searchInSteps } from './servers/search.ts';
-import { SHRINK_PASSES } from './simpler-specs.ts';
 
 export interface ShrinkOptions {
   readonly runner: Pick<Runner, 'run'>;

@@ -7,7 +7,7 @@ import { parse } from 'yaml';
 import { formatRebuildCommand } from '../../history/store/sqlite.ts';
 import { trial } from '../../library/trial.ts';
 import { quoteForPosixShell } from '../../runtime/shell-quoting.ts';
-import { loadNightlyInputs } from '../../series/nightly/load-night.ts';
+import { loadNightlyInputs } from '../../series/nightly/load-inputs.ts';
 import { ignoreOutput } from '../../trial/project/gitignore.ts';
 import { planProjectFiles } from '../../trial/project/init.ts';
 import { buildInstallCommands } from '../../trial/project/install-steps.ts';

@@ -7,7 +7,7 @@ import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { judgingFor } from '../../cli/flags/checker.ts';
 import { specToRun } from '../../cli/run/spec.ts';
 import { loadCorpus } from '../../series/corpus/corpus.ts';
-import { loadNightlyInputs } from '../../series/nightly/load-night.ts';
+import { loadNightlyInputs } from '../../series/nightly/load-inputs.ts';
 import { planNightlyRun } from '../../series/nightly/plan.ts';
 import { resolveInput } from '../../series/repro/resolve-input.ts';
 import { acceptSpec, resolveRequest } from '../../service/accept-spec.ts';

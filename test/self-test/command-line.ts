@@ -1,7 +1,7 @@
 /** Spells a case as a user would: the words of its command, its configuration and its spec. */
 
-import { STANDARD_SCENARIO_NAMES } from '../../series/hunt/processes/classics/scenarios.ts';
-import { STANDARD_SEED_PERIOD } from '../../series/hunt/processes/classics/seeds.ts';
+import { STANDARD_SCENARIO_NAMES } from '../../series/hunt/processes/standard/scenarios.ts';
+import { STANDARD_SEED_PERIOD } from '../../series/hunt/processes/standard/seeds.ts';
 import { type Case, type Command, LABELS, SETTINGS, type Setting, STORE, type Switch } from './case.ts';
 import { programOf, recoveryMsOf } from './descriptions/plain-fields.ts';
 

@@ -272,6 +272,6 @@ export const CHECKED_ELSEWHERE: { readonly [what: string]: Partial<Case> } = {
     diagnostics: 'unsynced',
   },
   'a power cut on processes that hits only diagnostic output': { mistake: 'data-elsewhere', diagnostics: 'unsynced' },
-  // test/series/nearby-failure
+  // test/series/repro/nearby-failure
   'a corpus entry whose own seed no longer fails': { ...SIMULATED, command: 'repro-entry', quirks: ['slow'] },
 };

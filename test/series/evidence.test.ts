@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { because } from '../../history/reasons/reason.ts';
-import { generateReruns } from '../../series/repro/repeat.ts';
+import { generateReruns } from '../../series/repro/reproduce.ts';
 import { runSeries } from '../../series/series.ts';
 import { summarizeWithoutVerdict, type TrialSummary } from '../../series/summary.ts';
 import { Tally, type TallyOptions } from '../../series/tally.ts';

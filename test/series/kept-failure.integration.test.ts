@@ -8,7 +8,7 @@ import { expect, it } from 'vitest';
 import { packBundle } from '../../history/bundle/bundle.ts';
 import { openConnection, openResultsDatabase } from '../../history/store/results-database.ts';
 import { indexTrials, TrialListing } from '../../history/store/trial-listing.ts';
-import { importTrialBundle } from '../../series/keep.ts';
+import { importTrialBundle } from '../../series/import-bundle.ts';
 import { createSingleTrialOptions, withRunner } from '../../series/runner.ts';
 import { BUILT_IN_DEFINITIONS } from '../../trial/spec/definitions.ts';
 import { parseSpec } from '../../trial/spec/spec.ts';

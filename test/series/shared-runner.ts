@@ -3,8 +3,8 @@
 import { afterAll } from 'vitest';
 import { runHunt } from '../../series/hunt/driver.ts';
 import { createHostedHunt, listRequestedNames } from '../../series/hunt/hunt.ts';
-import { createLocalExecutor } from '../../series/hunt/hunters.ts';
 import type { ScenarioOptions } from '../../series/hunt/scenario-spec.ts';
+import { createLocalExecutor } from '../../series/hunt/seed-executor.ts';
 import type { HuntLimits } from '../../series/hunt/seeds.ts';
 import { Runner } from '../../series/runner.ts';
 import { Tally } from '../../series/tally.ts';

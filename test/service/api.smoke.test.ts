@@ -3,7 +3,7 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { openNightlyRunLog } from '../../history/store/nightly-run-log.ts';
 import { parseSpec } from '../../trial/spec/spec.ts';
-import { failing, item, night } from '../series/nightly/nights.ts';
+import { buildFailedItem, buildItem, buildNightlyRun } from '../series/nightly/records.ts';
 import { type Call, connectToApi, file, json, NO_READER_WROTE_IT } from './api-client.ts';
 import { type Contract, operationsOf } from './contract.ts';
 import { type Event, has, readEvents } from './event-stream.ts';
@@ -175,7 +175,7 @@ describe('the API', () => {
     expect(failures.groups.length).toBeGreaterThan(0);
     expect((await call<{ trends: unknown[] }>('showTrends', 'GET', '/trends')).json.trends.length).toBeGreaterThan(5);
     const nights = openNightlyRunLog(service.directory, 'write');
-    nights.save(night(20, [item({ trial }), failing('violation', 'lost')]));
+    nights.save(buildNightlyRun(20, [buildItem({ trial }), buildFailedItem('violation', 'lost')]));
     nights.close();
     await call('listNights', 'GET', '/nights');
     expect((await call('showNight', 'GET', '/nights/2026-11-20')).json).toMatchObject({

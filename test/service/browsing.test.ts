@@ -10,7 +10,7 @@ import { compare } from '../../service/compare.ts';
 import { NightMemory } from '../../service/nights.ts';
 import type { TrialService } from '../../service/trial-service.ts';
 import { scratchDirectory } from '../history/scratch.ts';
-import { failing, item, night } from '../series/nightly/nights.ts';
+import { buildFailedItem, buildItem, buildNightlyRun } from '../series/nightly/records.ts';
 import { type Running, runService, scratchStore, stopAndRemove } from './running.ts';
 import { addTrial } from './stored-trials.ts';
 
@@ -31,11 +31,11 @@ beforeAll(async () => {
   store.close();
   const nights = openNightlyRunLog(store.directory, 'write');
   const fingerprint = { id: '0123456789ab', outcome: 'violation', title: 'Stale read (raft)' } as const;
-  const stale = failing('violation', 'stale', { fingerprint, trial });
-  nights.save(night(18, []));
-  nights.save(night(19, [stale, item({ system: 'etcd' })]));
-  nights.save(night(20, [item()]));
-  nights.save(night(21, [stale], { endedAt: null }));
+  const stale = buildFailedItem('violation', 'stale', { fingerprint, trial });
+  nights.save(buildNightlyRun(18, []));
+  nights.save(buildNightlyRun(19, [stale, buildItem({ system: 'etcd' })]));
+  nights.save(buildNightlyRun(20, [buildItem()]));
+  nights.save(buildNightlyRun(21, [stale], { endedAt: null }));
   nights.close();
   service = await runService(store.directory);
 });
@@ -93,11 +93,11 @@ describe('nights', () => {
       log.close();
     });
     const versions = [
-      night(1, [], { endedAt: null }),
-      night(1, [item()], { endedAt: null }),
-      night(1, [item()]),
-      night(1, [item()], { endedAt: 5 }),
-      night(2, []),
+      buildNightlyRun(1, [], { endedAt: null }),
+      buildNightlyRun(1, [buildItem()], { endedAt: null }),
+      buildNightlyRun(1, [buildItem()]),
+      buildNightlyRun(1, [buildItem()], { endedAt: 5 }),
+      buildNightlyRun(2, []),
     ];
     for (const [at, latest] of versions.entries()) {
       log.save(latest);

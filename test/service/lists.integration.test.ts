@@ -10,7 +10,7 @@ import { loadTrialData } from '../../trial/trial-report.ts';
 import { ordeal } from '../cli/command.ts';
 import { ordealInProcess } from '../cli/in-process.ts';
 import { scratchDirectory } from '../history/scratch.ts';
-import { failing, item, night } from '../series/nightly/nights.ts';
+import { buildFailedItem, buildItem, buildNightlyRun } from '../series/nightly/records.ts';
 import { type Job, type Running, runService, scratchStore, stopAndRemove } from './running.ts';
 
 let service: Running;
@@ -38,8 +38,8 @@ beforeAll(async () => {
     bundle: 'bundles/a.ordeal',
     again: 'npx ordeal repro bundles/a.ordeal',
   } as const;
-  nights.save(night(19, [failing('violation', 'found', find)]));
-  nights.save(night(20, [item({ system: 'etcd' })]));
+  nights.save(buildNightlyRun(19, [buildFailedItem('violation', 'found', find)]));
+  nights.save(buildNightlyRun(20, [buildItem({ system: 'etcd' })]));
   nights.close();
   service = await runService(directory);
 });

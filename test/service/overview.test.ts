@@ -1,12 +1,18 @@
 import { expect, it, onTestFinished } from 'vitest';
 import { openNightlyRunLog } from '../../history/store/nightly-run-log.ts';
-import { failing, item, night } from '../series/nightly/nights.ts';
+import { buildFailedItem, buildItem, buildNightlyRun } from '../series/nightly/records.ts';
 import { runService, scratchStore, stopAndRemove } from './running.ts';
 
 it('the overview lists each failed item once, with or without a fingerprint', async () => {
   const directory = scratchStore();
   const nights = openNightlyRunLog(directory, 'write');
-  nights.save(night(20, [item(), failing('violation', 'lost'), item({ outcome: 'unknown', sentence: 'interrupted' })]));
+  nights.save(
+    buildNightlyRun(20, [
+      buildItem(),
+      buildFailedItem('violation', 'lost'),
+      buildItem({ outcome: 'unknown', sentence: 'interrupted' }),
+    ]),
+  );
   nights.close();
   const service = await runService(directory);
   onTestFinished(() => stopAndRemove(service));
@@ -17,7 +23,7 @@ it('the overview lists each failed item once, with or without a fingerprint', as
 it('the table of trends lists the latest 14 nightly runs, newest first', async () => {
   const directory = scratchStore();
   const nights = openNightlyRunLog(directory, 'write');
-  for (let day = 1; day <= 16; day++) nights.save(night(day, [item()]));
+  for (let day = 1; day <= 16; day++) nights.save(buildNightlyRun(day, [buildItem()]));
   nights.close();
   const service = await runService(directory);
   onTestFinished(() => stopAndRemove(service));
@@ -29,8 +35,13 @@ it('the table of trends lists the latest 14 nightly runs, newest first', async (
 it('a good night of one system does not hide a bad night of another', async () => {
   const directory = scratchStore();
   const nights = openNightlyRunLog(directory, 'write');
-  nights.save(night(20, [failing('violation', 'lost a write', { system: './mine.js' }), item({ system: 'etcd' })]));
-  nights.save(night(21, [item()]));
+  nights.save(
+    buildNightlyRun(20, [
+      buildFailedItem('violation', 'lost a write', { system: './mine.js' }),
+      buildItem({ system: 'etcd' }),
+    ]),
+  );
+  nights.save(buildNightlyRun(21, [buildItem()]));
   nights.close();
   const service = await runService(directory);
   onTestFinished(() => stopAndRemove(service));

@@ -19,7 +19,7 @@ import { classifyResult } from '../../purposes.ts';
 import type { Runner } from '../../runner.ts';
 import type { TrialSummary } from '../../summary.ts';
 import type { Tally } from '../../tally.ts';
-import type { HuntTarget } from '../hunted.ts';
+import type { HuntTarget } from '../target.ts';
 import { chooseClaimedWorkloads, isRegister } from '../workloads.ts';
 
 const namesSchema = z.array(z.string().max(1000)).max(100);

@@ -12,12 +12,12 @@ import type { CompleteSpec } from '../../../trial/spec/schema.ts';
 import { nodesOf, parseSpec } from '../../../trial/spec/spec.ts';
 import { faultsOf } from '../../../trial/spec/system-faults.ts';
 import type { WorldKind } from '../../../world/traits.ts';
-import type { HuntTarget } from '../hunted.ts';
-import { buildStandardTrial } from './classics/seeds.ts';
-import { type FailoverInfo, hotKeyRace, mixedFaults, type ScenarioTemplate, TEMPLATE_ROTATION } from './kinds.ts';
+import type { HuntTarget } from '../target.ts';
 import { drawLoad } from './load.ts';
 import type { ProcessPlan } from './plan.ts';
 import { drawFaultSequence } from './schedule.ts';
+import { buildStandardTrial } from './standard/seeds.ts';
+import { type FailoverInfo, hotKeyRace, mixedFaults, type ScenarioTemplate, TEMPLATE_ROTATION } from './templates.ts';
 
 const MEMBERSHIP_FAULTS = ['membership', 'wipe', 'flip'];
 /** A change of members comes late in a trial, which then lasts this much longer. */

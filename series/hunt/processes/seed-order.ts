@@ -10,8 +10,8 @@ import { qualifiedFaultName } from '../../../nemesis/scheduling/schedule.ts';
 import type { Tally } from '../../tally.ts';
 import { UNTESTED_EXTRA_MS } from '../budget.ts';
 import { buildSeedSpec, type Hunt } from '../hunt.ts';
-import { chooseStandardTrial } from './classics/progress.ts';
-import { buildStandardTrial, type SeedTrial } from './classics/seeds.ts';
+import { chooseStandardTrial } from './standard/progress.ts';
+import { buildStandardTrial, type SeedTrial } from './standard/seeds.ts';
 import { estimateMainPhaseMs } from './trial-length.ts';
 
 export interface SeedRange {

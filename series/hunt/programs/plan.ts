@@ -9,9 +9,9 @@ import { MS } from '../../../history/time-units.ts';
 import { listPossibleFaults } from '../../../trial/spec/possible-faults.ts';
 import { nodesOf, parseSpec } from '../../../trial/spec/spec.ts';
 import type { Runner } from '../../runner.ts';
-import type { HuntTarget } from '../hunted.ts';
 import { OPT_IN_FAULT_REASON, planHunt, planSchema } from '../processes/plan.ts';
-import { CannotSimulateError, DeterminismCheck, type DeterminismCheckOptions } from './probe.ts';
+import type { HuntTarget } from '../target.ts';
+import { CannotSimulateError, DeterminismCheck, type DeterminismCheckOptions } from './determinism-check.ts';
 
 export const programPlanSchema = planSchema.omit({ workloads: true, timeMs: true }).extend({
   workload: z.string().max(1000),

@@ -23,8 +23,8 @@ import {
   type NetworkOptions,
   TRUE_CLOCKS,
 } from '../../../world/simulator/options.ts';
-import type { HuntTarget } from '../hunted.ts';
 import { drawLogUniform } from '../scenarios/ranges.ts';
+import type { HuntTarget } from '../target.ts';
 import type { ProgramHuntPlan } from './plan.ts';
 
 /**

@@ -20,15 +20,6 @@ import {
   type ProcessOptions,
 } from '../../../world/simulator/options.ts';
 import {
-  drawChased,
-  drawGentle,
-  drawLagging,
-  drawLateSnapshots,
-  drawMembershipChanges,
-  drawSnapshotInstalls,
-} from './aimed.ts';
-import { drawRestarts, drawRetries } from './forgetting.ts';
-import {
   COMMON_REORDER_PPM,
   drawHeartbeatTicks,
   drawLogUniform,
@@ -38,6 +29,15 @@ import {
   typicalLatencyMaxNs,
 } from './ranges.ts';
 import type { Scenario } from './scenario.ts';
+import { drawRestarts, drawRetries } from './stale-messages.ts';
+import {
+  drawChased,
+  drawGentle,
+  drawLagging,
+  drawLateSnapshots,
+  drawMembershipChanges,
+  drawSnapshotInstalls,
+} from './targeted.ts';
 
 /**
  * Each seed picks one of twenty slots. Kinds of scenario that find more planted bugs get more slots, while the rest add

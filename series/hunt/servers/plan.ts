@@ -6,9 +6,9 @@
 import { namedSystem } from '../../../trial/spec/definitions.ts';
 import { parseSpec } from '../../../trial/spec/spec.ts';
 import type { Runner } from '../../runner.ts';
-import type { HuntTarget } from '../hunted.ts';
 import { type ProcessPlan, planHunt } from '../processes/plan.ts';
-import { CannotSimulateError, DeterminismCheck, type DeterminismCheckOptions } from '../programs/probe.ts';
+import { CannotSimulateError, DeterminismCheck, type DeterminismCheckOptions } from '../programs/determinism-check.ts';
+import type { HuntTarget } from '../target.ts';
 
 /**
  * A brief trial is enough: most problems show during startup and the first operations, and each violation is run again

@@ -12,7 +12,7 @@ import { systemOf } from '../../../trial/spec/definitions.ts';
 import type { CompleteSpec } from '../../../trial/spec/schema.ts';
 import { parseSpec } from '../../../trial/spec/spec.ts';
 import { allowsDelaysOnly, drawSpecFromTemplate, type PlannedHunt } from '../processes/scenario.ts';
-import { SERVER_TEMPLATE_ROTATION, type ServerTemplate } from './kinds.ts';
+import { SERVER_TEMPLATE_ROTATION, type ServerTemplate } from './templates.ts';
 
 const CRASH_POINT_PPM = 800_000;
 /** The first rush fills the store, and lets each kind of operation succeed. */

@@ -7,8 +7,8 @@ import type { ExpectedFailure, NightlyItem, NightlyRun } from '../../../history/
 import { buildFailureHistories, type FailureHistory } from '../../../reports/nightly/failure-history.ts';
 import type { Config } from '../../../trial/project/config.ts';
 import type { CompleteSpec } from '../../../trial/spec/schema.ts';
-import type { HuntTarget } from '../../hunt/hunted.ts';
 import { hashTarget, withoutDefaults } from '../../hunt/next-seed.ts';
+import type { HuntTarget } from '../../hunt/target.ts';
 import { resolveMatrices } from '../defaults.ts';
 import { expandMatrix } from '../matrix.ts';
 import type { NightlyPlan, Shard } from '../plan.ts';

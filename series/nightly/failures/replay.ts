@@ -33,7 +33,7 @@ import {
   readFailureRate,
 } from '../../repro/certainty.ts';
 import { computeSeedsNeeded } from '../../repro/nearby-failure.ts';
-import { type ReproductionResult, reproduceTrial } from '../../repro/repeat.ts';
+import { type ReproductionResult, reproduceTrial } from '../../repro/reproduce.ts';
 import { buildRerunSpec } from '../../repro/rerun-spec.ts';
 import type { ItemContext, ItemResult } from '../item.ts';
 import { exportTrialResult } from '../trial-result.ts';
@@ -69,7 +69,7 @@ const buildOpenResult = (sentence: string, cleanRuns = 0): FailureReplayResult =
 });
 
 /** Never rejects. */
-export async function replay(failure: FailureHistory, context: ReplayContext): Promise<FailureReplayResult> {
+export async function replayFailure(failure: FailureHistory, context: ReplayContext): Promise<FailureReplayResult> {
   try {
     const example = await findExample(failure, context);
     if (typeof example === 'string') return buildOpenResult(`not replayed: ${example}`);
@@ -86,13 +86,13 @@ async function findExample(
   { occurrences: sightings }: FailureHistory,
   context: ReplayContext,
 ): Promise<FailureExample | string> {
-  const { store, config, definitions } = context;
-  const stored = new Set(store.listAges().flatMap(({ id, outcome }) => (outcome === 'violation' ? id : [])));
+  const { store: database, config, definitions } = context;
+  const stored = new Set(database.listAges().flatMap(({ id, outcome }) => (outcome === 'violation' ? id : [])));
   let problem = 'its trial is not in the results folder';
   for (const finder of sightings.toReversed().flatMap(({ items }) => rankExamples(items))) {
     if (finder.trial === null || !stored.has(finder.trial)) continue;
-    const { trial } = await loadTrial(store, store.getTrial(finder.trial), { config, definitions });
-    const spec = buildRerunSpec(store, trial);
+    const { trial } = await loadTrial(database, database.getTrial(finder.trial), { config, definitions });
+    const spec = buildRerunSpec(database, trial);
     if (context.isStillTested(finder, spec)) return { finder, trial, spec };
     problem = 'the configuration no longer has its options, workload, promise or faults';
   }
@@ -104,18 +104,18 @@ async function replayExample(
   example: FailureExample,
   context: ReplayContext,
 ): Promise<FailureReplayResult> {
-  const { store, commit } = context;
+  const { store: database, commit } = context;
   const { isDeterministic: repeats } = traitsOf(example.spec);
   const oracle = oracleOf(parseStoredVerdict(example.trial));
-  const rate = estimateFailureRate(failure, example, store);
-  const nearbyRate = readFailureRate(store, example.trial);
+  const rate = estimateFailureRate(failure, example, database);
+  const nearbyRate = readFailureRate(database, example.trial);
   const earlierCleanRuns = failure.cleanRuns.changed;
   const needed = repeats ? computeSeedsNeeded(example.spec, nearbyRate, 'unattended') : computeRunsNeeded(rate);
   const part = { from: earlierCleanRuns, count: Math.max(1, needed - earlierCleanRuns) };
   const { trials, tally, tries, cleanSeeds = 0 } = await rerunExample(example, part, context);
   const failed = trials.find(({ outcome }) => outcome === 'violation');
   const otherTrialIds = trials.flatMap((run) => (run === failed ? [] : (run.stored?.id ?? [])));
-  discardTrials(store, otherTrialIds);
+  discardTrials(database, otherTrialIds);
 
   if (failed?.stored !== undefined) {
     const isSame = isSameOracle(failed.oracle, oracle);
@@ -124,7 +124,7 @@ async function replayExample(
       ? nearbyRate
       : { same: rate.same + tally.same, tries: rate.tries + earlierCleanRuns + tries };
     if (isSame && oracle !== null && updatedRate !== null) {
-      saveReproCount(store.directory, failed.stored.id, {
+      saveReproCount(database.directory, failed.stored.id, {
         ...updatedRate,
         other: 0,
         at: Date.now(),
@@ -169,13 +169,13 @@ const describeProof = (rate: FailureRate, runs: number): string =>
 function estimateFailureRate(
   { last, cleanRuns }: FailureHistory,
   { finder, trial }: FailureExample,
-  store: ResultsDatabase,
+  database: ResultsDatabase,
 ): FailureRate {
   const isSameCell = (item: NightlyItem): boolean =>
     item !== finder && item.kind === 'trial' && isSameCheck(item, finder);
   const failed = 1 + last.items.filter(isSameCell).length;
   const passed = last.night.items.filter((item) => isSameCell(item) && item.outcome === 'pass').length;
-  const { same, tries } = readFailureRate(store, trial) ?? { same: failed, tries: failed + passed };
+  const { same, tries } = readFailureRate(database, trial) ?? { same: failed, tries: failed + passed };
   return { same, tries: tries + cleanRuns.unchanged };
 }
 
@@ -185,11 +185,11 @@ function rerunExample(
   part: TryRange,
   context: ReplayContext,
 ): Promise<ReproductionResult> {
-  const { store, runner, budgetMs, limitMs, signal } = context;
+  const { store: database, runner, budgetMs, limitMs, signal } = context;
   const startedAt = performance.now();
   const outOfTime = new AbortController();
   let runs = 0;
-  return reproduceTrial(store, spec, oracleOf(parseStoredVerdict(trial)), {
+  return reproduceTrial(database, spec, oracleOf(parseStoredVerdict(trial)), {
     runner,
     tries: traitsOf(spec).isDeterministic ? 1 : part.count,
     seeds: part,

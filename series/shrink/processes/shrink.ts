@@ -12,10 +12,10 @@ import type { CompleteSpec } from '../../../trial/spec/schema.ts';
 import { parseStoredVerdict } from '../../../trial/stored.ts';
 import { writeReport } from '../../../trial/trial-report.ts';
 import { describeOracle, isSameOracle, oracleOfAnomaly } from '../../../trial/verdict/oracle.ts';
-import { importTrialBundle, type KeptTrial } from '../../keep.ts';
+import { importTrialBundle, type KeptTrial } from '../../import-bundle.ts';
 import { buildRerunSpec } from '../../repro/rerun-spec.ts';
 import { sizeOf, type TrialSize } from '../shrink.ts';
-import { describeShrunkScenario } from './scenario-words.ts';
+import { describeShrunkScenario } from './describe-scenario.ts';
 import { type ProcessSearchResult, type ProcessShrinkOptions, searchSmallerTrial } from './search.ts';
 import { rankSuspectFaults } from './suspects.ts';
 
@@ -36,25 +36,25 @@ export interface ProcessShrinkResult extends Pick<ProcessSearchResult, 'tried' |
 }
 
 export async function shrinkByRerunning(
-  store: ResultsDatabase,
+  database: ResultsDatabase,
   original: TrialRow & WithDefinitions,
   options: ProcessShrinkOptions,
 ): Promise<ProcessShrinkResult> {
-  const spec = buildRerunSpec(store, original);
+  const spec = buildRerunSpec(database, original);
   const anomalies = parseStoredVerdict(original).anomalies.filter((anomaly) =>
     isSameOracle(oracleOfAnomaly(anomaly), options.oracle),
   );
-  const operations = [...store.readOperations(original.id)];
-  const suspects = rankSuspectFaults(spec.schedule, store.readFaults(original.id), anomalies, operations);
+  const operations = [...database.readOperations(original.id)];
+  const suspects = rankSuspectFaults(spec.schedule, database.readFaults(original.id), anomalies, operations);
   const { smallest, control, ...effort } = await searchSmallerTrial(spec, suspects, options);
   if (smallest?.bundle === undefined) return { ...effort, found: null };
   const { tries, same, other } = smallest;
   let scenario = '';
-  const trial = importTrialBundle(store, smallest.bundle, spec, (id) => {
-    scenario = describeShrunkScenario(smallest, control, store.readFaults(id));
-    store.addProvenance(id, { scenario, shrunkFrom: original.id });
-    saveReproCount(store.directory, id, {
-      commit: testedCommit(store.getTrial(id).provenance),
+  const trial = importTrialBundle(database, smallest.bundle, spec, (id) => {
+    scenario = describeShrunkScenario(smallest, control, database.readFaults(id));
+    database.addProvenance(id, { scenario, shrunkFrom: original.id });
+    saveReproCount(database.directory, id, {
+      commit: testedCommit(database.getTrial(id).provenance),
       at: Date.now(),
       oracle: describeOracle(options.oracle),
       tries,
@@ -63,11 +63,11 @@ export async function shrinkByRerunning(
     });
   });
   // The original's report links to the new trial.
-  writeReport(store, original.id);
+  writeReport(database, original.id);
   const measureSize = (trialSpec: CompleteSpec, operations: number) =>
     sizeOf(trialSpec, { operations, virtualNs: trialSpec.timeMs * 1e6 });
   const before = measureSize(spec, operations.length);
-  const after = measureSize(smallest.spec, store.countOperations(trial.id));
+  const after = measureSize(smallest.spec, database.countOperations(trial.id));
   const withoutFaults = control && { tries: control.tries, same: control.same };
   return { ...effort, found: { trial, scenario, before, after, runs: { tries, same }, withoutFaults } };
 }

@@ -12,9 +12,9 @@ import { rankSuspectFaults } from '../processes/suspects.ts';
 /** Times count from the start of the clients. Operations are positions in the list of those that were performed. */
 export interface ShrinkClues {
   /** The span in which the operations of the anomaly's core (its minimal violating subhistory) ended. */
-  readonly proof: { readonly fromNs: number; readonly toNs: number };
+  readonly coreSpan: { readonly fromNs: number; readonly toNs: number };
   /** When each fault of the schedule was active; null if it never began. */
-  readonly periods: readonly ({ readonly fromNs: number; readonly toNs: number } | null)[];
+  readonly faultSpans: readonly ({ readonly fromNs: number; readonly toNs: number } | null)[];
   /** The faults that may have caused the anomaly, the likeliest first. */
   readonly suspects: readonly ScheduledFault[];
   /** The operations of the core, and all operations on its keys. */
@@ -36,8 +36,8 @@ export function extractClues(
   const workloadOperations = operations.filter(({ invokedAt }) => invokedAt >= beganAt).slice(0, performed.length);
   const keys = new Set(core.map(({ key }) => key));
   return {
-    proof: { fromNs: Math.min(...anomalyTimes) - beganAt, toNs: Math.max(...anomalyTimes) - beganAt },
-    periods: schedule.map(({ durationNs }, index) => {
+    coreSpan: { fromNs: Math.min(...anomalyTimes) - beganAt, toNs: Math.max(...anomalyTimes) - beganAt },
+    faultSpans: schedule.map(({ durationNs }, index) => {
       const record = faults.find((fault) => fault.index === index);
       if (record === undefined) return null;
       return { fromNs: record.startedAt - beganAt, toNs: (record.endedAt ?? record.startedAt + durationNs) - beganAt };

@@ -6,8 +6,8 @@
  */
 
 import type { CompleteSpec } from '../../../trial/spec/schema.ts';
-import { isSameFailure } from '../../alike-anomalies.ts';
 import { buildNeighbourSpec } from '../../corpus/fit-entry.ts';
+import { isSameFailure } from '../../equivalent-anomalies.ts';
 import { isEvidence } from '../../evidence.ts';
 import type { FailureRate } from '../../repro/certainty.ts';
 import { varySpec } from '../../repro/varied-spec.ts';

@@ -52,7 +52,7 @@ const NEIGHBOURS = 6;
  * complete, because the final reads may expose the same damage.
  */
 function proposeEarlierEnds(failing: FailingRun): CompleteSpec[] {
-  const { spec, proof: coreSpan, periods: faultSpans } = failing;
+  const { spec, coreSpan, faultSpans } = failing;
   const next = faultSpans.find((span) => span !== null && span.toNs >= coreSpan.fromNs);
   const last = faultSpans.findLast((span) => span !== null && span.fromNs <= coreSpan.toNs);
   return [next?.toNs ?? coreSpan.fromNs, last?.toNs ?? coreSpan.toNs, coreSpan.toNs]
@@ -60,7 +60,7 @@ function proposeEarlierEnds(failing: FailingRun): CompleteSpec[] {
     .filter(({ timeMs, schedule }) => timeMs < 0.8 * spec.timeMs || schedule.length < spec.schedule.length);
 }
 
-function truncateAfter({ spec, periods: faultSpans }: FailingRun, endNs: number): CompleteSpec {
+function truncateAfter({ spec, faultSpans }: FailingRun, endNs: number): CompleteSpec {
   const schedule = spec.schedule.slice(0, faultSpans.findLastIndex((span) => span !== null && span.fromNs < endNs) + 1);
   // Waits for service move the end of a trial, and waits for a failover only move its faults.
   let heldNs = 0;
@@ -80,7 +80,7 @@ function proposeNoFaults({ spec }: FailingRun): CompleteSpec[] {
 }
 
 /** How long clients go on after the last fault. A store may need that time to restart and give its wrong answer. */
-function computeTailNs({ proof: coreSpan, periods: faultSpans }: FailingRun): number {
+function computeTailNs({ coreSpan, faultSpans }: FailingRun): number {
   const lastEndNs = Math.max(0, ...faultSpans.map((span) => span?.toNs ?? 0));
   return TAIL_NS + Math.min(2 * TAIL_NS, Math.max(0, coreSpan.toNs - lastEndNs));
 }

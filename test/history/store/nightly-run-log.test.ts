@@ -3,14 +3,14 @@ import BetterSqlite from 'better-sqlite3';
 import { expect, test } from 'vitest';
 import { openNightlyRunLog } from '../../../history/store/nightly-run-log.ts';
 import { DATABASE_FILE, openResultsDatabase } from '../../../history/store/results-database.ts';
-import { failing, item, night } from '../../series/nightly/nights.ts';
+import { buildFailedItem, buildItem, buildNightlyRun } from '../../series/nightly/records.ts';
 import { scratchDirectory } from '../scratch.ts';
 
 test('a night is updated in place, and listed oldest first', () => {
   const log = openNightlyRunLog(scratchDirectory(), 'write');
-  const running = night(3, [item({ state: 'running', outcome: null })], { endedAt: null });
-  const ended = night(3, [failing('violation', 'stale read')]);
-  for (const each of [running, night(5, []), night(4, []), ended]) log.save(each);
+  const running = buildNightlyRun(3, [buildItem({ state: 'running', outcome: null })], { endedAt: null });
+  const ended = buildNightlyRun(3, [buildFailedItem('violation', 'stale read')]);
+  for (const each of [running, buildNightlyRun(5, []), buildNightlyRun(4, []), ended]) log.save(each);
   expect(log.list().map(({ id }) => id)).toEqual(['2026-11-03', '2026-11-04', '2026-11-05']);
   expect(log.list(2).map(({ id }) => id)).toEqual(['2026-11-04', '2026-11-05']);
   expect(log.list()[0]).toEqual(ended);
@@ -22,8 +22,8 @@ test('a night is updated in place, and listed oldest first', () => {
 test('a night with planted bugs is not stored, and is not listed if an earlier version stored it', () => {
   const directory = scratchDirectory();
   const log = openNightlyRunLog(directory, 'write');
-  const planted = night(4, [failing('violation', 'stale read')], { bugs: ['no-dedupe'] });
-  log.save(night(3, []));
+  const planted = buildNightlyRun(4, [buildFailedItem('violation', 'stale read')], { bugs: ['no-dedupe'] });
+  log.save(buildNightlyRun(3, []));
   log.save(planted);
   expect(log.freshId('2026-11-04')).toBe('2026-11-04');
   const db = new BetterSqlite(join(directory, DATABASE_FILE));
@@ -49,7 +49,7 @@ test('a store of version 1 is read without nights, and upgraded in place when it
   expect(reading.list()).toEqual([]);
   reading.close();
   const writing = openNightlyRunLog(directory, 'write');
-  writing.save(night(3, []));
+  writing.save(buildNightlyRun(3, []));
   expect(writing.list()).toHaveLength(1);
   writing.close();
 });
@@ -57,7 +57,7 @@ test('a store of version 1 is read without nights, and upgraded in place when it
 test("a night stored in another version's format is skipped, but keeps its name", () => {
   const directory = scratchDirectory();
   const log = openNightlyRunLog(directory, 'write');
-  log.save(night(3, []));
+  log.save(buildNightlyRun(3, []));
   const db = new BetterSqlite(join(directory, DATABASE_FILE));
   db.prepare("INSERT INTO nights (id, started_at, record) VALUES ('2026-11-04', 5, ?)").run(
     '{"format":"ordeal-night 9"}',
@@ -70,15 +70,15 @@ test("a night stored in another version's format is skipped, but keeps its name"
 
 test('a list can end with an earlier night', () => {
   const log = openNightlyRunLog(scratchDirectory(), 'write');
-  for (const day of [5, 2, 4, 3]) log.save(night(day, []));
+  for (const day of [5, 2, 4, 3]) log.save(buildNightlyRun(day, []));
   expect(log.list(2, '2026-11-04').map(({ id }) => id)).toEqual(['2026-11-03', '2026-11-04']);
   log.close();
 });
 
 test('a hunt that was stored as a pass has failed if its own shard found a violation', () => {
   const log = openNightlyRunLog(scratchDirectory(), 'write');
-  const hunts = [1, 2].map((shard) => item({ id: 'hunt', kind: 'hunt', outcome: 'pass', shard }));
-  log.save(night(3, [...hunts, item({ kind: 'hunt', outcome: 'violation', shard: 2 })]));
+  const hunts = [1, 2].map((shard) => buildItem({ id: 'hunt', kind: 'hunt', outcome: 'pass', shard }));
+  log.save(buildNightlyRun(3, [...hunts, buildItem({ kind: 'hunt', outcome: 'violation', shard: 2 })]));
   expect(log.list()[0]?.items.map(({ outcome }) => outcome)).toEqual(['pass', 'violation', 'violation']);
   log.close();
 });

@@ -19,27 +19,27 @@ import {
   isComplete,
   toStripCell,
 } from '../../../reports/nightly/trends.ts';
-import { failing, item, night, replayed } from '../../series/nightly/nights.ts';
+import { buildFailedItem, buildItem, buildNightlyRun, buildReplays } from '../../series/nightly/records.ts';
 import { textOf } from '../records.ts';
 
-const stale = failing('violation', 'stale read', {
+const stale = buildFailedItem('violation', 'stale read', {
   id: 'trial/stale',
   again: 'npx ordeal repro b.zip',
   bundle: 'b.zip',
   report: 'stale.html',
 });
-const excused = failing('violation', 'lost write', { id: 'trial/excused', isExpected: true });
-const undecided = failing('unknown', 'out of time', { id: 'trial/undecided' });
-const broken = failing('broken', 'no program', { id: 'trial/broken' });
-const canary = item({ id: 'canary/bug', kind: 'canary', wallMs: 1500, shard: 2 });
-const skipped = item({
+const excused = buildFailedItem('violation', 'lost write', { id: 'trial/excused', isExpected: true });
+const undecided = buildFailedItem('unknown', 'out of time', { id: 'trial/undecided' });
+const broken = buildFailedItem('broken', 'no program', { id: 'trial/broken' });
+const canary = buildItem({ id: 'canary/bug', kind: 'canary', wallMs: 1500, shard: 2 });
+const skipped = buildItem({
   id: 'trial/skipped',
   state: 'not-run',
   outcome: null,
   sentence: 'not run: no time',
   wallMs: null,
 });
-const mixed = night(9, [canary, item(), excused, undecided, broken, stale, skipped]);
+const mixed = buildNightlyRun(9, [canary, buildItem(), excused, undecided, broken, stale, skipped]);
 
 describe('a night with mixed outcomes', () => {
   it('gives each JUnit suite its own counts and time, and skips an expected violation', () => {
@@ -66,21 +66,23 @@ describe('a night with mixed outcomes', () => {
   });
 
   it('counts each item once in its sentence', () => {
-    const items = [...mixed.items, item({ kind: 'canary', outcome: 'broken' })];
-    expect(describeNightlyRun(night(9, items))).toContain(
+    const items = [...mixed.items, buildItem({ kind: 'canary', outcome: 'broken' })];
+    expect(describeNightlyRun(buildNightlyRun(9, items))).toContain(
       '1 violation, 1 expected violation, 1 canary not caught, so don’t trust a pass, 1 broken and 1 undecided. 7 of 8 checks ran',
     );
   });
 
   it('tallies each kind of item in the summary', () => {
-    const summary = renderSummary(buildNightlyPage(night(9, [...mixed.items, broken, broken]), []));
+    const summary = renderSummary(buildNightlyPage(buildNightlyRun(9, [...mixed.items, broken, broken]), []));
     expect(summary).toContain('| canary | 1 | 1 | · | · | · | · | · |\n| trial | 8 | 1 | 2 | 3 | 1 | · | 1 |');
     expect(summary).toContain('| bug (shard 2) | caught |');
     expect(summary).toContain('### Not run\n\n* trial/skipped');
   });
 
   it('lists the worst trials first in the index, and marks only new failures', () => {
-    const index = renderIndex(buildNightlyPage(night(9, [item(), broken, stale, skipped]), [night(8, [stale])]));
+    const index = renderIndex(
+      buildNightlyPage(buildNightlyRun(9, [buildItem(), broken, stale, skipped]), [buildNightlyRun(8, [stale])]),
+    );
     expect(textOf(index)).toMatch(/Trials 4 .*Violation stale .*Broken broken .*not run skipped .*Pass register/);
     expect(textOf(index)).toContain('Not run skipped: no time');
     expect(index.match(/<h3>.*class="fresh"/g)).toEqual([expect.stringMatching(/no program/i)]);
@@ -88,7 +90,7 @@ describe('a night with mixed outcomes', () => {
 });
 
 it('an interrupted night is incomplete and annotated as an error, even if all passed', () => {
-  const interrupted = night(9, [item()], { interrupted: true });
+  const interrupted = buildNightlyRun(9, [buildItem()], { interrupted: true });
   expect(isComplete(interrupted)).toBe(false);
   expect(formatAnnotations(buildNightlyPage(interrupted, []))).toEqual([
     expect.stringMatching(/^::error.*Interrupted/),
@@ -96,13 +98,13 @@ it('an interrupted night is incomplete and annotated as an error, even if all pa
 });
 
 it('a night passes with an expected violation, or with only a hunt', () => {
-  expect(nightlyOutcomeOf(night(9, [excused]))).toBe('pass');
-  expect(nightlyOutcomeOf(night(9, [item({ kind: 'hunt' })]))).toBe('pass');
+  expect(nightlyOutcomeOf(buildNightlyRun(9, [excused]))).toBe('pass');
+  expect(nightlyOutcomeOf(buildNightlyRun(9, [buildItem({ kind: 'hunt' })]))).toBe('pass');
 });
 
 it('the summary shows five items of a failure and the latest eight nights', () => {
-  const earlier = Array.from({ length: 9 }, (_, day) => night(day + 1, [item()]));
-  const summary = renderSummary(buildNightlyPage(night(10, Array(7).fill(stale)), earlier));
+  const earlier = Array.from({ length: 9 }, (_, day) => buildNightlyRun(day + 1, [buildItem()]));
+  const summary = renderSummary(buildNightlyPage(buildNightlyRun(10, Array(7).fill(stale)), earlier));
   expect(summary.match(/\* \*\*trial\/stale/g)).toHaveLength(5);
   expect(summary).toContain('* and 2 more');
   expect(summary).toMatch(/\| \| 11-03 .* 11-10 \|/);
@@ -117,47 +119,53 @@ it('only a whole, finished night reports an expectation that nothing met', () =>
     hasExpired: false,
   }));
   const unused = (change: Partial<NightlyRun>) =>
-    describeUnusedExpectations(night(9, [item(), excused], { expected, ...change }));
+    describeUnusedExpectations(buildNightlyRun(9, [buildItem(), excused], { expected, ...change }));
   expect(unused({})).toEqual([expect.stringContaining('trial/stale')]);
   expect(unused({ endedAt: null })).toEqual([]);
   expect(unused({ shard: { index: 1, count: 2 } })).toEqual([]);
 });
 
 describe('with several systems', () => {
-  const etcd = item({ system: 'etcd' });
+  const etcd = buildItem({ system: 'etcd' });
 
   it.each([
     { what: 'a violation of another system', other: stale, outcome: 'pass' },
     { what: 'its own violation', other: { ...stale, system: 'etcd' }, outcome: 'violation' },
     { what: 'its expected violation', other: { ...excused, system: 'etcd' }, outcome: 'pass' },
-    { what: 'a missed canary', other: item({ kind: 'canary', outcome: 'broken' }), outcome: 'broken' },
-    { what: 'a missing shard', other: item({ id: 'shard/2', outcome: null }), outcome: 'unknown' },
+    { what: 'a missed canary', other: buildItem({ kind: 'canary', outcome: 'broken' }), outcome: 'broken' },
+    { what: 'a missing shard', other: buildItem({ id: 'shard/2', outcome: null }), outcome: 'unknown' },
   ])('$what gives a system the outcome $outcome', ({ other, outcome }) => {
-    expect(outcomeOfSystem(night(9, [etcd, item(), other]), 'etcd')).toBe(outcome);
+    expect(outcomeOfSystem(buildNightlyRun(9, [etcd, buildItem(), other]), 'etcd')).toBe(outcome);
   });
 
   it('canaries and regressions do not count as tests of a system', () => {
-    expect(systemsOf(night(9, [canary, item({ kind: 'corpus' }), etcd, etcd]))).toEqual(['etcd']);
+    expect(systemsOf(buildNightlyRun(9, [canary, buildItem({ kind: 'corpus' }), etcd, etcd]))).toEqual(['etcd']);
   });
 
   it('a night is compared only with others that share a system', () => {
-    const tonight = night(9, [etcd]);
-    const { strip, untested } = buildNightlyPage(tonight, [night(7, [etcd, item()]), night(8, [stale]), tonight]);
+    const tonight = buildNightlyRun(9, [etcd]);
+    const { strip, untested } = buildNightlyPage(tonight, [
+      buildNightlyRun(7, [etcd, buildItem()]),
+      buildNightlyRun(8, [stale]),
+      tonight,
+    ]);
     expect(strip.map(({ date }) => date)).toEqual(['2026-11-07', '2026-11-09']);
     expect(untested).toEqual([]);
   });
 
   it('a failure ages only on nights of its system that do not replay it', () => {
     const remembered = (...later: NightlyRun[]) =>
-      buildFailureHistories([night(1, [stale]), night(2, [item()]), ...later], 1);
-    expect(remembered(night(3, [etcd]))).toHaveLength(1);
-    expect(remembered(night(3, [item()]))).toHaveLength(0);
-    expect(remembered(night(3, [item()], replayed(stale, false)), night(4, [item()]))).toHaveLength(1);
+      buildFailureHistories([buildNightlyRun(1, [stale]), buildNightlyRun(2, [buildItem()]), ...later], 1);
+    expect(remembered(buildNightlyRun(3, [etcd]))).toHaveLength(1);
+    expect(remembered(buildNightlyRun(3, [buildItem()]))).toHaveLength(0);
+    expect(
+      remembered(buildNightlyRun(3, [buildItem()], buildReplays(stale, false)), buildNightlyRun(4, [buildItem()])),
+    ).toHaveLength(1);
   });
 
   it('each system has its own unused faults, once the night has ended', () => {
     const possibleFaults = { raft: ['kill', 'pause'], etcd: ['kill'] };
-    const tonight = night(9, [item({ tested: ['kill'] }), etcd], { possibleFaults });
+    const tonight = buildNightlyRun(9, [buildItem({ tested: ['kill'] }), etcd], { possibleFaults });
     expect(describeNightlyGaps(tonight, [])).toEqual([
       'raft: faults that took effect in no trial: pause',
       'etcd: faults that took effect in no trial: kill',
@@ -168,13 +176,13 @@ describe('with several systems', () => {
 
 it('a night has the gaps that all its passes share, whatever their figures', () => {
   const items = [
-    item({ gaps: ['only 3 ran', 'no restart'], silentNodes: ['n1', 'n2'], uncalledMethods: ['cas', 'delete'] }),
-    item({ gaps: ['only 1,200 ran'], silentNodes: ['n2'], uncalledMethods: ['cas'] }),
-    item({ kind: 'corpus', gaps: [] }),
+    buildItem({ gaps: ['only 3 ran', 'no restart'], silentNodes: ['n1', 'n2'], uncalledMethods: ['cas', 'delete'] }),
+    buildItem({ gaps: ['only 1,200 ran'], silentNodes: ['n2'], uncalledMethods: ['cas'] }),
+    buildItem({ kind: 'corpus', gaps: [] }),
     { ...stale, gaps: [] },
   ];
-  const earlier = [7, 8].map((day) => night(day, [item({ gaps: [] })]));
-  expect(describeNightlyGaps(night(9, items, { noHunt: 'off' }), earlier)).toEqual([
+  const earlier = [7, 8].map((day) => buildNightlyRun(day, [buildItem({ gaps: [] })]));
+  expect(describeNightlyGaps(buildNightlyRun(9, items, { noHunt: 'off' }), earlier)).toEqual([
     expect.stringMatching(/^n2 never answered/),
     'only 3 ran',
     'never called: cas',
@@ -188,7 +196,7 @@ describe('an earlier failure', () => {
     const cleanRuns = (...commits: string[]) =>
       buildFailureHistories(
         commits.map((commit, day) =>
-          night(day + 1, [day === 0 ? stale : item()], { commit, ...replayed(stale, false) }),
+          buildNightlyRun(day + 1, [day === 0 ? stale : buildItem()], { commit, ...buildReplays(stale, false) }),
         ),
       )[0]?.cleanRuns;
     expect(cleanRuns('aa', 'aa', 'bb', 'cc')).toEqual({ unchanged: 1, changed: 2 });
@@ -197,37 +205,44 @@ describe('an earlier failure', () => {
 
   it('stays open only if it is a violation that is neither seen nor gone', () => {
     const says = (one: NightlyItem, isGone: boolean) =>
-      describeNightlyRun(night(9, [one], replayed(stale, isGone))).includes('may still be there');
-    expect({ open: says(item(), false), gone: says(item(), true), seen: says(stale, false) }).toEqual({
+      describeNightlyRun(buildNightlyRun(9, [one], buildReplays(stale, isGone))).includes('may still be there');
+    expect({ open: says(buildItem(), false), gone: says(buildItem(), true), seen: says(stale, false) }).toEqual({
       open: true,
       gone: false,
       seen: false,
     });
-    expect(findOpenFailures(night(9, [item()]), [night(7, [stale]), night(8, [stale, broken])])).toMatchObject([
-      { fingerprint: stale.fingerprint, seenOn: 2, last: '2026-11-08' },
-    ]);
+    expect(
+      findOpenFailures(buildNightlyRun(9, [buildItem()]), [
+        buildNightlyRun(7, [stale]),
+        buildNightlyRun(8, [stale, broken]),
+      ]),
+    ).toMatchObject([{ fingerprint: stale.fingerprint, seenOn: 2, last: '2026-11-08' }]);
   });
 
   it('is not taken from a later night', () => {
-    expect(groupFailures(night(8, [stale]), [night(9, [stale])])[0]?.memory.seenOn).toBe(0);
+    expect(groupFailures(buildNightlyRun(8, [stale]), [buildNightlyRun(9, [stale])])[0]?.memory.seenOn).toBe(0);
   });
 
   it('prefers an example that has recurred, and needs its trial', () => {
-    for (const recurred of [item({ kind: 'replay' }), item({ kind: 'corpus' }), item({ original: 'a.html' })])
-      expect(rankExamples([item({ trial: null }), stale, recurred])).toEqual([recurred, stale]);
+    for (const recurred of [
+      buildItem({ kind: 'replay' }),
+      buildItem({ kind: 'corpus' }),
+      buildItem({ original: 'a.html' }),
+    ])
+      expect(rankExamples([buildItem({ trial: null }), stale, recurred])).toEqual([recurred, stale]);
   });
 
   it('belongs to a check, whatever the seed', () => {
-    expect(isSameCheck(item({ id: 'a/s1' }), item({ id: 'a/s22', check: 'x' }))).toBe(true);
-    expect(isSameCheck(item({ check: 'x' }), item({ check: 'y' }))).toBe(false);
+    expect(isSameCheck(buildItem({ id: 'a/s1' }), buildItem({ id: 'a/s22', check: 'x' }))).toBe(true);
+    expect(isSameCheck(buildItem({ check: 'x' }), buildItem({ check: 'y' }))).toBe(false);
   });
 
   it('is bisected from the last clean commit, at the top of the repository', () => {
-    const tonight = night(9, [stale], { commit: 'dd', folder: 'a/b' });
+    const tonight = buildNightlyRun(9, [stale], { commit: 'dd', folder: 'a/b' });
     const earlier = [
-      night(6, [item({ id: stale.id })], { commit: 'aa' }),
-      night(7, [item({ id: stale.id })], { commit: 'bb' }),
-      night(8, [{ ...excused, id: stale.id }], { commit: 'cc' }),
+      buildNightlyRun(6, [buildItem({ id: stale.id })], { commit: 'aa' }),
+      buildNightlyRun(7, [buildItem({ id: stale.id })], { commit: 'bb' }),
+      buildNightlyRun(8, [{ ...excused, id: stale.id }], { commit: 'cc' }),
     ];
     const command = buildBisectCommand(tonight, groupFailures(tonight, earlier)[0]!);
     expect(command).toContain('git -C ../.. bisect start dd bb && git -C ../.. checkout -q bb');
@@ -237,16 +252,16 @@ describe('an earlier failure', () => {
 
 describe('trends', () => {
   it('count an unfinished check against the pass rate only after the night', () => {
-    expect(computeTrendPoint(night(9, [item(), skipped]))).toMatchObject({ trials: 1, passRate: 0.5 });
-    expect(computeTrendPoint(night(9, [item(), skipped], { endedAt: null })).passRate).toBe(1);
+    expect(computeTrendPoint(buildNightlyRun(9, [buildItem(), skipped]))).toMatchObject({ trials: 1, passRate: 0.5 });
+    expect(computeTrendPoint(buildNightlyRun(9, [buildItem(), skipped], { endedAt: null })).passRate).toBe(1);
   });
 
   it('take medians without the hunt, and count distinct failures', () => {
     const items = [1000, 100, 9, 20, 30].map((p99Ns, at) =>
-      item({ kind: at === 0 ? 'hunt' : 'trial', measures: { ...NOTHING_MEASURED, p99Ns } }),
+      buildItem({ kind: at === 0 ? 'hunt' : 'trial', measures: { ...NOTHING_MEASURED, p99Ns } }),
     );
-    expect(computeTrendPoint(night(9, items)).p99Ns).toBe(25);
-    expect(toStripCell(night(9, [item(), stale, stale, broken])).failures).toBe(2);
+    expect(computeTrendPoint(buildNightlyRun(9, items)).p99Ns).toBe(25);
+    expect(toStripCell(buildNightlyRun(9, [buildItem(), stale, stale, broken])).failures).toBe(2);
   });
 
   it('break their line at a night without a value', () => {

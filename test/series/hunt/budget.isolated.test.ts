@@ -4,7 +4,7 @@ import { expect, it, vi } from 'vitest';
 import { because } from '../../../history/reasons/reason.ts';
 import { createCutoffSignal } from '../../../series/hunt/budget.ts';
 import { buildSeedSpec, createHostedHunt, type Hunt } from '../../../series/hunt/hunt.ts';
-import type { SeedExecutor } from '../../../series/hunt/hunters.ts';
+import type { SeedExecutor } from '../../../series/hunt/seed-executor.ts';
 import { runSeeds } from '../../../series/hunt/seeds.ts';
 import { summarizeWithoutVerdict } from '../../../series/summary.ts';
 import { Tally } from '../../../series/tally.ts';

@@ -6,7 +6,7 @@ import { because } from '../../../history/reasons/reason.ts';
 import type { TrialOutcome } from '../../../history/trial-records.ts';
 import { type HuntOptions, runHunt } from '../../../series/hunt/driver.ts';
 import { createHostedHunt, type Hunt } from '../../../series/hunt/hunt.ts';
-import type { SeedExecutor } from '../../../series/hunt/hunters.ts';
+import type { SeedExecutor } from '../../../series/hunt/seed-executor.ts';
 import { findOmissions } from '../../../series/hunt/untested.ts';
 import { summarizeWithoutVerdict } from '../../../series/summary.ts';
 import { Tally } from '../../../series/tally.ts';

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
-import type { HuntTarget } from '../../../series/hunt/hunted.ts';
 import { findNextSeed, hashTarget, withoutDefaults } from '../../../series/hunt/next-seed.ts';
+import type { HuntTarget } from '../../../series/hunt/target.ts';
 import { Tally } from '../../../series/tally.ts';
 import { buildSummary, tallyTrials } from '../summaries.ts';
 

@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
-import type { HuntTarget } from '../../../series/hunt/hunted.ts';
 import { planHunt } from '../../../series/hunt/processes/plan.ts';
 import { buildProcessSpec } from '../../../series/hunt/processes/scenario.ts';
 import { buildScenarioSpec } from '../../../series/hunt/scenario-spec.ts';
+import type { HuntTarget } from '../../../series/hunt/target.ts';
 import { chooseClaimedWorkloads } from '../../../series/hunt/workloads.ts';
 import { Tally } from '../../../series/tally.ts';
 import { parseSpec } from '../../../trial/spec/spec.ts';

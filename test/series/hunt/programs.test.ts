@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { because } from '../../../history/reasons/reason.ts';
+import { CannotSimulateError, DeterminismCheck } from '../../../series/hunt/programs/determinism-check.ts';
 import { buildProbeSpec } from '../../../series/hunt/programs/plan.ts';
-import { CannotSimulateError, DeterminismCheck } from '../../../series/hunt/programs/probe.ts';
 import { buildProgramSpec } from '../../../series/hunt/programs/scenario.ts';
 import type { TrialSummary } from '../../../series/summary.ts';
 import { Tally } from '../../../series/tally.ts';

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { buildSeedSpec, type Hunt, scenariosSchema } from '../../../series/hunt/hunt.ts';
-import type { HuntTarget } from '../../../series/hunt/hunted.ts';
 import { chooseDefaultWorld, planHunt } from '../../../series/hunt/processes/plan.ts';
+import type { HuntTarget } from '../../../series/hunt/target.ts';
 import { scenariosOf } from '../../../series/queue/hunt.ts';
 import { withRunner } from '../../../series/runner.ts';
 import { Tally } from '../../../series/tally.ts';

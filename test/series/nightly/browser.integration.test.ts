@@ -11,7 +11,7 @@ import { scratchDirectory } from '../../history/scratch.ts';
 import { lacks } from '../../needs.ts';
 import { follow, launchBrowser, openTab, type Tab } from '../../reports/browser.ts';
 import { until } from '../../until.ts';
-import { failing, item, night } from './nights.ts';
+import { buildFailedItem, buildItem, buildNightlyRun } from './records.ts';
 
 interface AxeResult {
   readonly violations: readonly { readonly id: string; readonly nodes: readonly { readonly html: string }[] }[];
@@ -27,12 +27,16 @@ const measures = {
   faults: 3,
   faultsBit: 3,
 };
-const canary = item({ id: 'canary/simulator/no-dedupe', kind: 'canary', measures: { ...measures, detectedMs: 900 } });
+const canary = buildItem({
+  id: 'canary/simulator/no-dedupe',
+  kind: 'canary',
+  measures: { ...measures, detectedMs: 900 },
+});
 const items = [
   canary,
-  item({ measures, report: 'reports/one.html' }),
+  buildItem({ measures, report: 'reports/one.html' }),
   ...Array.from({ length: 9 }, (_, at) =>
-    failing('violation', 'stale read', {
+    buildFailedItem('violation', 'stale read', {
       id: `trial/v${at}`,
       measures,
       report: 'reports/one.html',
@@ -40,15 +44,15 @@ const items = [
       again: 'npx ordeal repro bundles/v.ordeal',
     }),
   ),
-  failing('vacuous', 'too little', { id: 'trial/vac' }),
-  failing('unknown', 'out of time', { id: 'trial/unk' }),
-  failing('broken', `node n1 did not start: ${'x'.repeat(300)}`, { id: 'trial/b' }),
-  item({ id: 'trial/later', state: 'not-run', outcome: null, sentence: 'not run' }),
-  item({ id: 'hunt', kind: 'hunt', measures: { ...measures, seeds: 3000 } }),
+  buildFailedItem('vacuous', 'too little', { id: 'trial/vac' }),
+  buildFailedItem('unknown', 'out of time', { id: 'trial/unk' }),
+  buildFailedItem('broken', `node n1 did not start: ${'x'.repeat(300)}`, { id: 'trial/b' }),
+  buildItem({ id: 'trial/later', state: 'not-run', outcome: null, sentence: 'not run' }),
+  buildItem({ id: 'hunt', kind: 'hunt', measures: { ...measures, seeds: 3000 } }),
 ];
 const earlier = [
-  night(1, [item({ measures }), canary]),
-  night(2, [failing('violation', 'something else', { measures })]),
+  buildNightlyRun(1, [buildItem({ measures }), canary]),
+  buildNightlyRun(2, [buildFailedItem('violation', 'something else', { measures })]),
 ];
 
 let browser: Browser;
@@ -64,7 +68,7 @@ function written(): string {
   mkdirSync(join(directory, 'reports'));
   writeFileSync(join(directory, 'reports', 'one.html'), '<!doctype html><title>one</title>');
   const file = join(directory, 'index.html');
-  writeFileSync(file, renderIndex(buildNightlyPage(night(3, items), earlier)));
+  writeFileSync(file, renderIndex(buildNightlyPage(buildNightlyRun(3, items), earlier)));
   return file;
 }
 

@@ -3,21 +3,21 @@
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 import type { NightlyRun } from '../../../history/store/nightly-run.ts';
 import { buildFailureHistories } from '../../../reports/nightly/failure-history.ts';
-import { runPlanItem } from '../../../series/nightly/do-item.ts';
+import { runPlanItem } from '../../../series/nightly/execute/run-item.ts';
 import { NO_MEMORY } from '../../../series/nightly/failures/memory.ts';
-import { replay } from '../../../series/nightly/failures/replay.ts';
+import { replayFailure } from '../../../series/nightly/failures/replay.ts';
 import { buildBareResult } from '../../../series/nightly/item.ts';
 import { readNightlyRun } from '../../../series/nightly/merge.ts';
-import { executeNightlyRun, type NightlyRunOptions, type RemoteItemRunner } from '../../../series/nightly/night.ts';
 import { planNightlyRun } from '../../../series/nightly/plan.ts';
 import type { PlanItem } from '../../../series/nightly/plan-item.ts';
 import { startPublisher } from '../../../series/nightly/publisher.ts';
+import { executeNightlyRun, type NightlyRunOptions, type RemoteItemRunner } from '../../../series/nightly/run.ts';
 import { parseConfig } from '../../../trial/project/config-file.ts';
 import { scratchDirectory } from '../../history/scratch.ts';
-import { failing, night } from './nights.ts';
+import { buildFailedItem, buildNightlyRun } from './records.ts';
 
-vi.mock('../../../series/nightly/do-item.ts', () => ({ doItem: vi.fn() }));
-vi.mock('../../../series/nightly/failures/replay.ts', () => ({ replay: vi.fn() }));
+vi.mock('../../../series/nightly/execute/run-item.ts', () => ({ runPlanItem: vi.fn() }));
+vi.mock('../../../series/nightly/failures/replay.ts', () => ({ replayFailure: vi.fn() }));
 beforeEach(() => {
   vi.resetAllMocks();
   vi.useFakeTimers({ toFake: ['performance', 'setTimeout', 'clearTimeout'] });
@@ -85,14 +85,16 @@ it('an interrupted night begins nothing', async () => {
 });
 
 it('replays share half of the night, and the hunt still gets its time', async () => {
-  const open = buildFailureHistories([night(1, [failing('violation', 'stale'), failing('violation', 'lost')])]);
-  vi.mocked(replay).mockImplementation(async () => {
+  const open = buildFailureHistories([
+    buildNightlyRun(1, [buildFailedItem('violation', 'stale'), buildFailedItem('violation', 'lost')]),
+  ]);
+  vi.mocked(replayFailure).mockImplementation(async () => {
     vi.advanceTimersByTime(20_000);
     return { isGone: true, cleanRuns: 1, sentence: 'passed' };
   });
   const { replays } = await runItems({ trial: 55, hunt: 0 }, { memory: { ...NO_MEMORY, open } });
   expect(replays).toMatchObject(open.map(({ fingerprint }) => ({ failure: fingerprint.id, isGone: true })));
-  expect(vi.mocked(replay).mock.calls.map(([, { budgetMs }]) => budgetMs)).toEqual([25_000, 30_000]);
+  expect(vi.mocked(replayFailure).mock.calls.map(([, { budgetMs }]) => budgetMs)).toEqual([25_000, 30_000]);
   expect(vi.mocked(runPlanItem).mock.lastCall?.[1].budgetMs).toBe(25_000);
 });
 
@@ -109,7 +111,7 @@ it('a queue gets the hunt last, and only spare trials may go undone without ment
 
 it.each([true, false])('a hunt is expected to fail only if all of its finds are (%s)', async (isExpected) => {
   const own = buildBareResult(planItem('hunt'), 'violation', 'two finds');
-  const find = { ...own, fingerprint: failing('violation', 'stale').fingerprint };
+  const find = { ...own, fingerprint: buildFailedItem('violation', 'stale').fingerprint };
   vi.mocked(runPlanItem).mockResolvedValueOnce([
     own,
     { ...find, id: 'hunt/s1', isExpected: true },
@@ -123,7 +125,7 @@ it.each([true, false])('a hunt is expected to fail only if all of its finds are 
 it('a night writes its latest state once a second, and nothing after its end', () => {
   const out = scratchDirectory();
   const publisher = startPublisher({ out, earlier: [], nights: 1, memory: null });
-  const stateAt = (id: string) => night(1, [], { id });
+  const stateAt = (id: string) => buildNightlyRun(1, [], { id });
   for (const id of ['first', 'second', 'third']) publisher.update(stateAt(id));
   expect(readNightlyRun(out)).toMatchObject({ id: 'first' });
   vi.advanceTimersByTime(1000);

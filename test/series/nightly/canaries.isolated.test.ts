@@ -1,7 +1,7 @@
 import { afterEach, describe, expect, it, vi } from 'vitest';
 import type { Verdict } from '../../../checker/verdict.ts';
 import { simulate } from '../../../series/executors/thread-main.ts';
-import { runPlanItem } from '../../../series/nightly/do-item.ts';
+import { runPlanItem } from '../../../series/nightly/execute/run-item.ts';
 import type { ItemResult } from '../../../series/nightly/item.ts';
 import { planNightlyRun } from '../../../series/nightly/plan.ts';
 import type { CanaryItem } from '../../../series/nightly/plan-item.ts';

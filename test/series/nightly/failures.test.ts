@@ -11,7 +11,7 @@ import type { ItemResult } from '../../../series/nightly/item.ts';
 import { planNightlyRun, type Shard } from '../../../series/nightly/plan.ts';
 import type { TrialItem } from '../../../series/nightly/plan-item.ts';
 import { parseConfig } from '../../../trial/project/config-file.ts';
-import { failing, item, night, replayed } from './nights.ts';
+import { buildFailedItem, buildItem, buildNightlyRun, buildReplays } from './records.ts';
 
 const symptom = (...parts: string[]): Fingerprint => ({
   id: computeFailureId('violation', 'raft', ['linearizability', ...parts]),
@@ -24,7 +24,13 @@ const invented = symptom('never-written');
 const someSymptoms = fc.shuffledSubarray([stale, older, invented, symptom('double-cas')], { minLength: 1 });
 
 const showing = (...symptoms: Fingerprint[]) =>
-  ({ ...item(), outcome: 'violation', wallMs: 1, fingerprint: symptoms[0] ?? null, symptoms }) satisfies ItemResult;
+  ({
+    ...buildItem(),
+    outcome: 'violation',
+    wallMs: 1,
+    fingerprint: symptoms[0] ?? null,
+    symptoms,
+  }) satisfies ItemResult;
 
 describe('a failure', () => {
   it('is new once and never gone while its replays fail, whatever they show', () => {
@@ -39,7 +45,7 @@ describe('a failure', () => {
             .slice(0, day + 1)
             .flat()
             .map((one) => known.identify(showing(one), 'raft'));
-          const tonight = night(day + 1, [first, ...again].map(item));
+          const tonight = buildNightlyRun(day + 1, [first, ...again].map(buildItem));
           expect(buildNightlyPage(tonight, nights)).toMatchObject({
             failures: [{ memory: { seenOn: day } }],
             gone: [],
@@ -52,22 +58,25 @@ describe('a failure', () => {
 
   it('does not swallow a crash that it never had', () => {
     const crash = { ...symptom('crash'), code: 'node-exited' };
-    const known = new KnownFailures(buildFailureHistories([night(1, [showing(stale)])]));
+    const known = new KnownFailures(buildFailureHistories([buildNightlyRun(1, [showing(stale)])]));
     expect(known.identify(showing(stale, crash), 'raft', stale.id).fingerprint).toEqual(crash);
   });
 
   it('is not listed as gone on a night that shows its symptom under another id', () => {
-    const nights = [night(1, [showing(older)]), night(2, [item()], replayed(showing(older)))];
-    expect(buildNightlyPage(night(3, [showing(stale, older)]), nights).gone).toEqual([]);
+    const nights = [
+      buildNightlyRun(1, [showing(older)]),
+      buildNightlyRun(2, [buildItem()], buildReplays(showing(older))),
+    ];
+    expect(buildNightlyPage(buildNightlyRun(3, [showing(stale, older)]), nights).gone).toEqual([]);
   });
 
   it('is gone exactly if a replay has said so since it was last seen', () => {
     const days = {
-      fails: (day: number) => night(day, [showing(stale)]),
-      missed: (day: number) => night(day, [item()]),
-      tooFewRuns: (day: number) => night(day, [item()], replayed(showing(stale), false)),
-      cleared: (day: number) => night(day, [item()], replayed(showing(stale))),
-      failsAfterReplay: (day: number) => night(day, [showing(stale)], replayed(showing(stale))),
+      fails: (day: number) => buildNightlyRun(day, [showing(stale)]),
+      missed: (day: number) => buildNightlyRun(day, [buildItem()]),
+      tooFewRuns: (day: number) => buildNightlyRun(day, [buildItem()], buildReplays(showing(stale), false)),
+      cleared: (day: number) => buildNightlyRun(day, [buildItem()], buildReplays(showing(stale))),
+      failsAfterReplay: (day: number) => buildNightlyRun(day, [showing(stale)], buildReplays(showing(stale))),
     };
     const kind = fc.constantFrom(...(Object.keys(days) as (keyof typeof days)[]));
     fc.assert(
@@ -82,9 +91,9 @@ describe('a failure', () => {
 
   it('that an earlier version stored is recognised in anomalies that differ only by chance', () => {
     const stored = [symptom('nil-after-write'), older].map((fingerprint) =>
-      item({ outcome: 'violation', fingerprint }),
+      buildItem({ outcome: 'violation', fingerprint }),
     );
-    const known = new KnownFailures(buildFailureHistories([night(1, stored)]));
+    const known = new KnownFailures(buildFailureHistories([buildNightlyRun(1, stored)]));
     const today = [stale, symptom('no-order', 'read', 'write'), invented];
     expect(today.map((one) => known.isKnown([one], 'raft'))).toEqual([true, true, false]);
     expect(known.identify(showing(stale), 'raft').fingerprint).toEqual(stored[0]?.fingerprint);
@@ -94,7 +103,7 @@ describe('a failure', () => {
     fc.assert(
       fc.property(someSymptoms, fc.boolean(), fc.boolean(), (symptoms, isReplay, hasExpired) => {
         const entry = { failure: stale.id, reason: 'later', until: '2026-11-30', hasExpired };
-        const known = new KnownFailures(buildFailureHistories([night(1, [showing(stale, older)])]), [entry]);
+        const known = new KnownFailures(buildFailureHistories([buildNightlyRun(1, [showing(stale, older)])]), [entry]);
         const { isExpected = false } = known.identify(showing(...symptoms), 'raft', isReplay ? stale.id : undefined);
         expect(isExpected).toBe(!hasExpired && symptoms.every((one) => one === stale || one === older));
       }),
@@ -120,28 +129,39 @@ describe('the memory of a night', () => {
     const unsafe = 'set: { reads: serializable }';
     const { check, spec } = recall(`faults: [[kill]], ${unsafe}`).trial;
     const today = [`faults: [[kill, pause]], ${unsafe}`, `faults: [[pause]], ${unsafe}`, 'faults: [[kill]]'];
-    expect(today.map((matrix) => recall(matrix).isStillTested(item({ check }), spec))).toEqual([true, false, false]);
+    expect(today.map((matrix) => recall(matrix).isStillTested(buildItem({ check }), spec))).toEqual([
+      true,
+      false,
+      false,
+    ]);
   });
 });
 
 describe('the commits of a failure', () => {
   const failed = { ...showing(stale), bundle: 'bundles/a.ordeal', again: 'npx ordeal repro bundles/a.ordeal' };
   const commandAfter = (...nights: NightlyRun[]) => {
-    const page = buildNightlyPage(night(9, [failed], { commit: 'ff' }), nights);
+    const page = buildNightlyPage(buildNightlyRun(9, [failed], { commit: 'ff' }), nights);
     return page.failures.map((failure) => buildBisectCommand(page.night, failure))[0];
   };
-  const green = night(1, [item()], { commit: 'aa' });
+  const green = buildNightlyRun(1, [buildItem()], { commit: 'aa' });
 
   it('skip nights that did not run its check, or that missed it at a commit which failed later', () => {
-    const other = night(2, [item({ id: 'trial/set/none/s1' })], { commit: 'bb' });
-    expect(commandAfter(green, other, night(3, [item()], { commit: 'cc' }), night(4, [failed], { commit: 'cc' }))).toBe(
+    const other = buildNightlyRun(2, [buildItem({ id: 'trial/set/none/s1' })], { commit: 'bb' });
+    expect(
+      commandAfter(
+        green,
+        other,
+        buildNightlyRun(3, [buildItem()], { commit: 'cc' }),
+        buildNightlyRun(4, [failed], { commit: 'cc' }),
+      ),
+    ).toBe(
       'git bisect start cc aa && git checkout -q aa && git bisect run npx ordeal repro ordeal-nightly/bundles/a.ordeal --bisect',
     );
   });
 
   it('begin anew when it comes back', () => {
-    const fixed = night(3, [item()], { commit: 'cc', ...replayed(failed) });
-    expect(commandAfter(green, night(2, [failed], { commit: 'bb' }), fixed)).toContain('start ff cc');
+    const fixed = buildNightlyRun(3, [buildItem()], { commit: 'cc', ...buildReplays(failed) });
+    expect(commandAfter(green, buildNightlyRun(2, [failed], { commit: 'bb' }), fixed)).toContain('start ff cc');
   });
 
   it('give no command for uncommitted code', () => {
@@ -150,23 +170,32 @@ describe('the commits of a failure', () => {
 });
 
 it('a night says since when a node is silent', () => {
-  const silent = [item({ gaps: [], silentNodes: ['n3'] })];
-  const { gaps } = buildNightlyPage(night(3, silent), [night(1, [item({ gaps: [] })]), night(2, silent)]);
+  const silent = [buildItem({ gaps: [], silentNodes: ['n3'] })];
+  const { gaps } = buildNightlyPage(buildNightlyRun(3, silent), [
+    buildNightlyRun(1, [buildItem({ gaps: [] })]),
+    buildNightlyRun(2, silent),
+  ]);
   expect(gaps).toEqual([expect.stringContaining('n3 never answered'), 'n3 fell silent after the night of 2026-11-01']);
 });
 
 it('a hunt that met an expected failure still has the gaps of its passes', () => {
-  const hunt = item({ id: 'hunt', kind: 'hunt', outcome: 'violation', isExpected: true, gaps: ['no node restarted'] });
-  expect(buildNightlyPage(night(1, [hunt]), []).gaps).toEqual(['no node restarted']);
+  const hunt = buildItem({
+    id: 'hunt',
+    kind: 'hunt',
+    outcome: 'violation',
+    isExpected: true,
+    gaps: ['no node restarted'],
+  });
+  expect(buildNightlyPage(buildNightlyRun(1, [hunt]), []).gaps).toEqual(['no node restarted']);
 });
 
 it('the open violations of tonight’s systems are replayed on one shard each, the longest waiting first', () => {
   const config = parseConfig('budget: 10m', 'a test');
   const plan = planNightlyRun(config, { date: '2026-11-03', bugs: [] });
-  const others = [failing('broken', 'no disk'), failing('violation', 'lost', { system: 'etcd' })];
+  const others = [buildFailedItem('broken', 'no disk'), buildFailedItem('violation', 'lost', { system: 'etcd' })];
   const earlier = [
-    night(1, [showing(stale), showing(older), showing(invented), ...others]),
-    night(2, [showing(stale)], replayed(showing(invented))),
+    buildNightlyRun(1, [showing(stale), showing(older), showing(invented), ...others]),
+    buildNightlyRun(2, [showing(stale)], buildReplays(showing(invented))),
   ];
   const openOn = (shard: Shard | null, bugs: string[] = []) =>
     recallFailures({ ...plan, bugs }, { config, earlier, shard, today: plan.date }).open.map(
@@ -179,7 +208,7 @@ it('the open violations of tonight’s systems are replayed on one shard each, t
 });
 
 it('a failure is not known once it is gone, nor on its first night', () => {
-  const known = new KnownFailures(buildFailureHistories([night(1, [showing(stale)])]));
+  const known = new KnownFailures(buildFailureHistories([buildNightlyRun(1, [showing(stale)])]));
   known.markGone(stale.id);
   known.identify(showing(invented), 'raft');
   expect([stale, invented].filter((one) => known.isKnown([one], 'raft'))).toEqual([]);

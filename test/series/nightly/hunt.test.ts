@@ -2,15 +2,15 @@ import { expect, it } from 'vitest';
 import type { TrialOutcome } from '../../../history/trial-records.ts';
 import { buildFailureHistories } from '../../../reports/nightly/failure-history.ts';
 import { withScratchDatabase } from '../../../series/executors/stored-run.ts';
-import type { SeedExecutor } from '../../../series/hunt/hunters.ts';
-import { runHuntItem } from '../../../series/nightly/do-hunt.ts';
+import type { SeedExecutor } from '../../../series/hunt/seed-executor.ts';
+import { runHuntItem } from '../../../series/nightly/execute/hunt.ts';
 import { KnownFailures } from '../../../series/nightly/failures/known-failures.ts';
 import { planNightlyRun } from '../../../series/nightly/plan.ts';
 import type { HuntItem } from '../../../series/nightly/plan-item.ts';
 import { parseConfig } from '../../../trial/project/config-file.ts';
 import { storeScriptedTrial } from '../scripted-trial.ts';
 import { buildSummary, scriptRunner } from '../summaries.ts';
-import { item, night } from './nights.ts';
+import { buildItem, buildNightlyRun } from './records.ts';
 
 const plan = planNightlyRun(parseConfig('budget: 10m\nworkload: register\nhunt: { finds: 2 }', 'a test'), {
   date: '2026-11-20',
@@ -62,7 +62,7 @@ it('a night’s hunt ends after the configured number of new finds, and counts t
 
 it('a known failure is recorded once, does not end the hunt, and hides no fault that never worked', async () => {
   const [, find] = await huntThrough(['violation']);
-  const known = new KnownFailures(buildFailureHistories([night(1, [item(find)])]));
+  const known = new KnownFailures(buildFailureHistories([buildNightlyRun(1, [buildItem(find)])]));
   expect(await huntThrough(['violation', 'violation', 'violation', 'pass'], known, ['kill'])).toMatchObject([
     { outcome: 'vacuous', sentence: expect.stringContaining('3 trials with a known failure'), measures: { seeds: 4 } },
     { id: 'hunt/s0' },

@@ -5,7 +5,7 @@ import { type NightlyItem, type NightlyRun, nightlyRunSchema } from '../../../hi
 import { nightlyExitCodeOf, nightlyOutcomeOf } from '../../../reports/nightly/outcome.ts';
 import { copyShardFiles, mergeShards, readShards } from '../../../series/nightly/merge.ts';
 import { scratchDirectory } from '../../history/scratch.ts';
-import { failing, item, night, replayed } from './nights.ts';
+import { buildFailedItem, buildItem, buildNightlyRun, buildReplays } from './records.ts';
 
 const root = (): string => scratchDirectory();
 
@@ -17,25 +17,25 @@ function shard(
 ): string {
   const place = join(directory, `shard-${index}-${Object.keys(change).join('')}`);
   mkdirSync(place);
-  const result = { outcome: 'pass', night: night(20, items, { shard: { index, count: 2 }, ...change }) };
+  const result = { outcome: 'pass', night: buildNightlyRun(20, items, { shard: { index, count: 2 }, ...change }) };
   writeFileSync(join(place, 'result.json'), JSON.stringify(result));
   return place;
 }
 
 const merged = (...directories: readonly string[]): NightlyRun =>
   mergeShards(readShards(directories), (date) => date, '2026-11-21');
-const hunt = item({ id: 'hunt', kind: 'hunt' });
+const hunt = buildItem({ id: 'hunt', kind: 'hunt' });
 
 describe('merging shards', () => {
   it("joins their items, says which shard ran each, and links to files in the shard's folder", () => {
     const at = root();
-    const failed = failing('violation', 'stale read', {
+    const failed = buildFailedItem('violation', 'stale read', {
       id: 'trial/v',
       report: 'reports/v.html',
       bundle: 'bundles/v.ordeal',
       again: 'npx ordeal repro bundles/v.ordeal',
     });
-    const all = merged(shard(at, 2, [hunt, failed]), shard(at, 1, [item()]));
+    const all = merged(shard(at, 2, [hunt, failed]), shard(at, 1, [buildItem()]));
     expect(all).toMatchObject({ shard: null, date: '2026-11-20', budgetMs: 3_600_000 });
     expect(all.items.map(({ id, shard: which }) => `${id} ${which}`)).toEqual([
       'trial/register/kill/s1 1',
@@ -52,7 +52,7 @@ describe('merging shards', () => {
 
   it('is broken if a shard is missing, was killed, or was interrupted', () => {
     const at = root();
-    const first = shard(at, 1, [item()]);
+    const first = shard(at, 1, [buildItem()]);
     for (const second of [
       join(at, 'nothing'),
       shard(at, 2, [hunt], { endedAt: null }),
@@ -64,7 +64,7 @@ describe('merging shards', () => {
 
   it('rejects mismatched shards and invalid results', () => {
     const at = root();
-    const first = shard(at, 1, [item()]);
+    const first = shard(at, 1, [buildItem()]);
     const refused = (second: string): string => {
       try {
         readShards([first, second]);
@@ -85,14 +85,16 @@ describe('merging shards', () => {
 
   it('is broken if one shard is damaged, but still merges the others', () => {
     const at = root();
-    const first = shard(at, 1, [item()]);
+    const first = shard(at, 1, [buildItem()]);
     const broken = join(at, 'broken');
     mkdirSync(broken);
     for (const [text, says] of [
       ['{', 'is no JSON'],
       ['{"night": 5}', 'is no result of a night'],
       [
-        JSON.stringify({ night: night(20, [item({ report: '../../etc/passwd' })], { shard: { index: 2, count: 2 } }) }),
+        JSON.stringify({
+          night: buildNightlyRun(20, [buildItem({ report: '../../etc/passwd' })], { shard: { index: 2, count: 2 } }),
+        }),
         'report',
       ],
     ] as const) {
@@ -115,11 +117,15 @@ describe('merging shards', () => {
 
 it('a merged night spans its shards, and has the replays and files of all', () => {
   const at = root();
-  const first = shard(at, 1, [item()], { startedAt: 20, endedAt: 30, ...replayed(failing('violation', 'stale')) });
-  const second = shard(at, 2, [item({ log: 'reports/v/log.txt' })], {
+  const first = shard(at, 1, [buildItem()], {
+    startedAt: 20,
+    endedAt: 30,
+    ...buildReplays(buildFailedItem('violation', 'stale')),
+  });
+  const second = shard(at, 2, [buildItem({ log: 'reports/v/log.txt' })], {
     startedAt: 10,
     endedAt: 40,
-    ...replayed(failing('violation', 'lost')),
+    ...buildReplays(buildFailedItem('violation', 'lost')),
   });
   expect(merged(first, second)).toMatchObject({
     startedAt: 10,

@@ -8,27 +8,27 @@ import { renderJUnit } from '../../../reports/nightly/junit.ts';
 import { describeNightlyRun, nightlyExitCodeOf, nightlyOutcomeOf } from '../../../reports/nightly/outcome.ts';
 import { buildNightlyPage } from '../../../reports/nightly/page-data.ts';
 import { renderSummary } from '../../../reports/nightly/summary.ts';
-import { failing, item, night, replayed } from './nights.ts';
+import { buildFailedItem, buildItem, buildNightlyRun, buildReplays } from './records.ts';
 
 const HOSTILE = '<b>&"\'</b> ]]> `x` | **y** \u0000\u001b[31m\u202e ::error::%0A\n::warning::z\r\n</script>';
-const canary = item({ id: 'canary/simulator/no-dedupe', kind: 'canary', sentence: 'caught' });
-const hunt = item({ id: 'hunt', kind: 'hunt' });
-const waiting = item({ id: 'trial/later', state: 'not-run', outcome: null, sentence: 'not run: no time' });
+const canary = buildItem({ id: 'canary/simulator/no-dedupe', kind: 'canary', sentence: 'caught' });
+const hunt = buildItem({ id: 'hunt', kind: 'hunt' });
+const waiting = buildItem({ id: 'trial/later', state: 'not-run', outcome: null, sentence: 'not run: no time' });
 const each: readonly NightlyItem[] = [
   canary,
-  item(),
-  failing('violation', 'stale read', {
+  buildItem(),
+  buildFailedItem('violation', 'stale read', {
     id: 'trial/v',
     report: 'reports/v.html',
     again: 'npx ordeal repro bundles/v.ordeal',
   }),
-  failing('vacuous', 'too little', { id: 'trial/vac' }),
-  failing('unknown', 'out of time', { id: 'trial/unk' }),
-  failing('broken', 'node n1 did not start', { id: 'trial/b' }),
+  buildFailedItem('vacuous', 'too little', { id: 'trial/vac' }),
+  buildFailedItem('unknown', 'out of time', { id: 'trial/unk' }),
+  buildFailedItem('broken', 'node n1 did not start', { id: 'trial/b' }),
   waiting,
   hunt,
 ];
-const hostile = failing('violation', HOSTILE, { id: `trial/${HOSTILE}`, title: HOSTILE, again: HOSTILE });
+const hostile = buildFailedItem('violation', HOSTILE, { id: `trial/${HOSTILE}`, title: HOSTILE, again: HOSTILE });
 
 async function validate(xml: string): Promise<readonly string[]> {
   const schema = readFileSync(new URL('./junit.xsd', import.meta.url), 'utf8');
@@ -40,16 +40,16 @@ async function validate(xml: string): Promise<readonly string[]> {
 }
 
 describe('the outcome of a night', () => {
-  const outcome = (...items: NightlyItem[]) => nightlyOutcomeOf(night(1, items));
+  const outcome = (...items: NightlyItem[]) => nightlyOutcomeOf(buildNightlyRun(1, items));
   it('is its worst item: violation, broken, unknown, vacuous, pass', () => {
     expect(outcome(...each)).toBe('violation');
-    expect(outcome(hunt, failing('broken', ''), failing('unknown', ''))).toBe('broken');
-    expect(outcome(hunt, failing('vacuous', ''), failing('unknown', ''))).toBe('unknown');
-    expect(outcome(hunt, failing('vacuous', ''))).toBe('vacuous');
+    expect(outcome(hunt, buildFailedItem('broken', ''), buildFailedItem('unknown', ''))).toBe('broken');
+    expect(outcome(hunt, buildFailedItem('vacuous', ''), buildFailedItem('unknown', ''))).toBe('unknown');
+    expect(outcome(hunt, buildFailedItem('vacuous', ''))).toBe('vacuous');
     expect(outcome(hunt, canary)).toBe('pass');
-    expect(nightlyExitCodeOf(night(1, each))).toBe(1);
-    expect(nightlyExitCodeOf(night(1, [hunt]))).toBe(0);
-    expect(nightlyExitCodeOf(night(1, [hunt], { interrupted: true }))).toBe(130);
+    expect(nightlyExitCodeOf(buildNightlyRun(1, each))).toBe(1);
+    expect(nightlyExitCodeOf(buildNightlyRun(1, [hunt]))).toBe(0);
+    expect(nightlyExitCodeOf(buildNightlyRun(1, [hunt], { interrupted: true }))).toBe(130);
   });
 
   it('is never green without a trial, with something left out, or without its canary', () => {
@@ -60,25 +60,25 @@ describe('the outcome of a night', () => {
   });
 
   it('is summarised in a sentence that omits nothing', () => {
-    expect(describeNightlyRun(night(1, each))).toBe(
+    expect(describeNightlyRun(buildNightlyRun(1, each))).toBe(
       'Night of 2026-11-01: 1 violation, 1 broken, 1 undecided and 1 inconclusive. 7 of 8 checks ran; not run: trial/later.',
     );
-    expect(describeNightlyRun(night(1, [failing('broken', 'missed', { kind: 'canary' })]))).toMatch(
+    expect(describeNightlyRun(buildNightlyRun(1, [buildFailedItem('broken', 'missed', { kind: 'canary' })]))).toMatch(
       /1 canary not caught, so don’t trust a pass\. 1 check ran\.$/,
     );
-    expect(describeNightlyRun(night(1, [hunt]))).toMatch(/no inconsistency found in/);
+    expect(describeNightlyRun(buildNightlyRun(1, [hunt]))).toMatch(/no inconsistency found in/);
   });
 });
 
 describe('the JUnit file', () => {
   it('is valid for CI systems, however hostile the text', async () => {
-    expect(await validate(renderJUnit(night(1, [...each, hostile])))).toEqual([]);
-    expect(await validate(renderJUnit(night(1, [])))).toEqual([]);
-    expect(await validate(renderJUnit(night(1, each)).replace('tests="8"', 'tests="eight"'))).not.toEqual([]);
+    expect(await validate(renderJUnit(buildNightlyRun(1, [...each, hostile])))).toEqual([]);
+    expect(await validate(renderJUnit(buildNightlyRun(1, [])))).toEqual([]);
+    expect(await validate(renderJUnit(buildNightlyRun(1, each)).replace('tests="8"', 'tests="eight"'))).not.toEqual([]);
   });
 
   it('counts violations and vacuous trials as failures, and broken, unknown and skipped ones as errors', () => {
-    const xml = renderJUnit(night(1, each));
+    const xml = renderJUnit(buildNightlyRun(1, each));
     expect(xml).toMatch(/<testsuites [^>]*tests="8" failures="2" errors="3"/);
     const kinds = [...xml.matchAll(/<(failure|error) type="([\w-]+)"/g)].map(
       ([, element, type]) => `${element} ${type}`,
@@ -89,7 +89,9 @@ describe('the JUnit file', () => {
 
 describe('the annotations', () => {
   it('are one line each, and recorded text cannot inject a command', () => {
-    const lines = formatAnnotations(buildNightlyPage(night(1, [hunt, hostile, failing('vacuous', HOSTILE)]), []));
+    const lines = formatAnnotations(
+      buildNightlyPage(buildNightlyRun(1, [hunt, hostile, buildFailedItem('vacuous', HOSTILE)]), []),
+    );
     expect(lines).toHaveLength(3);
     for (const line of lines) {
       expect(line).toMatch(/^::(error|warning) title=[^:,]*::/);
@@ -98,13 +100,13 @@ describe('the annotations', () => {
   });
 
   it('are omitted for a pass, and capped at the number that GitHub shows', () => {
-    expect(formatAnnotations(buildNightlyPage(night(1, [hunt]), []))).toEqual([]);
+    expect(formatAnnotations(buildNightlyPage(buildNightlyRun(1, [hunt]), []))).toEqual([]);
     const words = ['aa', 'bb', 'cc', 'dd', 'ee', 'ff', 'gg', 'hh', 'ii', 'jj', 'kk', 'll', 'mm'];
     const lines = formatAnnotations(
       buildNightlyPage(
-        night(
+        buildNightlyRun(
           1,
-          words.map((word) => failing('violation', word)),
+          words.map((word) => buildFailedItem('violation', word)),
         ),
         [],
       ),
@@ -116,13 +118,16 @@ describe('the annotations', () => {
 
 describe('the summary', () => {
   it('marks failures as new, seen or gone', () => {
-    const earlier = [night(1, [failing('violation', 'old')]), night(2, [failing('violation', 'stale read')])];
+    const earlier = [
+      buildNightlyRun(1, [buildFailedItem('violation', 'old')]),
+      buildNightlyRun(2, [buildFailedItem('violation', 'stale read')]),
+    ];
     const text = renderSummary(
       buildNightlyPage(
-        night(
+        buildNightlyRun(
           3,
-          [hunt, canary, failing('violation', 'stale read'), failing('broken', 'fresh')],
-          replayed(failing('violation', 'old')),
+          [hunt, canary, buildFailedItem('violation', 'stale read'), buildFailedItem('broken', 'fresh')],
+          buildReplays(buildFailedItem('violation', 'old')),
         ),
         earlier,
       ),
@@ -133,18 +138,20 @@ describe('the summary', () => {
   });
 
   it('puts a node’s words in a code span, where a name or an address stays text', () => {
-    const text = renderSummary(buildNightlyPage(night(1, [failing('broken', 'ask @ann at `www.example.org`')]), []));
+    const text = renderSummary(
+      buildNightlyPage(buildNightlyRun(1, [buildFailedItem('broken', 'ask @ann at `www.example.org`')]), []),
+    );
     expect(text).toContain(': `` ask @ann at `www.example.org` ``');
     expect(text.replace(/`` .*? ``/g, '')).not.toContain('@ann');
   });
 
   it('is kept small, and nothing in it is read as markup', () => {
     const many = Array.from({ length: 3000 }, (_, at) =>
-      failing('violation', `${HOSTILE} ${String.fromCharCode(97 + (at % 26)).repeat(1 + (at % 40))}`, {
+      buildFailedItem('violation', `${HOSTILE} ${String.fromCharCode(97 + (at % 26)).repeat(1 + (at % 40))}`, {
         id: `trial/${at}`,
       }),
     );
-    const text = renderSummary(buildNightlyPage(night(1, [hostile, ...many]), []));
+    const text = renderSummary(buildNightlyPage(buildNightlyRun(1, [hostile, ...many]), []));
     expect(text.length).toBeLessThan(70_000);
     const outsideOfCode = text.split('\n').filter((line) => !line.startsWith('      '));
     expect(outsideOfCode.join('\n').replace(/(`+) .*? \1(?!`)/g, '')).not.toMatch(/<b>|^::/m);
@@ -154,7 +161,7 @@ describe('the summary', () => {
 
 describe('the page', () => {
   it('escapes recorded text and loads no external resources', () => {
-    const page = renderIndex(buildNightlyPage(night(1, [...each, hostile]), [night(0, [])]));
+    const page = renderIndex(buildNightlyPage(buildNightlyRun(1, [...each, hostile]), [buildNightlyRun(0, [])]));
     expect(page).not.toContain('<b>&');
     expect(page).not.toContain('\u202e');
     expect(page).not.toMatch(/<script[^>]|https?:\/\/|url\([^#]/);
@@ -164,9 +171,9 @@ describe('the page', () => {
 });
 
 describe('a night whose hunt found violations', () => {
-  const find = (seed: number) => failing('violation', 'stale read', { id: `hunt/s${seed}`, kind: 'hunt' });
+  const find = (seed: number) => buildFailedItem('violation', 'stale read', { id: `hunt/s${seed}`, kind: 'hunt' });
   // Earlier versions recorded the hunt itself as a pass.
-  const red = nightlyRunSchema.parse(night(1, [item(), hunt, find(1), find(2), find(3)]));
+  const red = nightlyRunSchema.parse(buildNightlyRun(1, [buildItem(), hunt, find(1), find(2), find(3)]));
 
   it('shows the hunt as failed everywhere, and counts each find once', () => {
     const page = buildNightlyPage(red, []);
@@ -177,7 +184,7 @@ describe('a night whose hunt found violations', () => {
   });
 
   it('stands out in the trends of the next night', () => {
-    const page = buildNightlyPage(night(2, [item(), hunt]), [red]);
+    const page = buildNightlyPage(buildNightlyRun(2, [buildItem(), hunt]), [red]);
     expect(page.strip).toMatchObject([
       { outcome: 'violation', failures: 1 },
       { outcome: 'pass', failures: 0 },
@@ -188,15 +195,17 @@ describe('a night whose hunt found violations', () => {
 });
 
 it('a falling trend is captioned from its first value to its last', () => {
-  const [slow, quick] = [2.55e9, 0].map((recoveryNs) => item({ measures: { ...NOTHING_MEASURED, recoveryNs } }));
-  expect(renderIndex(buildNightlyPage(night(2, [quick!]), [night(1, [slow!])]))).toContain('from 2.55 s to 0 s');
+  const [slow, quick] = [2.55e9, 0].map((recoveryNs) => buildItem({ measures: { ...NOTHING_MEASURED, recoveryNs } }));
+  expect(renderIndex(buildNightlyPage(buildNightlyRun(2, [quick!]), [buildNightlyRun(1, [slow!])]))).toContain(
+    'from 2.55 s to 0 s',
+  );
 });
 
 it('the index warns beside the verdict if no canary ran, and tells a failure once', () => {
-  const index = (...items: NightlyItem[]) => renderIndex(buildNightlyPage(night(1, items), []));
+  const index = (...items: NightlyItem[]) => renderIndex(buildNightlyPage(buildNightlyRun(1, items), []));
   expect(index(hunt)).toMatch(/No canary ran.*canaries: \[.*<\/header>/s);
   expect(index(hunt, canary)).not.toContain('No canary ran');
   expect(
-    index(failing('violation', 'stale read', { sentence: 'client 3 read 7' })).split('client 3 read 7'),
+    index(buildFailedItem('violation', 'stale read', { sentence: 'client 3 read 7' })).split('client 3 read 7'),
   ).toHaveLength(2);
 });

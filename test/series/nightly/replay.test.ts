@@ -1,12 +1,12 @@
 import { expect, it, onTestFinished } from 'vitest';
 import { openResultsDatabase } from '../../../history/store/results-database.ts';
 import { buildFailureHistories } from '../../../reports/nightly/failure-history.ts';
-import { type ReplayContext, replay } from '../../../series/nightly/failures/replay.ts';
+import { type ReplayContext, replayFailure } from '../../../series/nightly/failures/replay.ts';
 import { parseSpec } from '../../../trial/spec/spec.ts';
 import { scratchDirectory } from '../../history/scratch.ts';
 import { type ScriptedResult, storeScriptedTrial } from '../scripted-trial.ts';
 import { scriptRunner } from '../summaries.ts';
-import { failing, night } from './nights.ts';
+import { buildFailedItem, buildNightlyRun } from './records.ts';
 
 /** Replays a failure of one trial on processes, after `earlierRuns` clean runs on another night. */
 async function replayAs(result: ScriptedResult, change: Partial<ReplayContext> = {}, earlierRuns = 0) {
@@ -15,10 +15,10 @@ async function replayAs(result: ScriptedResult, change: Partial<ReplayContext> =
   onTestFinished(() => store.close());
   const { stored } = await storeScriptedTrial(parseSpec({ seed: 1, faults: [], timeMs: 1000 }), 'wrong', { store });
   const [history] = buildFailureHistories([
-    night(1, [failing('violation', 'stale', { trial: stored.id })], { commit: 'aa' }),
+    buildNightlyRun(1, [buildFailedItem('violation', 'stale', { trial: stored.id })], { commit: 'aa' }),
   ]);
   const runner = scriptRunner((spec) => storeScriptedTrial(spec, result, { store }));
-  const replayed = await replay(
+  const replayed = await replayFailure(
     { ...history!, cleanRuns: { unchanged: 0, changed: earlierRuns } },
     {
       store,

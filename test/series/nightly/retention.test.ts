@@ -2,7 +2,7 @@ import { expect, it } from 'vitest';
 import { openResultsDatabase, type ResultsDatabase } from '../../../history/store/results-database.ts';
 import { deleteOldPasses } from '../../../series/nightly/retention.ts';
 import { scratchDirectory } from '../../history/scratch.ts';
-import { failing, item, night } from './nights.ts';
+import { buildFailedItem, buildItem, buildNightlyRun } from './records.ts';
 
 function recorded(store: ResultsDatabase, seed: number): string {
   return store.createTrial({
@@ -22,13 +22,13 @@ it('deletes only passing trials older than the retained nights', () => {
   const trials = [1, 2, 3, 4].map((seed) => recorded(store, seed));
   const [old, oldFailure, recent, mine] = trials;
   const nights = [
-    night(1, [
-      item({ trial: old ?? null }),
-      failing('violation', 'stale', { trial: oldFailure ?? null }),
-      item({ trial: null }),
+    buildNightlyRun(1, [
+      buildItem({ trial: old ?? null }),
+      buildFailedItem('violation', 'stale', { trial: oldFailure ?? null }),
+      buildItem({ trial: null }),
     ]),
-    night(2, [item({ trial: recent ?? null })]),
-    night(3, []),
+    buildNightlyRun(2, [buildItem({ trial: recent ?? null })]),
+    buildNightlyRun(3, []),
   ];
   expect(deleteOldPasses(store, nights, 2)).toBe(1);
   expect(store.listTrials().map(({ id }) => id)).toEqual([mine, recent, oldFailure]);

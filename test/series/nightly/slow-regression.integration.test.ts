@@ -1,7 +1,7 @@
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { nightlyOutcomeOf } from '../../../reports/nightly/outcome.ts';
-import { executeNightlyRun } from '../../../series/nightly/night.ts';
 import { planNightlyRun } from '../../../series/nightly/plan.ts';
+import { executeNightlyRun } from '../../../series/nightly/run.ts';
 import { parseConfig } from '../../../trial/project/config-file.ts';
 import { scratchDirectory } from '../../history/scratch.ts';
 

@@ -1,11 +1,11 @@
 import { existsSync, mkdirSync, readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { Place, TINY } from './place.ts';
+import { NightlyWorkspace, TINY_CONFIG } from './workspace.ts';
 
 describe('a night', () => {
   it('refuses wrong usage with one line, and touches no directory that is not its own', async () => {
-    const place = new Place(TINY);
+    const place = new NightlyWorkspace(TINY_CONFIG);
     const mine = join(place.directory, 'mine');
     mkdirSync(mine);
     writeFileSync(join(mine, 'thesis.txt'), 'years of work');
@@ -23,7 +23,7 @@ describe('a night', () => {
   });
 
   it('prints its plan without running it', async () => {
-    const place = new Place(TINY);
+    const place = new NightlyWorkspace(TINY_CONFIG);
     const { code, out } = await place.nightly('out', '--dry-run');
     expect(code).toBe(0);
     expect(out).toMatch(/^plan [0-9a-f]{12} of 2026-11-20: 5 items/);

@@ -1,8 +1,8 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
 import { buildNightlyPage } from '../../../reports/nightly/page-data.ts';
-import { executeNightlyRun } from '../../../series/nightly/night.ts';
 import { type NightlyPlan, planNightlyRun } from '../../../series/nightly/plan.ts';
+import { executeNightlyRun } from '../../../series/nightly/run.ts';
 import { parseConfig } from '../../../trial/project/config-file.ts';
 import { scratchDirectory } from '../../history/scratch.ts';
 import { lacks } from '../../needs.ts';

@@ -3,14 +3,14 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { describe, expect, it, type TestContext } from 'vitest';
 import { lacks } from '../../needs.ts';
 import { until } from '../../until.ts';
-import { rig } from './rig.ts';
+import { createQueueRig } from './rig.ts';
 
 /** How long a stopped trial takes to heal its faults. */
 const HEALING_MS = 700;
 
 /** The first trial runs until it is stopped or `finish` is called. Later ones end at once. */
 async function duringFirstTrial(context: TestContext) {
-  const queue = await rig(context);
+  const queue = await createQueueRig(context);
   const senderLink = await queue.proxy();
   const workerLink = await queue.proxy();
   const trials = { begun: 0, running: 0, overlaps: 0 };

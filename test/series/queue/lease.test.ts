@@ -11,7 +11,7 @@ async function runLeased(...answers: string[]) {
       return answers.shift();
     },
   } as unknown as Parameters<typeof withLease>[0];
-  const options = { url: '', tell: () => steps.push('wait'), limits: { ...LIMITS, silenceMs: 1e8, leaseMs: 0 } };
+  const options = { url: '', notify: () => steps.push('wait'), limits: { ...LIMITS, silenceMs: 1e8, leaseMs: 0 } };
   const result = await withLease(redis, options, new AbortController().signal, async () => {
     steps.push('run');
     return 'pass';

@@ -7,9 +7,9 @@ import { InputError } from '../../../trial/input-error.ts';
 import { lacks } from '../../needs.ts';
 import { freePort } from '../../systems/existing/servers.ts';
 import { until } from '../../until.ts';
-import { LIMITS, rig } from './rig.ts';
+import { createQueueRig, LIMITS } from './rig.ts';
 
-type Rig = Awaited<ReturnType<typeof rig>>;
+type Rig = Awaited<ReturnType<typeof createQueueRig>>;
 const echo = async () => ({ isDone: true });
 
 /** By what both sides must say. Each begins an outage and returns what ends it. */
@@ -49,7 +49,7 @@ const SLOW_LOADING = '--key-load-delay 500 --loading-process-events-interval-byt
 
 describe.skipIf(lacks('redis-server')).concurrent('the Redis of a queue', () => {
   it.for(Object.entries(OUTAGES))('is waited for by both sides, who say so: %s', async ([why, begin], context) => {
-    const queue = await rig(context, ...SLOW_LOADING.split(' '));
+    const queue = await createQueueRig(context, ...SLOW_LOADING.split(' '));
     // Another database than the first, which must be chosen again on each connection.
     const at = `${queue.url}/3`;
     const sender = await queue.sender({ at });
@@ -70,8 +70,8 @@ describe.skipIf(lacks('redis-server')).concurrent('the Redis of a queue', () => 
   });
 
   it('is followed to a new primary, although the old one stays connected', async (context) => {
-    const next = await rig(context);
-    const old = await rig(context);
+    const next = await createQueueRig(context);
+    const old = await createQueueRig(context);
     const address = await old.proxy();
     const sender = await old.sender({ at: address.url });
     await old.worker(echo, address.url).says('joined');
@@ -81,7 +81,7 @@ describe.skipIf(lacks('redis-server')).concurrent('the Redis of a queue', () => 
   });
 
   it('is given up in the end, with the advice to resume', async (context) => {
-    const queue = await rig(context);
+    const queue = await createQueueRig(context);
     const sender = await queue.sender({ limits: { ...LIMITS, aloneMs: 1000 } });
     queue.signal('SIGSTOP');
     await expect(sender.run('a')).rejects.toThrow('the same command resumes');
@@ -102,7 +102,7 @@ describe.skipIf(lacks('redis-server')).concurrent('the Redis of a queue', () => 
     ['--maxmemory 1', /OOM.*maxmemory/],
     ['--rename-command EVAL hidden', /unknown command.*scripts/],
   ] as const)('is refused with a remedy if it runs with %s', async ([settings, remedy], context) => {
-    const { url } = await rig(context, ...settings.replace('FREE', `${await freePort()}`).split(' '));
+    const { url } = await createQueueRig(context, ...settings.replace('FREE', `${await freePort()}`).split(' '));
     expect(await refusal(url)).toMatch(remedy);
   });
 
@@ -119,7 +119,7 @@ describe.skipIf(lacks('redis-server')).concurrent('the Redis of a queue', () => 
   });
 
   it('is refused for a user without INFO, and the rights in the remedy are enough', async (context) => {
-    const queue = await rig(context);
+    const queue = await createQueueRig(context);
     const at = queue.url.replace('//', '//ann:hers@');
     await queue.redis.call('ACL', 'SETUSER', 'ann', 'on', '>hers', '+@all', '-@dangerous');
     const [, rights = ''] = (await refusal(at)).split('the rights ');

@@ -17,7 +17,7 @@ import { until } from '../../until.ts';
 
 export const LIMITS = { silenceMs: 1500, lockMs: 1500, leaseMs: 3000, aloneMs: 60_000 };
 
-export async function rig({ onTestFinished }: TestContext, ...settings: readonly string[]) {
+export async function createQueueRig({ onTestFinished }: TestContext, ...settings: readonly string[]) {
   const folder = mkdtempSync(join(tmpdir(), 'ordeal-queue-'));
   const port = await freePort();
   const url = `redis://127.0.0.1:${port}`;

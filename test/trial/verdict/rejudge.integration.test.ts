@@ -5,7 +5,7 @@ import BetterSqlite from 'better-sqlite3';
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
 import { main } from '../../../cli/main.ts';
 import { DATABASE_FILE, openResultsDatabase, type ResultsDatabase } from '../../../history/store/results-database.ts';
-import { reproduceTrial } from '../../../series/repro/repeat.ts';
+import { reproduceTrial } from '../../../series/repro/reproduce.ts';
 import { runTrial, type TrialResult } from '../../../trial/run.ts';
 import { parseSpec } from '../../../trial/spec/spec.ts';
 import { parseStoredSpec, parseStoredVerdict } from '../../../trial/stored.ts';

@@ -1,0 +1,170 @@
+/**
+ * Checks that the simulator suits a user's program or server, before a hunt or a replay relies on it. A few probe
+ * trials must show that it is deterministic (two runs give the same trace hash), that it simulates within a real-time
+ * limit, and that it serves requests comparably to real processes. The `require…` methods throw CannotSimulateError
+ * otherwise. The caller ends with `finish`.
+ */
+
+import type { Reason } from '../../../history/reasons/reason.ts';
+import { formatPercent } from '../../../reports/wording.ts';
+import type { CompleteSpec } from '../../../trial/spec/schema.ts';
+import { unrepeatable } from '../../../world/simulator/programs/unrepeatable.ts';
+import { buildFaultFreeSpec } from '../../confirm/fault-free-spec.ts';
+import { SIMULATOR_REFUSALS } from '../../purposes.ts';
+import type { Runner } from '../../runner.ts';
+import type { TrialSummary } from '../../summary.ts';
+import type { HuntPlanOptions } from '../processes/plan.ts';
+
+export interface DeterminismCheckOptions extends HuntPlanOptions {
+  /** The real time for all simulated trials of the probe. */
+  readonly limitMs: number;
+}
+
+/** Ends the check. Its message says why the program cannot run in the simulator. */
+export class CannotSimulateError extends Error {}
+
+/**
+ * If a smaller share of simulated requests succeeds, the program is also run on processes. It is rejected if its
+ * simulated success rate is below this share of the real one.
+ */
+const SUCCESS_SHARE_MIN = 0.5;
+/** Simulated clients begin before the first election, so that trial is the longer one. */
+const SIMULATED_SETTINGS = { timeMs: 10_000, ratePerSecond: 20 };
+/** A program that serves in neither world must not use up the budget. */
+const PROCESS_SETTINGS = { world: 'processes', timeMs: 1500, ratePerSecond: 20, recoveryMs: 5000 } as const;
+const REAL_START_MS = 5000;
+
+export class DeterminismCheck {
+  readonly #runner: Pick<Runner, 'run'>;
+  readonly #options: DeterminismCheckOptions;
+  readonly #trials: TrialSummary[] = [];
+  readonly #ended = new AbortController();
+  #leftMs: number;
+
+  constructor(runner: Pick<Runner, 'run'>, options: DeterminismCheckOptions) {
+    this.#runner = runner;
+    this.#options = options;
+    this.#leftMs = options.limitMs;
+  }
+
+  /** Runs the spec twice and compares the traces. Resolves to the first run, or to null if it was stopped. */
+  async requireDeterminism(spec: CompleteSpec): Promise<TrialSummary | null> {
+    let [first, second] = await this.#simulate(spec, spec);
+    const tracesDiffer = () => first && second && first.traceHash !== second.traceHash;
+    // The first runs may differ only because the program filled a cache, so try once more.
+    if (tracesDiffer()) [first, second] = await this.#simulate(spec, spec);
+    if (!tracesDiffer()) return first ?? null;
+    const difference = `traces ${first?.traceHash} and ${second?.traceHash}`;
+    throw createRefusal(
+      await unrepeatable(difference, first?.course?.loadedFiles, findLeftoverFileReason(first)?.text),
+    );
+  }
+
+  /** Runs one more trial of a program that has passed the check. The check's time limit does not apply. */
+  runExtraTrial(spec: CompleteSpec): Promise<TrialSummary | null> {
+    return this.#run(spec);
+  }
+
+  /**
+   * Throws if far fewer requests succeed in the simulator than on processes. Runs nothing if enough succeeded in
+   * `probed`, the trial of `spec`.
+   */
+  async requireService(spec: CompleteSpec, probed: TrialSummary): Promise<void> {
+    if (!needsComparison(spec, probed)) return;
+    requireNoLeftoverFile(probed);
+    const faultFree = buildFaultFreeSpec(spec, SIMULATED_SETTINGS);
+    const [simulated] = await this.#simulate(faultFree);
+    if (!simulated || !needsComparison(faultFree, simulated)) return;
+    requireNoLeftoverFile(simulated);
+    const onProcesses = buildFaultFreeSpec(spec, { ...PROCESS_SETTINGS, startMs: spec.startMs ?? REAL_START_MS });
+    const real = await this.#run(onProcesses);
+    // A trial that is broken in both worlds is not the simulator's fault, and the hunt tells its cause.
+    if (real === null || (real.outcome === 'broken' && real.reasons[0]?.code === simulated.reasons[0]?.code)) return;
+    const simulatedShare = computeSuccessShare(faultFree, simulated);
+    const realShare = computeSuccessShare(onProcesses, real);
+    if (simulatedShare >= SUCCESS_SHARE_MIN * realShare) return;
+    const shares = `${formatPercent(simulatedShare, 1)} of the requests succeeded in the simulator, but ${formatPercent(realShare, 1)} on processes`;
+    throw new CannotSimulateError(
+      `without faults, ${shares}${simulated.outcome === 'broken' ? `: ${simulated.summary}` : ''}`,
+    );
+  }
+
+  /**
+   * Adds the trials to the caller's tally. Those that failed only because of the check's short deadlines or the
+   * simulator get the purpose 'rerun', which does not affect the outcome.
+   */
+  finish(isRefused: boolean): void {
+    for (const trial of this.#trials) {
+      const neverRan = trial.outcome === 'broken' && trial.ok === 0;
+      const isExcused =
+        trial.world === PROCESS_SETTINGS.world ? neverRan || trial.doubt === 'late' : neverRan && isRefused;
+      this.#options.tally.add(isExcused ? { ...trial, purpose: 'rerun' } : trial);
+    }
+  }
+
+  async #simulate(...specs: readonly CompleteSpec[]): Promise<(TrialSummary | null)[]> {
+    const startedAt = performance.now();
+    let refusal: CannotSimulateError | undefined;
+    const trials = await Promise.all(
+      specs.map(async (spec) => {
+        const trial = await this.#run(spec, Math.max(1, this.#leftMs));
+        // A vacuous trial also lists unsupported calls that the program coped without. Those are no reason to reject
+        // it.
+        if (trial?.outcome !== 'vacuous') refusal ??= this.#findRefusal(trial?.reasons ?? []);
+        if (refusal !== undefined && trial?.worlds === undefined) this.#ended.abort();
+        return trial;
+      }),
+    );
+    if (refusal !== undefined) throw refusal;
+    // A trial with `worlds` spent its time in a cross-check on processes, which does not count against the limit.
+    if (trials.every((trial) => trial?.worlds === undefined)) this.#leftMs -= performance.now() - startedAt;
+    return trials;
+  }
+
+  #findRefusal(reasons: readonly Reason[]): CannotSimulateError | undefined {
+    const reason = reasons.find(({ code }) => SIMULATOR_REFUSALS.includes(code) || code === 'worlds-disagree');
+    if (reason !== undefined) return createRefusal(reason);
+    if (!reasons.some(({ code }) => code === 'item-hung')) return undefined;
+    return new CannotSimulateError(
+      'the probe ran out of real time: a thread hardly ever waits, or the program is too slow for the hunt’s time',
+    );
+  }
+
+  #run(spec: CompleteSpec, limitMs?: number): Promise<TrialSummary | null> {
+    const { signal: outer } = this.#options;
+    const signal = AbortSignal.any([this.#ended.signal, ...(outer ? [outer] : [])]);
+    const tally = { add: (trial: TrialSummary) => void this.#trials.push(trial) };
+    return this.#runner.run(spec, { purpose: 'probe', tally, signal, limitMs, withCourse: true });
+  }
+}
+
+const findLeftoverFileReason = (trial: TrialSummary | null | undefined): Reason | undefined =>
+  trial?.reasons.find(({ code }) => code === 'file-outlasts-trial');
+
+/**
+ * Throws if the program wrote a file that outlasts its trial. Leftover data is a likelier cause of failure than the
+ * simulator.
+ */
+function requireNoLeftoverFile(trial: TrialSummary): void {
+  const reason = findLeftoverFileReason(trial);
+  if (reason === undefined) return;
+  throw new CannotSimulateError(trial.outcome === 'broken' ? `${trial.reasons[0]?.text}; ${reason.text}` : reason.text);
+}
+
+const createRefusal = ({ text }: Reason): CannotSimulateError =>
+  new CannotSimulateError(text.replace(/; try --world processes$/, ''));
+
+/** A client that waits for an answer sends less, so the requests that it should have sent count too. */
+const computeSuccessShare = ({ timeMs, ratePerSecond }: CompleteSpec, { ok, operations }: TrialSummary): number =>
+  ok / Math.max(operations, (timeMs * ratePerSecond) / 1000);
+
+/**
+ * Whether so few requests succeeded that the program should be tried on processes. Not if the runner has done that
+ * already, and not for a runaway program, which must not run unconfined.
+ */
+function needsComparison(spec: CompleteSpec, trial: TrialSummary): boolean {
+  if (trial.worlds !== undefined || trial.reasons.some(({ code }) => code === 'program-ran-away')) return false;
+  // A Raft that has replaced its paused leader works, although its followers may refuse most requests.
+  if (spec.schedule.length > 0 && trial.course?.elections?.timeoutNs && trial.ok > 0) return false;
+  return computeSuccessShare(spec, trial) < SUCCESS_SHARE_MIN;
+}

@@ -1,0 +1,133 @@
+/**
+ * The scenario templates for a hunt of simulated servers. Consecutive seeds take them in rotation, and draw one value
+ * from each list; ../processes/templates.ts explains the fields. Simulating one operation costs about as much as a
+ * tenth of a second of idle time, so clients are few and slow, and faults may be long.
+ */
+
+import { drawStragglerDelays, drawUnevenDelays } from '../processes/schedule.ts';
+import type { ScenarioTemplate } from '../processes/templates.ts';
+
+export interface ServerTemplate extends ScenarioTemplate {
+  /** Each fault waits until the system serves again. The trial gets longer by that, and by waits for a failover. */
+  readonly awaitsService: boolean;
+  /**
+   * The template is skipped unless the hunt allows its `preferredFault` ('favourite'), or has several nodes ('peers').
+   */
+  readonly needs?: 'favourite' | 'peers';
+}
+
+/** Kills while clients write, most of them at crash points. */
+const crashes: ServerTemplate = {
+  faults: 'removing',
+  preferredFault: 'kill',
+  preferredFaultPpm: 1_000_000,
+  needs: 'favourite',
+  faultKindCounts: [1],
+  faultTiming: () => ({
+    trialMs: 2000,
+    lengthMs: [20, 200],
+    gapMs: [300, 400],
+    atLeaderPpm: 300_000,
+    alwaysLeavesGap: true,
+  }),
+  awaitsService: true,
+  delays: drawUnevenDelays,
+  delayedPpm: 0,
+  delaysMaxMs: [10, 20, 60, 120],
+  timeoutsMs: [400, 1000],
+  keys: [2, 4, 8],
+  clients: [6],
+  rates: [12],
+  readPercents: [undefined, 20],
+  registerLoads: [{ keys: 8, readPercent: 10 }],
+};
+
+const powerCuts: ServerTemplate = { ...crashes, preferredFault: 'power' };
+
+/** The leader is taken away until a new one has served, and then the new one is taken away. */
+const failover: ServerTemplate = {
+  ...crashes,
+  preferredFault: 'partition',
+  preferredFaultPpm: 750_000,
+  needs: 'peers',
+  faultTiming: ({ failoverMs, waitsForLeader }) => ({
+    trialMs: waitsForLeader ? 1500 : 1500 + 4 * failoverMs,
+    lengthMs: waitsForLeader ? [400, 1000] : [Math.ceil(1.5 * failoverMs), 3 * failoverMs],
+    gapMs: [500, 700],
+    atLeaderPpm: 1_000_000,
+    alwaysLeavesGap: true,
+    ...(waitsForLeader && { holdMs: 5000 + 3 * failoverMs }),
+  }),
+  hasReaders: true,
+  keys: [1, 2, 4],
+  clients: [6, 9],
+  rates: [20],
+  registerLoads: [{}],
+};
+
+const { needs: _, ...baseTemplate } = failover;
+
+/** One fault that outlasts long timeouts and leases. */
+const longOutage: ServerTemplate = {
+  ...baseTemplate,
+  preferredFaultPpm: 400_000,
+  // A shorter fault would be over before the few clients have given up their writes.
+  timeoutsMs: [1000, 3000],
+  faultTiming({ failoverMs, isStated }) {
+    const longestMs = Math.max(3 * failoverMs, isStated ? 8000 : 35_000);
+    const lengthMs = [Math.ceil(0.7 * longestMs), longestMs] as const;
+    return { trialMs: longestMs + 2000, lengthMs, gapMs: [500, 1500], atLeaderPpm: 700_000, alwaysLeavesGap: true };
+  },
+  rates: [10],
+};
+
+/** Any faults, one after another. */
+const sequentialFaults: ServerTemplate = {
+  ...baseTemplate,
+  faults: 'any',
+  faultTiming: () => ({
+    trialMs: 4000,
+    lengthMs: [300, 1200],
+    gapMs: [200, 400],
+    atLeaderPpm: 300_000,
+    alwaysLeavesGap: true,
+  }),
+  hasReaders: false,
+  readPercents: [undefined, undefined, 20, 70],
+};
+
+/** Any faults over uneven links, some of them while the store recovers from another. */
+const mixedFaults: ServerTemplate = {
+  ...sequentialFaults,
+  faultTiming: ({ failoverMs }) => ({
+    trialMs: 3000 + 2 * failoverMs,
+    lengthMs: [200, 500 + failoverMs],
+    gapMs: [400, 400 + failoverMs],
+    atLeaderPpm: 300_000,
+  }),
+  awaitsService: false,
+  delayedPpm: 500_000,
+};
+
+/** A moment of many clients on a hot key, over uneven links. */
+const hotKeyRace: ServerTemplate = {
+  ...mixedFaults,
+  faults: 'none',
+  faultTiming: (timing) => ({ ...mixedFaults.faultTiming(timing), trialMs: 1000 }),
+  delaysMaxMs: [5, 10, 20, 40],
+  keys: [1, 1, 2],
+  clients: [9, 12],
+  rates: [200],
+  readPercents: [undefined, 75],
+};
+
+/** A race in which only one node's messages are late. */
+const straggler: ServerTemplate = {
+  ...hotKeyRace,
+  needs: 'peers',
+  delays: drawStragglerDelays,
+  readPercents: [75, 85],
+};
+
+// biome-ignore format: one turn of the cycle
+export const SERVER_TEMPLATE_ROTATION: readonly ServerTemplate[] = [longOutage, failover, crashes, powerCuts, hotKeyRace, sequentialFaults, crashes, mixedFaults, straggler, failover, powerCuts, sequentialFaults, crashes];

@@ -1,0 +1,27 @@
+/**
+ * Runs one corpus entry (a regression test made from a past failure) as an item of a nightly run, and converts the
+ * outcome to the item's result. An entry that could not be loaded is broken.
+ */
+
+import { because } from '../../../history/reasons/reason.ts';
+import { type CheckedEntry, checkEntry } from '../../corpus/check-entry.ts';
+import { fingerprintOfReason } from '../fingerprint.ts';
+import { buildBareResult, type ItemContext, type ItemResult } from '../item.ts';
+import type { CorpusItem } from '../plan-item.ts';
+import { exportTrialResult } from '../trial-result.ts';
+
+export async function runCorpusItem(item: CorpusItem, context: ItemContext): Promise<ItemResult> {
+  const { regression, part } = item;
+  const { outcome, sentence, trial, gaps }: CheckedEntry =
+    'problem' in regression
+      ? { outcome: 'broken', sentence: regression.problem, trial: null }
+      : await checkEntry(regression, { ...context, part, store: () => context.store });
+  if (trial !== null) {
+    const result = exportTrialResult({ ...item, again: null }, trial, context);
+    return { ...result, sentence: `${sentence.slice(0, 1000)}. ${result.sentence}` };
+  }
+  const reason = because('corpus-regressed', { name: regression.name, problem: sentence });
+  const fingerprint =
+    outcome === 'pass' || context.signal.aborted ? null : fingerprintOfReason(outcome, reason, item.system);
+  return { ...buildBareResult(item, outcome, sentence), ...gaps, fingerprint, again: 'npx ordeal corpus run' };
+}

@@ -1,0 +1,139 @@
+/**
+ * Stores the failing trials ("finds") of a nightly run's hunt, and turns each into a result of its own. A new failure
+ * is shrunk. For one that is known from earlier runs, an unshrunk example is enough.
+ */
+
+import { maskVaryingParts } from '../../../history/reasons/failure-id.ts';
+import { because } from '../../../history/reasons/reason.ts';
+import { formatCount, pluralize } from '../../../reports/wording.ts';
+import { loadTrialData } from '../../../trial/trial-report.ts';
+import { formatHuntCommand } from '../../hunt/hunt.ts';
+import {
+  type KeepOptions,
+  type KeptFind,
+  keepFinds,
+  NOT_REPRODUCED_MESSAGE,
+  type ShrunkFind,
+} from '../../hunt/keep-finds.ts';
+import { huntPartOf, NotRepeatable } from '../../hunt/worlds.ts';
+import { formatTrialName, isCounted, purposeOf } from '../../purposes.ts';
+import type { TrialSummary } from '../../summary.ts';
+import { dedupeSymptoms, fingerprintOfReason, symptomsOf } from '../fingerprint.ts';
+import { buildBareResult, type ItemContext, type ItemResult } from '../item.ts';
+import type { HuntItem } from '../plan-item.ts';
+import { exportTrialResult, type ItemNames } from '../trial-result.ts';
+
+type KeepContext = ItemContext & Omit<KeepOptions, 'shrinkMs'>;
+
+export class HuntFinds {
+  readonly results: ItemResult[] = [];
+  /** How many finds were new, and how many were known failures. */
+  readonly counts = { new: 0, known: 0 };
+  readonly #item: HuntItem;
+  readonly #context: KeepContext;
+  readonly #added = new Set<TrialSummary>();
+  readonly #knownKinds = new Set<string>();
+
+  constructor(item: HuntItem, context: KeepContext) {
+    this.#item = item;
+    this.#context = context;
+  }
+
+  /** Whether a find of the same kind has turned out to be a known failure. */
+  looksKnown(find: TrialSummary): boolean {
+    return this.#knownKinds.has(approximateFingerprint(find));
+  }
+
+  /** Stores and counts a find, unless it was added before. */
+  async add(find: TrialSummary, shrinkMs: number): Promise<void> {
+    if (this.#added.has(find)) return;
+    this.#added.add(find);
+    // To record each of thousands of simulated seeds would take longer than the hunt.
+    if (this.looksKnown(find) && find.bundle === undefined) {
+      this.counts.known++;
+      return;
+    }
+    const { store: database, known } = this.#context;
+    let isKnown = false;
+    const shouldShrink = ({ trial }: KeptFind): boolean => {
+      isKnown = known?.isKnown(symptomsOf(loadTrialData(database, trial.id)), this.#item.system) ?? false;
+      return !isKnown;
+    };
+    this.results.push(await keepFind(find, this.#item, { ...this.#context, shrinkMs, shouldShrink }));
+    this.counts[isKnown ? 'known' : 'new']++;
+    if (isKnown) this.#knownKinds.add(approximateFingerprint(find));
+  }
+}
+
+/** Approximates a fingerprint from the summary alone, without the trial's record. `tested[0]` is the workload. */
+const approximateFingerprint = ({ oracle, shape, summary, tested }: TrialSummary): string =>
+  JSON.stringify([oracle, shape, tested[0], shape === 'crash' && maskVaryingParts(summary)]);
+
+export async function keepFind(
+  find: TrialSummary,
+  item: HuntItem,
+  context: ItemContext & KeepOptions,
+): Promise<ItemResult> {
+  const { seed, outcome, summary } = find;
+  context.onProgress(`keeping ${formatTrialName(find)}`);
+  const { kept, error } = await keepFinds([find], context);
+  const [keptFind] = kept;
+  // Planning trials all have the same seed, on every shard, so their ids need the hunt's seed and a number.
+  const number = [...context.tally.finds.keys()].indexOf(find) + 1;
+  const names = {
+    id: isCounted(find) ? `hunt/s${seed}` : `hunt/s${item.seed}-${purposeOf(find)}-${number}`,
+    title: `found by hunting, ${formatTrialName(find)}`,
+    again: formatHuntCommand(huntPartOf(context.parts, find), seed, 1),
+  };
+  if (keptFind === undefined) {
+    if (error instanceof NotRepeatable) throw error;
+    // The failure is reported even though its trial could not be stored.
+    const fingerprint = fingerprintOfReason(outcome, because('other', { cause: summary }), item.system);
+    return {
+      ...buildBareResult(
+        item,
+        outcome,
+        `${summary} (no record: ${error?.message ?? 'it was too large, or one of many'})`,
+      ),
+      ...names,
+      seed,
+      fingerprint,
+    };
+  }
+  const result = buildFindResult(names, keptFind, context);
+  return {
+    ...result,
+    sentence: [
+      result.sentence,
+      keptFind.small === null ? [] : describeShrinking(keptFind.small),
+      keptFind.small?.scenario?.slice(0, 1000) ?? [],
+      keptFind.repeats ? [] : `But ${NOT_REPRODUCED_MESSAGE}.`,
+    ]
+      .flat()
+      .join(' '),
+    seed,
+    // The hunt's own result already counts this trial's operations.
+    measures: { ...result.measures, seeds: 0, operations: 0 },
+  };
+}
+
+/**
+ * The fingerprint comes from the original trial: a shrunk one may show another anomaly, and depends on the time that
+ * was left.
+ */
+function buildFindResult(names: ItemNames, { trial, small }: KeptFind, context: ItemContext): ItemResult {
+  if (small === null) return exportTrialResult(names, trial, context);
+  const original = exportTrialResult({ ...names, id: `${names.id}-original` }, trial, context);
+  const shrunk = exportTrialResult(names, small.trial, context);
+  return {
+    ...shrunk,
+    fingerprint: original.fingerprint,
+    symptoms: dedupeSymptoms([original, shrunk].flatMap(({ symptoms = [] }) => symptoms)),
+    ...(original.report !== null && { original: original.report }),
+  };
+}
+
+function describeShrinking({ before, after, change }: ShrunkFind): string {
+  const sizes = `Shrunk from ${formatCount(before.operations)} to ${pluralize(after.operations, 'operation')}`;
+  return change === null ? `${sizes}.` : `${sizes}; ${change}.`;
+}

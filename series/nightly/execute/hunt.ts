@@ -1,0 +1,162 @@
+/**
+ * Runs the hunt of a nightly run: random trials for the rest of the budget. Each violation (a "find") is stored as soon
+ * as it appears, and shrunk if it is new. The hunt ends early after `item.finds` new failures; those known from earlier
+ * runs do not count.
+ */
+
+import { because } from '../../../history/reasons/reason.ts';
+import { NOTHING_MEASURED } from '../../../history/store/nightly-run.ts';
+import { formatDuration } from '../../../reports/times.ts';
+import { NO_PEER_CONNECTED } from '../../../reports/trial/coverage.ts';
+import { pluralize } from '../../../reports/wording.ts';
+import { abortAfter } from '../../../runtime/abort-after.ts';
+import { traitsOf } from '../../../world/traits.ts';
+import { createCutoffSignal, GRACE_MS } from '../../hunt/budget.ts';
+import { runHunt } from '../../hunt/driver.ts';
+import { formatHuntCommand, slowPlanOf } from '../../hunt/hunt.ts';
+import { canBeKept } from '../../hunt/keep-finds.ts';
+import { describeStandardCoverage } from '../../hunt/processes/standard/progress.ts';
+import { createLocalExecutor } from '../../hunt/seed-executor.ts';
+import { describeOmissions, describeUntested } from '../../hunt/untested.ts';
+import {
+  describeNotSimulated,
+  HARDLY_SERVED_MESSAGE,
+  type HuntParts,
+  huntPartOf,
+  planHuntParts,
+} from '../../hunt/worlds.ts';
+import { compareCountedFirst, formatTrialName, isCounted } from '../../purposes.ts';
+import type { TrialSummary } from '../../summary.ts';
+import { Tally } from '../../tally.ts';
+import { fingerprintOfReason } from '../fingerprint.ts';
+import { buildBareResult, type ItemContext, type ItemResult } from '../item.ts';
+import type { HuntItem } from '../plan-item.ts';
+import { HuntFinds, keepFind } from './hunt-finds.ts';
+
+const SHRINK_MS = { quick: 20_000, slow: 120_000 };
+/** Time reserved for closing files after a hunt. */
+const CLEANUP_MS = 500;
+/**
+ * Without servers, a simulated trial takes less than a second. It counts as hung if it runs this far past the hunt's
+ * deadline.
+ */
+const HANG_LIMIT_MS = 14_000;
+
+/** Returns a result for the hunt itself, followed by one for each failure that it found. */
+export async function runHuntItem(item: HuntItem, context: ItemContext): Promise<ItemResult[]> {
+  const { runner, signal } = context;
+  const tally = new Tally({ asked: item.asked });
+  const budgetMs = context.budgetMs - CLEANUP_MS;
+  const leftMs = (): number => Math.max(0, budgetMs - tally.effort.wallMs);
+  const cutoff = createCutoffSignal(budgetMs);
+  const lateOrInterrupted = abortAfter(budgetMs + GRACE_MS, signal);
+  const parts = await planHuntParts(item.hunted, runner, {
+    world: item.mayUseBothWorlds ? undefined : item.world,
+    bugs: item.bugs,
+    timeMs: item.timeMs,
+    budgetMs,
+    tally,
+    signal: lateOrInterrupted,
+  });
+  const keepContext = { ...context, parts, tally, signal: lateOrInterrupted };
+  const finds = new HuntFinds(item, keepContext);
+  const shrinkMs = (find: TrialSummary) => (slowPlanOf(huntPartOf(parts, find)) ? SHRINK_MS.slow : SHRINK_MS.quick);
+  const keep = (find: TrialSummary): Promise<void> => finds.add(find, Math.min(shrinkMs(find), leftMs()));
+  const wantsMore = (): boolean => finds.counts.new < item.finds;
+  let mainSeedCount = 1;
+  await runHunt(parts, {
+    from: item.seed,
+    seedsMax: null,
+    budgetMs,
+    cutoff,
+    tally,
+    signal,
+    hunters:
+      context.hunters ??
+      ((part) => createLocalExecutor(part, runner, slowPlanOf(part) ? undefined : () => leftMs() + HANG_LIMIT_MS)),
+    endsAt: (find) => !finds.looksKnown(find),
+    async afterFind() {
+      for (const find of [...tally.finds.keys()].filter(isCounted)) if (wantsMore()) await keep(find);
+      return wantsMore();
+    },
+    onTrial({ seed, world }) {
+      if (world === parts.main.world) mainSeedCount = Math.max(mainSeedCount, seed + 1 - item.seed);
+    },
+    onProgress: (part) =>
+      context.onProgress(
+        `${pluralize(tally.trials, 'seed')}, ${pluralize(finds.counts.new, 'new find')}${describeUntested(part, tally)}`,
+      ),
+  });
+  for (const find of tally.finds.keys()) if (!isCounted(find)) await keep(find);
+  tally.interrupted = context.signal.aborted;
+  // Each violation has a result of its own. So the hunt's result is fingerprinted only by a broken or unknown trial, or
+  // by a fault that never took effect.
+  const spoiled = tally.spoiled.toSorted(compareCountedFirst);
+  const spoiledTrial = spoiled.find(({ outcome }) => outcome === 'broken') ?? spoiled[0];
+  const tested = new Set([...tally.tested.keys(), ...[...tally.finds.keys()].flatMap((find) => find.tested)]);
+  const neverEffective = tally.untested.filter((name) => !tested.has(name));
+  // Known failures may be expected, and must not then hide that a fault never worked.
+  const hasIneffectiveFault =
+    finds.counts.known > 0 && finds.counts.new === 0 && neverEffective.length > 0 && !tally.interrupted;
+  const outcome = spoiledTrial?.outcome ?? (hasIneffectiveFault ? 'vacuous' : tally.outcome);
+  const spoiledResult =
+    spoiledTrial === undefined || !canBeKept(spoiledTrial)
+      ? null
+      : await keepFind(spoiledTrial, item, { ...keepContext, shrinkMs: 0 });
+  const [untested] = outcome === 'vacuous' ? neverEffective : [];
+  const reason =
+    spoiledTrial?.reasons[0] ?? (untested === undefined ? undefined : because('never-tested', { name: untested }));
+  const { trials: seeds, operations, virtualNs } = tally;
+  const huntResult = {
+    ...buildBareResult(item, outcome, describeHunt(parts, tally, finds, spoiledTrial)),
+    fingerprint: reason === undefined ? null : fingerprintOfReason(outcome, reason, item.system),
+    ...tally.gaps.shared,
+    tested: [...tested],
+    trial: spoiledResult?.trial ?? null,
+    report: spoiledResult?.report ?? null,
+    again: formatHuntCommand(parts.main, item.seed, mainSeedCount),
+    measures: {
+      ...NOTHING_MEASURED,
+      seeds,
+      operations,
+      virtualNs: traitsOf(parts.main).hasRealTime ? null : virtualNs,
+    },
+  };
+  return [huntResult, ...finds.results];
+}
+
+function describeHunt(
+  parts: HuntParts,
+  tally: Tally,
+  { counts }: HuntFinds,
+  spoiledTrial: TrialSummary | undefined,
+): string {
+  const { trials, outcome, outcomes, untested } = tally;
+  const where =
+    parts.onProcesses === undefined
+      ? `${formatDuration(tally.virtualNs)} ${traitsOf(parts.main).hasRealTime ? 'on processes' : 'of virtual time'}`
+      : `${tally.onProcesses} of them on processes and the others simulated`;
+  const violations = [
+    ...(counts.new > 0 ? [`${pluralize(counts.new, 'violation')}, listed separately`] : []),
+    ...(counts.known > 0 ? [`${pluralize(counts.known, 'trial')} with a known failure`] : []),
+  ];
+  const found = violations.join(', and ') || 'no violation';
+  const vacuous = outcomes.vacuous === 0 ? '' : `, ${outcomes.vacuous} inconclusive`;
+  const clauses = [`${pluralize(trials, 'seed')}, ${where}: ${found}${vacuous}`];
+  const hasTime = parts.main.kind === 'processes' && parts.main.plan.timeMs !== null;
+  const formatRemedy = (budget: string): string =>
+    `the hunt needs ${budget} of the night${hasTime ? ', and no "time"' : ''}`;
+  if (outcome === 'pass') clauses.push(...describeStandardCoverage(parts.main, tally, formatRemedy));
+  if (trials === 0 && !tally.interrupted) clauses.push('no trial ended within the budget');
+  if (spoiledTrial !== undefined)
+    clauses.push(`${formatTrialName(spoiledTrial)} ended ${spoiledTrial.outcome}: ${spoiledTrial.summary}`);
+  if (outcome === 'vacuous' && untested.length > 0)
+    clauses.push(`${untested.join(', ')} took effect in no trial that passed`);
+  if (['pass', 'vacuous'].includes(outcome) && tally.peersConnected === false) clauses.push(NO_PEER_CONNECTED);
+  if (outcome === 'pass' || (outcome === 'violation' && counts.new === 0))
+    clauses.push(...describeOmissions(parts.main, tally).map((sentence) => sentence.replace(/ {2,}/, ': ')));
+  if (tally.hardlyServed) clauses.push(HARDLY_SERVED_MESSAGE);
+  if (parts.unsimulated !== undefined) clauses.push(describeNotSimulated(parts.unsimulated));
+  if (tally.interrupted) clauses.push('interrupted');
+  return clauses.join('; ');
+}

@@ -1,0 +1,59 @@
+/**
+ * Runs one item of a nightly run's plan: a regression, a canary (a bug that must be caught), a matrix trial or the
+ * hunt. It is called by the nightly run itself and by queue workers. Only the hunt returns more than one result.
+ */
+
+import { reasonFor } from '../../../history/reasons/reason.ts';
+import { openResultsDatabase, type ResultsDatabase } from '../../../history/store/results-database.ts';
+import { abortAfter } from '../../../runtime/abort-after.ts';
+import { formatRunCommand } from '../../../trial/spec/fields.ts';
+import type { CompleteSpec } from '../../../trial/spec/schema.ts';
+import { runWithVacuousRetries } from '../../retry-vacuous.ts';
+import { createSingleTrialOptions } from '../../runner.ts';
+import type { TrialEvent } from '../../summary.ts';
+import { buildFailedResult, type ItemContext, type ItemResult } from '../item.ts';
+import type { PlanItem, TrialItem } from '../plan-item.ts';
+import { exportTrialResult } from '../trial-result.ts';
+import { runCanaryItem } from './canary.ts';
+import { runCorpusItem } from './corpus.ts';
+import { runHuntItem } from './hunt.ts';
+
+/** Never rejects. Trials run in the runner's threads and child processes, so none can crash the nightly run. */
+export async function runPlanItem(item: PlanItem, options: Omit<ItemContext, 'store'>): Promise<ItemResult[]> {
+  let database: ResultsDatabase | undefined;
+  try {
+    database = openResultsDatabase(options.places.store, 'write');
+    // A hunt enforces its own deadline.
+    if (item.kind === 'hunt') return await runHuntItem(item, { ...options, store: database });
+    const context = { ...options, store: database, signal: abortAfter(options.limitMs, options.signal) };
+    const result = await (item.kind === 'canary'
+      ? runCanaryItem(item, context)
+      : item.kind === 'corpus'
+        ? runCorpusItem(item, context)
+        : runTrialItem(item, context));
+    // An item that an interruption cut short is unknown, not broken: the harness did nothing wrong.
+    return [
+      options.signal.aborted && result.outcome === 'broken'
+        ? { ...result, outcome: 'unknown', fingerprint: null }
+        : result,
+    ];
+  } catch (error) {
+    return [buildFailedResult(item, reasonFor(error), options.signal.aborted)];
+  } finally {
+    database?.close();
+  }
+}
+
+async function runTrialItem(item: TrialItem, context: ItemContext): Promise<ItemResult> {
+  const { runner, store: database, signal, onProgress } = context;
+  const onEvent = (event: TrialEvent): void => {
+    if ('progress' in event) onProgress(`${(event.progress.elapsedNs / 1e9).toFixed(0)} s, ${event.progress.ok} ok`);
+  };
+  const single = createSingleTrialOptions();
+  const run = (spec: CompleteSpec) => runner.record(spec, { ...single, store: database, signal, onEvent });
+  const hasTime = (): boolean => !signal.aborted && single.tally.effort.wallMs + item.estimateMs < context.limitMs;
+  const { spec, trial, note } = await runWithVacuousRetries(item.spec, run, hasTime);
+  const result = exportTrialResult({ ...item, again: formatRunCommand(spec) }, trial.stored, context);
+  const sentence = `${result.sentence} ${note.slice(0, 1000)}`.trim();
+  return { ...result, ...single.tally.gaps.shared, sentence, tested: trial.tested };
+}

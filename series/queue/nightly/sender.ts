@@ -1,0 +1,139 @@
+/**
+ * Distributes a nightly run over the workers of a Redis queue. Each item of the plan is a job, and so is each batch of
+ * the hunt's seeds. Workers compute the same plan (worker.ts), so a job only names its item.
+ */
+
+import { z } from 'zod';
+import { reasonFor } from '../../../history/reasons/reason.ts';
+import { nightlyItemSchema } from '../../../history/store/nightly-run.ts';
+import { openResultsDatabase } from '../../../history/store/results-database.ts';
+import { pluralize } from '../../../reports/wording.ts';
+import { abortAfter } from '../../../runtime/abort-after.ts';
+import type { Definitions, WithDefinitions } from '../../../trial/spec/definitions.ts';
+import type { Hunt } from '../../hunt/hunt.ts';
+import type { SeedExecutor } from '../../hunt/seed-executor.ts';
+import { importTrialBundle } from '../../import-bundle.ts';
+import { runPlanItem } from '../../nightly/execute/run-item.ts';
+import { buildFailedResult, type ItemOptions, type ItemResult, type OutputPaths } from '../../nightly/item.ts';
+import type { NightlyPlan } from '../../nightly/plan.ts';
+import { type HuntItem, itemTargetOf, type PlanItem } from '../../nightly/plan-item.ts';
+import type { RemoteItemRunner } from '../../nightly/run.ts';
+import { exportTrialResult } from '../../nightly/trial-result.ts';
+import { withRunner } from '../../runner.ts';
+import { createQueueExecutor, scenariosOf, usesExistingCluster } from '../hunt.ts';
+import { decodePayload } from '../payload.ts';
+import { Sender, type SenderOptions } from '../sender.ts';
+
+const resultSchema = z.object({
+  ...nightlyItemSchema.pick({
+    id: true,
+    title: true,
+    sentence: true,
+    gaps: true,
+    tested: true,
+    silentNodes: true,
+    uncalledMethods: true,
+    fingerprint: true,
+    seed: true,
+    again: true,
+    measures: true,
+  }).shape,
+  outcome: nightlyItemSchema.shape.outcome.unwrap(),
+  wallMs: z.number().min(0),
+  /** The bundle (the whole record) of a trial that did not pass, in base64. */
+  packed: z.string().optional(),
+});
+
+const PROGRESS_EVERY_MS = 5000;
+
+export interface QueuedNightlyRun extends RemoteItemRunner, Pick<Sender, 'close'> {}
+
+/** Offers a nightly run to the workers. */
+export async function queueNightlyRun(
+  plan: NightlyPlan,
+  options: Omit<SenderOptions, 'files'>,
+  onProgress: (text: string) => void,
+): Promise<QueuedNightlyRun> {
+  const { items, definitions, ...planHeader } = plan;
+  const isExclusive = items.some((item) => usesExistingCluster(itemTargetOf(item)));
+  const sender = await Sender.open(
+    { kind: 'night', ...planHeader },
+    { ...options, files: definitions.files },
+    isExclusive,
+  );
+  const startedAt = performance.now();
+  const counts = { trials: 0, itemsLeft: items.length };
+  const timer = setInterval(() => {
+    const seconds = (performance.now() - startedAt) / 1000;
+    const left = `${pluralize(counts.itemsLeft, 'item')} and ${Math.max(0, Math.round(plan.budgetMs / 1000 - seconds))} s left`;
+    onProgress(`${sender.status}; ${(counts.trials / seconds).toFixed(1)} trials/s, ${left}`);
+  }, PROGRESS_EVERY_MS);
+  return {
+    inTurn: sender.inTurn,
+    close(isFinished) {
+      clearInterval(timer);
+      return sender.close(isFinished);
+    },
+    async run(item, itemOptions) {
+      try {
+        if (item.kind === 'hunt')
+          return await runDistributedHunt(sender, item, { ...itemOptions, definitions }, counts);
+        const signals = {
+          closing: abortAfter(itemOptions.budgetMs),
+          signal: abortAfter(itemOptions.limitMs, itemOptions.signal),
+        };
+        const end = await sender.run(`item-${items.indexOf(item)}`, { item: item.id }, signals);
+        if (end === null) return ['no worker finished it in time', ...sender.refusals].join('; ');
+        if ('problem' in end) throw new Error(end.problem);
+        counts.trials++;
+        return [importWorkerResult(item, end.result, itemOptions.places, definitions)];
+      } catch (error) {
+        return [buildFailedResult(item, reasonFor(error), itemOptions.signal.aborted)];
+      } finally {
+        counts.itemsLeft--;
+      }
+    },
+  };
+}
+
+/** Stores a failed trial and renders its report here, so that no page or path comes from a worker. */
+function importWorkerResult(
+  item: PlanItem,
+  payload: unknown,
+  places: OutputPaths,
+  definitions: Definitions,
+): ItemResult {
+  const { packed, ...result } = decodePayload('result', payload, resultSchema);
+  if (result.id !== item.id) throw new Error('the result belongs to another item');
+  if (packed === undefined) return { ...result, trial: null, report: null, bundle: null };
+  const database = openResultsDatabase(places.store, 'write');
+  try {
+    const kept = importTrialBundle(database, packed, { definitions });
+    const { sentence: _, ...localResult } = exportTrialResult(result, kept, { store: database, places, definitions });
+    return { ...result, ...localResult, outcome: result.outcome, fingerprint: result.fingerprint };
+  } finally {
+    database.close();
+  }
+}
+
+/** The workers run the batches. This machine stores and shrinks what they find. */
+function runDistributedHunt(
+  sender: Sender,
+  item: HuntItem,
+  options: ItemOptions & WithDefinitions,
+  counts: { trials: number },
+) {
+  const hunters = (planned: Hunt): SeedExecutor => {
+    const remote = createQueueExecutor(sender, planned, { scenarios: scenariosOf(planned) });
+    const run: SeedExecutor['run'] = async (seeds, signals) => {
+      const trials = await remote.run(seeds, signals);
+      counts.trials += trials.length;
+      return trials;
+    };
+    return { ...remote, run };
+  };
+  return withRunner({}, (runner) => {
+    runner.inTurn = sender.inTurn;
+    return runPlanItem(item, { ...options, runner, hunters });
+  });
+}

@@ -1,0 +1,113 @@
+/**
+ * A queue worker's side of a nightly run. The worker computes the plan from its own configuration and compares its hash
+ * with the sender's, so a job only names an item. It takes no job until it has caught the canaries (known bugs that
+ * show that its checkers work).
+ */
+
+import { chmodSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { z } from 'zod';
+import type { ProjectFlags } from '../../../trial/project/project.ts';
+import { configName } from '../../../trial/project/root.ts';
+import type { Definitions } from '../../../trial/spec/definitions.ts';
+import { requireHostSupport } from '../../../trial/spec/possible-faults.ts';
+import type { WorldKind } from '../../../world/traits.ts';
+import { scenariosSchema } from '../../hunt/hunt.ts';
+import { runPlanItem } from '../../nightly/execute/run-item.ts';
+import type { ItemResult } from '../../nightly/item.ts';
+import { loadNightlyInputs } from '../../nightly/load-inputs.ts';
+import { planNightlyRun } from '../../nightly/plan.ts';
+import type { PlanItem } from '../../nightly/plan-item.ts';
+import { Runner, withRunner } from '../../runner.ts';
+import { batchJobSchema, runBatch, usesExistingCluster } from '../hunt.ts';
+import { decodePayload, dropIfTooLarge } from '../payload.ts';
+import type { Assignment } from '../worker.ts';
+
+export const nightlyWorkSchema = z.object({
+  kind: z.literal('night'),
+  date: z.iso.date(),
+  budgetMs: z.number().positive(),
+  bugs: z.array(z.string()),
+  hash: z.string(),
+});
+
+const jobSchema = z.union([
+  z.strictObject({ item: z.string() }),
+  batchJobSchema.extend({ scenarios: scenariosSchema }),
+]);
+
+/** Throws if this worker's plan differs from the sender's, or if it misses a canary. */
+export async function acceptNightlyRun(
+  { date, bugs, budgetMs, hash }: z.output<typeof nightlyWorkSchema>,
+  { config: file, system, node, workload, threads }: ProjectFlags & { readonly threads?: number },
+  signal: AbortSignal,
+): Promise<Assignment> {
+  const buildPlan = async (target: ProjectFlags) => {
+    const { config, regressions } = await loadNightlyInputs({ ...target, config: file, budget: budgetMs });
+    return planNightlyRun(config, { date, bugs, regressions });
+  };
+  // The worker's flags only permit files, and the sender may not have used them. So first try the plan of the
+  // configuration alone.
+  const defaultPlan = await buildPlan({}).catch(() => null);
+  const { items, definitions, ...localPlan } =
+    defaultPlan?.hash === hash ? defaultPlan : await buildPlan({ system, node, workload });
+  if (localPlan.hash !== hash)
+    throw new Error(
+      `the worker plans another night (${localPlan.hash}) than the sender (${hash}): its ${configName()}, its corpus, its flags or the faults that its machine allows differ`,
+    );
+  for (const item of items) if (item.kind === 'trial') requireHostSupport(item.spec);
+  const canaries = new Map<string, SentResult>();
+  // A canary on an existing cluster needs exclusive access, so it runs later, as a job.
+  for (const item of items.filter((planned) => planned.kind === 'canary' && !usesExistingCluster(planned.hunted))) {
+    const result = await runItem(item, definitions, signal);
+    if (result.outcome !== 'pass') throw new Error(`the worker missed ${item.id}: ${result.sentence}`);
+    canaries.set(item.id, result);
+  }
+  const runner = new Runner({ max: threads });
+  const hunt = items.find((item) => item.kind === 'hunt');
+  let huntWorld: WorldKind | null = null;
+  return {
+    title: `the night of ${date}`,
+    // The trials of a matrix have the machine to themselves, because their latencies are compared from one nightly run
+    // to the next.
+    capacity: () => (huntWorld === null ? 1 : runner.capacity(huntWorld)),
+    async run(data, stop) {
+      const job = decodePayload('job', data, jobSchema);
+      huntWorld = 'from' in job ? job.scenarios.world : null;
+      if ('from' in job && hunt !== undefined)
+        return runBatch({ ...job.scenarios, hunted: hunt.hunted, bugs }, job, runner, stop);
+      const item = items.find(({ id, kind }) => 'item' in job && id === job.item && kind !== 'hunt');
+      if (item === undefined) throw new Error('the job is not in the plan of this night');
+      return canaries.get(item.id) ?? runItem(item, definitions, stop);
+    },
+    close: () => runner.close(),
+  };
+}
+
+type SentResult = ItemResult & { readonly packed: string | undefined; readonly wallMs: number };
+
+/** Runs an item as a local nightly run does, in a folder that is deleted afterwards. */
+async function runItem(item: PlanItem, definitions: Definitions, signal: AbortSignal): Promise<SentResult> {
+  signal.throwIfAborted();
+  const startedAt = performance.now();
+  const out = mkdtempSync(join(tmpdir(), 'ordeal-item-'));
+  // A server may run as a user of its own.
+  chmodSync(out, 0o755);
+  try {
+    const options = {
+      budgetMs: item.limitMs,
+      limitMs: item.limitMs,
+      signal,
+      definitions,
+      places: { store: out, out },
+      onProgress() {},
+    };
+    const [result] = (await withRunner({}, (runner) => runPlanItem(item, { ...options, runner }))) as [ItemResult];
+    const packed =
+      result.bundle === null ? undefined : dropIfTooLarge(readFileSync(join(out, result.bundle), 'base64'));
+    return { ...result, packed, wallMs: Math.round(performance.now() - startedAt) };
+  } finally {
+    rmSync(out, { recursive: true, force: true, maxRetries: 3 });
+  }
+}

@@ -1,0 +1,87 @@
+/**
+ * Reads the output directory of a nightly run, usually downloaded from CI, for `ordeal repro`. It finds the bundles
+ * (whole trials, one file each) of the run's violations, and what the run knows about a bundle: its failure rate, and
+ * the other failures beside it.
+ */
+
+import { existsSync, readdirSync, statSync } from 'node:fs';
+import path from 'node:path';
+import type { NightlyItem, NightlyRun } from '../../history/store/nightly-run.ts';
+import { isSameCheck } from '../../reports/nightly/systems.ts';
+import { quoteForUserShell } from '../../runtime/shell-quoting.ts';
+import { relativePath } from '../../runtime/slashes.ts';
+import { InputError } from '../../trial/input-error.ts';
+import { listAncestors } from '../../trial/project/root.ts';
+import { readNightlyRun } from '../nightly/merge.ts';
+import type { FailureRate } from './certainty.ts';
+
+/**
+ * How many folders above a bundle to search for the run's result. A merged run keeps its bundles in shards/N/bundles.
+ */
+const DEPTH_MAX = 4;
+
+/**
+ * One bundle for each different violation of a nightly run. Null if `folder` holds no nightly run. Throws InputError.
+ */
+export function listViolationBundles(folder: string): string[] | null {
+  const run = existsSync(folder) && statSync(folder).isDirectory() ? readNightlyRun(folder) : null;
+  if (run === null) return null;
+  if (typeof run === 'string') throw new InputError(run);
+  const bundles = run.items.flatMap(({ outcome, fingerprint, bundle }) =>
+    outcome === 'violation' && bundle !== null ? [[fingerprint?.id, path.join(folder, bundle)] as const] : [],
+  );
+  if (bundles.length === 0) throw new InputError(`the night in ${folder} has no violation`);
+  // The last one wins, because the hunt runs last and shrinks what it finds.
+  return [...new Map(bundles).values()];
+}
+
+/**
+ * A nightly report names bundles relative to its own folder. Returns a hint for the error message when such a path is
+ * not found.
+ */
+export function formatMissingBundleHint(missing: string): string {
+  if (!/^(shards\/\d+\/)?bundles\/[^/]+$/.test(missing)) return '';
+  const found = readdirSync('.')
+    .map((folder) => path.join(folder, missing))
+    .find((file) => existsSync(file));
+  return found === undefined
+    ? " here. The path starts in the folder of the night's index.html: go there, or put that folder in front of it"
+    : ` here; did you mean ${quoteForUserShell(found)}?`;
+}
+
+/**
+ * How many of the nightly run's trials with a bundle's workload and faults failed. Null without the nightly run, or
+ * with just one such trial.
+ */
+export function findNightlyFailureRate(bundle: string): FailureRate | null {
+  for (const { run, failed } of findEnclosingRuns(bundle).filter((enclosing) => enclosing.failed.kind === 'trial')) {
+    const sameCell = run.items.filter((item) => item.state === 'done' && isSameCheck(item, failed));
+    if (sameCell.length > 1)
+      return {
+        same: sameCell.filter(({ fingerprint }) => fingerprint?.id === failed.fingerprint?.id).length,
+        tries: sameCell.length,
+      };
+  }
+  return null;
+}
+
+/** The ids of the failures that a bundle's nightly run saw, replayed or expected, apart from the bundle's own. */
+export function listOtherFailureIds(bundle: string): string[] {
+  return findEnclosingRuns(bundle).flatMap(({ run, failed }) => {
+    const earlier = [...(run.replays ?? []), ...(run.expected ?? [])].map(({ failure }) => failure);
+    const seen = run.items.flatMap(({ fingerprint }) => fingerprint?.id ?? []);
+    return [...earlier, ...seen].filter((id) => id !== failed.fingerprint?.id);
+  });
+}
+
+/** The shard and the nightly run whose results hold a bundle, each with the bundle's item. */
+function findEnclosingRuns(bundle: string): { readonly run: NightlyRun; readonly failed: NightlyItem }[] {
+  const file = path.resolve(bundle);
+  const folders = listAncestors(path.dirname(file)).slice(0, DEPTH_MAX);
+  return folders.flatMap((folder) => {
+    const run = readNightlyRun(folder);
+    if (run === null || typeof run === 'string') return [];
+    const failed = run.items.find((item) => item.bundle === relativePath(folder, file));
+    return failed === undefined ? [] : { run, failed };
+  });
+}

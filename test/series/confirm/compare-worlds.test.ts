@@ -1,0 +1,109 @@
+import fc from 'fast-check';
+import { expect, it } from 'vitest';
+import { because } from '../../../history/reasons/reason.ts';
+import { FAULT_FREE_SEEDS, WorldComparison } from '../../../series/confirm/compare-worlds.ts';
+import { applyWorldComparison } from '../../../series/confirm/revise.ts';
+import { CannotSimulateError, DeterminismCheck } from '../../../series/hunt/programs/determinism-check.ts';
+import type { RunnerTrialOptions } from '../../../series/runner.ts';
+import { summarizeWithoutVerdict, type TrialSummary } from '../../../series/summary.ts';
+import { Tally } from '../../../series/tally.ts';
+import type { CompleteSpec } from '../../../trial/spec/schema.ts';
+import { parseSpec } from '../../../trial/spec/spec.ts';
+
+const spec = parseSpec({ seed: 0, world: 'simulator', faults: ['pause'], timeMs: 3000, ratePerSecond: 20 });
+const oracle = { violation: 'linearizability', invariant: null } as const;
+
+const ENDS = {
+  pass: { outcome: 'pass', ok: 200, operations: 200 },
+  silent: { outcome: 'vacuous' },
+  broken: { outcome: 'broken' },
+  hung: { outcome: 'broken', reasons: [because('item-hung', { why: '' })] },
+  loss: { outcome: 'violation', oracle, doubt: 'late' },
+  lossInPreflight: { outcome: 'violation', oracle, doubt: 'late', onlyPreflightFailed: true },
+  contradiction: { outcome: 'violation', oracle },
+} as const satisfies Record<string, Partial<TrialSummary>>;
+type End = keyof typeof ENDS;
+
+const ended = (one: Pick<CompleteSpec, 'seed' | 'world'>, end: End): TrialSummary => ({
+  ...summarizeWithoutVerdict(one, 'vacuous', because('no-operations')),
+  ...ENDS[end],
+});
+
+const ends = fc.constantFrom(...(Object.keys(ENDS) as End[]));
+const mostly = (end: End) => fc.oneof({ weight: 4, arbitrary: fc.constant(end) }, { weight: 1, arbitrary: ends });
+
+it('a violation is withdrawn only if it is no contradiction, every calm seed has it, and processes pass', () =>
+  fc.assert(
+    fc.asyncProperty(
+      fc.constantFrom<End>('loss', 'contradiction').chain((first) =>
+        fc.record({
+          first: fc.constant(first),
+          twin: mostly(first),
+          others: fc.array(mostly(first), { minLength: FAULT_FREE_SEEDS, maxLength: FAULT_FREE_SEEDS }),
+          real: mostly('pass'),
+        }),
+      ),
+      async ({ first, twin, others, real }) => {
+        let realRuns = 0;
+        const run = async (one: CompleteSpec) => {
+          expect(one.schedule).toEqual([]);
+          if (one.world === 'processes') realRuns++;
+          return ended(one, one.world === 'processes' ? real : (others[one.seed - 1] ?? twin));
+        };
+        const comparison = new WorldComparison();
+        const failed = ended(spec, first);
+        const [worlds, again] = await Promise.all([1, 2].map(() => comparison.compare(spec, failed, run)));
+        const needsNoFault = twin.startsWith(first);
+        const isOurs = needsNoFault && real === 'pass' && [first, ...others].every((end) => end === 'loss');
+        const { outcome } = worlds === undefined ? failed : applyWorldComparison(failed, worlds, undefined);
+        expect({ outcome, realRuns, again }).toEqual({
+          outcome: isOurs ? 'unknown' : 'violation',
+          realRuns: Number(needsNoFault),
+          again: worlds,
+        });
+        expect(worlds?.agree === false).toBe(needsNoFault && real === 'pass');
+      },
+    ),
+    { seed: 1, numRuns: 200 },
+  ));
+
+it.each([
+  ['pass', 'pass', false, 2, 'vacuous'],
+  ['silent', 'pass', true, 4, 'vacuous'],
+  ['silent', 'silent', false, 4, 'vacuous'],
+  ['silent', 'loss', false, 4, 'vacuous'],
+  ['silent', 'contradiction', false, 4, 'violation'],
+  ['broken', 'pass', true, 4, 'vacuous'],
+  ['broken', 'broken', false, 4, 'broken'],
+  ['hung', 'pass', true, 2, 'vacuous'],
+] as const)(
+  'a probe that is %s in the simulator and %s on processes refuses: %s, after %i trials, and leaves its hunt %s',
+  async (simulated, real, ...expected) => {
+    let runs = 0;
+    const run = async (one: CompleteSpec, { tally, purpose }: RunnerTrialOptions) => {
+      const trial = { ...ended(one, one.world === 'processes' ? real : simulated), purpose };
+      runs++;
+      tally.add(trial);
+      return trial;
+    };
+    const tally = new Tally();
+    const probe = new DeterminismCheck({ run }, { tally, limitMs: Infinity });
+    const error = await probe
+      .requireDeterminism(spec)
+      .then((trial) => probe.requireService(spec, trial as TrialSummary))
+      .catch((thrown: unknown) => thrown);
+    probe.finish(error instanceof CannotSimulateError);
+    expect([error instanceof CannotSimulateError, runs, tally.outcome]).toEqual(expected);
+  },
+);
+
+it.each([
+  [20, 'vacuous'],
+  [19, 'vacuous'],
+  [10, 'pass'],
+])('a hunt with a pass on processes, and no service in %i of 20 simulated seeds, ends as %s', (silent, outcome) => {
+  const tally = new Tally();
+  for (let seed = 0; seed < 20; seed++) tally.add(ended({ ...spec, seed }, seed < silent ? 'silent' : 'pass'));
+  tally.add(ended({ seed: 20, world: 'processes' }, 'pass'));
+  expect(tally.outcome).toBe(outcome);
+});

@@ -1,0 +1,97 @@
+import fc from 'fast-check';
+import { describe, expect, it } from 'vitest';
+import { computeStandardCoverage, describeStandardCoverage } from '../../../series/hunt/processes/standard/progress.ts';
+import { STANDARD_SCENARIOS } from '../../../series/hunt/processes/standard/scenarios.ts';
+import { buildStandardTrial, STANDARD_SEED_PERIOD } from '../../../series/hunt/processes/standard/seeds.ts';
+import type { TrialSystem } from '../../../systems/running-system.ts';
+import { namedSystem } from '../../../trial/spec/definitions.ts';
+import { listFaultKinds } from '../../../trial/spec/system-faults.ts';
+import { seriesLength } from '../../series-length.ts';
+import { hunt, huntFor, plan, useVirtualTime } from './virtual-hunt.ts';
+
+const POSSIBLE = ['full speed', 'leader cut off', 'restart of all nodes'];
+const namesOf = (seed: number) => buildStandardTrial(seed, hunt.hunted, plan)?.names ?? [];
+
+describe('a hunt on processes', () => {
+  useVirtualTime();
+
+  it('begins with the classics, from any seed', async () => {
+    for (let from = 1000; from < 1000 + STANDARD_SEED_PERIOD; from += 5) {
+      const { seeds, tally } = await huntFor(25_000, null, { from });
+      expect(seeds.slice(0, 3).flatMap(namesOf)).toEqual(POSSIBLE);
+      expect(describeStandardCoverage(hunt, tally, String)).toEqual([]);
+    }
+  });
+
+  it('puts several into one trial if the system starts slowly', async () => {
+    const { seeds } = await huntFor(90_000, null, { startMs: 15_000, overheadMs: () => 15_000 });
+    expect(seeds.slice(0, 2).map(namesOf)).toEqual([POSSIBLE.slice(0, 1), POSSIBLE.slice(1)]);
+  });
+
+  it('that had no time for them names a budget that does', () =>
+    fc.assert(
+      fc.asyncProperty(fc.nat(30_000), fc.nat(1000), fc.constantFrom(1, 2), async (startMs, from, atOnce) => {
+        const machine = { startMs, from, atOnce, overheadMs: () => startMs };
+        const budgetMs = computeStandardCoverage(hunt, (await huntFor(6000, null, machine)).tally)?.budgetMs ?? 0;
+        expect(budgetMs).toBeGreaterThan(6000);
+        expect(computeStandardCoverage(hunt, (await huntFor(budgetMs, null, machine)).tally)?.tested).toEqual(POSSIBLE);
+      }),
+      { numRuns: seriesLength({ suite: 3, nightly: 12 }) },
+    ));
+
+  it('tries a vacuous one again, and does not count it as tested', async () => {
+    const { seeds, tally } = await huntFor(40_000, null, { idleFault: 'kill', atOnce: 1 });
+    expect(seeds.slice(0, 4)).toEqual([4, 1, 2, 2 + STANDARD_SEED_PERIOD]);
+    expect(describeStandardCoverage(hunt, tally, String)).toEqual([
+      'classic scenarios that proved nothing: restart of all nodes',
+    ]);
+  });
+});
+
+describe('the classics', () => {
+  const specOf = (seed: number, changes: object = {}) =>
+    buildStandardTrial(seed, hunt.hunted, { ...plan, ...changes })?.spec;
+
+  it('give way to the faults, the size and the time that were asked for', () => {
+    expect(specOf(1, { timeMs: 60_000 })).toMatchObject({ faults: ['partition'], timeMs: 60_000 });
+    for (const changes of [{ faults: ['kill'] }, { sizes: [1] }, { timeMs: 6000 }])
+      expect(specOf(1, changes)).toBeUndefined();
+  });
+
+  it('run transactions at full speed, and for longer in a database', () => {
+    expect(specOf(4, { workloads: ['register', 'list-append'] })).toMatchObject({
+      workload: 'list-append',
+      timeMs: 5000,
+    });
+    expect(specOf(4, { workloads: ['list-append'] })).toMatchObject({ timeMs: 20_000 });
+  });
+
+  it('limit the rate only where a backlog could look like a loss', () => {
+    expect(specOf(4)).toMatchObject({ ratePerSecond: 0, schedule: [] });
+    expect(specOf(4, { workloads: ['g-set'] })?.ratePerSecond).toBe(1500);
+  });
+
+  const role = (name: string, takesClients: boolean) => ({
+    name,
+    nodes: [`${name}1`, `${name}2`],
+    takesClients,
+    keepsData: true,
+    after: [],
+  });
+
+  it.each<[string, Partial<TrialSystem>, object]>([
+    ['until the failover', { hasStatus: true, failoverMs: 4000 }, { until: 'failover', withoutStatusNs: 10e9 }],
+    ['beyond the stated time', { hasStatus: false, failoverMs: 4000 }, { durationNs: 10e9 }],
+    ['beyond any usual time', { hasStatus: false, failoverMs: undefined }, { durationNs: 35e9 }],
+    ['of the role that clients use', { roles: [role('db', true), role('etcd', false)] }, { asked: { aim: 'db' } }],
+  ])('cut off the leader %s', (_, traits, step) => {
+    const raft = namedSystem(hunt.hunted);
+    const cluster = {
+      seed: 1,
+      system: { ...raft, ...traits },
+      nodes: ['n1', 'n2'],
+      faults: listFaultKinds(raft, 'processes'),
+    };
+    expect(STANDARD_SCENARIOS['leader cut off'].steps(cluster)).toMatchObject([step]);
+  });
+});

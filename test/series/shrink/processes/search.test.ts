@@ -1,0 +1,79 @@
+import { describe, expect, it } from 'vitest';
+import { because } from '../../../../history/reasons/reason.ts';
+import type { TrialOutcome } from '../../../../history/trial-records.ts';
+import type { ScheduledFault } from '../../../../nemesis/scheduling/schedule.ts';
+import { chance, draws } from '../../../../seed/draw.ts';
+import { describeShrunkScenario } from '../../../../series/shrink/processes/describe-scenario.ts';
+import { searchSmallerTrial } from '../../../../series/shrink/processes/search.ts';
+import { summarizeWithoutVerdict } from '../../../../series/summary.ts';
+import type { CompleteSpec } from '../../../../trial/spec/schema.ts';
+import { parseSpec } from '../../../../trial/spec/spec.ts';
+
+const oracle = { violation: 'linearizability', invariant: null } as const;
+const original = (seed: number) =>
+  parseSpec({ seed, timeMs: 30_000, faults: ['partition', 'kill', 'pause'], faultTimeMs: [3000, 4000] });
+const has = ({ schedule }: CompleteSpec, kind: string, ms = 0) =>
+  schedule.some((fault) => fault.kind === kind && fault.durationNs >= ms * 1e6);
+
+/** Shrinks against a stand-in for real trials, whose chance of failing is known. */
+function shrink(seed: number, failsPercent: (spec: CompleteSpec) => number, otherwise: TrialOutcome = 'pass') {
+  let runs = 0;
+  const run = async (spec: CompleteSpec) => {
+    const fails = chance(draws(seed, 'fails')(runs++), failsPercent(spec) * 10_000);
+    return {
+      ...summarizeWithoutVerdict(spec, fails ? 'violation' : otherwise, because('other', { cause: 'why' })),
+      oracle: fails ? oracle : null,
+      overloaded: false,
+    };
+  };
+  return searchSmallerTrial(original(seed), original(seed).schedule, {
+    runner: { run, capacity: () => 8 },
+    oracle,
+    budgetMs: 600_000,
+  });
+}
+
+const seeds = Array.from({ length: 20 }, (_, at) => at);
+
+describe('shrinking on processes', () => {
+  it('finds the one fault, its length and the clients that a certain failure needs', async () => {
+    const { smallest, control } = await shrink(1, (spec) =>
+      has(spec, 'partition', 1000) && spec.clients >= 5 ? 100 : 0,
+    );
+    expect(smallest).toMatchObject({ spec: { faults: ['partition'], clients: 5 }, same: 10, tries: 10 });
+    const [{ kind, asked }] = smallest!.spec.schedule as [ScheduledFault];
+    const cut = { ...smallest!.spec.schedule[0]!, asked: { ...(asked as object), shape: 'one' } };
+    const record = {
+      index: 0,
+      kind,
+      targets: ['n1'],
+      startedAt: 0,
+      endedAt: 1,
+      asked: { summary: '' },
+      effect: null,
+      bit: true,
+    };
+    expect(smallest?.spec.schedule).toHaveLength(1);
+    expect(
+      describeShrunkScenario({ ...smallest!, spec: { ...smallest!.spec, schedule: [cut] } }, control, [record]),
+    ).toMatch(/^Cut n1 off for 1(\.[1-3])? s\. Fails in 10 of 10 runs; without the cut in 0 of 10\.$/);
+  });
+
+  it('mostly finds both faults of a failure that recurs in one run of three', async () => {
+    const results = await Promise.all(
+      seeds.map((seed) => shrink(seed, (spec) => (has(spec, 'kill') && has(spec, 'pause') ? 33 : 0))),
+    );
+    expect(results.filter(({ smallest }) => smallest?.spec.schedule.length === 2).length).toBeGreaterThan(15);
+  });
+
+  it('does not trade a reliable failure for a smaller one that is rare', async () => {
+    for (const seed of seeds)
+      expect((await shrink(seed, (spec) => (has(spec, 'kill') ? 95 : 3))).smallest?.spec.faults).toEqual(['kill']);
+  });
+
+  it('tells a failure that is gone from runs that prove nothing', async () => {
+    expect(await shrink(1, () => 0)).toMatchObject({ smallest: null, problem: null });
+    for (const outcome of ['broken', 'unknown', 'vacuous'] as const)
+      expect(await shrink(1, () => 0, outcome)).toMatchObject({ smallest: null, tried: 0, problem: 'why' });
+  });
+});
