@@ -51,7 +51,7 @@ export interface RunnerTrialOptions extends ChildRunOptions, ConfirmOptions {
   /** Shortens the deadline. */
   readonly limitMs?: number | undefined;
   /** Adds details of the execution to the summary of an unrecorded simulation. */
-  readonly withCourse?: boolean;
+  readonly withExecution?: boolean;
   /** Lets the user drive the trial interactively. Needs a runner that is `inProcess`. */
   readonly byHand?: ReplDriver;
   /** Called before the trial runs a second time. */
@@ -146,7 +146,7 @@ export class Runner {
   async #runWithOverloadRetry(spec: CompleteSpec, options: RunnerTrialOptions): Promise<TrialSummary | null> {
     const { isSelfContained, hasRealTime } = traitsOf(spec);
     if (isSelfContained && options.store === undefined && !options.onlyStart)
-      return this.#threads.run(spec, timeLimitMsOf(spec, options), options.signal, options.withCourse);
+      return this.#threads.run(spec, timeLimitMsOf(spec, options), options.signal, options.withExecution);
     // Trials on an existing cluster would suffer each other's faults.
     const first = await this.#runOnce(spec, options, systemOf(spec).existingCluster !== undefined);
     if (first === null) return null;

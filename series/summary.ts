@@ -100,8 +100,8 @@ export interface TrialSummary {
   readonly bundle?: string | undefined;
   /** Present if the trial is in the user's results database. */
   readonly stored?: StoredTrial;
-  /** Details of a simulated execution, on which shrinking builds. Present if `withCourse` was set. */
-  readonly course?: ExecutionDetails;
+  /** Details of a simulated execution, on which shrinking builds. Present if `withExecution` was set. */
+  readonly execution?: ExecutionDetails;
   /** The methods that the client has, and those that succeeded. A run with `onlyStart` reports nothing else. */
   readonly methods?: ClientMethods | undefined;
 }

@@ -61,10 +61,10 @@ export interface CheckEntryOptions {
 export async function checkEntry(entry: CorpusEntry, options: CheckEntryOptions): Promise<CheckedEntry> {
   const { spec, software: recordedSoftware } = entry;
   let differences: EnvironmentDifference[] = [];
-  const checked = await runEntry(entry, options, ({ seed, course, traceHash }) => {
-    if (seed !== spec.seed || course?.loadedFiles === undefined) return;
-    const { software } = fingerprintSoftware(spec, course.loadedFiles);
-    differences = findEnvironmentDifferences(spec, recordedSoftware, { ...course, software, traceHash });
+  const checked = await runEntry(entry, options, ({ seed, execution, traceHash }) => {
+    if (seed !== spec.seed || execution?.loadedFiles === undefined) return;
+    const { software } = fingerprintSoftware(spec, execution.loadedFiles);
+    differences = findEnvironmentDifferences(spec, recordedSoftware, { ...execution, software, traceHash });
   });
   return differences.length === 0 ? checked : { ...checked, differences };
 }
@@ -142,7 +142,7 @@ async function runSimulatedTries(
   const variants = simulatesServers
     ? generateServerVariants()
     : Array.from({ length: count }, (_, offset) => buildVariant(from + offset));
-  const executor = runner.executor(spec.world, { purpose: 'repeat', withCourse: isTraced });
+  const executor = runner.executor(spec.world, { purpose: 'repeat', withExecution: isTraced });
   await runSeries(variants, executor, {
     tally,
     signal,

@@ -74,9 +74,9 @@ export async function measureFailoverMs(spec: CompleteSpec, runner: Runner, { ta
       purpose: 'probe',
       tally,
       signal,
-      withCourse: true,
+      withExecution: true,
     });
-    return { ok: trial?.ok, elections: trial?.course?.elections };
+    return { ok: trial?.ok, elections: trial?.execution?.elections };
   };
   for (const timeMs of PROBE_LENGTHS_MS) {
     const { ok, elections } = await runProbe(0, timeMs);

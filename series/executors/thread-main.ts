@@ -13,7 +13,7 @@ export interface ThreadTask {
   readonly spec: string;
   readonly files: readonly UserFileRecord[];
   /** Whether the summary should include the details of the execution, which shrinking needs. */
-  readonly withCourse: boolean;
+  readonly withExecution: boolean;
 }
 
 /**
@@ -22,12 +22,12 @@ export interface ThreadTask {
  */
 const definitionsCache = new Map<string, Promise<Definitions>>();
 
-export async function simulate({ spec: text, files, withCourse }: ThreadTask): Promise<TrialSummary> {
+export async function simulate({ spec: text, files, withExecution }: ThreadTask): Promise<TrialSummary> {
   const key = JSON.stringify(files);
   const definitions = definitionsCache.get(key) ?? loadDefinitions(files);
   definitionsCache.set(key, definitions);
   const spec: CompleteSpec = { ...JSON.parse(text), definitions: await definitions };
-  return simulateUnrecorded(spec, { withCourse });
+  return simulateUnrecorded(spec, { withExecution });
 }
 
 export { doNothing } from '../../runtime/process/thread-pool.ts';

@@ -35,7 +35,7 @@ export class TrialThreadPool {
     spec: CompleteSpec,
     limitMs: number,
     signal: AbortSignal | undefined,
-    withCourse = false,
+    withExecution = false,
   ): Promise<TrialSummary | null> {
     const filename = toImportOnlyPath(compiledPath('trial-thread.mjs'));
     const options = {
@@ -47,7 +47,7 @@ export class TrialThreadPool {
       resourceLimits: MEMORY_LIMITS,
     };
     this.#pool ??= import('piscina').then(({ Piscina }) => new Piscina(options).on('error', ignoreLateReplies));
-    const task: ThreadTask = { spec: JSON.stringify(spec), files: filesOf(spec), withCourse };
+    const task: ThreadTask = { spec: JSON.stringify(spec), files: filesOf(spec), withExecution };
     const termination = new AbortController();
     const timers = [setTimeout(() => termination.abort(), Math.min(limitMs, 2 ** 31 - 1))];
     const stop = (): void => void timers.push(setTimeout(() => termination.abort(), STOP_GRACE_MS));

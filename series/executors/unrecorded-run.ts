@@ -1,5 +1,5 @@
 /**
- * Simulates one trial in this thread, and keeps nothing but its summary. With `withCourse`, the summary includes
+ * Simulates one trial in this thread, and keeps nothing but its summary. With `withExecution`, the summary includes
  * details of the execution, which shrinking and the determinism check need.
  */
 
@@ -11,16 +11,18 @@ import { summarizeTrial, type TrialSummary } from '../summary.ts';
 
 export async function simulateUnrecorded(
   spec: CompleteSpec,
-  { withCourse = false, signal }: Pick<SimulateOptions, 'signal'> & { readonly withCourse?: boolean },
+  { withExecution = false, signal }: Pick<SimulateOptions, 'signal'> & { readonly withExecution?: boolean },
 ): Promise<TrialSummary> {
-  const simulated = await simulateTrial(spec, { details: false, listsFiles: withCourse, signal });
+  const simulated = await simulateTrial(spec, { details: false, listsFiles: withExecution, signal });
   const { performed = [], ordealBeganAt = 0, elections } = simulated.drive ?? {};
   const shownAfterNs = (simulated.verdict.anomalies[0]?.at ?? Number.MAX_SAFE_INTEGER) - ordealBeganAt;
   const { loadedFiles, hasOnlyRecordedVariables } = simulated;
-  const clues = withCourse && trialTraits(spec).simulatesServers ? extractClues(spec, simulated) : undefined;
+  const clues = withExecution && trialTraits(spec).simulatesServers ? extractClues(spec, simulated) : undefined;
   return {
     ...summarizeTrial(spec, simulated),
     ...(simulated.onlyPreflightFailed && { onlyPreflightFailed: true }),
-    ...(withCourse && { course: { performed, shownAfterNs, clues, elections, loadedFiles, hasOnlyRecordedVariables } }),
+    ...(withExecution && {
+      execution: { performed, shownAfterNs, clues, elections, loadedFiles, hasOnlyRecordedVariables },
+    }),
   };
 }

@@ -31,7 +31,7 @@ const PROBLEM_CHARS_MAX = 1000;
 
 export interface ShardResult {
   readonly directory: string;
-  readonly night: NightlyRun;
+  readonly run: NightlyRun;
 }
 
 export interface Shards {
@@ -71,24 +71,24 @@ function requireSameRun(shards: readonly ShardResult[], count: number | null): v
   const [first] = shards;
   if (first === undefined) return;
   const seen = new Map<number, string>();
-  for (const { directory, night: run } of shards) {
+  for (const { directory, run } of shards) {
     if (run.shard === null) throw new InputError(`${directory} holds a whole night, not a shard of one`);
     const duplicate = seen.get(run.shard.index);
     if (duplicate !== undefined)
       throw new InputError(`${duplicate} and ${directory} both hold shard ${run.shard.index} of ${run.shard.count}`);
     seen.set(run.shard.index, directory);
     for (const field of ['plan', 'date', 'commit'] as const)
-      if (run[field] !== first.night[field])
+      if (run[field] !== first.run[field])
         throw new InputError(
-          `${first.directory} and ${directory} are from different nights: their ${field} is ${first.night[field]} and ${run[field]}`,
+          `${first.directory} and ${directory} are from different nights: their ${field} is ${first.run[field]} and ${run[field]}`,
         );
-    if (run.shard.count !== first.night.shard?.count)
+    if (run.shard.count !== first.run.shard?.count)
       throw new InputError(
-        `${first.directory} is one of ${first.night.shard?.count} shards, ${directory} one of ${run.shard.count}`,
+        `${first.directory} is one of ${first.run.shard?.count} shards, ${directory} one of ${run.shard.count}`,
       );
   }
-  if (count !== null && first.night.shard?.count !== count)
-    throw new InputError(`--shards says ${count}, but ${first.directory} is one of ${first.night.shard?.count} shards`);
+  if (count !== null && first.run.shard?.count !== count)
+    throw new InputError(`--shards says ${count}, but ${first.directory} is one of ${first.run.shard?.count} shards`);
 }
 
 /**
@@ -99,20 +99,20 @@ export function mergeShards(
   id: (date: string) => string,
   today: string,
 ): NightlyRun {
-  const base = shards[0]?.night ?? createEmptyRun(today);
+  const base = shards[0]?.run ?? createEmptyRun(today);
   const items: NightlyItem[] = damaged.map((problem, at) => buildBrokenItem(`shard/damaged-${at + 1}`, null, problem));
   for (let index = 1; index <= count; index++) {
-    const shard = shards.find(({ night: run }) => run.shard?.index === index);
+    const shard = shards.find(({ run }) => run.shard?.index === index);
     if (shard === undefined) {
       items.push(buildBrokenShardItem(index, count, 'is missing: it left no result that can be read'));
       continue;
     }
-    items.push(...shard.night.items.map((item) => relocateItem(item, index)));
-    if (shard.night.endedAt === null)
+    items.push(...shard.run.items.map((item) => relocateItem(item, index)));
+    if (shard.run.endedAt === null)
       items.push(buildBrokenShardItem(index, count, 'did not come to its end: it was killed'));
-    else if (shard.night.interrupted) items.push(buildBrokenShardItem(index, count, 'was interrupted'));
+    else if (shard.run.interrupted) items.push(buildBrokenShardItem(index, count, 'was interrupted'));
   }
-  const runs = shards.map(({ night: run }) => run);
+  const runs = shards.map(({ run }) => run);
   return {
     ...base,
     id: id(base.date),
@@ -151,7 +151,7 @@ function createEmptyRun(date: string): NightlyRun {
 
 /** Copies each shard's reports and bundles into its own subdirectory, because file names may collide. */
 export function copyShardFiles({ results }: Shards, out: string): void {
-  for (const { directory, night: run } of results) {
+  for (const { directory, run } of results) {
     const folder = join(out, shardFolderOf(run.shard?.index ?? 0));
     for (const kind of ['reports', 'bundles'])
       if (existsSync(join(directory, kind))) cpSync(join(directory, kind), join(folder, kind), { recursive: true });

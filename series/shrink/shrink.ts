@@ -90,7 +90,7 @@ export async function shrinkSpec(spec: CompleteSpec, options: ShrinkOptions): Pr
   const hasUsedBudgetShare = (share: number) =>
     performance.now() > startedAt + share * options.budgetMs || (signal?.aborted ?? false);
   const run = (trialSpec: CompleteSpec) =>
-    runner.run(trialSpec, { purpose: 'shrinking', tally, signal, withCourse: true });
+    runner.run(trialSpec, { purpose: 'shrinking', tally, signal, withExecution: true });
   const first = await run(spec);
   if (first === null || !isSameOracle(first.oracle, options.oracle)) return null;
   const { simulatesServers } = trialTraits(spec);
@@ -131,7 +131,7 @@ async function searchInPasses(search: ShrinkSearch): Promise<void> {
   for (let changed = true; changed && !search.isOver(); ) {
     changed = false;
     for (const pass of SHRINK_PASSES) {
-      const candidates = pass.begin(search.best.spec, search.best.trial.course as ExecutionDetails);
+      const candidates = pass.begin(search.best.spec, search.best.trial.execution as ExecutionDetails);
       // The pass needs to know whether its last candidate was accepted, so that it can continue from there.
       let accepted = false;
       for (let step = candidates.next(); !step.done && !search.isOver(); step = candidates.next(accepted)) {

@@ -56,7 +56,7 @@ export class DeterminismCheck {
     if (!tracesDiffer()) return first ?? null;
     const difference = `traces ${first?.traceHash} and ${second?.traceHash}`;
     throw createRefusal(
-      await unrepeatable(difference, first?.course?.loadedFiles, findLeftoverFileReason(first)?.text),
+      await unrepeatable(difference, first?.execution?.loadedFiles, findLeftoverFileReason(first)?.text),
     );
   }
 
@@ -134,7 +134,7 @@ export class DeterminismCheck {
     const { signal: outer } = this.#options;
     const signal = AbortSignal.any([this.#ended.signal, ...(outer ? [outer] : [])]);
     const tally = { add: (trial: TrialSummary) => void this.#trials.push(trial) };
-    return this.#runner.run(spec, { purpose: 'probe', tally, signal, limitMs, withCourse: true });
+    return this.#runner.run(spec, { purpose: 'probe', tally, signal, limitMs, withExecution: true });
   }
 }
 
@@ -165,6 +165,6 @@ const computeSuccessShare = ({ timeMs, ratePerSecond }: CompleteSpec, { ok, oper
 function needsComparison(spec: CompleteSpec, trial: TrialSummary): boolean {
   if (trial.worlds !== undefined || trial.reasons.some(({ code }) => code === 'program-ran-away')) return false;
   // A Raft that has replaced its paused leader works, although its followers may refuse most requests.
-  if (spec.schedule.length > 0 && trial.course?.elections?.timeoutNs && trial.ok > 0) return false;
+  if (spec.schedule.length > 0 && trial.execution?.elections?.timeoutNs && trial.ok > 0) return false;
   return computeSuccessShare(spec, trial) < SUCCESS_SHARE_MIN;
 }

@@ -93,7 +93,7 @@ async function checkAndMeasureElectionMs(
     const spec = buildProbeSpec(tested, timeMs);
     const trial = await check.requireDeterminism(spec);
     if (trial === null) break;
-    const { elections } = trial.course ?? {};
+    const { elections } = trial.execution ?? {};
     const mayElectLater = elections === undefined ? trial.ok === 0 : !elections.timeoutNs;
     if (mayElectLater && trial.outcome !== 'broken' && timeMs !== PROBE_LENGTHS_MS.at(-1)) continue;
     await check.requireService(spec, trial);
@@ -117,7 +117,7 @@ async function measureShortestTimeoutNs(tested: HuntTarget, check: DeterminismCh
   const pauseTimesNs = Array.from({ length: MORE_ELECTIONS }, (_, at) => 3 * (at + 1) * firstNs);
   const timeMs = Math.ceil((3 * (MORE_ELECTIONS + 1) * firstNs) / MS);
   const trial = await check.runExtraTrial(buildLeaderPauseSpec(tested, timeMs, pauseTimesNs, 2 * firstNs));
-  const seenNs = trial?.course?.elections?.timeoutNs ?? firstNs;
+  const seenNs = trial?.execution?.elections?.timeoutNs ?? firstNs;
   // A much shorter one comes from a timer that ran out during a pause.
   return seenNs < firstNs / 2 ? firstNs : Math.min(firstNs, seenNs);
 }

@@ -43,10 +43,10 @@ export async function searchInSteps(search: ShrinkSearch): Promise<void> {
 /** All candidates as they are, then the first variation of each, and so on. */
 function listCandidates(
   { candidates, variations }: ShrinkStep,
-  { spec, trial: { course } }: FailingTrial,
+  { spec, trial: { execution } }: FailingTrial,
 ): CompleteSpec[] {
-  if (course?.clues === undefined) return [];
-  const unvaried = candidates({ ...course.clues, performed: course.performed, spec });
+  if (execution?.clues === undefined) return [];
+  const unvaried = candidates({ ...execution.clues, performed: execution.performed, spec });
   return [
     ...unvaried,
     ...Array.from({ length: variations }, (_, n) => unvaried.map((candidate) => varySpec(candidate, n + 1))).flat(),

@@ -35,7 +35,7 @@ const canaries = planNightlyRun(config, { date: '2026-11-21', bugs: [] }).items.
 async function tried(item: CanaryItem, tries: number): Promise<ItemResult> {
   const directory = scratchDirectory();
   const run = async (spec: CompleteSpec, { purpose, tally }: RunnerTrialOptions) =>
-    tally.add({ ...(await simulate({ spec: JSON.stringify(spec), files: [], withCourse: false })), purpose });
+    tally.add({ ...(await simulate({ spec: JSON.stringify(spec), files: [], withExecution: false })), purpose });
   const runner = Object.assign(new Runner(), { run, capacity: () => 1 });
   const limits = { budgetMs: 0, limitMs: 600_000, signal: new AbortController().signal };
   const [result] = await runPlanItem(

@@ -55,13 +55,18 @@ function chaoticStore(original: CompleteSpec, ppm: number) {
     const isLucky = past(spec) === past(original) || chance(draws(1, past(spec))(), ppm);
     if (!isLucky || spec.timeMs * MS < kill.at) return { outcome: 'pass' };
     const clues = {
-      proof: { fromNs: kill.at, toNs: spec.timeMs * MS },
-      periods: spec.schedule.map(periodOf),
+      coreSpan: { fromNs: kill.at, toNs: spec.timeMs * MS },
+      faultSpans: spec.schedule.map(periodOf),
       suspects: spec.schedule.toSorted((a, b) => Math.abs(a.at - kill.at) - Math.abs(b.at - kill.at)),
       core: [],
       onSameKeys: [],
     };
-    return { outcome: 'violation', oracle, shapes: ['stale-read'], course: { performed: [], shownAfterNs: 0, clues } };
+    return {
+      outcome: 'violation',
+      oracle,
+      shapes: ['stale-read'],
+      execution: { performed: [], shownAfterNs: 0, clues },
+    };
   };
 }
 

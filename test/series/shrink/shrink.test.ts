@@ -62,10 +62,10 @@ describe('shrinking', () => {
 describe('the passes', () => {
   const planned = buildScenarioSpec(4, { bugs: [], timeMs: 3000 });
   const spec = { ...planned, operations: Array.from({ length: 20 }, (_, count): [number, number] => [0, count]) };
-  const course = { shownAfterNs: 1e9, performed: spec.operations };
+  const execution = { shownAfterNs: 1e9, performed: spec.operations };
 
   function run(pass: ShrinkPass, accept: (candidate: CompleteSpec) => boolean): CompleteSpec {
-    const candidates = pass.begin(spec, course);
+    const candidates = pass.begin(spec, execution);
     let best: CompleteSpec = spec;
     let accepted = false;
     for (let step = candidates.next(); !step.done; step = candidates.next(accepted)) {
