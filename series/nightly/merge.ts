@@ -53,16 +53,16 @@ export function readShards(directories: readonly string[], count: number | null 
   const results = directories.flatMap((directory) => {
     const run = readNightlyRun(directory);
     if (typeof run === 'string') damaged.push(run);
-    return run === null || typeof run === 'string' ? [] : [{ directory, night: run }];
+    return run === null || typeof run === 'string' ? [] : [{ directory, run }];
   });
   requireSameRun(results, count);
-  const shardCount = results[0]?.night.shard?.count ?? count;
+  const shardCount = results[0]?.run.shard?.count ?? count;
   if (shardCount === null && damaged.length === 0)
     throw new InputError(
       `there is no ${RESULT_FILE} in ${directories.join(', ')}: give the --out directories of \`ordeal nightly --shard\`, ` +
         'and add --shards N to get a result even if all shards are missing',
     );
-  results.sort((a, b) => (a.night.shard?.index ?? 0) - (b.night.shard?.index ?? 0));
+  results.sort((a, b) => (a.run.shard?.index ?? 0) - (b.run.shard?.index ?? 0));
   return { results, damaged, count: shardCount ?? directories.length };
 }
 
