@@ -24,6 +24,7 @@ interface Picture {
 
 const STALE_READ = 'run --system etcd --set reads=serializable --faults partition';
 const PICTURES: readonly Picture[] = [
+  { file: 'planted-bug.png', command: 'run --world simulator --bug follower-read --seed 1', height: 640 },
   { file: 'report.png', command: STALE_READ, height: 640 },
   { file: 'timeline.png', command: STALE_READ, height: 900, part: '#timeline' },
   {
