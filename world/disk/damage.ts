@@ -13,7 +13,7 @@ import { BLOCK_BYTES } from './blocks.ts';
 import { readWrittenBlocks } from './written-blocks.ts';
 
 /** Only the most recently changed files are candidates: they hold the trial's data. */
-const FILES_MAX = 8;
+export const RECENT_FILES_MAX = 8;
 const SCANNED_BYTES_MAX = 64 * 1024 * 1024;
 /**
  * Ordeal gives this modification time to the configuration files that it writes, so that they are skipped here.
@@ -33,7 +33,7 @@ interface Block {
 export async function damageFiles(directory: string, damage: FileDamage): Promise<Evidence> {
   const recent = listDataFiles(directory).sort((a, b) => b.changedAtMs - a.changedAtMs);
   const blocks: Block[][] = [];
-  for (const { file } of recent.slice(0, FILES_MAX)) blocks.push(await setImmediate(listWrittenBlocks(file)));
+  for (const { file } of recent.slice(0, RECENT_FILES_MAX)) blocks.push(await setImmediate(listWrittenBlocks(file)));
   return damageOneBlock(blocks.flat(), directory, damage);
 }
 
@@ -42,7 +42,7 @@ export function damageRecentFiles(directory: string, recent: readonly string[], 
   const all = listDataFiles(directory).map(({ file }) => file);
   const first = recent.map((name) => path.join(directory, name)).filter((file) => all.includes(file));
   const files = [...new Set([...first, ...all.sort()])];
-  return damageOneBlock(files.slice(0, FILES_MAX).flatMap(listWrittenBlocks), directory, damage);
+  return damageOneBlock(files.slice(0, RECENT_FILES_MAX).flatMap(listWrittenBlocks), directory, damage);
 }
 
 const listWrittenBlocks = (file: string): Block[] =>

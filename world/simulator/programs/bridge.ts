@@ -9,25 +9,19 @@ import fs from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { CALM_DISK, type DiskOptions } from '../options.ts';
+import {
+  FIRST_VIRTUAL_ID,
+  IDS_PER_PROGRAM,
+  READY_LINE,
+  REPLY_FIFO,
+  REQUEST_FIFO,
+  SLOTS,
+} from '../protocol/constants.ts';
+import { COMMANDS, DISK_WORK, OUTCOMES } from '../protocol/enums.ts';
+import { DISK_LATENCY, RANGE, REPLY, REQUEST } from '../protocol/structs.ts';
 import { builtSupervisor } from './build.ts';
 import { newFolder } from './folder.ts';
 import { type EmittedRecord, lengthOfRecords, readRecords, type StepRecord, writeRecords } from './records.ts';
-
-/** How a step ended, in the order of supervisor.h. */
-const OUTCOMES = [
-  'waiting',
-  'exited',
-  'not-started',
-  'unhandled-call',
-  'uses-socket',
-  'spins',
-  'blocks',
-  'forks',
-  'floods',
-  'lost',
-  'lacks-feature',
-] as const;
-const DISK_WORK = ['idle', 'syncing', 'writing'] as const;
 
 export interface Step {
   /** After anything but 'waiting', the program is gone. */
@@ -61,14 +55,10 @@ export interface Launch {
   readonly records?: readonly StepRecord[];
 }
 
-const COMMANDS = { start: 0, step: 1, kill: 2, shareProcessor: 3, leaveProcessor: 4 };
-const REQUEST_BYTES = 88;
-const REPLY_BYTES = 48;
-/** How many programs can run at once. */
-export const SLOTS = 256;
 const MAELSTROM_SLOTS = 128;
-/** Programs see process ids above the kernel's highest, and below 2^30, which is all that a mutex can hold. */
-const IDS = { first: 5_000_000, perRun: 100_000, ranges: 10_240 };
+/** After this many ranges of virtual ids they are reused, to stay below 2^30, which is all that a mutex can hold. */
+const ID_RANGES = 10_240;
+const UTF8_BYTES_PER_CHAR_MAX = 3;
 const IDLE_MS = 1000;
 
 const idle: Supervisor[] = [];
@@ -88,8 +78,8 @@ export class Supervisor {
 
   private constructor(folder: string) {
     this.folder = folder;
-    this.#requests = fs.openSync(path.join(folder, 'requests'), 'w');
-    this.#replies = fs.openSync(path.join(folder, 'replies'), 'r');
+    this.#requests = fs.openSync(path.join(folder, REQUEST_FIFO), 'w');
+    this.#replies = fs.openSync(path.join(folder, REPLY_FIFO), 'r');
   }
 
   /** Rejects with an Error that says why this machine cannot run one. */
@@ -141,13 +131,13 @@ export class Supervisor {
   /** The program runs nothing before its first step. */
   start(slot: number, { command, environment, directory, seed, run, machine = 0, records }: Launch): Step {
     const text = [directory, command.length, ...command, ...environment, ''].join('\0');
-    const request = this.#prepare(COMMANDS.start, slot, text, records);
-    request.writeUInt32LE(machine, 84);
-    const range = run * (machine === 0 ? MAELSTROM_SLOTS : SLOTS) + slot;
+    const request = this.#prepare('start', slot, text, records);
+    request.writeUInt32LE(machine, REQUEST.offsets.machine);
+    const idRange = run * (machine === 0 ? MAELSTROM_SLOTS : SLOTS) + slot;
     // Random numbers depend on the seed and the first id. A server that gets old ids must not draw old numbers.
-    const reuses = machine === 0 ? 0 : Math.floor(range / IDS.ranges);
-    request.writeUInt32LE((seed ^ (reuses << 20)) >>> 0, 8);
-    request.writeUInt32LE(IDS.first + (range % IDS.ranges) * IDS.perRun, 12);
+    const reuses = machine === 0 ? 0 : Math.floor(idRange / ID_RANGES);
+    request.writeUInt32LE((seed ^ (reuses << 20)) >>> 0, REQUEST.offsets.seed);
+    request.writeUInt32LE(FIRST_VIRTUAL_ID + (idRange % ID_RANGES) * IDS_PER_PROGRAM, REQUEST.offsets.firstId);
     return this.#ask();
   }
 
@@ -160,79 +150,91 @@ export class Supervisor {
     disk: DiskOptions = CALM_DISK,
     records?: readonly StepRecord[],
   ): Step {
-    const request = this.#prepare(COMMANDS.step, slot, input, records);
-    request.writeDoubleLE(steadyNs, 16);
-    request.writeDoubleLE(wallOriginMs, 24);
-    request.writeDoubleLE(disk.syncNs.min, 40);
-    request.writeDoubleLE(disk.syncNs.max, 48);
-    request.writeDoubleLE(disk.slowSyncNs.min, 56);
-    request.writeDoubleLE(disk.slowSyncNs.max, 64);
-    request.writeDoubleLE(disk.slowSyncPpm, 72);
+    const request = this.#prepare('step', slot, input, records);
+    request.writeDoubleLE(steadyNs, REQUEST.offsets.steadyNs);
+    request.writeDoubleLE(wallOriginMs, REQUEST.offsets.wallOriginMs);
+    writeDiskLatency(disk, request, REQUEST.offsets.diskLatency);
     return this.#ask();
   }
 
   /** Returns the records of its end, such as those of the sockets that close. */
   kill(slot: number): readonly EmittedRecord[] {
     if (this.#isClosed) return NO_RECORDS;
-    this.#prepare(COMMANDS.kill, slot, '');
+    this.#prepare('kill', slot, '');
     return this.#ask().records;
   }
 
   /** Runs `work` with this thread and the programs on one processor, which makes each step several times quicker. */
   onOneProcessor(work: () => void): void {
-    this.#prepare(COMMANDS.shareProcessor, 0, '').writeUInt32LE(this.#threadId, 36);
+    this.#prepare('pin-cpu', 0, '').writeUInt32LE(this.#threadId, REQUEST.offsets.callerTid);
     this.#ask();
     try {
       work();
     } finally {
-      this.#prepare(COMMANDS.leaveProcessor, 0, '');
+      this.#prepare('unpin-cpu', 0, '');
       if (!this.#isClosed) this.#ask();
     }
   }
 
-  #prepare(command: number, slot: number, text: string, records: readonly StepRecord[] = NO_RECORDS): Buffer {
+  #prepare(
+    command: (typeof COMMANDS)[number],
+    slot: number,
+    text: string,
+    records: readonly StepRecord[] = NO_RECORDS,
+  ): Buffer {
     const recordsLength = lengthOfRecords(records);
-    const bytesMax = REQUEST_BYTES + 3 * text.length + recordsLength;
+    const bytesMax = REQUEST.bytes + UTF8_BYTES_PER_CHAR_MAX * text.length + recordsLength;
     if (bytesMax > this.#request.length) this.#request = Buffer.alloc(bytesMax);
     const request = this.#request;
-    request.writeUInt32LE(command, 0);
-    request.writeUInt32LE(slot, 4);
-    const textLength = text === '' ? 0 : request.write(text, REQUEST_BYTES);
-    request.writeUInt32LE(textLength, 32);
-    request.writeUInt32LE(recordsLength, 80);
-    writeRecords(records, request, REQUEST_BYTES + textLength);
+    request.writeUInt32LE(COMMANDS.indexOf(command), REQUEST.offsets.command);
+    request.writeUInt32LE(slot, REQUEST.offsets.slot);
+    const textLength = text === '' ? 0 : request.write(text, REQUEST.bytes);
+    request.writeUInt32LE(textLength, REQUEST.offsets.length);
+    request.writeUInt32LE(recordsLength, REQUEST.offsets.recordsLength);
+    writeRecords(records, request, REQUEST.bytes + textLength);
     return request;
   }
 
+  /** Sends the prepared request, and blocks until its reply has arrived. */
   #ask(): Step {
     if (this.#isClosed) throw this.#ended();
-    const length = REQUEST_BYTES + this.#request.readUInt32LE(32) + this.#request.readUInt32LE(80);
+    const request = this.#request;
+    const length =
+      REQUEST.bytes +
+      request.readUInt32LE(REQUEST.offsets.length) +
+      request.readUInt32LE(REQUEST.offsets.recordsLength);
     try {
-      for (let sent = 0; sent < length; ) sent += fs.writeSync(this.#requests, this.#request, sent, length - sent);
+      for (let sent = 0; sent < length; ) sent += fs.writeSync(this.#requests, request, sent, length - sent);
     } catch {
       throw this.#ended();
     }
-    const got = this.#receive(0, REPLY_BYTES);
-    const outputEnd = REPLY_BYTES + this.#reply.readUInt32LE(16);
-    const end = outputEnd + this.#reply.readUInt32LE(20);
-    const recordsEnd = end + this.#reply.readUInt32LE(28);
-    const wokenEnd = recordsEnd + this.#reply.readUInt32LE(40);
-    this.#receive(got, wokenEnd);
+    return this.#readReply();
+  }
+
+  #readReply(): Step {
+    const { offsets } = REPLY;
+    const receivedBytes = this.#receive(0, REPLY.bytes);
+    const stdoutEnd = REPLY.bytes + this.#reply.readUInt32LE(offsets.stdoutLength);
+    const stderrEnd = stdoutEnd + this.#reply.readUInt32LE(offsets.stderrLength);
+    const recordsEnd = stderrEnd + this.#reply.readUInt32LE(offsets.recordsLength);
+    const wokenEnd = recordsEnd + this.#reply.readUInt32LE(offsets.wokenCount);
+    this.#receive(receivedBytes, wokenEnd);
     const reply = this.#reply;
     this.woken = wokenEnd === recordsEnd ? NO_SLOTS : [...reply.subarray(recordsEnd, wokenEnd)];
-    const outcome = OUTCOMES[reply.readInt32LE(0)];
-    if (outcome === undefined) throw this.#ended(reply.toString('utf8', REPLY_BYTES, end));
-    const nextNs = reply.readDoubleLE(8);
+    const outcome = OUTCOMES[reply.readInt32LE(offsets.outcome)];
+    // A tracer that fails sends an invalid outcome with its error message.
+    if (outcome === undefined) throw this.#ended(reply.toString('utf8', REPLY.bytes, stderrEnd));
+    const nextNs = reply.readDoubleLE(offsets.nextNs);
     return {
       outcome,
-      detail: reply.readInt32LE(4),
+      detail: reply.readInt32LE(offsets.detail),
       nextNs: nextNs < 0 ? null : nextNs,
-      disk: DISK_WORK[reply.readUInt32LE(24)] ?? 'idle',
-      output: outputEnd === REPLY_BYTES ? NOTHING : reply.subarray(REPLY_BYTES, outputEnd),
-      errors: end === outputEnd ? NOTHING : reply.subarray(outputEnd, end),
-      records: recordsEnd === end ? NO_RECORDS : readRecords(Buffer.from(reply.subarray(end, recordsEnd))),
-      stops: reply.readUInt32LE(32),
-      digest: reply.readUInt32LE(36),
+      disk: DISK_WORK[reply.readUInt32LE(offsets.diskWork)] ?? 'idle',
+      output: stdoutEnd === REPLY.bytes ? NOTHING : reply.subarray(REPLY.bytes, stdoutEnd),
+      errors: stderrEnd === stdoutEnd ? NOTHING : reply.subarray(stdoutEnd, stderrEnd),
+      records: recordsEnd === stderrEnd ? NO_RECORDS : readRecords(Buffer.from(reply.subarray(stderrEnd, recordsEnd))),
+      stops: reply.readUInt32LE(offsets.stops),
+      digest: reply.readUInt32LE(offsets.digest),
     };
   }
 
@@ -259,6 +261,16 @@ const NOTHING = Buffer.alloc(0);
 const NO_SLOTS: readonly number[] = [];
 const NO_RECORDS: readonly EmittedRecord[] = [];
 
+function writeDiskLatency(disk: DiskOptions, bytes: Buffer, offset: number): void {
+  const { usualNs, slowNs, slowPpm } = DISK_LATENCY.offsets;
+  const { min, max } = RANGE.offsets;
+  bytes.writeDoubleLE(disk.syncNs.min, offset + usualNs + min);
+  bytes.writeDoubleLE(disk.syncNs.max, offset + usualNs + max);
+  bytes.writeDoubleLE(disk.slowSyncNs.min, offset + slowNs + min);
+  bytes.writeDoubleLE(disk.slowSyncNs.max, offset + slowNs + max);
+  bytes.writeDoubleLE(disk.slowSyncPpm, offset + slowPpm);
+}
+
 function closeIdle(): void {
   for (const supervisor of idle.splice(0)) supervisor.close();
 }
@@ -269,6 +281,8 @@ function ready(child: ChildProcess): Promise<void> {
     const refuse = (why: string): void => reject(new Error(`the supervisor did not start (${why})`));
     child.once('error', ({ message }) => refuse(`${message}; if ${tmpdir()} is mounted noexec, set TMPDIR`));
     child.once('close', () => refuse('it crashed'));
-    child.stdout?.once('data', (line) => (String(line) === 'ready\n' ? resolve() : refuse(String(line).trim())));
+    child.stdout?.once('data', (line) =>
+      String(line) === `${READY_LINE}\n` ? resolve() : refuse(String(line).trim()),
+    );
   });
 }

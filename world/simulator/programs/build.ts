@@ -11,6 +11,8 @@ export interface Built {
   readonly vdso: string;
 }
 
+/** Only these files enter the digest that names a build, and that a trial stores as the simulator's version. */
+const SOURCE_EXTENSIONS = ['.c', '.h', '.lds'];
 const VDSO_OPTIONS = ['-fPIC', '-shared', '-nostdlib', '-fno-stack-protector', '-fno-asynchronous-unwind-tables', '-s'];
 /**
  * For `ORDEAL_SANITIZE=1`. Linked statically, because gcc's shared UBSan ignores `log_path` beside AddressSanitizer.
@@ -36,7 +38,7 @@ export function builtSupervisor(): Built {
   requirePlatformFeature('simulator');
   const sources = fs
     .readdirSync(sourceFolder(), { recursive: true, encoding: 'utf8' })
-    .filter((name) => path.extname(name) !== '')
+    .filter((name) => SOURCE_EXTENSIONS.includes(path.extname(name)))
     .sort()
     .map((name) => path.join(sourceFolder(), name));
   const isSanitized = process.env.ORDEAL_SANITIZE === '1';

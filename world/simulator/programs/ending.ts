@@ -11,6 +11,7 @@ import {
   formatLastLines,
   quoteOutput,
 } from '../../processes/supervisor/exit-output.ts';
+import { decodeEnum, MISSING_FEATURES } from '../protocol/enums.ts';
 import type { Step } from './bridge.ts';
 import { nameOfCall } from './build.ts';
 
@@ -20,12 +21,12 @@ export interface Ending {
   readonly exit?: { readonly code: number | null; readonly signal: string | null; readonly output: readonly string[] };
 }
 
-/** What the simulator lacks, in the order of supervisor.h: a name, and what the node did. */
-const FEATURES = [
-  ['outside-socket', 'tried to reach a local socket outside the trial, which the simulator does not allow'],
-  ['socket-path', 'used a local socket, for which the simulator needs a shorter TMPDIR'],
-  ['netlink', 'asked netlink for more than a list, which the simulator does not handle'],
-] as const;
+/** What the node did, for each feature that the simulator lacks. */
+const FEATURE_DESCRIPTIONS: Record<(typeof MISSING_FEATURES)[number], string> = {
+  'outside-socket': 'tried to reach a local socket outside the trial, which the simulator does not allow',
+  'socket-path': 'used a local socket, for which the simulator needs a shorter TMPDIR',
+  netlink: 'asked netlink for more than a list, which the simulator does not handle',
+};
 
 const LAST_LINES = 20;
 /** Simulated ids are longer than nearly all real ones. */
@@ -59,8 +60,8 @@ export function endingOf(
       return unfit(call, `made the system call ${call}, which the simulator does not handle`);
     }
     case 'lacks-feature': {
-      const [name, how] = FEATURES[detail] as (typeof FEATURES)[number];
-      return unfit(name, how);
+      const feature = decodeEnum(MISSING_FEATURES, detail);
+      return unfit(feature, FEATURE_DESCRIPTIONS[feature]);
     }
     case 'uses-socket':
       return unfit('socket', `used a socket (${nameOfCall(detail)}), and only standard input and output are simulated`);

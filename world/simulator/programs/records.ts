@@ -1,7 +1,7 @@
 /** What a server does to its network and its disk, and what those do to it (supervisor/records.c). */
 
-/** In the order of supervisor.h. */
-const SUBJECTS = ['network', 'disk', 'machine', 'crash-point', 'observation'] as const;
+import { decodeEnum, SUBJECTS } from '../protocol/enums.ts';
+import { RECORD } from '../protocol/structs.ts';
 
 export interface StepRecord {
   readonly subject: (typeof SUBJECTS)[number];
@@ -19,40 +19,39 @@ export interface EmittedRecord extends StepRecord {
   readonly data: Buffer;
 }
 
-const VALUES = 4;
-const VALUES_OFFSET = 16;
-const HEAD_BYTES = VALUES_OFFSET + 8 * VALUES;
+const VALUE_COUNT = 4;
+const offsetOfValue = (index: number): number => RECORD.offsets.values + Float64Array.BYTES_PER_ELEMENT * index;
 
 export const lengthOfRecords = (records: readonly StepRecord[]): number =>
-  records.reduce((sum, { data }) => sum + HEAD_BYTES + (data?.length ?? 0), 0);
+  records.reduce((sum, { data }) => sum + RECORD.bytes + (data?.length ?? 0), 0);
 
 export function writeRecords(records: readonly StepRecord[], bytes: Buffer, offset: number): void {
-  let at = offset;
+  let start = offset;
   for (const { subject, kind, values, data } of records) {
-    bytes.writeUInt16LE(SUBJECTS.indexOf(subject), at);
-    bytes.writeUInt16LE(kind, at + 2);
-    bytes.writeUInt32LE(data?.length ?? 0, at + 4);
-    for (let which = 0; which < VALUES; which++)
-      bytes.writeDoubleLE(values[which] ?? 0, at + VALUES_OFFSET + 8 * which);
-    if (data !== undefined) bytes.set(data, at + HEAD_BYTES);
-    at += HEAD_BYTES + (data?.length ?? 0);
+    bytes.writeUInt16LE(SUBJECTS.indexOf(subject), start + RECORD.offsets.subject);
+    bytes.writeUInt16LE(kind, start + RECORD.offsets.kind);
+    bytes.writeUInt32LE(data?.length ?? 0, start + RECORD.offsets.length);
+    for (let index = 0; index < VALUE_COUNT; index++)
+      bytes.writeDoubleLE(values[index] ?? 0, start + offsetOfValue(index));
+    if (data !== undefined) bytes.set(data, start + RECORD.bytes);
+    start += RECORD.bytes + (data?.length ?? 0);
   }
 }
 
 /** The records' data are views of `bytes`. */
 export function readRecords(bytes: Buffer): EmittedRecord[] {
   const records: EmittedRecord[] = [];
-  for (let at = 0; at < bytes.length; ) {
-    const value = (which: number): number => bytes.readDoubleLE(at + VALUES_OFFSET + 8 * which);
-    const end = at + HEAD_BYTES + bytes.readUInt32LE(at + 4);
+  for (let start = 0; start < bytes.length; ) {
+    const readValue = (index: number): number => bytes.readDoubleLE(start + offsetOfValue(index));
+    const end = start + RECORD.bytes + bytes.readUInt32LE(start + RECORD.offsets.length);
     records.push({
-      subject: SUBJECTS[bytes.readUInt16LE(at)] as StepRecord['subject'],
-      kind: bytes.readUInt16LE(at + 2),
-      atNs: bytes.readDoubleLE(at + 8),
-      values: [value(0), value(1), value(2), value(3)],
-      data: bytes.subarray(at + HEAD_BYTES, end),
+      subject: decodeEnum(SUBJECTS, bytes.readUInt16LE(start + RECORD.offsets.subject)),
+      kind: bytes.readUInt16LE(start + RECORD.offsets.kind),
+      atNs: bytes.readDoubleLE(start + RECORD.offsets.atNs),
+      values: [readValue(0), readValue(1), readValue(2), readValue(3)],
+      data: bytes.subarray(start + RECORD.bytes, end),
     });
-    at = end;
+    start = end;
   }
   return records;
 }

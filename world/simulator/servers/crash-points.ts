@@ -2,13 +2,14 @@
 
 import type { Clock, CrashLocation, CrashPoint, Done, NodeId } from '../../world.ts';
 import type { EmittedRecord, StepRecord } from '../programs/records.ts';
-
-/** In the order of the supervisor's lists. */
-const CALLS = [undefined, 'sync', 'rename', 'send'] as const;
-const SIDES = ['before', 'after'] as const;
-const RECEIVERS = [undefined, 'clients', 'nodes'] as const;
-const CONDITIONS = [undefined, 'unwritten', 'unsynced'] as const;
-const REPORTS = ['unwritten', 'unsynced', 'halted'] as const;
+import {
+  CRASH_CALLS,
+  CRASH_CONDITIONS,
+  CRASH_RECEIVERS,
+  CRASH_REPORTS,
+  CRASH_SIDES,
+  decodeEnum,
+} from '../protocol/enums.ts';
 
 export interface CrashPointPlan {
   readonly clock: Clock;
@@ -54,7 +55,8 @@ export class NodeCrashPoint {
   }
 
   take({ kind, atNs, values: [machine], data }: EmittedRecord): void {
-    const [armed, report = 'halted'] = [this.#armed, REPORTS[kind]];
+    const armed = this.#armed;
+    const report = decodeEnum(CRASH_REPORTS, kind);
     if (armed === null) throw new Error('a node halted without a crash point');
     if (report !== 'halted') return void armed[report].add(String(data));
     const { clock, nodes } = this.#plan;
@@ -85,12 +87,18 @@ export class NodeCrashPoint {
   }
 
   #order(): StepRecord {
-    const { call, when = 'before', to, while: condition, count = 0 } = this.#armed?.point ?? {};
+    const {
+      call = 'none',
+      when = 'before',
+      to = 'any',
+      while: condition = 'none',
+      count = 0,
+    } = this.#armed?.point ?? {};
     return {
       subject: 'crash-point',
-      kind: CALLS.indexOf(call),
+      kind: CRASH_CALLS.indexOf(call),
       values: [this.#orders, count, this.#armed?.atNs ?? 0],
-      data: Uint8Array.of(SIDES.indexOf(when), RECEIVERS.indexOf(to), CONDITIONS.indexOf(condition)),
+      data: Uint8Array.of(CRASH_SIDES.indexOf(when), CRASH_RECEIVERS.indexOf(to), CRASH_CONDITIONS.indexOf(condition)),
     };
   }
 }

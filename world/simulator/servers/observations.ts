@@ -1,8 +1,7 @@
 /** The records of supervisor/observations.c. */
 
 import type { StepRecord } from '../programs/records.ts';
-
-const OBSERVATIONS = ['read-shifted-clock', 'left-processes'] as const;
+import { OBSERVATIONS } from '../protocol/enums.ts';
 
 export const observationIn = ({ subject, kind }: StepRecord) =>
   subject === 'observation' ? OBSERVATIONS[kind] : undefined;

@@ -1,9 +1,10 @@
 /** One run of a server or of its clients: traces its steps, and passes its records to the network and its machine. */
 
 import type { NodeId } from '../../world.ts';
-import { SLOTS, type Step } from '../programs/bridge.ts';
+import type { Step } from '../programs/bridge.ts';
 import type { EmittedRecord, StepRecord } from '../programs/records.ts';
 import { isAboutSimulator, Stepper } from '../programs/stepper.ts';
+import { SLOTS } from '../protocol/constants.ts';
 import { EVENT } from '../trace.ts';
 import { isAboutFileElsewhere } from './disk/records.ts';
 import type { ServerCommand } from './plan.ts';

@@ -11,6 +11,7 @@ import { type EnvVariables, inheritedServerVariables, type NodeEnvironment } fro
 import { beginList, type LoadedFile, listedFiles } from '../programs/loaded-files.ts';
 import type { StepRecord } from '../programs/records.ts';
 import { environmentOfPrograms } from '../programs/site.ts';
+import { VIEW_RECORDS } from '../protocol/enums.ts';
 import { USER, writeMachineFiles } from './view/machine-files.ts';
 import { type Mount, moved, SHOWN, softwareMounts } from './view/mounts.ts';
 import { STANDARD_PATH, searchedFolders } from './view/search-path.ts';
@@ -26,8 +27,6 @@ export interface ViewPlan {
   readonly listsFiles?: boolean | undefined;
 }
 
-/** In the order of supervisor/files/mounts.c. */
-const KINDS = { mount: 0, lender: 1, searched: 2, standard: 3 };
 const TEMPORARY = ['/tmp', '/var/tmp', '/dev/shm'];
 const SESSION: EnvVariables = {
   HOME: SHOWN.home,
@@ -65,10 +64,10 @@ export class MachineView {
       { shown: SHOWN.root, real: path.dirname(this.real(SHOWN.project)) },
     ];
     this.#records = [
-      ...lenders.map(({ shown, real }) => record('lender', shown, real)),
+      ...lenders.map(({ shown, real }) => record('host-folder', shown, real)),
       ...[...this.#mounts, ...writeMachineFiles(this.#folder)].map(({ shown, real }) => record('mount', shown, real)),
-      ...searchedFolders().map(({ prefix, folder }) => record('searched', prefix, folder)),
-      ...STANDARD_PATH.map((folder) => record('standard', '', folder)),
+      ...searchedFolders().map(({ prefix, folder }) => record('user-path', prefix, folder)),
+      ...STANDARD_PATH.map((folder) => record('standard-path', '', folder)),
     ];
   }
 
@@ -115,6 +114,11 @@ export class MachineView {
   }
 }
 
-function record(kind: keyof typeof KINDS, first: string, second: string): StepRecord {
-  return { subject: 'machine', kind: KINDS[kind], values: [], data: Buffer.from(`${first}\0${second}\0`) };
+function record(kind: (typeof VIEW_RECORDS)[number], first: string, second: string): StepRecord {
+  return {
+    subject: 'machine',
+    kind: VIEW_RECORDS.indexOf(kind),
+    values: [],
+    data: Buffer.from(`${first}\0${second}\0`),
+  };
 }

@@ -1,6 +1,10 @@
-/* Hands each call to its handler, and answers those that only ask about the process or the machine. */
+/*
+ * Dispatches each system call at which the seccomp filter has stopped a thread, and has the handlers that fit no other
+ * file. A handler answers the call, parks the thread, or just returns, in which case the kernel runs the call. Calls of
+ * servers go to their own dispatchers first, so the network calls that are aborted here come from Maelstrom nodes.
+ */
 
-#include "supervisor.h"
+#include "tracer.h"
 #include "disk/disk.h"
 #include "files/files.h"
 
@@ -17,34 +21,35 @@
 /* Older headers lack it. */
 #define EPOLL_PWAIT2 441
 
-void refuse_call(struct thread *thread) { give_up(UNHANDLED_CALL, call_number(thread)); }
+/* Ends the program. The simulator then tells the user which call is not supported. */
+void abort_unhandled_call(struct thread *thread) { end_program_with(OUTCOME_UNHANDLED_CALL, call_number(thread)); }
 
 static void run_natively(struct thread *thread) { (void)thread; }
 
 static void on_set_tid_address(struct thread *thread) {
-  thread->id_address = argument(thread, 0);
-  answer(thread, thread->id);
+  thread->clear_child_tid = argument(thread, 0);
+  answer_call(thread, thread->id);
 }
 
 static void on_getrandom(struct thread *thread) {
   size_t length = argument(thread, 1) < RANDOM_BYTES_MAX ? argument(thread, 1) : RANDOM_BYTES_MAX;
-  // The kernel judges the flags.
-  if (syscall(SYS_getrandom, NULL, 0, argument(thread, 2)) < 0) return answer(thread, -errno);
-  if (length > 0 && !write_memory(thread, argument(thread, 0), "", 1)) return answer(thread, -EFAULT);
+  // Let the kernel validate the flags.
+  if (syscall(SYS_getrandom, NULL, 0, argument(thread, 2)) < 0) return answer_call(thread, -errno);
+  if (length > 0 && !write_memory(thread, argument(thread, 0), "", 1)) return answer_call(thread, -EFAULT);
   write_random(thread, argument(thread, 0), length);
-  answer(thread, length);
+  answer_call(thread, length);
 }
 
 static void on_sched_yield(struct thread *thread) {
-  if (keeps_polling(thread)) return park(thread, ASLEEP, now());
-  answer(thread, 0);
-  give_way(thread);
+  if (count_empty_poll(thread)) return park_thread(thread, ASLEEP, now());
+  answer_call(thread, 0);
+  yield_thread(thread);
 }
 
-static void answer_zeros(struct thread *thread, int which, size_t length, long result) {
+static void answer_zeros(struct thread *thread, int arg_index, size_t length, long result) {
   static const char zeros[sizeof(struct rusage)];
-  write_memory(thread, argument(thread, which), zeros, length);
-  answer(thread, result);
+  write_memory(thread, argument(thread, arg_index), zeros, length);
+  answer_call(thread, result);
 }
 
 static void on_getcpu(struct thread *thread) { answer_zeros(thread, 0, sizeof(unsigned), 0); }
@@ -52,19 +57,22 @@ static void on_getrusage(struct thread *thread) { answer_zeros(thread, 1, sizeof
 static void on_times(struct thread *thread) { answer_zeros(thread, 0, sizeof(struct tms), now() / (10 * MS)); }
 
 static void on_sysinfo(struct thread *thread) {
-  struct sysinfo shown = {
-      .uptime = now() / SECOND, .totalram = 8LL << 30, .freeram = 4LL << 30, .procs = 1, .mem_unit = 1};
-  write_memory(thread, argument(thread, 0), &shown, sizeof shown);
-  answer(thread, 0);
+  struct sysinfo reported = {.uptime = now() / SECOND,
+                             .totalram = TOTAL_MEMORY_BYTES,
+                             .freeram = FREE_MEMORY_BYTES,
+                             .procs = 1,
+                             .mem_unit = 1};
+  write_memory(thread, argument(thread, 0), &reported, sizeof reported);
+  answer_call(thread, 0);
 }
 
-static void refuse_socket(struct thread *thread) { give_up(USES_SOCKET, call_number(thread)); }
+static void abort_socket_use(struct thread *thread) { end_program_with(OUTCOME_USES_SOCKET, call_number(thread)); }
 
 static void on_connect(struct thread *thread) {
   struct sockaddr_un address = {0};
   read_memory(thread, argument(thread, 1), &address, MIN(argument(thread, 2), sizeof address - 1));
-  if (address.sun_family == AF_UNIX && is_optional_service(address.sun_path)) answer(thread, -ENOENT);
-  else refuse_socket(thread);
+  if (address.sun_family == AF_UNIX && is_optional_service(address.sun_path)) answer_call(thread, -ENOENT);
+  else abort_socket_use(thread);
 }
 
 /* Erlang binds a socket to any port only to ask for the host's name. It stays unbound, and can do nothing else. */
@@ -74,23 +82,23 @@ static void on_bind(struct thread *thread) {
     struct sockaddr_in internet;
   } address = {0};
   read_memory(thread, argument(thread, 1), &address, MIN(argument(thread, 2), sizeof address.local - 1));
-  if (address.internet.sin_family == AF_INET && address.internet.sin_port == 0) answer(thread, 0);
-  else if (is_for_dotnet_tools(address.local.sun_path)) answer(thread, -EACCES);
-  else refuse_socket(thread);
+  if (address.internet.sin_family == AF_INET && address.internet.sin_port == 0) answer_call(thread, 0);
+  else if (is_dotnet_diagnostics_path(address.local.sun_path)) answer_call(thread, -EACCES);
+  else abort_socket_use(thread);
 }
 
 /* Opening a named pipe would block. */
 static void on_mknod(struct thread *thread) {
   char path[PATH_MAX] = "";
   read_memory(thread, argument(thread, call_number(thread) == SYS_mknodat), path, sizeof path - 1);
-  if (is_for_dotnet_tools(path)) answer(thread, -EACCES);
-  else refuse_call(thread);
+  if (is_dotnet_diagnostics_path(path)) answer_call(thread, -EACCES);
+  else abort_unhandled_call(thread);
 }
 
 static bool has_credentials(const struct thread *thread, const struct msghdr *message) {
   struct cmsghdr part;
-  for (size_t at = 0; at + sizeof part <= message->msg_controllen; at += CMSG_ALIGN(part.cmsg_len)) {
-    read_memory(thread, (uint64_t)message->msg_control + at, &part, sizeof part);
+  for (size_t offset = 0; offset + sizeof part <= message->msg_controllen; offset += CMSG_ALIGN(part.cmsg_len)) {
+    read_memory(thread, (uint64_t)message->msg_control + offset, &part, sizeof part);
     if (part.cmsg_len < sizeof part || part.cmsg_len > INT32_MAX) break;
     if (part.cmsg_level == SOL_SOCKET && part.cmsg_type == SCM_CREDENTIALS) return true;
   }
@@ -101,8 +109,8 @@ static bool has_credentials(const struct thread *thread, const struct msghdr *me
 static void on_send(struct thread *thread) {
   struct msghdr message = {.msg_name = (void *)argument(thread, 4)};
   if (call_number(thread) == SYS_sendmsg) read_memory(thread, argument(thread, 1), &message, sizeof message);
-  if (message.msg_name != NULL) refuse_socket(thread);
-  else if (has_credentials(thread, &message)) refuse_call(thread);
+  if (message.msg_name != NULL) abort_socket_use(thread);
+  else if (has_credentials(thread, &message)) abort_unhandled_call(thread);
   else on_stream_write(thread);
 }
 
@@ -115,7 +123,7 @@ static void on_fcntl(struct thread *thread) {
   case F_OFD_GETLK: return on_get_lock(thread);
   // The kernel would send their signals without our knowledge.
   case F_SETLEASE:
-  case F_NOTIFY: return refuse_call(thread);
+  case F_NOTIFY: return abort_unhandled_call(thread);
   default: on_fcntl_with_id(thread);
   }
 }
@@ -249,7 +257,7 @@ static handler *const HANDLERS[] = {
 
     [SYS_connect] = on_connect,
     [SYS_bind] = on_bind,
-    [SYS_listen] = refuse_socket,
+    [SYS_listen] = abort_socket_use,
     [SYS_sendto] = on_send,
     [SYS_sendmsg] = on_send,
 };
@@ -261,6 +269,6 @@ void handle_call(struct thread *thread) {
   if (is_server() && handle_disk_call(thread)) return;
   unsigned long number = call_number(thread);
   if (number < COUNT_OF(HANDLERS) && HANDLERS[number] != NULL) HANDLERS[number](thread);
-  else if (number > NEWEST_CALL) answer(thread, -ENOSYS);
-  else refuse_call(thread);
+  else if (number > NEWEST_CALL) answer_call(thread, -ENOSYS);
+  else abort_unhandled_call(thread);
 }

@@ -1,11 +1,12 @@
-/* What the world must know about a server, and cannot tell from its network or its disk (servers/observations.ts). */
+/*
+ * Reports two facts about a server that the simulator (servers/observations.ts) cannot tell from its network or disk:
+ * that it has read a wall clock which a fault had shifted, and that it left processes behind when it exited.
+ */
 
-#include "supervisor.h"
+#include "tracer.h"
 
-enum observation { READ_SHIFTED_CLOCK, LEFT_PROCESSES };
-
-/* Says whether the wall clock is shifted from this step on. Its first reading is then reported. */
-void take_shift(const struct record *record, const char *data) {
+/* The record says whether the wall clock is shifted from this step on. If so, its next reading is reported. */
+void on_clock_shift_record(const struct record *record, const char *data) {
   (void)data;
   program->has_unread_shift = record->values[0] != 0;
   program->wall_ns_at_shift = program->clock->wall_ns;
@@ -21,8 +22,8 @@ void report_observations(void) {
   if (!is_server() || program->clock == NULL) return;
   if (program->has_unread_shift && program->clock->wall_ns != program->wall_ns_at_shift) {
     program->has_unread_shift = false;
-    emit((struct record){.subject = OBSERVATION, .kind = READ_SHIFTED_CLOCK});
+    emit_record((struct record){.subject = SUBJECT_OBSERVATION, .kind = OBSERVATION_READ_SHIFTED_CLOCK});
   }
-  if (program->outcome == EXITED && has_living_process())
-    emit((struct record){.subject = OBSERVATION, .kind = LEFT_PROCESSES});
+  if (program->outcome == OUTCOME_EXITED && has_living_process())
+    emit_record((struct record){.subject = SUBJECT_OBSERVATION, .kind = OBSERVATION_LEFT_PROCESSES});
 }

@@ -1,43 +1,47 @@
 /*
- * The programs in their slots. Servers are neighbours: one can end another's wait without the network, through a local
- * socket, a futex, a semaphore or a signal. The reply then names the other, and the simulator gives it a step.
+ * The table of programs, indexed by the slot that each request names. A server can end another server's wait without
+ * the network: through a Unix socket, a futex, a semaphore or a signal. The reply then lists the woken slot, and the
+ * simulator schedules a step for it.
  */
 
-#include "supervisor.h"
+#include "tracer.h"
 
 #include <dirent.h>
 
 struct program *program;
-static struct program programs[SLOTS], *end = programs;
+static struct program programs[SLOTS], *programs_end = programs;
 
 void select_program(unsigned slot) {
   program = &programs[slot % SLOTS];
-  end = MAX(end, program + 1);
+  programs_end = MAX(programs_end, program + 1);
 }
 
 void kill_all_programs(void) {
-  for (program = programs; program < end; program++) kill_program();
+  for (program = programs; program < programs_end; program++) kill_program();
 }
 
-/* Begin with null. The current program is among them, and is the only one unless it is a server. */
-struct program *next_neighbour(struct program *previous) {
+/*
+ * Iterates over the programs that the current one can affect, including itself: all running servers for a server, and
+ * no others for a Maelstrom node. Begin with null.
+ */
+struct program *next_visible_program(struct program *previous) {
   if (!is_server()) return previous == NULL ? program : NULL;
-  for (struct program *next = previous == NULL ? programs : previous + 1; next < end; next++)
+  for (struct program *next = previous == NULL ? programs : previous + 1; next < programs_end; next++)
     if (next->machine != 0 && next->clock != NULL) return next;
   return NULL;
 }
 
-/* For a program that has a thread whose wait has just ended. */
+/* Call this when the wait of one of the program's threads has just ended. */
 void wake_program(struct program *woken) {
-  if (woken == program) yield_turn();
+  if (woken == program) end_turn();
   else woken->is_woken = true;
 }
 
 /* Lists the slots that the current request has woken, and returns how many they are. */
-size_t take_woken(uint8_t slots[SLOTS]) {
+size_t collect_woken_slots(uint8_t slots[SLOTS]) {
   struct program *waker = program;
   size_t count = 0;
-  EACH_NEIGHBOUR(other) {
+  EACH_VISIBLE_PROGRAM(other) {
     program = other;
     if (other != waker && waker->has_local_peer && other->has_local_peer) other->is_woken |= wake_ready_threads();
     if (other->is_woken) slots[count++] = other - programs;
@@ -47,13 +51,17 @@ size_t take_woken(uint8_t slots[SLOTS]) {
   return count;
 }
 
-/* For a launcher. Until its first step it would hold our copies, and so keep other programs' sockets and locks. */
+/*
+ * Runs in a newly forked child. It does not exec until its first step, and would meanwhile hold our duplicates of other
+ * programs' descriptors, which would keep their sockets and locks alive.
+ */
 void close_other_descriptors(void) {
-  DIR *all = opendir("/proc/self/fd");
-  if (all == NULL) return;
-  for (struct dirent *entry; (entry = readdir(all)) != NULL;) {
+  DIR *directory = opendir("/proc/self/fd");
+  if (directory == NULL) return;
+  for (struct dirent *entry; (entry = readdir(directory)) != NULL;) {
     int descriptor = atoi(entry->d_name);
-    if (descriptor > STDERR_FILENO && descriptor != CLOCK_DESCRIPTOR && descriptor != dirfd(all)) close(descriptor);
+    if (descriptor > STDERR_FILENO && descriptor != CLOCK_DESCRIPTOR && descriptor != dirfd(directory))
+      close(descriptor);
   }
-  closedir(all);
+  closedir(directory);
 }

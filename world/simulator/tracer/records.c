@@ -1,37 +1,41 @@
-/* A server's network and disk are modelled in the simulator. Each step exchanges records with it (records.ts). */
+/*
+ * A server's network and disk are modelled in the TypeScript simulator. Records are the binary messages to and from
+ * those models, and travel with each request and reply (programs/records.ts). This file dispatches the incoming ones,
+ * and collects the outgoing ones.
+ */
 
-#include "supervisor.h"
+#include "tracer.h"
 #include "disk/disk.h"
 #include "files/files.h"
 
 struct bytes step_records;
 
-static record_taker *const TAKERS[] = {
+static record_handler *const RECORD_HANDLERS[] = {
     // What arrives at its sockets
-    [NETWORK] = take_network_record,
+    [SUBJECT_NETWORK] = on_socket_event,
     // Which folder to watch, and how the disk behaves
-    [DISK] = take_disk_order,
+    [SUBJECT_DISK] = on_disk_command,
     // The paths under which it sees folders
-    [MACHINE] = take_mount,
+    [SUBJECT_MACHINE] = on_view_record,
     // The call at which it must halt
-    [CRASH_POINT] = take_crash_point,
+    [SUBJECT_CRASH_POINT] = on_crash_point_record,
     // Whether its wall clock is shifted
-    [OBSERVATION] = take_shift,
+    [SUBJECT_OBSERVATION] = on_clock_shift_record,
 };
 
-/* Returns the place for the record's data, which is valid until the next record. */
-char *emit(struct record record) {
+/* Adds a record to the reply. Returns where the caller must write its data, which is valid until the next record. */
+char *emit_record(struct record record) {
   record.at_ns = now();
-  reserve(&step_records, sizeof record + record.length);
+  reserve_bytes(&step_records, sizeof record + record.length);
   char *data = mempcpy(step_records.data + step_records.length, &record, sizeof record);
   step_records.length += sizeof record + record.length;
   return data;
 }
 
-void take_records(const char *bytes, size_t length) {
+void dispatch_records(const char *bytes, size_t length) {
   struct record record;
   for (const char *next = bytes; next < bytes + length; next += sizeof record + record.length) {
     memcpy(&record, next, sizeof record);
-    TAKERS[record.subject](&record, next + sizeof record);
+    RECORD_HANDLERS[record.subject](&record, next + sizeof record);
   }
 }

@@ -4,9 +4,9 @@
  */
 
 import { because, reasonFor } from '../../../../history/reasons/reason.ts';
-import { SECOND } from '../../../../history/time-units.ts';
 import { learnSecrets } from '../../../../runtime/secrets.ts';
 import { onForeignExit } from '../../../../runtime/user-code/foreign-exit.ts';
+import { MONOTONIC_ORIGIN_NS } from '../../../../world/simulator/protocol/constants.ts';
 import type { SystemObserver } from '../../../running-system.ts';
 import { reasonForStrayError, startAdapter } from '../../adapter.ts';
 import { onStrayError } from '../../client/client-mistakes.ts';
@@ -25,10 +25,8 @@ Object.defineProperty(process, 'stdout', { get: () => process.stderr });
 // A worker or a fork of the system file would inherit our flags.
 process.execArgv = [];
 
-/**
- * The world's time, by the origin of supervisor/time/clock.h. It is rounded up, because each reading adds a nanosecond.
- */
-const nowNs = (): number => Math.ceil(Number(process.hrtime.bigint()) / 1000) * 1000 - 1000 * SECOND;
+/** Virtual time since the trial began. It is rounded up to microseconds, because each reading adds a nanosecond. */
+const nowNs = (): number => Math.ceil(Number(process.hrtime.bigint()) / 1000) * 1000 - MONOTONIC_ORIGIN_NS;
 
 const simulator: ToSimulator = new Channel((line) => write(`${MESSAGE_MARK}${nowNs()}${MESSAGE_MARK}${line}\n`));
 simulator.offer({

@@ -81,13 +81,12 @@ export class ServerDisk {
   take(record: EmittedRecord): void {
     const report = reportIn(record);
     const { kind, path } = report;
-    const [value] = report.values;
     if (WRITES.includes(kind) && !this.#mirror?.spares(path)) this.#counts.writes++;
     else if (kind === 'synced' || kind === 'all-synced') this.#counts.syncs++;
-    else if (kind === 'sync-called') this.#counts.slowed += value;
+    else if (kind === 'sync-called') this.#counts.slowed += Number(report.isSlowed);
     else if (kind === 'refused') this.#counts.refused++;
-    else if (kind === 'recent') this.#recent = [...this.#recent.slice(0, value), decodePath(path)];
-    else if (kind === 'elsewhere') this.#noteElsewhere(decodePath(path), value === 1);
+    else if (kind === 'recent') this.#recent = [...this.#recent.slice(0, report.rank), decodePath(path)];
+    else if (kind === 'elsewhere') this.#noteElsewhere(decodePath(path), report.outlastsTrial);
     this.#mirror?.take(report);
   }
 

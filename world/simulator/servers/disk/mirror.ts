@@ -89,33 +89,34 @@ export class Mirror {
   }
 
   /** Throws Errno if the report does not fit the model. */
-  #apply({ kind, path, values: [first, second], data }: DiskReport): void {
+  #apply(report: DiskReport): void {
     const model = this.#model;
-    switch (kind) {
+    const { path } = report;
+    switch (report.kind) {
       case 'created':
-        model.create(...this.#entry(path), { mode: first, uid: 0, gid: 0 }).target = data.toString('latin1');
+        model.create(...this.#entry(path), { mode: report.mode, uid: 0, gid: 0 }).target = report.symlinkTarget;
         break;
       case 'linked':
-        model.link(...this.#entry(data.toString('latin1')), this.#find(path));
+        model.link(...this.#entry(report.newPath), this.#find(path));
         break;
       case 'removed':
         model.remove(...this.#entry(path));
         break;
       case 'renamed':
-        model.rename(...this.#entry(path), ...this.#entry(data.toString('latin1')), first === 1);
+        model.rename(...this.#entry(path), ...this.#entry(report.newPath), report.isExchange);
         break;
       case 'written':
-        if (second === 1) model.writeDirect(this.#find(path), first, data);
-        else model.write(this.#find(path), first, data);
+        if (report.isDirect) model.writeDirect(this.#find(path), report.offset, report.bytes);
+        else model.write(this.#find(path), report.offset, report.bytes);
         break;
       case 'resized':
-        model.truncate(this.#find(path), first);
+        model.truncate(this.#find(path), report.size);
         break;
       case 'punched':
-        model.punchHole(this.#find(path), first, second);
+        model.punchHole(this.#find(path), report.start, report.end);
         break;
       case 'reserved':
-        model.reserve(this.#find(path), first, second);
+        model.reserve(this.#find(path), report.start, report.end);
         break;
       case 'closed':
         model.close(this.#find(path));
@@ -124,7 +125,7 @@ export class Mirror {
         this.#opaque.add(this.#find(path));
         break;
       case 'measured':
-        if (this.#find(path).size !== first) this.#opaque.add(this.#find(path));
+        if (this.#find(path).size !== report.size) this.#opaque.add(this.#find(path));
         break;
       case 'moved-across':
         throw new Errno('ENOENT');
@@ -132,7 +133,7 @@ export class Mirror {
         this.#find(path).syncs++;
         break;
       case 'synced':
-        model.sync(this.#find(path), first === 1);
+        model.sync(this.#find(path), report.isDataOnly);
         // Its unseen writes may have needed the journal.
         if (this.#opaque.has(this.#find(path))) model.sync(model.root);
         break;

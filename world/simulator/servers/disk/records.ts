@@ -1,52 +1,81 @@
-/** The orders for a server's disk, and its reports. The lists are those of supervisor/disk/disk.h. */
+/**
+ * Encodes the commands for a server's disk, and decodes the reports of what the server did to its files. The other side
+ * is the tracer (tracer/disk/), which intercepts the server's system calls.
+ */
 
 import { MS } from '../../../../history/time-units.ts';
 import type { FileSystemFault } from '../../../world.ts';
 import type { EmittedRecord, StepRecord } from '../../programs/records.ts';
+import { DISK_COMMANDS, DISK_FAULTS, DISK_REPORTS, decodeEnum } from '../../protocol/enums.ts';
 
-const ORDERS = { folder: 0, condition: 1 };
-const TROUBLES = ['none', 'slow', 'full', 'write-error', 'sync-error'] as const;
-/** Each with its values and its data. */
-const REPORTS = [
-  'created', // the mode; data: a symbolic link's target
-  'linked', // data: the new path
-  'removed',
-  'renamed', // whether the names are exchanged; data: the new path
-  'written', // the offset, and whether the write is direct; data: the bytes
-  'resized', // the size
-  'punched', // the start and the end
-  'reserved', // the start and the end
-  'closed',
-  'mapped',
-  'measured', // the real size, just before some of the file is destroyed
-  'moved-across', // for a link or a rename with one end outside the folder
-  'recent', // the file's rank among the last written, from 0
-  'sync-called', // whether it is slowed
-  'synced', // whether it syncs only data
-  'all-synced',
-  'refused',
-  'elsewhere', // for a write outside the folder, with its whole path: whether the file outlasts the trial
-] as const;
+/** Paths are relative to the node's folder, and decoded as Latin-1 so that any bytes survive. */
+export type DiskReport = { readonly path: string } & (
+  | { readonly kind: 'created'; readonly mode: number; readonly symlinkTarget: string }
+  | { readonly kind: 'linked'; readonly newPath: string }
+  | { readonly kind: 'renamed'; readonly newPath: string; readonly isExchange: boolean }
+  | { readonly kind: 'written'; readonly offset: number; readonly isDirect: boolean; readonly bytes: Buffer }
+  | { readonly kind: 'resized'; readonly size: number }
+  | { readonly kind: 'punched' | 'reserved'; readonly start: number; readonly end: number }
+  /** The file's real size, just before it is truncated or unlinked. */
+  | { readonly kind: 'measured'; readonly size: number }
+  /** A link or a rename with one end outside the folder. */
+  | { readonly kind: 'moved-across' }
+  /** When a program ends: one of the most recently written files. The latest has rank 0. */
+  | { readonly kind: 'recent'; readonly rank: number }
+  | { readonly kind: 'sync-called'; readonly isSlowed: boolean }
+  | { readonly kind: 'synced'; readonly isDataOnly: boolean }
+  /** An injected fault has made a call fail. */
+  | { readonly kind: 'refused' }
+  /** A write outside the folder. Its path is absolute. */
+  | { readonly kind: 'elsewhere'; readonly outlastsTrial: boolean }
+  | { readonly kind: 'removed' | 'closed' | 'mapped' | 'all-synced' }
+);
 
-export interface DiskReport {
-  readonly kind: (typeof REPORTS)[number];
-  /** Within the node's folder, as Latin-1 text. */
-  readonly path: string;
-  readonly values: EmittedRecord['values'];
-  readonly data: Buffer;
-}
-
-export function reportIn({ kind, values, data }: EmittedRecord): DiskReport {
-  const end = data.indexOf(0);
-  const path = data.toString('latin1', 0, end);
-  return { kind: REPORTS[kind] as DiskReport['kind'], path, values, data: data.subarray(end + 1) };
+/** A record's data holds the path, a NUL, and a payload that depends on the kind. */
+export function reportIn(record: EmittedRecord): DiskReport {
+  const { values, data } = record;
+  const kind = decodeEnum(DISK_REPORTS, record.kind);
+  const pathEnd = data.indexOf(0);
+  const path = data.toString('latin1', 0, pathEnd);
+  const payload = data.subarray(pathEnd + 1);
+  switch (kind) {
+    case 'created':
+      return { kind, path, mode: values[0], symlinkTarget: payload.toString('latin1') };
+    case 'linked':
+      return { kind, path, newPath: payload.toString('latin1') };
+    case 'renamed':
+      return { kind, path, newPath: payload.toString('latin1'), isExchange: values[0] === 1 };
+    case 'written':
+      return { kind, path, offset: values[0], isDirect: values[1] === 1, bytes: payload };
+    case 'resized':
+    case 'measured':
+      return { kind, path, size: values[0] };
+    case 'punched':
+    case 'reserved':
+      return { kind, path, start: values[0], end: values[1] };
+    case 'recent':
+      return { kind, path, rank: values[0] };
+    case 'sync-called':
+      return { kind, path, isSlowed: values[0] === 1 };
+    case 'synced':
+      return { kind, path, isDataOnly: values[0] === 1 };
+    case 'elsewhere':
+      return { kind, path, outlastsTrial: values[0] === 1 };
+    default:
+      return { kind, path };
+  }
 }
 
 export const isAboutFileElsewhere = ({ subject, kind }: EmittedRecord): boolean =>
-  subject === 'disk' && REPORTS[kind] === 'elsewhere';
+  subject === 'disk' && DISK_REPORTS[kind] === 'elsewhere';
 
 export function folderOrder(folder: string, isMounted: boolean, boots: number): StepRecord {
-  return { subject: 'disk', kind: ORDERS.folder, values: [Number(isMounted), boots], data: Buffer.from(folder) };
+  return {
+    subject: 'disk',
+    kind: DISK_COMMANDS.indexOf('set-folder'),
+    values: [Number(isMounted), boots],
+    data: Buffer.from(folder),
+  };
 }
 
 export interface DiskCondition {
@@ -58,6 +87,6 @@ export interface DiskCondition {
 
 export function conditionOrder({ trouble, stalledUntilNs, slowness }: DiskCondition): StepRecord {
   const delayNs = trouble.kind === 'slow' ? trouble.delayMs * MS : 0;
-  const values = [TROUBLES.indexOf(trouble.kind), delayNs, stalledUntilNs, slowness];
-  return { subject: 'disk', kind: ORDERS.condition, values };
+  const values = [DISK_FAULTS.indexOf(trouble.kind), delayNs, stalledUntilNs, slowness];
+  return { subject: 'disk', kind: DISK_COMMANDS.indexOf('set-condition'), values };
 }

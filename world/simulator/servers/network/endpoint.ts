@@ -1,8 +1,9 @@
 /** One end of a connection, as its machine's kernel has it. It works while its program is paused, and outlasts it. */
 
 import type { Clock } from '../../../world.ts';
+import { ACKNOWLEDGED_BYTES_MIN } from '../../protocol/constants.ts';
 import type { RunningProgram } from '../running-program.ts';
-import { ACKNOWLEDGED_BYTES_MIN, type Address, type Settings, type Told, told } from './records.ts';
+import { type Address, encodeSocketEvent, type Settings, type SocketEvent } from './records.ts';
 import type { Route } from './routes.ts';
 import { type Piece, Stream } from './stream.ts';
 import { Timeouts } from './timeouts.ts';
@@ -107,12 +108,12 @@ export class Endpoint implements Socket {
   }
 
   takeReset(): void {
-    if (!this.#isOver()) this.#tell('reset');
+    if (!this.#isOver()) this.#tell({ kind: 'reset', id: this.id });
     this.forget();
   }
 
   timeOut(): void {
-    this.#tell('timedOut');
+    this.#tell({ kind: 'timed-out', id: this.id });
     this.forget();
   }
 
@@ -138,8 +139,8 @@ export class Endpoint implements Socket {
     return !this.isOpen || this.#receivedBytes - this.#readBytes < this.#settings.windowBytes;
   }
 
-  #tell(kind: Told, values: readonly number[] = [], data?: Buffer): void {
-    if (this.isOpen) this.program.tell(told(kind, [this.id, ...values], data));
+  #tell(event: SocketEvent): void {
+    if (this.isOpen) this.program.tell(encodeSocketEvent(event));
   }
 
   #receive(piece: Piece): void {
@@ -147,12 +148,12 @@ export class Endpoint implements Socket {
     if (piece === 'reset') this.takeReset();
     else if (piece === 'end' && this.#state !== 'forgotten') {
       this.#hasPeerEnded = true;
-      this.#tell('peerEnded');
+      this.#tell({ kind: 'peer-shutdown', id: this.id });
     } else if (!this.isOpen) this.reset();
     else if (typeof piece !== 'string') this.#receiveBytes(piece);
     else {
       const { hasSmallBuffer, receiver } = this.outgoing.route;
-      this.#tell('established', [Number(hasSmallBuffer), receiver]);
+      this.#tell({ kind: 'established', id: this.id, hasSmallBuffer, peerNode: receiver });
       this.#timeouts.keepAlive();
     }
   }
@@ -161,10 +162,10 @@ export class Endpoint implements Socket {
     const { link } = this.peer.outgoing.route;
     if (link !== null) link.delivered++;
     this.#receivedBytes += bytes.length;
-    this.#tell('received', [], bytes);
+    this.#tell({ kind: 'received', id: this.id, bytes });
     this.#bytesToAcknowledge += bytes.length;
     if (this.#bytesToAcknowledge < ACKNOWLEDGED_BYTES_MIN) return;
-    this.peer.#tell('acknowledged', [this.#bytesToAcknowledge]);
+    this.peer.#tell({ kind: 'acknowledged', id: this.peer.id, byteCount: this.#bytesToAcknowledge });
     this.#bytesToAcknowledge = 0;
   }
 }

@@ -5,7 +5,7 @@ import { pick } from '../../../../seed/draw.ts';
 import type { Clock, NodeId } from '../../../world.ts';
 import { Alarm } from './alarm.ts';
 import type { Socket } from './endpoint.ts';
-import { type Address, hostOf, portOf, told } from './records.ts';
+import { type Address, encodeSocketEvent, hostOf, portOf } from './records.ts';
 import type { Machine, Route, Routes } from './routes.ts';
 
 export interface Listener extends Socket {
@@ -108,7 +108,7 @@ export class Handshakes {
     const now = this.#plan.clock.now();
     if (attempt.state === 'refused' || (attempt.state === 'unanswered' && now >= attempt.givesUpAt)) {
       this.cancel(call);
-      call.program.tell(told(attempt.state === 'refused' ? 'reset' : 'timedOut', [call.id]));
+      call.program.tell(encodeSocketEvent({ kind: attempt.state === 'refused' ? 'reset' : 'timed-out', id: call.id }));
       return;
     }
     const { listener, there, back } = this.#find(call, attempt);

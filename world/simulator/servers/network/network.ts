@@ -5,10 +5,11 @@
 
 import { type Clock, isSameLinkRule, type Links, type NodeId, type RuledLink } from '../../../world.ts';
 import type { EmittedRecord, StepRecord } from '../../programs/records.ts';
+import { EPHEMERAL_PORTS, FIRST_EPHEMERAL_PORT } from '../../protocol/constants.ts';
 import type { RunningProgram } from '../running-program.ts';
 import { Endpoint, type Socket } from './endpoint.ts';
 import { type Call, Handshakes, type Listener } from './handshakes.ts';
-import { type Address, EMITTED, portOf, readSettings, told } from './records.ts';
+import { type Address, decodeSocketCall, encodeSocketEvent, portOf } from './records.ts';
 import { type Latencies, type Machine, type Route, Routes } from './routes.ts';
 import { describe, endsTrial, nameOf, type Unsimulated } from './unsimulated.ts';
 
@@ -30,7 +31,7 @@ interface ProgramSockets {
 
 const REFUSALS_MAX = 1000;
 /** Above the ports that sockets get by chance. */
-const FIRST_ALIAS = 61000;
+const FIRST_ALIAS = FIRST_EPHEMERAL_PORT + EPHEMERAL_PORTS;
 
 export class TcpNetwork {
   readonly links: Links;
@@ -65,49 +66,46 @@ export class TcpNetwork {
   launchRecords(node: Machine): StepRecord[] {
     if (this.#booted.has(node)) return [];
     this.#booted.add(node);
-    return [told('booted', [])];
+    return [encodeSocketEvent({ kind: 'booted' })];
   }
 
-  take(program: RunningProgram, { kind, values: [id, first, second], data, atNs }: EmittedRecord): void {
-    const at = Math.max(atNs, this.#plan.clock.now());
+  take(program: RunningProgram, record: EmittedRecord): void {
+    const call = decodeSocketCall(record);
+    const { id } = call;
+    const atNs = Math.max(record.atNs, this.#plan.clock.now());
     const socket = this.#socketsOf(program).byId.get(id);
-    const end = socket instanceof Endpoint ? socket : null;
-    switch (kind) {
-      case EMITTED.listens:
-        if (socket !== undefined && 'backlog' in socket) socket.backlog = second;
-        else
-          this.#listen({
-            program,
-            id,
-            address: first,
-            settings: readSettings(data),
-            backlog: second,
-            waiting: new Set(),
-          });
+    const endpoint = socket instanceof Endpoint ? socket : null;
+    const listener = socket !== undefined && 'backlog' in socket ? socket : null;
+    switch (call.kind) {
+      case 'listen': {
+        const { address, settings, backlog } = call;
+        if (listener !== null) listener.backlog = backlog;
+        else this.#listen({ program, id, address, settings, backlog, waiting: new Set() });
         break;
-      case EMITTED.connects:
-        this.#call({ program, id, address: first, settings: readSettings(data) }, second, at);
+      }
+      case 'connect':
+        this.#call({ program, id, address: call.address, settings: call.settings }, call.peer, atNs);
         break;
-      case EMITTED.accepts:
-        if (socket !== undefined && 'backlog' in socket) socket.waiting.delete(first);
+      case 'accept':
+        listener?.waiting.delete(call.acceptedId);
         break;
-      case EMITTED.sends:
-        end?.send(data, at, first !== 0);
+      case 'send':
+        endpoint?.send(call.bytes, atNs, call.expectsMore);
         break;
-      case EMITTED.hasRead:
-        end?.hasRead(first);
+      case 'read':
+        endpoint?.hasRead(call.totalReadBytes);
         break;
-      case EMITTED.ends:
-        end?.end(at);
+      case 'shutdown':
+        endpoint?.end(atNs);
         break;
-      case EMITTED.closes:
-        this.#close(program, id, first, second !== 0, at);
+      case 'close':
+        this.#close(program, id, call.totalReadBytes, call.sendsReset, atNs);
         break;
-      case EMITTED.setsOptions:
-        if (socket !== undefined) socket.settings = readSettings(data);
+      case 'set-options':
+        if (socket !== undefined) socket.settings = call.settings;
         break;
-      case EMITTED.triesUnsimulated:
-        this.#refuse(program.node, nameOf(first, data), second, data);
+      case 'unsimulated':
+        this.#refuse(program.node, nameOf(call.feature, call.dnsQuery), call.address, call.dnsQuery);
     }
   }
 
@@ -197,7 +195,9 @@ export class TcpNetwork {
     this.#add(callee);
     this.#callers.add(caller);
     listener.waiting.add(callee.id);
-    listener.program.tell(told('incoming', [listener.id, callee.id, call.to, call.address]));
+    listener.program.tell(
+      encodeSocketEvent({ kind: 'incoming', id: listener.id, newId: callee.id, address: call.to, peer: call.address }),
+    );
     callee.answer(caller);
   }
 

@@ -1,52 +1,13 @@
-/** The records between sockets and the network, in the order of supervisor/sockets/sockets.h. */
+/**
+ * The records between the TCP model and the tracer (tracer/sockets/), which emulates a program's socket calls. The
+ * tracer reports each call that affects the network, and the model sends events back. `id` identifies a socket within
+ * its program.
+ */
 
 import { MS, SECOND } from '../../../../history/time-units.ts';
-import type { StepRecord } from '../../programs/records.ts';
-
-/** What a socket does. The first value is its id within its program, and the comments name the others. */
-export const EMITTED = {
-  /** Its address and its backlog. The data are its settings. */
-  listens: 0,
-  /** Its address and the peer's. The data are its settings. */
-  connects: 1,
-  /** The id of the accepted socket. */
-  accepts: 2,
-  /** Whether the data should wait for more, as with MSG_MORE. */
-  sends: 3,
-  /** How many bytes the program has read in all. */
-  hasRead: 4,
-  ends: 5,
-  /** How many bytes the program has read in all, and whether it resets the connection. */
-  closes: 6,
-  /** The data are its settings. */
-  setsOptions: 7,
-  /** What it tries (unsimulated.ts), and the address. */
-  triesUnsimulated: 8,
-} as const;
-
-/** What happens to a socket. The first value is its id, too. */
-const TOLD = {
-  /** For a launch: the machine remembers no connection. */
-  booted: 0,
-  /** To a listener: the new socket's id, its address and the peer's. */
-  incoming: 1,
-  /** Whether its send buffer begins small, and the peer's node, counted from 1. */
-  established: 2,
-  received: 3,
-  /** How many more bytes have left its send buffer. */
-  acknowledged: 4,
-  peerEnded: 5,
-  reset: 6,
-  timedOut: 7,
-} as const;
-export type Told = keyof typeof TOLD;
-
-/** Each acknowledgement takes a step, so they are gathered. No send buffer is less than twice as large. */
-export const ACKNOWLEDGED_BYTES_MIN = 16384;
-
-export function told(kind: Told, values: readonly number[], data?: Uint8Array): StepRecord {
-  return { subject: 'network', kind: TOLD[kind], values, ...(data && { data }) };
-}
+import type { EmittedRecord, StepRecord } from '../../programs/records.ts';
+import { decodeEnum, SOCKET_CALLS, SOCKET_EVENTS, UNSIMULATED_FEATURES } from '../../protocol/enums.ts';
+import { SOCKET_SETTINGS } from '../../protocol/structs.ts';
 
 /** An IPv4 address times 2^16, plus a port. */
 export type Address = number;
@@ -62,21 +23,101 @@ export interface Settings {
   readonly keepAlive: { readonly idleNs: number; readonly intervalNs: number; readonly probes: number } | null;
 }
 
-export function readSettings(data: Buffer): Settings {
-  const [
-    receiveBytes = 0,
-    lowWater = 0,
-    userTimeoutMs,
-    connectRetries = 0,
-    keepsAlive,
-    idle = 0,
-    interval = 0,
-    probes = 0,
-  ] = new Int32Array(Uint8Array.from(data).buffer);
+export type UnsimulatedFeature = (typeof UNSIMULATED_FEATURES)[number];
+
+export type SocketCall = { readonly id: number } & (
+  | { readonly kind: 'listen'; readonly address: Address; readonly backlog: number; readonly settings: Settings }
+  | { readonly kind: 'connect'; readonly address: Address; readonly peer: Address; readonly settings: Settings }
+  | { readonly kind: 'accept'; readonly acceptedId: number }
+  /** `expectsMore` is set by MSG_MORE and TCP_CORK. */
+  | { readonly kind: 'send'; readonly bytes: Buffer; readonly expectsMore: boolean }
+  | { readonly kind: 'read'; readonly totalReadBytes: number }
+  | { readonly kind: 'shutdown' }
+  | { readonly kind: 'close'; readonly totalReadBytes: number; readonly sendsReset: boolean }
+  | { readonly kind: 'set-options'; readonly settings: Settings }
+  /** For an unknown socket option, `address` holds the level as its host and the option as its port. */
+  | {
+      readonly kind: 'unsimulated';
+      readonly feature: UnsimulatedFeature;
+      readonly address: Address;
+      readonly dnsQuery: Buffer;
+    }
+);
+
+export type SocketEvent =
+  /** The machine has just booted, and so has no ports in TIME_WAIT. */
+  | { readonly kind: 'booted' }
+  /** A connection has joined the accept queue of the listener `id`. */
+  | {
+      readonly kind: 'incoming';
+      readonly id: number;
+      readonly newId: number;
+      readonly address: Address;
+      readonly peer: Address;
+    }
+  /** `peerNode` counts from 1, and is 0 for a client. */
+  | { readonly kind: 'established'; readonly id: number; readonly hasSmallBuffer: boolean; readonly peerNode: number }
+  | { readonly kind: 'received'; readonly id: number; readonly bytes: Buffer }
+  /** This many more bytes have left the send buffer. */
+  | { readonly kind: 'acknowledged'; readonly id: number; readonly byteCount: number }
+  | { readonly kind: 'peer-shutdown' | 'reset' | 'timed-out'; readonly id: number };
+
+export function decodeSocketCall(record: EmittedRecord): SocketCall {
+  const { values, data } = record;
+  const kind = decodeEnum(SOCKET_CALLS, record.kind);
+  const id = values[0];
+  switch (kind) {
+    case 'listen':
+      return { kind, id, address: values[1], backlog: values[2], settings: decodeSettings(data) };
+    case 'connect':
+      return { kind, id, address: values[1], peer: values[2], settings: decodeSettings(data) };
+    case 'accept':
+      return { kind, id, acceptedId: values[1] };
+    case 'send':
+      return { kind, id, bytes: data, expectsMore: values[1] !== 0 };
+    case 'read':
+      return { kind, id, totalReadBytes: values[1] };
+    case 'shutdown':
+      return { kind, id };
+    case 'close':
+      return { kind, id, totalReadBytes: values[1], sendsReset: values[2] !== 0 };
+    case 'set-options':
+      return { kind, id, settings: decodeSettings(data) };
+    case 'unsimulated':
+      return { kind, id, feature: decodeEnum(UNSIMULATED_FEATURES, values[1]), address: values[2], dnsQuery: data };
+  }
+}
+
+export function encodeSocketEvent(event: SocketEvent): StepRecord {
+  const subject = 'network';
+  const kind = SOCKET_EVENTS.indexOf(event.kind);
+  switch (event.kind) {
+    case 'booted':
+      return { subject, kind, values: [] };
+    case 'incoming':
+      return { subject, kind, values: [event.id, event.newId, event.address, event.peer] };
+    case 'established':
+      return { subject, kind, values: [event.id, Number(event.hasSmallBuffer), event.peerNode] };
+    case 'received':
+      return { subject, kind, values: [event.id], data: event.bytes };
+    case 'acknowledged':
+      return { subject, kind, values: [event.id, event.byteCount] };
+    case 'peer-shutdown':
+    case 'reset':
+    case 'timed-out':
+      return { subject, kind, values: [event.id] };
+  }
+}
+
+function decodeSettings(data: Buffer): Settings {
+  const { offsets } = SOCKET_SETTINGS;
+  const read = (field: keyof typeof offsets): number => data.readInt32LE(offsets[field]);
   return {
-    windowBytes: Math.max(receiveBytes, 2 * lowWater),
-    userTimeoutNs: userTimeoutMs ? userTimeoutMs * MS : null,
-    connectRetries,
-    keepAlive: keepsAlive ? { idleNs: idle * SECOND, intervalNs: interval * SECOND, probes } : null,
+    windowBytes: Math.max(read('receiveBytes'), 2 * read('lowWater')),
+    userTimeoutNs: read('userTimeoutMs') === 0 ? null : read('userTimeoutMs') * MS,
+    connectRetries: read('connectRetries'),
+    keepAlive: read('keepsAlive')
+      ? { idleNs: read('idleS') * SECOND, intervalNs: read('probeIntervalS') * SECOND, probes: read('probes') }
+      : null,
   };
 }

@@ -2,10 +2,11 @@
 
 import { because, type Reason } from '../../../../history/reasons/reason.ts';
 import type { NodeId } from '../../../world.ts';
-import { type Address, hostOf, portOf } from './records.ts';
+import { UNSIMULATED_FEATURES } from '../../protocol/enums.ts';
+import { type Address, hostOf, portOf, type UnsimulatedFeature } from './records.ts';
 
-/** In the order of supervisor/sockets/sockets.h, which lacks the last two. */
-const UNSIMULATED = ['ipv6', 'address', 'dns', 'udp', 'passed-socket', 'socket-option', 'port', 'reverse-dns'] as const;
+/** The features that the tracer reports, and two that the network model recognizes itself. */
+const UNSIMULATED = [...UNSIMULATED_FEATURES, 'port', 'reverse-dns'] as const;
 
 /** The details of the reason 'program-unfit'. */
 export interface Unsimulated {
@@ -30,8 +31,8 @@ export function obstaclesAmong(refusals: readonly Unsimulated[]): Reason[] {
     .map(({ node, name, how }) => because('program-unfit', { node: node ?? 'client', name, how }));
 }
 
-export function nameOf(kind: number, query: Buffer): Unsimulated['name'] {
-  return nameIn(query).endsWith('.arpa') ? 'reverse-dns' : (UNSIMULATED[kind] as Unsimulated['name']);
+export function nameOf(feature: UnsimulatedFeature, query: Buffer): Unsimulated['name'] {
+  return nameIn(query).endsWith('.arpa') ? 'reverse-dns' : feature;
 }
 
 export function describe(name: Unsimulated['name'], address: Address, query: Buffer = Buffer.alloc(0)): string {

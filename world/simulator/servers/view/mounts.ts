@@ -3,6 +3,7 @@
 import fs from 'node:fs';
 import path from 'node:path';
 import { compiledPath, ordealDirectory } from '../../../../runtime/compiled.ts';
+import { PROGRAM_LINKS_FOLDER, VIRTUAL_HOME, VIRTUAL_ROOT } from '../../protocol/constants.ts';
 
 export interface Mount {
   readonly shown: string;
@@ -10,14 +11,14 @@ export interface Mount {
 }
 
 export const SHOWN = {
-  root: '/ordeal',
-  nodes: '/ordeal/nodes',
-  project: '/ordeal/project',
-  lib: '/ordeal/lib',
-  compiled: '/ordeal/lib/dist',
-  home: '/ordeal/home',
-  /** It has the programs that the user's PATH finds and the standard one does not. */
-  path: '/ordeal/path',
+  root: VIRTUAL_ROOT,
+  nodes: `${VIRTUAL_ROOT}/nodes`,
+  project: `${VIRTUAL_ROOT}/project`,
+  lib: `${VIRTUAL_ROOT}/lib`,
+  compiled: `${VIRTUAL_ROOT}/lib/dist`,
+  home: VIRTUAL_HOME,
+  /** Holds links to the programs that the user's PATH finds and the standard one does not. */
+  path: PROGRAM_LINKS_FOLDER,
 } as const;
 
 export function softwareMounts(project: string | undefined): Mount[] {

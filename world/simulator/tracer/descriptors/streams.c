@@ -1,9 +1,9 @@
 /*
- * A program's standard input, output and error. They are real pipes, so that it can poll them and hand them to its
- * children.
+ * Feeds a step's input to a program's stdin, and collects its stdout and stderr for the reply. All three are real
+ * pipes, so that the program can poll them and pass them to its children.
  */
 
-#include "../supervisor.h"
+#include "../tracer.h"
 
 #define LARGE_PIPE_BYTES (1024 * 1024)
 /* Further messages to a Maelstrom node are lost, as they are on real processes. */
@@ -11,56 +11,56 @@
 #define STEP_BYTES_MAX (16 * 1024 * 1024)
 #define SERVER_STEP_BYTES_MAX (64 * 1024 * 1024)
 
-struct bytes step_output, step_errors;
+struct bytes step_stdout, step_stderr;
 
-void reserve(struct bytes *bytes, size_t more) {
+void reserve_bytes(struct bytes *bytes, size_t more) {
   if (bytes->length + more <= bytes->capacity) return;
   bytes->capacity = 2 * (bytes->length + more);
-  bytes->data = resized(bytes->data, bytes->capacity);
+  bytes->data = xrealloc(bytes->data, bytes->capacity);
 }
 
 void add_input(const char *data, size_t length) {
-  struct bytes *unread = &program->unread;
+  struct bytes *pending = &program->pending_input;
   program->has_several_inputs = length > 0 && memchr(data, '\n', length - 1) != NULL;
-  if (length == 0 || (unread->length > UNREAD_BYTES_MAX && !is_server())) return;
-  reserve(unread, length);
-  memcpy(unread->data + unread->length, data, length);
-  unread->length += length;
+  if (length == 0 || (pending->length > UNREAD_BYTES_MAX && !is_server())) return;
+  reserve_bytes(pending, length);
+  memcpy(pending->data + pending->length, data, length);
+  pending->length += length;
 }
 
 /* Passes on as much as the pipe takes. Returns whether that was anything. */
 bool feed_input(void) {
-  struct bytes *unread = &program->unread;
-  ssize_t written = unread->length == 0 ? 0 : write(program->input, unread->data, unread->length);
+  struct bytes *pending = &program->pending_input;
+  ssize_t written = pending->length == 0 ? 0 : write(program->stdin_pipe, pending->data, pending->length);
   if (written <= 0) return false;
-  unread->length -= written;
-  memmove(unread->data, unread->data + written, unread->length);
+  pending->length -= written;
+  memmove(pending->data, pending->data + written, pending->length);
   return true;
 }
 
-static bool drain(int pipe, struct bytes *bytes) {
-  reserve(bytes, LARGE_PIPE_BYTES);
-  ssize_t got = read(pipe, bytes->data + bytes->length, bytes->capacity - bytes->length);
-  if (got <= 0) return false;
-  bytes->length += got;
-  if (bytes->length > (is_server() ? SERVER_STEP_BYTES_MAX : STEP_BYTES_MAX)) give_up(FLOODS, 0);
+static bool drain_pipe(int pipe, struct bytes *bytes) {
+  reserve_bytes(bytes, LARGE_PIPE_BYTES);
+  ssize_t received = read(pipe, bytes->data + bytes->length, bytes->capacity - bytes->length);
+  if (received <= 0) return false;
+  bytes->length += received;
+  if (bytes->length > (is_server() ? SERVER_STEP_BYTES_MAX : STEP_BYTES_MAX)) end_program_with(OUTCOME_FLOODS, 0);
   return true;
 }
 
 /* Returns whether the program had written anything. */
 bool drain_output(void) {
-  bool has_output = drain(program->output, &step_output);
+  bool has_output = drain_pipe(program->stdout_pipe, &step_stdout);
   if (has_output) program->forks_since_output = 0;
-  return drain(program->errors, &step_errors) || has_output;
+  return drain_pipe(program->stderr_pipe, &step_stderr) || has_output;
 }
 
 /*
- * For a program that is blocked, perhaps in a write. If so, it gets larger pipes, because each such wait lasts until a
- * tick.
+ * The watchdog calls this for a thread that sleeps in the kernel, perhaps on a full pipe. If there was output, the
+ * pipes are enlarged, because each such sleep lasts until the watchdog's next tick.
  */
 bool unblock_output(void) {
   if (!drain_output()) return false;
-  fcntl(program->output, F_SETPIPE_SZ, LARGE_PIPE_BYTES);
-  fcntl(program->errors, F_SETPIPE_SZ, LARGE_PIPE_BYTES);
+  fcntl(program->stdout_pipe, F_SETPIPE_SZ, LARGE_PIPE_BYTES);
+  fcntl(program->stderr_pipe, F_SETPIPE_SZ, LARGE_PIPE_BYTES);
   return true;
 }

@@ -1,28 +1,20 @@
 /*
- * The disk under a node's folder, and the node's crash point. The real files play the page cache. If the disk is
- * mounted, each change and each sync is reported to the simulator, whose model knows what a power cut would undo.
- * Include supervisor.h first.
+ * Declarations for the disk under a node's data folder, and for crash points. The real files act as the page cache. If
+ * the trial has disk faults (`is_modelled`), each change and sync is reported to the simulator (servers/disk/), whose
+ * model knows what a power cut would undo. Include tracer.h first.
  */
 
 #define MACHINES_MAX 128
 
-/* servers/disk/records.ts has the same lists, and says what each report holds. */
-enum disk_trouble { HEALTHY, SLOW, FULL, FAILS_WRITES, FAILS_SYNCS };
-enum disk_report {
-  FILE_CREATED, FILE_LINKED, FILE_REMOVED, FILE_RENAMED, FILE_WRITTEN, FILE_RESIZED, FILE_PUNCHED, FILE_RESERVED,
-  FILE_CLOSED, FILE_MAPPED, FILE_MEASURED, FILE_MOVED_ACROSS, FILE_RECENT, SYNC_CALLED, FILE_SYNCED, ALL_SYNCED,
-  DISK_REFUSED, FILE_ELSEWHERE
-};
-
-/* All programs of a node share it, and it outlasts them. */
+/* A node's disk. All programs of the node share it, and it survives their restarts. */
 struct drive {
   /* Null for the clients' machine. */
   char *folder;
-  bool is_mounted;
+  bool is_modelled;
   int boots, slowness;
-  enum disk_trouble trouble;
+  enum disk_fault fault;
   int64_t delay_ns, stalled_until;
-  /* The last written comes first. */
+  /* Recently written files, latest first. */
   struct written_file {
     struct written_file *next;
     ino_t inode;
@@ -33,22 +25,22 @@ struct drive {
 };
 
 /* drive.c */
-struct drive *drive(void);
-record_taker take_disk_order;
+struct drive *current_drive(void);
+record_handler on_disk_command;
 bool is_disk_full(const char *real_path);
 char *report_with_data(enum disk_report, const char *path, double first, double second, size_t length);
 void report_change(enum disk_report, const char *path, double first, double second);
-void refuse_disk_call(struct thread *, int error);
-bool refuses_write(struct thread *, bool needs_space);
-void check_real_space(long result);
+void fail_disk_call(struct thread *, int error);
+bool inject_write_fault(struct thread *, bool needs_space);
+void require_host_space(long result);
 
 /* folder.c. These paths are relative to the node's folder. Each function returns false for what lies elsewhere. */
-bool path_in_folder(const char *real_path, char path[PATH_MAX]);
-bool path_of_inode(ino_t, char path[PATH_MAX]);
-bool path_of_copy(int descriptor, char path[PATH_MAX]);
+bool to_node_path(const char *real_path, char path[PATH_MAX]);
+bool find_path_by_inode(ino_t, char path[PATH_MAX]);
+bool find_path_by_fd(int descriptor, char path[PATH_MAX]);
 
 /* written-files.c */
-struct written_file *written_file(ino_t);
+struct written_file *find_written_file(ino_t);
 struct written_file *note_written(ino_t);
 void forget_written(ino_t);
 void report_recent_files(void);
@@ -60,7 +52,7 @@ void after_path_call(struct thread *, long result);
 /* contents.c */
 bool handle_disk_call(struct thread *);
 void note_resized(const char *path, const struct stat *before, off_t size);
-void note_closed(struct copy);
+void note_closed(struct fd_copy);
 
 /* elsewhere.c */
 void note_changed_elsewhere(const char *real_path);
@@ -74,11 +66,9 @@ bool sync_mappings(struct thread *);
 bool sync_everything(struct thread *);
 
 /* crash-points.c. A peer is the number of a node's machine, or 0 for the clients. */
-enum crash_call { NO_POINT, AT_SYNC, AT_RENAME, AT_SEND };
-enum crash_side { JUST_BEFORE, JUST_AFTER };
-record_taker take_crash_point;
+record_handler on_crash_point_record;
 bool is_halted(void);
-int64_t crash_point_delay(const struct thread *);
-bool halts_at_file(struct thread *, enum crash_side, enum crash_call, const char *path);
-bool halts_before_send(struct thread *, int peer);
-void note_sent(struct thread *, int peer);
+int64_t draw_crash_point_delay(const struct thread *);
+bool check_file_crash_point(struct thread *, enum crash_side, enum crash_call, const char *path);
+bool check_crash_before_send(struct thread *, int peer);
+void check_crash_after_send(struct thread *, int peer);

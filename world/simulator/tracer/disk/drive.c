@@ -1,62 +1,66 @@
-/* Takes the simulator's orders for a node's disk, refuses writes as they say, and sends it reports. */
+/*
+ * Holds the state of each node's disk. It applies the simulator's commands, fails writes while a disk fault is active,
+ * and emits the reports for the simulator's disk model. servers/disk/records.ts names the values of both.
+ */
 
-#include "../supervisor.h"
+#include "../tracer.h"
 #include "disk.h"
 
-enum disk_order { SET_FOLDER, SET_CONDITION };
-
-struct drive *drive(void) {
+struct drive *current_drive(void) {
   static struct drive drives[MACHINES_MAX];
   return &drives[program->machine % MACHINES_MAX];
 }
 
 static void set_folder(const struct record *record, const char *folder) {
-  // The simulator has replaced files since the last boot.
-  while (drive()->boots != record->values[1] && drive()->files != NULL) forget_written(drive()->files->inode);
-  free(drive()->folder);
-  drive()->folder = strndup(folder, record->length);
-  drive()->is_mounted = record->values[0];
-  drive()->boots = record->values[1];
+  // A new boot number means that the simulator has replaced files, so the known inodes are stale.
+  while (current_drive()->boots != record->values[1] && current_drive()->files != NULL)
+    forget_written(current_drive()->files->inode);
+  free(current_drive()->folder);
+  current_drive()->folder = strndup(folder, record->length);
+  current_drive()->is_modelled = record->values[0];
+  current_drive()->boots = record->values[1];
 }
 
-void take_disk_order(const struct record *record, const char *data) {
-  if (record->kind == SET_FOLDER) return set_folder(record, data);
-  drive()->trouble = record->values[0];
-  drive()->delay_ns = record->values[1];
-  drive()->stalled_until = record->values[2];
-  drive()->slowness = record->values[3];
+void on_disk_command(const struct record *record, const char *data) {
+  if (record->kind == DISK_COMMAND_SET_FOLDER) return set_folder(record, data);
+  current_drive()->fault = record->values[0];
+  current_drive()->delay_ns = record->values[1];
+  current_drive()->stalled_until = record->values[2];
+  current_drive()->slowness = record->values[3];
 }
 
 bool is_disk_full(const char *real_path) {
   char path[PATH_MAX];
-  return drive()->trouble == FULL && path_in_folder(real_path, path);
+  return current_drive()->fault == DISK_FAULT_FULL && to_node_path(real_path, path);
 }
 
-/* Returns the place for the data, which follow the path and its zero. */
+/* Returns where the caller must write `length` bytes of data. They follow the NUL-terminated path. */
 char *report_with_data(enum disk_report kind, const char *path, double first, double second, size_t length) {
-  struct record record = {DISK, kind, strlen(path) + 1 + length, .values = {first, second}};
-  return stpcpy(emit(record), path) + 1;
+  struct record record = {SUBJECT_DISK, kind, strlen(path) + 1 + length, .values = {first, second}};
+  return stpcpy(emit_record(record), path) + 1;
 }
 
 void report_change(enum disk_report kind, const char *path, double first, double second) {
-  if (drive()->is_mounted) report_with_data(kind, path, first, second, 0);
+  if (current_drive()->is_modelled) report_with_data(kind, path, first, second, 0);
 }
 
-void refuse_disk_call(struct thread *thread, int error) {
-  report_change(DISK_REFUSED, "", 0, 0);
-  answer(thread, -error);
+void fail_disk_call(struct thread *thread, int error) {
+  report_change(REPORT_REFUSED, "", 0, 0);
+  answer_call(thread, -error);
 }
 
-/* Answers the call if it must fail. */
-bool refuses_write(struct thread *thread, bool needs_space) {
-  int error = drive()->trouble == FAILS_WRITES ? EIO : needs_space && drive()->trouble == FULL ? ENOSPC : 0;
-  if (error != 0) refuse_disk_call(thread, error);
+/* Fails the call if the current disk fault applies to it. Returns whether it did. */
+bool inject_write_fault(struct thread *thread, bool needs_space) {
+  int error = current_drive()->fault == DISK_FAULT_WRITE_ERROR           ? EIO
+              : needs_space && current_drive()->fault == DISK_FAULT_FULL ? ENOSPC
+                                                                         : 0;
+  if (error != 0) fail_disk_call(thread, error);
   return error != 0;
 }
 
 /* The host's own lack of space must not pass for a failure of the store. */
-void check_real_space(long result) {
+void require_host_space(long result) {
   if (result != -ENOSPC && result != -EDQUOT) return;
   errno = -result;
-  fail(drive()->folder);
+  die(current_drive()->folder);
 }

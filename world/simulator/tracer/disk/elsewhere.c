@@ -1,6 +1,9 @@
-/* Reports the files that a node writes outside its folder. No fault reaches them, and some outlast the trial. */
+/*
+ * Reports the files that a node writes outside its data folder, so that the simulator can warn about them: no disk
+ * fault reaches them, and some outlast the trial.
+ */
 
-#include "../supervisor.h"
+#include "../tracer.h"
 #include "../files/files.h"
 #include "disk.h"
 
@@ -8,16 +11,17 @@
 void note_changed_elsewhere(const char *real_path) {
   char path[PATH_MAX];
   struct stat status;
-  if (path_in_folder(real_path, path) || stat(real_path, &status) != 0 || !S_ISREG(status.st_mode)) return;
+  if (to_node_path(real_path, path) || stat(real_path, &status) != 0 || !S_ISREG(status.st_mode)) return;
   enum origin origin = origin_of_file(real_path);
-  if (origin == OF_MACHINE) return;
-  to_shown(real_path, path);
-  report_with_data(FILE_ELSEWHERE, path, origin != OF_TRIAL, 0, 0);
+  if (origin == ORIGIN_MACHINE) return;
+  to_virtual_path(real_path, path);
+  // The first value says whether the file outlasts the trial.
+  report_with_data(REPORT_ELSEWHERE, path, origin != ORIGIN_TRIAL, 0, 0);
 }
 
 void note_written_elsewhere(struct thread *thread) {
-  struct copy copy = copy_of(thread->process, argument(thread, 0));
-  if (thread->retries || copy.type != S_IFREG) return;
+  struct fd_copy copy = get_fd_copy(thread->process, argument(thread, 0));
+  if (thread->is_retrying || copy.type != S_IFREG) return;
   char link[32], real_path[PATH_MAX] = "";
   snprintf(link, sizeof link, "/proc/self/fd/%d", copy.descriptor);
   if (readlink(link, real_path, sizeof real_path - 1) > 0) note_changed_elsewhere(real_path);

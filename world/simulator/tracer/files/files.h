@@ -1,6 +1,7 @@
 /*
- * The machine that servers and their clients see, whoever runs Ordeal and wherever (servers/view.ts). A *shown* path is
- * what a program names and is told, and a *real* one what the kernel gets. Include supervisor.h first.
+ * Declarations for the virtual file system of servers and their clients, which is the same whoever runs Ordeal and
+ * wherever (servers/view.ts). A virtual path is what a program passes and gets back. The tracer translates it through a
+ * table of mounts into the real path that the kernel gets. Include tracer.h first.
  */
 
 #include <limits.h>
@@ -12,66 +13,74 @@
 #define statx(...) syscall(SYS_statx, __VA_ARGS__)
 #endif
 
-/* The user and the group of every program. Their real ones are ours. */
-#define USER_ID 1000
 /* Each process has this memory, from which the kernel takes the real paths of its calls. */
 #define SCRATCH_ADDRESS (CLOCK_ADDRESS + 0x100000)
 #define SCRATCH_BYTES 0x100000
 #define SCRATCH_FLAGS (MAP_PRIVATE | MAP_ANONYMOUS | MAP_NORESERVE | MAP_FIXED_NOREPLACE)
 
 /* Both paths are absolute, and lead through no link. */
-struct place {
-  char shown[PATH_MAX], real[PATH_MAX];
+struct resolved_path {
+  char virtual_path[PATH_MAX], real_path[PATH_MAX];
   /* Our copy, if the program has given a descriptor in place of a path. Otherwise AT_FDCWD. */
   int descriptor;
   /* The kernel would find the same file by the path that the program gave. */
   bool is_native;
 };
 
-/* How to look a path up: whether through a link at its end, and whether for a call that changes the file. */
-enum { FOLLOWS = 1, CHANGES = 2 };
+/*
+ * Whether a lookup follows a symbolic link in the last component, and whether it is for a call that changes the file.
+ */
+enum { LOOKUP_FOLLOW = 1, LOOKUP_MODIFY = 2 };
 
 struct mount {
   struct mount *next;
-  char *shown, *real;
+  char *virtual_path, *real_path;
 };
 
-/* MOVABLE files are those of the project and of Ordeal, which each user has in another place and from another day. */
-enum origin { OF_TRIAL, OF_MACHINE, MOVABLE, INSTALLED };
+enum origin {
+  /* Created during the trial. */
+  ORIGIN_TRIAL,
+  /* Describes the machine, like /proc and /etc/passwd. */
+  ORIGIN_MACHINE,
+  /* Belongs to the user's project or to Ordeal, whose locations and timestamps differ between users. */
+  ORIGIN_PROJECT,
+  /* Any other file of the host. */
+  ORIGIN_INSTALLED
+};
 
-/* Handles a call whose path has been looked up. `next` is the number of the argument after the path. */
-typedef void path_handler(struct thread *, const struct place *, int next);
+/* Handles a call whose path has been looked up. `next_arg` is the number of the argument after the path. */
+typedef void path_handler(struct thread *, const struct resolved_path *, int next_arg);
 
 /* mounts.c */
-void add_mount(struct mount **list, const char *shown, const char *real);
-void mount_lent(const char *shown, const char *real);
+void add_mount(struct mount **list, const char *virtual_path, const char *real_path);
+void add_passthrough_mount(const char *virtual_path, const char *real_path);
 void mount_machine(const char *root);
-record_taker take_mount;
-const char *below(const char *path, const char *folder);
-bool join(char path[PATH_MAX], const char *start, const char *end);
-bool to_real(const char *shown, char real[PATH_MAX]);
-void to_shown(const char *real, char shown[PATH_MAX]);
-enum origin origin_of_file(const char *real);
-bool is_leftover(const char *real);
-bool has_foreign_mount(void);
+record_handler on_view_record;
+const char *strip_folder(const char *path, const char *folder);
+bool concat_path(char path[PATH_MAX], const char *start, const char *end);
+bool to_real_path(const char *virtual_path, char real_path[PATH_MAX]);
+void to_virtual_path(const char *real_path, char virtual_path[PATH_MAX]);
+enum origin origin_of_file(const char *real_path);
+bool is_hidden_pycache(const char *real_path);
+bool has_mount_of_other_user(void);
 
-/* lending.c */
-void add_lender(const char *shown, const char *real);
-bool lend(const char *shown);
-bool lend_software(const char *shown);
-bool mirror_folder(const char *shown);
+/* passthrough.c */
+void add_host_folder(const char *virtual_path, const char *real_path);
+bool expose_host_entry(const char *virtual_path);
+bool expose_host_software(const char *virtual_path);
+bool mirror_folder(const char *virtual_path);
 
 /* search-path.c */
-void add_searched(bool is_standard, const char *prefix, const char *folder);
-bool is_program_link(const char *shown);
-bool link_program(const struct place *);
+void add_search_folder(bool is_standard, const char *prefix, const char *folder);
+bool is_program_link(const char *virtual_path);
+bool link_program(const struct resolved_path *);
 
 /* lookup.c. These return 0 or a negative error. `directory` is one of the program's descriptors, or AT_FDCWD. */
-int locate(const struct thread *, int directory, const char *path, int how, struct place *);
-int locate_descriptor(const struct thread *, int descriptor, struct place *);
-int take_descriptor(const struct thread *, int descriptor, struct place *);
-int enter_folder(const struct thread *, struct place *, const char *name);
-int read_link(const struct thread *, const struct place *, char target[PATH_MAX]);
+int resolve_path(const struct thread *, int directory, const char *path, int lookup_flags, struct resolved_path *);
+int resolve_descriptor(const struct thread *, int descriptor, struct resolved_path *);
+int wrap_descriptor(const struct thread *, int descriptor, struct resolved_path *);
+int append_component(const struct thread *, struct resolved_path *, const char *name);
+int read_link(const struct thread *, const struct resolved_path *, char target[PATH_MAX]);
 int read_path(const struct thread *, uint64_t address, char path[PATH_MAX]);
 
 /* path-calls.c */
@@ -80,29 +89,29 @@ bool handle_machine_call(struct thread *);
 uint64_t put_in_scratch(const struct thread *, size_t offset, const char *text);
 
 /* inodes.c */
-uint64_t hash_of_name(const char *);
-int shown_status(const struct place *, struct statx *);
-void note_created(const char *real);
-void note_folder_changed(const char *real);
-void note_modified(const struct place *);
-void note_times(const struct place *, const struct timespec times[2]);
+uint64_t hash_name(const char *);
+int get_virtual_statx(const struct resolved_path *, struct statx *);
+void note_created(const char *real_path);
+void note_folder_changed(const char *real_path);
+void note_modified(const struct resolved_path *);
+void note_times(const struct resolved_path *, const struct timespec times[2]);
 
 /* status.c */
-path_handler tell_status, tell_file_system, tell_link, change_owner;
+path_handler on_stat, on_statfs, on_readlink, on_chown;
 handler on_getcwd;
 
 /* listing.c */
 handler on_getdents;
 
-/* processes.c */
-bool describe_process(const struct thread *, struct place *);
-void describe_all_processes(const struct thread *, const struct place *folder);
-bool own_link(const struct thread *, const char *shown, char *target);
+/* procfs.c */
+bool generate_proc_entry(const struct thread *, struct resolved_path *);
+void generate_task_folders(const struct thread *, const struct resolved_path *folder);
+bool read_self_link(const struct thread *, const char *virtual_path, char *target);
 
 /* exec.c */
-path_handler execute;
+path_handler execute_program;
 void map_scratch(struct thread *);
-void show_program_name(struct thread *, uint64_t address);
+void restore_program_name(struct thread *, uint64_t address);
 
 /* user.c */
 void become_ordinary_user(void);

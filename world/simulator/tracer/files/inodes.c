@@ -1,6 +1,10 @@
-/* What stat tells of a file: numbers, times, owners and sizes that depend neither on the run nor on the file system. */
+/*
+ * Keeps virtual metadata for each file that a server uses, so that stat returns inode numbers, times, owners and sizes
+ * that depend neither on the run nor on the host's file system. Entries are created on first use, in a hash table keyed
+ * by the real inode.
+ */
 
-#include "../supervisor.h"
+#include "../tracer.h"
 #include "files.h"
 
 #define BLOCK_BYTES 4096
@@ -16,7 +20,7 @@ enum device { MAIN_DEVICE = 1, SHARED_MEMORY_DEVICE, KERNEL_DEVICE };
 
 struct inode {
   struct inode *next;
-  /* With the time of its birth, because a file system may use a number again. */
+  /* The real device and inode number, and the birth time, because a file system may reuse a number. */
   uint64_t identity[5];
   uint64_t number;
   enum origin origin;
@@ -28,7 +32,7 @@ static struct inode *buckets[4096];
 static uint64_t next_number = FIRST_NUMBER;
 
 /* FNV-1a, with its upper half folded in. */
-uint64_t hash_of_name(const char *name) {
+uint64_t hash_name(const char *name) {
   uint64_t hash = 0xcbf29ce484222325;
   while (*name != 0) hash = (hash ^ (unsigned char)*name++) * 0x100000001b3;
   return hash ^ hash >> 32;
@@ -39,87 +43,91 @@ static struct statx_timestamp wall_time(void) {
   return (struct statx_timestamp){.tv_sec = ns / SECOND, .tv_nsec = ns % SECOND};
 }
 
-static void describe(struct inode *inode, const char *real, const struct statx *status, bool is_new) {
-  char shown[PATH_MAX];
-  to_shown(real, shown);
-  inode->origin = is_new ? OF_TRIAL : origin_of_file(real);
-  bool is_of_kernel = shown[0] != '/' || below(shown, "/proc") || below(shown, "/sys");
-  inode->device = is_of_kernel ? KERNEL_DEVICE : below(shown, "/dev/shm") ? SHARED_MEMORY_DEVICE : MAIN_DEVICE;
-  inode->number = FIRST_HASHED_NUMBER + hash_of_name(shown) % FIRST_HASHED_NUMBER;
+static void init_inode(struct inode *inode, const char *real_path, const struct statx *status, bool is_new) {
+  char virtual_path[PATH_MAX];
+  to_virtual_path(real_path, virtual_path);
+  inode->origin = is_new ? ORIGIN_TRIAL : origin_of_file(real_path);
+  bool is_kernel_file =
+      virtual_path[0] != '/' || strip_folder(virtual_path, "/proc") || strip_folder(virtual_path, "/sys");
+  inode->device = is_kernel_file                           ? KERNEL_DEVICE
+                  : strip_folder(virtual_path, "/dev/shm") ? SHARED_MEMORY_DEVICE
+                                                           : MAIN_DEVICE;
+  inode->number = FIRST_HASHED_NUMBER + hash_name(virtual_path) % FIRST_HASHED_NUMBER;
   // Python and Java compare the times of their installed files with those in their caches.
-  inode->born = inode->origin == INSTALLED && S_ISREG(status->stx_mode) ? status->stx_mtime : FIXED_TIME;
-  if (inode->origin == OF_TRIAL) inode->number = next_number++, inode->born = wall_time();
+  inode->born = inode->origin == ORIGIN_INSTALLED && S_ISREG(status->stx_mode) ? status->stx_mtime : FIXED_TIME;
+  if (inode->origin == ORIGIN_TRIAL) inode->number = next_number++, inode->born = wall_time();
   inode->accessed = inode->modified = inode->changed = inode->born;
 }
 
 /* The file is our descriptor, or the path if that is AT_FDCWD. Returns null with errno. */
-static struct inode *inode_at(int descriptor, const char *real, struct statx *status, bool is_new) {
-  const char *path = descriptor == AT_FDCWD ? real : "";
+static struct inode *get_inode(int descriptor, const char *real_path, struct statx *status, bool is_new) {
+  const char *path = descriptor == AT_FDCWD ? real_path : "";
   if (statx(descriptor, path, AT_EMPTY_PATH | AT_SYMLINK_NOFOLLOW, STATX_BASIC_STATS | STATX_BTIME, status) != 0)
     return NULL;
-  struct inode asked = {.identity = {status->stx_dev_major, status->stx_dev_minor, status->stx_ino,
-                                     status->stx_btime.tv_sec, status->stx_btime.tv_nsec}};
+  struct inode key = {.identity = {status->stx_dev_major, status->stx_dev_minor, status->stx_ino,
+                                   status->stx_btime.tv_sec, status->stx_btime.tv_nsec}};
   struct inode **link = &buckets[status->stx_ino % COUNT_OF(buckets)];
-  while (*link != NULL && memcmp((*link)->identity, asked.identity, sizeof asked.identity) != 0) link = &(*link)->next;
+  while (*link != NULL && memcmp((*link)->identity, key.identity, sizeof key.identity) != 0) link = &(*link)->next;
   if (*link != NULL && !is_new) return *link;
-  if (*link == NULL) *link = memcpy(resized(NULL, sizeof asked), &asked, sizeof asked);
-  char own[32], name[PATH_MAX] = "";
-  sprintf(own, "/proc/self/fd/%d", descriptor);
-  describe(*link, descriptor != AT_FDCWD && readlink(own, name, sizeof name - 1) > 0 ? name : real, status, is_new);
+  if (*link == NULL) *link = memcpy(xrealloc(NULL, sizeof key), &key, sizeof key);
+  char fd_link[32], name[PATH_MAX] = "";
+  sprintf(fd_link, "/proc/self/fd/%d", descriptor);
+  init_inode(*link, descriptor != AT_FDCWD && readlink(fd_link, name, sizeof name - 1) > 0 ? name : real_path, status,
+             is_new);
   return *link;
 }
 
 /* The umask of whoever made the file must not show. */
-static mode_t shown_mode(mode_t mode, enum origin origin) {
-  if (origin == OF_TRIAL || origin == INSTALLED || S_ISLNK(mode)) return mode;
-  return origin == MOVABLE ? mode & ~022 : (mode & S_IFMT) | (S_ISDIR(mode) ? 0555 : 0444);
+static mode_t to_virtual_mode(mode_t mode, enum origin origin) {
+  if (origin == ORIGIN_TRIAL || origin == ORIGIN_INSTALLED || S_ISLNK(mode)) return mode;
+  return origin == ORIGIN_PROJECT ? mode & ~022 : (mode & S_IFMT) | (S_ISDIR(mode) ? 0555 : 0444);
 }
 
-int shown_status(const struct place *place, struct statx *shown) {
+int get_virtual_statx(const struct resolved_path *resolved, struct statx *reported) {
   struct statx real;
-  const struct inode *inode = inode_at(place->descriptor, place->real, &real, false);
+  const struct inode *inode = get_inode(resolved->descriptor, resolved->real_path, &real, false);
   if (inode == NULL) return -errno;
   uint64_t size = S_ISDIR(real.stx_mode) ? BLOCK_BYTES : real.stx_size;
-  unsigned owner = inode->origin == INSTALLED && real.stx_uid == 0 ? 0 : USER_ID;
-  bool counts_links = inode->origin == OF_TRIAL && !S_ISDIR(real.stx_mode);
-  *shown = (struct statx){.stx_mask = STATX_BASIC_STATS | STATX_BTIME,
-                          .stx_blksize = BLOCK_BYTES,
-                          .stx_nlink = counts_links ? real.stx_nlink : MIN(real.stx_nlink, 1),
-                          .stx_uid = owner,
-                          .stx_gid = owner,
-                          .stx_mode = shown_mode(real.stx_mode, inode->origin),
-                          .stx_ino = inode->number,
-                          .stx_size = size,
-                          .stx_blocks = roundup(size, BLOCK_BYTES) / SECTOR_BYTES,
-                          .stx_atime = inode->accessed,
-                          .stx_btime = inode->born,
-                          .stx_ctime = inode->changed,
-                          .stx_mtime = inode->modified,
-                          .stx_rdev_major = real.stx_rdev_major,
-                          .stx_rdev_minor = real.stx_rdev_minor,
-                          .stx_dev_minor = inode->device};
+  unsigned owner = inode->origin == ORIGIN_INSTALLED && real.stx_uid == 0 ? 0 : USER_ID;
+  bool counts_links = inode->origin == ORIGIN_TRIAL && !S_ISDIR(real.stx_mode);
+  *reported = (struct statx){.stx_mask = STATX_BASIC_STATS | STATX_BTIME,
+                             .stx_blksize = BLOCK_BYTES,
+                             .stx_nlink = counts_links ? real.stx_nlink : MIN(real.stx_nlink, 1),
+                             .stx_uid = owner,
+                             .stx_gid = owner,
+                             .stx_mode = to_virtual_mode(real.stx_mode, inode->origin),
+                             .stx_ino = inode->number,
+                             .stx_size = size,
+                             .stx_blocks = roundup(size, BLOCK_BYTES) / SECTOR_BYTES,
+                             .stx_atime = inode->accessed,
+                             .stx_btime = inode->born,
+                             .stx_ctime = inode->changed,
+                             .stx_mtime = inode->modified,
+                             .stx_rdev_major = real.stx_rdev_major,
+                             .stx_rdev_minor = real.stx_rdev_minor,
+                             .stx_dev_minor = inode->device};
   return 0;
 }
 
-static void touch(int descriptor, const char *real) {
-  struct inode *inode = inode_at(descriptor, real, &(struct statx){0}, false);
+static void touch_file(int descriptor, const char *real_path) {
+  struct inode *inode = get_inode(descriptor, real_path, &(struct statx){0}, false);
   if (inode != NULL) inode->modified = inode->changed = wall_time();
 }
 
-void note_modified(const struct place *place) { touch(place->descriptor, place->real); }
+void note_modified(const struct resolved_path *resolved) { touch_file(resolved->descriptor, resolved->real_path); }
 
-/* For the folder that has gained or lost this name. */
-void note_folder_changed(const char *real) {
-  char folder[PATH_MAX], *end = stpcpy(folder, real);
+/* Updates the times of the parent folder, which has gained or lost this name. */
+void note_folder_changed(const char *real_path) {
+  char folder[PATH_MAX], *end = stpcpy(folder, real_path);
   while (end > folder && end[-1] == '/') end--;
   while (end > folder && end[-1] != '/') end--;
   *end = 0;
-  if (end > folder) touch(AT_FDCWD, folder);
+  if (end > folder) touch_file(AT_FDCWD, folder);
 }
 
-void note_created(const char *real) {
-  inode_at(AT_FDCWD, real, &(struct statx){0}, true);
-  note_folder_changed(real);
+void note_created(const char *real_path) {
+  get_inode(AT_FDCWD, real_path, &(struct statx){0}, true);
+  note_folder_changed(real_path);
 }
 
 static void set_time(struct statx_timestamp *time, struct timespec to) {
@@ -128,8 +136,8 @@ static void set_time(struct statx_timestamp *time, struct timespec to) {
 }
 
 /* The times are those of utimensat. */
-void note_times(const struct place *place, const struct timespec times[2]) {
-  struct inode *inode = inode_at(place->descriptor, place->real, &(struct statx){0}, false);
+void note_times(const struct resolved_path *resolved, const struct timespec times[2]) {
+  struct inode *inode = get_inode(resolved->descriptor, resolved->real_path, &(struct statx){0}, false);
   if (inode == NULL) return;
   set_time(&inode->accessed, times[0]);
   set_time(&inode->modified, times[1]);

@@ -1,29 +1,31 @@
 /*
- * Lists a folder in the order of the names' hashes, as ext4 does. The descriptor's offset is the next hash, so that
- * removing a file during a listing skips no other, and dup, fork and lseek stay native.
+ * Emulates getdents64 for servers, so that a listing is the same on every host. Entries come in the order of their
+ * names' hashes, as on ext4. The descriptor's offset is the next hash, so that removing a file during a listing skips
+ * no other, and dup, fork and lseek need no emulation.
  */
 
-#include "../supervisor.h"
+#include "../tracer.h"
 #include "files.h"
 
 #include <dirent.h>
 
-#define END (1 << 30)
+#define END_POSITION (1 << 30)
 
 static off_t position_of(const char *name) {
-  return strcmp(name, ".") == 0 ? 0 : strcmp(name, "..") == 0 ? 1 : 2 + hash_of_name(name) % (END - 2);
+  return strcmp(name, ".") == 0 ? 0 : strcmp(name, "..") == 0 ? 1 : 2 + hash_name(name) % (END_POSITION - 2);
 }
 
-static int by_position(const struct dirent **a, const struct dirent **b) {
+static int compare_positions(const struct dirent **a, const struct dirent **b) {
   return position_of((*a)->d_name) - position_of((*b)->d_name) ?: strcmp((*a)->d_name, (*b)->d_name);
 }
 
 /* Adds nothing for a hidden file. */
-static void add_entry(const struct thread *thread, struct place place, const char *name, struct bytes *entries) {
+static void add_entry(const struct thread *thread, struct resolved_path resolved, const char *name,
+                      struct bytes *entries) {
   struct statx status;
-  if (enter_folder(thread, &place, name) != 0 || shown_status(&place, &status) != 0) return;
+  if (append_component(thread, &resolved, name) != 0 || get_virtual_statx(&resolved, &status) != 0) return;
   size_t length = roundup(offsetof(struct dirent64, d_name) + strlen(name) + 1, 8);
-  reserve(entries, sizeof(struct dirent64));
+  reserve_bytes(entries, sizeof(struct dirent64));
   struct dirent64 *entry = memset(entries->data + entries->length, 0, length);
   entry->d_ino = status.stx_ino;
   entry->d_off = position_of(name) + 1;
@@ -34,36 +36,37 @@ static void add_entry(const struct thread *thread, struct place place, const cha
 }
 
 /* Returns the next position, or an error. Names with the same hash stay together. */
-static off_t list(const struct thread *thread, const struct place *folder, off_t from, struct bytes *entries) {
+static off_t list_entries(const struct thread *thread, const struct resolved_path *folder, off_t from,
+                          struct bytes *entries) {
   struct dirent **names;
-  int count = scandir(folder->real, &names, NULL, by_position);
+  int count = scandir(folder->real_path, &names, NULL, compare_positions);
   if (count < 0) return -errno;
-  size_t room = (unsigned)argument(thread, 2), complete = 0;
-  for (int at = 0; at < count; free(names[at++])) {
-    off_t position = position_of(names[at]->d_name);
-    if (position < from || entries->length > room) continue;
-    if (position > from) from = position, complete = entries->length;
-    add_entry(thread, *folder, names[at]->d_name, entries);
+  size_t capacity = (unsigned)argument(thread, 2), complete_length = 0;
+  for (int i = 0; i < count; free(names[i++])) {
+    off_t position = position_of(names[i]->d_name);
+    if (position < from || entries->length > capacity) continue;
+    if (position > from) from = position, complete_length = entries->length;
+    add_entry(thread, *folder, names[i]->d_name, entries);
   }
   free(names);
-  if (entries->length <= room) return END;
-  entries->length = complete;
-  return complete == 0 ? -EINVAL : from;
+  if (entries->length <= capacity) return END_POSITION;
+  entries->length = complete_length;
+  return complete_length == 0 ? -EINVAL : from;
 }
 
 void on_getdents(struct thread *thread) {
   static struct bytes entries;
-  struct place folder;
-  struct copy copy = copy_of(thread->process, argument(thread, 0));
+  struct resolved_path folder;
+  struct fd_copy copy = get_fd_copy(thread->process, argument(thread, 0));
   off_t position = copy.type == S_IFDIR ? lseek(copy.descriptor, 0, SEEK_CUR) : -1;
-  if (position >= END) return answer(thread, 0);
+  if (position >= END_POSITION) return answer_call(thread, 0);
   // The kernel then gives the error.
-  if (position < 0 || locate_descriptor(thread, argument(thread, 0), &folder) != 0) return;
-  if (below(folder.shown, "/proc")) describe_all_processes(thread, &folder);
+  if (position < 0 || resolve_descriptor(thread, argument(thread, 0), &folder) != 0) return;
+  if (strip_folder(folder.virtual_path, "/proc")) generate_task_folders(thread, &folder);
   entries.length = 0;
-  position = list(thread, &folder, position, &entries);
-  if (position < 0) return answer(thread, position);
-  if (!write_memory(thread, argument(thread, 1), entries.data, entries.length)) return answer(thread, -EFAULT);
+  position = list_entries(thread, &folder, position, &entries);
+  if (position < 0) return answer_call(thread, position);
+  if (!write_memory(thread, argument(thread, 1), entries.data, entries.length)) return answer_call(thread, -EFAULT);
   lseek(copy.descriptor, position, SEEK_SET);
-  answer(thread, entries.length);
+  answer_call(thread, entries.length);
 }

@@ -1,16 +1,19 @@
-/* Lists the files that programs open or execute, while loaded-files.ts keeps a list in our folder. */
+/*
+ * Logs the files that programs read or execute, so that Ordeal can fingerprint a trial's software. The log is written
+ * only if the simulator (programs/loaded-files.ts) has created it in the tracer's working directory.
+ */
 
-#include "../supervisor.h"
+#include "../tracer.h"
 
 #include <limits.h>
 
 /* The name is made of a link in the thread's folder of /proc, if one is given, and a path below it. */
-static void note(const struct thread *thread, char kind, const char *link, const char *path) {
-  int list = open("loaded", O_WRONLY | O_APPEND | O_CLOEXEC);
+static void log_file(const struct thread *thread, char kind, const char *link, const char *path) {
+  int list = open(LOADED_FILES_LOG, O_WRONLY | O_APPEND | O_CLOEXEC);
   if (list < 0) return;
-  char place[64], base[PATH_MAX] = "";
-  if (link != NULL) snprintf(place, sizeof place, "/proc/%d/%s", thread->tid, link);
-  if (link == NULL || readlink(place, base, sizeof base - 1) > 0)
+  char link_path[64], base[PATH_MAX] = "";
+  if (link != NULL) snprintf(link_path, sizeof link_path, "/proc/%d/%s", thread->tid, link);
+  if (link == NULL || readlink(link_path, base, sizeof base - 1) > 0)
     dprintf(list, "%c%s%s%s%c", kind, base, *base && *path ? "/" : "", path, 0);
   close(list);
 }
@@ -22,7 +25,7 @@ void note_opened(const struct thread *thread, const char *path) {
   if ((flags & O_ACCMODE) != O_RDONLY || (flags & O_DIRECTORY)) return;
   char link[32] = "cwd";
   if (directory != AT_FDCWD) snprintf(link, sizeof link, "fd/%d", directory);
-  note(thread, 'o', path[0] == '/' ? NULL : link, path);
+  log_file(thread, OPENED_MARK[0], path[0] == '/' ? NULL : link, path);
 }
 
-void note_executed(const struct thread *thread) { note(thread, 'x', "exe", ""); }
+void note_executed(const struct thread *thread) { log_file(thread, EXECUTED_MARK[0], "exe", ""); }

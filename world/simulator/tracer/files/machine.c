@@ -1,63 +1,64 @@
-/* The processors that programs see. They are the same on every host, by whichever call or file a program asks. */
+/*
+ * Shows traced programs the same CPUs on every host. It writes replacements for the files in /proc and /sys that
+ * describe them, and emulates the affinity calls.
+ */
 
-#include "../supervisor.h"
+#include "../tracer.h"
 #include "files.h"
 
 /* Pools with a worker for each processor need a few, and each further one costs stops. */
 #define PROCESSORS 4
-/* In the supervisor's folder. The files below it have the paths under which programs look for them. */
-#define ROOT ".machine"
 #define PROCESSOR_FOLDER "/sys/devices/system/cpu"
 
 /* We write only some of these. The others are missing, so that no program finds the host's quotas. */
-static const char *const REPLACED[] = {PROCESSOR_FOLDER, "/proc/cpuinfo",     "/proc/stat",
-                                       "/sys/fs/cgroup", "/proc/self/cgroup", "/sys/devices/system/node"};
+static const char *const REPLACED_PATHS[] = {PROCESSOR_FOLDER, "/proc/cpuinfo",     "/proc/stat",
+                                             "/sys/fs/cgroup", "/proc/self/cgroup", "/sys/devices/system/node"};
 
 static char root[PATH_MAX];
 
-/* Makes its folders, too. */
-static FILE *new_file(const char *name) {
+/* Creates a file below MACHINE_FOLDER, with its parent folders. */
+static FILE *create_file(const char *name) {
   char path[128];
-  snprintf(path, sizeof path, ROOT "%s", name);
+  snprintf(path, sizeof path, MACHINE_FOLDER "%s", name);
   for (char *slash = path; (slash = strchr(slash + 1, '/')) != NULL; *slash = '/') {
     *slash = 0;
     mkdir(path, 0755);
   }
   FILE *file = fopen(path, "w");
-  if (file == NULL) fail(path);
+  if (file == NULL) die(path);
   return file;
 }
 
-static void write_number(const char *name, const char *before, int number) {
-  FILE *file = new_file(name);
-  fprintf(file, "%s%d\n", before, number);
-  if (fclose(file) != 0) fail(name);
+static void write_number(const char *name, const char *prefix, int number) {
+  FILE *file = create_file(name);
+  fprintf(file, "%s%d\n", prefix, number);
+  if (fclose(file) != 0) die(name);
 }
 
-void describe_machine(void) {
-  FILE *models = new_file("/proc/cpuinfo"), *times = new_file("/proc/stat");
-  fprintf(times, "cpu  0 0 0 0 0 0 0 0 0 0\n");
-  for (int at = 0; at < PROCESSORS; at++) {
-    fprintf(models, "processor\t: %d\nmodel name\t: Simulated processor\ncpu MHz\t\t: 1000.000\n", at);
-    fprintf(models, "physical id\t: 0\ncore id\t\t: %d\ncpu cores\t: %d\n\n", at, PROCESSORS);
-    fprintf(times, "cpu%d 0 0 0 0 0 0 0 0 0 0\n", at);
+void write_cpu_files(void) {
+  FILE *cpuinfo = create_file("/proc/cpuinfo"), *proc_stat = create_file("/proc/stat");
+  fprintf(proc_stat, "cpu  0 0 0 0 0 0 0 0 0 0\n");
+  for (int i = 0; i < PROCESSORS; i++) {
+    fprintf(cpuinfo, "processor\t: %d\nmodel name\t: Simulated processor\ncpu MHz\t\t: 1000.000\n", i);
+    fprintf(cpuinfo, "physical id\t: 0\ncore id\t\t: %d\ncpu cores\t: %d\n\n", i, PROCESSORS);
+    fprintf(proc_stat, "cpu%d 0 0 0 0 0 0 0 0 0 0\n", i);
     char name[64];
-    snprintf(name, sizeof name, PROCESSOR_FOLDER "/cpu%d/online", at);
+    snprintf(name, sizeof name, PROCESSOR_FOLDER "/cpu%d/online", i);
     write_number(name, "", 1);
   }
-  fprintf(times, "intr 0\nctxt 0\nbtime 0\nprocesses 1\nprocs_running 1\nprocs_blocked 0\n");
+  fprintf(proc_stat, "intr 0\nctxt 0\nbtime 0\nprocesses 1\nprocs_running 1\nprocs_blocked 0\n");
   write_number(PROCESSOR_FOLDER "/online", "0-", PROCESSORS - 1);
   write_number(PROCESSOR_FOLDER "/possible", "0-", PROCESSORS - 1);
   write_number(PROCESSOR_FOLDER "/present", "0-", PROCESSORS - 1);
-  if (fclose(models) != 0 || fclose(times) != 0 || realpath(ROOT, root) == NULL) fail(ROOT);
+  if (fclose(cpuinfo) != 0 || fclose(proc_stat) != 0 || realpath(MACHINE_FOLDER, root) == NULL) die(MACHINE_FOLDER);
   mount_machine(root);
 }
 
 /* The file that stands for this path, or NULL if it is not about the machine. Valid until the next call. */
-const char *machine_file(const char *path) {
+const char *find_machine_file(const char *path) {
   static char file[2 * PATH_MAX];
-  for (size_t at = 0; at < COUNT_OF(REPLACED); at++) {
-    if (!below(path, REPLACED[at])) continue;
+  for (size_t i = 0; i < COUNT_OF(REPLACED_PATHS); i++) {
+    if (!strip_folder(path, REPLACED_PATHS[i])) continue;
     snprintf(file, sizeof file, "%s%s", root, path);
     return file;
   }
@@ -66,15 +67,15 @@ const char *machine_file(const char *path) {
 
 /* sched_getaffinity and sched_setaffinity. Every thread stays free to use all processors. */
 void on_affinity(struct thread *thread) {
-  uint64_t all = (1 << PROCESSORS) - 1, asked = 0;
+  uint64_t all = (1 << PROCESSORS) - 1, requested = 0;
   int id = argument(thread, 0);
   unsigned length = argument(thread, 1);
-  if (id != 0 && thread_with_id(id) == NULL) return answer(thread, -ESRCH);
+  if (id != 0 && find_thread(id) == NULL) return answer_call(thread, -ESRCH);
   if (call_number(thread) == SYS_sched_setaffinity) {
-    read_memory(thread, argument(thread, 2), &asked, length < sizeof asked ? length : sizeof asked);
-    return answer(thread, asked & all ? 0 : -EINVAL);
+    read_memory(thread, argument(thread, 2), &requested, length < sizeof requested ? length : sizeof requested);
+    return answer_call(thread, requested & all ? 0 : -EINVAL);
   }
-  if (length == 0 || length % sizeof all != 0) return answer(thread, -EINVAL);
+  if (length == 0 || length % sizeof all != 0) return answer_call(thread, -EINVAL);
   write_memory(thread, argument(thread, 2), &all, sizeof all);
-  answer(thread, sizeof all);
+  answer_call(thread, sizeof all);
 }

@@ -1,20 +1,25 @@
-/* The calls at which a server stops so that it sees the fixed machine. Those with a path run with the real one. */
+/*
+ * Dispatches the system calls through which a server sees its virtual file system and user. For a call with a path, it
+ * resolves the virtual path (lookup.c), and passes the result to the handler in PATH_CALLS. Most handlers let the
+ * kernel run the call with the real path, which they put into scratch memory in the tracee. `next_arg` is always the
+ * index of the argument after the path.
+ */
 
-#include "../supervisor.h"
+#include "../tracer.h"
 #include "../disk/disk.h"
 #include "files.h"
 
 #include <sys/inotify.h>
 
 /* How a call names a file: by a path, by a folder's descriptor and a path, or by a descriptor. */
-enum form { PATH = 1, AT, OPEN };
+enum form { PATH = 1, AT, FD };
 
 struct path_call {
   path_handler *handle;
   enum form form;
-  int how;
-  /* The argument with flags such as AT_SYMLINK_NOFOLLOW, if there is one, and that with which the name begins. */
-  int flags, first;
+  int lookup_flags;
+  /* The index of the argument with flags such as AT_SYMLINK_NOFOLLOW, or 0; and of the first that names the file. */
+  int flags_arg, first_arg;
 };
 
 uint64_t put_in_scratch(const struct thread *thread, size_t offset, const char *text) {
@@ -22,157 +27,165 @@ uint64_t put_in_scratch(const struct thread *thread, size_t offset, const char *
   return SCRATCH_ADDRESS + offset;
 }
 
-static int open_flags(const struct thread *thread, int next) {
-  return call_number(thread) == SYS_creat ? O_CREAT | O_WRONLY | O_TRUNC : argument(thread, next);
+static int open_flags(const struct thread *thread, int next_arg) {
+  return call_number(thread) == SYS_creat ? O_CREAT | O_WRONLY | O_TRUNC : argument(thread, next_arg);
 }
 
-static int way_of_lookup(const struct thread *thread, int how, int flags, int next) {
+static int choose_lookup_flags(const struct thread *thread, int lookup_flags, int flags, int next_arg) {
   switch (call_number(thread)) {
   case SYS_open:
   case SYS_openat:
-    flags = open_flags(thread, next);
-    if (flags & O_CREAT) return flags & (O_NOFOLLOW | O_EXCL) ? CHANGES : CHANGES | FOLLOWS;
-    return (flags & O_NOFOLLOW ? 0 : FOLLOWS) | (flags & O_ACCMODE ? CHANGES : 0);
-  case SYS_inotify_add_watch: return argument(thread, next) & IN_DONT_FOLLOW ? 0 : FOLLOWS;
-  default: return flags & AT_SYMLINK_NOFOLLOW ? how & ~FOLLOWS : flags & AT_SYMLINK_FOLLOW ? how | FOLLOWS : how;
+    flags = open_flags(thread, next_arg);
+    if (flags & O_CREAT) return flags & (O_NOFOLLOW | O_EXCL) ? LOOKUP_MODIFY : LOOKUP_MODIFY | LOOKUP_FOLLOW;
+    return (flags & O_NOFOLLOW ? 0 : LOOKUP_FOLLOW) | (flags & O_ACCMODE ? LOOKUP_MODIFY : 0);
+  case SYS_inotify_add_watch: return argument(thread, next_arg) & IN_DONT_FOLLOW ? 0 : LOOKUP_FOLLOW;
+  default:
+    return flags & AT_SYMLINK_NOFOLLOW ? lookup_flags & ~LOOKUP_FOLLOW
+           : flags & AT_SYMLINK_FOLLOW ? lookup_flags | LOOKUP_FOLLOW
+                                       : lookup_flags;
   }
 }
 
 /* Returns the number of the argument after the name, or an error. */
-static int locate_argument(const struct thread *thread, struct path_call call, struct place *place) {
+static int resolve_argument(const struct thread *thread, struct path_call call, struct resolved_path *resolved) {
   char path[PATH_MAX];
-  int which = call.first + (call.form == AT), next = which + 1, flags = call.flags ? argument(thread, call.flags) : 0;
-  int directory = call.form == PATH ? AT_FDCWD : (int)argument(thread, call.first);
+  int arg_index = call.first_arg + (call.form == AT), next_arg = arg_index + 1,
+      flags = call.flags_arg ? argument(thread, call.flags_arg) : 0;
+  int directory = call.form == PATH ? AT_FDCWD : (int)argument(thread, call.first_arg);
   bool may_be_null = (flags & AT_EMPTY_PATH) || call_number(thread) == SYS_utimensat;
-  if (call.form == OPEN || (may_be_null && argument(thread, which) == 0))
-    return take_descriptor(thread, directory, place) ?: next;
-  int error = read_path(thread, argument(thread, which), path);
+  if (call.form == FD || (may_be_null && argument(thread, arg_index) == 0))
+    return wrap_descriptor(thread, directory, resolved) ?: next_arg;
+  int error = read_path(thread, argument(thread, arg_index), path);
   if (error != 0) return error;
-  if (path[0] == 0 && (flags & AT_EMPTY_PATH)) return take_descriptor(thread, directory, place) ?: next;
-  return locate(thread, directory, path, way_of_lookup(thread, call.how, flags, next), place) ?: next;
+  if (path[0] == 0 && (flags & AT_EMPTY_PATH)) return wrap_descriptor(thread, directory, resolved) ?: next_arg;
+  int lookup_flags = choose_lookup_flags(thread, call.lookup_flags, flags, next_arg);
+  return resolve_path(thread, directory, path, lookup_flags, resolved) ?: next_arg;
 }
 
 /* Runs and answers the call. Returns whether it has succeeded. A second name has as many arguments as the first. */
-static bool run_at(struct thread *thread, const struct place *place, int next, const struct place *second) {
-  if (!before_path_call(thread, place->real, second == NULL ? NULL : second->real)) return false;
+static bool run_with_real_path(struct thread *thread, const struct resolved_path *resolved, int next_arg,
+                               const struct resolved_path *second) {
+  if (!before_path_call(thread, resolved->real_path, second == NULL ? NULL : second->real_path)) return false;
   struct call call = thread->call;
-  if (!place->is_native) call.arguments[next - 1] = put_in_scratch(thread, 0, place->real);
-  if (second != NULL) call.arguments[2 * next - 1] = put_in_scratch(thread, PATH_MAX, second->real);
-  long result = run_instead(thread, call);
-  answer(thread, result);
+  if (!resolved->is_native) call.arguments[next_arg - 1] = put_in_scratch(thread, 0, resolved->real_path);
+  if (second != NULL) call.arguments[2 * next_arg - 1] = put_in_scratch(thread, PATH_MAX, second->real_path);
+  long result = run_substitute(thread, call);
+  answer_call(thread, result);
   after_path_call(thread, result);
   return result >= 0;
 }
 
-static void use_file(struct thread *thread, const struct place *place, int next) {
-  if (!place->is_native) run_at(thread, place, next, NULL);
+static void forward_call(struct thread *thread, const struct resolved_path *resolved, int next_arg) {
+  if (!resolved->is_native) run_with_real_path(thread, resolved, next_arg, NULL);
 }
 
-static void open_file(struct thread *thread, const struct place *place, int next) {
-  int flags = open_flags(thread, next);
-  enum origin origin = origin_of_file(place->real);
-  if (origin == MOVABLE || origin == INSTALLED) note_opened(thread, place->real);
-  if (origin != OF_TRIAL && !(flags & (O_CREAT | O_TRUNC))) return use_file(thread, place, next);
-  bool is_new = (flags & O_CREAT) && access(place->real, F_OK) != 0;
-  if (!run_at(thread, place, next, NULL)) return;
-  if (is_new) note_created(place->real);
-  else if (flags & O_TRUNC) note_modified(place);
+static void open_file(struct thread *thread, const struct resolved_path *resolved, int next_arg) {
+  int flags = open_flags(thread, next_arg);
+  enum origin origin = origin_of_file(resolved->real_path);
+  if (origin == ORIGIN_PROJECT || origin == ORIGIN_INSTALLED) note_opened(thread, resolved->real_path);
+  if (origin != ORIGIN_TRIAL && !(flags & (O_CREAT | O_TRUNC))) return forward_call(thread, resolved, next_arg);
+  bool is_new = (flags & O_CREAT) && access(resolved->real_path, F_OK) != 0;
+  if (!run_with_real_path(thread, resolved, next_arg, NULL)) return;
+  if (is_new) note_created(resolved->real_path);
+  else if (flags & O_TRUNC) note_modified(resolved);
 }
 
-static void add_name(struct thread *thread, const struct place *place, int next) {
-  if (run_at(thread, place, next, NULL)) note_created(place->real);
+static void create_entry(struct thread *thread, const struct resolved_path *resolved, int next_arg) {
+  if (run_with_real_path(thread, resolved, next_arg, NULL)) note_created(resolved->real_path);
 }
 
-static void remove_name(struct thread *thread, const struct place *place, int next) {
-  if (run_at(thread, place, next, NULL)) note_folder_changed(place->real);
+static void remove_entry(struct thread *thread, const struct resolved_path *resolved, int next_arg) {
+  if (run_with_real_path(thread, resolved, next_arg, NULL)) note_folder_changed(resolved->real_path);
 }
 
-static void resize_file(struct thread *thread, const struct place *place, int next) {
-  if (run_at(thread, place, next, NULL)) note_modified(place);
+static void resize_file(struct thread *thread, const struct resolved_path *resolved, int next_arg) {
+  if (run_with_real_path(thread, resolved, next_arg, NULL)) note_modified(resolved);
 }
 
-static void link_or_rename(struct thread *thread, const struct place *place, int next) {
-  struct place second;
+static void link_or_rename(struct thread *thread, const struct resolved_path *resolved, int next_arg) {
+  struct resolved_path second;
   bool is_link = call_number(thread) == SYS_link || call_number(thread) == SYS_linkat;
-  int error = locate_argument(thread, (struct path_call){NULL, next == 1 ? PATH : AT, CHANGES, 0, next}, &second);
-  if (error < 0) return answer(thread, error);
+  int error = resolve_argument(thread, (struct path_call){NULL, next_arg == 1 ? PATH : AT, LOOKUP_MODIFY, 0, next_arg},
+                               &second);
+  if (error < 0) return answer_call(thread, error);
   // Whether the trial's files share a device with the project depends on the host.
-  bool is_named = place->descriptor == AT_FDCWD;
-  if (is_named && (origin_of_file(place->real) == OF_TRIAL) != (origin_of_file(second.real) == OF_TRIAL))
-    return answer(thread, -EXDEV);
-  if (!run_at(thread, place, next, &second)) return;
-  if (!is_link) note_folder_changed(place->real);
-  note_folder_changed(second.real);
+  bool is_named = resolved->descriptor == AT_FDCWD;
+  if (is_named &&
+      (origin_of_file(resolved->real_path) == ORIGIN_TRIAL) != (origin_of_file(second.real_path) == ORIGIN_TRIAL))
+    return answer_call(thread, -EXDEV);
+  if (!run_with_real_path(thread, resolved, next_arg, &second)) return;
+  if (!is_link) note_folder_changed(resolved->real_path);
+  note_folder_changed(second.real_path);
 }
 
-static void set_times(struct thread *thread, const struct place *place, int next) {
+static void set_times(struct thread *thread, const struct resolved_path *resolved, int next_arg) {
   struct timespec times[2] = {{0, UTIME_NOW}, {0, UTIME_NOW}};
   long given[4], unit_ns = call_number(thread) == SYS_utimensat ? 1 : US;
   bool has_seconds_only = call_number(thread) == SYS_utime;
-  if (read_memory(thread, argument(thread, next), given, has_seconds_only ? sizeof given / 2 : sizeof given))
-    for (int at = 0; at < 2; at++) {
-      times[at].tv_sec = given[has_seconds_only ? at : 2 * at];
-      times[at].tv_nsec = has_seconds_only ? 0 : given[2 * at + 1] * unit_ns;
+  if (read_memory(thread, argument(thread, next_arg), given, has_seconds_only ? sizeof given / 2 : sizeof given))
+    for (int i = 0; i < 2; i++) {
+      times[i].tv_sec = given[has_seconds_only ? i : 2 * i];
+      times[i].tv_nsec = has_seconds_only ? 0 : given[2 * i + 1] * unit_ns;
     }
-  if (run_at(thread, place, next, NULL)) note_times(place, times);
+  if (run_with_real_path(thread, resolved, next_arg, NULL)) note_times(resolved, times);
 }
 
 static const struct path_call PATH_CALLS[] = {
     [SYS_open] = {open_file, PATH, 0, 0, 0},
     [SYS_openat] = {open_file, AT, 0, 0, 0},
-    [SYS_creat] = {open_file, PATH, CHANGES | FOLLOWS, 0, 0},
-    [SYS_execve] = {execute, PATH, FOLLOWS, 0, 0},
-    [SYS_execveat] = {execute, AT, FOLLOWS, 4, 0},
-    [SYS_access] = {use_file, PATH, FOLLOWS, 0, 0},
-    [SYS_faccessat] = {use_file, AT, FOLLOWS, 0, 0},
-    [SYS_faccessat2] = {use_file, AT, FOLLOWS, 3, 0},
-    [SYS_chdir] = {use_file, PATH, FOLLOWS, 0, 0},
-    [SYS_inotify_add_watch] = {use_file, PATH, 0, 0, 1},
+    [SYS_creat] = {open_file, PATH, LOOKUP_MODIFY | LOOKUP_FOLLOW, 0, 0},
+    [SYS_execve] = {execute_program, PATH, LOOKUP_FOLLOW, 0, 0},
+    [SYS_execveat] = {execute_program, AT, LOOKUP_FOLLOW, 4, 0},
+    [SYS_access] = {forward_call, PATH, LOOKUP_FOLLOW, 0, 0},
+    [SYS_faccessat] = {forward_call, AT, LOOKUP_FOLLOW, 0, 0},
+    [SYS_faccessat2] = {forward_call, AT, LOOKUP_FOLLOW, 3, 0},
+    [SYS_chdir] = {forward_call, PATH, LOOKUP_FOLLOW, 0, 0},
+    [SYS_inotify_add_watch] = {forward_call, PATH, 0, 0, 1},
 
-    [SYS_stat] = {tell_status, PATH, FOLLOWS, 0, 0},
-    [SYS_lstat] = {tell_status, PATH, 0, 0, 0},
-    [SYS_fstat] = {tell_status, OPEN, 0, 0, 0},
-    [SYS_newfstatat] = {tell_status, AT, FOLLOWS, 3, 0},
-    [SYS_statx] = {tell_status, AT, FOLLOWS, 2, 0},
-    [SYS_statfs] = {tell_file_system, PATH, FOLLOWS, 0, 0},
-    [SYS_fstatfs] = {tell_file_system, OPEN, 0, 0, 0},
-    [SYS_readlink] = {tell_link, PATH, 0, 0, 0},
-    [SYS_readlinkat] = {tell_link, AT, 0, 0, 0},
+    [SYS_stat] = {on_stat, PATH, LOOKUP_FOLLOW, 0, 0},
+    [SYS_lstat] = {on_stat, PATH, 0, 0, 0},
+    [SYS_fstat] = {on_stat, FD, 0, 0, 0},
+    [SYS_newfstatat] = {on_stat, AT, LOOKUP_FOLLOW, 3, 0},
+    [SYS_statx] = {on_stat, AT, LOOKUP_FOLLOW, 2, 0},
+    [SYS_statfs] = {on_statfs, PATH, LOOKUP_FOLLOW, 0, 0},
+    [SYS_fstatfs] = {on_statfs, FD, 0, 0, 0},
+    [SYS_readlink] = {on_readlink, PATH, 0, 0, 0},
+    [SYS_readlinkat] = {on_readlink, AT, 0, 0, 0},
 
-    [SYS_mkdir] = {add_name, PATH, CHANGES, 0, 0},
-    [SYS_mkdirat] = {add_name, AT, CHANGES, 0, 0},
-    [SYS_symlink] = {add_name, PATH, CHANGES, 0, 1},
-    [SYS_symlinkat] = {add_name, AT, CHANGES, 0, 1},
-    [SYS_rmdir] = {remove_name, PATH, CHANGES, 0, 0},
-    [SYS_unlink] = {remove_name, PATH, CHANGES, 0, 0},
-    [SYS_unlinkat] = {remove_name, AT, CHANGES, 0, 0},
-    [SYS_rename] = {link_or_rename, PATH, CHANGES, 0, 0},
-    [SYS_renameat] = {link_or_rename, AT, CHANGES, 0, 0},
-    [SYS_renameat2] = {link_or_rename, AT, CHANGES, 0, 0},
+    [SYS_mkdir] = {create_entry, PATH, LOOKUP_MODIFY, 0, 0},
+    [SYS_mkdirat] = {create_entry, AT, LOOKUP_MODIFY, 0, 0},
+    [SYS_symlink] = {create_entry, PATH, LOOKUP_MODIFY, 0, 1},
+    [SYS_symlinkat] = {create_entry, AT, LOOKUP_MODIFY, 0, 1},
+    [SYS_rmdir] = {remove_entry, PATH, LOOKUP_MODIFY, 0, 0},
+    [SYS_unlink] = {remove_entry, PATH, LOOKUP_MODIFY, 0, 0},
+    [SYS_unlinkat] = {remove_entry, AT, LOOKUP_MODIFY, 0, 0},
+    [SYS_rename] = {link_or_rename, PATH, LOOKUP_MODIFY, 0, 0},
+    [SYS_renameat] = {link_or_rename, AT, LOOKUP_MODIFY, 0, 0},
+    [SYS_renameat2] = {link_or_rename, AT, LOOKUP_MODIFY, 0, 0},
     [SYS_link] = {link_or_rename, PATH, 0, 0, 0},
     [SYS_linkat] = {link_or_rename, AT, 0, 4, 0},
-    [SYS_truncate] = {resize_file, PATH, CHANGES | FOLLOWS, 0, 0},
+    [SYS_truncate] = {resize_file, PATH, LOOKUP_MODIFY | LOOKUP_FOLLOW, 0, 0},
 
-    [SYS_chmod] = {use_file, PATH, FOLLOWS, 0, 0},
-    [SYS_fchmodat] = {use_file, AT, FOLLOWS, 0, 0},
-    [SYS_chown] = {change_owner, PATH, FOLLOWS, 0, 0},
-    [SYS_lchown] = {change_owner, PATH, 0, 0, 0},
-    [SYS_fchown] = {change_owner, OPEN, 0, 0, 0},
-    [SYS_fchownat] = {change_owner, AT, FOLLOWS, 4, 0},
-    [SYS_utime] = {set_times, PATH, FOLLOWS, 0, 0},
-    [SYS_utimes] = {set_times, PATH, FOLLOWS, 0, 0},
-    [SYS_futimesat] = {set_times, AT, FOLLOWS, 0, 0},
-    [SYS_utimensat] = {set_times, AT, FOLLOWS, 3, 0},
+    [SYS_chmod] = {forward_call, PATH, LOOKUP_FOLLOW, 0, 0},
+    [SYS_fchmodat] = {forward_call, AT, LOOKUP_FOLLOW, 0, 0},
+    [SYS_chown] = {on_chown, PATH, LOOKUP_FOLLOW, 0, 0},
+    [SYS_lchown] = {on_chown, PATH, 0, 0, 0},
+    [SYS_fchown] = {on_chown, FD, 0, 0, 0},
+    [SYS_fchownat] = {on_chown, AT, LOOKUP_FOLLOW, 4, 0},
+    [SYS_utime] = {set_times, PATH, LOOKUP_FOLLOW, 0, 0},
+    [SYS_utimes] = {set_times, PATH, LOOKUP_FOLLOW, 0, 0},
+    [SYS_futimesat] = {set_times, AT, LOOKUP_FOLLOW, 0, 0},
+    [SYS_utimensat] = {set_times, AT, LOOKUP_FOLLOW, 3, 0},
 };
 
 /* Only some file systems have extended attributes, so ours has none. */
-static void lack_attributes(struct thread *thread) { answer(thread, -ENOTSUP); }
+static void reject_xattr(struct thread *thread) { answer_call(thread, -ENOTSUP); }
 
 static handler *const OTHER_CALLS[] = {
     [SYS_getcwd] = on_getcwd,
-    [SYS_getdents] = refuse_call,
+    [SYS_getdents] = abort_unhandled_call,
     [SYS_getdents64] = on_getdents,
-    [SYS_setxattr... SYS_fremovexattr] = lack_attributes,
+    [SYS_setxattr... SYS_fremovexattr] = reject_xattr,
 
     [SYS_getuid] = on_get_user,
     [SYS_geteuid] = on_get_user,
@@ -198,17 +211,17 @@ static handler *const OTHER_CALLS[] = {
 };
 
 static bool has_path(size_t number) { return number < COUNT_OF(PATH_CALLS) && PATH_CALLS[number].handle != NULL; }
-static bool is_other(size_t number) { return number < COUNT_OF(OTHER_CALLS) && OTHER_CALLS[number] != NULL; }
+static bool is_other_call(size_t number) { return number < COUNT_OF(OTHER_CALLS) && OTHER_CALLS[number] != NULL; }
 
-/* For the filter. Returns their count. */
+/* Lists the calls of both tables, at which the seccomp filter must stop. Returns their count. */
 size_t list_machine_calls(int numbers[]) {
   size_t count = 0;
   for (size_t number = 0; number < MAX(COUNT_OF(PATH_CALLS), COUNT_OF(OTHER_CALLS)); number++)
-    if (has_path(number) || is_other(number)) numbers[count++] = number;
+    if (has_path(number) || is_other_call(number)) numbers[count++] = number;
   return count;
 }
 
-static bool changes_content(long number) {
+static bool is_write_call(long number) {
   return number == SYS_write || number == SYS_writev || number == SYS_pwrite64 || number == SYS_pwritev ||
          number == SYS_pwritev2 || number == SYS_ftruncate || number == SYS_fallocate;
 }
@@ -216,14 +229,14 @@ static bool changes_content(long number) {
 /* Returns false if the call is left to other handlers. */
 bool handle_machine_call(struct thread *thread) {
   long number = call_number(thread);
-  struct place place;
-  if (changes_content(number) && copy_of(thread->process, argument(thread, 0)).type == S_IFREG) {
-    take_descriptor(thread, argument(thread, 0), &place);
-    note_modified(&place);
+  struct resolved_path resolved;
+  if (is_write_call(number) && get_fd_copy(thread->process, argument(thread, 0)).type == S_IFREG) {
+    wrap_descriptor(thread, argument(thread, 0), &resolved);
+    note_modified(&resolved);
   } else if (has_path(number)) {
-    int next = locate_argument(thread, PATH_CALLS[number], &place);
-    if (next < 0) answer(thread, next);
-    else PATH_CALLS[number].handle(thread, &place, next);
-  } else if (is_other(number)) OTHER_CALLS[number](thread);
-  return has_path(number) || is_other(number);
+    int next_arg = resolve_argument(thread, PATH_CALLS[number], &resolved);
+    if (next_arg < 0) answer_call(thread, next_arg);
+    else PATH_CALLS[number].handle(thread, &resolved, next_arg);
+  } else if (is_other_call(number)) OTHER_CALLS[number](thread);
+  return has_path(number) || is_other_call(number);
 }

@@ -1,6 +1,9 @@
-/* Servers seem to run as one ordinary user, with the same limits and on the same host, also when Ordeal is root. */
+/*
+ * Emulates the system calls for user ids, capabilities, resource limits and uname. Servers seem to run as one ordinary
+ * user, with the same limits and on the same host, even when Ordeal runs as root.
+ */
 
-#include "../supervisor.h"
+#include "../tracer.h"
 #include "files.h"
 
 #include <linux/capability.h>
@@ -24,7 +27,7 @@ struct rlimit limit_of(const struct process *process, int resource) {
   }
 }
 
-/* As far as the host allows. */
+/* Sets the real soft limit, as far as the host's hard limit allows. */
 static void apply_limit(pid_t pid, int resource, rlim_t value) {
   // These count real time, or what the real user does elsewhere.
   if (resource == RLIMIT_CPU || resource == RLIMIT_NPROC || resource == RLIMIT_SIGPENDING) return;
@@ -40,75 +43,76 @@ void become_ordinary_user(void) {
   umask(022);
   for (int resource = 0; resource < RLIM_NLIMITS; resource++)
     apply_limit(0, resource, limit_of(NULL, resource).rlim_cur);
-  for (int right = 0; right < CAPABILITIES_MAX; right++)
-    if (right != CAP_DAC_READ_SEARCH && (right != CAP_DAC_OVERRIDE || !has_foreign_mount()))
-      prctl(PR_CAPBSET_DROP, right, 0, 0, 0);
+  for (int capability = 0; capability < CAPABILITIES_MAX; capability++)
+    if (capability != CAP_DAC_READ_SEARCH && (capability != CAP_DAC_OVERRIDE || !has_mount_of_other_user()))
+      prctl(PR_CAPBSET_DROP, capability, 0, 0, 0);
 }
 
-static int exchange_limit(struct thread *thread, int id, unsigned resource, uint64_t new_at, uint64_t old_at) {
-  const struct thread *owner = id == 0 ? thread : thread_with_id(id);
+static int exchange_limit(struct thread *thread, int id, unsigned resource, uint64_t new_address,
+                          uint64_t old_address) {
+  const struct thread *owner = id == 0 ? thread : find_thread(id);
   if (owner == NULL) return -ESRCH;
   if (resource >= RLIM_NLIMITS) return -EINVAL;
   struct rlimit old = limit_of(owner->process, resource), wanted;
-  if (new_at != 0) {
-    if (!read_memory(thread, new_at, &wanted, sizeof wanted)) return -EFAULT;
+  if (new_address != 0) {
+    if (!read_memory(thread, new_address, &wanted, sizeof wanted)) return -EFAULT;
     if (wanted.rlim_cur > wanted.rlim_max) return -EINVAL;
     if (wanted.rlim_max > old.rlim_max) return -EPERM;
     owner->process->limits.values[resource] = wanted;
     owner->process->limits.is_set[resource] = true;
     apply_limit(owner->tid, resource, wanted.rlim_cur);
   }
-  return old_at == 0 || write_memory(thread, old_at, &old, sizeof old) ? 0 : -EFAULT;
+  return old_address == 0 || write_memory(thread, old_address, &old, sizeof old) ? 0 : -EFAULT;
 }
 
 void on_limit(struct thread *thread) {
-  const uint64_t *given = thread->call.arguments;
+  const uint64_t *args = thread->call.arguments;
   switch (call_number(thread)) {
-  case SYS_getrlimit: return answer(thread, exchange_limit(thread, 0, given[0], 0, given[1]));
-  case SYS_setrlimit: return answer(thread, exchange_limit(thread, 0, given[0], given[1], 0));
-  default: answer(thread, exchange_limit(thread, given[0], given[1], given[2], given[3]));
+  case SYS_getrlimit: return answer_call(thread, exchange_limit(thread, 0, args[0], 0, args[1]));
+  case SYS_setrlimit: return answer_call(thread, exchange_limit(thread, 0, args[0], args[1], 0));
+  default: answer_call(thread, exchange_limit(thread, args[0], args[1], args[2], args[3]));
   }
 }
 
-void on_get_user(struct thread *thread) { answer(thread, USER_ID); }
+void on_get_user(struct thread *thread) { answer_call(thread, USER_ID); }
 
-static bool write_user(const struct thread *thread, int which) {
-  return write_memory(thread, argument(thread, which), &(uid_t){USER_ID}, sizeof(uid_t));
+static bool write_user(const struct thread *thread, int arg_index) {
+  return write_memory(thread, argument(thread, arg_index), &(uid_t){USER_ID}, sizeof(uid_t));
 }
 
 /* getresuid and getresgid */
 void on_get_users(struct thread *thread) {
-  answer(thread, write_user(thread, 0) && write_user(thread, 1) && write_user(thread, 2) ? 0 : -EFAULT);
+  answer_call(thread, write_user(thread, 0) && write_user(thread, 1) && write_user(thread, 2) ? 0 : -EFAULT);
 }
 
 void on_set_user(struct thread *thread) {
   long call = call_number(thread);
   int count = call == SYS_setuid || call == SYS_setgid ? 1 : call == SYS_setreuid || call == SYS_setregid ? 2 : 3;
-  for (int which = 0; which < count; which++) {
-    int id = argument(thread, which);
-    if (id != USER_ID && (id != -1 || count == 1)) return answer(thread, id == -1 ? -EINVAL : -EPERM);
+  for (int arg_index = 0; arg_index < count; arg_index++) {
+    int id = argument(thread, arg_index);
+    if (id != USER_ID && (id != -1 || count == 1)) return answer_call(thread, id == -1 ? -EINVAL : -EPERM);
   }
-  answer(thread, 0);
+  answer_call(thread, 0);
 }
 
 void on_groups(struct thread *thread) {
-  int room = argument(thread, 0);
-  if (call_number(thread) == SYS_setgroups) answer(thread, -EPERM);
-  else answer(thread, room < 0 ? -EINVAL : room == 0 || write_user(thread, 1) ? 1 : -EFAULT);
+  int capacity = argument(thread, 0);
+  if (call_number(thread) == SYS_setgroups) answer_call(thread, -EPERM);
+  else answer_call(thread, capacity < 0 ? -EINVAL : capacity == 0 || write_user(thread, 1) ? 1 : -EFAULT);
 }
 
 void on_capget(struct thread *thread) {
   static const struct __user_cap_data_struct NONE[2];
   struct __user_cap_header_struct header;
   read_memory(thread, argument(thread, 0), &header, sizeof header);
-  bool is_valid = header.version == _LINUX_CAPABILITY_VERSION_3 && real_id(header.pid) != NO_SUCH_ID;
-  if (is_valid && argument(thread, 1) != 0) answer_with(thread, 1, NONE, sizeof NONE);
+  bool is_valid = header.version == _LINUX_CAPABILITY_VERSION_3 && to_real_id(header.pid) != NO_SUCH_ID;
+  if (is_valid && argument(thread, 1) != 0) answer_with_data(thread, 1, NONE, sizeof NONE);
   else on_capabilities(thread);
 }
 
 void on_uname(struct thread *thread) {
-  struct utsname real, shown = {"Linux", "ordeal", "5.8.0", "#1", "", "(none)"};
+  struct utsname real, reported = {"Linux", HOST_NAME, KERNEL_RELEASE, "#1", "", "(none)"};
   uname(&real);
-  strcpy(shown.machine, real.machine);
-  answer_with(thread, 0, &shown, sizeof shown);
+  strcpy(reported.machine, real.machine);
+  answer_with_data(thread, 0, &reported, sizeof reported);
 }

@@ -1,6 +1,9 @@
-/* The calls that only servers may make, apart from those on the network and on files. */
+/*
+ * Dispatches the system calls that only servers may make, apart from those on TCP, UDP and files: System V IPC, Unix
+ * sockets, adjtimex, and optional kernel features that simply fail.
+ */
 
-#include "../supervisor.h"
+#include "../tracer.h"
 #include "local.h"
 
 #include <sys/timex.h>
@@ -33,10 +36,10 @@ static const unsigned char ERRORS[] = {
 
 /* Stores that depend on clocks ask whether theirs is synchronised. It seems so even when a fault has moved it. */
 static void on_adjtimex(struct thread *thread) {
-  int which = call_number(thread) == SYS_clock_adjtime;
+  int arg_index = call_number(thread) == SYS_clock_adjtime;
   struct timex state;
-  if (!read_memory(thread, argument(thread, which), &state, sizeof state)) return answer(thread, -EFAULT);
-  if (state.modes != 0 && state.modes != ADJ_OFFSET_SS_READ) return answer(thread, -EPERM);
+  if (!read_memory(thread, argument(thread, arg_index), &state, sizeof state)) return answer_call(thread, -EFAULT);
+  if (state.modes != 0 && state.modes != ADJ_OFFSET_SS_READ) return answer_call(thread, -EPERM);
   int64_t ns = read_clock(program->clock, CLOCK_REALTIME);
   memset(&state, 0, sizeof state);
   state.time = (struct timeval){ns / SECOND, ns % SECOND / US};
@@ -45,7 +48,7 @@ static void on_adjtimex(struct thread *thread) {
   state.precision = 1;
   state.tick = 10 * MS / US;
   state.tolerance = 500 << 16;
-  answer_with(thread, which, &state, sizeof state);
+  answer_with_data(thread, arg_index, &state, sizeof state);
 }
 
 static void run_natively(struct thread *thread) { (void)thread; }
@@ -67,7 +70,7 @@ static handler *const HANDLERS[] = {
 bool handle_local_call(struct thread *thread) {
   unsigned long number = call_number(thread);
   if (number < COUNT_OF(HANDLERS) && HANDLERS[number] != NULL) HANDLERS[number](thread);
-  else if (number < COUNT_OF(ERRORS) && ERRORS[number] != 0) answer(thread, -ERRORS[number]);
+  else if (number < COUNT_OF(ERRORS) && ERRORS[number] != 0) answer_call(thread, -ERRORS[number]);
   else return number == SYS_ioctl ? handle_interface_ioctl(thread) : handle_local_socket(thread);
   return true;
 }

@@ -1,9 +1,10 @@
 /*
- * The machine's network interfaces: only loopback, with 127.0.0.1, and it never changes. Programs ask by ioctl or by
- * netlink. A netlink socket is really a local one, to which we send the answers.
+ * Emulates the ioctls and netlink requests by which a server lists network interfaces. There is only loopback, with
+ * 127.0.0.1, and it never changes. A netlink socket is really a Unix datagram socket, to which the tracer sends the
+ * replies.
  */
 
-#include "../supervisor.h"
+#include "../tracer.h"
 #include "local.h"
 
 #include <net/if.h>
@@ -34,14 +35,14 @@ static void list_interfaces(struct thread *thread) {
   read_memory(thread, argument(thread, 2), &list, sizeof list);
   list.ifc_len = list.ifc_buf == NULL || list.ifc_len >= (int)sizeof entry ? sizeof entry : 0;
   write_memory(thread, (uint64_t)list.ifc_buf, &entry, list.ifc_len);
-  answer_with(thread, 2, &list, sizeof list);
+  answer_with_data(thread, 2, &list, sizeof list);
 }
 
-static void describe_interface(struct thread *thread, unsigned command) {
+static void answer_interface_query(struct thread *thread, unsigned command) {
   struct ifreq request;
-  if (!read_memory(thread, argument(thread, 2), &request, sizeof request)) return answer(thread, -EFAULT);
+  if (!read_memory(thread, argument(thread, 2), &request, sizeof request)) return answer_call(thread, -EFAULT);
   if (command == SIOCGIFNAME ? request.ifr_ifindex != INDEX : strcmp(request.ifr_name, NAME) != 0)
-    return answer(thread, -ENODEV);
+    return answer_call(thread, -ENODEV);
   switch (command) {
   case SIOCGIFNAME: strcpy(request.ifr_name, NAME); break;
   case SIOCGIFINDEX: request.ifr_ifindex = INDEX; break;
@@ -54,35 +55,37 @@ static void describe_interface(struct thread *thread, unsigned command) {
   case SIOCGIFDSTADDR: set_address(&request, INADDR_LOOPBACK); break;
   case SIOCGIFBRDADDR: set_address(&request, INADDR_ANY); break;
   case SIOCGIFNETMASK: set_address(&request, ~0u << (32 - PREFIX_BITS)); break;
-  default: return answer(thread, -EOPNOTSUPP);
+  default: return answer_call(thread, -EOPNOTSUPP);
   }
-  answer_with(thread, 2, &request, sizeof request);
+  answer_with_data(thread, 2, &request, sizeof request);
 }
 
 bool handle_interface_ioctl(struct thread *thread) {
   unsigned command = argument(thread, 1);
   if (command < SIOCGIFNAME || command > SIOCDEVPRIVATE) return false;
-  if (copy_of(thread->process, argument(thread, 0)).type != S_IFSOCK) return true;
+  if (get_fd_copy(thread->process, argument(thread, 0)).type != S_IFSOCK) return true;
   if (command == SIOCGIFCONF) list_interfaces(thread);
-  else describe_interface(thread, command);
+  else answer_interface_query(thread, command);
   return true;
 }
 
 /* Answers come from this socket, whose address is shown as the kernel's. */
-static int kernel = -1;
+static int kernel_socket = -1;
 
 static struct local_address netlink_address(uint32_t port) {
   return (struct local_address){.netlink = {.nl_family = AF_NETLINK, .nl_pid = port}, sizeof(struct sockaddr_nl)};
 }
 
 void open_netlink(struct thread *thread) {
-  if ((int)argument(thread, 2) != NETLINK_ROUTE) return answer(thread, -EPROTONOSUPPORT);
-  if (kernel < 0 && bind_as(kernel = socket(AF_UNIX, SOCK_DGRAM | SOCK_CLOEXEC, 0), netlink_address(0)) != 0)
-    fail("netlink");
+  if ((int)argument(thread, 2) != NETLINK_ROUTE) return answer_call(thread, -EPROTONOSUPPORT);
+  if (kernel_socket < 0 &&
+      bind_virtual_address(kernel_socket = socket(AF_UNIX, SOCK_DGRAM | SOCK_CLOEXEC, 0), netlink_address(0)) != 0)
+    die("netlink");
   int type = SOCK_DGRAM | (argument(thread, 1) & (SOCK_CLOEXEC | SOCK_NONBLOCK));
-  long descriptor = run_instead(thread, (struct call){SYS_socket, {AF_UNIX, type}});
-  if (descriptor >= 0) bind_as(copy_of(thread->process, descriptor).descriptor, netlink_address(thread->process->id));
-  answer(thread, descriptor);
+  long descriptor = run_substitute(thread, (struct call){SYS_socket, {AF_UNIX, type}});
+  if (descriptor >= 0)
+    bind_virtual_address(get_fd_copy(thread->process, descriptor).descriptor, netlink_address(thread->process->id));
+  answer_call(thread, descriptor);
 }
 
 struct message {
@@ -90,26 +93,26 @@ struct message {
   unsigned char body[256];
 };
 
-static void append(struct message *message, const void *data, size_t length) {
+static void append_bytes(struct message *message, const void *data, size_t length) {
   memcpy(message->body + message->header.nlmsg_len - NLMSG_HDRLEN, data, length);
   message->header.nlmsg_len += NLMSG_ALIGN(length);
 }
 
-static struct message new_message(int type, const void *data, size_t length) {
+static struct message create_message(int type, const void *data, size_t length) {
   struct message message = {.header = {.nlmsg_len = NLMSG_HDRLEN, .nlmsg_type = type}};
-  append(&message, data, length);
+  append_bytes(&message, data, length);
   return message;
 }
 
 static void add_attribute(struct message *message, int type, const void *data, size_t length) {
-  append(message, &(struct rtattr){RTA_LENGTH(length), type}, sizeof(struct rtattr));
-  append(message, data, length);
+  append_bytes(message, &(struct rtattr){RTA_LENGTH(length), type}, sizeof(struct rtattr));
+  append_bytes(message, data, length);
 }
 
-static struct message link_message(void) {
+static struct message build_link_message(void) {
   static const char HARDWARE_ADDRESS[IFHWADDRLEN];
   struct ifinfomsg link = {.ifi_type = ARPHRD_LOOPBACK, .ifi_index = INDEX, .ifi_flags = FLAGS | HAS_CARRIER};
-  struct message message = new_message(RTM_NEWLINK, &link, sizeof link);
+  struct message message = create_message(RTM_NEWLINK, &link, sizeof link);
   add_attribute(&message, IFLA_IFNAME, NAME, sizeof NAME);
   add_attribute(&message, IFLA_MTU, &(int){MTU}, sizeof(int));
   add_attribute(&message, IFLA_ADDRESS, HARDWARE_ADDRESS, sizeof HARDWARE_ADDRESS);
@@ -117,9 +120,9 @@ static struct message link_message(void) {
   return message;
 }
 
-static struct message address_message(void) {
-  struct ifaddrmsg about = {AF_INET, PREFIX_BITS, IFA_F_PERMANENT, RT_SCOPE_HOST, INDEX};
-  struct message message = new_message(RTM_NEWADDR, &about, sizeof about);
+static struct message build_address_message(void) {
+  struct ifaddrmsg header = {AF_INET, PREFIX_BITS, IFA_F_PERMANENT, RT_SCOPE_HOST, INDEX};
+  struct message message = create_message(RTM_NEWADDR, &header, sizeof header);
   uint32_t address = htonl(INADDR_LOOPBACK);
   add_attribute(&message, IFA_ADDRESS, &address, sizeof address);
   add_attribute(&message, IFA_LOCAL, &address, sizeof address);
@@ -127,35 +130,36 @@ static struct message address_message(void) {
   return message;
 }
 
-static void reply(int socket, const struct message *request, struct message message) {
-  struct local_address real = real_name_of(socket);
+static void send_reply(int socket, const struct message *request, struct message message) {
+  struct local_address real = get_real_address(socket);
   message.header.nlmsg_flags = NLM_F_MULTI;
   message.header.nlmsg_seq = request->header.nlmsg_seq;
-  message.header.nlmsg_pid = shown_address(real).netlink.nl_pid;
-  sendto(kernel, &message, message.header.nlmsg_len, MSG_DONTWAIT, (struct sockaddr *)&real, real.length);
+  message.header.nlmsg_pid = to_virtual_address(real).netlink.nl_pid;
+  sendto(kernel_socket, &message, message.header.nlmsg_len, MSG_DONTWAIT, (struct sockaddr *)&real, real.length);
 }
 
-/* All other lists, such as that of routes, are empty. */
+/* Answers dumps of links and addresses. All other dumps, such as that of routes, are empty. */
 static void on_request(struct thread *thread, int socket) {
   struct message request = {0};
-  struct rest rest = rest_after(thread, 0);
+  struct remainder rest = find_remainder(thread, 0);
   read_memory(thread, (uint64_t)rest.next.iov_base, &request, MIN(rest.next.iov_len, sizeof request));
   int type = request.header.nlmsg_type, family = request.body[0];
-  bool asks_for_list = type % 4 == RTM_GETLINK % 4 && (request.header.nlmsg_flags & NLM_F_DUMP);
-  if (!asks_for_list) return give_up(LACKS_FEATURE, NETLINK_REQUEST);
-  if (type == RTM_GETLINK) reply(socket, &request, link_message());
-  if (type == RTM_GETADDR && family != AF_INET6) reply(socket, &request, address_message());
-  reply(socket, &request, new_message(NLMSG_DONE, &(int){0}, sizeof(int)));
-  answer(thread, rest.length);
+  // Message types come in groups of four: NEW, DEL, GET and SET.
+  bool is_dump_request = type % 4 == RTM_GETLINK % 4 && (request.header.nlmsg_flags & NLM_F_DUMP);
+  if (!is_dump_request) return end_program_with(OUTCOME_LACKS_FEATURE, FEATURE_NETLINK);
+  if (type == RTM_GETLINK) send_reply(socket, &request, build_link_message());
+  if (type == RTM_GETADDR && family != AF_INET6) send_reply(socket, &request, build_address_message());
+  send_reply(socket, &request, create_message(NLMSG_DONE, &(int){0}, sizeof(int)));
+  answer_call(thread, rest.length);
 }
 
 /* Returns false if the call is the same as on any local socket. */
 bool handle_netlink(struct thread *thread, int socket) {
-  if (kernel < 0 || shown_address(real_name_of(socket)).family != AF_NETLINK) return false;
+  if (kernel_socket < 0 || to_virtual_address(get_real_address(socket)).family != AF_NETLINK) return false;
   long number = call_number(thread);
   bool sets_own_option = number == SYS_setsockopt && (int)argument(thread, 1) != SOL_SOCKET;
   if (number == SYS_write || number == SYS_sendto || number == SYS_sendmsg) on_request(thread, socket);
-  else if (number == SYS_bind || number == SYS_connect || sets_own_option) answer(thread, 0);
+  else if (number == SYS_bind || number == SYS_connect || sets_own_option) answer_call(thread, 0);
   else return false;
   return true;
 }

@@ -1,6 +1,7 @@
 /*
- * What a trial's servers share without the network. As on real processes, all of them see the same names and keys, and
- * no partition parts them. Nothing outside the trial sees these, or can be reached. Include supervisor.h first.
+ * Declarations for IPC between a trial's servers: Unix and netlink sockets, System V semaphores and shared memory. As
+ * on real processes, all servers see the same names and keys, and partitions do not affect them. They are isolated from
+ * everything outside the trial. Include tracer.h first.
  */
 
 #include <linux/netlink.h>
@@ -13,19 +14,19 @@ struct local_address {
     sa_family_t family;
     struct sockaddr_un local;
     struct sockaddr_nl netlink;
-    /* The longest path has room for a zero behind it. */
+    /* Leaves space for a NUL after the longest path. */
     char bytes[sizeof(struct sockaddr_un) + 1];
   };
   socklen_t length;
 };
 
 /* socket-names.c. A socket is given as our copy of its descriptor. Errors are negative. */
-int option_of(int socket, int option);
-int bind_as(int socket, struct local_address shown);
-int bind_local(const struct thread *, int socket, struct local_address shown);
-int find_peer(const struct thread *, int socket, struct local_address shown, struct local_address *real);
-struct local_address real_name_of(int socket);
-struct local_address shown_address(struct local_address real);
+int get_int_option(int socket, int option);
+int bind_virtual_address(int socket, struct local_address virtual_address);
+int bind_local(const struct thread *, int socket, struct local_address virtual_address);
+int find_peer(const struct thread *, int socket, struct local_address virtual_address, struct local_address *real);
+struct local_address get_real_address(int socket);
+struct local_address to_virtual_address(struct local_address real);
 
 /* sockets.c */
 bool handle_local_socket(struct thread *);
@@ -36,8 +37,8 @@ bool handle_interface_ioctl(struct thread *);
 handler open_netlink;
 
 /* shared-memory.c */
-void show_rights(struct ipc_perm *, int key, int rights);
-void set_rights(struct thread *, int which, int *rights);
+void fill_ipc_perm(struct ipc_perm *, int key, int permissions);
+void set_ipc_permissions(struct thread *, int arg_index, int *permissions);
 handler on_shmget, on_shmat, on_shmctl;
 
 /* semaphores.c */

@@ -1,7 +1,7 @@
 /*
- * aarch64, which is also called arm64. architecture.h explains each name.
+ * The tracer's access to registers and instructions on aarch64 (arm64). architecture.h documents each name.
  *
- * Where PTRACE_SYSCALL stops a thread, the kernel shows a mark in place of x7, and ignores changes to it. So registers
+ * At a PTRACE_SYSCALL stop, the kernel replaces x7 by an entry or exit marker, and ignores changes to it. So registers
  * that were read at such a stop must not be set at another kind of stop.
  */
 
@@ -14,9 +14,9 @@
 #define CLOCK_ADDRESS 0x6f00000000
 /* Signal handlers still return through the kernel's vDSO, which stays mapped. */
 #define VDSO_NAME(name) __kernel_##name
-/* The random instructions. */
+/* HWCAP2_RNG, which announces the random number instructions. */
 #define HIDDEN_HWCAP2 (1UL << 16)
-/* libstdc++ asks the kernel here anyway. */
+/* No patch is needed: on aarch64, libstdc++ gets its random numbers from the kernel. */
 #define RANDOM_FUNCTION ""
 
 /* The older calls that aarch64 lacks. They get unused numbers, so that other files can list them all the same. */
@@ -36,11 +36,11 @@ static inline void set_registers(pid_t tid, registers r, long number) {
   ptrace(PTRACE_SETREGSET, tid, (long)NT_ARM_SYSTEM_CALL, &(struct iovec){&(int){number}, sizeof(int)});
 }
 
-static inline struct call call_in(const registers *r) {
+static inline struct call decode_call(const registers *r) {
   return (struct call){(int)r->regs[8], {r->regs[0], r->regs[1], r->regs[2], r->regs[3], r->regs[4], r->regs[5]}};
 }
 
-static inline long result_in(const registers *r) { return r->regs[0]; }
+static inline long result_of(const registers *r) { return r->regs[0]; }
 static inline uint64_t instruction_pointer(const registers *r) { return r->pc; }
 static inline uint64_t stack_pointer(const registers *r) { return r->sp; }
 
@@ -55,25 +55,25 @@ static inline registers with_result(registers r, long result) {
   return r;
 }
 
-static inline registers rewound(registers r) {
+static inline registers rewind_to_call(registers r) {
   r.pc -= 4;
   return r;
 }
 
-/* Here exec would undo it, so it is one of the calls below. */
-static inline bool trap_counter(void) { return true; }
+/* On aarch64, exec resets this trap, so CPU_SETUP_CALLS sets it instead. */
+static inline bool trap_cycle_counter(void) { return true; }
 
 enum { SET_ENABLED_KEYS = 60, ADDRESS_KEYS = 0xf };
 
-static const struct call HIDING_CALLS[] = {
-    // Linux can do this from 6.12. Programs that never read the counter repeat on older kernels too.
+static const struct call CPU_SETUP_CALLS[] = {
+    // Traps the cycle counter, from Linux 6.12. Programs that never read it are deterministic on older kernels too.
     {SYS_prctl, {PR_SET_TSC, PR_TSC_SIGSEGV}},
     // Turns off the signing of pointers, whose keys the kernel draws anew for each program.
     {SYS_prctl, {SET_ENABLED_KEYS, ADDRESS_KEYS, 0}},
 };
 
-/* Each of these reads a system register into the register that its last five bits name. The counter runs at 1 GHz. */
-static inline bool emulate(registers *r, uint32_t code, struct clock_page *clock) {
+/* Emulates MRS reads of the counter and its frequency, 1 GHz. The lowest five bits name the target register. */
+static inline bool emulate_instruction(registers *r, uint32_t code, struct clock_page *clock) {
   const uint32_t CNTFRQ = 0xd53be000, CNTVCT = 0xd53be040, CNTVCTSS = 0xd53be0c0, ZERO_REGISTER = 31;
   uint32_t source = code & ~31u, target = code & 31;
   if (source != CNTFRQ && source != CNTVCT && source != CNTVCTSS) return false;
@@ -83,15 +83,15 @@ static inline bool emulate(registers *r, uint32_t code, struct clock_page *clock
 }
 
 /* An exclusive store always fails after a step, so its loop would seem to spin. */
-static inline bool can_step(uint32_t code) {
+static inline bool can_single_step(uint32_t code) {
   bool raises_exception = code >> 24 == 0xd4, is_exclusive = (code & 0x3f800000) == 0x08000000;
   return !raises_exception && !is_exclusive;
 }
 
-/* Here they set no flags. */
-static inline void hide_atomic_count(pid_t tid, uint32_t code) { (void)tid, (void)code; }
+/* Atomic instructions set no flags on aarch64. */
+static inline void clear_atomic_flags(pid_t tid, uint32_t code) { (void)tid, (void)code; }
 
-static inline long call_kernel(long number, long first, long second) {
+static inline long raw_syscall(long number, long first, long second) {
   register long x8 __asm__("x8") = number, x0 __asm__("x0") = first, x1 __asm__("x1") = second;
   __asm__ volatile("svc 0" : "+r"(x0) : "r"(x8), "r"(x1) : "memory");
   return x0;

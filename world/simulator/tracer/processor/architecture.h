@@ -1,15 +1,15 @@
 /*
- * All that depends on the kind of processor lies in one file for each kind. This header chooses the file, and says what
- * it must offer. No other file names a register or an instruction.
+ * The tracer's interface to the CPU architecture. This header declares it, and includes the implementation for x86-64
+ * or aarch64. No other file names a register or an instruction.
  *
- * Each also defines these constants:
+ * Each implementation also defines these constants:
  *   ARCHITECTURE           its name in a seccomp filter
  *   CALL_INSTRUCTION       the code that makes a system call
  *   CLONE_CHILD_ID         which argument of clone says where the child keeps its id
  *   CLOCK_ADDRESS          where each process has its clock and then our vDSO, far from what runtimes reserve
  *   VDSO_NAME(name)        the name under which programs look for a function of the vDSO
  *   HIDDEN_HWCAP2          the features that programs are not told of in their auxiliary vector
- *   HIDING_CALLS           made after each exec, they hide what differs between runs, if the machine can do that
+ *   CPU_SETUP_CALLS        made after each exec, they hide what differs between runs, if the machine can do that
  *   RANDOM_FUNCTION        the code of a function that returns four bytes from getrandom, if random-device.c is needed
  */
 
@@ -41,28 +41,28 @@ static inline void get_registers(pid_t tid, registers *);
 static inline void set_registers(pid_t tid, registers, long number);
 
 /* Valid until the call ends. */
-static inline struct call call_in(const registers *);
-static inline long result_in(const registers *);
+static inline struct call decode_call(const registers *);
+static inline long result_of(const registers *);
 static inline uint64_t instruction_pointer(const registers *);
 static inline uint64_t stack_pointer(const registers *);
 
 static inline registers with_call(registers, struct call);
 static inline registers with_result(registers, long result);
 /* Moves back to the instruction that has made the call. */
-static inline registers rewound(registers);
+static inline registers rewind_to_call(registers);
 
-/* Makes the processor's own clock raise SIGSEGV, in this process and its children. Returns false on an error. */
-static inline bool trap_counter(void);
-/* Does the work of a trapped instruction that begins with these four bytes. Returns false if it is none of ours. */
-static inline bool emulate(registers *, uint32_t code, struct clock_page *);
+/* Makes reading the cycle counter raise SIGSEGV, in this process and its children. Returns false on an error. */
+static inline bool trap_cycle_counter(void);
+/* Emulates the instruction that begins with these four bytes. Returns false if it is not one that we trap. */
+static inline bool emulate_instruction(registers *, uint32_t code, struct clock_page *);
 
 /* Whether the instruction is no call, and does the same when ptrace runs it as a single step. */
-static inline bool can_step(uint32_t code);
-/* If the instruction that has just run is atomic, clears those of its flags that no program uses. */
-static inline void hide_atomic_count(pid_t tid, uint32_t code);
+static inline bool can_single_step(uint32_t code);
+/* After an atomic instruction, clears flags that no program uses but that would hide a cycle from threads/spins.c. */
+static inline void clear_atomic_flags(pid_t tid, uint32_t code);
 
 /* A system call without the C library. */
-static inline long call_kernel(long number, long first, long second);
+static inline long raw_syscall(long number, long first, long second);
 
 #ifdef __aarch64__
 #include "aarch64.h"

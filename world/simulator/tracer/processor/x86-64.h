@@ -1,4 +1,7 @@
-/* x86-64. architecture.h explains each name. */
+/*
+ * The tracer's access to registers and instructions on x86-64, with the emulation of CPUID and RDTSC. architecture.h
+ * documents each name.
+ */
 
 #define ARCHITECTURE AUDIT_ARCH_X86_64
 #define CALL_INSTRUCTION 0x050f
@@ -18,6 +21,7 @@
   "\x89\xc8"             /* mov %ecx, %eax */          \
   "\xc3"                 /* ret */
 
+/* ARCH_SET_CPUID of arch_prctl(2). */
 #define ALLOW_CPUID 0x1012
 
 static inline void get_registers(pid_t tid, registers *r) { ptrace(PTRACE_GETREGS, tid, NULL, r); }
@@ -27,11 +31,11 @@ static inline void set_registers(pid_t tid, registers r, long number) {
   ptrace(PTRACE_SETREGS, tid, NULL, &r);
 }
 
-static inline struct call call_in(const registers *r) {
+static inline struct call decode_call(const registers *r) {
   return (struct call){r->orig_rax, {r->rdi, r->rsi, r->rdx, r->r10, r->r8, r->r9}};
 }
 
-static inline long result_in(const registers *r) { return r->rax; }
+static inline long result_of(const registers *r) { return r->rax; }
 static inline uint64_t instruction_pointer(const registers *r) { return r->rip; }
 static inline uint64_t stack_pointer(const registers *r) { return r->rsp; }
 
@@ -51,15 +55,15 @@ static inline registers with_result(registers r, long result) {
   return r;
 }
 
-static inline registers rewound(registers r) {
+static inline registers rewind_to_call(registers r) {
   r.rip -= 2;
   return r;
 }
 
-static inline bool trap_counter(void) { return prctl(PR_SET_TSC, PR_TSC_SIGSEGV) == 0; }
+static inline bool trap_cycle_counter(void) { return prctl(PR_SET_TSC, PR_TSC_SIGSEGV) == 0; }
 
 /* Makes CPUID raise SIGSEGV. Programs ask it whether there are random instructions, which cannot be trapped. */
-static const struct call HIDING_CALLS[] = {{SYS_arch_prctl, {ALLOW_CPUID, false}}};
+static const struct call CPU_SETUP_CALLS[] = {{SYS_arch_prctl, {ALLOW_CPUID, false}}};
 
 struct cpuid {
   bool is_known;
@@ -67,34 +71,35 @@ struct cpuid {
 };
 
 /* The processor's answer, without its random instructions and without the number of the core. */
-static inline struct cpuid shown_cpuid(uint32_t leaf, uint32_t subleaf) {
+static inline struct cpuid read_masked_cpuid(uint32_t leaf, uint32_t subleaf) {
   enum { RDRAND = 1 << 30, RDSEED = 1 << 18, RDPID = 1 << 22 };
-  struct cpuid shown = {.is_known = true, .leaf = leaf, .subleaf = subleaf};
-  call_kernel(SYS_arch_prctl, ALLOW_CPUID, true);
+  struct cpuid result = {.is_known = true, .leaf = leaf, .subleaf = subleaf};
+  raw_syscall(SYS_arch_prctl, ALLOW_CPUID, true);
   __asm__ volatile("cpuid"
-                   : "=a"(shown.eax), "=b"(shown.ebx), "=c"(shown.ecx), "=d"(shown.edx)
+                   : "=a"(result.eax), "=b"(result.ebx), "=c"(result.ecx), "=d"(result.edx)
                    : "a"(leaf), "c"(subleaf)
                    : "memory");
-  // We forbid it to ourselves too, because switching between processes is quicker if they agree in this.
-  call_kernel(SYS_arch_prctl, ALLOW_CPUID, false);
-  if (leaf == 1) shown.ecx &= ~RDRAND, shown.ebx &= 0xffffff;
-  if (leaf == 7 && subleaf == 0) shown.ebx &= ~RDSEED, shown.ecx &= ~RDPID;
-  // These say where the core lies among the others.
-  if (leaf == 0xb || leaf == 0x1f || leaf == 0x80000026) shown.edx = 0;
-  if (leaf == 0x8000001e) shown.eax = 0, shown.ebx &= ~0xff, shown.ecx &= ~0xff;
-  return shown;
+  // The tracer traps CPUID too, because context switches are faster between processes with the same setting.
+  raw_syscall(SYS_arch_prctl, ALLOW_CPUID, false);
+  if (leaf == 1) result.ecx &= ~RDRAND, result.ebx &= 0xffffff;
+  if (leaf == 7 && subleaf == 0) result.ebx &= ~RDSEED, result.ecx &= ~RDPID;
+  // These leaves give the core's position in the CPU topology.
+  if (leaf == 0xb || leaf == 0x1f || leaf == 0x80000026) result.edx = 0;
+  if (leaf == 0x8000001e) result.eax = 0, result.ebx &= ~0xff, result.ecx &= ~0xff;
+  return result;
 }
 
 /* Answers are kept, because glibc may ask hundreds of times at each start, and a virtual machine answers slowly. */
 static inline void emulate_cpuid(registers *r) {
-  static struct cpuid answers[251];
+  static struct cpuid cache[251];
   uint32_t leaf = r->rax, subleaf = r->rcx;
-  struct cpuid *kept = &answers[(leaf + 37 * subleaf) % (sizeof answers / sizeof *answers)];
-  if (!kept->is_known || kept->leaf != leaf || kept->subleaf != subleaf) *kept = shown_cpuid(leaf, subleaf);
-  r->rax = kept->eax;
-  r->rbx = kept->ebx;
-  r->rcx = kept->ecx;
-  r->rdx = kept->edx;
+  struct cpuid *cached = &cache[(leaf + 37 * subleaf) % (sizeof cache / sizeof *cache)];
+  if (!cached->is_known || cached->leaf != leaf || cached->subleaf != subleaf)
+    *cached = read_masked_cpuid(leaf, subleaf);
+  r->rax = cached->eax;
+  r->rbx = cached->ebx;
+  r->rcx = cached->ecx;
+  r->rdx = cached->edx;
 }
 
 /* The counter runs at 1 GHz. */
@@ -104,7 +109,7 @@ static inline void emulate_rdtsc(registers *r, struct clock_page *clock) {
   r->rdx = cycles >> 32;
 }
 
-static inline bool emulate(registers *r, uint32_t code, struct clock_page *clock) {
+static inline bool emulate_instruction(registers *r, uint32_t code, struct clock_page *clock) {
   enum { CPUID = 0xa20f, RDTSC = 0x310f, RDTSCP = 0xf9010f };
   bool is_rdtscp = (code & 0xffffff) == RDTSCP;
   if ((code & 0xffff) == CPUID) emulate_cpuid(r);
@@ -115,13 +120,13 @@ static inline bool emulate(registers *r, uint32_t code, struct clock_page *clock
   return true;
 }
 
-static inline bool can_step(uint32_t code) {
+static inline bool can_single_step(uint32_t code) {
   enum { PUSHF = 0x9c, POPF = 0x9d, INT3 = 0xcc };
   uint8_t first = code;
   return (code & 0xffff) != CALL_INSTRUCTION && first != PUSHF && first != POPF && first != INT3;
 }
 
-static inline void hide_atomic_count(pid_t tid, uint32_t code) {
+static inline void clear_atomic_flags(pid_t tid, uint32_t code) {
   enum { LOCK = 0xf0, PARITY = 1 << 2, HALF_CARRY = 1 << 4 };
   if ((uint8_t)code != LOCK) return;
   registers r;
@@ -130,7 +135,7 @@ static inline void hide_atomic_count(pid_t tid, uint32_t code) {
   set_registers(tid, r, NO_CALL);
 }
 
-static inline long call_kernel(long number, long first, long second) {
+static inline long raw_syscall(long number, long first, long second) {
   long result;
   __asm__ volatile("syscall" : "=a"(result) : "a"(number), "D"(first), "S"(second) : "rcx", "r11", "memory");
   return result;

@@ -1,39 +1,40 @@
 /*
- * Which thread gets a signal, and what becomes of its wait. The kernel gives a signal for a process to the first of its
- * stopped threads that runs again, so we run the one that Linux would have chosen.
+ * Decides which thread gets a pending signal, and interrupts the call in which that thread is parked. The scheduler
+ * calls this before each turn. The kernel gives a process-directed signal to the first stopped thread that resumes, so
+ * we resume the one that Linux would have chosen.
  */
 
-#include "../supervisor.h"
+#include "../tracer.h"
 
-/* `interruption` is the call's result if a signal ends the wait: -EINTR, a count, or a code that restarts it. */
-void park_interruptibly(struct thread *thread, enum state state, int64_t deadline, long interruption) {
+/* `interrupt_result` is the call's result if a signal ends the wait: -EINTR, a count, or a code that restarts it. */
+void park_interruptibly(struct thread *thread, enum thread_state state, int64_t deadline, long interrupt_result) {
   if (thread->state == DEAD) return;
-  thread->interruption = interruption;
-  park(thread, state, deadline);
+  thread->interrupt_result = interrupt_result;
+  park_thread(thread, state, deadline);
 }
 
-/* For a wait that may have a signal mask of its own. Returns false if the kernel would refuse the mask. */
-bool use_mask(struct thread *thread, uint64_t address, size_t length) {
+/* Reads the temporary signal mask of a call such as ppoll, if any. Returns false if the kernel would reject it. */
+bool load_wait_mask(struct thread *thread, uint64_t address, size_t length) {
   if (address == 0) return true;
   thread->process->is_signalled |= thread->process->has_pending_signal;
   return thread->has_mask = length == sizeof thread->mask && read_memory(thread, address, &thread->mask, length);
 }
 
 static bool is_interruptible(const struct thread *thread) {
-  enum state state = thread->state;
+  enum thread_state state = thread->state;
   return state == ASLEEP || state == ON_FUTEX || state == ON_DESCRIPTORS || state == ON_CHILD || state == ON_SIGNAL ||
          state == ON_LOCK || state == ON_SEMAPHORE;
 }
 
-static void interrupt(struct thread *thread) {
+static void interrupt_wait(struct thread *thread) {
   if (thread->state == ASLEEP) return interrupt_sleep(thread);
-  if (thread->state == ON_DESCRIPTORS && is_ready(thread->awaited, thread->awaited_count)) return retry(thread);
+  if (thread->state == ON_DESCRIPTORS && is_ready(thread->awaited, thread->awaited_count)) return retry_call(thread);
   write_time_left(thread, time_left_of(thread));
   // sigsuspend returns at once, and the kernel keeps its mask until the handler has begun.
   struct call suspend = {SYS_rt_sigsuspend, {0, sizeof thread->mask}};
   if (thread->has_mask) run_with_data(thread, suspend, 0, &thread->mask, sizeof thread->mask);
-  if (thread->interruption <= RESTARTS_IF_ASKED) interrupt_call(thread, thread->interruption);
-  else answer(thread, thread->interruption);
+  if (thread->interrupt_result <= RESTART_SYS) interrupt_call(thread, thread->interrupt_result);
+  else answer_call(thread, thread->interrupt_result);
 }
 
 /*
@@ -42,8 +43,8 @@ static void interrupt(struct thread *thread) {
  */
 static bool offer_signals(struct thread *thread, uint64_t *claimed) {
   if (thread == NULL || thread->state == DEAD || thread->state == ON_SIBLINGS) return false;
-  struct signals signals = signals_of(thread);
-  uint64_t pending = signals.own | (signals.shared & ~*claimed);
+  struct signal_sets signals = read_signal_sets(thread);
+  uint64_t pending = signals.thread_pending | (signals.process_pending & ~*claimed);
   uint64_t blocked = is_interruptible(thread) && thread->has_mask ? thread->mask : signals.blocked;
   uint64_t awaited = thread->state == ON_SIGNAL ? pending & thread->awaited_signals : 0;
   uint64_t taken = awaited | (pending & ~blocked & ~signals.ignored);
@@ -51,18 +52,18 @@ static bool offer_signals(struct thread *thread, uint64_t *claimed) {
   if (taken == 0) return false;
   // It may take only some of them, so we must look again.
   thread->process->is_signalled = true;
-  *claimed |= taken & signals.shared;
-  if (awaited != 0) retry(thread);
+  *claimed |= taken & signals.process_pending;
+  if (awaited != 0) retry_call(thread);
   else if (thread->state == SPINNING) thread->state = RUNNABLE;
-  else if (is_interruptible(thread)) interrupt(thread);
-  return thread->state == RUNNABLE && (taken & signals.shared) && living_threads(thread->process) > 1;
+  else if (is_interruptible(thread)) interrupt_wait(thread);
+  return thread->state == RUNNABLE && (taken & signals.process_pending) && count_live_threads(thread->process) > 1;
 }
 
-/* Linux prefers the first thread, but tells of a child's end the thread that has created it. */
+/* Linux prefers the main thread, but gives SIGCHLD to the thread that created the child. */
 static struct thread *offer_to_threads(struct process *process) {
-  struct thread *preferred = thread_with_id(process->preferred_thread);
-  if (preferred == NULL || preferred->process != process) preferred = thread_with_id(process->id);
-  process->preferred_thread = 0;
+  struct thread *preferred = find_thread(process->preferred_thread_id);
+  if (preferred == NULL || preferred->process != process) preferred = find_thread(process->id);
+  process->preferred_thread_id = 0;
   process->is_signalled = process->has_pending_signal = false;
   update_signalfds(process);
   uint64_t claimed = 0;
@@ -73,11 +74,11 @@ static struct thread *offer_to_threads(struct process *process) {
 }
 
 /* Ends the waits that signals interrupt. If it returns a thread, that must run next, or another takes its signal. */
-struct thread *interrupt_a_wait(void) {
+struct thread *route_pending_signals(void) {
   send_death_signals();
   EACH(process, program->processes) {
     // The kernel signals the owner of a descriptor without our knowledge.
-    struct thread *thread = process->is_signalled || program->has_owned_descriptor ? offer_to_threads(process) : NULL;
+    struct thread *thread = process->is_signalled || program->has_sigio_owner ? offer_to_threads(process) : NULL;
     if (thread != NULL) return thread;
   }
   return NULL;

@@ -1,43 +1,46 @@
-/* signalfd. Its stand-in is readable while the thread that used it last has one of its signals pending. */
+/*
+ * Emulates signalfd. The program holds an eventfd as a proxy (descriptors/proxies.c). We keep that readable while the
+ * thread that used it last has one of its signals pending, and answer reads ourselves.
+ */
 
-#include "../supervisor.h"
+#include "../tracer.h"
 
 #include <sys/signalfd.h>
 
-static void update(const struct stand_in *stand_in) {
-  const struct thread *reader = thread_with_id(stand_in->reader);
-  if (reader == NULL) reader = thread_with_id(stand_in->reading_process);
-  if (reader != NULL && (pending_signals(reader) & stand_in->signals)) add_count(stand_in, 1);
-  else clear_count(stand_in);
+static void update_readiness(const struct proxy_fd *proxy) {
+  const struct thread *reader = find_thread(proxy->reader_thread_id);
+  if (reader == NULL) reader = find_thread(proxy->reader_process_id);
+  if (reader != NULL && (pending_signals(reader) & proxy->signals)) increment_proxy(proxy, 1);
+  else reset_proxy(proxy);
 }
 
 void update_signalfds(const struct process *process) {
-  EACH(stand_in, program->stand_ins) if (stand_in->reading_process == process->id) update(stand_in);
+  EACH(proxy, program->proxies) if (proxy->reader_process_id == process->id) update_readiness(proxy);
 }
 
-/* One stand-in cannot show the signals of two processes at once. */
-void watch_signalfd(struct thread *thread, struct stand_in *stand_in) {
-  const struct thread *other = thread_with_id(stand_in->reader);
+/* Makes the proxy follow this thread's signals. It cannot do so for two processes at once. */
+void watch_signalfd(struct thread *thread, struct proxy_fd *proxy) {
+  const struct thread *other = find_thread(proxy->reader_thread_id);
   if (other != NULL && other->process != thread->process && other->state == ON_DESCRIPTORS)
-    return give_up(UNHANDLED_CALL, SYS_signalfd4);
-  stand_in->reader = thread->id;
-  stand_in->reading_process = thread->process->id;
-  update(stand_in);
+    return end_program_with(OUTCOME_UNHANDLED_CALL, SYS_signalfd4);
+  proxy->reader_thread_id = thread->id;
+  proxy->reader_process_id = thread->process->id;
+  update_readiness(proxy);
 }
 
 void on_signalfd(struct thread *thread) {
   int descriptor = argument(thread, 0), flags = call_number(thread) == SYS_signalfd4 ? argument(thread, 3) : 0;
   uint64_t set;
   if (argument(thread, 2) != sizeof set || !read_memory(thread, argument(thread, 1), &set, sizeof set)) return;
-  struct stand_in *stand_in =
-      descriptor == -1 ? create_stand_in(thread, flags) : copy_of(thread->process, descriptor).stand_in;
-  if (stand_in == NULL || stand_in->timer != NULL) return;
-  if (descriptor != -1) answer(thread, descriptor);
-  stand_in->signals = set;
-  watch_signalfd(thread, stand_in);
+  struct proxy_fd *proxy =
+      descriptor == -1 ? create_proxy(thread, flags) : get_fd_copy(thread->process, descriptor).proxy;
+  if (proxy == NULL || proxy->timer != NULL) return;
+  if (descriptor != -1) answer_call(thread, descriptor);
+  proxy->signals = set;
+  watch_signalfd(thread, proxy);
 }
 
-static struct signalfd_siginfo record_of(const siginfo_t *info) {
+static struct signalfd_siginfo build_signalfd_siginfo(const siginfo_t *info) {
   struct signalfd_siginfo record = {.ssi_signo = info->si_signo, .ssi_code = info->si_code};
   if (info->si_code == SI_TIMER) {
     record.ssi_tid = info->si_timerid;
@@ -57,16 +60,16 @@ static struct signalfd_siginfo record_of(const siginfo_t *info) {
   return record;
 }
 
-void read_signalfd(struct thread *thread, const struct stand_in *stand_in, struct iovec buffer) {
+void read_signalfd(struct thread *thread, const struct proxy_fd *proxy, struct iovec buffer) {
   struct signalfd_siginfo record;
-  if (buffer.iov_len < sizeof record) return answer(thread, -EINVAL);
+  if (buffer.iov_len < sizeof record) return answer_call(thread, -EINVAL);
   size_t length = 0;
-  for (siginfo_t info; length + sizeof record <= buffer.iov_len && take_signal(thread, stand_in->signals, &info);) {
-    record = record_of(&info);
+  for (siginfo_t info; length + sizeof record <= buffer.iov_len && dequeue_signal(thread, proxy->signals, &info);) {
+    record = build_signalfd_siginfo(&info);
     write_memory(thread, (uint64_t)buffer.iov_base + length, &record, sizeof record);
     length += sizeof record;
   }
-  if (length > 0) answer(thread, length);
-  else if (fcntl(stand_in->descriptor, F_GETFL) & O_NONBLOCK) answer(thread, -EAGAIN);
-  else await_signals(thread, stand_in->signals, NEVER, RESTARTS_IF_ASKED);
+  if (length > 0) answer_call(thread, length);
+  else if (fcntl(proxy->descriptor, F_GETFL) & O_NONBLOCK) answer_call(thread, -EAGAIN);
+  else await_signals(thread, proxy->signals, NEVER, RESTART_SYS);
 }

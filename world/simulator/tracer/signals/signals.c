@@ -1,64 +1,64 @@
 /*
- * Sending and taking signals. They are real signals, but all threads stand still when one is sent, so it arrives at the
- * same instruction in every run. interrupts.c chooses the thread that gets it.
+ * Handles the system calls that send and await signals. The signals are real, but all threads are stopped when one is
+ * sent, so it arrives at the same instruction in every run. interrupts.c chooses the thread that gets it.
  */
 
-#include "../supervisor.h"
+#include "../tracer.h"
 #include "../files/files.h"
 
 #define IGNORED_BY_DEFAULT (SIGNAL_BIT(SIGCHLD) | SIGNAL_BIT(SIGURG) | SIGNAL_BIT(SIGWINCH) | SIGNAL_BIT(SIGCONT))
 
-static uint64_t set_in(const char *status, const char *name) {
+static uint64_t parse_signal_set(const char *status, const char *name) {
   const char *line = strstr(status, name);
   return line == NULL ? 0 : strtoull(line + strlen(name), NULL, 16);
 }
 
-struct signals signals_of(const struct thread *thread) {
+struct signal_sets read_signal_sets(const struct thread *thread) {
   char status[8192];
   read_proc(thread->tid, "status", status, sizeof status);
-  uint64_t caught = set_in(status, "\nSigCgt:");
+  uint64_t caught = parse_signal_set(status, "\nSigCgt:");
   // Only the watchdog sends SIGSTOP.
-  return (struct signals){.own = set_in(status, "\nSigPnd:") & ~SIGNAL_BIT(SIGSTOP),
-                          .shared = set_in(status, "\nShdPnd:"),
-                          .blocked = set_in(status, "\nSigBlk:"),
-                          .ignored = set_in(status, "\nSigIgn:") | (IGNORED_BY_DEFAULT & ~caught),
-                          .caught = caught};
+  return (struct signal_sets){.thread_pending = parse_signal_set(status, "\nSigPnd:") & ~SIGNAL_BIT(SIGSTOP),
+                              .process_pending = parse_signal_set(status, "\nShdPnd:"),
+                              .blocked = parse_signal_set(status, "\nSigBlk:"),
+                              .ignored = parse_signal_set(status, "\nSigIgn:") | (IGNORED_BY_DEFAULT & ~caught),
+                              .caught = caught};
 }
 
 uint64_t pending_signals(const struct thread *thread) {
-  struct signals signals = signals_of(thread);
-  return signals.own | signals.shared;
+  struct signal_sets signals = read_signal_sets(thread);
+  return signals.thread_pending | signals.process_pending;
 }
 
 /* Call this when the process has been sent a signal. The running thread must not take one that is for another. */
 void note_signal(struct process *process) {
   process->is_signalled = true;
-  yield_turn();
+  end_turn();
 }
 
 bool is_signal(int number) { return number > 0 && number <= 64; }
 
-static bool stops(int signal) {
+static bool is_stop_signal(int signal) {
   return signal == SIGSTOP || signal == SIGTSTP || signal == SIGTTIN || signal == SIGTTOU;
 }
 
-/* The kernel drops these at once, but keeps them for a traced thread. */
+/* Whether the signal is ignored. The kernel would normally discard it at once, but queues it for a traced thread. */
 static bool is_dropped(const struct thread *target, int signal) {
   if (target == NULL || !is_signal(signal)) return false;
-  struct signals signals = signals_of(target);
+  struct signal_sets signals = read_signal_sets(target);
   return SIGNAL_BIT(signal) & signals.ignored & ~signals.blocked;
 }
 
 /* `id` is that of a process, or the negative one of a group whose leader lives. */
-static int signal_neighbour(struct program *neighbour, int id, int signal) {
+static int signal_other_program(struct program *other_program, int id, int signal) {
   if (signal != 0 && !is_signal(signal)) return -EINVAL;
   int result = -ESRCH;
-  EACH(process, neighbour->processes) {
-    if (process->was_awaited || id != (id > 0 ? process->id : -shown_id(getpgid(process->pid)))) continue;
+  EACH(process, other_program->processes) {
+    if (process->is_reaped || id != (id > 0 ? process->id : -to_virtual_id(getpgid(process->pid)))) continue;
     result = 0;
     if (signal == 0) continue;
-    process->signals_from_neighbours |= SIGNAL_BIT(signal);
-    wake_program(neighbour);
+    process->external_signals |= SIGNAL_BIT(signal);
+    wake_program(other_program);
   }
   return result;
 }
@@ -69,33 +69,34 @@ static void send_signal(struct process *process, int signal) {
   note_signal(process);
 }
 
-void send_signals_of_neighbours(void) {
+/* Sends the signals that other programs have addressed to this one since its last step. */
+void send_external_signals(void) {
   EACH(process, program->processes) {
-    for (uint64_t rest = process->signals_from_neighbours; rest != 0 && !process->has_ended; rest &= rest - 1)
-      if (!is_dropped(thread_with_id(process->id), ffsll(rest))) send_signal(process, ffsll(rest));
-    process->signals_from_neighbours = 0;
+    for (uint64_t rest = process->external_signals; rest != 0 && !process->has_ended; rest &= rest - 1)
+      if (!is_dropped(find_thread(process->id), ffsll(rest))) send_signal(process, ffsll(rest));
+    process->external_signals = 0;
   }
 }
 
-/* All five calls take one or two ids, and then the signal. */
+/* kill, tkill, tgkill, rt_sigqueueinfo and rt_tgsigqueueinfo all take one or two ids, and then the signal. */
 void on_kill(struct thread *thread) {
-  int ids = call_number(thread) == SYS_tgkill || call_number(thread) == SYS_rt_tgsigqueueinfo ? 2 : 1;
-  int id = argument(thread, ids - 1), signal = argument(thread, ids);
+  int id_count = call_number(thread) == SYS_tgkill || call_number(thread) == SYS_rt_tgsigqueueinfo ? 2 : 1;
+  int id = argument(thread, id_count - 1), signal = argument(thread, id_count);
   bool is_for_outsiders = id == OUTSIDER_ID || (id == -1 && call_number(thread) == SYS_kill);
-  if (is_for_outsiders && signal == 0) return answer(thread, 0);
-  if (is_for_outsiders || stops(signal)) return refuse_call(thread);
-  struct program *neighbour = neighbour_with_id(labs(id));
-  if (neighbour != NULL && call_number(thread) != SYS_kill) return refuse_call(thread);
-  if (neighbour != NULL) return answer(thread, signal_neighbour(neighbour, id, signal));
+  if (is_for_outsiders && signal == 0) return answer_call(thread, 0);
+  if (is_for_outsiders || is_stop_signal(signal)) return abort_unhandled_call(thread);
+  struct program *other_program = find_other_program_by_id(labs(id));
+  if (other_program != NULL && call_number(thread) != SYS_kill) return abort_unhandled_call(thread);
+  if (other_program != NULL) return answer_call(thread, signal_other_program(other_program, id, signal));
 
-  const struct thread *target = thread_with_id(id);
-  pid_t group = id == 0 ? getpgid(thread->tid) : -real_id(id);
+  const struct thread *target = find_thread(id);
+  pid_t group = id == 0 ? getpgid(thread->tid) : -to_real_id(id);
   struct call call = thread->call;
-  for (int which = 0; which < ids; which++) call = with_real_id(call, which);
+  for (int arg_index = 0; arg_index < id_count; arg_index++) call = with_real_id(call, arg_index);
   // SIGKILL does not wait for its target's turn, so we must send it ourselves.
-  if (signal == SIGKILL || is_dropped(target, signal)) call.arguments[ids] = 0;
-  long result = run_instead(thread, call);
-  answer(thread, result);
+  if (signal == SIGKILL || is_dropped(target, signal)) call.arguments[id_count] = 0;
+  long result = run_substitute(thread, call);
+  answer_call(thread, result);
   if (result != 0 || signal == 0) return;
   EACH(process, program->processes) {
     if (id > 0 ? target == NULL || target->process != process : getpgid(process->pid) != group) continue;
@@ -107,30 +108,30 @@ void on_kill(struct thread *thread) {
 void set_death_signal(struct thread *thread) {
   struct process *process = thread->process;
   int signal = argument(thread, 1);
-  if (signal != 0 && !is_signal(signal)) return answer(thread, -EINVAL);
-  if (stops(signal)) return refuse_call(thread);
+  if (signal != 0 && !is_signal(signal)) return answer_call(thread, -EINVAL);
+  if (is_stop_signal(signal)) return abort_unhandled_call(thread);
   process->death_signal = signal;
-  if (thread_with_id(process->creator) == NULL) process->creator = process->parent == NULL ? 0 : process->parent->id;
-  answer(thread, 0);
+  if (find_thread(process->creator_id) == NULL) process->creator_id = process->parent == NULL ? 0 : process->parent->id;
+  answer_call(thread, 0);
 }
 
-/* For processes that have asked for a signal when the thread that created them ends. */
+/* Emulates PR_SET_PDEATHSIG: signals each process whose creating thread has ended. */
 void send_death_signals(void) {
   EACH(process, program->processes) {
-    if (process->death_signal == 0 || process->creator == 0 || process->has_ended) continue;
-    if (thread_with_id(process->creator) != NULL) continue;
-    process->creator = 0;
+    if (process->death_signal == 0 || process->creator_id == 0 || process->has_ended) continue;
+    if (find_thread(process->creator_id) != NULL) continue;
+    process->creator_id = 0;
     send_signal(process, process->death_signal);
     return send_death_signals();
   }
 }
 
-/* Takes real ids and real times out of a signal that the thread has just taken. */
-static void note_taken(const struct thread *thread, siginfo_t *info) {
-  bool is_of_child = info->si_signo == SIGCHLD && info->si_code > 0;
-  if (is_of_child) info->si_utime = info->si_stime = 0;
-  if (is_of_child || info->si_code == SI_USER || info->si_code == SI_TKILL) {
-    info->si_pid = shown_id(info->si_pid);
+/* Removes real ids and times from the siginfo, and updates timers and signalfds. */
+static void on_signal_taken(const struct thread *thread, siginfo_t *info) {
+  bool is_from_child = info->si_signo == SIGCHLD && info->si_code > 0;
+  if (is_from_child) info->si_utime = info->si_stime = 0;
+  if (is_from_child || info->si_code == SI_USER || info->si_code == SI_TKILL) {
+    info->si_pid = to_virtual_id(info->si_pid);
     if (is_server()) info->si_uid = USER_ID;
   }
   note_timer_signal(thread->process, info);
@@ -138,34 +139,35 @@ static void note_taken(const struct thread *thread, siginfo_t *info) {
 }
 
 /* The thread has stopped with a signal that it is about to get. */
-void before_delivery(struct thread *thread) {
+void on_signal_stop(struct thread *thread) {
   siginfo_t info;
   if (ptrace(PTRACE_GETSIGINFO, thread->tid, NULL, &info) != 0) return;
-  note_taken(thread, &info);
+  on_signal_taken(thread, &info);
   ptrace(PTRACE_SETSIGINFO, thread->tid, NULL, &info);
-  struct signals signals = signals_of(thread);
+  struct signal_sets signals = read_signal_sets(thread);
   if (SIGNAL_BIT(info.si_signo) & ~(signals.caught | signals.ignored)) abandon_all_futexes(thread->process);
 }
 
 /* Takes a pending signal of the set without delivering it. Returns false if there is none. */
-bool take_signal(struct thread *thread, uint64_t set, siginfo_t *info) {
+bool dequeue_signal(struct thread *thread, uint64_t set, siginfo_t *info) {
   if (!(pending_signals(thread) & set)) return false;
   struct {
     siginfo_t info;
     uint64_t set;
   } data = {.set = set};
-  struct call call = {SYS_rt_sigtimedwait, {place_for_data(thread, sizeof data) + sizeof data.info, 0, 0, sizeof set}};
+  struct call call = {SYS_rt_sigtimedwait,
+                      {stack_scratch_address(thread, sizeof data) + sizeof data.info, 0, 0, sizeof set}};
   long result = run_with_data(thread, call, 1, &data, sizeof data);
   reenter_call(thread);
   *info = data.info;
-  if (result > 0) note_taken(thread, info);
+  if (result > 0) on_signal_taken(thread, info);
   return result > 0;
 }
 
 /* The call is handled again when one of the set is pending. */
-void await_signals(struct thread *thread, uint64_t set, int64_t deadline, long interruption) {
+void await_signals(struct thread *thread, uint64_t set, int64_t deadline, long interrupt_result) {
   thread->awaited_signals = set;
-  park_interruptibly(thread, ON_SIGNAL, deadline, interruption);
+  park_interruptibly(thread, ON_SIGNAL, deadline, interrupt_result);
 }
 
 void on_sigtimedwait(struct thread *thread) {
@@ -173,14 +175,14 @@ void on_sigtimedwait(struct thread *thread) {
   int64_t timeout = read_duration(thread, argument(thread, 2), 1);
   if (argument(thread, 3) != sizeof set || !read_memory(thread, argument(thread, 0), &set, sizeof set)) return;
   siginfo_t info;
-  if (timeout < 0) answer(thread, timeout);
-  else if (take_signal(thread, set, &info))
-    answer(thread, address == 0 || write_memory(thread, address, &info, sizeof info) ? info.si_signo : -EFAULT);
+  if (timeout < 0) answer_call(thread, timeout);
+  else if (dequeue_signal(thread, set, &info))
+    answer_call(thread, address == 0 || write_memory(thread, address, &info, sizeof info) ? info.si_signo : -EFAULT);
   else await_signals(thread, set, deadline_after(timeout), timeout == 0 ? -EAGAIN : -EINTR);
 }
 
 void on_pause(struct thread *thread) { await_signals(thread, 0, NEVER, -EINTR); }
 
 void on_sigsuspend(struct thread *thread) {
-  if (use_mask(thread, argument(thread, 0), argument(thread, 1)) && thread->has_mask) on_pause(thread);
+  if (load_wait_mask(thread, argument(thread, 0), argument(thread, 1)) && thread->has_mask) on_pause(thread);
 }

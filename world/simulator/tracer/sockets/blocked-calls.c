@@ -1,50 +1,53 @@
-/* A call that waits goes on with its socket when another thread closes the descriptor, or even reuses its number. */
+/*
+ * On Linux, a blocked call keeps its socket even if another thread closes the descriptor or reuses its number. The
+ * tracer looks the descriptor up again whenever it retries a parked call, so it retains a duplicate for such calls.
+ */
 
 #include "sockets.h"
 
-static struct kept {
-  struct kept *next;
+static struct retained_fd {
+  struct retained_fd *next;
   const struct program *owner;
   int thread_id;
-  struct copy copy;
-} *kept_copies;
+  struct fd_copy copy;
+} *retained_fds;
 
-static bool is_in_wait(const struct thread *thread) {
-  return thread != NULL && (thread->state == ON_DESCRIPTORS || thread->retries);
+static bool is_blocked(const struct thread *thread) {
+  return thread != NULL && (thread->state == ON_DESCRIPTORS || thread->is_retrying);
 }
 
-static const struct kept *kept_for(const struct thread *thread) {
-  EACH(kept, kept_copies) if (kept->owner == program && kept->thread_id == thread->id) return kept;
+static const struct retained_fd *find_retained_fd(const struct thread *thread) {
+  EACH(retained, retained_fds) if (retained->owner == program && retained->thread_id == thread->id) return retained;
   return NULL;
 }
 
 /* Our copy of the descriptor with which the call began. */
-struct copy first_copy(struct thread *thread) {
-  const struct kept *kept = kept_for(thread);
-  return kept != NULL ? kept->copy : copy_of(thread->process, argument(thread, 0));
+struct fd_copy get_call_fd(struct thread *thread) {
+  const struct retained_fd *retained = find_retained_fd(thread);
+  return retained != NULL ? retained->copy : get_fd_copy(thread->process, argument(thread, 0));
 }
 
-/* For a descriptor that is about to be closed. */
+/* Call this before a descriptor is closed. */
 void keep_for_blocked_calls(struct process *process, int descriptor) {
   EACH(thread, program->threads) {
-    if (thread->process != process || !is_in_wait(thread) || (int)argument(thread, 0) != descriptor) continue;
-    if (!takes_socket(thread) || kept_for(thread) != NULL) continue;
-    struct kept kept = {kept_copies, program, thread->id, copy_of(process, descriptor)};
-    if (kept.copy.socket == NULL) return;
-    if ((kept.copy.descriptor = fcntl(kept.copy.descriptor, F_DUPFD_CLOEXEC, 0)) < 0) fail("dup");
-    if (thread->state == ON_DESCRIPTORS) thread->awaited[0].fd = kept.copy.descriptor;
-    kept_copies = memcpy(resized(NULL, sizeof kept), &kept, sizeof kept);
+    if (thread->process != process || !is_blocked(thread) || (int)argument(thread, 0) != descriptor) continue;
+    if (!is_socket_call(thread) || find_retained_fd(thread) != NULL) continue;
+    struct retained_fd retained = {retained_fds, program, thread->id, get_fd_copy(process, descriptor)};
+    if (retained.copy.socket == NULL) return;
+    if ((retained.copy.descriptor = fcntl(retained.copy.descriptor, F_DUPFD_CLOEXEC, 0)) < 0) die("dup");
+    if (thread->state == ON_DESCRIPTORS) thread->awaited[0].fd = retained.copy.descriptor;
+    retained_fds = memcpy(xrealloc(NULL, sizeof retained), &retained, sizeof retained);
   }
 }
 
 /* Closes the copies whose calls have ended. */
-void release_kept_copies(void) {
-  for (struct kept **link = &kept_copies, *kept; (kept = *link) != NULL;) {
-    if (kept->owner != program || is_in_wait(thread_with_id(kept->thread_id))) link = &kept->next;
+void release_retained_fds(void) {
+  for (struct retained_fd **link = &retained_fds, *retained; (retained = *link) != NULL;) {
+    if (retained->owner != program || is_blocked(find_thread(retained->thread_id))) link = &retained->next;
     else {
-      *link = kept->next;
-      close(kept->copy.descriptor);
-      free(kept);
+      *link = retained->next;
+      close(retained->copy.descriptor);
+      free(retained);
       note_closing();
     }
   }

@@ -1,4 +1,7 @@
-/* Socket options, with the defaults of Linux. One that is not listed here is unknown, as on an older kernel. */
+/*
+ * Emulates getsockopt and setsockopt on TCP and UDP sockets, with the defaults of Linux. An option that is not listed
+ * here fails with ENOPROTOOPT, as on an older kernel.
+ */
 
 #include "sockets.h"
 
@@ -8,16 +11,17 @@
 #define BUFFER_BYTES_MAX 212992
 #define SEGMENT_BYTES 32768
 #define FIELD(name) offsetof(struct options, name)
+/* Marks an option that has no effect, and is stored only for getsockopt. */
 #define INERT FIELD(inert)
 
 /* An option whose value is an int. */
-static const struct number {
+static const struct int_option {
   int level, name;
   size_t offset;
   /* A flag is 0 or 1. Out of bounds, a number is refused or clamped. The size of a buffer is also doubled. */
   enum { FLAG, CHECKED, CLAMPED, DOUBLED } rule;
   int initial, min, max;
-} NUMBERS[] = {
+} INT_OPTIONS[] = {
     {SOL_SOCKET, SO_REUSEADDR, FIELD(reuses_address), .rule = FLAG},
     {SOL_SOCKET, SO_REUSEPORT, FIELD(reuses_port), .rule = FLAG},
     {SOL_SOCKET, SO_KEEPALIVE, FIELD(settings.keeps_alive), .rule = FLAG},
@@ -64,7 +68,7 @@ static const struct number {
     {SOL_IP, IP_MULTICAST_TTL, INERT, CHECKED, 1, -1, 255},
 };
 
-union value {
+union option_value {
   int number;
   struct linger linger;
   struct timeval time;
@@ -73,31 +77,31 @@ union value {
   char name[16];
 };
 
-static int *place_of(struct options *options, const struct number *number) {
-  _Static_assert(COUNT_OF(NUMBERS) <= COUNT_OF(options->inert), "make room for the option");
-  return number->offset == INERT ? &options->inert[number - NUMBERS] : (int *)((char *)options + number->offset);
+static int *find_storage(struct options *options, const struct int_option *option) {
+  _Static_assert(COUNT_OF(INT_OPTIONS) <= COUNT_OF(options->inert), "make room for the option");
+  return option->offset == INERT ? &options->inert[option - INT_OPTIONS] : (int *)((char *)options + option->offset);
 }
 
-static const struct number *number_named(int level, int name) {
-  for (const struct number *number = NUMBERS; number < NUMBERS + COUNT_OF(NUMBERS); number++)
-    if (number->level == level && number->name == name) return number;
+static const struct int_option *find_int_option(int level, int name) {
+  for (const struct int_option *option = INT_OPTIONS; option < INT_OPTIONS + COUNT_OF(INT_OPTIONS); option++)
+    if (option->level == level && option->name == name) return option;
   return NULL;
 }
 
 struct options default_options(void) {
   struct options options = {.congestion = "cubic"};
-  for (size_t at = 0; at < COUNT_OF(NUMBERS); at++) *place_of(&options, &NUMBERS[at]) = NUMBERS[at].initial;
+  for (size_t i = 0; i < COUNT_OF(INT_OPTIONS); i++) *find_storage(&options, &INT_OPTIONS[i]) = INT_OPTIONS[i].initial;
   return options;
 }
 
-static int set_number(struct socket *socket, const struct number *number, int value) {
-  if (number->rule == FLAG) value = value != 0;
-  else if (number->rule != CHECKED) value = value < 0 ? number->max : MAX(number->min, MIN(value, number->max));
-  else if (value < number->min || value > number->max) return -EINVAL;
-  *place_of(&socket->options, number) = number->rule == DOUBLED ? 2 * value : value;
-  socket->options.has_fixed_send_bytes |= number->offset == FIELD(send_bytes);
-  bool is_setting = number->offset < sizeof(struct settings);
-  if (is_setting && socket->state != UNCONNECTED) report_with_settings(SETS_OPTIONS, socket, 0, 0);
+static int set_int_option(struct socket *socket, const struct int_option *option, int value) {
+  if (option->rule == FLAG) value = value != 0;
+  else if (option->rule != CHECKED) value = value < 0 ? option->max : MAX(option->min, MIN(value, option->max));
+  else if (value < option->min || value > option->max) return -EINVAL;
+  *find_storage(&socket->options, option) = option->rule == DOUBLED ? 2 * value : value;
+  socket->options.has_fixed_send_bytes |= option->offset == FIELD(send_bytes);
+  bool is_setting = option->offset < sizeof(struct socket_settings);
+  if (is_setting && socket->state != UNCONNECTED) report_with_settings(SOCKET_CALL_SET_OPTIONS, socket, 0, 0);
   return 0;
 }
 
@@ -110,11 +114,11 @@ static int set_timeout(struct timeval *timeout, struct timeval time, size_t leng
 
 #define OPTION(level, name) ((uint64_t)(level) << 32 | (uint32_t)(name))
 
-static int set_value(struct socket *socket, int level, int name, const union value *value, size_t length) {
+static int set_value(struct socket *socket, int level, int name, const union option_value *value, size_t length) {
   struct options *options = &socket->options;
-  const struct number *number = number_named(level, name);
+  const struct int_option *option = find_int_option(level, name);
   bool is_short = length < sizeof(int) && level != SOL_IP;
-  if (number != NULL) return is_short ? -EINVAL : set_number(socket, number, value->number);
+  if (option != NULL) return is_short ? -EINVAL : set_int_option(socket, option, value->number);
   switch (OPTION(level, name)) {
   case OPTION(SOL_SOCKET, SO_RCVTIMEO): return set_timeout(&options->receive_timeout, value->time, length);
   case OPTION(SOL_SOCKET, SO_SNDTIMEO): return set_timeout(&options->send_timeout, value->time, length);
@@ -131,50 +135,52 @@ static int set_value(struct socket *socket, int level, int name, const union val
   case OPTION(SOL_IP, IP_ADD_MEMBERSHIP):
   case OPTION(SOL_IP, IP_DROP_MEMBERSHIP): return 0;
   }
-  if (level != SOL_IPV6) report(TRIES_UNSIMULATED, socket, UNKNOWN_OPTION, packed((struct address){level, name}), 0);
+  if (level != SOL_IPV6)
+    report_call(SOCKET_CALL_UNSIMULATED, socket, UNSIMULATED_SOCKET_OPTION, pack_address((struct address){level, name}),
+                0);
   return -ENOPROTOOPT;
 }
 
 void set_option(struct thread *thread, struct socket *socket) {
-  union value value;
+  union option_value value;
   memset(&value, 0, sizeof value);
   int length = MIN((int)argument(thread, 4), (int)sizeof value);
-  if (length < 0) return answer(thread, -EINVAL);
-  if (length > 0 && !read_memory(thread, argument(thread, 3), &value, length)) return answer(thread, -EFAULT);
-  answer(thread, set_value(socket, argument(thread, 1), argument(thread, 2), &value, length));
+  if (length < 0) return answer_call(thread, -EINVAL);
+  if (length > 0 && !read_memory(thread, argument(thread, 3), &value, length)) return answer_call(thread, -EFAULT);
+  answer_call(thread, set_value(socket, argument(thread, 1), argument(thread, 2), &value, length));
 }
 
 static int tcp_state_of(const struct socket *socket) {
   if (socket->state == LISTENING) return TCP_LISTEN;
   if (socket->state == CONNECTING) return TCP_SYN_SENT;
   if (!has_peer(socket)) return TCP_CLOSE;
-  return socket->has_peer_ended ? TCP_CLOSE_WAIT : socket->is_write_shut ? TCP_FIN_WAIT2 : TCP_ESTABLISHED;
+  return socket->has_received_fin ? TCP_CLOSE_WAIT : socket->is_write_shut ? TCP_FIN_WAIT2 : TCP_ESTABLISHED;
 }
 
-static int give(union value *value, const void *data, size_t length) {
+static int copy_value(union option_value *value, const void *data, size_t length) {
   memcpy(value, data, length);
   return length;
 }
 
-static int give_number(union value *value, int number) { return give(value, &number, sizeof number); }
+static int copy_int(union option_value *value, int number) { return copy_value(value, &number, sizeof number); }
 
 /* Returns the value's length, or an error. */
-static int get_value(struct socket *socket, int level, int name, union value *value) {
+static int get_value(struct socket *socket, int level, int name, union option_value *value) {
   struct options *options = &socket->options;
-  const struct number *number = number_named(level, name);
-  if (number != NULL) return give_number(value, *place_of(options, number));
+  const struct int_option *option = find_int_option(level, name);
+  if (option != NULL) return copy_int(value, *find_storage(options, option));
   switch (OPTION(level, name)) {
-  case OPTION(SOL_SOCKET, SO_ERROR): return give_number(value, take_error(socket));
-  case OPTION(SOL_SOCKET, SO_DOMAIN): return give_number(value, AF_INET);
-  case OPTION(SOL_SOCKET, SO_TYPE): return give_number(value, socket->is_udp ? SOCK_DGRAM : SOCK_STREAM);
-  case OPTION(SOL_SOCKET, SO_PROTOCOL): return give_number(value, socket->is_udp ? IPPROTO_UDP : IPPROTO_TCP);
-  case OPTION(SOL_SOCKET, SO_ACCEPTCONN): return give_number(value, socket->state == LISTENING);
-  case OPTION(SOL_SOCKET, SO_SNDLOWAT): return give_number(value, 1);
-  case OPTION(SOL_SOCKET, SO_LINGER): return give(value, &options->linger, sizeof value->linger);
-  case OPTION(SOL_SOCKET, SO_RCVTIMEO): return give(value, &options->receive_timeout, sizeof value->time);
-  case OPTION(SOL_SOCKET, SO_SNDTIMEO): return give(value, &options->send_timeout, sizeof value->time);
-  case OPTION(SOL_SOCKET, SO_PEERCRED): return give(value, &(struct ucred){0, -1, -1}, sizeof value->credentials);
-  case OPTION(SOL_TCP, TCP_CONGESTION): return give(value, options->congestion, sizeof value->name);
+  case OPTION(SOL_SOCKET, SO_ERROR): return copy_int(value, take_error(socket));
+  case OPTION(SOL_SOCKET, SO_DOMAIN): return copy_int(value, AF_INET);
+  case OPTION(SOL_SOCKET, SO_TYPE): return copy_int(value, socket->is_udp ? SOCK_DGRAM : SOCK_STREAM);
+  case OPTION(SOL_SOCKET, SO_PROTOCOL): return copy_int(value, socket->is_udp ? IPPROTO_UDP : IPPROTO_TCP);
+  case OPTION(SOL_SOCKET, SO_ACCEPTCONN): return copy_int(value, socket->state == LISTENING);
+  case OPTION(SOL_SOCKET, SO_SNDLOWAT): return copy_int(value, 1);
+  case OPTION(SOL_SOCKET, SO_LINGER): return copy_value(value, &options->linger, sizeof value->linger);
+  case OPTION(SOL_SOCKET, SO_RCVTIMEO): return copy_value(value, &options->receive_timeout, sizeof value->time);
+  case OPTION(SOL_SOCKET, SO_SNDTIMEO): return copy_value(value, &options->send_timeout, sizeof value->time);
+  case OPTION(SOL_SOCKET, SO_PEERCRED): return copy_value(value, &(struct ucred){0, -1, -1}, sizeof value->credentials);
+  case OPTION(SOL_TCP, TCP_CONGESTION): return copy_value(value, options->congestion, sizeof value->name);
   case OPTION(SOL_TCP, TCP_INFO):
     memset(value, 0, sizeof *value);
     value->info.tcpi_state = tcp_state_of(socket);
@@ -187,12 +193,12 @@ static int get_value(struct socket *socket, int level, int name, union value *va
 }
 
 void get_option(struct thread *thread, struct socket *socket) {
-  union value value;
-  int room;
-  if (!read_memory(thread, argument(thread, 4), &room, sizeof room)) return answer(thread, -EFAULT);
-  int length = room < 0 ? -EINVAL : get_value(socket, argument(thread, 1), argument(thread, 2), &value);
-  if (length < 0) return answer(thread, length);
-  if (length < room) write_memory(thread, argument(thread, 4), &length, sizeof length);
-  if (MIN(length, room) == 0) answer(thread, 0);
-  else answer_with(thread, 3, &value, MIN(length, room));
+  union option_value value;
+  int capacity;
+  if (!read_memory(thread, argument(thread, 4), &capacity, sizeof capacity)) return answer_call(thread, -EFAULT);
+  int length = capacity < 0 ? -EINVAL : get_value(socket, argument(thread, 1), argument(thread, 2), &value);
+  if (length < 0) return answer_call(thread, length);
+  if (length < capacity) write_memory(thread, argument(thread, 4), &length, sizeof length);
+  if (MIN(length, capacity) == 0) answer_call(thread, 0);
+  else answer_with_data(thread, 3, &value, MIN(length, capacity));
 }

@@ -1,101 +1,104 @@
-/* Who may use which port. All programs share one space of ports, as they do on real processes. */
+/*
+ * Emulates bind and the allocation of ports, including SO_REUSEADDR, SO_REUSEPORT and TIME_WAIT. All programs share one
+ * port space, as they do when a trial runs on real processes.
+ */
 
 #include "sockets.h"
 
-#define FIRST_FREE_PORT 32768
-#define FREE_PORTS 28232
 #define TIME_WAIT_NS (60 * SECOND)
 
-struct claim {
+struct binding {
   struct address address;
   bool reuses_address, reuses_port;
 };
 
 /* The side that ends a connection first keeps its port for a while: TIME_WAIT. */
-static struct held_port {
-  struct held_port *next;
-  struct claim claim;
+static struct time_wait {
+  struct time_wait *next;
+  struct binding binding;
   int machine;
   int64_t until;
-} *held_ports;
+} *time_waits;
 
-static struct claim claim_of(const struct socket *socket) {
+static struct binding binding_of(const struct socket *socket) {
   const struct options *options = &socket->options;
-  return (struct claim){socket->own, options->reuses_address && socket->state != LISTENING, options->reuses_port};
+  return (struct binding){socket->local, options->reuses_address && socket->state != LISTENING, options->reuses_port};
 }
 
-static bool conflict(struct claim one, struct claim other) {
-  uint32_t host = one.address.host, other_host = other.address.host;
-  if (one.address.port != other.address.port) return false;
+static bool is_conflict(struct binding binding, struct binding other) {
+  uint32_t host = binding.address.host, other_host = other.address.host;
+  if (binding.address.port != other.address.port) return false;
   if (host != other_host && host != INADDR_ANY && other_host != INADDR_ANY) return false;
-  return !(one.reuses_address && other.reuses_address) && !(one.reuses_port && other.reuses_port);
+  return !(binding.reuses_address && other.reuses_address) && !(binding.reuses_port && other.reuses_port);
 }
 
 /* A connection that is over gives up its port, unless the program has bound it by number. */
-static bool keeps_port(const struct socket *socket) {
+static bool is_using_port(const struct socket *socket) {
   return socket->bound.port != 0 || has_peer(socket) || (socket->state != BROKEN && socket->state != CONNECTED);
 }
 
-static bool is_contested(const struct socket *socket, struct claim claim) {
+static bool has_conflict(const struct socket *socket, struct binding binding) {
   EACH(other, sockets)
-    if (other != socket && other->is_udp == socket->is_udp && keeps_port(other) && conflict(claim, claim_of(other)))
+    if (other != socket && other->is_udp == socket->is_udp && is_using_port(other) &&
+        is_conflict(binding, binding_of(other)))
       return true;
-  EACH(held, held_ports) if (!socket->is_udp && held->until > now() && conflict(claim, held->claim)) return true;
+  EACH(entry, time_waits)
+    if (!socket->is_udp && entry->until > now() && is_conflict(binding, entry->binding)) return true;
   return false;
 }
 
 bool is_in_use(const struct socket *socket, struct address address) {
-  return is_contested(socket, (struct claim){address, socket->options.reuses_address, socket->options.reuses_port});
+  return has_conflict(socket, (struct binding){address, socket->options.reuses_address, socket->options.reuses_port});
 }
 
 /* Gives the socket a port if it has none. Returns false if none is free. */
 bool choose_port(struct socket *socket) {
-  uint32_t first = draw(PORT, 0, 0) % FREE_PORTS + socket->id / 2;
-  for (int tries = 0; socket->own.port == 0 && tries < FREE_PORTS; tries++) {
-    uint16_t port = FIRST_FREE_PORT + (first + tries) % FREE_PORTS;
-    if (!is_contested(socket, (struct claim){.address.port = port})) socket->own.port = port;
+  uint32_t first = draw(DRAW_PORT, 0, 0) % EPHEMERAL_PORTS + socket->id / 2;
+  for (int tries = 0; socket->local.port == 0 && tries < EPHEMERAL_PORTS; tries++) {
+    uint16_t port = FIRST_EPHEMERAL_PORT + (first + tries) % EPHEMERAL_PORTS;
+    if (!has_conflict(socket, (struct binding){.address.port = port})) socket->local.port = port;
   }
-  return socket->own.port != 0;
+  return socket->local.port != 0;
 }
 
 /* Completes both addresses. Returns false if no port is free. */
 bool set_peer(struct socket *socket, struct address peer) {
-  if (socket->own.host == INADDR_ANY) socket->own.host = INADDR_LOOPBACK;
-  socket->peer = (struct address){peer.host == INADDR_ANY ? socket->own.host : peer.host, peer.port};
+  if (socket->local.host == INADDR_ANY) socket->local.host = INADDR_LOOPBACK;
+  socket->peer = (struct address){peer.host == INADDR_ANY ? socket->local.host : peer.host, peer.port};
   return choose_port(socket);
 }
 
-static bool is_same(struct claim one, struct claim other) {
-  return packed(one.address) == packed(other.address) && one.reuses_address == other.reuses_address &&
-         one.reuses_port == other.reuses_port;
+static bool is_same_binding(struct binding binding, struct binding other) {
+  return pack_address(binding.address) == pack_address(other.address) &&
+         binding.reuses_address == other.reuses_address && binding.reuses_port == other.reuses_port;
 }
 
-/* Nobody asks for the port that a caller got by chance, so that one is not held. */
-void hold_port(const struct socket *socket) {
-  bool is_caller = socket->id % 2 == 1;
-  if (is_caller && socket->bound.port == 0) return;
-  struct held_port **link = &held_ports;
-  while (*link != NULL && !is_same((*link)->claim, claim_of(socket))) link = &(*link)->next;
-  struct held_port held = {*link == NULL ? NULL : (*link)->next, claim_of(socket), program->machine,
-                           now() + TIME_WAIT_NS};
-  *link = memcpy(resized(*link, sizeof held), &held, sizeof held);
+/* Skips the ephemeral port of an outbound connection, which nobody will try to bind. */
+void enter_time_wait(const struct socket *socket) {
+  bool is_outbound = socket->id % 2 == 1;
+  if (is_outbound && socket->bound.port == 0) return;
+  struct time_wait **link = &time_waits;
+  while (*link != NULL && !is_same_binding((*link)->binding, binding_of(socket))) link = &(*link)->next;
+  struct time_wait entry = {*link == NULL ? NULL : (*link)->next, binding_of(socket), program->machine,
+                            now() + TIME_WAIT_NS};
+  *link = memcpy(xrealloc(*link, sizeof entry), &entry, sizeof entry);
 }
 
-void free_held_ports(void) {
-  EACH(held, held_ports) if (held->machine == program->machine) held->until = 0;
+void clear_time_waits(void) {
+  EACH(entry, time_waits) if (entry->machine == program->machine) entry->until = 0;
 }
 
 void bind_socket(struct thread *thread, struct socket *socket) {
   struct address address;
   int family = read_address(thread, argument(thread, 1), argument(thread, 2), &address);
-  if (family < 0) return answer(thread, family);
-  if (family == AF_UNSPEC && address.host != INADDR_ANY) return answer(thread, -EAFNOSUPPORT);
+  if (family < 0) return answer_call(thread, family);
+  if (family == AF_UNSPEC && address.host != INADDR_ANY) return answer_call(thread, -EAFNOSUPPORT);
   if (!is_local(address)) {
-    report(TRIES_UNSIMULATED, socket, OUTSIDE_ADDRESS, packed(address), 0);
-    return answer(thread, -EADDRNOTAVAIL);
+    report_call(SOCKET_CALL_UNSIMULATED, socket, UNSIMULATED_ADDRESS, pack_address(address), 0);
+    return answer_call(thread, -EADDRNOTAVAIL);
   }
-  if (socket->own.port != 0) return answer(thread, -EINVAL);
-  if (address.port != 0 && is_in_use(socket, address)) return answer(thread, -EADDRINUSE);
-  socket->own = socket->bound = address;
-  answer(thread, choose_port(socket) ? 0 : -EADDRINUSE);
+  if (socket->local.port != 0) return answer_call(thread, -EINVAL);
+  if (address.port != 0 && is_in_use(socket, address)) return answer_call(thread, -EADDRINUSE);
+  socket->local = socket->bound = address;
+  answer_call(thread, choose_port(socket) ? 0 : -EADDRINUSE);
 }

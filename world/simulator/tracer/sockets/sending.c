@@ -1,4 +1,8 @@
-/* The calls that write to a TCP socket. As on Linux, a write is short only if the send buffer is full. */
+/*
+ * Emulates write, send, sendfile and their variants on TCP sockets. The bytes go to the simulator's network model at
+ * once, and count against the send buffer until it acknowledges them. As on Linux, a write is short only if that is
+ * full.
+ */
 
 #include "sockets.h"
 #include "../disk/disk.h"
@@ -17,85 +21,86 @@ void choose_send_buffer(struct socket *socket, bool is_small) {
   socket->options.send_bytes = is_small ? SMALL_BUFFER_BYTES : LARGE_BUFFER_BYTES;
 }
 
-static int64_t room_of(const struct socket *socket) {
+static int64_t send_space_of(const struct socket *socket) {
   return MAX(0, MAX(socket->options.send_bytes, BUFFER_BYTES_MIN) - socket->unacknowledged);
 }
 
 /* Whether poll calls the socket writable. */
-bool has_room(const struct socket *socket) { return room_of(socket) >= socket->unacknowledged / 2; }
+bool has_send_space(const struct socket *socket) { return send_space_of(socket) >= socket->unacknowledged / 2; }
 
-void acknowledge(struct socket *socket, int64_t bytes) {
-  if (!has_room(socket)) choose_send_buffer(socket, false);
+void acknowledge_bytes(struct socket *socket, int64_t bytes) {
+  if (!has_send_space(socket)) choose_send_buffer(socket, false);
   socket->unacknowledged -= bytes;
 }
 
 static void fail_to_send(struct thread *thread, struct socket *socket) {
-  if (thread->transferred > 0) return answer(thread, thread->transferred);
+  if (thread->transferred > 0) return answer_call(thread, thread->transferred);
   int error = socket->error != 0 ? take_error(socket) : EPIPE;
   if (error == EPIPE && !(message_flags(thread) & MSG_NOSIGNAL)) {
     syscall(SYS_tgkill, thread->process->pid, thread->tid, SIGPIPE);
     note_signal(thread->process);
   }
-  answer(thread, -error);
+  answer_call(thread, -error);
 }
 
 /* Makes `outgoing` as long as what can be sent now. If that is nothing, it answers or parks the call instead. */
 static bool begin_sending(struct thread *thread, struct socket *socket, size_t length) {
-  if (socket->state == CONNECTING) await_room(thread, socket);
+  if (socket->state == CONNECTING) await_writable(thread, socket);
   else if (socket->state != CONNECTED || socket->is_write_shut) fail_to_send(thread, socket);
-  else if (length == 0) answer(thread, thread->transferred);
-  else if (room_of(socket) == 0) await_room(thread, socket);
+  else if (length == 0) answer_call(thread, thread->transferred);
+  else if (send_space_of(socket) == 0) await_writable(thread, socket);
   else {
-    size_t fitting = MIN(length, (size_t)room_of(socket));
+    size_t sendable = MIN(length, (size_t)send_space_of(socket));
     outgoing.length = 0;
-    reserve(&outgoing, fitting);
-    outgoing.length = fitting;
+    reserve_bytes(&outgoing, sendable);
+    outgoing.length = sendable;
     return true;
   }
   return false;
 }
 
-/* `copied` of the `length` bytes that the call has yet to send are in `outgoing`. It may also be an error. */
+/* `outgoing` holds `copied` of the `length` bytes that the call has yet to send. A negative `copied` is an error. */
 static void finish_sending(struct thread *thread, struct socket *socket, ssize_t copied, size_t length) {
-  if (copied <= 0) return answer(thread, thread->transferred > 0 ? thread->transferred : copied);
-  if (halts_before_send(thread, socket->peer_node)) return;
+  if (copied <= 0) return answer_call(thread, thread->transferred > 0 ? thread->transferred : copied);
+  if (check_crash_before_send(thread, socket->peer_node)) return;
   bool has_more = socket->options.is_corked || (message_flags(thread) & MSG_MORE);
-  spend(SEND_NS);
-  memcpy(report(SENDS, socket, has_more, 0, copied), outgoing.data, copied);
+  advance_time(SEND_NS);
+  memcpy(report_call(SOCKET_CALL_SEND, socket, has_more, 0, copied), outgoing.data, copied);
   socket->unacknowledged += copied;
   thread->transferred += copied;
-  if ((size_t)copied < length && room_of(socket) == 0) await_room(thread, socket);
-  else answer(thread, thread->transferred);
-  if (!thread->process->is_go || seeks_races()) draw_next_thread();
-  note_sent(thread, socket->peer_node);
+  if ((size_t)copied < length && send_space_of(socket) == 0) await_writable(thread, socket);
+  else answer_call(thread, thread->transferred);
+  if (!thread->process->is_go || is_race_seed()) force_reschedule();
+  check_crash_after_send(thread, socket->peer_node);
 }
 
 void send_buffers(struct thread *thread, struct socket *socket) {
-  if (message_flags(thread) & MSG_OOB) return refuse_call(thread);
-  if (message_flags(thread) & MSG_FASTOPEN) return answer(thread, -EOPNOTSUPP);
+  if (message_flags(thread) & MSG_OOB) return abort_unhandled_call(thread);
+  if (message_flags(thread) & MSG_FASTOPEN) return answer_call(thread, -EOPNOTSUPP);
   struct buffers buffers;
   int error = load_buffers(thread, thread->transferred, &buffers);
-  if (error != 0 || (buffers.length == 0 && call_number(thread) == SYS_writev)) return answer(thread, error);
+  if (error != 0 || (buffers.length == 0 && call_number(thread) == SYS_writev)) return answer_call(thread, error);
   if (!begin_sending(thread, socket, buffers.length)) return;
-  struct iovec ours = {outgoing.data, outgoing.length};
-  ssize_t copied = process_vm_readv(thread->tid, &ours, 1, buffers.parts, buffers.count, 0);
+  struct iovec local = {outgoing.data, outgoing.length};
+  ssize_t copied = process_vm_readv(thread->tid, &local, 1, buffers.parts, buffers.count, 0);
   finish_sending(thread, socket, copied < 0 ? -EFAULT : copied, buffers.length);
 }
 
 void send_file(struct thread *thread, struct socket *socket) {
-  int file = copy_of(thread->process, argument(thread, 1)).descriptor;
-  uint64_t offset_place = argument(thread, 2);
+  int file = get_fd_copy(thread->process, argument(thread, 1)).descriptor;
+  uint64_t offset_pointer = argument(thread, 2);
   off_t offset = lseek(file, 0, SEEK_CUR);
   struct stat status;
-  if (offset_place != 0 && !read_memory(thread, offset_place, &offset, sizeof offset)) return answer(thread, -EFAULT);
-  if (fstat(file, &status) != 0) return answer(thread, -EBADF);
-  if (!S_ISREG(status.st_mode) || offset < 0) return answer(thread, -EINVAL);
+  if (offset_pointer != 0 && !read_memory(thread, offset_pointer, &offset, sizeof offset))
+    return answer_call(thread, -EFAULT);
+  if (fstat(file, &status) != 0) return answer_call(thread, -EBADF);
+  if (!S_ISREG(status.st_mode) || offset < 0) return answer_call(thread, -EINVAL);
   size_t length = MIN(argument(thread, 3) - thread->transferred, (size_t)MAX(0, status.st_size - offset));
-  if (length == 0) return answer(thread, thread->transferred);
+  if (length == 0) return answer_call(thread, thread->transferred);
   if (!begin_sending(thread, socket, length)) return;
   ssize_t copied = pread(file, outgoing.data, outgoing.length, offset);
   if (copied < 0) copied = -errno;
-  else if (offset_place == 0) lseek(file, copied, SEEK_CUR);
-  else write_memory(thread, offset_place, &(off_t){offset + copied}, sizeof offset);
+  else if (offset_pointer == 0) lseek(file, copied, SEEK_CUR);
+  else write_memory(thread, offset_pointer, &(off_t){offset + copied}, sizeof offset);
   finish_sending(thread, socket, copied, length);
 }

@@ -1,20 +1,14 @@
 /*
- * A server's TCP and UDP sockets. The kernel never makes one, so nothing can reach a real network. We answer each call
- * from a socket's own state, and the simulator (servers/network) does all that lies between two sockets.
+ * A server's emulated TCP and UDP sockets. The kernel never creates one, so nothing can reach a real network. The
+ * tracer answers each system call from the state declared here, and reports it to the simulator's network model
+ * (servers/network/), which carries data between sockets and sends events back.
  */
 
-#include "../supervisor.h"
+#include "../tracer.h"
 
 #include <netinet/in.h>
 #include <sys/socket.h>
 
-/* The kinds of records. servers/network/records.ts has the same lists, and says what their values mean. */
-enum emitted { LISTENS, CONNECTS, ACCEPTS, SENDS, HAS_READ, ENDS, CLOSES, SETS_OPTIONS, TRIES_UNSIMULATED };
-enum told { BOOTED, INCOMING, ESTABLISHED, RECEIVED, ACKNOWLEDGED, PEER_ENDED, RESET, TIMED_OUT };
-enum unsimulated { IPV6, OUTSIDE_ADDRESS, NAME_QUERY, DATAGRAM, FOREIGN_SOCKET, UNKNOWN_OPTION };
-
-/* The simulator acknowledges no fewer bytes at once, because that takes a step. */
-#define ACKNOWLEDGED_BYTES_MIN 16384
 #define INERT_OPTIONS_MAX 48
 
 /* In the host's byte order. */
@@ -24,28 +18,26 @@ struct address {
 };
 
 struct options {
-  /* The simulator gets these as they lie here. */
-  struct settings {
-    int receive_bytes, low_water, user_timeout_ms, connect_retries, keeps_alive, idle_s, probe_interval_s, probes;
-  } settings;
+  /* The options that the network model needs. options.c relies on their coming first. */
+  struct socket_settings settings;
   int send_bytes, reuses_address, reuses_port, is_corked;
   bool has_fixed_send_bytes;
   struct linger linger;
   struct timeval receive_timeout, send_timeout;
   char congestion[16];
-  /* Those that only read back. */
+  /* Options without any effect, which are stored only for getsockopt. */
   int inert[INERT_OPTIONS_MAX];
 };
 
-/* What the program's descriptor shows at present (doorbell.c). */
-struct doorbell {
+/* The Unix connection behind the program's descriptor, and the readiness that it shows at present (notifier.c). */
+struct notifier {
   /* 0 until there is a descriptor. */
   ino_t inode;
   /* Our end, or -1. */
-  int far;
-  int64_t rung_at;
-  int rings, hung_up_ends;
-  bool is_wired, is_plugged, shows_read_end, shows_write_end, shows_error;
+  int tracer_end;
+  int64_t notified_at;
+  int tokens, hung_up_ends;
+  bool is_connected, is_buffer_filled, shows_read_shutdown, shows_write_shutdown, shows_error;
 };
 
 struct socket {
@@ -55,86 +47,86 @@ struct socket {
   int id;
   enum { UNCONNECTED, LISTENING, CONNECTING, CONNECTED, BROKEN } state;
   bool is_udp;
-  struct address own, peer;
+  struct address local, peer;
   /* What the program has asked for with bind. */
   struct address bound;
-  /* Counted from 1. It is 0 for a client. */
+  /* The number of the peer's node, from 1, or 0 if the peer is a client. */
   int peer_node;
   struct options options;
-  struct doorbell bell;
-  /* The listener, until the socket is accepted; and how many wait for this one. */
+  struct notifier notifier;
+  /* The listener in whose accept queue this socket waits, or null. */
   struct socket *listener;
-  int waiting;
-  /* No call of connect has told yet how the attempt ended. */
-  bool owes_result;
-  bool is_read_shut, is_write_shut, has_peer_ended;
+  int accept_queue_length;
+  /* The result of the connection attempt has not been returned by connect yet. */
+  bool has_unreported_connect;
+  bool is_read_shut, is_write_shut, has_received_fin;
   int error;
-  /* The program has read `received` up to `read_at`. */
+  /* The program has read `received` up to `read_offset`. */
   struct bytes received;
-  size_t read_at;
-  /* What a blocked read needs to go on, or 0. */
+  size_t read_offset;
+  /* How many unread bytes a blocked read needs to continue, or 0. */
   size_t awaited_bytes;
   int64_t total_read, reported_read, unacknowledged;
 };
 
-static inline size_t unread_bytes(const struct socket *socket) { return socket->received.length - socket->read_at; }
-static inline double packed(struct address address) { return (uint64_t)address.host << 16 | address.port; }
-static inline struct address unpacked(uint64_t value) { return (struct address){value >> 16, value}; }
+static inline size_t unread_bytes(const struct socket *socket) { return socket->received.length - socket->read_offset; }
+static inline double pack_address(struct address address) { return (uint64_t)address.host << 16 | address.port; }
+static inline struct address unpack_address(uint64_t value) { return (struct address){value >> 16, value}; }
 
 /* Handles a call whose first argument is the socket. It answers or parks the call, which must never run natively. */
 typedef void socket_handler(struct thread *, struct socket *);
 
 /* blocked-calls.c */
-struct copy first_copy(struct thread *);
-void release_kept_copies(void);
+struct fd_copy get_call_fd(struct thread *);
+void release_retained_fds(void);
 
 /* dispatch.c */
-bool takes_socket(const struct thread *);
-int64_t patience_of(struct thread *, const struct socket *, short event);
-socket_handler await_room, await_arrival;
+bool is_socket_call(const struct thread *);
+int64_t get_call_timeout(struct thread *, const struct socket *, short event);
+socket_handler await_writable, await_readable;
 
 /* table.c */
-/* Those of all programs, the newest first. */
+/* The sockets of all programs, newest first. */
 extern struct socket *sockets;
 struct socket *add_socket(int id, struct options);
-int new_socket_id(void);
+int allocate_socket_id(void);
 void remove_socket(struct socket *);
-void hang_up(struct socket *, bool resets);
+void report_close(struct socket *, bool sends_reset);
 void break_socket(struct socket *, int error);
 int take_error(struct socket *);
-char *report(enum emitted, const struct socket *, double first, double second, size_t length);
-void report_with_settings(enum emitted, const struct socket *, double first, double second);
+char *report_call(enum socket_call, const struct socket *, double first, double second, size_t length);
+void report_with_settings(enum socket_call, const struct socket *, double first, double second);
 
-/* doorbell.c */
-long open_doorbell(struct thread *, struct socket *, int flags);
-void ring(struct socket *);
-void show_arrival(struct socket *);
-void show_state(struct socket *, int near);
-void look_for_hang_ups(void);
-bool is_abandoned(const struct socket *);
+/* notifier.c */
+long open_notifier(struct thread *, struct socket *, int flags);
+void notify_readable(struct socket *);
+void raise_readiness(struct socket *);
+void sync_readiness(struct socket *, int tracee_end);
+void count_hang_ups(void);
+bool is_closed_by_program(const struct socket *);
 
 /* addresses.c */
-int read_address(const struct thread *, uint64_t place, int length, struct address *);
-int write_address(const struct thread *, uint64_t place, uint64_t length_place, struct address);
+int read_address(const struct thread *, uint64_t pointer, int length, struct address *);
+int write_address(const struct thread *, uint64_t pointer, uint64_t length_pointer, struct address);
 bool is_local(struct address);
 bool has_peer(const struct socket *);
-socket_handler get_own_address, get_peer_address;
+socket_handler on_getsockname, on_getpeername;
 
 /* ports.c */
 bool is_in_use(const struct socket *, struct address);
 bool choose_port(struct socket *);
 bool set_peer(struct socket *, struct address);
-void hold_port(const struct socket *);
-void free_held_ports(void);
+void enter_time_wait(const struct socket *);
+void clear_time_waits(void);
 socket_handler bind_socket;
 
 /* connections.c */
-socket_handler listen_on, connect_socket, accept_from, shut_down;
+socket_handler listen_socket, connect_socket, accept_connection, shutdown_socket;
 
 /* sending.c */
 void choose_send_buffer(struct socket *, bool is_small);
-bool has_room(const struct socket *);
-void acknowledge(struct socket *, int64_t bytes);
+bool has_send_space(const struct socket *);
+void acknowledge_bytes(struct socket *, int64_t bytes);
 socket_handler send_buffers, send_file;
 
 /* receiving.c */

@@ -1,24 +1,31 @@
-/* The sockets of all programs, from their creation to their last close. */
+/*
+ * The list of all emulated sockets. It creates them, notices when a program has closed the last descriptor of one, and
+ * reports socket calls to the simulator's network model.
+ */
 
 #include "sockets.h"
 
 struct socket *sockets;
 static bool may_have_closed;
 
-char *report(enum emitted kind, const struct socket *socket, double first, double second, size_t length) {
-  return emit((struct record){NETWORK, kind, length, .values = {socket == NULL ? 0 : socket->id, first, second}});
+/*
+ * `decodeSocketCall` in servers/network/records.ts names the two values. Returns where to write `length` bytes of data.
+ */
+char *report_call(enum socket_call kind, const struct socket *socket, double first, double second, size_t length) {
+  return emit_record(
+      (struct record){SUBJECT_NETWORK, kind, length, .values = {socket == NULL ? 0 : socket->id, first, second}});
 }
 
-void report_with_settings(enum emitted kind, const struct socket *socket, double first, double second) {
-  const struct settings *settings = &socket->options.settings;
-  memcpy(report(kind, socket, first, second, sizeof *settings), settings, sizeof *settings);
+void report_with_settings(enum socket_call kind, const struct socket *socket, double first, double second) {
+  const struct socket_settings *settings = &socket->options.settings;
+  memcpy(report_call(kind, socket, first, second, sizeof *settings), settings, sizeof *settings);
 }
 
-int new_socket_id(void) { return 2 * program->sockets_made++ + 1; }
+int allocate_socket_id(void) { return 2 * program->sockets_made++ + 1; }
 
 struct socket *add_socket(int id, struct options options) {
-  struct socket *socket = resized(NULL, sizeof *socket);
-  *socket = (struct socket){.next = sockets, .owner = program, .id = id, .options = options, .bell.far = -1};
+  struct socket *socket = xrealloc(NULL, sizeof *socket);
+  *socket = (struct socket){.next = sockets, .owner = program, .id = id, .options = options, .notifier.tracer_end = -1};
   return sockets = socket;
 }
 
@@ -26,16 +33,16 @@ void remove_socket(struct socket *socket) {
   struct socket **link = &sockets;
   while (*link != socket) link = &(*link)->next;
   *link = socket->next;
-  if (socket->bell.far >= 0) close(socket->bell.far);
+  if (socket->notifier.tracer_end >= 0) close(socket->notifier.tracer_end);
   free(socket->received.data);
   free(socket);
 }
 
-struct socket *socket_with_inode(ino_t inode) {
+struct socket *find_socket_by_inode(ino_t inode) {
   EACH(socket, sockets) {
-    if (socket->bell.inode != inode) continue;
+    if (socket->notifier.inode != inode) continue;
     if (socket->owner == program) return socket;
-    report(TRIES_UNSIMULATED, NULL, FOREIGN_SOCKET, 0, 0);
+    report_call(SOCKET_CALL_UNSIMULATED, NULL, UNSIMULATED_PASSED_SOCKET, 0, 0);
   }
   return NULL;
 }
@@ -46,7 +53,7 @@ int take_error(struct socket *socket) {
   return error;
 }
 
-/* What has arrived can still be read. */
+/* Fails the connection. Data that has already arrived can still be read. */
 void break_socket(struct socket *socket, int error) {
   socket->state = BROKEN;
   socket->error = error;
@@ -54,26 +61,26 @@ void break_socket(struct socket *socket, int error) {
 }
 
 /* Ends the socket's part in the network. The simulator resets the connections that a listener has not accepted. */
-void hang_up(struct socket *socket, bool resets) {
-  for (struct socket *other = sockets, *next; socket->waiting > 0; other = next) {
+void report_close(struct socket *socket, bool sends_reset) {
+  for (struct socket *other = sockets, *next; socket->accept_queue_length > 0; other = next) {
     next = other->next;
     if (other->listener != socket) continue;
     remove_socket(other);
-    socket->waiting--;
+    socket->accept_queue_length--;
   }
-  if (socket->state != UNCONNECTED) report(CLOSES, socket, socket->total_read, resets, 0);
+  if (socket->state != UNCONNECTED) report_call(SOCKET_CALL_CLOSE, socket, socket->total_read, sends_reset, 0);
 }
 
 static void close_socket(struct socket *socket) {
   struct linger linger = socket->options.linger;
-  bool resets = unread_bytes(socket) > 0 || (linger.l_onoff && linger.l_linger == 0);
-  if (socket->state == CONNECTED && !socket->has_peer_ended && !resets) hold_port(socket);
-  hang_up(socket, resets);
+  bool sends_reset = unread_bytes(socket) > 0 || (linger.l_onoff && linger.l_linger == 0);
+  if (socket->state == CONNECTED && !socket->has_received_fin && !sends_reset) enter_time_wait(socket);
+  report_close(socket, sends_reset);
   remove_socket(socket);
 }
 
-/* The sockets that a listener takes with it are newer, so the loop has passed them. */
-static void close_those(bool (*must_close)(const struct socket *)) {
+/* Closing a listener also frees its accept queue. Those sockets are newer, so the loop has already passed them. */
+static void close_matching_sockets(bool (*must_close)(const struct socket *)) {
   for (struct socket *socket = sockets, *next; socket != NULL; socket = next) {
     next = socket->next;
     if (socket->owner == program && must_close(socket)) close_socket(socket);
@@ -84,18 +91,18 @@ static bool has_descriptor(const struct socket *socket) { return socket->listene
 
 /* For a program whose processes are gone. */
 void close_sockets(void) {
-  release_kept_copies();
-  close_those(has_descriptor);
+  release_retained_fds();
+  close_matching_sockets(has_descriptor);
 }
 
 /* A close runs natively. To save a stop, we look at its effect at the next call, or at the end of the step. */
 void note_closing(void) { may_have_closed = true; }
 
-/* Closes those whose last descriptor is gone. */
+/* Closes the sockets whose last descriptor is gone. */
 void sweep_sockets(void) {
-  release_kept_copies();
+  release_retained_fds();
   if (!may_have_closed || program->sockets_made == 0) return;
   may_have_closed = false;
-  look_for_hang_ups();
-  close_those(is_abandoned);
+  count_hang_ups();
+  close_matching_sockets(is_closed_by_program);
 }

@@ -1,14 +1,17 @@
-/* Go's runtime needs no help to be repeatable, but these measures save it many stops. */
+/*
+ * Optimizations for Go programs. They are deterministic without these, but make many more ptrace stops, mostly in
+ * sysmon: the runtime's monitor thread, which takes processors away from goroutines that block in system calls.
+ */
 
-#include "../supervisor.h"
+#include "../tracer.h"
 
-/* Its monitor thread naps for 20 µs to 10 ms whenever the program has work. It is rarely needed, so it naps longer. */
-#define MONITOR_FIRST_NAP_NS (20 * US)
-#define MONITOR_NAP_NS (100 * MS)
-/* How long a goroutine may block in a call before the monitor looks. Most short waits for the disk go unseen. */
-#define PATIENCE_NS (100 * US)
-#define DISK_PATIENCE_NS MS
-#define DISK_WAITS_PER_EARLY_LOOK 16
+/* sysmon sleeps for 20 µs to 10 ms while the program has work. We recognize it by that, and lengthen its sleeps. */
+#define SYSMON_FIRST_SLEEP_NS (20 * US)
+#define SYSMON_SLEEP_NS (100 * MS)
+/* How long a goroutine may block in a call before we wake sysmon. Most short disk waits end before that. */
+#define SYSMON_DELAY_NS (100 * US)
+#define SYSMON_DISK_DELAY_NS MS
+#define DISK_WAITS_PER_EARLY_WAKE 16
 
 /* Go's linker puts a note with its name into the first page. */
 bool is_go_file(const char *path) {
@@ -20,59 +23,60 @@ bool is_go_file(const char *path) {
   return length > 0 && memmem(page, length, NOTE, sizeof NOTE) != NULL;
 }
 
-/* For a thread that has just executed a program. The first one may be a launcher, whose filter the others inherit. */
+/* Runs after each exec. The first executable may be a launcher in Go, whose seccomp filter later ones inherit. */
 void prepare_go(struct thread *thread) {
   struct process *process = thread->process;
   char path[64];
   snprintf(path, sizeof path, "/proc/%d/exe", process->pid);
   process->is_go = is_go_file(path);
-  process->monitor_id = 0;
+  process->sysmon_id = 0;
   if (program->began_as_go && program->has_executed) stop_at_reads(thread);
-  fit_input_to(process);
+  set_stdin_flags_for(process);
 }
 
 /*
  * If its input never blocks, Go waits in its poller, and needs no monitor to keep other goroutines running. All
  * processes share the pipe's flags, so we set them for whichever is about to run.
  */
-void fit_input_to(const struct process *process) {
+void set_stdin_flags_for(const struct process *process) {
   if (process->is_go == program->is_input_for_go) return;
   program->is_input_for_go = process->is_go;
   if (process->is_go) program->input_flags = fcntl(program->input_reader, F_GETFL);
   fcntl(program->input_reader, F_SETFL, process->is_go ? O_NONBLOCK : program->input_flags);
 }
 
-/* For F_SETFL. Input must go on not blocking, because its reads may not stop. Go copes with that. */
+/* Ignores F_SETFL on stdin, which must stay non-blocking because its reads may run natively. Go copes with that. */
 void on_go_fcntl(struct thread *thread) {
-  if (thread->process->is_go && (int)argument(thread, 0) == STDIN_FILENO) answer(thread, 0);
+  if (thread->process->is_go && (int)argument(thread, 0) == STDIN_FILENO) answer_call(thread, 0);
 }
 
-static bool is_poller(const struct thread *thread) {
+static bool is_netpoller(const struct thread *thread) {
   return thread->state == ON_DESCRIPTORS && call_number(thread) == SYS_epoll_pwait;
 }
 
-/* For a thread that has been parked with a deadline. */
+/* Postpones the deadline of a thread that has just been parked, if it is sysmon or the netpoller. */
 void adjust_go_wait(struct thread *thread) {
   struct process *process = thread->process;
-  bool naps = call_number(thread) == SYS_nanosleep;
-  if (naps && process->monitor_id == 0 && thread->asked_deadline == now() + MONITOR_FIRST_NAP_NS)
-    process->monitor_id = thread->id;
-  if (naps && thread->id == process->monitor_id) thread->deadline = (now() / MONITOR_NAP_NS + 1) * MONITOR_NAP_NS;
+  bool is_sleep = call_number(thread) == SYS_nanosleep;
+  if (is_sleep && process->sysmon_id == 0 && thread->requested_deadline == now() + SYSMON_FIRST_SLEEP_NS)
+    process->sysmon_id = thread->id;
+  if (is_sleep && thread->id == process->sysmon_id) thread->deadline = (now() / SYSMON_SLEEP_NS + 1) * SYSMON_SLEEP_NS;
   // The poller rounds its timeout down, and would wake twice for each timer.
-  else if (is_poller(thread) && (int)argument(thread, 3) > 1) thread->deadline += MS;
+  else if (is_netpoller(thread) && (int)argument(thread, 3) > 1) thread->deadline += MS;
 }
 
 /*
- * For a process whose threads all wait. A goroutine that blocks in a call may hold up others until the monitor has seen
- * it there twice. So the monitor looks soon, and less often the longer the call lasts.
+ * Runs when all threads wait. A goroutine that blocks in a call may hold up others until sysmon has seen it there
+ * twice. So sysmon is woken soon, and less often the longer the call lasts.
  */
-void alert_go_monitor(const struct process *process) {
-  struct thread *monitor = thread_with_id(process->monitor_id);
-  if (monitor == NULL || monitor->state != ASLEEP) return;
+void schedule_go_sysmon(const struct process *process) {
+  struct thread *sysmon = find_thread(process->sysmon_id);
+  if (sysmon == NULL || sysmon->state != ASLEEP) return;
   EACH(thread, program->threads) {
-    if (thread->process != process || thread == monitor || thread->state == ON_FUTEX || is_poller(thread)) continue;
-    bool is_early = thread->state != ON_DISK || draw(EARLY_LOOK, thread->parked_at, 0) % DISK_WAITS_PER_EARLY_LOOK == 0;
-    int64_t look_at = now() + MAX(now() - thread->parked_at, is_early ? PATIENCE_NS : DISK_PATIENCE_NS);
-    if (look_at < thread->asked_deadline && look_at < monitor->deadline) monitor->deadline = look_at;
+    if (thread->process != process || thread == sysmon || thread->state == ON_FUTEX || is_netpoller(thread)) continue;
+    bool is_early =
+        thread->state != ON_DISK || draw(DRAW_EARLY_SYSMON, thread->parked_at, 0) % DISK_WAITS_PER_EARLY_WAKE == 0;
+    int64_t wake_at = now() + MAX(now() - thread->parked_at, is_early ? SYSMON_DELAY_NS : SYSMON_DISK_DELAY_NS);
+    if (wake_at < thread->requested_deadline && wake_at < sysmon->deadline) sysmon->deadline = wake_at;
   }
 }

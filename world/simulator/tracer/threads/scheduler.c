@@ -1,30 +1,35 @@
 /*
- * Runs a program's threads, one at a time and in a seeded order, until all of them wait.
+ * The deterministic scheduler. A step runs a program's threads, one at a time, until all of them wait. Each turn goes
+ * to the runnable thread with the lowest rank, and lasts until that thread blocks or a handler ends the turn.
  *
- * An added print must leave a run as it was. So calls, switches and readings of the clock take no time until a program
- * makes very many of them, and the order of threads is drawn from the time, not from a count of such events.
+ * Adding a print statement to a program must not change its schedule. So ranks are drawn from the seed and the virtual
+ * time, never from a count of events. For the same reason system calls, turns and clock readings are free: they take no
+ * virtual time until a program makes very many of them.
  */
 
-#include "../supervisor.h"
+#include "../tracer.h"
 #include "../disk/disk.h"
 
 /* A step ends after this much virtual time even if threads can run, so that other nodes get their turn. */
 #define STEP_NS MS
 /* What it costs to be woken by input or by a timer. */
 #define WAKE_NS (3 * US)
-/* Time must pass for a thread that never waits, for threads that only wake each other, and for a clock watcher. */
+/*
+ * Time must pass for a thread that never waits, for threads that only wake each other, and for one that polls the
+ * clock.
+ */
 #define FREE_CALLS 20000
 #define BUSY_CALL_NS (100 * US)
 #define FREE_TURNS 500
 #define BUSY_TURN_NS (2 * US)
 /* Python reads the clock for each lock that it takes, and so hundreds of times for an import. */
 #define FREE_READINGS 8192
-#define WATCH_READINGS 512
-#define WATCHING_NS (50 * US)
-/* Once it has watched for long, its time passes much faster. */
-#define LONG_WATCH_READINGS 64
-#define LONG_WATCH_NS (500 * US)
-/* A program that neither rests nor writes a message for this long spins. */
+#define POLLING_READINGS 512
+#define CLOCK_POLL_NS (50 * US)
+/* Once a thread has polled the clock for long, time passes much faster. */
+#define LONG_POLLING_READINGS 64
+#define LONG_CLOCK_POLL_NS (500 * US)
+/* A program that is never idle and writes no message for this long counts as spinning. */
 #define BUSY_NS_MAX (5 * SECOND)
 #define SERVER_BUSY_NS_MAX (60 * SECOND)
 #define TURNS_BETWEEN_POLLS 16
@@ -32,9 +37,9 @@
 static bool is_turn_over;
 
 /*
- * Whether the threads of a process go on when they wake or start another. One of Go must not be left inside the
- * runtime, where others may wait for it without a call. One of Python or Ruby holds the interpreter's lock, so others
- * could only queue for that, and the next print would let them in.
+ * Whether a thread keeps running after it wakes or starts another. A Go thread must not be suspended inside the
+ * runtime, where others may spin on it. A Python or Ruby thread holds the interpreter's lock, so others could only
+ * queue for that, and the next print would let them in.
  */
 bool needs_long_turns(const struct process *process) {
   char link[32], path[PATH_MAX] = {0};
@@ -44,60 +49,61 @@ bool needs_long_turns(const struct process *process) {
 }
 
 /* Lets another thread run if it outranks this one, unless this one has long turns. */
-void yield_turn(void) { is_turn_over = true; }
+void end_turn(void) { is_turn_over = true; }
 
-/* The same for any thread. */
-void draw_next_thread(void) {
-  program->runner = 0;
-  yield_turn();
+/* Ends the turn even of a thread that has long turns. */
+void force_reschedule(void) {
+  program->long_turn_thread_id = 0;
+  end_turn();
 }
 
-/* Lets the threads run first that have given way less often. */
-void give_way(struct thread *thread) {
-  thread->ways_given++;
-  draw_next_thread();
+/* Ends the turn, and ranks the thread behind all that have yielded less often in this step. */
+void yield_thread(struct thread *thread) {
+  thread->yields++;
+  force_reschedule();
 }
 
 bool is_busy(const struct thread *thread) { return thread->calls > FREE_CALLS; }
 
 /* The lowest runs first. */
 static uint64_t rank_of(const struct thread *thread) {
-  uint64_t round = (uint64_t)thread->ways_given << 32;
-  return round | (uint32_t)draw(RANK, now(), round | thread->id);
+  uint64_t round = (uint64_t)thread->yields << 32;
+  return round | (uint32_t)draw(DRAW_RANK, now(), round | thread->id);
 }
 
 static struct thread *choose_thread(void) {
   struct thread *chosen = NULL;
   EACH(thread, program->threads) {
     if (thread->state != RUNNABLE) continue;
-    if (thread->id == program->runner) return thread;
+    if (thread->id == program->long_turn_thread_id) return thread;
     if (chosen == NULL || rank_of(thread) < rank_of(chosen)) chosen = thread;
   }
-  program->runner = chosen != NULL && chosen->process->has_long_turns ? chosen->id : 0;
+  program->long_turn_thread_id = chosen != NULL && chosen->process->has_long_turns ? chosen->id : 0;
   return chosen;
 }
 
 static int free_readings_of(const struct thread *thread) {
-  if (thread->polls == 0) return FREE_READINGS;
-  return is_polling(thread) ? LONG_WATCH_READINGS : WATCH_READINGS;
+  if (thread->empty_polls == 0) return FREE_READINGS;
+  return is_polling(thread) ? LONG_POLLING_READINGS : POLLING_READINGS;
 }
 
+/* Advances time for a thread that has used up its free clock readings. */
 static void charge_readings(struct thread *thread) {
-  bool is_long = keeps_polling(thread);
-  spend(is_long ? LONG_WATCH_NS : WATCHING_NS);
-  if (program->clock->wall_ns > now()) spend(program->clock->wall_ns - now());
-  if (is_long) give_way(thread);
-  else yield_turn();
+  bool is_long = count_empty_poll(thread);
+  advance_time(is_long ? LONG_CLOCK_POLL_NS : CLOCK_POLL_NS);
+  if (program->clock->wall_ns > now()) advance_time(program->clock->wall_ns - now());
+  if (is_long) yield_thread(thread);
+  else end_turn();
 }
 
 static void on_call(struct thread *thread) {
   load_call(thread);
-  note_stop(thread);
+  record_stop(thread);
   thread->has_mask = false;
   if (!is_busy(thread)) thread->calls++;
   else {
-    spend(BUSY_CALL_NS);
-    give_way(thread);
+    advance_time(BUSY_CALL_NS);
+    yield_thread(thread);
   }
   handle_call(thread);
 }
@@ -110,28 +116,28 @@ static void on_stop(struct thread *thread, int status) {
   case PTRACE_EVENT_FORK:
   case PTRACE_EVENT_VFORK: return on_new_child(thread);
   }
-  if (WSTOPSIG(status) == SIGSEGV && answer_instruction(thread)) return;
-  before_delivery(thread);
+  if (WSTOPSIG(status) == SIGSEGV && emulate_trapped_instruction(thread)) return;
+  on_signal_stop(thread);
   thread->signal_to_deliver = WSTOPSIG(status);
 }
 
 static void run_turn(struct thread *thread) {
   is_turn_over = false;
   program->clock->free_readings = free_readings_of(thread);
-  move_to_processor(thread);
-  fit_input_to(thread->process);
-  if (thread->retries) handle_call(thread);
-  thread->retries = false;
-  if (thread->new_child != 0) tell_new_child(thread);
-  while (thread->state == RUNNABLE && program->outcome == WAITING) {
+  move_to_pinned_cpu(thread);
+  set_stdin_flags_for(thread->process);
+  if (thread->is_retrying) handle_call(thread);
+  thread->is_retrying = false;
+  if (thread->new_child_id != 0) return_child_id(thread);
+  while (thread->state == RUNNABLE && program->outcome == OUTCOME_WAITING) {
     int status = run_until_stop(thread, PTRACE_CONT);
-    if (status == GONE) return;
+    if (status == NO_STOP) return;
     on_stop(thread, status);
     if (program->clock->free_readings <= 0 && thread->state == RUNNABLE) charge_readings(thread);
     if (!is_turn_over) continue;
     // A call that was left to run natively must end first, because it may block once another thread has run.
     bool is_in_call = status >> 16 == PTRACE_EVENT_SECCOMP && call_number(thread) != NO_CALL;
-    if (is_in_call && thread->state == RUNNABLE && !thread->retries) finish_call(thread);
+    if (is_in_call && thread->state == RUNNABLE && !thread->is_retrying) run_to_syscall_stop(thread);
     return;
   }
 }
@@ -139,21 +145,21 @@ static void run_turn(struct thread *thread) {
 /* Returns when the program must run next, even without input. */
 int64_t run_step(void) {
   int64_t end = now() + STEP_NS;
-  spend(WAKE_NS);
+  advance_time(WAKE_NS);
   // The order of threads then depends on nothing that happened in earlier steps, so a shrunk trial often keeps it.
-  EACH(thread, program->threads) thread->ways_given = 0;
+  EACH(thread, program->threads) thread->yields = 0;
   bool must_poll = feed_input() || is_server();
   if (must_poll) wake_polling_threads();
-  for (int turn = 1; program->outcome == WAITING; turn++) {
+  for (int turn = 1; program->outcome == OUTCOME_WAITING; turn++) {
     if (is_halted()) {
       drain_output();
       return NEVER;
     }
     if (must_poll || turn % TURNS_BETWEEN_POLLS == 0) wake_ready_threads();
     must_poll = false;
-    if (turn > FREE_TURNS) spend(BUSY_TURN_NS);
+    if (turn > FREE_TURNS) advance_time(BUSY_TURN_NS);
     expire_waits();
-    struct thread *thread = interrupt_a_wait();
+    struct thread *thread = route_pending_signals();
     if (thread == NULL) thread = choose_thread();
     if (thread == NULL) {
       drain_output();
@@ -161,14 +167,14 @@ int64_t run_step(void) {
       if (wake_ready_threads()) continue;
       program->busy_ns = 0;
       if (is_server()) program->forks_since_output = 0;
-      EACH(process, program->processes) if (process->is_go) alert_go_monitor(process);
+      EACH(process, program->processes) if (process->is_go) schedule_go_sysmon(process);
       return expire_waits();
     } else if (now() < end) run_turn(thread);
     else break;
-    sweep_dead();
+    free_dead_tasks();
   }
   drain_output();
-  program->busy_ns = step_output.length > 0 ? 0 : program->busy_ns + now() - (end - STEP_NS);
-  if (program->busy_ns > (is_server() ? SERVER_BUSY_NS_MAX : BUSY_NS_MAX)) give_up(SPINS, 0);
+  program->busy_ns = step_stdout.length > 0 ? 0 : program->busy_ns + now() - (end - STEP_NS);
+  if (program->busy_ns > (is_server() ? SERVER_BUSY_NS_MAX : BUSY_NS_MAX)) end_program_with(OUTCOME_SPINS, 0);
   return now();
 }

@@ -1,14 +1,15 @@
 /*
- * A thread may wait for another in a loop without any call. When one has run for long, the watchdog stops it, and we
- * follow it instruction by instruction. If its registers go round in a cycle, it rests, and others can run.
+ * Detects spin loops. A thread may wait for another without any system call, and would wait forever because only one
+ * thread runs. When a thread has run for long, the watchdog stops it, and we single-step it. If its register states
+ * form a cycle, it is parked for a while so that others can run.
  *
- * Real time decides when we look, so looking must leave no trace: the thread rests at the same point of its cycle in
- * every run, and any other thread just goes on. A loop that counts has no cycle, even if it counts in memory, because
- * the count shows in the flags. The exception is an atomic counter that the loop never reads, such as MongoDB's count
- * of the uses of a lock. Its value differs between runs.
+ * Real time decides when we check, so a check must not affect the execution. A spinning thread is first stepped to the
+ * lowest state of its cycle, which is the same in every run; any other thread just continues. A loop that counts has no
+ * cycle, even if it counts in memory, because the count shows in the flags. The exception is an atomic counter that the
+ * loop never reads, such as MongoDB's count of the uses of a lock. Its value differs between runs.
  */
 
-#include "../supervisor.h"
+#include "../tracer.h"
 
 #define SHORT_CYCLE_STEPS 256
 #define CYCLE_STEPS_MAX 4096
@@ -17,20 +18,20 @@
 /* How often a cycle may pass through its loop. The flags of a count recur too, but only after many more passes. */
 #define PASSES_MAX 4
 #define DIGEST_BITS 40
-#define SHORTEST_REST_NS (100 * US)
-#define LONGEST_REST_NS (200 * MS)
+#define PARK_NS_MIN (100 * US)
+#define PARK_NS_MAX (200 * MS)
 #define SPIN_NS_MAX (60 * SECOND)
-/* The kernel restarts a call that has one of this many results, and a step would then run it. */
+/* The number of the kernel's restart codes, from RESTART_SYS down. With one of them, a step would rerun a call. */
 #define RESTART_RESULTS 5
 
 /* A digest of the registers. It begins with the address of the instruction, which thus decides the order of states. */
-static uint64_t state_of(const struct thread *thread) {
+static uint64_t digest_registers(const struct thread *thread) {
   static const long SETS[] = {NT_PRSTATUS, NT_PRFPREG};
   uint64_t digest = 0;
   for (size_t set = 0; set < COUNT_OF(SETS); set++) {
     uint64_t words[128] = {0};
     ptrace(PTRACE_GETREGSET, thread->tid, SETS[set], &(struct iovec){words, sizeof words});
-    for (size_t at = 0; at < COUNT_OF(words); at++) digest = mixed(digest + words[at]);
+    for (size_t i = 0; i < COUNT_OF(words); i++) digest = mix64(digest + words[i]);
   }
   registers current;
   get_registers(thread->tid, &current);
@@ -38,75 +39,75 @@ static uint64_t state_of(const struct thread *thread) {
 }
 
 /* Runs one instruction. If something else stops the thread, `status` tells what. */
-static bool step(struct thread *thread, int *status) {
+static bool single_step(struct thread *thread, int *status) {
   registers current;
   uint32_t code;
   get_registers(thread->tid, &current);
   read_memory(thread, instruction_pointer(&current), &code, sizeof code);
-  long result = result_in(&current);
-  if (!can_step(code) || (result <= RESTARTS_IF_ASKED && result > RESTARTS_IF_ASKED - RESTART_RESULTS)) return false;
+  long result = result_of(&current);
+  if (!can_single_step(code) || (result <= RESTART_SYS && result > RESTART_SYS - RESTART_RESULTS)) return false;
   int stop = run_until_stop(thread, PTRACE_SINGLESTEP);
   if (stop >> 8 != SIGTRAP) *status = stop;
-  else hide_atomic_count(thread->tid, code);
+  else clear_atomic_flags(thread->tid, code);
   return stop >> 8 == SIGTRAP;
 }
 
-static bool reaches_resting_point(struct thread *thread, int *status) {
-  for (int steps = 0; steps < thread->spin.length && step(thread, status); steps++)
-    if (state_of(thread) == thread->spin.resting_point) return true;
+static bool step_to_park_point(struct thread *thread, int *status) {
+  for (int steps = 0; steps < thread->spin.length && single_step(thread, status); steps++)
+    if (digest_registers(thread) == thread->spin.park_point) return true;
   return false;
 }
 
-/* The shortest cycle in the states without their lowest bits, or 0. */
-static int cycle_in(const uint64_t *states, int count, int ignored_bits) {
+/* Returns the shortest period of the states, ignoring their lowest bits, or 0 if there is none. */
+static int find_period(const uint64_t *states, int count, int ignored_bits) {
   for (int length = 1; length <= count / ROUNDS; length++) {
-    int at = length;
-    while (at < count && (states[at] ^ states[at - length]) >> ignored_bits == 0) at++;
-    if (at == count) return length;
+    int i = length;
+    while (i < count && (states[i] ^ states[i - length]) >> ignored_bits == 0) i++;
+    if (i == count) return length;
   }
   return 0;
 }
 
-/* Steps are slow, so long cycles are sought only in later looks. */
-static bool finds_cycle(struct thread *thread, int looks, int *status) {
-  int longest = looks == 1 ? SHORT_CYCLE_STEPS : MIN(SHORT_CYCLE_STEPS << looks, CYCLE_STEPS_MAX);
+/* Single-stepping is slow, so only later checks search for long cycles. */
+static bool detect_cycle(struct thread *thread, int spin_checks, int *status) {
+  int longest = spin_checks == 1 ? SHORT_CYCLE_STEPS : MIN(SHORT_CYCLE_STEPS << spin_checks, CYCLE_STEPS_MAX);
   int count = ROUNDS * longest;
   uint64_t states[ROUNDS * CYCLE_STEPS_MAX], lowest = UINT64_MAX;
   bool has_recurred = false;
-  for (int at = 0; at < count; at++) {
-    if ((at > longest && !has_recurred) || !step(thread, status)) return false;
-    states[at] = state_of(thread);
-    lowest = MIN(lowest, states[at]);
-    has_recurred |= at > 0 && states[at] == states[0];
+  for (int i = 0; i < count; i++) {
+    if ((i > longest && !has_recurred) || !single_step(thread, status)) return false;
+    states[i] = digest_registers(thread);
+    lowest = MIN(lowest, states[i]);
+    has_recurred |= i > 0 && states[i] == states[0];
   }
-  int length = cycle_in(states, count, 0);
-  thread->spin = (struct spin){.length = length, .resting_point = lowest, .began_at = now()};
-  return length > 0 && length <= PASSES_MAX * cycle_in(states, count, DIGEST_BITS);
+  int length = find_period(states, count, 0);
+  thread->spin = (struct spin){.length = length, .park_point = lowest, .began_at = now()};
+  return length > 0 && length <= PASSES_MAX * find_period(states, count, DIGEST_BITS);
 }
 
-/* The loop may hold a lock that the other thread needs, so each rest is at another point. */
-static bool moves_resting_point(struct thread *thread, int *status) {
-  for (int steps = draw(RESTING_POINT, now(), thread->id) % thread->spin.length; steps > 0; steps--)
-    if (!step(thread, status)) return false;
-  thread->spin.resting_point = state_of(thread);
+/* The loop may hold a lock that the other thread needs, so the thread is parked at a newly drawn point each time. */
+static bool move_park_point(struct thread *thread, int *status) {
+  for (int steps = draw(DRAW_PARK_POINT, now(), thread->id) % thread->spin.length; steps > 0; steps--)
+    if (!single_step(thread, status)) return false;
+  thread->spin.park_point = digest_registers(thread);
   return true;
 }
 
-/* Returns 0 if the thread can run on, GONE if it rests, or else the status with which it has stopped. */
-int rest_if_spinning(struct thread *thread, int looks) {
-  // A step would take away the handler of a blocked SIGTRAP.
+/* Returns 0 if the thread can continue, NO_STOP if it was parked, or else the status with which it has stopped. */
+int park_if_spinning(struct thread *thread, int spin_checks) {
+  // If SIGTRAP is blocked, a single step resets its handler.
   uint64_t mask = 0;
   ptrace(PTRACE_GETSIGMASK, thread->tid, sizeof mask, &mask);
   ptrace(PTRACE_SETSIGMASK, thread->tid, sizeof mask, &(uint64_t){mask & ~SIGNAL_BIT(SIGTRAP)});
   int status = 0;
-  bool spins = (thread->spin.has_rested || finds_cycle(thread, looks, &status)) &&
-               reaches_resting_point(thread, &status) && moves_resting_point(thread, &status);
+  bool is_spinning = (thread->spin.was_parked || detect_cycle(thread, spin_checks, &status)) &&
+                     step_to_park_point(thread, &status) && move_park_point(thread, &status);
   ptrace(PTRACE_SETSIGMASK, thread->tid, sizeof mask, &mask);
-  thread->spin.has_rested = spins;
-  if (!spins) return status;
+  thread->spin.was_parked = is_spinning;
+  if (!is_spinning) return status;
   int64_t spun_ns = now() - thread->spin.began_at;
-  if (spun_ns > SPIN_NS_MAX) give_up(SPINS, 0);
+  if (spun_ns > SPIN_NS_MAX) end_program_with(OUTCOME_SPINS, 0);
   thread->call.number = NO_CALL;
-  park(thread, SPINNING, now() + MAX(SHORTEST_REST_NS, MIN(spun_ns / 4, LONGEST_REST_NS)));
-  return GONE;
+  park_thread(thread, SPINNING, now() + MAX(PARK_NS_MIN, MIN(spun_ns / 4, PARK_NS_MAX)));
+  return NO_STOP;
 }

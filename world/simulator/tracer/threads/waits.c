@@ -1,69 +1,74 @@
-/* When a thread's wait ends. A sleep lasts as long as it would on an idle machine, however short it is. */
+/*
+ * Parks threads, and ends their waits when virtual time reaches their deadlines. A parked thread stays in its ptrace
+ * stop, and the scheduler skips it. Even a very short sleep lasts about as long as it would on an idle machine.
+ */
 
-#include "../supervisor.h"
+#include "../tracer.h"
 
 /*
  * Real timers are a little late, and so break ties between nodes. Deadlines in one slot end together, so the few
  * nanoseconds that another reading of the clock adds to a deadline change nothing.
  */
 #define SLOT_NS (40 * US)
-#define LATENESS_MIN_NS (20 * US)
-/* A thread that keeps looking for work without ever waiting is made to rest between two looks, unless input comes. */
+#define SLACK_MIN_NS (20 * US)
+/* After this many empty polls in a row, each further poll is delayed, unless input arrives. */
 #define FREE_POLLS 64
-#define POLL_REST_NS MS
+#define POLL_DELAY_NS MS
 
 /* Waiters with lower tickets have come earlier. */
-uint64_t new_ticket(void) {
+uint64_t next_ticket(void) {
   static uint64_t tickets;
   return tickets++;
 }
 
-bool is_polling(const struct thread *thread) { return thread->polls > FREE_POLLS; }
+bool is_polling(const struct thread *thread) { return thread->empty_polls > FREE_POLLS; }
 
-/* Counts a look for work that has found none. Returns whether the thread has made many since it last waited. */
-bool keeps_polling(struct thread *thread) {
-  if (!is_polling(thread)) thread->polls++;
+/* Counts a poll that has found nothing. Returns whether the thread is now busy-polling. */
+bool count_empty_poll(struct thread *thread) {
+  if (!is_polling(thread)) thread->empty_polls++;
   return is_polling(thread);
 }
 
-static int64_t soon_after(int64_t deadline) {
+static int64_t add_timer_slack(int64_t deadline) {
   int64_t slot = (deadline > now() ? deadline : now()) / SLOT_NS + 1;
-  return slot * SLOT_NS + LATENESS_MIN_NS + draw(LATENESS, slot, 0) % SLOT_NS;
+  return slot * SLOT_NS + SLACK_MIN_NS + draw(DRAW_TIMER_SLACK, slot, 0) % SLOT_NS;
 }
 
-void park(struct thread *thread, enum state state, int64_t deadline) {
+/* A call that is parked again during a retry keeps its first deadline. */
+void park_thread(struct thread *thread, enum thread_state state, int64_t deadline) {
   thread->state = state;
-  if (thread->retries) return;
+  if (thread->is_retrying) return;
   thread->parked_at = now();
-  thread->asked_deadline = thread->deadline = deadline;
+  thread->requested_deadline = thread->deadline = deadline;
   if (state == ON_DISK) return;
   bool is_poll = deadline >= now() && deadline < now() + US;
-  if (!is_poll) thread->calls = thread->polls = 0;
+  if (!is_poll) thread->calls = thread->empty_polls = 0;
   if (deadline == NEVER) return;
-  thread->deadline = soon_after(is_poll && keeps_polling(thread) ? now() + POLL_REST_NS : deadline);
+  thread->deadline = add_timer_slack(is_poll && count_empty_poll(thread) ? now() + POLL_DELAY_NS : deadline);
   if (thread->process->is_go) adjust_go_wait(thread);
   // The wall clock's readings may be ahead, and the wait must not seem short by them. Go measures by the other clock.
   else thread->deadline = MAX(thread->deadline, deadline + (program->clock->wall_ns - now()));
 }
 
-void retry(struct thread *thread) {
+/* Wakes the thread. Its call is handled again at the start of its next turn. */
+void retry_call(struct thread *thread) {
   thread->state = RUNNABLE;
-  thread->retries = true;
+  thread->is_retrying = true;
 }
 
 void wake_polling_threads(void) {
   EACH(thread, program->threads) {
-    bool rests = is_polling(thread) && thread->state != ON_DISK;
-    if (rests && thread->deadline > soon_after(now())) thread->deadline = soon_after(now());
+    bool is_throttled = is_polling(thread) && thread->state != ON_DISK;
+    if (is_throttled && thread->deadline > add_timer_slack(now())) thread->deadline = add_timer_slack(now());
   }
 }
 
-static void expire(struct thread *thread) {
-  if (thread->state == ASLEEP) answer(thread, 0);
-  else if (thread->state == ON_FUTEX) answer(thread, -ETIMEDOUT);
-  else if (thread->state == ON_SIGNAL || thread->state == ON_SEMAPHORE) answer(thread, -EAGAIN);
+static void expire_wait(struct thread *thread) {
+  if (thread->state == ASLEEP) answer_call(thread, 0);
+  else if (thread->state == ON_FUTEX) answer_call(thread, -ETIMEDOUT);
+  else if (thread->state == ON_SIGNAL || thread->state == ON_SEMAPHORE) answer_call(thread, -EAGAIN);
   else if (thread->state == SPINNING) thread->state = RUNNABLE;
-  else retry(thread);
+  else retry_call(thread);
 }
 
 /* Ends the waits that are over, and returns the next deadline. */
@@ -71,7 +76,7 @@ int64_t expire_waits(void) {
   int64_t next = fire_timers();
   EACH(thread, program->threads) {
     if (thread->state == RUNNABLE || thread->state == DEAD) continue;
-    if (thread->deadline <= now()) expire(thread);
+    if (thread->deadline <= now()) expire_wait(thread);
     else if (thread->deadline < next) next = thread->deadline;
   }
   return next;

@@ -1,17 +1,20 @@
 /*
- * A program's virtual clock. It lies in a page that the supervisor shares with the program, so that reading it needs no
+ * A program's virtual clock. It lies in a page that the tracer shares with the program, so that reading it needs no
  * stop. No two readings are equal, because programs make ids from them. Yet a reading takes no time, because loggers
  * read the clock. So readings run a little ahead, until time catches up with them.
  */
 
 #include <stdint.h>
 
+#include "../protocol.h"
+
 #define US 1000LL
 #define MS (1000 * US)
 #define SECOND (1000 * MS)
 
 #define PAGE_BYTES 4096
-#define MONOTONIC_ORIGIN_NS (1000 * SECOND)
+/* The only id below CLOCK_TAI for which Linux has no clock. */
+#define UNUSED_CLOCK 10
 
 struct clock_page {
   /* Time since the trial began. It never jumps. */
@@ -36,7 +39,7 @@ static inline int64_t origin_of(const struct clock_page *page, int clock) {
   return is_wall_clock(clock) ? page->wall_origin_ns : MONOTONIC_ORIGIN_NS;
 }
 
-/* Larger steps count for more, so that no clock runs far ahead. */
+/* How many free readings one reading uses up. Larger steps cost more, so that no clock runs far ahead. */
 static inline int cost_of_reading(int64_t step_ns) { return 1 + step_ns / 64; }
 
 static inline int64_t next_reading(struct clock_page *page, int64_t *latest, int64_t step_ns) {

@@ -1,27 +1,30 @@
-/* Interval timers, POSIX timers and timerfd. Code takes no virtual time, so timers on processor time never fire. */
+/*
+ * Emulates alarm, setitimer, POSIX timers and timerfd in virtual time. An expiry sends a real signal, or increments the
+ * eventfd that serves as a timerfd's proxy. Code takes no virtual time, so timers on CPU time never fire.
+ */
 
-#include "../supervisor.h"
+#include "../tracer.h"
 
 #include <sys/time.h>
 #include <sys/timerfd.h>
 
 /* sigevent, as the kernel reads it. */
-struct event {
+struct kernel_sigevent {
   union sigval value;
   int signal, notify, thread_id;
 };
 
 struct timer {
   struct timer *next;
-  /* It has one of these two. */
+  /* A timer either signals a process or, as a timerfd, has a proxy. The other field is null. */
   struct process *process;
-  struct stand_in *stand_in;
-  /* Negative for the three of setitimer. */
+  struct proxy_fd *proxy;
+  /* Negative for the three timers of setitimer. */
   int id;
   int clock;
-  struct event event;
+  struct kernel_sigevent event;
   int64_t due, interval;
-  bool follows_wall, reports_jumps, has_seen_jump;
+  bool is_on_wall_clock, cancels_on_jump, has_seen_jump;
   /* A timer has at most one signal pending, which stands for all expirations until it is taken. */
   bool is_pending;
   int64_t expirations;
@@ -34,7 +37,7 @@ static struct timer *find_timer(const struct process *process, int id) {
 }
 
 static struct timer *add_timer(struct timer fields) {
-  struct timer *timer = resized(NULL, sizeof *timer);
+  struct timer *timer = xrealloc(NULL, sizeof *timer);
   *timer = fields;
   timer->next = program->timers;
   timer->due = NEVER;
@@ -56,16 +59,19 @@ void delete_timers(const struct process *process) {
   }
 }
 
-/* The kernel merges our ordinary signals, but not those of its own POSIX timers. So ours wait for each other. */
+/*
+ * Real POSIX timers each queue their own signal, but the kernel merges the standard signals that we send. So a timer
+ * holds its signal back while one of the same number is pending.
+ */
 static void send_signal(struct timer *timer) {
   enum { FIRST_QUEUED_SIGNAL = 32 };
-  struct event event = timer->event;
+  struct kernel_sigevent event = timer->event;
   bool is_for_thread = event.notify == SIGEV_THREAD_ID;
-  const struct thread *thread = thread_with_id(is_for_thread ? event.thread_id : timer->process->id);
+  const struct thread *thread = find_thread(is_for_thread ? event.thread_id : timer->process->id);
   if (thread == NULL || event.notify == SIGEV_NONE) return;
   if (timer->id >= 0 && (timer->is_pending || event.signal < FIRST_QUEUED_SIGNAL)) {
-    struct signals signals = signals_of(thread);
-    if ((is_for_thread ? signals.own : signals.shared) & SIGNAL_BIT(event.signal)) return;
+    struct signal_sets signals = read_signal_sets(thread);
+    if ((is_for_thread ? signals.thread_pending : signals.process_pending) & SIGNAL_BIT(event.signal)) return;
   }
   siginfo_t info = {.si_signo = event.signal, .si_code = SI_TIMER};
   info.si_timerid = timer->id;
@@ -76,7 +82,7 @@ static void send_signal(struct timer *timer) {
   note_signal(timer->process);
 }
 
-/* The process has taken a signal. If it is a timer's, this completes it. */
+/* Runs when the process takes a signal. Fills in a timer's overrun count, and sends signals that were held back. */
 void note_timer_signal(const struct process *process, siginfo_t *info) {
   struct timer *sender = info->si_code == SI_TIMER ? find_timer(process, info->si_timerid) : NULL;
   if (sender != NULL) {
@@ -89,10 +95,10 @@ void note_timer_signal(const struct process *process, siginfo_t *info) {
     if (timer->process == process && timer->expirations > 0 && !timer->is_pending) send_signal(timer);
 }
 
-static void fire(struct timer *timer) {
+static void fire_timer(struct timer *timer) {
   int64_t expirations = timer->interval == 0 ? 1 : 1 + (now() - timer->due) / timer->interval;
   timer->due = timer->interval == 0 ? NEVER : timer->due + expirations * timer->interval;
-  if (timer->stand_in != NULL) return add_count(timer->stand_in, expirations);
+  if (timer->proxy != NULL) return increment_proxy(timer->proxy, expirations);
   timer->expirations += expirations;
   send_signal(timer);
 }
@@ -101,8 +107,8 @@ static void fire(struct timer *timer) {
 int64_t fire_timers(void) {
   int64_t next = NEVER;
   EACH(timer, program->timers) {
-    if (counts_processor_time(timer->clock)) continue;
-    if (timer->due <= now()) fire(timer);
+    if (is_cpu_time_clock(timer->clock)) continue;
+    if (timer->due <= now()) fire_timer(timer);
     next = MIN(next, timer->due);
   }
   return next;
@@ -111,18 +117,18 @@ int64_t fire_timers(void) {
 void move_wall_timers(int64_t jump_ns) {
   fire_timers();
   EACH(timer, program->timers) {
-    if (!timer->follows_wall) continue;
+    if (!timer->is_on_wall_clock) continue;
     if (timer->due != NEVER) timer->due -= jump_ns;
-    timer->has_seen_jump = timer->reports_jumps;
-    if (timer->reports_jumps) add_count(timer->stand_in, 1);
+    timer->has_seen_jump = timer->cancels_on_jump;
+    if (timer->cancels_on_jump) increment_proxy(timer->proxy, 1);
   }
 }
 
 /* Whether a read of the timerfd must fail, because the wall clock has jumped. It does so once. */
-bool take_jump(struct timer *timer) {
+bool consume_clock_jump(struct timer *timer) {
   if (!timer->has_seen_jump) return false;
   timer->has_seen_jump = false;
-  clear_count(timer->stand_in);
+  reset_proxy(timer->proxy);
   return true;
 }
 
@@ -135,49 +141,50 @@ static int get_timer(const struct thread *thread, const struct timer *timer, uin
   return write_duration(thread, address + sizeof(struct timespec), time_left(timer), unit_ns) ? 0 : -EFAULT;
 }
 
-/* The argument `which` has the new setting, and the next takes the old one. */
-static int set_timer(const struct thread *thread, struct timer *timer, int which, int64_t unit_ns, int flags) {
-  uint64_t address = argument(thread, which);
+/* The argument `arg_index` has the new setting, and the next takes the old one. */
+static int set_timer(const struct thread *thread, struct timer *timer, int arg_index, int64_t unit_ns, int flags) {
+  uint64_t address = argument(thread, arg_index);
   int64_t interval = read_duration(thread, address, unit_ns);
   int64_t time = address == 0 ? 0 : read_duration(thread, address + sizeof(struct timespec), unit_ns);
   if (interval < 0 || time < 0) return MIN(interval, time);
-  get_timer(thread, timer, argument(thread, which + 1), unit_ns);
-  bool is_absolute = flags & TIMER_ABSTIME, is_descriptor = timer->stand_in != NULL;
+  get_timer(thread, timer, argument(thread, arg_index + 1), unit_ns);
+  bool is_absolute = flags & TIMER_ABSTIME, is_descriptor = timer->proxy != NULL;
   timer->interval = interval == NEVER || (time == 0 && !is_descriptor) ? 0 : interval;
   timer->due = time == 0 ? NEVER : is_absolute ? deadline_at(timer->clock, time) : deadline_after(time);
-  timer->follows_wall = is_absolute && is_wall_clock(timer->clock);
-  timer->reports_jumps = is_descriptor && (flags & TFD_TIMER_CANCEL_ON_SET);
+  timer->is_on_wall_clock = is_absolute && is_wall_clock(timer->clock);
+  timer->cancels_on_jump = is_descriptor && (flags & TFD_TIMER_CANCEL_ON_SET);
   timer->has_seen_jump = false;
   timer->expirations = timer->overrun = 0;
-  if (is_descriptor) clear_count(timer->stand_in);
+  if (is_descriptor) reset_proxy(timer->proxy);
   fire_timers();
   return 0;
 }
 
-static struct timer *interval_timer(struct process *process, int which) {
-  int id = -1 - which, clock = which == ITIMER_REAL ? CLOCK_MONOTONIC : CLOCK_PROCESS_CPUTIME_ID;
+static struct timer *get_or_add_itimer(struct process *process, int arg_index) {
+  int id = -1 - arg_index, clock = arg_index == ITIMER_REAL ? CLOCK_MONOTONIC : CLOCK_PROCESS_CPUTIME_ID;
   if (find_timer(process, id) != NULL) return find_timer(process, id);
   return add_timer((struct timer){.process = process, .id = id, .clock = clock, .event.signal = SIGALRM});
 }
 
 void on_alarm(struct thread *thread) {
   fire_timers();
-  struct timer *timer = interval_timer(thread->process, ITIMER_REAL);
+  struct timer *timer = get_or_add_itimer(thread->process, ITIMER_REAL);
   unsigned seconds = argument(thread, 0);
-  answer(thread, timer->due == NEVER ? 0 : MAX(1, (time_left(timer) + SECOND / 2) / SECOND));
+  answer_call(thread, timer->due == NEVER ? 0 : MAX(1, (time_left(timer) + SECOND / 2) / SECOND));
   timer->interval = 0;
   timer->due = seconds == 0 ? NEVER : now() + seconds * SECOND;
 }
 
 void on_itimer(struct thread *thread) {
-  if ((unsigned)argument(thread, 0) > ITIMER_PROF) return answer(thread, -EINVAL);
-  struct timer *timer = interval_timer(thread->process, argument(thread, 0));
-  bool sets = call_number(thread) == SYS_setitimer;
-  answer(thread, sets ? set_timer(thread, timer, 1, US, 0) : get_timer(thread, timer, argument(thread, 1), US));
+  if ((unsigned)argument(thread, 0) > ITIMER_PROF) return answer_call(thread, -EINVAL);
+  struct timer *timer = get_or_add_itimer(thread->process, argument(thread, 0));
+  bool is_setter = call_number(thread) == SYS_setitimer;
+  answer_call(thread,
+              is_setter ? set_timer(thread, timer, 1, US, 0) : get_timer(thread, timer, argument(thread, 1), US));
 }
 
-static bool is_valid(struct event event, const struct process *process) {
-  const struct thread *thread = thread_with_id(event.thread_id);
+static bool is_valid_sigevent(struct kernel_sigevent event, const struct process *process) {
+  const struct thread *thread = find_thread(event.thread_id);
   switch (event.notify) {
   case SIGEV_NONE: return true;
   case SIGEV_SIGNAL:
@@ -189,42 +196,45 @@ static bool is_valid(struct event event, const struct process *process) {
 
 void on_timer_create(struct thread *thread) {
   int clock = argument(thread, 0), id = thread->process->timers_created++;
-  struct event event = {.value.sival_int = id, .signal = SIGALRM, .notify = SIGEV_SIGNAL};
+  struct kernel_sigevent event = {.value.sival_int = id, .signal = SIGALRM, .notify = SIGEV_SIGNAL};
   if (argument(thread, 1) != 0 && !read_memory(thread, argument(thread, 1), &event, sizeof event)) return;
-  if (error_of_timing(clock) != 0) return answer(thread, error_of_timing(clock));
-  if (!is_valid(event, thread->process)) return answer(thread, -EINVAL);
-  if (event.notify != SIGEV_NONE && (event.signal == SIGKILL || event.signal == SIGSTOP)) return refuse_call(thread);
+  if (check_timer_clock(clock) != 0) return answer_call(thread, check_timer_clock(clock));
+  if (!is_valid_sigevent(event, thread->process)) return answer_call(thread, -EINVAL);
+  if (event.notify != SIGEV_NONE && (event.signal == SIGKILL || event.signal == SIGSTOP))
+    return abort_unhandled_call(thread);
   add_timer((struct timer){.process = thread->process, .id = id, .clock = clock, .event = event});
-  answer_with(thread, 2, &id, sizeof id);
+  answer_with_data(thread, 2, &id, sizeof id);
 }
 
 void on_timer_call(struct thread *thread) {
   struct timer *timer = find_timer(thread->process, argument(thread, 0));
-  if (timer == NULL || timer->id < 0) return answer(thread, -EINVAL);
+  if (timer == NULL || timer->id < 0) return answer_call(thread, -EINVAL);
   switch (call_number(thread)) {
-  case SYS_timer_gettime: return answer(thread, get_timer(thread, timer, argument(thread, 1), 1));
-  case SYS_timer_getoverrun: return answer(thread, timer->overrun);
+  case SYS_timer_gettime: return answer_call(thread, get_timer(thread, timer, argument(thread, 1), 1));
+  case SYS_timer_getoverrun: return answer_call(thread, timer->overrun);
   case SYS_timer_settime:
-    return answer(thread, argument(thread, 2) == 0 ? -EINVAL : set_timer(thread, timer, 2, 1, argument(thread, 1)));
+    return answer_call(thread,
+                       argument(thread, 2) == 0 ? -EINVAL : set_timer(thread, timer, 2, 1, argument(thread, 1)));
   }
   delete_timer(timer);
-  answer(thread, 0);
+  answer_call(thread, 0);
 }
 
 void on_timerfd_create(struct thread *thread) {
   int clock = argument(thread, 0);
-  if (error_of_timing(clock) != 0 || counts_processor_time(clock) || clock == CLOCK_TAI) return answer(thread, -EINVAL);
-  struct stand_in *stand_in = create_stand_in(thread, argument(thread, 1));
-  if (stand_in != NULL) stand_in->timer = add_timer((struct timer){.stand_in = stand_in, .clock = clock});
+  if (check_timer_clock(clock) != 0 || is_cpu_time_clock(clock) || clock == CLOCK_TAI)
+    return answer_call(thread, -EINVAL);
+  struct proxy_fd *proxy = create_proxy(thread, argument(thread, 1));
+  if (proxy != NULL) proxy->timer = add_timer((struct timer){.proxy = proxy, .clock = clock});
 }
 
 /* Calls with bad arguments run natively, and fail. */
 void on_timerfd_call(struct thread *thread) {
-  const struct stand_in *stand_in = copy_of(thread->process, argument(thread, 0)).stand_in;
-  if (stand_in == NULL || stand_in->timer == NULL) return;
+  const struct proxy_fd *proxy = get_fd_copy(thread->process, argument(thread, 0)).proxy;
+  if (proxy == NULL || proxy->timer == NULL) return;
   if (call_number(thread) == SYS_timerfd_gettime)
-    return answer(thread, get_timer(thread, stand_in->timer, argument(thread, 1), 1));
+    return answer_call(thread, get_timer(thread, proxy->timer, argument(thread, 1), 1));
   int flags = argument(thread, 1);
   if (argument(thread, 2) == 0 || (flags & ~(TFD_TIMER_ABSTIME | TFD_TIMER_CANCEL_ON_SET))) return;
-  answer(thread, set_timer(thread, stand_in->timer, 2, 1, flags));
+  answer_call(thread, set_timer(thread, proxy->timer, 2, 1, flags));
 }

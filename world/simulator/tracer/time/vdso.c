@@ -1,6 +1,7 @@
 /*
- * Takes the place of the kernel's vDSO, through which programs read the clock without a system call. It is compiled on
- * its own.
+ * Replaces the kernel's vDSO, through which programs read the clock without a system call. It is compiled separately
+ * and runs inside the tracee, where it reads the virtual clock (clock.h). Once a thread has used up its free readings,
+ * it makes the real system call, so that the tracer can advance time.
  */
 
 #include "../processor/architecture.h"
@@ -8,9 +9,9 @@
 static struct clock_page *const page = (struct clock_page *)CLOCK_ADDRESS;
 
 long VDSO_NAME(clock_gettime)(int clock, int64_t time[2]) {
-  // The supervisor answers for clocks that do not exist, and for those that hold an id.
-  if ((unsigned)clock > CLOCK_TAI || clock == 10) return call_kernel(SYS_clock_gettime, clock, (long)time);
-  if (page->free_readings <= 0) return call_kernel(SYS_clock_gettime, clock, (long)time);
+  // The tracer answers for clocks that do not exist, and for those that hold an id.
+  if ((unsigned)clock > CLOCK_TAI || clock == UNUSED_CLOCK) return raw_syscall(SYS_clock_gettime, clock, (long)time);
+  if (page->free_readings <= 0) return raw_syscall(SYS_clock_gettime, clock, (long)time);
   int64_t ns = read_clock(page, clock);
   time[0] = ns / SECOND;
   time[1] = ns % SECOND;
@@ -19,7 +20,7 @@ long VDSO_NAME(clock_gettime)(int clock, int64_t time[2]) {
 
 long VDSO_NAME(gettimeofday)(int64_t time[2], void *zone) {
   if (time == NULL || zone != NULL || page->free_readings <= cost_of_reading(US))
-    return call_kernel(SYS_gettimeofday, (long)time, (long)zone);
+    return raw_syscall(SYS_gettimeofday, (long)time, (long)zone);
   int64_t ns = read_clock(page, CLOCK_REALTIME);
   time[0] = ns / SECOND;
   time[1] = ns % SECOND / US;
@@ -28,7 +29,7 @@ long VDSO_NAME(gettimeofday)(int64_t time[2], void *zone) {
 
 /* Programs look for it only where the call exists. */
 long VDSO_NAME(time)(int64_t *seconds) {
-  if (seconds != NULL || page->free_readings <= cost_of_reading(US)) return call_kernel(SYS_time, (long)seconds, 0);
+  if (seconds != NULL || page->free_readings <= cost_of_reading(US)) return raw_syscall(SYS_time, (long)seconds, 0);
   return read_clock(page, CLOCK_REALTIME) / SECOND;
 }
 

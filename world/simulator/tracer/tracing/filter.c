@@ -1,6 +1,9 @@
-/* The seccomp filter. Every call that is not listed here stops the program, so no unknown one can pass unnoticed. */
+/*
+ * Builds the seccomp filter, which decides whether a system call runs natively, fails, or stops the thread for the
+ * tracer. The first matching rule wins. Any call that is not listed stops, so no unknown call can pass unnoticed.
+ */
 
-#include "../supervisor.h"
+#include "../tracer.h"
 #include "../files/files.h"
 
 #include <linux/filter.h>
@@ -20,7 +23,7 @@
 #define PEER_PIDFD 77
 
 /* These give the same answer in every run, block rarely or never, and neither take nor return an id. */
-static const int NATIVE[] = {
+static const int NATIVE_CALLS[] = {
     // Memory
     SYS_brk, SYS_mmap, SYS_munmap, SYS_mprotect, SYS_mremap, SYS_madvise, SYS_mincore, SYS_mlock, SYS_mlock2,
     SYS_munlock, SYS_mlockall, SYS_munlockall, SYS_membarrier, SYS_get_mempolicy, SYS_set_mempolicy, SYS_mbind,
@@ -47,7 +50,7 @@ static const int NATIVE[] = {
 };
 
 /* Programs do without these, because older kernels lack them. */
-static const int MISSING[] = {
+static const int ENOSYS_CALLS[] = {
     SYS_rseq, SYS_clone3, SYS_io_uring_setup, SYS_pidfd_open, SYS_pidfd_send_signal, SYS_pidfd_getfd, SYS_close_range,
     SYS_sendfile, SYS_splice, SYS_copy_file_range, SYS_openat2, SYS_sched_getattr, SYS_sched_setattr,
 };
@@ -82,11 +85,11 @@ static const struct exception EXCEPTIONS[] = {
     {SYS_setsockopt, 2, STOP, VALUES(SO_PASSCRED)},
 };
 
-/* A server's sockets are not what they seem, and its machine has other interfaces than the real one. */
+/* A server's sockets and network interfaces are emulated, so these calls stop for servers. */
 static const int SOCKET_CALLS[] = {SYS_socket,     SYS_getsockname, SYS_getpeername,
                                    SYS_getsockopt, SYS_setsockopt,  SYS_shutdown, SYS_sendfile};
-static const struct exception COUNT_REQUESTS = {SYS_ioctl, 1, STOP, VALUES(SIOCINQ, SIOCOUTQ, SIOCOUTQNSD, SIOCATMARK)};
-static const struct exception INTERFACE_REQUESTS = {
+static const struct exception QUEUE_IOCTLS = {SYS_ioctl, 1, STOP, VALUES(SIOCINQ, SIOCOUTQ, SIOCOUTQNSD, SIOCATMARK)};
+static const struct exception INTERFACE_IOCTLS = {
     SYS_ioctl, 1, STOP,
     VALUES(SIOCGIFCONF, SIOCGIFNAME, SIOCGIFINDEX, SIOCGIFFLAGS, SIOCGIFMTU, SIOCGIFMETRIC, SIOCGIFTXQLEN,
            SIOCGIFHWADDR, SIOCGIFADDR, SIOCGIFDSTADDR, SIOCGIFBRDADDR, SIOCGIFNETMASK, SIOCETHTOOL)};
@@ -99,11 +102,11 @@ static const struct exception LAZY_FREEING = {SYS_madvise, 2, FAIL_WITH(EINVAL),
 
 typedef struct sock_filter rule;
 
-static rule load(size_t offset) { return (rule)BPF_STMT(BPF_LD | BPF_W | BPF_ABS, offset); }
+static rule load_word(size_t offset) { return (rule)BPF_STMT(BPF_LD | BPF_W | BPF_ABS, offset); }
 
 /* Applies the action if the loaded word is one of the values. A jump reaches over at most 255 of them. */
 static rule *add_rules(rule *next, const int *values, size_t count, uint32_t action) {
-  _Static_assert(COUNT_OF(NATIVE) <= 256, "split the list");
+  _Static_assert(COUNT_OF(NATIVE_CALLS) <= 256, "split the list");
   while (count-- > 0) *next++ = (rule)BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, *values++, count, count == 0);
   *next++ = (rule)BPF_STMT(BPF_RET | BPF_K, action);
   return next;
@@ -111,59 +114,60 @@ static rule *add_rules(rule *next, const int *values, size_t count, uint32_t act
 
 static rule *add_exception(rule *next, struct exception exception) {
   *next++ = (rule)BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, exception.call, 0, exception.count + 3);
-  *next++ = load(offsetof(struct seccomp_data, args) + exception.argument * sizeof(uint64_t));
+  *next++ = load_word(offsetof(struct seccomp_data, args) + exception.argument * sizeof(uint64_t));
   next = add_rules(next, exception.values, exception.count, exception.action);
-  *next++ = load(offsetof(struct seccomp_data, nr));
+  *next++ = load_word(offsetof(struct seccomp_data, nr));
   return next;
 }
 
 /* Besides writes, these change a server's files. Of mappings, only shared ones can. */
 static rule *add_disk_rules(rule *next) {
   *next++ = (rule)BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, SYS_mmap, 0, 4);
-  *next++ = load(offsetof(struct seccomp_data, args[3]));
+  *next++ = load_word(offsetof(struct seccomp_data, args[3]));
   *next++ = (rule)BPF_JUMP(BPF_JMP | BPF_JSET | BPF_K, MAP_SHARED, 0, 1);
   *next++ = (rule)BPF_STMT(BPF_RET | BPF_K, STOP);
-  *next++ = load(offsetof(struct seccomp_data, nr));
+  *next++ = load_word(offsetof(struct seccomp_data, nr));
   return add_rules(next, VALUES(SYS_ftruncate, SYS_fallocate), STOP);
 }
 
+/* Runs in the child before exec. With `input_never_blocks`, reads of stdin run natively (threads/go.c). */
 bool install_filter(bool input_never_blocks) {
   rule rules[RULES_MAX], *next = rules;
-  *next++ = load(offsetof(struct seccomp_data, arch));
+  *next++ = load_word(offsetof(struct seccomp_data, arch));
   *next++ = (rule)BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, ARCHITECTURE, 1, 0);
   *next++ = (rule)BPF_STMT(BPF_RET | BPF_K, SECCOMP_RET_KILL_PROCESS);
-  *next++ = load(offsetof(struct seccomp_data, nr));
-  int of_machine[UINT8_MAX];
-  if (is_server()) next = add_rules(next, of_machine, list_machine_calls(of_machine), STOP);
+  *next++ = load_word(offsetof(struct seccomp_data, nr));
+  int machine_calls[UINT8_MAX];
+  if (is_server()) next = add_rules(next, machine_calls, list_machine_calls(machine_calls), STOP);
   if (input_never_blocks) next = add_exception(next, (struct exception){SYS_read, 0, RUN, VALUES(STDIN_FILENO)});
   if (input_never_blocks) next = add_exception(next, (struct exception){SYS_fcntl, 1, STOP, VALUES(F_SETFL)});
-  uint32_t at_prints = seeks_races() ? STOP : RUN;
-  next = add_exception(next, (struct exception){SYS_write, 0, at_prints, VALUES(STDERR_FILENO)});
-  next = add_exception(next, (struct exception){SYS_writev, 0, at_prints, VALUES(STDERR_FILENO)});
-  for (size_t at = 0; at < COUNT_OF(EXCEPTIONS); at++) next = add_exception(next, EXCEPTIONS[at]);
-  if (is_server()) next = add_exception(next, INTERFACE_REQUESTS);
+  uint32_t stderr_action = is_race_seed() ? STOP : RUN;
+  next = add_exception(next, (struct exception){SYS_write, 0, stderr_action, VALUES(STDERR_FILENO)});
+  next = add_exception(next, (struct exception){SYS_writev, 0, stderr_action, VALUES(STDERR_FILENO)});
+  for (size_t i = 0; i < COUNT_OF(EXCEPTIONS); i++) next = add_exception(next, EXCEPTIONS[i]);
+  if (is_server()) next = add_exception(next, INTERFACE_IOCTLS);
   if (is_server()) next = add_rules(next, SOCKET_CALLS, COUNT_OF(SOCKET_CALLS), STOP);
-  if (is_server()) next = add_exception(next, COUNT_REQUESTS);
+  if (is_server()) next = add_exception(next, QUEUE_IOCTLS);
   if (is_server() && ARCHITECTURE == AUDIT_ARCH_AARCH64) next = add_exception(next, LAZY_FREEING);
-  // Only after this error does Go copy between sockets by itself.
+  // Go falls back from splice to read and write only after EINVAL.
   if (is_server()) next = add_rules(next, VALUES(SYS_splice), FAIL_WITH(EINVAL));
   if (is_server()) next = add_disk_rules(next);
-  next = add_rules(next, NATIVE, COUNT_OF(NATIVE), RUN);
-  next = add_rules(next, MISSING, COUNT_OF(MISSING), FAIL_WITH(ENOSYS));
+  next = add_rules(next, NATIVE_CALLS, COUNT_OF(NATIVE_CALLS), RUN);
+  next = add_rules(next, ENOSYS_CALLS, COUNT_OF(ENOSYS_CALLS), FAIL_WITH(ENOSYS));
   *next++ = (rule)BPF_STMT(BPF_RET | BPF_K, STOP);
   struct sock_fprog filter = {next - rules, rules};
-  return trap_counter() && prctl(PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0) == 0 &&
+  return trap_cycle_counter() && prctl(PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0) == 0 &&
          syscall(SYS_seccomp, SECCOMP_SET_MODE_FILTER, SECCOMP_FILTER_FLAG_SPEC_ALLOW, &filter) == 0;
 }
 
-/* Takes back `input_never_blocks`, for a thread that has just executed a program. The stricter of two filters wins. */
+/* Undoes `input_never_blocks` after an exec, by adding a second filter. The kernel applies the stricter of the two. */
 void stop_at_reads(struct thread *thread) {
   struct {
     rule rules[4];
     struct sock_fprog filter;
-  } data = {.rules = {load(offsetof(struct seccomp_data, nr))}};
+  } data = {.rules = {load_word(offsetof(struct seccomp_data, nr))}};
   *add_rules(data.rules + 1, VALUES(SYS_read), STOP) = (rule)BPF_STMT(BPF_RET | BPF_K, RUN);
-  // Nothing lies below a new stack.
+  // The memory below a new stack is unused.
   uint64_t address = stack_pointer(&thread->registers) - sizeof data;
   data.filter.len = COUNT_OF(data.rules);
   data.filter.filter = (rule *)address;
@@ -171,5 +175,5 @@ void stop_at_reads(struct thread *thread) {
   uint64_t filter = address + sizeof data.rules;
   struct call call = {SYS_seccomp, {SECCOMP_SET_MODE_FILTER, SECCOMP_FILTER_FLAG_SPEC_ALLOW, filter}};
   long result = inject_call(thread, call);
-  if (result != 0) give_up(LOST, -result);
+  if (result != 0) end_program_with(OUTCOME_LOST, -result);
 }

@@ -1,9 +1,9 @@
 /*
- * Prepares a process that has just executed a program: gives it the virtual clock, our vDSO and seeded bytes in place
- * of the kernel's.
+ * Prepares a process right after exec, before its first instruction. It maps the virtual clock and our vDSO, and
+ * rewrites the auxiliary vector so that the process finds that vDSO and seeded AT_RANDOM bytes.
  */
 
-#include "../supervisor.h"
+#include "../tracer.h"
 #include "../files/files.h"
 
 #include <elf.h>
@@ -15,15 +15,16 @@ static char vdso[PAGE_BYTES];
 
 void load_vdso(const char *path) {
   int file = open(path, O_RDONLY);
-  if (file < 0 || read(file, vdso, sizeof vdso) <= 0) fail(path);
+  if (file < 0 || read(file, vdso, sizeof vdso) <= 0) die(path);
   close(file);
 }
 
+/* Creates the memfd that all processes of the program map: the clock's page, followed by the vDSO. */
 void create_clock(void) {
   int file = memfd_create("clock", MFD_CLOEXEC);
-  if (file < 0 || pwrite(file, vdso, sizeof vdso, PAGE_BYTES) < 0) fail("memfd_create");
+  if (file < 0 || pwrite(file, vdso, sizeof vdso, PAGE_BYTES) < 0) die("memfd_create");
   void *page = mmap(NULL, PAGE_BYTES, PROT_READ | PROT_WRITE, MAP_SHARED, file, 0);
-  if (page == MAP_FAILED) fail("mmap");
+  if (page == MAP_FAILED) die("mmap");
   program->clock_file = file;
   program->clock = page;
 }
@@ -36,8 +37,8 @@ void destroy_clock(void) {
 
 /* Fails if a wrapper has closed the descriptor. */
 static bool map_clock(struct thread *thread) {
-  int rights = PROT_READ | PROT_WRITE | PROT_EXEC, flags = MAP_SHARED | MAP_FIXED_NOREPLACE;
-  struct call call = {SYS_mmap, {CLOCK_ADDRESS, SHARED_BYTES, rights, flags, CLOCK_DESCRIPTOR, 0}};
+  int permissions = PROT_READ | PROT_WRITE | PROT_EXEC, flags = MAP_SHARED | MAP_FIXED_NOREPLACE;
+  struct call call = {SYS_mmap, {CLOCK_ADDRESS, SHARED_BYTES, permissions, flags, CLOCK_DESCRIPTOR, 0}};
   return inject_call(thread, call) == CLOCK_ADDRESS;
 }
 
@@ -66,20 +67,21 @@ static void rewrite_auxiliary_vector(struct thread *thread) {
     if (entry->a_type == AT_RANDOM) write_random(thread, entry->a_un.a_val, 16);
     if (entry->a_type == AT_HWCAP2) entry->a_un.a_val &= ~HIDDEN_HWCAP2;
     if (entry->a_type == AT_ENTRY) replace_random_device(thread, entry->a_un.a_val);
-    if (is_server() && entry->a_type == AT_EXECFN) show_program_name(thread, entry->a_un.a_val);
+    if (is_server() && entry->a_type == AT_EXECFN) restore_program_name(thread, entry->a_un.a_val);
     if (is_server() && entry->a_type >= AT_UID && entry->a_type <= AT_EGID) entry->a_un.a_val = USER_ID;
     // Without a vDSO, each reading of the clock is a call.
-    if (entry->a_type == AT_SYSINFO_EHDR) *entry = (Elf64_auxv_t){has_clock ? AT_SYSINFO_EHDR : AT_IGNORE, {CLOCK_ADDRESS + PAGE_BYTES}};
+    if (entry->a_type == AT_SYSINFO_EHDR)
+      *entry = (Elf64_auxv_t){has_clock ? AT_SYSINFO_EHDR : AT_IGNORE, {CLOCK_ADDRESS + PAGE_BYTES}};
   }
   write_memory(thread, address, entries, count * sizeof *entries);
 }
 
-static void hide_processor(struct thread *thread) {
-  static bool is_unsupported[COUNT_OF(HIDING_CALLS)];
-  for (size_t at = 0; at < COUNT_OF(HIDING_CALLS); at++) {
-    if (is_unsupported[at]) continue;
-    long result = inject_call(thread, HIDING_CALLS[at]);
-    is_unsupported[at] = result == -ENODEV || result == -EINVAL;
+static void hide_cpu_nondeterminism(struct thread *thread) {
+  static bool is_unsupported[COUNT_OF(CPU_SETUP_CALLS)];
+  for (size_t i = 0; i < COUNT_OF(CPU_SETUP_CALLS); i++) {
+    if (is_unsupported[i]) continue;
+    long result = inject_call(thread, CPU_SETUP_CALLS[i]);
+    is_unsupported[i] = result == -ENODEV || result == -EINVAL;
   }
 }
 
@@ -88,15 +90,15 @@ void on_exec(struct thread *thread) {
   EACH(other, program->threads) if (other->process == process && other != thread) other->state = DEAD;
   thread->tid = process->pid;
   thread->id = process->id;
-  thread->id_address = 0;
+  thread->clear_child_tid = 0;
   thread->calls = 0;
   note_executed(thread);
-  forget_descriptors(process);
+  drop_fd_copies(process);
   delete_timers(process);
-  release_parent(thread);
-  finish_call(thread);
+  release_vfork_parent(thread);
+  run_to_syscall_stop(thread);
   get_registers(thread->tid, &thread->registers);
-  hide_processor(thread);
+  hide_cpu_nondeterminism(thread);
   if (is_server()) map_scratch(thread);
   rewrite_auxiliary_vector(thread);
   prepare_go(thread);

@@ -1,41 +1,46 @@
-/* Lets a thread make other calls in place of its own, so that the kernel does the work and checks the arguments. */
+/*
+ * Lets a stopped tracee make another system call in place of its own, with data that the tracer supplies. The kernel
+ * then does the work and validates the arguments. The data is put below the tracee's stack for the duration of the
+ * call.
+ */
 
-#include "../supervisor.h"
+#include "../tracer.h"
 
 /* A function may keep data this far below its stack pointer. */
 #define RED_ZONE_BYTES 128
 
 /* Where `run_with_data` puts data of this length. */
-uint64_t place_for_data(const struct thread *thread, size_t length) {
+uint64_t stack_scratch_address(const struct thread *thread, size_t length) {
   return (stack_pointer(&thread->registers) - RED_ZONE_BYTES - length) & ~15ULL;
 }
 
-/* As `run_instead`, but one argument points to our data, which the call may change. */
-long run_with_data(struct thread *thread, struct call call, int which, void *data, size_t length) {
-  uint64_t address = call.arguments[which] = place_for_data(thread, length);
-  // This makes a stack grow. Below a small one, such as a goroutine's, the memory may be in use.
+/* As `run_substitute`, but one argument points to our data, which the call may change. */
+long run_with_data(struct thread *thread, struct call call, int arg_index, void *data, size_t length) {
+  uint64_t address = call.arguments[arg_index] = stack_scratch_address(thread, length);
+  // The peek grows the stack if necessary. Below a small stack, such as a goroutine's, the memory may be in use, so it
+  // is saved and restored.
   ptrace(PTRACE_PEEKDATA, thread->tid, address, NULL);
-  char before[length];
-  read_memory(thread, address, before, length);
+  char saved[length];
+  read_memory(thread, address, saved, length);
   write_memory(thread, address, data, length);
-  long result = run_instead(thread, call);
+  long result = run_substitute(thread, call);
   read_memory(thread, address, data, length);
-  write_memory(thread, address, before, length);
+  write_memory(thread, address, saved, length);
   return result;
 }
 
-/* After `run_instead`, brings the thread back to the beginning of its own call. No signal arrives on the way. */
+/* After `run_substitute`, brings the thread back to the beginning of its own call. No signal arrives on the way. */
 void reenter_call(struct thread *thread) {
-  if (thread->state == DEAD || program->outcome != WAITING) return;
+  if (thread->state == DEAD || program->outcome != OUTCOME_WAITING) return;
   uint64_t mask, all = ~0ULL;
   ptrace(PTRACE_GETSIGMASK, thread->tid, sizeof mask, &mask);
   ptrace(PTRACE_SETSIGMASK, thread->tid, sizeof all, &all);
-  set_registers(thread->tid, rewound(with_call(thread->registers, thread->call)), NO_CALL);
-  if (run_until_stop(thread, PTRACE_CONT) >> 16 != PTRACE_EVENT_SECCOMP) give_up(LOST, 0);
+  set_registers(thread->tid, rewind_to_call(with_call(thread->registers, thread->call)), NO_CALL);
+  if (run_until_stop(thread, PTRACE_CONT) >> 16 != PTRACE_EVENT_SECCOMP) end_program_with(OUTCOME_LOST, 0);
   ptrace(PTRACE_SETSIGMASK, thread->tid, sizeof mask, &mask);
 }
 
-/* Answers a call whose only work is to fill in this data. */
-void answer_with(struct thread *thread, int which, const void *data, size_t length) {
-  answer(thread, write_memory(thread, argument(thread, which), data, length) ? 0 : -EFAULT);
+/* Copies the data to where the argument points, and answers the call with 0 or -EFAULT. */
+void answer_with_data(struct thread *thread, int arg_index, const void *data, size_t length) {
+  answer_call(thread, write_memory(thread, argument(thread, arg_index), data, length) ? 0 : -EFAULT);
 }

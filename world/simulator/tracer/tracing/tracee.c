@@ -1,32 +1,35 @@
-/* What ptrace lets us do with a stopped thread: change its memory and registers, and run it to its next stop. */
+/*
+ * The ptrace primitives on which all handlers build: read and change a stopped thread's memory and registers, skip or
+ * replace its system call, and run it to its next stop.
+ */
 
-#include "../supervisor.h"
+#include "../tracer.h"
 
 #include <sys/uio.h>
 
-#define CALL_STOP (SIGTRAP | 0x80)
+#define SYSCALL_STOP (SIGTRAP | 0x80)
 
 /* A new thread may stop before its parent reports it. */
-static pid_t early_stop;
+static pid_t early_stopped_tid;
 
 /* Memory that cannot be read counts as zeros. */
 bool read_memory(const struct thread *thread, uint64_t address, void *to, size_t length) {
-  struct iovec ours = {to, length}, theirs = {(void *)address, length};
+  struct iovec local = {to, length}, remote = {(void *)address, length};
   memset(to, 0, length);
-  return address != 0 && process_vm_readv(thread->tid, &ours, 1, &theirs, 1, 0) == (ssize_t)length;
+  return address != 0 && process_vm_readv(thread->tid, &local, 1, &remote, 1, 0) == (ssize_t)length;
 }
 
 /* Does nothing for a null pointer, with which programs decline an optional result. */
 bool write_memory(const struct thread *thread, uint64_t address, const void *from, size_t length) {
-  struct iovec ours = {(void *)from, length}, theirs = {(void *)address, length};
-  return address != 0 && process_vm_writev(thread->tid, &ours, 1, &theirs, 1, 0) == (ssize_t)length;
+  struct iovec local = {(void *)from, length}, remote = {(void *)address, length};
+  return address != 0 && process_vm_writev(thread->tid, &local, 1, &remote, 1, 0) == (ssize_t)length;
 }
 
-/* For a thread that has stopped at the beginning of a call, or within it. */
+/* Reads the registers and the call of a thread that has stopped at the entry of a call, or within it. */
 void load_call(struct thread *thread) {
   get_registers(thread->tid, &thread->registers);
-  thread->call = call_in(&thread->registers);
-  thread->transferred = thread->pause_ns = 0;
+  thread->call = decode_call(&thread->registers);
+  thread->transferred = thread->backoff_ns = 0;
 }
 
 static void leave_call(struct thread *thread, registers after, long number) {
@@ -34,11 +37,13 @@ static void leave_call(struct thread *thread, registers after, long number) {
   set_registers(thread->tid, after, number);
   thread->call.number = NO_CALL;
   thread->state = RUNNABLE;
-  thread->retries = false;
+  thread->is_retrying = false;
 }
 
 /* Skips the call, and gives it this result. Errors are negative. */
-void answer(struct thread *thread, long result) { leave_call(thread, with_result(thread->registers, result), NO_CALL); }
+void answer_call(struct thread *thread, long result) {
+  leave_call(thread, with_result(thread->registers, result), NO_CALL);
+}
 
 /*
  * Skips a call that has not begun, with a result such as -ERESTARTSYS. The kernel turns that into EINTR or a restart as
@@ -46,80 +51,80 @@ void answer(struct thread *thread, long result) { leave_call(thread, with_result
  */
 void interrupt_call(struct thread *thread, long result) {
   set_registers(thread->tid, thread->registers, NO_CALL);
-  finish_call(thread);
+  run_to_syscall_stop(thread);
   leave_call(thread, with_result(thread->registers, result), call_number(thread));
 }
 
 /* For a thread that has stopped with SIGSEGV. Returns false unless the cause is an instruction that we trap. */
-bool answer_instruction(struct thread *thread) {
+bool emulate_trapped_instruction(struct thread *thread) {
   registers current;
   uint32_t code;
   get_registers(thread->tid, &current);
   read_memory(thread, instruction_pointer(&current), &code, sizeof code);
-  if (!emulate(&current, code, program->clock)) return false;
+  if (!emulate_instruction(&current, code, program->clock)) return false;
   set_registers(thread->tid, current, NO_CALL);
   return true;
 }
 
-static int resume_and_wait(struct thread *thread, int request, struct watch *watch) {
-  if (ptrace(request, thread->tid, NULL, (long)thread->signal_to_deliver) != 0) give_up(LOST, errno);
+static int resume_and_wait(struct thread *thread, int request, struct watchdog *watchdog) {
+  if (ptrace(request, thread->tid, NULL, (long)thread->signal_to_deliver) != 0) end_program_with(OUTCOME_LOST, errno);
   thread->signal_to_deliver = 0;
-  while (program->outcome == WAITING) {
+  while (program->outcome == OUTCOME_WAITING) {
     int status;
     pid_t tid = waitpid(-1, &status, __WALL);
-    if (tid < 0) on_tick(thread, watch);
-    else if (!WIFSTOPPED(status)) note_death(tid, status);
+    if (tid < 0) on_watchdog_tick(thread, watchdog);
+    else if (!WIFSTOPPED(status)) on_task_death(tid, status);
     // A thread that executes a program takes over the id of its process.
     else if (tid == thread->tid || status >> 16 == PTRACE_EVENT_EXEC) return status;
-    else early_stop = tid;
+    else early_stopped_tid = tid;
     if (thread->process->has_ended || (thread->state == DEAD && thread->exits_alone)) break;
   }
-  return GONE;
+  return NO_STOP;
 }
 
 /*
- * Returns the wait status, or GONE if the thread spins or has ended, or the program has. If its process ends, all of it
- * is gone by then.
+ * Resumes the thread with a ptrace request, and returns the wait status of its next stop. Returns NO_STOP if the thread
+ * was parked as spinning or has ended, or the program has. If its process ends, all of that is gone by then.
  */
 int run_until_stop(struct thread *thread, int request) {
-  struct watch watch = {.seeks_spins = request == PTRACE_CONT && is_server()};
+  struct watchdog watchdog = {.detects_spins = request == PTRACE_CONT && is_server()};
   for (;;) {
-    bool may_spin = watch.seeks_spins && (watch.looks > 0 || thread->spin.has_rested);
-    int status = may_spin ? rest_if_spinning(thread, watch.looks) : 0;
-    if (status == 0) status = resume_and_wait(thread, request, &watch);
+    bool may_spin = watchdog.detects_spins && (watchdog.spin_checks > 0 || thread->spin.was_parked);
+    int status = may_spin ? park_if_spinning(thread, watchdog.spin_checks) : 0;
+    if (status == 0) status = resume_and_wait(thread, request, &watchdog);
     if (!thread->is_stop_pending || status >> 8 != SIGSTOP) return status;
     thread->is_stop_pending = false;
   }
 }
 
 void await_first_stop(pid_t tid) {
-  if (early_stop != tid)
+  if (early_stopped_tid != tid)
     while (waitpid(tid, NULL, __WALL) < 0 && errno == EINTR) continue;
-  early_stop = 0;
+  early_stopped_tid = 0;
 }
 
 /* Runs to the beginning or the end of a call, whichever is next. Returns the result if it is the end. */
-long finish_call(struct thread *thread) {
-  int status, postponed = 0;
-  while ((status = run_until_stop(thread, PTRACE_SYSCALL)) != GONE && WSTOPSIG(status) != CALL_STOP)
-    if (status >> 16 == 0) postponed = WSTOPSIG(status);
-  if (status == GONE) return -ESRCH;
-  if (postponed != 0) syscall(SYS_tgkill, thread->process->pid, thread->tid, postponed);
+long run_to_syscall_stop(struct thread *thread) {
+  int status, postponed_signal = 0;
+  while ((status = run_until_stop(thread, PTRACE_SYSCALL)) != NO_STOP && WSTOPSIG(status) != SYSCALL_STOP)
+    if (status >> 16 == 0) postponed_signal = WSTOPSIG(status);
+  if (status == NO_STOP) return -ESRCH;
+  if (postponed_signal != 0) syscall(SYS_tgkill, thread->process->pid, thread->tid, postponed_signal);
   registers after;
   get_registers(thread->tid, &after);
-  return result_in(&after);
+  return result_of(&after);
 }
 
 /*
- * Runs another call in place of the one at which the thread has stopped. The caller must then `answer`, which restores
- * the registers.
+ * Runs another call in place of the one at which the thread has stopped. The caller must then `answer_call`, which
+ * restores the registers.
  */
-long run_instead(struct thread *thread, struct call call) {
+long run_substitute(struct thread *thread, struct call call) {
   set_registers(thread->tid, with_call(thread->registers, call), call.number);
-  return finish_call(thread);
+  return run_to_syscall_stop(thread);
 }
 
-/* Changes the process's own copy of code that it may only read and run. */
+/* Patches the process's private copy of read-only code. */
 void write_code(const struct thread *thread, uint64_t address, const char *code, size_t length) {
   for (size_t done = 0; done < length; done += sizeof(long)) {
     long word = ptrace(PTRACE_PEEKTEXT, thread->tid, address + done, NULL);
@@ -136,8 +141,8 @@ long inject_call(struct thread *thread, struct call call) {
   long code = ptrace(PTRACE_PEEKTEXT, thread->tid, address, NULL);
   ptrace(PTRACE_POKETEXT, thread->tid, address, (long)CALL_INSTRUCTION);
   set_registers(thread->tid, with_call(before, call), NO_CALL);
-  finish_call(thread);
-  long result = finish_call(thread);
+  run_to_syscall_stop(thread);
+  long result = run_to_syscall_stop(thread);
   ptrace(PTRACE_POKETEXT, thread->tid, address, code);
   set_registers(thread->tid, before, NO_CALL);
   return result;
@@ -154,8 +159,8 @@ bool read_proc(pid_t tid, const char *name, char *text, size_t capacity) {
   return length > 0;
 }
 
-/* The number that follows the label there, or -1. */
-int number_in_proc(pid_t tid, const char *name, const char *label) {
+/* Returns the number that follows the label in /proc/TID/NAME, or -1. */
+int read_proc_number(pid_t tid, const char *name, const char *label) {
   char text[1024];
   const char *line = read_proc(tid, name, text, sizeof text) ? strstr(text, label) : NULL;
   return line == NULL ? -1 : atoi(line + strlen(label));

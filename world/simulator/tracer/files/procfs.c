@@ -1,6 +1,9 @@
-/* The files in /proc that change. Each is written when it is looked up. A program sees only its own processes. */
+/*
+ * Generates the changing files of a server's /proc, with virtual ids and fixed statistics. Each is written as an
+ * ordinary file whenever lookup.c resolves its path. A program sees only its own processes.
+ */
 
-#include "../supervisor.h"
+#include "../tracer.h"
 #include "files.h"
 
 #include <stdint.h>
@@ -16,7 +19,7 @@ struct task {
   char name[32];
 };
 
-struct described {
+struct proc_file {
   const char *path;
   /* Without a function, the text is fixed. */
   void (*write)(FILE *, const struct task *);
@@ -30,10 +33,11 @@ static int parent_id(const struct task *task) {
 static void write_stat(FILE *file, const struct task *task) {
   enum { FIRST_ADDRESS = 26, STACK_ADDRESS = 28, FIELDS = 52 };
   fprintf(file, "%d (%s) %c %d %d %d 0 -1 0 0 0 0 0 0 0 0 0 20 0 %d 0 1 %d %d %lu", task->id, task->name,
-          task->state[0], parent_id(task), shown_id(getpgid(task->tid)), program->first_id,
-          living_threads(task->process), PAGES * PAGE_BYTES, PAGES, UINT64_MAX);
-  // Some collectors of garbage find the stack here.
-  char real[1024], *rest = read_proc(task->tid, "stat", real, sizeof real) ? strrchr(real, ')') : NULL;
+          task->state[0], parent_id(task), to_virtual_id(getpgid(task->tid)), program->first_id,
+          count_live_threads(task->process), PAGES * PAGE_BYTES, PAGES, UINT64_MAX);
+  // Keep the real addresses of the code and the stack: some garbage collectors find the stack here.
+  char real_stat[1024],
+      *rest = read_proc(task->tid, "stat", real_stat, sizeof real_stat) ? strrchr(real_stat, ')') : NULL;
   for (int field = 2; field <= FIELDS; field++) {
     const char *value = strsep(&rest, " ");
     if (field >= FIRST_ADDRESS) fprintf(file, " %s", field <= STACK_ADDRESS && value != NULL ? value : "0");
@@ -46,7 +50,7 @@ static void write_status(FILE *file, const struct task *task) {
           task->process->id, task->id, parent_id(task));
   fprintf(file, "Uid:\t%1$d\t%1$d\t%1$d\t%1$d\nGid:\t%1$d\t%1$d\t%1$d\t%1$d\n", USER_ID);
   fprintf(file, "VmPeak:\t%1$d kB\nVmSize:\t%1$d kB\nVmHWM:\t%1$d kB\nVmRSS:\t%1$d kB\n", PAGES * PAGE_BYTES / 1024);
-  fprintf(file, "Threads:\t%d\nCpus_allowed:\tf\nMems_allowed:\t1\n", living_threads(task->process));
+  fprintf(file, "Threads:\t%d\nCpus_allowed:\tf\nMems_allowed:\t1\n", count_live_threads(task->process));
   fputs("voluntary_ctxt_switches:\t0\nnonvoluntary_ctxt_switches:\t0\n", file);
 }
 
@@ -65,15 +69,15 @@ static void write_limits(FILE *file, const struct task *task) {
 static void write_maps(FILE *file, const struct task *task) {
   char line[PATH_MAX], name[PATH_MAX];
   sprintf(name, "/proc/%d/maps", task->tid);
-  FILE *real = fopen(name, "re");
-  while (real != NULL && fgets(line, sizeof line, real) != NULL) {
-    int kept = 0;
+  FILE *real_maps = fopen(name, "re");
+  while (real_maps != NULL && fgets(line, sizeof line, real_maps) != NULL) {
+    int prefix_length = 0;
     name[0] = 0;
-    sscanf(line, "%*s %*s %*s%n %*s %*s %[^\n]", &kept, name);
-    to_shown(name, name);
-    fprintf(file, "%.*s 00:00 %u %s\n", kept, line, name[0] == '/' ? (unsigned)hash_of_name(name) : 0, name);
+    sscanf(line, "%*s %*s %*s%n %*s %*s %[^\n]", &prefix_length, name);
+    to_virtual_path(name, name);
+    fprintf(file, "%.*s 00:00 %u %s\n", prefix_length, line, name[0] == '/' ? (unsigned)hash_name(name) : 0, name);
   }
-  if (real != NULL) fclose(real);
+  if (real_maps != NULL) fclose(real_maps);
 }
 
 static void write_uptime(FILE *file, const struct task *task) {
@@ -83,13 +87,13 @@ static void write_uptime(FILE *file, const struct task *task) {
 
 static void write_uuid(FILE *file, const struct task *task) {
   (void)task;
-  for (const char *form = "xxxxxxxx-xxxx-4xxx-8xxx-xxxxxxxxxxxx\n"; *form != 0; form++)
-    fputc(*form == 'x' ? "0123456789abcdef"[draw(DATA, program->data_draws++, 0) % 16] : *form, file);
+  for (const char *pattern = "xxxxxxxx-xxxx-4xxx-8xxx-xxxxxxxxxxxx\n"; *pattern != 0; pattern++)
+    fputc(*pattern == 'x' ? "0123456789abcdef"[draw(DRAW_DATA, program->data_draws++, 0) % 16] : *pattern, file);
 }
 
 #define MOUNTS "/dev/root / ext4 rw 0 0\nproc /proc proc rw 0 0\ntmpfs /dev/shm tmpfs rw 0 0\n"
 
-static const struct described OF_TASK[] = {
+static const struct proc_file TASK_FILES[] = {
     {"/stat", write_stat, NULL},
     {"/status", write_status, NULL},
     {"/statm", write_statm, NULL},
@@ -101,7 +105,7 @@ static const struct described OF_TASK[] = {
     {0},
 };
 
-static const struct described OF_KERNEL[] = {
+static const struct proc_file KERNEL_FILES[] = {
     {"/uptime", write_uptime, NULL},
     {"/sys/kernel/random/uuid", write_uuid, NULL},
     {"/mounts", NULL, MOUNTS},
@@ -109,62 +113,65 @@ static const struct described OF_KERNEL[] = {
 };
 
 /* The kernel's own files are the same in every run, once the targets of links are translated. */
-static const char *const NATIVE[] = {"/exe", "/cwd", "/root", "/fd", "/cmdline", "/environ", "/comm", "/auxv"};
+static const char *const NATIVE_FILES[] = {"/exe", "/cwd", "/root", "/fd", "/cmdline", "/environ", "/comm", "/auxv"};
 
-static void write_described(const struct described *one, const char *path, const char *real, struct task *task) {
-  while (one->path != NULL && strcmp(one->path, path) != 0) one++;
-  FILE *file = one->path == NULL ? NULL : fopen(real, "we");
+static void write_proc_file(const struct proc_file *entry, const char *path, const char *real_path, struct task *task) {
+  while (entry->path != NULL && strcmp(entry->path, path) != 0) entry++;
+  FILE *file = entry->path == NULL ? NULL : fopen(real_path, "we");
   if (file == NULL) return;
   if (task != NULL && read_proc(task->tid, "comm", task->name, sizeof task->name)) *strchrnul(task->name, '\n') = 0;
-  if (one->write != NULL) one->write(file, task);
-  else fputs(one->text, file);
+  if (entry->write != NULL) entry->write(file, task);
+  else fputs(entry->text, file);
   fclose(file);
 }
 
 static bool find_task(const struct thread *caller, int id, struct task *task) {
-  const struct thread *thread = id > OUTSIDER_ID ? thread_with_id(id) : NULL;
-  const struct process *process = thread != NULL ? thread->process : process_with_id(id);
+  const struct thread *thread = id > OUTSIDER_ID ? find_thread(id) : NULL;
+  const struct process *process = thread != NULL ? thread->process : find_process(id);
   const char *state = thread == NULL ? "Z (zombie)" : thread == caller ? "R (running)" : "S (sleeping)";
-  *task = (struct task){.process = process, .id = id, .tid = real_id(id), .state = state};
+  *task = (struct task){.process = process, .id = id, .tid = to_real_id(id), .state = state};
   return process != NULL;
 }
 
-/* For the two links that tell a thread its ids. */
-bool own_link(const struct thread *thread, const char *shown, char *target) {
-  if (strcmp(shown, "/proc/self") == 0) sprintf(target, "%d", thread->process->id);
-  else if (strcmp(shown, "/proc/thread-self") == 0) sprintf(target, "%d/task/%d", thread->process->id, thread->id);
+/* Gives the target of /proc/self or /proc/thread-self. Returns false for any other path. */
+bool read_self_link(const struct thread *thread, const char *virtual_path, char *target) {
+  if (strcmp(virtual_path, "/proc/self") == 0) sprintf(target, "%d", thread->process->id);
+  else if (strcmp(virtual_path, "/proc/thread-self") == 0)
+    sprintf(target, "%d/task/%d", thread->process->id, thread->id);
   else return false;
   return true;
 }
 
-/* For any place in /proc. Returns false if its process is gone. */
-bool describe_process(const struct thread *thread, struct place *place) {
-  const char *rest = below(place->shown, "/proc");
+/* Creates the file behind a path in /proc, or redirects it to the kernel's. Returns false if its process is gone. */
+bool generate_proc_entry(const struct thread *thread, struct resolved_path *resolved) {
+  const char *rest = strip_folder(resolved->virtual_path, "/proc");
   char text[32];
   struct task task;
   int id, length;
-  if (own_link(thread, place->shown, text)) return symlink(text, place->real) == 0 || errno == EEXIST;
-  if (sscanf(rest, "/%d%n", &id, &length) != 1) return write_described(OF_KERNEL, rest, place->real, NULL), true;
+  if (read_self_link(thread, resolved->virtual_path, text))
+    return symlink(text, resolved->real_path) == 0 || errno == EEXIST;
+  if (sscanf(rest, "/%d%n", &id, &length) != 1)
+    return write_proc_file(KERNEL_FILES, rest, resolved->real_path, NULL), true;
   rest += length;
   if (sscanf(rest, "/task/%d%n", &id, &length) == 1) rest += length;
   if (!find_task(thread, id, &task)) return false;
   sprintf(text, "/proc/%d", task.tid);
-  for (size_t at = 0; at < COUNT_OF(NATIVE); at++)
-    if (below(rest, NATIVE[at])) return join(place->real, text, rest);
-  if (*rest == 0 || strcmp(rest, "/task") == 0) mkdir(place->real, 0700);
-  else write_described(OF_TASK, rest, place->real, &task);
+  for (size_t i = 0; i < COUNT_OF(NATIVE_FILES); i++)
+    if (strip_folder(rest, NATIVE_FILES[i])) return concat_path(resolved->real_path, text, rest);
+  if (*rest == 0 || strcmp(rest, "/task") == 0) mkdir(resolved->real_path, 0700);
+  else write_proc_file(TASK_FILES, rest, resolved->real_path, &task);
   return true;
 }
 
 /* Before /proc, or a folder of threads, is listed. */
-void describe_all_processes(const struct thread *caller, const struct place *folder) {
+void generate_task_folders(const struct thread *caller, const struct resolved_path *folder) {
   EACH(thread, program->threads) {
     char threads[32], name[16];
     sprintf(threads, "/proc/%d/task", thread->process->id);
-    bool is_top = strcmp(folder->shown, "/proc") == 0;
-    if (!is_top && strcmp(folder->shown, threads) != 0) continue;
-    struct place place = *folder;
+    bool is_top = strcmp(folder->virtual_path, "/proc") == 0;
+    if (!is_top && strcmp(folder->virtual_path, threads) != 0) continue;
+    struct resolved_path resolved = *folder;
     sprintf(name, "%d", is_top ? thread->process->id : thread->id);
-    enter_folder(caller, &place, name);
+    append_component(caller, &resolved, name);
   }
 }

@@ -1,6 +1,10 @@
-/* The paths of Maelstrom nodes. In /proc, they may hold ids. What the files there say is not translated. */
+/*
+ * Handles the system calls with paths for Maelstrom nodes, which see the host's file system, unlike servers. It only
+ * redirects the files that describe CPUs, and translates virtual process ids in paths under /proc. The contents of
+ * those files are not translated.
+ */
 
-#include "../supervisor.h"
+#include "../tracer.h"
 #include "files.h"
 
 static int path_argument(const struct thread *thread) {
@@ -16,13 +20,13 @@ static int path_argument(const struct thread *thread) {
   }
 }
 
-static bool read_given_path(const struct thread *thread, char path[PATH_MAX]) {
+static bool read_path_argument(const struct thread *thread, char path[PATH_MAX]) {
   return read_path(thread, argument(thread, path_argument(thread)), path) == 0;
 }
 
 static void run_with_path(struct thread *thread, const char *path) {
   char copy[strlen(path) + 1];
-  answer(thread, run_with_data(thread, thread->call, path_argument(thread), strcpy(copy, path), sizeof copy));
+  answer_call(thread, run_with_data(thread, thread->call, path_argument(thread), strcpy(copy, path), sizeof copy));
 }
 
 /* Changes each part that is one of the program's ids, and returns whether there was one. A real id is never longer. */
@@ -32,9 +36,9 @@ static bool translate_ids(char *path) {
     char *end, digits[16];
     long id = strtol(part, &end, 10);
     if (id < OUTSIDER_ID || id >= NO_SUCH_ID || (*end != '/' && *end != 0)) continue;
-    pid_t real = id == OUTSIDER_ID ? getpid() : real_id(id);
-    if (real == NO_SUCH_ID) continue;
-    size_t length = snprintf(digits, sizeof digits, "%d", real);
+    pid_t real_pid = id == OUTSIDER_ID ? getpid() : to_real_id(id);
+    if (real_pid == NO_SUCH_ID) continue;
+    size_t length = snprintf(digits, sizeof digits, "%d", real_pid);
     memmove(mempcpy(part, digits, length), end, strlen(end) + 1);
     has_id = true;
   }
@@ -51,30 +55,31 @@ static bool is_in_proc(const struct thread *thread, const char *path) {
 }
 
 /* Returns false unless the call reads one of the two links that tell a thread its ids. */
-static bool answer_own_link(struct thread *thread, const char *path) {
+static bool answer_self_link(struct thread *thread, const char *path) {
   char target[32];
-  int room = argument(thread, path_argument(thread) + 2);
-  if ((call_number(thread) != SYS_readlink && call_number(thread) != SYS_readlinkat) || room <= 0) return false;
-  if (!own_link(thread, path, target)) return false;
-  int length = MIN((int)strlen(target), room);
-  answer(thread, write_memory(thread, argument(thread, path_argument(thread) + 1), target, length) ? length : -EFAULT);
+  int capacity = argument(thread, path_argument(thread) + 2);
+  if ((call_number(thread) != SYS_readlink && call_number(thread) != SYS_readlinkat) || capacity <= 0) return false;
+  if (!read_self_link(thread, path, target)) return false;
+  int length = MIN((int)strlen(target), capacity);
+  answer_call(thread,
+              write_memory(thread, argument(thread, path_argument(thread) + 1), target, length) ? length : -EFAULT);
   return true;
 }
 
 /* Trials that run side by side would take each other's locks on Deno's caches. Without them, it uses memory. */
 static bool is_shared_cache(const char *path) {
   static const char *const NAMES[] = {"/dep_analysis_cache_v", "/node_analysis_cache_v", "/v8_code_cache_v"};
-  for (size_t at = 0; at < COUNT_OF(NAMES); at++)
-    if (strstr(path, NAMES[at]) != NULL) return true;
+  for (size_t i = 0; i < COUNT_OF(NAMES); i++)
+    if (strstr(path, NAMES[i]) != NULL) return true;
   return false;
 }
 
 void on_path(struct thread *thread) {
   char path[PATH_MAX];
-  if (!read_given_path(thread, path) || answer_own_link(thread, path)) return;
-  if (is_shared_cache(path)) return answer(thread, -EACCES);
+  if (!read_path_argument(thread, path) || answer_self_link(thread, path)) return;
+  if (is_shared_cache(path)) return answer_call(thread, -EACCES);
   note_opened(thread, path);
-  const char *replacement = machine_file(path);
+  const char *replacement = find_machine_file(path);
   if (replacement != NULL) run_with_path(thread, replacement);
   else if (translate_ids(path) && is_in_proc(thread, path)) run_with_path(thread, path);
 }
@@ -82,7 +87,7 @@ void on_path(struct thread *thread) {
 /* The call ends in another program, so we could not put the caller's memory back after changing the path. */
 void on_execve(struct thread *thread) {
   char path[PATH_MAX];
-  if (read_given_path(thread, path) && translate_ids(path) && is_in_proc(thread, path)) refuse_call(thread);
+  if (read_path_argument(thread, path) && translate_ids(path) && is_in_proc(thread, path)) abort_unhandled_call(thread);
   // If the turn ends here, the scheduler must not finish the call, or `on_exec` would miss it.
   thread->call.number = NO_CALL;
 }
