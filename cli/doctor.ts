@@ -25,9 +25,13 @@ import { whyNoPrivateNetwork } from '../runtime/process/private-network.ts';
 import { whyRequirementUnmet } from '../world/processes/machine/world.ts';
 import { whyCannotPause } from '../world/processes/supervisor/process-tree.ts';
 import { whyNoSocketOwners } from '../world/processes/supervisor/sockets.ts';
-import { unhiddenKind } from '../world/simulator/programs/instructions.ts';
-import { refusalOfSimulator } from '../world/simulator/programs/site.ts';
-import { hasRandomAddresses, RANDOM_ADDRESSES, UNHIDDEN } from '../world/simulator/programs/unrepeatable.ts';
+import { findUnhiddenKind } from '../world/simulator/programs/instructions.ts';
+import {
+  hasRandomAddresses,
+  RANDOM_ADDRESSES_HINT,
+  UNHIDDEN_INSTRUCTION_HINTS,
+} from '../world/simulator/programs/nondeterminism.ts';
+import { whyNoSimulator } from '../world/simulator/programs/site.ts';
 import { DEFAULT_STORE } from './flags/parsers.ts';
 import { print, printJson } from './output/print.ts';
 
@@ -185,14 +189,14 @@ const equipment = (kind: 'mount' | 'faketime', present: string, faults: string):
   );
 
 async function simulator(): Promise<Line> {
-  const refusal = await refusalOfSimulator();
+  const refusal = await whyNoSimulator();
   if (refusal !== null)
     return { limited: true, found: `servers and Maelstrom programs run on real processes only: ${refusal}` };
   const found = 'cc and ptrace work: servers and Maelstrom programs can be simulated';
   if (await hasRandomAddresses())
-    return { limited: true, found: `${found}, but some will not repeat: ${RANDOM_ADDRESSES}` };
-  const kind = unhiddenKind();
-  return { found: kind === null ? found : `${found}, unless they use ${UNHIDDEN[kind]}` };
+    return { limited: true, found: `${found}, but some will not repeat: ${RANDOM_ADDRESSES_HINT}` };
+  const kind = findUnhiddenKind();
+  return { found: kind === null ? found : `${found}, unless they use ${UNHIDDEN_INSTRUCTION_HINTS[kind]}` };
 }
 
 /** The exit code is about the machine, so a mistake in the configuration is only a note. */

@@ -14,10 +14,10 @@ import { postgresPrograms } from '../systems/sql/postgres-server.ts';
 import { whyCannotMount } from '../world/processes/disk/mount.ts';
 import { whyNoFakeClock } from '../world/processes/machine/clock/library.ts';
 import { findDenyingProfile } from '../world/processes/supervisor/apparmor.ts';
-import { builtSupervisor } from '../world/simulator/programs/build.ts';
-import { newFolder } from '../world/simulator/programs/folder.ts';
-import { unhiddenKind } from '../world/simulator/programs/instructions.ts';
-import { refusalOfSimulator } from '../world/simulator/programs/site.ts';
+import { ensureTracerBuilt } from '../world/simulator/programs/build.ts';
+import { createTracerFolder } from '../world/simulator/programs/folder.ts';
+import { findUnhiddenKind } from '../world/simulator/programs/instructions.ts';
+import { whyNoSimulator } from '../world/simulator/programs/site.ts';
 import { CONFINED, MISSING, SKIPPING } from './closing-notes.ts';
 import { installedChromium, packagedChromiumRuns } from './reports/chromium.ts';
 
@@ -47,7 +47,7 @@ interface Ability {
 const unless = (isPossible: boolean, reason: string): string | null => (isPossible ? null : reason);
 
 function writesDirectly(): boolean {
-  const folder = newFolder();
+  const folder = createTracerFolder();
   const { status } = spawnSync('dd', ['count=0', 'oflag=direct', `of=${folder}/file`]);
   rmSync(folder, { recursive: true });
   return status === 0;
@@ -69,11 +69,11 @@ const ABILITIES = {
   x64: { refusal: () => unless(process.arch === 'x64', 'this is not x86-64') },
   'hidden-random': {
     needs: ['linux', 'cc'],
-    refusal: () => unless(unhiddenKind() !== 'random', 'the processor cannot trap CPUID'),
+    refusal: () => unless(findUnhiddenKind() !== 'random', 'the processor cannot trap CPUID'),
   },
   'hidden-counter': {
     needs: ['linux', 'cc'],
-    refusal: () => unless(unhiddenKind() !== 'counter', 'the kernel cannot trap the counter'),
+    refusal: () => unless(findUnhiddenKind() !== 'counter', 'the kernel cannot trap the counter'),
   },
   'outer-address': { refusal: () => unless(outerAddress() !== '', 'this machine has only loopback') },
   'dns-port': {
@@ -110,7 +110,7 @@ export function lacks(...needs: readonly Need[]): boolean {
 export async function lacksPtrace(): Promise<boolean> {
   if (lacks('linux', 'cc')) return true;
   compileSupervisorOnce();
-  return skips('ptrace', await refusalOfSimulator());
+  return skips('ptrace', await whyNoSimulator());
 }
 
 /** Other workers wait instead of compiling it too. Throws if it does not compile, which is no reason to skip. */
@@ -119,7 +119,7 @@ function compileSupervisorOnce(): void {
   try {
     // The lock belongs to the open folder, so it outlasts this command.
     spawnSync('flock', ['0'], { stdio: [lock] });
-    builtSupervisor();
+    ensureTracerBuilt();
   } finally {
     closeSync(lock);
   }

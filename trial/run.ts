@@ -11,7 +11,7 @@ import { type Recorder, startRecorder } from '../history/store/recorder.ts';
 import type { ResultsDatabase } from '../history/store/results-database.ts';
 import { hasPrivateNetwork } from '../runtime/process/private-network.ts';
 import type { SystemRun } from '../systems/running-system.ts';
-import { unrepeatable } from '../world/simulator/programs/unrepeatable.ts';
+import { explainNondeterminism } from '../world/simulator/programs/nondeterminism.ts';
 import { type ClientMethods, summarizeClientMethods } from './client-methods.ts';
 import { EnvironmentMask } from './environment/masking.ts';
 import { recordEnvironment } from './environment/record.ts';
@@ -153,7 +153,7 @@ async function checkDeterminism(
   return {
     ...verdict,
     ...buildVerdictReasons([
-      await unrepeatable(difference, rerun.loadedFiles, leftoverFile?.text),
+      await explainNondeterminism(difference, rerun.loadedFiles, leftoverFile?.text),
       ...reasonsOf(verdict),
     ]),
   };

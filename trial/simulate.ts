@@ -12,7 +12,7 @@ import { MemoryRecorder } from '../history/store/memory-recorder.ts';
 import { startWatchdog } from '../runtime/user-code/watchdog.ts';
 import type { RunningSystem, SystemRun } from '../systems/running-system.ts';
 import { LoopGuard } from '../world/simulator/loop-guard.ts';
-import { unrepeatable } from '../world/simulator/programs/unrepeatable.ts';
+import { explainNondeterminism } from '../world/simulator/programs/nondeterminism.ts';
 import type { TraceEvent } from '../world/simulator/trace.ts';
 import { firstDifference } from '../world/simulator/trace-difference.ts';
 import { summarizeClientMethods } from './client-methods.ts';
@@ -201,7 +201,7 @@ async function checkDeterminism(
     const difference = firstDifference(previousTrace, trace, nodesOf(spec));
     if (difference === null) return trial;
     if (failures.length > 0 || earlierRuns > WARM_UPS_MAX)
-      throw new ReasonError(await unrepeatable(difference, unjudged.loadedFiles));
+      throw new ReasonError(await explainNondeterminism(difference, unjudged.loadedFiles));
     previousTrace = trace;
   }
 }

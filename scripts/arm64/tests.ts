@@ -7,7 +7,7 @@ import { runCompiler } from '../../runtime/c-compiler.ts';
 import { ordealDirectory } from '../../runtime/compiled.ts';
 import { LANGUAGES } from '../../test/systems/simulated-programs/languages.ts';
 import { compileCases } from '../../test/world/simulator/programs/pairing.ts';
-import { builtSupervisor } from '../../world/simulator/programs/build.ts';
+import { ensureTracerBuilt } from '../../world/simulator/programs/build.ts';
 import { CACHE } from './image.ts';
 
 export const CROSS_COMPILER = 'aarch64-linux-gnu-gcc';
@@ -53,7 +53,7 @@ function crossCompile(folder: string): void {
   fs.mkdirSync(folder);
   fs.writeFileSync(path.join(folder, 'cc'), `#!/bin/sh\nexec ${CROSS_COMPILER} "$@"\n`, { mode: 0o755 });
   Object.assign(process.env, { PATH: `${folder}:${process.env.PATH}`, TMPDIR: CACHE, GOARCH: 'arm64' });
-  for (const file of Object.values(builtSupervisor())) fs.copyFileSync(file, path.join(folder, path.basename(file)));
+  for (const file of Object.values(ensureTracerBuilt())) fs.copyFileSync(file, path.join(folder, path.basename(file)));
   const macros = runCompiler('sys/syscall.h', ['-E', '-dM', '-include', 'sys/syscall.h', '-x', 'c', '/dev/null']);
   fs.writeFileSync(path.join(folder, 'macros'), macros);
   runCompiler('instructions.c', ['-o', path.join(folder, 'instructions'), own(`${CASES}/instructions.c`)]);

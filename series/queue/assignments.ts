@@ -6,7 +6,7 @@
 import { z } from 'zod';
 import type { ProjectFlags } from '../../trial/project/project.ts';
 import { loadTarget, normalizeFileNames, openProject, targetsOf } from '../../trial/project/project.ts';
-import { refusalOfSimulator } from '../../world/simulator/programs/site.ts';
+import { whyNoSimulator } from '../../world/simulator/programs/site.ts';
 import { acceptHunt, huntWorkSchema } from './hunt.ts';
 import { acceptNightlyRun, nightlyWorkSchema } from './nightly/worker.ts';
 import { runWorker, type WorkerOptions } from './worker.ts';
@@ -28,9 +28,7 @@ export async function runProjectWorker(
       const { data, error } = workSchema.safeParse(offered);
       if (data === undefined) throw new Error(`the offered work is not valid: ${z.prettifyError(error)}`);
       const refusal =
-        data.kind === 'hunt' && ['programs', 'servers'].includes(data.scenarios.kind)
-          ? await refusalOfSimulator()
-          : null;
+        data.kind === 'hunt' && ['programs', 'servers'].includes(data.scenarios.kind) ? await whyNoSimulator() : null;
       if (refusal !== null) throw new Error(`this worker cannot simulate programs: ${refusal}`);
       return data.kind === 'night'
         ? acceptNightlyRun(data, flags, signal)

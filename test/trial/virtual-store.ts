@@ -9,7 +9,7 @@ import { startAdapter } from '../../systems/define/adapter.ts';
 import type { Node, System } from '../../systems/define/system.ts';
 import type { SpecInput } from '../../trial/spec/schema.ts';
 import { nodesOf } from '../../trial/spec/spec.ts';
-import { Timeline } from '../../world/simulator/servers/timeline.ts';
+import { ServerTimeline } from '../../world/simulator/servers/timeline.ts';
 import type { LinkCounts, NodeId, World } from '../../world/world.ts';
 import { addSystem, ownSpec } from '../own-definitions.ts';
 import { runScriptedTrial } from './scripted-trial.ts';
@@ -27,7 +27,7 @@ export async function runVirtualStore(fields: Partial<SpecInput>) {
   const spec = ownSpec({ ...fields, system: addSystem('flawed', system, folder, file) });
   const { options = {}, seed, workload } = spec;
   const ids = nodesOf(spec);
-  const clock = new Timeline();
+  const clock = new ServerTimeline();
   const { world, request } = startServers(ids, String(options.store), clock);
   const plan = { seed, workload, world: world.kind, nodes: ids, founders: ids, directory: '' };
   const fetching = vi.spyOn(globalThis, 'fetch').mockImplementation(request);
@@ -40,7 +40,7 @@ export async function runVirtualStore(fields: Partial<SpecInput>) {
     }));
     const advance = async (isOver: () => boolean): Promise<void> => {
       // The client's promises must settle before time moves on.
-      for (await nextTurn(); !isOver(); await nextTurn()) clock.next();
+      for (await nextTurn(); !isOver(); await nextTurn()) clock.runNextEvent();
     };
     return { system: running, advance, stop };
   }).finally(() => fetching.mockRestore());
@@ -49,7 +49,7 @@ export async function runVirtualStore(fields: Partial<SpecInput>) {
 /** The real `fetch` knows no such scheme, so no request can leave the process. */
 const urlOf = (id: NodeId): string => `memory://${id}`;
 
-function startServers(nodes: readonly NodeId[], habits: string, clock: Timeline) {
+function startServers(nodes: readonly NodeId[], habits: string, clock: ServerTimeline) {
   const servers = new Map<NodeId, Serve>();
   const log: unknown[] = [];
   const traffic: LinkCounts[] = [];

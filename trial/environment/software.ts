@@ -10,7 +10,7 @@ import path from 'node:path';
 import { z } from 'zod';
 import { findSecretsInText } from '../../runtime/secrets.ts';
 import { wordsOf } from '../../systems/maelstrom/node-programs.ts';
-import { builtSupervisor } from '../../world/simulator/programs/build.ts';
+import { ensureTracerBuilt } from '../../world/simulator/programs/build.ts';
 import type { LoadedFile } from '../../world/simulator/programs/loaded-files.ts';
 import { projectRoot } from '../project/root.ts';
 import { filesOf, type SpecNames } from '../spec/definitions.ts';
@@ -47,7 +47,7 @@ export function fingerprintSoftware(
   loaded: readonly LoadedFile[],
 ): { software: Software; sources: Buffer[] } {
   const software: Software = {
-    simulator: path.basename(path.dirname(builtSupervisor().supervisor)),
+    simulator: path.basename(path.dirname(ensureTracerBuilt().tracer)),
     processor: `${cpus()[0]?.model ?? 'unknown'} (${arch()})`,
     own: {},
     interpreters: {},

@@ -30,6 +30,9 @@ export const EVENT = {
   wiped: 29,
 } as const;
 
+const FNV_OFFSET_BASIS = 0x811c9dc5;
+export const FNV_PRIME = 0x01000193;
+
 const NAME_OF = new Map<number, string>(Object.entries(EVENT).map(([name, number]) => [number, name]));
 
 /** One event as it is shown to a person or compared with that of another run. */

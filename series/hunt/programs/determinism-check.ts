@@ -8,7 +8,7 @@
 import type { Reason } from '../../../history/reasons/reason.ts';
 import { formatPercent } from '../../../reports/wording.ts';
 import type { CompleteSpec } from '../../../trial/spec/schema.ts';
-import { unrepeatable } from '../../../world/simulator/programs/unrepeatable.ts';
+import { explainNondeterminism } from '../../../world/simulator/programs/nondeterminism.ts';
 import { buildFaultFreeSpec } from '../../confirm/fault-free-spec.ts';
 import { SIMULATOR_REFUSALS } from '../../purposes.ts';
 import type { Runner } from '../../runner.ts';
@@ -56,7 +56,7 @@ export class DeterminismCheck {
     if (!tracesDiffer()) return first ?? null;
     const difference = `traces ${first?.traceHash} and ${second?.traceHash}`;
     throw createRefusal(
-      await unrepeatable(difference, first?.execution?.loadedFiles, findLeftoverFileReason(first)?.text),
+      await explainNondeterminism(difference, first?.execution?.loadedFiles, findLeftoverFileReason(first)?.text),
     );
   }
 

@@ -3,8 +3,8 @@
 import { because, type Reason } from '../../../history/reasons/reason.ts';
 import { SECOND } from '../../../history/time-units.ts';
 import { describeExit, findExitCauseLine } from '../../../world/processes/supervisor/exit-output.ts';
-import type { Ending } from '../../../world/simulator/programs/ending.ts';
-import { SHOWN } from '../../../world/simulator/servers/view.ts';
+import type { ProgramEnding } from '../../../world/simulator/programs/ending.ts';
+import { VIRTUAL_PATHS } from '../../../world/simulator/servers/view.ts';
 import type { ServerWorld } from '../../../world/simulator/servers/world.ts';
 import type { Clock } from '../../../world/world.ts';
 import { Channel } from './channel.ts';
@@ -15,7 +15,7 @@ import { type AgentCalls, MESSAGE_MARK, type ToAgent } from './protocol.ts';
  */
 const NODE_FLAGS = ['--no-warnings', '--v8-pool-size=1', '--no-wasm-tier-up', '--no-wasm-dynamic-tiering'];
 /** Node reads all these certificates as it starts, and the built-in systems need none. */
-const WITHOUT_PROJECT = { directory: SHOWN.root, environment: { NODE_EXTRA_CA_CERTS: undefined } };
+const WITHOUT_PROJECT = { directory: VIRTUAL_PATHS.root, environment: { NODE_EXTRA_CA_CERTS: undefined } };
 /** These need no step of their own. */
 const NOT_URGENT: readonly unknown[] = ['wrote', 'stateChanged', 'connect'] satisfies (keyof AgentCalls)[];
 const PING_EVERY_NS = 5 * SECOND;
@@ -47,9 +47,9 @@ export function startAgent(
     heardAt = Math.max(heardAt, at, world.clock.now());
     world.clock.after(heardAt - world.clock.now(), heard);
   };
-  const command = [world.files.shown(process.execPath), ...NODE_FLAGS, `${SHOWN.compiled}/agent.cjs`];
+  const command = [world.files.toVirtualPath(process.execPath), ...NODE_FLAGS, `${VIRTUAL_PATHS.compiled}/agent.cjs`];
   const program = world.startClient(
-    { command, ...(root === undefined ? WITHOUT_PROJECT : { directory: world.files.shown(root) }) },
+    { command, ...(root === undefined ? WITHOUT_PROJECT : { directory: world.files.toVirtualPath(root) }) },
     {
       line(line) {
         const [printed = '', at, message] = line.split(MESSAGE_MARK);
@@ -84,7 +84,7 @@ function watchForBlock(agent: ToAgent, clock: Clock, blocked: () => void): void 
   });
 }
 
-function reasonForEnd({ reason, exit }: Ending, place: string): Reason {
+function reasonForEnd({ reason, exit }: ProgramEnding, place: string): Reason {
   if (exit !== undefined)
     return because('process-crashed', {
       name: describeExit(exit),

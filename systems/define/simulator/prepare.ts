@@ -9,7 +9,7 @@ import type { BuildOptions, Plugin } from 'esbuild';
 import { ordealDirectory } from '../../../runtime/compiled.ts';
 import { hasModuleSyntax } from '../../../runtime/user-code/import-hooks.ts';
 import { isTypeScript } from '../../../runtime/user-code/user-module.ts';
-import { type MachineView, SHOWN } from '../../../world/simulator/servers/view.ts';
+import { type MachineView, VIRTUAL_PATHS } from '../../../world/simulator/servers/view.ts';
 import type { AnySystem } from '../system.ts';
 import type { Module, Modules, PreparedSource, SystemSource } from './source.ts';
 
@@ -23,12 +23,12 @@ export async function prepared(source: SystemSource, system: AnySystem, view: Ma
     return made;
   };
   if (source.is === 'built-in') {
-    const bundledDriver = path.join(SHOWN.root, 'driver.cjs');
-    fs.writeFileSync(view.real(bundledDriver), await once(drivers, () => bundled(source.driver)));
+    const bundledDriver = path.join(VIRTUAL_PATHS.root, 'driver.cjs');
+    fs.writeFileSync(view.toRealPath(bundledDriver), await once(drivers, () => bundled(source.driver)));
     return { ...source, bundledDriver };
   }
   const { file, description } = source;
-  const common = { file: view.shown(file), fields: Object.keys(system) };
+  const common = { file: view.toVirtualPath(file), fields: Object.keys(system) };
   if (description !== undefined) return { is: 'description', ...common, description };
   const modules = isTypeScript(file) ? await once(ownModules, () => modulesOf(file, view)) : {};
   return { is: 'module', ...common, modules };
@@ -53,8 +53,8 @@ async function modulesOf(entry: string, view: MachineView): Promise<Modules> {
   const search = { entryPoints: [entry], absWorkingDir: '/', bundle: true, plugins: [onlyOwnFiles] };
   const { inputs } = await build({ ...search, format: 'esm' });
   const shown = (name: string): string => {
-    const relative = path.relative(view.real(SHOWN.project), `/${name}`);
-    return relative.startsWith('../../') ? view.shown(`/${name}`) : path.join(SHOWN.project, relative);
+    const relative = path.relative(view.toRealPath(VIRTUAL_PATHS.project), `/${name}`);
+    return relative.startsWith('../../') ? view.toVirtualPath(`/${name}`) : path.join(VIRTUAL_PATHS.project, relative);
   };
   // An import with attributes is listed under a name that is no file. Node can load it by itself.
   const isFile = (name: string): boolean => fs.existsSync(`/${name}`);

@@ -7,7 +7,7 @@
 import { type Reason, ReasonError } from '../../../history/reasons/reason.ts';
 import { maskSecrets } from '../../../runtime/secrets.ts';
 import { formatFileName } from '../../../runtime/stack.ts';
-import { type MachineView, SHOWN } from '../../../world/simulator/servers/view.ts';
+import { type MachineView, VIRTUAL_PATHS } from '../../../world/simulator/servers/view.ts';
 import { ServerWorld } from '../../../world/simulator/servers/world.ts';
 import type { StartPlan, SystemObserver, SystemRun, SystemSettings, Watching } from '../../running-system.ts';
 import { hasLinks, machinesOf } from '../start-nodes.ts';
@@ -62,7 +62,7 @@ export async function startSimulated(
       source: sent,
       // Nothing that differs between two runs of a seed may reach the agent.
       plan: { seed, world: plan.world, workload, founders, nodes, startMs, equipment, directory: '' },
-      options: withTexts(Object.fromEntries(Object.entries(options).sort()), (text) => files.shown(text)),
+      options: withTexts(Object.fromEntries(Object.entries(options).sort()), (text) => files.toVirtualPath(text)),
       layout,
     };
     agent.call('start', forAgent, (result) => Object.assign(start, { result }));
@@ -89,6 +89,6 @@ function withTexts<T>(data: T, change: (text: string) => string): T {
 
 /** A place in a file is named from the working directory, as on processes. */
 function withRealFiles(text: string, view: MachineView): string {
-  const places = new RegExp(String.raw`(?<![\w/])${SHOWN.project}/[^\s:]+(?=:\d)`, 'g');
-  return view.withRealPaths(text.replace(places, (file) => formatFileName(view.real(file))));
+  const places = new RegExp(String.raw`(?<![\w/])${VIRTUAL_PATHS.project}/[^\s:]+(?=:\d)`, 'g');
+  return view.withRealPaths(text.replace(places, (file) => formatFileName(view.toRealPath(file))));
 }

@@ -5,7 +5,7 @@ import { MS } from '../../../history/time-units.ts';
 import type { HostedNode, HostedStatus, PeerFrame } from '../../../world/hosted-node.ts';
 import { quoteOutput } from '../../../world/processes/supervisor/exit-output.ts';
 import type { Life } from '../../../world/simulator/node.ts';
-import type { Ending } from '../../../world/simulator/programs/ending.ts';
+import type { ProgramEnding } from '../../../world/simulator/programs/ending.ts';
 import { SimulatedProgram } from '../../../world/simulator/programs/program.ts';
 import type { ProgramSite } from '../../../world/simulator/programs/site.ts';
 import type { SimulatedWorld } from '../../../world/simulator/world.ts';
@@ -48,16 +48,16 @@ export class ProgramNode implements HostedNode {
     this.#life = life;
     this.#id = life.node.id;
     this.#program = new SimulatedProgram(site, life, command, seed, {
-      line: (line) => {
+      onLine: (line) => {
         world.wrote(life.node, line);
         if (this.#questions === null) cluster.router.take(this.#id, line);
         else this.#questions.heard(line);
       },
-      stepped: () => this.#questions?.stepped(),
-      ended: (ending) => this.#ended(ending),
+      onIdle: () => this.#questions?.stepped(),
+      onEnd: (ending) => this.#ended(ending),
     });
     const greet = cluster.attach(this.#id, (line) => {
-      if (life.alive) (this.#questions ?? this.#program).say(line);
+      if (life.alive) (this.#questions ?? this.#program).sendLine(line);
       return life.alive;
     });
     greet(parts.asksForState ? () => this.#beginQuestions() : undefined);
@@ -97,7 +97,7 @@ export class ProgramNode implements HostedNode {
     const { world, cluster } = this.#parts;
     if (!this.#life.alive) return;
     this.#questions = new StateQuestions(this.#id, world.nodes, {
-      say: (line) => this.#program.say(line),
+      say: (line) => this.#program.sendLine(line),
       pass: (line) => cluster.router.take(this.#id, line),
       shown: (report) => this.#show(report),
       mistaken: (cause) => this.#fail(because('raft-state-unusable', { node: this.#id, cause })),
@@ -119,7 +119,7 @@ export class ProgramNode implements HostedNode {
     const { cluster, startMs } = this.#parts;
     if (!this.#life.alive || cluster.hasStarted(this.#id)) return;
     const why = `did not answer "init" within ${startMs / 1000} s of virtual time (does it flush its output after each message?)`;
-    const output = quoteOutput(this.#program.logged) ?? 'it has written nothing';
+    const output = quoteOutput(this.#program.stderrLines) ?? 'it has written nothing';
     this.#fail(because('node-not-ready', { node: this.#id, why, output }));
   }
 
@@ -127,7 +127,7 @@ export class ProgramNode implements HostedNode {
     this.#parts.observer.failure(reason, null);
   }
 
-  #ended({ reason, exit }: Ending): void {
+  #ended({ reason, exit }: ProgramEnding): void {
     const { world, cluster, transport, observer } = this.#parts;
     const node = this.#id;
     if (!this.#life.alive) return;

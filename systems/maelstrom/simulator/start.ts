@@ -5,8 +5,8 @@ import { because } from '../../../history/reasons/reason.ts';
 import type { Capability } from '../../../world/capabilities.ts';
 import type { Core } from '../../../world/simulator/core.ts';
 import type { Life } from '../../../world/simulator/node.ts';
-import { withoutShim } from '../../../world/simulator/programs/interpreter.ts';
-import { listedFiles } from '../../../world/simulator/programs/loaded-files.ts';
+import { resolveInterpreter } from '../../../world/simulator/programs/interpreter.ts';
+import { readLoadedFiles } from '../../../world/simulator/programs/loaded-files.ts';
 import { ProgramSite } from '../../../world/simulator/programs/site.ts';
 import { SLICE_MS } from '../../../world/simulator/programs/stepper.ts';
 import type { Watch } from '../../../world/simulator/watch.ts';
@@ -31,7 +31,7 @@ export async function startSimulated(
   { invariants, recordMessages, trace, listsFiles }: Watching,
 ): Promise<SystemRun> {
   const { nodes, founders, seed, options, startMs = START_MS } = plan;
-  const command = withoutShim(plan.command, plan.environment?.added);
+  const command = resolveInterpreter(plan.command, plan.environment?.added);
   const site = await ProgramSite.open(plan.environment, listsFiles);
   const asksForState = options['raft-state'] === true;
   const { network, disk, process, clock } = simulation ?? CALM;
@@ -65,7 +65,7 @@ export async function startSimulated(
       while (!over()) {
         const until = performance.now() + SLICE_MS;
         const isDone = (): boolean => over() || (world.events % 16 === 0 && performance.now() > until);
-        site.supervisor.onOneProcessor(() => world.runUntil(isDone, world.now + 10e9));
+        site.tracer.runPinnedToCpu(() => world.runUntil(isDone, world.now + 10e9));
         if (!over()) slice();
         await nextTurn();
       }
@@ -74,7 +74,7 @@ export async function startSimulated(
       world.calm();
       if (!asksForState) raft.requireRecognition();
     },
-    simulated: { ...simulatedRun(world), loadedFiles: () => listedFiles(site.supervisor.folder) },
+    simulated: { ...simulatedRun(world), loadedFiles: () => readLoadedFiles(site.tracer.folder) },
     async stop() {
       world.stop();
       site.close(plan.directory);

@@ -5,9 +5,9 @@ import { describe, expect, it } from 'vitest';
 import { startAgent } from '../../../systems/define/simulator/agent-process.ts';
 import { MESSAGE_MARK } from '../../../systems/define/simulator/protocol.ts';
 import { simulateTrial } from '../../../trial/simulate.ts';
-import { endingOf } from '../../../world/simulator/programs/ending.ts';
+import { explainEnding } from '../../../world/simulator/programs/ending.ts';
 import type { ClientListener } from '../../../world/simulator/servers/plan.ts';
-import { Timeline } from '../../../world/simulator/servers/timeline.ts';
+import { ServerTimeline } from '../../../world/simulator/servers/timeline.ts';
 import { lacksPtrace } from '../../needs.ts';
 import { addSystem, ownSpec } from '../../own-definitions.ts';
 import { temporaryFolder } from '../simulated-programs/simulating.ts';
@@ -36,15 +36,15 @@ describe.skipIf(await lacksPtrace())('the simulator names', () => {
 
 // The supervisor may need ten seconds to be sure of a real loop.
 it('names the last call before a loop', () => {
-  const clock = new Timeline();
+  const clock = new ServerTimeline();
   const told: string[] = [];
   const startClient = (_: unknown, { line, ended }: ClientListener): void => {
     line(['', 1000, '["calling",["system.mjs:3"],[]]'].join(MESSAGE_MARK));
-    ended(endingOf('client', 'node', { outcome: 'spins', detail: 0 }, [], folder));
+    ended(explainEnding('client', 'node', { outcome: 'spins', detail: 0 }, [], folder));
   };
   const world = { clock, startClient, files: { shown: String } };
   startAgent(world as never, undefined, 'store', { printed() {}, failed: ({ text }) => told.push(text) });
-  while (told.length === 0) clock.next();
+  while (told.length === 0) clock.runNextEvent();
   expect(told[0]).toMatch(/without waiting; the last call was to system.mjs:3/);
 });
 

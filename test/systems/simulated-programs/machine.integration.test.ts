@@ -8,9 +8,9 @@ import { MS, SECOND } from '../../../history/time-units.ts';
 import { CALM } from '../../../systems/hosted-system.ts';
 import { TUNING } from '../../../systems/raft/raft.ts';
 import { CALM_DISK, CALM_PROCESS } from '../../../world/simulator/options.ts';
-import { Supervisor } from '../../../world/simulator/programs/bridge.ts';
-import { newFolder } from '../../../world/simulator/programs/folder.ts';
-import { withoutShim } from '../../../world/simulator/programs/interpreter.ts';
+import { createTracerFolder } from '../../../world/simulator/programs/folder.ts';
+import { resolveInterpreter } from '../../../world/simulator/programs/interpreter.ts';
+import { Tracer } from '../../../world/simulator/programs/tracer.ts';
 import { lacks, lacksPtrace } from '../../needs.ts';
 import { writeRaft } from './mistakes.ts';
 import { addPrints } from './prints.ts';
@@ -19,8 +19,8 @@ import { script, simulating, temporaryFolder } from './simulating.ts';
 const folder = temporaryFolder();
 const SLOW_DISK = { ...CALM_DISK, slowSyncPpm: 1_000_000, slowSyncNs: { min: 5 * MS, max: 10 * MS } };
 const seedsUpTo = (last: number): number[] => Array.from({ length: last }, (_, at) => at + 1);
-const python = (text: string) => withoutShim(['python3', '-c', `import os, sys, threading, time\n${text}`]);
-let supervisor: Supervisor;
+const python = (text: string) => resolveInterpreter(['python3', '-c', `import os, sys, threading, time\n${text}`]);
+let supervisor: Tracer;
 
 /** Gives the program a second to start, and one for each input. Returns the lines of its output. */
 function run(command: readonly string[], { seed = 1, inputs = [] as string[], disk = CALM_DISK } = {}): string[] {
@@ -61,7 +61,7 @@ describe.skipIf((await lacksPtrace()) || lacks('python3', 'go'))('the simulated 
 
   beforeAll(async () => {
     execFileSync('go', ['build', '-o', go, fileURLToPath(new URL('nodes/machine.go', import.meta.url))]);
-    supervisor = await Supervisor.take();
+    supervisor = await Tracer.acquire();
     return () => supervisor.close();
   });
 
@@ -161,7 +161,7 @@ for line in sys.stdin.buffer: threading.Thread(target=handle, args=[line]).start
     const space = (asked: unknown) => ({ bsize: 2 ** 20, bavail: asked === '/dev/shm' ? 64 : 5000 }) as never;
     const statfs = vi.spyOn(fs, 'statfsSync').mockImplementation(space);
     onTestFinished(() => statfs.mockRestore());
-    const made = newFolder();
+    const made = createTracerFolder();
     fs.rmdirSync(made);
     expect(path.dirname(made)).toBe(tmpdir());
   });

@@ -5,7 +5,7 @@ import { hasReason } from '../../../history/reasons/reason.ts';
 import { parseSpec } from '../../../trial/spec/spec.ts';
 import { conclude } from '../../../trial/verdict/conclude.ts';
 import { buildUnfinishedJudgeOptions } from '../../../trial/verdict/judging.ts';
-import { obstaclesAmong } from '../../../world/simulator/servers/network/unsimulated.ts';
+import { explainUnsimulatedCalls } from '../../../world/simulator/servers/network/unsimulated.ts';
 
 it.each([
   ['dns', 'liveness', 'broken', true],
@@ -18,7 +18,7 @@ it.each([
     ...{ spec, operations: [], faults: [], failures: [], drive: null, interrupted: false },
     judged: await judge([], buildUnfinishedJudgeOptions(spec)),
     anomalies: [{ violation, facts: {} } as Anomaly],
-    obstacles: obstaclesAmong([{ node: 'n1', name, how: 'tried', atNs: 0 }]),
+    obstacles: explainUnsimulatedCalls([{ node: 'n1', name, how: 'tried', atNs: 0 }]),
   });
   expect([verdict.outcome, hasReason(verdict, 'program-unfit')]).toEqual(expected);
 });

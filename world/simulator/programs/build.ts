@@ -1,4 +1,7 @@
-/** Compiles the supervisor at its first use on a machine. */
+/**
+ * Compiles the tracer, the simulator's ptrace program in C, and its vDSO at their first use on a machine. The results
+ * are cached in a folder that is named after a digest of the sources.
+ */
 
 import fs from 'node:fs';
 import path from 'node:path';
@@ -6,8 +9,8 @@ import { digestOfSources, ensureCacheFolder, runCompiler, WARNINGS_AS_ERRORS } f
 import { ordealDirectory } from '../../../runtime/compiled.ts';
 import { requirePlatformFeature } from '../../../runtime/platform.ts';
 
-export interface Built {
-  readonly supervisor: string;
+export interface TracerBinaries {
+  readonly tracer: string;
   readonly vdso: string;
 }
 
@@ -28,13 +31,13 @@ const SANITIZER_OPTIONS = [
 ];
 
 const sourceFolder = (): string => path.join(ordealDirectory(), 'world/simulator/tracer');
-const filesIn = (folder: string): Built => ({
-  supervisor: path.join(folder, 'ordeal-supervisor'),
+const binariesIn = (folder: string): TracerBinaries => ({
+  tracer: path.join(folder, 'ordeal-supervisor'),
   vdso: path.join(folder, 'vdso.so'),
 });
 
-/** Throws an Error that says why this machine cannot have it. */
-export function builtSupervisor(): Built {
+/** Throws an Error that says why the tracer cannot be built on this machine. */
+export function ensureTracerBuilt(): TracerBinaries {
   requirePlatformFeature('simulator');
   const sources = fs
     .readdirSync(sourceFolder(), { recursive: true, encoding: 'utf8' })
@@ -46,46 +49,46 @@ export function builtSupervisor(): Built {
     ensureCacheFolder('supervisor'),
     digestOfSources(sources) + (isSanitized ? '-sanitized' : ''),
   );
-  if (!isComplete(folder)) build(sources, folder, isSanitized);
-  return filesIn(folder);
+  if (!isComplete(folder)) compileTracer(sources, folder, isSanitized);
+  return binariesIn(folder);
 }
 
-const isComplete = (folder: string): boolean => Object.values(filesIn(folder)).every(fs.existsSync);
+const isComplete = (folder: string): boolean => Object.values(binariesIn(folder)).every(fs.existsSync);
 
 /** Builds in a folder of its own, because several trials may do so at once. */
-function build(sources: readonly string[], folder: string, isSanitized: boolean): void {
-  const drafts = fs.mkdtempSync(`${folder}-`);
+function compileTracer(sources: readonly string[], folder: string, isSanitized: boolean): void {
+  const stagingFolder = fs.mkdtempSync(`${folder}-`);
   try {
-    const draft = filesIn(drafts);
-    const final = filesIn(folder);
+    const staged = binariesIn(stagingFolder);
+    const final = binariesIn(folder);
     const vdso = path.join(sourceFolder(), 'time/vdso.c');
-    const layout = path.join(sourceFolder(), 'time/vdso.lds');
-    const own = sources.filter((file) => file.endsWith('.c') && file !== vdso);
+    const linkerScript = path.join(sourceFolder(), 'time/vdso.lds');
+    const tracerSources = sources.filter((file) => file.endsWith('.c') && file !== vdso);
     runCompiler('the supervisor', [
       '-std=gnu11',
       ...(isSanitized ? SANITIZER_OPTIONS : []),
       '-o',
-      draft.supervisor,
-      ...own,
+      staged.tracer,
+      ...tracerSources,
     ]);
-    const linking = ['-T', layout, '-Wl,--hash-style=both,-soname,linux-vdso.so.1,--build-id=none'];
+    const linkerOptions = ['-T', linkerScript, '-Wl,--hash-style=both,-soname,linux-vdso.so.1,--build-id=none'];
     runCompiler('the supervisor', [
       ...VDSO_OPTIONS,
       ...(isSanitized ? WARNINGS_AS_ERRORS : []),
-      ...linking,
+      ...linkerOptions,
       '-o',
-      draft.vdso,
+      staged.vdso,
       vdso,
     ]);
     fs.mkdirSync(folder, { recursive: true });
-    for (const name of ['supervisor', 'vdso'] as const) fs.renameSync(draft[name], final[name]);
+    for (const name of ['supervisor', 'vdso'] as const) fs.renameSync(staged[name], final[name]);
   } finally {
-    fs.rmSync(drafts, { recursive: true, force: true });
+    fs.rmSync(stagingFolder, { recursive: true, force: true });
   }
 }
 
 /** The name of a system call, from the machine's own headers. */
-export function nameOfCall(number: number): string {
+export function findSyscallName(number: number): string {
   try {
     const macros = runCompiler('sys/syscall.h', ['-E', '-dM', '-include', 'sys/syscall.h', '-x', 'c', '/dev/null']);
     return new RegExp(`^#define __NR_(\\w+) ${number}$`, 'm').exec(macros)?.[1] ?? `number ${number}`;

@@ -1,4 +1,7 @@
-/** Says why a simulated program has ended. */
+/**
+ * Turns the tracer's outcome for a program that has ended into a reason for the user. It distinguishes the program's
+ * own exit, which may be a bug in the store, from a limit of the simulator ('program-unfit'), which is not.
+ */
 
 import { statfsSync } from 'node:fs';
 import { constants } from 'node:os';
@@ -12,10 +15,10 @@ import {
   quoteOutput,
 } from '../../processes/supervisor/exit-output.ts';
 import { decodeEnum, MISSING_FEATURES } from '../protocol/enums.ts';
-import type { Step } from './bridge.ts';
-import { nameOfCall } from './build.ts';
+import { findSyscallName } from './build.ts';
+import type { StepResult } from './tracer.ts';
 
-export interface Ending {
+export interface ProgramEnding {
   readonly reason: Reason;
   /** Present if the program ended by itself. Otherwise the simulator could not go on with it. */
   readonly exit?: { readonly code: number | null; readonly signal: string | null; readonly output: readonly string[] };
@@ -29,56 +32,63 @@ const FEATURE_DESCRIPTIONS: Record<(typeof MISSING_FEATURES)[number], string> = 
 };
 
 const LAST_LINES = 20;
-/** Simulated ids are longer than nearly all real ones. */
-const OWN_PROC = /\/proc\/(self\/task\/)?([5-9]\d{6}|\d{8,})\b/;
-/** A refused reservation leaves the disk as empty as it was, so only the program's own words tell of it. */
+/** A path in /proc with a virtual process id. Those are longer than nearly all real ones. */
+const VIRTUAL_PROC_PATH = /\/proc\/(self\/task\/)?([5-9]\d{6}|\d{8,})\b/;
+/** A failed fallocate leaves the disk as empty as it was, so only the program's log shows that space ran out. */
 const NO_SPACE = /\bENOSPC\b|no space left on device/i;
 const FULL_BELOW_BYTES = 64 * 1024;
 
-/** `logged` holds its latest lines of standard error, and `folder` the nodes' directories. */
-export function endingOf(
+/** `folder` is the tracer's, which holds the nodes' directories. */
+export function explainEnding(
   node: string,
   program: string,
-  { outcome, detail }: Pick<Step, 'outcome' | 'detail'>,
-  logged: readonly string[],
+  { outcome, detail }: Pick<StepResult, 'outcome' | 'detail'>,
+  stderrLines: readonly string[],
   folder: string,
-): Ending {
-  const unfit = (name: string, how: string): Ending => ({ reason: because('program-unfit', { node, name, how }) });
-  const ranAway = (name: string, how: string): Ending => ({ reason: because('program-ran-away', { node, name, how }) });
-  const hasSaid = (words: RegExp): boolean => logged.slice(-LAST_LINES).some((line) => words.test(line));
+): ProgramEnding {
+  const endAsUnfit = (name: string, how: string): ProgramEnding => ({
+    reason: because('program-unfit', { node, name, how }),
+  });
+  const endAsRunaway = (name: string, how: string): ProgramEnding => ({
+    reason: because('program-ran-away', { node, name, how }),
+  });
+  const hasLogged = (pattern: RegExp): boolean => stderrLines.slice(-LAST_LINES).some((line) => pattern.test(line));
   switch (outcome) {
     case 'exited':
-      if (hasSaid(NO_SPACE) || isFull(folder))
-        return unfit('space', `ran out of space in ${dirname(folder)}, which holds the files of simulated nodes`);
-      return hasSaid(OWN_PROC)
-        ? unfit('proc', 'failed after looking for its process id in /proc, which is only partly simulated')
-        : exited(node, program, detail, logged);
+      if (hasLogged(NO_SPACE) || isFull(folder))
+        return endAsUnfit('space', `ran out of space in ${dirname(folder)}, which holds the files of simulated nodes`);
+      return hasLogged(VIRTUAL_PROC_PATH)
+        ? endAsUnfit('proc', 'failed after looking for its process id in /proc, which is only partly simulated')
+        : explainExit(node, program, detail, stderrLines);
     case 'not-started':
-      return { reason: because('node-not-started', { node, cause: logged.join(' ') }) };
+      return { reason: because('node-not-started', { node, cause: stderrLines.join(' ') }) };
     case 'unhandled-call': {
-      const call = nameOfCall(detail);
-      return unfit(call, `made the system call ${call}, which the simulator does not handle`);
+      const call = findSyscallName(detail);
+      return endAsUnfit(call, `made the system call ${call}, which the simulator does not handle`);
     }
     case 'lacks-feature': {
       const feature = decodeEnum(MISSING_FEATURES, detail);
-      return unfit(feature, FEATURE_DESCRIPTIONS[feature]);
+      return endAsUnfit(feature, FEATURE_DESCRIPTIONS[feature]);
     }
     case 'uses-socket':
-      return unfit('socket', `used a socket (${nameOfCall(detail)}), and only standard input and output are simulated`);
+      return endAsUnfit(
+        'socket',
+        `used a socket (${findSyscallName(detail)}), and only standard input and output are simulated`,
+      );
     case 'spins':
-      return unfit(
+      return endAsUnfit(
         'spin',
         'ran for seconds and hardly ever waited: it loops forever, or spins until another thread acts',
       );
     case 'blocks':
-      return unfit(
+      return endAsUnfit(
         'block',
-        `blocked in the system call ${nameOfCall(detail)}, where the simulator cannot switch threads`,
+        `blocked in the system call ${findSyscallName(detail)}, where the simulator cannot switch threads`,
       );
     case 'forks':
-      return ranAway('forks', 'starts processes or threads without end');
+      return endAsRunaway('forks', 'starts processes or threads without end');
     case 'floods':
-      return ranAway('floods', 'floods its output');
+      return endAsRunaway('floods', 'floods its output');
     default:
       return { reason: because('other', { cause: `something other than Ordeal killed node ${node}` }) };
   }
@@ -94,22 +104,23 @@ function isFull(folder: string): boolean {
   }
 }
 
-/** Reads a wait status. */
-export function exitOf(status: number): { readonly code: number | null; readonly signal: string | null } {
-  const number = status & 0x7f;
-  const [signal = `${number}`] = Object.entries(constants.signals).find(([, one]) => one === number) ?? [];
-  return number === 0 ? { code: status >> 8, signal: null } : { code: null, signal };
+export function parseWaitStatus(status: number): { readonly code: number | null; readonly signal: string | null } {
+  const signalNumber = status & 0x7f;
+  const [signal = `${signalNumber}`] =
+    Object.entries(constants.signals).find(([, value]) => value === signalNumber) ?? [];
+  return signalNumber === 0 ? { code: status >> 8, signal: null } : { code: null, signal };
 }
 
-function exited(node: string, program: string, status: number, logged: readonly string[]): Ending {
-  const output = logged.slice(-LAST_LINES);
-  const exit = { ...exitOf(status), output };
+function explainExit(node: string, program: string, status: number, stderrLines: readonly string[]): ProgramEnding {
+  const output = stderrLines.slice(-LAST_LINES);
+  const exit = { ...parseWaitStatus(status), output };
   const reason = because('program-exited', {
     node,
     program,
     name: describeExit(exit),
     cause: output.length === 0 ? '' : formatLastLines(output, findExitCauseLine(output)),
-    output: summariseCrash(logged) ?? quoteOutput(output, undefined, findExitCauseLine(output)) ?? 'it wrote nothing',
+    output:
+      summariseCrash(stderrLines) ?? quoteOutput(output, undefined, findExitCauseLine(output)) ?? 'it wrote nothing',
   });
   return { reason, exit };
 }

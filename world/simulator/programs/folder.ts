@@ -1,4 +1,4 @@
-/** Chooses where simulated programs keep their files. */
+/** Creates the temporary folder in which a tracer's simulated programs keep their files. */
 
 import fs from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -9,17 +9,17 @@ const MEMORY_FOLDER = '/dev/shm';
 const AMPLE_BYTES = 2 ** 30;
 
 /** Makes a folder in memory, unless that is short of space and the temporary folder has more. */
-export function newFolder(holdsCode = false): string {
-  const fitsMemory = freeBytes(MEMORY_FOLDER) > Math.min(AMPLE_BYTES, freeBytes(tmpdir()));
-  const parent = fitsMemory && !(holdsCode && forbidsCode(MEMORY_FOLDER)) ? MEMORY_FOLDER : tmpdir();
+export function createTracerFolder(needsExec = false): string {
+  const fitsMemory = measureFreeBytes(MEMORY_FOLDER) > Math.min(AMPLE_BYTES, measureFreeBytes(tmpdir()));
+  const parent = fitsMemory && !(needsExec && isMountedNoexec(MEMORY_FOLDER)) ? MEMORY_FOLDER : tmpdir();
   return fs.mkdtempSync(path.resolve(parent, 'ordeal-'));
 }
 
-/** Docker mounts it so, and servers unpack libraries into their /tmp. */
-const forbidsCode = (folder: string): boolean =>
+/** Docker mounts /dev/shm with noexec, and servers unpack libraries into their /tmp. */
+const isMountedNoexec = (folder: string): boolean =>
   new RegExp(String.raw` ${folder} \S+ \S*\bnoexec\b`).test(fs.readFileSync('/proc/self/mounts', 'utf8'));
 
-function freeBytes(folder: string): number {
+function measureFreeBytes(folder: string): number {
   try {
     fs.accessSync(folder, fs.constants.W_OK);
     const { bavail, bsize } = fs.statfsSync(folder);

@@ -1,4 +1,7 @@
-/** Looks for instructions whose results differ between runs, and which the supervisor cannot hide on this machine. */
+/**
+ * Scans a program's ELF files for CPU instructions whose results differ between runs, and which the tracer cannot hide
+ * on this machine. When two runs of a seed diverge, this names a likely cause.
+ */
 
 import fs from 'node:fs';
 import { release } from 'node:os';
@@ -8,20 +11,23 @@ import path from 'node:path';
 export type InstructionKind = 'random' | 'counter';
 
 /** Which kind this machine cannot hide; null if it hides both. */
-export function unhiddenKind(): InstructionKind | null {
+export function findUnhiddenKind(): InstructionKind | null {
   if (process.arch === 'arm64') return release().localeCompare('6.12', 'en', { numeric: true }) < 0 ? 'counter' : null;
-  return contentsOf('/proc/cpuinfo').includes(' cpuid_fault') ? null : 'random';
+  return readFileOrEmpty('/proc/cpuinfo').includes(' cpuid_fault') ? null : 'random';
 }
 
 /** The first of a program's files that seems to have such instructions. That does not prove that it runs them. */
-export function unhiddenInstructions(
+export function findUnhiddenInstructions(
   files: readonly string[],
 ): { readonly kind: InstructionKind; readonly file: string } | null {
-  const kind = unhiddenKind();
+  const kind = findUnhiddenKind();
   if (kind === null) return null;
   const file = files.find((candidate) => {
-    const contents = contentsOf(candidate);
-    return !isHarmless(candidate, contents) && codeIn(contents).some(kind === 'random' ? drawsRandom : readsCounter);
+    const contents = readFileOrEmpty(candidate);
+    return (
+      !isHarmless(candidate, contents) &&
+      findCodeSections(contents).some(kind === 'random' ? hasRdrand : hasCounterRead)
+    );
   });
   return file === undefined ? null : { kind, file };
 }
@@ -35,13 +41,13 @@ const ELF = { magic: '\x7fELF\x02', headerBytes: 64, sectionsAt: 40, sectionCoun
 const SECTION = { bytes: 64, flags: 8, offset: 24, size: 32, isCode: 4 };
 
 /** The sections of a program or library that hold instructions. Its tables of numbers could look like any. */
-function codeIn(file: Buffer): Buffer[] {
+function findCodeSections(file: Buffer): Buffer[] {
   if (file.length < ELF.headerBytes || file.toString('latin1', 0, ELF.magic.length) !== ELF.magic) return [];
-  const word = (at: number): number => Number(file.readBigUInt64LE(at));
+  const readUint64 = (offset: number): number => Number(file.readBigUInt64LE(offset));
   const count = file.readUInt16LE(ELF.sectionCount);
-  return Array.from({ length: count }, (_, index) => word(ELF.sectionsAt) + index * SECTION.bytes)
-    .filter((at) => at + SECTION.bytes <= file.length && word(at + SECTION.flags) & SECTION.isCode)
-    .map((at) => file.subarray(word(at + SECTION.offset)).subarray(0, word(at + SECTION.size)));
+  return Array.from({ length: count }, (_, index) => readUint64(ELF.sectionsAt) + index * SECTION.bytes)
+    .filter((offset) => offset + SECTION.bytes <= file.length && readUint64(offset + SECTION.flags) & SECTION.isCode)
+    .map((offset) => file.subarray(readUint64(offset + SECTION.offset)).subarray(0, readUint64(offset + SECTION.size)));
 }
 
 /**
@@ -50,25 +56,26 @@ function codeIn(file: Buffer): Buffer[] {
  */
 const USES_CARRY = /^(?!00|ff)(..)*(7[23]|0f[489][23])/;
 
-/** The instruction's three bytes alone occur by chance in any large file. */
-function drawsRandom(code: Buffer): boolean {
-  return placesOf(code, '0fc7').some(
-    (at) => (code[at + 2] ?? 0) >= 0xf0 && USES_CARRY.test(code.toString('hex', at + 3, at + 19)),
+/** RDRAND and RDSEED are 0f c7 f0 to ff. Those bytes occur by chance in any large file, so a carry test must follow. */
+function hasRdrand(code: Buffer): boolean {
+  return findOffsets(code, '0fc7').some(
+    (offset) => (code[offset + 2] ?? 0) >= 0xf0 && USES_CARRY.test(code.toString('hex', offset + 3, offset + 19)),
   );
 }
 
 /** A read of CNTVCT_EL0, into any register. */
-function readsCounter(code: Buffer): boolean {
-  return placesOf(code, 'e03bd5').some((at) => at % 4 === 1 && (code.readUInt8(at - 1) & 0xe0) === 0x40);
+function hasCounterRead(code: Buffer): boolean {
+  return findOffsets(code, 'e03bd5').some((offset) => offset % 4 === 1 && (code.readUInt8(offset - 1) & 0xe0) === 0x40);
 }
 
-function placesOf(code: Buffer, hex: string): number[] {
-  const places = [];
-  for (let at = code.indexOf(hex, 0, 'hex'); at >= 0; at = code.indexOf(hex, at + 1, 'hex')) places.push(at);
-  return places;
+function findOffsets(code: Buffer, hex: string): number[] {
+  const offsets = [];
+  for (let offset = code.indexOf(hex, 0, 'hex'); offset >= 0; offset = code.indexOf(hex, offset + 1, 'hex'))
+    offsets.push(offset);
+  return offsets;
 }
 
-function contentsOf(file: string): Buffer {
+function readFileOrEmpty(file: string): Buffer {
   try {
     return fs.statSync(file).isFile() ? fs.readFileSync(file) : Buffer.alloc(0);
   } catch {

@@ -11,38 +11,42 @@ import fs from 'node:fs';
 import path from 'node:path';
 import { type EnvVariables, inheritedVariables } from '../../environment.ts';
 
-const QUESTIONS: readonly (readonly [name: RegExp, words: readonly string[]])[] = [
-  [/^python[\d.]*$/, ['-c', 'import sys; print(sys.executable)']],
-  [/^ruby$/, ['-e', 'puts RbConfig.ruby']],
-  [/^node$/, ['-p', 'process.execPath']],
+/** The arguments that make each interpreter print its own path. */
+const PATH_QUERIES: readonly { readonly pattern: RegExp; readonly args: readonly string[] }[] = [
+  { pattern: /^python[\d.]*$/, args: ['-c', 'import sys; print(sys.executable)'] },
+  { pattern: /^ruby$/, args: ['-e', 'puts RbConfig.ruby'] },
+  { pattern: /^node$/, args: ['-p', 'process.execPath'] },
 ];
 const TIMEOUT_MS = 20_000;
 
-const interpreters = new Map<string, string | null>();
+const interpreterCache = new Map<string, string | null>();
 
 /** The same command with the path of its interpreter, past a version manager if there is one. */
-export function withoutShim(command: readonly string[], added: EnvVariables = {}): readonly string[] {
-  const [program = '', ...words] = command;
-  const named = path.isAbsolute(program) ? /^#!\s*\/usr\/bin\/env\s+(\S+)\s*\n/.exec(headOf(program))?.[1] : program;
-  if (named === undefined || named.includes('/')) return command;
-  const key = JSON.stringify([named, process.env.PATH, added]);
-  if (!interpreters.has(key)) interpreters.set(key, find(named, { ...inheritedVariables(), ...added }));
-  const interpreter = interpreters.get(key) ?? null;
+export function resolveInterpreter(command: readonly string[], added: EnvVariables = {}): readonly string[] {
+  const [program = '', ...args] = command;
+  const interpreterName = path.isAbsolute(program)
+    ? /^#!\s*\/usr\/bin\/env\s+(\S+)\s*\n/.exec(readFileHead(program))?.[1]
+    : program;
+  if (interpreterName === undefined || interpreterName.includes('/')) return command;
+  const key = JSON.stringify([interpreterName, process.env.PATH, added]);
+  if (!interpreterCache.has(key))
+    interpreterCache.set(key, findInterpreter(interpreterName, { ...inheritedVariables(), ...added }));
+  const interpreter = interpreterCache.get(key) ?? null;
   if (interpreter === null) return command;
-  return [interpreter, ...(named === program ? words : command)];
+  return [interpreter, ...(interpreterName === program ? args : command)];
 }
 
-function find(name: string, env: EnvVariables): string | null {
-  const places = (env.PATH ?? '/bin:/usr/bin').split(':').map((folder) => path.join(folder, name));
-  const found = places.filter(path.isAbsolute).find(isProgram);
+function findInterpreter(name: string, env: EnvVariables): string | null {
+  const candidates = (env.PATH ?? '/bin:/usr/bin').split(':').map((folder) => path.join(folder, name));
+  const found = candidates.filter(path.isAbsolute).find(isExecutable);
   if (found === undefined || path.basename(path.dirname(found)) !== 'shims') return found ?? null;
-  const [, words] = QUESTIONS.find(([pattern]) => pattern.test(name)) ?? [];
-  if (words === undefined) return null;
-  const answer = spawnSync(found, words, { env, encoding: 'utf8', timeout: TIMEOUT_MS }).stdout?.trim() ?? '';
+  const args = PATH_QUERIES.find(({ pattern }) => pattern.test(name))?.args;
+  if (args === undefined) return null;
+  const answer = spawnSync(found, args, { env, encoding: 'utf8', timeout: TIMEOUT_MS }).stdout?.trim() ?? '';
   return path.isAbsolute(answer) && fs.existsSync(answer) ? answer : null;
 }
 
-function isProgram(file: string): boolean {
+function isExecutable(file: string): boolean {
   try {
     fs.accessSync(file, fs.constants.X_OK);
     return fs.statSync(file).isFile();
@@ -51,7 +55,7 @@ function isProgram(file: string): boolean {
   }
 }
 
-function headOf(file: string): string {
+function readFileHead(file: string): string {
   try {
     const descriptor = fs.openSync(file, 'r');
     const head = Buffer.alloc(256);

@@ -1,6 +1,6 @@
 /**
- * The files that programs have tried to open. The supervisor lists them while the list exists
- * (supervisor/files/loaded.c).
+ * The log of the files that simulated programs have executed or tried to read, from which a trial's software is
+ * fingerprinted. The tracer appends to it only while it exists in the tracer's folder (tracer/files/loaded.c).
  */
 
 import fs from 'node:fs';
@@ -12,15 +12,15 @@ export interface LoadedFile {
   readonly isExecuted: boolean;
 }
 
-const listIn = (folder: string): string => path.join(folder, LOADED_FILES_LOG);
+const logPathIn = (folder: string): string => path.join(folder, LOADED_FILES_LOG);
 
-export const beginList = (folder: string): void => fs.writeFileSync(listIn(folder), '');
-export const endList = (folder: string): void => fs.rmSync(listIn(folder), { force: true });
+export const startLoadedFilesLog = (folder: string): void => fs.writeFileSync(logPathIn(folder), '');
+export const removeLoadedFilesLog = (folder: string): void => fs.rmSync(logPathIn(folder), { force: true });
 
-/** Undefined if there is no list. */
-export function listedFiles(folder: string): LoadedFile[] | undefined {
-  if (!fs.existsSync(listIn(folder))) return undefined;
-  return [...new Set(fs.readFileSync(listIn(folder), 'utf8').split('\0').slice(0, -1))]
+/** Returns undefined if no log was started. Leaves out the kernel's files and the trial's own. */
+export function readLoadedFiles(folder: string): LoadedFile[] | undefined {
+  if (!fs.existsSync(logPathIn(folder))) return undefined;
+  return [...new Set(fs.readFileSync(logPathIn(folder), 'utf8').split('\0').slice(0, -1))]
     .map((entry) => ({ file: entry.slice(1), isExecuted: entry.startsWith(EXECUTED_MARK) }))
     .filter(({ file }) => !/^\/(proc|sys|dev(?!\/shm))\//.test(file) && !file.startsWith(`${folder}/`));
 }

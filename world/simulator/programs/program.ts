@@ -1,23 +1,23 @@
 /**
- * One run of an ordinary program as a simulated node: lines go in, lines come out, and its timers follow the node's
- * clock.
+ * Runs one incarnation of a Maelstrom node as an unmodified program under the ptrace tracer. Lines go in on standard
+ * input and come out on standard output, and the program's timers follow the simulated node's clock.
  */
 
 import { reasonFor } from '../../../history/reasons/reason.ts';
 import { SECOND } from '../../../history/time-units.ts';
 import { truncateLogLine } from '../../log-limit.ts';
 import type { Life } from '../node.ts';
-import type { Step } from './bridge.ts';
-import { type Ending, endingOf } from './ending.ts';
+import { explainEnding, type ProgramEnding } from './ending.ts';
 import type { ProgramSite } from './site.ts';
-import { isAboutSimulator, Stepper } from './stepper.ts';
+import { isJvmOptionsNotice, Stepper } from './stepper.ts';
+import type { StepResult } from './tracer.ts';
 
 export interface ProgramListener {
   /** A line of standard output. */
-  line(line: string): void;
-  /** All lines of a step have been told, and no thread is left waiting for the disk. */
-  stepped(): void;
-  ended(ending: Ending): void;
+  onLine(line: string): void;
+  /** All lines of a step have been delivered, and no thread is waiting for the disk. */
+  onIdle(): void;
+  onEnd(ending: ProgramEnding): void;
 }
 
 const KEPT_LINES = 1000;
@@ -25,67 +25,78 @@ const LINES_PER_SECOND_MAX = 20_000;
 
 export class SimulatedProgram {
   /** Its latest lines of standard error. */
-  readonly logged: string[] = [];
+  readonly stderrLines: string[] = [];
   readonly #site: ProgramSite;
-  readonly #life: Life;
+  readonly #incarnation: Life;
   readonly #command: readonly string[];
   readonly #listener: ProgramListener;
   readonly #stepper: Stepper;
 
-  constructor(site: ProgramSite, life: Life, command: readonly string[], seed: number, listener: ProgramListener) {
+  constructor(
+    site: ProgramSite,
+    incarnation: Life,
+    command: readonly string[],
+    seed: number,
+    listener: ProgramListener,
+  ) {
     this.#site = site;
-    this.#life = life;
+    this.#incarnation = incarnation;
     this.#command = command;
     this.#listener = listener;
-    const { supervisor, environment } = site;
-    const { node, number: run } = life;
+    const { tracer, environment } = site;
+    const { node, number: run } = incarnation;
     this.#stepper = new Stepper({
-      supervisor,
+      tracer,
       slot: node.index,
       seed,
-      linesMax: LINES_PER_SECOND_MAX,
+      linesPerSecondMax: LINES_PER_SECOND_MAX,
       launch: () => ({ command, environment, directory: site.directoryOf(node.index, node.id), run }),
       steadyNow: () => this.#steadyNow(),
       jumpedNs: () => node.clock.jumpedNs,
-      disk: () => life.diskOptions,
-      after: (delayNs, fire) => life.after(delayNs, fire),
-      stepped: (step, lines, errorLines) => this.#stepped(step, lines, errorLines),
-      failed: (error) => listener.ended({ reason: reasonFor(error) }),
+      disk: () => incarnation.diskOptions,
+      after: (delayNs, fire) => incarnation.after(delayNs, fire),
+      onStep: (step, lines, errorLines) => this.#onStep(step, lines, errorLines),
+      onTracerError: (error) => listener.onEnd({ reason: reasonFor(error) }),
     });
   }
 
   /** The program gets the line in an event of its own, once it is not paused. */
-  say(line: string): void {
-    this.#stepper.say(line);
+  sendLine(line: string): void {
+    this.#stepper.sendLine(line);
   }
 
   kill(): void {
-    this.#site.supervisor.kill(this.#life.node.index);
+    this.#site.tracer.kill(this.#incarnation.node.index);
   }
 
   #steadyNow(): number {
-    return this.#life.now() - this.#life.node.clock.jumpedNs;
+    return this.#incarnation.now() - this.#incarnation.node.clock.jumpedNs;
   }
 
-  #stepped(step: Step, lines: readonly string[], errorLines: readonly string[]): void {
+  #onStep(step: StepResult, lines: readonly string[], errorLines: readonly string[]): void {
     for (const line of errorLines) this.#log(line);
-    for (const line of lines) this.#listener.line(line);
+    for (const line of lines) this.#listener.onLine(line);
     if (step.outcome !== 'waiting') this.#end(step);
-    else if (step.disk === 'idle') this.#listener.stepped();
-    // It may have promised what it has yet to write.
-    else if (step.disk === 'writing' && lines.length > 0 && this.#life.alive) this.#life.beforeDiskOperation();
+    else if (step.disk === 'idle') this.#listener.onIdle();
+    // It may have acknowledged data that it has yet to write, so give the simulator a chance to crash it here.
+    else if (step.disk === 'writing' && lines.length > 0 && this.#incarnation.alive)
+      this.#incarnation.beforeDiskOperation();
   }
 
   #log(line: string): void {
-    if (isAboutSimulator(line)) return;
-    const text = truncateLogLine(line.replaceAll(`${this.#site.supervisor.folder}/`, 'nodes/'));
-    if (this.logged.push(text) > 2 * KEPT_LINES) this.logged.splice(0, KEPT_LINES);
-    const limit = this.#site.logLimitOf(this.#life.node.index);
-    limit.pass(Math.floor(this.#steadyNow() / SECOND), 'info', text, (level, passed) => this.#life.log(level, passed));
+    if (isJvmOptionsNotice(line)) return;
+    const text = truncateLogLine(line.replaceAll(`${this.#site.tracer.folder}/`, 'nodes/'));
+    if (this.stderrLines.push(text) > 2 * KEPT_LINES) this.stderrLines.splice(0, KEPT_LINES);
+    const limit = this.#site.logLimitOf(this.#incarnation.node.index);
+    limit.pass(Math.floor(this.#steadyNow() / SECOND), 'info', text, (level, passed) =>
+      this.#incarnation.log(level, passed),
+    );
   }
 
-  #end(step: Pick<Step, 'outcome' | 'detail'>): void {
-    const { folder } = this.#site.supervisor;
-    this.#listener.ended(endingOf(this.#life.node.id, this.#command[0] ?? '', step, this.logged, folder));
+  #end(step: Pick<StepResult, 'outcome' | 'detail'>): void {
+    const { folder } = this.#site.tracer;
+    this.#listener.onEnd(
+      explainEnding(this.#incarnation.node.id, this.#command[0] ?? '', step, this.stderrLines, folder),
+    );
   }
 }

@@ -1,4 +1,7 @@
-/** What a server does to its network and its disk, and what those do to it (supervisor/records.c). */
+/**
+ * Serializes records: the binary messages between the simulator's models of network and disk and the tracer, which
+ * intercepts a server's system calls (tracer/records.c). They travel with the request and the reply of each step.
+ */
 
 import { decodeEnum, SUBJECTS } from '../protocol/enums.ts';
 import { RECORD } from '../protocol/structs.ts';
@@ -12,6 +15,7 @@ export interface StepRecord {
   readonly data?: Uint8Array;
 }
 
+/** A record that comes from the tracer. */
 export interface EmittedRecord extends StepRecord {
   /** On the program's steady clock. It lies within the step, and so a little after the simulator's time. */
   readonly atNs: number;

@@ -1,4 +1,7 @@
-/** What the simulated programs of one trial share: a supervisor, an environment, and a directory for each node. */
+/**
+ * What the Maelstrom nodes of one simulated trial share: a tracer (the ptrace program that runs them), their
+ * environment variables, and a directory for each node. Also checks whether this machine can run the tracer at all.
+ */
 
 import fs from 'node:fs';
 import path from 'node:path';
@@ -7,12 +10,13 @@ import { copyNodeFiles } from '../../../history/store/node-files.ts';
 import { messageOf } from '../../../runtime/user-code/user-results.ts';
 import { type EnvVariables, FIXED_VARIABLES, inheritedVariables, type NodeEnvironment } from '../../environment.ts';
 import { LogLimit } from '../../log-limit.ts';
-import { Supervisor } from './bridge.ts';
-import { beginList, endList } from './loaded-files.ts';
+import { removeLoadedFilesLog, startLoadedFilesLog } from './loaded-files.ts';
+import { Tracer } from './tracer.ts';
 
 /** A user's own value wins. */
-const DEFAULTS: EnvVariables = {
-  // A print allocates, and would move Go's collections. A short trial then has none, and a long one bounded memory.
+const DEFAULT_VARIABLES: EnvVariables = {
+  // An added print allocates, and would shift Go's garbage collections. With these, a short trial has none, and a long
+  // one still has bounded memory.
   GOGC: '1600',
   GOMEMLIMIT: '512MiB',
   // OpenSSL and BoringSSL then leave the processor's random instructions alone.
@@ -22,28 +26,28 @@ const DEFAULTS: EnvVariables = {
 const JAVA_OPTION = '-XX:+PerfDisableSharedMem';
 
 export class ProgramSite {
-  readonly supervisor: Supervisor;
+  readonly tracer: Tracer;
   readonly environment: readonly string[];
   readonly #directories = new Map<number, string>();
   readonly #logLimits: LogLimit[] = [];
 
-  private constructor(supervisor: Supervisor, environment: NodeEnvironment) {
-    this.environment = environmentOfPrograms(environment);
-    this.supervisor = supervisor;
+  private constructor(tracer: Tracer, environment: NodeEnvironment) {
+    this.environment = buildProgramEnvironment(environment);
+    this.tracer = tracer;
   }
 
   /** Rejects with the reason why this machine cannot simulate programs. */
   static async open(environment: NodeEnvironment = { added: {} }, listsFiles = false): Promise<ProgramSite> {
-    const refusal = await refusalOfSimulator();
-    if (refusal !== null) throw new ReasonError(because('simulator-unavailable', { cause: refusal }));
-    const supervisor = await Supervisor.take();
-    if (listsFiles) beginList(supervisor.folder);
-    return new ProgramSite(supervisor, environment);
+    const cause = await whyNoSimulator();
+    if (cause !== null) throw new ReasonError(because('simulator-unavailable', { cause }));
+    const tracer = await Tracer.acquire();
+    if (listsFiles) startLoadedFilesLog(tracer.folder);
+    return new ProgramSite(tracer, environment);
   }
 
   /** It is empty when the trial begins, and outlasts a kill. */
   directoryOf(slot: number, node: string): string {
-    const directory = path.join(this.supervisor.folder, node);
+    const directory = path.join(this.tracer.folder, node);
     if (!this.#directories.has(slot)) fs.mkdirSync(directory, { recursive: true });
     this.#directories.set(slot, directory);
     return directory;
@@ -54,26 +58,29 @@ export class ProgramSite {
     return this.#logLimits[slot];
   }
 
-  /** The nodes' directories are copied to `nodes/` in `keepIn`, unless that is "". */
-  close(keepIn = ''): void {
+  /** Kills the programs. The nodes' directories are copied to `nodes/` in `targetFolder`, unless that is "". */
+  close(targetFolder = ''): void {
     try {
       for (const [slot, directory] of this.#directories) {
-        this.supervisor.kill(slot);
-        if (keepIn !== '') copyNodeFiles(directory, path.join(keepIn, 'nodes', path.basename(directory)));
+        this.tracer.kill(slot);
+        if (targetFolder !== '') copyNodeFiles(directory, path.join(targetFolder, 'nodes', path.basename(directory)));
         fs.rmSync(directory, { recursive: true, force: true });
       }
-      endList(this.supervisor.folder);
-      this.supervisor.giveBack();
+      removeLoadedFilesLog(this.tracer.folder);
+      this.tracer.release();
     } catch {
       // The next trial must not find what this one has left.
-      this.supervisor.close();
+      this.tracer.close();
     }
   }
 }
 
-/** Sorted by size, so that a blank that stands for a variable takes its place in memory. */
-export function environmentOfPrograms({ added, inherited = inheritedVariables() }: NodeEnvironment): string[] {
-  const variables = { ...DEFAULTS, ...inherited, ...added, ...FIXED_VARIABLES };
+/**
+ * Returns NAME=value entries, sorted by size. A rerun may replace a variable by padding of the same size, which then
+ * takes the same place in memory.
+ */
+export function buildProgramEnvironment({ added, inherited = inheritedVariables() }: NodeEnvironment): string[] {
+  const variables = { ...DEFAULT_VARIABLES, ...inherited, ...added, ...FIXED_VARIABLES };
   const JAVA_TOOL_OPTIONS = `${JAVA_OPTION} ${variables.JAVA_TOOL_OPTIONS ?? ''}`.trim();
   return Object.entries({ ...variables, JAVA_TOOL_OPTIONS })
     .map(([name, value]) => `${name}=${value}`)
@@ -81,24 +88,24 @@ export function environmentOfPrograms({ added, inherited = inheritedVariables() 
     .sort((a, b) => Buffer.byteLength(a) - Buffer.byteLength(b) || a.indexOf('=') - b.indexOf('='));
 }
 
-let refusal: Promise<string | null> | undefined;
+let cachedReason: Promise<string | null> | undefined;
 
 /** Why this machine cannot simulate programs; null if it can. */
-export function refusalOfSimulator(): Promise<string | null> {
-  refusal ??= tryShell().then(() => null, messageOf);
-  return refusal;
+export function whyNoSimulator(): Promise<string | null> {
+  cachedReason ??= requireWorkingPtrace().then(() => null, messageOf);
+  return cachedReason;
 }
 
-async function tryShell(): Promise<void> {
-  const supervisor = await Supervisor.take();
+async function requireWorkingPtrace(): Promise<void> {
+  const tracer = await Tracer.acquire();
   try {
     const launch = { command: ['/bin/sh', '-c', 'exit 7'], environment: [], directory: '/', seed: 0, run: 0 };
-    const started = supervisor.start(0, launch);
-    const { outcome, detail, errors } = started.outcome === 'waiting' ? supervisor.step(0, 0, 0, '') : started;
+    const started = tracer.start(0, launch);
+    const { outcome, detail, errors } = started.outcome === 'waiting' ? tracer.step(0, 0, 0, '') : started;
     if (outcome !== 'exited' || detail !== 7 << 8) throw new Error(String(errors).trim() || `a shell ${outcome}`);
-    supervisor.giveBack();
+    tracer.release();
   } catch (error) {
-    supervisor.close();
+    tracer.close();
     throw new Error(
       `ptrace does not work here (${messageOf(error)}); it needs Linux 5.6 or newer, and in Docker --cap-add SYS_PTRACE`,
     );

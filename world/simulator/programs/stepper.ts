@@ -1,21 +1,24 @@
-/** Steps one run of a program under the supervisor, whenever it has input or one of its waits ends. */
+/**
+ * Schedules the steps of one traced program on the simulator's clock. In a step, the tracer (a ptrace program) runs all
+ * its threads until they wait. A step is due whenever the program has input or its next deadline arrives.
+ */
 
 import { StringDecoder } from 'node:string_decoder';
 import { SECOND } from '../../../history/time-units.ts';
 import { draws } from '../../../seed/draw.ts';
 import type { DiskOptions } from '../options.ts';
-import { type Launch, type Step, type Supervisor, SupervisorError } from './bridge.ts';
 import type { StepRecord } from './records.ts';
+import { type ProgramLaunch, type StepResult, type Tracer, TracerError } from './tracer.ts';
 
 /** The machine on which a program runs. */
 export interface ProgramHost {
-  readonly supervisor: Supervisor;
+  readonly tracer: Tracer;
   readonly slot: number;
   readonly seed: number;
-  /** In a second of virtual time. More standard output than this is a flood. */
-  readonly linesMax: number;
+  /** A program that writes more lines of standard output in a virtual second ends with the outcome 'floods'. */
+  readonly linesPerSecondMax: number;
   /** Asked just before the first step. */
-  launch(): Omit<Launch, 'seed'>;
+  launch(): Omit<ProgramLaunch, 'seed'>;
   /** The machine's clock without its jumps, which move only the wall clock. */
   steadyNow(): number;
   jumpedNs(): number;
@@ -23,8 +26,8 @@ export interface ProgramHost {
   /** Must not fire while the program is paused, nor after its end. */
   after(delayNs: number, fire: () => void): void;
   /** `lines` are from standard output. After a flood, the program is still to be killed. */
-  stepped(step: Step, lines: readonly string[], errorLines: readonly string[]): void;
-  failed(error: SupervisorError): void;
+  onStep(step: StepResult, lines: readonly string[], errorLines: readonly string[]): void;
+  onTracerError(error: TracerError): void;
 }
 
 /** Real time between checks for signals and progress. */
@@ -38,8 +41,8 @@ const BYTES_PER_SECOND_MAX = 128 * 1024 * 1024;
 export class Stepper {
   readonly #host: ProgramHost;
   readonly #wallOriginMs: number;
-  readonly #output = new Lines();
-  readonly #errors = new Lines();
+  readonly #output = new LineSplitter();
+  readonly #errors = new LineSplitter();
   #isStarted = false;
   #isWoken = false;
   #input = '';
@@ -49,7 +52,7 @@ export class Stepper {
   readonly #timersAt: number[] = [];
   /** The jumps of the wall clock that the program has been told of. */
   #jumpedNs = 0;
-  #used = { second: 0, lines: 0, bytes: 0 };
+  #outputThisSecond = { second: 0, lines: 0, bytes: 0 };
 
   constructor(host: ProgramHost) {
     this.#host = host;
@@ -58,16 +61,16 @@ export class Stepper {
   }
 
   /** The program gets the line with its next step. */
-  leave(line: string): void {
+  queueLine(line: string): void {
     this.#input += `${line}\n`;
   }
 
-  say(line: string): void {
-    this.leave(line);
+  sendLine(line: string): void {
+    this.queueLine(line);
     this.wake();
   }
 
-  tell(record: StepRecord): void {
+  sendRecord(record: StepRecord): void {
     this.#records ??= [];
     this.#records.push(record);
     this.wake();
@@ -98,28 +101,31 @@ export class Stepper {
   };
 
   #step(): void {
-    const step = this.#run();
+    const step = this.#requestStep();
     if (step === null) return;
     const second = Math.floor(this.#host.steadyNow() / SECOND);
-    if (second !== this.#used.second) this.#used = { second, lines: 0, bytes: 0 };
-    const isOver = step.outcome !== 'waiting';
+    if (second !== this.#outputThisSecond.second) this.#outputThisSecond = { second, lines: 0, bytes: 0 };
+    const hasEnded = step.outcome !== 'waiting';
     // The host may make another request, so the buffers are read first.
-    const lines = step.outcome === 'floods' ? NO_LINES : this.#output.take(step.output, isOver);
-    const errorLines = this.#errors.take(step.errors, isOver);
-    this.#used.lines += lines.length;
-    this.#used.bytes += step.output.length + step.errors.length;
-    if (this.#used.lines > this.#host.linesMax || this.#used.bytes > BYTES_PER_SECOND_MAX) {
-      this.#host.stepped({ ...step, outcome: 'floods' }, NO_LINES, errorLines);
+    const lines = step.outcome === 'floods' ? NO_LINES : this.#output.split(step.output, hasEnded);
+    const errorLines = this.#errors.split(step.errors, hasEnded);
+    this.#outputThisSecond.lines += lines.length;
+    this.#outputThisSecond.bytes += step.output.length + step.errors.length;
+    if (
+      this.#outputThisSecond.lines > this.#host.linesPerSecondMax ||
+      this.#outputThisSecond.bytes > BYTES_PER_SECOND_MAX
+    ) {
+      this.#host.onStep({ ...step, outcome: 'floods' }, NO_LINES, errorLines);
       return;
     }
     this.#dueAt = step.nextNs !== null && step.nextNs < NEVER_NS ? step.nextNs : Number.POSITIVE_INFINITY;
     this.#setTimer();
-    this.#host.stepped(step, lines, errorLines);
+    this.#host.onStep(step, lines, errorLines);
   }
 
-  #run(): Step | null {
+  #requestStep(): StepResult | null {
     const host = this.#host;
-    const { supervisor, slot, seed } = host;
+    const { tracer, slot, seed } = host;
     const input = this.#input;
     const records = this.#records;
     this.#input = '';
@@ -128,39 +134,39 @@ export class Stepper {
     try {
       if (!this.#isStarted) {
         this.#isStarted = true;
-        const started = supervisor.start(slot, { ...host.launch(), seed });
+        const started = tracer.start(slot, { ...host.launch(), seed });
         if (started.outcome !== 'waiting') return started;
       }
       this.#jumpedNs = host.jumpedNs();
       const wallOriginMs = this.#wallOriginMs + Math.round(this.#jumpedNs / 1e6);
-      return supervisor.step(slot, host.steadyNow(), wallOriginMs, input, host.disk(), records);
+      return tracer.step(slot, host.steadyNow(), wallOriginMs, input, host.disk(), records);
     } catch (error) {
-      if (!(error instanceof SupervisorError)) throw error;
-      host.failed(error);
+      if (!(error instanceof TracerError)) throw error;
+      host.onTracerError(error);
       return null;
     }
   }
 }
 
-/** The JVM's remark on a variable that the simulator sets. */
-export const isAboutSimulator = (line: string): boolean => line.startsWith('Picked up JAVA_TOOL_OPTIONS');
+/** The JVM prints this notice only because the simulator sets that variable. */
+export const isJvmOptionsNotice = (line: string): boolean => line.startsWith('Picked up JAVA_TOOL_OPTIONS');
 
 const NO_LINES: readonly string[] = [];
 /** A line that never ends is passed on in pieces. */
 const LINE_CHARS_MAX = 64 * 1024 * 1024;
 
-class Lines {
+class LineSplitter {
   readonly #decoder = new StringDecoder();
-  #rest = '';
+  #partialLine = '';
 
-  take(bytes: Buffer, isLast: boolean): readonly string[] {
+  split(bytes: Buffer, isLast: boolean): readonly string[] {
     if (bytes.length === 0 && !isLast) return NO_LINES;
     const lines = this.#decoder.write(bytes).split('\n');
-    lines[0] = this.#rest + lines[0];
-    this.#rest = lines.pop() ?? '';
-    if (this.#rest === '' || (!isLast && this.#rest.length <= LINE_CHARS_MAX)) return lines;
-    lines.push(this.#rest);
-    this.#rest = '';
+    lines[0] = this.#partialLine + lines[0];
+    this.#partialLine = lines.pop() ?? '';
+    if (this.#partialLine === '' || (!isLast && this.#partialLine.length <= LINE_CHARS_MAX)) return lines;
+    lines.push(this.#partialLine);
+    this.#partialLine = '';
     return lines;
   }
 }

@@ -1,32 +1,35 @@
-/** A program outside the nodes, which talks in lines. No fault reaches it. */
+/**
+ * Starts the program that runs the clients of simulated servers. It is traced like them, but belongs to no node, so no
+ * fault reaches it. The trial exchanges lines with it over standard input and output.
+ */
 
 import { SECOND } from '../../../history/time-units.ts';
 import { ProgramOutput } from '../../lifecycle/program-output.ts';
 import { LogLimit } from '../../log-limit.ts';
-import { endingOf } from '../programs/ending.ts';
+import { explainEnding } from '../programs/ending.ts';
 import { EVENT } from '../trace.ts';
 import type { ClientListener, ServerCommand } from './plan.ts';
 import { ServerProgram } from './server-program.ts';
 import type { ServerSite } from './site.ts';
-import { SHOWN } from './view.ts';
+import { VIRTUAL_PATHS } from './view.ts';
 
-export function clientProgram(site: ServerSite, program: ServerCommand, listener: ClientListener): ServerProgram {
-  const { clock, nodes, supervisor } = site;
+export function startClientProgram(site: ServerSite, program: ServerCommand, listener: ClientListener): ServerProgram {
+  const { clock, nodes, tracer } = site;
   const output = new ProgramOutput();
   const limit = new LogLimit();
   return new ServerProgram(site, {
     ...program,
-    directory: program.directory ?? SHOWN.project,
+    directory: program.directory ?? VIRTUAL_PATHS.project,
     position: site.slots.length,
-    wrote(lines, errorLines) {
+    onOutput(lines, errorLines) {
       for (const line of errorLines)
         limit.pass(Math.floor(clock.now() / SECOND), 'info', output.add(line).text, (_, text) => listener.log(text));
       for (const line of lines) {
-        clock.traced(EVENT.sent, nodes.length, line);
+        clock.traceEvent(EVENT.sent, nodes.length, line);
         listener.line(line);
       }
     },
-    ended: (step) =>
-      listener.ended(endingOf('client', program.command[0] ?? '', step, output.keptLines, supervisor.folder)),
+    onEnd: (step) =>
+      listener.ended(explainEnding('client', program.command[0] ?? '', step, output.keptLines, tracer.folder)),
   });
 }

@@ -1,4 +1,8 @@
-/** One node's crash point. The supervisor counts the calls, and halts the node (supervisor/disk/crash-points.c). */
+/**
+ * A crash point crashes a simulated server just before or after its n-th sync, rename or send. This class arms one
+ * node's crash point, and collects the report. The tracer, which intercepts the node's system calls, counts them and
+ * halts the node (tracer/disk/crash-points.c).
+ */
 
 import type { Clock, CrashLocation, CrashPoint, Done, NodeId } from '../../world.ts';
 import type { EmittedRecord, StepRecord } from '../programs/records.ts';
@@ -15,11 +19,11 @@ export interface CrashPointPlan {
   readonly clock: Clock;
   /** In the order of their machines. */
   readonly nodes: readonly NodeId[];
-  /** Tells all running programs of the node, before they run again. */
-  readonly tell: (record: StepRecord) => void;
+  /** Sends the record to all running programs of the node, before they run again. */
+  readonly sendRecord: (record: StepRecord) => void;
 }
 
-interface Armed {
+interface ArmedCrashPoint {
   readonly point: CrashPoint;
   readonly atNs: number;
   readonly done: Done<CrashLocation | null>;
@@ -30,37 +34,38 @@ interface Armed {
 
 export class NodeCrashPoint {
   readonly #plan: CrashPointPlan;
-  #armed: Armed | null = null;
-  #orders = 0;
+  #armed: ArmedCrashPoint | null = null;
+  /** All programs of the node get the same records. The tracer ignores a version that it has already seen. */
+  #version = 0;
 
   constructor(plan: CrashPointPlan) {
     this.#plan = plan;
   }
 
   launchRecords(): StepRecord[] {
-    return [this.#order()];
+    return [this.#encodeState()];
   }
 
-  /** After a halt, `done` must kill the node, which cannot go on. */
+  /** `done` gets null if the point is not reached within `limitNs`. Otherwise it must kill the halted node. */
   arm(point: CrashPoint, limitNs: number, done: Done<CrashLocation | null>): void {
-    const { clock, tell } = this.#plan;
+    const { clock, sendRecord } = this.#plan;
     if (this.#armed !== null) return void clock.after(0, () => done(null));
     const cancelTimer = clock.after(limitNs, () => {
-      this.#set(null);
-      tell(this.#order());
+      this.#setArmed(null);
+      sendRecord(this.#encodeState());
       done(null);
     });
-    this.#set({ point, atNs: clock.now(), done, unwritten: new Set(), unsynced: new Set(), cancelTimer });
-    tell(this.#order());
+    this.#setArmed({ point, atNs: clock.now(), done, unwritten: new Set(), unsynced: new Set(), cancelTimer });
+    sendRecord(this.#encodeState());
   }
 
-  take({ kind, atNs, values: [machine], data }: EmittedRecord): void {
+  onRecord({ kind, atNs, values: [machine], data }: EmittedRecord): void {
     const armed = this.#armed;
     const report = decodeEnum(CRASH_REPORTS, kind);
     if (armed === null) throw new Error('a node halted without a crash point');
     if (report !== 'halted') return void armed[report].add(String(data));
     const { clock, nodes } = this.#plan;
-    const place: CrashLocation = {
+    const location: CrashLocation = {
       ...(armed.point.call === 'send' ? { peer: nodes[machine - 1] ?? 'clients' } : { file: String(data) || '.' }),
       unwritten: [...armed.unwritten],
       unsynced: [...new Set([...armed.unwritten, ...armed.unsynced])],
@@ -68,8 +73,8 @@ export class NodeCrashPoint {
     armed.cancelTimer();
     // The node's own time is a little ahead, and all that it has sent must be under way first.
     armed.cancelTimer = clock.after(Math.max(0, atNs - clock.now()), () => {
-      this.#set(null);
-      armed.done(place);
+      this.#setArmed(null);
+      armed.done(location);
     });
   }
 
@@ -77,16 +82,16 @@ export class NodeCrashPoint {
     const armed = this.#armed;
     if (armed === null) return;
     armed.cancelTimer();
-    this.#set(null);
+    this.#setArmed(null);
     this.#plan.clock.after(0, () => armed.done(null));
   }
 
-  #set(armed: Armed | null): void {
+  #setArmed(armed: ArmedCrashPoint | null): void {
     this.#armed = armed;
-    this.#orders++;
+    this.#version++;
   }
 
-  #order(): StepRecord {
+  #encodeState(): StepRecord {
     const {
       call = 'none',
       when = 'before',
@@ -97,7 +102,7 @@ export class NodeCrashPoint {
     return {
       subject: 'crash-point',
       kind: CRASH_CALLS.indexOf(call),
-      values: [this.#orders, count, this.#armed?.atNs ?? 0],
+      values: [this.#version, count, this.#armed?.atNs ?? 0],
       data: Uint8Array.of(CRASH_SIDES.indexOf(when), CRASH_RECEIVERS.indexOf(to), CRASH_CONDITIONS.indexOf(condition)),
     };
   }

@@ -1,4 +1,7 @@
-/** The fixed addresses of simulated servers. The network knows who sends, so all callers use a node's own ports. */
+/**
+ * Assigns fixed ports to simulated servers. On real processes each caller needs its own proxy port to reach a node. The
+ * simulated network knows who sends, so here all callers use the node's own ports.
+ */
 
 import { type NodePorts, portNamesOf } from '../../processes/network/control.ts';
 import type { ClusterLayout } from '../../processes/node-commands.ts';
@@ -7,17 +10,17 @@ import type { NodeId } from '../../world.ts';
 /** Some stores also listen on the next port, or 10,000 above. All of these lie below the ephemeral ports. */
 const PORTS = { first: 12_000, step: 10 };
 
-export function layoutOf(
+export function buildLayout(
   { nodes, ports, portsOf }: Omit<ClusterLayout, 'home' | 'addresses'>,
   home: string,
 ): ClusterLayout {
-  let taken = 0;
-  const addressesOf = (node: NodeId): NodePorts => {
+  let assignedCount = 0;
+  const assignPorts = (node: NodeId): NodePorts => {
     const names = portNamesOf({ ports, portsOf }, node);
-    const own = Object.fromEntries(names.map((name) => [name, PORTS.first + PORTS.step * taken++]));
+    const own = Object.fromEntries(names.map((name) => [name, PORTS.first + PORTS.step * assignedCount++]));
     return { host: '127.0.0.1', own, shared: own, from: Object.fromEntries(nodes.map((caller) => [caller, own])) };
   };
-  const addresses = { relayPort: 0, nodes: Object.fromEntries(nodes.map((node) => [node, addressesOf(node)])) };
+  const addresses = { relayPort: 0, nodes: Object.fromEntries(nodes.map((node) => [node, assignPorts(node)])) };
   return { nodes, ports, portsOf, home, addresses };
 }
 

@@ -1,4 +1,7 @@
-/** What a world of simulated servers needs to know, and what it asks the system whose nodes it runs. */
+/**
+ * The inputs of `ServerWorld`, which runs real server binaries in the simulator: its configuration, and the callbacks
+ * through which it asks the system under test how to start a node and when that is ready.
+ */
 
 import type { HostRequirement } from '../../capabilities.ts';
 import type { NodeEnvironment } from '../../environment.ts';
@@ -7,7 +10,7 @@ import type { ProgramLaunch } from '../../processes/supervisor/node-process.ts';
 import type { TestbedPlan } from '../../processes/testbed.ts';
 import type { NodeId, NodeState } from '../../world.ts';
 import type { SimulatorOptions } from '../options.ts';
-import type { Ending } from '../programs/ending.ts';
+import type { ProgramEnding } from '../programs/ending.ts';
 import type { TraceEvent } from '../trace.ts';
 
 /** Its paths are those that programs see. */
@@ -23,7 +26,7 @@ export interface ServerSystem {
   ): void;
   /** Whether the system has its own check for the node. Without one and without a port, `awaitReady` is not called. */
   hasReady(node: NodeId): boolean;
-  /** Like `waitUntilReady`. The result ends the wait. */
+  /** Polls until the node is ready or its time is up. The returned function cancels the wait. */
   awaitReady(node: NodeId, on: { ready(): void; late(why: string): void }): () => void;
   /** How to ask a node for its wall clock. */
   timeOf?(node: NodeId): ((done: (answer: TimeAnswer) => void) => void) | undefined;
@@ -49,19 +52,19 @@ export interface ServerPlan extends Omit<TestbedPlan, 'home'> {
   readonly listsFiles?: boolean | undefined;
 }
 
-/** Hears a program that runs outside the nodes. */
+/** Receives the output of the program that runs the clients. */
 export interface ClientListener {
   /** A line of standard output. */
   line(line: string): void;
   /** A line of standard error. */
   log(line: string): void;
   /** The world reports nothing about this itself. */
-  ended(ending: Ending): void;
+  ended(ending: ProgramEnding): void;
 }
 
-export interface ClientProgram {
+export interface ClientProgramInput {
   /** The program gets the line in an event of its own. */
-  say(line: string): void;
+  sendLine(line: string): void;
   /** The program gets the line when it next runs for another reason. */
-  leave(line: string): void;
+  queueLine(line: string): void;
 }

@@ -1,15 +1,18 @@
-/** One run of a server or of its clients: traces its steps, and passes its records to the network and its machine. */
+/**
+ * One run of a server's or client's program under the ptrace tracer. After each step, it adds the program's records
+ * (what it did to sockets and files) to the trace, and routes them to the network model or to the node's machine.
+ */
 
 import type { NodeId } from '../../world.ts';
-import type { Step } from '../programs/bridge.ts';
 import type { EmittedRecord, StepRecord } from '../programs/records.ts';
-import { isAboutSimulator, Stepper } from '../programs/stepper.ts';
+import { isJvmOptionsNotice, Stepper } from '../programs/stepper.ts';
+import type { StepResult } from '../programs/tracer.ts';
 import { SLOTS } from '../protocol/constants.ts';
 import { EVENT } from '../trace.ts';
 import { isAboutFileElsewhere } from './disk/records.ts';
 import type { ServerCommand } from './plan.ts';
 import type { RunningProgram } from './running-program.ts';
-import type { ServerSite, Slot } from './site.ts';
+import type { ServerSite, TracerSlot } from './site.ts';
 
 /** Time must pass for two programs that keep waking each other. */
 const WAKE_NS = 50_000;
@@ -19,50 +22,50 @@ export interface ProgramMachine {
   readonly node: NodeId;
   readonly jumpedNs: number;
   launchRecords(): readonly StepRecord[];
-  take(record: EmittedRecord): void;
+  onRecord(record: EmittedRecord): void;
   /** Calls `fire` now, or when the node's pause ends. */
-  whenAwake(fire: () => void): void;
+  whenUnpaused(fire: () => void): void;
 }
 
-export interface ProgramPlan extends ServerCommand {
+export interface ServerProgramPlan extends ServerCommand {
   readonly directory: string;
   readonly machine?: ProgramMachine;
   /** Tells the programs of one machine apart. */
   readonly position: number;
-  wrote(lines: readonly string[], errorLines: readonly string[]): void;
+  onOutput(lines: readonly string[], errorLines: readonly string[]): void;
   /** Not called for a kill. */
-  ended(step: Pick<Step, 'outcome' | 'detail'>): void;
+  onEnd(step: Pick<StepResult, 'outcome' | 'detail'>): void;
 }
 
 export class ServerProgram implements RunningProgram {
   readonly node: NodeId | null;
   readonly stepper: Stepper;
   readonly #site: ServerSite;
-  readonly #plan: ProgramPlan;
-  readonly #index: number;
+  readonly #plan: ServerProgramPlan;
+  readonly #machineIndex: number;
   readonly #slot: number;
   #isAlive = true;
 
-  constructor(site: ServerSite, plan: ProgramPlan) {
-    const { supervisor, seed, clock, files, network, nodes, slots } = site;
+  constructor(site: ServerSite, plan: ServerProgramPlan) {
+    const { tracer, seed, clock, files, network, nodes, slots } = site;
     const { command, environment, directory, machine } = plan;
     this.node = machine?.node ?? null;
     this.#site = site;
     this.#plan = plan;
-    this.#index = machine === undefined ? nodes.length : nodes.indexOf(machine.node);
-    const slot = slotNamed(slots, `${this.#index} ${plan.position}`);
+    this.#machineIndex = machine === undefined ? nodes.length : nodes.indexOf(machine.node);
+    const slot = findOrAddSlot(slots, `${this.#machineIndex} ${plan.position}`);
     this.#slot = slots.indexOf(slot);
     this.stepper = new Stepper({
-      supervisor,
+      tracer,
       slot: this.#slot,
       seed,
-      linesMax: Number.POSITIVE_INFINITY,
+      linesPerSecondMax: Number.POSITIVE_INFINITY,
       launch: () => ({
         command,
         environment: files.environment(environment),
         directory,
         run: slot.runs++,
-        machine: this.#index + 1,
+        machine: this.#machineIndex + 1,
         records: [...files.launchRecords(), ...network.launchRecords(this.node), ...(machine?.launchRecords() ?? [])],
       }),
       steadyNow: clock.now,
@@ -70,55 +73,55 @@ export class ServerProgram implements RunningProgram {
       disk: () => site.diskTimes,
       after: (delayNs, fire) => {
         const fireIfAlive = () => this.#isAlive && fire();
-        clock.after(delayNs, machine === undefined ? fireIfAlive : () => machine.whenAwake(fireIfAlive));
+        clock.after(delayNs, machine === undefined ? fireIfAlive : () => machine.whenUnpaused(fireIfAlive));
       },
-      stepped: (step, lines, errorLines) => this.#stepped(step, lines, errorLines),
-      failed: (error) => {
+      onStep: (step, lines, errorLines) => this.#onStep(step, lines, errorLines),
+      onTracerError: (error) => {
         throw error;
       },
     });
     slot.stepper = this.stepper;
   }
 
-  tell(record: StepRecord): void {
-    if (this.#isAlive) this.stepper.tell(record);
+  sendRecord(record: StepRecord): void {
+    if (this.#isAlive) this.stepper.sendRecord(record);
   }
 
   kill(): void {
     if (!this.#isAlive) return;
     this.#isAlive = false;
-    this.#passOn(this.#site.supervisor.kill(this.#slot));
+    this.#routeRecords(this.#site.tracer.kill(this.#slot));
   }
 
-  #stepped(step: Step, lines: readonly string[], errorLines: readonly string[]): void {
+  #onStep(step: StepResult, lines: readonly string[], errorLines: readonly string[]): void {
     const { clock } = this.#site;
-    clock.traced(EVENT.nodeTimer, this.#index);
-    this.#passOn(step.records);
+    clock.traceEvent(EVENT.nodeTimer, this.#machineIndex);
+    this.#routeRecords(step.records);
     if (lines.length + errorLines.length > 0)
-      this.#plan.wrote(
+      this.#plan.onOutput(
         lines,
-        errorLines.filter((line) => !isAboutSimulator(line)),
+        errorLines.filter((line) => !isJvmOptionsNotice(line)),
       );
     if (step.outcome === 'waiting' || !this.#isAlive) return;
-    clock.traced(EVENT.exited, this.#index, `${step.outcome} ${step.detail}`);
+    clock.traceEvent(EVENT.exited, this.#machineIndex, `${step.outcome} ${step.detail}`);
     this.kill();
-    this.#plan.ended(step);
+    this.#plan.onEnd(step);
   }
 
-  #passOn(records: readonly EmittedRecord[]): void {
-    const { clock, network, supervisor, slots } = this.#site;
-    for (const slot of supervisor.woken) clock.after(WAKE_NS, () => slots[slot]?.stepper?.wake());
+  #routeRecords(records: readonly EmittedRecord[]): void {
+    const { clock, network, tracer, slots } = this.#site;
+    for (const slot of tracer.wokenSlots) clock.after(WAKE_NS, () => slots[slot]?.stepper?.wake());
     for (const record of records) {
-      // Such a file may be a log that gets a new name in each run.
-      if (!isAboutFileElsewhere(record)) clock.tracedRecord(this.#index, record);
-      if (record.subject === 'network') network.take(this, record);
-      else this.#plan.machine?.take(record);
+      // A file outside the node's folder stays out of the trace: it may be a log that gets a new name in each run.
+      if (!isAboutFileElsewhere(record)) clock.traceRecord(this.#machineIndex, record);
+      if (record.subject === 'network') network.onRecord(this, record);
+      else this.#plan.machine?.onRecord(record);
     }
   }
 }
 
-function slotNamed(slots: Slot[], name: string): Slot {
-  const slot = slots.find((one) => one.name === name) ?? { name, runs: 0 };
+function findOrAddSlot(slots: TracerSlot[], name: string): TracerSlot {
+  const slot = slots.find((candidate) => candidate.name === name) ?? { name, runs: 0 };
   if (!slots.includes(slot) && slots.push(slot) > SLOTS)
     throw new Error(`the simulator runs at most ${SLOTS} programs`);
   return slot;

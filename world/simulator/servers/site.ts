@@ -1,21 +1,24 @@
-/** What the servers of one trial and their clients share. */
+/**
+ * Creates the state that all simulated servers of one trial and their clients share: the virtual clock, the TCP model,
+ * the virtual file system, and the tracer (the ptrace program that runs them).
+ */
 
 import { because, ReasonError } from '../../../history/reasons/reason.ts';
 import type { ClusterLayout } from '../../processes/node-commands.ts';
 import { RestartPolicy } from '../../processes/supervisor/restart-policy.ts';
 import type { WorldObserver } from '../../world.ts';
 import { CALM_DISK, type DiskOptions } from '../options.ts';
-import { Supervisor } from '../programs/bridge.ts';
-import { refusalOfSimulator } from '../programs/site.ts';
+import { whyNoSimulator } from '../programs/site.ts';
 import type { Stepper } from '../programs/stepper.ts';
-import { layoutOf, portsOfNode } from './layout.ts';
+import { Tracer } from '../programs/tracer.ts';
+import { buildLayout, portsOfNode } from './layout.ts';
 import { TcpNetwork } from './network/network.ts';
 import type { ServerPlan } from './plan.ts';
-import { Timeline } from './timeline.ts';
-import { MachineView, SHOWN } from './view.ts';
+import { ServerTimeline } from './timeline.ts';
+import { MachineView, VIRTUAL_PATHS } from './view.ts';
 
-/** The supervisor's place for one program of one machine, across its restarts. */
-export interface Slot {
+/** An entry in the tracer's table of programs. Each program of each machine keeps its slot across restarts. */
+export interface TracerSlot {
   readonly name: string;
   runs: number;
   stepper?: Stepper;
@@ -23,9 +26,9 @@ export interface Slot {
 
 export interface ServerSite extends ServerPlan {
   readonly layout: ClusterLayout;
-  readonly clock: Timeline;
-  readonly supervisor: Supervisor;
-  readonly slots: Slot[];
+  readonly clock: ServerTimeline;
+  readonly tracer: Tracer;
+  readonly slots: TracerSlot[];
   readonly files: MachineView;
   readonly network: TcpNetwork;
   readonly restarts: RestartPolicy;
@@ -35,11 +38,11 @@ export interface ServerSite extends ServerPlan {
 
 /** Rejects with the reason why this machine cannot simulate servers. */
 export async function openServerSite(plan: ServerPlan, observer: WorldObserver): Promise<ServerSite> {
-  const refusal = await refusalOfSimulator();
-  if (refusal !== null) throw new ReasonError(because('simulator-unavailable', { cause: refusal }));
+  const cause = await whyNoSimulator();
+  if (cause !== null) throw new ReasonError(because('simulator-unavailable', { cause }));
   const { nodes, seed, simulation } = plan;
-  const clock = new Timeline(plan.trace);
-  const layout = layoutOf(plan, SHOWN.nodes);
+  const clock = new ServerTimeline(plan.trace);
+  const layout = buildLayout(plan, VIRTUAL_PATHS.nodes);
   const owners = new Map(nodes.flatMap((node) => portsOfNode(layout, node).map((port) => [port, node] as const)));
   const network = new TcpNetwork({
     clock,
@@ -52,12 +55,12 @@ export async function openServerSite(plan: ServerPlan, observer: WorldObserver):
   });
   const restarts = new RestartPolicy(clock, plan.restartRules, plan.startMs);
   const diskTimes = simulation?.disk ?? CALM_DISK;
-  const supervisor = await Supervisor.fresh();
+  const tracer = await Tracer.spawn();
   try {
-    const files = new MachineView({ ...plan, folder: supervisor.folder });
-    return { ...plan, layout, clock, supervisor, slots: [], files, network, restarts, observer, diskTimes };
+    const files = new MachineView({ ...plan, folder: tracer.folder });
+    return { ...plan, layout, clock, tracer, slots: [], files, network, restarts, observer, diskTimes };
   } catch (error) {
-    supervisor.close();
+    tracer.close();
     throw error;
   }
 }

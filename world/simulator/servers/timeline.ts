@@ -1,6 +1,7 @@
 /**
- * Virtual time for servers, and its trace: when each program ran, and all that it did to its network and its disk.
- * Logs are left out, so that an added print need not change a trace.
+ * The event loop and virtual clock of simulated servers. It also keeps the trace, by whose hash two runs of a seed are
+ * compared: when each program ran, and all that it did to its network and its disk. Logs are left out, so that an added
+ * print need not change a trace.
  */
 
 import type { Clock } from '../../world.ts';
@@ -12,6 +13,7 @@ import {
   digestOfName,
   digestOfText,
   EVENT,
+  FNV_PRIME,
   nameOfEvent,
   type TraceEvent,
   TraceHash,
@@ -24,7 +26,7 @@ interface Timer {
   fire: (() => void) | null;
 }
 
-export class Timeline implements Clock {
+export class ServerTimeline implements Clock {
   readonly hash = new TraceHash();
   /** Events handled so far. */
   events = 0;
@@ -45,8 +47,7 @@ export class Timeline implements Clock {
     };
   };
 
-  /** Handles the next event. */
-  next(): void {
+  runNextEvent(): void {
     if (!this.#heap.pop()) throw new Error('the servers and their clients all wait, and nothing is left to wake them');
     const fire = this.#heap.subject?.fire;
     if (fire) this.events++;
@@ -54,25 +55,25 @@ export class Timeline implements Clock {
   }
 
   /** `node` is the node's index. The clients come after the last node. */
-  traced(kind: number, node: number, text = '', digest = digestOfText(text)): void {
+  traceEvent(kind: number, node: number, text = '', digest = digestOfText(text)): void {
     const number = this.hash.count;
     const at = this.now();
     this.hash.absorb(at, kind, node, digest);
     this.#trace?.({ number, at, kind: nameOfEvent(kind), node, digest, text });
   }
 
-  tracedRecord(node: number, record: EmittedRecord): void {
+  traceRecord(node: number, record: EmittedRecord): void {
     const { subject, kind, atNs, values, data } = record;
     let digest = digestOfName(subject) ^ digestOfBytes(data);
-    for (const value of [kind, atNs, ...values]) digest = Math.imul(digest ^ digestOfData(value), 0x01000193);
-    this.traced(EVENT.sent, node, this.#trace === undefined ? '' : textOf(record), digest);
+    for (const value of [kind, atNs, ...values]) digest = Math.imul(digest ^ digestOfData(value), FNV_PRIME);
+    this.traceEvent(EVENT.sent, node, this.#trace === undefined ? '' : formatRecord(record), digest);
   }
 }
 
 /** The bytes come first, because a difference in them tells the most. */
-function textOf({ subject, kind, atNs, values, data }: EmittedRecord): string {
+function formatRecord({ subject, kind, atNs, values, data }: EmittedRecord): string {
   const bytes = data
     .toString('latin1', 0, SHOWN_BYTES_MAX)
-    .replace(/[^ -~]/g, (letter) => `\\x${letter.charCodeAt(0).toString(16).padStart(2, '0')}`);
+    .replace(/[^ -~]/g, (character) => `\\x${character.charCodeAt(0).toString(16).padStart(2, '0')}`);
   return `"${bytes}" (${subject} record ${kind}: ${values.join(', ')} at ${atNs} ns)`;
 }

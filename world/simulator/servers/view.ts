@@ -1,6 +1,7 @@
 /**
- * The machine that the servers of a trial and their clients see: its folders, its files and its environment. It is the
- * same whoever runs Ordeal, and wherever. The supervisor rewrites each path accordingly (supervisor/files/).
+ * Sets up the file system and environment variables that a trial's simulated servers and clients see. They are the same
+ * whoever runs Ordeal, and wherever. Programs use virtual paths such as /ordeal/nodes/n1, which the tracer rewrites to
+ * real ones in each system call (tracer/files/), by the mounts that are defined here.
  */
 
 import fs from 'node:fs';
@@ -8,15 +9,15 @@ import { homedir } from 'node:os';
 import path from 'node:path';
 import { copyNodeFiles } from '../../../history/store/node-files.ts';
 import { type EnvVariables, inheritedServerVariables, type NodeEnvironment } from '../../environment.ts';
-import { beginList, type LoadedFile, listedFiles } from '../programs/loaded-files.ts';
+import { type LoadedFile, readLoadedFiles, startLoadedFilesLog } from '../programs/loaded-files.ts';
 import type { StepRecord } from '../programs/records.ts';
-import { environmentOfPrograms } from '../programs/site.ts';
+import { buildProgramEnvironment } from '../programs/site.ts';
 import { VIEW_RECORDS } from '../protocol/enums.ts';
 import { USER, writeMachineFiles } from './view/machine-files.ts';
-import { type Mount, moved, SHOWN, softwareMounts } from './view/mounts.ts';
-import { STANDARD_PATH, searchedFolders } from './view/search-path.ts';
+import { buildSoftwareMounts, translatePath, VIRTUAL_PATHS, type VirtualMount } from './view/mounts.ts';
+import { listSearchFolders, STANDARD_PATH } from './view/search-path.ts';
 
-export { SHOWN };
+export { VIRTUAL_PATHS };
 
 export interface ViewPlan {
   /** The folder of the trial's supervisor, which removes it with all that programs have written. */
@@ -27,13 +28,13 @@ export interface ViewPlan {
   readonly listsFiles?: boolean | undefined;
 }
 
-const TEMPORARY = ['/tmp', '/var/tmp', '/dev/shm'];
-const SESSION: EnvVariables = {
-  HOME: SHOWN.home,
+const TEMPORARY_FOLDERS = ['/tmp', '/var/tmp', '/dev/shm'];
+const SESSION_VARIABLES: EnvVariables = {
+  HOME: VIRTUAL_PATHS.home,
   USER,
   LOGNAME: USER,
   SHELL: '/bin/sh',
-  PATH: [SHOWN.path, ...STANDARD_PATH].join(':'),
+  PATH: [VIRTUAL_PATHS.path, ...STANDARD_PATH].join(':'),
   // Otherwise the C library looks at /etc/localtime whenever it formats a time.
   TZ: 'UTC',
   // .NET would open named pipes for a debugger.
@@ -42,79 +43,88 @@ const SESSION: EnvVariables = {
 
 export class MachineView {
   readonly #folder: string;
-  readonly #mounts: readonly Mount[];
+  readonly #mounts: readonly VirtualMount[];
   readonly #variables: EnvVariables;
   readonly #records: readonly StepRecord[];
 
   constructor({ folder, project, environment = { added: {} }, listsFiles = false }: ViewPlan) {
     this.#folder = fs.realpathSync(folder);
-    const own = [SHOWN.root, ...TEMPORARY].map((shown) => ({ shown, real: this.#folder + shown }));
-    for (const shown of [...Object.values(SHOWN), ...TEMPORARY]) {
-      fs.mkdirSync(this.#folder + shown, { recursive: true });
-      fs.chmodSync(this.#folder + shown, TEMPORARY.includes(shown) ? 0o1777 : 0o755);
+    const trialMounts: VirtualMount[] = [VIRTUAL_PATHS.root, ...TEMPORARY_FOLDERS].map((virtual) => ({
+      shown: virtual,
+      real: this.#folder + virtual,
+    }));
+    for (const virtual of [...Object.values(VIRTUAL_PATHS), ...TEMPORARY_FOLDERS]) {
+      fs.mkdirSync(this.#folder + virtual, { recursive: true });
+      fs.chmodSync(this.#folder + virtual, TEMPORARY_FOLDERS.includes(virtual) ? 0o1777 : 0o755);
     }
-    this.#mounts = [...own, ...softwareMounts(project)];
-    if (listsFiles) beginList(this.#folder);
+    this.#mounts = [...trialMounts, ...buildSoftwareMounts(project)];
+    if (listsFiles) startLoadedFilesLog(this.#folder);
 
     const { added, inherited = inheritedServerVariables() } = environment;
-    this.#variables = { ...inherited, ...added, ...SESSION };
-    const lenders = [
-      ...TEMPORARY.map((shown) => ({ shown, real: shown })),
-      { shown: SHOWN.home, real: homedir() },
-      { shown: SHOWN.root, real: path.dirname(this.real(SHOWN.project)) },
+    this.#variables = { ...inherited, ...added, ...SESSION_VARIABLES };
+    // The trial has its own versions of these, but software in the host's stays reachable (tracer/files/passthrough.c).
+    const hostFolders: VirtualMount[] = [
+      ...TEMPORARY_FOLDERS.map((virtual) => ({ shown: virtual, real: virtual })),
+      { virtual: VIRTUAL_PATHS.home, real: homedir() },
+      { virtual: VIRTUAL_PATHS.root, real: path.dirname(this.toRealPath(VIRTUAL_PATHS.project)) },
     ];
     this.#records = [
-      ...lenders.map(({ shown, real }) => record('host-folder', shown, real)),
-      ...[...this.#mounts, ...writeMachineFiles(this.#folder)].map(({ shown, real }) => record('mount', shown, real)),
-      ...searchedFolders().map(({ prefix, folder }) => record('user-path', prefix, folder)),
-      ...STANDARD_PATH.map((folder) => record('standard-path', '', folder)),
+      ...hostFolders.map(({ virtual, real }) => encodeViewRecord('host-folder', virtual, real)),
+      ...[...this.#mounts, ...writeMachineFiles(this.#folder)].map(({ virtual, real }) =>
+        encodeViewRecord('mount', virtual, real),
+      ),
+      ...listSearchFolders().map(({ prefix, folder }) => encodeViewRecord('user-path', prefix, folder)),
+      ...STANDARD_PATH.map((folder) => encodeViewRecord('standard-path', '', folder)),
     ];
   }
 
-  /** For `Launch.records`. The command and the directory of a launch are shown paths. */
+  /** The records that each launch must carry. The command and the directory of a launch are virtual paths. */
   launchRecords(): readonly StepRecord[] {
     return this.#records;
   }
 
-  /** For `Launch.environment`. A program's own variables win, and undefined unsets one. */
-  environment(own: { readonly [name: string]: string | undefined } = {}): string[] {
-    const set = Object.entries({ ...this.#variables, ...own }).filter(([, value]) => value !== undefined);
-    return environmentOfPrograms({ added: Object.fromEntries(set) as EnvVariables, inherited: {} });
+  /** The environment for a launch. An override that is undefined unsets the variable. */
+  environment(overrides: { readonly [name: string]: string | undefined } = {}): string[] {
+    const entries = Object.entries({ ...this.#variables, ...overrides }).filter(([, value]) => value !== undefined);
+    return buildProgramEnvironment({ added: Object.fromEntries(entries) as EnvVariables, inherited: {} });
   }
 
-  /** Makes the node's folder if need be, and returns its shown path. */
+  /** Creates the node's folder if necessary, and returns its virtual path. */
   directoryOf(node: string): string {
-    const shown = path.join(SHOWN.nodes, node);
-    if (fs.mkdirSync(this.real(shown), { recursive: true }) !== undefined) fs.chmodSync(this.real(shown), 0o755);
-    return shown;
+    const virtual = path.join(VIRTUAL_PATHS.nodes, node);
+    if (fs.mkdirSync(this.toRealPath(virtual), { recursive: true }) !== undefined)
+      fs.chmodSync(this.toRealPath(virtual), 0o755);
+    return virtual;
   }
 
   /** Anything but an absolute path is returned unchanged. */
-  shown(realPath: string): string {
-    return moved(realPath, this.#mounts, 'real', 'shown');
+  toVirtualPath(realPath: string): string {
+    return translatePath(realPath, this.#mounts, 'real', 'shown');
   }
 
-  real(shownPath: string): string {
-    return moved(shownPath, this.#mounts, 'shown', 'real');
+  toRealPath(virtualPath: string): string {
+    return translatePath(virtualPath, this.#mounts, 'shown', 'real');
   }
 
   /** For a person who wants to open the files that a message names. The result must not reach the trace. */
   withRealPaths(text: string): string {
-    return text.replace(/(?<![\w.-])\/ordeal\/(project|lib|node_modules)\b[^\s:'")]*/g, (shown) => this.real(shown));
+    return text.replace(/(?<![\w.-])\/ordeal\/(project|lib|node_modules)\b[^\s:'")]*/g, (virtual) =>
+      this.toRealPath(virtual),
+    );
   }
 
   /** With real paths. Undefined without `listsFiles`. */
   loadedFiles(): LoadedFile[] | undefined {
-    return listedFiles(this.#folder);
+    return readLoadedFiles(this.#folder);
   }
 
-  /** Copies the nodes' folders to `nodes/` in `keepIn`, unless that is "". Their programs must have ended. */
-  keepNodeFiles(keepIn: string): void {
-    if (keepIn !== '') copyNodeFiles(this.real(SHOWN.nodes), path.join(keepIn, 'nodes'));
+  /** Copies the nodes' folders to `nodes/` in `targetFolder`, unless that is "". Their programs must have ended. */
+  keepNodeFiles(targetFolder: string): void {
+    if (targetFolder !== '') copyNodeFiles(this.toRealPath(VIRTUAL_PATHS.nodes), path.join(targetFolder, 'nodes'));
   }
 }
 
-function record(kind: (typeof VIEW_RECORDS)[number], first: string, second: string): StepRecord {
+function encodeViewRecord(kind: (typeof VIEW_RECORDS)[number], first: string, second: string): StepRecord {
   return {
     subject: 'machine',
     kind: VIEW_RECORDS.indexOf(kind),

@@ -1,6 +1,7 @@
 /**
- * The world of real servers on virtual time. Their programs run under the supervisor, one step at a time, and their
- * network and disks are models. Between two events nothing awaits a promise or reads a real clock, so a seed repeats.
+ * The `World` (nodes, and the faults that act on them) for real server binaries in virtual time. They run under the
+ * tracer, a ptrace program, one step at a time, and their network and disks are models. No event awaits a promise or
+ * reads a real clock, so a seed always gives the same execution.
  */
 
 import { setImmediate as nextTurn } from 'node:timers/promises';
@@ -24,10 +25,10 @@ import {
   type WorldObserver,
 } from '../../world.ts';
 import { SLICE_MS } from '../programs/stepper.ts';
-import { clientProgram } from './clients.ts';
-import { obstaclesAmong } from './network/unsimulated.ts';
+import { startClientProgram } from './clients.ts';
+import { explainUnsimulatedCalls } from './network/unsimulated.ts';
 import { ServerNode } from './node/node.ts';
-import type { ClientListener, ClientProgram, ServerCommand, ServerPlan } from './plan.ts';
+import type { ClientListener, ClientProgramInput, ServerCommand, ServerPlan } from './plan.ts';
 import { openServerSite, type ServerSite } from './site.ts';
 import type { MachineView } from './view.ts';
 
@@ -46,7 +47,7 @@ export class ServerWorld implements World {
   private constructor(site: ServerSite) {
     this.clock = site.clock;
     this.nodes = site.nodes;
-    this.links = site.hasLinks ? linksOf(site) : undefined;
+    this.links = site.hasLinks ? createLinks(site) : undefined;
     this.restarts = site.restarts;
     this.layout = site.layout;
     this.files = site.files;
@@ -60,55 +61,58 @@ export class ServerWorld implements World {
     try {
       return new ServerWorld(site);
     } catch (error) {
-      site.supervisor.close();
+      site.tracer.close();
       throw error;
     }
   }
 
-  readonly view: World['view'] = (id) => ({ id, state: this.#node(id).lives.state });
+  readonly view: World['view'] = (id) => ({ id, state: this.#node(id).lifecycle.state });
   readonly crashes: Crashes = {
-    kill: (id, done) => this.#later(done)(this.#node(id).kill()),
-    restart: (id, done) => this.#node(id).start(this.#later(done)),
+    kill: (id, done) => this.#defer(done)(this.#node(id).kill()),
+    restart: (id, done) => this.#node(id).start(this.#defer(done)),
   };
   readonly crashPoints: CrashPoints = {
     arm: (id, point, limitNs, done) => {
-      const { lives, machine } = this.#node(id);
-      if (lives.current === null) this.#later(done)(null);
+      const { lifecycle, machine } = this.#node(id);
+      if (lifecycle.current === null) this.#defer(done)(null);
       else machine.crashPoint.arm(point, limitNs, done);
     },
   };
   readonly pauses: Pauses = {
-    pause: (id, done) => this.#later(done)(this.#node(id).setPaused(true)),
-    resume: (id, done) => this.#later(done)(this.#node(id).setPaused(false)),
+    pause: (id, done) => this.#defer(done)(this.#node(id).setPaused(true)),
+    resume: (id, done) => this.#defer(done)(this.#node(id).setPaused(false)),
   };
-  readonly wipe: NodeAction = (id, done) => this.#later(done)(this.#node(id).wipe());
+  readonly wipe: NodeAction = (id, done) => this.#defer(done)(this.#node(id).wipe());
   readonly power: Power = {
-    stallSyncs: (id, done) => this.#later(done)(this.#node(id).stallSyncs()),
-    cut: (id, tearSeed, done) => this.#later(done)(this.#node(id).cutPower(tearSeed)),
+    stallSyncs: (id, done) => this.#defer(done)(this.#node(id).stallSyncs()),
+    cut: (id, tearSeed, done) => this.#defer(done)(this.#node(id).cutPower(tearSeed)),
   };
   readonly fileSystems: FileSystems = {
-    setFault: (id, trouble, done) => this.#later(done)(this.#node(id).troubleDisk(trouble)),
-    damage: (id, damage, done) => this.#later(done)(this.#node(id).damage(damage)),
+    setFault: (id, trouble, done) => this.#defer(done)(this.#node(id).setDiskFault(trouble)),
+    damage: (id, damage, done) => this.#defer(done)(this.#node(id).damage(damage)),
   };
   readonly wallClocks: WallClocks = {
     shift: (id, offsetMs) => this.#node(id).machine.shiftClock(offsetMs),
-    observe: (id, done) => this.#node(id).machine.observeClock(this.#later(done)),
+    observe: (id, done) => this.#node(id).machine.observeClock(this.#defer(done)),
   };
   readonly simulated = {
     traceHash: (): string => this.#site.clock.hash.digits(),
     events: (): number => this.#site.clock.events,
     marks: () => ({}),
-    obstacles: () => [...obstaclesAmong(this.#site.network.refusals()), ...this.#lastingFiles().slice(0, 1)],
+    obstacles: () => [
+      ...explainUnsimulatedCalls(this.#site.network.listUnsimulatedCalls()),
+      ...this.#describeLastingFiles().slice(0, 1),
+    ],
     loadedFiles: () => this.files.loadedFiles(),
   };
 
-  allowExit(id: NodeId, may: boolean): void {
-    this.#node(id).lives.allowExit(may);
+  allowExit(id: NodeId, isAllowed: boolean): void {
+    this.#node(id).lifecycle.allowExit(isAllowed);
   }
 
   /** Why the node last exited or did not start. Until it has served, the observer is not told of that. */
   lastFailure(id: NodeId): Reason | null {
-    return this.#node(id).lives.lastFailure;
+    return this.#node(id).lifecycle.lastFailure;
   }
 
   /** Another number for a port, by which clients reach it over the links of the node `via`. */
@@ -119,7 +123,8 @@ export class ServerWorld implements World {
   /** Whether no running node holds a socket over which it could talk to another. */
   nodesOnlyAccept(): boolean {
     return [...this.#nodes].every(
-      ([id, { lives, machine }]) => lives.state !== 'running' || this.#site.network.onlyAccepts(id, machine.ports),
+      ([id, { lifecycle, machine }]) =>
+        lifecycle.state !== 'running' || this.#site.network.onlyAccepts(id, machine.ports),
     );
   }
 
@@ -128,24 +133,24 @@ export class ServerWorld implements World {
     for (const { machine } of this.#nodes.values()) machine.disk.syncAll();
   }
 
-  startClient(command: ServerCommand, listener: ClientListener): ClientProgram {
-    return clientProgram(this.#site, command, listener).stepper;
+  startClient(command: ServerCommand, listener: ClientListener): ClientProgramInput {
+    return startClientProgram(this.#site, command, listener).stepper;
   }
 
   /**
-   * Handles events, and stops right after the one that makes `over` true. Real time decides only between which two
+   * Handles events, and stops right after the one that makes `isDone` true. Real time decides only between which two
    * events signals and real timers get their turn.
    */
-  async advance(over: () => boolean, slice?: () => void): Promise<void> {
-    const { clock, supervisor } = this.#site;
-    const goesOn = (): boolean => !this.#isStopped && !over();
-    while (goesOn()) {
-      supervisor.onOneProcessor(() => {
+  async advance(isDone: () => boolean, onSlice?: () => void): Promise<void> {
+    const { clock, tracer } = this.#site;
+    const shouldContinue = (): boolean => !this.#isStopped && !isDone();
+    while (shouldContinue()) {
+      tracer.runPinnedToCpu(() => {
         const until = performance.now() + SLICE_MS;
-        do clock.next();
-        while (goesOn() && performance.now() < until);
+        do clock.runNextEvent();
+        while (shouldContinue() && performance.now() < until);
       });
-      if (goesOn()) slice?.();
+      if (shouldContinue()) onSlice?.();
       await nextTurn();
     }
   }
@@ -159,23 +164,23 @@ export class ServerWorld implements World {
   async stop(): Promise<void> {
     if (this.#isStopped) return;
     this.#isStopped = true;
-    const { supervisor, slots, directory } = this.#site;
+    const { tracer, slots, directory } = this.#site;
     const nodes = [...this.#nodes.values()];
-    for (const { lives } of nodes) lives.isTrialOver = true;
+    for (const { lifecycle } of nodes) lifecycle.isTrialOver = true;
     try {
-      for (const slot of slots.keys()) supervisor.kill(slot);
+      for (const slot of slots.keys()) tracer.kill(slot);
       this.files.keepNodeFiles(directory);
     } catch {
       // The files are lost with a supervisor that was killed, or on a full disk. The verdict does not need them.
     }
-    supervisor.close();
+    tracer.close();
     await Promise.all(nodes.map(({ log }) => log.close()));
   }
 
-  #lastingFiles(): Reason[] {
+  #describeLastingFiles(): Reason[] {
     return [...this.#nodes].flatMap(([node, { machine }]) => {
       const file = machine.disk.lastingFile;
-      return file === undefined ? [] : [because('file-outlasts-trial', { node, file: this.files.real(file) })];
+      return file === undefined ? [] : [because('file-outlasts-trial', { node, file: this.files.toRealPath(file) })];
     });
   }
 
@@ -184,7 +189,7 @@ export class ServerWorld implements World {
   }
 
   /** Passes the first result to `done`, in an event of its own. */
-  #later<Result>(done: Done<Result>): Done<Result> {
+  #defer<Result>(done: Done<Result>): Done<Result> {
     let isDone = false;
     return (result) => {
       if (!isDone) this.clock.after(0, () => done(result));
@@ -193,7 +198,7 @@ export class ServerWorld implements World {
   }
 }
 
-function linksOf({ network: { links }, restarts }: ServerSite): Links {
+function createLinks({ network: { links }, restarts }: ServerSite): Links {
   const set: Links['set'] = (rules, done) => {
     restarts.noteLinks(rules);
     links.set(rules, done);

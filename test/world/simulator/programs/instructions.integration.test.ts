@@ -5,14 +5,14 @@ import path from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { runCompiler } from '../../../../runtime/c-compiler.ts';
-import { Supervisor } from '../../../../world/simulator/programs/bridge.ts';
-import { unhiddenInstructions, unhiddenKind } from '../../../../world/simulator/programs/instructions.ts';
+import { findUnhiddenInstructions, findUnhiddenKind } from '../../../../world/simulator/programs/instructions.ts';
+import { Tracer } from '../../../../world/simulator/programs/tracer.ts';
 import { lacks, lacksPtrace } from '../../../needs.ts';
 
 const folder = mkdtempSync(path.join(tmpdir(), 'ordeal-instructions-'));
 const PROGRAM = path.join(folder, 'instructions');
 const here = (name: string): string => fileURLToPath(new URL(name, import.meta.url));
-let supervisor: Supervisor;
+let supervisor: Tracer;
 
 function outputOf(command: readonly string[], seed = 1): string {
   supervisor.start(0, { command, environment: [], directory: folder, seed, run: 0 });
@@ -28,7 +28,7 @@ afterAll(() => rmSync(folder, { recursive: true, force: true }));
 describe.skipIf(await lacksPtrace())('the processor of a simulated program', () => {
   beforeAll(async () => {
     runCompiler('instructions.c', ['-o', PROGRAM, here('instructions.c')]);
-    supervisor = await Supervisor.take();
+    supervisor = await Tracer.acquire();
     return () => supervisor.close();
   });
 
@@ -51,8 +51,8 @@ describe.skipIf(await lacksPtrace())('the processor of a simulated program', () 
   });
 
   it('is named with the file that uses what cannot be hidden', () => {
-    const unhidden = unhiddenKind();
-    const found = unhiddenInstructions(['/bin/sh', here('instructions.c'), folder, 'missing', PROGRAM]);
+    const unhidden = findUnhiddenKind();
+    const found = findUnhiddenInstructions(['/bin/sh', here('instructions.c'), folder, 'missing', PROGRAM]);
     expect(found).toEqual(unhidden === null ? null : { kind: unhidden, file: PROGRAM });
   });
 

@@ -1,7 +1,7 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
-import { withoutShim } from '../../../../world/simulator/programs/interpreter.ts';
+import { resolveInterpreter } from '../../../../world/simulator/programs/interpreter.ts';
 import { scratchDirectory } from '../../../history/scratch.ts';
 import { saveProcessState } from '../../../process-state.ts';
 
@@ -16,6 +16,6 @@ it("a version manager's script is replaced by the interpreter that it stands for
   writeFileSync(program, '#!/usr/bin/env python0.1\n');
   onTestFinished(saveProcessState());
   process.env.PATH = shims + delimiter + process.env.PATH;
-  expect(withoutShim(['python0.1', program])).toEqual([real, program]);
-  expect(withoutShim([program, '--flag'])).toEqual([real, program, '--flag']);
+  expect(resolveInterpreter(['python0.1', program])).toEqual([real, program]);
+  expect(resolveInterpreter([program, '--flag'])).toEqual([real, program, '--flag']);
 });

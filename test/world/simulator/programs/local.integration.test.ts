@@ -4,9 +4,9 @@ import { createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { afterAll, beforeAll, beforeEach, describe, expect, it, onTestFinished } from 'vitest';
-import { type Launch, Supervisor } from '../../../../world/simulator/programs/bridge.ts';
-import { nameOfCall } from '../../../../world/simulator/programs/build.ts';
-import { endingOf } from '../../../../world/simulator/programs/ending.ts';
+import { findSyscallName } from '../../../../world/simulator/programs/build.ts';
+import { explainEnding } from '../../../../world/simulator/programs/ending.ts';
+import { type ProgramLaunch, Tracer } from '../../../../world/simulator/programs/tracer.ts';
 import { SLOTS } from '../../../../world/simulator/protocol/constants.ts';
 import { lacksPtrace } from '../../../needs.ts';
 import { until } from '../../../until.ts';
@@ -16,11 +16,11 @@ import { ServerBench } from './server-bench.ts';
 const folder = mkdtempSync(path.join(tmpdir(), 'ordeal-cases-'));
 const CASES = path.join(folder, 'cases');
 const DONE = { outcome: 'exited', detail: 0 };
-let supervisor: Supervisor;
+let supervisor: Tracer;
 
 const newFolder = (): string => mkdtempSync(path.join(folder, 'run-'));
 
-function launchOf(words: string, seed = 1): Launch {
+function launchOf(words: string, seed = 1): ProgramLaunch {
   return {
     command: [CASES, ...words.split(' ')],
     environment: [],
@@ -31,7 +31,7 @@ function launchOf(words: string, seed = 1): Launch {
   };
 }
 
-function run(launch: Launch, input = '') {
+function run(launch: ProgramLaunch, input = '') {
   supervisor.start(0, launch);
   return runToEnd(supervisor, 0, WALL_MS, input);
 }
@@ -47,7 +47,7 @@ afterAll(() => rmSync(folder, { recursive: true, force: true }));
 describe.skipIf(await lacksPtrace())('a simulated server', () => {
   beforeAll(() => compileCases(folder, 'local'));
   beforeEach(async () => {
-    supervisor = await Supervisor.take();
+    supervisor = await Tracer.acquire();
     return () => supervisor.close();
   });
 
@@ -62,7 +62,7 @@ describe.skipIf(await lacksPtrace())('a simulated server', () => {
   it.each(casesMarked('REFUSED', 'local'))('is refused %s by name', (name) => {
     const { outcome, detail } = run(launchOf(name));
     expect(outcome).toBe('unhandled-call');
-    expect(nameOfCall(detail)).toEqual(name);
+    expect(findSyscallName(detail)).toEqual(name);
   });
 
   it.each(['local_socket', 'futex', 'semaphore', 'signal'])('wakes another program through a %s', (name) => {
@@ -90,7 +90,7 @@ describe.skipIf(await lacksPtrace())('a simulated server', () => {
   it('is stopped without blame before it reaches a socket outside its trial', async () => {
     const launch = launchOf('connects_to_name');
     await listenOutside(path.join(launch.directory, 'outside'));
-    const { exit, reason } = endingOf('n1', CASES, run(launch, 'outside\n'), [], folder);
+    const { exit, reason } = explainEnding('n1', CASES, run(launch, 'outside\n'), [], folder);
     expect(exit).toBeUndefined();
     expect(JSON.stringify(reason)).toContain('outside-socket');
   });

@@ -7,7 +7,7 @@ import path from 'node:path';
 import { text } from 'node:stream/consumers';
 import { runCompiler, WARNINGS_AS_ERRORS } from '../../../../runtime/c-compiler.ts';
 import { ordealDirectory } from '../../../../runtime/compiled.ts';
-import type { Supervisor } from '../../../../world/simulator/programs/bridge.ts';
+import type { Tracer } from '../../../../world/simulator/programs/tracer.ts';
 
 export const WALL_MS = 1_700_000_000_000;
 const NATIVE_LIMIT_MS = 60_000;
@@ -53,7 +53,7 @@ export async function runNatively(program: string, words: readonly string[], cwd
 }
 
 /** Runs the program in slot 0 until it ends, or waits for input only. */
-export function runToEnd(supervisor: Supervisor, fromNs: number, wallMs: number, input = '') {
+export function runToEnd(supervisor: Tracer, fromNs: number, wallMs: number, input = '') {
   let output = '';
   let step = supervisor.step(0, fromNs, wallMs, input);
   for (let steps = 1; ; steps++) {

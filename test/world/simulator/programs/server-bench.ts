@@ -1,9 +1,9 @@
 /** Runs programs as servers, with a clock and a network but without a trial. It needs no test runner. */
 
-import type { Launch, Step, Supervisor } from '../../../../world/simulator/programs/bridge.ts';
 import type { EmittedRecord, StepRecord } from '../../../../world/simulator/programs/records.ts';
+import type { ProgramLaunch, StepResult, Tracer } from '../../../../world/simulator/programs/tracer.ts';
 import { type NetworkPlan, TcpNetwork } from '../../../../world/simulator/servers/network/network.ts';
-import type { Unsimulated } from '../../../../world/simulator/servers/network/unsimulated.ts';
+import type { UnsimulatedCall } from '../../../../world/simulator/servers/network/unsimulated.ts';
 import type { RunningProgram } from '../../../../world/simulator/servers/running-program.ts';
 import type { Clock, NodeId } from '../../../../world/world.ts';
 import { linesOf, STEPS_MAX, WALL_MS } from './pairing.ts';
@@ -15,17 +15,17 @@ const WAKE_NS = 50_000;
 const NODES = ['n1', 'n2', 'n3'];
 
 export class ServerBench implements Clock {
-  readonly supervisor: Supervisor;
+  readonly supervisor: Tracer;
   readonly network: TcpNetwork;
-  readonly unfit: Unsimulated[] = [];
+  readonly unfit: UnsimulatedCall[] = [];
   /** By their slots. */
   readonly programs: BenchProgram[] = [];
   #events: { readonly at: number; readonly fire: () => void }[] = [];
   #now = 0;
 
-  constructor(supervisor: Supervisor, seed: number, plan: Partial<NetworkPlan> = {}) {
+  constructor(supervisor: Tracer, seed: number, plan: Partial<NetworkPlan> = {}) {
     this.supervisor = supervisor;
-    const unfit = (what: Unsimulated): void => void this.unfit.push(what);
+    const unfit = (what: UnsimulatedCall): void => void this.unfit.push(what);
     this.network = new TcpNetwork({ clock: this, seed, nodes: NODES, ownerOfPort: () => null, unfit, ...plan });
   }
 
@@ -42,7 +42,7 @@ export class ServerBench implements Clock {
   }
 
   /** The node is n1, n2 or n3, or null for a client. */
-  start(node: NodeId | null, launch: Launch, take: Taker = () => {}): BenchProgram {
+  start(node: NodeId | null, launch: ProgramLaunch, take: Taker = () => {}): BenchProgram {
     const machine = [...NODES, null].indexOf(node) + 1;
     const records = [...this.network.launchRecords(node), ...(launch.records ?? [])];
     const program = new BenchProgram(this, this.programs.length, node, { machine, ...launch, records }, take);
@@ -74,7 +74,7 @@ export class ServerBench implements Clock {
 export class BenchProgram implements RunningProgram {
   readonly node: NodeId | null;
   readonly records: EmittedRecord[] = [];
-  outcome: Step['outcome'] = 'waiting';
+  outcome: StepResult['outcome'] = 'waiting';
   detail = 0;
   output = '';
   errors = '';
@@ -86,7 +86,7 @@ export class BenchProgram implements RunningProgram {
   #isPaused = false;
   #cancelStep = (): void => {};
 
-  constructor(bench: ServerBench, slot: number, node: NodeId | null, launch: Launch, take: Taker) {
+  constructor(bench: ServerBench, slot: number, node: NodeId | null, launch: ProgramLaunch, take: Taker) {
     this.node = node;
     this.#bench = bench;
     this.#slot = slot;
@@ -98,7 +98,7 @@ export class BenchProgram implements RunningProgram {
     return linesOf(this.output);
   }
 
-  tell(record: StepRecord): void {
+  sendRecord(record: StepRecord): void {
     this.#told.push(record);
     this.#stepIn(0);
   }
@@ -128,7 +128,7 @@ export class BenchProgram implements RunningProgram {
     });
   }
 
-  #note({ outcome, detail, output, errors, nextNs, records }: Step): void {
+  #note({ outcome, detail, output, errors, nextNs, records }: StepResult): void {
     this.outcome = outcome;
     this.detail = detail;
     this.output += output;
@@ -138,20 +138,20 @@ export class BenchProgram implements RunningProgram {
   }
 
   #pass(records: readonly EmittedRecord[]): void {
-    for (const slot of this.#bench.supervisor.woken) {
+    for (const slot of this.#bench.supervisor.wokenSlots) {
       const neighbour = this.#bench.programs[slot];
       if (neighbour !== undefined) neighbour.#stepIn(WAKE_NS);
     }
     for (const record of records) {
       this.records.push(record);
-      if (record.subject === 'network') this.#bench.network.take(this, record);
+      if (record.subject === 'network') this.#bench.network.onRecord(this, record);
       else this.#take(this, record);
     }
   }
 }
 
 /** Runs one program as node n1, in slot 0, until it ends or waits for input only. */
-export function runAsServer(supervisor: Supervisor, launch: Launch, take?: Taker): BenchProgram {
+export function runAsServer(supervisor: Tracer, launch: ProgramLaunch, take?: Taker): BenchProgram {
   const bench = new ServerBench(supervisor, launch.seed);
   const program = bench.start('n1', launch, take);
   bench.runUntil(() => program.outcome !== 'waiting');

@@ -5,8 +5,8 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { Supervisor } from '../../../../world/simulator/programs/bridge.ts';
-import { nameOfCall } from '../../../../world/simulator/programs/build.ts';
+import { findSyscallName } from '../../../../world/simulator/programs/build.ts';
+import { Tracer } from '../../../../world/simulator/programs/tracer.ts';
 import { lacksPtrace } from '../../../needs.ts';
 import { seriesLength } from '../../../series-length.ts';
 import { until } from '../../../until.ts';
@@ -16,7 +16,7 @@ const folder = mkdtempSync(path.join(tmpdir(), 'ordeal-cases-'));
 const CASES = path.join(folder, 'cases');
 const SEQUENCES = Number(process.env.ORDEAL_CALL_SEQUENCES ?? seriesLength({ suite: 6, nightly: 50 }));
 const here = (name: string): string => fileURLToPath(new URL(name, import.meta.url));
-let supervisor: Supervisor;
+let supervisor: Tracer;
 
 const newFolder = (): string => mkdtempSync(path.join(folder, 'run-'));
 
@@ -60,7 +60,7 @@ afterAll(() => rmSync(folder, { recursive: true, force: true }));
 describe.skipIf(await lacksPtrace())('the supervisor', () => {
   beforeAll(async () => {
     compileCases(folder);
-    supervisor = await Supervisor.take();
+    supervisor = await Tracer.acquire();
     return () => supervisor.close();
   });
 
@@ -155,7 +155,7 @@ describe.skipIf(await lacksPtrace())('the supervisor', () => {
   it.each(casesMarked('REFUSED'))('refuses %s, and names the call', (name) => {
     const { outcome, detail } = run(name);
     expect(outcome).toBe('unhandled-call');
-    expect(nameOfCall(detail)).toEqual(name);
+    expect(findSyscallName(detail)).toEqual(name);
   });
 
   it('says why a program cannot start', () => {

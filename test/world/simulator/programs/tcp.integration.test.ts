@@ -7,7 +7,7 @@ import path from 'node:path';
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
 import { MS, SECOND } from '../../../../history/time-units.ts';
 import { below, draws, pick } from '../../../../seed/draw.ts';
-import { Supervisor } from '../../../../world/simulator/programs/bridge.ts';
+import { Tracer } from '../../../../world/simulator/programs/tracer.ts';
 import { allLinks, CLEAR_LINK, type LinkCounts, type LinkRule } from '../../../../world/world.ts';
 import { lacks, lacksPtrace, outerAddress } from '../../../needs.ts';
 import { seriesLength } from '../../../series-length.ts';
@@ -18,7 +18,7 @@ const folder = mkdtempSync(path.join(tmpdir(), 'ordeal-tcp-'));
 const CASES = path.join(folder, 'cases');
 const SEQUENCES = Number(process.env.ORDEAL_CALL_SEQUENCES ?? seriesLength({ suite: 4, nightly: 50 }));
 const RESET = 'Connection reset by peer';
-let supervisor: Supervisor;
+let supervisor: Tracer;
 let bench: ServerBench;
 /** A real listener has this port too, so a connection that escaped would be seen. */
 let port: number;
@@ -112,7 +112,7 @@ afterAll(() => rmSync(folder, { recursive: true, force: true }));
 describe.skipIf(await lacksPtrace())('simulated TCP', () => {
   beforeAll(async () => {
     compileCases(folder, 'tcp');
-    supervisor = await Supervisor.take();
+    supervisor = await Tracer.acquire();
     const real = await realListener('127.0.0.1');
     port = real.port;
     return () => {
@@ -266,7 +266,7 @@ describe.skipIf(await lacksPtrace())('simulated TCP', () => {
 
   it('names IPv6 and a port outside the trial, until they explain nothing', () => {
     newBench();
-    const named = (): string[] => bench.network.refusals().map(({ name }) => name);
+    const named = (): string[] => bench.network.listUnsimulatedCalls().map(({ name }) => name);
     expect(call(start('n1'), 'ipv6')).toBe('Address family not supported by protocol');
     expect(named()).toEqual(['ipv6']);
     expect(call(start('n1'), `connect ${port}`)).toBe('Connection refused');
@@ -280,7 +280,7 @@ describe.skipIf(await lacksPtrace())('simulated TCP', () => {
     const real = await realListener(outerAddress());
     newBench();
     expect(call(start('n1'), `connect ${real.port} ${outerAddress()}`)).toBe('Network is unreachable');
-    expect(bench.network.refusals()[0]?.how).toContain(`${outerAddress()}:${real.port}`);
+    expect(bench.network.listUnsimulatedCalls()[0]?.how).toContain(`${outerAddress()}:${real.port}`);
     await real.expectUntouched();
   });
 
@@ -291,7 +291,7 @@ describe.skipIf(await lacksPtrace())('simulated TCP', () => {
 
   it.skipIf(lacks('dns-port'))('sends no DNS query, and names the host', async () => {
     await sendDatagramInVain(53);
-    expect({ how: bench.network.refusals()[0]?.how, unfit: bench.unfit }).toEqual({
+    expect({ how: bench.network.listUnsimulatedCalls()[0]?.how, unfit: bench.unfit }).toEqual({
       how: expect.stringContaining('"db.test"'),
       unfit: [],
     });

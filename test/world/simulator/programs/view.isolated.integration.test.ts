@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { afterAll, afterEach, beforeAll, describe, expect, it, vi } from 'vitest';
 import { quoteForPosixShell } from '../../../../runtime/shell-quoting.ts';
-import { Supervisor } from '../../../../world/simulator/programs/bridge.ts';
+import { Tracer } from '../../../../world/simulator/programs/tracer.ts';
 import { MachineView, type ViewPlan } from '../../../../world/simulator/servers/view.ts';
 import { lacksPtrace } from '../../../needs.ts';
 import { seriesLength } from '../../../series-length.ts';
@@ -28,7 +28,7 @@ function folderWith(files: { readonly [name: string]: string }, parent = tmpdir(
 }
 
 async function run(script: string, plan: Partial<ViewPlan> = {}, atEnd = (_: MachineView): void => {}) {
-  const supervisor = await Supervisor.take();
+  const supervisor = await Tracer.acquire();
   try {
     const view = new MachineView({ folder: supervisor.folder, project: built, ...plan });
     const { outcome, detail, errors, lines } = runAsServer(supervisor, {

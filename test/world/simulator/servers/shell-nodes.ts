@@ -62,7 +62,7 @@ export async function simulatedShells(scripts: Scripts, plan: Partial<ServerPlan
     world,
     seen,
     ...waitingBy((over) => world.advance(over)),
-    folderOf: (node: NodeId) => world.files.real(world.files.directoryOf(node)),
+    folderOf: (node: NodeId) => world.files.toRealPath(world.files.directoryOf(node)),
   };
 }
 

@@ -3,31 +3,31 @@
 import fs from 'node:fs';
 import { joinPathBytes } from '../../../disk/inode.ts';
 
-/** For a directory or a regular file. */
-export function withAccess<T>(path: Buffer, act: () => T, stat = fs.lstatSync(path)): T {
+/** Runs `action` while the owner has full access to a directory or a regular file, and then restores its mode. */
+export function withAccess<T>(path: Buffer, action: () => T, stat = fs.lstatSync(path)): T {
   const needed = stat.isDirectory() ? 0o700 : 0o600;
-  if ((stat.mode & needed) === needed) return act();
+  if ((stat.mode & needed) === needed) return action();
   fs.chmodSync(path, stat.mode | needed);
   try {
-    return act();
+    return action();
   } finally {
     fs.chmodSync(path, stat.mode);
   }
 }
 
 /** Sorted, because the file system's own order may differ between runs. */
-export const namesIn = (directory: Buffer): string[] => fs.readdirSync(directory, 'latin1').sort();
+export const listNames = (directory: Buffer): string[] => fs.readdirSync(directory, 'latin1').sort();
 
-export function empty(directory: Buffer): void {
+export function emptyDirectory(directory: Buffer): void {
   withAccess(directory, () => {
-    for (const name of namesIn(directory)) remove(joinPathBytes(directory, name));
+    for (const name of listNames(directory)) removeRecursively(joinPathBytes(directory, name));
   });
 }
 
-export function remove(path: Buffer): void {
+export function removeRecursively(path: Buffer): void {
   const stat = fs.lstatSync(path, { throwIfNoEntry: false });
   if (stat?.isDirectory()) {
-    empty(path);
+    emptyDirectory(path);
     fs.rmdirSync(path);
   } else if (stat !== undefined) fs.unlinkSync(path);
 }

@@ -1,74 +1,78 @@
 /**
- * Makes the model equal to the real files. Nobody knows when a difference arose, or whether it was synced, so it counts
- * as durable. That can hide a loss, but never invent one.
+ * Updates the disk model, which knows what a power cut would undo, to match a node's real files. This catches changes
+ * that the tracer did not report, such as writes through a mapping. It is unknown whether those were synced, so they
+ * count as durable. That can hide a loss of data, but never invent one.
  */
 
 import fs from 'node:fs';
 import { FILE_TYPE, type Inode, joinPathBytes } from '../../../disk/inode.ts';
 import type { DiskModel } from '../../../disk/model.ts';
 import { readWrittenBlocks } from '../../../disk/written-blocks.ts';
-import { namesIn, withAccess } from './access.ts';
-import type { Pages } from './pages.ts';
+import { listNames, withAccess } from './access.ts';
+import type { PageStore } from './pages.ts';
 
 /** Returns the paths that differed. */
-export function adoptFolder(folder: Buffer, model: DiskModel, pages: Pages): string[] {
+export function adoptFolder(folder: Buffer, model: DiskModel, pages: PageStore): string[] {
   const differing = new Set<string>();
   const hardLinks = new Map<bigint, Inode>();
   const visited = new Set<Inode>();
 
-  function drop(directory: Inode, name: string): void {
+  function dropEntry(directory: Inode, name: string): void {
     const inode = directory.entries.get(name);
     if (inode === undefined) return;
-    for (const child of [...inode.entries.keys()]) drop(inode, child);
+    for (const child of [...inode.entries.keys()]) dropEntry(inode, child);
     model.remove(directory, name);
     model.makeDurable(inode);
   }
 
   function adoptDirectory(directory: Inode, prefix: string): void {
-    for (const name of new Set([...namesIn(joinPathBytes(folder, prefix)), ...directory.entries.keys()])) {
+    for (const name of new Set([...listNames(joinPathBytes(folder, prefix)), ...directory.entries.keys()])) {
       const before = directory.entries.get(name);
       const stat = fs.lstatSync(joinPathBytes(folder, prefix + name), { throwIfNoEntry: false });
       if (stat?.isFile() || stat?.isDirectory() || stat?.isSymbolicLink()) {
         const inode = adoptName(directory, name, prefix + name, stat);
         if (!visited.has(inode)) adoptInode(inode, prefix + name, stat);
-      } else drop(directory, name);
+      } else dropEntry(directory, name);
       if (directory.entries.get(name) !== before) differing.add(prefix + name);
     }
   }
 
   function adoptName(directory: Inode, name: string, path: string, stat: fs.Stats): Inode {
-    const number = stat.nlink > 1 ? fs.lstatSync(joinPathBytes(folder, path), { bigint: true }).ino : null;
-    const linked = number === null ? undefined : hardLinks.get(number);
-    const fits = (known: Inode): boolean =>
+    const inodeNumber = stat.nlink > 1 ? fs.lstatSync(joinPathBytes(folder, path), { bigint: true }).ino : null;
+    const linked = inodeNumber === null ? undefined : hardLinks.get(inodeNumber);
+    const isSameInode = (known: Inode): boolean =>
       linked === undefined
         ? !visited.has(known) && ((known.mode ^ stat.mode) & FILE_TYPE.mask) === 0
         : known === linked;
     let inode = directory.entries.get(name);
-    if (inode === undefined || !fits(inode)) {
-      drop(directory, name);
+    if (inode === undefined || !isSameInode(inode)) {
+      dropEntry(directory, name);
       inode = linked === undefined ? model.create(directory, name, stat) : model.link(directory, name, linked);
       model.makeDurable(inode);
     }
-    if (number !== null) hardLinks.set(number, inode);
+    if (inodeNumber !== null) hardLinks.set(inodeNumber, inode);
     return inode;
   }
 
   function adoptInode(inode: Inode, path: string, stat: fs.Stats): void {
-    const real = joinPathBytes(folder, path);
+    const realPath = joinPathBytes(folder, path);
     visited.add(inode);
     inode.mode = stat.mode;
-    if (stat.isSymbolicLink()) inode.target = fs.readlinkSync(real, 'latin1');
-    else if (stat.isDirectory()) withAccess(real, () => adoptDirectory(inode, `${path}/`), stat);
-    else if (stat.size !== inode.size || !withAccess(real, () => hasPages(real, pages.of(inode.id)), stat)) {
+    if (stat.isSymbolicLink()) inode.target = fs.readlinkSync(realPath, 'latin1');
+    else if (stat.isDirectory()) withAccess(realPath, () => adoptDirectory(inode, `${path}/`), stat);
+    else if (
+      stat.size !== inode.size ||
+      !withAccess(realPath, () => hasSameContents(realPath, pages.pagesOf(inode.id)), stat)
+    ) {
       differing.add(path);
-      withAccess(real, () => load(inode, real, stat.size), stat);
+      withAccess(realPath, () => loadContents(inode, realPath, stat.size), stat);
     }
   }
 
-  function load(file: Inode, real: Buffer, size: number): void {
+  function loadContents(file: Inode, realPath: Buffer, size: number): void {
     model.makeDurable(file);
     pages.free(file.id);
-    for (const { start, bytes } of readWrittenBlocks(real)) pages.write(file.id, start, bytes);
+    for (const { start, bytes } of readWrittenBlocks(realPath)) pages.write(file.id, start, bytes);
     file.size = size;
     file.blocks.markWritten(0, size);
     file.blocks.markDurable(0, size);
@@ -79,7 +83,7 @@ export function adoptFolder(folder: Buffer, model: DiskModel, pages: Pages): str
   return [...differing];
 }
 
-function hasPages(file: Buffer, pages: ReadonlyMap<number, Uint8Array>): boolean {
+function hasSameContents(file: Buffer, pages: ReadonlyMap<number, Uint8Array>): boolean {
   let count = 0;
   for (const { start, bytes } of readWrittenBlocks(file)) {
     const page = pages.get(start);

@@ -1,4 +1,8 @@
-/** The disk of one simulated server. Its real files play the page cache, so a kill keeps all that was written. */
+/**
+ * The disk of one simulated server, and the faults on it: power cuts, slow or failing I/O, corruption and wiping. The
+ * real files act as the page cache, so a kill keeps all that was written. The tracer reports each change and sync, from
+ * which a `DiskTracker` knows what a power cut would lose.
+ */
 
 import fs from 'node:fs';
 import { SECOND } from '../../../../history/time-units.ts';
@@ -8,25 +12,31 @@ import { decodePath, type PowerCutLoss, summarizeLoss } from '../../../disk/loss
 import { createSurvivorDraw } from '../../../disk/undo-log.ts';
 import type { Clock, DiskCounts, Evidence, FileDamage, FileSystemFault } from '../../../world.ts';
 import type { EmittedRecord, StepRecord } from '../../programs/records.ts';
-import { empty, namesIn } from './access.ts';
-import { Mirror } from './mirror.ts';
-import { conditionOrder, type DiskCondition, type DiskReport, folderOrder, reportIn } from './records.ts';
+import { emptyDirectory, listNames } from './access.ts';
+import {
+  type DiskCondition,
+  type DiskReport,
+  decodeDiskReport,
+  encodeConditionCommand,
+  encodeFolderCommand,
+} from './records.ts';
+import { DiskTracker } from './tracker.ts';
 
 const STALL_NS_MAX = 3 * SECOND;
-/** Each trial draws one of these. Quick disks hide the mistakes in which an answer overtakes a sync. */
-const SLOWNESS = [1, 1, 3, 10];
-const UNSEEN_TOLD_MAX = 5;
-const WRITES: readonly DiskReport['kind'][] = ['created', 'written', 'punched', 'reserved'];
+/** Each trial draws one of these. Fast disks hide the bugs in which an acknowledgement overtakes a sync. */
+const SLOWNESS_FACTORS = [1, 1, 3, 10];
+const UNSEEN_FILES_MAX = 5;
+const WRITE_KINDS: readonly DiskReport['kind'][] = ['created', 'written', 'punched', 'reserved'];
 
 export interface DiskPlan {
   readonly clock: Clock;
   readonly seed: number;
   /** The node's real folder, which must exist. */
   readonly folder: string;
-  /** Only a mounted disk can lose power or have trouble. It costs a report for each change. */
-  readonly isMounted: boolean;
-  /** Tells all running programs of the node, before they run again. */
-  readonly tell: (record: StepRecord) => void;
+  /** Only a modelled disk can lose data in a power cut, or be slow or fail. That costs a report for each change. */
+  readonly isModelled: boolean;
+  /** Sends the record to all running programs of the node, before they run again. */
+  readonly sendRecord: (record: StepRecord) => void;
 }
 
 export type CutEvidence = {
@@ -46,14 +56,15 @@ export class ServerDisk {
   readonly #plan: DiskPlan;
   readonly #folder: string;
   readonly #counts = { writes: 0, syncs: 0, slowed: 0, refused: 0 } satisfies DiskCounts;
-  #condition: DiskCondition = { trouble: { kind: 'none' }, stalledUntilNs: 0, slowness: 1 };
-  #mirror: Mirror | null = null;
+  #condition: DiskCondition = { fault: { kind: 'none' }, stalledUntilNs: 0, slowness: 1 };
+  #tracker: DiskTracker | null = null;
   /**
-   * A boot lasts until Ordeal changes the files. What the node did before it served does not show that it uses them.
+   * A boot lasts until a fault changes the files. `beforeServing` has the counts at the time when the node became
+   * ready: only later writes show that it keeps its data here.
    */
   #boot = { number: 0, beforeServing: null as DiskCounts | null };
-  #recent: readonly string[] = [];
-  #elsewhere: string | undefined;
+  #recentFiles: readonly string[] = [];
+  #lastFileOutside: string | undefined;
   #isDown = true;
 
   constructor(plan: DiskPlan) {
@@ -67,27 +78,27 @@ export class ServerDisk {
   }
 
   launchRecords(): StepRecord[] {
-    const { isMounted, clock } = this.#plan;
+    const { isModelled, clock } = this.#plan;
     if (this.#isDown) {
       this.#isDown = false;
-      if (isMounted) this.#mirror ??= new Mirror(this.#existingFolder(), clock);
+      if (isModelled) this.#tracker ??= new DiskTracker(this.#ensureFolder(), clock);
       // The system file may have written a configuration.
-      this.#mirror?.catchUp();
+      this.#tracker?.catchUp();
     }
-    return [folderOrder(this.#folder, isMounted, this.#boot.number), conditionOrder(this.#condition)];
+    return [encodeFolderCommand(this.#folder, isModelled, this.#boot.number), encodeConditionCommand(this.#condition)];
   }
 
-  /** Takes each record of a step before the next event, and also those of a kill. */
-  take(record: EmittedRecord): void {
-    const report = reportIn(record);
+  /** Must get all disk records of a step or a kill before the next event. */
+  onRecord(record: EmittedRecord): void {
+    const report = decodeDiskReport(record);
     const { kind, path } = report;
-    if (WRITES.includes(kind) && !this.#mirror?.spares(path)) this.#counts.writes++;
+    if (WRITE_KINDS.includes(kind) && !this.#tracker?.isUntracked(path)) this.#counts.writes++;
     else if (kind === 'synced' || kind === 'all-synced') this.#counts.syncs++;
     else if (kind === 'sync-called') this.#counts.slowed += Number(report.isSlowed);
     else if (kind === 'refused') this.#counts.refused++;
-    else if (kind === 'recent') this.#recent = [...this.#recent.slice(0, report.rank), decodePath(path)];
+    else if (kind === 'recent') this.#recentFiles = [...this.#recentFiles.slice(0, report.rank), decodePath(path)];
     else if (kind === 'elsewhere') this.#noteElsewhere(decodePath(path), report.outlastsTrial);
-    this.#mirror?.take(report);
+    this.#tracker?.onReport(report);
   }
 
   noteServing(): void {
@@ -100,67 +111,67 @@ export class ServerDisk {
 
   /** Ends the setup: all is durable, and the drive takes on the trial's speed. */
   syncAll(): void {
-    this.#mirror?.syncAll();
+    this.#tracker?.syncAll();
     if (!this.#isDown) this.#boot.beforeServing = this.counts;
-    this.#change({ slowness: pick(draws(this.#plan.seed, 'disk.slowness')(), SLOWNESS) });
+    this.#updateCondition({ slowness: pick(draws(this.#plan.seed, 'disk.slowness')(), SLOWNESS_FACTORS) });
   }
 
   stallSyncs(): void {
-    if (this.#plan.isMounted) this.#change({ stalledUntilNs: this.#plan.clock.now() + STALL_NS_MAX });
+    if (this.#plan.isModelled) this.#updateCondition({ stalledUntilNs: this.#plan.clock.now() + STALL_NS_MAX });
   }
 
-  trouble(trouble: FileSystemFault): DiskCounts {
-    if (this.#plan.isMounted) this.#change({ trouble });
+  setFault(fault: FileSystemFault): DiskCounts {
+    if (this.#plan.isModelled) this.#updateCondition({ fault });
     return this.counts;
   }
 
-  /** This and the following are for a node that is down. */
-  cut(tearSeed: number | null): CutEvidence {
+  /** The node must be down, as for `damage` and `wipe`. */
+  cutPower(tearSeed: number | null): CutEvidence {
     const { writes, syncs } = this.#counts;
     const before = this.#boot.beforeServing ?? this.#counts;
-    const { loss, unseen = [] } = this.#mirror?.cut(createSurvivorDraw(tearSeed)) ?? {};
+    const { loss, unseen = [] } = this.#tracker?.cutPower(createSurvivorDraw(tearSeed)) ?? {};
     this.#reboot();
     return {
       writes: writes - before.writes,
       syncs: syncs - before.syncs,
       lost: loss === undefined ? null : summarizeLoss(loss),
-      unseen: unseen.slice(0, UNSEEN_TOLD_MAX).map(decodePath),
-      ...(this.#elsewhere !== undefined && { elsewhere: this.#elsewhere }),
+      unseen: unseen.slice(0, UNSEEN_FILES_MAX).map(decodePath),
+      ...(this.#lastFileOutside !== undefined && { elsewhere: this.#lastFileOutside }),
     };
   }
 
   damage(damage: FileDamage): Evidence {
     this.#reboot();
-    return damageRecentFiles(this.#folder, this.#recent, damage);
+    return damageRecentFiles(this.#folder, this.#recentFiles, damage);
   }
 
   wipe(): Evidence {
-    const folder = this.#existingFolder();
-    const files = namesIn(folder).map(decodePath);
-    empty(folder);
+    const folder = this.#ensureFolder();
+    const files = listNames(folder).map(decodePath);
+    emptyDirectory(folder);
     this.#reboot();
     return { wiped: true, files };
   }
 
   #noteElsewhere(file: string, outlastsTrial: boolean): void {
-    if (this.#boot.beforeServing !== null) this.#elsewhere = file;
+    if (this.#boot.beforeServing !== null) this.#lastFileOutside = file;
     if (outlastsTrial) this.lastingFile = file;
   }
 
   /** A node may have removed its own folder. */
-  #existingFolder(): Buffer {
+  #ensureFolder(): Buffer {
     fs.mkdirSync(this.#folder, { recursive: true });
     return Buffer.from(this.#folder);
   }
 
-  #change(change: Partial<DiskCondition>): void {
+  #updateCondition(change: Partial<DiskCondition>): void {
     this.#condition = { ...this.#condition, ...change };
-    this.#plan.tell(conditionOrder(this.#condition));
+    this.#plan.sendRecord(encodeConditionCommand(this.#condition));
   }
 
   #reboot(): void {
     this.#isDown = true;
-    this.#mirror = null;
+    this.#tracker = null;
     this.#condition = { ...this.#condition, stalledUntilNs: 0 };
     this.#boot = { number: this.#boot.number + 1, beforeServing: null };
   }

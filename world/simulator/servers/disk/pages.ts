@@ -1,47 +1,49 @@
-/** The bytes of the model's files, in memory. Pages of zeros take none. */
+/**
+ * Holds the contents of the disk model's files in memory, as sparse pages by inode id. Pages of zeros are not stored.
+ */
 
 import { BLOCK_BYTES } from '../../../disk/blocks.ts';
 import type { FileContents } from '../../../disk/inode.ts';
 import { isZeros } from '../../../disk/written-blocks.ts';
 
-const startOfPage = (at: number): number => at - (at % BLOCK_BYTES);
+const startOfPage = (offset: number): number => offset - (offset % BLOCK_BYTES);
 
-export class Pages implements FileContents {
+export class PageStore implements FileContents {
   /** The files that changed since somebody cleared this set. */
   readonly changed = new Set<number>();
   readonly #files = new Map<number, Map<number, Uint8Array>>();
 
   /** A file's pages that are not all zeros, by their offsets. */
-  of(id: number): Map<number, Uint8Array> {
+  pagesOf(id: number): Map<number, Uint8Array> {
     const pages = this.#files.get(id) ?? new Map();
     this.#files.set(id, pages);
     return pages;
   }
 
-  read(id: number, at: number, length: number): Uint8Array {
-    const pages = this.of(id);
+  read(id: number, offset: number, length: number): Uint8Array {
+    const pages = this.pagesOf(id);
     const bytes = new Uint8Array(length);
-    const end = at + length;
-    for (let start = startOfPage(at); start < end; start += BLOCK_BYTES) {
+    const end = offset + length;
+    for (let start = startOfPage(offset); start < end; start += BLOCK_BYTES) {
       const page = pages.get(start);
-      const from = Math.max(at, start);
-      if (page !== undefined) bytes.set(page.subarray(from - start, end - start), from - at);
+      const from = Math.max(offset, start);
+      if (page !== undefined) bytes.set(page.subarray(from - start, end - start), from - offset);
     }
     return bytes;
   }
 
-  endOfData(id: number, at: number, end: number): number {
-    let found = at;
-    for (const start of this.of(id).keys()) found = Math.max(found, start + BLOCK_BYTES);
+  endOfData(id: number, offset: number, end: number): number {
+    let found = offset;
+    for (const start of this.pagesOf(id).keys()) found = Math.max(found, start + BLOCK_BYTES);
     return Math.min(found, end);
   }
 
-  write(id: number, at: number, bytes: Uint8Array): void {
-    const pages = this.of(id);
+  write(id: number, offset: number, bytes: Uint8Array): void {
+    const pages = this.pagesOf(id);
     this.changed.add(id);
-    for (let start = startOfPage(at); start < at + bytes.length; start += BLOCK_BYTES) {
-      const from = Math.max(at, start);
-      const part = bytes.subarray(from - at, start + BLOCK_BYTES - at);
+    for (let start = startOfPage(offset); start < offset + bytes.length; start += BLOCK_BYTES) {
+      const from = Math.max(offset, start);
+      const part = bytes.subarray(from - offset, start + BLOCK_BYTES - offset);
       if (!pages.has(start) && isZeros(part)) continue;
       const page = pages.get(start) ?? new Uint8Array(BLOCK_BYTES);
       page.set(part, from - start);
@@ -51,7 +53,7 @@ export class Pages implements FileContents {
   }
 
   resize(id: number, size: number): void {
-    const pages = this.of(id);
+    const pages = this.pagesOf(id);
     for (const start of pages.keys()) if (start >= size) pages.delete(start);
     this.write(id, size, new Uint8Array(BLOCK_BYTES - (size % BLOCK_BYTES)));
   }

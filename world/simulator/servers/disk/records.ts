@@ -32,7 +32,7 @@ export type DiskReport = { readonly path: string } & (
 );
 
 /** A record's data holds the path, a NUL, and a payload that depends on the kind. */
-export function reportIn(record: EmittedRecord): DiskReport {
+export function decodeDiskReport(record: EmittedRecord): DiskReport {
   const { values, data } = record;
   const kind = decodeEnum(DISK_REPORTS, record.kind);
   const pathEnd = data.indexOf(0);
@@ -69,24 +69,24 @@ export function reportIn(record: EmittedRecord): DiskReport {
 export const isAboutFileElsewhere = ({ subject, kind }: EmittedRecord): boolean =>
   subject === 'disk' && DISK_REPORTS[kind] === 'elsewhere';
 
-export function folderOrder(folder: string, isMounted: boolean, boots: number): StepRecord {
+export function encodeFolderCommand(folder: string, isModelled: boolean, boots: number): StepRecord {
   return {
     subject: 'disk',
     kind: DISK_COMMANDS.indexOf('set-folder'),
-    values: [Number(isMounted), boots],
+    values: [Number(isModelled), boots],
     data: Buffer.from(folder),
   };
 }
 
 export interface DiskCondition {
-  readonly trouble: FileSystemFault;
+  readonly fault: FileSystemFault;
   readonly stalledUntilNs: number;
   /** How many times longer than usual syncs take, and how many times more often a write waits. */
   readonly slowness: number;
 }
 
-export function conditionOrder({ trouble, stalledUntilNs, slowness }: DiskCondition): StepRecord {
-  const delayNs = trouble.kind === 'slow' ? trouble.delayMs * MS : 0;
-  const values = [DISK_FAULTS.indexOf(trouble.kind), delayNs, stalledUntilNs, slowness];
+export function encodeConditionCommand({ fault, stalledUntilNs, slowness }: DiskCondition): StepRecord {
+  const delayNs = fault.kind === 'slow' ? fault.delayMs * MS : 0;
+  const values = [DISK_FAULTS.indexOf(fault.kind), delayNs, stalledUntilNs, slowness];
   return { subject: 'disk', kind: DISK_COMMANDS.indexOf('set-condition'), values };
 }

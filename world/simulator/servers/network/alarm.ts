@@ -1,4 +1,4 @@
-/** A timer that can be moved. */
+/** A one-shot timer on the simulator's clock. Setting it again replaces its earlier deadline. */
 
 import type { Clock } from '../../../world.ts';
 

@@ -1,50 +1,54 @@
-/** One end of a connection, as its machine's kernel has it. It works while its program is paused, and outlasts it. */
+/**
+ * One end of a simulated TCP connection, in the role of its machine's kernel: it keeps working while its program is
+ * paused, and outlasts it. It handles the receive window, FIN and RST, sends through a `TcpStream`, and passes what
+ * arrives to the program's socket in the tracer.
+ */
 
 import type { Clock } from '../../../world.ts';
 import { ACKNOWLEDGED_BYTES_MIN } from '../../protocol/constants.ts';
 import type { RunningProgram } from '../running-program.ts';
-import { type Address, encodeSocketEvent, type Settings, type SocketEvent } from './records.ts';
-import type { Route } from './routes.ts';
-import { type Piece, Stream } from './stream.ts';
-import { Timeouts } from './timeouts.ts';
+import { encodeSocketEvent, type SocketAddress, type SocketEvent, type SocketSettings } from './records.ts';
+import type { TcpRoute } from './routes.ts';
+import { type TcpSegment, TcpStream } from './stream.ts';
+import { TcpTimeouts } from './timeouts.ts';
 
-/** What listeners, calls and endpoints have in common. */
-export interface Socket {
+/** What listeners, pending connects and endpoints have in common. */
+export interface SimulatedSocket {
   readonly program: RunningProgram;
   readonly id: number;
-  readonly address: Address;
-  settings: Settings;
+  readonly address: SocketAddress;
+  settings: SocketSettings;
 }
 
-export class Endpoint implements Socket {
+export class TcpEndpoint implements SimulatedSocket {
   readonly program: RunningProgram;
   readonly id: number;
-  readonly address: Address;
-  readonly outgoing: Stream;
-  peer: Endpoint = this;
+  readonly address: SocketAddress;
+  readonly outgoing: TcpStream;
+  peer: TcpEndpoint = this;
   readonly #clock: Clock;
-  readonly #timeouts: Timeouts;
-  #settings: Settings;
+  readonly #timeouts: TcpTimeouts;
+  #settings: SocketSettings;
   /** A closed end still sends what it has. One that is forgotten answers everything with a reset. */
   #state: 'open' | 'closed' | 'forgotten' = 'open';
-  #hasEnded = false;
-  #hasPeerEnded = false;
+  #hasSentFin = false;
+  #hasReceivedFin = false;
   #hasSentReset = false;
   #receivedBytes = 0;
   #readBytes = 0;
   #bytesToAcknowledge = 0;
 
-  constructor(clock: Clock, { program, id, address, settings }: Socket, route: Route) {
+  constructor(clock: Clock, { program, id, address, settings }: SimulatedSocket, route: TcpRoute) {
     this.program = program;
     this.id = id;
     this.address = address;
     this.#settings = settings;
     this.#clock = clock;
-    this.#timeouts = new Timeouts(clock, this);
-    this.outgoing = new Stream(clock, route, {
+    this.#timeouts = new TcpTimeouts(clock, this);
+    this.outgoing = new TcpStream(clock, route, {
       hasWindow: () => this.peer.#hasWindow(),
-      arrive: (piece) => this.peer.#receive(piece),
-      heldBy: (obstacle) => this.isOpen && this.#timeouts.heldBy(obstacle),
+      onSegment: (segment) => this.peer.#receive(segment),
+      onObstacle: (obstacle) => this.isOpen && this.#timeouts.onObstacle(obstacle),
     });
   }
 
@@ -52,45 +56,45 @@ export class Endpoint implements Socket {
     return this.#state === 'open';
   }
 
-  get settings(): Settings {
+  get settings(): SocketSettings {
     return this.#settings;
   }
 
-  set settings(settings: Settings) {
+  set settings(settings: SocketSettings) {
     this.#settings = settings;
-    if (this.isOpen) this.#timeouts.keepAlive();
+    if (this.isOpen) this.#timeouts.scheduleKeepAlive();
     this.peer.outgoing.resume();
   }
 
-  /** Completes the handshake. */
-  answer(caller: Endpoint): void {
+  /** Call this on the accepting end. */
+  completeHandshake(caller: TcpEndpoint): void {
     this.peer = caller;
     caller.peer = this;
     this.#receive('established');
-    this.outgoing.signal('established', this.#clock.now());
+    this.outgoing.sendControl('established', this.#clock.now());
   }
 
   send(bytes: Buffer, atNs: number, expectsMore: boolean): void {
     if (this.isOpen) this.outgoing.write(bytes, atNs, expectsMore);
   }
 
-  hasRead(totalBytes: number): void {
+  onRead(totalBytes: number): void {
     this.#readBytes = totalBytes;
     this.peer.outgoing.resume();
   }
 
-  end(atNs: number): void {
-    if (this.isOpen && !this.#hasEnded) this.outgoing.signal('end', atNs);
-    this.#hasEnded = true;
+  shutdown(atNs: number): void {
+    if (this.isOpen && !this.#hasSentFin) this.outgoing.sendControl('end', atNs);
+    this.#hasSentFin = true;
   }
 
   /** Unread data resets the connection, also data that a paused program has not been given yet. */
-  close(totalRead: number, resets: boolean, atNs: number): void {
+  close(totalRead: number, sendsReset: boolean, atNs: number): void {
     if (!this.isOpen) return;
-    if ((resets || totalRead < this.#receivedBytes) && !this.#isOver()) this.reset(atNs);
+    if ((sendsReset || totalRead < this.#receivedBytes) && !this.#isFullyShutDown()) this.reset(atNs);
     else {
-      this.end(atNs);
-      this.#leave('closed');
+      this.shutdown(atNs);
+      this.#leaveOpenState('closed');
     }
   }
 
@@ -98,38 +102,38 @@ export class Endpoint implements Socket {
     if (this.#hasSentReset) return;
     this.#hasSentReset = true;
     this.forget();
-    this.outgoing.signal('reset', atNs);
+    this.outgoing.sendControl('reset', atNs);
   }
 
-  /** Neither the program nor the peer is told. */
+  /** Drops the connection's state, as a power cut does. Neither the program nor the peer is notified. */
   forget(): void {
     this.outgoing.abandon();
-    this.#leave('forgotten');
+    this.#leaveOpenState('forgotten');
   }
 
-  takeReset(): void {
-    if (!this.#isOver()) this.#tell({ kind: 'reset', id: this.id });
+  onReset(): void {
+    if (!this.#isFullyShutDown()) this.#notifyProgram({ kind: 'reset', id: this.id });
     this.forget();
   }
 
   timeOut(): void {
-    this.#tell({ kind: 'timed-out', id: this.id });
+    this.#notifyProgram({ kind: 'timed-out', id: this.id });
     this.forget();
   }
 
   probe(): boolean {
-    if (!this.outgoing.isEmpty || this.#isOver()) return true;
+    if (!this.outgoing.isEmpty || this.#isFullyShutDown()) return true;
     if (this.outgoing.route.isBlocked() || this.peer.outgoing.route.isBlocked()) return false;
     if (this.peer.#state === 'forgotten') this.peer.reset();
     return true;
   }
 
-  /** Whether both sides have ended it, and all that this one has sent was taken. */
-  #isOver(): boolean {
-    return this.#hasPeerEnded && this.peer.#hasPeerEnded;
+  /** Whether each side has received the other's FIN. */
+  #isFullyShutDown(): boolean {
+    return this.#hasReceivedFin && this.peer.#hasReceivedFin;
   }
 
-  #leave(state: 'closed' | 'forgotten'): void {
+  #leaveOpenState(state: 'closed' | 'forgotten'): void {
     this.#state = state;
     this.#timeouts.stop();
     this.peer.outgoing.resume();
@@ -139,22 +143,22 @@ export class Endpoint implements Socket {
     return !this.isOpen || this.#receivedBytes - this.#readBytes < this.#settings.windowBytes;
   }
 
-  #tell(event: SocketEvent): void {
-    if (this.isOpen) this.program.tell(encodeSocketEvent(event));
+  #notifyProgram(event: SocketEvent): void {
+    if (this.isOpen) this.program.sendRecord(encodeSocketEvent(event));
   }
 
-  #receive(piece: Piece): void {
-    this.#timeouts.heard();
-    if (piece === 'reset') this.takeReset();
-    else if (piece === 'end' && this.#state !== 'forgotten') {
-      this.#hasPeerEnded = true;
-      this.#tell({ kind: 'peer-shutdown', id: this.id });
+  #receive(segment: TcpSegment): void {
+    this.#timeouts.notePeerActivity();
+    if (segment === 'reset') this.onReset();
+    else if (segment === 'end' && this.#state !== 'forgotten') {
+      this.#hasReceivedFin = true;
+      this.#notifyProgram({ kind: 'peer-shutdown', id: this.id });
     } else if (!this.isOpen) this.reset();
-    else if (typeof piece !== 'string') this.#receiveBytes(piece);
+    else if (typeof segment !== 'string') this.#receiveBytes(segment);
     else {
       const { hasSmallBuffer, receiver } = this.outgoing.route;
-      this.#tell({ kind: 'established', id: this.id, hasSmallBuffer, peerNode: receiver });
-      this.#timeouts.keepAlive();
+      this.#notifyProgram({ kind: 'established', id: this.id, hasSmallBuffer, peerNode: receiver });
+      this.#timeouts.scheduleKeepAlive();
     }
   }
 
@@ -162,10 +166,10 @@ export class Endpoint implements Socket {
     const { link } = this.peer.outgoing.route;
     if (link !== null) link.delivered++;
     this.#receivedBytes += bytes.length;
-    this.#tell({ kind: 'received', id: this.id, bytes });
+    this.#notifyProgram({ kind: 'received', id: this.id, bytes });
     this.#bytesToAcknowledge += bytes.length;
     if (this.#bytesToAcknowledge < ACKNOWLEDGED_BYTES_MIN) return;
-    this.peer.#tell({ kind: 'acknowledged', id: this.peer.id, byteCount: this.#bytesToAcknowledge });
+    this.peer.#notifyProgram({ kind: 'acknowledged', id: this.peer.id, byteCount: this.#bytesToAcknowledge });
     this.#bytesToAcknowledge = 0;
   }
 }

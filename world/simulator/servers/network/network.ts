@@ -1,17 +1,18 @@
 /**
- * The TCP network between simulated servers and their clients. The supervisor answers a program's calls
- * (programs/supervisor/sockets), and this carries what they send. Link rules mean what they do on processes.
+ * The model of the TCP network between simulated servers and their clients. The tracer emulates a program's socket
+ * calls (tracer/sockets/) and reports them here. This class connects sockets, carries their data, and applies the
+ * nemesis's link rules, which mean the same as in trials on real processes.
  */
 
 import { type Clock, isSameLinkRule, type Links, type NodeId, type RuledLink } from '../../../world.ts';
 import type { EmittedRecord, StepRecord } from '../../programs/records.ts';
 import { EPHEMERAL_PORTS, FIRST_EPHEMERAL_PORT } from '../../protocol/constants.ts';
 import type { RunningProgram } from '../running-program.ts';
-import { Endpoint, type Socket } from './endpoint.ts';
-import { type Call, Handshakes, type Listener } from './handshakes.ts';
-import { type Address, decodeSocketCall, encodeSocketEvent, portOf } from './records.ts';
-import { type Latencies, type Machine, type Route, Routes } from './routes.ts';
-import { describe, endsTrial, nameOf, type Unsimulated } from './unsimulated.ts';
+import { type SimulatedSocket, TcpEndpoint } from './endpoint.ts';
+import { Handshakes, type PendingConnect, type TcpListener } from './handshakes.ts';
+import { decodeSocketCall, encodeSocketEvent, portOf, type SocketAddress } from './records.ts';
+import { type Latencies, type MachineId, type TcpRoute, TcpRoutes } from './routes.ts';
+import { classifyFeature, describeUnsimulatedCall, isFatal, type UnsimulatedCall } from './unsimulated.ts';
 
 export interface NetworkPlan {
   readonly clock: Clock;
@@ -21,38 +22,38 @@ export interface NetworkPlan {
   /** The node to which a port was given, whether it listens there or not. */
   readonly ownerOfPort: (port: number) => NodeId | null | undefined;
   /** A program has done something that makes the trial meaningless. */
-  readonly unfit: (what: Unsimulated) => void;
+  readonly unfit: (what: UnsimulatedCall) => void;
 }
 
 interface ProgramSockets {
-  readonly byId: Map<number, Listener | Call | Endpoint>;
+  readonly byId: Map<number, TcpListener | PendingConnect | TcpEndpoint>;
   lastIncomingId: number;
 }
 
-const REFUSALS_MAX = 1000;
-/** Above the ports that sockets get by chance. */
-const FIRST_ALIAS = FIRST_EPHEMERAL_PORT + EPHEMERAL_PORTS;
+const UNSIMULATED_CALLS_MAX = 1000;
+/** The aliases that `portVia` hands out lie above the ephemeral ports. */
+const FIRST_ALIAS_PORT = FIRST_EPHEMERAL_PORT + EPHEMERAL_PORTS;
 
 export class TcpNetwork {
   readonly links: Links;
   readonly #plan: NetworkPlan;
-  readonly #routes: Routes;
+  readonly #routes: TcpRoutes;
   readonly #handshakes: Handshakes;
   readonly #programs = new WeakMap<RunningProgram, ProgramSockets>();
   /** The calling end of each connection that a program still has. */
-  readonly #callers = new Set<Endpoint>();
+  readonly #callers = new Set<TcpEndpoint>();
   readonly #aliases: { readonly via: NodeId; readonly port: number }[] = [];
-  readonly #booted = new Set<Machine>();
-  readonly #haveListened = new Set<Machine>();
-  readonly #haveCalled = new Set<Machine>();
-  readonly #refusals = new Map<string, { readonly what: Unsimulated; readonly port: number }>();
+  readonly #booted = new Set<MachineId>();
+  readonly #haveListened = new Set<MachineId>();
+  readonly #haveConnected = new Set<MachineId>();
+  readonly #unsimulatedCalls = new Map<string, { readonly what: UnsimulatedCall; readonly port: number }>();
 
   constructor(plan: NetworkPlan) {
     const { clock, seed, nodes, ownerOfPort } = plan;
-    const routes = new Routes(seed, nodes, plan.latencies);
+    const routes = new TcpRoutes(seed, nodes, plan.latencies);
     this.#plan = plan;
     this.#routes = routes;
-    this.#handshakes = new Handshakes({ clock, routes, ownerOfPort, connect: this.#connect.bind(this) });
+    this.#handshakes = new Handshakes({ clock, routes, ownerOfPort, connect: this.#establish.bind(this) });
     this.links = {
       abilities: ['close', 'delay'],
       set: (rules, done) => {
@@ -63,40 +64,40 @@ export class TcpNetwork {
     };
   }
 
-  launchRecords(node: Machine): StepRecord[] {
+  launchRecords(node: MachineId): StepRecord[] {
     if (this.#booted.has(node)) return [];
     this.#booted.add(node);
     return [encodeSocketEvent({ kind: 'booted' })];
   }
 
-  take(program: RunningProgram, record: EmittedRecord): void {
+  onRecord(program: RunningProgram, record: EmittedRecord): void {
     const call = decodeSocketCall(record);
     const { id } = call;
     const atNs = Math.max(record.atNs, this.#plan.clock.now());
     const socket = this.#socketsOf(program).byId.get(id);
-    const endpoint = socket instanceof Endpoint ? socket : null;
+    const endpoint = socket instanceof TcpEndpoint ? socket : null;
     const listener = socket !== undefined && 'backlog' in socket ? socket : null;
     switch (call.kind) {
       case 'listen': {
         const { address, settings, backlog } = call;
         if (listener !== null) listener.backlog = backlog;
-        else this.#listen({ program, id, address, settings, backlog, waiting: new Set() });
+        else this.#listen({ program, id, address, settings, backlog, acceptQueue: new Set() });
         break;
       }
       case 'connect':
-        this.#call({ program, id, address: call.address, settings: call.settings }, call.peer, atNs);
+        this.#beginConnect({ program, id, address: call.address, settings: call.settings }, call.peer, atNs);
         break;
       case 'accept':
-        listener?.waiting.delete(call.acceptedId);
+        listener?.acceptQueue.delete(call.acceptedId);
         break;
       case 'send':
         endpoint?.send(call.bytes, atNs, call.expectsMore);
         break;
       case 'read':
-        endpoint?.hasRead(call.totalReadBytes);
+        endpoint?.onRead(call.totalReadBytes);
         break;
       case 'shutdown':
-        endpoint?.end(atNs);
+        endpoint?.shutdown(atNs);
         break;
       case 'close':
         this.#close(program, id, call.totalReadBytes, call.sendsReset, atNs);
@@ -105,7 +106,7 @@ export class TcpNetwork {
         if (socket !== undefined) socket.settings = call.settings;
         break;
       case 'unsimulated':
-        this.#refuse(program.node, nameOf(call.feature, call.dnsQuery), call.address, call.dnsQuery);
+        this.#noteUnsimulated(program.node, classifyFeature(call.feature, call.dnsQuery), call.address, call.dnsQuery);
     }
   }
 
@@ -128,30 +129,36 @@ export class TcpNetwork {
     }
   }
 
-  listens(node: NodeId, port: number): boolean {
+  isListening(node: NodeId, port: number): boolean {
     return this.portsOf(node).includes(port);
   }
 
-  /** Whether the node listens, but only on these ports, and has never called anyone. */
+  /** Whether the node listens, but only on these ports, and has never opened a connection. */
   onlyAccepts(node: NodeId, ports: readonly number[]): boolean {
-    const own = this.portsOf(node);
-    return own.length > 0 && own.every((port) => ports.includes(port)) && !this.#haveCalled.has(node);
+    const listeningPorts = this.portsOf(node);
+    return (
+      listeningPorts.length > 0 &&
+      listeningPorts.every((port) => ports.includes(port)) &&
+      !this.#haveConnected.has(node)
+    );
   }
 
   /** Returns another number for a port. A client that connects to it goes over the links of the node `via`. */
   portVia(via: NodeId, port: number): number {
     const known = this.#aliases.findIndex((alias) => alias.via === via && alias.port === port);
-    return FIRST_ALIAS + (known >= 0 ? known : this.#aliases.push({ via, port }) - 1);
+    return FIRST_ALIAS_PORT + (known >= 0 ? known : this.#aliases.push({ via, port }) - 1);
   }
 
   /** What has failed only because it is not simulated, and may explain why a program does not work. */
-  refusals(): Unsimulated[] {
-    const stands = ({ name, node }: Unsimulated, port: number): boolean => {
+  listUnsimulatedCalls(): UnsimulatedCall[] {
+    const isRelevant = ({ name, node }: UnsimulatedCall, port: number): boolean => {
       // Most runtimes try IPv6 first.
-      if (name === 'ipv6') return !this.#haveListened.has(node) && !this.#haveCalled.has(node);
+      if (name === 'ipv6') return !this.#haveListened.has(node) && !this.#haveConnected.has(node);
       return name !== 'port' || this.#handshakes.ownerOf(port) === undefined;
     };
-    return [...this.#refusals.values()].filter(({ what, port }) => stands(what, port)).map(({ what }) => what);
+    return [...this.#unsimulatedCalls.values()]
+      .filter(({ what, port }) => isRelevant(what, port))
+      .map(({ what }) => what);
   }
 
   portsOf(node: NodeId): number[] {
@@ -166,57 +173,67 @@ export class TcpNetwork {
     return sockets;
   }
 
-  #add(socket: Listener | Call | Endpoint): void {
+  #add(socket: TcpListener | PendingConnect | TcpEndpoint): void {
     this.#socketsOf(socket.program).byId.set(socket.id, socket);
   }
 
-  #listen(listener: Listener): void {
+  #listen(listener: TcpListener): void {
     this.#add(listener);
     this.#haveListened.add(listener.program.node);
     this.#handshakes.listen(listener);
   }
 
-  #call(socket: Socket, to: Address, atNs: number): void {
-    const { via = socket.program.node, port = portOf(to) } = this.#aliases[portOf(to) - FIRST_ALIAS] ?? {};
-    const call = { ...socket, via, to: to - portOf(to) + port };
-    this.#add(call);
-    this.#haveCalled.add(call.program.node);
-    if (this.#handshakes.ownerOf(port) === undefined) this.#refuse(call.program.node, 'port', call.to);
-    this.#handshakes.begin(call, atNs);
+  #beginConnect(socket: SimulatedSocket, to: SocketAddress, atNs: number): void {
+    const { via = socket.program.node, port = portOf(to) } = this.#aliases[portOf(to) - FIRST_ALIAS_PORT] ?? {};
+    const pending = { ...socket, via, to: to - portOf(to) + port };
+    this.#add(pending);
+    this.#haveConnected.add(pending.program.node);
+    if (this.#handshakes.ownerOf(port) === undefined) this.#noteUnsimulated(pending.program.node, 'port', pending.to);
+    this.#handshakes.begin(pending, atNs);
   }
 
-  #connect(call: Call, listener: Listener, there: Route, back: Route): void {
+  #establish(pending: PendingConnect, listener: TcpListener, outbound: TcpRoute, inbound: TcpRoute): void {
     const sockets = this.#socketsOf(listener.program);
     // The supervisor gives out the odd ids.
     sockets.lastIncomingId += 2;
-    const caller = new Endpoint(this.#plan.clock, call, there);
-    const callee = new Endpoint(this.#plan.clock, { ...listener, id: sockets.lastIncomingId, address: call.to }, back);
+    const caller = new TcpEndpoint(this.#plan.clock, pending, outbound);
+    const callee = new TcpEndpoint(
+      this.#plan.clock,
+      { ...listener, id: sockets.lastIncomingId, address: pending.to },
+      inbound,
+    );
     this.#add(caller);
     this.#add(callee);
     this.#callers.add(caller);
-    listener.waiting.add(callee.id);
-    listener.program.tell(
-      encodeSocketEvent({ kind: 'incoming', id: listener.id, newId: callee.id, address: call.to, peer: call.address }),
+    listener.acceptQueue.add(callee.id);
+    listener.program.sendRecord(
+      encodeSocketEvent({
+        kind: 'incoming',
+        id: listener.id,
+        newId: callee.id,
+        address: pending.to,
+        peer: pending.address,
+      }),
     );
-    callee.answer(caller);
+    callee.completeHandshake(caller);
   }
 
-  #close(program: RunningProgram, id: number, totalRead: number, resets: boolean, atNs: number): void {
+  #close(program: RunningProgram, id: number, totalRead: number, sendsReset: boolean, atNs: number): void {
     const { byId } = this.#socketsOf(program);
     const socket = byId.get(id);
     if (socket === undefined) return;
     byId.delete(id);
-    if (socket instanceof Endpoint) {
-      socket.close(totalRead, resets, atNs);
+    if (socket instanceof TcpEndpoint) {
+      socket.close(totalRead, sendsReset, atNs);
       if (!socket.peer.isOpen) for (const end of [socket, socket.peer]) this.#callers.delete(end);
     } else if ('backlog' in socket) {
       this.#handshakes.listeners.delete(socket);
-      for (const waiting of socket.waiting) this.#close(program, waiting, 0, true, atNs);
+      for (const queuedId of socket.acceptQueue) this.#close(program, queuedId, 0, true, atNs);
     } else this.#handshakes.cancel(socket);
   }
 
   #setRules(rules: readonly RuledLink[]): void {
-    const changed = new Set<Route['link']>();
+    const changed = new Set<TcpRoute['link']>();
     for (const { from, to, rule } of rules) {
       const link = this.#routes.link(from, to);
       if (link === null || isSameLinkRule(link.rule, rule)) continue;
@@ -228,18 +245,19 @@ export class TcpNetwork {
       const { link } = caller.outgoing.route;
       if (changed.has(link) && link?.rule.cut) {
         link.countSent(false);
-        for (const end of ends) end.takeReset();
+        for (const end of ends) end.onReset();
         this.#callers.delete(caller);
-      } else for (const { outgoing } of ends) if (changed.has(outgoing.route.link)) outgoing.ruleChanged();
+      } else for (const { outgoing } of ends) if (changed.has(outgoing.route.link)) outgoing.onRuleChanged();
     }
     this.#handshakes.retry();
   }
 
-  #refuse(node: Machine, name: Unsimulated['name'], address: Address, data?: Buffer): void {
-    const what = { node, name, how: describe(name, address, data), atNs: this.#plan.clock.now() };
+  #noteUnsimulated(node: MachineId, name: UnsimulatedCall['name'], address: SocketAddress, data?: Buffer): void {
+    const what = { node, name, how: describeUnsimulatedCall(name, address, data), atNs: this.#plan.clock.now() };
     const key = `${node} ${what.how}`;
-    const isNew = !this.#refusals.has(key);
-    if (!isNew || this.#refusals.size < REFUSALS_MAX) this.#refusals.set(key, { what, port: portOf(address) });
-    if (isNew && endsTrial(what)) this.#plan.unfit(what);
+    const isNew = !this.#unsimulatedCalls.has(key);
+    if (!isNew || this.#unsimulatedCalls.size < UNSIMULATED_CALLS_MAX)
+      this.#unsimulatedCalls.set(key, { what, port: portOf(address) });
+    if (isNew && isFatal(what)) this.#plan.unfit(what);
   }
 }

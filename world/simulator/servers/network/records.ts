@@ -10,13 +10,13 @@ import { decodeEnum, SOCKET_CALLS, SOCKET_EVENTS, UNSIMULATED_FEATURES } from '.
 import { SOCKET_SETTINGS } from '../../protocol/structs.ts';
 
 /** An IPv4 address times 2^16, plus a port. */
-export type Address = number;
+export type SocketAddress = number;
 
-export const portOf = (address: Address): number => address % 2 ** 16;
-export const hostOf = (address: Address): number => Math.floor(address / 2 ** 16);
+export const portOf = (address: SocketAddress): number => address % 2 ** 16;
+export const hostOf = (address: SocketAddress): number => Math.floor(address / 2 ** 16);
 
 /** The socket options that matter to the network. */
-export interface Settings {
+export interface SocketSettings {
   readonly windowBytes: number;
   readonly userTimeoutNs: number | null;
   readonly connectRetries: number;
@@ -26,20 +26,30 @@ export interface Settings {
 export type UnsimulatedFeature = (typeof UNSIMULATED_FEATURES)[number];
 
 export type SocketCall = { readonly id: number } & (
-  | { readonly kind: 'listen'; readonly address: Address; readonly backlog: number; readonly settings: Settings }
-  | { readonly kind: 'connect'; readonly address: Address; readonly peer: Address; readonly settings: Settings }
+  | {
+      readonly kind: 'listen';
+      readonly address: SocketAddress;
+      readonly backlog: number;
+      readonly settings: SocketSettings;
+    }
+  | {
+      readonly kind: 'connect';
+      readonly address: SocketAddress;
+      readonly peer: SocketAddress;
+      readonly settings: SocketSettings;
+    }
   | { readonly kind: 'accept'; readonly acceptedId: number }
   /** `expectsMore` is set by MSG_MORE and TCP_CORK. */
   | { readonly kind: 'send'; readonly bytes: Buffer; readonly expectsMore: boolean }
   | { readonly kind: 'read'; readonly totalReadBytes: number }
   | { readonly kind: 'shutdown' }
   | { readonly kind: 'close'; readonly totalReadBytes: number; readonly sendsReset: boolean }
-  | { readonly kind: 'set-options'; readonly settings: Settings }
+  | { readonly kind: 'set-options'; readonly settings: SocketSettings }
   /** For an unknown socket option, `address` holds the level as its host and the option as its port. */
   | {
       readonly kind: 'unsimulated';
       readonly feature: UnsimulatedFeature;
-      readonly address: Address;
+      readonly address: SocketAddress;
       readonly dnsQuery: Buffer;
     }
 );
@@ -52,8 +62,8 @@ export type SocketEvent =
       readonly kind: 'incoming';
       readonly id: number;
       readonly newId: number;
-      readonly address: Address;
-      readonly peer: Address;
+      readonly address: SocketAddress;
+      readonly peer: SocketAddress;
     }
   /** `peerNode` counts from 1, and is 0 for a client. */
   | { readonly kind: 'established'; readonly id: number; readonly hasSmallBuffer: boolean; readonly peerNode: number }
@@ -109,7 +119,7 @@ export function encodeSocketEvent(event: SocketEvent): StepRecord {
   }
 }
 
-function decodeSettings(data: Buffer): Settings {
+function decodeSettings(data: Buffer): SocketSettings {
   const { offsets } = SOCKET_SETTINGS;
   const read = (field: keyof typeof offsets): number => data.readInt32LE(offsets[field]);
   return {

@@ -1,4 +1,7 @@
-/** The ways between machines: their rules, their power, and all that the seed decides about a connection. */
+/**
+ * Creates the routes of the simulated TCP network. A route is one direction of a connection. It knows whether a fault
+ * blocks it, and makes the seeded draws for latency and for how writes are split or merged into packets.
+ */
 
 import { below, between, type Draw, draws, pick } from '../../../../seed/draw.ts';
 import { ByteLink } from '../../../byte-link.ts';
@@ -8,14 +11,14 @@ import type { NetworkOptions, Range } from '../../options.ts';
 export type Latencies = Pick<NetworkOptions, 'latencyNs' | 'clientLatencyNs'>;
 
 /** A node, or null for the clients' machine. */
-export type Machine = NodeId | null;
+export type MachineId = NodeId | null;
 
-/** It is the same for all, because loopback keeps the order even among connections. */
+/** The latency within a machine. It is constant, because loopback keeps the order even across connections. */
 const LOOPBACK_NS = 20_000;
 /** Unless its spec has latencies, a trial draws one of these. A packet takes one to three times as long. */
 const LATENCIES_NS = [50_000, 50_000, 100_000, 100_000, 200_000, 400_000, 1_000_000];
 const BATCH_NS_MAX = 1_000_000;
-const LATE = { oneIn: 64, factor: 8 };
+const LATENCY_SPIKE = { oneIn: 64, factor: 8 };
 /** A write that fits into a packet arrives whole. Clients are not under test, so they get the packets of loopback. */
 const PACKET_BYTES = { ethernet: 1448, loopback: 32768 };
 /** Each split costs the receiver a step. */
@@ -23,7 +26,7 @@ const SPLIT_ONE_IN = 8;
 const SMALL_BUFFER_ONE_IN = 3;
 
 /** One direction of one connection. Its draws are keyed by the number of a write. */
-export interface Route {
+export interface TcpRoute {
   /** Null within a machine, and for clients. */
   readonly link: ByteLink | null;
   readonly key: number;
@@ -33,49 +36,49 @@ export interface Route {
   /** Whether nothing can arrive at present. */
   isBlocked(): boolean;
   /** When a packet arrives, if the link has no rule. */
-  arrival(sentAt: number, write: number): number;
+  drawArrival(sentAt: number, write: number): number;
   /** Whether a write arrives apart from one that was made just before it. */
-  travelsAlone(write: number): boolean;
+  isSentSeparately(write: number): boolean;
   /** How many of a write's bytes arrive before the others. */
-  firstPart(write: number, bytes: number): number;
+  drawFirstPartBytes(write: number, bytes: number): number;
 }
 
-export class Routes {
+export class TcpRoutes {
   readonly links: readonly ByteLink[];
-  readonly withoutPower = new Set<Machine>();
-  readonly #nodes: readonly Machine[];
+  readonly withoutPower = new Set<MachineId>();
+  readonly #nodes: readonly MachineId[];
   readonly #latencies: Latencies;
   readonly #draws: Readonly<Record<'key' | 'latency' | 'late' | 'alone' | 'split' | 'buffer', Draw>>;
-  readonly #calls = new Map<string, number>();
+  readonly #connectCounts = new Map<string, number>();
 
   constructor(seed: number, nodes: readonly NodeId[], latencies?: Latencies) {
-    const of = (purpose: string): Draw => draws(seed, `tcp.${purpose}`);
+    const createDraw = (purpose: string): Draw => draws(seed, `tcp.${purpose}`);
     this.links = allLinks(nodes).map(({ from, to }) => new ByteLink(from, to, seed));
     this.#nodes = nodes;
-    const min = pick(of('scale')(), LATENCIES_NS);
+    const min = pick(createDraw('scale')(), LATENCIES_NS);
     this.#latencies = latencies ?? { latencyNs: { min, max: 2 * min }, clientLatencyNs: { min, max: 2 * min } };
     this.#draws = {
-      key: of('key'),
-      latency: of('latency'),
-      late: of('late'),
-      alone: of('alone'),
-      split: of('split'),
-      buffer: of('buffer'),
+      key: createDraw('key'),
+      latency: createDraw('latency'),
+      late: createDraw('late'),
+      alone: createDraw('alone'),
+      split: createDraw('split'),
+      buffer: createDraw('buffer'),
     };
   }
 
-  link(from: Machine, to: Machine): ByteLink | null {
+  link(from: MachineId, to: MachineId): ByteLink | null {
     return this.links.find((link) => link.from === from && link.to === to) ?? null;
   }
 
   /** The key of a new connection. Only earlier calls from this machine to this port affect it. */
-  newKey(from: Machine, port: number): number {
-    const calls = this.#calls.get(`${from}>${port}`) ?? 0;
-    this.#calls.set(`${from}>${port}`, calls + 1);
-    return this.#draws.key(this.#nodes.indexOf(from), port, calls);
+  drawConnectionKey(from: MachineId, port: number): number {
+    const count = this.#connectCounts.get(`${from}>${port}`) ?? 0;
+    this.#connectCounts.set(`${from}>${port}`, count + 1);
+    return this.#draws.key(this.#nodes.indexOf(from), port, count);
   }
 
-  route(from: Machine, to: Machine, link: ByteLink | null, key: number): Route {
+  createRoute(from: MachineId, to: MachineId, link: ByteLink | null, key: number): TcpRoute {
     const { alone, split, buffer } = this.#draws;
     const range = link === null ? this.#latencies.clientLatencyNs : this.#latencies.latencyNs;
     const packetBytes = to === null || to === from ? PACKET_BYTES.loopback : PACKET_BYTES.ethernet;
@@ -85,9 +88,10 @@ export class Routes {
       receiver: this.#nodes.indexOf(to) + 1,
       hasSmallBuffer: from !== null && from !== to && below(buffer(key), SMALL_BUFFER_ONE_IN) === 0,
       isBlocked: () => link?.blocked === true || this.withoutPower.has(to),
-      arrival: (sentAt, write) => (from === to ? sentAt + LOOPBACK_NS : this.#arrival(range, sentAt, key, write)),
-      travelsAlone: (write) => below(alone(key, write), SPLIT_ONE_IN) === 0,
-      firstPart: (write, bytes) => {
+      drawArrival: (sentAt, write) =>
+        from === to ? sentAt + LOOPBACK_NS : this.#drawArrival(range, sentAt, key, write),
+      isSentSeparately: (write) => below(alone(key, write), SPLIT_ONE_IN) === 0,
+      drawFirstPartBytes: (write, bytes) => {
         if (bytes <= packetBytes || below(split(key, write), SPLIT_ONE_IN) !== 0) return bytes;
         return packetBytes * (1 + below(split(key, write, 1), Math.ceil(bytes / packetBytes) - 1));
       },
@@ -95,9 +99,9 @@ export class Routes {
   }
 
   /** Packets arrive in batches, as a network card hands them over. One step then serves several connections. */
-  #arrival({ min, max }: Range, sentAt: number, key: number, write: number): number {
+  #drawArrival({ min, max }: Range, sentAt: number, key: number, write: number): number {
     const { latency, late } = this.#draws;
-    const spread = below(late(key, write), LATE.oneIn) === 0 ? LATE.factor : 1;
+    const spread = below(late(key, write), LATENCY_SPIKE.oneIn) === 0 ? LATENCY_SPIKE.factor : 1;
     const batchNs = Math.min(Math.max(min, LOOPBACK_NS), BATCH_NS_MAX);
     return (Math.floor((sentAt + min + spread * between(latency(key, write), 0, max - min)) / batchNs) + 1) * batchNs;
   }

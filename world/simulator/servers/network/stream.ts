@@ -1,38 +1,43 @@
-/** One direction of a connection. What cannot pass waits in order, for as long as its sender would send it again. */
+/**
+ * One direction of a simulated TCP connection: a FIFO queue of segments with seeded arrival times. Retransmissions are
+ * not modelled one by one. A segment that meets a blocked route or a closed window stays at the head of the queue until
+ * it can pass, or until its sender abandons the connection.
+ */
 
 import type { Clock } from '../../../world.ts';
 import { Alarm } from './alarm.ts';
-import type { Route } from './routes.ts';
+import type { TcpRoute } from './routes.ts';
 
-export type Signal = 'established' | 'end' | 'reset';
-export type Piece = Buffer | Signal;
-export type Obstacle = 'route' | 'window';
+/** SYN-ACK, FIN and RST. */
+export type TcpControlSegment = 'established' | 'end' | 'reset';
+export type TcpSegment = Buffer | TcpControlSegment;
+export type StreamObstacle = 'route' | 'window';
 
 export interface StreamEnds {
   hasWindow(): boolean;
-  arrive(piece: Piece): void;
-  /** Tells the sender what holds up its next piece, or that one has passed. */
-  heldBy(obstacle: Obstacle | null): void;
+  onSegment(segment: TcpSegment): void;
+  /** Tells the sender what holds up its next segment, or with null that a segment has passed. */
+  onObstacle(obstacle: StreamObstacle | null): void;
 }
 
-/** A piece arrives whole if the window is open at all. */
-const PIECE_BYTES_MAX = 65536;
+/** A segment arrives whole if the window is open at all. */
+const SEGMENT_BYTES_MAX = 65536;
 /** Writes this close to each other usually arrive together. */
 const BURST_NS = 20_000;
 
-export class Stream {
-  readonly route: Route;
+export class TcpStream {
+  readonly route: TcpRoute;
   readonly #clock: Clock;
   readonly #ends: StreamEnds;
   readonly #alarm: Alarm;
   /** `earliest` is the arrival without the link's rule. */
-  #queue: { readonly piece: Piece; readonly earliest: number; arrivesAt: number }[] = [];
+  #queue: { readonly segment: TcpSegment; readonly earliest: number; arrivesAt: number }[] = [];
   #writes = 0;
   #lastSentAt = 0;
   #expectsMore = false;
   #isAbandoned = false;
 
-  constructor(clock: Clock, route: Route, ends: StreamEnds) {
+  constructor(clock: Clock, route: TcpRoute, ends: StreamEnds) {
     this.route = route;
     this.#clock = clock;
     this.#ends = ends;
@@ -43,18 +48,19 @@ export class Stream {
     return this.#queue.length === 0;
   }
 
-  signal(signal: Signal, atNs: number): void {
+  sendControl(control: TcpControlSegment, atNs: number): void {
     const earliest = this.#arrivalOfWrite(atNs);
     // As on processes, a slow link does not slow down the handshake.
-    this.#add(signal, earliest, signal === 'established' ? 0 : this.#delayOf(0, atNs));
+    this.#enqueue(control, earliest, control === 'established' ? 0 : this.#delayOf(0, atNs));
   }
 
   write(bytes: Buffer, atNs: number, expectsMore: boolean): void {
     const earliest = this.#arrivalOfWrite(atNs);
-    const first = this.route.firstPart(this.#writes, bytes.length);
+    const first = this.route.drawFirstPartBytes(this.#writes, bytes.length);
     this.#expectsMore = expectsMore;
-    this.#addBytes(bytes.subarray(0, first), atNs, earliest);
-    if (first < bytes.length) this.#addBytes(bytes.subarray(first), atNs, this.route.arrival(earliest, this.#writes));
+    this.#enqueueBytes(bytes.subarray(0, first), atNs, earliest);
+    if (first < bytes.length)
+      this.#enqueueBytes(bytes.subarray(first), atNs, this.route.drawArrival(earliest, this.#writes));
   }
 
   /** The sender has forgotten the connection. What is on its way still arrives, unless it meets an obstacle. */
@@ -64,7 +70,7 @@ export class Stream {
   }
 
   /** As on processes, a new rule ends the delays of the old one. */
-  ruleChanged(): void {
+  onRuleChanged(): void {
     for (const queued of this.#queue) queued.arrivesAt = queued.earliest;
     this.#alarm.clear();
     this.resume();
@@ -72,59 +78,59 @@ export class Stream {
 
   /** Call this when an obstacle may have gone. */
   resume(): void {
-    if (!this.isEmpty && !this.#alarm.isSet) this.#alarm.set(this.route.arrival(this.#clock.now(), this.#writes));
+    if (!this.isEmpty && !this.#alarm.isSet) this.#alarm.set(this.route.drawArrival(this.#clock.now(), this.#writes));
   }
 
   #arrivalOfWrite(atNs: number): number {
     const write = ++this.#writes;
     const previous = this.#queue.at(-1)?.earliest ?? 0;
-    const isClose = previous > atNs && (this.#expectsMore || atNs - this.#lastSentAt <= BURST_NS);
+    const isInBurst = previous > atNs && (this.#expectsMore || atNs - this.#lastSentAt <= BURST_NS);
     this.#lastSentAt = atNs;
-    if (!isClose) return this.route.arrival(atNs, write);
-    if (this.#expectsMore || !this.route.travelsAlone(write)) return previous;
-    return Math.max(previous + 1, this.route.arrival(atNs, write));
+    if (!isInBurst) return this.route.drawArrival(atNs, write);
+    if (this.#expectsMore || !this.route.isSentSeparately(write)) return previous;
+    return Math.max(previous + 1, this.route.drawArrival(atNs, write));
   }
 
   #delayOf(bytes: number, atNs: number): number {
     return (this.route.link?.scheduleArrival(bytes, atNs, this.route.key) ?? atNs) - atNs;
   }
 
-  #addBytes(bytes: Buffer, atNs: number, earliest: number): void {
-    for (let at = 0; at < bytes.length; at += PIECE_BYTES_MAX) {
-      const piece = bytes.subarray(at, at + PIECE_BYTES_MAX);
-      const delayNs = this.#delayOf(piece.length, atNs);
+  #enqueueBytes(bytes: Buffer, atNs: number, earliest: number): void {
+    for (let offset = 0; offset < bytes.length; offset += SEGMENT_BYTES_MAX) {
+      const segment = bytes.subarray(offset, offset + SEGMENT_BYTES_MAX);
+      const delayNs = this.#delayOf(segment.length, atNs);
       this.route.link?.countSent(delayNs > 0);
-      this.#add(piece, earliest, delayNs);
+      this.#enqueue(segment, earliest, delayNs);
     }
   }
 
-  #add(piece: Piece, earliest: number, delayNs: number): void {
+  #enqueue(segment: TcpSegment, earliest: number, delayNs: number): void {
     if (this.isEmpty) this.#alarm.set(earliest + delayNs);
-    this.#queue.push({ piece, earliest, arrivesAt: earliest + delayNs });
+    this.#queue.push({ segment, earliest, arrivesAt: earliest + delayNs });
   }
 
   #dropUnsent(): void {
-    this.#queue = this.#queue.filter(({ piece }) => piece === 'reset');
+    this.#queue = this.#queue.filter(({ segment }) => segment === 'reset');
   }
 
-  #obstacleTo(piece: Piece): Obstacle | null {
+  #findObstacle(segment: TcpSegment): StreamObstacle | null {
     if (this.route.isBlocked()) return 'route';
-    return typeof piece === 'string' || this.#ends.hasWindow() ? null : 'window';
+    return typeof segment === 'string' || this.#ends.hasWindow() ? null : 'window';
   }
 
   #deliver(): void {
     for (let next = this.#queue[0]; next !== undefined; next = this.#queue[0]) {
-      const { piece, arrivesAt } = next;
+      const { segment, arrivesAt } = next;
       if (arrivesAt > this.#clock.now()) {
         this.#alarm.set(arrivesAt);
         return;
       }
-      const obstacle = this.#obstacleTo(piece);
-      this.#ends.heldBy(obstacle);
+      const obstacle = this.#findObstacle(segment);
+      this.#ends.onObstacle(obstacle);
       if (obstacle === null) {
         this.#queue.shift();
-        this.#ends.arrive(piece);
-      } else if (this.#isAbandoned && piece !== 'reset') this.#dropUnsent();
+        this.#ends.onSegment(segment);
+      } else if (this.#isAbandoned && segment !== 'reset') this.#dropUnsent();
       else return;
     }
   }

@@ -1,18 +1,22 @@
-/** Names what a program has asked of the network in vain. */
+/**
+ * Describes the network calls that failed only because the simulator lacks a feature, such as DNS, IPv6 or UDP. If a
+ * server then does not work, the trial blames the simulator and not the store.
+ */
 
 import { because, type Reason } from '../../../../history/reasons/reason.ts';
 import type { NodeId } from '../../../world.ts';
 import { UNSIMULATED_FEATURES } from '../../protocol/enums.ts';
-import { type Address, hostOf, portOf, type UnsimulatedFeature } from './records.ts';
+import { hostOf, portOf, type SocketAddress, type UnsimulatedFeature } from './records.ts';
 
 /** The features that the tracer reports, and two that the network model recognizes itself. */
 const UNSIMULATED = [...UNSIMULATED_FEATURES, 'port', 'reverse-dns'] as const;
 
 /** The details of the reason 'program-unfit'. */
-export interface Unsimulated {
+export interface UnsimulatedCall {
   /** Null for the clients. */
   readonly node: NodeId | null;
   readonly name: (typeof UNSIMULATED)[number];
+  /** What the program did, as a sentence without its subject. */
   readonly how: string;
   /** The time of the latest try. */
   readonly atNs: number;
@@ -20,35 +24,41 @@ export interface Unsimulated {
 
 const DNS_HEADER_BYTES = 12;
 
-/** The rest fails as on a machine without a network, which many programs try and do without. */
-export const endsTrial = ({ name }: Unsimulated): boolean => name === 'udp' || name === 'passed-socket';
+/**
+ * Whether the call ends the trial. Others just fail as on a machine without a network, which many programs tolerate.
+ */
+export const isFatal = ({ name }: UnsimulatedCall): boolean => name === 'udp' || name === 'passed-socket';
 
 /** What may have kept a program from reaching another: one reason of each kind. Reverse lookups serve only for logs. */
-export function obstaclesAmong(refusals: readonly Unsimulated[]): Reason[] {
+export function explainUnsimulatedCalls(calls: readonly UnsimulatedCall[]): Reason[] {
   const kinds = UNSIMULATED.filter((kind) => kind !== 'socket-option' && kind !== 'reverse-dns');
   return kinds
-    .flatMap((kind) => refusals.find(({ name }) => name === kind) ?? [])
+    .flatMap((kind) => calls.find(({ name }) => name === kind) ?? [])
     .map(({ node, name, how }) => because('program-unfit', { node: node ?? 'client', name, how }));
 }
 
-export function nameOf(feature: UnsimulatedFeature, query: Buffer): Unsimulated['name'] {
-  return nameIn(query).endsWith('.arpa') ? 'reverse-dns' : feature;
+export function classifyFeature(feature: UnsimulatedFeature, query: Buffer): UnsimulatedCall['name'] {
+  return parseDnsName(query).endsWith('.arpa') ? 'reverse-dns' : feature;
 }
 
-export function describe(name: Unsimulated['name'], address: Address, query: Buffer = Buffer.alloc(0)): string {
-  const shown = `${[24, 16, 8, 0].map((shift) => (hostOf(address) >>> shift) & 255).join('.')}:${portOf(address)}`;
+export function describeUnsimulatedCall(
+  name: UnsimulatedCall['name'],
+  address: SocketAddress,
+  query: Buffer = Buffer.alloc(0),
+): string {
+  const addressText = `${[24, 16, 8, 0].map((shift) => (hostOf(address) >>> shift) & 255).join('.')}:${portOf(address)}`;
   switch (name) {
     case 'ipv6':
       return 'asked for an IPv6 socket, and the simulator has only IPv4';
     case 'address':
-      return `used the address ${shown}, which is outside the simulated network`;
+      return `used the address ${addressText}, which is outside the simulated network`;
     case 'port':
-      return `connected to ${shown}, where no program of the trial listens, and the simulator reaches no others`;
+      return `connected to ${addressText}, where no program of the trial listens, and the simulator reaches no others`;
     case 'dns':
     case 'reverse-dns':
-      return `looked up the name ${JSON.stringify(nameIn(query))}, and the simulator has no DNS`;
+      return `looked up the name ${JSON.stringify(parseDnsName(query))}, and the simulator has no DNS`;
     case 'udp':
-      return `sent a UDP datagram to ${shown}, and the simulator carries only TCP`;
+      return `sent a UDP datagram to ${addressText}, and the simulator carries only TCP`;
     case 'passed-socket':
       return 'got a socket from a program that was started separately, which the simulator does not handle';
     case 'socket-option':
@@ -57,9 +67,9 @@ export function describe(name: Unsimulated['name'], address: Address, query: Buf
 }
 
 /** Each label follows its length (RFC 1035). */
-function nameIn(query: Buffer): string {
+function parseDnsName(query: Buffer): string {
   const labels: string[] = [];
-  for (let at = DNS_HEADER_BYTES; query[at]; at += 1 + query.readUInt8(at))
-    labels.push(query.toString('latin1', at + 1, at + 1 + query.readUInt8(at)));
+  for (let offset = DNS_HEADER_BYTES; query[offset]; offset += 1 + query.readUInt8(offset))
+    labels.push(query.toString('latin1', offset + 1, offset + 1 + query.readUInt8(offset)));
   return labels.join('.');
 }

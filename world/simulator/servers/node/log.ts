@@ -1,4 +1,7 @@
-/** A node's output across its restarts: the trial's log, and for a recorded trial one file for each program. */
+/**
+ * Passes a simulated server's output, across its restarts, to the trial's rate-limited log. A recorded trial also gets
+ * one file for each of the node's programs, which `position` numbers.
+ */
 
 import fs from 'node:fs';
 import path from 'node:path';
@@ -26,7 +29,7 @@ export class NodeLog {
     return directory === '' ? null : outputFileOf(path.resolve(directory, 'nodes', this.#node), position);
   }
 
-  /** Returns what takes the lines of one run of a program. */
+  /** Returns the function that logs the lines of one run of a program. */
   open(position: number, output: ProgramOutput): (lines: readonly string[]) => void {
     const node = this.#node;
     const { clock, observer, system } = this.#site;
@@ -35,8 +38,8 @@ export class NodeLog {
       const at = clock.now();
       file?.write(lines.map((line) => `${line}\n`).join(''));
       const texts = lines.map((line) => output.add(line).text);
-      for (const one of texts)
-        this.#limit.pass(Math.floor(at / SECOND), 'info', one, (level, text) =>
+      for (const line of texts)
+        this.#limit.pass(Math.floor(at / SECOND), 'info', line, (level, text) =>
           observer.logLine({ at, node, level, text }),
         );
       system.wrote?.(node, texts);

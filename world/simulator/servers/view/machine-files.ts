@@ -1,4 +1,7 @@
-/** The files that describe the machine. The supervisor adds those about processors and processes. */
+/**
+ * Writes the fixed files in /etc and /proc that simulated servers see in place of the host's, so that a run does not
+ * depend on the host. The tracer adds those about CPUs and processes.
+ */
 
 import fs from 'node:fs';
 import path from 'node:path';
@@ -11,7 +14,7 @@ import {
   TOTAL_MEMORY_BYTES,
   USER_ID,
 } from '../../protocol/constants.ts';
-import { type Mount, SHOWN } from './mounts.ts';
+import { VIRTUAL_PATHS, type VirtualMount } from './mounts.ts';
 
 export const USER = 'ordeal';
 
@@ -30,11 +33,11 @@ const MEMORY_MB = {
   Hugepagesize: 2,
 };
 
-/** Their lines. These hide the host's files even if there are none, and the rest of /etc is the host's. */
-const ETC = {
+/** The lines of each file. An empty list hides the host's file without writing one. The rest of /etc is the host's. */
+const ETC_FILES = {
   '/etc/passwd': [
     'root:x:0:0::/root:/bin/sh',
-    `${USER}:x:${USER_ID}:${USER_ID}::${SHOWN.home}:/bin/sh`,
+    `${USER}:x:${USER_ID}:${USER_ID}::${VIRTUAL_PATHS.home}:/bin/sh`,
     'nobody:x:65534:65534::/nonexistent:/bin/false',
   ],
   '/etc/group': ['root:x:0:', `${USER}:x:${USER_ID}:`, 'nogroup:x:65534:'],
@@ -49,7 +52,7 @@ const ETC = {
   '/etc/gai.conf': [],
 };
 
-const KERNEL = {
+const PROC_FILES = {
   '/proc/meminfo': Object.entries(MEMORY_MB).map(([name, megabytes]) => `${name}: ${1024 * megabytes} kB`),
   '/proc/loadavg': ['0.00 0.00 0.00 1/1 1'],
   '/proc/version': [`Linux version ${KERNEL_RELEASE}`],
@@ -63,14 +66,14 @@ const KERNEL = {
   '/proc/sys/vm/overcommit_memory': ['1'],
 };
 
-/** Returns the mounts that they need. /proc and /sys need none. */
-export function writeMachineFiles(folder: string): Mount[] {
-  const real = (shown: string): string => path.join(folder, MACHINE_FOLDER, shown);
-  for (const [shown, lines] of Object.entries({ ...ETC, ...KERNEL })) {
-    fs.mkdirSync(path.dirname(real(shown)), { recursive: true });
-    if (lines.length > 0) fs.writeFileSync(real(shown), `${lines.join('\n')}\n`);
+/** Returns the mounts for the files in /etc. The tracer mounts /proc and /sys itself. */
+export function writeMachineFiles(folder: string): VirtualMount[] {
+  const toRealPath = (virtual: string): string => path.join(folder, MACHINE_FOLDER, virtual);
+  for (const [virtual, lines] of Object.entries({ ...ETC_FILES, ...PROC_FILES })) {
+    fs.mkdirSync(path.dirname(toRealPath(virtual)), { recursive: true });
+    if (lines.length > 0) fs.writeFileSync(toRealPath(virtual), `${lines.join('\n')}\n`);
   }
   // The C library would look for a missing one whenever it formats a time.
-  fs.symlinkSync('/usr/share/zoneinfo/Etc/UTC', real('/etc/localtime'));
-  return Object.keys(ETC).map((shown) => ({ shown, real: real(shown) }));
+  fs.symlinkSync('/usr/share/zoneinfo/Etc/UTC', toRealPath('/etc/localtime'));
+  return Object.keys(ETC_FILES).map((virtual) => ({ shown: virtual, real: toRealPath(virtual) }));
 }

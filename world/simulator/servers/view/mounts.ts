@@ -1,16 +1,19 @@
-/** The fixed paths under which programs see the project, Ordeal and their packages. */
+/**
+ * The fixed, virtual paths under which simulated programs see the user's project, Ordeal and their npm packages. A
+ * mount here is only a rule by which the tracer rewrites paths; the kernel mounts nothing.
+ */
 
 import fs from 'node:fs';
 import path from 'node:path';
 import { compiledPath, ordealDirectory } from '../../../../runtime/compiled.ts';
 import { PROGRAM_LINKS_FOLDER, VIRTUAL_HOME, VIRTUAL_ROOT } from '../../protocol/constants.ts';
 
-export interface Mount {
-  readonly shown: string;
+export interface VirtualMount {
+  readonly virtual: string;
   readonly real: string;
 }
 
-export const SHOWN = {
+export const VIRTUAL_PATHS = {
   root: VIRTUAL_ROOT,
   nodes: `${VIRTUAL_ROOT}/nodes`,
   project: `${VIRTUAL_ROOT}/project`,
@@ -21,28 +24,42 @@ export const SHOWN = {
   path: PROGRAM_LINKS_FOLDER,
 } as const;
 
-export function softwareMounts(project: string | undefined): Mount[] {
+export function buildSoftwareMounts(project: string | undefined): VirtualMount[] {
   const lib = fs.realpathSync(ordealDirectory());
-  const ours = [
-    { shown: SHOWN.lib, real: lib },
-    { shown: SHOWN.compiled, real: fs.realpathSync(compiledPath('')) },
-    ...packageMounts(lib, [SHOWN.compiled, SHOWN.lib]),
+  const ordealMounts = [
+    { shown: VIRTUAL_PATHS.lib, real: lib },
+    { shown: VIRTUAL_PATHS.compiled, real: fs.realpathSync(compiledPath('')) },
+    ...buildPackageMounts(lib, [VIRTUAL_PATHS.compiled, VIRTUAL_PATHS.lib]),
   ];
-  if (project === undefined) return ours;
+  if (project === undefined) return ordealMounts;
   const real = fs.realpathSync(project);
   // The project may be named through a link. The first mount of a shown path is the one that programs use.
-  const names = [...new Set([real, path.resolve(project)])].map((name) => ({ shown: SHOWN.project, real: name }));
-  return [...names, ...packageMounts(real, [SHOWN.project, SHOWN.root, '/']), ...ours];
+  const projectMounts = [...new Set([real, path.resolve(project)])].map((name) => ({
+    shown: VIRTUAL_PATHS.project,
+    real: name,
+  }));
+  return [
+    ...projectMounts,
+    ...buildPackageMounts(real, [VIRTUAL_PATHS.project, VIRTUAL_PATHS.root, '/']),
+    ...ordealMounts,
+  ];
 }
 
-/** Node looks for packages in each folder above a file. It finds the same ones, in the same order, in `places`. */
-function packageMounts(folder: string, places: readonly string[]): Mount[] {
-  const [place, ...further] = places;
-  if (place === undefined) return [];
+/**
+ * Node looks for node_modules in each folder above a file. This mounts each real one into the next of `virtualFolders`,
+ * so that Node finds the same packages in the same order.
+ */
+function buildPackageMounts(folder: string, virtualFolders: readonly string[]): VirtualMount[] {
+  const [virtualFolder, ...outerFolders] = virtualFolders;
+  if (virtualFolder === undefined) return [];
   const packages = path.join(folder, 'node_modules');
-  const above = (left: readonly string[]): Mount[] => (folder === '/' ? [] : packageMounts(path.dirname(folder), left));
-  if (!hasPackages(packages)) return above(places);
-  return [{ shown: path.join(place, 'node_modules'), real: fs.realpathSync(packages) }, ...above(further)];
+  const continueInParent = (remaining: readonly string[]): VirtualMount[] =>
+    folder === '/' ? [] : buildPackageMounts(path.dirname(folder), remaining);
+  if (!hasPackages(packages)) return continueInParent(virtualFolders);
+  return [
+    { virtual: path.join(virtualFolder, 'node_modules'), real: fs.realpathSync(packages) },
+    ...continueInParent(outerFolders),
+  ];
 }
 
 function hasPackages(folder: string): boolean {
@@ -54,9 +71,14 @@ function hasPackages(folder: string): boolean {
 }
 
 /** Takes the innermost mount that holds the file, and of equal ones the first. */
-export function moved(file: string, mounts: readonly Mount[], from: keyof Mount, to: keyof Mount): string {
+export function translatePath(
+  file: string,
+  mounts: readonly VirtualMount[],
+  from: keyof VirtualMount,
+  to: keyof VirtualMount,
+): string {
   const [mount] = mounts
-    .filter((one) => `${file}/`.startsWith(`${one[from]}/`))
+    .filter((candidate) => `${file}/`.startsWith(`${candidate[from]}/`))
     .sort((a, b) => b[from].length - a[from].length);
   return mount === undefined ? file : mount[to] + file.slice(mount[from].length);
 }

@@ -1,7 +1,10 @@
-/** Servers have a fixed PATH, yet find the same programs as the user's PATH does (supervisor/files/search-path.c). */
+/**
+ * Simulated servers have a fixed PATH, yet must find the same programs as the user's PATH does. This lists the user's
+ * folders, which the tracer searches on a server's behalf (tracer/files/search-path.c).
+ */
 
 import path from 'node:path';
-import { withoutShim } from '../../programs/interpreter.ts';
+import { resolveInterpreter } from '../../programs/interpreter.ts';
 
 export const STANDARD_PATH = ['/usr/local/sbin', '/usr/local/bin', '/usr/sbin', '/usr/bin', '/sbin', '/bin'];
 const INTERPRETERS = { python: 'python3', ruby: 'ruby', node: 'node' };
@@ -12,14 +15,17 @@ export interface SearchedFolder {
   readonly prefix: string;
 }
 
-/** The interpreters that a version manager has chosen come just before its scripts. */
-export function searchedFolders(): SearchedFolder[] {
-  const interpreters = (): SearchedFolder[] =>
+/** The folders of the interpreters that a version manager such as pyenv has chosen come just before its shims. */
+export function listSearchFolders(): SearchedFolder[] {
+  const listInterpreterFolders = (): SearchedFolder[] =>
     Object.entries(INTERPRETERS).map(([prefix, name]) => {
-      const [file = name] = withoutShim([name]);
+      const [file = name] = resolveInterpreter([name]);
       return { folder: path.dirname(file), prefix };
     });
   return [...new Set(process.env.PATH?.split(':'))]
-    .flatMap((folder) => [...(path.basename(folder) === 'shims' ? interpreters() : []), { folder, prefix: '' }])
+    .flatMap((folder) => [
+      ...(path.basename(folder) === 'shims' ? listInterpreterFolders() : []),
+      { folder, prefix: '' },
+    ])
     .filter(({ folder }) => path.isAbsolute(folder));
 }

@@ -63,7 +63,7 @@ describe.skipIf(lacks('python3') || (await lacksPtrace()))("a simulated server's
 
   it('finishes a sync whose descriptor another thread closes', async () => {
     const machine = await newMachine();
-    machine.disk.trouble({ kind: 'slow', delayMs: 100 });
+    machine.disk.setFault({ kind: 'slow', delayMs: 100 });
     machine.run("f = opened('f'); write(f, b'kept'); aside(lambda: fsync(f))");
     machine.bench.runFor(10 * MS);
     machine.run("dup2(opened('g'), f)");
@@ -91,7 +91,7 @@ describe.skipIf(lacks('python3') || (await lacksPtrace()))("a simulated server's
   ] as const)('under "%s" refuses only the calls that it must, also after a restart', async (kind, expected) => {
     const machine = await newMachine();
     machine.run("allocate(opened('f'), 1, 0, 8192)");
-    machine.disk.trouble({ kind });
+    machine.disk.setFault({ kind });
     machine.kill();
     const results = [
       "f = opened('f'); pwrite(f, b'x', 5000)",
@@ -103,7 +103,7 @@ describe.skipIf(lacks('python3') || (await lacksPtrace()))("a simulated server's
       "said = statvfs('.').f_bavail > 0",
     ].map((line) => machine.run(line));
     expect(results.join(' ')).toBe(expected);
-    expect(machine.disk.trouble({ kind: 'none' }).refused).toBe(expected.match(/\bE/g)?.length);
+    expect(machine.disk.setFault({ kind: 'none' }).refused).toBe(expected.match(/\bE/g)?.length);
     expect(machine.run("pwrite(f, b'x', 30000); fsync(f)")).toBe('ok');
   });
 

@@ -2,9 +2,9 @@
 
 import fs from 'node:fs';
 import { onTestFinished } from 'vitest';
-import { Supervisor } from '../../../../../world/simulator/programs/bridge.ts';
-import { withoutShim } from '../../../../../world/simulator/programs/interpreter.ts';
+import { resolveInterpreter } from '../../../../../world/simulator/programs/interpreter.ts';
 import type { StepRecord } from '../../../../../world/simulator/programs/records.ts';
+import { Tracer } from '../../../../../world/simulator/programs/tracer.ts';
 import { NodeCrashPoint } from '../../../../../world/simulator/servers/crash-points.ts';
 import { type CutEvidence, ServerDisk } from '../../../../../world/simulator/servers/disk/disk.ts';
 import { MachineView } from '../../../../../world/simulator/servers/view.ts';
@@ -14,7 +14,7 @@ import { type BenchProgram, ServerBench } from '../../programs/server-bench.ts';
 const OBEY = fs.readFileSync(new URL('obey.py', import.meta.url), 'utf8');
 
 export async function newMachine(seed = 1, isMounted = true): Promise<Machine> {
-  const supervisor = await Supervisor.take();
+  const supervisor = await Tracer.acquire();
   onTestFinished(() => supervisor.close());
   return new Machine(supervisor, seed, isMounted);
 }
@@ -28,23 +28,29 @@ export class Machine {
   readonly #seed: number;
   readonly #programs: BenchProgram[] = [];
 
-  constructor(supervisor: Supervisor, seed: number, isMounted: boolean) {
+  constructor(supervisor: Tracer, seed: number, isMounted: boolean) {
     const tell = (record: StepRecord): void => {
-      for (const program of this.#programs) program.tell(record);
+      for (const program of this.#programs) program.sendRecord(record);
     };
     this.#seed = seed;
     this.#view = new MachineView({ folder: supervisor.folder });
     this.bench = new ServerBench(supervisor, seed);
-    this.folder = this.#view.real(this.#view.directoryOf('n1'));
-    this.disk = new ServerDisk({ clock: this.bench, seed, folder: this.folder, isMounted, tell });
-    this.crashPoint = new NodeCrashPoint({ clock: this.bench, nodes: ['n1', 'n2', 'n3'], tell });
+    this.folder = this.#view.toRealPath(this.#view.directoryOf('n1'));
+    this.disk = new ServerDisk({
+      clock: this.bench,
+      seed,
+      folder: this.folder,
+      isModelled: isMounted,
+      sendRecord: tell,
+    });
+    this.crashPoint = new NodeCrashPoint({ clock: this.bench, nodes: ['n1', 'n2', 'n3'], sendRecord: tell });
   }
 
   start(node: NodeId | null = 'n1', script = [OBEY]): BenchProgram {
     const view = this.#view;
     const isOwn = node === 'n1';
     const launch = {
-      command: withoutShim(['python3', '-ISc', ...script]),
+      command: resolveInterpreter(['python3', '-ISc', ...script]),
       environment: view.environment(),
       directory: view.directoryOf(node ?? 'clients'),
       records: (isOwn ? [view, this.disk, this.crashPoint] : [view]).flatMap((part) => part.launchRecords()),
@@ -52,8 +58,8 @@ export class Machine {
       run: 0,
     };
     const program = this.bench.start(node, launch, (_, record) => {
-      if (record.subject === 'disk') this.disk.take(record);
-      else if (record.subject === 'crash-point') this.crashPoint.take(record);
+      if (record.subject === 'disk') this.disk.onRecord(record);
+      else if (record.subject === 'crash-point') this.crashPoint.onRecord(record);
     });
     if (isOwn) this.#programs.push(program);
     return program;
@@ -77,7 +83,7 @@ export class Machine {
 
   cut(tearSeed: number | null = null): CutEvidence {
     this.kill();
-    return this.disk.cut(tearSeed);
+    return this.disk.cutPower(tearSeed);
   }
 
   read(name: string): string | null {

@@ -1,49 +1,58 @@
-/** Names what may keep a program from repeating on this machine. */
+/**
+ * When two simulated runs of one seed differ, this builds the reason for the user. It names the sources of
+ * nondeterminism that the tracer cannot remove on this machine: address randomization and some CPU instructions.
+ */
 
 import { basename } from 'node:path';
 import { because, type Reason } from '../../../history/reasons/reason.ts';
-import { Supervisor } from './bridge.ts';
-import { type InstructionKind, unhiddenInstructions } from './instructions.ts';
+import { findUnhiddenInstructions, type InstructionKind } from './instructions.ts';
 import type { LoadedFile } from './loaded-files.ts';
+import { Tracer } from './tracer.ts';
 
 const ADDR_NO_RANDOMIZE = 0x40000;
-const SHOW_LAYOUT =
+const PRINT_ASLR_SETTINGS =
   'read flags </proc/self/personality; read level </proc/sys/kernel/randomize_va_space; echo "$flags $level"';
 
-export const RANDOM_ADDRESSES =
+export const RANDOM_ADDRESSES_HINT =
   'memory addresses are random here, because personality(ADDR_NO_RANDOMIZE) is refused; ' +
   'in Docker, allow it in a seccomp profile, or add --security-opt seccomp=unconfined';
 
-export const UNHIDDEN: Readonly<Record<InstructionKind, string>> = {
+export const UNHIDDEN_INSTRUCTION_HINTS: Readonly<Record<InstructionKind, string>> = {
   random: "the processor's random instructions (RDRAND), which this machine cannot hide",
   counter: "the processor's counter, which Linux on arm64 can hide only from version 6.12",
 };
 
 export async function hasRandomAddresses(): Promise<boolean> {
-  const supervisor = await Supervisor.take();
+  const tracer = await Tracer.acquire();
   try {
-    supervisor.start(0, { command: ['/bin/sh', '-c', SHOW_LAYOUT], environment: [], directory: '/', seed: 0, run: 0 });
-    const [flags, level] = String(supervisor.step(0, 0, 0, '').output)
+    tracer.start(0, {
+      command: ['/bin/sh', '-c', PRINT_ASLR_SETTINGS],
+      environment: [],
+      directory: '/',
+      seed: 0,
+      run: 0,
+    });
+    const [flags, level] = String(tracer.step(0, 0, 0, '').output)
       .trimEnd()
       .split(' ');
     return Boolean(flags) && level !== '0' && (Number(`0x${flags}`) & ADDR_NO_RANDOMIZE) === 0;
   } finally {
-    supervisor.kill(0);
-    supervisor.giveBack();
+    tracer.kill(0);
+    tracer.release();
   }
 }
 
 /** `difference` says how two runs of one seed differed. */
-export async function unrepeatable(
+export async function explainNondeterminism(
   difference: string,
   loaded: readonly LoadedFile[] = [],
   likelyCause?: string,
 ): Promise<Reason> {
-  const found = unhiddenInstructions(loaded.map(({ file }) => file));
+  const found = findUnhiddenInstructions(loaded.map(({ file }) => file));
   const suspect = [
     ...(likelyCause === undefined ? [] : [likelyCause]),
-    ...((await hasRandomAddresses()) ? [RANDOM_ADDRESSES] : []),
-    ...(found === null ? [] : [`${basename(found.file)} seems to use ${UNHIDDEN[found.kind]}`]),
+    ...((await hasRandomAddresses()) ? [RANDOM_ADDRESSES_HINT] : []),
+    ...(found === null ? [] : [`${basename(found.file)} seems to use ${UNHIDDEN_INSTRUCTION_HINTS[found.kind]}`]),
   ].join('. Also, ');
   return because('program-unrepeatable', { difference, ...(suspect !== '' && { suspect }) });
 }

@@ -1,7 +1,9 @@
 /**
- * Speaks to the supervisor (supervisor/main.c). The simulator is synchronous, and so is each request. One supervisor
- * runs all programs of a trial, and is kept for the next trial, because starting a process from Node takes longer than
- * a short trial's start.
+ * Starts the tracer, the ptrace program that runs unmodified programs in virtual time (tracer/README.md), and sends it
+ * requests to start, step and kill them. The simulator is synchronous, so each request blocks until its reply arrives.
+ *
+ * One tracer runs all programs of a trial, each in a numbered slot. Idle tracers are pooled, because starting a process
+ * from Node takes longer than a short trial's start.
  */
 
 import { type ChildProcess, spawn } from 'node:child_process';
@@ -19,11 +21,11 @@ import {
 } from '../protocol/constants.ts';
 import { COMMANDS, DISK_WORK, OUTCOMES } from '../protocol/enums.ts';
 import { DISK_LATENCY, RANGE, REPLY, REQUEST } from '../protocol/structs.ts';
-import { builtSupervisor } from './build.ts';
-import { newFolder } from './folder.ts';
+import { ensureTracerBuilt } from './build.ts';
+import { createTracerFolder } from './folder.ts';
 import { type EmittedRecord, lengthOfRecords, readRecords, type StepRecord, writeRecords } from './records.ts';
 
-export interface Step {
+export interface StepResult {
   /** After anything but 'waiting', the program is gone. */
   readonly outcome: (typeof OUTCOMES)[number];
   /** The wait status, or the number of the call or of the feature. */
@@ -32,17 +34,17 @@ export interface Step {
   readonly nextNs: number | null;
   /** What its threads wait for. A kill while it is 'writing' loses that write. */
   readonly disk: (typeof DISK_WORK)[number];
-  /** Valid until the next request. */
+  /** Standard output and standard error. Both buffers are valid only until the next request. */
   readonly output: Buffer;
   readonly errors: Buffer;
-  /** Only servers have any. They stay valid. */
+  /** What a server did to its network and its disk. Unlike the buffers above, records stay valid. */
   readonly records: readonly EmittedRecord[];
   /** At how many calls the program has stopped since its start, and a digest of their threads, numbers and times. */
   readonly stops: number;
   readonly digest: number;
 }
 
-export interface Launch {
+export interface ProgramLaunch {
   readonly command: readonly string[];
   readonly environment: readonly string[];
   readonly directory: string;
@@ -61,15 +63,15 @@ const ID_RANGES = 10_240;
 const UTF8_BYTES_PER_CHAR_MAX = 3;
 const IDLE_MS = 1000;
 
-const idle: Supervisor[] = [];
+const idleTracers: Tracer[] = [];
 
-export class Supervisor {
+export class Tracer {
   /** For the programs' files. It is removed with the supervisor. */
   readonly folder: string;
   /** The slots of servers that the latest step or kill has woken, as through a local socket. Each needs a step. */
-  woken: readonly number[] = NO_SLOTS;
-  readonly #requests: number;
-  readonly #replies: number;
+  wokenSlots: readonly number[] = NO_SLOTS;
+  readonly #requestFifo: number;
+  readonly #replyFifo: number;
   readonly #threadId = Number(path.basename(fs.readlinkSync('/proc/thread-self')));
   #request = Buffer.alloc(1 << 16);
   #reply = Buffer.alloc(1 << 16);
@@ -78,27 +80,27 @@ export class Supervisor {
 
   private constructor(folder: string) {
     this.folder = folder;
-    this.#requests = fs.openSync(path.join(folder, REQUEST_FIFO), 'w');
-    this.#replies = fs.openSync(path.join(folder, REPLY_FIFO), 'r');
+    this.#requestFifo = fs.openSync(path.join(folder, REQUEST_FIFO), 'w');
+    this.#replyFifo = fs.openSync(path.join(folder, REPLY_FIFO), 'r');
   }
 
-  /** Rejects with an Error that says why this machine cannot run one. */
-  static async take(): Promise<Supervisor> {
-    const waiting = idle.pop();
-    if (waiting === undefined) return Supervisor.fresh(false);
-    clearTimeout(waiting.#idleTimer);
-    return waiting;
+  /** Returns a pooled tracer or a new one. Rejects with an Error that says why this machine cannot run one. */
+  static async acquire(): Promise<Tracer> {
+    const pooled = idleTracers.pop();
+    if (pooled === undefined) return Tracer.spawn(false);
+    clearTimeout(pooled.#idleTimer);
+    return pooled;
   }
 
-  /** Servers leave names and keys behind, so each trial of them needs one that has run nothing. */
-  static async fresh(forServers = true): Promise<Supervisor> {
-    const { supervisor, vdso } = builtSupervisor();
-    const folder = newFolder(forServers);
+  /** Starts a new tracer. Servers leave socket names and IPC keys behind, so their trials cannot use a pooled one. */
+  static async spawn(forServers = true): Promise<Tracer> {
+    const { tracer, vdso } = ensureTracerBuilt();
+    const folder = createTracerFolder(forServers);
     // It has a session of its own, so that Ctrl-C reaches only Ordeal.
-    const child = spawn(supervisor, [folder, vdso], { detached: true, stdio: ['pipe', 'pipe', 'ignore'] });
+    const child = spawn(tracer, [folder, vdso], { detached: true, stdio: ['pipe', 'pipe', 'ignore'] });
     try {
-      await ready(child);
-      return new Supervisor(folder);
+      await awaitReadyLine(child);
+      return new Tracer(folder);
     } catch (error) {
       fs.rmSync(folder, { recursive: true, force: true });
       throw error;
@@ -109,11 +111,11 @@ export class Supervisor {
     }
   }
 
-  /** Call this once its programs are killed. */
-  giveBack(): void {
+  /** Returns the tracer to the pool. Its programs must have been killed. */
+  release(): void {
     if (this.#isClosed) return;
-    if (!process.listeners('exit').includes(closeIdle)) process.on('exit', closeIdle);
-    idle.push(this);
+    if (!process.listeners('exit').includes(closeIdleTracers)) process.on('exit', closeIdleTracers);
+    idleTracers.push(this);
     this.#idleTimer = setTimeout(() => this.close(), IDLE_MS).unref();
   }
 
@@ -121,24 +123,24 @@ export class Supervisor {
   close(): void {
     if (this.#isClosed) return;
     this.#isClosed = true;
-    if (idle.includes(this)) idle.splice(idle.indexOf(this), 1);
-    fs.closeSync(this.#requests);
-    while (fs.readSync(this.#replies, this.#reply) > 0);
-    fs.closeSync(this.#replies);
+    if (idleTracers.includes(this)) idleTracers.splice(idleTracers.indexOf(this), 1);
+    fs.closeSync(this.#requestFifo);
+    while (fs.readSync(this.#replyFifo, this.#reply) > 0);
+    fs.closeSync(this.#replyFifo);
     fs.rmSync(this.folder, { recursive: true, force: true });
   }
 
   /** The program runs nothing before its first step. */
-  start(slot: number, { command, environment, directory, seed, run, machine = 0, records }: Launch): Step {
+  start(slot: number, { command, environment, directory, seed, run, machine = 0, records }: ProgramLaunch): StepResult {
     const text = [directory, command.length, ...command, ...environment, ''].join('\0');
-    const request = this.#prepare('start', slot, text, records);
+    const request = this.#prepareRequest('start', slot, text, records);
     request.writeUInt32LE(machine, REQUEST.offsets.machine);
     const idRange = run * (machine === 0 ? MAELSTROM_SLOTS : SLOTS) + slot;
     // Random numbers depend on the seed and the first id. A server that gets old ids must not draw old numbers.
     const reuses = machine === 0 ? 0 : Math.floor(idRange / ID_RANGES);
     request.writeUInt32LE((seed ^ (reuses << 20)) >>> 0, REQUEST.offsets.seed);
     request.writeUInt32LE(FIRST_VIRTUAL_ID + (idRange % ID_RANGES) * IDS_PER_PROGRAM, REQUEST.offsets.firstId);
-    return this.#ask();
+    return this.#sendRequest();
   }
 
   /** Sets the program's clocks, adds to its input, and runs it until all its threads wait. */
@@ -149,34 +151,34 @@ export class Supervisor {
     input: string,
     disk: DiskOptions = CALM_DISK,
     records?: readonly StepRecord[],
-  ): Step {
-    const request = this.#prepare('step', slot, input, records);
+  ): StepResult {
+    const request = this.#prepareRequest('step', slot, input, records);
     request.writeDoubleLE(steadyNs, REQUEST.offsets.steadyNs);
     request.writeDoubleLE(wallOriginMs, REQUEST.offsets.wallOriginMs);
     writeDiskLatency(disk, request, REQUEST.offsets.diskLatency);
-    return this.#ask();
+    return this.#sendRequest();
   }
 
   /** Returns the records of its end, such as those of the sockets that close. */
   kill(slot: number): readonly EmittedRecord[] {
     if (this.#isClosed) return NO_RECORDS;
-    this.#prepare('kill', slot, '');
-    return this.#ask().records;
+    this.#prepareRequest('kill', slot, '');
+    return this.#sendRequest().records;
   }
 
   /** Runs `work` with this thread and the programs on one processor, which makes each step several times quicker. */
-  onOneProcessor(work: () => void): void {
-    this.#prepare('pin-cpu', 0, '').writeUInt32LE(this.#threadId, REQUEST.offsets.callerTid);
-    this.#ask();
+  runPinnedToCpu(work: () => void): void {
+    this.#prepareRequest('pin-cpu', 0, '').writeUInt32LE(this.#threadId, REQUEST.offsets.callerTid);
+    this.#sendRequest();
     try {
       work();
     } finally {
-      this.#prepare('unpin-cpu', 0, '');
-      if (!this.#isClosed) this.#ask();
+      this.#prepareRequest('unpin-cpu', 0, '');
+      if (!this.#isClosed) this.#sendRequest();
     }
   }
 
-  #prepare(
+  #prepareRequest(
     command: (typeof COMMANDS)[number],
     slot: number,
     text: string,
@@ -196,22 +198,22 @@ export class Supervisor {
   }
 
   /** Sends the prepared request, and blocks until its reply has arrived. */
-  #ask(): Step {
-    if (this.#isClosed) throw this.#ended();
+  #sendRequest(): StepResult {
+    if (this.#isClosed) throw this.#closeWithError();
     const request = this.#request;
     const length =
       REQUEST.bytes +
       request.readUInt32LE(REQUEST.offsets.length) +
       request.readUInt32LE(REQUEST.offsets.recordsLength);
     try {
-      for (let sent = 0; sent < length; ) sent += fs.writeSync(this.#requests, request, sent, length - sent);
+      for (let sent = 0; sent < length; ) sent += fs.writeSync(this.#requestFifo, request, sent, length - sent);
     } catch {
-      throw this.#ended();
+      throw this.#closeWithError();
     }
     return this.#readReply();
   }
 
-  #readReply(): Step {
+  #readReply(): StepResult {
     const { offsets } = REPLY;
     const receivedBytes = this.#receive(0, REPLY.bytes);
     const stdoutEnd = REPLY.bytes + this.#reply.readUInt32LE(offsets.stdoutLength);
@@ -220,44 +222,44 @@ export class Supervisor {
     const wokenEnd = recordsEnd + this.#reply.readUInt32LE(offsets.wokenCount);
     this.#receive(receivedBytes, wokenEnd);
     const reply = this.#reply;
-    this.woken = wokenEnd === recordsEnd ? NO_SLOTS : [...reply.subarray(recordsEnd, wokenEnd)];
+    this.wokenSlots = wokenEnd === recordsEnd ? NO_SLOTS : [...reply.subarray(recordsEnd, wokenEnd)];
     const outcome = OUTCOMES[reply.readInt32LE(offsets.outcome)];
     // A tracer that fails sends an invalid outcome with its error message.
-    if (outcome === undefined) throw this.#ended(reply.toString('utf8', REPLY.bytes, stderrEnd));
+    if (outcome === undefined) throw this.#closeWithError(reply.toString('utf8', REPLY.bytes, stderrEnd));
     const nextNs = reply.readDoubleLE(offsets.nextNs);
     return {
       outcome,
       detail: reply.readInt32LE(offsets.detail),
       nextNs: nextNs < 0 ? null : nextNs,
       disk: DISK_WORK[reply.readUInt32LE(offsets.diskWork)] ?? 'idle',
-      output: stdoutEnd === REPLY.bytes ? NOTHING : reply.subarray(REPLY.bytes, stdoutEnd),
-      errors: stderrEnd === stdoutEnd ? NOTHING : reply.subarray(stdoutEnd, stderrEnd),
+      output: stdoutEnd === REPLY.bytes ? NO_BYTES : reply.subarray(REPLY.bytes, stdoutEnd),
+      errors: stderrEnd === stdoutEnd ? NO_BYTES : reply.subarray(stdoutEnd, stderrEnd),
       records: recordsEnd === stderrEnd ? NO_RECORDS : readRecords(Buffer.from(reply.subarray(stderrEnd, recordsEnd))),
       stops: reply.readUInt32LE(offsets.stops),
       digest: reply.readUInt32LE(offsets.digest),
     };
   }
 
-  #receive(have: number, wanted: number): number {
-    if (wanted > this.#reply.length) this.#reply = Buffer.concat([this.#reply], wanted);
-    let length = have;
-    while (length < wanted) {
-      const got = fs.readSync(this.#replies, this.#reply, length, this.#reply.length - length, null);
-      if (got === 0) throw this.#ended();
-      length += got;
+  #receive(receivedBytes: number, neededBytes: number): number {
+    if (neededBytes > this.#reply.length) this.#reply = Buffer.concat([this.#reply], neededBytes);
+    let length = receivedBytes;
+    while (length < neededBytes) {
+      const count = fs.readSync(this.#replyFifo, this.#reply, length, this.#reply.length - length, null);
+      if (count === 0) throw this.#closeWithError();
+      length += count;
     }
     return length;
   }
 
-  #ended(lastWords = 'it was killed'): Error {
+  #closeWithError(cause = 'it was killed'): Error {
     this.close();
-    return new SupervisorError(`the simulator's supervisor ended (${lastWords})`);
+    return new TracerError(`the simulator's supervisor ended (${cause})`);
   }
 }
 
-export class SupervisorError extends Error {}
+export class TracerError extends Error {}
 
-const NOTHING = Buffer.alloc(0);
+const NO_BYTES = Buffer.alloc(0);
 const NO_SLOTS: readonly number[] = [];
 const NO_RECORDS: readonly EmittedRecord[] = [];
 
@@ -271,18 +273,16 @@ function writeDiskLatency(disk: DiskOptions, bytes: Buffer, offset: number): voi
   bytes.writeDoubleLE(disk.slowSyncPpm, offset + slowPpm);
 }
 
-function closeIdle(): void {
-  for (const supervisor of idle.splice(0)) supervisor.close();
+function closeIdleTracers(): void {
+  for (const tracer of idleTracers.splice(0)) tracer.close();
 }
 
-/** Its first line is "ready", or else why it is not. */
-function ready(child: ChildProcess): Promise<void> {
+/** The tracer's first line is READY_LINE, or else an error message. */
+function awaitReadyLine(child: ChildProcess): Promise<void> {
   return new Promise((resolve, reject) => {
-    const refuse = (why: string): void => reject(new Error(`the supervisor did not start (${why})`));
-    child.once('error', ({ message }) => refuse(`${message}; if ${tmpdir()} is mounted noexec, set TMPDIR`));
-    child.once('close', () => refuse('it crashed'));
-    child.stdout?.once('data', (line) =>
-      String(line) === `${READY_LINE}\n` ? resolve() : refuse(String(line).trim()),
-    );
+    const fail = (why: string): void => reject(new Error(`the supervisor did not start (${why})`));
+    child.once('error', ({ message }) => fail(`${message}; if ${tmpdir()} is mounted noexec, set TMPDIR`));
+    child.once('close', () => fail('it crashed'));
+    child.stdout?.once('data', (line) => (String(line) === `${READY_LINE}\n` ? resolve() : fail(String(line).trim())));
   });
 }

@@ -1,25 +1,33 @@
-/** Cuts the power in the model, and changes the real files to match. Files that lose nothing are left alone. */
+/**
+ * Simulates a power cut for a server. The disk model undoes unsynced changes, and this file then rewrites the node's
+ * real files to match it. Files that lose nothing are left alone.
+ */
 
 import fs from 'node:fs';
 import { collectPaths, hasType, type Inode, joinPathBytes } from '../../../disk/inode.ts';
 import type { PowerCutLoss } from '../../../disk/loss.ts';
 import type { DiskModel } from '../../../disk/model.ts';
 import type { SurvivorDraw } from '../../../disk/undo-log.ts';
-import { remove, withAccess } from './access.ts';
-import type { Pages } from './pages.ts';
+import { removeRecursively, withAccess } from './access.ts';
+import type { PageStore } from './pages.ts';
 
 /** The model must equal the folder. */
-export function cutFolder(folder: Buffer, model: DiskModel, pages: Pages, surviving: SurvivorDraw): PowerCutLoss {
+export function applyPowerCut(
+  folder: Buffer,
+  model: DiskModel,
+  pages: PageStore,
+  drawSurvivors: SurvivorDraw,
+): PowerCutLoss {
   const entriesBefore = new Map([...collectPaths(model.root).keys()].map((inode) => [inode, new Map(inode.entries)]));
   pages.changed.clear();
-  const loss = model.cutPower(surviving);
+  const loss = model.cutPower(drawSurvivors);
   const realPaths = new Map<Inode, Buffer>();
-  /** They are created last, because a hard link needs to know the names that stay. */
+  /** Missing entries are created last, because a hard link needs the path of a name that has survived. */
   const missing: { parent: Buffer; name: string; inode: Inode }[] = [];
 
-  function update(inode: Inode, path: Buffer): void {
+  function updateInode(inode: Inode, path: Buffer): void {
     realPaths.set(inode, path);
-    if (pages.changed.delete(inode.id)) withAccess(path, () => save(inode, path, pages));
+    if (pages.changed.delete(inode.id)) withAccess(path, () => writeContents(inode, path, pages));
     if (hasType('directory', inode)) withAccess(path, () => updateEntries(inode, path));
   }
 
@@ -27,36 +35,37 @@ export function cutFolder(folder: Buffer, model: DiskModel, pages: Pages, surviv
     const before = entriesBefore.get(directory) ?? new Map<string, Inode>();
     for (const name of new Set([...before.keys(), ...directory.entries.keys()])) {
       const inode = directory.entries.get(name);
-      if (inode !== undefined && inode === before.get(name)) update(inode, joinPathBytes(parent, name));
+      if (inode !== undefined && inode === before.get(name)) updateInode(inode, joinPathBytes(parent, name));
       else {
-        remove(joinPathBytes(parent, name));
+        removeRecursively(joinPathBytes(parent, name));
         if (inode !== undefined) missing.push({ parent, name, inode });
       }
     }
   }
 
-  function create(inode: Inode, path: Buffer): void {
+  function createInode(inode: Inode, path: Buffer): void {
     const linked = realPaths.get(inode);
     realPaths.set(inode, path);
     if (linked !== undefined) fs.linkSync(linked, path);
     else if (hasType('symlink', inode)) fs.symlinkSync(Buffer.from(inode.target, 'latin1'), path);
     else {
-      if (hasType('file', inode)) save(inode, path, pages);
+      if (hasType('file', inode)) writeContents(inode, path, pages);
       else fs.mkdirSync(path);
-      for (const [name, child] of inode.entries) create(child, joinPathBytes(path, name));
+      for (const [name, child] of inode.entries) createInode(child, joinPathBytes(path, name));
       fs.chmodSync(path, inode.mode);
     }
   }
 
-  update(model.root, folder);
-  for (const { parent, name, inode } of missing) withAccess(parent, () => create(inode, joinPathBytes(parent, name)));
+  updateInode(model.root, folder);
+  for (const { parent, name, inode } of missing)
+    withAccess(parent, () => createInode(inode, joinPathBytes(parent, name)));
   return loss;
 }
 
-function save(file: Inode, path: Buffer, pages: Pages): void {
+function writeContents(file: Inode, path: Buffer, pages: PageStore): void {
   const descriptor = fs.openSync(path, 'w');
   try {
-    for (const [start, page] of pages.of(file.id)) fs.writeSync(descriptor, page, 0, page.length, start);
+    for (const [start, page] of pages.pagesOf(file.id)) fs.writeSync(descriptor, page, 0, page.length, start);
     fs.ftruncateSync(descriptor, file.size);
   } finally {
     fs.closeSync(descriptor);

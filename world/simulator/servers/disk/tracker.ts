@@ -1,0 +1,157 @@
+/**
+ * Keeps a `DiskModel`, which knows what is not yet durable, in step with a simulated server's real folder. It replays
+ * the changes that the tracer reports, from one boot to the next power cut. Where reports are missing or do not fit, it
+ * copies the real files instead and treats them as durable, so it never invents a loss.
+ */
+
+import fs from 'node:fs';
+import { MS, SECOND } from '../../../../history/time-units.ts';
+import { collectPaths, Errno, type Inode } from '../../../disk/inode.ts';
+import type { PowerCutLoss } from '../../../disk/loss.ts';
+import { DiskModel } from '../../../disk/model.ts';
+import type { SurvivorDraw } from '../../../disk/undo-log.ts';
+import type { Clock } from '../../../world.ts';
+import { adoptFolder } from './adopt.ts';
+import { PageStore } from './pages.ts';
+import { applyPowerCut } from './power-cut.ts';
+import type { DiskReport } from './records.ts';
+
+const WRITEBACK_INTERVAL_NS = SECOND;
+
+export class DiskTracker {
+  readonly #folder: Buffer;
+  readonly #clock: Clock;
+  readonly #pages = new PageStore();
+  readonly #model: DiskModel;
+  /**
+   * Files that change without reports, as through a mapping. It is not enough to compare them before a cut: the bytes
+   * that a write, a truncation or a removal has replaced are unknown too.
+   */
+  readonly #untrackedFiles = new Set<Inode>();
+  /** The paths of the reports that did not fit the model. */
+  readonly #mismatchedPaths = new Set<string>();
+  /** After such a report, the model waits for the end of the step, and takes the folder as it is then. */
+  #cancelCatchUp: (() => void) | null = null;
+  #lastWritebackNs = 0;
+
+  constructor(folder: Buffer, clock: Clock) {
+    this.#folder = folder;
+    this.#clock = clock;
+    this.#model = new DiskModel(fs.statSync(folder), this.#pages, () => Math.floor(clock.now() / MS));
+  }
+
+  onReport(report: DiskReport): void {
+    if (this.#cancelCatchUp !== null) return;
+    if (this.#clock.now() >= this.#lastWritebackNs + WRITEBACK_INTERVAL_NS) this.#runWriteback();
+    try {
+      this.#apply(report);
+    } catch (error) {
+      if (!(error instanceof Errno)) throw error;
+      this.#mismatchedPaths.add(report.path);
+      this.#cancelCatchUp = this.#clock.after(0, () => this.catchUp());
+    }
+  }
+
+  /** Whether the file changes without reports, so that a power cut will leave it whole. */
+  isUntracked(path: string): boolean {
+    if (this.#untrackedFiles.size === 0) return false;
+    let inode: Inode | undefined = this.#model.root;
+    for (const name of path.split('/')) inode = inode?.entries.get(name);
+    return inode !== undefined && this.#untrackedFiles.has(inode);
+  }
+
+  /** Takes over what has changed without a report, and returns its paths. Call it only between steps. */
+  catchUp(): string[] {
+    if (this.#cancelCatchUp !== null) {
+      this.#cancelCatchUp();
+      this.#model.syncAll();
+    }
+    this.#cancelCatchUp = null;
+    return adoptFolder(this.#folder, this.#model, this.#pages);
+  }
+
+  syncAll(): void {
+    this.catchUp();
+    this.#model.syncAll();
+    this.#mismatchedPaths.clear();
+  }
+
+  /** `unseen` lists the files that were spared because of unreported changes. Do not use the tracker afterwards. */
+  cutPower(drawSurvivors: SurvivorDraw): { loss: PowerCutLoss; unseen: string[] } {
+    const differing = this.catchUp();
+    const paths = collectPaths(this.#model.root);
+    const untracked = [...this.#untrackedFiles].flatMap((file) => paths.get(file) ?? []);
+    for (const file of this.#untrackedFiles) this.#model.makeDurable(file);
+    this.#runWriteback();
+    const loss = applyPowerCut(this.#folder, this.#model, this.#pages, drawSurvivors);
+    return { loss, unseen: [...new Set([...untracked, ...differing, ...this.#mismatchedPaths])] };
+  }
+
+  #runWriteback(): void {
+    this.#lastWritebackNs = this.#clock.now();
+    this.#model.runWriteback();
+  }
+
+  /** Throws Errno if the report does not fit the model. */
+  #apply(report: DiskReport): void {
+    const model = this.#model;
+    const { path } = report;
+    switch (report.kind) {
+      case 'created':
+        model.create(...this.#findEntry(path), { mode: report.mode, uid: 0, gid: 0 }).target = report.symlinkTarget;
+        break;
+      case 'linked':
+        model.link(...this.#findEntry(report.newPath), this.#findInode(path));
+        break;
+      case 'removed':
+        model.remove(...this.#findEntry(path));
+        break;
+      case 'renamed':
+        model.rename(...this.#findEntry(path), ...this.#findEntry(report.newPath), report.isExchange);
+        break;
+      case 'written':
+        if (report.isDirect) model.writeDirect(this.#findInode(path), report.offset, report.bytes);
+        else model.write(this.#findInode(path), report.offset, report.bytes);
+        break;
+      case 'resized':
+        model.truncate(this.#findInode(path), report.size);
+        break;
+      case 'punched':
+        model.punchHole(this.#findInode(path), report.start, report.end);
+        break;
+      case 'reserved':
+        model.reserve(this.#findInode(path), report.start, report.end);
+        break;
+      case 'closed':
+        model.close(this.#findInode(path));
+        break;
+      case 'mapped':
+        this.#untrackedFiles.add(this.#findInode(path));
+        break;
+      case 'measured':
+        if (this.#findInode(path).size !== report.size) this.#untrackedFiles.add(this.#findInode(path));
+        break;
+      case 'moved-across':
+        throw new Errno('ENOENT');
+      case 'sync-called':
+        this.#findInode(path).syncs++;
+        break;
+      case 'synced':
+        model.sync(this.#findInode(path), report.isDataOnly);
+        // Its unseen writes may have needed the journal.
+        if (this.#untrackedFiles.has(this.#findInode(path))) model.sync(model.root);
+        break;
+      case 'all-synced':
+        model.syncAll();
+    }
+  }
+
+  #findInode(path: string): Inode {
+    return path === '' ? this.#model.root : this.#model.find(...this.#findEntry(path));
+  }
+
+  #findEntry(path: string): [directory: Inode, name: string] {
+    const slash = path.lastIndexOf('/');
+    return [this.#findInode(path.slice(0, Math.max(slash, 0))), path.slice(slash + 1)];
+  }
+}
