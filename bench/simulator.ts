@@ -15,7 +15,7 @@ import { parseSpec } from '../trial/spec/spec.ts';
 import { WORKLOADS } from '../workload/registry.ts';
 import type { Workload } from '../workload/workload.ts';
 import { EventHeap } from '../world/simulator/heap.ts';
-import { CALM_DISK, CALM_NETWORK, CALM_PROCESS, TRUE_CLOCKS } from '../world/simulator/options.ts';
+import { EXACT_CLOCKS, FAULT_FREE_DISK, FAULT_FREE_NETWORK, FAULT_FREE_PROCESS } from '../world/simulator/options.ts';
 import { SimulatedWorld } from '../world/simulator/world.ts';
 
 /** Returns the CPU seconds that `work` takes. On an idle machine, this equals wall time. */
@@ -60,10 +60,10 @@ function cluster(
       nodes,
       founders: nodes,
       seed: 1,
-      network: CALM_NETWORK,
-      disk: CALM_DISK,
-      process: CALM_PROCESS,
-      clock: TRUE_CLOCKS,
+      network: FAULT_FREE_NETWORK,
+      disk: FAULT_FREE_DISK,
+      process: FAULT_FREE_PROCESS,
+      clock: EXACT_CLOCKS,
       recordMessages: false,
       frames: 'share',
     },

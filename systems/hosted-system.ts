@@ -4,15 +4,15 @@ import { setImmediate as nextTurn } from 'node:timers/promises';
 import { compiledPath } from '../runtime/compiled.ts';
 import type { HostedWorld, NodeProtocol } from '../world/hosted-node.ts';
 import { startHostedProcesses } from '../world/processes/hosted/world.ts';
-import type { SimulatorParts } from '../world/simulator/core.ts';
 import { LoopGuard } from '../world/simulator/loop-guard.ts';
 import {
-  CALM_DISK,
-  CALM_NETWORK,
-  CALM_PROCESS,
+  EXACT_CLOCKS,
+  FAULT_FREE_DISK,
+  FAULT_FREE_NETWORK,
+  FAULT_FREE_PROCESS,
   type SimulatorOptions,
-  TRUE_CLOCKS,
 } from '../world/simulator/options.ts';
+import type { SimulatorParts } from '../world/simulator/state.ts';
 import type { InvariantViolation } from '../world/simulator/watch.ts';
 import { SimulatedWorld } from '../world/simulator/world.ts';
 import {
@@ -23,7 +23,12 @@ import {
   type TrialSystem,
 } from './running-system.ts';
 
-export const CALM = { network: CALM_NETWORK, disk: CALM_DISK, process: CALM_PROCESS, clock: TRUE_CLOCKS };
+export const CALM = {
+  network: FAULT_FREE_NETWORK,
+  disk: FAULT_FREE_DISK,
+  process: FAULT_FREE_PROCESS,
+  clock: EXACT_CLOCKS,
+};
 
 export interface HostedSystem<P extends NodeProtocol>
   extends SimulatorParts<P>,
@@ -63,7 +68,7 @@ export async function startHosted<P extends NodeProtocol>(
     system,
     async advance(over, slice) {
       while (!over()) {
-        around(() => guard.slice(world, over));
+        around(() => guard.runSlice(world, over));
         if (!over()) slice();
         await nextTurn();
       }

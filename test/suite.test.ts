@@ -31,7 +31,7 @@ describe('tiers', () => {
     ['test/a.isolated.integration.test.ts', ['integration']],
     ['test/a.serial.test.ts', ['serial']],
     ['examples/a.test.ts', ['integration']],
-    ['test/world/simulator/programs/tcp.integration.test.ts', ['integration', 'sanitizers']],
+    ['test/world/simulator/tracer/tcp.integration.test.ts', ['integration', 'sanitizers']],
   ])('%s runs in %j', (path, tiers) => {
     expect(TIERS.filter((tier) => isInTier(classifyTestFile(path), tier))).toEqual(tiers);
   });

@@ -14,7 +14,7 @@ import type { RunningSystem, SystemRun } from '../systems/running-system.ts';
 import { LoopGuard } from '../world/simulator/loop-guard.ts';
 import { explainNondeterminism } from '../world/simulator/programs/nondeterminism.ts';
 import type { TraceEvent } from '../world/simulator/trace.ts';
-import { firstDifference } from '../world/simulator/trace-difference.ts';
+import { describeFirstDifference } from '../world/simulator/trace-difference.ts';
 import { summarizeClientMethods } from './client-methods.ts';
 import { EnvironmentMask } from './environment/masking.ts';
 import { simulateInMatchingEnvironment } from './environment/rerun.ts';
@@ -198,7 +198,7 @@ async function checkDeterminism(
     const trial = await judgeRun(unjudged);
     // A crash in a later run alone may come from what the first has left behind.
     if (failures.length > 0 ? earlierRuns === 0 : hasFailed(trial)) return trial;
-    const difference = firstDifference(previousTrace, trace, nodesOf(spec));
+    const difference = describeFirstDifference(previousTrace, trace, nodesOf(spec));
     if (difference === null) return trial;
     if (failures.length > 0 || earlierRuns > WARM_UPS_MAX)
       throw new ReasonError(await explainNondeterminism(difference, unjudged.loadedFiles));

@@ -7,7 +7,7 @@
  * loss lengthens the period.
  */
 
-import type { Core } from '../../world/simulator/core.ts';
+import type { SimulatorState } from '../../world/simulator/state.ts';
 import type { SnapshotChunk } from '../raft/messages.ts';
 import type { RaftProtocol } from '../replica/host.ts';
 import type { Observed } from './observed.ts';
@@ -27,7 +27,7 @@ interface Standing {
 }
 
 export class CatchingUp {
-  private readonly core: Core<RaftProtocol>;
+  private readonly core: SimulatorState<RaftProtocol>;
   private readonly nodes: readonly Observed[];
   private readonly standings: readonly Standing[];
   private readonly electionNs: number;
@@ -36,7 +36,7 @@ export class CatchingUp {
   private term = 0;
   private nextLookAt = 0;
 
-  constructor(core: Core<RaftProtocol>, nodes: readonly Observed[]) {
+  constructor(core: SimulatorState<RaftProtocol>, nodes: readonly Observed[]) {
     this.core = core;
     this.nodes = nodes;
     this.standings = nodes.map(() => ({ since: 0, commit: 0, goal: 0, snapshot: 0, offset: -1 }));
@@ -99,7 +99,7 @@ export class CatchingUp {
       standing.goal = leader.view.commit;
     }
     if (now - standing.since <= this.boundNs) return;
-    this.core.violated({
+    this.core.reportViolation({
       invariant: 'left behind',
       kind: 'liveness',
       summary:

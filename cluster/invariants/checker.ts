@@ -12,9 +12,9 @@ import { addLogExcerpts } from '../../world/raft-rules/log-excerpts.ts';
 import { logMatching } from '../../world/raft-rules/log-matching.ts';
 import { nothingForgotten } from '../../world/raft-rules/nothing-forgotten.ts';
 import { stateMachineSafety } from '../../world/raft-rules/state-machine-safety.ts';
-import type { Core } from '../../world/simulator/core.ts';
 import type { OpenRequest, SimulatedNode } from '../../world/simulator/node.ts';
-import type { Watch } from '../../world/simulator/watch.ts';
+import type { SimulatorState } from '../../world/simulator/state.ts';
+import type { InvariantWatch } from '../../world/simulator/watch.ts';
 import { jsonEqual } from '../kv/json-value.ts';
 import type { SnapshotChunk } from '../raft/messages.ts';
 import type { NodeId, PeerFrame } from '../raft/types.ts';
@@ -51,7 +51,7 @@ import { snapshotPosition } from './snapshot-position.ts';
 /** For each hook, its implementations across all invariants. */
 type Hooks = { readonly [hook in keyof Omit<Invariant, 'frames'>]-?: readonly NonNullable<Invariant[hook]>[] };
 
-type MakeInvariant = (shared: Shared, history: CommittedHistory, core: Core<RaftProtocol>) => Invariant;
+type MakeInvariant = (shared: Shared, history: CommittedHistory, core: SimulatorState<RaftProtocol>) => Invariant;
 
 /** State invariants: they must hold however the state was reached. */
 export const STATES: readonly MakeInvariant[] = [
@@ -92,9 +92,9 @@ const ALL = [...STATES, ...REASONS, draining];
 /** What must hold even where stale reads are allowed. */
 export const WITHOUT_READS = ALL.filter((make) => make !== currentReads && make !== readReasons);
 
-export class InvariantChecker implements Watch, Shared {
+export class InvariantChecker implements InvariantWatch, Shared {
   readonly nodes: readonly Observed[];
-  private readonly core: Core<RaftProtocol>;
+  private readonly core: SimulatorState<RaftProtocol>;
   private readonly invariants: readonly Invariant[];
   private readonly hooks: Omit<Hooks, FrameHook>;
   private readonly byType = new Map<string, Pick<Hooks, FrameHook>>();
@@ -110,7 +110,7 @@ export class InvariantChecker implements Watch, Shared {
   private afterCause: Hooks['heard'] = [];
   private handling: SimulatedNode | null = null;
 
-  constructor(core: Core<RaftProtocol>, invariantsOf: readonly MakeInvariant[] = ALL) {
+  constructor(core: SimulatorState<RaftProtocol>, invariantsOf: readonly MakeInvariant[] = ALL) {
     this.core = core;
     this.nodes = core.nodes.map((node) => new Observed(node));
     this.leadership = new Leadership(core, this.nodes);
@@ -153,7 +153,7 @@ export class InvariantChecker implements Watch, Shared {
     nodes: readonly NodeId[],
     facts: { readonly [name: string]: Json },
   ): void {
-    this.core.violated({
+    this.core.reportViolation({
       invariant,
       kind: 'safety',
       summary,
@@ -166,7 +166,7 @@ export class InvariantChecker implements Watch, Shared {
 
   onStart(node: SimulatedNode): void {
     const seen = this.nodes[node.index] as Observed;
-    seen.replica = node.life?.hosted as InspectableReplica;
+    seen.replica = node.incarnation?.hosted as InspectableReplica;
     seen.view = seen.replica.inspect().raft;
     for (const started of this.hooks.started) started(seen);
     for (const applied of this.hooks.applied) applied(seen);
@@ -217,7 +217,7 @@ export class InvariantChecker implements Watch, Shared {
     seen.remember(from);
   }
 
-  onHear(node: SimulatedNode, from: SimulatedNode, frame: PeerFrame, sentAt: number): void {
+  onReceive(node: SimulatedNode, from: SimulatedNode, frame: PeerFrame, sentAt: number): void {
     this.cause = { from: from.id, frame };
     this.handling = node;
     const seen = this.nodes[node.index] as Observed;

@@ -4,7 +4,7 @@
  */
 
 import type { CommittedHistory } from '../../world/raft-rules/committed-history.ts';
-import type { Core } from '../../world/simulator/core.ts';
+import type { SimulatorState } from '../../world/simulator/state.ts';
 import type { RaftProtocol } from '../replica/host.ts';
 import { segmentNumber } from '../replica/log-format.ts';
 import type { Invariant, Shared } from './invariant.ts';
@@ -13,7 +13,7 @@ import { type NodeState, TRANSIENT_STATES } from './transient-states.ts';
 
 const MILLION = 1_000_000;
 
-export function draining(shared: Shared, _history: CommittedHistory, core: Core<RaftProtocol>): Invariant {
+export function draining(shared: Shared, _history: CommittedHistory, core: SimulatorState<RaftProtocol>): Invariant {
   const electionNs = core.options.settings.tickNs * core.options.settings.electionTicks;
   const nextLookAt = core.nodes.map(() => 0);
   /** For each node and state, the occurrence at the last look, and when it was first seen. */
@@ -55,7 +55,7 @@ export function draining(shared: Shared, _history: CommittedHistory, core: Core<
   };
 }
 
-function stateOf({ node: { life, files }, view, replica }: Observed, now: number): NodeState | null {
+function stateOf({ node: { incarnation: life, files }, view, replica }: Observed, now: number): NodeState | null {
   if (life === null || replica === null) return null;
   return {
     view,

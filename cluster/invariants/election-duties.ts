@@ -9,7 +9,7 @@
  * excused only by changes to its own process, clock, disk or membership.
  */
 
-import type { Core } from '../../world/simulator/core.ts';
+import type { SimulatorState } from '../../world/simulator/state.ts';
 import type { PeerFrame } from '../raft/types.ts';
 import type { RaftProtocol } from '../replica/host.ts';
 import type { Heard, Shared } from './invariant.ts';
@@ -25,7 +25,7 @@ const SYNCS = 4;
 const TICKS = 3;
 
 export class ElectionDuties {
-  private readonly core: Core<RaftProtocol>;
+  private readonly core: SimulatorState<RaftProtocol>;
   private readonly shared: Pick<Shared, 'reportViolation'>;
   private readonly nodes: readonly Observed[];
   private readonly electionNs: number;
@@ -36,7 +36,7 @@ export class ElectionDuties {
   private readonly sentAway: boolean[];
   private nextLookAt = 0;
 
-  constructor(core: Core<RaftProtocol>, shared: Pick<Shared, 'reportViolation'>, nodes: readonly Observed[]) {
+  constructor(core: SimulatorState<RaftProtocol>, shared: Pick<Shared, 'reportViolation'>, nodes: readonly Observed[]) {
     this.core = core;
     this.shared = shared;
     this.nodes = nodes;
@@ -97,7 +97,7 @@ export class ElectionDuties {
       const bound = Math.ceil((OVERDUE_TIMEOUTS * this.electionNs + this.slackNs) * slowness);
       if (now - since <= bound) continue;
       const { events } = this.core;
-      this.core.violated({
+      this.core.reportViolation({
         invariant: 'overdue campaign',
         kind: 'liveness',
         summary:

@@ -14,8 +14,8 @@
  * any number of times, so only "cut-off leader" is checked.
  */
 
-import type { Core } from '../../world/simulator/core.ts';
 import type { SimulatorOptions } from '../../world/simulator/options.ts';
+import type { SimulatorState } from '../../world/simulator/state.ts';
 import type { NodeId } from '../raft/types.ts';
 import type { RaftProtocol } from '../replica/host.ts';
 import type { Observed } from './observed.ts';
@@ -48,7 +48,7 @@ interface Reign {
 }
 
 export class Leadership {
-  private readonly core: Core<RaftProtocol>;
+  private readonly core: SimulatorState<RaftProtocol>;
   private readonly nodes: readonly Observed[];
   /** The minimum election timeout, in nanoseconds. */
   private readonly electionNs: number;
@@ -63,7 +63,7 @@ export class Leadership {
   private servedAt = 0;
   private nextLookAt = 0;
 
-  constructor(core: Core<RaftProtocol>, nodes: readonly Observed[]) {
+  constructor(core: SimulatorState<RaftProtocol>, nodes: readonly Observed[]) {
     this.core = core;
     this.nodes = nodes;
     const { tickNs, electionTicks } = core.options.settings;
@@ -267,7 +267,7 @@ export class Leadership {
     facts: { readonly [name: string]: number },
   ): void {
     const { events, now } = this.core;
-    this.core.violated({ invariant, kind: 'liveness', summary, nodes, event: events, at: now, facts });
+    this.core.reportViolation({ invariant, kind: 'liveness', summary, nodes, event: events, at: now, facts });
   }
 }
 

@@ -7,7 +7,7 @@
 
 import type { Json } from '../../history/operation.ts';
 import type { CommittedHistory } from '../../world/raft-rules/committed-history.ts';
-import type { Core } from '../../world/simulator/core.ts';
+import type { SimulatorState } from '../../world/simulator/state.ts';
 import { jsonBytes } from '../raft/log.ts';
 import { MEMBERS_MAX } from '../raft/membership.ts';
 import type { Append, SnapshotChunk } from '../raft/messages.ts';
@@ -21,7 +21,7 @@ import type { Observed } from './observed.ts';
 
 type Failed = Extract<ClientResponse, { readonly ok: false }>;
 
-export function limitsKept(shared: Shared, _history: CommittedHistory, core: Core<RaftProtocol>): Invariant {
+export function limitsKept(shared: Shared, _history: CommittedHistory, core: SimulatorState<RaftProtocol>): Invariant {
   const { limits, snapshotChunkBytes } = core.options.settings;
 
   const check = ({ id }: Observed, size: number, limit: number, what: string): void => {
@@ -40,7 +40,7 @@ export function limitsKept(shared: Shared, _history: CommittedHistory, core: Cor
     switch (error) {
       case 'overloaded':
         return (
-          (node.life?.unanswered.size ?? 0) >= limits.pendingMax ||
+          (node.incarnation?.unanswered.size ?? 0) >= limits.pendingMax ||
           view.lastIndex - view.commit >= limits.uncommittedMax
         );
       case 'too-large':

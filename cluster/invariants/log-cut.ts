@@ -4,7 +4,7 @@
  */
 
 import type { CommittedHistory } from '../../world/raft-rules/committed-history.ts';
-import type { Core } from '../../world/simulator/core.ts';
+import type { SimulatorState } from '../../world/simulator/state.ts';
 import type { RaftProtocol } from '../replica/host.ts';
 import { SNAPSHOT_FILE } from '../replica/snapshot-file.ts';
 import type { Invariant, Shared } from './invariant.ts';
@@ -18,7 +18,7 @@ const LONGEST_NS = 300_000_000;
 /** A low estimate of an entry's size. */
 const ENTRY_BYTES = 60;
 
-export function logCut(shared: Shared, _history: CommittedHistory, core: Core<RaftProtocol>): Invariant {
+export function logCut(shared: Shared, _history: CommittedHistory, core: SimulatorState<RaftProtocol>): Invariant {
   const { settings, disk } = core.options;
   const threshold = settings.snapshotThresholdBytes;
   /** For each node, when its log became too long. */

@@ -4,7 +4,7 @@
  */
 
 import type { CommittedHistory } from '../../world/raft-rules/committed-history.ts';
-import type { Core } from '../../world/simulator/core.ts';
+import type { SimulatorState } from '../../world/simulator/state.ts';
 import type { CatchUp } from '../raft/core.ts';
 import type { RaftProtocol } from '../replica/host.ts';
 import type { Invariant, Shared } from './invariant.ts';
@@ -19,7 +19,7 @@ interface Wait {
   readonly since: number;
 }
 
-export function newVoters(shared: Shared, _history: CommittedHistory, core: Core<RaftProtocol>): Invariant {
+export function newVoters(shared: Shared, _history: CommittedHistory, core: SimulatorState<RaftProtocol>): Invariant {
   const waitNs = WAIT_TIMEOUTS * core.options.settings.tickNs * core.options.settings.electionTicks;
   const waits = shared.nodes.map((): Wait | null => null);
   const unjustified = ({ id, view: { term, membershipIndex } }: Observed, what: string): void =>

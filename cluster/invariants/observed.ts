@@ -27,7 +27,7 @@ export class Observed extends ObservedNode<RaftView> {
   readonly durable = new DurableState();
   /** Whether a fault wiped or damaged the node's disk, so that it may have lost data it acknowledged. */
   get excused(): boolean {
-    return this.node.excused !== null;
+    return this.node.diskDamage !== null;
   }
 
   /** The live state. Only valid while the node is up and has been restored from its disk. */

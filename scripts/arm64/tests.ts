@@ -6,7 +6,7 @@ import { build, type Plugin } from 'esbuild';
 import { runCompiler } from '../../runtime/c-compiler.ts';
 import { ordealDirectory } from '../../runtime/compiled.ts';
 import { LANGUAGES } from '../../test/systems/simulated-programs/languages.ts';
-import { compileCases } from '../../test/world/simulator/programs/pairing.ts';
+import { compileCases } from '../../test/world/simulator/tracer/run-cases.ts';
 import { ensureTracerBuilt } from '../../world/simulator/programs/build.ts';
 import { CACHE } from './image.ts';
 

@@ -19,7 +19,12 @@ import { parseSpec } from '../../trial/spec/spec.ts';
 import { listSupportedFaults } from '../../trial/spec/supported.ts';
 import { faultsOf } from '../../trial/spec/system-faults.ts';
 import { isSameOracle, type Oracle } from '../../trial/verdict/oracle.ts';
-import { CALM_DISK, CALM_NETWORK, CALM_PROCESS, TRUE_CLOCKS } from '../../world/simulator/options.ts';
+import {
+  EXACT_CLOCKS,
+  FAULT_FREE_DISK,
+  FAULT_FREE_NETWORK,
+  FAULT_FREE_PROCESS,
+} from '../../world/simulator/options.ts';
 import type { Runner } from '../runner.ts';
 import { runSeries, type SeriesOptions } from '../series.ts';
 import type { TrialSummary } from '../summary.ts';
@@ -119,10 +124,10 @@ export function buildReplayCandidate(plan: ReplayPlan, number: number): ReplayCa
     schedule,
     simulation: {
       replica: TUNING,
-      network: { ...CALM_NETWORK, latencyNs: { min: 100_000, max: latencyMaxNs } },
-      disk: { ...CALM_DISK, syncNs: { min: 100_000, max: syncMaxNs } },
-      process: CALM_PROCESS,
-      clock: TRUE_CLOCKS,
+      network: { ...FAULT_FREE_NETWORK, latencyNs: { min: 100_000, max: latencyMaxNs } },
+      disk: { ...FAULT_FREE_DISK, syncNs: { min: 100_000, max: syncMaxNs } },
+      process: FAULT_FREE_PROCESS,
+      clock: EXACT_CLOCKS,
     },
     // If clients saw the original failure, turn invariants off. They could end the trial before clients see it again.
     check: { ...plan.spec.check, invariants: plan.oracle.violation === 'invariant' },

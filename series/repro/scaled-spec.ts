@@ -5,7 +5,7 @@
 
 import type { ScheduledFault } from '../../nemesis/scheduling/schedule.ts';
 import { type CompleteSpec, specSchema } from '../../trial/spec/schema.ts';
-import type { Range } from '../../world/simulator/options.ts';
+import type { InclusiveRange } from '../../world/simulator/options.ts';
 
 /**
  * The fault parameters (in `asked`) that are waits, and are scaled. Others, such as a clock's offset, set the fault's
@@ -43,7 +43,10 @@ export function stretchSchedule(spec: CompleteSpec, factor: number): CompleteSpe
  */
 export function scaleAllTimes(spec: CompleteSpec, factor: number): CompleteSpec {
   const { simulation, ...rest } = stretchSchedule(spec, factor);
-  const scaleRange = ({ min, max }: Range): Range => ({ min: Math.round(min * factor), max: Math.round(max * factor) });
+  const scaleRange = ({ min, max }: InclusiveRange): InclusiveRange => ({
+    min: Math.round(min * factor),
+    max: Math.round(max * factor),
+  });
   return {
     ...rest,
     ratePerSecond: scaleField(spec, 'ratePerSecond', 1 / factor),

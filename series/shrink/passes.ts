@@ -9,7 +9,12 @@ import type { ScheduledFault } from '../../nemesis/scheduling/schedule.ts';
 import { draws } from '../../seed/draw.ts';
 import type { CompleteSpec } from '../../trial/spec/schema.ts';
 import { nodesOf } from '../../trial/spec/spec.ts';
-import { CALM_DISK, CALM_NETWORK, CALM_PROCESS, TRUE_CLOCKS } from '../../world/simulator/options.ts';
+import {
+  EXACT_CLOCKS,
+  FAULT_FREE_DISK,
+  FAULT_FREE_NETWORK,
+  FAULT_FREE_PROCESS,
+} from '../../world/simulator/options.ts';
 import type { ExecutionDetails } from '../summary.ts';
 
 /**
@@ -53,7 +58,12 @@ function* removeAllBackgroundFaults(spec: CompleteSpec): CandidateGenerator {
   const { simulation } = spec;
   if (simulation === null) return;
   if (yield { ...spec, simulation: null }) return;
-  const faultFree = { network: CALM_NETWORK, disk: CALM_DISK, process: CALM_PROCESS, clock: TRUE_CLOCKS };
+  const faultFree = {
+    network: FAULT_FREE_NETWORK,
+    disk: FAULT_FREE_DISK,
+    process: FAULT_FREE_PROCESS,
+    clock: EXACT_CLOCKS,
+  };
   const candidate = { ...spec, simulation: { ...simulation, ...faultFree } };
   if (!isSameJson(candidate, spec)) yield candidate;
 }
@@ -163,7 +173,12 @@ function* removeKeys(spec: CompleteSpec): CandidateGenerator {
 /** Resets the simulator's settings to their fault-free values, one by one. */
 function* removeEachBackgroundFault(spec: CompleteSpec): CandidateGenerator {
   let current = spec;
-  const faultFree = { network: CALM_NETWORK, disk: CALM_DISK, process: CALM_PROCESS, clock: TRUE_CLOCKS };
+  const faultFree = {
+    network: FAULT_FREE_NETWORK,
+    disk: FAULT_FREE_DISK,
+    process: FAULT_FREE_PROCESS,
+    clock: EXACT_CLOCKS,
+  };
   for (const group of ['network', 'disk', 'process', 'clock'] as const) {
     for (const [name, value] of Object.entries(faultFree[group])) {
       const { simulation } = current;

@@ -12,7 +12,7 @@ import type { Oracle } from '../../trial/verdict/oracle.ts';
 import { ordealInProcess } from '../cli/in-process.ts';
 import { addFile, own, ownSpec } from '../own-definitions.ts';
 import { sharedRunner } from '../series/shared-runner.ts';
-import { observed, SECOND } from '../world/simulator/stand-in.ts';
+import { createRecordingObserver, SECOND } from '../world/simulator/stub-replica.ts';
 
 const { hunted, runner } = sharedRunner();
 const folder = mkdtempSync(path.join(tmpdir(), 'ordeal-nodes-'));
@@ -65,7 +65,7 @@ describe('a user-defined node', () => {
       "host.send('n1', { type: 'short', list: [1, { a: 2 }] }); host.send('n1', { type: 'long', text: 'x'.repeat(9000) });";
     const system = nodeWith('talking', line, { definition: 'nodes: 2,' });
     await addFile('system', system);
-    const seen = observed();
+    const seen = createRecordingObserver();
     const run = await startSystem(ownSpec({ seed: 1, world: 'simulator', system }), '', {
       ...seen,
       invariantBroken() {},

@@ -1,7 +1,4 @@
-/**
- * A node's clock: an integer offset and rate relative to virtual time. Setting it fires the node's pending timers
- * (host.ts).
- */
+/** A simulated node's clock, which faults can skew: an integer offset and rate relative to the world's virtual time. */
 
 const MILLION = 1_000_000;
 
@@ -12,6 +9,7 @@ export const RATE_PPM_MAX = 9_000_000;
 export class NodeClock {
   /** The sum of its jumps. */
   jumpedNs = 0;
+  /** The virtual time at which the clock was last set, and its reading then. */
   private baseTrue = 0;
   private baseLocal = 0;
   private rate = 0;
@@ -42,11 +40,11 @@ export class NodeClock {
   }
 
   /** The first virtual time, not before `now`, at which the clock reads at least `local`. */
-  when(local: number, now: number): number {
-    const missing = local - this.read(now);
-    if (missing <= 0) return now;
-    if (this.rate === 0) return now + missing;
-    let time = now + Math.floor((missing / (MILLION + this.rate)) * MILLION);
+  findTimeOfReading(local: number, now: number): number {
+    const remainingNs = local - this.read(now);
+    if (remainingNs <= 0) return now;
+    if (this.rate === 0) return now + remainingNs;
+    let time = now + Math.floor((remainingNs / (MILLION + this.rate)) * MILLION);
     while (time > now && this.read(time - 1) >= local) time--;
     while (this.read(time) < local) time++;
     return time;

@@ -5,7 +5,7 @@
 
 import { CLEAR_LINK, isSameLinkRule, type LinkRule } from '../world.ts';
 
-export class Conditions {
+export class FaultConditions {
   /** Time of the last change to any node or link. */
   changedAt = 0;
   /** When a paused node last resumed. It then handles its queued events, however old. */
@@ -26,18 +26,18 @@ export class Conditions {
   }
 
   /** `until` is the current time, or the time when the fault's effects end. */
-  nodeTouched(node: number, until: number): void {
+  noteNodeChange(node: number, until: number): void {
     this.changedAt = Math.max(this.changedAt, until);
     this.nodeSince[node] = Math.max(this.nodeSince[node] as number, until);
   }
 
-  linkTouched(from: number, to: number, rule: LinkRule, now: number): void {
+  noteLinkChange(from: number, to: number, rule: LinkRule, now: number): void {
     this.changedAt = Math.max(this.changedAt, now);
     if (rule.delayNs > 0 || rule.jitterNs > 0 || rule.bytesPerSecond > 0 || rule.reorderPpm > 0) this.slowed = true;
     const link = from * this.#nodes + to;
-    const clear = isSameLinkRule(rule, CLEAR_LINK);
-    if (clear && this.#linkClear[link]) return;
-    this.#linkClear[link] = clear;
+    const isClear = isSameLinkRule(rule, CLEAR_LINK);
+    if (isClear && this.#linkClear[link]) return;
+    this.#linkClear[link] = isClear;
     this.#linkSince[link] = now;
   }
 
@@ -46,9 +46,9 @@ export class Conditions {
    * now.
    */
   connectedSince(a: number, b: number): number {
-    const there = a * this.#nodes + b;
-    const back = b * this.#nodes + a;
-    if (!this.#linkClear[there] || !this.#linkClear[back]) return Number.POSITIVE_INFINITY;
-    return Math.max(this.#linkSince[there] as number, this.#linkSince[back] as number);
+    const outbound = a * this.#nodes + b;
+    const inbound = b * this.#nodes + a;
+    if (!this.#linkClear[outbound] || !this.#linkClear[inbound]) return Number.POSITIVE_INFINITY;
+    return Math.max(this.#linkSince[outbound] as number, this.#linkSince[inbound] as number);
   }
 }

@@ -21,7 +21,7 @@ interface File {
   /** Bytes up to here survive a crash. */
   durable: number;
   /** Whether the directory entry is durable. If not, a crash may lose the whole file. */
-  entered: boolean;
+  hasDurableEntry: boolean;
 }
 
 /** A sync or replace in progress. They complete in order. */
@@ -97,7 +97,7 @@ export class SimulatedFiles {
   append(name: string, bytes: Uint8Array): void {
     let file = this.files.get(name);
     if (file === undefined) {
-      file = { bytes: new Uint8Array(Math.max(1024, bytes.length * 2)), length: 0, durable: 0, entered: false };
+      file = { bytes: new Uint8Array(Math.max(1024, bytes.length * 2)), length: 0, durable: 0, hasDurableEntry: false };
       this.files.set(name, file);
     }
     const length = file.length + bytes.length;
@@ -142,14 +142,14 @@ export class SimulatedFiles {
    * lost, and which recent removals are undone. Everything that remains is durable.
    */
   crash(options: DiskOptions, draw: Draw): CrashDamage {
-    let which = 0;
+    let drawIndex = 0;
     // The disk works in order, so a prefix of the pending operations may have completed without being reported.
     const operationsUnderWay = this.pending.length;
-    const done = below(draw(0, which++), operationsUnderWay + 1);
-    for (const operation of this.pending.slice(0, done)) this.makeDurable(operation);
+    const completedCount = below(draw(0, drawIndex++), operationsUnderWay + 1);
+    for (const operation of this.pending.slice(0, completedCount)) this.makeDurable(operation);
     this.pending = [];
     // The first few removals may already be durable. Undo the rest, unless the file name has been reused.
-    const removalsKept = below(draw(0, which++), this.removals.length + 1);
+    const removalsKept = below(draw(0, drawIndex++), this.removals.length + 1);
     for (const { name, file } of this.removals.slice(removalsKept)) {
       const newer = this.files.get(name);
       if (newer !== undefined && newer.durable > 0) continue;
@@ -165,16 +165,16 @@ export class SimulatedFiles {
     let fileNumber = 0;
     for (const [name, file] of [...this.files].sort(([a], [b]) => (a < b ? -1 : 1))) {
       fileNumber++;
-      if (!file.entered && chance(draw(fileNumber, 0, 9), 500_000)) {
+      if (!file.hasDurableEntry && chance(draw(fileNumber, 0, 9), 500_000)) {
         this.files.delete(name);
         this.total -= file.length;
         unsyncedBytes += file.length;
         continue;
       }
-      file.entered = true;
+      file.hasDurableEntry = true;
       if (file.durable === file.length) continue;
       const unsynced = file.length - file.durable;
-      const kept = damage(file, options, (sector, what) => draw(fileNumber, sector, what));
+      const kept = damageUnsyncedSectors(file, options, (sector, decision) => draw(fileNumber, sector, decision));
       unsyncedBytes += unsynced;
       keptBytes += kept.bytes;
       holes += kept.holes;
@@ -189,8 +189,8 @@ export class SimulatedFiles {
   flipBit(name: string, bit: number): boolean {
     const file = this.files.get(name);
     if (file === undefined || file.length === 0) return false;
-    const at = Math.floor(bit / 8) % file.length;
-    file.bytes[at] = (file.bytes[at] as number) ^ (1 << (bit & 7));
+    const offset = Math.floor(bit / 8) % file.length;
+    file.bytes[offset] = (file.bytes[offset] as number) ^ (1 << (bit & 7));
     return true;
   }
 
@@ -206,10 +206,10 @@ export class SimulatedFiles {
     if (content !== null) {
       const old = this.files.get(name);
       this.total += content.length - (old?.length ?? 0);
-      this.files.set(name, { bytes: content, length: content.length, durable: content.length, entered: true });
+      this.files.set(name, { bytes: content, length: content.length, durable: content.length, hasDurableEntry: true });
     } else if (file !== null) {
       file.durable = Math.max(file.durable, Math.min(operation.length, file.length));
-      file.entered = true;
+      file.hasDurableEntry = true;
     }
     while (this.removals.length > 0 && (this.removals[0]?.number ?? 0) <= operation.removals) this.removals.shift();
   }
@@ -219,29 +219,30 @@ export class SimulatedFiles {
  * Keeps, tears or drops each unsynced sector of a file (counted from the file's start), and shortens the file
  * accordingly.
  */
-function damage(
+function damageUnsyncedSectors(
   file: File,
   options: DiskOptions,
-  draw: (sector: number, what: number) => number,
+  draw: (sector: number, decision: number) => number,
 ): { readonly bytes: number; readonly holes: number } {
   let bytes = 0;
   let holes = 0;
   let end = file.durable;
-  for (let at = file.durable; at < file.length; ) {
-    const sector = Math.floor(at / SECTOR_BYTES);
+  for (let offset = file.durable; offset < file.length; ) {
+    const sector = Math.floor(offset / SECTOR_BYTES);
     const sectorEnd = Math.min(file.length, (sector + 1) * SECTOR_BYTES);
     const fate = below(draw(sector, 0), 1_000_000);
-    let keptTo = at;
+    let keptTo = offset;
     if (fate < options.keptSectorPpm) keptTo = sectorEnd;
-    else if (fate < options.keptSectorPpm + options.tornSectorPpm) keptTo = at + below(draw(sector, 1), sectorEnd - at);
-    if (keptTo > at) {
+    else if (fate < options.keptSectorPpm + options.tornSectorPpm)
+      keptTo = offset + below(draw(sector, 1), sectorEnd - offset);
+    if (keptTo > offset) {
       // Gaps before surviving bytes read as zeros.
-      if (end < at) holes++;
-      bytes += keptTo - at;
+      if (end < offset) holes++;
+      bytes += keptTo - offset;
       end = keptTo;
     }
     file.bytes.fill(0, keptTo, sectorEnd);
-    at = sectorEnd;
+    offset = sectorEnd;
   }
   file.length = end;
   return { bytes, holes };

@@ -69,12 +69,12 @@ export class EventHeap<Subject> {
   }
 
   /** The subjects of all pending events of one kind, in firing order. */
-  waiting(kind: number): Subject[] {
-    const at = (place: number): number => this.times[place] as number;
-    return Array.from({ length: this.size }, (_, place) => place)
-      .filter((place) => this.kinds[this.slots[place] as number] === kind)
-      .sort((a, b) => at(a) - at(b) || (this.sequences[a] as number) - (this.sequences[b] as number))
-      .map((place) => this.subjects[this.slots[place] as number] as Subject);
+  listPending(kind: number): Subject[] {
+    const timeAt = (index: number): number => this.times[index] as number;
+    return Array.from({ length: this.size }, (_, index) => index)
+      .filter((index) => this.kinds[this.slots[index] as number] === kind)
+      .sort((a, b) => timeAt(a) - timeAt(b) || (this.sequences[a] as number) - (this.sequences[b] as number))
+      .map((index) => this.subjects[this.slots[index] as number] as Subject);
   }
 
   /** Forgets every waiting event. */
@@ -88,26 +88,26 @@ export class EventHeap<Subject> {
 
   private siftUp(start: number, time: number, sequence: number, slot: number): void {
     const { times, sequences, slots } = this;
-    let at = start;
-    while (at > 0) {
-      const parent = (at - 1) >> 2;
+    let index = start;
+    while (index > 0) {
+      const parent = (index - 1) >> 2;
       // A new event has the highest sequence number, so it stays below a parent with the same time.
       if ((times[parent] as number) <= time) break;
-      times[at] = times[parent] as number;
-      sequences[at] = sequences[parent] as number;
-      slots[at] = slots[parent] as number;
-      at = parent;
+      times[index] = times[parent] as number;
+      sequences[index] = sequences[parent] as number;
+      slots[index] = slots[parent] as number;
+      index = parent;
     }
-    times[at] = time;
-    sequences[at] = sequence;
-    slots[at] = slot;
+    times[index] = time;
+    sequences[index] = sequence;
+    slots[index] = slot;
   }
 
   private siftDown(time: number, sequence: number, slot: number, size: number): void {
     const { times, sequences, slots } = this;
-    let at = 0;
+    let index = 0;
     for (;;) {
-      const first = 4 * at + 1;
+      const first = 4 * index + 1;
       if (first >= size) break;
       let child = first;
       let earliest = times[first] as number;
@@ -123,14 +123,14 @@ export class EventHeap<Subject> {
         earliest = otherTime;
       }
       if (time < earliest || (time === earliest && sequence < (sequences[child] as number))) break;
-      times[at] = times[child] as number;
-      sequences[at] = sequences[child] as number;
-      slots[at] = slots[child] as number;
-      at = child;
+      times[index] = times[child] as number;
+      sequences[index] = sequences[child] as number;
+      slots[index] = slots[child] as number;
+      index = child;
     }
-    times[at] = time;
-    sequences[at] = sequence;
-    slots[at] = slot;
+    times[index] = time;
+    sequences[index] = sequence;
+    slots[index] = slot;
   }
 
   private grow(): void {
@@ -139,16 +139,16 @@ export class EventHeap<Subject> {
       throw new RangeError(
         `more than ${EVENTS_MAX / 2} simulated events are waiting: something schedules without bound`,
       );
-    this.times = copied(new Float64Array(capacity), this.times);
-    this.sequences = copied(new Float64Array(capacity), this.sequences);
-    this.slots = copied(new Uint32Array(capacity), this.slots);
-    this.kinds = copied(new Uint8Array(capacity), this.kinds);
-    this.nodes = copied(new Int32Array(capacity), this.nodes);
-    this.free = copied(new Uint32Array(capacity), this.free);
+    this.times = copyInto(new Float64Array(capacity), this.times);
+    this.sequences = copyInto(new Float64Array(capacity), this.sequences);
+    this.slots = copyInto(new Uint32Array(capacity), this.slots);
+    this.kinds = copyInto(new Uint8Array(capacity), this.kinds);
+    this.nodes = copyInto(new Int32Array(capacity), this.nodes);
+    this.free = copyInto(new Uint32Array(capacity), this.free);
   }
 }
 
-function copied<A extends { set(from: A): void }>(into: A, from: A): A {
+function copyInto<A extends { set(from: A): void }>(into: A, from: A): A {
   into.set(from);
   return into;
 }

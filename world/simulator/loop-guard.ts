@@ -1,7 +1,7 @@
 /**
- * Breaks out of a simulation whose time stands still, because code loops or timers without delay never end. A busy or
- * suspended machine looks the same, so the simulation must be run again. It is a loop only if it stands still at the
- * same virtual moment.
+ * Breaks out of a simulation whose virtual time stands still, because a user's code loops or keeps setting timers
+ * without delay. It runs the world in slices with a real time limit. A busy or suspended machine can exceed that too,
+ * so the caller runs the trial again with `suspectedAt`: it is a loop only if it stands still at the same virtual time.
  */
 
 import { createContext, Script } from 'node:vm';
@@ -10,12 +10,12 @@ import type { SimulatedWorld } from './world.ts';
 /** `performance.now` is off limits while a user's node runs. */
 const realMs = performance.now.bind(performance);
 /** Only a script can be given a time limit. */
-const calling = new Script('slice()');
+const sliceScript = new Script('slice()');
 const context = createContext({ slice: null });
 
 /** Real time between checks for signals and progress. */
 const SLICE_MS = 50;
-/** A handler may take this long. A first suspicion is cheap, so it comes sooner. */
+/** The time limit of a slice. It is shorter in the first run, where a false alarm only costs a second run. */
 export const STUCK_MS = { first: 1000, again: 3000 };
 /** No handler causes this many events without any delay. */
 const ENDLESS_EVENTS = 10_000;
@@ -32,43 +32,44 @@ export class LoopGuard {
   /** The trace before the suspected moment. What a loop adds to it depends on the machine's speed. */
   traceBefore = '';
   readonly #suspectedAt: number | null;
-  readonly #began = realMs();
+  readonly #startedAtMs = realMs();
 
   constructor(suspectedAt: number | null) {
     this.#suspectedAt = suspectedAt;
   }
 
-  /** Runs the world for a short while, or until `over()`. Throws if time stands still. */
-  slice(
+  /** Runs the world for a short while, or until `isFinished()`. Throws if time stands still. */
+  runSlice(
     world: Pick<SimulatedWorld, 'now' | 'events' | 'runUntil' | 'traceHash' | 'lastNode'>,
-    over: () => boolean,
+    isFinished: () => boolean,
   ): void {
     const suspectedAt = this.#suspectedAt;
-    const isBefore = suspectedAt !== null && world.now < suspectedAt - 1;
+    const isBeforeSuspectedTime = suspectedAt !== null && world.now < suspectedAt - 1;
     if (suspectedAt !== null && (world.now < suspectedAt || this.traceBefore === ''))
       this.traceBefore = world.traceHash();
     const until = realMs() + SLICE_MS;
-    const lookEvery = suspectedAt === null ? 32 : 1;
+    const checkInterval = suspectedAt === null ? 32 : 1;
     let now = world.now;
-    let atOnce = 0;
-    let moments = 0;
+    let eventsAtSameTime = 0;
+    let timeAdvances = 0;
     const isDone = (): boolean => {
-      if (over()) return true;
-      atOnce++;
+      if (isFinished()) return true;
+      eventsAtSameTime++;
       if (world.now === now) return false;
-      [now, atOnce] = [world.now, 0];
-      return ++moments % lookEvery === 0 && now !== suspectedAt && realMs() > until;
+      now = world.now;
+      eventsAtSameTime = 0;
+      return ++timeAdvances % checkInterval === 0 && now !== suspectedAt && realMs() > until;
     };
     // A long simulation has long pauses for garbage collection, and is expensive to run again.
     const timeout = Math.ceil(
-      Math.max(STUCK_MS[suspectedAt === null ? 'first' : 'again'], (realMs() - this.#began) / 10),
+      Math.max(STUCK_MS[suspectedAt === null ? 'first' : 'again'], (realMs() - this.#startedAtMs) / 10),
     );
-    context.slice = () => world.runUntil(isDone, isBefore ? suspectedAt - 1 : world.now + 1e9);
+    context.slice = () => world.runUntil(isDone, isBeforeSuspectedTime ? suspectedAt - 1 : world.now + 1e9);
     try {
-      calling.runInContext(context, { timeout, displayErrors: false });
+      sliceScript.runInContext(context, { timeout, displayErrors: false });
     } catch (error) {
       if ((error as NodeJS.ErrnoException).code === 'ERR_SCRIPT_EXECUTION_TIMEOUT')
-        this.standstill = { at: world.now, node: world.lastNode(atOnce > ENDLESS_EVENTS) };
+        this.standstill = { at: world.now, node: world.lastNode(eventsAtSameTime > ENDLESS_EVENTS) };
       throw error;
     } finally {
       context.slice = null;

@@ -1,4 +1,7 @@
-/** Coverage marks of the simulated world itself, in addition to those of its nodes. */
+/**
+ * The simulator's own coverage marks, in addition to those of its nodes. A mark names a rare situation, and is counted
+ * whenever a trial reaches it, which shows what the faults have really exercised.
+ */
 
 export const WORLD_MARKS = {
   'message-from-before-restart': 'a message reached a node that has been restarted since it was sent',

@@ -7,9 +7,10 @@
 import { chance, type Draw, draws } from '../../seed/draw.ts';
 import type { PeerFrame } from '../hosted-node.ts';
 import { CLEAR_LINK, type LinkCounts, type LinkRule, type NodeId } from '../world.ts';
-import type { NetworkOptions, Range } from './options.ts';
+import type { InclusiveRange, NetworkOptions } from './options.ts';
 import { digestOfName } from './trace.ts';
 
+/** The keys of a message's seeded draws. Changing one changes every trace. */
 const LOSS = 0;
 const DUPLICATE = 1;
 const REORDER = 2;
@@ -29,10 +30,10 @@ const RULE_HOLD = 13;
 export const IN_FLIGHT_MAX = 20_000;
 
 /** Why a message did not arrive. */
-export type Loss = 'dropped' | 'cut' | 'lost' | 'link-full';
+export type MessageLoss = 'dropped' | 'cut' | 'lost' | 'link-full';
 
 /** Maps a draw to an inclusive range, even one wider than 32 bits. */
-export function within(range: Range, drawn: number): number {
+export function scaleToRange(range: InclusiveRange, drawn: number): number {
   return range.min + Math.floor((drawn / 4294967296) * (range.max - range.min + 1));
 }
 
@@ -43,10 +44,10 @@ export class SimulatedLink {
   /** Messages sent before the link was last cut carry an older number and are lost with their connection. */
   connection = 0;
 
-  /** The results of `decide`: arrival times, or -1 for none. */
+  /** The results of `decideDelivery`: arrival times, or -1 for none. */
   firstArrival = -1;
   secondArrival = -1;
-  loss: Loss | null = null;
+  loss: MessageLoss | null = null;
 
   sent = 0;
   delivered = 0;
@@ -71,7 +72,7 @@ export class SimulatedLink {
   }
 
   /** Decides whether and when a message sent now arrives. */
-  decide(now: number, options: NetworkOptions, frame: PeerFrame): void {
+  decideDelivery(now: number, options: NetworkOptions, frame: PeerFrame): void {
     this.firstArrival = -1;
     this.secondArrival = -1;
     this.loss = this.route(this.sent++, now, options, frame);
@@ -79,30 +80,30 @@ export class SimulatedLink {
   }
 
   /** Sets the arrival times, or returns why the message is lost. */
-  private route(number: number, now: number, options: NetworkOptions, frame: PeerFrame): Loss | null {
+  private route(number: number, now: number, options: NetworkOptions, frame: PeerFrame): MessageLoss | null {
     const { rule, draw } = this;
     if (rule.drop || rule.cut) return rule.cut ? 'cut' : 'dropped';
     if (this.inFlight >= IN_FLIGHT_MAX) return 'link-full';
-    const troubled = now < (options.troubledUntilNs ?? Infinity) && isTroubled(frame.type, options);
-    if (troubled && options.lossPpm > 0 && chance(draw(number, LOSS), options.lossPpm)) return 'lost';
+    const isFaultTarget = now < (options.troubledUntilNs ?? Infinity) && isTargetedType(frame.type, options);
+    if (isFaultTarget && options.lossPpm > 0 && chance(draw(number, LOSS), options.lossPpm)) return 'lost';
     if (rule.lossPpm > 0 && chance(draw(number, RULE_LOSS), rule.lossPpm)) return 'lost';
     if (options.clogPpm > 0 && chance(draw(number, CLOG), options.clogPpm))
-      this.cloggedUntil = Math.max(this.cloggedUntil, now + within(options.clogNs, draw(number, CLOG_FOR)));
-    this.firstArrival = this.arrival(now, options, number, 0, frame, troubled);
+      this.cloggedUntil = Math.max(this.cloggedUntil, now + scaleToRange(options.clogNs, draw(number, CLOG_FOR)));
+    this.firstArrival = this.drawArrival(now, options, number, 0, frame, isFaultTarget);
     this.inFlight++;
-    const twice =
-      (troubled && options.duplicatePpm > 0 && chance(draw(number, DUPLICATE), options.duplicatePpm)) ||
+    const isDuplicated =
+      (isFaultTarget && options.duplicatePpm > 0 && chance(draw(number, DUPLICATE), options.duplicatePpm)) ||
       (rule.duplicatePpm > 0 && chance(draw(number, RULE_DUPLICATE), rule.duplicatePpm));
-    if (twice) {
+    if (isDuplicated) {
       this.duplicated++;
       this.inFlight++;
-      this.secondArrival = this.arrival(now, options, number, 1, frame, troubled);
+      this.secondArrival = this.drawArrival(now, options, number, 1, frame, isFaultTarget);
     }
     return null;
   }
 
   /** Called when message `number` reaches the receiver. Returns false if the link was closed meanwhile. */
-  arrive(number: number, connection: number): boolean {
+  onArrival(number: number, connection: number): boolean {
     this.inFlight--;
     if (this.rule.drop || connection !== this.connection) {
       this.dropped++;
@@ -129,18 +130,18 @@ export class SimulatedLink {
     return { from, to, sent, delivered, dropped, delayed, duplicated, reordered };
   }
 
-  private arrival(
+  private drawArrival(
     now: number,
     options: NetworkOptions,
     number: number,
     copy: number,
     frame: PeerFrame,
-    troubled: boolean,
+    isFaultTarget: boolean,
   ): number {
     const { rule, draw } = this;
-    if (troubled && options.veryLatePpm > 0 && chance(draw(number, VERY_LATE, copy), options.veryLatePpm)) {
+    if (isFaultTarget && options.veryLatePpm > 0 && chance(draw(number, VERY_LATE, copy), options.veryLatePpm)) {
       if (copy === 0) this.delayed++;
-      return now + within(options.veryLateNs, draw(number, VERY_LATE_BY, copy));
+      return now + scaleToRange(options.veryLateNs, draw(number, VERY_LATE_BY, copy));
     }
     let at = now;
     let delayed = false;
@@ -149,27 +150,27 @@ export class SimulatedLink {
       at = this.freeAt;
       delayed = true;
     }
-    at += within(options.latencyNs, draw(number, LATENCY, copy));
+    at += scaleToRange(options.latencyNs, draw(number, LATENCY, copy));
     if (rule.delayNs > 0 || rule.jitterNs > 0) {
-      at += rule.delayNs + within({ min: 0, max: rule.jitterNs }, draw(number, RULE_JITTER, copy));
+      at += rule.delayNs + scaleToRange({ min: 0, max: rule.jitterNs }, draw(number, RULE_JITTER, copy));
       delayed = true;
     }
-    let free = false;
-    if (troubled && options.reorderPpm > 0 && chance(draw(number, REORDER, copy), options.reorderPpm)) {
-      at += within(options.reorderNs, draw(number, HOLD, copy));
-      free = true;
+    let mayReorder = false;
+    if (isFaultTarget && options.reorderPpm > 0 && chance(draw(number, REORDER, copy), options.reorderPpm)) {
+      at += scaleToRange(options.reorderNs, draw(number, HOLD, copy));
+      mayReorder = true;
     }
     if (rule.reorderPpm > 0 && chance(draw(number, RULE_REORDER, copy), rule.reorderPpm)) {
       at +=
         Math.max(options.latencyNs.max, rule.delayNs) +
-        within({ min: 0, max: rule.jitterNs }, draw(number, RULE_HOLD, copy));
-      free = true;
+        scaleToRange({ min: 0, max: rule.jitterNs }, draw(number, RULE_HOLD, copy));
+      mayReorder = true;
     }
     if (this.cloggedUntil > at) {
       at = this.cloggedUntil;
       delayed = true;
     }
-    if (!free) {
+    if (!mayReorder) {
       if (at < this.lastArrival) at = this.lastArrival;
       this.lastArrival = at;
     }
@@ -185,7 +186,8 @@ export function frameBytes(frame: PeerFrame): number {
 
 const choiceDraw = draws(0, 'simulator.troubled types');
 
-function isTroubled(type: string, { troubledFrames, troubledChoice = 0 }: NetworkOptions): boolean {
+/** Whether the background faults of the options apply to this type of message. */
+function isTargetedType(type: string, { troubledFrames, troubledChoice = 0 }: NetworkOptions): boolean {
   if (troubledChoice > 0) return chance(choiceDraw(troubledChoice, digestOfName(type) >>> 0), 333_333);
   return troubledFrames.length === 0 || troubledFrames.includes(type);
 }

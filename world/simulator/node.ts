@@ -1,6 +1,7 @@
 /**
- * A `SimulatedNode` persists across restarts. A `Life` is one run of that node, from start to exit, and is the Host of
- * that run's hosted node. Once a life has ended, that node can neither send nor receive anything.
+ * A `SimulatedNode` persists across restarts. A `SimulatedIncarnation` is one run of it, from start to exit. It is the
+ * `Host` through which the node's code gets time, randomness, network and disk, and it may inject a crash before each
+ * send or disk operation. Once an incarnation has ended, its code can neither send nor receive anything.
  */
 
 import { below, chance, type Draw, draws } from '../../seed/draw.ts';
@@ -10,7 +11,7 @@ import type { Evidence, HostDiskFault, NodeId, NodeState, WorldObserver } from '
 import { NodeClock } from './clock.ts';
 import { DISK_BYTES_MAX, SimulatedFiles } from './disk.ts';
 import type { EventHeap } from './heap.ts';
-import { within } from './network.ts';
+import { scaleToRange } from './network.ts';
 import type { DiskOptions, ProcessOptions } from './options.ts';
 import { EVENT } from './trace.ts';
 
@@ -25,7 +26,7 @@ export class SimulatedNode {
   readonly clock = new NodeClock();
   readonly files = new SimulatedFiles();
   state: NodeState = 'killed';
-  life: Life | null = null;
+  incarnation: SimulatedIncarnation | null = null;
   /** When the node last started. */
   startedAt = 0;
   /** Number of starts so far. */
@@ -45,13 +46,13 @@ export class SimulatedNode {
   /** The node stopped in the middle of a handler, so it may have done more than a watch has seen. */
   interrupted = false;
   /** How a fault damaged the node's disk, or null if none did. A node with a damaged disk is allowed to halt. */
-  excused: string | null = null;
+  diskDamage: string | null = null;
   /**
    * The node crashes just before the disk operation with this number in its current run. -1 means that no crash is
    * planned.
    */
   crashAtDiskOperation = -1;
-  /** Events handled in the current life. */
+  /** Events handled in the current incarnation. */
   events = 0;
   crashes = 0;
   lastExit: { readonly code: string; readonly reason: string } | null = null;
@@ -69,14 +70,14 @@ export class SimulatedNode {
 
 /** A deadline on a node's own clock. */
 export interface NodeTimer {
-  readonly life: Life;
+  readonly incarnation: SimulatedIncarnation;
   readonly fire: () => void;
-  /** Position among the life's timers, or -1 once it fired or was replaced. */
+  /** Its index among the incarnation's timers, or -1 once it fired or was replaced. */
   position: number;
 }
 
 export interface DiskDone {
-  readonly life: Life;
+  readonly incarnation: SimulatedIncarnation;
   readonly done: () => void;
 }
 
@@ -87,7 +88,7 @@ export interface OpenRequest<P extends NodeProtocol = NodeProtocol> {
   readonly request: P['request'];
   readonly done: (result: RequestResult) => void;
   /** The run of the node that the request was sent to. The connection does not survive a restart. */
-  readonly life: Life;
+  readonly incarnation: SimulatedIncarnation;
   response: NodeResponse | null;
   settled: boolean;
   /**
@@ -99,8 +100,8 @@ export interface OpenRequest<P extends NodeProtocol = NodeProtocol> {
 }
 
 /** The services that the world provides to a running node. Importing their classes would make a cycle. */
-export interface Surroundings {
-  readonly core: {
+export interface IncarnationContext {
+  readonly state: {
     readonly now: number;
     readonly seed: number;
     readonly disk: DiskOptions;
@@ -109,10 +110,10 @@ export interface Surroundings {
     readonly observer: WorldObserver;
     mark(name: string): void;
   };
-  readonly carrier: { send(life: Life, to: NodeId, frame: PeerFrame): void };
+  readonly transport: { send(incarnation: SimulatedIncarnation, to: NodeId, frame: PeerFrame): void };
   readonly clients: { respond(request: OpenRequest, response: NodeResponse): void };
-  statusChanged(life: Life, status: HostedStatus): void;
-  halt(life: Life, code: HaltCode, reason: string): void;
+  statusChanged(incarnation: SimulatedIncarnation, status: HostedStatus): void;
+  halt(incarnation: SimulatedIncarnation, code: HaltCode, reason: string): void;
   mayCrash(node: SimulatedNode): boolean;
   crash(node: SimulatedNode, at: string): void;
 }
@@ -122,7 +123,7 @@ export class CrashedHere extends Error {
   override readonly name = 'CrashedHere';
 }
 
-export class Life implements Host {
+export class SimulatedIncarnation implements Host {
   readonly node: SimulatedNode;
   /** Number of earlier starts of the node. */
   readonly number: number;
@@ -136,8 +137,8 @@ export class Life implements Host {
   diskOperations = 0;
   effects = 0;
 
-  private readonly world: Surroundings;
-  private readonly core: Surroundings['core'];
+  private readonly world: IncarnationContext;
+  private readonly state: IncarnationContext['state'];
   private readonly drawsByPurpose = new Map<string, Draw>();
   private readonly crashDraw: Draw;
   private readonly syncDraw: Draw;
@@ -147,56 +148,56 @@ export class Life implements Host {
   /** The disk operation before which the latest snapshot install may crash. */
   private installStep = -1;
 
-  constructor(world: Surroundings, node: SimulatedNode, number: number) {
+  constructor(world: IncarnationContext, node: SimulatedNode, number: number) {
     this.world = world;
-    this.core = world.core;
+    this.state = world.state;
     this.node = node;
     this.number = number;
-    this.crashDraw = draws(world.core.seed, `simulator.crash ${node.id}`);
-    this.syncDraw = draws(world.core.seed, `simulator.sync ${node.id}`);
+    this.crashDraw = draws(world.state.seed, `simulator.crash ${node.id}`);
+    this.syncDraw = draws(world.state.seed, `simulator.sync ${node.id}`);
     this.disk = this.openDisk();
   }
 
   now(): number {
-    return this.node.clock.read(this.core.now);
+    return this.node.clock.read(this.state.now);
   }
 
   after(delayNs: number, fire: () => void): void {
     if (!this.alive) return;
-    const { now } = this.core;
+    const { now } = this.state;
     const { clock } = this.node;
-    const timer: NodeTimer = { life: this, fire, position: this.timers.length };
+    const timer: NodeTimer = { incarnation: this, fire, position: this.timers.length };
     this.timers.push(timer);
-    const at = clock.when(clock.read(now) + Math.max(0, Math.ceil(delayNs)), now);
-    this.core.heap.push(at, EVENT.nodeTimer, this.node.index, timer);
+    const at = clock.findTimeOfReading(clock.read(now) + Math.max(0, Math.ceil(delayNs)), now);
+    this.state.heap.push(at, EVENT.nodeTimer, this.node.index, timer);
   }
 
-  random(purpose: string, which: number): number {
+  random(purpose: string, index: number): number {
     let draw = this.drawsByPurpose.get(purpose);
     if (draw === undefined) {
-      draw = draws(this.core.seed, `replica.${purpose} ${this.node.id} ${this.number}`);
+      draw = draws(this.state.seed, `replica.${purpose} ${this.node.id} ${this.number}`);
       this.drawsByPurpose.set(purpose, draw);
     }
-    return draw(which);
+    return draw(index);
   }
 
   send(to: NodeId, frame: PeerFrame): void {
     if (!this.alive) return;
-    this.effect();
-    this.world.carrier.send(this, to, frame);
+    this.beforeEffect();
+    this.world.transport.send(this, to, frame);
   }
 
   respond(connection: number, response: NodeResponse): void {
     this.unanswered.delete(connection);
     const request = this.requests.get(connection);
     if (!this.alive || request === undefined) return;
-    this.effect();
+    this.beforeEffect();
     this.requests.delete(connection);
     this.world.clients.respond(request, response);
   }
 
   log(level: LogLevel, text: string): void {
-    if (this.alive) this.core.observer.logLine({ at: this.core.now, node: this.node.id, level, text });
+    if (this.alive) this.state.observer.logLine({ at: this.state.now, node: this.node.id, level, text });
   }
 
   statusChanged(status: HostedStatus): void {
@@ -205,7 +206,7 @@ export class Life implements Host {
 
   mark(name: string): void {
     if (!this.alive) return;
-    this.core.mark(name);
+    this.state.mark(name);
     if (name === 'snapshot-installed')
       this.installStep =
         this.diskOperations + below(this.crashDraw(2, this.number, this.diskOperations), INSTALL_STEPS);
@@ -216,12 +217,12 @@ export class Life implements Host {
   }
 
   /** Fires all pending timers after the clock was set. */
-  clockSet(): void {
-    for (const timer of this.timers) this.core.heap.push(this.core.now, EVENT.nodeTimer, this.node.index, timer);
+  onClockSet(): void {
+    for (const timer of this.timers) this.state.heap.push(this.state.now, EVENT.nodeTimer, this.node.index, timer);
   }
 
   /** Removes a timer that is firing. */
-  takeTimer(timer: NodeTimer): void {
+  removeTimer(timer: NodeTimer): void {
     const last = this.timers.pop() as NodeTimer;
     if (last !== timer) {
       this.timers[timer.position] = last;
@@ -231,49 +232,55 @@ export class Life implements Host {
   }
 
   /** A point at which the node may crash in the midst of a handler: everything before it happened, nothing after it. */
-  private effect(): void {
-    const which = this.effects++;
-    const ppm = this.core.process.crashAtEventPpm;
-    if (ppm > 0 && chance(this.crashDraw(1, this.number, which), ppm) && this.world.mayCrash(this.node)) {
-      this.world.crash(this.node, `before effect ${which} of life ${this.number}`);
+  private beforeEffect(): void {
+    const index = this.effects++;
+    const ppm = this.state.process.crashAtEventPpm;
+    if (ppm > 0 && chance(this.crashDraw(1, this.number, index), ppm) && this.world.mayCrash(this.node)) {
+      this.world.crash(this.node, `before effect ${index} of life ${this.number}`);
       throw new CrashedHere();
     }
   }
 
   get diskOptions(): DiskOptions {
-    return this.core.disk;
+    return this.state.disk;
   }
 
   /** A point at which the node may crash. */
   beforeDiskOperation(): void {
-    const which = this.diskOperations++;
-    const { crashAtDiskPpm, crashInInstallPpm = 0 } = this.core.process;
-    const ppm = Math.max(crashAtDiskPpm, which === this.installStep ? crashInInstallPpm : 0);
-    const planned = this.node.crashAtDiskOperation === which;
-    if (!planned && !(ppm > 0 && chance(this.crashDraw(0, this.number, which), ppm) && this.world.mayCrash(this.node)))
+    const index = this.diskOperations++;
+    const { crashAtDiskPpm, crashInInstallPpm = 0 } = this.state.process;
+    const ppm = Math.max(crashAtDiskPpm, index === this.installStep ? crashInInstallPpm : 0);
+    const isPlanned = this.node.crashAtDiskOperation === index;
+    if (
+      !isPlanned &&
+      !(ppm > 0 && chance(this.crashDraw(0, this.number, index), ppm) && this.world.mayCrash(this.node))
+    )
       return;
-    if (planned) this.node.crashAtDiskOperation = -1;
-    if (which === this.installStep) this.core.mark('crash-in-install');
-    this.core.mark('crash-between-writes');
-    this.world.crash(this.node, `before disk operation ${which} of life ${this.number}`);
+    if (isPlanned) this.node.crashAtDiskOperation = -1;
+    if (index === this.installStep) this.state.mark('crash-in-install');
+    this.state.mark('crash-between-writes');
+    this.world.crash(this.node, `before disk operation ${index} of life ${this.number}`);
     throw new CrashedHere();
   }
 
   /** Checks that a write fits. If the disk is full, halts the node, as a failed write would on a real process. */
-  private written(bytes: number): boolean {
+  private ensureSpace(bytes: number): boolean {
     if (this.node.diskFault.disk !== 'full' && this.node.files.totalBytes + bytes <= DISK_BYTES_MAX) return true;
     this.world.halt(this, 'disk-full', 'no space left on device');
     return false;
   }
 
   private scheduleDisk(done: () => void): void {
-    const { disk, now } = this.core;
-    const which = this.syncs++;
-    const slow = disk.slowSyncPpm > 0 && chance(this.syncDraw(this.number, which, 1), disk.slowSyncPpm);
-    let takes = within(slow ? disk.slowSyncNs : disk.syncNs, this.syncDraw(this.number, which, 0));
-    if (this.node.diskFault.disk === 'slow') takes += this.node.diskFault.delayNs;
-    this.diskFreeAt = Math.max(now, this.diskFreeAt) + takes;
-    this.core.heap.push(this.diskFreeAt, EVENT.diskDone, this.node.index, { life: this, done } satisfies DiskDone);
+    const { disk, now } = this.state;
+    const index = this.syncs++;
+    const isSlow = disk.slowSyncPpm > 0 && chance(this.syncDraw(this.number, index, 1), disk.slowSyncPpm);
+    let durationNs = scaleToRange(isSlow ? disk.slowSyncNs : disk.syncNs, this.syncDraw(this.number, index, 0));
+    if (this.node.diskFault.disk === 'slow') durationNs += this.node.diskFault.delayNs;
+    this.diskFreeAt = Math.max(now, this.diskFreeAt) + durationNs;
+    this.state.heap.push(this.diskFreeAt, EVENT.diskDone, this.node.index, {
+      incarnation: this,
+      done,
+    } satisfies DiskDone);
   }
 
   private openDisk(): Disk {
@@ -289,7 +296,7 @@ export class Life implements Host {
       append: (name, bytes) => {
         if (!this.alive) return;
         this.beforeDiskOperation();
-        if (this.written(bytes.length)) files.append(name, bytes);
+        if (this.ensureSpace(bytes.length)) files.append(name, bytes);
       },
       sync: (name, done) => {
         if (!this.alive) return;
@@ -300,7 +307,7 @@ export class Life implements Host {
       replace: (name, bytes, done) => {
         if (!this.alive) return;
         this.beforeDiskOperation();
-        if (!this.written(bytes.length)) return;
+        if (!this.ensureSpace(bytes.length)) return;
         files.beginReplace(name, bytes);
         this.scheduleDisk(done);
       },

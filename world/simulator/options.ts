@@ -8,7 +8,7 @@ import type { NodeProtocol } from '../hosted-node.ts';
 import type { NodeId } from '../world.ts';
 
 const range = z.strictObject({ min: z.number().int().min(0), max: z.number().int().min(0) });
-export type Range = Readonly<z.output<typeof range>>;
+export type InclusiveRange = Readonly<z.output<typeof range>>;
 const ppm = z.number().int().min(0).max(1_000_000);
 
 /** Background behaviour of the network between nodes, and between clients and nodes, without any nemesis fault. */
@@ -91,6 +91,7 @@ export type ClockOptions = Readonly<z.output<typeof clockSchema>>;
 export interface SimulatorOptions<P extends NodeProtocol = NodeProtocol> {
   readonly settings: P['settings'];
   readonly nodes: readonly NodeId[];
+  /** The members of the initial configuration. Other nodes join later. */
   readonly founders: readonly NodeId[];
   readonly seed: number;
   readonly network: NetworkOptions;
@@ -106,7 +107,7 @@ export interface SimulatorOptions<P extends NodeProtocol = NodeProtocol> {
   readonly frames: 'share' | 'copy';
 }
 
-export const CALM_NETWORK: NetworkOptions = {
+export const FAULT_FREE_NETWORK: NetworkOptions = {
   latencyNs: { min: 100_000, max: 1_000_000 },
   lossPpm: 0,
   duplicatePpm: 0,
@@ -124,7 +125,7 @@ export const CALM_NETWORK: NetworkOptions = {
   clientLossPpm: 0,
 };
 
-export const CALM_DISK: DiskOptions = {
+export const FAULT_FREE_DISK: DiskOptions = {
   syncNs: { min: 100_000, max: 1_000_000 },
   slowSyncPpm: 0,
   slowSyncNs: { min: 5_000_000, max: 100_000_000 },
@@ -132,7 +133,7 @@ export const CALM_DISK: DiskOptions = {
   tornSectorPpm: 300_000,
 };
 
-export const CALM_PROCESS: ProcessOptions = {
+export const FAULT_FREE_PROCESS: ProcessOptions = {
   startNs: { min: 50_000_000, max: 150_000_000 },
   crashAtDiskPpm: 0,
   crashAtEventPpm: 0,
@@ -141,14 +142,14 @@ export const CALM_PROCESS: ProcessOptions = {
   downMax: 1,
 };
 
-export const TRUE_CLOCKS: ClockOptions = { offsetMaxNs: 0, rateMaxPpm: 0 };
+export const EXACT_CLOCKS: ClockOptions = { offsetMaxNs: 0, rateMaxPpm: 0 };
 
 /** Longest latency, delay or outage accepted: a virtual hour. */
 const DURATION_MAX_NS = 3_600_000_000_000;
 export const NODES_MAX = 100;
 
 /** Throws RangeError that names the field for anything outside its limits. */
-export function checkOptions(options: SimulatorOptions): void {
+export function requireValidOptions(options: SimulatorOptions): void {
   const { nodes, founders } = options;
   if (nodes.length < 1 || nodes.length > NODES_MAX)
     throw new RangeError(`nodes: a simulated world has 1 to ${NODES_MAX} nodes, not ${nodes.length}`);
@@ -156,13 +157,14 @@ export function checkOptions(options: SimulatorOptions): void {
   for (const founder of founders)
     if (!nodes.includes(founder)) throw new RangeError(`founders: ${founder} is none of the nodes`);
   for (const group of ['network', 'disk', 'process', 'clock'] as const)
-    for (const [name, value] of Object.entries(options[group] as object)) checkField(`${group}.${name}`, name, value);
+    for (const [name, value] of Object.entries(options[group] as object))
+      requireValidField(`${group}.${name}`, name, value);
 }
 
-function checkField(path: string, name: string, value: unknown): void {
+function requireValidField(path: string, name: string, value: unknown): void {
   if (Array.isArray(value)) return;
   if (typeof value === 'object' && value !== null) {
-    const { min, max } = value as Range;
+    const { min, max } = value as InclusiveRange;
     if (!Number.isInteger(min) || !Number.isInteger(max) || min < 0 || max < min || max > DURATION_MAX_NS)
       throw new RangeError(`${path}: expected integers 0 <= min <= max <= ${DURATION_MAX_NS}, not ${min}..${max}`);
     return;

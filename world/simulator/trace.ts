@@ -33,7 +33,7 @@ export const EVENT = {
 const FNV_OFFSET_BASIS = 0x811c9dc5;
 export const FNV_PRIME = 0x01000193;
 
-const NAME_OF = new Map<number, string>(Object.entries(EVENT).map(([name, number]) => [number, name]));
+const EVENT_NAMES = new Map<number, string>(Object.entries(EVENT).map(([name, number]) => [number, name]));
 
 /** One event as it is shown to a person or compared with that of another run. */
 export interface TraceEvent {
@@ -58,12 +58,12 @@ export class TraceHash {
 
   absorb(at: number, kind: number, node: number, digest: number): void {
     this.count++;
-    this.word(at | 0);
-    this.word(Math.floor(at / 4294967296) ^ (kind << 24) ^ (node << 16));
-    this.word(digest);
+    this.mixWord(at | 0);
+    this.mixWord(Math.floor(at / 4294967296) ^ (kind << 24) ^ (node << 16));
+    this.mixWord(digest);
   }
 
-  private word(word: number): void {
+  private mixWord(word: number): void {
     const a = Math.imul(this.a ^ word, 0x01000193);
     this.a = (a << 13) | (a >>> 19);
     const b = Math.imul(this.b + word, 0x9e3779b1);
@@ -71,30 +71,30 @@ export class TraceHash {
   }
 
   /** Formats the hash as 16 hexadecimal digits. */
-  digits(): string {
-    return hex(this.a) + hex(this.b);
+  toHex(): string {
+    return formatHex(this.a) + formatHex(this.b);
   }
 }
 
-function hex(word: number): string {
+function formatHex(word: number): string {
   return (word >>> 0).toString(16).padStart(8, '0');
 }
 
 export function nameOfEvent(kind: number): string {
-  return NAME_OF.get(kind) ?? `event ${kind}`;
+  return EVENT_NAMES.get(kind) ?? `event ${kind}`;
 }
 
 /** FNV-1a over UTF-16 units: cheap, and the same on every machine. */
 export function digestOfText(text: string): number {
-  let h = 0x811c9dc5;
-  for (let i = 0; i < text.length; i++) h = Math.imul(h ^ text.charCodeAt(i), 0x01000193);
-  return h;
+  let hash = 0x811c9dc5;
+  for (let i = 0; i < text.length; i++) hash = Math.imul(hash ^ text.charCodeAt(i), 0x01000193);
+  return hash;
 }
 
 export function digestOfBytes(bytes: Uint8Array): number {
-  let h = 0x811c9dc5 | 0;
-  for (let i = 0; i < bytes.length; i++) h = Math.imul(h ^ (bytes[i] as number), 0x01000193);
-  return h;
+  let hash = 0x811c9dc5 | 0;
+  for (let i = 0; i < bytes.length; i++) hash = Math.imul(hash ^ (bytes[i] as number), 0x01000193);
+  return hash;
 }
 
 const digests = new Map<string, number>();
@@ -124,25 +124,25 @@ export function digestOfData(value: unknown, depth = 2): number {
     case 'object': {
       if (value === null) return 0x2127599b;
       if (depth === 0) return 0x165667b1;
-      let h = 0x27d4eb2f;
+      let hash = 0x27d4eb2f;
       if (Array.isArray(value)) {
         const { length } = value;
-        h = Math.imul(h ^ length, 0x01000193);
-        if (length > 0) h = Math.imul(h ^ digestOfData(value[0], depth - 1), 0x01000193);
-        if (length > 1) h = Math.imul(h ^ digestOfData(value[length - 1], depth - 1), 0x01000193);
-        return h;
+        hash = Math.imul(hash ^ length, 0x01000193);
+        if (length > 0) hash = Math.imul(hash ^ digestOfData(value[0], depth - 1), 0x01000193);
+        if (length > 1) hash = Math.imul(hash ^ digestOfData(value[length - 1], depth - 1), 0x01000193);
+        return hash;
       }
       const record = value as { readonly [name: string]: unknown };
       for (const name in record) {
         const field = record[name];
         if (field === undefined) continue;
-        h = Math.imul(
-          h ^ (typeof field === 'number' ? Math.imul(field | 0, 0x85ebca6b) : digestOfData(field, depth - 1)),
+        hash = Math.imul(
+          hash ^ (typeof field === 'number' ? Math.imul(field | 0, 0x85ebca6b) : digestOfData(field, depth - 1)),
           0x01000193,
         );
-        h ^= h >>> 13;
+        hash ^= hash >>> 13;
       }
-      return h;
+      return hash;
     }
     default:
       return 0;

@@ -1,4 +1,7 @@
-/** The events that an invariant checker observes, and the violations that it reports. */
+/**
+ * The hooks through which an invariant checker observes every event of a `SimulatedWorld`, and the violations that it
+ * reports.
+ */
 
 import type { Json } from '../../history/operation.ts';
 import type { NodeResponse, PeerFrame } from '../hosted-node.ts';
@@ -21,15 +24,15 @@ export interface InvariantViolation {
 }
 
 /** Called by the world; must not change anything. */
-export interface Watch {
+export interface InvariantWatch {
   /** A node serves: it has been restored from its disk. */
   onStart?(node: SimulatedNode): void;
-  /** The node's life is about to end. */
+  /** The node's incarnation is about to end. */
   onEnd?(node: SimulatedNode): void;
   /** The node is about to handle a message from another node. */
-  onHear?(node: SimulatedNode, from: SimulatedNode, frame: PeerFrame, sentAt: number): void;
-  /** Called after the node has handled an event. `heard` is true if the event was a message from another node. */
-  afterEvent(node: SimulatedNode, heard: boolean): void;
+  onReceive?(node: SimulatedNode, from: SimulatedNode, frame: PeerFrame, sentAt: number): void;
+  /** Called after the node has handled an event. `wasMessage` is true if that was a message from another node. */
+  afterEvent(node: SimulatedNode, wasMessage: boolean): void;
   /** A frame is leaving the node. */
   onSend?(from: SimulatedNode, to: SimulatedNode, frame: PeerFrame): void;
   /** A client's request reaches a node. */

@@ -1,6 +1,7 @@
 /**
- * The simulator: the second implementation of World. One event heap drives nodes, messages, disks, timers, clients and
- * nemesis on virtual time in one process; every draw is keyed by the seed, so a seed repeats bit for bit.
+ * The deterministic simulator: a `World` (nodes, and the faults that act on them) whose nodes exchange messages in
+ * virtual time. One event heap drives nodes, messages, disks, timers, clients and nemesis. Every random draw is keyed
+ * by the seed, so a seed reproduces a run bit for bit. Servers that use TCP run in servers/world.ts instead.
  */
 
 import type { Json } from '../../history/operation.ts';
@@ -20,14 +21,14 @@ import {
   type Pauses,
   type TimerClocks,
 } from '../world.ts';
-import { Carrier, type Message } from './carrier.ts';
-import { ClientLines } from './client-lines.ts';
-import { Core, type SimulatedObserver, type SimulatorParts, type TrialTimer } from './core.ts';
-import { simulatedDisks, simulatedWipe } from './disk-faults.ts';
-import { within } from './network.ts';
+import { ClientConnections } from './client-connections.ts';
+import { createDiskFaults, createWipeAction } from './disk-faults.ts';
+import { MessageTransport, type SimulatedMessage } from './message-transport.ts';
+import { scaleToRange } from './network.ts';
 import type { DiskDone, NodeTimer, OpenRequest, SimulatedNode } from './node.ts';
-import { NodeLifecycle } from './node-lifecycle.ts';
-import { CALM_DISK, CALM_NETWORK, checkOptions, type SimulatorOptions } from './options.ts';
+import { SimulatedLifecycle } from './node-lifecycle.ts';
+import { FAULT_FREE_DISK, FAULT_FREE_NETWORK, requireValidOptions, type SimulatorOptions } from './options.ts';
+import { type SimulatedObserver, type SimulatorParts, SimulatorState, type TrialTimer } from './state.ts';
 import { digestOfData, digestOfName, digestOfText, EVENT } from './trace.ts';
 import type { InvariantViolation } from './watch.ts';
 
@@ -40,61 +41,61 @@ export class SimulatedWorld<P extends NodeProtocol = NodeProtocol> implements Ho
   readonly nodes: readonly NodeId[];
   readonly members: readonly SimulatedNode[];
 
-  private readonly core: Core;
-  private readonly carrier: Carrier;
-  private readonly clients: ClientLines;
-  private readonly lives: NodeLifecycle;
+  private readonly state: SimulatorState;
+  private readonly transport: MessageTransport;
+  private readonly clients: ClientConnections;
+  private readonly lifecycle: SimulatedLifecycle;
   private stopped = false;
 
   /**
    * Schedules the start of all nodes; nothing happens before `run`. Throws RangeError for options outside their limits.
    */
   constructor(options: SimulatorOptions<P>, observer: SimulatedObserver, parts: SimulatorParts<P>) {
-    checkOptions(options);
-    const core = new Core(options, observer, parts);
-    this.core = core;
+    requireValidOptions(options);
+    const state = new SimulatorState(options, observer, parts);
+    this.state = state;
     const { linkAbilities = ['close', 'delay', 'messages'], usesHostDisks = true } = parts;
-    this.links = this.linksWith(linkAbilities);
-    this.hostDisks = usesHostDisks ? simulatedDisks(core) : undefined;
-    this.wipe = usesHostDisks ? simulatedWipe(core) : undefined;
+    this.links = this.createLinks(linkAbilities);
+    this.hostDisks = usesHostDisks ? createDiskFaults(state) : undefined;
+    this.wipe = usesHostDisks ? createWipeAction(state) : undefined;
     this.nodes = options.nodes;
-    this.members = core.nodes;
-    this.carrier = new Carrier(core);
-    this.clients = new ClientLines(core);
-    this.lives = new NodeLifecycle(core, this.carrier, this.clients);
-    this.clock = { now: () => core.now, after: (delayNs, fire) => core.after(delayNs, fire) };
+    this.members = state.nodes;
+    this.transport = new MessageTransport(state);
+    this.clients = new ClientConnections(state);
+    this.lifecycle = new SimulatedLifecycle(state, this.transport, this.clients);
+    this.clock = { now: () => state.now, after: (delayNs, fire) => state.after(delayNs, fire) };
     const clockDraw = draws(options.seed, 'simulator.clock');
     const { offsetMaxNs, rateMaxPpm } = options.clock;
-    for (const node of core.nodes) {
-      const offset = within({ min: -offsetMaxNs, max: offsetMaxNs }, clockDraw(node.index, 0));
-      node.clock.set(0, offset, within({ min: -rateMaxPpm, max: rateMaxPpm }, clockDraw(node.index, 1)));
-      this.lives.scheduleStart(node);
+    for (const node of state.nodes) {
+      const offset = scaleToRange({ min: -offsetMaxNs, max: offsetMaxNs }, clockDraw(node.index, 0));
+      node.clock.set(0, offset, scaleToRange({ min: -rateMaxPpm, max: rateMaxPpm }, clockDraw(node.index, 1)));
+      this.lifecycle.scheduleStart(node);
     }
   }
 
   /** Virtual time, in nanoseconds. */
   get now(): number {
-    return this.core.now;
+    return this.state.now;
   }
 
   /** Events handled so far. */
   get events(): number {
-    return this.core.events;
+    return this.state.events;
   }
 
   /** The first violation of each invariant, in the order in which they occurred. */
   get violations(): readonly InvariantViolation[] {
-    return this.core.violations;
+    return this.state.violations;
   }
 
   /** Coverage marks: how often each named interesting state was reached. */
   get marks(): ReadonlyMap<string, number> {
-    return this.core.marks;
+    return this.state.marks;
   }
 
   /** The node whose code is running, or with `orEarlier` the one that ran last. */
   lastNode(orEarlier: boolean): NodeId | null {
-    return this.core.isInNode || orEarlier ? this.core.lastNode : null;
+    return this.state.isInNode || orEarlier ? this.state.lastNode : null;
   }
 
   /** Handles every event up to and including virtual time `untilNs`, then advances the clock to it. */
@@ -107,26 +108,26 @@ export class SimulatedWorld<P extends NodeProtocol = NodeProtocol> implements Ho
    * first.
    */
   runUntil(predicate: () => boolean, limitNs: number): boolean {
-    const { heap } = this.core;
+    const { heap } = this.state;
     if (predicate()) return true;
     while (!this.stopped && heap.nextTime <= limitNs) {
       this.step();
       if (predicate()) return true;
     }
-    if (!this.stopped) this.core.now = Math.max(this.core.now, limitNs);
+    if (!this.stopped) this.state.now = Math.max(this.state.now, limitNs);
     return false;
   }
 
   /** Stops the world and discards all pending events. */
   stop(): void {
-    if (!this.stopped) this.carrier.end();
+    if (!this.stopped) this.transport.end();
     this.stopped = true;
-    this.core.heap.clear();
+    this.state.heap.clear();
   }
 
   /** Returns a hash of all events so far, as 16 hexadecimal digits. */
   traceHash(): string {
-    return this.core.hash.digits();
+    return this.state.hash.toHex();
   }
 
   /**
@@ -134,12 +135,12 @@ export class SimulatedWorld<P extends NodeProtocol = NodeProtocol> implements Ho
    * Nemesis faults remain until the nemesis heals them.
    */
   calm(): void {
-    const { core } = this;
-    const { latencyNs, clientLatencyNs } = core.network;
-    core.network = { ...CALM_NETWORK, latencyNs, clientLatencyNs };
-    core.disk = { ...CALM_DISK, syncNs: core.disk.syncNs };
-    core.process = { ...core.process, crashAtDiskPpm: 0, crashAtEventPpm: 0, crashInInstallPpm: 0 };
-    this.carrier.unclog();
+    const { state } = this;
+    const { latencyNs, clientLatencyNs } = state.network;
+    state.network = { ...FAULT_FREE_NETWORK, latencyNs, clientLatencyNs };
+    state.disk = { ...FAULT_FREE_DISK, syncNs: state.disk.syncNs };
+    state.process = { ...state.process, crashAtDiskPpm: 0, crashAtEventPpm: 0, crashInInstallPpm: 0 };
+    this.transport.unclog();
   }
 
   view(id: NodeId): NodeView {
@@ -147,13 +148,13 @@ export class SimulatedWorld<P extends NodeProtocol = NodeProtocol> implements Ho
   }
 
   whenElected(fire: () => void): void {
-    this.core.electionWaiters.push(fire);
+    this.state.electionWaiters.push(fire);
   }
 
   status(id: NodeId): P['status'] | null {
     const node = this.node(id);
-    if (node.hasReported && node.life !== null && node.life.hosted !== null)
-      node.lastStatus = node.life.hosted.status();
+    if (node.hasReported && node.incarnation !== null && node.incarnation.hosted !== null)
+      node.lastStatus = node.incarnation.hosted.status();
     return node.lastStatus;
   }
 
@@ -167,19 +168,19 @@ export class SimulatedWorld<P extends NodeProtocol = NodeProtocol> implements Ho
       const was = node.state;
       // Cancel any automatic restart: the caller decides when the node comes back.
       node.selfCrashed = false;
-      const damage = this.lives.end(node, 'killed');
-      this.core.report(node, 'exited', { code: 'SIGKILL', was, ...damage });
-      this.core.after(0, () => done({ was, state: 'killed', ...damage }));
+      const damage = this.lifecycle.end(node, 'killed');
+      this.state.report(node, 'exited', { code: 'SIGKILL', was, ...damage });
+      this.state.after(0, () => done({ was, state: 'killed', ...damage }));
     },
     restart: (id, done) => {
       const node = this.node(id);
       if (node.up) {
-        this.core.after(0, () => done({ was: node.state, serving: true }));
+        this.state.after(0, () => done({ was: node.state, serving: true }));
         return;
       }
       node.selfCrashed = false;
       node.startWaiters.push(done);
-      if (node.state !== 'starting') this.lives.scheduleStart(node);
+      if (node.state !== 'starting') this.lifecycle.scheduleStart(node);
     },
   };
 
@@ -189,43 +190,48 @@ export class SimulatedWorld<P extends NodeProtocol = NodeProtocol> implements Ho
       const was = node.state;
       if (was === 'running') {
         node.state = 'paused';
-        this.core.conditions.nodeTouched(node.index, this.now);
-        this.core.traced(EVENT.paused, node.index, 0, '');
+        this.state.conditions.noteNodeChange(node.index, this.now);
+        this.state.traceEvent(EVENT.paused, node.index, 0, '');
         this.report(node, 'paused', null);
       }
-      this.core.after(0, () => done({ was, state: node.state }));
+      this.state.after(0, () => done({ was, state: node.state }));
     },
     resume: (id, done) => {
       const node = this.node(id);
       const waited = node.queue.length;
       if (node.state === 'paused') {
         node.state = 'running';
-        this.core.conditions.nodeTouched(node.index, this.now);
-        this.core.conditions.resumedAt = this.now;
-        this.core.traced(EVENT.resumed, node.index, waited, `${waited} events waited`);
+        this.state.conditions.noteNodeChange(node.index, this.now);
+        this.state.conditions.resumedAt = this.now;
+        this.state.traceEvent(EVENT.resumed, node.index, waited, `${waited} events waited`);
         // A real process is stopped while polling for I/O, so on resuming it handles queued input before its timers.
         const isTimer = ({ kind }: { readonly kind: number }): boolean => kind === EVENT.nodeTimer;
         const queue = node.queue.splice(0);
         for (const { kind, subject } of [...queue.filter((event) => !isTimer(event)), ...queue.filter(isTimer)])
-          this.core.heap.push(this.now, kind, node.index, subject);
+          this.state.heap.push(this.now, kind, node.index, subject);
         this.report(node, 'resumed', { waited });
       }
-      this.core.after(0, () => done({ state: node.state, waited }));
+      this.state.after(0, () => done({ state: node.state, waited }));
     },
   };
 
   readonly timerClocks: TimerClocks = {
     set: (id, setting, done) => {
       const node = this.node(id);
-      for (const timer of node.life?.timers.slice() ?? []) this.lives.deliver(node, EVENT.nodeTimer, timer);
+      for (const timer of node.incarnation?.timers.slice() ?? []) this.lifecycle.deliver(node, EVENT.nodeTimer, timer);
       node.clock.set(this.now, setting.offsetNs, setting.ratePpm);
-      node.life?.clockSet();
-      this.core.conditions.nodeTouched(node.index, this.now);
+      node.incarnation?.onClockSet();
+      this.state.conditions.noteNodeChange(node.index, this.now);
       const offsetNs = node.clock.read(this.now) - this.now;
-      this.core.traced(EVENT.clock, node.index, digestOfData(setting), `offset ${offsetNs} rate ${setting.ratePpm}`);
+      this.state.traceEvent(
+        EVENT.clock,
+        node.index,
+        digestOfData(setting),
+        `offset ${offsetNs} rate ${setting.ratePpm}`,
+      );
       const evidence = { readsNs: node.clock.read(this.now), offsetNs, ratePpm: setting.ratePpm };
       this.report(node, 'clock', evidence);
-      this.core.after(0, () => done(evidence));
+      this.state.after(0, () => done(evidence));
     },
     reset: (id, done) => {
       const node = this.node(id);
@@ -244,40 +250,40 @@ export class SimulatedWorld<P extends NodeProtocol = NodeProtocol> implements Ho
   /**
    * Adds what a program wrote to the trace. Unlike our own nodes' frames, it does not follow from the events before.
    */
-  wrote(node: SimulatedNode, line: string): void {
-    this.core.traced(EVENT.sent, node.index, digestOfText(line), line);
+  traceOutput(node: SimulatedNode, line: string): void {
+    this.state.traceEvent(EVENT.sent, node.index, digestOfText(line), line);
   }
 
   /** Records that a node's program has ended without being killed. */
-  exited(node: SimulatedNode, detail: Json): void {
-    this.lives.end(node, 'exited');
-    this.core.report(node, 'exited', detail);
+  onProgramExit(node: SimulatedNode, detail: Json): void {
+    this.lifecycle.end(node, 'exited');
+    this.state.report(node, 'exited', detail);
   }
 
   /** A node by its name. Throws RangeError if there is none. */
   node(id: NodeId): SimulatedNode {
-    return this.core.node(id);
+    return this.state.node(id);
   }
 
-  private linksWith(abilities: readonly LinkAbility[]): Links {
+  private createLinks(abilities: readonly LinkAbility[]): Links {
     return {
       abilities,
       set: (rules, done) => {
         for (const { from, to, rule } of rules) {
-          this.carrier.link(this.node(from), this.node(to)).setRule(rule);
-          this.core.conditions.linkTouched(this.node(from).index, this.node(to).index, rule, this.now);
-          this.core.traced(
+          this.transport.link(this.node(from), this.node(to)).setRule(rule);
+          this.state.conditions.noteLinkChange(this.node(from).index, this.node(to).index, rule, this.now);
+          this.state.traceEvent(
             EVENT.links,
             this.node(from).index,
             digestOfName(to) ^ (rule === CLEAR_LINK ? 0 : digestOfData(rule)),
             to,
           );
         }
-        this.core.after(0, done);
+        this.state.after(0, done);
       },
       counts: (done) => {
-        const counts = this.carrier.counts();
-        this.core.after(0, () => done(counts));
+        const counts = this.transport.counts();
+        this.state.after(0, () => done(counts));
       },
     };
   }
@@ -285,41 +291,46 @@ export class SimulatedWorld<P extends NodeProtocol = NodeProtocol> implements Ho
   /** Records a nemesis action together with the node's current status. */
   private report(node: SimulatedNode, kind: NodeEvent['kind'], detail: Json): void {
     this.status(node.id);
-    this.core.report(node, kind, detail);
+    this.state.report(node, kind, detail);
   }
 
   private step(): void {
-    const { heap, nodes } = this.core;
+    const { heap, nodes } = this.state;
     heap.pop();
-    this.core.now = heap.time;
+    this.state.now = heap.time;
     const { subject } = heap;
     switch (heap.kind) {
       case EVENT.trialTimer: {
         const timer = subject as TrialTimer;
         if (timer.cancelled) return;
-        this.core.handling(EVENT.trialTimer, -1, 0);
+        this.state.beginEvent(EVENT.trialTimer, -1, 0);
         timer.fire();
         return;
       }
       case EVENT.requestTimeout:
-        this.clients.timedOut(subject as OpenRequest);
+        this.clients.onTimeout(subject as OpenRequest);
         return;
       case EVENT.response:
-        this.clients.arrived(subject as OpenRequest);
+        this.clients.onResponse(subject as OpenRequest);
         return;
       case EVENT.start:
-        this.lives.start(nodes[heap.node] as SimulatedNode, subject as number);
+        this.lifecycle.start(nodes[heap.node] as SimulatedNode, subject as number);
         return;
       case EVENT.crash:
-        this.lives.comeBack(nodes[heap.node] as SimulatedNode, subject as number);
+        this.lifecycle.restartAfterCrash(nodes[heap.node] as SimulatedNode, subject as number);
         return;
       case EVENT.message: {
         const node = nodes[heap.node] as SimulatedNode;
-        if (this.carrier.arrive(node, subject as Message)) this.lives.deliver(node, EVENT.message, subject as Message);
+        if (this.transport.onArrival(node, subject as SimulatedMessage))
+          this.lifecycle.deliver(node, EVENT.message, subject as SimulatedMessage);
         return;
       }
       default:
-        this.lives.deliver(nodes[heap.node] as SimulatedNode, heap.kind, subject as OpenRequest | NodeTimer | DiskDone);
+        this.lifecycle.deliver(
+          nodes[heap.node] as SimulatedNode,
+          heap.kind,
+          subject as OpenRequest | NodeTimer | DiskDone,
+        );
     }
   }
 }

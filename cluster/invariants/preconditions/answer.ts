@@ -11,8 +11,8 @@
  */
 
 import type { CommittedHistory } from '../../../world/raft-rules/committed-history.ts';
-import type { Core } from '../../../world/simulator/core.ts';
-import type { Life } from '../../../world/simulator/node.ts';
+import type { SimulatedIncarnation } from '../../../world/simulator/node.ts';
+import type { SimulatorState } from '../../../world/simulator/state.ts';
 import type { AdminRequest, ClientRequest } from '../../replica/client-protocol.ts';
 import type { RaftProtocol } from '../../replica/host.ts';
 import type { Invariant, Shared } from '../invariant.ts';
@@ -23,12 +23,16 @@ import type { Observed } from '../observed.ts';
  */
 const OVER_TIMEOUTS = 35;
 
-export function answerReasons(shared: Shared, _history: CommittedHistory, core: Core<RaftProtocol>): Invariant {
+export function answerReasons(
+  shared: Shared,
+  _history: CommittedHistory,
+  core: SimulatorState<RaftProtocol>,
+): Invariant {
   const { tickNs, electionTicks } = core.options.settings;
   /** For each node, when it last changed role, advanced a membership change or answered an operator request. */
   const busyAt = shared.nodes.map(() => 0);
 
-  const checkBusy = ({ id, node, view }: Observed, life: Life | null): void => {
+  const checkBusy = ({ id, node, view }: Observed, life: SimulatedIncarnation | null): void => {
     const isUnderWay =
       view.role !== 'leader' ||
       view.termAt(view.commit) !== view.term ||
@@ -59,8 +63,8 @@ export function answerReasons(shared: Shared, _history: CommittedHistory, core: 
   return {
     statusChanged({ id, node, role, view, membershipIndex }) {
       if (view.membershipIndex !== membershipIndex || view.role !== role) busyAt[node.index] = core.now;
-      if (role !== 'leader' || view.role === 'leader' || node.life === null) return;
-      const left = [...node.life.requests.values()].filter(
+      if (role !== 'leader' || view.role === 'leader' || node.incarnation === null) return;
+      const left = [...node.incarnation.requests.values()].filter(
         ({ request }) => request.kind === 'command' || request.kind === 'open-session',
       );
       if (left.length === 0) return;
@@ -71,7 +75,7 @@ export function answerReasons(shared: Shared, _history: CommittedHistory, core: 
         { term: view.term, requests: left.map(({ request }) => request.id) },
       );
     },
-    responded(seen, { request, life, reachedAt }, response) {
+    responded(seen, { request, incarnation: life, reachedAt }, response) {
       // A refusal comes at once, so an order that fails later had been accepted.
       if (request.kind === 'admin' && !response.ok && core.now > reachedAt)
         checkFailure(seen, request.request, response.definite);

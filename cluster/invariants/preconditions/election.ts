@@ -16,7 +16,7 @@
  */
 
 import type { CommittedHistory } from '../../../world/raft-rules/committed-history.ts';
-import type { Core } from '../../../world/simulator/core.ts';
+import type { SimulatorState } from '../../../world/simulator/state.ts';
 import type { Vote } from '../../raft/messages.ts';
 import type { NodeId, PeerFrame } from '../../raft/types.ts';
 import type { RaftProtocol } from '../../replica/host.ts';
@@ -69,7 +69,11 @@ class Grants {
   }
 }
 
-export function electionReasons(shared: Shared, _history: CommittedHistory, core: Core<RaftProtocol>): Invariant {
+export function electionReasons(
+  shared: Shared,
+  _history: CommittedHistory,
+  core: SimulatorState<RaftProtocol>,
+): Invariant {
   const votes = shared.nodes.map(() => new Grants());
   const preVotes = shared.nodes.map(() => new Grants());
 

@@ -10,7 +10,7 @@
 
 import type { Json } from '../../../history/operation.ts';
 import type { CommittedHistory } from '../../../world/raft-rules/committed-history.ts';
-import type { Core } from '../../../world/simulator/core.ts';
+import type { SimulatorState } from '../../../world/simulator/state.ts';
 import type { SnapshotChunk } from '../../raft/messages.ts';
 import type { Membership } from '../../raft/ready.ts';
 import type { NodeId } from '../../raft/types.ts';
@@ -25,7 +25,11 @@ interface Committed {
   readonly membership: Membership;
 }
 
-export function memberReasons(shared: Shared, history: CommittedHistory, core: Core<RaftProtocol>): Invariant {
+export function memberReasons(
+  shared: Shared,
+  history: CommittedHistory,
+  core: SimulatorState<RaftProtocol>,
+): Invariant {
   const founding: Committed = {
     index: 0,
     term: 0,

@@ -6,7 +6,7 @@
  */
 
 import type { CommittedHistory } from '../../../world/raft-rules/committed-history.ts';
-import type { Core } from '../../../world/simulator/core.ts';
+import type { SimulatorState } from '../../../world/simulator/state.ts';
 import type { PeerFrame } from '../../raft/types.ts';
 import type { RaftProtocol } from '../../replica/host.ts';
 import type { Invariant, Shared } from '../invariant.ts';
@@ -26,7 +26,7 @@ interface LeaderTerm {
 
 const NEVER = Number.NEGATIVE_INFINITY;
 
-export function readReasons(shared: Shared, _history: CommittedHistory, core: Core<RaftProtocol>): Invariant {
+export function readReasons(shared: Shared, _history: CommittedHistory, core: SimulatorState<RaftProtocol>): Invariant {
   const { reads, tickNs, electionTicks } = core.options.settings;
   const lease = reads === 'lease' ? tickNs * electionTicks : 0;
   const terms: LeaderTerm[] = shared.nodes.map(() => ({

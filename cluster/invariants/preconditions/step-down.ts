@@ -4,7 +4,7 @@
  */
 
 import type { CommittedHistory } from '../../../world/raft-rules/committed-history.ts';
-import type { Core } from '../../../world/simulator/core.ts';
+import type { SimulatorState } from '../../../world/simulator/state.ts';
 import type { NodeId } from '../../raft/types.ts';
 import type { RaftProtocol } from '../../replica/host.ts';
 import type { Invariant, Shared } from '../invariant.ts';
@@ -14,7 +14,11 @@ const MILLION = 1_000_000;
 /** A reply counts for this share of a timeout, which allows for timers that count whole ticks. */
 const RECENT = 0.4;
 
-export function stepDownReasons(shared: Shared, _history: CommittedHistory, core: Core<RaftProtocol>): Invariant {
+export function stepDownReasons(
+  shared: Shared,
+  _history: CommittedHistory,
+  core: SimulatorState<RaftProtocol>,
+): Invariant {
   const { tickNs, electionTicks } = core.options.settings;
   /** For each leader, when each follower last replied under the current term and membership. */
   const repliedAt = shared.nodes.map(() => new Map<NodeId, number>());

@@ -11,7 +11,7 @@
  */
 
 import type { CommittedHistory } from '../../../world/raft-rules/committed-history.ts';
-import type { Core } from '../../../world/simulator/core.ts';
+import type { SimulatorState } from '../../../world/simulator/state.ts';
 import type { PreVote, Vote } from '../../raft/messages.ts';
 import type { NodeId, PeerFrame } from '../../raft/types.ts';
 import type { RaftProtocol } from '../../replica/host.ts';
@@ -21,7 +21,7 @@ import { isUpToDate } from './election.ts';
 
 const NEVER = Number.NEGATIVE_INFINITY;
 
-export function voteReasons(shared: Shared, _history: CommittedHistory, core: Core<RaftProtocol>): Invariant {
+export function voteReasons(shared: Shared, _history: CommittedHistory, core: SimulatorState<RaftProtocol>): Invariant {
   const { reads, tickNs, electionTicks } = core.options.settings;
   /** One tick less, because a tick may end just after a message arrives. */
   const nearNs = (electionTicks - 1) * tickNs;

@@ -17,11 +17,11 @@ import { workloadOf } from '../../../trial/spec/definitions.ts';
 import type { CompleteSpec } from '../../../trial/spec/schema.ts';
 import { nodesOf, parseSpec } from '../../../trial/spec/spec.ts';
 import {
-  CALM_DISK,
-  CALM_NETWORK,
-  CALM_PROCESS,
+  EXACT_CLOCKS,
+  FAULT_FREE_DISK,
+  FAULT_FREE_NETWORK,
+  FAULT_FREE_PROCESS,
   type NetworkOptions,
-  TRUE_CLOCKS,
 } from '../../../world/simulator/options.ts';
 import { drawLogUniform } from '../scenarios/ranges.ts';
 import type { HuntTarget } from '../target.ts';
@@ -121,15 +121,15 @@ export function buildProgramSpec(
     simulation: {
       replica: TUNING,
       network: { ...network, ...(isHarsh && { troubledUntilNs: Math.floor(timeMs * MS * HARSH_NETWORK.endsAt) }) },
-      disk: { ...CALM_DISK, ...(hasSlowDisk && slowSyncs) },
+      disk: { ...FAULT_FREE_DISK, ...(hasSlowDisk && slowSyncs) },
       process: {
-        ...CALM_PROCESS,
+        ...FAULT_FREE_PROCESS,
         startNs: { min: MS, max: pick(draw(9), [5, 20, 150]) * MS },
         crashAtEventPpm: crashes ? drawLogUniform(draw(10), 100, 2000) : 0,
         crashAtDiskPpm: hasSlowDisk && plan.faults.includes('kill') ? 300_000 : 0,
         downNs: { min: MS, max: electionMs * MS },
       },
-      clock: TRUE_CLOCKS,
+      clock: EXACT_CLOCKS,
     },
   });
 }
@@ -217,7 +217,7 @@ function drawChase({ seed, plan, electionMs, names, windowNs }: ScheduleContext)
  */
 function drawNetwork(draw: Draw, faults: readonly string[], electionNs: number): NetworkOptions {
   const latencyMaxNs = Math.ceil(electionNs / pick(draw(0), [300, 100, 20, 10]));
-  const faultFree = { ...CALM_NETWORK, latencyNs: { min: Math.ceil(latencyMaxNs / 5), max: latencyMaxNs } };
+  const faultFree = { ...FAULT_FREE_NETWORK, latencyNs: { min: Math.ceil(latencyMaxNs / 5), max: latencyMaxNs } };
   if (faults.length === 0 || chance(draw(1), 250_000)) return faultFree;
   const drawPpmOrZero = (drawKey: number, maxPpm: number): number =>
     chance(draw(drawKey, 0), 500_000) ? between(draw(drawKey, 1), 20_000, maxPpm) : 0;

@@ -11,11 +11,11 @@
 import { MS, US } from '../../../history/time-units.ts';
 import { below, between, chance, type Draw, draws, pick } from '../../../seed/draw.ts';
 import {
-  CALM_DISK,
-  CALM_NETWORK,
-  CALM_PROCESS,
   type ClockOptions,
   type DiskOptions,
+  FAULT_FREE_DISK,
+  FAULT_FREE_NETWORK,
+  FAULT_FREE_PROCESS,
   type NetworkOptions,
   type ProcessOptions,
 } from '../../../world/simulator/options.ts';
@@ -167,7 +167,7 @@ function drawNetwork(draw: Draw): NetworkOptions {
   const isEnabled = (drawKey: number, ppm: number): boolean => chance(draw(drawKey, 0), ppm);
   const reorderPpm = isEnabled(4, 500_000) ? drawLogUniform(draw(4, 1), 1_000, 1_000_000) : 0;
   return {
-    ...CALM_NETWORK,
+    ...FAULT_FREE_NETWORK,
     latencyNs: { min: below(draw(1), latencyMaxNs), max: latencyMaxNs },
     lossPpm: isEnabled(2, 400_000) ? drawLogUniform(draw(2, 1), 100, 100_000) : 0,
     duplicatePpm: isEnabled(3, 400_000) ? drawLogUniform(draw(3, 1), 100, 100_000) : 0,
@@ -187,7 +187,7 @@ function drawDisk(draw: Draw): DiskOptions {
   const syncMaxNs = pick(draw(0), [100 * US, MS, MS, 5 * MS, 15 * MS]);
   const keptSectorPpm = between(draw(1), 0, 1_000_000);
   return {
-    ...CALM_DISK,
+    ...FAULT_FREE_DISK,
     syncNs: { min: below(draw(2), syncMaxNs), max: syncMaxNs },
     slowSyncPpm: chance(draw(3), 300_000) ? drawLogUniform(draw(4), 100, 30_000) : 0,
     slowSyncNs: drawSubrange(draw(5), 5 * MS, 500 * MS),
@@ -199,7 +199,7 @@ function drawDisk(draw: Draw): DiskOptions {
 function drawProcess(draw: Draw, founders: number): ProcessOptions {
   const largestMinority = Math.floor((founders - 1) / 2);
   return {
-    ...CALM_PROCESS,
+    ...FAULT_FREE_PROCESS,
     startNs: drawSubrange(draw(0), MS, 300 * MS),
     crashAtDiskPpm: chance(draw(1), 300_000) ? drawLogUniform(draw(2), 50, 3_000) : 0,
     crashAtEventPpm: chance(draw(3), 300_000) ? drawLogUniform(draw(4), 10, 300) : 0,

@@ -4,7 +4,7 @@
  */
 
 import { below, pick } from '../../../seed/draw.ts';
-import type { NetworkOptions, Range } from '../../../world/simulator/options.ts';
+import type { InclusiveRange, NetworkOptions } from '../../../world/simulator/options.ts';
 
 /** Above this share, the reordering delay counts as part of the usual latency. */
 export const COMMON_REORDER_PPM = 200_000;
@@ -47,7 +47,7 @@ export function drawLogUniform(random: number, min: number, max: number): number
 }
 
 /** A random subrange of min..max. */
-export function drawSubrange(random: number, min: number, max: number): Range {
+export function drawSubrange(random: number, min: number, max: number): InclusiveRange {
   const end = drawLogUniform(random, min, max);
   return { min: min + below(Math.imul(random, 0x85ebca6b) >>> 0, end - min + 1), max: end };
 }

@@ -10,7 +10,12 @@
 
 import { MS, US } from '../../../history/time-units.ts';
 import { below, between, chance, type Draw, draws, pick, shuffle } from '../../../seed/draw.ts';
-import { CALM_DISK, CALM_NETWORK, CALM_PROCESS, type NetworkOptions } from '../../../world/simulator/options.ts';
+import {
+  FAULT_FREE_DISK,
+  FAULT_FREE_NETWORK,
+  FAULT_FREE_PROCESS,
+  type NetworkOptions,
+} from '../../../world/simulator/options.ts';
 import { drawHeartbeatTicks, drawLogUniform, minAttemptTimeoutMs, roundTripNs } from './ranges.ts';
 import type { Scenario } from './scenario.ts';
 
@@ -52,9 +57,9 @@ export function drawGentle(seed: number, faults: readonly string[]): Scenario {
     spares: chosen.includes('membership') ? between(draw(2), 1, 2) : 0,
     faults: usesLeases ? chosen.filter((name) => name !== 'clock') : chosen,
     pace: pick(draw(3), [1, 2, 4]),
-    network: { ...CALM_NETWORK, latencyNs: { min: 100 * US, max: pick(draw(4), [200 * US, 500 * US]) } },
-    disk: { ...CALM_DISK, syncNs: { min: Math.floor(syncMaxNs / 2), max: syncMaxNs } },
-    process: CALM_PROCESS,
+    network: { ...FAULT_FREE_NETWORK, latencyNs: { min: 100 * US, max: pick(draw(4), [200 * US, 500 * US]) } },
+    disk: { ...FAULT_FREE_DISK, syncNs: { min: Math.floor(syncMaxNs / 2), max: syncMaxNs } },
+    process: FAULT_FREE_PROCESS,
   };
 }
 
@@ -117,7 +122,7 @@ export function drawLateSnapshots(seed: number, faults: readonly string[]): Scen
     ratePerSecond: 400,
     replica: { ...base.replica, snapshotThresholdBytes: 1_000, snapshotChunkBytes: 1_000 },
     network: {
-      ...CALM_NETWORK,
+      ...FAULT_FREE_NETWORK,
       latencyNs,
       troubledFrames: ['snapshot'],
       duplicatePpm: between(draw(1), 500_000, 1_000_000),
@@ -149,7 +154,7 @@ export function drawSnapshotInstalls(seed: number, faults: readonly string[]): S
     operationTimeoutMs: 3 * attemptTimeoutMs,
     faults: ['chase'],
     replica: { ...base.replica, snapshotThresholdBytes: pick(draw(1), [2_000, 4_000_000]), snapshotChunkBytes: 40 },
-    network: { ...CALM_NETWORK, latencyNs: { min: 50 * US, max: 200 * US } },
+    network: { ...FAULT_FREE_NETWORK, latencyNs: { min: 50 * US, max: 200 * US } },
     disk: { ...base.disk, keptSectorPpm: 300_000, tornSectorPpm: 300_000 },
     process: {
       ...base.process,
@@ -184,7 +189,7 @@ export function drawMembershipChanges(seed: number, faults: readonly string[]): 
       appendEntriesMax: 1,
       inflightMax: 1,
     },
-    network: { ...CALM_NETWORK, latencyNs: { min: MS, max: 2 * MS } },
+    network: { ...FAULT_FREE_NETWORK, latencyNs: { min: MS, max: 2 * MS } },
     disk: { ...base.disk, syncNs: { min: 100 * US, max: MS } },
   };
 }
@@ -249,13 +254,13 @@ export function drawChased(seed: number, faults: readonly string[]): Scenario {
       snapshotThresholdBytes <= FREQUENT_SNAPSHOT_BYTES,
     ),
     disk: {
-      ...CALM_DISK,
+      ...FAULT_FREE_DISK,
       syncNs: { min: below(drawsFor('disk')(1), syncMaxNs), max: syncMaxNs },
       keptSectorPpm: pick(drawsFor('disk')(2), [0, 300_000, 1_000_000]),
       tornSectorPpm: 0,
     },
     process: {
-      ...CALM_PROCESS,
+      ...FAULT_FREE_PROCESS,
       startNs: { min: MS, max: pick(processDraw(0), [5, 20, 300]) * MS },
       crashAtDiskPpm: chance(processDraw(1), 200_000) ? drawLogUniform(processDraw(2), 100, 10_000) : 0,
       crashAtEventPpm: chance(processDraw(3), 200_000) ? drawLogUniform(processDraw(4), 30, 1_000) : 0,
@@ -279,7 +284,7 @@ export function drawNetwork(
 ): NetworkOptions {
   const frames = shuffle(draw, 0, FRAME_TYPES).slice(0, pick(draw(1), [1, 1, 2, 3]));
   const focused = snapshotsOften && chance(draw(14), 250_000) ? [...new Set([...frames, 'snapshot'])] : frames;
-  const faultFree = { ...CALM_NETWORK, latencyNs: { min: below(draw(2), latencyMaxNs), max: latencyMaxNs } };
+  const faultFree = { ...FAULT_FREE_NETWORK, latencyNs: { min: below(draw(2), latencyMaxNs), max: latencyMaxNs } };
   // A third of these scenarios have no background network faults.
   if (chance(draw(3), 333_000)) return faultFree;
   return {

@@ -2,7 +2,7 @@
 
 import type { NodeMistake } from '../../../history/trial-records.ts';
 import { messageOf, WrongResultError } from '../../../runtime/user-code/user-results.ts';
-import type { Core } from '../../../world/simulator/core.ts';
+import type { SimulatorState } from '../../../world/simulator/state.ts';
 import { DefinedNode } from './defined-node.ts';
 import type { NodeDefinition } from './node.ts';
 
@@ -14,7 +14,7 @@ const EXPECTED = "a text for a violation, or nothing if it holds: write isBad &&
 
 export function invariantCheck(
   invariants: Invariants,
-  core: Core,
+  core: SimulatorState,
   onMistake: (mistake: NodeMistake) => void,
 ): () => void {
   const rules = Object.entries(invariants).map(([invariant, rule]) => ({ invariant, violationIn: checked(rule) }));
@@ -27,7 +27,15 @@ export function invariantCheck(
         const summary = violationIn(states);
         if (summary === null) continue;
         const nodes = states.map(({ id }) => id);
-        core.violated({ invariant, kind: 'safety', summary, nodes, event: core.events, at: core.now, facts: {} });
+        core.reportViolation({
+          invariant,
+          kind: 'safety',
+          summary,
+          nodes,
+          event: core.events,
+          at: core.now,
+          facts: {},
+        });
       }
     } catch (error) {
       onMistake({ name: running === undefined ? 'state' : `the invariant "${running}"`, cause: messageOf(error) });
@@ -35,10 +43,12 @@ export function invariantCheck(
   };
 }
 
-function statesIn({ nodes }: Core): Parameters<Invariants[string]>[0] {
-  const hasNoState = nodes.every(({ life }) => life?.hosted instanceof DefinedNode && !life.hosted.showsState);
+function statesIn({ nodes }: SimulatorState): Parameters<Invariants[string]>[0] {
+  const hasNoState = nodes.every(
+    ({ incarnation: life }) => life?.hosted instanceof DefinedNode && !life.hosted.showsState,
+  );
   if (hasNoState) return nodes.map(({ id }) => withoutState(id));
-  return nodes.flatMap(({ id, life }) => {
+  return nodes.flatMap(({ id, incarnation: life }) => {
     if (!(life?.hosted instanceof DefinedNode)) return [];
     const state = life.hosted.state();
     if (state instanceof Promise) throw new WrongResultError(state, 'the state itself');

@@ -6,8 +6,8 @@ import { cloneViaJson } from '../../../runtime/plain-data.ts';
 import { HOSTED_CAPABILITIES } from '../../../world/capabilities.ts';
 import type { HostedWorld } from '../../../world/hosted-node.ts';
 import { createStatusOnlyOperator, type Operator } from '../../../world/operator.ts';
-import type { Core } from '../../../world/simulator/core.ts';
-import type { Watch } from '../../../world/simulator/watch.ts';
+import type { SimulatorState } from '../../../world/simulator/state.ts';
+import type { InvariantWatch } from '../../../world/simulator/watch.ts';
 import { traitsOf } from '../../../world/traits.ts';
 import { type HostedSystem, startHosted } from '../../hosted-system.ts';
 import { checkingLeaders } from '../../one-leader.ts';
@@ -70,10 +70,10 @@ export function nodeSystem(definition: NodeDefinition, file: string): TrialSyste
 
 function watchOf(
   { invariants }: NodeDefinition,
-  core: Core,
+  core: SimulatorState,
   onMistake: (mistake: NodeMistake) => void,
   isMistaken: () => boolean,
-): Watch {
+): InvariantWatch {
   const raft = new RaftWatch(core, (cause) => onMistake({ name: 'status', cause }));
   const checkInvariants = invariants && invariantCheck(invariants, core, onMistake);
   return {

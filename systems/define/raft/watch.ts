@@ -14,18 +14,18 @@ import { nothingForgotten } from '../../../world/raft-rules/nothing-forgotten.ts
 import type { RaftGroup, RaftRule } from '../../../world/raft-rules/rule.ts';
 import { stateMachineSafety } from '../../../world/raft-rules/state-machine-safety.ts';
 import { electionRule, truncationRule } from '../../../world/raft-rules/transitions.ts';
-import type { Core } from '../../../world/simulator/core.ts';
 import type { SimulatedNode } from '../../../world/simulator/node.ts';
-import type { Watch } from '../../../world/simulator/watch.ts';
+import type { SimulatorState } from '../../../world/simulator/state.ts';
+import type { InvariantWatch } from '../../../world/simulator/watch.ts';
 import { type ShownEntry, type ShownLog, ShownNode, ShownState } from './shown-state.ts';
 import { mistakeInCompaction, mistakeInNumbering } from './status-mistakes.ts';
 
 type Showing = HostedNode & { shownLog(): ShownLog | undefined };
 
-export class RaftWatch implements Watch, RaftGroup {
+export class RaftWatch implements InvariantWatch, RaftGroup {
   readonly nodes: readonly ShownNode[];
   majority: number;
-  readonly #core: Core;
+  readonly #core: SimulatorState;
   readonly #rules: readonly RaftRule[];
   readonly #onMistake: (mistake: string) => void;
   /** Each node's log[0] when it was last read. */
@@ -36,7 +36,7 @@ export class RaftWatch implements Watch, RaftGroup {
   #sawLeader = false;
 
   /** `onMistake` is told if a status cannot be understood. Checking then stops. */
-  constructor(core: Core, onMistake: (mistake: string) => void) {
+  constructor(core: SimulatorState, onMistake: (mistake: string) => void) {
     this.#core = core;
     this.#onMistake = onMistake;
     this.nodes = core.nodes.map((node) => new ShownNode(node));
@@ -63,7 +63,15 @@ export class RaftWatch implements Watch, RaftGroup {
 
   reportViolation(...[invariant, summary, nodes, given]: Parameters<RaftGroup['reportViolation']>): void {
     const facts = addLogExcerpts(given, this.nodes, nodes);
-    this.#core.violated({ invariant, kind: 'safety', summary, nodes, event: this.#core.events, at: this.now, facts });
+    this.#core.reportViolation({
+      invariant,
+      kind: 'safety',
+      summary,
+      nodes,
+      event: this.#core.events,
+      at: this.now,
+      facts,
+    });
   }
 
   onStart(node: SimulatedNode): void {
@@ -88,7 +96,7 @@ export class RaftWatch implements Watch, RaftGroup {
 
   /** Updates the node's view. Returns null if there is nothing to check. */
   #read(node: SimulatedNode, isStart: boolean): ShownNode | null {
-    const report = (node.life?.hosted as Showing | undefined)?.shownLog();
+    const report = (node.incarnation?.hosted as Showing | undefined)?.shownLog();
     if (this.#isOff || report === undefined) return null;
     const seen = this.nodes[node.index] as ShownNode;
     if (this.#origin === undefined && this.#refuses(mistakeInNumbering(report))) return null;

@@ -4,7 +4,7 @@ import { because, type Reason } from '../../../history/reasons/reason.ts';
 import { MS } from '../../../history/time-units.ts';
 import type { HostedNode, HostedStatus, PeerFrame } from '../../../world/hosted-node.ts';
 import { quoteOutput } from '../../../world/processes/supervisor/exit-output.ts';
-import type { Life } from '../../../world/simulator/node.ts';
+import type { SimulatedIncarnation } from '../../../world/simulator/node.ts';
 import type { ProgramEnding } from '../../../world/simulator/programs/ending.ts';
 import { SimulatedProgram } from '../../../world/simulator/programs/program.ts';
 import type { ProgramSite } from '../../../world/simulator/programs/site.ts';
@@ -36,20 +36,20 @@ const NO_STATUS: HostedStatus = { role: 'running', term: 0, voters: [] };
 
 export class ProgramNode implements HostedNode {
   readonly #parts: NodeParts;
-  readonly #life: Life;
+  readonly #life: SimulatedIncarnation;
   readonly #id: string;
   readonly #program: SimulatedProgram;
   #questions: StateQuestions | null = null;
   #shown: ShownLog | undefined;
 
-  constructor(parts: NodeParts, life: Life) {
+  constructor(parts: NodeParts, life: SimulatedIncarnation) {
     const { world, site, cluster, command, seed } = parts;
     this.#parts = parts;
     this.#life = life;
     this.#id = life.node.id;
     this.#program = new SimulatedProgram(site, life, command, seed, {
       onLine: (line) => {
-        world.wrote(life.node, line);
+        world.traceOutput(life.node, line);
         if (this.#questions === null) cluster.router.take(this.#id, line);
         else this.#questions.heard(line);
       },
@@ -131,7 +131,7 @@ export class ProgramNode implements HostedNode {
     const { world, cluster, transport, observer } = this.#parts;
     const node = this.#id;
     if (!this.#life.alive) return;
-    world.exited(this.#life.node, { ...exit, reason: reason.text, expected: false });
+    world.onProgramExit(this.#life.node, { ...exit, reason: reason.text, expected: false });
     if (exit === undefined) this.#fail(reason);
     // Its last line may be the answer to `init`.
     else

@@ -3,13 +3,13 @@
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { because } from '../../../history/reasons/reason.ts';
 import type { Capability } from '../../../world/capabilities.ts';
-import type { Core } from '../../../world/simulator/core.ts';
-import type { Life } from '../../../world/simulator/node.ts';
+import type { SimulatedIncarnation } from '../../../world/simulator/node.ts';
 import { resolveInterpreter } from '../../../world/simulator/programs/interpreter.ts';
 import { readLoadedFiles } from '../../../world/simulator/programs/loaded-files.ts';
 import { ProgramSite } from '../../../world/simulator/programs/site.ts';
 import { SLICE_MS } from '../../../world/simulator/programs/stepper.ts';
-import type { Watch } from '../../../world/simulator/watch.ts';
+import type { SimulatorState } from '../../../world/simulator/state.ts';
+import type { InvariantWatch } from '../../../world/simulator/watch.ts';
 import { SimulatedWorld } from '../../../world/simulator/world.ts';
 import { RaftWatch } from '../../define/raft/watch.ts';
 import { CALM, simulatedRun } from '../../hosted-system.ts';
@@ -39,15 +39,15 @@ export async function startSimulated(
     { nodes, founders, seed, network, disk, process, clock, recordMessages, settings: {}, frames: 'share' },
     { ...observer, invariantBroken: (violation) => observer.invariantBroken(violation, null) },
     {
-      createNode: (host) => new ProgramNode(parts, host as Life),
+      createNode: (host) => new ProgramNode(parts, host as SimulatedIncarnation),
       linkAbilities: ['delay', 'messages'],
       usesHostDisks: false,
       ...(trace && { trace }),
-      ...(asksForState && invariants && { createWatch: (core: Core) => watchOfStates(core, observer) }),
+      ...(asksForState && invariants && { createWatch: (core: SimulatorState) => watchOfStates(core, observer) }),
     },
   );
   const raft = new RaftMessages(options, observer, world, (node, status) => {
-    if (!asksForState) world.node(node).life?.statusChanged(status);
+    if (!asksForState) world.node(node).incarnation?.statusChanged(status);
   });
   const deliver = (from: string, to: string, line: string): boolean => cluster.router.deliver(from, to, line);
   const transport = new SimulatedTransport(world, seed, deliver, recordMessages ? observer.message : null);
@@ -83,7 +83,7 @@ export async function startSimulated(
 }
 
 /** Runs Raft's rules on each state that a node shows. The first of a run is what the node has restored. */
-function watchOfStates(core: Core, observer: SystemObserver): Watch {
+function watchOfStates(core: SimulatorState, observer: SystemObserver): InvariantWatch {
   const rules = new RaftWatch(core, (cause) =>
     observer.failure(
       because('raft-state-unusable', {
@@ -96,7 +96,7 @@ function watchOfStates(core: Core, observer: SystemObserver): Watch {
   const seen = new WeakMap<ProgramNode, number>();
   return {
     afterEvent(node) {
-      const hosted = node.life?.hosted as ProgramNode;
+      const hosted = node.incarnation?.hosted as ProgramNode;
       const before = seen.get(hosted) ?? 0;
       if (hosted.statesShown === before) return;
       seen.set(hosted, hosted.statesShown);

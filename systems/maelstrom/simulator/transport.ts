@@ -6,8 +6,8 @@
 import { type Draw, draws } from '../../../seed/draw.ts';
 import type { PeerFrame } from '../../../world/hosted-node.ts';
 import { summarizeFrame } from '../../../world/message-content.ts';
-import { within } from '../../../world/simulator/network.ts';
-import { CALM_NETWORK } from '../../../world/simulator/options.ts';
+import { scaleToRange } from '../../../world/simulator/network.ts';
+import { FAULT_FREE_NETWORK } from '../../../world/simulator/options.ts';
 import type { SimulatedWorld } from '../../../world/simulator/world.ts';
 import type { WorldObserver } from '../../../world/world.ts';
 import type { Body } from '../message.ts';
@@ -58,7 +58,7 @@ export class SimulatedTransport implements Transport {
     const frame = frameOf(body, line, delayNs);
     this.#lastDueAt = Math.max(this.#lastDueAt, sentAt + delayNs);
     if (world.nodes.includes(from) && world.nodes.includes(to)) {
-      world.node(from).life?.send(to, frame);
+      world.node(from).incarnation?.send(to, frame);
       return;
     }
     const id = FIRST_SERVICE_ID + this.#serviceMessages++;
@@ -72,7 +72,7 @@ export class SimulatedTransport implements Transport {
 
   #crossingNs(): number {
     const { now } = this.#world;
-    const at = now + within(CALM_NETWORK.clientLatencyNs, this.#draw(this.#crossings++));
+    const at = now + scaleToRange(FAULT_FREE_NETWORK.clientLatencyNs, this.#draw(this.#crossings++));
     this.#lastCrossingAt = Math.max(this.#lastCrossingAt, at);
     return this.#lastCrossingAt - now;
   }

@@ -17,7 +17,7 @@ import {
 } from '../../../cluster/replica/log-format.ts';
 import type { Backlog } from '../../../cluster/replica/replica.ts';
 import { SimulatedWorld } from '../../../world/simulator/world.ts';
-import { calmOptions, MS, observed } from '../../world/simulator/stand-in.ts';
+import { buildFaultFreeOptions, createRecordingObserver, MS } from '../../world/simulator/stub-replica.ts';
 
 export const MEMBERS: Membership = { voters: ['n1', 'n2', 'n3'], outgoing: null, learners: [] };
 
@@ -171,9 +171,9 @@ export class Doctored implements InspectableReplica {
 }
 
 export function doctoredWorld(invariants = STATES, reads: 'read-index' | 'lease' = 'read-index') {
-  const seen = observed();
+  const seen = createRecordingObserver();
   const replicas = new Map<string, Doctored>();
-  const calm = calmOptions(3, 1);
+  const calm = buildFaultFreeOptions(3, 1);
   const options = { ...calm, settings: { ...calm.settings, reads } };
   const world = new SimulatedWorld<RaftProtocol>(options, seen, {
     createNode: (host, { id }) => {

@@ -5,7 +5,7 @@ import { draining } from '../../../cluster/invariants/draining.ts';
 import { AT_BOUNDS } from '../../../cluster/invariants/fixed-bounds.ts';
 import { limitsKept } from '../../../cluster/invariants/limits.ts';
 import { DEFAULT_LIMITS, DEFAULT_TIMING } from '../../../cluster/replica/options.ts';
-import { SECOND } from '../../world/simulator/stand-in.ts';
+import { SECOND } from '../../world/simulator/stub-replica.ts';
 import { command, type Doctored, doctoredWorld, frame } from './doctored.ts';
 
 const TIMEOUT_NS = DEFAULT_TIMING.tickNs * DEFAULT_TIMING.electionTicks;

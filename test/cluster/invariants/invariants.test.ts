@@ -12,7 +12,7 @@ import {
   startRecord,
 } from '../../../cluster/replica/log-format.ts';
 import { SimulatedFiles } from '../../../world/simulator/disk.ts';
-import { SECOND } from '../../world/simulator/stand-in.ts';
+import { SECOND } from '../../world/simulator/stub-replica.ts';
 import { command, type Doctored, doctoredWorld, frame, MEMBERS } from './doctored.ts';
 
 /** n1 leads term 1 with three entries, all on all disks, two of them committed and applied everywhere. */

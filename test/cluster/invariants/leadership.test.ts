@@ -6,7 +6,12 @@ import { TUNING } from '../../../systems/raft/raft.ts';
 import { simulateTrial } from '../../../trial/simulate.ts';
 import { parseSpec } from '../../../trial/spec/spec.ts';
 import { describeOracle, oracleOf } from '../../../trial/verdict/oracle.ts';
-import { CALM_DISK, CALM_NETWORK, CALM_PROCESS, TRUE_CLOCKS } from '../../../world/simulator/options.ts';
+import {
+  EXACT_CLOCKS,
+  FAULT_FREE_DISK,
+  FAULT_FREE_NETWORK,
+  FAULT_FREE_PROCESS,
+} from '../../../world/simulator/options.ts';
 import { seriesLength } from '../../series-length.ts';
 
 const CORRECT_SEEDS = seriesLength({ suite: 1, nightly: 5 });
@@ -87,14 +92,14 @@ describe('a node whose successive leaders are attacked', () => {
       // A narrow timeout range makes simultaneous campaigns likely.
       replica: { ...TUNING, heartbeatTicks: 1, electionTicks: 5 },
       network: {
-        ...CALM_NETWORK,
+        ...FAULT_FREE_NETWORK,
         veryLatePpm: 300_000,
         veryLateNs: { min: S / 100, max: S / 2 },
         troubledFrames: [late],
       },
-      disk: CALM_DISK,
-      process: CALM_PROCESS,
-      clock: TRUE_CLOCKS,
+      disk: FAULT_FREE_DISK,
+      process: FAULT_FREE_PROCESS,
+      clock: EXACT_CLOCKS,
     },
   });
 

@@ -4,7 +4,7 @@ import { describe, expect, it } from 'vitest';
 import { REASONS, STATES } from '../../../cluster/invariants/checker.ts';
 import { logCut } from '../../../cluster/invariants/log-cut.ts';
 import type { Entry, Membership } from '../../../cluster/raft/ready.ts';
-import { SECOND } from '../../world/simulator/stand-in.ts';
+import { SECOND } from '../../world/simulator/stub-replica.ts';
 import { command, doctoredWorld, frame, MEMBERS } from './doctored.ts';
 
 const WITHOUT_N3: Membership = { voters: ['n1', 'n2'], outgoing: null, learners: [] };

@@ -115,7 +115,7 @@ export class LabCluster {
 
   /** A live view of a running node's state. */
   replica(id: NodeId): ReplicaView {
-    const replica = this.world.node(id).life?.hosted;
+    const replica = this.world.node(id).incarnation?.hosted;
     if (!(replica instanceof Replica)) throw new Error(`${id} is not up`);
     return replica.inspect();
   }

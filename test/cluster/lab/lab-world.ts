@@ -9,11 +9,11 @@ import type { RaftProtocol } from '../../../cluster/replica/host.ts';
 import { DEFAULT_LIMITS, DEFAULT_TIMING } from '../../../cluster/replica/options.ts';
 import { Replica } from '../../../cluster/replica/replica.ts';
 import {
-  CALM_DISK,
-  CALM_NETWORK,
-  CALM_PROCESS,
+  EXACT_CLOCKS,
+  FAULT_FREE_DISK,
+  FAULT_FREE_NETWORK,
+  FAULT_FREE_PROCESS,
   type NetworkOptions,
-  TRUE_CLOCKS,
 } from '../../../world/simulator/options.ts';
 import { SimulatedWorld } from '../../../world/simulator/world.ts';
 import { CountingChecker } from './counting-checker.ts';
@@ -58,10 +58,10 @@ export function labWorld(
         bugs: BUGS,
       },
       seed,
-      network: options.network ?? CALM_NETWORK,
-      disk: CALM_DISK,
-      process: CALM_PROCESS,
-      clock: TRUE_CLOCKS,
+      network: options.network ?? FAULT_FREE_NETWORK,
+      disk: FAULT_FREE_DISK,
+      process: FAULT_FREE_PROCESS,
+      clock: EXACT_CLOCKS,
       recordMessages: false,
       frames: 'share',
     },

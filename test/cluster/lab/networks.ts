@@ -1,12 +1,12 @@
 /** The networks of the lab. */
 
-import { CALM_NETWORK, type NetworkOptions } from '../../../world/simulator/options.ts';
+import { FAULT_FREE_NETWORK, type NetworkOptions } from '../../../world/simulator/options.ts';
 
 const MS = 1_000_000;
 
 /** Each message takes 0 to 26 ms, in any order; a tenth of the requests and a tenth of the replies is lost. */
 export const UNRELIABLE: NetworkOptions = {
-  ...CALM_NETWORK,
+  ...FAULT_FREE_NETWORK,
   latencyNs: { min: 0, max: 26 * MS },
   lossPpm: 100_000,
   reorderPpm: 1_000_000,

@@ -1,12 +1,12 @@
 import { describe, expect, it } from 'vitest';
-import { CALM_NETWORK, type NetworkOptions } from '../../../world/simulator/options.ts';
+import { FAULT_FREE_NETWORK, type NetworkOptions } from '../../../world/simulator/options.ts';
 import { ELECTION_MS, type LabCluster } from './cluster.ts';
 import { AGREEMENT_MS } from './moves.ts';
 import { REORDERING, UNRELIABLE } from './networks.ts';
 import { tell } from './tell.ts';
 
 /** A message takes about as long as a leader lives in Figure8. */
-const SLOW: NetworkOptions = { ...CALM_NETWORK, latencyNs: { min: 1_000_000, max: 12_000_000 } };
+const SLOW: NetworkOptions = { ...FAULT_FREE_NETWORK, latencyNs: { min: 1_000_000, max: 12_000_000 } };
 
 /** Occasionally half a second, otherwise at most 13 ms, so that a leader's entries often reach only some followers. */
 function passSomeTime(cluster: LabCluster): void {

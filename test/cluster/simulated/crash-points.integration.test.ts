@@ -9,15 +9,21 @@ import { draws } from '../../../seed/draw.ts';
 import type { SimulatorOptions } from '../../../world/simulator/options.ts';
 import { SimulatedWorld } from '../../../world/simulator/world.ts';
 import { seriesLength } from '../../series-length.ts';
-import { calmOptions, MS, observed, REPLICA_OPTIONS, SECOND } from '../../world/simulator/stand-in.ts';
+import {
+  buildFaultFreeOptions,
+  createRecordingObserver,
+  MS,
+  REPLICA_OPTIONS,
+  SECOND,
+} from '../../world/simulator/stub-replica.ts';
 
 const FLIPS = seriesLength({ suite: 8, nightly: 30 });
 
 /** Three real replicas that take snapshots all the time, and a client that appends to one key. */
 function busyCluster(seed: number, changes: Partial<SimulatorOptions<RaftProtocol>> = {}) {
-  const seen = observed();
+  const seen = createRecordingObserver();
   const world = new SimulatedWorld<RaftProtocol>(
-    calmOptions(3, seed, {
+    buildFaultFreeOptions(3, seed, {
       settings: { ...REPLICA_OPTIONS, snapshotThresholdBytes: 3_000, snapshotChunkBytes: 500 },
       ...changes,
     }),

@@ -4,7 +4,7 @@
  */
 
 import { describe, expect, it } from 'vitest';
-import { CALM_PROCESS } from '../../../world/simulator/options.ts';
+import { FAULT_FREE_PROCESS } from '../../../world/simulator/options.ts';
 import type { TraceEvent } from '../../../world/simulator/trace.ts';
 import { seriesLength } from '../../series-length.ts';
 import { firstDifference } from '../../world/simulator/first-difference.ts';
@@ -22,7 +22,7 @@ function traceOf(seed: number, everyTick: boolean): { readonly events: TraceEven
   const result = chaos(seed, {
     timeMs: 3000,
     // Crashes at the k-th event count timers too.
-    changes: { process: { ...CALM_PROCESS, crashAtDiskPpm: 300 } },
+    changes: { process: { ...FAULT_FREE_PROCESS, crashAtDiskPpm: 300 } },
     trace: (event) => {
       if (event.kind === 'nodeTimer') timers++;
       // The count of events queued during a pause includes timers.

@@ -1,11 +1,11 @@
 import { describe, expect, it } from 'vitest';
 import type { ActiveFault, NemesisContext } from '../../../nemesis/fault.ts';
 import { clock } from '../../../nemesis/faults/clock.ts';
-import { calmOptions, SECOND, standInWorld } from '../../world/simulator/stand-in.ts';
+import { buildFaultFreeOptions, createStubWorld, SECOND } from '../../world/simulator/stub-replica.ts';
 
 /** How far n1's clock jumps when a ten-second clock fault is healed, and how far ahead it is by then. */
 function healed(offsetNs: number, ratePpm: number): { readonly jumpNs: number; readonly aheadNs: number } {
-  const { world, replica } = standInWorld(calmOptions(2, 10));
+  const { world, replica } = createStubWorld(buildFaultFreeOptions(2, 10));
   world.run(SECOND);
   const asked = { target: 'one', order: ['n1', 'n2'], offsetNs, ratePpm };
   let fault: ActiveFault | null = null;

@@ -16,7 +16,7 @@ import { RaftMessages } from '../../../systems/maelstrom/raft/messages.ts';
 import { type LineFrame, SimulatedTransport } from '../../../systems/maelstrom/simulator/transport.ts';
 import type { CompleteSpec } from '../../../trial/spec/schema.ts';
 import { nodesOf } from '../../../trial/spec/spec.ts';
-import type { Life } from '../../../world/simulator/node.ts';
+import type { SimulatedIncarnation } from '../../../world/simulator/node.ts';
 import { SimulatedWorld } from '../../../world/simulator/world.ts';
 import type { Clock } from '../../../world/world.ts';
 import { addFile } from '../../own-definitions.ts';
@@ -40,7 +40,7 @@ export function runVirtualNodes(spec: CompleteSpec) {
       { ...observer, invariantBroken() {} },
       {
         createNode(host) {
-          const { id } = (host as Life).node;
+          const { id } = (host as SimulatedIncarnation).node;
           const write = startScript(wordsOf(options.node), world.clock, (line) => cluster.router.take(id, line));
           const greet = cluster.attach(id, write);
           greet();

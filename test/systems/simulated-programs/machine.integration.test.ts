@@ -7,7 +7,7 @@ import { beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { MS, SECOND } from '../../../history/time-units.ts';
 import { CALM } from '../../../systems/hosted-system.ts';
 import { TUNING } from '../../../systems/raft/raft.ts';
-import { CALM_DISK, CALM_PROCESS } from '../../../world/simulator/options.ts';
+import { FAULT_FREE_DISK, FAULT_FREE_PROCESS } from '../../../world/simulator/options.ts';
 import { createTracerFolder } from '../../../world/simulator/programs/folder.ts';
 import { resolveInterpreter } from '../../../world/simulator/programs/interpreter.ts';
 import { Tracer } from '../../../world/simulator/programs/tracer.ts';
@@ -17,13 +17,13 @@ import { addPrints } from './prints.ts';
 import { script, simulating, temporaryFolder } from './simulating.ts';
 
 const folder = temporaryFolder();
-const SLOW_DISK = { ...CALM_DISK, slowSyncPpm: 1_000_000, slowSyncNs: { min: 5 * MS, max: 10 * MS } };
+const SLOW_DISK = { ...FAULT_FREE_DISK, slowSyncPpm: 1_000_000, slowSyncNs: { min: 5 * MS, max: 10 * MS } };
 const seedsUpTo = (last: number): number[] => Array.from({ length: last }, (_, at) => at + 1);
 const python = (text: string) => resolveInterpreter(['python3', '-c', `import os, sys, threading, time\n${text}`]);
 let supervisor: Tracer;
 
 /** Gives the program a second to start, and one for each input. Returns the lines of its output. */
-function run(command: readonly string[], { seed = 1, inputs = [] as string[], disk = CALM_DISK } = {}): string[] {
+function run(command: readonly string[], { seed = 1, inputs = [] as string[], disk = FAULT_FREE_DISK } = {}): string[] {
   supervisor.start(0, { command, environment: [`PATH=${process.env.PATH}`], directory: folder, seed, run: 0 });
   let text = '';
   for (const [second, input] of ['', ...inputs].entries()) {
@@ -102,7 +102,7 @@ describe.skipIf((await lacksPtrace()) || lacks('python3', 'go'))('the simulated 
     ['store(); answer()', 'pass'],
     ['answer(); store()', 'violation'],
   ])('crashes a node during a write: "%s" is a %s', async (steps, outcome) => {
-    const process = { ...CALM_PROCESS, crashAtDiskPpm: 100_000, downNs: { min: MS, max: MS } };
+    const process = { ...FAULT_FREE_PROCESS, crashAtDiskPpm: 100_000, downNs: { min: MS, max: MS } };
     const simulation = { ...CALM, replica: TUNING, disk: SLOW_DISK, process };
     const node = script(folder, `${outcome}.py`, journalled(steps));
     const simulate = await simulating(node, { workload: 'g-set', nodes: 1, faults: [], simulation });

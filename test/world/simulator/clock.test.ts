@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { NodeClock } from '../../../world/simulator/clock.ts';
-import { MS, SECOND } from './stand-in.ts';
+import { MS, SECOND } from './stub-replica.ts';
 
 describe("a node's clock", () => {
   it('matches exact arithmetic over hours, at any rate', () => {
@@ -30,7 +30,7 @@ describe("a node's clock", () => {
           clock.set(0, 0, rate);
           const now = 12_345;
           const due = clock.read(now) + wait;
-          const time = clock.when(due, now);
+          const time = clock.findTimeOfReading(due, now);
           expect(clock.read(time)).toBeGreaterThanOrEqual(due);
           if (time > now) expect(clock.read(time - 1)).toBeLessThan(due);
         },

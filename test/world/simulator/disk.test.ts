@@ -2,10 +2,10 @@ import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { draws } from '../../../seed/draw.ts';
 import { SECTOR_BYTES, SimulatedFiles } from '../../../world/simulator/disk.ts';
-import { CALM_DISK } from '../../../world/simulator/options.ts';
+import { FAULT_FREE_DISK } from '../../../world/simulator/options.ts';
 
 const bytes = (length: number, value: number) => new Uint8Array(length).fill(value);
-const LOSE_ALL = { ...CALM_DISK, keptSectorPpm: 0, tornSectorPpm: 0 };
+const LOSE_ALL = { ...FAULT_FREE_DISK, keptSectorPpm: 0, tornSectorPpm: 0 };
 
 describe("a simulated node's disk", () => {
   it('keeps all synced data in a crash, and only sector prefixes of unsynced data', () => {
@@ -25,7 +25,7 @@ describe("a simulated node's disk", () => {
             files.complete();
             synced = written.length;
           }
-          files.crash(CALM_DISK, draws(seed, 'crash'));
+          files.crash(FAULT_FREE_DISK, draws(seed, 'crash'));
           const left = files.read('log') ?? new Uint8Array(0);
           expect(left.length).toBeGreaterThanOrEqual(synced);
           expect(left.length).toBeLessThanOrEqual(written.length);
@@ -59,7 +59,7 @@ describe("a simulated node's disk", () => {
     for (let seed = 0; seed < 50; seed++) {
       const files = new SimulatedFiles();
       files.append('log', bytes(3000, 7));
-      const damage = files.crash(CALM_DISK, draws(seed, 'crash'));
+      const damage = files.crash(FAULT_FREE_DISK, draws(seed, 'crash'));
       torn += damage.tornFiles;
       holes += damage.holes;
     }
@@ -68,7 +68,7 @@ describe("a simulated node's disk", () => {
   });
 
   it('may lose a new file entirely until its first sync, even if its sectors survived', () => {
-    const kept = { ...CALM_DISK, keptSectorPpm: 1_000_000, tornSectorPpm: 0 };
+    const kept = { ...FAULT_FREE_DISK, keptSectorPpm: 1_000_000, tornSectorPpm: 0 };
     const left = Array.from({ length: 50 }, (_, seed) => {
       const files = new SimulatedFiles();
       files.append('old', bytes(10, 1));
@@ -90,7 +90,7 @@ describe("a simulated node's disk", () => {
       files.beginReplace('snapshot', bytes(2000, 1));
       files.complete();
       files.beginReplace('snapshot', bytes(3000, 2));
-      files.crash(CALM_DISK, draws(seed, 'crash'));
+      files.crash(FAULT_FREE_DISK, draws(seed, 'crash'));
       const left = files.read('snapshot') as Uint8Array;
       expect([2000, 3000]).toContain(left.length);
       expect(new Set(left).size).toBe(1);
@@ -113,7 +113,7 @@ describe("a simulated node's disk", () => {
       files.complete();
       files.remove('c');
       expect(files.list()).toEqual(['b']);
-      files.crash(CALM_DISK, draws(seed, 'crash'));
+      files.crash(FAULT_FREE_DISK, draws(seed, 'crash'));
       expect(files.read('a')).toBeNull();
       if (files.read('c') !== null) undone++;
     }

@@ -28,7 +28,7 @@ describe('the event heap', () => {
         for (const what of steps) {
           const waiting = twin.map((event, at) => ({ ...event, at })).filter(({ time }) => time % 5 === 2);
           waiting.sort((a, b) => a.time - b.time || a.at - b.at);
-          expect(heap.waiting(2)).toEqual(waiting.map(({ name }) => name));
+          expect(heap.listPending(2)).toEqual(waiting.map(({ name }) => name));
           if (what === 'pop') popBoth();
           else {
             // A world never schedules into the past; the heap itself allows it.

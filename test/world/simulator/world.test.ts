@@ -1,10 +1,10 @@
 import { describe, expect, it } from 'vitest';
 import type { RequestResult } from '../../../cluster/replica-world.ts';
-import { CALM_NETWORK, CALM_PROCESS } from '../../../world/simulator/options.ts';
+import { FAULT_FREE_NETWORK, FAULT_FREE_PROCESS } from '../../../world/simulator/options.ts';
 import type { TraceEvent } from '../../../world/simulator/trace.ts';
 import { CLEAR_LINK, type Evidence, type LinkCounts } from '../../../world/world.ts';
 import { firstDifference } from './first-difference.ts';
-import { calmOptions, MS, put, SECOND, type StandIn, standInWorld } from './stand-in.ts';
+import { buildFaultFreeOptions, createStubWorld, MS, put, SECOND, type StubReplica } from './stub-replica.ts';
 
 /** Runs an action of the world until it is done, and gives its evidence. */
 function done(
@@ -21,7 +21,7 @@ function done(
 }
 
 function answer(
-  world: ReturnType<typeof standInWorld>['world'],
+  world: ReturnType<typeof createStubWorld>['world'],
   node: string,
   id: number,
   timeoutNs = SECOND,
@@ -32,7 +32,7 @@ function answer(
 }
 
 const TROUBLED = {
-  ...CALM_NETWORK,
+  ...FAULT_FREE_NETWORK,
   lossPpm: 20_000,
   duplicatePpm: 20_000,
   reorderPpm: 100_000,
@@ -43,12 +43,12 @@ const TROUBLED = {
 
 /** A few virtual seconds of all kinds of faults. */
 function ordeal(seed: number, trace?: (event: TraceEvent) => void): string {
-  const options = calmOptions(3, seed, {
+  const options = buildFaultFreeOptions(3, seed, {
     network: TROUBLED,
-    process: { ...CALM_PROCESS, crashAtDiskPpm: 20_000, crashAtEventPpm: 500 },
+    process: { ...FAULT_FREE_PROCESS, crashAtDiskPpm: 20_000, crashAtEventPpm: 500 },
     clock: { offsetMaxNs: SECOND, rateMaxPpm: 1000 },
   });
-  const { world } = standInWorld(options, trace === undefined ? {} : { trace });
+  const { world } = createStubWorld(options, trace === undefined ? {} : { trace });
   let id = 0;
   const client = (): void => {
     id++;
@@ -78,11 +78,11 @@ describe('repeatability', () => {
 
   it('is not disturbed by interleaving two worlds in one process', () => {
     const alone = [1, 2].map((seed) => {
-      const { world } = standInWorld(calmOptions(3, seed, { network: TROUBLED }));
+      const { world } = createStubWorld(buildFaultFreeOptions(3, seed, { network: TROUBLED }));
       world.run(SECOND);
       return world.traceHash();
     });
-    const worlds = [1, 2].map((seed) => standInWorld(calmOptions(3, seed, { network: TROUBLED })).world);
+    const worlds = [1, 2].map((seed) => createStubWorld(buildFaultFreeOptions(3, seed, { network: TROUBLED })).world);
     for (let at = 0; at <= SECOND; at += 10 * MS) for (const world of worlds) world.run(at);
     expect(worlds.map((world) => world.traceHash())).toEqual(alone);
   });
@@ -90,7 +90,7 @@ describe('repeatability', () => {
   it('names the first event in which two runs differ', () => {
     const trace = (disturbed: boolean): TraceEvent[] => {
       const events: TraceEvent[] = [];
-      const { world } = standInWorld(calmOptions(3, 5), { trace: (event) => events.push(event) });
+      const { world } = createStubWorld(buildFaultFreeOptions(3, 5), { trace: (event) => events.push(event) });
       if (disturbed) world.clock.after(500 * MS, () => world.crashes.kill('n3', () => {}));
       world.run(SECOND);
       return events;
@@ -101,7 +101,7 @@ describe('repeatability', () => {
 
   it('gives the same trace whether frames are shared or copied', () => {
     const hash = (frames: 'share' | 'copy') => {
-      const { world } = standInWorld(calmOptions(3, 9, { frames, network: TROUBLED }));
+      const { world } = createStubWorld(buildFaultFreeOptions(3, 9, { frames, network: TROUBLED }));
       world.run(SECOND);
       return world.traceHash();
     };
@@ -110,7 +110,7 @@ describe('repeatability', () => {
 });
 
 describe('the simulated network', () => {
-  const countsOf = (world: ReturnType<typeof standInWorld>['world'], from: string, to: string): LinkCounts => {
+  const countsOf = (world: ReturnType<typeof createStubWorld>['world'], from: string, to: string): LinkCounts => {
     let counts: readonly LinkCounts[] = [];
     world.links.counts!((given) => {
       counts = given;
@@ -121,29 +121,29 @@ describe('the simulated network', () => {
   const link = (rule: Partial<typeof CLEAR_LINK>) => [{ from: 'n1', to: 'n2', rule: { ...CLEAR_LINK, ...rule } }];
 
   it('drops in one direction only, with counts as evidence, and heals', () => {
-    const { world, replica } = standInWorld(calmOptions(3, 1));
+    const { world, replica } = createStubWorld(buildFaultFreeOptions(3, 1));
     world.run(SECOND);
     world.links.set(link({ drop: true }), () => {});
-    const before = replica('n2').heard.filter((heard) => heard.from === 'n1').length;
-    const back = replica('n1').heard.filter((heard) => heard.from === 'n2').length;
+    const before = replica('n2').received.filter((heard) => heard.from === 'n1').length;
+    const back = replica('n1').received.filter((heard) => heard.from === 'n2').length;
     world.run(2 * SECOND);
-    expect(replica('n2').heard.filter((heard) => heard.from === 'n1').length).toBe(before);
-    expect(replica('n1').heard.filter((heard) => heard.from === 'n2').length).toBeGreaterThan(back + 90);
+    expect(replica('n2').received.filter((heard) => heard.from === 'n1').length).toBe(before);
+    expect(replica('n1').received.filter((heard) => heard.from === 'n2').length).toBeGreaterThan(back + 90);
     const counts = countsOf(world, 'n1', 'n2');
     expect(counts.dropped).toBeGreaterThan(90);
     expect(counts.sent).toBe(counts.delivered + counts.dropped);
     world.links.set(link({}), () => {});
     world.run(3 * SECOND);
-    expect(replica('n2').heard.filter((heard) => heard.from === 'n1').length).toBeGreaterThan(before + 90);
+    expect(replica('n2').received.filter((heard) => heard.from === 'n1').length).toBeGreaterThan(before + 90);
   });
 
   it('keeps the order of a link, unless reordering is asked for', () => {
-    const inversions = (replica: StandIn) => {
-      const counts = replica.heard.filter((heard) => heard.from === 'n1').map((heard) => heard.count);
+    const inversions = (replica: StubReplica) => {
+      const counts = replica.received.filter((heard) => heard.from === 'n1').map((heard) => heard.count);
       return counts.filter((count, at) => at > 0 && count < (counts[at - 1] ?? 0)).length;
     };
-    const slow = { ...CALM_NETWORK, latencyNs: { min: 0, max: 100 * MS } };
-    const ordered = standInWorld(calmOptions(2, 3, { network: slow }));
+    const slow = { ...FAULT_FREE_NETWORK, latencyNs: { min: 0, max: 100 * MS } };
+    const ordered = createStubWorld(buildFaultFreeOptions(2, 3, { network: slow }));
     ordered.world.run(3 * SECOND);
     expect(inversions(ordered.replica('n2'))).toBe(0);
     expect(countsOf(ordered.world, 'n1', 'n2').reordered).toBe(0);
@@ -154,7 +154,7 @@ describe('the simulated network', () => {
   });
 
   it('loses, duplicates and delays as the rule of a link says', () => {
-    const { world, replica } = standInWorld(calmOptions(2, 4));
+    const { world, replica } = createStubWorld(buildFaultFreeOptions(2, 4));
     world.run(SECOND);
     world.links.set(link({ lossPpm: 500_000 }), () => {});
     world.run(3 * SECOND);
@@ -162,48 +162,48 @@ describe('the simulated network', () => {
     expect(lost).toBeGreaterThan(60);
     expect(lost).toBeLessThan(140);
     world.links.set(link({ duplicatePpm: 1_000_000 }), () => {});
-    const heard = replica('n2').heard.length;
+    const heard = replica('n2').received.length;
     world.run(4 * SECOND);
-    expect(replica('n2').heard.length - heard).toBeGreaterThan(190);
+    expect(replica('n2').received.length - heard).toBeGreaterThan(190);
     expect(countsOf(world, 'n1', 'n2').duplicated).toBeGreaterThan(95);
     world.links.set(link({ delayNs: 2 * SECOND }), () => {});
     world.run(5 * SECOND);
-    const silent = replica('n2').heard.length;
+    const silent = replica('n2').received.length;
     world.run(5.9 * SECOND);
-    expect(replica('n2').heard.length).toBe(silent);
+    expect(replica('n2').received.length).toBe(silent);
     world.run(7 * SECOND);
-    expect(replica('n2').heard.length).toBeGreaterThan(silent + 90);
+    expect(replica('n2').received.length).toBeGreaterThan(silent + 90);
   });
 
   it('throttles to the configured bytes per second', () => {
-    const { world, replica } = standInWorld(calmOptions(2, 6));
+    const { world, replica } = createStubWorld(buildFaultFreeOptions(2, 6));
     world.run(SECOND);
-    const before = replica('n2').heard.length;
+    const before = replica('n2').received.length;
     world.links.set(link({ bytesPerSecond: 400 }), () => {});
     world.run(6 * SECOND);
     // A gossip message is about 40 bytes, so about 10 of the 100 sent per second get through.
-    expect(replica('n2').heard.length - before).toBeGreaterThan(30);
-    expect(replica('n2').heard.length - before).toBeLessThan(80);
+    expect(replica('n2').received.length - before).toBeGreaterThan(30);
+    expect(replica('n2').received.length - before).toBeLessThan(80);
   });
 
   it('delivers very late messages even after a node restarts', () => {
-    const network = { ...CALM_NETWORK, veryLatePpm: 1_000_000, veryLateNs: { min: SECOND, max: SECOND } };
-    const { world, replica } = standInWorld(calmOptions(2, 7, { network }));
+    const network = { ...FAULT_FREE_NETWORK, veryLatePpm: 1_000_000, veryLateNs: { min: SECOND, max: SECOND } };
+    const { world, replica } = createStubWorld(buildFaultFreeOptions(2, 7, { network }));
     world.run(900 * MS);
     world.crashes.kill('n2', () => {});
     world.crashes.restart('n2', () => {});
     world.run(1050 * MS);
-    expect(replica('n2').heard.length).toBe(0);
+    expect(replica('n2').received.length).toBe(0);
     world.run(1600 * MS);
-    expect(replica('n2').heard.length).toBeGreaterThan(30);
-    expect(replica('n2').heard[0]?.count).toBeLessThan(20);
+    expect(replica('n2').received.length).toBeGreaterThan(30);
+    expect(replica('n2').received[0]?.count).toBeLessThan(20);
   });
 
   it('holds what is sent over a clogged link, then releases it', () => {
-    const network = { ...CALM_NETWORK, clogPpm: 10_000, clogNs: { min: 300 * MS, max: 300 * MS } };
-    const { world, replica } = standInWorld(calmOptions(2, 8, { network }));
+    const network = { ...FAULT_FREE_NETWORK, clogPpm: 10_000, clogNs: { min: 300 * MS, max: 300 * MS } };
+    const { world, replica } = createStubWorld(buildFaultFreeOptions(2, 8, { network }));
     world.run(5 * SECOND);
-    const at = replica('n2').heard.map((heard) => heard.at);
+    const at = replica('n2').received.map((heard) => heard.at);
     const gaps = at.map((time, i) => (i === 0 ? 0 : time - (at[i - 1] ?? 0)));
     const clogs = gaps.filter((gap) => gap > 200 * MS).length;
     expect(clogs).toBeGreaterThan(0);
@@ -212,22 +212,22 @@ describe('the simulated network', () => {
   });
 
   it('loses in-flight messages when a connection is cut', () => {
-    const network = { ...CALM_NETWORK, latencyNs: { min: 200 * MS, max: 200 * MS } };
-    const { world, replica } = standInWorld(calmOptions(2, 9, { network }));
+    const network = { ...FAULT_FREE_NETWORK, latencyNs: { min: 200 * MS, max: 200 * MS } };
+    const { world, replica } = createStubWorld(buildFaultFreeOptions(2, 9, { network }));
     world.run(SECOND);
-    const before = replica('n2').heard.length;
+    const before = replica('n2').received.length;
     world.links.set(link({ cut: true }), () => {});
     world.run(SECOND + MS);
     world.links.set(link({}), () => {});
     world.run(SECOND + 190 * MS);
-    expect(replica('n2').heard.length).toBe(before);
+    expect(replica('n2').received.length).toBe(before);
     world.run(2 * SECOND);
-    expect(replica('n2').heard.length).toBeGreaterThan(before + 50);
+    expect(replica('n2').received.length).toBeGreaterThan(before + 50);
   });
 
   it('records messages with their fates when asked to', () => {
-    const { world, seen } = standInWorld(
-      calmOptions(2, 10, { recordMessages: true, network: { ...CALM_NETWORK, lossPpm: 100_000 } }),
+    const { world, seen } = createStubWorld(
+      buildFaultFreeOptions(2, 10, { recordMessages: true, network: { ...FAULT_FREE_NETWORK, lossPpm: 100_000 } }),
     );
     world.run(SECOND);
     expect(seen.messages.length).toBeGreaterThan(150);
@@ -239,10 +239,10 @@ describe('the simulated network', () => {
   });
 
   it('also records messages still in flight at the end, so that each message has exactly one fate', () => {
-    const { world, seen } = standInWorld(
-      calmOptions(2, 10, {
+    const { world, seen } = createStubWorld(
+      buildFaultFreeOptions(2, 10, {
         recordMessages: true,
-        network: { ...CALM_NETWORK, latencyNs: { min: 95 * MS, max: 95 * MS } },
+        network: { ...FAULT_FREE_NETWORK, latencyNs: { min: 95 * MS, max: 95 * MS } },
       }),
     );
     world.run(SECOND);
@@ -265,7 +265,7 @@ describe('the simulated network', () => {
 
 describe('simulated processes', () => {
   it('answer requests, and keep synced data across a kill', () => {
-    const { world, replica, seen } = standInWorld(calmOptions(3, 1));
+    const { world, replica, seen } = createStubWorld(buildFaultFreeOptions(3, 1));
     world.run(SECOND);
     const results = answer(world, 'n1', 1);
     world.run(2 * SECOND);
@@ -279,8 +279,8 @@ describe('simulated processes', () => {
   });
 
   it('lose unsynced writes when killed, and break the connections of waiting clients', () => {
-    const { world, replica } = standInWorld(
-      calmOptions(1, 2, {
+    const { world, replica } = createStubWorld(
+      buildFaultFreeOptions(1, 2, {
         disk: {
           syncNs: { min: SECOND, max: SECOND },
           slowSyncPpm: 0,
@@ -313,7 +313,7 @@ describe('simulated processes', () => {
   });
 
   it('refuse requests while down: definitely not sent', () => {
-    const { world } = standInWorld(calmOptions(1, 3));
+    const { world } = createStubWorld(buildFaultFreeOptions(1, 3));
     world.run(SECOND);
     done(world, (then) => world.crashes.kill('n1', then));
     const results = answer(world, 'n1', 1);
@@ -322,11 +322,11 @@ describe('simulated processes', () => {
   });
 
   it('queue all input while paused, while time continues for clients', () => {
-    const { world, replica } = standInWorld(calmOptions(2, 4));
+    const { world, replica } = createStubWorld(buildFaultFreeOptions(2, 4));
     world.run(SECOND);
     done(world, (then) => world.pauses.pause('n1', then));
     const ticks = replica('n1').ticks.length;
-    const heard = replica('n1').heard.length;
+    const heard = replica('n1').received.length;
     const results = answer(world, 'n1', 1, 500 * MS);
     world.run(world.now + SECOND);
     expect(results).toMatchObject([{ kind: 'no-answer' }]);
@@ -334,14 +334,14 @@ describe('simulated processes', () => {
     expect(world.view('n1').state).toBe('paused');
     const evidence = done(world, (then) => world.pauses.resume('n1', then));
     expect(evidence.waited).toBeGreaterThan(100);
-    expect(replica('n1').heard.length).toBeGreaterThan(heard + 200);
+    expect(replica('n1').received.length).toBeGreaterThan(heard + 200);
     // The request had been received: it takes effect although nobody waits for it any more.
     expect(replica('n1').lines).toHaveLength(1);
     expect(results).toHaveLength(1);
   });
 
   it('report an exception as a failure, with its stack', () => {
-    const { world, replica, seen } = standInWorld(calmOptions(2, 5));
+    const { world, replica, seen } = createStubWorld(buildFaultFreeOptions(2, 5));
     world.run(SECOND);
     replica('n1').onFrame = () => {
       throw new Error('a bug');
@@ -356,7 +356,7 @@ describe('simulated processes', () => {
   });
 
   it('crash between any two writes when told to, and end there', () => {
-    const { world, replica } = standInWorld(calmOptions(1, 6));
+    const { world, replica } = createStubWorld(buildFaultFreeOptions(1, 6));
     world.run(SECOND);
     // Operation 0 is the append, operation 1 the sync.
     world.crashBefore('n1', { diskOperation: 1 });
@@ -370,8 +370,8 @@ describe('simulated processes', () => {
   });
 
   it('crash spontaneously at random points, within the limit on nodes down, and restart', () => {
-    const process = { ...CALM_PROCESS, crashAtEventPpm: 3000, downMax: 1 };
-    const { world, seen } = standInWorld(calmOptions(3, 7, { process }));
+    const process = { ...FAULT_FREE_PROCESS, crashAtEventPpm: 3000, downMax: 1 };
+    const { world, seen } = createStubWorld(buildFaultFreeOptions(3, 7, { process }));
     let down = 0;
     for (let at = 0; at < 10 * SECOND; at += MS) {
       world.run(at);
@@ -386,7 +386,7 @@ describe('simulated processes', () => {
   });
 
   it('have a disk that can fill up, slow down, flip a bit or be wiped', () => {
-    const { world, seen, replica } = standInWorld(calmOptions(2, 8));
+    const { world, seen, replica } = createStubWorld(buildFaultFreeOptions(2, 8));
     world.run(SECOND);
     done(world, (then) => world.hostDisks!.set('n1', { disk: 'slow', delayNs: 300 * MS }, then));
     const slow = answer(world, 'n1', 1);
@@ -417,7 +417,7 @@ describe('simulated processes', () => {
   });
 
   it('report a halt as a failure, unless its cause was injected', () => {
-    const { world, replica, seen } = standInWorld(calmOptions(2, 9));
+    const { world, replica, seen } = createStubWorld(buildFaultFreeOptions(2, 9));
     world.run(SECOND);
     replica('n1').host.halt('removed', 'no longer a member');
     replica('n2').host.halt('corrupt', 'record 7 is damaged');
@@ -427,7 +427,7 @@ describe('simulated processes', () => {
   });
 
   it('have clocks that jump and drift, and timers that follow their rate and fire when the clock is set', () => {
-    const { world, replica } = standInWorld(calmOptions(2, 10));
+    const { world, replica } = createStubWorld(buildFaultFreeOptions(2, 10));
     world.run(SECOND);
     const before = replica('n1').ticks.length;
     const evidence = done(world, (then) => world.timerClocks.set('n1', { offsetNs: 0, ratePpm: 1_000_000 }, then));

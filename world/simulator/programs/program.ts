@@ -6,7 +6,7 @@
 import { reasonFor } from '../../../history/reasons/reason.ts';
 import { SECOND } from '../../../history/time-units.ts';
 import { truncateLogLine } from '../../log-limit.ts';
-import type { Life } from '../node.ts';
+import type { SimulatedIncarnation } from '../node.ts';
 import { explainEnding, type ProgramEnding } from './ending.ts';
 import type { ProgramSite } from './site.ts';
 import { isJvmOptionsNotice, Stepper } from './stepper.ts';
@@ -27,14 +27,14 @@ export class SimulatedProgram {
   /** Its latest lines of standard error. */
   readonly stderrLines: string[] = [];
   readonly #site: ProgramSite;
-  readonly #incarnation: Life;
+  readonly #incarnation: SimulatedIncarnation;
   readonly #command: readonly string[];
   readonly #listener: ProgramListener;
   readonly #stepper: Stepper;
 
   constructor(
     site: ProgramSite,
-    incarnation: Life,
+    incarnation: SimulatedIncarnation,
     command: readonly string[],
     seed: number,
     listener: ProgramListener,

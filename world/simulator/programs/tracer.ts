@@ -10,7 +10,7 @@ import { type ChildProcess, spawn } from 'node:child_process';
 import fs from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
-import { CALM_DISK, type DiskOptions } from '../options.ts';
+import { type DiskOptions, FAULT_FREE_DISK } from '../options.ts';
 import {
   FIRST_VIRTUAL_ID,
   IDS_PER_PROGRAM,
@@ -149,7 +149,7 @@ export class Tracer {
     steadyNs: number,
     wallOriginMs: number,
     input: string,
-    disk: DiskOptions = CALM_DISK,
+    disk: DiskOptions = FAULT_FREE_DISK,
     records?: readonly StepRecord[],
   ): StepResult {
     const request = this.#prepareRequest('step', slot, input, records);

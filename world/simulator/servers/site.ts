@@ -7,7 +7,7 @@ import { because, ReasonError } from '../../../history/reasons/reason.ts';
 import type { ClusterLayout } from '../../processes/node-commands.ts';
 import { RestartPolicy } from '../../processes/supervisor/restart-policy.ts';
 import type { WorldObserver } from '../../world.ts';
-import { CALM_DISK, type DiskOptions } from '../options.ts';
+import { type DiskOptions, FAULT_FREE_DISK } from '../options.ts';
 import { whyNoSimulator } from '../programs/site.ts';
 import type { Stepper } from '../programs/stepper.ts';
 import { Tracer } from '../programs/tracer.ts';
@@ -54,7 +54,7 @@ export async function openServerSite(plan: ServerPlan, observer: WorldObserver):
       observer.failure(because('program-unfit', { node: node ?? 'client', name, how }), null),
   });
   const restarts = new RestartPolicy(clock, plan.restartRules, plan.startMs);
-  const diskTimes = simulation?.disk ?? CALM_DISK;
+  const diskTimes = simulation?.disk ?? FAULT_FREE_DISK;
   const tracer = await Tracer.spawn();
   try {
     const files = new MachineView({ ...plan, folder: tracer.folder });

@@ -96,7 +96,7 @@ export class ServerWorld implements World {
     observe: (id, done) => this.#node(id).machine.observeClock(this.#defer(done)),
   };
   readonly simulated = {
-    traceHash: (): string => this.#site.clock.hash.digits(),
+    traceHash: (): string => this.#site.clock.hash.toHex(),
     events: (): number => this.#site.clock.events,
     marks: () => ({}),
     obstacles: () => [

@@ -6,7 +6,7 @@ import type { SpecInput } from '../../../../trial/spec/schema.ts';
 import { nodesOf, parseSpec } from '../../../../trial/spec/spec.ts';
 import { withFile } from '../../../../trial/spec/user-files.ts';
 import type { TraceEvent } from '../../../../world/simulator/trace.ts';
-import { firstDifference } from '../../../../world/simulator/trace-difference.ts';
+import { describeFirstDifference } from '../../../../world/simulator/trace-difference.ts';
 import { lacks, lacksPtrace } from '../../../needs.ts';
 
 const cannotSimulate = await lacksPtrace();
@@ -23,7 +23,7 @@ async function outcomeOfTwoRuns(given: Partial<SpecInput>): Promise<string> {
   const second = await run();
   expect(first.verdict.outcome, first.verdict.reasons.join()).not.toBe('broken');
   expect(first.faults).not.toEqual([]);
-  expect(firstDifference(first.trace, second.trace, nodesOf(spec))).toBeNull();
+  expect(describeFirstDifference(first.trace, second.trace, nodesOf(spec))).toBeNull();
   expect(second.traceHash).toBe(first.traceHash);
   expect(second.batch()).toEqual(first.batch());
   return first.verdict.outcome;

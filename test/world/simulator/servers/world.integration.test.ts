@@ -6,10 +6,10 @@ import { fileURLToPath } from 'node:url';
 import { Worker } from 'node:worker_threads';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { SECOND } from '../../../../history/time-units.ts';
-import { CALM_DISK, CALM_NETWORK } from '../../../../world/simulator/options.ts';
+import { FAULT_FREE_DISK, FAULT_FREE_NETWORK } from '../../../../world/simulator/options.ts';
 import type { ServerPlan } from '../../../../world/simulator/servers/plan.ts';
 import type { TraceEvent } from '../../../../world/simulator/trace.ts';
-import { firstDifference } from '../../../../world/simulator/trace-difference.ts';
+import { describeFirstDifference } from '../../../../world/simulator/trace-difference.ts';
 import type { DiskCounts } from '../../../../world/world.ts';
 import { lacks, lacksPtrace } from '../../../needs.ts';
 import { until } from '../../../until.ts';
@@ -82,13 +82,17 @@ describe.skipIf((await lacksPtrace()) || lacks('perl'))('the world of simulated 
       await started([`echo ${word} > file; ${TICKS}`], { equipment: ['mount'], trace: (event) => events.push(event) });
       return events;
     };
-    expect(firstDifference(await traceOf('one'), await traceOf('one'), ['n1'])).toBeNull();
-    expect(firstDifference(await traceOf('one'), await traceOf('two'), ['n1'])).toMatch(/n1 wrote .*one.* then .*two/);
+    expect(describeFirstDifference(await traceOf('one'), await traceOf('one'), ['n1'])).toBeNull();
+    expect(describeFirstDifference(await traceOf('one'), await traceOf('two'), ['n1'])).toMatch(
+      /n1 wrote .*one.* then .*two/,
+    );
   });
 
   it('takes the times of its disk from the spec', async () => {
-    const disk = { ...CALM_DISK, syncNs: { min: 7 * SECOND, max: 7 * SECOND } };
-    const { world } = await started([`touch a; sync a; ${TICKS}`], { simulation: { network: CALM_NETWORK, disk } });
+    const disk = { ...FAULT_FREE_DISK, syncNs: { min: 7 * SECOND, max: 7 * SECOND } };
+    const { world } = await started([`touch a; sync a; ${TICKS}`], {
+      simulation: { network: FAULT_FREE_NETWORK, disk },
+    });
     expect(world.clock.now()).toBeGreaterThan(7 * SECOND);
   });
 

@@ -6,7 +6,7 @@
 import { below, between, type Draw, draws, pick } from '../../../../seed/draw.ts';
 import { ByteLink } from '../../../byte-link.ts';
 import { allLinks, type NodeId } from '../../../world.ts';
-import type { NetworkOptions, Range } from '../../options.ts';
+import type { InclusiveRange, NetworkOptions } from '../../options.ts';
 
 export type Latencies = Pick<NetworkOptions, 'latencyNs' | 'clientLatencyNs'>;
 
@@ -99,7 +99,7 @@ export class TcpRoutes {
   }
 
   /** Packets arrive in batches, as a network card hands them over. One step then serves several connections. */
-  #drawArrival({ min, max }: Range, sentAt: number, key: number, write: number): number {
+  #drawArrival({ min, max }: InclusiveRange, sentAt: number, key: number, write: number): number {
     const { latency, late } = this.#draws;
     const spread = below(late(key, write), LATENCY_SPIKE.oneIn) === 0 ? LATENCY_SPIKE.factor : 1;
     const batchNs = Math.min(Math.max(min, LOOPBACK_NS), BATCH_NS_MAX);

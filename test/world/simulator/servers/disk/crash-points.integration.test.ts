@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { SECOND } from '../../../../../history/time-units.ts';
 import type { CrashLocation, CrashPoint } from '../../../../../world/world.ts';
 import { lacks, lacksPtrace } from '../../../../needs.ts';
-import { type Machine, newMachine } from './machine.ts';
+import { createMachine, type Machine } from './machine.ts';
 
 /** What each store does with the value `v`, its log `f` and its client `c`. */
 const STORES = {
@@ -47,7 +47,7 @@ describe.skipIf(lacks('python3') || (await lacksPtrace()))('a crash point', () =
   ] as const)(
     'in a store that is %s, with a %s at %j, lets it answer %s and keep %s',
     async (store, fault, point, answered, kept, place) => {
-      const machine = await newMachine(1, fault === 'cut');
+      const machine = await createMachine(1, fault === 'cut');
       const received = connect(machine, 'c', null, 7000);
       machine.run("f = opened('log'); fsync(f)");
       expect({ place: crash(machine, point, fault, STORES[store]) }).toMatchObject({ place });
@@ -61,7 +61,7 @@ describe.skipIf(lacks('python3') || (await lacksPtrace()))('a crash point', () =
     ['nodes', 'n2', '12', '12'],
     [undefined, 'n2', '1', '1'],
   ] as const)('counts the sends to %s, and none within the node', async (to, peer, ...expected) => {
-    const machine = await newMachine();
+    const machine = await createMachine();
     const peers = [connect(machine, 'c', null, 7000), connect(machine, 'n', 'n2', 7001)];
     machine.run('own = connected(7001)');
     expect(crash(machine, { ...ANSWER, to }, 'kill', 'write(own, v); write(c, v); write(n, v)')?.peer).toBe(peer);
@@ -72,13 +72,13 @@ describe.skipIf(lacks('python3') || (await lacksPtrace()))('a crash point', () =
     ['before', '1', '2'],
     ['after', '2', null],
   ] as const)('halts %s a rename', async (when, ...expected) => {
-    const machine = await newMachine(1, false);
+    const machine = await createMachine(1, false);
     const place = crash(machine, { call: 'rename', when, count: 2 }, 'kill', "write(opened('t'), v); rename('t', 'f')");
     expect([place?.file, machine.read('f'), machine.read('t')]).toEqual(['f', ...expected]);
   });
 
   it('counts the calls of all programs of the node, and halts them all', async () => {
-    const machine = await newMachine();
+    const machine = await createMachine();
     const first = machine.start();
     const second = machine.start();
     machine.crashPoint.arm({ call: 'sync', when: 'after', count: 2 }, SECOND, () => {});
@@ -87,7 +87,7 @@ describe.skipIf(lacks('python3') || (await lacksPtrace()))('a crash point', () =
   });
 
   it.each(['its limit', 'a kill'])('is over after %s', async (end) => {
-    const machine = await newMachine();
+    const machine = await createMachine();
     const places: unknown[] = [];
     machine.crashPoint.arm({ call: 'sync', when: 'before', count: 1 }, SECOND, (place) => places.push(place));
     machine.run('pass');

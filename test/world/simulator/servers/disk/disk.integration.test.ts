@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest';
 import { MS } from '../../../../../history/time-units.ts';
 import { lacks, lacksPtrace } from '../../../../needs.ts';
 import { DURABLE_CONTENT_BY_CASE, NEW, OLD, WRITE_SCRIPT } from '../../../disk/ways-to-write.ts';
-import { newMachine } from './machine.ts';
+import { createMachine } from './machine.ts';
 
 /** Unlike a mount, the simulator sees syncfs, and does not see writes through a mapping. */
 const KEPT_ONLY_HERE = ['syncfs', 'mmap'];
@@ -14,7 +14,7 @@ describe.skipIf(lacks('python3') || (await lacksPtrace()))("a simulated server's
     ([name]) => name !== 'copy_file_range' && !(lacksDirect && name.includes('O_DIRECT')),
   );
   it.each(cases)('keeps what %s makes durable on processes, and no more', async (name, left) => {
-    const machine = await newMachine();
+    const machine = await createMachine();
     fs.writeFileSync(`${machine.folder}/f`, OLD);
     const program = machine.start('n1', [fs.readFileSync(WRITE_SCRIPT, 'utf8'), '.', name]);
     machine.bench.runUntil(() => program.outcome !== 'waiting');
@@ -24,7 +24,7 @@ describe.skipIf(lacks('python3') || (await lacksPtrace()))("a simulated server's
   });
 
   it('keeps unsynced data through a kill, loses it in a later cut, and says so', async () => {
-    const machine = await newMachine();
+    const machine = await createMachine();
     machine.disk.noteServing();
     machine.run("f = opened('log'); write(f, b'one'); fsync(f); write(f, b'two')");
     machine.kill();
@@ -45,7 +45,7 @@ describe.skipIf(lacks('python3') || (await lacksPtrace()))("a simulated server's
       "f = opened('f'); write(f, b'old'); m = mmap.mmap(f, 0); m[:] = b'mid'; m.flush(); pwrite(f, b'new', 0)",
     ],
   ])('spares a file that was written %s, and only that', async (_, line) => {
-    const machine = await newMachine();
+    const machine = await createMachine();
     expect(machine.run(`g = opened('g'); ${line}`)).toBe('ok');
     machine.run("write(g, b'lost')");
     machine.cut();
@@ -54,7 +54,7 @@ describe.skipIf(lacks('python3') || (await lacksPtrace()))("a simulated server's
   });
 
   it('does not take writes to a mapped file as proof that a cut had an effect', async () => {
-    const machine = await newMachine();
+    const machine = await createMachine();
     machine.run("f = opened('f'); write(f, b'old'); m = mmap.mmap(f, 0)");
     machine.disk.syncAll();
     machine.run("allocate(f, 0, 0, 9000); write(f, b'more')");
@@ -62,7 +62,7 @@ describe.skipIf(lacks('python3') || (await lacksPtrace()))("a simulated server's
   });
 
   it('finishes a sync whose descriptor another thread closes', async () => {
-    const machine = await newMachine();
+    const machine = await createMachine();
     machine.disk.setFault({ kind: 'slow', delayMs: 100 });
     machine.run("f = opened('f'); write(f, b'kept'); aside(lambda: fsync(f))");
     machine.bench.runFor(10 * MS);
@@ -74,7 +74,7 @@ describe.skipIf(lacks('python3') || (await lacksPtrace()))("a simulated server's
   });
 
   it('holds syncs back until the cut, and no longer', async () => {
-    const machine = await newMachine();
+    const machine = await createMachine();
     machine.run("f = opened('f'); fsync(f)");
     machine.disk.stallSyncs();
     machine.run("write(f, b'lost'); aside(lambda: fsync(f))");
@@ -89,7 +89,7 @@ describe.skipIf(lacks('python3') || (await lacksPtrace()))("a simulated server's
     ['write-error', 'EIO EIO EIO EIO ok ok True'],
     ['sync-error', 'ok ok ok ok EIO ok True'],
   ] as const)('under "%s" refuses only the calls that it must, also after a restart', async (kind, expected) => {
-    const machine = await newMachine();
+    const machine = await createMachine();
     machine.run("allocate(opened('f'), 1, 0, 8192)");
     machine.disk.setFault({ kind });
     machine.kill();
@@ -108,7 +108,7 @@ describe.skipIf(lacks('python3') || (await lacksPtrace()))("a simulated server's
   });
 
   it('without a mount reports no call, takes no memory for reserved space, and damages recent files', async () => {
-    const machine = await newMachine(1, false);
+    const machine = await createMachine(1, false);
     const program = machine.start();
     machine.run("for name in 'abcdefghijkl': f = opened(name); write(f, b'data'); fsync(f)");
     machine.run("allocate(f, 0, 0, 1 << 26); rename('l', 'log')");
@@ -122,7 +122,7 @@ describe.skipIf(lacks('python3') || (await lacksPtrace()))("a simulated server's
   });
 
   it('cuts and wipes files that the store has made read-only', async () => {
-    const machine = await newMachine();
+    const machine = await createMachine();
     machine.run(
       "mkdir('d'); f = opened('d/f'); fsync(f); write(f, b'x'); opened('d/g'); chmod(f, 0o400); chmod('d', 0o500)",
     );

@@ -9,14 +9,14 @@ import { NodeCrashPoint } from '../../../../../world/simulator/servers/crash-poi
 import { type CutEvidence, ServerDisk } from '../../../../../world/simulator/servers/disk/disk.ts';
 import { MachineView } from '../../../../../world/simulator/servers/view.ts';
 import type { NodeId } from '../../../../../world/world.ts';
-import { type BenchProgram, ServerBench } from '../../programs/server-bench.ts';
+import { type BenchProgram, ServerBench } from '../../tracer/server-bench.ts';
 
 const OBEY = fs.readFileSync(new URL('obey.py', import.meta.url), 'utf8');
 
-export async function newMachine(seed = 1, isMounted = true): Promise<Machine> {
+export async function createMachine(seed = 1, isModelled = true): Promise<Machine> {
   const supervisor = await Tracer.acquire();
   onTestFinished(() => supervisor.close());
-  return new Machine(supervisor, seed, isMounted);
+  return new Machine(supervisor, seed, isModelled);
 }
 
 export class Machine {
@@ -28,7 +28,7 @@ export class Machine {
   readonly #seed: number;
   readonly #programs: BenchProgram[] = [];
 
-  constructor(supervisor: Tracer, seed: number, isMounted: boolean) {
+  constructor(supervisor: Tracer, seed: number, isModelled: boolean) {
     const tell = (record: StepRecord): void => {
       for (const program of this.#programs) program.sendRecord(record);
     };
@@ -40,7 +40,7 @@ export class Machine {
       clock: this.bench,
       seed,
       folder: this.folder,
-      isModelled: isMounted,
+      isModelled,
       sendRecord: tell,
     });
     this.crashPoint = new NodeCrashPoint({ clock: this.bench, nodes: ['n1', 'n2', 'n3'], sendRecord: tell });
@@ -68,7 +68,7 @@ export class Machine {
   /** Returns "ok", an error's name or the variable `said`; or null if the program was killed, or waits for ever. */
   run(line: string, program = this.#programs[0] ?? this.start()): string | null {
     program.output = '';
-    program.say(line);
+    program.sendLine(line);
     this.bench.runUntil(() => program.output !== '' || program.outcome !== 'waiting');
     if (program.errors !== '' || !['waiting', 'lost'].includes(program.outcome))
       throw new Error(`${line}: ${program.outcome} ${program.detail} ${program.errors}`);

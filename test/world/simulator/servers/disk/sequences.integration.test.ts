@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest';
 import { below, draws, pick } from '../../../../../seed/draw.ts';
 import { lacks, lacksPtrace } from '../../../../needs.ts';
 import { seriesLength } from '../../../../series-length.ts';
-import { type Machine, newMachine } from './machine.ts';
+import { createMachine, type Machine } from './machine.ts';
 
 const SEEDS = Array.from(
   { length: Number(process.env.ORDEAL_CALL_SEQUENCES ?? seriesLength({ suite: 4, nightly: 50 })) },
@@ -145,14 +145,14 @@ function callAndCut(machine: Machine, seed: number, round: number, maps: boolean
 
 describe.skipIf(lacks('python3') || (await lacksPtrace()))('after random calls on files', () => {
   it.each(SEEDS)('the model equals the real files, and a cut keeps what was synced (seed %i)', async (seed) => {
-    const machine = await newMachine(seed);
+    const machine = await createMachine(seed);
     const cuts = Array.from({ length: CUTS }, (_, round) => callAndCut(machine, seed, round, false));
     for (const { unseen, told } of cuts) expect(unseen, told).toEqual([]);
     expect(cuts.flatMap(({ lost }) => [lost?.files, lost?.undone].flat())).not.toEqual([]);
   });
 
   it.each(SEEDS)('a cut keeps what was synced, also if it was written through a mapping (seed %i)', async (seed) => {
-    const machine = await newMachine(seed);
+    const machine = await createMachine(seed);
     for (let round = 0; round < CUTS; round++) callAndCut(machine, seed, round, true);
   });
 });

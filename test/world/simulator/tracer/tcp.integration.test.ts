@@ -11,7 +11,7 @@ import { Tracer } from '../../../../world/simulator/programs/tracer.ts';
 import { allLinks, CLEAR_LINK, type LinkCounts, type LinkRule } from '../../../../world/world.ts';
 import { lacks, lacksPtrace, outerAddress } from '../../../needs.ts';
 import { seriesLength } from '../../../series-length.ts';
-import { casesMarked, compileCases, runNatively } from './pairing.ts';
+import { compileCases, listCases, runNatively } from './run-cases.ts';
 import { type BenchProgram, runAsServer, ServerBench } from './server-bench.ts';
 
 const folder = mkdtempSync(path.join(tmpdir(), 'ordeal-tcp-'));
@@ -49,7 +49,7 @@ function result(program: BenchProgram, withinNs = 200 * MS): string {
 }
 
 function call(program: BenchProgram, order: string, withinNs?: number): string {
-  program.say(order);
+  program.sendLine(order);
   return result(program, withinNs);
 }
 
@@ -122,7 +122,7 @@ describe.skipIf(await lacksPtrace())('simulated TCP', () => {
   });
   afterEach(() => bench?.close());
 
-  it.each(casesMarked('CASE', 'tcp'))('agrees with Linux: %s', (name) => expectAsOnLinux([name], [1, 2]));
+  it.each(listCases('CASE', 'tcp'))('agrees with Linux: %s', (name) => expectAsOnLinux([name], [1, 2]));
 
   it.each(seeds(SEQUENCES))('agrees with Linux on sequence %s', (seed) =>
     expectAsOnLinux(['sequence', `${seed}`], [seed]),
@@ -134,7 +134,7 @@ describe.skipIf(await lacksPtrace())('simulated TCP', () => {
     const run = () => {
       const { client, server } = connected(seed);
       const lengths = seeds(40).map((at) => 1 + below(draw(at), pick(draw(at, 1), [10, 5000, 200_000])));
-      server.say('gather 8000000');
+      server.sendLine('gather 8000000');
       for (const [at, length] of lengths.entries()) {
         setRule(pick(draw(at, 2), rules));
         server.setPaused(below(draw(at, 3), 3) === 0);
@@ -142,7 +142,7 @@ describe.skipIf(await lacksPtrace())('simulated TCP', () => {
       }
       setRule({});
       server.setPaused(false);
-      client.say('close');
+      client.sendLine('close');
       expect(result(server, SECOND)).toBe(`${lengths.reduce((sum, length) => sum + length)}`);
       expect(counts()?.delivered).toBe(counts()?.sent);
       return [...client.records, ...server.records].map(({ kind, atNs, values }) => [kind, atNs, values]);
@@ -154,7 +154,7 @@ describe.skipIf(await lacksPtrace())('simulated TCP', () => {
     const { client, server } = connected();
     const firstReads = (length: number): string[] =>
       seeds(80).map(() => {
-        client.say(`write ${length}`);
+        client.sendLine(`write ${length}`);
         const got = call(server, 'read 9999');
         if (Number(got) < length) call(server, 'read 9999');
         return got;
@@ -191,7 +191,7 @@ describe.skipIf(await lacksPtrace())('simulated TCP', () => {
   it.each([{ delayNs: SECOND }, { bytesPerSecond: 100 }])('is as slow as the rule %o', (rule) => {
     const { client, server } = connected();
     setRule(rule);
-    client.say('write 100');
+    client.sendLine('write 100');
     expect(call(server, 'read 100', SECOND)).toBe('waits');
     expect(result(server)).toBe('100');
     expect(counts()?.delayed).toBe(1);

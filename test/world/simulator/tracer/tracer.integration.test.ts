@@ -10,7 +10,7 @@ import { Tracer } from '../../../../world/simulator/programs/tracer.ts';
 import { lacksPtrace } from '../../../needs.ts';
 import { seriesLength } from '../../../series-length.ts';
 import { until } from '../../../until.ts';
-import { casesMarked, compileCases, runNatively, runToEnd, WALL_MS } from './pairing.ts';
+import { compileCases, listCases, runNatively, runToEnd, WALL_MS } from './run-cases.ts';
 
 const folder = mkdtempSync(path.join(tmpdir(), 'ordeal-cases-'));
 const CASES = path.join(folder, 'cases');
@@ -64,7 +64,7 @@ describe.skipIf(await lacksPtrace())('the supervisor', () => {
     return () => supervisor.close();
   });
 
-  it.each(casesMarked('CASE'))('agrees with Linux: %s', (name) => expectAsOnLinux(name, [0, 1, 50]));
+  it.each(listCases('CASE'))('agrees with Linux: %s', (name) => expectAsOnLinux(name, [0, 1, 50]));
 
   it.each(Array.from({ length: SEQUENCES }, (_, at) => at + 1))('agrees with Linux on sequence %s', (seed) =>
     expectAsOnLinux(`sequence ${seed}`, [seed]),
@@ -152,7 +152,7 @@ describe.skipIf(await lacksPtrace())('the supervisor', () => {
     expect(processesOf(name)).toEqual([]);
   });
 
-  it.each(casesMarked('REFUSED'))('refuses %s, and names the call', (name) => {
+  it.each(listCases('REFUSED'))('refuses %s, and names the call', (name) => {
     const { outcome, detail } = run(name);
     expect(outcome).toBe('unhandled-call');
     expect(findSyscallName(detail)).toEqual(name);

@@ -7,7 +7,7 @@ import { Tracer } from '../../../../world/simulator/programs/tracer.ts';
 import { MachineView, type ViewPlan } from '../../../../world/simulator/servers/view.ts';
 import { lacksPtrace } from '../../../needs.ts';
 import { seriesLength } from '../../../series-length.ts';
-import { casesMarked, compileCases, runNatively } from './pairing.ts';
+import { compileCases, listCases, runNatively } from './run-cases.ts';
 import { runAsServer } from './server-bench.ts';
 
 const SEQUENCES = Number(process.env.ORDEAL_CALL_SEQUENCES ?? seriesLength({ suite: 4, nightly: 50 }));
@@ -61,7 +61,7 @@ afterAll(() => {
 describe.skipIf(await lacksPtrace())('the machine that servers see', () => {
   beforeAll(() => compileCases(built, 'files'));
 
-  it.each(casesMarked('CASE', 'files'))('agrees with Linux: %s', (name) => expectAsOnLinux(name));
+  it.each(listCases('CASE', 'files'))('agrees with Linux: %s', (name) => expectAsOnLinux(name));
 
   it.each(Array.from({ length: SEQUENCES }, (_, at) => at + 1))('agrees with Linux on random paths %s', (seed) =>
     expectAsOnLinux(`random_paths ${seed}`),

@@ -6,10 +6,10 @@ import { type NetworkPlan, TcpNetwork } from '../../../../world/simulator/server
 import type { UnsimulatedCall } from '../../../../world/simulator/servers/network/unsimulated.ts';
 import type { RunningProgram } from '../../../../world/simulator/servers/running-program.ts';
 import type { Clock, NodeId } from '../../../../world/world.ts';
-import { linesOf, STEPS_MAX, WALL_MS } from './pairing.ts';
+import { linesOf, STEPS_MAX, WALL_MS } from './run-cases.ts';
 
 /** Gets the records that are not the network's. */
-export type Taker = (program: RunningProgram, record: EmittedRecord) => void;
+export type RecordHandler = (program: RunningProgram, record: EmittedRecord) => void;
 
 const WAKE_NS = 50_000;
 const NODES = ['n1', 'n2', 'n3'];
@@ -42,10 +42,10 @@ export class ServerBench implements Clock {
   }
 
   /** The node is n1, n2 or n3, or null for a client. */
-  start(node: NodeId | null, launch: ProgramLaunch, take: Taker = () => {}): BenchProgram {
+  start(node: NodeId | null, launch: ProgramLaunch, onRecord: RecordHandler = () => {}): BenchProgram {
     const machine = [...NODES, null].indexOf(node) + 1;
     const records = [...this.network.launchRecords(node), ...(launch.records ?? [])];
-    const program = new BenchProgram(this, this.programs.length, node, { machine, ...launch, records }, take);
+    const program = new BenchProgram(this, this.programs.length, node, { machine, ...launch, records }, onRecord);
     this.programs.push(program);
     return program;
   }
@@ -80,17 +80,17 @@ export class BenchProgram implements RunningProgram {
   errors = '';
   readonly #bench: ServerBench;
   readonly #slot: number;
-  readonly #take: Taker;
-  readonly #told: StepRecord[] = [];
-  readonly #said: string[] = [];
+  readonly #onRecord: RecordHandler;
+  readonly #pendingRecords: StepRecord[] = [];
+  readonly #pendingInput: string[] = [];
   #isPaused = false;
   #cancelStep = (): void => {};
 
-  constructor(bench: ServerBench, slot: number, node: NodeId | null, launch: ProgramLaunch, take: Taker) {
+  constructor(bench: ServerBench, slot: number, node: NodeId | null, launch: ProgramLaunch, onRecord: RecordHandler) {
     this.node = node;
     this.#bench = bench;
     this.#slot = slot;
-    this.#take = take;
+    this.#onRecord = onRecord;
     this.#note({ ...bench.supervisor.start(slot, launch), nextNs: bench.now() });
   }
 
@@ -99,12 +99,12 @@ export class BenchProgram implements RunningProgram {
   }
 
   sendRecord(record: StepRecord): void {
-    this.#told.push(record);
+    this.#pendingRecords.push(record);
     this.#stepIn(0);
   }
 
-  say(line: string): void {
-    this.#said.push(`${line}\n`);
+  sendLine(line: string): void {
+    this.#pendingInput.push(`${line}\n`);
     this.#stepIn(0);
   }
 
@@ -122,8 +122,8 @@ export class BenchProgram implements RunningProgram {
     this.#cancelStep();
     this.#cancelStep = this.#bench.after(delayNs, () => {
       if (this.#isPaused || this.outcome !== 'waiting') return;
-      const input = this.#said.splice(0).join('');
-      const records = this.#told.splice(0);
+      const input = this.#pendingInput.splice(0).join('');
+      const records = this.#pendingRecords.splice(0);
       this.#note(this.#bench.supervisor.step(this.#slot, this.#bench.now(), WALL_MS, input, undefined, records));
     });
   }
@@ -145,15 +145,15 @@ export class BenchProgram implements RunningProgram {
     for (const record of records) {
       this.records.push(record);
       if (record.subject === 'network') this.#bench.network.onRecord(this, record);
-      else this.#take(this, record);
+      else this.#onRecord(this, record);
     }
   }
 }
 
 /** Runs one program as node n1, in slot 0, until it ends or waits for input only. */
-export function runAsServer(supervisor: Tracer, launch: ProgramLaunch, take?: Taker): BenchProgram {
+export function runAsServer(supervisor: Tracer, launch: ProgramLaunch, onRecord?: RecordHandler): BenchProgram {
   const bench = new ServerBench(supervisor, launch.seed);
-  const program = bench.start('n1', launch, take);
+  const program = bench.start('n1', launch, onRecord);
   bench.runUntil(() => program.outcome !== 'waiting');
   return program;
 }

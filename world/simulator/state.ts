@@ -1,4 +1,7 @@
-/** State shared by all parts of a simulated world: virtual time, the event heap, the trace and the observers. */
+/**
+ * The state that all parts of a `SimulatedWorld` share: virtual time, the event heap, the nodes, the observers, and the
+ * trace, by whose hash two runs of a seed are compared.
+ */
 
 import type { Json } from '../../history/operation.ts';
 import type { NodeEvent } from '../../history/trial-records.ts';
@@ -6,13 +9,13 @@ import type { Host } from '../host.ts';
 import type { HostedNode, NodeProtocol, NodeStart } from '../hosted-node.ts';
 import { buildNodeEvent } from '../node-event.ts';
 import type { LinkAbility, NodeId, WorldObserver } from '../world.ts';
-import { Conditions } from './conditions.ts';
+import { FaultConditions } from './conditions.ts';
 import { EventHeap } from './heap.ts';
 import type { WorldMark } from './marks.ts';
 import { SimulatedNode } from './node.ts';
 import type { DiskOptions, NetworkOptions, ProcessOptions, SimulatorOptions } from './options.ts';
 import { EVENT, nameOfEvent, type TraceEvent, TraceHash } from './trace.ts';
-import type { InvariantViolation, Watch } from './watch.ts';
+import type { InvariantViolation, InvariantWatch } from './watch.ts';
 
 /** Additional callbacks that only a simulated world makes. */
 export interface SimulatedObserver extends WorldObserver {
@@ -30,7 +33,7 @@ export interface SimulatorParts<P extends NodeProtocol = NodeProtocol> {
   /** Called for every event of the trace, after it was absorbed into the hash. */
   readonly trace?: (event: TraceEvent) => void;
   /** Checks invariants after every event. */
-  createWatch?(core: Core<P>): Watch;
+  createWatch?(state: SimulatorState<P>): InvariantWatch;
 }
 
 export interface TrialTimer {
@@ -38,7 +41,7 @@ export interface TrialTimer {
   cancelled: boolean;
 }
 
-export class Core<P extends NodeProtocol = NodeProtocol> {
+export class SimulatorState<P extends NodeProtocol = NodeProtocol> {
   /** Virtual time, in nanoseconds. */
   now = 0;
   /** Events handled so far. */
@@ -57,10 +60,11 @@ export class Core<P extends NodeProtocol = NodeProtocol> {
   readonly hash = new TraceHash();
   readonly nodes: readonly SimulatedNode[];
   readonly violations: InvariantViolation[] = [];
+  /** Coverage marks: how often each named rare situation has occurred. */
   readonly marks = new Map<string, number>();
   /** The current faults on nodes and links. */
-  readonly conditions: Conditions;
-  readonly watch: Watch | null;
+  readonly conditions: FaultConditions;
+  readonly watch: InvariantWatch | null;
   /** Called after the next event in which a node becomes leader. */
   electionWaiters: (() => void)[] = [];
   private readonly byId = new Map<NodeId, SimulatedNode>();
@@ -75,7 +79,7 @@ export class Core<P extends NodeProtocol = NodeProtocol> {
     this.process = options.process;
     this.nodes = options.nodes.map((id, index) => new SimulatedNode(id, index));
     for (const node of this.nodes) this.byId.set(node.id, node);
-    this.conditions = new Conditions(this.nodes.length);
+    this.conditions = new FaultConditions(this.nodes.length);
     this.watch = parts.createWatch?.(this) ?? null;
   }
 
@@ -101,7 +105,7 @@ export class Core<P extends NodeProtocol = NodeProtocol> {
   }
 
   /** Reports a violation. Only the first one of each invariant is kept. */
-  violated(violation: InvariantViolation): void {
+  reportViolation(violation: InvariantViolation): void {
     if (this.violations.some((earlier) => earlier.invariant === violation.invariant)) return;
     this.violations.push(violation);
     this.observer.invariantBroken?.(violation);
@@ -112,23 +116,23 @@ export class Core<P extends NodeProtocol = NodeProtocol> {
   }
 
   /** Counts one of the simulator's own coverage marks. */
-  reached(name: WorldMark): void {
+  markWorld(name: WorldMark): void {
     this.mark(name);
   }
 
   /** Counts and traces the heap event that is being handled. */
-  handling(kind: number, node: number, digest: number, text = '', from = ''): void {
+  beginEvent(kind: number, node: number, digest: number, text = '', from = ''): void {
     this.events++;
-    this.traced(kind, node, digest, text, from);
+    this.traceEvent(kind, node, digest, text, from);
   }
 
   /** Adds an event to the trace. */
-  traced(kind: number, node: number, digest: number, text = '', from = ''): void {
+  traceEvent(kind: number, node: number, digest: number, text = '', from = ''): void {
     const number = this.hash.count;
     this.hash.absorb(this.now, kind, node, digest);
     if (this.parts.trace === undefined) return;
-    const told = from === '' ? text : `${text} from ${from}`;
-    this.parts.trace({ number, at: this.now, kind: nameOfEvent(kind), node, digest, text: told });
+    const description = from === '' ? text : `${text} from ${from}`;
+    this.parts.trace({ number, at: this.now, kind: nameOfEvent(kind), node, digest, text: description });
   }
 
   report(node: SimulatedNode, kind: NodeEvent['kind'], detail: Json): void {

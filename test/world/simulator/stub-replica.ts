@@ -9,14 +9,14 @@ import type { Host, RaftProtocol } from '../../../cluster/replica/host.ts';
 import { DEFAULT_LIMITS, DEFAULT_TIMING, type ReplicaOptions } from '../../../cluster/replica/options.ts';
 import type { LogLine, MessageRecord, NodeEvent } from '../../../history/trial-records.ts';
 import type { HostedNode } from '../../../world/hosted-node.ts';
-import type { SimulatedObserver, SimulatorParts } from '../../../world/simulator/core.ts';
 import {
-  CALM_DISK,
-  CALM_NETWORK,
-  CALM_PROCESS,
+  EXACT_CLOCKS,
+  FAULT_FREE_DISK,
+  FAULT_FREE_NETWORK,
+  FAULT_FREE_PROCESS,
   type SimulatorOptions,
-  TRUE_CLOCKS,
 } from '../../../world/simulator/options.ts';
+import type { SimulatedObserver, SimulatorParts } from '../../../world/simulator/state.ts';
 import type { InvariantViolation } from '../../../world/simulator/watch.ts';
 import { SimulatedWorld } from '../../../world/simulator/world.ts';
 
@@ -25,13 +25,13 @@ export interface Gossip extends PeerFrame {
   readonly count: number;
 }
 
-export class StandIn implements HostedNode<RaftProtocol> {
+export class StubReplica implements HostedNode<RaftProtocol> {
   readonly host: Host;
   readonly options: ReplicaOptions;
   readonly nodes: readonly string[];
   /** Lines read back at the start, and written since. */
   readonly lines: string[];
-  readonly heard: { readonly from: string; readonly count: number; readonly at: number }[] = [];
+  readonly received: { readonly from: string; readonly count: number; readonly at: number }[] = [];
   readonly ticks: number[] = [];
   private count = 0;
 
@@ -46,7 +46,7 @@ export class StandIn implements HostedNode<RaftProtocol> {
   }
 
   onFrame(from: string, frame: PeerFrame): void {
-    this.heard.push({ from, count: (frame as Gossip).count, at: this.host.now() });
+    this.received.push({ from, count: (frame as Gossip).count, at: this.host.now() });
   }
 
   onRequest(connection: number, request: ClientRequest): void {
@@ -77,7 +77,7 @@ export class StandIn implements HostedNode<RaftProtocol> {
   }
 }
 
-export interface Observed extends SimulatedObserver {
+export interface RecordingObserver extends SimulatedObserver {
   readonly events: NodeEvent[];
   readonly lines: LogLine[];
   readonly messages: MessageRecord[];
@@ -85,8 +85,8 @@ export interface Observed extends SimulatedObserver {
   readonly broken: InvariantViolation[];
 }
 
-export function observed(): Observed {
-  const all: Observed = {
+export function createRecordingObserver(): RecordingObserver {
+  const all: RecordingObserver = {
     events: [],
     lines: [],
     messages: [],
@@ -111,8 +111,8 @@ export const REPLICA_OPTIONS: SimulatorOptions<RaftProtocol>['settings'] = {
   bugs: [],
 };
 
-/** Options of a calm world of `count` nodes, n1 to nN, all of them founders. */
-export function calmOptions(
+/** Options of a fault-free world of `count` nodes, n1 to nN, all of them founders. */
+export function buildFaultFreeOptions(
   count: number,
   seed: number,
   changes: Partial<SimulatorOptions<RaftProtocol>> = {},
@@ -123,39 +123,39 @@ export function calmOptions(
     nodes,
     founders: nodes,
     seed,
-    network: CALM_NETWORK,
-    disk: CALM_DISK,
-    process: CALM_PROCESS,
-    clock: TRUE_CLOCKS,
+    network: FAULT_FREE_NETWORK,
+    disk: FAULT_FREE_DISK,
+    process: FAULT_FREE_PROCESS,
+    clock: EXACT_CLOCKS,
     recordMessages: false,
     frames: 'share',
     ...changes,
   };
 }
 
-/** A world of stand-ins. `replicas` holds the latest incarnation of each node. */
-export function standInWorld(
+/** A world of stub replicas. `replicas` holds the latest incarnation of each node. */
+export function createStubWorld(
   options: SimulatorOptions<RaftProtocol>,
   parts: Partial<SimulatorParts<RaftProtocol>> = {},
 ) {
-  const seen = observed();
-  const replicas = new Map<string, StandIn>();
+  const seen = createRecordingObserver();
+  const replicas = new Map<string, StubReplica>();
   const world = new SimulatedWorld<RaftProtocol>(options, seen, {
     createNode: (host, replicaOptions) => {
-      const replica = new StandIn(host, replicaOptions, options.nodes);
+      const replica = new StubReplica(host, replicaOptions, options.nodes);
       replicas.set(replicaOptions.id, replica);
       return replica;
     },
     ...parts,
   });
-  const replica = (id: string) => replicas.get(id) as StandIn;
+  const replica = (id: string) => replicas.get(id) as StubReplica;
   return { world, seen, replica };
 }
 
 export const MS = 1_000_000;
 export const SECOND = 1_000_000_000;
 
-/** A put that a stand-in stores. */
+/** A put that a stub replica stores. */
 export function put(id: number): ClientRequest {
   return { kind: 'command', id, session: 1, sequence: id, command: { f: 'put', key: `k${id}`, value: 'v'.repeat(40) } };
 }

@@ -16,7 +16,7 @@ export const STEPS_MAX = 50_000;
 
 export const linesOf = (output: string): string[] => output.trimEnd().split('\n');
 
-const inCases = (name: string): string => path.join(ordealDirectory(), 'test/world/simulator/programs/cases', name);
+const inCases = (name: string): string => path.join(ordealDirectory(), 'test/world/simulator/tracer/cases', name);
 
 function sources(topic: string): string[] {
   const folder = inCases(topic);
@@ -39,16 +39,16 @@ export function compileCases(folder: string, topic = ''): void {
   ]);
 }
 
-export function casesMarked(mark: 'CASE' | 'REFUSED', topic = ''): string[] {
+export function listCases(mark: 'CASE' | 'REFUSED', topic = ''): string[] {
   const names = new RegExp(`(?<=^${mark}\\()\\w+`, 'gm');
   return sources(topic).flatMap((file) => readFileSync(file, 'utf8').match(names) ?? []);
 }
 
 /** Returns the lines that it printed. Like a node, it leads a session, so a signal to its group stays within it. */
-export async function runNatively(program: string, words: readonly string[], cwd: string): Promise<string[]> {
-  const child = spawn(program, words, { cwd, detached: true, timeout: NATIVE_LIMIT_MS, killSignal: 'SIGKILL' });
+export async function runNatively(program: string, args: readonly string[], cwd: string): Promise<string[]> {
+  const child = spawn(program, args, { cwd, detached: true, timeout: NATIVE_LIMIT_MS, killSignal: 'SIGKILL' });
   const [output, [code, signal]] = await Promise.all([text(child.stdout), once(child, 'exit')]);
-  if (code !== 0 || output === '') throw new Error(`${words.join(' ')} ended with ${code ?? signal}:\n${output}`);
+  if (code !== 0 || output === '') throw new Error(`${args.join(' ')} ended with ${code ?? signal}:\n${output}`);
   return linesOf(output);
 }
 

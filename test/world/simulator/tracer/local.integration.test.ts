@@ -10,7 +10,7 @@ import { type ProgramLaunch, Tracer } from '../../../../world/simulator/programs
 import { SLOTS } from '../../../../world/simulator/protocol/constants.ts';
 import { lacksPtrace } from '../../../needs.ts';
 import { until } from '../../../until.ts';
-import { casesMarked, compileCases, runNatively, runToEnd, WALL_MS } from './pairing.ts';
+import { compileCases, listCases, runNatively, runToEnd, WALL_MS } from './run-cases.ts';
 import { ServerBench } from './server-bench.ts';
 
 const folder = mkdtempSync(path.join(tmpdir(), 'ordeal-cases-'));
@@ -54,12 +54,12 @@ describe.skipIf(await lacksPtrace())('a simulated server', () => {
   // On arm64, single steps cannot follow a loop that takes a lock.
   const isPossible = (name: string): boolean => process.arch === 'x64' || name !== 'a_long_loop_can_spin_with_a_lock';
 
-  it.each(casesMarked('CASE', 'local').filter(isPossible))('agrees with Linux: %s', async (name) => {
+  it.each(listCases('CASE', 'local').filter(isPossible))('agrees with Linux: %s', async (name) => {
     const lines = await runNatively(CASES, [name], newFolder());
     for (const seed of [0, 39]) expect(run(launchOf(name, seed))).toMatchObject({ ...DONE, lines });
   });
 
-  it.each(casesMarked('REFUSED', 'local'))('is refused %s by name', (name) => {
+  it.each(listCases('REFUSED', 'local'))('is refused %s by name', (name) => {
     const { outcome, detail } = run(launchOf(name));
     expect(outcome).toBe('unhandled-call');
     expect(findSyscallName(detail)).toEqual(name);
