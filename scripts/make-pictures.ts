@@ -24,7 +24,7 @@ interface Picture {
 
 const STALE_READ = 'run --system etcd --set reads=serializable --faults partition';
 const PICTURES: readonly Picture[] = [
-  { file: 'planted-bug.png', command: 'run --world simulator --bug follower-read --seed 1', height: 640 },
+  { file: 'planted-bug.png', command: 'run --bug follower-read --seed 1', height: 560 },
   { file: 'report.png', command: STALE_READ, height: 640 },
   { file: 'timeline.png', command: STALE_READ, height: 900, part: '#timeline' },
   {
@@ -66,6 +66,8 @@ function pageOf(command: string): string {
     cwd: work,
     encoding: 'utf8',
   });
+  // The README quotes the output that belongs to its picture.
+  console.log(stdout);
   const page = stdout.match(/\S+\.html/g)?.at(-1);
   if (page === undefined) throw new Error(`ordeal ${command} wrote no page: ${stdout}${stderr}`);
   return resolve(work, page);
