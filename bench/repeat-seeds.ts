@@ -21,7 +21,7 @@ export function keepCoresBusy(): void {
 
 export async function repeatSeeds(name: string, hunted: HuntTarget, count: number): Promise<void> {
   const seeds = Array.from({ length: count }, (_, at) => at + 1);
-  // The second series has other threads and supervisors, and takes the seeds in another order.
+  // The second series has other threads and tracers, and takes the seeds in another order.
   const first = await series(hunted, seeds);
   const second = await series(hunted, seeds.toReversed());
   const trials = [...first.values()];

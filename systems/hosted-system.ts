@@ -73,7 +73,7 @@ export async function startHosted<P extends NodeProtocol>(
         await nextTurn();
       }
     },
-    calm: () => world.calm(),
+    calm: () => world.stopBackgroundFaults(),
     simulated: simulatedRun(world),
     stop: async () => world.stop(),
   };

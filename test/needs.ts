@@ -109,13 +109,13 @@ export function lacks(...needs: readonly Need[]): boolean {
 /** Whether this machine cannot run programs in the simulator. */
 export async function lacksPtrace(): Promise<boolean> {
   if (lacks('linux', 'cc')) return true;
-  compileSupervisorOnce();
+  compileTracerOnce();
   return skips('ptrace', await whyNoSimulator());
 }
 
 /** Other workers wait instead of compiling it too. Throws if it does not compile, which is no reason to skip. */
-function compileSupervisorOnce(): void {
-  const lock = openSync(ensureCacheFolder('supervisor'), 'r');
+function compileTracerOnce(): void {
+  const lock = openSync(ensureCacheFolder('tracer'), 'r');
   try {
     // The lock belongs to the open folder, so it outlasts this command.
     spawnSync('flock', ['0'], { stdio: [lock] });

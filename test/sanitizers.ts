@@ -1,4 +1,4 @@
-/** Runs before each file of the sanitizers' tier, and fails it if the supervisor wrote a report. */
+/** Runs before each file of the sanitizers' tier, and fails it if the tracer wrote a report. */
 
 import { chmodSync, mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -6,14 +6,14 @@ import { join } from 'node:path';
 import { afterAll, expect } from 'vitest';
 
 const reports = mkdtempSync(join(tmpdir(), 'ordeal-sanitizers-'));
-// The supervisor's children may switch to another user before they start their program.
+// The tracer's children may switch to another user before they start their program.
 chmodSync(reports, 0o777);
-// Nobody reads the supervisor's standard error, and a report may come after a test's last request.
+// Nobody reads the tracer's standard error, and a report may come after a test's last request.
 const logPath = `log_path="${join(reports, 'report')}"`;
 
 Object.assign(process.env, {
   ORDEAL_SANITIZE: '1',
-  // Releasing memory reads the processor's counter, which the supervisor traps for itself too.
+  // Releasing memory reads the processor's counter, which the tracer traps for itself too.
   ASAN_OPTIONS: `${logPath}:detect_leaks=0:allocator_release_to_os_interval_ms=-1`,
   UBSAN_OPTIONS: `${logPath}:print_stacktrace=1`,
 });

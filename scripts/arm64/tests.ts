@@ -12,12 +12,12 @@ import { CACHE } from './image.ts';
 
 export const CROSS_COMPILER = 'aarch64-linux-gnu-gcc';
 
-const CASES = 'test/world/simulator/programs';
+const CASES = 'test/world/simulator/tracer';
 const NODES = 'test/systems/simulated-programs';
 const GUEST = 'scripts/arm64/guest';
 const TESTS = [
   `${CASES}/instructions.integration.test.ts`,
-  `${CASES}/supervisor.integration.test.ts`,
+  `${CASES}/tracer.integration.test.ts`,
   `${NODES}/languages.integration.test.ts`,
 ];
 /** The first needs tsx. The others are slow under emulation, and show little that C, Go and Python do not. */

@@ -46,10 +46,10 @@ it('the package contains the regression corpus and the sources in C, but no test
   expect(files.filter((file) => /\.ts$/.test(file) && !/^(dist|examples)\//.test(file))).toEqual([]);
   const namesIn = (folder: string): string[] =>
     files.filter((file) => path.dirname(file) === folder).map((file) => path.basename(file));
-  const supervisor = 'world/simulator/tracer';
+  const tracer = 'world/simulator/tracer';
   expect(namesIn('world/processes/machine/clock')).toEqual(['probe.c', 'shift.c']);
-  const sources = readdirSync(path.join(root, supervisor), { recursive: true, encoding: 'utf8' }).filter(path.extname);
-  expect(sources.filter((name) => !files.includes(`${supervisor}/${name}`))).toEqual([]);
+  const sources = readdirSync(path.join(root, tracer), { recursive: true, encoding: 'utf8' }).filter(path.extname);
+  expect(sources.filter((name) => !files.includes(`${tracer}/${name}`))).toEqual([]);
 });
 
 it('the packed types compile in a project without SQLite types', () => {

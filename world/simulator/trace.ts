@@ -53,7 +53,7 @@ export interface TraceEvent {
 export class TraceHash {
   /** Events absorbed so far. */
   count = 0;
-  private a = 0x811c9dc5 | 0;
+  private a = FNV_OFFSET_BASIS | 0;
   private b = 0x2545f491 | 0;
 
   absorb(at: number, kind: number, node: number, digest: number): void {
@@ -64,7 +64,7 @@ export class TraceHash {
   }
 
   private mixWord(word: number): void {
-    const a = Math.imul(this.a ^ word, 0x01000193);
+    const a = Math.imul(this.a ^ word, FNV_PRIME);
     this.a = (a << 13) | (a >>> 19);
     const b = Math.imul(this.b + word, 0x9e3779b1);
     this.b = b ^ (b >>> 15) ^ this.a;
@@ -86,14 +86,14 @@ export function nameOfEvent(kind: number): string {
 
 /** FNV-1a over UTF-16 units: cheap, and the same on every machine. */
 export function digestOfText(text: string): number {
-  let hash = 0x811c9dc5;
-  for (let i = 0; i < text.length; i++) hash = Math.imul(hash ^ text.charCodeAt(i), 0x01000193);
+  let hash = FNV_OFFSET_BASIS;
+  for (let i = 0; i < text.length; i++) hash = Math.imul(hash ^ text.charCodeAt(i), FNV_PRIME);
   return hash;
 }
 
 export function digestOfBytes(bytes: Uint8Array): number {
-  let hash = 0x811c9dc5 | 0;
-  for (let i = 0; i < bytes.length; i++) hash = Math.imul(hash ^ (bytes[i] as number), 0x01000193);
+  let hash = FNV_OFFSET_BASIS | 0;
+  for (let i = 0; i < bytes.length; i++) hash = Math.imul(hash ^ (bytes[i] as number), FNV_PRIME);
   return hash;
 }
 
@@ -127,9 +127,9 @@ export function digestOfData(value: unknown, depth = 2): number {
       let hash = 0x27d4eb2f;
       if (Array.isArray(value)) {
         const { length } = value;
-        hash = Math.imul(hash ^ length, 0x01000193);
-        if (length > 0) hash = Math.imul(hash ^ digestOfData(value[0], depth - 1), 0x01000193);
-        if (length > 1) hash = Math.imul(hash ^ digestOfData(value[length - 1], depth - 1), 0x01000193);
+        hash = Math.imul(hash ^ length, FNV_PRIME);
+        if (length > 0) hash = Math.imul(hash ^ digestOfData(value[0], depth - 1), FNV_PRIME);
+        if (length > 1) hash = Math.imul(hash ^ digestOfData(value[length - 1], depth - 1), FNV_PRIME);
         return hash;
       }
       const record = value as { readonly [name: string]: unknown };
@@ -138,7 +138,7 @@ export function digestOfData(value: unknown, depth = 2): number {
         if (field === undefined) continue;
         hash = Math.imul(
           hash ^ (typeof field === 'number' ? Math.imul(field | 0, 0x85ebca6b) : digestOfData(field, depth - 1)),
-          0x01000193,
+          FNV_PRIME,
         );
         hash ^= hash >>> 13;
       }
@@ -156,5 +156,5 @@ export function digestOfData(value: unknown, depth = 2): number {
 export function digestOfFrame(frame: PeerFrame): number {
   const { type, term } = frame;
   const { round, index } = frame as { readonly round?: number; readonly index?: number };
-  return Math.imul(digestOfName(type) ^ term, 0x85ebca6b) ^ Math.imul((round ?? 0) + 31 * (index ?? 0), 0x01000193);
+  return Math.imul(digestOfName(type) ^ term, 0x85ebca6b) ^ Math.imul((round ?? 0) + 31 * (index ?? 0), FNV_PRIME);
 }

@@ -134,7 +134,7 @@ export class SimulatedWorld<P extends NodeProtocol = NodeProtocol> implements Ho
    * Turns off background faults (loss, duplicates, reordering, clogs, slow syncs, crashes) but keeps the latencies.
    * Nemesis faults remain until the nemesis heals them.
    */
-  calm(): void {
+  stopBackgroundFaults(): void {
     const { state } = this;
     const { latencyNs, clientLatencyNs } = state.network;
     state.network = { ...FAULT_FREE_NETWORK, latencyNs, clientLatencyNs };

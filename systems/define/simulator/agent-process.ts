@@ -61,7 +61,7 @@ export function startAgent(
     },
   );
   const agent: ToAgent = new Channel((line, callee) =>
-    NOT_URGENT.includes(callee) ? program.leave(line) : program.say(line),
+    NOT_URGENT.includes(callee) ? program.queueLine(line) : program.sendLine(line),
   );
   agent.offer({
     giveUp,

@@ -73,7 +73,7 @@ export async function startSimulated(
     return {
       system: running(start.result),
       advance: (over, slice) => world.advance(over, slice),
-      calm: () => world.calm(),
+      calm: () => world.stopBackgroundFaults(),
       simulated: world.simulated,
       stop: () => world.stop(),
     };

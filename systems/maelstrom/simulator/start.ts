@@ -71,7 +71,7 @@ export async function startSimulated(
       }
     },
     calm() {
-      world.calm();
+      world.stopBackgroundFaults();
       if (!asksForState) raft.requireRecognition();
     },
     simulated: { ...simulatedRun(world), loadedFiles: () => readLoadedFiles(site.tracer.folder) },

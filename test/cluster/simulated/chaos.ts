@@ -125,7 +125,7 @@ export function chaos(seed: number, options: ChaosOptions = {}): ChaosResult {
   const over = () => {
     if (!calm && driver.progress().phase !== 'ordeal' && driver.progress().phase !== 'starting') {
       calm = true;
-      world.calm();
+      world.stopBackgroundFaults();
     }
     return drive !== null || failures.length > 0 || world.violations.length > 0;
   };

@@ -34,7 +34,7 @@ describe.skipIf(await lacksPtrace())('the simulator names', () => {
   });
 });
 
-// The supervisor may need ten seconds to be sure of a real loop.
+// The tracer may need ten seconds to be sure of a real loop.
 it('names the last call before a loop', () => {
   const clock = new ServerTimeline();
   const told: string[] = [];

@@ -20,15 +20,15 @@ const folder = temporaryFolder();
 const SLOW_DISK = { ...FAULT_FREE_DISK, slowSyncPpm: 1_000_000, slowSyncNs: { min: 5 * MS, max: 10 * MS } };
 const seedsUpTo = (last: number): number[] => Array.from({ length: last }, (_, at) => at + 1);
 const python = (text: string) => resolveInterpreter(['python3', '-c', `import os, sys, threading, time\n${text}`]);
-let supervisor: Tracer;
+let tracer: Tracer;
 
 /** Gives the program a second to start, and one for each input. Returns the lines of its output. */
 function run(command: readonly string[], { seed = 1, inputs = [] as string[], disk = FAULT_FREE_DISK } = {}): string[] {
-  supervisor.start(0, { command, environment: [`PATH=${process.env.PATH}`], directory: folder, seed, run: 0 });
+  tracer.start(0, { command, environment: [`PATH=${process.env.PATH}`], directory: folder, seed, run: 0 });
   let text = '';
   for (const [second, input] of ['', ...inputs].entries()) {
     for (let at: number | null = second * SECOND; at !== null && at < (second + 1) * SECOND; ) {
-      const step = supervisor.step(0, at, 0, at === second * SECOND ? input : '', disk);
+      const step = tracer.step(0, at, 0, at === second * SECOND ? input : '', disk);
       if (step.outcome !== 'waiting')
         expect({ outcome: step.outcome, detail: step.detail }, String(step.errors)).toEqual({
           outcome: 'exited',
@@ -61,8 +61,8 @@ describe.skipIf((await lacksPtrace()) || lacks('python3', 'go'))('the simulated 
 
   beforeAll(async () => {
     execFileSync('go', ['build', '-o', go, fileURLToPath(new URL('nodes/machine.go', import.meta.url))]);
-    supervisor = await Tracer.acquire();
-    return () => supervisor.close();
+    tracer = await Tracer.acquire();
+    return () => tracer.close();
   });
 
   it.each([

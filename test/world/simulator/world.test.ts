@@ -379,7 +379,7 @@ describe('simulated processes', () => {
     }
     expect(seen.events.filter((event) => event.kind === 'exited').length).toBeGreaterThan(5);
     expect(down).toBe(1);
-    world.calm();
+    world.stopBackgroundFaults();
     world.run(13 * SECOND);
     expect(world.members.every((node) => node.state === 'running')).toBe(true);
     expect(seen.failures).toEqual([]);

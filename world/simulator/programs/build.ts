@@ -32,6 +32,7 @@ const SANITIZER_OPTIONS = [
 
 const sourceFolder = (): string => path.join(ordealDirectory(), 'world/simulator/tracer');
 const binariesIn = (folder: string): TracerBinaries => ({
+  // A Maelstrom node can read its parent's name in /proc, so renaming this file could change its trace.
   tracer: path.join(folder, 'ordeal-supervisor'),
   vdso: path.join(folder, 'vdso.so'),
 });
@@ -45,10 +46,7 @@ export function ensureTracerBuilt(): TracerBinaries {
     .sort()
     .map((name) => path.join(sourceFolder(), name));
   const isSanitized = process.env.ORDEAL_SANITIZE === '1';
-  const folder = path.join(
-    ensureCacheFolder('supervisor'),
-    digestOfSources(sources) + (isSanitized ? '-sanitized' : ''),
-  );
+  const folder = path.join(ensureCacheFolder('tracer'), digestOfSources(sources) + (isSanitized ? '-sanitized' : ''));
   if (!isComplete(folder)) compileTracer(sources, folder, isSanitized);
   return binariesIn(folder);
 }
@@ -64,7 +62,7 @@ function compileTracer(sources: readonly string[], folder: string, isSanitized: 
     const vdso = path.join(sourceFolder(), 'time/vdso.c');
     const linkerScript = path.join(sourceFolder(), 'time/vdso.lds');
     const tracerSources = sources.filter((file) => file.endsWith('.c') && file !== vdso);
-    runCompiler('the supervisor', [
+    runCompiler('the tracer', [
       '-std=gnu11',
       ...(isSanitized ? SANITIZER_OPTIONS : []),
       '-o',
@@ -72,7 +70,7 @@ function compileTracer(sources: readonly string[], folder: string, isSanitized: 
       ...tracerSources,
     ]);
     const linkerOptions = ['-T', linkerScript, '-Wl,--hash-style=both,-soname,linux-vdso.so.1,--build-id=none'];
-    runCompiler('the supervisor', [
+    runCompiler('the tracer', [
       ...VDSO_OPTIONS,
       ...(isSanitized ? WARNINGS_AS_ERRORS : []),
       ...linkerOptions,
@@ -81,7 +79,7 @@ function compileTracer(sources: readonly string[], folder: string, isSanitized: 
       vdso,
     ]);
     fs.mkdirSync(folder, { recursive: true });
-    for (const name of ['supervisor', 'vdso'] as const) fs.renameSync(staged[name], final[name]);
+    for (const name of ['tracer', 'vdso'] as const) fs.renameSync(staged[name], final[name]);
   } finally {
     fs.rmSync(stagingFolder, { recursive: true, force: true });
   }

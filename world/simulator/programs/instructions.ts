@@ -32,7 +32,7 @@ export function findUnhiddenInstructions(
   return file === undefined ? null : { kind, file };
 }
 
-/** The supervisor replaces libstdc++'s function, a variable turns off OpenSSL's, and the loader only times itself. */
+/** The tracer replaces libstdc++'s function, a variable turns off OpenSSL's, and the loader only times itself. */
 function isHarmless(file: string, contents: Buffer): boolean {
   return /^(libstdc\+\+|ld-linux)/.test(path.basename(file)) || contents.includes('OPENSSL_ia32cap');
 }

@@ -8,7 +8,7 @@ import { SECOND } from '../../../history/time-units.ts';
 import { draws } from '../../../seed/draw.ts';
 import type { DiskOptions } from '../options.ts';
 import type { StepRecord } from './records.ts';
-import { type ProgramLaunch, type StepResult, type Tracer, TracerError } from './tracer.ts';
+import { type StepResult, type Tracer, TracerError, type TracerLaunch } from './tracer.ts';
 
 /** The machine on which a program runs. */
 export interface ProgramHost {
@@ -18,7 +18,7 @@ export interface ProgramHost {
   /** A program that writes more lines of standard output in a virtual second ends with the outcome 'floods'. */
   readonly linesPerSecondMax: number;
   /** Asked just before the first step. */
-  launch(): Omit<ProgramLaunch, 'seed'>;
+  launch(): Omit<TracerLaunch, 'seed'>;
   /** The machine's clock without its jumps, which move only the wall clock. */
   steadyNow(): number;
   jumpedNs(): number;

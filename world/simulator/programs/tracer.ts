@@ -44,7 +44,7 @@ export interface StepResult {
   readonly digest: number;
 }
 
-export interface ProgramLaunch {
+export interface TracerLaunch {
   readonly command: readonly string[];
   readonly environment: readonly string[];
   readonly directory: string;
@@ -53,7 +53,7 @@ export interface ProgramLaunch {
   readonly run: number;
   /** For a server or its client, which may use sockets: the number of its machine, from 1. */
   readonly machine?: number;
-  /** What the supervisor must know before the program exists. */
+  /** What the tracer must know before the program exists. */
   readonly records?: readonly StepRecord[];
 }
 
@@ -66,7 +66,7 @@ const IDLE_MS = 1000;
 const idleTracers: Tracer[] = [];
 
 export class Tracer {
-  /** For the programs' files. It is removed with the supervisor. */
+  /** For the programs' files. It is removed with the tracer. */
   readonly folder: string;
   /** The slots of servers that the latest step or kill has woken, as through a local socket. Each needs a step. */
   wokenSlots: readonly number[] = NO_SLOTS;
@@ -119,7 +119,7 @@ export class Tracer {
     this.#idleTimer = setTimeout(() => this.close(), IDLE_MS).unref();
   }
 
-  /** Returns when the supervisor has cleaned up. */
+  /** Returns when the tracer has cleaned up. */
   close(): void {
     if (this.#isClosed) return;
     this.#isClosed = true;
@@ -131,7 +131,7 @@ export class Tracer {
   }
 
   /** The program runs nothing before its first step. */
-  start(slot: number, { command, environment, directory, seed, run, machine = 0, records }: ProgramLaunch): StepResult {
+  start(slot: number, { command, environment, directory, seed, run, machine = 0, records }: TracerLaunch): StepResult {
     const text = [directory, command.length, ...command, ...environment, ''].join('\0');
     const request = this.#prepareRequest('start', slot, text, records);
     request.writeUInt32LE(machine, REQUEST.offsets.machine);
@@ -253,7 +253,7 @@ export class Tracer {
 
   #closeWithError(cause = 'it was killed'): Error {
     this.close();
-    return new TracerError(`the simulator's supervisor ended (${cause})`);
+    return new TracerError(`the simulator's tracer ended (${cause})`);
   }
 }
 
@@ -280,7 +280,7 @@ function closeIdleTracers(): void {
 /** The tracer's first line is READY_LINE, or else an error message. */
 function awaitReadyLine(child: ChildProcess): Promise<void> {
   return new Promise((resolve, reject) => {
-    const fail = (why: string): void => reject(new Error(`the supervisor did not start (${why})`));
+    const fail = (why: string): void => reject(new Error(`the tracer did not start (${why})`));
     child.once('error', ({ message }) => fail(`${message}; if ${tmpdir()} is mounted noexec, set TMPDIR`));
     child.once('close', () => fail('it crashed'));
     child.stdout?.once('data', (line) => (String(line) === `${READY_LINE}\n` ? resolve() : fail(String(line).trim())));

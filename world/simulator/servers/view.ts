@@ -20,7 +20,7 @@ import { listSearchFolders, STANDARD_PATH } from './view/search-path.ts';
 export { VIRTUAL_PATHS };
 
 export interface ViewPlan {
-  /** The folder of the trial's supervisor, which removes it with all that programs have written. */
+  /** The folder of the trial's tracer, which removes it with all that programs have written. */
   readonly folder: string;
   /** The project, or the system file's folder. A built-in system needs none. */
   readonly project?: string | undefined;
@@ -50,7 +50,7 @@ export class MachineView {
   constructor({ folder, project, environment = { added: {} }, listsFiles = false }: ViewPlan) {
     this.#folder = fs.realpathSync(folder);
     const trialMounts: VirtualMount[] = [VIRTUAL_PATHS.root, ...TEMPORARY_FOLDERS].map((virtual) => ({
-      shown: virtual,
+      virtual,
       real: this.#folder + virtual,
     }));
     for (const virtual of [...Object.values(VIRTUAL_PATHS), ...TEMPORARY_FOLDERS]) {
@@ -64,7 +64,7 @@ export class MachineView {
     this.#variables = { ...inherited, ...added, ...SESSION_VARIABLES };
     // The trial has its own versions of these, but software in the host's stays reachable (tracer/files/passthrough.c).
     const hostFolders: VirtualMount[] = [
-      ...TEMPORARY_FOLDERS.map((virtual) => ({ shown: virtual, real: virtual })),
+      ...TEMPORARY_FOLDERS.map((virtual) => ({ virtual, real: virtual })),
       { virtual: VIRTUAL_PATHS.home, real: homedir() },
       { virtual: VIRTUAL_PATHS.root, real: path.dirname(this.toRealPath(VIRTUAL_PATHS.project)) },
     ];
@@ -99,11 +99,11 @@ export class MachineView {
 
   /** Anything but an absolute path is returned unchanged. */
   toVirtualPath(realPath: string): string {
-    return translatePath(realPath, this.#mounts, 'real', 'shown');
+    return translatePath(realPath, this.#mounts, 'real', 'virtual');
   }
 
   toRealPath(virtualPath: string): string {
-    return translatePath(virtualPath, this.#mounts, 'shown', 'real');
+    return translatePath(virtualPath, this.#mounts, 'virtual', 'real');
   }
 
   /** For a person who wants to open the files that a message names. The result must not reach the trace. */

@@ -156,7 +156,7 @@ export class ServerWorld implements World {
   }
 
   /** Ends the occasional slow syncs. */
-  calm(): void {
+  stopBackgroundFaults(): void {
     this.#site.diskTimes = { ...this.#site.diskTimes, slowSyncPpm: 0 };
   }
 
@@ -171,7 +171,7 @@ export class ServerWorld implements World {
       for (const slot of slots.keys()) tracer.kill(slot);
       this.files.keepNodeFiles(directory);
     } catch {
-      // The files are lost with a supervisor that was killed, or on a full disk. The verdict does not need them.
+      // The files are lost with a tracer that was killed, or on a full disk. The verdict does not need them.
     }
     tracer.close();
     await Promise.all(nodes.map(({ log }) => log.close()));

@@ -1,7 +1,7 @@
 /*
- * The tracer's entry point: `ordeal-tracer FOLDER VDSO`. It serves the simulator's requests (programs/tracer.ts) to
- * start, step and kill programs, one at a time, through two FIFOs in the folder. When they close, it kills its programs
- * and removes the folder. If it is killed itself, the kernel kills them.
+ * The tracer's entry point, with the arguments FOLDER and VDSO. It serves the simulator's requests (programs/tracer.ts)
+ * to start, step and kill programs, one at a time, through two FIFOs in the folder. When they close, it kills its
+ * programs and removes the folder. If it is killed itself, the kernel kills them.
  */
 
 #include "tracer.h"

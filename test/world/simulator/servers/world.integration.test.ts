@@ -147,6 +147,6 @@ describe.skipIf((await lacksPtrace()) || lacks('perl'))('the world of simulated 
     const before = processesIn(folder);
     await (doomed instanceof Worker ? doomed.terminate() : doomed.kill('SIGKILL'));
     expect(before).not.toEqual([]);
-    await until(() => !fs.existsSync(folder) && processesIn(folder).length === 0, 'the supervisor to clean up');
+    await until(() => !fs.existsSync(folder) && processesIn(folder).length === 0, 'the tracer to clean up');
   });
 });

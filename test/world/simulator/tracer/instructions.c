@@ -30,7 +30,7 @@ __attribute__((target("rdrnd"))) unsigned draw(void) {
   return number;
 }
 
-/* The handler returns to CPUID, with SIGSEGV pending. So the supervisor sees a trap even where the machine has none. */
+/* The handler returns to CPUID, with SIGSEGV pending. So the tracer sees a trap even where the machine has none. */
 static void raise_on_return(int signal) {
   (void)signal;
   raise(SIGSEGV);
@@ -80,7 +80,7 @@ static void print_counter(void) {
   printf("%lu s from %lu\n", (counter() - first) / frequency(), first);
 }
 
-/* Only our vDSO can use up the free readings: after a real call, the supervisor would renew them. */
+/* Only our vDSO can use up the free readings: after a real call, the tracer would renew them. */
 static void print_readings(void) {
   volatile struct clock_page *page = (struct clock_page *)CLOCK_ADDRESS;
   int before = page->free_readings = 3;

@@ -12,12 +12,12 @@ import { lacks, lacksPtrace } from '../../../needs.ts';
 const folder = mkdtempSync(path.join(tmpdir(), 'ordeal-instructions-'));
 const PROGRAM = path.join(folder, 'instructions');
 const here = (name: string): string => fileURLToPath(new URL(name, import.meta.url));
-let supervisor: Tracer;
+let tracer: Tracer;
 
 function outputOf(command: readonly string[], seed = 1): string {
-  supervisor.start(0, { command, environment: [], directory: folder, seed, run: 0 });
+  tracer.start(0, { command, environment: [], directory: folder, seed, run: 0 });
   let text = '';
-  for (let step = supervisor.step(0, 0, 0, ''); ; step = supervisor.step(0, step.nextNs, 0, '')) {
+  for (let step = tracer.step(0, 0, 0, ''); ; step = tracer.step(0, step.nextNs, 0, '')) {
     text += step.output;
     if (step.outcome !== 'waiting' || step.nextNs === null) return text;
   }
@@ -28,8 +28,8 @@ afterAll(() => rmSync(folder, { recursive: true, force: true }));
 describe.skipIf(await lacksPtrace())('the processor of a simulated program', () => {
   beforeAll(async () => {
     runCompiler('instructions.c', ['-o', PROGRAM, here('instructions.c')]);
-    supervisor = await Tracer.acquire();
-    return () => supervisor.close();
+    tracer = await Tracer.acquire();
+    return () => tracer.close();
   });
 
   it('reads the clock through our vDSO', () => {

@@ -6,7 +6,7 @@ import path from 'node:path';
 import { afterAll, beforeAll, beforeEach, describe, expect, it, onTestFinished } from 'vitest';
 import { findSyscallName } from '../../../../world/simulator/programs/build.ts';
 import { explainEnding } from '../../../../world/simulator/programs/ending.ts';
-import { type ProgramLaunch, Tracer } from '../../../../world/simulator/programs/tracer.ts';
+import { Tracer, type TracerLaunch } from '../../../../world/simulator/programs/tracer.ts';
 import { SLOTS } from '../../../../world/simulator/protocol/constants.ts';
 import { lacksPtrace } from '../../../needs.ts';
 import { until } from '../../../until.ts';
@@ -16,11 +16,11 @@ import { ServerBench } from './server-bench.ts';
 const folder = mkdtempSync(path.join(tmpdir(), 'ordeal-cases-'));
 const CASES = path.join(folder, 'cases');
 const DONE = { outcome: 'exited', detail: 0 };
-let supervisor: Tracer;
+let tracer: Tracer;
 
 const newFolder = (): string => mkdtempSync(path.join(folder, 'run-'));
 
-function launchOf(words: string, seed = 1): ProgramLaunch {
+function launchOf(words: string, seed = 1): TracerLaunch {
   return {
     command: [CASES, ...words.split(' ')],
     environment: [],
@@ -31,9 +31,9 @@ function launchOf(words: string, seed = 1): ProgramLaunch {
   };
 }
 
-function run(launch: ProgramLaunch, input = '') {
-  supervisor.start(0, launch);
-  return runToEnd(supervisor, 0, WALL_MS, input);
+function run(launch: TracerLaunch, input = '') {
+  tracer.start(0, launch);
+  return runToEnd(tracer, 0, WALL_MS, input);
 }
 
 async function listenOutside(name: string): Promise<void> {
@@ -47,8 +47,8 @@ afterAll(() => rmSync(folder, { recursive: true, force: true }));
 describe.skipIf(await lacksPtrace())('a simulated server', () => {
   beforeAll(() => compileCases(folder, 'local'));
   beforeEach(async () => {
-    supervisor = await Tracer.acquire();
-    return () => supervisor.close();
+    tracer = await Tracer.acquire();
+    return () => tracer.close();
   });
 
   // On arm64, single steps cannot follow a loop that takes a lock.
@@ -66,7 +66,7 @@ describe.skipIf(await lacksPtrace())('a simulated server', () => {
   });
 
   it.each(['local_socket', 'futex', 'semaphore', 'signal'])('wakes another program through a %s', (name) => {
-    const bench = new ServerBench(supervisor, 1);
+    const bench = new ServerBench(tracer, 1);
     const waiter = bench.start('n1', launchOf(`${name} 0`));
     bench.runFor(1e9);
     expect(waiter.outcome).toBe('waiting');
@@ -77,7 +77,7 @@ describe.skipIf(await lacksPtrace())('a simulated server', () => {
 
   it('leaves no socket open in a program that is about to start', () => {
     run(launchOf('local_socket 0'));
-    supervisor.start(1, launchOf('draws'));
+    tracer.start(1, launchOf('draws'));
     expect(run(launchOf('connects_to_name'), '@meeting\n').lines).toEqual(['connect: Connection refused']);
   });
 
@@ -100,8 +100,8 @@ describe.skipIf(await lacksPtrace())('a simulated server', () => {
     const isThere = (): boolean => readFileSync('/proc/sysvipc/shm', 'utf8').includes(` ${bytes} `);
     run(launchOf(`leaves_a_segment ${bytes}`));
     expect(isThere()).toBe(true);
-    supervisor.close();
-    await until(() => !isThere(), 'the supervisor to clean up');
+    tracer.close();
+    await until(() => !isThere(), 'the tracer to clean up');
   });
 
   it('sees only the loopback interface', () => {
@@ -127,8 +127,8 @@ describe.skipIf(await lacksPtrace())('a simulated server', () => {
 
   it('draws other numbers after any number of restarts, also in the last slot', () => {
     const drawn = [0, 39, 40, 80, 4000].map((restarts) => {
-      supervisor.start(SLOTS - 1, { ...launchOf('draws'), run: restarts });
-      return String(supervisor.step(SLOTS - 1, 0, WALL_MS, '').output);
+      tracer.start(SLOTS - 1, { ...launchOf('draws'), run: restarts });
+      return String(tracer.step(SLOTS - 1, 0, WALL_MS, '').output);
     });
     expect(new Set(['', ...drawn]).size).toBe(6);
   });

@@ -53,13 +53,13 @@ export async function runNatively(program: string, args: readonly string[], cwd:
 }
 
 /** Runs the program in slot 0 until it ends, or waits for input only. */
-export function runToEnd(supervisor: Tracer, fromNs: number, wallMs: number, input = '') {
+export function runToEnd(tracer: Tracer, fromNs: number, wallMs: number, input = '') {
   let output = '';
-  let step = supervisor.step(0, fromNs, wallMs, input);
+  let step = tracer.step(0, fromNs, wallMs, input);
   for (let steps = 1; ; steps++) {
     if (step.outcome !== 'floods') output += step.output;
     if (step.outcome !== 'waiting' || step.nextNs === null || steps > STEPS_MAX)
       return { ...step, lines: linesOf(output) };
-    step = supervisor.step(0, step.nextNs, wallMs, '');
+    step = tracer.step(0, step.nextNs, wallMs, '');
   }
 }

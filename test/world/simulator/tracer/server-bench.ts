@@ -1,7 +1,7 @@
 /** Runs programs as servers, with a clock and a network but without a trial. It needs no test runner. */
 
 import type { EmittedRecord, StepRecord } from '../../../../world/simulator/programs/records.ts';
-import type { ProgramLaunch, StepResult, Tracer } from '../../../../world/simulator/programs/tracer.ts';
+import type { StepResult, Tracer, TracerLaunch } from '../../../../world/simulator/programs/tracer.ts';
 import { type NetworkPlan, TcpNetwork } from '../../../../world/simulator/servers/network/network.ts';
 import type { UnsimulatedCall } from '../../../../world/simulator/servers/network/unsimulated.ts';
 import type { RunningProgram } from '../../../../world/simulator/servers/running-program.ts';
@@ -15,7 +15,7 @@ const WAKE_NS = 50_000;
 const NODES = ['n1', 'n2', 'n3'];
 
 export class ServerBench implements Clock {
-  readonly supervisor: Tracer;
+  readonly tracer: Tracer;
   readonly network: TcpNetwork;
   readonly unfit: UnsimulatedCall[] = [];
   /** By their slots. */
@@ -23,8 +23,8 @@ export class ServerBench implements Clock {
   #events: { readonly at: number; readonly fire: () => void }[] = [];
   #now = 0;
 
-  constructor(supervisor: Tracer, seed: number, plan: Partial<NetworkPlan> = {}) {
-    this.supervisor = supervisor;
+  constructor(tracer: Tracer, seed: number, plan: Partial<NetworkPlan> = {}) {
+    this.tracer = tracer;
     const unfit = (what: UnsimulatedCall): void => void this.unfit.push(what);
     this.network = new TcpNetwork({ clock: this, seed, nodes: NODES, ownerOfPort: () => null, unfit, ...plan });
   }
@@ -42,7 +42,7 @@ export class ServerBench implements Clock {
   }
 
   /** The node is n1, n2 or n3, or null for a client. */
-  start(node: NodeId | null, launch: ProgramLaunch, onRecord: RecordHandler = () => {}): BenchProgram {
+  start(node: NodeId | null, launch: TracerLaunch, onRecord: RecordHandler = () => {}): BenchProgram {
     const machine = [...NODES, null].indexOf(node) + 1;
     const records = [...this.network.launchRecords(node), ...(launch.records ?? [])];
     const program = new BenchProgram(this, this.programs.length, node, { machine, ...launch, records }, onRecord);
@@ -67,7 +67,7 @@ export class ServerBench implements Clock {
   }
 
   close(): void {
-    for (const slot of this.programs.splice(0).keys()) this.supervisor.kill(slot);
+    for (const slot of this.programs.splice(0).keys()) this.tracer.kill(slot);
   }
 }
 
@@ -86,12 +86,12 @@ export class BenchProgram implements RunningProgram {
   #isPaused = false;
   #cancelStep = (): void => {};
 
-  constructor(bench: ServerBench, slot: number, node: NodeId | null, launch: ProgramLaunch, onRecord: RecordHandler) {
+  constructor(bench: ServerBench, slot: number, node: NodeId | null, launch: TracerLaunch, onRecord: RecordHandler) {
     this.node = node;
     this.#bench = bench;
     this.#slot = slot;
     this.#onRecord = onRecord;
-    this.#note({ ...bench.supervisor.start(slot, launch), nextNs: bench.now() });
+    this.#note({ ...bench.tracer.start(slot, launch), nextNs: bench.now() });
   }
 
   get lines(): string[] {
@@ -115,7 +115,7 @@ export class BenchProgram implements RunningProgram {
 
   kill(): void {
     this.outcome = 'lost';
-    this.#pass(this.#bench.supervisor.kill(this.#slot));
+    this.#pass(this.#bench.tracer.kill(this.#slot));
   }
 
   #stepIn(delayNs: number): void {
@@ -124,7 +124,7 @@ export class BenchProgram implements RunningProgram {
       if (this.#isPaused || this.outcome !== 'waiting') return;
       const input = this.#pendingInput.splice(0).join('');
       const records = this.#pendingRecords.splice(0);
-      this.#note(this.#bench.supervisor.step(this.#slot, this.#bench.now(), WALL_MS, input, undefined, records));
+      this.#note(this.#bench.tracer.step(this.#slot, this.#bench.now(), WALL_MS, input, undefined, records));
     });
   }
 
@@ -138,7 +138,7 @@ export class BenchProgram implements RunningProgram {
   }
 
   #pass(records: readonly EmittedRecord[]): void {
-    for (const slot of this.#bench.supervisor.wokenSlots) {
+    for (const slot of this.#bench.tracer.wokenSlots) {
       const neighbour = this.#bench.programs[slot];
       if (neighbour !== undefined) neighbour.#stepIn(WAKE_NS);
     }
@@ -151,8 +151,8 @@ export class BenchProgram implements RunningProgram {
 }
 
 /** Runs one program as node n1, in slot 0, until it ends or waits for input only. */
-export function runAsServer(supervisor: Tracer, launch: ProgramLaunch, onRecord?: RecordHandler): BenchProgram {
-  const bench = new ServerBench(supervisor, launch.seed);
+export function runAsServer(tracer: Tracer, launch: TracerLaunch, onRecord?: RecordHandler): BenchProgram {
+  const bench = new ServerBench(tracer, launch.seed);
   const program = bench.start('n1', launch, onRecord);
   bench.runUntil(() => program.outcome !== 'waiting');
   return program;

@@ -18,7 +18,7 @@ const folder = mkdtempSync(path.join(tmpdir(), 'ordeal-tcp-'));
 const CASES = path.join(folder, 'cases');
 const SEQUENCES = Number(process.env.ORDEAL_CALL_SEQUENCES ?? seriesLength({ suite: 4, nightly: 50 }));
 const RESET = 'Connection reset by peer';
-let supervisor: Tracer;
+let tracer: Tracer;
 let bench: ServerBench;
 /** A real listener has this port too, so a connection that escaped would be seen. */
 let port: number;
@@ -36,7 +36,7 @@ const start = (node: string | null): BenchProgram => bench.start(node, launch(['
 async function expectAsOnLinux(words: string[], seeds: readonly number[]): Promise<void> {
   const expected = await runNatively(CASES, words, folder);
   for (const seed of seeds) {
-    const { outcome, detail, lines } = runAsServer(supervisor, launch(words, seed));
+    const { outcome, detail, lines } = runAsServer(tracer, launch(words, seed));
     expect({ lines, outcome, detail }).toEqual({ lines: expected, outcome: 'exited', detail: 0 });
   }
 }
@@ -55,7 +55,7 @@ function call(program: BenchProgram, order: string, withinNs?: number): string {
 
 function newBench(seed = 1): void {
   bench?.close();
-  bench = new ServerBench(supervisor, seed);
+  bench = new ServerBench(tracer, seed);
 }
 
 /** Connects to n2. */
@@ -112,11 +112,11 @@ afterAll(() => rmSync(folder, { recursive: true, force: true }));
 describe.skipIf(await lacksPtrace())('simulated TCP', () => {
   beforeAll(async () => {
     compileCases(folder, 'tcp');
-    supervisor = await Tracer.acquire();
+    tracer = await Tracer.acquire();
     const real = await realListener('127.0.0.1');
     port = real.port;
     return () => {
-      supervisor.close();
+      tracer.close();
       return real.expectUntouched();
     };
   });

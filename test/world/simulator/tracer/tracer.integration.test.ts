@@ -16,17 +16,17 @@ const folder = mkdtempSync(path.join(tmpdir(), 'ordeal-cases-'));
 const CASES = path.join(folder, 'cases');
 const SEQUENCES = Number(process.env.ORDEAL_CALL_SEQUENCES ?? seriesLength({ suite: 6, nightly: 50 }));
 const here = (name: string): string => fileURLToPath(new URL(name, import.meta.url));
-let supervisor: Tracer;
+let tracer: Tracer;
 
 const newFolder = (): string => mkdtempSync(path.join(folder, 'run-'));
 
 function start(command: readonly string[], seed = 1, run = 0) {
-  return supervisor.start(0, { command, environment: ['PATH=/usr/bin:/bin'], directory: newFolder(), seed, run });
+  return tracer.start(0, { command, environment: ['PATH=/usr/bin:/bin'], directory: newFolder(), seed, run });
 }
 
 function run(words: string, seed = 1, input = '', runs = 0) {
   start([CASES, ...words.split(' ')], seed, runs);
-  return runToEnd(supervisor, 0, WALL_MS, input);
+  return runToEnd(tracer, 0, WALL_MS, input);
 }
 
 async function expectAsOnLinux(words: string, seeds: readonly number[]): Promise<void> {
@@ -41,8 +41,8 @@ async function expectAsOnLinux(words: string, seeds: readonly number[]): Promise
 /** The wall clock jumps after ten seconds. */
 function afterJump(words: string, jumpMs: number): string[] {
   start([CASES, ...words.split(' ')]);
-  for (let next = 0; next < 1e10; ) next = supervisor.step(0, next, WALL_MS, '').nextNs ?? 1e10;
-  return runToEnd(supervisor, 1e10 + 5e7, WALL_MS + jumpMs).lines;
+  for (let next = 0; next < 1e10; ) next = tracer.step(0, next, WALL_MS, '').nextNs ?? 1e10;
+  return runToEnd(tracer, 1e10 + 5e7, WALL_MS + jumpMs).lines;
 }
 
 function processesOf(word: string): string[] {
@@ -57,11 +57,11 @@ function processesOf(word: string): string[] {
 
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
-describe.skipIf(await lacksPtrace())('the supervisor', () => {
+describe.skipIf(await lacksPtrace())('the tracer', () => {
   beforeAll(async () => {
     compileCases(folder);
-    supervisor = await Tracer.acquire();
-    return () => supervisor.close();
+    tracer = await Tracer.acquire();
+    return () => tracer.close();
   });
 
   it.each(listCases('CASE'))('agrees with Linux: %s', (name) => expectAsOnLinux(name, [0, 1, 50]));
@@ -136,7 +136,7 @@ describe.skipIf(await lacksPtrace())('the supervisor', () => {
 
   it('lets the wall clock jump back while the monotonic one goes on', () => {
     run('both_clocks');
-    const read = (steadyNs: number, wallMs: number) => String(supervisor.step(0, steadyNs, wallMs, 'x').output);
+    const read = (steadyNs: number, wallMs: number) => String(tracer.step(0, steadyNs, wallMs, 'x').output);
     expect(read(1e9 + 1e5, WALL_MS)).toBe(`1000 ${WALL_MS + 1000}\n`);
     expect(read(2e9 + 1e5, WALL_MS - 5000)).toBe(`2000 ${WALL_MS - 3000}\n`);
   });
@@ -160,7 +160,7 @@ describe.skipIf(await lacksPtrace())('the supervisor', () => {
 
   it('says why a program cannot start', () => {
     start(['no-such-program']);
-    const { outcome, errors } = supervisor.step(0, 0, 0, '');
+    const { outcome, errors } = tracer.step(0, 0, 0, '');
     expect(outcome).toBe('not-started');
     expect(String(errors)).toBe('no-such-program: No such file or directory\n');
   });
@@ -168,23 +168,23 @@ describe.skipIf(await lacksPtrace())('the supervisor', () => {
   it('kills the children of a program with it', () => {
     run('leaves_children');
     expect(processesOf('leaves_children').length).toBe(4);
-    supervisor.kill(0);
+    tracer.kill(0);
     expect(processesOf('leaves_children')).toEqual([]);
   });
 
   it('leaves no process and no file when Ordeal is killed', async () => {
     const script = `
-      import { Supervisor } from ${JSON.stringify(here('../../../../world/simulator/programs/bridge.ts'))};
-      const supervisor = await Supervisor.take();
-      supervisor.start(0, { command: [${JSON.stringify(CASES)}, 'leaves_children'], environment: [], directory: '/', seed: 0, run: 0 });
-      supervisor.step(0, 0, 0, '');
-      console.log(supervisor.folder);
+      import { Tracer } from ${JSON.stringify(here('../../../../world/simulator/programs/tracer.ts'))};
+      const tracer = await Tracer.acquire();
+      tracer.start(0, { command: [${JSON.stringify(CASES)}, 'leaves_children'], environment: [], directory: '/', seed: 0, run: 0 });
+      tracer.step(0, 0, 0, '');
+      console.log(tracer.folder);
       process.stdin.resume();`;
     const owner = spawn(process.execPath, ['--import', 'tsx', '--input-type=module', '-e', script]);
     const left = String(await once(owner.stdout, 'data')).trim();
     expect(processesOf('leaves_children').length).toBe(4);
     expect(existsSync(left)).toBe(true);
     owner.kill('SIGKILL');
-    await until(() => processesOf('leaves_children').length === 0 && !existsSync(left), 'the supervisor to clean up');
+    await until(() => processesOf('leaves_children').length === 0 && !existsSync(left), 'the tracer to clean up');
   });
 });

@@ -28,10 +28,10 @@ function folderWith(files: { readonly [name: string]: string }, parent = tmpdir(
 }
 
 async function run(script: string, plan: Partial<ViewPlan> = {}, atEnd = (_: MachineView): void => {}) {
-  const supervisor = await Tracer.acquire();
+  const tracer = await Tracer.acquire();
   try {
-    const view = new MachineView({ folder: supervisor.folder, project: built, ...plan });
-    const { outcome, detail, errors, lines } = runAsServer(supervisor, {
+    const view = new MachineView({ folder: tracer.folder, project: built, ...plan });
+    const { outcome, detail, errors, lines } = runAsServer(tracer, {
       command: ['sh', '-ec', script],
       environment: view.environment({ LC_ALL: 'C' }),
       directory: view.directoryOf('n1'),
@@ -43,7 +43,7 @@ async function run(script: string, plan: Partial<ViewPlan> = {}, atEnd = (_: Mac
     atEnd(view);
     return lines;
   } finally {
-    supervisor.close();
+    tracer.close();
   }
 }
 

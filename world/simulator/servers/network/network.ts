@@ -194,7 +194,7 @@ export class TcpNetwork {
 
   #establish(pending: PendingConnect, listener: TcpListener, outbound: TcpRoute, inbound: TcpRoute): void {
     const sockets = this.#socketsOf(listener.program);
-    // The supervisor gives out the odd ids.
+    // The tracer gives out the odd ids.
     sockets.lastIncomingId += 2;
     const caller = new TcpEndpoint(this.#plan.clock, pending, outbound);
     const callee = new TcpEndpoint(

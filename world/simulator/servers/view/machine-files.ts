@@ -75,5 +75,5 @@ export function writeMachineFiles(folder: string): VirtualMount[] {
   }
   // The C library would look for a missing one whenever it formats a time.
   fs.symlinkSync('/usr/share/zoneinfo/Etc/UTC', toRealPath('/etc/localtime'));
-  return Object.keys(ETC_FILES).map((virtual) => ({ shown: virtual, real: toRealPath(virtual) }));
+  return Object.keys(ETC_FILES).map((virtual) => ({ virtual, real: toRealPath(virtual) }));
 }

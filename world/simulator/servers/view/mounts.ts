@@ -27,15 +27,15 @@ export const VIRTUAL_PATHS = {
 export function buildSoftwareMounts(project: string | undefined): VirtualMount[] {
   const lib = fs.realpathSync(ordealDirectory());
   const ordealMounts = [
-    { shown: VIRTUAL_PATHS.lib, real: lib },
-    { shown: VIRTUAL_PATHS.compiled, real: fs.realpathSync(compiledPath('')) },
+    { virtual: VIRTUAL_PATHS.lib, real: lib },
+    { virtual: VIRTUAL_PATHS.compiled, real: fs.realpathSync(compiledPath('')) },
     ...buildPackageMounts(lib, [VIRTUAL_PATHS.compiled, VIRTUAL_PATHS.lib]),
   ];
   if (project === undefined) return ordealMounts;
   const real = fs.realpathSync(project);
-  // The project may be named through a link. The first mount of a shown path is the one that programs use.
+  // The project may be named through a link. The first mount of a virtual path is the one that programs use.
   const projectMounts = [...new Set([real, path.resolve(project)])].map((name) => ({
-    shown: VIRTUAL_PATHS.project,
+    virtual: VIRTUAL_PATHS.project,
     real: name,
   }));
   return [

@@ -14,9 +14,9 @@ import { type BenchProgram, ServerBench } from '../../tracer/server-bench.ts';
 const OBEY = fs.readFileSync(new URL('obey.py', import.meta.url), 'utf8');
 
 export async function createMachine(seed = 1, isModelled = true): Promise<Machine> {
-  const supervisor = await Tracer.acquire();
-  onTestFinished(() => supervisor.close());
-  return new Machine(supervisor, seed, isModelled);
+  const tracer = await Tracer.acquire();
+  onTestFinished(() => tracer.close());
+  return new Machine(tracer, seed, isModelled);
 }
 
 export class Machine {
@@ -28,13 +28,13 @@ export class Machine {
   readonly #seed: number;
   readonly #programs: BenchProgram[] = [];
 
-  constructor(supervisor: Tracer, seed: number, isModelled: boolean) {
+  constructor(tracer: Tracer, seed: number, isModelled: boolean) {
     const tell = (record: StepRecord): void => {
       for (const program of this.#programs) program.sendRecord(record);
     };
     this.#seed = seed;
-    this.#view = new MachineView({ folder: supervisor.folder });
-    this.bench = new ServerBench(supervisor, seed);
+    this.#view = new MachineView({ folder: tracer.folder });
+    this.bench = new ServerBench(tracer, seed);
     this.folder = this.#view.toRealPath(this.#view.directoryOf('n1'));
     this.disk = new ServerDisk({
       clock: this.bench,

@@ -44,7 +44,7 @@
   __attribute__((constructor)) static void add_##name(void) { add_case(#name, case_##name); } \
   static void case_##name(void)
 
-/* pairing.ts finds the cases by these words at the beginning of a line. */
+/* run-cases.ts finds the cases by these words at the beginning of a line. */
 #define CASE NAMED
 /* The simulator must refuse its last call. */
 #define REFUSED NAMED
