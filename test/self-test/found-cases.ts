@@ -263,7 +263,7 @@ export const CHECKED_ELSEWHERE: { readonly [what: string]: Partial<Case> } = {
     lease: 'unnamed',
     faults: ['pause'],
   },
-  // test/world/simulator/servers/lives
+  // test/world/simulator/servers/lifecycle
   'a member that cannot return with its data': { mistake: 'member-must-return-empty', seed: 2 },
   // test/nemesis/faults/machine/data-elsewhere
   'a simulated power cut that hits only diagnostic output': {

@@ -51,7 +51,7 @@ export class StateQuestions {
     this.#ask();
   }
 
-  say(line: string): void {
+  sendLine(line: string): void {
     this.#inputs.push(line);
     this.#giveInput();
   }
