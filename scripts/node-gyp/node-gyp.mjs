@@ -4,7 +4,7 @@
 import { spawnSync } from 'node:child_process';
 import { readFileSync, writeFileSync } from 'node:fs';
 
-/** Compiles far sooner than the module's own -O3, and bench/store.ts records about as fast. */
+/** Compiles far sooner than the module's own -O3, and bench/history/results-database.ts records about as fast. */
 const OPTIMISATION = '-O1';
 /** Full-text search and spatial indexes. */
 const UNUSED_EXTENSIONS = ['FTS3', 'FTS4', 'FTS5', 'GEOPOLY', 'RTREE'];

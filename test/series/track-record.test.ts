@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
-import type { Hunt } from '../../bench/track-record/hunts.ts';
-import { ROWS, type Row } from '../../bench/track-record/rows.ts';
-import { tableLine } from '../../bench/track-record/table.ts';
+import type { Hunt } from '../../bench/series/track-record/hunts.ts';
+import { ROWS, type Row } from '../../bench/series/track-record/rows.ts';
+import { tableLine } from '../../bench/series/track-record/table.ts';
 
 function hunt(outcome: string, seconds: number, ...shapes: string[]): Hunt {
   const finds = shapes.map((shape) => ({ seed: 1, summary: '', shape }));

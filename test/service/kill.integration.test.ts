@@ -8,7 +8,7 @@ let directory = '';
 afterEach(() => rmSync(directory, { recursive: true, force: true }));
 
 describe.skipIf(lacks('linux'))('a service that is killed', () => {
-  // bench/service-kills.ts repeats this fifty times.
+  // bench/service/kills.ts repeats this fifty times.
   it('loses no finished trial, leaves no process, and opens its store again, also when its trials or workers are killed', async () => {
     directory = scratchStore();
     const kills = await killAgainAndAgain(directory, 3, 1, 1500);

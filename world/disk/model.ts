@@ -6,7 +6,7 @@
  * log, directory entries in the journal. A power cut rolls both back.
  *
  * The rules are those of ext4 rather than the weaker ones of POSIX, under which stores that are safe in practice lose
- * everything. bench/ext4 compares them with a real ext4.
+ * everything. bench/world/ext4 compares them with a real ext4.
  * - Changes of metadata wait in one journal, in order. A sync commits all of it, unless the file needs nothing from it.
  * - A direct write is durable at once where it replaces durable bytes. Elsewhere it waits in the journal.
  * - A file that replaces another, by a rename or by a truncation to nothing and a close, puts its data in the journal

@@ -335,7 +335,8 @@ describe.skipIf(lacks('chromium'))('a page of more than 100,000 operations', () 
     const [, shown, total] = /^large-(\d+)-of-(\d+)-keys\.ndjson$/.exec(download.suggestedFilename()) ?? [];
     expect((await button.textContent())?.replaceAll(',', '')).toBe(`Download ${shown} of ${total} keys (NDJSON)`);
     expect(await page.locator('#whole-history code').isVisible()).toBe(true);
-    // bench/report.ts measures frame time; this test only checks that little is drawn. The charts render first.
+    // bench/reports/trial-report.ts measures frame time; this test only checks that little is drawn. The charts render
+    // first.
     await untilTrue(page, "document.querySelectorAll('.chart-window:not([hidden])').length > 3");
     await page.keyboard.press('0');
     await page.keyboard.press('w');

@@ -1,7 +1,7 @@
 import { existsSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
-import { liveWeek } from '../../../bench/week/week.ts';
+import { liveWeek } from '../../../bench/series/week/week.ts';
 import { edit, inProcessShellIn, NODE, nightIn, projectWith, read } from '../../project/projects.ts';
 
 /** It takes 300 seeds to show that a failure is gone, so trials have few operations. Slow writes make those overlap. */

@@ -67,7 +67,7 @@ async function run(edits: readonly Edit[], more: Partial<SpecInput> = {}) {
 }
 
 describe("Raft's rules on a user's node", () => {
-  // That one takes many seeds; bench/raft-example.ts tries it.
+  // That one takes many seeds; bench/systems/raft-example.ts tries it.
   it.each(Object.entries(MISTAKES).filter(([name]) => name !== 'vote-reset-follower'))(
     'name the mistake %s',
     async (name, { edit, rule }) => {

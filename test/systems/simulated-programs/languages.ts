@@ -29,7 +29,9 @@ export const LANGUAGES: readonly Language[] = [
 
 const GOSSIP = quoteForPosixShell(source('gossip.mjs'));
 
-/** Only bench/simulated-programs.ts runs these. Debian has neither Deno nor Bun, and tokio takes long to compile. */
+/**
+ * Only bench/world/simulated-programs.ts runs these. Debian has neither Deno nor Bun, and tokio takes long to compile.
+ */
 export const OTHER_LANGUAGES: readonly Language<string>[] = [
   { name: 'tokio', needs: ['cargo'], workload: 'broadcast', build: buildTokio },
   { name: 'deno', needs: ['deno'], workload: 'broadcast', build: () => `deno run ${GOSSIP}` },

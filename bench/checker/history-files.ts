@@ -1,0 +1,138 @@
+/** Generates correct histories of any length, and writes them in the formats that users bring. */
+
+import { closeSync, openSync, writeSync } from 'node:fs';
+import { type LoadStep, runLoad } from '../../checker/isolation/bench/list-append-load.ts';
+import {
+  generateAppendHistory,
+  generateBusyHistory,
+  generateContainerHistory,
+  generateRegisterHistory,
+} from '../../checker/porcupine-ts/bench/histories.ts';
+import type { CheckOperation } from '../../checker/porcupine-ts/src/operation.ts';
+import type { Json, Operation } from '../../history/operation.ts';
+
+const CLIENTS = 10;
+const KEYS = 1000;
+const STEPS = 8;
+
+interface Request {
+  readonly f: string;
+  readonly key?: string;
+  readonly value?: unknown;
+}
+
+const recorded = (history: readonly CheckOperation<Request, unknown>[]): Operation[] =>
+  history.map(({ process, input, output, call, return: end }, index) => ({
+    index,
+    process: Number(process),
+    f: input.f,
+    key: input.key ?? null,
+    value: (input.value ?? null) as Json,
+    outcome: 'ok',
+    result: (output ?? null) as Json,
+    error: null,
+    invokedAt: call * 1000,
+    completedAt: Number(end) * 1000,
+    node: null,
+  }));
+
+const shape = (operations: number) => ({ operations, clients: CLIENTS, values: 5 });
+
+export const registers = (count: number): Operation[] => recorded(generateRegisterHistory(shape(count)));
+
+/** The generator's keys begin as "", and those of a file as null. */
+export const keyValues = (count: number): Operation[] =>
+  recorded(generateAppendHistory(shape(count), KEYS).map((one) => ({ ...one, output: one.output || null })));
+
+export const queue = (count: number): Operation[] =>
+  recorded(generateContainerHistory(shape(count), 'queue')).map((one) => ({
+    ...one,
+    f: one.f === 'put' ? 'enqueue' : 'dequeue',
+  }));
+
+export function set(count: number): Operation[] {
+  const members = new Set<number>();
+  let next = 0;
+  const history = generateBusyHistory(
+    shape(count),
+    (dice) => (dice.roll(2) === 0 ? { f: 'add', value: next++ } : { f: 'contains', value: dice.roll(next + CLIENTS) }),
+    ({ f, value }) => {
+      if (f === 'contains') return members.has(value);
+      members.add(value);
+      return null;
+    },
+  );
+  return recorded(history);
+}
+
+export function registerTransactions(count: number): Operation[] {
+  const held = new Map<number, number>();
+  let next = 1;
+  const step = (isRead: boolean, key: number) => [isRead ? 'r' : 'w', key, isRead ? null : next++] as const;
+  const history = generateBusyHistory(
+    shape(count),
+    (dice) => ({ f: 'txn', value: Array.from({ length: STEPS }, () => step(dice.roll(2) === 0, dice.roll(KEYS))) }),
+    ({ value: steps }) =>
+      steps.map(([f, key, value]) => {
+        if (value !== null) held.set(key, value);
+        return [f, key, held.get(key) ?? null];
+      }),
+  );
+  return recorded(history);
+}
+
+/** Like the published histories of databases: session by session, without times or invocations. */
+export function* asSessions(operations: readonly Operation[]): Generator<string> {
+  for (const { process, f, result } of operations.toSorted((a, b) => a.process - b.process))
+    yield `${JSON.stringify({ process, type: 'ok', f, value: result })}\n`;
+}
+
+/** Like a Go test harness: other names, nested fields, and a field that means nothing to Ordeal. */
+export function* asForeignJson(operations: readonly Operation[]): Generator<string> {
+  for (const { index, process, f, key, value, result, invokedAt, completedAt } of operations) {
+    const exchange = { input: { op: f, key, value }, output: { value: result } };
+    yield `${JSON.stringify({ client_id: process, ...exchange, call: invokedAt, return: completedAt, trace: `t${index}` })}\n`;
+  }
+}
+
+export function* asCsv(operations: readonly Operation[]): Generator<string> {
+  yield 'client,op,value,result,start,end\n';
+  for (const { process, f, value, result, invokedAt, completedAt } of operations)
+    yield `${[process, f, value, result, invokedAt, completedAt].join()}\n`;
+}
+
+/** Writes Jepsen's format as it goes, because the lists of a million transactions take gigabytes. */
+export function writeListAppend(path: string, transactions: number, clients: number): void {
+  const file = openSync(path, 'w');
+  let text = '';
+  let index = 0;
+  const event = (type: string, client: number, steps: readonly string[]): void => {
+    text += `{:type :${type}, :f :txn, :value [${steps.join(' ')}], :process ${client}, :time ${index * 1000}, :index ${index}}\n`;
+    index++;
+    if (text.length < 1 << 20) return;
+    writeSync(file, text);
+    text = '';
+  };
+  const found = ({ list, length }: LoadStep): string => `[${list.slice(0, length).join(' ')}]`;
+  const written = (step: LoadStep, answer: string): string =>
+    step.isRead ? `[:r ${step.key} ${answer}]` : `[:append ${step.key} ${step.element}]`;
+  runLoad(
+    { transactions, clients },
+    {
+      invoke: (client, steps) =>
+        event(
+          'invoke',
+          client,
+          steps.map((step) => written(step, 'nil')),
+        ),
+      complete: (client, steps) =>
+        event(
+          'ok',
+          client,
+          (steps ?? []).map((step) => written(step, found(step))),
+        ),
+    },
+  );
+  writeSync(file, text);
+  closeSync(file);
+}

@@ -1,0 +1,30 @@
+/** The program that edited-hunt.ts bundles: tries a hunt's first seeds, and prints how that ended as JSON. */
+
+import { createHash } from 'node:crypto';
+import { hasReason, type Reason } from '../../../history/reasons/reason.ts';
+import { buildScenarioSpec } from '../../../series/hunt/scenario-spec.ts';
+import { simulateTrial } from '../../../trial/simulate.ts';
+import { describeOracle, oracleOf } from '../../../trial/verdict/oracle.ts';
+import type { HuntEnd } from './edited-hunt.ts';
+
+const TIME_MS = 5000;
+
+async function hunt(seeds: number): Promise<HuntEnd> {
+  const traces = createHash('sha256');
+  for (let seed = 1; seed <= seeds; seed++) {
+    const spec = buildScenarioSpec(seed, { bugs: [], timeMs: TIME_MS });
+    const { verdict, traceHash } = await simulateTrial(spec, { details: false });
+    const oracle = oracleOf(verdict);
+    const detail = `seed ${seed}: ${oracle === null ? verdict.outcome : describeOracle(oracle)}`;
+    const hasLooped = verdict.anomalies.some(
+      ({ facts }) => (facts.codedReason as Reason | undefined)?.code === 'node-looped',
+    );
+    if (hasLooped || hasReason(verdict, 'code-looped')) return { end: 'hung', detail };
+    if (verdict.outcome === 'broken' || oracle?.violation === 'crash') return { end: 'broken', detail };
+    if (verdict.outcome === 'violation') return { end: 'violation', detail };
+    traces.update(traceHash);
+  }
+  return { end: 'survived', traces: traces.digest('hex'), coverage: Reflect.get(globalThis, '__coverage__') ?? {} };
+}
+
+console.log(JSON.stringify(await hunt(Number(process.argv[2]))));

@@ -1,0 +1,180 @@
+/**
+ * The rows of the track record: what others published about a released server, and the version or setting that is free
+ * of it.
+ */
+
+import type { AnomalyKindName } from '../../../checker/explain/kinds.ts';
+
+export interface CondaPackage {
+  readonly name: string;
+  readonly version: string;
+}
+
+/** A server and its setting. There is no field for a workload, fault or rate: the hunt must choose them. */
+export interface Server {
+  /** A built-in system, or a file of this repository. */
+  readonly system: string;
+  readonly nodes?: number;
+  readonly set?: readonly string[];
+  /** Without it, the server is the one that Debian installed. */
+  readonly conda?: CondaPackage;
+}
+
+export const SIDES = ['flawed', 'fixed'] as const;
+export type Side = (typeof SIDES)[number];
+
+export interface Row extends Readonly<Record<Side, Server>> {
+  readonly name: string;
+  readonly store: string;
+  readonly finding: string;
+  /** `setting`: the store's manual warns of it. */
+  readonly cause: 'bug' | 'setting';
+  /** A hunt that reports only other anomalies has missed the finding. */
+  readonly anomalies: readonly AnomalyKindName[];
+  readonly remedy: string;
+  readonly credit: string;
+  readonly budget: string;
+}
+
+/** How a read from an old state shows, in each workload. */
+const STALE: readonly AnomalyKindName[] = [
+  'stale-read',
+  'nil-after-write',
+  'newer-then-older',
+  'lost-element',
+  'seen-then-gone',
+  'lost-increment',
+  'wrongly-empty',
+];
+
+/** After a lost write, later writes build on the old state too. */
+const LOST: readonly AnomalyKindName[] = [
+  ...STALE,
+  'lost-update',
+  'double-cas',
+  'refused-cas',
+  'contradicting-reads',
+  'never-taken',
+  'taken-twice',
+  'id-given-twice',
+  'token-not-higher',
+  'token-given-twice',
+];
+
+const settings = (server: Server, flawed: string, fixed: string): Pick<Row, Side | 'remedy'> => ({
+  flawed: { ...server, set: [...(server.set ?? []), flawed] },
+  fixed: { ...server, set: [...(server.set ?? []), fixed] },
+  remedy: `\`${fixed}\``,
+});
+
+const serializablePostgres = (version: string): Server => ({
+  system: 'postgres',
+  set: ['isolation=serializable'],
+  conda: { name: 'postgresql', version },
+});
+
+export const ROWS: readonly Row[] = [
+  {
+    name: 'postgres-skew',
+    store: 'PostgreSQL 12.3',
+    finding: 'write skew under serializable',
+    cause: 'bug',
+    anomalies: ['write-skew', 'circular-dependencies'],
+    flawed: serializablePostgres('12.3'),
+    fixed: serializablePostgres('13.2'),
+    remedy: 'version 13.2',
+    credit: 'Kyle Kingsbury, [Jepsen](https://jepsen.io/analyses/postgresql-12.3)',
+    budget: '2m',
+  },
+  {
+    name: 'etcd-single',
+    store: 'etcd 3.4.16',
+    finding: 'a single node loses an acknowledged write',
+    cause: 'bug',
+    anomalies: LOST,
+    flawed: { system: 'etcd', nodes: 1, conda: { name: 'etcd', version: '3.4.16' } },
+    fixed: { system: 'etcd', nodes: 1 },
+    remedy: 'version 3.4.21 or later',
+    credit: 'hasethuraman, [etcd](https://github.com/etcd-io/etcd/issues/14370)',
+    budget: '2m',
+  },
+  {
+    name: 'mariadb-snapshots',
+    store: 'MariaDB',
+    finding: 'repeatable read loses updates and mixes snapshots',
+    cause: 'bug',
+    anomalies: ['lost-update', 'read-skew', 'fractured-read', 'internal-inconsistency'],
+    ...settings({ system: 'mariadb' }, 'snapshot-isolation=off', 'snapshot-isolation=on'),
+    credit: 'Peter Alvaro and Kyle Kingsbury, [Jepsen](https://jepsen.io/analyses/mysql-8.0.34)',
+    budget: '2m',
+  },
+  {
+    name: 'patroni',
+    store: 'Patroni',
+    finding: 'an asynchronous failover loses writes',
+    cause: 'setting',
+    anomalies: LOST,
+    ...settings({ system: 'examples/patroni/patroni.yaml' }, 'synchronous=false', 'synchronous=true'),
+    credit: '[its manual](https://patroni.readthedocs.io/en/latest/replication_modes.html)',
+    budget: '5m',
+  },
+  {
+    name: 'mongodb',
+    store: 'MongoDB 8.3.7',
+    finding: 'a failover rolls back writes with `w=1`',
+    cause: 'setting',
+    anomalies: LOST,
+    ...settings(
+      { system: 'examples/stores/mongodb.mjs', conda: { name: 'mongodb', version: '8.3.7' } },
+      'w=1',
+      'w=majority',
+    ),
+    credit: 'Kyle Kingsbury, [Jepsen](https://aphyr.com/posts/284-jepsen-mongodb)',
+    budget: '2m',
+  },
+  {
+    name: 'etcd-reads',
+    store: 'etcd',
+    finding: 'serializable reads are stale',
+    cause: 'setting',
+    anomalies: STALE,
+    ...settings({ system: 'etcd' }, 'reads=serializable', 'reads=linearizable'),
+    credit: 'its manual',
+    budget: '2m',
+  },
+  {
+    name: 'postgres-commit',
+    store: 'PostgreSQL',
+    finding: 'a crash loses asynchronous commits',
+    cause: 'setting',
+    anomalies: LOST,
+    ...settings({ system: 'postgres' }, 'synchronous-commit=off', 'synchronous-commit=on'),
+    credit: 'its manual',
+    budget: '2m',
+  },
+  {
+    name: 'redis',
+    store: 'Redis',
+    finding: 'a power cut loses the last second of writes',
+    cause: 'setting',
+    anomalies: LOST,
+    ...settings({ system: 'redis', nodes: 1 }, 'appendfsync=everysec', 'appendfsync=always'),
+    credit: 'its manual',
+    budget: '2m',
+  },
+  {
+    name: 'mariadb-flush',
+    store: 'MariaDB',
+    finding: 'a power cut loses commits that were not flushed',
+    cause: 'setting',
+    anomalies: LOST,
+    // Without snapshot isolation, the hunt would find the anomalies of mariadb-snapshots first.
+    ...settings(
+      { system: 'mariadb', set: ['snapshot-isolation=on'] },
+      'flush-log-at-commit=2',
+      'flush-log-at-commit=1',
+    ),
+    credit: 'its manual',
+    budget: '2m',
+  },
+];

@@ -1,0 +1,139 @@
+/**
+ * A week as a team lives it: bugs are committed and fixed, and each night runs in a fresh clone that has only the
+ * cached database. Each bug must be new once, known while it lasts, and gone only after its fix.
+ */
+
+import { execFileSync, spawnSync } from 'node:child_process';
+import { appendFileSync, cpSync, mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
+import { basename, join } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import type { NightlyRun } from '../../../history/store/nightly-run.ts';
+import { DATABASE_FILE } from '../../../history/store/results-database.ts';
+
+const COMMAND = fileURLToPath(new URL('../../../bin/ordeal.mjs', import.meta.url));
+
+export interface Day {
+  readonly date: string;
+  /** The bugs that are in the code that night. */
+  readonly bugs: readonly string[];
+  readonly budget: string;
+}
+
+export interface Week {
+  /** Holds the correct store in `project/`, and gets a clone for each night. */
+  readonly folder: string;
+  readonly days: readonly Day[];
+  /** The bug whose printed `git bisect` command is run. */
+  readonly bisected: string;
+  /** Puts a bug into the project, or takes it out. */
+  setBug(project: string, bug: string, isPresent: boolean): void;
+  /** Whether a bug can have caused the failure with this log. Otherwise an older bug could pass for it. */
+  canCause?(bug: string, log: string): boolean;
+  tell(line: string): void;
+}
+
+interface Result {
+  readonly outcome: string;
+  readonly failures: readonly { readonly id: string; readonly title: string; readonly new: boolean }[];
+  readonly gone: readonly { readonly fingerprint: { readonly id: string } }[];
+  readonly untested: Result['gone'];
+}
+
+export const git = (cwd: string, ...words: readonly string[]): string =>
+  execFileSync('git', ['-c', 'user.name=Team', '-c', 'user.email=team@example.org', ...words], {
+    cwd,
+    encoding: 'utf8',
+    stdio: 'pipe',
+  }).trim();
+
+/** Returns the expectations that were not met. */
+export function liveWeek(week: Week): string[] {
+  const { folder, days, bisected, tell } = week;
+  const project = join(folder, 'project');
+  writeFileSync(join(project, '.gitignore'), 'node_modules\nordeal-data\nordeal-nightly\n');
+  git(project, 'init');
+  const problems: string[] = [];
+  /** The id of each bug's failure, and the night on which it was new. */
+  const found = new Map<string, { id: string; date: string }>();
+  for (const [at, day] of days.entries()) {
+    const { date, bugs } = day;
+    commitDay(week, day, days[at - 1]);
+    const result = runNight(folder, day, days[at - 1]);
+    for (const { id, title } of result.failures.filter((failure) => failure.new)) {
+      const log = logOf(join(folder, date, 'ordeal-nightly'), id);
+      const bug = bugs.find((name) => !found.has(name) && (week.canCause?.(name, log) ?? true));
+      if (bug === undefined) problems.push(`${date}: “${title}” is new, but no bug is`);
+      else found.set(bug, { id, date });
+    }
+    const states = [...found].map(([bug, { id }]) => [bug, stateOf(id, result)] as const);
+    for (const [bug, state] of states) {
+      const whenFixed = day === days.at(-1) ? ['gone'] : ['gone', 'still open'];
+      const allowed = bugs.includes(bug) ? ['new', 'known', 'still open'] : whenFixed;
+      if (!allowed.includes(state)) problems.push(`${date}: ${bug} is ${state}`);
+    }
+    if (bugs.length === 0 && result.outcome !== 'pass') problems.push(`${date}: correct code is ${result.outcome}`);
+    const told = [result.outcome, ...states.map((state) => state.join(' '))];
+    tell(`${date}, ${bugs.join(' and ') || 'correct'}: ${told.join(', ')}`);
+  }
+  for (const bug of new Set(days.flatMap(({ bugs }) => bugs))) if (!found.has(bug)) problems.push(`${bug} was missed`);
+  const first = found.get(bisected);
+  const blamed = first === undefined ? 'nothing' : bisect(join(folder, first.date), first.id);
+  tell(`git bisect: ${blamed}`);
+  return blamed === `Add ${bisected}` ? problems : [...problems, `git bisect did not find ${bisected}`];
+}
+
+/** Other commits surround those that matter. */
+function commitDay({ folder, setBug }: Week, { bugs }: Day, yesterday: Day | undefined): void {
+  const project = join(folder, 'project');
+  const commit = (subject: string): void => {
+    appendFileSync(join(project, 'NOTES'), `${subject}\n`);
+    git(project, 'add', '--all');
+    git(project, 'commit', '--no-gpg-sign', '-m', subject);
+  };
+  const before = yesterday?.bugs ?? [];
+  commit('Other work');
+  for (const bug of [...before, ...bugs].filter((name) => before.includes(name) !== bugs.includes(name))) {
+    setBug(project, bug, bugs.includes(bug));
+    commit(`${bugs.includes(bug) ? 'Add' : 'Fix'} ${bug}`);
+  }
+  commit('Other work');
+}
+
+function runNight(folder: string, { date, budget }: Day, yesterday: Day | undefined): Result {
+  const cwd = join(folder, date);
+  git(folder, 'clone', 'project', date);
+  if (yesterday !== undefined) {
+    const cache = join(folder, yesterday.date, 'ordeal-data');
+    const filter = (file: string): boolean => file === cache || basename(file).startsWith(DATABASE_FILE);
+    cpSync(cache, join(cwd, 'ordeal-data'), { recursive: true, filter });
+  }
+  const words = [COMMAND, 'nightly', '--seed-of', date, '--budget', budget, '--json', '--quiet'];
+  const { stdout, stderr } = spawnSync(process.execPath, words, { cwd, encoding: 'utf8' });
+  if (!stdout.includes('"failures"')) throw new Error(`the night of ${date} has no result: ${stderr}`);
+  return JSON.parse(stdout);
+}
+
+function logOf(results: string, failure: string): string {
+  const { night } = JSON.parse(readFileSync(join(results, 'result.json'), 'utf8')) as { night: NightlyRun };
+  const log = night.items.find(({ fingerprint }) => fingerprint?.id === failure)?.log;
+  return log === undefined ? '' : readFileSync(join(results, log), 'utf8');
+}
+
+function stateOf(id: string, { failures, gone, untested }: Result): string {
+  const failure = failures.find((one) => one.id === id);
+  if (failure !== undefined) return failure.new ? 'new' : 'known';
+  if (gone.some(({ fingerprint }) => fingerprint.id === id)) return 'gone';
+  return untested.some(({ fingerprint }) => fingerprint.id === id) ? 'still open' : 'unmentioned';
+}
+
+/** Types the summary's command as it stands. Returns the subject of the commit that git names, or what went wrong. */
+function bisect(cwd: string, failure: string): string {
+  const sections = readFileSync(join(cwd, 'ordeal-nightly/summary.md'), 'utf8').split('\n####');
+  const [command] = /git bisect start .*/.exec(sections.find((text) => text.includes(failure)) ?? '') ?? [];
+  if (command === undefined) return 'the summary has no command';
+  mkdirSync(join(cwd, 'node_modules/.bin'), { recursive: true });
+  symlinkSync(COMMAND, join(cwd, 'node_modules/.bin/ordeal'));
+  const env = { ...process.env, npm_config_offline: 'true' };
+  const { status, stdout, stderr } = spawnSync(command, { cwd, env, shell: true, encoding: 'utf8' });
+  return status === 0 ? git(cwd, 'log', '-1', '--format=%s', 'refs/bisect/bad') : stdout + stderr;
+}

@@ -1,0 +1,28 @@
+/**
+ * Sends SIGKILL to the service, a trial, a worker or a node at random moments. All rounds share one store. Exits with
+ * code 1 if anything is lost, left behind or unreadable (see test/service/killing.ts). Usage: `npx tsx
+ * bench/service/kills.ts [rounds] [seed]`
+ */
+
+import { rmSync } from 'node:fs';
+import { killAgainAndAgain } from '../../test/service/killing.ts';
+import { scratchStore } from '../../test/service/running.ts';
+
+/** The longest delay between queueing a job and the kill. */
+const WITHIN_MS = 4000;
+
+const rounds = Number(process.argv[2] ?? 50);
+const seed = Number(process.argv[3] ?? 1);
+const directory = scratchStore();
+try {
+  const kills = await killAgainAndAgain(directory, rounds, seed, WITHIN_MS, (line) => console.log(line));
+  for (const victim of new Set(kills.map((kill) => kill.victim))) {
+    const those = kills.filter((kill) => kill.victim === victim);
+    const gone = Math.max(...those.map(({ goneMs }) => goneMs));
+    console.log(
+      `${victim}: killed ${those.length} times${victim === 'service' ? `, serving again after ${gone} ms at most` : ''}`,
+    );
+  }
+} finally {
+  rmSync(directory, { recursive: true, force: true });
+}

@@ -1,0 +1,37 @@
+/**
+ * Puts each usual mistake into examples/raft.js and tries seeds until one fails, for at most 30 s of processor time.
+ * Usage: `npx tsx bench/systems/raft-example.ts [FIRST_SEED] [MISTAKE,MISTAKE,…]`
+ */
+
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import path from 'node:path';
+import { buildScenarioSpec } from '../../series/hunt/scenario-spec.ts';
+import { MISTAKES, writeEdited } from '../../test/systems/raft-example/mistakes.ts';
+import { simulateTrial } from '../../trial/simulate.ts';
+import { BUILT_IN_DEFINITIONS } from '../../trial/spec/definitions.ts';
+import { withFile } from '../../trial/spec/user-files.ts';
+
+const BUDGET_SECONDS = 30;
+const [first = '1', only] = process.argv.slice(2);
+const folder = mkdtempSync(path.join(tmpdir(), 'ordeal-raft-'));
+const cpuSeconds = (): number => (process.cpuUsage().user + process.cpuUsage().system) / 1e6;
+
+async function firstFind(system: string): Promise<string> {
+  const definitions = await withFile(BUILT_IN_DEFINITIONS, 'system', system);
+  const began = cpuSeconds();
+  for (let seed = Number(first); cpuSeconds() - began < BUDGET_SECONDS; seed++) {
+    const spec = buildScenarioSpec(seed, { hunted: { system, definitions }, bugs: [], timeMs: 5000 });
+    const [found] = (await simulateTrial(spec, { details: false })).verdict.anomalies;
+    if (found !== undefined)
+      return `seed ${seed}, ${(cpuSeconds() - began).toFixed(1)} s, ${found.facts.invariant ?? found.violation}: ${found.argument[0]?.text}`;
+  }
+  return 'NOT FOUND';
+}
+
+for (const [name, { edit }] of Object.entries(MISTAKES)) {
+  if (only !== undefined && !only.split(',').includes(name)) continue;
+  const system = writeEdited(path.join(folder, `${name}.js`), [edit]);
+  console.log(`${name}: ${await firstFind(system)}`);
+}
+rmSync(folder, { recursive: true });
