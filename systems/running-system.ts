@@ -272,7 +272,7 @@ export interface TrialSystem {
   readonly syncsWithFsync?: boolean | undefined;
   /** Its nodes are ordinary programs, also in the simulator. Only a probe can show whether they repeat there. */
   readonly runsPrograms?: boolean;
-  /** Its nodes are servers that Ordeal starts from a system file. In the simulator they run under the supervisor. */
+  /** Its nodes are servers that Ordeal starts from a system file. In the simulator they run under the tracer. */
   readonly runsServers?: boolean;
   /** Why it does not run in the simulator. */
   readonly whyNotSimulated?: string | undefined;

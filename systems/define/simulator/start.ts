@@ -1,6 +1,6 @@
 /**
  * Starts a system file in the simulator. Its functions use promises, timers and sockets, so they run in the agent: a
- * Node process under the supervisor, where all of these are simulated. The agent runs the same adapter as a trial on
+ * Node process under the tracer, where all of these are simulated. The agent runs the same adapter as a trial on
  * processes.
  */
 

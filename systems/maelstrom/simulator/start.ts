@@ -59,7 +59,7 @@ export async function startSimulated(
   });
   return {
     system,
-    // The supervisor ends a program that loops. A step must not be interrupted, so the guard of other nodes is of no
+    // The tracer ends a program that loops. A step must not be interrupted, so the guard of other nodes is of no
     // use.
     async advance(over, slice) {
       while (!over()) {

@@ -53,7 +53,7 @@ const observer: SystemObserver = {
 
 let lastCalled = '';
 
-/** The supervisor kills a program that loops, and cannot say where it was. */
+/** The tracer kills a program that loops, and cannot say where it was. */
 function calling(place: string): void {
   if (place !== lastCalled) simulator.call('calling', place);
   lastCalled = place;
