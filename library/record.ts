@@ -8,8 +8,13 @@ import type { Operation } from '../history/operation.ts';
 import { collectFunctionNames } from '../history/operation-names.ts';
 import { isResponse } from '../runtime/user-code/user-results.ts';
 import { withTimeout } from '../runtime/with-timeout.ts';
-import { type CallOutcome, failedCall, NonsenseError, outcomeOfCall } from '../systems/define/client/call-outcome.ts';
-import { type Body, TextValues } from '../systems/define/client/text-values.ts';
+import {
+  type CallOutcome,
+  NonsenseError,
+  outcomeOfCall,
+  outcomeOfError,
+} from '../systems/define/client/call-outcome.ts';
+import { type TextBody, TextValues } from '../systems/define/client/text-values.ts';
 import {
   buildCallValue,
   formatKey,
@@ -42,7 +47,7 @@ interface RecordedCall extends Omit<Operation, 'index' | 'key' | 'value' | 'node
   /** Undefined if the key cannot be recorded. */
   readonly key: string | null | undefined;
   readonly values: readonly RecordedArgument[];
-  readonly body?: Body | undefined;
+  readonly body?: TextBody | undefined;
 }
 
 interface Recording {
@@ -125,7 +130,7 @@ function recordCall(
     // Never reuse a process whose operation may still take effect.
     if (call.outcome !== 'info') recording.idle.push({ process, since: completedAt });
   };
-  const onError = (error: unknown): void => complete(nowNs(), failedCall(error));
+  const onError = (error: unknown): void => complete(nowNs(), outcomeOfError(error));
   const onAnswer = async (value: unknown): Promise<void> => {
     const at = nowNs();
     // A response is cloned, so that the test can still read its body.
@@ -183,6 +188,6 @@ export async function collectRecordedOperations(
       node: null,
     }));
   const texts = new TextValues(collectFunctionNames(calls));
-  for (const call of calls) texts.invoked(call);
-  return calls.map(({ body, ...call }) => ({ ...call, result: texts.resultOf(call, call.result, body) }));
+  for (const call of calls) texts.onInvoke(call);
+  return calls.map(({ body, ...call }) => ({ ...call, result: texts.decodeResult(call, call.result, body) }));
 }

@@ -6,7 +6,7 @@
 import { readFileSync } from 'node:fs';
 import { unescape as percentDecoded } from 'node:querystring';
 
-export interface Address {
+export interface ServerAddress {
   readonly scheme: string;
   /** An IPv6 address has no brackets. */
   readonly host: string;
@@ -40,7 +40,7 @@ const DEFAULT_PORTS: { readonly [scheme: string]: number } = {
 };
 const ADDRESSES_MAX = 9;
 
-export function addressOf(url: string): Address {
+export function parseAddress(url: string): ServerAddress {
   const { protocol, hostname, port, username, pathname, searchParams } = new URL(url);
   const scheme = protocol.slice(0, -1);
   return {
@@ -53,34 +53,34 @@ export function addressOf(url: string): Address {
   };
 }
 
-export function hostAndPort({ host, port }: Pick<Address, 'host' | 'port'>): string {
+export function formatHostAndPort({ host, port }: Pick<ServerAddress, 'host' | 'port'>): string {
   return `${host.includes(':') ? `[${host}]` : host}:${port}`;
 }
 
-/** Splits a comma-separated list. Throws like `checkedUrl`. */
-export function checkedUrls(list: string, form: AddressForm): string[] {
+/** Splits a comma-separated list of addresses, and checks each with `requireValidUrl`. */
+export function parseUrlList(list: string, form: AddressForm): string[] {
   const urls = list
     .replace(/,\s*$/, '')
     .split(',')
-    .map((url) => checkedUrl(url, form));
+    .map((url) => requireValidUrl(url, form));
   if (urls.length > ADDRESSES_MAX) throw new Error(`url: at most ${ADDRESSES_MAX} addresses are allowed`);
   return urls;
 }
 
-/** Throws an Error with an example if the address does not have this form. */
-export function checkedUrl(text: string, form: AddressForm): string {
+/** Returns the trimmed address. Throws an Error with an example if it does not have this form. */
+export function requireValidUrl(text: string, form: AddressForm): string {
   const url = text.trim();
-  const problem = problemOf(url, form);
+  const problem = whyInvalidUrl(url, form);
   if (problem !== null) throw new Error(`url: ${problem}; write for example ${form.example}`);
   return url;
 }
 
-function problemOf(url: string, form: AddressForm): string | null {
-  const beginnings = form.schemes.map((scheme) => `${scheme}://`);
-  if (!beginnings.some((beginning) => url.toLowerCase().startsWith(beginning)))
-    return `an address must begin with ${beginnings.join(' or ')}`;
+function whyInvalidUrl(url: string, form: AddressForm): string | null {
+  const prefixes = form.schemes.map((scheme) => `${scheme}://`);
+  if (!prefixes.some((prefix) => url.toLowerCase().startsWith(prefix)))
+    return `an address must begin with ${prefixes.join(' or ')}`;
   if (!URL.canParse(url) || url.includes('#') || new URL(url).password !== '') return 'this is not a valid address';
-  const { host, path, parameters } = addressOf(url);
+  const { host, path, parameters } = parseAddress(url);
   if (/[,;=\s]/.test(host) || (host === '' && !form.isHostOptional)) return 'an address must name one host';
   if (!form.path.test(path)) return 'the part after the host is missing or not valid';
   if (Object.keys(parameters).some((name) => !form.parameters.includes(name)))
@@ -99,6 +99,6 @@ export function readCertificates(files: { readonly [role in keyof Certificates]?
 }
 
 /** Throws if an option that configures a local server is set together with `url`. */
-export function refuseServerSetting(name: string, isSet: boolean): void {
+export function requireUnsetWithUrl(name: string, isSet: boolean): void {
   if (isSet) throw new Error(`${name} cannot be used with url, because Ordeal does not reconfigure your server`);
 }

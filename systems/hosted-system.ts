@@ -1,4 +1,8 @@
-/** Starts hosted nodes in either world. The built-in cluster and a user's node both enter here. */
+/**
+ * Starts a cluster of hosted nodes, as real processes or in the simulator. A hosted node is a state machine that does
+ * all its I/O through a `Host`, so the same code runs in both worlds. The built-in Raft cluster and a user's
+ * `defineNode` file both start here.
+ */
 
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { compiledPath } from '../runtime/compiled.ts';
@@ -16,14 +20,15 @@ import type { SimulatorParts } from '../world/simulator/state.ts';
 import type { InvariantViolation } from '../world/simulator/watch.ts';
 import { SimulatedWorld } from '../world/simulator/world.ts';
 import {
-  inRealTime,
+  createRealTimeRun,
   type RunningSystem,
   type SimulatedRun,
   type SystemRun,
   type TrialSystem,
 } from './running-system.ts';
 
-export const CALM = {
+/** Simulator settings without background faults, for a trial whose spec gives none. */
+export const FAULT_FREE_SIMULATION = {
   network: FAULT_FREE_NETWORK,
   disk: FAULT_FREE_DISK,
   process: FAULT_FREE_PROCESS,
@@ -37,7 +42,7 @@ export interface HostedSystem<P extends NodeProtocol>
   readonly program: string;
   /** Makes the clients and the operator. `clientOf` names the client that waits for a request. */
   connect(world: HostedWorld<P>): RunningSystem & { clientOf?(request: number): number | null };
-  /** Wraps each slice of simulated time. */
+  /** Wraps each slice of simulated time, for example to disable the real clock during it. */
   around?(simulate: () => void): void;
 }
 
@@ -50,10 +55,10 @@ export async function startHosted<P extends NodeProtocol>(
   const { settings, frames, createNode, createWatch, around = (simulate) => simulate() } = hosted;
   if (plan.world === 'processes') {
     const world = await startHostedProcesses<P>({ ...plan, settings, program: compiledPath(hosted.program) }, observer);
-    return inRealTime(hosted.connect(world), () => world.stop());
+    return createRealTimeRun(hosted.connect(world), () => world.stop());
   }
   const { nodes, founders, seed } = plan;
-  const { network, disk, process, clock } = simulation ?? CALM;
+  const { network, disk, process, clock } = simulation ?? FAULT_FREE_SIMULATION;
   const invariantBroken = (violation: InvariantViolation): void => {
     const { request } = violation.facts;
     observer.invariantBroken(violation, typeof request === 'number' ? (system.clientOf?.(request) ?? null) : null);
@@ -66,20 +71,20 @@ export async function startHosted<P extends NodeProtocol>(
   const system = hosted.connect(world);
   return {
     system,
-    async advance(over, slice) {
-      while (!over()) {
-        around(() => guard.runSlice(world, over));
-        if (!over()) slice();
+    async advance(isOver, betweenSlices) {
+      while (!isOver()) {
+        around(() => guard.runSlice(world, isOver));
+        if (!isOver()) betweenSlices();
         await nextTurn();
       }
     },
     calm: () => world.stopBackgroundFaults(),
-    simulated: simulatedRun(world),
+    simulated: createSimulatedRun(world),
     stop: async () => world.stop(),
   };
 }
 
-export const simulatedRun = (world: Pick<SimulatedWorld, 'traceHash' | 'events' | 'marks'>): SimulatedRun => ({
+export const createSimulatedRun = (world: Pick<SimulatedWorld, 'traceHash' | 'events' | 'marks'>): SimulatedRun => ({
   traceHash: () => world.traceHash(),
   events: () => world.events,
   marks: () => Object.fromEntries(world.marks),

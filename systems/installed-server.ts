@@ -5,7 +5,7 @@ import path from 'node:path';
 import { IS_WINDOWS } from '../runtime/platform.ts';
 
 /** The program's path. Throws an Error that says how to install it. */
-export function installedServer(program: string, debianPackage: string, brewFormula: string): string {
+export function requireInstalledServer(program: string, debianPackage: string, brewFormula: string): string {
   const file = findProgram(program);
   if (file !== null) return file;
   throw new Error(
@@ -28,6 +28,8 @@ export function findProgram(program: string): string | null {
 }
 
 /** An `environment` that unsets the user's variables with such names. They are meant for the user's own servers. */
-export function withoutVariables(names: RegExp): { readonly [name: string]: undefined } {
-  return Object.fromEntries(Object.keys(process.env).flatMap((name) => (names.test(name) ? [[name, undefined]] : [])));
+export function unsetVariables(namePattern: RegExp): { readonly [name: string]: undefined } {
+  return Object.fromEntries(
+    Object.keys(process.env).flatMap((name) => (namePattern.test(name) ? [[name, undefined]] : [])),
+  );
 }

@@ -1,6 +1,7 @@
 /**
- * Checks "one leader a term" on the roles and terms that nodes report. It needs nothing else, so it works in both
- * worlds.
+ * Checks Raft's Election Safety (at most one leader in a term) on the roles and terms that nodes report. It needs no
+ * access to their state, so it works on real processes as well as in the simulator. Each shard or role is checked
+ * separately, and only the first violation is reported.
  */
 
 import { groupOfEvent } from '../history/trial-records.ts';
@@ -8,22 +9,22 @@ import { oneLeaderPerTerm } from '../world/raft-rules/election-safety.ts';
 import type { SystemObserver } from './running-system.ts';
 
 /**
- * Adds the check to an observer. Not every `term` is Raft's: if `isRaft` is undefined, only leaders count that were
- * candidates in the same term or that show a Raft log.
+ * Adds the check to an observer. Not every `term` is Raft's, so if `isRaft` is undefined, a leader counts only if it
+ * was a candidate in the same term or reports a commit index.
  */
-export function checkingLeaders(observer: SystemObserver, isRaft: boolean | undefined): SystemObserver {
+export function withElectionSafetyCheck(observer: SystemObserver, isRaft: boolean | undefined): SystemObserver {
   if (isRaft === false) return observer;
-  const campaigns = new Map<string, number>();
+  const candidateTerms = new Map<string, number>();
   let now = 0;
-  let reported = false;
-  const rules = new Map<string, ReturnType<typeof oneLeaderPerTerm>>();
-  const newRule = () =>
+  let hasReported = false;
+  const rulesByGroup = new Map<string, ReturnType<typeof oneLeaderPerTerm>>();
+  const createRule = () =>
     oneLeaderPerTerm({
       get now() {
         return now;
       },
       reportViolation(invariant, summary, nodes, facts) {
-        reported = true;
+        hasReported = true;
         observer.invariantBroken({ invariant, kind: 'safety', summary, nodes, event: null, at: now, facts }, null);
       },
     });
@@ -33,12 +34,13 @@ export function checkingLeaders(observer: SystemObserver, isRaft: boolean | unde
       observer.nodeEvent(event);
       const { kind, node, term, commitIndex } = event;
       const role = event.role?.toLowerCase();
-      if (reported || kind !== 'status' || term === null || term === 0) return;
+      if (hasReported || kind !== 'status' || term === null || term === 0) return;
       now = event.at;
-      if (role === 'candidate') campaigns.set(node, term);
-      const leads = rules.get(groupOfEvent(event)) ?? newRule();
-      rules.set(groupOfEvent(event), leads);
-      if (role === 'leader' && (isRaft || commitIndex !== null || campaigns.get(node) === term)) leads(node, term);
+      if (role === 'candidate') candidateTerms.set(node, term);
+      const recordLeader = rulesByGroup.get(groupOfEvent(event)) ?? createRule();
+      rulesByGroup.set(groupOfEvent(event), recordLeader);
+      if (role === 'leader' && (isRaft || commitIndex !== null || candidateTerms.get(node) === term))
+        recordLeader(node, term);
     },
   };
 }

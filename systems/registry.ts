@@ -1,13 +1,13 @@
 /** The built-in systems by name. */
 
-import { hidingSecrets } from './define/hiding-secrets.ts';
-import { builtInSystem } from './define/user-system.ts';
+import { withHiddenSecrets } from './define/hiding-secrets.ts';
+import { adaptBuiltInSystem } from './define/user-system.ts';
 import { maelstromWith } from './maelstrom/system.ts';
 import { raft } from './raft/raft.ts';
 import type { TrialSystem } from './running-system.ts';
 import { SERVERS } from './servers.ts';
 
-const servers = SERVERS.map(({ system, driver }) => hidingSecrets(builtInSystem(system, driver), system));
+const servers = SERVERS.map(({ system, driver }) => withHiddenSecrets(adaptBuiltInSystem(system, driver), system));
 const BUILT_IN: readonly TrialSystem[] = [raft, ...servers, maelstromWith(new Map())];
 
 export const SYSTEMS: ReadonlyMap<string, TrialSystem> = new Map(BUILT_IN.map((system) => [system.name, system]));

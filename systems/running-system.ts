@@ -1,6 +1,9 @@
 /**
- * Ordeal's internal interface to a system. It uses callbacks on the trial's clock, which keeps simulated trials
- * deterministic. A user-written system (system.ts) is wrapped in this interface once.
+ * Ordeal's internal interfaces to a system under test. `TrialSystem` describes a system and starts it. That gives a
+ * `SystemRun`, whose `RunningSystem` opens a `Connection` for each client.
+ *
+ * A running system uses callbacks on the trial's clock instead of promises, which keeps simulated trials deterministic.
+ * define/user-system.ts adapts a user's promise-based system file to these interfaces.
  */
 
 import type { z } from 'zod';
@@ -23,7 +26,7 @@ import type { System } from './define/system.ts';
 import type { RaftSettings } from './raft/settings.ts';
 
 /** An operation's outcome, and the last node contacted. */
-export interface Answer extends Completion {
+export interface ClientAnswer extends Completion {
   readonly node: NodeId;
   /** What the client really returned, if it is recorded as null. */
   readonly nullFor?: 'undefined' | 'HTTP 404';
@@ -46,8 +49,8 @@ export interface Connection {
   invoke(
     operation: Invocation,
     timeoutNs: number,
-    done: (answer: Answer) => void,
-    late?: (answer: Answer) => void,
+    done: (answer: ClientAnswer) => void,
+    late?: (answer: ClientAnswer) => void,
   ): void;
   /** Retires the client. An operation in flight may still take effect. */
   close(): void;
@@ -76,8 +79,8 @@ export interface Traffic {
   settle(done: () => void): void;
 }
 
-export interface Elections {
-  /** The shortest time for which a follower did without its leader before it campaigned; null if none has. */
+export interface ElectionTiming {
+  /** The shortest time from a follower's last contact with its leader to its campaign; null if none has campaigned. */
   readonly timeoutNs: number | null;
 }
 
@@ -87,30 +90,33 @@ export interface RunningSystem {
   readonly world: World;
   /** Whether opening a connection proves that the system is serving. If not, an operation has to succeed first. */
   readonly provesService: boolean;
+  /** Gives faults the nodes' status, and carries out admin requests such as membership changes. */
   readonly operator: Operator;
+  /** Injects faults between clients and nodes. */
   readonly clientLinks?: ClientLinks;
   /**
-   * Present if the nodes seemed never to talk to each other, so that clients use their links. Tells whether they still
-   * seem so.
+   * Present if, at the start, the nodes seemed never to talk to each other (see define/independent-nodes.ts). Returns
+   * whether that still holds.
    */
   readonly seemIndependent?: (() => boolean) | undefined;
+  /** Runs the faults that the system file defines. */
   readonly ownFaults?: CustomFaultRunner;
   /** Names of the operations that its clients can do. */
   readonly operations: ReadonlySet<string>;
   connect(identity: ClientIdentity): Connection;
   /** The version of the software under test. */
   readonly version?: string | undefined;
-  /** Where the system file defines an operation. */
+  /** The source location of the client's method for an operation, such as "my-store.js:12". */
   readonly placeOf?: ((operation: string) => string | undefined) | undefined;
   /** How often the client program had to be started again. */
   readonly clientRestarts?: (() => number) | undefined;
   /** Returns nothing unless the nodes' messages are Raft's. */
-  readonly elections?: () => Elections | undefined;
+  readonly elections?: () => ElectionTiming | undefined;
   /** Present where a simulation forbids the real clock. The checker needs it for its time limit. */
   readonly withRealClock?: (<T>(work: () => T) => T) | undefined;
   /**
-   * Looks at nodes that did not serve after healing. If the system file is in the way, it reports a failure, which ends
-   * the trial. Otherwise `done` gets what was seen.
+   * Diagnoses nodes that did not serve after healing. If a bug in the system file is the cause, it reports a failure,
+   * which ends the trial. Otherwise `done` gets a sentence on each node.
    */
   readonly examine?: (nodes: readonly NodeId[], done: (seen: readonly string[]) => void) => void;
   /** The operator's step between healing and recovery. */
@@ -120,21 +126,21 @@ export interface RunningSystem {
 /** A running system, with control over the passage of time. */
 export interface SystemRun {
   readonly system: RunningSystem;
-  /** Lets time pass until `over()`; `slice` is called now and then in between. */
-  advance(over: () => boolean, slice: () => void): Promise<void>;
-  /** The faults are over: stops the world's background faults, too. */
+  /** Lets time pass until `isOver()`. A simulation calls `betweenSlices` after each slice of simulated time. */
+  advance(isOver: () => boolean, betweenSlices: () => void): Promise<void>;
+  /** Stops the faults that a simulated world causes by itself, such as message loss. Called when the nemesis stops. */
   calm(): void;
-  /** Null where runs are not repeatable. */
+  /** Null on real processes. */
   readonly simulated: SimulatedRun | null;
   stop(): Promise<void>;
 }
 
-const LOOK_EVERY_MS = 20;
+const POLL_INTERVAL_MS = 20;
 
 /** The run of a system on real processes, where time passes by itself. */
-export function inRealTime(system: RunningSystem, stop: () => Promise<void>): SystemRun {
-  const advance = async (over: () => boolean): Promise<void> => {
-    while (!over()) await new Promise((resolve) => setTimeout(resolve, LOOK_EVERY_MS));
+export function createRealTimeRun(system: RunningSystem, stop: () => Promise<void>): SystemRun {
+  const advance = async (isOver: () => boolean): Promise<void> => {
+    while (!isOver()) await new Promise((resolve) => setTimeout(resolve, POLL_INTERVAL_MS));
   };
   return { system, advance, calm: () => {}, simulated: null, stop };
 }
@@ -145,9 +151,12 @@ export interface SimulatedRun {
   events(): number;
   /** Interesting states and how often they were reached. */
   marks(): { readonly [name: string]: number };
-  /** What servers or their clients could not reach, and a file of theirs that outlasts the trial. */
+  /**
+   * What may have hindered simulated servers or their clients: something unreachable, or a file that outlasts the
+   * trial.
+   */
   obstacles?(): readonly Reason[];
-  /** For ordinary programs, with `listsFiles`. */
+  /** The files that simulated programs have loaded, if `listsFiles` asked for them. */
   loadedFiles?(): readonly LoadedFile[] | undefined;
 }
 
@@ -159,10 +168,10 @@ export interface SystemObserver extends WorldObserver {
 }
 
 /** Recording and checking options for a simulated world. They do not affect the execution. */
-export interface Watching {
+export interface WatchOptions {
   readonly recordMessages: boolean;
   readonly invariants: boolean;
-  /** Whether the expected promise allows stale reads, so that no invariant may forbid them. */
+  /** Whether the expected consistency model allows stale reads, so that no invariant may forbid them. */
   readonly staleReads?: boolean;
   readonly trace?: (event: TraceEvent) => void;
   readonly guard?: LoopGuard;
@@ -192,7 +201,7 @@ export interface StartPlan {
   /** For hosted nodes on processes: see `HostedPlan`. */
   readonly home?: string;
   readonly startsDown?: boolean;
-  /** What the trial's faults need. */
+  /** What the trial's faults need from the machine, such as a FUSE mount or client proxies. */
   readonly equipment?: readonly HostRequirement[];
   /** How long a node may take to become ready, if the trial overrides the system's limit. */
   readonly startMs?: number | undefined;
@@ -202,12 +211,14 @@ export interface StartPlan {
   readonly restartRules?: RestartRules | undefined;
 }
 
+/** A planted bug that a nightly run must catch, to prove that its checks work. `by` names the check. */
 export interface Canary {
   readonly bug: string;
   readonly by?: 'linearizability' | 'invariant' | 'liveness' | 'crash';
   readonly world?: WorldKind;
 }
 
+/** A deliberate bug that `--bug` switches on. */
 export interface PlantedBug extends Readonly<Record<'name' | 'group' | 'what' | 'exposedBy' | 'source', string>> {
   /** The properties that it breaks; none for a harmless control. */
   readonly breaks: readonly string[];
@@ -235,8 +246,8 @@ export interface SelfTest {
   readonly marks: readonly string[];
 }
 
-/** What a system promises, where that differs from the workload's model. */
-export interface Promises {
+/** What a system guarantees, where that differs from the workload's consistency model. */
+export interface SystemGuarantees {
   /** The isolation level of its transactions. Default: strict serializability. */
   readonly isolation?: LevelName | undefined;
   /** The share of the main phase's operations that must succeed. */
@@ -251,6 +262,7 @@ export interface Promises {
 }
 
 export interface ClusterSize {
+  /** The default number of nodes. */
   readonly usual: number;
   /** The system states its size and may rely on it, so hunts do not vary it. */
   readonly isFixed?: boolean;
@@ -262,6 +274,7 @@ export interface ClusterSize {
   readonly firstNumber?: number;
 }
 
+/** A system before it starts: what a trial needs to validate its spec, choose its faults and start it. */
 export interface TrialSystem {
   readonly name: string;
   readonly summary: string;
@@ -270,19 +283,24 @@ export interface TrialSystem {
   readonly roles?: readonly NodeRole[] | undefined;
   readonly hasClientProgram?: boolean;
   readonly syncsWithFsync?: boolean | undefined;
-  /** Its nodes are ordinary programs, also in the simulator. Only a probe can show whether they repeat there. */
+  /**
+   * Its nodes are ordinary programs, also in the simulator. Only a determinism check can show that their runs
+   * reproduce.
+   */
   readonly runsPrograms?: boolean;
   /** Its nodes are servers that Ordeal starts from a system file. In the simulator they run under the tracer. */
   readonly runsServers?: boolean;
   /** Why it does not run in the simulator. */
   readonly whyNotSimulated?: string | undefined;
-  readonly promises?: Promises;
+  readonly promises?: SystemGuarantees;
   /** Names of the invariants that its file states. */
   readonly invariants?: readonly string[];
   readonly selfTest?: SelfTest;
   /** The fault capabilities in each world that the system runs in. */
   readonly worlds: { readonly [kind in WorldKind]?: ReadonlySet<Capability> };
-  /** Set for a cluster that Ordeal does not start, by what names its address. */
+  /**
+   * Set for a cluster that Ordeal does not start. Says whether its address comes from the system file or from `--set`.
+   */
   readonly existingCluster?: 'file' | 'option' | undefined;
   /** The operations its clients support; absent if they are known only after a client connects. */
   readonly operations?: ReadonlySet<string>;
@@ -317,5 +335,10 @@ export interface TrialSystem {
   readonly options: z.ZodType<SystemSettings['options']>;
   /** Returns the system configured with these options, if they affect its capabilities. */
   readonly given?: (options: SystemSettings['options']) => TrialSystem;
-  start(plan: StartPlan, settings: SystemSettings, observer: SystemObserver, watching: Watching): Promise<SystemRun>;
+  start(
+    plan: StartPlan,
+    settings: SystemSettings,
+    observer: SystemObserver,
+    watching: WatchOptions,
+  ): Promise<SystemRun>;
 }

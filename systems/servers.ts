@@ -1,4 +1,7 @@
-/** The built-in systems that are written like a user's, each with the package that its client imports. */
+/**
+ * Lists the third-party stores that Ordeal has built in. Each is defined like a user's system file. `driver` is the npm
+ * package that its client imports, which is bundled for simulated trials.
+ */
 
 import type { System } from './define/system.ts';
 import { etcd } from './etcd/etcd.ts';

@@ -1,6 +1,6 @@
 /** Starts the system under test that a spec (a trial's settings) names, on real processes or in the simulator. */
 
-import type { StartPlan, SystemObserver, SystemRun, Watching } from '../systems/running-system.ts';
+import type { StartPlan, SystemObserver, SystemRun, WatchOptions } from '../systems/running-system.ts';
 import { findCapabilityMismatches } from '../world/capabilities.ts';
 import type { EnvVariables } from '../world/environment.ts';
 import { EnvironmentMask } from './environment/masking.ts';
@@ -12,14 +12,14 @@ import type { CompleteSpec } from './spec/schema.ts';
 import { nodesOf } from './spec/spec.ts';
 import { trialTraits } from './spec/traits.ts';
 
-const WATCH_ALL: Watching = { recordMessages: true, invariants: true };
+const WATCH_ALL: WatchOptions = { recordMessages: true, invariants: true };
 
 /** Nodes that are processes keep their files in `location`. Rejects with an Error that says what could not be done. */
 export async function startSystem(
   spec: CompleteSpec,
   location: string | Pick<StartPlan, 'directory' | 'home' | 'startsDown'>,
   observer: SystemObserver,
-  watching: Watching = WATCH_ALL,
+  watching: WatchOptions = WATCH_ALL,
   inherited?: EnvVariables,
 ): Promise<SystemRun> {
   const { seed, world, workload, startMs } = spec;

@@ -8,7 +8,7 @@ import { unescape as percentDecoded } from 'node:querystring';
 import { Redis } from 'ioredis';
 import { messageOf } from '../../runtime/user-code/user-results.ts';
 import { withTimeout } from '../../runtime/with-timeout.ts';
-import { addressOf, checkedUrl, hostAndPort } from '../../systems/address.ts';
+import { formatHostAndPort, parseAddress, requireValidUrl } from '../../systems/address.ts';
 import { tlsOptions } from '../../systems/redis/connection.ts';
 import { InputError } from '../../trial/input-error.ts';
 import { KEY_PREFIX } from './board.ts';
@@ -91,7 +91,9 @@ export async function connectQueue({
   });
   if (problem !== null) {
     redis.disconnect();
-    throw new InputError(`--queue: cannot use Redis at ${hostAndPort(options)} (${problem.why}): ${problem.remedy}`);
+    throw new InputError(
+      `--queue: cannot use Redis at ${formatHostAndPort(options)} (${problem.why}): ${problem.remedy}`,
+    );
   }
   connection.outage = null;
   // A server can take connections and still refuse writes, so only a write ends an outage.
@@ -126,8 +128,8 @@ function whyUnsuitable(info: string): { readonly why: string; readonly remedy: s
 function parseRedisUrl(url: string) {
   const [, beforePassword, urlPassword, afterPassword] = /^(\w+:\/\/[^:/@]*):(.*)(@[^@]*)$/s.exec(url.trim()) ?? [];
   try {
-    const { scheme, host, port, user, path, parameters } = addressOf(
-      checkedUrl(beforePassword ? beforePassword + afterPassword : url, URL_FORM),
+    const { scheme, host, port, user, path, parameters } = parseAddress(
+      requireValidUrl(beforePassword ? beforePassword + afterPassword : url, URL_FORM),
     );
     if (scheme === 'redis' && Object.keys(parameters).length > 0) throw new Error('certificates need rediss://');
     const tls = tlsOptions(host, parameters);

@@ -1,6 +1,9 @@
 /**
- * Runs the functions of a system file for one trial, and offers them with callbacks. On processes this happens in the
- * trial's process, and in the simulator in the agent (simulator/).
+ * The adapter turns a user's system file (system.ts) into the callback-based `RunningSystem` of one trial. It starts
+ * the nodes, calls the file's set-up functions, and wires up clients, status polling and user-defined faults.
+ *
+ * On real processes it runs in the trial's process. In the simulator it runs in the agent, a simulated Node process
+ * (simulator/start.ts).
  */
 
 import { randomBytes } from 'node:crypto';
@@ -11,23 +14,24 @@ import { findErrorLocation } from '../../runtime/user-code/user-file.ts';
 import { messageOf } from '../../runtime/user-code/user-results.ts';
 import { ClientProxies } from '../../world/processes/machine/client-proxies.ts';
 import type { Clock } from '../../world/world.ts';
-import { checkingLeaders } from '../one-leader.ts';
+import { withElectionSafetyCheck } from '../one-leader.ts';
 import type { Connection, RunningSystem, StartPlan, SystemObserver } from '../running-system.ts';
-import { behindProxies } from './behind-proxies.ts';
-import { onStrayError, placeOfMethod } from './client/client-mistakes.ts';
+import { withClientProxies } from './behind-proxies.ts';
+import { locateMethod, onStrayError } from './client/client-mistakes.ts';
 import { TextValues } from './client/text-values.ts';
-import { operationsOf, UserConnection } from './client/user-client.ts';
+import { listOperations, UserConnection } from './client/user-client.ts';
 import { ClientProcess } from './client-program/client-process.ts';
+import { createCustomFaultRunner } from './custom-faults.ts';
 import { warn } from './existing-cluster.ts';
-import { seenFrom } from './independent-nodes.ts';
+import { buildViewFromNode } from './independent-nodes.ts';
 import { OutageCheck } from './outage-check.ts';
-import { ownFaults } from './own-faults.ts';
-import type { Common, NodeControl, StartedNodes } from './started-nodes.ts';
-import { joinAll, step } from './step.ts';
+import type { NodeControl, SharedNodeFields, StartedNodes } from './started-nodes.ts';
+import { runJoinSteps, runStep } from './step.ts';
 import type { AnySystem, Client, ClientAccess, Cluster, Node, System } from './system.ts';
-import { orderAbilitiesOf, UserOperator } from './user-operator.ts';
+import { listAdminAbilities, UserOperator } from './user-operator.ts';
 
-export interface WrittenSystem {
+/** A system's definition, and where it was loaded from. */
+export interface LoadedSystem {
   readonly system: AnySystem;
   /** Relative paths resolve against it. */
   readonly folder: string;
@@ -39,36 +43,36 @@ export interface Adapter<World extends NodeControl> {
   stop(): Promise<void>;
 }
 
-export function reasonForStrayError(what: string, error: unknown, { system, folder, file }: WrittenSystem): Reason {
+export function reasonForStrayError(errorKind: string, error: unknown, { system, folder, file }: LoadedSystem): Reason {
   const place = findErrorLocation(error, folder) ?? (file === undefined ? system.name : formatFileName(file));
-  return because('error-unhandled', { place, what, cause: messageOf(error) });
+  return because('error-unhandled', { place, what: errorKind, cause: messageOf(error) });
 }
 
 /** Resolves once the nodes are ready and prepared. */
 export async function startAdapter<World extends NodeControl>(
-  { system: written, folder, file }: WrittenSystem,
+  { system: definition, folder, file }: LoadedSystem,
   plan: StartPlan,
   options: Node['options'],
   observer: SystemObserver,
-  startAll: (common: Common) => Promise<StartedNodes<World>>,
+  startNodes: (sharedFields: SharedNodeFields) => Promise<StartedNodes<World>>,
 ): Promise<Adapter<World>> {
   const trial = `ordeal_${randomBytes(4).toString('hex')}`;
-  const common = { trial, options, workload: plan.workload };
-  const started = await startParts(written, folder, plan, observer, () => startAll(common));
+  const sharedFields = { trial, options, workload: plan.workload };
+  const started = await startNodesAndClientProgram(definition, folder, plan, observer, () => startNodes(sharedFields));
   const { system, program, world, nodes, joins, stop, seemIndependent } = started;
   const cluster: Cluster = { nodes, urls: nodes.map(({ url }) => url), options };
   const operator = new UserOperator(
     system,
     world,
     nodes,
-    checkingLeaders(observer, system.raft === true),
-    orderAbilitiesOf(written),
+    withElectionSafetyCheck(observer, system.raft === true),
+    listAdminAbilities(definition),
     joins,
   );
   const connections = new Map<number, Connection>();
   const clientLinks = new ClientProxies(plan.seed);
-  const ignoreStrayErrors = onStrayError((what, error) =>
-    observer.failure(reasonForStrayError(what, error, { system, folder, file }), { spoilsHistory: true }),
+  const ignoreStrayErrors = onStrayError((errorKind, error) =>
+    observer.failure(reasonForStrayError(errorKind, error, { system, folder, file }), { spoilsHistory: true }),
   );
   const stopAll = async (): Promise<void> => {
     operator.stop();
@@ -80,49 +84,56 @@ export async function startAdapter<World extends NodeControl>(
   };
   try {
     const areIndependent = seemIndependent?.() === true && !(await program?.started)?.includes('prepare');
-    const proxied = async (view: readonly Node[]): Promise<readonly Node[]> =>
+    const proxyIfNeeded = async (view: readonly Node[]): Promise<readonly Node[]> =>
       plan.equipment?.includes('client-proxy')
-        ? Promise.all(view.map((node) => behindProxies(node, clientLinks)))
+        ? Promise.all(view.map((node) => withClientProxies(node, clientLinks)))
         : view;
+    // A view is the list of nodes with the addresses that a client uses. Independent nodes (independent-nodes.ts) have
+    // a view for each home node; otherwise all clients share one.
     const views = await Promise.all(
-      (areIndependent ? nodes.map((node) => seenFrom(node, nodes, started.portVia)) : [nodes]).map(proxied),
+      (areIndependent ? nodes.map((node) => buildViewFromNode(node, nodes, started.portVia)) : [nodes]).map(
+        proxyIfNeeded,
+      ),
     );
     const viewOf = ({ id }: Node): readonly Node[] => views[areIndependent ? world.nodes.indexOf(id) : 0] ?? [];
-    const forClients = nodes.map((node, at) => viewOf(node)[at] as Node);
+    const nodesForClients = nodes.map((node, index) => viewOf(node)[index] as Node);
     const connect = async (node: Node, turnsTo: ClientAccess['turnsTo'] = () => {}): Promise<Client> =>
       system.client({ ...node, urls: viewOf(node).map(({ url }) => url), turnsTo });
-    const placeOf = (name: string, owner: object = system) => file && placeOfMethod(file, owner, name);
-    const home = forClients.find(({ role }) => system.roles?.[role]?.clients) ?? (forClients[0] as Node);
-    const call = <T>(name: string, act: () => Promise<T>, owner?: object): Promise<T> =>
-      step(system.name, name, act, placeOf(name, owner));
-    await call('prepare', async () => system.prepare?.(cluster));
-    await joinAll(system.name, system, nodes);
-    await call('prepare', async () => program?.prepare({ ...home, urls: cluster.urls }));
+    const locateFunction = (name: string, owner: object = system) => file && locateMethod(file, owner, name);
+    const home = nodesForClients.find(({ role }) => system.roles?.[role]?.clients) ?? (nodesForClients[0] as Node);
+    const runSystemStep = <T>(name: string, action: () => Promise<T>, owner?: object): Promise<T> =>
+      runStep(system.name, name, action, locateFunction(name, owner));
+    await runSystemStep('prepare', async () => system.prepare?.(cluster));
+    await runJoinSteps(system.name, system, nodes);
+    await runSystemStep('prepare', async () => program?.prepare({ ...home, urls: cluster.urls }));
     await started.syncAll?.();
-    const first = await call('client', () => connect(home));
-    const operations = operationsOf(first);
-    await call('close', async () => first.close?.(), first);
-    const version = await call('version', async () =>
+    // This client only shows which operations are supported.
+    const firstClient = await runSystemStep('client', () => connect(home));
+    const operations = listOperations(firstClient);
+    await runSystemStep('close', async () => firstClient.close?.(), firstClient);
+    const version = await runSystemStep('version', async () =>
       typeof system.version === 'function' ? system.version(nodes[0] as Node) : system.version,
     );
-    const broken = (reason: Reason): void => observer.failure(reason, null);
+    const reportFailure = (reason: Reason): void => observer.failure(reason, null);
     // An external cluster may hold data from earlier trials, which this one must not read.
     const prefix = system.urls === undefined ? '' : `${trial}-`;
-    const outages = new OutageCheck({
-      // A status that comes through a client program in trouble says nothing about the node.
-      system: written,
+    const outageCheck = new OutageCheck({
+      // The original definition lacks the client program's `status`, which says nothing about a node if the program
+      // itself is failing.
+      system: definition,
       nodes,
       world,
-      doubtOfProgram: program && (() => program.doubt()),
-      hadStatus: (id) => operator.answered.has(id),
-      placeOf: (name) => placeOf(name, name === 'close' ? first : system) ?? `the system "${system.name}"`,
+      clientOutageReason: program && (() => program.clientOutageReason()),
+      hadStatus: (id) => operator.nodesWithStatus.has(id),
+      locateFunction: (name) =>
+        locateFunction(name, name === 'close' ? firstClient : system) ?? `the system "${system.name}"`,
     });
-    void outages.doubtOfReady().then((doubt) => doubt && warn(doubt));
+    void outageCheck.findReadyWarning().then((warning) => warning && warn(warning));
     const settings = {
       prefix,
       folder,
-      place: placeOf('client'),
-      watcher: outages,
+      place: locateFunction('client'),
+      watcher: outageCheck,
       texts: new TextValues(operations),
       isJoining: (id: string) => joins?.has(id) === true,
     };
@@ -132,27 +143,33 @@ export async function startAdapter<World extends NodeControl>(
       operations,
       ...(system.urls === undefined && { clientLinks }),
       ...(areIndependent && { seemIndependent }),
-      ownFaults: ownFaults(system, cluster, world, observer, folder),
+      ownFaults: createCustomFaultRunner(system, cluster, world, observer, folder),
       provesService: false,
       version: version === undefined ? undefined : maskSecrets(String(version).trim()),
-      placeOf: (operation) => program?.name ?? placeOf(operation, first),
+      placeOf: (operation) => program?.name ?? locateFunction(operation, firstClient),
       clientRestarts: program && (() => program.restarts),
       examine: (ids, done) =>
-        void outages.examine(ids).then((found) => {
-          if ('mistake' in found) broken(found.mistake);
-          done('seen' in found ? found.seen : []);
+        void outageCheck.examine(ids).then((diagnosis) => {
+          if ('mistake' in diagnosis) reportFailure(diagnosis.mistake);
+          done('seen' in diagnosis ? diagnosis.seen : []);
         }),
       afterHealing: (done) =>
-        void call('afterHealing', async () => {
+        void runSystemStep('afterHealing', async () => {
           await system.afterHealing?.(cluster);
-          program?.healed();
+          program?.onHealed();
           operator.requireStatus();
         })
-          .catch((error: Error) => broken(reasonFor(error)))
+          .catch((error: Error) => reportFailure(reasonFor(error)))
           .then(done),
       connect({ client, home }) {
-        const node = forClients.find(({ id }) => id === home) as Node;
-        const connection = new UserConnection(world.clock, home, (turnsTo) => connect(node, turnsTo), broken, settings);
+        const node = nodesForClients.find(({ id }) => id === home) as Node;
+        const connection = new UserConnection(
+          world.clock,
+          home,
+          (turnsTo) => connect(node, turnsTo),
+          reportFailure,
+          settings,
+        );
         connections.set(client, connection);
         return connection;
       },
@@ -168,26 +185,26 @@ export async function startAdapter<World extends NodeControl>(
  * Starts the nodes, and at the same time the client program, if there is one. The result's `system` has a function as
  * its client.
  */
-async function startParts<World extends NodeControl>(
-  written: AnySystem,
+async function startNodesAndClientProgram<World extends NodeControl>(
+  definition: AnySystem,
   folder: string,
   plan: StartPlan,
   observer: SystemObserver,
-  startAll: () => Promise<StartedNodes<World>>,
+  startNodes: () => Promise<StartedNodes<World>>,
 ): Promise<StartedNodes<World> & { readonly system: System; readonly program?: ClientProcess }> {
-  if (typeof written.client !== 'object') return { ...(await startAll()), system: written as System };
+  if (typeof definition.client !== 'object') return { ...(await startNodes()), system: definition as System };
   let clock: Clock | undefined;
-  const program = new ClientProcess(written.client, folder, plan, {
+  const program = new ClientProcess(definition.client, folder, plan, {
     log: (text) => observer.logLine({ at: clock?.now() ?? 0, node: 'client', level: 'info', text }),
-    failed: (reason, spoilsHistory) => observer.failure(reason, spoilsHistory ? { spoilsHistory } : null),
+    onFailure: (reason, spoilsHistory) => observer.failure(reason, spoilsHistory ? { spoilsHistory } : null),
   });
-  const starting = startAll();
+  const starting = startNodes();
   try {
-    const [started, names] = await Promise.all([starting, program.started]);
+    const [started, supportedCalls] = await Promise.all([starting, program.started]);
     clock = started.world.clock;
     const urls = started.nodes.map(({ url }) => url);
-    const status = names.includes('status') && { status: (node: Node) => program.status({ ...node, urls }) };
-    return { ...started, program, system: { ...status, ...written, client: (node) => program.connect(node) } };
+    const status = supportedCalls.includes('status') && { status: (node: Node) => program.status({ ...node, urls }) };
+    return { ...started, program, system: { ...status, ...definition, client: (node) => program.connect(node) } };
   } catch (error) {
     const stopNodes = starting.then(({ stop }) => stop(false));
     await Promise.allSettled([stopNodes, program.stop()]);

@@ -3,12 +3,12 @@
 import { type ClientProxies, PROXY_HOST } from '../../world/processes/machine/client-proxies.ts';
 import type { Node } from './system.ts';
 
-export async function behindProxies(node: Node, proxies: ClientProxies): Promise<Node> {
+export async function withClientProxies(node: Node, proxies: ClientProxies): Promise<Node> {
   const ports: Record<string, number> = {};
   let port = node.port;
-  for (const [name, real] of Object.entries(node.ports)) {
-    ports[name] = await proxies.listen(node.id, node.host, real);
-    if (real === node.port) port = ports[name];
+  for (const [name, realPort] of Object.entries(node.ports)) {
+    ports[name] = await proxies.listen(node.id, node.host, realPort);
+    if (realPort === node.port) port = ports[name];
   }
   return { ...node, host: PROXY_HOST, port, ports, url: `http://${PROXY_HOST}:${port}` };
 }

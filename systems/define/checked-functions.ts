@@ -1,110 +1,122 @@
 /**
- * Wraps each function of a user's system, once. A failure that the function returns is thrown, and a result that makes
- * no sense becomes a WrongResultError. So the code that calls these functions only has to handle errors.
+ * Wraps each function of a user's system file so that its result is validated. A failure that the function returns (an
+ * Error, an HTTP error response, a failed `spawnSync`) is thrown, and a result of the wrong type becomes a
+ * WrongResultError. Callers then only have to handle exceptions.
  */
 
 import { describeUserValue, isResponse, WrongResultError } from '../../runtime/user-code/user-results.ts';
-import { bodyOf } from './client/call-outcome.ts';
-import { ANSWERS } from './client/client-mistakes.ts';
+import { readResponseBody } from './client/call-outcome.ts';
+import { EXPECTED_HTTP_ERRORS } from './client/client-mistakes.ts';
 import type { AnySystem, OwnFault, System } from './system.ts';
 
 /** Turns what a function returned into what its caller gets. */
-type Check = (result: unknown) => unknown;
+type ResultCheck = (result: unknown) => unknown;
 /** A function that is added to an interface does not compile until it has a check. */
-type Checks<T> = {
-  readonly [Field in keyof T as Extract<T[Field], CallableFunction> extends never ? never : Field]-?: Check;
+type ResultChecks<T> = {
+  readonly [Field in keyof T as Extract<T[Field], CallableFunction> extends never ? never : Field]-?: ResultCheck;
 };
 
-const asItIs: Check = (result) => result;
+const passThrough: ResultCheck = (result) => result;
 
-const OF_SYSTEM: Checks<System> = {
+const SYSTEM_CHECKS: ResultChecks<System> = {
   // Nodes have this field too, so define/hold-time.ts checks it.
-  holdMs: asItIs,
+  holdMs: passThrough,
   // trial/spec/checked-system.ts checks these before a trial starts.
-  urlsGiven: asItIs,
-  isolation: asItIs,
-  failoverMs: asItIs,
-  // `programsOf` checks it, for YAML and client programs too.
-  command: asItIs,
-  client,
-  ready: unlessFailed,
-  status,
-  time,
-  version,
-  prepare: setUp,
-  joinStep: setUp,
-  afterHealing: setUp,
-  cleanUp: setUp,
-  kill: action,
-  restart: action,
-  pause: action,
-  resume: action,
-  cut: action,
-  reaches: unlessFailed,
+  urlsGiven: passThrough,
+  isolation: passThrough,
+  failoverMs: passThrough,
+  // `resolvePrograms` checks it, for YAML and client programs too.
+  command: passThrough,
+  client: checkClient,
+  ready: requireSuccess,
+  status: checkStatus,
+  time: checkTime,
+  version: checkVersion,
+  prepare: checkSetupStep,
+  joinStep: checkSetupStep,
+  afterHealing: checkSetupStep,
+  cleanUp: checkSetupStep,
+  kill: checkAction,
+  restart: checkAction,
+  pause: checkAction,
+  resume: checkAction,
+  cut: checkAction,
+  reaches: requireSuccess,
 };
-const OF_ADMIN: Checks<NonNullable<System['admin']>> = {
-  add: action,
-  remove: action,
-  transfer: action,
-  compact: action,
+const ADMIN_CHECKS: ResultChecks<NonNullable<System['admin']>> = {
+  add: checkAction,
+  remove: checkAction,
+  transfer: checkAction,
+  compact: checkAction,
 };
 /** What `inject` returns is for `evidence` to judge. */
-const OF_FAULT: Checks<OwnFault> = { inject: awaited, evidence, heal: unlessFailed };
+const FAULT_CHECKS: ResultChecks<OwnFault> = { inject: awaitAll, evidence: checkEvidence, heal: requireSuccess };
 
-/** Told just before a function runs. */
+/** Called just before one of the user's functions runs. */
 type OnCall = (owner: object, name: string) => void;
 
-/** Keeps only the given fields, which `written` may also inherit. */
-export function withCheckedFunctions(written: AnySystem, fields: readonly string[], onCall?: OnCall): AnySystem {
-  const { roles, faults, admin } = written;
-  const checked = (part: object, checks: Record<string, Check>) => ({ ...part, ...wrapped(part, checks, onCall) });
-  const each = (parts: Record<string, object>, checks: Record<string, Check>) =>
-    Object.fromEntries(Object.entries(parts).map(([name, part]) => [name, checked(part, checks)]));
+/**
+ * Returns a copy with wrapped functions. Of its other fields it keeps those in `fields`, which `system` may inherit.
+ */
+export function withCheckedFunctions(system: AnySystem, fields: readonly string[], onCall?: OnCall): AnySystem {
+  const { roles, faults, admin } = system;
+  const wrapPart = (part: object, checks: Record<string, ResultCheck>) => ({
+    ...part,
+    ...wrapFunctions(part, checks, onCall),
+  });
+  const wrapParts = (parts: Record<string, object>, checks: Record<string, ResultCheck>) =>
+    Object.fromEntries(Object.entries(parts).map(([name, part]) => [name, wrapPart(part, checks)]));
   return {
-    ...Object.fromEntries(fields.map((field) => [field, Reflect.get(written, field)])),
-    ...wrapped(written, OF_SYSTEM, onCall),
-    ...(roles && { roles: each(roles, OF_SYSTEM) }),
-    ...(faults && { faults: each(faults, OF_FAULT) }),
-    ...(admin && { admin: checked(admin, OF_ADMIN) }),
+    ...Object.fromEntries(fields.map((field) => [field, Reflect.get(system, field)])),
+    ...wrapFunctions(system, SYSTEM_CHECKS, onCall),
+    ...(roles && { roles: wrapParts(roles, SYSTEM_CHECKS) }),
+    ...(faults && { faults: wrapParts(faults, FAULT_CHECKS) }),
+    ...(admin && { admin: wrapPart(admin, ADMIN_CHECKS) }),
   } as AnySystem;
 }
 
-function wrapped(owner: object, checks: Record<string, Check>, onCall?: OnCall): object {
+function wrapFunctions(owner: object, checks: Record<string, ResultCheck>, onCall?: OnCall): object {
   const functions = Object.entries(checks).flatMap(([name, check]) => {
     const original: unknown = Reflect.get(owner, name);
     if (typeof original !== 'function') return [];
-    const call = (...given: unknown[]): unknown => {
+    const wrapper = (...args: unknown[]): unknown => {
       onCall?.(owner, name);
-      return check(original.apply(owner, given));
+      return check(original.apply(owner, args));
     };
     // Messages find the line of a function by its source.
-    Object.defineProperties(call, { toString: { value: () => String(original) }, length: { value: original.length } });
-    return [[name, call]];
+    Object.defineProperties(wrapper, {
+      toString: { value: () => String(original) },
+      length: { value: original.length },
+    });
+    return [[name, wrapper]];
   });
   return Object.fromEntries(functions);
 }
 
-/** `nodes.map(async …)` is not done before its promises are. */
-async function awaited(pending: unknown): Promise<unknown> {
+/** Also awaits the items of an array, because a function may return `nodes.map(async …)`. */
+async function awaitAll(pending: unknown): Promise<unknown> {
   const result = await pending;
   if (Array.isArray(result)) await Promise.all(result);
   return result;
 }
 
-/** A list may hold one try for each node, of which only the leader's can work. */
-async function unlessAllFailed(result: unknown, check: Check): Promise<void> {
+/**
+ * Rejects if `result` is a list whose items all fail `check`. One success is enough, because a function may try every
+ * node although only the leader can succeed.
+ */
+async function requireAnySuccess(result: unknown, check: ResultCheck): Promise<void> {
   if (!Array.isArray(result) || result.length === 0) return;
   await Promise.any(result.map(check)).catch(({ errors }: AggregateError) => Promise.reject(errors[0]));
 }
 
-/** False is no failure: `() => paused.delete(id)` returns it by the way. */
-async function unlessFailed(pending: unknown): Promise<unknown> {
-  const result = await awaited(pending);
-  await unlessAllFailed(result, unlessFailed);
+/** Throws a failure that was returned. False is not one: `() => paused.delete(id)` returns it incidentally. */
+async function requireSuccess(pending: unknown): Promise<unknown> {
+  const result = await awaitAll(pending);
+  await requireAnySuccess(result, requireSuccess);
   if (result instanceof Error) throw result;
   const { pid, status, signal, error, stderr } = Object(result);
-  const isOfSpawnSync = pid !== undefined && status !== undefined && signal !== undefined;
-  if (!isOfSpawnSync || status === 0) return result;
+  const isSpawnSyncResult = pid !== undefined && status !== undefined && signal !== undefined;
+  if (!isSpawnSyncResult || status === 0) return result;
   throw (
     error ??
     new Error(
@@ -113,59 +125,65 @@ async function unlessFailed(pending: unknown): Promise<unknown> {
   );
 }
 
-async function action(pending: unknown, harmless: readonly number[] = []): Promise<unknown> {
-  const result = await unlessFailed(pending);
-  await unlessAllFailed(result, (one) => action(one, harmless));
-  if (!isResponse(result) || result.status < 400 || harmless.includes(result.status)) return result;
+async function checkAction(pending: unknown, allowedStatuses: readonly number[] = []): Promise<unknown> {
+  const result = await requireSuccess(pending);
+  await requireAnySuccess(result, (item) => checkAction(item, allowedStatuses));
+  if (!isResponse(result) || result.status < 400 || allowedStatuses.includes(result.status)) return result;
   throw new Error(`it got HTTP ${result.status}`);
 }
 
-/** A table may exist already, or be gone already. */
-function setUp(pending: unknown): Promise<unknown> {
-  return action(pending, ANSWERS);
+/** Tolerates statuses such as 404 and 409, because a table may already exist or already be gone. */
+function checkSetupStep(pending: unknown): Promise<unknown> {
+  return checkAction(pending, EXPECTED_HTTP_ERRORS);
 }
 
-async function answerOf(pending: unknown): Promise<unknown> {
-  const result = await unlessFailed(pending);
-  return isResponse(result) ? bodyOf(result) : result;
+async function unwrapResult(pending: unknown): Promise<unknown> {
+  const result = await requireSuccess(pending);
+  return isResponse(result) ? readResponseBody(result) : result;
 }
 
-async function client(pending: unknown): Promise<unknown> {
+async function checkClient(pending: unknown): Promise<unknown> {
   const result = await pending;
   if (result instanceof Error) throw result;
   if (typeof result === 'object' && result !== null && !Array.isArray(result)) return result;
   throw new WrongResultError(result, 'an object of methods');
 }
 
-/** A node in trouble may answer anything, so UserOperator objects to a status only if it never understood one. */
-async function status(pending: unknown): Promise<unknown> {
-  const report = await unlessFailed(pending);
+/**
+ * Checks only `members`. A failing node may answer anything, so UserOperator objects to a missing role only if no
+ * status ever had one.
+ */
+async function checkStatus(pending: unknown): Promise<unknown> {
+  const report = await requireSuccess(pending);
   const { members = [] } = Object(report);
   if (members === null || Array.isArray(members)) return report;
   throw new WrongResultError(report, 'a status whose "members" is a list of names');
 }
 
-async function time(pending: unknown): Promise<number> {
-  const result = await answerOf(pending);
+async function checkTime(pending: unknown): Promise<number> {
+  const result = await unwrapResult(pending);
   const milliseconds = typeof result === 'boolean' || result === null ? Number.NaN : Number(result);
   if (Number.isFinite(milliseconds)) return milliseconds;
   throw new WrongResultError(result, 'a Date, or milliseconds since 1970');
 }
 
-/** It is only displayed. */
-async function version(pending: unknown): Promise<unknown> {
-  const result = await action(pending);
+/** Accepts a value of any type, because the version is only displayed. */
+async function checkVersion(pending: unknown): Promise<unknown> {
+  const result = await checkAction(pending);
   if (isResponse(result)) return result.text();
   return String(result).startsWith('[object ') ? describeUserValue(result) : (result ?? undefined);
 }
 
-/** Any truthy value counts as proof, which a list without proof, an error or a function is not. */
-async function evidence(pending: unknown): Promise<unknown> {
+/**
+ * The caller takes any truthy value as proof that a fault took effect. So an empty collection or a list of falsy values
+ * becomes false, and an error or a function is rejected.
+ */
+async function checkEvidence(pending: unknown): Promise<unknown> {
   const result = await pending;
   if (result instanceof Error || typeof result === 'function')
     throw new WrongResultError(result, 'evidence: a text that says what was seen, or false');
-  const seen = await answerOf(result);
-  if (Array.isArray(seen) && !(await Promise.all(seen)).some(Boolean)) return false;
-  const isEmpty = typeof seen === 'object' && Object(seen)[Symbol.iterator]?.().next().done === true;
-  return isEmpty ? false : seen;
+  const evidence = await unwrapResult(result);
+  if (Array.isArray(evidence) && !(await Promise.all(evidence)).some(Boolean)) return false;
+  const isEmpty = typeof evidence === 'object' && Object(evidence)[Symbol.iterator]?.().next().done === true;
+  return isEmpty ? false : evidence;
 }

@@ -12,11 +12,11 @@ import type { AnySystem, Node } from './system.ts';
 
 const ADDRESS_FIELDS: readonly PropertyKey[] = ['peers', 'addressOf', 'addressesOf', 'sharedAddress'];
 
-/** Calls `asked` whenever the user's function looks for the address of a peer. */
-export const watchingAddresses = (node: Node, asked: () => void): Node =>
+/** Returns a proxy of the node that calls `onAccess` whenever the user's function looks up the address of a peer. */
+export const watchAddressAccess = (node: Node, onAccess: () => void): Node =>
   new Proxy(node, {
     get(target, field) {
-      if (ADDRESS_FIELDS.includes(field)) asked();
+      if (ADDRESS_FIELDS.includes(field)) onAccess();
       return Reflect.get(target, field);
     },
   });
@@ -28,8 +28,8 @@ export function mayFormCluster(system: AnySystem): boolean {
   return hasStep || roles.length > 1 || system.admin !== undefined || system.raft === true;
 }
 
-/** The nodes at the addresses that `home` has for them. */
-export const seenFrom = (home: Node, nodes: readonly Node[], portVia?: PortVia): Node[] =>
+/** Returns the nodes with the addresses at which `home` reaches them, for the clients that are placed beside it. */
+export const buildViewFromNode = (home: Node, nodes: readonly Node[], portVia?: PortVia): Node[] =>
   nodes.map((node) => {
     if (node === home) return node;
     const portOf = (name?: string): number => {

@@ -1,9 +1,11 @@
+/** Kills a helper program of a system file, such as its client program or a `prepare` command. */
+
 import { IS_AGENT } from '../../runtime/is-agent.ts';
 import { killProcessTree, signalAll } from '../../world/processes/supervisor/process-tree.ts';
 
 /**
- * Kills a program that the adapter has started, with its descendants. The simulator's /proc does not list them, so
- * there those outside its process group live until the trial ends.
+ * Kills the process and its descendants. Inside the simulator (`IS_AGENT`), /proc does not list descendants, so only
+ * the process group is killed, and any others live until the trial ends.
  */
 export function killProgram(pid: number): void {
   if (IS_AGENT) signalAll([-pid, pid], 'SIGKILL');

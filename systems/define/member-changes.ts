@@ -1,150 +1,161 @@
 /**
- * Adds and removes members with a user's `admin` functions. A function that returns may have done nothing, and one that
- * throws may have worked, so only the nodes' status says that a member is back.
+ * Changes a cluster's membership with the `admin` functions of a user's system file, for the faults `membership` and
+ * `wipe`. A function that returns may have done nothing, and one that throws may have worked, so a node counts as added
+ * only once the leader's status lists it.
  */
 
 import { setTimeout as sleep } from 'node:timers/promises';
 import { messageOf } from '../../runtime/user-code/user-results.ts';
 import { withTimeout } from '../../runtime/with-timeout.ts';
 import { type Evidence, type NodeAction, type NodeId, requireControl } from '../../world/world.ts';
-import type { Joins, NodeControl } from './started-nodes.ts';
+import type { NodeControl, RejoiningNodes } from './started-nodes.ts';
 import type { AnySystem, Node } from './system.ts';
 
 /** How long a function that hangs holds up the next attempt. */
-const TURN_MS = 12_000;
-const CONFIRM_MS = 1500;
-const PAUSE_MS = 100;
+const ATTEMPT_TIMEOUT_MS = 12_000;
+const CONFIRM_TIMEOUT_MS = 1500;
+const POLL_INTERVAL_MS = 100;
 
-interface Access {
+interface ClusterAccess {
   readonly world: NodeControl;
-  readonly joins: Joins;
+  readonly joins: RejoiningNodes;
   node(id: NodeId): Node;
-  /** Asks afresh: the last status may be older than the last change. */
+  /** Queries the node now, because its last polled status may be older than the last change. */
   membersSeenBy(node: Node): Promise<readonly NodeId[]>;
 }
 
 /** How far a node has got on its way into the cluster. */
-interface Arrival {
+interface JoinProgress {
+  /** `admin.add` has succeeded, or was not needed. */
   isAdded?: true;
+  /** The emptied node has restarted, and `joinStep` has succeeded. */
   hasJoined?: true;
+  /** Why it is not a member yet. */
   problem: string;
 }
 
 export class MemberChanges {
   readonly #system: AnySystem;
-  readonly #access: Access;
+  readonly #access: ClusterAccess;
   /** The nodes whose removal was asked for. No other node is ever emptied, whatever a status says. */
-  readonly #dismissed = new Set<NodeId>();
-  readonly #arrivals = new Map<NodeId, Arrival>();
+  readonly #removedNodes = new Set<NodeId>();
+  readonly #pendingJoins = new Map<NodeId, JoinProgress>();
   #hasAdded = false;
-  #turn: Promise<unknown> = Promise.resolve();
+  #lastAttempt: Promise<unknown> = Promise.resolve();
 
-  constructor(system: AnySystem, access: Access) {
+  constructor(system: AnySystem, access: ClusterAccess) {
     this.#system = system;
     this.#access = access;
   }
 
-  /** Attempts take turns. One ends early once nobody waits for it, because the next may want other members. */
+  /**
+   * Makes `voters` the members. Attempts run one at a time. An attempt stops early once `isWanted` is false, because
+   * the next may ask for other members.
+   */
   change(leader: Node, voters: readonly NodeId[], isWanted: () => boolean): Promise<void> {
-    const changing = this.#turn.then(() =>
-      isWanted() ? withTimeout(this.#change(leader, voters, isWanted), TURN_MS, 'no answer in time') : undefined,
+    const changing = this.#lastAttempt.then(() =>
+      isWanted()
+        ? withTimeout(this.#change(leader, voters, isWanted), ATTEMPT_TIMEOUT_MS, 'no answer in time')
+        : undefined,
     );
-    this.#turn = changing.catch(() => {});
+    this.#lastAttempt = changing.catch(() => {});
     return changing;
   }
 
-  /** Takes note of the members that a leader reports. */
-  seen(members: readonly NodeId[]): void {
+  /** Completes the pending joins of the nodes that a leader lists as members. */
+  onMembersReported(members: readonly NodeId[]): void {
     const { world, joins } = this.#access;
-    for (const [id, { hasJoined }] of this.#arrivals) {
+    for (const [id, { hasJoined }] of this.#pendingJoins) {
       const isStarted = joins.has(id) ? hasJoined && world.view(id).state === 'running' : true;
       if (!members.includes(id) || !isStarted) continue;
-      for (const pending of [this.#arrivals, this.#dismissed, joins]) pending.delete(id);
+      for (const pending of [this.#pendingJoins, this.#removedNodes, joins]) pending.delete(id);
       world.allowExit?.(id, false);
       this.#hasAdded = true;
     }
   }
 
   /**
-   * Why a node that should have become a member has not. Null if there is none, or if only a function that has worked
-   * before is left to do it.
+   * Says why a node that should have become a member has not, or returns null. Once any addition has worked, only nodes
+   * that were emptied are reported.
    */
-  unfinished(): string | null {
-    const first = [...this.#arrivals].find(([id]) => !this.#hasAdded || this.#access.joins.has(id));
-    return first === undefined ? null : `${first[0]} did not become a member (${first[1].problem})`;
+  describeUnfinishedJoin(): string | null {
+    const first = [...this.#pendingJoins].find(([id]) => !this.#hasAdded || this.#access.joins.has(id));
+    if (first === undefined) return null;
+    const [id, { problem }] = first;
+    return `${id} did not become a member (${problem})`;
   }
 
   async #change(leader: Node, voters: readonly NodeId[], isWanted: () => boolean): Promise<void> {
     const { world, node, membersSeenBy } = this.#access;
-    const before = await membersSeenBy(leader);
-    if (before.length === 0) throw new Error(`the status of ${leader.id} names no members`);
-    const stranger = before.find((id) => !world.nodes.includes(id));
-    if (stranger !== undefined)
+    const initialMembers = await membersSeenBy(leader);
+    if (initialMembers.length === 0) throw new Error(`the status of ${leader.id} names no members`);
+    const unknownMember = initialMembers.find((id) => !world.nodes.includes(id));
+    if (unknownMember !== undefined)
       throw new Error(
-        `the status of ${leader.id} names the member "${stranger}", but the nodes are ${world.nodes.join(', ')}`,
+        `the status of ${leader.id} names the member "${unknownMember}", but the nodes are ${world.nodes.join(', ')}`,
       );
-    this.seen(before);
-    let members = before;
-    for (const id of voters.filter((voter) => !before.includes(voter) || this.#arrivals.has(voter))) {
+    this.onMembersReported(initialMembers);
+    let members = initialMembers;
+    for (const id of voters.filter((voter) => !initialMembers.includes(voter) || this.#pendingJoins.has(voter))) {
       if (!isWanted()) return;
-      const arrival = this.#arrivals.get(id) ?? { problem: 'adding it took too long' };
-      this.#arrivals.set(id, arrival);
+      const progress = this.#pendingJoins.get(id) ?? { problem: 'adding it took too long' };
+      this.#pendingJoins.set(id, progress);
       try {
-        await this.#add(leader, node(id), members, arrival);
-        members = await this.#confirm(leader, id);
+        await this.#add(leader, node(id), members, progress);
+        members = await this.#awaitMembership(leader, id);
       } catch (error) {
-        arrival.problem = messageOf(error);
+        progress.problem = messageOf(error);
         throw error;
       }
     }
-    // A node that has removed itself can remove no other.
-    const leaving = before
+    // The leader goes last, because it can remove no other node after it has removed itself.
+    const leaving = initialMembers
       .filter((id) => !voters.includes(id))
       .sort((a, b) => Number(a === leader.id) - Number(b === leader.id));
     for (const id of leaving) {
       if (!isWanted()) return;
-      this.#dismissed.add(id);
+      this.#removedNodes.add(id);
       world.allowExit?.(id, true);
       await this.#system.admin?.remove?.(leader, node(id));
     }
   }
 
-  async #add(leader: Node, joining: Node, members: readonly NodeId[], arrival: Arrival): Promise<void> {
+  async #add(leader: Node, joining: Node, members: readonly NodeId[], progress: JoinProgress): Promise<void> {
     const { world, joins } = this.#access;
     const { admin } = this.#system;
     const { id } = joining;
-    const act = (action: NodeAction) => new Promise<Evidence>((done) => action(id, done));
-    // Emptied before it is added: as a member it could vote, and must not forget that.
-    if (admin?.startsEmpty && this.#dismissed.has(id)) {
+    const runAction = (action: NodeAction) => new Promise<Evidence>((done) => action(id, done));
+    // Wipe the node before adding it: as a member it could vote, and it must not forget a vote.
+    if (admin?.startsEmpty && this.#removedNodes.has(id)) {
       joins.set(
         id,
-        world.nodes.filter((one) => one === id || members.includes(one)),
+        world.nodes.filter((other) => other === id || members.includes(other)),
       );
-      await act(requireControl(world, 'crashes').kill);
-      if ((await act(requireControl(world, 'wipe'))).wiped !== true)
+      await runAction(requireControl(world, 'crashes').kill);
+      if ((await runAction(requireControl(world, 'wipe'))).wiped !== true)
         throw new Error('its directory could not be emptied');
-      this.#dismissed.delete(id);
+      this.#removedNodes.delete(id);
     }
     try {
       if (!members.includes(id)) await admin?.add?.(leader, joining);
-      arrival.isAdded = true;
+      progress.isAdded = true;
     } catch (error) {
       // Some stores refuse a second request, but list a member only once it has started.
-      if (!arrival.isAdded) throw error;
+      if (!progress.isAdded) throw error;
     }
-    if (!joins.has(id) || arrival.hasJoined) return;
-    const { served, reason } = await act(requireControl(world, 'crashes').restart);
+    if (!joins.has(id) || progress.hasJoined) return;
+    const { served, reason } = await runAction(requireControl(world, 'crashes').restart);
     // Without a reason, it was already starting again after the last failure.
-    if (served !== true) throw new Error(reason === undefined ? arrival.problem : `it ${reason}`);
+    if (served !== true) throw new Error(reason === undefined ? progress.problem : `it ${reason}`);
     await this.#system.joinStep?.(joining, leader);
-    arrival.hasJoined = true;
+    progress.hasJoined = true;
   }
 
-  async #confirm(leader: Node, id: NodeId): Promise<readonly NodeId[]> {
-    for (const deadline = performance.now() + CONFIRM_MS; ; await sleep(PAUSE_MS)) {
+  async #awaitMembership(leader: Node, id: NodeId): Promise<readonly NodeId[]> {
+    for (const deadline = performance.now() + CONFIRM_TIMEOUT_MS; ; await sleep(POLL_INTERVAL_MS)) {
       const members = await this.#access.membersSeenBy(leader);
-      this.seen(members);
-      if (!this.#arrivals.has(id)) return members.includes(id) ? members : [...members, id];
+      this.onMembersReported(members);
+      if (!this.#pendingJoins.has(id)) return members.includes(id) ? members : [...members, id];
       if (performance.now() > deadline)
         throw new Error('"admin" succeeded, but "status" does not show it as a running member');
     }

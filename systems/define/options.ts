@@ -11,23 +11,28 @@ type Options = z.output<TrialSystem['options']>;
 /**
  * `--set` supplies strings; a spec file may supply typed values. With a `system`, its `urlsGiven` must accept them too.
  */
-export function optionsSchema(defaults: OptionDefaults, system?: Pick<System, 'urlsGiven'>): TrialSystem['options'] {
+export function buildOptionsSchema(
+  defaults: OptionDefaults,
+  system?: Pick<System, 'urlsGiven'>,
+): TrialSystem['options'] {
   const fields = Object.entries(defaults).map(([name, value]): [string, z.ZodType<Options[string]>] => {
     if (typeof value === 'number') return [name, z.coerce.number().default(value)];
     if (typeof value === 'boolean') return [name, z.union([z.boolean(), z.stringbool()]).default(value)];
     if (typeof value === 'string') return [name, z.string().default(value)];
-    const listed = (given: unknown): unknown => value.find((one) => String(one) === String(given)) ?? given;
-    return [name, z.preprocess(listed, z.literal(value)).default(value[0] as string)];
+    const matchChoice = (input: unknown): unknown => value.find((choice) => String(choice) === String(input)) ?? input;
+    return [name, z.preprocess(matchChoice, z.literal(value)).default(value[0] as string)];
   });
-  const hidden = system === undefined ? {} : secretDefaults(defaults);
+  const secretOptions = system === undefined ? {} : findSecretDefaults(defaults);
   return z
     .strictObject(Object.fromEntries(fields))
     .superRefine((options, context) => {
       const secret = Object.entries(options).find(
         ([name, value]) => typeof defaults[name] === 'string' && value !== defaults[name] && isSecret(name, value),
       );
-      if (secret !== undefined)
-        return context.addIssue({ code: 'custom', path: [secret[0]], message: refusal(...secret) });
+      if (secret !== undefined) {
+        const [name, value] = secret;
+        return context.addIssue({ code: 'custom', path: [name], message: describeRejectedSecret(name, value) });
+      }
       try {
         if (system?.urlsGiven?.(options)?.some((url) => !URL.canParse(url)))
           throw new Error('each address must be a URL, such as http://host:8080');
@@ -36,7 +41,7 @@ export function optionsSchema(defaults: OptionDefaults, system?: Pick<System, 'u
       }
     })
     .overwrite((options) =>
-      Object.fromEntries(Object.entries(options).filter(([name, value]) => value !== hidden[name])),
+      Object.fromEntries(Object.entries(options).filter(([name, value]) => value !== secretOptions[name])),
     );
 }
 
@@ -44,7 +49,7 @@ export function optionsSchema(defaults: OptionDefaults, system?: Pick<System, 'u
  * Defaults such as `url: process.env.DATABASE_URL`. They are left out of the spec, and added again when the system
  * starts.
  */
-export function secretDefaults(defaults: OptionDefaults): Options {
+export function findSecretDefaults(defaults: OptionDefaults): Options {
   return Object.fromEntries(Object.entries(defaults).filter(([name, value]) => isSecret(name, value))) as Options;
 }
 
@@ -52,10 +57,10 @@ function isSecret(name: string, value: unknown): boolean {
   return typeof value === 'string' && value !== '' && (isSecretName(name) || findSecretsInText(value).length > 0);
 }
 
-function refusal(name: string, value: Options[string]): string {
-  const what = isSecretName(name) ? 'a password' : 'an address with a password';
-  const where = String(value).startsWith('redis')
+function describeRejectedSecret(name: string, value: Options[string]): string {
+  const secretKind = isSecretName(name) ? 'a password' : 'an address with a password';
+  const variables = String(value).startsWith('redis')
     ? 'REDISCLI_AUTH; name a user with ?user=NAME'
     : 'PGPASSWORD, MYSQL_PWD, ETCDCTL_USER, or what the system file reads';
-  return `${what} would be stored with the trial: leave it out, and put it into the environment (${where})`;
+  return `${secretKind} would be stored with the trial: leave it out, and put it into the environment (${variables})`;
 }

@@ -1,4 +1,6 @@
-/** The fields of a system and of a node, however they are given. system.ts and node.ts document them. */
+/**
+ * The zod schemas that validate a user's system or node definition. system.ts and hosted/node.ts document the fields.
+ */
 
 import { z } from 'zod';
 import { functionSchema, schemaMatching } from '../../runtime/matching-schema.ts';
@@ -6,8 +8,8 @@ import type { NodeDefinition } from './hosted/node.ts';
 import { NODES_OF_ROLES_MAX } from './roles.ts';
 import type { AnySystem, OptionDefaults, System } from './system.ts';
 
-export const milliseconds = z.number().int().min(0).max(600_000);
-export const holdTime = z.number().int().min(0).max(86_400_000);
+export const millisecondsSchema = z.number().int().min(0).max(600_000);
+export const holdTimeSchema = z.number().int().min(0).max(86_400_000);
 const names = z.array(z.string());
 const callback = functionSchema.optional();
 /** Any value is turned into text. */
@@ -25,7 +27,7 @@ const program = z.strictObject({
   env: environment,
 });
 
-const ownFault = z.strictObject({
+const customFault = z.strictObject({
   summary: z.string().optional(),
   targets: z
     .array(z.enum(['one', 'minority', 'majority', 'all', 'leader']))
@@ -37,7 +39,7 @@ const ownFault = z.strictObject({
   heal: callback,
 });
 
-const ofSystemOrRole = {
+const systemOrRoleFields = {
   command: callback,
   ready: callback,
   prepare: callback,
@@ -48,7 +50,7 @@ const ofSystemOrRole = {
 };
 
 export const roleSchema = z.strictObject({
-  ...ofSystemOrRole,
+  ...systemOrRoleFields,
   count: z.number().int().min(1).max(NODES_OF_ROLES_MAX).optional(),
   after: names.optional(),
   clients: z.boolean().optional(),
@@ -56,22 +58,22 @@ export const roleSchema = z.strictObject({
   ports: names.optional(),
 });
 
-const ofSystemOrNode = {
+const systemOrNodeFields = {
   name: z.string().min(1),
   nodes: z.number().int().min(1).max(9).optional(),
   options: z.record(z.string(), option).optional(),
   raft: z.boolean().optional(),
-  holdMs: z.union([holdTime, functionSchema], 'must be a number of milliseconds').optional(),
+  holdMs: z.union([holdTimeSchema, functionSchema], 'must be a number of milliseconds').optional(),
 };
 
 export const systemSchema = schemaMatching<Omit<System, 'client'> & Pick<AnySystem, 'client'>>()(
   z.object({
-    ...ofSystemOrNode,
+    ...systemOrNodeFields,
     client: z.union(
       [functionSchema, program],
       'must be a function, or a program: { command: ["python3", "./client.py"] }',
     ),
-    ...ofSystemOrRole,
+    ...systemOrRoleFields,
     summary: z.string().optional(),
     version: z.union([z.string(), functionSchema], 'must be a text or a function').optional(),
     roles: z.record(z.string(), roleSchema).optional(),
@@ -83,8 +85,8 @@ export const systemSchema = schemaMatching<Omit<System, 'client'> & Pick<AnySyst
     urlsGiven: callback,
     cleanUp: callback,
     isolation: callback,
-    failoverMs: z.union([milliseconds, functionSchema], 'must be a number of milliseconds').optional(),
-    recoveryMs: milliseconds.min(100).optional(),
+    failoverMs: z.union([millisecondsSchema, functionSchema], 'must be a number of milliseconds').optional(),
+    recoveryMs: millisecondsSchema.min(100).optional(),
     syncsWithFsync: z.boolean().optional(),
     afterHealing: callback,
     admin: z
@@ -96,7 +98,7 @@ export const systemSchema = schemaMatching<Omit<System, 'client'> & Pick<AnySyst
         startsEmpty: z.boolean().optional(),
       })
       .optional(),
-    faults: z.record(z.string(), ownFault).optional(),
+    faults: z.record(z.string(), customFault).optional(),
     unsupportedFaults: z.record(z.string(), z.string()).optional(),
     kill: callback,
     restart: callback,
@@ -109,12 +111,15 @@ export const systemSchema = schemaMatching<Omit<System, 'client'> & Pick<AnySyst
 
 export const nodeSchema = schemaMatching<NodeDefinition>()(
   z.object({
-    ...ofSystemOrNode,
+    ...systemOrNodeFields,
     operations: names.min(1),
     start: functionSchema,
     // A list of functions works too, with their positions as names.
     invariants: z
-      .preprocess((all) => (Array.isArray(all) ? { ...all } : all), z.record(z.string(), functionSchema))
+      .preprocess(
+        (invariants) => (Array.isArray(invariants) ? { ...invariants } : invariants),
+        z.record(z.string(), functionSchema),
+      )
       .optional(),
   }),
 );

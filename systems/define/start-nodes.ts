@@ -1,4 +1,7 @@
-/** Starts the nodes of a system file from their commands. */
+/**
+ * Starts the nodes of a user's system file from their commands. It builds the `Node` objects that the file's functions
+ * receive, and passes those functions to a world (real processes or the simulator), which runs the programs.
+ */
 
 import path from 'node:path';
 import { because } from '../../history/reasons/reason.ts';
@@ -10,31 +13,31 @@ import type { MachinePlan, MachineWorld } from '../../world/processes/machine/wo
 import type { NodeCommand, NodeLocation } from '../../world/processes/node-commands.ts';
 import type { NodeId } from '../../world/world.ts';
 import type { StartPlan, SystemObserver } from '../running-system.ts';
-import { isMistake } from './client/client-mistakes.ts';
-import { mayFormCluster, watchingAddresses } from './independent-nodes.ts';
-import { functionOf, layoutOf, startInOrder } from './roles.ts';
-import type { Common, Joins, NodeControl, PortVia, StartedNodes } from './started-nodes.ts';
-import { joinAll, step } from './step.ts';
+import { isUserCodeBug } from './client/client-mistakes.ts';
+import { mayFormCluster, watchAddressAccess } from './independent-nodes.ts';
+import { buildRoleLayout, findRoleFunction, startInOrder } from './roles.ts';
+import type { NodeControl, PortVia, RejoiningNodes, SharedNodeFields, StartedNodes } from './started-nodes.ts';
+import { runJoinSteps, runStep } from './step.ts';
 import type { AnySystem, Command, Node, Program } from './system.ts';
 
-const COMMAND = "a list like ['./my-store', '--port', port]";
+const EXPECTED_COMMAND = "a list like ['./my-store', '--port', port]";
 
 export interface Machines extends NodeControl, Pick<MachineWorld, 'place' | 'syncAll' | 'nodesOnlyAccept' | 'stop'> {
   readonly portVia?: PortVia;
 }
 
-/** One server has no links to others. */
+/** Whether there are network links between nodes, which a single server lacks. */
 export const hasLinks = (system: AnySystem): boolean => system.nodes !== 1;
 
 /** What either world must know of the nodes before it starts any. */
-export function machinesOf(system: AnySystem, plan: StartPlan) {
+export function planMachines(system: AnySystem, plan: StartPlan) {
   const { nodes, directory, seed, startMs, restartRules, equipment = [] } = plan;
   const ports = system.ports ?? (['main'] as const);
-  const roles = layoutOf(system);
-  const ofRoles = roles?.flatMap((role) =>
+  const roles = buildRoleLayout(system);
+  const portEntries = roles?.flatMap((role) =>
     role.nodes.map((id) => [id, system.roles?.[role.name]?.ports ?? ports] as const),
   );
-  const portsOf = ofRoles && Object.fromEntries(ofRoles);
+  const portsOf = portEntries && Object.fromEntries(portEntries);
   const diskless = roles?.flatMap((role) => (role.keepsData ? [] : role.nodes)) ?? [];
   return { nodes, directory, seed, startMs, restartRules, equipment, ports, portsOf, diskless };
 }
@@ -43,7 +46,7 @@ export async function startNodes<World extends Machines>(
   system: AnySystem,
   folder: string,
   plan: StartPlan,
-  common: Common,
+  sharedFields: SharedNodeFields,
   observer: SystemObserver,
   startWorld: (plan: MachinePlan) => Promise<World>,
 ): Promise<StartedNodes<World>> {
@@ -51,63 +54,64 @@ export async function startNodes<World extends Machines>(
     throw new Error(`the system "${system.name}" has neither "command" nor "urls"`);
   if (system.network === 'namespaces' && !hasPrivateNetwork())
     throw new Error(`the system "${system.name}" needs network namespaces: start it with \`ordeal run\``);
-  const { ports, ...machines } = machinesOf(system, plan);
+  const { ports, ...machines } = planMachines(system, plan);
   const { nodes, equipment } = machines;
-  const named = layoutOf(system);
-  const layout = named ?? [{ name: '', nodes, after: [] }];
-  const roles = Object.fromEntries((named ?? []).map((role) => [role.name, role.nodes]));
+  const roleLayout = buildRoleLayout(system);
+  const layout = roleLayout ?? [{ name: '', nodes, after: [] }];
+  const roles = Object.fromEntries((roleLayout ?? []).map((role) => [role.name, role.nodes]));
   const roleOf = (id: NodeId) => layout.find((role) => role.nodes.includes(id)) as (typeof layout)[number];
-  const joins: Joins = new Map();
-  const nodeAt = (place: NodeLocation): Node => {
-    const role = roleOf(place.id);
-    const hasPort = place.port > 0;
+  const joins: RejoiningNodes = new Map();
+  const buildNode = (location: NodeLocation): Node => {
+    const role = roleOf(location.id);
+    const hasPort = location.port > 0;
     return {
-      ...place,
-      ...common,
-      url: hasPort ? `http://${place.host}:${place.port}` : '',
+      ...location,
+      ...sharedFields,
+      url: hasPort ? `http://${location.host}:${location.port}` : '',
       role: role.name,
-      number: role.nodes.indexOf(place.id) + 1,
+      number: role.nodes.indexOf(location.id) + 1,
       roles,
-      peers: role.nodes.filter((id) => hasPort && id !== place.id).map((id) => place.addressOf(id)),
+      peers: role.nodes.filter((id) => hasPort && id !== location.id).map((id) => location.addressOf(id)),
       addressesOf(name, port) {
         if (!Object.hasOwn(roles, name))
           throw new Error(`there is no role "${name}"; there are: ${Object.keys(roles).join(', ') || 'none'}`);
-        return (roles[name] ?? []).map((id) => place.addressOf(id, port));
+        return (roles[name] ?? []).map((id) => location.addressOf(id, port));
       },
       syncsMatter: equipment.includes('mount'),
       get firstStart() {
-        return place.firstStart;
+        return location.firstStart;
       },
       get joins() {
-        return joins.get(place.id);
+        return joins.get(location.id);
       },
       get output() {
-        return place.output;
+        return location.output;
       },
     };
   };
-  // With namespaces, clients cannot use the nodes' links.
+  // Nodes may be independent (independent-nodes.ts) until one looks up a peer's address. With network namespaces they
+  // are never treated so, because clients cannot use the nodes' links.
   let mayBeIndependent = nodes.length > 1 && !hasPrivateNetwork() && !mayFormCluster(system);
-  const watchedAt = (place: NodeLocation): Node =>
-    watchingAddresses(nodeAt(place), () => {
+  const buildWatchedNode = (location: NodeLocation): Node =>
+    watchAddressAccess(buildNode(location), () => {
       mayBeIndependent = false;
     });
   const readyOf = (id: NodeId) => {
-    const ready = functionOf(system, roleOf(id).name, 'ready');
-    return ready && (async (place: NodeLocation) => ready(watchedAt(place)));
+    const ready = findRoleFunction(system, roleOf(id).name, 'ready');
+    return ready && (async (location: NodeLocation) => ready(buildWatchedNode(location)));
   };
-  let hasToldTime = false;
+  let hasTimeWorked = false;
   const timeOf = (id: NodeId) => {
-    const time = functionOf(system, roleOf(id).name, 'time');
+    const time = findRoleFunction(system, roleOf(id).name, 'time');
     if (time === undefined) return undefined;
-    return async (place: NodeLocation) => {
+    return async (location: NodeLocation) => {
       try {
-        const told = await time(nodeAt(place));
-        hasToldTime = true;
-        return told;
+        const nodeTime = await time(buildNode(location));
+        hasTimeWorked = true;
+        return nodeTime;
       } catch (error) {
         // Once the function has worked, a wrong answer comes from a node in trouble.
-        if (isMistake(error) && !hasToldTime)
+        if (isUserCodeBug(error) && !hasTimeWorked)
           observer.failure(
             because('function-failed', { name: 'time', system: system.name, cause: messageOf(error) }),
             null,
@@ -116,27 +120,34 @@ export async function startNodes<World extends Machines>(
       }
     };
   };
-  const start = (place: NodeLocation): NodeCommand[] => {
+  const buildCommands = (location: NodeLocation): NodeCommand[] => {
     try {
-      return programsOf(functionOf(system, roleOf(place.id).name, 'command')?.(watchedAt(place)), folder);
+      return resolvePrograms(
+        findRoleFunction(system, roleOf(location.id).name, 'command')?.(buildWatchedNode(location)),
+        folder,
+      );
     } catch (error) {
       throw prefixErrorLocation(error, folder);
     }
   };
-  const prepare = async (role: string, own: readonly Node[]) => {
-    await step(system.name, `prepare of ${role}`, async () =>
-      system.roles?.[role]?.prepare?.({ nodes: own, urls: own.map(({ url }) => url), options: common.options }),
+  const prepareRole = async (role: string, roleNodes: readonly Node[]) => {
+    await runStep(system.name, `prepare of ${role}`, async () =>
+      system.roles?.[role]?.prepare?.({
+        nodes: roleNodes,
+        urls: roleNodes.map(({ url }) => url),
+        options: sharedFields.options,
+      }),
     );
-    await joinAll(system.name, system.roles?.[role], own);
+    await runJoinSteps(system.name, system.roles?.[role], roleNodes);
   };
   const world = await startWorld({
     ...machines,
     timeOf,
     system: {
       ports,
-      start,
+      start: buildCommands,
       readyOf,
-      startAll: (startOne) => startInOrder(system, layout, (id) => startOne(id).then(nodeAt), prepare),
+      startAll: (startOne) => startInOrder(system, layout, (id) => startOne(id).then(buildNode), prepareRole),
     },
   });
   return {
@@ -144,24 +155,29 @@ export async function startNodes<World extends Machines>(
     portVia: world.portVia,
     syncAll: () => world.syncAll(),
     joins,
-    nodes: nodes.map((id) => nodeAt(world.place(id))),
+    nodes: nodes.map((id) => buildNode(world.place(id))),
     stop: () => world.stop(),
     seemIndependent: () => mayBeIndependent && world.nodesOnlyAccept(),
   };
 }
 
-/** Resolves relative paths, because each program runs in its own folder. */
-export function programsOf(given: Command | readonly Program[] | undefined, folder: string): NodeCommand[] {
-  if (typeof given !== 'object' || given === null)
-    throw new Error(`command returned ${JSON.stringify(given)}, not ${COMMAND}`);
+/**
+ * Validates what `command` returned, and turns it into a list of programs. Relative paths are resolved against
+ * `folder`, because each program runs in its node's directory.
+ */
+export function resolvePrograms(result: Command | readonly Program[] | undefined, folder: string): NodeCommand[] {
+  if (typeof result !== 'object' || result === null)
+    throw new Error(`command returned ${JSON.stringify(result)}, not ${EXPECTED_COMMAND}`);
   const programs = (
-    Array.isArray(given) && typeof given[0] !== 'object' ? [{ command: given }] : [given].flat()
+    Array.isArray(result) && typeof result[0] !== 'object' ? [{ command: result }] : [result].flat()
   ) as Program[];
-  if (!programs.every(isProgram)) throw new Error(`command returned ${describeUserValue(given)}, not ${COMMAND}`);
-  const placed = (part: string): string => (/^\.\.?\//.test(withSlashes(part)) ? path.resolve(folder, part) : part);
+  if (!programs.every(isProgram))
+    throw new Error(`command returned ${describeUserValue(result)}, not ${EXPECTED_COMMAND}`);
+  const resolveIfRelative = (arg: string): string =>
+    /^\.\.?\//.test(withSlashes(arg)) ? path.resolve(folder, arg) : arg;
   return programs.map(({ command, env, environment, ...rest }: Program) => ({
     ...rest,
-    command: command.map((part) => placed(String(part))),
+    command: command.map((arg) => resolveIfRelative(String(arg))),
     environment: Object.fromEntries(
       Object.entries({ ...env, ...environment }).map(([name, value]) => [name, value?.toString()]),
     ),
@@ -169,11 +185,11 @@ export function programsOf(given: Command | readonly Program[] | undefined, fold
 }
 
 function isProgram(program: Program | undefined): boolean {
-  return Array.isArray(program?.command) && program.command.length > 0 && program.command.every(isWord);
+  return Array.isArray(program?.command) && program.command.length > 0 && program.command.every(isValidArgument);
 }
 
 /** A boolean, a URL or a list of peers makes sense as text too. */
-function isWord(word: unknown): boolean {
-  if (typeof word === 'string') return true;
-  return typeof word !== 'function' && !/^(?:undefined|null|NaN|\[object .*)$/.test(String(word));
+function isValidArgument(arg: unknown): boolean {
+  if (typeof arg === 'string') return true;
+  return typeof arg !== 'function' && !/^(?:undefined|null|NaN|\[object .*)$/.test(String(arg));
 }

@@ -1,4 +1,7 @@
-/** The nodes of a trial as the adapter of a system file uses them, wherever they run. */
+/**
+ * The types through which adapter.ts uses the started nodes of a system file, whether they are real processes,
+ * simulated ones or an existing cluster.
+ */
 
 import type { NodeId, Restarts, World } from '../../world/world.ts';
 import type { Node } from './system.ts';
@@ -12,21 +15,21 @@ export interface NodeControl extends Pick<World, 'clock' | 'nodes' | 'view' | 'c
 export type PortVia = (home: NodeId, port: number) => number | undefined;
 
 /** For each node that was emptied and is not yet back: the members that it joins, itself included. */
-export type Joins = Map<NodeId, readonly NodeId[]>;
+export type RejoiningNodes = Map<NodeId, readonly NodeId[]>;
 
 /** What is the same for all nodes of a trial. */
-export type Common = Pick<Node, 'trial' | 'options' | 'workload'>;
+export type SharedNodeFields = Pick<Node, 'trial' | 'options' | 'workload'>;
 
 export interface StartedNodes<Control extends NodeControl = World> {
   readonly world: Control;
   readonly nodes: readonly Node[];
-  /** What the nodes show as `joins`. */
-  readonly joins?: Joins;
+  /** The source of each node's `joins` field. */
+  readonly joins?: RejoiningNodes;
   /** `wasUsed` is false if the trial ended before its clients could write. */
   stop(wasUsed?: boolean): Promise<void>;
   /** Whether nothing so far suggests that the nodes talk to each other. */
   readonly seemIndependent?: () => boolean;
-  /** Absent if the addresses that `home` has for its peers do that. */
+  /** Absent if a client can simply use the addresses that its home node has for its peers. */
   readonly portVia?: PortVia | undefined;
   /** Makes everything durable that was written so far. */
   syncAll?(): Promise<void>;

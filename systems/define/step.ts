@@ -8,22 +8,22 @@ import type { Node, Role } from './system.ts';
 const STEP_TIMEOUT_MS = 60_000;
 
 /** Calls the `joinStep` of a system or a role for each of its nodes but the first. */
-export async function joinAll(
+export async function runJoinSteps(
   system: string,
   owner: Role | undefined,
   [first, ...others]: readonly Node[],
 ): Promise<void> {
   for (const node of others)
-    await step(system, `join for ${node.id}`, async () => owner?.joinStep?.(node, first as Node));
+    await runStep(system, `join for ${node.id}`, async () => owner?.joinStep?.(node, first as Node));
 }
 
 /**
- * Runs a function of the system file with a timeout. Rejects with an Error that names the function, and its place if
- * that is given.
+ * Runs a function of the system file with a timeout. Rejects with an Error that names the function, and its source
+ * location (`place`) if that is given.
  */
-export async function step<T>(system: string, name: string, act: () => Promise<T>, place?: string): Promise<T> {
+export async function runStep<T>(system: string, name: string, action: () => Promise<T>, place?: string): Promise<T> {
   try {
-    return await withTimeout(act(), STEP_TIMEOUT_MS, `it did not end within ${STEP_TIMEOUT_MS / 1000} s`);
+    return await withTimeout(action(), STEP_TIMEOUT_MS, `it did not end within ${STEP_TIMEOUT_MS / 1000} s`);
   } catch (error) {
     const data = { name, system, cause: messageOf(error), ...(place !== undefined && { place }) };
     throw new ReasonError(because('function-failed', data), { cause: error });

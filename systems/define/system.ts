@@ -271,7 +271,7 @@ export interface Client extends KnownOperations {
 
 // biome-ignore lint/suspicious/noExplicitAny: only the workload knows these types, and no other index signature accepts a class instance
 type Untyped = any;
-type Method = (...given: Untyped[]) => unknown;
+type Method = (...args: Untyped[]) => unknown;
 
 /** Like `Client`, but the parameters of an object literal's methods need no types. */
 type GivenClient =

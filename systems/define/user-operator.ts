@@ -1,30 +1,34 @@
-/** Adapts a user's `status` and `admin` functions to the Operator that faults use. */
+/**
+ * Adapts the `status` and `admin` functions of a user's system file to `Operator`, through which the nemesis finds
+ * leaders and requests membership changes, leadership transfers and compactions. It polls each running node's status,
+ * and records each change of role or term.
+ */
 
 import { because } from '../../history/reasons/reason.ts';
 import { describeUserValue, isResponse, messageOf } from '../../runtime/user-code/user-results.ts';
 import type { AdminAbility, AdminOrder, NodeStatus, Operator } from '../../world/operator.ts';
 import { type NodeId, requireNode, type WorldObserver } from '../../world/world.ts';
-import { bodyOf } from './client/call-outcome.ts';
-import { isMistake, NoStatusError } from './client/client-mistakes.ts';
+import { readResponseBody } from './client/call-outcome.ts';
+import { isUserCodeBug, NoStatusError } from './client/client-mistakes.ts';
 import { MemberChanges } from './member-changes.ts';
-import { functionOf } from './roles.ts';
-import type { Joins, NodeControl } from './started-nodes.ts';
+import { findRoleFunction } from './roles.ts';
+import type { NodeControl, RejoiningNodes } from './started-nodes.ts';
 import type { AnySystem, Node, NodeReport } from './system.ts';
 
-const ASK_EVERY_MS = 200;
+const POLL_INTERVAL_MS = 200;
 /** A node that does not answer within this time is asked again. */
-const ANSWER_MS = 2000;
+const STATUS_TIMEOUT_MS = 2000;
 
-export function orderAbilitiesOf({ admin, status, client }: AnySystem): AdminAbility[] {
+export function listAdminAbilities({ admin, status, client }: AnySystem): AdminAbility[] {
   // A client program says only at its start whether it answers `status`.
   const hasStatus = status !== undefined || typeof client === 'object';
-  const can: AdminAbility[] = [];
+  const abilities: AdminAbility[] = [];
   // Choosing a node to add or remove requires the leader's member list, which comes from `status`.
   if (admin?.remove !== undefined && (admin.add !== undefined || admin.startsEmpty) && hasStatus)
-    can.push('membership');
-  if (admin?.transfer !== undefined && hasStatus) can.push('transfer');
-  if (admin?.compact !== undefined) can.push('compact');
-  return can;
+    abilities.push('membership');
+  if (admin?.transfer !== undefined && hasStatus) abilities.push('transfer');
+  if (admin?.compact !== undefined) abilities.push('compact');
+  return abilities;
 }
 
 export class UserOperator implements Operator {
@@ -35,16 +39,16 @@ export class UserOperator implements Operator {
   readonly #system: AnySystem;
   readonly #world: NodeControl;
   readonly #nodes: ReadonlyMap<NodeId, Node>;
-  readonly #reports = new Map<NodeId, NodeStatus>();
+  readonly #statuses = new Map<NodeId, NodeStatus>();
   /** The nodes for which `status` has ever answered. */
-  readonly answered = new Set<NodeId>();
+  readonly nodesWithStatus = new Set<NodeId>();
   readonly #shards = new Map<NodeId, string>();
   /** The groups in which some node has led. */
-  readonly #led = new Set<string>();
+  readonly #groupsWithLeader = new Set<string>();
   readonly #observer: WorldObserver;
   readonly #members: MemberChanges;
   /** What was wrong with the latest status, as long as none has had a role. Null once one has. */
-  #misunderstood: string | null | undefined;
+  #statusProblem: string | null | undefined;
   #timer: NodeJS.Timeout | null;
 
   constructor(
@@ -52,8 +56,8 @@ export class UserOperator implements Operator {
     world: NodeControl,
     nodes: readonly Node[],
     observer: WorldObserver,
-    abilities = orderAbilitiesOf(system),
-    joins: Joins = new Map(),
+    abilities = listAdminAbilities(system),
+    joins: RejoiningNodes = new Map(),
   ) {
     this.abilities = abilities;
     this.#observer = observer;
@@ -64,24 +68,24 @@ export class UserOperator implements Operator {
       world,
       joins,
       node: (id) => this.#node(id),
-      membersSeenBy: async (node) => (await this.#reportOf(node))?.members ?? [],
+      membersSeenBy: async (node) => (await this.#fetchReport(node))?.members ?? [],
     });
-    const reporting = nodes.filter((node) => this.#statusOf(node) !== undefined);
-    const asked = new Map<NodeId, number>();
-    const askAll = (): void => {
+    const reporting = nodes.filter((node) => this.#findStatusFunction(node) !== undefined);
+    const pendingSinceMs = new Map<NodeId, number>();
+    const pollAll = (): void => {
       for (const node of reporting) {
         const { state } = world.view(node.id);
-        if (state !== 'running' && state !== 'paused') this.#reports.delete(node.id);
-        if (state !== 'running' || Date.now() - (asked.get(node.id) ?? 0) < ANSWER_MS) continue;
-        asked.set(node.id, Date.now());
-        void this.#askStatus(node).finally(() => {
-          asked.delete(node.id);
+        if (state !== 'running' && state !== 'paused') this.#statuses.delete(node.id);
+        if (state !== 'running' || Date.now() - (pendingSinceMs.get(node.id) ?? 0) < STATUS_TIMEOUT_MS) continue;
+        pendingSinceMs.set(node.id, Date.now());
+        void this.#pollStatus(node).finally(() => {
+          pendingSinceMs.delete(node.id);
           this.onChange();
         });
       }
       this.onChange();
     };
-    this.#timer = reporting.length === 0 ? null : setInterval(askAll, ASK_EVERY_MS).unref();
+    this.#timer = reporting.length === 0 ? null : setInterval(pollAll, POLL_INTERVAL_MS).unref();
   }
 
   stop(): void {
@@ -91,48 +95,54 @@ export class UserOperator implements Operator {
 
   /** Ends the trial if `status` has answered, but never with a role. No fault or rule has then known a leader. */
   requireStatus(): void {
-    if (typeof this.#misunderstood === 'string' && this.#timer !== null) this.#fail(this.#misunderstood);
+    if (typeof this.#statusProblem === 'string' && this.#timer !== null) this.#fail(this.#statusProblem);
   }
 
   status(node: NodeId): NodeStatus | null {
-    return this.#reports.get(node) ?? null;
+    return this.#statuses.get(node) ?? null;
   }
 
   unfinishedChange(): string | null {
-    return this.#members.unfinished();
+    return this.#members.describeUnfinishedJoin();
   }
 
+  /** Names the node's replication group by its role and shard. Each group has a leader of its own. */
   groupOf(id: NodeId): string {
     return [this.#node(id).role, this.#shards.get(id)].filter(Boolean).join(' ');
   }
 
-  /** One `status` may serve roles that never lead. */
+  /**
+   * A node with a role counts only once its group has had a leader, because roles that never lead may share the
+   * system's `status`.
+   */
   mayLead(id: NodeId): boolean {
     const node = this.#node(id);
-    return this.#statusOf(node) !== undefined && (node.role === '' || this.#led.has(this.groupOf(id)));
+    return (
+      this.#findStatusFunction(node) !== undefined && (node.role === '' || this.#groupsWithLeader.has(this.groupOf(id)))
+    );
   }
 
   ask(id: NodeId, order: AdminOrder, timeoutNs: number, done: Parameters<Operator['ask']>[3]): void {
-    let open = true;
+    let isPending = true;
     const answer = (accepted: boolean, message: string): void => {
-      if (!open) return;
-      open = false;
-      cancel();
+      if (!isPending) return;
+      isPending = false;
+      cancelTimer();
       done({ accepted, message, leader: null });
     };
-    const cancel = this.#world.clock.after(timeoutNs, () => answer(false, 'no answer in time'));
-    this.#carryOut(id, order, () => open).then(
+    const cancelTimer = this.#world.clock.after(timeoutNs, () => answer(false, 'no answer in time'));
+    this.#executeOrder(id, order, () => isPending).then(
       () => answer(true, 'accepted'),
       (error: unknown) => answer(false, messageOf(error)),
     );
   }
 
-  async #askStatus(node: Node): Promise<void> {
+  async #pollStatus(node: Node): Promise<void> {
     try {
-      const report = await this.#reportOf(node);
-      if (typeof report?.role === 'string') this.#misunderstood = null;
-      else if (report !== null && this.#misunderstood !== null)
-        this.#misunderstood = `it returned ${describeUserValue(report)}, not a status such as { role: 'leader', term: 3 }`;
+      const report = await this.#fetchReport(node);
+      if (typeof report?.role === 'string') this.#statusProblem = null;
+      else if (report !== null && this.#statusProblem !== null)
+        this.#statusProblem = `it returned ${describeUserValue(report)}, not a status such as { role: 'leader', term: 3 }`;
       if (
         report === undefined ||
         report === null ||
@@ -140,7 +150,7 @@ export class UserOperator implements Operator {
         this.#world.view(node.id).state !== 'running'
       )
         return;
-      this.answered.add(node.id);
+      this.nodesWithStatus.add(node.id);
       const { role, term = 0, members = [] } = report;
       if (
         this.#system.raft &&
@@ -152,37 +162,37 @@ export class UserOperator implements Operator {
       if (report.shard !== undefined && report.shard !== null) this.#shards.set(node.id, `shard ${report.shard}`);
       const group = this.groupOf(node.id);
       if (role === 'leader') {
-        this.#led.add(group);
-        this.#members.seen(members);
+        this.#groupsWithLeader.add(group);
+        this.#members.onMembersReported(members);
       }
-      const before = this.status(node.id);
-      if (typeof role === 'string' && (role !== before?.role || !Object.is(term, before.term))) {
-        const told = {
+      const previous = this.status(node.id);
+      if (typeof role === 'string' && (role !== previous?.role || !Object.is(term, previous.term))) {
+        const eventFields = {
           role,
           term: Number.isSafeInteger(report.term) ? term : null,
           commitIndex: null,
           appliedIndex: null,
           detail: group === '' ? null : { group },
         };
-        this.#observer.nodeEvent({ at: this.#world.clock.now(), node: node.id, kind: 'status', ...told });
+        this.#observer.nodeEvent({ at: this.#world.clock.now(), node: node.id, kind: 'status', ...eventFields });
       }
-      this.#reports.set(node.id, { role, term, voters: members, firstIndex: 0, lastIndex: 0, commitIndex: 0 });
+      this.#statuses.set(node.id, { role, term, voters: members, firstIndex: 0, lastIndex: 0, commitIndex: 0 });
     } catch (error) {
-      if (error instanceof NoStatusError && this.#misunderstood !== null) this.#misunderstood = error.message;
+      if (error instanceof NoStatusError && this.#statusProblem !== null) this.#statusProblem = error.message;
       // An unreachable node, such as a paused leader, keeps its last status.
-      if (!isMistake(error) || this.#timer === null) return;
+      if (!isUserCodeBug(error) || this.#timer === null) return;
       this.#fail(messageOf(error));
     }
   }
 
   /** In JavaScript, people return a `fetch` response here as they do in a client. */
-  async #reportOf(node: Node): Promise<NodeReport | undefined> {
-    const answer = await this.#statusOf(node)?.(node);
-    return isResponse(answer) ? ((await bodyOf(answer)) as unknown as NodeReport) : answer;
+  async #fetchReport(node: Node): Promise<NodeReport | undefined> {
+    const answer = await this.#findStatusFunction(node)?.(node);
+    return isResponse(answer) ? ((await readResponseBody(answer)) as unknown as NodeReport) : answer;
   }
 
-  #statusOf(node: Node): AnySystem['status'] {
-    return functionOf(this.#system, node.role, 'status');
+  #findStatusFunction(node: Node): AnySystem['status'] {
+    return findRoleFunction(this.#system, node.role, 'status');
   }
 
   #fail(cause: string): void {
@@ -190,7 +200,7 @@ export class UserOperator implements Operator {
     this.#observer.failure(because('function-failed', { name: 'status', system: this.#system.name, cause }), null);
   }
 
-  async #carryOut(id: NodeId, order: AdminOrder, isWanted: () => boolean): Promise<void> {
+  async #executeOrder(id: NodeId, order: AdminOrder, isWanted: () => boolean): Promise<void> {
     const { admin = {} } = this.#system;
     const node = this.#node(id);
     switch (order.order) {

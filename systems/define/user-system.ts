@@ -8,71 +8,71 @@ import { remoteCapabilities } from '../../world/remote/world.ts';
 import { traitsOf } from '../../world/traits.ts';
 import type { World } from '../../world/world.ts';
 import {
-  inRealTime,
+  createRealTimeRun,
   type StartPlan,
   type SystemObserver,
   type SystemRun,
   type TrialSystem,
 } from '../running-system.ts';
-import { startAdapter, type WrittenSystem } from './adapter.ts';
-import { operationsOf } from './client/user-client.ts';
+import { type LoadedSystem, startAdapter } from './adapter.ts';
+import { listOperations } from './client/user-client.ts';
 import { useExistingCluster } from './existing-cluster.ts';
-import { statedHoldMs } from './hold-time.ts';
-import { optionsSchema } from './options.ts';
-import { layoutOf, NODES_OF_ROLES_MAX } from './roles.ts';
+import { resolveHoldMs } from './hold-time.ts';
+import { buildOptionsSchema } from './options.ts';
+import { buildRoleLayout, NODES_OF_ROLES_MAX } from './roles.ts';
 import type { SystemSource } from './simulator/source.ts';
 import { hasLinks, startNodes } from './start-nodes.ts';
 import type { AnySystem, Client, Node, System } from './system.ts';
-import { orderAbilitiesOf } from './user-operator.ts';
+import { listAdminAbilities } from './user-operator.ts';
 
-const NODES = 3;
+const DEFAULT_NODE_COUNT = 3;
 
 /** A built-in system. Its clients connect lazily, so their operations can be listed without a server. */
-export function builtInSystem(system: System, driver: string): TrialSystem {
-  const options = optionsSchema(system.options ?? {}).parse({});
-  const nowhere = { id: 'n1', nodes: ['n1'], urls: [], options } as unknown as Parameters<System['client']>[0];
-  const operations = operationsOf(system.client(nowhere) as Client);
-  const known = userSystem(system, '.', undefined, { is: 'built-in', name: system.name, driver });
-  return { ...known, operations, given: (options) => ({ ...known, ...known.given?.(options), operations }) };
+export function adaptBuiltInSystem(system: System, driver: string): TrialSystem {
+  const options = buildOptionsSchema(system.options ?? {}).parse({});
+  const stubNode = { id: 'n1', nodes: ['n1'], urls: [], options } as unknown as Parameters<System['client']>[0];
+  const operations = listOperations(system.client(stubNode) as Client);
+  const adapted = userSystem(system, '.', undefined, { is: 'built-in', name: system.name, driver });
+  return { ...adapted, operations, given: (options) => ({ ...adapted, ...adapted.given?.(options), operations }) };
 }
 
 /** `folder` contains the system file; relative paths resolve against it. The simulator needs a `source`. */
 export function userSystem(system: AnySystem, folder: string, file?: string, source?: SystemSource): TrialSystem {
-  const roles = layoutOf(system);
-  const count = system.urls?.length ?? system.nodes ?? roles?.flatMap(({ nodes }) => nodes).length;
-  const parts = [system, ...Object.values(system.roles ?? {})];
+  const roles = buildRoleLayout(system);
+  const nodeCount = system.urls?.length ?? system.nodes ?? roles?.flatMap(({ nodes }) => nodes).length;
+  const systemAndRoles = [system, ...Object.values(system.roles ?? {})];
   const hasClientProgram = typeof system.client === 'object';
   const capabilities = capabilitiesOf(system);
-  const whyNotSimulated = refusalOfSimulator(system, source);
+  const whyNotSimulated = whyNoSimulator(system, source);
   return {
     name: system.name,
     summary: system.summary ?? '',
     size: {
-      usual: count ?? NODES,
-      isFixed: (count ?? system.namedNodes) !== undefined,
+      usual: nodeCount ?? DEFAULT_NODE_COUNT,
+      isFixed: (nodeCount ?? system.namedNodes) !== undefined,
       named: system.namedNodes,
       ...(roles && { max: NODES_OF_ROLES_MAX }),
     },
     roles,
     hasClientProgram,
-    options: optionsSchema(system.options ?? {}, system),
+    options: buildOptionsSchema(system.options ?? {}, system),
     // A client program says only at its start whether it answers `status`.
-    hasStatus: hasClientProgram || parts.some(({ status }) => status !== undefined),
-    hasTime: parts.some(({ time }) => time !== undefined),
+    hasStatus: hasClientProgram || systemAndRoles.some(({ status }) => status !== undefined),
+    hasTime: systemAndRoles.some(({ time }) => time !== undefined),
     ownFaults: system.faults,
     unsupportedFaults: system.unsupportedFaults,
-    holdMs: (options) => statedHoldMs(system, options),
+    holdMs: (options) => resolveHoldMs(system, options),
     syncsWithFsync: system.syncsWithFsync,
     recoveryMs: system.recoveryMs,
     startMs: system.startMs,
     given: (options) => {
       const urls = system.urlsGiven?.(options);
       // The user's cluster may be in use, so clients touch only their own keys and admin operations are disabled.
-      const given = userSystem(urls === undefined ? system : { ...system, urls, admin: {} }, folder, file, source);
+      const configured = userSystem(urls === undefined ? system : { ...system, urls, admin: {} }, folder, file, source);
       const failoverMs =
         typeof system.failoverMs === 'function' ? Math.round(system.failoverMs(options)) : system.failoverMs;
       const existingCluster = urls === undefined ? system.urls && 'file' : 'option';
-      return { ...given, failoverMs, promises: { isolation: system.isolation?.(options) }, existingCluster };
+      return { ...configured, failoverMs, promises: { isolation: system.isolation?.(options) }, existingCluster };
     },
     worlds: {
       processes: capabilities,
@@ -83,24 +83,24 @@ export function userSystem(system: AnySystem, folder: string, file?: string, sou
     usesNetworkMode: system.urls === undefined,
     needsNamespaces: system.urls === undefined && system.network === 'namespaces',
     replicates: system.raft === true || capabilities.has('membership'),
-    async start(given, settings, observer, watching) {
-      const plan = { ...given, startMs: given.startMs ?? system.startMs };
+    async start(requestedPlan, settings, observer, watchOptions) {
+      const plan = { ...requestedPlan, startMs: requestedPlan.startMs ?? system.startMs };
       if (source === undefined || traitsOf(plan).hasRealTime)
         return startOnProcesses({ system, folder, file }, plan, settings.options, observer);
       const { startSimulated } = await import('./simulator/start.ts');
-      return startSimulated(system, source, plan, settings, observer, watching);
+      return startSimulated(system, source, plan, settings, observer, watchOptions);
     },
   };
 }
 
 function capabilitiesOf(system: AnySystem): ReadonlySet<Capability> {
-  const orders = orderAbilitiesOf(system);
-  if (system.urls !== undefined) return new Set([...remoteCapabilities(system), ...orders]);
+  const adminAbilities = listAdminAbilities(system);
+  if (system.urls !== undefined) return new Set([...remoteCapabilities(system), ...adminAbilities]);
   const links: Capability[] = hasLinks(system) ? ['links', ...BYTE_LINK_ABILITIES] : [];
-  return new Set([...links, ...MACHINE_CAPABILITIES, 'clients', ...orders]);
+  return new Set([...links, ...MACHINE_CAPABILITIES, 'clients', ...adminAbilities]);
 }
 
-function refusalOfSimulator({ urls, network }: AnySystem, source: SystemSource | undefined): string | undefined {
+function whyNoSimulator({ urls, network }: AnySystem, source: SystemSource | undefined): string | undefined {
   if (urls !== undefined) return 'an existing cluster cannot be simulated';
   if (network === 'namespaces' || hasPrivateNetwork()) return 'the simulator has no network namespaces';
   if (source !== undefined) return undefined;
@@ -108,18 +108,18 @@ function refusalOfSimulator({ urls, network }: AnySystem, source: SystemSource |
 }
 
 async function startOnProcesses(
-  written: WrittenSystem,
+  loaded: LoadedSystem,
   plan: StartPlan,
   options: Node['options'],
   observer: SystemObserver,
 ): Promise<SystemRun> {
-  const { system, folder } = written;
-  const { running, stop } = await startAdapter<World>(written, plan, options, observer, (common) =>
+  const { system, folder } = loaded;
+  const { running, stop } = await startAdapter<World>(loaded, plan, options, observer, (sharedFields) =>
     system.urls === undefined
-      ? startNodes(system, folder, plan, common, observer, (machines) =>
+      ? startNodes(system, folder, plan, sharedFields, observer, (machines) =>
           startMachineWorld(machines, observer, hasLinks(system)),
         )
-      : useExistingCluster(system, system.urls, common, observer, plan.startMs),
+      : useExistingCluster(system, system.urls, sharedFields, observer, plan.startMs),
   );
-  return inRealTime(running, stop);
+  return createRealTimeRun(running, stop);
 }

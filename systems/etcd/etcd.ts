@@ -1,9 +1,9 @@
 /** etcd, either installed on this machine or an existing cluster (`--set url=http://…,http://…`). */
 
 import { setTimeout as wait } from 'node:timers/promises';
-import { type AddressForm, checkedUrls, refuseServerSetting } from '../address.ts';
+import { type AddressForm, parseUrlList, requireUnsetWithUrl } from '../address.ts';
 import { type Cluster, defineSystem } from '../define/system.ts';
-import { installedServer, withoutVariables } from '../installed-server.ts';
+import { requireInstalledServer, unsetVariables } from '../installed-server.ts';
 import { etcdClient } from './client.ts';
 import { untilServing } from './first-request.ts';
 import { askGateway, base64, type Endpoint, tellsVersion } from './gateway.ts';
@@ -27,7 +27,7 @@ export const etcd = defineSystem<typeof options>({
   summary: 'a key-value store on three or more nodes, replicated by Raft',
   options,
   urlsGiven: ({ url, fsync }) => {
-    refuseServerSetting('fsync', url !== '' && fsync === 'off');
+    requireUnsetWithUrl('fsync', url !== '' && fsync === 'off');
     return urlsIn(url);
   },
   unsupportedFaults: { clock: 'the shift does not reach Go programs' },
@@ -39,7 +39,7 @@ export const etcd = defineSystem<typeof options>({
     const { data, cluster, state } = beginningOf(node);
     const clients = `http://${host}:${ports.client}`;
     const command = [
-      installedServer('etcd', 'etcd-server', 'etcd'),
+      requireInstalledServer('etcd', 'etcd-server', 'etcd'),
       ...['--name', id, '--data-dir', `${directory}/${data}`],
       ...['--listen-client-urls', clients, '--advertise-client-urls', clients],
       ...['--listen-peer-urls', `http://${host}:${ports.peer}`],
@@ -49,7 +49,7 @@ export const etcd = defineSystem<typeof options>({
       ...(node.options.fsync === 'off' ? ['--unsafe-no-fsync'] : []),
       ...['--logger', 'zap', '--log-outputs', 'stderr', '--log-level', 'warn'],
     ];
-    return { command, environment: withoutVariables(/^ETCD_(?!UNSUPPORTED_ARCH)/) };
+    return { command, environment: unsetVariables(/^ETCD_(?!UNSUPPORTED_ARCH)/) };
   },
   // A new member asks each peer whether it has joined before, and waits a second for every one that is just starting,
   // too.
@@ -93,7 +93,7 @@ export const etcd = defineSystem<typeof options>({
 });
 
 function urlsIn(list: string): string[] | undefined {
-  return list === '' ? undefined : checkedUrls(list, FORM).map((url) => url.replace(/[/?]+$/, ''));
+  return list === '' ? undefined : parseUrlList(list, FORM).map((url) => url.replace(/[/?]+$/, ''));
 }
 
 interface Status {

@@ -2,7 +2,7 @@
 
 import { setTimeout as wait } from 'node:timers/promises';
 import type { Cluster, Node } from '../define/system.ts';
-import { type Remedies, withRemedy } from '../remedy.ts';
+import { describeWithRemedy, type Remedies } from '../remedy.ts';
 import { askGateway, base64 } from './gateway.ts';
 
 /**
@@ -53,6 +53,6 @@ async function tryRead(node: Node): Promise<{ readonly cluster?: string; readonl
     const { header } = await askGateway<{ header: { cluster_id: string } }>(node, 'kv/range', { key }, ANSWER_MS);
     return { cluster: header.cluster_id };
   } catch (error) {
-    return { problem: `${node.url}: ${withRemedy(error, REMEDIES)}` };
+    return { problem: `${node.url}: ${describeWithRemedy(error, REMEDIES)}` };
   }
 }

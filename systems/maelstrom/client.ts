@@ -3,7 +3,7 @@
 import type { Completion, Invocation, Json } from '../../history/operation.ts';
 import { MS } from '../../history/time-units.ts';
 import type { Clock, NodeId } from '../../world/world.ts';
-import type { Answer, Connection } from '../running-system.ts';
+import type { ClientAnswer, Connection } from '../running-system.ts';
 import { completionOf, logKeyOf, pollRequest, type Request, requestOf } from './requests.ts';
 import type { Reply, Router } from './router.ts';
 
@@ -44,8 +44,8 @@ export class MaelstromClient implements Connection {
   invoke(
     operation: Invocation,
     timeoutNs: number,
-    done: (answer: Answer) => void,
-    late?: (answer: Answer) => void,
+    done: (answer: ClientAnswer) => void,
+    late?: (answer: ClientAnswer) => void,
   ): void {
     const { clock, isReady } = this.#context;
     const node = this.#node;

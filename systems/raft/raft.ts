@@ -21,8 +21,15 @@ import { ADMIN_ABILITIES, type AdminOrder, type Operator } from '../../world/ope
 import { WORLD_MARKS } from '../../world/simulator/marks.ts';
 import { traitsOf } from '../../world/traits.ts';
 import { type HostedSystem, startHosted } from '../hosted-system.ts';
-import { checkingLeaders } from '../one-leader.ts';
-import type { Answer, Canary, ClientIdentity, Connection, RunningSystem, TrialSystem } from '../running-system.ts';
+import { withElectionSafetyCheck } from '../one-leader.ts';
+import type {
+  Canary,
+  ClientAnswer,
+  ClientIdentity,
+  Connection,
+  RunningSystem,
+  TrialSystem,
+} from '../running-system.ts';
 import { operate, RAFT_OPERATIONS } from './operations.ts';
 import { padded } from './padding.ts';
 import type { Padding, RaftSettings } from './settings.ts';
@@ -82,7 +89,7 @@ export const raft: TrialSystem = {
         new RaftCluster(world, plan.seed, settings.attemptTimeoutMs, clientsKeepLeader, settings.simulation),
     };
     // In the simulator, the invariant checker does this.
-    const checking = checkingLeaders(observer, watching.invariants && hasRealTime);
+    const checking = withElectionSafetyCheck(observer, watching.invariants && hasRealTime);
     return startHosted(hosted, plan, settings, checking, watching);
   },
 };
@@ -193,7 +200,7 @@ export class RaftCluster implements RunningSystem {
   }
 }
 
-function answerOf(outcome: CommandOutcome): Answer {
+function answerOf(outcome: CommandOutcome): ClientAnswer {
   const { node } = outcome;
   if (outcome.outcome === 'ok') return { outcome: 'ok', result: outcome.result, error: null, node };
   return { outcome: outcome.outcome, result: null, error: outcome.error, node };

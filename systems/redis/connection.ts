@@ -4,9 +4,9 @@
  */
 
 import { isIP } from 'node:net';
-import { type Address, readCertificates } from '../address.ts';
+import { readCertificates, type ServerAddress } from '../address.ts';
 import { NotDone } from '../define/system.ts';
-import { type Remedies, withRemedy } from '../remedy.ts';
+import { describeWithRemedy, type Remedies } from '../remedy.ts';
 
 export type Reply = string | number | null | readonly Reply[] | ErrorReply;
 
@@ -23,7 +23,7 @@ const REFUSALS = new Set([
 ]);
 
 export type Command = readonly (string | number)[];
-export type Server = Pick<Address, 'host' | 'port'> & Partial<Address>;
+export type Server = Pick<ServerAddress, 'host' | 'port'> & Partial<ServerAddress>;
 
 export interface RedisConnection {
   readonly isOpen: boolean;
@@ -61,7 +61,7 @@ export async function openConnection({ scheme, host, port, parameters = {} }: Se
   let cause: unknown;
   client.on('error', (error) => (cause ??= error));
   await client.connect().catch((error: unknown) => {
-    throw new NotDone(withRemedy(cause ?? error, REMEDIES));
+    throw new NotDone(describeWithRemedy(cause ?? error, REMEDIES));
   });
   // A TLS alert leaves the socket open, and the driver listens for only one error.
   const socket = client.stream.on('error', () => socket.destroy());
@@ -77,13 +77,13 @@ export async function openConnection({ scheme, host, port, parameters = {} }: Se
     ask: (...commands) =>
       socket.writable
         ? Promise.all(commands.map(send))
-        : Promise.reject(new NotDone(cause ? withRemedy(cause, []) : 'the connection is closed')),
+        : Promise.reject(new NotDone(cause ? describeWithRemedy(cause, []) : 'the connection is closed')),
     close: () => void socket.destroy(),
   };
 }
 
 /** `parameters` are those of the address. */
-export function tlsOptions(host: string, { cacert: ca, cert, key }: Address['parameters']) {
+export function tlsOptions(host: string, { cacert: ca, cert, key }: ServerAddress['parameters']) {
   return { ...(isIP(host) === 0 && { servername: host }), ...readCertificates({ ca, cert, key }) };
 }
 

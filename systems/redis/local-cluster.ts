@@ -6,7 +6,7 @@
 import { existsSync, writeFileSync } from 'node:fs';
 import { setTimeout as pause } from 'node:timers/promises';
 import type { NodeReport, Program } from '../define/system.ts';
-import { installedServer } from '../installed-server.ts';
+import { requireInstalledServer } from '../installed-server.ts';
 import { type Command, call, fieldsOf, openConnection, type Reply } from './connection.ts';
 import type { RedisNode } from './options.ts';
 
@@ -15,7 +15,7 @@ const NAME = 'ordeal';
 const FORM_MS = 50_000;
 
 export function programsOf(node: RedisNode): Program[] {
-  const server = installedServer('redis-server', 'redis-server', 'redis');
+  const server = requireInstalledServer('redis-server', 'redis-server', 'redis');
   // Redis takes the absolute path of its config file as a pattern, and silently uses its defaults if nothing matches.
   const folder = /[*?[]/.test(node.directory) ? '/proc/self/cwd' : node.directory;
   if (!existsSync(folder))

@@ -3,9 +3,9 @@
  */
 
 import { withTimeout } from '../../runtime/with-timeout.ts';
-import { addressOf, hostAndPort } from '../address.ts';
+import { formatHostAndPort, parseAddress } from '../address.ts';
 import { type ClientAccess, NotDone } from '../define/system.ts';
-import { type Remedies, withRemedy } from '../remedy.ts';
+import { describeWithRemedy, type Remedies } from '../remedy.ts';
 import {
   answered,
   type Command,
@@ -46,12 +46,12 @@ export class MasterConnection {
   constructor(node: RedisNode & ClientAccess) {
     this.#node = node;
     this.#isOurs = node.options.url === '';
-    this.#seeds = this.#isOurs ? [] : [...new Set([node.url, ...node.urls])].map(addressOf);
+    this.#seeds = this.#isOurs ? [] : [...new Set([node.url, ...node.urls])].map(parseAddress);
   }
 
   async ask(...commands: readonly Command[]): Promise<readonly Reply[]> {
     const connection = await this.#connected().catch((error: unknown) => {
-      throw new NotDone(withRemedy(error, this.#isOurs ? [] : REMEDIES));
+      throw new NotDone(describeWithRemedy(error, this.#isOurs ? [] : REMEDIES));
     });
     return connection.ask(...commands);
   }
@@ -83,7 +83,7 @@ export class MasterConnection {
       if (known !== null) return known.connection;
       throw new Error(`no master found: ${(error as Error).message}`);
     }
-    const address = hostAndPort(server);
+    const address = formatHostAndPort(server);
     if (known?.address === address) return known.connection;
     this.#master?.connection.close();
     const connection = await this.#open(server);
@@ -109,11 +109,11 @@ export class MasterConnection {
     const sentinel = { host, port: ports.sentinel as number };
     if (!this.#seed?.isOpen) this.#seed = await this.#open(sentinel);
     const found = await masterAsSeenBy(this.#seed, sentinel);
-    const master = nodes.find((node) => sharedAddress(node, 'server') === hostAndPort(found));
+    const master = nodes.find((node) => sharedAddress(node, 'server') === formatHostAndPort(found));
     if (master === undefined) return found;
     turnsTo(master);
     // Nodes reach each other through addresses that faults can cut; clients connect directly.
-    return addressOf(urls[nodes.indexOf(master)] as string);
+    return parseAddress(urls[nodes.indexOf(master)] as string);
   }
 
   async #askAnySeed(): Promise<Server> {
@@ -129,11 +129,11 @@ export class MasterConnection {
           return masterAsSeenBy(connection, seed);
         };
         const found = await withTimeout(asking(), DISCOVERY_MS, 'no answer');
-        const master = nodes.find((node) => sharedAddress(node) === hostAndPort(found));
+        const master = nodes.find((node) => sharedAddress(node) === formatHostAndPort(found));
         if (master !== undefined) turnsTo(master);
         return found;
       } catch (error) {
-        problems.push(`${hostAndPort(seed)}: ${withRemedy(error, [])}`);
+        problems.push(`${formatHostAndPort(seed)}: ${describeWithRemedy(error, [])}`);
         this.#seed?.close();
         this.#seeds.push(...this.#seeds.splice(0, 1));
       }

@@ -1,6 +1,6 @@
 /** The `--set` options of Redis. */
 
-import { type AddressForm, addressOf, checkedUrls, refuseServerSetting } from '../address.ts';
+import { type AddressForm, parseAddress, parseUrlList, requireUnsetWithUrl } from '../address.ts';
 import type { Node } from '../define/system.ts';
 
 export const options = {
@@ -32,10 +32,10 @@ export function urlsGiven({
     throw new Error(
       'min-replicas cannot be used with url, because Ordeal does not reconfigure your server: set min-replicas-to-write there',
     );
-  refuseServerSetting('appendfsync', appendfsync !== 'auto');
-  const urls = checkedUrls(url, FORM);
+  requireUnsetWithUrl('appendfsync', appendfsync !== 'auto');
+  const urls = parseUrlList(url, FORM);
   const shared: { [name: string]: string } = {};
-  for (const { scheme, path, parameters } of urls.map(addressOf))
+  for (const { scheme, path, parameters } of urls.map(parseAddress))
     for (const [name, value] of Object.entries({ scheme, ...(path !== '' && { database: path }), ...parameters })) {
       shared[name] ??= value;
       if (shared[name] !== value) throw new Error(`url: the addresses differ in their ${name}`);

@@ -2,9 +2,9 @@
 
 import { isIP } from 'node:net';
 import type { Connection, ConnectionOptions } from 'mysql2/promise';
-import { type Address, type AddressForm, addressOf, checkedUrl } from '../address.ts';
+import { type AddressForm, parseAddress, requireValidUrl, type ServerAddress } from '../address.ts';
 import type { Node } from '../define/system.ts';
-import { type Remedies, withRemedy } from '../remedy.ts';
+import { describeWithRemedy, type Remedies } from '../remedy.ts';
 import { connectWithTls, type TlsMode, tlsMode } from './tls.ts';
 
 const FORM: AddressForm = {
@@ -27,15 +27,16 @@ const REMEDIES: Remedies = [
 ];
 
 export function mariadbUrl(text: string): string {
-  const url = checkedUrl(text, FORM);
-  const address = addressOf(url);
+  const url = requireValidUrl(text, FORM);
+  const address = parseAddress(url);
   // The driver compares only names with a certificate.
   if (modeOf(address) === 'verify-full' && isIP(address.host) !== 0)
     throw new Error('url: ssl-mode=VERIFY_IDENTITY needs a host name, not an IP address');
   return url;
 }
 
-const modeOf = ({ parameters }: Address): TlsMode => tlsMode('ssl-mode', parameters['ssl-mode'] ?? 'PREFERRED', MODES);
+const modeOf = ({ parameters }: ServerAddress): TlsMode =>
+  tlsMode('ssl-mode', parameters['ssl-mode'] ?? 'PREFERRED', MODES);
 
 export async function connected({
   host,
@@ -44,7 +45,7 @@ export async function connected({
   options,
 }: Pick<Node, 'host' | 'port' | 'url' | 'options'>): Promise<Connection> {
   if (options.url === '') return open({ host, port, user: 'root', database: 'mysql' });
-  const address = addressOf(url);
+  const address = parseAddress(url);
   const { 'ssl-ca': ca, 'ssl-cert': cert, 'ssl-key': key, allowPublicKeyRetrieval } = address.parameters;
   return connectWithTls(modeOf(address), { ca, cert, key }, (ssl) =>
     open({
@@ -57,7 +58,7 @@ export async function connected({
       ...(ssl && { ssl }),
     }),
   ).catch((error: unknown) => {
-    throw new Error(withRemedy(error, REMEDIES));
+    throw new Error(describeWithRemedy(error, REMEDIES));
   });
 }
 

@@ -7,9 +7,9 @@
 import type { Connection } from 'mysql2/promise';
 import type { Json } from '../../history/operation.ts';
 import { requirePlatformFeature } from '../../runtime/platform.ts';
-import { refuseServerSetting } from '../address.ts';
+import { requireUnsetWithUrl } from '../address.ts';
 import { defineSystem, type Node, NotDone } from '../define/system.ts';
-import { installedServer, withoutVariables } from '../installed-server.ts';
+import { requireInstalledServer, unsetVariables } from '../installed-server.ts';
 import { CONNECTIONS_MAX, type SqlConnection, sqlClient } from './client.ts';
 import { connected, mariadbUrl } from './mariadb-connection.ts';
 
@@ -58,15 +58,15 @@ export const mariadb = defineSystem({
   options,
   urlsGiven: ({ url, 'flush-log-at-commit': flush = 'auto', binlog = 'auto' }) => {
     if (url === '') return undefined;
-    refuseServerSetting('flush-log-at-commit', flush !== 'auto');
-    refuseServerSetting('binlog', binlog !== 'auto');
+    requireUnsetWithUrl('flush-log-at-commit', flush !== 'auto');
+    requireUnsetWithUrl('binlog', binlog !== 'auto');
     return [mariadbUrl(url)];
   },
   command: ({ nodes, directory, host, port, options: { 'flush-log-at-commit': flush, binlog }, syncsMatter }) => {
     requirePlatformFeature('shell', 'MariaDB without --set url=…');
     if (nodes.length > 1) throw new Error('MariaDB is tested as one server: leave out --nodes');
     const programs = ['mariadb-install-db', 'mariadbd'].map((name) =>
-      installedServer(name, 'mariadb-server', 'mariadb'),
+      requireInstalledServer(name, 'mariadb-server', 'mariadb'),
     );
     const flushing = flush === 'auto' ? (syncsMatter ? '1' : '2') : flush;
     const hasBinlog = binlog === 'auto' ? flushing === '1' : binlog === 'on';
@@ -83,7 +83,7 @@ export const mariadb = defineSystem({
     ];
     return {
       command: ['sh', '-c', START, `${directory}/data`, ...programs, ...settings],
-      environment: withoutVariables(/^(?:MYSQL|MARIADB)/),
+      environment: unsetVariables(/^(?:MYSQL|MARIADB)/),
     };
   },
   ready: (server) => connected(server).then((connection) => connection.destroy()),

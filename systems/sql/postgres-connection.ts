@@ -4,9 +4,9 @@
  */
 
 import type { Client, ClientConfig } from 'pg';
-import { type AddressForm, addressOf, checkedUrl } from '../address.ts';
+import { type AddressForm, parseAddress, requireValidUrl } from '../address.ts';
 import type { Node } from '../define/system.ts';
-import { type Remedies, withRemedy } from '../remedy.ts';
+import { describeWithRemedy, type Remedies } from '../remedy.ts';
 import { connectWithTls, tlsMode } from './tls.ts';
 
 const FORM: AddressForm = {
@@ -41,8 +41,8 @@ const REMEDIES: Remedies = [
 const CONNECT_SECONDS = 10;
 
 export function postgresUrl(text: string): string {
-  const url = checkedUrl(text, FORM);
-  const { host, parameters } = addressOf(url);
+  const url = requireValidUrl(text, FORM);
+  const { host, parameters } = parseAddress(url);
   if (host !== '' && 'host' in parameters) throw new Error('url: the host is given twice');
   tlsMode('sslmode', parameters.sslmode ?? 'prefer', MODES);
   if (!process.env.PGPORT || new URL(url).port !== '' || host === '') return url;
@@ -66,7 +66,7 @@ export async function connected({
       sslnegotiation: 'postgres',
       options: ' ',
     });
-  const { user, path, parameters, ...address } = addressOf(url);
+  const { user, path, parameters, ...address } = parseAddress(url);
   const setting = (name: string): string => parameters[name] ?? process.env[`PG${name.toUpperCase()}`] ?? '';
   const config = {
     host: address.host || setting('host'),
@@ -85,7 +85,7 @@ export async function connected({
     return open({ ...config, ssl: tls !== null && { ...tls, ...identity } });
   }).catch((error: Error) => {
     const isMissing = /password must be a/.test(error.message);
-    throw new Error(withRemedy(isMissing ? new Error('the server asks for a password') : error, REMEDIES));
+    throw new Error(describeWithRemedy(isMissing ? new Error('the server asks for a password') : error, REMEDIES));
   });
 }
 

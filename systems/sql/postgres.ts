@@ -6,9 +6,9 @@
 
 import type { QueryResult } from 'pg';
 import type { Json } from '../../history/operation.ts';
-import { refuseServerSetting } from '../address.ts';
+import { requireUnsetWithUrl } from '../address.ts';
 import { defineSystem, type Node, NotDone } from '../define/system.ts';
-import { withoutVariables } from '../installed-server.ts';
+import { unsetVariables } from '../installed-server.ts';
 import { CONNECTIONS_MAX, type SqlConnection, sqlClient } from './client.ts';
 import { connected, postgresUrl } from './postgres-connection.ts';
 import { postgresCommand, releaseSharedMemory } from './postgres-server.ts';
@@ -43,7 +43,7 @@ export const postgres = defineSystem({
   options,
   urlsGiven: ({ url, fsync = 'auto' }) => {
     if (url === '') return undefined;
-    refuseServerSetting('fsync', fsync !== 'auto');
+    requireUnsetWithUrl('fsync', fsync !== 'auto');
     return [postgresUrl(url)];
   },
   command: ({ nodes, directory, host, port, options, syncsMatter }) => {
@@ -60,7 +60,7 @@ export const postgres = defineSystem({
     return {
       command: postgresCommand(directory, ['-h', host, '-p', port, ...given]),
       // On macOS the server does not start without a locale.
-      environment: { ...withoutVariables(/^PG/), LC_ALL: 'C' },
+      environment: { ...unsetVariables(/^PG/), LC_ALL: 'C' },
     };
   },
   ready: async (server) => {

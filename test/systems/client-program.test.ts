@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { readLine } from '../../systems/define/client-program/protocol.ts';
+import { parseProgramLine } from '../../systems/define/client-program/protocol.ts';
 
 it.each<[string, object]>([
   ['\uFEFF{"id":7.0,"ok":null}\r', { is: 'reply', id: 7, outcome: 'ok', value: null }],
@@ -16,4 +16,4 @@ it.each<[string, object]>([
   ['{"ready":true}', { is: 'mistake' }],
   ['{"id":"a1","level":"info","msg":"connected"}', { is: 'log' }],
   ["{'id': 7, 'ok': None}", { is: 'log', resembles: 7 }],
-])('reads the line %s', (text, expected) => expect(readLine(text)).toMatchObject(expected));
+])('reads the line %s', (text, expected) => expect(parseProgramLine(text)).toMatchObject(expected));

@@ -3,7 +3,7 @@ import os from 'node:os';
 import path from 'node:path';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest';
 import type { Json } from '../../history/operation.ts';
-import type { Answer, Connection, SystemRun } from '../../systems/running-system.ts';
+import type { ClientAnswer, Connection, SystemRun } from '../../systems/running-system.ts';
 import { parseSpec } from '../../trial/spec/spec.ts';
 import { startSystem } from '../../trial/start-system.ts';
 import type { ProcessesWorld } from '../../world/processes/world.ts';
@@ -62,7 +62,7 @@ for (const { system, scheme, schema, server, said } of DATABASES)
     });
 
     const connect = ({ system } = run): Connection => system.connect({ client: 0, process: 0, home: 'n1' });
-    const txn = (connection: Connection, ...value: Json[]): Promise<Answer> =>
+    const txn = (connection: Connection, ...value: Json[]): Promise<ClientAnswer> =>
       new Promise((resolve) => connection.invoke({ f: 'txn', key: null, value }, 20_000_000_000, resolve));
 
     it('aborts one of two conflicting transactions, and reports a definite failure', async () => {

@@ -11,8 +11,8 @@ import type { NemesisContext } from '../../nemesis/fault.ts';
 import { changeVoters } from '../../nemesis/targets/voters.ts';
 import { NotDone } from '../../systems/define/system.ts';
 import { etcd } from '../../systems/etcd/etcd.ts';
-import { installedServer } from '../../systems/installed-server.ts';
-import type { Answer, SystemRun } from '../../systems/running-system.ts';
+import { requireInstalledServer } from '../../systems/installed-server.ts';
+import type { ClientAnswer, SystemRun } from '../../systems/running-system.ts';
 import { chooseDefaultFaults } from '../../trial/spec/possible-faults.ts';
 import { parseSpec } from '../../trial/spec/spec.ts';
 import { startSystem } from '../../trial/start-system.ts';
@@ -68,7 +68,7 @@ describe('a client of etcd', () => {
 });
 
 it('the error for a missing server includes the install command', () => {
-  expect(() => installedServer('no-such-server', 'some-package', 'some-formula')).toThrow(
+  expect(() => requireInstalledServer('no-such-server', 'some-package', 'some-formula')).toThrow(
     'no-such-server is not installed on this machine; on Debian and Ubuntu: apt-get install some-package; on macOS: brew install some-formula',
   );
 });
@@ -99,7 +99,7 @@ describe.skipIf(lacks('etcd'))('etcd', () => {
     fs.rmSync(directory, { recursive: true, force: true });
   });
 
-  const ask = (node: string, f: string, value: Json, { system } = run): Promise<Answer> =>
+  const ask = (node: string, f: string, value: Json, { system } = run): Promise<ClientAnswer> =>
     new Promise((resolve) => {
       const connection = system.connect({ client: 0, process: 0, home: node });
       connection.invoke({ f, key: 'x', value }, 2_000_000_000, (answer) => {
@@ -107,7 +107,7 @@ describe.skipIf(lacks('etcd'))('etcd', () => {
         resolve(answer);
       });
     });
-  const untilAnswered = (node: string, f: string, value: Json): Promise<Answer> =>
+  const untilAnswered = (node: string, f: string, value: Json): Promise<ClientAnswer> =>
     until(async () => {
       const answer = await ask(node, f, value);
       return answer.outcome === 'ok' && answer;

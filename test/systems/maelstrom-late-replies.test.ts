@@ -5,7 +5,7 @@ import type { Json } from '../../history/operation.ts';
 import { MemoryRecorder } from '../../history/store/memory-recorder.ts';
 import { MS } from '../../history/time-units.ts';
 import { between, draws } from '../../seed/draw.ts';
-import { CALM } from '../../systems/hosted-system.ts';
+import { FAULT_FREE_SIMULATION } from '../../systems/hosted-system.ts';
 import { MaelstromCluster } from '../../systems/maelstrom/cluster.ts';
 import type { Body } from '../../systems/maelstrom/message.ts';
 import { RaftMessages } from '../../systems/maelstrom/raft/messages.ts';
@@ -59,7 +59,7 @@ async function trialWith(late: Lateness, more: Partial<SpecInput> = {}, leastMs 
   const nodes = ['n0'];
   const idle = { onFrame() {}, onRequest() {}, status: () => ({ role: 'running', term: 0, voters: [] }) };
   const world = new SimulatedWorld(
-    { ...CALM, nodes, founders: nodes, seed, recordMessages: false, settings: {}, frames: 'share' },
+    { ...FAULT_FREE_SIMULATION, nodes, founders: nodes, seed, recordMessages: false, settings: {}, frames: 'share' },
     { ...observer, invariantBroken() {} },
     { createNode: () => idle, linkAbilities: [], usesHostDisks: false },
   );

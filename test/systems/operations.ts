@@ -2,7 +2,7 @@
 
 import { expect } from 'vitest';
 import type { Json } from '../../history/operation.ts';
-import type { Answer, RunningSystem } from '../../systems/running-system.ts';
+import type { ClientAnswer, RunningSystem } from '../../systems/running-system.ts';
 
 type Asked = readonly [f: string, key: string | null, value: Json, result: unknown];
 
@@ -30,7 +30,7 @@ export async function answersOf(system: RunningSystem): Promise<Asked[]> {
   const connection = system.connect({ client: 0, process: 0, home: 'n1' });
   const answers: Asked[] = [];
   for (const [f, key, value] of EXPECTED) {
-    const answer = await new Promise<Answer>((resolve) =>
+    const answer = await new Promise<ClientAnswer>((resolve) =>
       connection.invoke({ f, key, value }, 10_000_000_000, resolve),
     );
     answers.push([f, key, value, answer.error ?? answer.result]);

@@ -8,7 +8,7 @@ import type { Json } from '../../history/operation.ts';
 import { NotDone } from '../../systems/define/system.ts';
 import { call, fieldsOf, openConnection } from '../../systems/redis/connection.ts';
 import { askOnce } from '../../systems/redis/local-cluster.ts';
-import type { Answer, SystemRun } from '../../systems/running-system.ts';
+import type { ClientAnswer, SystemRun } from '../../systems/running-system.ts';
 import { parseSpec } from '../../trial/spec/spec.ts';
 import { startSystem } from '../../trial/start-system.ts';
 import type { ProcessesWorld } from '../../world/processes/world.ts';
@@ -78,7 +78,7 @@ describe.skipIf(lacks('redis-server'))('Redis with Sentinel', () => {
     const quiet = { nodeEvent() {}, logLine() {}, message() {}, invariantBroken() {}, failure() {} };
     return startSystem(parseSpec({ seed: 1, system: 'redis', options }), directory, quiet);
   };
-  const ask = (node: string, f: string, value: Json, { system } = run): Promise<Answer> =>
+  const ask = (node: string, f: string, value: Json, { system } = run): Promise<ClientAnswer> =>
     new Promise((resolve) => {
       const connection = system.connect({ client: 0, process: 0, home: node });
       connection.invoke({ f, key: 'x', value }, 2_000_000_000, (answer) => {

@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import type { Invocation, Json } from '../../history/operation.ts';
-import { operationsOf, UserConnection } from '../../systems/define/client/user-client.ts';
+import { listOperations, UserConnection } from '../../systems/define/client/user-client.ts';
 import { type Client, NotDone } from '../../systems/define/system.ts';
-import type { Answer } from '../../systems/running-system.ts';
+import type { ClientAnswer } from '../../systems/running-system.ts';
 import { createTrialClock } from '../../world/processes/trial-clock.ts';
 
 const SECOND = 1_000_000_000;
@@ -14,7 +14,7 @@ async function answer(client: Client, operation: Partial<Invocation>, timeoutNs 
   const connection = new UserConnection(createTrialClock(process.hrtime()), 'n1', connect, ({ text }) =>
     nonsense.push(text),
   );
-  const given = await new Promise<Answer>((resolve) =>
+  const given = await new Promise<ClientAnswer>((resolve) =>
     connection.invoke({ f: 'write', key: 'k', value: 5, ...operation }, timeoutNs, resolve),
   );
   return { ...given, nonsense };
@@ -99,7 +99,7 @@ describe("an error in a user's client", () => {
       () => Promise.reject(new Error('no route')),
       () => {},
     );
-    const given = await new Promise<Answer>((resolve) =>
+    const given = await new Promise<ClientAnswer>((resolve) =>
       connection.invoke({ f: 'write', key: 'k', value: 5 }, SECOND, resolve),
     );
     expect(given).toMatchObject({ outcome: 'fail', error: 'no route' });
@@ -116,6 +116,6 @@ describe('the operations of a client', () => {
       close(): void {}
       readonly name = 'no operation';
     }
-    expect([...operationsOf(new Mine() as unknown as Client)].sort()).toEqual(['read', 'write']);
+    expect([...listOperations(new Mine() as unknown as Client)].sort()).toEqual(['read', 'write']);
   });
 });

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import type { Joins } from '../../systems/define/started-nodes.ts';
+import type { RejoiningNodes } from '../../systems/define/started-nodes.ts';
 import type { Node, NodeReport, System } from '../../systems/define/system.ts';
 import { UserOperator } from '../../systems/define/user-operator.ts';
 import type { AdminAnswer } from '../../world/operator.ts';
@@ -11,7 +11,7 @@ const NODES = ['n1', 'n2', 'n3'];
 function cluster(founders: string[], admin: System['admin'] = {}, wrap = (report: NodeReport): unknown => report) {
   const calls: string[] = [];
   const members = new Set(founders);
-  const joins: Joins = new Map();
+  const joins: RejoiningNodes = new Map();
   const system = {
     status: async () => wrap({ role: 'leader', members: [...members] }),
     joinStep: ({ id }: Node) => calls.push(`${id} joins ${joins.get(id)}`),

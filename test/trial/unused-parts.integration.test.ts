@@ -4,7 +4,7 @@ import { writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { expect, it } from 'vitest';
 import { listCoverageGaps } from '../../reports/trial/coverage.ts';
-import { optionsSchema } from '../../systems/define/options.ts';
+import { buildOptionsSchema } from '../../systems/define/options.ts';
 import { simulateTrial } from '../../trial/simulate.ts';
 import { ordealIn } from '../cli/command.ts';
 import { ordealInProcess } from '../cli/in-process.ts';
@@ -68,7 +68,7 @@ it('a YAML file that is only the system says which of its settings are set aside
 });
 
 it('a flag can choose among listed booleans and numbers', () => {
-  const schema = optionsSchema({ stale: [false, true], copies: [3, 5] } as never);
+  const schema = buildOptionsSchema({ stale: [false, true], copies: [3, 5] } as never);
   expect(schema.parse({ stale: 'true', copies: '5' })).toEqual({ stale: true, copies: 5 });
   expect(schema.safeParse({ copies: '4' }).success).toBe(false);
 });

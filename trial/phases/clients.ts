@@ -7,7 +7,7 @@
 import { endTimeOf, type Invocation, type MutableOperation, type Operation } from '../../history/operation.ts';
 import type { Recorder } from '../../history/store/recorder.ts';
 import { MS } from '../../history/time-units.ts';
-import type { Answer, Connection, RunningSystem } from '../../systems/running-system.ts';
+import type { ClientAnswer, Connection, RunningSystem } from '../../systems/running-system.ts';
 import { isReadOnlyOperation, keysOf } from '../../workload/operation-kinds.ts';
 import type { WorkloadRun } from '../../workload/run.ts';
 import type { NodeId } from '../../world/world.ts';
@@ -130,8 +130,8 @@ export class Clients {
     client: TrialClient,
     invocation: Invocation,
     timeoutNs: number,
-    done: (answer: Answer) => void,
-    toRecord = (answer: Answer) => answer,
+    done: (answer: ClientAnswer) => void,
+    toRecord = (answer: ClientAnswer) => answer,
   ): void {
     if (this.#stopped) return;
     if (this.#leaseHolders?.wouldReenter(client.connection, invocation)) this.reconnect(client);
@@ -151,7 +151,7 @@ export class Clients {
       : { ...invokeRecord, ...UNANSWERED, index: index + this.unrecorded.length };
     if (unrecorded !== null) this.unrecorded.push(unrecorded);
     let recorded: Operation | null = null;
-    const onAnswer = (answer: Answer): void => {
+    const onAnswer = (answer: ClientAnswer): void => {
       if (this.#stopped) return;
       const { outcome, result, error } = workload.onCompleted(client.number, invocation, toRecord(answer));
       client.completedAt = Math.max(clock.now(), invokedAt);
@@ -186,7 +186,7 @@ export class Clients {
   }
 
   /** Runs an operation while no fault is active. Its timeout grows with the number of earlier `failures`. */
-  runFaultFree(client: TrialClient, invocation: Invocation, failures = 0): Coroutine<Answer> {
+  runFaultFree(client: TrialClient, invocation: Invocation, failures = 0): Coroutine<ClientAnswer> {
     return awaitCallback((done) => this.runOperation(client, invocation, this.faultFreeTimeoutNs(failures), done));
   }
 
@@ -221,7 +221,7 @@ export class Clients {
    * Records a reply that arrived after its timeout. The client has continued under a new process number, so the
    * operation overlaps no other of its process.
    */
-  #completeLate(client: TrialClient, timedOut: Operation, answer: Answer): void {
+  #completeLate(client: TrialClient, timedOut: Operation, answer: ClientAnswer): void {
     const { system, workload } = this.#trial;
     const isChange = !isReadOnlyOperation(timedOut);
     // Once the history is complete, an answer may show writes that are not in it.

@@ -15,7 +15,7 @@ import type { Operation } from '../../history/operation.ts';
 import { MS } from '../../history/time-units.ts';
 import type { DamagedNode } from '../../nemesis/lost-nodes.ts';
 import { currentLeader, currentVoters } from '../../nemesis/targets/targets.ts';
-import type { Elections, RunningSystem } from '../../systems/running-system.ts';
+import type { ElectionTiming, RunningSystem } from '../../systems/running-system.ts';
 import { WorkloadRun } from '../../workload/run.ts';
 import type { Workload } from '../../workload/workload.ts';
 import type { FaultHook, NodeId } from '../../world/world.ts';
@@ -106,7 +106,7 @@ export interface DriveResult {
   /** No node ever sent a message to another. */
   readonly peersSilent?: boolean;
   readonly clientRestarts?: number | undefined;
-  readonly elections?: Elections | undefined;
+  readonly elections?: ElectionTiming | undefined;
   /** The trial was aborted, so missing results prove nothing. */
   readonly abandoned: boolean;
 }

@@ -5,7 +5,7 @@
 
 import type { Invocation } from '../../history/operation.ts';
 import { MS } from '../../history/time-units.ts';
-import type { Answer } from '../../systems/running-system.ts';
+import type { ClientAnswer } from '../../systems/running-system.ts';
 import { operationKindOf } from '../../workload/operation-kinds.ts';
 import type { NodeId } from '../../world/world.ts';
 import type { TrialClient, TrialContext } from './clients.ts';
@@ -19,7 +19,7 @@ const REFUSED = { outcome: 'fail', error: 'refused, although nobody had used the
 
 export interface AnsweredCall {
   readonly invocation: Invocation;
-  readonly answer: Answer;
+  readonly answer: ClientAnswer;
 }
 
 /** For each kind of operation, the latest exchange through each node. */

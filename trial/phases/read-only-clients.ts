@@ -5,7 +5,7 @@
 
 import type { Invocation } from '../../history/operation.ts';
 import type { FaultRecord } from '../../history/trial-records.ts';
-import type { Answer } from '../../systems/running-system.ts';
+import type { ClientAnswer } from '../../systems/running-system.ts';
 import { isReadOnlyOperation } from '../../workload/operation-kinds.ts';
 import type { TrialClient, TrialContext } from './clients.ts';
 
@@ -45,7 +45,7 @@ export class ReadOnlyClients {
   }
 
   /** On a node without a dedicated reader, makes a client read for a while after an indeterminate write. */
-  onAnswer(client: TrialClient, invocation: Invocation, { outcome }: Answer): void {
+  onAnswer(client: TrialClient, invocation: Invocation, { outcome }: ClientAnswer): void {
     if (this.#readerCount === null || client.number % this.#nodeCount < this.#readerCount) return;
     const left = outcome === 'ok' ? (this.#readsLeft.get(client) ?? 0) - 1 : 0;
     this.#readsLeft.set(client, outcome === 'info' && !isReadOnlyOperation(invocation) ? READS_AFTER_TIMEOUT : left);

@@ -4,7 +4,7 @@
  * an unknown outcome here. All other answers are judged as usual.
  */
 
-import type { Answer } from '../../systems/running-system.ts';
+import type { ClientAnswer } from '../../systems/running-system.ts';
 import { buildDelete } from '../../workload/operation-kinds.ts';
 import type { TrialClient, TrialContext } from './clients.ts';
 import { awaitCallback, type Coroutine, sleep } from './coroutine.ts';
@@ -30,7 +30,7 @@ export function* tryDelete(trial: TrialContext): Coroutine<AnsweredCall | null> 
       const couldRead = isOk(yield* read());
       const invocation = buildDelete(String(written?.invocation.key));
       const timeoutNs = clients.faultFreeTimeoutNs(round);
-      const answer = yield* awaitCallback<Answer>((done) =>
+      const answer = yield* awaitCallback<ClientAnswer>((done) =>
         clients.runOperation(client, invocation, timeoutNs, done, markMissingAsIndeterminate),
       );
       const readAfterDelete = yield* read();
@@ -47,9 +47,9 @@ export function* tryDelete(trial: TrialContext): Coroutine<AnsweredCall | null> 
 }
 
 const isOk = (exchange: AnsweredCall | null): boolean => exchange?.answer.outcome === 'ok';
-const reportsMissingKey = ({ result, nullFor }: Answer): boolean =>
+const reportsMissingKey = ({ result, nullFor }: ClientAnswer): boolean =>
   result === false || result === 0 || nullFor === 'HTTP 404';
-const markMissingAsIndeterminate = (answer: Answer): Answer =>
+const markMissingAsIndeterminate = (answer: ClientAnswer): ClientAnswer =>
   reportsMissingKey(answer)
     ? { ...answer, outcome: 'info', error: 'it did not find the key that was just written' }
     : answer;

@@ -5,7 +5,7 @@
 
 import type { Invocation, Json } from '../../history/operation.ts';
 import { MS } from '../../history/time-units.ts';
-import type { Answer, RunningSystem } from '../../systems/running-system.ts';
+import type { ClientAnswer, RunningSystem } from '../../systems/running-system.ts';
 import { kv } from '../../workload/kv.ts';
 import { isReadOnlyOperation } from '../../workload/operation-kinds.ts';
 import { WorkloadRun } from '../../workload/run.ts';
@@ -59,11 +59,11 @@ export class ReplClient {
     }
   }
 
-  async runOperation(invocation: Invocation, via: NodeId | null): Promise<Answer> {
+  async runOperation(invocation: Invocation, via: NodeId | null): Promise<ClientAnswer> {
     const { clients, spec } = this.trial;
     this.#routeOverride = via === null ? null : () => (isReadOnlyOperation(invocation) ? via : this.#writerFor(via));
     this.#client.home = this.#route();
-    const answer = await new Promise<Answer>((done) =>
+    const answer = await new Promise<ClientAnswer>((done) =>
       clients.runOperation(this.#client, invocation, spec.operationTimeoutMs * MS, done),
     );
     this.#routeOverride = null;

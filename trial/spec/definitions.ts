@@ -6,10 +6,10 @@
 
 import { createUserModel, MODEL_NAMES } from '../../checker/models/registry.ts';
 import type { Model, UserModel } from '../../checker/models/user/user-model.ts';
-import { hidingSecrets } from '../../systems/define/hiding-secrets.ts';
+import { withHiddenSecrets } from '../../systems/define/hiding-secrets.ts';
 import type { NodeDefinition } from '../../systems/define/hosted/node.ts';
-import { nodeSystem } from '../../systems/define/hosted/node-system.ts';
-import { problemOfRoles } from '../../systems/define/roles.ts';
+import { createNodeSystem } from '../../systems/define/hosted/node-system.ts';
+import { whyInvalidRoles } from '../../systems/define/roles.ts';
 import type { SystemSource } from '../../systems/define/simulator/source.ts';
 import type { AnySystem } from '../../systems/define/system.ts';
 import { userSystem } from '../../systems/define/user-system.ts';
@@ -125,7 +125,7 @@ export function withSystem(
 ): Definitions {
   const defined =
     isNodeDefinition(system) && file !== undefined
-      ? nodeSystem(system, file)
+      ? createNodeSystem(system, file)
       : adaptUserSystem(name, system, folder, file, source);
   return { ...definitions, systems: withEntry(definitions.systems, name, defined) };
 }
@@ -141,9 +141,9 @@ function adaptUserSystem(
     throw new InputError(`the system ${name} is made with defineNode: give the path of its file instead`);
   requireValid('system', name, written);
   const system = wrapSystem(written as AnySystem);
-  const problem = problemOfRoles(system);
+  const problem = whyInvalidRoles(system);
   if (problem !== null) throw new InputError(`the system ${name} has no valid "roles": ${problem}`);
-  return hidingSecrets(userSystem(system, folder, file, source), system);
+  return withHiddenSecrets(userSystem(system, folder, file, source), system);
 }
 
 export function withWorkload(definitions: Definitions, name: string, workload: Workload): Definitions {

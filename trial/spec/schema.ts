@@ -6,7 +6,7 @@
 import { z } from 'zod';
 import { scheduledFaultSchema } from '../../nemesis/scheduling/schedule.ts';
 import { SEED_MAX } from '../../seed/draw.ts';
-import { holdTime } from '../../systems/define/schema.ts';
+import { holdTimeSchema } from '../../systems/define/schema.ts';
 import { raftSettingsSchema } from '../../systems/raft/settings.ts';
 import { DEFAULT_SYSTEM } from '../../systems/registry.ts';
 import { WORLD_KINDS } from '../../world/traits.ts';
@@ -45,7 +45,7 @@ export const specSchema = z.strictObject({
    */
   expect: z.string().max(200).optional(),
   /** How long a lease lasts from the call of its `acquire`; 0 for a lock that never expires. Default: the system's. */
-  holdMs: holdTime.optional(),
+  holdMs: holdTimeSchema.optional(),
   /** Concurrent clients, each with at most one open operation. */
   clients: z.number().int().min(1).max(1000).default(15),
   /**

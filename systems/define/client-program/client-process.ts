@@ -1,7 +1,9 @@
 /**
- * Supervises the program that serves all clients of a trial, and offers it as an ordinary client. It is restarted after
- * a crash, and when it has stopped answering. From outside, a program in trouble looks like a store that is down, so
- * this also keeps what tells them apart.
+ * Manages a client program: a user's program, in any language, that performs the operations of all clients of a trial
+ * and speaks JSON lines on its standard input and output. `connect` offers it as an ordinary `Client`.
+ *
+ * The program is restarted after a crash, and when it stops answering. A failing program looks like a store that is
+ * down, so this also records when it crashed or was silent, for `clientOutageReason`.
  */
 
 import { randomBytes } from 'node:crypto';
@@ -12,54 +14,54 @@ import { because, type Reason, reasonFor } from '../../../history/reasons/reason
 import { IS_AGENT } from '../../../runtime/is-agent.ts';
 import { killStrays } from '../../../world/processes/supervisor/process-tree.ts';
 import type { StartPlan } from '../../running-system.ts';
-import { programsOf } from '../start-nodes.ts';
+import { resolvePrograms } from '../start-nodes.ts';
 import { type Client, type ClientAccess, type ClientProgram, type Node, type NodeReport, NotDone } from '../system.ts';
-import { ERROR_AS_RESULT, type Reply } from './protocol.ts';
-import { ProgramRun, type RunSettings } from './run.ts';
+import { ERROR_AS_RESULT, type ProgramReply } from './protocol.ts';
+import { ProgramRun, type ProgramRunSettings } from './run.ts';
 
 /** Leaves time for `go run` to compile the standard library. */
-const START_MS = 60_000;
+const START_TIMEOUT_MS = 60_000;
 const RESTART_PAUSE_MS = 100;
 /**
  * How long the program may stay silent after an operation has timed out. This doubles, in case its own timeouts are
  * longer.
  */
-const SILENCE_MS = 5000;
+const SILENCE_LIMIT_MS = 5000;
 const CRASHES_WITHOUT_REPLY_MAX = 3;
 /** What a program may answer besides operations. */
-const EXTRAS = ['status', 'close', 'prepare'];
+const NON_OPERATION_CALLS = ['status', 'close', 'prepare'];
 /** Operations for which false can only be meant as an error. */
 const NEVER_FALSE = ['write', 'put', 'append', 'enqueue', 'submit', 'txn'];
 
-type Addressed = Node & Pick<ClientAccess, 'urls'>;
+type NodeWithUrls = Node & Pick<ClientAccess, 'urls'>;
 
 export interface ProgramObserver {
   log(text: string): void;
   /** `spoilsHistory`: answers that are already recorded may be wrong. */
-  failed(reason: Reason, spoilsHistory?: boolean): void;
+  onFailure(reason: Reason, spoilsHistory?: boolean): void;
 }
 
 export class ClientProcess {
   /** The command as the user wrote it. */
   readonly name: string;
-  /** Resolves to the names that the program answers. */
+  /** Resolves once the program is ready, to the names of the calls that it supports. */
   readonly started: Promise<readonly string[]>;
   restarts = 0;
-  readonly #settings: RunSettings;
+  readonly #settings: ProgramRunSettings;
   readonly #observer: ProgramObserver;
   #run: ProgramRun;
   #restarted: Promise<unknown> = Promise.resolve();
-  #sessions = 0;
+  #clientCount = 0;
   #hasReplied = false;
-  #isMistaken = false;
+  #hasReportedProtocolError = false;
   #isStopped = false;
-  #silence: { timer?: NodeJS.Timeout | undefined; limitMs: number } = { limitMs: SILENCE_MS };
+  #silence: { timer?: NodeJS.Timeout | undefined; limitMs: number } = { limitMs: SILENCE_LIMIT_MS };
   /** When each of these last happened. */
-  readonly #latest = { healing: 0, crash: -1, error: -1, unanswered: -1 };
-  #lastCrash = '';
+  readonly #lastAtMs = { healing: 0, crash: -1, error: -1, unanswered: -1 };
+  #lastCrashCause = '';
 
   constructor(program: ClientProgram, folder: string, { directory, startMs }: StartPlan, observer: ProgramObserver) {
-    const [{ command = [], environment = {} } = {}] = programsOf(program, folder);
+    const [{ command = [], environment = {} } = {}] = resolvePrograms(program, folder);
     this.name = program.command.join(' ');
     this.#observer = observer;
     this.#settings = {
@@ -69,69 +71,77 @@ export class ClientProcess {
       token: randomBytes(12).toString('hex'),
       directory: folder,
       ...(directory !== '' && { outputFile: path.join(directory, 'client.log') }),
-      startMs: startMs ?? START_MS,
+      startMs: startMs ?? START_TIMEOUT_MS,
       log: observer.log,
-      mistaken: observer.failed,
-      crashed: (how) => this.#crashed(how),
+      onProtocolError: observer.onFailure,
+      onCrash: (exitReason) => this.#onCrash(exitReason),
     };
     this.#run = new ProgramRun(this.#settings);
     this.started = this.#run.ready;
   }
 
   /** Each client has a number of its own, one node, and one operation at a time. */
-  async connect(node: Addressed & ClientAccess): Promise<Client> {
-    const names = await this.started;
-    const fields = fieldsOf(node, ++this.#sessions);
+  async connect(node: NodeWithUrls & ClientAccess): Promise<Client> {
+    const supportedCalls = await this.started;
+    const fields = encodeClientFields(node, ++this.#clientCount);
     let isWaiting = false;
     let isClosed = false;
     let wasUsed = false;
-    const operation =
+    const createMethod =
       (f: string) =>
       async (...args: Json[]) => {
-        [isWaiting, wasUsed] = [true, true];
+        isWaiting = true;
+        wasUsed = true;
         await this.#restarted;
         const reply = isClosed
           ? null
-          : await this.#run.ask(`${fields},"f":${JSON.stringify(f)},"args":${JSON.stringify(args)}`);
+          : await this.#run.request(`${fields},"f":${JSON.stringify(f)},"args":${JSON.stringify(args)}`);
         isWaiting = false;
-        if (reply === null || this.#run.isOver) this.#latest.unanswered = performance.now();
-        else this.#heard(reply);
+        if (reply === null || this.#run.isOver) this.#lastAtMs.unanswered = performance.now();
+        else this.#onReply(reply);
         if (reply?.outcome === 'ok' && reply.value === false && NEVER_FALSE.includes(f))
-          this.#mistaken(ERROR_AS_RESULT, { id: reply.id, ok: false }, true);
+          this.#throwProtocolError(ERROR_AS_RESULT, { id: reply.id, ok: false }, true);
         node.turnsTo(node.nodes.find((id) => id === reply?.node) ?? node.id);
-        return resultOf(reply);
+        return unwrapReply(reply);
       };
     const close = (): void => {
       isClosed = true;
-      if (isWaiting) this.#timedOut();
-      if (wasUsed && names.includes('close')) void this.#run.ask(`${fields},"f":"close","args":[]`);
+      if (isWaiting) this.#onOperationTimeout();
+      if (wasUsed && supportedCalls.includes('close')) void this.#run.request(`${fields},"f":"close","args":[]`);
     };
-    const operations = names.filter((name) => !EXTRAS.includes(name));
-    return { ...Object.fromEntries(operations.map((f) => [f, operation(f)])), close };
+    const operations = supportedCalls.filter((name) => !NON_OPERATION_CALLS.includes(name));
+    return { ...Object.fromEntries(operations.map((f) => [f, createMethod(f)])), close };
   }
 
-  async status(node: Addressed): Promise<NodeReport> {
-    const report = resultOf(await this.#run.ask(`${fieldsOf(node, 0)},"f":"status","args":[]`)) as NodeReport | null;
+  async status(node: NodeWithUrls): Promise<NodeReport> {
+    const report = unwrapReply(
+      await this.#run.request(`${encodeClientFields(node, 0)},"f":"status","args":[]`),
+    ) as NodeReport | null;
     if (report === null) throw new Error(`${node.id} has no status`);
     if (typeof report.role === 'string') return report;
-    return this.#mistaken('a status without a "role", such as {"role": "leader", "term": 3}', report);
+    return this.#throwProtocolError('a status without a "role", such as {"role": "leader", "term": 3}', report);
   }
 
-  async prepare(node: Addressed): Promise<void> {
+  async prepare(node: NodeWithUrls): Promise<void> {
     if ((await this.started).includes('prepare'))
-      resultOf(await this.#run.ask(`${fieldsOf(node, 0)},"f":"prepare","args":[]`));
+      unwrapReply(await this.#run.request(`${encodeClientFields(node, 0)},"f":"prepare","args":[]`));
   }
 
-  healed(): void {
-    this.#latest.healing = performance.now();
+  onHealed(): void {
+    this.#lastAtMs.healing = performance.now();
   }
 
-  /** Why the program cannot show that the store has been down since the healing; null if it can. */
-  doubt(): Reason | null {
-    const { healing, crash, error, unanswered } = this.#latest;
-    const lately = (healing + performance.now()) / 2;
-    if (crash > healing) return because('client-crashed', { program: this.name, cause: this.#lastCrash });
-    return unanswered > lately && error < lately ? because('client-silent', { program: this.name }) : null;
+  /**
+   * Returns a reason if the program, not the store, may explain an outage since the faults were healed: it has crashed,
+   * or has recently left requests unanswered without reporting any error. Otherwise null.
+   */
+  clientOutageReason(): Reason | null {
+    const { healing, crash, error, unanswered } = this.#lastAtMs;
+    const halfwaySinceHealing = (healing + performance.now()) / 2;
+    if (crash > healing) return because('client-crashed', { program: this.name, cause: this.#lastCrashCause });
+    return unanswered > halfwaySinceHealing && error < halfwaySinceHealing
+      ? because('client-silent', { program: this.name })
+      : null;
   }
 
   async stop(): Promise<void> {
@@ -141,30 +151,30 @@ export class ClientProcess {
     if (!IS_AGENT) killStrays(this.#settings.token);
   }
 
-  #mistaken(problem: string, written: object, spoilsHistory = false): never {
-    const line = JSON.stringify(written);
-    if (!this.#isMistaken)
-      this.#observer.failed(
+  #throwProtocolError(problem: string, reply: object, spoilsHistory = false): never {
+    const line = JSON.stringify(reply);
+    if (!this.#hasReportedProtocolError)
+      this.#observer.onFailure(
         because('client-broke-protocol', { program: this.name, name: problem, line }),
         spoilsHistory,
       );
-    this.#isMistaken = true;
+    this.#hasReportedProtocolError = true;
     throw new Error(problem);
   }
 
-  #heard({ outcome }: Reply): void {
+  #onReply({ outcome }: ProgramReply): void {
     this.#hasReplied = true;
-    if (outcome !== 'ok') this.#latest.error = performance.now();
-    this.#endSilence();
+    if (outcome !== 'ok') this.#lastAtMs.error = performance.now();
+    this.#cancelSilenceTimer();
   }
 
-  #endSilence(): void {
+  #cancelSilenceTimer(): void {
     clearTimeout(this.#silence.timer);
     this.#silence.timer = undefined;
   }
 
-  #timedOut(): void {
-    this.#latest.unanswered = performance.now();
+  #onOperationTimeout(): void {
+    this.#lastAtMs.unanswered = performance.now();
     // A program that is starting has its own time limit.
     if (!this.#run.isServing) return;
     const { limitMs } = this.#silence;
@@ -174,39 +184,40 @@ export class ClientProcess {
     }, limitMs).unref();
   }
 
-  #crashed(how: string): void {
-    [this.#latest.crash, this.#lastCrash] = [performance.now(), how];
+  #onCrash(exitReason: string): void {
+    this.#lastAtMs.crash = performance.now();
+    this.#lastCrashCause = exitReason;
     if (this.#hasReplied || this.restarts + 1 < CRASHES_WITHOUT_REPLY_MAX)
-      this.#restart(`the client program exited (${how})`);
-    else this.#observer.failed(because('client-crashed', { program: this.name, cause: how }));
+      this.#restart(`the client program exited (${exitReason})`);
+    else this.#observer.onFailure(because('client-crashed', { program: this.name, cause: exitReason }));
   }
 
-  #restart(why: string): void {
+  #restart(reason: string): void {
     if (this.#isStopped) return;
     this.restarts++;
-    this.#endSilence();
-    this.#observer.log(`${why}; restarting it`);
+    this.#cancelSilenceTimer();
+    this.#observer.log(`${reason}; restarting it`);
     const restart = async (): Promise<void> => {
-      await Promise.all([this.#run.stop(why), sleep(RESTART_PAUSE_MS)]);
+      await Promise.all([this.#run.stop(reason), sleep(RESTART_PAUSE_MS)]);
       if (this.#isStopped) return;
       const run = new ProgramRun(this.#settings);
       this.#run = run;
       await run.ready;
     };
-    this.#restarted = restart().catch((error) => this.#isStopped || this.#observer.failed(reasonFor(error)));
+    this.#restarted = restart().catch((error) => this.#isStopped || this.#observer.onFailure(reasonFor(error)));
   }
 }
 
 /** The fields that all requests of one client share, as JSON without its braces. */
-function fieldsOf(
-  { id, role, url, urls, host, port, ports, nodes, options, workload, trial }: Addressed,
+function encodeClientFields(
+  { id, role, url, urls, host, port, ports, nodes, options, workload, trial }: NodeWithUrls,
   client: number,
 ): string {
   const fields = { client, url, node: id, role, host, port, ports, nodes, urls, options, workload, trial };
   return JSON.stringify(fields).slice(1, -1);
 }
 
-function resultOf(reply: Reply | null): Json {
+function unwrapReply(reply: ProgramReply | null): Json {
   if (reply === null) throw new NotDone('not sent: the client program is not running, or does not read its input');
   if (reply.outcome === 'ok') return reply.value;
   const reason = typeof reply.value === 'string' ? reply.value : JSON.stringify(reply.value);

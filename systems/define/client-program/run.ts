@@ -1,6 +1,7 @@
 /**
- * One run of a client program, from its start to its exit. It matches replies to requests, and names mistakes in the
- * protocol.
+ * One run of a client program (a user's client in any language), from its start to its exit. It sends requests as JSON
+ * lines, matches replies to them by id, and reports protocol errors. client-process.ts creates a new run for each
+ * restart.
  */
 
 import { type ChildProcess, spawn } from 'node:child_process';
@@ -11,13 +12,13 @@ import { describeExit, findExitCauseLine, quoteOutput } from '../../../world/pro
 import { NodeProcess, type ProcessEnd, type ProgramLaunch } from '../../../world/processes/supervisor/node-process.ts';
 import { MARKER_VARIABLE } from '../../../world/processes/supervisor/process-tree.ts';
 import { killProgram } from '../kill-program.ts';
-import { LINE_CHARS_MAX, type Reply, readLine } from './protocol.ts';
+import { LINE_CHARS_MAX, type ProgramReply, parseProgramLine } from './protocol.ts';
 
-/** A line that resembles a reply was only logged if the real reply follows within this time. */
-const REAL_REPLY_MS = 500;
+/** A malformed line that resembles a reply is a protocol error, unless the valid reply follows within this time. */
+const VALID_REPLY_WAIT_MS = 500;
 const QUOTED_CHARS_MAX = 100;
 
-export interface RunSettings extends ProgramLaunch {
+export interface ProgramRunSettings extends ProgramLaunch {
   /** The command as the user wrote it. */
   readonly name: string;
   /** Marks the program's processes in their environment. */
@@ -25,48 +26,50 @@ export interface RunSettings extends ProgramLaunch {
   readonly outputFile?: string;
   readonly startMs: number;
   log(text: string): void;
-  mistaken(reason: Reason, spoilsHistory: boolean): void;
+  onProtocolError(reason: Reason, spoilsHistory: boolean): void;
   /** It exited by itself after it was ready. */
-  crashed(how: string): void;
+  onCrash(exitReason: string): void;
 }
 
 export class ProgramRun {
-  /** Resolves to the names that the program answers. Rejects with a ReasonError if it does not get that far. */
+  /**
+   * Resolves to the names of the calls that the program supports. Rejects with a ReasonError if it never becomes ready.
+   */
   readonly ready: Promise<readonly string[]>;
-  readonly #settings: RunSettings;
+  readonly #settings: ProgramRunSettings;
   readonly #child: NodeProcess;
-  readonly #gone: Promise<void>;
-  readonly #pending = new Map<number, (reply: Reply) => void>();
-  #say: (line: string) => boolean = () => false;
+  readonly #closed: Promise<void>;
+  readonly #pending = new Map<number, (reply: ProgramReply) => void>();
+  #writeLine: (line: string) => boolean = () => false;
   #onReady: { resolve(names: readonly string[]): void; reject(error: Error): void } | null = null;
-  #requests = 0;
+  #lastRequestId = 0;
   #isOver = false;
 
-  constructor(settings: RunSettings) {
+  constructor(settings: ProgramRunSettings) {
     this.#settings = settings;
     this.ready = new Promise((resolve, reject) => {
       this.#onReady = { resolve, reject };
     });
-    let onGone = (): void => {};
-    this.#gone = new Promise((resolve) => {
-      onGone = resolve;
+    let resolveClosed = (): void => {};
+    this.#closed = new Promise((resolve) => {
+      resolveClosed = resolve;
     });
     // No process outlives a simulated trial, and Windows ends a child with its parent.
-    const guard = IS_AGENT || IS_WINDOWS ? null : killIfOrphaned(settings.token);
+    const orphanGuard = IS_AGENT || IS_WINDOWS ? null : startOrphanGuard(settings.token);
     this.#child = new NodeProcess({
       ...settings,
       environment: { ...settings.environment, [MARKER_VARIABLE]: settings.token },
       talkCharsMax: LINE_CHARS_MAX,
-      talk: (say, log) => {
-        this.#say = say;
-        return (text) => this.#read(text, log);
+      talk: (writeLine, log) => {
+        this.#writeLine = writeLine;
+        return (text) => this.#onLine(text, log);
       },
       onLogLine: (_, text) => settings.log(text),
-      // What it has started may keep its pipes open.
+      // Kill its children too, since they may keep its pipes open.
       ended: () => this.#kill(),
       onClosed: (end) => {
-        this.#exited(end);
-        onGone();
+        this.#onExit(end);
+        resolveClosed();
       },
     });
     const timer = setTimeout(() => {
@@ -75,8 +78,8 @@ export class ProgramRun {
     }, settings.startMs);
     const stopTimer = (): void => clearTimeout(timer);
     this.ready.then(stopTimer, stopTimer);
-    if (this.#child.pid !== undefined) guard?.stdin?.write(`${this.#child.pid}\n`);
-    void this.#gone.then(() => guard?.kill('SIGKILL'));
+    if (this.#child.pid !== undefined) orphanGuard?.stdin?.write(`${this.#child.pid}\n`);
+    void this.#closed.then(() => orphanGuard?.kill('SIGKILL'));
   }
 
   get isOver(): boolean {
@@ -88,21 +91,21 @@ export class ProgramRun {
   }
 
   /** `fields` is the request's JSON without its braces and its id. Resolves to null if nothing could be sent. */
-  ask(fields: string): Promise<Reply | null> {
-    const id = this.#requests + 1;
-    if (!this.isServing || !this.#say(`{"id":${id},${fields}}`)) return Promise.resolve(null);
-    this.#requests = id;
+  request(fields: string): Promise<ProgramReply | null> {
+    const id = this.#lastRequestId + 1;
+    if (!this.isServing || !this.#writeLine(`{"id":${id},${fields}}`)) return Promise.resolve(null);
+    this.#lastRequestId = id;
     return new Promise((resolve) => this.#pending.set(id, resolve));
   }
 
   /** Kills the program and all that it has started. Its open requests get an unknown outcome. */
-  stop(why: string): Promise<void> {
+  stop(reason: string): Promise<void> {
     this.#isOver = true;
-    this.#onReady?.reject(new Error(why));
-    for (const [id, answer] of this.#pending) answer({ id, outcome: 'unknown', value: why });
+    this.#onReady?.reject(new Error(reason));
+    for (const [id, resolveRequest] of this.#pending) resolveRequest({ id, outcome: 'unknown', value: reason });
     this.#pending.clear();
     if (!this.#child.ended) this.#kill();
-    return this.#gone;
+    return this.#closed;
   }
 
   #kill(): void {
@@ -110,11 +113,11 @@ export class ProgramRun {
     else if (this.#child.pid !== undefined) killProgram(this.#child.pid);
   }
 
-  #read(text: string, log: (text: string) => void): void {
+  #onLine(text: string, log: (text: string) => void): void {
     if (this.#isOver) return;
-    const line = readLine(text);
-    if (line.is === 'mistake') this.#mistaken(line.problem, text, line.spoilsHistory);
-    else if (line.is === 'reply') this.#replied(line, text);
+    const line = parseProgramLine(text);
+    if (line.is === 'mistake') this.#reportProtocolError(line.problem, text, line.spoilsHistory);
+    else if (line.is === 'reply') this.#onReply(line, text);
     else if (line.is === 'ready') {
       this.#onReady?.resolve(line.names);
       this.#onReady = null;
@@ -123,57 +126,64 @@ export class ProgramRun {
       const { resembles: id = 0 } = line;
       const problem = 'a reply that is not one line of valid JSON, perhaps because it is mixed with other output';
       if (this.#pending.has(id))
-        setTimeout(() => this.#pending.has(id) && this.#mistaken(problem, text), REAL_REPLY_MS).unref();
+        setTimeout(
+          () => this.#pending.has(id) && this.#reportProtocolError(problem, text),
+          VALID_REPLY_WAIT_MS,
+        ).unref();
     }
   }
 
-  #replied(reply: Reply, text: string): void {
-    const answer = this.#pending.get(reply.id);
-    const wasAsked = Number.isInteger(reply.id) && reply.id >= 1 && reply.id <= this.#requests;
-    if (answer === undefined)
-      this.#mistaken(
-        wasAsked ? 'a second reply to one request' : 'a reply with an "id" that no request had',
+  #onReply(reply: ProgramReply, text: string): void {
+    const resolveRequest = this.#pending.get(reply.id);
+    const wasRequested = Number.isInteger(reply.id) && reply.id >= 1 && reply.id <= this.#lastRequestId;
+    if (resolveRequest === undefined)
+      this.#reportProtocolError(
+        wasRequested ? 'a second reply to one request' : 'a reply with an "id" that no request had',
         text,
         true,
       );
     this.#pending.delete(reply.id);
-    answer?.(reply);
+    resolveRequest?.(reply);
   }
 
-  #mistaken(problem: string, text: string, spoilsHistory = false): void {
+  #reportProtocolError(problem: string, text: string, spoilsHistory = false): void {
     const line = text.length > QUOTED_CHARS_MAX ? `${text.slice(0, QUOTED_CHARS_MAX)}…` : text;
     this.#fail(because('client-broke-protocol', { program: this.#settings.name, name: problem, line }), spoilsHistory);
   }
 
   #fail(reason: Reason, spoilsHistory = false): void {
     if (this.#isOver) return;
-    if (this.#onReady === null) this.#settings.mistaken(reason, spoilsHistory);
+    if (this.#onReady === null) this.#settings.onProtocolError(reason, spoilsHistory);
     else this.#onReady.reject(new ReasonError(reason));
     void this.stop('the client program was stopped');
   }
 
-  #exited(end: ProcessEnd): void {
+  #onExit(end: ProcessEnd): void {
     if (this.#isOver) return;
-    const said = this.#child.output.crash ?? findExitCauseLine(end.output);
-    const how = this.#child.pid === undefined ? said : `${describeExit(end)}: ${said}`;
-    if (this.#onReady !== null) this.#fail(because('client-not-started', { program: this.#settings.name, cause: how }));
+    const causeLine = this.#child.output.crash ?? findExitCauseLine(end.output);
+    const exitReason = this.#child.pid === undefined ? causeLine : `${describeExit(end)}: ${causeLine}`;
+    if (this.#onReady !== null)
+      this.#fail(because('client-not-started', { program: this.#settings.name, cause: exitReason }));
     else {
-      void this.stop(`the client program exited (${how})`);
-      this.#settings.crashed(how);
+      void this.stop(`the client program exited (${exitReason})`);
+      this.#settings.onCrash(exitReason);
     }
   }
 }
 
 /**
- * Waits for the program's id and then for the end of its input. On Linux, the marker also finds what has left the
- * process group.
+ * Reads the program's pid, waits for the end of its input (which means that Ordeal has died), and kills the process
+ * group. On Linux, the marker variable also finds processes that have left the group.
  */
-const GUARD = `read pid; read _; [ -z "$pid" ] || kill -s KILL -- "-$pid"
+const ORPHAN_GUARD_SCRIPT = `read pid; read _; [ -z "$pid" ] || kill -s KILL -- "-$pid"
   for file in $(grep -las "${MARKER_VARIABLE}=$0" /proc/[0-9]*/environ); do pid=\${file#/proc/}; kill -s KILL "\${pid%/*}"; done`;
 
 /** Starts a shell that kills the program if this process dies first. */
-function killIfOrphaned(token: string): ChildProcess {
-  const shell = spawn('sh', ['-c', GUARD, token], { stdio: ['pipe', 'ignore', 'ignore'], detached: true });
+function startOrphanGuard(token: string): ChildProcess {
+  const shell = spawn('sh', ['-c', ORPHAN_GUARD_SCRIPT, token], {
+    stdio: ['pipe', 'ignore', 'ignore'],
+    detached: true,
+  });
   shell.on('error', () => {}).stdin?.on('error', () => {});
   return shell;
 }

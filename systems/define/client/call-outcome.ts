@@ -1,21 +1,24 @@
-/** Turns what a user's client returned or threw into an outcome. System files and `record()` both use it. */
+/**
+ * Turns what a method of a user's client returned or threw into a Jepsen-style outcome: `ok`, `fail` (it did not take
+ * effect) or `info` (indeterminate). System files and the library's `record()` both use it.
+ */
 
 import type { Completion, Json } from '../../../history/operation.ts';
 import { returnsFoundValue } from '../../../history/operation-names.ts';
 import { because, ReasonError } from '../../../history/reasons/reason.ts';
 import { isResponse, messageOf } from '../../../runtime/user-code/user-results.ts';
-import type { Answer } from '../../running-system.ts';
-import type { Body } from './text-values.ts';
+import type { ClientAnswer } from '../../running-system.ts';
+import type { TextBody } from './text-values.ts';
 
 /** A client returned an invalid result: a mistake in the user's code, not in the system. */
 export class NonsenseError extends ReasonError {
   override readonly name = 'NonsenseError';
 }
 
-export interface CallOutcome extends Completion, Pick<Answer, 'nullFor'> {
+export interface CallOutcome extends Completion, Pick<ClientAnswer, 'nullFor'> {
   readonly thrown?: unknown;
   /** What the result was parsed from, if it may be meant as text. */
-  readonly body?: Body;
+  readonly body?: TextBody;
 }
 
 /**
@@ -23,47 +26,47 @@ export interface CallOutcome extends Completion, Pick<Answer, 'nullFor'> {
  * change it.
  */
 export function outcomeOfCall(f: string, answer: unknown): CallOutcome | Promise<CallOutcome> {
-  return isResponse(answer) ? responded(f, answer).catch(failedCall) : returned(f, answer);
+  return isResponse(answer) ? outcomeOfResponse(f, answer).catch(outcomeOfError) : outcomeOfValue(f, answer);
 }
 
 /**
  * For a delete whose result is not judged. "No such key" is a success, and a driver's own result object is no mistake.
  */
 export async function outcomeOfDelete(answer: unknown): Promise<CallOutcome> {
-  if (answer instanceof Error) return failedCall(answer);
-  if (isResponse(answer)) return answer.status === 404 ? notFound(answer) : outcomeOfCall('delete', answer);
+  if (answer instanceof Error) return outcomeOfError(answer);
+  if (isResponse(answer)) return answer.status === 404 ? drainNotFound(answer) : outcomeOfCall('delete', answer);
   // Other HTTP libraries than fetch have responses of their own.
   const { status, statusCode = status } = Object(answer);
   if (statusCode === 404) return NOT_FOUND;
-  if (statusCode >= 400) return failedCall(new Error(`HTTP ${statusCode}`));
+  if (statusCode >= 400) return outcomeOfError(new Error(`HTTP ${statusCode}`));
   const isInstance = typeof answer === 'object' && answer?.constructor !== Object;
-  if (isInstance || statusCode >= 200) return returned('delete', null);
-  const outcome = returned('delete', typeof answer === 'bigint' ? Number(answer) : answer);
-  return outcome.outcome === 'ok' || typeof answer === 'function' ? outcome : returned('delete', null);
+  if (isInstance || statusCode >= 200) return outcomeOfValue('delete', null);
+  const outcome = outcomeOfValue('delete', typeof answer === 'bigint' ? Number(answer) : answer);
+  return outcome.outcome === 'ok' || typeof answer === 'function' ? outcome : outcomeOfValue('delete', null);
 }
 
 const NOT_FOUND: CallOutcome = { outcome: 'ok', result: null, error: null, nullFor: 'HTTP 404' };
-const notFound = (response: Response): Promise<CallOutcome> => response.text().then(() => NOT_FOUND);
+const drainNotFound = (response: Response): Promise<CallOutcome> => response.text().then(() => NOT_FOUND);
 
 /** A call that threw may still have taken effect, unless it threw NotDone. */
-export function failedCall(thrown: unknown): CallOutcome {
+export function outcomeOfError(thrown: unknown): CallOutcome {
   return { outcome: isNotDone(thrown) ? 'fail' : 'info', result: null, error: messageOf(thrown), thrown };
 }
 
-async function responded(f: string, response: Response): Promise<CallOutcome> {
-  if (response.status === 404 && returnsFoundValue(f)) return notFound(response);
-  const text = await textOf(response);
-  const type = response.headers.get('content-type') ?? '';
-  const outcome = returned(f, parsed(text));
-  if (outcome.outcome !== 'ok' || type.includes('json')) return outcome;
-  return { ...outcome, body: { text, claimsText: type.startsWith('text/') } };
+async function outcomeOfResponse(f: string, response: Response): Promise<CallOutcome> {
+  if (response.status === 404 && returnsFoundValue(f)) return drainNotFound(response);
+  const text = await readSuccessText(response);
+  const contentType = response.headers.get('content-type') ?? '';
+  const outcome = outcomeOfValue(f, parseJsonOrText(text));
+  if (outcome.outcome !== 'ok' || contentType.includes('json')) return outcome;
+  return { ...outcome, body: { text, claimsText: contentType.startsWith('text/') } };
 }
 
-function returned(f: string, value: unknown): CallOutcome {
+function outcomeOfValue(f: string, value: unknown): CallOutcome {
   try {
-    const result = jsonOf(value, `client.${f}`);
+    const result = toStrictJson(value, `client.${f}`);
     if (f === 'cas' && typeof result !== 'boolean')
-      throw new NonsenseError(because('cas-not-boolean', { answer: shown(result) }));
+      throw new NonsenseError(because('cas-not-boolean', { answer: describeValue(result) }));
     return {
       outcome: 'ok',
       result,
@@ -71,21 +74,21 @@ function returned(f: string, value: unknown): CallOutcome {
       ...(value === undefined && returnsFoundValue(f) && { nullFor: 'undefined' }),
     };
   } catch (error) {
-    return failedCall(error);
+    return outcomeOfError(error);
   }
 }
 
-export async function bodyOf(response: Response): Promise<Json> {
-  return parsed(await textOf(response));
+export async function readResponseBody(response: Response): Promise<Json> {
+  return parseJsonOrText(await readSuccessText(response));
 }
 
-async function textOf(response: Response): Promise<string> {
+async function readSuccessText(response: Response): Promise<string> {
   const text = await response.text();
   if (!response.ok) throw new Error(`HTTP ${response.status}: ${text.slice(0, 200)}`);
   return text;
 }
 
-function parsed(text: string): Json {
+function parseJsonOrText(text: string): Json {
   if (text === '') return null;
   try {
     const value: Json = JSON.parse(text);
@@ -102,7 +105,7 @@ export function isNotDone(error: unknown): boolean {
 }
 
 /** Throws NonsenseError for a value that JSON cannot represent, since it would be recorded as something else. */
-export function jsonOf(value: unknown, source: string): Json {
+export function toStrictJson(value: unknown, source: string): Json {
   switch (typeof value) {
     case 'undefined':
       return null;
@@ -114,16 +117,16 @@ export function jsonOf(value: unknown, source: string): Json {
       break;
     case 'object': {
       if (value === null) return null;
-      if (Array.isArray(value)) return value.map((item) => jsonOf(item, source));
+      if (Array.isArray(value)) return value.map((item) => toStrictJson(item, source));
       const prototype: unknown = Object.getPrototypeOf(value);
       if (prototype === Object.prototype || prototype === null)
-        return Object.fromEntries(Object.entries(value).map(([name, item]) => [name, jsonOf(item, source)]));
+        return Object.fromEntries(Object.entries(value).map(([name, item]) => [name, toStrictJson(item, source)]));
     }
   }
-  throw new NonsenseError(because('answer-not-json', { name: source, answer: shown(value) }));
+  throw new NonsenseError(because('answer-not-json', { name: source, answer: describeValue(value) }));
 }
 
-function shown(value: unknown): string {
+function describeValue(value: unknown): string {
   if (typeof value === 'object' && value !== null && !Array.isArray(value))
     return `an object of the class ${value.constructor?.name ?? 'Object'}`;
   return typeof value === 'bigint' ? `the bigint ${value}` : typeof value === 'function' ? 'a function' : String(value);

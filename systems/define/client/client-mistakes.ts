@@ -1,12 +1,15 @@
-/** Recognises mistakes in a system file's client, which must never look like faults of the store. */
+/**
+ * Recognises bugs in the client code of a user's system file, such as a missing `await`. They must end the trial as
+ * broken, and never be reported as a violation by the store.
+ */
 
 import { readFileSync } from 'node:fs';
 import { formatFileName } from '../../../runtime/stack.ts';
 import { listFileAndImports } from '../../../runtime/user-code/user-file.ts';
 import { isResponse, WrongResultError } from '../../../runtime/user-code/user-results.ts';
 
-/** Requests that were left unawaited fail as the nodes stop. */
-const AFTERMATH_MS = 1000;
+/** How long stray errors are still ignored after the nodes have stopped, since unawaited requests fail then. */
+const STRAY_ERROR_GRACE_MS = 1000;
 const STRAY_ERRORS = { unhandledRejection: 'a rejected promise', uncaughtException: 'an error' } as const;
 
 export class UnawaitedError extends Error {
@@ -21,32 +24,33 @@ export class NoStatusError extends Error {
 /**
  * Whether the client's own code is wrong. Other TypeErrors may come from a node that is down, or from its error page.
  */
-export function isMistake(error: unknown): boolean {
+export function isUserCodeBug(error: unknown): boolean {
   if (error instanceof ReferenceError || error instanceof UnawaitedError || error instanceof WrongResultError)
     return true;
   return error instanceof TypeError && /is not a (function|constructor)|Failed to parse URL/.test(error.message);
 }
 
 /** Statuses that a client may rightly take for an answer: no such key, already there, or another value. */
-export const ANSWERS = [404, 409, 412];
+export const EXPECTED_HTTP_ERRORS = [404, 409, 412];
 
 /**
  * Calls a client's method and watches its use of `fetch`. Rejects if the method returns nothing before any request is
  * answered, or if it ignores an HTTP error, which `fetch` does not throw. A method that retries needs another turn of
  * the event loop, so it is left alone.
  */
-export async function watchingFetch(call: () => unknown, kind: 'read' | 'change' | 'delete'): Promise<unknown> {
-  const original = globalThis.fetch;
-  let sent = 0;
-  let answered = 0;
-  let justFailed = 0;
+export async function callWatchingFetch(call: () => unknown, kind: 'read' | 'change' | 'delete'): Promise<unknown> {
+  const originalFetch = globalThis.fetch;
+  let sentCount = 0;
+  let answeredCount = 0;
+  // The status of an HTTP error that arrived in the current turn of the event loop, or 0.
+  let recentErrorStatus = 0;
   globalThis.fetch = async (...request) => {
-    sent++;
-    const response = await original(...request).finally(() => answered++);
-    if (response.status >= 400 && !ANSWERS.includes(response.status)) {
-      justFailed = response.status;
+    sentCount++;
+    const response = await originalFetch(...request).finally(() => answeredCount++);
+    if (response.status >= 400 && !EXPECTED_HTTP_ERRORS.includes(response.status)) {
+      recentErrorStatus = response.status;
       setImmediate(() => {
-        justFailed = 0;
+        recentErrorStatus = 0;
       });
     }
     return response;
@@ -55,15 +59,15 @@ export async function watchingFetch(call: () => unknown, kind: 'read' | 'change'
   try {
     pending = call();
   } finally {
-    globalThis.fetch = original;
+    globalThis.fetch = originalFetch;
   }
   const result = await pending;
-  if (result === undefined && sent > 0 && answered === 0)
+  if (result === undefined && sentCount > 0 && answeredCount === 0)
     throw new UnawaitedError('the method returned before its request was answered: return or await the promise');
   // Any result of a delete counts as a success, also the false of `response.ok`.
-  const isError = kind === 'delete' ? justFailed > 0 : kind === 'change' && justFailed > 500;
-  const isIgnored = result === undefined ? justFailed > 0 : isError && !isResponse(result);
-  if (sent === 1 && isIgnored) throw new Error(`HTTP ${justFailed}, which the client ignored`);
+  const isError = kind === 'delete' ? recentErrorStatus > 0 : kind === 'change' && recentErrorStatus > 500;
+  const isIgnored = result === undefined ? recentErrorStatus > 0 : isError && !isResponse(result);
+  if (sentCount === 1 && isIgnored) throw new Error(`HTTP ${recentErrorStatus}, which the client ignored`);
   return result;
 }
 
@@ -72,13 +76,13 @@ export async function watchingFetch(call: () => unknown, kind: 'read' | 'change'
  * the nodes stop.
  */
 export function onStrayError(
-  report: (what: string, error: unknown) => void,
+  report: (errorKind: string, error: unknown) => void,
 ): (stop: () => Promise<void>) => Promise<void> {
-  let isOver = false;
-  const removers = Object.entries(STRAY_ERRORS).map(([event, what]) => {
+  let isMuted = false;
+  const removers = Object.entries(STRAY_ERRORS).map(([event, errorKind]) => {
     const reportStrayError = (error: unknown): void => {
-      if (!isOver) report(what, error);
-      isOver = true;
+      if (!isMuted) report(errorKind, error);
+      isMuted = true;
     };
     // bin/ordeal.mjs leaves these errors to a listener with this mark.
     Reflect.set(reportStrayError, Symbol.for('ordeal.reportsStrayErrors'), true);
@@ -86,9 +90,9 @@ export function onStrayError(
     return () => process.off(event, reportStrayError).setMaxListeners(process.getMaxListeners() - 1);
   });
   return (stop) => {
-    isOver = true;
+    isMuted = true;
     return stop().finally(() => {
-      for (const remove of removers) setTimeout(remove, AFTERMATH_MS).unref();
+      for (const remove of removers) setTimeout(remove, STRAY_ERROR_GRACE_MS).unref();
     });
   };
 }
@@ -97,13 +101,13 @@ export function onStrayError(
  * Where the system file, or a file that it imports, probably defines a method of the system or of its client:
  * "my-store.js:12".
  */
-export function placeOfMethod(file: string, owner: object, name: string): string {
+export function locateMethod(file: string, owner: object, name: string): string {
   const sources = listFileAndImports(file).map((part) => ({ part, text: readFileSync(part, 'utf8') }));
   // TypeScript is compiled before it runs, so only the method's name may be found.
-  for (const sought of [String(Reflect.get(owner, name)), ` ${name}:`, ` ${name}(`])
+  for (const snippet of [String(Reflect.get(owner, name)), ` ${name}:`, ` ${name}(`])
     for (const { part, text } of sources) {
-      const at = text.indexOf(sought);
-      if (at >= 0) return `${formatFileName(part)}:${text.slice(0, at).split('\n').length}`;
+      const offset = text.indexOf(snippet);
+      if (offset >= 0) return `${formatFileName(part)}:${text.slice(0, offset).split('\n').length}`;
     }
   return formatFileName(file);
 }

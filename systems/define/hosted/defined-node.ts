@@ -1,4 +1,8 @@
-/** Runs the handlers of a user-defined node (node.ts) as a hosted node. */
+/**
+ * Adapts the handlers of a user-defined node (node.ts) to `HostedNode`, the interface through which both the simulator
+ * and a real process drive a node. It routes messages, requests and timers to the handlers, and reads the node's status
+ * after each event. A misuse of the API (a "mistake") freezes the node and is reported in its status.
+ */
 
 import path from 'node:path';
 import type { Invocation, Json } from '../../../history/operation.ts';
@@ -8,9 +12,9 @@ import { findErrorLocation } from '../../../runtime/user-code/user-file.ts';
 import { describeUserValue, messageOf } from '../../../runtime/user-code/user-results.ts';
 import type { Host } from '../../../world/host.ts';
 import type { HostedNode, HostedStatus, NodeProtocol, NodeRequest, PeerFrame } from '../../../world/hosted-node.ts';
-import { type ShownLog, showsLog } from '../raft/shown-state.ts';
-import { mistakeInStatus } from '../raft/status-mistakes.ts';
-import { checkedHost, checkedReply, type Refuse } from './checked-host.ts';
+import { hasRaftLog, type ReportWithLog } from '../raft/reported-state.ts';
+import { findMistakeInStatus } from '../raft/status-mistakes.ts';
+import { createCheckedHost, createCheckedReply, type ReportMisuse } from './checked-host.ts';
 import type { DefinedHost, Handlers, NodeDefinition, RaftReport, Reply } from './node.ts';
 
 export interface DefinedProtocol extends NodeProtocol {
@@ -29,27 +33,29 @@ export interface DefinedProtocol extends NodeProtocol {
 }
 
 /** Calls the node's code, and decides whether that code may currently use its host. */
-export interface Guard {
+export interface HandlerGuard {
   /** Runs `call`, which invokes the node's function `source`. Returns undefined if the guard aborted it. */
   handle<T>(call: () => T, source: unknown): T | undefined;
-  mayUse(): boolean;
+  canUseHost(): boolean;
 }
 
-const UNGUARDED: Guard = { handle: (call) => call(), mayUse: () => true };
+const UNGUARDED: HandlerGuard = { handle: (call) => call(), canUseHost: () => true };
 
 export class DefinedNode implements HostedNode<DefinedProtocol> {
   readonly #host: Host<DefinedProtocol>;
   readonly #id: string;
   readonly #folder: string;
   readonly #nodes: readonly string[];
-  readonly #guard: Guard;
+  readonly #guard: HandlerGuard;
   readonly #handlers: Handlers | undefined;
   readonly #isRaft: boolean | undefined;
   /** The status after the last complete event. */
   #report: RaftReport = { role: 'running' };
   /** From its first mistake on, the node does nothing, so that clients see no effect of the mistake. */
   #mistake: NodeMistake | undefined;
-  #told: { readonly role: string; readonly term: number | undefined; readonly members: string | undefined } | undefined;
+  #lastPublished:
+    | { readonly role: string; readonly term: number | undefined; readonly members: string | undefined }
+    | undefined;
 
   constructor(
     definition: NodeDefinition,
@@ -66,13 +72,13 @@ export class DefinedNode implements HostedNode<DefinedProtocol> {
     this.#isRaft = definition.raft;
     this.#folder = path.dirname(file);
     const start = (): Handlers => {
-      const handlers = definition.start(checkedHost(this.#hostOf(options), this.#refuse));
-      const mistake = mistakeInHandlers(handlers);
-      if (mistake !== null) this.#refuse('start', mistake);
+      const handlers = definition.start(createCheckedHost(this.#createHost(options), this.#reportMistake));
+      const mistake = findMistakeInHandlers(handlers);
+      if (mistake !== null) this.#reportMistake('start', mistake);
       return handlers;
     };
-    this.#handlers = this.#run(start, definition.start);
-    this.#tellStatus();
+    this.#handlers = this.#runGuarded(start, definition.start);
+    this.#publishStatus();
   }
 
   onFrame(from: string, frame: PeerFrame): void {
@@ -81,21 +87,21 @@ export class DefinedNode implements HostedNode<DefinedProtocol> {
 
   onRequest(connection: number, { id, f, key, value }: DefinedProtocol['request']): void {
     const respond = (response: DefinedProtocol['response']): void => {
-      if (this.#mayAct()) this.#host.respond(connection, response);
+      if (this.#canAct()) this.#host.respond(connection, response);
     };
-    const refused = (definite: boolean) => (message: string) =>
+    const createErrorReply = (definite: boolean) => (message: string) =>
       respond({ id, ok: false, error: 'unavailable', definite, message });
     const reply: Reply = {
       // The node may go on changing a list that it has answered with.
       ok: (result = null) =>
         respond({ id, ok: true, result: typeof result === 'object' && result ? structuredClone(result) : result }),
-      notDone: refused(true),
-      unknown: refused(false),
+      notDone: createErrorReply(true),
+      unknown: createErrorReply(false),
     };
     // A node may fill its results into the value, which in the simulator belongs to the history.
     const operation = { f, key, value: cloneViaJson(value) };
-    this.#handle(
-      () => this.#handlers?.request(operation, checkedReply(reply, f, this.#refuse)),
+    this.#handleEvent(
+      () => this.#handlers?.request(operation, createCheckedReply(reply, f, this.#reportMistake)),
       this.#handlers?.request,
     );
   }
@@ -110,11 +116,11 @@ export class DefinedNode implements HostedNode<DefinedProtocol> {
   }
 
   /** The status, if it shows a Raft log. */
-  shownLog(): ShownLog | undefined {
-    return showsLog(this.#report, this.#isRaft) ? this.#report : undefined;
+  shownLog(): ReportWithLog | undefined {
+    return hasRaftLog(this.#report, this.#isRaft) ? this.#report : undefined;
   }
 
-  get showsState(): boolean {
+  get exposesState(): boolean {
     return this.#handlers === undefined || this.#handlers.state !== undefined;
   }
 
@@ -123,16 +129,16 @@ export class DefinedNode implements HostedNode<DefinedProtocol> {
     return this.#handlers?.state?.();
   }
 
-  #hostOf(options: DefinedHost['options']): DefinedHost {
+  #createHost(options: DefinedHost['options']): DefinedHost {
     const host = this.#host;
     const { disk } = host;
     const id = this.#id;
-    const called = <Given extends readonly unknown[]>(method: (...given: Given) => void) => {
-      return (...given: Given): void => {
-        if (this.#mayAct()) method(...given);
+    const guardEffect = <Args extends readonly unknown[]>(method: (...args: Args) => void) => {
+      return (...args: Args): void => {
+        if (this.#canAct()) method(...args);
       };
     };
-    const callback = (done: () => void) => () => this.#handle(done, done);
+    const wrapCallback = (done: () => void) => () => this.#handleEvent(done, done);
     return {
       id,
       nodes: this.#nodes,
@@ -140,18 +146,18 @@ export class DefinedNode implements HostedNode<DefinedProtocol> {
       disk: {
         list: () => disk.list(),
         read: (name) => disk.read(name),
-        truncate: called((name, length) => disk.truncate(name, length)),
-        append: called((name, bytes) => disk.append(name, bytes)),
-        sync: called((name, done) => disk.sync(name, callback(done))),
-        replace: called((name, bytes, done) => disk.replace(name, bytes, callback(done))),
-        remove: called((name) => disk.remove(name)),
+        truncate: guardEffect((name, length) => disk.truncate(name, length)),
+        append: guardEffect((name, bytes) => disk.append(name, bytes)),
+        sync: guardEffect((name, done) => disk.sync(name, wrapCallback(done))),
+        replace: guardEffect((name, bytes, done) => disk.replace(name, bytes, wrapCallback(done))),
+        remove: guardEffect((name) => disk.remove(name)),
       },
       now: () => host.now(),
-      after: called((delayNs, fire) => this.#after(delayNs, callback(fire))),
+      after: guardEffect((delayNs, fire) => this.#after(delayNs, wrapCallback(fire))),
       random: (purpose, which) => host.random(purpose, which),
       mark: (name) => host.mark(name),
       log: (text) => host.log('info', text),
-      send: called((to, message) => {
+      send: guardEffect((to, message) => {
         // A node's message to itself crosses no link.
         if (to === id) host.after(0, () => this.#deliver(id, message));
         else host.send(to, { type: typeOf(message), term: termOf(message), message });
@@ -167,22 +173,22 @@ export class DefinedNode implements HostedNode<DefinedProtocol> {
     const dueAt = host.now() + delayNs;
     host.after(delayNs, () => {
       // A clock that jumps back does not prolong the wait.
-      const leftNs = Math.min(delayNs, dueAt - host.now());
-      if (leftNs > 0) this.#after(leftNs, fire);
+      const remainingNs = Math.min(delayNs, dueAt - host.now());
+      if (remainingNs > 0) this.#after(remainingNs, fire);
       else fire();
     });
   }
 
   #deliver(from: string, message: Json): void {
-    this.#handle(() => this.#handlers?.message?.(from, message as never), this.#handlers?.message);
+    this.#handleEvent(() => this.#handlers?.message?.(from, message as never), this.#handlers?.message);
   }
 
-  #handle(call: () => unknown, source: unknown): void {
-    this.#run(call, source);
-    this.#tellStatus();
+  #handleEvent(call: () => unknown, source: unknown): void {
+    this.#runGuarded(call, source);
+    this.#publishStatus();
   }
 
-  #run<T>(call: () => T, source: unknown): T | undefined {
+  #runGuarded<T>(call: () => T, source: unknown): T | undefined {
     if (this.#mistake !== undefined) return undefined;
     try {
       return this.#guard.handle(call, source);
@@ -192,49 +198,50 @@ export class DefinedNode implements HostedNode<DefinedProtocol> {
     }
   }
 
-  #mayAct(): boolean {
-    return this.#mistake === undefined && this.#guard.mayUse();
+  #canAct(): boolean {
+    return this.#mistake === undefined && this.#guard.canUseHost();
   }
 
-  readonly #refuse: Refuse = (name, cause) => {
+  readonly #reportMistake: ReportMisuse = (name, cause) => {
     if (this.#mistake !== undefined) return;
     const place = findErrorLocation(new Error(), this.#folder);
     this.#mistake = { name, cause, ...(place !== null && { place }) };
     this.#report = { role: `mistaken ${name}: ${cause}` };
-    this.#tellStatus();
+    this.#publishStatus();
   };
 
   #readStatus(): RaftReport {
     if (this.#handlers === undefined || this.#mistake !== undefined) return this.#report;
     try {
       const report = this.#handlers.status === undefined ? { role: 'running' } : this.#handlers.status();
-      const mistake = mistakeInStatus(report, this.#isRaft, this.#nodes);
-      if (mistake !== null) return this.#mistaken(mistake);
+      const mistake = findMistakeInStatus(report, this.#isRaft, this.#nodes);
+      if (mistake !== null) return this.#rejectStatus(mistake);
       const role = report.role.toLowerCase();
       return role === report.role ? report : { ...report, role };
     } catch (error) {
-      return this.#mistaken(messageOf(error));
+      return this.#rejectStatus(messageOf(error));
     }
   }
 
-  #mistaken(mistake: string): RaftReport {
-    this.#refuse('status', mistake);
+  #rejectStatus(mistake: string): RaftReport {
+    this.#reportMistake('status', mistake);
     return this.#report;
   }
 
   /** Reports a change of status immediately, for the display and for faults. */
-  #tellStatus(): void {
+  #publishStatus(): void {
     this.#report = this.#readStatus();
     const { role, term } = this.#report;
     const members = this.#report.members?.join();
-    const told = this.#told;
-    if (told !== undefined && role === told.role && term === told.term && members === told.members) return;
-    this.#told = { role, term, members };
+    const previous = this.#lastPublished;
+    if (previous !== undefined && role === previous.role && term === previous.term && members === previous.members)
+      return;
+    this.#lastPublished = { role, term, members };
     this.#host.statusChanged(this.status());
   }
 }
 
-function mistakeInHandlers(handlers: Handlers | undefined): string | null {
+function findMistakeInHandlers(handlers: Handlers | undefined): string | null {
   if (typeof handlers?.request !== 'function')
     return `it returned ${describeUserValue(handlers)}, not an object with the function "request"`;
   if ('invariants' in handlers) return '"invariants" belongs beside "start", not among the handlers that it returns';
@@ -242,7 +249,7 @@ function mistakeInHandlers(handlers: Handlers | undefined): string | null {
     const handler: unknown = handlers[name] ?? null;
     if (typeof handler === 'function') continue;
     if (handler !== null) return `the handler "${name}" must be a function, not ${describeUserValue(handler)}`;
-    const misspelt = Object.keys(handlers).find((one) => one.toLowerCase() === `on${name}`);
+    const misspelt = Object.keys(handlers).find((key) => key.toLowerCase() === `on${name}`);
     if (misspelt !== undefined) return `the handler "${misspelt}" must be called "${name}"`;
   }
   return null;

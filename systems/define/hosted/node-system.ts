@@ -10,40 +10,40 @@ import type { SimulatorState } from '../../../world/simulator/state.ts';
 import type { InvariantWatch } from '../../../world/simulator/watch.ts';
 import { traitsOf } from '../../../world/traits.ts';
 import { type HostedSystem, startHosted } from '../../hosted-system.ts';
-import { checkingLeaders } from '../../one-leader.ts';
-import type { Answer, Connection, RunningSystem, SystemObserver, TrialSystem } from '../../running-system.ts';
-import { statedHoldMs } from '../hold-time.ts';
-import { optionsSchema } from '../options.ts';
+import { withElectionSafetyCheck } from '../../one-leader.ts';
+import type { ClientAnswer, Connection, RunningSystem, SystemObserver, TrialSystem } from '../../running-system.ts';
+import { resolveHoldMs } from '../hold-time.ts';
+import { buildOptionsSchema } from '../options.ts';
 import { RaftWatch } from '../raft/watch.ts';
 import { DefinedNode, type DefinedProtocol } from './defined-node.ts';
-import { invariantCheck } from './invariants.ts';
+import { DeterminismGuard, findForbiddenImport } from './determinism-guard.ts';
+import { createInvariantCheck } from './invariants.ts';
 import type { NodeDefinition } from './node.ts';
-import { importPastHost, OnlyHost } from './only-host.ts';
 
-const NODES = 3;
+const DEFAULT_NODE_COUNT = 3;
 /** The nodes manage their own membership, so the nemesis cannot add a node or replace one that lost its disk. */
 const CAPABILITIES = new Set(HOSTED_CAPABILITIES);
 
 /** `file` is where the node is defined: each process imports it. */
-export function nodeSystem(definition: NodeDefinition, file: string): TrialSystem {
+export function createNodeSystem(definition: NodeDefinition, file: string): TrialSystem {
   return {
     name: definition.name,
     summary: '',
-    size: { usual: definition.nodes ?? NODES },
-    options: optionsSchema(definition.options ?? {}),
+    size: { usual: definition.nodes ?? DEFAULT_NODE_COUNT },
+    options: buildOptionsSchema(definition.options ?? {}),
     operations: new Set(definition.operations),
     invariants: Object.keys(definition.invariants ?? {}),
-    holdMs: (options) => statedHoldMs(definition, options),
+    holdMs: (options) => resolveHoldMs(definition, options),
     worlds: { processes: CAPABILITIES, simulator: CAPABILITIES },
-    async start(plan, settings, observer, watching) {
-      const past = traitsOf(plan).isDeterministic ? importPastHost(file) : null;
-      if (past !== null) throw new Error(past);
+    async start(plan, settings, observer, watchOptions) {
+      const forbiddenImport = traitsOf(plan).isDeterministic ? findForbiddenImport(file) : null;
+      if (forbiddenImport !== null) throw new Error(forbiddenImport);
       // This is misuse of the API, not a bug in the node's protocol, so the trial ends as broken.
-      const onlyHost = new OnlyHost(file, (problem) => observer.failure(problem, null));
-      let mistaken = false;
+      const determinismGuard = new DeterminismGuard(file, (problem) => observer.failure(problem, null));
+      let hasMistake = false;
       const onMistake = (mistake: NodeMistake): void => {
-        if (!mistaken) observer.failure(because('function-failed', { ...mistake, system: definition.name }), null);
-        mistaken = true;
+        if (!hasMistake) observer.failure(because('function-failed', { ...mistake, system: definition.name }), null);
+        hasMistake = true;
       };
       const nodeEvent: SystemObserver['nodeEvent'] = (event) =>
         event.mistake === undefined ? observer.nodeEvent(event) : onMistake(event.mistake);
@@ -52,37 +52,39 @@ export function nodeSystem(definition: NodeDefinition, file: string): TrialSyste
         settings: { file, options: settings.options },
         // A node may change what it was sent.
         frames: 'copy',
-        createNode: (host, own) => new DefinedNode(definition, host, own.id, plan.nodes, own, onlyHost),
-        createWatch: (core) => watchOf(definition, core, onMistake, () => mistaken),
-        connect: (world) => new NodeCluster(world, definition, onlyHost),
-        around: (simulate) => onlyHost.during(simulate),
+        createNode: (host, nodeSettings) =>
+          new DefinedNode(definition, host, nodeSettings.id, plan.nodes, nodeSettings, determinismGuard),
+        createWatch: (simulator) => createInvariantWatch(definition, simulator, onMistake, () => hasMistake),
+        connect: (world) => new NodeCluster(world, definition, determinismGuard),
+        around: (simulate) => determinismGuard.runRestricted(simulate),
       };
       return startHosted(
         hosted,
         plan,
         settings,
-        checkingLeaders({ ...observer, nodeEvent }, watching.invariants && definition.raft),
-        watching,
+        withElectionSafetyCheck({ ...observer, nodeEvent }, watchOptions.invariants && definition.raft),
+        watchOptions,
       );
     },
   };
 }
 
-function watchOf(
+/** Checks Raft's safety rules and the user's invariants after each simulated event. */
+function createInvariantWatch(
   { invariants }: NodeDefinition,
-  core: SimulatorState,
+  simulator: SimulatorState,
   onMistake: (mistake: NodeMistake) => void,
-  isMistaken: () => boolean,
+  hasMistake: () => boolean,
 ): InvariantWatch {
-  const raft = new RaftWatch(core, (cause) => onMistake({ name: 'status', cause }));
-  const checkInvariants = invariants && invariantCheck(invariants, core, onMistake);
+  const raft = new RaftWatch(simulator, (cause) => onMistake({ name: 'status', cause }));
+  const checkInvariants = invariants && createInvariantCheck(invariants, simulator, onMistake);
   return {
     onStart(node) {
-      if (!isMistaken()) raft.onStart(node);
+      if (!hasMistake()) raft.onStart(node);
     },
     afterEvent(node) {
       // A call that was not carried out may have left the node in any state.
-      if (isMistaken()) return;
+      if (hasMistake()) return;
       raft.afterEvent(node);
       checkInvariants?.();
     },
@@ -97,9 +99,11 @@ class NodeCluster implements RunningSystem {
   readonly withRealClock: RunningSystem['withRealClock'];
   #requestId = 0;
 
-  constructor(world: HostedWorld<DefinedProtocol>, { operations }: NodeDefinition, onlyHost: OnlyHost) {
+  constructor(world: HostedWorld<DefinedProtocol>, { operations }: NodeDefinition, determinismGuard: DeterminismGuard) {
     this.world = world;
-    this.withRealClock = traitsOf({ world: world.kind }).isDeterministic ? (work) => onlyHost.outside(work) : undefined;
+    this.withRealClock = traitsOf({ world: world.kind }).isDeterministic
+      ? (work) => determinismGuard.runUnrestricted(work)
+      : undefined;
     this.operations = new Set(operations);
     const operator = createStatusOnlyOperator(world.clock, (node) => {
       const status = world.status(node);
@@ -114,14 +118,18 @@ class NodeCluster implements RunningSystem {
       open: (_timeoutNs, done) => void world.clock.after(0, () => done(true)),
       invoke: ({ f, key, value }, timeoutNs, done) => {
         const request = { kind: 'operation', id: ++this.#requestId, f, key, value };
-        const tell = (answer: Omit<Answer, 'node'>): void => done({ ...answer, node: home });
+        const complete = (answer: Omit<ClientAnswer, 'node'>): void => done({ ...answer, node: home });
         world.request(home, request, timeoutNs, (result) => {
           if (result.kind !== 'response')
-            return tell({ outcome: result.kind === 'not-sent' ? 'fail' : 'info', result: null, error: result.reason });
+            return complete({
+              outcome: result.kind === 'not-sent' ? 'fail' : 'info',
+              result: null,
+              error: result.reason,
+            });
           const { response } = result;
           if (!response.ok)
-            return tell({ outcome: response.definite ? 'fail' : 'info', result: null, error: response.message });
-          tell({ outcome: 'ok', result: cloneViaJson(response.result), error: null });
+            return complete({ outcome: response.definite ? 'fail' : 'info', result: null, error: response.message });
+          complete({ outcome: 'ok', result: cloneViaJson(response.result), error: null });
         });
       },
       close: () => {},

@@ -1,5 +1,6 @@
 /**
- * Checks Raft's safety rules (world/raft-rules) on a user's nodes after each simulated event, if they show their log.
+ * Checks Raft's safety rules (world/raft-rules) on user-defined nodes whose `status()` includes their log. After each
+ * simulated event it compares the node's state with the previous one, and tells each rule what changed.
  */
 
 import { isDeepStrictEqual } from 'node:util';
@@ -17,32 +18,32 @@ import { electionRule, truncationRule } from '../../../world/raft-rules/transiti
 import type { SimulatedNode } from '../../../world/simulator/node.ts';
 import type { SimulatorState } from '../../../world/simulator/state.ts';
 import type { InvariantWatch } from '../../../world/simulator/watch.ts';
-import { type ShownEntry, type ShownLog, ShownNode, ShownState } from './shown-state.ts';
-import { mistakeInCompaction, mistakeInNumbering } from './status-mistakes.ts';
+import { type ReportedEntry, ReportedNode, ReportedState, type ReportWithLog } from './reported-state.ts';
+import { findMistakeInCompaction, findMistakeInNumbering } from './status-mistakes.ts';
 
-type Showing = HostedNode & { shownLog(): ShownLog | undefined };
+type NodeWithLog = HostedNode & { shownLog(): ReportWithLog | undefined };
 
 export class RaftWatch implements InvariantWatch, RaftGroup {
-  readonly nodes: readonly ShownNode[];
+  readonly nodes: readonly ReportedNode[];
   majority: number;
-  readonly #core: SimulatorState;
+  readonly #simulator: SimulatorState;
   readonly #rules: readonly RaftRule[];
   readonly #onMistake: (mistake: string) => void;
   /** Each node's log[0] when it was last read. */
-  readonly #heads: unknown[] = [];
+  readonly #firstEntries: unknown[] = [];
   /** The index of log[0] in a new node. */
-  #origin: number | undefined;
-  #isOff: boolean;
+  #initialFirstIndex: number | undefined;
+  #isDisabled: boolean;
   #sawLeader = false;
 
   /** `onMistake` is told if a status cannot be understood. Checking then stops. */
-  constructor(core: SimulatorState, onMistake: (mistake: string) => void) {
-    this.#core = core;
+  constructor(simulator: SimulatorState, onMistake: (mistake: string) => void) {
+    this.#simulator = simulator;
     this.#onMistake = onMistake;
-    this.nodes = core.nodes.map((node) => new ShownNode(node));
+    this.nodes = simulator.nodes.map((node) => new ReportedNode(node));
     this.majority = Math.floor(this.nodes.length / 2) + 1;
     // A single node may commit in memory before its disk has the entry, as long as it tells nobody.
-    this.#isOff = this.nodes.length === 1;
+    this.#isDisabled = this.nodes.length === 1;
     const history = new CommittedHistory();
     // Causes come before their effects, because a report leads with the first rule that breaks.
     this.#rules = [
@@ -50,7 +51,7 @@ export class RaftWatch implements InvariantWatch, RaftGroup {
       nothingForgotten(this, history),
       leaderAppendOnly(this),
       truncationRule(this),
-      logMatching(this, sameContent),
+      logMatching(this, hasSameContent),
       leaderCompleteness(this, history),
       commitRule(this, history),
       stateMachineSafety(this, history),
@@ -58,69 +59,79 @@ export class RaftWatch implements InvariantWatch, RaftGroup {
   }
 
   get now(): number {
-    return this.#core.now;
+    return this.#simulator.now;
   }
 
-  reportViolation(...[invariant, summary, nodes, given]: Parameters<RaftGroup['reportViolation']>): void {
-    const facts = addLogExcerpts(given, this.nodes, nodes);
-    this.#core.reportViolation({
+  reportViolation(...[invariant, summary, nodes, ruleFacts]: Parameters<RaftGroup['reportViolation']>): void {
+    const facts = addLogExcerpts(ruleFacts, this.nodes, nodes);
+    this.#simulator.reportViolation({
       invariant,
       kind: 'safety',
       summary,
       nodes,
-      event: this.#core.events,
+      event: this.#simulator.events,
       at: this.now,
       facts,
     });
   }
 
   onStart(node: SimulatedNode): void {
-    const seen = this.#read(node, true);
-    if (seen === null) return;
-    for (const rule of this.#rules) rule.started?.(seen);
-    seen.rememberStart();
+    const observed = this.#refreshView(node, true);
+    if (observed === null) return;
+    for (const rule of this.#rules) rule.started?.(observed);
+    observed.rememberStart();
   }
 
   afterEvent(node: SimulatedNode): void {
-    const seen = this.#read(node, false);
-    if (seen === null) return;
-    const { view } = seen;
+    const observed = this.#refreshView(node, false);
+    if (observed === null) return;
+    const { view } = observed;
     const rules = this.#rules;
-    if (seen.statusDiffers()) for (const rule of rules) rule.statusChanged?.(seen);
-    if (seen.isNewLeader()) for (const rule of rules) rule.becameLeader?.(seen);
-    const from = seen.firstChange();
-    if (from !== Number.POSITIVE_INFINITY) for (const rule of rules) rule.logChanged?.(seen, from);
-    if (view.commit > seen.commit) for (const rule of rules) rule.committed?.(seen, seen.commit);
-    seen.remember(from);
+    if (observed.statusDiffers()) for (const rule of rules) rule.statusChanged?.(observed);
+    if (observed.isNewLeader()) for (const rule of rules) rule.becameLeader?.(observed);
+    const firstChangedIndex = observed.firstChange();
+    if (firstChangedIndex !== Number.POSITIVE_INFINITY)
+      for (const rule of rules) rule.logChanged?.(observed, firstChangedIndex);
+    if (view.commit > observed.commit) for (const rule of rules) rule.committed?.(observed, observed.commit);
+    observed.remember(firstChangedIndex);
   }
 
   /** Updates the node's view. Returns null if there is nothing to check. */
-  #read(node: SimulatedNode, isStart: boolean): ShownNode | null {
-    const report = (node.incarnation?.hosted as Showing | undefined)?.shownLog();
-    if (this.#isOff || report === undefined) return null;
-    const seen = this.nodes[node.index] as ShownNode;
-    if (this.#origin === undefined && this.#refuses(mistakeInNumbering(report))) return null;
-    this.#origin ??= report.firstIndex ?? report.commitIndex + 1;
-    seen.view = new ShownState(report, this.#origin);
-    const mayHaveCompacted = !isStart || report.commitIndex > seen.view.lastIndex;
-    if (mayHaveCompacted && this.#refuses(mistakeInCompaction(report, seen, this.#heads[node.index]))) return null;
-    this.#sawLeader ||= report.role === 'leader';
-    const commitsUnled = !this.#sawLeader && !isStart && seen.view.commit > Math.max(seen.commit, seen.view.baseIndex);
-    if (commitsUnled && this.#refuses(`${node.id} commits as '${report.role}', but no "role" has been 'leader'`))
+  #refreshView(node: SimulatedNode, isStart: boolean): ReportedNode | null {
+    const report = (node.incarnation?.hosted as NodeWithLog | undefined)?.shownLog();
+    if (this.#isDisabled || report === undefined) return null;
+    const observed = this.nodes[node.index] as ReportedNode;
+    if (this.#initialFirstIndex === undefined && this.#disableOnMistake(findMistakeInNumbering(report))) return null;
+    this.#initialFirstIndex ??= report.firstIndex ?? report.commitIndex + 1;
+    observed.view = new ReportedState(report, this.#initialFirstIndex);
+    const mayHaveCompacted = !isStart || report.commitIndex > observed.view.lastIndex;
+    if (
+      mayHaveCompacted &&
+      this.#disableOnMistake(findMistakeInCompaction(report, observed, this.#firstEntries[node.index]))
+    )
       return null;
-    this.#heads[node.index] = report.log[0];
+    this.#sawLeader ||= report.role === 'leader';
+    const commitsWithoutLeader =
+      !this.#sawLeader && !isStart && observed.view.commit > Math.max(observed.commit, observed.view.baseIndex);
+    if (
+      commitsWithoutLeader &&
+      this.#disableOnMistake(`${node.id} commits as '${report.role}', but no "role" has been 'leader'`)
+    )
+      return null;
+    this.#firstEntries[node.index] = report.log[0];
+    // Once the membership differs from the set of nodes, the quorum size is unknown, so no minimum is required.
     if (report.members !== undefined && report.members.length !== this.nodes.length) this.majority = 0;
-    return seen;
+    return observed;
   }
 
-  #refuses(mistake: string | null): boolean {
+  #disableOnMistake(mistake: string | null): boolean {
     if (mistake === null) return false;
-    this.#isOff = true;
+    this.#isDisabled = true;
     this.#onMistake(mistake);
     return true;
   }
 }
 
-function sameContent({ content: a }: ShownEntry, { content: b }: ShownEntry): boolean {
+function hasSameContent({ content: a }: ReportedEntry, { content: b }: ReportedEntry): boolean {
   return a === b || a === null || b === null || isDeepStrictEqual(JSON.parse(a), JSON.parse(b));
 }

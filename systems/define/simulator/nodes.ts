@@ -4,14 +4,15 @@ import type { ServerCommand, ServerSystem } from '../../../world/simulator/serve
 import type { ServerWorld } from '../../../world/simulator/servers/world.ts';
 import type { NodeId } from '../../../world/world.ts';
 import type { SystemObserver } from '../../running-system.ts';
-import { functionOf, layoutOf } from '../roles.ts';
+import { buildRoleLayout, findRoleFunction } from '../roles.ts';
 import type { AnySystem } from '../system.ts';
 import type { PortsVia, SentProgram, ToAgent } from './protocol.ts';
 
 /** Passes the world's questions on to the agent. */
 export function askingAgent(agent: () => ToAgent, system: AnySystem, mayReadOutput: boolean): ServerSystem {
   const has = (node: NodeId, name: 'ready' | 'time'): boolean =>
-    functionOf(system, layoutOf(system)?.find(({ nodes }) => nodes.includes(node))?.name ?? '', name) !== undefined;
+    findRoleFunction(system, buildRoleLayout(system)?.find(({ nodes }) => nodes.includes(node))?.name ?? '', name) !==
+    undefined;
   return {
     commands: (node, firstStart, done) =>
       agent().call('commands', node, firstStart, (answer) =>

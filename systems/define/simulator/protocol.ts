@@ -7,7 +7,7 @@ import type { NodeStatus, Operator } from '../../../world/operator.ts';
 import type { ClusterLayout } from '../../../world/processes/node-commands.ts';
 import type { ClientLinkFault, CustomFaultRunner } from '../../../world/system-faults.ts';
 import type { Done, Evidence, NodeAction, NodeId, NodeState, Restarts } from '../../../world/world.ts';
-import type { Answer, ClientIdentity, StartPlan, SystemObserver } from '../../running-system.ts';
+import type { ClientAnswer, ClientIdentity, StartPlan, SystemObserver } from '../../running-system.ts';
 import type { Node } from '../system.ts';
 import type { Channel } from './channel.ts';
 import type { PreparedSource } from './source.ts';
@@ -68,7 +68,7 @@ export interface AgentCalls extends Pick<Operator, 'ask'>, CustomFaultRunner {
   /** Connections and troubles are numbered from 0, in the order in which they were made. */
   connect(identity: ClientIdentity): void;
   open(connection: number, timeoutNs: number, done: Done<boolean>): void;
-  invoke(connection: number, operation: Invocation, timeoutNs: number, done: Done<Answer>): void;
+  invoke(connection: number, operation: Invocation, timeoutNs: number, done: Done<ClientAnswer>): void;
   close(connection: number): void;
   trouble(nodes: readonly NodeId[], trouble: ClientLinkFault): void;
   endTrouble(trouble: number, ended: Done<number>): void;

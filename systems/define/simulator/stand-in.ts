@@ -1,9 +1,9 @@
 /** The running system that a trial uses in place of the agent's. agent/serve.ts is the other side. */
 
 import type { ServerWorld } from '../../../world/simulator/servers/world.ts';
-import type { Answer, Connection, RunningSystem } from '../../running-system.ts';
+import type { ClientAnswer, Connection, RunningSystem } from '../../running-system.ts';
 import type { AnySystem } from '../system.ts';
-import { orderAbilitiesOf } from '../user-operator.ts';
+import { listAdminAbilities } from '../user-operator.ts';
 import type { Knowledge, Started, ToAgent } from './protocol.ts';
 
 /** Gives the agent's texts real paths, and masks secrets that it does not know. */
@@ -27,7 +27,7 @@ export function standIn(agent: ToAgent, system: AnySystem, world: ServerWorld, r
     placeOf: (operation) => readable(operations[operation] ?? null) ?? undefined,
     operator: {
       usesHooks: true,
-      abilities: orderAbilitiesOf(system),
+      abilities: listAdminAbilities(system),
       status: (node) => known.nodes[node]?.status ?? null,
       groupOf: (node) => known.nodes[node]?.group ?? '',
       mayLead: (node) => known.nodes[node]?.mayLead ?? false,
@@ -57,7 +57,7 @@ export function standIn(agent: ToAgent, system: AnySystem, world: ServerWorld, r
 
 /** The agent hears of an operation after its call is recorded, and answers before its end is. */
 function connectionOf(agent: ToAgent, number: number, readable: Readable): Connection {
-  const told = (answer: Answer): Answer =>
+  const told = (answer: ClientAnswer): ClientAnswer =>
     answer.error ? { ...answer, ...readable({ error: answer.error, place: answer.place }) } : answer;
   return {
     open: (timeoutNs, done) => agent.call('open', number, timeoutNs, done),

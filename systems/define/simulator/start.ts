@@ -9,8 +9,8 @@ import { maskSecrets } from '../../../runtime/secrets.ts';
 import { formatFileName } from '../../../runtime/stack.ts';
 import { type MachineView, VIRTUAL_PATHS } from '../../../world/simulator/servers/view.ts';
 import { ServerWorld } from '../../../world/simulator/servers/world.ts';
-import type { StartPlan, SystemObserver, SystemRun, SystemSettings, Watching } from '../../running-system.ts';
-import { hasLinks, machinesOf } from '../start-nodes.ts';
+import type { StartPlan, SystemObserver, SystemRun, SystemSettings, WatchOptions } from '../../running-system.ts';
+import { hasLinks, planMachines } from '../start-nodes.ts';
 import type { AnySystem } from '../system.ts';
 import { startAgent } from './agent-process.ts';
 import { askingAgent, offerWorld } from './nodes.ts';
@@ -25,7 +25,7 @@ export async function startSimulated(
   plan: StartPlan,
   { options, simulation }: SystemSettings,
   given: SystemObserver,
-  { trace, listsFiles, signal }: Watching,
+  { trace, listsFiles, signal }: WatchOptions,
 ): Promise<SystemRun> {
   const project = source.is === 'file' ? source.project() : undefined;
   const readable: Readable = (data) => withTexts(data, (text) => maskSecrets(withRealFiles(text, world.files)));
@@ -33,7 +33,7 @@ export async function startSimulated(
   let agent: ToAgent;
   const world: ServerWorld = await ServerWorld.open(
     {
-      ...machinesOf(system, plan),
+      ...planMachines(system, plan),
       system: askingAgent(() => agent, system, source.is === 'file'),
       project: project?.shown,
       hasLinks: hasLinks(system),

@@ -1,7 +1,7 @@
 /** Checks a description as a whole, so that a wrong name is reported with its line before anything starts. */
 
 import { messageOf } from '../../../runtime/user-code/user-results.ts';
-import { problemOfRoles } from '../roles.ts';
+import { whyInvalidRoles } from '../roles.ts';
 import { namedNodesOf } from './named-nodes.ts';
 import { entriesOf, filled, filledCommand, filledPattern, type Scope } from './placeholders.ts';
 import { type Description, descriptionSchema, type NodeDescription } from './schema.ts';
@@ -35,7 +35,7 @@ function conflicts(description: Description): Problem[] {
   const { roles, urls, admin, starts, status, join, raft } = description;
   const when = (isWrong: unknown, field: string, message: string): Problem[] =>
     isWrong ? [{ path: field.split('.'), message }] : [];
-  const ofRoles = problemOfRoles(description);
+  const ofRoles = whyInvalidRoles(description);
   const named = namedNodesOf(description);
   return [
     ...when(ofRoles, 'roles', String(ofRoles)),

@@ -3,7 +3,7 @@
 import { execFile } from 'node:child_process';
 import { isScriptOnWindows, ONLY_EXECUTABLES_HINT } from '../../../runtime/process/windows-processes.ts';
 import { killProgram } from '../kill-program.ts';
-import { programsOf } from '../start-nodes.ts';
+import { resolvePrograms } from '../start-nodes.ts';
 import { filled, filledCommand, type Scope } from './placeholders.ts';
 
 export interface Words {
@@ -26,7 +26,10 @@ export function programAt({ command, environment = {} }: Words, scope: Scope) {
 
 /** Resolves to the program's output. Rejects with its last line unless it exits with 0 in time. */
 export async function run(words: Words, scope: Scope, folder: string, limitMs: number): Promise<string> {
-  const [{ command: [file = '', ...rest] = [], environment = {} } = {}] = programsOf(programAt(words, scope), folder);
+  const [{ command: [file = '', ...rest] = [], environment = {} } = {}] = resolvePrograms(
+    programAt(words, scope),
+    folder,
+  );
   if (isScriptOnWindows(file)) throw new Error(`${file}: ${ONLY_EXECUTABLES_HINT}`);
   return new Promise((resolve, reject) => {
     const child = execFile(

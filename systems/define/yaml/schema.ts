@@ -5,7 +5,7 @@
 
 import { z } from 'zod';
 import { LEVEL_NAMES, normalizeLevelName } from '../../../checker/isolation/src/index.ts';
-import { holdTime, milliseconds, roleSchema, systemSchema } from '../schema.ts';
+import { holdTimeSchema, millisecondsSchema, roleSchema, systemSchema } from '../schema.ts';
 import type { Role, System } from '../system.ts';
 import { hasPlaceholder } from './placeholders.ts';
 import { scriptOfShell } from './shell-text.ts';
@@ -197,8 +197,10 @@ export const descriptionSchema = z
       'True if `status` gives a Raft role and term. Two leaders of one term are then a violation.',
     ),
     startMs: system.startMs.describe('How long a node may take to become ready. Default: 30 s.'),
-    failoverMs: milliseconds.optional().describe('How long the store takes to replace a leader; 0 if it never does.'),
-    holdMs: holdTime
+    failoverMs: millisecondsSchema
+      .optional()
+      .describe('How long the store takes to replace a leader; 0 if it never does.'),
+    holdMs: holdTimeSchema
       .optional()
       .describe('How long a lease lasts from the call of its `acquire`; 0 for a lock that never expires.'),
     syncsWithFsync: system.syncsWithFsync.describe(

@@ -1,13 +1,13 @@
 /** A node that never runs, on which a description's placeholders can be tried. */
 
-import { layoutOf } from '../roles.ts';
+import { buildRoleLayout } from '../roles.ts';
 import type { Node } from '../system.ts';
 import type { Description } from './schema.ts';
 
 /** The first node of a role, or of the system. It throws when asked for a node, a role or a port that cannot exist. */
 export function standIn(description: Description, roleName?: string): Node {
   const { ports = ['main'], options = {} } = description;
-  const layout = layoutOf(description);
+  const layout = buildRoleLayout(description);
   const roles = Object.fromEntries(layout?.map(({ name, nodes }) => [name, nodes]) ?? []);
   const nodes = layout?.flatMap((one) => one.nodes) ?? Array.from({ length: 9 }, (_, at) => `n${at + 1}`);
   const roleOf = (node: string): string => layout?.find((one) => one.nodes.includes(node))?.name ?? '';

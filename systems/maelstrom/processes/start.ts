@@ -5,7 +5,7 @@ import { buildNodeEvent } from '../../../world/node-event.ts';
 import { MACHINE_CAPABILITIES, MachineWorld } from '../../../world/processes/machine/world.ts';
 import type { NodeCommands } from '../../../world/processes/node-commands.ts';
 import { openTestbed } from '../../../world/processes/testbed.ts';
-import { inRealTime, type StartPlan, type SystemObserver, type SystemRun } from '../../running-system.ts';
+import { createRealTimeRun, type StartPlan, type SystemObserver, type SystemRun } from '../../running-system.ts';
 import { MaelstromCluster } from '../cluster.ts';
 import { type Message, parseMessage } from '../message.ts';
 import type { MaelstromOptions } from '../options.ts';
@@ -64,5 +64,5 @@ export async function startProcesses(
     close();
     return world.stop();
   };
-  return { ...inRealTime(system, stop), calm: () => void (options.raft && raft.requireRecognition()) };
+  return { ...createRealTimeRun(system, stop), calm: () => void (options.raft && raft.requireRecognition()) };
 }

@@ -3,7 +3,7 @@
 import { because } from '../../../history/reasons/reason.ts';
 import type { NodeStatus } from '../../../world/operator.ts';
 import type { Clock, NodeId } from '../../../world/world.ts';
-import type { Elections, SystemObserver } from '../../running-system.ts';
+import type { ElectionTiming, SystemObserver } from '../../running-system.ts';
 import type { Body } from '../message.ts';
 import type { MaelstromOptions } from '../options.ts';
 import type { Parcel, Place } from '../router.ts';
@@ -68,7 +68,7 @@ export class RaftMessages {
     this.#changed = changed;
   }
 
-  get elections(): Elections | undefined {
+  get elections(): ElectionTiming | undefined {
     return this.isRecognised ? { timeoutNs: this.#timeoutNs } : undefined;
   }
 

@@ -6,7 +6,7 @@
 import type { Json } from '../../../history/operation.ts';
 import type { NodeId } from '../../../world/world.ts';
 import type { RaftReport } from '../../define/hosted/node.ts';
-import { mistakeInStatus } from '../../define/raft/status-mistakes.ts';
+import { findMistakeInStatus } from '../../define/raft/status-mistakes.ts';
 import { type Body, excerpt, parseMessage } from '../message.ts';
 import { plainName } from './names.ts';
 
@@ -86,7 +86,7 @@ export class StateQuestions {
     const report = reportIn(body);
     const mistake =
       body.type === 'raft_state_ok'
-        ? mistakeInStatus(report, true, this.#nodes)
+        ? findMistakeInStatus(report, true, this.#nodes)
         : `it answered ${excerpt(JSON.stringify(body))}`;
     if (mistake !== null) {
       this.#listener.mistaken(mistake.replace(/ \(if this is not Raft.*/, ''));

@@ -10,7 +10,7 @@ import { SimulatedProgram } from '../../../world/simulator/programs/program.ts';
 import type { ProgramSite } from '../../../world/simulator/programs/site.ts';
 import type { SimulatedWorld } from '../../../world/simulator/world.ts';
 import type { RaftReport } from '../../define/hosted/node.ts';
-import { type ShownLog, ShownState } from '../../define/raft/shown-state.ts';
+import { ReportedState, type ReportWithLog } from '../../define/raft/reported-state.ts';
 import type { SystemObserver } from '../../running-system.ts';
 import type { MaelstromCluster } from '../cluster.ts';
 import type { Body } from '../message.ts';
@@ -40,7 +40,7 @@ export class ProgramNode implements HostedNode {
   readonly #id: string;
   readonly #program: SimulatedProgram;
   #questions: StateQuestions | null = null;
-  #shown: ShownLog | undefined;
+  #shown: ReportWithLog | undefined;
 
   constructor(parts: NodeParts, life: SimulatedIncarnation) {
     const { world, site, cluster, command, seed } = parts;
@@ -85,11 +85,11 @@ export class ProgramNode implements HostedNode {
   status(): HostedStatus {
     if (this.#shown === undefined)
       return (!this.#parts.asksForState && this.#parts.raft.statusOf(this.#id)) || NO_STATUS;
-    const { role, term, lastIndex, commit: commitIndex } = new ShownState(this.#shown, 1);
+    const { role, term, lastIndex, commit: commitIndex } = new ReportedState(this.#shown, 1);
     return { role, term, voters: [], firstIndex: 0, lastIndex, commitIndex };
   }
 
-  shownLog(): ShownLog | undefined {
+  shownLog(): ReportWithLog | undefined {
     return this.#shown;
   }
 
@@ -110,7 +110,7 @@ export class ProgramNode implements HostedNode {
 
   #show(report: RaftReport): void {
     const before = this.#shown;
-    this.#shown = report as ShownLog;
+    this.#shown = report as ReportWithLog;
     if (before?.role !== report.role || before.term !== report.term) this.#life.statusChanged(this.status());
   }
 

@@ -12,8 +12,8 @@ import type { SimulatorState } from '../../../world/simulator/state.ts';
 import type { InvariantWatch } from '../../../world/simulator/watch.ts';
 import { SimulatedWorld } from '../../../world/simulator/world.ts';
 import { RaftWatch } from '../../define/raft/watch.ts';
-import { CALM, simulatedRun } from '../../hosted-system.ts';
-import type { StartPlan, SystemObserver, SystemRun, SystemSettings, Watching } from '../../running-system.ts';
+import { createSimulatedRun, FAULT_FREE_SIMULATION } from '../../hosted-system.ts';
+import type { StartPlan, SystemObserver, SystemRun, SystemSettings, WatchOptions } from '../../running-system.ts';
 import { MaelstromCluster } from '../cluster.ts';
 import type { MaelstromOptions } from '../options.ts';
 import { RaftMessages } from '../raft/messages.ts';
@@ -28,13 +28,13 @@ export async function startSimulated(
   plan: StartPlan & { readonly options: MaelstromOptions; readonly command: readonly string[] },
   { simulation }: SystemSettings,
   observer: SystemObserver,
-  { invariants, recordMessages, trace, listsFiles }: Watching,
+  { invariants, recordMessages, trace, listsFiles }: WatchOptions,
 ): Promise<SystemRun> {
   const { nodes, founders, seed, options, startMs = START_MS } = plan;
   const command = resolveInterpreter(plan.command, plan.environment?.added);
   const site = await ProgramSite.open(plan.environment, listsFiles);
   const asksForState = options['raft-state'] === true;
-  const { network, disk, process, clock } = simulation ?? CALM;
+  const { network, disk, process, clock } = simulation ?? FAULT_FREE_SIMULATION;
   const world: SimulatedWorld = new SimulatedWorld(
     { nodes, founders, seed, network, disk, process, clock, recordMessages, settings: {}, frames: 'share' },
     { ...observer, invariantBroken: (violation) => observer.invariantBroken(violation, null) },
@@ -74,7 +74,7 @@ export async function startSimulated(
       world.stopBackgroundFaults();
       if (!asksForState) raft.requireRecognition();
     },
-    simulated: { ...simulatedRun(world), loadedFiles: () => readLoadedFiles(site.tracer.folder) },
+    simulated: { ...createSimulatedRun(world), loadedFiles: () => readLoadedFiles(site.tracer.folder) },
     async stop() {
       world.stop();
       site.close(plan.directory);

@@ -6,7 +6,7 @@ import type { ActiveFault, NemesisContext } from '../../../nemesis/fault.ts';
 import { qualifiedFaultName } from '../../../nemesis/scheduling/schedule.ts';
 import { withSchedule } from '../../../series/shrink/processes/candidates.ts';
 import type { AnySystem } from '../../../systems/define/system.ts';
-import { checkingLeaders } from '../../../systems/one-leader.ts';
+import { withElectionSafetyCheck } from '../../../systems/one-leader.ts';
 import type { SystemObserver } from '../../../systems/running-system.ts';
 import { BUILT_IN_DEFINITIONS, systemOf, withSystem } from '../../../trial/spec/definitions.ts';
 import { nodesOf, parseSpec } from '../../../trial/spec/spec.ts';
@@ -119,7 +119,7 @@ it('two leaders of one term are a violation only within one group', () => {
     nodeEvent: () => {},
     invariantBroken: ({ nodes }) => broken.push(nodes),
   } as Partial<SystemObserver>;
-  const { nodeEvent } = checkingLeaders(observer as SystemObserver, true);
+  const { nodeEvent } = withElectionSafetyCheck(observer as SystemObserver, true);
   const leading = { at: 0, kind: 'status', role: 'leader', term: 2, commitIndex: null, appliedIndex: null } as const;
   for (const node of ['db1', 'db3', 'db4']) nodeEvent({ ...leading, node, detail: { group: SHARDS[node] ?? '' } });
   expect(broken).toEqual([['db3', 'db4']]);

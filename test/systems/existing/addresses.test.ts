@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { maskSecrets } from '../../../runtime/secrets.ts';
-import { addressOf } from '../../../systems/address.ts';
+import { parseAddress } from '../../../systems/address.ts';
 import { addSystem, ownSpec } from '../../own-definitions.ts';
 
 const own = addSystem('own', { name: 'own', options: { url: '', dbPassword: '' }, client: () => ({}) }, '.');
@@ -71,5 +71,5 @@ it.each([
 });
 
 it('an address may leave out its port, and may be IPv6', () => {
-  expect(addressOf('redis://[::1]/5/')).toMatchObject({ host: '::1', port: 6379, path: '5' });
+  expect(parseAddress('redis://[::1]/5/')).toMatchObject({ host: '::1', port: 6379, path: '5' });
 });

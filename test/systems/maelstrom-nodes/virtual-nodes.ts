@@ -8,7 +8,7 @@ import { fileURLToPath } from 'node:url';
 import vm from 'node:vm';
 import { MS, SECOND } from '../../../history/time-units.ts';
 import { quoteForPosixShell } from '../../../runtime/shell-quoting.ts';
-import { CALM } from '../../../systems/hosted-system.ts';
+import { FAULT_FREE_SIMULATION } from '../../../systems/hosted-system.ts';
 import { MaelstromCluster } from '../../../systems/maelstrom/cluster.ts';
 import { wordsOf } from '../../../systems/maelstrom/node-programs.ts';
 import { optionsSchema } from '../../../systems/maelstrom/options.ts';
@@ -36,7 +36,7 @@ export function runVirtualNodes(spec: CompleteSpec) {
   return runScriptedTrial(spec, async (observer) => {
     const deliver = (from: string, to: string, line: string): boolean => cluster.router.deliver(from, to, line);
     const world: SimulatedWorld = new SimulatedWorld(
-      { ...CALM, nodes, founders: nodes, seed, recordMessages: false, settings: {}, frames: 'share' },
+      { ...FAULT_FREE_SIMULATION, nodes, founders: nodes, seed, recordMessages: false, settings: {}, frames: 'share' },
       { ...observer, invariantBroken() {} },
       {
         createNode(host) {

@@ -3,7 +3,7 @@ import path from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { reasonsOf } from '../../../history/reasons/reason.ts';
 import { quoteForPosixShell } from '../../../runtime/shell-quoting.ts';
-import { CALM } from '../../../systems/hosted-system.ts';
+import { FAULT_FREE_SIMULATION } from '../../../systems/hosted-system.ts';
 import { TUNING } from '../../../systems/raft/raft.ts';
 import { lacks, lacksPtrace } from '../../needs.ts';
 import { script, simulating, temporaryFolder } from './simulating.ts';
@@ -66,7 +66,7 @@ describe.skipIf((await lacksPtrace()) || lacks('python3'))('simulated programs',
       '    count += 1',
       '    assert count > 0 or body["type"] == "init"\n    if body["type"] == "error": continue\n    count += 1',
     );
-    const process = { ...CALM.process, startNs: { min: 1000, max: 2000 } };
+    const process = { ...FAULT_FREE_SIMULATION.process, startNs: { min: 1000, max: 2000 } };
     const schedule = [1, 2, 3].map((n) => ({ ...KILL_ALL, at: n * 25e6, durationNs: 1000 }));
     const asked = {
       ...KILLED,
@@ -74,7 +74,7 @@ describe.skipIf((await lacksPtrace()) || lacks('python3'))('simulated programs',
       timeMs: 100,
       ratePerSecond: 0,
       schedule,
-      simulation: { ...CALM, process, replica: TUNING },
+      simulation: { ...FAULT_FREE_SIMULATION, process, replica: TUNING },
     };
     const { verdict } = await (await simulating(script(folder, 'strict.py', strict), asked))();
     expect({ outcome: verdict.outcome, restarts: verdict.coverage?.restarts }).toEqual({

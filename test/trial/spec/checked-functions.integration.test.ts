@@ -2,7 +2,7 @@ import { spawnSync } from 'node:child_process';
 import { describe, expect, it } from 'vitest';
 import { z } from 'zod';
 import { schemaMatching } from '../../../runtime/matching-schema.ts';
-import { programsOf } from '../../../systems/define/start-nodes.ts';
+import { resolvePrograms } from '../../../systems/define/start-nodes.ts';
 import type { System } from '../../../systems/define/system.ts';
 import { simulateTrial } from '../../../trial/simulate.ts';
 import { wrapSystem } from '../../../trial/spec/checked-system.ts';
@@ -55,7 +55,9 @@ describe("a function of a user's system", () => {
     expect(await through('faults.mine.evidence', [false, Promise.resolve(false)])).toBe(false));
 
   it('may not put undefined into a command', () =>
-    expect(() => programsOf(['store', undefined as never], '.')).toThrow("command returned [ 'store', undefined ]"));
+    expect(() => resolvePrograms(['store', undefined as never], '.')).toThrow(
+      "command returned [ 'store', undefined ]",
+    ));
 
   it('may be a method of a class with private fields', () => {
     class Store {

@@ -8,9 +8,9 @@ import { prefixErrorLocation } from '../../../../runtime/user-code/user-file.ts'
 import { messageOf } from '../../../../runtime/user-code/user-results.ts';
 import { withTimeout } from '../../../../runtime/with-timeout.ts';
 import { SERVERS } from '../../../servers.ts';
-import type { WrittenSystem } from '../../adapter.ts';
+import type { LoadedSystem } from '../../adapter.ts';
 import { withCheckedFunctions } from '../../checked-functions.ts';
-import { placeOfMethod } from '../../client/client-mistakes.ts';
+import { locateMethod } from '../../client/client-mistakes.ts';
 import type { AnySystem } from '../../system.ts';
 import { translated } from '../../yaml/translate.ts';
 import type { Modules, PreparedSource } from '../source.ts';
@@ -21,7 +21,7 @@ const LOADING_MS = 30_000;
 const importModule = new Function('url', 'return import(url)') as (url: string) => Promise<{ default?: unknown }>;
 
 /** `calling` is told the place of each function of a system file before it runs. */
-export async function load(source: PreparedSource, calling: (place: string) => void): Promise<WrittenSystem> {
+export async function load(source: PreparedSource, calling: (place: string) => void): Promise<LoadedSystem> {
   if (source.is === 'built-in') {
     redirectRequires({ [source.driver]: source.bundledDriver });
     return { system: SERVERS.find(({ system }) => system.name === source.name)?.system as AnySystem, folder: '.' };
@@ -33,7 +33,7 @@ export async function load(source: PreparedSource, calling: (place: string) => v
   const places = new Map<unknown, string>();
   const onCall = (owner: object, name: string): void => {
     const method = Reflect.get(owner, name);
-    const place = places.get(method) ?? placeOfMethod(file, owner, name);
+    const place = places.get(method) ?? locateMethod(file, owner, name);
     places.set(method, place);
     calling(place);
   };

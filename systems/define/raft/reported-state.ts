@@ -1,24 +1,30 @@
-/** Reads the Raft state that a user's node shows in its `status`, whichever way it numbers its log. */
+/**
+ * Converts the Raft state that a user-defined node reports in its `status` into the view that Raft's safety rules
+ * (world/raft-rules) read. The node's log may count from 0 or 1, begin with a placeholder, or be compacted.
+ */
 
 import { type ObservedEntry, ObservedNode, type ObservedRaftState } from '../../../world/raft-rules/observed-node.ts';
 import type { RaftReport } from '../hosted/node.ts';
 
-export type ShownLog = RaftReport & Required<Pick<RaftReport, 'log' | 'commitIndex'>>;
+export type ReportWithLog = RaftReport & Required<Pick<RaftReport, 'log' | 'commitIndex'>>;
 
-export interface ShownEntry extends ObservedEntry {
+export interface ReportedEntry extends ObservedEntry {
   /** The command as JSON, or null if it is unknown. */
   readonly content: string | null;
 }
 
-/** Other fields of an entry may rightly differ between nodes: a callback, a count of acknowledgements. */
+/**
+ * The fields of an entry that are compared between nodes. Others, such as a callback or a count of acknowledgements,
+ * may rightly differ.
+ */
 const CONTENT_FIELDS = ['command', 'cmd', 'operation', 'op', 'data', 'key', 'value'];
 
 /** Whether a status is meant for the rules about logs. Other protocols have logs, too, but no vote. */
-export function showsLog(report: RaftReport, isRaft: boolean | undefined): report is ShownLog {
+export function hasRaftLog(report: RaftReport, isRaft: boolean | undefined): report is ReportWithLog {
   return report.log !== undefined && (isRaft ?? ('vote' in report || 'votedFor' in report));
 }
 
-export class ShownState implements ObservedRaftState<ShownEntry> {
+export class ReportedState implements ObservedRaftState<ReportedEntry> {
   readonly role: string;
   readonly term: number;
   readonly vote: string | null | undefined;
@@ -27,20 +33,20 @@ export class ShownState implements ObservedRaftState<ShownEntry> {
   readonly baseTerm = null;
   readonly lastIndex: number;
   readonly lastTerm: number;
-  readonly #log: ShownLog['log'];
+  readonly #log: ReportWithLog['log'];
   readonly #firstIndex: number;
   readonly #isCompacted: boolean;
 
   /** `origin` is the index of log[0] before any compaction. */
-  constructor(report: ShownLog, origin: number) {
-    const { log, firstIndex = origin } = report;
+  constructor(report: ReportWithLog, initialFirstIndex: number) {
+    const { log, firstIndex = initialFirstIndex } = report;
     this.role = report.role;
     this.term = report.term ?? 0;
     this.vote = voteOf(report);
     this.commit = report.commitIndex;
     this.#log = log;
     this.#firstIndex = firstIndex;
-    this.#isCompacted = firstIndex > origin;
+    this.#isCompacted = firstIndex > initialFirstIndex;
     const hasPlaceholder = log.length > 0 && (log[0]?.term ?? 0) <= 0;
     this.baseIndex = hasPlaceholder ? firstIndex : firstIndex - 1;
     this.lastIndex = firstIndex + log.length - 1;
@@ -51,7 +57,7 @@ export class ShownState implements ObservedRaftState<ShownEntry> {
     return index > this.baseIndex ? (this.#log[index - this.#firstIndex]?.term ?? null) : null;
   }
 
-  entryAt(index: number): ShownEntry | null {
+  entryAt(index: number): ReportedEntry | null {
     const term = this.termAt(index);
     if (term === null) return null;
     // After a compaction, log[0] may stand for the snapshot and have only a term.
@@ -61,11 +67,12 @@ export class ShownState implements ObservedRaftState<ShownEntry> {
   }
 }
 
+/** Null if the node has not voted; undefined if its status has no field for the vote. */
 export function voteOf(report: RaftReport): string | null | undefined {
   return 'vote' in report || 'votedFor' in report ? (report.vote ?? report.votedFor ?? null) : undefined;
 }
 
-export class ShownNode extends ObservedNode<ShownState> {
+export class ReportedNode extends ObservedNode<ReportedState> {
   /** Also finds an uncommitted entry that was overwritten in place, which leaves the end of the log as it was. */
   override firstChange(): number {
     const { view } = this;
