@@ -7,9 +7,9 @@ import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { AnySystem, Node, Program } from '../../systems/define/system.ts';
 import { userSystem } from '../../systems/define/user-system.ts';
-import { filledCommand } from '../../systems/define/yaml/placeholders.ts';
-import { run } from '../../systems/define/yaml/programs.ts';
-import { timeIn } from '../../systems/define/yaml/questions.ts';
+import { expandCommand } from '../../systems/define/yaml/placeholders.ts';
+import { runProgram } from '../../systems/define/yaml/programs.ts';
+import { parseTimeMs } from '../../systems/define/yaml/queries.ts';
 import { readYamlSystem } from '../../trial/project/yaml-system.ts';
 import { damageFiles } from '../../world/disk/damage.ts';
 import { scratchDirectory } from '../history/scratch.ts';
@@ -106,7 +106,7 @@ describe('a start', () => {
 
 describe('a value with shell syntax', () => {
   const fill = (line: string, x: string) =>
-    filledCommand(line.replace('X', '{options.x}').split(' '), { node: nodeWith({ options: { x, shell: 'sh' } }) });
+    expandCommand(line.replace('X', '{options.x}').split(' '), { node: nodeWith({ options: { x, shell: 'sh' } }) });
 
   it.each([
     'su db -c X',
@@ -168,7 +168,7 @@ describe('a program', () => {
     },
   );
 
-  it('tells no time with another number', () => expect(() => timeIn('42')).toThrow('neither a Unix time'));
+  it('tells no time with another number', () => expect(() => parseTimeMs('42')).toThrow('neither a Unix time'));
 
   it.each(['add', 'remove', 'transfer'] as const)('of admin.%s knows both nodes', async (name) => {
     const programs = ['add', 'remove', 'transfer'].map(
@@ -179,7 +179,9 @@ describe('a program', () => {
   });
 
   it('that hangs is ended', async () => {
-    await expect(run({ command: ['sleep', '60'] }, { node: nodeWith() }, '.', 20)).rejects.toThrow('did not end');
+    await expect(runProgram({ command: ['sleep', '60'] }, { node: nodeWith() }, '.', 20)).rejects.toThrow(
+      'did not end',
+    );
   });
 });
 

@@ -8,7 +8,7 @@ import { z } from 'zod';
 import { MODEL_NAMES } from '../../checker/models/registry.ts';
 import { VIOLATION_KINDS } from '../../checker/verdict-schema.ts';
 import { DEFAULT_LOOKBACK_RUNS } from '../../reports/nightly/failure-history.ts';
-import { checkedDescription } from '../../systems/define/yaml/checked.ts';
+import { validatedDescriptionSchema } from '../../systems/define/yaml/validate.ts';
 import { SYSTEMS } from '../../systems/registry.ts';
 import { WORKLOADS } from '../../workload/registry.ts';
 import { WORLD_KINDS } from '../../world/traits.ts';
@@ -170,7 +170,7 @@ export const configSchema = z.strictObject({
   $schema: z.string().optional().describe('The path of `ordeal.schema.json`, for editors. Ordeal ignores it.'),
   ...targetFields,
   system: z
-    .union([nameOrFile(SYSTEMS.keys()), checkedDescription])
+    .union([nameOrFile(SYSTEMS.keys()), validatedDescriptionSchema])
     .optional()
     .describe(
       'The system under test: a name, a file such as `./store.js`, or its description. Default: `raft`, the built-in cluster.',

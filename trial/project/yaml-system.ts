@@ -5,16 +5,16 @@ import { existsSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 import { z } from 'zod';
 import { listFileAndImports, type UserFile, UserFileError } from '../../runtime/user-code/user-file.ts';
-import { checkedDescription } from '../../systems/define/yaml/checked.ts';
-import type { Description } from '../../systems/define/yaml/schema.ts';
-import { translated } from '../../systems/define/yaml/translate.ts';
+import type { SystemDescription } from '../../systems/define/yaml/schema.ts';
+import { translateDescription } from '../../systems/define/yaml/translate.ts';
+import { validatedDescriptionSchema } from '../../systems/define/yaml/validate.ts';
 import { isYaml } from '../spec/file-name.ts';
 import { parseYaml, readYamlText } from './yaml-file.ts';
 
 const hasDescription = z.looseObject({ system: z.looseObject({}, 'this key must hold the description of the system') });
-const fileSchema = z.looseObject({ system: checkedDescription });
+const fileSchema = z.looseObject({ system: validatedDescriptionSchema });
 
-function readDescription(file: string): Description {
+function readDescription(file: string): SystemDescription {
   const text = readYamlText(file);
   const name = path.relative('.', file);
   parseYaml(text, name, hasDescription);
@@ -25,7 +25,7 @@ function readDescription(file: string): Description {
  * Like `importUserFile`. The digest covers only the description, and not the rest of a configuration. Throws
  * InputError.
  */
-export function readYamlSystem(file: string): UserFile & { readonly description: Description } {
+export function readYamlSystem(file: string): UserFile & { readonly description: SystemDescription } {
   if (!existsSync(file)) throw new UserFileError(`${file}: there is no such file`);
   const absolute = path.resolve(file);
   const description = readDescription(file);
@@ -34,7 +34,7 @@ export function readYamlSystem(file: string): UserFile & { readonly description:
     path: absolute,
     sha256,
     description,
-    exported: { default: translated(description, path.dirname(absolute)) },
+    exported: { default: translateDescription(description, path.dirname(absolute)) },
   };
 }
 

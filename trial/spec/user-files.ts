@@ -14,7 +14,7 @@ import { quoteForPosixShell } from '../../runtime/shell-quoting.ts';
 import { relativePath } from '../../runtime/slashes.ts';
 import { importUserFile, type UserFile, UserFileError } from '../../runtime/user-code/user-file.ts';
 import type { System } from '../../systems/define/system.ts';
-import type { Description } from '../../systems/define/yaml/schema.ts';
+import type { SystemDescription } from '../../systems/define/yaml/schema.ts';
 import { interpreterProblem, wordsOf } from '../../systems/maelstrom/node-programs.ts';
 import type { Workload } from '../../workload/workload.ts';
 import { InputError } from '../input-error.ts';
@@ -63,7 +63,7 @@ export function isPresent(role: FileRole, location: string): boolean {
 export async function withFile(known: Definitions, role: FileRole, name: string, file = name): Promise<Definitions> {
   if (known.files.some((loaded) => loaded.role === role && loaded.name === name)) return known;
   if (role === 'node') return withCommand(known, name, file);
-  let imported: UserFile & { readonly description?: Description };
+  let imported: UserFile & { readonly description?: SystemDescription };
   try {
     imported = role === 'system' && isYaml(file) ? readYamlSystem(file) : await importUserFile(file);
   } catch (error) {

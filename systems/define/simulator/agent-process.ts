@@ -1,4 +1,8 @@
-/** Runs the agent in a world of servers, and says why if it ends or hangs. That is never the store's fault. */
+/**
+ * Starts the agent: the simulated Node process that runs a system file's functions and clients. It connects a `Channel`
+ * to the agent's standard input and output, and reports why if the agent exits or hangs. That never counts against the
+ * store.
+ */
 
 import { because, type Reason } from '../../../history/reasons/reason.ts';
 import { SECOND } from '../../../history/time-units.ts';
@@ -8,7 +12,7 @@ import { VIRTUAL_PATHS } from '../../../world/simulator/servers/view.ts';
 import type { ServerWorld } from '../../../world/simulator/servers/world.ts';
 import type { Clock } from '../../../world/world.ts';
 import { Channel } from './channel.ts';
-import { type AgentCalls, MESSAGE_MARK, type ToAgent } from './protocol.ts';
+import { type AgentCalls, type ChannelToAgent, MESSAGE_MARK } from './protocol.ts';
 
 /**
  * Only one thread runs at a time. Optimising the WebAssembly of `fetch` would take as long as the rest of the start.
@@ -16,36 +20,37 @@ import { type AgentCalls, MESSAGE_MARK, type ToAgent } from './protocol.ts';
 const NODE_FLAGS = ['--no-warnings', '--v8-pool-size=1', '--no-wasm-tier-up', '--no-wasm-dynamic-tiering'];
 /** Node reads all these certificates as it starts, and the built-in systems need none. */
 const WITHOUT_PROJECT = { directory: VIRTUAL_PATHS.root, environment: { NODE_EXTRA_CA_CERTS: undefined } };
-/** These need no step of their own. */
-const NOT_URGENT: readonly unknown[] = ['wrote', 'stateChanged', 'connect'] satisfies (keyof AgentCalls)[];
-const PING_EVERY_NS = 5 * SECOND;
-/** As on processes. */
-const BLOCKED_NS = 300 * SECOND;
+/** The agent is not woken for these calls. It reads them when it next runs. */
+const DEFERRABLE_CALLS: readonly unknown[] = ['wrote', 'stateChanged', 'connect'] satisfies (keyof AgentCalls)[];
+const PING_INTERVAL_NS = 5 * SECOND;
+/** How long the agent's event loop may be blocked. Trials on real processes have the same limit. */
+const PING_TIMEOUT_NS = 300 * SECOND;
 
 export interface AgentListener {
-  printed(line: string): void;
+  onOutput(line: string): void;
   /** Called at most once. */
-  failed(reason: Reason): void;
+  onFailure(reason: Reason): void;
 }
 
-/** It runs in the project's `root`, wherever the command was typed. */
+/** The agent runs in the project's `root`, whatever the user's working directory is. */
 export function startAgent(
   world: ServerWorld,
   root: string | undefined,
   name: string,
   listener: AgentListener,
-): ToAgent {
-  let lastCalled = name;
+): ChannelToAgent {
+  let lastCallLocation = name;
   let hasFailed = false;
   const giveUp = (reason: Reason): void => {
-    if (!hasFailed) listener.failed(reason);
+    if (!hasFailed) listener.onFailure(reason);
     hasFailed = true;
   };
-  let heardAt = 0;
-  // Within a step, a program's clock runs ahead of the world's. No answer may be recorded before it was given.
-  const hear = (at: number, heard: () => void): void => {
-    heardAt = Math.max(heardAt, at, world.clock.now());
-    world.clock.after(heardAt - world.clock.now(), heard);
+  let lastDeliveryAt = 0;
+  // While a program runs, its clock is ahead of the world's. So its messages are delayed, in order, until the world
+  // reaches the time at which they were sent.
+  const deliverAt = (at: number, deliver: () => void): void => {
+    lastDeliveryAt = Math.max(lastDeliveryAt, at, world.clock.now());
+    world.clock.after(lastDeliveryAt - world.clock.now(), deliver);
   };
   const command = [world.files.toVirtualPath(process.execPath), ...NODE_FLAGS, `${VIRTUAL_PATHS.compiled}/agent.cjs`];
   const program = world.startClient(
@@ -53,33 +58,33 @@ export function startAgent(
     {
       line(line) {
         const [printed = '', at, message] = line.split(MESSAGE_MARK);
-        if (printed !== '') listener.printed(printed);
-        if (message !== undefined) hear(Number(at), () => agent.take(message));
+        if (printed !== '') listener.onOutput(printed);
+        if (message !== undefined) deliverAt(Number(at), () => agent.receive(message));
       },
-      log: listener.printed,
-      ended: (ending) => hear(0, () => giveUp(reasonForEnd(ending, lastCalled))),
+      log: listener.onOutput,
+      ended: (ending) => deliverAt(0, () => giveUp(reasonForEnd(ending, lastCallLocation))),
     },
   );
-  const agent: ToAgent = new Channel((line, callee) =>
-    NOT_URGENT.includes(callee) ? program.queueLine(line) : program.sendLine(line),
+  const agent: ChannelToAgent = new Channel((line, callee) =>
+    DEFERRABLE_CALLS.includes(callee) ? program.queueLine(line) : program.sendLine(line),
   );
-  agent.offer({
+  agent.register({
     giveUp,
     calling(place) {
-      lastCalled = place;
+      lastCallLocation = place;
     },
   });
   watchForBlock(agent, world.clock, () => giveUp(because('code-blocked')));
   return agent;
 }
 
-/** The timeouts of operations are the agent's, so a trial would wait forever for one that is blocked. */
-function watchForBlock(agent: ToAgent, clock: Clock, blocked: () => void): void {
-  clock.after(PING_EVERY_NS, () => {
-    const cancel = clock.after(BLOCKED_NS, blocked);
+/** Pings the agent. Operations time out inside it, so a trial would wait forever for an agent that is blocked. */
+function watchForBlock(agent: ChannelToAgent, clock: Clock, onBlocked: () => void): void {
+  clock.after(PING_INTERVAL_NS, () => {
+    const cancel = clock.after(PING_TIMEOUT_NS, onBlocked);
     agent.call('ping', () => {
       cancel();
-      watchForBlock(agent, clock, blocked);
+      watchForBlock(agent, clock, onBlocked);
     });
   });
 }

@@ -1,55 +1,55 @@
 /**
- * Calls between two processes, as lines of JSON. An argument is data, or a callback that is called at most once. A call
- * returns nothing.
+ * Remote procedure calls between the simulator and the agent (the process that runs a system file), as lines of JSON. A
+ * call returns nothing. Each argument is data, or a callback, which is sent as a number and may be called at most once.
  */
 
-type Callable = (...given: unknown[]) => void;
-type Arguments<Call> = Call extends (...given: infer Given) => void ? Given : never;
+type Callable = (...args: unknown[]) => void;
+type Arguments<Call> = Call extends (...args: infer Args) => void ? Args : never;
 /**
  * A function's name or a callback's number, its arguments, and the positions at which these are numbers of callbacks.
  */
-type Message = [callee: string | number, given: unknown[], callbacks: number[]];
+type Message = [callee: string | number, args: unknown[], callbackPositions: number[]];
 
-export class Channel<Own extends object, Other> {
-  readonly #functions: Partial<Own> = {};
+export class Channel<LocalCalls extends object, RemoteCalls> {
+  readonly #functions: Partial<LocalCalls> = {};
   readonly #callbacks = new Map<number, Callable>();
   readonly #send: (line: string, callee: string | number) => void;
-  #lastCallback = 0;
+  #lastCallbackId = 0;
 
   constructor(send: (line: string, callee: string | number) => void) {
     this.#send = send;
   }
 
   /** Lets the other side call these functions. */
-  offer(functions: Partial<Own>): void {
+  register(functions: Partial<LocalCalls>): void {
     Object.assign(this.#functions, functions);
   }
 
-  call<Name extends keyof Other & string>(name: Name, ...given: Arguments<Other[Name]>): void {
-    this.#call(name, given);
+  call<Name extends keyof RemoteCalls & string>(name: Name, ...args: Arguments<RemoteCalls[Name]>): void {
+    this.#call(name, args);
   }
 
-  take(line: string): void {
-    const [callee, given, callbacks] = JSON.parse(line) as Message;
-    for (const at of callbacks) {
-      const callback = given[at] as number;
-      given[at] = (...results: unknown[]) => this.#call(callback, results);
+  receive(line: string): void {
+    const [callee, args, callbackPositions] = JSON.parse(line) as Message;
+    for (const position of callbackPositions) {
+      const callbackId = args[position] as number;
+      args[position] = (...results: unknown[]) => this.#call(callbackId, results);
     }
-    const called: unknown =
+    const handler: unknown =
       typeof callee === 'number' ? this.#callbacks.get(callee) : Reflect.get(this.#functions, callee);
-    if (typeof called !== 'function') throw new Error(`the simulator and its agent disagree about the call ${callee}`);
+    if (typeof handler !== 'function') throw new Error(`the simulator and its agent disagree about the call ${callee}`);
     if (typeof callee === 'number') this.#callbacks.delete(callee);
-    called(...given);
+    handler(...args);
   }
 
-  #call(callee: string | number, given: readonly unknown[]): void {
-    const callbacks: number[] = [];
-    const data = given.map((value, at) => {
+  #call(callee: string | number, args: readonly unknown[]): void {
+    const callbackPositions: number[] = [];
+    const data = args.map((value, position) => {
       if (typeof value !== 'function') return value;
-      callbacks.push(at);
-      this.#callbacks.set(++this.#lastCallback, value as Callable);
-      return this.#lastCallback;
+      callbackPositions.push(position);
+      this.#callbacks.set(++this.#lastCallbackId, value as Callable);
+      return this.#lastCallbackId;
     });
-    this.#send(JSON.stringify([callee, data, callbacks] satisfies Message), callee);
+    this.#send(JSON.stringify([callee, data, callbackPositions] satisfies Message), callee);
   }
 }

@@ -1,4 +1,8 @@
-/** Connects the world's nodes with the agent. agent/machines.ts is the other side. */
+/**
+ * Connects the simulated nodes with the agent, the simulated process that runs a system file's functions. The world
+ * asks the agent how to start a node and whether it is ready; the agent asks the world to kill, restart or wipe one.
+ * agent/machines.ts is the other end of the channel.
+ */
 
 import type { ServerCommand, ServerSystem } from '../../../world/simulator/servers/plan.ts';
 import type { ServerWorld } from '../../../world/simulator/servers/world.ts';
@@ -6,19 +10,23 @@ import type { NodeId } from '../../../world/world.ts';
 import type { SystemObserver } from '../../running-system.ts';
 import { buildRoleLayout, findRoleFunction } from '../roles.ts';
 import type { AnySystem } from '../system.ts';
-import type { PortsVia, SentProgram, ToAgent } from './protocol.ts';
+import type { ChannelToAgent, PortsVia, SentProgram } from './protocol.ts';
 
 /** Passes the world's questions on to the agent. */
-export function askingAgent(agent: () => ToAgent, system: AnySystem, mayReadOutput: boolean): ServerSystem {
-  const has = (node: NodeId, name: 'ready' | 'time'): boolean =>
+export function createServerSystemProxy(
+  agent: () => ChannelToAgent,
+  system: AnySystem,
+  mayReadOutput: boolean,
+): ServerSystem {
+  const hasFunction = (node: NodeId, name: 'ready' | 'time'): boolean =>
     findRoleFunction(system, buildRoleLayout(system)?.find(({ nodes }) => nodes.includes(node))?.name ?? '', name) !==
     undefined;
   return {
     commands: (node, firstStart, done) =>
       agent().call('commands', node, firstStart, (answer) =>
-        done('error' in answer ? answer : { programs: answer.programs.map(commandOf) }),
+        done('error' in answer ? answer : { programs: answer.programs.map(decodeProgram) }),
       ),
-    hasReady: (node) => has(node, 'ready'),
+    hasReady: (node) => hasFunction(node, 'ready'),
     awaitReady(node, { ready, late }) {
       // An answer may be on its way when the wait ends.
       let isWaiting = true;
@@ -33,20 +41,20 @@ export function askingAgent(agent: () => ToAgent, system: AnySystem, mayReadOutp
         isWaiting = false;
       };
     },
-    timeOf: (node) => (has(node, 'time') ? (done) => agent().call('time', node, done) : undefined),
+    timeOf: (node) => (hasFunction(node, 'time') ? (done) => agent().call('time', node, done) : undefined),
     stateChanged: (node, state) => agent().call('stateChanged', node, state),
     ...(mayReadOutput && { wrote: (node, lines) => agent().call('wrote', node, lines) }),
   };
 }
 
-function commandOf({ variables, ...program }: SentProgram): ServerCommand {
+function decodeProgram({ variables, ...program }: SentProgram): ServerCommand {
   return { ...program, environment: Object.fromEntries(variables.map(([name, value]) => [name, value ?? undefined])) };
 }
 
 /** Lets the agent act on the nodes, and report what it sees. Its reports get the world's time. */
-export function offerWorld(agent: ToAgent, world: ServerWorld, observer: SystemObserver): void {
+export function serveWorld(agent: ChannelToAgent, world: ServerWorld, observer: SystemObserver): void {
   const { clock, crashes } = world;
-  agent.offer({
+  agent.register({
     nodeEvent: (event) => observer.nodeEvent({ ...event, at: clock.now() }),
     logLine: (line) => observer.logLine({ ...line, at: clock.now() }),
     failure: observer.failure,
@@ -54,18 +62,18 @@ export function offerWorld(agent: ToAgent, world: ServerWorld, observer: SystemO
     kill: crashes.kill,
     restart: (node, done) => crashes.restart(node, (evidence) => done(evidence, world.lastFailure(node))),
     wipe: world.wipe,
-    mayEnd: (node, may) => world.allowExit(node, may),
+    mayEnd: (node, isAllowed) => world.allowExit(node, isAllowed),
     noteFault: (node, name, isActive) => world.restarts.noteFault(node, name, isActive),
     syncAll(done) {
       world.syncAll();
       done();
     },
-    portsVia: (done) => done(world.nodesOnlyAccept() ? portsVia(world) : null),
+    portsVia: (done) => done(world.nodesOnlyAccept() ? buildPortsVia(world) : null),
   });
 }
 
-function portsVia(world: ServerWorld): PortsVia {
+function buildPortsVia(world: ServerWorld): PortsVia {
   const ports = Object.values(world.layout.addresses.nodes).flatMap(({ own }) => Object.values(own));
-  const via = (home: NodeId) => Object.fromEntries(ports.map((port) => [port, world.portVia(home, port)]));
-  return Object.fromEntries(world.nodes.map((home) => [home, via(home)]));
+  const mapPorts = (home: NodeId) => Object.fromEntries(ports.map((port) => [port, world.portVia(home, port)]));
+  return Object.fromEntries(world.nodes.map((home) => [home, mapPorts(home)]));
 }

@@ -1,6 +1,9 @@
 /**
- * Compiles what the agent would be too slow to compile or to find. That happens once in a process, and nothing is kept
- * on disk, so no cache can change a trial. The results hold no real paths.
+ * Prepares a system's code for the agent, the simulated process that runs it, where compiling TypeScript or searching
+ * node_modules would be too slow. It bundles a built-in system's driver, or compiles a user's modules, with esbuild.
+ *
+ * That happens once in a process, and nothing is kept on disk, so no cache can change a trial. The results hold no real
+ * paths.
  */
 
 import fs from 'node:fs';
@@ -11,26 +14,30 @@ import { hasModuleSyntax } from '../../../runtime/user-code/import-hooks.ts';
 import { isTypeScript } from '../../../runtime/user-code/user-module.ts';
 import { type MachineView, VIRTUAL_PATHS } from '../../../world/simulator/servers/view.ts';
 import type { AnySystem } from '../system.ts';
-import type { Module, Modules, PreparedSource, SystemSource } from './source.ts';
+import type { PreparedModule, PreparedModules, PreparedSource, SystemSource } from './source.ts';
 
-const drivers = new WeakMap<SystemSource, Promise<Uint8Array>>();
-const ownModules = new WeakMap<SystemSource, Promise<Modules>>();
+const driverCache = new WeakMap<SystemSource, Promise<Uint8Array>>();
+const moduleCache = new WeakMap<SystemSource, Promise<PreparedModules>>();
 
-export async function prepared(source: SystemSource, system: AnySystem, view: MachineView): Promise<PreparedSource> {
-  const once = <T>(known: WeakMap<SystemSource, T>, make: () => T): T => {
-    const made = known.get(source) ?? make();
-    known.set(source, made);
-    return made;
+export async function prepareSource(
+  source: SystemSource,
+  system: AnySystem,
+  view: MachineView,
+): Promise<PreparedSource> {
+  const memoize = <T>(cache: WeakMap<SystemSource, T>, make: () => T): T => {
+    const value = cache.get(source) ?? make();
+    cache.set(source, value);
+    return value;
   };
   if (source.is === 'built-in') {
     const bundledDriver = path.join(VIRTUAL_PATHS.root, 'driver.cjs');
-    fs.writeFileSync(view.toRealPath(bundledDriver), await once(drivers, () => bundled(source.driver)));
+    fs.writeFileSync(view.toRealPath(bundledDriver), await memoize(driverCache, () => bundleDriver(source.driver)));
     return { ...source, bundledDriver };
   }
   const { file, description } = source;
   const common = { file: view.toVirtualPath(file), fields: Object.keys(system) };
   if (description !== undefined) return { is: 'description', ...common, description };
-  const modules = isTypeScript(file) ? await once(ownModules, () => modulesOf(file, view)) : {};
+  const modules = isTypeScript(file) ? await memoize(moduleCache, () => compileUserModules(file, view)) : {};
   return { is: 'module', ...common, modules };
 }
 
@@ -42,50 +49,55 @@ async function build(options: BuildOptions) {
 }
 
 /** Finding a package's many files takes most of the time of loading it. Minifying removes their paths. */
-async function bundled(driver: string): Promise<Uint8Array> {
+async function bundleDriver(driver: string): Promise<Uint8Array> {
   const stdin = { contents: `module.exports = require('${driver}')`, resolveDir: ordealDirectory() };
   // The drivers use these if the project happens to have them.
   const external = ['pg-native', 'pg-cloudflare', 'supports-color', 'cardinal'];
   return (await build({ stdin, bundle: true, minify: true, legalComments: 'none', tsconfigRaw: {}, external })).code;
 }
 
-async function modulesOf(entry: string, view: MachineView): Promise<Modules> {
-  const search = { entryPoints: [entry], absWorkingDir: '/', bundle: true, plugins: [onlyOwnFiles] };
+async function compileUserModules(entry: string, view: MachineView): Promise<PreparedModules> {
+  const search = { entryPoints: [entry], absWorkingDir: '/', bundle: true, plugins: [userFilesPlugin] };
   const { inputs } = await build({ ...search, format: 'esm' });
-  const shown = (name: string): string => {
+  const toVirtualPath = (name: string): string => {
     const relative = path.relative(view.toRealPath(VIRTUAL_PATHS.project), `/${name}`);
     return relative.startsWith('../../') ? view.toVirtualPath(`/${name}`) : path.join(VIRTUAL_PATHS.project, relative);
   };
   // An import with attributes is listed under a name that is no file. Node can load it by itself.
   const isFile = (name: string): boolean => fs.existsSync(`/${name}`);
-  const modules: Record<string, Module> = {};
+  const modules: Record<string, PreparedModule> = {};
   for (const [name, input] of Object.entries(inputs).filter(([name]) => isFile(name))) {
-    const own = input.imports.filter((one) => !one.external && isFile(one.path));
-    const imports = Object.fromEntries(own.map((one) => [one.original ?? one.path, shown(one.path)]));
-    modules[shown(name)] = { imports, ...(!/\.[cm]?js$/.test(name) && { compiled: await compile(`/${name}`) }) };
+    const userImports = input.imports.filter((imported) => !imported.external && isFile(imported.path));
+    const imports = Object.fromEntries(
+      userImports.map((imported) => [imported.original ?? imported.path, toVirtualPath(imported.path)]),
+    );
+    modules[toVirtualPath(name)] = {
+      imports,
+      ...(!/\.[cm]?js$/.test(name) && { compiled: await compile(`/${name}`) }),
+    };
   }
   return modules;
 }
 
-async function compile(file: string): Promise<NonNullable<Module['compiled']>> {
+async function compile(file: string): Promise<NonNullable<PreparedModule['compiled']>> {
   const isModule =
     /\.(mts|json)$/.test(file) || (!file.endsWith('.cts') && hasModuleSyntax(fs.readFileSync(file, 'utf8')));
-  const withLines = { outfile: `${file}.js`, sourcemap: 'inline', sourcesContent: false } as const;
-  const { code } = await build({ entryPoints: [file], format: isModule ? 'esm' : 'cjs', ...withLines });
+  const sourceMapOptions = { outfile: `${file}.js`, sourcemap: 'inline', sourcesContent: false } as const;
+  const { code } = await build({ entryPoints: [file], format: isModule ? 'esm' : 'cjs', ...sourceMapOptions });
   return { format: isModule ? 'module' : 'commonjs', source: String(code) };
 }
 
 /** Leaves packages and native addons to Node. A name that looks like a package's may be an alias from tsconfig.json. */
-const onlyOwnFiles: Plugin = {
+const userFilesPlugin: Plugin = {
   name: 'only-own-files',
   setup({ onResolve, resolve }) {
-    onResolve({ filter: /./ }, async ({ path: name, kind, importer, resolveDir, pluginData: isOwnSearch }) => {
-      if (isOwnSearch || kind === 'entry-point') return undefined;
+    onResolve({ filter: /./ }, async ({ path: name, kind, importer, resolveDir, pluginData: isNestedResolve }) => {
+      if (isNestedResolve || kind === 'entry-point') return undefined;
       if (/^ordeal($|\/)/.test(name)) return { external: true };
       const { path: file } = await resolve(name, { kind, importer, resolveDir, pluginData: true });
       if (kind === 'require-call' && file.endsWith('.json')) return { external: true };
-      const isOwn = isTypeScript(file) || (/\.([cm]?js|jsx|json)$/.test(file) && !file.includes('/node_modules/'));
-      return isOwn ? undefined : { external: true };
+      const isUserFile = isTypeScript(file) || (/\.([cm]?js|jsx|json)$/.test(file) && !file.includes('/node_modules/'));
+      return isUserFile ? undefined : { external: true };
     });
   },
 };

@@ -1,7 +1,7 @@
 /**
- * Starts a system file in the simulator. Its functions use promises, timers and sockets, so they run in the agent: a
- * Node process under the tracer, where all of these are simulated. The agent runs the same adapter as a trial on
- * processes.
+ * Starts a user's system file in the simulator. Its functions use promises, timers and sockets, so they run in the
+ * agent: a Node process under the ptrace tracer, where all of these are simulated. The agent runs the same adapter
+ * (../adapter.ts) as a trial on real processes.
  */
 
 import { type Reason, ReasonError } from '../../../history/reasons/reason.ts';
@@ -13,28 +13,32 @@ import type { StartPlan, SystemObserver, SystemRun, SystemSettings, WatchOptions
 import { hasLinks, planMachines } from '../start-nodes.ts';
 import type { AnySystem } from '../system.ts';
 import { startAgent } from './agent-process.ts';
-import { askingAgent, offerWorld } from './nodes.ts';
-import { prepared } from './prepare.ts';
-import type { Started, ToAgent } from './protocol.ts';
+import { createServerSystemProxy, serveWorld } from './nodes.ts';
+import { prepareSource } from './prepare.ts';
+import type { AgentStartResult, ChannelToAgent } from './protocol.ts';
 import type { SystemSource } from './source.ts';
-import { type Readable, standIn } from './stand-in.ts';
+import { prepareSystemProxy, type SanitizeTexts } from './system-proxy.ts';
 
 export async function startSimulated(
   system: AnySystem,
   source: SystemSource,
   plan: StartPlan,
   { options, simulation }: SystemSettings,
-  given: SystemObserver,
+  trialObserver: SystemObserver,
   { trace, listsFiles, signal }: WatchOptions,
 ): Promise<SystemRun> {
   const project = source.is === 'file' ? source.project() : undefined;
-  const readable: Readable = (data) => withTexts(data, (text) => maskSecrets(withRealFiles(text, world.files)));
-  const observer: SystemObserver = { ...given, failure: (reason, detail) => given.failure(readable(reason), detail) };
-  let agent: ToAgent;
+  const sanitize: SanitizeTexts = (data) =>
+    mapStrings(data, (text) => maskSecrets(restoreRealPaths(text, world.files)));
+  const observer: SystemObserver = {
+    ...trialObserver,
+    failure: (reason, detail) => trialObserver.failure(sanitize(reason), detail),
+  };
+  let agent: ChannelToAgent;
   const world: ServerWorld = await ServerWorld.open(
     {
       ...planMachines(system, plan),
-      system: askingAgent(() => agent, system, source.is === 'file'),
+      system: createServerSystemProxy(() => agent, system, source.is === 'file'),
       project: project?.shown,
       hasLinks: hasLinks(system),
       environment: plan.environment,
@@ -46,33 +50,33 @@ export async function startSimulated(
   );
   try {
     const { files, clock, layout } = world;
-    const start: { result?: Started; failure?: Reason; isOver?: true } = {};
-    const sent = await prepared(source, system, files);
+    const startup: { result?: AgentStartResult; failure?: Reason; isOver?: true } = {};
+    const preparedSource = await prepareSource(source, system, files);
     agent = startAgent(world, project?.root, `the system "${system.name}"`, {
-      printed: (text) => observer.logLine({ at: clock.now(), node: 'client', level: 'info', text }),
-      failed(reason) {
-        if (start.isOver) observer.failure(reason, null);
-        else start.failure = reason;
+      onOutput: (text) => observer.logLine({ at: clock.now(), node: 'client', level: 'info', text }),
+      onFailure(reason) {
+        if (startup.isOver) observer.failure(reason, null);
+        else startup.failure = reason;
       },
     });
-    offerWorld(agent, world, observer);
-    const running = standIn(agent, system, world, readable);
+    serveWorld(agent, world, observer);
+    const createProxy = prepareSystemProxy(agent, system, world, sanitize);
     const { seed, workload, founders, nodes, startMs, equipment = [] } = plan;
-    const forAgent = {
-      source: sent,
+    const agentPlan = {
+      source: preparedSource,
       // Nothing that differs between two runs of a seed may reach the agent.
       plan: { seed, world: plan.world, workload, founders, nodes, startMs, equipment, directory: '' },
-      options: withTexts(Object.fromEntries(Object.entries(options).sort()), (text) => files.toVirtualPath(text)),
+      options: mapStrings(Object.fromEntries(Object.entries(options).sort()), (text) => files.toVirtualPath(text)),
       layout,
     };
-    agent.call('start', forAgent, (result) => Object.assign(start, { result }));
-    await world.advance(() => (start.result ?? start.failure) !== undefined || signal?.aborted === true);
-    start.isOver = true;
-    if (start.failure !== undefined) throw new ReasonError(readable(start.failure));
-    if (start.result === undefined) throw new Error('the trial was interrupted while its nodes started');
+    agent.call('start', agentPlan, (result) => Object.assign(startup, { result }));
+    await world.advance(() => (startup.result ?? startup.failure) !== undefined || signal?.aborted === true);
+    startup.isOver = true;
+    if (startup.failure !== undefined) throw new ReasonError(sanitize(startup.failure));
+    if (startup.result === undefined) throw new Error('the trial was interrupted while its nodes started');
     return {
-      system: running(start.result),
-      advance: (over, slice) => world.advance(over, slice),
+      system: createProxy(startup.result),
+      advance: (isOver, betweenSlices) => world.advance(isOver, betweenSlices),
       calm: () => world.stopBackgroundFaults(),
       simulated: world.simulated,
       stop: () => world.stop(),
@@ -83,12 +87,14 @@ export async function startSimulated(
   }
 }
 
-function withTexts<T>(data: T, change: (text: string) => string): T {
-  return JSON.parse(JSON.stringify(data), (_, value) => (typeof value === 'string' ? change(value) : value));
+function mapStrings<T>(data: T, transform: (text: string) => string): T {
+  return JSON.parse(JSON.stringify(data), (_, value) => (typeof value === 'string' ? transform(value) : value));
 }
 
-/** A place in a file is named from the working directory, as on processes. */
-function withRealFiles(text: string, view: MachineView): string {
-  const places = new RegExp(String.raw`(?<![\w/])${VIRTUAL_PATHS.project}/[^\s:]+(?=:\d)`, 'g');
-  return view.withRealPaths(text.replace(places, (file) => formatFileName(view.toRealPath(file))));
+/**
+ * Replaces virtual paths by real ones. Source locations become relative to the working directory, as on real processes.
+ */
+function restoreRealPaths(text: string, view: MachineView): string {
+  const sourceLocations = new RegExp(String.raw`(?<![\w/])${VIRTUAL_PATHS.project}/[^\s:]+(?=:\d)`, 'g');
+  return view.withRealPaths(text.replace(sourceLocations, (file) => formatFileName(view.toRealPath(file))));
 }

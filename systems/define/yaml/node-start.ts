@@ -1,46 +1,53 @@
-/** One start of a described node: writes its files, and chooses its arguments by the kind of start. */
+/**
+ * Builds the `command` function for a system in YAML. On each start of a node, that function writes the node's
+ * configuration files, and returns its program with the arguments for this kind of start: bootstrap, first, restart or
+ * join.
+ */
 
 import fs from 'node:fs';
 import path from 'node:path';
 import { IS_WINDOWS, requirePlatformFeature } from '../../../runtime/platform.ts';
 import { CONFIG_FILE_MTIME } from '../../../world/disk/damage.ts';
 import type { Node, Program } from '../system.ts';
-import { filled, filledCommand, inScript, type Scope } from './placeholders.ts';
-import { programAt } from './programs.ts';
+import { expandCommand, expandPlaceholders, type PlaceholderScope, requireShellSafe } from './placeholders.ts';
+import { expandProgram } from './programs.ts';
 import type { NodeDescription } from './schema.ts';
 import { isScriptFile } from './shell-text.ts';
 
 /** What the fault `disk` makes a write fail with. */
 const DISK_ERRORS = ['EIO', 'ENOSPC', 'EROFS'];
 
-export function starterOf(description: NodeDescription, lists: Scope['lists']): (node: Node) => Program {
+export function createCommandFunction(
+  description: NodeDescription,
+  lists: PlaceholderScope['lists'],
+): (node: Node) => Program {
   const { command = [], environment, files = {}, setup } = description;
   /**
-   * By trial and path. A file is written again only if its text changes, because some servers keep state in their
-   * configuration.
+   * The text last written, by trial and path. A file is written again only if its text changes, because some servers
+   * keep state in their configuration.
    */
-  const written = new Map<string, string>();
-  // Any other word that begins with "./" is a file beside the description.
-  const placed = (word: string): string =>
-    word.startsWith('./') && Object.hasOwn(files, word.slice(2)) ? `{directory}${word.slice(1)}` : word;
+  const writtenTexts = new Map<string, string>();
+  // "./name" refers to the node's directory if it is one of `files`. Otherwise it is a file beside the YAML file.
+  const resolveGeneratedFile = (arg: string): string =>
+    arg.startsWith('./') && Object.hasOwn(files, arg.slice(2)) ? `{directory}${arg.slice(1)}` : arg;
   return (node) => {
     const scope = { node, lists };
-    const start = startOf(description, node);
-    const words = [...command, ...(start?.arguments ?? [])];
-    const program = programAt(
-      { command: words.map(placed), environment: { ...environment, ...start?.environment } },
+    const start = selectStart(description, node);
+    const args = [...command, ...(start?.arguments ?? [])];
+    const program = expandProgram(
+      { command: args.map(resolveGeneratedFile), environment: { ...environment, ...start?.environment } },
       scope,
     );
-    const first = setup && node.firstStart ? filledCommand(setup.map(placed), scope) : [];
+    const setupCommand = setup && node.firstStart ? expandCommand(setup.map(resolveGeneratedFile), scope) : [];
     try {
       for (const [name, template] of Object.entries(files)) {
-        const isScript = isScriptFile(name, files, [...first, ...program.command]);
-        const text = filled(template, scope, isScript ? inScript : undefined);
+        const isScript = isScriptFile(name, files, [...setupCommand, ...program.command]);
+        const text = expandPlaceholders(template, scope, isScript ? requireShellSafe : undefined);
         const file = path.join(node.directory, name);
-        if (written.get(node.trial + file) === text && fs.existsSync(file)) continue;
-        written.delete(node.trial + file);
+        if (writtenTexts.get(node.trial + file) === text && fs.existsSync(file)) continue;
+        writtenTexts.delete(node.trial + file);
         writeDurably(node.directory, name, text);
-        written.set(node.trial + file, text);
+        writtenTexts.set(node.trial + file, text);
       }
     } catch (error) {
       const { code = '', message } = error as NodeJS.ErrnoException;
@@ -48,24 +55,27 @@ export function starterOf(description: NodeDescription, lists: Scope['lists']): 
       // Like a server that cannot write, the node exits, and is started again when its disk has healed.
       return { command: ['sh', '-c', 'echo "$0" >&2; exit 1', `its files could not be written: ${message}`] };
     }
-    return first.length === 0 ? program : { ...program, command: inSequence(first, program.command) };
+    return setupCommand.length === 0 ? program : { ...program, command: chainCommands(setupCommand, program.command) };
   };
 }
 
-function startOf({ starts = {} }: NodeDescription, { joins, firstStart, number }: Node) {
+function selectStart({ starts = {} }: NodeDescription, { joins, firstStart, number }: Node) {
   if (joins !== undefined) return starts.join;
   if (!firstStart) return starts.restart;
   return number === 1 ? (starts.bootstrap ?? starts.first) : starts.first;
 }
 
-/** Both commands are arguments of the script, which only holds their positions. */
-function inSequence(first: readonly string[], second: readonly string[]): string[] {
+/**
+ * Builds a command that runs `first` and then execs `second`. Both are passed as positional parameters, so the shell
+ * interprets none of their text.
+ */
+function chainCommands(first: readonly string[], second: readonly string[]): string[] {
   requirePlatformFeature('shell', '"setup"');
-  const positions = first.map((_, at) => `"\${${at + 1}}"`).join(' ');
+  const positions = first.map((_, index) => `"\${${index + 1}}"`).join(' ');
   return ['sh', '-c', `${positions} && shift ${first.length} && exec "$@"`, 'setup', ...first, ...second];
 }
 
-/** A power cut must not take the configuration away. */
+/** Syncs the file and its directories, so that a simulated power cut cannot lose the configuration. */
 function writeDurably(directory: string, name: string, text: string): void {
   const file = path.join(directory, name);
   fs.mkdirSync(path.dirname(file), { recursive: true });

@@ -1,6 +1,6 @@
 /**
- * A plain system as YAML describes it. The fields are those of a system file, with lists of words in place of
- * functions.
+ * The zod schema of a description: a system written in YAML. Its fields are those of a system file (../system.ts), with
+ * command lines in place of functions. The `describe` texts become the reference page.
  */
 
 import { z } from 'zod';
@@ -8,45 +8,54 @@ import { LEVEL_NAMES, normalizeLevelName } from '../../../checker/isolation/src/
 import { holdTimeSchema, millisecondsSchema, roleSchema, systemSchema } from '../schema.ts';
 import type { Role, System } from '../system.ts';
 import { hasPlaceholder } from './placeholders.ts';
-import { scriptOfShell } from './shell-text.ts';
+import { findShellScript } from './shell-text.ts';
 
-const system = systemSchema.shape;
+const systemFields = systemSchema.shape;
 
-/** YAML has each field that can hold data, and may have a stand-in for a function. */
-type Described<T> = { [Field in keyof T]?: z.ZodType } & {
+/** Makes the compiler require a schema for each data field of T, and allow one for each of its functions. */
+type YamlShape<T> = { [Field in keyof T]?: z.ZodType } & {
   [Field in keyof T as NonNullable<T[Field]> extends CallableFunction ? never : Field]-?: z.ZodType;
 } & Record<'environment' | 'files' | 'setup' | 'starts' | 'join', z.ZodType> & { lists?: z.ZodType };
 
 /** Without quotes, YAML reads `{port}` as a map with one empty entry. */
-const bare = z
+const unquotedPlaceholder = z
   .record(z.string(), z.unknown())
   .refine((map) => JSON.stringify(Object.values(map)) === '[null]', 'put each word that has a placeholder in quotes')
   .transform((map) => `{${Object.keys(map)[0]}}`);
-const word = z.union([z.string(), z.number().transform(String), z.boolean().transform(String), bare]);
+const scalarText = z.union([
+  z.string(),
+  z.number().transform(String),
+  z.boolean().transform(String),
+  unquotedPlaceholder,
+]);
 const command = z
-  .array(word, 'must be a list of words, such as [python3, ./store.py, --port, "{port}"]')
+  .array(scalarText, 'must be a list of words, such as [python3, ./store.py, --port, "{port}"]')
   .min(1)
-  .refine((words) => words.length > 1 || !/^[^/]* /.test(String(words[0])), 'separate its words with commas')
+  .refine((args) => args.length > 1 || !/^[^/]* /.test(String(args[0])), 'separate its words with commas')
   .refine(
-    (words) => !hasPlaceholder(scriptOfShell(words)),
+    (args) => !hasPlaceholder(findShellScript(args)),
     'a placeholder must not become shell text: pass it after the script and use "$1", or put it into "environment"',
   )
   .describe('The program and its arguments, as a list of words.');
-const environment = z.record(z.string(), word).describe('Environment variables to add.');
+const environment = z.record(z.string(), scalarText).describe('Environment variables to add.');
 const program = z.strictObject({ command, environment: environment.optional() }, 'must have a "command"');
 
-const question = {
+const queryFields = {
   http: z.string().startsWith('/').optional().describe('A path to get from the node.'),
   port: z.string().optional().describe('The name of the port for `http`. Default: the first.'),
   command: command.optional().describe('A program that writes the answer, and exits with 0.'),
 };
-const hasOneWay = ({ http, command, output }: Partial<Record<'http' | 'command' | 'output', unknown>>): boolean =>
-  [http, command, output].filter((way) => way !== undefined).length === 1;
+const hasExactlyOneMethod = ({
+  http,
+  command,
+  output,
+}: Partial<Record<'http' | 'command' | 'output', unknown>>): boolean =>
+  [http, command, output].filter((method) => method !== undefined).length === 1;
 const pattern = z.string().min(1).optional();
 
 const status = z
   .strictObject({
-    ...question,
+    ...queryFields,
     leader: pattern.describe(
       "A pattern that only a leader's answer matches. Without it, the answer must be a status in JSON.",
     ),
@@ -55,7 +64,7 @@ const status = z
       "A pattern that matches once for each member. Its first group is the node's name or number.",
     ),
   })
-  .refine(hasOneWay, 'name one of http and command')
+  .refine(hasExactlyOneMethod, 'name one of http and command')
   .refine(
     ({ leader, term, members }) => leader !== undefined || (term ?? members) === undefined,
     '"term" and "members" need "leader"',
@@ -63,7 +72,7 @@ const status = z
 
 const start = z
   .strictObject({
-    arguments: z.array(word).optional().describe('Words to append to `command`.'),
+    arguments: z.array(scalarText).optional().describe('Words to append to `command`.'),
     environment: environment.optional(),
   })
   .optional();
@@ -74,8 +83,8 @@ const starts = z.strictObject({
   join: start.describe('The start of a removed member that returns. If this is given, its directory is emptied first.'),
 });
 
-const files = z.record(z.string(), word).superRefine((all, context) => {
-  for (const name of Object.keys(all))
+const files = z.record(z.string(), scalarText).superRefine((templates, context) => {
+  for (const name of Object.keys(templates))
     if (hasPlaceholder(name) || name.split('/').some((part) => ['', '.', '..'].includes(part)))
       context.addIssue({
         code: 'custom',
@@ -87,7 +96,7 @@ const files = z.record(z.string(), word).superRefine((all, context) => {
 const list = z
   .strictObject({
     each: z
-      .union([z.string(), z.array(word).min(1)], 'must be a text in quotes, or a list of words')
+      .union([z.string(), z.array(scalarText).min(1)], 'must be a text in quotes, or a list of words')
       .describe('The text for one node, which is called `member` here. A list of words gives separate arguments.'),
     of: z
       .string()
@@ -108,17 +117,17 @@ const admin = z.strictObject({
 
 const ready = z
   .strictObject({
-    http: question.http.describe('A path on the node that must answer with success.'),
-    port: question.port,
+    http: queryFields.http.describe('A path on the node that must answer with success.'),
+    port: queryFields.port,
     output: z.string().min(1).optional().describe('A text that the node writes once it is ready.'),
     command: command.optional().describe('A program that must exit with 0.'),
   })
-  .refine(hasOneWay, 'name one of http, output and command')
+  .refine(hasExactlyOneMethod, 'name one of http, output and command')
   .describe(
     'How to tell that a node is ready: one of `http`, `output` and `command`. Default: its first port accepts connections.',
   );
 
-const node = {
+const nodeFields = {
   command: command
     .optional()
     .describe('The program of a node and its arguments. A placeholder such as `"{port}"` stays inside its word.'),
@@ -127,7 +136,7 @@ const node = {
   prepare: program
     .optional()
     .describe('A program that runs once when the nodes are ready, with the placeholders of the first node.'),
-  startOrder: system.startOrder.describe(
+  startOrder: systemFields.startOrder.describe(
     "With `one-by-one`, each node's first start waits until the node before it is ready. Default: `together`.",
   ),
   files: files
@@ -144,72 +153,76 @@ const node = {
     .optional()
     .describe("How to ask a node whether it leads. Default: the client's `status`, if it has one."),
   time: z
-    .strictObject(question)
-    .refine(hasOneWay, 'name one of http and command')
+    .strictObject(queryFields)
+    .refine(hasExactlyOneMethod, 'name one of http and command')
     .optional()
     .describe('How to ask a node for its wall clock, which proves that the fault `clock` reached it.'),
 };
 
 const role = z.strictObject({
-  ...node,
+  ...nodeFields,
   count: roleSchema.shape.count.describe('How many nodes have this role. Default: 1.'),
   after: roleSchema.shape.after.describe('The roles that must be ready before its first start.'),
   clients: roleSchema.shape.clients.describe('True if clients connect to its nodes. Default: `false`.'),
   disk: roleSchema.shape.disk.describe('False if it keeps no data. Default: `true`.'),
   ports: roleSchema.shape.ports.describe("Names of its ports; `[]` if it listens on none. Default: the system's."),
-} satisfies Described<Role>);
+} satisfies YamlShape<Role>);
 
 /** The order of the fields is part of the digest that stored trials have of a description. */
 export const descriptionSchema = z
   .strictObject({
-    name: system.name.default('my-system').describe('What lists and reports call the system.'),
-    summary: system.summary.describe('A one-line description, shown in lists.'),
+    name: systemFields.name.default('my-system').describe('What lists and reports call the system.'),
+    summary: systemFields.summary.describe('A one-line description, shown in lists.'),
     version: z
-      .preprocess((text) => bare.safeParse(text).data ?? text, z.coerce.string())
+      .preprocess((text) => unquotedPlaceholder.safeParse(text).data ?? text, z.coerce.string())
       .optional()
       .describe('The version of the store, shown at the head of each report.'),
-    nodes: system.nodes.describe(
+    nodes: systemFields.nodes.describe(
       'Size of the cluster. Default: 3; a hunt also tries 5, unless members are written out.',
     ),
     options: z
-      .record(z.string(), z.union([z.string(), z.number(), z.boolean(), z.array(word).min(1)]))
+      .record(z.string(), z.union([z.string(), z.number(), z.boolean(), z.array(scalarText).min(1)]))
       .optional()
       .describe('What `--set` can change. Each option has a default, or a list of values with the default first.'),
-    ...node,
-    ports: system.ports.describe('Names of the ports of a node, if it listens on several. Clients use the first.'),
+    ...nodeFields,
+    ports: systemFields.ports.describe(
+      'Names of the ports of a node, if it listens on several. Clients use the first.',
+    ),
     roles: z
       .record(z.string(), role)
       .optional()
       .describe('In place of `nodes` and `command`, for nodes of several kinds.'),
-    urls: system.urls.describe('In place of `command`: the addresses of a running cluster.'),
+    urls: systemFields.urls.describe('In place of `command`: the addresses of a running cluster.'),
     client: program
       .refine(
-        (one) => ![...one.command, ...Object.values(one.environment ?? {})].some(hasPlaceholder),
+        (value) => ![...value.command, ...Object.values(value.environment ?? {})].some(hasPlaceholder),
         'one program serves all nodes, so it takes no placeholders: each request names the node and the options',
       )
       .describe('The program that serves all clients, in JSON lines. It takes no placeholders.'),
-    network: system.network.describe('Use `namespaces` if proxies cannot link the nodes. Default: `proxies`.'),
+    network: systemFields.network.describe('Use `namespaces` if proxies cannot link the nodes. Default: `proxies`.'),
     isolation: z
       .preprocess((name) => normalizeLevelName(String(name)), z.enum(LEVEL_NAMES))
       .optional()
       .describe('The isolation level that its transactions promise. Default: `strict-serializable`.'),
-    raft: system.raft.describe(
+    raft: systemFields.raft.describe(
       'True if `status` gives a Raft role and term. Two leaders of one term are then a violation.',
     ),
-    startMs: system.startMs.describe('How long a node may take to become ready. Default: 30 s.'),
+    startMs: systemFields.startMs.describe('How long a node may take to become ready. Default: 30 s.'),
     failoverMs: millisecondsSchema
       .optional()
       .describe('How long the store takes to replace a leader; 0 if it never does.'),
     holdMs: holdTimeSchema
       .optional()
       .describe('How long a lease lasts from the call of its `acquire`; 0 for a lock that never expires.'),
-    syncsWithFsync: system.syncsWithFsync.describe(
+    syncsWithFsync: systemFields.syncsWithFsync.describe(
       'True if only `fsync`, `fdatasync` or `O_SYNC` make its data durable.',
     ),
-    recoveryMs: system.recoveryMs.describe(
+    recoveryMs: systemFields.recoveryMs.describe(
       'How long the store may take to serve while no fault is active. Default: 30 s, or three failovers.',
     ),
-    unsupportedFaults: system.unsupportedFaults.describe('Built-in faults that do not apply, each with the reason.'),
+    unsupportedFaults: systemFields.unsupportedFaults.describe(
+      'Built-in faults that do not apply, each with the reason.',
+    ),
     lists: z
       .record(z.string(), list)
       .optional()
@@ -218,8 +231,11 @@ export const descriptionSchema = z
     afterHealing: program
       .optional()
       .describe('A program that runs once all faults are healed, with the placeholders of the first node.'),
-  } satisfies Described<Omit<System, 'faults' | 'namedNodes'>>)
-  .refine((one) => (one.command ?? one.roles ?? one.urls) !== undefined, 'it needs one of command, roles and urls');
+  } satisfies YamlShape<Omit<System, 'faults' | 'namedNodes'>>)
+  .refine(
+    (value) => (value.command ?? value.roles ?? value.urls) !== undefined,
+    'it needs one of command, roles and urls',
+  );
 
-export type Description = z.output<typeof descriptionSchema>;
+export type SystemDescription = z.output<typeof descriptionSchema>;
 export type NodeDescription = z.output<typeof role>;

@@ -1,6 +1,6 @@
 /**
- * Finds the words of a command that a shell will interpret, so that no value of a placeholder can become shell syntax
- * there.
+ * Finds the arguments and files that a shell will interpret, in the commands of a system in YAML. A placeholder such as
+ * `{options.name}` may only expand to harmless characters there, which prevents shell injection.
  */
 
 import path from 'node:path';
@@ -19,29 +19,31 @@ const FLAG_WITH_SCRIPT = /^(?:-[a-zA-Z]*c.|--(?:session-)?command=|--call=)/;
 const LOADED_FILE = /(?<![^\s;&|(/])(?:\.|source|(?:ba|da|z|k)?sh)[ \t]+(?:[-<]\w*[ \t]+)*([^\s;&|)]+)/g;
 
 /** Whether a value means the same to a shell inside and outside of quotes. */
-export const isPlainToShell = (value: string): boolean => /^[\p{L}\p{N}_@%+=:,./-]*$/u.test(value);
+export const isShellSafe = (value: string): boolean => /^[\p{L}\p{N}_@%+=:,./-]*$/u.test(value);
 
 /** The script of a plain `sh -c`, which can take its values as arguments; otherwise empty. */
-export function scriptOfShell(words: readonly string[]): string {
-  const shell = words.findIndex((word) => POSIX_SHELL.test(path.basename(word)));
-  const flag = words.findIndex((word, at) => shell >= 0 && at > shell && /^-[a-z]*c[a-z]*$/.test(word));
-  return words.find((word, at) => flag >= 0 && at > flag && !word.startsWith('-')) ?? '';
+export function findShellScript(args: readonly string[]): string {
+  const shellIndex = args.findIndex((arg) => POSIX_SHELL.test(path.basename(arg)));
+  const flagIndex = args.findIndex(
+    (arg, index) => shellIndex >= 0 && index > shellIndex && /^-[a-z]*c[a-z]*$/.test(arg),
+  );
+  return args.find((arg, index) => flagIndex >= 0 && index > flagIndex && !arg.startsWith('-')) ?? '';
 }
 
-/** Whether a shell interprets this word, given the words before it. */
-export function isScript(word: string, before: readonly string[]): boolean {
-  return before.some((program, at) => {
+/** Whether a shell interprets this argument, given the arguments before it. */
+export function isScriptArgument(arg: string, before: readonly string[]): boolean {
+  return before.some((program, index) => {
     const name = path.basename(program);
-    const between = before.slice(at + 1);
-    if (at > 0 && /^(?:script|watch|sg|ssh)$/.test(name) && !LAUNCHER.test(path.basename(before[0] ?? '')))
+    const between = before.slice(index + 1);
+    if (index > 0 && /^(?:script|watch|sg|ssh)$/.test(name) && !LAUNCHER.test(path.basename(before[0] ?? '')))
       return false;
     // With this flag it runs a program itself.
-    if (name === 'runuser' && between.some((one) => /^(?:-u|--user)/.test(one))) return false;
+    if (name === 'runuser' && between.some((other) => /^(?:-u|--user)/.test(other))) return false;
     if (name === 'env')
-      return /^(?:-\w*S|--split-string)$/.test(between.at(-1) ?? '') || /^(?:-S|--split-string=)/.test(word);
+      return /^(?:-\w*S|--split-string)$/.test(between.at(-1) ?? '') || /^(?:-S|--split-string=)/.test(arg);
     if (!SHELL.test(name) && !WRAPPER.test(name)) return JOINER.test(name);
-    const flag = between.findIndex((one) => SCRIPT_FLAG.test(one));
-    return flag < 0 ? FLAG_WITH_SCRIPT.test(word) : areOptions(between.slice(flag + 1));
+    const flagIndex = between.findIndex((other) => SCRIPT_FLAG.test(other));
+    return flagIndex < 0 ? FLAG_WITH_SCRIPT.test(arg) : areOptions(between.slice(flagIndex + 1));
   });
 }
 
@@ -56,14 +58,17 @@ export function isScriptFile(
 ): boolean {
   const loaded = [...command, ...Object.values(files)].flatMap((script) => [...script.matchAll(LOADED_FILE)]);
   if (loaded.some(([, file = '']) => path.basename(file.replace(/["']/g, '')) === path.basename(name))) return true;
-  const isRun = (word: string, at: number): boolean => {
-    const before = command.slice(0, at);
-    const follows = (program: string, from: number) =>
-      SHELL.test(path.basename(program)) && areOptions(before.slice(from + 1));
-    return path.basename(word) === path.basename(name) && before.some(follows) && !isScript(word, before);
+  const isRunByShell = (arg: string, index: number): boolean => {
+    const before = command.slice(0, index);
+    const isPrecedingShell = (program: string, programIndex: number) =>
+      SHELL.test(path.basename(program)) && areOptions(before.slice(programIndex + 1));
+    return (
+      path.basename(arg) === path.basename(name) && before.some(isPrecedingShell) && !isScriptArgument(arg, before)
+    );
   };
-  return /\.(?:ba)?sh$/.test(name) || /^#!.*sh\b/.test(files[name] ?? '') || command.some(isRun);
+  return /\.(?:ba)?sh$/.test(name) || /^#!.*sh\b/.test(files[name] ?? '') || command.some(isRunByShell);
 }
 
-const areOptions = (words: readonly string[]): boolean =>
-  words.every((word, at) => /^[-+]/.test(word) || /^[-+]\w*o$/i.test(words[at - 1] ?? ''));
+/** Whether all these are shell options, including the value in `-o pipefail`. */
+const areOptions = (args: readonly string[]): boolean =>
+  args.every((arg, index) => /^[-+]/.test(arg) || /^[-+]\w*o$/i.test(args[index - 1] ?? ''));

@@ -43,7 +43,7 @@ it('names the last call before a loop', () => {
     ended(explainEnding('client', 'node', { outcome: 'spins', detail: 0 }, [], folder));
   };
   const world = { clock, startClient, files: { shown: String } };
-  startAgent(world as never, undefined, 'store', { printed() {}, failed: ({ text }) => told.push(text) });
+  startAgent(world as never, undefined, 'store', { onOutput() {}, onFailure: ({ text }) => told.push(text) });
   while (told.length === 0) clock.runNextEvent();
   expect(told[0]).toMatch(/without waiting; the last call was to system.mjs:3/);
 });

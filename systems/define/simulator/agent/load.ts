@@ -1,4 +1,7 @@
-/** Loads a system in the agent. Node itself loads a system file and its packages, so they work as they do outside. */
+/**
+ * Loads a system's definition in the agent, the simulated process that runs its functions. Node itself loads a system
+ * file and its packages, so they work as they do outside the simulator.
+ */
 
 import module from 'node:module';
 import path from 'node:path';
@@ -12,16 +15,19 @@ import type { LoadedSystem } from '../../adapter.ts';
 import { withCheckedFunctions } from '../../checked-functions.ts';
 import { locateMethod } from '../../client/client-mistakes.ts';
 import type { AnySystem } from '../../system.ts';
-import { translated } from '../../yaml/translate.ts';
-import type { Modules, PreparedSource } from '../source.ts';
+import { translateDescription } from '../../yaml/translate.ts';
+import type { PreparedModules, PreparedSource } from '../source.ts';
 import * as hooks from './imports.ts';
 
-const LOADING_MS = 30_000;
+const LOAD_TIMEOUT_MS = 30_000;
 /** The agent is compiled to CommonJS, where a plain `import()` would become a `require`. */
 const importModule = new Function('url', 'return import(url)') as (url: string) => Promise<{ default?: unknown }>;
 
-/** `calling` is told the place of each function of a system file before it runs. */
-export async function load(source: PreparedSource, calling: (place: string) => void): Promise<LoadedSystem> {
+/** `reportCall` receives the source location of each function of a system file before it runs. */
+export async function loadSystem(
+  source: PreparedSource,
+  reportCall: (location: string) => void,
+): Promise<LoadedSystem> {
   if (source.is === 'built-in') {
     redirectRequires({ [source.driver]: source.bundledDriver });
     return { system: SERVERS.find(({ system }) => system.name === source.name)?.system as AnySystem, folder: '.' };
@@ -29,33 +35,33 @@ export async function load(source: PreparedSource, calling: (place: string) => v
   const { file, fields } = source;
   const folder = path.dirname(file);
   if (source.is === 'description')
-    return { system: withCheckedFunctions(translated(source.description, folder), fields), folder, file };
-  const places = new Map<unknown, string>();
+    return { system: withCheckedFunctions(translateDescription(source.description, folder), fields), folder, file };
+  const locations = new Map<unknown, string>();
   const onCall = (owner: object, name: string): void => {
     const method = Reflect.get(owner, name);
-    const place = places.get(method) ?? locateMethod(file, owner, name);
-    places.set(method, place);
-    calling(place);
+    const location = locations.get(method) ?? locateMethod(file, owner, name);
+    locations.set(method, location);
+    reportCall(location);
   };
   try {
     const exported = await withTimeout(
       importFile(file, source.modules),
-      LOADING_MS,
+      LOAD_TIMEOUT_MS,
       'an await outside of all functions still waits',
     );
-    return { system: withCheckedFunctions(systemIn(exported), fields, onCall), folder, file };
+    return { system: withCheckedFunctions(unwrapDefaultExport(exported), fields, onCall), folder, file };
   } catch (error) {
     throw new Error(`${file} could not be loaded in the simulator: ${messageOf(prefixErrorLocation(error, folder))}`);
   }
 }
 
 /** A module that was compiled to CommonJS has its exports one level down. */
-function systemIn(exported: { default?: unknown }): AnySystem {
+function unwrapDefaultExport(exported: { default?: unknown }): AnySystem {
   const value = Object(exported.default ?? exported);
   return value.__esModule ? (value.default ?? value) : value;
 }
 
-function importFile(file: string, modules: Modules): ReturnType<typeof importModule> {
+function importFile(file: string, modules: PreparedModules): ReturnType<typeof importModule> {
   const own = { ordeal: compiledPath('agent-library.cjs'), 'ordeal/checker': compiledPath('agent-checker.cjs') };
   const data = { own, modules };
   redirectRequires(own);

@@ -1,4 +1,8 @@
-/** The simulated world as the adapter sees it from inside the agent. ../nodes.ts is the other side. */
+/**
+ * A proxy for the simulated nodes, used inside the agent (the simulated process that runs a system file). It forwards
+ * actions such as kill and restart to the simulator, and answers the simulator's calls for a node's command, readiness
+ * and time. ../nodes.ts is the other end of the channel.
+ */
 
 import { ReasonError, reasonFor } from '../../../../history/reasons/reason.ts';
 import { queryNodeTime } from '../../../../world/lifecycle/clock-evidence.ts';
@@ -9,14 +13,14 @@ import { createTrialClock } from '../../../../world/processes/trial-clock.ts';
 import { type Crashes, type NodeAction, type NodeId, type NodeState, requireNode } from '../../../../world/world.ts';
 import type { Machines } from '../../start-nodes.ts';
 import type { PortVia } from '../../started-nodes.ts';
-import type { PortsVia, SentProgram, ToSimulator } from '../protocol.ts';
+import type { ChannelToSimulator, PortsVia, SentProgram } from '../protocol.ts';
 
-const OUTPUT_LINES = 1000;
+const OUTPUT_LINES_MAX = 1000;
 /** The nodes start with the same variables as the agent. */
-const INHERITED = { ...process.env };
+const INHERITED_ENV = { ...process.env };
 
-interface KnownNode {
-  readonly place: NodeLocation & { firstStart: boolean };
+interface TrackedNode {
+  readonly location: NodeLocation & { firstStart: boolean };
   readonly output: string[];
   state: NodeState;
   stopWaiting?: () => void;
@@ -25,33 +29,37 @@ interface KnownNode {
 export class SimulatedMachines implements Machines {
   readonly clock = createTrialClock(process.hrtime());
   readonly nodes: readonly NodeId[];
-  readonly #simulator: ToSimulator;
+  readonly #simulator: ChannelToSimulator;
   readonly #plan: MachinePlan;
-  readonly #known = new Map<NodeId, KnownNode>();
+  readonly #trackedNodes = new Map<NodeId, TrackedNode>();
   #portsVia: PortsVia | null = null;
 
-  constructor(simulator: ToSimulator, plan: MachinePlan, layout: ClusterLayout) {
+  constructor(simulator: ChannelToSimulator, plan: MachinePlan, layout: ClusterLayout) {
     this.nodes = plan.nodes;
     this.#simulator = simulator;
     this.#plan = plan;
     for (const id of plan.nodes) {
       const output: string[] = [];
-      const place = Object.defineProperty(buildNodeLocation(id, layout), 'output', { get: () => output.join('\n') });
-      this.#known.set(id, { place, output, state: 'killed' });
+      const location = Object.defineProperty(buildNodeLocation(id, layout), 'output', { get: () => output.join('\n') });
+      this.#trackedNodes.set(id, { location, output, state: 'killed' });
     }
-    simulator.offer({
-      commands: (id, firstStart, done) => done(this.#commands(id, firstStart)),
+    simulator.register({
+      commands: (id, firstStart, done) => done(this.#buildCommands(id, firstStart)),
       awaitReady: (id, ready, late) => {
         const node = this.#node(id);
-        const own = plan.system.readyOf?.(id);
-        node.stopWaiting = waitUntilReady(node.place, { ...(own && { ready: own }) }, plan.startMs, { ready, late });
+        const customReady = plan.system.readyOf?.(id);
+        node.stopWaiting = waitUntilReady(node.location, { ...(customReady && { ready: customReady }) }, plan.startMs, {
+          ready,
+          late,
+        });
       },
       stopWaiting: (id) => this.#node(id).stopWaiting?.(),
       time: (id, done) => void queryNodeTime(() => plan.timeOf?.(id)?.(this.place(id))).then(done),
       stateChanged: (id, state) => Object.assign(this.#node(id), { state }),
       wrote: (id, lines) => {
         const { output } = this.#node(id);
-        output.splice(0, output.push(...lines.slice(-OUTPUT_LINES)) - OUTPUT_LINES);
+        output.push(...lines.slice(-OUTPUT_LINES_MAX));
+        output.splice(0, output.length - OUTPUT_LINES_MAX);
       },
     });
   }
@@ -76,19 +84,19 @@ export class SimulatedMachines implements Machines {
   };
   readonly wipe: NodeAction = (id, done) => this.#simulator.call('wipe', id, done);
   readonly restarts: NonNullable<Machines['restarts']> = {
-    noteFault: (...given) => this.#simulator.call('noteFault', ...given),
+    noteFault: (...args) => this.#simulator.call('noteFault', ...args),
   };
   readonly portVia: PortVia = (home, port) => this.#portsVia?.[home]?.[port];
 
-  allowExit(id: NodeId, may: boolean): void {
-    this.#simulator.call('mayEnd', id, may);
+  allowExit(id: NodeId, isAllowed: boolean): void {
+    this.#simulator.call('mayEnd', id, isAllowed);
   }
 
   place(id: NodeId): NodeLocation {
-    return this.#node(id).place;
+    return this.#node(id).location;
   }
 
-  /** As it was after the start. The stand-in asks the world again. */
+  /** Whether the nodes only accepted connections just after the start. ../system-proxy.ts checks the current state. */
   nodesOnlyAccept(): boolean {
     return this.#portsVia !== null;
   }
@@ -100,14 +108,14 @@ export class SimulatedMachines implements Machines {
   /** The simulator stops the nodes together with the agent. */
   async stop(): Promise<void> {}
 
-  #commands(id: NodeId, firstStart: boolean): { programs: SentProgram[] } | { error: string } {
-    const { place, output } = this.#node(id);
-    place.firstStart = firstStart;
+  #buildCommands(id: NodeId, firstStart: boolean): { programs: SentProgram[] } | { error: string } {
+    const { location, output } = this.#node(id);
+    location.firstStart = firstStart;
     output.length = 0;
     try {
-      const programs = this.#plan.system.start(place).map(({ command, environment = {}, directory }) => ({
+      const programs = this.#plan.system.start(location).map(({ command, environment = {}, directory }) => ({
         command,
-        variables: changedVariables({ ...process.env, ...environment }),
+        variables: diffEnvironment({ ...process.env, ...environment }),
         ...(directory !== undefined && { directory }),
       }));
       return { programs };
@@ -116,14 +124,17 @@ export class SimulatedMachines implements Machines {
     }
   }
 
-  #node(id: NodeId): KnownNode {
-    return requireNode(this.#known, id);
+  #node(id: NodeId): TrackedNode {
+    return requireNode(this.#trackedNodes, id);
   }
 }
 
-/** A command may repeat the inherited variables, and these must stay out of the trace. */
-function changedVariables(variables: NodeJS.ProcessEnv): SentProgram['variables'] {
-  return Object.keys({ ...INHERITED, ...variables })
-    .filter((name) => variables[name] !== INHERITED[name])
+/**
+ * Keeps only the variables that differ from the inherited ones. Those depend on the machine, so they must stay out of
+ * the trace.
+ */
+function diffEnvironment(variables: NodeJS.ProcessEnv): SentProgram['variables'] {
+  return Object.keys({ ...INHERITED_ENV, ...variables })
+    .filter((name) => variables[name] !== INHERITED_ENV[name])
     .map((name) => [name, variables[name] ?? null]);
 }

@@ -1,6 +1,9 @@
 /**
- * The agent: runs a system file inside the simulator. Each trial starts it anew, so it must not import zod, yaml, tsx
- * or the checker. It never ends by itself.
+ * Entry point of the agent: a Node process inside the simulator that runs a system file's functions and clients, so
+ * that their timers and sockets are simulated. It takes the calls of ../protocol.ts on standard input, answers on
+ * standard output, and never exits by itself.
+ *
+ * Each trial starts it anew, so it must not import zod, yaml, tsx or the checker, which are slow to load.
  */
 
 import { because, reasonFor } from '../../../../history/reasons/reason.ts';
@@ -12,15 +15,16 @@ import { reasonForStrayError, startAdapter } from '../../adapter.ts';
 import { onStrayError } from '../../client/client-mistakes.ts';
 import { startNodes } from '../../start-nodes.ts';
 import { Channel } from '../channel.ts';
-import { type AgentPlan, MESSAGE_MARK, type Started, type ToSimulator } from '../protocol.ts';
-import { load } from './load.ts';
+import { type AgentPlan, type AgentStartResult, type ChannelToSimulator, MESSAGE_MARK } from '../protocol.ts';
+import { loadSystem } from './load.ts';
 import { SimulatedMachines } from './machines.ts';
-import { serve } from './serve.ts';
+import { serveSystem } from './serve.ts';
 
-// Node would keep in memory what a full pipe refuses: an exit would lose it, and a loop that prints would go unseen.
+// Writes must block. Otherwise Node buffers output when the pipe is full: an exit would lose it, and a loop that prints
+// would go unseen.
 for (const stream of [process.stdout, process.stderr]) Reflect.get(stream, '_handle')?.setBlocking(true);
 const write = process.stdout.write.bind(process.stdout);
-// What is written to standard output is part of the trace, and a print should not be.
+// Standard output is part of the trace hash, so what the user's code prints is redirected to standard error.
 Object.defineProperty(process, 'stdout', { get: () => process.stderr });
 // A worker or a fork of the system file would inherit our flags.
 process.execArgv = [];
@@ -28,19 +32,19 @@ process.execArgv = [];
 /** Virtual time since the trial began. It is rounded up to microseconds, because each reading adds a nanosecond. */
 const nowNs = (): number => Math.ceil(Number(process.hrtime.bigint()) / 1000) * 1000 - MONOTONIC_ORIGIN_NS;
 
-const simulator: ToSimulator = new Channel((line) => write(`${MESSAGE_MARK}${nowNs()}${MESSAGE_MARK}${line}\n`));
-simulator.offer({
+const simulator: ChannelToSimulator = new Channel((line) => write(`${MESSAGE_MARK}${nowNs()}${MESSAGE_MARK}${line}\n`));
+simulator.register({
   start: (plan, started) => void start(plan).then(started, (error) => simulator.call('giveUp', reasonFor(error))),
   ping: (done) => done(),
 });
 onForeignExit((code, place) => simulator.call('giveUp', because('code-exited', { code, place })));
 
-let unfinished = '';
+let partialLine = '';
 process.stdin.setEncoding('utf8').on('data', (text: string) => {
   const lines = text.split('\n');
-  lines[0] = unfinished + lines[0];
-  unfinished = lines.pop() ?? '';
-  for (const line of lines) simulator.take(line);
+  lines[0] = partialLine + lines[0];
+  partialLine = lines.pop() ?? '';
+  for (const line of lines) simulator.receive(line);
 });
 
 const observer: SystemObserver = {
@@ -51,26 +55,28 @@ const observer: SystemObserver = {
   message() {},
 };
 
-let lastCalled = '';
+let lastCallLocation = '';
 
 /** The tracer kills a program that loops, and cannot say where it was. */
-function calling(place: string): void {
-  if (place !== lastCalled) simulator.call('calling', place);
-  lastCalled = place;
+function reportCall(location: string): void {
+  if (location !== lastCallLocation) simulator.call('calling', location);
+  lastCallLocation = location;
 }
 
-async function start({ source, plan, options, layout }: AgentPlan): Promise<Started> {
+async function start({ source, plan, options, layout }: AgentPlan): Promise<AgentStartResult> {
   for (const values of [process.env, options]) learnSecrets(values);
-  const written = await load(source, calling);
+  const loaded = await loadSystem(source, reportCall);
   let areNodesUp = false;
-  // Afterwards the adapter reports them.
-  onStrayError((what, error) => areNodesUp || simulator.call('giveUp', reasonForStrayError(what, error, written)));
-  const { running } = await startAdapter(written, plan, options, observer, (common) =>
-    startNodes(written.system, written.folder, plan, common, observer, (machines) =>
+  // Report unhandled errors until the nodes are up. After that the adapter reports them.
+  onStrayError(
+    (errorKind, error) => areNodesUp || simulator.call('giveUp', reasonForStrayError(errorKind, error, loaded)),
+  );
+  const { running } = await startAdapter(loaded, plan, options, observer, (sharedFields) =>
+    startNodes(loaded.system, loaded.folder, plan, sharedFields, observer, (machines) =>
       new SimulatedMachines(simulator, machines, layout).start(),
     ).finally(() => {
       areNodesUp = true;
     }),
   );
-  return serve(simulator, running, calling);
+  return serveSystem(simulator, running, reportCall);
 }

@@ -1,16 +1,22 @@
-/** A node that never runs, on which a description's placeholders can be tried. */
+/**
+ * Builds a stub node that never runs. validate.ts expands the placeholders of a system in YAML for it, to find wrong
+ * names before a trial starts.
+ */
 
 import { buildRoleLayout } from '../roles.ts';
 import type { Node } from '../system.ts';
-import type { Description } from './schema.ts';
+import type { SystemDescription } from './schema.ts';
+
+const NODES_MAX = 9;
 
 /** The first node of a role, or of the system. It throws when asked for a node, a role or a port that cannot exist. */
-export function standIn(description: Description, roleName?: string): Node {
+export function createStubNode(description: SystemDescription, roleName?: string): Node {
   const { ports = ['main'], options = {} } = description;
   const layout = buildRoleLayout(description);
   const roles = Object.fromEntries(layout?.map(({ name, nodes }) => [name, nodes]) ?? []);
-  const nodes = layout?.flatMap((one) => one.nodes) ?? Array.from({ length: 9 }, (_, at) => `n${at + 1}`);
-  const roleOf = (node: string): string => layout?.find((one) => one.nodes.includes(node))?.name ?? '';
+  const nodes =
+    layout?.flatMap((role) => role.nodes) ?? Array.from({ length: NODES_MAX }, (_, index) => `n${index + 1}`);
+  const roleOf = (node: string): string => layout?.find((role) => role.nodes.includes(node))?.name ?? '';
   const portsOf = (node: string): readonly string[] => description.roles?.[roleOf(node)]?.ports ?? ports;
   const addressOf = (node: string, port?: string): string => {
     const names = layout === undefined ? 'n1, n2, …' : nodes.join(', ');
@@ -20,10 +26,10 @@ export function standIn(description: Description, roleName?: string): Node {
           ? `the role ${node} has several nodes: write {addressesOf(${node})}, or name one of ${names}`
           : `there is no node "${node}"; there are: ${names}`,
       );
-    const own = portsOf(node);
-    if (own.length === 0) throw new Error(`the node ${node} has no port`);
-    if (port !== undefined && !own.includes(port))
-      throw new Error(`the node ${node} has no port "${port}"; available: ${own.join(', ')}`);
+    const portNames = portsOf(node);
+    if (portNames.length === 0) throw new Error(`the node ${node} has no port`);
+    if (port !== undefined && !portNames.includes(port))
+      throw new Error(`the node ${node} has no port "${port}"; available: ${portNames.join(', ')}`);
     return '';
   };
   const id = (roles[roleName ?? ''] ?? nodes)[0] as string;
