@@ -86,10 +86,7 @@ const GROUPS: { readonly [group: string]: { readonly [name: string]: Row } } = {
       'keep failures as regression tests, and run them',
       async () => (await import('./corpus.ts')).corpusCommand,
     ],
-    merge: [
-      'join the results of a nightly job that ran in shards',
-      async () => (await import('./merge.ts')).mergeCommand,
-    ],
+    merge: ["join the results of a nightly run's shards", async () => (await import('./merge.ts')).mergeCommand],
     worker: ['run trials that other machines put on a queue', async () => (await import('./worker.ts')).workerCommand],
     serve: [
       'serve web pages and an API to start, watch and compare trials',

@@ -29,6 +29,7 @@ import { givenFields, withFields } from './flags/spec.ts';
 import { interruptible } from './interruptible.ts';
 import { runInNetwork } from './network.ts';
 import { gapLines } from './output/gap-lines.ts';
+import { formatExamples, type HelpExample } from './output/help-text.ts';
 import { complain, print, printJson, say, tableLines } from './output/print.ts';
 import { progressLine } from './output/progress.ts';
 import { violationLines } from './output/violation-lines.ts';
@@ -37,12 +38,19 @@ type CompareFlags = ProjectFlags & OutputFlags;
 
 const TIME_MS = 12_000;
 
-const EXAMPLES = `
-Examples:
-  ordeal compare redis redis:wait=1 etcd raft      isolate the leader and count lost writes
-  ordeal compare etcd raft --faults partition,kill --time 30s
-  ordeal compare ./my-store.js ./my-store.js:sync=true --workload queue
+const EXAMPLES: readonly HelpExample[] = [
+  { command: 'ordeal compare redis redis:wait=1 etcd raft', explanation: 'Isolate the leader and count lost writes' },
+  {
+    command: 'ordeal compare etcd raft --faults partition,kill --time 30s',
+    explanation: 'Choose the faults and the duration',
+  },
+  {
+    command: 'ordeal compare ./my-store.js ./my-store.js:sync=true --workload queue',
+    explanation: 'Compare two settings of your own store',
+  },
+];
 
+const HELP_NOTES = `
 Name each system as for ordeal run --system, with any --set options after a colon. The exit code is the worst of
 all trials: violation (1), then broken (4), unknown (2), vacuous (3), pass (0).`;
 
@@ -54,7 +62,7 @@ export function compareCommand(finished: (exitCode: number) => void): Command {
   withFields(command, {
     workload: 'what clients do: a name or a file of your own (default: the one in ordeal.yaml, or set)',
     model: true,
-    expect: 'the promise required to pass, as for run',
+    expect: 'the consistency model required to pass, as for run',
     holdMs: true,
     faults: 'kinds of faults, "all" or "none" (default: the leader is cut off once, if all can be partitioned)',
     timeMs: 'how long clients and faults run (default: 12s)',
@@ -64,7 +72,8 @@ export function compareCommand(finished: (exitCode: number) => void): Command {
     seed: true,
   });
   return withOutputFlags(command)
-    .addHelpText('after', EXAMPLES)
+    .addHelpText('after', formatExamples(EXAMPLES))
+    .addHelpText('after', HELP_NOTES)
     .action(async (systems: readonly string[], flags: CompareFlags) => finished(await compare(systems, flags)));
 }
 

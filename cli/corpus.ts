@@ -64,7 +64,7 @@ export function corpusCommand(finished: (exitCode: number) => void): Command {
     .argument('<trial>', 'name of a trial, "latest", or a bundle')
     .option('--name <name>', 'name of the entry (default: its bug and the check that failed)')
     .addOption(new Option('--note <text>', 'a note to store with the entry').default('', 'none'))
-    .option('--tries <n>', 'runs in which it must not fail (default: from its measured failure rate)', positiveFlag)
+    .option('--tries <n>', 'how many runs the entry must pass (default: from its measured failure rate)', positiveFlag)
     .addOption(
       new Option('--budget <duration>', 'time limit for measuring')
         .argParser(positiveDurationFlag)

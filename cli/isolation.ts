@@ -26,6 +26,7 @@ import { configOption } from './flags/project.ts';
 import { givenFields, withFields } from './flags/spec.ts';
 import { interruptible } from './interruptible.ts';
 import { runInNetwork } from './network.ts';
+import { formatExamples, type HelpExample } from './output/help-text.ts';
 import { print, printJson, say, tableLines } from './output/print.ts';
 import { violationLines } from './output/violation-lines.ts';
 
@@ -35,11 +36,18 @@ interface IsolationFlags extends ProjectFlags, OutputFlags {
 }
 
 const DEFAULT_OUT = 'ordeal-isolation';
-const EXAMPLES = `
-Examples:
-  ordeal isolation postgres mariadb     the levels of both, as installed on this machine, side by side
-  ordeal isolation ./my-database.js     a database of your own; its option "isolation" lists its levels
+const EXAMPLES: readonly HelpExample[] = [
+  {
+    command: 'ordeal isolation postgres mariadb',
+    explanation: 'Compare the levels of two databases that are installed on this machine',
+  },
+  {
+    command: 'ordeal isolation ./my-database.js',
+    explanation: 'Test your own database, whose option "isolation" lists its levels',
+  },
+];
 
+const HELP_NOTES = `
 Each level is checked against the guarantee that its name implies. The exit code is 1 if any level is weaker.`;
 
 export function isolationCommand(finished: (exitCode: number) => void): Command {
@@ -55,7 +63,8 @@ export function isolationCommand(finished: (exitCode: number) => void): Command 
   withRenamed(command, new Option('--tries <n>', 'trials per level').argParser(positiveFlag).default(1), '--trials');
   command.option('--out <dir>', 'directory of the page and its reports', DEFAULT_OUT);
   return withOutputFlags(command, 'one JSON object per system')
-    .addHelpText('after', EXAMPLES)
+    .addHelpText('after', formatExamples(EXAMPLES))
+    .addHelpText('after', HELP_NOTES)
     .action(async (names: string[], flags: IsolationFlags) => finished(await compare(names, flags)));
 }
 

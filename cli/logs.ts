@@ -11,6 +11,7 @@ import { describeUnknownName, InputError } from '../trial/input-error.ts';
 import { DEFAULT_ENTRY_KINDS, type LogQuery, readTrialLog, type TrialLog } from '../trial/log/read.ts';
 import { parseDurationFlag, parseListFlag } from '../trial/spec/flag-values.ts';
 import { DEFAULT_STORE } from './flags/parsers.ts';
+import { formatExamples, type HelpExample } from './output/help-text.ts';
 import { complain } from './output/print.ts';
 
 interface LogsFlags {
@@ -24,11 +25,14 @@ interface LogsFlags {
   readonly messages?: boolean;
 }
 
-const EXAMPLES = `
-Examples:
-  ordeal logs latest --key k31                 what happened to one key
-  ordeal logs latest --on n2 --kind log        only what n2 wrote
-  ordeal logs failure.ordeal --from 4s --to 4.5s --messages`;
+const EXAMPLES: readonly HelpExample[] = [
+  { command: 'ordeal logs latest --key k31', explanation: 'Show what happened to one key' },
+  { command: 'ordeal logs latest --on n2 --kind log', explanation: 'Show only what node n2 logged' },
+  {
+    command: 'ordeal logs failure.ordeal --from 4s --to 4.5s --messages',
+    explanation: 'Show half a second of a bundle, with the messages between nodes',
+  },
+];
 
 export function logsCommand(finished: (exitCode: number) => void): Command {
   // People will try it, although in other commands it names a program.
@@ -48,7 +52,7 @@ export function logsCommand(finished: (exitCode: number) => void): Command {
     .option('--kind <kinds>', `only these kinds of line: ${ENTRY_KINDS.join(', ')}`, kindsFlag)
     .option('--messages', 'add the recorded messages between nodes')
     .option('--store <dir>', 'the results folder', DEFAULT_STORE)
-    .addHelpText('after', EXAMPLES)
+    .addHelpText('after', formatExamples(EXAMPLES))
     .action(async (reference: string, flags: LogsFlags) => {
       const query = queryOf(flags);
       const bundle = bundleAt(reference);

@@ -12,6 +12,7 @@ import { freshSeed } from '../trial/spec/spec.ts';
 import { nameInProject } from '../trial/spec/user-files.ts';
 import { WORLD_KINDS } from '../world/traits.ts';
 import { type OutputFlags, positiveFlag, withOutputFlags } from './flags/parsers.ts';
+import { formatExamples, type HelpExample } from './output/help-text.ts';
 import { runAndPrint } from './run/command.ts';
 
 interface TestFlags extends MaelstromTest, OutputFlags {
@@ -24,11 +25,21 @@ interface TestFlags extends MaelstromTest, OutputFlags {
 /** The heading of the flags that mean what they mean in Maelstrom, even where other commands differ. */
 export const MAELSTROMS_OWN = "Maelstrom's options:";
 
-const EXAMPLES = `
-Examples:
-  ordeal maelstrom test -w echo --bin ./node.py --node-count 1 --time-limit 10
-  ordeal maelstrom test -w broadcast --bin ./node --node-count 25 --time-limit 20 --rate 100 --latency 100
-  ordeal maelstrom test -w lin-kv --bin ./raft.rb --node-count 3 --concurrency 4n --rate 30 --nemesis partition`;
+const EXAMPLES: readonly HelpExample[] = [
+  {
+    command: 'ordeal maelstrom test -w echo --bin ./node.py --node-count 1 --time-limit 10',
+    explanation: 'Test a single echo node',
+  },
+  {
+    command: 'ordeal maelstrom test -w broadcast --bin ./node --node-count 25 --time-limit 20 --rate 100 --latency 100',
+    explanation: 'Test broadcast among 25 nodes on a slow network',
+  },
+  {
+    command:
+      'ordeal maelstrom test -w lin-kv --bin ./raft.rb --node-count 3 --concurrency 4n --rate 30 --nemesis partition',
+    explanation: 'Test a linearizable key-value store under partitions',
+  },
+];
 
 export function maelstromCommand(finished: (exitCode: number) => void): Command {
   const choice = (flags: string, text: string, names: readonly string[], usual: string): Option =>
@@ -65,11 +76,11 @@ export function maelstromCommand(finished: (exitCode: number) => void): Command 
     .option('--log-net-recv', 'print each message as it is received')
     .optionsGroup('Options:')
     .addOption(
-      choice('--world <kind>', 'the simulator runs in virtual time, and repeats exactly', WORLD_KINDS, 'processes'),
+      choice('--world <kind>', 'the simulator runs in virtual time, and is deterministic', WORLD_KINDS, 'processes'),
     )
     .option('--seed <n>', 'random seed of the first trial (default: a new one, which is printed)', parseIntegerFlag);
   withOutputFlags(test, 'one JSON object per trial')
-    .addHelpText('after', EXAMPLES)
+    .addHelpText('after', formatExamples(EXAMPLES))
     .action(async (words: string[], flags: TestFlags) => finished(await runTests(words, flags)));
   return new Command('maelstrom')
     .description("test a Maelstrom node with Maelstrom's own command line")

@@ -8,18 +8,19 @@ import { setMountRoot } from '../world/processes/disk/mount.ts';
 import { type Define, SUBCOMMANDS, type Subcommand } from './commands.ts';
 import { moveDefaultResults } from './default-results.ts';
 import { tellFailure } from './failure.ts';
-import { wrappedHelp } from './output/help-text.ts';
+import { formatExamples, type HelpExample, wrapHelp } from './output/help-text.ts';
 import { runSupervised } from './run/parent-process.ts';
 
-const EPILOGUE = `
-Examples:
-  ordeal run                       a trial of the built-in cluster, with faults
-  ordeal run --bug follower-read   the same with a planted bug, to see a report
-  ordeal init --starter            a system file to adapt to your own store
-  ordeal check history.edn         judge a history that Jepsen recorded
+const EXAMPLES: readonly HelpExample[] = [
+  { command: 'ordeal run', explanation: 'Run a trial of the built-in cluster, with faults' },
+  { command: 'ordeal run --bug follower-read', explanation: 'Plant a bug, to see the report of a violation' },
+  { command: 'ordeal init --starter', explanation: 'Write a system file to adapt to your own store' },
+  { command: 'ordeal check history.edn', explanation: 'Check a history that Jepsen recorded' },
+];
 
-Exit codes: 0 pass, 1 violation, 2 unknown, 3 vacuous (nothing was put to the test), 4 broken (the trial could not be run),
-64 wrong usage, 130 interrupted. Results go to standard output, progress to standard error.
+const HELP_NOTES = `
+Exit codes: 0 pass, 1 violation, 2 unknown, 3 vacuous (nothing was put to the test), 4 broken (the trial could not be
+run), 64 wrong usage, 130 interrupted. Results go to standard output, progress to standard error.
 
 The manual begins at docs/README.md, in the clone or in node_modules/ordeal.`;
 
@@ -58,7 +59,8 @@ export async function programFor(argv: readonly string[], finished: Parameters<D
     .description('Tests the consistency of a distributed store while its network, processes, clocks and disks fail.')
     .version(ordealVersion())
     .showHelpAfterError('(ordeal --help, or ordeal COMMAND --help, lists the commands and options)')
-    .addHelpText('after', EPILOGUE)
+    .addHelpText('after', formatExamples(EXAMPLES))
+    .addHelpText('after', HELP_NOTES)
     .configureHelp({ subcommandTerm: (command) => command.name() })
     .hook('preAction', (_, command) => {
       moveDefaultResults(command);
@@ -71,7 +73,7 @@ export async function programFor(argv: readonly string[], finished: Parameters<D
   }
   program.helpCommand('help [command]', "show a command's options and examples, as COMMAND --help does");
   const writeOut = (text: string): void => {
-    process.stdout.write(wrappedHelp(text, process.stdout.columns));
+    process.stdout.write(wrapHelp(text, process.stdout.columns));
   };
   // Use the same prefix as all other errors.
   const outputError = (text: string, write: (text: string) => void): void =>

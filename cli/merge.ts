@@ -13,6 +13,7 @@ import { InputError } from '../trial/input-error.ts';
 import { DEFAULT_STORE } from './flags/parsers.ts';
 import { today } from './nightly/command.ts';
 import { report, withSummary } from './nightly/output.ts';
+import { formatExamples, type HelpExample } from './output/help-text.ts';
 
 interface MergeFlags {
   readonly out: string;
@@ -21,23 +22,32 @@ interface MergeFlags {
   readonly json?: boolean;
 }
 
-const EXAMPLES = `
-Examples:
-  ordeal merge shards/*                    merge each machine's --out directory, copied into shards/
-  ordeal merge a b c --out night           one index.html, junit.xml, summary.md and result.json; one exit code
+const EXAMPLES: readonly HelpExample[] = [
+  { command: 'ordeal merge shards/*', explanation: 'Merge the --out directories of all machines, copied into shards/' },
+  {
+    command: 'ordeal merge a b c --out merged',
+    explanation: 'Write one index.html, junit.xml, summary.md and result.json to merged/',
+  },
+];
 
-Shards must have the same date, plan and commit. A missing, damaged or
-killed shard makes the night broken, but the others are still merged.`;
+const HELP_NOTES = `
+Shards must have the same date, plan and commit. A missing, damaged or killed shard makes the nightly run broken, but
+the others are still merged.`;
 
 export function mergeCommand(finished: (exitCode: number) => void): Command {
   return new Command('merge')
-    .description('join the shards of a night: one index, one summary, one exit code')
+    .description('join the shards of a nightly run: one index, one summary, one exit code')
     .argument('<dir...>', 'directories that `ordeal nightly --shard` wrote')
-    .option('--out <dir>', "directory of the joined night's pages and files", DEFAULT_OUT)
-    .option('--store <dir>', 'the results folder, which records earlier nights', DEFAULT_STORE)
-    .option('--shards <n>', 'expected number of shards; reports a broken night even if all are missing', countFlag)
+    .option('--out <dir>', 'directory for the merged pages and files', DEFAULT_OUT)
+    .option('--store <dir>', 'the results folder, which records earlier nightly runs', DEFAULT_STORE)
+    .option(
+      '--shards <n>',
+      'expected number of shards; reports a broken nightly run even if all are missing',
+      countFlag,
+    )
     .option('--json', 'print the result as one JSON object')
-    .addHelpText('after', EXAMPLES)
+    .addHelpText('after', formatExamples(EXAMPLES))
+    .addHelpText('after', HELP_NOTES)
     .action(async (directories: string[], flags: MergeFlags) => {
       if (directories.some((directory) => resolve(directory) === resolve(flags.out)))
         throw new InputError(`--out ${flags.out} is one of the directories to be joined: give another one`);

@@ -8,6 +8,7 @@ import { pluralize } from '../reports/wording.ts';
 import { escapeToOneLine } from '../runtime/escape-invisible.ts';
 import { type PrunePlan, planPrune } from '../series/prune.ts';
 import { ageFlag, DEFAULT_STORE, outcomesFlag } from './flags/parsers.ts';
+import { formatExamples, type HelpExample } from './output/help-text.ts';
 import { print, printJson } from './output/print.ts';
 
 interface PruneFlags {
@@ -25,13 +26,14 @@ interface Pruned extends PrunePlan {
   readonly bytesAfter: number;
 }
 
-const EXAMPLES = `
-Examples:
-  ordeal prune --older-than 30d --dry-run        list what would be deleted
-  ordeal prune --older-than 7d --outcome pass    delete only trials that passed
+const EXAMPLES: readonly HelpExample[] = [
+  { command: 'ordeal prune --older-than 30d --dry-run', explanation: 'List what would be deleted' },
+  { command: 'ordeal prune --older-than 7d --outcome pass', explanation: 'Delete only trials that passed' },
+];
 
-A trial is deleted with its report and its nodes' files. Running trials, the last example of each failure and the records of
-nights are kept.`;
+const HELP_NOTES = `
+A trial is deleted with its report and its nodes' files. Running trials, the last example of each failure and the
+records of nightly runs are kept.`;
 
 export function pruneCommand(finished: (exitCode: number) => void): Command {
   return new Command('prune')
@@ -46,7 +48,8 @@ export function pruneCommand(finished: (exitCode: number) => void): Command {
     .option('--dry-run', 'list the trials and delete nothing')
     .option('--store <dir>', 'the results folder', DEFAULT_STORE)
     .option('--json', 'print one JSON object')
-    .addHelpText('after', EXAMPLES)
+    .addHelpText('after', formatExamples(EXAMPLES))
+    .addHelpText('after', HELP_NOTES)
     .action(async (flags: PruneFlags) => {
       const pruned = await prune(flags);
       if (flags.json) printJson(pruned);

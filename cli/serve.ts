@@ -25,6 +25,7 @@ import { type AllowFlags, allowedByRole, allowOption } from './flags/allow.ts';
 import { withRenamed } from './flags/deprecated.ts';
 import { ageFlag, DEFAULT_STORE, outcomesFlag, threadsFlag } from './flags/parsers.ts';
 import { configOption } from './flags/project.ts';
+import { formatExamples, type HelpExample } from './output/help-text.ts';
 import { complain, print, say } from './output/print.ts';
 
 interface ServeFlags extends AllowFlags<string[]> {
@@ -43,11 +44,17 @@ interface ServeFlags extends AllowFlags<string[]> {
 const DEFAULT_PORT = 7070;
 const THREADS_MAX = 16;
 
-const NOTES = `
-Without a token, the service listens on loopback only. The token is read from the environment:
-  ORDEAL_TOKEN=… ordeal serve --host 0.0.0.0
+const EXAMPLES: readonly HelpExample[] = [
+  { command: 'ordeal serve', explanation: 'Serve the results folder to this machine only' },
+  {
+    command: 'ORDEAL_TOKEN="$MY_SECRET" ordeal serve --host 0.0.0.0',
+    explanation: 'Serve other machines too, with the token in your variable MY_SECRET',
+  },
+];
 
-SIGTERM or Ctrl-C stops it: running trials end early with partial results, and waiting jobs stay queued.`;
+const HELP_NOTES = `
+Without a token in the environment variable ORDEAL_TOKEN, the service listens on loopback only. SIGTERM or Ctrl-C stops
+it: running trials end early with partial results, and waiting jobs stay queued.`;
 
 export function serveCommand(finished: (exitCode: number) => void): Command {
   const command = new Command('serve')
@@ -75,7 +82,8 @@ export function serveCommand(finished: (exitCode: number) => void): Command {
     )
     .option('--prune-outcome <names>', 'delete only trials with these outcomes', outcomesFlag)
     .option('--prune-last-examples', 'also delete the last example of a failure')
-    .addHelpText('after', NOTES)
+    .addHelpText('after', formatExamples(EXAMPLES))
+    .addHelpText('after', HELP_NOTES)
     .action(async (flags: ServeFlags) => {
       const { store, host, port, allowHost, threads, publicBadge } = flags;
       const prune = pruneRuleOf(flags);

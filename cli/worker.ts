@@ -10,6 +10,7 @@ import { type AllowFlags, allowedByRole, allowOption } from './flags/allow.ts';
 import { withRenamed } from './flags/deprecated.ts';
 import { threadsFlag } from './flags/parsers.ts';
 import { configOption } from './flags/project.ts';
+import { formatExamples, type HelpExample } from './output/help-text.ts';
 import { say } from './output/print.ts';
 
 interface WorkerFlags extends AllowFlags {
@@ -19,32 +20,40 @@ interface WorkerFlags extends AllowFlags {
   readonly threads?: number;
 }
 
-const EXAMPLES = `
-Examples:
-  ordeal worker --queue redis://queue:6379                    on each machine, in a copy of the project
-  ordeal hunt --queue redis://queue:6379 --seeds 1000000      on one machine
+const EXAMPLES: readonly HelpExample[] = [
+  {
+    command: 'ordeal worker --queue redis://queue:6379',
+    explanation: 'Start a worker on each machine, in a copy of the project',
+  },
+  {
+    command: 'ordeal hunt --queue redis://queue:6379 --seeds 1000000',
+    explanation: 'Then hand out the trials from one machine',
+  },
+];
 
-A worker runs only the files that its own configuration or flags name. If \`ordeal nightly\` was
-given --system, --node or --workload, allow exactly those. A worker works until it is stopped, and then
-gives its unfinished jobs back. The password of Redis is read from ORDEAL_QUEUE_PASSWORD.`;
+const HELP_NOTES = `
+A worker runs only the files that its own configuration or flags name. If \`ordeal nightly\` was given --system, --node
+or --workload, allow exactly those. A worker runs until it is stopped, and then returns its unfinished jobs to the
+queue. The Redis password is read from ORDEAL_QUEUE_PASSWORD.`;
 
 export function workerCommand(finished: (exitCode: number) => void): Command {
   const command = new Command('worker')
-    .description('run trials for hunts and nights that other machines put on a queue')
+    .description('run trials for hunts and nightly runs that other machines put on a queue')
     .requiredOption('--queue <url>', 'the Redis server of the queue: redis://host:port, or rediss:// for TLS')
     .addOption(configOption());
   for (const role of FILE_ROLES) withRenamed(command, allowOption(role, 'jobs'), `--${role}`);
   const texts = new Option(
     '--allow-set <name=value>',
-    "a text that jobs may give one of the system's options; repeatable",
+    "a value that jobs may set for one of the system's free-text options; repeatable",
   );
   return withRenamed(command, texts.argParser(parseSettingFlag), '--set')
     .option(
       '--threads <n>',
-      'the most trials of a hunt to run at once (default: all that the machine carries)',
+      'the most trials of a hunt to run at once (default: as many as the machine can handle)',
       threadsFlag,
     )
-    .addHelpText('after', EXAMPLES)
+    .addHelpText('after', formatExamples(EXAMPLES))
+    .addHelpText('after', HELP_NOTES)
     .action(async (flags: WorkerFlags) => {
       // Loaded here, so that the list of commands does not wait for BullMQ.
       const { runProjectWorker } = await import('../series/queue/assignments.ts');

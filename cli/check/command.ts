@@ -25,6 +25,7 @@ import { createWriteError, writeAtomically } from '../../trial/write-file.ts';
 import { type JudgeFlags, judgingFor, withJudgeFlags } from '../flags/checker.ts';
 import { withRenamed } from '../flags/deprecated.ts';
 import { columnsFlag, jsonFlag, positiveDurationFlag, positiveFlag } from '../flags/parsers.ts';
+import { formatExamples, type HelpExample } from '../output/help-text.ts';
 import { complain, print, printJson, say } from '../output/print.ts';
 import { explanationOf } from './explain.ts';
 import { checkedFileJson } from './json.ts';
@@ -50,19 +51,23 @@ interface CheckFlags extends JudgeFlags {
   readonly files: readonly string[];
 }
 
-const EXAMPLES = `
-Examples:
-  ordeal check store/latest/history.edn          a history recorded by Jepsen
-  ordeal check --model kv histories/ more.txt    whole folders, several files
-  ordeal check --join clients/                   one run, recorded in a file per client
-  ordeal check --json run.ndjson.gz | jq .valid  for scripts; gzip is recognised
-  ordeal check --explain requests.csv            shows which column was read as what
-  ordeal check --out reports/ history.edn        also writes an HTML report per file
-  ssh db1 cat history.edn | ordeal check -       read standard input
+const EXAMPLES: readonly HelpExample[] = [
+  { command: 'ordeal check store/latest/history.edn', explanation: 'Check a history that Jepsen recorded' },
+  { command: 'ordeal check --model kv histories/ more.txt', explanation: 'Check a whole folder and another file' },
+  { command: 'ordeal check --join clients/', explanation: 'Check one run that was recorded in a file per client' },
+  {
+    command: 'ordeal check --json run.ndjson.gz | jq .valid',
+    explanation: 'Read a compressed history, and print JSON for a script',
+  },
+  { command: 'ordeal check --explain requests.csv', explanation: 'Show how each column was interpreted' },
+  { command: 'ordeal check --out reports/ history.edn', explanation: 'Also write an HTML report per file' },
+  { command: 'cat history.edn | ordeal check -', explanation: 'Read standard input' },
+];
 
-Without --join, each file is judged separately. The worst outcome sets the exit code: violation (1), then broken (4: a file that can't be
-read, or a report that can't be written), unknown (2), vacuous (3), pass (0). In a folder, other files are listed as
-skipped. An unreadable file counts as broken if its name or content suggests a history.`;
+const HELP_NOTES = `
+Without --join, each file is judged separately. The worst outcome sets the exit code: violation (1), then broken (4: a
+file that can't be read, or a report that can't be written), unknown (2), vacuous (3), pass (0). In a folder, files that
+are not histories are listed as skipped. An unreadable file counts as broken if its name or content suggests a history.`;
 
 export function checkCommand(finished: (exitCode: number) => void): Command {
   const formats = FORMATS.map(({ name, summary }) => `  ${name.padEnd(15)} ${summary}`).join('\n');
@@ -86,12 +91,12 @@ export function checkCommand(finished: (exitCode: number) => void): Command {
     )
     .option('--negative-balances', 'for a bank: accounts may be overdrawn')
     .option('--hold-time <duration>', 'for a lease: how long a hold lasts; 0s: it never expires', parseDurationFlag)
-    .option('--cut-short', 'the history ends before its final reads were over: what is missing is not called lost')
+    .option('--cut-short', 'the history ends before its final reads finished, so do not report missing values as lost')
     .option('--format <name>', 'file format', 'auto')
     .option(
       '--columns <names>',
       'field names in a table or in JSON: process=client,f=op,start=sent; also key, value, result and end; ' +
-        'and what a word means: info=gave_up:true (or ok, fail, absent, refused), ignore=cached',
+        'and what a status means: info=gave_up:true (or ok, fail, absent, refused), ignore=cached',
       columnsFlag,
     )
     .addOption(
@@ -125,8 +130,10 @@ export function checkCommand(finished: (exitCode: number) => void): Command {
     .option('--json', 'print one JSON object per file')
     .addHelpText(
       'after',
-      `\nFormats (recognised from the content):\n${formats}\n\nModels (operation → result):\n${models}\n${EXAMPLES}`,
+      `\nFormats (recognised from the content):\n${formats}\n\nModels (operation → result):\n${models}`,
     )
+    .addHelpText('after', formatExamples(EXAMPLES))
+    .addHelpText('after', HELP_NOTES)
     .action(async (files: string[], flags: CheckFlags) => finished(await check({ ...flags, files })));
 }
 

@@ -15,6 +15,7 @@ import { loadTrialData } from '../../trial/trial-report.ts';
 import { DEFAULT_STORE, type OutputFlags } from '../flags/parsers.ts';
 import { givenFields, withFields } from '../flags/spec.ts';
 import { interruptible } from '../interruptible.ts';
+import { formatExamples, type HelpExample } from '../output/help-text.ts';
 import { say } from '../output/print.ts';
 import { printTrial } from '../run/output.ts';
 import { commandHelp } from './help.ts';
@@ -26,23 +27,28 @@ interface ClusterFlags extends OutputFlags, TestTarget {
 
 const EXIT_CLOSED_PIPE = 141;
 
-const EPILOGUE = `
-At the prompt, or one a line on standard input:
-${commandHelp(COMMAND_NAMES)}
+const PROMPT_HELP = `
+Commands, at the prompt or one per line on standard input:
+${commandHelp(COMMAND_NAMES)}`;
 
-Examples:
-  ordeal cluster                         five nodes and a prompt
-  ordeal cluster --nodes 3 --data demo   the data is there again next time
-  ordeal cluster --bug follower-read     try to get a stale read
-  ordeal cluster < commands.txt          a script
+const EXAMPLES: readonly HelpExample[] = [
+  { command: 'ordeal cluster', explanation: 'Start five nodes and a prompt' },
+  { command: 'ordeal cluster --nodes 3 --data demo', explanation: 'Keep the data for the next session' },
+  { command: 'ordeal cluster --bug follower-read', explanation: 'Plant a bug, and try to get a stale read' },
+  { command: 'ordeal cluster < commands.txt', explanation: 'Run a script' },
+];
 
+const HELP_NOTES = `
 Answers go to standard output, all else to standard error. The exit code is the verdict's: a command that fails or is
 mistyped does not change it. If no answer could have been wrong, the trial is "vacuous" (exit code 3).`;
 
 export function clusterCommand(finished: (exitCode: number) => void): Command {
   const command = new Command('cluster')
     .description('start the built-in cluster, type operations and faults, and have them judged as a trial')
-    .option('--data <dir>', "keep the nodes' data in this folder, and go on with what it holds (default: start empty)");
+    .option(
+      '--data <dir>',
+      "keep the nodes' data in this folder, and resume from the data already there (default: start empty)",
+    );
   withFields(command, {
     nodes: 'size of a new cluster (default: 5)',
     bugs: 'switch planted bugs on; `ordeal bugs` lists them',
@@ -51,7 +57,9 @@ export function clusterCommand(finished: (exitCode: number) => void): Command {
   return command
     .option('--store <dir>', 'the results folder, for trials and their reports', DEFAULT_STORE)
     .option('--quiet', 'print only answers, problems and the verdict')
-    .addHelpText('after', EPILOGUE)
+    .addHelpText('after', PROMPT_HELP)
+    .addHelpText('after', formatExamples(EXAMPLES))
+    .addHelpText('after', HELP_NOTES)
     .action(async (flags: ClusterFlags) => finished(await cluster(flags)));
 }
 

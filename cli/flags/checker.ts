@@ -21,7 +21,7 @@ export interface JudgeFlags extends JudgeNames {
 export const expectOption = (): Option =>
   new Option(
     '--expect <level>',
-    'promise required to pass. For transactions, an isolation level such as read-committed; ' +
+    'consistency model required to pass. For transactions, an isolation level such as read-committed; ' +
       'for registers, sequential-across-keys, sequential (per key), read-your-writes or monotonic-reads ' +
       `(default: as in ${CONFIG_FILE} unless --model names a built-in model; else strict-serializable or linearizable)`,
   ).argParser(joinRepeatedFlag);

@@ -34,6 +34,7 @@ import { configOption } from '../flags/project.ts';
 import { givenFields, networkOption, withFields } from '../flags/spec.ts';
 import { interruptible } from '../interruptible.ts';
 import { runInNetwork } from '../network.ts';
+import { formatExamples, type HelpExample } from '../output/help-text.ts';
 import { complain, print, printJson, say } from '../output/print.ts';
 import { passingLine } from '../output/progress.ts';
 import { firstSeeds, rememberEnd, wordsToRepeat } from './continue.ts';
@@ -56,29 +57,44 @@ const GROUPS = {
   'Output:': 'store json quiet help',
 };
 
-const EXAMPLES = `
-Examples:
-  ordeal hunt --budget 5m                     look for bugs in the built-in cluster
-  ordeal hunt --budget 5m --continue          five more minutes, with seeds that were not tried yet
-  ordeal hunt --bug commit-previous-term      how soon is a planted bug found?
-  ordeal hunt --bug all --budget 20s          20 s per planted bug; shrinks and stores its first failure
-  ordeal hunt --system ./my-node.js           your own node, written with defineNode
-  ordeal hunt --node ./raft.py                a Maelstrom node in any language
-  ordeal hunt --node ./kv --set env.LOG=debug with an environment variable for the nodes
-  ordeal hunt --system ./my-store.js          your own store, on real processes
-  ordeal hunt --system etcd --world simulator real servers in the simulator: a failure repeats exactly
-  ordeal hunt --system redis --faults kill    pin one choice; the seeds vary the rest
-  ordeal hunt --seeds 10000 --keep-going      the same seeds each time; do not stop at the first failure
+const EXAMPLES: readonly HelpExample[] = [
+  { command: 'ordeal hunt --budget 5m', explanation: 'Look for violations for five minutes' },
+  {
+    command: 'ordeal hunt --budget 5m --continue',
+    explanation: 'Hunt five more minutes, with seeds that were not tried yet',
+  },
+  { command: 'ordeal hunt --bug commit-previous-term', explanation: 'See how soon a planted bug is found' },
+  {
+    command: 'ordeal hunt --bug all --budget 20s',
+    explanation: 'Give each planted bug 20 s, then shrink and store its first failure',
+  },
+  { command: 'ordeal hunt --system ./my-node.js', explanation: 'Test your own node, written with defineNode' },
+  { command: 'ordeal hunt --node ./raft.py', explanation: 'Test a Maelstrom node in any language' },
+  { command: 'ordeal hunt --node ./kv --set env.LOG=debug', explanation: 'Set an environment variable for the nodes' },
+  { command: 'ordeal hunt --system ./my-store.js', explanation: 'Test your own store, on real processes' },
+  {
+    command: 'ordeal hunt --system etcd --world simulator',
+    explanation: 'Run real servers in the simulator, where a failure reproduces exactly',
+  },
+  {
+    command: 'ordeal hunt --system redis --faults kill',
+    explanation: 'Fix the kind of fault, and let the seeds vary everything else',
+  },
+  {
+    command: 'ordeal hunt --seeds 10000 --keep-going',
+    explanation: 'Try the same seeds each time, and do not stop at the first failure',
+  },
+];
 
-Each seed picks a random scenario: cluster size, faults, latencies, timeouts, clients and
-trial length. In the simulator the same seed gives the same trial, event by event. In some seeds
-a fault has no effect; that is normal. The hunt is "vacuous" unless each fault that you name took effect in a
-seed that passed.
+const HELP_NOTES = `
+Each seed picks a random scenario: cluster size, faults, latencies, timeouts, clients and trial length. In the simulator
+the same seed gives the same trial, event by event. In some seeds a fault has no effect; that is normal. The hunt is
+"vacuous" unless each fault that you name took effect in a seed that passed.
 
-On processes, the classic scenarios run first: full speed, the leader cut off, a restart of all nodes, a power cut.
+On processes, the standard scenarios run first: full speed, the leader cut off, a restart of all nodes, a power cut.
 
-A hunt begins at seed 1. For --continue, the results folder remembers the highest seed that was tried for each target: the
-system with its options, the workload, the model, the promise and the planted bugs.`;
+A hunt begins at seed 1. For --continue, the results folder records the highest seed that was tried for each combination
+of system, options, workload, model, consistency model and planted bugs.`;
 
 export function huntCommand(finished: (exitCode: number) => void): Command {
   const command = new Command('hunt')
@@ -86,7 +102,7 @@ export function huntCommand(finished: (exitCode: number) => void): Command {
     .option('--seeds <n>', 'how many seeds to try', parseIntegerFlag)
     .option('--budget <duration>', 'how long to hunt (default, without --seeds: 60s)', parseDurationFlag)
     .addOption(
-      new Option('--continue', 'go on after the seeds that earlier hunts of this system tried').conflicts([
+      new Option('--continue', 'resume after the seeds that earlier hunts of this system tried').conflicts([
         'seed',
         'from',
       ]),
@@ -109,7 +125,7 @@ export function huntCommand(finished: (exitCode: number) => void): Command {
     workload: 'what clients do: a name or a file of your own (default: all that fit; for a node of yours, register)',
     deletes: true,
     model: true,
-    expect: 'the consistency or isolation level that the store promises, as for run',
+    expect: 'the consistency model required to pass, as for run',
     holdMs: true,
     bugs: 'switch planted bugs on; "all": one hunt per bug',
     check: true,
@@ -121,12 +137,13 @@ export function huntCommand(finished: (exitCode: number) => void): Command {
       '--no-shrink',
       'keep only the trial that was found; do not spend up to a minute more on a smaller one that fails the same way',
     )
-    .option('--threads <n>', 'the most trials to run at once (default: all that the machine carries)', threadsFlag)
+    .option('--threads <n>', 'the most trials to run at once (default: as many as the machine can handle)', threadsFlag)
     .option('--queue <url>', 'hand the trials to `ordeal worker` on other machines, through this Redis server');
   groupOptions(withOutputFlags(command, 'one JSON object for each hunt'), GROUPS);
   const words = wordsToRepeat(command);
   return command
-    .addHelpText('after', EXAMPLES)
+    .addHelpText('after', formatExamples(EXAMPLES))
+    .addHelpText('after', HELP_NOTES)
     .action(async (flags: HuntFlags) => finished(await huntAll({ ...flags, words })));
 }
 

@@ -17,13 +17,13 @@ import { executeNightlyRun } from '../../series/nightly/run.ts';
 import type { QueuedNightlyRun } from '../../series/queue/nightly/sender.ts';
 import type { Config } from '../../trial/project/config.ts';
 import { withoutUndefined } from '../../trial/project/project.ts';
-import { CONFIG_FILE } from '../../trial/project/root.ts';
 import { parseDurationFlag, parseListFlag } from '../../trial/spec/flag-values.ts';
 import { requireHostSupport } from '../../trial/spec/possible-faults.ts';
 import { onEnding } from '../ending.ts';
 import { DEFAULT_STORE } from '../flags/parsers.ts';
 import { configOption } from '../flags/project.ts';
 import { runInNetwork } from '../network.ts';
+import { formatExamples, type HelpExample } from '../output/help-text.ts';
 import { complain, print, printJson, say as sayAloud } from '../output/print.ts';
 import { describePlan, report, withSummary } from './output.ts';
 
@@ -46,17 +46,25 @@ interface NightlyFlags {
 
 const PROGRESS_EVERY_MS = 5000;
 
-const EXAMPLES = `
-Examples:
-  ordeal nightly                                     30 minutes: regressions, canaries, trials, then hunting
-  ordeal nightly --budget 10m --out results          run ${CONFIG_FILE} in 10 minutes
-  ordeal nightly --seed-of 2026-11-20 --dry-run      the plan of that night
-  ordeal nightly --budget 8h --shard 3/16            a sixteenth of 8 hours; \`ordeal merge\` joins the sixteen
-  ordeal nightly --bug no-dedupe                     check that a planted bug fails the run
+const EXAMPLES: readonly HelpExample[] = [
+  { command: 'ordeal nightly', explanation: 'Run regressions, canaries, trials and a hunt, in 30 minutes' },
+  {
+    command: 'ordeal nightly --budget 10m --out results',
+    explanation: 'Finish in 10 minutes, and write the pages to results/',
+  },
+  { command: 'ordeal nightly --seed-of 2026-11-20 --dry-run', explanation: 'Print the plan for that date' },
+  {
+    command: 'ordeal nightly --budget 8h --shard 3/16',
+    explanation: 'Run the third of 16 shards, to be joined by ordeal merge',
+  },
+  { command: 'ordeal nightly --bug no-dedupe', explanation: 'Check that a planted bug fails the run' },
+];
 
-The directory gets index.html, junit.xml, summary.md, result.json, the reports of the trials and a bundle of each failure. They
-are updated throughout the run, so they exist even if it is interrupted. The exit code is the worst of all: 1, then 4, 2, 3, 0;
-130 if it was interrupted. A planted bug that is not caught makes the night broken.`;
+const HELP_NOTES = `
+The --out directory gets index.html, junit.xml, summary.md, result.json, the reports of the trials and a bundle of each
+failure. They are updated throughout the run, so they exist even if it is interrupted. The exit code is the worst of all
+trials: violation (1), then broken (4), unknown (2), vacuous (3), pass (0); 130 if it was interrupted. A planted bug
+that is not caught makes the nightly run broken.`;
 
 export function nightlyCommand(finished: (exitCode: number) => void): Command {
   return new Command('nightly')
@@ -64,15 +72,15 @@ export function nightlyCommand(finished: (exitCode: number) => void): Command {
     .addOption(configOption())
     .option(
       '--budget <duration>',
-      'wall time of the whole night, all shards together (default: 30m)',
+      'wall time of the whole nightly run, all shards together (default: 30m)',
       parseDurationFlag,
     )
-    .option('--out <dir>', "directory of the night's pages and files", DEFAULT_OUT)
+    .option('--out <dir>', "directory for the nightly run's pages and files", DEFAULT_OUT)
     .option('--system <name>', "the system to test in place of the configuration's: a name or a file")
     .option('--node <program>', "the Maelstrom node to test in place of the configuration's system")
     .option('--workload <name>', "what its clients do in place of the configuration's workloads: a name or a file")
-    .option('--store <dir>', 'the results folder, which records earlier nights', DEFAULT_STORE)
-    .option('--seed-of <date>', 'the plan of that date, as 2026-11-20 (default: today, UTC)', dateFlag)
+    .option('--store <dir>', 'the results folder, which records earlier nightly runs', DEFAULT_STORE)
+    .option('--seed-of <date>', 'use the plan of this date, such as 2026-11-20 (default: today, UTC)', dateFlag)
     .option('--shard <i/n>', 'the i-th of n parts of the plan, for n machines', shardFlag)
     .addOption(
       new Option(
@@ -88,7 +96,8 @@ export function nightlyCommand(finished: (exitCode: number) => void): Command {
     .option('--dry-run', 'print the plan and exit')
     .option('--json', 'print the result as one JSON object')
     .option('--quiet', 'no progress on standard error')
-    .addHelpText('after', EXAMPLES)
+    .addHelpText('after', formatExamples(EXAMPLES))
+    .addHelpText('after', HELP_NOTES)
     .action(async (flags: NightlyFlags) => {
       const run = (onPrepared?: () => void): Promise<number> => nightly(flags, onPrepared);
       finished(await (flags.dryRun ? run() : withSummary(flags.out, run)));

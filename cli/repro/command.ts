@@ -43,6 +43,7 @@ import { threadsFlag, withOutputFlags } from '../flags/parsers.ts';
 import { withRerunFlags } from '../flags/project.ts';
 import { interruptible } from '../interruptible.ts';
 import { runInNetwork } from '../network.ts';
+import { formatExamples, type HelpExample } from '../output/help-text.ts';
 import { complain, print, printJson, say } from '../output/print.ts';
 import { openStoreFor, trialIn } from '../store-for.ts';
 import { type BisectFlags, reproForBisect } from './bisect.ts';
@@ -55,29 +56,46 @@ interface ReproFlags extends BisectFlags {
   readonly world?: WorldKind;
 }
 
-const EXAMPLES = `
-Examples:
-  ordeal repro latest                        in the simulator: the same trial, event by event
-  ordeal repro latest --tries 20             on processes: measure the failure rate and add it to the report
-  ordeal repro latest --without each         which kinds of faults does the failure need?
-  ordeal repro latest --world simulator      look for a failure of processes where it repeats exactly
-  ordeal repro failure.ordeal                a bundle that somebody sent
-  ordeal repro ~/Downloads/ordeal-nightly    each violation of a night, against this copy of the project
-  ordeal repro spec.json                     a spec: run once, then compared with that run
-  ordeal repro history.edn                   a history: judged again, there is nothing to run
-  git bisect run npx ordeal repro failure.ordeal --bisect
+const EXAMPLES: readonly HelpExample[] = [
+  { command: 'ordeal repro latest', explanation: 'Run the latest trial again, event by event if it was simulated' },
+  {
+    command: 'ordeal repro latest --tries 20',
+    explanation: 'On processes, measure the failure rate and add it to the report',
+  },
+  { command: 'ordeal repro latest --without each', explanation: 'Find out which kinds of faults the failure needs' },
+  {
+    command: 'ordeal repro latest --world simulator',
+    explanation: 'Search the simulator for a failure that was found on processes',
+  },
+  { command: 'ordeal repro failure.ordeal', explanation: 'Reproduce the failure in a bundle that somebody sent' },
+  {
+    command: 'ordeal repro ~/Downloads/ordeal-nightly',
+    explanation: 'Reproduce each violation of a nightly run with this copy of the project',
+  },
+  { command: 'ordeal repro spec.json', explanation: 'Run a spec once as a baseline, then compare reruns with it' },
+  { command: 'ordeal repro history.edn', explanation: 'Judge a history again, without running anything' },
+  {
+    command: 'git bisect run npx ordeal repro failure.ordeal --bisect',
+    explanation: 'Find the commit that introduced a failure',
+  },
+];
 
-The exit code is 1 if any run shows a violation, and otherwise 0. It is 4 if the record was modified, its verdict
-has changed, or a simulated trial did not repeat with the same code. Runs that prove nothing, or whose faults differed
-from the record, are replaced, up to the same number; if too few remain, it is 3.
-A failure that does not show in the other world is not known to be gone: the exit code is then 2.`;
+const HELP_NOTES = `
+The exit code is 1 if any run shows a violation, and otherwise 0. It is 4 if the record was modified, its verdict has
+changed, or a simulated trial did not reproduce with the same code. A run that is inconclusive, or whose faults differed
+from the record, is replaced by another, which at most doubles the number of runs. If too few usable runs remain, the
+exit code is 3. If --world names the other world and the failure does not reproduce there, the exit code is 2, because
+that does not show that it is fixed.`;
 
 export function reproCommand(finished: (exitCode: number) => void): Command {
   const command = withRerunFlags(new Command('repro'))
     .description(
       'judge a recorded trial again, then run it again: exactly in the simulator, several times on processes',
     )
-    .argument('<trial>', 'name of a trial, "latest", a bundle, the folder of a night, a spec file, or a history file')
+    .argument(
+      '<trial>',
+      'name of a trial, "latest", a bundle, the folder of a nightly run, a spec file, or a history file',
+    )
     .option(
       '--tries <n>',
       `number of runs (default: 1 in the simulator; on processes, from the known failure rate, or ${PROCESS_TRIES})`,
@@ -102,7 +120,8 @@ export function reproCommand(finished: (exitCode: number) => void): Command {
     .option('--build <command>', 'with --bisect: a shell command to run first; if it fails, the commit is skipped')
     .addOption(expectOption());
   return withOutputFlags(command)
-    .addHelpText('after', EXAMPLES)
+    .addHelpText('after', formatExamples(EXAMPLES))
+    .addHelpText('after', HELP_NOTES)
     .action(async (reference: string, flags: ReproFlags) => finished(await reproAll(reference, flags)));
 }
 

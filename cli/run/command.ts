@@ -17,6 +17,7 @@ import { configOption } from '../flags/project.ts';
 import { networkOption, withFields } from '../flags/spec.ts';
 import { interruptible } from '../interruptible.ts';
 import { runInNetwork } from '../network.ts';
+import { formatExamples, type HelpExample } from '../output/help-text.ts';
 import { complain, say } from '../output/print.ts';
 import { progressLine } from '../output/progress.ts';
 import { withRunHelp } from './help.ts';
@@ -31,15 +32,22 @@ interface RunFlags extends SpecFlags {
 
 const BUGS_HELP = 'switch planted bugs on; `ordeal bugs` lists them';
 
-const EXAMPLES = `
-Examples:
-  ordeal run                                         the project's system, or else the built-in cluster, under its default faults
-  ordeal run --faults none --rate 0 --clients 64     no faults, as fast as it goes
-  ordeal run --system raft --bug follower-read       a planted bug: see a violation and its report
-  ordeal run --spec-of latest                        the last trial once more, from its stored spec
-  ordeal run --system ./my-store.js                  a store of your own, described by a system file
-  ordeal run --system etcd --set reads=serializable  reads that may be stale, as etcd documents
+const EXAMPLES: readonly HelpExample[] = [
+  { command: 'ordeal run', explanation: 'Test the configured system, or else the built-in cluster, with faults' },
+  { command: 'ordeal run --faults none --rate 0 --clients 64', explanation: 'Run at full speed, without faults' },
+  {
+    command: 'ordeal run --system raft --bug follower-read',
+    explanation: 'Plant a bug, to see a violation and its report',
+  },
+  { command: 'ordeal run --spec-of latest', explanation: 'Run the latest trial again, from its stored spec' },
+  { command: 'ordeal run --system ./my-store.js', explanation: 'Test your own store, described by a system file' },
+  {
+    command: 'ordeal run --system etcd --set reads=serializable',
+    explanation: 'Test reads that may be stale, as etcd documents',
+  },
+];
 
+const HELP_NOTES = `
 Faults are generated from the seed, so the same seed gives the same schedule. Without concurrent operations, a
 trial cannot pass: it is "vacuous" (inconclusive, exit code 3).`;
 
@@ -58,7 +66,10 @@ export async function runCommand(finished: (exitCode: number) => void, argv: rea
     .option('--spec <file>', 'a spec as JSON; flags override its fields')
     .option('--spec-of <trial>', 'the spec of an earlier trial ("latest", or part of its name); flags override');
   await withRunHelp(withOutputFlags(command), argv);
-  return command.addHelpText('after', EXAMPLES).action(async (flags: RunFlags) => finished(await run(flags)));
+  return command
+    .addHelpText('after', formatExamples(EXAMPLES))
+    .addHelpText('after', HELP_NOTES)
+    .action(async (flags: RunFlags) => finished(await run(flags)));
 }
 
 async function run(flags: RunFlags): Promise<number> {

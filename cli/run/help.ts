@@ -100,7 +100,7 @@ function listsFor(name: string, definitions: Definitions): string {
     list(`Faults for ${name}`, faults),
     list(`Faults that aim at ${system.roles === undefined ? 'the clients' : 'a role'}`, aimed),
     list(`Workloads for ${name}`, workloads),
-    system.operations === undefined ? '  A trial names the methods that the client lacks for its workload.' : '',
+    system.operations === undefined ? '  If the client lacks methods that a workload needs, the trial lists them.' : '',
   ]
     .filter((part) => part !== '')
     .join('\n');

@@ -33,6 +33,7 @@ import { threadsFlag, withOutputFlags } from '../flags/parsers.ts';
 import { withRerunFlags } from '../flags/project.ts';
 import { interruptible } from '../interruptible.ts';
 import { runInNetwork } from '../network.ts';
+import { formatExamples, type HelpExample } from '../output/help-text.ts';
 import { complain, print, printJson } from '../output/print.ts';
 import { passingLine } from '../output/progress.ts';
 import { openStoreFor, trialIn } from '../store-for.ts';
@@ -52,17 +53,24 @@ import {
 
 const BUDGET_MS = { quick: 60_000, slow: 300_000 };
 
-const EXAMPLES = `
+const METHODS_HELP = `
 The method depends on the input:
   a simulated trial, or its spec    removes as many faults, operations, nodes, clients and keys as possible
   a trial on processes              shrinks its history, then reruns it with fewer and shorter faults and fewer clients;
-                                    a system that runs in the simulator is tried there first, where it repeats exactly
-  a history in a file               writes the operations that contradict each other to a new file
+                                    the simulator is tried first if possible, because failures reproduce exactly there
+  a history in a file               writes the operations that contradict each other to a new file`;
 
-Examples:
-  ordeal shrink latest
-  ordeal shrink failure.ordeal --budget 5m     a bundle; search and shrink for up to 5 minutes each
-  ordeal shrink history.edn --core core.ndjson`;
+const EXAMPLES: readonly HelpExample[] = [
+  { command: 'ordeal shrink latest', explanation: 'Shrink the latest trial' },
+  {
+    command: 'ordeal shrink failure.ordeal --budget 5m',
+    explanation: 'Shrink a bundle, with up to 5 minutes for each step',
+  },
+  {
+    command: 'ordeal shrink history.edn --core core.ndjson',
+    explanation: 'Write the operations that contradict each other to core.ndjson',
+  },
+];
 
 export function shrinkCommand(finished: (exitCode: number) => void): Command {
   const command = withRerunFlags(new Command('shrink'))
@@ -74,11 +82,12 @@ export function shrinkCommand(finished: (exitCode: number) => void): Command {
       parseDurationFlag,
     )
     .addOption(new Option('--world <kind>', 'shrink a trial on processes in this world only').choices(WORLD_KINDS))
-    .option('--threads <n>', 'the most reruns at once (default: all that the machine carries)', threadsFlag)
+    .option('--threads <n>', 'the most reruns at once (default: as many as the machine can handle)', threadsFlag)
     .addOption(expectOption());
   const core = new Option('--core <file>', 'where to write a shrunk history (default: its name plus .core.ndjson)');
   return withOutputFlags(withRenamed(command, core, '--out'))
-    .addHelpText('after', EXAMPLES)
+    .addHelpText('after', METHODS_HELP)
+    .addHelpText('after', formatExamples(EXAMPLES))
     .action(async (reference: string, flags: ShrinkFlags) => finished(await shrink(reference, flags)));
 }
 

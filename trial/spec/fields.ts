@@ -59,7 +59,7 @@ export const FIELDS = {
   },
   expect: {
     flag: '--expect <level>',
-    help: "promise required to pass. For transactions, an isolation level (default: the system's); for registers, sequential-across-keys, sequential (per key), read-your-writes or monotonic-reads (default: linearizable); for jobs, exactly-once",
+    help: "consistency model required to pass. For transactions, an isolation level (default: the system's); for registers, sequential-across-keys, sequential (per key), read-your-writes or monotonic-reads (default: linearizable); for jobs, exactly-once",
     parse: joinRepeatedFlag,
   },
   holdMs: {
@@ -97,7 +97,7 @@ export const FIELDS = {
   },
   deletes: {
     flag: '--no-deletes',
-    help: 'never delete a key (default: register and kv do, if the client has delete)',
+    help: 'never delete a key (default: register, lin-kv and kv delete keys if the client can, except when `ordeal run` simulates the built-in cluster)',
     toField: (deletes: boolean) => (deletes ? undefined : false),
     print: (deletes: boolean, flag) => (deletes ? [] : [flag]),
   },
