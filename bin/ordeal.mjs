@@ -48,7 +48,7 @@ async function tryFastCheck() {
   if (process.argv[2] !== 'check') return null;
   const { loadCached } = await import('./cached-script.mjs');
   const { exports, saveCache } = loadCached(`${directory}/fast-start.cjs`);
-  const exitCode = await exports.checkAlone(process.argv.slice(3));
+  const exitCode = await exports.runFastCheck(process.argv.slice(3));
   if (exitCode === EXIT_PASS || exitCode === EXIT_VIOLATION) saveCache();
   return exitCode;
 }

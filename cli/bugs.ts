@@ -1,17 +1,20 @@
-/** `ordeal bugs`: the catalogue of planted bugs. */
+/**
+ * `ordeal bugs`: lists the planted bugs, which are deliberate defects that `--bug` switches on in the built-in Raft
+ * cluster to show that Ordeal finds them.
+ */
 
 import { Command } from 'commander';
 import { plantedBugs } from '../trial/spec/choices.ts';
 
 const INDENT = ' '.repeat(33);
-const HOW_TO = `
+const USAGE_NOTES = `
 To try one:         ordeal hunt --bug follower-read     in simulated trials; shrinks the failure
                     ordeal run --bug follower-read      on real processes
 Some bugs come with an aid, which disables a safeguard that would mask them. As a control, --bug aid-of-NAME plants only the aid.
 docs/reference/measurements.md says how soon each is found.
 `;
 
-export function bugsCommand(finished: (exitCode: number) => void): Command {
+export function createBugsCommand(setExitCode: (exitCode: number) => void): Command {
   return new Command('bugs')
     .description('list the bugs that can be planted with --bug, and what each should break')
     .option('--json', 'one JSON object per bug')
@@ -32,8 +35,8 @@ export function bugsCommand(finished: (exitCode: number) => void): Command {
                 (bug.aid === undefined ? '' : `${INDENT}planted with an aid: ${bug.aid.why}\n`),
             );
         }
-        process.stdout.write(HOW_TO);
+        process.stdout.write(USAGE_NOTES);
       }
-      finished(0);
+      setExitCode(0);
     });
 }

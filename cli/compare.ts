@@ -23,20 +23,20 @@ import { requireHostSupport } from '../trial/spec/possible-faults.ts';
 import type { CompleteSpec } from '../trial/spec/schema.ts';
 import { freshSeed } from '../trial/spec/spec.ts';
 import { loadTrialData } from '../trial/trial-report.ts';
-import { type OutputFlags, storeWords, withOutputFlags } from './flags/parsers.ts';
-import { configOption } from './flags/project.ts';
-import { givenFields, withFields } from './flags/spec.ts';
-import { interruptible } from './interruptible.ts';
-import { runInNetwork } from './network.ts';
-import { gapLines } from './output/gap-lines.ts';
+import { addOutputFlags, buildStoreArgs, type OutputFlags } from './flags/parsers.ts';
+import { createConfigOption } from './flags/project.ts';
+import { addSpecFlags, readSpecFlags } from './flags/spec.ts';
+import { withInterruptibleRunner } from './interruptible.ts';
+import { formatGapLines } from './output/gap-lines.ts';
 import { formatExamples, type HelpExample } from './output/help-text.ts';
-import { complain, print, printJson, say, tableLines } from './output/print.ts';
-import { progressLine } from './output/progress.ts';
-import { violationLines } from './output/violation-lines.ts';
+import { formatTableLines, print, printJson, printProblem, printStderr } from './output/print.ts';
+import { createProgressLine } from './output/progress.ts';
+import { formatViolations } from './output/violation-lines.ts';
+import { reexecInPrivateNetwork } from './private-network.ts';
 
 type CompareFlags = ProjectFlags & OutputFlags;
 
-const TIME_MS = 12_000;
+const DEFAULT_TIME_MS = 12_000;
 
 const EXAMPLES: readonly HelpExample[] = [
   { command: 'ordeal compare redis redis:wait=1 etcd raft', explanation: 'Isolate the leader and count lost writes' },
@@ -54,12 +54,12 @@ const HELP_NOTES = `
 Name each system as for ordeal run --system, with any --set options after a colon. The exit code is the worst of
 all trials: violation (1), then broken (4), unknown (2), vacuous (3), pass (0).`;
 
-export function compareCommand(finished: (exitCode: number) => void): Command {
+export function createCompareCommand(setExitCode: (exitCode: number) => void): Command {
   const command = new Command('compare')
     .description('run the same trial on several systems or settings, and show side by side what each lost')
     .argument('<system...>', 'at least two: raft, etcd, redis:wait=1, ./store.js')
-    .addOption(configOption());
-  withFields(command, {
+    .addOption(createConfigOption());
+  addSpecFlags(command, {
     workload: 'what clients do: a name or a file of your own (default: the one in ordeal.yaml, or set)',
     model: true,
     expect: 'the consistency model required to pass, as for run',
@@ -71,59 +71,71 @@ export function compareCommand(finished: (exitCode: number) => void): Command {
     ratePerSecond: true,
     seed: true,
   });
-  return withOutputFlags(command)
+  return addOutputFlags(command)
     .addHelpText('after', formatExamples(EXAMPLES))
     .addHelpText('after', HELP_NOTES)
-    .action(async (systems: readonly string[], flags: CompareFlags) => finished(await compare(systems, flags)));
+    .action(async (systems: readonly string[], flags: CompareFlags) => setExitCode(await runCompare(systems, flags)));
 }
 
-async function compare(names: readonly string[], flags: CompareFlags): Promise<number> {
+async function runCompare(names: readonly string[], flags: CompareFlags): Promise<number> {
   if (names.length < 2) throw new InputError('there is nothing to compare: name at least two systems');
   const { tested, network } = await applyProjectToAll(names.map(parseComparedSystem), flags);
-  const inNetwork = await runInNetwork(network);
-  if (inNetwork !== null) return inNetwork;
-  const given = { seed: freshSeed(), ...givenFields(flags), workload: tested[0]?.workload ?? 'set' };
-  const specs = buildComparisonSpecs(tested.map(specFieldsOf), { timeMs: TIME_MS, ...given });
+  const exitCode = await reexecInPrivateNetwork(network);
+  if (exitCode !== null) return exitCode;
+  const fields = { seed: freshSeed(), ...readSpecFlags(flags), workload: tested[0]?.workload ?? 'set' };
+  const specs = buildComparisonSpecs(tested.map(specFieldsOf), { timeMs: DEFAULT_TIME_MS, ...fields });
   for (const spec of specs) requireHostSupport(spec);
   const [first] = specs as [CompleteSpec];
   const { seed, workload, nodes, clients, timeMs } = first;
-  const store = openResultsDatabase(flags.store, 'write');
+  const database = openResultsDatabase(flags.store, 'write');
   try {
-    const { tally, trials } = await interruptible({ showsOutput: true }, (runner, signal) =>
-      runAll(names, specs, flags, { runner, signal, store }),
+    const { tally, trials } = await withInterruptibleRunner({ showsOutput: true }, (runner, signal) =>
+      runTrials(names, specs, flags, { runner, signal, store: database }),
     );
-    const violations = violationLines(tally, flags.store);
+    const violations = formatViolations(tally, flags.store);
     if (tally.interrupted || trials.length === 0) {
-      say(violations);
+      printStderr(violations);
       return tally.exitCode;
     }
-    const page = path.join(store.directory, 'reports', `compare-${trials[0]?.trial}.html`);
+    const pagePath = path.join(database.directory, 'reports', `compare-${trials[0]?.trial}.html`);
     const config = flags.config === undefined ? [] : ['--config', flags.config];
-    const command = ordealCommand('compare', ...names, ...formatFlags(given), ...config, ...storeWords(flags.store));
-    const tried = { name: workload, summary: workloadOf(first).summary };
-    writeFileSync(page, renderComparison({ trials, seed, nodes, clients, timeMs, workload: tried, command }));
-    if (flags.json) printJson({ ...asJson(trials, page, seed, workload), gaps: tally.gaps.sentences });
-    else print(asText(trials, violations, tally.gaps.sentences, page));
+    const command = ordealCommand(
+      'compare',
+      ...names,
+      ...formatFlags(fields),
+      ...config,
+      ...buildStoreArgs(flags.store),
+    );
+    const workloadInfo = { name: workload, summary: workloadOf(first).summary };
+    writeFileSync(
+      pagePath,
+      renderComparison({ trials, seed, nodes, clients, timeMs, workload: workloadInfo, command }),
+    );
+    if (flags.json) printJson({ ...buildComparisonJson(trials, pagePath, seed, workload), gaps: tally.gaps.sentences });
+    else print(formatComparison(trials, violations, tally.gaps.sentences, pagePath));
     return tally.exitCode;
   } finally {
-    store.close();
+    database.close();
   }
 }
 
 /** One trial at a time, because their latencies are compared. */
-async function runAll(
+async function runTrials(
   names: readonly string[],
   specs: readonly CompleteSpec[],
   { quiet }: CompareFlags,
-  { runner, signal, store }: { runner: Runner; signal: AbortSignal; store: ResultsDatabase },
+  { runner, signal, store: database }: { runner: Runner; signal: AbortSignal; store: ResultsDatabase },
 ) {
   const trials: SystemResult[] = [];
   const tally = new Tally({ needed: specs.length });
-  let line = progressLine(process.stderr);
-  function* announced(): Generator<CompleteSpec> {
-    for (const [at, spec] of specs.entries()) {
-      if (!quiet) say(`${formatSystemName(names[at] as string)} (${at + 1} of ${specs.length}), seed ${spec.seed}\n`);
-      line = progressLine(process.stderr);
+  let line = createProgressLine(process.stderr);
+  function* announceSpecs(): Generator<CompleteSpec> {
+    for (const [index, spec] of specs.entries()) {
+      if (!quiet)
+        printStderr(
+          `${formatSystemName(names[index] as string)} (${index + 1} of ${specs.length}), seed ${spec.seed}\n`,
+        );
+      line = createProgressLine(process.stderr);
       yield spec;
     }
   }
@@ -131,13 +143,13 @@ async function runAll(
     const name = names[tally.trials - 1] as string;
     const spec = specs[tally.trials - 1] as CompleteSpec;
     line.clear();
-    if (stored === undefined) complain(`the trial of ${name} is broken: ${summary}`);
+    if (stored === undefined) printProblem(`the trial of ${name} is broken: ${summary}`);
     else {
       const report = stored.reportPath === null ? null : path.basename(stored.reportPath);
       trials.push(
         summarizeForComparison(
           { name, summary: systemOf(spec).summary },
-          loadTrialData(store, stored.id),
+          loadTrialData(database, stored.id),
           report,
           spec.timeMs * 1e6,
         ),
@@ -145,12 +157,17 @@ async function runAll(
     }
   };
   const onEvent = (event: TrialEvent): void => void ('progress' in event && !quiet && line.update(event.progress));
-  const executor = runner.executor('processes', { purpose: 'single', store, onEvent });
-  await runSeries(announced(), executor, { tally, signal, onTrial });
+  const executor = runner.executor('processes', { purpose: 'single', store: database, onEvent });
+  await runSeries(announceSpecs(), executor, { tally, signal, onTrial });
   return { tally, trials };
 }
 
-function asText(trials: readonly SystemResult[], violations: string, gaps: readonly string[], page: string): string {
+function formatComparison(
+  trials: readonly SystemResult[],
+  violations: string,
+  gaps: readonly string[],
+  pagePath: string,
+): string {
   const rows = [
     ['', 'lost', 'longest outage', 'median latency', 'p99 latency', 'verdict'],
     ...trials.map(({ system, lost, confirmed, silenceNs, latency, outcome }) => [
@@ -164,12 +181,17 @@ function asText(trials: readonly SystemResult[], violations: string, gaps: reado
   ];
   const unexplained = trials.filter(({ outcome, answeredWrongly }) => outcome !== 'pass' && !answeredWrongly);
   const reasons = unexplained.map(({ system, sentence }) => `  ${formatSystemName(system)}: ${sentence}\n`);
-  const table = tableLines(rows).join('\n');
-  const closing = [...gapLines('gaps  ', gaps), `  page  ${page}`].join('\n');
-  return `${describeComparison(trials)}\n\n${table}\n${reasons.join('')}${violations}\n${closing}\n`;
+  const table = formatTableLines(rows).join('\n');
+  const footer = [...formatGapLines('gaps  ', gaps), `  page  ${pagePath}`].join('\n');
+  return `${describeComparison(trials)}\n\n${table}\n${reasons.join('')}${violations}\n${footer}\n`;
 }
 
-function asJson(trials: readonly SystemResult[], page: string, seed: number, workload: string): object {
+function buildComparisonJson(
+  trials: readonly SystemResult[],
+  pagePath: string,
+  seed: number,
+  workload: string,
+): object {
   return {
     sentence: describeComparison(trials),
     seed,
@@ -193,6 +215,6 @@ function asJson(trials: readonly SystemResult[], page: string, seed: number, wor
         })),
       }),
     ),
-    page,
+    page: pagePath,
   };
 }

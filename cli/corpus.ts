@@ -1,4 +1,7 @@
-/** `ordeal corpus`: failures kept in the repository as regressions. */
+/**
+ * `ordeal corpus add` and `ordeal corpus run`. The corpus is a directory of regression tests in the user's repository.
+ * Each entry holds the spec of a trial that once failed.
+ */
 
 import { Command, Option } from 'commander';
 import { EXIT_INTERRUPTED, exitCodeOf, worstOf } from '../history/outcome.ts';
@@ -30,15 +33,20 @@ import { loadTarget, normalizeFileNames, openProject, type TestTarget } from '..
 import { loadTrial } from '../trial/project/recorded.ts';
 import { CONFIG_FILE } from '../trial/project/root.ts';
 import { parseSettingFlag } from '../trial/spec/flag-values.ts';
-import { type AllowFlags, allowedByRole, allowFlagOf, allowOption } from './flags/allow.ts';
-import { withRenamed } from './flags/deprecated.ts';
-import { DEFAULT_STORE, positiveDurationFlag, positiveFlag, storeWords } from './flags/parsers.ts';
-import { configOption, withRerunFlags } from './flags/project.ts';
-import { interruptible } from './interruptible.ts';
-import { runInNetwork } from './network.ts';
-import { gapLines } from './output/gap-lines.ts';
-import { complain, print, printJson, say } from './output/print.ts';
-import { openStoreFor, trialIn } from './store-for.ts';
+import { type AllowFlags, allowFlagOf, createAllowOption, groupAllowedByRole } from './flags/allow.ts';
+import { addRenamedOption } from './flags/deprecated.ts';
+import {
+  buildStoreArgs,
+  DEFAULT_RESULTS_FOLDER,
+  parsePositiveDurationFlag,
+  parsePositiveFlag,
+} from './flags/parsers.ts';
+import { addRerunFlags, createConfigOption } from './flags/project.ts';
+import { withInterruptibleRunner } from './interruptible.ts';
+import { formatGapLines } from './output/gap-lines.ts';
+import { print, printJson, printProblem, printStderr } from './output/print.ts';
+import { reexecInPrivateNetwork } from './private-network.ts';
+import { findOrImportTrial, openDatabaseFor } from './trial-argument.ts';
 
 interface CorpusFlags {
   readonly config?: string;
@@ -58,150 +66,165 @@ interface RunFlags extends CorpusFlags, AllowFlags, Pick<TestTarget, 'set'> {
   readonly json?: boolean;
 }
 
-export function corpusCommand(finished: (exitCode: number) => void): Command {
-  const adding = withPlaces(withRerunFlags(new Command('add')))
+export function createCorpusCommand(setExitCode: (exitCode: number) => void): Command {
+  const addCommand = addDirectoryFlags(addRerunFlags(new Command('add')))
     .description('save a failing trial as a regression (shrink it first), and measure how often it fails')
     .argument('<trial>', 'name of a trial, "latest", or a bundle')
     .option('--name <name>', 'name of the entry (default: its bug and the check that failed)')
     .addOption(new Option('--note <text>', 'a note to store with the entry').default('', 'none'))
-    .option('--tries <n>', 'how many runs the entry must pass (default: from its measured failure rate)', positiveFlag)
+    .option(
+      '--tries <n>',
+      'how many runs the entry must pass (default: from its measured failure rate)',
+      parsePositiveFlag,
+    )
     .addOption(
       new Option('--budget <duration>', 'time limit for measuring')
-        .argParser(positiveDurationFlag)
+        .argParser(parsePositiveDurationFlag)
         .default(120_000, '2m'),
     )
-    .action(async (reference: string, flags: AddFlags) => finished(await add(reference, flags)));
-  const running = withPlaces(withEntryFlags(new Command('run')))
+    .action(async (reference: string, flags: AddFlags) => setExitCode(await addEntry(reference, flags)));
+  const runCommand = addDirectoryFlags(addEntryFlags(new Command('run')))
     .description('run every entry: fixed bugs must stay fixed, planted bugs must still be found')
     .option('--json', 'print one JSON object per entry instead of text')
-    .action(async (flags: RunFlags) => finished(await run(flags)));
+    .action(async (flags: RunFlags) => setExitCode(await runCorpus(flags)));
   return new Command('corpus')
     .description('keep failures in the repository as regression tests, and run them')
-    .addCommand(adding)
-    .addCommand(running);
+    .addCommand(addCommand)
+    .addCommand(runCommand);
 }
 
-function withPlaces(command: Command): Command {
+function addDirectoryFlags(command: Command): Command {
   const help = `directory of the corpus (default: as in ${CONFIG_FILE}, else ${CORPUS_DIRECTORY})`;
-  withRenamed(command, new Option('--corpus <dir>', help), '--directory');
-  return command.option('--store <dir>', 'the results folder', DEFAULT_STORE);
+  addRenamedOption(command, new Option('--corpus <dir>', help), '--directory');
+  return command.option('--store <dir>', 'the results folder', DEFAULT_RESULTS_FOLDER);
 }
 
-/** Which entries run, and with which files and options. */
-function withEntryFlags(command: Command): Command {
-  command.addOption(configOption());
-  withRenamed(
+/** Adds the flags that select the entries to run, and the files and options that they may use. */
+function addEntryFlags(command: Command): Command {
+  command.addOption(createConfigOption());
+  addRenamedOption(
     command,
     new Option('--only <system>', 'run only the entries of this system: a name or a file'),
     '--system',
   );
-  command.addOption(allowOption('system', 'entries'));
-  for (const role of ['workload', 'model'] as const) withRenamed(command, allowOption(role, 'entries'), `--${role}`);
-  withRenamed(command, allowOption('node', 'entries'), '--node', (old) => old.implies({ only: 'maelstrom' }));
+  command.addOption(createAllowOption('system', 'entries'));
+  for (const role of ['workload', 'model'] as const)
+    addRenamedOption(command, createAllowOption(role, 'entries'), `--${role}`);
+  addRenamedOption(command, createAllowOption('node', 'entries'), '--node', (old) =>
+    old.implies({ only: 'maelstrom' }),
+  );
   return command.option('--set <name=value>', "change one of the system's options; repeatable", parseSettingFlag);
 }
 
-async function add(reference: string, flags: AddFlags): Promise<number> {
-  const subject = await resolveInput(reference, flags);
-  if (subject.kind === 'spec' || subject.kind === 'history')
+async function addEntry(reference: string, flags: AddFlags): Promise<number> {
+  const input = await resolveInput(reference, flags);
+  if (input.kind === 'spec' || input.kind === 'history')
     throw new InputError(
-      `${reference} is a ${subject.kind}, not a trial: \`ordeal export TRIAL --bundle FILE\` writes a trial to a file`,
+      `${reference} is a ${input.kind}, not a trial: \`ordeal export TRIAL --bundle FILE\` writes a trial to a file`,
     );
-  const store = openStoreFor(flags.store, subject);
+  const database = openDatabaseFor(flags.store, input);
   try {
-    const named = trialIn(store, subject);
+    const referencedTrial = findOrImportTrial(database, input);
     // A shrunk history cannot run, but the trial that it was cut from can.
-    const { historyOf } = named.provenance;
-    const { trial } = await loadTrial(store, typeof historyOf === 'string' ? store.getTrial(historyOf) : named, flags);
-    const entry = buildEntry(store, trial, flags);
-    return (await runInNetwork(flags.tries === undefined && trial.provenance.network)) ?? (await keep(entry, flags));
+    const { historyOf } = referencedTrial.provenance;
+    const { trial } = await loadTrial(
+      database,
+      typeof historyOf === 'string' ? database.getTrial(historyOf) : referencedTrial,
+      flags,
+    );
+    const entry = buildEntry(database, trial, flags);
+    return (
+      (await reexecInPrivateNetwork(flags.tries === undefined && trial.provenance.network)) ??
+      (await measureAndSave(entry, flags))
+    );
   } finally {
-    store.close();
+    database.close();
   }
 }
 
-async function keep(given: CorpusEntry, flags: AddFlags): Promise<number> {
+/** Measures how often the entry fails, which sets how many runs it needs, and writes it to the corpus. */
+async function measureAndSave(unmeasured: CorpusEntry, flags: AddFlags): Promise<number> {
   const directory = flags.corpus ?? findCorpusDirectory(openProject(flags.config));
-  const file = chooseEntryFile(directory, given.name);
-  const every = runsSlowly(given.spec) ? 1 : 50;
+  const file = chooseEntryFile(directory, unmeasured.name);
+  const runsPerProgressLine = runsSlowly(unmeasured.spec) ? 1 : 50;
   const onRun = ({ same, tries }: FailureRate): void => {
-    if (tries % every === 0) say(`measuring: ${same} of ${tries} failed\n`);
+    if (tries % runsPerProgressLine === 0) printStderr(`measuring: ${same} of ${tries} failed\n`);
   };
-  return interruptible({ max: 1, showsOutput: true }, async (runner, signal) => {
-    const { entry, notes } = await measureEntry(given, { runner, signal, budgetMs: flags.budget, onRun });
+  return withInterruptibleRunner({ max: 1, showsOutput: true }, async (runner, signal) => {
+    const { entry, notes } = await measureEntry(unmeasured, { runner, signal, budgetMs: flags.budget, onRun });
     if (signal.aborted) return EXIT_INTERRUPTED;
     addToCorpus(directory, entry);
     print(`${escapeToOneLine(file)}\n`);
-    for (const note of notes) say(`${escapeToOneLine(note)}\n`);
-    await warnOfLength(entry, flags);
+    for (const note of notes) printStderr(`${escapeToOneLine(note)}\n`);
+    await warnIfTooLongForNightly(entry, flags);
     return 0;
   });
 }
 
-async function warnOfLength(entry: CorpusEntry, { config }: AddFlags): Promise<void> {
+async function warnIfTooLongForNightly(entry: CorpusEntry, { config }: AddFlags): Promise<void> {
   try {
-    const night = await loadNightlyInputs({ config });
-    const warning = night.file === null ? null : whyRegressionTooLong(night.config, entry);
-    if (warning !== null) complain(warning);
+    const nightly = await loadNightlyInputs({ config });
+    const warning = nightly.file === null ? null : whyRegressionTooLong(nightly.config, entry);
+    if (warning !== null) printProblem(warning);
   } catch (error) {
     if (!(error instanceof InputError)) throw error;
-    complain(`cannot tell whether the entry fits a night: ${error.message}`);
+    printProblem(`cannot tell whether the entry fits a night: ${error.message}`);
   }
 }
 
-async function run(flags: RunFlags): Promise<number> {
+async function runCorpus(flags: RunFlags): Promise<number> {
   const project = openProject(flags.config);
   const directory = flags.corpus ?? findCorpusDirectory(project);
-  const { node, ...files } = allowedByRole(flags);
+  const { node, ...files } = groupAllowedByRole(flags);
   const definitions = await loadTarget(normalizeFileNames(files, '.'), normalizeFileNames({ node }, '.'));
-  const chosen = { config: flags.config, system: flags.only, set: flags.set, definitions };
-  const { entries, unloadable, notes } = await loadCorpus(directory, chosen, allowFlagOf);
+  const selection = { config: flags.config, system: flags.only, set: flags.set, definitions };
+  const { entries, unloadable, notes } = await loadCorpus(directory, selection, allowFlagOf);
   if (unloadable[0] !== undefined) throw new InputError(unloadable[0].problem);
   const specs = entries.map(({ spec }) => spec);
-  const exitCode = await runInNetwork(chooseNetworkMode(specs, project.config.network));
+  const exitCode = await reexecInPrivateNetwork(chooseNetworkMode(specs, project.config.network));
   if (exitCode !== null) return exitCode;
-  for (const note of notes) complain(note);
+  for (const note of notes) printProblem(note);
   if (entries.length === 0) {
-    (flags.json ? say : print)(
+    (flags.json ? printStderr : print)(
       `VACUOUS  there is no entry to run in ${escapeToOneLine(directory)}: nothing was checked\n`,
     );
     return exitCodeOf('vacuous');
   }
-  let opened: ResultsDatabase | undefined;
-  const store = (): ResultsDatabase => {
-    opened ??= openResultsDatabase(flags.store, 'write');
-    return opened;
+  let database: ResultsDatabase | undefined;
+  const getDatabase = (): ResultsDatabase => {
+    database ??= openResultsDatabase(flags.store, 'write');
+    return database;
   };
-  return interruptible({ showsOutput: true }, async (runner, signal) => {
+  return withInterruptibleRunner({ showsOutput: true }, async (runner, signal) => {
     const outcomes: TrialOutcome[] = [];
     for (const entry of entries) {
-      const checked = await checkEntry(entry, { runner, store, signal });
+      const checked = await checkEntry(entry, { runner, store: getDatabase, signal });
       if (signal.aborted && checked.outcome !== 'violation') break;
       // A planted bug that is no longer found exits with 1, too.
       outcomes.push(checked.isMissed ? 'violation' : checked.outcome);
-      if (flags.json) printJson(asJson(entry, checked));
-      else print(asText(entry, checked, flags));
+      if (flags.json) printJson(buildEntryJson(entry, checked));
+      else print(formatEntryResult(entry, checked, flags));
     }
     return signal.aborted && !outcomes.includes('violation') ? EXIT_INTERRUPTED : exitCodeOf(worstOf(outcomes));
-  }).finally(() => opened?.close());
+  }).finally(() => database?.close());
 }
 
-function asText({ name, spec }: CorpusEntry, checked: CheckedEntry, flags: RunFlags): string {
+function formatEntryResult({ name, spec }: CorpusEntry, checked: CheckedEntry, flags: RunFlags): string {
   const { outcome, sentence, trial } = checked;
   const gaps = describeGaps(checked.gaps ?? {});
   const verdict =
     outcome === 'pass' ? `as expected  ${escapeToOneLine(name)}: ${sentence}` : `WRONG  ${escapeToOneLine(sentence)}`;
   const lines = [
     appendTestedSystem(verdict.replace(/\.?$/, '.'), describeTestedSystem(spec)),
-    ...gapLines('gaps    ', gaps),
+    ...formatGapLines('gaps    ', gaps),
   ];
   for (const { text } of checked.differences ?? []) lines.push(`  differs ${text}`);
   if (trial?.reportPath) lines.push(`  report  ${trial.reportPath}`);
-  if (trial !== null) lines.push(`  again   ${ordealCommand('repro', trial.id, ...storeWords(flags.store))}`);
+  if (trial !== null) lines.push(`  again   ${ordealCommand('repro', trial.id, ...buildStoreArgs(flags.store))}`);
   return `${lines.join('\n')}\n`;
 }
 
-function asJson({ name, spec: { system } }: CorpusEntry, checked: CheckedEntry): object {
+function buildEntryJson({ name, spec: { system } }: CorpusEntry, checked: CheckedEntry): object {
   const { outcome, isMissed: missed = false, sentence, trial, differences: differs = [] } = checked;
   const gaps = describeGaps(checked.gaps ?? {});
   return {

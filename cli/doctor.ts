@@ -32,63 +32,64 @@ import {
   UNHIDDEN_INSTRUCTION_HINTS,
 } from '../world/simulator/programs/nondeterminism.ts';
 import { whyNoSimulator } from '../world/simulator/programs/site.ts';
-import { DEFAULT_STORE } from './flags/parsers.ts';
+import { DEFAULT_RESULTS_FOLDER } from './flags/parsers.ts';
 import { print, printJson } from './output/print.ts';
 
-interface Finding {
+interface CheckResult {
   readonly ok: boolean;
   /** Worth a note, but the machine can run trials. */
   readonly limited?: true;
   readonly name: string;
+  /** What the check observed, or its error message. */
   readonly found: string;
 }
 
 const FREE_BYTES_MIN = 500e6;
 
-export function doctorCommand(finished: (exitCode: number) => void): Command {
+export function createDoctorCommand(setExitCode: (exitCode: number) => void): Command {
   return new Command('doctor')
     .description('check that this machine can run trials: Node, SQLite, sockets, disk, processes, FUSE, ptrace')
-    .option('--store <dir>', 'the results folder, whose disk is checked', DEFAULT_STORE)
+    .option('--store <dir>', 'the results folder, whose disk is checked', DEFAULT_RESULTS_FOLDER)
     .option('--json', 'print one JSON object')
     .action(async (options: { json?: boolean; store: string }) => {
       const findings = [
-        nodeVersion(),
-        sqlite(),
-        await loopback(),
-        diskSync(options.store),
-        freeSpace(options.store),
-        childProcesses(),
-        ...(await features()),
-        machine(),
-        await configuration(),
+        checkNodeVersion(),
+        checkSqlite(),
+        await checkLoopback(),
+        checkDiskSync(options.store),
+        checkFreeSpace(options.store),
+        checkChildProcesses(),
+        ...(await checkOptionalFeatures()),
+        checkMachine(),
+        await checkConfiguration(),
       ];
       const ok = findings.every((finding) => finding.ok);
       if (options.json) printJson({ ok, findings });
       else
         for (const { ok: good, limited, name, found } of findings)
           print(`${limited ? 'note' : good ? 'ok  ' : 'FAIL'}  ${name.padEnd(12)} ${escapeToOneLine(found)}\n`);
-      finished(ok ? 0 : exitCodeOf('broken'));
+      setExitCode(ok ? 0 : exitCodeOf('broken'));
     });
 }
 
-function attempt(name: string, look: () => string): Finding {
+function runCheck(name: string, check: () => string): CheckResult {
   try {
-    return { ok: true, name, found: look() };
+    return { ok: true, name, found: check() };
   } catch (error) {
     return { ok: false, name, found: error instanceof Error ? error.message : String(error) };
   }
 }
 
-function nodeVersion(): Finding {
-  return attempt('node', () => {
+function checkNodeVersion(): CheckResult {
+  return runCheck('node', () => {
     const major = Number(process.versions.node.split('.')[0]);
     if (major < 20) throw new Error(`${process.version}; 20 or newer is needed`);
     return process.version;
   });
 }
 
-function sqlite(): Finding {
-  return attempt('sqlite', () => {
+function checkSqlite(): CheckResult {
+  return runCheck('sqlite', () => {
     const database = openSqlite(':memory:');
     const version = database.prepare('select sqlite_version()').pluck().get();
     database.close();
@@ -96,7 +97,7 @@ function sqlite(): Finding {
   });
 }
 
-function loopback(): Promise<Finding> {
+function checkLoopback(): Promise<CheckResult> {
   return new Promise((resolve) => {
     const server = createServer();
     server.once('error', (error) => resolve({ ok: false, name: 'loopback', found: error.message }));
@@ -106,21 +107,21 @@ function loopback(): Promise<Finding> {
   });
 }
 
-function diskSync(store: string): Finding {
-  return attempt('disk', () => {
-    const place = existing(store);
-    const directory = mkdtempSync(join(place, '.ordeal-doctor-'));
+function checkDiskSync(resultsFolder: string): CheckResult {
+  return runCheck('disk', () => {
+    const existingFolder = findExistingAncestor(resultsFolder);
+    const directory = mkdtempSync(join(existingFolder, '.ordeal-doctor-'));
     try {
       const file = openSync(join(directory, 'probe'), 'w');
-      const began = process.hrtime.bigint();
+      const startedAtNs = process.hrtime.bigint();
       const rounds = 20;
       for (let i = 0; i < rounds; i++) {
         writeSync(file, 'x'.repeat(100));
         fdatasyncSync(file);
       }
       closeSync(file);
-      const each = Number(process.hrtime.bigint() - began) / 1e6 / rounds;
-      return `fdatasync takes ${each.toFixed(2)} ms in ${place}`;
+      const msPerSync = Number(process.hrtime.bigint() - startedAtNs) / 1e6 / rounds;
+      return `fdatasync takes ${msPerSync.toFixed(2)} ms in ${existingFolder}`;
     } finally {
       rmSync(directory, { recursive: true });
     }
@@ -128,70 +129,82 @@ function diskSync(store: string): Finding {
 }
 
 /** Returns the directory if it exists, or else its nearest ancestor that does. */
-function existing(directory: string): string {
+function findExistingAncestor(directory: string): string {
   const path = resolve(directory);
   // On Windows, the drive may be missing too.
   if (dirname(path) === path) return path;
-  return existsSync(path) && statSync(path).isDirectory() ? path : existing(dirname(path));
+  return existsSync(path) && statSync(path).isDirectory() ? path : findExistingAncestor(dirname(path));
 }
 
-function freeSpace(store: string): Finding {
-  return attempt('space', () => {
-    const place = existing(store);
-    const { bavail, bsize } = statfsSync(place);
-    const free = bavail * bsize;
-    const text = `${(free / 1e9).toFixed(1)} GB free in ${place}`;
-    if (free < FREE_BYTES_MIN) throw new Error(`${text}; at least 0.5 GB is needed`);
+function checkFreeSpace(resultsFolder: string): CheckResult {
+  return runCheck('space', () => {
+    const existingFolder = findExistingAncestor(resultsFolder);
+    const { bavail, bsize } = statfsSync(existingFolder);
+    const freeBytes = bavail * bsize;
+    const text = `${(freeBytes / 1e9).toFixed(1)} GB free in ${existingFolder}`;
+    if (freeBytes < FREE_BYTES_MIN) throw new Error(`${text}; at least 0.5 GB is needed`);
     return text;
   });
 }
 
-function childProcesses(): Finding {
-  return attempt('processes', () => {
+function checkChildProcesses(): CheckResult {
+  return runCheck('processes', () => {
     const answer = execFileSync(process.execPath, ['-e', 'process.stdout.write("alive")'], { encoding: 'utf8' });
     if (answer !== 'alive') throw new Error('a child process did not answer');
     return 'child processes start';
   });
 }
 
-/** Trials run without these, so their absence is no failure. Each line asks the function that a trial asks. */
-async function features(): Promise<Finding[]> {
-  const lines: Record<Feature, Line> = {
-    pause: optional(whyCannotPause(), 'processes can be paused', 'on processes, nodes cannot get "pause" and "chase"'),
-    sockets: optional(
+/**
+ * Trials can run without these features, so a missing one is only a note. The checks are the same that a trial makes.
+ */
+async function checkOptionalFeatures(): Promise<CheckResult[]> {
+  const lines: Record<Feature, FeatureStatus> = {
+    pause: buildFeatureStatus(
+      whyCannotPause(),
+      'processes can be paused',
+      'on processes, nodes cannot get "pause" and "chase"',
+    ),
+    sockets: buildFeatureStatus(
       whyNoSocketOwners(),
       'the owners of sockets are visible',
       'shared addresses cannot get network faults',
     ),
-    shell: optional(
+    shell: buildFeatureStatus(
       whyPlatformLacks('shell'),
       'servers can be started through sh',
       'no "setup", and no start of PostgreSQL or MariaDB',
     ),
-    fuse: equipment('mount', 'a FUSE mount works', '"power" and "disk"'),
-    faketime: equipment('faketime', 'a shifted clock works', '"clock"'),
-    namespaces: optional(whyNoPrivateNetwork(), '--network namespaces works', 'only --network proxies works'),
-    simulator: await simulator(),
+    fuse: checkHostRequirement('mount', 'a FUSE mount works', '"power" and "disk"'),
+    faketime: checkHostRequirement('faketime', 'a shifted clock works', '"clock"'),
+    namespaces: buildFeatureStatus(whyNoPrivateNetwork(), '--network namespaces works', 'only --network proxies works'),
+    simulator: await checkSimulator(),
   };
   return Object.entries(lines).map(([name, line]) => ({ ok: true, name, ...line }));
 }
 
-type Line = Pick<Finding, 'limited' | 'found'>;
+type FeatureStatus = Pick<CheckResult, 'limited' | 'found'>;
 
-const optional = (refusal: string | null, present: string, absent: string): Line =>
-  refusal === null ? { found: present } : { limited: true, found: `${absent}: ${refusal}` };
+const buildFeatureStatus = (
+  whyUnavailable: string | null,
+  availableText: string,
+  unavailableText: string,
+): FeatureStatus =>
+  whyUnavailable === null
+    ? { found: availableText }
+    : { limited: true, found: `${unavailableText}: ${whyUnavailable}` };
 
-const equipment = (kind: 'mount' | 'faketime', present: string, faults: string): Line =>
-  optional(
+const checkHostRequirement = (kind: 'mount' | 'faketime', availableText: string, faults: string): FeatureStatus =>
+  buildFeatureStatus(
     whyRequirementUnmet(kind),
-    `${present}: other programs can get ${faults}`,
+    `${availableText}: other programs can get ${faults}`,
     `on processes, other programs cannot get ${faults}`,
   );
 
-async function simulator(): Promise<Line> {
-  const refusal = await whyNoSimulator();
-  if (refusal !== null)
-    return { limited: true, found: `servers and Maelstrom programs run on real processes only: ${refusal}` };
+async function checkSimulator(): Promise<FeatureStatus> {
+  const whyUnavailable = await whyNoSimulator();
+  if (whyUnavailable !== null)
+    return { limited: true, found: `servers and Maelstrom programs run on real processes only: ${whyUnavailable}` };
   const found = 'cc and ptrace work: servers and Maelstrom programs can be simulated';
   if (await hasRandomAddresses())
     return { limited: true, found: `${found}, but some will not repeat: ${RANDOM_ADDRESSES_HINT}` };
@@ -200,9 +213,9 @@ async function simulator(): Promise<Line> {
 }
 
 /** The exit code is about the machine, so a mistake in the configuration is only a note. */
-async function configuration(): Promise<Finding> {
+async function checkConfiguration(): Promise<CheckResult> {
   const { openProject, specFieldsOf, resolveProjectTarget } = await import('../trial/project/project.ts');
-  const finding = attempt('project', () => {
+  const finding = runCheck('project', () => {
     const project = openProject();
     const system = describeTestedSystem(specFieldsOf(resolveProjectTarget(project)));
     return `${project.file ?? 'no configuration'}: commands test ${system}`;
@@ -210,6 +223,6 @@ async function configuration(): Promise<Finding> {
   return finding.ok ? finding : { ...finding, ok: true, limited: true };
 }
 
-function machine(): Finding {
-  return attempt('machine', () => `${cpus().length} cores, ${(freemem() / 1e9).toFixed(1)} GB of memory free`);
+function checkMachine(): CheckResult {
+  return runCheck('machine', () => `${cpus().length} cores, ${(freemem() / 1e9).toFixed(1)} GB of memory free`);
 }

@@ -15,48 +15,49 @@ import { escapeInvisible, escapeToOneLine } from '../runtime/escape-invisible.ts
 import { describeUnknownName, InputError } from '../trial/input-error.ts';
 import { parseStoredVerdict } from '../trial/stored.ts';
 import { readStoredJudging } from '../trial/verdict/stored-judging.ts';
-import { DEFAULT_STORE } from './flags/parsers.ts';
-import { complain, say } from './output/print.ts';
+import { DEFAULT_RESULTS_FOLDER } from './flags/parsers.ts';
+import { printProblem, printStderr } from './output/print.ts';
 
 const WRITERS = new Map([
   ['ndjson', writeNdjson],
   ['edn', writeJepsenEdn],
 ]);
 
-export function exportCommand(finished: (exitCode: number) => void): Command {
+export function createExportCommand(setExitCode: (exitCode: number) => void): Command {
   return new Command('export')
     .description("print a trial's history as NDJSON (one operation per line) or as Jepsen's EDN, for Knossos and Elle")
     .argument('<trial>', 'name of a trial, a unique part of it, or "latest"')
     .option('--format <name>', `${[...WRITERS.keys()].join(' or ')}`, 'ndjson')
     .option('--bundle <file>', 'write the whole trial (spec, schedule, history, messages, logs) to this file instead')
-    .option('--store <dir>', 'the results folder', DEFAULT_STORE)
+    .option('--store <dir>', 'the results folder', DEFAULT_RESULTS_FOLDER)
     .action(async (reference: string, flags: { format: string; bundle?: string; store: string }) => {
       const write = WRITERS.get(flags.format);
       if (write === undefined) throw new InputError(describeUnknownName('format', flags.format, [...WRITERS.keys()]));
-      const store = openResultsDatabase(flags.store, 'read');
+      const database = openResultsDatabase(flags.store, 'read');
       try {
-        const trial = store.getTrial(reference);
-        const change = describeHistoryChange(store, trial);
-        if (change !== null) complain(change);
+        const trial = database.getTrial(reference);
+        const change = describeHistoryChange(database, trial);
+        if (change !== null) printProblem(change);
         if (flags.bundle !== undefined) {
-          const bytes = writeBundle(store, trial.id, flags.bundle);
-          say(`${escapeToOneLine(flags.bundle)}: ${bytes} bytes\n`);
-          finished(0);
+          const bytes = writeBundle(database, trial.id, flags.bundle);
+          printStderr(`${escapeToOneLine(flags.bundle)}: ${bytes} bytes\n`);
+          setExitCode(0);
           return;
         }
-        const operations = [...store.readOperations(trial.id)];
+        const operations = [...database.readOperations(trial.id)];
         // Escape control characters on a terminal; pipes get the history unchanged.
         const { isTTY } = process.stdout;
-        for (const text of write(operations, buildExportedJudging(judgingOf(trial), operations)))
+        for (const text of write(operations, buildExportedJudging(readJudgingForExport(trial), operations)))
           if (!process.stdout.write(isTTY ? escapeInvisible(text) : text)) await once(process.stdout, 'drain');
       } finally {
-        store.close();
+        database.close();
       }
-      finished(0);
+      setExitCode(0);
     });
 }
 
-function judgingOf(trial: TrialRow): Judging {
+/** Returns the checker settings to write into the export, so that `ordeal check` judges it as the trial was judged. */
+function readJudgingForExport(trial: TrialRow): Judging {
   if (trial.verdict === null) {
     try {
       return readStoredJudging(trial);

@@ -22,9 +22,9 @@ import { SCHEMA_FILE } from '../trial/project/templates.ts';
 import { parseSettingFlag } from '../trial/spec/flag-values.ts';
 import { writeAtomically } from '../trial/write-file.ts';
 import { setMountRoot } from '../world/processes/disk/mount.ts';
-import { withRenamed } from './flags/deprecated.ts';
-import { networkOption } from './flags/spec.ts';
-import { print, say } from './output/print.ts';
+import { addRenamedOption } from './flags/deprecated.ts';
+import { createNetworkOption } from './flags/spec.ts';
+import { print, printStderr } from './output/print.ts';
 
 interface InitFlags extends Omit<TestTarget, 'system'> {
   readonly client?: Language;
@@ -36,43 +36,43 @@ interface InitFlags extends Omit<TestTarget, 'system'> {
   readonly system?: string | true;
 }
 
-export function initCommand(finished: (exitCode: number) => void): Command {
-  const tested = ['node', 'set', 'workload', 'model', 'network'];
-  const named = new Option(
+export function createInitCommand(setExitCode: (exitCode: number) => void): Command {
+  const targetFlags = ['node', 'set', 'workload', 'model', 'network'];
+  const systemOption = new Option(
     '--system [name]',
     'the system to test: a name or a file (default: the system file that init finds)',
   );
   // Without a value it is the old spelling of --starter, which help leaves out.
-  named.flags = '--system <name>';
+  systemOption.flags = '--system <name>';
   const command = new Command('init')
     .description(
       `find the project's system, and write ${CONFIG_FILE}, its schema, and a GitHub workflow that tests it nightly`,
     )
-    .addOption(named)
+    .addOption(systemOption)
     .option('--node <program>', 'test a node that speaks the Maelstrom protocol')
     .option('--set <name=value>', "set one of the system's options; repeatable", parseSettingFlag)
     .option('--workload <name>', 'what clients do: a name or a file')
     .option('--model <name>', 'model to check against: a name or a file')
-    .addOption(networkOption('how to inject network faults, as for run'));
-  const out = new Option('--out <dir>', "the project's root; file names are relative to it").default('.');
-  return withRenamed(command, out, '--directory')
+    .addOption(createNetworkOption('how to inject network faults, as for run'));
+  const outOption = new Option('--out <dir>', "the project's root; file names are relative to it").default('.');
+  return addRenamedOption(command, outOption, '--directory')
     .option('--force', 'overwrite existing files')
     .optionsGroup('Write files to start from instead:')
-    .addOption(new Option('--starter', 'a system file and a toy store').conflicts(tested))
+    .addOption(new Option('--starter', 'a system file and a toy store').conflicts(targetFlags))
     .addOption(
       new Option('--example <store>', 'the system file of a real store or an application, to use or adapt')
         .choices(EXAMPLES)
-        .conflicts(['starter', 'system', ...tested]),
+        .conflicts(['starter', 'system', ...targetFlags]),
     )
     .addOption(
       new Option('--client <language>', `a client program, a toy store, and an ${CONFIG_FILE} that describes both`)
         .choices(LANGUAGES)
-        .conflicts(['starter', 'example', 'system', ...tested]),
+        .conflicts(['starter', 'example', 'system', ...targetFlags]),
     )
     .action(async ({ client, out: directory, force, example, starter, system, network, ...target }: InitFlags) => {
       if (starter && typeof system === 'string')
         throw new InputError('--starter writes a new system file, and --system names one that exists: give only one');
-      // The faults that a night can use depend on the disk that the project is on.
+      // The faults that a nightly run can use depend on the disk that the project is on.
       setMountRoot(directory);
       const { files, notes } =
         example !== undefined
@@ -82,20 +82,20 @@ export function initCommand(finished: (exitCode: number) => void): Command {
             : starter || system === true
               ? planStarterFiles(directory)
               : await planProjectFiles(directory, { ...target, system }, network);
-      const differs = ([name, text]: readonly [string, string]): boolean =>
+      const isConflict = ([name, text]: readonly [string, string]): boolean =>
         existsSync(join(directory, name)) &&
         (name !== SCHEMA_FILE || readFileSync(join(directory, name), 'utf8') !== text);
-      const there = files.filter(differs).map(([name]) => join(directory, name));
-      if (there.length > 0 && !force)
+      const conflicts = files.filter(isConflict).map(([name]) => join(directory, name));
+      if (conflicts.length > 0 && !force)
         throw new InputError(
-          `${there.join(' and ')} would be overwritten: nothing was written; --force overwrites, and --out names another folder`,
+          `${conflicts.join(' and ')} would be overwritten: nothing was written; --force overwrites, and --out names another folder`,
         );
       for (const [name, text] of files) {
         const path = join(directory, name);
         writeAtomically(path, text, 'give --out another folder');
         print(`${escapeToOneLine(path)}\n`);
       }
-      for (const note of [...ignoreOutput(directory), ...notes]) say(`${escapeToOneLine(note)}\n`);
-      finished(0);
+      for (const note of [...ignoreOutput(directory), ...notes]) printStderr(`${escapeToOneLine(note)}\n`);
+      setExitCode(0);
     });
 }

@@ -1,4 +1,7 @@
-/** `ordeal isolation`: what the isolation levels of databases really allow. */
+/**
+ * `ordeal isolation`: runs transactions at each isolation level of one or more databases, and tabulates the anomalies
+ * that each level allowed.
+ */
 
 import { join } from 'node:path';
 import { Command, Option } from 'commander';
@@ -20,15 +23,15 @@ import { InputError } from '../trial/input-error.ts';
 import { applyProjectToAll, type ProjectFlags, specFieldsOf } from '../trial/project/project.ts';
 import { formatFlags } from '../trial/spec/fields.ts';
 import { writeAtomically } from '../trial/write-file.ts';
-import { withRenamed } from './flags/deprecated.ts';
-import { type OutputFlags, positiveFlag, withOutputFlags } from './flags/parsers.ts';
-import { configOption } from './flags/project.ts';
-import { givenFields, withFields } from './flags/spec.ts';
-import { interruptible } from './interruptible.ts';
-import { runInNetwork } from './network.ts';
+import { addRenamedOption } from './flags/deprecated.ts';
+import { addOutputFlags, type OutputFlags, parsePositiveFlag } from './flags/parsers.ts';
+import { createConfigOption } from './flags/project.ts';
+import { addSpecFlags, readSpecFlags } from './flags/spec.ts';
+import { withInterruptibleRunner } from './interruptible.ts';
 import { formatExamples, type HelpExample } from './output/help-text.ts';
-import { print, printJson, say, tableLines } from './output/print.ts';
-import { violationLines } from './output/violation-lines.ts';
+import { formatTableLines, print, printJson, printStderr } from './output/print.ts';
+import { formatViolations } from './output/violation-lines.ts';
+import { reexecInPrivateNetwork } from './private-network.ts';
 
 interface IsolationFlags extends ProjectFlags, OutputFlags {
   readonly tries: number;
@@ -50,62 +53,66 @@ const EXAMPLES: readonly HelpExample[] = [
 const HELP_NOTES = `
 Each level is checked against the guarantee that its name implies. The exit code is 1 if any level is weaker.`;
 
-export function isolationCommand(finished: (exitCode: number) => void): Command {
+export function createIsolationCommand(setExitCode: (exitCode: number) => void): Command {
   const command = new Command('isolation')
     .description('show which anomalies each isolation level of a database allows, in a table and on a page')
     .argument('[system...]', 'postgres, mariadb, or files of your own (default: the one in ordeal.yaml)')
-    .addOption(configOption());
-  withFields(command, {
+    .addOption(createConfigOption());
+  addSpecFlags(command, {
     options: true,
     timeMs: 'how long transactions run at each level (default: 5s)',
     seed: 'random seed (default: 1)',
   });
-  withRenamed(command, new Option('--tries <n>', 'trials per level').argParser(positiveFlag).default(1), '--trials');
+  addRenamedOption(
+    command,
+    new Option('--tries <n>', 'trials per level').argParser(parsePositiveFlag).default(1),
+    '--trials',
+  );
   command.option('--out <dir>', 'directory of the page and its reports', DEFAULT_OUT);
-  return withOutputFlags(command, 'one JSON object per system')
+  return addOutputFlags(command, 'one JSON object per system')
     .addHelpText('after', formatExamples(EXAMPLES))
     .addHelpText('after', HELP_NOTES)
-    .action(async (names: string[], flags: IsolationFlags) => finished(await compare(names, flags)));
+    .action(async (names: string[], flags: IsolationFlags) => setExitCode(await surveyIsolation(names, flags)));
 }
 
-async function compare(names: readonly string[], flags: IsolationFlags): Promise<number> {
+async function surveyIsolation(names: readonly string[], flags: IsolationFlags): Promise<number> {
   const { tested, network } = await applyProjectToAll(
     names.length === 0 ? [{}] : names.map((system) => ({ system })),
     flags,
   );
   if (tested[0]?.system === undefined) throw new InputError('name the systems to test, or one in ordeal.yaml');
-  const inNetwork = await runInNetwork(network);
-  if (inNetwork !== null) return inNetwork;
-  const given = givenFields(flags);
-  const { seed = 1, timeMs = 5000 } = given;
-  const levels = tested.map((target) => buildLevelSpecs({ ...specFieldsOf(target), seed, timeMs }));
-  const store = openResultsDatabase(flags.store, 'write');
+  const exitCode = await reexecInPrivateNetwork(network);
+  if (exitCode !== null) return exitCode;
+  const fields = readSpecFlags(flags);
+  const { seed = 1, timeMs = 5000 } = fields;
+  const specsPerSystem = tested.map((target) => buildLevelSpecs({ ...specFieldsOf(target), seed, timeMs }));
+  const database = openResultsDatabase(flags.store, 'write');
   const onTrial = (system: string, level: string | null): void => {
-    if (!flags.quiet) say(`${system}${level === null ? '' : `, ${formatLevelName(level)}`} …\n`);
+    if (!flags.quiet) printStderr(`${system}${level === null ? '' : `, ${formatLevelName(level)}`} …\n`);
   };
   const systems: SurveyedSystem[] = [];
   const tally = new Tally();
-  const survey = { out: flags.out, trials: flags.tries, store, parent: tally, onTrial };
-  const interrupted = await interruptible({ showsOutput: true }, async (runner, signal) => {
-    for (const specs of levels) systems.push(await surveySystem(specs, { ...survey, runner, signal }));
+  const survey = { out: flags.out, trials: flags.tries, store: database, parent: tally, onTrial };
+  const interrupted = await withInterruptibleRunner({ showsOutput: true }, async (runner, signal) => {
+    for (const specs of specsPerSystem) systems.push(await surveySystem(specs, { ...survey, runner, signal }));
     return signal.aborted;
-  }).finally(() => store.close());
+  }).finally(() => database.close());
   const page = join(flags.out, 'index.html');
-  const more = [
+  const extraArgs = [
     ...(flags.tries === 1 ? [] : ['--tries', flags.tries]),
     ...(flags.config === undefined ? [] : ['--config', flags.config]),
   ];
-  const command = ordealCommand('isolation', ...names, ...formatFlags(given), ...more);
+  const command = ordealCommand('isolation', ...names, ...formatFlags(fields), ...extraArgs);
   const date = new Date().toISOString().slice(0, 10);
   writeAtomically(page, renderIsolationPage({ systems, date, command }), 'give --out another directory');
-  const tables = systems.map((system) => asTable(system, systems)).join('\n');
+  const tables = systems.map((system) => formatLevelTable(system, systems)).join('\n');
   if (flags.json) for (const system of systems) printJson({ ...system, page });
-  else print(`${tables}${violationLines(tally, flags.store)}\n  page  ${page}\n`);
+  else print(`${tables}${formatViolations(tally, flags.store)}\n  page  ${page}\n`);
   const worst = worstOf(systems.flatMap((system) => system.levels.map(({ outcome }) => outcome)));
   return interrupted && worst !== 'violation' ? EXIT_INTERRUPTED : exitCodeOf(worst);
 }
 
-function asTable(system: SurveyedSystem, systems: readonly SurveyedSystem[]): string {
+function formatLevelTable(system: SurveyedSystem, systems: readonly SurveyedSystem[]): string {
   const phenomena = selectPhenomena(systems);
   const head = ['', 'what held', ...phenomena.map(({ title }) => title.toLowerCase())];
   const rows = system.levels.map((level) => [
@@ -119,5 +126,5 @@ function asTable(system: SurveyedSystem, systems: readonly SurveyedSystem[]): st
       ...level.reasons,
     ].map((note) => `${formatLevelName(level.name ?? 'all transactions')}: ${note}`),
   );
-  return `${[system.title, ...tableLines([head, ...rows], 2), ...notes.map((line) => `  ${line}`)].join('\n')}\n`;
+  return `${[system.title, ...formatTableLines([head, ...rows], 2), ...notes.map((line) => `  ${line}`)].join('\n')}\n`;
 }

@@ -10,9 +10,9 @@ import { formatMissingBundleHint, listViolationBundles } from '../series/repro/n
 import { describeUnknownName, InputError } from '../trial/input-error.ts';
 import { DEFAULT_ENTRY_KINDS, type LogQuery, readTrialLog, type TrialLog } from '../trial/log/read.ts';
 import { parseDurationFlag, parseListFlag } from '../trial/spec/flag-values.ts';
-import { DEFAULT_STORE } from './flags/parsers.ts';
+import { DEFAULT_RESULTS_FOLDER } from './flags/parsers.ts';
 import { formatExamples, type HelpExample } from './output/help-text.ts';
-import { complain } from './output/print.ts';
+import { printProblem } from './output/print.ts';
 
 interface LogsFlags {
   readonly store: string;
@@ -34,8 +34,8 @@ const EXAMPLES: readonly HelpExample[] = [
   },
 ];
 
-export function logsCommand(finished: (exitCode: number) => void): Command {
-  // People will try it, although in other commands it names a program.
+export function createLogsCommand(setExitCode: (exitCode: number) => void): Command {
+  // Users will guess --node, so it is a hidden alias of --on. In other commands it names a program.
   const nodeAlias = new Option('--node <nodes>').argParser(parseListFlag).conflicts('on').hideHelp();
   return new Command('logs')
     .description("print the nodes' logs of a trial, merged with its faults and operations in order of time")
@@ -47,60 +47,64 @@ export function logsCommand(finished: (exitCode: number) => void): Command {
       'only operations and lines that name these keys, and the faults and restarts',
       parseListFlag,
     )
-    .option('--from <time>', 'begin at this time of the trial, such as 4.2s', timeFlag)
-    .option('--to <time>', 'end at this time', timeFlag)
-    .option('--kind <kinds>', `only these kinds of line: ${ENTRY_KINDS.join(', ')}`, kindsFlag)
+    .option('--from <time>', 'begin at this time of the trial, such as 4.2s', parseTimeFlag)
+    .option('--to <time>', 'end at this time', parseTimeFlag)
+    .option('--kind <kinds>', `only these kinds of line: ${ENTRY_KINDS.join(', ')}`, parseKindsFlag)
     .option('--messages', 'add the recorded messages between nodes')
-    .option('--store <dir>', 'the results folder', DEFAULT_STORE)
+    .option('--store <dir>', 'the results folder', DEFAULT_RESULTS_FOLDER)
     .addHelpText('after', formatExamples(EXAMPLES))
     .action(async (reference: string, flags: LogsFlags) => {
-      const query = queryOf(flags);
-      const bundle = bundleAt(reference);
-      const store = bundle === null ? openResultsDatabase(flags.store, 'read') : openBundle(bundle);
+      const query = buildLogQuery(flags);
+      const bundle = findBundle(reference);
+      const database = bundle === null ? openResultsDatabase(flags.store, 'read') : openBundle(bundle);
       try {
-        await printLog(readTrialLog(store, store.getTrial(bundle === null ? reference : 'latest'), query));
+        await printLog(readTrialLog(database, database.getTrial(bundle === null ? reference : 'latest'), query));
       } finally {
-        store.close();
+        database.close();
       }
-      finished(0);
+      setExitCode(0);
     });
 }
 
 async function printLog({ text, hint }: TrialLog): Promise<void> {
   let isEmpty = true;
-  for (const piece of text) {
+  for (const chunk of text) {
     isEmpty = false;
-    if (!process.stdout.write(piece)) await once(process.stdout, 'drain');
+    if (!process.stdout.write(chunk)) await once(process.stdout, 'drain');
   }
-  if (isEmpty) complain('no line matches');
-  if (hint !== null) complain(hint);
+  if (isEmpty) printProblem('no line matches');
+  if (hint !== null) printProblem(hint);
 }
 
-function queryOf(flags: LogsFlags): LogQuery {
+function buildLogQuery(flags: LogsFlags): LogQuery {
   const { on = flags.node, key, from = -Infinity, to = Infinity, kind = DEFAULT_ENTRY_KINDS, messages } = flags;
   if (from > to) throw new InputError('--from is later than --to');
-  // The output rounds times to microseconds.
+  // The output rounds times to microseconds, so widen the range by half of one.
   return { nodes: on, keys: key, fromNs: from - 500, toNs: to + 500, kinds: messages ? [...kind, 'message'] : kind };
 }
 
-/** Null for the name of a trial, which has no dot or slash. A night's folder stands for its only violation. */
-function bundleAt(reference: string): string | null {
-  const ofNight = listViolationBundles(reference) ?? [];
-  if (ofNight.length > 1) throw new InputError(`this night has several violations; give one of ${ofNight.join(', ')}`);
-  const [file = reference] = ofNight;
+/**
+ * Returns the bundle file that the argument refers to, or null for the name of a trial, which has no dot or slash. The
+ * folder of a nightly run refers to the bundle of its only violation.
+ */
+function findBundle(reference: string): string | null {
+  const nightlyBundles = listViolationBundles(reference) ?? [];
+  if (nightlyBundles.length > 1)
+    throw new InputError(`this night has several violations; give one of ${nightlyBundles.join(', ')}`);
+  const [file = reference] = nightlyBundles;
   if (!isBundle(file) && !/[./]/.test(file)) return null;
   if (!existsSync(file)) throw new InputError(`${file}: there is no such file${formatMissingBundleHint(file)}`);
   return file;
 }
 
 /** In nanoseconds. A bare number means seconds, so that a time can be copied from the output. */
-function timeFlag(text: string): number {
+function parseTimeFlag(text: string): number {
   return /^\d+(\.\d+)?s?$/.test(text) ? Math.round(Number.parseFloat(text) * 1e9) : parseDurationFlag(text) * 1e6;
 }
 
-function kindsFlag(text: string, before?: readonly EntryKind[]): EntryKind[] {
-  return parseListFlag(text, before).map((name) => {
-    const kind = ENTRY_KINDS.find((one) => one === name);
+function parseKindsFlag(text: string, previous?: readonly EntryKind[]): EntryKind[] {
+  return parseListFlag(text, previous).map((name) => {
+    const kind = ENTRY_KINDS.find((candidate) => candidate === name);
     if (kind === undefined) throw new InvalidArgumentError(`${describeUnknownName('kind', name, ENTRY_KINDS)}.`);
     return kind;
   });

@@ -11,7 +11,7 @@ import { buildMaelstromSpec, MAELSTROM_WORKLOADS, type MaelstromTest } from '../
 import { freshSeed } from '../trial/spec/spec.ts';
 import { nameInProject } from '../trial/spec/user-files.ts';
 import { WORLD_KINDS } from '../world/traits.ts';
-import { type OutputFlags, positiveFlag, withOutputFlags } from './flags/parsers.ts';
+import { addOutputFlags, type OutputFlags, parsePositiveFlag } from './flags/parsers.ts';
 import { formatExamples, type HelpExample } from './output/help-text.ts';
 import { runAndPrint } from './run/command.ts';
 
@@ -23,7 +23,7 @@ interface TestFlags extends MaelstromTest, OutputFlags {
 }
 
 /** The heading of the flags that mean what they mean in Maelstrom, even where other commands differ. */
-export const MAELSTROMS_OWN = "Maelstrom's options:";
+export const MAELSTROM_OPTIONS_HEADING = "Maelstrom's options:";
 
 const EXAMPLES: readonly HelpExample[] = [
   {
@@ -41,24 +41,31 @@ const EXAMPLES: readonly HelpExample[] = [
   },
 ];
 
-export function maelstromCommand(finished: (exitCode: number) => void): Command {
-  const choice = (flags: string, text: string, names: readonly string[], usual: string): Option =>
-    new Option(flags, text).choices(names).default(usual);
+export function createMaelstromCommand(setExitCode: (exitCode: number) => void): Command {
+  const createChoiceOption = (flags: string, text: string, names: readonly string[], defaultName: string): Option =>
+    new Option(flags, text).choices(names).default(defaultName);
   const test = new Command('test')
     .description("run a trial from Maelstrom's command line, with its workloads and defaults")
     .argument('[arguments...]', 'passed to each node; put -- before them')
-    .optionsGroup(MAELSTROMS_OWN)
+    .optionsGroup(MAELSTROM_OPTIONS_HEADING)
     .requiredOption('--bin <file>', 'the program of a node')
-    .addOption(choice('-w, --workload <name>', 'what clients do', MAELSTROM_WORKLOADS, 'lin-kv'))
-    .option('--node-count <n>', 'how many nodes, named from n0 (default: n1 to n5)', positiveFlag)
+    .addOption(createChoiceOption('-w, --workload <name>', 'what clients do', MAELSTROM_WORKLOADS, 'lin-kv'))
+    .option('--node-count <n>', 'how many nodes, named from n0 (default: n1 to n5)', parsePositiveFlag)
     .option('--nodes <names>', 'the nodes by name: n1,n2,n3', parseListFlag)
     .option('-n, --node <name>', 'one node by name; repeatable', parseListFlag)
     .option('--concurrency <n>', 'how many clients; 2n means two for each node', '1n')
     .option('--rate <n>', 'requests per second; 0: none', parseNumberFlag, 5)
     .option('--time-limit <seconds>', 'how long clients and faults run', parseNumberFlag, 60)
     .option('--latency <ms>', 'mean delay of messages between nodes and services', parseIntegerFlag, 0)
-    .addOption(choice('--latency-dist <name>', 'how the delay varies', Object.keys(LATENCIES), 'constant'))
-    .addOption(choice('--topology <name>', 'the neighbours suggested for broadcast', Object.keys(TOPOLOGIES), 'grid'))
+    .addOption(createChoiceOption('--latency-dist <name>', 'how the delay varies', Object.keys(LATENCIES), 'constant'))
+    .addOption(
+      createChoiceOption(
+        '--topology <name>',
+        'the neighbours suggested for broadcast',
+        Object.keys(TOPOLOGIES),
+        'grid',
+      ),
+    )
     .option(
       '--nemesis <faults>',
       'partition, kill, pause, or other faults of ordeal run (default: none)',
@@ -67,37 +74,47 @@ export function maelstromCommand(finished: (exitCode: number) => void): Command 
     .option('--nemesis-interval <seconds>', 'mean time until a fault begins or ends', parseNumberFlag, 10)
     .option('--availability <share>', 'operations that must succeed: total, or a number from 0 to 1')
     .option('--consistency-models <levels>', 'isolation levels that transactions must keep', 'strict-serializable')
-    .option('--key-count <n>', 'keys in use at the same time', positiveFlag)
-    .option('--max-txn-length <n>', 'steps in a transaction', positiveFlag, 4)
-    .option('--max-writes-per-key <n>', 'about how many writes a key gets in transactions and kafka', positiveFlag, 16)
-    .option('--test-count <n>', 'how many trials; stops at the first that does not pass', positiveFlag, 1)
+    .option('--key-count <n>', 'keys in use at the same time', parsePositiveFlag)
+    .option('--max-txn-length <n>', 'steps in a transaction', parsePositiveFlag, 4)
+    .option(
+      '--max-writes-per-key <n>',
+      'about how many writes a key gets in transactions and kafka',
+      parsePositiveFlag,
+      16,
+    )
+    .option('--test-count <n>', 'how many trials; stops at the first that does not pass', parsePositiveFlag, 1)
     .option('--log-stderr', "print the nodes' standard error")
     .option('--log-net-send', 'print each message as it is sent')
     .option('--log-net-recv', 'print each message as it is received')
     .optionsGroup('Options:')
     .addOption(
-      choice('--world <kind>', 'the simulator runs in virtual time, and is deterministic', WORLD_KINDS, 'processes'),
+      createChoiceOption(
+        '--world <kind>',
+        'the simulator runs in virtual time, and is deterministic',
+        WORLD_KINDS,
+        'processes',
+      ),
     )
     .option('--seed <n>', 'random seed of the first trial (default: a new one, which is printed)', parseIntegerFlag);
-  withOutputFlags(test, 'one JSON object per trial')
+  addOutputFlags(test, 'one JSON object per trial')
     .addHelpText('after', formatExamples(EXAMPLES))
-    .action(async (words: string[], flags: TestFlags) => finished(await runTests(words, flags)));
+    .action(async (nodeArgs: string[], flags: TestFlags) => setExitCode(await runTests(nodeArgs, flags)));
   return new Command('maelstrom')
     .description("test a Maelstrom node with Maelstrom's own command line")
     .addCommand(test);
 }
 
-async function runTests(words: readonly string[], flags: TestFlags): Promise<number> {
+async function runTests(nodeArgs: readonly string[], flags: TestFlags): Promise<number> {
   const node = nameInProject(
     'node',
-    [existsSync(flags.bin) ? quoteForPosixShell(flags.bin) : flags.bin, ...words.map(quoteForPosixShell)].join(' '),
+    [existsSync(flags.bin) ? quoteForPosixShell(flags.bin) : flags.bin, ...nodeArgs.map(quoteForPosixShell)].join(' '),
     '.',
   );
   const definitions = await loadTarget({ system: 'maelstrom', node });
   const test = { ...flags, ...(flags.node && { nodes: [...(flags.nodes ?? []), ...flags.node] }) };
   const { seed = freshSeed(), testCount } = flags;
-  const specs = Array.from({ length: testCount }, (_, done) =>
-    buildMaelstromSpec(test, node, seed + done, definitions),
+  const specs = Array.from({ length: testCount }, (_, index) =>
+    buildMaelstromSpec(test, node, seed + index, definitions),
   );
   return runAndPrint(specs, flags);
 }

@@ -1,15 +1,18 @@
-/** The `ordeal` command. Each subcommand has its own file, and docs/reference/outcomes.md lists the exit codes. */
+/**
+ * The `ordeal` command, which bin/ordeal.mjs starts. commands.ts lists the subcommands, and docs/reference/outcomes.md
+ * the exit codes.
+ */
 
 import { Command, CommanderError } from 'commander';
 import { EXIT_USAGE } from '../history/outcome.ts';
 import { ordealVersion } from '../runtime/compiled.ts';
 import { escapeInvisible } from '../runtime/escape-invisible.ts';
 import { setMountRoot } from '../world/processes/disk/mount.ts';
-import { type Define, SUBCOMMANDS, type Subcommand } from './commands.ts';
-import { moveDefaultResults } from './default-results.ts';
-import { tellFailure } from './failure.ts';
+import { type CommandFactory, SUBCOMMANDS, type Subcommand } from './commands.ts';
+import { redirectDefaultResults } from './default-results.ts';
+import { reportFatalError } from './fatal-error.ts';
 import { formatExamples, type HelpExample, wrapHelp } from './output/help-text.ts';
-import { runSupervised } from './run/parent-process.ts';
+import { runInWatchedChild } from './run/parent-process.ts';
 
 const EXAMPLES: readonly HelpExample[] = [
   { command: 'ordeal run', explanation: 'Run a trial of the built-in cluster, with faults' },
@@ -30,16 +33,16 @@ const EXIT_STOPS_BISECT = 128;
 /** Runs this process's command line; returns the exit code. */
 export async function start(): Promise<number> {
   const argv = process.argv.slice(2);
-  return (await runSupervised(argv)) ?? main(argv);
+  return (await runInWatchedChild(argv)) ?? main(argv);
 }
 
 /** Runs one command line; returns the exit code. */
 export async function main(argv: readonly string[]): Promise<number> {
   let code = 0;
-  const finished = (exitCode: number): void => {
+  const setExitCode = (exitCode: number): void => {
     code = exitCode;
   };
-  const program = await programFor(argv, finished);
+  const program = await buildProgram(argv, setExitCode);
   try {
     await program.parseAsync([...argv], { from: 'user' });
     return code;
@@ -47,14 +50,17 @@ export async function main(argv: readonly string[]): Promise<number> {
     // Commander has already printed the usage error.
     if (error instanceof CommanderError && error.exitCode === 0) return 0;
     if (error instanceof CommanderError && argv[0] === 'nightly')
-      (await import('./nightly/output.ts')).leaveSummaryOfUsage(argv, error.message);
-    const failure = error instanceof CommanderError ? EXIT_USAGE : tellFailure(error);
-    return argv.includes('--bisect') ? EXIT_STOPS_BISECT : failure;
+      (await import('./nightly/output.ts')).writeUsageErrorSummary(argv, error.message);
+    const failureCode = error instanceof CommanderError ? EXIT_USAGE : reportFatalError(error);
+    return argv.includes('--bisect') ? EXIT_STOPS_BISECT : failureCode;
   }
 }
 
 /** The program, with the subcommands that this command line needs. */
-export async function programFor(argv: readonly string[], finished: Parameters<Define>[0]): Promise<Command> {
+export async function buildProgram(
+  argv: readonly string[],
+  setExitCode: Parameters<CommandFactory>[0],
+): Promise<Command> {
   const program = new Command('ordeal')
     .description('Tests the consistency of a distributed store while its network, processes, clocks and disks fail.')
     .version(ordealVersion())
@@ -63,12 +69,12 @@ export async function programFor(argv: readonly string[], finished: Parameters<D
     .addHelpText('after', HELP_NOTES)
     .configureHelp({ subcommandTerm: (command) => command.name() })
     .hook('preAction', (_, command) => {
-      moveDefaultResults(command);
+      redirectDefaultResults(command);
       const { store } = command.opts<{ store?: string }>();
       if (store !== undefined) setMountRoot(store);
     });
-  for (const { group, summary, load } of commandsFor(argv)) {
-    const command = await (await load())(finished, argv);
+  for (const { group, summary, load } of selectSubcommands(argv)) {
+    const command = await (await load())(setExitCode, argv);
     program.commandsGroup(`${group}:`).addCommand(command.summary(summary));
   }
   program.helpCommand('help [command]', "show a command's options and examples, as COMMAND --help does");
@@ -78,7 +84,7 @@ export async function programFor(argv: readonly string[], finished: Parameters<D
   // Use the same prefix as all other errors.
   const outputError = (text: string, write: (text: string) => void): void =>
     write(escapeInvisible(text.replace(/^error: /, 'ordeal: ')));
-  for (const [name, command] of commandsIn(program, 'ordeal')) {
+  for (const [name, command] of listCommands(program, 'ordeal')) {
     command.exitOverride().configureOutput({ writeOut, outputError });
     if (command !== program) command.showHelpAfterError(`(${name} --help lists the options)`);
   }
@@ -86,12 +92,15 @@ export async function programFor(argv: readonly string[], finished: Parameters<D
 }
 
 /** A command and its subcommands at any depth, each with its full name. */
-export function commandsIn(command: Command, name: string): [name: string, command: Command][] {
-  return [[name, command], ...command.commands.flatMap((inner) => commandsIn(inner, `${name} ${inner.name()}`))];
+export function listCommands(command: Command, name: string): [name: string, command: Command][] {
+  return [
+    [name, command],
+    ...command.commands.flatMap((subcommand) => listCommands(subcommand, `${name} ${subcommand.name()}`)),
+  ];
 }
 
 /** Selects the subcommands to load. Usually one is enough, but help and spelling suggestions need all of them. */
-function commandsFor([first]: readonly string[]): readonly Subcommand[] {
+function selectSubcommands([first]: readonly string[]): readonly Subcommand[] {
   if (first === '--version' || first === '-V') return [];
   const called = SUBCOMMANDS.filter(({ name }) => name === first);
   return called.length === 0 ? SUBCOMMANDS : called;

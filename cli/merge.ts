@@ -10,9 +10,9 @@ import { copyShardFiles, importViolations, mergeShards, readShards } from '../se
 import { prepareOutputDirectory } from '../series/nightly/out-directory.ts';
 import { startPublisher } from '../series/nightly/publisher.ts';
 import { InputError } from '../trial/input-error.ts';
-import { DEFAULT_STORE } from './flags/parsers.ts';
-import { today } from './nightly/command.ts';
-import { report, withSummary } from './nightly/output.ts';
+import { DEFAULT_RESULTS_FOLDER } from './flags/parsers.ts';
+import { readUtcDate } from './nightly/command.ts';
+import { printNightlyRun, withErrorSummary } from './nightly/output.ts';
 import { formatExamples, type HelpExample } from './output/help-text.ts';
 
 interface MergeFlags {
@@ -34,16 +34,16 @@ const HELP_NOTES = `
 Shards must have the same date, plan and commit. A missing, damaged or killed shard makes the nightly run broken, but
 the others are still merged.`;
 
-export function mergeCommand(finished: (exitCode: number) => void): Command {
+export function createMergeCommand(setExitCode: (exitCode: number) => void): Command {
   return new Command('merge')
     .description('join the shards of a nightly run: one index, one summary, one exit code')
     .argument('<dir...>', 'directories that `ordeal nightly --shard` wrote')
     .option('--out <dir>', 'directory for the merged pages and files', DEFAULT_OUT)
-    .option('--store <dir>', 'the results folder, which records earlier nightly runs', DEFAULT_STORE)
+    .option('--store <dir>', 'the results folder, which records earlier nightly runs', DEFAULT_RESULTS_FOLDER)
     .option(
       '--shards <n>',
       'expected number of shards; reports a broken nightly run even if all are missing',
-      countFlag,
+      parseShardCountFlag,
     )
     .option('--json', 'print the result as one JSON object')
     .addHelpText('after', formatExamples(EXAMPLES))
@@ -51,29 +51,34 @@ export function mergeCommand(finished: (exitCode: number) => void): Command {
     .action(async (directories: string[], flags: MergeFlags) => {
       if (directories.some((directory) => resolve(directory) === resolve(flags.out)))
         throw new InputError(`--out ${flags.out} is one of the directories to be joined: give another one`);
-      finished(await withSummary(flags.out, (onPrepared) => merge(directories, flags, onPrepared)));
+      setExitCode(await withErrorSummary(flags.out, (onPrepared) => runMerge(directories, flags, onPrepared)));
     });
 }
 
-function merge(directories: readonly string[], flags: MergeFlags, onPrepared: () => void): number {
+function runMerge(directories: readonly string[], flags: MergeFlags, onPrepared: () => void): number {
   const shards = readShards(directories, flags.shards ?? null);
   prepareOutputDirectory(flags.out);
   onPrepared();
-  const memory = openNightlyRunLog(flags.store, 'write');
+  const runLog = openNightlyRunLog(flags.store, 'write');
   try {
-    const merged = mergeShards(shards, (date) => memory.freshId(date), today());
+    const merged = mergeShards(shards, (date) => runLog.freshId(date), readUtcDate());
     copyShardFiles(shards, flags.out);
-    const night = importViolations(merged, flags);
-    const earlier = memory.list();
-    const page = startPublisher({ out: flags.out, earlier, nights: DEFAULT_LOOKBACK_RUNS, memory }).finish(night);
-    report(page, flags);
-    return nightlyExitCodeOf(night);
+    const nightlyRun = importViolations(merged, flags);
+    const earlierRuns = runLog.list();
+    const page = startPublisher({
+      out: flags.out,
+      earlier: earlierRuns,
+      nights: DEFAULT_LOOKBACK_RUNS,
+      memory: runLog,
+    }).finish(nightlyRun);
+    printNightlyRun(page, flags);
+    return nightlyExitCodeOf(nightlyRun);
   } finally {
-    memory.close();
+    runLog.close();
   }
 }
 
-function countFlag(text: string): number {
+function parseShardCountFlag(text: string): number {
   const count = /^\d{1,4}$/.test(text) ? Number(text) : 0;
   if (count < 1 || count > 1000) throw new InvalidArgumentError(`"${text}" is not a number of shards from 1 to 1000.`);
   return count;

@@ -7,7 +7,7 @@ import type { TrialOutcome } from '../history/trial-records.ts';
 import { pluralize } from '../reports/wording.ts';
 import { escapeToOneLine } from '../runtime/escape-invisible.ts';
 import { type PrunePlan, planPrune } from '../series/prune.ts';
-import { ageFlag, DEFAULT_STORE, outcomesFlag } from './flags/parsers.ts';
+import { DEFAULT_RESULTS_FOLDER, parseAgeFlag, parseOutcomesFlag } from './flags/parsers.ts';
 import { formatExamples, type HelpExample } from './output/help-text.ts';
 import { print, printJson } from './output/print.ts';
 
@@ -20,7 +20,7 @@ interface PruneFlags {
   readonly json?: boolean;
 }
 
-interface Pruned extends PrunePlan {
+interface PruneResult extends PrunePlan {
   readonly dryRun: boolean;
   readonly bytesBefore: number;
   readonly bytesAfter: number;
@@ -35,68 +35,70 @@ const HELP_NOTES = `
 A trial is deleted with its report and its nodes' files. Running trials, the last example of each failure and the
 records of nightly runs are kept.`;
 
-export function pruneCommand(finished: (exitCode: number) => void): Command {
+export function createPruneCommand(setExitCode: (exitCode: number) => void): Command {
   return new Command('prune')
     .description('delete old trials from the results folder and free their disk space')
     .requiredOption(
       '--older-than <age>',
       'delete trials that started at least this long ago, such as 30d or 12h',
-      ageFlag,
+      parseAgeFlag,
     )
-    .option('--outcome <names>', 'delete only trials with these outcomes', outcomesFlag)
+    .option('--outcome <names>', 'delete only trials with these outcomes', parseOutcomesFlag)
     .option('--last-examples', 'also delete the last example of a failure')
     .option('--dry-run', 'list the trials and delete nothing')
-    .option('--store <dir>', 'the results folder', DEFAULT_STORE)
+    .option('--store <dir>', 'the results folder', DEFAULT_RESULTS_FOLDER)
     .option('--json', 'print one JSON object')
     .addHelpText('after', formatExamples(EXAMPLES))
     .addHelpText('after', HELP_NOTES)
     .action(async (flags: PruneFlags) => {
-      const pruned = await prune(flags);
-      if (flags.json) printJson(pruned);
-      else print(asText(pruned));
-      finished(0);
+      const result = await pruneTrials(flags);
+      if (flags.json) printJson(result);
+      else print(formatPruneResult(result));
+      setExitCode(0);
     });
 }
 
-async function prune({
+async function pruneTrials({
   store: directory,
   olderThan,
   outcome,
   lastExamples,
   dryRun = false,
-}: PruneFlags): Promise<Pruned> {
-  // Open read-only first, so that a missing store is an error instead of being created.
+}: PruneFlags): Promise<PruneResult> {
+  // Open read-only first, so that a missing database is an error instead of being created.
   openResultsDatabase(directory, 'read').close();
-  const store = openResultsDatabase(directory, dryRun ? 'read' : 'write');
+  const database = openResultsDatabase(directory, dryRun ? 'read' : 'write');
   try {
-    const running = store.listAges().flatMap(({ id, state }) => (state === 'running' ? id : []));
-    const size = async () =>
+    const running = database.listAges().flatMap(({ id, state }) => (state === 'running' ? id : []));
+    const measureBytes = async () =>
       Object.values(await measureResultsFolder(directory, running)).reduce((sum, bytes) => sum + bytes);
-    const bytesBefore = await size();
-    const plan = planPrune(store, { olderThanMs: olderThan, outcomes: outcome, lastExamples }, Date.now());
+    const bytesBefore = await measureBytes();
+    const plan = planPrune(database, { olderThanMs: olderThan, outcomes: outcome, lastExamples }, Date.now());
     if (dryRun) return { dryRun, ...plan, bytesBefore, bytesAfter: bytesBefore };
     discardTrials(
-      store,
+      database,
       plan.deleted.map(({ trial }) => trial),
     );
-    return { dryRun, ...plan, bytesBefore, bytesAfter: await size() };
+    return { dryRun, ...plan, bytesBefore, bytesAfter: await measureBytes() };
   } finally {
-    store.close();
+    database.close();
   }
 }
 
-function asText({ dryRun, deleted, kept, bytesBefore, bytesAfter }: Pruned): string {
+function formatPruneResult({ dryRun, deleted, kept, bytesBefore, bytesAfter }: PruneResult): string {
   const trials = pluralize(deleted.length, 'trial');
   const lines = dryRun
     ? [
-        `would delete ${trials}; the results folder takes ${megabytes(bytesBefore)}`,
+        `would delete ${trials}; the results folder takes ${formatMegabytes(bytesBefore)}`,
         ...deleted.map(({ trial, outcome }) => `  ${(outcome ?? 'unfinished').padEnd(10)} ${trial}`),
       ]
-    : [`deleted ${trials}; the results folder went from ${megabytes(bytesBefore)} to ${megabytes(bytesAfter)}`];
+    : [
+        `deleted ${trials}; the results folder went from ${formatMegabytes(bytesBefore)} to ${formatMegabytes(bytesAfter)}`,
+      ];
   for (const { trial, why, failure } of kept)
     lines.push(`kept ${trial}: ${why === 'running' ? 'it is running' : `the last example of “${failure}”`}`);
   if (kept.some(({ why }) => why === 'last-example')) lines.push('--last-examples deletes last examples too');
   return `${lines.map(escapeToOneLine).join('\n')}\n`;
 }
 
-const megabytes = (bytes: number): string => `${(bytes / 1e6).toFixed(1)} MB`;
+const formatMegabytes = (bytes: number): string => `${(bytes / 1e6).toFixed(1)} MB`;

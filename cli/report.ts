@@ -8,8 +8,8 @@ import { describeUnknownName, InputError } from '../trial/input-error.ts';
 import { loadTrial } from '../trial/project/recorded.ts';
 import { loadTrialData, writeReport } from '../trial/trial-report.ts';
 import { judgeRecord } from '../trial/verdict/judge-record.ts';
-import { DEFAULT_STORE } from './flags/parsers.ts';
-import { complain, print } from './output/print.ts';
+import { DEFAULT_RESULTS_FOLDER } from './flags/parsers.ts';
+import { print, printProblem } from './output/print.ts';
 
 interface ReportFlags {
   readonly store: string;
@@ -18,7 +18,7 @@ interface ReportFlags {
 
 const FORMATS = ['html', 'svg', 'md'];
 
-export function reportCommand(finished: (exitCode: number) => void): Command {
+export function createReportCommand(setExitCode: (exitCode: number) => void): Command {
   return new Command('report')
     .description("regenerate a trial's report; judges the trial first if its recording was cut short")
     .argument('<trial>', 'name of a trial, a unique part of it, or "latest"')
@@ -27,35 +27,35 @@ export function reportCommand(finished: (exitCode: number) => void): Command {
       'html writes the page; svg and md print the proof of the violation, for an issue tracker',
       'html',
     )
-    .option('--store <dir>', 'the results folder', DEFAULT_STORE)
+    .option('--store <dir>', 'the results folder', DEFAULT_RESULTS_FOLDER)
     .action(async (reference: string, flags: ReportFlags) => {
       if (!FORMATS.includes(flags.format)) throw new InputError(describeUnknownName('format', flags.format, FORMATS));
-      // Open read-only first, so that a missing store is an error instead of being created.
+      // Open read-only first, so that a missing database is an error instead of being created.
       openResultsDatabase(flags.store, 'read').close();
-      const store = openResultsDatabase(flags.store, 'write');
+      const database = openResultsDatabase(flags.store, 'write');
       try {
-        const trial = store.getTrial(reference);
+        const trial = database.getTrial(reference);
         if (trial.state === 'running') throw new InputError(`trial ${trial.id} is still running`);
         if (trial.verdict === null) {
-          const loaded = await loadTrial(store, trial);
-          for (const { text } of loaded.changes) complain(text);
-          await judgeRecord(store, loaded.trial);
+          const loaded = await loadTrial(database, trial);
+          for (const { text } of loaded.changes) printProblem(text);
+          await judgeRecord(database, loaded.trial);
         }
         if (flags.format === 'svg' || flags.format === 'md') {
-          print(renderCore(loadTrialData(store, trial.id), flags.format));
-          finished(0);
+          print(renderCore(loadTrialData(database, trial.id), flags.format));
+          setExitCode(0);
           return;
         }
-        const { reportPath, reportError } = writeReport(store, trial.id);
+        const { reportPath, reportError } = writeReport(database, trial.id);
         if (reportPath === null) {
-          complain(`the report could not be rendered: ${reportError}`);
-          finished(exitCodeOf('broken'));
+          printProblem(`the report could not be rendered: ${reportError}`);
+          setExitCode(exitCodeOf('broken'));
           return;
         }
         print(`${reportPath}\n`);
-        finished(0);
+        setExitCode(0);
       } finally {
-        store.close();
+        database.close();
       }
     });
 }

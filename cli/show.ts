@@ -13,8 +13,8 @@ import { ordealCommand } from '../runtime/shell-quoting.ts';
 import { buildShrinkLinks } from '../trial/shrunk.ts';
 import { parseIntegerFlag } from '../trial/spec/flag-values.ts';
 import { listedTitle, loadTrialData } from '../trial/trial-report.ts';
-import { DEFAULT_STORE, storeWords } from './flags/parsers.ts';
-import { print, printJson, say } from './output/print.ts';
+import { buildStoreArgs, DEFAULT_RESULTS_FOLDER } from './flags/parsers.ts';
+import { print, printJson, printStderr } from './output/print.ts';
 
 interface ShowFlags {
   readonly store: string;
@@ -23,93 +23,100 @@ interface ShowFlags {
   readonly operations?: boolean;
 }
 
-export function showCommand(finished: (exitCode: number) => void): Command {
+export function createShowCommand(setExitCode: (exitCode: number) => void): Command {
   return new Command('show')
     .description('list the trials in the results folder, newest first, or print one of them')
     .argument('[trial]', 'name of a trial, a unique part of it, or "latest"')
-    .option('--store <dir>', 'the results folder', DEFAULT_STORE)
+    .option('--store <dir>', 'the results folder', DEFAULT_RESULTS_FOLDER)
     .option('--limit <n>', 'how many trials to list', parseIntegerFlag, 30)
     .option('--operations', "print the trial's operations, one JSON object per line")
     .option('--json', 'one JSON object per trial')
     .action((reference: string | undefined, flags: ShowFlags) => {
-      const store = openResultsDatabase(flags.store, 'read');
+      const database = openResultsDatabase(flags.store, 'read');
       try {
-        if (reference === undefined) list(store, flags);
-        else showOne(store, store.getTrial(reference), flags);
+        if (reference === undefined) printTrialList(database, flags);
+        else printTrialDetails(database, database.getTrial(reference), flags);
       } finally {
-        store.close();
+        database.close();
       }
-      finished(0);
+      setExitCode(0);
     });
 }
 
-function list(store: ResultsDatabase, flags: ShowFlags): void {
-  const trials = store.listTrials(flags.limit);
-  if (flags.json) for (const trial of trials) printJson({ ...trial, anomaly: listedTitle(store, trial) });
-  else print(foldedRows(store, trials));
-  if (trials.length === 0) say('no trials yet: `ordeal run` makes one\n');
+function printTrialList(database: ResultsDatabase, flags: ShowFlags): void {
+  const trials = database.listTrials(flags.limit);
+  if (flags.json) for (const trial of trials) printJson({ ...trial, anomaly: listedTitle(database, trial) });
+  else print(formatTrialRows(database, trials));
+  if (trials.length === 0) printStderr('no trials yet: `ordeal run` makes one\n');
 }
 
 /** A shrunk trial has no row of its own if its original is listed. */
-function foldedRows(store: ResultsDatabase, trials: readonly TrialRow[]): string {
-  const shrunkOf = (original: TrialRow): TrialRow[] =>
+function formatTrialRows(database: ResultsDatabase, trials: readonly TrialRow[]): string {
+  const findShrunkTrials = (original: TrialRow): TrialRow[] =>
     trials
       .slice(0, trials.indexOf(original))
       .filter((trial) => originalOf(trial) === original.id)
-      .flatMap((trial) => [trial, ...shrunkOf(trial)]);
-  const shrunk = new Map(trials.filter(({ outcome }) => outcome === 'violation').map((one) => [one, shrunkOf(one)]));
-  const folded = new Set([...shrunk.values()].flat());
+      .flatMap((trial) => [trial, ...findShrunkTrials(trial)]);
+  const shrunkByOriginal = new Map(
+    trials.filter(({ outcome }) => outcome === 'violation').map((trial) => [trial, findShrunkTrials(trial)]),
+  );
+  const folded = new Set([...shrunkByOriginal.values()].flat());
   const lines = trials
     .filter((trial) => !folded.has(trial))
-    .map((trial) => [row(store, trial), ...(shrunk.get(trial) ?? []).map(({ id }) => `shrunk to ${id}`)].join('; '));
+    .map((trial) =>
+      [formatTrialRow(database, trial), ...(shrunkByOriginal.get(trial) ?? []).map(({ id }) => `shrunk to ${id}`)].join(
+        '; ',
+      ),
+    );
   return lines.map((line) => `${line}\n`).join('');
 }
 
-function row(store: ResultsDatabase, trial: TrialRow): string {
+function formatTrialRow(database: ResultsDatabase, trial: TrialRow): string {
   const cells = [
     (trial.outcome ?? trial.state).padEnd(10),
     trial.id.padEnd(44),
     (formatSystemLabel(trial.system, trial.provenance.systemName) ?? '').padEnd(16),
     (trial.world ?? '').padEnd(10),
     (trial.durationNs === null || trial.workload === null ? '' : formatDuration(trial.durationNs)).padStart(8),
-    ` ${listedTitle(store, trial) ?? ''}`,
+    ` ${listedTitle(database, trial) ?? ''}`,
   ];
   return escapeToOneLine(cells.join(' ').trimEnd());
 }
 
-function showOne(store: ResultsDatabase, trial: TrialRow, flags: ShowFlags): void {
+function printTrialDetails(database: ResultsDatabase, trial: TrialRow, flags: ShowFlags): void {
   if (flags.operations) {
-    for (const operation of store.readOperations(trial.id)) printJson(operation);
+    for (const operation of database.readOperations(trial.id)) printJson(operation);
     return;
   }
-  const change = describeHistoryChange(store, trial);
+  const change = describeHistoryChange(database, trial);
   if (flags.json) {
-    const operations = store.countOperations(trial.id);
+    const operations = database.countOperations(trial.id);
     printJson({ ...trial, operations, changed: change !== null });
     return;
   }
-  print(`${row(store, trial)}\n`);
+  print(`${formatTrialRow(database, trial)}\n`);
   if (change !== null) print(`  CHANGED    ${change}\n`);
   if (trial.verdict === null)
     print(
-      `  not judged yet; \`${ordealCommand('report', trial.id, ...storeWords(flags.store))}\` judges what was recorded\n`,
+      `  not judged yet; \`${ordealCommand('report', trial.id, ...buildStoreArgs(flags.store))}\` judges what was recorded\n`,
     );
   else
     print(
-      `  ${escapeToOneLine(appendTestedSystem(describeTrialVerdict(loadTrialData(store, trial.id)), describeTrialSystem(trial)))}\n`,
+      `  ${escapeToOneLine(appendTestedSystem(describeTrialVerdict(loadTrialData(database, trial.id)), describeTrialSystem(trial)))}\n`,
     );
-  for (const { text } of buildShrinkLinks(store, trial)) print(`  ${escapeToOneLine(text)}\n`);
-  print(`  operations ${store.countOperations(trial.id)}\n`);
+  for (const { text } of buildShrinkLinks(database, trial)) print(`  ${escapeToOneLine(text)}\n`);
+  print(`  operations ${database.countOperations(trial.id)}\n`);
   for (const fault of faultPeriodsOf({
     trial,
-    faults: store.readFaults(trial.id),
-    nodeEvents: store.readNodeEvents(trial.id),
+    faults: database.readFaults(trial.id),
+    nodeEvents: database.readNodeEvents(trial.id),
   })) {
     const from = (fault.startedAt / 1e9).toFixed(2).padStart(7);
     const to = fault.endedAt === null ? '   …' : (fault.endedAt / 1e9).toFixed(2).padStart(7);
-    const proof = fault.bit ? '' : fault.endedAt === null ? '  (still in force)' : '  (no effect seen)';
-    print(`  ${from} to ${to} s  ${escapeToOneLine(fault.words)}${proof}\n`);
+    // `bit` is true if the fault was seen to take effect.
+    const effectNote = fault.bit ? '' : fault.endedAt === null ? '  (still in force)' : '  (no effect seen)';
+    print(`  ${from} to ${to} s  ${escapeToOneLine(fault.words)}${effectNote}\n`);
   }
   print(`  spec       ${JSON.stringify({ ...(trial.spec as object), schedule: undefined })}\n`);
-  if (trial.reportPath !== null) print(`  report     ${store.directory}/${trial.reportPath}\n`);
+  if (trial.reportPath !== null) print(`  report     ${database.directory}/${trial.reportPath}\n`);
 }

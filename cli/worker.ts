@@ -5,13 +5,13 @@ import { escapeToOneLine } from '../runtime/escape-invisible.ts';
 import type { OptionOverrides } from '../trial/project/project.ts';
 import { FILE_ROLES } from '../trial/spec/definitions.ts';
 import { parseSettingFlag } from '../trial/spec/flag-values.ts';
-import { onEnding } from './ending.ts';
-import { type AllowFlags, allowedByRole, allowOption } from './flags/allow.ts';
-import { withRenamed } from './flags/deprecated.ts';
-import { threadsFlag } from './flags/parsers.ts';
-import { configOption } from './flags/project.ts';
+import { type AllowFlags, createAllowOption, groupAllowedByRole } from './flags/allow.ts';
+import { addRenamedOption } from './flags/deprecated.ts';
+import { parseThreadsFlag } from './flags/parsers.ts';
+import { createConfigOption } from './flags/project.ts';
 import { formatExamples, type HelpExample } from './output/help-text.ts';
-import { say } from './output/print.ts';
+import { printStderr } from './output/print.ts';
+import { onShutdownRequest } from './shutdown.ts';
 
 interface WorkerFlags extends AllowFlags {
   readonly config?: string;
@@ -36,21 +36,21 @@ A worker runs only the files that its own configuration or flags name. If \`orde
 or --workload, allow exactly those. A worker runs until it is stopped, and then returns its unfinished jobs to the
 queue. The Redis password is read from ORDEAL_QUEUE_PASSWORD.`;
 
-export function workerCommand(finished: (exitCode: number) => void): Command {
+export function createWorkerCommand(setExitCode: (exitCode: number) => void): Command {
   const command = new Command('worker')
     .description('run trials for hunts and nightly runs that other machines put on a queue')
     .requiredOption('--queue <url>', 'the Redis server of the queue: redis://host:port, or rediss:// for TLS')
-    .addOption(configOption());
-  for (const role of FILE_ROLES) withRenamed(command, allowOption(role, 'jobs'), `--${role}`);
-  const texts = new Option(
+    .addOption(createConfigOption());
+  for (const role of FILE_ROLES) addRenamedOption(command, createAllowOption(role, 'jobs'), `--${role}`);
+  const allowSetOption = new Option(
     '--allow-set <name=value>',
     "a value that jobs may set for one of the system's free-text options; repeatable",
   );
-  return withRenamed(command, texts.argParser(parseSettingFlag), '--set')
+  return addRenamedOption(command, allowSetOption.argParser(parseSettingFlag), '--set')
     .option(
       '--threads <n>',
       'the most trials of a hunt to run at once (default: as many as the machine can handle)',
-      threadsFlag,
+      parseThreadsFlag,
     )
     .addHelpText('after', formatExamples(EXAMPLES))
     .addHelpText('after', HELP_NOTES)
@@ -58,12 +58,12 @@ export function workerCommand(finished: (exitCode: number) => void): Command {
       // Loaded here, so that the list of commands does not wait for BullMQ.
       const { runProjectWorker } = await import('../series/queue/assignments.ts');
       const interrupt = new AbortController();
-      const stopListening = onEnding(() => interrupt.abort());
-      const tell = (text: string): void => say(`${escapeToOneLine(text)}\n`);
+      const stopListening = onShutdownRequest(() => interrupt.abort());
+      const notify = (text: string): void => printStderr(`${escapeToOneLine(text)}\n`);
       await runProjectWorker(
-        { ...flags, ...allowedByRole(flags), set: flags.allowSet },
-        { url: flags.queue, signal: interrupt.signal, notify: tell },
+        { ...flags, ...groupAllowedByRole(flags), set: flags.allowSet },
+        { url: flags.queue, signal: interrupt.signal, notify },
       ).finally(stopListening);
-      finished(0);
+      setExitCode(0);
     });
 }

@@ -11,7 +11,7 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import * as checker from '../checker/porcupine-ts/src/index.ts';
-import { commandsIn, programFor } from '../cli/main.ts';
+import { buildProgram, listCommands } from '../cli/main.ts';
 import type { Operation } from '../history/operation.ts';
 import * as ordeal from '../index.ts';
 import { compiledPath, ordealDirectory } from '../runtime/compiled.ts';
@@ -162,7 +162,7 @@ export function testFlags(data: string): void {
   it.each(listsIn(data, 'flags.txt').filter(([, flags]) => flags.length > 0))(
     '%s has lost no flag',
     async (name, flags) => {
-      const commands = new Map(commandsIn(await programFor(name.split(' '), () => {}), 'ordeal'));
+      const commands = new Map(listCommands(await buildProgram(name.split(' '), () => {}), 'ordeal'));
       // A flag may be hidden from the help, or be a second spelling of another.
       const accepted = commands.get(`ordeal ${name}`)?.options.flatMap(({ long, short }) => [long, short]);
       expect(flags.filter((flag) => !accepted?.includes(flag))).toEqual([]);

@@ -2,7 +2,7 @@
 
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { OFFERED_MODELS } from '../checker/models/registry.ts';
-import { commandsIn, programFor } from '../cli/main.ts';
+import { buildProgram, listCommands } from '../cli/main.ts';
 import { parseSpec } from '../trial/spec/spec.ts';
 import { runService, scratchStore, stopAndRemove } from './service/running.ts';
 
@@ -61,7 +61,7 @@ const JUDGED_BY =
 
 describe('the public interface of version 0.1.0', () => {
   it.each(Object.entries(COMMANDS))('ordeal %s has its flags', async (command, flags) => {
-    const commands = new Map(commandsIn(await programFor(command.split(' '), () => {}), 'ordeal'));
+    const commands = new Map(listCommands(await buildProgram(command.split(' '), () => {}), 'ordeal'));
     // Help may hide an old spelling.
     const offered = new Set(commands.get(`ordeal ${command}`)?.options.map(({ long }) => long));
     expect(flags.split(' ').filter((flag) => !offered.has(flag))).toEqual([]);

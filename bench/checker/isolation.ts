@@ -12,7 +12,7 @@ import { fileURLToPath } from 'node:url';
 import { checkFiles } from '../../checker/files/check-files.ts';
 import { runLoad } from '../../checker/isolation/bench/list-append-load.ts';
 import { checkIsolation, HistoryBuilder } from '../../checker/isolation/src/index.ts';
-import { checkedFileJson } from '../../cli/check/json.ts';
+import { buildCheckedFileJson } from '../../cli/check/json.ts';
 import { writeListAppend } from './history-files.ts';
 
 const [part = '1000000', ...rest] = process.argv.slice(2);
@@ -71,7 +71,10 @@ function judge(transactions: number, clients: number): void {
 async function check(file: string): Promise<void> {
   const measured = stopwatch();
   for await (const checked of checkFiles([file], { onlyVerdict: true })) {
-    const { outcome, strongest } = checkedFileJson(checked) as { readonly outcome: string; readonly strongest: string };
+    const { outcome, strongest } = buildCheckedFileJson(checked) as {
+      readonly outcome: string;
+      readonly strongest: string;
+    };
     console.log(`from the file to the verdict: ${measured().text}, ${outcome}, ${strongest}`);
   }
 }

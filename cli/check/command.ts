@@ -1,4 +1,7 @@
-/** `ordeal check`: judge histories recorded elsewhere. */
+/**
+ * `ordeal check`: runs the checker on history files that were recorded elsewhere, prints a verdict for each, and
+ * optionally writes HTML reports.
+ */
 
 import { statSync } from 'node:fs';
 import { basename, join } from 'node:path';
@@ -22,13 +25,13 @@ import { CHECK_MEMORY_MB, CHECK_TIME_MS, formatCheckCommand } from '../../trial/
 import { describeUnknownName, InputError } from '../../trial/input-error.ts';
 import { joinRepeatedFlag, parseDurationFlag } from '../../trial/spec/flag-values.ts';
 import { createWriteError, writeAtomically } from '../../trial/write-file.ts';
-import { type JudgeFlags, judgingFor, withJudgeFlags } from '../flags/checker.ts';
-import { withRenamed } from '../flags/deprecated.ts';
-import { columnsFlag, jsonFlag, positiveDurationFlag, positiveFlag } from '../flags/parsers.ts';
+import { addJudgeFlags, type JudgeFlags, resolveJudgeFlags } from '../flags/checker.ts';
+import { addRenamedOption } from '../flags/deprecated.ts';
+import { parseColumnsFlag, parseJsonFlag, parsePositiveDurationFlag, parsePositiveFlag } from '../flags/parsers.ts';
 import { formatExamples, type HelpExample } from '../output/help-text.ts';
-import { complain, print, printJson, say } from '../output/print.ts';
-import { explanationOf } from './explain.ts';
-import { checkedFileJson } from './json.ts';
+import { print, printJson, printProblem, printStderr } from '../output/print.ts';
+import { explainFileReading } from './explain.ts';
+import { buildCheckedFileJson } from './json.ts';
 
 interface CheckFlags extends JudgeFlags {
   readonly format: string;
@@ -69,12 +72,12 @@ Without --join, each file is judged separately. The worst outcome sets the exit 
 file that can't be read, or a report that can't be written), unknown (2), vacuous (3), pass (0). In a folder, files that
 are not histories are listed as skipped. An unreadable file counts as broken if its name or content suggests a history.`;
 
-export function checkCommand(finished: (exitCode: number) => void): Command {
+export function createCheckCommand(setExitCode: (exitCode: number) => void): Command {
   const formats = FORMATS.map(({ name, summary }) => `  ${name.padEnd(15)} ${summary}`).join('\n');
   const models = OFFERED_MODELS.map(
     ({ name, summary, conventions }) => `  ${name.padEnd(15)} ${summary}\n${' '.repeat(18)}${conventions}`,
   ).join('\n');
-  const command = withJudgeFlags(new Command('check'))
+  const command = addJudgeFlags(new Command('check'))
     .description('judge histories that were recorded elsewhere: Jepsen, Knossos, Porcupine, or our own NDJSON')
     .argument('<file...>', 'files or folders; - is standard input')
     .option('--join', 'judge all files together as one run; their times must come from one clock')
@@ -82,7 +85,7 @@ export function checkCommand(finished: (exitCode: number) => void): Command {
       '--initial <json>',
       'initial value of registers, keys, counters or accounts: one value for all, or {"x":0,"y":10} per key; ' +
         'for a set or queue, a list; for a semaphore, its permits',
-      jsonFlag,
+      parseJsonFlag,
     )
     .addOption(
       new Option('--total <amount>', 'for a bank: the sum of all balances (default: what the reads find)').conflicts(
@@ -97,7 +100,7 @@ export function checkCommand(finished: (exitCode: number) => void): Command {
       '--columns <names>',
       'field names in a table or in JSON: process=client,f=op,start=sent; also key, value, result and end; ' +
         'and what a status means: info=gave_up:true (or ok, fail, absent, refused), ignore=cached',
-      columnsFlag,
+      parseColumnsFlag,
     )
     .addOption(
       new Option(
@@ -117,12 +120,12 @@ export function checkCommand(finished: (exitCode: number) => void): Command {
     '--budget <duration>',
     'time limit for each file; beyond it the verdict is unknown. Reading the file is never cut short',
   )
-    .argParser(positiveDurationFlag)
+    .argParser(parsePositiveDurationFlag)
     .default(CHECK_TIME_MS, `${CHECK_TIME_MS / 1000}s`);
-  withRenamed(command, budget, '--time')
-    .option('--memory <mb>', 'memory limit for the search tables, in MB', positiveFlag, CHECK_MEMORY_MB)
+  addRenamedOption(command, budget, '--time')
+    .option('--memory <mb>', 'memory limit for the search tables, in MB', parsePositiveFlag, CHECK_MEMORY_MB)
     .option('--explain', 'also print how each file was read, and the flags that change it');
-  return withRenamed(
+  return addRenamedOption(
     command,
     new Option('--out <dir>', 'write an HTML report per file into this directory'),
     '--report',
@@ -134,14 +137,14 @@ export function checkCommand(finished: (exitCode: number) => void): Command {
     )
     .addHelpText('after', formatExamples(EXAMPLES))
     .addHelpText('after', HELP_NOTES)
-    .action(async (files: string[], flags: CheckFlags) => finished(await check({ ...flags, files })));
+    .action(async (files: string[], flags: CheckFlags) => setExitCode(await runCheck({ ...flags, files })));
 }
 
-async function check(flags: CheckFlags): Promise<number> {
+async function runCheck(flags: CheckFlags): Promise<number> {
   const { model, workload, expect, consistencyModels, config, initial, budget, memory, holdTime, ...settings } = flags;
   if (flags.total !== undefined && parseDecimal(flags.total) === null)
     throw new InputError(`--total must be a number, not "${flags.total}"`);
-  const { options } = await judgingFor(
+  const { options } = await resolveJudgeFlags(
     {
       model,
       workload,
@@ -160,11 +163,11 @@ async function check(flags: CheckFlags): Promise<number> {
   if (!formats.includes(flags.format)) throw new InputError(describeUnknownName('format', flags.format, formats));
   if (flags.out !== undefined) makeReportDirectory(flags.out);
   const outcomes: CheckedFile['outcome'][] = [];
-  const written = new Set<string>();
+  const reportNames = new Set<string>();
   const skipped: string[] = [];
   const onSkipped = (path: string, reason: string): void => {
     skipped.push(path);
-    say(`skipped ${escapeToOneLine(reason)}\n`);
+    printStderr(`skipped ${escapeToOneLine(reason)}\n`);
   };
   const onlyVerdict = flags.out === undefined;
   const clientsByFile: string[][] = [];
@@ -175,63 +178,70 @@ async function check(flags: CheckFlags): Promise<number> {
       onSkipped,
       onlyVerdict,
     })) {
-      const isAlone = flags.files.length === 1 && checked.file === flags.files[0];
-      if (!isAlone && checked.operations.length > 0) clientsByFile.push(clientsOf(checked));
+      const isOnlyFile = flags.files.length === 1 && checked.file === flags.files[0];
+      if (!isOnlyFile && checked.operations.length > 0) clientsByFile.push(clientsOf(checked));
       outcomes.push(checked.outcome);
-      if (flags.json) printJson({ ...checkedFileJson(checked), ...(flags.explain && { reading: checked.reading }) });
-      else print((flags.explain ? explanationOf(checked, flags.join === true) : '') + describe(checked, flags));
+      if (flags.json)
+        printJson({ ...buildCheckedFileJson(checked), ...(flags.explain && { reading: checked.reading }) });
+      else
+        print(
+          (flags.explain ? explainFileReading(checked, flags.join === true) : '') + formatCheckedFile(checked, flags),
+        );
       if (flags.out !== undefined && checked.verdict !== null)
-        if (!(await writeFileReport(flags.out, checked, flags, written))) outcomes.push('broken');
+        if (!(await writeFileReport(flags.out, checked, flags, reportNames))) outcomes.push('broken');
     }
   } catch (error) {
     if (error instanceof HistoryError) throw new InputError(error.message);
     throw error;
   }
   if (skipped.length > 0)
-    complain(
+    printProblem(
       `${skipped.length} ${skipped.length === 1 ? 'file was' : 'files were'} skipped: not recognised as a history; pass a file by name to check it anyway`,
     );
-  if (lookLikeOneRun(clientsByFile))
-    complain('each file has clients of its own and was judged alone; if they recorded one run, pass --join');
-  if (outcomes.length === 0) complain('there was no history among these files');
+  if (isLikelyOneRun(clientsByFile))
+    printProblem('each file has clients of its own and was judged alone; if they recorded one run, pass --join');
+  if (outcomes.length === 0) printProblem('there was no history among these files');
   return exitCodeOf(worstOf(outcomes));
 }
 
 const clientsOf = ({ operations, notation }: CheckedFile): string[] =>
   [...new Set(operations.map(({ process }) => process))].map((process) => clientNameOf(process, notation));
 
-function lookLikeOneRun(clientsByFile: readonly (readonly string[])[]): boolean {
+/** Files probably belong to one run if each has a single client, or if no client appears in two of them. */
+function isLikelyOneRun(clientsByFile: readonly (readonly string[])[]): boolean {
   const all = clientsByFile.flat();
   return clientsByFile.length > 1 && (all.length === clientsByFile.length || new Set(all).size === all.length);
 }
 
-function describe(checked: CheckedFile, flags: CheckFlags): string {
+function formatCheckedFile(checked: CheckedFile, flags: CheckFlags): string {
   const { file, outcome, ops, ms, model, format, error, notes } = checked;
   if (error !== null) return `${outcome.padEnd(10)} ${escapeToOneLine(error)}\n`;
-  const data = asTrial(outcome === 'pass' ? { ...checked, operations: [] } : checked, flags, {});
+  const data = buildTrialData(outcome === 'pass' ? { ...checked, operations: [] } : checked, flags, {});
   const sentence =
     data === null || outcome === 'pass' ? '' : `\n           ${escapeToOneLine(describeTrialVerdict(data))}`;
   // For an unknown outcome, the verdict sentence already says what is undecided.
-  const held = data === null || outcome === 'unknown' ? null : describeConsistencyLevels(data.verdict, data);
-  const levels = held === null ? '' : `\n           ${escapeToOneLine(capitalize(held))}.`;
+  const levelsText = data === null || outcome === 'unknown' ? null : describeConsistencyLevels(data.verdict, data);
+  const levels = levelsText === null ? '' : `\n           ${escapeToOneLine(capitalize(levelsText))}.`;
   // Don't repeat reasons that the verdict sentence already includes.
-  const isTold = outcome !== 'pass' && (outcome !== 'violation' || checked.verdict?.anomalies.length === 0);
-  const reasons = isTold ? [] : (checked.verdict?.reasons ?? []);
-  const asides = [...notes, ...reasons].map((note) => `\n           note: ${escapeToOneLine(note)}`).join('');
-  return `${outcome.padEnd(10)} ${escapeToOneLine(file)}  (${ops} operations, ${model}, ${format}, ${ms} ms)${sentence}${levels}${asides}\n`;
+  const areReasonsInSentence =
+    outcome !== 'pass' && (outcome !== 'violation' || checked.verdict?.anomalies.length === 0);
+  const reasons = areReasonsInSentence ? [] : (checked.verdict?.reasons ?? []);
+  const noteLines = [...notes, ...reasons].map((note) => `\n           note: ${escapeToOneLine(note)}`).join('');
+  return `${outcome.padEnd(10)} ${escapeToOneLine(file)}  (${ops} operations, ${model}, ${format}, ${ms} ms)${sentence}${levels}${noteLines}\n`;
 }
 
-function asTrial(checked: CheckedFile, flags: CheckFlags, from: ReportProvenance): TrialData | null {
+/** Presents a checked file as a trial, which is what the report code takes. Returns null if it was not judged. */
+function buildTrialData(checked: CheckedFile, flags: CheckFlags, provenance: ReportProvenance): TrialData | null {
   if (checked.verdict?.judging === undefined) return null;
   const { format, tuples, columns } = flags;
-  const how = { ...checked.verdict.judging, format, tuples, columns };
-  const command = formatCheckCommand(flags.join ? flags.files : checked.file, how, flags.config);
+  const checkOptions = { ...checked.verdict.judging, format, tuples, columns };
+  const command = formatCheckCommand(flags.join ? flags.files : checked.file, checkOptions, flags.config);
   const expect =
     checked.outcome === 'unknown' ? 'may reach a verdict with a larger --budget or more --memory' : 'the same verdict';
-  const repeat = [{ name: 'check' as const, command, expect }];
+  const reproCommands = [{ name: 'check' as const, command, expect }];
   const { file, operations, verdict, notes, notation, placeOf } = checked;
   return {
-    ...trialOfHistory(basename(file), operations, verdict, from, repeat, notes, notation),
+    ...trialOfHistory(basename(file), operations, verdict, provenance, reproCommands, notes, notation),
     ...(placeOf && { placeOf }),
   };
 }
@@ -254,25 +264,25 @@ async function writeFileReport(
   directory: string,
   checked: CheckedFile,
   flags: CheckFlags,
-  taken: Set<string>,
+  usedNames: Set<string>,
 ): Promise<boolean> {
   // Loaded only here, because most checks write no report.
   const { renderReport } = await import('../../reports/trial/report.ts');
   const { collectProvenance } = await import('../../trial/provenance.ts');
-  const data = asTrial(checked, flags, { ...collectProvenance() });
+  const data = buildTrialData(checked, flags, { ...collectProvenance() });
   if (data === null) return true;
   const name = checked.file === STANDARD_INPUT ? 'standard-input' : basename(checked.file);
-  let free = name;
-  for (let i = 2; taken.has(free); i++) free = `${name}-${i}`;
-  taken.add(free);
-  const path = join(directory, `${free}.html`);
+  let uniqueName = name;
+  for (let i = 2; usedNames.has(uniqueName); i++) uniqueName = `${name}-${i}`;
+  usedNames.add(uniqueName);
+  const path = join(directory, `${uniqueName}.html`);
   try {
     writeAtomically(path, renderReport(data), 'give --out another folder');
-    say(`report  ${escapeToOneLine(path)}\n`);
+    printStderr(`report  ${escapeToOneLine(path)}\n`);
     return true;
   } catch (error) {
     const why = error instanceof Error ? error.message : String(error);
-    complain(`the report ${path} could not be rendered or written: ${why}`);
+    printProblem(`the report ${path} could not be rendered or written: ${why}`);
     return false;
   }
 }

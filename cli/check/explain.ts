@@ -1,4 +1,7 @@
-/** `ordeal check --explain`: what the reader understood of a file, each line with the flag that changes it. */
+/**
+ * `ordeal check --explain`: prints how a history file was interpreted (format, columns, time unit, model), each line
+ * with the flag that overrides it.
+ */
 
 import type { CheckedFile } from '../../checker/files/checked-file.ts';
 import { shortName } from '../../history/formats/dialect/columns.ts';
@@ -8,7 +11,20 @@ import type { FileClock } from '../../history/notation.ts';
 import { formatCount } from '../../reports/wording.ts';
 import { escapeToOneLine } from '../../runtime/escape-invisible.ts';
 
-type Row = readonly [topic: string, understood: string, flag?: string];
+interface Row {
+  readonly topic: string;
+  readonly interpretation: string;
+  /** The flag that changes the interpretation, or an empty string. */
+  readonly flag: string;
+}
+
+const createRow = (topic: string, interpretation: string, flag = ''): Row => ({
+  topic,
+  interpretation: escapeToOneLine(interpretation),
+  flag,
+});
+
+const FUNCTIONS_SHOWN_MAX = 10;
 
 const SYNTAXES: { readonly [syntax in FileReading['syntax']]: string } = {
   EDN: 'EDN',
@@ -33,63 +49,78 @@ const PACKINGS: { readonly [packing in FileReading['shape']['packing']]: string 
   arguments: 'lists of arguments',
   'key and arguments': 'lists of the key and the arguments',
 };
-const UNITS = new Map(['nanoseconds', 'microseconds', 'milliseconds', 'seconds'].map((name, at) => [1000 ** at, name]));
+const UNIT_NAMES_BY_NS = new Map(
+  ['nanoseconds', 'microseconds', 'milliseconds', 'seconds'].map((name, power) => [1000 ** power, name]),
+);
 /** Shown if the file has them. */
 const OTHER_FIELDS = ['type', 'expected', 'result', 'outcome', 'error', 'failed', 'node', 'final'] as const;
 
-export function explanationOf(checked: CheckedFile, isJoined: boolean): string {
+export function explainFileReading(checked: CheckedFile, isJoined: boolean): string {
   if (checked.reading === undefined) return '';
-  const rows = rowsOf(checked, checked.reading).map(([topic, understood, flag]) => [
-    topic,
-    escapeToOneLine(understood),
-    flag ?? '',
-  ]);
-  const width = Math.max(...rows.map(([, understood = '', flag]) => (flag === '' ? 0 : understood.length)));
-  const lines = rows.map(([topic = '', understood = '', flag]) =>
-    `  ${topic.padEnd(9)}${understood.padEnd(width)}   ${flag}`.trimEnd(),
+  const rows = buildRows(checked, checked.reading);
+  const width = Math.max(...rows.map(({ interpretation, flag }) => (flag === '' ? 0 : interpretation.length)));
+  const lines = rows.map(({ topic, interpretation, flag }) =>
+    `  ${topic.padEnd(9)}${interpretation.padEnd(width)}   ${flag}`.trimEnd(),
   );
   return `${isJoined && checked.error === null ? 'The first file of ' : ''}${escapeToOneLine(checked.file)} is read as follows:\n${lines.join('\n')}\n`;
 }
 
-function rowsOf({ format, model, notation, operations, error }: CheckedFile, reading: FileReading): Row[] {
+function buildRows({ format, model, notation, operations, error }: CheckedFile, reading: FileReading): Row[] {
   const { fields, shape, ignoredFields, ignored, used } = reading;
-  const named = (field: RecordField): string | undefined => fields[field]?.map((name) => `"${name}"`).join(' or ');
-  const flag = (...some: RecordField[]): string =>
-    reading.syntax.endsWith('rows') ? '' : `--columns ${some.map((field) => `${shortName(field)}=NAME`).join(',')}`;
-  const times = (['time', 'invokedAt', 'completedAt', 'duration'] as const).flatMap((field) =>
-    field in fields ? [[field, `${field === 'time' ? '' : `${shortName(field)} `}${named(field)}`] as const] : [],
+  const formatColumnNames = (field: RecordField): string | undefined =>
+    fields[field]?.map((name) => `"${name}"`).join(' or ');
+  const formatColumnsFlag = (...recordFields: RecordField[]): string =>
+    reading.syntax.endsWith('rows')
+      ? ''
+      : `--columns ${recordFields.map((field) => `${shortName(field)}=NAME`).join(',')}`;
+  const timeFields = (['time', 'invokedAt', 'completedAt', 'duration'] as const).filter((field) => field in fields);
+  const timeColumns = timeFields.map(
+    (field) => `${field === 'time' ? '' : `${shortName(field)} `}${formatColumnNames(field)}`,
   );
-  const isInValue = shape.packing === 'tuple' || shape.packing === 'key and arguments';
-  const time = notation?.traits?.timeless || times.length === 0 ? 'none' : times.map(([, text]) => text).join(', ');
-  const functions = [...new Set(operations.map(({ f }) => f))].slice(0, 10).join(', ');
+  const isKeyInValue = shape.packing === 'tuple' || shape.packing === 'key and arguments';
+  const time = notation?.traits?.timeless || timeFields.length === 0 ? 'none' : timeColumns.join(', ');
+  const functions = [...new Set(operations.map(({ f }) => f))].slice(0, FUNCTIONS_SHOWN_MAX).join(', ');
   return [
-    ['format', `${SYNTAXES[reading.syntax]}${format === null ? '' : ` (${format})`}`, '--format'],
-    ['record', RECORDS[reading.records]],
-    ['client', named('process') ?? 'none', flag('process')],
-    ['function', named('f') ?? named('type') ?? 'shown by the value', flag('f')],
-    ['key', isInValue ? 'the first item of the value' : (named('key') ?? 'none'), flag('key')],
-    [
+    createRow('format', `${SYNTAXES[reading.syntax]}${format === null ? '' : ` (${format})`}`, '--format'),
+    createRow('record', RECORDS[reading.records]),
+    createRow('client', formatColumnNames('process') ?? 'none', formatColumnsFlag('process')),
+    createRow(
+      'function',
+      formatColumnNames('f') ?? formatColumnNames('type') ?? 'shown by the value',
+      formatColumnsFlag('f'),
+    ),
+    createRow(
+      'key',
+      isKeyInValue ? 'the first item of the value' : (formatColumnNames('key') ?? 'none'),
+      formatColumnsFlag('key'),
+    ),
+    createRow(
       'value',
-      `${named('value') ?? 'none'}, ${PACKINGS[shape.packing]}${shape.versions ? ', with versions' : ''}`,
-      [flag('value') || [], shape.packing === 'tuple' ? '--no-tuples' : '--tuples'].flat().join(', '),
-    ],
-    [
+      `${formatColumnNames('value') ?? 'none'}, ${PACKINGS[shape.packing]}${shape.versions ? ', with versions' : ''}`,
+      [formatColumnsFlag('value') || [], shape.packing === 'tuple' ? '--no-tuples' : '--tuples'].flat().join(', '),
+    ),
+    createRow(
       'time',
-      `${time}${time === 'none' || notation === undefined ? '' : `, ${unitOf(notation.clock)}`}`,
-      flag(...(times.length > 0 ? times.map(([field]) => field) : (['time'] as const))),
-    ],
-    ...OTHER_FIELDS.flatMap((field): Row[] => (field in fields ? [[field, named(field) ?? '', flag(field)]] : [])),
-    ...(ignoredFields.length === 0 ? [] : [['unused', ignoredFields.map((name) => `"${name}"`).join(', ')] as const]),
-    ...(model === null ? [] : [['model', `${model}, for ${functions}`, '--model'] as const]),
-    ['read', `${formatCount(used)} ${used === 1 ? 'record' : 'records'}${error === null ? '' : ' before the error'}`],
-    ...ignored.map(
-      ({ what, count: times, firstLine }): Row => ['ignored', `${what}: ${times}, the first on line ${firstLine}`],
+      `${time}${time === 'none' || notation === undefined ? '' : `, ${describeTimeUnit(notation.clock)}`}`,
+      timeFields.length > 0 ? formatColumnsFlag(...timeFields) : formatColumnsFlag('time'),
+    ),
+    ...OTHER_FIELDS.filter((field) => field in fields).map((field) =>
+      createRow(field, formatColumnNames(field) ?? '', formatColumnsFlag(field)),
+    ),
+    ...(ignoredFields.length === 0 ? [] : [createRow('unused', ignoredFields.map((name) => `"${name}"`).join(', '))]),
+    ...(model === null ? [] : [createRow('model', `${model}, for ${functions}`, '--model')]),
+    createRow(
+      'read',
+      `${formatCount(used)} ${used === 1 ? 'record' : 'records'}${error === null ? '' : ' before the error'}`,
+    ),
+    ...ignored.map(({ what, count, firstLine }) =>
+      createRow('ignored', `${what}: ${count}, the first on line ${firstLine}`),
     ),
   ];
 }
 
-function unitOf(clock: FileClock | undefined): string {
+function describeTimeUnit(clock: FileClock | undefined): string {
   if (clock?.style === 'time') return 'as times of day';
-  const unit = clock === undefined ? 1 : clock.unitNs;
-  return `in ${UNITS.get(unit ?? 0) ?? 'an unknown unit'}`;
+  const unitNs = clock === undefined ? 1 : clock.unitNs;
+  return `in ${UNIT_NAMES_BY_NS.get(unitNs ?? 0) ?? 'an unknown unit'}`;
 }

@@ -4,20 +4,21 @@
  */
 
 import { CommanderError } from 'commander';
-import { tellFailure } from '../failure.ts';
+import { reportFatalError } from '../fatal-error.ts';
 import { needsProject } from '../flags/checker.ts';
-import { checkCommand } from './command.ts';
+import { createCheckCommand } from './command.ts';
 
 /**
  * Returns the exit code. Returns null, before anything was read or printed, if the command line needs the whole
  * program.
  */
-export async function checkAlone(args: readonly string[]): Promise<number | null> {
+export async function runFastCheck(args: readonly string[]): Promise<number | null> {
   let exitCode: number | null = null;
-  const command = checkCommand((code) => {
+  const command = createCheckCommand((code) => {
     exitCode = code;
   });
   command.exitOverride().configureOutput({ writeOut() {}, writeErr() {} });
+  // The error is silent and is caught below, so that the whole program takes over.
   command.hook('preAction', () => {
     if (command.opts().out !== undefined || needsProject(command.opts())) command.error('');
   });
@@ -25,6 +26,6 @@ export async function checkAlone(args: readonly string[]): Promise<number | null
     await command.parseAsync([...args], { from: 'user' });
     return exitCode;
   } catch (error) {
-    return error instanceof CommanderError ? null : tellFailure(error);
+    return error instanceof CommanderError ? null : reportFatalError(error);
   }
 }

@@ -4,12 +4,12 @@ import { addSentences } from '../../checker/explain/describe-isolation.ts';
 import type { CheckedFile } from '../../checker/files/checked-file.ts';
 import { formatFileTime } from '../../history/notation.ts';
 
-export function checkedFileJson(checked: CheckedFile): object {
+export function buildCheckedFileJson(checked: CheckedFile): object {
   const { file, valid, outcome, ops, ms, model, format, notes, error, verdict } = checked;
-  const head = { file, valid, outcome, ops, ms, model, format, notes };
-  if (verdict === null) return { ...head, error };
+  const common = { file, valid, outcome, ops, ms, model, format, notes };
+  if (verdict === null) return { ...common, error };
   const { reasons, anomalies, keys, promises, isolation } = verdict;
-  const found =
+  const findings =
     isolation === undefined
       ? { anomalies, keys, promises }
       : {
@@ -17,12 +17,12 @@ export function checkedFileJson(checked: CheckedFile): object {
           anomalies: isolation.anomalies.map(({ name }) => name),
           examples: addSentences(isolation.anomalies, checked.operations, checked.notation),
         };
-  return { ...head, reasons, ...found, culprits: culpritsOf(checked) };
+  return { ...common, reasons, ...findings, culprits: listCulprits(checked) };
 }
 
-/** The operation that each anomaly blames, in the file's own words. */
-function culpritsOf({ verdict, operations, notation, placeOf }: CheckedFile): object[] {
-  const timeOf = (time: number | null): string | null =>
+/** Lists the operation that each anomaly blames, with its position, client and times as the file writes them. */
+function listCulprits({ verdict, operations, notation, placeOf }: CheckedFile): object[] {
+  const formatTime = (time: number | null): string | null =>
     time === null ? null : notation?.clock === undefined ? String(time) : formatFileTime(time, notation.clock);
   return (verdict?.anomalies ?? [])
     .flatMap(({ culprit }) => operations.find(({ index }) => index === culprit) ?? [])
@@ -30,7 +30,7 @@ function culpritsOf({ verdict, operations, notation, placeOf }: CheckedFile): ob
       operation: index,
       place: placeOf?.(index) ?? null,
       client: notation?.clients?.[process] ?? String(process),
-      start: timeOf(invokedAt),
-      end: timeOf(completedAt),
+      start: formatTime(invokedAt),
+      end: formatTime(completedAt),
     }));
 }

@@ -1,9 +1,11 @@
+/** Formats the table of REPL commands, for `ordeal cluster --help` and for `help` at its prompt. */
+
 import { COMMANDS, type CommandName } from '../../trial/repl/commands.ts';
-import { tableLines } from '../output/print.ts';
+import { formatTableLines } from '../output/print.ts';
 
-const NODES = "NODE is n1, n2, ..., leader, follower, all, or last (the latest fault's target).";
+const NODE_LEGEND = "NODE is n1, n2, ..., leader, follower, all, or last (the latest fault's target).";
 
-export function commandHelp(names: readonly CommandName[]): string {
-  const lines = tableLines(names.map((name) => [`${name} ${COMMANDS[name].usage}`, COMMANDS[name].summary]));
-  return [...lines, ...(lines.some((line) => line.includes('NODE')) ? ['', NODES] : [])].join('\n');
+export function formatReplHelp(names: readonly CommandName[]): string {
+  const lines = formatTableLines(names.map((name) => [`${name} ${COMMANDS[name].usage}`, COMMANDS[name].summary]));
+  return [...lines, ...(lines.some((line) => line.includes('NODE')) ? ['', NODE_LEGEND] : [])].join('\n');
 }

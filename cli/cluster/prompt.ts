@@ -1,8 +1,11 @@
-/** The prompt on a terminal: editing, history, completion, and output that leaves the typed line intact. */
+/**
+ * The interactive prompt of `ordeal cluster`: editing, history, completion, and output that leaves the typed line
+ * intact.
+ */
 
 import { readFileSync, writeFileSync } from 'node:fs';
 import { type Completer, clearScreenDown, createInterface, cursorTo, type Interface, moveCursor } from 'node:readline';
-import { say } from '../output/print.ts';
+import { printStderr } from '../output/print.ts';
 
 const PROMPT = 'ordeal> ';
 const HISTORY_LINES = 1000;
@@ -12,8 +15,8 @@ export class Prompt {
   #isOpen = true;
   #wasWarned = false;
 
-  /** `interrupt` is called for Ctrl-C; `isRepeated` if nothing was typed since the last one. */
-  constructor(historyFile: string, completer: Completer, interrupt: (isRepeated: boolean) => void) {
+  /** `onInterrupt` is called for Ctrl-C on an empty line. `isRepeated` is true for the second one in a row. */
+  constructor(historyFile: string, completer: Completer, onInterrupt: (isRepeated: boolean) => void) {
     const history = { history: readHistory(historyFile), historySize: HISTORY_LINES };
     this.reader = createInterface({ input: process.stdin, output: process.stderr, completer, ...history });
     // Node 20 turns this off during a paste, and then appends the text to the line wherever the cursor is.
@@ -27,15 +30,17 @@ export class Prompt {
     });
     this.reader.on('close', () => {
       this.#isOpen = false;
-      if (this.reader.getPrompt() !== '') say('\n');
+      if (this.reader.getPrompt() !== '') printStderr('\n');
     });
     this.reader.on('SIGCONT', () => this.reader.prompt(true));
     this.reader.on('SIGINT', () => {
       const isEmpty = this.reader.line === '';
+      // Ctrl-E and Ctrl-U clear the typed line.
       if (!isEmpty) for (const name of ['e', 'u']) this.reader.write(null, { ctrl: true, name });
       else {
-        if (!this.#wasWarned) this.above(() => say('to end, press Ctrl-C again or Ctrl-D, or type "quit"\n'));
-        interrupt(this.#wasWarned);
+        if (!this.#wasWarned)
+          this.printAbove(() => printStderr('to end, press Ctrl-C again or Ctrl-D, or type "quit"\n'));
+        onInterrupt(this.#wasWarned);
       }
       this.#wasWarned = isEmpty;
     });
@@ -48,7 +53,7 @@ export class Prompt {
   }
 
   /** Lets `write` print whole lines above the one that is being typed. */
-  above(write: () => void): void {
+  printAbove(write: () => void): void {
     if (!this.#isOpen || process.env.TERM === 'dumb') {
       write();
       return;
@@ -75,6 +80,6 @@ function writeHistory(file: string, lines: readonly string[]): void {
   try {
     writeFileSync(file, lines.join('\n'), { mode: 0o600 });
   } catch {
-    // The prompt works without it.
+    // The prompt works without a history file.
   }
 }

@@ -1,16 +1,19 @@
-/** Reads commands from standard input. Answers go to standard output, and everything else to standard error. */
+/**
+ * Input and output for the REPL of `ordeal cluster`. Commands come from a prompt or from a script on standard input.
+ * Answers go to standard output, and everything else to standard error.
+ */
 
 import { type Completer, createInterface, type Interface } from 'node:readline';
 import { escapeToOneLine } from '../../runtime/escape-invisible.ts';
 import type { CommandName } from '../../trial/repl/commands.ts';
 import type { ReplTerminal } from '../../trial/repl/terminal.ts';
-import { complain, print, say, tableLines } from '../output/print.ts';
-import { commandHelp } from './help.ts';
+import { formatTableLines, print, printProblem, printStderr } from '../output/print.ts';
+import { formatReplHelp } from './help.ts';
 import { Prompt } from './prompt.ts';
 
 export class Terminal implements ReplTerminal {
-  /** The reader of a pipe has gone, as `head` does. */
-  hasLostReader = false;
+  /** True once a write has failed, for example because `head` closed the pipe. */
+  hasBrokenPipe = false;
   readonly #historyFile: string;
   readonly #isQuiet: boolean;
   #prompt: Prompt | null = null;
@@ -22,10 +25,10 @@ export class Terminal implements ReplTerminal {
   constructor(historyFile: string, isQuiet: boolean) {
     this.#historyFile = historyFile;
     this.#isQuiet = isQuiet;
-    // Other commands exit at once. Here, what was typed is still judged.
+    // Other commands exit at once on a broken pipe. This one still judges the operations so far.
     for (const stream of [process.stdout, process.stderr])
       stream.removeAllListeners('error').on('error', () => {
-        this.hasLostReader = true;
+        this.hasBrokenPipe = true;
         this.close();
       });
   }
@@ -70,30 +73,30 @@ export class Terminal implements ReplTerminal {
     });
   }
 
-  /** A script gets a value exactly as it was written. */
+  /** Escapes control characters only on a terminal, so that a script gets the exact value. */
   answer(text: string): void {
     this.#write(() => (process.stdout.isTTY ? print(`${text}\n`) : process.stdout.write(`${text}\n`)));
   }
 
   table(rows: readonly (readonly string[])[]): void {
-    if (rows.length > 0) this.#write(() => print(`${tableLines(rows).join('\n')}\n`));
+    if (rows.length > 0) this.#write(() => print(`${formatTableLines(rows).join('\n')}\n`));
   }
 
   help(about: readonly CommandName[]): void {
-    this.answer(commandHelp(about));
+    this.answer(formatReplHelp(about));
   }
 
   note(text: string): void {
-    if (!this.#isQuiet) this.#write(() => say(`${escapeToOneLine(text)}\n`));
+    if (!this.#isQuiet) this.#write(() => printStderr(`${escapeToOneLine(text)}\n`));
   }
 
   problem(text: string): void {
-    if (this.#prompt !== null) this.#write(() => say(`${escapeToOneLine(text)}\n`));
-    else complain(this.#lineNumber === 0 ? text : `line ${this.#lineNumber}: ${text}`);
+    if (this.#prompt !== null) this.#write(() => printStderr(`${escapeToOneLine(text)}\n`));
+    else printProblem(this.#lineNumber === 0 ? text : `line ${this.#lineNumber}: ${text}`);
   }
 
   #write(write: () => void): void {
     if (this.#prompt === null) write();
-    else this.#prompt.above(write);
+    else this.#prompt.printAbove(write);
   }
 }

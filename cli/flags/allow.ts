@@ -1,4 +1,7 @@
-/** Jobs, requests and corpus entries may only use files that the configuration or one of these flags names. */
+/**
+ * The `--allow*` flags of `worker`, `serve` and `corpus run`. Queued jobs, HTTP requests and corpus entries can name
+ * code to run, so they may only use files that the configuration or one of these flags names.
+ */
 
 import { Option } from 'commander';
 import { CONFIG_FILE } from '../../trial/project/root.ts';
@@ -15,12 +18,12 @@ export interface AllowFlags<Files = string> {
 export const allowFlagOf = (role: FileRole): string => (role === 'system' ? '--allow' : `--allow-${role}`);
 
 /** `users` is who may use the file, such as "jobs". */
-export function allowOption(role: FileRole, users: string, more = ''): Option {
-  const [value, what] = role === 'node' ? ['<program>', 'Maelstrom node'] : ['<file>', `${role} file`];
+export function createAllowOption(role: FileRole, users: string, helpSuffix = ''): Option {
+  const [placeholder, noun] = role === 'node' ? ['<program>', 'Maelstrom node'] : ['<file>', `${role} file`];
   const besides = role === 'system' ? `, besides those in ${CONFIG_FILE}` : '';
-  return new Option(`${allowFlagOf(role)} ${value}`, `a ${what} that ${users} may use${besides}${more}`);
+  return new Option(`${allowFlagOf(role)} ${placeholder}`, `a ${noun} that ${users} may use${besides}${helpSuffix}`);
 }
 
-export function allowedByRole<Files>({ allow, allowNode, allowWorkload, allowModel }: AllowFlags<Files>) {
+export function groupAllowedByRole<Files>({ allow, allowNode, allowWorkload, allowModel }: AllowFlags<Files>) {
   return { system: allow, node: allowNode, workload: allowWorkload, model: allowModel };
 }

@@ -1,3 +1,8 @@
+/**
+ * The flags that choose how a history file is checked (`--model`, `--workload`, `--expect`), and their translation into
+ * options for the checker.
+ */
+
 import { type Command, Option } from 'commander';
 import { isBuiltInModel, MODEL_NAMES, resolveModel } from '../../checker/models/registry.ts';
 import { whyOptionsUnsupported } from '../../checker/models/settings.ts';
@@ -12,13 +17,13 @@ import { CONFIG_FILE, findConfigFiles, projectRoot } from '../../trial/project/r
 import type { WithDefinitions } from '../../trial/spec/definitions.ts';
 import { isFileName } from '../../trial/spec/file-name.ts';
 import { joinRepeatedFlag } from '../../trial/spec/flag-values.ts';
-import { configOption } from './project.ts';
+import { createConfigOption } from './project.ts';
 
 export interface JudgeFlags extends JudgeNames {
   readonly config?: string | undefined;
 }
 
-export const expectOption = (): Option =>
+export const createExpectOption = (): Option =>
   new Option(
     '--expect <level>',
     'consistency model required to pass. For transactions, an isolation level such as read-committed; ' +
@@ -26,44 +31,45 @@ export const expectOption = (): Option =>
       `(default: as in ${CONFIG_FILE} unless --model names a built-in model; else strict-serializable or linearizable)`,
   ).argParser(joinRepeatedFlag);
 
-export function withJudgeFlags(command: Command): Command {
+export function addJudgeFlags(command: Command): Command {
   return command
     .option(
       '--model <name>',
       `model to check against: a name, or a file of your own (default: as in ${CONFIG_FILE}, else auto)`,
     )
     .option('--workload <name>', 'judge as a trial of this workload would: a name, or a file of your own')
-    .addOption(expectOption())
-    .addOption(configOption());
+    .addOption(createExpectOption())
+    .addOption(createConfigOption());
 }
 
 /**
- * Completes the flags from the configuration and loads the files that they name. Returns what was asked for by name,
- * and as options for the checker. Throws InputError, also for a setting that the model would ignore.
+ * Completes the flags from the configuration and loads the files that they name. Returns the settings twice: `asked`
+ * has the model's name, and `options` has it resolved for the checker. Throws InputError, also for a setting that the
+ * model would ignore.
  */
-export async function judgingFor(flags: JudgeFlags, settings: Omit<ImportOptions, 'model'> = {}) {
+export async function resolveJudgeFlags(flags: JudgeFlags, settings: Omit<ImportOptions, 'model'> = {}) {
   if (flags.model !== undefined && flags.workload !== undefined)
     throw new InputError('name either a --model or a --workload, not both');
-  const asked = { ...(await loaded(flags)), ...settings };
+  const asked = { ...(await loadImportOptions(flags)), ...settings };
   if (!isBuiltInModel(asked.model) && !isFileName(asked.model))
     throw new InputError(describeUnknownName('model', asked.model, ['auto', ...MODEL_NAMES]));
   const options = resolveModelOption(asked);
-  const unused = options.model === 'auto' ? null : whyOptionsUnsupported(resolveModel(options.model), options);
-  if (unused !== null) throw new InputError(unused);
+  const whyUnsupported = options.model === 'auto' ? null : whyOptionsUnsupported(resolveModel(options.model), options);
+  if (whyUnsupported !== null) throw new InputError(whyUnsupported);
   return { asked, options };
 }
 
-const isConfigured = ({ config }: JudgeFlags): boolean =>
+const hasConfigFile = ({ config }: JudgeFlags): boolean =>
   config !== undefined || findConfigFiles(projectRoot()).length > 0;
 
 export const needsProject = (flags: JudgeFlags): boolean =>
-  isConfigured(flags) || flags.workload !== undefined || isFileName(flags.model ?? '');
+  hasConfigFile(flags) || flags.workload !== undefined || isFileName(flags.model ?? '');
 
 /**
  * The project's code is imported only when needed: that loads every system and schema, which takes longer than most
  * checks.
  */
-async function loaded(flags: JudgeFlags): Promise<ImportOptions & WithDefinitions> {
+async function loadImportOptions(flags: JudgeFlags): Promise<ImportOptions & WithDefinitions> {
   if (!needsProject(flags)) return parseImportOptions(flags);
   const { loadJudge } = await import('../../trial/project/judges.ts');
   return loadJudge(flags);

@@ -3,7 +3,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import { type Command, Option } from 'commander';
 
-export class OldSpelling extends Option {
+export class DeprecatedOption extends Option {
   readonly current: Option;
 
   /** It takes the same values as `current`, unless it is given another parser. */
@@ -16,13 +16,13 @@ export class OldSpelling extends Option {
 }
 
 /** Adds a flag and its old spelling. The action reads the value of either under the new name. */
-export function withRenamed(
+export function addRenamedOption(
   command: Command,
   current: Option,
   oldFlag: string,
   adjust = (old: Option): Option => old,
 ): Command {
-  const old = adjust(new OldSpelling(oldFlag, current));
+  const old = adjust(new DeprecatedOption(oldFlag, current));
   return command
     .addOption(current)
     .addOption(old)

@@ -7,16 +7,17 @@ import { type Command, Option } from 'commander';
  * come last.
  */
 export function groupOptions(command: Command, groups: { readonly [heading: string]: string }): Command {
-  const places = Object.entries(groups).flatMap(([heading, names]) =>
+  const orderedFlags = Object.entries(groups).flatMap(([heading, names]) =>
     names.split(' ').map((name) => ({ name, heading })),
   );
-  const placeOf = (option: Option): number => {
-    const at = places.findIndex(({ name }) => name === option.name());
-    return at < 0 ? places.length : at;
+  const rankOf = (option: Option): number => {
+    const index = orderedFlags.findIndex(({ name }) => name === option.name());
+    return index < 0 ? orderedFlags.length : index;
   };
   const help = new Option('-h, --help', 'display help for command');
-  for (const option of [...command.options, help]) option.helpGroup(places[placeOf(option)]?.heading ?? 'Options:');
+  for (const option of [...command.options, help])
+    option.helpGroup(orderedFlags[rankOf(option)]?.heading ?? 'Options:');
   // Commander lists flags and their groups in the order of this array.
-  (command.options as Option[]).sort((a, b) => placeOf(a) - placeOf(b));
+  (command.options as Option[]).sort((a, b) => rankOf(a) - rankOf(b));
   return command.addHelpOption(help);
 }

@@ -1,4 +1,7 @@
-/** Parses flag values. Each error says what was given and what was expected. */
+/**
+ * Parsers of flag values, and the output flags that commands share. Each error says what was given and what was
+ * expected.
+ */
 
 import { type Command, InvalidArgumentError } from 'commander';
 import { parseColumns } from '../../history/formats/dialect/columns.ts';
@@ -10,7 +13,7 @@ import { parseDuration } from '../../trial/spec/duration.ts';
 import { joinRepeatedFlag, parseDurationFlag, parseIntegerFlag, parseListFlag } from '../../trial/spec/flag-values.ts';
 
 /** A positive integer, for limits where 0 makes no sense. */
-export function positiveFlag(text: string): number {
+export function parsePositiveFlag(text: string): number {
   const number = parseIntegerFlag(text);
   if (number === 0) throw new InvalidArgumentError('the limit cannot be 0; write 1 or more.');
   return number;
@@ -19,13 +22,13 @@ export function positiveFlag(text: string): number {
 /** More threads would take gigabytes of memory and exceed any likely core count. */
 const THREADS_MAX = 64;
 
-export function threadsFlag(text: string): number {
+export function parseThreadsFlag(text: string): number {
   const threads = parseIntegerFlag(text);
   if (threads === 0 || threads > THREADS_MAX) throw new InputError(`--threads: give 1 to ${THREADS_MAX}`);
   return threads;
 }
 
-export function positiveDurationFlag(text: string): number {
+export function parsePositiveDurationFlag(text: string): number {
   const milliseconds = parseDurationFlag(text);
   if (milliseconds <= 0) throw new InvalidArgumentError('the limit cannot be 0; write for example 500ms.');
   return milliseconds;
@@ -34,23 +37,23 @@ export function positiveDurationFlag(text: string): number {
 const DAY_MS = 86_400_000;
 
 /** A duration that may also be given in days, in milliseconds. */
-export function ageFlag(text: string): number {
+export function parseAgeFlag(text: string): number {
   const milliseconds = /^\d+(\.\d+)?d$/.test(text) ? Number.parseFloat(text) * DAY_MS : parseDuration(text);
   if (milliseconds === null) throw new InvalidArgumentError(`"${text}" is not an age; write for example 30d or 12h.`);
   return milliseconds;
 }
 
 /** Parses "pass,vacuous"; repeating the flag appends. */
-export function outcomesFlag(text: string, before?: readonly TrialOutcome[]): TrialOutcome[] {
-  return parseListFlag(text, before).map((name) => {
-    const outcome = OUTCOMES.find((one) => one === name);
+export function parseOutcomesFlag(text: string, previous?: readonly TrialOutcome[]): TrialOutcome[] {
+  return parseListFlag(text, previous).map((name) => {
+    const outcome = OUTCOMES.find((candidate) => candidate === name);
     if (outcome === undefined) throw new InvalidArgumentError(`${describeUnknownName('outcome', name, OUTCOMES)}.`);
     return outcome;
   });
 }
 
 /** Parses JSON, reading a bare word as a string. The result is wrapped because commander treats null as no value. */
-export function jsonFlag(text: string): { readonly value: Json } {
+export function parseJsonFlag(text: string): { readonly value: Json } {
   const value = parseLooseJson(text);
   if (value === undefined)
     throw new InvalidArgumentError(`"${text}" is not JSON; write for example 0, "text" or null.`);
@@ -58,32 +61,33 @@ export function jsonFlag(text: string): { readonly value: Json } {
 }
 
 /** Validates a mapping such as "process=client,f=op"; repeating the flag appends. */
-export function columnsFlag(text: string, before?: string): string {
+export function parseColumnsFlag(text: string, previous?: string): string {
   try {
     parseColumns(text);
   } catch (error) {
     throw new InvalidArgumentError(error instanceof Error ? error.message : String(error));
   }
-  return joinRepeatedFlag(text, before);
+  return joinRepeatedFlag(text, previous);
 }
 
-export const DEFAULT_STORE = 'ordeal-data';
+export const DEFAULT_RESULTS_FOLDER = 'ordeal-data';
 
-/** Returns the --store arguments to add to a suggested command. The default store needs none. */
-export function storeWords(directory: string): readonly string[] {
-  return directory === DEFAULT_STORE ? [] : ['--store', directory];
+/** Returns the --store arguments to add to a suggested command. The default results folder needs none. */
+export function buildStoreArgs(directory: string): readonly string[] {
+  return directory === DEFAULT_RESULTS_FOLDER ? [] : ['--store', directory];
 }
 
 export interface OutputFlags {
+  /** The results folder, which holds the results database and the reports. */
   readonly store: string;
   readonly json?: boolean;
   readonly quiet?: boolean;
 }
 
 /** For commands that run trials. `json` says what `--json` prints. */
-export function withOutputFlags(command: Command, json = 'one JSON object'): Command {
+export function addOutputFlags(command: Command, json = 'one JSON object'): Command {
   return command
-    .option('--store <dir>', 'the results folder, for trials and their reports', DEFAULT_STORE)
+    .option('--store <dir>', 'the results folder, for trials and their reports', DEFAULT_RESULTS_FOLDER)
     .option('--json', `print ${json} instead of text`)
     .option('--quiet', 'no progress on standard error');
 }

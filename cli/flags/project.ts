@@ -4,13 +4,13 @@ import { type Command, Option } from 'commander';
 import { CONFIG_FILE, CONFIG_FILES } from '../../trial/project/root.ts';
 import { parseSettingFlag } from '../../trial/spec/flag-values.ts';
 
-export const configOption = (): Option =>
+export const createConfigOption = (): Option =>
   new Option('--config <file>', `the project's configuration (default: the nearest ${CONFIG_FILES.join(' or ')})`);
 
 /** For commands that run a recorded trial again. */
-export function withRerunFlags(command: Command): Command {
+export function addRerunFlags(command: Command): Command {
   return command
-    .addOption(configOption())
+    .addOption(createConfigOption())
     .option(
       '--system <name>',
       `the system to run it on: a name or a file (default: the recorded one; a bundle's file runs only if this flag or ${CONFIG_FILE} names it)`,

@@ -1,11 +1,14 @@
-/** Declares the flags of a spec's fields for a command, and reads them back. */
+/**
+ * Adds flags for the fields of a spec (the settings of one trial) to a command, and converts parsed flags back into
+ * fields. trial/spec/fields.ts defines each field's flag.
+ */
 
 import { type Command, Option } from 'commander';
 import { specFieldsOf, type TestTarget, withoutUndefined } from '../../trial/project/project.ts';
 import { FIELD_NAMES, FIELDS, type FieldName, type FlagDefinition, type SpecFields } from '../../trial/spec/fields.ts';
 
-/** `true` takes a field's usual help. */
-export function withFields(command: Command, fields: { readonly [name in FieldName]?: true | string }): Command {
+/** Adds a flag for each key of `fields`. The value is its help text, or `true` for the field's default help. */
+export function addSpecFlags(command: Command, fields: { readonly [name in FieldName]?: true | string }): Command {
   for (const [name, help] of Object.entries(fields)) {
     const field: FlagDefinition = FIELDS[name as FieldName];
     const option = new Option(field.flag, help === true ? field.help : help);
@@ -15,7 +18,7 @@ export function withFields(command: Command, fields: { readonly [name in FieldNa
 }
 
 /** The fields that these flags set. */
-export function givenFields(flags: TestTarget): SpecFields {
+export function readSpecFlags(flags: TestTarget): SpecFields {
   const fields = FIELD_NAMES.filter((name) => name !== 'node').map((name) => {
     const { flag, toField = (value) => value }: FlagDefinition = FIELDS[name];
     const value: unknown = Reflect.get(flags, new Option(flag).attributeName());
@@ -24,5 +27,5 @@ export function givenFields(flags: TestTarget): SpecFields {
   return withoutUndefined({ ...Object.fromEntries(fields), ...specFieldsOf(flags) });
 }
 
-export const networkOption = (help: string): Option =>
+export const createNetworkOption = (help: string): Option =>
   new Option('--network <kind>', help).choices(['proxies', 'namespaces']);

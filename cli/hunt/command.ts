@@ -1,4 +1,8 @@
-/** `ordeal hunt`: many varied trials, until one shows a violation. */
+/**
+ * `ordeal hunt`: runs many trials, each with a scenario drawn from its seed, until one shows a violation. This file
+ * plans the hunt from the flags, runs it, then stores and shrinks its finds (the trials with a violation). The search
+ * itself is in series/hunt.
+ */
 
 import { setMaxListeners } from 'node:events';
 import { accessSync, constants } from 'node:fs';
@@ -27,29 +31,37 @@ import { plantedBugs, selfTestOf } from '../../trial/spec/choices.ts';
 import { parseDurationFlag, parseIntegerFlag } from '../../trial/spec/flag-values.ts';
 import { requireHoldTimeUsed } from '../../trial/spec/hold-time.ts';
 import { createWriteError } from '../../trial/write-file.ts';
-import { withRenamed } from '../flags/deprecated.ts';
+import { addRenamedOption } from '../flags/deprecated.ts';
 import { groupOptions } from '../flags/groups.ts';
-import { threadsFlag, withOutputFlags } from '../flags/parsers.ts';
-import { configOption } from '../flags/project.ts';
-import { givenFields, networkOption, withFields } from '../flags/spec.ts';
-import { interruptible } from '../interruptible.ts';
-import { runInNetwork } from '../network.ts';
+import { addOutputFlags, parseThreadsFlag } from '../flags/parsers.ts';
+import { createConfigOption } from '../flags/project.ts';
+import { addSpecFlags, createNetworkOption, readSpecFlags } from '../flags/spec.ts';
+import { withInterruptibleRunner } from '../interruptible.ts';
 import { formatExamples, type HelpExample } from '../output/help-text.ts';
-import { complain, print, printJson, say } from '../output/print.ts';
-import { passingLine } from '../output/progress.ts';
-import { firstSeeds, rememberEnd, wordsToRepeat } from './continue.ts';
-import { asJson, asRow, asText, describeParts, type HuntFlags, type HuntResult, summaryOfAll } from './output.ts';
-import { type Hunting, huntWithProgress } from './progress.ts';
+import { print, printJson, printProblem, printStderr } from '../output/print.ts';
+import { createStatusLine } from '../output/progress.ts';
+import { reexecInPrivateNetwork } from '../private-network.ts';
+import { collectTypedArgs, findFirstSeeds, saveNextSeed } from './continue.ts';
+import {
+  buildHuntJson,
+  describeHuntPlan,
+  formatAllBugsSummary,
+  formatBugRow,
+  formatHuntResult,
+  type HuntFlags,
+  type HuntResult,
+} from './output.ts';
+import { type HuntCommandContext, huntWithProgress } from './progress.ts';
 
 const DEFAULT_BUDGET_MS = 60_000;
-const SILENCE_MS_MAX = 5000;
+const PLANNING_NOTICE_DELAY_MS = 5000;
 /** A hunt stores at most this many violations with a report. For the rest, it prints only the seeds. */
 const STORED_MAX = 5;
 const SHRINK_BUDGET_MS = { quick: 30_000, slow: 60_000 };
 /** `--bug all` gets less time per failure, because it has about fifty to shrink. */
 const SHRINK_BUDGET_ALL_MS = 10_000;
 
-const GROUPS = {
+const FLAG_GROUPS = {
   'Seeds and time:': 'budget seeds seed continue keep-going no-shrink',
   'What to test:': 'system node set workload no-deletes model expect hold-time no-invariants bug config',
   'Each trial:': 'faults nodes time world start-time recovery-time network',
@@ -96,7 +108,7 @@ On processes, the standard scenarios run first: full speed, the leader cut off, 
 A hunt begins at seed 1. For --continue, the results folder records the highest seed that was tried for each combination
 of system, options, workload, model, consistency model and planted bugs.`;
 
-export function huntCommand(finished: (exitCode: number) => void): Command {
+export function createHuntCommand(setExitCode: (exitCode: number) => void): Command {
   const command = new Command('hunt')
     .description('run many short, varied trials side by side, and stop at the first violation')
     .option('--seeds <n>', 'how many seeds to try', parseIntegerFlag)
@@ -110,8 +122,8 @@ export function huntCommand(finished: (exitCode: number) => void): Command {
   const seed = new Option('--seed <n>', 'the first seed; the next ones count up from it')
     .argParser(parseIntegerFlag)
     .default(1);
-  withRenamed(command, seed, '--from').addOption(configOption());
-  withFields(command, {
+  addRenamedOption(command, seed, '--from').addOption(createConfigOption());
+  addSpecFlags(command, {
     timeMs:
       'maximum time per trial (default: 5s; for a Raft program, 14 election timeouts; for servers, longer for failovers)',
     world: 'processes or simulator (default: processes for servers, both for a Maelstrom node, otherwise simulator)',
@@ -130,73 +142,87 @@ export function huntCommand(finished: (exitCode: number) => void): Command {
     bugs: 'switch planted bugs on; "all": one hunt per bug',
     check: true,
   })
-    .addOption(networkOption('how to inject network faults, as for run'))
+    .addOption(createNetworkOption('how to inject network faults, as for run'))
     .option('--keep-going', 'do not stop at the first violation')
     .addOption(new Option('--learn').hideHelp())
     .option(
       '--no-shrink',
       'keep only the trial that was found; do not spend up to a minute more on a smaller one that fails the same way',
     )
-    .option('--threads <n>', 'the most trials to run at once (default: as many as the machine can handle)', threadsFlag)
+    .option(
+      '--threads <n>',
+      'the most trials to run at once (default: as many as the machine can handle)',
+      parseThreadsFlag,
+    )
     .option('--queue <url>', 'hand the trials to `ordeal worker` on other machines, through this Redis server');
-  groupOptions(withOutputFlags(command, 'one JSON object for each hunt'), GROUPS);
-  const words = wordsToRepeat(command);
+  groupOptions(addOutputFlags(command, 'one JSON object for each hunt'), FLAG_GROUPS);
+  const typedArgs = collectTypedArgs(command);
   return command
     .addHelpText('after', formatExamples(EXAMPLES))
     .addHelpText('after', HELP_NOTES)
-    .action(async (flags: HuntFlags) => finished(await huntAll({ ...flags, words })));
+    .action(async (flags: HuntFlags) => setExitCode(await runHunts({ ...flags, words: typedArgs })));
 }
 
 /** Runs one hunt. With `--bug all`, runs a separate hunt for each bug. */
-async function huntAll(typed: HuntFlags): Promise<number> {
-  const flags = await applyProject({ ...(typed.seeds === undefined && { budget: DEFAULT_BUDGET_MS }), ...typed });
-  const hunts = bugsToHunt(flags);
-  const seeds = firstSeeds(flags, hunts);
-  checkLimits(flags, Math.max(...seeds));
-  const inNetwork = await runInNetwork(flags.network, flags.queue);
-  if (inNetwork !== null) return inNetwork;
-  if (flags.learn === true) complain('--learn has no effect any more: it did not find violations sooner');
-  return interruptible({ max: flags.threads }, async (runner, signal) => {
+async function runHunts(parsedFlags: HuntFlags): Promise<number> {
+  const flags = await applyProject({
+    ...(parsedFlags.seeds === undefined && { budget: DEFAULT_BUDGET_MS }),
+    ...parsedFlags,
+  });
+  const bugsPerHunt = listBugsPerHunt(flags);
+  const seeds = findFirstSeeds(flags, bugsPerHunt);
+  requireValidLimits(flags, Math.max(...seeds));
+  const exitCode = await reexecInPrivateNetwork(flags.network, flags.queue);
+  if (exitCode !== null) return exitCode;
+  if (flags.learn === true) printProblem('--learn has no effect any more: it did not find violations sooner');
+  return withInterruptibleRunner({ max: flags.threads }, async (runner, signal) => {
     const startBudget = () => ({ tally: new Tally(), cutoff: createCutoffSignal(flags.budget) });
     // Planning may run trials, which count against the budget of the first hunt.
-    const first = startBudget();
-    const stop = AbortSignal.any([signal, first.cutoff]);
-    setMaxListeners(0, stop);
-    const waiting = setTimeout(() => flags.quiet || say('starting the system, to plan the hunt\n'), SILENCE_MS_MAX);
-    const planning = huntOf({ ...flags, seed: seeds[0] ?? flags.seed }, hunts[0] ?? [], {
+    const firstBudget = startBudget();
+    const planningSignal = AbortSignal.any([signal, firstBudget.cutoff]);
+    setMaxListeners(0, planningSignal);
+    const noticeTimer = setTimeout(
+      () => flags.quiet || printStderr('starting the system, to plan the hunt\n'),
+      PLANNING_NOTICE_DELAY_MS,
+    );
+    const planning = planHunt({ ...flags, seed: seeds[0] ?? flags.seed }, bugsPerHunt[0] ?? [], {
       runner,
-      tally: first.tally,
-      signal: stop,
+      tally: firstBudget.tally,
+      signal: planningSignal,
     });
-    const { parts, asked } = await planning.finally(() => clearTimeout(waiting));
-    checkStore(flags.store);
+    const { parts, asked } = await planning.finally(() => clearTimeout(noticeTimer));
+    requireWritableResults(flags.store);
     if (flags.system === undefined && flags.bug === undefined && !flags.quiet)
-      say('hunting the built-in cluster; name your own store with --system\n');
-    if (!stop.aborted && !flags.quiet) say(describeParts(parts));
+      printStderr('hunting the built-in cluster; name your own store with --system\n');
+    if (!planningSignal.aborted && !flags.quiet) printStderr(describeHuntPlan(parts));
     const results: HuntResult[] = [];
-    if (flags.continue && !flags.quiet && !isAll(flags.bug)) say(`continuing from seed ${seeds[0]}\n`);
-    for (const [at, bugs] of hunts.entries()) {
-      const planted = { ...parts, main: { ...parts.main, bugs } };
-      const own = { ...flags, seed: seeds[at] ?? flags.seed };
-      const { tally, cutoff } = at === 0 ? first : startBudget();
+    if (flags.continue && !flags.quiet && !isAll(flags.bug)) printStderr(`continuing from seed ${seeds[0]}\n`);
+    for (const [index, bugs] of bugsPerHunt.entries()) {
+      const partsWithBugs = { ...parts, main: { ...parts.main, bugs } };
+      const huntFlags = { ...flags, seed: seeds[index] ?? flags.seed };
+      const { tally, cutoff } = index === 0 ? firstBudget : startBudget();
       tally.asked = asked;
-      if (!signal.aborted) results.push(await huntOne(planted, { flags: own, runner, signal, cutoff, tally }));
+      if (!signal.aborted)
+        results.push(await runAndPrintHunt(partsWithBugs, { flags: huntFlags, runner, signal, cutoff, tally }));
     }
-    if (isAll(flags.bug) && !flags.json) print(summaryOfAll(results, hunts, flags.system));
+    if (isAll(flags.bug) && !flags.json) print(formatAllBugsSummary(results, bugsPerHunt, flags.system));
     const worst = worstOf(results.map(({ tally }) => tally.outcome));
     return signal.aborted && worst !== 'violation' ? EXIT_INTERRUPTED : exitCodeOf(worst);
   });
 }
 
-/** Also draws the first trial, so that a wrong flag is refused before anything runs. */
-async function huntOf(
+/**
+ * Returns the parts of the hunt, and in `asked` the requested faults and workloads, which must take effect for a pass.
+ * Also builds the first spec, so that a wrong flag is rejected before any seed runs.
+ */
+async function planHunt(
   flags: HuntFlags,
   bugs: readonly string[],
-  { runner, tally, signal }: Pick<Hunting, 'runner' | 'tally' | 'signal'>,
+  { runner, tally, signal }: Pick<HuntCommandContext, 'runner' | 'tally' | 'signal'>,
 ) {
-  const { world, timeMs, startMs, recoveryMs, bugs: _, seed: __, faults, ...fields } = givenFields(flags);
-  const hunted: HuntTarget = { ...fields, ...(faults !== undefined && !isAll(faults) && { faults }) };
-  const parts = await planHuntParts(hunted, runner, {
+  const { world, timeMs, startMs, recoveryMs, bugs: _, seed: __, faults, ...fields } = readSpecFlags(flags);
+  const target: HuntTarget = { ...fields, ...(faults !== undefined && !isAll(faults) && { faults }) };
+  const parts = await planHuntParts(target, runner, {
     world,
     bugs,
     startMs,
@@ -208,26 +234,36 @@ async function huntOf(
   });
   buildSeedSpec(flags.seed, parts.main);
   // If the system did not start, its workloads are not known, and the first trial will say why.
-  if (!signal.aborted && tally.spoiled.length === 0) requireHoldTimeUsed(hunted, [...listPlannedWorkloads(parts.main)]);
-  const all = listPlannedFaults(parts.main);
+  if (!signal.aborted && tally.spoiled.length === 0) requireHoldTimeUsed(target, [...listPlannedWorkloads(parts.main)]);
+  const plannedFaults = listPlannedFaults(parts.main);
   return {
     parts,
-    asked: listRequestedNames({ ...hunted, faults: faults?.flatMap((name) => (name === 'all' ? all : name)) }),
+    asked: listRequestedNames({
+      ...target,
+      faults: faults?.flatMap((name) => (name === 'all' ? plannedFaults : name)),
+    }),
   };
 }
 
-async function huntOne(parts: HuntParts, hunting: Omit<Hunting, 'senders'>): Promise<HuntResult> {
-  const { flags, runner, signal, cutoff, tally } = hunting;
+async function runAndPrintHunt(parts: HuntParts, context: Omit<HuntCommandContext, 'senders'>): Promise<HuntResult> {
+  const { flags, runner, signal, cutoff, tally } = context;
   const senders: Sender[] = [];
   let isFinished = false;
   try {
-    await huntWithProgress(parts, { ...hunting, senders });
+    await huntWithProgress(parts, { ...context, senders });
     const { effort } = tally;
     const finds = [...tally.finds.keys()].sort(compareCountedFirst);
     const spoiled = tally.spoiled.toSorted(compareCountedFirst);
     const isResumed = senders.some((sender) => sender.isResumed);
-    const { kept, error } = await keep({ finds, spoiled }, flags, { parts, tally, runner, signal, cutoff, isResumed });
-    const next = rememberEnd(flags, parts.main.bugs, tally);
+    const { kept, error } = await storeFinds({ finds, spoiled }, flags, {
+      parts,
+      tally,
+      runner,
+      signal,
+      cutoff,
+      isResumed,
+    });
+    const next = saveNextSeed(flags, parts.main.bugs, tally);
     const result = {
       ...parts,
       tally,
@@ -238,13 +274,14 @@ async function huntOne(parts: HuntParts, hunting: Omit<Hunting, 'senders'>): Pro
       next,
       isUnrepeatable: error instanceof NotRepeatable,
     };
-    if (flags.json) printJson(asJson(result, flags));
-    else print(isAll(flags.bug) ? asRow(result, flags) : asText(result, flags));
+    if (flags.json) printJson(buildHuntJson(result, flags));
+    else print(isAll(flags.bug) ? formatBugRow(result, flags) : formatHuntResult(result, flags));
     if (error instanceof NotRepeatable) throw error;
-    if (error !== null) complain(`SOME FAILURES COULD NOT BE STORED: ${error.message}`);
+    if (error !== null) printProblem(`SOME FAILURES COULD NOT BE STORED: ${error.message}`);
     isFinished = !tally.interrupted && error === null;
-    const resuming = `the same command${flags.continue ? `, with --seed ${flags.seed} in place of --continue,` : ''}`;
-    if (senders.length > 0 && !isFinished) complain(`the results so far stay in Redis: ${resuming} resumes this hunt`);
+    const resumeCommand = `the same command${flags.continue ? `, with --seed ${flags.seed} in place of --continue,` : ''}`;
+    if (senders.length > 0 && !isFinished)
+      printProblem(`the results so far stay in Redis: ${resumeCommand} resumes this hunt`);
     return result;
   } finally {
     for (const sender of senders) await sender.close(isFinished);
@@ -252,30 +289,32 @@ async function huntOne(parts: HuntParts, hunting: Omit<Hunting, 'senders'>): Pro
 }
 
 /** Stores the first violations, or else one trial that was broken or undecided. */
-async function keep(
+async function storeFinds(
   { finds, spoiled }: Pick<HuntResult, 'finds' | 'spoiled'>,
   flags: HuntFlags,
   options: Omit<KeepOptions, 'store' | 'shrinkMs'>,
 ) {
-  const all = isAll(flags.bug);
-  const seeds = finds.filter(isCounted).filter(canBeKept);
-  const violations = [...seeds.slice(0, all ? 1 : STORED_MAX), ...finds.filter((find) => !isCounted(find))];
-  const wanted = violations.length > 0 ? violations : spoiled.filter(canBeKept).slice(0, 1);
-  const [first] = wanted;
+  const isAllBugs = isAll(flags.bug);
+  const seedFinds = finds.filter(isCounted).filter(canBeKept);
+  const violations = [...seedFinds.slice(0, isAllBugs ? 1 : STORED_MAX), ...finds.filter((find) => !isCounted(find))];
+  const toStore = violations.length > 0 ? violations : spoiled.filter(canBeKept).slice(0, 1);
+  const [first] = toStore;
   if (first === undefined) return { kept: [], error: null };
   const isSlow = slowPlanOf(huntPartOf(options.parts, first)) !== null;
-  const shrinkMs = flags.shrink ? (all ? SHRINK_BUDGET_ALL_MS : SHRINK_BUDGET_MS[isSlow ? 'slow' : 'quick']) : 0;
-  const line = passingLine(process.stderr, flags.quiet === true);
+  const shrinkMs = flags.shrink ? (isAllBugs ? SHRINK_BUDGET_ALL_MS : SHRINK_BUDGET_MS[isSlow ? 'slow' : 'quick']) : 0;
+  const line = createStatusLine(process.stderr, flags.quiet === true);
   const onProgress = (text: string): void => line.show(() => `shrinking: ${text}`);
   const onStored = ({ find, sentence }: KeptFind): void => {
     if (isSlow && shrinkMs > 0 && find === violations[0] && !flags.quiet)
-      say(
+      printStderr(
         `${formatTrialName(find)}: ${sentence}\nshrinking for up to ${shrinkMs / 1000} s; Ctrl-C keeps what was found\n`,
       );
   };
   try {
-    const store = openResultsDatabase(flags.store, 'write');
-    return await keepFinds(wanted, { ...options, store, shrinkMs, onStored, onProgress }).finally(() => store.close());
+    const database = openResultsDatabase(flags.store, 'write');
+    return await keepFinds(toStore, { ...options, store: database, shrinkMs, onStored, onProgress }).finally(() =>
+      database.close(),
+    );
   } catch (error) {
     return { kept: [], error: error as Error };
   } finally {
@@ -285,24 +324,24 @@ async function keep(
 
 const isAll = (names: readonly string[] | undefined): boolean => names?.join() === 'all';
 
-function bugsToHunt({ bug, system }: HuntFlags): (readonly string[])[] {
-  const hunts = isAll(bug) ? plantedBugs(system).map(({ name }) => [name]) : [bug ?? []];
-  if (hunts.length === 0) throw new InputError(`--bug all: the system "${system}" has no planted bugs`);
+function listBugsPerHunt({ bug, system }: HuntFlags): (readonly string[])[] {
+  const bugsPerHunt = isAll(bug) ? plantedBugs(system).map(({ name }) => [name]) : [bug ?? []];
+  if (bugsPerHunt.length === 0) throw new InputError(`--bug all: the system "${system}" has no planted bugs`);
   if (!isAll(bug) && bug?.includes('all'))
     throw new InputError('--bug: "all" means every planted bug, so give it alone, or name the bugs');
-  for (const name of hunts.flat()) checkBug(name, system);
-  return hunts;
+  for (const name of bugsPerHunt.flat()) requireKnownBug(name, system);
+  return bugsPerHunt;
 }
 
-function checkLimits({ time, seeds = 1, continue: continues }: HuntFlags, from: number): void {
+function requireValidLimits({ time, seeds = 1, continue: continues }: HuntFlags, firstSeed: number): void {
   if (time !== undefined && time < 100) throw new InputError('--time: a trial takes at least 100ms');
-  if (from + seeds - 1 > SEED_MAX)
+  if (firstSeed + seeds - 1 > SEED_MAX)
     throw new InputError(
       `${continues ? '--continue' : '--seed'}: seeds go up to ${SEED_MAX}, and this hunt would exceed that; give a lower --seed`,
     );
 }
 
-function checkBug(name: string, system?: string): void {
+function requireKnownBug(name: string, system?: string): void {
   try {
     selfTestOf(system).bugs?.check([name]);
   } catch (error) {
@@ -310,19 +349,19 @@ function checkBug(name: string, system?: string): void {
   }
 }
 
-/** Checks that the store is writable before the hunt starts. Throws InputError or StoreError. */
-function checkStore(directory: string): void {
+/** Runs before the hunt, so that no find is lost to an unwritable results folder. Throws InputError or StoreError. */
+function requireWritableResults(directory: string): void {
   try {
-    const store = openResultsDatabase(directory, 'write');
-    const { file } = store;
-    store.close();
+    const database = openResultsDatabase(directory, 'write');
+    const { file } = database;
+    database.close();
     for (const path of [directory, file]) accessSync(path, constants.W_OK);
   } catch (error) {
-    const told =
+    const cause =
       error instanceof StoreError ? error : createWriteError(directory, error, 'give --store another directory');
-    const message = `finds could not be stored: ${told.message}`;
+    const message = `finds could not be stored: ${cause.message}`;
     // A locked store or a full disk is not a usage error.
-    if (told instanceof StoreError && ['busy', 'full'].includes(told.code)) throw new StoreError(told.code, message);
+    if (cause instanceof StoreError && ['busy', 'full'].includes(cause.code)) throw new StoreError(cause.code, message);
     throw new InputError(message);
   }
 }

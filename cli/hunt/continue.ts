@@ -1,4 +1,8 @@
-/** `ordeal hunt --continue`: where a hunt begins, and the command that goes on after it. */
+/**
+ * `ordeal hunt --continue`. The results database records the next untried seed for each target (a system with its
+ * options, workload, model and planted bugs). This file reads and advances that seed, and builds the command that
+ * resumes a hunt.
+ */
 
 import type { Command } from 'commander';
 import { raiseNextSeed, readNextSeed } from '../../history/store/hunts.ts';
@@ -9,56 +13,63 @@ import { findNextSeed, hashTarget, withoutDefaults } from '../../series/hunt/nex
 import type { Tally } from '../../series/tally.ts';
 import { DEFAULT_SYSTEM } from '../../systems/registry.ts';
 import { specFieldsOf } from '../../trial/project/project.ts';
-import { complain } from '../output/print.ts';
+import { printProblem } from '../output/print.ts';
 import type { HuntFlags, NextHunt } from './output.ts';
 
-const NOT_REPEATED = ['seed', 'from', 'continue', 'learn'];
+const FLAGS_OMITTED_ON_RESUME = ['seed', 'from', 'continue', 'learn'];
 
 /** Returns a list that fills with the command's flags as they are parsed. */
-export function wordsToRepeat(command: Command): readonly string[] {
-  const words: string[] = [];
-  for (const name of command.options.map((option) => option.name()).filter((one) => !NOT_REPEATED.includes(one)))
+export function collectTypedArgs(command: Command): readonly string[] {
+  const args: string[] = [];
+  for (const name of command.options
+    .map((option) => option.name())
+    .filter((flag) => !FLAGS_OMITTED_ON_RESUME.includes(flag)))
     command.on(`option:${name}`, (value?: string) => {
       // An address with a password must not reach a log.
       const shown = name === 'queue' && value?.includes('@') ? 'URL' : value;
-      words.push(`--${name}`, ...(shown === undefined ? [] : [shown]));
+      args.push(`--${name}`, ...(shown === undefined ? [] : [shown]));
     });
-  return words;
+  return args;
 }
 
 /**
  * The first seed of each hunt. A target that was never hunted begins at 1, so a script needs only one command. Throws
  * StoreError.
  */
-export function firstSeeds(flags: HuntFlags, hunts: readonly (readonly string[])[]): number[] {
-  if (!flags.continue) return hunts.map(() => flags.seed);
-  const seeds = hunts.map((bugs) => storedSeed(flags, bugs));
+export function findFirstSeeds(flags: HuntFlags, bugsPerHunt: readonly (readonly string[])[]): number[] {
+  if (!flags.continue) return bugsPerHunt.map(() => flags.seed);
+  const seeds = bugsPerHunt.map((bugs) => readStoredSeed(flags, bugs));
   if (seeds.every((seed) => seed === null))
-    complain(
+    printProblem(
       `--continue: the results folder ${flags.store} has no earlier hunt of ${flags.node ?? flags.system ?? DEFAULT_SYSTEM} with the same ` +
         '--set, --workload, --model, --expect and --bug; beginning at seed 1',
     );
   return seeds.map((seed) => seed ?? flags.seed);
 }
 
-/** Earlier versions stored a target as it was written, with the defaults that it stated. */
-function storedSeed(flags: HuntFlags, bugs: readonly string[]): number | null {
-  const written = specFieldsOf(flags);
-  const targets = [written, withoutDefaults(written)];
+/** Looks under two keys, because earlier versions hashed a target without first removing its default values. */
+function readStoredSeed(flags: HuntFlags, bugs: readonly string[]): number | null {
+  const fields = specFieldsOf(flags);
+  const targets = [fields, withoutDefaults(fields)];
   const seeds = targets.flatMap((target) => readNextSeed(flags.store, hashTarget(target, bugs)) ?? []);
   return seeds.length === 0 ? null : Math.max(...seeds);
 }
 
-/** Notes in the store where a hunt ended. If `--continue` cannot go on from there, the command names the seed. */
-export function rememberEnd(flags: HuntFlags, bugs: readonly string[], tally: Tally): NextHunt | null {
-  const own = findNextSeed(flags.seed, tally);
+/**
+ * Records where a hunt ended, and returns the command that resumes it. The command uses `--seed` if `--continue` would
+ * not work. Returns null if no seeds are left.
+ */
+export function saveNextSeed(flags: HuntFlags, bugs: readonly string[], tally: Tally): NextHunt | null {
+  const seedAfterHunt = findNextSeed(flags.seed, tally);
   try {
     const key = hashTarget(withoutDefaults(specFieldsOf(flags)), bugs);
-    const seed = raiseNextSeed(flags.store, key, Math.max(own, storedSeed(flags, bugs) ?? 0));
+    const seed = raiseNextSeed(flags.store, key, Math.max(seedAfterHunt, readStoredSeed(flags, bugs) ?? 0));
     if (seed <= SEED_MAX) return { seed, command: ordealCommand('hunt', ...flags.words, '--continue') };
   } catch (error) {
     if (!(error instanceof StoreError)) throw error;
-    complain(`the results folder cannot remember this hunt for --continue: ${error.message}`);
+    printProblem(`the results folder cannot remember this hunt for --continue: ${error.message}`);
   }
-  return own > SEED_MAX ? null : { seed: own, command: ordealCommand('hunt', ...flags.words, '--seed', own) };
+  return seedAfterHunt > SEED_MAX
+    ? null
+    : { seed: seedAfterHunt, command: ordealCommand('hunt', ...flags.words, '--seed', seedAfterHunt) };
 }

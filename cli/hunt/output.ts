@@ -1,4 +1,7 @@
-/** Formats a hunt's results: as text, as one row per planted bug, or as JSON. */
+/**
+ * Formats the results of `ordeal hunt`: as text, as one row per planted bug, or as JSON. A hunt runs one trial per
+ * seed. It has a `main` part, and may have a second part on real processes after a simulated one.
+ */
 
 import { groupBy } from '../../history/lists.ts';
 import { stablePartsOf } from '../../history/reasons/failure-id.ts';
@@ -24,7 +27,7 @@ import type { ProjectFlags } from '../../trial/project/project.ts';
 import { plantedBugs, selfTestOf } from '../../trial/spec/choices.ts';
 import { describeOracle } from '../../trial/verdict/oracle.ts';
 import { traitsOf } from '../../world/traits.ts';
-import { type OutputFlags, storeWords } from '../flags/parsers.ts';
+import { buildStoreArgs, type OutputFlags } from '../flags/parsers.ts';
 import { validityOf } from '../run/output.ts';
 
 export interface HuntFlags extends ProjectFlags, OutputFlags {
@@ -45,14 +48,16 @@ export interface HuntFlags extends ProjectFlags, OutputFlags {
 }
 
 export interface HuntResult extends HuntParts {
-  /** A node's find did not repeat, so it may come from state that the trials share. */
-  readonly isUnrepeatable?: boolean;
+  /** A violation of a simulated node did not reproduce, so it may come from state that the trials share. */
+  readonly isUnreproducible?: boolean;
   readonly tally: Tally;
   /** The hunt's work, without storing and shrinking. */
   readonly effort: Effort;
-  /** Both in the order of their seeds, and then the trials that ran for another purpose. */
+  /** The trials with a violation, ordered by seed, followed by those that ran for another purpose, such as planning. */
   readonly finds: readonly TrialSummary[];
+  /** The broken and undecided trials, in the same order. */
   readonly spoiled: readonly TrialSummary[];
+  /** The trials that were stored with a report. */
   readonly kept: readonly KeptFind[];
   /** Null if the seeds are used up. */
   readonly next: NextHunt | null;
@@ -65,28 +70,29 @@ export interface NextHunt {
 }
 
 const ROW_INDENT = 30;
+const VACUOUS_SHOWN_MAX = 3;
 const SPOILED_SHOWN_MAX = 5;
 
-/** Tells what planning has decided. Hosted nodes need no planning. */
-export function describeParts({ main, onProcesses, unsimulated }: HuntParts): string {
+/** Describes the plan of a hunt. Nodes that Ordeal hosts in its own process need no plan. */
+export function describeHuntPlan({ main, onProcesses, unsimulated }: HuntParts): string {
   if (main.kind === 'hosted') return '';
   const { sizes, faults, leftOut } = main.plan;
   const where =
     main.kind === 'processes' ? 'on processes' : `in the simulator${onProcesses ? ', then on processes' : ''}`;
   const electionMs = main.kind === 'programs' ? main.plan.electionMs : null;
-  const pace = electionMs === null ? '' : `; a Raft that campaigns after ${electionMs} ms`;
+  const electionNote = electionMs === null ? '' : `; a Raft that campaigns after ${electionMs} ms`;
   const nodes = `${sizes.length > 2 ? `${sizes[0]} to ${sizes.at(-1)}` : sizes.join(' or ')} node${sizes.join() === '1' ? '' : 's'}`;
   const lines = [
-    `hunting ${where}: ${nodes}; ${listPlannedWorkloads(main).join(', ')}; ${faults.join(', ') || 'no faults'}${pace}`,
+    `hunting ${where}: ${nodes}; ${listPlannedWorkloads(main).join(', ')}; ${faults.join(', ') || 'no faults'}${electionNote}`,
     ...(unsimulated === undefined ? [] : [`  ${describeNotSimulated(unsimulated)}`]),
-    ...describeLeftOut(leftOut).map(indented),
+    ...describeLeftOut(leftOut).map(indent),
   ];
   return `${lines.map(escapeToOneLine).join('\n')}\n`;
 }
 
-const outcomeOf = ({ isUnrepeatable, tally }: HuntResult) => (isUnrepeatable ? 'broken' : tally.outcome);
+const outcomeOf = ({ isUnreproducible, tally }: HuntResult) => (isUnreproducible ? 'broken' : tally.outcome);
 
-const indented = (line: string): string => `  ${line}`;
+const indent = (line: string): string => `  ${line}`;
 
 /** Formats the progress line. It shows only counts, so that nobody mistakes it for a verdict. */
 export function describeProgress({ effort: { trials, wallMs }, finds }: Tally): string {
@@ -95,7 +101,10 @@ export function describeProgress({ effort: { trials, wallMs }, finds }: Tally): 
 }
 
 /** The speed of a hunt on a queue, and the seeds and time that are left. */
-export function describeRest({ effort: { trials, wallMs } }: Tally, { seedsMax, budgetMs = null }: HuntLimits): string {
+export function describeRemainingWork(
+  { effort: { trials, wallMs } }: Tally,
+  { seedsMax, budgetMs = null }: HuntLimits,
+): string {
   const left = [
     ...(seedsMax === null ? [] : [pluralize(seedsMax - trials, 'seed')]),
     ...(budgetMs === null ? [] : [formatDuration(Math.max(0, budgetMs - wallMs) * 1e6)]),
@@ -111,20 +120,24 @@ function describeTotals({ effort: { trials, wallMs, virtualNs }, tally, main, on
   return `${pluralize(trials, 'seed')} in ${formatDuration(wallMs * 1e6)} (${perSecond}/s), ${work}, ${pluralize(tally.finds.size, 'violation')}`;
 }
 
-function limitsOfPass(result: HuntResult, { seeds, time }: HuntFlags): string[] {
+/** Qualifies a pass: says which standard scenarios were not covered, and what budget would cover them. */
+function describePassLimits(result: HuntResult, { seeds, time }: HuntFlags): string[] {
   if (outcomeOf(result) !== 'pass') return [];
-  const inTheWay = [...(seeds === undefined ? [] : ['--seeds']), ...(time === undefined ? [] : ['--time'])].join(
+  const limitingFlags = [...(seeds === undefined ? [] : ['--seeds']), ...(time === undefined ? [] : ['--time'])].join(
     ' and ',
   );
-  const remedy = (budget: string): string => `--budget ${budget} would do${inTheWay && `, without ${inTheWay}`}`;
-  return describeStandardCoverage(result.main, result.tally, remedy).map((sentence) => `${capitalize(sentence)}.`);
+  const describeRemedy = (budget: string): string =>
+    `--budget ${budget} would do${limitingFlags && `, without ${limitingFlags}`}`;
+  return describeStandardCoverage(result.main, result.tally, describeRemedy).map(
+    (sentence) => `${capitalize(sentence)}.`,
+  );
 }
 
-export function asText(result: HuntResult, flags: HuntFlags): string {
+export function formatHuntResult(result: HuntResult, flags: HuntFlags): string {
   const { tally, main, finds, kept } = result;
-  const real = result.onProcesses ?? main;
+  const lastPart = result.onProcesses ?? main;
   const totals = `${describeTotals(result)}${tally.interrupted ? ', interrupted' : ''}`;
-  const headline = [`${outcomeOf(result).toUpperCase()}  ${totals}.`, ...limitsOfPass(result, flags)].join(' ');
+  const headline = [`${outcomeOf(result).toUpperCase()}  ${totals}.`, ...describePassLimits(result, flags)].join(' ');
   const lines = [appendTestedSystem(headline, describeTestedSystem(main.hunted))];
   if (tally.hardlyServed) lines.push(`  note     ${HARDLY_SERVED_MESSAGE}`);
   else if (tally.outcome === 'vacuous' && tally.outcomes.pass > 0)
@@ -136,14 +149,14 @@ export function asText(result: HuntResult, flags: HuntFlags): string {
     lines.push(`  ${formatTrialName(find)}: ${stored?.sentence ?? describeFinding(find)}`);
     lines.push(
       ...(stored === undefined
-        ? [`    again    ${huntAgain(find, huntPartOf(result, find), flags)}`]
-        : trialLines(stored.trial, flags)),
+        ? [`    again    ${formatSeedCommand(find, huntPartOf(result, find), flags)}`]
+        : formatTrialLines(stored.trial, flags)),
     );
     if (stored === undefined && find.worlds) lines.push(`    note     ${escapeToOneLine(find.worlds.text)}`);
     if (stored?.repeats === false) lines.push(`    note     ${NOT_REPRODUCED_MESSAGE}`);
-    if (stored?.small != null) lines.push(...smallLines(stored.small, flags));
+    if (stored?.small != null) lines.push(...formatShrunkLines(stored.small, flags));
   }
-  lines.push(...spoiledLines(result, flags));
+  lines.push(...formatSpoiledLines(result, flags));
   if (flags.queue !== undefined && tally.trials === 0) lines.push('  no worker finished a trial');
   else if (tally.trials === 0 && !tally.interrupted && flags.budget !== undefined)
     lines.push(
@@ -161,22 +174,23 @@ export function asText(result: HuntResult, flags: HuntFlags): string {
   if (result.unsimulated !== undefined)
     lines.push(`  note     ${escapeToOneLine(describeNotSimulated(result.unsimulated))}`);
   // Coverage is meaningless if the hunt stopped at its first failure.
-  const isWhole = finds.length === 0 || flags.keepGoing;
-  for (const { text, trials } of isWhole
-    ? [...tally.vacuous.values()].sort((a, b) => b.trials - a.trials).slice(0, 3)
-    : [])
+  const hasRunToEnd = finds.length === 0 || flags.keepGoing;
+  const vacuousReasons = hasRunToEnd ? [...tally.vacuous.values()].sort((a, b) => b.trials - a.trials) : [];
+  for (const { text, trials } of vacuousReasons.slice(0, VACUOUS_SHOWN_MAX))
     lines.push(`  vacuous  ${pluralize(trials, 'seed')}${trials > 1 ? ', such as' : ''}: ${escapeToOneLine(text)}`);
-  const known = main.kind === 'hosted' && isWhole ? (selfTestOf(flags.system).marks ?? []) : [];
-  const missing = known.filter((name) => !tally.marks.has(name));
-  if (known.length > 0)
+  const knownMarks = main.kind === 'hosted' && hasRunToEnd ? (selfTestOf(flags.system).marks ?? []) : [];
+  const missingMarks = knownMarks.filter((name) => !tally.marks.has(name));
+  if (knownMarks.length > 0)
     lines.push(
-      `  reached  ${known.length - missing.length} of ${known.length} rare states of the cluster${missing.length > 0 ? `; not ${missing.join(', ')}` : ''}`,
+      `  reached  ${knownMarks.length - missingMarks.length} of ${knownMarks.length} rare states of the cluster${missingMarks.length > 0 ? `; not ${missingMarks.join(', ')}` : ''}`,
     );
-  if (isWhole) lines.push(...describeOmissions(main, tally).map(indented));
+  if (hasRunToEnd) lines.push(...describeOmissions(main, tally).map(indent));
   if (tally.peersConnected === false) lines.push(`  note     ${NO_PEER_CONNECTED}`);
   else if (tally.independentNodes) lines.push(`  note     ${INDEPENDENT_NODES}`);
   for (const seed of tally.stopped.slice(0, SPOILED_SHOWN_MAX))
-    lines.push(`  stopped  seed ${seed} did not end within the budget; to run it: ${huntAgain({ seed }, real, flags)}`);
+    lines.push(
+      `  stopped  seed ${seed} did not end within the budget; to run it: ${formatSeedCommand({ seed }, lastPart, flags)}`,
+    );
   if (tally.stopped.length > SPOILED_SHOWN_MAX)
     lines.push(`  stopped  also ${tally.stopped.slice(SPOILED_SHOWN_MAX).join(', ')}`);
   if (tally.overloaded > 0)
@@ -187,53 +201,60 @@ export function asText(result: HuntResult, flags: HuntFlags): string {
   return `${lines.join('\n')}\n`;
 }
 
-/** Tells each cause of broken and undecided trials once. */
-function spoiledLines({ tally, spoiled, kept: [stored] }: HuntResult, flags: HuntFlags): string[] {
+/** Lists the broken and undecided trials, with one example for each cause. */
+function formatSpoiledLines({ tally, spoiled, kept: [stored] }: HuntResult, flags: HuntFlags): string[] {
   const causes = groupBy(spoiled, ({ outcome, reasons: [reason] }) => `${outcome} ${reason && stablePartsOf(reason)}`);
-  const lines = [...causes.values()].flatMap((alike, at) => {
-    const shown = alike.find((one) => one === stored?.find);
-    const one = shown ?? (at < SPOILED_SHOWN_MAX ? alike[0] : undefined);
-    if (one === undefined) return [];
-    const others = alike.filter((other) => purposeOf(other) === purposeOf(one)).length - 1;
+  const lines = [...causes.values()].flatMap((sameCause, index) => {
+    const storedExample = sameCause.find((example) => example === stored?.find);
+    const example = storedExample ?? (index < SPOILED_SHOWN_MAX ? sameCause[0] : undefined);
+    if (example === undefined) return [];
+    const others = sameCause.filter((other) => purposeOf(other) === purposeOf(example)).length - 1;
     const more = others === 0 ? '' : ` and ${pluralize(others, 'other')}`;
     return [
-      `  ${formatTrialName(one)}${more} ended ${one.outcome}: ${escapeToOneLine(one.summary)}`,
-      ...(shown && stored ? trialLines(stored.trial, flags) : []),
+      `  ${formatTrialName(example)}${more} ended ${example.outcome}: ${escapeToOneLine(example.summary)}`,
+      ...(storedExample && stored ? formatTrialLines(stored.trial, flags) : []),
     ];
   });
   return tally.gaveUp ? [...lines, '  stopped  the hunt gave up, because it began with broken seeds'] : lines;
 }
 
-function smallLines({ trial, before, after, minimal, scenario, change }: ShrunkFind, flags: HuntFlags): string[] {
+function formatShrunkLines(
+  { trial, before, after, minimal, scenario, change }: ShrunkFind,
+  flags: HuntFlags,
+): string[] {
   return [
     `  shrunk from ${describeSize(before)} to ${describeSize(after)}${minimal ? '' : ' (shrinking ended early)'}`,
     ...(scenario === undefined ? [] : [`    scenario ${escapeToOneLine(scenario)}`]),
     ...(change === null ? [] : [`    note     ${escapeToOneLine(change)}`]),
-    ...trialLines(trial, flags),
+    ...formatTrialLines(trial, flags),
   ];
 }
 
 const describeSize = ({ operations, faults }: TrialSize): string =>
   `${pluralize(operations, 'operation')} and ${pluralize(faults, 'fault')}`;
 
-function trialLines({ id, reportPath }: KeptTrial, flags: HuntFlags): string[] {
+function formatTrialLines({ id, reportPath }: KeptTrial, flags: HuntFlags): string[] {
   return [
     `    trial    ${id}`,
     ...(reportPath === null ? [] : [`    report   ${reportPath}`]),
-    `    again    ${reproCommand(id, flags)}`,
+    `    again    ${formatReproCommand(id, flags)}`,
   ];
 }
 
 /** The command that reruns a failing seed whose trial was not stored. */
-function huntAgain({ seed }: Pick<TrialSummary, 'seed'>, hunt: Hunt, { config, network, store }: HuntFlags): string {
-  const named = Object.entries({ '--config': config, '--network': network }).flatMap(([flag, value]) =>
+function formatSeedCommand(
+  { seed }: Pick<TrialSummary, 'seed'>,
+  hunt: Hunt,
+  { config, network, store }: HuntFlags,
+): string {
+  const extraArgs = Object.entries({ '--config': config, '--network': network }).flatMap(([flag, value]) =>
     value ? [flag, value] : [],
   );
-  return formatHuntCommand(hunt, seed, 1, ...named, ...storeWords(store));
+  return formatHuntCommand(hunt, seed, 1, ...extraArgs, ...buildStoreArgs(store));
 }
 
-function reproCommand(trial: string, { store }: HuntFlags): string {
-  return ordealCommand('repro', trial, ...storeWords(store));
+function formatReproCommand(trial: string, { store }: HuntFlags): string {
+  return ordealCommand('repro', trial, ...buildStoreArgs(store));
 }
 
 function describeFinding(find: TrialSummary): string {
@@ -242,7 +263,7 @@ function describeFinding(find: TrialSummary): string {
 }
 
 /** One row of the output of `--bug all`. */
-export function asRow({ main, tally, finds: [find], kept: [stored] }: HuntResult, flags: HuntFlags): string {
+export function formatBugRow({ main, tally, finds: [find], kept: [stored] }: HuntResult, flags: HuntFlags): string {
   const missed = tally.interrupted ? 'interrupted before anything was found' : 'not found';
   const found = find === undefined ? missed : `seed ${find.seed}, ${truncate(describeFinding(find), 100)}`;
   const [first] = tally.finds.values();
@@ -250,9 +271,13 @@ export function asRow({ main, tally, finds: [find], kept: [stored] }: HuntResult
   const share = `${tally.finds.size} of ${pluralize(tally.trials, 'seed')}`;
   const row = `${main.bugs.join(',').padEnd(ROW_INDENT)} ${after}${found} (${share})\n`;
   if (find === undefined) return row;
-  const small = stored?.small ?? null;
-  const size = small === null ? '' : `, ${describeSize(small.after)}${small.minimal ? '' : ' (shrinking ended early)'}`;
-  const again = stored === undefined ? huntAgain(find, main, flags) : reproCommand((small ?? stored).trial.id, flags);
+  const shrunk = stored?.small ?? null;
+  const size =
+    shrunk === null ? '' : `, ${describeSize(shrunk.after)}${shrunk.minimal ? '' : ' (shrinking ended early)'}`;
+  const again =
+    stored === undefined
+      ? formatSeedCommand(find, main, flags)
+      : formatReproCommand((shrunk ?? stored).trial.id, flags);
   return `${row}${' '.repeat(ROW_INDENT)} again: ${again}${size}\n`;
 }
 
@@ -260,58 +285,59 @@ export function asRow({ main, tally, finds: [find], kept: [stored] }: HuntResult
  * Counts the bugs that were found and lists those that were missed. The harmless control is left out. A bug does not
  * count as missed if an interrupt skipped or shortened its hunt.
  */
-export function summaryOfAll(
-  hunted: readonly HuntResult[],
-  asked: readonly (readonly string[])[],
+export function formatAllBugsSummary(
+  results: readonly HuntResult[],
+  bugsPerHunt: readonly (readonly string[])[],
   system?: string,
 ): string {
-  const names = (some: typeof hunted): string => some.map(({ main }) => main.bugs.join()).join(', ');
+  const formatBugNames = (subset: typeof results): string => subset.map(({ main }) => main.bugs.join()).join(', ');
   const isFound = ({ finds }: HuntResult): boolean => finds.length > 0;
   const isControl = ({ main: { bugs } }: HuntResult): boolean =>
     plantedBugs(system).every(({ name, breaks }) => !bugs.includes(name) || breaks.length === 0);
-  const cut = hunted.filter((one) => one.tally.interrupted && !isFound(one));
-  const told = hunted.filter((one) => !cut.includes(one));
-  const untried = asked.slice(hunted.length);
-  const interrupted = untried.length > 0 || hunted.some(({ tally }) => tally.interrupted);
-  const planted = told.filter((one) => !isControl(one));
-  const missed = planted.filter((one) => !isFound(one));
-  const controls = told.filter(isControl);
+  const cutShort = results.filter((result) => result.tally.interrupted && !isFound(result));
+  const completed = results.filter((result) => !cutShort.includes(result));
+  const untried = bugsPerHunt.slice(results.length);
+  const interrupted = untried.length > 0 || results.some(({ tally }) => tally.interrupted);
+  const planted = completed.filter((result) => !isControl(result));
+  const missed = planted.filter((result) => !isFound(result));
+  const controls = completed.filter(isControl);
   const lines = [
     `\n${interrupted ? 'INTERRUPTED: ' : ''}${planted.length - missed.length} of ${pluralize(planted.length, 'bug')} found in ${describeTestedSystem({ system })}`,
   ];
-  if (cut.length > 0) lines.push(`interrupted while hunting: ${names(cut)}`);
+  if (cutShort.length > 0) lines.push(`interrupted while hunting: ${formatBugNames(cutShort)}`);
   if (untried.length > 0) lines.push(`not tried: ${untried.map((bugs) => bugs.join()).join(', ')}`);
-  if (missed.length > 0) lines.push(`not found: ${names(missed)}; a longer --budget may find them`);
+  if (missed.length > 0) lines.push(`not found: ${formatBugNames(missed)}; a longer --budget may find them`);
   if (controls.length > 0)
     lines.push(
       controls.some(isFound)
-        ? `FOUND, although harmless: ${names(controls.filter(isFound))}`
-        : `not found, as expected: ${names(controls)}`,
+        ? `FOUND, although harmless: ${formatBugNames(controls.filter(isFound))}`
+        : `not found, as expected: ${formatBugNames(controls)}`,
     );
-  const [next] = hunted.flatMap((one) => one.next ?? []).sort((a, b) => b.seed - a.seed);
+  const [next] = results.flatMap((result) => result.next ?? []).sort((a, b) => b.seed - a.seed);
   if (next !== undefined) lines.push(`continue: ${next.command}`);
   return `${lines.join('\n')}\n`;
 }
 
-export function asJson(result: HuntResult, flags: HuntFlags): object {
+export function buildHuntJson(result: HuntResult, flags: HuntFlags): object {
   const { main, tally, effort, finds, spoiled, kept } = result;
-  const last = result.onProcesses ?? main;
+  const lastPart = result.onProcesses ?? main;
   const outcome = outcomeOf(result);
-  // For processes and servers, the marks are the workloads and faults of passes.
+  // Marks count the rare states that trials reached. For processes and servers, they count the workloads and faults of
+  // the trials that passed.
   const reached = [...tally.tested, ['machine overloaded', tally.overloaded] as const].filter(([, seeds]) => seeds > 0);
   const marks =
-    slowPlanOf(last) === null
+    slowPlanOf(lastPart) === null
       ? [...tally.marks]
       : reached.map(([name, seeds]) => [name, { times: seeds, seeds }] as const);
   return {
     outcome,
     valid: validityOf(outcome),
     system: main.hunted.system ?? DEFAULT_SYSTEM,
-    bugs: last.bugs,
+    bugs: lastPart.bugs,
     world: main.world,
     ...(result.unsimulated !== undefined && { unsimulated: result.unsimulated }),
     seedsOnProcesses: tally.onProcesses,
-    plan: slowPlanOf(last),
+    plan: slowPlanOf(lastPart),
     from: flags.seed,
     seeds: tally.trials,
     continue: result.next,
@@ -333,7 +359,7 @@ export function asJson(result: HuntResult, flags: HuntFlags): object {
     finds: finds.map((find) => {
       const stored = kept.find((candidate) => candidate.find === find);
       return {
-        ...seedJson(find),
+        ...buildSeedJson(find),
         // Always empty, because hunts no longer try variants of a seed.
         changes: [],
         sentence: stored?.sentence ?? null,
@@ -342,28 +368,28 @@ export function asJson(result: HuntResult, flags: HuntFlags): object {
         report: stored?.trial.reportPath ?? null,
         again:
           stored === undefined
-            ? huntAgain(find, huntPartOf(result, find), flags)
-            : reproCommand(stored.trial.id, flags),
-        shrunk: stored === undefined ? null : smallJson(stored.small),
+            ? formatSeedCommand(find, huntPartOf(result, find), flags)
+            : formatReproCommand(stored.trial.id, flags),
+        shrunk: stored === undefined ? null : buildShrunkJson(stored.small),
       };
     }),
-    shrunk: smallJson(kept[0]?.small ?? null),
-    spoiled: spoiled.map((one) => {
-      const { trial } = kept.find(({ find }) => find === one) ?? {};
-      return { ...seedJson(one), trial: trial?.id ?? null, report: trial?.reportPath ?? null };
+    shrunk: buildShrunkJson(kept[0]?.small ?? null),
+    spoiled: spoiled.map((summary) => {
+      const { trial } = kept.find(({ find }) => find === summary) ?? {};
+      return { ...buildSeedJson(summary), trial: trial?.id ?? null, report: trial?.reportPath ?? null };
     }),
     marks: Object.fromEntries(marks.sort(([a], [b]) => (a < b ? -1 : 1))),
   };
 }
 
-function seedJson(trial: TrialSummary): object {
+function buildSeedJson(trial: TrialSummary): object {
   const { seed, outcome, oracle, shape, summary, reasons, operations, virtualNs, traceHash } = trial;
-  const told = { seed, outcome, oracle, shape, summary, reason: reasons[0], operations, virtualNs, traceHash };
-  return { ...told, worlds: trial.worlds, purpose: purposeOf(trial), batchSeeds: 1, batchVirtualNs: virtualNs };
+  const fields = { seed, outcome, oracle, shape, summary, reason: reasons[0], operations, virtualNs, traceHash };
+  return { ...fields, worlds: trial.worlds, purpose: purposeOf(trial), batchSeeds: 1, batchVirtualNs: virtualNs };
 }
 
-function smallJson(small: ShrunkFind | null): object | null {
-  if (small === null) return null;
-  const { before, after, minimal, scenario } = small;
-  return { trial: small.trial.id, report: small.trial.reportPath, before, after, minimal, scenario };
+function buildShrunkJson(shrunk: ShrunkFind | null): object | null {
+  if (shrunk === null) return null;
+  const { before, after, minimal, scenario } = shrunk;
+  return { trial: shrunk.trial.id, report: shrunk.trial.reportPath, before, after, minimal, scenario };
 }

@@ -1,4 +1,4 @@
-/** Runs the seeds of a hunt, here or on a queue, and shows its progress. */
+/** Runs the trials of `ordeal hunt`, on this machine or through a Redis queue of workers, and shows a progress line. */
 
 import { runHunt } from '../../series/hunt/driver.ts';
 import type { Hunt } from '../../series/hunt/hunt.ts';
@@ -9,33 +9,35 @@ import type { Sender } from '../../series/queue/sender.ts';
 import type { Runner } from '../../series/runner.ts';
 import type { Tally } from '../../series/tally.ts';
 import { traitsOf } from '../../world/traits.ts';
-import { complain } from '../output/print.ts';
-import { passingLine } from '../output/progress.ts';
-import { describeProgress, describeRest, type HuntFlags } from './output.ts';
+import { printProblem } from '../output/print.ts';
+import { createStatusLine } from '../output/progress.ts';
+import { describeProgress, describeRemainingWork, type HuntFlags } from './output.ts';
 
-export interface Hunting {
+export interface HuntCommandContext {
   readonly flags: HuntFlags;
   readonly runner: Runner;
+  /** Aborted when the user interrupts the command. */
   readonly signal: AbortSignal;
+  /** Aborted to stop the trials that outlast the time budget. */
   readonly cutoff: AbortSignal;
   readonly tally: Tally;
-  /** Gets the queues that were used. The caller closes them once the finds are stored. */
+  /** Collects the queue connections that the hunt opens. The caller closes them once the violations are stored. */
   readonly senders: Sender[];
 }
 
-export async function huntWithProgress(parts: HuntParts, hunting: Hunting): Promise<void> {
-  const { flags, runner, signal, cutoff, tally, senders } = hunting;
+export async function huntWithProgress(parts: HuntParts, context: HuntCommandContext): Promise<void> {
+  const { flags, runner, signal, cutoff, tally, senders } = context;
   const { queue: url, keepGoing = false, seed: from, seeds: seedsMax = null, budget: budgetMs = null } = flags;
   const limits = { from, seedsMax, budgetMs, keepGoing, signal, cutoff, tally };
-  const line = passingLine(process.stderr, flags.quiet === true);
-  const tell = (text: string): void => {
+  const line = createStatusLine(process.stderr, flags.quiet === true);
+  const notify = (text: string): void => {
     line.clear();
-    complain(text);
+    printProblem(text);
   };
-  const progress = (hunt: Hunt): string => {
+  const describeStatus = (hunt: Hunt): string => {
     const counts = `${hunt.bugs.length === 0 ? '' : `${hunt.bugs.join(', ')}: `}${describeProgress(tally)}`;
     const sender = senders.at(-1);
-    if (sender !== undefined) return `${sender.status}; ${describeRest(tally, limits)}; ${counts}`;
+    if (sender !== undefined) return `${sender.status}; ${describeRemainingWork(tally, limits)}; ${counts}`;
     return traitsOf(hunt).isSelfContained ? counts : `${counts}; up to ${runner.capacity(hunt.world)} at once`;
   };
   await runHunt(parts, {
@@ -43,12 +45,12 @@ export async function huntWithProgress(parts: HuntParts, hunting: Hunting): Prom
     async hunters(hunt, share) {
       if (url === undefined) return createLocalExecutor(hunt, runner);
       const { queueHunt } = await import('../../series/queue/hunt.ts');
-      const queued = await queueHunt(hunt, { ...share, keepGoing }, { url, notify: tell });
+      const queued = await queueHunt(hunt, { ...share, keepGoing }, { url, notify });
       senders.push(queued.sender);
       runner.inTurn = queued.sender.inTurn;
       return queued;
     },
-    onProgress: (hunt) => line.show(() => progress(hunt) + describeUntested(hunt, tally)),
+    onProgress: (hunt) => line.show(() => describeStatus(hunt) + describeUntested(hunt, tally)),
   });
   line.clear();
 }

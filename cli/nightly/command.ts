@@ -1,4 +1,7 @@
-/** `ordeal nightly`: what CI runs every night. */
+/**
+ * `ordeal nightly`: the CI job. It plans regressions, canaries (known bugs that must be caught), trials and a hunt from
+ * the date, runs them within a time budget, and publishes the results as they come in.
+ */
 
 import { Command, InvalidArgumentError, Option } from 'commander';
 import { openNightlyRunLog } from '../../history/store/nightly-run-log.ts';
@@ -19,13 +22,13 @@ import type { Config } from '../../trial/project/config.ts';
 import { withoutUndefined } from '../../trial/project/project.ts';
 import { parseDurationFlag, parseListFlag } from '../../trial/spec/flag-values.ts';
 import { requireHostSupport } from '../../trial/spec/possible-faults.ts';
-import { onEnding } from '../ending.ts';
-import { DEFAULT_STORE } from '../flags/parsers.ts';
-import { configOption } from '../flags/project.ts';
-import { runInNetwork } from '../network.ts';
+import { DEFAULT_RESULTS_FOLDER } from '../flags/parsers.ts';
+import { createConfigOption } from '../flags/project.ts';
 import { formatExamples, type HelpExample } from '../output/help-text.ts';
-import { complain, print, printJson, say as sayAloud } from '../output/print.ts';
-import { describePlan, report, withSummary } from './output.ts';
+import { print, printJson, printProblem, printStderr } from '../output/print.ts';
+import { reexecInPrivateNetwork } from '../private-network.ts';
+import { onShutdownRequest } from '../shutdown.ts';
+import { describePlan, printNightlyRun, withErrorSummary } from './output.ts';
 
 interface NightlyFlags {
   readonly system?: string;
@@ -66,10 +69,10 @@ failure. They are updated throughout the run, so they exist even if it is interr
 trials: violation (1), then broken (4), unknown (2), vacuous (3), pass (0); 130 if it was interrupted. A planted bug
 that is not caught makes the nightly run broken.`;
 
-export function nightlyCommand(finished: (exitCode: number) => void): Command {
+export function createNightlyCommand(setExitCode: (exitCode: number) => void): Command {
   return new Command('nightly')
     .description('the CI job: regressions, canaries, a matrix of trials, and hunting within a budget')
-    .addOption(configOption())
+    .addOption(createConfigOption())
     .option(
       '--budget <duration>',
       'wall time of the whole nightly run, all shards together (default: 30m)',
@@ -79,9 +82,9 @@ export function nightlyCommand(finished: (exitCode: number) => void): Command {
     .option('--system <name>', "the system to test in place of the configuration's: a name or a file")
     .option('--node <program>', "the Maelstrom node to test in place of the configuration's system")
     .option('--workload <name>', "what its clients do in place of the configuration's workloads: a name or a file")
-    .option('--store <dir>', 'the results folder, which records earlier nightly runs', DEFAULT_STORE)
-    .option('--seed-of <date>', 'use the plan of this date, such as 2026-11-20 (default: today, UTC)', dateFlag)
-    .option('--shard <i/n>', 'the i-th of n parts of the plan, for n machines', shardFlag)
+    .option('--store <dir>', 'the results folder, which records earlier nightly runs', DEFAULT_RESULTS_FOLDER)
+    .option('--seed-of <date>', 'use the plan of this date, such as 2026-11-20 (default: today, UTC)', parseDateFlag)
+    .option('--shard <i/n>', 'the i-th of n parts of the plan, for n machines', parseShardFlag)
     .addOption(
       new Option(
         '--queue <url>',
@@ -99,23 +102,23 @@ export function nightlyCommand(finished: (exitCode: number) => void): Command {
     .addHelpText('after', formatExamples(EXAMPLES))
     .addHelpText('after', HELP_NOTES)
     .action(async (flags: NightlyFlags) => {
-      const run = (onPrepared?: () => void): Promise<number> => nightly(flags, onPrepared);
-      finished(await (flags.dryRun ? run() : withSummary(flags.out, run)));
+      const run = (onPrepared?: () => void): Promise<number> => runNightly(flags, onPrepared);
+      setExitCode(await (flags.dryRun ? run() : withErrorSummary(flags.out, run)));
     });
 }
 
-async function nightly(flags: NightlyFlags, onPrepared?: () => void): Promise<number> {
+async function runNightly(flags: NightlyFlags, onPrepared?: () => void): Promise<number> {
   const { file, config, regressions, notes } = await loadNightlyInputs(flags);
-  const exitCode = await runInNetwork(config.network, flags.queue);
+  const exitCode = await reexecInPrivateNetwork(config.network, flags.queue);
   if (exitCode !== null) return exitCode;
-  for (const note of notes) complain(note);
-  const date = flags.seedOf ?? today();
-  const whole = planNightlyRun(config, { date, bugs: flags.bug ?? [], regressions, shards: flags.shard?.count });
-  const hasHunt = whole.items.some(({ kind }) => kind === 'hunt');
+  for (const note of notes) printProblem(note);
+  const date = flags.seedOf ?? readUtcDate();
+  const fullPlan = planNightlyRun(config, { date, bugs: flags.bug ?? [], regressions, shards: flags.shard?.count });
+  const hasHunt = fullPlan.items.some(({ kind }) => kind === 'hunt');
   const noHunt = hasHunt ? undefined : config.hunt.share === 0 ? 'off' : 'no-time';
-  if (noHunt === 'no-time') complain(NO_HUNT_REASONS[noHunt]);
+  if (noHunt === 'no-time') printProblem(NO_HUNT_REASONS[noHunt]);
   const shard = flags.shard ?? null;
-  const plan = shard === null ? whole : selectShard(whole, shard);
+  const plan = shard === null ? fullPlan : selectShard(fullPlan, shard);
   if (flags.dryRun) {
     if (flags.json) printJson(plan);
     else print(describePlan(plan, shard));
@@ -124,92 +127,97 @@ async function nightly(flags: NightlyFlags, onPrepared?: () => void): Promise<nu
   for (const item of plan.items) if (item.kind === 'trial') requireHostSupport(item.spec);
   prepareOutputDirectory(flags.out);
   onPrepared?.();
-  const say = (text: string): void => {
-    if (!flags.quiet) sayAloud(text);
+  const printProgress = (text: string): void => {
+    if (!flags.quiet) printStderr(text);
   };
-  say(describePlan(plan, shard));
+  printProgress(describePlan(plan, shard));
 
-  const memory = openNightlyRunLog(flags.store, 'write');
+  const runLog = openNightlyRunLog(flags.store, 'write');
   const interrupt = new AbortController();
   const onSignal = (): void => {
-    say('interrupted: judging the results so far; interrupt again to exit immediately\n');
+    printProgress('interrupted: judging the results so far; interrupt again to exit immediately\n');
     interrupt.abort();
   };
-  const stopListening = onEnding(onSignal);
+  const stopListening = onShutdownRequest(onSignal);
   let queued: QueuedNightlyRun | undefined;
   let isFinished = false;
   try {
     if (flags.queue !== undefined) {
       const { queueNightlyRun } = await import('../../series/queue/nightly/sender.ts');
-      queued = await queueNightlyRun(plan, { url: flags.queue, notify: complain }, (text) =>
-        say(`          queue: ${text}\n`),
+      queued = await queueNightlyRun(plan, { url: flags.queue, notify: printProblem }, (text) =>
+        printProgress(`          queue: ${text}\n`),
       );
     }
-    const earlier = memory.list();
-    const { nights } = config.memory;
-    const publisher = startPublisher({ out: flags.out, earlier, nights, memory: shard === null ? memory : null });
-    const told = new Set<string>();
-    let lastProgress = 0;
-    const night = await executeNightlyRun(plan, {
-      id: memory.freshId(plan.date),
+    const earlierRuns = runLog.list();
+    const { nights: lookbackRuns } = config.memory;
+    const publisher = startPublisher({
+      out: flags.out,
+      earlier: earlierRuns,
+      nights: lookbackRuns,
+      memory: shard === null ? runLog : null,
+    });
+    const printedItemIds = new Set<string>();
+    let lastProgressAtMs = 0;
+    const nightlyRun = await executeNightlyRun(plan, {
+      id: runLog.freshId(plan.date),
       remote: queued,
       shard,
       noHunt,
       config: file,
       own: withoutUndefined({ system: flags.system, node: flags.node, workload: flags.workload }),
-      memory: recallFailures(whole, { config, earlier, shard, today: today() }),
+      memory: recallFailures(fullPlan, { config, earlier: earlierRuns, shard, today: readUtcDate() }),
       places: { store: flags.store, out: flags.out },
       signal: interrupt.signal,
       onChange: (state) => {
         publisher.update(state);
         for (const item of state.items) {
-          if (item.state !== 'done' || told.has(item.id)) continue;
-          told.add(item.id);
-          say(
+          if (item.state !== 'done' || printedItemIds.has(item.id)) continue;
+          printedItemIds.add(item.id);
+          printProgress(
             `${(item.outcome ?? '').padEnd(9)} ${item.id}${item.outcome === 'pass' ? '' : `: ${escapeToOneLine(item.sentence)}`}\n`,
           );
         }
       },
       onProgress: (item, text) => {
-        if (Date.now() - lastProgress < PROGRESS_EVERY_MS) return;
-        lastProgress = Date.now();
-        say(`          ${item.id}: ${text}\n`);
+        if (Date.now() - lastProgressAtMs < PROGRESS_EVERY_MS) return;
+        lastProgressAtMs = Date.now();
+        printProgress(`          ${item.id}: ${text}\n`);
       },
     });
-    const page = publisher.finish(night);
-    if (shard === null) forget(flags.store, config, [...earlier, night]);
-    report(page, flags);
-    isFinished = !night.interrupted;
-    return nightlyExitCodeOf(night);
+    const page = publisher.finish(nightlyRun);
+    if (shard === null) pruneOldPasses(flags.store, config, [...earlierRuns, nightlyRun]);
+    printNightlyRun(page, flags);
+    isFinished = !nightlyRun.interrupted;
+    return nightlyExitCodeOf(nightlyRun);
   } finally {
     await queued?.close(isFinished);
     stopListening();
-    memory.close();
+    runLog.close();
   }
 }
 
-function forget(directory: string, config: Config, nights: Parameters<typeof deleteOldPasses>[1]): void {
-  const store = openResultsDatabase(directory, 'write');
+function pruneOldPasses(directory: string, config: Config, nightlyRuns: Parameters<typeof deleteOldPasses>[1]): void {
+  const database = openResultsDatabase(directory, 'write');
   try {
-    deleteOldPasses(store, nights, config.memory.keepTrials);
+    deleteOldPasses(database, nightlyRuns, config.memory.keepTrials);
   } finally {
-    store.close();
+    database.close();
   }
 }
 
 /** The only place where planning reads the clock: the plan depends on the date, not the time. */
-export function today(): string {
+export function readUtcDate(): string {
   return new Date().toISOString().slice(0, 10);
 }
 
-function dateFlag(text: string): string {
+function parseDateFlag(text: string): string {
   const date = /^\d{4}-\d{2}-\d{2}$/.test(text) ? new Date(`${text}T00:00:00Z`) : null;
   if (date === null || Number.isNaN(date.getTime()) || date.toISOString().slice(0, 10) !== text)
     throw new InvalidArgumentError(`"${text}" is not a date; write for example 2026-11-20.`);
   return text;
 }
 
-function shardFlag(text: string): Shard {
+function parseShardFlag(text: string): Shard {
   const [, index, count] = /^(\d{1,4})\/(\d{1,4})$/.exec(text) ?? [];
   const shard = { index: Number(index), count: Number(count) };
   if (!(shard.index >= 1 && shard.index <= shard.count && shard.count <= 1000))

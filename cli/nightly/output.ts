@@ -19,11 +19,14 @@ import { describeRecurrence, type EarlierFailure } from '../../reports/nightly/t
 import { escapeToOneLine } from '../../runtime/escape-invisible.ts';
 import { buildFailureJson, writeOnlySummary } from '../../series/nightly/out-directory.ts';
 import type { NightlyPlan, Shard } from '../../series/nightly/plan.ts';
-import { gapLines } from '../output/gap-lines.ts';
-import { complain, print, printJson, say } from '../output/print.ts';
+import { formatGapLines } from '../output/gap-lines.ts';
+import { print, printJson, printProblem, printStderr } from '../output/print.ts';
 
-/** Leaves a summary even if `run` throws. It calls `onPrepared` once the results in `out` are its own. */
-export async function withSummary(
+/**
+ * Calls `run`, and writes a summary of the error for CI if it throws. `run` calls `onPrepared` once `out` no longer
+ * holds the results of an earlier nightly run.
+ */
+export async function withErrorSummary(
   out: string,
   run: (onPrepared: () => void) => number | Promise<number>,
 ): Promise<number> {
@@ -33,18 +36,18 @@ export async function withSummary(
       isPrepared = true;
     });
   } catch (error) {
-    leaveSummary(out, error instanceof Error ? error.message : String(error), isPrepared);
+    writeErrorSummary(out, error instanceof Error ? error.message : String(error), isPrepared);
     throw error;
   }
 }
 
-/** For a command line that could not be parsed. An earlier night's summary must not stand for this one. */
-export function leaveSummaryOfUsage(args: readonly string[], problem: string): void {
+/** Writes the summary for a command line that could not be parsed, so that CI does not show that of an earlier run. */
+export function writeUsageErrorSummary(args: readonly string[], problem: string): void {
   const { values } = parseArgs({ args: [...args], options: { out: { type: 'string' } }, strict: false });
-  if (!values['dry-run']) leaveSummary(typeof values.out === 'string' ? values.out : DEFAULT_OUT, problem, false);
+  if (!values['dry-run']) writeErrorSummary(typeof values.out === 'string' ? values.out : DEFAULT_OUT, problem, false);
 }
 
-function leaveSummary(out: string, problem: string, hasResults: boolean): void {
+function writeErrorSummary(out: string, problem: string, hasResults: boolean): void {
   const summary = renderProblem(problem);
   appendStepSummary(summary);
   try {
@@ -54,21 +57,21 @@ function leaveSummary(out: string, problem: string, hasResults: boolean): void {
   }
 }
 
-/** Prints a finished night. On GitHub Actions, also writes annotations and the step summary. */
-export function report(page: NightlyPage, flags: { readonly out: string; readonly json?: boolean }): void {
-  const { night } = page;
-  const outcome = nightlyOutcomeOf(night);
+/** Prints a finished nightly run. On GitHub Actions, also writes annotations and the step summary. */
+export function printNightlyRun(page: NightlyPage, flags: { readonly out: string; readonly json?: boolean }): void {
+  const { night: nightlyRun } = page;
+  const outcome = nightlyOutcomeOf(nightlyRun);
   if (flags.json) {
-    const { id, date, plan, commit } = night;
-    const failures = page.failures.map((failure) => buildFailureJson(night, failure, flags.out));
-    const exitCode = nightlyExitCodeOf(night);
-    const sentence = describeNightlyRun(night);
+    const { id, date, plan, commit } = nightlyRun;
+    const failures = page.failures.map((failure) => buildFailureJson(nightlyRun, failure, flags.out));
+    const exitCode = nightlyExitCodeOf(nightlyRun);
+    const sentence = describeNightlyRun(nightlyRun);
     printJson({
       night: id,
       date,
       plan,
       commit,
-      systems: systemsOf(night),
+      systems: systemsOf(nightlyRun),
       outcome,
       exitCode,
       sentence,
@@ -78,24 +81,24 @@ export function report(page: NightlyPage, flags: { readonly out: string; readonl
       gaps: page.gaps,
       out: flags.out,
     });
-  } else print(asText(page, flags.out));
+  } else print(formatNightlyRun(page, flags.out));
   if (process.env.GITHUB_ACTIONS === 'true')
-    for (const line of formatAnnotations(page)) (flags.json ? say : print)(`${line}\n`);
+    for (const line of formatAnnotations(page)) (flags.json ? printStderr : print)(`${line}\n`);
   appendStepSummary(renderSummary(page));
 }
 
 function appendStepSummary(text: string): void {
-  const summary = process.env.GITHUB_STEP_SUMMARY;
-  if (summary === undefined || summary === '') return;
+  const summaryFile = process.env.GITHUB_STEP_SUMMARY;
+  if (summaryFile === undefined || summaryFile === '') return;
   try {
-    appendFileSync(summary, text);
+    appendFileSync(summaryFile, text);
   } catch (error) {
-    complain(`cannot write to GITHUB_STEP_SUMMARY (${(error as NodeJS.ErrnoException).code})`);
+    printProblem(`cannot write to GITHUB_STEP_SUMMARY (${(error as NodeJS.ErrnoException).code})`);
   }
 }
 
-function asText({ night, failures, gone, untested, gaps }: NightlyPage, out: string): string {
-  const lines = [`${nightlyOutcomeOf(night).toUpperCase()}  ${formatNightlyHeadline(night)}`];
+function formatNightlyRun({ night: nightlyRun, failures, gone, untested, gaps }: NightlyPage, out: string): string {
+  const lines = [`${nightlyOutcomeOf(nightlyRun).toUpperCase()}  ${formatNightlyHeadline(nightlyRun)}`];
   for (const failure of failures) {
     const { fingerprint, items, memory, expected, range } = failure;
     lines.push(`  ${escapeToOneLine(fingerprint.title)} [${fingerprint.id}], ${describeRecurrence(memory)}`);
@@ -105,19 +108,20 @@ function asText({ night, failures, gone, untested, gaps }: NightlyPage, out: str
     lines.push(
       `    ${escapeToOneLine(`${first.id}: ${first.sentence}`)}${items.length === 1 ? '' : ` (and ${items.length - 1} more)`}`,
     );
-    const again = buildItemReproCommand(out, first);
-    if (again !== null) lines.push(`    again    ${escapeToOneLine(again)}`);
+    const reproCommand = buildItemReproCommand(out, first);
+    if (reproCommand !== null) lines.push(`    again    ${escapeToOneLine(reproCommand)}`);
     if (range !== null) lines.push(`    commits  ${escapeToOneLine(describeRange(range))}`);
-    const bisect = buildBisectCommand(night, failure, out);
+    const bisect = buildBisectCommand(nightlyRun, failure, out);
     if (bisect !== null) lines.push(`    bisect   ${escapeToOneLine(bisect)}`);
   }
-  const told = ({ fingerprint: { title }, replay }: EarlierFailure) =>
+  const describeEarlierFailure = ({ fingerprint: { title }, replay }: EarlierFailure) =>
     escapeToOneLine(replay ? `${title}; ${replay}` : title);
-  for (const failure of gone) lines.push(`  gone since ${failure.last}: ${told(failure)}`);
-  for (const failure of untested) lines.push(`  failed on ${failure.last}, still open: ${told(failure)}`);
-  for (const entry of describeUnusedExpectations(night))
+  for (const failure of gone) lines.push(`  gone since ${failure.last}: ${describeEarlierFailure(failure)}`);
+  for (const failure of untested)
+    lines.push(`  failed on ${failure.last}, still open: ${describeEarlierFailure(failure)}`);
+  for (const entry of describeUnusedExpectations(nightlyRun))
     lines.push(`  expected, but not seen: ${escapeToOneLine(entry)}`);
-  lines.push(...gapLines('gaps     ', gaps));
+  lines.push(...formatGapLines('gaps     ', gaps));
   lines.push(`  results  ${escapeToOneLine(join(out, 'index.html'))}`);
   return `${lines.join('\n')}\n`;
 }
@@ -127,8 +131,8 @@ export function describePlan(plan: NightlyPlan, shard: Shard | null): string {
   const bugs = plan.bugs.length === 0 ? '' : `, with the bug ${plan.bugs.join(' and ')} planted everywhere`;
   const minutes = (plan.budgetMs / (shard?.count ?? 1) / 60_000).toFixed(1).replace(/\.0$/, '');
   const lines = plan.items.map(({ id, system, estimateMs }) => {
-    const about = estimateMs === 0 ? 'what remains' : `${(estimateMs / 1000).toFixed(0)} s`;
-    return `  ${escapeToOneLine(id).padEnd(64)} ${about.padStart(12)}  ${escapeToOneLine(system)}`;
+    const estimate = estimateMs === 0 ? 'what remains' : `${(estimateMs / 1000).toFixed(0)} s`;
+    return `  ${escapeToOneLine(id).padEnd(64)} ${estimate.padStart(12)}  ${escapeToOneLine(system)}`;
   });
   const head = `plan ${plan.hash} of ${plan.date}${part}: ${plan.items.length} items in at most ${minutes} min${bugs}`;
   return `${head}\n${lines.join('\n')}\n`;

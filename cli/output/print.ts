@@ -16,21 +16,20 @@ export function printJson(value: unknown): void {
   print(`${JSON.stringify(value)}\n`);
 }
 
-/** Prints to standard error. */
-export function say(text: string): void {
+export function printStderr(text: string): void {
   process.stderr.write(escapeInvisible(text));
 }
 
 /** Prints a one-line error message to standard error, prefixed with "ordeal:". */
-export function complain(message: string): void {
+export function printProblem(message: string): void {
   process.stderr.write(`ordeal: ${escapeToOneLine(message)}\n`);
 }
 
 /** Aligns rows as indented lines. The columns from `rightFrom` on are flush right. */
-export function tableLines(rows: readonly (readonly string[])[], rightFrom = Number.POSITIVE_INFINITY): string[] {
-  const aligned = (text: string, column: number): string => {
+export function formatTableLines(rows: readonly (readonly string[])[], rightFrom = Number.POSITIVE_INFINITY): string[] {
+  const padCell = (text: string, column: number): string => {
     const width = Math.max(...rows.map((row) => row[column]?.length ?? 0));
     return column < rightFrom ? text.padEnd(width) : text.padStart(width);
   };
-  return rows.map((row) => `  ${row.map(aligned).join('  ').trimEnd()}`);
+  return rows.map((row) => `  ${row.map(padCell).join('  ').trimEnd()}`);
 }

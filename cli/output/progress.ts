@@ -7,6 +7,7 @@ import { escapeToOneLine } from '../../runtime/escape-invisible.ts';
 import type { TrialProgress } from '../../trial/phases/driver.ts';
 
 const PLAIN_INTERVAL_MS = 5000;
+const TERMINAL_INTERVAL_MS = 100;
 
 export interface ProgressLine {
   update(progress: TrialProgress): void;
@@ -14,37 +15,41 @@ export interface ProgressLine {
   clear(): void;
 }
 
-export function progressLine(stream: NodeJS.WriteStream): ProgressLine {
-  let lastPrinted = 0;
+export function createProgressLine(stream: NodeJS.WriteStream): ProgressLine {
+  let lastPrintedAtMs = 0;
   let lastOperations = 0;
   let lastElapsedNs = 0;
-  let shown = false;
+  let isShown = false;
   return {
     update(progress) {
       const now = Date.now();
-      if (!stream.isTTY && now - lastPrinted < PLAIN_INTERVAL_MS) return;
+      if (!stream.isTTY && now - lastPrintedAtMs < PLAIN_INTERVAL_MS) return;
       const operations = progress.ok + progress.fail + progress.info;
-      // A simulation may start again.
-      if (operations < lastOperations) [lastOperations, lastElapsedNs] = [0, 0];
+      // The counts fall when a simulation restarts from the beginning.
+      if (operations < lastOperations) {
+        lastOperations = 0;
+        lastElapsedNs = 0;
+      }
       const seconds = Math.max(0.001, (progress.elapsedNs - lastElapsedNs) / 1e9);
-      const line = escapeToOneLine(describe(progress, Math.round((operations - lastOperations) / seconds)));
-      lastPrinted = now;
+      const line = escapeToOneLine(describeProgress(progress, Math.round((operations - lastOperations) / seconds)));
+      lastPrintedAtMs = now;
       lastOperations = operations;
       lastElapsedNs = progress.elapsedNs;
-      shown = true;
+      isShown = true;
       if (stream.isTTY) stream.write(`\r\x1b[2K${line.slice(0, (stream.columns || 80) - 1)}`);
       else stream.write(`${line}\n`);
     },
     clear() {
-      if (shown && stream.isTTY) stream.write('\r\x1b[2K');
+      if (isShown && stream.isTTY) stream.write('\r\x1b[2K');
     },
   };
 }
 
-function describe(progress: TrialProgress, perSecond: number): string {
+function describeProgress(progress: TrialProgress, perSecond: number): string {
   const elapsed = `${(progress.elapsedNs / 1e9).toFixed(1).padStart(5)} s`;
   const counts = `${progress.ok} ok, ${progress.fail} fail, ${progress.info} info`;
   const faults = progress.faults.length === 0 ? 'no fault' : progress.faults.join('; ');
+  // 'ordeal' is the main phase, in which clients and the nemesis run.
   const phase = progress.phase === 'ordeal' ? faults : progress.phase;
   return `${elapsed}  ${perSecond} ops/s  ${counts}  leader ${progress.leader ?? '—'}  ${phase}`;
 }
@@ -53,18 +58,18 @@ function describe(progress: TrialProgress, perSecond: number): string {
  * A progress line for work other than a trial. It updates in place on a terminal, and is printed periodically
  * elsewhere.
  */
-export interface PassingLine {
+export interface StatusLine {
   show(text: () => string): void;
   clear(): void;
 }
 
-export function passingLine(stream: NodeJS.WriteStream, quiet: boolean): PassingLine {
-  let last = Date.now();
+export function createStatusLine(stream: NodeJS.WriteStream, quiet: boolean): StatusLine {
+  let lastPrintedAtMs = Date.now();
   return {
     show(text) {
       const now = Date.now();
-      if (quiet || now - last < (stream.isTTY ? 100 : PLAIN_INTERVAL_MS)) return;
-      last = now;
+      if (quiet || now - lastPrintedAtMs < (stream.isTTY ? TERMINAL_INTERVAL_MS : PLAIN_INTERVAL_MS)) return;
+      lastPrintedAtMs = now;
       stream.write(stream.isTTY ? `\r\x1b[2K${text().slice(0, Math.max(20, stream.columns - 1))}` : `${text()}\n`);
     },
     clear() {

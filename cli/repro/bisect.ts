@@ -19,10 +19,10 @@ import { isReplTrial } from '../../trial/repl/record.ts';
 import { parseStoredVerdict } from '../../trial/stored.ts';
 import { type Oracle, oracleOf } from '../../trial/verdict/oracle.ts';
 import type { OutputFlags } from '../flags/parsers.ts';
-import { interruptible } from '../interruptible.ts';
-import { runInNetwork } from '../network.ts';
+import { withInterruptibleRunner } from '../interruptible.ts';
 import { print, printJson } from '../output/print.ts';
-import { openStoreFor, trialIn } from '../store-for.ts';
+import { reexecInPrivateNetwork } from '../private-network.ts';
+import { findOrImportTrial, openDatabaseFor } from '../trial-argument.ts';
 
 export interface BisectFlags extends ProjectFlags, OutputFlags {
   readonly tries?: number;
@@ -32,49 +32,54 @@ export interface BisectFlags extends ProjectFlags, OutputFlags {
 
 const EXIT_CODES = { good: 0, bad: 1, skip: 125 } as const;
 
-/** Throws if no commit could be judged. A problem that another commit may not have only skips this one. */
+/**
+ * Tries to reproduce the failure at the current commit. Throws for a problem that every commit would have, which stops
+ * the bisection. Any other problem only skips this commit.
+ */
 export async function reproForBisect(reference: string, flags: BisectFlags): Promise<number> {
   const [first = reference, ...others] = listViolationBundles(reference) ?? [];
   if (others.length > 0)
     throw new InputError(`--bisect follows one failure; name one of ${[first, ...others].join(', ')}`);
-  const subject = await resolveInput(first, flags);
-  if (subject.kind !== 'trial' && subject.kind !== 'bundle')
-    throw new InputError(`--bisect needs a trial or a bundle that failed, and ${reference} is a ${subject.kind}`);
-  const store = openStoreFor(flags.store, subject);
+  const input = await resolveInput(first, flags);
+  if (input.kind !== 'trial' && input.kind !== 'bundle')
+    throw new InputError(`--bisect needs a trial or a bundle that failed, and ${reference} is a ${input.kind}`);
+  const database = openDatabaseFor(flags.store, input);
   try {
-    const trial = trialIn(store, subject);
-    const oracle = failureOf(store, trial);
-    const shapes = findFailureShapes(store, trial, subject.kind === 'bundle' ? subject.file : null);
-    const tell = (step: BisectVerdict): number => {
-      if (flags.json) printJson({ trial: trial.id, ...step });
-      else print(`${trial.id}: ${step.commit}: ${escapeToOneLine(step.why)}\n`);
-      return EXIT_CODES[step.commit];
+    const trial = findOrImportTrial(database, input);
+    const oracle = requireFailedCheck(database, trial);
+    const shapes = findFailureShapes(database, trial, input.kind === 'bundle' ? input.file : null);
+    const printVerdict = (verdict: BisectVerdict): number => {
+      if (flags.json) printJson({ trial: trial.id, ...verdict });
+      else print(`${trial.id}: ${verdict.commit}: ${escapeToOneLine(verdict.why)}\n`);
+      return EXIT_CODES[verdict.commit];
     };
     // The process outside a private network has already built the program.
     if (flags.build !== undefined && !hasPrivateNetwork()) {
       const { status, signal } = spawnSync(flags.build, { shell: true, stdio: ['ignore', 2, 2] });
-      if (status !== 0) return tell({ commit: 'skip', why: `the build failed (${signal ?? `exit code ${status}`})` });
+      if (status !== 0)
+        return printVerdict({ commit: 'skip', why: `the build failed (${signal ?? `exit code ${status}`})` });
     }
-    const exitCode = await runInNetwork(trial.provenance.network);
+    const exitCode = await reexecInPrivateNetwork(trial.provenance.network);
     if (exitCode !== null) return exitCode;
     const rate =
-      readFailureRate(store, trial) ?? (subject.kind === 'bundle' ? findNightlyFailureRate(subject.file) : null);
+      readFailureRate(database, trial) ?? (input.kind === 'bundle' ? findNightlyFailureRate(input.file) : null);
     const { tries, threads } = flags;
-    return await interruptible({ max: threads, showsOutput: true }, async (runner, signal) => {
-      const step = await loadTrial(store, trial, flags)
+    return await withInterruptibleRunner({ max: threads, showsOutput: true }, async (runner, signal) => {
+      const verdict = await loadTrial(database, trial, flags)
         .then((loaded) =>
-          runBisectStep(store, loaded, { runner, signal, oracle, shapes, rate, tries, atOnce: threads }),
+          runBisectStep(database, loaded, { runner, signal, oracle, shapes, rate, tries, atOnce: threads }),
         )
-        .catch(skipFor);
-      return signal.aborted ? EXIT_INTERRUPTED : tell(step);
+        .catch(skipOnInputError);
+      return signal.aborted ? EXIT_INTERRUPTED : printVerdict(verdict);
     });
   } finally {
-    store.close();
+    database.close();
   }
 }
 
-function failureOf(store: ResultsDatabase, trial: TrialRow): Oracle {
-  const change = describeHistoryChange(store, trial);
+/** Returns the check (oracle) that the trial failed. Throws InputError if it failed none or cannot be run again. */
+function requireFailedCheck(database: ResultsDatabase, trial: TrialRow): Oracle {
+  const change = describeHistoryChange(database, trial);
   if (change !== null) throw new InputError(`the record was changed: ${change}`);
   if (isImportedHistory(trial) || isReplTrial(trial))
     throw new InputError(`trial ${trial.id} has no plan to run again`);
@@ -84,7 +89,7 @@ function failureOf(store: ResultsDatabase, trial: TrialRow): Oracle {
 }
 
 /** At this commit, the project's files may be missing or invalid. */
-function skipFor(error: unknown): BisectVerdict {
+function skipOnInputError(error: unknown): BisectVerdict {
   if (error instanceof InputError) return { commit: 'skip', why: error.message };
   throw error;
 }

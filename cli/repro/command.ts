@@ -1,4 +1,8 @@
-/** `ordeal repro`: judge a recorded trial again, then run it again. */
+/**
+ * `ordeal repro`: tries to reproduce a recorded trial. It verifies the record and judges it again, then reruns the
+ * trial and compares the results. A simulated rerun should have the same trace hash; if changed code makes the seed
+ * pass, nearby seeds are tried. On real processes the trial runs several times, to measure a failure rate.
+ */
 
 import { Command, Option } from 'commander';
 import { EXIT_INTERRUPTED, exitCodeOf, WORST_FIRST, worstOf } from '../../history/outcome.ts';
@@ -37,18 +41,18 @@ import { describeOracle, type Oracle, oracleOf } from '../../trial/verdict/oracl
 import { rejudge } from '../../trial/verdict/rejudge.ts';
 import { judgeAsStored } from '../../trial/verdict/stored-judging.ts';
 import { traitsOf, WORLD_KINDS, type WorldKind } from '../../world/traits.ts';
-import { checkedFileJson } from '../check/json.ts';
-import { expectOption, judgingFor } from '../flags/checker.ts';
-import { threadsFlag, withOutputFlags } from '../flags/parsers.ts';
-import { withRerunFlags } from '../flags/project.ts';
-import { interruptible } from '../interruptible.ts';
-import { runInNetwork } from '../network.ts';
+import { buildCheckedFileJson } from '../check/json.ts';
+import { createExpectOption, resolveJudgeFlags } from '../flags/checker.ts';
+import { addOutputFlags, parseThreadsFlag } from '../flags/parsers.ts';
+import { addRerunFlags } from '../flags/project.ts';
+import { withInterruptibleRunner } from '../interruptible.ts';
 import { formatExamples, type HelpExample } from '../output/help-text.ts';
-import { complain, print, printJson, say } from '../output/print.ts';
-import { openStoreFor, trialIn } from '../store-for.ts';
+import { print, printJson, printProblem, printStderr } from '../output/print.ts';
+import { reexecInPrivateNetwork } from '../private-network.ts';
+import { findOrImportTrial, openDatabaseFor } from '../trial-argument.ts';
 import { type BisectFlags, reproForBisect } from './bisect.ts';
-import { reproInWorld } from './other-world.ts';
-import { asJson, asText, NO_FAILURE } from './output.ts';
+import { reproduceInOtherWorld } from './other-world.ts';
+import { buildReproJson, formatReproSummary, NO_FAILURE } from './output.ts';
 
 interface ReproFlags extends BisectFlags {
   readonly bisect?: boolean;
@@ -87,8 +91,8 @@ from the record, is replaced by another, which at most doubles the number of run
 exit code is 3. If --world names the other world and the failure does not reproduce there, the exit code is 2, because
 that does not show that it is fixed.`;
 
-export function reproCommand(finished: (exitCode: number) => void): Command {
-  const command = withRerunFlags(new Command('repro'))
+export function createReproCommand(setExitCode: (exitCode: number) => void): Command {
+  const command = addRerunFlags(new Command('repro'))
     .description(
       'judge a recorded trial again, then run it again: exactly in the simulator, several times on processes',
     )
@@ -111,68 +115,73 @@ export function reproCommand(finished: (exitCode: number) => void): Command {
         .choices(WORLD_KINDS)
         .conflicts(['without', 'bisect']),
     )
-    .option('--threads <n>', 'the most runs at once (default: 1)', threadsFlag)
+    .option('--threads <n>', 'the most runs at once (default: 1)', parseThreadsFlag)
     .addOption(
       new Option('--bisect', 'for "git bisect run": exit with 0 if good, 1 if bad, 125 to skip, 128 to stop').conflicts(
         'without',
       ),
     )
     .option('--build <command>', 'with --bisect: a shell command to run first; if it fails, the commit is skipped')
-    .addOption(expectOption());
-  return withOutputFlags(command)
+    .addOption(createExpectOption());
+  return addOutputFlags(command)
     .addHelpText('after', formatExamples(EXAMPLES))
     .addHelpText('after', HELP_NOTES)
-    .action(async (reference: string, flags: ReproFlags) => finished(await reproAll(reference, flags)));
+    .action(async (reference: string, flags: ReproFlags) => setExitCode(await runRepro(reference, flags)));
 }
 
-async function reproAll(reference: string, flags: ReproFlags): Promise<number> {
+async function runRepro(reference: string, flags: ReproFlags): Promise<number> {
   const { tries = 1 } = flags;
   if (tries < 1 || tries > 10_000) throw new InputError('--tries: give 1 to 10000');
   if (flags.bisect) return reproForBisect(reference, flags);
   if (flags.build !== undefined) throw new InputError('--build needs --bisect');
   const bundles = listViolationBundles(reference);
-  if (bundles === null) return reproSubject(reference, flags);
+  if (bundles === null) return reproduceInput(reference, flags);
   const { config } = openProject(flags.config);
   const definitions = await loadTarget(...targetsOf(config));
-  const exitCode = await runInNetwork(chooseNightlyNetwork({ ...config, definitions }));
+  const exitCode = await reexecInPrivateNetwork(chooseNightlyNetwork({ ...config, definitions }));
   if (exitCode !== null) return exitCode;
   const codes: number[] = [];
-  for (const bundle of bundles) if (!codes.includes(EXIT_INTERRUPTED)) codes.push(await reproSubject(bundle, flags));
+  for (const bundle of bundles) if (!codes.includes(EXIT_INTERRUPTED)) codes.push(await reproduceInput(bundle, flags));
   const worstFirst = WORST_FIRST.map(exitCodeOf);
   return [EXIT_INTERRUPTED, ...worstFirst].find((code) => codes.includes(code)) ?? 0;
 }
 
-async function reproSubject(reference: string, flags: ReproFlags): Promise<number> {
-  const subject = await resolveInput(reference, flags);
-  if (subject.kind === 'history') return rejudgeFile(subject.file, flags);
+async function reproduceInput(reference: string, flags: ReproFlags): Promise<number> {
+  const input = await resolveInput(reference, flags);
+  if (input.kind === 'history') return rejudgeFile(input.file, flags);
   const tally = new Tally();
-  const store = openStoreFor(flags.store, subject);
+  const database = openDatabaseFor(flags.store, input);
   try {
-    if (subject.kind !== 'spec') {
-      const { trial, changes } = await loadTrial(store, trialIn(store, subject), flags);
-      const exitCode = await runInNetwork(trial.provenance.network);
+    if (input.kind !== 'spec') {
+      const { trial, changes } = await loadTrial(database, findOrImportTrial(database, input), flags);
+      const exitCode = await reexecInPrivateNetwork(trial.provenance.network);
       if (exitCode !== null) return exitCode;
-      for (const { text } of changes) complain(text);
-      // A night's other simulated trials are not near this one.
+      for (const { text } of changes) printProblem(text);
+      // A nightly run's failure rate is not used for a simulated trial, because its other trials are not nearby seeds
+      // of this one.
       const rate =
-        readFailureRate(store, trial) ??
-        (subject.kind === 'bundle' && !traitsOf(trial).isDeterministic ? findNightlyFailureRate(subject.file) : null);
-      return await repro(store, { trial, changes, rate, tally, oracle: oracleOf(parseStoredVerdict(trial)) }, flags);
+        readFailureRate(database, trial) ??
+        (input.kind === 'bundle' && !traitsOf(trial).isDeterministic ? findNightlyFailureRate(input.file) : null);
+      return await reproduceRecord(
+        database,
+        { trial, changes, rate, tally, oracle: oracleOf(parseStoredVerdict(trial)) },
+        flags,
+      );
     }
-    const exitCode = await runInNetwork(chooseNetworkMode([subject.spec], subject.network));
+    const exitCode = await reexecInPrivateNetwork(chooseNetworkMode([input.spec], input.network));
     if (exitCode !== null) return exitCode;
     // A spec has no recorded run, so run it once to get a baseline for the reruns.
-    if (!flags.quiet) say('a spec has no record: running it once as the baseline\n');
-    const baseline = await interruptible({ showsOutput: true }, (runner, signal) =>
-      runner.record(subject.spec, { purpose: 'baseline', tally, store, signal }),
+    if (!flags.quiet) printStderr('a spec has no record: running it once as the baseline\n');
+    const baseline = await withInterruptibleRunner({ showsOutput: true }, (runner, signal) =>
+      runner.record(input.spec, { purpose: 'baseline', tally, store: database, signal }),
     );
     const { id, interrupted } = baseline.stored;
     if (interrupted) return EXIT_INTERRUPTED;
-    const oracle = subject.oracle ?? baseline.oracle;
-    const trial = { ...store.getTrial(id), definitions: subject.spec.definitions };
-    return await repro(store, { trial, changes: [], rate: null, tally, oracle }, flags);
+    const oracle = input.oracle ?? baseline.oracle;
+    const trial = { ...database.getTrial(id), definitions: input.spec.definitions };
+    return await reproduceRecord(database, { trial, changes: [], rate: null, tally, oracle }, flags);
   } finally {
-    store.close();
+    database.close();
   }
 }
 
@@ -180,8 +189,8 @@ async function reproSubject(reference: string, flags: ReproFlags): Promise<numbe
 async function rejudgeFile(file: string, flags: ReproFlags): Promise<number> {
   if (flags.tries !== undefined || flags.without !== undefined || flags.world !== undefined)
     throw new InputError(`${file} is a history: it can be judged again, not run again (--tries, --without, --world)`);
-  const checked = await checkFile(file, (await judgingFor(flags)).options);
-  if (flags.json) printJson(checkedFileJson(checked));
+  const checked = await checkFile(file, (await resolveJudgeFlags(flags)).options);
+  if (flags.json) printJson(buildCheckedFileJson(checked));
   else
     print(
       `${escapeToOneLine(file)}: ${checked.outcome}${checked.error === null ? ` by the model ${checked.model}` : ''}\n` +
@@ -191,64 +200,66 @@ async function rejudgeFile(file: string, flags: ReproFlags): Promise<number> {
   return exitCodeOf(checked.outcome);
 }
 
-interface Recorded extends LoadedTrial {
+interface RecordToReproduce extends LoadedTrial {
   /** The check that the trial failed, or null. */
   readonly oracle: Oracle | null;
   readonly rate: FailureRate | null;
-  /** Gets every run of the command. */
+  /** Counts every trial that the command runs. */
   readonly tally: Tally;
 }
 
-async function repro(
-  store: ResultsDatabase,
-  { trial, changes, oracle, rate, tally }: Recorded,
+async function reproduceRecord(
+  database: ResultsDatabase,
+  { trial, changes, oracle, rate, tally }: RecordToReproduce,
   flags: ReproFlags,
 ): Promise<number> {
-  const change = describeHistoryChange(store, trial);
-  if (change !== null) {
-    say(`ordeal: THE RECORD WAS CHANGED: ${change}.\n        Nothing was run.\n`);
+  const historyChange = describeHistoryChange(database, trial);
+  if (historyChange !== null) {
+    printStderr(`ordeal: THE RECORD WAS CHANGED: ${historyChange}.\n        Nothing was run.\n`);
     return exitCodeOf('broken');
   }
   if (isImportedHistory(trial)) {
-    const { outcome, model } = await judgeAsStored(trial, [...store.readOperations(trial.id)]);
+    const { outcome, model } = await judgeAsStored(trial, [...database.readOperations(trial.id)]);
     if (flags.json) printJson({ trial: trial.id, outcome, model });
     else print(`${trial.id}: ${outcome} by the model ${model}; an imported history has nothing to run again\n`);
     return exitCodeOf(outcome);
   }
   const hasOtherJudge = changes.some(({ of }) => of === 'workload' || of === 'model');
-  const judged = await rejudge(store, trial);
-  if (!judged.agrees && !hasOtherJudge) {
-    say(
-      `ordeal: THE RECORD OF ${trial.id} IS JUDGED DIFFERENTLY: ${judged.recorded} then, ${judged.now} now.\n` +
+  const rejudged = await rejudge(database, trial);
+  if (!rejudged.agrees && !hasOtherJudge) {
+    printStderr(
+      `ordeal: THE RECORD OF ${trial.id} IS JUDGED DIFFERENTLY: ${rejudged.recorded} then, ${rejudged.now} now.\n` +
         '        Either the record or the checker has changed. Nothing was run.\n',
     );
     return exitCodeOf('broken');
   }
-  // The reruns of a mended store may never reach the mistake. Another workload explains why the record does not fit.
-  const changed = changes.map(({ of }) => of);
-  if (judged.modelFailure !== undefined && changed.includes('model') && !changed.includes('workload')) {
-    complain(`the changed model fails on the record of ${trial.id}: ${judged.modelFailure}. Nothing was run.`);
+  // Report a model that fails on the record now, because reruns of a fixed store may never trigger its error. If the
+  // workload has changed too, the model is not expected to fit the old record.
+  const changedRoles = changes.map(({ of }) => of);
+  if (rejudged.modelFailure !== undefined && changedRoles.includes('model') && !changedRoles.includes('workload')) {
+    printProblem(`the changed model fails on the record of ${trial.id}: ${rejudged.modelFailure}. Nothing was run.`);
     return exitCodeOf('broken');
   }
   if (flags.world !== undefined && flags.world !== trial.world)
-    return reproInWorld(flags.world, { store, trial, oracle, flags });
+    return reproduceInOtherWorld(flags.world, { store: database, trial, oracle, flags });
   // If the baseline of a corpus entry did not fail, its faults are not those of the failure.
-  const spec = oracle !== null && trial.outcome !== 'violation' ? parseStoredSpec(trial) : buildRerunSpec(store, trial);
+  const spec =
+    oracle !== null && trial.outcome !== 'violation' ? parseStoredSpec(trial) : buildRerunSpec(database, trial);
   const warning = describeVersionChange(trial);
-  if (warning !== null) complain(warning);
-  const exact = traitsOf(spec).isDeterministic;
-  const tries = flags.tries ?? (exact ? 1 : computeTriesNeeded(oracle && rate));
-  const kinds = [...new Set(spec.schedule.map(({ kind }) => kind))];
-  if (flags.without !== undefined && kinds.length === 0)
-    complain('this trial has no faults: there is nothing to leave out');
-  const named = [...new Set(flags.without ?? [])];
-  const without = kinds.length === 0 ? [] : named.includes('each') ? kinds : named;
-  for (const kind of without)
-    if (!kinds.includes(kind)) throw new InputError(describeUnknownName('fault of this trial', kind, kinds));
+  if (warning !== null) printProblem(warning);
+  const isDeterministic = traitsOf(spec).isDeterministic;
+  const tries = flags.tries ?? (isDeterministic ? 1 : computeTriesNeeded(oracle && rate));
+  const faultKinds = [...new Set(spec.schedule.map(({ kind }) => kind))];
+  if (flags.without !== undefined && faultKinds.length === 0)
+    printProblem('this trial has no faults: there is nothing to leave out');
+  const requestedKinds = [...new Set(flags.without ?? [])];
+  const kindsToOmit = faultKinds.length === 0 ? [] : requestedKinds.includes('each') ? faultKinds : requestedKinds;
+  for (const kind of kindsToOmit)
+    if (!faultKinds.includes(kind)) throw new InputError(describeUnknownName('fault of this trial', kind, faultKinds));
 
   const mayDiffer = mayHaveChanged({ trial, changes, oracle });
-  const rows: ReproductionResult[] = [];
-  const { interrupted, probe } = await interruptible(
+  const results: ReproductionResult[] = [];
+  const { interrupted, probe } = await withInterruptibleRunner(
     { max: flags.threads, showsOutput: true },
     async (runner, signal) => {
       const options = {
@@ -262,61 +273,71 @@ async function repro(
         enough: flags.tries ?? PROCESS_TRIES,
         atOnce: flags.threads,
         onNearby() {
-          if (!flags.quiet) say('this seed takes another course now: trying nearby seeds\n');
+          if (!flags.quiet) printStderr('this seed takes another course now: trying nearby seeds\n');
         },
       };
-      for (const left of [[], ...without.map((kind) => [kind])]) {
-        const what = left.length === 0 ? '' : ` without ${left}`;
-        let done = 0;
-        const onTry = ({ tries: sound, same }: { readonly tries: number; readonly same: number }): void => {
-          done++;
-          const result = sound === 0 ? 'no run counts yet' : `${same} of ${sound} the same as before`;
-          if (!flags.quiet) say(`run ${done} of ${Math.max(done, tries)}${what}: ${result}\n`);
+      for (const omittedKinds of [[], ...kindsToOmit.map((kind) => [kind])]) {
+        const label = omittedKinds.length === 0 ? '' : ` without ${omittedKinds}`;
+        let runCount = 0;
+        const onTry = ({ tries: usableRuns, same }: { readonly tries: number; readonly same: number }): void => {
+          runCount++;
+          const result = usableRuns === 0 ? 'no run counts yet' : `${same} of ${usableRuns} the same as before`;
+          if (!flags.quiet) printStderr(`run ${runCount} of ${Math.max(runCount, tries)}${label}: ${result}\n`);
         };
-        if (!signal.aborted) rows.push(await reproduceTrial(store, spec, oracle, { ...options, without: left, onTry }));
+        if (!signal.aborted)
+          results.push(await reproduceTrial(database, spec, oracle, { ...options, without: omittedKinds, onTry }));
       }
-      const isUnexplained = rows[0]?.sameTrace === false && rows[0].nearby === null;
+      // If the trace differs, one more run distinguishes changed code from nondeterminism.
+      const isUnexplained = results[0]?.sameTrace === false && results[0].nearby === null;
       const probe = isUnexplained && mayDiffer ? await runner.run(spec, { purpose: 'probe', tally, signal }) : null;
       return { interrupted: signal.aborted, probe };
     },
   );
 
-  const [first] = rows;
-  if (first?.nearby && without.length > 0)
-    complain('--without used the recorded trial, which no longer fails, so it does not show which faults are needed');
-  const kept = first === undefined || flags.set !== undefined ? null : saveFailureRate(store, trial, oracle, first);
-  const page = kept === null ? null : writeReport(store, trial.id).reportPath;
-  const wanted = oracle === null ? NO_FAILURE : describeOracle(oracle);
+  const [unchangedReruns] = results;
+  if (unchangedReruns?.nearby && kindsToOmit.length > 0)
+    printProblem(
+      '--without used the recorded trial, which no longer fails, so it does not show which faults are needed',
+    );
+  const savedRate =
+    unchangedReruns === undefined || flags.set !== undefined
+      ? null
+      : saveFailureRate(database, trial, oracle, unchangedReruns);
+  const reportPath = savedRate === null ? null : writeReport(database, trial.id).reportPath;
+  const expectedFailure = oracle === null ? NO_FAILURE : describeOracle(oracle);
   // Only the unchanged reruns can show that a failure is gone, but any run can show one.
   const failures = [...tally.finds.keys(), ...tally.spoiled];
-  const ofRuns = worstOf([first?.tally.outcome ?? 'unknown', ...failures.map((one) => one.outcome)]);
-  const isCutShort = interrupted && ofRuns !== 'violation';
+  const worstOutcome = worstOf([
+    unchangedReruns?.tally.outcome ?? 'unknown',
+    ...failures.map((failure) => failure.outcome),
+  ]);
+  const isCutShort = interrupted && worstOutcome !== 'violation';
   const mismatch =
-    first === undefined || isCutShort
+    unchangedReruns === undefined || isCutShort
       ? null
-      : findMismatch(store, first, { trial, changes, oracle, probe, interrupted });
-  const outcome = adjustOutcomeForMismatch(mismatch, ofRuns, spec);
-  const rerun = first?.trials[0]?.stored;
-  const differs = rerun
-    ? findEnvironmentDifferences(spec, readRecordedSoftware(trial), readRerunEnvironment(store.getTrial(rerun.id)))
+      : findMismatch(database, unchangedReruns, { trial, changes, oracle, probe, interrupted });
+  const outcome = adjustOutcomeForMismatch(mismatch, worstOutcome, spec);
+  const rerun = unchangedReruns?.trials[0]?.stored;
+  const environmentDifferences = rerun
+    ? findEnvironmentDifferences(spec, readRecordedSoftware(trial), readRerunEnvironment(database.getTrial(rerun.id)))
     : [];
-  const repeated = {
+  const summary = {
     trial,
     oracle,
-    wanted,
-    judged,
+    wanted: expectedFailure,
+    judged: rejudged,
     warning,
     rate,
-    rows,
-    page,
+    rows: results,
+    page: reportPath,
     outcome,
     failures,
     mismatch,
-    differs,
+    differs: environmentDifferences,
     flags,
   };
-  if (flags.json) printJson(asJson(repeated));
-  else print(asText(repeated));
-  if (mismatch !== null) say(`ordeal: ${mismatch}\n`);
+  if (flags.json) printJson(buildReproJson(summary));
+  else print(formatReproSummary(summary));
+  if (mismatch !== null) printStderr(`ordeal: ${mismatch}\n`);
   return isCutShort ? EXIT_INTERRUPTED : exitCodeOf(outcome);
 }

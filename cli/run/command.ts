@@ -1,4 +1,7 @@
-/** `ordeal run`: one trial. */
+/**
+ * `ordeal run`: runs one trial. It starts the system, runs clients and the nemesis, checks the history and writes a
+ * report.
+ */
 
 import { Command } from 'commander';
 import { openResultsDatabase, type ResultsDatabase } from '../../history/store/results-database.ts';
@@ -12,18 +15,18 @@ import { FIELD_NAMES } from '../../trial/spec/fields.ts';
 import { requireHostSupport } from '../../trial/spec/possible-faults.ts';
 import type { CompleteSpec } from '../../trial/spec/schema.ts';
 import { loadTrialData } from '../../trial/trial-report.ts';
-import { type OutputFlags, withOutputFlags } from '../flags/parsers.ts';
-import { configOption } from '../flags/project.ts';
-import { networkOption, withFields } from '../flags/spec.ts';
-import { interruptible } from '../interruptible.ts';
-import { runInNetwork } from '../network.ts';
+import { addOutputFlags, type OutputFlags } from '../flags/parsers.ts';
+import { createConfigOption } from '../flags/project.ts';
+import { addSpecFlags, createNetworkOption } from '../flags/spec.ts';
+import { withInterruptibleRunner } from '../interruptible.ts';
 import { formatExamples, type HelpExample } from '../output/help-text.ts';
-import { complain, say } from '../output/print.ts';
-import { progressLine } from '../output/progress.ts';
-import { withRunHelp } from './help.ts';
-import { announce, earlyWarning, printTrial } from './output.ts';
-import { noteTrial } from './parent-process.ts';
-import { type SpecFlags, specToRun } from './spec.ts';
+import { printProblem, printStderr } from '../output/print.ts';
+import { createProgressLine } from '../output/progress.ts';
+import { reexecInPrivateNetwork } from '../private-network.ts';
+import { addRunHelp } from './help.ts';
+import { describeTrialStart, formatEarlyWarning, printTrial } from './output.ts';
+import { writeTrialNote } from './parent-process.ts';
+import { buildRunSpec, type SpecFlags } from './spec.ts';
 
 interface RunFlags extends SpecFlags {
   readonly faults?: string[];
@@ -51,13 +54,16 @@ const HELP_NOTES = `
 Faults are generated from the seed, so the same seed gives the same schedule. Without concurrent operations, a
 trial cannot pass: it is "vacuous" (inconclusive, exit code 3).`;
 
-export async function runCommand(finished: (exitCode: number) => void, argv: readonly string[]): Promise<Command> {
+export async function createRunCommand(
+  setExitCode: (exitCode: number) => void,
+  argv: readonly string[],
+): Promise<Command> {
   const command = new Command('run')
     .description('run one trial: start a cluster, run clients, inject faults, check the history, write a report')
-    .addOption(configOption());
-  withFields(command, Object.fromEntries(FIELD_NAMES.map((name) => [name, name === 'bugs' ? BUGS_HELP : true])))
+    .addOption(createConfigOption());
+  addSpecFlags(command, Object.fromEntries(FIELD_NAMES.map((name) => [name, name === 'bugs' ? BUGS_HELP : true])))
     .addOption(
-      networkOption(
+      createNetworkOption(
         'how to inject network faults between nodes that run as commands: proxies (the default), or Linux namespaces and a ' +
           'firewall, for nodes whose peer addresses cannot be configured',
       ),
@@ -65,19 +71,19 @@ export async function runCommand(finished: (exitCode: number) => void, argv: rea
     .option('--fail-fast', 'end a trial on processes at its first violation')
     .option('--spec <file>', 'a spec as JSON; flags override its fields')
     .option('--spec-of <trial>', 'the spec of an earlier trial ("latest", or part of its name); flags override');
-  await withRunHelp(withOutputFlags(command), argv);
+  await addRunHelp(addOutputFlags(command), argv);
   return command
     .addHelpText('after', formatExamples(EXAMPLES))
     .addHelpText('after', HELP_NOTES)
-    .action(async (flags: RunFlags) => finished(await run(flags)));
+    .action(async (flags: RunFlags) => setExitCode(await runFromFlags(flags)));
 }
 
-async function run(flags: RunFlags): Promise<number> {
-  const { spec, network } = await specToRun(flags);
-  const withoutEffect = flags.failFast ? whyNoFailFast(spec) : null;
-  if (withoutEffect !== null) complain(withoutEffect);
+async function runFromFlags(flags: RunFlags): Promise<number> {
+  const { spec, network } = await buildRunSpec(flags);
+  const failFastWarning = flags.failFast ? whyNoFailFast(spec) : null;
+  if (failFastWarning !== null) printProblem(failFastWarning);
   requireSupportedNetwork(spec, network);
-  const exitCode = await runInNetwork(chooseNetworkMode([spec], network));
+  const exitCode = await reexecInPrivateNetwork(chooseNetworkMode([spec], network));
   if (exitCode !== null) return exitCode;
   return runAndPrint([spec], flags);
 }
@@ -87,34 +93,34 @@ type TrialFlags = OutputFlags & Pick<RunFlags, 'failFast' | 'faults'>;
 /** Runs trials with a progress line and prints their verdicts, until one does not pass. Returns the exit code. */
 export function runAndPrint(specs: readonly CompleteSpec[], flags: TrialFlags): Promise<number> {
   for (const spec of specs) requireHostSupport(spec);
-  const store = openResultsDatabase(flags.store, 'write');
-  return interruptible({ inProcess: true }, async (runner, signal) => {
+  const database = openResultsDatabase(flags.store, 'write');
+  return withInterruptibleRunner({ inProcess: true }, async (runner, signal) => {
     const executor = {
       capacity: () => 1,
-      run: async (spec: CompleteSpec) => [await runOne(spec, flags, runner, { store, signal })],
+      run: async (spec: CompleteSpec) => [await runAndPrintTrial(spec, flags, runner, { store: database, signal })],
     };
     const tally = new Tally({ needed: specs.length });
     return (await runSeries(specs, executor, { tally, signal, endsAt: ({ outcome }) => outcome !== 'pass' })).exitCode;
-  }).finally(() => store.close());
+  }).finally(() => database.close());
 }
 
-async function runOne(
+async function runAndPrintTrial(
   spec: CompleteSpec,
   flags: TrialFlags,
   runner: Runner,
   options: { store: ResultsDatabase; signal: AbortSignal },
 ) {
   const { failFast = false, quiet } = flags;
-  const line = progressLine(process.stderr);
-  const tell = (text: string): void => {
+  const line = createProgressLine(process.stderr);
+  const printNotice = (text: string): void => {
     line.clear();
-    if (!quiet) say(`${text}\n`);
+    if (!quiet) printStderr(`${text}\n`);
   };
-  tell(announce(spec, flags.faults));
-  const began = performance.now();
-  const show = (trial: RecordedTrial): void => {
+  printNotice(describeTrialStart(spec, flags.faults));
+  const startedAtMs = performance.now();
+  const printResult = (trial: RecordedTrial): void => {
     line.clear();
-    const ms = Math.round(performance.now() - began);
+    const ms = Math.round(performance.now() - startedAtMs);
     printTrial(trial, spec, loadTrialData(options.store, trial.stored.id), { ...flags, ms });
   };
   const trial = await runner.record(spec, {
@@ -122,15 +128,17 @@ async function runOne(
     ...options,
     failFast,
     warnsEarly: !quiet,
-    onRerun: () => tell('the machine was overloaded, so this failure may not be the store’s: running the trial again'),
-    onComparing: () => tell('this failure needs no fault, so it may be the simulator’s: trying real processes'),
+    onRerun: () =>
+      printNotice('the machine was overloaded, so this failure may not be the store’s: running the trial again'),
+    onComparing: () => printNotice('this failure needs no fault, so it may be the simulator’s: trying real processes'),
     onEvent(event) {
-      if ('began' in event) noteTrial({ store: options.store.directory, id: event.began, json: flags.json === true });
-      if ('fatal' in event) show(event.fatal);
-      if ('violation' in event) tell(earlyWarning(event.violation, failFast));
+      if ('began' in event)
+        writeTrialNote({ store: options.store.directory, id: event.began, json: flags.json === true });
+      if ('fatal' in event) printResult(event.fatal);
+      if ('violation' in event) printNotice(formatEarlyWarning(event.violation, failFast));
       if ('progress' in event && !quiet) line.update(event.progress);
     },
   });
-  show(trial);
+  printResult(trial);
   return trial;
 }

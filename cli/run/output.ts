@@ -1,4 +1,7 @@
-/** What `ordeal run` prints. */
+/**
+ * What `ordeal run` prints: the settings before a trial, a warning at its first violation, and its verdict as text or
+ * JSON.
+ */
 
 import { kindOf } from '../../checker/explain/kinds.ts';
 import { nameOfModel } from '../../checker/models/user/user-model.ts';
@@ -24,40 +27,45 @@ import { chooseDefaultFaults, explainExcludedFaults } from '../../trial/spec/pos
 import type { CompleteSpec } from '../../trial/spec/schema.ts';
 import { nodesOf } from '../../trial/spec/spec.ts';
 import { describeOracle } from '../../trial/verdict/oracle.ts';
-import { storeWords } from '../flags/parsers.ts';
-import { gapLines } from '../output/gap-lines.ts';
-import { complain, print, printJson } from '../output/print.ts';
+import { buildStoreArgs } from '../flags/parsers.ts';
+import { formatGapLines } from '../output/gap-lines.ts';
+import { print, printJson, printProblem } from '../output/print.ts';
 
-export function announce(spec: CompleteSpec, named: readonly string[] | undefined): string {
+/** Describes the trial that is about to run. `requestedFaults` is the value of `--faults`. */
+export function describeTrialStart(spec: CompleteSpec, requestedFaults: readonly string[] | undefined): string {
   const bugs = spec.bugs.length === 0 ? '' : `, with the bug ${spec.bugs.join(' and ')}`;
   const faults = spec.faults.length === 0 ? 'no faults' : spec.faults.join(', ');
   const rate = spec.ratePerSecond === 0 && !spec.idle ? 'full speed' : `${spec.ratePerSecond} ops/s`;
   const leftOut =
-    named === undefined ? chooseDefaultFaults(spec).leftOut.filter((name) => !spec.faults.includes(name)) : [];
-  const notInAll = named?.includes('all')
-    ? [...explainExcludedFaults(spec)].filter(([name]) => !named.includes(name))
+    requestedFaults === undefined
+      ? chooseDefaultFaults(spec).leftOut.filter((name) => !spec.faults.includes(name))
+      : [];
+  const excludedFromAll = requestedFaults?.includes('all')
+    ? [...explainExcludedFaults(spec)].filter(([name]) => !requestedFaults.includes(name))
     : [];
-  const notHere = named === undefined ? chooseDefaultFaults(spec).unavailableHere : [];
+  const unavailableHere = requestedFaults === undefined ? chooseDefaultFaults(spec).unavailableHere : [];
   const without = leftOut.length === 0 ? '' : ` (left out for ${spec.system}: ${leftOut.join(', ')})`;
-  const promise = spec.expect === undefined ? '' : `, promise ${spec.expect}`;
-  const judged = escapeToOneLine(`workload ${spec.workload}, model ${nameOfModel(modelOf(spec))}${promise}`);
+  const consistencyModel = spec.expect === undefined ? '' : `, promise ${spec.expect}`;
+  const judged = escapeToOneLine(`workload ${spec.workload}, model ${nameOfModel(modelOf(spec))}${consistencyModel}`);
   const nodes = systemOf(spec).roles === undefined ? pluralize(spec.nodes, 'node') : nodesOf(spec).join(', ');
   return (
     `seed ${spec.seed}: ${describeTestedSystem(spec)}, ${nodes} (${spec.world}), ` +
     `${pluralize(spec.clients, 'client')} at ${rate} for ${spec.timeMs / 1000} s; ` +
     `${faults}${without}${bugs}; ${judged}` +
-    [...notHere, ...notInAll].map(([name, why]) => `\n  left out: ${name} ${escapeToOneLine(why)}`).join('')
+    [...unavailableHere, ...excludedFromAll]
+      .map(([name, why]) => `\n  left out: ${name} ${escapeToOneLine(why)}`)
+      .join('')
   );
 }
 
-export function earlyWarning(anomaly: Anomaly, failFast: boolean): string {
+export function formatEarlyWarning(anomaly: Anomaly, failFast: boolean): string {
   const key = anomaly.key === null ? '' : ` on key ${anomaly.key}`;
   const next = failFast ? 'ending the trial' : 'the trial goes on (Ctrl-C or --fail-fast ends it)';
   return escapeToOneLine(`violation at ${formatTime(anomaly.at)}: ${kindOf(anomaly).title}${key}; ${next}`);
 }
 
-/** A trial as the runner tells it, with its whole verdict. */
-type Result = RecordedTrial & { readonly verdict: Verdict };
+/** The runner's summary of a trial, with its whole verdict. */
+type JudgedTrial = RecordedTrial & { readonly verdict: Verdict };
 
 export function printTrial(
   trial: RecordedTrial,
@@ -70,21 +78,30 @@ export function printTrial(
   const { whole: sentence, body } = buildHeadedVerdict(data);
   const powerLoss = describePowerLoss(data);
   if (flags.json)
-    printJson({ ...asJson(result, spec, flags.ms, sentence), ...(powerLoss.length > 0 && { powerLoss }) });
-  else printText(asText(result, spec, trial.outcome === 'violation' ? sentence : body, noteOnErrors(data), powerLoss));
-  if (trial.stored.reportError !== null) tellUndrawn(trial.stored.id, trial.stored.reportError, flags.store);
+    printJson({ ...buildTrialJson(result, spec, flags.ms, sentence), ...(powerLoss.length > 0 && { powerLoss }) });
+  else
+    printText(
+      formatTrialResult(
+        result,
+        spec,
+        trial.outcome === 'violation' ? sentence : body,
+        describeCommonError(data),
+        powerLoss,
+      ),
+    );
+  if (trial.stored.reportError !== null) warnOfMissingReport(trial.stored.id, trial.stored.reportError, flags.store);
 }
 
-function coverageLines({ outcome, coverage, model }: Verdict, nodes: number): string[] {
+function formatCoverageLines({ outcome, coverage, model }: Verdict, nodes: number): string[] {
   const note = describeUnusedLinks(coverage);
   if (outcome === 'violation' && note !== null) return [`  note    ${note}`];
   if (outcome !== 'pass' || coverage === undefined) return [];
   const gaps = listCoverageGaps(coverage, nodes, model);
-  return [`  covered ${describeCoverage(coverage, model)}`, ...gapLines('gaps    ', gaps)];
+  return [`  covered ${describeCoverage(coverage, model)}`, ...formatGapLines('gaps    ', gaps)];
 }
 
 /** If most operations failed, names the most common error. That error may point to a mistake in the system file. */
-function noteOnErrors({ operations, trial, verdict }: TrialData): string | null {
+function describeCommonError({ operations, trial, verdict }: TrialData): string | null {
   if (trial.outcome === 'violation' || verdict.misunderstanding !== undefined) return null;
   const failed = operations.filter(({ outcome }) => outcome !== 'ok').length;
   const common = findMostCommonError(operations);
@@ -93,8 +110,8 @@ function noteOnErrors({ operations, trial, verdict }: TrialData): string | null 
   return `${failed} of ${operations.length} operations did not succeed; ${times} of them: ${escapeToOneLine(error)}`;
 }
 
-function asText(
-  result: Result,
+function formatTrialResult(
+  result: JudgedTrial,
   spec: CompleteSpec,
   sentence: string,
   note: string | null,
@@ -103,17 +120,17 @@ function asText(
   const levels = describeConsistencyLevels(result.verdict);
   const { isolation, statistics } = result.verdict;
   const { ok, fail, info, keys, ms } = statistics;
-  const on = isolation === undefined ? ` on ${pluralize(keys, 'key')}` : '';
+  const keysText = isolation === undefined ? ` on ${pluralize(keys, 'key')}` : '';
   const lines = [
     appendTestedSystem(`${result.verdict.outcome.toUpperCase()}  ${sentence}`, describeTestedSystem(spec)),
     ...(levels === null ? [] : [`  levels  ${levels}`]),
     ...powerLoss.map((line) => `  disk    ${escapeToOneLine(line)}`),
     ...formatPerformanceRows(result.verdict.figures).map(
-      ([name, text], at) => `  ${at === 0 ? 'figures' : '       '} ${name.toLowerCase()}: ${text}`,
+      ([name, text], index) => `  ${index === 0 ? 'figures' : '       '} ${name.toLowerCase()}: ${text}`,
     ),
-    ...coverageLines(result.verdict, spec.nodes),
+    ...formatCoverageLines(result.verdict, spec.nodes),
     `  trial   ${result.stored.id}`,
-    `  judged  ${ok} ok, ${fail} fail, ${info} info${on} in ${(ms / 1000).toFixed(2)} s`,
+    `  judged  ${ok} ok, ${fail} fail, ${info} info${keysText} in ${(ms / 1000).toFixed(2)} s`,
     ...(result.traceHash ? [`  trace   ${result.traceHash}`] : []),
     `  report  ${result.stored.reportPath ?? 'NONE: it could not be rendered'}`,
     ...(result.verdict.outcome === 'violation' && hasReason(result.verdict, 'program-unrepeatable')
@@ -124,21 +141,24 @@ function asText(
       .map(({ text }) => `  note    ${text}`),
     ...describeUndecidedKeys(result.verdict).map((line) => `  note    ${line}`),
     ...(note === null ? [] : [`  note    ${note}`]),
-    ...(isForWantOfTime(result) ? ['  hint    a longer trial gives each kind of fault more chances: --time 30s'] : []),
+    ...(isTooShortForFaults(result)
+      ? ['  hint    a longer trial gives each kind of fault more chances: --time 30s']
+      : []),
   ];
   return `${lines.join('\n')}\n`;
 }
 
 /** A rendering failure changes neither verdict nor exit code, but the user must know that the report is missing. */
-function tellUndrawn(trial: string, why: string, store: string): void {
-  complain(`THE REPORT COULD NOT BE DRAWN: ${why}`);
-  const command = ordealCommand('report', trial, ...storeWords(store));
-  complain(`the verdict and the record are stored; after fixing the problem, run: ${command}`);
+function warnOfMissingReport(trial: string, why: string, resultsFolder: string): void {
+  printProblem(`THE REPORT COULD NOT BE DRAWN: ${why}`);
+  const command = ordealCommand('report', trial, ...buildStoreArgs(resultsFolder));
+  printProblem(`the verdict and the record are stored; after fixing the problem, run: ${command}`);
 }
 
-const isForWantOfTime = ({ verdict, virtualNs }: Result): boolean => virtualNs < 30e9 && faultsLackedTime(verdict);
+const isTooShortForFaults = ({ verdict, virtualNs }: JudgedTrial): boolean =>
+  virtualNs < 30e9 && faultsLackedTime(verdict);
 
-function asJson(result: Result, spec: CompleteSpec, ms: number, sentence: string): object {
+function buildTrialJson(result: JudgedTrial, spec: CompleteSpec, ms: number, sentence: string): object {
   const { verdict, oracle } = result;
   const { ok, fail, info } = verdict.statistics;
   return {

@@ -1,7 +1,10 @@
 /**
- * `run` calls the user's client and model in its own process, where a debugger and the terminal reach them. Node
- * handles no signal while such code loops, and a native addon can crash, so the command runs inside a second process
- * that waits for Ctrl-C and for a crash.
+ * Runs `ordeal run` and `ordeal maelstrom` in a child process, and watches it for hangs and crashes.
+ *
+ * These commands call the user's client and model in their own process, where a debugger and the terminal reach them.
+ * But Node handles no signal while such code loops, and a native addon can crash. So the parent forwards a shutdown
+ * request, kills a child that does not acknowledge it (by SIGUSR2, or a state file on Windows), and records a crash as
+ * a broken trial.
  */
 
 import { spawn } from 'node:child_process';
@@ -12,85 +15,88 @@ import { join } from 'node:path';
 import { EXIT_INTERRUPTED } from '../../history/outcome.ts';
 import { IS_WINDOWS } from '../../runtime/platform.ts';
 import { endWithParent } from '../../runtime/process/end-with-parent.ts';
-import { onEnding, PROGRESS, type Progress, SUPERVISOR, tellSupervisor } from '../ending.ts';
-import { tellFailure } from '../failure.ts';
-import { complain } from '../output/print.ts';
-import type { TrialNote } from './crash.ts';
+import { reportFatalError } from '../fatal-error.ts';
+import { printProblem } from '../output/print.ts';
+import { notifyParent, onShutdownRequest, PARENT_PID_ENV, type RunProcessState, STATE_FILE_ENV } from '../shutdown.ts';
+import type { StartedTrialNote } from './crash.ts';
 
-const SUPERVISED = ['run', 'maelstrom'];
-const REACT_MS = 6000;
+const WATCHED_COMMANDS = ['run', 'maelstrom'];
+const ACKNOWLEDGE_TIMEOUT_MS = 6000;
 /**
- * Names the file through which the supervisor learns of the trial. A channel would not reach a process in a private
- * network.
+ * Names the file in which the child tells the parent which trial it began. An IPC channel would not reach a child that
+ * re-executes itself in a private network.
  */
-const NOTE = 'ORDEAL_SUPERVISOR_NOTE';
+const NOTE_FILE_ENV = 'ORDEAL_SUPERVISOR_NOTE';
 /** These signals ask a process to end. Any other is a crash. */
-const REQUESTS = ['SIGINT', 'SIGTERM', 'SIGHUP', 'SIGPIPE'];
+const SHUTDOWN_SIGNALS = ['SIGINT', 'SIGTERM', 'SIGHUP', 'SIGPIPE'];
 
-export function noteTrial(note: TrialNote): void {
+export function writeTrialNote(note: StartedTrialNote): void {
   try {
-    if (process.env[NOTE] !== undefined) writeFileSync(process.env[NOTE], JSON.stringify(note));
+    if (process.env[NOTE_FILE_ENV] !== undefined) writeFileSync(process.env[NOTE_FILE_ENV], JSON.stringify(note));
   } catch {
-    // A crash is then told without its trial.
+    // A crash is then reported without its trial.
   }
 }
 
 /** Resolves to the command's exit code if another process has run it, and to null if this one should. */
-export async function runSupervised([command = '']: readonly string[]): Promise<number | null> {
+export async function runInWatchedChild([command = '']: readonly string[]): Promise<number | null> {
   const isDebugged = [...process.execArgv, process.env.NODE_OPTIONS].some((flag) => flag?.includes('--inspect'));
-  if (!SUPERVISED.includes(command) || isDebugged) return null;
-  if (process.env[SUPERVISOR] !== undefined) {
+  if (!WATCHED_COMMANDS.includes(command) || isDebugged) return null;
+  if (process.env[PARENT_PID_ENV] !== undefined) {
     endWithParent();
-    tellSupervisor('running');
-    process.once('exit', () => tellSupervisor('exited'));
+    notifyParent('running');
+    process.once('exit', () => notifyParent('exited'));
     return null;
   }
-  const note = join(tmpdir(), `ordeal-run-${crypto.randomUUID()}.json`);
-  const progress = `${note}.progress`;
-  const is = (state: Progress): boolean => existsSync(progress) && readFileSync(progress, 'utf8') === state;
+  const noteFile = join(tmpdir(), `ordeal-run-${crypto.randomUUID()}.json`);
+  const stateFile = `${noteFile}.progress`;
+  const isChildIn = (state: RunProcessState): boolean =>
+    existsSync(stateFile) && readFileSync(stateFile, 'utf8') === state;
   process.once('exit', () => {
-    for (const file of [note, progress]) rmSync(file, { force: true });
+    for (const file of [noteFile, stateFile]) rmSync(file, { force: true });
   });
-  const inner = spawn(process.execPath, [...process.execArgv, ...process.argv.slice(1)], {
+  const child = spawn(process.execPath, [...process.execArgv, ...process.argv.slice(1)], {
     stdio: 'inherit',
     env: {
       ...process.env,
       npm_lifecycle_event: undefined,
-      [SUPERVISOR]: String(process.pid),
-      [NOTE]: note,
-      ...(IS_WINDOWS && { [PROGRESS]: progress }),
+      [PARENT_PID_ENV]: String(process.pid),
+      [NOTE_FILE_ENV]: noteFile,
+      ...(IS_WINDOWS && { [STATE_FILE_ENV]: stateFile }),
     },
   });
-  let wasAsked = false;
-  let hasReacted = false;
+  let isShutdownRequested = false;
+  let hasAcknowledged = false;
   process.on('SIGUSR2', () => {
-    hasReacted = true;
+    hasAcknowledged = true;
   });
-  onEnding(() => {
-    wasAsked = true;
-    // On Windows this would kill it, and the console tells it anyway.
-    if (!IS_WINDOWS) inner.kill('SIGTERM');
+  onShutdownRequest(() => {
+    isShutdownRequested = true;
+    // On Windows this would kill the child, which gets Ctrl-C from the console anyway.
+    if (!IS_WINDOWS) child.kill('SIGTERM');
     setTimeout(() => {
-      if (hasReacted || is('ending')) return;
-      complain(
+      if (hasAcknowledged || isChildIn('ending')) return;
+      printProblem(
         'the trial did not react, as if a client or a model loops; `ordeal report latest` judges what was recorded',
       );
-      inner.kill('SIGKILL');
+      child.kill('SIGKILL');
       process.exit(EXIT_INTERRUPTED);
-    }, REACT_MS).unref();
+    }, ACKNOWLEDGE_TIMEOUT_MS).unref();
   });
-  const [code, killedBy] = await once(inner, 'exit');
+  const [code, killedBy] = await once(child, 'exit');
   // The process that enters a private network passes a signal on as an exit code, as a shell does.
   const signal = killedBy ?? Object.entries(constants.signals).find(([, number]) => code === 128 + number)?.[0];
-  if (signal === 'SIGTERM' || (wasAsked && !hasReacted && !is('exited'))) return EXIT_INTERRUPTED;
+  if (signal === 'SIGTERM' || (isShutdownRequested && !hasAcknowledged && !isChildIn('exited')))
+    return EXIT_INTERRUPTED;
   // A process that Windows has killed exits with 1, which must not be taken for a violation.
-  const hasCrashed = signal === undefined ? is('running') || is('ending') : !REQUESTS.includes(signal);
+  const hasCrashed =
+    signal === undefined ? isChildIn('running') || isChildIn('ending') : !SHUTDOWN_SIGNALS.includes(signal);
   if (!hasCrashed) return code ?? EXIT_INTERRUPTED;
   try {
-    const { tellCrash } = await import('./crash.ts');
-    const how = signal === undefined ? `exit code ${code}` : `signal ${signal}`;
-    return tellCrash(how, existsSync(note) ? JSON.parse(readFileSync(note, 'utf8')) : null);
+    const { reportCrash } = await import('./crash.ts');
+    const exitReason = signal === undefined ? `exit code ${code}` : `signal ${signal}`;
+    return reportCrash(exitReason, existsSync(noteFile) ? JSON.parse(readFileSync(noteFile, 'utf8')) : null);
   } catch (error) {
-    return tellFailure(error);
+    return reportFatalError(error);
   }
 }

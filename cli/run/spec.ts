@@ -1,4 +1,7 @@
-/** Builds the spec of `ordeal run` from the project, a spec file or an earlier trial, and the flags. */
+/**
+ * Builds the spec (all settings of a trial) for `ordeal run`. The base is the project's configuration, a spec file or
+ * an earlier trial, and flags override its fields.
+ */
 
 import { readFileSync } from 'node:fs';
 import { isDeepStrictEqual } from 'node:util';
@@ -16,8 +19,8 @@ import { listOptionChoices } from '../../trial/spec/option-choices.ts';
 import type { CompleteSpec } from '../../trial/spec/schema.ts';
 import { freshSeed, parseSpec } from '../../trial/spec/spec.ts';
 import type { OutputFlags } from '../flags/parsers.ts';
-import { givenFields } from '../flags/spec.ts';
-import { complain } from '../output/print.ts';
+import { readSpecFlags } from '../flags/spec.ts';
+import { printProblem } from '../output/print.ts';
 
 export interface SpecFlags extends ProjectFlags, OutputFlags {
   readonly spec?: string;
@@ -25,75 +28,79 @@ export interface SpecFlags extends ProjectFlags, OutputFlags {
 }
 
 /** A spec in which the flags have already settled what is tested. Its other fields are not validated yet. */
-interface Base {
+interface BaseSpec {
   readonly fields: SpecFields;
   readonly network: NetworkMode | undefined;
   readonly isOtherSystem?: boolean;
 }
 
 /** Loads the files that the spec names. Throws InputError. */
-export async function specToRun(flags: SpecFlags): Promise<{ spec: CompleteSpec; network: NetworkMode | undefined }> {
-  const base = await baseOf(flags);
-  const given = givenFields(flags);
-  const { system: _s, options: _o, workload: _w, model: _m, expect: _e, check, ...others } = given;
-  const fields = { ...base.fields, ...others, ...(check && { check: { ...base.fields.check, ...check } }) };
-  const changed = changedInputsOfSchedule(base, given);
+export async function buildRunSpec(
+  flags: SpecFlags,
+): Promise<{ spec: CompleteSpec; network: NetworkMode | undefined }> {
+  const base = await loadBaseSpec(flags);
+  const flagFields = readSpecFlags(flags);
+  // The base already reflects the flags that choose what is tested.
+  const { system: _s, options: _o, workload: _w, model: _m, expect: _e, check, ...overrides } = flagFields;
+  const fields = { ...base.fields, ...overrides, ...(check && { check: { ...base.fields.check, ...check } }) };
+  const changed = findChangedScheduleInputs(base, flagFields);
   if (changed.length > 0 && fields.schedule && !flags.quiet)
-    complain(`${changed.map(flagOf).join(', ')} replaces the schedule of --spec with a new one`);
+    printProblem(`${changed.map(flagOf).join(', ')} replaces the schedule of --spec with a new one`);
   if (changed.length > 0) fields.schedule = null;
   if (changed.includes('timeMs')) delete fields.overtimeMs;
-  const nameOf = (field: string): string => (field in given ? flagOf(field as FieldName) : field);
+  const nameOf = (field: string): string => (field in flagFields ? flagOf(field as FieldName) : field);
   const spec = parseSpec({ seed: freshSeed(), ...fields }, nameOf);
-  requireHoldTimeUsed({ ...spec, holdMs: given.holdMs });
+  requireHoldTimeUsed({ ...spec, holdMs: flagFields.holdMs });
   return { spec, network: base.network };
 }
 
-function changedInputsOfSchedule({ fields, isOtherSystem }: Base, given: SpecFields): FieldName[] {
+/** Lists the overridden fields that the fault schedule depends on. If there are any, it must be drawn again. */
+function findChangedScheduleInputs({ fields, isOtherSystem }: BaseSpec, flagFields: SpecFields): FieldName[] {
   // A handwritten spec with a schedule may leave these to the flags.
   const stated = (['timeMs', 'seed', 'nodes', 'spares'] as const).filter((name) => name in fields);
   const changed = (['faults', 'faultTimeMs', ...stated] as const).filter(
-    (name) => name in given && !isDeepStrictEqual(given[name], fields[name]),
+    (name) => name in flagFields && !isDeepStrictEqual(flagFields[name], fields[name]),
   );
   return isOtherSystem ? [...changed, 'system'] : changed;
 }
 
-async function baseOf(flags: SpecFlags): Promise<Base> {
-  const written = flags.spec === undefined ? undefined : readSpecFile(flags.spec);
+async function loadBaseSpec(flags: SpecFlags): Promise<BaseSpec> {
+  const fileFields = flags.spec === undefined ? undefined : readSpecFile(flags.spec);
   if (flags.specOf !== undefined) {
-    const recorded = await recordedBase(flags.specOf, flags);
-    return { ...recorded, fields: { ...written, ...recorded.fields } };
+    const recorded = await loadRecordedSpec(flags.specOf, flags);
+    return { ...recorded, fields: { ...fileFields, ...recorded.fields } };
   }
-  if (written !== undefined) {
-    const { spec, network } = await resolveSpec(written, flags);
+  if (fileFields !== undefined) {
+    const { spec, network } = await resolveSpec(fileFields, flags);
     return { fields: spec as SpecFields, network };
   }
   const target = await applyProject(flags);
   return { fields: specFieldsOf(target), network: target.network };
 }
 
-async function recordedBase(reference: string, flags: SpecFlags): Promise<Base> {
-  const store = openResultsDatabase(flags.store, 'read');
+async function loadRecordedSpec(reference: string, flags: SpecFlags): Promise<BaseSpec> {
+  const database = openResultsDatabase(flags.store, 'read');
   try {
-    const recorded = store.getTrial(reference);
-    const { trial, changes } = await loadTrial(store, recorded, flags);
-    for (const { text } of changes) complain(text);
+    const recorded = database.getTrial(reference);
+    const { trial, changes } = await loadTrial(database, recorded, flags);
+    for (const { text } of changes) printProblem(text);
     const fields: SpecFields = { ...(trial.spec as SpecFields), definitions: trial.definitions };
     if (!isSameName('system', trial.system ?? '', recorded.system ?? ''))
-      return { fields: withKnownOptions(fields, flags), network: flags.network, isOtherSystem: true };
-    const { world = trial.world } = givenFields(flags);
-    if (fields.schedule && world === trial.world) fields.schedule = buildRerunSpec(store, trial).schedule;
+      return { fields: dropUnknownOptions(fields, flags), network: flags.network, isOtherSystem: true };
+    const { world = trial.world } = readSpecFlags(flags);
+    if (fields.schedule && world === trial.world) fields.schedule = buildRerunSpec(database, trial).schedule;
     return { fields, network: flags.network ?? (trial.provenance.network === 'namespaces' ? 'namespaces' : undefined) };
   } finally {
-    store.close();
+    database.close();
   }
 }
 
-/** Another system takes those of the recorded options that it has too. */
-function withKnownOptions(fields: SpecFields, { set = {} }: SpecFlags): SpecFields {
+/** When a recorded spec runs on another system, drops the options that this system lacks, with a warning. */
+function dropUnknownOptions(fields: SpecFields, { set = {} }: SpecFlags): SpecFields {
   const known = [...listOptionChoices(fields).map(({ name }) => name), ...Object.keys(set)];
   const options = { ...fields.options };
-  for (const name of Object.keys(options).filter((one) => !known.includes(one))) {
-    complain(`the system ${fields.system} has no option ${name}, so the recorded one is set aside`);
+  for (const name of Object.keys(options).filter((option) => !known.includes(option))) {
+    printProblem(`the system ${fields.system} has no option ${name}, so the recorded one is set aside`);
     delete options[name];
   }
   return { ...fields, options };

@@ -1,4 +1,7 @@
-/** `ordeal shrink`: make a failing trial small. */
+/**
+ * `ordeal shrink`: minimises a failing trial or history. This file picks the method for the input, and series/shrink
+ * does the work. A smaller trial must fail the same check (`oracle`) as the original.
+ */
 
 import { basename } from 'node:path';
 import { Command, Option } from 'commander';
@@ -27,28 +30,28 @@ import { trialTraits } from '../../trial/spec/traits.ts';
 import { parseStoredSpec, parseStoredVerdict } from '../../trial/stored.ts';
 import { describeOracle, type Oracle, oracleOf } from '../../trial/verdict/oracle.ts';
 import { traitsOf, WORLD_KINDS } from '../../world/traits.ts';
-import { expectOption, judgingFor } from '../flags/checker.ts';
-import { withRenamed } from '../flags/deprecated.ts';
-import { threadsFlag, withOutputFlags } from '../flags/parsers.ts';
-import { withRerunFlags } from '../flags/project.ts';
-import { interruptible } from '../interruptible.ts';
-import { runInNetwork } from '../network.ts';
+import { createExpectOption, resolveJudgeFlags } from '../flags/checker.ts';
+import { addRenamedOption } from '../flags/deprecated.ts';
+import { addOutputFlags, parseThreadsFlag } from '../flags/parsers.ts';
+import { addRerunFlags } from '../flags/project.ts';
+import { withInterruptibleRunner } from '../interruptible.ts';
 import { formatExamples, type HelpExample } from '../output/help-text.ts';
-import { complain, print, printJson } from '../output/print.ts';
-import { passingLine } from '../output/progress.ts';
-import { openStoreFor, trialIn } from '../store-for.ts';
+import { print, printJson, printProblem } from '../output/print.ts';
+import { createStatusLine } from '../output/progress.ts';
+import { reexecInPrivateNetwork } from '../private-network.ts';
+import { findOrImportTrial, openDatabaseFor } from '../trial-argument.ts';
 import {
+  buildProcessShrinkJson,
+  buildReplayJson,
+  buildStoredShrinkJson,
+  describeEffort,
   describeSize,
-  effort,
-  historyText,
-  replayJson,
-  rerunJson,
-  rerunText,
+  formatProcessShrink,
+  formatShrunkHistory,
+  formatSimulatorSearch,
+  formatStoredShrink,
   type ShrinkFlags,
-  type Small,
-  searchText,
-  smallJson,
-  smallText,
+  type StoredShrink,
 } from './output.ts';
 
 const BUDGET_MS = { quick: 60_000, slow: 300_000 };
@@ -72,8 +75,8 @@ const EXAMPLES: readonly HelpExample[] = [
   },
 ];
 
-export function shrinkCommand(finished: (exitCode: number) => void): Command {
-  const command = withRerunFlags(new Command('shrink'))
+export function createShrinkCommand(setExitCode: (exitCode: number) => void): Command {
+  const command = addRerunFlags(new Command('shrink'))
     .description('make a failing trial smaller: fewer faults, clients and operations that fail in the same way')
     .argument('<trial>', 'name of a trial, "latest", a bundle, a spec file, or a history file')
     .option(
@@ -82,45 +85,45 @@ export function shrinkCommand(finished: (exitCode: number) => void): Command {
       parseDurationFlag,
     )
     .addOption(new Option('--world <kind>', 'shrink a trial on processes in this world only').choices(WORLD_KINDS))
-    .option('--threads <n>', 'the most reruns at once (default: as many as the machine can handle)', threadsFlag)
-    .addOption(expectOption());
+    .option('--threads <n>', 'the most reruns at once (default: as many as the machine can handle)', parseThreadsFlag)
+    .addOption(createExpectOption());
   const core = new Option('--core <file>', 'where to write a shrunk history (default: its name plus .core.ndjson)');
-  return withOutputFlags(withRenamed(command, core, '--out'))
+  return addOutputFlags(addRenamedOption(command, core, '--out'))
     .addHelpText('after', METHODS_HELP)
     .addHelpText('after', formatExamples(EXAMPLES))
-    .action(async (reference: string, flags: ShrinkFlags) => finished(await shrink(reference, flags)));
+    .action(async (reference: string, flags: ShrinkFlags) => setExitCode(await runShrink(reference, flags)));
 }
 
-async function shrink(reference: string, flags: ShrinkFlags): Promise<number> {
-  const subject = await resolveInput(reference, flags);
-  if (subject.kind === 'history') return shrinkFile(subject.file, flags);
-  if (subject.kind === 'spec' && !traitsOf(subject.spec).isDeterministic)
+async function runShrink(reference: string, flags: ShrinkFlags): Promise<number> {
+  const input = await resolveInput(reference, flags);
+  if (input.kind === 'history') return shrinkFile(input.file, flags);
+  if (input.kind === 'spec' && !traitsOf(input.spec).isDeterministic)
     throw new InputError(
       `${reference} is a spec of a trial on processes, which does not repeat exactly: ` +
         `run it (${ordealCommand('run', '--spec', reference)}), then shrink that trial`,
     );
-  const store = openStoreFor(flags.store, subject);
-  const shrinking = (act: (context: Context) => Promise<number>): Promise<number> =>
-    interruptible({ max: flags.threads }, (runner, signal) =>
-      act({ store, flags, runner, signal, tally: new Tally() }),
+  const database = openDatabaseFor(flags.store, input);
+  const withContext = (act: (context: Context) => Promise<number>): Promise<number> =>
+    withInterruptibleRunner({ max: flags.threads }, (runner, signal) =>
+      act({ store: database, flags, runner, signal, tally: new Tally() }),
     );
   try {
-    if (subject.kind === 'spec')
-      return await shrinking((context) => shrinkSimulated(subject.spec, subject.oracle, reference, context));
-    const recorded = wholeOf(store, trialIn(store, subject));
-    const inNetwork = await runInNetwork(recorded.provenance.network);
-    if (inNetwork !== null) return inNetwork;
-    const { trial, changes } = await loadTrial(store, recorded, flags);
-    for (const { text } of changes) complain(text);
+    if (input.kind === 'spec')
+      return await withContext((context) => shrinkSimulated(input.spec, input.oracle, reference, context));
+    const recorded = findOriginalTrial(database, findOrImportTrial(database, input));
+    const exitCode = await reexecInPrivateNetwork(recorded.provenance.network);
+    if (exitCode !== null) return exitCode;
+    const { trial, changes } = await loadTrial(database, recorded, flags);
+    for (const { text } of changes) printProblem(text);
     const oracle = oracleOf(parseStoredVerdict(trial));
     if (oracle === null) throw new InputError(`trial ${trial.id} shows no violation: there is nothing to shrink`);
-    return await shrinking((context) =>
+    return await withContext((context) =>
       traitsOf(trial).isDeterministic
         ? shrinkSimulated(parseStoredSpec(trial), oracle, `trial ${trial.id}`, context, trial.id)
         : shrinkOnProcesses(trial, oracle, context),
     );
   } finally {
-    store.close();
+    database.close();
   }
 }
 
@@ -134,59 +137,59 @@ interface Context {
 }
 
 /** Finds the trial that a history was shrunk from, if it still exists. Only that trial has a record of the faults. */
-function wholeOf(store: ResultsDatabase, trial: TrialRow): TrialRow {
+function findOriginalTrial(database: ResultsDatabase, trial: TrialRow): TrialRow {
   const { historyOf } = trial.provenance;
   if (typeof historyOf !== 'string') return trial;
-  return store.listTrials().find(({ id }) => id === historyOf) ?? trial;
+  return database.listTrials().find(({ id }) => id === historyOf) ?? trial;
 }
 
 async function shrinkFile(file: string, flags: ShrinkFlags): Promise<number> {
-  const { options } = await judgingFor(flags);
-  const small = await shrinkHistoryFile(file, flags.core ?? `${basename(file)}.core.ndjson`, options);
-  if (flags.json) printJson({ ...small, from: file });
+  const { options } = await resolveJudgeFlags(flags);
+  const result = await shrinkHistoryFile(file, flags.core ?? `${basename(file)}.core.ndjson`, options);
+  if (flags.json) printJson({ ...result, from: file });
   else
     print(
-      `${escapeToOneLine(file)}: ${small.before} operations, of which ${small.after} contradict each other\n` +
-        `  history ${escapeToOneLine(small.file)}\n  again   ${formatCheckCommand(small.file, small.judging, flags.config)}\n`,
+      `${escapeToOneLine(file)}: ${result.before} operations, of which ${result.after} contradict each other\n` +
+        `  history ${escapeToOneLine(result.file)}\n  again   ${formatCheckCommand(result.file, result.judging, flags.config)}\n`,
     );
   return exitCodeOf('violation');
 }
 
-/** Without `known`, the spec's own failure is shrunk. `original` is the stored trial that has this spec. */
+/** Without `knownOracle`, the spec runs once to see how it fails. `original` is the stored trial that has this spec. */
 async function shrinkSimulated(
   spec: CompleteSpec,
-  known: Oracle | null,
+  knownOracle: Oracle | null,
   name: string,
   context: Context,
   original: string | null = null,
 ): Promise<number> {
   const { flags, runner, tally, signal } = context;
   if (flags.world === 'processes') throw new InputError(`--world processes: ${name} is simulated`);
-  const oracle = known ?? (await runner.run(spec, { purpose: 'baseline', tally, signal }))?.oracle ?? null;
-  const small = oracle === null ? null : await shrinkAndKeep(spec, oracle, original, context);
-  if (small === null && signal.aborted) return EXIT_INTERRUPTED;
+  const oracle = knownOracle ?? (await runner.run(spec, { purpose: 'baseline', tally, signal }))?.oracle ?? null;
+  const result = oracle === null ? null : await shrinkAndStore(spec, oracle, original, context);
+  if (result === null && signal.aborted) return EXIT_INTERRUPTED;
   if (oracle === null) throw new InputError(`${name} shows no violation: there is nothing to shrink`);
-  if (small === null) {
-    complain(`${name} no longer shows the same failure (${describeOracle(oracle)}): \`ordeal repro\` says why`);
+  if (result === null) {
+    printProblem(`${name} no longer shows the same failure (${describeOracle(oracle)}): \`ordeal repro\` says why`);
     return exitCodeOf('broken');
   }
-  if ('problem' in small) {
-    complain(`${name} was not shrunk, because ${small.problem}`);
+  if ('problem' in result) {
+    printProblem(`${name} was not shrunk, because ${result.problem}`);
     return exitCodeOf(trialTraits(spec).isTraced ? 'violation' : 'broken');
   }
-  if (flags.json) printJson({ from: name, oracle, ...smallJson(small) });
-  else print(`${describeOracle(oracle)}, ${smallText(small, flags)}`);
+  if (flags.json) printJson({ from: name, oracle, ...buildStoredShrinkJson(result) });
+  else print(`${describeOracle(oracle)}, ${formatStoredShrink(result, flags)}`);
   return exitCodeOf('violation');
 }
 
 /** Shrinks a spec and stores the result. Null if the spec does not fail the given oracle. */
-async function shrinkAndKeep(
+async function shrinkAndStore(
   spec: CompleteSpec,
   oracle: Oracle,
   original: string | null,
-  { store, flags, runner, tally, signal }: Context,
-): Promise<Small | { readonly problem: string } | null> {
-  const line = passingLine(process.stderr, flags.quiet === true);
+  { store: database, flags, runner, tally, signal }: Context,
+): Promise<StoredShrink | { readonly problem: string } | null> {
+  const line = createStatusLine(process.stderr, flags.quiet === true);
   const onProgress = ({ tried, size, trying }: ShrinkProgress): void =>
     line.show(() => `${tried} tried: ${describeSize(size)}; trying ${trying}`);
   const shrunk = await shrinkSpec(spec, {
@@ -199,53 +202,56 @@ async function shrinkAndKeep(
   });
   line.clear();
   if (shrunk === null) return null;
-  const kept = await storeShrunkTrial(shrunk, original, { store, runner, tally });
+  const kept = await storeShrunkTrial(shrunk, original, { store: database, runner, tally });
   if ('problem' in kept) return kept;
-  return { shrunk, kept, change: describeShrunkAnomaly(store, kept.stored.id) };
+  return { shrunk, kept, change: describeShrunkAnomaly(database, kept.stored.id) };
 }
 
 /** Shrinks the history to its core, then the faults: in the simulator if the failure shows there, else on processes. */
 async function shrinkOnProcesses(trial: TrialRow, oracle: Oracle, context: Context): Promise<number> {
-  const { store, flags, signal } = context;
-  const history = await shrinkHistory(store, trial);
-  if (!flags.json) print(historyText(trial, oracle, history));
+  const { store: database, flags, signal } = context;
+  const history = await shrinkHistory(database, trial);
+  if (!flags.json) print(formatShrunkHistory(trial, oracle, history));
   if (trial.spec === null || historySourceOf(trial) !== null || isReplTrial(trial)) {
     if (flags.json) printJson({ from: trial.id, oracle, history });
     else if (isReplTrial(trial)) print('simulator  a trial by hand: there is no schedule to replay\n');
     else print('simulator  a history without a spec: there are no faults to replay\n');
     return exitCodeOf('violation');
   }
-  const refusal = whyNotSimulatable(trial);
-  if (flags.world === 'simulator' && refusal !== null) throw new InputError(`--world simulator: ${refusal}`);
-  const replayed = refusal === null && flags.world !== 'processes' ? await replay(trial, oracle, context) : null;
-  const line = passingLine(process.stderr, flags.quiet === true);
+  const whyUnavailable = whyNotSimulatable(trial);
+  if (flags.world === 'simulator' && whyUnavailable !== null)
+    throw new InputError(`--world simulator: ${whyUnavailable}`);
+  const replayed =
+    whyUnavailable === null && flags.world !== 'processes' ? await replayAndShrink(trial, oracle, context) : null;
+  const line = createStatusLine(process.stderr, flags.quiet === true);
   const limits = { budgetMs: flags.budget ?? BUDGET_MS.slow, onProgress: (text: string) => line.show(() => text) };
   const isDone = replayed?.simulated || flags.world === 'simulator' || signal.aborted;
   const rerun = isDone
     ? null
-    : await shrinkByRerunning(store, trial, { ...context, ...limits, oracle }).finally(line.clear);
+    : await shrinkByRerunning(database, trial, { ...context, ...limits, oracle }).finally(line.clear);
   const parts = { history: history && { ...history, report: history.reportPath }, search: null, simulated: null };
-  if (flags.json) printJson({ from: trial.id, oracle, ...parts, ...replayed, processes: rerun && rerunJson(rerun) });
+  if (flags.json)
+    printJson({ from: trial.id, oracle, ...parts, ...replayed, processes: rerun && buildProcessShrinkJson(rerun) });
   else if (rerun !== null)
-    print(rerunText(rerun, rerun.found && describeShrunkAnomaly(store, rerun.found.trial.id), flags));
+    print(formatProcessShrink(rerun, rerun.found && describeShrunkAnomaly(database, rerun.found.trial.id), flags));
   return exitCodeOf('violation');
 }
 
 /** Replays the faults in the simulator over many seeds, and shrinks a trial that fails in the same way. */
-async function replay(trial: TrialRow, oracle: Oracle, context: Context) {
-  const { store, flags, runner, signal } = context;
-  const line = passingLine(process.stderr, flags.quiet === true);
+async function replayAndShrink(trial: TrialRow, oracle: Oracle, context: Context) {
+  const { store: database, flags, runner, signal } = context;
+  const line = createStatusLine(process.stderr, flags.quiet === true);
   const tally = new Tally();
-  const onProgress = (): void => line.show(() => `searching the simulator: ${effort(tally.effort)}`);
-  const options = { store, runner, tally, signal, budgetMs: flags.budget ?? BUDGET_MS.quick, onProgress };
+  const onProgress = (): void => line.show(() => `searching the simulator: ${describeEffort(tally.effort)}`);
+  const options = { store: database, runner, tally, signal, budgetMs: flags.budget ?? BUDGET_MS.quick, onProgress };
   const search = await searchInSimulator(trial, oracle, options).finally(line.clear);
-  const told = (small: Small | null, problem = search.problem) => {
-    if (!flags.json) print(searchText(trial, oracle, { ...search, problem }, small, flags));
-    return replayJson({ ...search, problem }, small);
+  const reportSearch = (result: StoredShrink | null, problem = search.problem) => {
+    if (!flags.json) print(formatSimulatorSearch(trial, oracle, { ...search, problem }, result, flags));
+    return buildReplayJson({ ...search, problem }, result);
   };
-  if (search.found === null) return told(null);
-  const small = await shrinkAndKeep(search.found.spec, oracle, trial.id, context);
-  if (small === null)
-    return told(null, signal.aborted ? 'interrupted' : 'a trial failed there, but not when it ran again');
-  return 'problem' in small ? told(null, small.problem) : told(small);
+  if (search.found === null) return reportSearch(null);
+  const result = await shrinkAndStore(search.found.spec, oracle, trial.id, context);
+  if (result === null)
+    return reportSearch(null, signal.aborted ? 'interrupted' : 'a trial failed there, but not when it ran again');
+  return 'problem' in result ? reportSearch(null, result.problem) : reportSearch(result);
 }

@@ -1,4 +1,7 @@
-/** Formats the results of `ordeal shrink`, as text or as JSON. */
+/**
+ * Formats the results of `ordeal shrink`, as text or as JSON. Each step has its own section: the shrunk history, the
+ * search and shrink in the simulator, and the reruns on real processes.
+ */
 
 import type { TrialRow } from '../../history/store/stored-trial.ts';
 import { appendTestedSystem, describeTestedSystem, describeTrialSystem } from '../../reports/tested-system.ts';
@@ -15,7 +18,7 @@ import type { Effort } from '../../series/tally.ts';
 import type { ProjectFlags } from '../../trial/project/project.ts';
 import { describeOracle, type Oracle } from '../../trial/verdict/oracle.ts';
 import type { WorldKind } from '../../world/traits.ts';
-import { type OutputFlags, storeWords } from '../flags/parsers.ts';
+import { buildStoreArgs, type OutputFlags } from '../flags/parsers.ts';
 
 export interface ShrinkFlags extends ProjectFlags, OutputFlags {
   readonly threads?: number;
@@ -24,46 +27,47 @@ export interface ShrinkFlags extends ProjectFlags, OutputFlags {
   readonly core?: string;
 }
 
-export interface Small {
+/** The result of shrinking in the simulator, with the stored run of the smaller trial. */
+export interface StoredShrink {
   readonly shrunk: ShrinkResult;
   readonly kept: RecordedTrial;
   /** Set if the smaller trial shows another anomaly. */
   readonly change: string | null;
 }
 
-export function historyText(trial: TrialRow, oracle: Oracle, history: ShrunkHistory | null): string {
+export function formatShrunkHistory(trial: TrialRow, oracle: Oracle, history: ShrunkHistory | null): string {
   const head = `${appendTestedSystem(`${trial.id}: ${describeOracle(oracle)}, on processes.`, describeTrialSystem(trial))}\n`;
   if (history === null) return `${head}history    its clients saw no contradiction, so there is nothing to shrink\n`;
   const report = history.reportPath === null ? '' : `  report  ${history.reportPath}\n`;
   return `${head}history    ${history.before} operations, of which ${history.after} contradict each other\n  trial   ${history.id}\n${report}`;
 }
 
-export function searchText(
+export function formatSimulatorSearch(
   trial: TrialRow,
   oracle: Oracle,
   search: ReplayResult,
-  small: Small | null,
+  result: StoredShrink | null,
   flags: ShrinkFlags,
 ): string {
   if (search.problem !== null) return `simulator  NOT used: ${escapeToOneLine(search.problem)}\n`;
-  if (search.found === null || small === null)
+  if (search.found === null || result === null)
     return (
-      `simulator  NOT found there: ${effort(search)} with the same faults, none of which showed the same failure (${describeOracle(oracle)})\n` +
-      `           \`${ordealCommand('repro', trial.id, ...storeWords(flags.store))}\` measures the failure rate on processes; ` +
+      `simulator  NOT found there: ${describeEffort(search)} with the same faults, none of which showed the same failure (${describeOracle(oracle)})\n` +
+      `           \`${ordealCommand('repro', trial.id, ...buildStoreArgs(flags.store))}\` measures the failure rate on processes; ` +
       '`--budget 10m` searches longer\n'
     );
   return (
-    `simulator  found there with the same faults: ${effort(search)}\n  how     ${search.found.how}\n` +
-    `  shrunk  ${smallText(small, flags)}`
+    `simulator  found there with the same faults: ${describeEffort(search)}\n  how     ${search.found.how}\n` +
+    `  shrunk  ${formatStoredShrink(result, flags)}`
   );
 }
 
-export function effort({ trials: tried, virtualNs, wallMs }: Effort): string {
+export function describeEffort({ trials: tried, virtualNs, wallMs }: Effort): string {
   return `${tried} tried in ${formatDuration(wallMs * 1e6)} (${formatDuration(virtualNs)} of virtual time)`;
 }
 
-export function smallText(
-  { shrunk: { spec, before, after, tried, minimal, nearby }, kept, change }: Small,
+export function formatStoredShrink(
+  { shrunk: { spec, before, after, tried, minimal, nearby }, kept, change }: StoredShrink,
   flags: ShrinkFlags,
 ): string {
   const finished = nearby === undefined ? 'nothing more can be removed' : 'no further step kept the failure';
@@ -71,18 +75,18 @@ export function smallText(
   return (
     `${appendTestedSystem(ended, describeTestedSystem(spec))}\n` +
     (kept.shape === 'crash' ? `  crash   seed ${kept.seed}: ${escapeToOneLine(kept.summary)}\n` : '') +
-    noteLine(change) +
+    formatNoteLine(change) +
     `  before  ${describeSize(before)}\n  after   ${describeSize(after)}\n  trial   ${kept.stored.id}\n` +
     `  trace   ${kept.traceHash}: a second run was the same, event by event\n` +
     (nearby?.tries ? `  nearby  ${nearby.same} of ${pluralize(nearby.tries, 'other seed')} failed too\n` : '') +
     (kept.stored.reportPath === null ? '' : `  report  ${kept.stored.reportPath}\n`) +
-    `  again   ${ordealCommand('repro', kept.stored.id, ...storeWords(flags.store))}\n`
+    `  again   ${ordealCommand('repro', kept.stored.id, ...buildStoreArgs(flags.store))}\n`
   );
 }
 
-const noteLine = (note: string | null): string => (note === null ? '' : `  note    ${escapeToOneLine(note)}\n`);
+const formatNoteLine = (note: string | null): string => (note === null ? '' : `  note    ${escapeToOneLine(note)}\n`);
 
-export function smallJson({ shrunk: { before, after, tried, minimal }, kept }: Small): object {
+export function buildStoredShrinkJson({ shrunk: { before, after, tried, minimal }, kept }: StoredShrink): object {
   return {
     trial: kept.stored.id,
     before,
@@ -94,15 +98,15 @@ export function smallJson({ shrunk: { before, after, tried, minimal }, kept }: S
   };
 }
 
-export function replayJson(search: ReplayResult, small: Small | null) {
+export function buildReplayJson(search: ReplayResult, result: StoredShrink | null) {
   const { trials: tried, virtualNs, wallMs, found, problem } = search;
   return {
     search: { tried, virtualMs: Math.round(virtualNs / 1e6), ms: Math.round(wallMs), how: found?.how ?? null, problem },
-    simulated: small === null ? null : smallJson(small),
+    simulated: result === null ? null : buildStoredShrinkJson(result),
   };
 }
 
-export function rerunText(
+export function formatProcessShrink(
   { found, tried, minimal, problem }: ProcessShrinkResult,
   change: string | null,
   flags: ShrinkFlags,
@@ -116,14 +120,14 @@ export function rerunText(
   return (
     `scenario   ${escapeToOneLine(scenario)}\n` +
     `  search  ${minimal ? 'no smaller trial failed about as often' : 'ended early'} (${pluralize(tried, 'run')})\n` +
-    noteLine(change) +
+    formatNoteLine(change) +
     `  before  ${describeSize(before, '')}\n  after   ${describeSize(after, '')}\n  trial   ${trial.id}\n` +
     (trial.reportPath === null ? '' : `  report  ${trial.reportPath}\n`) +
-    `  again   ${ordealCommand('repro', trial.id, ...storeWords(flags.store))}\n`
+    `  again   ${ordealCommand('repro', trial.id, ...buildStoreArgs(flags.store))}\n`
   );
 }
 
-export function rerunJson({ found, ...effort }: ProcessShrinkResult): object {
+export function buildProcessShrinkJson({ found, ...effort }: ProcessShrinkResult): object {
   return { ...effort, ...found, trial: found?.trial.id ?? null, report: found?.trial.reportPath ?? null };
 }
 

@@ -3,9 +3,9 @@
 import { writeFileSync } from 'node:fs';
 import { type Command, Help, type Option } from 'commander';
 import { SUBCOMMANDS } from '../../cli/commands.ts';
-import { OldSpelling } from '../../cli/flags/deprecated.ts';
-import { MAELSTROMS_OWN } from '../../cli/maelstrom.ts';
-import { commandsIn, programFor } from '../../cli/main.ts';
+import { DeprecatedOption } from '../../cli/flags/deprecated.ts';
+import { MAELSTROM_OPTIONS_HEADING } from '../../cli/maelstrom.ts';
+import { buildProgram, listCommands } from '../../cli/main.ts';
 
 /**
  * The one meaning of each flag that several commands have. A test fails if such a flag is missing here, or takes
@@ -59,15 +59,15 @@ export interface Flag {
 }
 
 async function allCommands(): Promise<[name: string, command: Command][]> {
-  const program = await programFor([], () => {});
-  return program.commands.flatMap((top) => commandsIn(top, top.name()));
+  const program = await buildProgram([], () => {});
+  return program.commands.flatMap((top) => listCommands(top, top.name()));
 }
 
 /** The flags of all commands, except those that `maelstrom test` takes over from Maelstrom. */
 export async function allFlags(): Promise<Flag[]> {
   return (await allCommands())
     .flatMap(([command, { options }]) => options.map((option) => ({ command, option })))
-    .filter(({ option }) => option.helpGroupHeading !== MAELSTROMS_OWN);
+    .filter(({ option }) => option.helpGroupHeading !== MAELSTROM_OPTIONS_HEADING);
 }
 
 const code = (text: string): string => `\`${text}\``;
@@ -105,7 +105,7 @@ export async function commandsPage(): Promise<string> {
     flags.flatMap(({ command, option }) => (option.flags === flag && !option.hidden ? command : [])).join(', '),
   ]);
   const renamed = flags.flatMap(({ command, option }) =>
-    option instanceof OldSpelling ? [[code(command), code(`${option.long}`), code(`${option.current.long}`)]] : [],
+    option instanceof DeprecatedOption ? [[code(command), code(`${option.long}`), code(`${option.current.long}`)]] : [],
   );
   return `# Commands
 

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { expect, test } from 'vitest';
 import { checkFiles } from '../../checker/files/check-files.ts';
-import { checkedFileJson } from '../../cli/check/json.ts';
+import { buildCheckedFileJson } from '../../cli/check/json.ts';
 
 const FOLDER = fileURLToPath(new URL('./histories', import.meta.url));
 const VERDICTS = JSON.parse(readFileSync(join(FOLDER, 'verdicts.json'), 'utf8')) as {
@@ -19,7 +19,7 @@ test('all 95 third-party histories get their published verdicts, from their cont
     found[checked.file.slice(FOLDER.length + 1).replace(/\.gz$/, '')] = { model: checked.model, valid: checked.valid };
     expect(checked.error).toBeNull();
     expect((checked.verdict?.anomalies.length ?? 0) > 0).toBe(checked.valid === false);
-    expect(JSON.parse(JSON.stringify(checkedFileJson(checked)))).toMatchObject({
+    expect(JSON.parse(JSON.stringify(buildCheckedFileJson(checked)))).toMatchObject({
       file: checked.file,
       ops: checked.ops,
     });

@@ -4,7 +4,7 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { expect, it, vi } from 'vitest';
-import { checkCommand } from '../../cli/check/command.ts';
+import { createCheckCommand } from '../../cli/check/command.ts';
 import { scratchDirectory } from '../history/scratch.ts';
 
 const FOLDER = fileURLToPath(new URL('recorded-elsewhere', import.meta.url));
@@ -18,7 +18,7 @@ async function check(path: string, flags: string): Promise<string> {
     }),
   );
   try {
-    await checkCommand(() => {}).parseAsync([path, ...flags.split(' ').filter(Boolean)], { from: 'user' });
+    await createCheckCommand(() => {}).parseAsync([path, ...flags.split(' ').filter(Boolean)], { from: 'user' });
     return said.replace(/\s+/g, ' ');
   } catch (error) {
     return String(error);

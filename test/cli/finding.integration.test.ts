@@ -2,7 +2,13 @@ import { existsSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { asRow, asText, type HuntFlags, type HuntResult, summaryOfAll } from '../../cli/hunt/output.ts';
+import {
+  formatAllBugsSummary,
+  formatBugRow,
+  formatHuntResult,
+  type HuntFlags,
+  type HuntResult,
+} from '../../cli/hunt/output.ts';
 import { openResultsDatabase } from '../../history/store/results-database.ts';
 import { readCorpus } from '../../series/corpus/corpus.ts';
 import { createHostedHunt } from '../../series/hunt/hunt.ts';
@@ -60,8 +66,8 @@ describe('a hunt', () => {
     expect(error).toBeInstanceOf(Error);
     const [find] = result.finds;
     const again = `npx ordeal hunt --system raft --world simulator --time 500ms --bug ack-at-append --seed ${find?.seed} --seeds 1`;
-    expect(asText(result, flags)).toContain(`  seed ${find?.seed}: ${find?.oracle?.violation}`);
-    for (const told of [asText(result, flags), asRow(result, flags)]) expect(told).toContain(again);
+    expect(formatHuntResult(result, flags)).toContain(`  seed ${find?.seed}: ${find?.oracle?.violation}`);
+    for (const told of [formatHuntResult(result, flags), formatBugRow(result, flags)]) expect(told).toContain(again);
   });
 
   it("describes a failure with its trial's summary sentence", async () => {
@@ -71,7 +77,7 @@ describe('a hunt', () => {
     expect(error).toBeNull();
     const [first] = kept;
     expect(first?.sentence).toMatch(/^[A-Z].*\.$/s);
-    expect(asText({ ...result, kept }, flags)).toContain(`  seed ${first?.find.seed}: ${first?.sentence}\n`);
+    expect(formatHuntResult({ ...result, kept }, flags)).toContain(`  seed ${first?.find.seed}: ${first?.sentence}\n`);
   });
 
   it('records only its first failure once it is well past its budget', async () => {
@@ -88,13 +94,15 @@ describe('a hunt', () => {
     const none = { ...result, main: { ...result.main, bugs: ['no-dedupe'] }, tally, finds: [] };
     const results = [result, none];
     const asked = [['ack-at-append'], ['no-dedupe'], ['direct-swap'], ['follower-read']];
-    expect(summaryOfAll(results, asked).trim().split('\n')).toEqual([
+    expect(formatAllBugsSummary(results, asked).trim().split('\n')).toEqual([
       'INTERRUPTED: 1 of 1 bug found in the built-in cluster',
       'interrupted while hunting: no-dedupe',
       'not tried: direct-swap, follower-read',
     ]);
-    expect(asRow(none, flags)).toContain('interrupted before anything was found');
-    expect(summaryOfAll(results.slice(0, 1), asked.slice(0, 1))).toBe('\n1 of 1 bug found in the built-in cluster\n');
+    expect(formatBugRow(none, flags)).toContain('interrupted before anything was found');
+    expect(formatAllBugsSummary(results.slice(0, 1), asked.slice(0, 1))).toBe(
+      '\n1 of 1 bug found in the built-in cluster\n',
+    );
   });
 });
 

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
-import { OldSpelling } from '../../cli/flags/deprecated.ts';
-import { commandsIn, programFor } from '../../cli/main.ts';
+import { DeprecatedOption } from '../../cli/flags/deprecated.ts';
+import { buildProgram, listCommands } from '../../cli/main.ts';
 import { groupBy } from '../../history/lists.ts';
 import { allFlags, commandsPage, SHARED_FLAGS } from '../../scripts/manual/commands.ts';
 import { ordealInProcess } from './in-process.ts';
@@ -23,15 +23,15 @@ it('docs/reference/commands.md matches the commands (else: npx tsx scripts/manua
 it('the reference has every flag of every command, hidden ones too', async () => {
   const sections = (await commandsPage()).split(/^#+ /m);
   const under = (heading: string) => sections.find((text) => text.startsWith(`${heading}\n`));
-  const { commands } = await programFor([], () => {});
-  for (const [name, { options }] of commands.flatMap((top) => commandsIn(top, top.name())))
+  const { commands } = await buildProgram([], () => {});
+  for (const [name, { options }] of commands.flatMap((top) => listCommands(top, top.name())))
     for (const option of options)
       if (option.hidden) expect(under('Old spellings')?.replaceAll('` | `', ' ')).toContain(`${name} ${option.long}`);
       else expect(under(name), name).toContain(`| \`${option.flags}\` |`);
 });
 
 const renamed = flags.flatMap(({ command, option }) =>
-  option instanceof OldSpelling ? { command, old: `${option.long}`, now: `${option.current.long}`, option } : [],
+  option instanceof DeprecatedOption ? { command, old: `${option.long}`, now: `${option.current.long}`, option } : [],
 );
 const VALUES: { readonly [placeholder: string]: readonly [string, string] } = {
   '<n>': ['3', '4'],
@@ -41,8 +41,8 @@ const VALUES: { readonly [placeholder: string]: readonly [string, string] } = {
 
 /** What the command's action would be given. */
 async function parsed(name: string, ...words: readonly string[]): Promise<object> {
-  const program = await programFor(name.split(' '), () => {});
-  const command = new Map(commandsIn(program, 'ordeal')).get(`ordeal ${name}`)!;
+  const program = await buildProgram(name.split(' '), () => {});
+  const command = new Map(listCommands(program, 'ordeal')).get(`ordeal ${name}`)!;
   command.action(() => {}).configureOutput({ writeErr() {} });
   const required = command.options.flatMap(({ mandatory, long }) => (mandatory ? [`${long}`, 'x'] : []));
   await command.parseAsync([...command.registeredArguments.map(() => 'x'), ...required, ...words], { from: 'user' });
@@ -69,7 +69,7 @@ it('help groups the commands by purpose, one line each', async () => {
 });
 
 it('all help fits 80 columns, and the flags in its examples are ones that it shows', async () => {
-  const commands = commandsIn(await programFor([], () => {}), 'ordeal');
+  const commands = listCommands(await buildProgram([], () => {}), 'ordeal');
   for (const [name] of commands) {
     const text = await help(...name.split(' ').slice(1));
     expect(text.split('\n').filter(({ length }) => length > 80)).toEqual([]);

@@ -1,7 +1,7 @@
 /** Takes the examples from the printed help of every command, and parses them without running them. */
 
 import { expect, it } from 'vitest';
-import { commandsIn, programFor } from '../../cli/main.ts';
+import { buildProgram, listCommands } from '../../cli/main.ts';
 import { saveProcessState } from '../process-state.ts';
 import { ordealInProcess } from './in-process.ts';
 
@@ -35,9 +35,9 @@ function splitArguments(line: string): string[] {
 /** Parses a line with the real parser, in which every action is a stub. Returns whether it reached an action. */
 async function parseExample(line: string): Promise<boolean> {
   const args = splitArguments(line);
-  const program = await programFor(args, () => {});
+  const program = await buildProgram(args, () => {});
   let hasReachedAction = false;
-  for (const [, command] of commandsIn(program, 'ordeal')) {
+  for (const [, command] of listCommands(program, 'ordeal')) {
     command.configureOutput({ writeErr() {} });
     if (command.commands.length > 0) continue;
     command.action(() => {
@@ -49,7 +49,7 @@ async function parseExample(line: string): Promise<boolean> {
   return hasReachedAction;
 }
 
-const names = commandsIn(await programFor([], () => {}), 'ordeal').map(([name]) => name);
+const names = listCommands(await buildProgram([], () => {}), 'ordeal').map(([name]) => name);
 
 it.each(names)('every example in %s --help can be pasted', async (name) => {
   const { out } = await ordealInProcess('.', ...name.split(' ').slice(1), '--help');

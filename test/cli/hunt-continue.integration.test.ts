@@ -6,8 +6,8 @@ import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import Database from 'better-sqlite3';
 import { afterAll, expect, it } from 'vitest';
-import { huntCommand } from '../../cli/hunt/command.ts';
-import { wordsToRepeat } from '../../cli/hunt/continue.ts';
+import { createHuntCommand } from '../../cli/hunt/command.ts';
+import { collectTypedArgs } from '../../cli/hunt/continue.ts';
 import { because } from '../../history/reasons/reason.ts';
 import { raiseNextSeed, readNextSeed } from '../../history/store/hunts.ts';
 import { SEED_MAX } from '../../seed/draw.ts';
@@ -136,8 +136,8 @@ it('a store of version 5 remembers no hunt, and is upgraded by the first', () =>
 });
 
 it("the command to continue leaves out a queue's password", () => {
-  const command = huntCommand(() => {});
-  const words = wordsToRepeat(command);
+  const command = createHuntCommand(() => {});
+  const words = collectTypedArgs(command);
   command.parseOptions(['--queue', 'redis://:secret@127.0.0.1:6379', '--keep-going']);
   expect(words).toEqual(['--queue', 'URL', '--keep-going']);
 });

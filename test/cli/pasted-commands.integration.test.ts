@@ -4,8 +4,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import fc from 'fast-check';
 import { afterAll, describe, expect, it } from 'vitest';
-import { tellFailure } from '../../cli/failure.ts';
-import { asText } from '../../cli/hunt/output.ts';
+import { reportFatalError } from '../../cli/fatal-error.ts';
+import { formatHuntResult } from '../../cli/hunt/output.ts';
 import { because } from '../../history/reasons/reason.ts';
 import { StoreError } from '../../history/store/store-error.ts';
 import { escapeInvisible, escapeToOneLine } from '../../runtime/escape-invisible.ts';
@@ -58,7 +58,7 @@ describe.skipIf(lacks('bash'))('a command that is printed to be pasted', () => {
     const tally = new Tally();
     const finds = [summarizeWithoutVerdict({ seed: 5, world: 'simulator' }, 'violation', because('interrupted'))];
     const result = { main: createHostedHunt({}, [], 5000), tally, effort: tally.effort, finds, spoiled: [], kept: [] };
-    const text = asText({ ...result, next: null }, { store, seed: 1, words: [], shrink: false });
+    const text = formatHuntResult({ ...result, next: null }, { store, seed: 1, words: [], shrink: false });
     const command = /again {4}(.*)/.exec(text)?.[1] ?? '';
     expect(wordsOf(command).slice(-6)).toEqual(['--seed', '5', '--seeds', '1', '--store', store]);
     expect(readdirSync(directory)).toEqual([]);
@@ -117,11 +117,11 @@ describe('text from files', () => {
 
 describe('an environment failure', () => {
   it('is not a usage error: a locked store or a full disk counts as broken, but a missing store does not', () => {
-    expect(tellFailure(new StoreError('busy', 'locked'))).toBe(4);
-    expect(tellFailure(new StoreError('full', 'no room'))).toBe(4);
-    expect(tellFailure(new StoreError('io', 'cannot read'))).toBe(4);
-    expect(tellFailure(new StoreError('missing', 'none'))).toBe(64);
-    expect(tellFailure(new InputError('wrong'))).toBe(64);
+    expect(reportFatalError(new StoreError('busy', 'locked'))).toBe(4);
+    expect(reportFatalError(new StoreError('full', 'no room'))).toBe(4);
+    expect(reportFatalError(new StoreError('io', 'cannot read'))).toBe(4);
+    expect(reportFatalError(new StoreError('missing', 'none'))).toBe(64);
+    expect(reportFatalError(new InputError('wrong'))).toBe(64);
   });
 
   // /dev/full behaves like a full disk.

@@ -1,6 +1,6 @@
 import type { Command } from 'commander';
 import { expect, it } from 'vitest';
-import { commandsIn, programFor } from '../../cli/main.ts';
+import { buildProgram, listCommands } from '../../cli/main.ts';
 import { scratchDirectory } from '../history/scratch.ts';
 import { ordealInProcess } from './in-process.ts';
 
@@ -15,7 +15,7 @@ function mistakesFor({ options, registeredArguments, commands }: Command): strin
   ];
 }
 
-const all = commandsIn(await programFor([], () => {}), 'ordeal');
+const all = listCommands(await buildProgram([], () => {}), 'ordeal');
 
 it('the commands include nested ones', () => {
   expect(all.map(([name]) => name)).toContain('ordeal corpus add');

@@ -7,7 +7,7 @@ import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } f
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { afterAll, describe, expect, it, onTestFinished } from 'vitest';
-import { commandsIn, programFor } from '../../cli/main.ts';
+import { buildProgram, listCommands } from '../../cli/main.ts';
 import { BUILT_IN_FAULTS } from '../../nemesis/registry.ts';
 import { Declarations } from '../../scripts/manual/declarations.ts';
 import { PAGES, refreshed, SCHEMAS } from '../../scripts/manual/pages.ts';
@@ -205,7 +205,7 @@ function expectDescribed(table: string, lines: string): void {
 
 describe('the tables of JSON', () => {
   it('cover every command that has --json', async () => {
-    const commands = commandsIn(await programFor([], () => {}), 'ordeal').filter(([, { options }]) =>
+    const commands = listCommands(await buildProgram([], () => {}), 'ordeal').filter(([, { options }]) =>
       options.some(({ long }) => long === '--json'),
     );
     const tried = Object.values(SESSIONS).flatMap((session) => session.map(([, command]) => `ordeal ${command} `));

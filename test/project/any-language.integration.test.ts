@@ -1,7 +1,7 @@
 import { cpSync, readdirSync } from 'node:fs';
 import path from 'node:path';
 import { assert, expect, it } from 'vitest';
-import { rerunText } from '../../cli/shrink/output.ts';
+import { formatProcessShrink } from '../../cli/shrink/output.ts';
 import { saveReproCount } from '../../history/store/repro-counts.ts';
 import { openResultsDatabase } from '../../history/store/results-database.ts';
 import { withRunner } from '../../series/runner.ts';
@@ -41,7 +41,7 @@ async function shrinkForOneRun(root: string): Promise<string> {
     const stop = new AbortController();
     const options = { oracle, budgetMs: 200_000, signal: stop.signal, onProgress: () => stop.abort() };
     const rerun = await withRunner({ max: 1 }, (runner) => shrinkByRerunning(store, trial, { ...options, runner }));
-    return rerunText(rerun, null, { store: store.directory });
+    return formatProcessShrink(rerun, null, { store: store.directory });
   } finally {
     store.close();
     restore();

@@ -4,8 +4,8 @@ import { symlinkSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import fc from 'fast-check';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
-import { judgingFor } from '../../cli/flags/checker.ts';
-import { specToRun } from '../../cli/run/spec.ts';
+import { resolveJudgeFlags } from '../../cli/flags/checker.ts';
+import { buildRunSpec } from '../../cli/run/spec.ts';
 import { loadCorpus } from '../../series/corpus/corpus.ts';
 import { loadNightlyInputs } from '../../series/nightly/load-inputs.ts';
 import { planNightlyRun } from '../../series/nightly/plan.ts';
@@ -45,7 +45,7 @@ afterEach(() => {
 
 const write = (file: string, value: object): void => writeFileSync(file, JSON.stringify(value));
 const asSpec = (target: TestTarget) => ({ seed: 1, faults: [], ...specFieldsOf(target) });
-const run = (flags: object) => specToRun({ store: 'unused', ...flags });
+const run = (flags: object) => buildRunSpec({ store: 'unused', ...flags });
 
 async function itemsOfNight(flags: TestTarget = {}) {
   const { config, regressions } = await loadNightlyInputs(flags);
@@ -206,14 +206,14 @@ describe('a history', () => {
     'is judged by the project with %j',
     async (flags) => {
       write('ordeal.yaml', { model: './model.mjs', expect: 'sequential' });
-      const { asked, options } = await judgingFor(flags);
+      const { asked, options } = await resolveJudgeFlags(flags);
       expect([asked.usualExpect, options.model, told]).toMatchObject([['sequential'], { name: './model.mjs' }, '']);
     },
   );
 
   it('is judged by a built-in --model alone, with a note', async () => {
     write('ordeal.yaml', { expect: 'sequential' });
-    expect((await judgingFor({ model: 'register' })).options).toEqual({ model: 'register' });
+    expect((await resolveJudgeFlags({ model: 'register' })).options).toEqual({ model: 'register' });
     expect(told).toContain('sets aside the promise sequential');
   });
 });

@@ -21,7 +21,7 @@ vi.mock('../../series/executors/stored-run.ts', async (original) => ({
 }));
 vi.mock('../../series/machine-load.ts', async (original) => ({ ...(await original<object>()), watchLoad: vi.fn() }));
 // An error of the command itself would otherwise pass for a broken trial.
-vi.mock('../../cli/failure.ts', () => ({ tellFailure: (error: unknown) => Promise.reject(error) }));
+vi.mock('../../cli/fatal-error.ts', () => ({ reportFatalError: (error: unknown) => Promise.reject(error) }));
 
 /** The results of the next trials. The last one repeats. */
 let script: readonly (ScriptedResult | 'hung')[] = ['wrong'];

@@ -8,7 +8,7 @@ import type { FileCheckOptions } from '../../../checker/files/checked-file.ts';
 import { readCases } from '../../../checker/isolation/test/data.ts';
 import { extractSmallHistory } from '../../../checker/transactions/small-history.ts';
 import type { Verdict } from '../../../checker/verdict.ts';
-import { checkedFileJson } from '../../../cli/check/json.ts';
+import { buildCheckedFileJson } from '../../../cli/check/json.ts';
 import type { Operation } from '../../../history/operation.ts';
 
 const DATA = fileURLToPath(new URL('../../../checker/isolation/test/data/', import.meta.url));
@@ -25,7 +25,7 @@ interface Told {
 }
 
 const told = async (file: string, options: FileCheckOptions = {}): Promise<Told> => {
-  for await (const checked of checkFiles([DATA + file], options)) return checkedFileJson(checked) as Told;
+  for await (const checked of checkFiles([DATA + file], options)) return buildCheckedFileJson(checked) as Told;
   throw new Error(`${file} is no history`);
 };
 
@@ -42,7 +42,7 @@ it.each(['list-append', 'rw-register'] as const)(
       const history = { format: 'ndjson', initialUnknown: false, notes: [], lineOf: () => null };
       const at = recorded as unknown as Operation[];
       const checked = await checkHistory('a file', { ...history, operations: at }, { model: kind });
-      const { strongest, holds, broken, anomalies } = checkedFileJson(checked) as Told;
+      const { strongest, holds, broken, anomalies } = buildCheckedFileJson(checked) as Told;
       const sorted = (names: readonly string[]): readonly string[] => [...names].sort();
       expect({ name, strongest, holds: sorted(holds), broken: sorted(broken), anomalies: sorted(anomalies) }).toEqual({
         name,

@@ -1,8 +1,8 @@
 import type { Command } from 'commander';
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
-import { givenFields } from '../../../cli/flags/spec.ts';
-import { programFor } from '../../../cli/main.ts';
+import { readSpecFlags } from '../../../cli/flags/spec.ts';
+import { buildProgram } from '../../../cli/main.ts';
 import { buildSeedSpec, createHostedHunt, formatHuntCommand, type Hunt } from '../../../series/hunt/hunt.ts';
 import { planHunt } from '../../../series/hunt/processes/plan.ts';
 import { Tally } from '../../../series/tally.ts';
@@ -21,10 +21,10 @@ async function fieldsIn(command: string): Promise<SpecFields> {
   const words = (command.match(/(?:'[^']*'|\\'|[^\s'])+/g) ?? []).map((word) =>
     word.replace(/'([^']*)'|\\(')/g, (_, quoted, quote) => quoted ?? quote),
   );
-  const program = await programFor(words.slice(2), () => {});
+  const program = await buildProgram(words.slice(2), () => {});
   let fields: SpecFields = {};
   (program.commands[0] as Command).action((flags) => {
-    fields = givenFields(flags);
+    fields = readSpecFlags(flags);
   });
   await program.parseAsync(words.slice(2), { from: 'user' });
   return fields;

@@ -1,0 +1,31 @@
+/**
+ * Opens the results database, and finds the trial that a command's argument refers to: a stored trial, or a bundle (a
+ * trial exported to one file).
+ */
+
+import { existsSync } from 'node:fs';
+import { join } from 'node:path';
+import { readBundle, verifyBundle } from '../history/bundle/bundle.ts';
+import { DATABASE_FILE, openResultsDatabase, type ResultsDatabase } from '../history/store/results-database.ts';
+import type { TrialRow } from '../history/store/stored-trial.ts';
+import type { ResolvedInput } from '../series/repro/resolve-input.ts';
+import { requireValidVerdict } from '../trial/stored.ts';
+
+type TrialInput = Exclude<ResolvedInput, { kind: 'history' }>;
+
+/** A missing database is created only if the argument is a spec or a valid bundle. Throws StoreError. */
+export function openDatabaseFor(directory: string, input: TrialInput): ResultsDatabase {
+  const exists = existsSync(join(directory, DATABASE_FILE));
+  if (!exists && input.kind === 'bundle') verifyBundle(input.file);
+  return openResultsDatabase(directory, exists || input.kind !== 'trial' ? 'write' : 'read');
+}
+
+/** Looks up a trial by name, or imports a bundle and returns its trial. Throws StoreError. */
+export function findOrImportTrial(
+  database: ResultsDatabase,
+  input: Extract<ResolvedInput, { kind: 'trial' | 'bundle' }>,
+): TrialRow {
+  return database.getTrial(
+    input.kind === 'bundle' ? readBundle(input.file, database, requireValidVerdict) : input.reference,
+  );
+}
