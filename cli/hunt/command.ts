@@ -160,7 +160,7 @@ export function createHuntCommand(setExitCode: (exitCode: number) => void): Comm
   return command
     .addHelpText('after', formatExamples(EXAMPLES))
     .addHelpText('after', HELP_NOTES)
-    .action(async (flags: HuntFlags) => setExitCode(await runHunts({ ...flags, words: typedArgs })));
+    .action(async (flags: HuntFlags) => setExitCode(await runHunts({ ...flags, typedArgs })));
 }
 
 /** Runs one hunt. With `--bug all`, runs a separate hunt for each bug. */
@@ -272,7 +272,7 @@ async function runAndPrintHunt(parts: HuntParts, context: Omit<HuntCommandContex
       spoiled,
       kept,
       next,
-      isUnrepeatable: error instanceof NotRepeatable,
+      isUnreproducible: error instanceof NotRepeatable,
     };
     if (flags.json) printJson(buildHuntJson(result, flags));
     else print(isAll(flags.bug) ? formatBugRow(result, flags) : formatHuntResult(result, flags));

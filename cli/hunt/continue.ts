@@ -64,12 +64,12 @@ export function saveNextSeed(flags: HuntFlags, bugs: readonly string[], tally: T
   try {
     const key = hashTarget(withoutDefaults(specFieldsOf(flags)), bugs);
     const seed = raiseNextSeed(flags.store, key, Math.max(seedAfterHunt, readStoredSeed(flags, bugs) ?? 0));
-    if (seed <= SEED_MAX) return { seed, command: ordealCommand('hunt', ...flags.words, '--continue') };
+    if (seed <= SEED_MAX) return { seed, command: ordealCommand('hunt', ...flags.typedArgs, '--continue') };
   } catch (error) {
     if (!(error instanceof StoreError)) throw error;
     printProblem(`the results folder cannot remember this hunt for --continue: ${error.message}`);
   }
   return seedAfterHunt > SEED_MAX
     ? null
-    : { seed: seedAfterHunt, command: ordealCommand('hunt', ...flags.words, '--seed', seedAfterHunt) };
+    : { seed: seedAfterHunt, command: ordealCommand('hunt', ...flags.typedArgs, '--seed', seedAfterHunt) };
 }

@@ -37,7 +37,7 @@ export interface HuntFlags extends ProjectFlags, OutputFlags {
   readonly seed: number;
   readonly continue?: boolean;
   /** The flags as they were typed, without those that choose the first seed. */
-  readonly words: readonly string[];
+  readonly typedArgs: readonly string[];
   readonly time?: number;
   readonly bug?: string[];
   readonly keepGoing?: boolean;

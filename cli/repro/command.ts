@@ -324,16 +324,16 @@ async function reproduceRecord(
   const summary = {
     trial,
     oracle,
-    wanted: expectedFailure,
-    judged: rejudged,
+    expectedFailure,
+    rejudged,
     warning,
     rate,
-    rows: results,
-    page: reportPath,
+    results,
+    reportPath,
     outcome,
     failures,
     mismatch,
-    differs: environmentDifferences,
+    environmentDifferences,
     flags,
   };
   if (flags.json) printJson(buildReproJson(summary));

@@ -25,7 +25,7 @@ const ordeal = (...args: string[]) => ordealInProcess(directory, ...args);
 afterAll(() => rmSync(directory, { recursive: true, force: true }));
 
 const TIME_MS = 500;
-const flags: HuntFlags = { seed: 1, words: [], time: TIME_MS, shrink: false, store: join(directory, 'store') };
+const flags: HuntFlags = { seed: 1, typedArgs: [], time: TIME_MS, shrink: false, store: join(directory, 'store') };
 
 let result: HuntResult;
 beforeAll(async () => {
