@@ -1,7 +1,10 @@
 /**
- * Checks all invariants while a world runs. After each event it compares the affected node with its previous state and
- * calls only the invariants that the difference could break, so an event that changes nothing costs only a few
- * comparisons.
+ * Checks the built-in cluster's Raft invariants in the simulator, which calls the methods of InvariantWatch. For each
+ * node the checker keeps a copy of its state from before the event (observed-replica.ts). After each event it compares
+ * the affected node with that copy and calls only the invariants that the difference could break, so an event that
+ * changes nothing costs only a few comparisons.
+ *
+ * To add an invariant, write a factory of its hooks (invariant.ts) and add it to one of the lists below.
  */
 
 import type { Json } from '../../history/operation.ts';
@@ -20,130 +23,138 @@ import type { SnapshotChunk } from '../raft/messages.ts';
 import type { NodeId, PeerFrame } from '../raft/types.ts';
 import type { ClientResponse } from '../replica/client-protocol.ts';
 import type { RaftProtocol } from '../replica/host.ts';
-import { CatchingUp } from './catching-up.ts';
+import { CatchUpChecker } from './catching-up.ts';
 import { currentReads } from './current-reads.ts';
-import { draining } from './draining.ts';
 import { durableBeforeVisible } from './durable-before-visible.ts';
-import { ElectionDuties } from './election-duties.ts';
+import { ElectionDutyChecker } from './election-duties.ts';
 import { electionSafety } from './election-safety.ts';
-import type { FrameHook, Heard, Invariant, Shared } from './invariant.ts';
-import { Leadership } from './leadership.ts';
+import type { FrameHook, Invariant, InvariantContext, ReceivedMessage } from './invariant.ts';
+import { LeadershipChecker } from './leadership.ts';
 import { limitsKept } from './limits.ts';
-import { logCut } from './log-cut.ts';
+import { logIsCompacted } from './log-compaction.ts';
 import { membershipFromLog } from './membership-from-log.ts';
 import { monotonicity } from './monotonicity.ts';
-import { newVoters } from './new-voters.ts';
-import { nextSteps } from './next-steps.ts';
-import { type InspectableReplica, Observed } from './observed.ts';
-import { oneVote } from './one-vote.ts';
+import { newVotersCatchUp } from './new-voters.ts';
+import { leaderTakesNextStep } from './next-steps.ts';
+import { type InspectableReplica, ObservedReplica } from './observed-replica.ts';
+import { oneVotePerTerm } from './one-vote.ts';
 import { peerDuties } from './peer-duties.ts';
-import { answerReasons } from './preconditions/answer.ts';
-import { changeReasons } from './preconditions/change.ts';
-import { electionReasons } from './preconditions/election.ts';
-import { logReasons } from './preconditions/log.ts';
-import { memberReasons } from './preconditions/member.ts';
-import { readReasons } from './preconditions/read.ts';
-import { stepDownReasons } from './preconditions/step-down.ts';
-import { voteReasons } from './preconditions/vote.ts';
+import { answerPreconditions } from './preconditions/answer.ts';
+import { changePreconditions } from './preconditions/change.ts';
+import { electionPreconditions } from './preconditions/election.ts';
+import { logPreconditions } from './preconditions/log.ts';
+import { memberPreconditions } from './preconditions/member.ts';
+import { readPreconditions } from './preconditions/read.ts';
+import { stepDownPreconditions } from './preconditions/step-down.ts';
+import { votePreconditions } from './preconditions/vote.ts';
 import { snapshotEqualsReplay } from './snapshot-equals-replay.ts';
 import { snapshotPosition } from './snapshot-position.ts';
+import { transientStatesEnd } from './transient-states-end.ts';
 
 /** For each hook, its implementations across all invariants. */
 type Hooks = { readonly [hook in keyof Omit<Invariant, 'frames'>]-?: readonly NonNullable<Invariant[hook]>[] };
 
-type MakeInvariant = (shared: Shared, history: CommittedHistory, core: SimulatorState<RaftProtocol>) => Invariant;
+type InvariantFactory = (
+  context: InvariantContext,
+  history: CommittedHistory,
+  simulator: SimulatorState<RaftProtocol>,
+) => Invariant;
 
 /** State invariants: they must hold however the state was reached. */
-export const STATES: readonly MakeInvariant[] = [
+export const STATE_INVARIANTS: readonly InvariantFactory[] = [
   electionSafety,
-  (shared) => logMatching(shared, (a, b) => jsonEqual(a as unknown as Json, b as unknown as Json)),
+  (context) => logMatching(context, (a, b) => jsonEqual(a as unknown as Json, b as unknown as Json)),
   leaderAppendOnly,
   leaderCompleteness,
   stateMachineSafety,
   monotonicity,
-  oneVote,
+  oneVotePerTerm,
   durableBeforeVisible,
   snapshotEqualsReplay,
   membershipFromLog,
   currentReads,
-  logCut,
+  logIsCompacted,
 ];
 /**
  * Action invariants: each step must be justified, even if it happens to be harmless. They catch a bug before it does
  * damage.
  */
-export const REASONS: readonly MakeInvariant[] = [
-  electionReasons,
-  voteReasons,
-  logReasons,
-  changeReasons,
-  memberReasons,
-  answerReasons,
-  readReasons,
+export const ACTION_INVARIANTS: readonly InvariantFactory[] = [
+  electionPreconditions,
+  votePreconditions,
+  logPreconditions,
+  changePreconditions,
+  memberPreconditions,
+  answerPreconditions,
+  readPreconditions,
   snapshotPosition,
   nothingForgotten,
-  nextSteps,
-  stepDownReasons,
+  leaderTakesNextStep,
+  stepDownPreconditions,
   limitsKept,
-  newVoters,
+  newVotersCatchUp,
   peerDuties,
 ];
-const ALL = [...STATES, ...REASONS, draining];
+const ALL_INVARIANTS = [...STATE_INVARIANTS, ...ACTION_INVARIANTS, transientStatesEnd];
 /** What must hold even where stale reads are allowed. */
-export const WITHOUT_READS = ALL.filter((make) => make !== currentReads && make !== readReasons);
+export const INVARIANTS_WITHOUT_READS = ALL_INVARIANTS.filter(
+  (factory) => factory !== currentReads && factory !== readPreconditions,
+);
 
-export class InvariantChecker implements InvariantWatch, Shared {
-  readonly nodes: readonly Observed[];
-  private readonly core: SimulatorState<RaftProtocol>;
+export class InvariantChecker implements InvariantWatch, InvariantContext {
+  readonly nodes: readonly ObservedReplica[];
+  private readonly simulator: SimulatorState<RaftProtocol>;
   private readonly invariants: readonly Invariant[];
   private readonly hooks: Omit<Hooks, FrameHook>;
-  private readonly byType = new Map<string, Pick<Hooks, FrameHook>>();
+  private readonly hooksByFrameType = new Map<string, Pick<Hooks, FrameHook>>();
   private readonly history = new CommittedHistory();
-  private readonly leadership: Leadership;
-  private readonly duties: ElectionDuties;
-  private readonly catchingUp: CatchingUp;
+  private readonly leadership: LeadershipChecker;
+  private readonly electionDuties: ElectionDutyChecker;
+  private readonly catchingUp: CatchUpChecker;
   /** Whether every node has been a voter all along. */
   private allAreVoters = true;
 
   /** The message that a node is handling. */
-  private cause: Heard | null = null;
-  private afterCause: Hooks['heard'] = [];
-  private handling: SimulatedNode | null = null;
+  private cause: ReceivedMessage | null = null;
+  private afterMessageHooks: Hooks['afterMessage'] = [];
+  private receivingNode: SimulatedNode | null = null;
 
-  constructor(core: SimulatorState<RaftProtocol>, invariantsOf: readonly MakeInvariant[] = ALL) {
-    this.core = core;
-    this.nodes = core.nodes.map((node) => new Observed(node));
-    this.leadership = new Leadership(core, this.nodes);
-    this.duties = new ElectionDuties(core, this, this.nodes);
-    this.catchingUp = new CatchingUp(core, this.nodes);
-    this.invariants = invariantsOf.map((make) => make(this, this.history, this.core));
-    const having = <Hook extends keyof Hooks>(hook: Hook) => hooksOf(this.invariants, hook);
+  constructor(simulator: SimulatorState<RaftProtocol>, factories: readonly InvariantFactory[] = ALL_INVARIANTS) {
+    this.simulator = simulator;
+    this.nodes = simulator.nodes.map((node) => new ObservedReplica(node));
+    this.leadership = new LeadershipChecker(simulator, this.nodes);
+    this.electionDuties = new ElectionDutyChecker(simulator, this, this.nodes);
+    this.catchingUp = new CatchUpChecker(simulator, this.nodes);
+    this.invariants = factories.map((factory) => factory(this, this.history, this.simulator));
+    const collect = <Hook extends keyof Hooks>(hook: Hook) => hooksOf(this.invariants, hook);
     this.hooks = {
-      started: having('started'),
-      logChanged: having('logChanged'),
-      becameLeader: having('becameLeader'),
-      committed: having('committed'),
-      applied: having('applied'),
-      changed: having('changed'),
-      leaderHeard: having('leaderHeard'),
-      statusChanged: having('statusChanged'),
-      responded: having('responded'),
-      afterEvent: having('afterEvent'),
-      ended: having('ended'),
+      started: collect('started'),
+      logChanged: collect('logChanged'),
+      becameLeader: collect('becameLeader'),
+      committed: collect('committed'),
+      applied: collect('applied'),
+      changed: collect('changed'),
+      afterLeaderMessage: collect('afterLeaderMessage'),
+      statusChanged: collect('statusChanged'),
+      responded: collect('responded'),
+      afterEvent: collect('afterEvent'),
+      ended: collect('ended'),
     };
   }
 
   get now(): number {
-    return this.core.now;
+    return this.simulator.now;
   }
 
   get majority(): number {
     const { nodes } = this;
-    return this.allAreVoters && !nodes.some(({ excused }) => excused) ? Math.floor(nodes.length / 2) + 1 : 0;
+    return this.allAreVoters && !nodes.some(({ hasDamagedDisk: excused }) => excused)
+      ? Math.floor(nodes.length / 2) + 1
+      : 0;
   }
 
-  find(id: NodeId): Observed | undefined {
-    const node = this.core.find(id);
+  find(id: NodeId): ObservedReplica | undefined {
+    const node = this.simulator.find(id);
     return node === undefined ? undefined : this.nodes[node.index];
   }
 
@@ -153,124 +164,131 @@ export class InvariantChecker implements InvariantWatch, Shared {
     nodes: readonly NodeId[],
     facts: { readonly [name: string]: Json },
   ): void {
-    this.core.reportViolation({
+    this.simulator.reportViolation({
       invariant,
       kind: 'safety',
       summary,
       nodes,
-      event: this.core.events,
-      at: this.core.now,
+      event: this.simulator.events,
+      at: this.simulator.now,
       facts: addLogExcerpts(facts, this.nodes, nodes),
     });
   }
 
   onStart(node: SimulatedNode): void {
-    const seen = this.nodes[node.index] as Observed;
-    seen.replica = node.incarnation?.hosted as InspectableReplica;
-    seen.view = seen.replica.inspect().raft;
-    for (const started of this.hooks.started) started(seen);
-    for (const applied of this.hooks.applied) applied(seen);
-    this.duties.started(seen);
-    seen.durable.reload(node.files);
-    seen.rememberStart();
+    const observed = this.nodes[node.index] as ObservedReplica;
+    observed.replica = node.incarnation?.hosted as InspectableReplica;
+    observed.view = observed.replica.inspect().raft;
+    for (const started of this.hooks.started) started(observed);
+    for (const applied of this.hooks.applied) applied(observed);
+    this.electionDuties.onStart(observed);
+    observed.durable.reload(node.files);
+    observed.rememberStart();
   }
 
   onEnd(node: SimulatedNode): void {
-    const seen = this.nodes[node.index] as Observed;
-    if (this.handling === node) this.handling = null;
-    if (seen.replica === null) return;
-    // A crash may occur mid-event, while the mirror still shows the state before the event.
-    seen.noteVote();
-    for (const ended of this.hooks.ended) ended(seen);
-    seen.replica = null;
+    const observed = this.nodes[node.index] as ObservedReplica;
+    if (this.receivingNode === node) this.receivingNode = null;
+    if (observed.replica === null) return;
+    // A crash may occur mid-event, when the copy still holds the state from before the event.
+    observed.recordVoteWithdrawal();
+    for (const ended of this.hooks.ended) ended(observed);
+    observed.replica = null;
   }
 
-  afterEvent(node: SimulatedNode, heard: boolean): void {
-    const seen = this.nodes[node.index] as Observed;
-    if (seen.replica === null) return;
+  afterEvent(node: SimulatedNode, wasMessage: boolean): void {
+    const observed = this.nodes[node.index] as ObservedReplica;
+    if (observed.replica === null) return;
     const { hooks } = this;
-    const { view } = seen;
-    const cause = heard ? this.cause : null;
-    this.handling = null;
-    const hasNewStatus = seen.statusDiffers();
-    this.leadership.afterEvent(seen);
-    this.duties.afterEvent(seen, cause);
+    const { view } = observed;
+    const cause = wasMessage ? this.cause : null;
+    this.receivingNode = null;
+    const hasNewStatus = observed.statusDiffers();
+    this.leadership.afterEvent(observed);
+    this.electionDuties.afterEvent(observed, cause);
     this.catchingUp.afterEvent();
-    if (cause !== null) for (const hook of this.afterCause) hook(seen, cause.from, cause.frame);
-    if (heard && seen.role === 'leader' && view.role === 'leader') for (const hook of hooks.leaderHeard) hook(seen);
-    if (hasNewStatus || seen.logDiffers()) this.afterChange(seen, hasNewStatus, cause);
-    for (const hook of hooks.afterEvent) hook(seen);
+    if (cause !== null) for (const hook of this.afterMessageHooks) hook(observed, cause.from, cause.frame);
+    if (wasMessage && observed.role === 'leader' && view.role === 'leader')
+      for (const hook of hooks.afterLeaderMessage) hook(observed);
+    if (hasNewStatus || observed.logDiffers()) this.afterChange(observed, hasNewStatus, cause);
+    for (const hook of hooks.afterEvent) hook(observed);
   }
 
-  private afterChange(seen: Observed, hasNewStatus: boolean, cause: Heard | null): void {
+  private afterChange(observed: ObservedReplica, hasNewStatus: boolean, cause: ReceivedMessage | null): void {
     const { hooks } = this;
-    const { view } = seen;
-    seen.noteVote();
+    const { view } = observed;
+    observed.recordVoteWithdrawal();
     if (view.membership.voters.length !== this.nodes.length) this.allAreVoters = false;
-    for (const changed of hooks.changed) changed(seen, cause);
-    if (hasNewStatus) for (const hook of hooks.statusChanged) hook(seen, cause);
-    const from = seen.firstChange();
-    if (from !== Number.POSITIVE_INFINITY) for (const hook of hooks.logChanged) hook(seen, from, cause);
-    if (seen.isNewLeader()) for (const hook of hooks.becameLeader) hook(seen);
-    if (view.commit > seen.commit) for (const hook of hooks.committed) hook(seen, seen.commit, cause);
-    if (view.applied !== seen.applied) for (const hook of hooks.applied) hook(seen);
-    seen.remember(from);
+    for (const changed of hooks.changed) changed(observed, cause);
+    if (hasNewStatus) for (const hook of hooks.statusChanged) hook(observed, cause);
+    const from = observed.firstChange();
+    if (from !== Number.POSITIVE_INFINITY) for (const hook of hooks.logChanged) hook(observed, from, cause);
+    if (observed.isNewLeader()) for (const hook of hooks.becameLeader) hook(observed);
+    if (view.commit > observed.commit) for (const hook of hooks.committed) hook(observed, observed.commit, cause);
+    if (view.applied !== observed.applied) for (const hook of hooks.applied) hook(observed);
+    observed.remember(from);
   }
 
   onReceive(node: SimulatedNode, from: SimulatedNode, frame: PeerFrame, sentAt: number): void {
     this.cause = { from: from.id, frame };
-    this.handling = node;
-    const seen = this.nodes[node.index] as Observed;
+    this.receivingNode = node;
+    const observed = this.nodes[node.index] as ObservedReplica;
     const { type } = frame;
     const hooks = this.hooksFor(type);
-    this.afterCause = hooks.heard;
-    for (const hears of hooks.hears) hears(seen, this.nodes[from.index] as Observed, frame, sentAt);
-    this.leadership.heard(node.index, from.index);
-    this.duties.hears(seen, type, frame);
-    if (type === 'snapshot') this.catchingUp.hears(seen, frame as SnapshotChunk);
+    this.afterMessageHooks = hooks.afterMessage;
+    for (const hook of hooks.beforeMessage) hook(observed, this.nodes[from.index] as ObservedReplica, frame, sentAt);
+    this.leadership.onMessage(node.index, from.index);
+    this.electionDuties.beforeMessage(observed, type, frame);
+    if (type === 'snapshot') this.catchingUp.onSnapshotChunk(observed, frame as SnapshotChunk);
   }
 
   onSend(from: SimulatedNode, to: SimulatedNode, frame: PeerFrame): void {
-    const seen = this.nodes[from.index] as Observed;
-    if (seen.replica === null) return;
+    const observed = this.nodes[from.index] as ObservedReplica;
+    if (observed.replica === null) return;
     const { type } = frame;
-    if (type === 'timeout-now') this.leadership.handedOver();
-    this.duties.sent(seen, type);
-    const cause = this.handling === from ? this.cause : null;
-    for (const sent of this.hooksFor(type).sent) sent(seen, to.id, frame, cause);
+    if (type === 'timeout-now') this.leadership.onTimeoutNow();
+    this.electionDuties.onSend(observed, type);
+    const cause = this.receivingNode === from ? this.cause : null;
+    for (const sent of this.hooksFor(type).sent) sent(observed, to.id, frame, cause);
   }
 
   onRequest(request: OpenRequest<RaftProtocol>): void {
-    request.reachedAt = this.core.now;
+    request.reachedAt = this.simulator.now;
     request.committedBefore = this.history.lastIndex;
   }
 
   onRespond(request: OpenRequest<RaftProtocol>, response: ClientResponse): void {
-    const seen = this.nodes[request.node.index] as Observed;
-    if (seen.replica === null) return;
-    for (const responded of this.hooks.responded) responded(seen, request, response);
+    const observed = this.nodes[request.node.index] as ObservedReplica;
+    if (observed.replica === null) return;
+    for (const responded of this.hooks.responded) responded(observed, request, response);
   }
 
   onDurable(node: SimulatedNode, file: string): void {
-    (this.nodes[node.index] as Observed).durable.update(node.files, file);
+    (this.nodes[node.index] as ObservedReplica).durable.update(node.files, file);
   }
 
   private hooksFor(type: string): Pick<Hooks, FrameHook> {
-    return this.byType.get(type) ?? this.collectHooks(type);
+    return this.hooksByFrameType.get(type) ?? this.collectHooks(type);
   }
 
   private collectHooks(type: string): Pick<Hooks, FrameHook> {
-    const having = <Hook extends FrameHook>(hook: Hook) =>
+    const collect = <Hook extends FrameHook>(hook: Hook) =>
       hooksOf(
-        this.invariants.filter(({ frames }) => frames?.[hook]?.some((one) => one === type) ?? true),
+        this.invariants.filter(({ frames }) => frames?.[hook]?.some((listed) => listed === type) ?? true),
         hook,
       );
-    const hooks = { hears: having('hears'), heard: having('heard'), sent: having('sent') };
-    this.byType.set(type, hooks);
+    const hooks = {
+      beforeMessage: collect('beforeMessage'),
+      afterMessage: collect('afterMessage'),
+      sent: collect('sent'),
+    };
+    this.hooksByFrameType.set(type, hooks);
     return hooks;
   }
 }
 
 function hooksOf<Hook extends keyof Hooks>(invariants: readonly Invariant[], hook: Hook): Hooks[Hook] {
-  return invariants.map((invariant) => invariant[hook]).filter((one) => one !== undefined) as unknown as Hooks[Hook];
+  return invariants
+    .map((invariant) => invariant[hook])
+    .filter((implementation) => implementation !== undefined) as unknown as Hooks[Hook];
 }

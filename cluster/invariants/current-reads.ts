@@ -3,22 +3,29 @@
  * ReadIndex and leases promise that (dissertation, section 6.4), and linearizability follows, since every acknowledged
  * write is committed. Clients notice a stale read only if it happens to miss a write to its key; this check catches it
  * at once.
+ *
+ * InvariantChecker calls these hooks while the built-in cluster runs in the simulator.
  */
 
 import type { Json } from '../../history/operation.ts';
 import type { CommittedHistory } from '../../world/raft-rules/committed-history.ts';
 import type { KvCommand } from '../kv/command.ts';
-import type { Invariant, Shared } from './invariant.ts';
-import { missedChanges } from './missed-changes.ts';
+import type { Invariant, InvariantContext } from './invariant.ts';
+import { findMissedChanges } from './missed-changes.ts';
 
-export function currentReads(shared: Shared, history: CommittedHistory): Invariant {
+export function currentReads(context: InvariantContext, history: CommittedHistory): Invariant {
   /**
    * Describes the effect on the client: the answer it got, the correct answer, and the last change that the read
    * missed.
    */
-  const told = (command: KvCommand, answer: Json, from: number, to: number): { readonly [name: string]: Json } => {
+  const buildStaleReadFacts = (
+    command: KvCommand,
+    answer: Json,
+    from: number,
+    to: number,
+  ): { readonly [name: string]: Json } => {
     if (command.f !== 'get') return {};
-    const missed = missedChanges(shared.nodes, command.key, answer, from, to);
+    const missed = findMissedChanges(context.nodes, command.key, answer, from, to);
     const last = missed?.changes.at(-1);
     return {
       key: command.key,
@@ -36,7 +43,7 @@ export function currentReads(shared: Shared, history: CommittedHistory): Invaria
       if (request.kind !== 'read' || !response.ok || replica === null || !('result' in response)) return;
       const { appliedIndex } = replica.inspect();
       if (appliedIndex >= committedBefore) return;
-      shared.reportViolation(
+      context.reportViolation(
         'current reads',
         `${id} answered a read from its state at index ${appliedIndex}, but index ${committedBefore} was committed before the read arrived`,
         [id],
@@ -47,7 +54,7 @@ export function currentReads(shared: Shared, history: CommittedHistory): Invaria
           term: view.term,
           command: JSON.stringify(request.command),
           request: request.id,
-          ...told(request.command, response.result, appliedIndex, committedBefore),
+          ...buildStaleReadFacts(request.command, response.result, appliedIndex, committedBefore),
         },
       );
     },

@@ -1,7 +1,9 @@
 /**
- * A node's durable state, parsed from the bytes on disk as they become durable, independently of the replica's
- * bookkeeping. It reads the batches of cluster/replica/log-format.ts without verifying checksums; only whole batches
- * count.
+ * A simulated node's durable state, for the invariants. It is parsed from the bytes on disk as they become durable,
+ * independently of the replica's bookkeeping.
+ *
+ * It reads the batches of cluster/replica/log-format.ts without verifying checksums; only whole batches count. A batch
+ * has a header that begins with its length in hex, and then one record per line: a letter and a JSON object.
  */
 
 import type { SimulatedFiles } from '../../world/simulator/disk.ts';
@@ -11,6 +13,15 @@ import { SNAPSHOT_FILE } from '../replica/snapshot-file.ts';
 
 const LINE_END = 10;
 const QUOTE = 0x22;
+const DIGIT_0 = 0x30;
+const DIGIT_9 = 0x39;
+const LETTER_A = 0x61;
+const LENGTH_HEX_DIGITS = 8;
+
+// The letters that begin records: E, H and S.
+const ENTRY_RECORD = 0x45;
+const HARD_STATE_RECORD = 0x48;
+const SEGMENT_START_RECORD = 0x53;
 
 export class DurableState {
   term = 0;
@@ -42,8 +53,8 @@ export class DurableState {
     if (index <= this.snapshotIndex) return true;
     // A log is useless if the snapshot that it follows is missing.
     if (this.baseIndex > this.snapshotIndex) return false;
-    const own = this.termAt(index);
-    return own !== null && (term === null || own === term);
+    const termOnDisk = this.termAt(index);
+    return termOnDisk !== null && (term === null || termOnDisk === term);
   }
 
   /** Rereads the whole disk. Called after a start, once recovery has truncated torn writes. */
@@ -69,16 +80,16 @@ export class DurableState {
     const segment = name === this.segmentName ? this.segment : segmentNumber(name);
     if (segment === null || segment < this.segment) return false;
     const bytes = files.bytesOf(name);
-    const durable = files.durableLength(name);
+    const durableBytes = files.durableLength(name);
     if (segment > this.segment) {
       // A segment is valid only once its first batch is complete.
-      if (endOfBatch(bytes, 0, durable) < 0) return false;
+      if (endOfBatch(bytes, 0, durableBytes) < 0) return false;
       this.segment = segment;
       this.segmentName = name;
       this.readTo = 0;
     }
     for (;;) {
-      const end = endOfBatch(bytes, this.readTo, durable);
+      const end = endOfBatch(bytes, this.readTo, durableBytes);
       if (end < 0) return true;
       this.readRecords(bytes, this.readTo + HEADER_BYTES, end);
       this.readTo = end;
@@ -86,84 +97,84 @@ export class DurableState {
   }
 
   private readSnapshot(bytes: Uint8Array, end: number): void {
-    const index = after(bytes, '"index":', HEADER_BYTES, end);
-    this.snapshotIndex = numberAt(bytes, index);
+    const indexOffset = offsetAfter(bytes, '"index":', HEADER_BYTES, end);
+    this.snapshotIndex = parseNumberAt(bytes, indexOffset);
   }
 
   private readRecords(bytes: Uint8Array, from: number, end: number): void {
-    for (let line = from; line < end; ) {
-      const next = after(bytes, '\n', line, end);
-      switch (bytes[line]) {
-        case 0x45:
-          this.readEntry(bytes, line);
+    for (let lineStart = from; lineStart < end; ) {
+      const nextLineStart = offsetAfter(bytes, '\n', lineStart, end);
+      switch (bytes[lineStart]) {
+        case ENTRY_RECORD:
+          this.readEntry(bytes, lineStart);
           break;
-        case 0x48:
-          this.readHardState(bytes, line);
+        case HARD_STATE_RECORD:
+          this.readHardState(bytes, lineStart);
           break;
-        case 0x53: {
-          const index = after(bytes, '"index":', line, next);
-          if (index === next) break;
-          this.baseIndex = numberAt(bytes, index);
-          this.baseTerm = numberAt(bytes, after(bytes, '"term":', index, next));
+        case SEGMENT_START_RECORD: {
+          const indexOffset = offsetAfter(bytes, '"index":', lineStart, nextLineStart);
+          if (indexOffset === nextLineStart) break;
+          this.baseIndex = parseNumberAt(bytes, indexOffset);
+          this.baseTerm = parseNumberAt(bytes, offsetAfter(bytes, '"term":', indexOffset, nextLineStart));
           this.terms.length = 0;
         }
       }
-      line = next;
+      lineStart = nextLineStart;
     }
   }
 
   /** Most records are entries, so parse only their index and term, without decoding the rest. */
-  private readEntry(bytes: Uint8Array, line: number): void {
-    const index = numberAt(bytes, line + 'E{"index":'.length);
-    const termAt = after(bytes, ':', line + 'E{"index":'.length, bytes.length);
-    const place = index - this.baseIndex - 1;
-    if (place < 0 || place > this.terms.length) return;
-    if (place < this.terms.length) this.terms.length = place;
-    this.terms.push(numberAt(bytes, termAt));
+  private readEntry(bytes: Uint8Array, lineStart: number): void {
+    const index = parseNumberAt(bytes, lineStart + 'E{"index":'.length);
+    const termOffset = offsetAfter(bytes, ':', lineStart + 'E{"index":'.length, bytes.length);
+    const position = index - this.baseIndex - 1;
+    if (position < 0 || position > this.terms.length) return;
+    if (position < this.terms.length) this.terms.length = position;
+    this.terms.push(parseNumberAt(bytes, termOffset));
   }
 
-  private readHardState(bytes: Uint8Array, line: number): void {
-    const termAt = line + 'H{"term":'.length;
-    this.term = numberAt(bytes, termAt);
-    let at = after(bytes, ':', termAt, bytes.length);
+  private readHardState(bytes: Uint8Array, lineStart: number): void {
+    const termOffset = lineStart + 'H{"term":'.length;
+    this.term = parseNumberAt(bytes, termOffset);
+    let offset = offsetAfter(bytes, ':', termOffset, bytes.length);
     this.vote = null;
-    if (bytes[at] !== QUOTE) return;
+    if (bytes[offset] !== QUOTE) return;
     // Node names contain no JSON escapes.
     let vote = '';
-    while (bytes[++at] !== QUOTE && at < bytes.length) vote += String.fromCharCode(bytes[at] as number);
+    while (bytes[++offset] !== QUOTE && offset < bytes.length) vote += String.fromCharCode(bytes[offset] as number);
     this.vote = vote;
   }
 }
 
 /** Returns where the batch at this offset ends, or -1 if it extends past `limit`. */
-function endOfBatch(bytes: Uint8Array, at: number, limit: number): number {
-  if (at + HEADER_BYTES > limit || bytes[at + HEADER_BYTES - 1] !== LINE_END) return -1;
+function endOfBatch(bytes: Uint8Array, offset: number, limit: number): number {
+  if (offset + HEADER_BYTES > limit || bytes[offset + HEADER_BYTES - 1] !== LINE_END) return -1;
   let length = 0;
-  for (let digit = 0; digit < 8; digit++) {
-    const code = bytes[at + digit] as number;
-    length = length * 16 + (code <= 57 ? code - 48 : code - 87);
+  for (let digit = 0; digit < LENGTH_HEX_DIGITS; digit++) {
+    const code = bytes[offset + digit] as number;
+    length = length * 16 + (code <= DIGIT_9 ? code - DIGIT_0 : code - LETTER_A + 10);
   }
-  const end = at + HEADER_BYTES + length;
+  const end = offset + HEADER_BYTES + length;
   return length >= 0 && end <= limit ? end : -1;
 }
 
-function numberAt(bytes: Uint8Array, at: number): number {
+function parseNumberAt(bytes: Uint8Array, offset: number): number {
   let value = 0;
-  for (let i = at; ; i++) {
-    const digit = (bytes[i] as number) - 48;
+  for (let i = offset; ; i++) {
+    const digit = (bytes[i] as number) - DIGIT_0;
     if (!(digit >= 0 && digit <= 9)) return value;
     value = value * 10 + digit;
   }
 }
 
 /** The offset just past the first occurrence of an ASCII text in from..end; `end` if there is none. */
-function after(bytes: Uint8Array, text: string, from: number, end: number): number {
+function offsetAfter(bytes: Uint8Array, text: string, from: number, end: number): number {
   const first = text.charCodeAt(0);
-  for (let at = from; at + text.length <= end; at++) {
-    if (bytes[at] !== first) continue;
-    let same = 1;
-    while (same < text.length && bytes[at + same] === text.charCodeAt(same)) same++;
-    if (same === text.length) return at + same;
+  for (let offset = from; offset + text.length <= end; offset++) {
+    if (bytes[offset] !== first) continue;
+    let matched = 1;
+    while (matched < text.length && bytes[offset + matched] === text.charCodeAt(matched)) matched++;
+    if (matched === text.length) return offset + matched;
   }
   return end;
 }

@@ -12,8 +12,8 @@
 import type { SimulatorState } from '../../world/simulator/state.ts';
 import type { PeerFrame } from '../raft/types.ts';
 import type { RaftProtocol } from '../replica/host.ts';
-import type { Heard, Shared } from './invariant.ts';
-import type { Observed } from './observed.ts';
+import type { InvariantContext, ReceivedMessage } from './invariant.ts';
+import type { ObservedReplica } from './observed-replica.ts';
 
 const MILLION = 1_000_000;
 const OVERDUE_TIMEOUTS = 2;
@@ -21,83 +21,88 @@ const OVERDUE_TIMEOUTS = 2;
  * Slack: a campaign is visible only when its first message is sent, which may wait for syncs, and timers count whole
  * ticks.
  */
-const SYNCS = 4;
-const TICKS = 3;
+const SLACK_SYNCS = 4;
+const SLACK_TICKS = 3;
 
-export class ElectionDuties {
-  private readonly core: SimulatorState<RaftProtocol>;
-  private readonly shared: Pick<Shared, 'reportViolation'>;
-  private readonly nodes: readonly Observed[];
+/** InvariantChecker passes it the events of every simulated node. */
+export class ElectionDutyChecker {
+  private readonly simulator: SimulatorState<RaftProtocol>;
+  private readonly context: Pick<InvariantContext, 'reportViolation'>;
+  private readonly nodes: readonly ObservedReplica[];
   private readonly electionNs: number;
   private readonly slackNs: number;
   /** For each node, when it last campaigned, heard the leader of its term, voted, or changed its role. */
-  private readonly excusedAt: number[];
+  private readonly timerResetAt: number[];
   /** For each node, whether it received a removal notice, after which it need not campaign. */
-  private readonly sentAway: boolean[];
-  private nextLookAt = 0;
+  private readonly hasRemovalNotice: boolean[];
+  private nextCheckAt = 0;
 
-  constructor(core: SimulatorState<RaftProtocol>, shared: Pick<Shared, 'reportViolation'>, nodes: readonly Observed[]) {
-    this.core = core;
-    this.shared = shared;
+  constructor(
+    simulator: SimulatorState<RaftProtocol>,
+    context: Pick<InvariantContext, 'reportViolation'>,
+    nodes: readonly ObservedReplica[],
+  ) {
+    this.simulator = simulator;
+    this.context = context;
     this.nodes = nodes;
-    const { settings, disk } = core.options;
+    const { settings, disk } = simulator.options;
     this.electionNs = settings.tickNs * settings.electionTicks;
-    this.slackNs = TICKS * settings.tickNs + SYNCS * disk.syncNs.max;
-    this.excusedAt = nodes.map(() => 0);
-    this.sentAway = nodes.map(() => false);
+    this.slackNs = SLACK_TICKS * settings.tickNs + SLACK_SYNCS * disk.syncNs.max;
+    this.timerResetAt = nodes.map(() => 0);
+    this.hasRemovalNotice = nodes.map(() => false);
   }
 
-  started(node: Observed): void {
-    this.excusedAt[node.node.index] = this.core.now;
-    this.sentAway[node.node.index] = false;
+  onStart(node: ObservedReplica): void {
+    this.timerResetAt[node.node.index] = this.simulator.now;
+    this.hasRemovalNotice[node.node.index] = false;
   }
 
   /** The node is about to handle a frame. */
-  hears(node: Observed, type: string, frame: PeerFrame): void {
-    if (isOfLeader(type) && frame.term >= node.view.term) this.excusedAt[node.node.index] = this.core.now;
-    if (type === 'removed') this.sentAway[node.node.index] = true;
+  beforeMessage(node: ObservedReplica, type: string, frame: PeerFrame): void {
+    if (isLeaderMessage(type) && frame.term >= node.view.term) this.timerResetAt[node.node.index] = this.simulator.now;
+    if (type === 'removed') this.hasRemovalNotice[node.node.index] = true;
   }
 
-  sent(node: Observed, type: string): void {
-    if (type === 'pre-vote' || type === 'vote') this.excusedAt[node.node.index] = this.core.now;
+  onSend(node: ObservedReplica, type: string): void {
+    if (type === 'pre-vote' || type === 'vote') this.timerResetAt[node.node.index] = this.simulator.now;
   }
 
-  /** The node has handled an event; its mirror still shows the previous state. */
-  afterEvent(node: Observed, cause: Heard | null): void {
-    const { now } = this.core;
+  /** The node has handled an event. `node.view` is its new state, and its other fields are from before the event. */
+  afterEvent(node: ObservedReplica, cause: ReceivedMessage | null): void {
+    const { now } = this.simulator;
     const { view } = node;
     const { index } = node.node;
-    if (view.role !== node.role || view.membershipIndex !== node.membershipIndex) this.excusedAt[index] = now;
+    if (view.role !== node.role || view.membershipIndex !== node.membershipIndex) this.timerResetAt[index] = now;
     if (cause !== null && view.role !== 'leader' && cause.frame.term === view.term) {
       const { from, frame } = cause;
-      if (frame.type === 'vote' && view.vote === from) this.excusedAt[index] = now;
-      if ((view.role === 'candidate' || view.role === 'pre-candidate') && isOfLeader(frame.type))
-        this.shared.reportViolation(
+      if (frame.type === 'vote' && view.vote === from) this.timerResetAt[index] = now;
+      if ((view.role === 'candidate' || view.role === 'pre-candidate') && isLeaderMessage(frame.type))
+        this.context.reportViolation(
           'leader followed',
           `${node.id} has heard from ${from}, the leader of its term ${view.term}, and is still a ${view.role}`,
           [node.id, from],
           { term: view.term, role: view.role, frame: frame.type },
         );
     }
-    if (now >= this.nextLookAt) this.look(now);
+    if (now >= this.nextCheckAt) this.checkOverdueCampaigns(now);
   }
 
-  private look(now: number): void {
-    this.nextLookAt = now + Math.floor(this.electionNs / 8);
+  private checkOverdueCampaigns(now: number): void {
+    this.nextCheckAt = now + Math.floor(this.electionNs / 8);
     // Slow syncs can delay messages for so long that a campaign goes unseen.
-    if (this.core.options.disk.slowSyncPpm > 0) return;
+    if (this.simulator.options.disk.slowSyncPpm > 0) return;
     for (const node of this.nodes) {
       const { index, clock, diskFault, state } = node.node;
-      if (node.replica === null || state !== 'running' || node.excused || diskFault.disk !== 'healthy') continue;
+      if (node.replica === null || state !== 'running' || node.hasDamagedDisk || diskFault.disk !== 'healthy') continue;
       const { view } = node;
-      if (view.role === 'leader' || view.role === 'learner' || this.sentAway[index]) continue;
-      const since = Math.max(this.excusedAt[index] as number, this.core.conditions.nodeSince[index] as number);
+      if (view.role === 'leader' || view.role === 'learner' || this.hasRemovalNotice[index]) continue;
+      const since = Math.max(this.timerResetAt[index] as number, this.simulator.conditions.nodeSince[index] as number);
       // A slow clock lengthens its node's timeouts.
       const slowness = MILLION / (MILLION + Math.min(0, clock.ratePpm));
-      const bound = Math.ceil((OVERDUE_TIMEOUTS * this.electionNs + this.slackNs) * slowness);
-      if (now - since <= bound) continue;
-      const { events } = this.core;
-      this.core.reportViolation({
+      const boundNs = Math.ceil((OVERDUE_TIMEOUTS * this.electionNs + this.slackNs) * slowness);
+      if (now - since <= boundNs) continue;
+      const { events } = this.simulator;
+      this.simulator.reportViolation({
         invariant: 'overdue campaign',
         kind: 'liveness',
         summary:
@@ -106,13 +111,13 @@ export class ElectionDuties {
         nodes: [node.id],
         event: events,
         at: now,
-        facts: { term: view.term, waitedNs: now - since, boundNs: bound, electionNs: this.electionNs },
+        facts: { term: view.term, waitedNs: now - since, boundNs, electionNs: this.electionNs },
       });
     }
   }
 }
 
 /** Frames that only the leader of their term sends to its followers. */
-function isOfLeader(type: string): boolean {
+function isLeaderMessage(type: string): boolean {
   return type === 'append' || type === 'snapshot';
 }

@@ -1,4 +1,8 @@
-/** Commands on both sides of the bounds that no setting changes. They have keys of their own, and change nothing. */
+/**
+ * Commands exactly at, and just beyond, the replica's fixed bounds: key length, nesting depth and steps in a
+ * transaction. systems/raft/padding.ts sends them, and limits.ts checks that a node refuses only those beyond the
+ * bounds. They use keys that no workload uses, and change nothing.
+ */
 
 import { isDeepStrictEqual } from 'node:util';
 import type { Json } from '../../history/operation.ts';
@@ -8,24 +12,24 @@ import { KEY_LENGTH_MAX, TXN_STEPS_MAX, VALUE_DEPTH_MAX } from '../replica/reque
 
 const KEY = 'bounds';
 
-const nested = (depth: number): Json => {
+const buildNestedValue = (depth: number): Json => {
   if (depth === 0) return 0;
-  return depth % 2 === 0 ? [nested(depth - 1)] : { in: nested(depth - 1) };
+  return depth % 2 === 0 ? [buildNestedValue(depth - 1)] : { in: buildNestedValue(depth - 1) };
 };
 
-const exceedingBy = (excess: number): readonly KvCommand[] => [
+const buildCommandsExceedingBy = (excess: number): readonly KvCommand[] => [
   { f: 'delete', key: KEY.padEnd(KEY_LENGTH_MAX + excess, '.') },
-  { f: 'cas', key: KEY, expected: nested(VALUE_DEPTH_MAX + excess), value: 0 },
+  { f: 'cas', key: KEY, expected: buildNestedValue(VALUE_DEPTH_MAX + excess), value: 0 },
   { f: 'txn', steps: Array.from({ length: TXN_STEPS_MAX + excess }, () => ({ f: 'delete', key: KEY })) },
 ];
 
-export const AT_BOUNDS = exceedingBy(0);
-export const BEYOND_BOUNDS = exceedingBy(1);
+export const COMMANDS_AT_BOUNDS = buildCommandsExceedingBy(0);
+export const COMMANDS_BEYOND_BOUNDS = buildCommandsExceedingBy(1);
 
-export function asksOneOf(commands: readonly KvCommand[], request: ClientRequest): boolean {
+export function isRequestForAny(commands: readonly KvCommand[], request: ClientRequest): boolean {
   if (request.kind !== 'command') return false;
   const { command } = request;
   // This runs for every answer, and nearly all have other keys.
   const key = command.f === 'txn' ? command.steps[0]?.key : command.key;
-  return String(key).startsWith(KEY) && commands.some((one) => isDeepStrictEqual(one, command));
+  return String(key).startsWith(KEY) && commands.some((candidate) => isDeepStrictEqual(candidate, command));
 }

@@ -1,4 +1,7 @@
-/** The interface of an invariant, and the cluster-wide context that all invariants share. */
+/**
+ * The interface of an invariant of the built-in Raft cluster, and the cluster-wide context that all invariants share.
+ * InvariantChecker (checker.ts) calls the hooks in the simulator. A frame is a message between nodes.
+ */
 
 import type { RaftGroup } from '../../world/raft-rules/rule.ts';
 import type { OpenRequest } from '../../world/simulator/node.ts';
@@ -6,55 +9,57 @@ import type { Message } from '../raft/messages.ts';
 import type { NodeId, PeerFrame } from '../raft/types.ts';
 import type { ClientResponse } from '../replica/client-protocol.ts';
 import type { RaftProtocol } from '../replica/host.ts';
-import type { Observed } from './observed.ts';
+import type { ObservedReplica } from './observed-replica.ts';
 
 /** The message that a node has just handled. */
-export interface Heard {
+export interface ReceivedMessage {
   readonly from: NodeId;
   readonly frame: PeerFrame;
 }
 
-export type FrameHook = 'hears' | 'heard' | 'sent';
+export type FrameHook = 'beforeMessage' | 'afterMessage' | 'sent';
 
 /**
  * One invariant: hooks that the checker calls after an event that could break it. In each hook, the node's `view` is
- * its current state and its mirror the previous one. `cause`: the triggering message; null for a timer, client or disk
- * event.
+ * its current state, and its other fields are a copy from before the event. `cause` is the triggering message, or null
+ * for a timer, client or disk event.
  */
 export interface Invariant {
   /**
-   * Limits `hears`, `heard` and `sent` to these frame types, which saves most calls. By default they see all frames.
+   * Limits `beforeMessage`, `afterMessage` and `sent` to these frame types, which saves most calls. By default they see
+   * all frames.
    */
   readonly frames?: { readonly [hook in FrameHook]?: readonly Message['type'][] };
   /** The node has been restored from its disk; `node.durable` still shows the state before the restart. */
-  started?(node: Observed): void;
+  started?(node: ObservedReplica): void;
   /** The node is about to handle a message. */
-  hears?(node: Observed, from: Observed, frame: PeerFrame, sentAt: number): void;
+  beforeMessage?(node: ObservedReplica, from: ObservedReplica, frame: PeerFrame, sentAt: number): void;
   /** The node has handled a message. Called before the hooks for the resulting changes. */
-  heard?(node: Observed, from: NodeId, frame: PeerFrame): void;
-  /** The log differs from the mirror from index `from` on. */
-  logChanged?(node: Observed, from: number, cause: Heard | null): void;
-  becameLeader?(node: Observed): void;
+  afterMessage?(node: ObservedReplica, from: NodeId, frame: PeerFrame): void;
+  /** The event changed the log from index `from` on. */
+  logChanged?(node: ObservedReplica, from: number, cause: ReceivedMessage | null): void;
+  becameLeader?(node: ObservedReplica): void;
   /** The commit index has risen since the previous event. */
-  committed?(node: Observed, from: number, cause: Heard | null): void;
+  committed?(node: ObservedReplica, from: number, cause: ReceivedMessage | null): void;
   /** The applied index changed, or the node has started. */
-  applied?(node: Observed): void;
-  /** Term, vote, role, log, membership, commit, applied or snapshot index differ from the mirror. */
-  changed?(node: Observed, cause: Heard | null): void;
-  /** Term, vote, role or membership differ from the mirror. */
-  statusChanged?(node: Observed, cause: Heard | null): void;
+  applied?(node: ObservedReplica): void;
+  /** The event changed the term, vote, role, log, membership, or the commit, applied or snapshot index. */
+  changed?(node: ObservedReplica, cause: ReceivedMessage | null): void;
+  /** The event changed the term, vote, role or membership. */
+  statusChanged?(node: ObservedReplica, cause: ReceivedMessage | null): void;
   /** A leader has handled a message: its record of follower progress may have changed. */
-  leaderHeard?(node: Observed): void;
+  afterLeaderMessage?(node: ObservedReplica): void;
   /** The node is sending a frame, possibly in the middle of an event. `cause` is the message being handled, if any. */
-  sent?(node: Observed, to: NodeId, frame: PeerFrame, cause: Heard | null): void;
-  responded?(node: Observed, request: OpenRequest<RaftProtocol>, response: ClientResponse): void;
-  /** The node has handled any event. Called last, when the mirror is up to date. */
-  afterEvent?(node: Observed): void;
+  sent?(node: ObservedReplica, to: NodeId, frame: PeerFrame, cause: ReceivedMessage | null): void;
+  /** The node is responding to a client. */
+  responded?(node: ObservedReplica, request: OpenRequest<RaftProtocol>, response: ClientResponse): void;
+  /** The node has handled any event. Called last, when the copy of its state has been updated. */
+  afterEvent?(node: ObservedReplica): void;
   /** The node is stopping, for any reason. If it exited on its own, `node.lastExit` says why. */
-  ended?(node: Observed): void;
+  ended?(node: ObservedReplica): void;
 }
 
-export interface Shared extends RaftGroup {
-  readonly nodes: readonly Observed[];
-  find(id: NodeId): Observed | undefined;
+export interface InvariantContext extends RaftGroup {
+  readonly nodes: readonly ObservedReplica[];
+  find(id: NodeId): ObservedReplica | undefined;
 }

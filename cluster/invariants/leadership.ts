@@ -18,7 +18,7 @@ import type { SimulatorOptions } from '../../world/simulator/options.ts';
 import type { SimulatorState } from '../../world/simulator/state.ts';
 import type { NodeId } from '../raft/types.ts';
 import type { RaftProtocol } from '../replica/host.ts';
-import type { Observed } from './observed.ts';
+import type { ObservedReplica } from './observed-replica.ts';
 
 const MILLION = 1_000_000;
 /** A node whose clock drifts more than this does not count as healthy. */
@@ -33,189 +33,203 @@ const CUT_OFF_TIMEOUTS = 3;
  * times.
  */
 const NO_LEADER_TIMEOUTS = 40;
+/** Time bounds are stretched by this factor, as a margin against false alarms. */
+const MARGIN = 1.1;
 
 /** The leader of the highest term so far. */
-interface Reign {
-  readonly node: Observed;
+interface CurrentLeader {
+  readonly node: ObservedReplica;
   readonly term: number;
   /** Time of the election, or of the last handover or membership change since. */
   since: number;
   membershipIndex: number;
   /** When any node first showed a higher term, which signals a campaign against this leader. */
-  exceededAt: number | null;
+  higherTermAt: number | null;
   /** The node with that higher term. */
-  exceededBy: NodeId | null;
+  higherTermNode: NodeId | null;
 }
 
-export class Leadership {
-  private readonly core: SimulatorState<RaftProtocol>;
-  private readonly nodes: readonly Observed[];
+/** InvariantChecker passes it the events of every simulated node. */
+export class LeadershipChecker {
+  private readonly simulator: SimulatorState<RaftProtocol>;
+  private readonly nodes: readonly ObservedReplica[];
   /** The minimum election timeout, in nanoseconds. */
   private readonly electionNs: number;
-  private readonly timely: boolean;
+  private readonly meetsTimingRequirement: boolean;
   /** For each node, when it last handled a message from each other node. */
-  private readonly heardAt: number[][];
-  private readonly leadsSince: number[];
-  private readonly leadsTerm: number[];
+  private readonly receivedAt: number[][];
+  private readonly leaderSince: number[];
+  /** For each node, the term in which it is leader, or -1. */
+  private readonly leaderTerm: number[];
   private highestTerm = 0;
-  private reign: Reign | null = null;
+  private currentLeader: CurrentLeader | null = null;
   /** The last time a leader had a quorum and had committed an entry in its own term. */
   private servedAt = 0;
-  private nextLookAt = 0;
+  private nextCheckAt = 0;
 
-  constructor(core: SimulatorState<RaftProtocol>, nodes: readonly Observed[]) {
-    this.core = core;
+  constructor(simulator: SimulatorState<RaftProtocol>, nodes: readonly ObservedReplica[]) {
+    this.simulator = simulator;
     this.nodes = nodes;
-    const { tickNs, electionTicks } = core.options.settings;
+    const { tickNs, electionTicks } = simulator.options.settings;
     this.electionNs = tickNs * electionTicks;
-    this.timely = isTimely(core.options);
-    this.heardAt = nodes.map(() => new Array<number>(nodes.length).fill(Number.NEGATIVE_INFINITY));
-    this.leadsSince = new Array<number>(nodes.length).fill(0);
-    this.leadsTerm = new Array<number>(nodes.length).fill(-1);
+    this.meetsTimingRequirement = meetsTimingRequirement(simulator.options);
+    this.receivedAt = nodes.map(() => new Array<number>(nodes.length).fill(Number.NEGATIVE_INFINITY));
+    this.leaderSince = new Array<number>(nodes.length).fill(0);
+    this.leaderTerm = new Array<number>(nodes.length).fill(-1);
   }
 
-  heard(node: number, from: number): void {
-    (this.heardAt[node] as number[])[from] = this.core.now;
+  onMessage(node: number, from: number): void {
+    (this.receivedAt[node] as number[])[from] = this.simulator.now;
   }
 
   /** A leader has sent TimeoutNow, so the election that follows is intended. */
-  handedOver(): void {
-    if (this.reign !== null) this.reign.since = this.core.now;
+  onTimeoutNow(): void {
+    if (this.currentLeader !== null) this.currentLeader.since = this.simulator.now;
   }
 
-  afterEvent(node: Observed): void {
+  afterEvent(node: ObservedReplica): void {
     const { view } = node;
     const { index } = node.node;
-    const { now } = this.core;
-    const leads = view.role === 'leader';
+    const { now } = this.simulator;
+    const isLeader = view.role === 'leader';
     const term = view.term;
-    const { reign } = this;
-    if (reign !== null && reign.node === node && (!leads || term !== reign.term)) this.ended(reign, now);
+    const { currentLeader: leader } = this;
+    if (leader !== null && leader.node === node && (!isLeader || term !== leader.term)) this.checkStepDown(leader, now);
     if (term > this.highestTerm) {
       this.highestTerm = term;
-      if (reign !== null && reign.exceededAt === null) {
+      if (leader !== null && leader.higherTermAt === null) {
         // A non-candidate must have restored the term from disk: it campaigned at an unknown time before it went down.
-        reign.exceededAt = view.role === 'candidate' ? now : Number.NEGATIVE_INFINITY;
-        reign.exceededBy = node.id;
+        leader.higherTermAt = view.role === 'candidate' ? now : Number.NEGATIVE_INFINITY;
+        leader.higherTermNode = node.id;
       }
     }
-    if (!leads) {
-      this.leadsTerm[index] = -1;
-      if (now >= this.nextLookAt) this.look(now);
+    if (!isLeader) {
+      this.leaderTerm[index] = -1;
+      if (now >= this.nextCheckAt) this.checkLeaders(now);
       return;
     }
-    if (this.leadsTerm[index] !== term) {
-      this.leadsTerm[index] = term;
-      this.leadsSince[index] = now;
+    if (this.leaderTerm[index] !== term) {
+      this.leaderTerm[index] = term;
+      this.leaderSince[index] = now;
       if (term === this.highestTerm)
-        this.reign = {
+        this.currentLeader = {
           node,
           term,
           since: now,
           membershipIndex: view.membershipIndex,
-          exceededAt: null,
-          exceededBy: null,
+          higherTermAt: null,
+          higherTermNode: null,
         };
     }
-    const current = this.reign;
+    const current = this.currentLeader;
     if (current?.node === node && current.membershipIndex !== view.membershipIndex) {
       current.membershipIndex = view.membershipIndex;
       current.since = now;
-      this.leadsSince[index] = now;
+      this.leaderSince[index] = now;
     }
-    if (now >= this.nextLookAt) this.look(now);
+    if (now >= this.nextCheckAt) this.checkLeaders(now);
   }
 
   /** Checks whether a leader that stepped down had reason to. */
-  private ended(reign: Reign, now: number): void {
-    this.reign = null;
-    const { core, electionNs } = this;
-    const { node, term } = reign;
-    if (!this.timely || core.conditions.slowed || node.membership.outgoing !== null || node.excused) return;
+  private checkStepDown(leader: CurrentLeader, now: number): void {
+    this.currentLeader = null;
+    const { simulator, electionNs } = this;
+    const { node, term } = leader;
+    if (
+      !this.meetsTimingRequirement ||
+      simulator.conditions.slowed ||
+      node.membership.outgoing !== null ||
+      node.hasDamagedDisk
+    )
+      return;
     const { voters } = node.membership;
-    if (!voters.includes(node.id) || !this.sound(node)) return;
-    const since = voters
+    if (!voters.includes(node.id) || !this.isHealthy(node)) return;
+    // For each voter, since when it has been healthy and connected to the leader; earliest first.
+    const reachableSince = voters
       .flatMap((id) => {
         const other = this.byId(id);
         if (other === undefined) return [Number.POSITIVE_INFINITY];
-        if (other === node) return [this.soundSince(node)];
-        if (!this.sound(other)) return [Number.POSITIVE_INFINITY];
+        if (other === node) return [this.healthySince(node)];
+        if (!this.isHealthy(other)) return [Number.POSITIVE_INFINITY];
         const { index } = other.node;
-        return [Math.max(this.soundSince(other), core.conditions.connectedSince(node.node.index, index))];
+        return [Math.max(this.healthySince(other), simulator.conditions.connectedSince(node.node.index, index))];
       })
       .sort((a, b) => a - b);
-    const majority = Math.floor(voters.length / 2);
-    const peaceSince = Math.max(
-      since[majority] ?? Number.POSITIVE_INFINITY,
-      reign.since,
-      core.conditions.resumedAt,
-      this.soundSince(node),
+    const majorityIndex = Math.floor(voters.length / 2);
+    const stableSince = Math.max(
+      reachableSince[majorityIndex] ?? Number.POSITIVE_INFINITY,
+      leader.since,
+      simulator.conditions.resumedAt,
+      this.healthySince(node),
     );
     // A campaign that began before the majority settled on this leader may legitimately succeed.
-    const causedAt = reign.exceededAt ?? now - CUT_OFF_TIMEOUTS * electionNs;
-    if (causedAt < peaceSince + electionNs * 1.1) return;
-    const connected = voters.filter((_, at) => (since[at] ?? Number.POSITIVE_INFINITY) <= peaceSince).length;
-    const seconds = ((now - peaceSince) / 1e9).toFixed(3);
-    const { exceededBy } = reign;
-    const stranger = exceededBy !== null && !voters.includes(exceededBy);
+    const causedAt = leader.higherTermAt ?? now - CUT_OFF_TIMEOUTS * electionNs;
+    if (causedAt < stableSince + electionNs * MARGIN) return;
+    const connected = voters.filter((_, at) => (reachableSince[at] ?? Number.POSITIVE_INFINITY) <= stableSince).length;
+    const seconds = ((now - stableSince) / 1e9).toFixed(3);
+    const { higherTermNode } = leader;
+    const isByNonVoter = higherTermNode !== null && !voters.includes(higherTermNode);
     this.report(
-      stranger ? 'disrupted leader' : 'needless election',
-      `${stranger ? `${exceededBy}, which has no vote, started an election, and ` : ''}${node.id} stopped being leader of term ${term}, although its heartbeats had reached a majority for ${seconds} s`,
+      isByNonVoter ? 'disrupted leader' : 'needless election',
+      `${isByNonVoter ? `${higherTermNode}, which has no vote, started an election, and ` : ''}${node.id} stopped being leader of term ${term}, although its heartbeats had reached a majority for ${seconds} s`,
       [node.id],
-      { term, newTerm: node.view.term, peaceNs: now - peaceSince, electionNs, voters: voters.length, connected },
+      { term, newTerm: node.view.term, peaceNs: now - stableSince, electionNs, voters: voters.length, connected },
     );
   }
 
-  private look(now: number): void {
-    this.nextLookAt = now + Math.floor(this.electionNs / 4);
-    let served = false;
+  private checkLeaders(now: number): void {
+    this.nextCheckAt = now + Math.floor(this.electionNs / 4);
+    let hasWorkingLeader = false;
     for (const node of this.nodes) {
       const { replica, view } = node;
       if (replica === null || node.node.state !== 'running' || view.role !== 'leader') continue;
       const { index } = node.node;
-      if (this.leadsTerm[index] !== view.term) continue;
+      if (this.leaderTerm[index] !== view.term) continue;
       // A slow clock lengthens its node's timeouts.
-      const slowest = MILLION / (MILLION + Math.min(0, node.node.clock.ratePpm));
-      const bound = Math.ceil(this.electionNs * CUT_OFF_TIMEOUTS * slowest * 1.1);
-      const since = Math.max(this.leadsSince[index] as number, this.core.conditions.nodeSince[index] as number);
-      if (this.hears(node, now - bound)) {
-        if (view.termAt(view.commit) === view.term) served = true;
-      } else if (now - since > bound)
+      const slowness = MILLION / (MILLION + Math.min(0, node.node.clock.ratePpm));
+      const boundNs = Math.ceil(this.electionNs * CUT_OFF_TIMEOUTS * slowness * MARGIN);
+      const since = Math.max(this.leaderSince[index] as number, this.simulator.conditions.nodeSince[index] as number);
+      if (this.hasQuorumContact(node, now - boundNs)) {
+        if (view.termAt(view.commit) === view.term) hasWorkingLeader = true;
+      } else if (now - since > boundNs)
         this.report(
           'cut-off leader',
-          `${node.id} still acted as leader of term ${view.term} after ${(bound / 1e9).toFixed(2)} s without contact with a majority`,
+          `${node.id} still acted as leader of term ${view.term} after ${(boundNs / 1e9).toFixed(2)} s without contact with a majority`,
           [node.id],
-          { term: view.term, boundNs: bound, electionNs: this.electionNs },
+          { term: view.term, boundNs, electionNs: this.electionNs },
         );
     }
-    if (served) this.servedAt = now;
-    else this.lookForLeader(now);
+    if (hasWorkingLeader) this.servedAt = now;
+    else this.checkNoLeader(now);
   }
 
   /** Whether the node has heard from a majority of each voting set, counting itself, since the given time. */
-  private hears({ view, id, node }: Observed, since: number): boolean {
-    const heardAt = this.heardAt[node.index] as number[];
+  private hasQuorumContact({ view, id, node }: ObservedReplica, since: number): boolean {
+    const receivedAt = this.receivedAt[node.index] as number[];
     const { voters, outgoing } = view.membership;
     for (const set of outgoing === null ? [voters] : [voters, outgoing]) {
-      let heard = 0;
+      let contacts = 0;
       for (const voter of set) {
         const other = voter === id ? node.index : this.byId(voter)?.node.index;
-        if (voter === id || (other !== undefined && (heardAt[other] as number) >= since)) heard++;
+        if (voter === id || (other !== undefined && (receivedAt[other] as number) >= since)) contacts++;
       }
-      if (heard * 2 <= set.length) return false;
+      if (contacts * 2 <= set.length) return false;
     }
     return true;
   }
 
-  private lookForLeader(now: number): void {
-    const { core, electionNs } = this;
-    const bound = NO_LEADER_TIMEOUTS * electionNs;
-    const since = Math.max(this.servedAt, core.conditions.changedAt);
-    if (!this.timely || core.conditions.slowed || now - since <= bound) return;
+  private checkNoLeader(now: number): void {
+    const { simulator, electionNs } = this;
+    const boundNs = NO_LEADER_TIMEOUTS * electionNs;
+    const since = Math.max(this.servedAt, simulator.conditions.changedAt);
+    if (!this.meetsTimingRequirement || simulator.conditions.slowed || now - since <= boundNs) return;
     const voters = this.agreedVoters();
     if (voters === null) return;
-    const sound = voters.filter((node) => this.sound(node));
-    const group = largestClique(sound, (a, b) => core.conditions.connectedSince(a.node.index, b.node.index) <= now);
+    const healthy = voters.filter((node) => this.isHealthy(node));
+    const group = findLargestClique(
+      healthy,
+      (a, b) => simulator.conditions.connectedSince(a.node.index, b.node.index) <= now,
+    );
     if (group.length * 2 <= voters.length) return;
     const seconds = ((now - since) / 1e9).toFixed(3);
     const names = group.map(({ id }) => id);
@@ -228,15 +242,15 @@ export class Leadership {
   }
 
   /** The voters, if all running voters agree on the membership and no change is in progress. */
-  private agreedVoters(): Observed[] | null {
-    const up = this.nodes.filter(({ replica, node }) => replica !== null && node.state === 'running');
-    const newest = up.reduce<Observed | null>(
+  private agreedVoters(): ObservedReplica[] | null {
+    const running = this.nodes.filter(({ replica, node }) => replica !== null && node.state === 'running');
+    const newest = running.reduce<ObservedReplica | null>(
       (best, node) => (best === null || node.view.membershipIndex > best.view.membershipIndex ? node : best),
       null,
     );
     if (newest === null || newest.view.membership.outgoing !== null) return null;
     const { voters } = newest.view.membership;
-    for (const { id, view } of up) {
+    for (const { id, view } of running) {
       const { membership } = view;
       // A node that still has the joint configuration needs a majority of the old voters too.
       if (voters.includes(id) && (membership.outgoing !== null || membership.voters.join() !== voters.join()))
@@ -246,17 +260,17 @@ export class Leadership {
   }
 
   /** Whether the node is running, with a healthy, untampered disk and a reasonably accurate clock. */
-  private sound({ node, replica, excused }: Observed): boolean {
-    if (replica === null || node.state !== 'running' || excused) return false;
+  private isHealthy({ node, replica, hasDamagedDisk }: ObservedReplica): boolean {
+    if (replica === null || node.state !== 'running' || hasDamagedDisk) return false;
     return node.diskFault.disk === 'healthy' && Math.abs(node.clock.ratePpm) <= RATE_MAX_PPM;
   }
 
-  private soundSince({ node }: Observed): number {
-    return this.core.conditions.nodeSince[node.index] as number;
+  private healthySince({ node }: ObservedReplica): number {
+    return this.simulator.conditions.nodeSince[node.index] as number;
   }
 
-  private byId(id: NodeId): Observed | undefined {
-    const node = this.core.find(id);
+  private byId(id: NodeId): ObservedReplica | undefined {
+    const node = this.simulator.find(id);
     return node === undefined ? undefined : this.nodes[node.index];
   }
 
@@ -266,13 +280,13 @@ export class Leadership {
     nodes: readonly NodeId[],
     facts: { readonly [name: string]: number },
   ): void {
-    const { events, now } = this.core;
-    this.core.reportViolation({ invariant, kind: 'liveness', summary, nodes, event: events, at: now, facts });
+    const { events, now } = this.simulator;
+    this.simulator.reportViolation({ invariant, kind: 'liveness', summary, nodes, event: events, at: now, facts });
   }
 }
 
 /** Whether a few round trips and syncs always fit into an election timeout, as Raft requires (paper, section 5.6). */
-function isTimely({ network, disk, clock, settings }: SimulatorOptions<RaftProtocol>): boolean {
+function meetsTimingRequirement({ network, disk, clock, settings }: SimulatorOptions<RaftProtocol>): boolean {
   if (network.lossPpm > 0 || network.veryLatePpm > 0 || network.clogPpm > 0 || disk.slowSyncPpm > 0) return false;
   if (clock.rateMaxPpm > RATE_MAX_PPM) return false;
   const latency = network.latencyNs.max + (network.reorderPpm > 0 ? network.reorderNs.max : 0);
@@ -281,12 +295,15 @@ function isTimely({ network, disk, clock, settings }: SimulatorOptions<RaftProto
 }
 
 /** Finds a largest fully connected group. Brute force is fine, because clusters are small. */
-function largestClique(nodes: readonly Observed[], connected: (a: Observed, b: Observed) => boolean): Observed[] {
-  let best: Observed[] = [];
-  const grow = (group: Observed[], from: number): void => {
+function findLargestClique(
+  nodes: readonly ObservedReplica[],
+  connected: (a: ObservedReplica, b: ObservedReplica) => boolean,
+): ObservedReplica[] {
+  let best: ObservedReplica[] = [];
+  const grow = (group: ObservedReplica[], from: number): void => {
     if (group.length > best.length) best = group;
     for (let at = from; at < nodes.length; at++) {
-      const node = nodes[at] as Observed;
+      const node = nodes[at] as ObservedReplica;
       if (group.every((member) => connected(member, node))) grow([...group, node], at + 1);
     }
   };

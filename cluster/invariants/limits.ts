@@ -1,8 +1,12 @@
 /**
- * Each limit must hold from both sides. A history shows neither, because a refused operation contradicts nothing.
+ * A replica must keep its limits, and must not refuse what is within them. The clients' history shows neither, because
+ * a refused operation contradicts nothing.
  *
  * - limit kept: no message, queue or table exceeds its limit;
  * - justified error: a node refuses a request as over a limit, or as invalid, only if it is.
+ *
+ * InvariantChecker calls these hooks while the built-in cluster runs in the simulator. A node's `view` is its state
+ * after the event, and its other fields, such as `role` and `term`, are from before it.
  */
 
 import type { Json } from '../../history/operation.ts';
@@ -15,27 +19,31 @@ import type { RaftView } from '../raft/raft.ts';
 import type { Entry } from '../raft/ready.ts';
 import type { ClientRequest, ClientResponse } from '../replica/client-protocol.ts';
 import type { RaftProtocol } from '../replica/host.ts';
-import { AT_BOUNDS, asksOneOf, BEYOND_BOUNDS } from './fixed-bounds.ts';
-import type { Invariant, Shared } from './invariant.ts';
-import type { Observed } from './observed.ts';
+import { COMMANDS_AT_BOUNDS, COMMANDS_BEYOND_BOUNDS, isRequestForAny } from './fixed-bounds.ts';
+import type { Invariant, InvariantContext } from './invariant.ts';
+import type { ObservedReplica } from './observed-replica.ts';
 
-type Failed = Extract<ClientResponse, { readonly ok: false }>;
+type ErrorResponse = Extract<ClientResponse, { readonly ok: false }>;
 
-export function limitsKept(shared: Shared, _history: CommittedHistory, core: SimulatorState<RaftProtocol>): Invariant {
-  const { limits, snapshotChunkBytes } = core.options.settings;
+export function limitsKept(
+  context: InvariantContext,
+  _history: CommittedHistory,
+  simulator: SimulatorState<RaftProtocol>,
+): Invariant {
+  const { limits, snapshotChunkBytes } = simulator.options.settings;
 
-  const check = ({ id }: Observed, size: number, limit: number, what: string): void => {
+  const checkLimit = ({ id }: ObservedReplica, size: number, limit: number, what: string): void => {
     if (size > limit)
-      shared.reportViolation('limit kept', `${id} has ${size} ${what}, but the limit is ${limit}`, [id], {
+      context.reportViolation('limit kept', `${id} has ${size} ${what}, but the limit is ${limit}`, [id], {
         size,
         limit,
       });
   };
 
-  const isJustified = (
-    { view, node, replica }: Observed,
+  const isErrorJustified = (
+    { view, node, replica }: ObservedReplica,
     request: ClientRequest,
-    { error, definite }: Failed,
+    { error, definite }: ErrorResponse,
   ): boolean => {
     switch (error) {
       case 'overloaded':
@@ -44,7 +52,7 @@ export function limitsKept(shared: Shared, _history: CommittedHistory, core: Sim
           view.lastIndex - view.commit >= limits.uncommittedMax
         );
       case 'too-large':
-        return commandBytes(request) > limits.commandBytesMax || appends(request);
+        return commandBytes(request) > limits.commandBytesMax || hasAppend(request);
       case 'bad-session':
         // A session is closed only to make room for another, so the table stays full.
         return (replica?.backlog().sessions ?? 0) >= limits.sessionsMax;
@@ -52,11 +60,11 @@ export function limitsKept(shared: Shared, _history: CommittedHistory, core: Sim
         // Only a command that its session has already passed is refused with an unknown outcome.
         if (request.kind === 'command' && !definite)
           return replica?.inspect().machine.hasApplied(request.session, request.sequence) ?? true;
-        if (asksOneOf(AT_BOUNDS, request)) return false;
-        return !isValidOrder(
+        if (isRequestForAny(COMMANDS_AT_BOUNDS, request)) return false;
+        return !isValidAdminRequest(
           request,
           view,
-          core.nodes.map(({ id }) => id),
+          simulator.nodes.map(({ id }) => id),
         );
       default:
         return ['not-leader', 'lost-leadership', 'busy', 'unavailable'].includes(error);
@@ -68,39 +76,39 @@ export function limitsKept(shared: Shared, _history: CommittedHistory, core: Sim
     sent(node, _to, frame) {
       const message = frame as Append | SnapshotChunk;
       if (message.type === 'snapshot') {
-        check(node, message.chunk.length, snapshotChunkBytes, 'bytes in a chunk of a snapshot');
+        checkLimit(node, message.chunk.length, snapshotChunkBytes, 'bytes in a chunk of a snapshot');
       } else if (message.entries.length > 1) {
-        check(node, message.entries.length, limits.appendEntriesMax, 'entries in a message');
-        check(node, dataBytes(message.entries), limits.appendBytesMax, 'bytes of commands in a message');
+        checkLimit(node, message.entries.length, limits.appendEntriesMax, 'entries in a message');
+        checkLimit(node, dataBytes(message.entries), limits.appendBytesMax, 'bytes of commands in a message');
       }
     },
     logChanged(node) {
       const { view, replica } = node;
       if (view.role !== 'leader' || replica === null) return;
       const { pending, sessions, raft } = replica.backlog();
-      check(node, pending, limits.pendingMax, 'pending requests');
-      check(node, sessions, limits.sessionsMax, 'open sessions');
+      checkLimit(node, pending, limits.pendingMax, 'pending requests');
+      checkLimit(node, sessions, limits.sessionsMax, 'open sessions');
       for (const { inflight } of raft.followers.values())
-        check(node, inflight, limits.inflightMax, 'messages in flight to a follower');
+        checkLimit(node, inflight, limits.inflightMax, 'messages in flight to a follower');
       // Only commands are refused at this limit.
       if (view.lastIndex > node.lastIndex && view.entryAt(view.lastIndex)?.kind === 'command')
-        check(node, view.lastIndex - view.commit, limits.uncommittedMax, 'uncommitted entries');
+        checkLimit(node, view.lastIndex - view.commit, limits.uncommittedMax, 'uncommitted entries');
     },
     responded(node, { request }, response) {
-      if (response.ok && asksOneOf(BEYOND_BOUNDS, request))
-        shared.reportViolation('limit kept', `${node.id} accepted a command beyond its bounds`, [node.id], {
+      if (response.ok && isRequestForAny(COMMANDS_BEYOND_BOUNDS, request))
+        context.reportViolation('limit kept', `${node.id} accepted a command beyond its bounds`, [node.id], {
           request: request.id,
         });
       if (response.ok)
-        check(
+        checkLimit(
           node,
           'command' in request ? textBytes(request.command) : 0,
           limits.commandBytesMax,
           'bytes in an accepted command',
         );
-      else if (!isJustified(node, request, response)) {
+      else if (!isErrorJustified(node, request, response)) {
         const summary = `${node.id} answered "${response.error}", although the request was valid and within its limits`;
-        shared.reportViolation('justified error', summary, [node.id], {
+        context.reportViolation('justified error', summary, [node.id], {
           request: request.id,
           message: response.message,
         });
@@ -124,18 +132,19 @@ function textBytes(value: unknown): number {
 }
 
 /** Whether this is an admin request that is certainly valid. */
-function isValidOrder(request: ClientRequest, view: RaftView, nodes: readonly string[]): boolean {
+function isValidAdminRequest(request: ClientRequest, view: RaftView, nodes: readonly string[]): boolean {
   if (request.kind !== 'admin') return false;
-  const order = request.request;
-  if (order.admin === 'transfer-leadership') return order.to !== view.id && view.membership.voters.includes(order.to);
-  if (order.admin !== 'change-members') return order.admin === 'compact';
-  const members = [...order.voters, ...order.learners];
+  const adminRequest = request.request;
+  if (adminRequest.admin === 'transfer-leadership')
+    return adminRequest.to !== view.id && view.membership.voters.includes(adminRequest.to);
+  if (adminRequest.admin !== 'change-members') return adminRequest.admin === 'compact';
+  const members = [...adminRequest.voters, ...adminRequest.learners];
   const known = nodes.filter((node) => members.includes(node));
-  return order.voters.length > 0 && members.length === known.length && members.length <= MEMBERS_MAX;
+  return adminRequest.voters.length > 0 && members.length === known.length && members.length <= MEMBERS_MAX;
 }
 
 /** A small append may make its value too large. */
-function appends(request: ClientRequest): boolean {
+function hasAppend(request: ClientRequest): boolean {
   if (request.kind !== 'command') return false;
   const { command } = request;
   return (command.f === 'txn' ? command.steps : [command]).some(({ f }) => f === 'append');

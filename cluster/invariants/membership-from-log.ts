@@ -1,18 +1,21 @@
 /**
  * A node uses the latest membership in its log, committed or not (Raft paper, section 6): that of its last membership
  * entry, or of the snapshot that precedes the log.
+ *
+ * InvariantChecker calls these hooks while the built-in cluster runs in the simulator. A node's `view` is its state
+ * after the event, and its other fields, such as `role` and `term`, are from before it.
  */
 
 import type { Json } from '../../history/operation.ts';
 import type { Membership } from '../raft/ready.ts';
-import type { Invariant, Shared } from './invariant.ts';
-import type { Observed } from './observed.ts';
+import type { Invariant, InvariantContext } from './invariant.ts';
+import type { ObservedReplica } from './observed-replica.ts';
 
-export function membershipFromLog(shared: Shared): Invariant {
-  const wrong = ({ id, view }: Observed, why: string): void =>
-    shared.reportViolation(
+export function membershipFromLog(context: InvariantContext): Invariant {
+  const reportMismatch = ({ id, view }: ObservedReplica, reason: string): void =>
+    context.reportViolation(
       'membership from the log',
-      `the membership that ${id} uses is not the latest in its log: ${why}`,
+      `the membership that ${id} uses is not the latest in its log: ${reason}`,
       [id],
       {
         uses: view.membership as unknown as Json,
@@ -22,20 +25,20 @@ export function membershipFromLog(shared: Shared): Invariant {
       },
     );
 
-  const check = (node: Observed, from: number): void => {
+  const check = (node: ObservedReplica, from: number): void => {
     const { view } = node;
     if (view.membershipIndex > view.lastIndex)
-      wrong(node, `it comes from entry ${view.membershipIndex}, which the log does not hold`);
+      reportMismatch(node, `it comes from entry ${view.membershipIndex}, which the log does not hold`);
     if (view.membershipIndex > view.baseIndex) {
       const entry = view.entryAt(view.membershipIndex);
       if (entry === null || entry.kind !== 'membership')
-        wrong(node, `entry ${view.membershipIndex} is not a membership entry`);
-      else if (!sameMembership(entry.membership, view.membership))
-        wrong(node, `entry ${view.membershipIndex} holds a different membership`);
+        reportMismatch(node, `entry ${view.membershipIndex} is not a membership entry`);
+      else if (!isSameMembership(entry.membership, view.membership))
+        reportMismatch(node, `entry ${view.membershipIndex} holds a different membership`);
     }
     for (let index = Math.max(from, view.membershipIndex + 1); index <= view.lastIndex; index++)
       if (view.entryAt(index)?.kind === 'membership')
-        wrong(node, `entry ${index} is newer than the one in use, ${view.membershipIndex}`);
+        reportMismatch(node, `entry ${index} is newer than the one in use, ${view.membershipIndex}`);
   };
 
   return {
@@ -47,7 +50,7 @@ export function membershipFromLog(shared: Shared): Invariant {
   };
 }
 
-export function sameMembership(a: Membership, b: Membership): boolean {
+export function isSameMembership(a: Membership, b: Membership): boolean {
   return (
     a === b || JSON.stringify([a.voters, a.outgoing, a.learners]) === JSON.stringify([b.voters, b.outgoing, b.learners])
   );

@@ -2,35 +2,38 @@
  * Between restarts, a node's term, commit index and applied index never decrease. Within a term, a leader's match
  * indexes never decrease, and each next index exceeds its match index. The index of the snapshot on disk never
  * decreases, even across restarts. The applied index never passes the commit index.
+ *
+ * InvariantChecker calls these hooks while the built-in cluster runs in the simulator. A node's `view` is its state
+ * after the event, and its other fields, such as `role` and `term`, are from before it.
  */
 
 import type { ProgressView } from '../raft/raft.ts';
 import type { NodeId } from '../raft/types.ts';
-import type { Invariant, Shared } from './invariant.ts';
-import type { Observed } from './observed.ts';
+import type { Invariant, InvariantContext } from './invariant.ts';
+import type { ObservedReplica } from './observed-replica.ts';
 
-export function monotonicity(shared: Shared): Invariant {
-  const fell = (id: NodeId, what: string, before: number, now: number): void =>
-    shared.reportViolation('monotonicity', `the ${what} of ${id} fell from ${before} to ${now}`, [id], {
+export function monotonicity(context: InvariantContext): Invariant {
+  const reportDecrease = (id: NodeId, what: string, before: number, now: number): void =>
+    context.reportViolation('monotonicity', `the ${what} of ${id} fell from ${before} to ${now}`, [id], {
       what,
       before,
       now,
     });
 
   /** For each node, the term in which it leads, and its followers' last seen match indexes. */
-  interface Matches {
+  interface MatchIndexes {
     term: number;
     readonly match: Map<NodeId, number>;
   }
-  const matches: Matches[] = shared.nodes.map(() => ({ term: -1, match: new Map() }));
+  const matches: MatchIndexes[] = context.nodes.map(() => ({ term: -1, match: new Map() }));
 
-  // `look` runs for each follower on every message to a leader, so it shares this state instead of allocating a
-  // closure.
-  let leader = shared.nodes[0] as Observed;
+  // `checkProgress` runs for each follower on every message to a leader, so it shares this state instead of allocating
+  // a closure.
+  let leader = context.nodes[0] as ObservedReplica;
   let match = new Map<NodeId, number>();
-  const look = (progress: ProgressView, follower: NodeId): void => {
+  const checkProgress = (progress: ProgressView, follower: NodeId): void => {
     if (progress.next <= progress.match)
-      shared.reportViolation(
+      context.reportViolation(
         'monotonicity',
         `${leader.id} would send ${follower} entry ${progress.next} next, although it is known to hold ${progress.match}`,
         [leader.id, follower],
@@ -39,7 +42,7 @@ export function monotonicity(shared: Shared): Invariant {
     const before = match.get(follower);
     if (before === progress.match) return;
     if (before !== undefined && progress.match < before)
-      fell(
+      reportDecrease(
         leader.id,
         `match index (at the leader of term ${leader.view.term}, for ${follower})`,
         before,
@@ -51,16 +54,16 @@ export function monotonicity(shared: Shared): Invariant {
   return {
     started(node) {
       matches[node.node.index] = { term: -1, match: new Map() };
-      if (node.excused || node.view.snapshotIndex >= node.snapshotIndex) return;
-      // The mirror holds in-memory state, but only durable state has to survive a restart.
+      if (node.hasDamagedDisk || node.view.snapshotIndex >= node.snapshotIndex) return;
+      // `node.snapshotIndex` was in-memory state, but only durable state has to survive a restart.
       if (node.view.snapshotIndex < node.durable.snapshotIndex)
-        fell(node.id, 'snapshot on disk', node.durable.snapshotIndex, node.view.snapshotIndex);
+        reportDecrease(node.id, 'snapshot on disk', node.durable.snapshotIndex, node.view.snapshotIndex);
     },
     changed(node) {
       const { id, view } = node;
       const { applied, commit } = view;
       if (applied > commit)
-        shared.reportViolation(
+        context.reportViolation(
           'state-machine safety',
           `${id} applied ${applied}, beyond its commit index ${commit}`,
           [id],
@@ -69,26 +72,27 @@ export function monotonicity(shared: Shared): Invariant {
             commit,
           },
         );
-      if (view.term < node.term) fell(id, 'term', node.term, view.term);
-      if (view.commit < node.commit) fell(id, 'commit index', node.commit, view.commit);
-      if (view.applied < node.applied) fell(id, 'applied index', node.applied, view.applied);
-      if (view.snapshotIndex < node.snapshotIndex) fell(id, 'snapshot index', node.snapshotIndex, view.snapshotIndex);
+      if (view.term < node.term) reportDecrease(id, 'term', node.term, view.term);
+      if (view.commit < node.commit) reportDecrease(id, 'commit index', node.commit, view.commit);
+      if (view.applied < node.applied) reportDecrease(id, 'applied index', node.applied, view.applied);
+      if (view.snapshotIndex < node.snapshotIndex)
+        reportDecrease(id, 'snapshot index', node.snapshotIndex, view.snapshotIndex);
       if (view.membershipIndex === node.membershipIndex) return;
       // A removed follower starts from zero if it rejoins. Forget it here, since a leader left on its own receives no
       // messages.
-      const { match: known } = matches[node.node.index] as Matches;
+      const { match: known } = matches[node.node.index] as MatchIndexes;
       for (const follower of known.keys()) if (!view.progress.has(follower)) known.delete(follower);
     },
-    leaderHeard(node) {
+    afterLeaderMessage(node) {
       const { view } = node;
-      const known = matches[node.node.index] as Matches;
+      const known = matches[node.node.index] as MatchIndexes;
       if (known.term !== view.term) {
         known.term = view.term;
         known.match.clear();
       }
       leader = node;
       match = known.match;
-      view.progress.forEach(look);
+      view.progress.forEach(checkProgress);
     },
   };
 }

@@ -1,30 +1,33 @@
 /**
- * A node must act on what its peers tell it. A history shows no lapse of this kind, because senders retry elsewhere.
+ * A node must not ignore its peers' messages. The clients' history would not show it, because senders retry elsewhere.
  *
  * - A request for a pre-vote or a read index, and a chunk of a snapshot, get a reply.
  * - A node halts when it hears that a membership newer than its own has left it out.
+ *
+ * InvariantChecker calls these hooks while the built-in cluster runs in the simulator. A node's `view` is its state
+ * after the event, and its other fields, such as `role` and `term`, are from before it.
  */
 
 import type { Message, Removed } from '../raft/messages.ts';
 import type { NodeId } from '../raft/types.ts';
-import type { Invariant, Shared } from './invariant.ts';
-import type { Observed } from './observed.ts';
+import type { Invariant, InvariantContext } from './invariant.ts';
+import type { ObservedReplica } from './observed-replica.ts';
 
-const REPLY_TO = { 'pre-vote': 'pre-vote-reply', read: 'read-reply', snapshot: 'snapshot-reply' } as const;
-type Request = keyof typeof REPLY_TO;
+const REPLY_TYPES = { 'pre-vote': 'pre-vote-reply', read: 'read-reply', snapshot: 'snapshot-reply' } as const;
+type RequestType = keyof typeof REPLY_TYPES;
 
-interface Unanswered {
+interface UnansweredRequest {
   readonly from: NodeId;
-  readonly type: Request;
+  readonly type: RequestType;
 }
 
-export function peerDuties(shared: Shared): Invariant {
-  const unanswered = shared.nodes.map((): Unanswered[] => []);
+export function peerDuties(context: InvariantContext): Invariant {
+  const unanswered = context.nodes.map((): UnansweredRequest[] => []);
   return {
     frames: {
-      hears: Object.keys(REPLY_TO) as Message['type'][],
-      heard: ['removed'],
-      sent: [...Object.values(REPLY_TO), 'removed'],
+      beforeMessage: Object.keys(REPLY_TYPES) as Message['type'][],
+      afterMessage: ['removed'],
+      sent: [...Object.values(REPLY_TYPES), 'removed'],
     },
     started({ node }) {
       unanswered[node.index] = [];
@@ -33,34 +36,34 @@ export function peerDuties(shared: Shared): Invariant {
     statusChanged({ node, role, view }) {
       if (role === 'leader' && view.role !== 'leader') unanswered[node.index] = [];
     },
-    hears({ node }, from, { type }) {
+    beforeMessage({ node }, from, { type }) {
       // A node that starts for the first time ignores all messages until its disk holds its identity.
-      if (node.hasReported) unanswered[node.index]?.push({ from: from.id, type: type as Request });
+      if (node.hasReported) unanswered[node.index]?.push({ from: from.id, type: type as RequestType });
     },
     sent({ node }, to, frame) {
-      const isAnswered = ({ from, type }: Unanswered): boolean =>
-        from === to && (frame.type === 'removed' || frame.type === REPLY_TO[type]);
+      const isAnswered = ({ from, type }: UnansweredRequest): boolean =>
+        from === to && (frame.type === 'removed' || frame.type === REPLY_TYPES[type]);
       unanswered[node.index] = unanswered[node.index]?.filter((request) => !isAnswered(request)) ?? [];
     },
-    afterEvent(seen) {
-      const { id, node, view } = seen;
+    afterEvent(observed) {
+      const { id, node, view } = observed;
       const oldest = unanswered[node.index]?.[0];
-      if (oldest === undefined || mayStillReply(seen, oldest.type)) return;
+      if (oldest === undefined || mayStillReply(observed, oldest.type)) return;
       const summary = `${id} never replied to the "${oldest.type}" message of ${oldest.from}`;
-      shared.reportViolation('ignored message', summary, [id, oldest.from], { term: view.term, role: view.role });
+      context.reportViolation('ignored message', summary, [id, oldest.from], { term: view.term, role: view.role });
     },
     // This is not called for a node that has halted.
-    heard({ id, node, view: { term, lastIndex, lastTerm } }, from, frame) {
+    afterMessage({ id, node, view: { term, lastIndex, lastTerm } }, from, frame) {
       const { index, indexTerm } = frame as Removed;
       const isNewer = indexTerm > lastTerm || (indexTerm === lastTerm && index >= lastIndex);
       if (!isNewer || !node.hasReported) return;
       const summary = `${id} keeps running, although ${from} has told it of its removal`;
-      shared.reportViolation('ignored message', summary, [id, from], { term, lastIndex, index });
+      context.reportViolation('ignored message', summary, [id, from], { term, lastIndex, index });
     },
   };
 }
 
-function mayStillReply({ replica }: Observed, type: Request): boolean {
+function mayStillReply({ replica }: ObservedReplica, type: RequestType): boolean {
   if (replica === null) return true;
   const { awaitsDisk, unbatchedRead, raft } = replica.backlog();
   return awaitsDisk || (type === 'read' && (raft.leaderReads > 0 || unbatchedRead !== undefined));

@@ -2,14 +2,16 @@
  * Restoring a snapshot must give the same state as applying every entry. The check remembers the first state hash seen
  * at each applied index, and compares every other node's hash with it. No index is skipped, because the next write can
  * hide what a snapshot lost.
+ *
+ * InvariantChecker calls these hooks while the built-in cluster runs in the simulator.
  */
 
 import type { NodeId } from '../raft/types.ts';
-import type { Invariant, Shared } from './invariant.ts';
+import type { Invariant, InvariantContext } from './invariant.ts';
 
 const REMEMBERED_MAX = 20_000;
 
-export function snapshotEqualsReplay(shared: Shared): Invariant {
+export function snapshotEqualsReplay(context: InvariantContext): Invariant {
   const hashes = new Map<number, { readonly hash: number; readonly node: NodeId }>();
   return {
     applied({ id, replica }) {
@@ -22,7 +24,7 @@ export function snapshotEqualsReplay(shared: Shared): Invariant {
         // Maps keep insertion order: the oldest go first.
         if (hashes.size > REMEMBERED_MAX) hashes.delete(hashes.keys().next().value as number);
       } else if (first.hash !== hash)
-        shared.reportViolation(
+        context.reportViolation(
           'snapshot equals replay',
           `at applied index ${index} the state of ${id} differs from that of ${first.node}`,
           [first.node, id],

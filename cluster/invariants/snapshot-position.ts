@@ -1,17 +1,20 @@
 /**
  * What a node takes from a snapshot, whether received, restored or its own, must be what the log would have given it:
  * the term of the last entry, and a commit index and current term that are not behind. snapshot-equals-replay.ts checks
- * the data, and member-reasons.ts the membership.
+ * the data, and preconditions/member.ts the membership.
+ *
+ * InvariantChecker calls these hooks while the built-in cluster runs in the simulator. A node's `view` is its state
+ * after the event, and its other fields, such as `role` and `term`, are from before it.
  */
 
 import type { CommittedHistory } from '../../world/raft-rules/committed-history.ts';
-import type { Invariant, Shared } from './invariant.ts';
-import type { Observed } from './observed.ts';
+import type { Invariant, InvariantContext } from './invariant.ts';
+import type { ObservedReplica } from './observed-replica.ts';
 
 const NAME = 'snapshot equals replay';
 
-export function snapshotPosition(shared: Shared, history: CommittedHistory): Invariant {
-  const problemOf = ({ view }: Observed): string | null => {
+export function snapshotPosition(context: InvariantContext, history: CommittedHistory): Invariant {
+  const whyInconsistent = ({ view }: ObservedReplica): string | null => {
     const { baseIndex, baseTerm } = view;
     const { committedTerm } = history.at(baseIndex);
     if (committedTerm !== 0 && baseTerm !== committedTerm)
@@ -21,11 +24,11 @@ export function snapshotPosition(shared: Shared, history: CommittedHistory): Inv
     return null;
   };
 
-  const check = (node: Observed): void => {
+  const check = (node: ObservedReplica): void => {
     const { baseIndex: index, term } = node.view;
-    const problem = index === 0 ? null : problemOf(node);
+    const problem = index === 0 ? null : whyInconsistent(node);
     if (problem !== null)
-      shared.reportViolation(NAME, `${node.id} has a snapshot up to entry ${index}, but ${problem}`, [node.id], {
+      context.reportViolation(NAME, `${node.id} has a snapshot up to entry ${index}, but ${problem}`, [node.id], {
         index,
         term,
       });

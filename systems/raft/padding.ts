@@ -1,6 +1,6 @@
 /** Workloads write a few bytes of ASCII. Padding takes commands to the cluster's size limits, unseen by the history. */
 
-import { AT_BOUNDS, BEYOND_BOUNDS } from '../../cluster/invariants/fixed-bounds.ts';
+import { COMMANDS_AT_BOUNDS, COMMANDS_BEYOND_BOUNDS } from '../../cluster/invariants/fixed-bounds.ts';
 import type { KvCommand } from '../../cluster/kv/command.ts';
 import { isRead } from '../../cluster/replica/requests.ts';
 import { below, chance, type Draw, pick } from '../../seed/draw.ts';
@@ -29,7 +29,7 @@ export function padded(client: Executor, { keyLength, bytesMax }: Padding, draw:
     execute(command, timeoutNs, done) {
       const sent = pad(command);
       if (isRead(sent) || !chance(draw(writes, 2), REPLACED_PPM)) return client.execute(sent, timeoutNs, done);
-      client.execute(pick(draw(writes, 3), [...AT_BOUNDS, ...BEYOND_BOUNDS]), timeoutNs, (answer) =>
+      client.execute(pick(draw(writes, 3), [...COMMANDS_AT_BOUNDS, ...COMMANDS_BEYOND_BOUNDS]), timeoutNs, (answer) =>
         done(answer.outcome === 'info' ? answer : { outcome: 'fail', error: REPLACED, node: answer.node }),
       );
     },

@@ -6,7 +6,7 @@
 import { z } from 'zod';
 import { AID_OF, BUGS, findBug, rulesFor } from '../../cluster/bugs/catalogue.ts';
 import { Client, type ClientOptions, type CommandOutcome } from '../../cluster/client.ts';
-import { InvariantChecker, WITHOUT_READS } from '../../cluster/invariants/checker.ts';
+import { INVARIANTS_WITHOUT_READS, InvariantChecker } from '../../cluster/invariants/checker.ts';
 import { createReplica } from '../../cluster/node.ts';
 import { RAFT_MARKS } from '../../cluster/raft/marks.ts';
 import type { AdminRequest } from '../../cluster/replica/client-protocol.ts';
@@ -84,7 +84,7 @@ export const raft: TrialSystem = {
       settings: { ...replicaSettings(settings), batching },
       frames: 'share',
       createNode: createReplica,
-      createWatch: (core) => new InvariantChecker(core, watching.staleReads ? WITHOUT_READS : undefined),
+      createWatch: (core) => new InvariantChecker(core, watching.staleReads ? INVARIANTS_WITHOUT_READS : undefined),
       connect: (world) =>
         new RaftCluster(world, plan.seed, settings.attemptTimeoutMs, clientsKeepLeader, settings.simulation),
     };

@@ -8,6 +8,9 @@
  *   time;
  * - forgotten requests: a leader that steps down responds to all pending commands, since it will never learn their
  *   outcome.
+ *
+ * InvariantChecker calls these hooks while the built-in cluster runs in the simulator. A node's `view` is its state
+ * after the event, and its other fields, such as `role` and `term`, are from before it.
  */
 
 import type { CommittedHistory } from '../../../world/raft-rules/committed-history.ts';
@@ -15,33 +18,35 @@ import type { SimulatedIncarnation } from '../../../world/simulator/node.ts';
 import type { SimulatorState } from '../../../world/simulator/state.ts';
 import type { AdminRequest, ClientRequest } from '../../replica/client-protocol.ts';
 import type { RaftProtocol } from '../../replica/host.ts';
-import type { Invariant, Shared } from '../invariant.ts';
-import type { Observed } from '../observed.ts';
+import type { Invariant, InvariantContext } from '../invariant.ts';
+import type { ObservedReplica } from '../observed-replica.ts';
 
 /**
  * A membership change or transfer must end within this many election timeouts. New voters get 30 of them to catch up.
  */
-const OVER_TIMEOUTS = 35;
+const CHANGE_TIMEOUTS_MAX = 35;
 
-export function answerReasons(
-  shared: Shared,
+export function answerPreconditions(
+  context: InvariantContext,
   _history: CommittedHistory,
-  core: SimulatorState<RaftProtocol>,
+  simulator: SimulatorState<RaftProtocol>,
 ): Invariant {
-  const { tickNs, electionTicks } = core.options.settings;
+  const { tickNs, electionTicks } = simulator.options.settings;
   /** For each node, when it last changed role, advanced a membership change or answered an operator request. */
-  const busyAt = shared.nodes.map(() => 0);
+  const lastActivityAt = context.nodes.map(() => 0);
 
-  const checkBusy = ({ id, node, view }: Observed, life: SimulatedIncarnation | null): void => {
+  const checkBusy = ({ id, node, view }: ObservedReplica, incarnation: SimulatedIncarnation | null): void => {
     const isUnderWay =
       view.role !== 'leader' ||
       view.termAt(view.commit) !== view.term ||
       view.membershipIndex > view.commit ||
       view.membership.outgoing !== null ||
-      [...(life?.requests.values() ?? [])].some(({ request }) => request.kind === 'admin');
-    const waitedNs = core.now - Math.max(busyAt[node.index] as number, core.conditions.nodeSince[node.index] as number);
-    if (isUnderWay || waitedNs <= OVER_TIMEOUTS * tickNs * electionTicks) return;
-    shared.reportViolation(
+      [...(incarnation?.requests.values() ?? [])].some(({ request }) => request.kind === 'admin');
+    const waitedNs =
+      simulator.now -
+      Math.max(lastActivityAt[node.index] as number, simulator.conditions.nodeSince[node.index] as number);
+    if (isUnderWay || waitedNs <= CHANGE_TIMEOUTS_MAX * tickNs * electionTicks) return;
+    context.reportViolation(
       'stuck change',
       `${id} still rejects admin requests because of a change that should have finished long ago`,
       [id],
@@ -53,41 +58,46 @@ export function answerReasons(
     );
   };
 
-  const checkFailure = ({ id, view, replica }: Observed, order: AdminRequest, isDefinite: boolean): void => {
-    const goesOn = order.admin === 'transfer-leadership' && replica?.backlog().raft.transferTo === order.to;
-    if (!isDefinite && !goesOn) return;
+  const checkFailure = (
+    { id, view, replica }: ObservedReplica,
+    adminRequest: AdminRequest,
+    isDefinite: boolean,
+  ): void => {
+    const isStillTransferring =
+      adminRequest.admin === 'transfer-leadership' && replica?.backlog().raft.transferTo === adminRequest.to;
+    if (!isDefinite && !isStillTransferring) return;
     const summary = `${id} reported that an admin request had failed, although it may still take effect`;
-    shared.reportViolation('justified error', summary, [id], { order: order.admin, term: view.term });
+    context.reportViolation('justified error', summary, [id], { order: adminRequest.admin, term: view.term });
   };
 
   return {
     statusChanged({ id, node, role, view, membershipIndex }) {
-      if (view.membershipIndex !== membershipIndex || view.role !== role) busyAt[node.index] = core.now;
+      if (view.membershipIndex !== membershipIndex || view.role !== role) lastActivityAt[node.index] = simulator.now;
       if (role !== 'leader' || view.role === 'leader' || node.incarnation === null) return;
-      const left = [...node.incarnation.requests.values()].filter(
+      const unanswered = [...node.incarnation.requests.values()].filter(
         ({ request }) => request.kind === 'command' || request.kind === 'open-session',
       );
-      if (left.length === 0) return;
-      shared.reportViolation(
+      if (unanswered.length === 0) return;
+      context.reportViolation(
         'forgotten requests',
-        `${id} stopped being leader and left ${left.length} requests without an answer`,
+        `${id} stopped being leader and left ${unanswered.length} requests without an answer`,
         [id],
-        { term: view.term, requests: left.map(({ request }) => request.id) },
+        { term: view.term, requests: unanswered.map(({ request }) => request.id) },
       );
     },
-    responded(seen, { request, incarnation: life, reachedAt }, response) {
-      // A refusal comes at once, so an order that fails later had been accepted.
-      if (request.kind === 'admin' && !response.ok && core.now > reachedAt)
-        checkFailure(seen, request.request, response.definite);
+    responded(observed, { request, incarnation, reachedAt }, response) {
+      // A refusal comes at once, so an admin request that fails later had been accepted.
+      if (request.kind === 'admin' && !response.ok && simulator.now > reachedAt)
+        checkFailure(observed, request.request, response.definite);
       if (request.kind === 'admin' && request.request.admin !== 'compact') {
-        if (!response.ok && response.error === 'busy') checkBusy(seen, life);
-        else busyAt[seen.node.index] = core.now;
+        if (!response.ok && response.error === 'busy') checkBusy(observed, incarnation);
+        else lastActivityAt[observed.node.index] = simulator.now;
       }
-      if (!response.ok || seen.replica === null || isDone(seen, request)) return;
-      const { id, view } = seen;
+      if (!response.ok || observed.replica === null || hasTakenEffect(observed, request)) return;
+      const { id, view } = observed;
       const what =
         request.kind === 'command' ? 'a command that it had not applied' : 'a membership change that had not committed';
-      shared.reportViolation('justified answer', `${id} answered ${what}`, [id], {
+      context.reportViolation('justified answer', `${id} answered ${what}`, [id], {
         ...(request.kind === 'command' ? { session: request.session, sequence: request.sequence } : {}),
         request: request.id,
         term: view.term,
@@ -97,7 +107,7 @@ export function answerReasons(
   };
 }
 
-function isDone({ view, replica }: Observed, request: ClientRequest): boolean {
+function hasTakenEffect({ view, replica }: ObservedReplica, request: ClientRequest): boolean {
   if (request.kind === 'command')
     return replica?.inspect().machine.hasApplied(request.session, request.sequence) ?? true;
   if (request.kind !== 'admin' || request.request.admin !== 'change-members') return true;

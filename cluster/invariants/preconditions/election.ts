@@ -13,6 +13,9 @@
  * - justified hand-over: a leader hands over only to a node with its whole log (dissertation, section 3.10), unless it
  *   is leaving;
  * - election won: a candidate with a quorum of votes (its own counts once on disk) becomes leader.
+ *
+ * InvariantChecker calls these hooks while the built-in cluster runs in the simulator. A node's `view` is its state
+ * after the event, and its other fields, such as `role` and `term`, are from before it.
  */
 
 import type { CommittedHistory } from '../../../world/raft-rules/committed-history.ts';
@@ -20,8 +23,8 @@ import type { SimulatorState } from '../../../world/simulator/state.ts';
 import type { Vote } from '../../raft/messages.ts';
 import type { NodeId, PeerFrame } from '../../raft/types.ts';
 import type { RaftProtocol } from '../../replica/host.ts';
-import type { Invariant, Shared } from '../invariant.ts';
-import type { Observed } from '../observed.ts';
+import type { Invariant, InvariantContext } from '../invariant.ts';
+import type { ObservedReplica } from '../observed-replica.ts';
 import { isQuorum } from '../quorum.ts';
 
 /** A vote or pre-vote reply. */
@@ -31,7 +34,7 @@ interface Reply extends PeerFrame {
 }
 
 /** Frames whose term every receiver must adopt if it is higher than its own. */
-const ANNOUNCING: ReadonlySet<string> = new Set([
+const TERM_RAISING_FRAMES: ReadonlySet<string> = new Set([
   'append',
   'append-reply',
   'snapshot',
@@ -47,59 +50,67 @@ const ANNOUNCING: ReadonlySet<string> = new Set([
  */
 export function isUpToDate(
   { lastTerm, lastIndex }: Pick<Vote, 'lastTerm' | 'lastIndex'>,
-  own: Pick<Vote, 'lastTerm' | 'lastIndex'>,
+  voter: Pick<Vote, 'lastTerm' | 'lastIndex'>,
 ): boolean {
-  return lastTerm > own.lastTerm || (lastTerm === own.lastTerm && lastIndex >= own.lastIndex);
+  return lastTerm > voter.lastTerm || (lastTerm === voter.lastTerm && lastIndex >= voter.lastIndex);
 }
 
 /** Tracks which nodes granted a vote. Only the newest term with a grant is kept. */
 class Grants {
   #term = -1;
-  readonly #by = new Set<NodeId>();
+  readonly #voters = new Set<NodeId>();
 
-  add(term: number, by: NodeId): void {
+  add(term: number, voter: NodeId): void {
     if (term < this.#term) return;
-    if (term > this.#term) this.#by.clear();
+    if (term > this.#term) this.#voters.clear();
     this.#term = term;
-    this.#by.add(by);
+    this.#voters.add(voter);
   }
 
-  has(term: number, by: NodeId): boolean {
-    return term === this.#term && this.#by.has(by);
+  has(term: number, voter: NodeId): boolean {
+    return term === this.#term && this.#voters.has(voter);
   }
 }
 
-export function electionReasons(
-  shared: Shared,
+export function electionPreconditions(
+  context: InvariantContext,
   _history: CommittedHistory,
-  core: SimulatorState<RaftProtocol>,
+  simulator: SimulatorState<RaftProtocol>,
 ): Invariant {
-  const votes = shared.nodes.map(() => new Grants());
-  const preVotes = shared.nodes.map(() => new Grants());
+  const votes = context.nodes.map(() => new Grants());
+  const preVotes = context.nodes.map(() => new Grants());
 
-  /** `own` says whether the candidate's own vote counts. */
-  const backedBy = (grants: readonly Grants[], own: boolean, { id, node, view, membership }: Observed): boolean => {
-    const backs = (voter: NodeId): boolean =>
-      voter === id ? own : (grants[node.index] as Grants).has(view.term, voter);
+  /** Whether a quorum has granted the node a vote, or a pre-vote, for its current term. */
+  const hasQuorumOfGrants = (
+    grants: readonly Grants[],
+    countsOwnVote: boolean,
+    { id, node, view, membership }: ObservedReplica,
+  ): boolean => {
+    const hasGranted = (voter: NodeId): boolean =>
+      voter === id ? countsOwnVote : (grants[node.index] as Grants).has(view.term, voter);
     // The event may have changed the members after it decided the election.
-    return isQuorum(view.membership, backs) || isQuorum(membership, backs);
+    return isQuorum(view.membership, hasGranted) || isQuorum(membership, hasGranted);
   };
   /** A node's own vote counts once it is on disk. */
-  const isElected = (seen: Observed): boolean =>
-    backedBy(votes, seen.durable.term === seen.view.term && seen.durable.vote === seen.id, seen);
+  const isElected = (observed: ObservedReplica): boolean =>
+    hasQuorumOfGrants(
+      votes,
+      observed.durable.term === observed.view.term && observed.durable.vote === observed.id,
+      observed,
+    );
 
   return {
     frames: { sent: ['timeout-now'] },
-    heard(seen, from, frame) {
-      const { index } = seen.node;
+    afterMessage(observed, from, frame) {
+      const { index } = observed.node;
       const { type, term } = frame;
       // On its first start, a node ignores messages until its identity is durable.
-      if (term > seen.view.term && ANNOUNCING.has(type) && seen.node.hasReported)
-        shared.reportViolation(
+      if (term > observed.view.term && TERM_RAISING_FRAMES.has(type) && observed.node.hasReported)
+        context.reportViolation(
           'higher term followed',
-          `${seen.id} received term ${term} from ${from} but stayed in term ${seen.view.term}`,
-          [seen.id, from],
-          { frame: type, term, ownTerm: seen.view.term, role: seen.view.role },
+          `${observed.id} received term ${term} from ${from} but stayed in term ${observed.view.term}`,
+          [observed.id, from],
+          { frame: type, term, ownTerm: observed.view.term, role: observed.view.role },
         );
       if (type !== 'pre-vote-reply' && type !== 'vote-reply') return;
       const { forTerm, granted } = frame as Reply;
@@ -107,11 +118,11 @@ export function electionReasons(
       if (type === 'pre-vote-reply') (preVotes[index] as Grants).add(forTerm ?? term, from);
       if (type !== 'vote-reply') return;
       (votes[index] as Grants).add(term, from);
-      const { id, view } = seen;
+      const { id, view } = observed;
       // A node that just resumed may not have handled its completed syncs yet.
-      if (view.role !== 'candidate' || view.term !== term || core.conditions.resumedAt === core.now) return;
-      if (!isElected(seen)) return;
-      shared.reportViolation(
+      if (view.role !== 'candidate' || view.term !== term || simulator.conditions.resumedAt === simulator.now) return;
+      if (!isElected(observed)) return;
+      context.reportViolation(
         'election won',
         `${id} has the votes of a majority in term ${term}, but has not become leader`,
         [id],
@@ -122,10 +133,10 @@ export function electionReasons(
         },
       );
     },
-    statusChanged(seen, cause) {
-      const { id, view, term } = seen;
+    statusChanged(observed, cause) {
+      const { id, view, term } = observed;
       if (view.term > term + 1 && cause?.frame.term !== view.term)
-        shared.reportViolation(
+        context.reportViolation(
           'justified term',
           `${id} went from term ${term} to ${view.term} without receiving that term from any node`,
           [id],
@@ -135,30 +146,30 @@ export function electionReasons(
             cause: cause?.frame.type ?? null,
           },
         );
-      const campaigns = view.term === term + 1 && (view.role === 'candidate' || view.role === 'leader');
-      const told = cause?.frame.type === 'timeout-now';
-      const needsBacking = told ? cause.frame.term !== term : seen.role === 'pre-candidate';
-      if (campaigns && needsBacking && !backedBy(preVotes, true, seen))
-        shared.reportViolation(
+      const hasStartedCampaign = view.term === term + 1 && (view.role === 'candidate' || view.role === 'leader');
+      const isTransfer = cause?.frame.type === 'timeout-now';
+      const needsPreVotes = isTransfer ? cause.frame.term !== term : observed.role === 'pre-candidate';
+      if (hasStartedCampaign && needsPreVotes && !hasQuorumOfGrants(preVotes, true, observed))
+        context.reportViolation(
           'justified campaign',
           `${id} started an election in term ${view.term} without a majority of pre-votes`,
           [id],
           { term: view.term, voters: [...view.membership.voters], cause: cause?.frame.type ?? null },
         );
-      if (view.vote === null || view.vote === id || (view.vote === seen.vote && view.term === term)) return;
+      if (view.vote === null || view.vote === id || (view.vote === observed.vote && view.term === term)) return;
       const request = cause?.frame as Vote | undefined;
-      const asked = request?.type === 'vote' && request.term === view.term && cause?.from === view.vote;
-      if (asked && isUpToDate(request, seen)) return;
-      shared.reportViolation(
+      const wasRequested = request?.type === 'vote' && request.term === view.term && cause?.from === view.vote;
+      if (wasRequested && isUpToDate(request, observed)) return;
+      context.reportViolation(
         'justified vote',
-        asked
+        wasRequested
           ? `${id} voted for ${view.vote} in term ${view.term}, although the candidate's log is behind its own`
           : `${id} voted for ${view.vote} in term ${view.term} without being asked`,
         [id, view.vote],
         {
           term: view.term,
-          ownLastTerm: seen.lastTerm,
-          ownLastIndex: seen.lastIndex,
+          ownLastTerm: observed.lastTerm,
+          ownLastIndex: observed.lastIndex,
           lastTerm: request?.lastTerm ?? null,
           lastIndex: request?.lastIndex ?? null,
         },
@@ -166,25 +177,26 @@ export function electionReasons(
     },
     sent({ id, view, lastIndex }, to) {
       if (!view.membership.voters.includes(id)) return;
-      const heir = shared.find(to);
+      const target = context.find(to);
       // The event may have added an entry after it decided to hand over.
-      const holds = (index: number): boolean => heir?.durable.holds(index, view.termAt(index)) ?? false;
-      if (heir === undefined || heir.excused || holds(view.lastIndex) || holds(lastIndex)) return;
-      shared.reportViolation(
+      const targetHolds = (index: number): boolean => target?.durable.holds(index, view.termAt(index)) ?? false;
+      if (target === undefined || target.hasDamagedDisk || targetHolds(view.lastIndex) || targetHolds(lastIndex))
+        return;
+      context.reportViolation(
         'justified hand-over',
         `${id} started a leadership transfer to ${to}, which does not have its whole log`,
         [id, to],
         {
           term: view.term,
           lastIndex: view.lastIndex,
-          heirLastIndex: heir.durable.lastIndex,
+          heirLastIndex: target.durable.lastIndex,
         },
       );
     },
-    becameLeader(seen) {
-      if (isElected(seen)) return;
-      const { id, view } = seen;
-      shared.reportViolation(
+    becameLeader(observed) {
+      if (isElected(observed)) return;
+      const { id, view } = observed;
+      context.reportViolation(
         'justified leader',
         `${id} became leader of term ${view.term} without the votes of a majority in that term`,
         [id],

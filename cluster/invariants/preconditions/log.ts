@@ -8,27 +8,30 @@
  *   further than the leader's commit index and the last entry that the same message covers;
  * - justified acknowledgement: an entry that a follower acknowledges matches the leader's entry at that index;
  * - justified match: a follower's match index at the leader never exceeds what it acknowledged in this term.
+ *
+ * InvariantChecker calls these hooks while the built-in cluster runs in the simulator. A node's `view` is its state
+ * after the event, and its other fields, such as `role` and `term`, are from before it.
  */
 
 import { checkCommitInLeaderTerm } from '../../../world/raft-rules/commit-rule.ts';
 import type { Append, AppendReply, SnapshotChunk, SnapshotReply } from '../../raft/messages.ts';
 import type { NodeId, PeerFrame } from '../../raft/types.ts';
-import type { Invariant, Shared } from '../invariant.ts';
+import type { Invariant, InvariantContext } from '../invariant.ts';
 
 interface Acknowledged {
   term: number;
   readonly upTo: Map<NodeId, number>;
 }
 
-export function logReasons(shared: Shared): Invariant {
+export function logPreconditions(context: InvariantContext): Invariant {
   /** For each leader, what its followers acknowledged in its term. */
-  const acknowledged: Acknowledged[] = shared.nodes.map(() => ({ term: -1, upTo: new Map() }));
+  const acknowledged: Acknowledged[] = context.nodes.map(() => ({ term: -1, upTo: new Map() }));
 
   return {
-    frames: { heard: ['append-reply', 'snapshot-reply'], sent: ['append-reply'] },
-    heard({ id, node, view }, from, frame) {
+    frames: { afterMessage: ['append-reply', 'snapshot-reply'], sent: ['append-reply'] },
+    afterMessage({ id, node, view }, from, frame) {
       const known = acknowledged[node.index] as Acknowledged;
-      const upTo = acknowledgedBy(frame);
+      const upTo = acknowledgedIndexOf(frame);
       if (frame.term !== view.term || view.role !== 'leader') return;
       if (known.term !== view.term) {
         known.term = view.term;
@@ -36,30 +39,30 @@ export function logReasons(shared: Shared): Invariant {
       }
       const before = known.upTo.get(from) ?? 0;
       if (upTo > before) known.upTo.set(from, upTo);
-      const most = Math.max(upTo, before);
+      const highestAcknowledged = Math.max(upTo, before);
       const match = view.progress.get(from)?.match ?? 0;
-      if (match > most)
-        shared.reportViolation(
+      if (match > highestAcknowledged)
+        context.reportViolation(
           'justified match',
-          `${id} has match index ${match} for ${from}, which acknowledged only ${most} in term ${view.term}`,
+          `${id} has match index ${match} for ${from}, which acknowledged only ${highestAcknowledged} in term ${view.term}`,
           [id, from],
-          { term: view.term, match, acknowledged: most },
+          { term: view.term, match, acknowledged: highestAcknowledged },
         );
     },
     sent({ id, view }, to, frame) {
       if (frame.term !== view.term) return;
       const { accepted, index } = frame as AppendReply;
-      const leader = shared.find(to);
+      const leader = context.find(to);
       if (!accepted || leader === undefined || leader.replica === null || leader.view.term !== frame.term) return;
       if (leader.view.role !== 'leader') return;
-      const own = view.termAt(index);
-      const theirs = leader.view.termAt(index);
-      if (index <= leader.view.lastIndex && (own === null || theirs === null || own === theirs)) return;
-      shared.reportViolation(
+      const ownTerm = view.termAt(index);
+      const leaderTerm = leader.view.termAt(index);
+      if (index <= leader.view.lastIndex && (ownTerm === null || leaderTerm === null || ownTerm === leaderTerm)) return;
+      context.reportViolation(
         'justified acknowledgement',
-        `${id} acknowledged entry ${index} to ${to}, whose log ${theirs === null ? 'ends before that index' : 'holds another entry there'}`,
+        `${id} acknowledged entry ${index} to ${to}, whose log ${leaderTerm === null ? 'ends before that index' : 'holds another entry there'}`,
         [id, to],
-        { term: frame.term, index, ownTerm: own, leaderTerm: theirs, leaderLastIndex: leader.view.lastIndex },
+        { term: frame.term, index, ownTerm, leaderTerm, leaderLastIndex: leader.view.lastIndex },
       );
     },
     logChanged(node, from, cause) {
@@ -70,7 +73,7 @@ export function logReasons(shared: Shared): Invariant {
       const { entries } = cause?.frame.type === 'append' ? (cause.frame as Append) : { entries: [] };
       const sent = entries.find((entry) => entry.index === from);
       if (sent !== undefined && sent.term !== before) return;
-      shared.reportViolation(
+      context.reportViolation(
         'justified cut',
         `${id} removed entries ${from} to ${lastIndex}, although no leader had sent conflicting entries`,
         [id],
@@ -81,12 +84,12 @@ export function logReasons(shared: Shared): Invariant {
       const { id, view } = node;
       const { commit, term } = view;
       if (node.role === 'leader') {
-        checkCommitInLeaderTerm(shared, node);
+        checkCommitInLeaderTerm(context, node);
         return;
       }
-      const allowed = committable(cause?.frame, term);
+      const allowed = commitLimitOf(cause?.frame, term);
       if (view.role === 'leader' || commit <= allowed) return;
-      shared.reportViolation(
+      context.reportViolation(
         'justified commit',
         `${id} advanced its commit index from ${from} to ${commit}, although messages from leaders justified at most ${Math.max(from, allowed)}`,
         [id],
@@ -97,7 +100,7 @@ export function logReasons(shared: Shared): Invariant {
 }
 
 /** The match index that a follower's reply claims. */
-function acknowledgedBy(frame: PeerFrame): number {
+function acknowledgedIndexOf(frame: PeerFrame): number {
   if (frame.type === 'append-reply') {
     const { accepted, index } = frame as AppendReply;
     return accepted ? index : 0;
@@ -106,7 +109,7 @@ function acknowledgedBy(frame: PeerFrame): number {
 }
 
 /** How far a message lets its receiver commit. */
-function committable(frame: PeerFrame | undefined, term: number): number {
+function commitLimitOf(frame: PeerFrame | undefined, term: number): number {
   if (frame === undefined || frame.term !== term) return 0;
   if (frame.type === 'snapshot') return (frame as SnapshotChunk).index;
   if (frame.type !== 'append') return 0;

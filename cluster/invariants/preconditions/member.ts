@@ -6,6 +6,9 @@
  *   own;
  * - only voters campaign: a node asks for votes only if it is a voter in its latest or its committed membership;
  * - leader left out: a leader steps down after committing a membership in which it is not a voter.
+ *
+ * InvariantChecker calls these hooks while the built-in cluster runs in the simulator. A node's `view` is its state
+ * after the event, and its other fields, such as `role` and `term`, are from before it.
  */
 
 import type { Json } from '../../../history/operation.ts';
@@ -15,47 +18,47 @@ import type { SnapshotChunk } from '../../raft/messages.ts';
 import type { Membership } from '../../raft/ready.ts';
 import type { NodeId } from '../../raft/types.ts';
 import type { RaftProtocol } from '../../replica/host.ts';
-import type { Invariant, Shared } from '../invariant.ts';
-import { sameMembership } from '../membership-from-log.ts';
-import type { Observed } from '../observed.ts';
+import type { Invariant, InvariantContext } from '../invariant.ts';
+import { isSameMembership } from '../membership-from-log.ts';
+import type { ObservedReplica } from '../observed-replica.ts';
 
-interface Committed {
+interface CommittedMembership {
   readonly index: number;
   readonly term: number;
   readonly membership: Membership;
 }
 
-export function memberReasons(
-  shared: Shared,
+export function memberPreconditions(
+  context: InvariantContext,
   history: CommittedHistory,
-  core: SimulatorState<RaftProtocol>,
+  simulator: SimulatorState<RaftProtocol>,
 ): Invariant {
-  const founding: Committed = {
+  const initial: CommittedMembership = {
     index: 0,
     term: 0,
-    membership: { voters: core.options.founders, outgoing: null, learners: [] },
+    membership: { voters: simulator.options.founders, outgoing: null, learners: [] },
   };
   /** All memberships that ever committed, by index. */
-  const committed: Committed[] = [];
+  const committed: CommittedMembership[] = [];
 
-  const remember = ({ view }: Observed, from: number): void => {
-    const known = committed.at(-1)?.index ?? 0;
-    if (view.membershipIndex <= Math.max(from, known)) return;
-    for (let index = Math.max(from, known, view.baseIndex) + 1; index <= view.commit; index++) {
+  const recordCommitted = ({ view }: ObservedReplica, from: number): void => {
+    const lastKnownIndex = committed.at(-1)?.index ?? 0;
+    if (view.membershipIndex <= Math.max(from, lastKnownIndex)) return;
+    for (let index = Math.max(from, lastKnownIndex, view.baseIndex) + 1; index <= view.commit; index++) {
       const entry = view.entryAt(index);
       if (entry?.kind === 'membership') committed.push({ index, term: entry.term, membership: entry.membership });
     }
   };
 
-  const checkSnapshot = (id: NodeId, index: number, membership: Membership, how: string): void => {
-    const last = committed.findLast((one) => one.index <= index) ?? founding;
+  const checkSnapshot = (id: NodeId, index: number, membership: Membership, verb: string): void => {
+    const last = committed.findLast((configuration) => configuration.index <= index) ?? initial;
     // A node that joins is not told the founders, so its snapshots name no members until the first change.
-    if (last === founding && membership.voters.length === 0 && core.nodes.length > last.membership.voters.length)
+    if (last === initial && membership.voters.length === 0 && simulator.nodes.length > last.membership.voters.length)
       return;
-    if (sameMembership(last.membership, membership)) return;
-    shared.reportViolation(
+    if (isSameMembership(last.membership, membership)) return;
+    context.reportViolation(
       'membership of a snapshot',
-      `${id} ${how} a snapshot at ${index} whose membership differs from ${last === founding ? 'the initial one' : `the one committed in entry ${last.index}`}`,
+      `${id} ${verb} a snapshot at ${index} whose membership differs from ${last === initial ? 'the initial one' : `the one committed in entry ${last.index}`}`,
       [id],
       { index, members: membership as unknown as Json, committed: last.membership as unknown as Json },
     );
@@ -76,9 +79,9 @@ export function memberReasons(
     statusChanged({ id, view, role, term }) {
       if (view.role !== 'pre-candidate' && view.role !== 'candidate') return;
       if (view.role === role && view.term === term) return;
-      const last = committed.findLast(({ index }) => index <= view.commit) ?? founding;
+      const last = committed.findLast(({ index }) => index <= view.commit) ?? initial;
       if (isVoter(view.membership, id) || isVoter(last.membership, id)) return;
-      shared.reportViolation('only voters campaign', `${id} asks for votes, although it is not a voter`, [id], {
+      context.reportViolation('only voters campaign', `${id} asks for votes, although it is not a voter`, [id], {
         term: view.term,
         members: view.membership as unknown as Json,
         committed: last.membership as unknown as Json,
@@ -89,36 +92,40 @@ export function memberReasons(
       if (offset === 0) checkSnapshot(id, index, membership, 'sent');
     },
     committed(node, from) {
-      remember(node, from);
+      recordCommitted(node, from);
       const { id, view } = node;
       const { membership, membershipIndex, commit, term } = view;
       if (view.role !== 'leader' || membershipIndex > commit || view.termAt(commit) !== term) return;
       if (membership.outgoing !== null || membership.voters.includes(id)) return;
-      shared.reportViolation(
+      context.reportViolation(
         'leader left out',
         `${id} is still leader of term ${term}, although it has committed a membership in which it has no vote`,
         [id],
         { term, membershipIndex, commit, voters: [...membership.voters] },
       );
     },
-    ended(seen) {
-      const { id, node, view } = seen;
+    ended(observed) {
+      const { id, node, view } = observed;
       // A leader that removes itself halts in the same event in which the removal commits.
-      remember(seen, seen.commit);
+      recordCommitted(observed, observed.commit);
       if (node.lastExit?.code !== 'removed') return;
       const { membership, membershipIndex, commit } = view;
       if (membershipIndex <= commit && !isMember(membership, id)) return;
       const ownTerm = view.termAt(membershipIndex);
       // A snapshot labels its membership with its own last entry. So compare memberships by the last entry committed
       // under each.
-      const isNewer = (one: Committed, next: Committed | undefined): boolean => {
-        const index = next === undefined ? Math.max(one.index, history.lastIndex) : next.index - 1;
-        const term = Math.max(one.term, history.at(index).committedTerm);
+      const isNewer = (configuration: CommittedMembership, next: CommittedMembership | undefined): boolean => {
+        const index = next === undefined ? Math.max(configuration.index, history.lastIndex) : next.index - 1;
+        const term = Math.max(configuration.term, history.at(index).committedTerm);
         return ownTerm === null || term === ownTerm ? index >= membershipIndex : term > ownTerm;
       };
-      if ([founding, ...committed].some((one, at) => isNewer(one, committed[at]) && !isMember(one.membership, id)))
+      if (
+        [initial, ...committed].some(
+          (configuration, at) => isNewer(configuration, committed[at]) && !isMember(configuration.membership, id),
+        )
+      )
         return;
-      shared.reportViolation(
+      context.reportViolation(
         'justified removal',
         `${id} shut down as if removed, although every membership committed since it joined includes it`,
         [id],

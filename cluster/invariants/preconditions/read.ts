@@ -3,22 +3,27 @@
  * 6.4, step 3) or, under a lease, at most one election timeout before it arrived (section 6.4.1). Sending TimeoutNow
  * ends the lease. Confirmations are replies in the leader's own term, dated by their send time: an old reply that
  * arrives late proves nothing.
+ *
+ * InvariantChecker calls these hooks while the built-in cluster runs in the simulator. A node's `view` is its state
+ * after the event, and its other fields, such as `role` and `term`, are from before it.
  */
 
 import type { CommittedHistory } from '../../../world/raft-rules/committed-history.ts';
 import type { SimulatorState } from '../../../world/simulator/state.ts';
 import type { PeerFrame } from '../../raft/types.ts';
 import type { RaftProtocol } from '../../replica/host.ts';
-import type { Invariant, Shared } from '../invariant.ts';
-import type { Observed } from '../observed.ts';
+import type { Invariant, InvariantContext } from '../invariant.ts';
+import type { ObservedReplica } from '../observed-replica.ts';
 import { isQuorum } from '../quorum.ts';
 
 /** Confirmation state of one leader in one term. */
 interface LeaderTerm {
+  /** -1 while the node is not leader. */
   term: number;
   since: number;
   /** For each node, the send time of its newest reply that reached the leader in this term. */
   readonly repliedAt: number[];
+  /** When the leader first sent TimeoutNow, or Infinity. */
   handedOverAt: number;
   /** When a majority of an earlier membership last confirmed this leader. */
   confirmedAt: number;
@@ -26,82 +31,93 @@ interface LeaderTerm {
 
 const NEVER = Number.NEGATIVE_INFINITY;
 
-export function readReasons(shared: Shared, _history: CommittedHistory, core: SimulatorState<RaftProtocol>): Invariant {
-  const { reads, tickNs, electionTicks } = core.options.settings;
-  const lease = reads === 'lease' ? tickNs * electionTicks : 0;
-  const terms: LeaderTerm[] = shared.nodes.map(() => ({
+export function readPreconditions(
+  context: InvariantContext,
+  _history: CommittedHistory,
+  simulator: SimulatorState<RaftProtocol>,
+): Invariant {
+  const { reads, tickNs, electionTicks } = simulator.options.settings;
+  const leaseNs = reads === 'lease' ? tickNs * electionTicks : 0;
+  const leaderTerms: LeaderTerm[] = context.nodes.map(() => ({
     term: -1,
     since: 0,
-    repliedAt: shared.nodes.map(() => NEVER),
+    repliedAt: context.nodes.map(() => NEVER),
     handedOverAt: Number.POSITIVE_INFINITY,
     confirmedAt: NEVER,
   }));
   /** The last confirmation of any former leader. A follower may still be waiting to serve reads from that time. */
-  let confirmedAt = NEVER;
+  let formerLeaderConfirmedAt = NEVER;
 
   /** Whether a majority is known to have followed this leader at or after `time`. */
-  const confirmed = ({ id, view, membership }: Observed, led: LeaderTerm, time: number): boolean => {
-    if (led.confirmedAt >= time) return true;
-    const replied = (voter: string): boolean => {
-      const node = shared.find(voter);
-      return voter === id || (node !== undefined && (led.repliedAt[node.node.index] as number) >= time);
+  const isConfirmedSince = (
+    { id, view, membership }: ObservedReplica,
+    leaderTerm: LeaderTerm,
+    time: number,
+  ): boolean => {
+    if (leaderTerm.confirmedAt >= time) return true;
+    const hasReplied = (voter: string): boolean => {
+      const node = context.find(voter);
+      return voter === id || (node !== undefined && (leaderTerm.repliedAt[node.node.index] as number) >= time);
     };
     // The event may have changed the members after it confirmed the read.
-    return isQuorum(view.membership, replied) || isQuorum(membership, replied);
+    return isQuorum(view.membership, hasReplied) || isQuorum(membership, hasReplied);
   };
 
   /** The last time at which a majority is known to have followed this leader. */
-  const lastConfirmed = (leader: Observed, led: LeaderTerm): number =>
-    [shared.now, ...led.repliedAt].reduce(
-      (latest, time) => (time > latest && confirmed(leader, led, time) ? time : latest),
-      led.confirmedAt,
+  const lastConfirmedAt = (leader: ObservedReplica, leaderTerm: LeaderTerm): number =>
+    [context.now, ...leaderTerm.repliedAt].reduce(
+      (latest, time) => (time > latest && isConfirmedSince(leader, leaderTerm, time) ? time : latest),
+      leaderTerm.confirmedAt,
     );
 
-  const leave = (leader: Observed, led: LeaderTerm): void => {
-    if (led.term >= 0) confirmedAt = Math.max(confirmedAt, lastConfirmed(leader, led));
-    led.term = -1;
+  const endLeaderTerm = (leader: ObservedReplica, leaderTerm: LeaderTerm): void => {
+    if (leaderTerm.term >= 0)
+      formerLeaderConfirmedAt = Math.max(formerLeaderConfirmedAt, lastConfirmedAt(leader, leaderTerm));
+    leaderTerm.term = -1;
   };
 
   return {
-    frames: { hears: ['append-reply', 'snapshot-reply'], sent: ['timeout-now'] },
-    hears({ view, node }, from, frame: PeerFrame, sentAt) {
-      const led = terms[node.index] as LeaderTerm;
-      if (led.term !== frame.term || view.term !== frame.term) return;
+    frames: { beforeMessage: ['append-reply', 'snapshot-reply'], sent: ['timeout-now'] },
+    beforeMessage({ view, node }, from, frame: PeerFrame, sentAt) {
+      const leaderTerm = leaderTerms[node.index] as LeaderTerm;
+      if (leaderTerm.term !== frame.term || view.term !== frame.term) return;
       const { index } = from.node;
-      if (sentAt > (led.repliedAt[index] as number)) led.repliedAt[index] = sentAt;
+      if (sentAt > (leaderTerm.repliedAt[index] as number)) leaderTerm.repliedAt[index] = sentAt;
     },
-    statusChanged(seen) {
-      const { view, role, term, node, membershipIndex } = seen;
-      const led = terms[node.index] as LeaderTerm;
-      if (role === 'leader' && (view.role !== 'leader' || view.term !== term)) leave(seen, led);
-      else if (led.term >= 0 && view.membershipIndex !== membershipIndex) led.confirmedAt = lastConfirmed(seen, led);
-      if (view.role !== 'leader' || led.term === view.term) return;
-      led.term = view.term;
-      led.since = shared.now;
-      led.handedOverAt = Number.POSITIVE_INFINITY;
-      led.confirmedAt = NEVER;
-      led.repliedAt.fill(NEVER);
+    statusChanged(observed) {
+      const { view, role, term, node, membershipIndex } = observed;
+      const leaderTerm = leaderTerms[node.index] as LeaderTerm;
+      if (role === 'leader' && (view.role !== 'leader' || view.term !== term)) endLeaderTerm(observed, leaderTerm);
+      else if (leaderTerm.term >= 0 && view.membershipIndex !== membershipIndex)
+        leaderTerm.confirmedAt = lastConfirmedAt(observed, leaderTerm);
+      if (view.role !== 'leader' || leaderTerm.term === view.term) return;
+      leaderTerm.term = view.term;
+      leaderTerm.since = context.now;
+      leaderTerm.handedOverAt = Number.POSITIVE_INFINITY;
+      leaderTerm.confirmedAt = NEVER;
+      leaderTerm.repliedAt.fill(NEVER);
     },
     sent({ node }, _to, frame) {
-      const led = terms[node.index] as LeaderTerm;
-      if (frame.term === led.term) led.handedOverAt = Math.min(led.handedOverAt, shared.now);
+      const leaderTerm = leaderTerms[node.index] as LeaderTerm;
+      if (frame.term === leaderTerm.term) leaderTerm.handedOverAt = Math.min(leaderTerm.handedOverAt, context.now);
     },
-    ended(seen) {
-      leave(seen, terms[seen.node.index] as LeaderTerm);
+    ended(observed) {
+      endLeaderTerm(observed, leaderTerms[observed.node.index] as LeaderTerm);
     },
-    responded(seen, { request, reachedAt }, response) {
+    responded(observed, { request, reachedAt }, response) {
       if (request.kind !== 'read' || !response.ok) return;
-      const time = reachedAt - lease;
-      const own = terms[seen.node.index] as LeaderTerm;
+      const time = reachedAt - leaseNs;
+      const leaderTerm = leaderTerms[observed.node.index] as LeaderTerm;
       // A node that has led since the read arrived must itself be confirmed; other nodes may rely on any leader's
       // confirmation.
-      const hasLed = own.term === seen.view.term && seen.view.role === 'leader' && own.since < reachedAt;
-      const justified = hasLed
-        ? confirmed(seen, own, reachedAt > own.handedOverAt ? reachedAt : time)
-        : confirmedAt >= time || shared.nodes.some((node) => isConfirmed(node, time));
-      if (justified) return;
-      const { id, view } = seen;
-      shared.reportViolation(
+      const hasLed =
+        leaderTerm.term === observed.view.term && observed.view.role === 'leader' && leaderTerm.since < reachedAt;
+      const isJustified = hasLed
+        ? isConfirmedSince(observed, leaderTerm, reachedAt > leaderTerm.handedOverAt ? reachedAt : time)
+        : formerLeaderConfirmedAt >= time || context.nodes.some((node) => isConfirmedLeader(node, time));
+      if (isJustified) return;
+      const { id, view } = observed;
+      context.reportViolation(
         'justified read',
         `${id} answered a read before a majority had confirmed the leader`,
         [id],
@@ -109,15 +125,15 @@ export function readReasons(shared: Shared, _history: CommittedHistory, core: Si
           term: view.term,
           role: view.role,
           reachedAt,
-          leaseNs: lease,
+          leaseNs,
           request: request.id,
         },
       );
     },
   };
 
-  function isConfirmed(node: Observed, time: number): boolean {
-    const led = terms[node.node.index] as LeaderTerm;
-    return node.replica !== null && led.term >= 0 && confirmed(node, led, time);
+  function isConfirmedLeader(node: ObservedReplica, time: number): boolean {
+    const leaderTerm = leaderTerms[node.node.index] as LeaderTerm;
+    return node.replica !== null && leaderTerm.term >= 0 && isConfirmedSince(node, leaderTerm, time);
   }
 }

@@ -1,42 +1,48 @@
 /**
  * A leader that is still a voter gives up its term only if no quorum has replied for an election timeout (dissertation,
  * section 6.2). Unlike "needless election", this also judges leaders that last only a moment.
+ *
+ * InvariantChecker calls these hooks while the built-in cluster runs in the simulator. A node's `view` is its state
+ * after the event, and its other fields, such as `role` and `term`, are from before it.
  */
 
 import type { CommittedHistory } from '../../../world/raft-rules/committed-history.ts';
 import type { SimulatorState } from '../../../world/simulator/state.ts';
 import type { NodeId } from '../../raft/types.ts';
 import type { RaftProtocol } from '../../replica/host.ts';
-import type { Invariant, Shared } from '../invariant.ts';
+import type { Invariant, InvariantContext } from '../invariant.ts';
 import { isQuorum } from '../quorum.ts';
 
 const MILLION = 1_000_000;
-/** A reply counts for this share of a timeout, which allows for timers that count whole ticks. */
-const RECENT = 0.4;
+/** A reply is recent for this share of an election timeout, which allows for timers that count whole ticks. */
+const RECENT_TIMEOUT_SHARE = 0.4;
 
-export function stepDownReasons(
-  shared: Shared,
+export function stepDownPreconditions(
+  context: InvariantContext,
   _history: CommittedHistory,
-  core: SimulatorState<RaftProtocol>,
+  simulator: SimulatorState<RaftProtocol>,
 ): Invariant {
-  const { tickNs, electionTicks } = core.options.settings;
+  const { tickNs, electionTicks } = simulator.options.settings;
   /** For each leader, when each follower last replied under the current term and membership. */
-  const repliedAt = shared.nodes.map(() => new Map<NodeId, number>());
+  const repliedAt = context.nodes.map(() => new Map<NodeId, number>());
   return {
-    frames: { heard: ['append-reply', 'snapshot-reply'] },
-    heard({ node, view }, from, { term }) {
-      if (view.role === 'leader' && term === view.term) repliedAt[node.index]?.set(from, core.now);
+    frames: { afterMessage: ['append-reply', 'snapshot-reply'] },
+    afterMessage({ node, view }, from, { term }) {
+      if (view.role === 'leader' && term === view.term) repliedAt[node.index]?.set(from, simulator.now);
     },
     statusChanged({ id, node, view, role, term }, cause) {
       const replies = repliedAt[node.index];
       repliedAt[node.index] = new Map();
       if (role !== 'leader' || view.role === 'leader' || view.term !== term) return;
       if (!view.membership.voters.includes(id) || cause?.frame.type === 'removed') return;
-      const since = core.now - (RECENT * tickNs * electionTicks * MILLION) / (MILLION + node.clock.ratePpm);
-      if ((core.conditions.nodeSince[node.index] as number) >= since) return;
-      if (!isQuorum(view.membership, (voter) => voter === id || (replies?.get(voter) ?? since) > since)) return;
+      const recentSince =
+        simulator.now - (RECENT_TIMEOUT_SHARE * tickNs * electionTicks * MILLION) / (MILLION + node.clock.ratePpm);
+      // A recent fault on the node's process, clock or disk may explain the step-down.
+      if ((simulator.conditions.nodeSince[node.index] as number) >= recentSince) return;
+      if (!isQuorum(view.membership, (voter) => voter === id || (replies?.get(voter) ?? recentSince) > recentSince))
+        return;
       const summary = `${id} stopped being leader of term ${term}, although a majority had just replied to it`;
-      shared.reportViolation('justified step-down', summary, [id], { term });
+      context.reportViolation('justified step-down', summary, [id], { term });
     },
   };
 }

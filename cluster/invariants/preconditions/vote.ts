@@ -8,6 +8,9 @@
  * - vote near a leader: with lease reads, a node that heard from a leader within the minimum election timeout neither
  *   grants a pre-vote nor adopts a candidate's higher term, except in a transfer. A restart does not end that period.
  *   (Without leases it is enough that no leader is replaced needlessly: leadership.ts.)
+ *
+ * InvariantChecker calls these hooks while the built-in cluster runs in the simulator. A node's `view` is its state
+ * after the event, and its other fields, such as `role` and `term`, are from before it.
  */
 
 import type { CommittedHistory } from '../../../world/raft-rules/committed-history.ts';
@@ -15,40 +18,47 @@ import type { SimulatorState } from '../../../world/simulator/state.ts';
 import type { PreVote, Vote } from '../../raft/messages.ts';
 import type { NodeId, PeerFrame } from '../../raft/types.ts';
 import type { RaftProtocol } from '../../replica/host.ts';
-import type { Invariant, Shared } from '../invariant.ts';
-import type { Observed } from '../observed.ts';
+import type { Invariant, InvariantContext } from '../invariant.ts';
+import type { ObservedReplica } from '../observed-replica.ts';
 import { isUpToDate } from './election.ts';
 
 const NEVER = Number.NEGATIVE_INFINITY;
 
-export function voteReasons(shared: Shared, _history: CommittedHistory, core: SimulatorState<RaftProtocol>): Invariant {
-  const { reads, tickNs, electionTicks } = core.options.settings;
-  /** One tick less, because a tick may end just after a message arrives. */
-  const nearNs = (electionTicks - 1) * tickNs;
+export function votePreconditions(
+  context: InvariantContext,
+  _history: CommittedHistory,
+  simulator: SimulatorState<RaftProtocol>,
+): Invariant {
+  const { reads, tickNs, electionTicks } = simulator.options.settings;
+  /**
+   * How long a node ignores candidates after hearing from a leader. It is one tick less than the election timeout,
+   * because a tick may end just after a message arrives.
+   */
+  const stickinessNs = (electionTicks - 1) * tickNs;
   /** For each node, when it last heard from the leader of its term. */
-  const heardAt = shared.nodes.map(() => NEVER);
+  const leaderContactAt = context.nodes.map(() => NEVER);
 
-  const isNear = ({ node, role }: Observed): boolean => {
+  const hasRecentLeaderContact = ({ node, role }: ObservedReplica): boolean => {
     if (reads !== 'lease') return false;
-    const touchedAt = core.conditions.nodeSince[node.index] as number;
+    const lastFaultAt = simulator.conditions.nodeSince[node.index] as number;
     // A leader that just resumed processes its elapsed ticks first, and may step down.
-    if (role === 'leader') return touchedAt < core.now;
-    const at = heardAt[node.index] as number;
+    if (role === 'leader') return lastFaultAt < simulator.now;
+    const contactAt = leaderContactAt[node.index] as number;
     // Elapsed time is unknown if the clock was set in between.
-    if (touchedAt > at) return false;
-    return node.clock.read(core.now) - node.clock.read(at) < nearNs;
+    if (lastFaultAt > contactAt) return false;
+    return node.clock.read(simulator.now) - node.clock.read(contactAt) < stickinessNs;
   };
 
-  const refusedForNothing = ({ id, view }: Observed, from: NodeId, request: Vote): void =>
-    shared.reportViolation(
+  const reportUnjustifiedRefusal = ({ id, view }: ObservedReplica, from: NodeId, request: Vote): void =>
+    context.reportViolation(
       'justified refusal',
       `${id} refused its vote to ${from} in term ${view.term}, although it had not voted for another node and its log is not newer`,
       [id, from],
       { term: view.term, vote: view.vote, lastTerm: request.lastTerm, lastIndex: request.lastIndex },
     );
 
-  const nearLeader = (node: Observed, from: NodeId, what: string): void =>
-    shared.reportViolation(
+  const reportVoteDespiteLeader = (node: ObservedReplica, from: NodeId, what: string): void =>
+    context.reportViolation(
       'vote near a leader',
       `${node.id} ${what} ${from}, although it had heard from a leader within an election timeout`,
       [node.id, from],
@@ -57,39 +67,40 @@ export function voteReasons(shared: Shared, _history: CommittedHistory, core: Si
 
   return {
     frames: {
-      hears: reads === 'lease' ? ['append', 'snapshot'] : [],
-      heard: ['vote'],
+      beforeMessage: reads === 'lease' ? ['append', 'snapshot'] : [],
+      afterMessage: ['vote'],
       sent: ['vote-reply', 'pre-vote-reply'],
     },
     started({ node, view }) {
       const isFresh = view.term === 0 && view.lastIndex === 0;
-      heardAt[node.index] = isFresh ? NEVER : core.now;
+      leaderContactAt[node.index] = isFresh ? NEVER : simulator.now;
     },
-    hears({ node, view }, _from, { term }) {
+    beforeMessage({ node, view }, _from, { term }) {
       // A node that starts for the first time ignores all messages until its disk holds its identity.
-      if (term >= view.term && node.hasReported) heardAt[node.index] = core.now;
+      if (term >= view.term && node.hasReported) leaderContactAt[node.index] = simulator.now;
     },
-    heard(node, from, frame: PeerFrame) {
+    afterMessage(node, from, frame: PeerFrame) {
       const { view, term, vote } = node;
       const request = frame as Vote;
-      if (request.term > term && view.term >= request.term && !request.transfer && isNear(node))
-        nearLeader(node, from, `accepted term ${request.term} from`);
-      const isFree = request.term > term || vote === null || vote === from;
-      if (request.term !== view.term || view.vote === from || !isFree) return;
-      if (isUpToDate(request, node) && view.membership.voters.length > 0) refusedForNothing(node, from, request);
+      if (request.term > term && view.term >= request.term && !request.transfer && hasRecentLeaderContact(node))
+        reportVoteDespiteLeader(node, from, `accepted term ${request.term} from`);
+      const canVote = request.term > term || vote === null || vote === from;
+      if (request.term !== view.term || view.vote === from || !canVote) return;
+      if (isUpToDate(request, node) && view.membership.voters.length > 0) reportUnjustifiedRefusal(node, from, request);
     },
     sent(node, to, frame, cause) {
       if (cause === null || cause.from !== to) return;
       const { granted } = frame as PeerFrame & { readonly granted?: boolean };
       if (frame.type === 'vote-reply' && cause.frame.type === 'vote') {
         const request = cause.frame as Vote;
-        const isGiven = node.view.vote === to && node.view.term === request.term;
-        if (granted !== true && isGiven && isUpToDate(request, node)) refusedForNothing(node, to, request);
+        const hasVotedForCandidate = node.view.vote === to && node.view.term === request.term;
+        if (granted !== true && hasVotedForCandidate && isUpToDate(request, node))
+          reportUnjustifiedRefusal(node, to, request);
       } else if (frame.type === 'pre-vote-reply' && cause.frame.type === 'pre-vote' && granted === true) {
         const request = cause.frame as PreVote;
-        if (isNear(node)) nearLeader(node, to, 'promised its vote to');
+        if (hasRecentLeaderContact(node)) reportVoteDespiteLeader(node, to, 'promised its vote to');
         if (isUpToDate(request, node)) return;
-        shared.reportViolation(
+        context.reportViolation(
           'justified pre-vote',
           `${node.id} granted a pre-vote to ${to}, whose log is behind its own`,
           [node.id, to],

@@ -1,15 +1,15 @@
 /** Lapses that cost only time, which no history shows. */
 
 import { expect, it } from 'vitest';
-import { newVoters } from '../../../cluster/invariants/new-voters.ts';
+import { newVotersCatchUp } from '../../../cluster/invariants/new-voters.ts';
 import { peerDuties } from '../../../cluster/invariants/peer-duties.ts';
 import { DEFAULT_TIMING } from '../../../cluster/replica/options.ts';
-import { command, doctoredWorld, frame, MEMBERS } from './doctored.ts';
+import { command, createFakeReplicaWorld, frame, MEMBERS } from './fake-replica.ts';
 
 const TIMEOUT_NS = DEFAULT_TIMING.tickNs * DEFAULT_TIMING.electionTicks;
 
 it.each(['pre-vote', 'read', 'snapshot'])('a %s needs a reply', (type) => {
-  const { a, b, c, later, broken } = doctoredWorld([peerDuties]);
+  const { a, b, c, later, broken } = createFakeReplicaWorld([peerDuties]);
   b.handle = (from) => b.host.send(from, frame(`${type}-reply`, 1));
   a.host.send(b.id, frame(type, 1));
   later();
@@ -23,7 +23,7 @@ it.each([
   [1, undefined],
   [3, 'ignored message'],
 ])('a node with two entries that survives its removal in entry %i breaks %s', (index, invariant) => {
-  const { a, b, later, broken } = doctoredWorld([peerDuties]);
+  const { a, b, later, broken } = createFakeReplicaWorld([peerDuties]);
   b.entries = [command(1, 1), command(2, 1)];
   a.host.send(b.id, frame('removed', 1, { index, indexTerm: 1 }));
   later();
@@ -31,7 +31,7 @@ it.each([
 });
 
 function waitingForLearner() {
-  const doctored = doctoredWorld([newVoters]);
+  const doctored = createFakeReplicaWorld([newVotersCatchUp]);
   const membership = { voters: ['n1', 'n2'], outgoing: null, learners: ['n3'] };
   Object.assign(doctored.a, { role: 'leader', membership, membershipIndex: 1 });
   Object.assign(doctored.a.raftBacklog, { catchUp: { voters: MEMBERS.voters, learners: [], ticks: 0 } });

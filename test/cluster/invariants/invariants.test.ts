@@ -13,11 +13,11 @@ import {
 } from '../../../cluster/replica/log-format.ts';
 import { SimulatedFiles } from '../../../world/simulator/disk.ts';
 import { SECOND } from '../../world/simulator/stub-replica.ts';
-import { command, type Doctored, doctoredWorld, frame, MEMBERS } from './doctored.ts';
+import { command, createFakeReplicaWorld, type FakeReplica, frame, MEMBERS } from './fake-replica.ts';
 
 /** n1 leads term 1 with three entries, all on all disks, two of them committed and applied everywhere. */
 function healthy() {
-  const made = doctoredWorld();
+  const made = createFakeReplicaWorld();
   const { a, b, c, later } = made;
   const entries = [command(1, 1), command(2, 1), command(3, 1)];
   for (const replica of [a, b, c]) {
@@ -161,9 +161,9 @@ describe('the invariants', () => {
 
   it('monotonicity: term, commit, applied and match indexes decrease', () => {
     for (const [what, doctor] of [
-      ['term', (replica: Doctored) => void replica.term--],
-      ['commit index', (replica: Doctored) => void replica.commit--],
-      ['applied index', (replica: Doctored) => void replica.applied--],
+      ['term', (replica: FakeReplica) => void replica.term--],
+      ['commit index', (replica: FakeReplica) => void replica.commit--],
+      ['applied index', (replica: FakeReplica) => void replica.applied--],
     ] as const) {
       const { c, later, seen } = healthy();
       c.term = 4;
@@ -228,7 +228,7 @@ describe('the invariants', () => {
     candidate.b.host.send('n3', frame('vote', 1));
     expect(candidate.broken()).toContain('one vote per term');
 
-    const yields = doctoredWorld();
+    const yields = createFakeReplicaWorld();
     for (const replica of [yields.b, yields.c]) {
       replica.vote = replica.id;
       replica.store([]);
@@ -242,7 +242,7 @@ describe('the invariants', () => {
     yields.b.host.send('n3', frame('vote-reply', 1, { granted: true }));
     expect(yields.broken()).toContain('one vote per term');
 
-    const leads = doctoredWorld();
+    const leads = createFakeReplicaWorld();
     leads.c.vote = 'n3';
     leads.c.store([]);
     leads.later();
@@ -297,9 +297,9 @@ describe('the invariants', () => {
 
   it('durable before visible: a restart that forgets what was on disk', () => {
     for (const forget of [
-      (replica: Doctored) => void Object.assign(replica, { term: 0, vote: null }),
-      (replica: Doctored) => void Object.assign(replica, { vote: null }),
-      (replica: Doctored) => void Object.assign(replica, { entries: replica.entries.slice(0, 1) }),
+      (replica: FakeReplica) => void Object.assign(replica, { term: 0, vote: null }),
+      (replica: FakeReplica) => void Object.assign(replica, { vote: null }),
+      (replica: FakeReplica) => void Object.assign(replica, { entries: replica.entries.slice(0, 1) }),
     ]) {
       const { world, node, broken } = healthy();
       world.crashes.kill('n2', () => {});

@@ -20,8 +20,8 @@ import type { Json } from '../../../history/operation.ts';
 import { below, type Draw, draws } from '../../../seed/draw.ts';
 import type { SimulatedWorld } from '../../../world/simulator/world.ts';
 import type { CountingChecker } from './counting-checker.ts';
-import { type LabOptions, labWorld } from './lab-world.ts';
-import { AGREEMENT_MS, ATTEMPT_MS, clientWithin, groupRules, MS } from './moves.ts';
+import { createLabWorld, type LabOptions } from './lab-world.ts';
+import { AGREEMENT_MS, ATTEMPT_MS, buildPartitionRules, createRestrictedClient, MS } from './partitions.ts';
 
 const RETRY_MS = 20;
 /** Timeout for a single proposal. */
@@ -67,7 +67,7 @@ export class LabCluster {
     this.seed = seed;
     this.nodes = Array.from({ length: options.nodes }, (_, at) => `n${at + 1}`);
     this.#draw = draws(seed, 'lab');
-    const made = labWorld(seed, this.nodes, options, (reason) => this.failures.push(reason));
+    const made = createLabWorld(seed, this.nodes, options, (reason) => this.failures.push(reason));
     this.world = made.world;
     this.#checker = made.checker;
   }
@@ -309,7 +309,7 @@ export class LabCluster {
   #applyLinks(): void {
     const alone = [...this.#cutOff].map((id) => [id]);
     const together = this.#groups.map((group) => group.filter((id) => !this.#cutOff.has(id)));
-    const rules = groupRules(this.nodes, [...alone, ...together]);
+    const rules = buildPartitionRules(this.nodes, [...alone, ...together]);
     this.world.links!.set(rules, () => {});
   }
 
@@ -340,7 +340,7 @@ export class LabCluster {
   /** A client that can reach only the listed nodes, starting with the first. The list may change later. */
   client(reach: readonly NodeId[] = this.nodes): Client {
     const options = { seed: this.seed, number: ++this.#clients, nextRequestId: () => ++this.#requests };
-    return clientWithin(this.world, reach, options);
+    return createRestrictedClient(this.world, reach, options);
   }
 
   /** Starts a client operation. The returned call records its outcome. */

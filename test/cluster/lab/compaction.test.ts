@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import type { LabCluster, Proposal } from './cluster.ts';
 import type { LabOptions } from './lab-world.ts';
 import { UNRELIABLE } from './networks.ts';
-import { tell } from './tell.ts';
+import { runScenario } from './run-scenario.ts';
 
 const THRESHOLD_BYTES = 1500;
 /** As in the course, a log may grow to this multiple of its threshold. */
@@ -62,25 +62,25 @@ function lagAndInstall(cluster: LabCluster, rounds: number, missing: 'cut off' |
 
 describe('lab D: log compaction', () => {
   it('SnapshotBasic: under continuous writes, every log stays under its bound and all nodes hold the same state', () =>
-    tell(THREE, (cluster) => {
+    runScenario(THREE, (cluster) => {
       for (let round = 0; round < 10; round++) agreeMany(cluster, 3);
       expectBoundedAndEqual(cluster);
     }));
 
   it('SnapshotInstall: a node that was cut off for too long catches up by a snapshot, ten times over', () =>
-    tell(THREE, (cluster) => lagAndInstall(cluster, 10, 'cut off')));
+    runScenario(THREE, (cluster) => lagAndInstall(cluster, 10, 'cut off')));
 
   it('SnapshotInstallUnreliable: the same on an unreliable network', () =>
-    tell({ ...THREE, network: UNRELIABLE }, (cluster) => lagAndInstall(cluster, 6, 'cut off')));
+    runScenario({ ...THREE, network: UNRELIABLE }, (cluster) => lagAndInstall(cluster, 6, 'cut off')));
 
   it('SnapshotInstallCrash: a node that was down for too long catches up by a snapshot, ten times over', () =>
-    tell(THREE, (cluster) => lagAndInstall(cluster, 10, 'crashed')));
+    runScenario(THREE, (cluster) => lagAndInstall(cluster, 10, 'crashed')));
 
   it('SnapshotInstallUnCrash: the same on an unreliable network', () =>
-    tell({ ...THREE, network: UNRELIABLE }, (cluster) => lagAndInstall(cluster, 6, 'crashed')));
+    runScenario({ ...THREE, network: UNRELIABLE }, (cluster) => lagAndInstall(cluster, 6, 'crashed')));
 
   it('SnapshotAllCrash: indexes never decrease when all nodes crash and restart', () =>
-    tell(THREE, (cluster) => {
+    runScenario(THREE, (cluster) => {
       for (let round = 0; round < 5; round++) {
         const before = agreeMany(cluster, 3);
         const snapshots = cluster.nodes.map((id) => cluster.replica(id).durableSnapshotIndex);
@@ -95,7 +95,7 @@ describe('lab D: log compaction', () => {
     }));
 
   it('SnapshotInit: the state survives two full restarts, with hardly anything in the log after the snapshot', () =>
-    tell(THREE, (cluster) => {
+    runScenario(THREE, (cluster) => {
       agreeMany(cluster, 3);
       const states = () => cluster.nodes.map((id) => cluster.replica(id).machine.hash());
       for (let restarts = 0; restarts < 2; restarts++) {

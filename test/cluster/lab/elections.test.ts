@@ -1,10 +1,10 @@
 import { describe, expect, it } from 'vitest';
 import { ELECTION_MS } from './cluster.ts';
-import { tell } from './tell.ts';
+import { runScenario } from './run-scenario.ts';
 
 describe('lab A: elections', () => {
   it('InitialElection: one leader is elected; terms agree, and stay constant as long as nothing fails', () =>
-    tell({ nodes: 3 }, (cluster) => {
+    runScenario({ nodes: 3 }, (cluster) => {
       const leader = cluster.leader();
       const { terms } = cluster;
       expect(new Set(terms).size).toBe(1);
@@ -15,7 +15,7 @@ describe('lab A: elections', () => {
     }));
 
   it('ReElection: the leader is replaced when it is cut off, nobody is elected without a quorum, and the old leader returns as a follower', () =>
-    tell({ nodes: 3 }, (cluster) => {
+    runScenario({ nodes: 3 }, (cluster) => {
       const first = cluster.leader();
       const firstTerm = cluster.raft(first).term;
       cluster.cut(first);
@@ -43,7 +43,7 @@ describe('lab A: elections', () => {
     }));
 
   it('ManyElections: in nine rounds of cutting off three of seven nodes, there is one leader, or none without a quorum', () =>
-    tell({ nodes: 7 }, (cluster) => {
+    runScenario({ nodes: 7 }, (cluster) => {
       cluster.leader();
       for (let round = 0; round < 9; round++) {
         const gone = new Set<string>();

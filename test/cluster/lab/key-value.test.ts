@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest';
 import type { Client } from '../../../cluster/client.ts';
 import { ELECTION_MS } from './cluster.ts';
-import { endure, expectFastPuts, Load } from './load.ts';
+import { expectFastPuts, Load, runLoadRounds } from './load.ts';
 import { UNRELIABLE } from './networks.ts';
-import { tell } from './tell.ts';
+import { runScenario } from './run-scenario.ts';
 
 const FIVE = { nodes: 5 };
 const FIVE_UNRELIABLE = { nodes: 5, network: UNRELIABLE };
@@ -15,19 +15,19 @@ const FIVE_SLOW_CLIENTS = { ...FIVE_CLIENTS, ratePerSecond: 30, atLeast: 100 };
 
 describe('lab 4B: the key-value service', () => {
   it('Basic: one client on five servers sees a linearizable history', () =>
-    tell(FIVE, (cluster) => endure(cluster, ONE_CLIENT)));
+    runScenario(FIVE, (cluster) => runLoadRounds(cluster, ONE_CLIENT)));
 
   it('Concurrent: five clients on five servers see a linearizable history', () =>
-    tell(FIVE, (cluster) => endure(cluster, FIVE_CLIENTS)));
+    runScenario(FIVE, (cluster) => runLoadRounds(cluster, FIVE_CLIENTS)));
 
   it('Unreliable: five clients on an unreliable network see a linearizable history', () =>
-    tell(FIVE_UNRELIABLE, (cluster) => endure(cluster, FIVE_SLOW_CLIENTS)));
+    runScenario(FIVE_UNRELIABLE, (cluster) => runLoadRounds(cluster, FIVE_SLOW_CLIENTS)));
 
   it('Speed: each of a thousand puts takes at most 33 ms, well under a heartbeat interval', () =>
-    tell({ nodes: 3 }, (cluster) => expectFastPuts(cluster, 1000, 33)));
+    runScenario({ nodes: 3 }, (cluster) => expectFastPuts(cluster, 1000, 33)));
 
   it('OnePartition: the majority makes progress, the minority blocks, and its requests complete after healing', () =>
-    tell(FIVE, (cluster) => {
+    runScenario(FIVE, (cluster) => {
       const anyone = cluster.client();
       cluster.done(anyone, { f: 'put', key: 'x', value: 13 });
       const leader = cluster.leader();
@@ -61,35 +61,44 @@ describe('lab 4B: the key-value service', () => {
     }));
 
   it('ManyPartitionsOneClient: one client and changing partitions; the history is linearizable', () =>
-    tell(FIVE, (cluster) => endure(cluster, { ...ONE_CLIENT, partitions: true, atLeast: 50 })));
+    runScenario(FIVE, (cluster) => runLoadRounds(cluster, { ...ONE_CLIENT, partitions: true, atLeast: 50 })));
 
   it('ManyPartitionsManyClients: five clients and changing partitions; the history is linearizable', () =>
-    tell(FIVE, (cluster) => endure(cluster, { ...FIVE_CLIENTS, partitions: true, atLeast: 100 })));
+    runScenario(FIVE, (cluster) => runLoadRounds(cluster, { ...FIVE_CLIENTS, partitions: true, atLeast: 100 })));
 
   it('PersistOneClient: one client while all nodes restart again and again; the history is linearizable', () =>
-    tell(FIVE, (cluster) => endure(cluster, { ...ONE_CLIENT, restarts: true })));
+    runScenario(FIVE, (cluster) => runLoadRounds(cluster, { ...ONE_CLIENT, restarts: true })));
 
   it('PersistConcurrent: five clients while all nodes restart again and again; the history is linearizable', () =>
-    tell(FIVE, (cluster) => endure(cluster, { ...FIVE_CLIENTS, restarts: true })));
+    runScenario(FIVE, (cluster) => runLoadRounds(cluster, { ...FIVE_CLIENTS, restarts: true })));
 
   it('PersistConcurrentUnreliable: the same on an unreliable network', () =>
-    tell(FIVE_UNRELIABLE, (cluster) => endure(cluster, { ...FIVE_SLOW_CLIENTS, restarts: true })));
+    runScenario(FIVE_UNRELIABLE, (cluster) => runLoadRounds(cluster, { ...FIVE_SLOW_CLIENTS, restarts: true })));
 
   it('PersistPartition: five clients, partitions and full restarts; the history is linearizable', () =>
-    tell(FIVE, (cluster) => endure(cluster, { ...FIVE_CLIENTS, partitions: true, restarts: true, atLeast: 100 })));
+    runScenario(FIVE, (cluster) =>
+      runLoadRounds(cluster, { ...FIVE_CLIENTS, partitions: true, restarts: true, atLeast: 100 }),
+    ));
 
   it('PersistPartitionUnreliable: the same on an unreliable network', () =>
-    tell(FIVE_UNRELIABLE, (cluster) =>
-      endure(cluster, { ...FIVE_SLOW_CLIENTS, partitions: true, restarts: true, atLeast: 50 }),
+    runScenario(FIVE_UNRELIABLE, (cluster) =>
+      runLoadRounds(cluster, { ...FIVE_SLOW_CLIENTS, partitions: true, restarts: true, atLeast: 50 }),
     ));
 
   it('PersistPartitionUnreliableLinearizable: 15 clients, 7 servers, 100 keys, partitions, restarts, lost messages: linearizable', () =>
-    tell({ nodes: 7, network: UNRELIABLE }, (cluster) =>
-      endure(cluster, { clients: 15, keys: 100, ratePerSecond: 100, partitions: true, restarts: true, atLeast: 100 }),
+    runScenario({ nodes: 7, network: UNRELIABLE }, (cluster) =>
+      runLoadRounds(cluster, {
+        clients: 15,
+        keys: 100,
+        ratePerSecond: 100,
+        partitions: true,
+        restarts: true,
+        atLeast: 100,
+      }),
     ));
 
   it('UnreliableOneKey: five clients append to one key over an unreliable network, and each append applies exactly once', () =>
-    tell(FIVE_UNRELIABLE, async (cluster) => {
+    runScenario(FIVE_UNRELIABLE, async (cluster) => {
       const clients = Array.from({ length: 5 }, () => cluster.client());
       const tokens: string[] = [];
       for (let round = 0; round < 10; round++) {

@@ -32,7 +32,7 @@ export interface LabOptions {
   readonly entriesAtOnce?: number;
 }
 
-export function labWorld(
+export function createLabWorld(
   seed: number,
   nodes: readonly NodeId[],
   options: LabOptions,

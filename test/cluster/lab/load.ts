@@ -74,7 +74,7 @@ export class Load {
   }
 }
 
-export interface Ordeal extends LoadOptions {
+export interface LoadRoundsOptions extends LoadOptions {
   /** Cut the cluster into two random parts again and again while clients work. */
   readonly partitions?: boolean;
   /** All nodes go down and come back at the end of each round. */
@@ -84,17 +84,17 @@ export interface Ordeal extends LoadOptions {
 }
 
 /** Runs five-second rounds under load, then checks linearizability. */
-export async function endure(cluster: LabCluster, ordeal: Ordeal): Promise<void> {
-  const { clients, keys, ratePerSecond } = ordeal;
+export async function runLoadRounds(cluster: LabCluster, options: LoadRoundsOptions): Promise<void> {
+  const { clients, keys, ratePerSecond } = options;
   const load = new Load(cluster, { clients, keys, ratePerSecond });
   for (let round = 0; round < ROUNDS; round++) {
     const end = cluster.now + 5000;
     while (end - cluster.now >= 1) {
-      if (ordeal.partitions === true) splitAtRandom(cluster);
+      if (options.partitions === true) splitAtRandom(cluster);
       cluster.run(Math.min(1000 + cluster.drawn(200), end - cluster.now));
     }
     cluster.heal();
-    if (ordeal.restarts === true) {
+    if (options.restarts === true) {
       cluster.kill(...cluster.nodes);
       cluster.run(ELECTION_MS);
       cluster.start(...cluster.nodes);
@@ -102,7 +102,7 @@ export async function endure(cluster: LabCluster, ordeal: Ordeal): Promise<void>
     const before = load.ok;
     cluster.until('the healed cluster serves', () => load.ok > before);
   }
-  await load.expectLinearizable((ordeal.atLeast * ROUNDS) / 3);
+  await load.expectLinearizable((options.atLeast * ROUNDS) / 3);
 }
 
 /** Assign each node to a random side. */

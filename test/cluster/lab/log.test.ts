@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { ELECTION_MS, type LabCluster } from './cluster.ts';
-import { MS } from './moves.ts';
-import { tell } from './tell.ts';
+import { MS } from './partitions.ts';
+import { runScenario } from './run-scenario.ts';
 
 /** Appends values to a node's log, without waiting for replication. */
 function proposeMany(cluster: LabCluster, id: string, count: number): readonly string[] {
@@ -15,7 +15,7 @@ const inLog = (cluster: LabCluster, id: string, values: readonly string[]): numb
 
 describe('lab B: the log', () => {
   it('BasicAgree: each of three values is applied by all at exactly the next index, and nothing before it was proposed', () =>
-    tell({ nodes: 3 }, (cluster) => {
+    runScenario({ nodes: 3 }, (cluster) => {
       cluster.leader();
       cluster.run(ELECTION_MS);
       // Only the no-op with which the leader began its term.
@@ -27,7 +27,7 @@ describe('lab B: the log', () => {
     }));
 
   it('RPCBytes: ten commands of 5000 bytes are sent once per peer, with at most 50 kB of overhead', () =>
-    tell({ nodes: 3 }, (cluster) => {
+    runScenario({ nodes: 3 }, (cluster) => {
       const client = cluster.client([cluster.leader()]);
       let done = 0;
       const put = (): void =>
@@ -45,7 +45,7 @@ describe('lab B: the log', () => {
     }));
 
   it('FollowerFailure: commits continue with one follower cut off, and stop with both', () =>
-    tell({ nodes: 3 }, (cluster) => {
+    runScenario({ nodes: 3 }, (cluster) => {
       cluster.agree();
       const leader = cluster.leader();
       const [one, other] = cluster.others(leader) as [string, string];
@@ -66,7 +66,7 @@ describe('lab B: the log', () => {
     }));
 
   it('LeaderFailure: without the first leader a second one commits; without both nothing commits', () =>
-    tell({ nodes: 3 }, (cluster) => {
+    runScenario({ nodes: 3 }, (cluster) => {
       cluster.agree();
       const first = cluster.leader();
       cluster.cut(first);
@@ -84,7 +84,7 @@ describe('lab B: the log', () => {
     }));
 
   it('FailAgree: a follower that was cut off catches up when it rejoins, and agreement continues', () =>
-    tell({ nodes: 3 }, (cluster) => {
+    runScenario({ nodes: 3 }, (cluster) => {
       cluster.agree();
       const leader = cluster.leader();
       const [away] = cluster.others(leader) as [string];
@@ -104,7 +104,7 @@ describe('lab B: the log', () => {
     }));
 
   it('FailNoAgree: with three of five followers cut off nothing commits; healed, the cluster agrees again', () =>
-    tell({ nodes: 5 }, (cluster) => {
+    runScenario({ nodes: 5 }, (cluster) => {
       cluster.agree();
       const leader = cluster.leader();
       const away = cluster.others(leader).slice(0, 3);
@@ -127,7 +127,7 @@ describe('lab B: the log', () => {
     }));
 
   it('ConcurrentStarts: five values proposed at once all commit, in one term, at consecutive indexes', () =>
-    tell({ nodes: 3 }, (cluster) => {
+    runScenario({ nodes: 3 }, (cluster) => {
       const leader = cluster.leader();
       const { term } = cluster.raft(leader);
       const proposals = Array.from({ length: 5 }, () => cluster.propose(leader));
@@ -142,7 +142,7 @@ describe('lab B: the log', () => {
     }));
 
   it('Rejoin: entries that an isolated leader accepted are discarded when it rejoins', () =>
-    tell({ nodes: 3 }, (cluster) => {
+    runScenario({ nodes: 3 }, (cluster) => {
       cluster.agree();
       const first = cluster.leader();
       cluster.cut(first);
@@ -164,7 +164,7 @@ describe('lab B: the log', () => {
     }));
 
   it('Backup: logs that diverged by fifty entries, three times over, agree again within a few rejections each', () =>
-    tell({ nodes: 5 }, (cluster) => {
+    runScenario({ nodes: 5 }, (cluster) => {
       cluster.agree();
       const first = cluster.leader();
       const [mate, ...three] = cluster.others(first) as [string, ...string[]];
@@ -202,7 +202,7 @@ describe('lab B: the log', () => {
     }));
 
   it('Count: an election costs 1 to 30 requests, ten values at most 42, and a second of idleness at most 60', () =>
-    tell({ nodes: 3 }, (cluster) => {
+    runScenario({ nodes: 3 }, (cluster) => {
       const leader = cluster.leader();
       expect(cluster.rpcs).toBeGreaterThanOrEqual(1);
       expect(cluster.rpcs).toBeLessThanOrEqual(30);

@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest';
 import { FAULT_FREE_NETWORK, type NetworkOptions } from '../../../world/simulator/options.ts';
 import { ELECTION_MS, type LabCluster } from './cluster.ts';
-import { AGREEMENT_MS } from './moves.ts';
 import { REORDERING, UNRELIABLE } from './networks.ts';
-import { tell } from './tell.ts';
+import { AGREEMENT_MS } from './partitions.ts';
+import { runScenario } from './run-scenario.ts';
 
 /** A message takes about as long as a leader lives in Figure8. */
 const SLOW: NetworkOptions = { ...FAULT_FREE_NETWORK, latencyNs: { min: 1_000_000, max: 12_000_000 } };
@@ -60,7 +60,7 @@ function churn(cluster: LabCluster): void {
 
 describe('lab C: persistence', () => {
   it('Persist1: agreement continues after restarting all nodes, the leader, and a follower', () =>
-    tell({ nodes: 3 }, (cluster) => {
+    runScenario({ nodes: 3 }, (cluster) => {
       cluster.agree();
       cluster.restart(...cluster.nodes);
       cluster.agree({ by: 3 });
@@ -83,7 +83,7 @@ describe('lab C: persistence', () => {
     }));
 
   it('Persist2: in each of five rounds two nodes crash, then the other three, and any three that restart make progress', () =>
-    tell({ nodes: 5 }, (cluster) => {
+    runScenario({ nodes: 5 }, (cluster) => {
       for (let round = 0; round < 5; round++) {
         cluster.agree({ by: 5 });
         const leader = cluster.leader();
@@ -104,7 +104,7 @@ describe('lab C: persistence', () => {
     }));
 
   it('Persist3: a leader and a follower crash while the third is cut off, and come back one after the other', () =>
-    tell({ nodes: 3 }, (cluster) => {
+    runScenario({ nodes: 3 }, (cluster) => {
       cluster.agree({ by: 3 });
       const leader = cluster.leader();
       const [follower, away] = cluster.others(leader) as [string, string];
@@ -121,7 +121,7 @@ describe('lab C: persistence', () => {
     }));
 
   it('Figure8: no commit is lost in a thousand rounds in which the leader accepts a value and crashes', () =>
-    tell({ nodes: 5, network: SLOW, entriesAtOnce: 1 }, (cluster) => {
+    runScenario({ nodes: 5, network: SLOW, entriesAtOnce: 1 }, (cluster) => {
       cluster.agree();
       for (let round = 0; round < 1000; round++) {
         const leaders = proposeToLeaders(cluster);
@@ -138,7 +138,7 @@ describe('lab C: persistence', () => {
     }));
 
   it('UnreliableAgree: fifty rounds of five concurrent values commit on an unreliable network', () =>
-    tell({ nodes: 5, network: UNRELIABLE }, (cluster) => {
+    runScenario({ nodes: 5, network: UNRELIABLE }, (cluster) => {
       for (let round = 1; round < 50; round++) {
         const atOnce = Array.from({ length: 4 }, () => cluster.insist());
         cluster.agree({ by: 1 });
@@ -150,7 +150,7 @@ describe('lab C: persistence', () => {
     }));
 
   it('Figure8Unreliable: all nodes agree within 30 s after a thousand rounds of randomly isolated leaders and lost, late and reordered calls', () =>
-    tell({ nodes: 5, network: REORDERING }, (cluster) => {
+    runScenario({ nodes: 5, network: REORDERING }, (cluster) => {
       for (let round = 0; round < 1000; round++) {
         const leaders = proposeToLeaders(cluster);
         passSomeTime(cluster);
@@ -167,8 +167,8 @@ describe('lab C: persistence', () => {
     }));
 
   it('ReliableChurn: nodes are cut off, crash and come back; every commit that a client saw stays in every log', () =>
-    tell({ nodes: 5 }, churn));
+    runScenario({ nodes: 5 }, churn));
 
   it('UnreliableChurn: the same while messages are lost and out of order', () =>
-    tell({ nodes: 5, network: UNRELIABLE }, churn));
+    runScenario({ nodes: 5, network: UNRELIABLE }, churn));
 });

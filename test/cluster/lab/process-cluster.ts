@@ -18,12 +18,12 @@ import { compiledPath } from '../../../runtime/compiled.ts';
 import { type HostedProcesses, startHostedProcesses } from '../../../world/processes/hosted/world.ts';
 import type { Evidence } from '../../../world/world.ts';
 import { until } from '../../until.ts';
-import { ATTEMPT_MS, clientWithin, groupRules, MS } from './moves.ts';
+import { ATTEMPT_MS, buildPartitionRules, createRestrictedClient, MS } from './partitions.ts';
 
 /** Longer than the default, so that a stall on a busy machine does not trigger an election. */
 const ELECTION_TICKS = 50;
 /** A generous timeout, because a machine may stall for a long time. */
-export const PATIENCE_MS = 60_000;
+export const TIMEOUT_MS = 60_000;
 /** The maximum election timeout. */
 export const ELECTION_MS = (2 * ELECTION_TICKS * DEFAULT_TIMING.tickNs) / MS;
 
@@ -97,7 +97,7 @@ export class ProcessCluster {
   async #status(id: NodeId): Promise<ReplicaStatus> {
     let status: ReplicaStatus | null = null;
     await until(async () => {
-      const result = await this.#ask(id, { kind: 'status' }, PATIENCE_MS);
+      const result = await this.#ask(id, { kind: 'status' }, TIMEOUT_MS);
       const told = result.kind === 'response' && result.response.ok && 'status' in result.response;
       if (told) status = result.response.status;
       return told;
@@ -173,7 +173,7 @@ export class ProcessCluster {
   }
 
   split(...groups: readonly (readonly NodeId[])[]): Promise<void> {
-    const rules = groupRules(this.nodes, groups);
+    const rules = buildPartitionRules(this.nodes, groups);
     return new Promise((resolve) => this.world.links!.set(rules, resolve));
   }
 
@@ -203,11 +203,11 @@ export class ProcessCluster {
   /** A client that reaches only the nodes of a list, which may change later. */
   client(reach: readonly NodeId[]): Client {
     const options = { seed: 1, number: ++this.#clients, nextRequestId: () => ++this.#requests };
-    return clientWithin(this.world, reach, options);
+    return createRestrictedClient(this.world, reach, options);
   }
 
   call(client: Client, command: KvCommand): Promise<CommandOutcome> {
-    return new Promise((resolve) => client.execute(command, 2 * PATIENCE_MS * MS, resolve));
+    return new Promise((resolve) => client.execute(command, 2 * TIMEOUT_MS * MS, resolve));
   }
 
   #ask(id: NodeId, body: Body, timeoutMs: number): Promise<RequestResult> {

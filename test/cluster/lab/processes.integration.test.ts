@@ -7,7 +7,7 @@ import { parseSpec } from '../../../trial/spec/spec.ts';
 import { kv } from '../../../workload/kv.ts';
 import { seriesLength } from '../../series-length.ts';
 import { until } from '../../until.ts';
-import { ELECTION_MS, PATIENCE_MS, type ProcessCluster, startProcessCluster } from './process-cluster.ts';
+import { ELECTION_MS, type ProcessCluster, startProcessCluster, TIMEOUT_MS } from './process-cluster.ts';
 
 const ROUNDS = seriesLength({ suite: 1, nightly: 2 });
 
@@ -172,7 +172,7 @@ describe('lab P: on five real processes, shared by consecutive tests', () => {
       faults: [],
       timeMs: 600_000,
       operationTimeoutMs: 20_000,
-      recoveryMs: PATIENCE_MS,
+      recoveryMs: TIMEOUT_MS,
     });
     let result: DriveResult | null = null;
     const system = new RaftCluster(cluster.world, spec.seed, spec.attemptTimeoutMs);

@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest';
 import { ELECTION_MS, type LabCluster } from './cluster.ts';
 import type { LabOptions } from './lab-world.ts';
-import { endure, expectFastPuts, type Ordeal } from './load.ts';
+import { expectFastPuts, type LoadRoundsOptions, runLoadRounds } from './load.ts';
 import { UNRELIABLE } from './networks.ts';
-import { tell } from './tell.ts';
+import { runScenario } from './run-scenario.ts';
 
 /** The value that the course uses. */
 const THRESHOLD_BYTES = 1000;
@@ -21,14 +21,14 @@ function expectBoundedLogs(cluster: LabCluster): void {
   for (const id of cluster.nodes) expect(cluster.replica(id).durableSnapshotIndex).toBeGreaterThan(0);
 }
 
-async function endureBounded(cluster: LabCluster, ordeal: Ordeal): Promise<void> {
-  await endure(cluster, ordeal);
+async function endureBounded(cluster: LabCluster, ordeal: LoadRoundsOptions): Promise<void> {
+  await runLoadRounds(cluster, ordeal);
   expectBoundedLogs(cluster);
 }
 
 describe('lab 4C: the key-value service with snapshots', () => {
   it('SnapshotRPC: a lagging node catches up from a snapshot, then serves while an up-to-date node is cut off', () =>
-    tell({ nodes: 3, thresholdBytes: THRESHOLD_BYTES }, (cluster) => {
+    runScenario({ nodes: 3, thresholdBytes: THRESHOLD_BYTES }, (cluster) => {
       const client = cluster.client();
       cluster.done(client, { f: 'put', key: 'a', value: 'A' });
       const leader = cluster.leader();
@@ -58,7 +58,7 @@ describe('lab 4C: the key-value service with snapshots', () => {
     }));
 
   it('SnapshotSize: after 800 puts on one key the snapshot has at most 500 bytes and the log at most eight times its threshold', () =>
-    tell({ nodes: 3, thresholdBytes: THRESHOLD_BYTES }, (cluster) => {
+    runScenario({ nodes: 3, thresholdBytes: THRESHOLD_BYTES }, (cluster) => {
       const client = cluster.client();
       for (let count = 0; count < 400; count++)
         for (const value of ['0', '1']) {
@@ -73,34 +73,34 @@ describe('lab 4C: the key-value service with snapshots', () => {
     }));
 
   it('Speed: with snapshots too each of a thousand puts takes at most 33 ms', () =>
-    tell({ nodes: 3, thresholdBytes: THRESHOLD_BYTES }, (cluster) => {
+    runScenario({ nodes: 3, thresholdBytes: THRESHOLD_BYTES }, (cluster) => {
       expectFastPuts(cluster, 1000, 33);
       expectBoundedLogs(cluster);
     }));
 
   it('SnapshotRecover: one client while all nodes restart on their snapshots again and again; linearizable', () =>
-    tell(FIVE, (cluster) =>
+    runScenario(FIVE, (cluster) =>
       endureBounded(cluster, { clients: 1, keys: 1, ratePerSecond: 30, restarts: true, atLeast: 150 }),
     ));
 
   it('SnapshotRecoverManyClients: the same with twenty clients', () =>
-    tell(FIVE, (cluster) =>
+    runScenario(FIVE, (cluster) =>
       endureBounded(cluster, { clients: 20, keys: 20, ratePerSecond: 100, restarts: true, atLeast: 500 }),
     ));
 
   it('SnapshotUnreliable: five clients on an unreliable network; linearizable', () =>
-    tell(FIVE_UNRELIABLE, (cluster) => endureBounded(cluster, FIVE_SLOW_CLIENTS)));
+    runScenario(FIVE_UNRELIABLE, (cluster) => endureBounded(cluster, FIVE_SLOW_CLIENTS)));
 
   it('SnapshotUnreliableRecover: the same, and all nodes restart again and again', () =>
-    tell(FIVE_UNRELIABLE, (cluster) => endureBounded(cluster, { ...FIVE_SLOW_CLIENTS, restarts: true })));
+    runScenario(FIVE_UNRELIABLE, (cluster) => endureBounded(cluster, { ...FIVE_SLOW_CLIENTS, restarts: true })));
 
   it('SnapshotUnreliableRecoverConcurrentPartition: the same, with changing partitions', () =>
-    tell(FIVE_UNRELIABLE, (cluster) =>
+    runScenario(FIVE_UNRELIABLE, (cluster) =>
       endureBounded(cluster, { ...FIVE_SLOW_CLIENTS, partitions: true, restarts: true, atLeast: 50 }),
     ));
 
   it('SnapshotUnreliableRecoverConcurrentPartitionLinearizable: the same with 15 clients, 7 servers and many keys', () =>
-    tell({ ...FIVE_UNRELIABLE, nodes: 7 }, (cluster) =>
+    runScenario({ ...FIVE_UNRELIABLE, nodes: 7 }, (cluster) =>
       endureBounded(cluster, {
         clients: 15,
         keys: 100,

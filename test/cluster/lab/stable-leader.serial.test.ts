@@ -4,7 +4,7 @@
  */
 
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from 'vitest';
-import { ELECTION_MS, PATIENCE_MS, type ProcessCluster, startProcessCluster } from './process-cluster.ts';
+import { ELECTION_MS, type ProcessCluster, startProcessCluster, TIMEOUT_MS } from './process-cluster.ts';
 
 describe('lab P: a stable leader on five real processes', () => {
   let cluster: ProcessCluster;
@@ -35,7 +35,7 @@ describe('lab P: a stable leader on five real processes', () => {
   });
 
   it('BasicAgree: each of three values is applied by all at exactly the next index', async () => {
-    const agree = () => cluster.agree(5, cluster.value(), PATIENCE_MS);
+    const agree = () => cluster.agree(5, cluster.value(), TIMEOUT_MS);
     const before = await agree();
     for (const next of [1, 2, 3]) {
       expect(await agree()).toBe(before + next);

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import type { Client } from '../../../cluster/client.ts';
 import { ELECTION_MS, type LabCluster } from './cluster.ts';
-import { tell } from './tell.ts';
+import { runScenario } from './run-scenario.ts';
 
 const KEY = 'log';
 
@@ -30,14 +30,14 @@ function appendInOrder(cluster: LabCluster, client: Client, prefix: string, toke
 
 describe('lab 4A: the replicated state machine', () => {
   it('Basic: operations are carried out in order, and all replicas carry out all of them', () =>
-    tell({ nodes: 3 }, (cluster) => {
+    runScenario({ nodes: 3 }, (cluster) => {
       const tokens: string[] = [];
       appendInOrder(cluster, cluster.client(), 'a', tokens);
       expectAppliedOnce(cluster, tokens);
     }));
 
   it('Concurrent: fifty clients at once, and all replicas carry out all of their operations, each once', () =>
-    tell({ nodes: 3 }, (cluster) => {
+    runScenario({ nodes: 3 }, (cluster) => {
       const tokens = Array.from({ length: 50 }, (_, at) => `c${at}`);
       const calls = tokens.map((token) => cluster.call(cluster.client(), append(token)));
       for (const call of calls) cluster.answer(call);
@@ -45,7 +45,7 @@ describe('lab 4A: the replicated state machine', () => {
     }));
 
   it('LeaderFailure: operations continue when the leader dies, and it catches up after restarting', () =>
-    tell({ nodes: 3 }, (cluster) => {
+    runScenario({ nodes: 3 }, (cluster) => {
       const client = cluster.client();
       const tokens: string[] = [];
       appendInOrder(cluster, client, 'before', tokens);
@@ -58,7 +58,7 @@ describe('lab 4A: the replicated state machine', () => {
     }));
 
   it('LeaderPartition: an operation given to a leader in the minority never completes there, those of the majority do', () =>
-    tell({ nodes: 5 }, (cluster) => {
+    runScenario({ nodes: 5 }, (cluster) => {
       cluster.done(cluster.client(), append('first'));
       const leader = cluster.leader();
       const reach = [leader];
@@ -81,7 +81,7 @@ describe('lab 4A: the replicated state machine', () => {
     }));
 
   it('RestartReplay: after a full restart, every replica has replayed to the state it had', () =>
-    tell({ nodes: 3 }, (cluster) => {
+    runScenario({ nodes: 3 }, (cluster) => {
       const client = cluster.client();
       const tokens: string[] = [];
       for (let round = 0; round < 10; round++) appendInOrder(cluster, client, `r${round}.`, tokens);
@@ -91,7 +91,7 @@ describe('lab 4A: the replicated state machine', () => {
     }));
 
   it('Shutdown: operations that are pending when the nodes go down return, without an answer', () =>
-    tell({ nodes: 3 }, (cluster) => {
+    runScenario({ nodes: 3 }, (cluster) => {
       const leader = cluster.leader();
       cluster.cut(leader);
       const pending = Array.from({ length: 10 }, () => cluster.propose(leader));
@@ -104,7 +104,7 @@ describe('lab 4A: the replicated state machine', () => {
     }));
 
   it('RestartSubmit: operations after a restart are not mistaken for earlier ones, and earlier ones are not executed again', () =>
-    tell({ nodes: 3 }, (cluster) => {
+    runScenario({ nodes: 3 }, (cluster) => {
       const old = cluster.client();
       const tokens: string[] = [];
       appendInOrder(cluster, old, 'old', tokens);
@@ -120,7 +120,7 @@ describe('lab 4A: the replicated state machine', () => {
     }));
 
   it('Snapshot: with snapshots the log stays under eight times its threshold, and the state survives a full restart', () =>
-    tell({ nodes: 3, thresholdBytes: 3000 }, (cluster) => {
+    runScenario({ nodes: 3, thresholdBytes: 3000 }, (cluster) => {
       const client = cluster.client();
       const tokens: string[] = [];
       for (let round = 0; round < 20; round++) appendInOrder(cluster, client, `s${round}.`, tokens);

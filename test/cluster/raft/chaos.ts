@@ -16,7 +16,7 @@ export interface StormOptions {
 const DRIFT_PPM = 50_000;
 
 /** Runs the storm for `seed`; throws when an invariant breaks or the cluster does not recover. */
-export function storm(seed: number, options: StormOptions = {}): Cluster {
+export function runStorm(seed: number, options: StormOptions = {}): Cluster {
   const draw = draws(seed, 'test.storm');
   const size = pick(draw(0), [1, 2, 3, 3, 3, 4, 5, 5]);
   const spare = below(draw(1), 3);

@@ -362,7 +362,7 @@ export class Cluster {
     const target = this.members.get(to);
     if (target === undefined) return;
     const lost = this.blocked(from, to, message) || chance(this.#draw(), this.network.lossPpm);
-    this.trace?.push(`${lost ? 'lost ' : ''}${from}->${to} ${describe(message)}`);
+    this.trace?.push(`${lost ? 'lost ' : ''}${from}->${to} ${describeMessage(message)}`);
     if (lost) return;
     if (this.manual) {
       this.pool.push({ from, to, message });
@@ -499,7 +499,7 @@ function write(durable: Durable, ready: Ready): void {
 }
 
 /** A short description of a message. */
-export function describe(message: Message): string {
+export function describeMessage(message: Message): string {
   return `${message.type} ${words(message)} (term ${message.term})`;
 }
 

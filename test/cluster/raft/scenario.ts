@@ -30,7 +30,7 @@
 import type { Message } from '../../../cluster/raft/messages.ts';
 import type { RaftRules } from '../../../cluster/raft/rules.ts';
 import type { NodeId } from '../../../cluster/raft/types.ts';
-import { Cluster, describe, type Read } from './cluster.ts';
+import { Cluster, describeMessage, type Read } from './cluster.ts';
 
 const NEVER = 1_000_000;
 const HEARTBEAT_TICKS = 2;
@@ -51,7 +51,7 @@ export interface ScenarioResult {
 }
 
 /** Runs a script and returns it with its output filled in. */
-export function play(script: string, rules?: RaftRules): ScenarioResult {
+export function playScenario(script: string, rules?: RaftRules): ScenarioResult {
   const stage = new Stage(rules);
   const blocks: string[] = [];
   let violation: string | null = null;
@@ -277,7 +277,7 @@ class Stage {
   }
 
   #arrive({ from, to, message }: Waiting, shown: boolean): void {
-    if (shown) this.#output.push(`${from}->${to} ${describe(message)}`);
+    if (shown) this.#output.push(`${from}->${to} ${describeMessage(message)}`);
     this.#it.deliver(from, to, message, 0);
   }
 

@@ -5,7 +5,7 @@
 
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
-import { play } from './scenario.ts';
+import { playScenario } from './scenario.ts';
 
 const folder = new URL('./scenarios/', import.meta.url);
 const update = process.env.UPDATE_SCENARIOS === '1';
@@ -15,7 +15,7 @@ describe('the Raft core', () => {
     const file = new URL(name, folder);
     const script = readFileSync(file, 'utf8');
     it(`goes through the scenario: ${(script.split('\n')[0] ?? '').replace(/^# */, '')}`, () => {
-      const { text, violation } = play(script);
+      const { text, violation } = playScenario(script);
       if (update) writeFileSync(file, text);
       else expect(text).toBe(script);
       expect(violation).toBeNull();

@@ -5,13 +5,13 @@ import { isDone } from '../../../cluster/raft/change.ts';
 import type { Message } from '../../../cluster/raft/messages.ts';
 import type { RaftOptions } from '../../../cluster/raft/options.ts';
 import { DEFAULT_LIMITS } from '../../../cluster/replica/options.ts';
-import { followerInTerm3, THREE } from './follower.ts';
+import { followerInTerm3, THREE_VOTERS } from './follower.ts';
 
 const HEARTBEAT = { prevIndex: 8, prevTerm: 3, entries: [], commit: 8, round: 1 };
 const WITHOUT_N3 = { voters: ['n1', 'n2'], learners: [] };
-const WITH_N4 = { voters: [...THREE.voters, 'n4'], learners: [] };
+const WITH_N4 = { voters: [...THREE_VOTERS.voters, 'n4'], learners: [] };
 
-function startNode(options: Partial<RaftOptions> = {}, voters = THREE.voters) {
+function startNode(options: Partial<RaftOptions> = {}, voters = THREE_VOTERS.voters) {
   const raft = followerInTerm3(voters, options);
   const outbox: (Message & { to: string })[] = [];
   const reads = { confirmed: [] as number[], refused: [] as number[] };
@@ -68,7 +68,7 @@ describe('a leadership transfer', () => {
       tick(9, 'n2');
       expect(raft.propose(1)).toMatchObject({ refusal: 'transferring' });
       expect(raft.transferLeadership('n3').accepted).toBe(true);
-      for (const proposed of [raft.propose(1), raft.proposeMembership(THREE), raft.transferLeadership('n2')])
+      for (const proposed of [raft.propose(1), raft.proposeMembership(THREE_VOTERS), raft.transferLeadership('n2')])
         expect(proposed).toMatchObject({ refusal: 'transferring' });
       tick(1, 'n2');
       expect(raft.propose(1).accepted).toBe(true);
@@ -87,13 +87,13 @@ describe('a leadership transfer', () => {
 
   it('is refused for the leader itself, a learner or a stranger', () => {
     const { raft } = startLeader();
-    raft.proposeMembership({ ...THREE, learners: ['n4'] });
+    raft.proposeMembership({ ...THREE_VOTERS, learners: ['n4'] });
     for (const to of ['n1', 'n4', 'n5']) expect(raft.transferLeadership(to)).toMatchObject({ refusal: 'invalid' });
   });
 
   it.each([
-    { term: 3, voters: THREE.voters, role: 'candidate' },
-    { term: 2, voters: THREE.voters, role: 'follower' },
+    { term: 3, voters: THREE_VOTERS.voters, role: 'candidate' },
+    { term: 2, voters: THREE_VOTERS.voters, role: 'follower' },
     { term: 3, voters: ['n2'], role: 'learner' },
   ])('of term $term among $voters leaves its target a $role', ({ term, voters, role }) => {
     const { raft, receive } = startNode({}, voters);
@@ -108,19 +108,19 @@ describe('a membership change', () => {
     const { raft, acknowledge } = startLeader();
     raft.proposeMembership(WITHOUT_N3);
     for (let entry = 0; entry < 2; entry++) {
-      expect(raft.proposeMembership(THREE)).toMatchObject({ refusal: 'change-in-progress' });
+      expect(raft.proposeMembership(THREE_VOTERS)).toMatchObject({ refusal: 'change-in-progress' });
       acknowledge('n2');
     }
-    expect(raft.proposeMembership(THREE).accepted).toBe(true);
+    expect(raft.proposeMembership(THREE_VOTERS).accepted).toBe(true);
   });
 
   it('waits 30 election timeouts for a new voter', () => {
     const { raft, tick } = startLeader();
     raft.proposeMembership(WITH_N4);
     tick(299, 'n2');
-    expect(raft.proposeMembership(THREE).accepted).toBe(false);
+    expect(raft.proposeMembership(THREE_VOTERS).accepted).toBe(false);
     tick(1, 'n2');
-    expect(raft.proposeMembership(THREE).accepted).toBe(true);
+    expect(raft.proposeMembership(THREE_VOTERS).accepted).toBe(true);
   });
 
   it('promotes a learner once it lags by at most one message', () => {
@@ -157,9 +157,9 @@ describe('a membership change', () => {
   });
 
   it('is done only when voters and learners match and the joint phase is over', () => {
-    expect(isDone({ ...THREE, voters: ['n3', 'n2', 'n1'] }, THREE)).toBe(true);
+    expect(isDone({ ...THREE_VOTERS, voters: ['n3', 'n2', 'n1'] }, THREE_VOTERS)).toBe(true);
     for (const difference of [{ outgoing: ['n1'] }, { learners: ['n4'] }, WITHOUT_N3])
-      expect(isDone({ ...THREE, ...difference }, THREE)).toBe(false);
+      expect(isDone({ ...THREE_VOTERS, ...difference }, THREE_VOTERS)).toBe(false);
   });
 });
 
@@ -218,7 +218,7 @@ describe('a leader', () => {
 
   it('resends each unanswered chunk after three heartbeats, and ignores a duplicate reply', () => {
     const { raft, receive, tick, takeSent } = startLeader({ snapshotChunkBytes: 2, heartbeatTicks: 1 });
-    raft.provideSnapshot({ index: 8, term: 3, membership: THREE, data: 'abcdef' });
+    raft.provideSnapshot({ index: 8, term: 3, membership: THREE_VOTERS, data: 'abcdef' });
     receive('n3', 'append-reply', { accepted: false, round: 0, prevIndex: 8, index: 0, indexTerm: 0 });
     for (const chunk of ['ab', 'cd']) {
       tick(2);
@@ -274,7 +274,7 @@ describe('a follower', () => {
     { change: { total: 7 }, next: 0 },
   ])('joins only consecutive chunks of one snapshot: %j', ({ change, next }) => {
     const { receive, takeSent } = startNode();
-    const first = { index: 20, indexTerm: 3, membership: THREE, offset: 0, total: 6, chunk: 'ab', round: 0 };
+    const first = { index: 20, indexTerm: 3, membership: THREE_VOTERS, offset: 0, total: 6, chunk: 'ab', round: 0 };
     receive('n2', 'snapshot', first);
     receive('n2', 'snapshot', { ...first, offset: 2, ...change });
     expect(takeSent('snapshot-reply').at(-1)).toMatchObject({ next, match: 0 });

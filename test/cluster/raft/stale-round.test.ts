@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { followerInTerm3, THREE } from './follower.ts';
+import { followerInTerm3, THREE_VOTERS } from './follower.ts';
 
 // Regression from hunt seeds 105045 and 106062. n3 led terms 1 and 3. A follower replied in term 3 to a very late
 // message from term 1, echoing its round number. n3 took that as an acknowledgement of future rounds, and served reads
@@ -11,7 +11,7 @@ it.each([
     term: 1,
     index: 5,
     indexTerm: 1,
-    membership: THREE,
+    membership: THREE_VOTERS,
     offset: 0,
     total: 2,
     data: '{}',

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { RAFT_MARKS, type RaftMark } from '../../../cluster/raft/marks.ts';
 import { seriesLength } from '../../series-length.ts';
-import { storm } from './chaos.ts';
+import { runStorm } from './chaos.ts';
 import { Cluster } from './cluster.ts';
 
 /** Coverage marks that these storms do not reach; each has its own test. */
@@ -11,15 +11,15 @@ describe('the Raft core', () => {
   it('keeps every safety property in storms of faults, and recovers after each', () => {
     const reached = new Set<RaftMark>();
     for (let seed = 0; seed < seriesLength({ suite: 100, nightly: 300 }); seed++)
-      for (const mark of storm(seed).marks.keys()) reached.add(mark);
+      for (const mark of runStorm(seed).marks.keys()) reached.add(mark);
     const missed = (Object.keys(RAFT_MARKS) as RaftMark[]).filter((mark) => !reached.has(mark));
     expect(missed.filter((mark) => !ELSEWHERE.includes(mark))).toEqual([]);
   });
 
   it('is deterministic for a given seed', () => {
     for (const seed of [4, 42, 75]) {
-      const first = storm(seed, { trace: true });
-      const second = storm(seed, { trace: true });
+      const first = runStorm(seed, { trace: true });
+      const second = runStorm(seed, { trace: true });
       expect(second.trace).toEqual(first.trace);
       expect(first.trace?.length).toBeGreaterThan(100);
     }

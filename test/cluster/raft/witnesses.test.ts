@@ -4,7 +4,7 @@ import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { BUGS, findBug, rulesFor } from '../../../cluster/bugs/catalogue.ts';
 import { CORRECT_RULES } from '../../../cluster/raft/rules.ts';
-import { play } from './scenario.ts';
+import { playScenario } from './scenario.ts';
 
 const folder = new URL('./witnesses/', import.meta.url);
 const names = readdirSync(folder).map((file) => file.replace(/\.txt$/, ''));
@@ -15,8 +15,8 @@ describe('a planted bug', () => {
 
     it(`${name} is exposed by its witness, which the correct core passes`, () => {
       // The correct core also runs with the bug's aid.
-      expect(play(script, { ...CORRECT_RULES, ...findBug(name).aid?.raft }).violation).toBeNull();
-      expect(play(script, rulesFor([name]).raft).violation).not.toBeNull();
+      expect(playScenario(script, { ...CORRECT_RULES, ...findBug(name).aid?.raft }).violation).toBeNull();
+      expect(playScenario(script, rulesFor([name]).raft).violation).not.toBeNull();
     });
   }
 

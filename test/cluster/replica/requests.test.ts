@@ -6,7 +6,7 @@ import type { ClientResponse } from '../../../cluster/replica/client-protocol.ts
 import type { Host } from '../../../cluster/replica/host.ts';
 import { OperatorRequests } from '../../../cluster/replica/operator-requests.ts';
 import { checkRequest, KEY_LENGTH_MAX, NONCE_LENGTH_MAX, TXN_STEPS_MAX } from '../../../cluster/replica/requests.ts';
-import { THREE } from '../raft/follower.ts';
+import { THREE_VOTERS } from '../raft/follower.ts';
 
 const TO = { connection: 1, id: 1 };
 const GET = { f: 'get', key: 'k' };
@@ -66,7 +66,7 @@ describe("an operator's request", () => {
   const accept = () => ({ accepted: true, index: 1, term: 3 });
   const raft = { proposeMembership: accept, transferLeadership: accept, status: () => LEADING } as unknown as Raft;
   const SEND = {
-    change: (requests: OperatorRequests) => requests.changeMembers(TO, raft, THREE),
+    change: (requests: OperatorRequests) => requests.changeMembers(TO, raft, THREE_VOTERS),
     transfer: (requests: OperatorRequests) => requests.transferLeadership(TO, raft, 'n2'),
   };
 

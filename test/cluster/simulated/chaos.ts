@@ -52,7 +52,7 @@ export interface ChaosResult {
 const MS = 1_000_000;
 
 /** Runs a seed until its trial is over, or something broke. */
-export function chaos(seed: number, options: ChaosOptions = {}): ChaosResult {
+export function runChaos(seed: number, options: ChaosOptions = {}): ChaosResult {
   const configuration = drawScenario(seed, [...FAULTS.keys()]);
   const { founders, spares, replica, network, disk, process, clock } = configuration;
   const nodes = Array.from({ length: founders + spares }, (_, at) => `n${at + 1}`);
@@ -149,7 +149,7 @@ export function chaos(seed: number, options: ChaosOptions = {}): ChaosResult {
 }
 
 /** Why a correct replica could not have produced this result; null if it could. */
-export async function complaint(result: ChaosResult): Promise<string | null> {
+export async function whyIncorrect(result: ChaosResult): Promise<string | null> {
   const { violations, failures, drive, operations } = result;
   if (violations.length > 0) return `invariant: ${JSON.stringify(violations[0])}`;
   if (failures.length > 0) return `failure: ${failures[0]}`;
@@ -173,12 +173,12 @@ if (process.argv[1]?.endsWith('chaos.ts')) {
   let virtualNs = 0;
   const began = process.hrtime.bigint();
   for (let seed = from; seed < from + count; seed++) {
-    const result = chaos(seed, telling === 'tell' ? { tell: (line) => console.log(line) } : {});
+    const result = runChaos(seed, telling === 'tell' ? { tell: (line) => console.log(line) } : {});
     for (const [name, times] of result.marks) marks.set(name, (marks.get(name) ?? 0) + times);
     operations += result.operations.length;
     unanswered += result.operations.filter((operation) => operation.outcome !== 'ok').length;
     virtualNs += result.virtualNs;
-    const why = await complaint(result);
+    const why = await whyIncorrect(result);
     if (why === null) continue;
     bad++;
     console.log(`seed ${seed}: ${why.slice(0, 1500)}\n  ${JSON.stringify(result.configuration)}`);

@@ -5,7 +5,7 @@ import { drawScenario } from '../../../series/hunt/scenarios/draw-scenario.ts';
 import type { TraceEvent } from '../../../world/simulator/trace.ts';
 import { seriesLength } from '../../series-length.ts';
 import { firstDifference } from '../../world/simulator/first-difference.ts';
-import { chaos, complaint } from './chaos.ts';
+import { runChaos, whyIncorrect } from './chaos.ts';
 
 /** Where to begin the search for a bug that the first seeds miss. This only saves time. */
 const FIRST_SEEDS: { readonly [bug: string]: number } = { 'joint-quorums-pooled': 9, 'log-check-by-length': 2 };
@@ -15,8 +15,8 @@ describe('a cluster of real replicas in the simulator', () => {
     const marks = new Map<string, number>();
     // The suite's seeds together reach every mark below.
     for (const seed of seriesLength({ suite: [0, 2, 15, 16], nightly: [...Array(25).keys()] })) {
-      const result = chaos(seed, { timeMs: 6000 });
-      expect(`seed ${seed}: ${await complaint(result)}`).toBe(`seed ${seed}: null`);
+      const result = runChaos(seed, { timeMs: 6000 });
+      expect(`seed ${seed}: ${await whyIncorrect(result)}`).toBe(`seed ${seed}: null`);
       for (const [name, count] of result.marks) marks.set(name, (marks.get(name) ?? 0) + count);
     }
     // The scenarios are useful only if they stress the replica.
@@ -34,13 +34,13 @@ describe('a cluster of real replicas in the simulator', () => {
   it('repeats bit for bit, in any order of seeds, and whether frames are shared or copied', () => {
     const seeds = Array.from({ length: seriesLength({ suite: 3, nightly: 12 }) }, (_, at) => 100 + at);
     const short = { timeMs: 1500 };
-    const first = seeds.map((seed) => chaos(seed, short).hash);
-    const again = seeds.toReversed().map((seed) => chaos(seed, { ...short, frames: 'copy' }).hash);
+    const first = seeds.map((seed) => runChaos(seed, short).hash);
+    const again = seeds.toReversed().map((seed) => runChaos(seed, { ...short, frames: 'copy' }).hash);
     for (const [at, seed] of seeds.entries()) {
       if (first[at] === again[seeds.length - 1 - at]) continue;
       const traces: TraceEvent[][] = [[], []];
-      chaos(seed, { ...short, trace: (event) => traces[0]?.push(event) });
-      chaos(seed, { ...short, frames: 'copy', trace: (event) => traces[1]?.push(event) });
+      runChaos(seed, { ...short, trace: (event) => traces[0]?.push(event) });
+      runChaos(seed, { ...short, frames: 'copy', trace: (event) => traces[1]?.push(event) });
       throw new Error(`seed ${seed}: ${firstDifference(traces[0] ?? [], traces[1] ?? [])}`);
     }
     expect(new Set(first).size).toBe(seeds.length);
@@ -62,7 +62,7 @@ describe('a cluster of real replicas in the simulator', () => {
   ])('finds the planted bug %s within a few seeds, by the invariant "%s"', (bug, invariant) => {
     const seen = new Set<string>();
     for (let seed = FIRST_SEEDS[bug] ?? 0; seed < 40 && !seen.has(invariant); seed++)
-      for (const violation of chaos(seed, { bugs: [bug], timeMs: 5000 }).violations) seen.add(violation.invariant);
+      for (const violation of runChaos(seed, { bugs: [bug], timeMs: 5000 }).violations) seen.add(violation.invariant);
     expect([...seen]).toContain(invariant);
   });
 });

@@ -8,7 +8,7 @@ import { FAULT_FREE_PROCESS } from '../../../world/simulator/options.ts';
 import type { TraceEvent } from '../../../world/simulator/trace.ts';
 import { seriesLength } from '../../series-length.ts';
 import { firstDifference } from '../../world/simulator/first-difference.ts';
-import { chaos } from './chaos.ts';
+import { runChaos } from './chaos.ts';
 
 const SEEDS = seriesLength({ suite: 3, nightly: 24 });
 
@@ -19,7 +19,7 @@ const SEEDS = seriesLength({ suite: 3, nightly: 24 });
 function traceOf(seed: number, everyTick: boolean): { readonly events: TraceEvent[]; readonly timers: number } {
   const events: TraceEvent[] = [];
   let timers = 0;
-  const result = chaos(seed, {
+  const result = runChaos(seed, {
     timeMs: 3000,
     // Crashes at the k-th event count timers too.
     changes: { process: { ...FAULT_FREE_PROCESS, crashAtDiskPpm: 300 } },

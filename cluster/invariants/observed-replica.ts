@@ -1,4 +1,8 @@
-/** Adds to a node's mirror what only the built-in replicas show: their disk, membership, snapshot and applied index. */
+/**
+ * A node of the built-in cluster as its invariants see it. `view` is the live state. ObservedNode also keeps a copy of
+ * the state from before the latest event, so that an invariant can compare the two. This class adds what only the
+ * built-in replicas show: their disk, membership, snapshot and applied index.
+ */
 
 import type { HostedNode } from '../../world/hosted-node.ts';
 import { ObservedNode } from '../../world/raft-rules/observed-node.ts';
@@ -20,13 +24,13 @@ export interface InspectableReplica extends HostedNode<RaftProtocol> {
   backlog(): Backlog;
 }
 
-const NOBODY: Membership = { voters: [], outgoing: null, learners: [] };
+const EMPTY_MEMBERSHIP: Membership = { voters: [], outgoing: null, learners: [] };
 
-export class Observed extends ObservedNode<RaftView> {
+export class ObservedReplica extends ObservedNode<RaftView> {
   /** Valid once the node has started. */
   readonly durable = new DurableState();
   /** Whether a fault wiped or damaged the node's disk, so that it may have lost data it acknowledged. */
-  get excused(): boolean {
+  get hasDamagedDisk(): boolean {
     return this.node.diskDamage !== null;
   }
 
@@ -34,19 +38,19 @@ export class Observed extends ObservedNode<RaftView> {
   replica: InspectableReplica | null = null;
 
   /** The last term in which the running node withdrew its vote. */
-  gaveUpIn = -1;
+  voteWithdrawnInTerm = -1;
 
-  // The mirror.
+  // The copy from before the latest event.
   applied = 0;
   snapshotIndex = 0;
   membershipIndex = 0;
-  membership: Membership = NOBODY;
+  membership: Membership = EMPTY_MEMBERSHIP;
 
   override statusDiffers(): boolean {
     return super.statusDiffers() || this.view.membershipIndex !== this.membershipIndex;
   }
 
-  /** Whether the log or its commit, applied or snapshot index differs from the mirror. */
+  /** Whether the latest event changed the log or its commit, applied or snapshot index. */
   logDiffers(): boolean {
     const { view } = this;
     return (
@@ -59,10 +63,10 @@ export class Observed extends ObservedNode<RaftView> {
     );
   }
 
-  /** Records whether the node withdrew its vote. Call before updating the mirror. */
-  noteVote(): void {
+  /** Records whether the node withdrew its vote. Call it before `remember` updates the copy. */
+  recordVoteWithdrawal(): void {
     const { term, vote } = this.view;
-    if (this.vote !== null && vote === null && term === this.term) this.gaveUpIn = term;
+    if (this.vote !== null && vote === null && term === this.term) this.voteWithdrawnInTerm = term;
   }
 
   override remember(from: number): void {

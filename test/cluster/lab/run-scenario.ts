@@ -13,11 +13,14 @@ const SEEDS: readonly number[] = (() => {
 })();
 
 /** Runs a scenario on a fresh cluster for each seed. A failure names its seed. */
-export async function tell(options: LabOptions, story: (cluster: LabCluster) => void | Promise<void>): Promise<void> {
+export async function runScenario(
+  options: LabOptions,
+  scenario: (cluster: LabCluster) => void | Promise<void>,
+): Promise<void> {
   for (const seed of SEEDS) {
     const cluster = new LabCluster(seed, options);
     try {
-      await story(cluster);
+      await scenario(cluster);
       cluster.expectSound();
     } catch (error) {
       const broken = cluster.world.violations.map(({ summary }) => ` Broken: ${summary}`).join('');

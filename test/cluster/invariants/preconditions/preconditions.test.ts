@@ -1,17 +1,17 @@
 /** Invariants that require a justification for each step. Each must fire only when the justification is missing. */
 
 import { describe, expect, it } from 'vitest';
-import { REASONS, STATES } from '../../../cluster/invariants/checker.ts';
-import { logCut } from '../../../cluster/invariants/log-cut.ts';
-import type { Entry, Membership } from '../../../cluster/raft/ready.ts';
-import { SECOND } from '../../world/simulator/stub-replica.ts';
-import { command, doctoredWorld, frame, MEMBERS } from './doctored.ts';
+import { ACTION_INVARIANTS, STATE_INVARIANTS } from '../../../../cluster/invariants/checker.ts';
+import { logIsCompacted } from '../../../../cluster/invariants/log-compaction.ts';
+import type { Entry, Membership } from '../../../../cluster/raft/ready.ts';
+import { SECOND } from '../../../world/simulator/stub-replica.ts';
+import { command, createFakeReplicaWorld, frame, MEMBERS } from '../fake-replica.ts';
 
 const WITHOUT_N3: Membership = { voters: ['n1', 'n2'], outgoing: null, learners: [] };
 
 describe('every step needs a justification', () => {
   it('justified acknowledgement: of an entry that the leader does not have', () => {
-    const { a, b, later, broken } = doctoredWorld(REASONS);
+    const { a, b, later, broken } = createFakeReplicaWorld(ACTION_INVARIANTS);
     for (const replica of [a, b]) replica.entries = [command(1, 1), command(2, 1)];
     later();
     a.vote = 'n1';
@@ -25,7 +25,7 @@ describe('every step needs a justification', () => {
   });
 
   it('justified term: a node jumps to a term that it never received', () => {
-    const { c, later, broken } = doctoredWorld(REASONS);
+    const { c, later, broken } = createFakeReplicaWorld(ACTION_INVARIANTS);
     c.term = 2;
     later();
     expect(broken()).toEqual([]);
@@ -36,7 +36,7 @@ describe('every step needs a justification', () => {
 
   it('higher term followed: a node receives a higher term but keeps its own', () => {
     for (const follows of [true, false]) {
-      const { a, b, later, broken } = doctoredWorld(REASONS);
+      const { a, b, later, broken } = createFakeReplicaWorld(ACTION_INVARIANTS);
       a.handle = (_, { term }) => {
         if (follows) a.term = term;
       };
@@ -51,7 +51,7 @@ describe('every step needs a justification', () => {
       [SECOND, []],
       [20 * SECOND, ['stuck change']],
     ] as const) {
-      const { a, world, later, broken } = doctoredWorld(REASONS);
+      const { a, world, later, broken } = createFakeReplicaWorld(ACTION_INVARIANTS);
       Object.assign(a, { vote: 'n1', role: 'leader', entries: [command(1, 1)], commit: 1 });
       later();
       const before = broken();
@@ -70,7 +70,7 @@ describe('every step needs a justification', () => {
       [1, []],
       [0, ['justified vote']],
     ] as const) {
-      const { b, c, later, broken } = doctoredWorld(REASONS);
+      const { b, c, later, broken } = createFakeReplicaWorld(ACTION_INVARIANTS);
       c.entries = [command(1, 1)];
       c.handle = (from) => void Object.assign(c, { vote: from });
       later();
@@ -85,7 +85,7 @@ describe('every step needs a justification', () => {
       [0, []],
       [1, ['justified refusal']],
     ] as const) {
-      const { b, c, later, broken } = doctoredWorld(REASONS);
+      const { b, c, later, broken } = createFakeReplicaWorld(ACTION_INVARIANTS);
       c.entries = [command(1, 1)];
       later();
       b.host.send('n3', frame('vote', 1, { lastIndex, lastTerm: 1, transfer: false }));
@@ -99,7 +99,7 @@ describe('every step needs a justification', () => {
       [1, []],
       [0, ['justified pre-vote']],
     ] as const) {
-      const { b, c, later, broken } = doctoredWorld(REASONS);
+      const { b, c, later, broken } = createFakeReplicaWorld(ACTION_INVARIANTS);
       c.entries = [command(1, 1)];
       c.handle = (from) => c.host.send(from, frame('pre-vote-reply', 1, { forTerm: 2, granted: true }));
       later();
@@ -114,7 +114,7 @@ describe('every step needs a justification', () => {
       [SECOND, []],
       [0, ['vote near a leader']],
     ] as const) {
-      const { a, b, c, world, later, broken } = doctoredWorld(REASONS, 'lease');
+      const { a, b, c, world, later, broken } = createFakeReplicaWorld(ACTION_INVARIANTS, 'lease');
       a.host.send('n3', frame('append', 1, { prevIndex: 0, entries: [], commit: 0 }));
       later();
       world.run(world.now + waits);
@@ -126,7 +126,7 @@ describe('every step needs a justification', () => {
   });
 
   it('election won: a candidate with all votes that does not lead', () => {
-    const { a, c, later, broken } = doctoredWorld(REASONS);
+    const { a, c, later, broken } = createFakeReplicaWorld(ACTION_INVARIANTS);
     c.vote = 'n3';
     c.role = 'candidate';
     c.store([]);
@@ -138,7 +138,7 @@ describe('every step needs a justification', () => {
   });
 
   it('justified hand-over: to a node that lacks an entry', () => {
-    const { a, b, c, later, broken } = doctoredWorld(REASONS);
+    const { a, b, c, later, broken } = createFakeReplicaWorld(ACTION_INVARIANTS);
     for (const replica of [a, b]) replica.entries = [command(1, 1)];
     b.store(b.entries);
     later();
@@ -151,7 +151,7 @@ describe('every step needs a justification', () => {
 
   it('forgotten requests: a leader that steps down without answering pending requests', () => {
     for (const answers of [true, false]) {
-      const { a, world, later, broken } = doctoredWorld(REASONS);
+      const { a, world, later, broken } = createFakeReplicaWorld(ACTION_INVARIANTS);
       a.vote = 'n1';
       a.role = 'leader';
       later();
@@ -168,7 +168,7 @@ describe('every step needs a justification', () => {
 
   it('justified read: served without confirming leadership', () => {
     for (const confirms of [true, false]) {
-      const { a, b, world, later, broken } = doctoredWorld(REASONS);
+      const { a, b, world, later, broken } = createFakeReplicaWorld(ACTION_INVARIANTS);
       a.vote = 'n1';
       a.role = 'leader';
       later();
@@ -189,7 +189,7 @@ describe('every step needs a justification', () => {
   });
 
   it('membership of a snapshot, leader left out, justified removal: the committed membership decides', () => {
-    const { a, b, c, later, broken } = doctoredWorld(REASONS);
+    const { a, b, c, later, broken } = createFakeReplicaWorld(ACTION_INVARIANTS);
     const change: Entry = { index: 1, term: 1, kind: 'membership', membership: WITHOUT_N3 };
     const snapshot = { index: 1, indexTerm: 1, offset: 0, total: 1, chunk: '', round: 0 };
     for (const replica of [a, b]) {
@@ -213,7 +213,7 @@ describe('every step needs a justification', () => {
     [2, false],
     [1, true],
   ])('justified removal: a node added again in term 1, while term %i commits without it', (term, isWrong) => {
-    const { a, c, later, broken } = doctoredWorld([...STATES, ...REASONS]);
+    const { a, c, later, broken } = createFakeReplicaWorld([...STATE_INVARIANTS, ...ACTION_INVARIANTS]);
     const removal: Entry = { index: 1, term: 1, kind: 'membership', membership: WITHOUT_N3 };
     c.entries = [removal, command(2, 1), { index: 3, term: 1, kind: 'membership', membership: MEMBERS }];
     c.membershipIndex = 3;
@@ -230,7 +230,7 @@ describe('every step needs a justification', () => {
   });
 
   it('leader left out: a leader stays on although it is no longer a voter', () => {
-    const { a, c, later, broken } = doctoredWorld(REASONS);
+    const { a, c, later, broken } = createFakeReplicaWorld(ACTION_INVARIANTS);
     for (const replica of [a, c]) {
       replica.role = 'leader';
       later();
@@ -244,7 +244,7 @@ describe('every step needs a justification', () => {
 });
 
 it('left behind: a member that never gets what its leader has committed', () => {
-  const { a, b, c, world, seen } = doctoredWorld([]);
+  const { a, b, c, world, seen } = createFakeReplicaWorld([]);
   a.role = 'leader';
   for (const replica of [a, b, c]) replica.entries = [command(1, 1), command(2, 1)];
   a.commit = b.commit = 2;
@@ -255,7 +255,7 @@ it('left behind: a member that never gets what its leader has committed', () => 
 });
 
 it('log cut: a node that never compacts its applied entries', () => {
-  const { a, world, broken } = doctoredWorld([logCut]);
+  const { a, world, broken } = createFakeReplicaWorld([logIsCompacted]);
   a.entries = Array.from({ length: 200_000 }, (_, at) => command(at + 1, 1));
   for (const applied of [150_000, 200_000]) {
     expect(broken()).toEqual([]);

@@ -1,26 +1,27 @@
 /** Transient states must end, counters must drain, and limits must hold from both sides. */
 
 import { expect, it } from 'vitest';
-import { draining } from '../../../cluster/invariants/draining.ts';
-import { AT_BOUNDS } from '../../../cluster/invariants/fixed-bounds.ts';
+import { COMMANDS_AT_BOUNDS } from '../../../cluster/invariants/fixed-bounds.ts';
 import { limitsKept } from '../../../cluster/invariants/limits.ts';
+import { transientStatesEnd } from '../../../cluster/invariants/transient-states-end.ts';
 import { DEFAULT_LIMITS, DEFAULT_TIMING } from '../../../cluster/replica/options.ts';
 import { SECOND } from '../../world/simulator/stub-replica.ts';
-import { command, type Doctored, doctoredWorld, frame } from './doctored.ts';
+import { command, createFakeReplicaWorld, type FakeReplica, frame } from './fake-replica.ts';
 
 const TIMEOUT_NS = DEFAULT_TIMING.tickNs * DEFAULT_TIMING.electionTicks;
 const READ = { kind: 'read', id: 1, command: { f: 'get', key: 'k' } } as const;
-const holding = (state: Partial<Doctored['raftBacklog']>) => (node: Doctored) => Object.assign(node.raftBacklog, state);
+const holding = (state: Partial<FakeReplica['raftBacklog']>) => (node: FakeReplica) =>
+  Object.assign(node.raftBacklog, state);
 
 it.each([
   ['a transfer', 'stuck change', 2, holding({ transferTo: 'n2' })],
   ['a wait for new voters', 'stuck change', 32, holding({ catchUp: { voters: [], learners: [], ticks: 0 } })],
-  ['an unwritten entry', 'stuck queue', 1, (node: Doctored) => node.entries.push(command(1, 1))],
+  ['an unwritten entry', 'stuck queue', 1, (node: FakeReplica) => node.entries.push(command(1, 1))],
   ['an overtaken snapshot', 'leak', 1, holding({ incomingIndex: 0 })],
   ['a forwarded read without a client', 'leak', 0, holding({ forwardedReads: 1 })],
-  ['a pending request without a client', 'leak', 0, (node: Doctored) => node.pending++],
+  ['a pending request without a client', 'leak', 0, (node: FakeReplica) => node.pending++],
 ])('%s is a %s after %i election timeouts, and no sooner', (_, invariant, timeouts, begin) => {
-  const { a, world, broken } = doctoredWorld([draining]);
+  const { a, world, broken } = createFakeReplicaWorld([transientStatesEnd]);
   begin(a);
   world.run(world.now + timeouts * TIMEOUT_NS);
   expect(broken()).toEqual([]);
@@ -29,7 +30,7 @@ it.each([
 });
 
 it('a read needs an answer even after its client has given up', () => {
-  const { a, world, broken } = doctoredWorld([draining]);
+  const { a, world, broken } = createFakeReplicaWorld([transientStatesEnd]);
   a.onRequest = () => void a.pending++;
   world.request('n1', READ, SECOND, () => {});
   world.run(world.now + 30 * TIMEOUT_NS);
@@ -39,7 +40,7 @@ it('a read needs an answer even after its client has given up', () => {
 });
 
 it('a message may reach its limit, but not exceed it', () => {
-  const { a, broken } = doctoredWorld([limitsKept]);
+  const { a, broken } = createFakeReplicaWorld([limitsKept]);
   const entries = Array.from({ length: DEFAULT_LIMITS.appendEntriesMax + 1 }, (_, at) => command(at + 1, 1));
   a.host.send('n2', frame('append', 1, { entries: entries.slice(1) }));
   expect(broken()).toEqual([]);
@@ -48,7 +49,7 @@ it('a message may reach its limit, but not exceed it', () => {
 });
 
 it.each(['overloaded', 'too-large', 'bad-session'] as const)('an idle node may not answer %s', (error) => {
-  const { a, world, later, broken } = doctoredWorld([limitsKept]);
+  const { a, world, later, broken } = createFakeReplicaWorld([limitsKept]);
   a.onRequest = (connection, { id }) =>
     a.host.respond(connection, { id, ok: false, error, definite: true, message: '', leader: null });
   world.request('n1', READ, SECOND, () => {});
@@ -60,10 +61,10 @@ it.each([
   ['may be refused as a late copy', false, []],
   ['may not be refused as invalid', true, ['justified error']],
 ])('a command at its bounds %s', (_, definite, expected) => {
-  const { a, world, later, broken } = doctoredWorld([limitsKept]);
+  const { a, world, later, broken } = createFakeReplicaWorld([limitsKept]);
   a.onRequest = (connection, { id }) =>
     a.host.respond(connection, { id, ok: false, error: 'bad-request', definite, message: '', leader: null });
-  for (const command of AT_BOUNDS.slice(0, 1))
+  for (const command of COMMANDS_AT_BOUNDS.slice(0, 1))
     world.request('n1', { kind: 'command', id: 1, session: 1, sequence: 1, command }, SECOND, () => {});
   later();
   expect(broken()).toEqual(expected);

@@ -13,7 +13,7 @@ export const AGREEMENT_MS = 10_000;
 export const ATTEMPT_MS = 500;
 
 /** Link rules that partition the cluster into groups. Unlisted nodes form one more group. */
-export function groupRules(
+export function buildPartitionRules(
   nodes: readonly NodeId[],
   groups: readonly (readonly NodeId[])[],
 ): (DirectedLink & { readonly rule: LinkRule })[] {
@@ -25,7 +25,7 @@ export function groupRules(
 }
 
 /** A client that can reach only the listed nodes, starting with the first. The list may change later. */
-export function clientWithin(
+export function createRestrictedClient(
   world: ReplicaWorld,
   reach: readonly NodeId[],
   options: { readonly seed: number; readonly number: number; readonly nextRequestId: () => number },

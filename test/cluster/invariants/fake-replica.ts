@@ -1,7 +1,7 @@
 /** Fake replicas whose state a test sets directly, to trigger each invariant. */
 
-import { InvariantChecker, STATES } from '../../../cluster/invariants/checker.ts';
-import type { InspectableReplica } from '../../../cluster/invariants/observed.ts';
+import { InvariantChecker, STATE_INVARIANTS } from '../../../cluster/invariants/checker.ts';
+import type { InspectableReplica } from '../../../cluster/invariants/observed-replica.ts';
 import type { ProgressView, RaftView } from '../../../cluster/raft/raft.ts';
 import type { Entry, Membership } from '../../../cluster/raft/ready.ts';
 import type { PeerFrame, Role } from '../../../cluster/raft/types.ts';
@@ -26,7 +26,7 @@ export function command(index: number, term: number, data = `c${index}`): Entry 
 }
 
 /** A fake replica with state but no behaviour. */
-export class Doctored implements InspectableReplica {
+export class FakeReplica implements InspectableReplica {
   readonly host: Host;
   readonly id: string;
   term = 1;
@@ -170,14 +170,14 @@ export class Doctored implements InspectableReplica {
   }
 }
 
-export function doctoredWorld(invariants = STATES, reads: 'read-index' | 'lease' = 'read-index') {
+export function createFakeReplicaWorld(invariants = STATE_INVARIANTS, reads: 'read-index' | 'lease' = 'read-index') {
   const seen = createRecordingObserver();
-  const replicas = new Map<string, Doctored>();
-  const calm = buildFaultFreeOptions(3, 1);
-  const options = { ...calm, settings: { ...calm.settings, reads } };
+  const replicas = new Map<string, FakeReplica>();
+  const faultFree = buildFaultFreeOptions(3, 1);
+  const options = { ...faultFree, settings: { ...faultFree.settings, reads } };
   const world = new SimulatedWorld<RaftProtocol>(options, seen, {
     createNode: (host, { id }) => {
-      const replica = new Doctored(host, id);
+      const replica = new FakeReplica(host, id);
       const before = replicas.get(id);
       // The state that a real replica would recover from disk.
       if (before !== undefined)
@@ -189,7 +189,7 @@ export function doctoredWorld(invariants = STATES, reads: 'read-index' | 'lease'
     createWatch: (core) => new InvariantChecker(core, invariants),
   });
   world.run(200 * MS);
-  const node = (id: string) => replicas.get(id) as Doctored;
+  const node = (id: string) => replicas.get(id) as FakeReplica;
   const a = node('n1');
   const b = node('n2');
   const c = node('n3');
