@@ -1,4 +1,7 @@
-/** Entry point of a node process: `node node.cjs <NodeConfig as JSON>`. */
+/**
+ * Entry point of a node process of the built-in cluster. It is bundled, and runs as `node node.cjs <NodeConfig as
+ * JSON>`.
+ */
 
 import type { NodeConfig } from '../world/processes/hosted/control.ts';
 import { runNode } from '../world/processes/hosted/node-run.ts';

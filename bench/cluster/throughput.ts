@@ -8,7 +8,7 @@ import fs from 'node:fs';
 import os from 'node:os';
 import path from 'node:path';
 import { parseArgs } from 'node:util';
-import type { NodeId } from '../../cluster/raft/types.ts';
+import type { RaftNodeId } from '../../cluster/raft/types.ts';
 import type { ClientRequest, ClientResponse } from '../../cluster/replica/client-protocol.ts';
 import type { RaftProtocol } from '../../cluster/replica/host.ts';
 import { DEFAULT_LIMITS, DEFAULT_TIMING } from '../../cluster/replica/options.ts';
@@ -42,11 +42,11 @@ function cpuUs(pid: number): number {
   return (Number(fields[11]) + Number(fields[12])) * 10_000;
 }
 
-function leaderOf(world: HostedProcesses<RaftProtocol>): NodeId | undefined {
+function leaderOf(world: HostedProcesses<RaftProtocol>): RaftNodeId | undefined {
   return world.nodes.find((node) => world.status(node)?.role === 'leader');
 }
 
-function ask(world: HostedProcesses<RaftProtocol>, node: NodeId, request: ClientRequest): Promise<ClientResponse> {
+function ask(world: HostedProcesses<RaftProtocol>, node: RaftNodeId, request: ClientRequest): Promise<ClientResponse> {
   return new Promise((resolve, reject) =>
     world.request(node, request, 5 * SECOND_NS, (result) =>
       result.kind === 'response' ? resolve(result.response) : reject(new Error(result.reason)),
@@ -60,7 +60,7 @@ function drive(
   what: string,
   concurrency: number,
   seconds: number,
-  next: (client: number) => { readonly node: NodeId; readonly request: ClientRequest },
+  next: (client: number) => { readonly node: RaftNodeId; readonly request: ClientRequest },
 ): Promise<Measured> {
   return new Promise((resolve) => {
     const { clock } = world;
@@ -83,7 +83,7 @@ function drive(
     };
     // The pids of the nodes in their order, then the network's.
     const pids = world.pids();
-    const leadsAt = world.nodes.indexOf(leaderOf(world) as NodeId);
+    const leadsAt = world.nodes.indexOf(leaderOf(world) as RaftNodeId);
     const cpu = (): number[] => [...pids, process.pid].map(cpuUs);
     const before = cpu();
     let completed = 0;
@@ -147,7 +147,7 @@ const world = await startHostedProcesses<RaftProtocol>(
 );
 try {
   while (leaderOf(world) === undefined) await new Promise((resolve) => setTimeout(resolve, 20));
-  const leader = leaderOf(world) as NodeId;
+  const leader = leaderOf(world) as RaftNodeId;
   let id = 0;
   const sessions: number[] = [];
   for (let client = 0; client < concurrency; client++) {
@@ -180,17 +180,17 @@ try {
       request: read(client),
     })),
     await drive(world, 'read at all nodes', concurrency, seconds, (client) => ({
-      node: nodes[client % nodes.length] as NodeId,
+      node: nodes[client % nodes.length] as RaftNodeId,
       request: read(client),
     })),
     await drive(world, 'half put at the leader, half read at all nodes', concurrency, seconds, (client) =>
       client % 2 === 0
         ? { node: leader, request: put(client) }
-        : { node: nodes[client % nodes.length] as NodeId, request: read(client) },
+        : { node: nodes[client % nodes.length] as RaftNodeId, request: read(client) },
     ),
   ];
   // By now the benchmark has filled this follower's log with thousands of entries.
-  const follower = nodes.find((node) => node !== leader) as NodeId;
+  const follower = nodes.find((node) => node !== leader) as RaftNodeId;
   const restartsMs: number[] = [];
   for (let round = 0; round < RESTARTS; round++) {
     await new Promise((resolve) => world.crashes.kill(follower, resolve));

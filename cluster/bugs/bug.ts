@@ -1,15 +1,17 @@
 /**
- * A planted bug: one entry of the catalogue. A bug replaces *rules*: the algorithm's named decisions, which raft, kv,
- * replica and client read from a record of pure functions and constants (`cluster/raft/rules.ts`,
- * `cluster/replica/rules.ts`). The implementation never checks whether a bug is on. It only calls its rules, which are
- * the correct ones unless a bug replaces them.
+ * A planted bug: a known mistake that `--bug` switches on in the built-in Raft cluster, to show that Ordeal finds it.
+ * catalogue.ts lists them all.
+ *
+ * A bug replaces *rules*: the algorithm's named decisions, which raft, kv and replica read from a record of pure
+ * functions and constants (`cluster/raft/rules.ts`, `cluster/replica/rules.ts`). The implementation never checks
+ * whether a bug is on. It only calls its rules, which are the correct ones unless a bug replaces them.
  */
 
 import type { RaftRules } from '../raft/rules.ts';
 import type { ReplicaRules } from '../replica/rules.ts';
 
 /** Which property breaks. */
-export type Property =
+export type BrokenProperty =
   | 'election safety'
   | 'log matching'
   | 'leader completeness'
@@ -19,7 +21,8 @@ export type Property =
   | 'linearizability'
   | 'liveness';
 
-export interface Aid {
+/** Further rules that a bug needs in order to show, such as turning off PreVote. */
+export interface BugAid {
   /** Why the aid is needed, as a sentence fragment. */
   readonly why: string;
   readonly raft: Partial<RaftRules>;
@@ -33,14 +36,15 @@ export interface Bug {
   readonly what: string;
   /** A one-line description of a schedule that exposes the bug. */
   readonly exposedBy: string;
-  readonly breaks: readonly Property[];
+  readonly breaks: readonly BrokenProperty[];
   /** Where the bug is documented. */
   readonly source: string;
   /**
    * Disables a safeguard that would otherwise mask or repair the bug. Disabling it may cause failures by itself. To
    * tell those apart from the bug's failures, run the aid alone as `aid-of-NAME`.
    */
-  readonly aid?: Aid;
+  readonly aid?: BugAid;
+  /** `raft` and `replica` are the bug itself: the rules that it replaces. */
   readonly raft?: Partial<RaftRules>;
   readonly replica?: Partial<ReplicaRules>;
 }

@@ -1,4 +1,7 @@
-/** All planted bugs, and the replica rules that result from enabling some of them. */
+/**
+ * All planted bugs of the built-in cluster, and the rules that result from enabling some of them. A rule is a named
+ * decision of the algorithm, which a bug replaces (bug.ts).
+ */
 
 import { editDistance } from '../../runtime/edit-distance.ts';
 import { CORRECT_RULES, type RaftRules } from '../raft/rules.ts';
@@ -18,29 +21,39 @@ export const BUGS: readonly Bug[] = [
   ...MEMBERSHIP_BUGS,
 ];
 
-/** Prefix for a bug's name that selects only its aid, without the bug itself. */
-export const AID_OF = 'aid-of-';
+/**
+ * A bug's aid disables a safeguard that would mask the bug. This prefix on the bug's name selects the aid alone, as a
+ * control experiment.
+ */
+export const AID_ONLY_PREFIX = 'aid-of-';
 
 /** Finds a bug, or its control, by name. Throws RangeError for an unknown name, suggesting similar ones. */
 export function findBug(name: string): Bug {
   const bug = BUGS.find((candidate) => candidate.name === name);
   if (bug !== undefined) return bug;
-  if (name.startsWith(AID_OF)) return controlOf(findBug(name.slice(AID_OF.length)));
-  const near = nearTo(name);
+  if (name.startsWith(AID_ONLY_PREFIX)) return buildAidOnlyControl(findBug(name.slice(AID_ONLY_PREFIX.length)));
+  const suggestions = suggestBugNames(name);
   throw new RangeError(
-    near.length > 0
-      ? `there is no bug called "${name}"; did you mean ${near.join(' or ')}?`
+    suggestions.length > 0
+      ? `there is no bug called "${name}"; did you mean ${suggestions.join(' or ')}?`
       : `there is no bug called "${name}"; "ordeal bugs" lists all ${BUGS.length}`,
   );
 }
 
-function controlOf(bug: Bug): Bug {
+function buildAidOnlyControl(bug: Bug): Bug {
   if (bug.aid === undefined) throw new RangeError(`the bug "${bug.name}" needs no aid, so it has no aid-only control`);
   const { name, aid, ...rest } = bug;
-  return { ...rest, name: AID_OF + name, what: `control: ${aid.why}`, breaks: [], raft: aid.raft, replica: {} };
+  return {
+    ...rest,
+    name: AID_ONLY_PREFIX + name,
+    what: `control: ${aid.why}`,
+    breaks: [],
+    raft: aid.raft,
+    replica: {},
+  };
 }
 
-export interface Rules {
+export interface ClusterRules {
   readonly raft: RaftRules;
   readonly replica: ReplicaRules;
 }
@@ -49,18 +62,18 @@ export interface Rules {
  * Returns the correct rules with these bugs applied. Throws RangeError for an unknown name, or if two bugs replace the
  * same rule, since one would mask the other.
  */
-export function rulesFor(names: readonly string[]): Rules {
+export function rulesFor(names: readonly string[]): ClusterRules {
   if (names.length === 0) return { raft: CORRECT_RULES, replica: CORRECT_REPLICA_RULES };
   let raft: Partial<RaftRules> = {};
   let replica: Partial<ReplicaRules> = {};
   for (const bug of new Set(names.map(findBug))) {
-    raft = merged(raft, { ...bug.aid?.raft, ...bug.raft }, bug.name, names);
-    replica = merged(replica, bug.replica ?? {}, bug.name, names);
+    raft = mergeRules(raft, { ...bug.aid?.raft, ...bug.raft }, bug.name, names);
+    replica = mergeRules(replica, bug.replica ?? {}, bug.name, names);
   }
   return { raft: { ...CORRECT_RULES, ...raft }, replica: { ...CORRECT_REPLICA_RULES, ...replica } };
 }
 
-function merged<T extends object>(rules: T, patch: T, name: string, names: readonly string[]): T {
+function mergeRules<T extends object>(rules: T, patch: T, name: string, names: readonly string[]): T {
   for (const rule of Object.keys(patch) as (keyof T & string)[])
     if (rule in rules && rules[rule] !== patch[rule])
       throw new RangeError(
@@ -70,7 +83,7 @@ function merged<T extends object>(rules: T, patch: T, name: string, names: reado
 }
 
 /** Suggests up to three names, closest first. Each contains `name` or is within a small edit distance of it. */
-function nearTo(name: string): string[] {
+function suggestBugNames(name: string): string[] {
   return BUGS.map((bug) => ({ name: bug.name, distance: editDistance(name, bug.name) }))
     .filter(
       ({ name: candidate, distance }) =>

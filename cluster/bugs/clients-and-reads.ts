@@ -1,9 +1,14 @@
-/** Planted bugs in reads, sessions and client responses. */
+/**
+ * Planted bugs in the built-in cluster's reads, sessions and client responses. `raft` and `replica` hold the rules that
+ * a bug replaces, and `aid` those that it also needs in order to show (bug.ts).
+ */
 
-import type { Aid, Bug } from './bug.ts';
+import type { Bug, BugAid } from './bug.ts';
 
-/** One function for all lease bugs, so that they can be switched on together. */
-const READS_BY_LEASE: Aid = { why: 'lease reads are enabled', raft: { readMode: () => 'lease' } };
+/**
+ * All lease bugs share this aid, because bugs can be enabled together only if they replace a rule by the same value.
+ */
+const READS_BY_LEASE: BugAid = { why: 'lease reads are enabled', raft: { readMode: () => 'lease' } };
 
 export const CLIENT_AND_READ_BUGS: readonly Bug[] = [
   {

@@ -1,4 +1,7 @@
-/** Planted bugs in elections: votes, terms, timers, and the checks that keep leadership stable. */
+/**
+ * Planted bugs in the built-in cluster's elections: votes, terms, timers, and the checks that keep leadership stable.
+ * `raft` holds the rules that a bug replaces, and `aid` disables safeguards that would mask it (bug.ts).
+ */
 
 import type { Bug } from './bug.ts';
 

@@ -1,4 +1,7 @@
-/** Planted bugs in membership changes. */
+/**
+ * Planted bugs in the built-in cluster's membership changes. `raft` and `replica` hold the rules that a bug replaces,
+ * and `aid` disables safeguards that would mask it (bug.ts).
+ */
 
 import type { Bug } from './bug.ts';
 
@@ -15,8 +18,8 @@ export const MEMBERSHIP_BUGS: readonly Bug[] = [
       raft: {
         needsJoint: (from, to) => {
           const added = to.filter((node) => !from.includes(node)).length;
-          const gone = from.filter((node) => !to.includes(node)).length;
-          return added + gone > 1;
+          const removed = from.filter((node) => !to.includes(node)).length;
+          return added + removed > 1;
         },
       },
     },

@@ -1,4 +1,7 @@
-/** Planted bugs in replication, commitment and the log on disk. */
+/**
+ * Planted bugs in the built-in cluster's replication, commitment and log on disk. `raft` and `replica` hold the rules
+ * that a bug replaces (bug.ts).
+ */
 
 import { HEADER_BYTES } from '../replica/log-format.ts';
 import type { Bug } from './bug.ts';
@@ -7,19 +10,19 @@ import type { Bug } from './bug.ts';
  * Parses a damaged batch without verifying checksums. Keeps the intact records, plus the index and term of the first
  * damaged one.
  */
-function legibleRecords(bytes: Uint8Array): string | null {
+function salvageRecords(bytes: Uint8Array): string | null {
   let records = '';
   for (const line of new TextDecoder().decode(bytes.subarray(HEADER_BYTES)).split('\n')) {
-    const whole = isWhole(line);
-    const head = whole ? null : /^E\{"index":(\d+),"term":(\d+),/.exec(line);
-    if (whole) records += `${line}\n`;
+    const isIntact = isIntactRecord(line);
+    const head = isIntact ? null : /^E\{"index":(\d+),"term":(\d+),/.exec(line);
+    if (isIntact) records += `${line}\n`;
     else if (head !== null) records += `E{"index":${head[1]},"term":${head[2]},"kind":"noop"}\n`;
-    if (!whole) break;
+    if (!isIntact) break;
   }
   return records === '' ? null : records;
 }
 
-function isWhole(line: string): boolean {
+function isIntactRecord(line: string): boolean {
   try {
     JSON.parse(line.slice(1));
     return line.startsWith('E') || line.startsWith('H');
@@ -183,7 +186,7 @@ export const REPLICATION_BUGS: readonly Bug[] = [
     breaks: ['log matching', 'state-machine safety', 'linearizability'],
     source:
       'logs without checksums; Alagappan et al., "Protocol-Aware Recovery for Consensus-Based Storage" (FAST 2018)',
-    replica: { acceptedFromBadTail: legibleRecords },
+    replica: { acceptedFromBadTail: salvageRecords },
   },
   {
     name: 'corrupt-middle-truncates',

@@ -1,4 +1,7 @@
-/** Planted bugs in snapshots and log compaction. */
+/**
+ * Planted bugs in the built-in cluster's snapshots and log compaction. `raft` and `replica` hold the rules that a bug
+ * replaces (bug.ts).
+ */
 
 import type { Bug } from './bug.ts';
 

@@ -20,7 +20,7 @@ import type { SimulatorState } from '../../world/simulator/state.ts';
 import type { InvariantWatch } from '../../world/simulator/watch.ts';
 import { jsonEqual } from '../kv/json-value.ts';
 import type { SnapshotChunk } from '../raft/messages.ts';
-import type { NodeId, PeerFrame } from '../raft/types.ts';
+import type { RaftFrame, RaftNodeId } from '../raft/types.ts';
 import type { ClientResponse } from '../replica/client-protocol.ts';
 import type { RaftProtocol } from '../replica/host.ts';
 import { CatchUpChecker } from './catching-up.ts';
@@ -153,7 +153,7 @@ export class InvariantChecker implements InvariantWatch, InvariantContext {
       : 0;
   }
 
-  find(id: NodeId): ObservedReplica | undefined {
+  find(id: RaftNodeId): ObservedReplica | undefined {
     const node = this.simulator.find(id);
     return node === undefined ? undefined : this.nodes[node.index];
   }
@@ -161,7 +161,7 @@ export class InvariantChecker implements InvariantWatch, InvariantContext {
   reportViolation(
     invariant: string,
     summary: string,
-    nodes: readonly NodeId[],
+    nodes: readonly RaftNodeId[],
     facts: { readonly [name: string]: Json },
   ): void {
     this.simulator.reportViolation({
@@ -229,7 +229,7 @@ export class InvariantChecker implements InvariantWatch, InvariantContext {
     observed.remember(from);
   }
 
-  onReceive(node: SimulatedNode, from: SimulatedNode, frame: PeerFrame, sentAt: number): void {
+  onReceive(node: SimulatedNode, from: SimulatedNode, frame: RaftFrame, sentAt: number): void {
     this.cause = { from: from.id, frame };
     this.receivingNode = node;
     const observed = this.nodes[node.index] as ObservedReplica;
@@ -242,7 +242,7 @@ export class InvariantChecker implements InvariantWatch, InvariantContext {
     if (type === 'snapshot') this.catchingUp.onSnapshotChunk(observed, frame as SnapshotChunk);
   }
 
-  onSend(from: SimulatedNode, to: SimulatedNode, frame: PeerFrame): void {
+  onSend(from: SimulatedNode, to: SimulatedNode, frame: RaftFrame): void {
     const observed = this.nodes[from.index] as ObservedReplica;
     if (observed.replica === null) return;
     const { type } = frame;

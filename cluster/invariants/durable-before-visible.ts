@@ -11,7 +11,7 @@
  */
 
 import type { Membership } from '../raft/ready.ts';
-import type { NodeId, PeerFrame } from '../raft/types.ts';
+import type { RaftFrame, RaftNodeId } from '../raft/types.ts';
 import type { Invariant, InvariantContext } from './invariant.ts';
 import type { ObservedReplica } from './observed-replica.ts';
 import { isQuorum } from './quorum.ts';
@@ -19,7 +19,7 @@ import { isQuorum } from './quorum.ts';
 const NAME = 'durable before visible';
 
 /** Fields of the frames that promise something; see cluster/raft/messages.ts. */
-interface AcknowledgingFrame extends PeerFrame {
+interface AcknowledgingFrame extends RaftFrame {
   readonly granted?: boolean;
   readonly accepted?: boolean;
   readonly index?: number;
@@ -27,7 +27,7 @@ interface AcknowledgingFrame extends PeerFrame {
 }
 
 export function durableBeforeVisible(context: InvariantContext): Invariant {
-  const reportEarlySend = (node: ObservedReplica, to: NodeId, frame: PeerFrame, what: string): void => {
+  const reportEarlySend = (node: ObservedReplica, to: RaftNodeId, frame: RaftFrame, what: string): void => {
     const { term, vote, lastIndex, snapshotIndex } = node.durable;
     context.reportViolation(
       NAME,
@@ -44,10 +44,10 @@ export function durableBeforeVisible(context: InvariantContext): Invariant {
     );
   };
 
-  const hasVotedDurably = (node: ObservedReplica, term: number, candidate: NodeId): boolean =>
+  const hasVotedDurably = (node: ObservedReplica, term: number, candidate: RaftNodeId): boolean =>
     node.durable.term > term || (node.durable.term === term && node.durable.vote === candidate);
 
-  const hasOnDisk = (id: NodeId, index: number, term: number): boolean => {
+  const hasOnDisk = (id: RaftNodeId, index: number, term: number): boolean => {
     const node = context.find(id);
     // A node whose disk was damaged on purpose did hold the entry when it acknowledged it.
     return node !== undefined && (node.hasDamagedDisk || node.durable.holds(index, term));

@@ -7,7 +7,7 @@
  */
 
 import type { SimulatedFiles } from '../../world/simulator/disk.ts';
-import type { NodeId } from '../raft/types.ts';
+import type { RaftNodeId } from '../raft/types.ts';
 import { HEADER_BYTES, segmentNumber } from '../replica/log-format.ts';
 import { SNAPSHOT_FILE } from '../replica/snapshot-file.ts';
 
@@ -25,7 +25,7 @@ const SEGMENT_START_RECORD = 0x53;
 
 export class DurableState {
   term = 0;
-  vote: NodeId | null = null;
+  vote: RaftNodeId | null = null;
   /** The log's base, and the terms of its entries from baseIndex + 1. */
   baseIndex = 0;
   baseTerm = 0;

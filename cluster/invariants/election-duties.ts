@@ -10,7 +10,7 @@
  */
 
 import type { SimulatorState } from '../../world/simulator/state.ts';
-import type { PeerFrame } from '../raft/types.ts';
+import type { RaftFrame } from '../raft/types.ts';
 import type { RaftProtocol } from '../replica/host.ts';
 import type { InvariantContext, ReceivedMessage } from './invariant.ts';
 import type { ObservedReplica } from './observed-replica.ts';
@@ -58,7 +58,7 @@ export class ElectionDutyChecker {
   }
 
   /** The node is about to handle a frame. */
-  beforeMessage(node: ObservedReplica, type: string, frame: PeerFrame): void {
+  beforeMessage(node: ObservedReplica, type: string, frame: RaftFrame): void {
     if (isLeaderMessage(type) && frame.term >= node.view.term) this.timerResetAt[node.node.index] = this.simulator.now;
     if (type === 'removed') this.hasRemovalNotice[node.node.index] = true;
   }

@@ -5,16 +5,16 @@
 
 import type { RaftGroup } from '../../world/raft-rules/rule.ts';
 import type { OpenRequest } from '../../world/simulator/node.ts';
-import type { Message } from '../raft/messages.ts';
-import type { NodeId, PeerFrame } from '../raft/types.ts';
+import type { RaftMessage } from '../raft/messages.ts';
+import type { RaftFrame, RaftNodeId } from '../raft/types.ts';
 import type { ClientResponse } from '../replica/client-protocol.ts';
 import type { RaftProtocol } from '../replica/host.ts';
 import type { ObservedReplica } from './observed-replica.ts';
 
 /** The message that a node has just handled. */
 export interface ReceivedMessage {
-  readonly from: NodeId;
-  readonly frame: PeerFrame;
+  readonly from: RaftNodeId;
+  readonly frame: RaftFrame;
 }
 
 export type FrameHook = 'beforeMessage' | 'afterMessage' | 'sent';
@@ -29,13 +29,13 @@ export interface Invariant {
    * Limits `beforeMessage`, `afterMessage` and `sent` to these frame types, which saves most calls. By default they see
    * all frames.
    */
-  readonly frames?: { readonly [hook in FrameHook]?: readonly Message['type'][] };
+  readonly frames?: { readonly [hook in FrameHook]?: readonly RaftMessage['type'][] };
   /** The node has been restored from its disk; `node.durable` still shows the state before the restart. */
   started?(node: ObservedReplica): void;
   /** The node is about to handle a message. */
-  beforeMessage?(node: ObservedReplica, from: ObservedReplica, frame: PeerFrame, sentAt: number): void;
+  beforeMessage?(node: ObservedReplica, from: ObservedReplica, frame: RaftFrame, sentAt: number): void;
   /** The node has handled a message. Called before the hooks for the resulting changes. */
-  afterMessage?(node: ObservedReplica, from: NodeId, frame: PeerFrame): void;
+  afterMessage?(node: ObservedReplica, from: RaftNodeId, frame: RaftFrame): void;
   /** The event changed the log from index `from` on. */
   logChanged?(node: ObservedReplica, from: number, cause: ReceivedMessage | null): void;
   becameLeader?(node: ObservedReplica): void;
@@ -50,7 +50,7 @@ export interface Invariant {
   /** A leader has handled a message: its record of follower progress may have changed. */
   afterLeaderMessage?(node: ObservedReplica): void;
   /** The node is sending a frame, possibly in the middle of an event. `cause` is the message being handled, if any. */
-  sent?(node: ObservedReplica, to: NodeId, frame: PeerFrame, cause: ReceivedMessage | null): void;
+  sent?(node: ObservedReplica, to: RaftNodeId, frame: RaftFrame, cause: ReceivedMessage | null): void;
   /** The node is responding to a client. */
   responded?(node: ObservedReplica, request: OpenRequest<RaftProtocol>, response: ClientResponse): void;
   /** The node has handled any event. Called last, when the copy of its state has been updated. */
@@ -61,5 +61,5 @@ export interface Invariant {
 
 export interface InvariantContext extends RaftGroup {
   readonly nodes: readonly ObservedReplica[];
-  find(id: NodeId): ObservedReplica | undefined;
+  find(id: RaftNodeId): ObservedReplica | undefined;
 }

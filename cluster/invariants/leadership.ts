@@ -16,7 +16,7 @@
 
 import type { SimulatorOptions } from '../../world/simulator/options.ts';
 import type { SimulatorState } from '../../world/simulator/state.ts';
-import type { NodeId } from '../raft/types.ts';
+import type { RaftNodeId } from '../raft/types.ts';
 import type { RaftProtocol } from '../replica/host.ts';
 import type { ObservedReplica } from './observed-replica.ts';
 
@@ -46,7 +46,7 @@ interface CurrentLeader {
   /** When any node first showed a higher term, which signals a campaign against this leader. */
   higherTermAt: number | null;
   /** The node with that higher term. */
-  higherTermNode: NodeId | null;
+  higherTermNode: RaftNodeId | null;
 }
 
 /** InvariantChecker passes it the events of every simulated node. */
@@ -269,7 +269,7 @@ export class LeadershipChecker {
     return this.simulator.conditions.nodeSince[node.index] as number;
   }
 
-  private byId(id: NodeId): ObservedReplica | undefined {
+  private byId(id: RaftNodeId): ObservedReplica | undefined {
     const node = this.simulator.find(id);
     return node === undefined ? undefined : this.nodes[node.index];
   }
@@ -277,7 +277,7 @@ export class LeadershipChecker {
   private report(
     invariant: string,
     summary: string,
-    nodes: readonly NodeId[],
+    nodes: readonly RaftNodeId[],
     facts: { readonly [name: string]: number },
   ): void {
     const { events, now } = this.simulator;

@@ -12,9 +12,9 @@
 import type { Json } from '../../history/operation.ts';
 import type { CommittedHistory } from '../../world/raft-rules/committed-history.ts';
 import type { SimulatorState } from '../../world/simulator/state.ts';
-import { jsonBytes } from '../raft/log.ts';
+import { estimateJsonBytes } from '../raft/log.ts';
 import { MEMBERS_MAX } from '../raft/membership.ts';
-import type { Append, SnapshotChunk } from '../raft/messages.ts';
+import type { AppendEntries, SnapshotChunk } from '../raft/messages.ts';
 import type { RaftView } from '../raft/raft.ts';
 import type { Entry } from '../raft/ready.ts';
 import type { ClientRequest, ClientResponse } from '../replica/client-protocol.ts';
@@ -74,7 +74,7 @@ export function limitsKept(
   return {
     frames: { sent: ['append', 'snapshot'] },
     sent(node, _to, frame) {
-      const message = frame as Append | SnapshotChunk;
+      const message = frame as AppendEntries | SnapshotChunk;
       if (message.type === 'snapshot') {
         checkLimit(node, message.chunk.length, snapshotChunkBytes, 'bytes in a chunk of a snapshot');
       } else if (message.entries.length > 1) {
@@ -118,7 +118,7 @@ export function limitsKept(
 }
 
 const commandBytes = (request: ClientRequest): number =>
-  'command' in request ? jsonBytes(request.command as unknown as Json) : 0;
+  'command' in request ? estimateJsonBytes(request.command as unknown as Json) : 0;
 
 const dataBytes = (entries: readonly Entry[]): number =>
   entries.reduce((sum, entry) => sum + (entry.kind === 'command' ? textBytes(entry.data) : 0), 0);

@@ -8,12 +8,12 @@
  */
 
 import type { ProgressView } from '../raft/raft.ts';
-import type { NodeId } from '../raft/types.ts';
+import type { RaftNodeId } from '../raft/types.ts';
 import type { Invariant, InvariantContext } from './invariant.ts';
 import type { ObservedReplica } from './observed-replica.ts';
 
 export function monotonicity(context: InvariantContext): Invariant {
-  const reportDecrease = (id: NodeId, what: string, before: number, now: number): void =>
+  const reportDecrease = (id: RaftNodeId, what: string, before: number, now: number): void =>
     context.reportViolation('monotonicity', `the ${what} of ${id} fell from ${before} to ${now}`, [id], {
       what,
       before,
@@ -23,15 +23,15 @@ export function monotonicity(context: InvariantContext): Invariant {
   /** For each node, the term in which it leads, and its followers' last seen match indexes. */
   interface MatchIndexes {
     term: number;
-    readonly match: Map<NodeId, number>;
+    readonly match: Map<RaftNodeId, number>;
   }
   const matches: MatchIndexes[] = context.nodes.map(() => ({ term: -1, match: new Map() }));
 
   // `checkProgress` runs for each follower on every message to a leader, so it shares this state instead of allocating
   // a closure.
   let leader = context.nodes[0] as ObservedReplica;
-  let match = new Map<NodeId, number>();
-  const checkProgress = (progress: ProgressView, follower: NodeId): void => {
+  let match = new Map<RaftNodeId, number>();
+  const checkProgress = (progress: ProgressView, follower: RaftNodeId): void => {
     if (progress.next <= progress.match)
       context.reportViolation(
         'monotonicity',

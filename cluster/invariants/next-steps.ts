@@ -5,8 +5,8 @@
  * InvariantChecker calls these hooks while the built-in cluster runs in the simulator.
  */
 
-import type { AppendReply } from '../raft/messages.ts';
-import type { NodeId } from '../raft/types.ts';
+import type { AppendEntriesReply } from '../raft/messages.ts';
+import type { RaftNodeId } from '../raft/types.ts';
 import type { Invariant, InvariantContext } from './invariant.ts';
 import type { ObservedReplica } from './observed-replica.ts';
 import { isQuorum } from './quorum.ts';
@@ -28,7 +28,7 @@ export function leaderTakesNextStep(context: InvariantContext): Invariant {
       if (outgoing !== null) reportStuck('stuck change', node, 'does not leave a joint membership that has committed');
       if (learners.length === 0) return;
       const { catchUp, followers } = replica.backlog().raft;
-      const hasCaughtUp = (voter: NodeId): boolean => {
+      const hasCaughtUp = (voter: RaftNodeId): boolean => {
         const follower = followers.get(voter);
         return voters.includes(voter) || (follower?.state === 'replicate' && follower.match === view.lastIndex);
       };
@@ -37,13 +37,13 @@ export function leaderTakesNextStep(context: InvariantContext): Invariant {
     },
     afterMessage(node, from, frame) {
       const { view, replica } = node;
-      const { accepted, index, term } = frame as AppendReply;
+      const { accepted, index, term } = frame as AppendEntriesReply;
       if (!accepted || view.role !== 'leader' || term !== view.term || index !== view.lastIndex) return;
       const state = replica?.backlog().raft.followers.get(from)?.state ?? 'replicate';
       if (state !== 'replicate')
         reportStuck('stuck queue', node, `treats ${from} as lagging, although it has the whole log`);
       if (view.commit === index || !isSettledLeader(view)) return;
-      const hasLastEntry = (id: NodeId): boolean =>
+      const hasLastEntry = (id: RaftNodeId): boolean =>
         (id === node.id ? view.durableIndex : view.progress.get(id)?.match) === index;
       if (isQuorum(view.membership, hasLastEntry))
         reportStuck('stuck queue', node, 'does not commit what a majority holds');

@@ -10,7 +10,7 @@ import type { KvMachine } from '../kv/machine.ts';
 import type { RaftView } from '../raft/raft.ts';
 import type { Membership } from '../raft/ready.ts';
 import type { RaftProtocol } from '../replica/host.ts';
-import type { Backlog } from '../replica/replica.ts';
+import type { ReplicaBacklog } from '../replica/replica.ts';
 import { DurableState } from './durable-state.ts';
 
 /** The part of a replica that invariants inspect. */
@@ -21,7 +21,7 @@ export interface InspectableReplica extends HostedNode<RaftProtocol> {
     readonly appliedIndex: number;
     readonly machine: Pick<KvMachine, 'hash' | 'hasApplied'>;
   };
-  backlog(): Backlog;
+  backlog(): ReplicaBacklog;
 }
 
 const EMPTY_MEMBERSHIP: Membership = { voters: [], outgoing: null, learners: [] };

@@ -10,17 +10,17 @@
  * after the event, and its other fields, such as `role` and `term`, are from before it.
  */
 
-import type { NodeId } from '../raft/types.ts';
+import type { RaftNodeId } from '../raft/types.ts';
 import type { Invariant, InvariantContext } from './invariant.ts';
 
 export function oneVotePerTerm(context: InvariantContext): Invariant {
-  const votes = new Map<NodeId, Map<number, NodeId>>();
-  const leaders = new Map<number, Set<NodeId>>();
-  const canWithdrawVote = (voter: NodeId, term: number, candidate: NodeId): boolean => {
+  const votes = new Map<RaftNodeId, Map<number, RaftNodeId>>();
+  const leaders = new Map<number, Set<RaftNodeId>>();
+  const canWithdrawVote = (voter: RaftNodeId, term: number, candidate: RaftNodeId): boolean => {
     const termLeaders = leaders.get(term);
     return candidate === voter && termLeaders !== undefined && !termLeaders.has(voter);
   };
-  const recordVote = (voter: NodeId, term: number, candidate: NodeId, source: string): void => {
+  const recordVote = (voter: RaftNodeId, term: number, candidate: RaftNodeId, source: string): void => {
     let terms = votes.get(voter);
     if (terms === undefined) {
       terms = new Map();

@@ -8,8 +8,8 @@
  * after the event, and its other fields, such as `role` and `term`, are from before it.
  */
 
-import type { Message, Removed } from '../raft/messages.ts';
-import type { NodeId } from '../raft/types.ts';
+import type { RaftMessage, RemovalNotice } from '../raft/messages.ts';
+import type { RaftNodeId } from '../raft/types.ts';
 import type { Invariant, InvariantContext } from './invariant.ts';
 import type { ObservedReplica } from './observed-replica.ts';
 
@@ -17,7 +17,7 @@ const REPLY_TYPES = { 'pre-vote': 'pre-vote-reply', read: 'read-reply', snapshot
 type RequestType = keyof typeof REPLY_TYPES;
 
 interface UnansweredRequest {
-  readonly from: NodeId;
+  readonly from: RaftNodeId;
   readonly type: RequestType;
 }
 
@@ -25,7 +25,7 @@ export function peerDuties(context: InvariantContext): Invariant {
   const unanswered = context.nodes.map((): UnansweredRequest[] => []);
   return {
     frames: {
-      beforeMessage: Object.keys(REPLY_TYPES) as Message['type'][],
+      beforeMessage: Object.keys(REPLY_TYPES) as RaftMessage['type'][],
       afterMessage: ['removed'],
       sent: [...Object.values(REPLY_TYPES), 'removed'],
     },
@@ -54,7 +54,7 @@ export function peerDuties(context: InvariantContext): Invariant {
     },
     // This is not called for a node that has halted.
     afterMessage({ id, node, view: { term, lastIndex, lastTerm } }, from, frame) {
-      const { index, indexTerm } = frame as Removed;
+      const { index, indexTerm } = frame as RemovalNotice;
       const isNewer = indexTerm > lastTerm || (indexTerm === lastTerm && index >= lastIndex);
       if (!isNewer || !node.hasReported) return;
       const summary = `${id} keeps running, although ${from} has told it of its removal`;

@@ -6,13 +6,13 @@
  * InvariantChecker calls these hooks while the built-in cluster runs in the simulator.
  */
 
-import type { NodeId } from '../raft/types.ts';
+import type { RaftNodeId } from '../raft/types.ts';
 import type { Invariant, InvariantContext } from './invariant.ts';
 
 const REMEMBERED_MAX = 20_000;
 
 export function snapshotEqualsReplay(context: InvariantContext): Invariant {
-  const hashes = new Map<number, { readonly hash: number; readonly node: NodeId }>();
+  const hashes = new Map<number, { readonly hash: number; readonly node: RaftNodeId }>();
   return {
     applied({ id, replica }) {
       if (replica === null) return;

@@ -8,12 +8,12 @@ import type { OpenRequest } from '../../world/simulator/node.ts';
 import type { RaftView } from '../raft/raft.ts';
 import type { ClientRequest } from '../replica/client-protocol.ts';
 import type { RaftProtocol } from '../replica/host.ts';
-import type { Backlog } from '../replica/replica.ts';
+import type { ReplicaBacklog } from '../replica/replica.ts';
 
 /** A node between two events. */
 export interface ReplicaSample {
   readonly view: RaftView;
-  readonly backlog: Backlog;
+  readonly backlog: ReplicaBacklog;
   /** The client requests without a response, oldest first. The simulator tracks them, independently of the replica. */
   readonly unanswered: readonly OpenRequest<RaftProtocol>[];
   readonly isDiskIdle: boolean;

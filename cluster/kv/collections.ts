@@ -25,13 +25,14 @@ interface Lock {
   readonly token: number;
 }
 
-export interface Change {
+/** The key's new value, and the result for the client. */
+export interface CollectionChange {
   readonly value: Json;
   readonly result: Json;
 }
 
 /** Applies a command to a key's value. Returns an error message if the command does not apply to that value. */
-export function changeCollection(old: Json, step: CollectionStep): Change | string {
+export function changeCollection(old: Json, step: CollectionStep): CollectionChange | string {
   switch (step.f) {
     case 'increment': {
       if (old !== null && typeof old !== 'number') return 'its value is not a number';
@@ -46,12 +47,15 @@ export function changeCollection(old: Json, step: CollectionStep): Change | stri
   }
 }
 
-function changeList(old: readonly Json[], step: Extract<CollectionStep, { f: 'add' | 'enqueue' | 'dequeue' }>): Change {
+function changeList(
+  old: readonly Json[],
+  step: Extract<CollectionStep, { f: 'add' | 'enqueue' | 'dequeue' }>,
+): CollectionChange {
   switch (step.f) {
     case 'add': {
       const element = JSON.stringify(step.value);
-      const isThere = old.some((other) => JSON.stringify(other) === element);
-      return { value: isThere ? old : [...old, step.value], result: null };
+      const isPresent = old.some((other) => JSON.stringify(other) === element);
+      return { value: isPresent ? old : [...old, step.value], result: null };
     }
     case 'enqueue':
       return { value: [...old, step.value], result: null };
@@ -63,8 +67,8 @@ function changeList(old: readonly Json[], step: Extract<CollectionStep, { f: 'ad
 function changeLock(
   old: Json,
   { f, value: owner }: Extract<CollectionStep, { f: 'acquire' | 'release' }>,
-): Change | string {
-  const lock = old === null ? { owner: null, token: 0 } : lockOf(old);
+): CollectionChange | string {
+  const lock = old === null ? { owner: null, token: 0 } : parseLock(old);
   if (lock === null) return 'its value is not a lock';
   const { token } = lock;
   const isPossible = lock.owner === (f === 'acquire' ? null : owner);
@@ -74,7 +78,7 @@ function changeLock(
     : { value: { owner: null, token }, result: true };
 }
 
-function lockOf(value: Json): Lock | null {
+function parseLock(value: Json): Lock | null {
   const lock = value as Partial<Lock>;
   return typeof lock.token === 'number' && (typeof lock.owner === 'string' || lock.owner === null)
     ? (lock as Lock)

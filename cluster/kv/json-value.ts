@@ -56,7 +56,8 @@ export function isJson(value: unknown, depthMax: number): value is Json {
 /**
  * A 32-bit hash of a JSON value. Two hashes with different seeds make up a 64-bit one. Strings, and numbers other than
  * small integers, are hashed as the UTF-16 code units of their text; 0 and -0 are equal and hash alike. The hashes of
- * an object's fields are summed, so their order does not matter.
+ * an object's fields are summed, so their order does not matter. The hex constants are arbitrary tags, one for each
+ * type.
  */
 export function hashJson(value: Json, seed: number): number {
   switch (typeof value) {

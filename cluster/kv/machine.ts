@@ -35,7 +35,7 @@ export const CORRECT_MACHINE_RULES: MachineRules = { ...CORRECT_SESSION_RULES, r
 
 const FORMAT = 'ordeal-kv-1';
 
-interface Serialized {
+interface SerializedState {
   readonly format: typeof FORMAT;
   readonly values: readonly (readonly [string, Json])[];
   readonly sessions: readonly SessionRecord[];
@@ -56,13 +56,13 @@ export class KvMachine {
       return { done: true, result: this.#sessions.open(index, logged.nonce, logged.sessionsMax) };
     }
     const { session, sequence, command } = logged;
-    const known = this.#answerKnown(session, sequence);
+    const known = this.#deduplicate(session, sequence);
     if (known !== null) {
       this.#sessions.touch(session, index);
       return known;
     }
     const outcome = this.#store.execute(command);
-    this.#sessions.remember(session, index, sequence, outcome);
+    this.#sessions.recordOutcome(session, index, sequence, outcome);
     return outcome;
   }
 
@@ -70,8 +70,8 @@ export class KvMachine {
    * The result of a command that was already applied or can no longer be applied; null if the command must go through
    * the log. Such a result stays valid forever, so any node may return it to a client, however far behind the node is.
    */
-  answerAgain(session: number, sequence: number): MachineOutcome | null {
-    return this.#sessions.has(session) ? this.#answerKnown(session, sequence) : null;
+  findCachedOutcome(session: number, sequence: number): MachineOutcome | null {
+    return this.#sessions.has(session) ? this.#deduplicate(session, sequence) : null;
   }
 
   /** Whether a command, or a later one of its session, has been applied. */
@@ -105,7 +105,11 @@ export class KvMachine {
   }
 
   serialize(): string {
-    const state: Serialized = { format: FORMAT, values: this.#store.entries(), sessions: this.#sessions.records() };
+    const state: SerializedState = {
+      format: FORMAT,
+      values: this.#store.entries(),
+      sessions: this.#sessions.records(),
+    };
     return JSON.stringify(state);
   }
 
@@ -114,7 +118,7 @@ export class KvMachine {
    * unchanged.
    */
   restore(text: string): void {
-    const state = JSON.parse(text) as Partial<Serialized> | null;
+    const state = JSON.parse(text) as Partial<SerializedState> | null;
     if (state?.format !== FORMAT || !Array.isArray(state.values) || !Array.isArray(state.sessions)) {
       throw new SyntaxError(`not a snapshot of the key-value machine in format ${FORMAT}`);
     }
@@ -126,7 +130,10 @@ export class KvMachine {
     this.#sessions = sessions;
   }
 
-  #answerKnown(session: number, sequence: number): MachineOutcome | null {
+  /**
+   * The outcome of a command that must not be executed, because it is a duplicate or has no session; otherwise null.
+   */
+  #deduplicate(session: number, sequence: number): MachineOutcome | null {
     const last = this.#sessions.last(session);
     if (last === undefined) {
       return { done: false, error: 'bad-session', message: `session ${session} is not open: open a new one` };

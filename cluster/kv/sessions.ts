@@ -28,15 +28,21 @@ interface Session {
   readonly number: number;
   readonly nonce: string;
   /** Log index at which it was opened or last used. */
-  used: number;
+  lastUsedIndex: number;
   sequence: number;
   /** Outcome of `sequence`; null before the first command. */
   outcome: KvOutcome | null;
   hash: RecordHash;
 }
 
-/** A session as a record of a snapshot: number, nonce, used, sequence, outcome. */
-export type SessionRecord = readonly [number, string, number, number, KvOutcome | null];
+/** A session as a snapshot stores it. */
+export type SessionRecord = readonly [
+  number: number,
+  nonce: string,
+  lastUsedIndex: number,
+  sequence: number,
+  outcome: KvOutcome | null,
+];
 
 export class Sessions {
   /** The open sessions, keyed by number. The least recently used comes first. */
@@ -74,12 +80,12 @@ export class Sessions {
 
   /** Marks a session as used at a log index. */
   touch(number: number, index: number): void {
-    this.#change(number, index, null);
+    this.#update(number, index, null);
   }
 
   /** Remembers the outcome of a command that was applied at a log index. */
-  remember(number: number, index: number, sequence: number, outcome: KvOutcome): void {
-    this.#change(number, index, { sequence, outcome });
+  recordOutcome(number: number, index: number, sequence: number, outcome: KvOutcome): void {
+    this.#update(number, index, { sequence, outcome });
   }
 
   /** All sessions, least recently used first. */
@@ -89,8 +95,8 @@ export class Sessions {
 
   /** Adds a session as the most recently used one. */
   load(record: SessionRecord): void {
-    const [number, nonce, used, sequence, outcome] = record;
-    this.#open.set(number, { number, nonce, used, sequence, outcome, hash: this.#hash.add(asJson(record)) });
+    const [number, nonce, lastUsedIndex, sequence, outcome] = record;
+    this.#open.set(number, { number, nonce, lastUsedIndex, sequence, outcome, hash: this.#hash.add(asJson(record)) });
     this.#byNonce.set(nonce, number);
   }
 
@@ -98,11 +104,11 @@ export class Sessions {
     return this.#hash.value();
   }
 
-  #change(number: number, index: number, applied: { sequence: number; outcome: KvOutcome } | null): void {
+  #update(number: number, index: number, applied: { sequence: number; outcome: KvOutcome } | null): void {
     const session = this.#open.get(number);
     if (session === undefined) return;
     this.#hash.remove(session.hash);
-    session.used = index;
+    session.lastUsedIndex = index;
     if (applied !== null) {
       session.sequence = applied.sequence;
       session.outcome = applied.outcome;
@@ -123,7 +129,7 @@ export class Sessions {
 }
 
 function recordOf(session: Session): SessionRecord {
-  return [session.number, session.nonce, session.used, session.sequence, session.outcome];
+  return [session.number, session.nonce, session.lastUsedIndex, session.sequence, session.outcome];
 }
 
 /** The state hash covers all of a session. An outcome holds plain JSON only, so the record is JSON too. */

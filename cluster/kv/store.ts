@@ -25,7 +25,7 @@ export type KvOutcome =
   | { readonly done: true; readonly result: KvResult }
   | { readonly done: false; readonly error: 'bad-request' | 'too-large'; readonly message: string };
 
-interface Stored {
+interface StoredValue {
   readonly value: Json;
   readonly hash: RecordHash;
 }
@@ -37,7 +37,7 @@ interface Undo {
 }
 
 export class KvStore {
-  readonly #values = new Map<string, Stored>();
+  readonly #values = new Map<string, StoredValue>();
   readonly #hash = new SetHash();
 
   /** The value of a key; null if it has none. */
@@ -51,13 +51,14 @@ export class KvStore {
 
   /** Executes one command atomically. */
   execute(command: KvCommand): KvOutcome {
-    return command.f === 'txn' ? this.#transaction(command.steps, []) : this.#step(command, null);
+    return command.f === 'txn' ? this.#executeTransaction(command.steps, []) : this.#executeStep(command, null);
   }
 
   /** The result `execute` would return now, without changing the state. */
   preview(command: KvCommand): KvOutcome {
     const undo: Undo[] = [];
-    const outcome = command.f === 'txn' ? this.#transaction(command.steps, undo) : this.#step(command, undo);
+    const outcome =
+      command.f === 'txn' ? this.#executeTransaction(command.steps, undo) : this.#executeStep(command, undo);
     this.#rollBack(undo);
     return outcome;
   }
@@ -78,10 +79,10 @@ export class KvStore {
   }
 
   /** Records its changes in `undo`, which is empty after a rollback. */
-  #transaction(steps: readonly KvStep[], undo: Undo[]): KvOutcome {
+  #executeTransaction(steps: readonly KvStep[], undo: Undo[]): KvOutcome {
     const results: KvResult[] = [];
     for (const step of steps) {
-      const outcome = this.#step(step, undo);
+      const outcome = this.#executeStep(step, undo);
       if (!outcome.done || (step.f === 'cas' && outcome.result === false)) {
         this.#rollBack(undo);
         return outcome.done ? { done: true, result: ABORTED } : outcome;
@@ -95,7 +96,7 @@ export class KvStore {
     for (let change = undo.pop(); change !== undefined; change = undo.pop()) this.#set(change.key, change.value, null);
   }
 
-  #step(step: KvStep, undo: Undo[] | null): KvOutcome {
+  #executeStep(step: KvStep, undo: Undo[] | null): KvOutcome {
     switch (step.f) {
       case 'get':
         return { done: true, result: this.get(step.key) };
@@ -116,7 +117,7 @@ export class KvStore {
         const old = this.get(step.key);
         const change = changeCollection(old, step);
         if (typeof change === 'string')
-          return { done: false, error: 'bad-request', message: `${step.f} on ${quoted(step.key)}: ${change}` };
+          return { done: false, error: 'bad-request', message: `${step.f} on ${formatKey(step.key)}: ${change}` };
         if (change.value !== old) this.#set(step.key, change.value, undo);
         return { done: true, result: change.result };
       }
@@ -126,10 +127,10 @@ export class KvStore {
   #append(key: string, suffix: string, undo: Undo[] | null): KvOutcome {
     const old = this.get(key) ?? '';
     if (typeof old !== 'string') {
-      return { done: false, error: 'bad-request', message: `append to ${quoted(key)}: its value is not a string` };
+      return { done: false, error: 'bad-request', message: `append to ${formatKey(key)}: its value is not a string` };
     }
     if (old.length + suffix.length > APPENDED_LENGTH_MAX) {
-      const message = `append to ${quoted(key)}: the value would be longer than ${APPENDED_LENGTH_MAX} characters`;
+      const message = `append to ${formatKey(key)}: the value would be longer than ${APPENDED_LENGTH_MAX} characters`;
       return { done: false, error: 'too-large', message };
     }
     const value = old + suffix;
@@ -146,6 +147,6 @@ export class KvStore {
   }
 }
 
-function quoted(key: string): string {
+function formatKey(key: string): string {
   return JSON.stringify(key.length > 60 ? `${key.slice(0, 60)}…` : key);
 }

@@ -1,11 +1,14 @@
-/** The core's transient states, counters and queues, for the invariants that check that each ends or drains. */
+/**
+ * A view of the Raft core's transient states, counters and queues. In the simulator, cluster/invariants checks that
+ * each of them ends or drains.
+ */
 
 import type { CatchUp, Core } from './core.ts';
-import type { Progress } from './progress.ts';
-import type { NodeId } from './types.ts';
+import type { FollowerProgress } from './progress.ts';
+import type { RaftNodeId } from './types.ts';
 
 export interface RaftBacklog {
-  readonly transferTo: NodeId | null;
+  readonly transferTo: RaftNodeId | null;
   /** The same object for as long as one change waits for its new voters. */
   readonly catchUp: Readonly<CatchUp> | null;
   /** How many removed nodes are still being notified. */
@@ -18,14 +21,17 @@ export interface RaftBacklog {
   readonly incomingIndex: number | null;
   /** Messages and finished reads that the caller has not taken. */
   readonly outbox: number;
-  readonly followers: ReadonlyMap<NodeId, Readonly<Pick<Progress, 'state' | 'match' | 'next' | 'inflight'>>>;
+  readonly followers: ReadonlyMap<
+    RaftNodeId,
+    Readonly<Pick<FollowerProgress, 'state' | 'match' | 'next' | 'inflight'>>
+  >;
 }
 
 export function backlogOf(core: Core): RaftBacklog {
   return {
     transferTo: core.transferTo,
     catchUp: core.catchUp,
-    departed: core.departed.size,
+    departed: core.removalNoticesLeft.size,
     leaderReads: core.reads.size,
     waitingReads: core.reads.waiting.length,
     forwardedReads: core.forwarded.size,

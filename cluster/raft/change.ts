@@ -5,32 +5,34 @@
  */
 
 import type { CatchUp, Core } from './core.ts';
-import { isMember, membersOf, objection, sameNodes } from './membership.ts';
-import type { Membership, Proposed } from './ready.ts';
-import { tellRemoved } from './removal.ts';
-import { adoptPeers, becomeFollower } from './roles.ts';
+import { isMember, isSameNodeSet, membersOf, whyInvalidMembership } from './membership.ts';
+import type { Membership, ProposalResult } from './ready.ts';
+import { notifyIfRemoved } from './removal.ts';
+import { becomeFollower, syncProgressWithPeers } from './roles.ts';
 import { handOver } from './transfer.ts';
-import type { NodeId } from './types.ts';
+import type { RaftNodeId } from './types.ts';
 
 export interface WantedMembership {
-  readonly voters: readonly NodeId[];
-  readonly learners: readonly NodeId[];
+  readonly voters: readonly RaftNodeId[];
+  readonly learners: readonly RaftNodeId[];
 }
 
 /** Time allowed for new voters to catch up, in election timeouts. */
 const CATCH_UP_TIMEOUTS = 30;
 
 /** How many times a removed node is notified, one election timeout apart. */
-const TIMES_TOLD = 5;
+const REMOVAL_NOTICES = 5;
 
-export function proposeMembership(core: Core, wanted: WantedMembership): Proposed {
+export function proposeMembership(core: Core, wanted: WantedMembership): ProposalResult {
   if (core.role !== 'leader') return { accepted: false, refusal: 'not-leader', leader: core.leader };
-  const refuse = (refusal: 'transferring' | 'not-committed-in-term' | 'change-in-progress' | 'invalid'): Proposed => ({
+  const refuse = (
+    refusal: 'transferring' | 'not-committed-in-term' | 'change-in-progress' | 'invalid',
+  ): ProposalResult => ({
     accepted: false,
     refusal,
     leader: core.id,
   });
-  if (objection(wanted.voters, wanted.learners) !== null) return refuse('invalid');
+  if (whyInvalidMembership(wanted.voters, wanted.learners) !== null) return refuse('invalid');
   if (core.transferTo !== null) return refuse('transferring');
   if (core.rules.changesAwaitOwnTerm && !core.committedInTerm) return refuse('not-committed-in-term');
   const latest = core.configurations.latest;
@@ -41,7 +43,7 @@ export function proposeMembership(core: Core, wanted: WantedMembership): Propose
   const newcomers = wanted.voters.filter((node) => !voters.includes(node) && !learners.includes(node));
   core.catchUp = { voters: wanted.voters, learners: wanted.learners, ticks: 0 };
   if (newcomers.length > 0) appendMembership(core, { voters, outgoing: null, learners: [...learners, ...newcomers] });
-  else if (!enterIfCaughtUp(core)) {
+  else if (!appendWantedIfCaughtUp(core)) {
     // All new voters are already learners but are lagging, so append an unchanged membership to mark the start of the
     // change.
     appendMembership(core, core.membership);
@@ -52,9 +54,9 @@ export function proposeMembership(core: Core, wanted: WantedMembership): Propose
 function appendMembership(core: Core, membership: Membership): void {
   const before = membersOf(core.membership);
   core.append([{ index: core.log.lastIndex + 1, term: core.term, kind: 'membership', membership }]);
-  for (const node of before) if (!isMember(membership, node)) core.departed.set(node, TIMES_TOLD);
-  for (const node of membersOf(membership)) core.departed.delete(node);
-  adoptPeers(core, core.log.lastIndex);
+  for (const node of before) if (!isMember(membership, node)) core.removalNoticesLeft.set(node, REMOVAL_NOTICES);
+  for (const node of membersOf(membership)) core.removalNoticesLeft.delete(node);
+  syncProgressWithPeers(core, core.log.lastIndex);
   core.flushNeeded = true;
 }
 
@@ -69,15 +71,15 @@ export function advanceChange(core: Core, hasJustCommitted = false): void {
     const { voters, learners } = core.membership;
     appendMembership(core, { voters, outgoing: null, learners });
   } else if (core.catchUp !== null) {
-    if (enterIfCaughtUp(core)) core.mark('learner-caught-up');
-  } else if (!core.membership.voters.includes(core.id)) stepAside(core);
+    if (appendWantedIfCaughtUp(core)) core.mark('learner-caught-up');
+  } else if (!core.membership.voters.includes(core.id)) stepDownAsNonVoter(core);
 }
 
 /**
  * Appends the requested configuration once its new voters have nearly caught up. If the voters change, it is a joint
  * one.
  */
-function enterIfCaughtUp(core: Core): boolean {
+function appendWantedIfCaughtUp(core: Core): boolean {
   const { catchUp, membership } = core;
   if (catchUp === null) return false;
   const caughtUp = catchUp.voters.every((node) => membership.voters.includes(node) || hasCaughtUp(core, node));
@@ -90,7 +92,7 @@ function enterIfCaughtUp(core: Core): boolean {
   return true;
 }
 
-function hasCaughtUp(core: Core, node: NodeId): boolean {
+function hasCaughtUp(core: Core, node: RaftNodeId): boolean {
   const progress = core.progress.get(node);
   if (progress === undefined || progress.state !== 'replicate') return false;
   const lag = core.log.lastIndex - progress.match;
@@ -98,26 +100,29 @@ function hasCaughtUp(core: Core, node: NodeId): boolean {
 }
 
 /** Hands over leadership, because this leader is not a voter in the committed configuration (the paper, section 6). */
-function stepAside(core: Core): void {
+function stepDownAsNonVoter(core: Core): void {
   core.mark('leader-removed-itself');
-  let best: NodeId | null = null;
-  let bestMatch = -1;
+  let successor: RaftNodeId | null = null;
+  let successorMatch = -1;
   for (const node of core.membership.voters) {
     const match = core.progress.get(node)?.match ?? -1;
-    if (match > bestMatch) [best, bestMatch] = [node, match];
+    if (match > successorMatch) {
+      successor = node;
+      successorMatch = match;
+    }
   }
-  tellDeparted(core);
+  notifyRemovedNodes(core);
   for (const [node, progress] of core.progress) {
     // Tell followers that the change has committed, since this node will send no more heartbeats.
     if (progress.state === 'replicate' && progress.match === core.log.lastIndex) sendCommit(core, node);
   }
-  if (best !== null) handOver(core, best);
+  if (successor !== null) handOver(core, successor);
   if (!core.isMember(core.id)) core.removed = true;
   becomeFollower(core, core.term, null);
 }
 
-function sendCommit(core: Core, node: NodeId): void {
-  core.tell(node, {
+function sendCommit(core: Core, node: RaftNodeId): void {
+  core.send(node, {
     type: 'append',
     term: core.term,
     prevIndex: core.log.lastIndex,
@@ -129,11 +134,11 @@ function sendCommit(core: Core, node: NodeId): void {
 }
 
 /** Notifies removed nodes, and forgets each one after its last notification. */
-export function tellDeparted(core: Core): void {
-  for (const [node, times] of core.departed) {
-    if (!tellRemoved(core, node)) continue;
-    if (times <= 1) core.departed.delete(node);
-    else core.departed.set(node, times - 1);
+export function notifyRemovedNodes(core: Core): void {
+  for (const [node, noticesLeft] of core.removalNoticesLeft) {
+    if (!notifyIfRemoved(core, node)) continue;
+    if (noticesLeft <= 1) core.removalNoticesLeft.delete(node);
+    else core.removalNoticesLeft.set(node, noticesLeft - 1);
   }
 }
 
@@ -152,10 +157,10 @@ export function ticksUntilChangeDue(core: Core, catchUp: CatchUp): number {
 }
 
 /** Whether the change is complete: the membership equals the requested one and is not joint. */
-export function isDone(membership: Membership, wanted: WantedMembership): boolean {
+export function isChangeComplete(membership: Membership, wanted: WantedMembership): boolean {
   return (
     membership.outgoing === null &&
-    sameNodes(membership.voters, wanted.voters) &&
-    sameNodes(membership.learners, wanted.learners)
+    isSameNodeSet(membership.voters, wanted.voters) &&
+    isSameNodeSet(membership.learners, wanted.learners)
   );
 }

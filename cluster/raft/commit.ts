@@ -1,6 +1,6 @@
 /** An entry of the leader's term commits once a quorum has made it durable (the paper, sections 5.3 and 5.4). */
 
-import { advanceChange, tellDeparted } from './change.ts';
+import { advanceChange, notifyRemovedNodes } from './change.ts';
 import type { Core } from './core.ts';
 import { reachedByQuorum } from './quorum.ts';
 
@@ -20,12 +20,13 @@ export function advanceCommit(core: Core): void {
     termAt: (index) => core.log.termAt(index),
   });
   if (commit <= core.commit) {
+    // A quorum holds an entry of an earlier term, which must not commit yet. The mark counts this for coverage.
     core.mark('figure-8');
     return;
   }
-  const newConfiguration = core.configurations.latest.index > core.commit;
+  const hadUncommittedConfiguration = core.configurations.latest.index > core.commit;
   core.commit = commit;
   if (core.reads.waiting.length > 0) core.flushNeeded = true;
-  if (newConfiguration && core.departed.size > 0) tellDeparted(core);
-  advanceChange(core, newConfiguration);
+  if (hadUncommittedConfiguration && core.removalNoticesLeft.size > 0) notifyRemovedNodes(core);
+  advanceChange(core, hadUncommittedConfiguration);
 }

@@ -5,23 +5,23 @@
 
 import type { Core } from './core.ts';
 import { isVoter } from './membership.ts';
-import type { PreVote, PreVoteReply, Vote, VoteReply } from './messages.ts';
+import type { PreVote, PreVoteReply, RequestVote, RequestVoteReply } from './messages.ts';
 import { countVotes } from './quorum.ts';
-import { tellRemoved } from './removal.ts';
+import { notifyIfRemoved } from './removal.ts';
 import { becomeCandidate, becomeFollower, becomeLeader, becomePreCandidate } from './roles.ts';
-import type { NodeId } from './types.ts';
+import type { RaftNodeId } from './types.ts';
 
 /** Non-leader tick: starts an election if the timeout has expired. */
 export function tickElection(core: Core): void {
-  if (core.elapsed < core.timeout) return;
+  if (core.electionElapsed < core.electionTimeout) return;
   if (!mayCampaign(core)) {
-    core.restartTimer();
+    core.resetElectionTimer();
     if (core.leader !== null) core.setLeader(null);
     return;
   }
   if (core.role === 'pre-candidate' || core.role === 'candidate') core.mark('election-split');
-  core.restartTimer();
-  if (core.rules.preVote) soundOut(core);
+  core.resetElectionTimer();
+  if (core.rules.preVote) startPreVote(core);
   else campaign(core, false);
 }
 
@@ -37,7 +37,7 @@ function mayCampaign(core: Core): boolean {
   return core.rules.campaignsDuringChange(isVoter(core.committedConfiguration.membership, core.id));
 }
 
-function soundOut(core: Core): void {
+function startPreVote(core: Core): void {
   becomePreCandidate(core);
   core.votes.set(core.id, true);
   const request: PreVote = {
@@ -47,44 +47,44 @@ function soundOut(core: Core): void {
     lastIndex: core.log.lastIndex,
     lastTerm: core.lastTerm,
   };
-  for (const peer of core.peers) if (isVoter(core.membership, peer)) core.tell(peer, request);
-  countPreVotes(core);
+  for (const peer of core.peers) if (isVoter(core.membership, peer)) core.send(peer, request);
+  tallyPreVotes(core);
 }
 
-/** Asks for votes in a new term. The node's own vote counts once it is durable (`ownVoteDurable`). */
+/** Asks for votes in a new term. The node's own vote counts once it is durable (`countOwnVoteIfDurable`). */
 export function campaign(core: Core, transfer: boolean): void {
   becomeCandidate(core, transfer);
-  const request: Vote = {
+  const request: RequestVote = {
     type: 'vote',
     term: core.term,
     lastIndex: core.log.lastIndex,
     lastTerm: core.lastTerm,
     transfer,
   };
-  for (const peer of core.peers) if (isVoter(core.membership, peer)) core.promise(peer, request);
+  for (const peer of core.peers) if (isVoter(core.membership, peer)) core.sendWhenDurable(peer, request);
 }
 
 /** A batch became durable: a candidate's own vote may now count. */
-export function ownVoteDurable(core: Core): void {
+export function countOwnVoteIfDurable(core: Core): void {
   if (core.role !== 'candidate' || core.durableTerm !== core.term || core.durableVote !== core.id) return;
   if (core.votes.has(core.id)) return;
   core.votes.set(core.id, true);
-  countVotesFor(core);
+  tallyVotes(core);
 }
 
-function countPreVotes(core: Core): void {
-  const stand = countVotes(core.votingSets, (node) => core.votes.get(node), core.rules.majority);
-  if (stand === 'won') campaign(core, false);
-  else if (stand === 'lost') {
+function tallyPreVotes(core: Core): void {
+  const result = countVotes(core.votingSets, (node) => core.votes.get(node), core.rules.majority);
+  if (result === 'won') campaign(core, false);
+  else if (result === 'lost') {
     core.mark('pre-vote-refused');
     becomeFollower(core, core.term, null);
   }
 }
 
-function countVotesFor(core: Core): void {
-  const stand = countVotes(core.votingSets, (node) => core.votes.get(node), core.rules.majority);
-  if (stand === 'won') becomeLeader(core);
-  else if (stand === 'lost') {
+function tallyVotes(core: Core): void {
+  const result = countVotes(core.votingSets, (node) => core.votes.get(node), core.rules.majority);
+  if (result === 'won') becomeLeader(core);
+  else if (result === 'lost') {
     core.mark('election-split');
     becomeFollower(core, core.term, null);
   }
@@ -94,32 +94,32 @@ function countVotesFor(core: Core): void {
  * Whether this node is leader or has heard from one within the minimum election timeout. If so, it ignores vote
  * requests, so that a node that merely lost contact can't depose a working leader. Leases also depend on this.
  */
-function leaderIsNear(core: Core): boolean {
+function hasRecentLeaderContact(core: Core): boolean {
   if (!core.rules.ignoresVotesNearLeader) return false;
-  return core.role === 'leader' || core.sinceLeader < core.options.electionTicks;
+  return core.role === 'leader' || core.ticksSinceLeader < core.options.electionTicks;
 }
 
 /** A node that has not joined a cluster yet does not vote. */
-function hasSay(core: Core): boolean {
+function canVote(core: Core): boolean {
   return core.membership.voters.length > 0;
 }
 
-function candidateUpToDate(core: Core, request: PreVote | Vote): boolean {
+function isCandidateUpToDate(core: Core, request: PreVote | RequestVote): boolean {
   return core.rules.logUpToDate(request.lastTerm, request.lastIndex, core.lastTerm, core.log.lastIndex);
 }
 
-export function handlePreVote(core: Core, from: NodeId, request: PreVote): void {
-  const upToDate = candidateUpToDate(core, request);
+export function handlePreVote(core: Core, from: RaftNodeId, request: PreVote): void {
+  const upToDate = isCandidateUpToDate(core, request);
   // A candidate with the newer log may be a member that this node has not heard of yet.
-  if (!upToDate && tellRemoved(core, from)) return;
-  const near = leaderIsNear(core);
-  if (near) core.mark('vote-near-leader-ignored');
-  const granted = !near && hasSay(core) && request.forTerm > core.term && upToDate;
-  if (core.rules.voteRequestResetsTimer(granted, true)) core.restartTimer();
-  core.tell(from, { type: 'pre-vote-reply', term: core.term, forTerm: request.forTerm, granted });
+  if (!upToDate && notifyIfRemoved(core, from)) return;
+  const hasLiveLeader = hasRecentLeaderContact(core);
+  if (hasLiveLeader) core.mark('vote-near-leader-ignored');
+  const granted = !hasLiveLeader && canVote(core) && request.forTerm > core.term && upToDate;
+  if (core.rules.voteRequestResetsTimer(granted, true)) core.resetElectionTimer();
+  core.send(from, { type: 'pre-vote-reply', term: core.term, forTerm: request.forTerm, granted });
 }
 
-export function handlePreVoteReply(core: Core, from: NodeId, reply: PreVoteReply): void {
+export function handlePreVoteReply(core: Core, from: RaftNodeId, reply: PreVoteReply): void {
   if (reply.term > core.term && !reply.granted) {
     becomeFollower(core, reply.term, null);
     return;
@@ -129,32 +129,32 @@ export function handlePreVoteReply(core: Core, from: NodeId, reply: PreVoteReply
     return;
   }
   core.votes.set(from, reply.granted);
-  countPreVotes(core);
+  tallyPreVotes(core);
 }
 
-export function handleVote(core: Core, from: NodeId, request: Vote): void {
-  const upToDate = candidateUpToDate(core, request);
-  if (!upToDate && tellRemoved(core, from)) return;
+export function handleVote(core: Core, from: RaftNodeId, request: RequestVote): void {
+  const upToDate = isCandidateUpToDate(core, request);
+  if (!upToDate && notifyIfRemoved(core, from)) return;
   if (request.term > core.term) {
-    if (!request.transfer && leaderIsNear(core)) {
+    if (!request.transfer && hasRecentLeaderContact(core)) {
       core.mark('vote-near-leader-ignored');
       return;
     }
     becomeFollower(core, request.term, null);
   }
-  const current = request.term === core.term;
-  if (!current) core.mark('stale-request');
-  const granted = current && hasSay(core) && (core.vote === null || core.vote === from) && upToDate;
-  if (core.rules.voteRequestResetsTimer(granted, false)) core.restartTimer();
+  const isCurrentTerm = request.term === core.term;
+  if (!isCurrentTerm) core.mark('stale-request');
+  const granted = isCurrentTerm && canVote(core) && (core.vote === null || core.vote === from) && upToDate;
+  if (core.rules.voteRequestResetsTimer(granted, false)) core.resetElectionTimer();
   if (!granted) {
-    core.tell(from, { type: 'vote-reply', term: core.term, granted: false });
+    core.send(from, { type: 'vote-reply', term: core.term, granted: false });
     return;
   }
   core.vote = from;
-  core.promise(from, { type: 'vote-reply', term: core.term, granted: true });
+  core.sendWhenDurable(from, { type: 'vote-reply', term: core.term, granted: true });
 }
 
-export function handleVoteReply(core: Core, from: NodeId, reply: VoteReply): void {
+export function handleVoteReply(core: Core, from: RaftNodeId, reply: RequestVoteReply): void {
   if (reply.term > core.term) {
     becomeFollower(core, reply.term, null);
     return;
@@ -165,12 +165,12 @@ export function handleVoteReply(core: Core, from: NodeId, reply: VoteReply): voi
   }
   // A rejection may answer a request from an earlier term, so it must not override a vote granted in this one.
   if (reply.granted || !core.votes.has(from)) core.votes.set(from, reply.granted);
-  countVotesFor(core);
+  tallyVotes(core);
 }
 
 /** Runs once per election timeout: the leader steps down unless a quorum has responded since the last check. */
 export function checkQuorum(core: Core): void {
-  const stand = countVotes(
+  const result = countVotes(
     core.votingSets,
     (node) => node === core.id || (core.progress.get(node)?.active ?? false),
     core.rules.majority,
@@ -179,7 +179,7 @@ export function checkQuorum(core: Core): void {
     if (!progress.active && progress.state !== 'snapshot') progress.becomeProbe(progress.match + 1);
     progress.active = false;
   }
-  if (stand === 'won' || !core.rules.checkQuorum) return;
+  if (result === 'won' || !core.rules.checkQuorum) return;
   core.mark('check-quorum-step-down');
   becomeFollower(core, core.term, null);
 }

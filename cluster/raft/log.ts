@@ -9,28 +9,28 @@ import type { Entry } from './ready.ts';
 /**
  * Estimates a value's size as JSON: accurate enough to bound messages and memory, and much cheaper than serializing it.
  */
-export function jsonBytes(value: Json): number {
+export function estimateJsonBytes(value: Json): number {
   if (typeof value === 'string') return value.length + 2;
   if (typeof value !== 'object' || value === null) return 8;
   let bytes = 2;
   if (Array.isArray(value)) {
-    for (const element of value as readonly Json[]) bytes += jsonBytes(element) + 1;
+    for (const element of value as readonly Json[]) bytes += estimateJsonBytes(element) + 1;
     return bytes;
   }
   const fields = value as { readonly [name: string]: Json };
-  for (const name in fields) bytes += name.length + 4 + jsonBytes(fields[name] as Json);
+  for (const name in fields) bytes += name.length + 4 + estimateJsonBytes(fields[name] as Json);
   return bytes;
 }
 
 const ENTRY_OVERHEAD_BYTES = 48;
 
-function entryBytes(entry: Entry): number {
-  return ENTRY_OVERHEAD_BYTES + (entry.kind === 'command' ? jsonBytes(entry.data) : 0);
+function estimateEntryBytes(entry: Entry): number {
+  return ENTRY_OVERHEAD_BYTES + (entry.kind === 'command' ? estimateJsonBytes(entry.data) : 0);
 }
 
 export class RaftLog {
   #entries: Entry[] = [];
-  /** Parallel to #entries. */
+  /** The estimated size of each of #entries. */
   #bytes: number[] = [];
   #baseIndex: number;
   #baseTerm: number;
@@ -76,7 +76,7 @@ export class RaftLog {
       if (entry.index !== this.lastIndex + 1)
         throw new RangeError(`entry ${entry.index} does not continue a log that ends at ${this.lastIndex}`);
       this.#entries.push(entry);
-      this.#bytes.push(entryBytes(entry));
+      this.#bytes.push(estimateEntryBytes(entry));
     }
   }
 

@@ -4,9 +4,9 @@
  */
 
 import type { Entry, Membership } from './ready.ts';
-import type { NodeId } from './types.ts';
+import type { RaftNodeId } from './types.ts';
 
-export const NOBODY: Membership = { voters: [], outgoing: null, learners: [] };
+export const EMPTY_MEMBERSHIP: Membership = { voters: [], outgoing: null, learners: [] };
 
 /** Bound on members, so that one bad request can't make every message and every quorum expensive. */
 export const MEMBERS_MAX = 31;
@@ -18,25 +18,25 @@ export interface Configuration {
   readonly membership: Membership;
 }
 
-export function isVoter(membership: Membership, node: NodeId): boolean {
+export function isVoter(membership: Membership, node: RaftNodeId): boolean {
   return membership.voters.includes(node) || (membership.outgoing?.includes(node) ?? false);
 }
 
-export function isMember(membership: Membership, node: NodeId): boolean {
+export function isMember(membership: Membership, node: RaftNodeId): boolean {
   return isVoter(membership, node) || membership.learners.includes(node);
 }
 
 /** All members, each once: voters first, then leaving voters, then learners. */
-export function membersOf(membership: Membership): readonly NodeId[] {
+export function membersOf(membership: Membership): readonly RaftNodeId[] {
   return [...new Set([...membership.voters, ...(membership.outgoing ?? []), ...membership.learners])];
 }
 
-export function sameNodes(a: readonly NodeId[], b: readonly NodeId[]): boolean {
+export function isSameNodeSet(a: readonly RaftNodeId[], b: readonly RaftNodeId[]): boolean {
   return a.length === b.length && a.every((node) => b.includes(node));
 }
 
 /** Why a requested membership is invalid, or null. */
-export function objection(voters: readonly NodeId[], learners: readonly NodeId[]): string | null {
+export function whyInvalidMembership(voters: readonly RaftNodeId[], learners: readonly RaftNodeId[]): string | null {
   const all = [...voters, ...learners];
   if (voters.length === 0) return 'a cluster needs at least one voter';
   if (all.length > MEMBERS_MAX) return `a cluster has at most ${MEMBERS_MAX} members`;
@@ -67,14 +67,14 @@ export class ConfigurationHistory {
   }
 
   /** Takes note of an appended entry; true if it changes the configuration. */
-  appended(entry: Entry): boolean {
+  onAppend(entry: Entry): boolean {
     if (entry.kind !== 'membership') return false;
     this.#configurations.push({ index: entry.index, term: entry.term, membership: entry.membership });
     return true;
   }
 
   /** Called when the log is truncated from `index` on. Returns true if that rolled back a configuration. */
-  truncatedFrom(index: number): boolean {
+  truncateFrom(index: number): boolean {
     let rolledBack = false;
     while (this.#configurations.length > 1 && this.latest.index >= index) {
       this.#configurations.pop();
@@ -84,7 +84,7 @@ export class ConfigurationHistory {
   }
 
   /** Called after compaction through `index`: drops configurations that were superseded by then. */
-  compactedThrough(index: number): void {
+  compactThrough(index: number): void {
     while (this.#configurations.length > 1 && (this.#configurations[1] as Configuration).index <= index)
       this.#configurations.shift();
   }

@@ -5,17 +5,17 @@
  */
 
 import type { Entry, Membership } from './ready.ts';
-import type { PeerFrame } from './types.ts';
+import type { RaftFrame } from './types.ts';
 
 /** "Would you vote for me in forTerm?" Changes no node's term (dissertation, section 9.6). */
-export interface PreVote extends PeerFrame {
+export interface PreVote extends RaftFrame {
   readonly type: 'pre-vote';
   readonly forTerm: number;
   readonly lastIndex: number;
   readonly lastTerm: number;
 }
 
-export interface PreVoteReply extends PeerFrame {
+export interface PreVoteReply extends RaftFrame {
   readonly type: 'pre-vote-reply';
   readonly forTerm: number;
   readonly granted: boolean;
@@ -25,14 +25,14 @@ export interface PreVoteReply extends PeerFrame {
  * RequestVote (paper, figure 2). `transfer` means that the leader requested the election, so voters ignore recent
  * contact with it.
  */
-export interface Vote extends PeerFrame {
+export interface RequestVote extends RaftFrame {
   readonly type: 'vote';
   readonly lastIndex: number;
   readonly lastTerm: number;
   readonly transfer: boolean;
 }
 
-export interface VoteReply extends PeerFrame {
+export interface RequestVoteReply extends RaftFrame {
   readonly type: 'vote-reply';
   readonly granted: boolean;
 }
@@ -41,7 +41,7 @@ export interface VoteReply extends PeerFrame {
  * AppendEntries (paper, figure 2); a heartbeat when it has no entries. `round` increases during a leader's term and is
  * echoed in the reply: an acknowledged round proves that the sender was still leader after the round began.
  */
-export interface Append extends PeerFrame {
+export interface AppendEntries extends RaftFrame {
   readonly type: 'append';
   readonly prevIndex: number;
   readonly prevTerm: number;
@@ -50,7 +50,7 @@ export interface Append extends PeerFrame {
   readonly round: number;
 }
 
-export interface AppendReply extends PeerFrame {
+export interface AppendEntriesReply extends RaftFrame {
   readonly type: 'append-reply';
   readonly round: number;
   readonly accepted: boolean;
@@ -66,7 +66,7 @@ export interface AppendReply extends PeerFrame {
 }
 
 /** One chunk of InstallSnapshot (paper, figure 13). */
-export interface SnapshotChunk extends PeerFrame {
+export interface SnapshotChunk extends RaftFrame {
   readonly type: 'snapshot';
   readonly index: number;
   readonly indexTerm: number;
@@ -78,7 +78,7 @@ export interface SnapshotChunk extends PeerFrame {
   readonly round: number;
 }
 
-export interface SnapshotReply extends PeerFrame {
+export interface SnapshotReply extends RaftFrame {
   readonly type: 'snapshot-reply';
   readonly index: number;
   /** The offset of the chunk this answers. */
@@ -94,19 +94,22 @@ export interface SnapshotReply extends PeerFrame {
 }
 
 /** Leadership transfer: campaign now (dissertation, section 3.10). */
-export interface TimeoutNow extends PeerFrame {
+export interface TimeoutNow extends RaftFrame {
   readonly type: 'timeout-now';
 }
 
 /** A follower asks its leader for a read index; one batch covers all reads that arrived before it was sent. */
-export interface ReadRequest extends PeerFrame {
+export interface ReadRequest extends RaftFrame {
   readonly type: 'read';
-  /** A random id chosen at each follower start, to recognise replies to requests from before a restart. */
+  /**
+   * The follower's incarnation: a random id chosen at each start, to recognise replies to requests from before a
+   * restart.
+   */
   readonly life: number;
   readonly batch: number;
 }
 
-export interface ReadReply extends PeerFrame {
+export interface ReadReply extends RaftFrame {
   readonly type: 'read-reply';
   readonly life: number;
   readonly batch: number;
@@ -118,23 +121,23 @@ export interface ReadReply extends PeerFrame {
  * "You are not a member": carries the committed membership at `index`. The receiver ignores it if its own membership is
  * newer.
  */
-export interface Removed extends PeerFrame {
+export interface RemovalNotice extends RaftFrame {
   readonly type: 'removed';
   readonly index: number;
   readonly indexTerm: number;
   readonly membership: Membership;
 }
 
-export type Message =
+export type RaftMessage =
   | PreVote
   | PreVoteReply
-  | Vote
-  | VoteReply
-  | Append
-  | AppendReply
+  | RequestVote
+  | RequestVoteReply
+  | AppendEntries
+  | AppendEntriesReply
   | SnapshotChunk
   | SnapshotReply
   | TimeoutNow
   | ReadRequest
   | ReadReply
-  | Removed;
+  | RemovalNotice;

@@ -2,10 +2,10 @@
 
 import type { RaftMark } from './marks.ts';
 import type { RaftRules } from './rules.ts';
-import type { NodeId } from './types.ts';
+import type { RaftNodeId } from './types.ts';
 
 export interface RaftOptions {
-  readonly id: NodeId;
+  readonly id: RaftNodeId;
   /** The heartbeat interval, in ticks. */
   readonly heartbeatTicks: number;
   /** Election timeouts are drawn from electionTicks..2 * electionTicks - 1. */

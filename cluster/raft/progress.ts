@@ -14,10 +14,10 @@ export interface SnapshotTransfer {
   offset: number;
   /** Whether a chunk is in flight, and for how many heartbeats. */
   outstanding: boolean;
-  waited: number;
+  heartbeatsWaited: number;
 }
 
-export class Progress {
+export class FollowerProgress {
   state: ProgressState = 'probe';
   /** Highest index known to be durable on the peer and to match our log. Never decreases within a term. */
   match = 0;
@@ -30,7 +30,7 @@ export class Progress {
   /** Whether the peer has responded since the last quorum check. */
   active = false;
   /** An AppendEntries has been sent. From then on, probes carry entries only if the peer is responding. */
-  approached = false;
+  hasSentAppend = false;
   /** A probe is in flight. */
   paused = false;
   transfer: SnapshotTransfer | null = null;
@@ -46,13 +46,13 @@ export class Progress {
   }
 
   /** Entries up to `last` were sent while replicating. */
-  sent(last: number): void {
+  recordSent(last: number): void {
     this.next = last + 1;
     this.#inflight.push(last);
   }
 
   /** Everything up to `index` is acknowledged. Returns true if `match` advanced. */
-  acknowledged(index: number): boolean {
+  recordAck(index: number): boolean {
     if (index <= this.match) return false;
     this.match = index;
     if (this.next <= index) this.next = index + 1;
@@ -79,7 +79,7 @@ export class Progress {
   becomeSnapshot(snapshot: Snapshot): void {
     this.state = 'snapshot';
     this.paused = false;
-    this.transfer = { snapshot, offset: 0, outstanding: false, waited: 0 };
+    this.transfer = { snapshot, offset: 0, outstanding: false, heartbeatsWaited: 0 };
     this.#inflight = [];
   }
 }

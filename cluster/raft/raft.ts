@@ -9,17 +9,26 @@ import { backlogOf, type RaftBacklog } from './backlog.ts';
 import { proposeMembership, type WantedMembership } from './change.ts';
 import { advanceCommit } from './commit.ts';
 import { Core } from './core.ts';
-import { handlePreVote, handlePreVoteReply, handleVote, handleVoteReply, ownVoteDurable } from './election.ts';
-import type { Message } from './messages.ts';
+import { countOwnVoteIfDurable, handlePreVote, handlePreVoteReply, handleVote, handleVoteReply } from './election.ts';
+import type { RaftMessage } from './messages.ts';
 import type { RaftOptions } from './options.ts';
-import { handleRead, handleReadReply, readIndex } from './reading.ts';
-import type { Entry, HardState, Membership, Proposed, Ready, RestoredState, Snapshot, SnapshotMeta } from './ready.ts';
+import { handleRead, handleReadReply, readIndex } from './read-index.ts';
+import type {
+  Entry,
+  HardState,
+  Membership,
+  ProposalResult,
+  Ready,
+  RestoredState,
+  Snapshot,
+  SnapshotMeta,
+} from './ready.ts';
 import { handleRemoved } from './removal.ts';
 import { flush, handleAppend, handleAppendReply } from './replication.ts';
 import { compact, handleSnapshotChunk, handleSnapshotReply, provideSnapshot } from './snapshots.ts';
-import { passTicks, ticksUntilDue } from './time.ts';
+import { advanceTicks, ticksUntilDue } from './time.ts';
 import { handleTimeoutNow, transferLeadership } from './transfer.ts';
-import type { NodeId, PeerFrame, ReplicaStatus, Role } from './types.ts';
+import type { RaftFrame, RaftNodeId, RaftRole, ReplicaStatus } from './types.ts';
 
 /** A follower as its leader sees it. */
 export interface ProgressView {
@@ -32,11 +41,11 @@ export interface ProgressView {
  * core.
  */
 export interface RaftView {
-  readonly id: NodeId;
+  readonly id: RaftNodeId;
   readonly term: number;
-  readonly vote: NodeId | null;
-  readonly role: Role;
-  readonly leader: NodeId | null;
+  readonly vote: RaftNodeId | null;
+  readonly role: RaftRole;
+  readonly leader: RaftNodeId | null;
   readonly commit: number;
   readonly applied: number;
   /** The index and term of the last compacted entry. */
@@ -53,7 +62,7 @@ export interface RaftView {
   readonly membership: Membership;
   readonly membershipIndex: number;
   /** Each follower's progress. Empty unless this node is the leader. */
-  readonly progress: ReadonlyMap<NodeId, ProgressView>;
+  readonly progress: ReadonlyMap<RaftNodeId, ProgressView>;
 }
 
 export class Raft {
@@ -64,8 +73,8 @@ export class Raft {
    * `founders`: the initial voters, the same on every founding node; empty for a node that joins later. Ignored once
    * the log has been compacted. Throws RangeError for invalid options or non-contiguous entries.
    */
-  constructor(options: RaftOptions, restored: RestoredState, founders: readonly NodeId[]) {
-    checkOptions(options);
+  constructor(options: RaftOptions, restored: RestoredState, founders: readonly RaftNodeId[]) {
+    requireValidOptions(options);
     this.#core = new Core(options, restored, founders);
     this.#view = new CoreView(this.#core);
   }
@@ -75,7 +84,7 @@ export class Raft {
    * *before* any other call: the safety of lease reads depends on it.
    */
   tick(count = 1): void {
-    passTicks(this.#core, count);
+    advanceTicks(this.#core, count);
   }
 
   /** Ticks until the next timeout (at least 1). Earlier ticks only advance counters, so the caller may batch them. */
@@ -84,9 +93,9 @@ export class Raft {
   }
 
   /** Handles a frame produced by another node's core. Unknown types are ignored. */
-  step(from: NodeId, frame: PeerFrame): void {
+  step(from: RaftNodeId, frame: RaftFrame): void {
     const core = this.#core;
-    const message = frame as Message;
+    const message = frame as RaftMessage;
     switch (message.type) {
       case 'append':
         handleAppend(core, from, message);
@@ -131,28 +140,28 @@ export class Raft {
    * Appends a proposal to the leader's log. It is complete once the entry with the returned index and term appears in
    * `committed`.
    */
-  propose(data: Json): Proposed {
+  propose(data: Json): ProposalResult {
     const core = this.#core;
     if (core.role !== 'leader') return { accepted: false, refusal: 'not-leader', leader: core.leader };
     if (core.transferTo !== null) return { accepted: false, refusal: 'transferring', leader: core.id };
-    const index = core.log.lastIndex + core.heldBack.length + 1;
+    const index = core.log.lastIndex + core.delayedProposals.length + 1;
     if (index - core.commit > core.options.limits.uncommittedMax)
       return { accepted: false, refusal: 'overloaded', leader: core.id };
     const { term } = core;
     if (core.rules.appendsAtOnce) {
       core.append([{ index, term, kind: 'command', data }]);
       core.flushNeeded = true;
-    } else core.heldBack.push({ term, data });
+    } else core.delayedProposals.push({ term, data });
     return { accepted: true, index, term };
   }
 
   /**
    * Leader only. Brings the cluster to the given voters and learners: new voters first join as learners and catch up,
    * then joint consensus is entered and left automatically. The accepted index is that of the first entry of the
-   * change; the change is done when `committed` holds a membership entry that `isDone` (change.ts) finds equal to
-   * `wanted`. Losing leadership midway may leave new voters behind as learners: propose again.
+   * change; the change is done when `committed` holds a membership entry that `isChangeComplete` (change.ts) finds
+   * equal to `wanted`. Losing leadership midway may leave new voters behind as learners: propose again.
    */
-  proposeMembership(wanted: WantedMembership): Proposed {
+  proposeMembership(wanted: WantedMembership): ProposalResult {
     return proposeMembership(this.#core, wanted);
   }
 
@@ -160,7 +169,7 @@ export class Raft {
    * Starts a transfer at the leader and returns the log's last index and term. It is complete once status() shows a new
    * leader.
    */
-  transferLeadership(to: NodeId): Proposed {
+  transferLeadership(to: RaftNodeId): ProposalResult {
     return transferLeadership(this.#core, to);
   }
 
@@ -200,18 +209,18 @@ export class Raft {
     const snapshot = core.installed;
     const hardState = this.#takeHardState(snapshot !== null || entries.length > 0);
     const batch = ++core.batch;
-    if (hardState !== null || entries.length > 0 || snapshot !== null) core.handedOut(batch);
+    if (hardState !== null || entries.length > 0 || snapshot !== null) core.trackUnsyncedBatch(batch);
     // The caller now owns the batch: later additions to the outbox must not appear in it.
     const ready: Ready = {
       batch,
       snapshot,
       hardState,
       entries: core.rules.persistedEntries(entries),
-      messages: taken(core.messages),
-      promises: taken(core.promises),
+      messages: detachIfEmpty(core.messages),
+      promises: detachIfEmpty(core.promises),
       committed: this.#takeCommitted(),
-      reads: taken(core.readsDone),
-      readsRefused: taken(core.readsRefused),
+      reads: detachIfEmpty(core.readsDone),
+      readsRefused: detachIfEmpty(core.readsRefused),
       statusChanged: core.statusChanged,
       removed: core.removed,
     };
@@ -224,11 +233,11 @@ export class Raft {
     return ready;
   }
 
-  #takeHardState(writing: boolean): HardState | null {
+  #takeHardState(hasOtherWrites: boolean): HardState | null {
     const core = this.#core;
     const { term, vote, commit } = core;
     const changed = term !== core.handedTerm || vote !== core.handedVote;
-    if (!changed && !(writing && commit !== core.handedCommit)) return null;
+    if (!changed && !(hasOtherWrites && commit !== core.handedCommit)) return null;
     core.handedTerm = term;
     core.handedVote = vote;
     core.handedCommit = commit;
@@ -246,8 +255,8 @@ export class Raft {
   /** Reports that all batches up to this one are durable. Their `promises` may be sent after this call. */
   synced(batch: number): void {
     const core = this.#core;
-    core.becameDurable(batch);
-    ownVoteDurable(core);
+    core.markDurable(batch);
+    countOwnVoteIfDurable(core);
     advanceCommit(core);
   }
 
@@ -305,19 +314,19 @@ export class Raft {
   }
 }
 
-const NOTHING: readonly never[] = [];
-const NO_ENTRIES: readonly Entry[] = NOTHING;
+const EMPTY_LIST: readonly never[] = [];
+const NO_ENTRIES: readonly Entry[] = EMPTY_LIST;
 
 /** Returns a list that a batch can keep. An empty one is not shared, because the core goes on appending to it. */
-function taken<T>(list: readonly T[]): readonly T[] {
-  return list.length === 0 ? NOTHING : list;
+function detachIfEmpty<T>(list: readonly T[]): readonly T[] {
+  return list.length === 0 ? EMPTY_LIST : list;
 }
 
-function roleOf(core: Core): Role {
+function roleOf(core: Core): RaftRole {
   return core.role === 'follower' && !core.isVoter ? 'learner' : core.role;
 }
 
-function checkOptions(options: RaftOptions): void {
+function requireValidOptions(options: RaftOptions): void {
   const { heartbeatTicks, electionTicks, maxClockDriftPpm, snapshotChunkBytes } = options;
   if (!(heartbeatTicks >= 1) || !(electionTicks > heartbeatTicks))
     throw new RangeError(
@@ -336,7 +345,7 @@ function checkOptions(options: RaftOptions): void {
 
 /** A class, so that the views of all nodes have one shape: they are read after every event of a simulated world. */
 class CoreView implements RaftView {
-  readonly id: NodeId;
+  readonly id: RaftNodeId;
   private readonly core: Core;
 
   constructor(core: Core) {
@@ -348,15 +357,15 @@ class CoreView implements RaftView {
     return this.core.term;
   }
 
-  get vote(): NodeId | null {
+  get vote(): RaftNodeId | null {
     return this.core.vote;
   }
 
-  get role(): Role {
+  get role(): RaftRole {
     return roleOf(this.core);
   }
 
-  get leader(): NodeId | null {
+  get leader(): RaftNodeId | null {
     return this.core.leader;
   }
 
@@ -408,7 +417,7 @@ class CoreView implements RaftView {
     return this.core.configurations.latest.index;
   }
 
-  get progress(): ReadonlyMap<NodeId, ProgressView> {
+  get progress(): ReadonlyMap<RaftNodeId, ProgressView> {
     return this.core.progress;
   }
 }

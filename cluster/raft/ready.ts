@@ -4,12 +4,12 @@
  */
 
 import type { Json } from '../../history/operation.ts';
-import type { NodeId, PeerFrame } from './types.ts';
+import type { RaftFrame, RaftNodeId } from './types.ts';
 
 /** Persistent state other than the log (Raft paper, figure 2, plus the commit index as a hint to replay sooner). */
 export interface HardState {
   readonly term: number;
-  readonly vote: NodeId | null;
+  readonly vote: RaftNodeId | null;
   readonly commit: number;
 }
 
@@ -18,9 +18,9 @@ export interface HardState {
  * majority of `voters` and a majority of `outgoing` (Ongaro and Ousterhout 2014, section 6).
  */
 export interface Membership {
-  readonly voters: readonly NodeId[];
-  readonly outgoing: readonly NodeId[] | null;
-  readonly learners: readonly NodeId[];
+  readonly voters: readonly RaftNodeId[];
+  readonly outgoing: readonly RaftNodeId[] | null;
+  readonly learners: readonly RaftNodeId[];
 }
 
 export type Entry =
@@ -49,9 +49,9 @@ export interface RestoredState {
   readonly entries: readonly Entry[];
 }
 
-export interface Outgoing {
-  readonly to: NodeId;
-  readonly frame: PeerFrame;
+export interface OutgoingFrame {
+  readonly to: RaftNodeId;
+  readonly frame: RaftFrame;
 }
 
 /**
@@ -74,15 +74,15 @@ export interface Ready {
    * These promise nothing about this node's disk, so they may be sent while it is still writing (dissertation, section
    * 10.2.1).
    */
-  readonly messages: readonly Outgoing[];
+  readonly messages: readonly OutgoingFrame[];
   /** Votes, acknowledgements and vote requests: must not be sent until the state they promise is durable. */
-  readonly promises: readonly Outgoing[];
+  readonly promises: readonly OutgoingFrame[];
   /** Newly committed entries, in order and without gaps. */
   readonly committed: readonly Entry[];
   /** Confirmed reads: answer the one with this context when the machine has applied `index`. */
   readonly reads: readonly { readonly context: number; readonly index: number }[];
   /** Reads that have definitely failed because the leader was lost or changed. The client should retry. */
-  readonly readsRefused: readonly { readonly context: number; readonly leader: NodeId | null }[];
+  readonly readsRefused: readonly { readonly context: number; readonly leader: RaftNodeId | null }[];
   /** Role, term, leader or membership changed. */
   readonly statusChanged: boolean;
   /** A committed membership leaves this node out: it has no more to do and may stop. */
@@ -90,7 +90,7 @@ export interface Ready {
 }
 
 /** Why a proposal was refused. Nothing was appended. */
-export type Refusal =
+export type ProposalRefusal =
   | 'not-leader'
   | 'transferring'
   | 'overloaded'
@@ -98,6 +98,6 @@ export type Refusal =
   | 'not-committed-in-term'
   | 'invalid';
 
-export type Proposed =
+export type ProposalResult =
   | { readonly accepted: true; readonly index: number; readonly term: number }
-  | { readonly accepted: false; readonly refusal: Refusal; readonly leader: NodeId | null };
+  | { readonly accepted: false; readonly refusal: ProposalRefusal; readonly leader: RaftNodeId | null };

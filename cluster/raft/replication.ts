@@ -3,13 +3,13 @@
 import { advanceChange } from './change.ts';
 import { advanceCommit } from './commit.ts';
 import type { Core } from './core.ts';
-import type { Append, AppendReply } from './messages.ts';
-import { beginRound, confirmReads, forwardReads } from './reading.ts';
+import type { AppendEntries, AppendEntriesReply } from './messages.ts';
+import { beginRound, confirmReads, forwardReads } from './read-index.ts';
 import type { Entry } from './ready.ts';
 import { becomeFollower, followLeader } from './roles.ts';
-import { retryLost, type SharedRun, sendTo } from './sending.ts';
+import { allowResend, type EntrySliceCache, sendTo } from './sending.ts';
 import { handOverIfReady } from './transfer.ts';
-import type { NodeId } from './types.ts';
+import type { RaftNodeId } from './types.ts';
 
 /** Sends all messages that have become due since the last flush. This is where entries are batched. */
 export function flush(core: Core): void {
@@ -28,12 +28,12 @@ export function flush(core: Core): void {
 
 function sendAll(core: Core): void {
   const broadcast = beginRound(core, core.reads.waiting.length > 0 && hasNewEntries(core));
-  const shared: SharedRun = { from: 0, to: 0, entries: [] };
+  const cache: EntrySliceCache = { from: 0, to: 0, entries: [] };
   // Appends to every follower double as a heartbeat, unless the lease needs a new round or a follower needs a retry.
   let replacesHeartbeat = broadcast || core.rules.readMode(core.options.reads) !== 'lease';
   for (const [node, progress] of core.progress) {
-    if (core.heartbeatDue) retryLost(core, progress);
-    const sent = sendTo(core, node, progress, broadcast, shared);
+    if (core.heartbeatDue) allowResend(core, progress);
+    const sent = sendTo(core, node, progress, broadcast, cache);
     replacesHeartbeat &&= sent && progress.state === 'replicate';
   }
   if (replacesHeartbeat) core.heartbeatElapsed = 0;
@@ -46,12 +46,12 @@ function hasNewEntries(core: Core): boolean {
   return false;
 }
 
-export function handleAppend(core: Core, from: NodeId, request: Append): void {
+export function handleAppend(core: Core, from: RaftNodeId, request: AppendEntries): void {
   if (!followLeader(core, from, request.term)) {
     if (request.term < core.term) {
-      if (core.rules.staleAppendResetsTimer) core.restartTimer();
+      if (core.rules.staleAppendResetsTimer) core.resetElectionTimer();
       // Rejecting tells the old leader about the new term, so that it steps down.
-      reject(core, from, request);
+      rejectAppend(core, from, request);
     }
     return;
   }
@@ -63,26 +63,32 @@ export function handleAppend(core: Core, from: NodeId, request: Append): void {
     entryCount: request.entries.length,
     lastIndex: log.lastIndex,
   });
-  if (matches) place(core, from, request, request.prevIndex, request.entries);
+  if (matches) acceptAppend(core, from, request, request.prevIndex, request.entries);
   else if (request.prevIndex < log.baseIndex) {
     // Compacted entries were committed, so they match. Only the entries after them matter.
     core.mark('compacted-prefix');
-    const known = log.baseIndex - request.prevIndex;
-    place(core, from, request, log.baseIndex, request.entries.slice(known));
-  } else reject(core, from, request);
+    const compactedCount = log.baseIndex - request.prevIndex;
+    acceptAppend(core, from, request, log.baseIndex, request.entries.slice(compactedCount));
+  } else rejectAppend(core, from, request);
 }
 
-function place(core: Core, from: NodeId, request: Append, prevIndex: number, received: readonly Entry[]): void {
+function acceptAppend(
+  core: Core,
+  from: RaftNodeId,
+  request: AppendEntries,
+  prevIndex: number,
+  received: readonly Entry[],
+): void {
   const { log, rules } = core;
   const lastNew = prevIndex + received.length;
   const entries = rules.placedEntries(received, log.lastIndex);
-  const cut = rules.truncateAt(firstConflict(core, entries), prevIndex, lastNew, log.lastIndex);
-  if (cut !== null && cut <= log.lastIndex) core.truncateFrom(cut);
-  let missing = 0;
-  while (missing < entries.length && (entries[missing] as Entry).index <= log.lastIndex) missing++;
-  if (missing < entries.length) core.append(missing === 0 ? entries : entries.slice(missing));
+  const truncateIndex = rules.truncateAt(findConflict(core, entries), prevIndex, lastNew, log.lastIndex);
+  if (truncateIndex !== null && truncateIndex <= log.lastIndex) core.truncateFrom(truncateIndex);
+  let firstNew = 0;
+  while (firstNew < entries.length && (entries[firstNew] as Entry).index <= log.lastIndex) firstNew++;
+  if (firstNew < entries.length) core.append(firstNew === 0 ? entries : entries.slice(firstNew));
   core.commit = Math.max(core.commit, rules.followerCommit(request.commit, lastNew, log.lastIndex));
-  core.promise(from, {
+  core.sendWhenDurable(from, {
     type: 'append-reply',
     term: core.term,
     round: request.round,
@@ -94,7 +100,7 @@ function place(core: Core, from: NodeId, request: Append, prevIndex: number, rec
 }
 
 /** Returns the index of the first entry whose term conflicts with this node's log, or null. */
-function firstConflict(core: Core, entries: readonly Entry[]): number | null {
+function findConflict(core: Core, entries: readonly Entry[]): number | null {
   for (const entry of entries) {
     if (entry.index > core.log.lastIndex) return null;
     if (core.log.termAt(entry.index) !== entry.term) return entry.index;
@@ -114,10 +120,10 @@ export function acknowledgedRound(core: Core, request: { readonly term: number; 
  * Rejects with a hint: the last entry up to prevIndex whose term is at most prevTerm. The hint is never below the
  * commit index.
  */
-function reject(core: Core, from: NodeId, request: Append): void {
+function rejectAppend(core: Core, from: RaftNodeId, request: AppendEntries): void {
   const { log } = core;
   const index = Math.max(log.lastIndexWithTermAtMost(request.prevIndex, request.prevTerm), core.commit);
-  core.tell(from, {
+  core.send(from, {
     type: 'append-reply',
     term: core.term,
     round: acknowledgedRound(core, request),
@@ -128,7 +134,7 @@ function reject(core: Core, from: NodeId, request: Append): void {
   });
 }
 
-export function handleAppendReply(core: Core, from: NodeId, reply: AppendReply): void {
+export function handleAppendReply(core: Core, from: RaftNodeId, reply: AppendEntriesReply): void {
   if (reply.term > core.term) {
     becomeFollower(core, reply.term, null);
     return;
@@ -138,13 +144,13 @@ export function handleAppendReply(core: Core, from: NodeId, reply: AppendReply):
     core.mark('stale-reply');
     return;
   }
-  heardFrom(core, from, reply.round);
-  if (reply.accepted) acknowledged(core, from, reply.index);
-  else rejected(core, from, reply);
+  recordContact(core, from, reply.round);
+  if (reply.accepted) handleAck(core, from, reply.index);
+  else handleRejection(core, from, reply);
 }
 
 /** Any reply in this term, even a rejection, shows that the sender still followed this leader as of that round. */
-export function heardFrom(core: Core, from: NodeId, round: number): void {
+export function recordContact(core: Core, from: RaftNodeId, round: number): void {
   const progress = core.progress.get(from);
   if (progress === undefined) return;
   if (!progress.active) {
@@ -157,26 +163,26 @@ export function heardFrom(core: Core, from: NodeId, round: number): void {
 }
 
 /** Records that a follower's log durably matches the leader's up to `acked`. */
-export function acknowledged(core: Core, from: NodeId, acked: number): void {
+export function handleAck(core: Core, from: RaftNodeId, acked: number): void {
   const progress = core.progress.get(from);
   if (progress === undefined) return;
   const { log, rules } = core;
   const index = rules.countedMatch(acked, log.termAt(acked), core.term, log.lastIndex);
-  const news = progress.acknowledged(index);
-  const agreed =
+  const hasAdvanced = progress.recordAck(index);
+  const canReplicate =
     (progress.state === 'probe' && index >= progress.match) ||
-    (progress.state === 'snapshot' && progress.match >= log.baseIndex && news);
-  if (agreed) progress.becomeReplicate();
-  if (!news && !agreed) return;
+    (progress.state === 'snapshot' && progress.match >= log.baseIndex && hasAdvanced);
+  if (canReplicate) progress.becomeReplicate();
+  if (!hasAdvanced && !canReplicate) return;
   if (progress.next <= log.lastIndex) core.flushNeeded = true;
-  if (!news) return;
+  if (!hasAdvanced) return;
   advanceCommit(core);
   if (core.role !== 'leader') return;
   handOverIfReady(core, from);
   if (core.catchUp !== null) advanceChange(core);
 }
 
-function rejected(core: Core, from: NodeId, reply: AppendReply): void {
+function handleRejection(core: Core, from: RaftNodeId, reply: AppendEntriesReply): void {
   const progress = core.progress.get(from);
   if (progress === undefined || progress.state === 'snapshot') return;
   const { log, rules } = core;

@@ -1,24 +1,24 @@
 /** Role transitions (the paper, figure 4), and the state that each one resets. */
 
 import type { Core } from './core.ts';
-import { Progress } from './progress.ts';
-import type { NodeId } from './types.ts';
+import { FollowerProgress } from './progress.ts';
+import type { RaftNodeId } from './types.ts';
 
 /** Becomes a follower in `term`, which must be at least the current term. `leader` is null if not yet known. */
-export function becomeFollower(core: Core, term: number, leader: NodeId | null): void {
-  const before = core.role;
+export function becomeFollower(core: Core, term: number, leader: RaftNodeId | null): void {
+  const previousRole = core.role;
   if (term > core.term) {
     core.term = term;
     core.vote = null;
     core.statusChanged = true;
   } else if (leader !== null) {
-    core.vote = core.rules.voteAfterYielding(core.vote, before);
+    core.vote = core.rules.voteAfterYielding(core.vote, previousRole);
   }
-  if (before === 'leader') endLeadership(core);
-  if (before !== 'follower') {
+  if (previousRole === 'leader') endLeadership(core);
+  if (previousRole !== 'follower') {
     core.role = 'follower';
     core.statusChanged = true;
-    core.restartTimer();
+    core.resetElectionTimer();
   }
   core.setLeader(leader);
 }
@@ -28,7 +28,7 @@ function endLeadership(core: Core): void {
   core.transferTo = null;
   core.handedOver = false;
   core.catchUp = null;
-  core.departed.clear();
+  core.removalNoticesLeft.clear();
   if (core.rules.sendsOnlyAsLeader) {
     core.progress.clear();
     core.heartbeatDue = false;
@@ -72,11 +72,11 @@ export function becomeLeader(core: Core): void {
   core.transferTo = null;
   core.handedOver = false;
   core.catchUp = null;
-  core.departed.clear();
+  core.removalNoticesLeft.clear();
   core.progress.clear();
   core.termStart = core.log.lastIndex + 1;
   if (core.membership.outgoing !== null) core.mark('joint-inherited');
-  adoptPeers(core, core.termStart);
+  syncProgressWithPeers(core, core.termStart);
   if (core.rules.beginsTermWithNoop) core.append([{ index: core.termStart, term: core.term, kind: 'noop' }]);
   core.flushNeeded = true;
 }
@@ -85,23 +85,23 @@ export function becomeLeader(core: Core): void {
  * Updates a leader's list of followers to match the membership. New followers are probed at `next`, the entry being
  * appended. They probably have all earlier entries, and if not, their reply shows what they have.
  */
-export function adoptPeers(core: Core, next: number): void {
+export function syncProgressWithPeers(core: Core, next: number): void {
   for (const node of core.progress.keys()) if (!core.peers.includes(node)) core.progress.delete(node);
-  for (const node of core.peers) if (!core.progress.has(node)) core.progress.set(node, new Progress(next));
+  for (const node of core.peers) if (!core.progress.has(node)) core.progress.set(node, new FollowerProgress(next));
 }
 
 /**
  * Follows the sender of an AppendEntries or InstallSnapshot. Returns false if `term` is stale, or if a planted bug
  * makes this node refuse to yield.
  */
-export function followLeader(core: Core, from: NodeId, term: number): boolean {
+export function followLeader(core: Core, from: RaftNodeId, term: number): boolean {
   if (term < core.term) {
     core.mark('stale-request');
     return false;
   }
   if (term === core.term && (core.role === 'leader' || !core.rules.yieldsToLeader(core.role))) return false;
   becomeFollower(core, term, from);
-  core.elapsed = 0;
-  core.sinceLeader = 0;
+  core.electionElapsed = 0;
+  core.ticksSinceLeader = 0;
   return true;
 }

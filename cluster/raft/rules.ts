@@ -7,10 +7,10 @@
  */
 
 import type { Entry, HardState, Membership } from './ready.ts';
-import type { NodeId, Role } from './types.ts';
+import type { RaftNodeId, RaftRole } from './types.ts';
 
 /** Inputs to a leader's commit decision. */
-export interface CommitQuestion {
+export interface CommitInputs {
   /** The highest index that a quorum has made durable. A joint configuration needs both majorities. */
   readonly quorumIndex: number;
   readonly commit: number;
@@ -37,7 +37,7 @@ export interface RaftRules {
    * A decision needs a majority of every set returned: one set, or the old and the new voters while joint (paper,
    * section 6).
    */
-  readonly votingSets: (membership: Membership) => readonly (readonly NodeId[])[];
+  readonly votingSets: (membership: Membership) => readonly (readonly RaftNodeId[])[];
 
   // ── what survives a crash ──
   /** Chooses the hard state to persist. */
@@ -47,9 +47,9 @@ export interface RaftRules {
 
   // ── elections ──
   /** The vote after yielding to a leader of the same term. Correct: unchanged, whatever the node's previous role. */
-  readonly voteAfterYielding: (vote: NodeId | null, role: Role) => NodeId | null;
+  readonly voteAfterYielding: (vote: RaftNodeId | null, role: RaftRole) => RaftNodeId | null;
   /** A candidate's vote after it wins. Correct: still its vote for itself. */
-  readonly voteAfterWinning: (self: NodeId) => NodeId | null;
+  readonly voteAfterWinning: (self: RaftNodeId) => RaftNodeId | null;
   /**
    * A candidate's log must be at least as up to date as the voter's: first the last term counts, then the length
    * (paper, 5.4.1).
@@ -57,15 +57,12 @@ export interface RaftRules {
   readonly logUpToDate: (lastTerm: number, lastIndex: number, ownLastTerm: number, ownLastIndex: number) => boolean;
   /** The last term of a fully compacted log. Correct: the snapshot's term. */
   readonly lastTermOfSnapshot: (term: number) => number;
-  /**
-   * Whether a vote request resets the election timer. `sounding` marks a PreVote. Correct: only a granted real vote
-   * does (paper, 5.2).
-   */
-  readonly voteRequestResetsTimer: (granted: boolean, sounding: boolean) => boolean;
+  /** Whether a vote request resets the election timer. Correct: only a granted real vote does (paper, 5.2). */
+  readonly voteRequestResetsTimer: (granted: boolean, isPreVote: boolean) => boolean;
   /** Whether an AppendEntries of an earlier term resets the election timer. */
   readonly staleAppendResetsTimer: boolean;
   /** Turns a random 32-bit number into an election timeout between electionTicks and 2 * electionTicks - 1. */
-  readonly electionTimeout: (electionTicks: number, drawn: number) => number;
+  readonly electionTimeout: (electionTicks: number, random: number) => number;
   /** A node asks whether it could win before it raises its term (dissertation, section 9.6). */
   readonly preVote: boolean;
   /** A leader that has not heard from a quorum for an election timeout steps down (dissertation, section 6.2). */
@@ -76,7 +73,7 @@ export interface RaftRules {
    */
   readonly ignoresVotesNearLeader: boolean;
   /** Whether a node in this role becomes follower on hearing from a leader of its own term. */
-  readonly yieldsToLeader: (role: Role) => boolean;
+  readonly yieldsToLeader: (role: RaftRole) => boolean;
   /** Whether a learner campaigns while its membership is uncommitted. Correct: only if it was a voter before. */
   readonly campaignsDuringChange: (wasVoter: boolean) => boolean;
 
@@ -110,7 +107,7 @@ export interface RaftRules {
   /**
    * A leader's new commit index: only an entry of its own term commits by counting (paper, section 5.4.2 and figure 8).
    */
-  readonly leaderCommit: (question: CommitQuestion) => number;
+  readonly leaderCommit: (inputs: CommitInputs) => number;
   /** The match index that an acknowledgement establishes. Correct: the index that the follower reported. */
   readonly countedMatch: (acked: number, ackedTerm: number | null, currentTerm: number, leaderLast: number) => number;
   /** A rejection of an entry that the follower is known to hold is stale and is ignored. */
@@ -160,7 +157,7 @@ export interface RaftRules {
   /** Changes wait until an entry of the leader's own term has committed (Ongaro's correction of 2015). */
   readonly changesAwaitOwnTerm: boolean;
   /** Any change to the set of voters needs joint consensus. */
-  readonly needsJoint: (from: readonly NodeId[], to: readonly NodeId[]) => boolean;
+  readonly needsJoint: (from: readonly RaftNodeId[], to: readonly RaftNodeId[]) => boolean;
   /** Whether a leader leaves a committed joint membership. Correct: always, even if an earlier leader committed it. */
   readonly leavesJoint: (hasJustCommitted: boolean) => boolean;
   /** Removed nodes are notified. */
@@ -180,9 +177,9 @@ export const CORRECT_RULES: RaftRules = {
   logUpToDate: (lastTerm, lastIndex, ownLastTerm, ownLastIndex) =>
     lastTerm > ownLastTerm || (lastTerm === ownLastTerm && lastIndex >= ownLastIndex),
   lastTermOfSnapshot: (term) => term,
-  voteRequestResetsTimer: (granted, sounding) => granted && !sounding,
+  voteRequestResetsTimer: (granted, isPreVote) => granted && !isPreVote,
   staleAppendResetsTimer: false,
-  electionTimeout: (electionTicks, drawn) => electionTicks + Math.floor((drawn * electionTicks) / 4294967296),
+  electionTimeout: (electionTicks, random) => electionTicks + Math.floor((random * electionTicks) / 2 ** 32),
   preVote: true,
   checkQuorum: true,
   ignoresVotesNearLeader: true,

@@ -1,38 +1,44 @@
 /** What a leader sends to one follower: entries, heartbeats, chunks of a snapshot. */
 
 import type { Core } from './core.ts';
-import type { Progress } from './progress.ts';
+import type { FollowerProgress } from './progress.ts';
 import type { Entry } from './ready.ts';
-import type { NodeId } from './types.ts';
+import type { RaftNodeId } from './types.ts';
 
 const NO_ENTRIES: readonly Entry[] = [];
 
 /** Heartbeats to wait for the reply to a snapshot chunk before resending it. */
-const CHUNK_PATIENCE = 3;
+const CHUNK_RESEND_HEARTBEATS = 3;
 
 /** Caches the last slice of entries sent, since followers usually need the same one. */
-export interface SharedRun {
+export interface EntrySliceCache {
   from: number;
   to: number;
   entries: readonly Entry[];
 }
 
-function entriesFrom(core: Core, from: number, shared: SharedRun): readonly Entry[] {
+function entriesFrom(core: Core, from: number, cache: EntrySliceCache): readonly Entry[] {
   const { appendEntriesMax, appendBytesMax } = core.options.limits;
-  if (shared.from === from && shared.entries.length > 0) return shared.entries;
-  shared.to = core.log.lastWithin(from, appendEntriesMax, appendBytesMax, core.rules.sendsOversizedEntry);
-  shared.from = from;
-  shared.entries = shared.to < from ? NO_ENTRIES : core.log.slice(from, shared.to);
-  return shared.entries;
+  if (cache.from === from && cache.entries.length > 0) return cache.entries;
+  cache.to = core.log.lastWithin(from, appendEntriesMax, appendBytesMax, core.rules.sendsOversizedEntry);
+  cache.from = from;
+  cache.entries = cache.to < from ? NO_ENTRIES : core.log.slice(from, cache.to);
+  return cache.entries;
 }
 
 /** Sends AppendEntries whose new entries follow `prevIndex`, which the log must still hold. */
-function sendAppend(core: Core, node: NodeId, progress: Progress, prevIndex: number, entries: readonly Entry[]): void {
+function sendAppend(
+  core: Core,
+  node: RaftNodeId,
+  progress: FollowerProgress,
+  prevIndex: number,
+  entries: readonly Entry[],
+): void {
   const prevTerm = core.log.termAt(prevIndex);
   if (prevTerm === null) throw new RangeError(`${core.id} has no entry ${prevIndex} to send after`);
-  progress.approached = true;
+  progress.hasSentAppend = true;
   progress.sentCommit = Math.max(progress.sentCommit, Math.min(core.commit, prevIndex + entries.length));
-  core.tell(node, {
+  core.send(node, {
     type: 'append',
     term: core.term,
     prevIndex,
@@ -44,7 +50,7 @@ function sendAppend(core: Core, node: NodeId, progress: Progress, prevIndex: num
 }
 
 /** Sends an empty AppendEntries, which serves as heartbeat, probe and commit index update. */
-export function sendHeartbeat(core: Core, node: NodeId, progress: Progress): void {
+export function sendHeartbeat(core: Core, node: RaftNodeId, progress: FollowerProgress): void {
   const prevIndex = Math.min(Math.max(progress.next - 1, core.log.baseIndex), core.log.lastIndex);
   sendAppend(core, node, progress, prevIndex, NO_ENTRIES);
 }
@@ -53,57 +59,69 @@ export function sendHeartbeat(core: Core, node: NodeId, progress: Progress): voi
  * Sends what the follower needs and its window allows. `heartbeat` forces a heartbeat. Returns true if it sent an
  * AppendEntries.
  */
-export function sendTo(core: Core, node: NodeId, progress: Progress, heartbeat: boolean, shared: SharedRun): boolean {
+export function sendTo(
+  core: Core,
+  node: RaftNodeId,
+  progress: FollowerProgress,
+  heartbeat: boolean,
+  cache: EntrySliceCache,
+): boolean {
   if (progress.state !== 'snapshot' && progress.next <= core.log.baseIndex) beginSnapshot(core, progress);
   let sent = false;
   if (progress.state === 'snapshot') sendChunk(core, node, progress);
   else if (progress.next <= core.log.baseIndex) sent = false;
-  else if (progress.state === 'replicate') sent = sendPipelined(core, node, progress, shared);
-  else sent = sendProbe(core, node, progress, heartbeat, shared);
+  else if (progress.state === 'replicate') sent = sendPipelined(core, node, progress, cache);
+  else sent = sendProbe(core, node, progress, heartbeat, cache);
   if (heartbeat && !sent) sendHeartbeat(core, node, progress);
   return heartbeat || sent;
 }
 
-function sendPipelined(core: Core, node: NodeId, progress: Progress, shared: SharedRun): boolean {
+function sendPipelined(core: Core, node: RaftNodeId, progress: FollowerProgress, cache: EntrySliceCache): boolean {
   let sent = false;
   while (progress.next <= core.log.lastIndex && progress.inflight < core.options.limits.inflightMax) {
-    const entries = entriesFrom(core, progress.next, shared);
+    const entries = entriesFrom(core, progress.next, cache);
     if (entries.length === 0) break;
     sendAppend(core, node, progress, progress.next - 1, entries);
-    progress.sent(progress.next + entries.length - 1);
+    progress.recordSent(progress.next + entries.length - 1);
     sent = true;
   }
   return sent;
 }
 
-function sendProbe(core: Core, node: NodeId, progress: Progress, heartbeat: boolean, shared: SharedRun): boolean {
+function sendProbe(
+  core: Core,
+  node: RaftNodeId,
+  progress: FollowerProgress,
+  heartbeat: boolean,
+  cache: EntrySliceCache,
+): boolean {
   if (progress.paused) return false;
   if (progress.next > core.log.lastIndex && !heartbeat) return false;
-  const worthwhile = progress.next <= core.log.lastIndex && (progress.active || !progress.approached);
+  const includesEntries = progress.next <= core.log.lastIndex && (progress.active || !progress.hasSentAppend);
   sendAppend(
     core,
     node,
     progress,
     progress.next - 1,
-    worthwhile ? entriesFrom(core, progress.next, shared) : NO_ENTRIES,
+    includesEntries ? entriesFrom(core, progress.next, cache) : NO_ENTRIES,
   );
   progress.paused = true;
   return true;
 }
 
-function beginSnapshot(core: Core, progress: Progress): void {
-  if (core.held === null || core.held.index < core.log.baseIndex || !progress.active) return;
+function beginSnapshot(core: Core, progress: FollowerProgress): void {
+  if (core.heldSnapshot === null || core.heldSnapshot.index < core.log.baseIndex || !progress.active) return;
   core.mark('snapshot-sent');
-  progress.becomeSnapshot(core.held);
+  progress.becomeSnapshot(core.heldSnapshot);
 }
 
-function sendChunk(core: Core, node: NodeId, progress: Progress): void {
+function sendChunk(core: Core, node: RaftNodeId, progress: FollowerProgress): void {
   const { transfer } = progress;
   if (transfer === null || transfer.outstanding || !progress.active) return;
   const { snapshot, offset } = transfer;
   transfer.outstanding = true;
-  transfer.waited = 0;
-  core.tell(node, {
+  transfer.heartbeatsWaited = 0;
+  core.send(node, {
     type: 'snapshot',
     term: core.term,
     index: snapshot.index,
@@ -117,10 +135,10 @@ function sendChunk(core: Core, node: NodeId, progress: Progress): void {
 }
 
 /** Called when a heartbeat is due: allows overdue probes and chunks to be resent, since they may have been lost. */
-export function retryLost(core: Core, progress: Progress): void {
+export function allowResend(core: Core, progress: FollowerProgress): void {
   progress.paused = false;
   const { transfer } = progress;
-  if (transfer === null || !transfer.outstanding || ++transfer.waited < CHUNK_PATIENCE) return;
+  if (transfer === null || !transfer.outstanding || ++transfer.heartbeatsWaited < CHUNK_RESEND_HEARTBEATS) return;
   core.mark('snapshot-resumed');
   transfer.outstanding = false;
 }

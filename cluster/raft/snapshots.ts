@@ -4,52 +4,52 @@ import { advanceCommit } from './commit.ts';
 import type { Core } from './core.ts';
 import type { SnapshotChunk, SnapshotReply } from './messages.ts';
 import type { Snapshot, SnapshotMeta } from './ready.ts';
-import { acknowledged, acknowledgedRound, heardFrom } from './replication.ts';
+import { acknowledgedRound, handleAck, recordContact } from './replication.ts';
 import { becomeFollower, followLeader } from './roles.ts';
-import type { NodeId } from './types.ts';
+import type { RaftNodeId } from './types.ts';
 
 /** How many entries to keep after compaction, so that a slightly lagging follower does not need a whole snapshot. */
 const TRAILING_ENTRIES_MAX = 1024;
 
-export function handleSnapshotChunk(core: Core, from: NodeId, chunk: SnapshotChunk): void {
+export function handleSnapshotChunk(core: Core, from: RaftNodeId, chunk: SnapshotChunk): void {
   if (!followLeader(core, from, chunk.term)) {
-    if (chunk.term < core.term) core.tell(from, reply(core, chunk, 0, 0));
+    if (chunk.term < core.term) core.send(from, buildReply(core, chunk, 0, 0));
     return;
   }
   const { log, rules } = core;
   if (!rules.installsSnapshot(chunk.index, core.commit)) {
     core.mark('snapshot-refused');
-    core.promise(from, reply(core, chunk, chunk.total, core.commit));
+    core.sendWhenDurable(from, buildReply(core, chunk, chunk.total, core.commit));
     return;
   }
   if (rules.logHoldsSnapshot(chunk.index, chunk.indexTerm, log.termAt(chunk.index), log.lastIndex)) {
     core.mark('snapshot-already-held');
     core.incoming = null;
     core.commit = Math.max(core.commit, chunk.index);
-    core.promise(from, reply(core, chunk, chunk.total, chunk.index));
+    core.sendWhenDurable(from, buildReply(core, chunk, chunk.total, chunk.index));
     return;
   }
-  const incoming = collect(core, from, chunk);
+  const incoming = collectChunk(core, from, chunk);
   if (incoming.text.length < chunk.total) {
-    core.tell(from, reply(core, chunk, incoming.text.length, 0));
+    core.send(from, buildReply(core, chunk, incoming.text.length, 0));
     return;
   }
   core.incoming = null;
-  install(core, { ...incoming.meta, data: incoming.text });
+  installSnapshot(core, { ...incoming.meta, data: incoming.text });
   const match = rules.acknowledgedByInstall(chunk.index, log.lastIndex);
-  core.promise(from, reply(core, chunk, chunk.total, match));
+  core.sendWhenDurable(from, buildReply(core, chunk, chunk.total, match));
 }
 
 /** Appends the chunk if it is the next one expected; otherwise the reply tells the leader where to resume. */
-function collect(core: Core, from: NodeId, chunk: SnapshotChunk): NonNullable<Core['incoming']> {
+function collectChunk(core: Core, from: RaftNodeId, chunk: SnapshotChunk): NonNullable<Core['incoming']> {
   let incoming = core.incoming;
-  const continues =
+  const isSameSnapshot =
     incoming !== null &&
     incoming.from === from &&
     incoming.term === chunk.term &&
     incoming.meta.index === chunk.index &&
     incoming.total === chunk.total;
-  if (incoming === null || !continues) {
+  if (incoming === null || !isSameSnapshot) {
     const meta: SnapshotMeta = { index: chunk.index, term: chunk.indexTerm, membership: chunk.membership };
     incoming = { from, term: chunk.term, meta, total: chunk.total, text: '' };
     core.incoming = incoming;
@@ -59,19 +59,19 @@ function collect(core: Core, from: NodeId, chunk: SnapshotChunk): NonNullable<Co
 }
 
 /** Frees a partly received snapshot once the node has caught up by other means, such as a new leader's entries. */
-export function dropOvertakenChunks(core: Core): void {
+export function dropObsoleteChunks(core: Core): void {
   const { incoming, rules } = core;
   if (incoming !== null && !rules.installsSnapshot(incoming.meta.index, core.commit)) core.incoming = null;
 }
 
-function reply(core: Core, chunk: SnapshotChunk, next: number, match: number): SnapshotReply {
+function buildReply(core: Core, chunk: SnapshotChunk, next: number, match: number): SnapshotReply {
   const { index, offset } = chunk;
   const round = acknowledgedRound(core, chunk);
   return { type: 'snapshot-reply', term: core.term, index, offset, next, match, round };
 }
 
 /** Replaces log and state by a snapshot. The machine learns of it through the next batch. */
-function install(core: Core, snapshot: Snapshot): void {
+function installSnapshot(core: Core, snapshot: Snapshot): void {
   const { log, rules } = core;
   core.mark('snapshot-installed');
   if (log.lastIndex > core.commit) core.mark('snapshot-over-conflict');
@@ -83,19 +83,19 @@ function install(core: Core, snapshot: Snapshot): void {
   core.append(kept);
 }
 
-export function handleSnapshotReply(core: Core, from: NodeId, answer: SnapshotReply): void {
-  if (answer.term > core.term) {
-    becomeFollower(core, answer.term, null);
+export function handleSnapshotReply(core: Core, from: RaftNodeId, reply: SnapshotReply): void {
+  if (reply.term > core.term) {
+    becomeFollower(core, reply.term, null);
     return;
   }
-  const progress = core.role === 'leader' && answer.term === core.term ? core.progress.get(from) : undefined;
+  const progress = core.role === 'leader' && reply.term === core.term ? core.progress.get(from) : undefined;
   if (progress === undefined) {
     core.mark('stale-reply');
     return;
   }
-  heardFrom(core, from, answer.round);
-  if (answer.match > 0) {
-    acknowledged(core, from, answer.match);
+  recordContact(core, from, reply.round);
+  if (reply.match > 0) {
+    handleAck(core, from, reply.match);
     // The snapshot is installed, but the log has since been compacted past it: probe again from there.
     const done = progress.transfer !== null && progress.transfer.snapshot.index <= progress.match;
     if (done) progress.becomeProbe(progress.match + 1);
@@ -107,21 +107,21 @@ export function handleSnapshotReply(core: Core, from: NodeId, answer: SnapshotRe
   if (
     transfer === null ||
     !transfer.outstanding ||
-    transfer.snapshot.index !== answer.index ||
-    transfer.offset !== answer.offset
+    transfer.snapshot.index !== reply.index ||
+    transfer.offset !== reply.offset
   ) {
     core.mark('stale-reply');
     return;
   }
-  transfer.offset = Math.max(0, Math.min(answer.next, transfer.snapshot.data.length));
+  transfer.offset = Math.max(0, Math.min(reply.next, transfer.snapshot.data.length));
   transfer.outstanding = false;
   core.flushNeeded = true;
 }
 
 /** Keeps this node's durable snapshot, so that it can be sent to lagging followers. */
 export function provideSnapshot(core: Core, snapshot: Snapshot): void {
-  const heldIndex = core.held?.index ?? core.snapshotMeta.index - 1;
-  if (core.rules.acceptsLocalSnapshot(snapshot.index, heldIndex)) core.held = snapshot;
+  const heldIndex = core.heldSnapshot?.index ?? core.snapshotMeta.index - 1;
+  if (core.rules.acceptsLocalSnapshot(snapshot.index, heldIndex)) core.heldSnapshot = snapshot;
 }
 
 /** Drops the entries that a snapshot covers, except the last few, which a lagging follower may still need. */
@@ -137,5 +137,5 @@ export function compact(core: Core, meta: SnapshotMeta): void {
   const from = log.firstWithin(meta.index, TRAILING_ENTRIES_MAX, core.options.snapshotChunkBytes);
   if (from - 1 <= log.baseIndex || from - 1 > log.lastIndex) return;
   log.dropThrough(from - 1);
-  core.configurations.compactedThrough(from - 1);
+  core.configurations.compactThrough(from - 1);
 }

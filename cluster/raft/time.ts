@@ -3,21 +3,21 @@
  * one call. The caller therefore needs no timer per tick.
  */
 
-import { tellDeparted, tickChange, ticksUntilChangeDue } from './change.ts';
+import { notifyRemovedNodes, tickChange, ticksUntilChangeDue } from './change.ts';
 import type { Core } from './core.ts';
 import { checkQuorum, tickElection } from './election.ts';
-import { tickReads } from './reading.ts';
-import { dropOvertakenChunks } from './snapshots.ts';
+import { tickReads } from './read-index.ts';
+import { dropObsoleteChunks } from './snapshots.ts';
 import { tickTransfer } from './transfer.ts';
 
 /** `count` ticks of the node's own clock have passed. */
-export function passTicks(core: Core, count: number): void {
+export function advanceTicks(core: Core, count: number): void {
   core.now += count;
-  core.elapsed += count;
-  core.sinceLeader += count;
-  appendHeldBack(core);
-  dropOvertakenChunks(core);
-  if (core.role === 'leader') passLeaderTicks(core, count);
+  core.electionElapsed += count;
+  core.ticksSinceLeader += count;
+  appendDelayedProposals(core);
+  dropObsoleteChunks(core);
+  if (core.role === 'leader') tickLeader(core, count);
   else {
     tickElection(core);
     if (core.forwarded.size > 0) tickReads(core, count);
@@ -26,7 +26,7 @@ export function passTicks(core: Core, count: number): void {
 
 /**
  * Ticks until the next timeout (at least 1), unless another event comes first. Earlier ticks can be batched: for every
- * `a` below this value, `passTicks(a)` followed by `passTicks(b)` equals `passTicks(a + b)`.
+ * `a` below this value, `advanceTicks(a)` followed by `advanceTicks(b)` equals `advanceTicks(a + b)`.
  */
 export function ticksUntilDue(core: Core): number {
   const { heartbeatTicks, electionTicks } = core.options;
@@ -36,12 +36,15 @@ export function ticksUntilDue(core: Core): number {
     if (core.transferTo !== null) due = Math.min(due, electionTicks - core.transferElapsed);
     if (core.catchUp !== null) due = Math.min(due, ticksUntilChangeDue(core, core.catchUp));
   } else {
-    due = Math.min(core.timeout - core.elapsed, core.forwarded.ticksUntilDue(heartbeatTicks, 2 * electionTicks));
+    due = Math.min(
+      core.electionTimeout - core.electionElapsed,
+      core.forwarded.ticksUntilDue(heartbeatTicks, 2 * electionTicks),
+    );
   }
-  return core.heldBack.length > 0 ? 1 : Math.max(1, due);
+  return core.delayedProposals.length > 0 ? 1 : Math.max(1, due);
 }
 
-function passLeaderTicks(core: Core, count: number): void {
+function tickLeader(core: Core, count: number): void {
   core.heartbeatElapsed += count;
   if (core.heartbeatElapsed >= core.options.heartbeatTicks) {
     core.heartbeatElapsed = 0;
@@ -53,15 +56,15 @@ function passLeaderTicks(core: Core, count: number): void {
   core.quorumElapsed += count;
   if (core.quorumElapsed < core.options.electionTicks) return;
   core.quorumElapsed = 0;
-  tellDeparted(core);
+  notifyRemovedNodes(core);
   checkQuorum(core);
 }
 
 /** Only a planted bug delays proposals; the term may have changed since. */
-function appendHeldBack(core: Core): void {
-  if (core.heldBack.length === 0) return;
-  for (const { term, data } of core.heldBack)
+function appendDelayedProposals(core: Core): void {
+  if (core.delayedProposals.length === 0) return;
+  for (const { term, data } of core.delayedProposals)
     core.append([{ index: core.log.lastIndex + 1, term, kind: 'command', data }]);
-  core.heldBack = [];
+  core.delayedProposals = [];
   core.flushNeeded = true;
 }

@@ -6,10 +6,10 @@
 import type { Core } from './core.ts';
 import { campaign } from './election.ts';
 import type { TimeoutNow } from './messages.ts';
-import type { Proposed } from './ready.ts';
-import type { NodeId } from './types.ts';
+import type { ProposalResult } from './ready.ts';
+import type { RaftNodeId } from './types.ts';
 
-export function transferLeadership(core: Core, to: NodeId): Proposed {
+export function transferLeadership(core: Core, to: RaftNodeId): ProposalResult {
   if (core.role !== 'leader') return { accepted: false, refusal: 'not-leader', leader: core.leader };
   if (core.transferTo !== null && core.transferTo !== to)
     return { accepted: false, refusal: 'transferring', leader: core.id };
@@ -24,7 +24,7 @@ export function transferLeadership(core: Core, to: NodeId): Proposed {
 }
 
 /** Tells the target to take over once it has the whole log. */
-export function handOverIfReady(core: Core, node: NodeId): void {
+export function handOverIfReady(core: Core, node: RaftNodeId): void {
   if (core.transferTo !== node || core.progress.get(node)?.match !== core.log.lastIndex) return;
   handOver(core, node);
 }
@@ -32,9 +32,9 @@ export function handOverIfReady(core: Core, node: NodeId): void {
 /**
  * Sends TimeoutNow. The target may now be elected at any time even though this leader is alive, so the lease is void.
  */
-export function handOver(core: Core, node: NodeId): void {
+export function handOver(core: Core, node: RaftNodeId): void {
   core.handedOver = true;
-  core.tell(node, { type: 'timeout-now', term: core.term });
+  core.send(node, { type: 'timeout-now', term: core.term });
 }
 
 /** Gives up after an election timeout: the target is dead, or too far behind. */
@@ -46,12 +46,12 @@ export function tickTransfer(core: Core, count: number): void {
   core.transferTo = null;
 }
 
-export function handleTimeoutNow(core: Core, from: NodeId, message: TimeoutNow): void {
+export function handleTimeoutNow(core: Core, from: RaftNodeId, message: TimeoutNow): void {
   if (message.term !== core.term || core.leader !== from || core.role === 'leader' || !core.isVoter) {
     core.mark('stale-request');
     return;
   }
   core.mark('transfer-done');
-  core.restartTimer();
+  core.resetElectionTimer();
   campaign(core, true);
 }

@@ -1,11 +1,11 @@
 /**
- * Decides when waiting commands and reads go to the core as one batch. A batch costs a sync on every node and a message
- * to and from every follower, whatever its size, so throughput depends on few, large batches.
+ * Decides when waiting commands and reads go to the Raft core as one batch. A batch costs a sync on every node and a
+ * message to and from every follower, whatever its size, so throughput depends on few, large batches.
  *
  * Only new work waits. Votes, acknowledgements and answers leave with the event that caused them.
  */
 
-import type { Host } from './host.ts';
+import type { ReplicaHost } from './host.ts';
 
 export interface LeaderLoad {
   /** Commands that wait for the next batch. */
@@ -16,17 +16,17 @@ export interface LeaderLoad {
 }
 
 export class BatchTimer {
-  readonly #host: Pick<Host, 'after'>;
+  readonly #host: Pick<ReplicaHost, 'after'>;
   readonly #waitMaxNs: number;
-  readonly #begin: () => void;
+  readonly #beginBatch: () => void;
   /** Timers can't be cancelled, so those of earlier batches are ignored. */
   #batch = 0;
   #shortestWaitNs = Number.POSITIVE_INFINITY;
 
-  constructor(host: Pick<Host, 'after'>, waitMaxNs: number, begin: () => void) {
+  constructor(host: Pick<ReplicaHost, 'after'>, waitMaxNs: number, beginBatch: () => void) {
     this.#host = host;
     this.#waitMaxNs = waitMaxNs;
-    this.#begin = begin;
+    this.#beginBatch = beginBatch;
   }
 
   /** Call after each event while work waits. `load` is null unless this node leads. */
@@ -40,7 +40,7 @@ export class BatchTimer {
       if (batch !== this.#batch) return;
       this.#batch++;
       this.#shortestWaitNs = Number.POSITIVE_INFINITY;
-      this.#begin();
+      this.#beginBatch();
     });
   }
 

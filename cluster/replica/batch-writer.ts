@@ -4,7 +4,7 @@
  */
 
 import type { Entry } from '../raft/ready.ts';
-import { entryRecord, HEADER_BYTES, writeHeader } from './log-format.ts';
+import { formatEntryRecord, HEADER_BYTES, writeHeader } from './log-format.ts';
 
 const BUFFER_BYTES = 1 << 16;
 /** The buffer is released if a large batch has grown it beyond this size. */
@@ -22,18 +22,19 @@ export function beginBatch(): void {
 
 /** Adds records in their text form. */
 export function addRecords(records: string): void {
-  if (!addAscii(records)) {
-    room(records.length * 3);
+  if (!tryAddAscii(records)) {
+    // One UTF-16 code unit takes at most three bytes of UTF-8.
+    ensureCapacity(records.length * 3);
     end += encoder.encodeInto(records, buffer.subarray(end)).written;
   }
 }
 
 /** Adds an entry's record. */
 export function addEntry(entry: Entry): void {
-  const slot = entry.index & (KEPT_ENTRIES - 1);
-  if (keptEntries[slot] === entry) {
-    const from = keptFrom[slot] as number;
-    const to = keptTo[slot] as number;
+  const slot = entry.index & (CACHE_SLOTS - 1);
+  if (cachedEntries[slot] === entry) {
+    const from = cachedFrom[slot] as number;
+    const to = cachedTo[slot] as number;
     // Still cached unless the ring has wrapped past it.
     if (ringWritten - from <= RING_BYTES) {
       copyFromRing(from & (RING_BYTES - 1), to - from);
@@ -41,8 +42,8 @@ export function addEntry(entry: Entry): void {
     }
   }
   const start = end;
-  addRecords(entryRecord(entry));
-  keep(slot, entry, start);
+  addRecords(formatEntryRecord(entry));
+  cacheEntry(slot, entry, start);
 }
 
 /** Frames the added records as batch `number`. The bytes are valid until the next `beginBatch`. */
@@ -52,10 +53,10 @@ export function finishBatch(number: number): Uint8Array {
 }
 
 /** Fast path for short ASCII text, which covers most records: faster than TextEncoder. */
-function addAscii(text: string): boolean {
+function tryAddAscii(text: string): boolean {
   const { length } = text;
   if (length > 1024) return false;
-  room(length);
+  ensureCapacity(length);
   const bytes = buffer;
   let at = end;
   for (let i = 0; i < length; i++) {
@@ -67,43 +68,43 @@ function addAscii(text: string): boolean {
   return true;
 }
 
-function room(bytes: number): void {
+function ensureCapacity(bytes: number): void {
   if (end + bytes <= buffer.length) return;
   const larger = new Uint8Array((end + bytes) * 2);
   larger.set(buffer.subarray(0, end));
   buffer = larger;
 }
 
-// ── Recent entries are cached in a ring buffer. Entries are immutable, so a lookup by index only has to compare
-// identity. ──
+// Recent entries are cached in a ring buffer. Entries are immutable, so a lookup by index only has to compare identity.
 
-const KEPT_ENTRIES = 256;
+const CACHE_SLOTS = 256;
 const RING_BYTES = 1 << 17;
 /** Larger entries are not worth caching. */
-const KEPT_BYTES_MAX = 512;
+const CACHED_ENTRY_BYTES_MAX = 512;
 
 const ring = new Uint8Array(RING_BYTES);
 /** Total bytes written to the ring. No entry wraps around its end. */
 let ringWritten = 0;
-const keptEntries: (Entry | undefined)[] = new Array(KEPT_ENTRIES).fill(undefined);
-const keptFrom = new Float64Array(KEPT_ENTRIES);
-const keptTo = new Float64Array(KEPT_ENTRIES);
+const cachedEntries: (Entry | undefined)[] = new Array(CACHE_SLOTS).fill(undefined);
+/** For each slot, where its entry's bytes begin and end, as values of `ringWritten`. */
+const cachedFrom = new Float64Array(CACHE_SLOTS);
+const cachedTo = new Float64Array(CACHE_SLOTS);
 
-function keep(slot: number, entry: Entry, start: number): void {
+function cacheEntry(slot: number, entry: Entry, start: number): void {
   const length = end - start;
-  if (length > KEPT_BYTES_MAX) return;
-  const left = RING_BYTES - (ringWritten % RING_BYTES);
-  if (left < length) ringWritten += left;
+  if (length > CACHED_ENTRY_BYTES_MAX) return;
+  const bytesUntilWrap = RING_BYTES - (ringWritten % RING_BYTES);
+  if (bytesUntilWrap < length) ringWritten += bytesUntilWrap;
   const at = ringWritten % RING_BYTES;
   for (let i = 0; i < length; i++) ring[at + i] = buffer[start + i] as number;
-  keptEntries[slot] = entry;
-  keptFrom[slot] = ringWritten;
+  cachedEntries[slot] = entry;
+  cachedFrom[slot] = ringWritten;
   ringWritten += length;
-  keptTo[slot] = ringWritten;
+  cachedTo[slot] = ringWritten;
 }
 
 function copyFromRing(from: number, length: number): void {
-  room(length);
+  ensureCapacity(length);
   const bytes = buffer;
   for (let i = 0; i < length; i++) bytes[end + i] = ring[from + i] as number;
   end += length;

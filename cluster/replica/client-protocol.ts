@@ -1,7 +1,7 @@
 /** The JSON wire format of client requests and responses. Errors are data, each definite or indefinite. */
 
 import type { KvCommand, KvResult } from '../kv/command.ts';
-import type { NodeId, ReplicaStatus } from '../raft/types.ts';
+import type { RaftNodeId, ReplicaStatus } from '../raft/types.ts';
 
 export type ClientRequest =
   /**
@@ -26,8 +26,12 @@ export type ClientRequest =
   | { readonly kind: 'admin'; readonly id: number; readonly request: AdminRequest };
 
 export type AdminRequest =
-  | { readonly admin: 'change-members'; readonly voters: readonly NodeId[]; readonly learners: readonly NodeId[] }
-  | { readonly admin: 'transfer-leadership'; readonly to: NodeId }
+  | {
+      readonly admin: 'change-members';
+      readonly voters: readonly RaftNodeId[];
+      readonly learners: readonly RaftNodeId[];
+    }
+  | { readonly admin: 'transfer-leadership'; readonly to: RaftNodeId }
   | { readonly admin: 'compact' };
 
 /**
@@ -56,5 +60,5 @@ export type ClientResponse =
       readonly definite: boolean;
       readonly message: string;
       /** The leader, as far as this node knows. */
-      readonly leader: NodeId | null;
+      readonly leader: RaftNodeId | null;
     };

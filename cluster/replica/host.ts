@@ -1,6 +1,9 @@
-/** The types of a hosted node, filled in for our replica. */
+/**
+ * A replica reaches its clock, disk, peers and clients only through a Host, which the simulator and real node processes
+ * both implement. This file applies that generic interface to the built-in cluster's settings and messages.
+ */
 
-import type { Host as AnyHost } from '../../world/host.ts';
+import type { Host } from '../../world/host.ts';
 import type { ReplicaStatus } from '../raft/types.ts';
 import type { ClientRequest, ClientResponse } from './client-protocol.ts';
 import type { ReplicaOptions } from './options.ts';
@@ -12,4 +15,4 @@ export interface RaftProtocol {
   readonly status: ReplicaStatus;
 }
 
-export type Host = AnyHost<RaftProtocol>;
+export type ReplicaHost = Host<RaftProtocol>;

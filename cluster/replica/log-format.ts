@@ -2,8 +2,7 @@
  * The write-ahead log's on-disk format. A segment (a file `log-NNNNNNNN`) is a sequence of batches. A batch is what one
  * sync made durable: a header line, then records, one JSON text per line, each prefixed by a letter.
  *
- *     length of the records in bytes, number of the batch, CRC-32C of the records, CRC-32C of the header so far: 4 x 8
- *     hex digits
+ *     4 x 8 hex digits: bytes of the records, number of the batch, CRC-32C of the records and of the header so far
  *     S{"format":…,"node":…,"segment":…,"base":{"index":…,"term":…,"membership":…}}    begins each segment
  *     H{"term":…,"vote":…,"commit":…}                                                 hard state
  *     E{"index":…,"term":…,"kind":…,…}       an entry: it replaces the one at its index and all after it
@@ -15,18 +14,18 @@
  */
 
 import type { Entry, HardState, SnapshotMeta } from '../raft/ready.ts';
-import type { NodeId } from '../raft/types.ts';
+import type { RaftNodeId } from '../raft/types.ts';
 import { crc32c } from './crc32c.ts';
 
 export const LOG_FORMAT = 'ordeal-log-1';
 export const HEADER_BYTES = 33;
-/** A disk writes sector by sector; a crash keeps a prefix of each unsynced sector (host.ts, Disk). */
+/** A disk writes sector by sector; a crash keeps a prefix of each unsynced sector (Disk in world/host.ts). */
 export const SECTOR_BYTES = 512;
 
 /** The first record of a segment. */
 export interface SegmentStart {
   readonly format: typeof LOG_FORMAT;
-  readonly node: NodeId;
+  readonly node: RaftNodeId;
   readonly segment: number;
   /** The snapshot that this segment's entries follow; index 0 and term 0 before the first compaction. */
   readonly base: SnapshotMeta;
@@ -41,15 +40,15 @@ export function segmentNumber(name: string): number | null {
   return /^log-\d{8,}$/.test(name) ? Number(name.slice(4)) : null;
 }
 
-export function startRecord(start: SegmentStart): string {
+export function formatStartRecord(start: SegmentStart): string {
   return `S${JSON.stringify(start)}\n`;
 }
 
-export function hardStateRecord(state: HardState): string {
+export function formatHardStateRecord(state: HardState): string {
   return `H{"term":${state.term},"vote":${JSON.stringify(state.vote)},"commit":${state.commit}}\n`;
 }
 
-export function entryRecord(entry: Entry): string {
+export function formatEntryRecord(entry: Entry): string {
   const head = `E{"index":${entry.index},"term":${entry.term},"kind":"${entry.kind}"`;
   switch (entry.kind) {
     case 'noop':
@@ -130,8 +129,7 @@ export type BatchJudgement =
  * last one of a file can be torn, and a torn one has visible gaps: the file ends too early, or a sector ends in zeros,
  * a byte that no batch contains. All else is corruption:
  *   - a header without a zero byte whose checksum fails: no prefix of sectors looks like that, and no single flipped
- *     bit makes
- *     a hex digit zero;
+ *     bit makes a hex digit zero;
  *   - records whose checksum fails, with more bytes after them: the next append came after their sync;
  *   - records whose checksum fails although every sector of them was kept to its end;
  *   - any damage that is followed by a valid batch.

@@ -5,7 +5,7 @@
 
 import type { Disk } from '../../world/host.ts';
 import type { Entry, HardState, Snapshot, SnapshotMeta } from '../raft/ready.ts';
-import type { NodeId } from '../raft/types.ts';
+import type { RaftNodeId } from '../raft/types.ts';
 import {
   type BatchJudgement,
   judgeBatch,
@@ -50,7 +50,7 @@ export interface RecoveredLog {
    * The segment differs from the recovered base, entries and snapshot, so a new one must be started before any append.
    */
   readonly needsNewSegment: boolean;
-  /** Anomalies found during recovery, for the node's log and for coverage. */
+  /** Traces of a crash that recovery found, such as a torn tail, for the node's log and for coverage. */
   readonly findings: readonly ReplicaMark[];
 }
 
@@ -60,7 +60,7 @@ export type Recovery =
   | { readonly kind: 'unusable'; readonly code: 'corrupt' | 'unsupported'; readonly reason: string };
 
 /** Reads a node's disk and truncates torn writes. May be called only while a replica is being constructed. */
-export function recover(disk: Disk, node: NodeId, rules: ReplicaRules): Recovery {
+export function recoverLog(disk: Disk, node: RaftNodeId, rules: ReplicaRules): Recovery {
   const segments = disk
     .list()
     .map(segmentNumber)
@@ -68,16 +68,16 @@ export function recover(disk: Disk, node: NodeId, rules: ReplicaRules): Recovery
     .sort((a, b) => b - a);
   const findings: ReplicaMark[] = [];
   const dropped: number[] = [];
-  let newerBegun = false;
+  let hasNewerSegment = false;
   for (const segment of segments) {
-    const read = readSegment(disk, segment, newerBegun, rules);
+    const read = readSegment(disk, segment, hasNewerSegment, rules);
     if (read.kind === 'unusable') return read;
     if (read.kind === 'nothing') {
       // This segment was never synced, so the previous one still holds everything. Truncate it now, because a crash
       // could undo a removal.
       if (read.length > 0) {
         findings.push('torn-segment');
-        newerBegun = true;
+        hasNewerSegment = true;
       }
       disk.truncate(segmentName(segment), 0);
       dropped.push(segment);
@@ -95,7 +95,7 @@ export function recover(disk: Disk, node: NodeId, rules: ReplicaRules): Recovery
       segmentBytes: read.length,
       obsolete,
     };
-    return combine(disk, read, position, rules, [...findings, ...read.findings]);
+    return reconcileWithSnapshot(disk, read, position, rules, [...findings, ...read.findings]);
   }
   const position = { segment: 0, highestSegment: segments[0] ?? 0, nextBatch: 1, segmentBytes: 0, obsolete: dropped };
   if (disk.read(SNAPSHOT_FILE) === null || rules.onCorruptLog === 'shorten') return { kind: 'empty', position };
@@ -103,7 +103,7 @@ export function recover(disk: Disk, node: NodeId, rules: ReplicaRules): Recovery
 }
 
 /** Reconciles the log with the snapshot. */
-function combine(
+function reconcileWithSnapshot(
   disk: Disk,
   log: SegmentContent,
   position: LogPosition,
@@ -113,7 +113,7 @@ function combine(
   const bytes = disk.read(SNAPSHOT_FILE);
   const snapshot = bytes === null ? null : decodeSnapshot(bytes);
   if (snapshot !== null && 'reason' in snapshot) {
-    return { kind: 'unusable', code: 'corrupt', reason: corruptText(SNAPSHOT_FILE, 0, snapshot.reason) };
+    return { kind: 'unusable', code: 'corrupt', reason: describeCorruption(SNAPSHOT_FILE, 0, snapshot.reason) };
   }
   const base = rules.restoredBase(snapshot === null ? null : metaOf(snapshot), log.start.base);
   if (base === null) {
@@ -121,16 +121,16 @@ function combine(
     const reason = `the log continues a snapshot at index ${log.start.base.index}, but ${found}: committed entries are lost`;
     return { kind: 'unusable', code: 'corrupt', reason };
   }
-  const ahead = base.index > log.start.base.index;
+  const isSnapshotAhead = base.index > log.start.base.index;
   return {
     kind: 'recovered',
-    hardState: atLeastTerm(log.hardState, base.term),
+    hardState: raiseTermTo(log.hardState, base.term),
     base,
-    entries: ahead ? entriesBeyond(log.entries, base) : log.entries,
+    entries: isSnapshotAhead ? entriesBeyond(log.entries, base) : log.entries,
     snapshotData: snapshot?.data ?? null,
     position,
-    needsNewSegment: ahead || log.patched,
-    findings: ahead ? [...findings, 'snapshot-ahead-of-log'] : findings,
+    needsNewSegment: isSnapshotAhead || log.patched,
+    findings: isSnapshotAhead ? [...findings, 'snapshot-ahead-of-log'] : findings,
   };
 }
 
@@ -138,7 +138,7 @@ function combine(
  * A node with a snapshot from a later term has seen that term, but has not voted in it: votes are synced before they
  * are sent.
  */
-function atLeastTerm(state: HardState, term: number): HardState {
+function raiseTermTo(state: HardState, term: number): HardState {
   return state.term >= term ? state : { ...state, term, vote: null };
 }
 
@@ -188,22 +188,22 @@ function readSegment(disk: Disk, segment: number, synced: boolean, rules: Replic
   let expected: number | null = null;
   let patched = false;
   for (;;) {
-    const judged: BatchJudgement = judgeBatch(bytes, at, expected);
-    if (judged.kind === 'end') break;
-    if (judged.kind === 'batch') {
-      const problem = reader.take(judged.records);
-      if (problem !== null) return unusable(problem.code, corruptText(name, at, problem.reason));
-      at = judged.end;
-      expected = judged.number + 1;
+    const judgement: BatchJudgement = judgeBatch(bytes, at, expected);
+    if (judgement.kind === 'end') break;
+    if (judgement.kind === 'batch') {
+      const problem = reader.readBatch(judgement.records);
+      if (problem !== null) return createUnusable(problem.code, describeCorruption(name, at, problem.reason));
+      at = judgement.end;
+      expected = judgement.number + 1;
       continue;
     }
     const accepted = rules.acceptedFromBadTail(bytes.subarray(at));
-    if (accepted !== null) patched = reader.take(accepted) === null || patched;
-    else if ((judged.kind === 'corrupt' || synced) && rules.onCorruptLog === 'halt') {
-      return unusable('corrupt', corruptText(name, at, judged.reason));
+    if (accepted !== null) patched = reader.readBatch(accepted) === null || patched;
+    else if ((judgement.kind === 'corrupt' || synced) && rules.onCorruptLog === 'halt') {
+      return createUnusable('corrupt', describeCorruption(name, at, judgement.reason));
     }
     if (at > 0) disk.truncate(name, at);
-    findings.push(judged.kind === 'torn' ? 'torn-tail' : 'corrupt-tail');
+    findings.push(judgement.kind === 'torn' ? 'torn-tail' : 'corrupt-tail');
     break;
   }
   const { start } = reader;
@@ -220,12 +220,12 @@ function readSegment(disk: Disk, segment: number, synced: boolean, rules: Replic
   };
 }
 
-function unusable(code: 'corrupt' | 'unsupported', reason: string): SegmentRead {
+function createUnusable(code: 'corrupt' | 'unsupported', reason: string): SegmentRead {
   return { kind: 'unusable', code, reason };
 }
 
 /** The corruption message: file, offset, cause and remedy. */
-function corruptText(file: string, offset: number, reason: string): string {
+function describeCorruption(file: string, offset: number, reason: string): string {
   return (
     `${file} is damaged at offset ${offset}: ${reason}. Acknowledged data would be lost, so this node stops; ` +
     'remove it from the cluster and add a new one in its place'
@@ -239,14 +239,14 @@ export class SegmentReader {
   readonly entries: Entry[] = [];
 
   /** Takes the records of one batch; returns what is wrong with them, or null. */
-  take(records: string): { readonly code: 'corrupt' | 'unsupported'; readonly reason: string } | null {
+  readBatch(records: string): { readonly code: 'corrupt' | 'unsupported'; readonly reason: string } | null {
     for (let from = 0; from < records.length; ) {
       const lineEnd = records.indexOf('\n', from);
       const to = lineEnd < 0 ? records.length : lineEnd;
       const body: unknown = JSON.parse(records.slice(from + 1, to));
       const kind = records[from];
       if (kind === 'E') {
-        const problem = this.#entry(body as Entry);
+        const problem = this.#addEntry(body as Entry);
         if (problem !== null) return { code: 'corrupt', reason: problem };
       } else if (kind === 'H') this.hardState = body as HardState;
       else if (kind === 'S') {
@@ -262,13 +262,13 @@ export class SegmentReader {
     return null;
   }
 
-  #entry(entry: Entry): string | null {
+  #addEntry(entry: Entry): string | null {
     const first = (this.start?.base.index ?? 0) + 1;
-    const place = entry.index - first;
-    if (place < 0 || place > this.entries.length) {
+    const position = entry.index - first;
+    if (position < 0 || position > this.entries.length) {
       return `entry ${entry.index} does not continue a log that ends at ${first - 1 + this.entries.length}`;
     }
-    this.entries.length = place;
+    this.entries.length = position;
     this.entries.push(entry);
     return null;
   }

@@ -1,4 +1,9 @@
 /**
+ * Rare states that a replica may reach, in addition to those of the Raft core (cluster/raft/marks.ts). The replica
+ * reports each through Host.mark, and their counts show what the faults have exercised.
+ */
+
+/**
  * Interesting states of a replica, reported through Host.mark, in addition to those of the core
  * (cluster/raft/marks.ts).
  */

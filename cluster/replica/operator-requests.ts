@@ -3,35 +3,35 @@
  * acceptance. At most one of each kind is pending.
  */
 
-import { isDone, type WantedMembership } from '../raft/change.ts';
+import { isChangeComplete, type WantedMembership } from '../raft/change.ts';
 import type { Raft } from '../raft/raft.ts';
 import type { Membership } from '../raft/ready.ts';
-import type { NodeId, ReplicaStatus } from '../raft/types.ts';
-import type { Answers, Requester } from './answers.ts';
+import type { RaftNodeId, ReplicaStatus } from '../raft/types.ts';
+import type { Requester, Responder } from './responder.ts';
 
 interface MemberChange {
   readonly to: Requester;
-  readonly voters: readonly NodeId[];
-  readonly learners: readonly NodeId[];
+  readonly voters: readonly RaftNodeId[];
+  readonly learners: readonly RaftNodeId[];
   readonly term: number;
   ticks: number;
 }
 
 interface Transfer {
   readonly to: Requester;
-  readonly heir: NodeId;
+  readonly target: RaftNodeId;
   ticks: number;
 }
 
 export class OperatorRequests {
-  readonly #answers: Answers;
-  readonly #ticksMax: number;
+  readonly #responder: Responder;
+  readonly #timeoutTicks: number;
   #change: MemberChange | null = null;
   #transfer: Transfer | null = null;
 
-  constructor(answers: Answers, ticksMax: number) {
-    this.#answers = answers;
-    this.#ticksMax = ticksMax;
+  constructor(responder: Responder, timeoutTicks: number) {
+    this.#responder = responder;
+    this.#timeoutTicks = timeoutTicks;
   }
 
   /**
@@ -41,64 +41,74 @@ export class OperatorRequests {
    */
   changeMembers(to: Requester, raft: Raft, wanted: WantedMembership): void {
     if (this.#change !== null) {
-      this.#answers.refusal(to, 'change-in-progress');
+      this.#responder.sendRefusal(to, 'change-in-progress');
       return;
     }
     const proposed = raft.proposeMembership(wanted);
     if (proposed.accepted) this.#change = { to, ...wanted, term: proposed.term, ticks: 0 };
-    else this.#answers.refusal(to, proposed.refusal);
+    else this.#responder.sendRefusal(to, proposed.refusal);
   }
 
-  transferLeadership(to: Requester, raft: Raft, heir: NodeId): void {
+  transferLeadership(to: Requester, raft: Raft, target: RaftNodeId): void {
     if (this.#transfer !== null) {
-      this.#answers.refusal(to, 'transferring');
+      this.#responder.sendRefusal(to, 'transferring');
       return;
     }
-    const proposed = raft.transferLeadership(heir);
-    if (!proposed.accepted) this.#answers.refusal(to, proposed.refusal);
-    else if (raft.status().leader === heir) this.#answers.result(to, heir);
-    else this.#transfer = { to, heir, ticks: 0 };
+    const proposed = raft.transferLeadership(target);
+    if (!proposed.accepted) this.#responder.sendRefusal(to, proposed.refusal);
+    else if (raft.status().leader === target) this.#responder.sendResult(to, target);
+    else this.#transfer = { to, target, ticks: 0 };
   }
 
   /** A membership entry was committed and applied. */
-  membershipApplied(membership: Membership): void {
+  onMembershipApplied(membership: Membership): void {
     const change = this.#change;
-    if (change === null || !isDone(membership, change)) return;
+    if (change === null || !isChangeComplete(membership, change)) return;
     this.#change = null;
-    this.#answers.result(change.to, { voters: [...change.voters], learners: [...change.learners] });
+    this.#responder.sendResult(change.to, { voters: [...change.voters], learners: [...change.learners] });
   }
 
-  statusChanged(status: ReplicaStatus): void {
+  onStatusChanged(status: ReplicaStatus): void {
     const change = this.#change;
     if (change !== null && (status.role !== 'leader' || status.term !== change.term)) {
       this.#change = null;
-      this.#answers.error(change.to, 'lost-leadership', false, 'the change may be half done: ask the new leader again');
+      this.#responder.sendError(
+        change.to,
+        'lost-leadership',
+        false,
+        'the change may be half done: ask the new leader again',
+      );
     }
     const transfer = this.#transfer;
     if (transfer === null || status.leader === null || status.leader === status.id) return;
     this.#transfer = null;
-    if (status.leader === transfer.heir) this.#answers.result(transfer.to, transfer.heir);
-    else this.#answers.error(transfer.to, 'unavailable', false, `${status.leader} was elected instead`);
+    if (status.leader === transfer.target) this.#responder.sendResult(transfer.to, transfer.target);
+    else this.#responder.sendError(transfer.to, 'unavailable', false, `${status.leader} was elected instead`);
   }
 
   /** Ticks until a pending request times out. */
   ticksUntilDue(): number {
     const none = Number.NEGATIVE_INFINITY;
-    return this.#ticksMax + 1 - Math.max(this.#change?.ticks ?? none, this.#transfer?.ticks ?? none);
+    return this.#timeoutTicks + 1 - Math.max(this.#change?.ticks ?? none, this.#transfer?.ticks ?? none);
   }
 
-  ticked(count: number): void {
+  tick(count: number): void {
     if (this.#change !== null) {
       this.#change.ticks += count;
-      if (this.#change.ticks > this.#ticksMax) {
-        this.#answers.error(this.#change.to, 'unavailable', false, 'the change is not done yet: ask again');
+      if (this.#change.ticks > this.#timeoutTicks) {
+        this.#responder.sendError(this.#change.to, 'unavailable', false, 'the change is not done yet: ask again');
         this.#change = null;
       }
     }
     if (this.#transfer !== null) {
       this.#transfer.ticks += count;
-      if (this.#transfer.ticks > this.#ticksMax) {
-        this.#answers.error(this.#transfer.to, 'unavailable', false, `${this.#transfer.heir} did not take over`);
+      if (this.#transfer.ticks > this.#timeoutTicks) {
+        this.#responder.sendError(
+          this.#transfer.to,
+          'unavailable',
+          false,
+          `${this.#transfer.target} did not take over`,
+        );
         this.#transfer = null;
       }
     }

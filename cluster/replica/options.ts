@@ -1,15 +1,15 @@
 /** A replica's startup options. Plain data: it travels to a child process as JSON. */
 
 import type { RaftLimits } from '../raft/options.ts';
-import type { NodeId } from '../raft/types.ts';
+import type { RaftNodeId } from '../raft/types.ts';
 
 export interface ReplicaOptions {
-  readonly id: NodeId;
+  readonly id: RaftNodeId;
   /**
    * Initial voters, the same list on every founding node. Empty for a node that joins later: it waits, with no vote,
    * until a leader adds it.
    */
-  readonly founders: readonly NodeId[];
+  readonly founders: readonly RaftNodeId[];
   /**
    * False once the replica has reported a status in an earlier run. A founder that has run before and finds an empty
    * disk has lost its data, so it halts rather than risk voting twice. A kill before the first report loses nothing,

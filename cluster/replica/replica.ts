@@ -11,33 +11,33 @@
 import type { Json } from '../../history/operation.ts';
 import { KvMachine, type LoggedCommand } from '../kv/machine.ts';
 import type { RaftBacklog } from '../raft/backlog.ts';
-import { jsonBytes } from '../raft/log.ts';
+import { estimateJsonBytes } from '../raft/log.ts';
 import { Raft, type RaftView } from '../raft/raft.ts';
-import type { Entry, Outgoing, Ready, Snapshot, SnapshotMeta } from '../raft/ready.ts';
+import type { Entry, OutgoingFrame, Ready, Snapshot, SnapshotMeta } from '../raft/ready.ts';
 import type { RaftRules } from '../raft/rules.ts';
-import type { NodeId, PeerFrame, ReplicaStatus, Role } from '../raft/types.ts';
-import { Answers, type Requester } from './answers.ts';
+import type { RaftFrame, RaftNodeId, RaftRole, ReplicaStatus } from '../raft/types.ts';
 import { BatchTimer } from './batch-timer.ts';
 import type { AdminRequest, ClientRequest } from './client-protocol.ts';
-import { Commands } from './commands.ts';
-import type { Host } from './host.ts';
-import { EMPTY_BASE, EMPTY_HARD_STATE, type RecoveredLog, recover } from './log-recovery.ts';
+import type { ReplicaHost } from './host.ts';
+import { EMPTY_BASE, EMPTY_HARD_STATE, type RecoveredLog, recoverLog } from './log-recovery.ts';
 import type { ReplicaMark } from './marks.ts';
 import { OperatorRequests } from './operator-requests.ts';
 import type { ReplicaOptions } from './options.ts';
+import { PendingCommands } from './pending-commands.ts';
 import { ReadRounds } from './read-rounds.ts';
 import { checkRequest } from './requests.ts';
+import { type Requester, Responder } from './responder.ts';
 import type { ReplicaRules } from './rules.ts';
 import { SnapshotWriter } from './snapshot-writer.ts';
 import { Ticker } from './ticker.ts';
 import { type DurableLog, Wal } from './wal.ts';
 
 /** Timeout for reads and operator requests, in election timeouts. */
-const PATIENCE_ELECTIONS = 10;
+const REQUEST_TIMEOUT_ELECTIONS = 10;
 /** A log that can't be compacted is still rewritten once it reaches this multiple of the snapshot threshold. */
 const RENEWAL_FACTOR = 4;
 
-/** The rules that a replica reads, its own and the core's. */
+/** The error-prone decisions of the replica and of its core, which a planted bug may replace. */
 export interface NodeRules {
   readonly raft: RaftRules;
   readonly replica: ReplicaRules;
@@ -59,7 +59,7 @@ export interface ReplicaView {
 }
 
 /** A replica's counters and queues. Each has a check in invariants/transient-states.ts or invariants/limits.ts. */
-export interface Backlog extends Pick<ReplicaView, 'pending'> {
+export interface ReplicaBacklog extends Pick<ReplicaView, 'pending'> {
   readonly raft: RaftBacklog;
   readonly sessions: number;
   /** The oldest read of a follower that waits for the next batch. */
@@ -70,24 +70,25 @@ export interface Backlog extends Pick<ReplicaView, 'pending'> {
   readonly awaitsDisk: boolean;
 }
 
+/** The votes, vote requests and acknowledgements of one batch of effects, which wait for its sync. */
 interface HeldPromises {
   readonly batch: number;
-  readonly promises: readonly Outgoing[];
+  readonly promises: readonly OutgoingFrame[];
 }
 
 /** Entries or a received snapshot waiting to be applied. A snapshot blocks later items until it is durable. */
 type Unapplied = { readonly entries: readonly Entry[] } | { readonly snapshot: Snapshot; durable: boolean };
 
 export class Replica {
-  readonly #host: Host;
+  readonly #host: ReplicaHost;
   readonly #options: ReplicaOptions;
   readonly #rules: ReplicaRules;
   readonly #raft: Raft;
   readonly #machine: KvMachine;
   readonly #wal: Wal;
   readonly #snapshots: SnapshotWriter;
-  readonly #answers: Answers;
-  readonly #commands: Commands;
+  readonly #responder: Responder;
+  readonly #commands: PendingCommands;
   readonly #reads: ReadRounds;
   readonly #operators: OperatorRequests;
   readonly #batchTimer: BatchTimer;
@@ -95,33 +96,33 @@ export class Replica {
   #state: 'starting' | 'serving' | 'halted' = 'starting';
 
   /** Messages that are held back until their batch is durable, oldest first. */
-  #held: HeldPromises[] = [];
+  #heldPromises: HeldPromises[] = [];
   /** Followers' requests for a read index that wait for the next batch, whose messages will confirm them. */
-  readonly #forwardedReads: { readonly from: NodeId; readonly frame: PeerFrame }[] = [];
+  readonly #forwardedReads: { readonly from: RaftNodeId; readonly frame: RaftFrame }[] = [];
   #unapplied: Unapplied[] = [];
   /** Index, term and membership of the last entry applied: the metadata for a snapshot taken now. */
   #applied: SnapshotMeta;
-  #role: Role = 'follower';
+  #role: RaftRole = 'follower';
   /** The term in which the pending commands were accepted; null while this node is not leader. */
-  #ledTerm: number | null = null;
+  #leaderTerm: number | null = null;
 
   /** Recovers the node from its disk. Halts it through the host if the data can't be trusted. */
-  constructor(host: Host, options: ReplicaOptions, rules: NodeRules) {
+  constructor(host: ReplicaHost, options: ReplicaOptions, rules: NodeRules) {
     this.#host = host;
     this.#options = options;
     this.#rules = rules.replica;
-    const recovery = recover(host.disk, options.id, this.#rules);
+    const recovery = recoverLog(host.disk, options.id, this.#rules);
     const recovered = recovery.kind === 'recovered' ? recovery : null;
     const base = recovered?.base ?? EMPTY_BASE;
 
     this.#machine = new KvMachine(this.#rules);
     this.#applied = base.index > 0 ? base : { ...base, membership: { ...base.membership, voters: options.founders } };
     this.#raft = this.#startCore(recovered, rules.raft);
-    this.#answers = new Answers(host, () => this.#raft.inspect().leader);
-    const patience = PATIENCE_ELECTIONS * options.electionTicks;
-    this.#commands = new Commands(this.#answers, this.#machine, this.#rules);
-    this.#reads = new ReadRounds(this.#answers, this.#machine, this.#rules, patience);
-    this.#operators = new OperatorRequests(this.#answers, patience);
+    this.#responder = new Responder(host, () => this.#raft.inspect().leader);
+    const timeoutTicks = REQUEST_TIMEOUT_ELECTIONS * options.electionTicks;
+    this.#commands = new PendingCommands(this.#responder, this.#machine, this.#rules);
+    this.#reads = new ReadRounds(this.#responder, this.#machine, this.#rules, timeoutTicks);
+    this.#operators = new OperatorRequests(this.#responder, timeoutTicks);
     this.#batchTimer = new BatchTimer(host, options.tickNs, () => this.#beginBatch());
     const data = recovered?.snapshotData ?? null;
     this.#snapshots = new SnapshotWriter(host.disk, this.#rules, data === null ? null : base, data?.length ?? 0);
@@ -144,21 +145,21 @@ export class Replica {
       position,
       newSegment: problem === null && (recovered === null || recovered.needsNewSegment),
     };
-    this.#wal = new Wal(host.disk, start, this.#rules, (upTo) => this.#logDurable(upTo));
+    this.#wal = new Wal(host.disk, start, this.#rules, (upTo) => this.#onLogDurable(upTo));
     if (problem !== null) {
       this.#halt(problem.code, problem.reason);
       return;
     }
     if (recovered === null) return; // Serves as soon as the first segment is durable.
     this.#restoreMachine(recovered);
-    this.#serve();
+    this.#startServing();
   }
 
-  onFrame(from: NodeId, frame: PeerFrame): void {
+  onFrame(from: RaftNodeId, frame: RaftFrame): void {
     if (this.#state !== 'serving') return;
     this.#ticker?.catchUp();
-    const waits = frame.type === 'read' && frame.term === this.#ledTerm && this.#batchesReads;
-    if (waits) this.#forwardedReads.push({ from, frame });
+    const waitsForBatch = frame.type === 'read' && frame.term === this.#leaderTerm && this.#batchesReads;
+    if (waitsForBatch) this.#forwardedReads.push({ from, frame });
     else this.#raft.step(from, frame);
     this.#drain();
   }
@@ -166,17 +167,17 @@ export class Replica {
   onRequest(connection: number, input: unknown): void {
     const checked = checkRequest(input);
     if (checked.request === null) {
-      this.#answers.error({ connection, id: checked.id }, 'bad-request', true, checked.problem);
+      this.#responder.sendError({ connection, id: checked.id }, 'bad-request', true, checked.problem);
       return;
     }
     const { request } = checked;
     const to = { connection, id: request.id };
     if (this.#state !== 'serving') {
-      this.#answers.error(to, 'unavailable', true, 'this node is starting');
+      this.#responder.sendError(to, 'unavailable', true, 'this node is starting');
       return;
     }
     this.#ticker?.catchUp();
-    this.#request(to, request);
+    this.#handleRequest(to, request);
     this.#drain();
   }
 
@@ -196,14 +197,14 @@ export class Replica {
     };
   }
 
-  backlog(): Backlog {
+  backlog(): ReplicaBacklog {
     return {
       raft: this.#raft.backlog(),
       pending: this.#commands.pending + this.#reads.pending,
       sessions: this.#machine.sessionCount,
       unbatchedRead: this.#forwardedReads[0],
       awaitedIndex: this.#reads.awaitedIndex,
-      awaitsDisk: this.#wal.busy || this.#snapshots.busy || this.#held.length > 0 || this.#unapplied.length > 0,
+      awaitsDisk: this.#wal.busy || this.#snapshots.busy || this.#heldPromises.length > 0 || this.#unapplied.length > 0,
     };
   }
 
@@ -243,16 +244,16 @@ export class Replica {
     if (snapshotData !== null) this.#machine.restore(snapshotData);
     for (const finding of findings) this.#mark(finding);
     const last = base.index + entries.length;
-    this.#host.log('info', `restored a snapshot at ${base.index} and a log up to ${last}${listed(findings)}`);
+    this.#host.log('info', `restored a snapshot at ${base.index} and a log up to ${last}${formatFindings(findings)}`);
   }
 
-  #serve(): void {
+  #startServing(): void {
     this.#state = 'serving';
     this.#host.statusChanged(this.#raft.status());
     this.#ticker = new Ticker(
       this.#host,
       this.#options.tickNs,
-      (count) => this.#ticked(count),
+      (count) => this.#onTicks(count),
       () => this.#ticksUntilDue(),
     );
     this.#drain();
@@ -270,12 +271,12 @@ export class Replica {
 
   // ── events ──
 
-  #ticked(count: number): void {
+  #onTicks(count: number): void {
     if (this.#state !== 'serving') return;
     const due = this.#ticksUntilDue();
     this.#raft.tick(count);
-    this.#reads.ticked(count);
-    this.#operators.ticked(count);
+    this.#reads.tick(count);
+    this.#operators.tick(count);
     // Ticks before a timeout only advance counters. Skip the drain, so that the event that triggered the catch-up sees
     // no other change.
     if (count >= due) this.#drain();
@@ -286,30 +287,35 @@ export class Replica {
   }
 
   /** Called when all of the core's batches up to this one are durable. */
-  #logDurable(upTo: number): void {
+  #onLogDurable(upTo: number): void {
     if (this.#state === 'halted') return;
     if (this.#state === 'starting') {
-      this.#serve();
+      this.#startServing();
       return;
     }
     this.#ticker?.catchUp();
-    this.#release(upTo);
+    this.#releasePromises(upTo);
     this.#drain();
   }
 
-  #request(to: Requester, request: ClientRequest): void {
+  #handleRequest(to: Requester, request: ClientRequest): void {
     switch (request.kind) {
       case 'status':
-        this.#answers.status(to, this.#raft.status());
+        this.#responder.sendStatus(to, this.#raft.status());
         return;
       case 'admin':
-        this.#admin(to, request.request);
+        this.#handleAdminRequest(to, request.request);
         return;
       default:
     }
     const { pendingMax, commandBytesMax, sessionsMax } = this.#options.limits;
     if (this.#commands.pending + this.#reads.pending >= pendingMax) {
-      this.#answers.error(to, 'overloaded', true, `${pendingMax} requests wait at this node already: ask again later`);
+      this.#responder.sendError(
+        to,
+        'overloaded',
+        true,
+        `${pendingMax} requests wait at this node already: ask again later`,
+      );
       return;
     }
     if (request.kind === 'open-session') {
@@ -317,28 +323,33 @@ export class Replica {
       return;
     }
     const { command } = request;
-    const bytes = jsonBytes(command as unknown as Json);
+    const bytes = estimateJsonBytes(command as unknown as Json);
     if (bytes > commandBytesMax) {
-      this.#answers.error(to, 'too-large', true, `a command has at most ${commandBytesMax} bytes, this has ${bytes}`);
+      this.#responder.sendError(
+        to,
+        'too-large',
+        true,
+        `a command has at most ${commandBytesMax} bytes, this has ${bytes}`,
+      );
     } else if (request.kind === 'command') {
       const { session, sequence } = request;
-      const known = this.#machine.answerAgain(session, sequence);
-      if (known === null) this.#propose(to, { op: 'run', session, sequence, command });
+      const cached = this.#machine.findCachedOutcome(session, sequence);
+      if (cached === null) this.#propose(to, { op: 'run', session, sequence, command });
       else {
         this.#mark('retry-answered-again');
-        this.#answers.outcome(to, known);
+        this.#responder.sendOutcome(to, cached);
       }
     } else if (this.#rules.readsUnconfirmed(this.#role)) {
-      this.#answers.result(to, this.#machine.read(command));
+      this.#responder.sendResult(to, this.#machine.read(command));
     } else this.#reads.add(to, command);
   }
 
   #propose(to: Requester, logged: LoggedCommand): void {
-    if (this.#ledTerm === null) this.#answers.refusal(to, 'not-leader');
+    if (this.#leaderTerm === null) this.#responder.sendRefusal(to, 'not-leader');
     else this.#commands.queue(to, logged);
   }
 
-  #admin(to: Requester, request: AdminRequest): void {
+  #handleAdminRequest(to: Requester, request: AdminRequest): void {
     switch (request.admin) {
       case 'change-members':
         this.#operators.changeMembers(to, this.#raft, request);
@@ -347,7 +358,7 @@ export class Replica {
         this.#operators.transferLeadership(to, this.#raft, request.to);
         return;
       case 'compact':
-        this.#takeSnapshot((index) => this.#answers.result(to, index));
+        this.#takeSnapshot((index) => this.#responder.sendResult(to, index));
     }
   }
 
@@ -358,11 +369,11 @@ export class Replica {
     return this.#options.batching === true && this.#options.reads !== 'lease';
   }
 
-  #awaitBatch(): void {
+  #scheduleBatch(): void {
     const { queued, pending } = this.#commands;
-    if (queued === 0 && !this.#reads.due && this.#forwardedReads.length === 0) return;
+    if (queued === 0 && !this.#reads.isDue && this.#forwardedReads.length === 0) return;
     const load = { queued, inFlight: pending - queued, isSyncing: this.#wal.busy };
-    this.#batchTimer.arm(this.#ledTerm === null ? null : load);
+    this.#batchTimer.arm(this.#leaderTerm === null ? null : load);
   }
 
   #beginBatch(): void {
@@ -384,53 +395,53 @@ export class Replica {
       if (!batching && this.#commands.queued > 0 && !this.#wal.busy) this.#commands.propose(this.#raft);
       if (!this.#batchesReads) this.#reads.begin(this.#raft);
       if (!this.#raft.hasReady()) {
-        if (batching) this.#awaitBatch();
+        if (batching) this.#scheduleBatch();
         this.#ticker?.arm();
         return;
       }
-      this.#carryOut(this.#raft.takeReady());
+      this.#processReady(this.#raft.takeReady());
     }
   }
 
-  #carryOut(ready: Ready): void {
-    if (ready.snapshot !== null) this.#install(ready.snapshot);
+  #processReady(ready: Ready): void {
+    if (ready.snapshot !== null) this.#installSnapshot(ready.snapshot);
     const durable = this.#wal.save(ready.batch, ready.hardState, ready.entries);
     if (ready.hardState !== null && this.#rules.savesEmptySnapshotWith(ready.hardState)) this.#saveEmptySnapshot();
     for (const { to, frame } of ready.messages) this.#host.send(to, frame);
-    if (ready.promises.length > 0) this.#held.push({ batch: ready.batch, promises: ready.promises });
-    if (durable || !this.#rules.promisesAwaitSync) this.#release(ready.batch);
+    if (ready.promises.length > 0) this.#heldPromises.push({ batch: ready.batch, promises: ready.promises });
+    if (durable || !this.#rules.promisesAwaitSync) this.#releasePromises(ready.batch);
 
     if (ready.committed.length > 0) {
       this.#unapplied.push({ entries: ready.committed });
       this.#apply();
     }
-    for (const { context, index } of ready.reads) this.#reads.confirmed(context, index, this.#applied.index);
-    for (const { context, leader } of ready.readsRefused) this.#reads.refused(context, leader);
-    if (ready.statusChanged) this.#statusChanged();
+    for (const { context, index } of ready.reads) this.#reads.onConfirmed(context, index, this.#applied.index);
+    for (const { context, leader } of ready.readsRefused) this.#reads.onRefused(context, leader);
+    if (ready.statusChanged) this.#onStatusChanged();
     if (ready.removed) this.#halt('removed', 'this node is no longer a member of the cluster');
     else this.#compactIfLarge();
   }
 
   /** Reports the durable batches to the core, then sends the messages that were waiting for them. */
-  #release(upTo: number): void {
+  #releasePromises(upTo: number): void {
     this.#raft.synced(upTo);
-    while (this.#held.length > 0 && (this.#held[0] as HeldPromises).batch <= upTo) {
-      const { promises } = this.#held.shift() as HeldPromises;
+    while (this.#heldPromises.length > 0 && (this.#heldPromises[0] as HeldPromises).batch <= upTo) {
+      const { promises } = this.#heldPromises.shift() as HeldPromises;
       for (const { to, frame } of promises) this.#host.send(to, frame);
     }
   }
 
-  #statusChanged(): void {
+  #onStatusChanged(): void {
     const status = this.#raft.status();
     this.#role = status.role;
-    const ledTerm = status.role === 'leader' ? status.term : null;
-    if (ledTerm !== this.#ledTerm) {
-      if (this.#ledTerm !== null) this.#commands.leadershipLost();
-      this.#ledTerm = ledTerm;
+    const leaderTerm = status.role === 'leader' ? status.term : null;
+    if (leaderTerm !== this.#leaderTerm) {
+      if (this.#leaderTerm !== null) this.#commands.onLeadershipLost();
+      this.#leaderTerm = leaderTerm;
       // Let the core refuse the queued commands now rather than later.
-      if (ledTerm === null) this.#commands.propose(this.#raft);
+      if (leaderTerm === null) this.#commands.propose(this.#raft);
     }
-    this.#operators.statusChanged(status);
+    this.#operators.onStatusChanged(status);
     this.#host.statusChanged(status);
   }
 
@@ -449,7 +460,7 @@ export class Replica {
       }
     }
     this.#raft.applied(this.#applied.index);
-    this.#reads.applied(this.#applied.index);
+    this.#reads.onApplied(this.#applied.index);
   }
 
   #applyEntry(entry: Entry): void {
@@ -458,8 +469,8 @@ export class Replica {
     this.#applied = { index, term, membership };
     const outcome =
       entry.kind === 'command' ? this.#machine.apply(index, entry.data as unknown as LoggedCommand) : null;
-    this.#commands.applied(index, term, outcome);
-    if (entry.kind === 'membership') this.#operators.membershipApplied(membership);
+    this.#commands.onApplied(index, term, outcome);
+    if (entry.kind === 'membership') this.#operators.onMembershipApplied(membership);
   }
 
   // ── snapshots ──
@@ -468,7 +479,7 @@ export class Replica {
    * Persists a snapshot from the leader, then restores the state machine from it. Later log writes wait until it is
    * durable.
    */
-  #install(snapshot: Snapshot): void {
+  #installSnapshot(snapshot: Snapshot): void {
     const { data: _, ...meta } = snapshot;
     const item = { snapshot, durable: false };
     this.#unapplied.push(item);
@@ -487,10 +498,11 @@ export class Replica {
     const { snapshotThresholdBytes } = this.#options;
     const { segmentBytes } = this.#wal;
     // Avoid rewriting a large state after only a little log growth.
-    const enough = Math.max(snapshotThresholdBytes, this.#snapshots.durableBytes);
-    if (segmentBytes < enough || this.#snapshots.busy) return;
+    const thresholdBytes = Math.max(snapshotThresholdBytes, this.#snapshots.durableBytes);
+    if (segmentBytes < thresholdBytes || this.#snapshots.busy) return;
     if (this.#applied.index > this.#wal.baseIndex) this.#takeSnapshot(() => undefined);
-    else if (segmentBytes >= RENEWAL_FACTOR * Math.max(enough, this.#wal.bytesAtStart)) this.#wal.renew();
+    else if (segmentBytes >= RENEWAL_FACTOR * Math.max(thresholdBytes, this.#wal.bytesAtStart))
+      this.#wal.rotateSegment();
   }
 
   /** Replaces the applied log prefix with a snapshot. `done` gets the index of the newest durable snapshot. */
@@ -529,6 +541,6 @@ export class Replica {
   }
 }
 
-function listed(findings: readonly ReplicaMark[]): string {
+function formatFindings(findings: readonly ReplicaMark[]): string {
   return findings.length === 0 ? '' : `; found: ${findings.join(', ')}`;
 }

@@ -5,7 +5,7 @@
 
 import { CORRECT_MACHINE_RULES, type MachineRules } from '../kv/machine.ts';
 import type { Entry, HardState, SnapshotMeta } from '../raft/ready.ts';
-import type { Role } from '../raft/types.ts';
+import type { RaftRole } from '../raft/types.ts';
 
 export interface ReplicaRules extends MachineRules {
   // ── the log on disk ──
@@ -23,7 +23,10 @@ export interface ReplicaRules extends MachineRules {
   readonly acceptedFromBadTail: (bytes: Uint8Array) => string | null;
   /** The response to corruption in the durable part of the log. Correct: halt rather than lose entries. */
   readonly onCorruptLog: 'halt' | 'shorten';
-  /** A node that has lost its disk may not come back under its name: it may have voted, and would vote again. */
+  /**
+   * Whether a node that has lost its disk may come back under its name. Correct: false, because it may have voted, and
+   * would vote again.
+   */
   readonly lostDiskMayRejoin: boolean;
 
   // ── snapshots ──
@@ -51,7 +54,7 @@ export interface ReplicaRules extends MachineRules {
    */
   readonly lostLeadershipIsDefinite: boolean;
   /** Whether a node in this role serves reads from local state without confirmation. Correct: false for every role. */
-  readonly readsUnconfirmed: (role: Role) => boolean;
+  readonly readsUnconfirmed: (role: RaftRole) => boolean;
   /** A refused read no longer counts as a pending request. */
   readonly refusalFreesRead: boolean;
 }

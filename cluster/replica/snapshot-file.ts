@@ -16,11 +16,11 @@ export function encodeSnapshot({ index, term, membership, data }: Snapshot): Uin
 
 /** Decodes a snapshot file, or returns why it is invalid. */
 export function decodeSnapshot(bytes: Uint8Array): Snapshot | { readonly reason: string } {
-  const judged = judgeBatch(bytes, 0, 0);
-  if (judged.kind !== 'batch') return { reason: judged.kind === 'end' ? 'the file is empty' : judged.reason };
-  if (judged.end !== bytes.length) return { reason: `${bytes.length - judged.end} bytes too many` };
-  const lineEnd = judged.records.indexOf('\n');
-  const { format, ...meta } = JSON.parse(judged.records.slice(0, lineEnd)) as SnapshotMeta & { format: string };
+  const batch = judgeBatch(bytes, 0, 0);
+  if (batch.kind !== 'batch') return { reason: batch.kind === 'end' ? 'the file is empty' : batch.reason };
+  if (batch.end !== bytes.length) return { reason: `${bytes.length - batch.end} bytes too many` };
+  const lineEnd = batch.records.indexOf('\n');
+  const { format, ...meta } = JSON.parse(batch.records.slice(0, lineEnd)) as SnapshotMeta & { format: string };
   if (format !== FORMAT) return { reason: `its format is ${JSON.stringify(format)}, not ${FORMAT}` };
-  return { ...meta, data: judged.records.slice(lineEnd + 1, -1) };
+  return { ...meta, data: batch.records.slice(lineEnd + 1, -1) };
 }

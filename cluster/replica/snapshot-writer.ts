@@ -8,7 +8,7 @@ import type { Snapshot, SnapshotMeta } from '../raft/ready.ts';
 import type { ReplicaRules } from './rules.ts';
 import { encodeSnapshot, SNAPSHOT_FILE } from './snapshot-file.ts';
 
-interface Waiting {
+interface QueuedSnapshot {
   readonly snapshot: Snapshot;
   readonly done: (written: boolean) => void;
 }
@@ -16,7 +16,7 @@ interface Waiting {
 export class SnapshotWriter {
   readonly #disk: Disk;
   readonly #rules: ReplicaRules;
-  readonly #waiting: Waiting[] = [];
+  readonly #queue: QueuedSnapshot[] = [];
   #writing = false;
   #durable: SnapshotMeta | null;
   #durableBytes: number;
@@ -44,13 +44,13 @@ export class SnapshotWriter {
 
   /** Calls `done(true)` when the snapshot is durable, `done(false)` if it was out of date before its turn came. */
   write(snapshot: Snapshot, done: (written: boolean) => void): void {
-    this.#waiting.push({ snapshot, done });
-    this.#next();
+    this.#queue.push({ snapshot, done });
+    this.#writeNext();
   }
 
-  #next(): void {
+  #writeNext(): void {
     while (!this.#writing) {
-      const next = this.#waiting.shift();
+      const next = this.#queue.shift();
       if (next === undefined) return;
       const { snapshot, done } = next;
       if (!this.#rules.snapshotStillNeeded(snapshot.index, this.#durable?.index ?? 0)) {
@@ -65,7 +65,7 @@ export class SnapshotWriter {
         this.#durable = { index, term, membership };
         this.#durableBytes = bytes.length;
         done(true);
-        this.#next();
+        this.#writeNext();
       });
     }
   }

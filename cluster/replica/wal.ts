@@ -9,15 +9,15 @@
 
 import type { Disk } from '../../world/host.ts';
 import type { Entry, HardState, SnapshotMeta } from '../raft/ready.ts';
-import type { NodeId } from '../raft/types.ts';
+import type { RaftNodeId } from '../raft/types.ts';
 import { addEntry, addRecords, beginBatch, finishBatch } from './batch-writer.ts';
-import { hardStateRecord, LOG_FORMAT, segmentName, startRecord } from './log-format.ts';
+import { formatHardStateRecord, formatStartRecord, LOG_FORMAT, segmentName } from './log-format.ts';
 import type { LogPosition } from './log-recovery.ts';
 import type { ReplicaRules } from './rules.ts';
 
 /** The log's contents when the writer starts. */
 export interface WalStart {
-  readonly node: NodeId;
+  readonly node: RaftNodeId;
   readonly hardState: HardState;
   readonly base: SnapshotMeta;
   readonly entries: readonly Entry[];
@@ -34,11 +34,11 @@ export interface DurableLog {
   readonly lastTerm: number;
 }
 
-const NOTHING: readonly never[] = [];
+const EMPTY_LIST: readonly never[] = [];
 
 export class Wal {
   readonly #disk: Disk;
-  readonly #node: NodeId;
+  readonly #node: RaftNodeId;
   readonly #rules: ReplicaRules;
   readonly #onDurable: (upTo: number) => void;
 
@@ -49,11 +49,11 @@ export class Wal {
   /** Entries from this index on are to be written with the next batch. */
   #unwrittenFrom: number;
   #hardStateUnwritten = false;
-  #newSegment: boolean;
+  #needsNewSegment: boolean;
   /** Entries of the last written batch that are still in the log. */
   #lastBatch: readonly Entry[] = [];
   /** Batches waiting to be written one at a time. Empty unless a planted bug splits batches. */
-  #split: (readonly Entry[])[] = [];
+  #splitBatches: (readonly Entry[])[] = [];
 
   #segment: number;
   #file: string;
@@ -65,9 +65,9 @@ export class Wal {
 
   #syncing = false;
   /** Number of installed snapshots still being written; log writes must wait for them. */
-  #held = 0;
+  #pendingInstalls = 0;
   /** Number of the newest Raft batch passed to `save`. */
-  #taken = 0;
+  #lastSavedBatch = 0;
   #durable: DurableLog;
 
   /** `onDurable(n)`: all Raft batches up to n are durable. Never called from within `save`. */
@@ -80,15 +80,15 @@ export class Wal {
     this.#entries = [...start.entries];
     this.#hardState = start.hardState;
     this.#unwrittenFrom = this.lastIndex + 1;
-    this.#newSegment = start.newSegment;
+    this.#needsNewSegment = start.newSegment;
     this.#segment = start.position.segment;
     this.#file = segmentName(this.#segment);
     this.#highestSegment = start.position.highestSegment;
     this.#nextBatch = start.position.nextBatch;
     this.#segmentBytes = start.position.segmentBytes;
     this.#obsolete = [...start.position.obsolete];
-    this.#durable = this.#described();
-    if (!this.#newSegment) this.#removeObsolete();
+    this.#durable = this.#summarizeLog();
+    if (!this.#needsNewSegment) this.#removeObsolete();
     this.#flush();
   }
 
@@ -113,7 +113,7 @@ export class Wal {
 
   /** A sync is in progress, or writes are waiting for a snapshot. */
   get busy(): boolean {
-    return this.#syncing || this.#held > 0;
+    return this.#syncing || this.#pendingInstalls > 0;
   }
 
   get durable(): DurableLog {
@@ -125,7 +125,7 @@ export class Wal {
    * durable; otherwise `onDurable` is called once they are.
    */
   save(batch: number, hardState: HardState | null, entries: readonly Entry[]): boolean {
-    this.#taken = batch;
+    this.#lastSavedBatch = batch;
     if (hardState !== null) {
       this.#hardState = hardState;
       this.#hardStateUnwritten = true;
@@ -149,35 +149,35 @@ export class Wal {
    * `install`.
    */
   install(base: SnapshotMeta): void {
-    this.#cutTo(base, []);
-    this.#held++;
+    this.#resetTo(base, []);
+    this.#pendingInstalls++;
   }
 
   /** A snapshot that was installed is durable. */
   release(): void {
-    this.#held--;
+    this.#pendingInstalls--;
     this.#flush();
   }
 
   /** Drops the log up to base.index, which a durable snapshot covers. Ignored if it has been dropped already. */
   compact(base: SnapshotMeta): void {
     if (base.index <= this.#base.index) return;
-    this.#cutTo(base, this.#entries.slice(base.index - this.#base.index));
+    this.#resetTo(base, this.#entries.slice(base.index - this.#base.index));
     this.#flush();
   }
 
   /** Starts a new segment without dropping entries, to discard superseded hard-state records. */
-  renew(): void {
-    this.#cutTo(this.#base, this.#entries);
+  rotateSegment(): void {
+    this.#resetTo(this.#base, this.#entries);
     this.#flush();
   }
 
-  #cutTo(base: SnapshotMeta, entries: Entry[]): void {
+  #resetTo(base: SnapshotMeta, entries: Entry[]): void {
     this.#base = base;
     this.#entries = entries;
-    this.#newSegment = true;
+    this.#needsNewSegment = true;
     this.#lastBatch = [];
-    this.#split = [];
+    this.#splitBatches = [];
   }
 
   get #hasUnwritten(): boolean {
@@ -185,29 +185,30 @@ export class Wal {
   }
 
   #flush(): void {
-    if (this.#syncing || this.#held > 0) return;
-    if (this.#newSegment) this.#beginSegment();
-    else if (this.#split.length > 0) this.#append('', this.#split.shift() ?? [], this.#split.length > 0);
+    if (this.#syncing || this.#pendingInstalls > 0) return;
+    if (this.#needsNewSegment) this.#beginSegment();
+    else if (this.#splitBatches.length > 0)
+      this.#append('', this.#splitBatches.shift() ?? [], this.#splitBatches.length > 0);
     else if (this.#hasUnwritten) this.#appendUnwritten();
   }
 
   #appendUnwritten(): void {
-    const fresh = this.#entries.slice(this.#unwrittenFrom - this.#base.index - 1);
-    const batches = this.#rules.entryBatches(this.#lastBatch, fresh);
-    const more = batches.length > 1;
-    const hardState = this.#hardStateUnwritten ? hardStateRecord(this.#hardState) : '';
+    const unwritten = this.#entries.slice(this.#unwrittenFrom - this.#base.index - 1);
+    const batches = this.#rules.entryBatches(this.#lastBatch, unwritten);
+    const hasMoreParts = batches.length > 1;
+    const hardState = this.#hardStateUnwritten ? formatHardStateRecord(this.#hardState) : '';
     this.#unwrittenFrom = this.lastIndex + 1;
     this.#hardStateUnwritten = false;
-    this.#lastBatch = fresh;
-    if (more) this.#split = batches.slice(1);
-    this.#append(hardState, batches[0] ?? NOTHING, more);
+    this.#lastBatch = unwritten;
+    if (hasMoreParts) this.#splitBatches = batches.slice(1);
+    this.#append(hardState, batches[0] ?? EMPTY_LIST, hasMoreParts);
   }
 
-  #append(hardState: string, entries: readonly Entry[], more: boolean): void {
+  #append(hardState: string, entries: readonly Entry[], hasMoreParts: boolean): void {
     beginBatch();
     addRecords(hardState);
     for (const entry of entries) addEntry(entry);
-    this.#write(more, NOTHING);
+    this.#write(hasMoreParts, EMPTY_LIST);
   }
 
   #beginSegment(): void {
@@ -216,23 +217,23 @@ export class Wal {
     this.#file = segmentName(this.#segment);
     this.#segmentBytes = 0;
     this.#obsolete = [];
-    this.#newSegment = false;
+    this.#needsNewSegment = false;
     this.#hardStateUnwritten = false;
     this.#unwrittenFrom = this.lastIndex + 1;
     beginBatch();
-    addRecords(startRecord({ format: LOG_FORMAT, node: this.#node, segment: this.#segment, base: this.#base }));
-    addRecords(hardStateRecord(this.#hardState));
+    addRecords(formatStartRecord({ format: LOG_FORMAT, node: this.#node, segment: this.#segment, base: this.#base }));
+    addRecords(formatHardStateRecord(this.#hardState));
     for (const entry of this.#entries) addEntry(entry);
     this.#write(false, older);
     this.#bytesAtStart = this.#segmentBytes;
   }
 
-  /** Writes the batch that was begun. */
-  #write(more: boolean, obsoleteAfter: readonly number[]): void {
+  /** Appends and syncs the batch in batch-writer.ts. The segments in `obsoleteAfter` are deleted once it is durable. */
+  #write(hasMoreParts: boolean, obsoleteAfter: readonly number[]): void {
     const bytes = finishBatch(this.#nextBatch++);
     const file = this.#file;
-    const upTo = this.#taken;
-    const state = this.#described();
+    const upTo = this.#lastSavedBatch;
+    const state = this.#summarizeLog();
     this.#segmentBytes += bytes.length;
     this.#syncing = true;
     this.#disk.append(file, bytes);
@@ -242,11 +243,11 @@ export class Wal {
         this.#obsolete.push(...obsoleteAfter);
         this.#removeObsolete();
       }
-      if (!more) {
+      if (!hasMoreParts) {
         this.#durable = state;
         // Call back before flushing, so that commands the callback proposes share the next batch with the pending
         // writes. Empty batches saved during the sync are reported too, because no later sync would report them.
-        this.#onDurable(this.#newSegment || this.#hasUnwritten ? upTo : this.#taken);
+        this.#onDurable(this.#needsNewSegment || this.#hasUnwritten ? upTo : this.#lastSavedBatch);
       }
       this.#flush();
     });
@@ -257,7 +258,7 @@ export class Wal {
     this.#obsolete = [];
   }
 
-  #described(): DurableLog {
+  #summarizeLog(): DurableLog {
     const last = this.#entries.at(-1) ?? this.#base;
     return { hardState: this.#hardState, baseIndex: this.#base.index, lastIndex: last.index, lastTerm: last.term };
   }

@@ -1,12 +1,12 @@
 /** Translates client operations into commands for the built-in cluster's key-value state machine. */
 
-import type { Client, CommandOutcome } from '../../cluster/client.ts';
+import type { CommandOutcome, KvClient } from '../../cluster/client.ts';
 import type { KvCommand } from '../../cluster/kv/command.ts';
 import { ABORTED } from '../../cluster/kv/store.ts';
 import type { Invocation, Json } from '../../history/operation.ts';
 import type { TransactionStep, Transfer } from '../define/system.ts';
 
-export type Executor = Pick<Client, 'execute'>;
+export type Executor = Pick<KvClient, 'execute'>;
 type Done = (outcome: CommandOutcome) => void;
 
 /** The key used for keyless operations, such as generating unique IDs. */

@@ -4,8 +4,8 @@
  */
 
 import { z } from 'zod';
-import { AID_OF, BUGS, findBug, rulesFor } from '../../cluster/bugs/catalogue.ts';
-import { Client, type ClientOptions, type CommandOutcome } from '../../cluster/client.ts';
+import { AID_ONLY_PREFIX, BUGS, findBug, rulesFor } from '../../cluster/bugs/catalogue.ts';
+import { type CommandOutcome, KvClient, type KvClientOptions } from '../../cluster/client.ts';
 import { INVARIANTS_WITHOUT_READS, InvariantChecker } from '../../cluster/invariants/checker.ts';
 import { createReplica } from '../../cluster/node.ts';
 import { RAFT_MARKS } from '../../cluster/raft/marks.ts';
@@ -66,7 +66,11 @@ export const raft: TrialSystem = {
   operations: RAFT_OPERATIONS,
   promises: { driftMaxPpm: ({ reads, maxClockDriftPpm }) => (reads === 'lease' ? maxClockDriftPpm : undefined) },
   selfTest: {
-    bugs: { all: BUGS, check: rulesFor, controlOf: (name) => (findBug(name).aid === undefined ? null : AID_OF + name) },
+    bugs: {
+      all: BUGS,
+      check: rulesFor,
+      controlOf: (name) => (findBug(name).aid === undefined ? null : AID_ONLY_PREFIX + name),
+    },
     // An unconfirmed read is usually followed by a stale read, which makes a clearer report because it shows the missed
     // write.
     reportedLast: ['justified read'],
@@ -159,7 +163,7 @@ export class RaftCluster implements RunningSystem {
     return client < 0 ? null : client;
   }
 
-  #worldOfClient(): ClientOptions['world'] {
+  #worldOfClient(): KvClientOptions['world'] {
     const { world } = this;
     if (!this.#sendsStrays) return world;
     const request = withStrays(world, draws(this.#seed, 'client.strays'), () => ++this.#requestId);
@@ -167,7 +171,7 @@ export class RaftCluster implements RunningSystem {
   }
 
   connect({ client, process, home, route }: ClientIdentity): Connection {
-    const session = new Client({
+    const session = new KvClient({
       world: this.#worldOfClient(),
       route,
       home,

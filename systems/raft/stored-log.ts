@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { rulesFor } from '../../cluster/bugs/catalogue.ts';
 import { KvMachine, type LoggedCommand } from '../../cluster/kv/machine.ts';
 import { membersOf } from '../../cluster/raft/membership.ts';
-import { type RecoveredLog, type Recovery, recover } from '../../cluster/replica/log-recovery.ts';
+import { type RecoveredLog, type Recovery, recoverLog } from '../../cluster/replica/log-recovery.ts';
 import type { Json } from '../../history/operation.ts';
 import type { NodeId } from '../../world/world.ts';
 
@@ -26,7 +26,7 @@ export function readLog(home: string, node: NodeId): Recovery {
   const readOnly = { list, read, truncate() {}, append() {}, sync() {}, replace() {}, remove() {} };
   for (;;) {
     const before = list().join();
-    const recovery = recover(readOnly, node, rulesFor([]).replica);
+    const recovery = recoverLog(readOnly, node, rulesFor([]).replica);
     // A running node may have compacted its log meanwhile.
     if (list().join() === before) return recovery;
   }

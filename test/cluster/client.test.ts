@@ -1,11 +1,11 @@
 import { describe, expect, it } from 'vitest';
-import { Client, type CommandOutcome } from '../../cluster/client.ts';
+import { type CommandOutcome, KvClient } from '../../cluster/client.ts';
 import type { ClientRequest, ErrorCode } from '../../cluster/replica/client-protocol.ts';
-import type { ReplicaWorld, RequestResult } from '../../cluster/replica-world.ts';
+import type { ReplicaRequestResult, ReplicaWorld } from '../../cluster/replica-world.ts';
 import type { Clock } from '../../world/world.ts';
 
 /** A world of two nodes that answer from a script, on a clock that jumps from event to event. */
-function scripted(answers: (node: string, request: ClientRequest, call: number) => RequestResult) {
+function scripted(answers: (node: string, request: ClientRequest, call: number) => ReplicaRequestResult) {
   const queue: { at: number; fire: () => void }[] = [];
   let now = 0;
   let calls = 0;
@@ -32,7 +32,7 @@ function scripted(answers: (node: string, request: ClientRequest, call: number) 
     }
   };
   let id = 0;
-  const client = new Client({
+  const client = new KvClient({
     world,
     home: 'n1',
     keepsLeader: true,
@@ -44,18 +44,18 @@ function scripted(answers: (node: string, request: ClientRequest, call: number) 
   return { client, run, asked };
 }
 
-const ok = (result: number | boolean | null): RequestResult => ({
+const ok = (result: number | boolean | null): ReplicaRequestResult => ({
   kind: 'response',
   response: { id: 0, ok: true, result },
 });
-const error = (code: ErrorCode, definite: boolean, leader: string | null = null): RequestResult => ({
+const error = (code: ErrorCode, definite: boolean, leader: string | null = null): ReplicaRequestResult => ({
   kind: 'response',
   response: { id: 0, ok: false, error: code, definite, message: 'no', leader },
 });
-const silence: RequestResult = { kind: 'no-answer', reason: 'timeout' };
+const silence: ReplicaRequestResult = { kind: 'no-answer', reason: 'timeout' };
 const put = { f: 'put', key: 'k', value: 1 } as const;
 
-function outcomeOf(answers: Parameters<typeof scripted>[0], command: Parameters<Client['execute']>[0] = put) {
+function outcomeOf(answers: Parameters<typeof scripted>[0], command: Parameters<KvClient['execute']>[0] = put) {
   const { client, run, asked } = scripted(answers);
   const outcomes: CommandOutcome[] = [];
   client.execute(command, 200_000_000, (outcome) => outcomes.push(outcome));
@@ -79,7 +79,7 @@ describe('a client of the cluster', () => {
     const { client, run, asked } = scripted((node, request) =>
       request.kind === 'read' || node === leader ? ok(9) : error('not-leader', true, leader),
     );
-    const nodesAsked = (command: Parameters<Client['execute']>[0]): string[] => {
+    const nodesAsked = (command: Parameters<KvClient['execute']>[0]): string[] => {
       client.execute(command, 200_000_000, () => {});
       run();
       return asked.splice(0).map(({ node }) => node);

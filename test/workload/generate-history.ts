@@ -1,6 +1,6 @@
 /** Plays a workload against the cluster's state machine alone, with outages in which operations time out. */
 
-import type { Client } from '../../cluster/client.ts';
+import type { KvClient } from '../../cluster/client.ts';
 import type { KvCommand } from '../../cluster/kv/command.ts';
 import { KvStore } from '../../cluster/kv/store.ts';
 import type { Json, Operation } from '../../history/operation.ts';
@@ -25,7 +25,7 @@ export function generateHistory(settings: GenerationOptions): Operation[] {
   const run = new WorkloadRun(workloadOf(settings), settings);
   const store = new KvStore();
   const draw = draws(seed, 'played');
-  const execute: Client['execute'] = (command, _timeoutNs, done) => {
+  const execute: KvClient['execute'] = (command, _timeoutNs, done) => {
     const outcome = store.execute(intercept(command));
     done({ outcome: 'ok', result: outcome.done ? outcome.result : null, node: 'n1' });
   };
@@ -36,7 +36,7 @@ export function generateHistory(settings: GenerationOptions): Operation[] {
       const invocation = run.next(client, round);
       let result: Json = null;
       if (!isOutage || below(draw(round, client, 1), 3) === 0)
-        operate({ execute } as Client, invocation, 1, Number, (answer) => {
+        operate({ execute } as KvClient, invocation, 1, Number, (answer) => {
           if (answer.outcome === 'ok') result = answer.result;
         });
       const { f, key, value } = invocation;

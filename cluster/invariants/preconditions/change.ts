@@ -7,7 +7,7 @@
  */
 
 import type { Membership } from '../../raft/ready.ts';
-import type { NodeId } from '../../raft/types.ts';
+import type { RaftNodeId } from '../../raft/types.ts';
 import type { Invariant, InvariantContext } from '../invariant.ts';
 import type { ObservedReplica } from '../observed-replica.ts';
 
@@ -43,6 +43,6 @@ function isValidTransition(before: Membership, after: Membership): boolean {
   return after.outgoing === null ? isSameSet(after.voters, before.voters) : isSameSet(after.outgoing, before.voters);
 }
 
-function isSameSet(a: readonly NodeId[], b: readonly NodeId[]): boolean {
+function isSameSet(a: readonly RaftNodeId[], b: readonly RaftNodeId[]): boolean {
   return a.length === b.length && a.every((node) => b.includes(node));
 }

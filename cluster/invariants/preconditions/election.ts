@@ -20,15 +20,15 @@
 
 import type { CommittedHistory } from '../../../world/raft-rules/committed-history.ts';
 import type { SimulatorState } from '../../../world/simulator/state.ts';
-import type { Vote } from '../../raft/messages.ts';
-import type { NodeId, PeerFrame } from '../../raft/types.ts';
+import type { RequestVote } from '../../raft/messages.ts';
+import type { RaftFrame, RaftNodeId } from '../../raft/types.ts';
 import type { RaftProtocol } from '../../replica/host.ts';
 import type { Invariant, InvariantContext } from '../invariant.ts';
 import type { ObservedReplica } from '../observed-replica.ts';
 import { isQuorum } from '../quorum.ts';
 
 /** A vote or pre-vote reply. */
-interface Reply extends PeerFrame {
+interface Reply extends RaftFrame {
   readonly granted?: boolean;
   readonly forTerm?: number;
 }
@@ -49,8 +49,8 @@ const TERM_RAISING_FRAMES: ReadonlySet<string> = new Set([
  * paper, 5.4.1).
  */
 export function isUpToDate(
-  { lastTerm, lastIndex }: Pick<Vote, 'lastTerm' | 'lastIndex'>,
-  voter: Pick<Vote, 'lastTerm' | 'lastIndex'>,
+  { lastTerm, lastIndex }: Pick<RequestVote, 'lastTerm' | 'lastIndex'>,
+  voter: Pick<RequestVote, 'lastTerm' | 'lastIndex'>,
 ): boolean {
   return lastTerm > voter.lastTerm || (lastTerm === voter.lastTerm && lastIndex >= voter.lastIndex);
 }
@@ -58,16 +58,16 @@ export function isUpToDate(
 /** Tracks which nodes granted a vote. Only the newest term with a grant is kept. */
 class Grants {
   #term = -1;
-  readonly #voters = new Set<NodeId>();
+  readonly #voters = new Set<RaftNodeId>();
 
-  add(term: number, voter: NodeId): void {
+  add(term: number, voter: RaftNodeId): void {
     if (term < this.#term) return;
     if (term > this.#term) this.#voters.clear();
     this.#term = term;
     this.#voters.add(voter);
   }
 
-  has(term: number, voter: NodeId): boolean {
+  has(term: number, voter: RaftNodeId): boolean {
     return term === this.#term && this.#voters.has(voter);
   }
 }
@@ -86,7 +86,7 @@ export function electionPreconditions(
     countsOwnVote: boolean,
     { id, node, view, membership }: ObservedReplica,
   ): boolean => {
-    const hasGranted = (voter: NodeId): boolean =>
+    const hasGranted = (voter: RaftNodeId): boolean =>
       voter === id ? countsOwnVote : (grants[node.index] as Grants).has(view.term, voter);
     // The event may have changed the members after it decided the election.
     return isQuorum(view.membership, hasGranted) || isQuorum(membership, hasGranted);
@@ -157,7 +157,7 @@ export function electionPreconditions(
           { term: view.term, voters: [...view.membership.voters], cause: cause?.frame.type ?? null },
         );
       if (view.vote === null || view.vote === id || (view.vote === observed.vote && view.term === term)) return;
-      const request = cause?.frame as Vote | undefined;
+      const request = cause?.frame as RequestVote | undefined;
       const wasRequested = request?.type === 'vote' && request.term === view.term && cause?.from === view.vote;
       if (wasRequested && isUpToDate(request, observed)) return;
       context.reportViolation(

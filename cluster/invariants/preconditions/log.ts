@@ -14,13 +14,13 @@
  */
 
 import { checkCommitInLeaderTerm } from '../../../world/raft-rules/commit-rule.ts';
-import type { Append, AppendReply, SnapshotChunk, SnapshotReply } from '../../raft/messages.ts';
-import type { NodeId, PeerFrame } from '../../raft/types.ts';
+import type { AppendEntries, AppendEntriesReply, SnapshotChunk, SnapshotReply } from '../../raft/messages.ts';
+import type { RaftFrame, RaftNodeId } from '../../raft/types.ts';
 import type { Invariant, InvariantContext } from '../invariant.ts';
 
 interface Acknowledged {
   term: number;
-  readonly upTo: Map<NodeId, number>;
+  readonly upTo: Map<RaftNodeId, number>;
 }
 
 export function logPreconditions(context: InvariantContext): Invariant {
@@ -51,7 +51,7 @@ export function logPreconditions(context: InvariantContext): Invariant {
     },
     sent({ id, view }, to, frame) {
       if (frame.term !== view.term) return;
-      const { accepted, index } = frame as AppendReply;
+      const { accepted, index } = frame as AppendEntriesReply;
       const leader = context.find(to);
       if (!accepted || leader === undefined || leader.replica === null || leader.view.term !== frame.term) return;
       if (leader.view.role !== 'leader') return;
@@ -70,7 +70,7 @@ export function logPreconditions(context: InvariantContext): Invariant {
       if (from > lastIndex || node.role === 'leader') return;
       if (cause?.frame.type === 'snapshot' && node.termBefore(view.baseIndex) !== view.baseTerm) return;
       const before = node.termBefore(from);
-      const { entries } = cause?.frame.type === 'append' ? (cause.frame as Append) : { entries: [] };
+      const { entries } = cause?.frame.type === 'append' ? (cause.frame as AppendEntries) : { entries: [] };
       const sent = entries.find((entry) => entry.index === from);
       if (sent !== undefined && sent.term !== before) return;
       context.reportViolation(
@@ -100,19 +100,19 @@ export function logPreconditions(context: InvariantContext): Invariant {
 }
 
 /** The match index that a follower's reply claims. */
-function acknowledgedIndexOf(frame: PeerFrame): number {
+function acknowledgedIndexOf(frame: RaftFrame): number {
   if (frame.type === 'append-reply') {
-    const { accepted, index } = frame as AppendReply;
+    const { accepted, index } = frame as AppendEntriesReply;
     return accepted ? index : 0;
   }
   return (frame as SnapshotReply).match;
 }
 
 /** How far a message lets its receiver commit. */
-function commitLimitOf(frame: PeerFrame | undefined, term: number): number {
+function commitLimitOf(frame: RaftFrame | undefined, term: number): number {
   if (frame === undefined || frame.term !== term) return 0;
   if (frame.type === 'snapshot') return (frame as SnapshotChunk).index;
   if (frame.type !== 'append') return 0;
-  const { commit, prevIndex, entries } = frame as Append;
+  const { commit, prevIndex, entries } = frame as AppendEntries;
   return Math.min(commit, prevIndex + entries.length);
 }

@@ -16,7 +16,7 @@ import type { CommittedHistory } from '../../../world/raft-rules/committed-histo
 import type { SimulatorState } from '../../../world/simulator/state.ts';
 import type { SnapshotChunk } from '../../raft/messages.ts';
 import type { Membership } from '../../raft/ready.ts';
-import type { NodeId } from '../../raft/types.ts';
+import type { RaftNodeId } from '../../raft/types.ts';
 import type { RaftProtocol } from '../../replica/host.ts';
 import type { Invariant, InvariantContext } from '../invariant.ts';
 import { isSameMembership } from '../membership-from-log.ts';
@@ -50,7 +50,7 @@ export function memberPreconditions(
     }
   };
 
-  const checkSnapshot = (id: NodeId, index: number, membership: Membership, verb: string): void => {
+  const checkSnapshot = (id: RaftNodeId, index: number, membership: Membership, verb: string): void => {
     const last = committed.findLast((configuration) => configuration.index <= index) ?? initial;
     // A node that joins is not told the founders, so its snapshots name no members until the first change.
     if (last === initial && membership.voters.length === 0 && simulator.nodes.length > last.membership.voters.length)
@@ -135,10 +135,10 @@ export function memberPreconditions(
   };
 }
 
-function isVoter({ voters, outgoing }: Membership, id: NodeId): boolean {
+function isVoter({ voters, outgoing }: Membership, id: RaftNodeId): boolean {
   return voters.includes(id) || (outgoing?.includes(id) ?? false);
 }
 
-function isMember(membership: Membership, id: NodeId): boolean {
+function isMember(membership: Membership, id: RaftNodeId): boolean {
   return isVoter(membership, id) || membership.learners.includes(id);
 }

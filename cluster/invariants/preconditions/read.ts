@@ -10,7 +10,7 @@
 
 import type { CommittedHistory } from '../../../world/raft-rules/committed-history.ts';
 import type { SimulatorState } from '../../../world/simulator/state.ts';
-import type { PeerFrame } from '../../raft/types.ts';
+import type { RaftFrame } from '../../raft/types.ts';
 import type { RaftProtocol } from '../../replica/host.ts';
 import type { Invariant, InvariantContext } from '../invariant.ts';
 import type { ObservedReplica } from '../observed-replica.ts';
@@ -78,7 +78,7 @@ export function readPreconditions(
 
   return {
     frames: { beforeMessage: ['append-reply', 'snapshot-reply'], sent: ['timeout-now'] },
-    beforeMessage({ view, node }, from, frame: PeerFrame, sentAt) {
+    beforeMessage({ view, node }, from, frame: RaftFrame, sentAt) {
       const leaderTerm = leaderTerms[node.index] as LeaderTerm;
       if (leaderTerm.term !== frame.term || view.term !== frame.term) return;
       const { index } = from.node;

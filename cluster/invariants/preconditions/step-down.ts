@@ -8,7 +8,7 @@
 
 import type { CommittedHistory } from '../../../world/raft-rules/committed-history.ts';
 import type { SimulatorState } from '../../../world/simulator/state.ts';
-import type { NodeId } from '../../raft/types.ts';
+import type { RaftNodeId } from '../../raft/types.ts';
 import type { RaftProtocol } from '../../replica/host.ts';
 import type { Invariant, InvariantContext } from '../invariant.ts';
 import { isQuorum } from '../quorum.ts';
@@ -24,7 +24,7 @@ export function stepDownPreconditions(
 ): Invariant {
   const { tickNs, electionTicks } = simulator.options.settings;
   /** For each leader, when each follower last replied under the current term and membership. */
-  const repliedAt = context.nodes.map(() => new Map<NodeId, number>());
+  const repliedAt = context.nodes.map(() => new Map<RaftNodeId, number>());
   return {
     frames: { afterMessage: ['append-reply', 'snapshot-reply'] },
     afterMessage({ node, view }, from, { term }) {

@@ -15,8 +15,8 @@
 
 import type { CommittedHistory } from '../../../world/raft-rules/committed-history.ts';
 import type { SimulatorState } from '../../../world/simulator/state.ts';
-import type { PreVote, Vote } from '../../raft/messages.ts';
-import type { NodeId, PeerFrame } from '../../raft/types.ts';
+import type { PreVote, RequestVote } from '../../raft/messages.ts';
+import type { RaftFrame, RaftNodeId } from '../../raft/types.ts';
 import type { RaftProtocol } from '../../replica/host.ts';
 import type { Invariant, InvariantContext } from '../invariant.ts';
 import type { ObservedReplica } from '../observed-replica.ts';
@@ -49,7 +49,7 @@ export function votePreconditions(
     return node.clock.read(simulator.now) - node.clock.read(contactAt) < stickinessNs;
   };
 
-  const reportUnjustifiedRefusal = ({ id, view }: ObservedReplica, from: NodeId, request: Vote): void =>
+  const reportUnjustifiedRefusal = ({ id, view }: ObservedReplica, from: RaftNodeId, request: RequestVote): void =>
     context.reportViolation(
       'justified refusal',
       `${id} refused its vote to ${from} in term ${view.term}, although it had not voted for another node and its log is not newer`,
@@ -57,7 +57,7 @@ export function votePreconditions(
       { term: view.term, vote: view.vote, lastTerm: request.lastTerm, lastIndex: request.lastIndex },
     );
 
-  const reportVoteDespiteLeader = (node: ObservedReplica, from: NodeId, what: string): void =>
+  const reportVoteDespiteLeader = (node: ObservedReplica, from: RaftNodeId, what: string): void =>
     context.reportViolation(
       'vote near a leader',
       `${node.id} ${what} ${from}, although it had heard from a leader within an election timeout`,
@@ -79,9 +79,9 @@ export function votePreconditions(
       // A node that starts for the first time ignores all messages until its disk holds its identity.
       if (term >= view.term && node.hasReported) leaderContactAt[node.index] = simulator.now;
     },
-    afterMessage(node, from, frame: PeerFrame) {
+    afterMessage(node, from, frame: RaftFrame) {
       const { view, term, vote } = node;
-      const request = frame as Vote;
+      const request = frame as RequestVote;
       if (request.term > term && view.term >= request.term && !request.transfer && hasRecentLeaderContact(node))
         reportVoteDespiteLeader(node, from, `accepted term ${request.term} from`);
       const canVote = request.term > term || vote === null || vote === from;
@@ -90,9 +90,9 @@ export function votePreconditions(
     },
     sent(node, to, frame, cause) {
       if (cause === null || cause.from !== to) return;
-      const { granted } = frame as PeerFrame & { readonly granted?: boolean };
+      const { granted } = frame as RaftFrame & { readonly granted?: boolean };
       if (frame.type === 'vote-reply' && cause.frame.type === 'vote') {
-        const request = cause.frame as Vote;
+        const request = cause.frame as RequestVote;
         const hasVotedForCandidate = node.view.vote === to && node.view.term === request.term;
         if (granted !== true && hasVotedForCandidate && isUpToDate(request, node))
           reportUnjustifiedRefusal(node, to, request);

@@ -4,18 +4,18 @@ import { InvariantChecker, STATE_INVARIANTS } from '../../../cluster/invariants/
 import type { InspectableReplica } from '../../../cluster/invariants/observed-replica.ts';
 import type { ProgressView, RaftView } from '../../../cluster/raft/raft.ts';
 import type { Entry, Membership } from '../../../cluster/raft/ready.ts';
-import type { PeerFrame, Role } from '../../../cluster/raft/types.ts';
+import type { RaftFrame, RaftRole } from '../../../cluster/raft/types.ts';
 import type { ClientRequest } from '../../../cluster/replica/client-protocol.ts';
-import type { Host, RaftProtocol } from '../../../cluster/replica/host.ts';
+import type { RaftProtocol, ReplicaHost } from '../../../cluster/replica/host.ts';
 import {
   encodeBatch,
-  entryRecord,
-  hardStateRecord,
+  formatEntryRecord,
+  formatHardStateRecord,
+  formatStartRecord,
   LOG_FORMAT,
   segmentName,
-  startRecord,
 } from '../../../cluster/replica/log-format.ts';
-import type { Backlog } from '../../../cluster/replica/replica.ts';
+import type { ReplicaBacklog } from '../../../cluster/replica/replica.ts';
 import { SimulatedWorld } from '../../../world/simulator/world.ts';
 import { buildFaultFreeOptions, createRecordingObserver, MS } from '../../world/simulator/stub-replica.ts';
 
@@ -27,11 +27,11 @@ export function command(index: number, term: number, data = `c${index}`): Entry 
 
 /** A fake replica with state but no behaviour. */
 export class FakeReplica implements InspectableReplica {
-  readonly host: Host;
+  readonly host: ReplicaHost;
   readonly id: string;
   term = 1;
   vote: string | null = null;
-  role: Role = 'follower';
+  role: RaftRole = 'follower';
   commit = 0;
   applied = 0;
   baseIndex = 0;
@@ -44,7 +44,7 @@ export class FakeReplica implements InspectableReplica {
   stateHash = 0;
   durableIndex = 0;
   pending = 0;
-  raftBacklog: Backlog['raft'] = {
+  raftBacklog: ReplicaBacklog['raft'] = {
     transferTo: null,
     catchUp: null,
     departed: 0,
@@ -56,10 +56,10 @@ export class FakeReplica implements InspectableReplica {
     followers: new Map(),
   };
   /** Its frame handler. */
-  handle: (from: string, frame: PeerFrame) => void = () => {};
+  handle: (from: string, frame: RaftFrame) => void = () => {};
   private readonly raft: RaftView;
 
-  constructor(host: Host, id: string) {
+  constructor(host: ReplicaHost, id: string) {
     this.host = host;
     this.id = id;
     const state = this;
@@ -117,7 +117,7 @@ export class FakeReplica implements InspectableReplica {
     tick();
   }
 
-  onFrame(from: string, frame: PeerFrame): void {
+  onFrame(from: string, frame: RaftFrame): void {
     this.handle(from, frame);
   }
   onRequest(connection: number, { id }: ClientRequest): void {
@@ -148,7 +148,7 @@ export class FakeReplica implements InspectableReplica {
     };
   }
 
-  backlog(): Backlog {
+  backlog(): ReplicaBacklog {
     return {
       raft: this.raftBacklog,
       pending: this.pending,
@@ -163,8 +163,8 @@ export class FakeReplica implements InspectableReplica {
   store(entries: readonly Entry[]): void {
     const membership = this.membership;
     const start = { format: LOG_FORMAT, node: this.id, segment: 1, base: { index: 0, term: 0, membership } } as const;
-    const state = hardStateRecord({ term: this.term, vote: this.vote, commit: 0 });
-    const records = startRecord(start) + state + entries.map(entryRecord).join('');
+    const state = formatHardStateRecord({ term: this.term, vote: this.vote, commit: 0 });
+    const records = formatStartRecord(start) + state + entries.map(formatEntryRecord).join('');
     this.host.disk.append(segmentName(1), encodeBatch(1, records));
     this.host.disk.sync(segmentName(1), () => {});
   }
@@ -200,6 +200,6 @@ export function createFakeReplicaWorld(invariants = STATE_INVARIANTS, reads: 're
 }
 
 /** A frame of the given type. */
-export function frame(type: string, term: number, more: object = {}): PeerFrame {
+export function frame(type: string, term: number, more: object = {}): RaftFrame {
   return { type, term, ...more };
 }

@@ -5,11 +5,11 @@ import { DurableState } from '../../../cluster/invariants/durable-state.ts';
 import type { Entry, Membership } from '../../../cluster/raft/ready.ts';
 import {
   encodeBatch,
-  entryRecord,
-  hardStateRecord,
+  formatEntryRecord,
+  formatHardStateRecord,
+  formatStartRecord,
   LOG_FORMAT,
   segmentName,
-  startRecord,
 } from '../../../cluster/replica/log-format.ts';
 import { SimulatedFiles } from '../../../world/simulator/disk.ts';
 import { SECOND } from '../../world/simulator/stub-replica.ts';
@@ -385,7 +385,7 @@ describe('the invariants', () => {
 describe('the durable state read from the bytes on disk', () => {
   const membership = MEMBERS;
   const start = (segment: number, index: number, term: number) =>
-    startRecord({ format: LOG_FORMAT, node: 'n1', segment, base: { index, term, membership } });
+    formatStartRecord({ format: LOG_FORMAT, node: 'n1', segment, base: { index, term, membership } });
 
   it('follows batches, truncation by a later entry, hard states and new segments', () => {
     const files = new SimulatedFiles();
@@ -399,18 +399,24 @@ describe('the durable state read from the bytes on disk', () => {
     write(
       1,
       start(1, 0, 0) +
-        hardStateRecord({ term: 3, vote: 'n2', commit: 0 }) +
-        [1, 2, 3].map((i) => entryRecord(command(i, 1))).join(''),
+        formatHardStateRecord({ term: 3, vote: 'n2', commit: 0 }) +
+        [1, 2, 3].map((i) => formatEntryRecord(command(i, 1))).join(''),
     );
     expect(durable).toMatchObject({ term: 3, vote: 'n2', lastIndex: 3 });
-    write(1, entryRecord(command(2, 3, 'ü "quoted"')) + hardStateRecord({ term: 4, vote: null, commit: 1 }));
+    write(
+      1,
+      formatEntryRecord(command(2, 3, 'ü "quoted"')) + formatHardStateRecord({ term: 4, vote: null, commit: 1 }),
+    );
     expect(durable).toMatchObject({ term: 4, vote: null, lastIndex: 2, terms: [1, 3] });
     expect(durable.holds(2, 3)).toBe(true);
     expect(durable.holds(2, 1)).toBe(false);
     expect(durable.holds(3, 1)).toBe(false);
-    write(1, entryRecord(command(3, 3)), false);
+    write(1, formatEntryRecord(command(3, 3)), false);
     expect(durable.lastIndex).toBe(2);
-    write(2, start(2, 2, 3) + hardStateRecord({ term: 5, vote: 'n1', commit: 2 }) + entryRecord(command(3, 5)));
+    write(
+      2,
+      start(2, 2, 3) + formatHardStateRecord({ term: 5, vote: 'n1', commit: 2 }) + formatEntryRecord(command(3, 5)),
+    );
     expect(durable).toMatchObject({ term: 5, vote: 'n1', baseIndex: 2, lastIndex: 3, terms: [5] });
     const again = new DurableState();
     again.reload(files);

@@ -65,7 +65,7 @@ test('a command retried in the same session applies once and gets the original r
         const first = once.apply(index, logged);
         for (let again = 0; again <= (repeats[at] ?? 0); again++) {
           expect(often.apply(index++, logged)).toEqual(first);
-          expect(often.answerAgain(1, at + 1)).toEqual(first);
+          expect(often.findCachedOutcome(1, at + 1)).toEqual(first);
         }
         for (const key of ['a', 'b', '__proto__']) {
           expect(often.read({ f: 'get', key })).toEqual(once.read({ f: 'get', key }));
@@ -170,7 +170,7 @@ test('the least recently used session is closed when there are too many, and its
   });
   expect(machine.apply(6, run(1, 1, { f: 'put', key: 'a', value: 9 }))).toEqual({ done: true, result: null });
   expect(machine.read({ f: 'get', key: 'a' })).toBe(1);
-  expect(machine.answerAgain(2, 1)).toBeNull();
+  expect(machine.findCachedOutcome(2, 1)).toBeNull();
 });
 
 test('a small state makes a small snapshot', () => {

@@ -7,10 +7,10 @@
  */
 
 import { expect } from 'vitest';
-import type { Client, CommandOutcome } from '../../../cluster/client.ts';
+import type { CommandOutcome, KvClient } from '../../../cluster/client.ts';
 import type { KvCommand } from '../../../cluster/kv/command.ts';
 import type { RaftView } from '../../../cluster/raft/raft.ts';
-import type { NodeId } from '../../../cluster/raft/types.ts';
+import type { RaftNodeId } from '../../../cluster/raft/types.ts';
 import type { ClientRequest } from '../../../cluster/replica/client-protocol.ts';
 import type { RaftProtocol } from '../../../cluster/replica/host.ts';
 import { DEFAULT_TIMING } from '../../../cluster/replica/options.ts';
@@ -49,14 +49,14 @@ export interface Call {
 
 export class LabCluster {
   readonly seed: number;
-  readonly nodes: readonly NodeId[];
+  readonly nodes: readonly RaftNodeId[];
   readonly world: SimulatedWorld<RaftProtocol>;
   readonly failures: string[] = [];
   /** The index of each acknowledged value. */
   readonly agreed = new Map<string, number>();
   readonly #checker: CountingChecker;
-  readonly #cutOff = new Set<NodeId>();
-  #groups: readonly (readonly NodeId[])[] = [];
+  readonly #cutOff = new Set<RaftNodeId>();
+  #groups: readonly (readonly RaftNodeId[])[] = [];
   #requests = 0;
   #values = 0;
   #clients = 0;
@@ -101,26 +101,26 @@ export class LabCluster {
 
   // ── inspection ──
 
-  get connected(): readonly NodeId[] {
+  get connected(): readonly RaftNodeId[] {
     return this.nodes.filter((id) => this.isUp(id) && !this.#cutOff.has(id));
   }
 
-  isUp(id: NodeId): boolean {
+  isUp(id: RaftNodeId): boolean {
     return this.world.node(id).up;
   }
 
-  isConnected(id: NodeId): boolean {
+  isConnected(id: RaftNodeId): boolean {
     return this.connected.includes(id);
   }
 
   /** A live view of a running node's state. */
-  replica(id: NodeId): ReplicaView {
+  replica(id: RaftNodeId): ReplicaView {
     const replica = this.world.node(id).incarnation?.hosted;
     if (!(replica instanceof Replica)) throw new Error(`${id} is not up`);
     return replica.inspect();
   }
 
-  raft(id: NodeId): RaftView {
+  raft(id: RaftNodeId): RaftView {
     return this.replica(id).raft;
   }
 
@@ -128,22 +128,22 @@ export class LabCluster {
     return this.nodes.filter((id) => this.isUp(id)).map((id) => this.raft(id).term);
   }
 
-  leads(id: NodeId): boolean {
+  leads(id: RaftNodeId): boolean {
     return this.isUp(id) && this.raft(id).role === 'leader';
   }
 
   /** The connected nodes (or the given ones) that consider themselves leader. */
-  leaders(among: readonly NodeId[] = this.connected): readonly NodeId[] {
+  leaders(among: readonly RaftNodeId[] = this.connected): readonly RaftNodeId[] {
     return among.filter((id) => this.leads(id));
   }
 
-  others(...ids: readonly NodeId[]): readonly NodeId[] {
+  others(...ids: readonly RaftNodeId[]): readonly RaftNodeId[] {
     return this.nodes.filter((id) => !ids.includes(id));
   }
 
   /** Waits until the connected nodes (or those named) have one leader that all of them follow. */
-  leader(among?: readonly NodeId[]): NodeId {
-    let found: NodeId | undefined;
+  leader(among?: readonly RaftNodeId[]): RaftNodeId {
+    let found: RaftNodeId | undefined;
     const settled = () => {
       const members = among ?? this.connected;
       const leaders = this.leaders(members);
@@ -151,11 +151,11 @@ export class LabCluster {
       return found !== undefined && members.every((id) => this.isUp(id) && this.raft(id).leader === found);
     };
     this.until('one leader that all follow', settled);
-    return found as NodeId;
+    return found as RaftNodeId;
   }
 
   /** The value at an index of a node's log; null if the log holds no proposal there. */
-  valueAt(id: NodeId, index: number): string | null {
+  valueAt(id: RaftNodeId, index: number): string | null {
     const entry = this.raft(id).entryAt(index);
     if (entry?.kind !== 'command') return null;
     const { nonce } = entry.data as { readonly nonce?: string };
@@ -163,14 +163,14 @@ export class LabCluster {
   }
 
   /** The index of a value in a node's log; null if absent. */
-  indexOf(id: NodeId, value: string): number | null {
+  indexOf(id: RaftNodeId, value: string): number | null {
     const { baseIndex, lastIndex } = this.raft(id);
     for (let index = lastIndex; index > baseIndex; index--) if (this.valueAt(id, index) === value) return index;
     return null;
   }
 
   /** The nodes that have applied an index. */
-  holders(index: number): readonly NodeId[] {
+  holders(index: number): readonly RaftNodeId[] {
     return this.nodes.filter((id) => this.isUp(id) && this.replica(id).appliedIndex >= index);
   }
 
@@ -204,7 +204,7 @@ export class LabCluster {
   }
 
   /** Bytes of a node's snapshot on disk; 0 if there is none. */
-  snapshotBytes(id: NodeId): number {
+  snapshotBytes(id: RaftNodeId): number {
     return this.world.node(id).files.lengths(SNAPSHOT_FILE).length;
   }
 
@@ -216,7 +216,7 @@ export class LabCluster {
   // ── proposing ──
 
   /** Proposes a value to a node. The proposal records whether and where it was applied. */
-  propose(id: NodeId, value: string = this.value()): Proposal {
+  propose(id: RaftNodeId, value: string = this.value()): Proposal {
     const proposal: Proposal = { value, index: null, over: false };
     this.#ask(id, proposal, PATIENCE_MS, () => {
       proposal.over = true;
@@ -243,7 +243,7 @@ export class LabCluster {
     return proposal;
   }
 
-  #ask(id: NodeId, proposal: Proposal, timeoutMs: number, done: () => void): void {
+  #ask(id: RaftNodeId, proposal: Proposal, timeoutMs: number, done: () => void): void {
     const { value } = proposal;
     const request: ClientRequest = { kind: 'open-session', id: ++this.#requests, nonce: value };
     this.world.request(id, request, timeoutMs * MS, (result) => {
@@ -285,18 +285,18 @@ export class LabCluster {
   // ── links ──
 
   /** Disconnects these nodes from all others. */
-  cut(...ids: readonly NodeId[]): void {
+  cut(...ids: readonly RaftNodeId[]): void {
     for (const id of ids) this.#cutOff.add(id);
     this.#applyLinks();
   }
 
-  rejoin(...ids: readonly NodeId[]): void {
+  rejoin(...ids: readonly RaftNodeId[]): void {
     for (const id of ids) this.#cutOff.delete(id);
     this.#applyLinks();
   }
 
   /** Partitions the cluster into groups. With no groups, heals it. */
-  split(...groups: readonly (readonly NodeId[])[]): void {
+  split(...groups: readonly (readonly RaftNodeId[])[]): void {
     this.#groups = groups;
     this.#applyLinks();
   }
@@ -315,22 +315,22 @@ export class LabCluster {
 
   // ── processes ──
 
-  kill(...ids: readonly NodeId[]): void {
+  kill(...ids: readonly RaftNodeId[]): void {
     for (const id of ids) this.world.crashes.kill(id, () => {});
   }
 
   /** Starts nodes that are down; returns when they serve. */
-  start(...ids: readonly NodeId[]): void {
+  start(...ids: readonly RaftNodeId[]): void {
     this.startSoon(...ids);
     this.until(`${ids.join(', ')} serve`, () => ids.every((id) => this.isUp(id) && this.replica(id).serving));
   }
 
   /** Starts nodes without waiting for them. */
-  startSoon(...ids: readonly NodeId[]): void {
+  startSoon(...ids: readonly RaftNodeId[]): void {
     for (const id of ids) this.world.crashes.restart(id, () => {});
   }
 
-  restart(...ids: readonly NodeId[]): void {
+  restart(...ids: readonly RaftNodeId[]): void {
     this.kill(...ids);
     this.start(...ids);
   }
@@ -338,13 +338,13 @@ export class LabCluster {
   // ── clients ──
 
   /** A client that can reach only the listed nodes, starting with the first. The list may change later. */
-  client(reach: readonly NodeId[] = this.nodes): Client {
+  client(reach: readonly RaftNodeId[] = this.nodes): KvClient {
     const options = { seed: this.seed, number: ++this.#clients, nextRequestId: () => ++this.#requests };
     return createRestrictedClient(this.world, reach, options);
   }
 
   /** Starts a client operation. The returned call records its outcome. */
-  call(client: Client, command: KvCommand): Call {
+  call(client: KvClient, command: KvCommand): Call {
     const call: Call = { outcome: null, tookMs: 0 };
     const began = this.now;
     client.execute(command, CALL_MS * MS, (outcome) => {
@@ -355,7 +355,7 @@ export class LabCluster {
   }
 
   /** Runs a client operation and asserts that it succeeds. */
-  done(client: Client, command: KvCommand): Json {
+  done(client: KvClient, command: KvCommand): Json {
     const call = this.call(client, command);
     return this.answer(call);
   }

@@ -1,8 +1,8 @@
 /** Checks the invariants, and also measures traffic and log sizes. */
 
 import { InvariantChecker } from '../../../cluster/invariants/checker.ts';
-import type { AppendReply } from '../../../cluster/raft/messages.ts';
-import type { PeerFrame } from '../../../cluster/raft/types.ts';
+import type { AppendEntriesReply } from '../../../cluster/raft/messages.ts';
+import type { RaftFrame } from '../../../cluster/raft/types.ts';
 import { SNAPSHOT_FILE } from '../../../cluster/replica/snapshot-file.ts';
 import { frameBytes } from '../../../world/simulator/network.ts';
 import type { SimulatedNode } from '../../../world/simulator/node.ts';
@@ -14,9 +14,9 @@ export class CountingChecker extends InvariantChecker {
   measuresBytes = false;
   logBytesMax = 0;
 
-  override onSend(from: SimulatedNode, to: SimulatedNode, frame: PeerFrame): void {
+  override onSend(from: SimulatedNode, to: SimulatedNode, frame: RaftFrame): void {
     if (!frame.type.endsWith('-reply')) this.requests++;
-    if (frame.type === 'append-reply' && !(frame as AppendReply).accepted) this.rejections++;
+    if (frame.type === 'append-reply' && !(frame as AppendEntriesReply).accepted) this.rejections++;
     if (this.measuresBytes) this.bytes += frameBytes(frame);
     super.onSend(from, to, frame);
   }

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import type { Client } from '../../../cluster/client.ts';
+import type { KvClient } from '../../../cluster/client.ts';
 import { ELECTION_MS } from './cluster.ts';
 import { expectFastPuts, Load, runLoadRounds } from './load.ts';
 import { UNRELIABLE } from './networks.ts';
@@ -34,9 +34,9 @@ describe('lab 4B: the key-value service', () => {
       const [mate, ...majority] = cluster.others(leader) as [string, ...string[]];
       const minority = [leader, mate];
       const [writer, reader, other] = [minority, minority, majority].map((reach) => cluster.client(reach)) as [
-        Client,
-        Client,
-        Client,
+        KvClient,
+        KvClient,
+        KvClient,
       ];
       // Open the sessions first, so that it is the put itself that blocks.
       for (const client of [writer, reader]) cluster.done(client, { f: 'put', key: 'x', value: 14 });

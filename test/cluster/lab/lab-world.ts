@@ -4,7 +4,7 @@
  */
 
 import { rulesFor } from '../../../cluster/bugs/catalogue.ts';
-import type { NodeId } from '../../../cluster/raft/types.ts';
+import type { RaftNodeId } from '../../../cluster/raft/types.ts';
 import type { RaftProtocol } from '../../../cluster/replica/host.ts';
 import { DEFAULT_LIMITS, DEFAULT_TIMING } from '../../../cluster/replica/options.ts';
 import { Replica } from '../../../cluster/replica/replica.ts';
@@ -34,7 +34,7 @@ export interface LabOptions {
 
 export function createLabWorld(
   seed: number,
-  nodes: readonly NodeId[],
+  nodes: readonly RaftNodeId[],
   options: LabOptions,
   failed: (reason: string) => void,
 ): { readonly world: SimulatedWorld<RaftProtocol>; readonly checker: CountingChecker } {

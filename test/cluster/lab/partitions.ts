@@ -1,7 +1,7 @@
 /** Actions shared by the lab's simulated and real clusters. */
 
-import { Client } from '../../../cluster/client.ts';
-import type { NodeId } from '../../../cluster/raft/types.ts';
+import { KvClient } from '../../../cluster/client.ts';
+import type { RaftNodeId } from '../../../cluster/raft/types.ts';
 import type { ReplicaWorld } from '../../../cluster/replica-world.ts';
 import { draws } from '../../../seed/draw.ts';
 import { allLinks, CLEAR_LINK, type DirectedLink, type LinkRule } from '../../../world/world.ts';
@@ -14,10 +14,10 @@ export const ATTEMPT_MS = 500;
 
 /** Link rules that partition the cluster into groups. Unlisted nodes form one more group. */
 export function buildPartitionRules(
-  nodes: readonly NodeId[],
-  groups: readonly (readonly NodeId[])[],
+  nodes: readonly RaftNodeId[],
+  groups: readonly (readonly RaftNodeId[])[],
 ): (DirectedLink & { readonly rule: LinkRule })[] {
-  const groupOf = (id: NodeId): number => groups.findIndex((group) => group.includes(id));
+  const groupOf = (id: RaftNodeId): number => groups.findIndex((group) => group.includes(id));
   return allLinks(nodes).map((link) => ({
     ...link,
     rule: { ...CLEAR_LINK, drop: groupOf(link.from) !== groupOf(link.to) },
@@ -27,9 +27,9 @@ export function buildPartitionRules(
 /** A client that can reach only the listed nodes, starting with the first. The list may change later. */
 export function createRestrictedClient(
   world: ReplicaWorld,
-  reach: readonly NodeId[],
+  reach: readonly RaftNodeId[],
   options: { readonly seed: number; readonly number: number; readonly nextRequestId: () => number },
-): Client {
+): KvClient {
   const { seed, number, nextRequestId } = options;
   const view: Pick<ReplicaWorld, 'clock' | 'nodes' | 'request'> = {
     clock: world.clock,
@@ -39,9 +39,9 @@ export function createRestrictedClient(
       else world.clock.after(MS, () => done({ kind: 'not-sent', reason: `${node} is out of reach` }));
     },
   };
-  return new Client({
+  return new KvClient({
     world: view as ReplicaWorld,
-    home: reach[0] as NodeId,
+    home: reach[0] as RaftNodeId,
     nonce: `client-${number}`,
     nextRequestId,
     jitter: draws(seed, `lab.client ${number}`),

@@ -7,13 +7,13 @@ import fs from 'node:fs';
 import os from 'node:os';
 import path from 'node:path';
 import { expect } from 'vitest';
-import type { Client, CommandOutcome } from '../../../cluster/client.ts';
+import type { CommandOutcome, KvClient } from '../../../cluster/client.ts';
 import type { KvCommand } from '../../../cluster/kv/command.ts';
-import type { NodeId, ReplicaStatus } from '../../../cluster/raft/types.ts';
+import type { RaftNodeId, ReplicaStatus } from '../../../cluster/raft/types.ts';
 import type { ClientRequest } from '../../../cluster/replica/client-protocol.ts';
 import type { RaftProtocol } from '../../../cluster/replica/host.ts';
 import { DEFAULT_LIMITS, DEFAULT_TIMING } from '../../../cluster/replica/options.ts';
-import type { RequestResult } from '../../../cluster/replica-world.ts';
+import type { ReplicaRequestResult } from '../../../cluster/replica-world.ts';
 import { compiledPath } from '../../../runtime/compiled.ts';
 import { type HostedProcesses, startHostedProcesses } from '../../../world/processes/hosted/world.ts';
 import type { Evidence } from '../../../world/world.ts';
@@ -57,12 +57,12 @@ export async function startProcessCluster(thresholdBytes: number): Promise<Proce
 
 export class ProcessCluster {
   readonly world: HostedProcesses<RaftProtocol>;
-  readonly nodes: readonly NodeId[];
+  readonly nodes: readonly RaftNodeId[];
   readonly failures: readonly string[];
   /** The index of each acknowledged value. */
   readonly agreed = new Map<string, number>();
   readonly #directory: string;
-  readonly #down = new Set<NodeId>();
+  readonly #down = new Set<RaftNodeId>();
   #requests = 0;
   #values = 0;
   #clients = 0;
@@ -85,16 +85,16 @@ export class ProcessCluster {
     return new Promise((resolve) => setTimeout(resolve, ms));
   }
 
-  others(...ids: readonly NodeId[]): readonly NodeId[] {
+  others(...ids: readonly RaftNodeId[]): readonly RaftNodeId[] {
     return this.nodes.filter((id) => !ids.includes(id));
   }
 
   /** The current status of each running node. */
-  statuses(among: readonly NodeId[] = this.nodes): Promise<readonly ReplicaStatus[]> {
+  statuses(among: readonly RaftNodeId[] = this.nodes): Promise<readonly ReplicaStatus[]> {
     return Promise.all(among.filter((id) => !this.#down.has(id)).map((id) => this.#status(id)));
   }
 
-  async #status(id: NodeId): Promise<ReplicaStatus> {
+  async #status(id: RaftNodeId): Promise<ReplicaStatus> {
     let status: ReplicaStatus | null = null;
     await until(async () => {
       const result = await this.#ask(id, { kind: 'status' }, TIMEOUT_MS);
@@ -109,20 +109,20 @@ export class ProcessCluster {
     return Math.max(...(await this.statuses()).map(({ term }) => term));
   }
 
-  async leaders(): Promise<readonly NodeId[]> {
+  async leaders(): Promise<readonly RaftNodeId[]> {
     return (await this.statuses()).filter(({ role }) => role === 'leader').map(({ id }) => id);
   }
 
   /** Waits until the named nodes that are up have one leader among them that all of them follow. */
-  async leader(among: readonly NodeId[] = this.nodes): Promise<NodeId> {
-    let found: NodeId | undefined;
+  async leader(among: readonly RaftNodeId[] = this.nodes): Promise<RaftNodeId> {
+    let found: RaftNodeId | undefined;
     await until(async () => {
       const statuses = await this.statuses(among);
       const leaders = statuses.filter(({ role }) => role === 'leader');
       found = leaders.length === 1 ? leaders[0]?.id : undefined;
       return found !== undefined && statuses.every(({ leader }) => leader === found);
     }, 'one leader that all follow');
-    return found as NodeId;
+    return found as RaftNodeId;
   }
 
   async commitMax(): Promise<number> {
@@ -132,7 +132,7 @@ export class ProcessCluster {
   // ── proposing ──
 
   /** Hands a value to a node; resolves to its index, or to null if it was not applied in time. */
-  async propose(id: NodeId, value: string = this.value(), timeoutMs = ATTEMPT_MS): Promise<number | null> {
+  async propose(id: RaftNodeId, value: string = this.value(), timeoutMs = ATTEMPT_MS): Promise<number | null> {
     const result = await this.#ask(id, { kind: 'open-session', nonce: value }, timeoutMs);
     if (result.kind !== 'response' || !result.response.ok || !('result' in result.response)) return null;
     const index = result.response.result as number;
@@ -168,11 +168,11 @@ export class ProcessCluster {
   // ── faults ──
 
   /** Disconnects these nodes from all others, replacing any earlier partition. */
-  cut(...ids: readonly NodeId[]): Promise<void> {
+  cut(...ids: readonly RaftNodeId[]): Promise<void> {
     return this.split(this.others(...ids), ...ids.map((id) => [id]));
   }
 
-  split(...groups: readonly (readonly NodeId[])[]): Promise<void> {
+  split(...groups: readonly (readonly RaftNodeId[])[]): Promise<void> {
     const rules = buildPartitionRules(this.nodes, groups);
     return new Promise((resolve) => this.world.links!.set(rules, resolve));
   }
@@ -181,7 +181,7 @@ export class ProcessCluster {
     return this.split();
   }
 
-  async kill(...ids: readonly NodeId[]): Promise<void> {
+  async kill(...ids: readonly RaftNodeId[]): Promise<void> {
     for (const id of ids) this.#down.add(id);
     await Promise.all(ids.map((id) => new Promise<Evidence>((resolve) => this.world.crashes.kill(id, resolve))));
   }
@@ -192,7 +192,7 @@ export class ProcessCluster {
     await this.start(...this.#down);
   }
 
-  async start(...ids: readonly NodeId[]): Promise<void> {
+  async start(...ids: readonly RaftNodeId[]): Promise<void> {
     const started = ids.map((id) => new Promise<Evidence>((resolve) => this.world.crashes.restart(id, resolve)));
     for (const evidence of await Promise.all(started)) expect(evidence).toMatchObject({ served: true });
     for (const id of ids) this.#down.delete(id);
@@ -201,16 +201,16 @@ export class ProcessCluster {
   // ── clients ──
 
   /** A client that reaches only the nodes of a list, which may change later. */
-  client(reach: readonly NodeId[]): Client {
+  client(reach: readonly RaftNodeId[]): KvClient {
     const options = { seed: 1, number: ++this.#clients, nextRequestId: () => ++this.#requests };
     return createRestrictedClient(this.world, reach, options);
   }
 
-  call(client: Client, command: KvCommand): Promise<CommandOutcome> {
+  call(client: KvClient, command: KvCommand): Promise<CommandOutcome> {
     return new Promise((resolve) => client.execute(command, 2 * TIMEOUT_MS * MS, resolve));
   }
 
-  #ask(id: NodeId, body: Body, timeoutMs: number): Promise<RequestResult> {
+  #ask(id: RaftNodeId, body: Body, timeoutMs: number): Promise<ReplicaRequestResult> {
     const request = { ...body, id: ++this.#requests } as ClientRequest;
     return new Promise((resolve) => this.world.request(id, request, timeoutMs * MS, resolve));
   }

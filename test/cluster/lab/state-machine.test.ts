@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import type { Client } from '../../../cluster/client.ts';
+import type { KvClient } from '../../../cluster/client.ts';
 import { ELECTION_MS, type LabCluster } from './cluster.ts';
 import { runScenario } from './run-scenario.ts';
 
@@ -20,7 +20,7 @@ function expectAppliedOnce(cluster: LabCluster, tokens: readonly string[]): void
 }
 
 /** Ten sequential operations; each returns all markers up to its own. */
-function appendInOrder(cluster: LabCluster, client: Client, prefix: string, tokens: string[]): void {
+function appendInOrder(cluster: LabCluster, client: KvClient, prefix: string, tokens: string[]): void {
   for (let count = 0; count < 10; count++) {
     const token = `${prefix}${count}`;
     tokens.push(token);

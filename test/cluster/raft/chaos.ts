@@ -1,7 +1,7 @@
 /** Runs a storm of random faults on a cluster of Raft cores, followed by a calm period in which it must recover. */
 
 import type { RaftRules } from '../../../cluster/raft/rules.ts';
-import type { NodeId } from '../../../cluster/raft/types.ts';
+import type { RaftNodeId } from '../../../cluster/raft/types.ts';
 import { below, between, chance, draws, pick, shuffle } from '../../../seed/draw.ts';
 import { Cluster, UNITS_PER_TICK } from './cluster.ts';
 
@@ -71,7 +71,7 @@ export function runStorm(seed: number, options: StormOptions = {}): Cluster {
 
 type Faults = Record<'crash' | 'partition' | 'pause' | 'members' | 'transfer', boolean>;
 
-function act(cluster: Cluster, names: readonly NodeId[], faults: Faults, draw: (which: number) => number): void {
+function act(cluster: Cluster, names: readonly RaftNodeId[], faults: Faults, draw: (which: number) => number): void {
   const node = pick(draw(0), names);
   const leader = cluster.leader();
   const kind = below(draw(1), 100);
@@ -98,7 +98,7 @@ function act(cluster: Cluster, names: readonly NodeId[], faults: Faults, draw: (
     cluster.after(leader, (raft) => raft.transferLeadership(node));
 }
 
-function partition(cluster: Cluster, names: readonly NodeId[], draw: (which: number) => number): void {
+function partition(cluster: Cluster, names: readonly RaftNodeId[], draw: (which: number) => number): void {
   const order = shuffle((_which, i) => draw(30 + (i ?? 0)), 0, names);
   const cut = between(draw(2), 1, Math.max(1, names.length - 1));
   if (chance(draw(3), 250_000)) {
@@ -112,7 +112,12 @@ function partition(cluster: Cluster, names: readonly NodeId[], draw: (which: num
   } else cluster.partition(order.slice(0, cut), order.slice(cut));
 }
 
-function change(cluster: Cluster, leader: NodeId, names: readonly NodeId[], draw: (which: number) => number): void {
+function change(
+  cluster: Cluster,
+  leader: RaftNodeId,
+  names: readonly RaftNodeId[],
+  draw: (which: number) => number,
+): void {
   if (cluster.member(leader).paused) return;
   const order = shuffle((_which, i) => draw(30 + (i ?? 0)), 0, names);
   const voters = order.slice(0, between(draw(2), 1, order.length));
@@ -121,7 +126,7 @@ function change(cluster: Cluster, leader: NodeId, names: readonly NodeId[], draw
 }
 
 /** Ends all faults; the members of the last configuration must elect, commit and agree. */
-function recover(cluster: Cluster, names: readonly NodeId[]): void {
+function recover(cluster: Cluster, names: readonly RaftNodeId[]): void {
   cluster.heal();
   cluster.network = { latency: [1, 3], lossPpm: 0, duplicatePpm: 0, latePpm: 0, sync: [1, 1] };
   for (const id of names) {
@@ -144,7 +149,7 @@ function recover(cluster: Cluster, names: readonly NodeId[]): void {
     if (now !== null) cluster.propose(now, 'last');
     cluster.run(20 * UNITS_PER_TICK);
   }
-  const read = cluster.read(cluster.leader() ?? (names[0] as NodeId));
+  const read = cluster.read(cluster.leader() ?? (names[0] as RaftNodeId));
   const done = (): boolean => {
     const now = cluster.leader();
     if (now === null) return false;

@@ -4,11 +4,11 @@
  */
 
 import type { RaftMark } from '../../../cluster/raft/marks.ts';
-import type { Message } from '../../../cluster/raft/messages.ts';
+import type { RaftMessage } from '../../../cluster/raft/messages.ts';
 import { Raft } from '../../../cluster/raft/raft.ts';
-import type { Entry, HardState, Outgoing, Ready, RestoredState, Snapshot } from '../../../cluster/raft/ready.ts';
+import type { Entry, HardState, OutgoingFrame, Ready, RestoredState, Snapshot } from '../../../cluster/raft/ready.ts';
 import { CORRECT_RULES, type RaftRules } from '../../../cluster/raft/rules.ts';
-import type { NodeId } from '../../../cluster/raft/types.ts';
+import type { RaftNodeId } from '../../../cluster/raft/types.ts';
 import { DEFAULT_LIMITS, type ReplicaLimits } from '../../../cluster/replica/options.ts';
 import { between, chance, draws } from '../../../seed/draw.ts';
 import { Invariants } from './invariants.ts';
@@ -18,9 +18,9 @@ export const UNITS_PER_TICK = 10;
 
 export interface ClusterOptions {
   readonly seed?: number;
-  readonly founders: readonly NodeId[];
+  readonly founders: readonly RaftNodeId[];
   /** Nodes that exist but do not belong to the cluster yet. */
-  readonly joiners?: readonly NodeId[];
+  readonly joiners?: readonly RaftNodeId[];
   readonly rules?: RaftRules;
   readonly reads?: 'read-index' | 'lease';
   readonly maxClockDriftPpm?: number;
@@ -31,7 +31,7 @@ export interface ClusterOptions {
   readonly electionTicks?: number;
   readonly heartbeatTicks?: number;
   /** Election timeouts in ticks, of all nodes or of some, in place of random ones. */
-  readonly timeoutTicks?: number | { readonly [node: NodeId]: number };
+  readonly timeoutTicks?: number | { readonly [node: RaftNodeId]: number };
   readonly manual?: boolean;
 }
 
@@ -58,7 +58,7 @@ interface Machine {
 }
 
 export interface Read {
-  readonly node: NodeId;
+  readonly node: RaftNodeId;
   readonly context: number;
   /** The highest index committed anywhere when the read was requested. */
   readonly floor: number;
@@ -67,7 +67,7 @@ export interface Read {
 
 /** One incarnation of a node, from start to crash. */
 export class Member {
-  readonly id: NodeId;
+  readonly id: RaftNodeId;
   raft: Raft;
   alive = true;
   paused = false;
@@ -83,7 +83,7 @@ export class Member {
   backlog: (() => void)[] = [];
   ticksOwed = 0;
 
-  constructor(id: NodeId, raft: Raft, durable: Durable) {
+  constructor(id: RaftNodeId, raft: Raft, durable: Durable) {
     this.id = id;
     this.raft = raft;
     this.durable = durable;
@@ -94,7 +94,7 @@ export class Member {
 const ANY_LIFE = -1;
 
 interface Happening {
-  readonly node: NodeId;
+  readonly node: RaftNodeId;
   readonly life: number;
   readonly run: () => void;
 }
@@ -108,7 +108,7 @@ export function mixHash(hash: number, entry: Entry): number {
 
 export class Cluster {
   readonly options: ClusterOptions;
-  readonly members = new Map<NodeId, Member>();
+  readonly members = new Map<RaftNodeId, Member>();
   readonly marks = new Map<RaftMark, number>();
   readonly invariants: Invariants;
   readonly reads: Read[] = [];
@@ -116,13 +116,13 @@ export class Cluster {
   readonly trace: string[] | null;
   network: NetworkRules = { latency: [2, 2], lossPpm: 0, duplicatePpm: 0, latePpm: 0, sync: [1, 1] };
   /** Messages for which this is true are lost. */
-  blocked: (from: NodeId, to: NodeId, message: Message) => boolean = () => false;
+  blocked: (from: RaftNodeId, to: RaftNodeId, message: RaftMessage) => boolean = () => false;
   /** If set, messages wait in `pool` until a script delivers or drops them, and disks sync at once unless slow. */
   readonly manual: boolean;
-  pool: { readonly from: NodeId; readonly to: NodeId; readonly message: Message }[] = [];
-  readonly slowDisks = new Set<NodeId>();
+  pool: { readonly from: RaftNodeId; readonly to: RaftNodeId; readonly message: RaftMessage }[] = [];
+  readonly slowDisks = new Set<RaftNodeId>();
   /** Sees every message as it is sent. */
-  onSend: (from: NodeId, to: NodeId, message: Message) => void = () => {};
+  onSend: (from: RaftNodeId, to: RaftNodeId, message: RaftMessage) => void = () => {};
   now = 0;
   sent = 0;
   readonly #buckets: (Happening[] | undefined)[] = [];
@@ -142,7 +142,7 @@ export class Cluster {
     }
   }
 
-  #start(id: NodeId, durable: Durable, life: number): Raft {
+  #start(id: RaftNodeId, durable: Durable, life: number): Raft {
     const { options } = this;
     const draw = draws(options.seed ?? 0, `test.node.${id}.${life}`);
     const electionTicks = options.electionTicks ?? 10;
@@ -174,18 +174,18 @@ export class Cluster {
     return raft;
   }
 
-  member(id: NodeId): Member {
+  member(id: RaftNodeId): Member {
     const member = this.members.get(id);
     if (member === undefined) throw new Error(`no node ${id}`);
     return member;
   }
 
-  raft(id: NodeId): Raft {
+  raft(id: RaftNodeId): Raft {
     return this.member(id).raft;
   }
 
   /** The node that leads in the highest term, if any does. */
-  leader(): NodeId | null {
+  leader(): RaftNodeId | null {
     let best: Member | null = null;
     for (const member of this.members.values()) {
       if (!member.alive || member.raft.inspect().role !== 'leader') continue;
@@ -198,7 +198,7 @@ export class Cluster {
     return this.#networkDraw(this.#drawn++);
   }
 
-  #at(time: number, node: NodeId, life: number, run: () => void): void {
+  #at(time: number, node: RaftNodeId, life: number, run: () => void): void {
     const when = Math.max(time, this.now + 1);
     const bucket = this.#buckets[when];
     if (bucket === undefined) this.#buckets[when] = [{ node, life, run }];
@@ -233,7 +233,7 @@ export class Cluster {
   }
 
   /** Runs until there is a leader that has committed in its term; returns it. */
-  elect(among?: readonly NodeId[]): NodeId {
+  elect(among?: readonly RaftNodeId[]): RaftNodeId {
     const ready = (): boolean => {
       const leader = this.leader();
       if (leader === null || (among !== undefined && !among.includes(leader))) return false;
@@ -241,7 +241,7 @@ export class Cluster {
       return view.termAt(view.commit) === view.term;
     };
     this.until(ready, 3000, 'an election');
-    return this.leader() as NodeId;
+    return this.leader() as RaftNodeId;
   }
 
   #tickIfDue(member: Member): void {
@@ -312,7 +312,7 @@ export class Cluster {
   }
 
   /** Syncs all that a node has written. */
-  sync(id: NodeId): void {
+  sync(id: RaftNodeId): void {
     const member = this.member(id);
     this.#write(member, Number.POSITIVE_INFINITY);
     this.settle(member);
@@ -332,7 +332,7 @@ export class Cluster {
   }
 
   /** Takes a snapshot of what is applied, durable at once, and compacts the log. */
-  compact(id: NodeId): void {
+  compact(id: RaftNodeId): void {
     const member = this.member(id);
     const { index, hash } = member.machine;
     if (index <= (member.durable.snapshot?.index ?? 0)) return;
@@ -354,8 +354,8 @@ export class Cluster {
     if (outcome !== 'refused') this.invariants.onRead(read, outcome);
   }
 
-  #send(from: NodeId, { to, frame }: Outgoing): void {
-    const message = frame as Message;
+  #send(from: RaftNodeId, { to, frame }: OutgoingFrame): void {
+    const message = frame as RaftMessage;
     this.sent++;
     this.invariants.onSend(from, to, message);
     this.onSend(from, to, message);
@@ -378,7 +378,7 @@ export class Cluster {
   }
 
   /** Delivers a message after a delay (immediately in a manual cluster), even if the node restarts meanwhile. */
-  deliver(from: NodeId, to: NodeId, message: Message, delay: number): void {
+  deliver(from: RaftNodeId, to: RaftNodeId, message: RaftMessage, delay: number): void {
     const target = this.member(to);
     const receive = (): void => {
       target.raft.step(from, message);
@@ -396,7 +396,7 @@ export class Cluster {
 
   // ── test actions ──
 
-  propose(id: NodeId, data?: string): boolean {
+  propose(id: RaftNodeId, data?: string): boolean {
     const member = this.member(id);
     if (!member.alive || member.paused) return false;
     const proposed = member.raft.propose(data ?? `c${++this.#commands}`);
@@ -405,7 +405,7 @@ export class Cluster {
   }
 
   /** Asks for a read; the result is in the returned record once there is one. */
-  read(id: NodeId): Read | null {
+  read(id: RaftNodeId): Read | null {
     const member = this.member(id);
     if (!member.alive || member.paused) return null;
     const read: Read = { node: id, context: this.reads.length, floor: this.invariants.committed, outcome: 'waiting' };
@@ -415,21 +415,21 @@ export class Cluster {
     return read;
   }
 
-  tick(id: NodeId, count = 1): void {
+  tick(id: RaftNodeId, count = 1): void {
     const member = this.member(id);
     member.raft.tick(count);
     this.settle(member);
   }
 
   /** Processes a node's output after a test has called its core directly. */
-  after<T>(id: NodeId, act: (raft: Raft) => T): T {
+  after<T>(id: RaftNodeId, act: (raft: Raft) => T): T {
     const member = this.member(id);
     const result = act(member.raft);
     this.settle(member);
     return result;
   }
 
-  crash(id: NodeId): void {
+  crash(id: RaftNodeId): void {
     const member = this.member(id);
     member.alive = false;
     member.pending = [];
@@ -439,7 +439,7 @@ export class Cluster {
     for (const read of this.reads) if (read.node === id && read.outcome === 'waiting') read.outcome = 'refused';
   }
 
-  restart(id: NodeId): void {
+  restart(id: RaftNodeId): void {
     const member = this.member(id);
     if (member.alive) return;
     member.life++;
@@ -454,12 +454,12 @@ export class Cluster {
     this.settle(member);
   }
 
-  pause(id: NodeId): void {
+  pause(id: RaftNodeId): void {
     const member = this.member(id);
     if (member.alive) member.paused = true;
   }
 
-  resume(id: NodeId): void {
+  resume(id: RaftNodeId): void {
     const member = this.member(id);
     if (!member.alive || !member.paused) return;
     member.paused = false;
@@ -472,8 +472,8 @@ export class Cluster {
   }
 
   /** Only nodes in the same group hear each other. */
-  partition(...groups: readonly (readonly NodeId[])[]): void {
-    const groupOf = new Map<NodeId, number>();
+  partition(...groups: readonly (readonly RaftNodeId[])[]): void {
+    const groupOf = new Map<RaftNodeId, number>();
     groups.forEach((group, number) => {
       for (const node of group) groupOf.set(node, number);
     });
@@ -499,11 +499,11 @@ function write(durable: Durable, ready: Ready): void {
 }
 
 /** A short description of a message. */
-export function describeMessage(message: Message): string {
+export function describeMessage(message: RaftMessage): string {
   return `${message.type} ${words(message)} (term ${message.term})`;
 }
 
-function words(message: Message): string {
+function words(message: RaftMessage): string {
   switch (message.type) {
     case 'pre-vote':
       return `for term ${message.forTerm}, log ends ${message.lastIndex}@${message.lastTerm}`;

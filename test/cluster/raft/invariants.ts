@@ -1,8 +1,8 @@
 /** The safety properties of Raft (the paper, figure 3) and a few more, checked as a cluster of cores runs. */
 
-import type { Message } from '../../../cluster/raft/messages.ts';
+import type { RaftMessage } from '../../../cluster/raft/messages.ts';
 import type { Entry, Ready, Snapshot } from '../../../cluster/raft/ready.ts';
-import type { NodeId } from '../../../cluster/raft/types.ts';
+import type { RaftNodeId } from '../../../cluster/raft/types.ts';
 import { type Cluster, type Member, mixHash, type Read } from './cluster.ts';
 
 interface Chosen {
@@ -22,18 +22,18 @@ interface Seen {
   commit: number;
   leading: number;
   lastIndex: number;
-  matches: Map<NodeId, number>;
+  matches: Map<RaftNodeId, number>;
 }
 
 export class Invariants {
   readonly #cluster: Cluster;
-  readonly #leaders = new Map<number, NodeId>();
+  readonly #leaders = new Map<number, RaftNodeId>();
   /** The first entry that any node applied at each index. */
   readonly #chosen: Chosen[] = [];
   /** For each (index, term): the entry and the term before it. Two logs with the same pair must agree on both. */
   readonly #entries = new Map<string, string>();
-  readonly #votes = new Map<string, NodeId>();
-  readonly #seen = new Map<NodeId, Seen>();
+  readonly #votes = new Map<string, RaftNodeId>();
+  readonly #seen = new Map<RaftNodeId, Seen>();
   /** Highest index known to be committed by any node. */
   committed = 0;
 
@@ -98,7 +98,7 @@ export class Invariants {
     }
   }
 
-  onSend(from: NodeId, to: NodeId, message: Message): void {
+  onSend(from: RaftNodeId, to: RaftNodeId, message: RaftMessage): void {
     if (message.type !== 'vote-reply' || !message.granted) return;
     const key = `${from} in ${message.term}`;
     const before = this.#votes.get(key);

@@ -3,7 +3,7 @@
 import { describe, expect, it } from 'vitest';
 import { BUGS, rulesFor } from '../../../cluster/bugs/catalogue.ts';
 import { CORRECT_RULES, type RaftRules } from '../../../cluster/raft/rules.ts';
-import type { NodeId } from '../../../cluster/raft/types.ts';
+import type { RaftNodeId } from '../../../cluster/raft/types.ts';
 import { Cluster, type ClusterOptions, UNITS_PER_TICK } from './cluster.ts';
 
 const TICKS = UNITS_PER_TICK;
@@ -17,7 +17,7 @@ interface Situation {
   readonly isWell: (start: (options: ClusterOptions) => Cluster) => boolean;
 }
 
-function commits(cluster: Cluster, nodes: readonly NodeId[], units: number): boolean {
+function commits(cluster: Cluster, nodes: readonly RaftNodeId[], units: number): boolean {
   const before = cluster.invariants.committed;
   for (let i = 0; i < units / 20; i++) {
     for (const node of nodes) cluster.propose(node);

@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { jsonBytes, RaftLog } from '../../../cluster/raft/log.ts';
+import { estimateJsonBytes, RaftLog } from '../../../cluster/raft/log.ts';
 import type { Entry } from '../../../cluster/raft/ready.ts';
 import type { Json } from '../../../history/operation.ts';
 
@@ -121,8 +121,8 @@ describe('the log', () => {
     fc.assert(
       fc.property(fc.object({ key: word, values, maxDepth: 3 }), (value) => {
         const exact = JSON.stringify(value).length;
-        expect(jsonBytes(value as Json)).toBeGreaterThan(exact / 3 - 8);
-        expect(jsonBytes(value as Json)).toBeLessThan(exact * 8 + 8);
+        expect(estimateJsonBytes(value as Json)).toBeGreaterThan(exact / 3 - 8);
+        expect(estimateJsonBytes(value as Json)).toBeLessThan(exact * 8 + 8);
       }),
     );
   });

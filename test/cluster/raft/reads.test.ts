@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { ForwardedReads, LeaderReads } from '../../../cluster/raft/reads.ts';
+import { ForwardedReads, LeaderReads } from '../../../cluster/raft/pending-reads.ts';
 
 // This count limits pending reads. If it leaked, the node would eventually reject all reads.
 describe('the count of pending reads', () => {
@@ -7,14 +7,14 @@ describe('the count of pending reads', () => {
     const reads = new ForwardedReads();
     const ask = (...contexts: number[]): number => {
       for (const context of contexts) reads.add(context);
-      return reads.ask();
+      return reads.startBatch();
     };
     const first = ask(1, 2);
     ask(3);
     reads.add(4);
     expect(reads.size).toBe(4);
-    expect(reads.answered(first)).toEqual([1, 2]);
-    expect(reads.answered(first)).toEqual([]);
+    expect(reads.completeBatch(first)).toEqual([1, 2]);
+    expect(reads.completeBatch(first)).toEqual([]);
     expect(reads.size).toBe(2);
     expect(reads.tick(10, 5, 10, () => {})).toEqual([3]);
     expect(reads.size).toBe(1);

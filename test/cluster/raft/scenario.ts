@@ -27,9 +27,9 @@
  * A FILTER is any of: A->B, A->, ->B, a type of message; all given must match.
  */
 
-import type { Message } from '../../../cluster/raft/messages.ts';
+import type { RaftMessage } from '../../../cluster/raft/messages.ts';
 import type { RaftRules } from '../../../cluster/raft/rules.ts';
-import type { NodeId } from '../../../cluster/raft/types.ts';
+import type { RaftNodeId } from '../../../cluster/raft/types.ts';
 import { Cluster, describeMessage, type Read } from './cluster.ts';
 
 const NEVER = 1_000_000;
@@ -38,9 +38,9 @@ const ELECTION_TICKS = 10;
 const MESSAGES_MAX = 10_000;
 
 interface Waiting {
-  readonly from: NodeId;
-  readonly to: NodeId;
-  readonly message: Message;
+  readonly from: RaftNodeId;
+  readonly to: RaftNodeId;
+  readonly message: RaftMessage;
 }
 
 export interface ScenarioResult {
@@ -78,7 +78,7 @@ export function playScenario(script: string, rules?: RaftRules): ScenarioResult 
 class Stage {
   #cluster: Cluster | null = null;
   #aside: Waiting[] = [];
-  #before = new Map<NodeId, string[]>();
+  #before = new Map<RaftNodeId, string[]>();
   readonly #readsShown = new Set<Read>();
   readonly #rules: RaftRules | undefined;
   #output: string[] = [];
@@ -216,7 +216,7 @@ class Stage {
     for (const id of this.#it.members.keys()) this.#before.set(id, this.#facts(id));
   }
 
-  #elect(node: NodeId, by: readonly NodeId[]): void {
+  #elect(node: RaftNodeId, by: readonly RaftNodeId[]): void {
     const cluster = this.#it;
     const party = by.length > 0 ? new Set([node, ...by]) : new Set(cluster.members.keys());
     for (const id of party) if (id !== node && cluster.member(id).alive) cluster.tick(id, ELECTION_TICKS);
@@ -231,7 +231,7 @@ class Stage {
   }
 
   /** A node that starts with an existing log. Entries with the same index and term are identical on all nodes. */
-  #given(node: NodeId, terms: readonly number[]): void {
+  #given(node: RaftNodeId, terms: readonly number[]): void {
     const cluster = this.#it;
     cluster.crash(node);
     const { durable } = cluster.member(node);
@@ -256,7 +256,7 @@ class Stage {
     );
   }
 
-  #proposed(node: NodeId, proposed: { accepted: boolean; refusal?: string }): void {
+  #proposed(node: RaftNodeId, proposed: { accepted: boolean; refusal?: string }): void {
     if (!proposed.accepted) this.#output.push(`${node} refuses: ${proposed.refusal}`);
   }
 
@@ -311,11 +311,11 @@ class Stage {
   }
 
   /** The state whose changes are printed: role, log, commit index, members. */
-  #facts(id: NodeId): string[] {
+  #facts(id: RaftNodeId): string[] {
     const member = this.#it.member(id);
     const view = member.raft.inspect();
     const { voters, outgoing, learners } = view.membership;
-    const list = (nodes: readonly NodeId[]): string => nodes.join(' ') || 'nobody';
+    const list = (nodes: readonly RaftNodeId[]): string => nodes.join(' ') || 'nobody';
     return [
       member.alive ? `${member.ended ? 'removed, ' : ''}${view.role}, term ${view.term}` : 'down',
       `log ${this.#terms(id)}`,
@@ -324,7 +324,7 @@ class Stage {
     ];
   }
 
-  #terms(id: NodeId): string {
+  #terms(id: RaftNodeId): string {
     const view = this.#it.raft(id).inspect();
     const terms: number[] = [];
     for (let index = view.baseIndex + 1; index <= view.lastIndex; index++) terms.push(view.termAt(index) as number);
@@ -332,7 +332,7 @@ class Stage {
     return `${base}${terms.join(' ') || '-'}`;
   }
 
-  #line(id: NodeId): string {
+  #line(id: RaftNodeId): string {
     return `${id}: ${this.#facts(id).slice(0, 3).join('; ')}`;
   }
 

@@ -1,8 +1,8 @@
 /** One core with scripted peers: the timeouts, limits and refusals that a whole cluster hides by retrying. */
 
 import { describe, expect, it } from 'vitest';
-import { isDone } from '../../../cluster/raft/change.ts';
-import type { Message } from '../../../cluster/raft/messages.ts';
+import { isChangeComplete } from '../../../cluster/raft/change.ts';
+import type { RaftMessage } from '../../../cluster/raft/messages.ts';
 import type { RaftOptions } from '../../../cluster/raft/options.ts';
 import { DEFAULT_LIMITS } from '../../../cluster/replica/options.ts';
 import { followerInTerm3, THREE_VOTERS } from './follower.ts';
@@ -13,18 +13,19 @@ const WITH_N4 = { voters: [...THREE_VOTERS.voters, 'n4'], learners: [] };
 
 function startNode(options: Partial<RaftOptions> = {}, voters = THREE_VOTERS.voters) {
   const raft = followerInTerm3(voters, options);
-  const outbox: (Message & { to: string })[] = [];
+  const outbox: (RaftMessage & { to: string })[] = [];
   const reads = { confirmed: [] as number[], refused: [] as number[] };
   const settle = () => {
     while (raft.hasReady()) {
       const ready = raft.takeReady();
-      for (const { to, frame } of [...ready.messages, ...ready.promises]) outbox.push({ ...(frame as Message), to });
+      for (const { to, frame } of [...ready.messages, ...ready.promises])
+        outbox.push({ ...(frame as RaftMessage), to });
       reads.confirmed.push(...ready.reads.map(({ context }) => context));
       reads.refused.push(...ready.readsRefused.map(({ context }) => context));
       raft.synced(ready.batch);
     }
   };
-  const receive = (from: string, type: Message['type'], fields: object = {}) => {
+  const receive = (from: string, type: RaftMessage['type'], fields: object = {}) => {
     settle();
     raft.step(from, { type, term: raft.status().term, ...fields });
     settle();
@@ -39,7 +40,7 @@ function startNode(options: Partial<RaftOptions> = {}, voters = THREE_VOTERS.vot
     }
   };
   /** Empties the outbox, and returns its messages of one type. */
-  const takeSent = (type: Message['type']) => {
+  const takeSent = (type: RaftMessage['type']) => {
     settle();
     return outbox.splice(0).filter((message) => message.type === type);
   };
@@ -157,9 +158,9 @@ describe('a membership change', () => {
   });
 
   it('is done only when voters and learners match and the joint phase is over', () => {
-    expect(isDone({ ...THREE_VOTERS, voters: ['n3', 'n2', 'n1'] }, THREE_VOTERS)).toBe(true);
+    expect(isChangeComplete({ ...THREE_VOTERS, voters: ['n3', 'n2', 'n1'] }, THREE_VOTERS)).toBe(true);
     for (const difference of [{ outgoing: ['n1'] }, { learners: ['n4'] }, WITHOUT_N3])
-      expect(isDone({ ...THREE_VOTERS, ...difference }, THREE_VOTERS)).toBe(false);
+      expect(isChangeComplete({ ...THREE_VOTERS, ...difference }, THREE_VOTERS)).toBe(false);
   });
 });
 

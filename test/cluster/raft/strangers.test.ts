@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import type { PeerFrame } from '../../../cluster/raft/types.ts';
+import type { RaftFrame } from '../../../cluster/raft/types.ts';
 import { followerInTerm3 } from './follower.ts';
 
 const WITHOUT_IT = { voters: ['n2', 'n3'], outgoing: null, learners: [] };
@@ -39,7 +39,7 @@ it('a rejection from an earlier campaign does not cancel a vote, even if it carr
   for (const voter of ['n2', 'n3']) raft.step(voter, preVote);
   raft.synced(raft.takeReady().batch);
   const [granted, refused] = [true, false].map((vote) => ({ type: 'vote-reply', term: 4, granted: vote }));
-  for (const reply of [granted, refused]) raft.step('n2', reply as PeerFrame);
-  for (const reply of [refused, granted]) raft.step('n4', reply as PeerFrame);
+  for (const reply of [granted, refused]) raft.step('n2', reply as RaftFrame);
+  for (const reply of [refused, granted]) raft.step('n4', reply as RaftFrame);
   expect(raft.status()).toMatchObject({ role: 'leader', term: 4 });
 });

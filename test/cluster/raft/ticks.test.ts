@@ -2,7 +2,7 @@
 
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
-import type { Message } from '../../../cluster/raft/messages.ts';
+import type { RaftMessage } from '../../../cluster/raft/messages.ts';
 import { Raft } from '../../../cluster/raft/raft.ts';
 import { CORRECT_RULES } from '../../../cluster/raft/rules.ts';
 import { DEFAULT_LIMITS } from '../../../cluster/replica/options.ts';
@@ -102,7 +102,7 @@ class Driven {
   }
 
   /** Mostly inputs that make progress: granted votes, accepted entries, messages from a leader. */
-  private message(a: number, b: number): Message {
+  private message(a: number, b: number): RaftMessage {
     const { term: now, lastIndex } = this.raft.status();
     const term = b % 9 === 0 ? now + 1 : now;
     const view = this.raft.inspect();

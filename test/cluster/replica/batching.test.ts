@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import type { Append } from '../../../cluster/raft/messages.ts';
+import type { AppendEntries } from '../../../cluster/raft/messages.ts';
 import { DEFAULT_TIMING } from '../../../cluster/replica/options.ts';
 import { MS } from '../../../history/time-units.ts';
 import { simulateTrial } from '../../../trial/simulate.ts';
@@ -14,7 +14,7 @@ function unacknowledged() {
   const follower = leader === 'n1' ? 'n2' : 'n1';
   const sent: number[] = [];
   cluster.passes = (_from, to, frame) => {
-    if (to === follower && frame.type === 'append') sent.push((frame as Append).entries.length);
+    if (to === follower && frame.type === 'append') sent.push((frame as AppendEntries).entries.length);
     return frame.type !== 'append-reply';
   };
   const write = (count: number): void => {

@@ -6,9 +6,9 @@
 import { describe, expect, test } from 'vitest';
 import { rulesFor } from '../../../cluster/bugs/catalogue.ts';
 import type { Snapshot } from '../../../cluster/raft/ready.ts';
-import type { NodeId } from '../../../cluster/raft/types.ts';
+import type { RaftNodeId } from '../../../cluster/raft/types.ts';
 import type { ClientResponse } from '../../../cluster/replica/client-protocol.ts';
-import { EMPTY_BASE, EMPTY_HARD_STATE, recover } from '../../../cluster/replica/log-recovery.ts';
+import { EMPTY_BASE, EMPTY_HARD_STATE, recoverLog } from '../../../cluster/replica/log-recovery.ts';
 import { SnapshotWriter } from '../../../cluster/replica/snapshot-writer.ts';
 import { Wal } from '../../../cluster/replica/wal.ts';
 import { MemoryCluster } from './memory-cluster.ts';
@@ -28,12 +28,12 @@ function resultOf(response: ClientResponse): unknown {
   return response.ok && 'result' in response ? response.result : response.ok ? null : response.error;
 }
 
-function follower(cluster: MemoryCluster): NodeId {
+function follower(cluster: MemoryCluster): RaftNodeId {
   const leader = cluster.leader();
-  return [...cluster.nodes.keys()].find((id) => id !== leader) as NodeId;
+  return [...cluster.nodes.keys()].find((id) => id !== leader) as RaftNodeId;
 }
 
-function isolate(cluster: MemoryCluster, id: NodeId): void {
+function isolate(cluster: MemoryCluster, id: RaftNodeId): void {
   cluster.passes = (from, to) => from !== id && to !== id;
 }
 
@@ -66,7 +66,7 @@ function syncedDisk(bugs: readonly string[]): MemoryDisk {
 }
 
 function recovered(disk: MemoryDisk, bugs: readonly string[]): unknown {
-  const recovery = recover(disk, 'n1', rulesFor(bugs).replica);
+  const recovery = recoverLog(disk, 'n1', rulesFor(bugs).replica);
   return recovery.kind === 'recovered'
     ? recovery.entries.map((entry) => `${entry.index} ${entry.kind}`)
     : recovery.kind;

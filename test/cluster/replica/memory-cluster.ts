@@ -2,9 +2,9 @@
 
 import { rulesFor } from '../../../cluster/bugs/catalogue.ts';
 import type { KvCommand } from '../../../cluster/kv/command.ts';
-import type { NodeId, PeerFrame, ReplicaStatus } from '../../../cluster/raft/types.ts';
+import type { RaftFrame, RaftNodeId, ReplicaStatus } from '../../../cluster/raft/types.ts';
 import type { ClientRequest, ClientResponse } from '../../../cluster/replica/client-protocol.ts';
-import type { Host } from '../../../cluster/replica/host.ts';
+import type { ReplicaHost } from '../../../cluster/replica/host.ts';
 import { DEFAULT_LIMITS, DEFAULT_TIMING, type ReplicaOptions } from '../../../cluster/replica/options.ts';
 import { Replica } from '../../../cluster/replica/replica.ts';
 import { draws } from '../../../seed/draw.ts';
@@ -24,7 +24,7 @@ export interface Halt {
 }
 
 export class MemoryNode {
-  readonly id: NodeId;
+  readonly id: RaftNodeId;
   disk = new MemoryDisk();
   replica: Replica | null = null;
   starts = 0;
@@ -34,7 +34,7 @@ export class MemoryNode {
   clockOffsetNs = 0;
   readonly logLines: string[] = [];
 
-  constructor(id: NodeId) {
+  constructor(id: RaftNodeId) {
     this.id = id;
   }
 
@@ -46,14 +46,14 @@ export class MemoryNode {
 
 export class MemoryCluster {
   now = 0;
-  readonly nodes: ReadonlyMap<NodeId, MemoryNode>;
+  readonly nodes: ReadonlyMap<RaftNodeId, MemoryNode>;
   readonly responses = new Map<number, ClientResponse>();
   /** Called for every frame between nodes; return false to drop it. */
-  passes: (from: NodeId, to: NodeId, frame: PeerFrame) => boolean = () => true;
+  passes: (from: RaftNodeId, to: RaftNodeId, frame: RaftFrame) => boolean = () => true;
   readonly marks = new Map<string, number>();
   /** How long a sync or a replace takes. */
   syncNs = 300_000;
-  readonly #founders: readonly NodeId[];
+  readonly #founders: readonly RaftNodeId[];
   readonly #options: Partial<ReplicaOptions>;
   #events: Timed[] = [];
   #order = 0;
@@ -67,11 +67,11 @@ export class MemoryCluster {
     for (const id of ids) this.start(id);
   }
 
-  node(id: NodeId): MemoryNode {
+  node(id: RaftNodeId): MemoryNode {
     return this.nodes.get(id) as MemoryNode;
   }
 
-  start(id: NodeId): void {
+  start(id: RaftNodeId): void {
     const node = this.node(id);
     node.halted = null;
     const start = ++node.starts;
@@ -80,14 +80,14 @@ export class MemoryCluster {
     const later = (delayNs: number, fire: () => void): void => this.#at(delayNs, () => alive() && fire());
     const { disk } = node;
     disk.onOperation = () => undefined;
-    const host: Host = {
+    const host: ReplicaHost = {
       now: () => this.now + node.clockOffsetNs,
       after: later,
       random,
       send: (to, frame) => {
         if (!alive() || !this.passes(id, to, frame)) return;
         const text = JSON.stringify(frame);
-        this.#at(LATENCY_NS, () => this.nodes.get(to)?.replica?.onFrame(id, JSON.parse(text) as PeerFrame));
+        this.#at(LATENCY_NS, () => this.nodes.get(to)?.replica?.onFrame(id, JSON.parse(text) as RaftFrame));
       },
       respond: (connection, response) => alive() && this.responses.set(connection, response),
       disk: {
@@ -133,7 +133,7 @@ export class MemoryCluster {
   }
 
   /** Kills a node; `fate` decides what happens to its unsynced data. */
-  kill(id: NodeId, fate: SectorFate): void {
+  kill(id: RaftNodeId, fate: SectorFate): void {
     const node = this.node(id);
     node.starts++;
     node.replica = null;
@@ -179,21 +179,21 @@ export class MemoryCluster {
     return [...this.nodes.values()].flatMap(({ replica }) => (replica === null ? [] : [replica.status()]));
   }
 
-  leader(): NodeId {
+  leader(): RaftNodeId {
     const leaders = (): ReplicaStatus[] => this.statuses().filter(({ role }) => role === 'leader');
     this.until(() => leaders().length > 0, 'there is a leader');
     return (leaders().sort((a, b) => b.term - a.term)[0] as ReplicaStatus).id;
   }
 
   /** Sends a request and returns the ID for looking up its response. */
-  send(to: NodeId, request: DistributiveOmit<ClientRequest, 'id'>): number {
+  send(to: RaftNodeId, request: DistributiveOmit<ClientRequest, 'id'>): number {
     const id = ++this.#requests;
     this.#at(LATENCY_NS, () => this.node(to).replica?.onRequest(id, { ...request, id }));
     return id;
   }
 
   /** Sends a request and waits for its response. */
-  ask(to: NodeId, request: DistributiveOmit<ClientRequest, 'id'>): ClientResponse {
+  ask(to: RaftNodeId, request: DistributiveOmit<ClientRequest, 'id'>): ClientResponse {
     const id = this.send(to, request);
     this.until(() => this.responses.has(id), `${to} answers ${request.kind}`);
     return this.responses.get(id) as ClientResponse;
@@ -205,11 +205,11 @@ export class MemoryCluster {
     return response.result as number;
   }
 
-  read(to: NodeId, key: string): ClientResponse {
+  read(to: RaftNodeId, key: string): ClientResponse {
     return this.ask(to, { kind: 'read', command: { f: 'get', key } });
   }
 
-  command(to: NodeId, session: number, sequence: number, command: KvCommand): ClientResponse {
+  command(to: RaftNodeId, session: number, sequence: number, command: KvCommand): ClientResponse {
     return this.ask(to, { kind: 'command', session, sequence, command });
   }
 }

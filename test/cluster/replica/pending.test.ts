@@ -3,11 +3,11 @@
 import { expect, test } from 'vitest';
 import { KvMachine } from '../../../cluster/kv/machine.ts';
 import type { Raft } from '../../../cluster/raft/raft.ts';
-import { Answers } from '../../../cluster/replica/answers.ts';
 import type { ClientResponse } from '../../../cluster/replica/client-protocol.ts';
-import { Commands } from '../../../cluster/replica/commands.ts';
-import type { Host } from '../../../cluster/replica/host.ts';
+import type { ReplicaHost } from '../../../cluster/replica/host.ts';
+import { PendingCommands } from '../../../cluster/replica/pending-commands.ts';
 import { ReadRounds } from '../../../cluster/replica/read-rounds.ts';
+import { Responder } from '../../../cluster/replica/responder.ts';
 import { CORRECT_REPLICA_RULES } from '../../../cluster/replica/rules.ts';
 
 const GET = { f: 'get', key: 'k' } as const;
@@ -16,7 +16,7 @@ const GET = { f: 'get', key: 'k' } as const;
 function bench() {
   const responses = new Map<number, ClientResponse>();
   const host = { respond: (connection: number, response: ClientResponse) => responses.set(connection, response) };
-  const answers = new Answers(host as unknown as Host, () => 'n2');
+  const answers = new Responder(host as unknown as ReplicaHost, () => 'n2');
   const machine = new KvMachine();
   const contexts: number[] = [];
   let lastIndex = 0;
@@ -25,7 +25,7 @@ function bench() {
     propose: () => ({ accepted: true, index: ++lastIndex, term: 3 }),
   } as unknown as Raft;
   const reads = new ReadRounds(answers, machine, CORRECT_REPLICA_RULES, 10);
-  const commands = new Commands(answers, machine, CORRECT_REPLICA_RULES);
+  const commands = new PendingCommands(answers, machine, CORRECT_REPLICA_RULES);
   return { responses, machine, raft, contexts, reads, commands };
 }
 
@@ -34,11 +34,11 @@ test('a read that was confirmed at an index is answered when the machine has app
   machine.apply(1, { op: 'open', nonce: 's', sessionsMax: 1 });
   reads.add({ connection: 1, id: 11 }, GET);
   reads.begin(raft);
-  reads.confirmed(contexts[0] as number, 2, 1);
-  reads.applied(1);
+  reads.onConfirmed(contexts[0] as number, 2, 1);
+  reads.onApplied(1);
   expect(responses.size).toBe(0);
   machine.apply(2, { op: 'run', session: 1, sequence: 1, command: { f: 'put', key: 'k', value: 5 } });
-  reads.applied(2);
+  reads.onApplied(2);
   expect(responses.get(1)).toEqual({ id: 11, ok: true, result: 5 });
   expect(reads.pending).toBe(0);
 });
@@ -51,10 +51,10 @@ test('reads that arrive during a round share the next one: the round before may 
   reads.add({ connection: 3, id: 3 }, GET);
   reads.begin(raft);
   expect(contexts.length).toBe(1);
-  reads.confirmed(contexts[0] as number, 0, 0);
+  reads.onConfirmed(contexts[0] as number, 0, 0);
   expect([...responses.keys()]).toEqual([1]);
   reads.begin(raft);
-  reads.confirmed(contexts[1] as number, 0, 0);
+  reads.onConfirmed(contexts[1] as number, 0, 0);
   expect([...responses.keys()]).toEqual([1, 2, 3]);
 });
 
@@ -62,16 +62,16 @@ test('reads that wait too long, for a confirmation or for the machine, time out,
   const { responses, raft, contexts, reads } = bench();
   reads.add({ connection: 1, id: 1 }, GET);
   reads.begin(raft);
-  reads.ticked(11);
+  reads.tick(11);
   expect(responses.get(1)).toMatchObject({ ok: false, error: 'unavailable', definite: true });
   reads.add({ connection: 2, id: 2 }, GET);
   reads.begin(raft);
-  reads.confirmed(contexts[0] as number, 0, 0);
+  reads.onConfirmed(contexts[0] as number, 0, 0);
   expect(responses.has(2)).toBe(false);
-  reads.confirmed(contexts[1] as number, 9, 0);
-  reads.ticked(10);
+  reads.onConfirmed(contexts[1] as number, 9, 0);
+  reads.tick(10);
   expect(responses.has(2)).toBe(false);
-  reads.ticked(1);
+  reads.tick(1);
   expect(responses.get(2)).toMatchObject({ ok: false, error: 'unavailable', definite: true });
   expect(reads.pending).toBe(0);
 });
@@ -82,9 +82,9 @@ test('a command definitely fails if another entry commits at its index', () => {
     commands.queue({ connection, id: connection }, { op: 'open', nonce: `${connection}`, sessionsMax: 9 });
   }
   commands.propose(raft);
-  commands.applied(1, 3, { done: true, result: 1 });
-  commands.applied(2, 4, { done: true, result: 2 });
-  commands.leadershipLost();
+  commands.onApplied(1, 3, { done: true, result: 1 });
+  commands.onApplied(2, 4, { done: true, result: 2 });
+  commands.onLeadershipLost();
   expect(responses.get(1)).toEqual({ id: 1, ok: true, result: 1 });
   expect(responses.get(2)).toMatchObject({ error: 'lost-leadership', definite: true, leader: 'n2' });
   expect(responses.get(3)).toMatchObject({ error: 'lost-leadership', definite: false, leader: 'n2' });
@@ -96,11 +96,11 @@ test('the next timeout is that of the oldest read, and it spares a younger one',
   for (const id of [1, 2]) {
     reads.add({ connection: id, id }, GET);
     reads.begin(raft);
-    reads.confirmed(id, 9, 0);
-    reads.ticked(1);
+    reads.onConfirmed(id, 9, 0);
+    reads.tick(1);
   }
-  reads.ticked(reads.ticksUntilDue());
-  reads.applied(9);
+  reads.tick(reads.ticksUntilDue());
+  reads.onApplied(9);
   expect([...responses.values()]).toMatchObject([
     { id: 1, ok: false },
     { id: 2, ok: true },

@@ -1,18 +1,18 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import type { NodeId } from '../../../cluster/raft/types.ts';
+import type { RaftNodeId } from '../../../cluster/raft/types.ts';
 import { DEFAULT_LIMITS } from '../../../cluster/replica/options.ts';
 import { MemoryCluster } from './memory-cluster.ts';
 import { KEEP_ALL, LOSE_ALL } from './memory-disk.ts';
 
 const SECOND = 1_000_000_000;
 
-function others(cluster: MemoryCluster, id: NodeId): NodeId[] {
+function others(cluster: MemoryCluster, id: RaftNodeId): RaftNodeId[] {
   return [...cluster.nodes.keys()].filter((node) => node !== id);
 }
 
 /** Cuts one node off from all others, both ways. */
-function isolate(cluster: MemoryCluster, id: NodeId): void {
+function isolate(cluster: MemoryCluster, id: RaftNodeId): void {
   cluster.passes = (from, to) => from !== id && to !== id;
 }
 
@@ -79,7 +79,7 @@ test('a node far behind is brought up to date by a snapshot, and the logs stay s
   const cluster = new MemoryCluster(3, { snapshotThresholdBytes: 4096, snapshotChunkBytes: 500 });
   const session = cluster.openSession('s');
   const leader = cluster.leader();
-  const late = others(cluster, leader)[0] as NodeId;
+  const late = others(cluster, leader)[0] as RaftNodeId;
   cluster.kill(late, KEEP_ALL);
   const value = 'v'.repeat(400);
   for (let n = 1; n <= 1500; n++) {
@@ -116,7 +116,7 @@ test('an isolated leader serves no reads, and reports its pending commands as in
   cluster.until(() => cluster.responses.has(put) && cluster.responses.has(read), 'the old leader answers');
   expect(cluster.responses.get(read)).toMatchObject({ ok: false, error: 'unavailable', definite: true });
   expect(cluster.responses.get(put)).toMatchObject({ ok: false, error: 'lost-leadership', definite: false });
-  const next = others(cluster, leader).find((id) => cluster.node(id).running.status().role === 'leader') as NodeId;
+  const next = others(cluster, leader).find((id) => cluster.node(id).running.status().role === 'leader') as RaftNodeId;
   expect(cluster.command(next, session, 3, { f: 'put', key: 'k', value: 3 }).ok).toBe(true);
   heal(cluster);
   cluster.until(() => sameHashEverywhere(cluster), 'the old leader follows');
@@ -127,7 +127,7 @@ test('a follower rejects commands without effect, and names the leader', () => {
   const cluster = new MemoryCluster(3);
   const session = cluster.openSession('s');
   const leader = cluster.leader();
-  const follower = others(cluster, leader)[0] as NodeId;
+  const follower = others(cluster, leader)[0] as RaftNodeId;
   cluster.until(() => cluster.node(follower).running.status().leader === leader, 'the follower knows the leader');
   const refused = cluster.command(follower, session, 1, { f: 'put', key: 'k', value: 1 });
   expect(refused).toMatchObject({ ok: false, error: 'not-leader', definite: true, leader });
@@ -187,7 +187,7 @@ test('requests beyond the pending limit are rejected as overloaded', () => {
 test('a node whose disk was emptied after it had served does not come back', () => {
   const cluster = new MemoryCluster(3);
   const leader = cluster.leader();
-  const node = cluster.node(others(cluster, leader)[0] as NodeId);
+  const node = cluster.node(others(cluster, leader)[0] as RaftNodeId);
   cluster.kill(node.id, LOSE_ALL);
   node.disk.files.clear();
   cluster.start(node.id);
@@ -218,7 +218,7 @@ test('a membership change is acknowledged only when complete, and a removed node
   const cluster = new MemoryCluster(3, {}, 2);
   const session = cluster.openSession('s');
   const leader = cluster.leader();
-  const gone = others(cluster, leader).find((id) => ['n1', 'n2', 'n3'].includes(id)) as NodeId;
+  const gone = others(cluster, leader).find((id) => ['n1', 'n2', 'n3'].includes(id)) as RaftNodeId;
   const voters = [...cluster.nodes.keys()].filter((id) => id !== gone);
   const change = { admin: 'change-members', voters, learners: [] } as const;
   expect(cluster.ask(leader, { kind: 'admin', request: change })).toMatchObject({ ok: true });
@@ -246,7 +246,7 @@ test('leadership is handed over on request', () => {
   const cluster = new MemoryCluster(3);
   cluster.openSession('s');
   const leader = cluster.leader();
-  const heir = others(cluster, leader)[1] as NodeId;
+  const heir = others(cluster, leader)[1] as RaftNodeId;
   const request = { admin: 'transfer-leadership', to: heir } as const;
   expect(cluster.ask(leader, { kind: 'admin', request })).toMatchObject({ ok: true, result: heir });
   expect(cluster.leader()).toBe(heir);
@@ -302,7 +302,7 @@ test('a local snapshot does not replace a received one that is still being writt
   const cluster = new MemoryCluster(3);
   const session = cluster.openSession('s');
   const leader = cluster.leader();
-  const late = others(cluster, leader)[0] as NodeId;
+  const late = others(cluster, leader)[0] as RaftNodeId;
   cluster.until(() => cluster.node(late).running.status().appliedIndex > 1, 'the follower has applied something');
   isolate(cluster, late);
   for (let n = 1; n <= 20; n++)

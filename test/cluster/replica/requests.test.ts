@@ -1,11 +1,11 @@
 import { describe, expect, test } from 'vitest';
 import type { Raft } from '../../../cluster/raft/raft.ts';
 import type { ReplicaStatus } from '../../../cluster/raft/types.ts';
-import { Answers } from '../../../cluster/replica/answers.ts';
 import type { ClientResponse } from '../../../cluster/replica/client-protocol.ts';
-import type { Host } from '../../../cluster/replica/host.ts';
+import type { ReplicaHost } from '../../../cluster/replica/host.ts';
 import { OperatorRequests } from '../../../cluster/replica/operator-requests.ts';
 import { checkRequest, KEY_LENGTH_MAX, NONCE_LENGTH_MAX, TXN_STEPS_MAX } from '../../../cluster/replica/requests.ts';
+import { Responder } from '../../../cluster/replica/responder.ts';
 import { THREE_VOTERS } from '../raft/follower.ts';
 
 const TO = { connection: 1, id: 1 };
@@ -52,12 +52,12 @@ test.each<[string, (excess: number) => object]>([
 function recordAnswers() {
   const responses: ClientResponse[] = [];
   const host = { respond: (_: number, response: ClientResponse) => responses.push(response) };
-  return { responses, answers: new Answers(host as unknown as Host, () => null) };
+  return { responses, answers: new Responder(host as unknown as ReplicaHost, () => null) };
 }
 
 test('a stale command may have taken effect, and one without a session has not', () => {
   const { responses, answers } = recordAnswers();
-  for (const error of ['stale', 'bad-session'] as const) answers.outcome(TO, { done: false, error, message: '' });
+  for (const error of ['stale', 'bad-session'] as const) answers.sendOutcome(TO, { done: false, error, message: '' });
   expect(responses).toMatchObject([{ definite: false }, { definite: true }]);
 });
 
@@ -77,10 +77,10 @@ describe("an operator's request", () => {
       const requests = new OperatorRequests(answers, 10);
       for (let attempt = 0; attempt < 2; attempt++) {
         SEND[kind](requests);
-        requests.ticked(10);
+        requests.tick(10);
         SEND[kind](requests);
         expect(requests.ticksUntilDue()).toBe(1);
-        requests.ticked(1);
+        requests.tick(1);
         expect(responses.splice(0)).toMatchObject([
           { error: 'busy', definite: true },
           { error: 'unavailable', definite: false },
@@ -101,7 +101,7 @@ describe("an operator's request", () => {
     const { responses, answers } = recordAnswers();
     const requests = new OperatorRequests(answers, 10);
     SEND[kind](requests);
-    for (let report = 0; report < 2; report++) requests.statusChanged({ ...LEADING, ...change });
+    for (let report = 0; report < 2; report++) requests.onStatusChanged({ ...LEADING, ...change });
     expect(responses).toMatchObject(expected);
   });
 });

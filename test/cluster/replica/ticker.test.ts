@@ -1,16 +1,21 @@
 import { expect, test } from 'vitest';
-import type { Host } from '../../../cluster/replica/host.ts';
+import type { ReplicaHost } from '../../../cluster/replica/host.ts';
 import { Ticker } from '../../../cluster/replica/ticker.ts';
 
 const MS = 1_000_000;
 
 /** A clock that a test moves by hand; timers fire when `fire` says so. */
-function bench(): { readonly host: Host; clock: number; ticks: number[]; armed: { at: number; fire: () => void }[] } {
+function bench(): {
+  readonly host: ReplicaHost;
+  clock: number;
+  ticks: number[];
+  armed: { at: number; fire: () => void }[];
+} {
   const state = { clock: 1_000 * MS, ticks: [] as number[], armed: [] as { at: number; fire: () => void }[] };
   const host = {
     now: () => state.clock,
     after: (delayNs: number, fire: () => void) => state.armed.push({ at: state.clock + delayNs, fire }),
-  } as unknown as Host;
+  } as unknown as ReplicaHost;
   return Object.assign(state, { host });
 }
 

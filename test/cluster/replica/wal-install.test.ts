@@ -1,12 +1,12 @@
 import { expect, test } from 'vitest';
-import { EMPTY_BASE, EMPTY_HARD_STATE, recover } from '../../../cluster/replica/log-recovery.ts';
+import { EMPTY_BASE, EMPTY_HARD_STATE, recoverLog } from '../../../cluster/replica/log-recovery.ts';
 import { CORRECT_REPLICA_RULES } from '../../../cluster/replica/rules.ts';
 import { Wal } from '../../../cluster/replica/wal.ts';
 import { MemoryDisk } from './memory-disk.ts';
 
 test('a snapshot that arrives during a sync is not reported durable by that sync', () => {
   const disk = new MemoryDisk();
-  const recovery = recover(disk, 'n1', CORRECT_REPLICA_RULES);
+  const recovery = recoverLog(disk, 'n1', CORRECT_REPLICA_RULES);
   if (recovery.kind === 'unusable') throw new Error(recovery.reason);
   const empty = { node: 'n1', hardState: EMPTY_HARD_STATE, base: EMPTY_BASE, entries: [], newSegment: true };
   const durable: number[] = [];

@@ -1,8 +1,8 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import type { Entry, HardState, Snapshot, SnapshotMeta } from '../../../cluster/raft/ready.ts';
-import { encodeBatch, startRecord } from '../../../cluster/replica/log-format.ts';
-import { EMPTY_BASE, EMPTY_HARD_STATE, type RecoveredLog, recover } from '../../../cluster/replica/log-recovery.ts';
+import { encodeBatch, formatStartRecord } from '../../../cluster/replica/log-format.ts';
+import { EMPTY_BASE, EMPTY_HARD_STATE, type RecoveredLog, recoverLog } from '../../../cluster/replica/log-recovery.ts';
 import { CORRECT_REPLICA_RULES } from '../../../cluster/replica/rules.ts';
 import { SnapshotWriter } from '../../../cluster/replica/snapshot-writer.ts';
 import { Wal } from '../../../cluster/replica/wal.ts';
@@ -41,7 +41,7 @@ class Bench {
 
   constructor(disk = new MemoryDisk()) {
     this.disk = disk;
-    const recovery = recover(disk, 'n1', RULES);
+    const recovery = recoverLog(disk, 'n1', RULES);
     if (recovery.kind === 'unusable') throw new Error(recovery.reason);
     const recovered = recovery.kind === 'recovered' ? recovery : null;
     const start = {
@@ -113,7 +113,7 @@ function seenFrom(content: Content, base: SnapshotMeta): readonly Entry[] {
 
 /** Recovery must give the content after some batch that is not older than the last one reported durable. */
 function expectNothingLost(bench: Bench, disk: MemoryDisk): void {
-  const recovery = recover(disk, 'n1', RULES);
+  const recovery = recoverLog(disk, 'n1', RULES);
   if (recovery.kind === 'unusable') throw new Error(recovery.reason);
   if (recovery.kind === 'empty') {
     expect(bench.durableBatch).toBe(0);
@@ -177,7 +177,7 @@ function perform(bench: Bench, action: Action): void {
       bench.save({ term: hardState.term + 1, vote: `n${(hardState.term % 3) + 1}`, commit: baseIndex }, []);
       break;
     case 'renew':
-      bench.wal.renew();
+      bench.wal.rotateSegment();
       break;
     case 'compact': {
       const index = baseIndex + Math.floor(((bench.lastIndex - baseIndex) * action.part) / 100);
@@ -269,7 +269,7 @@ test('a log cut at any byte recovers to its last whole batch', () => {
   const { name, bytes, ends, bench } = syncedLog();
   for (let cut = 0; cut <= bytes.length; cut++) {
     const disk = MemoryDisk.holding(new Map([[name, bytes.slice(0, cut)]]));
-    const recovery = recover(disk, 'n1', RULES);
+    const recovery = recoverLog(disk, 'n1', RULES);
     const whole = ends.filter((end) => end <= cut).length;
     if (whole === 0) {
       expect(recovery.kind).toBe('empty');
@@ -289,7 +289,7 @@ test('any flipped bit of a synced log stops the node with the file and the offse
     const at = bit >> 3;
     const flipped = bytes.slice();
     flipped[at] = (flipped[at] as number) ^ (1 << (bit & 7));
-    const recovery = recover(MemoryDisk.holding(new Map([[name, flipped]])), 'n1', RULES);
+    const recovery = recoverLog(MemoryDisk.holding(new Map([[name, flipped]])), 'n1', RULES);
     if (recovery.kind !== 'unusable') throw new Error(`bit ${bit} of byte ${at} went unnoticed`);
     const start = starts.filter((offset) => offset <= at).at(-1);
     expect(recovery.code).toBe('corrupt');
@@ -303,7 +303,7 @@ test('sectors that a later fault filled with zeros stop the node unless they are
   for (let sector = 0; sector * 512 < lastStart; sector++) {
     const damaged = bytes.slice();
     damaged.fill(0, sector * 512, Math.min((sector + 1) * 512, lastStart));
-    const recovery = recover(MemoryDisk.holding(new Map([[name, damaged]])), 'n1', RULES);
+    const recovery = recoverLog(MemoryDisk.holding(new Map([[name, damaged]])), 'n1', RULES);
     expect(recovery).toMatchObject({ kind: 'unusable', code: 'corrupt' });
   }
 });
@@ -311,7 +311,7 @@ test('sectors that a later fault filled with zeros stop the node unless they are
 test('a batch that is missing from the middle stops the node', () => {
   const { name, bytes, ends } = syncedLog();
   const without = new Uint8Array([...bytes.slice(0, ends[1]), ...bytes.slice(ends[2])]);
-  const recovery = recover(MemoryDisk.holding(new Map([[name, without]])), 'n1', RULES);
+  const recovery = recoverLog(MemoryDisk.holding(new Map([[name, without]])), 'n1', RULES);
   expect(recovery).toMatchObject({ kind: 'unusable', code: 'corrupt' });
 });
 
@@ -321,12 +321,12 @@ test('any flipped bit of a snapshot stops the node', () => {
   bench.disk.finishAll();
   const files = new Map(bench.disk.list().map((name) => [name, bench.disk.read(name) as Uint8Array]));
   const bytes = files.get('snapshot') as Uint8Array;
-  expect(recover(MemoryDisk.holding(files), 'n1', RULES)).toMatchObject({ kind: 'recovered', base: { index: 5 } });
+  expect(recoverLog(MemoryDisk.holding(files), 'n1', RULES)).toMatchObject({ kind: 'recovered', base: { index: 5 } });
   for (let bit = 0; bit < bytes.length * 8; bit++) {
     const flipped = bytes.slice();
     flipped[bit >> 3] = (flipped[bit >> 3] as number) ^ (1 << (bit & 7));
     const disk = MemoryDisk.holding(new Map([...files, ['snapshot', flipped]]));
-    expect(recover(disk, 'n1', RULES)).toMatchObject({ kind: 'unusable', code: 'corrupt' });
+    expect(recoverLog(disk, 'n1', RULES)).toMatchObject({ kind: 'unusable', code: 'corrupt' });
   }
 });
 
@@ -344,9 +344,9 @@ test('a log whose snapshot is missing or older than its base stops the node', ()
     else changed.set('snapshot', bytes);
     return MemoryDisk.holding(changed);
   };
-  const missing = recover(withSnapshot(null), 'n1', RULES);
+  const missing = recoverLog(withSnapshot(null), 'n1', RULES);
   expect(missing).toMatchObject({ kind: 'unusable', code: 'corrupt' });
-  const old = recover(withSnapshot(older), 'n1', RULES);
+  const old = recoverLog(withSnapshot(older), 'n1', RULES);
   expect(old).toMatchObject({ kind: 'unusable', code: 'corrupt' });
   if (old.kind === 'unusable') expect(old.reason).toContain('ends at 3');
 });
@@ -356,7 +356,7 @@ test('a snapshot without any log stops the node: its log was lost', () => {
   bench.compact(3);
   bench.disk.finishAll();
   const snapshot = bench.disk.read('snapshot') as Uint8Array;
-  expect(recover(MemoryDisk.holding(new Map([['snapshot', snapshot]])), 'n1', RULES)).toMatchObject({
+  expect(recoverLog(MemoryDisk.holding(new Map([['snapshot', snapshot]])), 'n1', RULES)).toMatchObject({
     kind: 'unusable',
     code: 'corrupt',
   });
@@ -364,11 +364,11 @@ test('a snapshot without any log stops the node: its log was lost', () => {
 
 test('a log of another node, and one of a format that this version does not know, are refused as unsupported', () => {
   const { name, bytes } = syncedLog();
-  const ofAnother = recover(MemoryDisk.holding(new Map([[name, bytes]])), 'n2', RULES);
+  const ofAnother = recoverLog(MemoryDisk.holding(new Map([[name, bytes]])), 'n2', RULES);
   expect(ofAnother).toMatchObject({ kind: 'unusable', code: 'unsupported' });
   const start = { format: 'ordeal-log-2' as 'ordeal-log-1', node: 'n1', segment: 1, base: EMPTY_BASE };
-  const newer = MemoryDisk.holding(new Map([[name, encodeBatch(1, startRecord(start))]]));
-  expect(recover(newer, 'n1', RULES)).toMatchObject({ kind: 'unusable', code: 'unsupported' });
+  const newer = MemoryDisk.holding(new Map([[name, encodeBatch(1, formatStartRecord(start))]]));
+  expect(recoverLog(newer, 'n1', RULES)).toMatchObject({ kind: 'unusable', code: 'unsupported' });
 });
 
 test('writes that arrive during a sync are combined into the next batch', () => {

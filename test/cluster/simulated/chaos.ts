@@ -6,7 +6,7 @@
 import { judge } from '../../../checker/judge.ts';
 import { rulesFor } from '../../../cluster/bugs/catalogue.ts';
 import { InvariantChecker } from '../../../cluster/invariants/checker.ts';
-import type { Host, RaftProtocol } from '../../../cluster/replica/host.ts';
+import type { RaftProtocol, ReplicaHost } from '../../../cluster/replica/host.ts';
 import { DEFAULT_LIMITS, type ReplicaOptions } from '../../../cluster/replica/options.ts';
 import { Replica } from '../../../cluster/replica/replica.ts';
 import type { Operation } from '../../../history/operation.ts';
@@ -29,7 +29,7 @@ export interface ChaosOptions {
   readonly frames?: 'share' | 'copy';
   readonly trace?: (event: TraceEvent) => void;
   /** Intercepts calls between a replica and its world. */
-  readonly host?: (host: Host, options: ReplicaOptions) => Host;
+  readonly host?: (host: ReplicaHost, options: ReplicaOptions) => ReplicaHost;
   /** Overrides parts of the generated configuration. */
   readonly changes?: Partial<SimulatorOptions<RaftProtocol>>;
   /** Lines of the nodes' logs and events, as they come. */

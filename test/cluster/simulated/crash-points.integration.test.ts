@@ -1,7 +1,7 @@
 /** Tests the real replica under disk faults: a crash before each of its writes in turn, and single flipped bits. */
 
 import { describe, expect, it } from 'vitest';
-import { Client } from '../../../cluster/client.ts';
+import { KvClient } from '../../../cluster/client.ts';
 import { InvariantChecker } from '../../../cluster/invariants/checker.ts';
 import { createReplica } from '../../../cluster/node.ts';
 import type { RaftProtocol } from '../../../cluster/replica/host.ts';
@@ -33,7 +33,7 @@ function busyCluster(seed: number, changes: Partial<SimulatorOptions<RaftProtoco
   let id = 0;
   let acknowledged = '';
   let value = '';
-  const client = new Client({
+  const client = new KvClient({
     world,
     home: 'n1',
     nonce: 'one',

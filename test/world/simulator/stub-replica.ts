@@ -3,9 +3,9 @@
  * answers once that is synced. It does not implement consensus.
  */
 
-import type { PeerFrame, ReplicaStatus } from '../../../cluster/raft/types.ts';
+import type { RaftFrame, ReplicaStatus } from '../../../cluster/raft/types.ts';
 import type { ClientRequest } from '../../../cluster/replica/client-protocol.ts';
-import type { Host, RaftProtocol } from '../../../cluster/replica/host.ts';
+import type { RaftProtocol, ReplicaHost } from '../../../cluster/replica/host.ts';
 import { DEFAULT_LIMITS, DEFAULT_TIMING, type ReplicaOptions } from '../../../cluster/replica/options.ts';
 import type { LogLine, MessageRecord, NodeEvent } from '../../../history/trial-records.ts';
 import type { HostedNode } from '../../../world/hosted-node.ts';
@@ -20,13 +20,13 @@ import type { SimulatedObserver, SimulatorParts } from '../../../world/simulator
 import type { InvariantViolation } from '../../../world/simulator/watch.ts';
 import { SimulatedWorld } from '../../../world/simulator/world.ts';
 
-export interface Gossip extends PeerFrame {
+export interface Gossip extends RaftFrame {
   readonly type: 'gossip';
   readonly count: number;
 }
 
 export class StubReplica implements HostedNode<RaftProtocol> {
-  readonly host: Host;
+  readonly host: ReplicaHost;
   readonly options: ReplicaOptions;
   readonly nodes: readonly string[];
   /** Lines read back at the start, and written since. */
@@ -35,7 +35,7 @@ export class StubReplica implements HostedNode<RaftProtocol> {
   readonly ticks: number[] = [];
   private count = 0;
 
-  constructor(host: Host, options: ReplicaOptions, nodes: readonly string[]) {
+  constructor(host: ReplicaHost, options: ReplicaOptions, nodes: readonly string[]) {
     this.host = host;
     this.options = options;
     this.nodes = nodes;
@@ -45,7 +45,7 @@ export class StubReplica implements HostedNode<RaftProtocol> {
     this.tick();
   }
 
-  onFrame(from: string, frame: PeerFrame): void {
+  onFrame(from: string, frame: RaftFrame): void {
     this.received.push({ from, count: (frame as Gossip).count, at: this.host.now() });
   }
 

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import type { RequestResult } from '../../../cluster/replica-world.ts';
+import type { ReplicaRequestResult } from '../../../cluster/replica-world.ts';
 import { FAULT_FREE_NETWORK, FAULT_FREE_PROCESS } from '../../../world/simulator/options.ts';
 import type { TraceEvent } from '../../../world/simulator/trace.ts';
 import { CLEAR_LINK, type Evidence, type LinkCounts } from '../../../world/world.ts';
@@ -25,8 +25,8 @@ function answer(
   node: string,
   id: number,
   timeoutNs = SECOND,
-): RequestResult[] {
-  const results: RequestResult[] = [];
+): ReplicaRequestResult[] {
+  const results: ReplicaRequestResult[] = [];
   world.request(node, put(id), timeoutNs, (result) => results.push(result));
   return results;
 }

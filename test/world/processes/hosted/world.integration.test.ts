@@ -6,7 +6,7 @@ import { buildSync } from 'esbuild';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import type { ClientRequest, ClientResponse } from '../../../../cluster/replica/client-protocol.ts';
 import type { RaftProtocol } from '../../../../cluster/replica/host.ts';
-import type { RequestResult } from '../../../../cluster/replica-world.ts';
+import type { ReplicaRequestResult } from '../../../../cluster/replica-world.ts';
 import type { Json } from '../../../../history/operation.ts';
 import type { NodeEvent } from '../../../../history/trial-records.ts';
 import { compiledPath } from '../../../../runtime/compiled.ts';
@@ -74,7 +74,7 @@ describe('a world of five processes', () => {
   });
 
   /** Generous, because the machine may stall. */
-  const ask = (node: string, body: Body, timeoutNs = 120 * SECOND): Promise<RequestResult> =>
+  const ask = (node: string, body: Body, timeoutNs = 120 * SECOND): Promise<ReplicaRequestResult> =>
     new Promise((resolve) => world.request(node, { ...body, id: ++ids } as ClientRequest, timeoutNs, resolve));
   const act = (start: (done: (evidence: Evidence) => void) => void): Promise<Evidence> => new Promise(start);
 
@@ -181,7 +181,7 @@ describe('a world of five processes', () => {
     const beside = fs.mkdtempSync(path.join(os.tmpdir(), 'ordeal-world-'));
     const seen: string[] = [];
     const other = await startOne(beside, crashingNode(beside), (reason) => seen.push(reason));
-    const answer = await new Promise<RequestResult>((resolve) =>
+    const answer = await new Promise<ReplicaRequestResult>((resolve) =>
       other.request('n1', { kind: 'status', id: 1 }, 120 * SECOND, resolve),
     );
     expect(answer.kind).toBe('no-answer');

@@ -1,19 +1,23 @@
-/** Linearizable reads (dissertation, section 6.4): at the leader by rounds or a lease, elsewhere through the leader. */
+/**
+ * Linearizable reads by ReadIndex (dissertation, section 6.4). The leader notes its commit index, and confirms that it
+ * still leads by a lease or by a round: a numbered broadcast of AppendEntries that a quorum acknowledges. A follower
+ * asks its leader for the index. A read's `context` is the caller's id for it. pending-reads.ts holds the queues.
+ */
 
 import type { Core } from './core.ts';
 import type { ReadReply, ReadRequest } from './messages.ts';
+import type { LeaderRead } from './pending-reads.ts';
 import { reachedByQuorum } from './quorum.ts';
-import type { LeaderRead } from './reads.ts';
-import { tellRemoved } from './removal.ts';
+import { notifyIfRemoved } from './removal.ts';
 import { becomeFollower } from './roles.ts';
 import { sendHeartbeat } from './sending.ts';
-import type { NodeId } from './types.ts';
+import type { RaftNodeId } from './types.ts';
 
 /** Starts a read that originates at this node. */
 export function readIndex(core: Core, context: number): void {
   if (core.role === 'leader') {
     if (core.reads.size >= core.options.limits.pendingMax) core.refuseRead(context);
-    else admit(core, { from: null, context });
+    else admitRead(core, { from: null, context });
     return;
   }
   if (core.leader === null || core.forwarded.size >= core.options.limits.pendingMax) core.refuseRead(context);
@@ -24,10 +28,10 @@ export function readIndex(core: Core, context: number): void {
 }
 
 /** Takes a read at the leader: answers it under the lease, or lets it wait for a round. */
-function admit(core: Core, read: LeaderRead): void {
+function admitRead(core: Core, read: LeaderRead): void {
   if (core.rules.readsAwaitOwnTerm && !core.committedInTerm) core.mark('read-awaited-own-term');
   core.reads.waiting.push(read);
-  if (mayReadAtOnce(core)) releaseWaiting(core);
+  if (mayReadAtOnce(core)) releaseWaitingReads(core);
   else core.flushNeeded = true;
 }
 
@@ -39,7 +43,7 @@ function mayReadAtOnce(core: Core): boolean {
   if (!mayRead(core)) return false;
   if (!core.rules.readsAwaitQuorum) return true;
   if (core.rules.readMode(core.options.reads) !== 'lease') return false;
-  const valid = leaseHolds(core);
+  const valid = isLeaseValid(core);
   core.mark(valid ? 'lease-read' : 'lease-expired');
   return valid;
 }
@@ -53,7 +57,7 @@ function confirmedRound(core: Core): number {
   );
 }
 
-function leaseHolds(core: Core): boolean {
+function isLeaseValid(core: Core): boolean {
   if (core.handedOver && core.rules.leaseEndsOnTransfer) return false;
   const round = confirmedRound(core);
   if (round === Number.POSITIVE_INFINITY) return true;
@@ -62,19 +66,19 @@ function leaseHolds(core: Core): boolean {
   return since !== null && core.now - since <= ticks;
 }
 
-function releaseWaiting(core: Core): void {
+function releaseWaitingReads(core: Core): void {
   const reads = core.reads.waiting;
   core.reads.waiting = [];
-  for (const read of reads) release(core, read, core.commit);
+  for (const read of reads) releaseRead(core, read, core.commit);
 }
 
-function release(core: Core, read: LeaderRead, index: number): void {
+function releaseRead(core: Core, read: LeaderRead, index: number): void {
   if (read.from === null) {
     core.readsDone.push({ context: read.context, index });
     return;
   }
   const { from, life, batch } = read;
-  core.tell(from, { type: 'read-reply', term: core.term, life, batch, index });
+  core.send(from, { type: 'read-reply', term: core.term, life, batch, index });
   // The follower can serve the read only after applying `index`, so send it the commit index now.
   const progress = core.progress.get(from);
   if (progress !== undefined && progress.state === 'replicate' && progress.sentCommit < index)
@@ -88,11 +92,11 @@ function release(core: Core, read: LeaderRead, index: number): void {
  */
 export function beginRound(core: Core, broadcasting: boolean): boolean {
   const { reads } = core;
-  const ready = reads.waiting.length > 0 && mayRead(core);
-  if (ready && mayReadAtOnce(core)) releaseWaiting(core);
-  const wanted = reads.waiting.length > 0 && mayRead(core) && (broadcasting || !reads.hasUnconfirmed);
-  if (!wanted && !core.heartbeatDue) return false;
-  if (wanted && reads.waiting.length > 1) core.mark('read-shared-round');
+  const hasServableReads = reads.waiting.length > 0 && mayRead(core);
+  if (hasServableReads && mayReadAtOnce(core)) releaseWaitingReads(core);
+  const readsNeedRound = reads.waiting.length > 0 && mayRead(core) && (broadcasting || !reads.hasUnconfirmed);
+  if (!readsNeedRound && !core.heartbeatDue) return false;
+  if (readsNeedRound && reads.waiting.length > 1) core.mark('read-shared-round');
   reads.begin(core.now, mayRead(core) ? core.commit : null);
   confirmReads(core);
   return true;
@@ -101,14 +105,14 @@ export function beginRound(core: Core, broadcasting: boolean): boolean {
 /** Releases the reads of all rounds that a quorum has acknowledged. */
 export function confirmReads(core: Core): void {
   if (!core.reads.hasUnconfirmed && core.rules.readMode(core.options.reads) !== 'lease') return;
-  core.reads.confirm(confirmedRound(core), (read, index) => release(core, read, index));
+  core.reads.confirm(confirmedRound(core), (read, index) => releaseRead(core, read, index));
   if (core.reads.waiting.length > 0) core.flushNeeded = true;
 }
 
 /** Sends waiting reads to the leader, all in one request. */
 export function forwardReads(core: Core): void {
   if (core.leader === null || !core.forwarded.hasWaiting) return;
-  core.tell(core.leader, { type: 'read', term: core.term, life: core.life, batch: core.forwarded.ask() });
+  core.send(core.leader, { type: 'read', term: core.term, life: core.incarnation, batch: core.forwarded.startBatch() });
 }
 
 /** Non-leader tick: resends read requests, and gives up after two election timeouts. */
@@ -117,19 +121,19 @@ export function tickReads(core: Core, count: number): void {
   const expired = core.forwarded.tick(count, heartbeatTicks, 2 * electionTicks, (batch) => {
     if (core.leader === null) return;
     core.mark('read-resent');
-    core.tell(core.leader, { type: 'read', term: core.term, life: core.life, batch });
+    core.send(core.leader, { type: 'read', term: core.term, life: core.incarnation, batch });
   });
   for (const context of expired) core.refuseRead(context);
 }
 
-export function handleRead(core: Core, from: NodeId, request: ReadRequest): void {
+export function handleRead(core: Core, from: RaftNodeId, request: ReadRequest): void {
   if (request.term > core.term) becomeFollower(core, request.term, null);
   const { life, batch } = request;
-  const able = core.role === 'leader' && core.isMember(from) && core.reads.size < core.options.limits.pendingMax;
-  if (able) admit(core, { from, life, batch });
+  const canAdmit = core.role === 'leader' && core.isMember(from) && core.reads.size < core.options.limits.pendingMax;
+  if (canAdmit) admitRead(core, { from, life, batch });
   else {
-    tellRemoved(core, from);
-    core.tell(from, { type: 'read-reply', term: core.term, life, batch, index: null });
+    notifyIfRemoved(core, from);
+    core.send(from, { type: 'read-reply', term: core.term, life, batch, index: null });
   }
 }
 
@@ -138,7 +142,7 @@ export function handleReadReply(core: Core, reply: ReadReply): void {
     becomeFollower(core, reply.term, null);
     return;
   }
-  const contexts = reply.life === core.life ? core.forwarded.answered(reply.batch) : [];
+  const contexts = reply.life === core.incarnation ? core.forwarded.completeBatch(reply.batch) : [];
   if (contexts.length === 0) core.mark('stale-reply');
   for (const context of contexts) {
     if (reply.index === null) core.refuseRead(context);

@@ -6,28 +6,28 @@
 import type { Json } from '../../history/operation.ts';
 import type { KvMachine, LoggedCommand, MachineOutcome } from '../kv/machine.ts';
 import type { Raft } from '../raft/raft.ts';
-import type { Answers, Requester } from './answers.ts';
+import type { Requester, Responder } from './responder.ts';
 import type { ReplicaRules } from './rules.ts';
 
-interface Queued {
+interface QueuedCommand {
   readonly to: Requester;
   readonly logged: LoggedCommand;
 }
 
-interface InLog {
+interface ProposedCommand {
   readonly to: Requester;
   readonly term: number;
 }
 
-export class Commands {
-  readonly #answers: Answers;
+export class PendingCommands {
+  readonly #responder: Responder;
   readonly #machine: KvMachine;
   readonly #rules: ReplicaRules;
-  #queued: Queued[] = [];
-  readonly #inLog = new Map<number, InLog>();
+  #queued: QueuedCommand[] = [];
+  readonly #inLog = new Map<number, ProposedCommand>();
 
-  constructor(answers: Answers, machine: KvMachine, rules: ReplicaRules) {
-    this.#answers = answers;
+  constructor(responder: Responder, machine: KvMachine, rules: ReplicaRules) {
+    this.#responder = responder;
     this.#machine = machine;
     this.#rules = rules;
   }
@@ -51,22 +51,27 @@ export class Commands {
     this.#queued = [];
     for (const { to, logged } of queued) {
       const proposed = raft.propose(logged as unknown as Json);
-      if (!proposed.accepted) this.#answers.refusal(to, proposed.refusal);
+      if (!proposed.accepted) this.#responder.sendRefusal(to, proposed.refusal);
       else if (this.#rules.answersAt === 'append' && logged.op === 'run') {
-        this.#answers.outcome(to, this.#machine.preview(logged.command));
+        this.#responder.sendOutcome(to, this.#machine.preview(logged.command));
       } else this.#inLog.set(proposed.index, { to, term: proposed.term });
     }
   }
 
   /** The committed entry at (index, term) was applied; `outcome` is null if it was not a command. */
-  applied(index: number, term: number, outcome: MachineOutcome | null): void {
+  onApplied(index: number, term: number, outcome: MachineOutcome | null): void {
     const waiting = this.#inLog.get(index);
     if (waiting === undefined) return;
     this.#inLog.delete(index);
-    if (waiting.term === term && outcome !== null) this.#answers.outcome(waiting.to, outcome);
+    if (waiting.term === term && outcome !== null) this.#responder.sendOutcome(waiting.to, outcome);
     else {
       // A different entry committed at this index, so the client's entry never can.
-      this.#answers.error(waiting.to, 'lost-leadership', true, 'another leader committed something else in its place');
+      this.#responder.sendError(
+        waiting.to,
+        'lost-leadership',
+        true,
+        'another leader committed something else in its place',
+      );
     }
   }
 
@@ -74,10 +79,10 @@ export class Commands {
    * Called when this node loses leadership of the term in which it accepted the commands. They may or may not commit
    * under the next leader; clients retry there in the same session.
    */
-  leadershipLost(): void {
+  onLeadershipLost(): void {
     const definite = this.#rules.lostLeadershipIsDefinite;
     for (const { to } of this.#inLog.values()) {
-      this.#answers.error(
+      this.#responder.sendError(
         to,
         'lost-leadership',
         definite,

@@ -1,15 +1,19 @@
 /**
- * Linearizable reads without the log (dissertation, section 6.4). The leader notes its commit index, then makes sure
- * that it still leads: by a round of messages that a quorum acknowledges, or by a lease such a round gave it. A
- * follower asks its leader for the index. Many reads share one round and one request.
+ * The queues of pending linearizable reads (dissertation, section 6.4), which read-index.ts drives. The leader notes
+ * its commit index, then makes sure that it still leads: by a round of messages that a quorum acknowledges, or by a
+ * lease that such a round gave it. A follower asks its leader for the index. Many reads share one round and one
+ * request.
  */
 
-import type { NodeId } from './types.ts';
+import type { RaftNodeId } from './types.ts';
 
-/** A read at the leader: its own, or a follower's batch of them. */
+/**
+ * A read at the leader: a local one, with the caller's id for it in `context`, or a follower's batch of reads, with the
+ * follower's incarnation in `life`.
+ */
 export type LeaderRead =
   | { readonly from: null; readonly context: number }
-  | { readonly from: NodeId; readonly life: number; readonly batch: number };
+  | { readonly from: RaftNodeId; readonly life: number; readonly batch: number };
 
 /** Maximum number of unacknowledged rounds to remember. */
 const ROUNDS_KEPT_MAX = 1024;
@@ -74,17 +78,17 @@ export class LeaderReads {
 
   /** Ends the term: returns all reads that were not answered. */
   close(): LeaderRead[] {
-    const left = this.#unconfirmed.flatMap((round) => round.reads).concat(this.waiting);
+    const unanswered = this.#unconfirmed.flatMap((round) => round.reads).concat(this.waiting);
     this.waiting = [];
     this.#unconfirmed = [];
     this.#startedAt = [];
     this.#firstRound = 1;
     this.round = 0;
-    return left;
+    return unanswered;
   }
 }
 
-interface Asked {
+interface SentBatch {
   readonly contexts: readonly number[];
   ticks: number;
 }
@@ -92,7 +96,7 @@ interface Asked {
 /** Reads that a non-leader forwards to the leader. */
 export class ForwardedReads {
   #waiting: number[] = [];
-  #asked = new Map<number, Asked>();
+  #sentBatches = new Map<number, SentBatch>();
   #batch = 0;
   #size = 0;
 
@@ -110,20 +114,20 @@ export class ForwardedReads {
   }
 
   /** Puts all waiting reads into one batch and returns its number. */
-  ask(): number {
+  startBatch(): number {
     this.#batch++;
-    this.#asked.set(this.#batch, { contexts: this.#waiting, ticks: 0 });
+    this.#sentBatches.set(this.#batch, { contexts: this.#waiting, ticks: 0 });
     this.#waiting = [];
     return this.#batch;
   }
 
   /** Marks a batch as answered and returns its reads. Returns none for a duplicate answer. */
-  answered(batch: number): readonly number[] {
-    const asked = this.#asked.get(batch);
-    if (asked === undefined) return [];
-    this.#asked.delete(batch);
-    this.#size -= asked.contexts.length;
-    return asked.contexts;
+  completeBatch(batch: number): readonly number[] {
+    const sent = this.#sentBatches.get(batch);
+    if (sent === undefined) return [];
+    this.#sentBatches.delete(batch);
+    this.#size -= sent.contexts.length;
+    return sent.contexts;
   }
 
   /**
@@ -131,13 +135,13 @@ export class ForwardedReads {
    * `giveUpTicks`.
    */
   tick(count: number, resendTicks: number, giveUpTicks: number, resend: (batch: number) => void): readonly number[] {
-    if (this.#asked.size === 0) return [];
+    if (this.#sentBatches.size === 0) return [];
     const expired: number[] = [];
-    for (const [batch, asked] of this.#asked) {
-      const before = Math.floor(asked.ticks / resendTicks);
-      asked.ticks += count;
-      if (asked.ticks >= giveUpTicks) expired.push(...this.answered(batch));
-      else if (Math.floor(asked.ticks / resendTicks) > before) resend(batch);
+    for (const [batch, sent] of this.#sentBatches) {
+      const before = Math.floor(sent.ticks / resendTicks);
+      sent.ticks += count;
+      if (sent.ticks >= giveUpTicks) expired.push(...this.completeBatch(batch));
+      else if (Math.floor(sent.ticks / resendTicks) > before) resend(batch);
     }
     return expired;
   }
@@ -145,8 +149,8 @@ export class ForwardedReads {
   /** Ticks until `tick` next resends or abandons a batch; Infinity if none is outstanding. */
   ticksUntilDue(resendTicks: number, giveUpTicks: number): number {
     let due = Number.POSITIVE_INFINITY;
-    if (this.#asked.size === 0) return due;
-    for (const { ticks } of this.#asked.values())
+    if (this.#sentBatches.size === 0) return due;
+    for (const { ticks } of this.#sentBatches.values())
       due = Math.min(due, giveUpTicks - ticks, resendTicks - (ticks % resendTicks));
     return due;
   }
@@ -154,10 +158,10 @@ export class ForwardedReads {
   /** Removes and returns all reads. Called when the node loses its leader. */
   close(): readonly number[] {
     if (this.#size === 0) return [];
-    const left = [...this.#asked.values()].flatMap((asked) => asked.contexts).concat(this.#waiting);
-    this.#asked.clear();
+    const unanswered = [...this.#sentBatches.values()].flatMap((sent) => sent.contexts).concat(this.#waiting);
+    this.#sentBatches.clear();
     this.#waiting = [];
     this.#size = 0;
-    return left;
+    return unanswered;
   }
 }
