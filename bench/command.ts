@@ -1,4 +1,4 @@
-/** Runs the `ordeal` command for a benchmark, with a store that is deleted at the end. */
+/** Runs the `ordeal` command for the benchmarks. Its results go to a temporary directory that is deleted on exit. */
 
 import { execFile, spawnSync } from 'node:child_process';
 import { mkdtempSync, rmSync } from 'node:fs';
@@ -7,22 +7,24 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 
 export const COMMAND = fileURLToPath(new URL('../bin/ordeal.mjs', import.meta.url));
-export const directory = mkdtempSync(join(tmpdir(), 'ordeal-bench-'));
-process.on('exit', () => rmSync(directory, { recursive: true, force: true }));
+export const scratchDirectory = mkdtempSync(join(tmpdir(), 'ordeal-bench-'));
+process.on('exit', () => rmSync(scratchDirectory, { recursive: true, force: true }));
 
-/** The command's JSON output, with its wall time. */
-export function ordeal<Output>(...words: readonly (string | number)[]): Promise<Output & { readonly seconds: number }> {
+/** Runs `ordeal` with these arguments, and returns its JSON output with its wall time. */
+export function runOrdeal<Output>(
+  ...args: readonly (string | number)[]
+): Promise<Output & { readonly seconds: number }> {
   const began = performance.now();
-  const all = [COMMAND, ...words.map(String), '--json', '--quiet', '--store', directory];
+  const argv = [COMMAND, ...args.map(String), '--json', '--quiet', '--store', scratchDirectory];
   return new Promise((resolve, reject) =>
-    execFile(process.execPath, all, (_, out, err) => {
-      if (out === '') reject(new Error(err));
-      else resolve({ ...JSON.parse(out), seconds: Math.round((performance.now() - began) / 1000) });
+    execFile(process.execPath, argv, (_, stdout, stderr) => {
+      if (stdout === '') reject(new Error(stderr));
+      else resolve({ ...JSON.parse(stdout), seconds: Math.round((performance.now() - began) / 1000) });
     }),
   );
 }
 
-export interface Measured {
+export interface CheckMeasurement {
   readonly exitCode: number | null;
   readonly wallSeconds: number;
   readonly processorSeconds: number;
@@ -30,10 +32,10 @@ export interface Measured {
 }
 
 /** Runs `check` with the `ordeal` command of some checkout. It needs GNU time. */
-export function measureCheck(command: string, words: readonly string[]): Measured {
+export function measureCheck(command: string, args: readonly string[]): CheckMeasurement {
   const began = performance.now();
-  const timed = [process.execPath, command, 'check', ...words];
-  const { status, stderr, error } = spawnSync('time', ['-f', '%U %S %M', ...timed], {
+  const argv = [process.execPath, command, 'check', ...args];
+  const { status, stderr, error } = spawnSync('time', ['-f', '%U %S %M', ...argv], {
     stdio: ['ignore', 'ignore', 'pipe'],
     encoding: 'utf8',
   });
@@ -43,4 +45,4 @@ export function measureCheck(command: string, words: readonly string[]): Measure
   return { exitCode: status, wallSeconds, processorSeconds: user + system, megabytes: kilobytes / 1024 };
 }
 
-export const load = (): string => `load ${loadavg()[0]?.toFixed(1)}`;
+export const describeLoadAverage = (): string => `load ${loadavg()[0]?.toFixed(1)}`;

@@ -1,5 +1,7 @@
 /**
- * Runs the generative self-test of test/self-test/ for as long as you like. Exits with 1 if a property does not hold.
+ * Runs the generative self-test of test/self-test/ for a given time or number of seeds. Each seed draws a case: a small
+ * store, with or without known flaws, and an Ordeal command to run on it. The verdict is then compared with what the
+ * store really did. A failing case is shrunk and printed, and the exit code is 1. `--help` lists the flags.
  */
 
 import { randomInt } from 'node:crypto';
@@ -48,18 +50,18 @@ const flags = new Command('npx tsx bench/self-test.ts')
   .option('--seed <n>', 'the first seed; a new one each time', parseIntegerFlag, randomInt(1e9))
   .option('--seeds <n>', 'how many cases to try', parseIntegerFlag)
   .option('--budget <duration>', 'how long to start new cases (default, without --seeds: 60s)', parseDurationFlag)
-  .option('--only <json>', `skip the seeds whose case lacks these fields: '{"command":"hunt"}'`, fieldsFlag)
-  .option('--case <json>', 'try one case, as a failure prints it', fieldsFlag)
+  .option('--only <json>', `skip the seeds whose case lacks these fields: '{"command":"hunt"}'`, parseFieldsFlag)
+  .option('--case <json>', 'try one case, as a failure prints it', parseFieldsFlag)
   .option('--patience <n>', 'try each case only once, with trials n times as long, as the suite does', parseIntegerFlag)
   .option('--jobs <n>', 'how many cases run at once', parseIntegerFlag, availableParallelism() + 1)
-  .option('--checkout <folder>', 'test another copy of Ordeal', commandIn)
+  .option('--checkout <folder>', 'test another copy of Ordeal', resolveOrdealCommand)
   .option('--keep-going', 'do not stop at the first failure')
   .option('--no-shrink', 'print failures as they were found')
   .exitOverride(({ exitCode }) => process.exit(exitCode === 0 ? 0 : EXIT_USAGE))
   .parse()
   .opts<Flags>();
 
-function fieldsFlag(text: string): Partial<Case> {
+function parseFieldsFlag(text: string): Partial<Case> {
   try {
     return parseFields(text);
   } catch (error) {
@@ -67,36 +69,41 @@ function fieldsFlag(text: string): Partial<Case> {
   }
 }
 
-function commandIn(folder: string): string {
+function resolveOrdealCommand(folder: string): string {
   const command = resolve(folder, 'bin/ordeal.mjs');
   if (!existsSync(command)) throw new InvalidArgumentError(`${command} does not exist`);
   return command;
 }
 
-const ordeal = flags.checkout ?? COMMAND;
-const mountRefusal = whyCannotMount();
+const ordealCommand = flags.checkout ?? COMMAND;
+const mountProblem = whyCannotMount();
 const began = performance.now();
 const counts = { cases: 0, commands: 0, trials: 0, wrong: 0, sound: 0, mistaken: 0, extended: 0, failed: 0 };
 
-function* seeds(): Generator<number> {
+function* generateSeeds(): Generator<number> {
   const budgetMs = flags.budget ?? (flags.seeds === undefined ? DEFAULT_BUDGET_MS : Infinity);
   const isOver = (): boolean => performance.now() - began > budgetMs || (counts.failed > 0 && !flags.keepGoing);
   let taken = 0;
   let skipped = 0;
   for (let seed = flags.seed; taken < (flags.seeds ?? Infinity) && skipped < SEEDS_SKIPPED_MAX && !isOver(); seed++) {
-    const one = caseOfSeed(seed);
+    const testCase = caseOfSeed(seed);
     skipped++;
-    if (briefly({ ...one, ...flags.only }) !== briefly(one)) continue;
-    if (needsMount(one) && mountRefusal !== null) continue;
-    [taken, skipped] = [taken + 1, 0];
+    if (briefly({ ...testCase, ...flags.only }) !== briefly(testCase)) continue;
+    if (needsMount(testCase) && mountProblem !== null) continue;
+    taken++;
+    skipped = 0;
     yield seed;
   }
 }
 
-async function tryAndCount(name: string, one: Case): Promise<Tried> {
+async function runAndCountCase(name: string, testCase: Case): Promise<Tried> {
   const start = performance.now();
-  const tried = await tryCase(ordeal, one, flags.patience === undefined ? GROWING_PATIENCE : [flags.patience]);
-  const { runs, failures } = tried;
+  const result = await tryCase(
+    ordealCommand,
+    testCase,
+    flags.patience === undefined ? GROWING_PATIENCE : [flags.patience],
+  );
+  const { runs, failures } = result;
   const trials = runs.flatMap(({ truth }) => truth.trials);
   counts.cases++;
   counts.commands += runs.length;
@@ -104,23 +111,31 @@ async function tryAndCount(name: string, one: Case): Promise<Tried> {
   if (trials.some(({ contradiction, garbage }) => contradiction ?? garbage)) counts.wrong++;
   if (runs.some(shouldPass)) counts.sound++;
   if (runs.some(({ attempt }) => attempt.patience > 1)) counts.extended++;
-  if (one.mistake !== null) counts.mistaken++;
+  if (testCase.mistake !== null) counts.mistaken++;
   if (failures.length > 0) counts.failed++;
-  const what = [one.command, one.description, one.workload, one.mistake ?? (one.flaws.join('+') || 'correct')].join(
-    ', ',
-  );
+  const description = [
+    testCase.command,
+    testCase.description,
+    testCase.workload,
+    testCase.mistake ?? (testCase.flaws.join('+') || 'correct'),
+  ].join(', ');
   const exits = runs.map(({ exitCode }) => exitCode).join();
   const seconds = ((performance.now() - start) / 1000).toFixed(1);
-  console.log(`${failures.length > 0 ? 'FAIL' : 'ok  '} ${name}: ${what}: exit ${exits} in ${seconds} s`);
-  return tried;
+  console.log(`${failures.length > 0 ? 'FAIL' : 'ok  '} ${name}: ${description}: exit ${exits} in ${seconds} s`);
+  return result;
 }
 
-async function work(waiting: Iterable<number>): Promise<void> {
-  for (const seed of waiting) {
-    const tried = await tryAndCount(`seed ${seed}`, caseOfSeed(seed));
-    if (tried.failures.length === 0) continue;
+async function runWorker(seeds: Iterable<number>): Promise<void> {
+  for (const seed of seeds) {
+    const result = await runAndCountCase(`seed ${seed}`, caseOfSeed(seed));
+    if (result.failures.length === 0) continue;
     if (flags.shrink) console.log(`shrinking seed ${seed} for up to ${SHRINK_BUDGET_MS / 1000} s`);
-    console.log(describeFailures(ordeal, flags.shrink ? await shrink(ordeal, seed, tried, SHRINK_BUDGET_MS) : tried));
+    console.log(
+      describeFailures(
+        ordealCommand,
+        flags.shrink ? await shrink(ordealCommand, seed, result, SHRINK_BUDGET_MS) : result,
+      ),
+    );
   }
 }
 
@@ -128,12 +143,12 @@ speedUpProcesses();
 // Overload is handled as it is for users.
 delete process.env.ORDEAL_IGNORE_OVERLOAD;
 if (flags.case === undefined) {
-  if (mountRefusal !== null) console.log(`leaving out power cuts on processes: ${mountRefusal}`);
-  const waiting = seeds();
-  await Promise.all(Array.from({ length: flags.jobs }, () => work(waiting)));
+  if (mountProblem !== null) console.log(`leaving out power cuts on processes: ${mountProblem}`);
+  const seeds = generateSeeds();
+  await Promise.all(Array.from({ length: flags.jobs }, () => runWorker(seeds)));
 } else {
-  const tried = await tryAndCount('case', fitted({ ...PLAIN, ...flags.case }));
-  if (tried.failures.length > 0) console.log(describeFailures(ordeal, tried));
+  const result = await runAndCountCase('case', fitted({ ...PLAIN, ...flags.case }));
+  if (result.failures.length > 0) console.log(describeFailures(ordealCommand, result));
 }
 console.log(`
 ${counts.failed} of ${counts.cases} cases failed: ${counts.commands} commands and ${counts.trials} trials in ${Math.round((performance.now() - began) / 1000)} s

@@ -1,7 +1,10 @@
 /**
- * Times the checker on a folder of Jepsen's etcd logs, and prints the medians of alternating rounds. Usage: `npx tsx
- * bench/checker/etcd-logs.ts [FOLDER [PEER…]]`. The default folder holds the logs of the tests. PEER is the command of
- * another checker to compare with: it gets the logs as further arguments, and must exit with 0 or 1.
+ * Times the checker on a folder of Jepsen's etcd logs, and prints the medians of alternating rounds.
+ *
+ *   npx tsx bench/checker/etcd-logs.ts [FOLDER [PEER…]]
+ *
+ * The default folder holds the logs of the tests. PEER is the command of another checker to compare with: it gets the
+ * logs as further arguments, and must exit with 0 or 1.
  */
 
 import { spawnSync } from 'node:child_process';
@@ -22,7 +25,7 @@ const ROUNDS = 15;
  */
 const CALLS = 30;
 
-const warmMs = async (run: () => unknown): Promise<number> => {
+const measureWarmMs = async (run: () => unknown): Promise<number> => {
   let best = Number.POSITIVE_INFINITY;
   for (let call = 0; call < CALLS; call++) {
     const before = process.cpuUsage();
@@ -33,7 +36,7 @@ const warmMs = async (run: () => unknown): Promise<number> => {
   return best;
 };
 
-const coldMs = (program: string, ...args: string[]): number => {
+const measureColdMs = (program: string, ...args: string[]): number => {
   const began = performance.now();
   const { status, error } = spawnSync(program, args, { stdio: 'ignore' });
   if (status !== 0 && status !== 1) throw error ?? new Error(`${program} exited with ${status}`);
@@ -48,20 +51,21 @@ const files = readdirSync(folder)
 if (files.length === 0) throw new Error(`${folder} has no .log files`);
 const logs = await Promise.all(files.map(async (file) => (await readHistory(file)).operations));
 const model = resolveLinearizableModel('cas-register', []);
-const checked = logs.map((operations) => translateOperations(operations, model));
+const histories = logs.map((operations) => translateOperations(operations, model));
 
-const explained = async (): Promise<void> => {
+const checkWithExplanations = async (): Promise<void> => {
   for (const operations of logs) await judge(operations, { model: 'cas-register' });
 };
-const verdicts = (): void => {
-  for (const operations of checked) check(casRegister(), operations as never, { explainMax: 0 });
+const checkVerdictsOnly = (): void => {
+  for (const operations of histories) check(casRegister(), operations as never, { explainMax: 0 });
 };
 
 const rows = Object.entries({
-  'warm, verdicts': () => warmMs(verdicts),
-  'warm, with explanations': () => warmMs(explained),
-  ...(peer !== undefined && { 'cold, peer': () => coldMs(peer, ...peerArguments, ...files) }),
-  'cold, ordeal check': () => coldMs(process.execPath, join(ordealDirectory(), 'bin/ordeal.mjs'), 'check', ...files),
+  'warm, verdicts': () => measureWarmMs(checkVerdictsOnly),
+  'warm, with explanations': () => measureWarmMs(checkWithExplanations),
+  ...(peer !== undefined && { 'cold, peer': () => measureColdMs(peer, ...peerArguments, ...files) }),
+  'cold, ordeal check': () =>
+    measureColdMs(process.execPath, join(ordealDirectory(), 'bin/ordeal.mjs'), 'check', ...files),
 }).map(([name, measure]) => ({ name, measure, times: [] as number[] }));
 for (let round = 0; round < ROUNDS; round++) for (const { measure, times } of rows) times.push(await measure());
 console.log(`${files.length} logs`);

@@ -1,4 +1,7 @@
-/** Generates correct histories of any length, and writes them in the formats that users bring. */
+/**
+ * Generates valid histories of any length for the checker's benchmarks, and writes them in the formats that users
+ * bring.
+ */
 
 import { closeSync, openSync, writeSync } from 'node:fs';
 import { type LoadStep, runLoad } from '../../checker/isolation/bench/list-append-load.ts';
@@ -13,7 +16,7 @@ import type { Json, Operation } from '../../history/operation.ts';
 
 const CLIENTS = 10;
 const KEYS = 1000;
-const STEPS = 8;
+const STEPS_PER_TRANSACTION = 8;
 
 interface Request {
   readonly f: string;
@@ -21,7 +24,7 @@ interface Request {
   readonly value?: unknown;
 }
 
-const recorded = (history: readonly CheckOperation<Request, unknown>[]): Operation[] =>
+const toOperations = (history: readonly CheckOperation<Request, unknown>[]): Operation[] =>
   history.map(({ process, input, output, call, return: end }, index) => ({
     index,
     process: Number(process),
@@ -36,25 +39,31 @@ const recorded = (history: readonly CheckOperation<Request, unknown>[]): Operati
     node: null,
   }));
 
-const shape = (operations: number) => ({ operations, clients: CLIENTS, values: 5 });
+const historyShape = (operations: number) => ({ operations, clients: CLIENTS, values: 5 });
 
-export const registers = (count: number): Operation[] => recorded(generateRegisterHistory(shape(count)));
+export const generateRegisters = (count: number): Operation[] =>
+  toOperations(generateRegisterHistory(historyShape(count)));
 
-/** The generator's keys begin as "", and those of a file as null. */
-export const keyValues = (count: number): Operation[] =>
-  recorded(generateAppendHistory(shape(count), KEYS).map((one) => ({ ...one, output: one.output || null })));
+/** An unwritten key reads as "" in the generator but as null in a history file, so such outputs are converted. */
+export const generateKeyValues = (count: number): Operation[] =>
+  toOperations(
+    generateAppendHistory(historyShape(count), KEYS).map((operation) => ({
+      ...operation,
+      output: operation.output || null,
+    })),
+  );
 
-export const queue = (count: number): Operation[] =>
-  recorded(generateContainerHistory(shape(count), 'queue')).map((one) => ({
-    ...one,
-    f: one.f === 'put' ? 'enqueue' : 'dequeue',
+export const generateQueue = (count: number): Operation[] =>
+  toOperations(generateContainerHistory(historyShape(count), 'queue')).map((operation) => ({
+    ...operation,
+    f: operation.f === 'put' ? 'enqueue' : 'dequeue',
   }));
 
-export function set(count: number): Operation[] {
+export function generateSet(count: number): Operation[] {
   const members = new Set<number>();
   let next = 0;
   const history = generateBusyHistory(
-    shape(count),
+    historyShape(count),
     (dice) => (dice.roll(2) === 0 ? { f: 'add', value: next++ } : { f: 'contains', value: dice.roll(next + CLIENTS) }),
     ({ f, value }) => {
       if (f === 'contains') return members.has(value);
@@ -62,40 +71,43 @@ export function set(count: number): Operation[] {
       return null;
     },
   );
-  return recorded(history);
+  return toOperations(history);
 }
 
-export function registerTransactions(count: number): Operation[] {
-  const held = new Map<number, number>();
+export function generateRegisterTransactions(count: number): Operation[] {
+  const state = new Map<number, number>();
   let next = 1;
   const step = (isRead: boolean, key: number) => [isRead ? 'r' : 'w', key, isRead ? null : next++] as const;
   const history = generateBusyHistory(
-    shape(count),
-    (dice) => ({ f: 'txn', value: Array.from({ length: STEPS }, () => step(dice.roll(2) === 0, dice.roll(KEYS))) }),
+    historyShape(count),
+    (dice) => ({
+      f: 'txn',
+      value: Array.from({ length: STEPS_PER_TRANSACTION }, () => step(dice.roll(2) === 0, dice.roll(KEYS))),
+    }),
     ({ value: steps }) =>
       steps.map(([f, key, value]) => {
-        if (value !== null) held.set(key, value);
-        return [f, key, held.get(key) ?? null];
+        if (value !== null) state.set(key, value);
+        return [f, key, state.get(key) ?? null];
       }),
   );
-  return recorded(history);
+  return toOperations(history);
 }
 
 /** Like the published histories of databases: session by session, without times or invocations. */
-export function* asSessions(operations: readonly Operation[]): Generator<string> {
+export function* formatSessions(operations: readonly Operation[]): Generator<string> {
   for (const { process, f, result } of operations.toSorted((a, b) => a.process - b.process))
     yield `${JSON.stringify({ process, type: 'ok', f, value: result })}\n`;
 }
 
 /** Like a Go test harness: other names, nested fields, and a field that means nothing to Ordeal. */
-export function* asForeignJson(operations: readonly Operation[]): Generator<string> {
+export function* formatForeignJson(operations: readonly Operation[]): Generator<string> {
   for (const { index, process, f, key, value, result, invokedAt, completedAt } of operations) {
     const exchange = { input: { op: f, key, value }, output: { value: result } };
     yield `${JSON.stringify({ client_id: process, ...exchange, call: invokedAt, return: completedAt, trace: `t${index}` })}\n`;
   }
 }
 
-export function* asCsv(operations: readonly Operation[]): Generator<string> {
+export function* formatCsv(operations: readonly Operation[]): Generator<string> {
   yield 'client,op,value,result,start,end\n';
   for (const { process, f, value, result, invokedAt, completedAt } of operations)
     yield `${[process, f, value, result, invokedAt, completedAt].join()}\n`;
@@ -106,30 +118,30 @@ export function writeListAppend(path: string, transactions: number, clients: num
   const file = openSync(path, 'w');
   let text = '';
   let index = 0;
-  const event = (type: string, client: number, steps: readonly string[]): void => {
+  const writeEvent = (type: string, client: number, steps: readonly string[]): void => {
     text += `{:type :${type}, :f :txn, :value [${steps.join(' ')}], :process ${client}, :time ${index * 1000}, :index ${index}}\n`;
     index++;
     if (text.length < 1 << 20) return;
     writeSync(file, text);
     text = '';
   };
-  const found = ({ list, length }: LoadStep): string => `[${list.slice(0, length).join(' ')}]`;
-  const written = (step: LoadStep, answer: string): string =>
+  const formatList = ({ list, length }: LoadStep): string => `[${list.slice(0, length).join(' ')}]`;
+  const formatStep = (step: LoadStep, answer: string): string =>
     step.isRead ? `[:r ${step.key} ${answer}]` : `[:append ${step.key} ${step.element}]`;
   runLoad(
     { transactions, clients },
     {
       invoke: (client, steps) =>
-        event(
+        writeEvent(
           'invoke',
           client,
-          steps.map((step) => written(step, 'nil')),
+          steps.map((step) => formatStep(step, 'nil')),
         ),
       complete: (client, steps) =>
-        event(
+        writeEvent(
           'ok',
           client,
-          (steps ?? []).map((step) => written(step, found(step))),
+          (steps ?? []).map((step) => formatStep(step, formatList(step))),
         ),
     },
   );

@@ -1,7 +1,8 @@
 /**
  * Measures the time and memory needed to judge list-append transactions, with and without reading the file. Each part
- * runs in its own process. CPU time is also reported, because other load on the machine does not affect it. Usage: `npx
- * tsx bench/checker/isolation.ts [transactions] [clients]`
+ * runs in its own process. CPU time is also reported, because other load on the machine does not affect it.
+ *
+ *   npx tsx bench/checker/isolation.ts [transactions] [clients]
  */
 
 import { spawnSync } from 'node:child_process';
@@ -15,38 +16,39 @@ import { checkIsolation, HistoryBuilder } from '../../checker/isolation/src/inde
 import { buildCheckedFileJson } from '../../cli/check/json.ts';
 import { writeListAppend } from './history-files.ts';
 
+// The script runs itself with "judge" or "check" as its first argument. A user passes a number of transactions there.
 const [part = '1000000', ...rest] = process.argv.slice(2);
 
-if (part === 'judge') judge(Number(rest[0]), Number(rest[1]));
-else if (part === 'check') await check(rest[0] ?? '');
+if (part === 'judge') measureCheckOnly(Number(rest[0]), Number(rest[1]));
+else if (part === 'check') await measureFromFile(rest[0] ?? '');
 else {
   const transactions = Number(part);
   const clients = Number(rest[0] ?? 20);
   const directory = mkdtempSync(join(tmpdir(), 'ordeal-bench-'));
-  const run = (...given: readonly (string | number)[]) =>
-    spawnSync(process.execPath, [...process.execArgv, fileURLToPath(import.meta.url), ...given.map(String)], {
+  const runPart = (...args: readonly (string | number)[]) =>
+    spawnSync(process.execPath, [...process.execArgv, fileURLToPath(import.meta.url), ...args.map(String)], {
       stdio: 'inherit',
     });
   try {
-    run('judge', transactions, clients);
+    runPart('judge', transactions, clients);
     const file = join(directory, 'history.edn');
     writeListAppend(file, transactions, clients);
-    run('check', file);
+    runPart('check', file);
   } finally {
     rmSync(directory, { recursive: true });
   }
 }
 
-function judge(transactions: number, clients: number): void {
+function measureCheckOnly(transactions: number, clients: number): void {
   const builder = new HistoryBuilder('list-append');
-  const open = new Map<number, number>();
+  const openTransactions = new Map<number, number>();
   let elements = 0;
   runLoad(
     { transactions, clients },
     {
-      invoke: (client) => open.set(client, builder.invoke(client)),
+      invoke: (client) => openTransactions.set(client, builder.invoke(client)),
       complete(client, steps) {
-        builder.complete(open.get(client) ?? 0, 'ok');
+        builder.complete(openTransactions.get(client) ?? 0, 'ok');
         for (const { isRead, key, element, list, length } of steps ?? []) {
           if (!isRead) {
             builder.write(key, element);
@@ -59,27 +61,27 @@ function judge(transactions: number, clients: number): void {
     },
   );
   const history = builder.finish();
-  const measured = stopwatch();
+  const readStopwatch = startStopwatch();
   const { strongest } = checkIsolation(history);
-  const { seconds, text } = measured();
+  const { seconds, text } = readStopwatch();
   const rate = Math.round(transactions / seconds);
   console.log(
     `judged ${transactions} transactions of ${clients} clients, ${elements} elements read: ${text}, ${rate} a second of processor time, ${strongest}`,
   );
 }
 
-async function check(file: string): Promise<void> {
-  const measured = stopwatch();
+async function measureFromFile(file: string): Promise<void> {
+  const readStopwatch = startStopwatch();
   for await (const checked of checkFiles([file], { onlyVerdict: true })) {
     const { outcome, strongest } = buildCheckedFileJson(checked) as {
       readonly outcome: string;
       readonly strongest: string;
     };
-    console.log(`from the file to the verdict: ${measured().text}, ${outcome}, ${strongest}`);
+    console.log(`from the file to the verdict: ${readStopwatch().text}, ${outcome}, ${strongest}`);
   }
 }
 
-function stopwatch(): () => { readonly seconds: number; readonly text: string } {
+function startStopwatch(): () => { readonly seconds: number; readonly text: string } {
   const started = performance.now();
   const before = process.cpuUsage();
   return () => {

@@ -33,10 +33,10 @@ type AnyHistory = readonly CheckOperation<unknown, unknown>[];
 const flags = process.argv.slice(2);
 const quick = flags.includes('--quick');
 const TEXTBOOK_MS = quick ? 10_000 : 60_000;
-const OURS_MS = 60_000;
+const PORCUPINE_TS_MS = 60_000;
 const FRESH_PROCESSES = 5;
 
-const milliseconds = (run: () => void): number => {
+const measureMs = (run: () => void): number => {
   const started = performance.now();
   const before = process.cpuUsage();
   run();
@@ -50,86 +50,86 @@ const BATCH_MS = 1;
 const BATCH_MAX = 300;
 
 /** Returns the best time of at least three runs. Short runs are repeated more often. */
-const best = (run: () => void): number => {
-  let least = milliseconds(run);
-  const until = performance.now() + Math.min(2000, 5 * least + 200);
-  const times = Math.ceil(Math.min(BATCH_MAX, Math.max(1, BATCH_MS / least)));
+const measureBestMs = (run: () => void): number => {
+  let bestMs = measureMs(run);
+  const until = performance.now() + Math.min(2000, 5 * bestMs + 200);
+  const times = Math.ceil(Math.min(BATCH_MAX, Math.max(1, BATCH_MS / bestMs)));
   const batch = (): void => {
     for (let time = 0; time < times; time++) run();
   };
   for (let runs = 1; runs < 3 || (performance.now() < until && runs < 500); runs++)
-    least = Math.min(least, milliseconds(batch) / times);
-  return least;
+    bestMs = Math.min(bestMs, measureMs(batch) / times);
+  return bestMs;
 };
 
-const ours = (model: AnyModel, history: AnyHistory, explainMax = 0): string =>
-  check(model, history, { explainMax, timeMs: OURS_MS }).outcome;
+const checkWithPorcupineTs = (model: AnyModel, history: AnyHistory, explainMax = 0): string =>
+  check(model, history, { explainMax, timeMs: PORCUPINE_TS_MS }).outcome;
 
-const textbook = (model: AnyModel, history: AnyHistory): string => {
+const checkWithTextbook = (model: AnyModel, history: AnyHistory): string => {
   const parts = model.partition?.(history) ?? [{ operations: history }];
   const outcomes = parts.map(({ operations }) => textbookSearch(model, operations, { timeMs: TEXTBOOK_MS }).outcome);
   return outcomes.find((outcome) => outcome !== 'pass') ?? 'pass';
 };
 
-const shown = (value: number): string =>
+const formatNumber = (value: number): string =>
   value >= 100 ? value.toFixed(0) : value >= 1 ? value.toFixed(1) : value.toFixed(3);
-const line = (...cells: readonly (string | number)[]): void =>
-  console.log(`| ${cells.map((cell) => (typeof cell === 'number' ? shown(cell) : cell)).join(' | ')} |`);
-const heading = (...cells: readonly string[]): void => {
+const printRow = (...cells: readonly (string | number)[]): void =>
+  console.log(`| ${cells.map((cell) => (typeof cell === 'number' ? formatNumber(cell) : cell)).join(' | ')} |`);
+const printHeading = (...cells: readonly string[]): void => {
   console.log();
-  line(...cells);
-  line(...cells.map(() => '---'));
+  printRow(...cells);
+  printRow(...cells.map(() => '---'));
 };
 
-interface Recorded {
+interface RecordedHistory {
   readonly name: string;
   readonly model: 'cas-register' | 'kv';
   readonly valid: boolean;
   readonly operations: AnyHistory;
 }
 
-const data = new URL('../../checker/porcupine-ts/test/data/recorded.json.gz', import.meta.url);
-const recorded = (): readonly Recorded[] => JSON.parse(gunzipSync(readFileSync(data)).toString());
+const RECORDED_FILE = new URL('../../checker/porcupine-ts/test/data/recorded.json.gz', import.meta.url);
+const loadRecorded = (): readonly RecordedHistory[] => JSON.parse(gunzipSync(readFileSync(RECORDED_FILE)).toString());
 const keyValue = kv({ initial: '' }) as AnyModel;
 const models = { 'cas-register': casRegister() as AnyModel, kv: keyValue };
-const { partition: _, ...kvWhole } = keyValue;
+const { partition: _, ...kvUnpartitioned } = keyValue;
 
 const ETCD = '50 Jepsen logs of etcd';
 const RECORDED: readonly {
   readonly name: string;
-  readonly go: string;
-  readonly has: (history: Recorded) => boolean;
+  readonly goTime: string;
+  readonly has: (history: RecordedHistory) => boolean;
 }[] = [
-  { name: ETCD, go: '482 for all 102', has: ({ model }) => model === 'cas-register' },
-  { name: 'key-value c10-ok, by key', go: '0.86', has: ({ name }) => name === 'c10-ok.txt' },
-  { name: 'key-value c10-bad, by key', go: '0.55', has: ({ name }) => name === 'c10-bad.txt' },
-  { name: 'key-value c01-ok, by key', go: '–', has: ({ name }) => name === 'c01-ok.txt' },
-  { name: 'key-value c01-bad, by key', go: '–', has: ({ name }) => name === 'c01-bad.txt' },
+  { name: ETCD, goTime: '482 for all 102', has: ({ model }) => model === 'cas-register' },
+  { name: 'key-value c10-ok, by key', goTime: '0.86', has: ({ name }) => name === 'c10-ok.txt' },
+  { name: 'key-value c10-bad, by key', goTime: '0.55', has: ({ name }) => name === 'c10-bad.txt' },
+  { name: 'key-value c01-ok, by key', goTime: '–', has: ({ name }) => name === 'c01-ok.txt' },
+  { name: 'key-value c01-bad, by key', goTime: '–', has: ({ name }) => name === 'c01-bad.txt' },
 ];
 
 /**
  * Times one pass over a row's histories with one of the two searches. In a fresh process, this measures a cold start.
  */
-const judgeRow = (name: string): number => {
-  const judge = flags.includes('--textbook') ? textbook : ours;
+const measureRecordedRow = (name: string): number => {
+  const judge = flags.includes('--textbook') ? checkWithTextbook : checkWithPorcupineTs;
   const row = RECORDED.find((candidate) => candidate.name === name)!;
-  const histories = recorded().filter(row.has);
-  return milliseconds(() => {
+  const histories = loadRecorded().filter(row.has);
+  return measureMs(() => {
     for (const { model, operations } of histories) judge(models[model], operations);
   });
 };
 
-const inFreshProcess = (...args: readonly string[]): string => {
+const runInFreshProcess = (...args: readonly string[]): string => {
   const shared = flags.filter((flag) => flag === '--cpu' || flag === '--quick');
   const command = [...process.execArgv, fileURLToPath(import.meta.url), ...args, ...shared];
   return spawnSync(process.execPath, command, { encoding: 'utf8' }).stdout;
 };
 
-const firstCall = (name: string, ...args: readonly string[]): number =>
-  Math.min(...Array.from({ length: FRESH_PROCESSES }, () => Number(inFreshProcess('--first-call', name, ...args))));
+const measureFirstCall = (name: string, ...args: readonly string[]): number =>
+  Math.min(...Array.from({ length: FRESH_PROCESSES }, () => Number(runInFreshProcess('--first-call', name, ...args))));
 
-const recordedRows = (): void => {
-  heading(
+const printRecordedRows = (): void => {
+  printHeading(
     'recorded, warm, ms',
     'Go, elsewhere',
     'textbook',
@@ -138,39 +138,45 @@ const recordedRows = (): void => {
     'geometric mean',
     'slowest',
   );
-  const histories = recorded();
+  const histories = loadRecorded();
   for (let round = 0; round < 50; round++)
-    for (const { model, operations } of histories) ours(models[model], operations);
-  for (const { name, go, has } of RECORDED) {
+    for (const { model, operations } of histories) checkWithPorcupineTs(models[model], operations);
+  for (const { name, goTime, has } of RECORDED) {
     let sumTextbook = 0;
-    let sumOurs = 0;
-    let logs = 0;
-    let least = Number.POSITIVE_INFINITY;
+    let sumPorcupineTs = 0;
+    let sumOfLogRatios = 0;
+    let lowestRatio = Number.POSITIVE_INFINITY;
     const group = histories.filter(has);
     for (const { model: modelName, valid, operations, name: file } of group) {
       const model = models[modelName];
-      if ((ours(model, operations) === 'pass') !== valid) throw new Error(`${file}: wrong verdict`);
-      const slow = best(() => textbook(model, operations));
-      const fast = best(() => ours(model, operations));
-      sumTextbook += slow;
-      sumOurs += fast;
-      logs += Math.log(slow / fast);
-      least = Math.min(least, slow / fast);
+      if ((checkWithPorcupineTs(model, operations) === 'pass') !== valid) throw new Error(`${file}: wrong verdict`);
+      const textbookMs = measureBestMs(() => checkWithTextbook(model, operations));
+      const porcupineTsMs = measureBestMs(() => checkWithPorcupineTs(model, operations));
+      sumTextbook += textbookMs;
+      sumPorcupineTs += porcupineTsMs;
+      sumOfLogRatios += Math.log(textbookMs / porcupineTsMs);
+      lowestRatio = Math.min(lowestRatio, textbookMs / porcupineTsMs);
     }
-    const mean = Math.exp(logs / group.length);
-    line(name, go, sumTextbook, sumOurs, ...[sumTextbook / sumOurs, mean, least].map((ratio) => `${shown(ratio)} ×`));
+    const mean = Math.exp(sumOfLogRatios / group.length);
+    printRow(
+      name,
+      goTime,
+      sumTextbook,
+      sumPorcupineTs,
+      ...[sumTextbook / sumPorcupineTs, mean, lowestRatio].map((ratio) => `${formatNumber(ratio)} ×`),
+    );
   }
-  heading('recorded, first call of a fresh process, ms', 'textbook', 'porcupine-ts', 'ratio');
+  printHeading('recorded, first call of a fresh process, ms', 'textbook', 'porcupine-ts', 'ratio');
   for (const { name } of RECORDED) {
-    const slow = firstCall(name, '--textbook');
-    const fast = firstCall(name);
-    line(name, slow, fast, `${shown(slow / fast)} ×`);
+    const textbookMs = measureFirstCall(name, '--textbook');
+    const porcupineTsMs = measureFirstCall(name);
+    printRow(name, textbookMs, porcupineTsMs, `${formatNumber(textbookMs / porcupineTsMs)} ×`);
   }
 };
 
 interface GeneratedRow {
   readonly name: string;
-  readonly go: string;
+  readonly goTime: string;
   readonly model: AnyModel;
   readonly history: () => AnyHistory;
   /** False if the history is too long for the textbook search, which copies one bit per operation at every step. */
@@ -179,47 +185,47 @@ interface GeneratedRow {
   readonly isExplained?: boolean;
 }
 
-const thousands = (count: number): string => (count >= 1_000_000 ? `${count / 1_000_000}M` : `${count / 1000}k`);
+const formatCount = (count: number): string => (count >= 1_000_000 ? `${count / 1_000_000}M` : `${count / 1000}k`);
 
 const registerRow = (
-  go: string,
+  goTime: string,
   operations: number,
   clients: number,
   values: number,
   { cas = false, openPercent = 0 } = {},
 ): GeneratedRow => ({
   name:
-    `${cas ? 'cas-register' : 'register'}, ${values} values, ${clients} clients, ${thousands(operations)}` +
+    `${cas ? 'cas-register' : 'register'}, ${values} values, ${clients} clients, ${formatCount(operations)}` +
     (openPercent > 0 ? `, ${openPercent}% open` : ''),
-  go,
+  goTime,
   model: models['cas-register'],
   history: () => generateRegisterHistory({ operations, clients, values, cas, openPercent }),
   forTextbook: operations < 100_000,
 });
 
-const recordedWhole = (name: string, go: string): GeneratedRow => ({
+const unpartitionedRow = (name: string, goTime: string): GeneratedRow => ({
   name: `key-value ${name}, not split by key`,
-  go,
-  model: kvWhole,
-  history: () => recorded().find((history) => history.name === `${name}.txt`)!.operations,
+  goTime,
+  model: kvUnpartitioned,
+  history: () => loadRecorded().find((history) => history.name === `${name}.txt`)!.operations,
   forTextbook: true,
 });
 
-const unlikeRow = (name: string, model: AnyModel, isWrong: boolean): GeneratedRow => ({
-  name: `${name}, values all unlike, 20 clients, 1M${isWrong ? ', two answers exchanged, with its core' : ''}`,
-  go: '–',
+const distinctValuesRow = (name: string, model: AnyModel, hasViolation: boolean): GeneratedRow => ({
+  name: `${name}, values all unlike, 20 clients, 1M${hasViolation ? ', two answers exchanged, with its core' : ''}`,
+  goTime: '–',
   model,
   history: () => {
     const shape = { operations: 1_000_000, clients: 20, values: Number.POSITIVE_INFINITY };
-    const right: AnyHistory =
+    const validHistory: AnyHistory =
       name === 'register' ? generateRegisterHistory(shape) : generateContainerHistory(shape, name as Container);
-    return isWrong ? swapTwoOutputs(right) : right;
+    return hasViolation ? swapTwoOutputs(validHistory) : validHistory;
   },
   forTextbook: false,
   isExplained: true,
 });
 
-const UNLIKE: readonly (readonly [name: string, model: AnyModel])[] = [
+const DISTINCT_VALUE_MODELS: readonly (readonly [name: string, model: AnyModel])[] = [
   ['register', casRegister() as AnyModel],
   ['queue', queue() as AnyModel],
   ['stack', stack() as AnyModel],
@@ -227,8 +233,8 @@ const UNLIKE: readonly (readonly [name: string, model: AnyModel])[] = [
 ];
 
 const GENERATED: readonly GeneratedRow[] = [
-  recordedWhole('c10-ok', '2700'),
-  recordedWhole('c10-bad', '2900'),
+  unpartitionedRow('c10-ok', '2700'),
+  unpartitionedRow('c10-bad', '2900'),
   registerRow('5', 1000, 10, 5),
   registerRow('–', 10_000, 10, 5),
   registerRow('15000', 100_000, 10, 5),
@@ -252,15 +258,18 @@ const GENERATED: readonly GeneratedRow[] = [
     { clients: 20, keys: 1, go: 'gives up' },
     { clients: 50, keys: 10, go: '–' },
   ].map(
-    ({ clients, keys, go }): GeneratedRow => ({
+    ({ clients, keys, go: goTime }): GeneratedRow => ({
       name: `get/put/append, ${keys} ${keys === 1 ? 'key' : 'keys'}, ${clients} clients, 1k`,
-      go,
+      goTime,
       model: keyValue,
       history: () => generateAppendHistory({ operations: 1000, clients, values: 0 }, keys),
       forTextbook: true,
     }),
   ),
-  ...UNLIKE.flatMap(([name, model]) => [unlikeRow(name, model, false), unlikeRow(name, model, true)]),
+  ...DISTINCT_VALUE_MODELS.flatMap(([name, model]) => [
+    distinctValuesRow(name, model, false),
+    distinctValuesRow(name, model, true),
+  ]),
 ];
 
 /** Measures the cold call, the warm calls and peak memory. Runs in a separate process. */
@@ -268,38 +277,43 @@ const measureRow = ({ model, history, isExplained = false }: GeneratedRow): stri
   const operations = history();
   if (flags.includes('--textbook')) {
     let outcome = '';
-    const ms = milliseconds(() => {
-      outcome = textbook(model, operations);
+    const ms = measureMs(() => {
+      outcome = checkWithTextbook(model, operations);
     });
-    return outcome === 'unknown' ? `gives up after ${TEXTBOOK_MS / 1000} s` : shown(ms);
+    return outcome === 'unknown' ? `gives up after ${TEXTBOOK_MS / 1000} s` : formatNumber(ms);
   }
   let outcome = '';
-  const first = milliseconds(() => {
-    outcome = ours(model, operations, isExplained ? 1 : 0);
+  const first = measureMs(() => {
+    outcome = checkWithPorcupineTs(model, operations, isExplained ? 1 : 0);
   });
-  const warm = first > 5000 ? first : best(() => ours(model, operations, isExplained ? 1 : 0));
-  return [shown(first), shown(warm), `${Math.round(process.resourceUsage().maxRSS / 1024)} MB`, outcome].join('|');
+  const warm = first > 5000 ? first : measureBestMs(() => checkWithPorcupineTs(model, operations, isExplained ? 1 : 0));
+  return [
+    formatNumber(first),
+    formatNumber(warm),
+    `${Math.round(process.resourceUsage().maxRSS / 1024)} MB`,
+    outcome,
+  ].join('|');
 };
 
-const generatedRows = (): void => {
-  heading('generated, ms', 'Go, elsewhere', 'textbook', 'first call', 'warm', 'peak memory', 'outcome');
+const printGeneratedRows = (): void => {
+  printHeading('generated, ms', 'Go, elsewhere', 'textbook', 'first call', 'warm', 'peak memory', 'outcome');
   for (const row of GENERATED) {
     if (quick && !row.forTextbook) continue;
-    const peer = row.forTextbook
-      ? inFreshProcess('--row', row.name, '--textbook').trim() || 'out of memory'
+    const textbookCell = row.forTextbook
+      ? runInFreshProcess('--row', row.name, '--textbook').trim() || 'out of memory'
       : 'not tried';
-    line(row.name, row.go, peer, ...inFreshProcess('--row', row.name).trim().split('|'));
+    printRow(row.name, row.goTime, textbookCell, ...runInFreshProcess('--row', row.name).trim().split('|'));
   }
 };
 
 const argumentOf = (flag: string): string => process.argv[process.argv.indexOf(flag) + 1]!;
 
 if (flags.includes('--first-call')) {
-  console.log(judgeRow(argumentOf('--first-call')));
+  console.log(measureRecordedRow(argumentOf('--first-call')));
 } else if (flags.includes('--row')) {
   console.log(measureRow(GENERATED.find(({ name }) => name === argumentOf('--row'))!));
 } else {
   console.log(`Node ${process.version}, ${cpus().length} × ${cpus()[0]?.model}`);
-  recordedRows();
-  generatedRows();
+  printRecordedRows();
+  printGeneratedRows();
 }

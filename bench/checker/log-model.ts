@@ -1,6 +1,7 @@
 /**
- * Times `ordeal check` on a million log operations and a million register operations, in turns. Usage: `npx tsx
- * bench/checker/log-model.ts`
+ * Times `ordeal check` on a million log operations and a million register operations, in turns.
+ *
+ *   npx tsx bench/checker/log-model.ts
  */
 
 import { execFileSync } from 'node:child_process';
@@ -19,7 +20,7 @@ const CLIENTS = 10;
 const ROUNDS = 3;
 
 /** The workload's own operations, answered by a correct store. Each overlaps its neighbours. */
-function historyOf(workload: Workload): string {
+function generateHistory(workload: Workload): string {
   const shape = { seed: 1, keys: 4, operationsPerKey: 500 };
   const run = new WorkloadRun(workload, shape, new Set(['read', 'write', 'append', 'poll']));
   const written = new Map<string | null, Json[]>();
@@ -44,8 +45,9 @@ function historyOf(workload: Workload): string {
 
 const folder = mkdtempSync(join(tmpdir(), 'ordeal-log-'));
 try {
-  for (const workload of [register, log]) writeFileSync(join(folder, `${workload.name}.ndjson`), historyOf(workload));
-  const seconds = ({ name }: Workload): number => {
+  for (const workload of [register, log])
+    writeFileSync(join(folder, `${workload.name}.ndjson`), generateHistory(workload));
+  const measureCheckSeconds = ({ name }: Workload): number => {
     const began = performance.now();
     execFileSync(process.execPath, [join(ordealDirectory(), 'bin/ordeal.mjs'), 'check', `${name}.ndjson`], {
       cwd: folder,
@@ -54,9 +56,11 @@ try {
     return (performance.now() - began) / 1000;
   };
   for (let round = 0; round < ROUNDS; round++) {
-    const registers = seconds(register);
-    const logs = seconds(log);
-    console.log(`register ${registers.toFixed(1)} s, log ${logs.toFixed(1)} s: ${(logs / registers).toFixed(2)} times`);
+    const registerSeconds = measureCheckSeconds(register);
+    const logSeconds = measureCheckSeconds(log);
+    console.log(
+      `register ${registerSeconds.toFixed(1)} s, log ${logSeconds.toFixed(1)} s: ${(logSeconds / registerSeconds).toFixed(2)} times`,
+    );
   }
 } finally {
   rmSync(folder, { recursive: true });

@@ -1,7 +1,8 @@
 /**
  * Times a cold check of a million register operations from 10 clients on 5 values. By default the history is
  * linearizable. With an argument, it ends in that kind of invalid read, and the time includes explaining the violation.
- * Usage: `npx tsx bench/checker/million-operations.ts [never-written|stale-read]`
+ *
+ *   npx tsx bench/checker/million-operations.ts [never-written|stale-read]
  */
 
 import { judge } from '../../checker/judge.ts';
@@ -13,13 +14,13 @@ import type { Operation } from '../../history/operation.ts';
 const [anomaly] = process.argv.slice(2);
 const history = generateRegisterHistory({ operations: 1_000_000, clients: 10, values: 5 });
 
-/** The history as it would be recorded, followed by writes of 1 and 2 and a read of `found`. */
-function endingInRead(found: number): Operation[] {
-  const end = history.reduce((latest, one) => Math.max(latest, one.return ?? 0), 0);
+/** Returns the history as Ordeal would record it, followed by writes of 1 and 2 and a read that returns `readValue`. */
+function appendInvalidRead(readValue: number): Operation[] {
+  const end = history.reduce((latest, operation) => Math.max(latest, operation.return ?? 0), 0);
   const last = [{ f: 'write', value: 1 }, { f: 'write', value: 2 }, { f: 'read' }].map((input, at) => ({
     process: 0,
     input,
-    output: input.f === 'read' ? found : null,
+    output: input.f === 'read' ? readValue : null,
     call: end + 2 * at + 1,
     return: end + 2 * at + 2,
   }));
@@ -38,10 +39,10 @@ function endingInRead(found: number): Operation[] {
   }));
 }
 
-const recorded = anomaly === undefined ? null : endingInRead(anomaly === 'stale-read' ? 1 : 99);
+const invalidHistory = anomaly === undefined ? null : appendInvalidRead(anomaly === 'stale-read' ? 1 : 99);
 const began = performance.now();
-const told =
-  recorded === null
+const result =
+  invalidHistory === null
     ? check(casRegister(), history).outcome
-    : (await judge(recorded, { model: 'cas-register' })).anomalies[0]?.shape;
-console.log(`${told}: ${Math.round(performance.now() - began)} ms`);
+    : (await judge(invalidHistory, { model: 'cas-register' })).anomalies[0]?.shape;
+console.log(`${result}: ${Math.round(performance.now() - began)} ms`);

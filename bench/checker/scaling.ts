@@ -1,7 +1,9 @@
 /**
  * For each built-in model, checks a correct concurrent history from its file at two sizes, and prints the ratio of the
  * processor times. Each check runs in its own process, and start-up is not counted. Reads of a whole set come 20 times
- * in a history of any size. Usage: `npx tsx bench/checker/scaling.ts [--operations 20000] [--rounds 3] [MODEL…]`
+ * in a history of any size.
+ *
+ *   npx tsx bench/checker/scaling.ts [--operations 20000] [--rounds 3] [MODEL…]
  */
 
 import { execFileSync } from 'node:child_process';
@@ -15,88 +17,96 @@ import { generateBusyHistory } from '../../checker/porcupine-ts/bench/histories.
 import type { Json } from '../../history/operation.ts';
 import { buildEtcdReport } from '../../test/checker/models/etcd-histories.ts';
 import { OBJECT_KINDS, type ObjectCall } from '../../test/checker/object-histories.ts';
-import { directory, load } from '../command.ts';
+import { describeLoadAverage, scratchDirectory } from '../command.ts';
 
 const CLIENTS = 5;
 const PERMITS = 2;
 
-/** A correct object: `call` draws the n-th request, and `answer` carries one out. `last` follows all other requests. */
-interface Subject {
+/**
+ * A correct sequential implementation of a model. `call` draws the n-th request, using `roll` for random integers, and
+ * `answer` executes a request. `finalRequests` run after all others, such as final reads.
+ */
+interface ReferenceObject {
   call(n: number, roll: (below: number) => number): ObjectCall;
   answer(call: ObjectCall): Json;
-  last?(): readonly ObjectCall[];
+  finalRequests?(): readonly ObjectCall[];
 }
 
-const ask = (f: string, value: Json = null): ObjectCall => ({ f, value });
+const request = (f: string, value: Json = null): ObjectCall => ({ f, value });
 
 /** One of the objects that the tests use, with its usual requests or with others. */
-function tested(model: string, call?: Subject['call']): Subject {
-  const kind = OBJECT_KINDS.find((one) => one.model === model);
+function createTestObject(model: string, call?: ReferenceObject['call']): ReferenceObject {
+  const kind = OBJECT_KINDS.find((item) => item.model === model);
   if (kind === undefined) throw new Error(`the tests have no ${model}`);
-  const carryOut = kind.object();
-  return { call: call ?? ((n, roll) => kind.call(roll(10), roll(100), n, 0)), answer: (one) => carryOut(one, 0, null) };
+  const execute = kind.object();
+  return {
+    call: call ?? ((n, roll) => kind.call(roll(10), roll(100), n, 0)),
+    answer: (item) => execute(item, 0, null),
+  };
 }
 
-/** Empty now and then at first, and later ever longer. */
-const container = (model: string, put: string, take: string): Subject =>
-  tested(model, (n, roll) => (roll(100) < (n < 100 ? 30 : 55) ? ask(put, roll(1000) * 1e7 + n) : ask(take)));
+/** Takes outnumber puts in the first 100 requests, so that the container is sometimes empty. After that it grows. */
+const createContainer = (model: string, put: string, take: string): ReferenceObject =>
+  createTestObject(model, (n, roll) =>
+    roll(100) < (n < 100 ? 30 : 55) ? request(put, roll(1000) * 1e7 + n) : request(take),
+  );
 
-const drained = (size: number): Subject => ({
-  ...container('queue', 'enqueue', 'dequeue'),
-  last: () => Array(size / 5).fill(ask('dequeue')),
+const createDrainedQueue = (size: number): ReferenceObject => ({
+  ...createContainer('queue', 'enqueue', 'dequeue'),
+  finalRequests: () => Array(size / 5).fill(request('dequeue')),
 });
 
-function register(functions: readonly string[]): Subject {
-  let held: Json = null;
+function createRegister(functions: readonly string[]): ReferenceObject {
+  let state: Json = null;
   return {
     call(_, roll) {
       const f = functions[roll(functions.length)] ?? '';
-      return ask(f, f === 'read' ? null : f === 'write' ? roll(5) : [roll(5), roll(5)]);
+      return request(f, f === 'read' ? null : f === 'write' ? roll(5) : [roll(5), roll(5)]);
     },
     answer({ f, value }) {
-      if (f === 'read') return held;
-      const [expected, next = null] = Array.isArray(value) ? value : [held, value];
-      if (held !== expected) return false;
-      held = next;
+      if (f === 'read') return state;
+      const [expected, next = null] = Array.isArray(value) ? value : [state, value];
+      if (state !== expected) return false;
+      state = next;
       return f === 'cas' || null;
     },
   };
 }
 
-function growing(add: string, size: number): Subject {
-  const held: Json[] = [];
+function createGrowOnlySet(add: string, size: number): ReferenceObject {
+  const state: Json[] = [];
   return {
-    call: (n) => (n % (size / 20) === 0 ? ask('read') : ask(add, n)),
+    call: (n) => (n % (size / 20) === 0 ? request('read') : request(add, n)),
     answer({ f, value }) {
-      if (f === 'read') return [...held];
-      held.push(value);
+      if (f === 'read') return [...state];
+      state.push(value);
       return null;
     },
-    last: () => [ask('read')],
+    finalRequests: () => [request('read')],
   };
 }
 
-function lock(hasTokens: boolean): Subject {
-  const { answer } = tested('mutex');
+function createLock(hasTokens: boolean): ReferenceObject {
+  const { answer } = createTestObject('mutex');
   let token = 0;
   return {
-    call: (_, roll) => ask(roll(2) === 0 ? 'acquire' : 'release', `owner ${roll(3)}`),
+    call: (_, roll) => request(roll(2) === 0 ? 'acquire' : 'release', `owner ${roll(3)}`),
     answer: (call) => answer(call) && (call.f === 'acquire' && hasTokens ? ++token : true),
   };
 }
 
 /**
- * Keys are replaced as the history grows, as in Jepsen's tests. With `isOnce`, each is written once and read with its
- * neighbour.
+ * Keys are replaced as the history grows, as in Jepsen's tests. With `isWriteOnce`, each key is written once and read
+ * together with its neighbour, as in the long-fork workload.
  */
-function transactions(write: 'w' | 'append', isOnce = false): Subject {
-  const held = new Map<Json, Json>();
+function createTransactionStore(write: 'w' | 'append', isWriteOnce = false): ReferenceObject {
+  const state = new Map<Json, Json>();
   return {
     call(n, roll) {
       const pair = 2 * Math.max(0, (n >> 2) - roll(3));
-      if (isOnce)
-        return ask('txn', n % 2 === 0 ? [[write, n / 2, 1]] : [pair, pair + 1].map((key) => ['r', key, null]));
-      return ask(
+      if (isWriteOnce)
+        return request('txn', n % 2 === 0 ? [[write, n / 2, 1]] : [pair, pair + 1].map((key) => ['r', key, null]));
+      return request(
         'txn',
         [0, 1, 2]
           .map((at) => [3 * ((n >> 5) + roll(3)) + at, roll(2)] as const)
@@ -104,17 +114,18 @@ function transactions(write: 'w' | 'append', isOnce = false): Subject {
       );
     },
     answer: ({ value }) =>
-      (value as readonly (readonly [string, Json, Json])[]).map(([f, key, given]) => {
-        if (f !== 'r') held.set(key, f === 'w' ? given : [...((held.get(key) ?? []) as Json[]), given]);
-        return [f, key, f === 'r' ? (held.get(key) ?? null) : given];
+      (value as readonly (readonly [string, Json, Json])[]).map(([f, key, argument]) => {
+        if (f !== 'r') state.set(key, f === 'w' ? argument : [...((state.get(key) ?? []) as Json[]), argument]);
+        return [f, key, f === 'r' ? (state.get(key) ?? null) : argument];
       }),
   };
 }
 
-function bank(): Subject {
+function createBank(): ReferenceObject {
   const balances = [1e6, 1e6, 1e6, 1e6, 1e6];
   return {
-    call: (_, roll) => (roll(2) === 0 ? ask('read') : ask('transfer', { from: roll(5), to: roll(5), amount: 1 })),
+    call: (_, roll) =>
+      roll(2) === 0 ? request('read') : request('transfer', { from: roll(5), to: roll(5), amount: 1 }),
     answer({ f, value }) {
       if (f === 'read') return [...balances];
       const { from, to } = value as { from: number; to: number };
@@ -124,73 +135,76 @@ function bank(): Subject {
   };
 }
 
-function log(): Subject {
-  const held: Json[] = [];
-  const poll = (): ObjectCall => ask('poll', Math.max(0, held.length - 10));
+function createLog(): ReferenceObject {
+  const state: Json[] = [];
+  const poll = (): ObjectCall => request('poll', Math.max(0, state.length - 10));
   return {
-    call: (n, roll) => (roll(2) === 0 ? ask('append', n) : poll()),
+    call: (n, roll) => (roll(2) === 0 ? request('append', n) : poll()),
     answer: ({ f, value }) =>
-      f === 'append' ? held.push(value) - 1 : held.slice(Number(value)).map((one, at) => [Number(value) + at, one]),
-    last: () => [ask('poll', 0)],
+      f === 'append' ? state.push(value) - 1 : state.slice(Number(value)).map((item, at) => [Number(value) + at, item]),
+    finalRequests: () => [request('poll', 0)],
   };
 }
 
-function numbered(f: string): Subject {
+function createEchoOrIdSource(f: string): ReferenceObject {
   let next = 0;
-  return { call: (n) => ask(f, f === 'echo' ? n : null), answer: ({ value }) => value ?? next++ };
+  return { call: (n) => request(f, f === 'echo' ? n : null), answer: ({ value }) => value ?? next++ };
 }
 
-const SUBJECTS: { readonly [model: string]: (size: number) => Subject } = {
-  'cas-register': () => register(['read', 'write', 'cas']),
-  register: () => register(['read', 'write']),
-  kv: () => tested('kv'),
-  set: () => tested('set'),
-  counter: () => tested('counter'),
-  queue: () => container('queue', 'enqueue', 'dequeue'),
-  stack: () => container('stack', 'push', 'pop'),
-  'priority-queue': () => container('priority-queue', 'insert', 'delete-min'),
-  'unordered-queue': drained,
-  'fenced-lock': () => lock(true),
-  'lock-or-lease': () => lock(true),
-  mutex: () => lock(false),
-  semaphore: () => tested('semaphore'),
-  'unique-ids': () => numbered('generate'),
-  'list-append': () => transactions('append'),
-  'rw-register': () => transactions('w'),
-  'multi-register': () => tested('multi-register'),
-  'long-fork': () => transactions('w', true),
-  bank,
-  'g-set': (size) => growing('add', size),
-  broadcast: (size) => growing('broadcast', size),
-  'pn-counter': () => ({ ...tested('counter', (_, roll) => ask('add', roll(9) - 4)), last: () => [ask('read')] }),
-  'set-full': (size) => growing('add', size),
-  'total-queue': drained,
-  log,
-  echo: () => numbered('echo'),
-  jobs: (size) => growing('submit', size),
-  lease: () => lock(true),
+const REFERENCE_OBJECTS: { readonly [model: string]: (size: number) => ReferenceObject } = {
+  'cas-register': () => createRegister(['read', 'write', 'cas']),
+  register: () => createRegister(['read', 'write']),
+  kv: () => createTestObject('kv'),
+  set: () => createTestObject('set'),
+  counter: () => createTestObject('counter'),
+  queue: () => createContainer('queue', 'enqueue', 'dequeue'),
+  stack: () => createContainer('stack', 'push', 'pop'),
+  'priority-queue': () => createContainer('priority-queue', 'insert', 'delete-min'),
+  'unordered-queue': createDrainedQueue,
+  'fenced-lock': () => createLock(true),
+  'lock-or-lease': () => createLock(true),
+  mutex: () => createLock(false),
+  semaphore: () => createTestObject('semaphore'),
+  'unique-ids': () => createEchoOrIdSource('generate'),
+  'list-append': () => createTransactionStore('append'),
+  'rw-register': () => createTransactionStore('w'),
+  'multi-register': () => createTestObject('multi-register'),
+  'long-fork': () => createTransactionStore('w', true),
+  bank: createBank,
+  'g-set': (size) => createGrowOnlySet('add', size),
+  broadcast: (size) => createGrowOnlySet('broadcast', size),
+  'pn-counter': () => ({
+    ...createTestObject('counter', (_, roll) => request('add', roll(9) - 4)),
+    finalRequests: () => [request('read')],
+  }),
+  'set-full': (size) => createGrowOnlySet('add', size),
+  'total-queue': createDrainedQueue,
+  log: createLog,
+  echo: () => createEchoOrIdSource('echo'),
+  jobs: (size) => createGrowOnlySet('submit', size),
+  lease: () => createLock(true),
 };
 
-function recordsOf(model: string, operations: number): readonly object[] {
+function generateRecords(model: string, operations: number): readonly object[] {
   if (model === 'etcd') return buildEtcdReport({ operations, clients: CLIENTS });
-  const subject = SUBJECTS[model]?.(operations);
-  if (subject === undefined) throw new Error(`no history for the model ${model}`);
+  const object = REFERENCE_OBJECTS[model]?.(operations);
+  if (object === undefined) throw new Error(`no history for the model ${model}`);
   let n = 0;
-  const busy = generateBusyHistory(
+  const concurrent = generateBusyHistory(
     { operations, clients: CLIENTS },
-    ({ roll }) => subject.call(n++, roll),
-    subject.answer,
+    ({ roll }) => object.call(n++, roll),
+    object.answer,
   );
-  const last = (subject.last?.() ?? []).flatMap((input) =>
+  const finalRequests = (object.finalRequests?.() ?? []).flatMap((input) =>
     Array.from({ length: input.f === 'read' ? CLIENTS : 1 }, (_, process) => ({ process, input })),
   );
-  const after = last.map((one, at) => ({
-    ...one,
-    output: subject.answer(one.input),
+  const finalOperations = finalRequests.map((item, at) => ({
+    ...item,
+    output: object.answer(item.input),
     call: 4 * operations + 2 * at,
     return: 4 * operations + 2 * at + 1,
   }));
-  return [...busy, ...after].map(({ process, input, output, call, return: end }) => ({
+  return [...concurrent, ...finalOperations].map(({ process, input, output, call, return: end }) => ({
     process,
     ...input,
     result: output,
@@ -208,6 +222,7 @@ const { values, positionals } = parseArgs({
   },
 });
 
+// With `--file`, this is the child process that measures one check.
 if (values.file !== undefined) {
   const [model = ''] = positionals;
   const before = process.cpuUsage();
@@ -221,19 +236,21 @@ if (values.file !== undefined) {
 } else
   for (const model of positionals.length > 0 ? positionals : OFFERED_MODELS.map(({ name }) => name)) {
     const [small, large] = [1, 10].map((times): { ms: number; outcome: string } => {
-      const file = join(directory, 'history.ndjson');
+      const file = join(scratchDirectory, 'history.ndjson');
       writeFileSync(
         file,
-        recordsOf(model, times * Number(values.operations))
+        generateRecords(model, times * Number(values.operations))
           .map((record) => `${JSON.stringify(record)}\n`)
           .join(''),
       );
-      const words = [...process.execArgv, fileURLToPath(import.meta.url), '--file', file, model];
+      const args = [...process.execArgv, fileURLToPath(import.meta.url), '--file', file, model];
       const rounds = Array.from({ length: Number(values.rounds) }, () =>
-        JSON.parse(execFileSync(process.execPath, words, { encoding: 'utf8' })),
+        JSON.parse(execFileSync(process.execPath, args, { encoding: 'utf8' })),
       );
       return rounds.sort((a, b) => a.ms - b.ms)[rounds.length >> 1];
     });
-    const told = [small, large].map((one) => `${one?.outcome} in ${one?.ms.toFixed(0)} ms`).join(', ');
-    console.log(`${model}: ${told}: ${(Number(large?.ms) / Number(small?.ms)).toFixed(1)} times; ${load()}`);
+    const summary = [small, large].map((item) => `${item?.outcome} in ${item?.ms.toFixed(0)} ms`).join(', ');
+    console.log(
+      `${model}: ${summary}: ${(Number(large?.ms) / Number(small?.ms)).toFixed(1)} times; ${describeLoadAverage()}`,
+    );
   }

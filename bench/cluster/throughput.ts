@@ -1,7 +1,8 @@
 /**
  * Measures the raw throughput of a cluster of real processes, without faults or recording. One process sends requests
- * directly to the leader, and reads to every node. Usage: `npx tsx bench/cluster/throughput.ts [--nodes 5]
- * [--concurrency 64] [--seconds 5] [--json]`
+ * directly to the leader, and reads to every node.
+ *
+ *   npx tsx bench/cluster/throughput.ts [--nodes 5] [--concurrency 64] [--seconds 5] [--json]
  */
 
 import fs from 'node:fs';
@@ -20,7 +21,7 @@ const SECOND_NS = 1_000_000_000;
 const KEYS = 64;
 const RESTARTS = 7;
 
-interface Measured {
+interface LoadMeasurement {
   readonly what: string;
   readonly opsPerSecond: number;
   readonly p50Ms: number;
@@ -36,7 +37,7 @@ interface Measured {
 }
 
 /** Returns a process's CPU time in microseconds. proc(5) reports utime and stime in hundredths of a second. */
-function cpuUs(pid: number): number {
+function readCpuUs(pid: number): number {
   const text = fs.readFileSync(`/proc/${pid}/stat`, 'utf8');
   const fields = text.slice(text.lastIndexOf(')') + 2).split(' ');
   return (Number(fields[11]) + Number(fields[12])) * 10_000;
@@ -46,7 +47,11 @@ function leaderOf(world: HostedProcesses<RaftProtocol>): RaftNodeId | undefined 
   return world.nodes.find((node) => world.status(node)?.role === 'leader');
 }
 
-function ask(world: HostedProcesses<RaftProtocol>, node: RaftNodeId, request: ClientRequest): Promise<ClientResponse> {
+function sendRequest(
+  world: HostedProcesses<RaftProtocol>,
+  node: RaftNodeId,
+  request: ClientRequest,
+): Promise<ClientResponse> {
   return new Promise((resolve, reject) =>
     world.request(node, request, 5 * SECOND_NS, (result) =>
       result.kind === 'response' ? resolve(result.response) : reject(new Error(result.reason)),
@@ -55,56 +60,56 @@ function ask(world: HostedProcesses<RaftProtocol>, node: RaftNodeId, request: Cl
 }
 
 /** Runs `concurrency` closed-loop clients for `seconds`. The first fifth of that time is warm-up. */
-function drive(
+function measureLoad(
   world: HostedProcesses<RaftProtocol>,
   what: string,
   concurrency: number,
   seconds: number,
-  next: (client: number) => { readonly node: RaftNodeId; readonly request: ClientRequest },
-): Promise<Measured> {
+  nextRequest: (client: number) => { readonly node: RaftNodeId; readonly request: ClientRequest },
+): Promise<LoadMeasurement> {
   return new Promise((resolve) => {
     const { clock } = world;
     const measureFrom = clock.now() + (seconds * SECOND_NS) / 5;
     const end = measureFrom + seconds * SECOND_NS;
     const latencies: number[] = [];
     let failed = 0;
-    let open = concurrency;
-    const again = (client: number): void => {
+    let activeClients = concurrency;
+    const sendNext = (client: number): void => {
       const sentAt = clock.now();
-      const { node, request } = next(client);
+      const { node, request } = nextRequest(client);
       world.request(node, request, 5 * SECOND_NS, (result) => {
         const now = clock.now();
         completed++;
         if (result.kind !== 'response' || !result.response.ok) failed++;
         else if (sentAt >= measureFrom) latencies.push(now - sentAt);
-        if (now < end) again(client);
-        else if (--open === 0) finish();
+        if (now < end) sendNext(client);
+        else if (--activeClients === 0) finish();
       });
     };
     // The pids of the nodes in their order, then the network's.
     const pids = world.pids();
-    const leadsAt = world.nodes.indexOf(leaderOf(world) as RaftNodeId);
-    const cpu = (): number[] => [...pids, process.pid].map(cpuUs);
-    const before = cpu();
+    const leaderIndex = world.nodes.indexOf(leaderOf(world) as RaftNodeId);
+    const readAllCpuUs = (): number[] => [...pids, process.pid].map(readCpuUs);
+    const before = readAllCpuUs();
     let completed = 0;
     const finish = (): void => {
-      const spent = cpu().map((us, i) => (us - (before[i] as number)) / completed);
-      const clients = spent.pop() as number;
-      const network = spent.pop() as number;
-      const leader = spent.splice(leadsAt, 1)[0] as number;
-      const follower = spent.reduce((sum, us) => sum + us, 0) / spent.length;
+      const cpuUsPerOperation = readAllCpuUs().map((us, i) => (us - (before[i] as number)) / completed);
+      const clients = cpuUsPerOperation.pop() as number;
+      const network = cpuUsPerOperation.pop() as number;
+      const leader = cpuUsPerOperation.splice(leaderIndex, 1)[0] as number;
+      const follower = cpuUsPerOperation.reduce((sum, us) => sum + us, 0) / cpuUsPerOperation.length;
       latencies.sort((a, b) => a - b);
-      const at = (share: number): number => (latencies[Math.floor((latencies.length - 1) * share)] ?? 0) / 1e6;
+      const quantileMs = (share: number): number => (latencies[Math.floor((latencies.length - 1) * share)] ?? 0) / 1e6;
       resolve({
         what,
         opsPerSecond: Math.round(latencies.length / seconds),
-        p50Ms: at(0.5),
-        p99Ms: at(0.99),
+        p50Ms: quantileMs(0.5),
+        p99Ms: quantileMs(0.99),
         failed,
         cpuUs: { clients, network, leader, follower },
       });
     };
-    for (let client = 0; client < concurrency; client++) again(client);
+    for (let client = 0; client < concurrency; client++) sendNext(client);
   });
 }
 
@@ -151,12 +156,12 @@ try {
   let id = 0;
   const sessions: number[] = [];
   for (let client = 0; client < concurrency; client++) {
-    const opened = await ask(world, leader, { kind: 'open-session', id: ++id, nonce: `bench-${client}` });
+    const opened = await sendRequest(world, leader, { kind: 'open-session', id: ++id, nonce: `bench-${client}` });
     if (!opened.ok || !('result' in opened)) throw new Error(`no session: ${JSON.stringify(opened)}`);
     sessions.push(opened.result as number);
   }
   const sequences = sessions.map(() => 0);
-  const put = (client: number): ClientRequest => {
+  const buildPut = (client: number): ClientRequest => {
     const sequence = (sequences[client] ?? 0) + 1;
     sequences[client] = sequence;
     const key = `k${(client + sequence) % KEYS}`;
@@ -168,25 +173,28 @@ try {
       command: { f: 'put', key, value: id },
     };
   };
-  const read = (client: number): ClientRequest => ({
+  const buildRead = (client: number): ClientRequest => ({
     kind: 'read',
     id: ++id,
     command: { f: 'get', key: `k${(client + id) % KEYS}` },
   });
   const measured = [
-    await drive(world, 'put at the leader', concurrency, seconds, (client) => ({ node: leader, request: put(client) })),
-    await drive(world, 'read at the leader', concurrency, seconds, (client) => ({
+    await measureLoad(world, 'put at the leader', concurrency, seconds, (client) => ({
       node: leader,
-      request: read(client),
+      request: buildPut(client),
     })),
-    await drive(world, 'read at all nodes', concurrency, seconds, (client) => ({
+    await measureLoad(world, 'read at the leader', concurrency, seconds, (client) => ({
+      node: leader,
+      request: buildRead(client),
+    })),
+    await measureLoad(world, 'read at all nodes', concurrency, seconds, (client) => ({
       node: nodes[client % nodes.length] as RaftNodeId,
-      request: read(client),
+      request: buildRead(client),
     })),
-    await drive(world, 'half put at the leader, half read at all nodes', concurrency, seconds, (client) =>
+    await measureLoad(world, 'half put at the leader, half read at all nodes', concurrency, seconds, (client) =>
       client % 2 === 0
-        ? { node: leader, request: put(client) }
-        : { node: nodes[client % nodes.length] as RaftNodeId, request: read(client) },
+        ? { node: leader, request: buildPut(client) }
+        : { node: nodes[client % nodes.length] as RaftNodeId, request: buildRead(client) },
     ),
   ];
   // By now the benchmark has filled this follower's log with thousands of entries.

@@ -1,6 +1,8 @@
 /**
  * Measures `ordeal logs` and the report of a failure with very many log lines. The command gets a heap that is smaller
- * than the log, so it ends only if it streams. Usage: `npx tsx bench/reports/node-logs.ts [lines] [report.html]`
+ * than the log, so it ends only if it streams.
+ *
+ *   npx tsx bench/reports/node-logs.ts [lines] [report.html]
  */
 
 import { spawn } from 'node:child_process';
@@ -21,29 +23,31 @@ const HEAP_MB = 48;
 const COMMAND = fileURLToPath(new URL('../../bin/ordeal.mjs', import.meta.url));
 
 const lines = Number(process.argv[2] ?? 1e6);
-const keptReport = process.argv[3];
-const store = openResultsDatabase(mkdtempSync(join(tmpdir(), 'ordeal-bench-')), 'write');
-const since = (began: number): string => `${((performance.now() - began) / 1000).toFixed(1)} s`;
+const reportCopyPath = process.argv[3];
+const database = openResultsDatabase(mkdtempSync(join(tmpdir(), 'ordeal-bench-')), 'write');
+const formatElapsed = (began: number): string => `${((performance.now() - began) / 1000).toFixed(1)} s`;
 try {
-  const id = await talkativeFailure();
+  const id = await recordFailureWithLogs();
   const began = performance.now();
-  const { reportPath, reportError } = writeReport(store, id);
+  const { reportPath, reportError } = writeReport(database, id);
   if (reportPath === null) throw new Error(`no report: ${reportError}`);
-  console.log(`report of ${lines} lines: ${(statSync(reportPath).size / 1e6).toFixed(2)} MB, in ${since(began)}`);
-  if (keptReport !== undefined) copyFileSync(reportPath, keptReport);
-  await measure('the store', id);
-  const bundle = join(store.directory, 'failure.ordeal');
-  writeBundle(store, id, bundle);
-  await measure('a bundle', bundle);
+  console.log(
+    `report of ${lines} lines: ${(statSync(reportPath).size / 1e6).toFixed(2)} MB, in ${formatElapsed(began)}`,
+  );
+  if (reportCopyPath !== undefined) copyFileSync(reportPath, reportCopyPath);
+  await measureLogsCommand('the store', id);
+  const bundle = join(database.directory, 'failure.ordeal');
+  writeBundle(database, id, bundle);
+  await measureLogsCommand('a bundle', bundle);
 } finally {
-  store.close();
-  rmSync(store.directory, { recursive: true, force: true });
+  database.close();
+  rmSync(database.directory, { recursive: true, force: true });
 }
 
-async function talkativeFailure(): Promise<string> {
+async function recordFailureWithLogs(): Promise<string> {
   const spec = parseSpec({ seed: 1, world: 'simulator', bugs: ['follower-read'], faults: ['partition'], timeMs: 2000 });
-  const { id } = await runTrial(spec, { store, report: false });
-  const { nodes, durationNs } = store.getTrial(id);
+  const { id } = await runTrial(spec, { store: database, report: false });
+  const { nodes, durationNs } = database.getTrial(id);
   const batch = emptyBatch();
   for (let n = 0; n < lines; n++) {
     const digest = createHash('sha1').update(`${n}`).digest('hex');
@@ -51,22 +55,22 @@ async function talkativeFailure(): Promise<string> {
     const at = Math.round((n / lines) * (durationNs ?? 0));
     batch.logLines.push({ at, node: nodes[n % nodes.length] as string, level: 'info', text });
   }
-  store.writeBatch(id, batch);
+  database.writeBatch(id, batch);
   return id;
 }
 
-async function measure(name: string, trial: string): Promise<void> {
+async function measureLogsCommand(name: string, trial: string): Promise<void> {
   const began = performance.now();
-  const words = [`--max-old-space-size=${HEAP_MB}`, COMMAND, 'logs', trial, '--store', store.directory];
-  const child = spawn(process.execPath, words, { stdio: ['ignore', 'pipe', 'inherit'] });
+  const args = [`--max-old-space-size=${HEAP_MB}`, COMMAND, 'logs', trial, '--store', database.directory];
+  const child = spawn(process.execPath, args, { stdio: ['ignore', 'pipe', 'inherit'] });
   let bytes = 0;
-  let first = '';
-  child.stdout.on('data', (piece: Buffer) => {
-    first ||= since(began);
-    bytes += piece.length;
+  let timeToFirstLine = '';
+  child.stdout.on('data', (chunk: Buffer) => {
+    timeToFirstLine ||= formatElapsed(began);
+    bytes += chunk.length;
   });
   const [code] = await once(child, 'close');
   if (code !== 0) throw new Error(`ordeal logs failed on ${name}`);
   const size = `${(bytes / 1e6).toFixed(0)} MB with a heap of ${HEAP_MB} MB`;
-  console.log(`logs of ${name}: ${size}, first line after ${first}, last after ${since(began)}`);
+  console.log(`logs of ${name}: ${size}, first line after ${timeToFirstLine}, last after ${formatElapsed(began)}`);
 }

@@ -1,12 +1,12 @@
 /**
- * What a hunt on processes gets done in a minute, and whose processor time it takes. Linux only.
+ * Measures the seeds and operations per minute of `ordeal hunt` on real processes, and how the processor time divides
+ * between Ordeal and the store under test. Linux only.
  *
- *   npx tsx bench/series/hunt-speed.ts [--rounds 3] [--budget 90s] [--other CHECKOUT] [--store-program etcd] [-- FLAGS
- *   OF
- *   HUNT]
+ *   npx tsx bench/series/hunt-speed.ts [--rounds 3] [--budget 90s] [--other CHECKOUT] [--store-program etcd] [-- FLAGS]
  *
- * The default is `--system etcd`. With `--other`, each round also runs the Ordeal of that checkout, on the same seeds.
- * All time that is not seen in a process whose command line contains the store's program counts as Ordeal's.
+ * FLAGS go to the hunt, and the default is `--system etcd`. With `--other`, each round also runs the Ordeal of that
+ * checkout, on the same seeds. All time that is not seen in a process whose command line contains the store's program
+ * counts as Ordeal's.
  */
 
 import { spawn } from 'node:child_process';
@@ -16,9 +16,10 @@ import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { parseArgs } from 'node:util';
 import { listProcessTree, readOrEmpty } from '../../world/processes/supervisor/process-tree.ts';
-import { COMMAND, directory } from '../command.ts';
+import { COMMAND, scratchDirectory } from '../command.ts';
 
-interface Hunted {
+/** Fields of `ordeal hunt --json`. A vacuous trial put nothing to the test, and a spoiled one reached no verdict. */
+interface HuntOutput {
   readonly outcome: string;
   readonly seeds: number;
   readonly ops: number;
@@ -40,7 +41,7 @@ const { values, positionals } = parseArgs({
   },
   allowPositionals: true,
 });
-const LOOK_EVERY_MS = 150;
+const SAMPLE_INTERVAL_MS = 150;
 const TICKS_PER_SECOND = 100;
 /**
  * Columns of /proc/PID/stat after the name: a process's own user and system time, and that of the children it has
@@ -48,20 +49,20 @@ const TICKS_PER_SECOND = 100;
  */
 const COLUMN = { own: 11, children: 13 };
 
-function secondsOf(pid: number | 'self', column: number): number | null {
+function readCpuSeconds(pid: number | 'self', column: number): number | null {
   const [stat] = readOrEmpty(() => [readFileSync(`/proc/${pid}/stat`, 'latin1')]);
   const columns = stat?.slice(stat.lastIndexOf(')') + 2).split(' ');
   return columns === undefined ? null : (Number(columns[column]) + Number(columns[column + 1])) / TICKS_PER_SECOND;
 }
 
-function isStore(pid: number): boolean {
-  const [words = ''] = readOrEmpty(() => [readFileSync(`/proc/${pid}/cmdline`, 'latin1').replaceAll('\0', ' ')]);
-  return words.includes(values['store-program']) && !words.includes('--json');
+function isStoreProcess(pid: number): boolean {
+  const [commandLine = ''] = readOrEmpty(() => [readFileSync(`/proc/${pid}/cmdline`, 'latin1').replaceAll('\0', ' ')]);
+  return commandLine.includes(values['store-program']) && !commandLine.includes('--json');
 }
 
-async function hunt(name: string, command: string, from: number): Promise<void> {
+async function measureHunt(name: string, command: string, from: number): Promise<void> {
   const flags = positionals.length > 0 ? positionals : ['--system', 'etcd'];
-  const words = [
+  const args = [
     'hunt',
     ...flags,
     '--budget',
@@ -73,33 +74,35 @@ async function hunt(name: string, command: string, from: number): Promise<void> 
     '--quiet',
   ];
   const began = performance.now();
-  const spentBefore = secondsOf('self', COLUMN.children) ?? 0;
-  const child = spawn(process.execPath, [command, ...words, '--store', join(directory, name.trim())], {
+  const spentBefore = readCpuSeconds('self', COLUMN.children) ?? 0;
+  const child = spawn(process.execPath, [command, ...args, '--store', join(scratchDirectory, name.trim())], {
     stdio: ['ignore', 'pipe', 2],
   });
-  const stores = new Map<number, number>();
+  const storeSecondsByPid = new Map<number, number>();
   const timer = setInterval(() => {
     for (const pid of listProcessTree(child.pid as number))
-      if (stores.has(pid) || isStore(pid)) stores.set(pid, secondsOf(pid, COLUMN.own) ?? stores.get(pid) ?? 0);
-  }, LOOK_EVERY_MS);
+      if (storeSecondsByPid.has(pid) || isStoreProcess(pid))
+        storeSecondsByPid.set(pid, readCpuSeconds(pid, COLUMN.own) ?? storeSecondsByPid.get(pid) ?? 0);
+  }, SAMPLE_INTERVAL_MS);
   const [output] = await Promise.all([text(child.stdout as NodeJS.ReadableStream), once(child, 'exit')]);
   clearInterval(timer);
   const seconds = (performance.now() - began) / 1000;
-  const all = (secondsOf('self', COLUMN.children) ?? 0) - spentBefore;
-  const ours = all - [...stores.values()].reduce((sum, one) => sum + one, 0);
-  const { outcome, seeds, ops, ok, outcomes, vacuous, untested, spoiled, marks } = JSON.parse(output) as Hunted;
+  const totalCpuSeconds = (readCpuSeconds('self', COLUMN.children) ?? 0) - spentBefore;
+  const ordealCpuSeconds =
+    totalCpuSeconds - [...storeSecondsByPid.values()].reduce((sum, cpuSeconds) => sum + cpuSeconds, 0);
+  const { outcome, seeds, ops, ok, outcomes, vacuous, untested, spoiled, marks } = JSON.parse(output) as HuntOutput;
   const perMinute = (count: number): string => ((60 * count) / seconds).toFixed(count < 1000 ? 1 : 0);
   console.log(
     `${name} from ${from}: ${outcome} after ${seconds.toFixed(0)} s; a minute: ${perMinute(seeds)} seeds,`,
     `${ok === undefined ? 'at most ' : ''}${perMinute(ok ?? ops)} successful operations;`,
     `${outcomes.vacuous} of ${seeds} vacuous, ${marks['machine overloaded']?.seeds ?? 0} overloaded;`,
-    `Ordeal took ${((100 * ours) / all).toFixed(0)} % of ${all.toFixed(0)} s; untested: ${untested === undefined ? 'not told' : untested.join(', ') || 'nothing'}`,
+    `Ordeal took ${((100 * ordealCpuSeconds) / totalCpuSeconds).toFixed(0)} % of ${totalCpuSeconds.toFixed(0)} s; untested: ${untested === undefined ? 'not told' : untested.join(', ') || 'nothing'}`,
   );
-  for (const why of [...Object.keys(vacuous), ...spoiled.map(({ summary }) => summary)]) console.log(`  ${why}`);
+  for (const reason of [...Object.keys(vacuous), ...spoiled.map(({ summary }) => summary)]) console.log(`  ${reason}`);
 }
 
 for (let round = 0; round < Number(values.rounds); round++) {
   const from = Number(values.from) + 1000 * round;
-  if (values.other !== undefined) await hunt('other', join(values.other, 'bin/ordeal.mjs'), from);
-  await hunt('this ', COMMAND, from);
+  if (values.other !== undefined) await measureHunt('other', join(values.other, 'bin/ordeal.mjs'), from);
+  await measureHunt('this ', COMMAND, from);
 }

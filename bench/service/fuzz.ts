@@ -1,7 +1,8 @@
 /**
  * Fuzzes the service with requests generated from its OpenAPI document, and reports status counts and memory use. Exits
  * with code 1 if a response is a 500 or does not match the document, or if memory keeps growing.
- * Usage: `npx tsx bench/service/fuzz.ts [requests] [seed]`
+ *
+ *   npx tsx bench/service/fuzz.ts [requests] [seed]
  */
 
 import fc from 'fast-check';
@@ -12,7 +13,7 @@ import { runService, scratchStore, stopAndRemove } from '../../test/service/runn
 
 const REQUESTS = Number(process.argv[2] ?? 20_000);
 const SEED = Number(process.argv[3] ?? 1);
-const PARTS = 10;
+const BATCHES = 10;
 /** The run fails if memory grows by more than this between the second batch of requests and the last. */
 const GROWTH_MB_MAX = 20;
 
@@ -27,20 +28,20 @@ const service = await runService(directory, {
 const contract = new Contract((await (await service.ask('/api/v1/openapi.json')).json()) as Document);
 const requests = anyRequest(contract.document, ids);
 const statuses = new Map<number, number>();
-const wrong: string[] = [];
-const memory: number[] = [];
-for (let part = 0; part < PARTS; part++) {
-  for (const odd of fc.sample(requests, { numRuns: Math.ceil(REQUESTS / PARTS), seed: SEED * 1000 + part })) {
-    const answer = await sendOdd(service.url, odd);
-    const status = answer?.status ?? 0;
+const problems: string[] = [];
+const memoryMb: number[] = [];
+for (let batch = 0; batch < BATCHES; batch++) {
+  for (const request of fc.sample(requests, { numRuns: Math.ceil(REQUESTS / BATCHES), seed: SEED * 1000 + batch })) {
+    const response = await sendOdd(service.url, request);
+    const status = response?.status ?? 0;
     statuses.set(status, (statuses.get(status) ?? 0) + 1);
-    if (status === 500) wrong.push(`500: ${odd.method} ${odd.path}`);
-    if (answer === null || odd.id === null) continue;
-    const told = contract.wrong(odd.id, status, answer.type, answer.body);
-    if (told !== null) wrong.push(`${odd.method} ${odd.path}: ${told}`);
+    if (status === 500) problems.push(`500: ${request.method} ${request.path}`);
+    if (response === null || request.id === null) continue;
+    const mismatch = contract.wrong(request.id, status, response.type, response.body);
+    if (mismatch !== null) problems.push(`${request.method} ${request.path}: ${mismatch}`);
   }
-  memory.push(megabytesInUse());
-  console.log(`part ${part + 1} of ${PARTS}: ${memory.at(-1)?.toFixed(1)} MB in use`);
+  memoryMb.push(megabytesInUse());
+  console.log(`part ${batch + 1} of ${BATCHES}: ${memoryMb.at(-1)?.toFixed(1)} MB in use`);
 }
 await stopAndRemove(service);
 console.log(
@@ -49,7 +50,7 @@ console.log(
     .map(([status, times]) => `${status}: ${times}`)
     .join(', '),
 );
-const growth = (memory.at(-1) ?? 0) - (memory[1] ?? 0);
-console.log(`growth from the second part to the last: ${growth.toFixed(1)} MB`);
-for (const line of wrong.slice(0, 20)) console.log(line);
-process.exitCode = wrong.length > 0 || growth > GROWTH_MB_MAX ? 1 : 0;
+const growthMb = (memoryMb.at(-1) ?? 0) - (memoryMb[1] ?? 0);
+console.log(`growth from the second part to the last: ${growthMb.toFixed(1)} MB`);
+for (const line of problems.slice(0, 20)) console.log(line);
+process.exitCode = problems.length > 0 || growthMb > GROWTH_MB_MAX ? 1 : 0;

@@ -1,7 +1,8 @@
 /**
- * Sends SIGKILL to the service, a trial, a worker or a node at random moments. All rounds share one store. Exits with
- * code 1 if anything is lost, left behind or unreadable (see test/service/killing.ts). Usage: `npx tsx
- * bench/service/kills.ts [rounds] [seed]`
+ * Sends SIGKILL to the service, a trial, a worker or a node at random moments. All rounds share one results database.
+ * Exits with code 1 if anything is lost, left behind or unreadable (see test/service/killing.ts).
+ *
+ *   npx tsx bench/service/kills.ts [rounds] [seed]
  */
 
 import { rmSync } from 'node:fs';
@@ -9,18 +10,18 @@ import { killAgainAndAgain } from '../../test/service/killing.ts';
 import { scratchStore } from '../../test/service/running.ts';
 
 /** The longest delay between queueing a job and the kill. */
-const WITHIN_MS = 4000;
+const KILL_DELAY_MS_MAX = 4000;
 
 const rounds = Number(process.argv[2] ?? 50);
 const seed = Number(process.argv[3] ?? 1);
 const directory = scratchStore();
 try {
-  const kills = await killAgainAndAgain(directory, rounds, seed, WITHIN_MS, (line) => console.log(line));
+  const kills = await killAgainAndAgain(directory, rounds, seed, KILL_DELAY_MS_MAX, (line) => console.log(line));
   for (const victim of new Set(kills.map((kill) => kill.victim))) {
-    const those = kills.filter((kill) => kill.victim === victim);
-    const gone = Math.max(...those.map(({ goneMs }) => goneMs));
+    const killsOfVictim = kills.filter((kill) => kill.victim === victim);
+    const downtimeMs = Math.max(...killsOfVictim.map(({ goneMs }) => goneMs));
     console.log(
-      `${victim}: killed ${those.length} times${victim === 'service' ? `, serving again after ${gone} ms at most` : ''}`,
+      `${victim}: killed ${killsOfVictim.length} times${victim === 'service' ? `, serving again after ${downtimeMs} ms at most` : ''}`,
     );
   }
 } finally {

@@ -1,8 +1,10 @@
 /**
- * Measures how fast the service's pages load with many trials in the store. Usage: `npx tsx bench/service/page-speed.ts
- * [trials]` Fills a temporary store and starts the service in its own process on a free loopback port. Then autocannon
- * requests each page for a few seconds. Reports requests per second, p50 and p99 latency, and the service's CPU time
- * per request. Other load on the machine does not affect the CPU time.
+ * Measures how fast the pages of Ordeal's web service load with many recorded trials. It fills a temporary results
+ * database and starts the service in its own process on a free loopback port. Then autocannon requests each page for a
+ * few seconds. It reports requests per second, p50 and p99 latency, and the service's CPU time per request, which other
+ * load on the machine does not affect.
+ *
+ *   npx tsx bench/service/page-speed.ts [trials]
  */
 
 import { type ChildProcess, spawn } from 'node:child_process';
@@ -51,24 +53,24 @@ try {
       stdio: ['ignore', 'pipe', 'inherit'],
     },
   );
-  const [said] = (await once(service.stdout as NodeJS.ReadableStream, 'data')) as [Buffer];
-  const url = String(said).trim();
+  const [firstLine] = (await once(service.stdout as NodeJS.ReadableStream, 'data')) as [Buffer];
+  const url = String(firstLine).trim();
   console.log(`load before: ${loadavg()[0]?.toFixed(1)} on ${availableParallelism()} cores`);
   console.log('page                          first ms  requests/s    p50 ms    p99 ms    CPU ms   not 2xx');
   for (const [name, path] of PAGES) {
     const address = url + path(ids);
-    const first = performance.now();
-    const answer = await fetch(address, { headers: { connection: 'close' } });
-    await answer.arrayBuffer();
-    const firstMs = performance.now() - first;
-    if (!answer.ok) throw new Error(`${address} answers ${answer.status}`);
-    const cpuBefore = await cpuSeconds(url);
+    const requestedAt = performance.now();
+    const response = await fetch(address, { headers: { connection: 'close' } });
+    await response.arrayBuffer();
+    const firstMs = performance.now() - requestedAt;
+    if (!response.ok) throw new Error(`${address} answers ${response.status}`);
+    const cpuBefore = await fetchCpuSeconds(url);
     const { requests, latency, non2xx } = await autocannon({
       url: address,
       connections: CONNECTIONS,
       duration: SECONDS,
     });
-    const cpuMs = (1000 * ((await cpuSeconds(url)) - cpuBefore)) / Math.max(1, requests.total);
+    const cpuMs = (1000 * ((await fetchCpuSeconds(url)) - cpuBefore)) / Math.max(1, requests.total);
     const cells = [
       firstMs.toFixed(1),
       requests.average.toFixed(0),
@@ -85,7 +87,7 @@ try {
 }
 
 /** Processor time that the service has taken so far. */
-async function cpuSeconds(url: string): Promise<number> {
+async function fetchCpuSeconds(url: string): Promise<number> {
   const metrics = await (await fetch(`${url}/metrics`, { headers: { connection: 'close' } })).text();
   return Number(/^ordeal_process_cpu_seconds_total (\S+)$/m.exec(metrics)?.[1]);
 }

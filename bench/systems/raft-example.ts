@@ -1,6 +1,7 @@
 /**
  * Puts each usual mistake into examples/raft.js and tries seeds until one fails, for at most 30 s of processor time.
- * Usage: `npx tsx bench/systems/raft-example.ts [FIRST_SEED] [MISTAKE,MISTAKE,…]`
+ *
+ *   npx tsx bench/systems/raft-example.ts [FIRST_SEED] [MISTAKE,MISTAKE,…]
  */
 
 import { mkdtempSync, rmSync } from 'node:fs';
@@ -13,18 +14,18 @@ import { BUILT_IN_DEFINITIONS } from '../../trial/spec/definitions.ts';
 import { withFile } from '../../trial/spec/user-files.ts';
 
 const BUDGET_SECONDS = 30;
-const [first = '1', only] = process.argv.slice(2);
+const [firstSeed = '1', only] = process.argv.slice(2);
 const folder = mkdtempSync(path.join(tmpdir(), 'ordeal-raft-'));
 const cpuSeconds = (): number => (process.cpuUsage().user + process.cpuUsage().system) / 1e6;
 
-async function firstFind(system: string): Promise<string> {
+async function huntForViolation(system: string): Promise<string> {
   const definitions = await withFile(BUILT_IN_DEFINITIONS, 'system', system);
   const began = cpuSeconds();
-  for (let seed = Number(first); cpuSeconds() - began < BUDGET_SECONDS; seed++) {
+  for (let seed = Number(firstSeed); cpuSeconds() - began < BUDGET_SECONDS; seed++) {
     const spec = buildScenarioSpec(seed, { hunted: { system, definitions }, bugs: [], timeMs: 5000 });
-    const [found] = (await simulateTrial(spec, { details: false })).verdict.anomalies;
-    if (found !== undefined)
-      return `seed ${seed}, ${(cpuSeconds() - began).toFixed(1)} s, ${found.facts.invariant ?? found.violation}: ${found.argument[0]?.text}`;
+    const [anomaly] = (await simulateTrial(spec, { details: false })).verdict.anomalies;
+    if (anomaly !== undefined)
+      return `seed ${seed}, ${(cpuSeconds() - began).toFixed(1)} s, ${anomaly.facts.invariant ?? anomaly.violation}: ${anomaly.argument[0]?.text}`;
   }
   return 'NOT FOUND';
 }
@@ -32,6 +33,6 @@ async function firstFind(system: string): Promise<string> {
 for (const [name, { edit }] of Object.entries(MISTAKES)) {
   if (only !== undefined && !only.split(',').includes(name)) continue;
   const system = writeEdited(path.join(folder, `${name}.js`), [edit]);
-  console.log(`${name}: ${await firstFind(system)}`);
+  console.log(`${name}: ${await huntForViolation(system)}`);
 }
 rmSync(folder, { recursive: true });

@@ -10,8 +10,8 @@ import { fileURLToPath } from 'node:url';
 import { Worker } from 'node:worker_threads';
 
 const [trials = '10', ...flags] = process.argv.slice(2);
-const ordeal = fileURLToPath(new URL('../../bin/ordeal.mjs', import.meta.url));
-const command = [ordeal, 'run', '--json', '--quiet', ...flags.filter((flag) => flag !== '--busy')];
+const ordealPath = fileURLToPath(new URL('../../bin/ordeal.mjs', import.meta.url));
+const command = [ordealPath, 'run', '--json', '--quiet', ...flags.filter((flag) => flag !== '--busy')];
 if (flags.includes('--busy'))
   for (let core = 0; core < availableParallelism(); core++)
     new Worker('for (;;);', { eval: true, execArgv: [] }).unref();

@@ -28,17 +28,17 @@ const { values } = parseArgs({
 const clients = Number(values.clients);
 const seconds = Number(values.seconds);
 
-interface Figures {
+interface TrialFigures {
   readonly rate: number;
   readonly p50: number;
   readonly p99: number;
 }
 
-interface Subject {
+interface Contender {
   readonly name: string;
   readonly checkout: string;
   readonly system: string;
-  readonly rounds: Figures[];
+  readonly rounds: TrialFigures[];
 }
 
 const print = (line: string) => process.stdout.write(`${line}\n`);
@@ -47,17 +47,17 @@ function quantile(numbers: readonly number[], share: number): number {
   return [...numbers].sort((a, b) => a - b)[Math.floor(numbers.length * share)] ?? Number.NaN;
 }
 
-function described({ rate, p50, p99 }: Figures): string {
+function formatFigures({ rate, p50, p99 }: TrialFigures): string {
   return `${Math.round(rate)} ops/s, p50 ${p50.toFixed(1)} ms, p99 ${p99.toFixed(1)} ms`;
 }
 
-async function measure({ name, checkout, system }: Subject, seed: number): Promise<Figures> {
-  const load = (file: string) => import(pathToFileURL(resolve(checkout, file)).href);
-  const { openResultsDatabase }: typeof import('../../history/store/results-database.ts') = await load(
+async function measure({ name, checkout, system }: Contender, seed: number): Promise<TrialFigures> {
+  const importFromCheckout = (file: string) => import(pathToFileURL(resolve(checkout, file)).href);
+  const { openResultsDatabase }: typeof import('../../history/store/results-database.ts') = await importFromCheckout(
     'history/store/results-database.ts',
   );
-  const { runTrial }: typeof import('../../trial/run.ts') = await load('trial/run.ts');
-  const { parseSpec }: typeof import('../../trial/spec/spec.ts') = await load('trial/spec/spec.ts');
+  const { runTrial }: typeof import('../../trial/run.ts') = await importFromCheckout('trial/run.ts');
+  const { parseSpec }: typeof import('../../trial/spec/spec.ts') = await importFromCheckout('trial/spec/spec.ts');
   const keys = Math.ceil(clients / 4);
   const spec = parseSpec({
     system,
@@ -70,49 +70,56 @@ async function measure({ name, checkout, system }: Subject, seed: number): Promi
     faults: [],
   });
   const directory = mkdtempSync(join(tmpdir(), 'ordeal-bench-'));
-  const store = openResultsDatabase(directory, 'write');
+  const database = openResultsDatabase(directory, 'write');
   try {
-    const { id, verdict, durationNs, recordingNs } = await runTrial(spec, { store });
-    const latencies = [...store.readOperations(id)].flatMap(({ outcome, invokedAt, completedAt }) =>
+    const { id, verdict, durationNs, recordingNs } = await runTrial(spec, { store: database });
+    const latencies = [...database.readOperations(id)].flatMap(({ outcome, invokedAt, completedAt }) =>
       outcome === 'ok' && completedAt !== null ? [(completedAt - invokedAt) / MS] : [],
     );
     const rate = verdict.statistics.operations / seconds;
     const figures = { rate, p50: quantile(latencies, 0.5), p99: quantile(latencies, 0.99) };
-    const share = (ns: number): string => `${((ns / durationNs) * 100).toFixed(2)} %`;
-    const costs = `recording ${share(recordingNs)}, judging ${share(verdict.statistics.ms * MS)}`;
-    print(`${name}: ${verdict.outcome}; ${described(figures)}; ${costs}`);
+    const formatShare = (ns: number): string => `${((ns / durationNs) * 100).toFixed(2)} %`;
+    const costs = `recording ${formatShare(recordingNs)}, judging ${formatShare(verdict.statistics.ms * MS)}`;
+    print(`${name}: ${verdict.outcome}; ${formatFigures(figures)}; ${costs}`);
     if (verdict.outcome !== 'pass') {
       for (const reason of verdict.reasons) print(`  ${reason}`);
       process.exitCode = 1;
     }
     return figures;
   } finally {
-    store.close();
+    database.close();
     rmSync(directory, { recursive: true, force: true });
   }
 }
 
-function ratio(one: Subject, other: Subject, figure: keyof Figures): string {
-  const ratios = one.rounds.map((figures, at) => figures[figure] / (other.rounds[at] as Figures)[figure]);
+function formatRatio(contender: Contender, other: Contender, figure: keyof TrialFigures): string {
+  const ratios = contender.rounds.map((figures, at) => figures[figure] / (other.rounds[at] as TrialFigures)[figure]);
   const range = `${Math.min(...ratios).toFixed(2)} to ${Math.max(...ratios).toFixed(2)}`;
   return `${quantile(ratios, 0.5).toFixed(2)} times (${range})`;
 }
 
-const own: Subject = { name: 'this checkout', checkout: ordealDirectory(), system: 'raft', rounds: [] };
-const others: Subject[] = values.checkout.map((checkout) => ({ ...own, name: checkout, checkout, rounds: [] }));
-if (values.etcd) others.unshift({ ...own, name: 'etcd', system: 'etcd', rounds: [] });
+const thisCheckout: Contender = { name: 'this checkout', checkout: ordealDirectory(), system: 'raft', rounds: [] };
+const others: Contender[] = values.checkout.map((checkout) => ({
+  ...thisCheckout,
+  name: checkout,
+  checkout,
+  rounds: [],
+}));
+if (values.etcd) others.unshift({ ...thisCheckout, name: 'etcd', system: 'etcd', rounds: [] });
 
-const order = [...others, own];
+const order = [...others, thisCheckout];
 for (let round = 1; round <= Number(values.rounds); round++) {
-  for (const subject of order) subject.rounds.push(await measure(subject, round));
+  for (const contender of order) contender.rounds.push(await measure(contender, round));
   order.reverse();
 }
 
 print('\nMedians:');
-for (const { name, rounds } of [own, ...others]) {
-  const all = (figure: keyof Figures): number[] => rounds.map((figures) => figures[figure]);
-  const median = (figure: keyof Figures): number => quantile(all(figure), 0.5);
-  print(`${name}: ${described({ rate: median('rate'), p50: median('p50'), p99: median('p99') })}`);
+for (const { name, rounds } of [thisCheckout, ...others]) {
+  const valuesOf = (figure: keyof TrialFigures): number[] => rounds.map((figures) => figures[figure]);
+  const median = (figure: keyof TrialFigures): number => quantile(valuesOf(figure), 0.5);
+  print(`${name}: ${formatFigures({ rate: median('rate'), p50: median('p50'), p99: median('p99') })}`);
 }
 for (const other of others)
-  print(`against ${other.name}: ops/s ${ratio(own, other, 'rate')}, p99 ${ratio(own, other, 'p99')}`);
+  print(
+    `against ${other.name}: ops/s ${formatRatio(thisCheckout, other, 'rate')}, p99 ${formatRatio(thisCheckout, other, 'p99')}`,
+  );

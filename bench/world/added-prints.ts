@@ -1,9 +1,11 @@
 /**
- * How many failures of simulated programs come back after prints are added?
+ * Measures how many failures of a simulated Maelstrom program still reproduce after print statements are added to it,
+ * as someone would do who debugs it.
  *
  *   npx tsx bench/world/added-prints.ts [--language go|python] [--seeds 30] [MISTAKE…]
  *
- * It runs so many seeds of a hunt for each planted mistake, adds the prints, and runs the seeds that failed again.
+ * For each mistake that can be planted in the example Raft, it simulates `--seeds` seeds, adds the prints, and reruns
+ * the seeds that failed.
  */
 
 import { isDeepStrictEqual, parseArgs } from 'node:util';
@@ -16,7 +18,7 @@ import { addPrints } from '../../test/systems/simulated-programs/prints.ts';
 import { type SimulatedTrial, simulateTrial } from '../../trial/simulate.ts';
 import { BUILT_IN_DEFINITIONS } from '../../trial/spec/definitions.ts';
 import { withFile } from '../../trial/spec/user-files.ts';
-import { directory } from '../command.ts';
+import { scratchDirectory } from '../command.ts';
 
 const { values, positionals } = parseArgs({
   allowPositionals: true,
@@ -26,11 +28,11 @@ const language = values.language === 'python' ? 'python' : 'go';
 const mistakes = positionals.length > 0 ? positionals : Object.keys(MISTAKES);
 
 const hasFailed = ({ verdict }: SimulatedTrial): boolean => verdict.outcome === 'violation';
-const operationsOf = ({ recording }: SimulatedTrial) =>
+const untimedOperationsOf = ({ recording }: SimulatedTrial) =>
   recording.operations.map(({ invokedAt, completedAt, ...untimed }) => untimed);
 
-async function huntOf(node: string, mistake: string) {
-  const hunted = {
+async function createSeedRunner(node: string, mistake: string) {
+  const target = {
     system: 'maelstrom',
     options: { node },
     workload: 'lin-kv',
@@ -38,15 +40,15 @@ async function huntOf(node: string, mistake: string) {
     definitions: await withFile(BUILT_IN_DEFINITIONS, 'node', node),
   };
   const options = { world: 'simulator', bugs: [], tally: new Tally() } as const;
-  const { main } = await withRunner({}, (runner) => planHuntParts(hunted, runner, options));
+  const { main } = await withRunner({}, (runner) => planHuntParts(target, runner, options));
   return (seed: number) => simulateTrial(buildSeedSpec(seed, main), { details: false });
 }
 
 const total = { failures: 0, sameOperations: 0, sameTrace: 0 };
 let seed = 0;
 for (const mistake of mistakes) {
-  const node = writeRaft(language, directory, mistake);
-  const simulate = await huntOf(node, mistake);
+  const node = writeRaft(language, scratchDirectory, mistake);
+  const simulate = await createSeedRunner(node, mistake);
   const failures = new Map<number, SimulatedTrial>();
   // Each mistake has seeds of its own, because the seed decides whether threads switch at prints.
   for (let count = 0; count < Number(values.seeds); count++) {
@@ -59,7 +61,8 @@ for (const mistake of mistakes) {
     const after = await simulate(failedSeed);
     total.failures++;
     if (after.traceHash === before.traceHash) total.sameTrace++;
-    if (hasFailed(after) && isDeepStrictEqual(operationsOf(after), operationsOf(before))) total.sameOperations++;
+    if (hasFailed(after) && isDeepStrictEqual(untimedOperationsOf(after), untimedOperationsOf(before)))
+      total.sameOperations++;
     else changed.push(failedSeed);
   }
   console.log(`${mistake.padEnd(26)} ${failures.size} failures; seeds that changed: ${changed.join(', ') || 'none'}`);

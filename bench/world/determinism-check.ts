@@ -1,4 +1,7 @@
-/** Runs the first seeds of a simulated hunt twice, and prints how many had the same trace. */
+/**
+ * The determinism check of simulated-programs.ts and simulated-servers.ts: simulates the first seeds of a hunt twice,
+ * and prints how many had the same trace hash both times.
+ */
 
 import { spawn } from 'node:child_process';
 import { availableParallelism } from 'node:os';
@@ -8,9 +11,9 @@ import { planHuntParts } from '../../series/hunt/worlds.ts';
 import { withRunner } from '../../series/runner.ts';
 import type { TrialSummary } from '../../series/summary.ts';
 import { Tally } from '../../series/tally.ts';
-import { load } from '../command.ts';
+import { describeLoadAverage } from '../command.ts';
 
-/** Until this process exits. */
+/** Runs one busy loop for each core until this process exits. */
 export function keepCoresBusy(): void {
   for (let core = 0; core < availableParallelism(); core++) {
     const loop = spawn('sh', ['-c', 'while :; do :; done'], { stdio: 'ignore' });
@@ -19,11 +22,11 @@ export function keepCoresBusy(): void {
   }
 }
 
-export async function repeatSeeds(name: string, hunted: HuntTarget, count: number): Promise<void> {
+export async function checkDeterminism(name: string, target: HuntTarget, count: number): Promise<void> {
   const seeds = Array.from({ length: count }, (_, at) => at + 1);
-  // The second series has other threads and tracers, and takes the seeds in another order.
-  const first = await series(hunted, seeds);
-  const second = await series(hunted, seeds.toReversed());
+  // The second series has other threads and tracers, and takes the seeds in reverse order.
+  const first = await runSeeds(target, seeds);
+  const second = await runSeeds(target, seeds.toReversed());
   const trials = [...first.values()];
   const differing = seeds.filter((seed) => (first.get(seed)?.traceHash || null) !== second.get(seed)?.traceHash);
   const failed = trials.filter(({ outcome }) => outcome !== 'pass' && outcome !== 'vacuous');
@@ -33,24 +36,24 @@ export async function repeatSeeds(name: string, hunted: HuntTarget, count: numbe
     `${trials.filter(({ outcome }) => outcome === 'vacuous').length} vacuous`,
     `${failed.length} failed`,
   ];
-  console.log(`${name.padEnd(15)} ${counts.join(', ')}; ${load()}`);
+  console.log(`${name.padEnd(15)} ${counts.join(', ')}; ${describeLoadAverage()}`);
   if (differing.length > 0) console.log(`  not the same: ${differing.join(', ')}`);
   for (const { seed, outcome, summary } of failed) console.log(`  seed ${seed}, ${outcome}: ${summary.slice(0, 200)}`);
 }
 
-function series(hunted: HuntTarget, seeds: readonly number[]): Promise<ReadonlyMap<number, TrialSummary>> {
+function runSeeds(target: HuntTarget, seeds: readonly number[]): Promise<ReadonlyMap<number, TrialSummary>> {
   return withRunner({}, async (runner) => {
     const tally = new Tally();
-    const { main } = await planHuntParts(hunted, runner, { world: 'simulator', bugs: [], tally });
+    const { main } = await planHuntParts(target, runner, { world: 'simulator', bugs: [], tally });
     const trials = new Map<number, TrialSummary>();
     const waiting = [...seeds];
-    const work = async (): Promise<void> => {
+    const runWorker = async (): Promise<void> => {
       for (let seed = waiting.pop(); seed !== undefined; seed = waiting.pop()) {
         const trial = await runner.run(buildSeedSpec(seed, main), { purpose: 'rerun', tally });
         if (trial !== null) trials.set(seed, trial);
       }
     };
-    await Promise.all(Array.from({ length: availableParallelism() }, work));
+    await Promise.all(Array.from({ length: availableParallelism() }, runWorker));
     return trials;
   });
 }

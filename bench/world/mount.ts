@@ -1,6 +1,8 @@
 /**
- * Compares etcd's write throughput in a plain folder and on Ordeal's disk, in short alternating turns. Usage: `npx tsx
- * bench/world/mount.ts`
+ * Compares etcd's write throughput in a plain folder and on the FUSE file system with which Ordeal simulates power
+ * cuts, in short alternating turns.
+ *
+ *   npx tsx bench/world/mount.ts
  */
 
 import { mkdtempSync, rmSync } from 'node:fs';
@@ -23,7 +25,7 @@ const observer: SystemObserver = {
 };
 
 /** Returns a function that writes for one turn, and counts the acknowledged writes. */
-function writer({ system }: SystemRun): () => Promise<number> {
+function createWriter({ system }: SystemRun): () => Promise<number> {
   const { nodes } = system.world;
   const connections = Array.from({ length: CLIENTS }, (_, client) =>
     system.connect({ client, process: client, home: nodes[client % nodes.length] as string }),
@@ -49,17 +51,17 @@ for (const nodes of [1, 3]) {
   const start = (name: string, faults: string[]) =>
     startSystem(parseSpec({ seed: 1, system: 'etcd', nodes, faults }), join(folder, name), observer);
   const runs = [await start('plain', []), await start('mounted', ['power'])] as const;
-  const writePlain = writer(runs[0]);
-  const writeMounted = writer(runs[1]);
-  let plain = 0;
-  let mounted = 0;
+  const writePlain = createWriter(runs[0]);
+  const writeMounted = createWriter(runs[1]);
+  let plainWrites = 0;
+  let mountedWrites = 0;
   for (let turn = 0; turn < TURNS; turn++) {
-    plain += await writePlain();
-    mounted += await writeMounted();
+    plainWrites += await writePlain();
+    mountedWrites += await writeMounted();
   }
   const rate = (writes: number): number => Math.round((writes * 1000) / (TURNS * TURN_MS));
   console.log(
-    `${nodes} of etcd: ${rate(plain)} writes/s plain, ${rate(mounted)} mounted: ${Math.round((100 * mounted) / plain)} %`,
+    `${nodes} of etcd: ${rate(plainWrites)} writes/s plain, ${rate(mountedWrites)} mounted: ${Math.round((100 * mountedWrites) / plainWrites)} %`,
   );
   for (const run of runs) await run.stop();
   rmSync(folder, { recursive: true });

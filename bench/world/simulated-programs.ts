@@ -1,13 +1,10 @@
 /**
- * Maelstrom programs in the simulator.
+ * Measures Maelstrom programs in the deterministic simulator. Run `npx tsx bench/world/simulated-programs.ts` with:
  *
- *   npx tsx bench/world/simulated-programs.ts repeat [--seeds 50] [--busy]   each language: are two runs of a seed the
- *   same?
- *   npx tsx bench/world/simulated-programs.ts mistakes [--language go] [--set raft=true]   how soon a hunt finds each,
- *   and
- *   whether that repeats
- *   npx tsx bench/world/simulated-programs.ts correct [--language go] [--seeds 2000] [--set raft-state=true]
- *   npx tsx bench/world/simulated-programs.ts speed [--budget 60s]           seeds a second in both worlds
+ *   repeat [--seeds 50] [--busy]                  for each language: do two runs of a seed have the same trace?
+ *   mistakes [--language go] [--set raft=true]    how soon is each planted mistake found, and does it reproduce?
+ *   correct [--language go] [--seeds 2000] [--set raft-state=true]    does the example Raft pass without mistakes?
+ *   speed [--budget 60s]                          seeds a second, on real processes and simulated
  *
  * `--only NAME,…` chooses languages or mistakes.
  */
@@ -18,8 +15,8 @@ import { LANGUAGES, OTHER_LANGUAGES } from '../../test/systems/simulated-program
 import { MISTAKES, writeRaft } from '../../test/systems/simulated-programs/mistakes.ts';
 import { BUILT_IN_DEFINITIONS } from '../../trial/spec/definitions.ts';
 import { withFile } from '../../trial/spec/user-files.ts';
-import { directory, load, ordeal } from '../command.ts';
-import { keepCoresBusy, repeatSeeds } from './determinism-check.ts';
+import { describeLoadAverage, runOrdeal, scratchDirectory } from '../command.ts';
+import { checkDeterminism, keepCoresBusy } from './determinism-check.ts';
 
 const { values, positionals } = parseArgs({
   allowPositionals: true,
@@ -33,9 +30,9 @@ const { values, positionals } = parseArgs({
   },
 });
 const language = values.language === 'python' ? 'python' : 'go';
-const isChosen = (name: string): boolean => values.only?.split(',').includes(name) ?? true;
+const isSelected = (name: string): boolean => values.only?.split(',').includes(name) ?? true;
 
-interface Hunted {
+interface HuntOutput {
   readonly outcome: string;
   readonly seeds: number;
   readonly ms: number;
@@ -45,51 +42,52 @@ interface Hunted {
 
 function hunt(node: string, ...flags: readonly (string | number)[]) {
   const set = values.set === undefined ? [] : ['--set', values.set];
-  return ordeal<Hunted>('hunt', '--node', node, '--workload', 'lin-kv', '--no-shrink', ...set, ...flags);
+  return runOrdeal<HuntOutput>('hunt', '--node', node, '--workload', 'lin-kv', '--no-shrink', ...set, ...flags);
 }
 
-async function repeat(): Promise<void> {
+async function measureDeterminism(): Promise<void> {
   if (values.busy) keepCoresBusy();
   for (const { name, needs, workload, build } of [...LANGUAGES, ...OTHER_LANGUAGES]) {
-    if (!isChosen(name)) continue;
+    if (!isSelected(name)) continue;
     const missing = needs.find((program) => findProgram(program) === null);
     if (missing !== undefined) {
       console.log(`${name.padEnd(15)} not run: ${missing} is not installed`);
       continue;
     }
-    const node = build(directory);
+    const node = build(scratchDirectory);
     const faults = ['partition', 'pause', 'slow', 'lossy', 'clock', ...(workload === 'lin-kv' ? ['kill'] : [])];
-    const hunted = {
+    const target = {
       system: 'maelstrom',
       options: { node },
       workload,
       faults,
       definitions: await withFile(BUILT_IN_DEFINITIONS, 'node', node),
     };
-    await repeatSeeds(name, hunted, Number(values.seeds ?? 50));
+    await checkDeterminism(name, target, Number(values.seeds ?? 50));
   }
 }
 
-async function mistakes(): Promise<void> {
+async function huntMistakes(): Promise<void> {
   for (const [name, { needsKills }] of Object.entries(MISTAKES)) {
-    if (!isChosen(name)) continue;
+    if (!isSelected(name)) continue;
     const faults = needsKills ? ['--faults', 'partition,kill'] : [];
     const { finds, seeds, seconds } = await hunt(
-      writeRaft(language, directory, name),
+      writeRaft(language, scratchDirectory, name),
       '--budget',
       values.budget ?? '2m',
       ...faults,
     );
     const [find] = finds;
-    const again = find && (await ordeal<{ runs: readonly { sameTrace: boolean | null }[] }>('repro', find.trial));
-    const told = find
-      ? `found after ${seconds} s, seed ${find.seed}; same trace: ${again?.runs[0]?.sameTrace}; ${find.sentence.slice(0, 70)}`
+    const reproduction =
+      find && (await runOrdeal<{ runs: readonly { sameTrace: boolean | null }[] }>('repro', find.trial));
+    const summary = find
+      ? `found after ${seconds} s, seed ${find.seed}; same trace: ${reproduction?.runs[0]?.sameTrace}; ${find.sentence.slice(0, 70)}`
       : `not found in ${seeds} seeds`;
-    console.log(`${name.padEnd(26)} ${told}`);
+    console.log(`${name.padEnd(26)} ${summary}`);
   }
 }
 
-async function correct(): Promise<void> {
+async function huntCorrectRaft(): Promise<void> {
   const flags = [
     '--world',
     'simulator',
@@ -98,31 +96,33 @@ async function correct(): Promise<void> {
     '--faults',
     'partition,kill,pause,slow,lossy,clock',
   ];
-  const { outcome, outcomes, seconds, finds } = await hunt(writeRaft(language, directory), ...flags);
+  const { outcome, outcomes, seconds, finds } = await hunt(writeRaft(language, scratchDirectory), ...flags);
   console.log(`${language}: ${outcome} after ${seconds} s`, outcomes, ...finds.map(({ sentence }) => sentence));
 }
 
-async function speed(): Promise<void> {
-  for (const one of ['go', 'python'] as const) {
+async function measureSpeed(): Promise<void> {
+  for (const raftLanguage of ['go', 'python'] as const) {
     const rates: number[] = [];
     for (const world of ['processes', 'simulator']) {
       const { outcome, seeds, ms } = await hunt(
-        writeRaft(one, directory),
+        writeRaft(raftLanguage, scratchDirectory),
         '--world',
         world,
         '--budget',
         values.budget ?? '60s',
       );
-      if (outcome !== 'pass') throw new Error(`${one} on ${world}: ${outcome}`);
+      if (outcome !== 'pass') throw new Error(`${raftLanguage} on ${world}: ${outcome}`);
       rates.push((1000 * seeds) / ms);
     }
     const [real = 0, simulated = 0] = rates;
     console.log(
-      `${one}: ${real.toFixed(2)} seeds a second on processes, ${simulated.toFixed(1)} simulated (${(simulated / real).toFixed(1)} times); ${load()}`,
+      `${raftLanguage}: ${real.toFixed(2)} seeds a second on processes, ${simulated.toFixed(1)} simulated (${(simulated / real).toFixed(1)} times); ${describeLoadAverage()}`,
     );
   }
 }
 
-const series = { repeat, mistakes, correct, speed }[positionals[0] ?? ''];
-if (series === undefined) throw new Error('name a series: repeat, mistakes, correct or speed');
-await series();
+const benchmark = { repeat: measureDeterminism, mistakes: huntMistakes, correct: huntCorrectRaft, speed: measureSpeed }[
+  positionals[0] ?? ''
+];
+if (benchmark === undefined) throw new Error('name a series: repeat, mistakes, correct or speed');
+await benchmark();

@@ -1,12 +1,12 @@
 /**
- * Real servers in the simulator. Each series is `npx tsx bench/world/simulated-servers.ts` with these arguments:
+ * Measures real servers in the deterministic simulator. Run `npx tsx bench/world/simulated-servers.ts` with:
  *
  *   repeat [--seeds 100] [--busy]   with safe settings: are two runs of a seed the same, and free of violations?
- *   findings [--budget 2m]          does a hunt find each known failure, and does its shrunk trial repeat?
- *   speed [--budget 60s]            seeds of etcd a minute, in both worlds
+ *   findings [--budget 2m]          does a hunt find each known failure, and does its shrunk trial reproduce?
+ *   speed [--budget 60s]            seeds of etcd a minute, on real processes and simulated
  *
  * `--only NAME,…` chooses rows, and `--system FILE` takes a system of your own in their place. `--old-etcd FOLDER`
- * names the folder of etcd 3.4.16's program. Run as root, `findings` repeats its bundles as the user nobody.
+ * names the folder of etcd 3.4.16's program. Run as root, `findings` reproduces its exported trials as the user nobody.
  */
 
 import { execFileSync, spawnSync } from 'node:child_process';
@@ -16,8 +16,8 @@ import { parseArgs } from 'node:util';
 import { ordealDirectory } from '../../runtime/compiled.ts';
 import { BUILT_IN_DEFINITIONS } from '../../trial/spec/definitions.ts';
 import { isUserFile, withFile } from '../../trial/spec/user-files.ts';
-import { COMMAND, directory, load, ordeal } from '../command.ts';
-import { keepCoresBusy, repeatSeeds } from './determinism-check.ts';
+import { COMMAND, describeLoadAverage, runOrdeal, scratchDirectory } from '../command.ts';
+import { checkDeterminism, keepCoresBusy } from './determinism-check.ts';
 
 const { values, positionals } = parseArgs({
   allowPositionals: true,
@@ -41,14 +41,14 @@ interface Row {
   readonly programs?: string;
 }
 
-const example = (file: string): string => path.join(ordealDirectory(), 'examples', file);
-const NATS = example('stores/nats.mjs');
-const SHOP = example('shop/shop.mjs');
-const REPEATS = 10;
-const NOBODY = 65534;
+const examplePath = (file: string): string => path.join(ordealDirectory(), 'examples', file);
+const NATS = examplePath('stores/nats.mjs');
+const SHOP = examplePath('shop/shop.mjs');
+const REPRODUCTIONS = 10;
+const NOBODY_UID = 65534;
 
 /** Sentinel and NATS 2.9 have no safe setting, so their rows may fail. */
-const SAFEST: Record<string, Row> = {
+const SAFEST_SETTINGS: Record<string, Row> = {
   etcd: { system: 'etcd' },
   sentinel: { system: 'redis' },
   redis: { system: 'redis', nodes: 1, options: { appendfsync: 'always' } },
@@ -78,24 +78,24 @@ const FINDINGS: Record<string, Row> = {
   }),
 };
 
-function chosen(rows: Record<string, Row>): [string, Row][] {
+function selectRows(rows: Record<string, Row>): [string, Row][] {
   if (values.system !== undefined) return [[path.basename(values.system), { system: path.resolve(values.system) }]];
   return Object.entries(rows).filter(([name]) => values.only?.split(',').includes(name) ?? true);
 }
 
-async function repeat(): Promise<void> {
+async function measureDeterminism(): Promise<void> {
   if (values.busy) keepCoresBusy();
-  for (const [name, row] of chosen(SAFEST)) {
+  for (const [name, row] of selectRows(SAFEST_SETTINGS)) {
     const definitions = isUserFile('system', row.system)
       ? await withFile(BUILT_IN_DEFINITIONS, 'system', row.system)
       : BUILT_IN_DEFINITIONS;
-    await repeatSeeds(name, { ...row, definitions }, Number(values.seeds));
+    await checkDeterminism(name, { ...row, definitions }, Number(values.seeds));
   }
 }
 
 /** Copies the system's folder into a new project, and returns a function that runs Ordeal there as this user. */
-function projectFor({ system, programs }: Row, name: string, uid?: number) {
-  const cwd = path.join(directory, name);
+function createProject({ system, programs }: Row, name: string, uid?: number) {
+  const cwd = path.join(scratchDirectory, name);
   const isFile = isUserFile('system', system);
   fs.mkdirSync(cwd);
   if (isFile) fs.cpSync(path.dirname(system), cwd, { recursive: true });
@@ -106,52 +106,62 @@ function projectFor({ system, programs }: Row, name: string, uid?: number) {
   if (uid !== undefined) execFileSync('chown', ['-hR', String(uid), cwd]);
   const PATH = [programs, process.env.PATH].filter(Boolean).join(path.delimiter);
   const env = { ...process.env, PATH, ...(uid !== undefined && { HOME: cwd, USER: 'nobody' }) };
-  return (...words: string[]) => {
+  return (...args: string[]) => {
     const options = { cwd, env, uid, gid: uid, encoding: 'utf8' } as const;
-    const { stdout, stderr } = spawnSync(process.execPath, [COMMAND, ...words, '--json'], options);
-    if (stdout === '') throw new Error(`ordeal ${words.join(' ')}: ${stderr}`);
+    const { stdout, stderr } = spawnSync(process.execPath, [COMMAND, ...args, '--json'], options);
+    if (stdout === '') throw new Error(`ordeal ${args.join(' ')}: ${stderr}`);
     return JSON.parse(stdout);
   };
 }
 
-function findAndRepeat(name: string, row: Row): string {
+function findAndReproduce(name: string, row: Row): string {
   const { options = {}, nodes, workload, faults } = row;
   const flags = Object.entries({ nodes, workload, faults, budget: values.budget ?? '2m', world: 'simulator' })
     .flatMap(([flag, value]) => (value === undefined ? [] : [`--${flag}=${value}`]))
     .concat(Object.entries(options).map(([option, value]) => `--set=${option}=${value}`));
-  const here = projectFor(row, name);
+  const runInProject = createProject(row, name);
   const began = performance.now();
-  const { finds, seeds, outcome } = here('hunt', '--no-shrink', ...flags);
+  const { finds, seeds, outcome } = runInProject('hunt', '--no-shrink', ...flags);
   const seconds = Math.round((performance.now() - began) / 1000);
   if (finds.length === 0) return `not found: ${outcome} after ${seeds} seeds`;
-  const { trial, before, after } = here('shrink', finds[0].trial);
-  const bundle = path.join(directory, `${name}.ordeal`);
-  execFileSync(process.execPath, [COMMAND, 'export', trial, '--bundle', bundle], { cwd: path.join(directory, name) });
-  const elsewhere = projectFor(row, `${name}-on-a-laptop`, process.getuid?.() === 0 ? NOBODY : undefined);
-  const runs = Array.from({ length: REPEATS }, (_, at) => (at % 2 ? elsewhere('repro', bundle) : here('repro', trial)));
+  const { trial, before, after } = runInProject('shrink', finds[0].trial);
+  const bundle = path.join(scratchDirectory, `${name}.ordeal`);
+  execFileSync(process.execPath, [COMMAND, 'export', trial, '--bundle', bundle], {
+    cwd: path.join(scratchDirectory, name),
+  });
+  const runInOtherProject = createProject(
+    row,
+    `${name}-on-a-laptop`,
+    process.getuid?.() === 0 ? NOBODY_UID : undefined,
+  );
+  const runs = Array.from({ length: REPRODUCTIONS }, (_, at) =>
+    at % 2 ? runInOtherProject('repro', bundle) : runInProject('repro', trial),
+  );
   const exact = runs.filter(({ runs: [{ same, sameTrace }] }) => same > 0 && sameTrace);
   return [
     `${finds[0].shape} after ${seconds} s and ${seeds} seeds`,
     `shrunk from ${before.operations} operations and ${before.faults} faults to ${after.operations} and ${after.faults}`,
-    `the same trace in ${exact.length} of ${REPEATS}, half of them from the bundle`,
+    `the same trace in ${exact.length} of ${REPRODUCTIONS}, half of them from the bundle`,
   ].join('; ');
 }
 
-function findings(): void {
-  fs.chmodSync(directory, 0o755);
-  for (const [name, row] of chosen(FINDINGS)) console.log(`${name.padEnd(15)} ${findAndRepeat(name, row)}`);
+function huntFindings(): void {
+  fs.chmodSync(scratchDirectory, 0o755);
+  for (const [name, row] of selectRows(FINDINGS)) console.log(`${name.padEnd(15)} ${findAndReproduce(name, row)}`);
 }
 
-async function speed(): Promise<void> {
-  type Hunted = { outcome: string } & Record<'seeds' | 'ms' | 'ops' | 'virtualMs', number>;
+async function measureSpeed(): Promise<void> {
+  type HuntOutput = { outcome: string } & Record<'seeds' | 'ms' | 'ops' | 'virtualMs', number>;
   for (const world of ['processes', 'simulator']) {
     const flags = ['--system', values.system ?? 'etcd', '--world', world, '--budget', values.budget ?? '60s'];
-    const { outcome, seeds, ms, ops, virtualMs } = await ordeal<Hunted>('hunt', '--no-shrink', ...flags);
+    const { outcome, seeds, ms, ops, virtualMs } = await runOrdeal<HuntOutput>('hunt', '--no-shrink', ...flags);
     const size = `${Math.round(ops / seeds)} operations in ${(virtualMs / seeds / 1000).toFixed(1)} s`;
-    console.log(`${world}: ${outcome}, ${Math.round((60_000 * seeds) / ms)} seeds a minute, each ${size}; ${load()}`);
+    console.log(
+      `${world}: ${outcome}, ${Math.round((60_000 * seeds) / ms)} seeds a minute, each ${size}; ${describeLoadAverage()}`,
+    );
   }
 }
 
-const series = { repeat, findings, speed }[positionals[0] ?? ''];
-if (series === undefined) throw new Error('name a series: repeat, findings or speed');
-await series();
+const benchmark = { repeat: measureDeterminism, findings: huntFindings, speed: measureSpeed }[positionals[0] ?? ''];
+if (benchmark === undefined) throw new Error('name a series: repeat, findings or speed');
+await benchmark();

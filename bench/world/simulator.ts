@@ -1,6 +1,8 @@
 /**
  * Measures the simulator's speed per CPU second, running the register workload on five nodes with and without
- * invariants. Also measures the event heap alone. Usage: `npx tsx bench/world/simulator.ts [VIRTUAL_SECONDS]`
+ * invariants. Also measures the event heap alone.
+ *
+ *   npx tsx bench/world/simulator.ts [VIRTUAL_SECONDS]
  */
 
 import { InvariantChecker } from '../../cluster/invariants/checker.ts';
@@ -24,17 +26,18 @@ import {
 import { SimulatedWorld } from '../../world/simulator/world.ts';
 
 /** Returns the CPU seconds that `work` takes. On an idle machine, this equals wall time. */
-function secondsOf(work: () => void): number {
+function measureCpuSeconds(work: () => void): number {
   const began = process.cpuUsage();
   work();
   const { user, system } = process.cpuUsage(began);
   return (user + system) / 1e6;
 }
 
-function bareHeap(events: number): void {
+function measureEventHeap(events: number): void {
   const heap = new EventHeap<number>();
+  // The two primes scatter the events' times.
   for (let i = 0; i < 500; i++) heap.push((i * 7919) % 10_007, 1, i % 5, i);
-  const seconds = secondsOf(() => {
+  const seconds = measureCpuSeconds(() => {
     for (let i = 0; i < events; i++) {
       heap.pop();
       heap.push(heap.time + ((i * 7919) % 10_007), heap.kind, heap.node, i);
@@ -43,8 +46,8 @@ function bareHeap(events: number): void {
   console.log(`bare heap, 500 events waiting: ${Math.round(events / seconds / 1000)}k events/s`);
 }
 
-function cluster(
-  what: string,
+function measureCluster(
+  label: string,
   virtualSeconds: number,
   ratePerSecond: number,
   clients: number,
@@ -101,20 +104,20 @@ function cluster(
     world.stop();
   });
   driver.start();
-  const seconds = secondsOf(() => world.run((virtualSeconds + 60) * SECOND));
+  const seconds = measureCpuSeconds(() => world.run((virtualSeconds + 60) * SECOND));
   const virtual = world.now / SECOND;
   console.log(
-    `${what}, invariants ${invariants ? 'on' : 'off'}: ${Math.round(virtual / seconds)} virtual s/s, ` +
+    `${label}, invariants ${invariants ? 'on' : 'off'}: ${Math.round(virtual / seconds)} virtual s/s, ` +
       `${Math.round(operations / seconds)} client ops/s, ${Math.round(world.events / seconds / 1000)}k events/s (${operations} ops in ${seconds.toFixed(2)} s)`,
   );
 }
 
 const virtualSeconds = Number(process.argv[2] ?? 300);
 if (process.argv[3] === 'profile') {
-  cluster('5 nodes, 100 ops/s', virtualSeconds, 100, 15, true);
+  measureCluster('5 nodes, 100 ops/s', virtualSeconds, 100, 15, true);
   process.exit(0);
 }
-bareHeap(5_000_000);
-for (const invariants of [true, false, true]) cluster('5 nodes, 100 ops/s', virtualSeconds, 100, 15, invariants);
-cluster('5 nodes, 15 clients flat out', Math.ceil(virtualSeconds / 20), 0, 15, true);
-cluster('5 nodes, 200 clients flat out', Math.ceil(virtualSeconds / 50), 0, 200, true);
+measureEventHeap(5_000_000);
+for (const invariants of [true, false, true]) measureCluster('5 nodes, 100 ops/s', virtualSeconds, 100, 15, invariants);
+measureCluster('5 nodes, 15 clients flat out', Math.ceil(virtualSeconds / 20), 0, 15, true);
+measureCluster('5 nodes, 200 clients flat out', Math.ceil(virtualSeconds / 50), 0, 200, true);

@@ -1,5 +1,6 @@
 /**
- * Measures which branches of cluster/ a hunt of the correct cluster takes, as Istanbul counts them.
+ * Measures which branches of cluster/ are taken, as Istanbul counts them, by a hunt (simulated trials of many seeds) of
+ * the built-in cluster without planted bugs.
  *
  *   npx tsx bench/cluster/blind-spots/coverage.ts [--seeds 1000] [--missed]
  *
@@ -9,13 +10,13 @@
 import { dirname } from 'node:path';
 import { parseArgs } from 'node:util';
 import { createInstrumenter } from 'istanbul-lib-instrument';
-import { editedHunt } from './edited-hunt.ts';
+import { runEditedHunt } from './edited-hunt.ts';
 
 const { values } = parseArgs({ options: { seeds: { type: 'string', default: '1000' }, missed: { type: 'boolean' } } });
 
 const options = { esModules: true, compact: false, parserPlugins: ['typescript'] };
 const instrumenter = createInstrumenter(options);
-const hunt = await editedHunt(Number(values.seeds), (file, source) => instrumenter.instrumentSync(source, file));
+const hunt = await runEditedHunt(Number(values.seeds), (file, source) => instrumenter.instrumentSync(source, file));
 if (hunt.end !== 'survived') throw new Error(`the hunt failed: ${hunt.detail}`);
 
 const branches = Object.entries(hunt.coverage).flatMap(([file, { b: counts, branchMap }]) =>
@@ -27,9 +28,9 @@ if (values.missed) {
   console.log([...new Set(missed)].join('\n'));
 }
 
-function printRow(name: string, some: typeof branches): void {
-  const taken = some.filter(({ count }) => count > 0).length;
-  console.log(`| ${name} | ${taken} of ${some.length} | ${((100 * taken) / some.length).toFixed(1)} % |`);
+function printRow(name: string, rowBranches: typeof branches): void {
+  const taken = rowBranches.filter(({ count }) => count > 0).length;
+  console.log(`| ${name} | ${taken} of ${rowBranches.length} | ${((100 * taken) / rowBranches.length).toFixed(1)} % |`);
 }
 
 console.log(`| files | branches taken in ${values.seeds} seeds | share |\n|---|---|---|`);

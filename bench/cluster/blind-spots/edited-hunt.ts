@@ -1,4 +1,7 @@
-/** Runs a hunt of a fixed number of seeds on a cluster whose sources are edited while they are bundled. */
+/**
+ * Runs a hunt (simulated trials of a fixed number of seeds) on the built-in cluster, whose sources are edited while
+ * they are bundled. mutants.ts uses the edit to apply a mutant, and coverage.ts to add counters.
+ */
 
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
@@ -11,7 +14,7 @@ import type { FileCoverageData } from 'istanbul-lib-coverage';
 
 export const ROOT = fileURLToPath(new URL('../../..', import.meta.url));
 
-export type HuntEnd =
+export type EditedHuntResult =
   | { readonly end: 'violation' | 'broken' | 'hung'; readonly detail: string }
   | {
       readonly end: 'survived';
@@ -22,12 +25,12 @@ export type HuntEnd =
     };
 
 /** Returns the text to compile for a file of cluster/. */
-type Edit = (file: string, source: string) => string;
+type SourceEdit = (file: string, source: string) => string;
 
 /** Several times what a hunt needs. The limit is on processor time, so a busy machine does not reach it sooner. */
 const cpuSecondsMax = (seeds: number): number => Math.ceil(15 + seeds / 2);
 
-export async function editedHunt(seeds: number, edit: Edit): Promise<HuntEnd> {
+export async function runEditedHunt(seeds: number, edit: SourceEdit): Promise<EditedHuntResult> {
   // The bundle finds its packages from here.
   const cache = join(ROOT, 'node_modules', '.cache');
   mkdirSync(cache, { recursive: true });
@@ -35,18 +38,22 @@ export async function editedHunt(seeds: number, edit: Edit): Promise<HuntEnd> {
   try {
     const program = join(folder, 'hunt.mjs');
     await bundle(program, edit);
-    return await run(program, seeds);
+    return await runBundle(program, seeds);
   } finally {
     rmSync(folder, { recursive: true });
   }
 }
 
-async function bundle(outfile: string, edit: Edit): Promise<void> {
+async function bundle(outfile: string, edit: SourceEdit): Promise<void> {
   const setup = (plugin: PluginBuild): void =>
-    plugin.onLoad({ filter: /\/cluster\/.*\.ts$/ }, ({ path }) => ({
-      contents: edit(relative(ROOT, path), readFileSync(path, 'utf8')),
-      loader: 'ts',
-    }));
+    plugin.onLoad({ filter: /\/cluster\/.*\.ts$/ }, ({ path }) =>
+      path.startsWith(join(ROOT, 'cluster/'))
+        ? {
+            contents: edit(relative(ROOT, path), readFileSync(path, 'utf8')),
+            loader: 'ts',
+          }
+        : undefined,
+    );
   await build({
     entryPoints: [fileURLToPath(new URL('hunt-main.ts', import.meta.url))],
     outfile,
@@ -59,9 +66,17 @@ async function bundle(outfile: string, edit: Edit): Promise<void> {
   });
 }
 
-async function run(program: string, seeds: number): Promise<HuntEnd> {
-  const limited = `ulimit -c 0; ulimit -t ${cpuSecondsMax(seeds)}; exec "$@"`;
-  const child = spawn('sh', ['-c', limited, 'sh', process.execPath, '--max-old-space-size=512', program, `${seeds}`]);
+async function runBundle(program: string, seeds: number): Promise<EditedHuntResult> {
+  const scriptWithLimits = `ulimit -c 0; ulimit -t ${cpuSecondsMax(seeds)}; exec "$@"`;
+  const child = spawn('sh', [
+    '-c',
+    scriptWithLimits,
+    'sh',
+    process.execPath,
+    '--max-old-space-size=512',
+    program,
+    `${seeds}`,
+  ]);
   const [output, errors, [code]] = await Promise.all([text(child.stdout), text(child.stderr), once(child, 'close')]);
   if (code === null) return { end: 'hung', detail: 'out of processor time or memory' };
   return code === 0 ? JSON.parse(output) : { end: 'broken', detail: errors.match(/^\w*Error.*/m)?.[0] ?? errors };

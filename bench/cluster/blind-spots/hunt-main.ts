@@ -1,18 +1,21 @@
-/** The program that edited-hunt.ts bundles: tries a hunt's first seeds, and prints how that ended as JSON. */
+/**
+ * The program that edited-hunt.ts bundles. It simulates one trial of the built-in cluster for each seed from 1 to its
+ * argument, stops at the first failure, and prints the result as JSON.
+ */
 
 import { createHash } from 'node:crypto';
 import { hasReason, type Reason } from '../../../history/reasons/reason.ts';
 import { buildScenarioSpec } from '../../../series/hunt/scenario-spec.ts';
 import { simulateTrial } from '../../../trial/simulate.ts';
 import { describeOracle, oracleOf } from '../../../trial/verdict/oracle.ts';
-import type { HuntEnd } from './edited-hunt.ts';
+import type { EditedHuntResult } from './edited-hunt.ts';
 
-const TIME_MS = 5000;
+const TRIAL_MS = 5000;
 
-async function hunt(seeds: number): Promise<HuntEnd> {
+async function hunt(seeds: number): Promise<EditedHuntResult> {
   const traces = createHash('sha256');
   for (let seed = 1; seed <= seeds; seed++) {
-    const spec = buildScenarioSpec(seed, { bugs: [], timeMs: TIME_MS });
+    const spec = buildScenarioSpec(seed, { bugs: [], timeMs: TRIAL_MS });
     const { verdict, traceHash } = await simulateTrial(spec, { details: false });
     const oracle = oracleOf(verdict);
     const detail = `seed ${seed}: ${oracle === null ? verdict.outcome : describeOracle(oracle)}`;

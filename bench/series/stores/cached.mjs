@@ -1,3 +1,8 @@
+/**
+ * A small store for bench/series/hunt.ts, in which `bug` selects a planted bug. Node 0 is a fixed primary, and the
+ * replicas answer reads from cached copies. A write first invalidates every copy of its key.
+ */
+
 // A fixed primary, and replicas that answer reads from their copies. A write first invalidates every copy of its key.
 import { bug, joinCluster, me, openJournal } from './node.mjs';
 

@@ -1,3 +1,9 @@
+/**
+ * A small store for bench/series/hunt.ts, in which `bug` selects a planted bug. It has an elected leader with epochs.
+ * The leader collects the records of a majority when it takes over, and confirms each operation with a majority. An
+ * epoch modulo the number of nodes is the index of its leader.
+ */
+
 // An elected leader with epochs. It collects the records of a majority when it takes over, and confirms each operation
 // with a majority.
 import { bug, joinCluster, majorityOf, me, openJournal } from './node.mjs';

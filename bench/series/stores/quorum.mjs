@@ -1,3 +1,8 @@
+/**
+ * A small store for bench/series/hunt.ts, in which `bug` selects a planted bug. It has registers without a leader
+ * (Attiya, Bar-Noy and Dolev): every operation queries a majority, then stores at a majority.
+ */
+
 // Registers without a leader (Attiya, Bar-Noy and Dolev): every operation asks a majority, then stores at a majority.
 import { randomUUID } from 'node:crypto';
 import { fdatasync } from 'node:fs';
@@ -19,7 +24,8 @@ const nodes = joinCluster({
   },
   async read(key) {
     const records = (await ask('get', key)).sort(order);
-    const [oldest, newest] = [records[0], records.at(-1)];
+    const oldest = records[0];
+    const newest = records.at(-1);
     const agree = bug === 'agreement-ignores-writer' ? oldest.version === newest.version : order(oldest, newest) === 0;
     if (agree) return newest.value;
     const repaired = ask('store', key, newest);

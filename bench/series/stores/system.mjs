@@ -1,3 +1,8 @@
+/**
+ * The system file that tells Ordeal how to start and call three small replicated stores, for bench/series/hunt.ts.
+ * `--set store=DESIGN` is a correct one, and `--set store=DESIGN:BUG` has one subtle bug.
+ */
+
 // Three small replicated stores. `--set store=DESIGN` is a correct one, and `--set store=DESIGN:BUG` has one subtle
 // bug.
 import { connect } from './node.mjs';

@@ -1,6 +1,6 @@
 /**
- * The track record: how often a plain hunt finds what others published about released servers, and whether it passes
- * their remedies.
+ * The track record: how often `ordeal hunt`, given no workload or fault, finds the published anomalies of released
+ * servers, and whether it passes their remedies.
  *
  *   npx tsx bench/series/track-record/main.ts --servers DIR [--only REGEX] [--rounds 5] [--fixed-rounds 1] [--results
  *   DIR]
@@ -15,9 +15,9 @@ import { randomInt } from 'node:crypto';
 import { join, resolve } from 'node:path';
 import { parseArgs } from 'node:util';
 import { z } from 'zod';
-import { type Hunt, keptHunt, runHunt } from './hunts.ts';
-import { ROWS, type Row, SIDES, type Side } from './rows.ts';
-import { huntLine, TABLE_HEAD, tableLine } from './table.ts';
+import { type HuntOutput, loadSavedHunt, runHunt } from './hunts.ts';
+import { ROWS, type RowSide, SIDES, type TrackRecordRow } from './rows.ts';
+import { describeHunt, formatTableRow, TABLE_HEAD } from './table.ts';
 
 const FIRST_SEED_MAX = 1_000_000_000;
 
@@ -33,24 +33,26 @@ const { values } = parseArgs({
 if (values.servers === undefined) throw new Error("name a folder for conda-forge's servers with --servers");
 const servers = resolve(values.servers);
 const results = resolve(values.results ?? join(servers, 'results'));
-const count = z.coerce.number().int().min(0);
-const rounds = { flawed: count.parse(values.rounds), fixed: count.parse(values['fixed-rounds']) };
-const isChosen = (row: Row, side: Side): boolean => new RegExp(values.only).test(`${row.name}/${side}`);
+const countSchema = z.coerce.number().int().min(0);
+const rounds = { flawed: countSchema.parse(values.rounds), fixed: countSchema.parse(values['fixed-rounds']) };
+const isSelected = (row: TrackRecordRow, side: RowSide): boolean => new RegExp(values.only).test(`${row.name}/${side}`);
 
-function huntsOf(row: Row, side: Side): Hunt[] {
-  return Array.from({ length: isChosen(row, side) ? rounds[side] : 0 }, (_, round) => {
+function loadOrRunHunts(row: TrackRecordRow, side: RowSide): HuntOutput[] {
+  return Array.from({ length: isSelected(row, side) ? rounds[side] : 0 }, (_, round) => {
     const name = `${row.name}/${side}/${round + 1}`;
     const folder = join(results, name);
-    const kept = keptHunt(folder);
+    const saved = loadSavedHunt(folder);
     const hunt =
-      kept ?? runHunt(row[side], { budget: row.budget, from: randomInt(1, FIRST_SEED_MAX), servers, folder });
-    console.error(`${name}${kept ? ' (kept)' : ''}: ${huntLine(row, hunt)}`);
+      saved ?? runHunt(row[side], { budget: row.budget, from: randomInt(1, FIRST_SEED_MAX), servers, folder });
+    console.error(`${name}${saved ? ' (kept)' : ''}: ${describeHunt(row, hunt)}`);
     return hunt;
   });
 }
 
-const chosen = ROWS.filter((row) => SIDES.some((side) => isChosen(row, side)));
-if (chosen.length === 0)
+const selectedRows = ROWS.filter((row) => SIDES.some((side) => isSelected(row, side)));
+if (selectedRows.length === 0)
   throw new Error(`--only matches no row; available: ${ROWS.map(({ name }) => name).join(', ')}`);
-const lines = chosen.map((row) => tableLine(row, { flawed: huntsOf(row, 'flawed'), fixed: huntsOf(row, 'fixed') }));
+const lines = selectedRows.map((row) =>
+  formatTableRow(row, { flawed: loadOrRunHunts(row, 'flawed'), fixed: loadOrRunHunts(row, 'fixed') }),
+);
 console.log([...TABLE_HEAD, ...lines].join('\n'));

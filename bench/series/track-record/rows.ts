@@ -1,6 +1,6 @@
 /**
- * The rows of the track record: what others published about a released server, and the version or setting that is free
- * of it.
+ * The rows of the track record (main.ts). Each is an anomaly that others have published about a released server, with a
+ * `flawed` configuration in which `ordeal hunt` should find it and a `fixed` one that should pass.
  */
 
 import type { AnomalyKindName } from '../../../checker/explain/kinds.ts';
@@ -11,19 +11,20 @@ export interface CondaPackage {
 }
 
 /** A server and its setting. There is no field for a workload, fault or rate: the hunt must choose them. */
-export interface Server {
+export interface ServerUnderTest {
   /** A built-in system, or a file of this repository. */
   readonly system: string;
   readonly nodes?: number;
+  /** The values of `--set`. */
   readonly set?: readonly string[];
   /** Without it, the server is the one that Debian installed. */
   readonly conda?: CondaPackage;
 }
 
 export const SIDES = ['flawed', 'fixed'] as const;
-export type Side = (typeof SIDES)[number];
+export type RowSide = (typeof SIDES)[number];
 
-export interface Row extends Readonly<Record<Side, Server>> {
+export interface TrackRecordRow extends Readonly<Record<RowSide, ServerUnderTest>> {
   readonly name: string;
   readonly store: string;
   readonly finding: string;
@@ -37,7 +38,7 @@ export interface Row extends Readonly<Record<Side, Server>> {
 }
 
 /** How a read from an old state shows, in each workload. */
-const STALE: readonly AnomalyKindName[] = [
+const STALE_READ_ANOMALIES: readonly AnomalyKindName[] = [
   'stale-read',
   'nil-after-write',
   'newer-then-older',
@@ -48,8 +49,8 @@ const STALE: readonly AnomalyKindName[] = [
 ];
 
 /** After a lost write, later writes build on the old state too. */
-const LOST: readonly AnomalyKindName[] = [
-  ...STALE,
+const LOST_WRITE_ANOMALIES: readonly AnomalyKindName[] = [
+  ...STALE_READ_ANOMALIES,
   'lost-update',
   'double-cas',
   'refused-cas',
@@ -61,19 +62,23 @@ const LOST: readonly AnomalyKindName[] = [
   'token-given-twice',
 ];
 
-const settings = (server: Server, flawed: string, fixed: string): Pick<Row, Side | 'remedy'> => ({
+const contrastSettings = (
+  server: ServerUnderTest,
+  flawed: string,
+  fixed: string,
+): Pick<TrackRecordRow, RowSide | 'remedy'> => ({
   flawed: { ...server, set: [...(server.set ?? []), flawed] },
   fixed: { ...server, set: [...(server.set ?? []), fixed] },
   remedy: `\`${fixed}\``,
 });
 
-const serializablePostgres = (version: string): Server => ({
+const serializablePostgres = (version: string): ServerUnderTest => ({
   system: 'postgres',
   set: ['isolation=serializable'],
   conda: { name: 'postgresql', version },
 });
 
-export const ROWS: readonly Row[] = [
+export const ROWS: readonly TrackRecordRow[] = [
   {
     name: 'postgres-skew',
     store: 'PostgreSQL 12.3',
@@ -91,7 +96,7 @@ export const ROWS: readonly Row[] = [
     store: 'etcd 3.4.16',
     finding: 'a single node loses an acknowledged write',
     cause: 'bug',
-    anomalies: LOST,
+    anomalies: LOST_WRITE_ANOMALIES,
     flawed: { system: 'etcd', nodes: 1, conda: { name: 'etcd', version: '3.4.16' } },
     fixed: { system: 'etcd', nodes: 1 },
     remedy: 'version 3.4.21 or later',
@@ -104,7 +109,7 @@ export const ROWS: readonly Row[] = [
     finding: 'repeatable read loses updates and mixes snapshots',
     cause: 'bug',
     anomalies: ['lost-update', 'read-skew', 'fractured-read', 'internal-inconsistency'],
-    ...settings({ system: 'mariadb' }, 'snapshot-isolation=off', 'snapshot-isolation=on'),
+    ...contrastSettings({ system: 'mariadb' }, 'snapshot-isolation=off', 'snapshot-isolation=on'),
     credit: 'Peter Alvaro and Kyle Kingsbury, [Jepsen](https://jepsen.io/analyses/mysql-8.0.34)',
     budget: '2m',
   },
@@ -113,8 +118,8 @@ export const ROWS: readonly Row[] = [
     store: 'Patroni',
     finding: 'an asynchronous failover loses writes',
     cause: 'setting',
-    anomalies: LOST,
-    ...settings({ system: 'examples/patroni/patroni.yaml' }, 'synchronous=false', 'synchronous=true'),
+    anomalies: LOST_WRITE_ANOMALIES,
+    ...contrastSettings({ system: 'examples/patroni/patroni.yaml' }, 'synchronous=false', 'synchronous=true'),
     credit: '[its manual](https://patroni.readthedocs.io/en/latest/replication_modes.html)',
     budget: '5m',
   },
@@ -123,8 +128,8 @@ export const ROWS: readonly Row[] = [
     store: 'MongoDB 8.3.7',
     finding: 'a failover rolls back writes with `w=1`',
     cause: 'setting',
-    anomalies: LOST,
-    ...settings(
+    anomalies: LOST_WRITE_ANOMALIES,
+    ...contrastSettings(
       { system: 'examples/stores/mongodb.mjs', conda: { name: 'mongodb', version: '8.3.7' } },
       'w=1',
       'w=majority',
@@ -137,8 +142,8 @@ export const ROWS: readonly Row[] = [
     store: 'etcd',
     finding: 'serializable reads are stale',
     cause: 'setting',
-    anomalies: STALE,
-    ...settings({ system: 'etcd' }, 'reads=serializable', 'reads=linearizable'),
+    anomalies: STALE_READ_ANOMALIES,
+    ...contrastSettings({ system: 'etcd' }, 'reads=serializable', 'reads=linearizable'),
     credit: 'its manual',
     budget: '2m',
   },
@@ -147,8 +152,8 @@ export const ROWS: readonly Row[] = [
     store: 'PostgreSQL',
     finding: 'a crash loses asynchronous commits',
     cause: 'setting',
-    anomalies: LOST,
-    ...settings({ system: 'postgres' }, 'synchronous-commit=off', 'synchronous-commit=on'),
+    anomalies: LOST_WRITE_ANOMALIES,
+    ...contrastSettings({ system: 'postgres' }, 'synchronous-commit=off', 'synchronous-commit=on'),
     credit: 'its manual',
     budget: '2m',
   },
@@ -157,8 +162,8 @@ export const ROWS: readonly Row[] = [
     store: 'Redis',
     finding: 'a power cut loses the last second of writes',
     cause: 'setting',
-    anomalies: LOST,
-    ...settings({ system: 'redis', nodes: 1 }, 'appendfsync=everysec', 'appendfsync=always'),
+    anomalies: LOST_WRITE_ANOMALIES,
+    ...contrastSettings({ system: 'redis', nodes: 1 }, 'appendfsync=everysec', 'appendfsync=always'),
     credit: 'its manual',
     budget: '2m',
   },
@@ -167,9 +172,9 @@ export const ROWS: readonly Row[] = [
     store: 'MariaDB',
     finding: 'a power cut loses commits that were not flushed',
     cause: 'setting',
-    anomalies: LOST,
+    anomalies: LOST_WRITE_ANOMALIES,
     // Without snapshot isolation, the hunt would find the anomalies of mariadb-snapshots first.
-    ...settings(
+    ...contrastSettings(
       { system: 'mariadb', set: ['snapshot-isolation=on'] },
       'flush-log-at-commit=2',
       'flush-log-at-commit=1',

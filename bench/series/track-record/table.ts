@@ -1,7 +1,10 @@
-/** Counts what the hunts found, and puts it in words. */
+/**
+ * Formats the results of the track record (main.ts): how many hunts found a published anomaly in the flawed server, and
+ * how many passed the fixed one.
+ */
 
-import type { Hunt } from './hunts.ts';
-import type { Row, Side } from './rows.ts';
+import type { HuntOutput } from './hunts.ts';
+import type { RowSide, TrackRecordRow } from './rows.ts';
 
 export const TABLE_HEAD = [
   '| store | finding | kind | hunts that found it | median time of a find | remedy | hunts that pass with it | published by |',
@@ -9,9 +12,13 @@ export const TABLE_HEAD = [
 ];
 const CAUSES = { bug: 'bug', setting: 'documented price of a setting' } as const;
 
-const isPublished = ({ anomalies }: Row, shape: string | null): boolean => anomalies.some((one) => one === shape);
+const isPublished = ({ anomalies }: TrackRecordRow, shape: string | null): boolean =>
+  anomalies.some((anomaly) => anomaly === shape);
 
-export function huntLine(row: Row, { outcome, seconds, seeds, from, finds, spoiled }: Hunt): string {
+export function describeHunt(
+  row: TrackRecordRow,
+  { outcome, seconds, seeds, from, finds, spoiled }: HuntOutput,
+): string {
   return [
     `${outcome} after ${seconds} s, ${seeds} seeds from ${from}`,
     ...finds.map(
@@ -21,24 +28,27 @@ export function huntLine(row: Row, { outcome, seconds, seeds, from, finds, spoil
   ].join('; ');
 }
 
-export function tableLine(row: Row, { flawed, fixed }: Readonly<Record<Side, readonly Hunt[]>>): string {
+export function formatTableRow(
+  row: TrackRecordRow,
+  { flawed, fixed }: Readonly<Record<RowSide, readonly HuntOutput[]>>,
+): string {
   const found = flawed.filter(({ finds }) => finds.some(({ shape }) => isPublished(row, shape)));
   const passed = fixed.filter(({ outcome }) => outcome === 'pass');
   const cells = [
     row.store,
     row.finding,
     CAUSES[row.cause],
-    share(found, flawed),
-    medianTime(found),
+    formatShare(found, flawed),
+    formatMedianTime(found),
     row.remedy,
-    share(passed, fixed),
+    formatShare(passed, fixed),
     row.credit,
   ];
   return `| ${cells.join(' | ')} |`;
 }
 
 /** "3 of 5; the others: pass, violation (crash)". */
-function share(counted: readonly Hunt[], all: readonly Hunt[]): string {
+function formatShare(counted: readonly HuntOutput[], all: readonly HuntOutput[]): string {
   if (all.length === 0) return 'not run';
   const others = all
     .filter((hunt) => !counted.includes(hunt))
@@ -46,7 +56,7 @@ function share(counted: readonly Hunt[], all: readonly Hunt[]): string {
   return `${counted.length} of ${all.length}${others.length > 0 ? `; the others: ${others.join(', ')}` : ''}`;
 }
 
-function medianTime(hunts: readonly Hunt[]): string {
+function formatMedianTime(hunts: readonly HuntOutput[]): string {
   const median = hunts.toSorted((a, b) => a.seconds - b.seconds)[Math.floor(hunts.length / 2)];
   return median === undefined ? '–' : `${median.seconds} s`;
 }

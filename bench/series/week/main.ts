@@ -1,6 +1,7 @@
 /**
- * A week of nights with a quorum register in Python. `bug1` skips a read's write-back, and `bug2` loses writes at a
- * node's second restart. Exits with 1 if a night misleads. The nights' results stay in the folder that it prints.
+ * Plays a week of `ordeal nightly` on a quorum register in Python, while bugs are committed and fixed. `bug1` skips a
+ * read's write-back, and `bug2` loses writes at a node's second restart. Exits with 1 if a nightly run reports a bug's
+ * state wrongly. The results stay in the folder that it prints.
  *
  *     npx tsx bench/series/week/main.ts
  */
@@ -9,17 +10,17 @@ import { cpSync, mkdtempSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { git, liveWeek } from './week.ts';
+import { git, playWeek } from './week.ts';
 
 const QUORUM = fileURLToPath(new URL('quorum', import.meta.url));
 
-const startsOf = (node: string, log: string): number => log.split(`${node} starts with`).length - 1;
+const countStarts = (node: string, log: string): number => log.split(`${node} starts with`).length - 1;
 
 const folder = mkdtempSync(join(tmpdir(), 'ordeal-week-'));
 cpSync(QUORUM, join(folder, 'project'), { recursive: true, filter: (file) => !file.endsWith('.patch') });
 console.log(folder);
 
-const problems = liveWeek({
+const problems = playWeek({
   folder,
   days: [
     { date: '2026-12-21', bugs: [], budget: '55s' },
@@ -32,8 +33,8 @@ const problems = liveWeek({
   bisected: 'bug1',
   setBug: (project, bug, isPresent) =>
     git(project, 'apply', ...(isPresent ? [] : ['-R']), join(QUORUM, `${bug}.patch`)),
-  canCause: (bug, log) => bug === 'bug1' || ['n1', 'n2', 'n3'].some((node) => startsOf(node, log) >= 3),
-  tell: console.log,
+  canCause: (bug, log) => bug === 'bug1' || ['n1', 'n2', 'n3'].some((node) => countStarts(node, log) >= 3),
+  print: console.log,
 });
 console.log(`${problems.join('\n') || 'as expected'}\n${Math.round(performance.now() / 1000)} s`);
 process.exitCode = problems.length === 0 ? 0 : 1;

@@ -1,6 +1,7 @@
 /**
- * A week as a team lives it: bugs are committed and fixed, and each night runs in a fresh clone that has only the
- * cached database. Each bug must be new once, known while it lasts, and gone only after its fix.
+ * Plays a team's week with `ordeal nightly`, for main.ts and for a test. Bugs are committed and fixed, and each nightly
+ * run happens in a fresh clone that has only the cached results database. Each bug must be reported as new once, as
+ * known while it lasts, and as gone only after its fix.
  */
 
 import { execFileSync, spawnSync } from 'node:child_process';
@@ -29,38 +30,38 @@ export interface Week {
   setBug(project: string, bug: string, isPresent: boolean): void;
   /** Whether a bug can have caused the failure with this log. Otherwise an older bug could pass for it. */
   canCause?(bug: string, log: string): boolean;
-  tell(line: string): void;
+  print(line: string): void;
 }
 
-interface Result {
+interface NightlyOutput {
   readonly outcome: string;
   readonly failures: readonly { readonly id: string; readonly title: string; readonly new: boolean }[];
   readonly gone: readonly { readonly fingerprint: { readonly id: string } }[];
-  readonly untested: Result['gone'];
+  readonly untested: NightlyOutput['gone'];
 }
 
-export const git = (cwd: string, ...words: readonly string[]): string =>
-  execFileSync('git', ['-c', 'user.name=Team', '-c', 'user.email=team@example.org', ...words], {
+export const git = (cwd: string, ...args: readonly string[]): string =>
+  execFileSync('git', ['-c', 'user.name=Team', '-c', 'user.email=team@example.org', ...args], {
     cwd,
     encoding: 'utf8',
     stdio: 'pipe',
   }).trim();
 
 /** Returns the expectations that were not met. */
-export function liveWeek(week: Week): string[] {
-  const { folder, days, bisected, tell } = week;
+export function playWeek(week: Week): string[] {
+  const { folder, days, bisected, print } = week;
   const project = join(folder, 'project');
   writeFileSync(join(project, '.gitignore'), 'node_modules\nordeal-data\nordeal-nightly\n');
   git(project, 'init');
   const problems: string[] = [];
   /** The id of each bug's failure, and the night on which it was new. */
   const found = new Map<string, { id: string; date: string }>();
-  for (const [at, day] of days.entries()) {
+  for (const [dayIndex, day] of days.entries()) {
     const { date, bugs } = day;
-    commitDay(week, day, days[at - 1]);
-    const result = runNight(folder, day, days[at - 1]);
+    commitDay(week, day, days[dayIndex - 1]);
+    const result = runNightly(folder, day, days[dayIndex - 1]);
     for (const { id, title } of result.failures.filter((failure) => failure.new)) {
-      const log = logOf(join(folder, date, 'ordeal-nightly'), id);
+      const log = readFailureLog(join(folder, date, 'ordeal-nightly'), id);
       const bug = bugs.find((name) => !found.has(name) && (week.canCause?.(name, log) ?? true));
       if (bug === undefined) problems.push(`${date}: “${title}” is new, but no bug is`);
       else found.set(bug, { id, date });
@@ -72,17 +73,17 @@ export function liveWeek(week: Week): string[] {
       if (!allowed.includes(state)) problems.push(`${date}: ${bug} is ${state}`);
     }
     if (bugs.length === 0 && result.outcome !== 'pass') problems.push(`${date}: correct code is ${result.outcome}`);
-    const told = [result.outcome, ...states.map((state) => state.join(' '))];
-    tell(`${date}, ${bugs.join(' and ') || 'correct'}: ${told.join(', ')}`);
+    const summary = [result.outcome, ...states.map((state) => state.join(' '))];
+    print(`${date}, ${bugs.join(' and ') || 'correct'}: ${summary.join(', ')}`);
   }
   for (const bug of new Set(days.flatMap(({ bugs }) => bugs))) if (!found.has(bug)) problems.push(`${bug} was missed`);
   const first = found.get(bisected);
   const blamed = first === undefined ? 'nothing' : bisect(join(folder, first.date), first.id);
-  tell(`git bisect: ${blamed}`);
+  print(`git bisect: ${blamed}`);
   return blamed === `Add ${bisected}` ? problems : [...problems, `git bisect did not find ${bisected}`];
 }
 
-/** Other commits surround those that matter. */
+/** Commits the day's new bugs and fixes between unrelated commits, so that `git bisect` has something to search. */
 function commitDay({ folder, setBug }: Week, { bugs }: Day, yesterday: Day | undefined): void {
   const project = join(folder, 'project');
   const commit = (subject: string): void => {
@@ -99,7 +100,7 @@ function commitDay({ folder, setBug }: Week, { bugs }: Day, yesterday: Day | und
   commit('Other work');
 }
 
-function runNight(folder: string, { date, budget }: Day, yesterday: Day | undefined): Result {
+function runNightly(folder: string, { date, budget }: Day, yesterday: Day | undefined): NightlyOutput {
   const cwd = join(folder, date);
   git(folder, 'clone', 'project', date);
   if (yesterday !== undefined) {
@@ -107,26 +108,29 @@ function runNight(folder: string, { date, budget }: Day, yesterday: Day | undefi
     const filter = (file: string): boolean => file === cache || basename(file).startsWith(DATABASE_FILE);
     cpSync(cache, join(cwd, 'ordeal-data'), { recursive: true, filter });
   }
-  const words = [COMMAND, 'nightly', '--seed-of', date, '--budget', budget, '--json', '--quiet'];
-  const { stdout, stderr } = spawnSync(process.execPath, words, { cwd, encoding: 'utf8' });
+  const args = [COMMAND, 'nightly', '--seed-of', date, '--budget', budget, '--json', '--quiet'];
+  const { stdout, stderr } = spawnSync(process.execPath, args, { cwd, encoding: 'utf8' });
   if (!stdout.includes('"failures"')) throw new Error(`the night of ${date} has no result: ${stderr}`);
   return JSON.parse(stdout);
 }
 
-function logOf(results: string, failure: string): string {
+function readFailureLog(results: string, failure: string): string {
   const { night } = JSON.parse(readFileSync(join(results, 'result.json'), 'utf8')) as { night: NightlyRun };
   const log = night.items.find(({ fingerprint }) => fingerprint?.id === failure)?.log;
   return log === undefined ? '' : readFileSync(join(results, log), 'utf8');
 }
 
-function stateOf(id: string, { failures, gone, untested }: Result): string {
-  const failure = failures.find((one) => one.id === id);
+function stateOf(id: string, { failures, gone, untested }: NightlyOutput): string {
+  const failure = failures.find((candidate) => candidate.id === id);
   if (failure !== undefined) return failure.new ? 'new' : 'known';
   if (gone.some(({ fingerprint }) => fingerprint.id === id)) return 'gone';
   return untested.some(({ fingerprint }) => fingerprint.id === id) ? 'still open' : 'unmentioned';
 }
 
-/** Types the summary's command as it stands. Returns the subject of the commit that git names, or what went wrong. */
+/**
+ * Runs the `git bisect` command of the nightly summary verbatim. Returns the subject of the commit that git names, or
+ * what went wrong.
+ */
 function bisect(cwd: string, failure: string): string {
   const sections = readFileSync(join(cwd, 'ordeal-nightly/summary.md'), 'utf8').split('\n####');
   const [command] = /git bisect start .*/.exec(sections.find((text) => text.includes(failure)) ?? '') ?? [];

@@ -1,4 +1,7 @@
-/** The built-in etcd with reads and writes only, through the client that CLIENT names. */
+/**
+ * The system file of ../client-programs.ts: the built-in etcd with reads and writes only. The environment variable
+ * CLIENT selects a client program by its language; any other value selects the JavaScript client.
+ */
 
 import { etcd } from '../../../systems/etcd/etcd.ts';
 
@@ -8,7 +11,7 @@ const PROGRAMS: { readonly [language: string]: readonly string[] } = {
   java: ['java', './Client.java'],
 };
 const command = PROGRAMS[process.env.CLIENT ?? ''];
-const { status, admin: _, ...nodes } = etcd;
+const { status, admin: _, ...serverDefinition } = etcd;
 
 async function client(node: Parameters<typeof etcd.client>[0]) {
   const { read, write, close } = await etcd.client(node);
@@ -16,4 +19,6 @@ async function client(node: Parameters<typeof etcd.client>[0]) {
 }
 
 // biome-ignore lint/style/noDefaultExport: a system file has one
-export default command === undefined ? { ...nodes, status, client } : { ...nodes, client: { command } };
+export default command === undefined
+  ? { ...serverDefinition, status, client }
+  : { ...serverDefinition, client: { command } };

@@ -1,7 +1,7 @@
 import { existsSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
-import { liveWeek } from '../../../bench/series/week/week.ts';
+import { playWeek } from '../../../bench/series/week/week.ts';
 import { edit, inProcessShellIn, NODE, nightIn, projectWith, read } from '../../project/projects.ts';
 
 /** It takes 300 seeds to show that a failure is gone, so trials have few operations. Slow writes make those overlap. */
@@ -23,7 +23,7 @@ it('in a week of nights each bug is new once, known while it lasts and gone afte
     'project/ordeal.yaml': configOf(BUSY, PAIR),
   });
   const told: string[] = [];
-  const problems = liveWeek({
+  const problems = playWeek({
     folder,
     days: [[], ['hides'], ['hides', 'invents'], []].map((bugs, at) => ({
       date: `2026-12-2${at}`,
@@ -35,7 +35,7 @@ it('in a week of nights each bug is new once, known while it lasts and gone afte
       const [right = '', wrong = ''] = BUGS[bug] ?? [];
       edit(project, 'my-node.js', isPresent ? right : wrong, isPresent ? wrong : right);
     },
-    tell: (line) => told.push(line),
+    print: (line) => told.push(line),
   });
   expect([...told, ...problems]).toEqual([
     '2026-12-20, correct: pass',
