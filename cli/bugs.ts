@@ -11,7 +11,7 @@ const USAGE_NOTES = `
 To try one:         ordeal hunt --bug follower-read     in simulated trials; shrinks the failure
                     ordeal run --bug follower-read      on real processes
 Some bugs come with an aid, which disables a safeguard that would mask them. As a control, --bug aid-of-NAME plants only the aid.
-docs/reference/measurements.md says how soon each is found.
+docs/internals/measurements.md says how soon each is found.
 `;
 
 export function createBugsCommand(setExitCode: (exitCode: number) => void): Command {

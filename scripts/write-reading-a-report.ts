@@ -37,7 +37,7 @@ function kindTables(): string {
   return [...GROUPS, ['The system itself, and everything else', others] as const]
     .map(([title, names]) => {
       const rows = names.flatMap((name) => kindRow(name as AnomalyKindName));
-      return `## ${title}\n\n${table(['anomaly', 'what it means'], rows)}`;
+      return `### ${title}\n\n${table(['anomaly', 'what it means'], rows)}`;
     })
     .join('\n');
 }
@@ -63,7 +63,7 @@ const page = (file: string): string => fileURLToPath(new URL(`../${file}`, impor
 
 /** Each page, with the tables that go between its two markers. */
 export const PAGES: readonly (readonly [path: string, tables: () => string])[] = [
-  [page('docs/reference/anomalies.md'), kindTables],
+  [page('docs/reference/reports.md'), kindTables],
   [page('cluster/raft/README.md'), invariantTable],
 ];
 

@@ -61,14 +61,14 @@ The built-in systems, faults, workloads and models that [the flags](commands.md)
 
 ${table(['name', 'what it is', 'nodes', 'runs on (`--world`)'], systems)}
 
-[A file of your own](../guides/systems.md) is a system, too.
+[A file of your own](../guides/your-store.md) is a system, too.
 
 ## Faults (\`--faults\`)
 
 ${table(['name', 'what happens', 'possible for'], faults)}
 
-A [system file](../guides/systems.md) gets \`partition\`, \`kill\`, \`pause\`, \`slow\`, \`chase\`, \`late-request\` and \`lost-reply\`, and the faults of
-[power, disks and clocks](../guides/machine-faults.md). With \`status\` and \`admin\`, it also gets \`membership\`, \`wipe\`, \`transfer\` and \`compact\`.
+A [system file](../guides/your-store.md) gets \`partition\`, \`kill\`, \`pause\`, \`slow\`, \`chase\`, \`late-request\` and \`lost-reply\`, and the faults of
+[power, disks and clocks](../guides/faults.md#power-disks-and-clocks). With \`status\` and \`admin\`, it also gets \`membership\`, \`wipe\`, \`transfer\` and \`compact\`.
 A server that is already running (\`--set url=…\`) gets no faults.
 
 ## Workloads (\`--workload\`)
@@ -79,11 +79,11 @@ ${table(['name', 'what clients do', 'judged by', 'possible for'], workloads)}
 
 ${table(['name', 'what it describes', 'operation → result'], models)}
 
-[History formats](history-formats.md) says how values and times are read, and [promises](promises.md) what \`--expect\` can change.
+[History formats](history-formats.md) says how values and times are read, and [consistency models](consistency-models.md) what \`--expect\` can change.
 
 ## Planted bugs (\`--bug\`)
 
-\`ordeal bugs\` lists ${BUGS.filter(({ breaks }) => breaks.length > 0).length} bugs and a harmless control that [can be switched on](../guides/planted-bugs.md) in the built-in cluster.
+\`ordeal bugs\` lists ${BUGS.filter(({ breaks }) => breaks.length > 0).length} bugs and a harmless control that [can be switched on](../guides/cluster.md#plant-a-bug) in the built-in cluster.
 `;
 }
 

@@ -5,7 +5,7 @@ import { describe, expect, it } from 'vitest';
 
 const root = fileURLToPath(new URL('..', import.meta.url));
 
-/** The folders that each folder may import, as shown in docs/reference/architecture.md. Longer prefixes win. */
+/** The folders that each folder may import, as shown in docs/internals/architecture.md. Longer prefixes win. */
 const MAY_IMPORT: readonly (readonly [room: string, may: readonly string[]])[] = [
   ['runtime', []],
   ['seed', []],

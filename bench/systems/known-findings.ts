@@ -1,6 +1,6 @@
 /**
  * Measures how often and how soon each known finding shows, with fresh seeds. Rewrites the store's version and the
- * count in docs/guides/known-findings.md, and prints the table "Known findings" of docs/reference/measurements.md.
+ * count in docs/guides/databases.md, and prints the table "Known findings" of docs/internals/measurements.md.
  * Progress goes to standard error.
  *
  *   npx tsx bench/systems/known-findings.ts [TRIES [PATTERN [TRIES_OF_THE_REMEDY]]]
@@ -16,7 +16,7 @@ import { openResultsDatabase } from '../../history/store/results-database.ts';
 import { ordealDirectory } from '../../runtime/compiled.ts';
 import { loadTrialData } from '../../trial/trial-report.ts';
 
-const PAGE = join(ordealDirectory(), 'docs/guides/known-findings.md');
+const PAGE = join(ordealDirectory(), 'docs/guides/databases.md');
 const FOUND_WITHIN_S = 120;
 /**
  * The columns of the page's table. A row is an anomaly of a real store, the command that shows it, and flags that cure
@@ -64,7 +64,7 @@ for (const row of readFileSync(PAGE, 'utf8').split('\n')) {
   const cells = row.split('|');
   const command = parseCodeSpan(cells[COLUMN.command]);
   const remedy = parseCodeSpan(cells[COLUMN.remedy]);
-  if (command === undefined || !new RegExp(pattern).test(command)) continue;
+  if (!command?.startsWith('npx ordeal ') || !new RegExp(pattern).test(command)) continue;
   const runs = runRepeatedly(command, tries);
   const times = runs.flatMap(({ outcome, seconds }) =>
     outcome === 'violation' && seconds <= FOUND_WITHIN_S ? seconds : [],

@@ -28,7 +28,7 @@ import { Tally } from '../tally.ts';
 
 /**
  * A few clients sharing a few lists cause the most conflicts. They expose every anomaly within a second
- * (docs/guides/isolation.md).
+ * (docs/guides/databases.md#test-isolation-levels).
  */
 const CLIENTS = 10;
 

@@ -1,5 +1,5 @@
 /**
- * The hooks of the guide to containers, on local processes. A stand-in for `docker` hands each command to this test.
+ * The manual's hooks for containers, on local processes. A stand-in for `docker` hands each command to this test.
  */
 
 import { type ChildProcess, execFile, spawn } from 'node:child_process';
@@ -100,7 +100,7 @@ async function startCluster(folder: string): Promise<string[]> {
 }
 
 it('the guide quotes the example', () => {
-  const [, quoted] = /^```js\n(.*?)^```/ms.exec(readFileSync(pathOf('docs/guides/containers.md'), 'utf8')) ?? [];
+  const [, quoted] = /^```js\n(urls: .*?)^```/ms.exec(readFileSync(pathOf('docs/guides/your-store.md'), 'utf8')) ?? [];
   expect(EXAMPLE).toContain(quoted?.replaceAll(/^(?=.)/gm, '  '));
 });
 

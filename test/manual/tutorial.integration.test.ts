@@ -35,8 +35,8 @@ const STEPS: readonly Step[] = [
     sparing: '--threads 1',
   },
   { exitCode: 1, says: /violation, the same as before: linearizability.*the same trial, event by event/s },
-  { exitCode: 0, says: /no violation any more.*how sure +it failed on \d+ of \d+ nearby seeds/s },
   { exitCode: 0, says: /test\/corpus\/lost-write\.json/, sparing: '--tries 1' },
+  { exitCode: 0, says: /no violation any more.*how sure +it failed on \d+ of \d+ nearby seeds/s },
   { exitCode: 0, says: /pass +corpus\/lost-write.*PASS +Night of .* 2 checks ran/s, sparing: '--seed-of 2026-12-31' },
 ];
 
@@ -86,7 +86,7 @@ const sideOf = (diff: string, sign: '-' | '+'): string =>
     .map((line) => line.slice(1))
     .join('\n');
 
-it.skipIf(await lacksPtrace())('the tutorial leads to a bug, its fix and a green night', async () => {
+it.skipIf(await lacksPtrace())('the tutorial leads to a bug, its fix and a passing nightly run', async () => {
   const folder = scratchDirectory();
   const project = path.join(folder, 'my-store');
   const [installation, ...blocks] = BLOCKS;

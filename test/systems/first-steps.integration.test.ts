@@ -1,4 +1,4 @@
-/** docs/guides/systems.md and workloads.md: their files work as written, and the first commands lead to a report. */
+/** docs/guides/your-store.md and workloads.md: their files work, and the first commands lead to a report. */
 
 import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -16,7 +16,7 @@ afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
 const examplesIn = (guide: string): string[] =>
   [...readFileSync(`docs/guides/${guide}`, 'utf8').matchAll(/```js\n(.*?)```/gs)].map(([, code]) => code ?? '');
-const [system = ''] = examplesIn('systems.md');
+const [system = ''] = examplesIn('your-store.md');
 const workload = examplesIn('workloads.md').find((code) => code.includes("name: 'orders'")) ?? '';
 
 function written(name: string, text: string): string {

@@ -58,7 +58,7 @@ const targetFields = {
     .optional()
     .describe("The model that judges the history: a name or a file. Default: the workload's."),
 };
-const expect = z.string().max(200).optional().describe('The promise to check, as with `--expect`.');
+const expect = z.string().max(200).optional().describe('The consistency model to check, as with `--expect`.');
 
 const matrixSchema = z.strictObject({
   name: z
@@ -123,7 +123,7 @@ const canaryFieldsSchema = z.strictObject({
   expect: z
     .literal('violation')
     .default('violation')
-    .describe('A canary must end in a violation. If it does not, the night is broken.'),
+    .describe('A canary must end in a violation. If it does not, the nightly run is broken.'),
   world: z.enum(WORLD_KINDS).optional().describe('Where it runs. Default: the simulator, if the system runs in it.'),
   by: z
     .enum(VIOLATION_KINDS)
@@ -158,7 +158,7 @@ const expectedFailureSchema = z.strictObject({
   failure: z
     .string(FAILURE_ID_ADVICE)
     .regex(/^[0-9a-f]{12}$/, FAILURE_ID_ADVICE)
-    .describe('The id that a night shows with the violation, in quotes.'),
+    .describe('The id that a nightly run shows with the violation, in quotes.'),
   reason: z.string().trim().min(1).max(500).describe('Why it is not fixed yet, or where it is tracked.'),
   until: z
     .string()
@@ -185,7 +185,7 @@ export const configSchema = z.strictObject({
     ),
   budget: duration
     .prefault('30m')
-    .describe('Wall time of the whole night. With shards, it is the total across all of them.'),
+    .describe('Wall time of the whole nightly run. With shards, it is the total across all of them.'),
   corpus: z
     .string()
     .nullable()
@@ -202,7 +202,7 @@ export const configSchema = z.strictObject({
     .array(matrixSchema)
     .max(50)
     .prefault([{}])
-    .describe('The trials of a night. Default: matrices that suit the system.'),
+    .describe('The trials of a nightly run. Default: matrices that suit the system.'),
   hunt: z
     .strictObject({
       share: z
@@ -234,13 +234,13 @@ export const configSchema = z.strictObject({
         .describe('Stops the hunt after this many failures. Known ones do not count.'),
     })
     .prefault({})
-    .describe('The hunt with random trials that ends a night.'),
+    .describe('The hunt with random trials that ends a nightly run.'),
   expectedFailures: z
     .array(expectedFailureSchema)
     .max(100)
     .refine((all) => new Set(all.map(({ failure }) => failure)).size === all.length, 'names a failure twice')
     .default([])
-    .describe('Known violations that are shown, but do not fail the night.'),
+    .describe('Known violations that are shown, but do not fail the nightly run.'),
   memory: z
     .strictObject({
       nights: z
@@ -249,17 +249,17 @@ export const configSchema = z.strictObject({
         .min(1)
         .max(365)
         .default(DEFAULT_LOOKBACK_RUNS)
-        .describe('How many past nights to compare with.'),
+        .describe('How many past nightly runs to compare with.'),
       keepTrials: z
         .number()
         .int()
         .min(0)
         .max(3650)
         .default(DEFAULT_LOOKBACK_RUNS)
-        .describe('For how many nights the results folder keeps trials that passed.'),
+        .describe('For how many nightly runs the results folder keeps trials that passed.'),
     })
     .prefault({})
-    .describe('What the results folder keeps of past nights.'),
+    .describe('What the results folder keeps of past nightly runs.'),
 });
 
 export type Config = Omit<z.output<typeof configSchema>, 'system'> & { system?: string | undefined } & WithDefinitions;
