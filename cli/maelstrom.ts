@@ -3,7 +3,7 @@
 import { existsSync } from 'node:fs';
 import { Command, Option } from 'commander';
 import { quoteForPosixShell } from '../runtime/shell-quoting.ts';
-import { LATENCIES } from '../systems/maelstrom/options.ts';
+import { LATENCY_DISTRIBUTIONS } from '../systems/maelstrom/options.ts';
 import { TOPOLOGIES } from '../systems/maelstrom/topology.ts';
 import { loadTarget } from '../trial/project/project.ts';
 import { parseIntegerFlag, parseListFlag, parseNumberFlag } from '../trial/spec/flag-values.ts';
@@ -57,7 +57,14 @@ export function createMaelstromCommand(setExitCode: (exitCode: number) => void):
     .option('--rate <n>', 'requests per second; 0: none', parseNumberFlag, 5)
     .option('--time-limit <seconds>', 'how long clients and faults run', parseNumberFlag, 60)
     .option('--latency <ms>', 'mean delay of messages between nodes and services', parseIntegerFlag, 0)
-    .addOption(createChoiceOption('--latency-dist <name>', 'how the delay varies', Object.keys(LATENCIES), 'constant'))
+    .addOption(
+      createChoiceOption(
+        '--latency-dist <name>',
+        'how the delay varies',
+        Object.keys(LATENCY_DISTRIBUTIONS),
+        'constant',
+      ),
+    )
     .addOption(
       createChoiceOption(
         '--topology <name>',

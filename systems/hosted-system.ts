@@ -78,7 +78,7 @@ export async function startHosted<P extends NodeProtocol>(
         await nextTurn();
       }
     },
-    calm: () => world.stopBackgroundFaults(),
+    stopBackgroundFaults: () => world.stopBackgroundFaults(),
     simulated: createSimulatedRun(world),
     stop: async () => world.stop(),
   };

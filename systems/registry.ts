@@ -2,13 +2,13 @@
 
 import { withHiddenSecrets } from './define/hiding-secrets.ts';
 import { adaptBuiltInSystem } from './define/user-system.ts';
-import { maelstromWith } from './maelstrom/system.ts';
+import { createMaelstromSystem } from './maelstrom/system.ts';
 import { raft } from './raft/raft.ts';
 import type { TrialSystem } from './running-system.ts';
 import { SERVERS } from './servers.ts';
 
 const servers = SERVERS.map(({ system, driver }) => withHiddenSecrets(adaptBuiltInSystem(system, driver), system));
-const BUILT_IN: readonly TrialSystem[] = [raft, ...servers, maelstromWith(new Map())];
+const BUILT_IN: readonly TrialSystem[] = [raft, ...servers, createMaelstromSystem(new Map())];
 
 export const SYSTEMS: ReadonlyMap<string, TrialSystem> = new Map(BUILT_IN.map((system) => [system.name, system]));
 

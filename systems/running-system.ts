@@ -129,7 +129,7 @@ export interface SystemRun {
   /** Lets time pass until `isOver()`. A simulation calls `betweenSlices` after each slice of simulated time. */
   advance(isOver: () => boolean, betweenSlices: () => void): Promise<void>;
   /** Stops the faults that a simulated world causes by itself, such as message loss. Called when the nemesis stops. */
-  calm(): void;
+  stopBackgroundFaults(): void;
   /** Null on real processes. */
   readonly simulated: SimulatedRun | null;
   stop(): Promise<void>;
@@ -142,7 +142,7 @@ export function createRealTimeRun(system: RunningSystem, stop: () => Promise<voi
   const advance = async (isOver: () => boolean): Promise<void> => {
     while (!isOver()) await new Promise((resolve) => setTimeout(resolve, POLL_INTERVAL_MS));
   };
-  return { system, advance, calm: () => {}, simulated: null, stop };
+  return { system, advance, stopBackgroundFaults: () => {}, simulated: null, stop };
 }
 
 export interface SimulatedRun {
@@ -292,7 +292,7 @@ export interface TrialSystem {
   readonly runsServers?: boolean;
   /** Why it does not run in the simulator. */
   readonly whyNotSimulated?: string | undefined;
-  readonly promises?: SystemGuarantees;
+  readonly guarantees?: SystemGuarantees;
   /** Names of the invariants that its file states. */
   readonly invariants?: readonly string[];
   readonly selfTest?: SelfTest;
@@ -334,7 +334,7 @@ export interface TrialSystem {
   /** Schema of the `--set name=value` options. */
   readonly options: z.ZodType<SystemSettings['options']>;
   /** Returns the system configured with these options, if they affect its capabilities. */
-  readonly given?: (options: SystemSettings['options']) => TrialSystem;
+  readonly withOptions?: (options: SystemSettings['options']) => TrialSystem;
   start(
     plan: StartPlan,
     settings: SystemSettings,

@@ -10,7 +10,7 @@ import { pathToFileURL } from 'node:url';
 import type { TrialRecorder } from '../history/store/recorder.ts';
 import { ordealDirectory } from '../runtime/compiled.ts';
 import { isInside, withSlashes } from '../runtime/slashes.ts';
-import { wordsOf } from '../systems/maelstrom/node-programs.ts';
+import { splitCommand } from '../systems/maelstrom/node-programs.ts';
 import { projectRoot } from './project/root.ts';
 import { filesOf, type SpecNames } from './spec/definitions.ts';
 
@@ -25,7 +25,7 @@ export class RelativePaths {
 
   /** The user's files become relative to the project's root, and the nodes' files to the folder `nodeFiles`. */
   constructor(spec: SpecNames, nodeFiles: string, root = projectRoot()) {
-    const files = filesOf(spec).flatMap((file) => (file.role === 'node' ? wordsOf(file.path) : file.path));
+    const files = filesOf(spec).flatMap((file) => (file.role === 'node' ? splitCommand(file.path) : file.path));
     this.#add(homedir(), '~/');
     this.#add(ordealDirectory(), 'ordeal/');
     for (const folder of files.filter(path.isAbsolute).map(path.dirname))

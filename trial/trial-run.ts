@@ -100,7 +100,7 @@ export class TrialRun {
 
   /** Drives the trial to its end. Throws InputError if the clients lack an operation that the workload needs. */
   async drive(run: SystemRun, options: DriveOptions, start = (driver: Driver): void => driver.start()): Promise<void> {
-    const { system, advance, calm } = run;
+    const { system, advance, stopBackgroundFaults: calm } = run;
     const { world } = system;
     const { spec } = this;
     requireSupportedWorkload(this.workload, spec.system, system.operations);

@@ -103,7 +103,7 @@ export function buildLevelSpecs({ model: _model, expect: _expect, ...given }: Sp
   return specs.sort((a, b) => LEVEL_NAMES.indexOf(claimedLevelOf(b)) - LEVEL_NAMES.indexOf(claimedLevelOf(a)));
 }
 
-const claimedLevelOf = (spec: CompleteSpec): LevelName => systemOf(spec).promises?.isolation ?? 'strict-serializable';
+const claimedLevelOf = (spec: CompleteSpec): LevelName => systemOf(spec).guarantees?.isolation ?? 'strict-serializable';
 
 const levelOf = ({ options }: CompleteSpec): string | null => (options?.isolation as string | undefined) ?? null;
 

@@ -49,7 +49,7 @@ export function expandMatrix(project: TestTarget, matrix: Matrix, bugs: readonly
       bugs: [...bugs],
     };
     const baseSpec = parseConfiguredSpec(where, { ...common, seed: 0, faults: [] });
-    if (matrix.reads.includes('lease') && systemOf(baseSpec).promises?.driftMaxPpm === undefined)
+    if (matrix.reads.includes('lease') && systemOf(baseSpec).guarantees?.driftMaxPpm === undefined)
       throw new InputError(
         `${where}: the system "${baseSpec.system}" has no lease reads; its own options belong in "set"`,
       );

@@ -10,7 +10,7 @@ import path from 'node:path';
 import { z } from 'zod';
 import { relativePath } from '../../runtime/slashes.ts';
 import { listFileAndImports } from '../../runtime/user-code/user-file.ts';
-import { wordsOf } from '../../systems/maelstrom/node-programs.ts';
+import { splitCommand } from '../../systems/maelstrom/node-programs.ts';
 import { configName, projectRoot } from '../../trial/project/root.ts';
 import { readSystemSources } from '../../trial/project/yaml-system.ts';
 import { collectProvenance, projectCommit } from '../../trial/provenance.ts';
@@ -46,7 +46,7 @@ function listDependencies({ role, path: file }: UserFileRecord): string[] {
     Array.from(source.text.matchAll(RELATIVE_PATH), ([, name = '']) => path.resolve(source.file, '..', name));
   const programs =
     role === 'node'
-      ? wordsOf(file).filter(path.isAbsolute)
+      ? splitCommand(file).filter(path.isAbsolute)
       : [file, ...readSystemSources(file).flatMap(findMentionedPaths)];
   return programs
     .filter(isFile)

@@ -15,7 +15,8 @@ export function withHiddenSecrets(adapted: TrialSystem, system: AnySystem): Tria
   const secretOptions = findSecretDefaults(system.options ?? {});
   return {
     ...adapted,
-    given: (options) => withHiddenSecrets(adapted.given?.({ ...secretOptions, ...options }) ?? adapted, system),
+    withOptions: (options) =>
+      withHiddenSecrets(adapted.withOptions?.({ ...secretOptions, ...options }) ?? adapted, system),
     async start(plan, settings, observer, watchOptions) {
       const options = { ...secretOptions, ...settings.options };
       for (const values of [process.env, secretOptions, system.urlsGiven?.(options) ?? system.urls ?? []])

@@ -32,12 +32,16 @@ export function adaptBuiltInSystem(system: System, driver: string): TrialSystem 
   const options = buildOptionsSchema(system.options ?? {}).parse({});
   const stubNode = { id: 'n1', nodes: ['n1'], urls: [], options } as unknown as Parameters<System['client']>[0];
   const operations = listOperations(system.client(stubNode) as Client);
-  const adapted = userSystem(system, '.', undefined, { is: 'built-in', name: system.name, driver });
-  return { ...adapted, operations, given: (options) => ({ ...adapted, ...adapted.given?.(options), operations }) };
+  const adapted = toTrialSystem(system, '.', undefined, { is: 'built-in', name: system.name, driver });
+  return {
+    ...adapted,
+    operations,
+    withOptions: (options) => ({ ...adapted, ...adapted.withOptions?.(options), operations }),
+  };
 }
 
 /** `folder` contains the system file; relative paths resolve against it. The simulator needs a `source`. */
-export function userSystem(system: AnySystem, folder: string, file?: string, source?: SystemSource): TrialSystem {
+export function toTrialSystem(system: AnySystem, folder: string, file?: string, source?: SystemSource): TrialSystem {
   const roles = buildRoleLayout(system);
   const nodeCount = system.urls?.length ?? system.nodes ?? roles?.flatMap(({ nodes }) => nodes).length;
   const systemAndRoles = [system, ...Object.values(system.roles ?? {})];
@@ -65,14 +69,19 @@ export function userSystem(system: AnySystem, folder: string, file?: string, sou
     syncsWithFsync: system.syncsWithFsync,
     recoveryMs: system.recoveryMs,
     startMs: system.startMs,
-    given: (options) => {
+    withOptions: (options) => {
       const urls = system.urlsGiven?.(options);
       // The user's cluster may be in use, so clients touch only their own keys and admin operations are disabled.
-      const configured = userSystem(urls === undefined ? system : { ...system, urls, admin: {} }, folder, file, source);
+      const configured = toTrialSystem(
+        urls === undefined ? system : { ...system, urls, admin: {} },
+        folder,
+        file,
+        source,
+      );
       const failoverMs =
         typeof system.failoverMs === 'function' ? Math.round(system.failoverMs(options)) : system.failoverMs;
       const existingCluster = urls === undefined ? system.urls && 'file' : 'option';
-      return { ...configured, failoverMs, promises: { isolation: system.isolation?.(options) }, existingCluster };
+      return { ...configured, failoverMs, guarantees: { isolation: system.isolation?.(options) }, existingCluster };
     },
     worlds: {
       processes: capabilities,

@@ -1,6 +1,7 @@
 /**
- * The nodes of a trial as the protocol sees them, in either world: greets each run of a program, and connects it with
- * peers and clients.
+ * The part of a Maelstrom cluster that is the same on real processes and in the simulator. It connects each incarnation
+ * of a node (one run of its process) to the router, performs its handshake (`init`, and `topology` for the broadcast
+ * workload), and reports protocol errors.
  */
 
 import { because } from '../../history/reasons/reason.ts';
@@ -8,37 +9,42 @@ import { escapeToOneLine } from '../../runtime/escape-invisible.ts';
 import { createStatusOnlyOperator } from '../../world/operator.ts';
 import type { NodeId, World } from '../../world/world.ts';
 import type { RunningSystem, StartPlan, SystemObserver } from '../running-system.ts';
-import { type ClientContext, MaelstromClient } from './client.ts';
+import { MaelstromClient, type MaelstromClientContext } from './client.ts';
 import { Inbox } from './inbox.ts';
-import type { Body } from './message.ts';
+import type { MessageBody } from './message.ts';
 import type { MaelstromOptions } from './options.ts';
-import type { RaftMessages } from './raft/messages.ts';
-import { DONE, OPERATIONS } from './requests.ts';
-import { type Place, Router, type Transport } from './router.ts';
-import { topologyOf } from './topology.ts';
+import type { RaftMonitor } from './raft/monitor.ts';
+import { ACK_REPLY, OPERATIONS } from './requests.ts';
+import { type MaelstromTransport, Router, type RouterContext } from './router.ts';
+import { buildTopology } from './topology.ts';
 
 /** Timeout for a node's reply to `init`. The startup timeout expires first. */
-const GREETING_TIMEOUT_NS = 3_600_000_000_000;
+const HANDSHAKE_TIMEOUT_NS = 3_600_000_000_000;
 /** The clients that send `init` are numbered from here, far above those of the workload. */
-const FIRST_GREETER = 1_000_000;
+const FIRST_HANDSHAKE_CLIENT = 1_000_000;
 
-export interface ClusterParts extends Place, Pick<StartPlan, 'workload'> {
+export interface MaelstromClusterContext extends RouterContext, Pick<StartPlan, 'workload'> {
   readonly options: MaelstromOptions;
   readonly observer: SystemObserver;
-  readonly transport: Transport;
-  readonly raft: RaftMessages;
+  readonly transport: MaelstromTransport;
+  readonly raft: RaftMonitor;
 }
 
 /** Prints a line if one of the `log-…` options asks for it. */
-export function show(options: MaelstromOptions, flag: keyof MaelstromOptions, prefix: string, text: string): void {
+export function printIfEnabled(
+  options: MaelstromOptions,
+  flag: keyof MaelstromOptions,
+  prefix: string,
+  text: string,
+): void {
   if (options[flag]) process.stderr.write(`${prefix}: ${escapeToOneLine(text)}\n`);
 }
 
-export function showingLogs(observer: SystemObserver, options: MaelstromOptions): SystemObserver {
+export function withLogPrinting(observer: SystemObserver, options: MaelstromOptions): SystemObserver {
   return {
     ...observer,
     logLine(line) {
-      show(options, 'log-stderr', line.node, line.text);
+      printIfEnabled(options, 'log-stderr', line.node, line.text);
       observer.logLine(line);
     },
   };
@@ -47,33 +53,39 @@ export function showingLogs(observer: SystemObserver, options: MaelstromOptions)
 export class MaelstromCluster {
   readonly router: Router;
   /** A node has broken the protocol, which ends the trial. */
-  isSpoiled = false;
-  readonly #parts: ClusterParts;
-  readonly #context: ClientContext;
+  hasProtocolError = false;
+  readonly #context: MaelstromClusterContext;
+  readonly #clientContext: MaelstromClientContext;
   readonly #inboxes: Map<NodeId, Inbox>;
   readonly #started = new Set<NodeId>();
-  #greeters = 0;
+  #handshakeCount = 0;
 
-  constructor(parts: ClusterParts) {
-    const { nodes, clock, options, workload, transport, raft } = parts;
-    this.#parts = parts;
+  constructor(context: MaelstromClusterContext) {
+    const { nodes, clock, options, workload, transport, raft } = context;
+    this.#context = context;
     this.#inboxes = new Map(nodes.map((node) => [node, new Inbox()]));
-    const onProtocolError = (node: NodeId, how: string): void => this.#brokeProtocol(node, how);
-    this.router = new Router(parts, options, transport, {
-      say: (node, line, isFromPeer) => this.#inboxes.get(node)?.put(line, isFromPeer) ?? false,
-      runOf: (node) => this.#inboxes.get(node),
-      onSendToPeer: (parcel) => {
-        this.#inboxes.get(parcel.from)?.wroteToPeer(clock);
-        raft.sent(parcel);
+    const onProtocolError = (node: NodeId, problem: string): void => this.#reportProtocolError(node, problem);
+    this.router = new Router(context, options, transport, {
+      writeLine: (node, line, isFromPeer) => this.#inboxes.get(node)?.put(line, isFromPeer) ?? false,
+      incarnationOf: (node) => this.#inboxes.get(node),
+      onSendToPeer: (routed) => {
+        this.#inboxes.get(routed.from)?.onSendToPeer(clock);
+        raft.onSend(routed);
       },
       onProtocolError,
-      onSend: (line) => show(options, 'log-net-send', 'send', line),
-      onReceive: (line) => show(options, 'log-net-recv', 'recv', line),
+      onSend: (line) => printIfEnabled(options, 'log-net-send', 'send', line),
+      onReceive: (line) => printIfEnabled(options, 'log-net-recv', 'recv', line),
     });
-    this.#context = { router: this.router, clock, workload, isReady: (node) => this.isReady(node), onProtocolError };
+    this.#clientContext = {
+      router: this.router,
+      clock,
+      workload,
+      isReady: (node) => this.isReady(node),
+      onProtocolError,
+    };
   }
 
-  /** Whether its current run has answered the greetings. */
+  /** Whether the node's current incarnation has completed the handshake. */
   isReady(node: NodeId): boolean {
     return this.#inboxes.get(node)?.isReady === true;
   }
@@ -84,65 +96,69 @@ export class MaelstromCluster {
   }
 
   /**
-   * Connects a new run of a node's program. `say` writes a line to it. Returns the function that greets it, once it
-   * runs.
+   * Connects a new incarnation of a node. `writeLine` writes to its standard input. Returns a function that starts the
+   * handshake, to be called once the program runs.
    */
-  attach(node: NodeId, say: (line: string) => boolean): (onGreeted?: () => void) => void {
-    // What peers sent before the first start is kept. What they sent to an earlier run is lost with it.
-    const waiting = this.#inboxes.get(node);
-    const inbox = waiting?.say === null ? waiting : new Inbox();
-    inbox.say = say;
+  attach(node: NodeId, writeLine: (line: string) => boolean): (onHandshakeDone?: () => void) => void {
+    // Messages sent before the node's first start are kept. Those held for an earlier incarnation are lost with it.
+    const existing = this.#inboxes.get(node);
+    const inbox = existing?.writeLine === null ? existing : new Inbox();
+    inbox.writeLine = writeLine;
     this.#inboxes.set(node, inbox);
-    this.#parts.raft.restarted(node);
-    return (onGreeted) =>
-      this.#greet(node, () => {
-        onGreeted?.();
-        inbox.greeted();
+    this.#context.raft.onRestart(node);
+    return (onHandshakeDone) =>
+      this.#runHandshake(node, () => {
+        onHandshakeDone?.();
+        inbox.onHandshakeDone();
       });
   }
 
-  running(world: World, status: RunningSystem['operator']['status']): RunningSystem {
+  createRunningSystem(world: World, status: RunningSystem['operator']['status']): RunningSystem {
     return {
       world,
       operations: OPERATIONS,
       provesService: false,
       operator: createStatusOnlyOperator(world.clock, status),
       traffic: this.router,
-      connect: ({ home, process }) => new MaelstromClient(this.#context, home, process),
-      elections: () => this.#parts.raft.elections,
+      connect: ({ home, process }) => new MaelstromClient(this.#clientContext, home, process),
+      elections: () => this.#context.raft.elections,
     };
   }
 
-  #greet(node: NodeId, done: () => void): void {
-    const { nodes, workload, options, clock } = this.#parts;
-    const client = new MaelstromClient(this.#context, node, FIRST_GREETER + this.#greeters++);
-    const greetings: Body[] = [{ type: 'init', node_id: node, node_ids: nodes }];
+  #runHandshake(node: NodeId, done: () => void): void {
+    const { nodes, workload, options, clock } = this.#context;
+    const client = new MaelstromClient(this.#clientContext, node, FIRST_HANDSHAKE_CLIENT + this.#handshakeCount++);
+    const requests: MessageBody[] = [{ type: 'init', node_id: node, node_ids: nodes }];
     if (workload === 'broadcast')
-      greetings.push({ type: 'topology', topology: topologyOf(options.topology ?? 'line', nodes) });
-    const next = (): void => {
-      const body = greetings.shift();
+      requests.push({ type: 'topology', topology: buildTopology(options.topology ?? 'line', nodes) });
+    const sendNext = (): void => {
+      const body = requests.shift();
       if (body === undefined) done();
       else
-        client.ask({ body, reply: DONE, mustSucceed: true }, clock.now() + GREETING_TIMEOUT_NS, ({ error }) => {
-          // The world reports a node that is down or silent.
-          if (error !== null) return;
-          this.#started.add(node);
-          next();
-        });
+        client.sendRequest(
+          { body, replySchema: ACK_REPLY, mustSucceed: true },
+          clock.now() + HANDSHAKE_TIMEOUT_NS,
+          ({ error }) => {
+            // The world reports a node that is down or silent.
+            if (error !== null) return;
+            this.#started.add(node);
+            sendNext();
+          },
+        );
     };
-    next();
+    sendNext();
   }
 
-  #brokeProtocol(node: NodeId, how: string): void {
-    if (this.isSpoiled) return;
-    this.isSpoiled = true;
+  #reportProtocolError(node: NodeId, problem: string): void {
+    if (this.hasProtocolError) return;
+    this.hasProtocolError = true;
     const report = (): void =>
-      this.#parts.observer.failure(
-        because('node-broke-protocol', { node, how }),
+      this.#context.observer.failure(
+        because('node-broke-protocol', { node, how: problem }),
         this.hasStarted(node) ? { node } : null,
       );
     // An answer to `init` on the line before may still be on its way.
     if (this.hasStarted(node)) report();
-    else this.#parts.transport.crossToClient(report);
+    else this.#context.transport.afterClientLatency(report);
   }
 }

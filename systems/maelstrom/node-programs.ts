@@ -1,22 +1,25 @@
-/** The commands that run Maelstrom nodes. */
+/** Parses and checks the command that runs a Maelstrom node (`--node`). */
 
 import { existsSync, readFileSync, statSync } from 'node:fs';
 import path from 'node:path';
 
-/** The words of each command, by the name that specs use. Only flags and the configuration can add one. */
+/**
+ * The argv of each allowed command, by the name that a trial's spec uses. Only flags and the configuration can add one,
+ * so a stored spec cannot run code by itself.
+ */
 export type NodePrograms = ReadonlyMap<string, readonly string[]>;
 
 /**
- * Splits a command such as `"python3 ./node.py --fast"` or `./node.py` into words, making the paths of existing files
- * absolute.
+ * Splits a command such as `"python3 ./node.py --fast"` or `./node.py` into arguments, and makes the paths of existing
+ * files absolute.
  */
-export function wordsOf(command: string, folder = '.'): string[] {
+export function splitCommand(command: string, folder = '.'): string[] {
   const isFile = (name: string): boolean =>
     existsSync(path.resolve(folder, name)) && statSync(path.resolve(folder, name)).isFile();
-  const words = isFile(command) ? [command] : (command.match(/"[^"]*"|'[^']*'|\S+/g) ?? []);
-  return words.map((word) => {
-    const bare = word.replace(/^(["'])(.*)\1$/s, '$2');
-    return isFile(bare) ? path.resolve(folder, bare) : bare;
+  const args = isFile(command) ? [command] : (command.match(/"[^"]*"|'[^']*'|\S+/g) ?? []);
+  return args.map((arg) => {
+    const unquoted = arg.replace(/^(["'])(.*)\1$/s, '$2');
+    return isFile(unquoted) ? path.resolve(folder, unquoted) : unquoted;
   });
 }
 
@@ -24,7 +27,7 @@ export function wordsOf(command: string, folder = '.'): string[] {
  * Why the first line of a script keeps it from running, or null. The operating system would only say that the script
  * does not exist.
  */
-export function interpreterProblem(file: string): string | null {
+export function whyBadShebang(file: string): string | null {
   const [line = '', interpreter] = /^#!\s*(\S+)[^\n]*/.exec(readFileSync(file).toString('utf8', 0, 256)) ?? [];
   if (line.endsWith('\r')) return 'it has Windows line endings; save it with LF';
   if (interpreter === undefined || existsSync(interpreter)) return null;

@@ -1,21 +1,24 @@
-/** The request that stands for each operation, the form of its reply, and what an error means. */
+/**
+ * Maps each workload operation to a Maelstrom request and the schema of its reply, and turns a reply or an error into
+ * an outcome: `ok`, `fail` or `info`.
+ */
 
 import { z } from 'zod';
 import { type Completion, type Invocation, type Json, KEY_ABSENT_ERROR } from '../../history/operation.ts';
 import { COMMIT, LIST_COMMITTED } from '../../history/operation-names.ts';
-import { type Body, excerpt, NO_SUCH_KEY, OTHER_VALUE, problemOf } from './message.ts';
+import { describeSchemaError, excerpt, KEY_DOES_NOT_EXIST, type MessageBody, PRECONDITION_FAILED } from './message.ts';
 
-export interface Request {
-  readonly body: Body;
+export interface MaelstromRequest {
+  readonly body: MessageBody;
   /** Checks the reply's fields and gives the operation's result. Further fields are allowed. */
-  readonly reply: z.ZodType<Json>;
+  readonly replySchema: z.ZodType<Json>;
   /** Errors that tell the client what the store holds, by code. */
-  readonly answers?: { readonly [code: number]: Completion };
+  readonly completionByErrorCode?: { readonly [code: number]: Completion };
   /** Whether an error breaks the protocol. */
   readonly mustSucceed?: true;
 }
 
-type Step = readonly [f: string, key: string, value: Json];
+type MicroOperation = readonly [f: string, key: string, value: Json];
 
 const anything = z.custom<Json>((value) => value !== undefined, 'it is missing');
 const offset = z.int().min(0);
@@ -30,58 +33,69 @@ const mapOf = (item: z.ZodType<Json>) =>
     .record(z.string(), item)
     .nullable()
     .transform((map) => map ?? {});
-const field = <T extends Json>(name: string, schema: z.ZodType<T>) =>
+const pickField = <T extends Json>(name: string, schema: z.ZodType<T>) =>
   z.object({ [name]: schema }).transform((body) => body[name] as T);
-const answer = (result: Json, error: string | null = null): Completion => ({ outcome: 'ok', result, error });
+const okCompletion = (result: Json, error: string | null = null): Completion => ({ outcome: 'ok', result, error });
 
-export const DONE = z.unknown().transform(() => null);
-const OFFSETS = field('offsets', mapOf(z.int().nullable()));
-const MATCHED = DONE.transform(() => true);
-const ECHO = field('echo', anything);
-const ID = field(
+export const ACK_REPLY = z.unknown().transform(() => null);
+const OFFSETS_REPLY = pickField('offsets', mapOf(z.int().nullable()));
+const CAS_REPLY = ACK_REPLY.transform(() => true);
+const ECHO_REPLY = pickField('echo', anything);
+const ID_REPLY = pickField(
   'id',
   anything.refine((id) => id !== null, 'it is null'),
 );
-const OFFSET = field('offset', offset);
-const VALUE = field('value', anything);
-const SUM = field('value', z.number());
-const POLLED = field('msgs', mapOf(listOf(z.tuple([offset, anything]))));
-const STEPS = field('txn', z.array(z.tuple([z.string(), anything, anything])));
+const OFFSET_REPLY = pickField('offset', offset);
+const VALUE_REPLY = pickField('value', anything);
+const COUNTER_REPLY = pickField('value', z.number());
+const POLL_REPLY = pickField('msgs', mapOf(listOf(z.tuple([offset, anything]))));
+const TXN_REPLY = pickField('txn', z.array(z.tuple([z.string(), anything, anything])));
 const LIST_WORKLOADS = ['txn-list-append', 'list-append'];
 /** Replies to a read without a key, by workload. */
-const READS = new Map<string, z.ZodType<Json>>([
-  ['broadcast', field('messages', listOf(anything))],
-  ['g-set', field('value', listOf(anything))],
-  ['g-counter', SUM],
-  ['pn-counter', SUM],
+const READ_REPLIES = new Map<string, z.ZodType<Json>>([
+  ['broadcast', pickField('messages', listOf(anything))],
+  ['g-set', pickField('value', listOf(anything))],
+  ['g-counter', COUNTER_REPLY],
+  ['pn-counter', COUNTER_REPLY],
 ]);
-const ANY_READ = z.union([VALUE, field('messages', anything)], 'expected "value" or "messages"');
+const ANY_READ_REPLY = z.union([VALUE_REPLY, pickField('messages', anything)], 'expected "value" or "messages"');
 
-const REQUESTS: { readonly [f: string]: (operation: Invocation, workload: string) => Request } = {
-  echo: ({ value }) => ({ body: { type: 'echo', echo: value }, reply: ECHO }),
-  generate: () => ({ body: { type: 'generate' }, reply: ID }),
-  broadcast: ({ value }) => ({ body: { type: 'broadcast', message: value }, reply: DONE }),
-  add: ({ key, value }) => ({ body: { type: 'add', key: keyOf(key), element: value }, reply: DONE }),
-  inc: ({ key, value }) => ({ body: { type: 'add', key: keyOf(key), delta: value }, reply: DONE }),
+const REQUESTS: { readonly [f: string]: (operation: Invocation, workload: string) => MaelstromRequest } = {
+  echo: ({ value }) => ({ body: { type: 'echo', echo: value }, replySchema: ECHO_REPLY }),
+  generate: () => ({ body: { type: 'generate' }, replySchema: ID_REPLY }),
+  broadcast: ({ value }) => ({ body: { type: 'broadcast', message: value }, replySchema: ACK_REPLY }),
+  add: ({ key, value }) => ({ body: { type: 'add', key: encodeKey(key), element: value }, replySchema: ACK_REPLY }),
+  inc: ({ key, value }) => ({ body: { type: 'add', key: encodeKey(key), delta: value }, replySchema: ACK_REPLY }),
   read: ({ key }, workload) =>
     key === null
-      ? { body: { type: 'read' }, reply: READS.get(workload) ?? ANY_READ }
-      : { body: { type: 'read', key: keyOf(key) }, reply: VALUE, answers: { [NO_SUCH_KEY]: answer(null) } },
-  write: ({ key, value }) => ({ body: { type: 'write', key: keyOf(key), value }, reply: DONE }),
+      ? { body: { type: 'read' }, replySchema: READ_REPLIES.get(workload) ?? ANY_READ_REPLY }
+      : {
+          body: { type: 'read', key: encodeKey(key) },
+          replySchema: VALUE_REPLY,
+          completionByErrorCode: { [KEY_DOES_NOT_EXIST]: okCompletion(null) },
+        },
+  write: ({ key, value }) => ({ body: { type: 'write', key: encodeKey(key), value }, replySchema: ACK_REPLY }),
   cas({ key, value }) {
     const [from = null, to = null] = value as readonly Json[];
     // The protocol cannot expect a missing key. Such a request expects 0, which is never written, and its refusal
     // proves nothing.
-    const answers =
-      from === null ? {} : { [NO_SUCH_KEY]: answer(false, KEY_ABSENT_ERROR), [OTHER_VALUE]: answer(false) };
-    return { body: { type: 'cas', key: keyOf(key), from: from ?? 0, to }, reply: MATCHED, answers };
+    const completionByErrorCode =
+      from === null
+        ? {}
+        : { [KEY_DOES_NOT_EXIST]: okCompletion(false, KEY_ABSENT_ERROR), [PRECONDITION_FAILED]: okCompletion(false) };
+    return {
+      body: { type: 'cas', key: encodeKey(key), from: from ?? 0, to },
+      replySchema: CAS_REPLY,
+      completionByErrorCode,
+    };
   },
   txn({ value }, workload) {
-    const asked = value as unknown as readonly Step[];
-    const txn = asked.map(([f, key, given]) => [f, keyOf(key) ?? null, given]);
-    const reply = STEPS.refine(
+    const requested = value as unknown as readonly MicroOperation[];
+    const txn = requested.map(([f, key, argument]) => [f, encodeKey(key) ?? null, argument]);
+    const replySchema = TXN_REPLY.refine(
       (steps) =>
-        steps.length === txn.length && txn.every(([f, key], at) => steps[at]?.[0] === f && steps[at]?.[1] === key),
+        steps.length === txn.length &&
+        txn.every(([f, key], index) => steps[index]?.[0] === f && steps[index]?.[1] === key),
       '"txn" must repeat the steps of the request',
     )
       .refine(
@@ -89,66 +103,80 @@ const REQUESTS: { readonly [f: string]: (operation: Invocation, workload: string
           !LIST_WORKLOADS.includes(workload) || steps.every(([f, , found]) => f !== 'r' || Array.isArray(found ?? [])),
         'a read in "txn" must return a list or null',
       )
-      .transform((steps) => asked.map(([f, key, given], at) => [f, key, f === 'r' ? (steps[at]?.[2] ?? null) : given]));
-    return { body: { type: 'txn', txn }, reply };
+      .transform((steps) =>
+        requested.map(([f, key, argument], index) => [f, key, f === 'r' ? (steps[index]?.[2] ?? null) : argument]),
+      );
+    return { body: { type: 'txn', txn }, replySchema };
   },
-  send: ({ key, value }) => ({ body: { type: 'send', key: logKeyOf(key), msg: value }, reply: OFFSET }),
-  poll: (operation) => pollRequest(operation, {}),
-  [COMMIT]: ({ key, value }) => ({ body: { type: COMMIT, offsets: { [logKeyOf(key)]: value } }, reply: DONE }),
+  send: ({ key, value }) => ({ body: { type: 'send', key: encodeLogKey(key), msg: value }, replySchema: OFFSET_REPLY }),
+  poll: (operation) => buildPollRequest(operation, {}),
+  [COMMIT]: ({ key, value }) => ({
+    body: { type: COMMIT, offsets: { [encodeLogKey(key)]: value } },
+    replySchema: ACK_REPLY,
+  }),
   [LIST_COMMITTED]: ({ key }) => ({
-    body: { type: LIST_COMMITTED, keys: [logKeyOf(key)] },
-    reply: OFFSETS.transform((offsets) => offsets[logKeyOf(key)] ?? null),
-    answers: { [NO_SUCH_KEY]: answer(null) },
+    body: { type: LIST_COMMITTED, keys: [encodeLogKey(key)] },
+    replySchema: OFFSETS_REPLY.transform((offsets) => offsets[encodeLogKey(key)] ?? null),
+    completionByErrorCode: { [KEY_DOES_NOT_EXIST]: okCompletion(null) },
   }),
 };
 
 export const OPERATIONS: ReadonlySet<string> = new Set(Object.keys(REQUESTS));
 
-/** Nodes in typed languages expect numbers, as Maelstrom sends them. */
-function keyOf(key: string | null): Json | undefined {
+/** Turns "k3" into 3, because nodes in typed languages expect numeric keys, as Maelstrom sends them. */
+function encodeKey(key: string | null): Json | undefined {
   const [, number] = /^k(\d+)$/.exec(key ?? '') ?? [];
   return number === undefined ? (key ?? undefined) : Number(number);
 }
 
-export const logKeyOf = (key: string | null): string => String(keyOf(key));
+export const encodeLogKey = (key: string | null): string => String(encodeKey(key));
 
 /** Also asks for the keys in `others`, but the result holds only the operation's key. */
-export function pollRequest({ key, value }: Invocation, others: { readonly [key: string]: Json }): Request {
-  const name = logKeyOf(key);
+export function buildPollRequest(
+  { key, value }: Invocation,
+  others: { readonly [key: string]: Json },
+): MaelstromRequest {
+  const name = encodeLogKey(key);
   const offsets = { ...others, [name]: value };
   return {
     body: { type: 'poll', offsets },
-    reply: POLLED.transform((polled) => polled[name] ?? []),
+    replySchema: POLL_REPLY.transform((polled) => polled[name] ?? []),
     // With two keys, the error does not say which one is missing.
-    answers: Object.keys(offsets).length === 1 ? { [NO_SUCH_KEY]: answer([]) } : {},
+    completionByErrorCode: Object.keys(offsets).length === 1 ? { [KEY_DOES_NOT_EXIST]: okCompletion([]) } : {},
   };
 }
 
-export function requestOf(operation: Invocation, workload: string): Request {
+export function buildRequest(operation: Invocation, workload: string): MaelstromRequest {
   const request = REQUESTS[operation.f];
   if (request === undefined) throw new Error(`Maelstrom knows no request for "${operation.f}"`);
   return request(operation, workload);
 }
 
 /** Error codes that guarantee the operation has not taken effect and never will. After any other error, it may have. */
-const DEFINITE: ReadonlySet<number> = new Set([1, 10, 11, 12, 14, 20, 21, 22, 30]);
+const DEFINITE_ERROR_CODES: ReadonlySet<number> = new Set([1, 10, 11, 12, 14, 20, 21, 22, 30]);
 
 /** If the reply breaks the protocol, returns the rest of a sentence that begins with the node's name. */
-export function completionOf(
-  { body: { type }, reply, answers, mustSucceed }: Request,
-  body: Body,
+export function interpretReply(
+  { body: { type }, replySchema, completionByErrorCode, mustSucceed }: MaelstromRequest,
+  body: MessageBody,
 ): Completion | string {
-  const malformed = (problem: string): string =>
+  const describeMalformed = (problem: string): string =>
     `gave a malformed reply to "${type}" (${problem}): ${excerpt(JSON.stringify(body))}`;
   if (body.type === 'error') {
     // Go omits a code of 0, which means a timeout.
     const { code = 0, text } = body;
-    if (typeof code !== 'number') return malformed('"code": expected a number');
+    if (typeof code !== 'number') return describeMalformed('"code": expected a number');
     const error = `error ${code}${text ? `: ${text}` : ''}`;
     if (mustSucceed) return `answered "${type}" with ${error}`;
-    return answers?.[code] ?? { outcome: DEFINITE.has(code) ? 'fail' : 'info', result: null, error };
+    return (
+      completionByErrorCode?.[code] ?? {
+        outcome: DEFINITE_ERROR_CODES.has(code) ? 'fail' : 'info',
+        result: null,
+        error,
+      }
+    );
   }
-  if (body.type !== `${type}_ok`) return malformed(`"type": expected "${type}_ok" or "error"`);
-  const parsed = reply.safeParse(body);
-  return parsed.success ? answer(parsed.data) : malformed(problemOf(parsed.error));
+  if (body.type !== `${type}_ok`) return describeMalformed(`"type": expected "${type}_ok" or "error"`);
+  const parsed = replySchema.safeParse(body);
+  return parsed.success ? okCompletion(parsed.data) : describeMalformed(describeSchemaError(parsed.error));
 }

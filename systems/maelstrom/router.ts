@@ -1,6 +1,7 @@
 /**
- * Routes the lines that Maelstrom nodes write, unchanged, in either world. Latency delays every message without a
- * client at either end; faults act only between nodes.
+ * Routes JSON lines, unchanged, between Maelstrom nodes, clients and services such as `lin-kv`, and matches replies to
+ * the clients' requests. A `Transport` moves the messages, on real processes or in the simulator. The configured
+ * latency delays every message without a client at either end; faults act only between nodes.
  */
 
 import { stringifyExactly } from '../../history/large-integers.ts';
@@ -9,78 +10,84 @@ import { draws } from '../../seed/draw.ts';
 import { FRAME_BYTES_MAX } from '../../world/processes/network/messages/frames.ts';
 import type { Clock, NodeId } from '../../world/world.ts';
 import type { Traffic } from '../running-system.ts';
-import { type Body, excerpt, type Message, parseMessage } from './message.ts';
-import { LATENCIES, type MaelstromOptions } from './options.ts';
-import { services } from './services.ts';
+import { excerpt, type MaelstromMessage, type MessageBody, parseMessage } from './message.ts';
+import { LATENCY_DISTRIBUTIONS, type MaelstromOptions } from './options.ts';
+import { createServices } from './services.ts';
 
 /**
  * A message between two nodes, or between a node and a service. Its `src` may be a client whose request is being
  * forwarded.
  */
-export interface Parcel {
+export interface RoutedMessage {
   readonly from: string;
-  readonly message: Message;
+  readonly message: MaelstromMessage;
   readonly line: string;
   readonly sentAt: number;
 }
 
 /** How a world moves messages. */
-export interface Transport {
-  /** Calls the router's `deliver` when the parcel arrives, if it does. */
-  carry(parcel: Parcel, delayNs: number): void;
-  /** Calls `arrive` after the way between a client and a node. */
-  crossToClient(arrive: () => void): void;
-  /** Whether latency holds no message at present, and whether it holds too many. */
+export interface MaelstromTransport {
+  /** Calls the router's `deliver` when the message arrives, unless it is lost. */
+  transmit(routed: RoutedMessage, delayNs: number): void;
+  /** Calls `arrive` after the time that a message takes between a client and a node, in either direction. */
+  afterClientLatency(arrive: () => void): void;
+  /** Whether no message is currently waiting out its latency. */
   readonly isEmpty: boolean;
+  /** Whether so many messages are waiting that they would exhaust memory. */
   readonly isFlooded: boolean;
   readonly stalledNs: number;
 }
 
-export interface Endpoints {
+export interface RouterEndpoints {
   /** Sends a line to a node; false if the node cannot receive it. */
-  say(node: NodeId, line: string, isFromPeer: boolean): boolean;
-  /** Identifies the node's current run. It changes at a restart. */
-  runOf(node: NodeId): unknown;
-  onSendToPeer(parcel: Parcel): void;
-  onProtocolError(node: NodeId, how: string): void;
+  writeLine(node: NodeId, line: string, isFromPeer: boolean): boolean;
+  /** Identifies the node's current incarnation. It changes at a restart. */
+  incarnationOf(node: NodeId): unknown;
+  onSendToPeer(routed: RoutedMessage): void;
+  onProtocolError(node: NodeId, problem: string): void;
   onSend(line: string): void;
   onReceive(line: string): void;
 }
 
-export interface Place {
+export interface RouterContext {
   readonly nodes: readonly NodeId[];
   readonly seed: number;
   readonly clock: Clock;
 }
 
-export type Reply = Body | 'timeout' | 'down';
+export type RequestResult = MessageBody | 'timeout' | 'down';
 
 const QUIET_MS = 50;
 
 export class Router implements Traffic {
   sent = 0;
   sentBetweenNodes = 0;
-  readonly #place: Place;
+  readonly #context: RouterContext;
   readonly #options: MaelstromOptions;
-  readonly #transport: Transport;
-  readonly #ends: Endpoints;
+  readonly #transport: MaelstromTransport;
+  readonly #endpoints: RouterEndpoints;
   readonly #services;
   readonly #draw;
   readonly #clients = new Set<string>();
   /** The client requests without a reply, by client and message ID. They stay here after their deadline. */
-  readonly #waiting = new Map<string, (reply: Reply) => void>();
-  /** For each node, its latest run that has written to a service. */
-  readonly #usedService = new Map<NodeId, unknown>();
-  #ids = 0;
+  readonly #pendingRequests = new Map<string, (reply: RequestResult) => void>();
+  /** For each node, its latest incarnation that has sent to a service. */
+  readonly #serviceUsers = new Map<NodeId, unknown>();
+  #nextMessageId = 0;
   #isClosed = false;
 
-  constructor(place: Place, options: MaelstromOptions, transport: Transport, ends: Endpoints) {
-    this.#place = place;
+  constructor(
+    context: RouterContext,
+    options: MaelstromOptions,
+    transport: MaelstromTransport,
+    endpoints: RouterEndpoints,
+  ) {
+    this.#context = context;
     this.#options = options;
     this.#transport = transport;
-    this.#ends = ends;
-    this.#services = services(place.seed);
-    this.#draw = draws(place.seed, 'maelstrom.latency');
+    this.#endpoints = endpoints;
+    this.#services = createServices(context.seed);
+    this.#draw = draws(context.seed, 'maelstrom.latency');
   }
 
   get stalledNs(): number {
@@ -88,90 +95,106 @@ export class Router implements Traffic {
   }
 
   get unanswered(): number {
-    return this.#waiting.size;
+    return this.#pendingRequests.size;
   }
 
-  /** Nodes that never fall silent get the time that a message needs to pass through all of them. */
+  /**
+   * Waits until no message has been sent for QUIET_MS, but at most as long as a message needs to pass through all
+   * nodes.
+   */
   settle(done: () => void): void {
-    const { clock, nodes } = this.#place;
+    const { clock, nodes } = this.#context;
     const deadline = clock.now() + nodes.length * (QUIET_MS + (this.#options.latency ?? 0)) * MS;
-    const look = (before: number): void => {
+    const checkQuiet = (sentBefore: number): void => {
       const { sent } = this;
-      if ((sent === before && this.#transport.isEmpty) || clock.now() > deadline) done();
-      else clock.after(QUIET_MS * MS, () => look(sent));
+      if ((sent === sentBefore && this.#transport.isEmpty) || clock.now() > deadline) done();
+      else clock.after(QUIET_MS * MS, () => checkQuiet(sent));
     };
-    look(0);
+    checkQuiet(0);
   }
 
   close(): void {
     this.#isClosed = true;
-    for (const finish of this.#waiting.values()) finish('timeout');
+    for (const finish of this.#pendingRequests.values()) finish('timeout');
   }
 
   addClient(name: string): void {
     this.#clients.add(name);
   }
 
-  /** Calls `done` once, and never at once. If the first reply comes after the deadline, `late` gets it. */
-  ask(request: Message, deadline: number, done: (reply: Reply) => void, late: (reply: Body) => void): void {
-    const { clock } = this.#place;
-    const name = `${request.src} ${request.body.msg_id}`;
-    const line = this.#lineOf(request);
+  /**
+   * Calls `done` exactly once, and never synchronously. If the first reply comes after the deadline, `late` gets it.
+   */
+  sendRequest(
+    request: MaelstromMessage,
+    deadline: number,
+    done: (reply: RequestResult) => void,
+    late: (reply: MessageBody) => void,
+  ): void {
+    const { clock } = this.#context;
+    const requestKey = `${request.src} ${request.body.msg_id}`;
+    const line = this.#encode(request);
     let isDone = false;
-    const finish = (reply: Reply): void => {
-      if (reply !== 'timeout' && !this.#waiting.delete(name)) return;
+    const finish = (reply: RequestResult): void => {
+      if (reply !== 'timeout' && !this.#pendingRequests.delete(requestKey)) return;
       if (!isDone) {
         isDone = true;
-        cancel();
+        cancelTimer();
         done(reply);
       } else if (typeof reply !== 'string') late(reply);
     };
-    const cancel = clock.after(Math.max(0, deadline - clock.now()), () => finish('timeout'));
-    this.#waiting.set(name, finish);
-    this.#ends.onSend(line);
-    const run = this.#ends.runOf(request.dest);
-    this.#transport.crossToClient(() => {
-      // A node that has restarted meanwhile must hear `init` first.
-      const isDelivered = run === this.#ends.runOf(request.dest) && this.deliver(request.src, request.dest, line);
+    const cancelTimer = clock.after(Math.max(0, deadline - clock.now()), () => finish('timeout'));
+    this.#pendingRequests.set(requestKey, finish);
+    this.#endpoints.onSend(line);
+    const incarnation = this.#endpoints.incarnationOf(request.dest);
+    this.#transport.afterClientLatency(() => {
+      // The request is dropped if the node has restarted meanwhile, because it must receive `init` first.
+      const isDelivered =
+        incarnation === this.#endpoints.incarnationOf(request.dest) && this.deliver(request.src, request.dest, line);
       if (!isDelivered) clock.after(0, () => finish('down'));
     });
   }
 
   /** Handles a line from a node or a service. */
-  take(from: string, line: string): void {
+  onLine(from: string, line: string): void {
     if (this.#isClosed || line.trim() === '') return;
     const problem = this.#route(from, line);
-    if (problem !== null) this.#ends.onProtocolError(from, problem);
+    if (problem !== null) this.#endpoints.onProtocolError(from, problem);
   }
 
   /** Returns false if the receiver cannot take the line. */
   deliver(from: string, to: string, line: string): boolean {
     const service = this.#services.get(to);
-    // A service's reply to an earlier run waits for the greeting, as the messages of peers do.
-    const isLeftOver = this.#services.has(from) && this.#usedService.get(to) !== this.#ends.runOf(to);
-    if (service === undefined && !this.#ends.say(to, line, isLeftOver || this.#place.nodes.includes(from)))
+    // A service's reply to an earlier incarnation is held until the handshake ends, like the messages of peers.
+    const isForEarlierIncarnation =
+      this.#services.has(from) && this.#serviceUsers.get(to) !== this.#endpoints.incarnationOf(to);
+    if (
+      service === undefined &&
+      !this.#endpoints.writeLine(to, line, isForEarlierIncarnation || this.#context.nodes.includes(from))
+    )
       return false;
-    this.#ends.onReceive(line);
+    this.#endpoints.onReceive(line);
     if (service === undefined) return true;
-    const { src, body } = parseMessage(line) as Message;
+    const { src, body } = parseMessage(line) as MaelstromMessage;
     const reply = { ...service(src, body), in_reply_to: body.msg_id ?? null };
-    this.take(to, this.#lineOf({ src: to, dest: src, body: reply }));
+    this.onLine(to, this.#encode({ src: to, dest: src, body: reply }));
     return true;
   }
 
+  /** Sends the line on. Returns a description of the sender's protocol error, or null. */
   #route(from: string, line: string): string | null {
     if (line.length > FRAME_BYTES_MAX / 3 && Buffer.byteLength(line) > FRAME_BYTES_MAX)
       return `wrote a line of more than ${FRAME_BYTES_MAX} bytes`;
     const message = parseMessage(line);
     if (typeof message === 'string') return message;
     const { src, dest, body } = message;
-    const { nodes, clock } = this.#place;
-    this.#ends.onSend(line);
+    const { nodes, clock } = this.#context;
+    this.#endpoints.onSend(line);
     if (this.#clients.has(dest)) {
-      this.#ends.onReceive(line);
+      this.#endpoints.onReceive(line);
       // A client takes only the first reply. A second may well differ, if the network has repeated a forwarded request.
-      const finish = this.#waiting.get(`${dest} ${body.in_reply_to}`);
-      if (finish !== undefined) this.#transport.crossToClient(() => finish(body));
+      const finish = this.#pendingRequests.get(`${dest} ${body.in_reply_to}`);
+      if (finish !== undefined) this.#transport.afterClientLatency(() => finish(body));
       const isUnaddressed = body.in_reply_to == null && String(body.type).endsWith('_ok');
       return isUnaddressed ? `sent a reply without "in_reply_to": ${excerpt(line)}` : null;
     }
@@ -179,19 +202,19 @@ export class Router implements Traffic {
     if (!nodes.includes(name) && !this.#clients.has(name))
       return `sent a message ${direction} "${excerpt(name)}", which does not exist; the nodes are ${nodes[0]} to ${nodes.at(-1)}, and the services ${[...this.#services.keys()].join(', ')}`;
     if (this.#transport.isFlooded) return 'flooded the network: do the nodes pass messages on for ever?';
-    if (this.#services.has(dest)) this.#usedService.set(from, this.#ends.runOf(from));
-    const parcel = { from, message, line, sentAt: clock.now() };
+    if (this.#services.has(dest)) this.#serviceUsers.set(from, this.#endpoints.incarnationOf(from));
+    const routed = { from, message, line, sentAt: clock.now() };
     const { latency = 0, 'latency-dist': distribution = 'constant' } = this.#options;
-    const share = LATENCIES[distribution](this.#draw(this.sent++) / 2 ** 32);
-    this.#transport.carry(parcel, Math.round(latency * MS * share));
+    const latencyFactor = LATENCY_DISTRIBUTIONS[distribution](this.#draw(this.sent++) / 2 ** 32);
+    this.#transport.transmit(routed, Math.round(latency * MS * latencyFactor));
     if (nodes.includes(from) && nodes.includes(dest)) {
       if (from !== dest) this.sentBetweenNodes++;
-      this.#ends.onSendToPeer(parcel);
+      this.#endpoints.onSendToPeer(routed);
     }
     return null;
   }
 
-  #lineOf(message: Message): string {
-    return stringifyExactly({ id: this.#ids++, ...message });
+  #encode(message: MaelstromMessage): string {
+    return stringifyExactly({ id: this.#nextMessageId++, ...message });
   }
 }

@@ -1,4 +1,7 @@
-/** The neighbours that the `topology` message suggests. Nodes are free to ignore them. */
+/**
+ * Builds the neighbour lists for the `topology` message of Maelstrom's broadcast workload. Nodes are free to ignore
+ * them.
+ */
 
 import type { NodeId } from '../../world/world.ts';
 
@@ -23,8 +26,8 @@ export const TOPOLOGIES = {
   tree4: tree(4),
 } satisfies { readonly [name: string]: Adjacent };
 
-export function topologyOf(name: keyof typeof TOPOLOGIES, nodes: readonly NodeId[]): { [node: NodeId]: NodeId[] } {
+export function buildTopology(name: keyof typeof TOPOLOGIES, nodes: readonly NodeId[]): { [node: NodeId]: NodeId[] } {
   const neighbours = (a: number): NodeId[] =>
     nodes.filter((_, b) => a !== b && TOPOLOGIES[name](Math.min(a, b), Math.max(a, b), nodes.length));
-  return Object.fromEntries(nodes.map((node, at) => [node, neighbours(at)]));
+  return Object.fromEntries(nodes.map((node, index) => [node, neighbours(index)]));
 }

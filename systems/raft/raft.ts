@@ -64,7 +64,7 @@ export const raft: TrialSystem = {
   holdMs: () => 0,
   options: z.strictObject({}),
   operations: RAFT_OPERATIONS,
-  promises: { driftMaxPpm: ({ reads, maxClockDriftPpm }) => (reads === 'lease' ? maxClockDriftPpm : undefined) },
+  guarantees: { driftMaxPpm: ({ reads, maxClockDriftPpm }) => (reads === 'lease' ? maxClockDriftPpm : undefined) },
   selfTest: {
     bugs: {
       all: BUGS,

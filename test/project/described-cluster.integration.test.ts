@@ -6,7 +6,7 @@ import path from 'node:path';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { AnySystem, Node, Program } from '../../systems/define/system.ts';
-import { userSystem } from '../../systems/define/user-system.ts';
+import { toTrialSystem } from '../../systems/define/user-system.ts';
 import { expandCommand } from '../../systems/define/yaml/placeholders.ts';
 import { runProgram } from '../../systems/define/yaml/programs.ts';
 import { parseTimeMs } from '../../systems/define/yaml/queries.ts';
@@ -206,8 +206,8 @@ it.each([
 
 it('members that are written out fix the size, but a primary does not', async () => {
   const all = 'command: [store, "{addressOf(n1)},{addressOf(n2)},{addressOf(n3)}"]';
-  expect(userSystem(systemOf(all), '.').size.isFixed).toBe(true);
-  expect(userSystem(systemOf('command: [store, "{addressOf(n1)}"]'), '.').size.isFixed).toBe(false);
+  expect(toTrialSystem(systemOf(all), '.').size.isFixed).toBe(true);
+  expect(toTrialSystem(systemOf('command: [store, "{addressOf(n1)}"]'), '.').size.isFixed).toBe(false);
   expect(await inProcessShellIn(projectWith({ 'ordeal.yaml': yaml(all) }))('run --nodes 5', 64)).toContain(
     '--nodes: the system writes out its members (n1, n2, n3)',
   );

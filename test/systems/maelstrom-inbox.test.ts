@@ -4,7 +4,7 @@ import { HELD_CHARS_MAX, Inbox } from '../../systems/maelstrom/inbox.ts';
 function running() {
   const inbox = new Inbox();
   const heard: string[] = [];
-  inbox.say = (line) => heard.push(line) > 0;
+  inbox.writeLine = (line) => heard.push(line) > 0;
   return { inbox, heard };
 }
 
@@ -15,7 +15,7 @@ describe("a Maelstrom node's inbox", () => {
     inbox.put('init', false);
     inbox.put('second', true);
     expect(heard).toEqual(['init']);
-    inbox.greeted();
+    inbox.onHandshakeDone();
     inbox.put('third', true);
     expect(heard).toEqual(['init', 'first', 'second', 'third']);
   });
@@ -24,14 +24,14 @@ describe("a Maelstrom node's inbox", () => {
     const { inbox, heard } = running();
     const half = 'x'.repeat(HELD_CHARS_MAX / 2);
     expect([half, half, 'more'].map((line) => inbox.put(line, true))).toEqual([true, true, false]);
-    inbox.greeted();
+    inbox.onHandshakeDone();
     expect(heard.length).toBe(2);
   });
 
   it('does not starve a node that asks a peer before it answers the greeting', () => {
     const { inbox, heard } = running();
     const timers: (() => void)[] = [];
-    inbox.wroteToPeer({
+    inbox.onSendToPeer({
       after(_, act) {
         timers.push(act);
         return () => {};

@@ -7,8 +7,8 @@ import { MS } from '../../history/time-units.ts';
 import { between, draws } from '../../seed/draw.ts';
 import { FAULT_FREE_SIMULATION } from '../../systems/hosted-system.ts';
 import { MaelstromCluster } from '../../systems/maelstrom/cluster.ts';
-import type { Body } from '../../systems/maelstrom/message.ts';
-import { RaftMessages } from '../../systems/maelstrom/raft/messages.ts';
+import type { MessageBody } from '../../systems/maelstrom/message.ts';
+import { RaftMonitor } from '../../systems/maelstrom/raft/monitor.ts';
 import { SimulatedTransport } from '../../systems/maelstrom/simulator/transport.ts';
 import type { SpecInput } from '../../trial/spec/schema.ts';
 import { TrialRun } from '../../trial/trial-run.ts';
@@ -21,12 +21,12 @@ const node = 'test/systems/maelstrom-nodes/quirky.mjs';
 await addFile('node', node);
 
 /** Carries out a request that was held back, or does not, and returns the replies. */
-type Lateness = (request: Body, apply: () => Body) => Body[];
+type Lateness = (request: MessageBody, apply: () => MessageBody) => MessageBody[];
 
-const refusal = (code: number): Body => ({ type: 'error', code });
+const refusal = (code: number): MessageBody => ({ type: 'error', code });
 const honest: Lateness = (_, apply) => [apply()];
 
-function correctStore(): (request: Body) => Body {
+function correctStore(): (request: MessageBody) => MessageBody {
   const values = new Map<unknown, Json | undefined>();
   const elements: Json[] = [];
   return ({ type, key, value, from, to, element = null }) => {
@@ -65,7 +65,7 @@ async function trialWith(late: Lateness, more: Partial<SpecInput> = {}, leastMs 
   );
   const { clock } = world;
   const transport = new SimulatedTransport(world, seed, () => false, null);
-  const raft = new RaftMessages({ node }, observer, world, () => {});
+  const raft = new RaftMonitor({ node }, observer, world, () => {});
   const cluster = new MaelstromCluster({ nodes, seed, clock, workload, options: { node }, observer, transport, raft });
   const apply = correctStore();
   const draw = draws(seed, 'delay');
@@ -73,8 +73,11 @@ async function trialWith(late: Lateness, more: Partial<SpecInput> = {}, leastMs 
   const greet = cluster.attach('n0', (line) => {
     const { src, body } = JSON.parse(line);
     const isLate = ++count % 5 === 0 && clock.now() < spec.timeMs * MS;
-    const send = (reply: Body): void =>
-      cluster.router.take('n0', JSON.stringify({ src: 'n0', dest: src, body: { ...reply, in_reply_to: body.msg_id } }));
+    const send = (reply: MessageBody): void =>
+      cluster.router.onLine(
+        'n0',
+        JSON.stringify({ src: 'n0', dest: src, body: { ...reply, in_reply_to: body.msg_id } }),
+      );
     if (isLate)
       clock.after(between(draw(count), leastMs, leastMs + 400) * MS, () => late(body, () => apply(body)).forEach(send));
     else {
@@ -86,7 +89,13 @@ async function trialWith(late: Lateness, more: Partial<SpecInput> = {}, leastMs 
   greet();
   const advance = async (over: () => boolean): Promise<void> => void world.runUntil(over, 600_000 * MS);
   await run.drive(
-    { system: cluster.running(world, () => null), advance, calm() {}, simulated: null, async stop() {} },
+    {
+      system: cluster.createRunningSystem(world, () => null),
+      advance,
+      stopBackgroundFaults() {},
+      simulated: null,
+      async stop() {},
+    },
     {},
   );
   return { ...(await run.conclude(recorder.recording().operations, false)), drive: run.result };

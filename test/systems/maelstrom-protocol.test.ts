@@ -3,9 +3,9 @@ import { judge } from '../../checker/judge.ts';
 import { parseExactly, stringifyExactly } from '../../history/large-integers.ts';
 import type { Json, Operation } from '../../history/operation.ts';
 import { parseMessage } from '../../systems/maelstrom/message.ts';
-import { completionOf, pollRequest, requestOf } from '../../systems/maelstrom/requests.ts';
-import { services } from '../../systems/maelstrom/services.ts';
-import { topologyOf } from '../../systems/maelstrom/topology.ts';
+import { buildPollRequest, buildRequest, interpretReply } from '../../systems/maelstrom/requests.ts';
+import { createServices } from '../../systems/maelstrom/services.ts';
+import { buildTopology } from '../../systems/maelstrom/topology.ts';
 import { BUILT_IN_DEFINITIONS, withProgram } from '../../trial/spec/definitions.ts';
 import { nodeNames, nodesOf, parseSpec } from '../../trial/spec/spec.ts';
 import { conclude } from '../../trial/verdict/conclude.ts';
@@ -19,7 +19,7 @@ describe("Maelstrom's protocol", () => {
     ['send', 1, { type: 'send_ok', offset: '1' }, '"offset": '],
     ['txn', [['r', 'k1', null]], { type: 'txn_ok', txn: [['r', 2, null]] }, 'must repeat the steps'],
   ])('names what is wrong with a reply to %s', (f, value, reply, problem) => {
-    expect(completionOf(requestOf({ f, key: null, value }, 'broadcast'), reply)).toContain(problem);
+    expect(interpretReply(buildRequest({ f, key: null, value }, 'broadcast'), reply)).toContain(problem);
   });
 
   it('checks the envelope of a message, but not its body', () => {
@@ -37,8 +37,8 @@ describe("Maelstrom's protocol", () => {
   it('takes a missing key for an empty log only if the poll asked for no other', () => {
     const poll = { f: 'poll', key: 'k1', value: 0 };
     const missing = { type: 'error', code: 20 };
-    expect(completionOf(pollRequest(poll, {}), missing)).toMatchObject({ outcome: 'ok', result: [] });
-    expect(completionOf(pollRequest(poll, { 2: 0 }), missing)).toMatchObject({ outcome: 'fail' });
+    expect(interpretReply(buildPollRequest(poll, {}), missing)).toMatchObject({ outcome: 'ok', result: [] });
+    expect(interpretReply(buildPollRequest(poll, { 2: 0 }), missing)).toMatchObject({ outcome: 'fail' });
   });
 
   it('keeps large integers exact, and leaves texts and fractions alone', () => {
@@ -47,9 +47,9 @@ describe("Maelstrom's protocol", () => {
   });
 
   it('never sends a compare-and-set from null, and draws no conclusion from its stand-in', () => {
-    const request = requestOf({ f: 'cas', key: 'k1', value: [null, 1] }, 'register');
+    const request = buildRequest({ f: 'cas', key: 'k1', value: [null, 1] }, 'register');
     expect(request.body.from).toBe(0);
-    expect(completionOf(request, { type: 'error', code: 22 })).toMatchObject({ outcome: 'fail', error: 'error 22' });
+    expect(interpretReply(request, { type: 'error', code: 22 })).toMatchObject({ outcome: 'fail', error: 'error 22' });
   });
 
   it.each([
@@ -57,11 +57,11 @@ describe("Maelstrom's protocol", () => {
     ['line', 'n1 n0,n2 n1,n3 n2,n4 n3'],
     ['tree3', 'n1,n2,n3 n0,n4 n0 n0 n1'],
   ] as const)('suggests the topology %s', (name, neighbours) => {
-    expect(Object.values(topologyOf(name, nodeNames(5, 0))).join(' ')).toBe(neighbours);
+    expect(Object.values(buildTopology(name, nodeNames(5, 0))).join(' ')).toBe(neighbours);
   });
 
   it('lets seq-kv confirm an old value with a compare-and-set that changes nothing', () => {
-    const ask = services(1).get('seq-kv');
+    const ask = createServices(1).get('seq-kv');
     for (const value of [1, 2]) ask?.('writer', { type: 'write', key: 'a', value });
     expect(nodeNames(20).map((node) => ask?.(node, { type: 'cas', key: 'a', from: 1, to: 1 }).type)).toContain(
       'cas_ok',

@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import type { Reason } from '../../history/reasons/reason.ts';
-import type { Body } from '../../systems/maelstrom/message.ts';
+import type { MessageBody } from '../../systems/maelstrom/message.ts';
 import type { MaelstromOptions } from '../../systems/maelstrom/options.ts';
-import { RaftMessages } from '../../systems/maelstrom/raft/messages.ts';
+import { RaftMonitor } from '../../systems/maelstrom/raft/monitor.ts';
 import type { SystemObserver } from '../../systems/running-system.ts';
 
 function watching(options: Partial<MaelstromOptions> = { raft: true }) {
@@ -14,15 +14,19 @@ function watching(options: Partial<MaelstromOptions> = { raft: true }) {
   } satisfies Partial<SystemObserver>;
   let now = 0;
   const place = { nodes: ['n0', 'n1', 'n2'], clock: { now: () => now, after: () => () => {} } };
-  const raft = new RaftMessages({ node: '', ...options }, observer as unknown as SystemObserver, place, () => {});
-  const pass = (from: string, to: string, body: Body): void => {
-    raft.sent({ from, message: { src: from, dest: to, body }, line: '', sentAt: ++now });
-    if (raft.isRecognised) raft.received(from, to, body);
+  const raft = new RaftMonitor({ node: '', ...options }, observer as unknown as SystemObserver, place, () => {});
+  const pass = (from: string, to: string, body: MessageBody): void => {
+    raft.onSend({ from, message: { src: from, dest: to, body }, line: '', sentAt: ++now });
+    if (raft.isRecognised) raft.onReceive(from, to, body);
   };
   return { ...seen, raft, pass };
 }
 
-type Dialect = readonly [ask: (term: number) => Body, grant: (term: number) => Body, append: (term: number) => Body];
+type Dialect = readonly [
+  ask: (term: number) => MessageBody,
+  grant: (term: number) => MessageBody,
+  append: (term: number) => MessageBody,
+];
 
 const PAPER: Dialect = [
   (term) => ({ type: 'RequestVote', term }),
@@ -152,7 +156,7 @@ describe("Raft's messages", () => {
     expect(violations).toEqual([]);
     pass('n0', 'n1', { ...ask(2), msg_id: 5 });
     pass('n1', 'n0', { type: 'vote', term: 2, granted: false, in_reply_to: 5 });
-    raft.sent({ from: 'n0', message: { src: 'n0', dest: 'n2', body: ask(2) }, line: '', sentAt: 0 });
+    raft.onSend({ from: 'n0', message: { src: 'n0', dest: 'n2', body: ask(2) }, line: '', sentAt: 0 });
     pass('n0', 'n1', append(2));
     expect(violations).toEqual(['n0 led term 2 with at most 1 of 3 votes']);
   });

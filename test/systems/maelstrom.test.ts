@@ -4,7 +4,7 @@
  */
 
 import { describe, expect, it } from 'vitest';
-import { services } from '../../systems/maelstrom/services.ts';
+import { createServices } from '../../systems/maelstrom/services.ts';
 import type { SpecInput } from '../../trial/spec/schema.ts';
 import { register } from '../../workload/register.ts';
 import { addWorkload, ownSpec } from '../own-definitions.ts';
@@ -74,7 +74,7 @@ describe('a Maelstrom node', () => {
 });
 
 describe('a service for Maelstrom nodes', () => {
-  const all = services(1);
+  const all = createServices(1);
   const ask = (name: string, src: string, type: string, more = {}) => all.get(name)?.(src, { type, ...more });
 
   it.each(['lin-kv', 'seq-kv'])('%s applies a compare-and-set only if the value matches', (name) => {

@@ -13,7 +13,7 @@ export async function runScriptedTrial(spec: CompleteSpec, start: Start) {
   const recorder = new MemoryRecorder();
   const trial = new TrialRun(spec, recorder);
   const run = await start(trial.observer);
-  await trial.drive({ ...run, calm() {}, simulated: null }, {}).finally(run.stop);
+  await trial.drive({ ...run, stopBackgroundFaults() {}, simulated: null }, {}).finally(run.stop);
   const { operations } = recorder.recording();
   const verdict = await trial.conclude(operations, false);
   const data = { ...trialOfHistory('', operations, verdict, {}, []), faults: [...trial.faults.values()] };

@@ -9,7 +9,7 @@ import { arch, cpus, homedir } from 'node:os';
 import path from 'node:path';
 import { z } from 'zod';
 import { findSecretsInText } from '../../runtime/secrets.ts';
-import { wordsOf } from '../../systems/maelstrom/node-programs.ts';
+import { splitCommand } from '../../systems/maelstrom/node-programs.ts';
 import { ensureTracerBuilt } from '../../world/simulator/programs/build.ts';
 import type { LoadedFile } from '../../world/simulator/programs/loaded-files.ts';
 import { projectRoot } from '../project/root.ts';
@@ -54,7 +54,7 @@ export function fingerprintSoftware(
     libraries: {},
   };
   const sources: Buffer[] = [];
-  const nodeArgv = filesOf(spec).flatMap((file) => (file.role === 'node' ? wordsOf(file.path) : []));
+  const nodeArgv = filesOf(spec).flatMap((file) => (file.role === 'node' ? splitCommand(file.path) : []));
   const commandFiles = nodeArgv.filter(path.isAbsolute).flatMap(resolveFile);
   const executed = loaded.filter(({ isExecuted }) => isExecuted).flatMap(({ file }) => resolveFile(file));
   const root = realpathSync(projectRoot());

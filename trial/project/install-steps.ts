@@ -7,7 +7,7 @@ import { existsSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 import { z } from 'zod';
 import { isInside } from '../../runtime/slashes.ts';
-import { wordsOf } from '../../systems/maelstrom/node-programs.ts';
+import { splitCommand } from '../../systems/maelstrom/node-programs.ts';
 import { isFileName } from '../spec/file-name.ts';
 import { findGoBuildCommands } from './go-build.ts';
 import type { NetworkMode } from './network.ts';
@@ -107,7 +107,8 @@ export function buildInstallCommands(
  * program does.
  */
 function findMentionedPaths(root: string, { system = '', node }: TestTarget): string[] {
-  if (node !== undefined) return wordsOf(node, root).filter((word) => path.isAbsolute(word) && isInside(root, word));
+  if (node !== undefined)
+    return splitCommand(node, root).filter((word) => path.isAbsolute(word) && isInside(root, word));
   if (!isFileName(system)) return [];
   const file = path.resolve(root, system);
   const text = readSystemSources(file)

@@ -4,7 +4,7 @@
 
 import { realpathSync } from 'node:fs';
 import path from 'node:path';
-import { wordsOf } from '../../systems/maelstrom/node-programs.ts';
+import { splitCommand } from '../../systems/maelstrom/node-programs.ts';
 import type { FileRole } from '../spec/definitions.ts';
 import { isFileName } from '../spec/file-name.ts';
 import { CONFIG_FILES, findConfigFiles, projectRoot } from './root.ts';
@@ -16,7 +16,7 @@ export function isSameName(role: FileRole, name: string | undefined, other: stri
 }
 
 function canonicalize(role: FileRole, name: string): string {
-  const args = role === 'node' ? wordsOf(name, projectRoot()) : [name];
+  const args = role === 'node' ? splitCommand(name, projectRoot()) : [name];
   return JSON.stringify(args.map((arg) => (isFileName(arg) ? realPathOf(arg) : arg)));
 }
 

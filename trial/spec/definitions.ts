@@ -12,9 +12,9 @@ import { createNodeSystem } from '../../systems/define/hosted/node-system.ts';
 import { whyInvalidRoles } from '../../systems/define/roles.ts';
 import type { SystemSource } from '../../systems/define/simulator/source.ts';
 import type { AnySystem } from '../../systems/define/system.ts';
-import { userSystem } from '../../systems/define/user-system.ts';
+import { toTrialSystem } from '../../systems/define/user-system.ts';
 import type { NodePrograms } from '../../systems/maelstrom/node-programs.ts';
-import { maelstromWith } from '../../systems/maelstrom/system.ts';
+import { createMaelstromSystem } from '../../systems/maelstrom/system.ts';
 import { DEFAULT_SYSTEM, SYSTEMS } from '../../systems/registry.ts';
 import type { SystemSettings, TrialSystem } from '../../systems/running-system.ts';
 import { type KnownWorkload, resolveUserWorkload, WORKLOADS } from '../../workload/registry.ts';
@@ -79,7 +79,7 @@ export function namedSystem({ system = DEFAULT_SYSTEM, definitions = BUILT_IN_DE
 /** The same, configured with the spec's parsed options. */
 export function systemOf(spec: SpecNames): TrialSystem {
   const named = namedSystem(spec);
-  return named.given?.(spec.options ?? {}) ?? named;
+  return named.withOptions?.(spec.options ?? {}) ?? named;
 }
 
 export function workloadOf({ workload = 'register', definitions = BUILT_IN_DEFINITIONS }: SpecNames): KnownWorkload {
@@ -143,7 +143,7 @@ function adaptUserSystem(
   const system = wrapSystem(written as AnySystem);
   const problem = whyInvalidRoles(system);
   if (problem !== null) throw new InputError(`the system ${name} has no valid "roles": ${problem}`);
-  return withHiddenSecrets(userSystem(system, folder, file, source), system);
+  return withHiddenSecrets(toTrialSystem(system, folder, file, source), system);
 }
 
 export function withWorkload(definitions: Definitions, name: string, workload: Workload): Definitions {
@@ -175,7 +175,11 @@ function requireValid(role: FileRole, name: string, value: object, defaults = {}
 
 export function withProgram(definitions: Definitions, name: string, argv: readonly string[]): Definitions {
   const programs = withEntry(definitions.programs, name, argv);
-  return { ...definitions, programs, systems: withEntry(definitions.systems, 'maelstrom', maelstromWith(programs)) };
+  return {
+    ...definitions,
+    programs,
+    systems: withEntry(definitions.systems, 'maelstrom', createMaelstromSystem(programs)),
+  };
 }
 
 /** Whether a system file exports a node made with `defineNode`. */

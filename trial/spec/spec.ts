@@ -212,7 +212,7 @@ function requireConsistentFields(spec: Spec, system: TrialSystem, nameOf: NameOf
 function drawSpecSchedule(spec: Spec, system: TrialSystem): ScheduledFault[] {
   const faults = faultsOf(system, spec.world);
   const kinds = spec.faults.flatMap((name) => faults.get(name) ?? []);
-  const driftPpm = system.promises?.driftMaxPpm?.(spec);
+  const driftPpm = system.guarantees?.driftMaxPpm?.(spec);
   const drawn = drawTimedSchedule(spec, system, kinds, nodesOf(spec));
   const hasPoints = capabilitiesOf(system, spec.world).has('crash-points');
   return (hasPoints ? addCrashPoints(drawn, spec.seed, CRASH_POINT_PPM) : drawn).map((planned) =>
@@ -224,7 +224,7 @@ function drawSpecSchedule(spec: Spec, system: TrialSystem): ScheduledFault[] {
 
 function requireValidSchedule(spec: CompleteSpec, system: TrialSystem): void {
   const faults = faultsOf(system, spec.world);
-  const driftPpm = system.promises?.driftMaxPpm?.(spec);
+  const driftPpm = system.guarantees?.driftMaxPpm?.(spec);
   const invalid = (why: string) => new InputError(`the trial's schedule is not valid: ${why}`);
   for (const [index, planned] of spec.schedule.entries()) {
     const fault = faults.get(planned.kind);

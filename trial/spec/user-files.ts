@@ -15,7 +15,7 @@ import { relativePath } from '../../runtime/slashes.ts';
 import { importUserFile, type UserFile, UserFileError } from '../../runtime/user-code/user-file.ts';
 import type { System } from '../../systems/define/system.ts';
 import type { SystemDescription } from '../../systems/define/yaml/schema.ts';
-import { interpreterProblem, wordsOf } from '../../systems/maelstrom/node-programs.ts';
+import { splitCommand, whyBadShebang } from '../../systems/maelstrom/node-programs.ts';
 import type { Workload } from '../../workload/workload.ts';
 import { InputError } from '../input-error.ts';
 import { projectRoot, toProjectPath } from '../project/root.ts';
@@ -45,18 +45,18 @@ export function nameInProject(role: FileRole, name: string, folder: string): str
       ? relativePath(projectRoot(), file)
       : projectPath;
   };
-  if (role === 'node') return wordsOf(name, folder).map(normalize).map(quoteForPosixShell).join(' ');
+  if (role === 'node') return splitCommand(name, folder).map(normalize).map(quoteForPosixShell).join(' ');
   return isFileName(name) ? normalize(path.resolve(folder, name)) : name;
 }
 
 /** Turns a name relative to `root` into one that works from the working directory. */
 export function resolveUserFile(role: FileRole, name: string, root = projectRoot()): string {
-  if (role === 'node') return wordsOf(name, root).map(quoteForPosixShell).join(' ');
+  if (role === 'node') return splitCommand(name, root).map(quoteForPosixShell).join(' ');
   return root === process.cwd() ? name : path.resolve(root, name);
 }
 
 export function isPresent(role: FileRole, location: string): boolean {
-  return (role === 'node' ? wordsOf(location).filter(path.isAbsolute) : [location]).some(existsSync);
+  return (role === 'node' ? splitCommand(location).filter(path.isAbsolute) : [location]).some(existsSync);
 }
 
 /** Adds a file, so that specs can name it. Throws an InputError with the location of any mistake. */
@@ -90,7 +90,7 @@ export async function withFile(known: Definitions, role: FileRole, name: string,
 
 /** A node program is not imported; each node runs it as a process. */
 function withCommand(known: Definitions, name: string, command: string): Definitions {
-  const argv = wordsOf(command);
+  const argv = splitCommand(command);
   const files = argv.filter((arg) => path.isAbsolute(arg) && existsSync(arg));
   if (files.length === 0) throw new InputError(`the node ${name}: there is no such file`);
   const [program = ''] = argv;
@@ -99,7 +99,7 @@ function withCommand(known: Definitions, name: string, command: string): Definit
     throw new InputError(
       `the node ${name} can't be run: make it executable (chmod +x ${name}), or name its interpreter ("python3 ${name}")`,
     );
-  const problem = path.isAbsolute(program) && statSync(program).isFile() ? interpreterProblem(program) : null;
+  const problem = path.isAbsolute(program) && statSync(program).isFile() ? whyBadShebang(program) : null;
   if (problem !== null) throw new InputError(`the node ${name} can't be run: ${problem}`);
   const hash = createHash('sha256');
   for (const file of files) hash.update(readFileSync(file));

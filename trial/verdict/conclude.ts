@@ -161,7 +161,7 @@ function assessEvidence(evidence: TrialEvidence): Assessment {
   const judged = drive?.isClientUnproven ? downgradeViolation(evidence.judged) : evidence.judged;
   const hasEnded = drive !== null && hasRunToEnd(spec, drive);
   const { anomaly, doubt } = hasEnded && !spec.idle ? assessRecovery(spec, drive) : {};
-  const { availability } = systemOf(spec).promises ?? {};
+  const { availability } = systemOf(spec).guarantees ?? {};
   const found = [
     ...evidence.anomalies,
     ...judged.anomalies,

@@ -35,7 +35,7 @@ export function classifyGaps(
   coverage: Coverage | undefined,
   faults: readonly FaultRecord[] = [],
 ): { vacuous: Reason[]; allowed: string[] } {
-  const { allowsGaps } = systemOf(spec).promises ?? {};
+  const { allowsGaps } = systemOf(spec).guarantees ?? {};
   const isSilent = drive?.peersSilent ?? coverage?.peersSilent ?? werePeersSilent(coverage?.allowedGaps);
   const mayLackDelete = workloadOf(spec).traits.deletePercent > 0 && (coverage?.load?.ok ?? Infinity) < OK_FOR_A_DELETE;
   const vacuous = findNodesOutsideCluster(spec, coverage);

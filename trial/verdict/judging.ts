@@ -27,7 +27,7 @@ import { clockFaultsOf, type SpecWithClocks } from './clock-faults.ts';
 
 export function buildJudgeOptions(spec: SpecWithClocks & Pick<Spec, 'expect' | 'check'>): JudgeOptions {
   const model = modelOf(spec);
-  const { isolation } = systemOf(spec).promises ?? {};
+  const { isolation } = systemOf(spec).guarantees ?? {};
   const hasLevels = findBuiltInModel(model)?.acceptedOptions?.includes('isolation');
   const holdMs = holdMsOf(spec);
   return {

@@ -85,7 +85,7 @@ function isWorkloadFixed({ workload }: HuntTarget, baseSpec: CompleteSpec): bool
   // A Maelstrom node is written for one workload, and cannot be asked for which.
   if (baseSpec.system === 'maelstrom') return true;
   // Naming the consistency model that the system claims anyway must not narrow the hunt.
-  const claimedModel = systemOf(baseSpec).promises?.isolation ?? 'linearizable';
+  const claimedModel = systemOf(baseSpec).guarantees?.isolation ?? 'linearizable';
   return baseSpec.expect !== undefined && parseExpectations(baseSpec.expect).join() !== claimedModel;
 }
 

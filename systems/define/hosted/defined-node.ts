@@ -109,14 +109,14 @@ export class DefinedNode implements HostedNode<DefinedProtocol> {
   status(): HostedStatus {
     const { role, term = 0, members: voters = this.#nodes } = this.#report;
     if (this.#mistake !== undefined) return { role, term, voters, mistake: this.#mistake };
-    const state = this.shownLog();
+    const state = this.raftReport();
     if (state === undefined) return { role, term, voters };
     const { log, commitIndex, firstIndex = 1 } = state;
     return { role, term, voters, firstIndex, lastIndex: firstIndex + log.length - 1, commitIndex };
   }
 
   /** The status, if it shows a Raft log. */
-  shownLog(): ReportWithLog | undefined {
+  raftReport(): ReportWithLog | undefined {
     return hasRaftLog(this.#report, this.#isRaft) ? this.#report : undefined;
   }
 

@@ -37,7 +37,7 @@ export class ReportedState implements ObservedRaftState<ReportedEntry> {
   readonly #firstIndex: number;
   readonly #isCompacted: boolean;
 
-  /** `origin` is the index of log[0] before any compaction. */
+  /** `initialFirstIndex` is the index of log[0] before any compaction. */
   constructor(report: ReportWithLog, initialFirstIndex: number) {
     const { log, firstIndex = initialFirstIndex } = report;
     this.role = report.role;

@@ -21,7 +21,7 @@ import type { InvariantWatch } from '../../../world/simulator/watch.ts';
 import { type ReportedEntry, ReportedNode, ReportedState, type ReportWithLog } from './reported-state.ts';
 import { findMistakeInCompaction, findMistakeInNumbering } from './status-mistakes.ts';
 
-type NodeWithLog = HostedNode & { shownLog(): ReportWithLog | undefined };
+type NodeWithLog = HostedNode & { raftReport(): ReportWithLog | undefined };
 
 export class RaftWatch implements InvariantWatch, RaftGroup {
   readonly nodes: readonly ReportedNode[];
@@ -98,7 +98,7 @@ export class RaftWatch implements InvariantWatch, RaftGroup {
 
   /** Updates the node's view. Returns null if there is nothing to check. */
   #refreshView(node: SimulatedNode, isStart: boolean): ReportedNode | null {
-    const report = (node.incarnation?.hosted as NodeWithLog | undefined)?.shownLog();
+    const report = (node.incarnation?.hosted as NodeWithLog | undefined)?.raftReport();
     if (this.#isDisabled || report === undefined) return null;
     const observed = this.nodes[node.index] as ReportedNode;
     if (this.#initialFirstIndex === undefined && this.#disableOnMistake(findMistakeInNumbering(report))) return null;

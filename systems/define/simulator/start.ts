@@ -77,7 +77,7 @@ export async function startSimulated(
     return {
       system: createProxy(startup.result),
       advance: (isOver, betweenSlices) => world.advance(isOver, betweenSlices),
-      calm: () => world.stopBackgroundFaults(),
+      stopBackgroundFaults: () => world.stopBackgroundFaults(),
       simulated: world.simulated,
       stop: () => world.stop(),
     };

@@ -1,6 +1,7 @@
 /**
- * The links between Maelstrom nodes on real processes. Their lines pass through this process anyway, so 25 nodes need
- * no 600 connections.
+ * The network between Maelstrom nodes on real processes. Each message waits out its latency, and then passes through an
+ * in-memory link that applies the nemesis's faults. The nodes' lines pass through this process anyway, so there are no
+ * sockets, of which 25 nodes would need 600.
  */
 
 import { MS } from '../../../history/time-units.ts';
@@ -9,31 +10,32 @@ import { MessageJournal } from '../../../world/processes/network/messages/journa
 import { MessageLink } from '../../../world/processes/network/messages/link.ts';
 import type { Testbed } from '../../../world/processes/testbed.ts';
 import { allLinks, type Links } from '../../../world/world.ts';
-import type { Parcel, Transport } from '../router.ts';
+import type { MaelstromTransport, RoutedMessage } from '../router.ts';
 
 /** Limits the memory that latency takes when nodes answer every message with several. */
 const DELAYED_BYTES_MAX = 256 * 1024 * 1024;
+/** An estimate of the memory that a delayed message's timer takes. */
 const TIMER_BYTES = 500;
-const LOOK_EVERY_MS = 50;
-const STALL_MS = 500;
+const STALL_CHECK_INTERVAL_MS = 50;
+const STALL_THRESHOLD_MS = 500;
 
 type Deliver = (from: string, to: string, line: string) => boolean;
 
-export class ProcessLinks implements Transport {
+export class ProcessLinks implements MaelstromTransport {
   stalledNs = 0;
-  readonly #site: Testbed;
+  readonly #testbed: Testbed;
   readonly #deliver: Deliver;
   readonly #journal: MessageJournal;
   readonly #links = new Map<string, MessageLink>();
-  /** When each link that holds messages will be looked at again. */
+  /** For each link that holds messages, when its next delivery is scheduled. */
   readonly #wakeAt = new Map<MessageLink, number>();
   #delayedBytes = 0;
   #isClosed = false;
 
-  constructor(site: Testbed, deliver: Deliver) {
-    this.#site = site;
+  constructor(testbed: Testbed, deliver: Deliver) {
+    this.#testbed = testbed;
     this.#deliver = deliver;
-    this.#journal = new MessageJournal(site.directory);
+    this.#journal = new MessageJournal(testbed.directory);
     this.#measureStalls();
   }
 
@@ -48,12 +50,12 @@ export class ProcessLinks implements Transport {
   readonly abilities = ['delay', 'messages'] as const;
 
   readonly set: Links['set'] = (rules, done) => {
-    for (const { from, to, rule } of rules) this.#link(from, to).setRule(rule, this.#site.clock.now());
+    for (const { from, to, rule } of rules) this.#ensureLink(from, to).setRule(rule, this.#testbed.clock.now());
     setImmediate(done);
   };
 
   readonly counts: NonNullable<Links['counts']> = (done) => {
-    const counts = allLinks(this.#site.nodes).map(({ from, to }) => this.#link(from, to).counts());
+    const counts = allLinks(this.#testbed.nodes).map(({ from, to }) => this.#ensureLink(from, to).counts());
     setImmediate(done, counts);
   };
 
@@ -62,51 +64,52 @@ export class ProcessLinks implements Transport {
     this.#journal.flush();
   }
 
-  crossToClient(arrive: () => void): void {
+  afterClientLatency(arrive: () => void): void {
     arrive();
   }
 
-  carry({ from, message, line, sentAt }: Parcel, delayNs: number): void {
-    const link = this.#link(from, message.dest);
+  transmit({ from, message, line, sentAt }: RoutedMessage, delayNs: number): void {
+    const link = this.#ensureLink(from, message.dest);
     const frame = encodeFrame(line);
     const offer = (): void => {
       this.#delayedBytes -= frame.length + TIMER_BYTES;
       if (this.#isClosed) return;
-      link.offer(frame, 1, this.#site.clock.now(), sentAt);
-      this.#wake(link);
+      link.offer(frame, 1, this.#testbed.clock.now(), sentAt);
+      this.#scheduleDelivery(link);
     };
     this.#delayedBytes += frame.length + TIMER_BYTES;
     if (delayNs === 0) queueMicrotask(offer);
     else setTimeout(offer, delayNs / MS).unref();
   }
 
+  /** Adds up the long periods in which this process's event loop was blocked, and so delivered no messages. */
   #measureStalls(): void {
-    const { clock } = this.#site;
-    const dueAt = clock.now() + LOOK_EVERY_MS * MS;
+    const { clock } = this.#testbed;
+    const dueAt = clock.now() + STALL_CHECK_INTERVAL_MS * MS;
     setTimeout(() => {
       const lateNs = clock.now() - dueAt;
-      if (lateNs > STALL_MS * MS) this.stalledNs += lateNs;
+      if (lateNs > STALL_THRESHOLD_MS * MS) this.stalledNs += lateNs;
       if (!this.#isClosed) this.#measureStalls();
-    }, LOOK_EVERY_MS).unref();
+    }, STALL_CHECK_INTERVAL_MS).unref();
   }
 
-  #wake(link: MessageLink): void {
-    const { clock } = this.#site;
-    const at = link.nextDueAt;
-    if (at >= (this.#wakeAt.get(link) ?? Number.POSITIVE_INFINITY)) return;
-    this.#wakeAt.set(link, at);
-    clock.after(Math.max(MS, at - clock.now()), () => {
-      if (this.#isClosed || this.#wakeAt.get(link) !== at) return;
+  #scheduleDelivery(link: MessageLink): void {
+    const { clock } = this.#testbed;
+    const dueAt = link.nextDueAt;
+    if (dueAt >= (this.#wakeAt.get(link) ?? Number.POSITIVE_INFINITY)) return;
+    this.#wakeAt.set(link, dueAt);
+    clock.after(Math.max(MS, dueAt - clock.now()), () => {
+      if (this.#isClosed || this.#wakeAt.get(link) !== dueAt) return;
       this.#wakeAt.delete(link);
       link.deliverDue(clock.now());
-      this.#wake(link);
+      this.#scheduleDelivery(link);
     });
   }
 
-  #link(from: string, to: string): MessageLink {
+  #ensureLink(from: string, to: string): MessageLink {
     const deliver = (frame: Buffer): boolean => this.#deliver(from, to, frame.toString('utf8', HEADER_BYTES));
     const link =
-      this.#links.get(`${from}>${to}`) ?? new MessageLink(from, to, this.#site.seed, deliver, this.#journal.add);
+      this.#links.get(`${from}>${to}`) ?? new MessageLink(from, to, this.#testbed.seed, deliver, this.#journal.add);
     this.#links.set(`${from}>${to}`, link);
     return link;
   }

@@ -1,4 +1,7 @@
-/** Starts Maelstrom nodes as real processes. */
+/**
+ * Starts Maelstrom nodes as real processes, and connects their standard input and output to the router. Messages
+ * between nodes also go to the Raft monitor, which infers who leads.
+ */
 
 import type { Capability } from '../../../world/capabilities.ts';
 import { buildNodeEvent } from '../../../world/node-event.ts';
@@ -7,12 +10,17 @@ import type { NodeCommands } from '../../../world/processes/node-commands.ts';
 import { openTestbed } from '../../../world/processes/testbed.ts';
 import { createRealTimeRun, type StartPlan, type SystemObserver, type SystemRun } from '../../running-system.ts';
 import { MaelstromCluster } from '../cluster.ts';
-import { type Message, parseMessage } from '../message.ts';
+import { type MaelstromMessage, parseMessage } from '../message.ts';
 import type { MaelstromOptions } from '../options.ts';
-import { RaftMessages } from '../raft/messages.ts';
+import { RaftMonitor } from '../raft/monitor.ts';
 import { ProcessLinks } from './links.ts';
 
-export const ON_PROCESSES: ReadonlySet<Capability> = new Set(['links', 'delay', 'messages', ...MACHINE_CAPABILITIES]);
+export const PROCESS_CAPABILITIES: ReadonlySet<Capability> = new Set([
+  'links',
+  'delay',
+  'messages',
+  ...MACHINE_CAPABILITIES,
+]);
 
 export async function startProcesses(
   plan: StartPlan,
@@ -21,15 +29,15 @@ export async function startProcesses(
   observer: SystemObserver,
 ): Promise<SystemRun> {
   const { nodes, equipment = [] } = plan;
-  const site = await openTestbed(plan, [], observer);
-  const { clock } = site;
-  const raft = new RaftMessages(options, observer, site, (node, status) =>
+  const testbed = await openTestbed(plan, [], observer);
+  const { clock } = testbed;
+  const raft = new RaftMonitor(options, observer, testbed, (node, status) =>
     observer.nodeEvent(buildNodeEvent(clock.now(), node, 'status', null, status)),
   );
-  const links = new ProcessLinks(site, (from, to, line) => {
+  const links = new ProcessLinks(testbed, (from, to, line) => {
     const isDelivered = cluster.router.deliver(from, to, line);
     if (isDelivered && raft.isRecognised && nodes.includes(from) && nodes.includes(to))
-      raft.received(from, to, (parseMessage(line) as Message).body, world.view(to).state === 'paused');
+      raft.onReceive(from, to, (parseMessage(line) as MaelstromMessage).body, world.view(to).state === 'paused');
     return isDelivered;
   });
   const cluster: MaelstromCluster = new MaelstromCluster({ ...plan, clock, options, observer, transport: links, raft });
@@ -38,18 +46,18 @@ export async function startProcesses(
       {
         command,
         environment: plan.environment?.added ?? {},
-        talk(say) {
-          const greet = cluster.attach(id, say);
+        talk(writeLine) {
+          const startHandshake = cluster.attach(id, writeLine);
           // Deferred until the program is running.
-          queueMicrotask(() => greet());
-          return (line) => cluster.router.take(id, line);
+          queueMicrotask(() => startHandshake());
+          return (line) => cluster.router.onLine(id, line);
         },
       },
     ],
-    ready: ({ id }) => cluster.isSpoiled || cluster.isReady(id),
+    ready: ({ id }) => cluster.hasProtocolError || cluster.isReady(id),
     status: (node) => raft.statusOf(node),
   };
-  const world: MachineWorld = new MachineWorld(site, { ...plan, system: programs, equipment }, links);
+  const world: MachineWorld = new MachineWorld(testbed, { ...plan, system: programs, equipment }, links);
   const close = (): void => {
     cluster.router.close();
     links.close();
@@ -59,10 +67,13 @@ export async function startProcesses(
     throw error;
   });
   await world.syncAll();
-  const system = cluster.running(world, (node) => raft.statusOf(node));
+  const system = cluster.createRunningSystem(world, (node) => raft.statusOf(node));
   const stop = (): Promise<void> => {
     close();
     return world.stop();
   };
-  return { ...createRealTimeRun(system, stop), calm: () => void (options.raft && raft.requireRecognition()) };
+  return {
+    ...createRealTimeRun(system, stop),
+    stopBackgroundFaults: () => void (options.raft && raft.requireRecognition()),
+  };
 }

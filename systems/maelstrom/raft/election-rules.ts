@@ -1,90 +1,107 @@
 /**
- * The rules of Raft that messages alone can show to be broken: a node votes once in a term, and a term has one leader,
- * with a majority.
+ * Checks Raft's election rules from messages alone, for a Maelstrom node whose state is hidden: a node votes once in a
+ * term, a term has one leader, and that leader may have had a majority of votes. A node counts as the leader of a term
+ * once it sends AppendEntries in it. monitor.ts classifies the messages and calls the methods here.
  */
 
 import type { NodeId } from '../../../world/world.ts';
-import type { BreakRule, Sent } from './broken-rules.ts';
+import type { MessageRef, ReportRuleViolation } from './violations.ts';
 
 export class ElectionRules {
-  readonly #break: BreakRule;
+  readonly #reportViolation: ReportRuleViolation;
   /** The first AppendEntries of each term. */
-  readonly #leads = new Map<number, Sent>();
+  readonly #firstAppends = new Map<number, MessageRef>();
   /** Each node's first RequestVote and first granted vote, by node and term. */
-  readonly #campaigns = new Map<string, Sent>();
-  readonly #votes = new Map<string, Sent>();
+  readonly #campaigns = new Map<string, MessageRef>();
+  readonly #votes = new Map<string, MessageRef>();
   /**
-   * By candidate and term: the nodes that were asked for their vote. False stands for those that have only refused it.
+   * By candidate and term, the nodes that received its RequestVote. The value is null until a reply is recognised,
+   * false if the node refused its only request, and true if it granted the vote or was asked again.
    */
-  readonly #askedFor = new Map<string, Map<NodeId, boolean | null>>();
-  readonly #nodes: number;
+  readonly #possibleVoters = new Map<string, Map<NodeId, boolean | null>>();
+  readonly #nodeCount: number;
 
-  constructor(nodes: number, broken: BreakRule) {
-    this.#nodes = nodes;
-    this.#break = broken;
+  constructor(nodeCount: number, reportViolation: ReportRuleViolation) {
+    this.#nodeCount = nodeCount;
+    this.#reportViolation = reportViolation;
   }
 
-  campaigned(term: number, request: Sent): void {
-    const name = `${request.from} ${term}`;
-    if (!this.#campaigns.has(name)) this.#campaigns.set(name, request);
+  onVoteRequestSent(term: number, request: MessageRef): void {
+    const key = `${request.from} ${term}`;
+    if (!this.#campaigns.has(key)) this.#campaigns.set(key, request);
   }
 
   /**
    * A request has reached the voter. Until it refuses, it may have granted its vote in a way that we do not recognise.
    */
-  asked(term: number, candidate: NodeId, voter: NodeId): void {
-    const voters = this.#askedFor.get(`${candidate} ${term}`) ?? new Map<NodeId, boolean | null>();
+  onVoteRequestReceived(term: number, candidate: NodeId, voter: NodeId): void {
+    const voters = this.#possibleVoters.get(`${candidate} ${term}`) ?? new Map<NodeId, boolean | null>();
     // A second request may get another answer.
-    this.#askedFor.set(`${candidate} ${term}`, voters.set(voter, voters.has(voter) ? true : null));
+    this.#possibleVoters.set(`${candidate} ${term}`, voters.set(voter, voters.has(voter) ? true : null));
   }
 
-  refused(term: number, { from: voter, to: candidate }: Sent): void {
-    const voters = this.#askedFor.get(`${candidate} ${term}`);
+  onVoteRefused(term: number, { from: voter, to: candidate }: MessageRef): void {
+    const voters = this.#possibleVoters.get(`${candidate} ${term}`);
     if (voters?.get(voter) === null) voters.set(voter, false);
   }
 
-  voted(term: number, vote: Sent): void {
-    this.#askedFor.get(`${vote.to} ${term}`)?.set(vote.from, true);
-    const name = `${vote.from} ${term}`;
-    const leader = this.#leads.get(term)?.from;
+  onVoteGranted(term: number, vote: MessageRef): void {
+    this.#possibleVoters.get(`${vote.to} ${term}`)?.set(vote.from, true);
+    const key = `${vote.from} ${term}`;
+    const leader = this.#firstAppends.get(term)?.from;
     // A vote for the node that has already won changes nothing.
-    if (vote.to === leader && this.#votes.has(name)) return;
-    const first = this.#votes.get(name) ?? vote;
-    this.#votes.set(name, first);
-    if (first.to !== vote.to) this.#votedTwice(term, first, first.to, vote);
+    if (vote.to === leader && this.#votes.has(key)) return;
+    const first = this.#votes.get(key) ?? vote;
+    this.#votes.set(key, first);
+    if (first.to !== vote.to) this.#reportDoubleVote(term, first, first.to, vote);
     // A candidate's vote for itself counts only if it wins: it may give up.
-    else if (vote.from === leader && vote.to !== leader) this.#votedForItselfToo(term, vote);
+    else if (vote.from === leader && vote.to !== leader) this.#reportLeaderDoubleVote(term, vote);
   }
 
-  led(term: number, append: Sent): void {
-    const first = this.#leads.get(term) ?? append;
-    this.#leads.set(term, first);
+  onAppendEntries(term: number, append: MessageRef): void {
+    const first = this.#firstAppends.get(term) ?? append;
+    this.#firstAppends.set(term, first);
     const vote = first === append ? this.#votes.get(`${append.from} ${term}`) : undefined;
-    if (vote !== undefined && vote.to !== vote.from) this.#votedForItselfToo(term, vote, append.sentAt);
+    if (vote !== undefined && vote.to !== vote.from) this.#reportLeaderDoubleVote(term, vote, append.sentAt);
     if (first === append) this.#checkMajority(term, append);
     if (first.from === append.from) return;
     const summary = `two nodes led term ${term}: ${first.from} and ${append.from}`;
-    this.#break('election safety', summary, [first.from, append.from], term, [first, append], append.sentAt);
+    this.#reportViolation('election safety', summary, [first.from, append.from], term, [first, append], append.sentAt);
   }
 
-  #checkMajority(term: number, append: Sent): void {
+  #checkMajority(term: number, append: MessageRef): void {
     const { from: leader } = append;
     const campaign = this.#campaigns.get(`${leader} ${term}`);
-    const asked = [...(this.#askedFor.get(`${leader} ${term}`) ?? [])];
-    const votes = 1 + asked.filter(([voter, mayHaveVoted]) => voter !== leader && mayHaveVoted !== false).length;
-    if (campaign === undefined || 2 * votes > this.#nodes) return;
-    const summary = `${leader} led term ${term} with at most ${votes} of ${this.#nodes} votes`;
-    this.#break('justified leader', summary, [leader], term, [campaign, append], append.sentAt);
+    const possibleVoters = [...(this.#possibleVoters.get(`${leader} ${term}`) ?? [])];
+    const votesMax =
+      1 + possibleVoters.filter(([voter, mayHaveVoted]) => voter !== leader && mayHaveVoted !== false).length;
+    if (campaign === undefined || 2 * votesMax > this.#nodeCount) return;
+    const summary = `${leader} led term ${term} with at most ${votesMax} of ${this.#nodeCount} votes`;
+    this.#reportViolation('justified leader', summary, [leader], term, [campaign, append], append.sentAt);
   }
 
-  #votedForItselfToo(term: number, vote: Sent, at = vote.sentAt): void {
+  /** Reports a node that won a term, and so voted for itself, but also voted for another node in it. */
+  #reportLeaderDoubleVote(term: number, vote: MessageRef, at = vote.sentAt): void {
     const campaign = this.#campaigns.get(`${vote.from} ${term}`);
-    if (campaign !== undefined) this.#votedTwice(term, campaign, vote.from, vote, at);
+    if (campaign !== undefined) this.#reportDoubleVote(term, campaign, vote.from, vote, at);
   }
 
-  #votedTwice(term: number, first: Sent, chosen: NodeId, second: Sent, at = second.sentAt): void {
-    const { from: voter, to: other } = second;
-    const summary = `${voter} voted twice in term ${term}: for ${chosen === voter ? 'itself' : chosen} and for ${other}`;
-    this.#break('one vote per term', summary, [...new Set([voter, chosen, other])], term, [first, second], at);
+  #reportDoubleVote(
+    term: number,
+    first: MessageRef,
+    firstChoice: NodeId,
+    second: MessageRef,
+    at = second.sentAt,
+  ): void {
+    const { from: voter, to: secondChoice } = second;
+    const summary = `${voter} voted twice in term ${term}: for ${firstChoice === voter ? 'itself' : firstChoice} and for ${secondChoice}`;
+    this.#reportViolation(
+      'one vote per term',
+      summary,
+      [...new Set([voter, firstChoice, secondChoice])],
+      term,
+      [first, second],
+      at,
+    );
   }
 }

@@ -1,4 +1,8 @@
-/** One run of a Maelstrom program as a node of the simulator. */
+/**
+ * One incarnation of a Maelstrom node in the simulator. It runs the user's unmodified program under the tracer,
+ * connects its standard input and output to the router, and reports if it exits or never answers `init`. With
+ * `raft-state`, its lines pass through a `StatePoller`.
+ */
 
 import { because, type Reason } from '../../../history/reasons/reason.ts';
 import { MS } from '../../../history/time-units.ts';
@@ -13,17 +17,17 @@ import type { RaftReport } from '../../define/hosted/node.ts';
 import { ReportedState, type ReportWithLog } from '../../define/raft/reported-state.ts';
 import type { SystemObserver } from '../../running-system.ts';
 import type { MaelstromCluster } from '../cluster.ts';
-import type { Body } from '../message.ts';
-import type { RaftMessages } from '../raft/messages.ts';
-import { StateQuestions } from '../raft/state-questions.ts';
+import type { MessageBody } from '../message.ts';
+import type { RaftMonitor } from '../raft/monitor.ts';
+import { StatePoller } from '../raft/state-poller.ts';
 import type { LineFrame, SimulatedTransport } from './transport.ts';
 
-export interface NodeParts {
+export interface ProgramNodeContext {
   readonly world: SimulatedWorld;
   readonly site: ProgramSite;
   readonly cluster: MaelstromCluster;
   readonly transport: SimulatedTransport;
-  readonly raft: RaftMessages;
+  readonly raft: RaftMonitor;
   readonly observer: SystemObserver;
   readonly command: readonly string[];
   readonly seed: number;
@@ -35,44 +39,44 @@ const STATE_TIMEOUT_MS = 2000;
 const NO_STATUS: HostedStatus = { role: 'running', term: 0, voters: [] };
 
 export class ProgramNode implements HostedNode {
-  readonly #parts: NodeParts;
-  readonly #life: SimulatedIncarnation;
+  readonly #context: ProgramNodeContext;
+  readonly #incarnation: SimulatedIncarnation;
   readonly #id: string;
   readonly #program: SimulatedProgram;
-  #questions: StateQuestions | null = null;
-  #shown: ReportWithLog | undefined;
+  #poller: StatePoller | null = null;
+  #lastReport: ReportWithLog | undefined;
 
-  constructor(parts: NodeParts, life: SimulatedIncarnation) {
-    const { world, site, cluster, command, seed } = parts;
-    this.#parts = parts;
-    this.#life = life;
-    this.#id = life.node.id;
-    this.#program = new SimulatedProgram(site, life, command, seed, {
+  constructor(context: ProgramNodeContext, incarnation: SimulatedIncarnation) {
+    const { world, site, cluster, command, seed } = context;
+    this.#context = context;
+    this.#incarnation = incarnation;
+    this.#id = incarnation.node.id;
+    this.#program = new SimulatedProgram(site, incarnation, command, seed, {
       onLine: (line) => {
-        world.traceOutput(life.node, line);
-        if (this.#questions === null) cluster.router.take(this.#id, line);
-        else this.#questions.heard(line);
+        world.traceOutput(incarnation.node, line);
+        if (this.#poller === null) cluster.router.onLine(this.#id, line);
+        else this.#poller.onOutputLine(line);
       },
-      onIdle: () => this.#questions?.stepped(),
-      onEnd: (ending) => this.#ended(ending),
+      onIdle: () => this.#poller?.onIdle(),
+      onEnd: (ending) => this.#onProgramEnd(ending),
     });
-    const greet = cluster.attach(this.#id, (line) => {
-      if (life.alive) (this.#questions ?? this.#program).sendLine(line);
-      return life.alive;
+    const startHandshake = cluster.attach(this.#id, (line) => {
+      if (incarnation.alive) (this.#poller ?? this.#program).sendLine(line);
+      return incarnation.alive;
     });
-    greet(parts.asksForState ? () => this.#beginQuestions() : undefined);
-    world.clock.after(parts.startMs * MS, () => this.#requireStart());
+    startHandshake(context.asksForState ? () => this.#startPolling() : undefined);
+    world.clock.after(context.startMs * MS, () => this.#requireStart());
   }
 
-  /** How many states this run has shown. */
-  get statesShown(): number {
-    return this.#questions?.answered ?? 0;
+  /** How many Raft states this incarnation has reported. */
+  get reportCount(): number {
+    return this.#poller?.replyCount ?? 0;
   }
 
   onFrame(from: string, frame: PeerFrame): void {
-    const { cluster, raft } = this.#parts;
+    const { cluster, raft } = this.#context;
     const isDelivered = cluster.router.deliver(from, this.#id, (frame as LineFrame).line);
-    if (isDelivered && raft.isRecognised) raft.received(from, this.#id, frame.message as Body);
+    if (isDelivered && raft.isRecognised) raft.onReceive(from, this.#id, frame.message as MessageBody);
   }
 
   /** Clients reach it through the router, because any node may answer them. */
@@ -83,59 +87,64 @@ export class ProgramNode implements HostedNode {
   }
 
   status(): HostedStatus {
-    if (this.#shown === undefined)
-      return (!this.#parts.asksForState && this.#parts.raft.statusOf(this.#id)) || NO_STATUS;
-    const { role, term, lastIndex, commit: commitIndex } = new ReportedState(this.#shown, 1);
+    if (this.#lastReport === undefined)
+      return (!this.#context.asksForState && this.#context.raft.statusOf(this.#id)) || NO_STATUS;
+    const { role, term, lastIndex, commit: commitIndex } = new ReportedState(this.#lastReport, 1);
     return { role, term, voters: [], firstIndex: 0, lastIndex, commitIndex };
   }
 
-  shownLog(): ReportWithLog | undefined {
-    return this.#shown;
+  raftReport(): ReportWithLog | undefined {
+    return this.#lastReport;
   }
 
-  #beginQuestions(): void {
-    const { world, cluster } = this.#parts;
-    if (!this.#life.alive) return;
-    this.#questions = new StateQuestions(this.#id, world.nodes, {
-      say: (line) => this.#program.sendLine(line),
-      pass: (line) => cluster.router.take(this.#id, line),
-      shown: (report) => this.#show(report),
-      mistaken: (cause) => this.#fail(because('raft-state-unusable', { node: this.#id, cause })),
+  #startPolling(): void {
+    const { world, cluster } = this.#context;
+    if (!this.#incarnation.alive) return;
+    this.#poller = new StatePoller(this.#id, world.nodes, {
+      writeLine: (line) => this.#program.sendLine(line),
+      forwardLine: (line) => cluster.router.onLine(this.#id, line),
+      onState: (report) => this.#onReport(report),
+      onMistake: (cause) => this.#fail(because('raft-state-unusable', { node: this.#id, cause })),
     });
     world.clock.after(STATE_TIMEOUT_MS * MS, () => {
-      if (this.statesShown === 0 && this.#life.number === 0 && this.#life.node.state === 'running' && this.#life.alive)
+      if (
+        this.reportCount === 0 &&
+        this.#incarnation.number === 0 &&
+        this.#incarnation.node.state === 'running' &&
+        this.#incarnation.alive
+      )
         this.#fail(because('raft-state-unusable', { node: this.#id, cause: 'it did not answer the request' }));
     });
   }
 
-  #show(report: RaftReport): void {
-    const before = this.#shown;
-    this.#shown = report as ReportWithLog;
-    if (before?.role !== report.role || before.term !== report.term) this.#life.statusChanged(this.status());
+  #onReport(report: RaftReport): void {
+    const previous = this.#lastReport;
+    this.#lastReport = report as ReportWithLog;
+    if (previous?.role !== report.role || previous.term !== report.term) this.#incarnation.statusChanged(this.status());
   }
 
-  /** After a restart, the recovery finds a node that stays silent. */
+  /** Checks only the first start. A node that stays silent after a restart is found by the trial's recovery phase. */
   #requireStart(): void {
-    const { cluster, startMs } = this.#parts;
-    if (!this.#life.alive || cluster.hasStarted(this.#id)) return;
+    const { cluster, startMs } = this.#context;
+    if (!this.#incarnation.alive || cluster.hasStarted(this.#id)) return;
     const why = `did not answer "init" within ${startMs / 1000} s of virtual time (does it flush its output after each message?)`;
     const output = quoteOutput(this.#program.stderrLines) ?? 'it has written nothing';
     this.#fail(because('node-not-ready', { node: this.#id, why, output }));
   }
 
   #fail(reason: Reason): void {
-    this.#parts.observer.failure(reason, null);
+    this.#context.observer.failure(reason, null);
   }
 
-  #ended({ reason, exit }: ProgramEnding): void {
-    const { world, cluster, transport, observer } = this.#parts;
+  #onProgramEnd({ reason, exit }: ProgramEnding): void {
+    const { world, cluster, transport, observer } = this.#context;
     const node = this.#id;
-    if (!this.#life.alive) return;
-    world.onProgramExit(this.#life.node, { ...exit, reason: reason.text, expected: false });
+    if (!this.#incarnation.alive) return;
+    world.onProgramExit(this.#incarnation.node, { ...exit, reason: reason.text, expected: false });
     if (exit === undefined) this.#fail(reason);
-    // Its last line may be the answer to `init`.
+    // Wait for its last line to arrive, since that may be the reply to `init`.
     else
-      transport.crossToClient(() =>
+      transport.afterClientLatency(() =>
         observer.failure(reason, cluster.hasStarted(node) ? { node, ...exit, expected: false } : null),
       );
   }

@@ -1,4 +1,7 @@
-/** Starts Maelstrom nodes in the simulator. */
+/**
+ * Starts Maelstrom nodes in the simulator, where the user's unmodified programs run in virtual time under the ptrace
+ * tracer. It wires up the simulated world, the router and the Raft monitor.
+ */
 
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { because } from '../../../history/reasons/reason.ts';
@@ -16,13 +19,22 @@ import { createSimulatedRun, FAULT_FREE_SIMULATION } from '../../hosted-system.t
 import type { StartPlan, SystemObserver, SystemRun, SystemSettings, WatchOptions } from '../../running-system.ts';
 import { MaelstromCluster } from '../cluster.ts';
 import type { MaelstromOptions } from '../options.ts';
-import { RaftMessages } from '../raft/messages.ts';
-import { type NodeParts, ProgramNode } from './program-node.ts';
+import { RaftMonitor } from '../raft/monitor.ts';
+import { ProgramNode, type ProgramNodeContext } from './program-node.ts';
 import { SimulatedTransport } from './transport.ts';
 
-export const IN_SIMULATOR: ReadonlySet<Capability> = new Set(['links', 'delay', 'messages', 'kill', 'pause', 'clock']);
+export const SIMULATOR_CAPABILITIES: ReadonlySet<Capability> = new Set([
+  'links',
+  'delay',
+  'messages',
+  'kill',
+  'pause',
+  'clock',
+]);
 
-const START_MS = 30_000;
+const START_TIMEOUT_MS = 30_000;
+const EVENTS_PER_CLOCK_CHECK = 16;
+const SLICE_VIRTUAL_NS = 10e9;
 
 export async function startSimulated(
   plan: StartPlan & { readonly options: MaelstromOptions; readonly command: readonly string[] },
@@ -30,7 +42,7 @@ export async function startSimulated(
   observer: SystemObserver,
   { invariants, recordMessages, trace, listsFiles }: WatchOptions,
 ): Promise<SystemRun> {
-  const { nodes, founders, seed, options, startMs = START_MS } = plan;
+  const { nodes, founders, seed, options, startMs = START_TIMEOUT_MS } = plan;
   const command = resolveInterpreter(plan.command, plan.environment?.added);
   const site = await ProgramSite.open(plan.environment, listsFiles);
   const asksForState = options['raft-state'] === true;
@@ -39,38 +51,50 @@ export async function startSimulated(
     { nodes, founders, seed, network, disk, process, clock, recordMessages, settings: {}, frames: 'share' },
     { ...observer, invariantBroken: (violation) => observer.invariantBroken(violation, null) },
     {
-      createNode: (host) => new ProgramNode(parts, host as SimulatedIncarnation),
+      createNode: (host) => new ProgramNode(context, host as SimulatedIncarnation),
       linkAbilities: ['delay', 'messages'],
       usesHostDisks: false,
       ...(trace && { trace }),
-      ...(asksForState && invariants && { createWatch: (core: SimulatorState) => watchOfStates(core, observer) }),
+      ...(asksForState &&
+        invariants && { createWatch: (simulator: SimulatorState) => createRaftStateWatch(simulator, observer) }),
     },
   );
-  const raft = new RaftMessages(options, observer, world, (node, status) => {
+  const raft = new RaftMonitor(options, observer, world, (node, status) => {
     if (!asksForState) world.node(node).incarnation?.statusChanged(status);
   });
   const deliver = (from: string, to: string, line: string): boolean => cluster.router.deliver(from, to, line);
   const transport = new SimulatedTransport(world, seed, deliver, recordMessages ? observer.message : null);
   const cluster: MaelstromCluster = new MaelstromCluster({ ...plan, clock: world.clock, observer, transport, raft });
-  const parts: NodeParts = { world, site, cluster, transport, raft, observer, command, seed, startMs, asksForState };
-  const system = cluster.running(world, (node) => {
+  const context: ProgramNodeContext = {
+    world,
+    site,
+    cluster,
+    transport,
+    raft,
+    observer,
+    command,
+    seed,
+    startMs,
+    asksForState,
+  };
+  const system = cluster.createRunningSystem(world, (node) => {
     const status = world.status(node);
     return status && { firstIndex: 0, lastIndex: 0, commitIndex: 0, ...status };
   });
   return {
     system,
-    // The tracer ends a program that loops. A step must not be interrupted, so the guard of other nodes is of no
-    // use.
-    async advance(over, slice) {
-      while (!over()) {
-        const until = performance.now() + SLICE_MS;
-        const isDone = (): boolean => over() || (world.events % 16 === 0 && performance.now() > until);
-        site.tracer.runPinnedToCpu(() => world.runUntil(isDone, world.now + 10e9));
-        if (!over()) slice();
+    // There is no LoopGuard here: the tracer ends a program that spins, and a step must not be interrupted.
+    async advance(isOver, betweenSlices) {
+      while (!isOver()) {
+        const sliceEndMs = performance.now() + SLICE_MS;
+        const isDone = (): boolean =>
+          isOver() || (world.events % EVENTS_PER_CLOCK_CHECK === 0 && performance.now() > sliceEndMs);
+        site.tracer.runPinnedToCpu(() => world.runUntil(isDone, world.now + SLICE_VIRTUAL_NS));
+        if (!isOver()) betweenSlices();
         await nextTurn();
       }
     },
-    calm() {
+    stopBackgroundFaults() {
       world.stopBackgroundFaults();
       if (!asksForState) raft.requireRecognition();
     },
@@ -82,25 +106,28 @@ export async function startSimulated(
   };
 }
 
-/** Runs Raft's rules on each state that a node shows. The first of a run is what the node has restored. */
-function watchOfStates(core: SimulatorState, observer: SystemObserver): InvariantWatch {
-  const rules = new RaftWatch(core, (cause) =>
+/**
+ * Runs Raft's rules on each state that a node reports. An incarnation's first state is what it has restored after its
+ * start.
+ */
+function createRaftStateWatch(simulator: SimulatorState, observer: SystemObserver): InvariantWatch {
+  const rules = new RaftWatch(simulator, (cause) =>
     observer.failure(
       because('raft-state-unusable', {
-        node: core.lastNode ?? 'a node',
+        node: simulator.lastNode ?? 'a node',
         cause: cause.replaceAll('firstIndex', 'first_index').replaceAll('commitIndex', 'commit_index'),
       }),
       null,
     ),
   );
-  const seen = new WeakMap<ProgramNode, number>();
+  const checkedCounts = new WeakMap<ProgramNode, number>();
   return {
     afterEvent(node) {
       const hosted = node.incarnation?.hosted as ProgramNode;
-      const before = seen.get(hosted) ?? 0;
-      if (hosted.statesShown === before) return;
-      seen.set(hosted, hosted.statesShown);
-      if (before === 0) rules.onStart(node);
+      const checkedCount = checkedCounts.get(hosted) ?? 0;
+      if (hosted.reportCount === checkedCount) return;
+      checkedCounts.set(hosted, hosted.reportCount);
+      if (checkedCount === 0) rules.onStart(node);
       else rules.afterEvent(node);
     },
   };

@@ -10,25 +10,25 @@ import { scaleToRange } from '../../../world/simulator/network.ts';
 import { FAULT_FREE_NETWORK } from '../../../world/simulator/options.ts';
 import type { SimulatedWorld } from '../../../world/simulator/world.ts';
 import type { WorldObserver } from '../../../world/world.ts';
-import type { Body } from '../message.ts';
-import type { Parcel, Transport } from '../router.ts';
+import type { MessageBody } from '../message.ts';
+import type { MaelstromTransport, RoutedMessage } from '../router.ts';
 
 export interface LineFrame extends PeerFrame {
   readonly line: string;
 }
 
-/** The simulator numbers the messages between nodes from 0. */
+/** Messages of services get ids from here, because the simulator numbers those between nodes from 0. */
 const FIRST_SERVICE_ID = 1_000_000_000;
 
-export class SimulatedTransport implements Transport {
+export class SimulatedTransport implements MaelstromTransport {
   readonly isFlooded = false;
   readonly stalledNs = 0;
   readonly #world: SimulatedWorld;
   readonly #deliver: (from: string, to: string, line: string) => boolean;
   readonly #record: WorldObserver['message'] | null;
   readonly #draw: Draw;
-  #crossings = 0;
-  #lastCrossingAt = 0;
+  #latencyDraws = 0;
+  #lastArrivalAt = 0;
   #lastDueAt = 0;
   #serviceMessages = 0;
 
@@ -48,21 +48,21 @@ export class SimulatedTransport implements Transport {
     return this.#lastDueAt <= this.#world.now;
   }
 
-  /** Nothing overtakes on this way, so a node's lines are judged in their order. */
-  crossToClient(arrive: () => void): void {
-    this.#world.clock.after(this.#crossingNs(), arrive);
+  /** This path is first in, first out, so a node's lines are handled in the order in which it wrote them. */
+  afterClientLatency(arrive: () => void): void {
+    this.#world.clock.after(this.#drawClientLatencyNs(), arrive);
   }
 
-  carry({ from, message: { dest: to, body }, line, sentAt }: Parcel, delayNs: number): void {
+  transmit({ from, message: { dest: to, body }, line, sentAt }: RoutedMessage, delayNs: number): void {
     const world = this.#world;
-    const frame = frameOf(body, line, delayNs);
+    const frame = buildFrame(body, line, delayNs);
     this.#lastDueAt = Math.max(this.#lastDueAt, sentAt + delayNs);
     if (world.nodes.includes(from) && world.nodes.includes(to)) {
       world.node(from).incarnation?.send(to, frame);
       return;
     }
     const id = FIRST_SERVICE_ID + this.#serviceMessages++;
-    world.clock.after(this.#crossingNs() + delayNs, () => {
+    world.clock.after(this.#drawClientLatencyNs() + delayNs, () => {
       const arrivedAt = this.#deliver(from, to, line) ? world.now : null;
       const loss = arrivedAt === null && { loss: `${to} is down`, lostAt: world.now };
       const { type, term } = frame;
@@ -70,15 +70,15 @@ export class SimulatedTransport implements Transport {
     });
   }
 
-  #crossingNs(): number {
+  #drawClientLatencyNs(): number {
     const { now } = this.#world;
-    const at = now + scaleToRange(FAULT_FREE_NETWORK.clientLatencyNs, this.#draw(this.#crossings++));
-    this.#lastCrossingAt = Math.max(this.#lastCrossingAt, at);
-    return this.#lastCrossingAt - now;
+    const arrivalAt = now + scaleToRange(FAULT_FREE_NETWORK.clientLatencyNs, this.#draw(this.#latencyDraws++));
+    this.#lastArrivalAt = Math.max(this.#lastArrivalAt, arrivalAt);
+    return this.#lastArrivalAt - now;
   }
 }
 
-function frameOf(body: Body, line: string, delayNs: number): LineFrame {
+function buildFrame(body: MessageBody, line: string, delayNs: number): LineFrame {
   const { type, term } = body;
   return {
     type: typeof type === 'string' ? type.slice(0, 100) : 'message',

@@ -10,9 +10,9 @@ import { MS, SECOND } from '../../../history/time-units.ts';
 import { quoteForPosixShell } from '../../../runtime/shell-quoting.ts';
 import { FAULT_FREE_SIMULATION } from '../../../systems/hosted-system.ts';
 import { MaelstromCluster } from '../../../systems/maelstrom/cluster.ts';
-import { wordsOf } from '../../../systems/maelstrom/node-programs.ts';
+import { splitCommand } from '../../../systems/maelstrom/node-programs.ts';
 import { optionsSchema } from '../../../systems/maelstrom/options.ts';
-import { RaftMessages } from '../../../systems/maelstrom/raft/messages.ts';
+import { RaftMonitor } from '../../../systems/maelstrom/raft/monitor.ts';
 import { type LineFrame, SimulatedTransport } from '../../../systems/maelstrom/simulator/transport.ts';
 import type { CompleteSpec } from '../../../trial/spec/schema.ts';
 import { nodesOf } from '../../../trial/spec/spec.ts';
@@ -41,7 +41,7 @@ export function runVirtualNodes(spec: CompleteSpec) {
       {
         createNode(host) {
           const { id } = (host as SimulatedIncarnation).node;
-          const write = startScript(wordsOf(options.node), world.clock, (line) => cluster.router.take(id, line));
+          const write = startScript(splitCommand(options.node), world.clock, (line) => cluster.router.onLine(id, line));
           const greet = cluster.attach(id, write);
           greet();
           return {
@@ -56,10 +56,10 @@ export function runVirtualNodes(spec: CompleteSpec) {
     );
     const { clock } = world;
     const transport = new SimulatedTransport(world, seed, deliver, null);
-    const raft = new RaftMessages(options, observer, world, () => {});
+    const raft = new RaftMonitor(options, observer, world, () => {});
     const cluster = new MaelstromCluster({ nodes, seed, clock, workload, options, observer, transport, raft });
     return {
-      system: cluster.running(world, () => null),
+      system: cluster.createRunningSystem(world, () => null),
       advance: async (isOver) => void world.runUntil(isOver, 600 * SECOND),
       stop: async () => world.stop(),
     };

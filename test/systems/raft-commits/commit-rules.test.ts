@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { RaftMessages } from '../../../systems/maelstrom/raft/messages.ts';
+import { RaftMonitor } from '../../../systems/maelstrom/raft/monitor.ts';
 import type { SystemObserver } from '../../../systems/running-system.ts';
 import { seriesLength } from '../../series-length.ts';
 import { drawDialect, NUMBERINGS } from './dialects.ts';
@@ -12,14 +12,14 @@ function accusations(seed: number, numbering: Numbering, mistake?: Mistake): str
   const observer: Partial<SystemObserver> = { clue: ({ summary }) => void told.push(`seed ${seed}: ${summary}`) };
   const model = new Model(seed, mistake);
   const place = { nodes: model.servers.map(({ id }) => id), clock: { now: () => 0, after: () => () => {} } };
-  const raft = new RaftMessages({ node: '' }, observer as SystemObserver, place, () => {});
+  const raft = new RaftMonitor({ node: '' }, observer as SystemObserver, place, () => {});
   const bodyOf = drawDialect(seed, numbering, mistake === undefined && seed % 2 === 0);
   for (const [sentAt, [event, packet]] of model.run().entries()) {
     const from = packet.from.id;
     const dest = packet.to.id;
     const body = bodyOf(packet);
-    if (event === 'sent') raft.sent({ from, message: { src: from, dest, body }, line: '', sentAt });
-    else if (raft.isRecognised) raft.received(from, dest, body);
+    if (event === 'sent') raft.onSend({ from, message: { src: from, dest, body }, line: '', sentAt });
+    else if (raft.isRecognised) raft.onReceive(from, dest, body);
   }
   return told;
 }

@@ -2,7 +2,7 @@
 
 import type { Json } from '../../../history/operation.ts';
 import { draws, pick } from '../../../seed/draw.ts';
-import type { Body } from '../../../systems/maelstrom/message.ts';
+import type { MessageBody } from '../../../systems/maelstrom/message.ts';
 import type { Packet } from './model.ts';
 
 type Numbering = (index: number) => number | null;
@@ -43,16 +43,16 @@ export function drawDialect(seed: number, numbering: keyof typeof NUMBERINGS, is
   const omitsEmpty = pick(draw(3), [false, false, true]);
   const [previousOf, commitOf] = NUMBERINGS[numbering];
 
-  function bodyOf(type: string, term: number, all: Record<string, Json>): Body {
+  function bodyOf(type: string, term: number, all: Record<string, Json>): MessageBody {
     const kept = Object.entries(all).filter(([, field]) => !omitsEmpty || (field && String(field) !== ''));
     const fields = Object.fromEntries(kept.map(([name, field]) => [name === renamed ? 'x' : name, field]));
     return {
       type,
-      ...pick<Body>(draw(4), [{ term, ...fields }, { term, payload: fields }, { args: { term, ...fields } }]),
+      ...pick<MessageBody>(draw(4), [{ term, ...fields }, { term, payload: fields }, { args: { term, ...fields } }]),
     };
   }
 
-  return (packet: Packet): Body => {
+  return (packet: Packet): MessageBody => {
     const { term } = packet;
     if (packet.kind === 'snapshot') return bodyOf('install_snapshot', term, { last_included_index: packet.log.length });
     if (packet.kind === 'reply') {

@@ -57,7 +57,10 @@ const observer: SystemObserver = {
 
 let lastCallLocation = '';
 
-/** The tracer kills a program that loops, and cannot say where it was. */
+/**
+ * Tells the simulator which user function runs next. The tracer kills a program that spins, but cannot say where it
+ * was.
+ */
 function reportCall(location: string): void {
   if (location !== lastCallLocation) simulator.call('calling', location);
   lastCallLocation = location;

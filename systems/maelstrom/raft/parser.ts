@@ -1,13 +1,16 @@
-/** Reads Raft's messages by the names in the paper, in any spelling, or by those that the user has set. */
+/**
+ * Extracts Raft's fields from the JSON messages of a user's Maelstrom node. Types and fields are recognised by the
+ * names in the Raft paper, in any case and with common variants, or by names that the user gives with `--set`.
+ */
 
 import { isRecord, type Json } from '../../../history/operation.ts';
-import type { Body } from '../message.ts';
+import type { MessageBody } from '../message.ts';
 import type { MaelstromOptions } from '../options.ts';
 
 type Fields = { readonly [name: string]: Json | undefined };
 
 /** What a message says, as far as Raft goes. A field that it lacks is undefined. */
-export interface Reading {
+export interface RaftFields {
   /** 'vote' is any other message about votes, usually the reply. A pre-vote promises nothing. */
   readonly kind: 'request-vote' | 'append-entries' | 'vote' | 'pre-vote' | 'other';
   readonly term: number | undefined;
@@ -27,7 +30,7 @@ export interface Reading {
 const REQUEST_VOTE = /(requestvotes?|voterequest)(request|req|rpc|args|msg|message)?$/;
 const APPEND_ENTRIES = /appendentr(y|ies)(request|req|rpc|args|msg|message)?$/;
 const PRE_VOTE = /pre(request)?vote/;
-const FIELDS = {
+const FIELD_PATTERNS = {
   term: /^(current|candidate|leader)?term$/,
   granted: /^(is)?(vote)?grant(ed)?$|^vote$/,
   success: /^(success|ok|accepted)$/,
@@ -39,24 +42,27 @@ const FIELDS = {
   entries: /^(log|new)?entr(y|ies)$|^logs?$|^suffix$/,
   commit: /^(leaders?)?commit(ted)?(index|idx|len|length)?$/,
 };
-type Meaning = keyof typeof FIELDS;
-type Found = { [meaning in Meaning]?: Json | undefined };
-/** Names may hold data, so what is remembered of them is limited. */
-const NAMES_MAX = 1000;
+type Meaning = keyof typeof FIELD_PATTERNS;
+type FieldsByMeaning = { [meaning in Meaning]?: Json | undefined };
+/** The caches are limited, because a program may put data into the names of its types and fields. */
+const CACHED_NAMES_MAX = 1000;
 
-export const plainName = (name: string): string => name.toLowerCase().replace(/[^a-z0-9]/g, '');
+export const normalizeName = (name: string): string => name.toLowerCase().replace(/[^a-z0-9]/g, '');
 
-export class RaftNames {
+export class RaftMessageParser {
   readonly #options: MaelstromOptions;
-  readonly #kindOf = remembering((type) => this.#findKind(plainName(type)));
-  readonly #meaningOf = remembering((field) => this.#findMeaning(plainName(field)));
+  readonly #kindOf = memoize((type) => this.#findKind(normalizeName(type)));
+  readonly #meaningOf = memoize((field) => this.#findMeaning(normalizeName(field)));
 
   constructor(options: MaelstromOptions) {
     this.#options = options;
   }
 
-  /** A quick look, for the many programs that are no Raft. */
-  isRequest({ type }: Body): boolean {
+  /**
+   * Whether it is a RequestVote or an AppendEntries, by its type alone. This is cheap, for the many programs that are
+   * not Raft.
+   */
+  isRequest({ type }: MessageBody): boolean {
     const kind = this.#kindOf(String(type));
     return kind === 'request-vote' || kind === 'append-entries';
   }
@@ -65,49 +71,49 @@ export class RaftNames {
     return this.#kindOf(type).includes('vote');
   }
 
-  read(body: Body): Reading {
-    const found = this.#fieldsOf(body);
-    const named = this.#kindOf(String(body.type));
-    const granted = boolean(found.granted) ?? boolean(found.success);
+  parse(body: MessageBody): RaftFields {
+    const found = this.#extractFields(body);
+    const kindByType = this.#kindOf(String(body.type));
+    const granted = asBoolean(found.granted) ?? asBoolean(found.success);
     // Some nodes give a reply the type of its request. Others put all fields into every message, those of replies as
     // false.
-    const asks = (found.last ?? found.previous) !== undefined;
+    const hasRequestFields = (found.last ?? found.previous) !== undefined;
     const isReply =
       Boolean(body.in_reply_to) ||
       found.reply === true ||
       granted === true ||
       found.success === true ||
-      (granted === false && !asks);
-    const replyKind = named === 'request-vote' ? 'vote' : named === 'append-entries' ? 'other' : named;
-    const previous = integer(found.previous);
+      (granted === false && !hasRequestFields);
+    const replyKind = kindByType === 'request-vote' ? 'vote' : kindByType === 'append-entries' ? 'other' : kindByType;
+    const previous = asInteger(found.previous);
     const entries = found.entries ?? [];
-    const isPreVote = found.preVote === true || (named === 'request-vote' && !isReply && mayBePreVote(body));
-    const kind = isPreVote ? 'pre-vote' : isReply ? replyKind : named;
+    const isPreVote = found.preVote === true || (kindByType === 'request-vote' && !isReply && mayBePreVote(body));
+    const kind = isPreVote ? 'pre-vote' : isReply ? replyKind : kindByType;
     return {
       kind,
-      term: integer(found.term),
+      term: asInteger(found.term),
       granted,
-      isPreVote: boolean(found.preVote),
-      isAccepted: kind === 'other' ? boolean(found.success) : undefined,
+      isPreVote: asBoolean(found.preVote),
+      isAccepted: kind === 'other' ? asBoolean(found.success) : undefined,
       previousIndex: previous,
-      previousTerm: integer(found.previousTerm),
+      previousTerm: asInteger(found.previousTerm),
       entryTerms: Array.isArray(entries) ? entries.map((entry) => this.#termOf(entry)) : null,
       lastIndex:
         previous === undefined ? undefined : previous + (Array.isArray(found.entries) ? found.entries.length : 0),
-      commitIndex: integer(found.commit),
+      commitIndex: asInteger(found.commit),
     };
   }
 
   /** The fields may be wrapped once, as in `{ type, args: { term } }` or `{ type, term, payload: { success } }`. */
-  #fieldsOf(body: Body): Found {
-    const found: Found = {};
+  #extractFields(body: MessageBody): FieldsByMeaning {
+    const found: FieldsByMeaning = {};
     this.#collect(body, found);
     if (found.term === undefined || Object.keys(found).length === 1)
       for (const inner of Object.values(body)) if (isRecord(inner)) this.#collect(inner, found);
     return found;
   }
 
-  #collect(fields: Fields, found: Found): void {
+  #collect(fields: Fields, found: FieldsByMeaning): void {
     for (const name in fields) {
       const field = fields[name];
       const isLog = Array.isArray(field) && this.#termOf(field[0]) !== undefined;
@@ -117,28 +123,33 @@ export class RaftNames {
   }
 
   #termOf(entry: Json | undefined): number | undefined {
-    if (isRecord(entry)) for (const name in entry) if (this.#meaningOf(name) === 'term') return integer(entry[name]);
+    if (isRecord(entry)) for (const name in entry) if (this.#meaningOf(name) === 'term') return asInteger(entry[name]);
     return undefined;
   }
 
-  #findKind(type: string): Reading['kind'] {
-    const vote = this.#options['request-vote'];
-    const append = this.#options['append-entries'];
-    if (vote === undefined ? !PRE_VOTE.test(type) && REQUEST_VOTE.test(type) : type === plainName(vote))
+  #findKind(type: string): RaftFields['kind'] {
+    const voteType = this.#options['request-vote'];
+    const appendType = this.#options['append-entries'];
+    if (voteType === undefined ? !PRE_VOTE.test(type) && REQUEST_VOTE.test(type) : type === normalizeName(voteType))
       return 'request-vote';
-    if (append === undefined ? APPEND_ENTRIES.test(type) : type === plainName(append)) return 'append-entries';
+    if (appendType === undefined ? APPEND_ENTRIES.test(type) : type === normalizeName(appendType))
+      return 'append-entries';
     if (PRE_VOTE.test(type)) return 'pre-vote';
-    return type.includes('vote') || (vote !== undefined && type.startsWith(plainName(vote))) ? 'vote' : 'other';
+    return type.includes('vote') || (voteType !== undefined && type.startsWith(normalizeName(voteType)))
+      ? 'vote'
+      : 'other';
   }
 
   #findMeaning(field: string): Meaning | null {
-    const set: { [meaning in Meaning]?: string | undefined } = {
+    const configuredNames: { [meaning in Meaning]?: string | undefined } = {
       term: this.#options['term-field'],
       granted: this.#options['granted-field'],
     };
-    const fits = (meaning: Meaning): boolean =>
-      set[meaning] === undefined ? FIELDS[meaning].test(field) : plainName(set[meaning]) === field;
-    return (Object.keys(FIELDS) as Meaning[]).find(fits) ?? null;
+    const matches = (meaning: Meaning): boolean =>
+      configuredNames[meaning] === undefined
+        ? FIELD_PATTERNS[meaning].test(field)
+        : normalizeName(configuredNames[meaning]) === field;
+    return (Object.keys(FIELD_PATTERNS) as Meaning[]).find(matches) ?? null;
   }
 }
 
@@ -151,16 +162,16 @@ function mayBePreVote(fields: Fields): boolean {
   );
 }
 
-const integer = (json: Json | undefined): number | undefined =>
+const asInteger = (json: Json | undefined): number | undefined =>
   Number.isSafeInteger(json) ? (json as number) : undefined;
-const boolean = (json: Json | undefined): boolean | undefined => (typeof json === 'boolean' ? json : undefined);
+const asBoolean = (json: Json | undefined): boolean | undefined => (typeof json === 'boolean' ? json : undefined);
 
-function remembering<T>(find: (name: string) => T): (name: string) => T {
-  const known = new Map<string, T>();
+function memoize<T>(find: (name: string) => T): (name: string) => T {
+  const cache = new Map<string, T>();
   return (name) => {
-    if (known.has(name)) return known.get(name) as T;
+    if (cache.has(name)) return cache.get(name) as T;
     const found = find(name);
-    if (known.size < NAMES_MAX) known.set(name, found);
+    if (cache.size < CACHED_NAMES_MAX) cache.set(name, found);
     return found;
   };
 }
