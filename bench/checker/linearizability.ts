@@ -254,11 +254,11 @@ const GENERATED: readonly GeneratedRow[] = [
   registerRow('out of memory', 1_000_000, 30, 5, { cas: true }),
   registerRow('out of memory', 1_000_000, 100, 5, { cas: true }),
   ...[
-    { clients: 10, keys: 1, go: '5100' },
-    { clients: 20, keys: 1, go: 'gives up' },
-    { clients: 50, keys: 10, go: '–' },
+    { clients: 10, keys: 1, goTime: '5100' },
+    { clients: 20, keys: 1, goTime: 'gives up' },
+    { clients: 50, keys: 10, goTime: '–' },
   ].map(
-    ({ clients, keys, go: goTime }): GeneratedRow => ({
+    ({ clients, keys, goTime }): GeneratedRow => ({
       name: `get/put/append, ${keys} ${keys === 1 ? 'key' : 'keys'}, ${clients} clients, 1k`,
       goTime,
       model: keyValue,

@@ -2,7 +2,7 @@
  * The write-ahead log's on-disk format. A segment (a file `log-NNNNNNNN`) is a sequence of batches. A batch is what one
  * sync made durable: a header line, then records, one JSON text per line, each prefixed by a letter.
  *
- *     4 x 8 hex digits: bytes of the records, number of the batch, CRC-32C of the records and of the header so far
+ *     4 x 8 hex digits: length of the records, batch number, CRC-32C of the records, CRC-32C of the header so far
  *     S{"format":…,"node":…,"segment":…,"base":{"index":…,"term":…,"membership":…}}    begins each segment
  *     H{"term":…,"vote":…,"commit":…}                                                 hard state
  *     E{"index":…,"term":…,"kind":…,…}       an entry: it replaces the one at its index and all after it

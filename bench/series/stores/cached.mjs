@@ -3,8 +3,7 @@
  * replicas answer reads from cached copies. A write first invalidates every copy of its key.
  */
 
-// A fixed primary, and replicas that answer reads from their copies. A write first invalidates every copy of its key.
-import { bug, joinCluster, me, openJournal } from './node.mjs';
+import { bug, joinCluster, nodeIndex, openJournal } from './node.mjs';
 
 const journal = openJournal();
 /** On the primary: how many writes of each key are under way. */
@@ -12,23 +11,23 @@ const writing = new Map();
 /** On a replica: its copies, and how often each key was invalidated. */
 const copies = new Map();
 const invalidations = new Map();
-const count = (map, key, by) => map.set(key, (map.get(key) ?? 0) + by);
+const addToCount = (map, key, by) => map.set(key, (map.get(key) ?? 0) + by);
 
 const nodes = joinCluster({
   invalidate(key) {
     copies.delete(key);
-    count(invalidations, key, 1);
+    addToCount(invalidations, key, 1);
   },
   fetch: (key) => ({ value: journal.map.get(key) ?? null, mayCopy: !writing.get(key) }),
   async write(key, value) {
-    if (me > 0) return nodes[0].call('write', key, value);
-    count(writing, key, 1);
+    if (nodeIndex > 0) return nodes[0].call('write', key, value);
+    addToCount(writing, key, 1);
     try {
       await Promise.all(nodes.map((node) => node.call('invalidate', key)));
       journal.set(key, value);
     } finally {
       if (bug === 'writing-is-a-flag') writing.delete(key);
-      else count(writing, key, -1);
+      else addToCount(writing, key, -1);
     }
   },
   async read(key) {
@@ -36,7 +35,7 @@ const nodes = joinCluster({
     const before = invalidations.get(key);
     const { value, mayCopy } = await nodes[0].call('fetch', key);
     const isCurrent = bug === 'late-copy-kept' || invalidations.get(key) === before;
-    if (me > 0 && mayCopy && isCurrent) copies.set(key, value);
+    if (nodeIndex > 0 && mayCopy && isCurrent) copies.set(key, value);
     return value;
   },
 });

@@ -4,59 +4,59 @@
  * epoch modulo the number of nodes is the index of its leader.
  */
 
-// An elected leader with epochs. It collects the records of a majority when it takes over, and confirms each operation
-// with a majority.
-import { bug, joinCluster, majorityOf, me, openJournal } from './node.mjs';
+import { awaitMajority, bug, joinCluster, nodeIndex, openJournal } from './node.mjs';
 
 const ELECTION_MS = 600;
 const journal = openJournal();
-const promised = () => journal.map.get('epoch') ?? -1;
+const promisedEpoch = () => journal.map.get('epoch') ?? -1;
 const isNewer = (a, b) => b === undefined || (a.epoch - b.epoch || a.sequence - b.sequence) > 0;
-const ask = (...call) => majorityOf(nodes.map((node) => node.call(...call)));
+const callMajority = (...call) => awaitMajority(nodes.map((node) => node.call(...call)));
 /** While this node leads: its epoch, and for each key the latest record. */
-let office = null;
-let heardAt = performance.now() - ELECTION_MS;
+let leadership = null;
+let leaderContactAt = performance.now() - ELECTION_MS;
 
 function follow(epoch) {
-  if (epoch < promised()) throw new Error('old epoch');
-  if (epoch > promised()) journal.set('epoch', epoch);
-  if (office?.epoch !== epoch) office = null;
-  heardAt = performance.now();
+  if (epoch < promisedEpoch()) throw new Error('old epoch');
+  if (epoch > promisedEpoch()) journal.set('epoch', epoch);
+  if (leadership?.epoch !== epoch) leadership = null;
+  leaderContactAt = performance.now();
 }
 
 async function campaign() {
-  const epoch = (Math.floor(promised() / nodes.length) + 1) * nodes.length + me;
-  const own = methods.vote(epoch);
-  const votes = await majorityOf(nodes.map(async (node, at) => (at === me ? own : node.call('vote', epoch))));
+  const epoch = (Math.floor(promisedEpoch() / nodes.length) + 1) * nodes.length + nodeIndex;
+  const ownVote = methods.vote(epoch);
+  const votes = await awaitMajority(
+    nodes.map(async (node, at) => (at === nodeIndex ? ownVote : node.call('vote', epoch))),
+  );
   const records = new Map();
   const wins = bug === 'newest-by-sequence' ? (a, b) => a.sequence > (b?.sequence ?? 0) : isNewer;
   for (const [key, record] of votes.flat()) if (wins(record, records.get(key))) records.set(key, record);
-  if (promised() === epoch) office = { epoch, records, sequence: 0, stored: new Map() };
+  if (promisedEpoch() === epoch) leadership = { epoch, records, sequence: 0, stored: new Map() };
 }
 
 function replicate(key, value) {
-  const record = { epoch: office.epoch, sequence: ++office.sequence, value };
-  const stored = ask('store', key, record);
-  office.records.set(key, record);
-  office.stored.set(key, stored);
+  const record = { epoch: leadership.epoch, sequence: ++leadership.sequence, value };
+  const stored = callMajority('store', key, record);
+  leadership.records.set(key, record);
+  leadership.stored.set(key, stored);
   return stored;
 }
 
 async function lead(f, key, value) {
-  if (office === null) throw new Error('not the leader');
+  if (leadership === null) throw new Error('not the leader');
   if (f === 'write') return void (await replicate(key, value));
-  const current = office.records.get(key)?.value ?? null;
+  const current = leadership.records.get(key)?.value ?? null;
   // A record from an earlier epoch may be on a minority only, so it is stored again before anybody sees it.
-  const stored = office.stored.get(key) ?? (bug === 'inherited-not-stored' ? null : replicate(key, current));
-  const mine = office;
-  await Promise.all([stored, ask('follow', office.epoch)]).catch((error) => {
-    if (office === mine) office = null;
+  const stored = leadership.stored.get(key) ?? (bug === 'inherited-not-stored' ? null : replicate(key, current));
+  const leadershipAtStart = leadership;
+  await Promise.all([stored, callMajority('follow', leadership.epoch)]).catch((error) => {
+    if (leadership === leadershipAtStart) leadership = null;
     throw error;
   });
   return current;
 }
 
-const forward = (...operation) => nodes[Math.max(0, promised()) % nodes.length].call('lead', ...operation);
+const forward = (...operation) => nodes[Math.max(0, promisedEpoch()) % nodes.length].call('lead', ...operation);
 const methods = {
   follow,
   lead,
@@ -65,9 +65,9 @@ const methods = {
     return [...journal.map].filter(([key]) => key !== 'epoch');
   },
   store(key, record) {
-    const isNews = isNewer(record, journal.map.get(key));
-    if (!(bug === 'epoch-checked-per-key' && isNews)) follow(record.epoch);
-    if (isNews) journal.set(key, record);
+    const isNewerRecord = isNewer(record, journal.map.get(key));
+    if (!(bug === 'epoch-checked-per-key' && isNewerRecord)) follow(record.epoch);
+    if (isNewerRecord) journal.set(key, record);
   },
   read: (key) => forward('read', key),
   write: (key, value) => forward('write', key, value),
@@ -75,10 +75,11 @@ const methods = {
 const nodes = joinCluster(methods);
 
 setInterval(() => {
-  const mine = office;
-  if (mine !== null)
-    ask('follow', mine.epoch).catch(() => {
-      if (office === mine) office = null;
+  const leadershipAtStart = leadership;
+  if (leadershipAtStart !== null)
+    callMajority('follow', leadershipAtStart.epoch).catch(() => {
+      if (leadership === leadershipAtStart) leadership = null;
     });
-  else if (performance.now() - heardAt > ELECTION_MS + 150 * me + 200 * Math.random()) campaign().catch(() => {});
+  else if (performance.now() - leaderContactAt > ELECTION_MS + 150 * nodeIndex + 200 * Math.random())
+    campaign().catch(() => {});
 }, 100);

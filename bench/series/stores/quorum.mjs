@@ -3,32 +3,32 @@
  * (Attiya, Bar-Noy and Dolev): every operation queries a majority, then stores at a majority.
  */
 
-// Registers without a leader (Attiya, Bar-Noy and Dolev): every operation asks a majority, then stores at a majority.
 import { randomUUID } from 'node:crypto';
 import { fdatasync } from 'node:fs';
-import { bug, joinCluster, majorityOf, openJournal } from './node.mjs';
+import { awaitMajority, bug, joinCluster, openJournal } from './node.mjs';
 
 const journal = openJournal(bug === 'sync-not-awaited' ? (file) => fdatasync(file, () => {}) : undefined);
-const order = (a, b) => a.version - b.version || a.writer.localeCompare(b.writer);
+const compareRecords = (a, b) => a.version - b.version || a.writer.localeCompare(b.writer);
 const get = (key) => journal.map.get(key) ?? { version: 0, writer: '', value: null };
-const ask = (...call) => majorityOf(nodes.map((node) => node.call(...call)));
+const callMajority = (...call) => awaitMajority(nodes.map((node) => node.call(...call)));
 
 const nodes = joinCluster({
   get,
   store(key, record) {
-    if (order(record, get(key)) > 0) journal.set(key, record);
+    if (compareRecords(record, get(key)) > 0) journal.set(key, record);
   },
   async write(key, value) {
-    const { version } = (await ask('get', key)).sort(order).at(-1);
-    await ask('store', key, { version: version + 1, writer: randomUUID(), value });
+    const { version } = (await callMajority('get', key)).sort(compareRecords).at(-1);
+    await callMajority('store', key, { version: version + 1, writer: randomUUID(), value });
   },
   async read(key) {
-    const records = (await ask('get', key)).sort(order);
+    const records = (await callMajority('get', key)).sort(compareRecords);
     const oldest = records[0];
     const newest = records.at(-1);
-    const agree = bug === 'agreement-ignores-writer' ? oldest.version === newest.version : order(oldest, newest) === 0;
+    const agree =
+      bug === 'agreement-ignores-writer' ? oldest.version === newest.version : compareRecords(oldest, newest) === 0;
     if (agree) return newest.value;
-    const repaired = ask('store', key, newest);
+    const repaired = callMajority('store', key, newest);
     if (bug === 'repair-not-awaited') repaired.catch(() => {});
     else await repaired;
     return newest.value;

@@ -3,8 +3,6 @@
  * `--set store=DESIGN` is a correct one, and `--set store=DESIGN:BUG` has one subtle bug.
  */
 
-// Three small replicated stores. `--set store=DESIGN` is a correct one, and `--set store=DESIGN:BUG` has one subtle
-// bug.
 import { connect } from './node.mjs';
 
 // biome-ignore lint/style/noDefaultExport: a system file has one
@@ -29,7 +27,7 @@ export default {
   command({ id, nodes, port, addressOf, options }) {
     const [design, bug] = options.store.split(':');
     const addresses = nodes.map((node) => (node === id ? null : addressOf(node)));
-    const settings = JSON.stringify({ me: nodes.indexOf(id), port, addresses, bug });
+    const settings = JSON.stringify({ nodeIndex: nodes.indexOf(id), port, addresses, bug });
     return { command: ['node', `./${design}.mjs`], environment: { SMALL_STORE: settings } };
   },
   client({ host, port }) {
