@@ -3,7 +3,7 @@
 import { Command, InvalidArgumentError, Option } from 'commander';
 import type { TrialOutcome } from '../history/trial-records.ts';
 import type { PruneRule } from '../series/prune.ts';
-import type { Offer } from '../service/offers.ts';
+import type { SystemOffer } from '../service/offers.ts';
 import { DEFAULT_SERVICE_LIMITS } from '../service/options.ts';
 import { DEFAULT_SYSTEM } from '../systems/registry.ts';
 import { InputError } from '../trial/input-error.ts';
@@ -148,7 +148,7 @@ async function loadOffers(flags: ServeFlags) {
     printProblem(
       `${unsupported.system} needs namespaces, in which the service cannot start trials: use \`ordeal run\``,
     );
-  const offers = targets.map((target): Offer => ({ system: DEFAULT_SYSTEM, ...specFieldsOf(target) }));
+  const offers = targets.map((target): SystemOffer => ({ system: DEFAULT_SYSTEM, ...specFieldsOf(target) }));
   return { offers, definitions, project };
 }
 

@@ -1,6 +1,7 @@
 /**
- * Validates specs that arrive in requests, which have stricter rules than specs on the command line. They must finish
- * in reasonable time, and must not refer to a path, a program or anything else outside the trial.
+ * Validates specs (the settings of a trial) that arrive in HTTP requests, which have stricter rules than specs on the
+ * command line. They must finish in reasonable time, and must not refer to a path, a program or anything else outside
+ * the trial.
  */
 
 import { z } from 'zod';
@@ -11,7 +12,7 @@ import { BUILT_IN_DEFINITIONS, systemOf } from '../trial/spec/definitions.ts';
 import { listOptionChoices } from '../trial/spec/option-choices.ts';
 import { type CompleteSpec, specSchema } from '../trial/spec/schema.ts';
 import { describeUnknownFields, freshSeed, parseSpec } from '../trial/spec/spec.ts';
-import type { Offer } from './offers.ts';
+import type { SystemOffer } from './offers.ts';
 import { Problem } from './problem.ts';
 
 const LIMITS = {
@@ -47,7 +48,7 @@ const PLAIN_TEXT = /^[\w .,:;+()→-]{0,200}$/;
 /** Validates a spec and fills in Ordeal's defaults. Throws Problem 400 with the name of the invalid field. */
 export function acceptSpec(
   input: unknown,
-  offers: readonly Offer[] = [],
+  offers: readonly SystemOffer[] = [],
   definitions = BUILT_IN_DEFINITIONS,
 ): CompleteSpec {
   let spec: CompleteSpec;
@@ -57,55 +58,59 @@ export function acceptSpec(
     );
   } catch (error) {
     if (!(error instanceof InputError)) throw error;
-    throw refused(error.message);
+    throw createSpecProblem(error.message);
   }
-  const tooLong = [
-    ['timeMs', spec.timeMs, LIMITS.timeMs],
-    ['recoveryMs', spec.recoveryMs, LIMITS.recoveryMs],
-    ['check.timeMs', spec.check.timeMs, LIMITS.checkMs],
-    ['check.memoryMb', spec.check.memoryMb, LIMITS.checkMemoryMb],
-  ] as const;
-  for (const [field, value, max] of tooLong)
-    if (value > max) throw refused(`${field}: the service allows at most ${max}, got ${value}`);
+  const limitedFields = [
+    { field: 'timeMs', value: spec.timeMs, max: LIMITS.timeMs },
+    { field: 'recoveryMs', value: spec.recoveryMs, max: LIMITS.recoveryMs },
+    { field: 'check.timeMs', value: spec.check.timeMs, max: LIMITS.checkMs },
+    { field: 'check.memoryMb', value: spec.check.memoryMb, max: LIMITS.checkMemoryMb },
+  ];
+  for (const { field, value, max } of limitedFields)
+    if (value > max) throw createSpecProblem(`${field}: the service allows at most ${max}, got ${value}`);
   // Values from the system file or the configuration may be paths and addresses.
-  const isOwn = (name: string, value: unknown): boolean =>
-    listOptionChoices(spec).some((one) => one.name === name && (!one.isText || one.usual === value)) ||
+  const isTrustedOption = (name: string, value: unknown): boolean =>
+    listOptionChoices(spec).some((option) => option.name === name && (!option.isText || option.usual === value)) ||
     offers.some(({ system, options }) => system === spec.system && options?.[name] === value);
-  const requested = Object.entries(spec.options ?? {}).filter(([name, value]) => !isOwn(name, value));
-  if (systemOf(spec).existingCluster === 'option' && requested.length > 0)
-    throw refused('options.url: a request may not name the address of a cluster');
+  const untrustedOptions = Object.entries(spec.options ?? {}).filter(([name, value]) => !isTrustedOption(name, value));
+  if (systemOf(spec).existingCluster === 'option' && untrustedOptions.length > 0)
+    throw createSpecProblem('options.url: a request may not name the address of a cluster');
   // These three names are already validated. Each is either built in or a file that the service was started with.
   const { system: _system, workload: _workload, model: _model, definitions: _definitions, ...rest } = spec;
-  const odd = oddText({ ...rest, options: Object.fromEntries(requested) }, 'spec');
-  if (odd !== null) throw refused(`${odd}: a request may not name a path or a program`);
+  const unsafeField = findUnsafeText({ ...rest, options: Object.fromEntries(untrustedOptions) }, 'spec');
+  if (unsafeField !== null) throw createSpecProblem(`${unsafeField}: a request may not name a path or a program`);
   return spec;
 }
 
-const name = z.string().optional();
+const optionalName = z.string().optional();
 const targetSchema = z.object({
-  system: name,
-  workload: name,
-  model: name,
-  expect: name,
+  system: optionalName,
+  workload: optionalName,
+  model: optionalName,
+  expect: optionalName,
   options: specSchema.shape.options,
 });
 
-/** Completes what a request tests from the project's configuration. The spec of a `record` is complete already. */
+/**
+ * Fills in the system, options, workload and model that a request omits from `offers`, the project's configured
+ * systems. `kind` is 'record' for the spec of an earlier trial, which is complete already. The returned notes say which
+ * configured settings the request overrode.
+ */
 export function resolveRequest(
   input: unknown,
-  offers: readonly Offer[],
+  offers: readonly SystemOffer[],
   definitions = BUILT_IN_DEFINITIONS,
   kind?: 'record',
 ) {
-  const asked = targetSchema.safeParse(input).data;
-  const offer = offers.find((one) => keepsName('system', one, asked ?? {})) ?? offers[0];
-  if (asked === undefined || offer === undefined) return { spec: input, notes: [] };
-  const isOffered = keepsName('system', offer, asked);
+  const requested = targetSchema.safeParse(input).data;
+  const offer = offers.find((candidate) => keepsName('system', candidate, requested ?? {})) ?? offers[0];
+  if (requested === undefined || offer === undefined) return { spec: input, notes: [] };
+  const isOffered = keepsName('system', offer, requested);
   const { target, notes } = resolveLayers(
     { source: 'the project', target: { ...offer, set: offer.options, definitions } },
     {
       source: 'the request',
-      target: { ...asked, set: asked.options },
+      target: { ...requested, set: requested.options },
       kind: kind ?? (isOffered ? undefined : 'entry'),
     },
   );
@@ -113,17 +118,17 @@ export function resolveRequest(
 }
 
 /** Looks for a string that could refer to something outside the spec. Returns the path of its field, or null. */
-function oddText(value: unknown, path: string): string | null {
+function findUnsafeText(value: unknown, path: string): string | null {
   if (typeof value === 'string') return PLAIN_TEXT.test(value) ? null : path;
   if (typeof value !== 'object' || value === null) return null;
   for (const [name, inner] of Object.entries(value)) {
     if (!PLAIN_TEXT.test(name)) return path;
-    const found = oddText(inner, `${path}.${name}`);
+    const found = findUnsafeText(inner, `${path}.${name}`);
     if (found !== null) return found;
   }
   return null;
 }
 
-function refused(detail: string): Problem {
+function createSpecProblem(detail: string): Problem {
   return new Problem(400, 'spec-refused', detail, { errors: [{ path: 'body.spec', message: detail.slice(0, 500) }] });
 }

@@ -13,19 +13,19 @@ export interface Assets {
 }
 
 /** CSS for the navigation bar, which is also shown above reports. */
-export const barStyle = (): string => readFileSync(compiledPath('bar.css'), 'utf8');
+export const loadNavigationStyle = (): string => readFileSync(compiledPath('bar.css'), 'utf8');
 
-let bundled: { readonly script: Asset; readonly style: Asset } | null = null;
+let cachedAssets: { readonly script: Asset; readonly style: Asset } | null = null;
 
 export function createAssets(): Assets {
-  bundled ??= {
-    script: asset('js', readFileSync(compiledPath('service-page.js'), 'utf8')),
-    style: asset(
+  cachedAssets ??= {
+    script: createAsset('js', readFileSync(compiledPath('service-page.js'), 'utf8')),
+    style: createAsset(
       'css',
-      loadPageStyle('timeline', 'night') + barStyle() + readFileSync(compiledPath('service.css'), 'utf8'),
+      loadPageStyle('timeline', 'night') + loadNavigationStyle() + readFileSync(compiledPath('service.css'), 'utf8'),
     ),
   };
-  const { script, style } = bundled;
+  const { script, style } = cachedAssets;
   const router = Router();
   for (const { name, type, text } of [script, style])
     router.get(`/${name}`, (_request, response) => {
@@ -48,7 +48,7 @@ interface Asset {
   readonly text: string;
 }
 
-function asset(type: 'js' | 'css', text: string): Asset {
+function createAsset(type: 'js' | 'css', text: string): Asset {
   const digest = createHash('sha256').update(text).digest('hex').slice(0, 16);
   return { name: `${digest}.${type}`, type, text };
 }

@@ -1,4 +1,4 @@
-/** A README badge that shows a standing's outcome and age. */
+/** Renders an SVG badge for a README. It shows a system's latest outcome (its standing) and how old that is. */
 
 import type { TrialOutcome } from '../history/trial-records.ts';
 import { escapeText } from '../reports/escape.ts';
@@ -16,23 +16,23 @@ const COLOURS: { readonly [outcome in TrialOutcome | 'none']: string } = {
 const LETTER_PX = 6.6;
 
 /** Renders the SVG. `now` is in milliseconds since 1970. */
-export function badge(standing: Standing, now: number): string {
+export function renderBadge(standing: Standing, now: number): string {
   const label = 'ordeal';
-  const age = standing.at === null ? '' : ` · ${ageOf(now - standing.at)}`;
+  const age = standing.at === null ? '' : ` · ${formatAge(now - standing.at)}`;
   const text = `${standing.outcome ?? 'no result'}${age}`;
-  const left = Math.round(label.length * LETTER_PX + 12);
-  const right = Math.round(text.length * LETTER_PX + 12);
+  const labelWidth = Math.round(label.length * LETTER_PX + 12);
+  const textWidth = Math.round(text.length * LETTER_PX + 12);
   const title = escapeText(`${label}: ${text}${standing.name === null ? '' : ` (${standing.what} ${standing.name})`}`);
   const colour = COLOURS[standing.outcome ?? 'none'];
-  return `<svg xmlns="http://www.w3.org/2000/svg" width="${left + right}" height="20" role="img" aria-label="${title}"><title>${title}</title>
-<rect width="${left + right}" height="20" rx="4" fill="#3a4350"/>
-<path d="M${left} 0h${right - 4}a4 4 0 0 1 4 4v12a4 4 0 0 1-4 4h-${right - 4}z" fill="${colour}"/>
+  return `<svg xmlns="http://www.w3.org/2000/svg" width="${labelWidth + textWidth}" height="20" role="img" aria-label="${title}"><title>${title}</title>
+<rect width="${labelWidth + textWidth}" height="20" rx="4" fill="#3a4350"/>
+<path d="M${labelWidth} 0h${textWidth - 4}a4 4 0 0 1 4 4v12a4 4 0 0 1-4 4h-${textWidth - 4}z" fill="${colour}"/>
 <g fill="#fff" font-family="Verdana,DejaVu Sans,sans-serif" font-size="11" text-anchor="middle">
-<text x="${left / 2}" y="14">${label}</text><text x="${left + right / 2}" y="14">${escapeText(text)}</text></g></svg>`;
+<text x="${labelWidth / 2}" y="14">${label}</text><text x="${labelWidth + textWidth / 2}" y="14">${escapeText(text)}</text></g></svg>`;
 }
 
 /** Formats an age, e.g. "just now", "5 min ago" or "12 d ago". */
-export function ageOf(ms: number): string {
+export function formatAge(ms: number): string {
   const minutes = Math.floor(ms / 60_000);
   if (minutes < 1) return 'just now';
   if (minutes < 120) return `${minutes} min ago`;

@@ -1,6 +1,6 @@
 /**
- * Two trials side by side: where their specs differ, what their schedules have in common, and how their numbers
- * compare.
+ * Compares two stored trials for the API and the compare page: where their specs differ, whether they had the same
+ * fault schedule, and their statistics side by side.
  */
 
 import { z } from 'zod';
@@ -42,38 +42,38 @@ export interface Comparison {
 }
 
 /** Throws Problem 404 if either trial is missing. */
-export async function compare(trialService: TrialService, a: string, b: string): Promise<Comparison> {
-  const left = await compared(trialService, a);
-  const right = await compared(trialService, b);
+export async function compareTrials(trialService: TrialService, a: string, b: string): Promise<Comparison> {
+  const left = await loadComparedTrial(trialService, a);
+  const right = await loadComparedTrial(trialService, b);
   return {
     a: left,
     b: right,
-    spec: differences(withoutSchedule(left.trial.spec), withoutSchedule(right.trial.spec)),
-    sameSchedule: scheduleOf(left.trial.spec) === scheduleOf(right.trial.spec),
-    measures: measures(left, right),
-    marks: marks(left.trial, right.trial),
+    spec: findDifferences(withoutSchedule(left.trial.spec), withoutSchedule(right.trial.spec)),
+    sameSchedule: serializeSchedule(left.trial.spec) === serializeSchedule(right.trial.spec),
+    measures: buildMeasures(left, right),
+    marks: compareMarks(left.trial, right.trial),
   };
 }
 
-async function compared(trialService: TrialService, id: string): Promise<ComparedTrial> {
-  const { store, background } = trialService.parts;
-  const trial = trialService.trial(id);
-  const sentence = await trialService.sentence(trial);
-  return { trial, sentence, faults: store.readFaults(id), series: await background.summarise(trial) };
+async function loadComparedTrial(trialService: TrialService, id: string): Promise<ComparedTrial> {
+  const { database, background } = trialService.parts;
+  const trial = trialService.getTrial(id);
+  const sentence = await trialService.describeVerdict(trial);
+  return { trial, sentence, faults: database.readFaults(id), series: await background.computeTrialSeries(trial) };
 }
 
-function measures(a: ComparedTrial, b: ComparedTrial): Measure[] {
-  const measure = (name: string, unit: Measure['unit'], of: (trial: ComparedTrial) => number | null): Measure => ({
+function buildMeasures(a: ComparedTrial, b: ComparedTrial): Measure[] {
+  const measure = (name: string, unit: Measure['unit'], read: (trial: ComparedTrial) => number | null): Measure => ({
     name,
     unit,
-    a: of(a),
-    b: of(b),
+    a: read(a),
+    b: read(b),
   });
   const statistic =
     (name: 'operations' | 'ok' | 'fail' | 'info' | 'keys' | 'overlappingPairs' | 'concurrencyMax' | 'ms') =>
-    (of: ComparedTrial): number | null =>
-      asVerdict(of.trial.verdict)?.statistics[name] ?? null;
-  const latency = (name: 'p50' | 'p95' | 'p99' | 'max') => (of: ComparedTrial) => of.series.overall?.[name] ?? null;
+    (side: ComparedTrial): number | null =>
+      asVerdict(side.trial.verdict)?.statistics[name] ?? null;
+  const latency = (name: 'p50' | 'p95' | 'p99' | 'max') => (side: ComparedTrial) => side.series.overall?.[name] ?? null;
   return [
     measure('operations', 'count', statistic('operations')),
     measure('ok', 'count', statistic('ok')),
@@ -88,13 +88,17 @@ function measures(a: ComparedTrial, b: ComparedTrial): Measure[] {
     measure('overlapping pairs', 'count', statistic('overlappingPairs')),
     measure('peak concurrency on one key', 'count', statistic('concurrencyMax')),
     measure('faults', 'count', ({ faults }) => faults.length),
-    measure('faults that took effect', 'count', ({ faults }) => faults.filter(({ bit }) => bit).length),
+    measure(
+      'faults that took effect',
+      'count',
+      ({ faults }) => faults.filter(({ bit: tookEffect }) => tookEffect).length,
+    ),
     measure('checker time', 'ms', statistic('ms')),
     measure('duration', 'ns', ({ trial }) => trial.durationNs),
   ];
 }
 
-function marks(a: TrialRow, b: TrialRow): Measure[] {
+function compareMarks(a: TrialRow, b: TrialRow): Measure[] {
   const names = [...new Set([...Object.keys(a.marks), ...Object.keys(b.marks)])].sort();
   return names.map((name) => ({ name, unit: 'count', a: a.marks[name] ?? null, b: b.marks[name] ?? null }));
 }
@@ -103,24 +107,24 @@ const DIFFERENCES_MAX = 200;
 const TEXT_MAX = 200;
 
 /** The nested fields in which two values differ, with their paths. */
-function differences(a: Json, b: Json, path = ''): Difference[] {
+function findDifferences(a: Json, b: Json, path = ''): Difference[] {
   if (JSON.stringify(a) === JSON.stringify(b)) return [];
   if (isRecord(a) && isRecord(b)) {
     const names = [...new Set([...Object.keys(a), ...Object.keys(b)])];
     return names
-      .flatMap((name) => differences(a[name] ?? null, b[name] ?? null, path === '' ? name : `${path}.${name}`))
+      .flatMap((name) => findDifferences(a[name] ?? null, b[name] ?? null, path === '' ? name : `${path}.${name}`))
       .slice(0, DIFFERENCES_MAX);
   }
-  return [{ field: path === '' ? 'spec' : path, a: shown(a), b: shown(b) }];
+  return [{ field: path === '' ? 'spec' : path, a: formatValue(a), b: formatValue(b) }];
 }
 
-function shown(value: Json): string {
+function formatValue(value: Json): string {
   const text = value === null ? '–' : typeof value === 'string' ? value : JSON.stringify(value);
   return text.length > TEXT_MAX ? `${text.slice(0, TEXT_MAX)}…` : text;
 }
 
 /** The schedule as text, without what a rerun adds to it. */
-function scheduleOf(spec: Json): string {
+function serializeSchedule(spec: Json): string {
   const schedule = isRecord(spec) ? (spec.schedule ?? null) : null;
   return JSON.stringify(schedule, (name, value) => (name === 'recorded' ? undefined : value));
 }

@@ -1,6 +1,6 @@
 /**
- * Groups trials that did not pass by fingerprint, to show recurring failures. A shrunk trial does not count beside its
- * original.
+ * Groups the trials that did not pass by fingerprint (an identifier of their symptom), so that the API and the failures
+ * page can show recurring failures. A shrunk trial is not counted in addition to its original.
  */
 
 import type { Fingerprint } from '../history/store/nightly-run.ts';
@@ -27,91 +27,96 @@ export interface FailureGroups {
   readonly complete: boolean;
 }
 
-const FRESH_MS = 1000;
-/** Only the last LOOKED_BACK failed trials are grouped. Each request computes at most NEW_MAX new fingerprints. */
-const LOOKED_BACK = 2000;
-const NEW_MAX = 500;
-const SHOWN = 5;
-/** A violation's sentence needs its trial's operations, so only the most recent groups are quoted. */
-const QUOTED_MAX = 30;
+const CACHE_TTL_MS = 1000;
+/** Only this many of the latest failed trials are grouped. */
+const GROUPED_TRIALS_MAX = 2000;
+/** Each request computes at most this many fingerprints. */
+const NEW_FINGERPRINTS_MAX = 500;
+const TRIALS_SHOWN_MAX = 5;
+/** Describing a violation needs its trial's operations, so only this many of the most recent groups get a message. */
+const MESSAGES_MAX = 30;
 
-/** Adds the sentence of each group's latest trial. */
-export async function withMessages(groups: readonly FailureGroup[], quote: (trial: string) => Promise<string | null>) {
-  const quoted: (FailureGroup & { readonly message: string | null })[] = [];
-  for (const [at, group] of groups.entries())
-    quoted.push({ ...group, message: at < QUOTED_MAX ? await quote(group.last.id) : null });
-  return quoted;
+/** Adds to each group the verdict of its latest trial, in one sentence. */
+export async function addGroupMessages(
+  groups: readonly FailureGroup[],
+  describeTrial: (trial: string) => Promise<string | null>,
+) {
+  const described: (FailureGroup & { readonly message: string | null })[] = [];
+  for (const [index, group] of groups.entries())
+    described.push({ ...group, message: index < MESSAGES_MAX ? await describeTrial(group.last.id) : null });
+  return described;
 }
 
-export class Failures {
-  readonly #store: ResultsDatabase;
+export class FailureIndex {
+  readonly #database: ResultsDatabase;
   readonly #listing: TrialListing;
-  readonly #known = new Map<string, Fingerprint | null>();
-  #last: FailureGroups | null = null;
-  #lastAt = 0;
+  readonly #fingerprints = new Map<string, Fingerprint | null>();
+  #cachedGroups: FailureGroups | null = null;
+  #cachedAtMs = 0;
 
-  constructor(store: ResultsDatabase, listing: TrialListing) {
-    this.#store = store;
+  constructor(database: ResultsDatabase, listing: TrialListing) {
+    this.#database = database;
     this.#listing = listing;
   }
 
   /** Groups of recent failed trials, most recent first. Cached for up to a second. */
-  groups(): FailureGroups {
+  listGroups(): FailureGroups {
     const now = performance.now();
-    if (this.#last === null || now - this.#lastAt > FRESH_MS) {
-      this.#last = this.#grouped();
-      this.#lastAt = now;
+    if (this.#cachedGroups === null || now - this.#cachedAtMs > CACHE_TTL_MS) {
+      this.#cachedGroups = this.#computeGroups();
+      this.#cachedAtMs = now;
     }
-    return this.#last;
+    return this.#cachedGroups;
   }
 
-  #grouped(): FailureGroups {
+  #computeGroups(): FailureGroups {
     const lines = OUTCOMES.filter((outcome) => outcome !== 'pass')
-      .flatMap((outcome) => this.#listing.page({ outcome, foldsShrunk: true }, LOOKED_BACK).trials)
+      .flatMap((outcome) => this.#listing.page({ outcome, foldsShrunk: true }, GROUPED_TRIALS_MAX).trials)
       .sort((a, b) => b.number - a.number)
-      .slice(0, LOOKED_BACK);
-    const byId = new Map<string, { readonly fingerprint: Fingerprint; readonly lines: TrialLine[] }>();
-    let budget = NEW_MAX;
+      .slice(0, GROUPED_TRIALS_MAX);
+    const byGroupKey = new Map<string, { readonly fingerprint: Fingerprint; readonly lines: TrialLine[] }>();
+    let budget = NEW_FINGERPRINTS_MAX;
     let complete = true;
     for (const line of lines) {
       const key = `${line.id} ${line.outcome} ${line.anomaly}`;
-      if (!this.#known.has(key)) {
+      if (!this.#fingerprints.has(key)) {
         if (budget-- <= 0) {
           complete = false;
           continue;
         }
-        this.#known.set(key, fingerprintOfTrial(this.#store, this.#store.getTrial(line.id)));
+        this.#fingerprints.set(key, fingerprintOfTrial(this.#database, this.#database.getTrial(line.id)));
       }
-      const fingerprint = this.#known.get(key) ?? null;
+      const fingerprint = this.#fingerprints.get(key) ?? null;
       if (fingerprint === null) continue;
-      // A lost write and a stale read have one fingerprint, but a group has the title of all its reports.
-      const name = `${fingerprint.id} ${line.anomaly}`;
-      const group = byId.get(name);
-      if (group === undefined) byId.set(name, { fingerprint, lines: [line] });
+      // A lost write and a stale read can share a fingerprint. Group by anomaly too, so that a group's title fits all
+      // its trials.
+      const groupKey = `${fingerprint.id} ${line.anomaly}`;
+      const group = byGroupKey.get(groupKey);
+      if (group === undefined) byGroupKey.set(groupKey, { fingerprint, lines: [line] });
       else group.lines.push(line);
     }
-    this.#forget();
-    const groups = [...byId.values()].map(({ fingerprint, lines: all }) => ({
+    this.#evictOldFingerprints();
+    const groups = [...byGroupKey.values()].map(({ fingerprint, lines: all }) => ({
       fingerprint,
       count: all.length,
       planted: all.filter(({ bugs }) => bugs.length > 0).length,
       last: all[0] as TrialLine,
       first: all.at(-1) as TrialLine,
-      trials: all.slice(0, SHOWN),
+      trials: all.slice(0, TRIALS_SHOWN_MAX),
     }));
     return { groups, complete };
   }
 
   /** Invalidates a trial's cached fingerprint after its verdict changed. */
-  changed(trial: string): void {
-    this.#last = null;
-    for (const key of this.#known.keys()) if (key.startsWith(`${trial} `)) this.#known.delete(key);
+  invalidate(trial: string): void {
+    this.#cachedGroups = null;
+    for (const key of this.#fingerprints.keys()) if (key.startsWith(`${trial} `)) this.#fingerprints.delete(key);
   }
 
-  #forget(): void {
-    for (const key of this.#known.keys()) {
-      if (this.#known.size <= LOOKED_BACK * 2) break;
-      this.#known.delete(key);
+  #evictOldFingerprints(): void {
+    for (const key of this.#fingerprints.keys()) {
+      if (this.#fingerprints.size <= GROUPED_TRIALS_MAX * 2) break;
+      this.#fingerprints.delete(key);
     }
   }
 }

@@ -9,7 +9,7 @@ import { JOB_STATES, type Job, type JobTable } from './queue/jobs.ts';
 export interface Metrics {
   readonly registry: Registry;
   readonly observe: RequestHandler;
-  jobEnded(job: Job): void;
+  recordJobEnd(job: Job): void;
 }
 
 export function createMetrics(parts: {
@@ -59,7 +59,7 @@ export function createMetrics(parts: {
       this.set(parts.streams());
     },
   });
-  const ended = new Counter({
+  const endedJobs = new Counter({
     name: 'ordeal_jobs_ended_total',
     help: 'Jobs that have ended since the service started.',
     labelNames: ['kind', 'state', 'outcome'],
@@ -82,17 +82,17 @@ export function createMetrics(parts: {
   return {
     registry,
     observe(request, response, next) {
-      const began = performance.now();
+      const startedAtMs = performance.now();
       response.once('finish', () => {
         // Label by route pattern, not URL: URLs are unbounded, and each label value creates a time series.
         const route = request.route === undefined ? 'none' : `${request.baseUrl}${String(request.route.path)}`;
-        const seconds = (performance.now() - began) / 1000;
+        const seconds = (performance.now() - startedAtMs) / 1000;
         requests.observe({ method: request.method, route, status: response.statusCode }, seconds);
       });
       next();
     },
-    jobEnded({ task, state, outcome, beganAt, endedAt }) {
-      ended.inc({ kind: task.kind, state, outcome: outcome ?? 'none' });
+    recordJobEnd({ task, state, outcome, beganAt, endedAt }) {
+      endedJobs.inc({ kind: task.kind, state, outcome: outcome ?? 'none' });
       if (beganAt !== null && endedAt !== null) jobSeconds.observe({ kind: task.kind }, (endedAt - beganAt) / 1000);
     },
   };

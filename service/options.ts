@@ -3,10 +3,10 @@
 import type { PruneRule } from '../series/prune.ts';
 import type { JudgeNames } from '../trial/imported/import-options.ts';
 import type { Definitions } from '../trial/spec/definitions.ts';
-import type { Offer } from './offers.ts';
+import type { SystemOffer } from './offers.ts';
 
 export interface ServiceOptions {
-  /** Directory of the store. */
+  /** The results folder, which holds the results database and the reports. */
   readonly store: string;
   readonly host: string;
   /** Use 0 to pick any free port. */
@@ -19,10 +19,10 @@ export interface ServiceOptions {
   readonly publicBadge: boolean;
   readonly limits: ServiceLimits;
   /** The project's systems, with their files loaded. The first is the default. */
-  readonly offers?: readonly Offer[];
+  readonly offers?: readonly SystemOffer[];
   /** The user's files that requests may name. */
   readonly definitions?: Definitions | undefined;
-  /** What judges an upload that names no model or workload. */
+  /** The project's checker settings, which apply to an upload that names no model or workload. */
   readonly project?: JudgeNames;
   /** Which old trials to delete. Default: none. */
   readonly prune?: PruneRule | undefined;

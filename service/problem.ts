@@ -46,13 +46,13 @@ export class Problem extends Error {
     status: ProblemStatus,
     code: string,
     detail: string,
-    more: { readonly errors?: ProblemBody['errors']; readonly retryAfter?: number } = {},
+    options: { readonly errors?: ProblemBody['errors']; readonly retryAfter?: number } = {},
   ) {
     super(detail);
     this.status = status;
     this.code = code;
-    this.errors = more.errors;
-    this.retryAfter = more.retryAfter ?? null;
+    this.errors = options.errors;
+    this.retryAfter = options.retryAfter ?? null;
   }
 
   body(): ProblemBody {
@@ -62,9 +62,9 @@ export class Problem extends Error {
 }
 
 /** Builds the error for a request that fails validation. It lists the path of each invalid field. */
-export function invalidRequest(where: string, error: z.ZodError): Problem {
+export function createValidationProblem(requestPart: string, error: z.ZodError): Problem {
   const errors = error.issues.slice(0, 20).map((issue) => ({
-    path: [where, ...issue.path.map(String)].join('.').slice(0, 200),
+    path: [requestPart, ...issue.path.map(String)].join('.').slice(0, 200),
     message: issue.message.slice(0, 500),
   }));
   const detail = errors.map(({ path, message }) => `${path}: ${message}`).join('; ');

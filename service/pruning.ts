@@ -4,32 +4,32 @@ import { escapeToOneLine } from '../runtime/escape-invisible.ts';
 import type { PruneRule } from '../series/prune.ts';
 import type { TrialService } from './trial-service.ts';
 
-const EVERY_MS = 3_600_000;
+const PRUNE_INTERVAL_MS = 3_600_000;
 /** Requests share the background thread, and get their turn between batches. */
-const BATCH = 20;
+const BATCH_SIZE = 20;
 
 /** Returns the function that stops it, which resolves once the current batch is deleted. */
 export function startPruning(trialService: TrialService, rule: PruneRule): () => Promise<void> {
   let isStopped = false;
   const prune = async (): Promise<void> => {
     const { deleted } = await trialService.parts.background.planPrune(rule);
-    for (let at = 0; at < deleted.length && !isStopped; at += BATCH) {
-      const batch = deleted.slice(at, at + BATCH).map(({ trial }) => trial);
-      await trialService.discard(batch.filter((trial) => trialService.activeJob(trial) === null));
+    for (let offset = 0; offset < deleted.length && !isStopped; offset += BATCH_SIZE) {
+      const batch = deleted.slice(offset, offset + BATCH_SIZE).map(({ trial }) => trial);
+      await trialService.discard(batch.filter((trial) => trialService.findActiveJob(trial) === null));
     }
   };
-  const failed = (error: Error): void => {
+  const logFailure = (error: Error): void => {
     process.stderr.write(
       `ordeal serve: cannot delete old trials, trying again in an hour: ${escapeToOneLine(error.message)}\n`,
     );
   };
-  let latest = prune().catch(failed);
+  let currentPass = prune().catch(logFailure);
   const timer = setInterval(() => {
-    latest = latest.then(prune).catch(failed);
-  }, EVERY_MS);
+    currentPass = currentPass.then(prune).catch(logFailure);
+  }, PRUNE_INTERVAL_MS);
   return () => {
     isStopped = true;
     clearInterval(timer);
-    return latest;
+    return currentPass;
   };
 }

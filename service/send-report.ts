@@ -9,12 +9,12 @@ import { readFile } from 'node:fs/promises';
 import { pipeline } from 'node:stream/promises';
 import type { Response } from 'express';
 import type { Markup } from '../reports/escape.ts';
-import { barStyle } from './assets.ts';
+import { loadNavigationStyle } from './assets.ts';
 import { Problem } from './problem.ts';
-import { reportFile } from './work/report-file.ts';
+import { resolveReportPath } from './work/report-file.ts';
 
 /** Applies in addition to the report's own policy, which allows its script and style by hash. */
-const POLICY = [
+const SANDBOX_POLICY = [
   'sandbox allow-scripts allow-downloads',
   "default-src 'none'",
   "script-src 'unsafe-inline'",
@@ -32,25 +32,25 @@ export async function sendReport(
   trial: string,
   bar: Markup | null = null,
 ): Promise<void> {
-  const file = reportFile(directory, trial);
+  const file = resolveReportPath(directory, trial);
   if (!existsSync(file))
     throw new Problem(404, 'no-report', 'there is no report of this trial: judging it again writes one');
   response.set({
-    'Content-Security-Policy': POLICY,
+    'Content-Security-Policy': SANDBOX_POLICY,
     'X-Frame-Options': 'SAMEORIGIN',
     'Cache-Control': 'no-cache',
   });
   response.type('text/html');
   if (bar !== null) {
-    response.send(withBar(await readFile(file, 'utf8'), bar));
+    response.send(insertNavigationBar(await readFile(file, 'utf8'), bar));
     return;
   }
   await pipeline(createReadStream(file), response).catch(() => response.destroy());
 }
 
 /** Inserts the navigation bar and adds its style's hash to the report's content security policy. */
-function withBar(page: string, bar: Markup): string {
-  const style = barStyle();
+function insertNavigationBar(page: string, bar: Markup): string {
+  const style = loadNavigationStyle();
   const digest = createHash('sha256').update(style, 'utf8').digest('base64');
   return page
     .replace("style-src '", `style-src 'sha256-${digest}' '`)

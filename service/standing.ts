@@ -1,4 +1,7 @@
-/** How each system stands. A good night of one system never hides a bad night of another. */
+/**
+ * Computes each system's standing, which is its latest outcome, for the overview page, the API and the badge. Systems
+ * are kept apart, so that a passing nightly run of one never hides a failing run of another.
+ */
 
 import { worstOf } from '../history/outcome.ts';
 import type { TrialOutcome } from '../history/trial-records.ts';
@@ -7,32 +10,34 @@ import type { TrialService } from './trial-service.ts';
 
 export interface Standing {
   readonly system: string | null;
+  /** Where the outcome comes from: a nightly run, or a single trial. */
   readonly what: 'night' | 'trial' | 'nothing';
   /** Null if there is no result yet. */
   readonly outcome: TrialOutcome | null;
   /** Milliseconds since 1970. */
   readonly at: number | null;
+  /** The id of that nightly run or trial. */
   readonly name: string | null;
 }
 
 /**
- * Each system's latest finished night, newest first. For a system without one, its latest judged trial without a
- * planted bug.
+ * Uses each system's latest finished nightly run, newest first. For a system without one, uses its latest judged trial
+ * without a planted bug.
  */
-export function standingsOf({ parts }: TrialService): Standing[] {
+export function listStandings({ parts }: TrialService): Standing[] {
   const standings = new Map<string | null, Standing>();
-  for (const night of parts.nights.all().toReversed()) {
-    if (night.endedAt === null) continue;
-    const systems = systemsOf(night);
-    // A night that tested nothing counts while it is the latest.
+  for (const run of parts.nightlyRuns.listRecent().toReversed()) {
+    if (run.endedAt === null) continue;
+    const systems = systemsOf(run);
+    // A nightly run that tested no system counts only while it is the latest.
     for (const system of systems.length === 0 && standings.size === 0 ? [null] : systems)
       if (!standings.has(system))
         standings.set(system, {
           system,
           what: 'night',
-          outcome: outcomeOfSystem(night, system),
-          at: night.endedAt,
-          name: night.id,
+          outcome: outcomeOfSystem(run, system),
+          at: run.endedAt,
+          name: run.id,
         });
   }
   for (const { system, outcome, startedAt, id } of parts.listing.latestJudged())
@@ -40,10 +45,15 @@ export function standingsOf({ parts }: TrialService): Standing[] {
   return [...standings.values()];
 }
 
-/** The standing of one system, or else the worst of all. Single trials count only while there is no night. */
-export function standingOf(all: readonly Standing[], system?: string): Standing {
-  const counted = all.filter((one) => (system === undefined ? one.what === all[0]?.what : one.system === system));
-  const worst = worstOf(counted.flatMap(({ outcome }) => outcome ?? []));
+/**
+ * Returns the standing of `system`, or else the worst of all, for which single trials count only if there is no nightly
+ * run.
+ */
+export function selectStanding(standings: readonly Standing[], system?: string): Standing {
+  const candidates = standings.filter((standing) =>
+    system === undefined ? standing.what === standings[0]?.what : standing.system === system,
+  );
+  const worst = worstOf(candidates.flatMap(({ outcome }) => outcome ?? []));
   const nothing = { system: system ?? null, what: 'nothing', outcome: null, at: null, name: null } as const;
-  return counted.find(({ outcome }) => outcome === worst) ?? nothing;
+  return candidates.find(({ outcome }) => outcome === worst) ?? nothing;
 }

@@ -1,4 +1,7 @@
-/** Starts and stops the store, the queue and the server. The order ensures that no work is lost. */
+/**
+ * Starts and stops the service of `ordeal serve`: its databases, job queue and HTTP server. On shutdown, running jobs
+ * end before the databases close, so that no result is lost.
+ */
 
 import { mkdirSync, rmSync } from 'node:fs';
 import { createServer, type Server } from 'node:http';
@@ -8,29 +11,29 @@ import { DATABASE_FILE, openConnection, openResultsDatabase } from '../history/s
 import { TrialListing } from '../history/store/trial-listing.ts';
 import { InputError } from '../trial/input-error.ts';
 import { BUILT_IN_DEFINITIONS } from '../trial/spec/definitions.ts';
-import { Streams } from './api/events.ts';
+import { EventStreams } from './api/events.ts';
 import { createApp } from './app.ts';
 import { EventLog } from './events/event-log.ts';
-import { Failures } from './failures.ts';
+import { FailureIndex } from './failures.ts';
 import { createMetrics } from './metrics.ts';
-import { NightMemory } from './nights.ts';
+import { NightlyRunCache } from './nightly-runs.ts';
 import type { ServiceOptions } from './options.ts';
 import { startPruning } from './pruning.ts';
 import { JobRunner } from './queue/job-runner.ts';
 import { JobTable } from './queue/jobs.ts';
 import { openServiceDatabase } from './queue/service-database.ts';
+import { acquireResultsFolder, type ServedFolder } from './results-folder.ts';
 import { isLoopback } from './security/loopback.ts';
 import { TOKEN_CHARS_MIN } from './security/token.ts';
-import { type ServedStore, takeStore } from './served-store.ts';
 import { TrialService } from './trial-service.ts';
 import { BackgroundTasks } from './work/background-thread.ts';
 
-export interface Service {
+export interface HttpService {
   /** "http://127.0.0.1:7070" */
   readonly url: string;
-  /** True if the store is not writable. The service then shows a copy taken at startup. */
+  /** True if the results folder is not writable. The service then shows a copy taken at startup. */
   readonly readOnly: boolean;
-  /** Refuses new work, stops running jobs, and closes the store. */
+  /** Refuses new work, stops running jobs, and closes the databases. */
   stop(): Promise<void>;
 }
 
@@ -38,72 +41,75 @@ export interface Service {
 const HEADERS_MS_MAX = 10_000;
 const REQUEST_MS_MAX = 120_000;
 /** How often those timeouts are checked. */
-const CHECKED_EVERY_MS = 5_000;
+const TIMEOUT_CHECK_INTERVAL_MS = 5_000;
 const KEEP_ALIVE_MS = 5_000;
 const HEADERS_BYTES_MAX = 16_384;
 /** Grace period for responses in flight at shutdown. */
-const LAST_ANSWERS_MS = 2_000;
+const DRAIN_TIMEOUT_MS = 2_000;
 
-/** Throws InputError if the service must not listen on the address, and StoreError if the store is unusable. */
-export async function startService(options: ServiceOptions): Promise<Service> {
-  refuseUnsafe(options);
-  const served = takeStore(resolve(options.store));
+/**
+ * Throws InputError if the service must not listen on the address, and StoreError if the results folder is unusable.
+ */
+export async function startService(options: ServiceOptions): Promise<HttpService> {
+  requireSafeAccess(options);
+  const folder = acquireResultsFolder(resolve(options.store));
   try {
-    return await serve(served, options);
+    return await serve(folder, options);
   } catch (error) {
-    served.release();
+    folder.release();
     throw error;
   }
 }
 
-async function serve({ directory, readOnly, release }: ServedStore, options: ServiceOptions): Promise<Service> {
-  const own = openServiceDatabase(directory);
-  const store = openResultsDatabase(directory, 'read');
-  const reading = openConnection(join(directory, DATABASE_FILE), 'read');
+async function serve({ directory, readOnly, release }: ServedFolder, options: ServiceOptions): Promise<HttpService> {
+  const serviceDatabase = openServiceDatabase(directory);
+  const database = openResultsDatabase(directory, 'read');
+  const listingConnection = openConnection(join(directory, DATABASE_FILE), 'read');
   rmSync(join(directory, 'bundles'), { recursive: true, force: true });
   mkdirSync(join(directory, 'reports'), { recursive: true });
 
   const { definitions = BUILT_IN_DEFINITIONS } = options;
-  const listing = new TrialListing(reading);
-  const jobs = new JobTable(own);
-  const events = new EventLog(own);
+  const listing = new TrialListing(listingConnection);
+  const jobs = new JobTable(serviceDatabase);
+  const events = new EventLog(serviceDatabase);
   const background = new BackgroundTasks(directory);
-  const failures = new Failures(store, listing);
-  const nights = new NightMemory(directory);
-  const streams = new Streams(options.limits.streamsMax);
+  const failures = new FailureIndex(database, listing);
+  const nightlyRuns = new NightlyRunCache(directory);
+  const streams = new EventStreams(options.limits.streamsMax);
   const metrics = createMetrics({ directory, jobs, listing, streams: () => streams.count });
   const jobRunner = new JobRunner({
     jobs,
     events,
-    store,
+    database,
     listing,
     limits: options.limits,
     definitions,
     onEnded: (job) => {
-      metrics.jobEnded(job);
+      metrics.recordJobEnd(job);
       if (job.trial === null) return;
-      failures.changed(job.trial);
-      background.changed(job.trial);
+      failures.invalidate(job.trial);
+      background.invalidate(job.trial);
     },
   });
   const trialService = new TrialService({
     offers: options.offers ?? [],
     project: options.project ?? {},
     definitions,
-    store,
+    database,
     listing,
     jobs,
     jobRunner,
     events,
     background,
     failures,
-    nights,
+    nightlyRuns,
     limits: options.limits,
   });
-  let stopping = false;
-  const unready = (): string | null => {
-    if (stopping) return 'the service is stopping';
+  let isStopping = false;
+  const whyNotReady = (): string | null => {
+    if (isStopping) return 'the service is stopping';
     try {
+      // One cheap query on each database shows that both can be read.
       listing.line('');
       jobs.count('waiting');
       return null;
@@ -111,19 +117,22 @@ async function serve({ directory, readOnly, release }: ServedStore, options: Ser
       return 'the results folder cannot be read';
     }
   };
-  const app = createApp({ options, readOnly, trialService, streams, metrics, unready });
+  const app = createApp({ options, readOnly, trialService, streams, metrics, whyNotReady });
 
-  const server = createServer({ maxHeaderSize: HEADERS_BYTES_MAX, connectionsCheckingInterval: CHECKED_EVERY_MS }, app);
+  const server = createServer(
+    { maxHeaderSize: HEADERS_BYTES_MAX, connectionsCheckingInterval: TIMEOUT_CHECK_INTERVAL_MS },
+    app,
+  );
   server.headersTimeout = HEADERS_MS_MAX;
   server.requestTimeout = REQUEST_MS_MAX;
   server.keepAliveTimeout = KEEP_ALIVE_MS;
   server.maxConnections = options.limits.connectionsMax;
   const close = async (): Promise<void> => {
     await background.close();
-    nights.close();
-    reading.close();
-    store.close();
-    own.close();
+    nightlyRuns.close();
+    listingConnection.close();
+    database.close();
+    serviceDatabase.close();
     release();
   };
   try {
@@ -135,15 +144,15 @@ async function serve({ directory, readOnly, release }: ServedStore, options: Ser
   jobRunner.start();
   const stopPruning = options.prune && !readOnly ? startPruning(trialService, options.prune) : null;
   return {
-    url: urlOf(options.host, (server.address() as AddressInfo).port),
+    url: formatUrl(options.host, (server.address() as AddressInfo).port),
     readOnly,
     async stop() {
-      stopping = true;
+      isStopping = true;
       const closed = new Promise<void>((done) => server.close(() => done()));
       streams.end();
       server.closeIdleConnections();
       await Promise.all([jobRunner.stop(), stopPruning?.()]);
-      setTimeout(() => server.closeAllConnections(), LAST_ANSWERS_MS).unref();
+      setTimeout(() => server.closeAllConnections(), DRAIN_TIMEOUT_MS).unref();
       await closed;
       await close();
     },
@@ -151,7 +160,7 @@ async function serve({ directory, readOnly, release }: ServedStore, options: Ser
 }
 
 /** Requires a token on non-loopback addresses, where anyone could otherwise start, read and delete trials. */
-function refuseUnsafe({ host, token }: ServiceOptions): void {
+function requireSafeAccess({ host, token }: ServiceOptions): void {
   if (token === null && !isLoopback(host))
     throw new InputError(
       `"${host}" is not a loopback address: set ORDEAL_TOKEN to a token of ${TOKEN_CHARS_MIN} characters or more, or listen on 127.0.0.1`,
@@ -163,14 +172,14 @@ function refuseUnsafe({ host, token }: ServiceOptions): void {
 }
 
 function listen(server: Server, { host, port }: ServiceOptions): Promise<void> {
-  return new Promise((done, failed) => {
+  return new Promise((done, reject) => {
     server.once('error', (error: NodeJS.ErrnoException) => {
-      failed(new InputError(`cannot listen on ${host}:${port} (${error.code}): choose another --port or --host`));
+      reject(new InputError(`cannot listen on ${host}:${port} (${error.code}): choose another --port or --host`));
     });
     server.listen(port, host, () => done());
   });
 }
 
-function urlOf(host: string, port: number): string {
+function formatUrl(host: string, port: number): string {
   return `http://${host.includes(':') ? `[${host}]` : host}:${port}`;
 }

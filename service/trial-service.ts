@@ -1,4 +1,7 @@
-/** Operations that the API and the pages share. Each throws a Problem if it fails. */
+/**
+ * The operations on trials and jobs that the API and the pages share. Each throws a Problem (an HTTP error) if it
+ * fails.
+ */
 
 import { existsSync } from 'node:fs';
 import type { NightlyRun } from '../history/store/nightly-run.ts';
@@ -14,28 +17,28 @@ import { isReplTrial } from '../trial/repl/record.ts';
 import type { Definitions } from '../trial/spec/definitions.ts';
 import { acceptSpec, resolveRequest } from './accept-spec.ts';
 import type { EventLog } from './events/event-log.ts';
-import type { Failures } from './failures.ts';
-import type { NightMemory } from './nights.ts';
-import type { Offer } from './offers.ts';
+import type { FailureIndex } from './failures.ts';
+import type { NightlyRunCache } from './nightly-runs.ts';
+import type { SystemOffer } from './offers.ts';
 import type { ServiceLimits } from './options.ts';
 import { Problem } from './problem.ts';
 import type { JobRunner } from './queue/job-runner.ts';
 import type { Job, JobTable } from './queue/jobs.ts';
 import type { BackgroundTasks } from './work/background-thread.ts';
-import { reportFile } from './work/report-file.ts';
-import { sentenceOf } from './work/sentence.ts';
+import { describeStoredVerdict } from './work/describe-verdict.ts';
+import { resolveReportPath } from './work/report-file.ts';
 
 export interface TrialServiceParts {
-  readonly store: ResultsDatabase;
+  readonly database: ResultsDatabase;
   readonly listing: TrialListing;
   readonly jobs: JobTable;
   readonly jobRunner: JobRunner;
   readonly events: EventLog;
   readonly background: BackgroundTasks;
-  readonly failures: Failures;
-  readonly nights: NightMemory;
+  readonly failures: FailureIndex;
+  readonly nightlyRuns: NightlyRunCache;
   readonly limits: ServiceLimits;
-  readonly offers: readonly Offer[];
+  readonly offers: readonly SystemOffer[];
   readonly definitions: Definitions;
   readonly project: JudgeNames;
 }
@@ -48,10 +51,10 @@ export class TrialService {
   }
 
   /** A trial by its full name. Throws Problem 404. */
-  trial(id: string): TrialRow {
+  getTrial(id: string): TrialRow {
     if (this.parts.listing.line(id) !== null) {
       try {
-        return this.parts.store.getTrial(id);
+        return this.parts.database.getTrial(id);
       } catch (error) {
         // The trial may have been deleted between the two lookups.
         if (!(error instanceof StoreError) || error.code !== 'no-such-trial') throw error;
@@ -61,51 +64,54 @@ export class TrialService {
   }
 
   /** Describes a trial's verdict in one sentence. Returns null if there is no verdict yet. */
-  async sentence(trial: TrialRow): Promise<HeadedSentence | null> {
+  async describeVerdict(trial: TrialRow): Promise<HeadedSentence | null> {
     // Only a violation's sentence needs the operations. There may be many, so load them in the background.
-    if (trial.outcome === 'violation') return this.parts.background.sayVerdict(trial.id);
-    return sentenceOf(this.parts.store, trial, [], []);
+    if (trial.outcome === 'violation') return this.parts.background.describeVerdict(trial.id);
+    return describeStoredVerdict(this.parts.database, trial, [], []);
   }
 
   /**
-   * The sentence of a trial that stands for a group of failures. Null if it cannot be had now, which must not fail the
-   * whole list.
+   * Describes a trial's verdict for the list of failure groups. Returns null if the trial is gone or the service is
+   * busy, which must not fail the whole list.
    */
-  async quote(id: string): Promise<string | null> {
+  async tryDescribeVerdict(id: string): Promise<string | null> {
     try {
-      return (await this.sentence(this.trial(id)))?.body ?? null;
+      return (await this.describeVerdict(this.getTrial(id)))?.body ?? null;
     } catch (error) {
       if (error instanceof Problem || error instanceof StoreError) return null;
       throw error;
     }
   }
 
-  /** The recent night that ran a trial. A night that shrinks a trial names only the result. */
-  nightOf(id: string): NightlyRun | null {
-    const { listing, nights } = this.parts;
+  /** Finds the recent nightly run that ran a trial. A run that shrank the trial lists only the shrunk one. */
+  findNightlyRun(id: string): NightlyRun | null {
+    const { listing, nightlyRuns } = this.parts;
     const line = listing.line(id);
-    return nights.ofTrials([id, ...(line === null ? [] : listing.shrunkOf(line).map((shrunk) => shrunk.id))]);
+    return nightlyRuns.findByTrials([id, ...(line === null ? [] : listing.shrunkOf(line).map((shrunk) => shrunk.id))]);
   }
 
   hasReport(trial: TrialRow): boolean {
-    return existsSync(reportFile(this.parts.store.directory, trial.id));
+    return existsSync(resolveReportPath(this.parts.database.directory, trial.id));
   }
 
   /** Throws Problem 404. */
-  job(number: number): Job {
+  getJob(number: number): Job {
     const job = this.parts.jobs.get(number);
     if (job === null) throw new Problem(404, 'no-such-job', `there is no job ${number}`);
     return job;
   }
 
   /** The job that is waiting or running for a trial, if any. */
-  activeJob(trial: string): Job | null {
-    const job = this.parts.jobs.ofTrial(trial);
+  findActiveJob(trial: string): Job | null {
+    const job = this.parts.jobs.findByTrial(trial);
     return job?.state === 'waiting' || job?.state === 'running' ? job : null;
   }
 
-  /** `failFast` ends a trial on processes at its first violation. */
-  start(requested: unknown, failFast = false, kind?: 'record'): Job {
+  /**
+   * Queues a trial. `failFast` ends a trial on processes at its first violation. `kind` is 'record' for an earlier
+   * trial's spec.
+   */
+  startTrial(requested: unknown, failFast = false, kind?: 'record'): Job {
     const { spec, notes } = resolveRequest(requested, this.parts.offers, this.parts.definitions, kind);
     return this.parts.jobRunner.add({
       kind: 'trial',
@@ -116,57 +122,57 @@ export class TrialService {
   }
 
   /** Queues a new trial with the same spec, whose faults hit the same nodes. */
-  startAgain(id: string): Job {
-    const trial = this.trial(id);
+  rerunTrial(id: string): Job {
+    const trial = this.getTrial(id);
     if (isImportedHistory(trial) || trial.spec === null)
       throw new Problem(409, 'not-ours', `trial ${id} is an imported history: it can be judged, but not rerun`);
     if (isReplTrial(trial))
       throw new Problem(409, 'not-ours', `trial ${id} was typed by hand: it can be judged, but not rerun`);
-    const { store, offers, definitions } = this.parts;
+    const { database, offers, definitions } = this.parts;
     // This refuses a trial whose system the service does not offer.
     const { spec } = resolveRequest(trial.spec, offers, definitions, 'record');
     acceptSpec(spec, offers, definitions);
-    const { schedule } = buildRerunSpec(store, { ...trial, spec: spec as TrialRow['spec'], definitions });
-    return this.start({ ...(trial.spec as object), schedule }, false, 'record');
+    const { schedule } = buildRerunSpec(database, { ...trial, spec: spec as TrialRow['spec'], definitions });
+    return this.startTrial({ ...(trial.spec as object), schedule }, false, 'record');
   }
 
   /** Judges or rejudges a trial's record and writes its report. */
   judge(id: string): Job {
-    const trial = this.trial(id);
+    const trial = this.getTrial(id);
     if (trial.state === 'running') throw new Problem(409, 'running', `trial ${id} is still running: cancel it first`);
-    return this.activeJob(id) ?? this.parts.jobRunner.add({ kind: 'judge', trial: id });
+    return this.findActiveJob(id) ?? this.parts.jobRunner.add({ kind: 'judge', trial: id });
   }
 
   cancelTrial(id: string): Job {
-    const trial = this.trial(id);
-    const job = this.parts.jobs.ofTrial(id);
-    if (job !== null && this.parts.jobRunner.cancel(job)) return this.job(job.number);
+    const trial = this.getTrial(id);
+    const job = this.parts.jobs.findByTrial(id);
+    if (job !== null && this.parts.jobRunner.cancel(job)) return this.getJob(job.number);
     throw trial.state === 'running'
       ? new Problem(409, 'not-ours', `trial ${id} was not started by this service: stop the process that runs it`)
       : new Problem(409, 'not-running', `trial ${id} is not running`);
   }
 
   cancelJob(number: number): Job {
-    const job = this.job(number);
+    const job = this.getJob(number);
     if (!this.parts.jobRunner.cancel(job)) throw new Problem(409, 'ended', `job ${number} has ended: ${job.state}`);
-    return this.job(number);
+    return this.getJob(number);
   }
 
   /**
    * Queues a job's task again, e.g. after an interruption. Uploads can't be repeated, because their files have been
    * deleted.
    */
-  repeatJob(number: number): Job {
-    const { state, task } = this.job(number);
+  requeueJob(number: number): Job {
+    const { state, task } = this.getJob(number);
     if (state === 'waiting' || state === 'running')
       throw new Problem(409, 'not-ended', `job ${number} has not ended: it is ${state}`);
     if ('upload' in task)
       throw new Problem(409, 'upload-gone', 'the uploaded file is not kept: upload it again, or judge its trial again');
-    return task.kind === 'judge' ? this.judge(task.trial) : this.start(task.spec, task.failFast, 'record');
+    return task.kind === 'judge' ? this.judge(task.trial) : this.startTrial(task.spec, task.failFast, 'record');
   }
 
   async delete(id: string): Promise<void> {
-    if (this.trial(id).state === 'running' || this.activeJob(id) !== null)
+    if (this.getTrial(id).state === 'running' || this.findActiveJob(id) !== null)
       throw new Problem(409, 'running', `trial ${id} is running or has an active job: cancel it first`);
     await this.discard([id]);
   }
@@ -174,7 +180,7 @@ export class TrialService {
   /** Deletes trials that are known to be idle. */
   async discard(ids: readonly string[]): Promise<void> {
     for (const id of await this.parts.background.deleteTrials(ids)) {
-      this.parts.failures.changed(id);
+      this.parts.failures.invalidate(id);
       this.parts.events.append('deleted', null, id, {});
     }
   }

@@ -15,7 +15,7 @@ import { buildProgram, listCommands } from '../cli/main.ts';
 import type { Operation } from '../history/operation.ts';
 import * as ordeal from '../index.ts';
 import { compiledPath, ordealDirectory } from '../runtime/compiled.ts';
-import { COMMAND, type Ended } from './cli/command.ts';
+import { COMMAND, type CommandResult } from './cli/command.ts';
 import { ordealInProcess } from './cli/in-process.ts';
 
 export interface Asked {
@@ -139,7 +139,7 @@ async function expectServed(
   expect({ code, signal }).toEqual({ code: 0, signal: null });
 }
 
-export function runNode(cwd: string, args: readonly string[], input = ''): Promise<Ended> {
+export function runNode(cwd: string, args: readonly string[], input = ''): Promise<CommandResult> {
   return new Promise((resolve) => {
     const child = execFile(process.execPath, args, { cwd }, (_, out, err) =>
       resolve({ code: child.exitCode, out, err }),

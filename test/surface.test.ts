@@ -4,7 +4,7 @@ import { describe, expect, it, onTestFinished } from 'vitest';
 import { OFFERED_MODELS } from '../checker/models/registry.ts';
 import { buildProgram, listCommands } from '../cli/main.ts';
 import { parseSpec } from '../trial/spec/spec.ts';
-import { runService, scratchStore, stopAndRemove } from './service/running.ts';
+import { createScratchFolder, runService, stopAndRemove } from './service/running.ts';
 
 const COMMANDS: { readonly [command: string]: string } = {
   run:
@@ -68,7 +68,7 @@ describe('the public interface of version 0.1.0', () => {
   });
 
   it('the API has its routes and their parameters', async () => {
-    const service = await runService(scratchStore());
+    const service = await runService(createScratchFolder());
     onTestFinished(() => stopAndRemove(service));
     const { json } = await service.api<OpenApi>('GET', '/openapi.json');
     const missing = Object.entries(ROUTES).flatMap(([route, parameters]) => {

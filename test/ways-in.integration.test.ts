@@ -14,7 +14,7 @@ import type { JudgeNames } from '../trial/imported/import-options.ts';
 import { loadTarget } from '../trial/project/project.ts';
 import { loadTrialData } from '../trial/trial-report.ts';
 import { seriesLength } from './series-length.ts';
-import { type Job, type Running, runService } from './service/running.ts';
+import { type Job, type RunningService, runService } from './service/running.ts';
 
 type Call = readonly [f: string, value: Json, result?: Json];
 
@@ -131,14 +131,14 @@ function checkCommandOf(id: string): string {
 
 async function withService<T>(
   project: JudgeNames,
-  use: (service: Running) => Promise<T>,
+  use: (service: RunningService) => Promise<T>,
   files = { model: MODEL, workload: WORKLOAD } as JudgeNames,
 ): Promise<T> {
   const service = await runService(join(folder, 'ordeal-data'), {}, { project, definitions: await loadTarget(files) });
   return use(service).finally(() => service.stop());
 }
 
-const upload = (service: Running, query: object): Promise<Response> =>
+const upload = (service: RunningService, query: object): Promise<Response> =>
   service.ask(`/api/v1/checks?${new URLSearchParams({ ...query })}`, {
     method: 'POST',
     body: readFileSync('h.ndjson'),
@@ -235,7 +235,7 @@ describe('a stored trial', () => {
     await ordeal('export', trial, '--bundle', 'h.ordeal');
     expect((await ordeal('shrink', 'h.ordeal', '--store', 'elsewhere')).err).toContain('may not run code');
     expect((await ordeal('shrink', 'h.ordeal', '--store', 'elsewhere', '--model', MODEL)).outcome).toBe('violation');
-    const withoutModel = async (service: Running): Promise<void> => {
+    const withoutModel = async (service: RunningService): Promise<void> => {
       expect((await upload(service, { model: MODEL })).status).toBe(400);
       const { json } = await service.api<Job>('POST', `/trials/${trial}/judge`);
       expect(await service.ended(json.job)).toMatchObject({

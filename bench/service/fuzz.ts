@@ -7,9 +7,9 @@
 
 import fc from 'fast-check';
 import { Contract, type Document } from '../../test/service/contract.ts';
-import { anyRequest, megabytesInUse, sendOdd } from '../../test/service/fuzzing.ts';
-import { fillStore } from '../../test/service/many-trials.ts';
-import { runService, scratchStore, stopAndRemove } from '../../test/service/running.ts';
+import { anyRequest, megabytesInUse, sendFuzzRequest } from '../../test/service/fuzzing.ts';
+import { fillResultsFolder } from '../../test/service/many-trials.ts';
+import { createScratchFolder, runService, stopAndRemove } from '../../test/service/running.ts';
 
 const REQUESTS = Number(process.argv[2] ?? 20_000);
 const SEED = Number(process.argv[3] ?? 1);
@@ -17,8 +17,8 @@ const BATCHES = 10;
 /** The run fails if memory grows by more than this between the second batch of requests and the last. */
 const GROWTH_MB_MAX = 20;
 
-const directory = scratchStore();
-const ids = await fillStore(directory, 200);
+const directory = createScratchFolder();
+const ids = await fillResultsFolder(directory, 200);
 const service = await runService(directory, {
   trialsAtOnce: 0,
   waitingChecksMax: 0,
@@ -32,7 +32,7 @@ const problems: string[] = [];
 const memoryMb: number[] = [];
 for (let batch = 0; batch < BATCHES; batch++) {
   for (const request of fc.sample(requests, { numRuns: Math.ceil(REQUESTS / BATCHES), seed: SEED * 1000 + batch })) {
-    const response = await sendOdd(service.url, request);
+    const response = await sendFuzzRequest(service.url, request);
     const status = response?.status ?? 0;
     statuses.set(status, (statuses.get(status) ?? 0) + 1);
     if (status === 500) problems.push(`500: ${request.method} ${request.path}`);

@@ -6,17 +6,17 @@
  */
 
 import { rmSync } from 'node:fs';
-import { killAgainAndAgain } from '../../test/service/killing.ts';
-import { scratchStore } from '../../test/service/running.ts';
+import { killRepeatedly } from '../../test/service/killing.ts';
+import { createScratchFolder } from '../../test/service/running.ts';
 
 /** The longest delay between queueing a job and the kill. */
 const KILL_DELAY_MS_MAX = 4000;
 
 const rounds = Number(process.argv[2] ?? 50);
 const seed = Number(process.argv[3] ?? 1);
-const directory = scratchStore();
+const directory = createScratchFolder();
 try {
-  const kills = await killAgainAndAgain(directory, rounds, seed, KILL_DELAY_MS_MAX, (line) => console.log(line));
+  const kills = await killRepeatedly(directory, rounds, seed, KILL_DELAY_MS_MAX, (line) => console.log(line));
   for (const victim of new Set(kills.map((kill) => kill.victim))) {
     const killsOfVictim = kills.filter((kill) => kill.victim === victim);
     const downtimeMs = Math.max(...killsOfVictim.map(({ goneMs }) => goneMs));

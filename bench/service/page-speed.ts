@@ -14,7 +14,7 @@ import { availableParallelism, loadavg, tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import autocannon from 'autocannon';
-import { fillStore } from '../../test/service/many-trials.ts';
+import { fillResultsFolder } from '../../test/service/many-trials.ts';
 
 const TRIALS = Number(process.argv[2] ?? 10_000);
 const SECONDS = 5;
@@ -41,7 +41,7 @@ const directory = mkdtempSync(join(tmpdir(), 'ordeal-service-bench-'));
 let service: ChildProcess | null = null;
 try {
   const began = performance.now();
-  const ids = await fillStore(directory, TRIALS);
+  const ids = await fillResultsFolder(directory, TRIALS);
   const megabytes = statSync(join(directory, 'ordeal.sqlite')).size / 1e6;
   console.log(
     `${ids.length} trials, ${megabytes.toFixed(0)} MB, written in ${((performance.now() - began) / 1000).toFixed(1)} s`,

@@ -6,18 +6,18 @@ import type { EventFilter, EventLog, ServiceEvent } from '../events/event-log.ts
 import { Problem } from '../problem.ts';
 import type { Job } from '../queue/jobs.ts';
 import type { TrialService } from '../trial-service.ts';
-import { type AnyRoute, route } from './route.ts';
-import { isoOf, progressJson, trialParams } from './schemas.ts';
+import { type AnyRoute, defineRoute } from './route.ts';
+import { formatIsoTime, toProgressJson, trialParams } from './schemas.ts';
 
-const MEDIA = 'text/event-stream';
+const MEDIA_TYPE = 'text/event-stream';
 const HEARTBEAT_MS = 15_000;
 const RETRY_MS = 1000;
-const PAGE = 500;
+const REPLAY_PAGE_SIZE = 500;
 /** A client this far behind is disconnected; it can reconnect and resume. */
 const BACKLOG_BYTES_MAX = 1 << 20;
 
 /** Tracks open streams, to limit their number and close them on shutdown. */
-export class Streams {
+export class EventStreams {
   readonly #open = new Set<Response>();
   readonly #max: number;
 
@@ -42,9 +42,9 @@ export class Streams {
   }
 }
 
-export function eventRoutes(trialService: TrialService, streams: Streams): AnyRoute[] {
+export function createEventRoutes(trialService: TrialService, streams: EventStreams): AnyRoute[] {
   return [
-    route({
+    defineRoute({
       method: 'get',
       path: '/events',
       id: 'streamEvents',
@@ -62,38 +62,48 @@ export function eventRoutes(trialService: TrialService, streams: Streams): AnyRo
           .optional()
           .meta({ description: 'Begin after this event; Last-Event-ID takes precedence. Default: new events only.' }),
       }),
-      gives: { 200: { description: 'An endless stream.', media: MEDIA } },
+      responses: { 200: { description: 'An endless stream.', media: MEDIA_TYPE } },
       handle({ query: { after, ...filter }, http, response }) {
         if (http.method === 'HEAD') {
-          response.type(MEDIA).end();
+          response.type(MEDIA_TYPE).end();
           return null;
         }
         streams.add(response);
-        stream(trialService.parts.events, lastSeen(http.headers['last-event-id']) ?? after ?? null, filter, response);
+        streamEvents(
+          trialService.parts.events,
+          parseLastEventId(http.headers['last-event-id']) ?? after ?? null,
+          filter,
+          response,
+        );
         return null;
       },
     }),
   ];
 }
 
-function lastSeen(header: string | string[] | undefined): number | null {
+function parseLastEventId(header: string | string[] | undefined): number | null {
   return typeof header === 'string' && /^\d{1,15}$/.test(header) ? Number(header) : null;
 }
 
-function stream(events: EventLog, after: number | null, filter: EventFilter, response: Response): void {
+/** Replays the stored events that follow `after`, then sends new ones until the connection closes. */
+function streamEvents(events: EventLog, after: number | null, filter: EventFilter, response: Response): void {
   response.status(200).set({
-    'Content-Type': `${MEDIA}; charset=utf-8`,
+    'Content-Type': `${MEDIA_TYPE}; charset=utf-8`,
     'Cache-Control': 'no-store',
     // Stop proxies from buffering the stream.
     'X-Accel-Buffering': 'no',
   });
-  const { oldest, newest } = events.range();
+  const { oldest, newest } = events.getIdRange();
   response.write(`retry: ${RETRY_MS}\n\n`);
-  // An id beyond the newest must come from another store, so the client starts over.
-  const known = after !== null && after <= newest;
-  if (after !== null && (!known || after < oldest - 1)) response.write(`event: gap\ndata: {}\n\n`);
-  let seen = known ? after : newest;
-  for (let page = events.after(seen, filter, PAGE); page.length > 0; page = events.after(seen, filter, PAGE)) {
+  // An id beyond the newest must come from another results folder, so the client starts over.
+  const isKnownId = after !== null && after <= newest;
+  if (after !== null && (!isKnownId || after < oldest - 1)) response.write(`event: gap\ndata: {}\n\n`);
+  let lastSentId = isKnownId ? after : newest;
+  for (
+    let page = events.listAfter(lastSentId, filter, REPLAY_PAGE_SIZE);
+    page.length > 0;
+    page = events.listAfter(lastSentId, filter, REPLAY_PAGE_SIZE)
+  ) {
     for (const event of page) send(event);
     if (response.writableLength > BACKLOG_BYTES_MAX) break;
   }
@@ -109,15 +119,15 @@ function stream(events: EventLog, after: number | null, filter: EventFilter, res
   });
 
   function send(event: ServiceEvent): void {
-    if (event.id <= seen) return;
-    seen = event.id;
+    if (event.id <= lastSentId) return;
+    lastSentId = event.id;
     if (response.writableLength > BACKLOG_BYTES_MAX) response.end();
-    else response.write(`id: ${event.id}\nevent: ${event.kind}\ndata: ${dataOf(event)}\n\n`);
+    else response.write(`id: ${event.id}\nevent: ${event.kind}\ndata: ${formatEventData(event)}\n\n`);
   }
 }
 
 /** One line of JSON. */
-function dataOf({ at, kind, job, trial, data }: ServiceEvent): string {
-  const told = kind === 'progress' ? progressJson(data as unknown as NonNullable<Job['progress']>) : data;
-  return JSON.stringify({ at: isoOf(at), job, trial, ...(told as object) });
+function formatEventData({ at, kind, job, trial, data }: ServiceEvent): string {
+  const payload = kind === 'progress' ? toProgressJson(data as unknown as NonNullable<Job['progress']>) : data;
+  return JSON.stringify({ at: formatIsoTime(at), job, trial, ...(payload as object) });
 }

@@ -1,23 +1,26 @@
-/** Routes that aggregate trials: comparisons, failures by fingerprint, nightly trends, and the status badge. */
+/**
+ * Routes that aggregate trials: comparisons, failures grouped by fingerprint (their symptom), trends over nightly runs,
+ * and each system's standing (its latest outcome), as JSON or as a badge.
+ */
 
 import { z } from 'zod';
 import { outcomeSchema } from '../../checker/verdict-schema.ts';
 import { systemsOf } from '../../reports/nightly/systems.ts';
 import { computeTrends } from '../../reports/nightly/trends.ts';
-import { badge } from '../badge.ts';
-import { type ComparedTrial, compare, differenceSchema, measureSchema } from '../compare.ts';
-import { withMessages } from '../failures.ts';
-import { type Standing, standingOf, standingsOf } from '../standing.ts';
+import { renderBadge } from '../badge.ts';
+import { type ComparedTrial, compareTrials, differenceSchema, measureSchema } from '../compare.ts';
+import { addGroupMessages } from '../failures.ts';
+import { listStandings, type Standing, selectStanding } from '../standing.ts';
 import type { TrialService } from '../trial-service.ts';
-import { type AnyRoute, route } from './route.ts';
+import { type AnyRoute, defineRoute } from './route.ts';
 import {
   FAULTS_MAX,
-  faultJson,
   faultSchema,
   fingerprintSchema,
-  isoOf,
-  lineJson,
-  moment,
+  formatIsoTime,
+  timestampSchema,
+  toFaultJson,
+  toTrialLineJson,
   trialLineSchema,
   trialParams,
 } from './schemas.ts';
@@ -33,26 +36,26 @@ const standingSchema = z.strictObject({
   system: z.string().nullable(),
   what: z.enum(['night', 'trial', 'nothing']),
   outcome: outcomeSchema.nullable(),
-  at: moment.nullable(),
+  at: timestampSchema.nullable(),
   name: z.string().nullable(),
 });
 /** Other parameters are ignored, because links to badges often carry some. */
-const oneSystem = z.object({ system: z.string().max(4000).optional() });
+const systemQuerySchema = z.object({ system: z.string().max(4000).optional() });
 
-const standingJson = ({ at, ...rest }: Standing) => ({ ...rest, at: at === null ? null : isoOf(at) });
+const toStandingJson = ({ at, ...rest }: Standing) => ({ ...rest, at: at === null ? null : formatIsoTime(at) });
 
-export function insightRoutes(trialService: TrialService): AnyRoute[] {
-  const { failures, nights } = trialService.parts;
+export function createInsightRoutes(trialService: TrialService): AnyRoute[] {
+  const { failures, nightlyRuns } = trialService.parts;
   const tag = 'insight';
   return [
-    route({
+    defineRoute({
       method: 'get',
       path: '/compare',
       id: 'compareTrials',
       tag,
       summary: 'Two trials side by side: spec, schedule, latency, coverage.',
       query: z.strictObject({ a: trialParams.shape.trial, b: trialParams.shape.trial }),
-      gives: {
+      responses: {
         200: {
           description: 'What differs.',
           json: z.strictObject({
@@ -66,17 +69,17 @@ export function insightRoutes(trialService: TrialService): AnyRoute[] {
         },
       },
       async handle({ query }) {
-        const { a, b, ...rest } = await compare(trialService, query.a, query.b);
-        return { status: 200, json: { a: comparedJson(a), b: comparedJson(b), ...rest } };
+        const { a, b, ...rest } = await compareTrials(trialService, query.a, query.b);
+        return { status: 200, json: { a: toComparedJson(a), b: toComparedJson(b), ...rest } };
       },
     }),
-    route({
+    defineRoute({
       method: 'get',
       path: '/failures',
       id: 'listFailures',
       tag,
       summary: 'Trials that did not pass, grouped by fingerprint; most recent group first.',
-      gives: {
+      responses: {
         200: {
           description: 'Groups of failures. `complete` is false while some of the latest are not grouped yet.',
           json: z.strictObject({
@@ -99,25 +102,25 @@ export function insightRoutes(trialService: TrialService): AnyRoute[] {
         },
       },
       async handle() {
-        const { groups, complete } = failures.groups();
-        const quoted = await withMessages(groups, (trial) => trialService.quote(trial));
-        const json = quoted.map(({ first, last, trials, ...counted }) => ({
-          ...counted,
-          first: lineJson(first),
-          last: lineJson(last),
-          trials: trials.map(lineJson),
+        const { groups, complete } = failures.listGroups();
+        const groupsWithMessages = await addGroupMessages(groups, (trial) => trialService.tryDescribeVerdict(trial));
+        const json = groupsWithMessages.map(({ first, last, trials, ...rest }) => ({
+          ...rest,
+          first: toTrialLineJson(first),
+          last: toTrialLineJson(last),
+          trials: trials.map(toTrialLineJson),
         }));
         return { status: 200, json: { groups: json, complete } };
       },
     }),
-    route({
+    defineRoute({
       method: 'get',
       path: '/trends',
       id: 'showTrends',
       tag,
       summary: 'Metrics for each night, oldest first.',
-      query: oneSystem,
-      gives: {
+      query: systemQuerySchema,
+      responses: {
         200: {
           description: 'One series per metric.',
           json: z.strictObject({
@@ -133,57 +136,59 @@ export function insightRoutes(trialService: TrialService): AnyRoute[] {
       },
       handle({ query }) {
         const system = trialService.parts.listing.resolveSystemName(query.system);
-        const chosen = nights.all().filter((night) => system === undefined || systemsOf(night).includes(system));
-        return { status: 200, json: { trends: computeTrends(chosen) } };
+        const matchingRuns = nightlyRuns
+          .listRecent()
+          .filter((run) => system === undefined || systemsOf(run).includes(system));
+        return { status: 200, json: { trends: computeTrends(matchingRuns) } };
       },
     }),
-    route({
+    defineRoute({
       method: 'get',
       path: '/standing',
       id: 'showStanding',
       tag,
       summary: "Outcome of each system's latest finished night, or else of its latest trial without a planted bug.",
-      query: oneSystem,
-      gives: {
+      query: systemQuerySchema,
+      responses: {
         200: {
           description: 'The standing of the given system, or else the worst; and that of each system.',
           json: standingSchema.extend({ systems: z.array(standingSchema) }),
         },
       },
       handle({ query }) {
-        const all = standingsOf(trialService);
+        const standings = listStandings(trialService);
         const system = trialService.parts.listing.resolveSystemName(query.system);
         return {
           status: 200,
-          json: { ...standingJson(standingOf(all, system)), systems: all.map(standingJson) },
+          json: { ...toStandingJson(selectStanding(standings, system)), systems: standings.map(toStandingJson) },
         };
       },
     }),
-    route({
+    defineRoute({
       method: 'get',
       path: '/badge.svg',
       id: 'showBadge',
       tag,
       summary: 'The standing as a badge, with its age.',
-      query: oneSystem,
-      gives: { 200: { description: 'The picture.', media: 'image/svg+xml' } },
+      query: systemQuerySchema,
+      responses: { 200: { description: 'The picture.', media: 'image/svg+xml' } },
       handle({ query, response }) {
         // Other sites may embed the badge; that reveals nothing but the image.
         response.set({ 'Cache-Control': 'no-cache, max-age=0', 'Cross-Origin-Resource-Policy': 'cross-origin' });
         response.type('image/svg+xml');
         const system = trialService.parts.listing.resolveSystemName(query.system);
-        response.send(badge(standingOf(standingsOf(trialService), system), Date.now()));
+        response.send(renderBadge(selectStanding(listStandings(trialService), system), Date.now()));
         return null;
       },
     }),
   ];
 }
 
-function comparedJson({ trial, sentence, faults }: ComparedTrial): z.output<typeof comparedSchema> {
+function toComparedJson({ trial, sentence, faults }: ComparedTrial): z.output<typeof comparedSchema> {
   return {
     id: trial.id,
     outcome: trial.outcome,
     sentence: sentence?.whole ?? null,
-    faults: faults.slice(0, FAULTS_MAX).map(faultJson),
+    faults: faults.slice(0, FAULTS_MAX).map(toFaultJson),
   };
 }

@@ -7,12 +7,12 @@ import type { Request, RequestHandler, Response, Router } from 'express';
 import { z } from 'zod';
 import type { ZodOpenApiOperationObject, ZodOpenApiResponseObject } from 'zod-openapi';
 import { isTooDeep, TOO_DEEP } from '../../trial/spec/nesting.ts';
-import { invalidRequest, Problem, problemSchema } from '../problem.ts';
+import { createValidationProblem, Problem, problemSchema } from '../problem.ts';
 
 type Fields = z.ZodObject<z.ZodRawShape>;
 type Parsed<S> = S extends z.ZodType ? z.output<S> : undefined;
 
-export interface Answer {
+export interface RouteResponse {
   readonly status: 200 | 202 | 204;
   readonly json?: unknown;
   readonly location?: string;
@@ -32,17 +32,17 @@ export interface Route<P extends Fields | undefined, Q extends Fields | undefine
   /** Media types accepted for a raw body. */
   readonly upload?: readonly string[];
   /** Successful responses, each with a JSON schema or another media type. */
-  readonly gives: {
+  readonly responses: {
     readonly [status: string]: { readonly description: string; readonly json?: z.ZodType; readonly media?: string };
   };
-  /** Returns the answer, or null if the handler has written the response itself. */
+  /** Returns the response to send, or null if the handler has written it itself. */
   handle(request: {
     readonly params: Parsed<P>;
     readonly query: Parsed<Q>;
     readonly body: Parsed<B>;
     readonly http: Request;
     readonly response: Response;
-  }): Answer | null | Promise<Answer | null>;
+  }): RouteResponse | null | Promise<RouteResponse | null>;
 }
 
 /** A route with its type parameters erased. */
@@ -53,50 +53,56 @@ export interface AnyRoute {
   readonly operation: ZodOpenApiOperationObject;
 }
 
-export function route<
+export function defineRoute<
   P extends Fields | undefined = undefined,
   Q extends Fields | undefined = undefined,
   B extends z.ZodType | undefined = undefined,
 >(definition: Route<P, Q, B>): AnyRoute {
   const { method, path } = definition;
-  return { method, path, handler: handlerOf(definition), operation: operationOf(definition) };
+  return { method, path, handler: createHandler(definition), operation: buildOpenApiOperation(definition) };
 }
 
-function handlerOf<P extends Fields | undefined, Q extends Fields | undefined, B extends z.ZodType | undefined>(
+function createHandler<P extends Fields | undefined, Q extends Fields | undefined, B extends z.ZodType | undefined>(
   definition: Route<P, Q, B>,
 ): RequestHandler {
   return async (http, response) => {
-    const params = parsed('path', definition.params, http.params) as Parsed<P>;
-    const query = parsed('query', definition.query ?? NOTHING, http.query) as Parsed<Q>;
+    const params = parseRequestPart('path', definition.params, http.params) as Parsed<P>;
+    const query = parseRequestPart('query', definition.query ?? EMPTY_QUERY_SCHEMA, http.query) as Parsed<Q>;
     // Only application/json is parsed; any other type would look like an empty body.
     if (definition.body !== undefined && http.is('application/json') === false)
       throw new Problem(415, 'media-type', 'send the body as application/json');
     if (isTooDeep(http.body)) throw new Problem(400, 'invalid-request', `the body ${TOO_DEEP}`);
-    const body = parsed('body', definition.body, definition.body === undefined ? undefined : http.body) as Parsed<B>;
-    const answer = await definition.handle({ params, query, body, http, response });
-    if (answer === null) return;
-    response.status(answer.status);
-    if (answer.location !== undefined) response.location(answer.location);
-    if (answer.json === undefined) response.end();
-    else response.json(answer.json);
+    const body = parseRequestPart(
+      'body',
+      definition.body,
+      definition.body === undefined ? undefined : http.body,
+    ) as Parsed<B>;
+    const result = await definition.handle({ params, query, body, http, response });
+    if (result === null) return;
+    response.status(result.status);
+    if (result.location !== undefined) response.location(result.location);
+    if (result.json === undefined) response.end();
+    else response.json(result.json);
   };
 }
 
-const NOTHING = z.strictObject({});
+const EMPTY_QUERY_SCHEMA = z.strictObject({});
 
-function parsed(where: string, schema: z.ZodType | undefined, given: unknown): unknown {
+function parseRequestPart(part: string, schema: z.ZodType | undefined, input: unknown): unknown {
   if (schema === undefined) return undefined;
-  const result = schema.safeParse(given);
-  if (!result.success) throw invalidRequest(where, result.error);
+  const result = schema.safeParse(input);
+  if (!result.success) throw createValidationProblem(part, result.error);
   return result.data;
 }
 
-function operationOf<P extends Fields | undefined, Q extends Fields | undefined, B extends z.ZodType | undefined>(
-  definition: Route<P, Q, B>,
-): ZodOpenApiOperationObject {
-  const { id, tag, summary, params, query, body, upload, gives } = definition;
+function buildOpenApiOperation<
+  P extends Fields | undefined,
+  Q extends Fields | undefined,
+  B extends z.ZodType | undefined,
+>(definition: Route<P, Q, B>): ZodOpenApiOperationObject {
+  const { id, tag, summary, params, query, body, upload, responses: successResponses } = definition;
   const responses: Record<string, ZodOpenApiResponseObject> = {};
-  for (const [status, { description, json, media }] of Object.entries(gives))
+  for (const [status, { description, json, media }] of Object.entries(successResponses))
     responses[status] = {
       description,
       ...(json !== undefined && { content: { 'application/json': { schema: json } } }),
@@ -125,15 +131,15 @@ function operationOf<P extends Fields | undefined, Q extends Fields | undefined,
 }
 
 /** Adds the routes, and a 405 response for other methods on their paths. */
-export function mount(router: Router, routes: readonly AnyRoute[]): void {
+export function mountRoutes(router: Router, routes: readonly AnyRoute[]): void {
   const methods = new Map<string, string[]>();
   for (const { method, path, handler } of routes) {
-    const at = path.replace(/\{(\w+)\}/g, ':$1');
-    router[method](at, handler);
-    methods.set(at, [...(methods.get(at) ?? []), method.toUpperCase()]);
+    const expressPath = path.replace(/\{(\w+)\}/g, ':$1');
+    router[method](expressPath, handler);
+    methods.set(expressPath, [...(methods.get(expressPath) ?? []), method.toUpperCase()]);
   }
-  for (const [at, allowed] of methods)
-    router.all(at, (_request, response) => {
+  for (const [expressPath, allowed] of methods)
+    router.all(expressPath, (_request, response) => {
       response.set('Allow', [...allowed, ...(allowed.includes('GET') ? ['HEAD'] : [])].join(', '));
       throw new Problem(405, 'method-not-allowed', `this path accepts ${allowed.join(', ')}`);
     });

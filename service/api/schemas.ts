@@ -1,4 +1,7 @@
-/** The API's response schemas, and conversions from store and queue rows. Durations carry their unit in the name. */
+/**
+ * The API's response schemas, and conversions from the rows of the results database and the job queue. Durations carry
+ * their unit in the name.
+ */
 
 import { z } from 'zod';
 import { outcomeSchema, statisticsSchema } from '../../checker/verdict-schema.ts';
@@ -9,8 +12,8 @@ import { PHASES } from '../../trial/phases/driver.ts';
 import { JOB_STATES, type Job } from '../queue/jobs.ts';
 import { notesOf } from '../queue/tasks.ts';
 
-export const moment = z.iso.datetime();
-const length = z.number().min(0);
+export const timestampSchema = z.iso.datetime();
+const durationSchema = z.number().min(0);
 
 /** A trial's name in a URL. */
 export const trialParams = z.strictObject({
@@ -19,13 +22,14 @@ export const trialParams = z.strictObject({
     .regex(/^[\w.-]{1,120}$/, 'is not the name of a trial')
     .meta({ description: 'Full name of a trial.' }),
 });
-export const nightParams = z.strictObject({
+export const nightlyRunParams = z.strictObject({
   night: z.string().max(40).meta({ description: 'The date of a night; a second night of that date ends in "-2".' }),
 });
 export const jobParams = z.strictObject({
   job: z.coerce.number().int().min(1).meta({ description: 'Job number.' }),
 });
 
+/** A trial as one line of a list. */
 export const trialLineSchema = z
   .strictObject({
     id: z.string(),
@@ -39,15 +43,15 @@ export const trialLineSchema = z
     workload: z.string().nullable(),
     seed: z.number().int().nullable(),
     bugs: z.array(z.string()),
-    startedAt: moment,
-    durationMs: length.nullable(),
+    startedAt: timestampSchema,
+    durationMs: durationSchema.nullable(),
   })
   .meta({ id: 'TrialLine' });
 
-export function lineJson(line: TrialLine): z.output<typeof trialLineSchema> {
+export function toTrialLineJson(line: TrialLine): z.output<typeof trialLineSchema> {
   const { number: _cursor, bugs, startedAt, durationNs, ...rest } = line;
   const durationMs = durationNs === null ? null : durationNs / 1e6;
-  return { ...rest, bugs: [...bugs], startedAt: isoOf(startedAt), durationMs };
+  return { ...rest, bugs: [...bugs], startedAt: formatIsoTime(startedAt), durationMs };
 }
 
 export const fingerprintSchema = z
@@ -65,7 +69,7 @@ export const faultSchema = z
   })
   .meta({ id: 'Fault' });
 
-export function faultJson(fault: FaultRecord): z.output<typeof faultSchema> {
+export function toFaultJson(fault: FaultRecord): z.output<typeof faultSchema> {
   return {
     kind: fault.kind,
     summary: faultNameOf(fault),
@@ -87,6 +91,7 @@ export const trialSchema = z
     uploaded: z.boolean(),
     nodes: z.array(z.string()),
     provenance: z.record(z.string(), z.json()),
+    /** How often the trial reached each rare state. */
     marks: z.record(z.string(), z.number()),
     traceHash: z.string().nullable(),
     sentence: z.string().nullable(),
@@ -97,7 +102,7 @@ export const trialSchema = z
     faults: z.array(faultSchema),
     /** The trials that were shrunk from this one. */
     shrunkTo: z.array(z.string()),
-    /** The recent night that ran it. */
+    /** The recent nightly run that ran it. */
     night: z.string().nullable(),
     /** Whether a report exists. */
     report: z.boolean(),
@@ -110,7 +115,7 @@ export type TrialJson = z.output<typeof trialSchema>;
 export const progressSchema = z
   .strictObject({
     phase: z.enum(PHASES),
-    elapsedMs: length,
+    elapsedMs: durationSchema,
     ok: z.number().int(),
     fail: z.number().int(),
     info: z.number().int(),
@@ -126,7 +131,7 @@ export const jobSchema = z
     kind: z.enum(['trial', 'judge', 'check', 'import']),
     /** The system that a trial job tests. */
     system: z.string().nullable(),
-    /** Which of the project's settings the request displaced. */
+    /** Says which of the project's settings the request overrode. */
     notes: z.array(z.string()),
     state: z.enum(JOB_STATES),
     /** Its trial, once that is known. */
@@ -134,13 +139,13 @@ export const jobSchema = z
     outcome: outcomeSchema.nullable(),
     error: z.string().nullable(),
     progress: progressSchema.nullable(),
-    queuedAt: moment,
-    beganAt: moment.nullable(),
-    endedAt: moment.nullable(),
+    queuedAt: timestampSchema,
+    beganAt: timestampSchema.nullable(),
+    endedAt: timestampSchema.nullable(),
   })
   .meta({ id: 'Job' });
 
-export function jobJson(job: Job): z.output<typeof jobSchema> {
+export function toJobJson(job: Job): z.output<typeof jobSchema> {
   const { number, task, state, trial, outcome, error, progress } = job;
   return {
     job: number,
@@ -151,25 +156,27 @@ export function jobJson(job: Job): z.output<typeof jobSchema> {
     trial,
     outcome,
     error,
-    progress: progress === null ? null : progressJson(progress),
-    queuedAt: isoOf(job.queuedAt),
-    beganAt: job.beganAt === null ? null : isoOf(job.beganAt),
-    endedAt: job.endedAt === null ? null : isoOf(job.endedAt),
+    progress: progress === null ? null : toProgressJson(progress),
+    queuedAt: formatIsoTime(job.queuedAt),
+    beganAt: job.beganAt === null ? null : formatIsoTime(job.beganAt),
+    endedAt: job.endedAt === null ? null : formatIsoTime(job.endedAt),
   };
 }
 
-export function progressJson(progress: NonNullable<Job['progress']>): z.output<typeof progressSchema> {
+export function toProgressJson(progress: NonNullable<Job['progress']>): z.output<typeof progressSchema> {
   const { elapsedNs, faults, roles, ...rest } = progress;
   return { ...rest, elapsedMs: elapsedNs / 1e6, faults: [...faults], roles: { ...roles } };
 }
 
 /** Builds the 202 response that tells a client where to find its job. */
-export function jobAnswer(job: Job): { status: 202; json: z.output<typeof jobSchema>; location: string } {
-  return { status: 202, json: jobJson(job), location: `/api/v1/queue/${job.number}` };
+export function buildJobResponse(job: Job): { status: 202; json: z.output<typeof jobSchema>; location: string } {
+  return { status: 202, json: toJobJson(job), location: `/api/v1/queue/${job.number}` };
 }
 
-export const accepted = { 202: { description: 'The job is queued or running.', json: jobSchema } } as const;
+export const JOB_ACCEPTED_RESPONSES = {
+  202: { description: 'The job is queued or running.', json: jobSchema },
+} as const;
 
-export function isoOf(ms: number): string {
+export function formatIsoTime(ms: number): string {
   return new Date(ms).toISOString();
 }

@@ -12,38 +12,41 @@ import { requestedSpecSchema } from '../accept-spec.ts';
 import { Problem } from '../problem.ts';
 import { sendReport } from '../send-report.ts';
 import type { TrialService } from '../trial-service.ts';
-import { type AnyRoute, route } from './route.ts';
+import { type AnyRoute, defineRoute } from './route.ts';
 import {
-  accepted,
+  buildJobResponse,
   FAULTS_MAX,
-  faultJson,
-  jobAnswer,
-  lineJson,
-  moment,
+  JOB_ACCEPTED_RESPONSES,
   type TrialJson,
+  timestampSchema,
+  toFaultJson,
+  toTrialLineJson,
   trialLineSchema,
   trialParams,
   trialSchema,
 } from './schemas.ts';
 
-const name = z.string().min(1).max(120);
+const nameSchema = z.string().min(1).max(120);
 const DAY_MS = 86_400_000;
-const since = z.union([z.iso.date(), moment]).transform((text) => Date.parse(text));
+const sinceSchema = z.union([z.iso.date(), timestampSchema]).transform((text) => Date.parse(text));
 /** A date includes that whole day. */
-const until = z.union([z.iso.date().transform((day) => Date.parse(day) + DAY_MS - 1), moment.transform(Date.parse)]);
+const untilSchema = z.union([
+  z.iso.date().transform((day) => Date.parse(day) + DAY_MS - 1),
+  timestampSchema.transform(Date.parse),
+]);
 
 /** Query parameters that filter trials, shared by the API and the page. */
-export const filterFields = {
+export const trialFilterFields = {
   outcome: outcomeSchema.optional(),
-  anomaly: name.optional().meta({ description: 'The title of a violation\'s report, such as "Stale read".' }),
+  anomaly: nameSchema.optional().meta({ description: 'The title of a violation\'s report, such as "Stale read".' }),
   system: z.string().min(1).max(4000).optional(),
   state: z.enum(['running', 'finished', 'unfinished']).optional(),
-  world: name.optional(),
-  workload: name.optional(),
-  bug: name.optional().meta({ description: 'A planted bug, "any" or "none".' }),
-  name: name.optional().meta({ description: "Part of a trial's name." }),
-  from: since.optional().meta({ description: 'Started at this moment (UTC) or later.' }),
-  to: until.optional().meta({ description: 'Started at this moment (UTC) or earlier.' }),
+  world: nameSchema.optional(),
+  workload: nameSchema.optional(),
+  bug: nameSchema.optional().meta({ description: 'A planted bug, "any" or "none".' }),
+  name: nameSchema.optional().meta({ description: "Part of a trial's name." }),
+  from: sinceSchema.optional().meta({ description: 'Started at this moment (UTC) or later.' }),
+  to: untilSchema.optional().meta({ description: 'Started at this moment (UTC) or earlier.' }),
 };
 export const PAGE_MAX = 200;
 
@@ -63,25 +66,25 @@ const operationSchema = z
   })
   .meta({ id: 'Operation', description: 'Times are nanoseconds since the start of the trial.' });
 
-const ns = z.coerce.number().int().min(0);
-const BUNDLES = 'bundles';
+const nanosecondsSchema = z.coerce.number().int().min(0);
+const BUNDLES_FOLDER = 'bundles';
 
-export function trialRoutes(trialService: TrialService): AnyRoute[] {
-  const { store, listing, jobs, background } = trialService.parts;
+export function createTrialRoutes(trialService: TrialService): AnyRoute[] {
+  const { database, listing, jobs, background } = trialService.parts;
   const tag = 'trials';
   return [
-    route({
+    defineRoute({
       method: 'get',
       path: '/trials',
       id: 'listTrials',
       tag,
       summary: 'Trials, newest first, filtered by the given fields.',
       query: z.strictObject({
-        ...filterFields,
+        ...trialFilterFields,
         limit: z.coerce.number().int().min(1).max(PAGE_MAX).default(50),
         before: z.coerce.number().int().min(1).optional().meta({ description: 'The `next` of the previous page.' }),
       }),
-      gives: {
+      responses: {
         200: {
           description: 'A page of trials.',
           json: z.strictObject({
@@ -93,10 +96,10 @@ export function trialRoutes(trialService: TrialService): AnyRoute[] {
       },
       handle({ query: { limit, before, ...filter } }) {
         const { trials, total, next } = listing.page(filter, limit, before ?? null);
-        return { status: 200, json: { trials: trials.map(lineJson), total, next } };
+        return { status: 200, json: { trials: trials.map(toTrialLineJson), total, next } };
       },
     }),
-    route({
+    defineRoute({
       method: 'post',
       path: '/trials',
       id: 'startTrial',
@@ -106,26 +109,26 @@ export function trialRoutes(trialService: TrialService): AnyRoute[] {
         spec: requestedSpecSchema,
         failFast: z.boolean().optional().meta({ description: 'End a trial on processes at its first violation.' }),
       }),
-      gives: accepted,
+      responses: JOB_ACCEPTED_RESPONSES,
       // Pass the spec as it was sent: the schema's defaults would override the system's own.
-      handle: ({ http, body }) => jobAnswer(trialService.start(http.body.spec, body.failFast)),
+      handle: ({ http, body }) => buildJobResponse(trialService.startTrial(http.body.spec, body.failFast)),
     }),
-    route({
+    defineRoute({
       method: 'get',
       path: '/trials/{trial}',
       id: 'showTrial',
       tag,
       summary: 'One trial: its spec, its verdict in a sentence, its faults.',
       params: trialParams,
-      gives: { 200: { description: 'The trial.', json: trialSchema } },
+      responses: { 200: { description: 'The trial.', json: trialSchema } },
       async handle({ params }) {
-        const row = trialService.trial(params.trial);
-        const sentence = (await trialService.sentence(row))?.whole ?? null;
+        const row = trialService.getTrial(params.trial);
+        const sentence = (await trialService.describeVerdict(row))?.whole ?? null;
         const line = listing.line(row.id);
         if (line === null) throw new Problem(404, 'no-such-trial', `trial "${row.id}" was deleted just now`);
         const verdict = asVerdict(row.verdict);
         const json: TrialJson = {
-          ...lineJson(line),
+          ...toTrialLineJson(line),
           spec: row.spec as TrialJson['spec'],
           uploaded: isImportedHistory(row),
           nodes: [...row.nodes],
@@ -137,75 +140,75 @@ export function trialRoutes(trialService: TrialService): AnyRoute[] {
           anomalies: verdict?.anomalies.length ?? 0,
           statistics: verdict?.statistics ?? null,
           // Counting millions of rows is slow, so prefer the verdict's count.
-          operations: verdict?.statistics.operations ?? store.countOperations(row.id),
-          faults: store.readFaults(row.id).slice(0, FAULTS_MAX).map(faultJson),
+          operations: verdict?.statistics.operations ?? database.countOperations(row.id),
+          faults: database.readFaults(row.id).slice(0, FAULTS_MAX).map(toFaultJson),
           shrunkTo: listing.shrunkOf(line).map(({ id }) => id),
-          night: trialService.nightOf(row.id)?.id ?? null,
+          night: trialService.findNightlyRun(row.id)?.id ?? null,
           report: trialService.hasReport(row),
-          job: jobs.ofTrial(row.id)?.number ?? null,
+          job: jobs.findByTrial(row.id)?.number ?? null,
         };
         return { status: 200, json };
       },
     }),
-    route({
+    defineRoute({
       method: 'delete',
       path: '/trials/{trial}',
       id: 'deleteTrial',
       tag,
       summary: 'Deletes a trial and all its recorded data.',
       params: trialParams,
-      gives: { 204: { description: 'Deleted.' } },
+      responses: { 204: { description: 'Deleted.' } },
       async handle({ params }) {
         await trialService.delete(params.trial);
         return { status: 204 };
       },
     }),
-    route({
+    defineRoute({
       method: 'post',
       path: '/trials/{trial}/cancel',
       id: 'cancelTrial',
       tag,
       summary: 'Ends a running trial early; what was recorded is judged.',
       params: trialParams,
-      gives: accepted,
-      handle: ({ params }) => jobAnswer(trialService.cancelTrial(params.trial)),
+      responses: JOB_ACCEPTED_RESPONSES,
+      handle: ({ params }) => buildJobResponse(trialService.cancelTrial(params.trial)),
     }),
-    route({
+    defineRoute({
       method: 'post',
       path: '/trials/{trial}/judge',
       id: 'judgeTrial',
       tag,
       summary: "Judges or rejudges a trial's record and writes its report.",
       params: trialParams,
-      gives: accepted,
-      handle: ({ params }) => jobAnswer(trialService.judge(params.trial)),
+      responses: JOB_ACCEPTED_RESPONSES,
+      handle: ({ params }) => buildJobResponse(trialService.judge(params.trial)),
     }),
-    route({
+    defineRoute({
       method: 'post',
       path: '/trials/{trial}/again',
       id: 'startTrialAgain',
       tag,
       summary: 'Runs the same spec once more, as a new trial.',
       params: trialParams,
-      gives: accepted,
-      handle: ({ params }) => jobAnswer(trialService.startAgain(params.trial)),
+      responses: JOB_ACCEPTED_RESPONSES,
+      handle: ({ params }) => buildJobResponse(trialService.rerunTrial(params.trial)),
     }),
-    route({
+    defineRoute({
       method: 'get',
       path: '/trials/{trial}/verdict',
       id: 'showVerdict',
       tag,
       summary: 'The verdict, with its anomalies and the operations that prove them.',
       params: trialParams,
-      gives: { 200: { description: 'The verdict.', json: verdictSchema } },
+      responses: { 200: { description: 'The verdict.', json: verdictSchema } },
       handle({ params }) {
-        const verdict = asVerdict(trialService.trial(params.trial).verdict);
+        const verdict = asVerdict(trialService.getTrial(params.trial).verdict);
         if (verdict === null)
           throw new Problem(404, 'not-judged', 'the trial has no verdict yet: POST /judge judges its record');
         return { status: 200, json: verdict };
       },
     }),
-    route({
+    defineRoute({
       method: 'get',
       path: '/trials/{trial}/operations',
       id: 'listOperations',
@@ -215,51 +218,51 @@ export function trialRoutes(trialService: TrialService): AnyRoute[] {
       params: trialParams,
       query: z.strictObject({
         key: z.string().max(500).optional(),
-        f: name.optional(),
+        f: nameSchema.optional(),
         process: z.coerce.number().int().min(0).optional(),
-        from: ns.optional().meta({ description: 'Invoked at this time or later, in nanoseconds.' }),
-        to: ns.optional().meta({ description: 'Invoked at this time or earlier, in nanoseconds.' }),
+        from: nanosecondsSchema.optional().meta({ description: 'Invoked at this time or later, in nanoseconds.' }),
+        to: nanosecondsSchema.optional().meta({ description: 'Invoked at this time or earlier, in nanoseconds.' }),
         limit: z.coerce.number().int().min(1).max(5000).default(1000),
         after: z.coerce.number().int().min(-1).default(-1).meta({ description: 'The `next` of the previous page.' }),
       }),
-      gives: {
+      responses: {
         200: {
           description: 'A page of operations.',
           json: z.strictObject({ operations: z.array(operationSchema), next: z.number().int().nullable() }),
         },
       },
-      handle({ params, query: { limit, after, ...part } }) {
-        trialService.trial(params.trial);
-        return { status: 200, json: listing.operations(params.trial, part, limit, after) };
+      handle({ params, query: { limit, after, ...filter } }) {
+        trialService.getTrial(params.trial);
+        return { status: 200, json: listing.operations(params.trial, filter, limit, after) };
       },
     }),
-    route({
+    defineRoute({
       method: 'get',
       path: '/trials/{trial}/report',
       id: 'showReport',
       tag,
       summary: 'The report: one self-contained HTML page.',
       params: trialParams,
-      gives: { 200: { description: 'The page, sandboxed.', media: 'text/html' } },
+      responses: { 200: { description: 'The page, sandboxed.', media: 'text/html' } },
       async handle({ params, response }) {
-        trialService.trial(params.trial);
-        await sendReport(response, store.directory, params.trial);
+        trialService.getTrial(params.trial);
+        await sendReport(response, database.directory, params.trial);
         return null;
       },
     }),
-    route({
+    defineRoute({
       method: 'get',
       path: '/trials/{trial}/bundle',
       id: 'downloadBundle',
       tag,
       summary: 'The whole trial as one file, for `ordeal import` or another service.',
       params: trialParams,
-      gives: { 200: { description: 'The bundle.', media: 'application/octet-stream' } },
+      responses: { 200: { description: 'The bundle.', media: 'application/octet-stream' } },
       async handle({ params, response }) {
-        const trial = trialService.trial(params.trial);
+        const trial = trialService.getTrial(params.trial);
         if (trial.verdict === null)
           throw new Problem(409, 'not-judged', 'the trial has no verdict yet: POST /judge judges its record');
-        const folder = join(store.directory, BUNDLES);
+        const folder = join(database.directory, BUNDLES_FOLDER);
         mkdirSync(folder, { recursive: true });
         const file = join(folder, randomBytes(16).toString('hex'));
         try {

@@ -13,11 +13,11 @@ import { describeUnknownName, InputError } from '../../trial/input-error.ts';
 import { resolveJudge } from '../../trial/project/judges.ts';
 import { Problem } from '../problem.ts';
 import type { Job } from '../queue/jobs.ts';
-import type { Noted, Task } from '../queue/tasks.ts';
+import type { Task, WithOverrideNotes } from '../queue/tasks.ts';
 import type { TrialService, TrialServiceParts } from '../trial-service.ts';
 import { receiveUpload, removeUpload } from '../work/uploads.ts';
-import { type AnyRoute, route } from './route.ts';
-import { accepted, jobAnswer } from './schemas.ts';
+import { type AnyRoute, defineRoute } from './route.ts';
+import { buildJobResponse, JOB_ACCEPTED_RESPONSES } from './schemas.ts';
 
 const BINARY = 'application/octet-stream';
 const HISTORY_MEDIA = [BINARY, 'application/x-ndjson', 'application/edn', 'application/gzip', 'text/plain'];
@@ -32,7 +32,7 @@ export const INITIAL_CHARS_MAX = 1000;
  * Query parameters for reading and judging a history. They mirror the flags of `ordeal check` and default to
  * auto-detection.
  */
-const reading = {
+const historyQueryFields = {
   model: z
     .string()
     .max(200)
@@ -59,7 +59,7 @@ const reading = {
     .string()
     .min(1)
     .max(INITIAL_CHARS_MAX)
-    .transform(asInitial)
+    .transform(parseInitialParam)
     .optional()
     .meta({
       description:
@@ -73,12 +73,12 @@ const reading = {
   tuples: z.enum(['auto', 'yes', 'no']).default('auto').meta({
     description: "Whether values are [key value] tuples of Jepsen's independent tests. Detected by default.",
   }),
-  columns: z.string().max(INITIAL_CHARS_MAX).transform(asColumns).optional().meta({
+  columns: z.string().max(INITIAL_CHARS_MAX).transform(validateColumnsParam).optional().meta({
     description: 'Field names in a table or in JSON: process=client,f=op,key=item,value=qty,start=sent,end=received.',
   }),
 };
 
-function asInitial(text: string, context: z.RefinementCtx<string>): Json {
+function parseInitialParam(text: string, context: z.RefinementCtx<string>): Json {
   // Reject numbers that overflow to Infinity, which can't be stored as JSON.
   const value = z.json().safeParse(parseLooseJson(text));
   if (value.success) return value.data;
@@ -86,7 +86,7 @@ function asInitial(text: string, context: z.RefinementCtx<string>): Json {
   return z.NEVER;
 }
 
-function asColumns(text: string, context: z.RefinementCtx<string>): string {
+function validateColumnsParam(text: string, context: z.RefinementCtx<string>): string {
   try {
     parseColumns(text);
   } catch (error) {
@@ -96,26 +96,29 @@ function asColumns(text: string, context: z.RefinementCtx<string>): string {
 }
 
 /** Throws Problem 400 if the model rejects the initial value. Runs before the file is received. */
-function refuseInitial(name: string, initial: Json | undefined): void {
-  const model = LINEARIZABLE_MODELS.find((one) => one.name === name);
+function requireValidInitial(name: string, initial: Json | undefined): void {
+  const model = LINEARIZABLE_MODELS.find((candidate) => candidate.name === name);
   if (model === undefined) return;
   try {
     model.createStateMachine(initial ?? model.initial);
   } catch (error) {
     if (!(error instanceof ModelError)) throw error;
-    throw invalid('initial', error.message);
+    throw createQueryProblem('initial', error.message);
   }
 }
 
 /** A request may name only what the service has loaded, so it never chooses code to run. Throws Problem 400. */
-function acceptNames(names: JudgeNames, { definitions, project }: TrialServiceParts): ImportOptions & Noted {
+function resolveJudgeNames(
+  names: JudgeNames,
+  { definitions, project }: TrialServiceParts,
+): ImportOptions & WithOverrideNotes {
   if (names.model !== undefined && names.workload !== undefined)
-    throw invalid('workload', 'name either a model or a workload, not both');
+    throw createQueryProblem('workload', 'name either a model or a workload, not both');
   const known = { model: ['auto', ...definitions.models.keys()], workload: [...definitions.workloads.keys()] };
   for (const role of ['model', 'workload'] as const) {
     const name = names[role];
     if (name !== undefined && !known[role].includes(name))
-      throw invalid(role, describeUnknownName(role, name, known[role]));
+      throw createQueryProblem(role, describeUnknownName(role, name, known[role]));
   }
   try {
     const { reading, notes } = resolveJudge(
@@ -124,11 +127,11 @@ function acceptNames(names: JudgeNames, { definitions, project }: TrialServicePa
     );
     return { ...reading, ...(notes.length > 0 && { notes }) };
   } catch (error) {
-    throw error instanceof InputError ? invalid('expect', error.message) : error;
+    throw error instanceof InputError ? createQueryProblem('expect', error.message) : error;
   }
 }
 
-function invalid(parameter: string, message: string): Problem {
+function createQueryProblem(parameter: string, message: string): Problem {
   const path = `query.${parameter}`;
   return new Problem(400, 'invalid-request', `${path}: ${message}`, {
     errors: [{ path, message: message.slice(0, 500) }],
@@ -136,77 +139,85 @@ function invalid(parameter: string, message: string): Problem {
 }
 
 /** The uploader's name for the file. Displayed only, never used as a path. */
-const fileName = z
+const fileNameSchema = z
   .string()
   .min(1)
   .max(120)
   .regex(/^[^/\\\p{Cc}]*$/u, 'must not contain slashes or control characters');
 
-export function uploadRoutes(trialService: TrialService): AnyRoute[] {
+export function createUploadRoutes(trialService: TrialService): AnyRoute[] {
   const tag = 'uploads';
   return [
-    route({
+    defineRoute({
       method: 'post',
       path: '/checks',
       id: 'checkHistory',
       tag,
       summary: 'Judges an uploaded history. The body is the file, gzip allowed; the job names the resulting trial.',
       query: z.strictObject({
-        name: fileName.default('uploaded'),
-        ...reading,
+        name: fileNameSchema.default('uploaded'),
+        ...historyQueryFields,
       }),
       upload: HISTORY_MEDIA,
-      gives: accepted,
+      responses: JOB_ACCEPTED_RESPONSES,
       handle: async ({ http, query: { name, format, initial, nilReads, tuples, columns, ...names } }) => {
-        const asked = acceptNames(names, trialService.parts);
-        refuseInitial(asked.model, initial);
-        const said = {
-          ...asked,
+        const judgeOptions = resolveJudgeNames(names, trialService.parts);
+        requireValidInitial(judgeOptions.model, initial);
+        const options = {
+          ...judgeOptions,
           format,
           ...(initial === undefined ? {} : { initial }),
           ...(nilReads === 'auto' ? {} : { nilReads }),
           ...(tuples === 'auto' ? {} : { tuples: tuples === 'yes' }),
           ...(columns === undefined ? {} : { columns }),
         };
-        return jobAnswer(await queued(http, HISTORY_MEDIA, (upload) => ({ kind: 'check', upload, name, ...said })));
+        return buildJobResponse(
+          await receiveAndEnqueue(http, HISTORY_MEDIA, (upload) => ({ kind: 'check', upload, name, ...options })),
+        );
       },
     }),
-    route({
+    defineRoute({
       method: 'post',
       path: '/bundles',
       id: 'importBundle',
       tag,
       summary: 'Imports a trial bundle into the results folder.',
-      query: z.strictObject({ name: fileName.default('uploaded') }),
+      query: z.strictObject({ name: fileNameSchema.default('uploaded') }),
       upload: BUNDLE_MEDIA,
-      gives: accepted,
+      responses: JOB_ACCEPTED_RESPONSES,
       handle: async ({ http, query }) =>
-        jobAnswer(await queued(http, BUNDLE_MEDIA, (upload) => ({ kind: 'import', upload, ...query }))),
+        buildJobResponse(
+          await receiveAndEnqueue(http, BUNDLE_MEDIA, (upload) => ({ kind: 'import', upload, ...query })),
+        ),
     }),
   ];
 
-  async function queued(http: Request, media: readonly string[], task: (upload: string) => Task): Promise<Job> {
-    const { jobRunner, store, limits } = trialService.parts;
+  async function receiveAndEnqueue(
+    http: Request,
+    mediaTypes: readonly string[],
+    buildTask: (upload: string) => Task,
+  ): Promise<Job> {
+    const { jobRunner, database, limits } = trialService.parts;
     const type = http.headers['content-type']?.split(';')[0]?.trim().toLowerCase() ?? BINARY;
-    if (!media.includes(type))
+    if (!mediaTypes.includes(type))
       throw new Problem(
         415,
         'media-type',
         `send the file as ${BINARY}; ${JSON.stringify(type.slice(0, 60))} is not supported`,
       );
     // Check before receiving the file.
-    jobRunner.refuseWhenFull('checks');
-    const announced = http.headers['content-length'];
+    jobRunner.requireCapacity('checks');
+    const contentLength = http.headers['content-length'];
     const upload = await receiveUpload(
-      store.directory,
+      database.directory,
       http,
-      announced === undefined ? null : Number(announced),
+      contentLength === undefined ? null : Number(contentLength),
       limits,
     );
     try {
-      return jobRunner.add(task(upload));
+      return jobRunner.add(buildTask(upload));
     } catch (error) {
-      removeUpload(store.directory, upload);
+      removeUpload(database.directory, upload);
       throw error;
     }
   }

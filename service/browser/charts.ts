@@ -1,4 +1,7 @@
-/** Charts for nightly trends, two overlaid trials, and a running trial's throughput. */
+/**
+ * Draws charts in the browser with Chart.js: nightly trends and two overlaid trials, from JSON that the page embeds,
+ * and a running trial's throughput, from points that live.ts adds.
+ */
 
 import {
   CategoryScale,
@@ -22,22 +25,22 @@ interface Trend {
   readonly points: readonly { readonly night: string; readonly value: number | null }[];
 }
 
-interface Compared {
+interface ComparedSeries {
   readonly id: string;
   readonly binNs: number;
   readonly ok: readonly number[];
   readonly p99: readonly (number | null)[];
 }
 
-type XY = { x: number; y: number | null };
+type Point = { x: number; y: number | null };
 
-function dataOf<T>(id: string): T | null {
+function readEmbeddedJson<T>(id: string): T | null {
   const element = document.getElementById(id);
   return element === null ? null : (JSON.parse(element.textContent ?? 'null') as T | null);
 }
 
 /** Draws now, and again when the colour scheme changes. */
-function drawn(draw: (palette: Palette) => Chart[]): void {
+function drawWithPalette(draw: (palette: Palette) => Chart[]): void {
   let charts = draw(readPalette());
   onSchemeChange(() => {
     for (const chart of charts) chart.destroy();
@@ -45,7 +48,7 @@ function drawn(draw: (palette: Palette) => Chart[]): void {
   });
 }
 
-function axis(palette: Palette, title?: string) {
+function buildAxisOptions(palette: Palette, title?: string) {
   return {
     grid: { color: palette.line },
     border: { color: palette.line },
@@ -54,23 +57,23 @@ function axis(palette: Palette, title?: string) {
   };
 }
 
-const STILL = { animation: false, responsive: true, maintainAspectRatio: false } as const;
+const BASE_OPTIONS = { animation: false, responsive: true, maintainAspectRatio: false } as const;
 
-const SCALES: { readonly [unit in Trend['unit']]: readonly [by: number, name: string] } = {
-  count: [1, ''],
-  share: [0.01, '%'],
-  ns: [1e6, 'ms'],
-  ms: [1000, 's'],
+const DISPLAY_UNITS: { readonly [unit in Trend['unit']]: { readonly divisor: number; readonly label: string } } = {
+  count: { divisor: 1, label: '' },
+  share: { divisor: 0.01, label: '%' },
+  ns: { divisor: 1e6, label: 'ms' },
+  ms: { divisor: 1000, label: 's' },
 };
 
 export function drawTrends(): void {
-  const trends = dataOf<Trend[]>('trend-data');
+  const trends = readEmbeddedJson<Trend[]>('trend-data');
   if (trends === null) return;
-  drawn((palette) =>
+  drawWithPalette((palette) =>
     [...document.querySelectorAll<HTMLCanvasElement>('canvas[data-trend]')].flatMap((canvas) => {
       const trend = trends[Number(canvas.dataset.trend)];
       if (trend === undefined) return [];
-      const [by, name] = SCALES[trend.unit];
+      const { divisor, label } = DISPLAY_UNITS[trend.unit];
       const configuration: ChartConfiguration<'line', (number | null)[], string> = {
         type: 'line',
         data: {
@@ -78,7 +81,7 @@ export function drawTrends(): void {
           datasets: [
             {
               label: trend.name,
-              data: trend.points.map(({ value }) => (value === null ? null : value / by)),
+              data: trend.points.map(({ value }) => (value === null ? null : value / divisor)),
               borderColor: palette['ok-edge'],
               backgroundColor: palette.ok,
               borderWidth: 1.5,
@@ -87,9 +90,9 @@ export function drawTrends(): void {
           ],
         },
         options: {
-          ...STILL,
+          ...BASE_OPTIONS,
           plugins: { legend: { display: false } },
-          scales: { x: axis(palette), y: { ...axis(palette, name), beginAtZero: true } },
+          scales: { x: buildAxisOptions(palette), y: { ...buildAxisOptions(palette, label), beginAtZero: true } },
         },
       };
       return [new Chart(canvas, configuration)];
@@ -98,22 +101,22 @@ export function drawTrends(): void {
 }
 
 export function drawComparison(): void {
-  const trials = dataOf<Compared[]>('compare-data');
+  const trials = readEmbeddedJson<ComparedSeries[]>('compare-data');
   if (trials === null) return;
-  drawn((palette) =>
+  drawWithPalette((palette) =>
     [...document.querySelectorAll<HTMLCanvasElement>('canvas[data-compare]')].map((canvas) => {
-      const rate = canvas.dataset.compare === 'rate';
-      const points = ({ binNs, ok, p99 }: Compared): XY[] =>
-        rate
+      const isRateChart = canvas.dataset.compare === 'rate';
+      const toPoints = ({ binNs, ok, p99 }: ComparedSeries): Point[] =>
+        isRateChart
           ? ok.map((n, i) => ({ x: (i * binNs) / 1e9, y: (n * 1e9) / binNs }))
           : p99.map((ms, i) => ({ x: (i * binNs) / 1e9, y: ms }));
       const colours = [palette['ok-edge'], palette.info];
-      const configuration: ChartConfiguration<'line', XY[]> = {
+      const configuration: ChartConfiguration<'line', Point[]> = {
         type: 'line',
         data: {
           datasets: trials.map((trial, i) => ({
             label: i === 0 ? 'A' : 'B',
-            data: points(trial),
+            data: toPoints(trial),
             borderColor: colours[i] ?? palette.ink,
             // Keeps the lines distinguishable without colour.
             borderDash: i === 0 ? [] : [5, 3],
@@ -122,12 +125,12 @@ export function drawComparison(): void {
           })),
         },
         options: {
-          ...STILL,
+          ...BASE_OPTIONS,
           parsing: false,
           plugins: { legend: { labels: { color: palette.ink, boxHeight: 0, boxWidth: 26 } } },
           scales: {
-            x: { type: 'linear', ...axis(palette, 's') },
-            y: { ...axis(palette, rate ? 'per second' : 'ms'), beginAtZero: true },
+            x: { type: 'linear', ...buildAxisOptions(palette, 's') },
+            y: { ...buildAxisOptions(palette, isRateChart ? 'per second' : 'ms'), beginAtZero: true },
           },
         },
       };
@@ -145,13 +148,13 @@ export interface RateChart {
 
 const POINTS_MAX = 600;
 
-export function rateChart(canvas: HTMLCanvasElement): RateChart {
-  const points: XY[] = [];
-  const faults: XY[] = [];
-  const violation: XY[] = [];
-  let current: Chart<'line', XY[]> | null = null;
-  drawn((palette) => {
-    current = new Chart<'line', XY[]>(canvas, {
+export function createRateChart(canvas: HTMLCanvasElement): RateChart {
+  const points: Point[] = [];
+  const faults: Point[] = [];
+  const violation: Point[] = [];
+  let current: Chart<'line', Point[]> | null = null;
+  drawWithPalette((palette) => {
+    current = new Chart<'line', Point[]>(canvas, {
       type: 'line',
       data: {
         datasets: [
@@ -186,7 +189,7 @@ export function rateChart(canvas: HTMLCanvasElement): RateChart {
         ],
       },
       options: {
-        ...STILL,
+        ...BASE_OPTIONS,
         parsing: false,
         plugins: {
           legend: {
@@ -199,9 +202,16 @@ export function rateChart(canvas: HTMLCanvasElement): RateChart {
           },
         },
         scales: {
-          x: { type: 'linear', ...axis(palette, 's') },
-          y: { ...axis(palette), beginAtZero: true },
-          faults: { position: 'right', min: 0, suggestedMax: 4, ...axis(palette), grid: { display: false } },
+          x: { type: 'linear', ...buildAxisOptions(palette, 's') },
+          y: { ...buildAxisOptions(palette), beginAtZero: true },
+          faults: {
+            position: 'right',
+            min: 0,
+            suggestedMax: 4,
+            ...buildAxisOptions(palette),
+            grid: { display: false },
+          },
+          // A hidden axis from 0 to 1, so that the violation's line spans the full height.
           whole: { display: false, min: 0, max: 1 },
         },
       },
@@ -209,9 +219,9 @@ export function rateChart(canvas: HTMLCanvasElement): RateChart {
     return [current as unknown as Chart];
   });
   return {
-    add(second, rate, inForce) {
+    add(second, rate, activeFaults) {
       points.push({ x: second, y: rate });
-      faults.push({ x: second, y: inForce });
+      faults.push({ x: second, y: activeFaults });
       if (points.length > POINTS_MAX) {
         points.shift();
         faults.shift();

@@ -1,6 +1,6 @@
 /** Updates a running trial's counters, roles and chart from server-sent events. */
 
-import { type RateChart, rateChart } from './charts.ts';
+import { createRateChart, type RateChart } from './charts.ts';
 
 interface Progress {
   readonly phase: string;
@@ -13,41 +13,41 @@ interface Progress {
   readonly roles: { readonly [node: string]: string };
 }
 
-const AGAIN_AFTER_MS = 2000;
-const STATES_OF_ITS_OWN = new Set(['leader', 'candidate', 'pre-candidate', 'follower', 'paused', 'killed', 'exited']);
+const RECONNECT_DELAY_MS = 2000;
+const STYLED_ROLES = new Set(['leader', 'candidate', 'pre-candidate', 'follower', 'paused', 'killed', 'exited']);
 
-export function watch(panel: HTMLElement): void {
+export function watchJob(panel: HTMLElement): void {
   const job = Number(panel.dataset.job);
-  const place = (name: string): HTMLElement | null => panel.querySelector(`[data-live="${name}"]`);
-  const say = (name: string, text: string): void => {
-    const element = place(name);
+  const findLiveElement = (name: string): HTMLElement | null => panel.querySelector(`[data-live="${name}"]`);
+  const setText = (name: string, text: string): void => {
+    const element = findLiveElement(name);
     if (element !== null) element.textContent = text;
   };
-  const canvas = place('chart');
-  const chart = canvas instanceof HTMLCanvasElement ? rateChart(canvas) : null;
-  let last: Progress | null = null;
+  const canvas = findLiveElement('chart');
+  const chart = canvas instanceof HTMLCanvasElement ? createRateChart(canvas) : null;
+  let previous: Progress | null = null;
   /** Id of the last event received; a new stream resumes after it. */
-  let heard = panel.dataset.after ?? '0';
+  let resumeAfterId = panel.dataset.after ?? '0';
 
   const connect = (): void => {
-    const source = new EventSource(`/api/v1/events?job=${job}&after=${heard}`);
+    const source = new EventSource(`/api/v1/events?job=${job}&after=${resumeAfterId}`);
     const on = (kind: string, handle: (data: string) => void): void =>
       source.addEventListener(kind, (event) => {
         const { lastEventId, data } = event as MessageEvent<string>;
-        heard = lastEventId || heard;
+        resumeAfterId = lastEventId || resumeAfterId;
         handle(data);
       });
     on('progress', (data) => {
       const progress = JSON.parse(data) as Progress;
-      show(progress, last, say, place('roles'), chart);
-      last = progress;
+      showProgress(progress, previous, setText, findLiveElement('roles'), chart);
+      previous = progress;
     });
     on('violation', (data) => {
       const { elapsedMs, text } = JSON.parse(data) as { elapsedMs: number; text: string };
-      say('violation', text);
+      setText('violation', text);
       chart?.markViolation(elapsedMs / 1000);
     });
-    on('began', () => say('state', 'running'));
+    on('began', () => setText('state', 'running'));
     on('trial', (data) => {
       const { trial } = JSON.parse(data) as { trial: string };
       if (location.pathname.startsWith('/trials/')) return;
@@ -59,43 +59,46 @@ export function watch(panel: HTMLElement): void {
       source.close();
       location.reload();
     });
-    source.addEventListener('open', () => say('state', last === null ? 'waiting' : 'running'));
+    source.addEventListener('open', () => setText('state', previous === null ? 'waiting' : 'running'));
     source.addEventListener('error', () => {
-      say('state', 'connection lost, trying again');
+      setText('state', 'connection lost, trying again');
       // The browser reconnects after a lost connection, but gives up after a non-stream response such as a proxy's 502.
-      if (source.readyState === EventSource.CLOSED) setTimeout(connect, AGAIN_AFTER_MS);
+      if (source.readyState === EventSource.CLOSED) setTimeout(connect, RECONNECT_DELAY_MS);
     });
   };
   connect();
 }
 
-function show(
-  now: Progress,
-  before: Progress | null,
-  say: (name: string, text: string) => void,
+function showProgress(
+  current: Progress,
+  previous: Progress | null,
+  setText: (name: string, text: string) => void,
   roles: HTMLElement | null,
   chart: RateChart | null,
 ): void {
-  const done = (progress: Progress): number => progress.ok + progress.fail + progress.info;
-  const elapsed = now.elapsedMs - (before?.elapsedMs ?? 0);
-  const rate = elapsed <= 0 ? 0 : ((done(now) - (before === null ? 0 : done(before))) * 1000) / elapsed;
-  say('state', 'running');
+  const countCompleted = (progress: Progress): number => progress.ok + progress.fail + progress.info;
+  const intervalMs = current.elapsedMs - (previous?.elapsedMs ?? 0);
+  const rate =
+    intervalMs <= 0
+      ? 0
+      : ((countCompleted(current) - (previous === null ? 0 : countCompleted(previous))) * 1000) / intervalMs;
+  setText('state', 'running');
   // The main phase needs no label besides "running".
-  say('phase', now.phase === 'ordeal' ? '' : now.phase);
-  say('elapsed', `${(now.elapsedMs / 1000).toFixed(1)} s`);
-  for (const name of ['ok', 'fail', 'info'] as const) say(name, String(now[name]));
-  say('rate', rate.toFixed(0));
-  say('leader', now.leader ?? '–');
-  say('faults', now.faults.length === 0 ? 'none' : now.faults.join('; '));
+  setText('phase', current.phase === 'ordeal' ? '' : current.phase);
+  setText('elapsed', `${(current.elapsedMs / 1000).toFixed(1)} s`);
+  for (const name of ['ok', 'fail', 'info'] as const) setText(name, String(current[name]));
+  setText('rate', rate.toFixed(0));
+  setText('leader', current.leader ?? '–');
+  setText('faults', current.faults.length === 0 ? 'none' : current.faults.join('; '));
   roles?.replaceChildren(
-    ...Object.entries(now.roles).map(([node, role]) => {
+    ...Object.entries(current.roles).map(([node, role]) => {
       const item = document.createElement('li');
-      item.className = `role ${STATES_OF_ITS_OWN.has(role) ? role : ''}`;
+      item.className = `role ${STYLED_ROLES.has(role) ? role : ''}`;
       const name = document.createElement('b');
       name.textContent = node;
       item.append(name, ` ${role}`);
       return item;
     }),
   );
-  chart?.add(now.elapsedMs / 1000, rate, now.faults.length);
+  chart?.add(current.elapsedMs / 1000, rate, current.faults.length);
 }

@@ -2,12 +2,12 @@
 
 import { wireCopyButtons } from '../../reports/browser/copy.ts';
 import { drawComparison, drawTrends } from './charts.ts';
-import { watch } from './live.ts';
+import { watchJob } from './live.ts';
 import { enableUpload } from './upload.ts';
 
 document.documentElement.classList.add('js');
 const live = document.getElementById('live');
-if (live !== null) watch(live);
+if (live !== null) watchJob(live);
 drawTrends();
 drawComparison();
 enableUpload();

@@ -48,7 +48,7 @@ export class EventLog {
   }
 
   /** The oldest and newest stored ids; both 0 if the log is empty. */
-  range(): { readonly oldest: number; readonly newest: number } {
+  getIdRange(): { readonly oldest: number; readonly newest: number } {
     const [oldest, newest] = this.#db
       .prepare('SELECT coalesce(min(id), 0), coalesce(max(id), 0) FROM events')
       .raw()
@@ -57,7 +57,7 @@ export class EventLog {
   }
 
   /** Lists the events that follow `id`, oldest first. */
-  after(id: number, filter: EventFilter, limit: number): ServiceEvent[] {
+  listAfter(id: number, filter: EventFilter, limit: number): ServiceEvent[] {
     const rows = this.#db
       .prepare<unknown[], ServiceEvent & { readonly data: string }>(
         `SELECT * FROM events WHERE id > ? AND (? IS NULL OR job = ?) AND (? IS NULL OR trial = ?) ORDER BY id LIMIT ?`,
@@ -67,7 +67,7 @@ export class EventLog {
   }
 
   /** The sentence of the violation that a running job has found, if any. */
-  violationOf(job: number): string | null {
+  findViolationText(job: number): string | null {
     const sql = "SELECT json_extract(data, '$.text') FROM events WHERE job = ? AND kind = 'violation'";
     return (this.#db.prepare(sql).pluck().get(job) as string | undefined) ?? null;
   }

@@ -4,44 +4,44 @@ import type { TrialOutcome } from '../../history/trial-records.ts';
 import { type Content, html, type Markup } from '../../reports/escape.ts';
 import { renderOutcomeBadge } from '../../reports/outcome-badge.ts';
 import type { Assets } from '../assets.ts';
-import { ageOf } from '../badge.ts';
+import { formatAge } from '../badge.ts';
 
 export interface Page {
   readonly title: string;
   /** Path of the navigation entry to highlight. */
-  readonly under: string | null;
+  readonly navigationPath: string | null;
   readonly body: Markup;
 }
 
-const NAVIGATION: readonly (readonly [path: string, name: string])[] = [
-  ['/', 'Overview'],
-  ['/nights', 'Nights'],
-  ['/trials', 'Trials'],
-  ['/failures', 'Failures'],
-  ['/queue', 'Queue'],
-  ['/start', 'Start a trial'],
-  ['/upload', 'Check a history'],
-];
+const NAVIGATION = [
+  { path: '/', name: 'Overview' },
+  { path: '/nights', name: 'Nights' },
+  { path: '/trials', name: 'Trials' },
+  { path: '/failures', name: 'Failures' },
+  { path: '/queue', name: 'Queue' },
+  { path: '/start', name: 'Start a trial' },
+  { path: '/upload', name: 'Check a history' },
+] as const;
 
 /** Pages that start jobs. */
-const STARTING = ['/start', '/upload'];
+const JOB_STARTING_PATHS = ['/start', '/upload'];
 
 /** The navigation bar, with `more` appended. */
-export function navigation(
-  under: string | null,
+export function renderNavigation(
+  currentPath: string | null,
   readOnly: boolean,
   icon: Markup | null,
   more: Markup | null = null,
 ): Markup {
-  const entries = NAVIGATION.filter(([path]) => !readOnly || !STARTING.includes(path));
+  const entries = NAVIGATION.filter(({ path }) => !readOnly || !JOB_STARTING_PATHS.includes(path));
   return html`<header class="bar"><nav aria-label="Pages"><a class="home" href="/">${icon}Ordeal</a><ul>${entries.map(
-    ([path, name]) =>
-      html`<li>${path === under ? html`<a href="${path}" aria-current="page">${name}</a>` : html`<a href="${path}">${name}</a>`}</li>`,
+    ({ path, name }) =>
+      html`<li>${path === currentPath ? html`<a href="${path}" aria-current="page">${name}</a>` : html`<a href="${path}">${name}</a>`}</li>`,
   )}</ul>${more}</nav></header>`;
 }
 
-/** Renders a whole page. `readOnly` hides controls that would change the store. */
-export function layout(page: Page, assets: Assets, readOnly: boolean): string {
+/** Renders a whole page. `readOnly` hides controls that would change the results folder. */
+export function renderLayout(page: Page, assets: Assets, readOnly: boolean): string {
   return html`<!doctype html>
 <html lang="en">
 <head>
@@ -55,7 +55,7 @@ export function layout(page: Page, assets: Assets, readOnly: boolean): string {
 </head>
 <body class="service${readOnly ? ' read-only' : ''}">
 <a class="skip" href="#content">Skip to the content</a>
-${navigation(page.under, readOnly, html`<img src="/assets/icon.svg" alt="" width="22" height="22">`)}
+${renderNavigation(page.navigationPath, readOnly, html`<img src="/assets/icon.svg" alt="" width="22" height="22">`)}
 <main id="content">
 ${readOnly ? html`<p class="note">This results folder is read-only: it is shown as it was when the service started.</p>` : null}
 ${page.body}
@@ -66,36 +66,36 @@ ${page.body}
 }
 
 /** An outcome badge, or the text `otherwise` if there is no outcome yet. */
-export function outcome(of: TrialOutcome | null, otherwise: string): Markup {
-  return of === null
+export function renderOutcome(outcome: TrialOutcome | null, otherwise: string): Markup {
+  return outcome === null
     ? html`<span class="outcome none">${otherwise}</span>`
-    : html`<span class="tone ${of}">${renderOutcomeBadge(of)}</span>`;
+    : html`<span class="tone ${outcome}">${renderOutcomeBadge(outcome)}</span>`;
 }
 
-export function trialLink(id: string): Markup {
+export function renderTrialLink(id: string): Markup {
   return html`<a href="/trials/${id}">${id}</a>`;
 }
 
-export const nightAddress = (id: string): string => `/nights/${encodeURIComponent(id)}`;
+export const formatNightlyRunPath = (id: string): string => `/nights/${encodeURIComponent(id)}`;
 
-export function nightLink(id: string): Markup {
-  return html`<a class="night" href="${nightAddress(id)}">Night of ${id}</a>`;
+export function renderNightlyRunLink(id: string): Markup {
+  return html`<a class="night" href="${formatNightlyRunPath(id)}">Night of ${id}</a>`;
 }
 
 /** Shows a UTC time such as "2026-11-21 04:03". Tooltips and screen readers also get its age. */
-export function when(ms: number | null): Markup {
+export function renderTimestamp(ms: number | null): Markup {
   if (ms === null) return html`–`;
   const iso = new Date(ms).toISOString();
-  return html`<time datetime="${iso}" title="${ageOf(Date.now() - ms)}">${iso.slice(0, 10)} ${iso.slice(11, 16)}</time>`;
+  return html`<time datetime="${iso}" title="${formatAge(Date.now() - ms)}">${iso.slice(0, 10)} ${iso.slice(11, 16)}</time>`;
 }
 
 /** Renders an action button in its own form, so that it works without JavaScript. */
-export function action(path: string, name: string, fields: Content = null, style = ''): Markup {
-  return html`<form class="action" method="post" action="${path}">${fields}<button type="submit" class="${style}">${name}</button></form>`;
+export function renderActionButton(path: string, name: string, fields: Content = null, className = ''): Markup {
+  return html`<form class="action" method="post" action="${path}">${fields}<button type="submit" class="${className}">${name}</button></form>`;
 }
 
 /** A chart that the browser script draws. It finds the canvas by the `data` attribute. */
-export function chartFigure(caption: string, data: Markup, label: string): Markup {
+export function renderChartFigure(caption: string, data: Markup, label: string): Markup {
   const canvas = html`<canvas ${data} role="img" aria-label="${label}"></canvas>`;
   return html`<figure class="chart"><figcaption>${caption}</figcaption><div class="chart-box">${canvas}</div></figure>`;
 }

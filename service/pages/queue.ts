@@ -7,31 +7,31 @@ import type { ImportOptions } from '../../trial/imported/import-options.ts';
 import type { Job } from '../queue/jobs.ts';
 import { notesOf } from '../queue/tasks.ts';
 import type { TrialService } from '../trial-service.ts';
-import { action, outcome, type Page, trialLink, when } from './layout.ts';
-import { livePanel } from './trial.ts';
+import { type Page, renderActionButton, renderOutcome, renderTimestamp, renderTrialLink } from './layout.ts';
+import { renderLivePanel } from './trial.ts';
 
-export function queuePage(trialService: TrialService): Page {
+export function renderQueuePage(trialService: TrialService): Page {
   const { jobs } = trialService.parts;
-  const running = jobs.in('running');
-  const waiting = jobs.in('waiting');
-  const ended = jobs.ended(50);
+  const running = jobs.listByState('running');
+  const waiting = jobs.listByState('waiting');
+  const ended = jobs.listEnded(50);
   const body = html`<h1>Queue</h1>
-${renderSection('Running', running.length === 0 ? renderParagraph('Nothing.') : jobTable(running))}
-${renderSection('Waiting', waiting.length === 0 ? renderParagraph(html`Nothing. <a href="/start">Start a trial</a>`) : jobTable(waiting))}
-${renderSection('Ended', ended.length === 0 ? renderParagraph('Nothing yet.') : jobTable(ended))}`;
-  return { title: 'Queue', under: '/queue', body };
+${renderSection('Running', running.length === 0 ? renderParagraph('Nothing.') : renderJobTable(running))}
+${renderSection('Waiting', waiting.length === 0 ? renderParagraph(html`Nothing. <a href="/start">Start a trial</a>`) : renderJobTable(waiting))}
+${renderSection('Ended', ended.length === 0 ? renderParagraph('Nothing yet.') : renderJobTable(ended))}`;
+  return { title: 'Queue', navigationPath: '/queue', body };
 }
 
-export function jobPage(trialService: TrialService, number: number): Page {
-  const job = trialService.job(number);
-  const live = job.state === 'running' || job.state === 'waiting';
-  const body = html`<h1>Job ${number}: ${whatOf(job)}</h1>
-${live ? livePanel(trialService, job) : null}
-<section>${jobTable([job])}${job.error === null ? null : html`<h2>Why</h2><p class="error">${truncate(job.error, 1000)}</p>`}</section>`;
-  return { title: `Job ${number}`, under: '/queue', body };
+export function renderJobPage(trialService: TrialService, number: number): Page {
+  const job = trialService.getJob(number);
+  const isActive = job.state === 'running' || job.state === 'waiting';
+  const body = html`<h1>Job ${number}: ${describeJob(job)}</h1>
+${isActive ? renderLivePanel(trialService, job) : null}
+<section>${renderJobTable([job])}${job.error === null ? null : html`<h2>Why</h2><p class="error">${truncate(job.error, 1000)}</p>`}</section>`;
+  return { title: `Job ${number}`, navigationPath: '/queue', body };
 }
 
-export function jobTable(jobs: readonly Job[]): Markup {
+export function renderJobTable(jobs: readonly Job[]): Markup {
   return renderTable(
     'Jobs',
     [
@@ -45,23 +45,23 @@ export function jobTable(jobs: readonly Job[]): Markup {
     jobs.map((job) => [
       html`<a href="/queue/${job.number}">${job.number}</a>`,
       [
-        outcome(job.outcome, job.state),
+        renderOutcome(job.outcome, job.state),
         job.state === 'done' || job.outcome === null ? null : html` <small>${job.state}</small>`,
       ],
-      [whatOf(job), remarksOn(job).map((text) => html`<br><small>${text}</small>`)],
-      job.trial === null ? '–' : trialLink(job.trial),
-      when(job.queuedAt),
-      buttonOf(job),
+      [describeJob(job), listJobNotes(job).map((text) => html`<br><small>${text}</small>`)],
+      job.trial === null ? '–' : renderTrialLink(job.trial),
+      renderTimestamp(job.queuedAt),
+      renderJobButton(job),
     ]),
   );
 }
 
-const remarksOn = ({ task, error }: Job): string[] => [
+const listJobNotes = ({ task, error }: Job): string[] => [
   ...notesOf(task),
   ...(error === null ? [] : [truncate(error, 120)]),
 ];
 
-function whatOf({ task }: Job): string {
+function describeJob({ task }: Job): string {
   switch (task.kind) {
     case 'trial': {
       const { system, world, workload, seed, timeMs, bugs } = task.spec;
@@ -70,14 +70,14 @@ function whatOf({ task }: Job): string {
     case 'judge':
       return 'judge a record again';
     case 'check':
-      return `judge the upload ${[truncate(task.name, 60), ...settingsOf(task)].join(', ')}`;
+      return `judge the upload ${[truncate(task.name, 60), ...describeUploadOptions(task)].join(', ')}`;
     case 'import':
       return `import the bundle ${truncate(task.name, 60)}`;
   }
 }
 
 /** The options that the uploader set explicitly. */
-function settingsOf({ model, format, initial, nilReads, tuples, columns }: ImportOptions): string[] {
+function describeUploadOptions({ model, format, initial, nilReads, tuples, columns }: ImportOptions): string[] {
   return [
     ...(model === 'auto' ? [] : [`model ${model}`]),
     ...(format === 'auto' ? [] : [`format ${format}`]),
@@ -88,8 +88,8 @@ function settingsOf({ model, format, initial, nilReads, tuples, columns }: Impor
   ];
 }
 
-function buttonOf(job: Job): Markup | null {
-  if (job.state === 'waiting') return action(`/queue/${job.number}/cancel`, 'Cancel');
-  if (job.state === 'running') return action(`/queue/${job.number}/cancel`, 'End');
-  return 'upload' in job.task ? null : action(`/queue/${job.number}/again`, 'Again');
+function renderJobButton(job: Job): Markup | null {
+  if (job.state === 'waiting') return renderActionButton(`/queue/${job.number}/cancel`, 'Cancel');
+  if (job.state === 'running') return renderActionButton(`/queue/${job.number}/cancel`, 'End');
+  return 'upload' in job.task ? null : renderActionButton(`/queue/${job.number}/again`, 'Again');
 }

@@ -1,4 +1,6 @@
-/** The form that starts a trial, and how its fields become a spec. */
+/**
+ * The /start page: the form that starts a trial, and the conversion of its fields into a spec (the trial's settings).
+ */
 
 import { z } from 'zod';
 import { html, type Markup } from '../../reports/escape.ts';
@@ -8,17 +10,22 @@ import { BUILT_IN_DEFINITIONS } from '../../trial/spec/definitions.ts';
 import { listOptionChoices, type OptionChoice } from '../../trial/spec/option-choices.ts';
 import { listPossibleFaults } from '../../trial/spec/possible-faults.ts';
 import { parseSpec } from '../../trial/spec/spec.ts';
-import { type Offer, offersOfService } from '../offers.ts';
-import { invalidRequest, Problem } from '../problem.ts';
+import { listOffers, type SystemOffer } from '../offers.ts';
+import { createValidationProblem, Problem } from '../problem.ts';
 import type { Page } from './layout.ts';
 
 const DEFAULT_SEED = 0;
-const OPTION = 'set.';
+/** Marks the form fields that set an option of the system, as `--set` does. */
+const OPTION_PREFIX = 'set.';
 
 /** Systems are links and each has its own form, so the system that is shown is always the one that starts. */
-export function startPage(given: unknown, own: readonly Offer[] = [], definitions = BUILT_IN_DEFINITIONS): Page {
-  const offers = offersOfService(own, definitions);
-  const offer = given === undefined ? offers[0] : offers.find(({ system }) => system === given);
+export function renderStartPage(
+  selectedSystem: unknown,
+  configured: readonly SystemOffer[] = [],
+  definitions = BUILT_IN_DEFINITIONS,
+): Page {
+  const offers = listOffers(configured, definitions);
+  const offer = selectedSystem === undefined ? offers[0] : offers.find(({ system }) => system === selectedSystem);
   if (offer === undefined)
     throw new Problem(
       404,
@@ -31,42 +38,42 @@ export function startPage(given: unknown, own: readonly Offer[] = [], definition
   );
   const body = html`<h1>Start a trial</h1>
 <nav class="systems" aria-label="System">${links}</nav>
-${formOf({ ...offer, definitions })}
-${renderSection('A whole spec', specForm(offer))}`;
-  return { title: 'Start a trial', under: '/start', body };
+${renderTrialForm({ ...offer, definitions })}
+${renderSection('A whole spec', renderJsonSpecForm(offer))}`;
+  return { title: 'Start a trial', navigationPath: '/start', body };
 }
 
-function specForm({ system }: Offer): Markup {
+function renderJsonSpecForm({ system }: SystemOffer): Markup {
   return html`<form class="fields" method="post" action="/start/spec">
 <label>Spec as JSON; every field is optional<textarea name="spec" rows="8" spellcheck="false">${JSON.stringify({ system })}</textarea></label>
 <p><button type="submit">Start this spec</button></p></form>`;
 }
 
-function formOf(offer: Offer): Markup {
+function renderTrialForm(offer: SystemOffer): Markup {
   const { system } = offer;
   const { worlds, faults, bugs, ...choices } = listTrialChoices(system, offer.definitions);
   const workloads = choices.workloads.map(({ name }) => name);
-  const usual = parseSpec({ seed: DEFAULT_SEED, workload: workloads[0], ...offer });
-  const { options = {} } = usual;
-  // Ticking a fault names it, so the form also offers those that "all" leaves out.
-  const possible = new Set(
+  const defaults = parseSpec({ seed: DEFAULT_SEED, workload: workloads[0], ...offer });
+  const { options = {} } = defaults;
+  // A ticked fault is requested by name, so the form also offers those that `--faults all` leaves out.
+  const possibleFaults = new Set(
     worlds.flatMap((world) =>
       listPossibleFaults(
-        { ...usual, world },
+        { ...defaults, world },
         faults.map(({ name }) => name),
       ),
     ),
   );
   // A request may not name a cluster's address.
   const settable = listOptionChoices(offer).filter(({ name }) => name !== 'url');
-  const optionFields = settable.map((option) => optionField(option, String(options[option.name] ?? '')));
+  const optionFields = settable.map((option) => renderOptionField(option, String(options[option.name] ?? '')));
   const bugChoices = bugs.map(({ name }) => html`<option>${name}</option>`);
   const faultFields = faults
-    .filter(({ name }) => possible.has(name))
+    .filter(({ name }) => possibleFaults.has(name))
     .map(({ name, summary }) =>
-      checkbox('faults', name, usual.faults.includes(name), html`<b>${name}</b>: ${summary}`),
+      renderCheckbox('faults', name, defaults.faults.includes(name), html`<b>${name}</b>: ${summary}`),
     );
-  const failFast = checkbox(
+  const failFast = renderCheckbox(
     'failFast',
     'on',
     false,
@@ -75,13 +82,13 @@ function formOf(offer: Offer): Markup {
   return html`<form class="fields" method="post" action="/start">
 <input type="hidden" name="system" value="${system}">
 <div class="grid">
-${select('world', 'world', worlds, usual.world)}
-${select('workload', 'workload', workloads, usual.workload)}
-${number('nodes', 'nodes', usual.nodes, 1, 9)}
-${number('seconds', 'seconds (empty: as needed)', '', 1, 3600)}
-${number('clients', 'clients', usual.clients, 1, 1000)}
-${number('rate', 'operations/s (empty: usual; 0: no limit)', '', 0, 1_000_000)}
-${number('seed', 'seed (empty: random)', '', 0, Number.MAX_SAFE_INTEGER)}
+${renderSelect('world', 'world', worlds, defaults.world)}
+${renderSelect('workload', 'workload', workloads, defaults.workload)}
+${renderNumberField('nodes', 'nodes', defaults.nodes, 1, 9)}
+${renderNumberField('seconds', 'seconds (empty: as needed)', '', 1, 3600)}
+${renderNumberField('clients', 'clients', defaults.clients, 1, 1000)}
+${renderNumberField('rate', 'operations/s (empty: usual; 0: no limit)', '', 0, 1_000_000)}
+${renderNumberField('seed', 'seed (empty: random)', '', 0, Number.MAX_SAFE_INTEGER)}
 ${bugs.length === 0 ? null : html`<label>planted bug<select name="bug"><option value="">none</option>${bugChoices}</select></label>`}
 </div>
 ${settable.length === 0 ? null : html`<fieldset><legend>Options of ${system}</legend><div class="grid">${optionFields}</div></fieldset>`}
@@ -91,50 +98,52 @@ ${worlds.includes('processes') ? failFast : null}
 </form>`;
 }
 
-function checkbox(name: string, value: string, isTicked: boolean, label: Markup): Markup {
+function renderCheckbox(name: string, value: string, isTicked: boolean, label: Markup): Markup {
   const box = html`<input type="checkbox" name="${name}" value="${value}"${isTicked ? html` checked` : null}>`;
   return html`<label class="check">${box}<span>${label}</span></label>`;
 }
 
-function number(name: string, label: string, value: number | '', min: number, max: number): Markup {
+function renderNumberField(name: string, label: string, value: number | '', min: number, max: number): Markup {
   return html`<label>${label}<input type="number" name="${name}" value="${value}" min="${min}" max="${max}"></label>`;
 }
 
-function select(name: string, label: string, values: readonly string[], chosen: string): Markup {
-  const options = values.map((value) => html`<option${value === chosen ? html` selected` : null}>${value}</option>`);
+function renderSelect(name: string, label: string, values: readonly string[], selected: string): Markup {
+  const options = values.map((value) => html`<option${value === selected ? html` selected` : null}>${value}</option>`);
   return html`<label>${label}<select name="${name}">${options}</select></label>`;
 }
 
-function optionField({ name, values, isText }: OptionChoice, value: string): Markup {
-  if (values !== null) return select(`${OPTION}${name}`, name, values, value);
-  return html`<label>${name}<input ${isText ? html`type="text"` : html`type="number" step="any" required`} name="${OPTION}${name}" value="${value}"></label>`;
+function renderOptionField({ name, values, isText }: OptionChoice, value: string): Markup {
+  if (values !== null) return renderSelect(`${OPTION_PREFIX}${name}`, name, values, value);
+  return html`<label>${name}<input ${isText ? html`type="text"` : html`type="number" step="any" required`} name="${OPTION_PREFIX}${name}" value="${value}"></label>`;
 }
 
-const whole = z.coerce.number().int();
-const empty = z.literal('').transform(() => undefined);
+const integerSchema = z.coerce.number().int();
+const emptySchema = z.literal('').transform(() => undefined);
 const formSchema = z.strictObject({
   system: z.string().optional(),
   world: z.string(),
   workload: z.string(),
-  nodes: whole,
-  seconds: z.union([empty, z.coerce.number().min(0.1).max(3600)]),
-  clients: whole,
-  rate: z.union([empty, whole]),
-  seed: z.union([empty, whole]),
+  nodes: integerSchema,
+  seconds: z.union([emptySchema, z.coerce.number().min(0.1).max(3600)]),
+  clients: integerSchema,
+  rate: z.union([emptySchema, integerSchema]),
+  seed: z.union([emptySchema, integerSchema]),
   bug: z.string().default(''),
   failFast: z.literal('on').optional(),
   faults: z.union([z.string().transform((name) => [name]), z.array(z.string())]).default([]),
 });
 
 /** Builds a spec from the form's fields. Throws Problem 400. */
-export function specOfForm(fields: unknown): object {
-  const all = Object.entries(fields ?? {});
-  const options = all.flatMap(([name, value]) => (name.startsWith(OPTION) ? [[name.slice(OPTION.length), value]] : []));
-  const parsed = formSchema.safeParse(Object.fromEntries(all.filter(([name]) => !name.startsWith(OPTION))));
-  if (!parsed.success) throw invalidRequest('form', parsed.error);
-  const { seconds, rate, seed, bug, failFast: _notInSpec, ...same } = parsed.data;
+export function parseTrialForm(fields: unknown): object {
+  const entries = Object.entries(fields ?? {});
+  const options = entries.flatMap(([name, value]) =>
+    name.startsWith(OPTION_PREFIX) ? [[name.slice(OPTION_PREFIX.length), value]] : [],
+  );
+  const parsed = formSchema.safeParse(Object.fromEntries(entries.filter(([name]) => !name.startsWith(OPTION_PREFIX))));
+  if (!parsed.success) throw createValidationProblem('form', parsed.error);
+  const { seconds, rate, seed, bug, failFast: _notInSpec, ...specFields } = parsed.data;
   return {
-    ...same,
+    ...specFields,
     ...(rate !== undefined && { ratePerSecond: rate }),
     bugs: bug === '' ? [] : [bug],
     ...(options.length > 0 && { options: Object.fromEntries(options) }),
@@ -144,9 +153,9 @@ export function specOfForm(fields: unknown): object {
 }
 
 /** Parses the spec in the form's text area. Throws Problem 400. */
-export function specOfText(fields: unknown): unknown {
+export function parseJsonSpecForm(fields: unknown): unknown {
   const parsed = z.strictObject({ spec: z.string() }).safeParse(fields ?? {});
-  if (!parsed.success) throw invalidRequest('form', parsed.error);
+  if (!parsed.success) throw createValidationProblem('form', parsed.error);
   try {
     return JSON.parse(parsed.data.spec) as unknown;
   } catch (error) {

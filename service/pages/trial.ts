@@ -8,58 +8,71 @@ import { formatDuration } from '../../reports/times.ts';
 import { truncate } from '../../reports/wording.ts';
 import { historySourceOf, isImportedHistory } from '../../trial/imported/history-source.ts';
 import { isReplTrial } from '../../trial/repl/record.ts';
-import { progressJson } from '../api/schemas.ts';
+import { toProgressJson } from '../api/schemas.ts';
 import type { Job } from '../queue/jobs.ts';
 import { notesOf } from '../queue/tasks.ts';
 import type { TrialService } from '../trial-service.ts';
-import { action, navigation, nightLink, outcome, type Page, trialLink, when } from './layout.ts';
+import {
+  type Page,
+  renderActionButton,
+  renderNavigation,
+  renderNightlyRunLink,
+  renderOutcome,
+  renderTimestamp,
+  renderTrialLink,
+} from './layout.ts';
 
 const NOTES_SHOWN = 20;
 
 /** Whether the trial's page should show its report. It does once the trial is finished and has no active job. */
-export function isReported(trialService: TrialService, id: string): boolean {
-  const row = trialService.trial(id);
-  return row.state === 'finished' && trialService.hasReport(row) && trialService.activeJob(id) === null;
+export function shouldShowReport(trialService: TrialService, id: string): boolean {
+  const row = trialService.getTrial(id);
+  return row.state === 'finished' && trialService.hasReport(row) && trialService.findActiveJob(id) === null;
 }
 
 /** Renders the navigation bar above a report. The bar has no icon, because reports are not allowed to load images. */
-export function reportBar(trialService: TrialService, id: string, readOnly: boolean): Markup {
+export function renderReportNavigation(trialService: TrialService, id: string, readOnly: boolean): Markup {
   const manage = html`<a class="manage" href="/trials/${id}/manage">${readOnly ? 'Download' : 'Rerun, download …'}</a>`;
-  const night = trialService.nightOf(id);
-  return navigation('/trials', readOnly, null, html`${night && nightLink(night.id)}${manage}`);
+  const nightlyRun = trialService.findNightlyRun(id);
+  return renderNavigation(
+    '/trials',
+    readOnly,
+    null,
+    html`${nightlyRun && renderNightlyRunLink(nightlyRun.id)}${manage}`,
+  );
 }
 
 /** Actions for a trial that has a report. */
-export function managePage(trialService: TrialService, id: string): Page {
-  const row = trialService.trial(id);
-  const body = html`<h1>${trialLink(id)}</h1>
-<p>${outcome(row.outcome, row.state)}${appendTestedSystem('', describeTrialSystem(row))}</p>
-${actions(row, null, trialService.hasReport(row))}`;
-  return { title: id, under: '/trials', body };
+export function renderManagePage(trialService: TrialService, id: string): Page {
+  const row = trialService.getTrial(id);
+  const body = html`<h1>${renderTrialLink(id)}</h1>
+<p>${renderOutcome(row.outcome, row.state)}${appendTestedSystem('', describeTrialSystem(row))}</p>
+${renderActions(row, null, trialService.hasReport(row))}`;
+  return { title: id, navigationPath: '/trials', body };
 }
 
-export async function trialPage(trialService: TrialService, id: string): Promise<Page> {
-  const row = trialService.trial(id);
-  const job = trialService.parts.jobs.ofTrial(id);
-  const busy = trialService.activeJob(id);
-  const sentence = (await trialService.sentence(row))?.body ?? null;
+export async function renderTrialPage(trialService: TrialService, id: string): Promise<Page> {
+  const row = trialService.getTrial(id);
+  const job = trialService.parts.jobs.findByTrial(id);
+  const activeJob = trialService.findActiveJob(id);
+  const sentence = (await trialService.describeVerdict(row))?.body ?? null;
   const bugs = trialService.parts.listing.line(id)?.bugs ?? [];
-  const body = html`${head(row, bugs, sentence, busy === null ? (job?.error ?? null) : null)}
+  const body = html`${renderHeader(row, bugs, sentence, activeJob === null ? (job?.error ?? null) : null)}
 ${job === null ? null : renderList(notesOf(job.task), 'reading')}
-${busy === null ? null : livePanel(trialService, busy)}
-${actions(row, busy, trialService.hasReport(row))}
-${spec(row)}`;
-  return { title: id, under: '/trials', body };
+${activeJob === null ? null : renderLivePanel(trialService, activeJob)}
+${renderActions(row, activeJob, trialService.hasReport(row))}
+${renderSpec(row)}`;
+  return { title: id, navigationPath: '/trials', body };
 }
 
 /** `failure` is the error of the trial's last job, if no job is active. */
-function head(row: TrialRow, bugs: readonly string[], sentence: string | null, failure: string | null): Markup {
+function renderHeader(row: TrialRow, bugs: readonly string[], sentence: string | null, failure: string | null): Markup {
   const source = historySourceOf(row);
-  const timeless = source?.notation?.traits?.timeless === true;
-  const what = [formatSystemLabel(row.system, row.provenance.systemName), row.world, row.workload]
+  const hasNoTimes = source?.notation?.traits?.timeless === true;
+  const systemLabel = [formatSystemLabel(row.system, row.provenance.systemName), row.world, row.workload]
     .filter((part) => part !== null)
     .join(' · ');
-  const told =
+  const headline =
     sentence ??
     (row.state === 'running'
       ? 'This trial is running.'
@@ -69,60 +82,71 @@ function head(row: TrialRow, bugs: readonly string[], sentence: string | null, f
           ? 'This history has not been judged yet.'
           : `This history could not be judged: ${truncate(failure, 600)}`);
   const notes = (source?.notes ?? []).slice(0, NOTES_SHOWN).map((note) => truncate(note, 600));
-  const about = renderFacts(
+  const facts = renderFacts(
     [
       ['Trial', row.id],
       ['File', source && truncate(source.history, 60)],
-      ['System', what],
+      ['System', systemLabel],
       [bugs.length === 1 ? 'Planted bug' : 'Planted bugs', bugs.join(', ')],
       ['Seed', row.seed],
-      ['Started (UTC)', when(row.startedAt)],
-      ['Lasted', timeless || row.durationNs === null ? null : formatDuration(row.durationNs)],
+      ['Started (UTC)', renderTimestamp(row.startedAt)],
+      ['Lasted', hasNoTimes || row.durationNs === null ? null : formatDuration(row.durationNs)],
     ],
     'facts',
   );
-  return html`<header class="verdict ${row.outcome ?? 'none'}"><div class="verdict-line">${outcome(row.outcome, row.state)}</div>
-<h1>${appendTestedSystem(told, describeTrialSystem(row))}</h1>${renderList(notes, 'reading')}${about}</header>`;
+  return html`<header class="verdict ${row.outcome ?? 'none'}"><div class="verdict-line">${renderOutcome(row.outcome, row.state)}</div>
+<h1>${appendTestedSystem(headline, describeTrialSystem(row))}</h1>${renderList(notes, 'reading')}${facts}</header>`;
 }
 
 /** Renders the job's current state. The browser script then replays its events from the start. */
-export function livePanel(trialService: TrialService, job: Job): Markup {
+export function renderLivePanel(trialService: TrialService, job: Job): Markup {
   const { events } = trialService.parts;
-  const [first] = events.after(0, { job: job.number }, 1);
-  const seen = first === undefined ? events.range().newest : first.id - 1;
-  const progress = job.progress === null ? null : progressJson(job.progress);
-  const live = (name: string, text: string | number): Markup => html`<span data-live="${name}">${text}</span>`;
+  const [first] = events.listAfter(0, { job: job.number }, 1);
+  const replayAfterId = first === undefined ? events.getIdRange().newest : first.id - 1;
+  const progress = job.progress === null ? null : toProgressJson(job.progress);
+  const renderLiveValue = (name: string, text: string | number): Markup =>
+    html`<span data-live="${name}">${text}</span>`;
+  // The main phase, 'ordeal', needs no label besides "running".
   const phase = progress === null || progress.phase === 'ordeal' ? '' : progress.phase;
   const counters = renderFacts(
     [
-      ...(['ok', 'fail', 'info'] as const).map((name) => [name, live(name, progress?.[name] ?? '–')] as const),
-      ['per second', live('rate', '–')],
-      ['leader', live('leader', progress?.leader ?? '–')],
+      ...(['ok', 'fail', 'info'] as const).map(
+        (name) => [name, renderLiveValue(name, progress?.[name] ?? '–')] as const,
+      ),
+      ['per second', renderLiveValue('rate', '–')],
+      ['leader', renderLiveValue('leader', progress?.leader ?? '–')],
     ],
     'facts',
   );
   const roles = Object.entries(progress?.roles ?? {}).map(
     ([node, role]) => html`<li class="role ${role}"><b>${node}</b> ${role}</li>`,
   );
-  return html`<section class="live" id="live" data-job="${job.number}" data-after="${seen}" aria-labelledby="live-title"><h2 id="live-title">Live</h2>
-<p class="live-violation" role="alert" data-live="violation">${events.violationOf(job.number)}</p>
-<p class="live-state" role="status"><b data-live="state">${job.state}</b> ${live('phase', phase)}
-${live('elapsed', progress === null ? '' : formatDuration(progress.elapsedMs * 1e6))}</p>
+  return html`<section class="live" id="live" data-job="${job.number}" data-after="${replayAfterId}" aria-labelledby="live-title"><h2 id="live-title">Live</h2>
+<p class="live-violation" role="alert" data-live="violation">${events.findViolationText(job.number)}</p>
+<p class="live-state" role="status"><b data-live="state">${job.state}</b> ${renderLiveValue('phase', phase)}
+${renderLiveValue('elapsed', progress === null ? '' : formatDuration(progress.elapsedMs * 1e6))}</p>
 ${counters}
 <ul class="roles" data-live="roles" aria-label="Roles of the nodes">${roles}</ul>
-<p>Faults now: ${live('faults', progress?.faults.join('; ') || 'none')}</p>
+<p>Faults now: ${renderLiveValue('faults', progress?.faults.join('; ') || 'none')}</p>
 <div class="chart-box js-only"><canvas data-live="chart" role="img" aria-label="Operations per second while the trial runs"></canvas></div>
 <noscript><p class="note">Without JavaScript, reload this page to update it.</p></noscript></section>`;
 }
 
-function actions(row: TrialRow, busy: Job | null, report: boolean): Markup {
+function renderActions(row: TrialRow, activeJob: Job | null, hasReport: boolean): Markup {
   const path = `/trials/${row.id}`;
   const buttons: Markup[] = [];
-  if (busy !== null)
-    buttons.push(action(`/queue/${busy.number}/cancel`, busy.state === 'running' ? 'End it now' : 'Cancel'));
-  if (row.state !== 'running' && busy === null) {
-    buttons.push(action(`${path}/judge`, row.verdict === null || !report ? 'Judge what was recorded' : 'Judge again'));
-    if (!isImportedHistory(row) && !isReplTrial(row)) buttons.push(action(`${path}/again`, 'Run again'));
+  if (activeJob !== null)
+    buttons.push(
+      renderActionButton(`/queue/${activeJob.number}/cancel`, activeJob.state === 'running' ? 'End it now' : 'Cancel'),
+    );
+  if (row.state !== 'running' && activeJob === null) {
+    buttons.push(
+      renderActionButton(
+        `${path}/judge`,
+        row.verdict === null || !hasReport ? 'Judge what was recorded' : 'Judge again',
+      ),
+    );
+    if (!isImportedHistory(row) && !isReplTrial(row)) buttons.push(renderActionButton(`${path}/again`, 'Run again'));
   }
   const links = [
     ...(row.verdict === null
@@ -134,19 +158,19 @@ function actions(row: TrialRow, busy: Job | null, report: boolean): Markup {
     html`<a href="/api/v1/trials/${row.id}/operations">operations (JSON)</a>`,
     html`<a href="/compare?t=${row.id}">compare with …</a>`,
   ];
-  const removal = [
+  const deleteControls = [
     renderParagraph('This also deletes all of the trial’s recorded data.'),
-    action(`${path}/delete`, `Delete ${row.id}`, null, 'danger'),
+    renderActionButton(`${path}/delete`, `Delete ${row.id}`, null, 'danger'),
   ];
   return html`<section class="actions" aria-label="Actions"><div class="buttons">${buttons}</div>
 ${renderParagraph(
-  links.map((link, at) => [at === 0 ? '' : ' · ', link]),
+  links.map((link, index) => [index === 0 ? '' : ' · ', link]),
   'links',
 )}
-${row.state === 'running' || busy !== null ? null : renderCollapsed('Delete', removal, 'remove')}</section>`;
+${row.state === 'running' || activeJob !== null ? null : renderCollapsed('Delete', deleteControls, 'remove')}</section>`;
 }
 
-function spec(row: TrialRow): Markup {
+function renderSpec(row: TrialRow): Markup {
   const text = html`<pre tabindex="0">${JSON.stringify(row.spec, null, 2)}</pre>`;
   return html`<section>${renderCollapsed(isImportedHistory(row) ? 'Where it came from' : 'The spec', text, 'spec')}</section>`;
 }

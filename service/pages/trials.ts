@@ -7,60 +7,60 @@ import { html, type Markup } from '../../reports/escape.ts';
 import { renderParagraph } from '../../reports/parts.ts';
 import { formatCount } from '../../reports/wording.ts';
 import { listTrialChoices } from '../../trial/spec/choices.ts';
-import { filterFields } from '../api/trials.ts';
+import { trialFilterFields } from '../api/trials.ts';
 import type { TrialService } from '../trial-service.ts';
-import { choiceFilter, filterForm, type Given, parseQuery, typedFilter } from './filters.ts';
+import { parseQuery, type QueryTexts, renderFilterForm, renderInputFilter, renderSelectFilter } from './filters.ts';
 import type { Page } from './layout.ts';
-import { trialTable } from './trial-table.ts';
+import { renderTrialTable } from './trial-table.ts';
 
-const PAGE = 50;
-const FIELDS = { ...filterFields, before: z.coerce.number().int().min(1).optional() };
+const PAGE_SIZE = 50;
+const QUERY_FIELDS = { ...trialFilterFields, before: z.coerce.number().int().min(1).optional() };
 
 export const NO_TRIALS = html`No trials yet: <a href="/start">start one</a>, or run <code>npx ordeal run</code>.`;
 
-export function trialsPage({ parts: { listing } }: TrialService, query: object): Page {
-  const { values, given } = parseQuery(FIELDS, query);
+export function renderTrialsPage({ parts: { listing } }: TrialService, query: object): Page {
+  const { values, texts } = parseQuery(QUERY_FIELDS, query);
   const { before, ...filter } = values;
-  given.delete('before');
-  const { trials, total, newer, next } = listing.page({ ...filter, foldsShrunk: true }, PAGE, before ?? null);
-  const shown =
+  texts.delete('before');
+  const { trials, total, newer, next } = listing.page({ ...filter, foldsShrunk: true }, PAGE_SIZE, before ?? null);
+  const rangeText =
     trials.length === 0
       ? 'none'
       : `${formatCount(newer + 1)} to ${formatCount(newer + trials.length)} of ${formatCount(total)}`;
-  const nothing = renderParagraph(given.size > 0 ? 'No trial matches these filters.' : NO_TRIALS);
+  const emptyMessage = renderParagraph(texts.size > 0 ? 'No trial matches these filters.' : NO_TRIALS);
   const body = html`<h1>Trials</h1>
-${filters(listing, given)}
+${renderFilters(listing, texts)}
 <form method="get" action="/compare">
-<p class="list-head"><span>${shown}${given.size > 0 ? ' that match' : ''}, newest first</span><button type="submit">Compare the two selected</button></p>
-${trials.length === 0 ? nothing : trialTable(listing, trials, 'Trials', true)}
+<p class="list-head"><span>${rangeText}${texts.size > 0 ? ' that match' : ''}, newest first</span><button type="submit">Compare the two selected</button></p>
+${trials.length === 0 ? emptyMessage : renderTrialTable(listing, trials, 'Trials', true)}
 </form>
-<p class="pages">${newer > 0 ? html`<a href="${address(given, null)}">newest</a>` : null}
-${next === null ? null : html`<a rel="next" href="${address(given, next)}">older →</a>`}</p>`;
-  return { title: 'Trials', under: '/trials', body };
+<p class="pages">${newer > 0 ? html`<a href="${formatPageUrl(texts, null)}">newest</a>` : null}
+${next === null ? null : html`<a rel="next" href="${formatPageUrl(texts, next)}">older →</a>`}</p>`;
+  return { title: 'Trials', navigationPath: '/trials', body };
 }
 
-function filters(listing: TrialListing, given: Given): Markup {
+function renderFilters(listing: TrialListing, texts: QueryTexts): Markup {
   const { worlds, workloads, bugs } = listTrialChoices();
-  return filterForm('/trials', given, [
-    choiceFilter(given, 'outcome', OUTCOMES),
-    choiceFilter(given, 'anomaly', listing.valuesOf('anomaly')),
-    choiceFilter(given, 'system', listing.valuesOf('system')),
-    choiceFilter(given, 'state', ['finished', 'running', 'unfinished']),
-    choiceFilter(given, 'world', worlds),
-    choiceFilter(
-      given,
+  return renderFilterForm('/trials', texts, [
+    renderSelectFilter(texts, 'outcome', OUTCOMES),
+    renderSelectFilter(texts, 'anomaly', listing.valuesOf('anomaly')),
+    renderSelectFilter(texts, 'system', listing.valuesOf('system')),
+    renderSelectFilter(texts, 'state', ['finished', 'running', 'unfinished']),
+    renderSelectFilter(texts, 'world', worlds),
+    renderSelectFilter(
+      texts,
       'workload',
       workloads.map(({ name }) => name),
     ),
-    choiceFilter(given, 'bug', ['none', ...bugs.map(({ name }) => name)], 'planted bug'),
-    typedFilter(given, 'name', 'search', 'name contains'),
-    typedFilter(given, 'from', 'date'),
-    typedFilter(given, 'to', 'date'),
+    renderSelectFilter(texts, 'bug', ['none', ...bugs.map(({ name }) => name)], 'planted bug'),
+    renderInputFilter(texts, 'name', 'search', 'name contains'),
+    renderInputFilter(texts, 'from', 'date'),
+    renderInputFilter(texts, 'to', 'date'),
   ]);
 }
 
-function address(given: Given, before: number | null): string {
-  const query = new URLSearchParams([...given]);
+function formatPageUrl(texts: QueryTexts, before: number | null): string {
+  const query = new URLSearchParams([...texts]);
   if (before !== null) query.set('before', String(before));
   return query.size === 0 ? '/trials' : `/trials?${query}`;
 }

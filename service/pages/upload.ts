@@ -10,66 +10,73 @@ import { renderSection } from '../../reports/parts.ts';
 import { INITIAL_CHARS_MAX } from '../api/uploads.ts';
 import type { Page } from './layout.ts';
 
-type Choice = readonly [value: string, words: string];
+interface Choice {
+  readonly value: string;
+  readonly text: string;
+}
 
-const RECOGNISED: Choice = ['auto', 'auto-detect'];
+const AUTO_DETECT: Choice = { value: 'auto', text: 'auto-detect' };
 
-const BY_COMMAND = html`<pre class="log" tabindex="0">curl --data-binary @history.edn -H 'Content-Type: application/octet-stream' \\
+const CURL_INSTRUCTIONS = html`<pre class="log" tabindex="0">curl --data-binary @history.edn -H 'Content-Type: application/octet-stream' \\
   'http://THIS-SERVICE/api/v1/checks?name=history.edn'</pre>
 <p>This returns a job; <code>GET /api/v1/queue/JOB?wait=30</code> waits for it and names the resulting trial.
 You can pass the form’s options as URL parameters: <code>&model=</code>, <code>&format=</code>, <code>&initial=3</code>,
 <code>&nilReads=value</code> or <code>any</code>, <code>&tuples=yes</code> or <code>no</code>, and <code>&columns=process=who,f=verb</code>.
 <code>&workload=</code> and <code>&expect=</code> work as in <code>ordeal check</code>.</p>`;
 
-export function uploadPage(bytesMax: number): Page {
+export function renderUploadPage(bytesMax: number): Page {
   const body = html`<h1>Check a history</h1>
 <p>Submit a history from Jepsen, Knossos, Porcupine or your own tests to get a verdict and a report. You can also import an Ordeal bundle.
 The file can be up to ${Math.floor(bytesMax / 2 ** 20)} MiB, and may be gzipped.</p>
 <form class="fields js-only" id="upload" data-max="${bytesMax}">
 <label>File<input type="file" name="file" required></label>
-<div class="grid halves">${settings()}</div>
+<div class="grid halves">${renderSettings()}</div>
 <p><button type="submit" class="primary">Upload</button> <progress max="1" value="0" hidden aria-label="Uploaded"></progress></p>
 <p role="status" id="upload-said"></p>
 </form>
-${renderSection('From the command line', BY_COMMAND)}`;
-  return { title: 'Check a history', under: '/upload', body };
+${renderSection('From the command line', CURL_INSTRUCTIONS)}`;
+  return { title: 'Check a history', navigationPath: '/upload', body };
 }
 
-function settings(): Markup[] {
-  const named = (all: readonly { readonly name: string; readonly summary: string }[]): Choice[] => [
-    RECOGNISED,
-    ...all.map(({ name, summary }): Choice => [name, `${name}: ${summary}`]),
+function renderSettings(): Markup[] {
+  const toChoices = (all: readonly { readonly name: string; readonly summary: string }[]): Choice[] => [
+    AUTO_DETECT,
+    ...all.map(({ name, summary }): Choice => ({ value: name, text: `${name}: ${summary}` })),
   ];
   return [
-    chosen(
+    renderSelectField(
       'model',
       'model',
-      [['', 'default'], ...named(OFFERED_MODELS)],
+      [{ value: '', text: 'default' }, ...toChoices(OFFERED_MODELS)],
       'Defines which results are correct. By default, it comes from ordeal.yaml, or else is detected from the operation names.',
     ),
-    chosen('format', 'format', named(FORMATS), 'Detected from the start of the file.'),
-    typed(
+    renderSelectField('format', 'format', toChoices(FORMATS), 'Detected from the start of the file.'),
+    renderTextField(
       'initial',
       'initial value',
       'model default',
       html`Enter the starting value of a register, key or counter as JSON, such as <code>0</code> or <code>"text"</code>.
 For a semaphore, enter the number of permits.`,
     ),
-    chosen(
+    renderSelectField(
       'nilReads',
       'a read that returned nil',
-      [RECOGNISED, ['value', 'found nothing'], ['any', 'has an unknown result']],
+      [AUTO_DETECT, { value: 'value', text: 'found nothing' }, { value: 'any', text: 'has an unknown result' }],
       html`<code>nil</code> is <code>null</code> in JSON. In most tests it means that the read found nothing, which is a violation after a write.
 In Knossos’ models it means that the result is unknown.`,
     ),
-    chosen(
+    renderSelectField(
       'tuples',
       'values are [key value] tuples',
-      [RECOGNISED, ['yes', 'yes: judge each key separately'], ['no', 'no: even if they look like it']],
+      [
+        AUTO_DETECT,
+        { value: 'yes', text: 'yes: judge each key separately' },
+        { value: 'no', text: 'no: even if they look like it' },
+      ],
       html`Jepsen’s independent tests write the key in front of each value: <code>[:x 1]</code> is the value 1 of <code>:x</code>.
 Choose “no” if your values are themselves two-element lists.`,
     ),
-    typed(
+    renderTextField(
       'columns',
       'column names',
       'auto-detect',
@@ -79,17 +86,22 @@ Choose “no” if your values are themselves two-element lists.`,
 }
 
 /** A select box with help text. The first choice is the default. */
-function chosen(name: string, label: string, choices: readonly Choice[], help: Content): Markup {
-  const options = choices.map(([value, words]) => html`<option value="${value}">${words}</option>`);
-  return setting(name, label, html`<select name="${name}" aria-describedby="about-${name}">${options}</select>`, help);
+function renderSelectField(name: string, label: string, choices: readonly Choice[], help: Content): Markup {
+  const options = choices.map(({ value, text }) => html`<option value="${value}">${text}</option>`);
+  return renderFieldWithHelp(
+    name,
+    label,
+    html`<select name="${name}" aria-describedby="about-${name}">${options}</select>`,
+    help,
+  );
 }
 
-function typed(name: string, label: string, placeholder: string, help: Content): Markup {
+function renderTextField(name: string, label: string, placeholder: string, help: Content): Markup {
   const input = html`<input type="text" name="${name}" maxlength="${INITIAL_CHARS_MAX}" placeholder="${placeholder}"
 autocomplete="off" spellcheck="false" aria-describedby="about-${name}">`;
-  return setting(name, label, input, help);
+  return renderFieldWithHelp(name, label, input, help);
 }
 
-function setting(name: string, label: string, field: Markup, help: Content): Markup {
+function renderFieldWithHelp(name: string, label: string, field: Markup, help: Content): Markup {
   return html`<div><label>${label}${field}</label><p class="about" id="about-${name}">${help}</p></div>`;
 }

@@ -14,88 +14,105 @@ import { parseSpec } from '../../trial/spec/spec.ts';
 import { loadDefinitions } from '../../trial/spec/user-files.ts';
 import { writeReport } from '../../trial/trial-report.ts';
 import { judgeRecord } from '../../trial/verdict/judge-record.ts';
-import { takeBundle } from '../work/take-bundle.ts';
-import { UPLOADS } from '../work/uploads.ts';
-import type { SentTask, TaskResult } from './tasks.ts';
+import { importUploadedBundle } from '../work/import-bundle.ts';
+import { UPLOADS_FOLDER } from '../work/uploads.ts';
+import type { JobRequest, TaskResult } from './tasks.ts';
 
 /** Minimum interval between progress messages. */
 const PROGRESS_EVERY_MS = 1000;
 
-type Tell = (event: TrialEvent) => void;
+type EmitEvent = (event: TrialEvent) => void;
 
-// The next service marks what this one left unfinished, so nothing is cleaned up here.
-serveTasks<SentTask, TrialEvent, TaskResult>(async (sent, signal, tell) => {
-  const store = openResultsDatabase(sent.store, 'write');
+// If the service dies, this process exits without a grace period. The service marks unfinished jobs when it restarts.
+serveTasks<JobRequest, TrialEvent, TaskResult>(async (request, signal, emit) => {
+  const database = openResultsDatabase(request.store, 'write');
   try {
-    return await resultOf(sent, store, signal, tell);
+    return await runTask(request, database, signal, emit);
   } catch (error) {
-    if (!isForPeople(error)) throw error;
+    if (!isUserFacing(error)) throw error;
     return { trial: null, outcome: null, error: error.message, interrupted: false };
   } finally {
-    store.close();
+    database.close();
   }
 }, 0);
 
-async function resultOf(
-  { task, mark, files }: SentTask,
-  store: ResultsDatabase,
+async function runTask(
+  { task, mark: jobTag, files }: JobRequest,
+  database: ResultsDatabase,
   signal: AbortSignal,
-  tell: Tell,
+  emit: EmitEvent,
 ): Promise<TaskResult> {
   const definitions = await loadDefinitions(files);
-  const began = (trial: string): void => tell({ began: trial });
-  const reported = (trial: string, outcome: TrialOutcome | null): TaskResult => ({
+  const emitBegan = (trial: string): void => emit({ began: trial });
+  const finishWithReport = (trial: string, outcome: TrialOutcome | null): TaskResult => ({
     trial,
     outcome,
-    error: undrawn(writeReport(store, trial).reportError),
+    error: describeReportError(writeReport(database, trial).reportError),
     interrupted: signal.aborted,
   });
   switch (task.kind) {
     case 'trial': {
-      const tellProgress = atMostEvery(PROGRESS_EVERY_MS, tell);
-      const onEvent: Tell = (event) => ('progress' in event ? tellProgress(event) : tell(event));
-      const options = { store, signal, origin: { job: mark }, onEvent, warnsEarly: true, failFast: task.failFast };
+      const emitProgress = throttle(PROGRESS_EVERY_MS, emit);
+      const onEvent: EmitEvent = (event) => ('progress' in event ? emitProgress(event) : emit(event));
+      const options = {
+        store: database,
+        signal,
+        origin: { job: jobTag },
+        onEvent,
+        warnsEarly: true,
+        failFast: task.failFast,
+      };
       const { outcome, stored } = await withRunner({ inProcess: true }, (runner) =>
         runner.record(parseSpec({ ...task.spec, definitions }), { ...createSingleTrialOptions(), ...options }),
       );
-      return { trial: stored.id, outcome, error: undrawn(stored.reportError), interrupted: stored.interrupted };
+      return {
+        trial: stored.id,
+        outcome,
+        error: describeReportError(stored.reportError),
+        interrupted: stored.interrupted,
+      };
     }
     case 'judge': {
-      const trial = { ...store.getTrial(task.trial), definitions };
-      began(trial.id);
-      const verdict = await judgeRecord(store, trial);
-      return reported(trial.id, verdict.outcome);
+      const trial = { ...database.getTrial(task.trial), definitions };
+      emitBegan(trial.id);
+      const verdict = await judgeRecord(database, trial);
+      return finishWithReport(trial.id, verdict.outcome);
     }
     case 'check': {
-      const { kind: _kind, notes: _notes, upload, ...asked } = task;
-      const trial = await importHistory(store, join(store.directory, UPLOADS, upload), { ...asked, definitions }, mark);
-      began(trial.id);
-      return reported(trial.id, trial.outcome);
+      const { kind: _kind, notes: _notes, upload, ...importOptions } = task;
+      const trial = await importHistory(
+        database,
+        join(database.directory, UPLOADS_FOLDER, upload),
+        { ...importOptions, definitions },
+        jobTag,
+      );
+      emitBegan(trial.id);
+      return finishWithReport(trial.id, trial.outcome);
     }
     case 'import': {
-      const trial = takeBundle(join(store.directory, UPLOADS, task.upload), task.name, store);
-      began(trial.id);
-      return reported(trial.id, trial.outcome);
+      const trial = importUploadedBundle(join(database.directory, UPLOADS_FOLDER, task.upload), task.name, database);
+      emitBegan(trial.id);
+      return finishWithReport(trial.id, trial.outcome);
     }
   }
 }
 
 /** A rendering failure is reported as the job's error and does not change the verdict. */
-function undrawn(reportError: string | null): string | null {
+function describeReportError(reportError: string | null): string | null {
   return reportError === null ? null : `the report could not be rendered: ${reportError}`;
 }
 
 /** Errors whose messages are written for users. */
-function isForPeople(error: unknown): error is Error {
+function isUserFacing(error: unknown): error is Error {
   return error instanceof Error && ['InputError', 'StoreError', 'HistoryError'].includes(error.name);
 }
 
-function atMostEvery<T>(ms: number, call: (value: T) => void): (value: T) => void {
-  let last = Number.NEGATIVE_INFINITY;
+function throttle<T>(intervalMs: number, call: (value: T) => void): (value: T) => void {
+  let lastCalledAtMs = Number.NEGATIVE_INFINITY;
   return (value) => {
     const now = performance.now();
-    if (now - last < ms) return;
-    last = now;
+    if (now - lastCalledAtMs < intervalMs) return;
+    lastCalledAtMs = now;
     call(value);
   };
 }

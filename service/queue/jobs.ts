@@ -31,6 +31,7 @@ export interface Job {
 /** Identifies a running job's process, so that the service can find it after a restart. */
 export interface JobProcess {
   readonly pid: number;
+  /** The start time of the process, which distinguishes it from a later one with the same pid. */
   readonly born: string | null;
 }
 
@@ -57,30 +58,30 @@ export class JobTable {
 
   get(number: number): Job | null {
     const row = this.#db.prepare('SELECT * FROM jobs WHERE number = ?').get(number);
-    return row === undefined ? null : jobOf(row);
+    return row === undefined ? null : parseJobRow(row);
   }
 
   /** The newest job of a trial, or null. */
-  ofTrial(trial: string): Job | null {
+  findByTrial(trial: string): Job | null {
     const row = this.#db.prepare('SELECT * FROM jobs WHERE trial = ? ORDER BY number DESC LIMIT 1').get(trial);
-    return row === undefined ? null : jobOf(row);
+    return row === undefined ? null : parseJobRow(row);
   }
 
   /** Jobs in a state, oldest first. */
-  in(state: 'waiting' | 'running', lane?: Lane): Job[] {
+  listByState(state: 'waiting' | 'running', lane?: Lane): Job[] {
     const rows =
       lane === undefined
         ? this.#db.prepare('SELECT * FROM jobs WHERE state = ? ORDER BY number').all(state)
         : this.#db.prepare('SELECT * FROM jobs WHERE state = ? AND lane = ? ORDER BY number').all(state, lane);
-    return rows.map(jobOf);
+    return rows.map(parseJobRow);
   }
 
   /** Finished jobs, newest first. */
-  ended(limit: number): Job[] {
+  listEnded(limit: number): Job[] {
     return this.#db
       .prepare("SELECT * FROM jobs WHERE state NOT IN ('waiting', 'running') ORDER BY number DESC LIMIT ?")
       .all(limit)
-      .map(jobOf);
+      .map(parseJobRow);
   }
 
   count(state: JobState, lane?: Lane): number {
@@ -91,21 +92,21 @@ export class JobTable {
     return found as number;
   }
 
-  began(number: number, process: JobProcess, at: number): void {
+  markRunning(number: number, process: JobProcess, at: number): void {
     this.#db
       .prepare("UPDATE jobs SET state = 'running', began_at = ?, pid = ?, born = ? WHERE number = ?")
       .run(at, process.pid, process.born, number);
   }
 
-  trialKnown(number: number, trial: string): void {
+  setTrial(number: number, trial: string): void {
     this.#db.prepare('UPDATE jobs SET trial = ? WHERE number = ?').run(trial, number);
   }
 
-  progressed(number: number, progress: TrialProgress): void {
+  setProgress(number: number, progress: TrialProgress): void {
     this.#db.prepare('UPDATE jobs SET progress = ? WHERE number = ?').run(JSON.stringify(progress), number);
   }
 
-  end(number: number, state: JobState, outcome: TrialOutcome | null, error: string | null, at: number): void {
+  markEnded(number: number, state: JobState, outcome: TrialOutcome | null, error: string | null, at: number): void {
     this.#db
       .prepare(
         'UPDATE jobs SET state = ?, outcome = ?, error = ?, ended_at = ?, pid = NULL, born = NULL WHERE number = ?',
@@ -119,18 +120,18 @@ export class JobTable {
   }
 }
 
-function jobOf(row: unknown): Job {
-  const r = row as { [column: string]: unknown };
+function parseJobRow(row: unknown): Job {
+  const columns = row as { [column: string]: unknown };
   return {
-    number: r.number as number,
-    state: r.state as JobState,
-    task: JSON.parse(r.task as string) as Task,
-    trial: r.trial as string | null,
-    outcome: r.outcome as TrialOutcome | null,
-    error: r.error as string | null,
-    progress: r.progress === null ? null : (JSON.parse(r.progress as string) as TrialProgress),
-    queuedAt: r.queued_at as number,
-    beganAt: r.began_at as number | null,
-    endedAt: r.ended_at as number | null,
+    number: columns.number as number,
+    state: columns.state as JobState,
+    task: JSON.parse(columns.task as string) as Task,
+    trial: columns.trial as string | null,
+    outcome: columns.outcome as TrialOutcome | null,
+    error: columns.error as string | null,
+    progress: columns.progress === null ? null : (JSON.parse(columns.progress as string) as TrialProgress),
+    queuedAt: columns.queued_at as number,
+    beganAt: columns.began_at as number | null,
+    endedAt: columns.ended_at as number | null,
   };
 }

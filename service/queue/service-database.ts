@@ -1,6 +1,6 @@
 /**
- * `service.sqlite` holds the queue and the event log. It is separate from the store, so the service never waits for a
- * trial's writes, and the store is complete without it.
+ * `service.sqlite` holds the job queue and the event log. It is separate from the results database, so the service
+ * never waits for a trial's writes, and the results are complete without it.
  */
 
 import { join } from 'node:path';
@@ -13,6 +13,10 @@ export const SERVICE_FILE = 'service.sqlite';
 const VERSION = 1;
 const BUSY_TIMEOUT_MS = 20_000;
 
+/**
+ * `born` is a process's start time, which detects a reused pid. `owner` has one row, for the service that uses the
+ * file.
+ */
 const TABLES = `
 CREATE TABLE jobs (
   number INTEGER PRIMARY KEY AUTOINCREMENT, lane TEXT NOT NULL, state TEXT NOT NULL, task TEXT NOT NULL,
@@ -26,7 +30,7 @@ CREATE TABLE owner (one INTEGER PRIMARY KEY CHECK (one = 1), host TEXT NOT NULL,
 `;
 
 /**
- * Opens the service's database in the store directory and claims it for this process. Throws StoreError if another
+ * Opens the service's database in the results folder and claims it for this process. Throws StoreError if another
  * running service owns it or it is unusable.
  */
 export function openServiceDatabase(directory: string): Database {
@@ -45,7 +49,7 @@ export function openServiceDatabase(directory: string): Database {
           opened.pragma(`user_version = ${VERSION}`);
         } else if (version !== VERSION)
           throw new StoreError('version', `${file} has version ${version}, this Ordeal uses ${VERSION}: move it away`);
-        own(opened, file);
+        claimOwnership(opened, file);
       })
       .immediate();
     return db;
@@ -55,8 +59,8 @@ export function openServiceDatabase(directory: string): Database {
   }
 }
 
-/** Claims the database, because two services on one store would start the same jobs. */
-function own(db: Database, file: string): void {
+/** Claims the database, because two services on one results folder would start the same jobs. */
+function claimOwnership(db: Database, file: string): void {
   const owner = db.prepare('SELECT host, pid, born FROM owner').get() as
     | { host: string; pid: number; born: string | null }
     | undefined;

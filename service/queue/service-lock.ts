@@ -1,6 +1,6 @@
 /**
- * A file lock ensures that only one service uses a store. The kernel releases it even after a crash. Process ids and
- * host names are not enough, because containers that share a volume can't see each other's processes.
+ * A file lock ensures that only one service uses a results folder. The kernel releases it even after a crash. Process
+ * ids and host names are not enough, because containers that share a volume can't see each other's processes.
  */
 
 import { join } from 'node:path';
@@ -10,8 +10,8 @@ import { asStoreError, StoreError } from '../../history/store/store-error.ts';
 
 const LOCK_FILE = 'service.lock';
 
-/** Locks the store until the returned handle is closed. Throws StoreError if another service holds the lock. */
-export function lockStore(directory: string): Pick<Database, 'close'> {
+/** Locks the folder until the returned handle is closed. Throws StoreError if another service holds the lock. */
+export function lockResultsFolder(directory: string): Pick<Database, 'close'> {
   const file = join(directory, LOCK_FILE);
   let lock: Database | null = null;
   try {
@@ -21,12 +21,12 @@ export function lockStore(directory: string): Pick<Database, 'close'> {
     return lock;
   } catch (error) {
     lock?.close();
-    const told = asStoreError(error, file);
-    if (told instanceof StoreError && told.code === 'busy')
+    const cause = asStoreError(error, file);
+    if (cause instanceof StoreError && cause.code === 'busy')
       throw new StoreError(
         'busy',
         `another service uses the results folder ${directory}: stop it, or give another --store`,
       );
-    throw told;
+    throw cause;
   }
 }

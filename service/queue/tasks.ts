@@ -7,16 +7,16 @@ import type { CompleteSpec } from '../../trial/spec/schema.ts';
 
 export type Task =
   /** Run a trial. */
-  | ({ readonly kind: 'trial'; readonly spec: CompleteSpec; readonly failFast?: boolean } & Noted)
+  | ({ readonly kind: 'trial'; readonly spec: CompleteSpec; readonly failFast?: boolean } & WithOverrideNotes)
   /** Judge a trial's record and write its report. */
   | { readonly kind: 'judge'; readonly trial: string }
   /** Judge an uploaded history and keep it as a trial. */
-  | ({ readonly kind: 'check' } & ImportOptions & UploadedFile & Noted)
-  /** Import an uploaded bundle into the store. */
+  | ({ readonly kind: 'check' } & ImportOptions & UploadedFile & WithOverrideNotes)
+  /** Import an uploaded bundle (an exported trial) into the results database. */
   | ({ readonly kind: 'import' } & UploadedFile);
 
-export interface Noted {
-  /** Which of the project's settings the request displaced. */
+export interface WithOverrideNotes {
+  /** Says which of the project's settings the request overrode. */
   readonly notes?: readonly string[];
 }
 
@@ -36,15 +36,21 @@ export function laneOf(task: Task): Lane {
   return task.kind === 'trial' ? 'trials' : 'checks';
 }
 
-export interface SentTask {
+/** The message with which the job runner starts a child process on a task. */
+export interface JobRequest {
+  /** The results folder. */
   readonly store: string;
+  /** A tag that is stored with the trial, so that a restarted service can find the trial of a job. */
   readonly mark: string;
   readonly task: Task;
   /** User files that the service was started with. */
   readonly files: readonly UserFileRecord[];
 }
 
-/** The result is stored. `error` is a problem that the user can fix, e.g. a file that is not a history. */
+/**
+ * The child's reply, sent after it has stored the trial. `error` is a problem that the user can fix, e.g. a file that
+ * is not a history.
+ */
 export interface TaskResult {
   readonly trial: string | null;
   readonly outcome: TrialOutcome | null;

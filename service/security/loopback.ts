@@ -12,7 +12,7 @@ export function isLoopback(host: string): boolean {
  * Whether a Host header names this service. An attacker's site can point its own name at our address (DNS rebinding),
  * but can't change the Host that the browser sends. So names must be checked, while IP addresses are safe.
  */
-export function isOurHost(header: string | undefined, names: readonly string[]): boolean {
+export function isAllowedHost(header: string | undefined, names: readonly string[]): boolean {
   if (header === undefined || header.length > 300) return false;
   const match = /^(?:\[([0-9a-fA-F:.]+)\]|([^:[\]]+))(?::\d{1,5})?$/.exec(header);
   const name = (match?.[1] ?? match?.[2] ?? '').toLowerCase().replace(/\.$/, '');

@@ -18,15 +18,15 @@ export class Token {
   }
 
   /** Whether a request's headers carry the token or the session made from it. */
-  isIn(headers: { readonly authorization?: string | undefined; readonly cookie?: string | undefined }): boolean {
+  isInHeaders(headers: { readonly authorization?: string | undefined; readonly cookie?: string | undefined }): boolean {
     const bearer = /^Bearer ([\x21-\x7e]{1,500})$/i.exec(headers.authorization ?? '')?.[1];
-    if (bearer !== undefined) return this.is(bearer);
+    if (bearer !== undefined) return this.matches(bearer);
     const cookie = new RegExp(`(?:^|;\\s*)${COOKIE}=([\\w-]{1,100})(?:;|$)`).exec(headers.cookie ?? '')?.[1];
-    return cookie !== undefined && same(cookie, this.#session);
+    return cookie !== undefined && isEqualInConstantTime(cookie, this.#session);
   }
 
-  is(given: string): boolean {
-    return same(given, this.#token);
+  matches(candidate: string): boolean {
+    return isEqualInConstantTime(candidate, this.#token);
   }
 
   /**
@@ -39,7 +39,7 @@ export class Token {
 }
 
 /** Compares digests, so that timing reveals neither a matching prefix nor the length. */
-function same(a: string, b: string): boolean {
+function isEqualInConstantTime(a: string, b: string): boolean {
   const digest = (text: string): Buffer => createHash('sha256').update(text).digest();
   return timingSafeEqual(digest(a), digest(b));
 }

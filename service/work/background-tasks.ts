@@ -1,5 +1,6 @@
 /**
- * These store operations run on a worker thread, because they would block the event loop. Each uses its own connection.
+ * Operations on the results database that would block the event loop, and so run on a worker thread.
+ * background-thread.ts calls them by their exported names. Each opens its own connection to the results folder `store`.
  */
 
 import { writeBundle } from '../../history/bundle/bundle.ts';
@@ -9,29 +10,29 @@ import { type ChartSeries, computeChartSeries } from '../../reports/trial/page-d
 import type { HeadedSentence } from '../../reports/trial/sentence/verdict.ts';
 import { type PrunePlan, type PruneRule, planPrune } from '../../series/prune.ts';
 import { asVerdict } from '../../trial/stored.ts';
-import { sentenceOf } from './sentence.ts';
+import { describeStoredVerdict } from './describe-verdict.ts';
 
-function inStore<T>(directory: string, mode: 'read' | 'write', work: (opened: ResultsDatabase) => T): T {
-  const opened = openResultsDatabase(directory, mode);
+function withDatabase<T>(directory: string, mode: 'read' | 'write', work: (database: ResultsDatabase) => T): T {
+  const database = openResultsDatabase(directory, mode);
   try {
-    return work(opened);
+    return work(database);
   } finally {
-    opened.close();
+    database.close();
   }
 }
 
 /** Writes a trial as a bundle to `file`. Throws StoreError. */
 export function packBundle({ store, trial, file }: { store: string; trial: string; file: string }): number {
-  return inStore(store, 'read', (opened) => writeBundle(opened, trial, file));
+  return withDatabase(store, 'read', (database) => writeBundle(database, trial, file));
 }
 
 /** Deletes trials with their reports and node files. Returns the names of those that still existed. */
 export function deleteTrials({ store, trials }: { store: string; trials: readonly string[] }): string[] {
-  return inStore(store, 'write', (opened) => discardTrials(opened, trials));
+  return withDatabase(store, 'write', (database) => discardTrials(database, trials));
 }
 
 export function findOldTrials({ store, rule }: { store: string; rule: PruneRule }): PrunePlan {
-  return inStore(store, 'read', (opened) => planPrune(opened, rule, Date.now()));
+  return withDatabase(store, 'read', (database) => planPrune(database, rule, Date.now()));
 }
 
 /** A trial's time series, for comparisons. It covers the first OPERATIONS_MAX operations. */
@@ -43,30 +44,35 @@ export interface TrialSeries extends Pick<ChartSeries, 'overall' | 'binNs' | 'ok
 const OPERATIONS_MAX = 500_000;
 
 /** Latency, throughput and recovery of a trial, from its operations. */
-export function summarise({ store, trial }: { store: string; trial: string }): TrialSeries {
-  return inStore(store, 'read', (opened) => {
+export function computeTrialSeries({ store, trial }: { store: string; trial: string }): TrialSeries {
+  return withDatabase(store, 'read', (database) => {
     const operations = [];
-    for (const operation of opened.readOperations(trial)) if (operations.push(operation) === OPERATIONS_MAX) break;
-    const { durationNs } = opened.getTrial(trial);
-    const series = computeChartSeries(operations, opened.readFaults(trial), [], durationNs ?? 0);
-    const recovered = series.recoveries.flatMap(({ recoveredAfterNs }) => recoveredAfterNs ?? []);
+    for (const operation of database.readOperations(trial)) if (operations.push(operation) === OPERATIONS_MAX) break;
+    const { durationNs } = database.getTrial(trial);
+    const series = computeChartSeries(operations, database.readFaults(trial), [], durationNs ?? 0);
+    const recoveryTimesNs = series.recoveries.flatMap(({ recoveredAfterNs }) => recoveredAfterNs ?? []);
     return {
       overall: series.overall,
       binNs: series.binNs,
       ok: series.ok,
       p99: series.p99,
-      recoveryNs: recovered.length === 0 ? null : Math.max(...recovered),
+      recoveryNs: recoveryTimesNs.length === 0 ? null : Math.max(...recoveryTimesNs),
     };
   });
 }
 
 /** Describes a trial's verdict in one sentence. Returns null if there is no verdict yet. */
-export function sayVerdict({ store, trial }: { store: string; trial: string }): HeadedSentence | null {
-  return inStore(store, 'read', (opened) => {
-    const row = opened.getTrial(trial);
-    const many = (asVerdict(row.verdict)?.statistics.operations ?? 0) > OPERATIONS_MAX;
+export function describeVerdict({ store, trial }: { store: string; trial: string }): HeadedSentence | null {
+  return withDatabase(store, 'read', (database) => {
+    const row = database.getTrial(trial);
+    const isTooLarge = (asVerdict(row.verdict)?.statistics.operations ?? 0) > OPERATIONS_MAX;
     // Without the operations, the sentence is less detailed but still correct.
-    return sentenceOf(opened, row, many ? [] : [...opened.readOperations(trial)], opened.readNodeEvents(trial));
+    return describeStoredVerdict(
+      database,
+      row,
+      isTooLarge ? [] : [...database.readOperations(trial)],
+      database.readNodeEvents(trial),
+    );
   });
 }
 

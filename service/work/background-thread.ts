@@ -1,4 +1,7 @@
-/** Runs background tasks on one thread, with a bounded queue and a timeout. */
+/**
+ * Runs the slow database operations of background-tasks.ts on one worker thread, with a bounded queue, a timeout and
+ * caches.
+ */
 
 import { Piscina } from 'piscina';
 import { toImportOnlyPath } from '../../checker/porcupine-ts/src/import-only.ts';
@@ -18,17 +21,17 @@ const HEAP_MB_MAX = 1024;
 /** An idle thread exits after this long, to free its memory. */
 const IDLE_MS = 60_000;
 /** Maximum entries per cache. */
-const REMEMBERED_MAX = 300;
+const CACHE_ENTRIES_MAX = 300;
 
 export class BackgroundTasks {
-  readonly #store: string;
+  readonly #resultsFolder: string;
   readonly #pool: Piscina;
   /** Safe to cache: a finished trial's series stay the same, even if it is judged again. */
-  readonly #summaries = new Map<string, TrialSeries>();
-  readonly #sentences = new Map<string, HeadedSentence | null>();
+  readonly #seriesCache = new Map<string, TrialSeries>();
+  readonly #sentenceCache = new Map<string, HeadedSentence | null>();
 
-  constructor(store: string) {
-    this.#store = store;
+  constructor(resultsFolder: string) {
+    this.#resultsFolder = resultsFolder;
     this.#pool = new Piscina({
       filename: toImportOnlyPath(compiledPath('background-tasks.mjs')),
       minThreads: 0,
@@ -47,7 +50,7 @@ export class BackgroundTasks {
   /** Returns the names of the trials that still existed. */
   async deleteTrials(trials: readonly string[]): Promise<string[]> {
     const deleted = (await this.#run('deleteTrials', { trials })) as string[];
-    for (const trial of deleted) this.changed(trial);
+    for (const trial of deleted) this.invalidate(trial);
     return deleted;
   }
 
@@ -56,59 +59,59 @@ export class BackgroundTasks {
   }
 
   /** Returns a trial's time series. For a running trial, they cover the time so far. */
-  summarise({ id, state }: TrialRow): Promise<TrialSeries> {
-    const find = async () => (await this.#run('summarise', { trial: id })) as TrialSeries;
-    return state === 'finished' ? remembered(this.#summaries, id, find) : find();
+  computeTrialSeries({ id, state }: TrialRow): Promise<TrialSeries> {
+    const compute = async () => (await this.#run('computeTrialSeries', { trial: id })) as TrialSeries;
+    return state === 'finished' ? getOrCompute(this.#seriesCache, id, compute) : compute();
   }
 
   /** Describes a trial's verdict in one sentence. Returns null if there is no verdict yet. */
-  sayVerdict(trial: string): Promise<HeadedSentence | null> {
-    return remembered(
-      this.#sentences,
+  describeVerdict(trial: string): Promise<HeadedSentence | null> {
+    return getOrCompute(
+      this.#sentenceCache,
       trial,
-      async () => (await this.#run('sayVerdict', { trial })) as HeadedSentence | null,
+      async () => (await this.#run('describeVerdict', { trial })) as HeadedSentence | null,
     );
   }
 
   /** Invalidates the caches after a trial was rejudged or deleted. */
-  changed(trial: string): void {
-    this.#summaries.delete(trial);
-    this.#sentences.delete(trial);
+  invalidate(trial: string): void {
+    this.#seriesCache.delete(trial);
+    this.#sentenceCache.delete(trial);
   }
 
   async close(): Promise<void> {
     await this.#pool.destroy();
   }
 
-  async #run(name: string, what: object): Promise<unknown> {
+  async #run(name: string, args: object): Promise<unknown> {
     if (this.#pool.queueSize >= WAITING_MAX)
       throw new Problem(503, 'busy', 'too many requests of this kind are waiting: try again later', { retryAfter: 5 });
     const signal = AbortSignal.timeout(TASK_MS_MAX);
     try {
-      return await this.#pool.run({ store: this.#store, ...what }, { name, signal });
+      return await this.#pool.run({ store: this.#resultsFolder, ...args }, { name, signal });
     } catch (error) {
       replaceEndedThread(this.#pool);
       if (signal.aborted)
         throw new Problem(503, 'took-too-long', `this took longer than ${TASK_MS_MAX / 1000} s and was cancelled`);
       if (error instanceof Error && 'code' in error && error.code === 'ERR_WORKER_OUT_OF_MEMORY')
         throw new Problem(503, 'too-large', 'this trial is too large for the service: use the command line');
-      throw asThrown(error);
+      throw restoreStoreError(error);
     }
   }
 }
 
 /** Restores the StoreError class, which is lost between threads. */
-function asThrown(error: unknown): unknown {
+function restoreStoreError(error: unknown): unknown {
   if (!(error instanceof Error) || error.name !== 'StoreError' || !('code' in error)) return error;
   return new StoreError(error.code as StoreError['code'], error.message);
 }
 
-async function remembered<T>(answers: Map<string, T>, of: string, find: () => Promise<T>): Promise<T> {
-  const known = answers.get(of);
-  if (known !== undefined) return known;
-  const found = await find();
-  const [oldest] = answers.keys();
-  if (answers.size >= REMEMBERED_MAX && oldest !== undefined) answers.delete(oldest);
-  answers.set(of, found);
-  return found;
+async function getOrCompute<T>(cache: Map<string, T>, key: string, compute: () => Promise<T>): Promise<T> {
+  const cached = cache.get(key);
+  if (cached !== undefined) return cached;
+  const value = await compute();
+  const [oldest] = cache.keys();
+  if (cache.size >= CACHE_ENTRIES_MAX && oldest !== undefined) cache.delete(oldest);
+  cache.set(key, value);
+  return value;
 }

@@ -10,8 +10,8 @@ import { pipeline } from 'node:stream/promises';
 import type { ServiceLimits } from '../options.ts';
 import { Problem } from '../problem.ts';
 
-/** Folder below the store's directory. */
-export const UPLOADS = 'uploads';
+/** A subfolder of the results folder. */
+export const UPLOADS_FOLDER = 'uploads';
 
 /**
  * Streams a request body to a new file, and returns its name. If the body is too large, deletes the file and throws
@@ -23,21 +23,22 @@ export async function receiveUpload(
   announcedBytes: number | null,
   limits: ServiceLimits,
 ): Promise<string> {
-  const folder = join(directory, UPLOADS);
+  const folder = join(directory, UPLOADS_FOLDER);
   mkdirSync(folder, { recursive: true });
-  const room = Math.min(limits.uploadBytesMax, limits.waitingBytesMax - waitingBytes(folder));
-  if (room <= 0) throw new Problem(503, 'uploads-full', 'too many uploads are waiting to be read', { retryAfter: 30 });
-  if (announcedBytes !== null && announcedBytes > room) throw tooLarge(room);
+  const allowedBytes = Math.min(limits.uploadBytesMax, limits.waitingBytesMax - sumFileBytes(folder));
+  if (allowedBytes <= 0)
+    throw new Problem(503, 'uploads-full', 'too many uploads are waiting to be read', { retryAfter: 30 });
+  if (announcedBytes !== null && announcedBytes > allowedBytes) throw createTooLargeProblem(allowedBytes);
   const name = randomBytes(16).toString('hex');
   const path = join(folder, name);
   let bytes = 0;
   try {
     await pipeline(
       body,
-      async function* counted(source: AsyncIterable<Buffer>) {
+      async function* limitSize(source: AsyncIterable<Buffer>) {
         for await (const chunk of source) {
           bytes += chunk.length;
-          if (bytes > room) throw tooLarge(room);
+          if (bytes > allowedBytes) throw createTooLargeProblem(allowedBytes);
           yield chunk;
         }
       },
@@ -54,15 +55,15 @@ export async function receiveUpload(
 }
 
 export function removeUpload(directory: string, name: string): void {
-  rmSync(join(directory, UPLOADS, name), { force: true });
+  rmSync(join(directory, UPLOADS_FOLDER, name), { force: true });
 }
 
 /** Removes files that no task needs, e.g. partial uploads left by a killed service. */
 export function removeOtherUploads(directory: string, keep: ReadonlySet<string>): void {
-  for (const name of filesOf(join(directory, UPLOADS))) if (!keep.has(name)) removeUpload(directory, name);
+  for (const name of listFiles(join(directory, UPLOADS_FOLDER))) if (!keep.has(name)) removeUpload(directory, name);
 }
 
-function tooLarge(bytes: number): Problem {
+function createTooLargeProblem(bytes: number): Problem {
   return new Problem(
     413,
     'upload-too-large',
@@ -70,14 +71,14 @@ function tooLarge(bytes: number): Problem {
   );
 }
 
-function waitingBytes(folder: string): number {
-  return filesOf(folder).reduce(
+function sumFileBytes(folder: string): number {
+  return listFiles(folder).reduce(
     (sum, name) => sum + (statSync(join(folder, name), { throwIfNoEntry: false })?.size ?? 0),
     0,
   );
 }
 
-function filesOf(folder: string): string[] {
+function listFiles(folder: string): string[] {
   try {
     return readdirSync(folder);
   } catch {

@@ -7,10 +7,10 @@
 import { vi } from 'vitest';
 import { main } from '../../cli/main.ts';
 import { saveProcessState } from '../process-state.ts';
-import type { Ended } from './command.ts';
+import type { CommandResult } from './command.ts';
 
 /** Nothing else may run meanwhile, because the folder and the output belong to the whole process. */
-export async function ordealInProcess(folder: string, ...args: readonly string[]): Promise<Ended> {
+export async function ordealInProcess(folder: string, ...args: readonly string[]): Promise<CommandResult> {
   const restore = saveProcessState();
   const spies = [process.stdout, process.stderr].map((stream) => vi.spyOn(stream, 'write').mockReturnValue(true));
   process.chdir(folder);

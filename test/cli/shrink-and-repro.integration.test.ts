@@ -7,7 +7,7 @@ import { openResultsDatabase } from '../../history/store/results-database.ts';
 import { runTrial } from '../../trial/run.ts';
 import { simulateTrial } from '../../trial/simulate.ts';
 import { nodeNames, parseSpec } from '../../trial/spec/spec.ts';
-import type { Ended } from './command.ts';
+import type { CommandResult } from './command.ts';
 import { ordealInProcess } from './in-process.ts';
 
 const directory = mkdtempSync(join(tmpdir(), 'ordeal-shrink-'));
@@ -24,7 +24,7 @@ const fields = {
 const ordeal = (...args: string[]) => ordealInProcess(directory, ...args);
 let recorded: string;
 
-function json<T>({ out }: Ended): T {
+function json<T>({ out }: CommandResult): T {
   return JSON.parse(out) as T;
 }
 

@@ -42,7 +42,7 @@ it('a series closes its threads while a reply is on its way', async () => {
 
 it('the service closes its thread while a reply is on its way', async () => {
   const tasks = new BackgroundTasks(join(tmpdir(), 'ordeal-missing-folder'));
-  expect(await closeBetweenReplies(tasks, () => tasks.sayVerdict('missing'))).toEqual([]);
+  expect(await closeBetweenReplies(tasks, () => tasks.describeVerdict('missing'))).toEqual([]);
 });
 
 it('other errors of a pool are still thrown', () => {

@@ -2,9 +2,9 @@
 
 import { expect } from 'vitest';
 import { Contract, type Document } from './contract.ts';
-import type { Running } from './running.ts';
+import type { RunningService } from './running.ts';
 
-export const NO_READER_WROTE_IT =
+export const HISTORY_WITH_UNWRITTEN_READ =
   '{"process":0,"f":"write","value":1,"outcome":"ok","invokedAt":1,"completedAt":5}\n' +
   '{"process":1,"f":"read","result":2,"outcome":"ok","invokedAt":6,"completedAt":9}\n';
 
@@ -16,7 +16,7 @@ export type Call = <T>(
   init?: RequestInit,
 ) => Promise<{ status: number; json: T }>;
 
-export async function connectToApi(service: Running): Promise<{ call: Call; contract: Contract }> {
+export async function connectToApi(service: RunningService): Promise<{ call: Call; contract: Contract }> {
   const contract = new Contract((await service.api<Document>('GET', '/openapi.json')).json);
   const call: Call = async (id, method, path, init = {}) => {
     const response = await service.ask(`/api/v1${path}`, { method, ...init });

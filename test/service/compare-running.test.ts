@@ -3,10 +3,10 @@ import { openResultsDatabase } from '../../history/store/results-database.ts';
 import type { Comparison } from '../../service/compare.ts';
 import { simulateTrial } from '../../trial/simulate.ts';
 import { parseSpec } from '../../trial/spec/spec.ts';
-import { QUICK_SPEC, runService, scratchStore, stopAndRemove } from './running.ts';
+import { createScratchFolder, QUICK_SPEC, runService, stopAndRemove } from './running.ts';
 
 it('a trial that was compared while it ran shows its final figures afterwards', async () => {
-  const service = await runService(scratchStore());
+  const service = await runService(createScratchFolder());
   onTestFinished(() => stopAndRemove(service));
   // Written from outside the service, as `ordeal run` and `ordeal nightly` do.
   const store = openResultsDatabase(service.directory, 'write');

@@ -25,13 +25,13 @@ export interface Document {
   readonly components: { readonly schemas: { readonly [name: string]: object } };
 }
 
-export interface Asked {
+export interface ApiOperation {
   readonly method: string;
   readonly path: string;
   readonly operation: Operation;
 }
 
-export function operationsOf(document: Document): Asked[] {
+export function operationsOf(document: Document): ApiOperation[] {
   return Object.entries(document.paths).flatMap(([path, methods]) =>
     Object.entries(methods).map(([method, operation]) => ({ method, path, operation })),
   );

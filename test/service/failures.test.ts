@@ -1,7 +1,7 @@
 import { expect, it, onTestFinished } from 'vitest';
 import { openConnection, openResultsDatabase } from '../../history/store/results-database.ts';
 import { indexTrials, TrialListing } from '../../history/store/trial-listing.ts';
-import { Failures, withMessages } from '../../service/failures.ts';
+import { addGroupMessages, FailureIndex } from '../../service/failures.ts';
 import { scratchDirectory } from '../history/scratch.ts';
 import { addTrial } from './stored-trials.ts';
 
@@ -13,14 +13,17 @@ function openFailures() {
     db.close();
     store.close();
   });
-  return { store, failures: new Failures(store, new TrialListing(db)) };
+  return { store, failures: new FailureIndex(store, new TrialListing(db)) };
 }
 
 it('the most recent group of failures comes first, whatever its outcome', () => {
   const { store, failures } = openFailures();
   const ids = [addTrial(store, 'broken', 'no port'), addTrial(store, 'vacuous'), addTrial(store, 'broken', 'no disk')];
   addTrial(store, 'pass');
-  expect(failures.groups()).toMatchObject({ complete: true, groups: ids.toReversed().map((id) => ({ last: { id } })) });
+  expect(failures.listGroups()).toMatchObject({
+    complete: true,
+    groups: ids.toReversed().map((id) => ({ last: { id } })),
+  });
 });
 
 it('a group counts all its trials, lists the latest five, and quotes the last', async () => {
@@ -28,7 +31,7 @@ it('a group counts all its trials, lists the latest five, and quotes the last', 
   const ids = Array.from({ length: 7 }, (_, seed) =>
     addTrial(store, 'broken', 'no port', { seed, spec: { bugs: seed < 2 ? ['no-dedupe'] : [] } }),
   );
-  expect(await withMessages(failures.groups().groups, async (id) => id)).toMatchObject([
+  expect(await addGroupMessages(failures.listGroups().groups, async (id) => id)).toMatchObject([
     { count: 7, planted: 2, first: { id: ids[0] }, message: ids[6], trials: [6, 5, 4, 3, 2].map((seed) => ({ seed })) },
   ]);
 });
@@ -37,14 +40,14 @@ it('a trial that is judged again moves to its new group at once', () => {
   const { store, failures } = openFailures();
   const first = addTrial(store, 'broken', 'no port');
   const second = addTrial(store, 'broken', 'no disk');
-  expect(failures.groups().groups).toHaveLength(2);
+  expect(failures.listGroups().groups).toHaveLength(2);
   store.saveVerdict(second, 'broken', store.getTrial(first).verdict as object);
-  failures.changed(second);
-  expect(failures.groups().groups).toMatchObject([{ count: 2 }]);
+  failures.invalidate(second);
+  expect(failures.listGroups().groups).toMatchObject([{ count: 2 }]);
 });
 
 it('trials with one fingerprint but different titles are not grouped', () => {
   const { store, failures } = openFailures();
   for (const title of ['Lost write', 'Stale read']) store.saveAnomaly(addTrial(store, 'broken'), title);
-  expect(failures.groups().groups).toHaveLength(2);
+  expect(failures.listGroups().groups).toHaveLength(2);
 });

@@ -4,9 +4,9 @@ import { request } from 'node:http';
 import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
 import fc from 'fast-check';
-import { type Asked, type Document, operationsOf, type Parameter } from './contract.ts';
+import { type ApiOperation, type Document, operationsOf, type Parameter } from './contract.ts';
 
-export interface Odd {
+export interface FuzzRequest {
   /** The operation it is meant for, or null. */
   readonly id: string | null;
   readonly method: string;
@@ -52,17 +52,23 @@ function valueFor(schema: object, ids: readonly string[]): fc.Arbitrary<string> 
 const NOT_FUZZED = new Set(['streamEvents']);
 
 /** Any request to any operation of the document; `ids` are names of existing trials. */
-export function anyRequest(document: Document, ids: readonly string[]): fc.Arbitrary<Odd> {
+export function anyRequest(document: Document, ids: readonly string[]): fc.Arbitrary<FuzzRequest> {
   const operations = operationsOf(document).filter(({ operation }) => !NOT_FUZZED.has(operation.operationId));
   const sensible = fc.constantFrom(...operations).chain((asked) => requestTo(asked, ids));
   const anywhere = fc
     .tuple(fc.constantFrom('GET', 'POST', 'DELETE', 'PUT', 'PATCH', 'OPTIONS', 'HEAD'), word)
     .map(
-      ([method, path]): Odd => ({ id: null, method, path: `/${encoded(path)}`, headers: {}, body: Buffer.alloc(0) }),
+      ([method, path]): FuzzRequest => ({
+        id: null,
+        method,
+        path: `/${encoded(path)}`,
+        headers: {},
+        body: Buffer.alloc(0),
+      }),
     );
   const pages = fc
     .tuple(fc.constantFrom('/', '/trials', '/compare', '/queue/1', '/failures', '/start', '/login'), word, word)
-    .map(([path, name, value]): Odd => {
+    .map(([path, name, value]): FuzzRequest => {
       return {
         id: null,
         method: 'GET',
@@ -78,7 +84,7 @@ export function anyRequest(document: Document, ids: readonly string[]): fc.Arbit
   );
 }
 
-function requestTo({ method, path, operation }: Asked, ids: readonly string[]): fc.Arbitrary<Odd> {
+function requestTo({ method, path, operation }: ApiOperation, ids: readonly string[]): fc.Arbitrary<FuzzRequest> {
   const parameters = operation.parameters ?? [];
   const given = fc.tuple(
     ...parameters.map((parameter: Parameter) => {
@@ -89,7 +95,7 @@ function requestTo({ method, path, operation }: Asked, ids: readonly string[]): 
   const media = Object.keys(operation.requestBody?.content ?? {});
   return fc
     .tuple(given, anyBody, fc.oneof(fc.constantFrom(...media, 'application/json'), word), fc.boolean())
-    .map(([values, body, type, usual]): Odd => {
+    .map(([values, body, type, usual]): FuzzRequest => {
       let filled = path;
       const query = new URLSearchParams();
       for (const [{ in: where, name }, value] of values)
@@ -138,10 +144,16 @@ function wellFormed(text: string): string {
 }
 
 /** Sends a request as it is; resolves with the status and the body, or null where the service cut the connection. */
-export function sendOdd(url: string, odd: Odd): Promise<{ status: number; type: string; body: string } | null> {
+export function sendFuzzRequest(
+  url: string,
+  fuzzRequest: FuzzRequest,
+): Promise<{ status: number; type: string; body: string } | null> {
   return new Promise((resolve) => {
-    const headers = { ...odd.headers, ...(odd.body.length > 0 && { 'content-length': odd.body.length }) };
-    const asked = request(url + odd.path, { method: odd.method, headers, agent: false }, (answer) => {
+    const headers = {
+      ...fuzzRequest.headers,
+      ...(fuzzRequest.body.length > 0 && { 'content-length': fuzzRequest.body.length }),
+    };
+    const asked = request(url + fuzzRequest.path, { method: fuzzRequest.method, headers, agent: false }, (answer) => {
       let body = '';
       answer.setEncoding('utf8').on('data', (chunk) => {
         body += chunk;
@@ -151,7 +163,7 @@ export function sendOdd(url: string, odd: Odd): Promise<{ status: number; type: 
       answer.on('error', () => resolve(null));
     });
     asked.on('error', () => resolve(null));
-    asked.end(odd.body);
+    asked.end(fuzzRequest.body);
   });
 }
 

@@ -29,7 +29,7 @@ interface Queue {
   readonly ended: readonly Job[];
 }
 
-export interface Served {
+export interface ServiceProcess {
   readonly process: ChildProcess;
   readonly url: string;
 }
@@ -43,7 +43,11 @@ export interface Kill {
 }
 
 /** `through`: a wrapper command that launches the service. */
-export async function serve(directory: string, through: readonly string[] = [], env = process.env): Promise<Served> {
+export async function serve(
+  directory: string,
+  through: readonly string[] = [],
+  env = process.env,
+): Promise<ServiceProcess> {
   const command = [...through, process.execPath, COMMAND, 'serve', '--port', '0', '--store', directory];
   const child = spawn(command[0] as string, command.slice(1), { stdio: ['ignore', 'pipe', 'pipe'], env });
   let said = '';
@@ -58,7 +62,7 @@ export async function serve(directory: string, through: readonly string[] = [], 
 }
 
 /** All descendants of a service, identified by its PID in their environment. */
-export function descendants(service: number): number[] {
+export function listDescendants(service: number): number[] {
   return readdirSync('/proc')
     .filter((pid) => /^\d+$/.test(pid))
     .map(Number)
@@ -74,7 +78,7 @@ export function descendants(service: number): number[] {
     });
 }
 
-export async function killAgainAndAgain(
+export async function killRepeatedly(
   directory: string,
   rounds: number,
   seed: number,
@@ -100,7 +104,7 @@ export async function killAgainAndAgain(
       if (struck !== null) tryKill(struck);
       const began = performance.now();
       if (victim === 'service') {
-        await until(() => descendants(pid).length === 0, `round ${round}: what the service had started to be gone`);
+        await until(() => listDescendants(pid).length === 0, `round ${round}: what the service had started to be gone`);
         verifyStore(directory, finished);
         service = await serve(directory);
       }
@@ -119,7 +123,7 @@ export async function killAgainAndAgain(
     service.process.kill('SIGTERM');
     const code = await ended;
     if (code !== 0) throw new Error(`the service ended with code ${code} on SIGTERM`);
-    if (descendants(pid).length > 0) throw new Error('the service left processes behind on SIGTERM');
+    if (listDescendants(pid).length > 0) throw new Error('the service left processes behind on SIGTERM');
     verifyStore(directory, finished);
     if (finished.size === 0) throw new Error('no trial finished: nothing was shown');
     return kills;
@@ -129,14 +133,14 @@ export async function killAgainAndAgain(
 }
 
 /** Keeps a few jobs of the victim's kind in the queue. */
-async function keepBusy(service: Served, spec: object, victim: Victim): Promise<void> {
+async function keepBusy(service: ServiceProcess, spec: object, victim: Victim): Promise<void> {
   const { waiting } = await queueOf(service);
   const waits = (kind: string): number => waiting.filter((job) => job.kind === kind).length;
   if (waits('trial') < 2) await post(service, '/trials', JSON.stringify({ spec }), 'application/json');
   if (victim === 'check' || waits('check') < 1) await post(service, '/checks', HISTORY, 'application/octet-stream');
 }
 
-async function post(service: Served, path: string, body: string, type: string): Promise<void> {
+async function post(service: ServiceProcess, path: string, body: string, type: string): Promise<void> {
   const answer = await fetch(`${service.url}/api/v1${path}`, {
     method: 'POST',
     body,
@@ -147,7 +151,7 @@ async function post(service: Served, path: string, body: string, type: string): 
   await answer.text();
 }
 
-async function queueOf(service: Served): Promise<Queue> {
+async function queueOf(service: ServiceProcess): Promise<Queue> {
   const answer = await fetch(`${service.url}/api/v1/queue?ended=200`, { headers: { connection: 'close' } });
   if (!answer.ok) throw new Error(`the queue answers ${answer.status}: ${await answer.text()}`);
   return (await answer.json()) as Queue;
@@ -159,7 +163,7 @@ function remember({ ended }: Queue, finished: Map<string, string | null>): void 
 
 /** Picks a process to kill: a task, or one of its nodes. */
 function victimIn(service: number, victim: Victim, drawn: number): number | null {
-  const all = descendants(service);
+  const all = listDescendants(service);
   const tasks = all.filter((pid) => commandOf(pid).includes('service-job.mjs'));
   const nodes = all.filter((pid) => !tasks.includes(pid) && commandOf(pid).includes('node'));
   const from = victim === 'node' && nodes.length > 0 ? nodes : tasks;
@@ -198,7 +202,7 @@ function verifyStore(directory: string, finished: ReadonlyMap<string, string | n
   }
 }
 
-async function startInterruptedAgain(service: Served): Promise<void> {
+async function startInterruptedAgain(service: ServiceProcess): Promise<void> {
   const { ended } = await queueOf(service);
   const interrupted = ended.find(({ state, kind }) => state === 'interrupted' && kind === 'trial');
   if (interrupted === undefined) return;
@@ -210,7 +214,7 @@ async function startInterruptedAgain(service: Served): Promise<void> {
   }
 }
 
-async function drained(service: Served): Promise<void> {
+async function drained(service: ServiceProcess): Promise<void> {
   await until(async () => {
     const { running, waiting } = await queueOf(service);
     const [next] = [...running, ...waiting];

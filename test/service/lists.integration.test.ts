@@ -11,9 +11,9 @@ import { ordeal } from '../cli/command.ts';
 import { ordealInProcess } from '../cli/in-process.ts';
 import { scratchDirectory } from '../history/scratch.ts';
 import { buildFailedItem, buildItem, buildNightlyRun } from '../series/nightly/records.ts';
-import { type Job, type Running, runService, scratchStore, stopAndRemove } from './running.ts';
+import { createScratchFolder, type Job, type RunningService, runService, stopAndRemove } from './running.ts';
 
-let service: Running;
+let service: RunningService;
 let original: string;
 let shrunk: string;
 
@@ -21,7 +21,7 @@ const page = async (path: string): Promise<string> => (await service.ask(path)).
 const rowsOf = async (path: string): Promise<string[]> => (await page(path)).match(/<tr><td.*?<\/tr>/gs) ?? [];
 
 beforeAll(async () => {
-  const directory = scratchStore();
+  const directory = createScratchFolder();
   await ordeal('hunt', '--bug', 'follower-read', '--time', '1s', '--threads', '1', '--store', directory);
   const store = openResultsDatabase(directory, 'read');
   [shrunk = '', original = ''] = store.listTrials().map(({ id }) => id);

@@ -15,7 +15,7 @@ const OUTCOMES: readonly TrialOutcome[] = ['pass', 'pass', 'pass', 'pass', 'pass
 /**
  * The first trial is complete, with a report. The others copy its record, but only every tenth includes the operations.
  */
-export async function fillStore(directory: string, count: number): Promise<string[]> {
+export async function fillResultsFolder(directory: string, count: number): Promise<string[]> {
   const spec = parseSpec({
     seed: 11,
     world: 'simulator',

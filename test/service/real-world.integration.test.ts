@@ -8,11 +8,11 @@ import { openResultsDatabase } from '../../history/store/results-database.ts';
 import { newTrial } from '../history/sample.ts';
 import { until } from '../until.ts';
 import { serve } from './killing.ts';
-import { ENDLESS_SPEC, type Job, runService, scratchStore } from './running.ts';
+import { createScratchFolder, ENDLESS_SPEC, type Job, runService } from './running.ts';
 
 let directory = '';
 beforeEach(() => {
-  directory = scratchStore();
+  directory = createScratchFolder();
 });
 afterEach(() => rmSync(directory, { recursive: true, force: true }));
 

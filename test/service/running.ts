@@ -4,7 +4,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { DEFAULT_SERVICE_LIMITS, type ServiceLimits, type ServiceOptions } from '../../service/options.ts';
-import { type Service, startService } from '../../service/start.ts';
+import { type HttpService, startService } from '../../service/start.ts';
 import { until } from '../until.ts';
 
 /** A trial that takes a moment: three simulated nodes, a second of virtual time, one fault. */
@@ -15,7 +15,7 @@ export const ENDLESS_SPEC = { world: 'processes', timeMs: 3_000_000, nodes: 3, f
 /** A simulated trial that runs for minutes, even on a fast machine. */
 export const LONG_SPEC = { ...QUICK_SPEC, timeMs: 3_000_000, nodes: 7, clients: 60, ratePerSecond: 3000 } as const;
 
-export interface Running extends Service {
+export interface RunningService extends HttpService {
   readonly directory: string;
   /** GET of a path, or a request as given. */
   ask(path: string, init?: RequestInit): Promise<Response>;
@@ -35,7 +35,7 @@ export interface Job {
   readonly error: string | null;
 }
 
-export function scratchStore(): string {
+export function createScratchFolder(): string {
   return mkdtempSync(join(tmpdir(), 'ordeal-service-'));
 }
 
@@ -43,7 +43,7 @@ export async function runService(
   directory: string,
   limits: Partial<ServiceLimits> = {},
   options: Partial<ServiceOptions> = {},
-): Promise<Running> {
+): Promise<RunningService> {
   const service = await startService({
     store: directory,
     host: '127.0.0.1',
@@ -74,7 +74,7 @@ export async function runService(
   return { ...service, directory, ask, api, trialOf, ended };
 }
 
-export async function stopAndRemove(running: Running): Promise<void> {
+export async function stopAndRemove(running: RunningService): Promise<void> {
   await running.stop();
   rmSync(running.directory, { recursive: true, force: true });
 }

@@ -3,7 +3,7 @@ import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { openNightlyRunLog } from '../../../history/store/nightly-run-log.ts';
-import { COMMAND, type Ended } from '../../cli/command.ts';
+import { COMMAND, type CommandResult } from '../../cli/command.ts';
 import { ordealInProcess } from '../../cli/in-process.ts';
 import { processesOf } from '../../cli/processes.ts';
 import { lacks } from '../../needs.ts';
@@ -31,7 +31,7 @@ describe('a night', () => {
     expect([...a, ...b].sort()).toEqual([...all].sort());
 
     const directory = (name: string): string => join(place.directory, name);
-    const merge = (out: string, ...shards: readonly string[]): Promise<Ended> =>
+    const merge = (out: string, ...shards: readonly string[]): Promise<CommandResult> =>
       ordealInProcess(
         place.directory,
         'merge',

@@ -3,7 +3,7 @@
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { NightlyRun } from '../../../history/store/nightly-run.ts';
-import type { Ended } from '../../cli/command.ts';
+import type { CommandResult } from '../../cli/command.ts';
 import { ordealInProcess } from '../../cli/in-process.ts';
 import { scratchDirectory } from '../../history/scratch.ts';
 
@@ -37,7 +37,7 @@ export class NightlyWorkspace {
     return ['nightly', ...fixed, '--seed-of', '2026-11-20', ...more];
   }
 
-  nightly(out: string, ...more: readonly string[]): Promise<Ended> {
+  nightly(out: string, ...more: readonly string[]): Promise<CommandResult> {
     return ordealInProcess(this.directory, ...this.arguments(out, '--quiet', ...more));
   }
 

@@ -6,7 +6,7 @@ import type { CheckedFile, FileCheckOptions } from '../../../checker/files/check
 import { openResultsDatabase } from '../../../history/store/results-database.ts';
 import { describeTrialVerdict } from '../../../reports/trial/sentence/verdict.ts';
 import { shrinkHistory } from '../../../series/shrink/shrink-history.ts';
-import { sentenceOf } from '../../../service/work/sentence.ts';
+import { describeStoredVerdict } from '../../../service/work/describe-verdict.ts';
 import { formatCheckCommand } from '../../../trial/imported/check-command-line.ts';
 import { importHistory } from '../../../trial/imported/import-history.ts';
 import { parseStoredSpec } from '../../../trial/stored.ts';
@@ -126,7 +126,7 @@ it.each(HISTORIES)(
           expect({ said, outcome: (await judgeRecord(store, core)).outcome }).toEqual({ said, outcome });
         }
         const told = describeTrialVerdict(loadTrialData(store, id));
-        expect(sentenceOf(store, trial, [...store.readOperations(id)], [])?.whole).toBe(told);
+        expect(describeStoredVerdict(store, trial, [...store.readOperations(id)], [])?.whole).toBe(told);
         // A file without times has events, but no nanoseconds.
         expect(told).not.toMatch(/\d ns\b/);
         const command = formatCheckCommand(name, { model: model ?? 'auto', format: format ?? 'auto', ...said });

@@ -1,0 +1,23 @@
+/** Describes a trial's verdict in one sentence, loading as little of its record as possible. */
+
+import type { Operation } from '../../history/operation.ts';
+import type { ResultsDatabase } from '../../history/store/results-database.ts';
+import type { TrialRow } from '../../history/store/stored-trial.ts';
+import type { NodeEvent } from '../../history/trial-records.ts';
+import { buildHeadedVerdict, type HeadedSentence } from '../../reports/trial/sentence/verdict.ts';
+import { markMalformedIndeterminate } from '../../reports/trial/trial-data.ts';
+import { asVerdict } from '../../trial/stored.ts';
+import { loadTrialSummary } from '../../trial/trial-report.ts';
+
+/** Returns null if the trial has no verdict. Operations and node events are needed only for a violation. */
+export function describeStoredVerdict(
+  database: ResultsDatabase,
+  trial: TrialRow,
+  operations: readonly Operation[],
+  nodeEvents: readonly NodeEvent[],
+): HeadedSentence | null {
+  if (asVerdict(trial.verdict) === null || trial.outcome === null) return null;
+  const summary = loadTrialSummary(database, trial);
+  const judged = markMalformedIndeterminate(operations, summary.verdict);
+  return buildHeadedVerdict({ ...summary, operations: judged, nodeEvents, messages: [], logs: [], repeat: [] });
+}

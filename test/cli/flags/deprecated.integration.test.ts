@@ -1,0 +1,98 @@
+/**
+ * Runs commands with their old and new flags. flags.test.ts shows for every renamed flag that both spellings are parsed
+ * alike.
+ */
+
+import {
+  copyFileSync,
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  writeFileSync,
+} from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterAll, expect, it } from 'vitest';
+import { ordealIn } from '../command.ts';
+import { ordealInProcess } from '../in-process.ts';
+
+const folder = mkdtempSync(join(tmpdir(), 'ordeal-spellings-'));
+afterAll(() => rmSync(folder, { recursive: true, force: true }));
+const ordeal = (line: string) => ordealInProcess(folder, ...line.split(' '));
+const spawned = (line: string) => ordealIn(folder, ...line.split(' '));
+
+writeFileSync(
+  join(folder, 'h.ndjson'),
+  '{"process":0,"f":"write","value":1,"outcome":"ok","invokedAt":1,"completedAt":2}\n' +
+    '{"process":1,"f":"read","result":2,"outcome":"ok","invokedAt":3,"completedAt":4}\n',
+);
+
+it('check takes --time and --report, and its report repeats the check with --budget', async () => {
+  // A process of its own, because `check` has a quicker start that must notice the report.
+  expect((await spawned('check --time 7s --report pages h.ndjson')).code).toBe(1);
+  expect(readFileSync(join(folder, 'pages', 'h.ndjson.html'), 'utf8')).toContain('--budget 7s');
+  const { code, err } = await spawned('check --time 7s --budget 8s h.ndjson');
+  expect(code).toBe(64);
+  expect(err).toContain('ordeal: --time is the old spelling of --budget, and their values differ: give only --budget');
+});
+
+it('shrink writes a history to the file of --out', async () => {
+  expect((await ordeal('shrink h.ndjson --out small.ndjson')).code).toBe(1);
+  expect(existsSync(join(folder, 'small.ndjson'))).toBe(true);
+});
+
+it('init writes the starter files for --starter, and for --system without a value', async () => {
+  for (const line of ['init --starter --out new', 'init --system --directory old'])
+    expect((await ordeal(line)).code).toBe(0);
+  expect(readdirSync(join(folder, 'new'))).toContain('my-store.js');
+  expect(readdirSync(join(folder, 'old'))).toEqual(readdirSync(join(folder, 'new')));
+  expect(await ordeal('init --starter --system etcd')).toMatchObject({ code: 64, out: '' });
+});
+
+/** Writes a corpus with one planted bug, and returns that entry. */
+function corpusIn(directory: string): { readonly name: string } {
+  const corpus = new URL('../../corpus/', import.meta.url);
+  const [file = ''] = readdirSync(corpus).filter((name) => name.startsWith('ack-at-append'));
+  mkdirSync(join(folder, directory));
+  copyFileSync(new URL(file, corpus), join(folder, directory, file));
+  return JSON.parse(readFileSync(new URL(file, corpus), 'utf8'));
+}
+
+it('corpus run selects entries with --only or --system, and prints JSON', async () => {
+  const { name } = corpusIn('planted');
+  for (const line of ['--corpus planted --only etcd', '--directory planted --system etcd'])
+    expect(await ordeal(`corpus run --json ${line}`)).toEqual({
+      code: 3,
+      out: '',
+      err: expect.stringContaining('left out: 1'),
+    });
+  const { code, out } = await ordeal('corpus run --corpus planted --only raft --json');
+  expect(code).toBe(0);
+  const entry = { name, system: 'raft', outcome: 'pass', missed: false, gaps: [], trial: null, report: null };
+  expect(JSON.parse(out)).toEqual({ ...entry, differs: [], sentence: 'it is still caught' });
+});
+
+it('corpus run asks for --allow before it runs a file, which then selects nothing', async () => {
+  const planted = corpusIn('own');
+  copyFileSync(new URL('../../../examples/my-node.js', import.meta.url), join(folder, 'node.js'));
+  const spec = { system: './node.js', world: 'simulator', seed: 1, faults: [], timeMs: 2000 };
+  const entry = { ...planted, name: 'mine', tries: 1, spec };
+  writeFileSync(join(folder, 'own', 'mine.json'), JSON.stringify(entry));
+  expect(await ordeal('corpus run --corpus own')).toMatchObject({
+    code: 64,
+    err: expect.stringContaining('--allow ./node.js'),
+  });
+  const { code, out, err } = await ordeal('corpus run --corpus own --allow ./node.js');
+  expect(code, out + err).toBe(0);
+  expect(out.match(/^as expected/gm)?.length, out + err).toBe(2);
+});
+
+it.each(['worker --queue none', 'serve --port 0'])('%s loads the file of --system before it starts', async (line) => {
+  expect(await ordeal(`${line} --system ./missing.js`)).toMatchObject({
+    code: 64,
+    err: expect.stringContaining('missing.js'),
+  });
+});

@@ -1,0 +1,99 @@
+import { readFileSync } from 'node:fs';
+import { expect, it } from 'vitest';
+import { DeprecatedOption } from '../../../cli/flags/deprecated.ts';
+import { buildProgram, listCommands } from '../../../cli/main.ts';
+import { groupBy } from '../../../history/lists.ts';
+import { allFlags, commandsPage, SHARED_FLAGS } from '../../../scripts/manual/commands.ts';
+import { ordealInProcess } from '../in-process.ts';
+
+const flags = await allFlags();
+const help = async (...words: readonly string[]) => (await ordealInProcess('.', ...words, '--help')).out;
+
+it('a flag that several commands show takes one kind of value, and has one stated meaning', () => {
+  const visible = flags.map(({ option }) => option).filter(({ hidden }) => !hidden);
+  const shared = [...groupBy(visible, (option) => option.name()).values()].filter(({ length }) => length > 1);
+  const spellings = shared.map((options) => [...new Set(options.map((option) => option.flags))].join(' or '));
+  expect(spellings.sort()).toEqual(Object.keys(SHARED_FLAGS).sort());
+});
+
+it('docs/reference/commands.md matches the commands (else: npx tsx scripts/manual/commands.ts)', async () => {
+  expect(readFileSync(new URL('../../../docs/reference/commands.md', import.meta.url), 'utf8')).toBe(
+    await commandsPage(),
+  );
+});
+
+it('the reference has every flag of every command, hidden ones too', async () => {
+  const sections = (await commandsPage()).split(/^#+ /m);
+  const under = (heading: string) => sections.find((text) => text.startsWith(`${heading}\n`));
+  const { commands } = await buildProgram([], () => {});
+  for (const [name, { options }] of commands.flatMap((top) => listCommands(top, top.name())))
+    for (const option of options)
+      if (option.hidden) expect(under('Old spellings')?.replaceAll('` | `', ' ')).toContain(`${name} ${option.long}`);
+      else expect(under(name), name).toContain(`| \`${option.flags}\` |`);
+});
+
+const renamed = flags.flatMap(({ command, option }) =>
+  option instanceof DeprecatedOption ? { command, old: `${option.long}`, now: `${option.current.long}`, option } : [],
+);
+const VALUES: { readonly [placeholder: string]: readonly [string, string] } = {
+  '<n>': ['3', '4'],
+  '<duration>': ['3s', '4s'],
+  '<name=value>': ['a=1', 'a=2'],
+};
+
+/** What the command's action would be given. */
+async function parsed(name: string, ...words: readonly string[]): Promise<object> {
+  const program = await buildProgram(name.split(' '), () => {});
+  const command = new Map(listCommands(program, 'ordeal')).get(`ordeal ${name}`)!;
+  command.action(() => {}).configureOutput({ writeErr() {} });
+  const required = command.options.flatMap(({ mandatory, long }) => (mandatory ? [`${long}`, 'x'] : []));
+  await command.parseAsync([...command.registeredArguments.map(() => 'x'), ...required, ...words], { from: 'user' });
+  return command.opts();
+}
+
+it.each(renamed)(
+  '$command $old is hidden, acts as $now, and must agree with it',
+  async ({ command, old, now, option }) => {
+    const [one, other] = VALUES[option.flags.split(' ')[1] ?? ''] ?? ['./one', './other'];
+    const expected = await parsed(command, now, one);
+    expect(expected).not.toEqual(await parsed(command));
+    expect(await parsed(command, old, one)).toEqual({ ...expected, ...Reflect.get(option, 'implied') });
+    expect(await parsed(command, old, one, now, one)).toMatchObject(expected);
+    await expect(parsed(command, now, one, old, other)).rejects.toThrow(`${old} is the old spelling of ${now}`);
+    expect(await help(...command.split(' '))).not.toMatch(new RegExp(`^ +${old} `, 'm'));
+  },
+);
+
+it('help groups the commands by purpose, one line each', async () => {
+  const text = await help();
+  expect(text.match(/^\w+(?=:$)/gm)).toEqual(['Options', 'Test', 'Investigate', 'Automate', 'Manage', 'Examples']);
+  expect(text).not.toMatch(/^ {3}/m);
+});
+
+it('all help fits 80 columns, and the flags in its examples are ones that it shows', async () => {
+  const commands = listCommands(await buildProgram([], () => {}), 'ordeal');
+  for (const [name] of commands) {
+    const text = await help(...name.split(' ').slice(1));
+    expect(text.split('\n').filter(({ length }) => length > 80)).toEqual([]);
+    for (const [example] of text.matchAll(/(?<=^ {2})ordeal(?: \S+)+/gm)) {
+      const [, command] = commands.findLast(([one]) => `${example} `.startsWith(`${one} `))!;
+      const shown = command.options.filter(({ hidden }) => !hidden).map(({ long }) => long);
+      expect(shown, example).toEqual(expect.arrayContaining(example.match(/--[a-z-]+/g) ?? []));
+    }
+  }
+});
+
+it.each(['run', 'hunt'])('every flag of %s is in a named group', async (command) => {
+  expect(await help(command)).not.toMatch(/^Options:/m);
+});
+
+it("run --help begins with the common flags, and shows a system's options only with --system", async () => {
+  const plain = await help('run');
+  const redis = await help('run', '--system', 'redis');
+  expect(plain).toMatch(/^[^-]*\nCommon options:\n {2}--system /);
+  expect(plain.includes('appendfsync')).toBe(false);
+  expect(plain.includes('--reads')).toBe(true);
+  expect(redis).toMatch(/Options of redis .*\n( .*\n)* {2}appendfsync +auto, always/);
+  expect(redis).not.toContain('--reads');
+  expect(await help('run', '--system', 'reddis')).toContain('unknown system "reddis"');
+});

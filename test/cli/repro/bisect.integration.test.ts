@@ -1,0 +1,43 @@
+import { spawnSync } from 'node:child_process';
+import { expect, it } from 'vitest';
+import { scratchDirectory } from '../../history/scratch.ts';
+import { lacks } from '../../needs.ts';
+import { inProcessShellIn } from '../../project/projects.ts';
+import { writeSolo } from '../../series/solo-node.ts';
+import { COMMAND } from '../command.ts';
+import { ordealInProcess } from '../in-process.ts';
+
+const RUN = 'run --system ./solo.mjs --world simulator --nodes 1 --faults none --time 300ms --seed 1';
+const REPRO = 'repro latest --threads 1';
+const INVENTS = "if (operation.f === 'read' && asked > 20) return reply.ok(999999);";
+
+it.skipIf(lacks('git'))('git bisect finds the commit of a failure, past one that does not load', async () => {
+  const cwd = scratchDirectory();
+  const identity = ['-c', 'user.name=Test', '-c', 'user.email=test@example.com', '-c', 'commit.gpgsign=false'];
+  const git = (...args: string[]) => spawnSync('git', [...identity, ...args], { cwd, encoding: 'utf8' }).stdout;
+  git('init');
+  const commits = { first: '', typo: '(', unfinished: '((', mended: ';', guilty: INVENTS, last: `${INVENTS};` };
+  for (const [subject, statement] of Object.entries(commits)) {
+    git('add', writeSolo(cwd, statement));
+    git('commit', '-m', subject);
+  }
+  await inProcessShellIn(cwd)(RUN, 1);
+  git('bisect', 'start', 'HEAD', 'HEAD~5');
+  const out = git('bisect', 'run', process.execPath, COMMAND, ...`${REPRO} --bisect --tries 10`.split(' '));
+  expect(new Set(out.match(/(?<=: )(good|bad|skip)(?=: )/g))).toEqual(new Set(['good', 'bad', 'skip']));
+  expect(git('log', '-1', '--format=%s', 'refs/bisect/bad')).toBe('guilty\n');
+  expect((await ordealInProcess(cwd, 'repro', 'latest', '--bisect', '--build', 'false')).code).toBe(125);
+});
+
+it('a commit with only another anomaly is skipped, and one whose bug has moved to rare seeds is bad', async () => {
+  const cwd = scratchDirectory();
+  const ordeal = inProcessShellIn(cwd);
+  writeSolo(cwd, INVENTS);
+  await ordeal(RUN, 1);
+  writeSolo(cwd, "if (operation.f === 'read' && asked > 20) return reply.ok(null);");
+  expect(await ordeal(`${REPRO} --bisect --tries 5`, 125)).toContain('another failure may hide it');
+
+  writeSolo(cwd, `if (host.id === 'n1' && host.random('rare', 0) % 100 === 0) ${INVENTS}`);
+  expect(await ordeal(REPRO, 0)).toContain('30 nearby seeds can rule out only');
+  await ordeal(`${REPRO} --bisect`, 1);
+});

@@ -1,0 +1,57 @@
+import { expect, it, onTestFinished } from 'vitest';
+import { openNightlyRunLog } from '../../../history/store/nightly-run-log.ts';
+import { buildFailedItem, buildItem, buildNightlyRun } from '../../series/nightly/records.ts';
+import { createScratchFolder, runService, stopAndRemove } from '../running.ts';
+
+it('the overview lists each failed item once, with or without a fingerprint', async () => {
+  const directory = createScratchFolder();
+  const nights = openNightlyRunLog(directory, 'write');
+  nights.save(
+    buildNightlyRun(20, [
+      buildItem(),
+      buildFailedItem('violation', 'lost'),
+      buildItem({ outcome: 'unknown', sentence: 'interrupted' }),
+    ]),
+  );
+  nights.close();
+  const service = await runService(directory);
+  onTestFinished(() => stopAndRemove(service));
+  const section = /Needs attention.*?<\/section>/s.exec(await (await service.ask('/')).text())?.[0];
+  expect(section?.match(/(?<=<small>)[^<]*/g)).toEqual(['lost', 'interrupted']);
+});
+
+it('the table of trends lists the latest 14 nightly runs, newest first', async () => {
+  const directory = createScratchFolder();
+  const nights = openNightlyRunLog(directory, 'write');
+  for (let day = 1; day <= 16; day++) nights.save(buildNightlyRun(day, [buildItem()]));
+  nights.close();
+  const service = await runService(directory);
+  onTestFinished(() => stopAndRemove(service));
+  const table = /as a table.*?<\/table>/s.exec(await (await service.ask('/')).text())?.[0];
+  const days = table?.match(/(?<=>2026-11-)\d+/g)?.map(Number);
+  expect(days).toEqual(Array.from({ length: 14 }, (_, index) => 16 - index));
+});
+
+it('a good night of one system does not hide a bad night of another', async () => {
+  const directory = createScratchFolder();
+  const nights = openNightlyRunLog(directory, 'write');
+  nights.save(
+    buildNightlyRun(20, [
+      buildFailedItem('violation', 'lost a write', { system: './mine.js' }),
+      buildItem({ system: 'etcd' }),
+    ]),
+  );
+  nights.save(buildNightlyRun(21, [buildItem()]));
+  nights.close();
+  const service = await runService(directory);
+  onTestFinished(() => stopAndRemove(service));
+  expect((await service.api('GET', '/standing')).json).toMatchObject({
+    outcome: 'violation',
+    system: './mine.js',
+    systems: [{ system: 'raft', outcome: 'pass' }, { outcome: 'violation' }, { system: 'etcd', outcome: 'pass' }],
+  });
+  expect(await (await service.ask('/api/v1/badge.svg?system=etcd')).text()).toContain('ordeal: pass');
+  const overview = await (await service.ask('/')).text();
+  expect(overview).toMatch(/Needs attention.*lost a write/s);
+  expect(overview).not.toContain('No longer failing');
+});
