@@ -30,13 +30,14 @@ execFileSync(process.execPath, [join(typescript, 'bin', 'tsc'), '--project', 'ts
 // tsc emits declarations for every module; keep only those reachable from the public types.
 const types = join(root, 'dist', 'types');
 const needed = new Set();
-const need = (file) => {
+const markNeeded = (file) => {
   if (needed.has(file)) return;
   needed.add(file);
   for (const [, imported] of readFileSync(file, 'utf8').matchAll(/(?:from |import\()['"](\.[^'"]+)\.ts['"]/g))
-    need(resolve(dirname(file), `${imported}.d.ts`));
+    markNeeded(resolve(dirname(file), `${imported}.d.ts`));
 };
 const { exports } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8'));
-for (const door of Object.values(exports)) if (door.types !== undefined) need(join(root, door.types));
+for (const entryPoint of Object.values(exports))
+  if (entryPoint.types !== undefined) markNeeded(join(root, entryPoint.types));
 for (const name of readdirSync(types, { recursive: true }))
   if (name.endsWith('.d.ts') && !needed.has(join(types, name))) rmSync(join(types, name));

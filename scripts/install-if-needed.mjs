@@ -11,16 +11,16 @@ const root = dirname(dirname(fileURLToPath(import.meta.url)));
 const lock = readFileSync(join(root, 'package-lock.json'), 'utf8');
 // SQLite and esbuild are native, and Windows and WSL may share one checkout.
 const machine = `node-${process.versions.modules} ${process.platform}-${process.arch}`;
-const wanted = `${createHash('sha256').update(lock).digest('hex')} ${machine}\n`;
-const stamp = join(root, 'node_modules', '.installed-for');
+const expectedStamp = `${createHash('sha256').update(lock).digest('hex')} ${machine}\n`;
+const stampFile = join(root, 'node_modules', '.installed-for');
 
-if (read(stamp) !== wanted) {
-  if (!isInstalled() || !opensSqlite()) install();
-  if (canWrite(dirname(stamp))) writeFileSync(stamp, wanted);
+if (readOrEmpty(stampFile) !== expectedStamp) {
+  if (!isInstalled() || !canOpenSqlite()) install();
+  if (canWrite(dirname(stampFile))) writeFileSync(stampFile, expectedStamp);
 }
 
 function install() {
-  if (!canWrite(dirname(stamp))) {
+  if (!canWrite(dirname(stampFile))) {
     console.error(
       `ordeal: ${root} is read-only, and lacks the dependencies for Node ${process.version} on this machine: ` +
         'run "npm ci" there as a user who can write to it, or use a writable copy',
@@ -36,7 +36,7 @@ function install() {
     // On Windows npm is npm.cmd, which only a shell can run.
     shell: true,
   });
-  if (status === 0 && opensSqlite()) return;
+  if (status === 0 && canOpenSqlite()) return;
   // With ignore-scripts set, npm skips the script that fetches or compiles SQLite and still reports success.
   const problem =
     status === 0
@@ -51,13 +51,15 @@ function install() {
 
 /** Whether node_modules matches the lock file, however it was installed. */
 function isInstalled() {
-  const installed = JSON.parse(read(join(root, 'node_modules', '.package-lock.json')) || '{"packages":{}}').packages;
+  const installed = JSON.parse(
+    readOrEmpty(join(root, 'node_modules', '.package-lock.json')) || '{"packages":{}}',
+  ).packages;
   return Object.entries(JSON.parse(lock).packages).every(
     ([name, { version, optional }]) => name === '' || optional || installed[name]?.version === version,
   );
 }
 
-function opensSqlite() {
+function canOpenSqlite() {
   try {
     const open = "new (require('better-sqlite3'))(':memory:')";
     execFileSync(process.execPath, ['--eval', open], { cwd: root, stdio: 'pipe' });
@@ -67,7 +69,7 @@ function opensSqlite() {
   }
 }
 
-function read(file) {
+function readOrEmpty(file) {
   try {
     return readFileSync(file, 'utf8');
   } catch {

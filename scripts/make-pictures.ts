@@ -45,51 +45,52 @@ const PICTURES: readonly Picture[] = [
 ];
 
 const ordeal = fileURLToPath(new URL('../bin/ordeal.mjs', import.meta.url));
-const chosen = process.argv.slice(2);
-const pages = new Map<string, string>();
-const target = fileURLToPath(new URL('../docs/pictures/', import.meta.url));
-mkdirSync(target, { recursive: true });
-const work = mkdtempSync(join(tmpdir(), 'ordeal-pictures-'));
-writeEdited(join(work, 'raft.js'), [MISTAKES['log-check-by-length']?.edit ?? ['', '']]);
-for (const { file, text } of BLOCKS) if (file !== undefined) writeFileSync(join(work, file), text);
+const requestedFiles = process.argv.slice(2);
+const pagesByCommand = new Map<string, string>();
+const outputFolder = fileURLToPath(new URL('../docs/pictures/', import.meta.url));
+mkdirSync(outputFolder, { recursive: true });
+const workFolder = mkdtempSync(join(tmpdir(), 'ordeal-pictures-'));
+writeEdited(join(workFolder, 'raft.js'), [MISTAKES['log-check-by-length']?.edit ?? ['', '']]);
+for (const { file, text } of BLOCKS) if (file !== undefined) writeFileSync(join(workFolder, file), text);
 const browser = await launchBrowser();
 try {
-  for (const picture of PICTURES) if (chosen.length === 0 || chosen.includes(picture.file)) await take(picture);
+  for (const picture of PICTURES)
+    if (requestedFiles.length === 0 || requestedFiles.includes(picture.file)) await takePicture(picture);
 } finally {
   await browser.close();
-  rmSync(work, { recursive: true, force: true });
+  rmSync(workFolder, { recursive: true, force: true });
 }
 
 /** Runs the command, and returns the last page that it names. */
-function pageOf(command: string): string {
+function generatePage(command: string): string {
   const { stdout, stderr } = spawnSync(process.execPath, [ordeal, ...command.split(' ')], {
-    cwd: work,
+    cwd: workFolder,
     encoding: 'utf8',
   });
   // The README quotes the output that belongs to its picture.
   console.log(stdout);
   const page = stdout.match(/\S+\.html/g)?.at(-1);
   if (page === undefined) throw new Error(`ordeal ${command} wrote no page: ${stdout}${stderr}`);
-  return resolve(work, page);
+  return resolve(workFolder, page);
 }
 
-async function take({ file, command, height, part }: Picture): Promise<void> {
-  const path = pages.get(command) ?? pageOf(command);
-  pages.set(command, path);
+async function takePicture({ file, command, height, part }: Picture): Promise<void> {
+  const path = pagesByCommand.get(command) ?? generatePage(command);
+  pagesByCommand.set(command, path);
   const { page, troubles } = await openFile(browser, path, { width: 1120, height, dark: false }, '');
   if ((await page.locator('script').count()) > 0) await page.waitForSelector('html[data-ready]');
   if (troubles.length > 0) throw new Error(`${file}: ${troubles.join('; ')}`);
-  const to = join(target, file);
-  if (part === undefined) await page.screenshot({ path: to });
-  else await shoot(page, part, to);
+  const outputFile = join(outputFolder, file);
+  if (part === undefined) await page.screenshot({ path: outputFile });
+  else await screenshotElement(page, part, outputFile);
   await page.context().close();
   console.log(`docs/pictures/${file}`);
 }
 
-async function shoot(page: Page, part: string, path: string): Promise<void> {
-  const place = page.locator(part);
-  await place.scrollIntoViewIfNeeded();
+async function screenshotElement(page: Page, part: string, path: string): Promise<void> {
+  const element = page.locator(part);
+  await element.scrollIntoViewIfNeeded();
   // Charts are drawn when they scroll into view, which takes two frames.
   await page.evaluate('new Promise((done) => requestAnimationFrame(() => requestAnimationFrame(done)))');
-  await place.screenshot({ path });
+  await element.screenshot({ path });
 }

@@ -1,6 +1,7 @@
 /**
- * Generates docs/reference/catalogue.md from the registries, so that it matches the code: npx tsx
- * scripts/write-reference.ts
+ * Generates docs/reference/catalogue.md from the registries, so that it matches the code.
+ *
+ * Run `npx tsx scripts/write-reference.ts`.
  */
 
 import { writeFileSync } from 'node:fs';
@@ -14,23 +15,22 @@ import { listSupportedFaults, listSupportedWorkloads } from '../trial/spec/suppo
 import { WORKLOADS } from '../workload/registry.ts';
 
 /** A Markdown table of strings; a bar in a cell is escaped. */
-function table(head: readonly string[], rows: readonly (readonly string[])[]): string {
-  const line = (cells: readonly string[]): string =>
+function formatTable(head: readonly string[], rows: readonly (readonly string[])[]): string {
+  const formatRow = (cells: readonly string[]): string =>
     `| ${cells.map((cell) => cell.replaceAll('|', '\\|')).join(' | ')} |`;
-  return [line(head), `|${head.map(() => '---').join('|')}|`, ...rows.map(line)].join('\n');
+  return [formatRow(head), `|${head.map(() => '---').join('|')}|`, ...rows.map(formatRow)].join('\n');
 }
 
 const code = (name: string): string => `\`${name}\``;
 
 /** Names of the systems that support this fault or workload, or "all". */
-function systemsFor(name: string, fitting: (system: TrialSystem) => readonly string[]): string {
+function describeSupportingSystems(name: string, listSupported: (system: TrialSystem) => readonly string[]): string {
   const systems = [...SYSTEMS.values()];
-  const names = systems.filter((system) => fitting(system).includes(name)).map((system) => system.name);
+  const names = systems.filter((system) => listSupported(system).includes(name)).map((system) => system.name);
   return names.length === systems.length ? 'all' : names.join(', ') || 'a system of your own';
 }
 
-/** The whole page. */
-export function reference(): string {
+export function formatCatalogue(): string {
   const systems = [...SYSTEMS.values()].map(({ name, summary, size: { usual: nodes }, worlds }) => [
     code(name),
     summary,
@@ -43,13 +43,13 @@ export function reference(): string {
       summary,
       ...FAULT_VARIANTS.flatMap((other) => (other.name === name && other.summary !== summary ? other.summary : [])),
     ].join('. Other programs: '),
-    systemsFor(name, (system) => listSupportedFaults(system)),
+    describeSupportingSystems(name, (system) => listSupportedFaults(system)),
   ]);
   const workloads = [...WORKLOADS.values()].map(({ name, summary, model }) => [
     code(name),
     summary ?? '',
     code(nameOfModel(model)),
-    systemsFor(name, listSupportedWorkloads),
+    describeSupportingSystems(name, listSupportedWorkloads),
   ]);
   const models = OFFERED_MODELS.map(({ name, summary, conventions }) => [code(name), summary, conventions]);
   return `# Catalogue
@@ -59,13 +59,13 @@ The built-in systems, faults, workloads and models that [the flags](commands.md)
 
 ## Systems (\`--system\`)
 
-${table(['name', 'what it is', 'nodes', 'runs on (`--world`)'], systems)}
+${formatTable(['name', 'what it is', 'nodes', 'runs on (`--world`)'], systems)}
 
 [A file of your own](../guides/your-store.md) is a system, too.
 
 ## Faults (\`--faults\`)
 
-${table(['name', 'what happens', 'possible for'], faults)}
+${formatTable(['name', 'what happens', 'possible for'], faults)}
 
 A [system file](../guides/your-store.md) gets \`partition\`, \`kill\`, \`pause\`, \`slow\`, \`chase\`, \`late-request\` and \`lost-reply\`, and the faults of
 [power, disks and clocks](../guides/faults.md#power-disks-and-clocks). With \`status\` and \`admin\`, it also gets \`membership\`, \`wipe\`, \`transfer\` and \`compact\`.
@@ -73,11 +73,11 @@ A server that is already running (\`--set url=…\`) gets no faults.
 
 ## Workloads (\`--workload\`)
 
-${table(['name', 'what clients do', 'judged by', 'possible for'], workloads)}
+${formatTable(['name', 'what clients do', 'judged by', 'possible for'], workloads)}
 
 ## Models (\`ordeal check --model\`)
 
-${table(['name', 'what it describes', 'operation → result'], models)}
+${formatTable(['name', 'what it describes', 'operation → result'], models)}
 
 [History formats](history-formats.md) says how values and times are read, and [consistency models](consistency-models.md) what \`--expect\` can change.
 
@@ -88,4 +88,4 @@ ${table(['name', 'what it describes', 'operation → result'], models)}
 }
 
 if (process.argv[1]?.endsWith('write-reference.ts'))
-  writeFileSync(new URL('../docs/reference/catalogue.md', import.meta.url), reference());
+  writeFileSync(new URL('../docs/reference/catalogue.md', import.meta.url), formatCatalogue());

@@ -10,7 +10,7 @@ import { expect, it } from 'vitest';
 import { ensureCacheFolder } from '../runtime/c-compiler.ts';
 import { whyNoPrivateNetwork } from '../runtime/process/private-network.ts';
 import { findProgram } from '../systems/installed-server.ts';
-import { postgresPrograms } from '../systems/sql/postgres-server.ts';
+import { requirePostgresBinFolder } from '../systems/sql/postgres-server.ts';
 import { whyCannotMount } from '../world/processes/disk/mount.ts';
 import { whyNoFakeClock } from '../world/processes/machine/clock/library.ts';
 import { findDenyingProfile } from '../world/processes/supervisor/apparmor.ts';
@@ -151,7 +151,7 @@ function isInstalled(program: Program): boolean {
   if (program === 'kazoo') return existsSync('/usr/lib/python3/dist-packages/kazoo');
   if (program !== 'postgres') return findProgram(program) !== null;
   try {
-    return postgresPrograms() !== '';
+    return requirePostgresBinFolder() !== '';
   } catch {
     return false;
   }

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
-import { reference } from '../scripts/write-reference.ts';
+import { formatCatalogue } from '../scripts/write-reference.ts';
 
 it('docs/reference/catalogue.md matches the registries (else: npx tsx scripts/write-reference.ts)', () => {
-  expect(readFileSync(new URL('../docs/reference/catalogue.md', import.meta.url), 'utf8')).toBe(reference());
+  expect(readFileSync(new URL('../docs/reference/catalogue.md', import.meta.url), 'utf8')).toBe(formatCatalogue());
 });

@@ -1,5 +1,6 @@
 /**
- * Fetches and unpacks Debian's packages for arm64. apt keeps its state in our folder, so the machine's stays as it is.
+ * Downloads and unpacks Debian's arm64 packages, for the qemu guest in which main.ts runs tests. apt keeps its state in
+ * a private folder, so the host's packages are not touched.
  */
 
 import { execFileSync } from 'node:child_process';
@@ -8,7 +9,7 @@ import path from 'node:path';
 
 const KEYRING = '/usr/share/keyrings/debian-archive-keyring.gpg';
 
-export class Debian {
+export class DebianPackages {
   readonly #folder: string;
 
   /** `folder` must be empty or missing. */
@@ -18,21 +19,21 @@ export class Debian {
       fs.mkdirSync(path.join(folder, name), { recursive: true });
     const files = {
       status: '',
-      'sources.list': `deb [signed-by=${KEYRING}] ${mirror()} ${release} main\n`,
-      'apt.conf': settings(folder),
+      'sources.list': `deb [signed-by=${KEYRING}] ${findMirror()} ${release} main\n`,
+      'apt.conf': formatAptConfig(folder),
     };
     for (const [name, text] of Object.entries(files)) fs.writeFileSync(path.join(folder, name), text);
     this.#apt('apt-get', 'update', '--error-on=any');
   }
 
-  /** With all that they depend on. None of their scripts runs. */
+  /** Unpacks the packages and their dependencies into `root`, without running their install scripts. */
   unpack(packages: readonly string[], root: string): void {
     this.#apt('apt-get', 'install', '--download-only', '--no-install-recommends', '--yes', ...packages);
     this.#unpackArchives(root);
   }
 
   /** Takes the name of a package that depends on the newest kernel of its kind. Returns the kernel's file. */
-  kernel(name: string): string {
+  downloadKernel(name: string): string {
     const newest = /Depends: (linux-image-\S+)/.exec(this.#apt('apt-cache', 'depends', name))?.[1] ?? name;
     this.#apt('apt-get', 'download', newest);
     this.#unpackArchives(this.#folder);
@@ -45,8 +46,8 @@ export class Debian {
       if (name.endsWith('.deb')) execFileSync('dpkg-deb', ['--extract', name, root], { cwd });
   }
 
-  #apt(program: string, ...words: string[]): string {
-    return execFileSync(program, ['--config-file', path.join(this.#folder, 'apt.conf'), ...words], {
+  #apt(program: string, ...args: string[]): string {
+    return execFileSync(program, ['--config-file', path.join(this.#folder, 'apt.conf'), ...args], {
       cwd: path.join(this.#folder, 'archives'),
       env: { ...process.env, LC_ALL: 'C' },
       encoding: 'utf8',
@@ -55,15 +56,15 @@ export class Debian {
   }
 }
 
-function mirror(): string {
-  const words = ['indextargets', '--format', '$(REPO_URI)', 'Label: Debian'];
-  const [first] = execFileSync('apt-get', words, { encoding: 'utf8' }).split('\n');
+function findMirror(): string {
+  const args = ['indextargets', '--format', '$(REPO_URI)', 'Label: Debian'];
+  const [first] = execFileSync('apt-get', args, { encoding: 'utf8' }).split('\n');
   if (!first) throw new Error('apt knows no mirror of Debian; run this on Debian, after apt-get update');
   return first;
 }
 
 /** The machine's proxies still apply. Its hooks do not, because they act on its own folders. */
-const settings = (folder: string): string => `
+const formatAptConfig = (folder: string): string => `
 #clear APT::Update;
 #clear APT::Architectures;
 #clear APT::Default-Release;

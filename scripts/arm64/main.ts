@@ -10,19 +10,19 @@ import { createInterface } from 'node:readline';
 import { parseArgs } from 'node:util';
 import { messageOf } from '../../runtime/user-code/user-results.ts';
 import { findProgram } from '../../systems/installed-server.ts';
-import { archiveOf, CACHE, kernelFile, RELEASE, systemArchive } from './image.ts';
+import { CACHE, createCpioArchive, ensureKernel, ensureSystemArchive, RELEASE } from './image.ts';
 import { CROSS_COMPILER, writeTests } from './tests.ts';
 
 const QEMU = 'qemu-system-aarch64';
-const PACKAGE_OF = {
+const PACKAGES_BY_PROGRAM = {
   [QEMU]: 'qemu-system-arm',
   [CROSS_COMPILER]: 'gcc-aarch64-linux-gnu libc6-dev-arm64-cross',
   cpio: 'cpio',
   go: 'golang-go',
 };
-const MACHINE = [
+const QEMU_FLAGS = [
   ['-machine', 'virt', '-m', '2G', '-nodefaults', '-nic', 'none', '-display', 'none', '-serial', 'stdio', '-no-reboot'],
-  // It has random instructions and signs pointers, by a method that is quick to emulate.
+  // This CPU has the random-number instructions and pointer authentication, with an algorithm that is quick to emulate.
   ['-cpu', 'max,pauth-impdef=on,sve=off,sme=off'],
   // Its clock counts instructions, so neither emulation nor a busy host makes a test miss a deadline.
   ['-icount', 'shift=0,sleep=off'],
@@ -31,22 +31,22 @@ const MACHINE = [
 const TIMEOUT_MS = 60 * 60_000;
 
 /** Returns whether the tests passed. */
-async function boot(kernel: string, files: string): Promise<boolean> {
-  const qemu = spawn(QEMU, [...MACHINE, '-kernel', kernel, '-initrd', files], {
+async function boot(kernel: string, initramfs: string): Promise<boolean> {
+  const qemu = spawn(QEMU, [...QEMU_FLAGS, '-kernel', kernel, '-initrd', initramfs], {
     stdio: ['ignore', 'pipe', 'inherit'],
     timeout: TIMEOUT_MS,
   });
   for (const signal of ['SIGINT', 'SIGTERM']) process.once(signal, () => qemu.kill());
-  let code: string | undefined;
+  let exitCode: string | undefined;
   for await (const line of createInterface({ input: qemu.stdout, crlfDelay: Number.POSITIVE_INFINITY })) {
-    code ??= /^tests exited with (\d+)$/.exec(line)?.[1];
-    if (code === undefined) console.log(line);
+    exitCode ??= /^tests exited with (\d+)$/.exec(line)?.[1];
+    if (exitCode === undefined) console.log(line);
   }
-  if (code === undefined) throw new Error('the machine stopped before its tests had ended');
-  return code === '0';
+  if (exitCode === undefined) throw new Error('the machine stopped before its tests had ended');
+  return exitCode === '0';
 }
 
-async function test(folder: string): Promise<boolean> {
+async function runGuestTests(folder: string): Promise<boolean> {
   const { values } = parseArgs({
     options: {
       only: { type: 'string', default: '' },
@@ -54,19 +54,21 @@ async function test(folder: string): Promise<boolean> {
       'kernel-from': { type: 'string', default: RELEASE },
     },
   });
-  const missing = Object.entries(PACKAGE_OF).flatMap(([program, name]) => (findProgram(program) ? [] : [name]));
+  const missing = Object.entries(PACKAGES_BY_PROGRAM).flatMap(([program, name]) =>
+    findProgram(program) ? [] : [name],
+  );
   if (missing.length > 0) throw new Error(`programs are missing; apt-get install ${missing.join(' ')}`);
   const root = path.join(folder, 'root');
-  const files = path.join(folder, 'files.cpio');
+  const initramfs = path.join(folder, 'files.cpio');
   await writeTests(root, new RegExp(values.only));
-  fs.copyFileSync(systemArchive(), files);
-  fs.appendFileSync(files, archiveOf(root));
-  return boot(kernelFile(values['kernel-from'], values.kernel), files);
+  fs.copyFileSync(ensureSystemArchive(), initramfs);
+  fs.appendFileSync(initramfs, createCpioArchive(root));
+  return boot(ensureKernel(values['kernel-from'], values.kernel), initramfs);
 }
 
 const folder = fs.mkdtempSync(path.join(CACHE, 'run-'));
 try {
-  const hasPassed = await test(folder);
+  const hasPassed = await runGuestTests(folder);
   console.log(`arm64 under qemu: ${hasPassed ? 'PASS' : 'FAIL'}`);
   process.exitCode = hasPassed ? 0 : 1;
 } catch (error) {

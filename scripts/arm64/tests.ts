@@ -1,4 +1,7 @@
-/** Chooses the tests for the emulated machine, and compiles on the host all that they need. */
+/**
+ * Chooses the tests that main.ts runs in the arm64 guest. It bundles them and cross-compiles their programs on the
+ * host, because compiling under emulation would take minutes.
+ */
 
 import fs from 'node:fs';
 import path from 'node:path';
@@ -12,43 +15,50 @@ import { CACHE } from './image.ts';
 
 export const CROSS_COMPILER = 'aarch64-linux-gnu-gcc';
 
-const CASES = 'test/world/simulator/tracer';
-const NODES = 'test/systems/simulated-programs';
+const TRACER_TESTS = 'test/world/simulator/tracer';
+const PROGRAM_TESTS = 'test/systems/simulated-programs';
 const GUEST = 'scripts/arm64/guest';
 const TESTS = [
-  `${CASES}/instructions.integration.test.ts`,
-  `${CASES}/tracer.integration.test.ts`,
-  `${NODES}/languages.integration.test.ts`,
+  `${TRACER_TESTS}/instructions.integration.test.ts`,
+  `${TRACER_TESTS}/tracer.integration.test.ts`,
+  `${PROGRAM_TESTS}/languages.integration.test.ts`,
 ];
 /** The first needs tsx. The others are slow under emulation, and show little that C, Go and Python do not. */
-const LEFT_OUT = /when Ordeal is killed| in (node|python-asyncio) /;
-const COPIED = ['package.json', 'examples/maelstrom', 'world/simulator/tracer', CASES, NODES, GUEST];
+const EXCLUDED_TESTS = /when Ordeal is killed| in (node|python-asyncio) /;
+const COPIED_PATHS = [
+  'package.json',
+  'examples/maelstrom',
+  'world/simulator/tracer',
+  TRACER_TESTS,
+  PROGRAM_TESTS,
+  GUEST,
+];
 
-const own = (name: string): string => path.join(ordealDirectory(), name);
+const checkoutPath = (name: string): string => path.join(ordealDirectory(), name);
 
 /** Fills `root` with the files that the machine has besides Debian's. */
 export async function writeTests(root: string, only: RegExp): Promise<void> {
-  for (const name of COPIED) fs.cpSync(own(name), path.join(root, 'ordeal', name), { recursive: true });
-  fs.copyFileSync(own(`${GUEST}/init`), path.join(root, 'init'));
+  for (const name of COPIED_PATHS) fs.cpSync(checkoutPath(name), path.join(root, 'ordeal', name), { recursive: true });
+  fs.copyFileSync(checkoutPath(`${GUEST}/init`), path.join(root, 'init'));
   crossCompile(path.join(root, 'compiled'));
   const lines = [
     "import { runTests } from 'vitest';",
     ...TESTS.map((file) => `import './${file}';`),
-    `await runTests(${only}, ${LEFT_OUT});`,
+    `await runTests(${only}, ${EXCLUDED_TESTS});`,
   ];
   await build({
-    stdin: { contents: lines.join('\n'), resolveDir: own('.') },
+    stdin: { contents: lines.join('\n'), resolveDir: checkoutPath('.') },
     outfile: path.join(root, 'ordeal/tests.mjs'),
     bundle: true,
     platform: 'node',
     format: 'esm',
     banner: { js: "const require = (await import('node:module')).createRequire(import.meta.url);" },
     logLevel: 'error',
-    plugins: [FOR_GUEST],
+    plugins: [GUEST_PLUGIN],
   });
 }
 
-/** Runs Ordeal's and the tests' own commands, with another `cc` and a cache of their own. */
+/** Runs the usual build steps with the cross-compiler as `cc`, and with a separate cache. */
 function crossCompile(folder: string): void {
   fs.mkdirSync(folder);
   fs.writeFileSync(path.join(folder, 'cc'), `#!/bin/sh\nexec ${CROSS_COMPILER} "$@"\n`, { mode: 0o755 });
@@ -56,22 +66,28 @@ function crossCompile(folder: string): void {
   for (const file of Object.values(ensureTracerBuilt())) fs.copyFileSync(file, path.join(folder, path.basename(file)));
   const macros = runCompiler('sys/syscall.h', ['-E', '-dM', '-include', 'sys/syscall.h', '-x', 'c', '/dev/null']);
   fs.writeFileSync(path.join(folder, 'macros'), macros);
-  runCompiler('instructions.c', ['-o', path.join(folder, 'instructions'), own(`${CASES}/instructions.c`)]);
+  runCompiler('instructions.c', [
+    '-o',
+    path.join(folder, 'instructions'),
+    checkoutPath(`${TRACER_TESTS}/instructions.c`),
+  ]);
   compileCases(folder);
   for (const language of LANGUAGES) if (['c', 'go'].includes(language.name)) language.build(folder);
 }
 
-const FOR_GUEST: Plugin = {
+const GUEST_PLUGIN: Plugin = {
   name: 'guest',
   setup({ onResolve, onLoad }) {
-    const runner = own(`${GUEST}/vitest.ts`);
+    const runner = checkoutPath(`${GUEST}/vitest.ts`);
     onResolve({ filter: /^vitest$/ }, ({ importer }) => (importer === runner ? undefined : { path: runner }));
     onResolve({ filter: /\/needs\.ts$/ }, ({ resolveDir, path: name }) =>
-      path.join(resolveDir, name) === own('test/needs.ts') ? { path: own(`${GUEST}/needs.ts`) } : undefined,
+      path.join(resolveDir, name) === checkoutPath('test/needs.ts')
+        ? { path: checkoutPath(`${GUEST}/needs.ts`) }
+        : undefined,
     );
     // Each module still finds the files beside its source.
     onLoad({ filter: /\.ts$/ }, ({ path: file }) => {
-      const url = JSON.stringify(`file:///ordeal/${path.relative(own('.'), file)}`);
+      const url = JSON.stringify(`file:///ordeal/${path.relative(checkoutPath('.'), file)}`);
       return { contents: fs.readFileSync(file, 'utf8').replaceAll('import.meta.url', url), loader: 'ts' };
     });
   },

@@ -52,7 +52,7 @@ export const SHARED_FLAGS: { readonly [flag: string]: string } = {
   '--quiet': 'prints no progress',
 };
 
-export interface Flag {
+export interface CommandFlag {
   /** Such as "corpus run". */
   readonly command: string;
   readonly option: Option;
@@ -64,7 +64,7 @@ async function allCommands(): Promise<[name: string, command: Command][]> {
 }
 
 /** The flags of all commands, except those that `maelstrom test` takes over from Maelstrom. */
-export async function allFlags(): Promise<Flag[]> {
+export async function listFlags(): Promise<CommandFlag[]> {
   return (await allCommands())
     .flatMap(([command, { options }]) => options.map((option) => ({ command, option })))
     .filter(({ option }) => option.helpGroupHeading !== MAELSTROM_OPTIONS_HEADING);
@@ -72,30 +72,32 @@ export async function allFlags(): Promise<Flag[]> {
 
 const code = (text: string): string => `\`${text}\``;
 
-function table(head: readonly string[], rows: readonly (readonly string[])[]): string {
+function formatTable(head: readonly string[], rows: readonly (readonly string[])[]): string {
   return [head, head.map(() => '---'), ...rows].map((cells) => `| ${cells.join(' | ')} |`).join('\n');
 }
 
 /** Keeps Markdown from taking a help text for a table, a tag or emphasis. */
-const escaped = (text: string): string => text.replaceAll(/[|<*]/g, '\\$&');
+const escapeMarkdown = (text: string): string => text.replaceAll(/[|<*]/g, '\\$&');
 
 /** A command's usage, arguments and flags, in the words of its help. */
-function section([name, command]: [string, Command]): string {
+function formatSection([name, command]: [string, Command]): string {
   const help = new Help();
   const rows = [
-    ...help.visibleArguments(command).map((one) => [code(one.name()), escaped(help.argumentDescription(one))]),
+    ...help
+      .visibleArguments(command)
+      .map((item) => [code(item.name()), escapeMarkdown(help.argumentDescription(item))]),
     ...command.options
       .filter(({ hidden }) => !hidden)
-      .map((one) => [code(one.flags), escaped(help.optionDescription(one))]),
+      .map((item) => [code(item.flags), escapeMarkdown(help.optionDescription(item))]),
   ];
   const head = `${name.includes(' ') ? '###' : '##'} ${name}\n\n    ordeal ${name} ${command.usage()}`;
-  return rows.length === 0 ? head : `${head}\n\n${table(['argument or flag', 'meaning'], rows)}`;
+  return rows.length === 0 ? head : `${head}\n\n${formatTable(['argument or flag', 'meaning'], rows)}`;
 }
 
-export async function commandsPage(): Promise<string> {
-  const flags = await allFlags();
-  const commands = SUBCOMMANDS.map(({ name, group, summary }, at) => [
-    group === SUBCOMMANDS[at - 1]?.group ? '' : `**${group}**`,
+export async function formatCommandsPage(): Promise<string> {
+  const flags = await listFlags();
+  const commands = SUBCOMMANDS.map(({ name, group, summary }, index) => [
+    group === SUBCOMMANDS[index - 1]?.group ? '' : `**${group}**`,
     `[${code(name)}](#${name})`,
     summary,
   ]);
@@ -115,22 +117,22 @@ This page has every command and flag. \`ordeal COMMAND --help\` adds examples, a
 \`ordeal run --help\` also loads your project's system, or the one that \`--system\` names, and lists its options, faults
 and workloads. [Outcomes](outcomes.md) explains the exit codes.
 
-${table(['purpose', 'command', 'what it does'], commands)}
+${formatTable(['purpose', 'command', 'what it does'], commands)}
 
 ## Shared flags
 
 A flag means the same in every command that has it; its default may differ. Only \`maelstrom test\` is an exception: it keeps Maelstrom's
 own flags, such as \`--nodes n1,n2,n3\`. A duration is written as \`500ms\`, \`30s\`, \`5m\` or \`1h\`.
 
-${table(['flag', 'meaning', 'commands'], shared)}
+${formatTable(['flag', 'meaning', 'commands'], shared)}
 
-${(await allCommands()).map(section).join('\n\n')}
+${(await allCommands()).map(formatSection).join('\n\n')}
 
 ## Old spellings
 
 These still work, but help does not show them. Giving an old and a new spelling with different values is an error.
 
-${table(['command', 'old', 'now'], [[code('init'), `${code('--system')} without a value`, code('--starter')], ...renamed])}
+${formatTable(['command', 'old', 'now'], [[code('init'), `${code('--system')} without a value`, code('--starter')], ...renamed])}
 
 \`corpus run --node\` also implies \`--only maelstrom\`. \`hunt --learn\` is accepted and has no effect.
 \`logs --node\` is the same as \`logs --on\`.
@@ -138,4 +140,4 @@ ${table(['command', 'old', 'now'], [[code('init'), `${code('--system')} without 
 }
 
 if (process.argv[1]?.endsWith('manual/commands.ts'))
-  writeFileSync(new URL('../../docs/reference/commands.md', import.meta.url), await commandsPage());
+  writeFileSync(new URL('../../docs/reference/commands.md', import.meta.url), await formatCommandsPage());

@@ -1,6 +1,6 @@
 /**
- * Reads types and their doc comments with the compiler's API. It is marked unstable, so this is the only file that uses
- * it.
+ * Reads the public types and their doc comments with the TypeScript compiler's API, for the tables of the reference
+ * pages (pages.ts). That API is marked unstable, so this is the only file that uses it.
  */
 
 import { fileURLToPath } from 'node:url';
@@ -10,7 +10,7 @@ import {
   isPropertySignatureDeclaration,
 } from 'typescript/unstable/ast/is';
 import { API, type Symbol as Declared, type Project, SymbolFlags, type Type } from 'typescript/unstable/sync';
-import { code, type Field } from './field.ts';
+import { code, type DocumentedField } from './field.ts';
 
 const pathOf = (file: string): string => fileURLToPath(new URL(`../../${file}`, import.meta.url));
 
@@ -36,21 +36,21 @@ export class Declarations {
   }
 
   /** The fields of a type, or of a field of it: "System", "System.admin". Empty if it is no object type. */
-  fieldsOf(path: string): Field[] {
+  fieldsOf(path: string): DocumentedField[] {
     const [name, ...steps] = path.split('.');
     const exported = FILES.flatMap((file) => this.#exportsOf(file)).find((symbol) => symbol.name === name);
     if (exported === undefined) throw new Error(`there is no type ${name}`);
     const symbol = exported.flags & SymbolFlags.Alias ? this.#checker.getAliasedSymbol(exported) : exported;
     const type = steps.reduce(
-      (outer, step) => this.#inside(outer, step),
+      (outer, step) => this.#typeOfField(outer, step),
       this.#checker.getDeclaredTypeOfSymbol(symbol),
     );
     if (type.isUnionType()) return [];
     // What a class inherits from Error needs no description.
-    const own = this.#checker
+    const properties = this.#checker
       .getPropertiesOfType(type)
       .filter(({ declarations: [first] }) => !/\/lib\.[\w.]+\.d\.ts$/.test(first?.path ?? ''));
-    return own.map((property) => this.#field(property));
+    return properties.map((property) => this.#describeField(property));
   }
 
   close(): void {
@@ -63,14 +63,14 @@ export class Declarations {
   }
 
   /** The type of a field, or of its elements if it is a list. */
-  #inside(outer: Type, name: string): Type {
+  #typeOfField(outer: Type, name: string): Type {
     const property = this.#checker.getPropertyOfType(outer, name);
     if (property === undefined) throw new Error(`there is no field ${name}`);
     const type = this.#checker.getNonNullableType(this.#checker.getTypeOfSymbol(property)!)!;
     return type.isTypeReference() && this.#checker.isArrayType(type) ? this.#checker.getTypeArguments(type)[0]! : type;
   }
 
-  #field(property: Declared): Field {
+  #describeField(property: Declared): DocumentedField {
     const field = {
       name: property.name,
       meaning: this.#checker.getDocumentationCommentOfSymbol(property).replace(/\s+/g, ' ').trim(),
@@ -85,16 +85,16 @@ export class Declarations {
       return {
         ...field,
         parameters,
-        type: /^(void|unknown)$/.test(result) ? 'function' : `returns ${readable(result)}`,
+        type: /^(void|unknown)$/.test(result) ? 'function' : `returns ${formatType(result)}`,
       };
     }
     const isTyped = node !== undefined && (isPropertySignatureDeclaration(node) || isPropertyDeclaration(node));
-    return { ...field, type: isTyped && node.type ? readable(node.type.getText()) : '' };
+    return { ...field, type: isTyped && node.type ? formatType(node.type.getText()) : '' };
   }
 }
 
 /** Replacements that take out of a type what only the compiler needs, in the order in which they apply. */
-const SIMPLER: readonly (readonly [RegExp, string])[] = [
+const SIMPLIFICATIONS: readonly (readonly [RegExp, string])[] = [
   [/\s+/g, ' '],
   [/readonly |<(O|State)>| \| undefined(?= \}|$)(?<=null \| undefined)/g, ''],
   [/\{ \w+\(.*\}\['\w+'\]/, 'function'],
@@ -109,4 +109,5 @@ const SIMPLER: readonly (readonly [RegExp, string])[] = [
   [/AnySystem/, 'System'],
 ];
 
-const readable = (type: string): string => code(SIMPLER.reduce((text, [from, to]) => text.replace(from, to), type));
+const formatType = (type: string): string =>
+  code(SIMPLIFICATIONS.reduce((text, [from, to]) => text.replace(from, to), type));

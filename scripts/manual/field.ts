@@ -1,6 +1,6 @@
-/** One field of a type or a schema, and the table that lists such fields. */
+/** Formats the fields of a type or a schema as a Markdown table, for the reference pages (pages.ts). */
 
-export interface Field {
+export interface DocumentedField {
   /** A nested field has its path: "hunt.share". */
   readonly name: string;
   /** The names of its parameters, if it is a method. */
@@ -16,17 +16,17 @@ export interface Field {
 export const code = (text: string): string => `\`${text}\``;
 
 /** Settings are what a user writes, so only they have defaults. An empty column is left out. */
-export function fieldTable(fields: readonly Field[], areSettings: boolean): string {
-  const rows = fields.map(({ name, parameters, type, meaning: whole, default: value, isRequired }) => {
-    const [meaning = '', stated] = areSettings ? whole.split(/ Default: (.*)\.$/) : [whole];
+export function formatFieldTable(fields: readonly DocumentedField[], areSettings: boolean): string {
+  const rows = fields.map(({ name, parameters, type, meaning: description, default: value, isRequired }) => {
+    const [meaning = '', statedDefault] = areSettings ? description.split(/ Default: (.*)\.$/) : [description];
     if (meaning === '') throw new Error(`the field "${name}" has no doc comment or description`);
-    const usual = areSettings ? (stated ?? value ?? (isRequired ? 'required' : '')) : '';
-    return [code(parameters ? `${name}(${parameters.join(', ')})` : name), type, usual, meaning];
+    const defaultCell = areSettings ? (statedDefault ?? value ?? (isRequired ? 'required' : '')) : '';
+    return [code(parameters ? `${name}(${parameters.join(', ')})` : name), type, defaultCell, meaning];
   });
   const head = ['field', 'type', 'default', 'meaning'];
-  const line = (cells: readonly string[]): string => {
-    const shown = cells.filter((_, column) => rows.some((row) => row[column] !== ''));
-    return `| ${shown.map((cell) => cell.replaceAll('|', '\\|')).join(' | ')} |\n`;
+  const formatRow = (cells: readonly string[]): string => {
+    const usedCells = cells.filter((_, column) => rows.some((row) => row[column] !== ''));
+    return `| ${usedCells.map((cell) => cell.replaceAll('|', '\\|')).join(' | ')} |\n`;
   };
-  return [head, head.map(() => '---'), ...rows].map(line).join('');
+  return [head, head.map(() => '---'), ...rows].map(formatRow).join('');
 }

@@ -1,53 +1,52 @@
 /**
- * The reference pages are prose with tables of fields. A comment before each table names its subject: a type, `spec` or
- * `config` (ordeal.yaml), or a field of one, such as `config.hunt`.
+ * Regenerates the tables of fields in the reference pages, whose prose is written by hand. A comment before each table
+ * names its subject: a type, `spec` or `config` (ordeal.yaml), or a field of one, such as `config.hunt`.
  *
  *     <!-- settings of System: name summary -->   generated, with defaults; without names, all fields
  *     <!-- fields of Node -->                     generated, without defaults
- *     <!-- by hand: Verdict -->                   left alone; test/manual/reference.integration.test.ts compares its
- *     fields with the subject's
+ *     <!-- by hand: Verdict -->                   left alone; a test compares its fields with the subject's
  */
 
 import { fileURLToPath } from 'node:url';
 import { configSchema } from '../../trial/project/config.ts';
 import { specSchema } from '../../trial/spec/schema.ts';
 import type { Declarations } from './declarations.ts';
-import { type Field, fieldTable } from './field.ts';
-import { schemaFields } from './schema-fields.ts';
+import { type DocumentedField, formatFieldTable } from './field.ts';
+import { listSchemaFields } from './schema-fields.ts';
 
 export const PAGES = ['library', 'system-file', 'client-protocol', 'spec', 'ordeal-yaml', 'json-output'].map((name) =>
   fileURLToPath(new URL(`../../docs/reference/${name}.md`, import.meta.url)),
 );
 
-export const SCHEMAS: ReadonlyMap<string, readonly Field[]> = new Map([
-  ['spec', schemaFields(specSchema)],
-  ['config', schemaFields(configSchema)],
+export const SCHEMAS: ReadonlyMap<string, readonly DocumentedField[]> = new Map([
+  ['spec', listSchemaFields(specSchema)],
+  ['config', listSchemaFields(configSchema)],
 ]);
 
-const GENERATED = /^(<!-- (settings|fields) of ([\w.]+)(?:: (.*))? -->\n)\n?(?:\|.*\n)*\n?/gm;
+const GENERATED_TABLE = /^(<!-- (settings|fields) of ([\w.]+)(?:: (.*))? -->\n)\n?(?:\|.*\n)*\n?/gm;
 
 /** The page with its generated tables up to date. */
-export function refreshed(page: string, declarations: Declarations): string {
+export function refreshTables(page: string, declarations: Declarations): string {
   return page
-    .replace(GENERATED, (_, comment: string, kind: string, subject: string, names?: string) => {
-      const all = fieldsOf(subject, declarations);
-      const chosen = names?.split(' ').map((name) => {
-        const field = all.find((one) => one.name === name);
+    .replace(GENERATED_TABLE, (_, comment: string, kind: string, subject: string, names?: string) => {
+      const allFields = fieldsOf(subject, declarations);
+      const namedFields = names?.split(' ').map((name) => {
+        const field = allFields.find((candidate) => candidate.name === name);
         if (field === undefined) throw new Error(`${subject} has no field "${name}"`);
         return field;
       });
-      const fields = (chosen ?? all.filter(({ name }) => !name.includes('.'))).map((field) =>
+      const fields = (namedFields ?? allFields.filter(({ name }) => !name.includes('.'))).map((field) =>
         subject.startsWith('spec')
-          ? { ...field, meaning: commentInSpec(`${subject}.${field.name}`, declarations) }
+          ? { ...field, meaning: findSpecComment(`${subject}.${field.name}`, declarations) }
           : field,
       );
       // Without the empty line, Markdown would take the next paragraph for a row.
-      return `${comment}\n${fieldTable(fields, kind === 'settings')}\n`;
+      return `${comment}\n${formatFieldTable(fields, kind === 'settings')}\n`;
     })
     .replace(/\n+$/, '\n');
 }
 
-function fieldsOf(subject: string, declarations: Declarations): readonly Field[] {
+function fieldsOf(subject: string, declarations: Declarations): readonly DocumentedField[] {
   const [root = '', ...steps] = subject.split('.');
   const prefix = steps.map((step) => `${step}.`).join('');
   const inSchema = SCHEMAS.get(root)?.filter(({ name }) => name.startsWith(prefix));
@@ -57,7 +56,7 @@ function fieldsOf(subject: string, declarations: Declarations): readonly Field[]
 }
 
 /** The spec's schema has doc comments in place of descriptions, and the type Spec inherits them. */
-function commentInSpec(path: string, declarations: Declarations): string {
+function findSpecComment(path: string, declarations: Declarations): string {
   const [, ...steps] = path.split('.');
   const fields = declarations.fieldsOf(['Spec', ...steps.slice(0, -1)].join('.'));
   return fields.find(({ name }) => name === steps.at(-1))?.meaning ?? '';

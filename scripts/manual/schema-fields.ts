@@ -2,63 +2,65 @@
 
 import { z } from 'zod';
 import { DURATION_PATTERN } from '../../trial/spec/duration.ts';
-import { code, type Field } from './field.ts';
+import { code, type DocumentedField } from './field.ts';
 
-type Shape = z.core.JSONSchema.JSONSchema;
+type JsonSchema = z.core.JSONSchema.JSONSchema;
 
 /** Longer lists of names have their own pages. */
 const CHOICES_MAX = 4;
 
 /** Nested fields follow their parent. An object that occurs in several places has its fields listed at the first. */
-export function schemaFields(schema: z.ZodType): Field[] {
+export function listSchemaFields(schema: z.ZodType): DocumentedField[] {
   const listed = new Set<string>();
-  const fieldsIn = (shape: Shape, prefix: string): Field[] => {
-    const { properties = {}, required = [] } = objectIn(shape) ?? {};
+  const listFields = (shape: JsonSchema, prefix: string): DocumentedField[] => {
+    const { properties = {}, required = [] } = findObjectSchema(shape) ?? {};
     const signature = JSON.stringify(properties);
     if (listed.has(signature)) return [];
     listed.add(signature);
-    return Object.entries(properties as Record<string, Shape>).flatMap(([name, inner]) => [
+    return Object.entries(properties as Record<string, JsonSchema>).flatMap(([name, inner]) => [
       {
         name: prefix + name,
-        type: typeOf(inner),
+        type: describeType(inner),
         meaning: inner.description ?? '',
         isRequired: required.includes(name),
-        ...(inner.default !== undefined && !inner.properties && { default: code(valueText(inner.default)) }),
+        ...(inner.default !== undefined && !inner.properties && { default: code(formatValue(inner.default)) }),
       },
-      ...fieldsIn(inner, `${prefix}${name}.`),
+      ...listFields(inner, `${prefix}${name}.`),
     ]);
   };
-  return fieldsIn(z.toJSONSchema(schema, { io: 'input' }), '');
+  return listFields(z.toJSONSchema(schema, { io: 'input' }), '');
 }
 
-/** The object with named fields that a value is, may be, or holds several of. */
-function objectIn(shape: Shape): Shape | undefined {
+/** Finds the schema with named fields: this one, one of its alternatives, or that of its items. */
+function findObjectSchema(shape: JsonSchema): JsonSchema | undefined {
   if (shape.properties !== undefined) return shape;
   const inner = [shape.anyOf, shape.items, shape.additionalProperties].flat();
-  return inner.map((one) => (typeof one === 'object' ? objectIn(one) : undefined)).find(Boolean);
+  return inner
+    .map((candidate) => (typeof candidate === 'object' ? findObjectSchema(candidate) : undefined))
+    .find(Boolean);
 }
 
-const valueText = (value: unknown): string => (typeof value === 'string' ? value : JSON.stringify(value));
+const formatValue = (value: unknown): string => (typeof value === 'string' ? value : JSON.stringify(value));
 
-function typeOf(shape: Shape): string {
+function describeType(shape: JsonSchema): string {
   const { type, anyOf, items, prefixItems, pattern } = shape;
   const choices = shape.const === undefined ? shape.enum : [shape.const];
-  if (choices !== undefined && choices.length <= CHOICES_MAX) return choices.map(valueText).map(code).join(' or ');
+  if (choices !== undefined && choices.length <= CHOICES_MAX) return choices.map(formatValue).map(code).join(' or ');
   if (pattern === DURATION_PATTERN.source) return 'duration';
   if (prefixItems !== undefined) return 'pair of integers';
-  if (type === 'array') return listOf(items as Shape);
-  if (type === 'integer' || type === 'number') return type + rangeOf(shape);
+  if (type === 'array') return describeList(items as JsonSchema);
+  if (type === 'integer' || type === 'number') return type + describeRange(shape);
   if (type !== undefined) return [type].flat().join(' or ');
-  return anyOf?.map(typeOf).join(' or ') ?? 'JSON';
+  return anyOf?.map(describeType).join(' or ') ?? 'JSON';
 }
 
-function listOf(item: Shape): string {
+function describeList(item: JsonSchema): string {
   // A word of a command may also be written as a number or a boolean.
-  const type = item.type === undefined ? 'string' : typeOf(item).replace(/,.*/, '');
+  const type = item.type === undefined ? 'string' : describeType(item).replace(/,.*/, '');
   return `list of ${type.replace(/^\w+/, '$&s')}`;
 }
 
-function rangeOf({ minimum, maximum = Number.MAX_SAFE_INTEGER }: Shape): string {
+function describeRange({ minimum, maximum = Number.MAX_SAFE_INTEGER }: JsonSchema): string {
   const [min, max] = [minimum, maximum].map((limit) => limit?.toLocaleString('en-US'));
   return maximum === Number.MAX_SAFE_INTEGER ? '' : `, ${min} to ${max}`;
 }

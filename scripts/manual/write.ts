@@ -2,11 +2,11 @@
 
 import { readFileSync, writeFileSync } from 'node:fs';
 import { Declarations } from './declarations.ts';
-import { PAGES, refreshed } from './pages.ts';
+import { PAGES, refreshTables } from './pages.ts';
 
 const declarations = new Declarations();
 try {
-  for (const page of PAGES) writeFileSync(page, refreshed(readFileSync(page, 'utf8'), declarations));
+  for (const page of PAGES) writeFileSync(page, refreshTables(readFileSync(page, 'utf8'), declarations));
 } finally {
   declarations.close();
 }

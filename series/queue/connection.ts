@@ -9,7 +9,7 @@ import { Redis } from 'ioredis';
 import { messageOf } from '../../runtime/user-code/user-results.ts';
 import { withTimeout } from '../../runtime/with-timeout.ts';
 import { formatHostAndPort, parseAddress, requireValidUrl } from '../../systems/address.ts';
-import { tlsOptions } from '../../systems/redis/connection.ts';
+import { buildTlsOptions } from '../../systems/redis/connection.ts';
 import { InputError } from '../../trial/input-error.ts';
 import { KEY_PREFIX } from './board.ts';
 
@@ -132,7 +132,7 @@ function parseRedisUrl(url: string) {
       requireValidUrl(beforePassword ? beforePassword + afterPassword : url, URL_FORM),
     );
     if (scheme === 'redis' && Object.keys(parameters).length > 0) throw new Error('certificates need rediss://');
-    const tls = tlsOptions(host, parameters);
+    const tls = buildTlsOptions(host, parameters);
     const password = urlPassword ? percentDecoded(urlPassword) : (process.env.ORDEAL_QUEUE_PASSWORD ?? '');
     return { host, port, db: Number(path), username: user, password, ...(scheme === 'rediss' && { tls }) };
   } catch (error) {

@@ -12,7 +12,7 @@ import type { FaultRecord } from '../../history/trial-records.ts';
 import { dropRecordedTargets } from '../../nemesis/rerun/targeting.ts';
 import type { ScheduledFault } from '../../nemesis/scheduling/schedule.ts';
 import { below, between, draws, pick } from '../../seed/draw.ts';
-import { TUNING } from '../../systems/raft/raft.ts';
+import { DEFAULT_TUNING } from '../../systems/raft/raft.ts';
 import { systemOf } from '../../trial/spec/definitions.ts';
 import type { CompleteSpec } from '../../trial/spec/schema.ts';
 import { parseSpec } from '../../trial/spec/spec.ts';
@@ -123,7 +123,7 @@ export function buildReplayCandidate(plan: ReplayPlan, number: number): ReplayCa
     timeMs: Math.max(500, Math.ceil((toNs - fromNs) / MS)),
     schedule,
     simulation: {
-      replica: TUNING,
+      replica: DEFAULT_TUNING,
       network: { ...FAULT_FREE_NETWORK, latencyNs: { min: 100_000, max: latencyMaxNs } },
       disk: { ...FAULT_FREE_DISK, syncNs: { min: 100_000, max: syncMaxNs } },
       process: FAULT_FREE_PROCESS,

@@ -15,17 +15,17 @@ import { type Node, NotDone } from '../define/system.ts';
  * "request timed out" shares its code with "unhealthy cluster", yet may have taken effect. So may "database space
  * exceeded".
  */
-const CERTAIN =
+const DEFINITE_FAILURE =
   /key is not provided|request is too large|lease not found|permission denied|too many requests|compacted|future revision|unhealthy cluster|invalid auth token|user name is empty/;
 const STALE_TOKEN = /invalid auth token|revision (?:of auth store|in header) is old/;
 /** Frees the socket of a request that is never answered. */
-const SILENCE_MS = 300_000;
-const CONNECT_MS = 3000;
+const DEFAULT_TIMEOUT_MS = 300_000;
+const CONNECT_TIMEOUT_MS = 3000;
 
 /** The connection was refused, so the request was never sent. */
-export class Refused extends NotDone {}
+export class ConnectionRefused extends NotDone {}
 
-export type Endpoint = Pick<Node, 'url' | 'options'>;
+export type EtcdEndpoint = Pick<Node, 'url' | 'options'>;
 
 interface Credentials {
   readonly agent: Promise<Dispatcher>;
@@ -34,34 +34,40 @@ interface Credentials {
   readonly tokens: Map<string, Promise<string>>;
 }
 
-/** By the options of a trial. */
-const credentials = new WeakMap<object, Credentials>();
+/** The key is the options object, which the clients of one trial share. */
+const credentialsByTrial = new WeakMap<object, Credentials>();
 
-function credentialsOf({ options }: Endpoint): Credentials {
-  const known = credentials.get(options);
-  if (known !== undefined) return known;
-  const variable = (name: string): string | undefined => (options.url ? process.env[`ETCDCTL_${name}`] : undefined);
-  const certificates = readCertificates({ ca: variable('CACERT'), cert: variable('CERT'), key: variable('KEY') });
+function loadCredentials({ options }: EtcdEndpoint): Credentials {
+  const cached = credentialsByTrial.get(options);
+  if (cached !== undefined) return cached;
+  const readVariable = (name: string): string | undefined => (options.url ? process.env[`ETCDCTL_${name}`] : undefined);
+  const certificates = readCertificates({
+    ca: readVariable('CACERT'),
+    cert: readVariable('CERT'),
+    key: readVariable('KEY'),
+  });
   if (Object.keys(certificates).length > 0 && /http:/i.test(String(options.url)))
     throw new Error('ETCDCTL_CACERT, ETCDCTL_CERT and ETCDCTL_KEY need https:// addresses');
-  const [name = '', ...rest] = (variable('USER') ?? '').split(':');
-  const login = name === '' ? null : { name, password: variable('PASSWORD') || rest.join(':') };
+  const [name = '', ...rest] = (readVariable('USER') ?? '').split(':');
+  const login = name === '' ? null : { name, password: readVariable('PASSWORD') || rest.join(':') };
   // Loaded on first use, so that other commands start no slower.
-  const agent = import('undici').then(({ Agent }) => new Agent({ connect: { ...certificates, timeout: CONNECT_MS } }));
-  const read = { agent, login, tokens: new Map() };
-  credentials.set(options, read);
-  return read;
+  const agent = import('undici').then(
+    ({ Agent }) => new Agent({ connect: { ...certificates, timeout: CONNECT_TIMEOUT_MS } }),
+  );
+  const loaded = { agent, login, tokens: new Map() };
+  credentialsByTrial.set(options, loaded);
+  return loaded;
 }
 
 /** Throws NotDone if the request definitely had no effect. */
-export async function askGateway<Answer>(
-  endpoint: Endpoint,
+export async function requestGateway<Answer>(
+  endpoint: EtcdEndpoint,
   path: string,
   request: object,
-  timeoutMs = SILENCE_MS,
+  timeoutMs = DEFAULT_TIMEOUT_MS,
 ): Promise<Answer> {
   const { url } = endpoint;
-  const { agent, login, tokens } = credentialsOf(endpoint);
+  const { agent, login, tokens } = loadCredentials(endpoint);
   const settings = { agent: await agent, timeoutMs };
   if (login === null) return post(`${url}/v3/${path}`, request, settings);
   const token =
@@ -84,21 +90,21 @@ export async function askGateway<Answer>(
 }
 
 /** Whether the server at this address answers at all. That takes neither a login nor a quorum. */
-export async function tellsVersion(endpoint: Endpoint): Promise<boolean> {
-  const settings = { agent: await credentialsOf(endpoint).agent, timeoutMs: CONNECT_MS };
-  return (await exchange(`${endpoint.url}/version`, null, settings)).status === 200;
+export async function isResponding(endpoint: EtcdEndpoint): Promise<boolean> {
+  const settings = { agent: await loadCredentials(endpoint).agent, timeoutMs: CONNECT_TIMEOUT_MS };
+  return (await sendHttp(`${endpoint.url}/version`, null, settings)).status === 200;
 }
 
-interface Settings {
+interface RequestSettings {
   readonly agent: Dispatcher;
   readonly timeoutMs: number;
   readonly headers?: Record<string, string>;
 }
 
-function exchange(url: string, body: string | null, { agent, timeoutMs, headers = {} }: Settings) {
+function sendHttp(url: string, body: string | null, { agent, timeoutMs, headers = {} }: RequestSettings) {
   const { origin, pathname: path } = new URL(url);
   const timeouts = { headersTimeout: timeoutMs, bodyTimeout: timeoutMs };
-  const pieces: Buffer[] = [];
+  const chunks: Buffer[] = [];
   let status = 0;
   return new Promise<{ readonly status: number; readonly text: string }>((resolve, reject) =>
     agent.dispatch(
@@ -109,31 +115,31 @@ function exchange(url: string, body: string | null, { agent, timeoutMs, headers 
           status = code;
           return true;
         },
-        onData: (piece) => pieces.push(piece) > 0,
-        onComplete: () => resolve({ status, text: Buffer.concat(pieces).toString() }),
-        onError: (error) => reject(plainError(error)),
+        onData: (chunk) => chunks.push(chunk) > 0,
+        onComplete: () => resolve({ status, text: Buffer.concat(chunks).toString() }),
+        onError: (error) => reject(translateError(error)),
       },
     ),
   );
 }
 
-function plainError(error: NodeJS.ErrnoException): Error {
-  if (error.code === 'ECONNREFUSED') return new Refused('connection refused');
+function translateError(error: NodeJS.ErrnoException): Error {
+  if (error.code === 'ECONNREFUSED') return new ConnectionRefused('connection refused');
   if (error.code === 'UND_ERR_SOCKET') return new Error('socket hang up');
   return /^UND_ERR_.*TIMEOUT$/.test(error.code ?? '') ? new Error('the request timed out') : error;
 }
 
-async function post<Answer>(url: string, body: object, settings: Settings): Promise<Answer> {
-  const { status, text } = await exchange(url, JSON.stringify(body), settings);
+async function post<Answer>(url: string, body: object, settings: RequestSettings): Promise<Answer> {
+  const { status, text } = await sendHttp(url, JSON.stringify(body), settings);
   if (!text.startsWith('{')) throw new Error(`HTTP ${status}: ${text.trim().slice(0, 200)}`);
   const answer = JSON.parse(text) as Answer & { readonly message?: string; readonly error?: string };
   if (status === 200) return answer;
   // etcd 3.6 sends only `message`.
   const reason = answer.message ?? answer.error ?? `HTTP ${status}`;
-  throw CERTAIN.test(reason) ? new NotDone(reason) : new Error(reason);
+  throw DEFINITE_FAILURE.test(reason) ? new NotDone(reason) : new Error(reason);
 }
 
-export function base64(text: string): string {
+export function toBase64(text: string): string {
   return Buffer.from(text).toString('base64');
 }
 
@@ -141,10 +147,10 @@ export function fromBase64(text: string): string {
   return Buffer.from(text, 'base64').toString();
 }
 
-export function encoded(value: Json): string {
-  return base64(JSON.stringify(value));
+export function encodeValue(value: Json): string {
+  return toBase64(JSON.stringify(value));
 }
 
-export function decoded(value: string): Json {
+export function decodeValue(value: string): Json {
   return JSON.parse(fromBase64(value)) as Json;
 }

@@ -6,7 +6,7 @@ import { ABORTED } from '../../cluster/kv/store.ts';
 import type { Invocation, Json } from '../../history/operation.ts';
 import type { TransactionStep, Transfer } from '../define/system.ts';
 
-export type Executor = Pick<KvClient, 'execute'>;
+export type CommandExecutor = Pick<KvClient, 'execute'>;
 type Done = (outcome: CommandOutcome) => void;
 
 /** The key used for keyless operations, such as generating unique IDs. */
@@ -39,26 +39,30 @@ export const RAFT_OPERATIONS: ReadonlySet<string> = new Set([...Object.keys(COMM
 const OPENING_BALANCE = 10;
 
 /** Runs one client operation. `now` is the clock for its timeout. */
-export function operate(
-  client: Executor,
+export function executeOperation(
+  client: CommandExecutor,
   { f, key, value }: Invocation,
   timeoutNs: number,
   now: () => number,
   done: Done,
 ): void {
-  const run = (command: KvCommand, answer: (result: Json) => Json, left = timeoutNs): void =>
-    client.execute(command, left, (outcome) =>
-      done(outcome.outcome === 'ok' ? { outcome: 'ok', result: answer(outcome.result), node: outcome.node } : outcome),
+  const run = (command: KvCommand, toResult: (result: Json) => Json, remainingNs = timeoutNs): void =>
+    client.execute(command, remainingNs, (outcome) =>
+      done(
+        outcome.outcome === 'ok' ? { outcome: 'ok', result: toResult(outcome.result), node: outcome.node } : outcome,
+      ),
     );
   if (f === 'txn') {
     const steps = value as readonly TransactionStep[];
-    run({ f: 'txn', steps: steps.map(commandOf) }, (results) => answersOf(steps, results as readonly Json[]));
+    run({ f: 'txn', steps: steps.map(stepToCommand) }, (results) => fillInReads(steps, results as readonly Json[]));
   } else if (f === 'transfer') {
     const deadline = now() + timeoutNs;
-    transfer(client, value as unknown as Transfer, timeoutNs, () => Math.max(1, deadline - now()), done);
+    executeTransfer(client, value as unknown as Transfer, timeoutNs, () => Math.max(1, deadline - now()), done);
   } else if (f === 'read' && Array.isArray(value)) {
     const accounts = value as readonly string[];
-    run(readOf(accounts), (found) => Object.fromEntries(accounts.map((name, at) => [name, balanceIn(found, at)])));
+    run(buildBalanceRead(accounts), (stored) =>
+      Object.fromEntries(accounts.map((name, index) => [name, balanceAt(stored, index)])),
+    );
   } else {
     const command = COMMANDS[f];
     if (command === undefined) throw new Error(`the built-in cluster can't do "${f}"`);
@@ -67,37 +71,43 @@ export function operate(
 }
 
 /** Lists are stored as strings, because the state machine can append only to strings. */
-function commandOf([f, key, value]: TransactionStep): Exclude<KvCommand, { readonly f: 'txn' }> {
+function stepToCommand([f, key, value]: TransactionStep): Exclude<KvCommand, { readonly f: 'txn' }> {
   if (f === 'r') return { f: 'get', key };
   return f === 'w' ? { f: 'put', key, value } : { f: 'append', key, value: `,${JSON.stringify(value)}` };
 }
 
-function answersOf(steps: readonly TransactionStep[], results: readonly Json[]): Json {
-  return steps.map(([f, key, value], at) => [f, key, f === 'r' ? listOrValue(results[at] ?? null) : value]);
+function fillInReads(steps: readonly TransactionStep[], results: readonly Json[]): Json {
+  return steps.map(([f, key, value], index) => [f, key, f === 'r' ? decodeListOrValue(results[index] ?? null) : value]);
 }
 
-function listOrValue(found: Json): Json {
-  return typeof found === 'string' && found.startsWith(',') ? (JSON.parse(`[${found.slice(1)}]`) as Json) : found;
+function decodeListOrValue(stored: Json): Json {
+  return typeof stored === 'string' && stored.startsWith(',') ? (JSON.parse(`[${stored.slice(1)}]`) as Json) : stored;
 }
 
 /** Reads both balances, then writes the new ones if neither has changed. */
-function transfer(client: Executor, asked: Transfer, timeoutNs: number, timeLeft: () => number, done: Done): void {
-  const { from, to, amount } = asked;
-  client.execute(readOf([from, to]), timeoutNs, (read) => {
+function executeTransfer(
+  client: CommandExecutor,
+  request: Transfer,
+  timeoutNs: number,
+  remainingNs: () => number,
+  done: Done,
+): void {
+  const { from, to, amount } = request;
+  client.execute(buildBalanceRead([from, to]), timeoutNs, (read) => {
     const { node } = read;
     const fail = (error: string): void => done({ outcome: 'fail', error, node });
     // Nothing was written yet.
     if (read.outcome !== 'ok') return fail(read.error);
-    if (balanceIn(read.result, 0) < amount) return fail('insufficient funds');
-    const change = (account: string, at: number, by: number) =>
+    if (balanceAt(read.result, 0) < amount) return fail('insufficient funds');
+    const buildCas = (account: string, index: number, delta: number) =>
       ({
         f: 'cas',
         key: accountKey(account),
-        expected: (read.result as readonly Json[])[at] ?? null,
-        value: balanceIn(read.result, at) + by,
+        expected: (read.result as readonly Json[])[index] ?? null,
+        value: balanceAt(read.result, index) + delta,
       }) as const;
-    const steps = [change(from, 0, -amount), change(to, 1, amount)];
-    client.execute({ f: 'txn', steps }, timeLeft(), (written) => {
+    const steps = [buildCas(from, 0, -amount), buildCas(to, 1, amount)];
+    client.execute({ f: 'txn', steps }, remainingNs(), (written) => {
       if (written.outcome !== 'ok') done(written);
       else if (written.result === ABORTED) fail('another transfer came first');
       else done({ ...written, result: null });
@@ -107,10 +117,10 @@ function transfer(client: Executor, asked: Transfer, timeoutNs: number, timeLeft
 
 const accountKey = (account: string): string => `account ${account}`;
 
-function readOf(accounts: readonly string[]): KvCommand {
+function buildBalanceRead(accounts: readonly string[]): KvCommand {
   return { f: 'txn', steps: accounts.map((account) => ({ f: 'get', key: accountKey(account) })) };
 }
 
-function balanceIn(found: Json, at: number): number {
-  return ((found as readonly Json[])[at] ?? OPENING_BALANCE) as number;
+function balanceAt(stored: Json, index: number): number {
+  return ((stored as readonly Json[])[index] ?? OPENING_BALANCE) as number;
 }

@@ -1,6 +1,6 @@
 /**
- * The built-in key-value cluster as a system: the one file outside of cluster/ that knows its requests, sessions and
- * settings.
+ * Offers Ordeal's built-in Raft key-value cluster (cluster/) as a system under test: how its replicas start, on real
+ * processes or in the simulator, and how clients and the nemesis send it requests.
  */
 
 import { z } from 'zod';
@@ -30,20 +30,21 @@ import type {
   RunningSystem,
   TrialSystem,
 } from '../running-system.ts';
-import { operate, RAFT_OPERATIONS } from './operations.ts';
-import { padded } from './padding.ts';
+import { executeOperation, RAFT_OPERATIONS } from './operations.ts';
+import { withPadding } from './padding.ts';
 import type { Padding, RaftSettings } from './settings.ts';
-import { withStrays } from './stray-requests.ts';
+import { withStrayRequests } from './stray-requests.ts';
 
 type Tuning = NonNullable<RaftSettings['simulation']>['replica'];
 
 const { appendEntriesMax, inflightMax } = DEFAULT_LIMITS;
 /** Default replica tuning. */
-export const TUNING: Tuning = { ...DEFAULT_TIMING, snapshotChunkBytes: 64_000, appendEntriesMax, inflightMax };
+export const DEFAULT_TUNING: Tuning = { ...DEFAULT_TIMING, snapshotChunkBytes: 64_000, appendEntriesMax, inflightMax };
 
 /**
- * Each default canary tests one check: two test the history checker, one the invariants, and one liveness. A fifth runs
- * on real processes, to test recording through files. Each was caught in well over half of the seeds tried.
+ * Canaries are planted bugs that a nightly run must catch. Two test the history checker, one the invariants, and one
+ * liveness. A fifth runs on real processes, to test recording through files. Each was caught in well over half of the
+ * seeds tried.
  */
 const CANARIES: readonly Canary[] = [
   { bug: 'follower-read' },
@@ -53,7 +54,7 @@ const CANARIES: readonly Canary[] = [
   { bug: 'follower-read', world: 'processes' },
 ];
 
-const everything = new Set([...HOSTED_CAPABILITIES, ...ADMIN_ABILITIES]);
+const ALL_CAPABILITIES = new Set([...HOSTED_CAPABILITIES, ...ADMIN_ABILITIES]);
 
 export const raft: TrialSystem = {
   name: 'raft',
@@ -78,28 +79,30 @@ export const raft: TrialSystem = {
     // Only a planted bug can reach 'corrupt-tail'.
     marks: Object.keys({ ...RAFT_MARKS, ...REPLICA_MARKS, ...WORLD_MARKS }).filter((name) => name !== 'corrupt-tail'),
   },
-  worlds: { processes: everything, simulator: everything },
-  start: (plan, settings, observer, watching) => {
-    // A simulated trial has these only if its spec says so, because a seed must keep its trace.
+  worlds: { processes: ALL_CAPABILITIES, simulator: ALL_CAPABILITIES },
+  start: (plan, settings, observer, watchOptions) => {
+    // These two optimisations are off by default in the simulator, so that stored seeds keep their traces.
     const { hasRealTime } = traitsOf(plan);
     const { batching = hasRealTime, clientsKeepLeader = hasRealTime } = settings;
     const hosted: HostedSystem<RaftProtocol> = {
       program: 'node.cjs',
-      settings: { ...replicaSettings(settings), batching },
+      settings: { ...buildReplicaSettings(settings), batching },
       frames: 'share',
       createNode: createReplica,
-      createWatch: (core) => new InvariantChecker(core, watching.staleReads ? INVARIANTS_WITHOUT_READS : undefined),
+      createWatch: (simulator) =>
+        new InvariantChecker(simulator, watchOptions.staleReads ? INVARIANTS_WITHOUT_READS : undefined),
       connect: (world) =>
         new RaftCluster(world, plan.seed, settings.attemptTimeoutMs, clientsKeepLeader, settings.simulation),
     };
     // In the simulator, the invariant checker does this.
-    const checking = withElectionSafetyCheck(observer, watching.invariants && hasRealTime);
-    return startHosted(hosted, plan, settings, checking, watching);
+    const checkingObserver = withElectionSafetyCheck(observer, watchOptions.invariants && hasRealTime);
+    return startHosted(hosted, plan, settings, checkingObserver, watchOptions);
   },
 };
 
-function replicaSettings({ simulation, reads, maxClockDriftPpm, snapshotThresholdBytes, bugs }: RaftSettings) {
-  const { appendEntriesMax, inflightMax, snapshotChunkBytes, limits, ...timing } = simulation?.replica ?? TUNING;
+function buildReplicaSettings({ simulation, reads, maxClockDriftPpm, snapshotThresholdBytes, bugs }: RaftSettings) {
+  const { appendEntriesMax, inflightMax, snapshotChunkBytes, limits, ...timing } =
+    simulation?.replica ?? DEFAULT_TUNING;
   return {
     ...timing,
     reads,
@@ -123,7 +126,7 @@ export class RaftCluster implements RunningSystem {
   readonly #keepsLeader: boolean;
   readonly #jitter;
   readonly #padding: Padding | undefined;
-  readonly #sendsStrays: boolean;
+  readonly #sendsStrayRequests: boolean;
   #requestId = 0;
   /** Each client's latest request ID. */
   readonly #lastRequests: number[] = [];
@@ -141,14 +144,14 @@ export class RaftCluster implements RunningSystem {
     this.#keepsLeader = keepsLeader;
     this.#jitter = draws(seed, 'client.jitter');
     this.#padding = simulation?.padding;
-    this.#sendsStrays = simulation?.strayRequests ?? false;
+    this.#sendsStrayRequests = simulation?.strayRequests ?? false;
     const learners = world.nodes.filter((node) => simulation?.learners?.includes(node));
     this.operator = {
       abilities: ADMIN_ABILITIES,
       status: (node) => world.status(node),
       ask: (node, order, timeoutNs, done) => {
         const id = ++this.#requestId;
-        world.request(node, { kind: 'admin', id, request: requestOf(order, learners) }, timeoutNs, (result) => {
+        world.request(node, { kind: 'admin', id, request: toAdminRequest(order, learners) }, timeoutNs, (result) => {
           if (result.kind !== 'response') done({ accepted: false, message: result.reason, leader: null });
           else if (result.response.ok) done({ accepted: true, message: 'accepted', leader: null });
           else done({ accepted: false, message: result.response.message, leader: result.response.leader });
@@ -163,16 +166,16 @@ export class RaftCluster implements RunningSystem {
     return client < 0 ? null : client;
   }
 
-  #worldOfClient(): KvClientOptions['world'] {
+  #createClientWorld(): KvClientOptions['world'] {
     const { world } = this;
-    if (!this.#sendsStrays) return world;
-    const request = withStrays(world, draws(this.#seed, 'client.strays'), () => ++this.#requestId);
+    if (!this.#sendsStrayRequests) return world;
+    const request = withStrayRequests(world, draws(this.#seed, 'client.strays'), () => ++this.#requestId);
     return { nodes: world.nodes, clock: world.clock, request };
   }
 
   connect({ client, process, home, route }: ClientIdentity): Connection {
     const session = new KvClient({
-      world: this.#worldOfClient(),
+      world: this.#createClientWorld(),
       route,
       home,
       keepsLeader: this.#keepsLeader,
@@ -188,29 +191,29 @@ export class RaftCluster implements RunningSystem {
     const executor =
       this.#padding === undefined
         ? session
-        : padded(session, this.#padding, draws(this.#seed, `client.padding ${process}`));
+        : withPadding(session, this.#padding, draws(this.#seed, `client.padding ${process}`));
     return {
       open: (timeoutNs, done) => session.prepare(timeoutNs, done),
       invoke: (operation, timeoutNs, done) =>
-        operate(
+        executeOperation(
           executor,
           operation,
           timeoutNs,
           () => this.world.clock.now(),
-          (outcome) => done(answerOf(outcome)),
+          (outcome) => done(toClientAnswer(outcome)),
         ),
       close: () => {},
     };
   }
 }
 
-function answerOf(outcome: CommandOutcome): ClientAnswer {
+function toClientAnswer(outcome: CommandOutcome): ClientAnswer {
   const { node } = outcome;
   if (outcome.outcome === 'ok') return { outcome: 'ok', result: outcome.result, error: null, node };
   return { outcome: outcome.outcome, result: null, error: outcome.error, node };
 }
 
-function requestOf(order: AdminOrder, learners: readonly string[]): AdminRequest {
+function toAdminRequest(order: AdminOrder, learners: readonly string[]): AdminRequest {
   switch (order.order) {
     case 'voters':
       return {

@@ -1,4 +1,7 @@
-/** The parts of a trial's spec that apply only to the built-in cluster. */
+/**
+ * The fields of a trial's spec (its stored configuration) that tune the built-in Raft cluster and the simulator's
+ * background faults.
+ */
 
 import { z } from 'zod';
 import { findBug } from '../../cluster/bugs/catalogue.ts';

@@ -25,24 +25,24 @@ export function readLog(home: string, node: NodeId): Recovery {
   };
   const readOnly = { list, read, truncate() {}, append() {}, sync() {}, replace() {}, remove() {} };
   for (;;) {
-    const before = list().join();
+    const filesBefore = list().join();
     const recovery = recoverLog(readOnly, node, rulesFor([]).replica);
     // A running node may have compacted its log meanwhile.
-    if (list().join() === before) return recovery;
+    if (list().join() === filesBefore) return recovery;
   }
 }
 
 /** The most up-to-date log, as elections compare them. It holds every committed entry. */
-export function newestLog(home: string, nodes: readonly NodeId[]): RecoveredLog | undefined {
-  const end = ({ entries, base }: RecoveredLog) => entries.at(-1) ?? base;
+export function findNewestLog(home: string, nodes: readonly NodeId[]): RecoveredLog | undefined {
+  const lastEntryOf = ({ entries, base }: RecoveredLog) => entries.at(-1) ?? base;
   return nodes
     .map((node) => readLog(home, node))
     .filter((log) => log.kind === 'recovered')
-    .sort((a, b) => end(b).term - end(a).term || end(b).index - end(a).index)[0];
+    .sort((a, b) => lastEntryOf(b).term - lastEntryOf(a).term || lastEntryOf(b).index - lastEntryOf(a).index)[0];
 }
 
 /** The keys and values after the whole log has been applied. */
-export function valuesIn({ snapshotData, entries }: RecoveredLog): readonly (readonly [string, Json])[] {
+export function replayValues({ snapshotData, entries }: RecoveredLog): readonly (readonly [string, Json])[] {
   const machine = new KvMachine();
   if (snapshotData !== null) machine.restore(snapshotData);
   for (const entry of entries)
@@ -51,7 +51,7 @@ export function valuesIn({ snapshotData, entries }: RecoveredLog): readonly (rea
 }
 
 /** The log's latest members, and the nodes that an election may need as long as that membership is not committed. */
-export function membersIn(log: RecoveredLog | undefined, founders: readonly NodeId[]) {
+export function findMembers(log: RecoveredLog | undefined, founders: readonly NodeId[]) {
   let latest = log?.base.index ? membersOf(log.base.membership) : founders;
   let needed = latest;
   for (const entry of log?.entries ?? []) {

@@ -1,8 +1,8 @@
-/** Client operations on Redis. */
+/** Maps the workloads' operations to Redis commands and Lua scripts, which are all sent to the current master. */
 
 import type { Json } from '../../history/operation.ts';
 import type { Client } from '../define/system.ts';
-import { answered, type Reply } from './connection.ts';
+import { type RedisReply, unwrapReply } from './connection.ts';
 import type { MasterConnection } from './master.ts';
 
 /**
@@ -36,17 +36,17 @@ const SCRIPTS = {
     return redis.call('DEL', KEYS[1])`,
 };
 
-export function redisClient(master: MasterConnection, trial: string, lockExpiryMs: number): Client {
-  const run = (script: keyof typeof SCRIPTS, key: string, ...values: string[]): Promise<Reply> =>
+export function createRedisClient(master: MasterConnection, trial: string, lockExpiryMs: number): Client {
+  const runScript = (script: keyof typeof SCRIPTS, key: string, ...values: string[]): Promise<RedisReply> =>
     master.write(['EVAL', SCRIPTS[script], 1, key, ...values]);
-  const lock = lockExpiryMs > 0 ? 'Expiring' : '';
+  const lockScriptSuffix = lockExpiryMs > 0 ? 'Expiring' : '';
   const read = async (key: string): Promise<Json> => {
-    const [value, members] = await master.ask(['GET', key], ['SMEMBERS', key]);
+    const [value, members] = await master.pipeline(['GET', key], ['SMEMBERS', key]);
     // Redis rejects whichever of the two commands does not match the key's type.
-    return Array.isArray(members) && members.length > 0 ? members.map(decoded) : decoded(answered(value));
+    return Array.isArray(members) && members.length > 0 ? members.map(decodeValue) : decodeValue(unwrapReply(value));
   };
   const write = async (key: string, value: Json): Promise<null> => {
-    await master.write(['SET', key, encoded(value)]);
+    await master.write(['SET', key, encodeValue(value)]);
     return null;
   };
   return {
@@ -55,30 +55,30 @@ export function redisClient(master: MasterConnection, trial: string, lockExpiryM
     get: read,
     put: write,
     delete: (key: string) => master.write(['DEL', key]),
-    cas: async (key, expected, value) => (await run('cas', key, encoded(expected), encoded(value))) === 1,
-    append: async (key, text) => decoded(await run('append', key, text)),
+    cas: async (key, expected, value) => (await runScript('cas', key, encodeValue(expected), encodeValue(value))) === 1,
+    append: async (key, text) => decodeValue(await runScript('append', key, text)),
     add: async (key: string, value: Json) => {
-      await master.write(['SADD', key, encoded(value)]);
+      await master.write(['SADD', key, encodeValue(value)]);
     },
-    inc: (key: string, by: number | undefined) => master.write(['INCRBY', key, by ?? 1]),
+    inc: (key: string, delta: number | undefined) => master.write(['INCRBY', key, delta ?? 1]),
     enqueue: async (key: string, value: Json) => {
-      await master.write(['RPUSH', key, encoded(value)]);
+      await master.write(['RPUSH', key, encodeValue(value)]);
     },
-    dequeue: async (key: string) => decoded(await master.write(['LPOP', key])),
+    dequeue: async (key: string) => decodeValue(await master.write(['LPOP', key])),
     acquire: async (key: string, owner: string) =>
-      (await run(`acquire${lock}`, key, owner, String(lockExpiryMs))) || false,
-    release: async (key: string, owner: string) => (await run(`release${lock}`, key, owner)) === 1,
+      (await runScript(`acquire${lockScriptSuffix}`, key, owner, String(lockExpiryMs))) || false,
+    release: async (key: string, owner: string) => (await runScript(`release${lockScriptSuffix}`, key, owner)) === 1,
     generate: () => master.write(['INCR', `${trial}-ids`]),
     close: () => master.close(),
   };
 }
 
 /** Strings are stored with only an opening quotation mark, so that they can be appended to. */
-function encoded(value: Json): string {
+function encodeValue(value: Json): string {
   return typeof value === 'string' ? `"${value}` : JSON.stringify(value);
 }
 
-function decoded(reply: Reply): Json {
+function decodeValue(reply: RedisReply): Json {
   if (typeof reply !== 'string') return reply as Json;
   return reply.startsWith('"') ? reply.slice(1) : (JSON.parse(reply) as Json);
 }

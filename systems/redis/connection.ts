@@ -8,7 +8,7 @@ import { readCertificates, type ServerAddress } from '../address.ts';
 import { NotDone } from '../define/system.ts';
 import { describeWithRemedy, type Remedies } from '../remedy.ts';
 
-export type Reply = string | number | null | readonly Reply[] | ErrorReply;
+export type RedisReply = string | number | null | readonly RedisReply[] | ErrorReply;
 
 export class ErrorReply extends Error {}
 
@@ -16,21 +16,21 @@ export class ErrorReply extends Error {}
  * The codes with which a server refuses a command before running it. Any other error leaves the outcome unknown:
  * modules and proxies answer TIMEOUT, or the general ERR, for a write that may still happen.
  */
-const REFUSALS = new Set([
+const DEFINITE_ERROR_CODES = new Set([
   ...['NOAUTH', 'WRONGPASS', 'NOPERM', 'DENIED', 'WRONGTYPE'],
   ...['LOADING', 'BUSY', 'OOM', 'MISCONF'],
   ...['READONLY', 'MASTERDOWN', 'NOREPLICAS', 'MOVED', 'ASK', 'CLUSTERDOWN'],
 ]);
 
-export type Command = readonly (string | number)[];
-export type Server = Pick<ServerAddress, 'host' | 'port'> & Partial<ServerAddress>;
+export type RedisCommand = readonly (string | number)[];
+export type RedisServer = Pick<ServerAddress, 'host' | 'port'> & Partial<ServerAddress>;
 
 export interface RedisConnection {
   readonly isOpen: boolean;
   /**
    * Pipelines the commands and returns their replies. After any error other than NotDone, they may have taken effect.
    */
-  ask(...commands: readonly Command[]): Promise<readonly Reply[]>;
+  pipeline(...commands: readonly RedisCommand[]): Promise<readonly RedisReply[]>;
   close(): void;
 }
 
@@ -40,7 +40,7 @@ const REMEDIES: Remedies = [
 ];
 
 /** The driver sends our commands and nothing else, each at most once. The trial times operations out. */
-const BARE = {
+const DRIVER_OPTIONS = {
   lazyConnect: true,
   connectTimeout: 5000,
   retryStrategy: null,
@@ -53,10 +53,15 @@ const BARE = {
 } as const;
 
 /** Rejects with NotDone if the connection fails. */
-export async function openConnection({ scheme, host, port, parameters = {} }: Server): Promise<RedisConnection> {
+export async function openConnection({ scheme, host, port, parameters = {} }: RedisServer): Promise<RedisConnection> {
   // Loaded on first use, so that other commands and systems do not load the driver.
   const { Redis, ReplyError } = await import('ioredis');
-  const client = new Redis({ ...BARE, host, port, ...(scheme === 'rediss' && { tls: tlsOptions(host, parameters) }) });
+  const client = new Redis({
+    ...DRIVER_OPTIONS,
+    host,
+    port,
+    ...(scheme === 'rediss' && { tls: buildTlsOptions(host, parameters) }),
+  });
   // The driver rejects with "Connection is closed", and gives the cause only as an event.
   let cause: unknown;
   client.on('error', (error) => (cause ??= error));
@@ -65,8 +70,8 @@ export async function openConnection({ scheme, host, port, parameters = {} }: Se
   });
   // A TLS alert leaves the socket open, and the driver listens for only one error.
   const socket = client.stream.on('error', () => socket.destroy());
-  const send = ([name, ...words]: Command): Promise<Reply> =>
-    (client.call(String(name), words) as Promise<Reply>).catch((error: Error) => {
+  const send = ([name, ...args]: RedisCommand): Promise<RedisReply> =>
+    (client.call(String(name), args) as Promise<RedisReply>).catch((error: Error) => {
       if (error instanceof ReplyError) return new ErrorReply(error.message);
       throw cause ?? new Error('the connection was closed unexpectedly');
     });
@@ -74,7 +79,7 @@ export async function openConnection({ scheme, host, port, parameters = {} }: Se
     get isOpen() {
       return socket.writable;
     },
-    ask: (...commands) =>
+    pipeline: (...commands) =>
       socket.writable
         ? Promise.all(commands.map(send))
         : Promise.reject(new NotDone(cause ? describeWithRemedy(cause, []) : 'the connection is closed')),
@@ -83,23 +88,27 @@ export async function openConnection({ scheme, host, port, parameters = {} }: Se
 }
 
 /** `parameters` are those of the address. */
-export function tlsOptions(host: string, { cacert: ca, cert, key }: ServerAddress['parameters']) {
+export function buildTlsOptions(host: string, { cacert: ca, cert, key }: ServerAddress['parameters']) {
   return { ...(isIP(host) === 0 && { servername: host }), ...readCertificates({ ca, cert, key }) };
 }
 
 /** Sends one command, and throws if the reply is an error. */
-export async function call(connection: Pick<RedisConnection, 'ask'>, ...command: Command): Promise<Reply> {
-  return answered((await connection.ask(command))[0]);
+export async function sendCommand(
+  connection: Pick<RedisConnection, 'ask'>,
+  ...command: RedisCommand
+): Promise<RedisReply> {
+  return unwrapReply((await connection.pipeline(command))[0]);
 }
 
-export function answered(reply: Reply | undefined): Reply {
+/** Throws an error reply, as NotDone if the command certainly did not run. */
+export function unwrapReply(reply: RedisReply | undefined): RedisReply {
   if (!(reply instanceof ErrorReply)) return reply ?? null;
   const [code = ''] = reply.message.split(' ');
-  throw REFUSALS.has(code) ? new NotDone(reply.message) : reply;
+  throw DEFINITE_ERROR_CODES.has(code) ? new NotDone(reply.message) : reply;
 }
 
 /** Parses a flat list of alternating names and values. Any other reply has no fields. */
-export function fieldsOf(reply: Reply | undefined): { readonly [name: string]: string } {
-  const words: readonly string[] = Array.isArray(reply) ? reply : [];
-  return Object.fromEntries(words.flatMap((word, at) => (at % 2 === 0 ? [[word, words[at + 1] ?? '']] : [])));
+export function parseFieldList(reply: RedisReply | undefined): { readonly [name: string]: string } {
+  const items: readonly string[] = Array.isArray(reply) ? reply : [];
+  return Object.fromEntries(items.flatMap((item, index) => (index % 2 === 0 ? [[item, items[index + 1] ?? '']] : [])));
 }

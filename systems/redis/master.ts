@@ -1,5 +1,6 @@
 /**
- * A client's connection to the current master, which it finds through a Sentinel or any server, as client libraries do.
+ * A Redis client's connection to the current master, which it discovers through a Sentinel or any server, as client
+ * libraries do. A "seed" here is an address of an existing deployment at which that discovery starts.
  */
 
 import { withTimeout } from '../../runtime/with-timeout.ts';
@@ -7,24 +8,24 @@ import { formatHostAndPort, parseAddress } from '../address.ts';
 import { type ClientAccess, NotDone } from '../define/system.ts';
 import { describeWithRemedy, type Remedies } from '../remedy.ts';
 import {
-  answered,
-  type Command,
-  call,
   ErrorReply,
-  fieldsOf,
   openConnection,
+  parseFieldList,
+  type RedisCommand,
   type RedisConnection,
-  type Reply,
-  type Server,
+  type RedisReply,
+  type RedisServer,
+  sendCommand,
+  unwrapReply,
 } from './connection.ts';
 import type { RedisNode } from './options.ts';
 
 /** How often a client checks whether the master has changed. */
-const ASK_EVERY_MS = 200;
+const REDISCOVERY_INTERVAL_MS = 200;
 /** How long a write may wait for replicas. */
-const WAIT_MS = 500;
+const REPLICA_WAIT_MS = 500;
 /** How long an address may take to name the master, before the next one is asked. */
-const DISCOVERY_MS = 3000;
+const DISCOVERY_TIMEOUT_MS = 3000;
 const REMEDIES: Remedies = [
   [/NOAUTH|WRONGPASS/, 'put the password into REDISCLI_AUTH, and name a user with ?user=NAME'],
   [/without any password configured/, 'unset REDISCLI_AUTH'],
@@ -34,63 +35,63 @@ const REMEDIES: Remedies = [
 
 export class MasterConnection {
   readonly #node: RedisNode & ClientAccess;
-  readonly #isOurs: boolean;
+  readonly #isLocal: boolean;
   /** The Sentinels or servers to ask for the master, in order, in an existing deployment. */
-  readonly #seeds: Server[];
+  readonly #seeds: RedisServer[];
   /** The connection to the first seed, or to the Sentinel of a local node. */
-  #seed: RedisConnection | null = null;
+  #seedConnection: RedisConnection | null = null;
   #master: { readonly address: string; readonly connection: RedisConnection } | null = null;
-  #askedAt = 0;
+  #lastDiscoveryAtMs = 0;
   #isClosed = false;
 
   constructor(node: RedisNode & ClientAccess) {
     this.#node = node;
-    this.#isOurs = node.options.url === '';
-    this.#seeds = this.#isOurs ? [] : [...new Set([node.url, ...node.urls])].map(parseAddress);
+    this.#isLocal = node.options.url === '';
+    this.#seeds = this.#isLocal ? [] : [...new Set([node.url, ...node.urls])].map(parseAddress);
   }
 
-  async ask(...commands: readonly Command[]): Promise<readonly Reply[]> {
-    const connection = await this.#connected().catch((error: unknown) => {
-      throw new NotDone(describeWithRemedy(error, this.#isOurs ? [] : REMEDIES));
+  async pipeline(...commands: readonly RedisCommand[]): Promise<readonly RedisReply[]> {
+    const connection = await this.#ensureConnected().catch((error: unknown) => {
+      throw new NotDone(describeWithRemedy(error, this.#isLocal ? [] : REMEDIES));
     });
-    return connection.ask(...commands);
+    return connection.pipeline(...commands);
   }
 
-  async write(command: Command): Promise<Reply> {
+  async write(command: RedisCommand): Promise<RedisReply> {
     const { wait } = this.#node.options;
-    if (wait === 0) return call(this, ...command);
-    const [reply, replicas] = await this.ask(command, ['WAIT', wait, WAIT_MS]);
-    const result = answered(reply);
+    if (wait === 0) return sendCommand(this, ...command);
+    const [reply, replicas] = await this.pipeline(command, ['WAIT', wait, REPLICA_WAIT_MS]);
+    const result = unwrapReply(reply);
     if (typeof replicas === 'number' && replicas >= wait) return result;
     throw new Error(`written, but not confirmed by ${wait} of the replicas`);
   }
 
   close(): void {
     this.#isClosed = true;
-    this.#seed?.close();
+    this.#seedConnection?.close();
     this.#master?.connection.close();
   }
 
-  async #connected(): Promise<RedisConnection> {
-    const known = this.#master?.connection.isOpen ? this.#master : null;
-    if (known !== null && Date.now() - this.#askedAt < ASK_EVERY_MS) return known.connection;
-    this.#askedAt = Date.now();
-    let server: Server;
+  async #ensureConnected(): Promise<RedisConnection> {
+    const existing = this.#master?.connection.isOpen ? this.#master : null;
+    if (existing !== null && Date.now() - this.#lastDiscoveryAtMs < REDISCOVERY_INTERVAL_MS) return existing.connection;
+    this.#lastDiscoveryAtMs = Date.now();
+    let server: RedisServer;
     try {
-      server = this.#isOurs ? await this.#askOwnSentinel() : await this.#askAnySeed();
+      server = this.#isLocal ? await this.#discoverViaLocalSentinel() : await this.#discoverViaSeeds();
     } catch (error) {
       // An open connection is still usable without a Sentinel.
-      if (known !== null) return known.connection;
+      if (existing !== null) return existing.connection;
       throw new Error(`no master found: ${(error as Error).message}`);
     }
     const address = formatHostAndPort(server);
-    if (known?.address === address) return known.connection;
+    if (existing?.address === address) return existing.connection;
     this.#master?.connection.close();
     const connection = await this.#open(server);
     this.#master = { address, connection };
     try {
-      if (!this.#isOurs) await logIn(connection, server);
-      if (Number(server.path) > 0) await call(connection, 'SELECT', Number(server.path));
+      if (!this.#isLocal) await logIn(connection, server);
+      if (Number(server.path) > 0) await sendCommand(connection, 'SELECT', Number(server.path));
     } catch (error) {
       connection.close();
       throw error;
@@ -98,17 +99,17 @@ export class MasterConnection {
     return connection;
   }
 
-  async #open(server: Server): Promise<RedisConnection> {
+  async #open(server: RedisServer): Promise<RedisConnection> {
     const connection = await openConnection(server);
     if (this.#isClosed) connection.close();
     return connection;
   }
 
-  async #askOwnSentinel(): Promise<Server> {
+  async #discoverViaLocalSentinel(): Promise<RedisServer> {
     const { host, ports, nodes, urls, sharedAddress, turnsTo } = this.#node;
     const sentinel = { host, port: ports.sentinel as number };
-    if (!this.#seed?.isOpen) this.#seed = await this.#open(sentinel);
-    const found = await masterAsSeenBy(this.#seed, sentinel);
+    if (!this.#seedConnection?.isOpen) this.#seedConnection = await this.#open(sentinel);
+    const found = await queryMaster(this.#seedConnection, sentinel);
     const master = nodes.find((node) => sharedAddress(node, 'server') === formatHostAndPort(found));
     if (master === undefined) return found;
     turnsTo(master);
@@ -116,25 +117,26 @@ export class MasterConnection {
     return parseAddress(urls[nodes.indexOf(master)] as string);
   }
 
-  async #askAnySeed(): Promise<Server> {
+  async #discoverViaSeeds(): Promise<RedisServer> {
     const { nodes, sharedAddress, turnsTo } = this.#node;
     const problems: string[] = [];
     for (const seed of [...this.#seeds]) {
       try {
-        const known = this.#seed?.isOpen ? this.#seed : null;
-        const connection = known ?? (await this.#open(seed));
-        this.#seed = connection;
-        const asking = async (): Promise<Server> => {
-          if (known === null) await logInToSeed(connection, seed);
-          return masterAsSeenBy(connection, seed);
+        const existing = this.#seedConnection?.isOpen ? this.#seedConnection : null;
+        const connection = existing ?? (await this.#open(seed));
+        this.#seedConnection = connection;
+        const discover = async (): Promise<RedisServer> => {
+          if (existing === null) await logInToSeed(connection, seed);
+          return queryMaster(connection, seed);
         };
-        const found = await withTimeout(asking(), DISCOVERY_MS, 'no answer');
+        const found = await withTimeout(discover(), DISCOVERY_TIMEOUT_MS, 'no answer');
         const master = nodes.find((node) => sharedAddress(node) === formatHostAndPort(found));
         if (master !== undefined) turnsTo(master);
         return found;
       } catch (error) {
         problems.push(`${formatHostAndPort(seed)}: ${describeWithRemedy(error, [])}`);
-        this.#seed?.close();
+        this.#seedConnection?.close();
+        // Move the failed seed to the end.
         this.#seeds.push(...this.#seeds.splice(0, 1));
       }
     }
@@ -142,27 +144,29 @@ export class MasterConnection {
   }
 }
 
-async function logIn(connection: RedisConnection, { user }: Server): Promise<void> {
+async function logIn(connection: RedisConnection, { user }: RedisServer): Promise<void> {
   const password = process.env.REDISCLI_AUTH ?? '';
-  if (user) await call(connection, 'AUTH', user, password);
-  else if (password !== '') await call(connection, 'AUTH', password);
+  if (user) await sendCommand(connection, 'AUTH', user, password);
+  else if (password !== '') await sendCommand(connection, 'AUTH', password);
 }
 
 /** A Sentinel often has no password, or another one than its master. */
-async function logInToSeed(connection: RedisConnection, seed: Server): Promise<void> {
-  const [pong] = await connection.ask(['PING']);
+async function logInToSeed(connection: RedisConnection, seed: RedisServer): Promise<void> {
+  const [pong] = await connection.pipeline(['PING']);
   if (pong === 'PONG') return;
   const password = process.env.REDIS_SENTINEL_AUTH;
-  if (password && (await connection.ask(['AUTH', password]))[0] === 'OK') return;
+  if (password && (await connection.pipeline(['AUTH', password]))[0] === 'OK') return;
   await logIn(connection, seed);
 }
 
 /** Asks a Sentinel or a server for the master. The result keeps the seed's database, user and certificates. */
-async function masterAsSeenBy(connection: RedisConnection, seed: Server): Promise<Server> {
-  const [role] = await connection.ask(['ROLE']);
+async function queryMaster(connection: RedisConnection, seed: RedisServer): Promise<RedisServer> {
+  const [role] = await connection.pipeline(['ROLE']);
   // Ordinary users are often denied ROLE, but never HELLO.
-  if (role instanceof ErrorReply && fieldsOf((await connection.ask(['HELLO', 2]))[0]).role === 'master') return seed;
-  const [kind, first, second] = answered(role) as readonly [string, Reply, Reply];
+  if (role instanceof ErrorReply && parseFieldList((await connection.pipeline(['HELLO', 2]))[0]).role === 'master')
+    return seed;
+  // After the role, a replica gives its master's host and port, and a Sentinel the names of its masters.
+  const [kind, first, second] = unwrapReply(role) as readonly [string, RedisReply, RedisReply];
   if (kind === 'master') return seed;
   if (kind === 'slave') return { ...seed, host: String(first), port: Number(second) };
   const names = first as readonly string[];
@@ -170,6 +174,11 @@ async function masterAsSeenBy(connection: RedisConnection, seed: Server): Promis
   const name = seed.parameters?.master ?? (names.length === 1 ? names[0] : undefined);
   if (name === undefined || !names.includes(name))
     throw new Error(`the Sentinel watches ${names.toSorted().join(', ')}: choose one with ?master=NAME`);
-  const [host, port] = (await call(connection, 'SENTINEL', 'GET-MASTER-ADDR-BY-NAME', name)) as readonly string[];
+  const [host, port] = (await sendCommand(
+    connection,
+    'SENTINEL',
+    'GET-MASTER-ADDR-BY-NAME',
+    name,
+  )) as readonly string[];
   return { ...seed, host: String(host), port: Number(port) };
 }

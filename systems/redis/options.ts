@@ -4,7 +4,9 @@ import { type AddressForm, parseAddress, parseUrlList, requireUnsetWithUrl } fro
 import type { Node } from '../define/system.ts';
 
 export const options = {
+  /** How many replicas must confirm each write, with the command WAIT. */
   wait: 0,
+  /** Sets min-replicas-to-write. */
   'min-replicas': 0,
   /** Auto: always if the trial has disk faults, and otherwise Redis's default, everysec. */
   appendfsync: ['auto', 'always', 'everysec', 'no'] as const,
@@ -14,7 +16,7 @@ export const options = {
 };
 export type RedisNode = Node<typeof options>;
 
-const FORM: AddressForm = {
+const ADDRESS_FORM: AddressForm = {
   example: 'redis://host:6379/0',
   schemes: ['redis', 'rediss'],
   path: /^\d*$/,
@@ -33,7 +35,7 @@ export function urlsGiven({
       'min-replicas cannot be used with url, because Ordeal does not reconfigure your server: set min-replicas-to-write there',
     );
   requireUnsetWithUrl('appendfsync', appendfsync !== 'auto');
-  const urls = parseUrlList(url, FORM);
+  const urls = parseUrlList(url, ADDRESS_FORM);
   const shared: { [name: string]: string } = {};
   for (const { scheme, path, parameters } of urls.map(parseAddress))
     for (const [name, value] of Object.entries({ scheme, ...(path !== '' && { database: path }), ...parameters })) {
@@ -43,5 +45,5 @@ export function urlsGiven({
   const { scheme, database = '0', ...parameters } = shared;
   if (scheme === 'redis' && (parameters.cacert || parameters.cert || parameters.key))
     throw new Error('url: certificates need rediss://');
-  return urls.map((one) => `${scheme}://${new URL(one).host}/${database}?${new URLSearchParams(parameters)}`);
+  return urls.map((address) => `${scheme}://${new URL(address).host}/${database}?${new URLSearchParams(parameters)}`);
 }

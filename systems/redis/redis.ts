@@ -6,9 +6,9 @@
  */
 
 import { type Cluster, defineSystem } from '../define/system.ts';
-import { redisClient } from './client.ts';
-import { call, fieldsOf } from './connection.ts';
-import { askOnce, formCluster, programsOf, statusOf } from './local-cluster.ts';
+import { createRedisClient } from './client.ts';
+import { parseFieldList, sendCommand } from './connection.ts';
+import { buildPrograms, fetchStatus, formCluster, sendOnce } from './local-cluster.ts';
 import { MasterConnection } from './master.ts';
 import { options, type RedisNode, urlsGiven } from './options.ts';
 
@@ -18,23 +18,23 @@ export const redis = defineSystem({
   options,
   urlsGiven,
   failoverMs: 3000,
-  holdMs: (given) => given['lock-expiry-ms'],
+  holdMs: (values) => values['lock-expiry-ms'],
   ports: ['server', 'sentinel'],
-  command: programsOf,
-  prepare: (cluster) => (cluster.options.url === '' ? formCluster(cluster.nodes) : expectOneMaster(cluster)),
-  cleanUp: ({ nodes: [node] }) => node && atMaster(node, (master) => deleteKeys(master, node.trial)),
-  client: (node) => redisClient(new MasterConnection(node), node.trial, node.options['lock-expiry-ms']),
-  status: statusOf,
+  command: buildPrograms,
+  prepare: (cluster) => (cluster.options.url === '' ? formCluster(cluster.nodes) : requireOneMaster(cluster)),
+  cleanUp: ({ nodes: [node] }) => node && withMaster(node, (master) => deleteKeys(master, node.trial)),
+  client: (node) => createRedisClient(new MasterConnection(node), node.trial, node.options['lock-expiry-ms']),
+  status: fetchStatus,
   time: async ({ host, port }) => {
-    const [seconds, microseconds] = (await askOnce(host, port, ['TIME'])) as readonly string[];
+    const [seconds, microseconds] = (await sendOnce(host, port, ['TIME'])) as readonly string[];
     return Number(seconds) * 1000 + Number(microseconds) / 1000;
   },
   syncsWithFsync: true,
   version: async (node) => {
     const { server = 'redis', version = 'of unknown version' } =
       node.options.url === ''
-        ? fieldsOf(await askOnce(node.host, node.port, ['HELLO', 2]))
-        : await atMaster(node, greeting);
+        ? parseFieldList(await sendOnce(node.host, node.port, ['HELLO', 2]))
+        : await withMaster(node, fetchServerInfo);
     return `${server.replace(/^./, (first) => first.toUpperCase())} ${version}`;
   },
 });
@@ -43,14 +43,14 @@ export const redis = defineSystem({
  * Unrelated servers in one list would look like a store that loses writes, so a counter must be the same through every
  * address.
  */
-async function expectOneMaster({ nodes }: Cluster<typeof options>): Promise<void> {
-  for (const [at, node] of nodes.entries())
-    await atMaster(node, async (master) => {
-      if ((await greeting(master)).mode === 'cluster')
+async function requireOneMaster({ nodes }: Cluster<typeof options>): Promise<void> {
+  for (const [index, node] of nodes.entries())
+    await withMaster(node, async (master) => {
+      if ((await fetchServerInfo(master)).mode === 'cluster')
         throw new Error('Redis Cluster is not supported: name a standalone server, or Sentinels');
       const key = `${node.trial}-addresses`;
-      if ((await call(master, 'INCR', key)) === at + 1) return;
-      await call(master, 'DEL', key);
+      if ((await sendCommand(master, 'INCR', key)) === index + 1) return;
+      await sendCommand(master, 'DEL', key);
       throw new Error('the addresses lead to different masters');
     });
 }
@@ -58,21 +58,21 @@ async function expectOneMaster({ nodes }: Cluster<typeof options>): Promise<void
 async function deleteKeys(master: MasterConnection, trial: string): Promise<void> {
   let cursor = '0';
   do {
-    const [next, keys] = (await call(master, 'SCAN', cursor, 'MATCH', `${trial}-*`, 'COUNT', 1000)) as [
+    const [next, keys] = (await sendCommand(master, 'SCAN', cursor, 'MATCH', `${trial}-*`, 'COUNT', 1000)) as [
       string,
       string[],
     ];
-    if (keys.length > 0) await call(master, 'DEL', ...keys);
+    if (keys.length > 0) await sendCommand(master, 'DEL', ...keys);
     cursor = next;
   } while (cursor !== '0');
 }
 
 /** The server's product, version and mode. Empty before Redis 6. */
-async function greeting(master: MasterConnection): Promise<{ readonly [name: string]: string }> {
-  return fieldsOf((await master.ask(['HELLO', 2]))[0]);
+async function fetchServerInfo(master: MasterConnection): Promise<{ readonly [name: string]: string }> {
+  return parseFieldList((await master.pipeline(['HELLO', 2]))[0]);
 }
 
-async function atMaster<T>(node: RedisNode, use: (master: MasterConnection) => Promise<T>): Promise<T> {
+async function withMaster<T>(node: RedisNode, use: (master: MasterConnection) => Promise<T>): Promise<T> {
   const master = new MasterConnection({ ...node, urls: urlsGiven(node.options) ?? [], turnsTo() {} });
   try {
     return await use(master);

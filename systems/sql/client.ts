@@ -27,75 +27,75 @@ export const CONNECTIONS_MAX = 1200;
 /** An account's balance before its first transfer. */
 const OPENING_BALANCE = 10;
 
-export function sqlClient(connect: () => Promise<SqlConnection>): Client {
+export function createSqlClient(connect: () => Promise<SqlConnection>): Client {
   let connection: Promise<SqlConnection> | null = null;
 
-  const transaction = async <Result>(body: (on: SqlConnection) => Promise<Result>): Promise<Result> => {
+  const runTransaction = async <Result>(body: (session: SqlConnection) => Promise<Result>): Promise<Result> => {
     connection ??= connect();
-    let on: SqlConnection | null = null;
+    let session: SqlConnection | null = null;
     let result: Result;
     try {
-      on = await connection;
-      await on.begin();
-      result = await body(on);
+      session = await connection;
+      await session.begin();
+      result = await body(session);
     } catch (error) {
       // COMMIT was never sent, so the transaction had no effect.
-      await rollBack(on);
+      await rollBack(session);
       throw error instanceof NotDone ? error : new NotDone((error as Error).message);
     }
     try {
-      await on.commit();
+      await session.commit();
     } catch (error) {
-      await rollBack(on);
+      await rollBack(session);
       throw error;
     }
     return result;
   };
 
-  const rollBack = async (on: SqlConnection | null): Promise<void> => {
+  const rollBack = async (session: SqlConnection | null): Promise<void> => {
     try {
-      if (on === null) throw new Error('there is no connection');
-      await on.rollback();
+      if (session === null) throw new Error('there is no connection');
+      await session.rollback();
     } catch {
       // The next operation reconnects.
       connection = null;
-      on?.close();
+      session?.close();
     }
   };
 
   return {
-    read: (from: string | readonly string[]) =>
-      transaction(async (on) => {
-        if (typeof from === 'string') return on.read(from);
+    read: (keyOrAccounts: string | readonly string[]) =>
+      runTransaction(async (session) => {
+        if (typeof keyOrAccounts === 'string') return session.read(keyOrAccounts);
         const balances: { [account: string]: number } = {};
-        for (const account of from) balances[account] = await balanceOf(on, account);
+        for (const account of keyOrAccounts) balances[account] = await readBalance(session, account);
         return balances;
       }),
-    write: (key, value) => transaction((on) => on.write(key, value)).then(() => null),
-    delete: (key: string) => transaction((on) => on.delete(key)).then(() => null),
+    write: (key, value) => runTransaction((session) => session.write(key, value)).then(() => null),
+    delete: (key: string) => runTransaction((session) => session.delete(key)).then(() => null),
     txn: (steps: readonly TransactionStep[]) =>
-      transaction(async (on) => {
-        const answer: TransactionStep[] = [];
+      runTransaction(async (session) => {
+        const completedSteps: TransactionStep[] = [];
         for (const [f, key, value] of steps) {
-          if (f === 'r') answer.push([f, key, await on.read(key)]);
+          if (f === 'r') completedSteps.push([f, key, await session.read(key)]);
           else {
-            await (f === 'w' ? on.write(key, value) : on.append(key, value));
-            answer.push([f, key, value]);
+            await (f === 'w' ? session.write(key, value) : session.append(key, value));
+            completedSteps.push([f, key, value]);
           }
         }
-        return answer;
+        return completedSteps;
       }),
     transfer: ({ from, to, amount }: Transfer) =>
-      transaction(async (on) => {
-        const left = (await balanceOf(on, from)) - amount;
-        if (left < 0) throw new NotDone('insufficient funds');
+      runTransaction(async (session) => {
+        const remaining = (await readBalance(session, from)) - amount;
+        if (remaining < 0) throw new NotDone('insufficient funds');
         const changes: [string, number][] = [
-          [from, left],
-          [to, (await balanceOf(on, to)) + amount],
+          [from, remaining],
+          [to, (await readBalance(session, to)) + amount],
         ];
         // Write the accounts in a fixed order to avoid deadlocks between transfers.
         for (const [account, balance] of changes.sort(([a], [b]) => (a < b ? -1 : 1)))
-          await on.write(accountRow(account), balance);
+          await session.write(accountRow(account), balance);
         return null;
       }),
     close: async () => (await connection)?.close(),
@@ -104,6 +104,6 @@ export function sqlClient(connect: () => Promise<SqlConnection>): Client {
 
 const accountRow = (account: string): string => `account ${account}`;
 
-async function balanceOf(on: SqlConnection, account: string): Promise<number> {
-  return ((await on.read(accountRow(account))) as number | null) ?? OPENING_BALANCE;
+async function readBalance(session: SqlConnection, account: string): Promise<number> {
+  return ((await session.read(accountRow(account))) as number | null) ?? OPENING_BALANCE;
 }

@@ -5,15 +5,15 @@ import type { Connection, ConnectionOptions } from 'mysql2/promise';
 import { type AddressForm, parseAddress, requireValidUrl, type ServerAddress } from '../address.ts';
 import type { Node } from '../define/system.ts';
 import { describeWithRemedy, type Remedies } from '../remedy.ts';
-import { connectWithTls, type TlsMode, tlsMode } from './tls.ts';
+import { connectWithTls, parseTlsMode, type TlsMode } from './tls.ts';
 
-const FORM: AddressForm = {
+const ADDRESS_FORM: AddressForm = {
   example: 'mysql://user@host:3306/database',
   schemes: ['mysql', 'mariadb'],
   path: /^[^/@]+$/,
   parameters: ['user', 'ssl-mode', 'ssl-ca', 'ssl-cert', 'ssl-key', 'allowPublicKeyRetrieval'],
 };
-const MODES = {
+const TLS_MODES = {
   DISABLED: 'disable',
   PREFERRED: 'prefer',
   REQUIRED: 'require',
@@ -26,19 +26,19 @@ const REMEDIES: Remedies = [
   [/self.signed|unable to (?:verify|get)/, 'name its authority with ?ssl-ca=FILE'],
 ];
 
-export function mariadbUrl(text: string): string {
-  const url = requireValidUrl(text, FORM);
+export function parseMariadbUrl(text: string): string {
+  const url = requireValidUrl(text, ADDRESS_FORM);
   const address = parseAddress(url);
   // The driver compares only names with a certificate.
-  if (modeOf(address) === 'verify-full' && isIP(address.host) !== 0)
+  if (tlsModeOf(address) === 'verify-full' && isIP(address.host) !== 0)
     throw new Error('url: ssl-mode=VERIFY_IDENTITY needs a host name, not an IP address');
   return url;
 }
 
-const modeOf = ({ parameters }: ServerAddress): TlsMode =>
-  tlsMode('ssl-mode', parameters['ssl-mode'] ?? 'PREFERRED', MODES);
+const tlsModeOf = ({ parameters }: ServerAddress): TlsMode =>
+  parseTlsMode('ssl-mode', parameters['ssl-mode'] ?? 'PREFERRED', TLS_MODES);
 
-export async function connected({
+export async function connectToMariadb({
   host,
   port,
   url,
@@ -47,7 +47,7 @@ export async function connected({
   if (options.url === '') return open({ host, port, user: 'root', database: 'mysql' });
   const address = parseAddress(url);
   const { 'ssl-ca': ca, 'ssl-cert': cert, 'ssl-key': key, allowPublicKeyRetrieval } = address.parameters;
-  return connectWithTls(modeOf(address), { ca, cert, key }, (ssl) =>
+  return connectWithTls(tlsModeOf(address), { ca, cert, key }, (ssl) =>
     open({
       host: address.host,
       port,

@@ -10,8 +10,8 @@ import { requirePlatformFeature } from '../../runtime/platform.ts';
 import { requireUnsetWithUrl } from '../address.ts';
 import { defineSystem, type Node, NotDone } from '../define/system.ts';
 import { requireInstalledServer, unsetVariables } from '../installed-server.ts';
-import { CONNECTIONS_MAX, type SqlConnection, sqlClient } from './client.ts';
-import { connected, mariadbUrl } from './mariadb-connection.ts';
+import { CONNECTIONS_MAX, createSqlClient, type SqlConnection } from './client.ts';
+import { connectToMariadb, parseMariadbUrl } from './mariadb-connection.ts';
 
 const options = {
   isolation: ['repeatable-read', 'read-uncommitted', 'read-committed', 'serializable'],
@@ -32,7 +32,7 @@ const options = {
   url: '',
 } as const;
 /** Each level's name in the literature. At every level, a transaction sees all previously acknowledged writes. */
-const PROMISES = {
+const ISOLATION_LEVELS = {
   'read-uncommitted': 'strong-read-uncommitted',
   'read-committed': 'strong-read-committed',
   'repeatable-read': 'strong-snapshot-isolation',
@@ -46,7 +46,7 @@ type Server = Pick<Node<typeof options>, 'host' | 'port' | 'url' | 'trial' | 'op
  * The installer gets a relative path, because it splits paths at spaces.
  * Each server has a temporary folder of its own, because at its start it deletes all temporary tables that it finds.
  */
-const START =
+const START_SCRIPT =
   'own=../$(basename "$PWD").tmp; mkdir -p "$own"; tmp=--tmpdir=../$own; ' +
   '[ -d "$0/mysql" ] || "$1" --no-defaults --datadir=./data "$tmp" --auth-root-authentication-method=normal --skip-test-db; ' +
   'shift; server=$1; shift; exec "$server" --no-defaults --datadir="$0" "$tmp" "$@"';
@@ -60,7 +60,7 @@ export const mariadb = defineSystem({
     if (url === '') return undefined;
     requireUnsetWithUrl('flush-log-at-commit', flush !== 'auto');
     requireUnsetWithUrl('binlog', binlog !== 'auto');
-    return [mariadbUrl(url)];
+    return [parseMariadbUrl(url)];
   },
   command: ({ nodes, directory, host, port, options: { 'flush-log-at-commit': flush, binlog }, syncsMatter }) => {
     requirePlatformFeature('shell', 'MariaDB without --set url=…');
@@ -68,8 +68,8 @@ export const mariadb = defineSystem({
     const programs = ['mariadb-install-db', 'mariadbd'].map((name) =>
       requireInstalledServer(name, 'mariadb-server', 'mariadb'),
     );
-    const flushing = flush === 'auto' ? (syncsMatter ? '1' : '2') : flush;
-    const hasBinlog = binlog === 'auto' ? flushing === '1' : binlog === 'on';
+    const flushMode = flush === 'auto' ? (syncsMatter ? '1' : '2') : flush;
+    const hasBinlog = binlog === 'auto' ? flushMode === '1' : binlog === 'on';
     const settings = [
       ...[`--bind-address=${host}`, `--port=${port}`, `--max-connections=${CONNECTIONS_MAX}`],
       // Relative to the data folder, because the path of a socket may have only about 100 bytes.
@@ -78,43 +78,47 @@ export const mariadb = defineSystem({
       ...(process.getuid?.() === 0 ? ['--user=root'] : []),
       // In a private network, clients have addresses of their own, which no account names.
       ...(host.startsWith('127.') ? [] : ['--skip-grant-tables', '--skip-name-resolve']),
-      `--innodb-flush-log-at-trx-commit=${flushing}`,
+      `--innodb-flush-log-at-trx-commit=${flushMode}`,
       ...(hasBinlog ? ['--log-bin=binlog', '--sync-binlog=1'] : []),
     ];
     return {
-      command: ['sh', '-c', START, `${directory}/data`, ...programs, ...settings],
+      command: ['sh', '-c', START_SCRIPT, `${directory}/data`, ...programs, ...settings],
       environment: unsetVariables(/^(?:MYSQL|MARIADB)/),
     };
   },
-  ready: (server) => connected(server).then((connection) => connection.destroy()),
+  ready: (server) => connectToMariadb(server).then((connection) => connection.destroy()),
   prepare: ({ nodes: [server] }) =>
-    server && once(server, `create table ${server.trial} (k varchar(100) primary key, v json not null) engine=innodb`),
-  cleanUp: ({ nodes: [server] }) => server && once(server, `drop table if exists ${server.trial}`),
+    server &&
+    queryOnce(server, `create table ${server.trial} (k varchar(100) primary key, v json not null) engine=innodb`),
+  cleanUp: ({ nodes: [server] }) => server && queryOnce(server, `drop table if exists ${server.trial}`),
   syncsWithFsync: true,
   version: async (server) => {
-    const rows = await once(server, "show variables where variable_name in ('version', 'innodb_snapshot_isolation')");
+    const rows = await queryOnce(
+      server,
+      "show variables where variable_name in ('version', 'innodb_snapshot_isolation')",
+    );
     const variables = (rows as readonly { Variable_name: string; Value: string }[]).map(
       (row) => [row.Variable_name, row.Value] as const,
     );
-    const { version = '', innodb_snapshot_isolation: snapshots } = Object.fromEntries(variables);
+    const { version = '', innodb_snapshot_isolation: snapshotIsolation } = Object.fromEntries(variables);
     const product = version.includes('MariaDB') ? `MariaDB ${version.split('-')[0]}` : `MySQL ${version}`;
-    return snapshots === undefined ? product : `${product}, innodb_snapshot_isolation=${snapshots}`;
+    return snapshotIsolation === undefined ? product : `${product}, innodb_snapshot_isolation=${snapshotIsolation}`;
   },
-  isolation: ({ isolation }) => PROMISES[isolation],
-  client: (server) => sqlClient(() => connect(server)),
+  isolation: ({ isolation }) => ISOLATION_LEVELS[isolation],
+  client: (server) => createSqlClient(() => connect(server)),
 });
 
 /** Errors that mean the database aborted the transaction: a deadlock, a lock wait timeout, or a conflict. */
-const ROLLED_BACK = ['ER_LOCK_DEADLOCK', 'ER_LOCK_WAIT_TIMEOUT', 'ER_CHECKREAD'];
+const ROLLBACK_CODES = ['ER_LOCK_DEADLOCK', 'ER_LOCK_WAIT_TIMEOUT', 'ER_CHECKREAD'];
 
 async function connect(server: Server): Promise<SqlConnection> {
-  const connection = await session(server);
+  const connection = await openSession(server);
   const { trial } = server;
   return {
     begin: () => connection.query('start transaction'),
     commit: () =>
       connection.query('commit').catch((error: Error & { readonly code?: string }) => {
-        throw ROLLED_BACK.includes(error.code ?? '') ? new NotDone(error.message) : error;
+        throw ROLLBACK_CODES.includes(error.code ?? '') ? new NotDone(error.message) : error;
       }),
     rollback: () => connection.query('rollback'),
     read: async (key) => {
@@ -138,12 +142,13 @@ async function connect(server: Server): Promise<SqlConnection> {
 }
 
 /** A connection with the trial's settings. */
-async function session(server: Server): Promise<Connection> {
-  const connection = await connected(server);
-  const { isolation, 'snapshot-isolation': snapshots } = server.options;
+async function openSession(server: Server): Promise<Connection> {
+  const connection = await connectToMariadb(server);
+  const { isolation, 'snapshot-isolation': snapshotIsolation } = server.options;
   try {
     await connection.query(`set session transaction isolation level ${isolation.replace('-', ' ')}`);
-    if (snapshots !== 'default') await connection.query(`set session innodb_snapshot_isolation = ${snapshots}`);
+    if (snapshotIsolation !== 'default')
+      await connection.query(`set session innodb_snapshot_isolation = ${snapshotIsolation}`);
   } catch (error) {
     connection.destroy();
     throw error;
@@ -151,8 +156,8 @@ async function session(server: Server): Promise<Connection> {
   return connection;
 }
 
-async function once(server: Server, statement: string): Promise<unknown> {
-  const connection = await session(server);
+async function queryOnce(server: Server, statement: string): Promise<unknown> {
+  const connection = await openSession(server);
   try {
     return (await connection.query(statement))[0];
   } finally {

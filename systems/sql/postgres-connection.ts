@@ -7,9 +7,9 @@ import type { Client, ClientConfig } from 'pg';
 import { type AddressForm, parseAddress, requireValidUrl } from '../address.ts';
 import type { Node } from '../define/system.ts';
 import { describeWithRemedy, type Remedies } from '../remedy.ts';
-import { connectWithTls, tlsMode } from './tls.ts';
+import { connectWithTls, parseTlsMode } from './tls.ts';
 
-const FORM: AddressForm = {
+const ADDRESS_FORM: AddressForm = {
   example: 'postgres://user@host:5432/database',
   schemes: ['postgres', 'postgresql'],
   path: /^[^/@]*$/,
@@ -26,7 +26,7 @@ const FORM: AddressForm = {
   ],
   isHostOptional: true,
 };
-const MODES = {
+const TLS_MODES = {
   disable: 'disable',
   allow: 'prefer',
   prefer: 'prefer',
@@ -38,18 +38,18 @@ const REMEDIES: Remedies = [
   [/password/, 'put the password into PGPASSWORD'],
   [/self.signed|unable to (?:verify|get)/, 'name its authority with ?sslrootcert=FILE'],
 ];
-const CONNECT_SECONDS = 10;
+const CONNECT_TIMEOUT_SECONDS = 10;
 
-export function postgresUrl(text: string): string {
-  const url = requireValidUrl(text, FORM);
+export function parsePostgresUrl(text: string): string {
+  const url = requireValidUrl(text, ADDRESS_FORM);
   const { host, parameters } = parseAddress(url);
   if (host !== '' && 'host' in parameters) throw new Error('url: the host is given twice');
-  tlsMode('sslmode', parameters.sslmode ?? 'prefer', MODES);
+  parseTlsMode('sslmode', parameters.sslmode ?? 'prefer', TLS_MODES);
   if (!process.env.PGPORT || new URL(url).port !== '' || host === '') return url;
   return Object.assign(new URL(url), { port: process.env.PGPORT }).href;
 }
 
-export async function connected({
+export async function connectToPostgres({
   host,
   port,
   url,
@@ -75,17 +75,19 @@ export async function connected({
     database: path,
     options: setting('options'),
     application_name: setting('application_name'),
-    connectionTimeoutMillis: 1000 * (Number(setting('connect_timeout')) || CONNECT_SECONDS),
+    connectionTimeoutMillis: 1000 * (Number(setting('connect_timeout')) || CONNECT_TIMEOUT_SECONDS),
   };
   const trustsSystem = setting('sslrootcert') === 'system';
-  const mode = trustsSystem ? 'verify-full' : tlsMode('sslmode', setting('sslmode') || 'prefer', MODES);
+  const mode = trustsSystem ? 'verify-full' : parseTlsMode('sslmode', setting('sslmode') || 'prefer', TLS_MODES);
   const files = { ca: trustsSystem ? '' : setting('sslrootcert'), cert: setting('sslcert'), key: setting('sslkey') };
   return connectWithTls(mode, files, (tls) => {
     const identity = tls?.verifyIdentity ? { host: config.host } : { checkServerIdentity: () => undefined };
     return open({ ...config, ssl: tls !== null && { ...tls, ...identity } });
   }).catch((error: Error) => {
-    const isMissing = /password must be a/.test(error.message);
-    throw new Error(describeWithRemedy(isMissing ? new Error('the server asks for a password') : error, REMEDIES));
+    const isPasswordMissing = /password must be a/.test(error.message);
+    throw new Error(
+      describeWithRemedy(isPasswordMissing ? new Error('the server asks for a password') : error, REMEDIES),
+    );
   });
 }
 

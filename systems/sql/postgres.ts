@@ -9,9 +9,9 @@ import type { Json } from '../../history/operation.ts';
 import { requireUnsetWithUrl } from '../address.ts';
 import { defineSystem, type Node, NotDone } from '../define/system.ts';
 import { unsetVariables } from '../installed-server.ts';
-import { CONNECTIONS_MAX, type SqlConnection, sqlClient } from './client.ts';
-import { connected, postgresUrl } from './postgres-connection.ts';
-import { postgresCommand, releaseSharedMemory } from './postgres-server.ts';
+import { CONNECTIONS_MAX, createSqlClient, type SqlConnection } from './client.ts';
+import { connectToPostgres, parsePostgresUrl } from './postgres-connection.ts';
+import { buildPostgresCommand, releaseSharedMemory } from './postgres-server.ts';
 
 const options = {
   isolation: ['read-committed', 'repeatable-read', 'serializable'],
@@ -28,7 +28,7 @@ const options = {
  * Maps levels to their standard names: PostgreSQL's "repeatable read" is snapshot isolation. All levels see
  * acknowledged writes.
  */
-const PROMISES = {
+const ISOLATION_LEVELS = {
   'read-committed': 'strong-read-committed',
   'repeatable-read': 'strong-snapshot-isolation',
   serializable: 'strict-serializable',
@@ -44,7 +44,7 @@ export const postgres = defineSystem({
   urlsGiven: ({ url, fsync = 'auto' }) => {
     if (url === '') return undefined;
     requireUnsetWithUrl('fsync', fsync !== 'auto');
-    return [postgresUrl(url)];
+    return [parsePostgresUrl(url)];
   },
   command: ({ nodes, directory, host, port, options, syncsMatter }) => {
     if (nodes.length > 1) throw new Error('PostgreSQL is tested as one server: leave out --nodes');
@@ -56,31 +56,31 @@ export const postgres = defineSystem({
       max_connections: CONNECTIONS_MAX,
       unix_socket_directories: '',
     };
-    const given = Object.entries(settings).flatMap(([name, value]) => ['-c', `${name}=${value}`]);
+    const settingFlags = Object.entries(settings).flatMap(([name, value]) => ['-c', `${name}=${value}`]);
     return {
-      command: postgresCommand(directory, ['-h', host, '-p', port, ...given]),
+      command: buildPostgresCommand(directory, ['-h', host, '-p', port, ...settingFlags]),
       // On macOS the server does not start without a locale.
       environment: { ...unsetVariables(/^PG/), LC_ALL: 'C' },
     };
   },
   ready: async (server) => {
-    await once(server, 'select 1');
+    await queryOnce(server, 'select 1');
     releaseSharedMemory(server.directory);
   },
   prepare: ({ nodes: [server] }) =>
-    server && once(server, `create table ${server.trial} (k text primary key, v jsonb not null)`),
-  cleanUp: ({ nodes: [server] }) => server && once(server, `drop table if exists ${server.trial}`),
+    server && queryOnce(server, `create table ${server.trial} (k text primary key, v jsonb not null)`),
+  cleanUp: ({ nodes: [server] }) => server && queryOnce(server, `drop table if exists ${server.trial}`),
   syncsWithFsync: true,
-  version: async (server) => `PostgreSQL ${(await once(server, 'show server_version')).rows[0]?.server_version}`,
-  isolation: ({ isolation }) => PROMISES[isolation],
-  client: (node) => sqlClient(() => connect(node)),
+  version: async (server) => `PostgreSQL ${(await queryOnce(server, 'show server_version')).rows[0]?.server_version}`,
+  isolation: ({ isolation }) => ISOLATION_LEVELS[isolation],
+  client: (node) => createSqlClient(() => connect(node)),
 });
 
 /** The database ended the transaction: a conflict with another one (40001), or a deadlock (40P01). */
-const ROLLED_BACK = ['40001', '40P01'];
+const ROLLBACK_CODES = ['40001', '40P01'];
 
 async function connect(server: Server): Promise<SqlConnection> {
-  const client = await connected(server);
+  const client = await connectToPostgres(server);
   const { trial, options } = server;
   const { rows } = await client.query('show synchronous_commit');
   // Values such as remote_apply count as "on". The setting is local to the transaction, since a pooler may share the
@@ -93,7 +93,7 @@ async function connect(server: Server): Promise<SqlConnection> {
     begin: () => client.query(begin),
     commit: async () => {
       const { command } = await client.query('commit').catch((error: Error & { readonly code?: string }) => {
-        throw ROLLED_BACK.includes(error.code ?? '') ? new NotDone(error.message) : error;
+        throw ROLLBACK_CODES.includes(error.code ?? '') ? new NotDone(error.message) : error;
       });
       // COMMIT returns ROLLBACK if an earlier statement failed.
       if (command === 'ROLLBACK') throw new NotDone('rolled back');
@@ -118,8 +118,8 @@ async function connect(server: Server): Promise<SqlConnection> {
   };
 }
 
-async function once(server: Server, statement: string): Promise<QueryResult> {
-  const client = await connected(server);
+async function queryOnce(server: Server, statement: string): Promise<QueryResult> {
+  const client = await connectToPostgres(server);
   try {
     return await client.query(statement);
   } finally {

@@ -7,13 +7,13 @@ import { type Certificates, readCertificates } from '../address.ts';
 
 export type TlsMode = 'disable' | 'prefer' | 'require' | 'verify-ca' | 'verify-full';
 
-export interface Tls extends Certificates {
+export interface TlsSettings extends Certificates {
   readonly rejectUnauthorized: boolean;
   readonly verifyIdentity: boolean;
 }
 
 /** Looks a mode up by the database's name for it. Throws an Error that lists the names. */
-export function tlsMode(parameter: string, name: string, modes: { readonly [name: string]: TlsMode }): TlsMode {
+export function parseTlsMode(parameter: string, name: string, modes: { readonly [name: string]: TlsMode }): TlsMode {
   const [, mode] = Object.entries(modes).find(([known]) => known.toLowerCase() === name.toLowerCase()) ?? [];
   if (mode === undefined) throw new Error(`url: unknown ${parameter}; available: ${Object.keys(modes).join(', ')}`);
   return mode;
@@ -25,7 +25,7 @@ export function tlsMode(parameter: string, name: string, modes: { readonly [name
 export async function connectWithTls<Connection>(
   mode: TlsMode,
   files: Parameters<typeof readCertificates>[0],
-  connect: (tls: Tls | null) => Promise<Connection>,
+  connect: (tls: TlsSettings | null) => Promise<Connection>,
 ): Promise<Connection> {
   if (mode === 'disable') return connect(null);
   const certificates = readCertificates(files);

@@ -10,7 +10,7 @@ import { afterAll, describe, expect, it, onTestFinished } from 'vitest';
 import { buildProgram, listCommands } from '../../cli/main.ts';
 import { BUILT_IN_FAULTS } from '../../nemesis/registry.ts';
 import { Declarations } from '../../scripts/manual/declarations.ts';
-import { PAGES, refreshed, SCHEMAS } from '../../scripts/manual/pages.ts';
+import { PAGES, refreshTables, SCHEMAS } from '../../scripts/manual/pages.ts';
 import { configSchema } from '../../trial/project/config.ts';
 import { parseYaml } from '../../trial/project/yaml-file.ts';
 import { ordealInProcess } from '../cli/in-process.ts';
@@ -47,7 +47,7 @@ const sorted = (names: Iterable<string>): string[] => [...new Set(names)].sort()
 
 describe('the tables', () => {
   it.each([...pages])('of %s are up to date (else: npx tsx scripts/manual/write.ts)', (_, page) => {
-    expect(page).toBe(refreshed(page, declarations));
+    expect(page).toBe(refreshTables(page, declarations));
   });
 
   it('name every export', () => {

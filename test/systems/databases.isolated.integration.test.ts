@@ -14,8 +14,8 @@ import { until } from '../until.ts';
 const beforeAppend = vi.hoisted(() => vi.fn<() => unknown>());
 vi.mock(import('../../systems/sql/client.ts'), async (importOriginal) => {
   const original = await importOriginal();
-  const sqlClient: typeof original.sqlClient = (connect) =>
-    original.sqlClient(async () => {
+  const createSqlClient: typeof original.createSqlClient = (connect) =>
+    original.createSqlClient(async () => {
       const connection = await connect();
       return {
         ...connection,
@@ -25,7 +25,7 @@ vi.mock(import('../../systems/sql/client.ts'), async (importOriginal) => {
         },
       };
     });
-  return { ...original, sqlClient };
+  return { ...original, createSqlClient };
 });
 
 const quiet = { nodeEvent() {}, logLine() {}, message() {}, invariantBroken() {}, failure() {} };

@@ -6,8 +6,8 @@ import path from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import type { Json } from '../../history/operation.ts';
 import { NotDone } from '../../systems/define/system.ts';
-import { call, fieldsOf, openConnection } from '../../systems/redis/connection.ts';
-import { askOnce } from '../../systems/redis/local-cluster.ts';
+import { openConnection, parseFieldList, sendCommand } from '../../systems/redis/connection.ts';
+import { sendOnce } from '../../systems/redis/local-cluster.ts';
 import type { ClientAnswer, SystemRun } from '../../systems/running-system.ts';
 import { parseSpec } from '../../trial/spec/spec.ts';
 import { startSystem } from '../../trial/start-system.ts';
@@ -29,10 +29,10 @@ it('a Redis command whose connection breaks has an unknown outcome, and is never
   await once(server.listen(0, '127.0.0.1'), 'listening');
   const address = { host: '127.0.0.1', port: (server.address() as net.AddressInfo).port };
   const connection = await openConnection(address);
-  await expect(connection.ask(['INCR', 'x'])).rejects.not.toBeInstanceOf(NotDone);
-  await expect(connection.ask(['SET', 'x', 1])).rejects.toBeInstanceOf(NotDone);
+  await expect(connection.pipeline(['INCR', 'x'])).rejects.not.toBeInstanceOf(NotDone);
+  await expect(connection.pipeline(['SET', 'x', 1])).rejects.toBeInstanceOf(NotDone);
   // A driver that reconnects does so at once, so it would arrive before this connection.
-  await expect((await openConnection(address)).ask(['PING'])).rejects.toThrow();
+  await expect((await openConnection(address)).pipeline(['PING'])).rejects.toThrow();
   expect(received).toEqual(['connection', 'INCR', 'connection', 'PING']);
   server.close();
 });
@@ -52,11 +52,11 @@ it.each([
   await once(server.listen(0, '127.0.0.1'), 'listening');
   const address = { host: '127.0.0.1', port: (server.address() as net.AddressInfo).port };
   const connection = await openConnection(address);
-  const end = await call(connection, 'INCR', 'x').catch((error: unknown) => error);
+  const end = await sendCommand(connection, 'INCR', 'x').catch((error: unknown) => error);
   expect(end).toBeInstanceOf(Error);
   expect(end instanceof NotDone).toBe(outcome === 'fail');
   connection.close();
-  await expect(connection.ask(['PING'])).rejects.toBeInstanceOf(NotDone);
+  await expect(connection.pipeline(['PING'])).rejects.toBeInstanceOf(NotDone);
   await once(server.close(), 'close');
   await expect(openConnection(address)).rejects.toSatisfy(
     (e) => e instanceof NotDone && /ECONNREFUSED/.test(e.message),
@@ -107,9 +107,9 @@ describe.skipIf(lacks('redis-server'))('Redis with Sentinel', () => {
     const world = run.system.world as ProcessesWorld;
     const suspend = async (node: string) => {
       const { host, ports } = world.place(node);
-      const tell = (...words: string[]) => askOnce(host, Number(ports.sentinel), ['SENTINEL', ...words]);
+      const tell = (...words: string[]) => sendOnce(host, Number(ports.sentinel), ['SENTINEL', ...words]);
       const setting = 'down-after-milliseconds';
-      const usual = String(fieldsOf(await tell('MASTER', 'ordeal'))[setting]);
+      const usual = String(parseFieldList(await tell('MASTER', 'ordeal'))[setting]);
       await tell('SET', 'ordeal', setting, '3600000');
       return () => tell('SET', 'ordeal', setting, usual);
     };

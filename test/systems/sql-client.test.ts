@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import type { Json } from '../../history/operation.ts';
 import { NotDone } from '../../systems/define/system.ts';
-import { type SqlConnection, sqlClient } from '../../systems/sql/client.ts';
+import { createSqlClient, type SqlConnection } from '../../systems/sql/client.ts';
 
 /** Rows in memory; each statement in `broken` fails. */
 function database(broken: Partial<SqlConnection> = {}) {
@@ -21,7 +21,7 @@ function database(broken: Partial<SqlConnection> = {}) {
       ...broken,
     };
   };
-  return { said, client: sqlClient(connect) as Required<ReturnType<typeof sqlClient>> };
+  return { said, client: createSqlClient(connect) as Required<ReturnType<typeof createSqlClient>> };
 }
 
 const lost = (): Promise<never> => Promise.reject(new Error('connection lost'));

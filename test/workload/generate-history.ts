@@ -5,7 +5,7 @@ import type { KvCommand } from '../../cluster/kv/command.ts';
 import { KvStore } from '../../cluster/kv/store.ts';
 import type { Json, Operation } from '../../history/operation.ts';
 import { below, draws } from '../../seed/draw.ts';
-import { operate } from '../../systems/raft/operations.ts';
+import { executeOperation } from '../../systems/raft/operations.ts';
 import { workloadOf } from '../../trial/spec/definitions.ts';
 import type { WorkloadParameters } from '../../workload/rotating-keys.ts';
 import { WorkloadRun } from '../../workload/run.ts';
@@ -36,7 +36,7 @@ export function generateHistory(settings: GenerationOptions): Operation[] {
       const invocation = run.next(client, round);
       let result: Json = null;
       if (!isOutage || below(draw(round, client, 1), 3) === 0)
-        operate({ execute } as KvClient, invocation, 1, Number, (answer) => {
+        executeOperation({ execute } as KvClient, invocation, 1, Number, (answer) => {
           if (answer.outcome === 'ok') result = answer.result;
         });
       const { f, key, value } = invocation;

@@ -8,7 +8,7 @@ import { join } from 'node:path';
 import { MS } from '../../history/time-units.ts';
 import { fieldOf, textFieldOf } from '../../reports/json-field.ts';
 import { joinWithAnd, pluralize } from '../../reports/wording.ts';
-import { newestLog, valuesIn } from '../../systems/raft/stored-log.ts';
+import { findNewestLog, replayValues } from '../../systems/raft/stored-log.ts';
 import type { RunningSystem, SystemObserver, SystemRun } from '../../systems/running-system.ts';
 import type { NodeId } from '../../world/world.ts';
 import { InputError } from '../input-error.ts';
@@ -102,8 +102,8 @@ export class ReplDriver {
     this.#checkFolder();
     result.neverServed = !(await this.#awaitService(context));
     if (result.neverServed) return;
-    const log = newestLog(nodes.home, nodes.system.world.nodes);
-    client.recordExistingValues(log === undefined ? [] : valuesIn(log));
+    const log = findNewestLog(nodes.home, nodes.system.world.nodes);
+    client.recordExistingValues(log === undefined ? [] : replayValues(log));
     const existingKeysNote =
       this.#folder === null ? '' : `, with ${pluralize(client.keys.size, 'key')} in ${this.#folder.path}`;
     terminal.note(`the cluster is ready: ${nodes.members().latest.join(', ')}${existingKeysNote}`);

@@ -6,7 +6,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { LostNodes } from '../../nemesis/lost-nodes.ts';
 import { currentLeader } from '../../nemesis/targets/targets.ts';
-import { membersIn, newestLog, readLog } from '../../systems/raft/stored-log.ts';
+import { findMembers, findNewestLog, readLog } from '../../systems/raft/stored-log.ts';
 import type { RunningSystem } from '../../systems/running-system.ts';
 import type { HostedStatus, HostedWorld } from '../../world/hosted-node.ts';
 import { type Evidence, type NodeId, type NodeState, requireControl } from '../../world/world.ts';
@@ -46,8 +46,8 @@ export class ReplNodes {
   }
 
   /** Taken from the disks, because there may be no leader to ask. */
-  members(): ReturnType<typeof membersIn> {
-    return membersIn(newestLog(this.home, this.system.world.nodes), this.founders);
+  members(): ReturnType<typeof findMembers> {
+    return findMembers(findNewestLog(this.home, this.system.world.nodes), this.founders);
   }
 
   isInState(node: NodeId, ...states: NodeState[]): boolean {

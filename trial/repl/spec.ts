@@ -4,7 +4,7 @@
  */
 
 import { pluralize } from '../../reports/wording.ts';
-import { membersIn, newestLog } from '../../systems/raft/stored-log.ts';
+import { findMembers, findNewestLog } from '../../systems/raft/stored-log.ts';
 import { InputError } from '../input-error.ts';
 import { FIELDS, type FieldName, flagOf, type SpecFields } from '../spec/fields.ts';
 import type { CompleteSpec } from '../spec/schema.ts';
@@ -23,7 +23,7 @@ export function buildReplSpec(given: SpecFields): CompleteSpec {
 
 export function readMembersAtStart(spec: CompleteSpec, folder: DataFolder | null): string[] {
   const founders = nodeNames(spec.nodes);
-  return folder === null ? founders : membersIn(newestLog(folder.home, nodesOf(spec)), founders).latest;
+  return folder === null ? founders : findMembers(findNewestLog(folder.home, nodesOf(spec)), founders).latest;
 }
 
 /** The spec for the cluster that a folder holds, or is to hold. Throws InputError if the given size does not fit. */

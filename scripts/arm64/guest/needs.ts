@@ -1,4 +1,7 @@
-/** Stands in for test/needs.ts. A simulator that does not work here must fail its tests, not skip them. */
+/**
+ * Replaces test/needs.ts, which tells tests what to skip, inside the arm64 guest. The answers are fixed, because a
+ * simulator that does not work there must fail its tests, not skip them.
+ */
 
 import { findUnhiddenKind } from '../../../world/simulator/programs/instructions.ts';
 

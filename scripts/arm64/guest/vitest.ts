@@ -1,4 +1,7 @@
-/** Stands in for Vitest's runner, which compiles its sources as it goes, with programs built for the host. */
+/**
+ * A minimal replacement for Vitest's runner inside the arm64 guest. The real one compiles sources as it goes, with
+ * native programs that were built for the host. ../tests.ts bundles the tests with this file in its place.
+ */
 
 import { format } from 'node:util';
 
@@ -13,56 +16,58 @@ interface Suite {
   readonly after: Action[];
 }
 
-let current: Suite = { name: '', before: [], members: [], after: [] };
+let currentSuite: Suite = { name: '', before: [], members: [], after: [] };
 
 /** Adds `skipIf` and `each`. */
 function withVariants(define: (name: string, body: Action) => void) {
-  const skip = (name: string) => current.members.push({ name: `${current.name} ${name}`, test: null });
-  const withEach = (one: typeof define) =>
-    Object.assign(one, {
+  const skip = (name: string) => currentSuite.members.push({ name: `${currentSuite.name} ${name}`, test: null });
+  const withEach = (register: typeof define) =>
+    Object.assign(register, {
       each: (rows: readonly unknown[]) => (name: string, body: Action) => {
         for (const row of rows.map((values) => [values].flat()))
-          one(format(name, ...row.slice(0, name.split('%').length - 1)), () => body(...row));
+          register(format(name, ...row.slice(0, name.split('%').length - 1)), () => body(...row));
       },
     });
-  return Object.assign(withEach(define), { skipIf: (skips: boolean) => withEach(skips ? skip : define) });
+  return Object.assign(withEach(define), { skipIf: (shouldSkip: boolean) => withEach(shouldSkip ? skip : define) });
 }
 
-export const beforeAll = (action: Action) => current.before.push(action);
-export const afterAll = (action: Action) => current.after.push(action);
-export const it = withVariants((name, test) => current.members.push({ name: `${current.name} ${name}`, test }));
+export const beforeAll = (action: Action) => currentSuite.before.push(action);
+export const afterAll = (action: Action) => currentSuite.after.push(action);
+export const it = withVariants((name, test) =>
+  currentSuite.members.push({ name: `${currentSuite.name} ${name}`, test }),
+);
 export const describe = withVariants((name, body) => {
-  const outer = current;
-  current = { name: `${outer.name} ${name}`, before: [], members: [], after: [] };
-  outer.members.push(current);
+  const outer = currentSuite;
+  currentSuite = { name: `${outer.name} ${name}`, before: [], members: [], after: [] };
+  outer.members.push(currentSuite);
   body();
-  current = outer;
+  currentSuite = outer;
 });
 
 /** Runs the tests that have been defined, and ends the process. */
-export async function runTests(only: RegExp, leftOut: RegExp): Promise<never> {
+export async function runTests(only: RegExp, excluded: RegExp): Promise<never> {
   const counts = { passed: 0, failed: 0, skipped: 0 };
-  async function run({ before, members, after }: Suite): Promise<void> {
+  async function runSuite({ before, members, after }: Suite): Promise<void> {
     for (const action of before) {
       const cleanUp = await action();
       if (typeof cleanUp === 'function') after.push(() => cleanUp());
     }
     for (const member of members) {
-      if ('members' in member) await run(member);
+      if ('members' in member) await runSuite(member);
       else if (only.test(member.name)) {
-        const result = member.test === null || leftOut.test(member.name) ? 'skipped' : await resultOf(member.test);
+        const result = member.test === null || excluded.test(member.name) ? 'skipped' : await runTest(member.test);
         counts[result]++;
         console.log(`${result}:${member.name}`);
       }
     }
     for (const action of after.reverse()) await action();
   }
-  await run(current);
+  await runSuite(currentSuite);
   console.log(`${counts.passed} passed, ${counts.failed} failed, ${counts.skipped} skipped`);
   process.exit(counts.failed === 0 && counts.passed > 0 ? 0 : 1);
 }
 
-async function resultOf(test: Action): Promise<'passed' | 'failed'> {
+async function runTest(test: Action): Promise<'passed' | 'failed'> {
   try {
     await test();
     return 'passed';

@@ -12,7 +12,7 @@ import { drawHops, type Hop } from '../../../nemesis/faults/chase/hops.ts';
 import { FAULTS } from '../../../nemesis/registry.ts';
 import { drawSchedule, type ScheduledFault } from '../../../nemesis/scheduling/schedule.ts';
 import { between, chance, type Draw, draws, pick, shuffle } from '../../../seed/draw.ts';
-import { TUNING } from '../../../systems/raft/raft.ts';
+import { DEFAULT_TUNING } from '../../../systems/raft/raft.ts';
 import { workloadOf } from '../../../trial/spec/definitions.ts';
 import type { CompleteSpec } from '../../../trial/spec/schema.ts';
 import { nodesOf, parseSpec } from '../../../trial/spec/spec.ts';
@@ -119,7 +119,7 @@ export function buildProgramSpec(
       Math.round(travelNs / MS) +
       4 * latencyMsOf(target),
     simulation: {
-      replica: TUNING,
+      replica: DEFAULT_TUNING,
       network: { ...network, ...(isHarsh && { troubledUntilNs: Math.floor(timeMs * MS * HARSH_NETWORK.endsAt) }) },
       disk: { ...FAULT_FREE_DISK, ...(hasSlowDisk && slowSyncs) },
       process: {

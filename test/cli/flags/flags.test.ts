@@ -3,10 +3,10 @@ import { expect, it } from 'vitest';
 import { DeprecatedOption } from '../../../cli/flags/deprecated.ts';
 import { buildProgram, listCommands } from '../../../cli/main.ts';
 import { groupBy } from '../../../history/lists.ts';
-import { allFlags, commandsPage, SHARED_FLAGS } from '../../../scripts/manual/commands.ts';
+import { formatCommandsPage, listFlags, SHARED_FLAGS } from '../../../scripts/manual/commands.ts';
 import { ordealInProcess } from '../in-process.ts';
 
-const flags = await allFlags();
+const flags = await listFlags();
 const help = async (...words: readonly string[]) => (await ordealInProcess('.', ...words, '--help')).out;
 
 it('a flag that several commands show takes one kind of value, and has one stated meaning', () => {
@@ -18,12 +18,12 @@ it('a flag that several commands show takes one kind of value, and has one state
 
 it('docs/reference/commands.md matches the commands (else: npx tsx scripts/manual/commands.ts)', async () => {
   expect(readFileSync(new URL('../../../docs/reference/commands.md', import.meta.url), 'utf8')).toBe(
-    await commandsPage(),
+    await formatCommandsPage(),
   );
 });
 
 it('the reference has every flag of every command, hidden ones too', async () => {
-  const sections = (await commandsPage()).split(/^#+ /m);
+  const sections = (await formatCommandsPage()).split(/^#+ /m);
   const under = (heading: string) => sections.find((text) => text.startsWith(`${heading}\n`));
   const { commands } = await buildProgram([], () => {});
   for (const [name, { options }] of commands.flatMap((top) => listCommands(top, top.name())))

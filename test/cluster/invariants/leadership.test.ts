@@ -2,7 +2,7 @@
 
 import { describe, expect, it } from 'vitest';
 import { buildScenarioSpec } from '../../../series/hunt/scenario-spec.ts';
-import { TUNING } from '../../../systems/raft/raft.ts';
+import { DEFAULT_TUNING } from '../../../systems/raft/raft.ts';
 import { simulateTrial } from '../../../trial/simulate.ts';
 import { parseSpec } from '../../../trial/spec/spec.ts';
 import { describeOracle, oracleOf } from '../../../trial/verdict/oracle.ts';
@@ -90,7 +90,7 @@ describe('a node whose successive leaders are attacked', () => {
     schedule: [{ kind: 'chase', at: 0, durationNs: 5 * S, asked }],
     simulation: {
       // A narrow timeout range makes simultaneous campaigns likely.
-      replica: { ...TUNING, heartbeatTicks: 1, electionTicks: 5 },
+      replica: { ...DEFAULT_TUNING, heartbeatTicks: 1, electionTicks: 5 },
       network: {
         ...FAULT_FREE_NETWORK,
         veryLatePpm: 300_000,

@@ -1,7 +1,7 @@
 import { execFileSync } from 'node:child_process';
 import { join } from 'node:path';
 import { beforeAll, beforeEach, describe, expect, it, vi } from 'vitest';
-import { askGateway, base64 } from '../../../systems/etcd/gateway.ts';
+import { requestGateway, toBase64 } from '../../../systems/etcd/gateway.ts';
 import { lacks } from '../../needs.ts';
 import { answersOf, EXPECTED } from '../operations.ts';
 import { freePort, PASSWORD, serverFolder, untilServed, use } from './servers.ts';
@@ -11,7 +11,7 @@ describe.skipIf(lacks('etcd', 'openssl'))('an existing etcd with TLS and logins'
   const [port, peerPort] = await Promise.all([freePort(), freePort()]);
   const url = `https://127.0.0.1:${port}`;
   const peer = `http://127.0.0.1:${peerPort}`;
-  const ask = (path: string, request: object) => askGateway({ url, options: { url } }, path, request);
+  const ask = (path: string, request: object) => requestGateway({ url, options: { url } }, path, request);
   const trust = () => vi.stubEnv('ETCDCTL_CACERT', cert).stubEnv('ETCDCTL_CERT', cert).stubEnv('ETCDCTL_KEY', key);
   beforeAll(async () => {
     serve([
@@ -20,7 +20,7 @@ describe.skipIf(lacks('etcd', 'openssl'))('an existing etcd with TLS and logins'
       ...['--cert-file', cert, '--key-file', key, '--trusted-ca-file', cert, '--client-cert-auth'],
     ]);
     trust();
-    await untilServed(() => ask('kv/put', { key: base64('theirs') }), 'etcd');
+    await untilServed(() => ask('kv/put', { key: toBase64('theirs') }), 'etcd');
     await ask('auth/user/add', { name: 'root', password: PASSWORD });
     await ask('auth/user/grant', { user: 'root', role: 'root' });
     await ask('auth/enable', {});
@@ -33,8 +33,8 @@ describe.skipIf(lacks('etcd', 'openssl'))('an existing etcd with TLS and logins'
     // This revokes the user's tokens.
     await ask('auth/user/changepw', { name: 'root', password: PASSWORD });
     await run.stop();
-    const all = { key: base64('\0'), range_end: base64('\0') };
-    expect(await ask('kv/range', all)).toMatchObject({ kvs: [{ key: base64('theirs') }] });
+    const all = { key: toBase64('\0'), range_end: toBase64('\0') };
+    expect(await ask('kv/range', all)).toMatchObject({ kvs: [{ key: toBase64('theirs') }] });
   });
 
   it('says what to do about a certificate with a common name', async () => {

@@ -1,7 +1,7 @@
 import { beforeAll, beforeEach, describe, expect, it, vi } from 'vitest';
 import type { Program } from '../../../systems/define/system.ts';
 import { mariadb } from '../../../systems/sql/mariadb.ts';
-import { connected } from '../../../systems/sql/mariadb-connection.ts';
+import { connectToMariadb } from '../../../systems/sql/mariadb-connection.ts';
 import { lacks } from '../../needs.ts';
 import { expectWritable, freePort, PASSWORD, serverFolder, untilServed, use } from './servers.ts';
 
@@ -13,7 +13,7 @@ describe.skipIf(lacks('mariadbd', 'openssl'))('an existing MariaDB that demands 
   beforeAll(async () => {
     const program = mariadb.command?.(node as never) as Program;
     serve([...program.command, `--ssl-cert=${cert}`, `--ssl-key=${key}`]);
-    const root = await untilServed(() => connected(node), 'MariaDB');
+    const root = await untilServed(() => connectToMariadb(node), 'MariaDB');
     await root.query(`grant all on *.* to ann@localhost identified by '${PASSWORD}' require ssl`);
     root.destroy();
   });

@@ -1,7 +1,7 @@
 import { chownSync, statSync, writeFileSync } from 'node:fs';
 import { beforeAll, beforeEach, describe, expect, it, vi } from 'vitest';
-import { connected } from '../../../systems/sql/postgres-connection.ts';
-import { postgresCommand } from '../../../systems/sql/postgres-server.ts';
+import { connectToPostgres } from '../../../systems/sql/postgres-connection.ts';
+import { buildPostgresCommand } from '../../../systems/sql/postgres-server.ts';
 import { lacks } from '../../needs.ts';
 import { expectWritable, freePort, PASSWORD, serverFolder, untilServed, use, write } from './servers.ts';
 
@@ -10,13 +10,13 @@ describe.skipIf(lacks('postgres', 'openssl'))('an existing PostgreSQL that deman
   const port = await freePort();
   const url = `postgres://ann@127.0.0.1:${port}/postgres`;
   const query = async (sql: string) => {
-    const client = await connected({ host: '127.0.0.1', port, url: '', options: { url: '' } });
+    const client = await connectToPostgres({ host: '127.0.0.1', port, url: '', options: { url: '' } });
     return (await client.query(sql).finally(() => client.end())).rows;
   };
   beforeAll(async () => {
     writeFileSync(`${folder}/hba`, 'host all ordeal all trust\nhostssl all ann all scram-sha-256\n');
     const files = [`--hba_file=${folder}/hba`, `--ssl_cert_file=${cert}`, `--ssl_key_file=${key}`];
-    const command = postgresCommand(folder, ['-h', '127.0.0.1', '-p', port, '-k', '', '-l', '-F', ...files]);
+    const command = buildPostgresCommand(folder, ['-h', '127.0.0.1', '-p', port, '-k', '', '-l', '-F', ...files]);
     if (process.getuid?.() === 0) chownSync(key, statSync(`${folder}/data`).uid, 0);
     serve(command, 'SIGINT');
     await untilServed(() => query(`create user ann superuser password '${PASSWORD}'`), 'PostgreSQL');

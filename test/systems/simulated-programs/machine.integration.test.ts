@@ -6,7 +6,7 @@ import { fileURLToPath } from 'node:url';
 import { beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { MS, SECOND } from '../../../history/time-units.ts';
 import { FAULT_FREE_SIMULATION } from '../../../systems/hosted-system.ts';
-import { TUNING } from '../../../systems/raft/raft.ts';
+import { DEFAULT_TUNING } from '../../../systems/raft/raft.ts';
 import { FAULT_FREE_DISK, FAULT_FREE_PROCESS } from '../../../world/simulator/options.ts';
 import { createTracerFolder } from '../../../world/simulator/programs/folder.ts';
 import { resolveInterpreter } from '../../../world/simulator/programs/interpreter.ts';
@@ -103,7 +103,7 @@ describe.skipIf((await lacksPtrace()) || lacks('python3', 'go'))('the simulated 
     ['answer(); store()', 'violation'],
   ])('crashes a node during a write: "%s" is a %s', async (steps, outcome) => {
     const process = { ...FAULT_FREE_PROCESS, crashAtDiskPpm: 100_000, downNs: { min: MS, max: MS } };
-    const simulation = { ...FAULT_FREE_SIMULATION, replica: TUNING, disk: SLOW_DISK, process };
+    const simulation = { ...FAULT_FREE_SIMULATION, replica: DEFAULT_TUNING, disk: SLOW_DISK, process };
     const node = script(folder, `${outcome}.py`, journalled(steps));
     const simulate = await simulating(node, { workload: 'g-set', nodes: 1, faults: [], simulation });
     expect((await simulate()).verdict.outcome).toBe(outcome);

@@ -4,7 +4,7 @@ import { describe, expect, it } from 'vitest';
 import { reasonsOf } from '../../../history/reasons/reason.ts';
 import { quoteForPosixShell } from '../../../runtime/shell-quoting.ts';
 import { FAULT_FREE_SIMULATION } from '../../../systems/hosted-system.ts';
-import { TUNING } from '../../../systems/raft/raft.ts';
+import { DEFAULT_TUNING } from '../../../systems/raft/raft.ts';
 import { lacks, lacksPtrace } from '../../needs.ts';
 import { script, simulating, temporaryFolder } from './simulating.ts';
 
@@ -74,7 +74,7 @@ describe.skipIf((await lacksPtrace()) || lacks('python3'))('simulated programs',
       timeMs: 100,
       ratePerSecond: 0,
       schedule,
-      simulation: { ...FAULT_FREE_SIMULATION, process, replica: TUNING },
+      simulation: { ...FAULT_FREE_SIMULATION, process, replica: DEFAULT_TUNING },
     };
     const { verdict } = await (await simulating(script(folder, 'strict.py', strict), asked))();
     expect({ outcome: verdict.outcome, restarts: verdict.coverage?.restarts }).toEqual({
