@@ -144,11 +144,11 @@ describe('trials', () => {
     const a = { spec: { seed: 1, check: { timeMs: 1 }, schedule: [{ at: 1 }] }, marks: { vote: 1 } };
     const b = { spec: { seed: 1, check: { timeMs: 2 }, model: 'kv', schedule }, marks: { snapshot: 2 } };
     const trials = {
-      trial: (id: string) => (id === 'a' ? a : b),
-      sentence: () => null,
+      getTrial: (id: string) => (id === 'a' ? a : b),
+      describeVerdict: () => null,
       parts: {
-        store: { readFaults: (id: string) => [{ bit: true }, { bit: id === 'b' }] },
-        background: { summarise: () => ({}) },
+        database: { readFaults: (id: string) => [{ bit: true }, { bit: id === 'b' }] },
+        background: { computeTrialSeries: () => ({}) },
       },
     };
     expect(await compareTrials(trials as unknown as TrialService, 'a', 'b')).toMatchObject({

@@ -72,7 +72,7 @@ function openQueue(changes: Partial<ServiceLimits> = {}) {
   });
   const limits = { ...DEFAULT_SERVICE_LIMITS, ...changes };
   const parts = {
-    store,
+    database: store,
     limits,
     jobs: new JobTable(db),
     events: new EventLog(db),
@@ -81,7 +81,7 @@ function openQueue(changes: Partial<ServiceLimits> = {}) {
   };
   const runner = new JobRunner({ ...parts, onEnded() {} });
   const service = new TrialService({ ...parts, jobRunner: runner, offers: [] } as unknown as TrialServiceParts);
-  return { ...parts, db, runner, service };
+  return { ...parts, store, db, runner, service };
 }
 
 describe('the queue', () => {
@@ -247,7 +247,7 @@ it('pruning spares trials with an active job, and repeats every hour until it is
   const discarded: string[] = [];
   const service = {
     parts: { background: { planPrune: async () => ({ deleted: old.map((trial) => ({ trial })) }) } },
-    activeJob: (trial: string) => (trial === 't0' ? {} : null),
+    findActiveJob: (trial: string) => (trial === 't0' ? {} : null),
     discard: async (trials: string[]) => discarded.push(...trials),
   } as unknown as TrialService;
   const stop = startPruning(service, { olderThanMs: 1 });
