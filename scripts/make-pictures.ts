@@ -11,7 +11,7 @@ import { fileURLToPath } from 'node:url';
 import type { Page } from 'playwright-core';
 import { BLOCKS } from '../test/manual/tutorial-page.ts';
 import { launchBrowser, openFile } from '../test/reports/browser.ts';
-import { MISTAKES, writeEdited } from '../test/systems/raft-example/mistakes.ts';
+import { MISTAKES, writeEdited } from '../test/systems/define/raft/mistakes.ts';
 
 interface Picture {
   readonly file: string;

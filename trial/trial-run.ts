@@ -100,7 +100,7 @@ export class TrialRun {
 
   /** Drives the trial to its end. Throws InputError if the clients lack an operation that the workload needs. */
   async drive(run: SystemRun, options: DriveOptions, start = (driver: Driver): void => driver.start()): Promise<void> {
-    const { system, advance, stopBackgroundFaults: calm } = run;
+    const { system, advance, stopBackgroundFaults } = run;
     const { world } = system;
     const { spec } = this;
     requireSupportedWorkload(this.workload, spec.system, system.operations);
@@ -119,7 +119,7 @@ export class TrialRun {
       const workload = guardWorkload(this.workload, [...system.operations][0] ?? '', (reason) =>
         onWorkloadError(reason),
       );
-      const driver = new Driver(system, spec, workload, this.#createDriverRecorder(), finished, calm);
+      const driver = new Driver(system, spec, workload, this.#createDriverRecorder(), finished, stopBackgroundFaults);
       onWorkloadError = (reason) => {
         this.recordFailure(world.clock.now(), reason);
         driver.abandon();

@@ -8,7 +8,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { buildScenarioSpec } from '../../series/hunt/scenario-spec.ts';
-import { MISTAKES, writeEdited } from '../../test/systems/raft-example/mistakes.ts';
+import { MISTAKES, writeEdited } from '../../test/systems/define/raft/mistakes.ts';
 import { simulateTrial } from '../../trial/simulate.ts';
 import { BUILT_IN_DEFINITIONS } from '../../trial/spec/definitions.ts';
 import { withFile } from '../../trial/spec/user-files.ts';

@@ -11,8 +11,8 @@
 
 import { parseArgs } from 'node:util';
 import { findProgram } from '../../systems/installed-server.ts';
-import { LANGUAGES, OTHER_LANGUAGES } from '../../test/systems/simulated-programs/languages.ts';
-import { MISTAKES, writeRaft } from '../../test/systems/simulated-programs/mistakes.ts';
+import { LANGUAGES, OTHER_LANGUAGES } from '../../test/systems/maelstrom/simulator/languages.ts';
+import { MISTAKES, writeRaft } from '../../test/systems/maelstrom/simulator/mistakes.ts';
 import { BUILT_IN_DEFINITIONS } from '../../trial/spec/definitions.ts';
 import { withFile } from '../../trial/spec/user-files.ts';
 import { describeLoadAverage, runOrdeal, scratchDirectory } from '../command.ts';

@@ -8,7 +8,7 @@ import path from 'node:path';
 import { build, type Plugin } from 'esbuild';
 import { runCompiler } from '../../runtime/c-compiler.ts';
 import { ordealDirectory } from '../../runtime/compiled.ts';
-import { LANGUAGES } from '../../test/systems/simulated-programs/languages.ts';
+import { LANGUAGES } from '../../test/systems/maelstrom/simulator/languages.ts';
 import { compileCases } from '../../test/world/simulator/tracer/run-cases.ts';
 import { ensureTracerBuilt } from '../../world/simulator/programs/build.ts';
 import { CACHE } from './image.ts';
@@ -16,7 +16,7 @@ import { CACHE } from './image.ts';
 export const CROSS_COMPILER = 'aarch64-linux-gnu-gcc';
 
 const TRACER_TESTS = 'test/world/simulator/tracer';
-const PROGRAM_TESTS = 'test/systems/simulated-programs';
+const PROGRAM_TESTS = 'test/systems/maelstrom/simulator';
 const GUEST = 'scripts/arm64/guest';
 const TESTS = [
   `${TRACER_TESTS}/instructions.integration.test.ts`,

@@ -58,14 +58,14 @@ export interface CommandFlag {
   readonly option: Option;
 }
 
-async function allCommands(): Promise<[name: string, command: Command][]> {
+async function listAllCommands(): Promise<[name: string, command: Command][]> {
   const program = await buildProgram([], () => {});
   return program.commands.flatMap((top) => listCommands(top, top.name()));
 }
 
 /** The flags of all commands, except those that `maelstrom test` takes over from Maelstrom. */
 export async function listFlags(): Promise<CommandFlag[]> {
-  return (await allCommands())
+  return (await listAllCommands())
     .flatMap(([command, { options }]) => options.map((option) => ({ command, option })))
     .filter(({ option }) => option.helpGroupHeading !== MAELSTROM_OPTIONS_HEADING);
 }
@@ -126,7 +126,7 @@ own flags, such as \`--nodes n1,n2,n3\`. A duration is written as \`500ms\`, \`3
 
 ${formatTable(['flag', 'meaning', 'commands'], shared)}
 
-${(await allCommands()).map(formatSection).join('\n\n')}
+${(await listAllCommands()).map(formatSection).join('\n\n')}
 
 ## Old spellings
 

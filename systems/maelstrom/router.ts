@@ -1,6 +1,6 @@
 /**
  * Routes JSON lines, unchanged, between Maelstrom nodes, clients and services such as `lin-kv`, and matches replies to
- * the clients' requests. A `Transport` moves the messages, on real processes or in the simulator. The configured
+ * the clients' requests. A transport moves the messages, on real processes or in the simulator. The configured
  * latency delays every message without a client at either end; faults act only between nodes.
  */
 

@@ -94,7 +94,7 @@ export function buildTlsOptions(host: string, { cacert: ca, cert, key }: ServerA
 
 /** Sends one command, and throws if the reply is an error. */
 export async function sendCommand(
-  connection: Pick<RedisConnection, 'ask'>,
+  connection: Pick<RedisConnection, 'pipeline'>,
   ...command: RedisCommand
 ): Promise<RedisReply> {
   return unwrapReply((await connection.pipeline(command))[0]);

@@ -13,7 +13,7 @@ import { lacks } from '../needs.ts';
 import { saveProcessState } from '../process-state.ts';
 import { CHECKOUT, edit, inProcessShellIn, nightIn, projectWith, read } from './projects.ts';
 
-const program = (name: string): string => read(CHECKOUT, 'test/systems/programs', name);
+const program = (name: string): string => read(CHECKOUT, 'test/systems/define/client-program/programs', name);
 const CONFIG = `
 system:
   roles:

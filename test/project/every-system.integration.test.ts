@@ -4,7 +4,7 @@ import { stringify } from 'yaml';
 import { lacks } from '../needs.ts';
 import { CHECKOUT, inProcessShellIn, nightIn, projectWith, read } from './projects.ts';
 
-const GOSSIP = { 'node.mjs': read(CHECKOUT, 'test/systems/maelstrom-nodes/gossip.mjs') };
+const GOSSIP = { 'node.mjs': read(CHECKOUT, 'test/systems/maelstrom/nodes/gossip.mjs') };
 /** A promise that etcd does not make. Its stale reads would depend on timing. */
 const WRITE_ONCE = {
   'once.js':

@@ -227,7 +227,7 @@ export const CHECKED_ELSEWHERE: { readonly [what: string]: Partial<Case> } = {
     flaws: ['invents'],
     flawedTrial: 1,
   },
-  // test/systems/independent-nodes
+  // test/systems/define/independent-nodes
   'a partition of independent servers': { description: 'yaml', quirks: ['independent'], faults: ['partition'] },
   // test/world/remote/hooks
   'a hook that does nothing': { description: 'hooks', mistake: 'hooks-do-nothing' },

@@ -1,9 +1,9 @@
 import { expect, it } from 'vitest';
 import { ordealIn } from '../cli/command.ts';
 import { lacks } from '../needs.ts';
-import { temporaryFolder } from './simulated-programs/simulating.ts';
+import { createTemporaryFolder } from './maelstrom/simulator/simulation.ts';
 
-const folder = temporaryFolder();
+const folder = createTemporaryFolder();
 
 // A night runs all its systems in namespaces if one of them needs it.
 for (const [system, server] of [

@@ -4,9 +4,9 @@ import { expect } from 'vitest';
 import type { Json } from '../../history/operation.ts';
 import type { ClientAnswer, RunningSystem } from '../../systems/running-system.ts';
 
-type Asked = readonly [f: string, key: string | null, value: Json, result: unknown];
+type OperationWithResult = readonly [f: string, key: string | null, value: Json, result: unknown];
 
-export const EXPECTED: readonly Asked[] = [
+export const EXPECTED: readonly OperationWithResult[] = [
   ['read', 'set', null, null],
   ['add', 'set', 3, null],
   ['add', 'set', 3, null],
@@ -26,9 +26,9 @@ export const EXPECTED: readonly Asked[] = [
   ['generate', null, null, expect.any(Number)],
 ];
 
-export async function answersOf(system: RunningSystem): Promise<Asked[]> {
+export async function runOperations(system: RunningSystem): Promise<OperationWithResult[]> {
   const connection = system.connect({ client: 0, process: 0, home: 'n1' });
-  const answers: Asked[] = [];
+  const answers: OperationWithResult[] = [];
   for (const [f, key, value] of EXPECTED) {
     const answer = await new Promise<ClientAnswer>((resolve) =>
       connection.invoke({ f, key, value }, 10_000_000_000, resolve),

@@ -12,7 +12,7 @@
  * null for a missing key. It fails only if it can never commit; reading its writes then violates read committed. An
  * unknown outcome is `info`.
  *
- * The system says which isolation level it promises (`Promises.isolation`, which `given` may set from the options); the
+ * The system says which isolation level it promises (`guarantees.isolation`, which may depend on its options); the
  * default is strict serializability. The verdict is a violation if that level is broken, and reports all levels in
  * `Verdict.isolation`. A spec's `expect` takes the place of the system's promise.
  */

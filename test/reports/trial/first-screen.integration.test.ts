@@ -17,7 +17,7 @@ import { suggestRemedy } from '../../../trial/remedy.ts';
 import { parseSpec } from '../../../trial/spec/spec.ts';
 import { lacks } from '../../needs.ts';
 import { addFile, own } from '../../own-definitions.ts';
-import { MISTAKES, writeEdited } from '../../systems/raft-example/mistakes.ts';
+import { MISTAKES, writeEdited } from '../../systems/define/raft/mistakes.ts';
 import { launchBrowser, openTab, type Tab } from '../browser.ts';
 import { broken, invariant, lostWrite, passing, splitBrain, staleRead } from '../fixtures.ts';
 import { simulateSpec } from '../simulated.ts';

@@ -5,13 +5,13 @@ import { once } from 'node:events';
 import { Redis } from 'ioredis';
 import { afterAll, afterEach } from 'vitest';
 import { COMMAND } from '../../cli/command.ts';
-import { freePort, PASSWORD, serverFolder } from '../../systems/existing/servers.ts';
+import { createServerFolder, findFreePort, PASSWORD } from '../../systems/existing/servers.ts';
 import { until } from '../../until.ts';
 
 export async function queueMachines() {
-  const { folder, cert, key } = serverFolder();
-  const port = await freePort();
-  const tlsPort = await freePort();
+  const { folder, cert, key } = createServerFolder();
+  const port = await findFreePort();
+  const tlsPort = await findFreePort();
   const settings = {
     bind: '127.0.0.1',
     port,

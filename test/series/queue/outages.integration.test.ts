@@ -5,7 +5,7 @@ import { describe, expect, it, type TestContext } from 'vitest';
 import { connectQueue } from '../../../series/queue/connection.ts';
 import { InputError } from '../../../trial/input-error.ts';
 import { lacks } from '../../needs.ts';
-import { freePort } from '../../systems/existing/servers.ts';
+import { findFreePort } from '../../systems/existing/servers.ts';
 import { until } from '../../until.ts';
 import { createQueueRig, LIMITS } from './rig.ts';
 
@@ -15,7 +15,7 @@ const echo = async () => ({ isDone: true });
 /** By what both sides must say. Each begins an outage and returns what ends it. */
 const OUTAGES: Record<string, (queue: Rig) => Promise<() => unknown>> = {
   async READONLY({ redis }) {
-    await redis.replicaof('127.0.0.1', await freePort());
+    await redis.replicaof('127.0.0.1', await findFreePort());
     return () => redis.replicaof('NO', 'ONE');
   },
   async OOM({ redis }) {
@@ -102,7 +102,7 @@ describe.skipIf(lacks('redis-server')).concurrent('the Redis of a queue', () => 
     ['--maxmemory 1', /OOM.*maxmemory/],
     ['--rename-command EVAL hidden', /unknown command.*scripts/],
   ] as const)('is refused with a remedy if it runs with %s', async ([settings, remedy], context) => {
-    const { url } = await createQueueRig(context, ...settings.replace('FREE', `${await freePort()}`).split(' '));
+    const { url } = await createQueueRig(context, ...settings.replace('FREE', `${await findFreePort()}`).split(' '));
     expect(await refusal(url)).toMatch(remedy);
   });
 

@@ -12,14 +12,14 @@ import { z } from 'zod';
 import { decodePayload } from '../../../series/queue/payload.ts';
 import { Sender } from '../../../series/queue/sender.ts';
 import { type Assignment, runWorker } from '../../../series/queue/worker.ts';
-import { freePort } from '../../systems/existing/servers.ts';
+import { findFreePort } from '../../systems/existing/servers.ts';
 import { until } from '../../until.ts';
 
 export const LIMITS = { silenceMs: 1500, lockMs: 1500, leaseMs: 3000, aloneMs: 60_000 };
 
 export async function createQueueRig({ onTestFinished }: TestContext, ...settings: readonly string[]) {
   const folder = mkdtempSync(join(tmpdir(), 'ordeal-queue-'));
-  const port = await freePort();
+  const port = await findFreePort();
   const url = `redis://127.0.0.1:${port}`;
   writeFileSync(join(folder, 'redis.conf'), `bind 127.0.0.1\nport ${port}\n`);
   const serve = () => spawn('redis-server', ['redis.conf', ...settings], { cwd: folder, stdio: 'ignore' });

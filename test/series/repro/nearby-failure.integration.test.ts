@@ -7,7 +7,7 @@ import { simulateTrial } from '../../../trial/simulate.ts';
 import { parseSpec } from '../../../trial/spec/spec.ts';
 import { ordealInProcess } from '../../cli/in-process.ts';
 import { seriesLength } from '../../series-length.ts';
-import { temporaryFolder } from '../../systems/simulated-programs/simulating.ts';
+import { createTemporaryFolder } from '../../systems/maelstrom/simulator/simulation.ts';
 import { sharedRunner } from '../shared-runner.ts';
 
 const { runner } = sharedRunner();
@@ -29,7 +29,7 @@ it('reproduces a failure that needs operations removed by shrinking', async () =
 });
 
 describe('repro of a corpus entry whose own seed no longer fails', () => {
-  const folder = temporaryFolder();
+  const folder = createTemporaryFolder();
 
   it.each([
     { bugs: ['ack-at-append'], code: 1, says: 'no longer fails as recorded, but seed' },

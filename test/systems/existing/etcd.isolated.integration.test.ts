@@ -3,12 +3,12 @@ import { join } from 'node:path';
 import { beforeAll, beforeEach, describe, expect, it, vi } from 'vitest';
 import { requestGateway, toBase64 } from '../../../systems/etcd/gateway.ts';
 import { lacks } from '../../needs.ts';
-import { answersOf, EXPECTED } from '../operations.ts';
-import { freePort, PASSWORD, serverFolder, untilServed, use } from './servers.ts';
+import { EXPECTED, runOperations } from '../operations.ts';
+import { attachToServer, createServerFolder, findFreePort, PASSWORD, retryUntilServed } from './servers.ts';
 
 describe.skipIf(lacks('etcd', 'openssl'))('an existing etcd with TLS and logins', async () => {
-  const { folder, cert, key, serve } = serverFolder();
-  const [port, peerPort] = await Promise.all([freePort(), freePort()]);
+  const { folder, cert, key, serve } = createServerFolder();
+  const [port, peerPort] = await Promise.all([findFreePort(), findFreePort()]);
   const url = `https://127.0.0.1:${port}`;
   const peer = `http://127.0.0.1:${peerPort}`;
   const ask = (path: string, request: object) => requestGateway({ url, options: { url } }, path, request);
@@ -20,7 +20,7 @@ describe.skipIf(lacks('etcd', 'openssl'))('an existing etcd with TLS and logins'
       ...['--cert-file', cert, '--key-file', key, '--trusted-ca-file', cert, '--client-cert-auth'],
     ]);
     trust();
-    await untilServed(() => ask('kv/put', { key: toBase64('theirs') }), 'etcd');
+    await retryUntilServed(() => ask('kv/put', { key: toBase64('theirs') }), 'etcd');
     await ask('auth/user/add', { name: 'root', password: PASSWORD });
     await ask('auth/user/grant', { user: 'root', role: 'root' });
     await ask('auth/enable', {});
@@ -28,8 +28,8 @@ describe.skipIf(lacks('etcd', 'openssl'))('an existing etcd with TLS and logins'
   beforeEach(() => void trust().stubEnv('ETCDCTL_USER', `root:${PASSWORD}`));
 
   it("serves every operation and keeps only its owner's keys, even if the login has expired by then", async () => {
-    const run = await use('etcd', `${url}/`);
-    expect(await answersOf(run.system)).toEqual(EXPECTED);
+    const run = await attachToServer('etcd', `${url}/`);
+    expect(await runOperations(run.system)).toEqual(EXPECTED);
     // This revokes the user's tokens.
     await ask('auth/user/changepw', { name: 'root', password: PASSWORD });
     await run.stop();
@@ -42,7 +42,7 @@ describe.skipIf(lacks('etcd', 'openssl'))('an existing etcd with TLS and logins'
     const request = ['req', '-x509', '-subj', '/CN=root', '-key', key, '-CA', cert, '-CAkey', key, '-out', named];
     execFileSync('openssl', request, { stdio: 'ignore' });
     vi.stubEnv('ETCDCTL_CERT', named);
-    await expect(use('etcd', url)).rejects.toThrow('a certificate without a common name, and ETCDCTL_USER');
+    await expect(attachToServer('etcd', url)).rejects.toThrow('a certificate without a common name, and ETCDCTL_USER');
   });
 
   it.each([
@@ -52,6 +52,6 @@ describe.skipIf(lacks('etcd', 'openssl'))('an existing etcd with TLS and logins'
     ['ETCDCTL_CERT', undefined],
   ])('is refused at the start with the remedy, if %s is %s', async (name, value) => {
     vi.stubEnv(name, value);
-    await expect(use('etcd', url)).rejects.toThrow(`set ${name}`);
+    await expect(attachToServer('etcd', url)).rejects.toThrow(`set ${name}`);
   });
 });

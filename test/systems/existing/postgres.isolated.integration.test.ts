@@ -3,11 +3,19 @@ import { beforeAll, beforeEach, describe, expect, it, vi } from 'vitest';
 import { connectToPostgres } from '../../../systems/sql/postgres-connection.ts';
 import { buildPostgresCommand } from '../../../systems/sql/postgres-server.ts';
 import { lacks } from '../../needs.ts';
-import { expectWritable, freePort, PASSWORD, serverFolder, untilServed, use, write } from './servers.ts';
+import {
+  attachToServer,
+  createServerFolder,
+  expectWritable,
+  findFreePort,
+  PASSWORD,
+  retryUntilServed,
+  write,
+} from './servers.ts';
 
 describe.skipIf(lacks('postgres', 'openssl'))('an existing PostgreSQL that demands TLS', async () => {
-  const { folder, cert, key, serve } = serverFolder();
-  const port = await freePort();
+  const { folder, cert, key, serve } = createServerFolder();
+  const port = await findFreePort();
   const url = `postgres://ann@127.0.0.1:${port}/postgres`;
   const query = async (sql: string) => {
     const client = await connectToPostgres({ host: '127.0.0.1', port, url: '', options: { url: '' } });
@@ -19,25 +27,27 @@ describe.skipIf(lacks('postgres', 'openssl'))('an existing PostgreSQL that deman
     const command = buildPostgresCommand(folder, ['-h', '127.0.0.1', '-p', port, '-k', '', '-l', '-F', ...files]);
     if (process.getuid?.() === 0) chownSync(key, statSync(`${folder}/data`).uid, 0);
     serve(command, 'SIGINT');
-    await untilServed(() => query(`create user ann superuser password '${PASSWORD}'`), 'PostgreSQL');
+    await retryUntilServed(() => query(`create user ann superuser password '${PASSWORD}'`), 'PostgreSQL');
   });
   beforeEach(() => void vi.stubEnv('PGPASSWORD', PASSWORD));
 
   it('is reached or refused as by psql', async () => {
     for (const tls of ['', '?sslmode=require', `?sslmode=verify-full&sslrootcert=${cert}`])
       await expectWritable('postgres', url + tls);
-    await expect(use('postgres', `${url}?sslmode=disable`)).rejects.toThrow('pg_hba.conf');
+    await expect(attachToServer('postgres', `${url}?sslmode=disable`)).rejects.toThrow('pg_hba.conf');
     vi.stubEnv('PGSSLMODE', 'verify-full');
-    await expect(use('postgres', url)).rejects.toThrow(/self.signed.*sslrootcert/);
+    await expect(attachToServer('postgres', url)).rejects.toThrow(/self.signed.*sslrootcert/);
   });
 
   it('has a missing password explained', async () => {
     vi.stubEnv('PGPASSWORD', undefined);
-    await expect(use('postgres', url)).rejects.toThrow('asks for a password; put the password into PGPASSWORD');
+    await expect(attachToServer('postgres', url)).rejects.toThrow(
+      'asks for a password; put the password into PGPASSWORD',
+    );
   });
 
   it('commits with the synchronous-commit that was asked for', async () => {
-    const run = await use('postgres', url, { 'synchronous-commit': 'off' });
+    const run = await attachToServer('postgres', url, { 'synchronous-commit': 'off' });
     const [table] = await query("select tablename as name from pg_tables where tablename like 'ordeal%'");
     await query(`alter table ${table?.name} add seen text default current_setting('synchronous_commit')`);
     await write(run);

@@ -5,17 +5,25 @@ import { beforeAll, beforeEach, describe, expect, it, vi } from 'vitest';
 import { COMMAND } from '../../cli/command.ts';
 import { lacks } from '../../needs.ts';
 import { until } from '../../until.ts';
-import { answersOf, EXPECTED } from '../operations.ts';
-import { expectWritable, freePort, PASSWORD, serverFolder, untilServed, use, write } from './servers.ts';
+import { EXPECTED, runOperations } from '../operations.ts';
+import {
+  attachToServer,
+  createServerFolder,
+  expectWritable,
+  findFreePort,
+  PASSWORD,
+  retryUntilServed,
+  write,
+} from './servers.ts';
 
 describe.skipIf(lacks('redis-server', 'openssl'))('an existing Redis', async () => {
-  const { folder, cert, key, serve } = serverFolder();
+  const { folder, cert, key, serve } = createServerFolder();
   const [port, tls, other, sentinel, down] = await Promise.all([
-    freePort(),
-    freePort(),
-    freePort(),
-    freePort(),
-    freePort(),
+    findFreePort(),
+    findFreePort(),
+    findFreePort(),
+    findFreePort(),
+    findFreePort(),
   ]);
   const url = (at: number): string => `redis://127.0.0.1:${at}`;
   const cli = (at: number, words: string): string =>
@@ -41,14 +49,14 @@ describe.skipIf(lacks('redis-server', 'openssl'))('an existing Redis', async () 
     const watching = `sentinel monitor one 127.0.0.1 ${port} 2\nsentinel monitor two 127.0.0.1 ${other} 2\n`;
     writeFileSync(`${folder}/sentinel.conf`, `bind 127.0.0.1\nport ${sentinel}\n${watching}`);
     serve(['redis-server', 'sentinel.conf', '--sentinel']);
-    for (const at of [port, other, sentinel]) await untilServed(() => cli(at, 'PING'), 'Redis');
+    for (const at of [port, other, sentinel]) await retryUntilServed(() => cli(at, 'PING'), 'Redis');
   });
   beforeEach(() => void vi.stubEnv('REDISCLI_AUTH', PASSWORD));
 
   it("gets keys only in the named database, and keeps only its owner's", async () => {
     cli(port, '-n 5 SET theirs 1');
-    const run = await use('redis', `${url(port)}/5`);
-    expect(await answersOf(run.system)).toEqual(EXPECTED);
+    const run = await attachToServer('redis', `${url(port)}/5`);
+    expect(await runOperations(run.system)).toEqual(EXPECTED);
     expect(cli(port, 'KEYS *')).toBe('');
     await run.stop();
     expect(cli(port, '-n 5 KEYS *')).toBe('theirs');
@@ -59,20 +67,20 @@ describe.skipIf(lacks('redis-server', 'openssl'))('an existing Redis', async () 
     vi.stubEnv('REDISCLI_AUTH', 'hers-alone');
     await expectWritable('redis', `${url(port)}?user=ann`);
     vi.stubEnv('REDISCLI_AUTH', undefined);
-    await expect(use('redis', url(port))).rejects.toThrow(/NOAUTH.*REDISCLI_AUTH/);
+    await expect(attachToServer('redis', url(port))).rejects.toThrow(/NOAUTH.*REDISCLI_AUTH/);
   });
 
   it('is reached over TLS if its certificate is trusted', async () => {
     await expectWritable('redis', `rediss://127.0.0.1:${tls}?cacert=${cert}&cert=${cert}&key=${key}`);
-    await expect(use('redis', `rediss://127.0.0.1:${tls}`)).rejects.toThrow(/self.signed.*cacert/);
-    await expect(use('redis', `rediss://127.0.0.1:${tls}?cacert=${cert}`)).rejects.toThrow('?cert=FILE');
-    await expect(use('redis', url(tls))).rejects.toThrow('rediss://');
+    await expect(attachToServer('redis', `rediss://127.0.0.1:${tls}`)).rejects.toThrow(/self.signed.*cacert/);
+    await expect(attachToServer('redis', `rediss://127.0.0.1:${tls}?cacert=${cert}`)).rejects.toThrow('?cert=FILE');
+    await expect(attachToServer('redis', url(tls))).rejects.toThrow('rediss://');
   });
 
   it('is found through any Sentinel that is up, by name if there are several masters', async () => {
     const sentinels = `${url(down)},${url(sentinel)}`;
-    await expect(use('redis', sentinels)).rejects.toThrow('watches one, two: choose one with ?master=NAME');
-    const run = await use('redis', `${sentinels}?master=two`);
+    await expect(attachToServer('redis', sentinels)).rejects.toThrow('watches one, two: choose one with ?master=NAME');
+    const run = await attachToServer('redis', `${sentinels}?master=two`);
     await write(run);
     expect(cli(port, 'KEYS *-x')).toBe('');
     expect(cli(other, 'KEYS *-x')).toEqual(expect.stringMatching(/^ordeal_/));
@@ -80,7 +88,7 @@ describe.skipIf(lacks('redis-server', 'openssl'))('an existing Redis', async () 
   });
 
   it('is not mistaken for one cluster with an unrelated server', async () => {
-    await expect(use('redis', `${url(port)},${url(other)}`)).rejects.toThrow('different masters');
+    await expect(attachToServer('redis', `${url(port)},${url(other)}`)).rejects.toThrow('different masters');
     expect(cli(port, 'KEYS *')).toBe('');
     expect(cli(other, 'KEYS *')).toBe('');
   });

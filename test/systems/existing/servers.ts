@@ -16,13 +16,13 @@ import { until } from '../../until.ts';
 export const PASSWORD = 'hunter2:@/x';
 
 /** Repeats a request until a server that is starting accepts it. */
-export async function untilServed<T>(request: () => T | Promise<T>, server: string): Promise<T> {
+export async function retryUntilServed<T>(request: () => T | Promise<T>, server: string): Promise<T> {
   const attempt = async () => ({ answer: await request() });
   return (await until(() => attempt().catch(() => null), `${server} to start`)).answer;
 }
 
 /** A folder with a self-signed certificate for this machine. The folder and its servers go away after the test file. */
-export function serverFolder() {
+export function createServerFolder() {
   const folder = mkdtempSync(join(tmpdir(), 'ordeal-existing-'));
   const cert = join(folder, 'cert.pem');
   const key = join(folder, 'key.pem');
@@ -50,7 +50,7 @@ export function serverFolder() {
   return { folder, cert, key, serve };
 }
 
-export async function freePort(): Promise<number> {
+export async function findFreePort(): Promise<number> {
   const server = net.createServer().listen(0, '127.0.0.1');
   await once(server, 'listening');
   const { port } = server.address() as net.AddressInfo;
@@ -58,7 +58,7 @@ export async function freePort(): Promise<number> {
   return port;
 }
 
-export function use(system: string, url: string, more: object = {}): Promise<SystemRun> {
+export function attachToServer(system: string, url: string, more: object = {}): Promise<SystemRun> {
   const quiet = { nodeEvent() {}, logLine() {}, message() {}, invariantBroken() {}, failure() {} };
   return startSystem(parseSpec({ seed: 1, system, options: { url, ...more } }), '', quiet);
 }
@@ -70,6 +70,6 @@ export async function write({ system }: SystemRun): Promise<void> {
 }
 
 export async function expectWritable(system: string, url: string): Promise<void> {
-  const run = await use(system, url);
+  const run = await attachToServer(system, url);
   await write(run).finally(() => run.stop());
 }

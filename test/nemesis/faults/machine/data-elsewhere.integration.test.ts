@@ -9,10 +9,10 @@ import { faultsLackedTime } from '../../../../trial/remedy.ts';
 import { runTrial } from '../../../../trial/run.ts';
 import type { WorldKind } from '../../../../world/traits.ts';
 import { lacks, lacksPtrace } from '../../../needs.ts';
-import { project, specOf, systemWith } from '../../../systems/agent/projects.ts';
-import { temporaryFolder } from '../../../systems/simulated-programs/simulating.ts';
+import { buildSpec, formatSystemFile, writeProject } from '../../../systems/define/simulator/projects.ts';
+import { createTemporaryFolder } from '../../../systems/maelstrom/simulator/simulation.ts';
 
-const folder = temporaryFolder();
+const folder = createTemporaryFolder();
 const SEEDS = Array.from({ length: Number(process.env.ORDEAL_DATA_PLACES ?? 2) }, (_, at) => at + 1);
 const CUT = { kind: 'power', at: 5e8, durationNs: 1e7, asked: { target: 'all', order: ['n1'] } };
 
@@ -26,8 +26,10 @@ const LEAVING = [
 
 /** The store runs these lines at its start, and then keeps its data in the current folder. */
 async function verdictOf(world: WorldKind, lines: readonly string[]) {
-  const server = [readFileSync(new URL('../../../systems/agent/store.cjs', import.meta.url)), ...lines].join('\n');
-  const system = project(folder, { 'system.mjs': systemWith(''), 'store.cjs': server });
+  const server = [readFileSync(new URL('../../../systems/define/simulator/store.cjs', import.meta.url)), ...lines].join(
+    '\n',
+  );
+  const system = writeProject(folder, { 'system.mjs': formatSystemFile(''), 'store.cjs': server });
   const trial = {
     world,
     faults: ['power'],
@@ -37,7 +39,7 @@ async function verdictOf(world: WorldKind, lines: readonly string[]) {
   };
   const store = openResultsDatabase(`${system}.data`, 'write');
   return (
-    await runTrial(await specOf(system, trial), { store, report: false, storesOnlyFailure: true }).finally(() =>
+    await runTrial(await buildSpec(system, trial), { store, report: false, storesOnlyFailure: true }).finally(() =>
       store.close(),
     )
   ).verdict;
