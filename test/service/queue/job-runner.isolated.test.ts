@@ -129,7 +129,7 @@ describe('the queue', () => {
     { what: 'hangs', end: { ...DEATH, wasKilled: true }, job: { error: expect.stringContaining('its limit') } },
     {
       what: 'runs out of memory',
-      end: { ...DEATH, words: 'heap limit' },
+      end: { ...DEATH, stderrTail: 'heap limit' },
       job: { error: expect.stringContaining('more memory') },
     },
     {
