@@ -8,7 +8,7 @@ import { MS } from '../../history/time-units.ts';
 import type { Clock, NodeId } from '../../world/world.ts';
 import type { ClientAnswer, Connection } from '../running-system.ts';
 import { buildPollRequest, buildRequest, encodeLogKey, interpretReply, type MaelstromRequest } from './requests.ts';
-import type { RequestResult, Router } from './router.ts';
+import type { ReplyOrFailure, Router } from './router.ts';
 
 const POLL_INTERVAL_NS = 10_000_000;
 
@@ -78,7 +78,7 @@ export class MaelstromClient implements Connection {
     );
   }
 
-  #interpretReply(request: MaelstromRequest, reply: RequestResult): Completion {
+  #interpretReply(request: MaelstromRequest, reply: ReplyOrFailure): Completion {
     if (reply === 'down') return { outcome: 'fail', result: null, error: `${this.#node} is down` };
     if (reply === 'timeout') return { outcome: 'info', result: null, error: 'timeout: no answer' };
     const completion = interpretReply(request, reply);

@@ -55,7 +55,7 @@ export interface RouterContext {
   readonly clock: Clock;
 }
 
-export type RequestResult = MessageBody | 'timeout' | 'down';
+export type ReplyOrFailure = MessageBody | 'timeout' | 'down';
 
 const QUIET_MS = 50;
 
@@ -70,7 +70,7 @@ export class Router implements Traffic {
   readonly #draw;
   readonly #clients = new Set<string>();
   /** The client requests without a reply, by client and message ID. They stay here after their deadline. */
-  readonly #pendingRequests = new Map<string, (reply: RequestResult) => void>();
+  readonly #pendingRequests = new Map<string, (reply: ReplyOrFailure) => void>();
   /** For each node, its latest incarnation that has sent to a service. */
   readonly #serviceUsers = new Map<NodeId, unknown>();
   #nextMessageId = 0;
@@ -128,14 +128,14 @@ export class Router implements Traffic {
   sendRequest(
     request: MaelstromMessage,
     deadline: number,
-    done: (reply: RequestResult) => void,
+    done: (reply: ReplyOrFailure) => void,
     late: (reply: MessageBody) => void,
   ): void {
     const { clock } = this.#context;
     const requestKey = `${request.src} ${request.body.msg_id}`;
     const line = this.#encode(request);
     let isDone = false;
-    const finish = (reply: RequestResult): void => {
+    const finish = (reply: ReplyOrFailure): void => {
       if (reply !== 'timeout' && !this.#pendingRequests.delete(requestKey)) return;
       if (!isDone) {
         isDone = true;
