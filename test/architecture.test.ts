@@ -6,7 +6,7 @@ import { describe, expect, it } from 'vitest';
 const root = fileURLToPath(new URL('..', import.meta.url));
 
 /** The folders that each folder may import, as shown in docs/internals/architecture.md. Longer prefixes win. */
-const MAY_IMPORT: readonly (readonly [room: string, may: readonly string[]])[] = [
+const MAY_IMPORT: readonly (readonly [layer: string, may: readonly string[]])[] = [
   ['runtime', []],
   ['seed', []],
   ['history', ['runtime']],
@@ -73,16 +73,16 @@ const MAY_IMPORT: readonly (readonly [room: string, may: readonly string[]])[] =
   ],
 ];
 
-function sources(directory: string): string[] {
+function listSources(directory: string): string[] {
   return readdirSync(join(root, directory), { withFileTypes: true }).flatMap((entry) => {
     const path = join(directory, entry.name);
-    if (entry.isDirectory()) return entry.name === 'node_modules' ? [] : sources(path);
+    if (entry.isDirectory()) return entry.name === 'node_modules' ? [] : listSources(path);
     return /\.ts$/.test(entry.name) ? [path] : [];
   });
 }
 
-function roomOf(path: string): (typeof MAY_IMPORT)[number] | undefined {
-  const matching = MAY_IMPORT.filter(([room]) => path.startsWith(`${room}/`));
+function layerOf(path: string): (typeof MAY_IMPORT)[number] | undefined {
+  const matching = MAY_IMPORT.filter(([layer]) => path.startsWith(`${layer}/`));
   return matching.sort((a, b) => b[0].length - a[0].length)[0];
 }
 
@@ -93,10 +93,10 @@ function importsOf(path: string): string[] {
   );
 }
 
-const rooms = [...new Set(MAY_IMPORT.map(([room]) => room.split('/')[0] ?? room))];
-const files = rooms.flatMap((room) => {
+const layers = [...new Set(MAY_IMPORT.map(([layer]) => layer.split('/')[0] ?? layer))];
+const files = layers.flatMap((layer) => {
   try {
-    return sources(room);
+    return listSources(layer);
   } catch {
     return [];
   }
@@ -105,12 +105,12 @@ const files = rooms.flatMap((room) => {
 describe('the architecture', () => {
   it('imports run downwards only', () => {
     const wrong = files.flatMap((path) => {
-      const room = roomOf(path);
-      if (room === undefined) return [`${path}: in no room`];
+      const layer = layerOf(path);
+      if (layer === undefined) return [`${path}: in no layer`];
       const inside = path.includes('/test/') || path.includes('/bench/');
       return importsOf(path)
-        .filter((target) => !inside && !target.startsWith(`${room[0]}/`) && !target.endsWith('.json'))
-        .filter((target) => !room[1].some((may) => target === may || target.startsWith(`${may}/`)))
+        .filter((target) => !inside && !target.startsWith(`${layer[0]}/`) && !target.endsWith('.json'))
+        .filter((target) => !layer[1].some((may) => target === may || target.startsWith(`${may}/`)))
         .map((target) => `${path} imports ${target}`);
     });
     expect(wrong).toEqual([]);
@@ -158,14 +158,14 @@ describe('the architecture', () => {
     const sourceFiles = files.filter((path) => !path.includes('/test/') && !path.includes('/bench/'));
     const needs = new Map(sourceFiles.map((path) => [path, importsOf(path)]));
     const done = new Set<string>();
-    const circles: string[] = [];
-    const visit = (path: string, way: readonly string[]): void => {
-      if (way.includes(path)) circles.push([...way.slice(way.indexOf(path)), path].join(' → '));
-      else if (!done.has(path)) for (const next of needs.get(path) ?? []) visit(next, [...way, path]);
+    const cycles: string[] = [];
+    const visit = (path: string, importChain: readonly string[]): void => {
+      if (importChain.includes(path)) cycles.push([...importChain.slice(importChain.indexOf(path)), path].join(' → '));
+      else if (!done.has(path)) for (const next of needs.get(path) ?? []) visit(next, [...importChain, path]);
       done.add(path);
     };
     for (const path of sourceFiles) visit(path, []);
-    expect(circles).toEqual([]);
+    expect(cycles).toEqual([]);
   });
 
   it('a replica accesses the clock, randomness, timers and files only through its host', () => {
@@ -175,6 +175,27 @@ describe('the architecture', () => {
       .filter((path) => /^cluster\/(raft|kv|replica)\//.test(path))
       .filter((path) => forbidden.test(readFileSync(join(root, path), 'utf8').replace(/\/\*[\s\S]*?\*\/|\/\/.*/g, '')));
     expect(wrong).toEqual([]);
+  });
+
+  it('exports each type name once in its package', () => {
+    // The agent replaces the library's public classes with stubs of the same names.
+    const stubs = 'systems/define/simulator/agent/library.ts';
+    const names = files
+      .filter((path) => !/\/(test|bench)\//.test(path) && path !== stubs)
+      .flatMap((path) => {
+        const packageName = /^checker\/(porcupine-ts|isolation)\//.exec(path)?.[1] ?? 'ordeal';
+        const types = readFileSync(join(root, path), 'utf8').matchAll(
+          /^export (?:abstract class|class|interface|type) (\w+)/gm,
+        );
+        return [...types].map(([, name]) => `${name} in ${packageName}`);
+      });
+    expect(names).toContain('Operation in ordeal');
+    expect(names.filter((name, index) => names.indexOf(name) !== index)).toEqual([]);
+  });
+
+  it('wraps comments at 120 columns, as the formatter does code', () => {
+    const longComment = /^(?= *(\/\/(?! biome-ignore)|\/?\*)).{121}/m;
+    expect(files.filter((path) => longComment.test(readFileSync(join(root, path), 'utf8')))).toEqual([]);
   });
 
   it('has no folder called utils, helpers or common, and no default export', () => {

@@ -21,7 +21,7 @@ export const ELEMENT: FieldType = {
 export const TEXT: FieldType = { accepts: (value) => typeof value === 'string', expected: 'a string' };
 export const NUMBER: FieldType = { accepts: Number.isFinite, expected: 'a finite number' };
 export const FLAG: FieldType = { accepts: (value) => typeof value === 'boolean', expected: 'true or false' };
-export const LIST: FieldType = { accepts: Array.isArray, expected: 'a list' };
+
 export const LIST_OF_VALUES: FieldType = {
   accepts: (value) => Array.isArray(value) && VALUE.accepts(value),
   expected: `a list of values, each ${JSON_VALUES}`,
