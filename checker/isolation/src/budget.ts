@@ -1,14 +1,14 @@
 /** Limits the time, work and memory of the searches. A linear pass always runs to its end. */
 
-const STEPS_BETWEEN_CLOCK_READS = 50_000;
+const WORK_BETWEEN_CLOCK_READS = 50_000;
 
 export class Budget {
   readonly memoryBytes: number;
   private deadline: number;
-  /** The work done so far, shared by a budget and its parts. A step is about one visit of an edge. */
-  private work = { steps: 0 };
-  private stepsMax = Number.POSITIVE_INFINITY;
-  private nextClockRead = STEPS_BETWEEN_CLOCK_READS;
+  /** The work done so far, shared by a budget and its shares. One unit is about one visit of an edge. */
+  private work = { spent: 0 };
+  private workMax = Number.POSITIVE_INFINITY;
+  private nextClockRead = WORK_BETWEEN_CLOCK_READS;
 
   constructor(timeMs = Number.POSITIVE_INFINITY, memoryBytes = 2 ** 30) {
     this.deadline = performance.now() + timeMs;
@@ -16,30 +16,33 @@ export class Budget {
   }
 
   get isSpent(): boolean {
-    return this.work.steps >= this.stepsMax || performance.now() >= this.deadline;
+    return this.work.spent >= this.workMax || performance.now() >= this.deadline;
   }
 
   /** Counts work, and returns whether more may follow. Cheap enough for inner loops. */
-  spend(steps: number): boolean {
-    this.work.steps += steps;
-    if (this.work.steps < this.nextClockRead) return true;
+  spend(units: number): boolean {
+    this.work.spent += units;
+    if (this.work.spent < this.nextClockRead) return true;
     if (this.isSpent) return false;
-    this.nextClockRead = this.work.steps + STEPS_BETWEEN_CLOCK_READS;
+    this.nextClockRead = this.work.spent + WORK_BETWEEN_CLOCK_READS;
     return true;
   }
 
   /** Whether at least this much work is left. If not, the budget counts as spent from now on. */
-  ensureRemaining(steps: number): boolean {
-    if (this.work.steps + steps > this.stepsMax) this.stepsMax = this.nextClockRead = 0;
+  ensureRemaining(units: number): boolean {
+    if (this.work.spent + units > this.workMax) this.workMax = this.nextClockRead = 0;
     return this.spend(0);
   }
 
-  /** A share of this budget. It is counted in steps, so that a busy machine gets as far with it as an idle one. */
-  createShare(steps: number): Budget {
+  /**
+   * A share of this budget. It is counted in work rather than time, so that a busy machine gets as far with it as an
+   * idle one.
+   */
+  createShare(units: number): Budget {
     const share = new Budget(0, this.memoryBytes);
     share.deadline = this.deadline;
     share.work = this.work;
-    share.stepsMax = Math.min(this.stepsMax, this.work.steps + steps);
+    share.workMax = Math.min(this.workMax, this.work.spent + units);
     return share;
   }
 

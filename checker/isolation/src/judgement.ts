@@ -11,7 +11,10 @@ import { type LevelBounds, type LevelName, UNBROKEN } from './levels/levels.ts';
 
 export interface Judgement {
   readonly nonCycleAnomalies: NonCycleAnomalies;
-  /** The levels proven broken and proven to hold, considering only cycles. */
+  /**
+   * For each isolation level, the strength (plain, session, real time) from which cycles violate it, and the one below
+   * which it is proven to have no such cycle.
+   */
   readonly brokenFrom: LevelBounds;
   readonly heldBelow: LevelBounds;
   /** Finds an example of each kind of cycle that occurs. */

@@ -226,6 +226,7 @@ const findCycle = (
   // In G-single the return path has no rw edge, so the cycle appears only in the full graph.
   const fullGraph = name === 'G-single' ? buildLevelGraph(edges, 'serializable', strength) : pathGraph;
   const { componentOf } = findComponents(fullGraph);
+  // The graph may split a transaction into a snapshot node and a commit node. The edge's kind says which one it uses.
   const sourceNodeOf = fullGraph.leavesSnapshot[closingEdge] === 1 ? fullGraph.snapshot : fullGraph.commit;
   const targetNodeOf = fullGraph.entersSnapshot[closingEdge] === 1 ? fullGraph.snapshot : fullGraph.commit;
   const isInOneComponent = (source: number, target: number): boolean =>

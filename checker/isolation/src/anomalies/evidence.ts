@@ -41,6 +41,11 @@ export interface ProvenEdge {
  */
 export type EdgeProver = (hop: Hop, wroteBefore: (first: number, second: number) => boolean) => ProvenEdge;
 
+/**
+ * A read's `stepValue` is the length of the list that it returned. `appends` has the steps that appended the elements
+ * of each key's longest list, starting at `keyOffsets[key]`. `committedUpTo` and `committedFrom` lead from an element
+ * to the nearest committed one, or to -1. `listIndexOf` is an append's index in its list, or -1 if nobody read it.
+ */
 export const createListEdgeProver = (
   history: TransactionHistory,
   writes: WriteIndex,
@@ -71,9 +76,12 @@ export const createListEdgeProver = (
    */
   const findProofLength = (append: number, length: number): number | null => {
     const key = stepKey[append]!;
-    const next = keyOffsets[key]! + length === keyOffsets[key + 1] ? -1 : committedFrom[keyOffsets[key]! + length]!;
-    if (listIndexOf[append]! >= 0) return next >= 0 && appends[next] === append ? listIndexOf[append]! + 1 : null;
-    return next < 0 ? keyOffsets[key + 1]! - keyOffsets[key]! : null;
+    const nextElement =
+      keyOffsets[key]! + length === keyOffsets[key + 1] ? -1 : committedFrom[keyOffsets[key]! + length]!;
+    if (listIndexOf[append]! >= 0)
+      return nextElement >= 0 && appends[nextElement] === append ? listIndexOf[append]! + 1 : null;
+    // An unread append comes after the whole longest list.
+    return nextElement < 0 ? keyOffsets[key + 1]! - keyOffsets[key]! : null;
   };
   /** @param proofLength a read of at least this many elements shows the order of the two versions */
   const buildEdge = (kind: EdgeKind, sourceStep: number, targetStep: number, proofLength?: number): ProvenEdge => {

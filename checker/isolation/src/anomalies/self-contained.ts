@@ -22,6 +22,10 @@ export interface ExcerptContext {
   /** The number of transactions in the whole history. */
   readonly size: number;
   readonly excerpt: (members: readonly number[]) => Excerpt;
+  /**
+   * Checks an excerpt. `brokenFrom` in the result is the lowest strength (plain, session, real time) that violates each
+   * level.
+   */
   readonly judge: (history: TransactionHistory, goals: Goals) => Judgement;
   readonly budget: Budget;
 }
@@ -37,7 +41,8 @@ export const makeSelfContained = (anomaly: Anomaly, { size, excerpt, judge, budg
     ...findVersionOrderReads(anomaly).map((read) => read.transaction),
   ];
   if (breaksLevel(cycleTransactions)) return anomaly;
-  // Take a value's writer as a starting point too: it may have run long before the cycle.
+  // The excerpt's transactions (`original`) include the writers of the values read. They are seeds too, because they
+  // may have run long before the cycle.
   const members = shrinkMembers(
     growUntilBroken(excerpt(cycleTransactions).original, size, breaksLevel, budget),
     breaksLevel,
@@ -62,22 +67,22 @@ export const makeSelfContained = (anomaly: Anomaly, { size, excerpt, judge, budg
 };
 
 /**
- * Adds ever more neighbours, in invocation order, until the transactions break the level; empty if they never do. The
- * starting points come last, so that shrinking tries to remove them last.
+ * Adds ever more neighbours of the seeds, in invocation order, until the transactions break the level; empty if they
+ * never do. The seeds come last, so that shrinking tries to remove them last.
  */
 const growUntilBroken = (
-  starts: readonly number[],
+  seeds: readonly number[],
   size: number,
   breaksLevel: (members: readonly number[]) => boolean,
   budget: Budget,
 ): readonly number[] => {
   for (let radius = 4; radius < 4 * size + 4 && !budget.isSpent; radius *= 4) {
-    const near = new Set<number>();
-    for (const start of starts.length === 0 ? [0] : starts)
+    const neighbours = new Set<number>();
+    for (const start of seeds.length === 0 ? [0] : seeds)
       for (let neighbour = Math.max(0, start - radius); neighbour < Math.min(size, start + radius); neighbour++)
-        near.add(neighbour);
-    for (const start of starts) near.delete(start);
-    if (breaksLevel([...near, ...starts])) return [...near, ...starts];
+        neighbours.add(neighbour);
+    for (const start of seeds) neighbours.delete(start);
+    if (breaksLevel([...neighbours, ...seeds])) return [...neighbours, ...seeds];
   }
   return [];
 };

@@ -73,6 +73,7 @@ export const nodesToEvents = (graph: LevelGraph, nodes: Int32Array, transactions
   let length = 0;
   for (const node of nodes) {
     const transaction = graph.transactionOf(node);
+    // Higher numbers are helper nodes, which stand for no transaction.
     if (transaction >= transactions) continue;
     if (node === graph.snapshot(transaction)) events[length++] = transaction;
     if (node === graph.commit(transaction)) events[length++] = ~transaction;

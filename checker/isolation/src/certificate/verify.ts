@@ -27,15 +27,17 @@ export const whyCertificateInvalid = (
    */
   const localState = new Int32Array(keys.length);
   const localStateAt = new Int32Array(keys.length).fill(-1);
+  /** Whether the longest list that was read from the key has this value at this index, or ends before it. */
   const agreesWithReads = (key: number, at: number, value: Value): boolean =>
     at >= lists[key]!.length || lists[key]![at] === value;
 
   for (let at = 0; at < events.length; at++) {
     const event = events[at]!;
     const transaction = event < 0 ? ~event : event;
-    (event < 0 ? commitAt : snapshotAt)[transaction] = at;
+    const isCommit = event < 0;
+    (isCommit ? commitAt : snapshotAt)[transaction] = at;
     if (outcome[transaction] === FAIL) return `transaction ${transaction} failed`;
-    if (event < 0 && level === 'serializable' && snapshotAt[transaction] !== at - 1)
+    if (isCommit && level === 'serializable' && snapshotAt[transaction] !== at - 1)
       return `something comes between the snapshot and the commit of transaction ${transaction}`;
     for (let step = stepsFrom[transaction]!; step < stepsTo[transaction]!; step++) {
       const kind = stepKind[step]!;
@@ -43,16 +45,19 @@ export const whyCertificateInvalid = (
       const value = stepValue[step]!;
       const current = localStateAt[key] === at ? localState[key]! : state[key]!;
       if (kind === WRITE) {
-        if (event < 0 && level === 'snapshot-isolation' && writtenAt[key]! > snapshotAt[transaction]!)
+        if (isCommit && level === 'snapshot-isolation' && writtenAt[key]! > snapshotAt[transaction]!)
           return `transaction ${transaction} wrote ${keys[key]} over a write that it did not see`;
-        if (event < 0 && isList && !agreesWithReads(key, current, values[value]!))
+        if (isCommit && isList && !agreesWithReads(key, current, values[value]!))
           return `transaction ${transaction} appended to ${keys[key]} what nobody found there`;
         localState[key] = isList ? current + 1 : value;
         localStateAt[key] = at;
-      } else if (event >= 0 && kind !== UNKNOWN_READ && (kind !== READ || current !== value))
-        return `transaction ${transaction} did not read what was in ${keys[key]}`;
+      } else if (!isCommit && kind !== UNKNOWN_READ) {
+        // The only other kind is a read that contradicts its key's longest list, which no order explains.
+        const isExplained = kind === READ && current === value;
+        if (!isExplained) return `transaction ${transaction} did not read what was in ${keys[key]}`;
+      }
     }
-    if (event >= 0) continue;
+    if (!isCommit) continue;
     for (let step = stepsFrom[transaction]!; step < stepsTo[transaction]!; step++) {
       if (stepKind[step] !== WRITE) continue;
       state[stepKey[step]!] = localState[stepKey[step]!]!;

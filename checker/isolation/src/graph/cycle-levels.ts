@@ -101,6 +101,7 @@ export const decideCycleLevels = (
       return hasCycleThrough(edges, graph, findComponents(graph), kinds);
     }).broken;
   const anyKind = KINDS_END - 1;
+  // A LINK edge continues an rw edge that ends at a helper node, so it counts as rw.
   const snapshot = findCycleStrength('snapshot-isolation', RW | LINK);
   const parallel = findLowestBrokenStrength((strength) => hasGSingle(edges, strength, budget), snapshot);
   return {

@@ -97,9 +97,9 @@ class ReturnPathSearch {
   private readonly graph: LevelGraph;
   private readonly budget: Budget;
   /** For each node, its predecessor in the search; -1 if not yet reached. */
-  private readonly cameFrom: Int32Array;
+  private readonly predecessor: Int32Array;
   /** For each reached node, the edge from its predecessor. */
-  private readonly cameBy: Int32Array;
+  private readonly incomingEdge: Int32Array;
   /** For each helper node, the targets of its LINK edges. */
   private readonly links = new Map<number, number[]>();
   private seen: number[] = [];
@@ -108,8 +108,8 @@ class ReturnPathSearch {
     this.budget = budget;
     this.edges = edges;
     this.graph = graph;
-    this.cameFrom = new Int32Array(graph.nodes).fill(-1);
-    this.cameBy = new Int32Array(graph.nodes);
+    this.predecessor = new Int32Array(graph.nodes).fill(-1);
+    this.incomingEdge = new Int32Array(graph.nodes);
     for (let edge = 0; edge < edges.length; edge++)
       if (edges.kinds.values[edge] === LINK) {
         const source = edges.sources.values[edge]!;
@@ -119,21 +119,22 @@ class ReturnPathSearch {
 
   /** Completes a cycle with a path of at most `lengthMax` hops from the edge's target back to its source. */
   closeCycle(edge: number, lengthMax: number): readonly Hop[] | null {
-    const { graph, cameFrom, cameBy } = this;
+    const { graph, predecessor, incomingEdge } = this;
     if (!this.budget.spend(this.seen.length) && lengthMax < Number.POSITIVE_INFINITY)
       this.edgesLeft = Math.min(this.edgesLeft, OVERTIME_VISITS_MAX);
-    for (const node of this.seen) cameFrom[node] = -1;
+    for (const node of this.seen) predecessor[node] = -1;
     this.seen = [];
     this.hitLengthLimit = false;
     const source = this.edges.sources.values[edge]!;
     const kind = this.edges.kinds.values[edge]!;
+    // The graph may split a transaction into a snapshot node and a commit node. The edge's kind says which one it uses.
     const entersSnapshot = graph.entersSnapshot[kind] === 1;
     const goal = graph.leavesSnapshot[kind] === 1 ? graph.snapshot(source) : graph.commit(source);
     const frontier: number[] = [];
     const reach = (node: number, from: number, viaEdge: number): void => {
-      if (cameFrom[node] !== -1) return;
-      cameFrom[node] = from;
-      cameBy[node] = viaEdge;
+      if (predecessor[node] !== -1) return;
+      predecessor[node] = from;
+      incomingEdge[node] = viaEdge;
       this.seen.push(node);
       frontier.push(node);
     };
@@ -152,14 +153,15 @@ class ReturnPathSearch {
           const viaEdge = graph.edges[at]!;
           // Only edges that leave a transaction add to the length. Snapshot-to-commit edges and edges out of helpers
           // are free.
-          const isFree = viaEdge >= this.edges.length || this.edges.sources.values[viaEdge]! >= this.edges.transactions;
-          if (cameFrom[target] !== -1) continue;
+          const isSnapshotToCommit = viaEdge >= this.edges.length;
+          const isFree = isSnapshotToCommit || this.edges.sources.values[viaEdge]! >= this.edges.transactions;
+          if (predecessor[target] !== -1) continue;
           if (isFree) reach(target, node, viaEdge);
           else if (length < lengthMax) next.push(target, node, viaEdge);
           else this.hitLengthLimit = true;
         }
       }
-      if (cameFrom[goal] !== -1) return this.traceHops(goal, edge);
+      if (predecessor[goal] !== -1) return this.traceHops(goal, edge);
       for (let at = 0; at < next.length; at += 3) reach(next[at]!, next[at + 1]!, next[at + 2]!);
       if (this.edgesLeft <= 0) return null;
     }
@@ -182,8 +184,8 @@ class ReturnPathSearch {
     const { sources, targets, kinds, transactions } = this.edges;
     const path: number[] = [];
     let start = goal;
-    for (; this.cameFrom[start] !== start; start = this.cameFrom[start]!)
-      if (this.cameBy[start]! < this.edges.length) path.push(this.cameBy[start]!);
+    for (; this.predecessor[start] !== start; start = this.predecessor[start]!)
+      if (this.incomingEdge[start]! < this.edges.length) path.push(this.incomingEdge[start]!);
     const hops: Hop[] = [];
     const first = this.graph.transactionOf(start);
     hops.push({ from: sources.values[closing]!, to: first, kind: kinds.values[closing]! });

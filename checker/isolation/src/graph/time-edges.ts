@@ -14,10 +14,11 @@ export const addTimeEdges = (edges: Edges, history: TransactionHistory, isCommit
   const lastOfClient = new Int32Array(client.length + 1).fill(-1);
   let moment = -1;
   /** Index of the first event since the last moment. */
-  let since = 0;
+  let firstUnlinkedEvent = 0;
   let anyCompleted = false;
   for (let at = 0; at < events.length; at++) {
     const event = events[at]!;
+    // Event t is the invocation of transaction t, and ~t is its completion.
     const transaction = event < 0 ? ~event : event;
     if (isCommitted[transaction] === 0) continue;
     if (event < 0) {
@@ -25,13 +26,13 @@ export const addTimeEdges = (edges: Edges, history: TransactionHistory, isCommit
       continue;
     }
     if (anyCompleted) {
-      const next = edges.addHelperNode();
-      if (moment >= 0) edges.add(moment, next, REALTIME);
-      for (; since < at; since++) {
-        const completed = ~events[since]!;
-        if (completed >= 0 && isCommitted[completed] === 1) edges.add(completed, next, REALTIME);
+      const nextMoment = edges.addHelperNode();
+      if (moment >= 0) edges.add(moment, nextMoment, REALTIME);
+      for (; firstUnlinkedEvent < at; firstUnlinkedEvent++) {
+        const completed = ~events[firstUnlinkedEvent]!;
+        if (completed >= 0 && isCommitted[completed] === 1) edges.add(completed, nextMoment, REALTIME);
       }
-      moment = next;
+      moment = nextMoment;
       anyCompleted = false;
     }
     if (moment >= 0) edges.add(moment, transaction, REALTIME);

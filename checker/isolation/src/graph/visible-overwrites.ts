@@ -26,7 +26,10 @@ export interface VisibilityRule {
   readonly kinds: number;
   /** Edge kinds that only affect the traversal order, to narrow the range that is scanned. */
   readonly orderedBy?: number;
-  /** Whether visibility is transitive through transactions. It always is through helpers. */
+  /**
+   * Whether visibility is transitive through transactions. It always is through helper nodes, which stand for a moment
+   * or a set of transactions and are numbered after the transactions.
+   */
   readonly isTransitive: boolean;
 }
 

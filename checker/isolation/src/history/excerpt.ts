@@ -12,7 +12,7 @@ export interface Excerpt {
   readonly history: TransactionHistory;
   /** For each of its transactions, the number in the whole history. */
   readonly original: readonly number[];
-  /** For each of its transactions, where each step stands in the whole history. */
+  /** For each of its transactions, where each step (a read or a write) stands in the whole history. */
   readonly steps: readonly (readonly StepReference[])[];
 }
 
@@ -26,6 +26,7 @@ export const createExcerptBuilder = (
   writes: WriteIndex,
 ): ((members: readonly number[]) => Excerpt) => {
   const { events, stepsFrom, stepsTo, stepKind, stepKey, stepValue, keys, values, valueNumbers } = history;
+  // Event t is the invocation of transaction t, and ~t is its completion. An indeterminate transaction has none.
   const begin = new Int32Array(history.size);
   const end = new Int32Array(history.size).fill(events.length);
   for (let at = 0; at < events.length; at++)
@@ -34,6 +35,7 @@ export const createExcerptBuilder = (
   const stepsOf = (transaction: number): number[] =>
     Array.from({ length: stepsTo[transaction]! - stepsFrom[transaction]! }, (_, at) => stepsFrom[transaction]! + at);
   const writerOf = (step: number, value = -1): number => writes.transactionOf[writes.find(stepKey[step]!, value)] ?? -1;
+  /** The list that a read returned. Most reads are stored as the length of a prefix of their key's longest list. */
   const listOf = (step: number): readonly Value[] =>
     history.incompatibleReads.get(step) ?? history.lists[stepKey[step]!]!.slice(0, stepValue[step]!);
 

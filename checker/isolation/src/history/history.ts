@@ -142,6 +142,7 @@ export class HistoryBuilder {
     const common = Math.min(length, list.length);
     let matched = 0;
     while (matched < common && list[matched] === values[matched]) matched++;
+    // If one list is a prefix of the other, the longer one becomes the key's longest list.
     if (matched === common) while (matched < length) list.push(values[matched++]!);
     else if (this.incompatibleElements < INCOMPATIBLE_ELEMENTS_MAX) {
       this.incompatibleReads.set(this.stepKind.length, values.slice(0, length));

@@ -11,6 +11,7 @@ import { OK, READ, type TransactionHistory, WRITE } from './history.ts';
  */
 export const neverSeesWrites = (history: TransactionHistory): boolean => {
   const { kind, events, outcome, stepsFrom, stepsTo, stepKind, stepKey, stepValue } = history;
+  const isList = kind === 'list-append';
   const initial = history.valueNumbers.get(null);
   const isWritten = new Uint8Array(history.keys.length);
   let hasMissed = false;
@@ -24,10 +25,15 @@ export const neverSeesWrites = (history: TransactionHistory): boolean => {
       const ownWriteCount = ownWrites.get(key) ?? 0;
       if (stepKind[step] === WRITE) {
         ownWrites.set(key, ownWriteCount + 1);
-        if (event < 0 && (kind === 'list-append' || stepValue[step] !== initial)) isWritten[key] = 1;
-      } else if (stepKind[step] === READ && event >= 0 && (kind === 'list-append' || ownWriteCount === 0)) {
+        // A reader could not tell a write of the initial value from no write.
+        const isObservable = isList || stepValue[step] !== initial;
+        if (event < 0 && isObservable) isWritten[key] = 1;
+      } else if (stepKind[step] === READ && event >= 0) {
+        const isHiddenByOwnWrite = !isList && ownWriteCount > 0;
+        if (isHiddenByOwnWrite) continue;
         // The value of a list's read is its length.
-        if (kind === 'list-append' ? stepValue[step]! > ownWriteCount : stepValue[step] !== initial) return false;
+        const seesOtherWrite = isList ? stepValue[step]! > ownWriteCount : stepValue[step] !== initial;
+        if (seesOtherWrite) return false;
         hasMissed ||= isWritten[key] === 1;
       }
     }

@@ -1,5 +1,6 @@
 /**
- * Maps a key and value to the step that wrote it. A hash table in typed arrays, since there may be millions of writes.
+ * Maps a key and value to the step (Elle's micro-operation, by its index in the history) that wrote it. It is a hash
+ * table in typed arrays, since there may be millions of writes.
  */
 
 import { FAIL, HistoryRefused, type TransactionHistory, WRITE } from './history.ts';
@@ -42,6 +43,7 @@ export class WriteIndex {
     const value = history.stepValue[step]!;
     const slot = this.slotOf(key, value);
     const other = this.slots[slot]!;
+    // A failed transaction's value may be written again. The write that did not fail then gets the slot.
     if (other < 0 || history.outcome[transactionOf[other]!] === FAIL) this.slots[slot] = step;
     else if (history.outcome[transactionOf[step]!] !== FAIL) {
       const [first, second] = [transactionOf[other]!, transactionOf[step]!].sort((a, b) => a - b) as [number, number];

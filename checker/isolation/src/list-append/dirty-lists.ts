@@ -8,7 +8,12 @@ import type { NonCycleAnomalies } from '../anomalies/non-cycle.ts';
 import { FAIL, INCOMPATIBLE_READ, READ, type TransactionHistory, type Value } from '../history/history.ts';
 import type { WriteIndex } from '../history/write-index.ts';
 
-/** Removes the elements of failed transactions. Returns the same history object if there are none. */
+/**
+ * Removes the elements of failed transactions. Returns the same history object if there are none.
+ *
+ * A step is a read or an append. `history.lists` has the longest list read from each key. A read of a prefix of that
+ * list is stored as its length (`stepValue`), and any other read in `incompatibleReads`.
+ */
 export const removeAbortedElements = (
   history: TransactionHistory,
   writes: WriteIndex,

@@ -32,8 +32,11 @@ export const addListEdges = (
   for (let key = 0; key < lists.length; key++) {
     let previousWriter = -1;
     for (let element = keyOffsets[key]!; element < keyOffsets[key + 1]!; element++) {
+      // `committedFrom` and `committedUpTo` give the nearest committed element in each direction, or -1.
       if (committedFrom[element] !== element) {
-        if (appends[element] === -1 && !isDuplicate(history, writes, key, element - keyOffsets[key]!))
+        const isNeverWritten =
+          appends[element] === -1 && !isDuplicate(history, writes, key, element - keyOffsets[key]!);
+        if (isNeverWritten)
           anomalies.recordGarbageRead(lists[key]![element - keyOffsets[key]!]!, () =>
             findFirstRead(history, key, element - keyOffsets[key]!),
           );
@@ -57,6 +60,7 @@ export const addListEdges = (
   });
   for (const step of history.incompatibleReads.keys()) {
     const key = history.stepKey[step]!;
+    // Only the first example of an anomaly is kept, so later ones skip the slow search for a read and pass -1.
     const isFirst = !anomalies.has('incompatible-order');
     anomalies.record('incompatible-order', step, isFirst ? findFirstRead(history, key, lists[key]!.length - 1) : -1);
   }
@@ -109,7 +113,9 @@ export const scanTransactions = (
         if (listIndex >= 0 && listIndex < longestSeen[key]!) anomalies.record('future-read', step);
         if (ownAppendCount[key]! > 0) {
           const previousIndex = listIndexOf[lastOwnAppend[key]!]!;
-          if (listIndex >= 0 && listIndex < (previousIndex < 0 ? Number.POSITIVE_INFINITY : previousIndex))
+          // An append that nobody read has the index -1, and comes after all that were read.
+          const precedesPreviousAppend = listIndex >= 0 && (previousIndex < 0 || listIndex < previousIndex);
+          if (precedesPreviousAppend)
             anomalies.record(
               'disordered-appends',
               step,

@@ -15,7 +15,10 @@ const BEGUN = 1;
 const ON_PATH = 2;
 const PLACED = 3;
 
-/** The events of a certificate. Null exactly if `addTimeEdges` would leave these edges with a cycle. */
+/**
+ * Returns the order as events: t for the start of transaction t and ~t for its end, as in `history.events`. Null
+ * exactly if `addTimeEdges` would leave these edges with a cycle.
+ */
 export const findStrictSerialOrder = (
   edges: Edges,
   history: TransactionHistory,
@@ -24,6 +27,7 @@ export const findStrictSerialOrder = (
   const { size, events, client, outcome } = history;
   const sources = edges.sources.used;
   const { first, next } = indexIncomingEdges(edges);
+  // The nodes from `size` on are helpers that stand for sets of transactions. They have no invocation to wait for.
   const state = new Uint8Array(edges.nodes).fill(BEGUN, size);
   const lastOfClient = new Map<number, number>();
   /** The client's previous transaction, if that completed at the very time when this one began. */

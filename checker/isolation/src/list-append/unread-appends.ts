@@ -23,7 +23,8 @@ export class UnreadAppends {
     for (let transaction = 0; transaction < history.size; transaction++) {
       if (isCommitted[transaction] === 0) continue;
       for (let step = stepsFrom[transaction]!; step < stepsTo[transaction]!; step++) {
-        if (stepKind[step] !== WRITE || listIndexOf[step]! >= 0) continue;
+        const isUnreadAppend = stepKind[step] === WRITE && listIndexOf[step]! < 0;
+        if (!isUnreadAppend) continue;
         const writers = this.writers.get(stepKey[step]!);
         if (writers === undefined) this.writers.set(stepKey[step]!, [transaction]);
         else if (writers.at(-1) !== transaction) writers.push(transaction);

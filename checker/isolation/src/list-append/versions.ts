@@ -48,6 +48,7 @@ export const inferListVersions = (
       const step = value === undefined ? -1 : writes.find(key, value);
       const isRepeated = step >= 0 && listIndexOf[step]! >= 0;
       appends[keyOffsets[key]! + listIndex] = isRepeated ? -1 : step;
+      // Only the first example is kept, so later ones skip the slow search for a read and pass -1.
       if (isRepeated)
         anomalies.record(
           'duplicate-elements',
@@ -59,6 +60,7 @@ export const inferListVersions = (
       const writer = transactionOf[step]!;
       if (outcome[writer] === INFO) isCommitted[writer] = 1;
     }
+  // A read that contradicts the longest list still proves that the writers of its elements committed.
   for (const [read, values] of history.incompatibleReads)
     for (const element of values) {
       const value = valueNumbers.get(element);

@@ -18,6 +18,11 @@ import { countLeading, pushToGroup } from '../lists.ts';
 import { scanTransactions } from './edges.ts';
 import type { ListVersions } from './versions.ts';
 
+/**
+ * `subgraphNodeOf` is -1 for a transaction on no cycle. `appends` has the steps (micro-operations) that appended the
+ * elements of each key's longest list, starting at `keyOffsets[key]`. `listIndexOf` is -1 for an append that nobody
+ * read.
+ */
 export const buildListVisibility = (
   { edges: subgraph, subgraphNodeOf }: CyclicSubgraph,
   history: TransactionHistory,

@@ -83,6 +83,7 @@ export const judgeRegisters = (
     decideLevel(polygraphFor(model.level), model, turn);
 
   const search = new LevelSearch(decide, history.stepKind.length);
+  // Read uncommitted holds at every strength: the unknown version order can always be chosen without a cycle of writes.
   search.heldBelow['read-uncommitted'] = NEVER;
   for (const model of modelsOf('read-committed')) search.attempt(model, budget);
   const requested = goals.levels.map(modelOf);

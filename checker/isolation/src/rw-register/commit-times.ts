@@ -16,6 +16,7 @@ export const estimateCommitTimes = (history: TransactionHistory, observed: Edges
   const { events, size } = history;
   const begin = new Float64Array(size);
   const end = new Float64Array(size).fill(events.length);
+  // Event t is the invocation of transaction t, and ~t is its completion.
   for (let at = 0; at < events.length; at++)
     if (events[at]! < 0) end[~events[at]!] = at;
     else begin[events[at]!] = at;

@@ -33,6 +33,7 @@ export const createRegisterEdgeProver = (
         toStep: indexInTransaction(step),
       };
     }
+    // The versions that `to` wrote, by key. `versionOf` is -1 for a read.
     const targetVersions = [...new Set(versionOf.subarray(history.stepsFrom[to]!, history.stepsTo[to]!))]
       .filter((version) => version >= 0)
       .sort((a, b) => history.stepKey[a]! - history.stepKey[b]!);
@@ -42,7 +43,8 @@ export const createRegisterEdgeProver = (
         const write = targetVersions.find((other) => history.stepKey[other] === key && other !== version);
         return write === undefined ? [] : [{ version, step, write }];
       });
-      // On another key, the reader may rightly have found a value that replaced this writer's.
+      // Prefer a read whose version is known to precede the write. On another key, the version read may be the newer
+      // one.
       const staleRead =
         missed.find(({ version }) => version === INITIAL || wroteBefore(transactionOf[version]!, to)) ?? missed[0];
       if (staleRead !== undefined)

@@ -73,11 +73,11 @@ export class LevelSearch {
   /** The levels take turns of growing length, so that a hard one does not keep the others undecided. */
   decideInTurns(models: readonly ConsistencyModel[], budget: Budget, isDone = (): boolean => false): void {
     const waiting = new Set(models);
-    for (let steps = FIRST_TURN_WORK_PER_STEP * (this.size + 100); waiting.size > 0; steps *= 4)
+    for (let turnWork = FIRST_TURN_WORK_PER_STEP * (this.size + 100); waiting.size > 0; turnWork *= 4)
       for (const model of waiting) {
         if (isDone() || (this.isUndecided(model) && !budget.ensureRemaining(MIN_WORK_PER_STEP * this.size))) return;
         const isLast = [...waiting].every((other) => other === model || !this.isUndecided(other));
-        const turn = isLast ? budget : budget.createShare(steps);
+        const turn = isLast ? budget : budget.createShare(turnWork);
         this.attempt(model, turn);
         const needsLongerTurn = this.isUndecided(model) && turn.isSpent && !budget.isSpent;
         if (!needsLongerTurn) waiting.delete(model);

@@ -50,6 +50,7 @@ export const buildRegisterPolygraph = (
   const edges = observed.copy();
   // The initial versions are numbered after the steps.
   const initialOf = (key: number): number => transactionOf.length + key;
+  const hasWriter = (version: number): boolean => version < transactionOf.length;
   const versionCount = initialOf(versions.length);
   const versionRead = (readIndex: number): number =>
     reads[readIndex]!.version === INITIAL ? initialOf(reads[readIndex]!.key) : reads[readIndex]!.version;
@@ -69,7 +70,7 @@ export const buildRegisterPolygraph = (
     let version = head;
     for (; successor[version]! >= 0; version = successor[version]!) {
       const writer = transactionOf[successor[version]!]!;
-      if (version < transactionOf.length) edges.add(transactionOf[version]!, writer, WW);
+      if (hasWriter(version)) edges.add(transactionOf[version]!, writer, WW);
       for (const reader of targetsOf(readersOf, version)) if (reader !== writer) edges.add(reader, writer, RW);
     }
     return version;
@@ -91,7 +92,7 @@ export const buildRegisterPolygraph = (
     }
     // The chain of the initial version precedes all others.
     const tail = addChainEdges(initialOf(key));
-    if (tail < transactionOf.length) for (const writer of writers) edges.add(transactionOf[tail]!, writer, WW);
+    if (hasWriter(tail)) for (const writer of writers) edges.add(transactionOf[tail]!, writer, WW);
     addRwEdges(edges, Array.from(targetsOf(readersOf, tail)), writers);
   }
   const readers = buildGraph(
@@ -117,6 +118,7 @@ const forEachReadModifyWrite = (
     if (transaction !== current)
       for (let step = from; step < to; step++) if (versionOf[step] === step) lastWrite[stepKey[step]!] = step;
     current = transaction;
+    // An entry outside this transaction's steps is left over from another transaction.
     if (lastWrite[key]! >= from && lastWrite[key]! < to) visit(readIndex, lastWrite[key]!);
   }
 };

@@ -72,7 +72,8 @@ export class WeakLevelChecker {
       if (writer === source || writer === transaction) return;
       const pair = source * edges.transactions + writer;
       const slot = ((Math.imul(source, 0x9e3779b1) + writer) >>> 1) % recentPairs.length;
-      if (source >= 0 && recentPairs[slot] === pair && edges.length > ALWAYS_KEPT_CONSTRAINTS) return;
+      const isRepeat = source >= 0 && recentPairs[slot] === pair;
+      if (isRepeat && edges.length > ALWAYS_KEPT_CONSTRAINTS) return;
       recentPairs[slot] = pair;
       isComplete &&=
         constraints.length < ALWAYS_KEPT_CONSTRAINTS || CONSTRAINT_BYTES * constraints.length < budget.memoryBytes;
@@ -194,8 +195,10 @@ export class WeakLevelChecker {
     });
     const graph = buildLevelGraph(this.observed, 'read-committed', strength);
     const sessionCount = sessionNumbers.size;
-    if (4 * sessionCount * graph.nodes > budget.memoryBytes / 2) return false;
+    const clockBytes = Int32Array.BYTES_PER_ELEMENT * sessionCount * graph.nodes;
+    if (clockBytes > budget.memoryBytes / 2) return false;
     const { componentOf, hasCycle } = findComponents(graph);
+    // The caller finds this cycle too, and needs no constraints to report it.
     if (hasCycle) return true;
     const inOrder = new Int32Array(graph.nodes);
     for (let node = 0; node < graph.nodes; node++) inOrder[graph.nodes - 1 - componentOf[node]!] = node;
@@ -214,7 +217,7 @@ export class WeakLevelChecker {
       if (!budget.spend(3 * writersByKey[read.key]!.size)) return true;
       for (const [session, writers] of writersByKey[read.key]!) {
         const lastSeenByReader = clocks[sessionCount * read.transaction + session]!;
-        // What the version's writer saw precedes the version anyway.
+        // Writers that were visible to the version's own writer already precede the version.
         const lastSeenBySource =
           read.version === INITIAL ? -1 : clocks[sessionCount * this.transactionOf[read.version]! + session]!;
         if (lastSeenByReader <= lastSeenBySource) continue;

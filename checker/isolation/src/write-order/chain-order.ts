@@ -80,11 +80,13 @@ export class ChainOrder {
     const { begunBy, endedBy, readBy } = this;
     const { graph } = this.layout;
     const transaction = graph.transactionOf(node);
+    // Higher numbers are helper nodes, which belong to no chain.
     if (transaction >= begunBy.nodes) return;
     for (let at = begunBy.offsets[transaction]!; at < begunBy.offsets[transaction + 1]!; at++) {
       this.markUnchecked(this.neighbour(begunBy.targets[at]!, -1));
       if (node === graph.commit(transaction)) this.restoreSortOrder(begunBy.targets[at]!, direction);
     }
+    // A chain's last writer and readers can cause an overlap only by moving later.
     if (direction === 1)
       for (const { offsets, targets } of [endedBy, readBy])
         for (let at = offsets[transaction]!; at < offsets[transaction + 1]!; at++) this.markUnchecked(targets[at]!);

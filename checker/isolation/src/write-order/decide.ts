@@ -31,8 +31,8 @@ const EDGE_BYTES = 50;
 export const decideLevel = (given: Polygraph, model: ConsistencyModel, budget: Budget): Decision => {
   const polygraph = { ...given, edges: given.edges.copy() };
   const { edges } = polygraph;
-  const search = (layout: Layout, steps: number) => {
-    const share = budget.createShare(steps * (edges.nodes + edges.length + 1));
+  const search = (layout: Layout, workPerItem: number) => {
+    const share = budget.createShare(workPerItem * (edges.nodes + edges.length + 1));
     const theory = new WriteOrderTheory(polygraph, layout, share);
     const isSolved = new Solver(theory, share).solve();
     return { isSolved, isOutOfMemory: isSolved === 'unknown' && !share.isSpent, cycle: theory.lastCycle };
@@ -91,7 +91,9 @@ const pruneRepeatedly = (
   const { edges } = polygraph;
   const { nodes } = start.graph;
   const halfOfMemory = budget.memoryBytes / 2;
-  const words = Math.min(effort * FIRST_WINDOW_WORDS, (nodes >> 5) + 2, Math.floor(halfOfMemory / (4 * nodes + 1)));
+  const wordsForAllNodes = (nodes >> 5) + 2;
+  const wordsThatFit = Math.floor(halfOfMemory / (Int32Array.BYTES_PER_ELEMENT * nodes + 1));
+  const words = Math.min(effort * FIRST_WINDOW_WORDS, wordsForAllNodes, wordsThatFit);
   const paths = new Reachability(nodes, words);
   let layout: Layout | null = start;
   while (layout !== null && !budget.isSpent && EDGE_BYTES * edges.length < halfOfMemory) {
@@ -99,6 +101,7 @@ const pruneRepeatedly = (
     paths.compute(layout, budget);
     prunePolygraph(polygraph, layout, paths, budget);
     if (edges.length > length) layout = checkKnownEdges(polygraph, model, budget);
+    // Stop once a round adds at most 1% more edges. A higher effort lowers that threshold.
     if (edges.length - length <= length / (100 * effort ** 2)) break;
   }
   return layout;

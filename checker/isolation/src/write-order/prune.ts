@@ -22,11 +22,14 @@ export const prunePolygraph = (
   budget: Budget,
 ): void => {
   const { graph, positionOf } = layout;
+  // The readers of chain c are at the indices from offsets[c] up to offsets[c + 1].
   const { offsets, targets: readers } = chains.readers;
+  // Layout positions: by chain, where its incoming ww edges end and where its first and last writers commit; by reader,
+  // its snapshot.
   const wwTarget = chains.firstWriter.map((writer) => positionOf[layout.wwTarget(writer)]!);
   const firstCommit = chains.firstWriter.map((writer) => positionOf[graph.commit(writer)]!);
   const lastCommit = chains.lastWriter.map((writer) => positionOf[graph.commit(writer)]!);
-  const snapshots = readers.map((reader) => positionOf[graph.snapshot(reader)]!);
+  const readerSnapshots = readers.map((reader) => positionOf[graph.snapshot(reader)]!);
   const hasRwEdges = isCycleLevel(layout.level);
 
   /** Whether the opposite order would close a cycle, by its ww edge or by one of its rw edges. */
@@ -34,20 +37,21 @@ export const prunePolygraph = (
     if (paths.reaches(wwTarget[before]!, lastCommit[after]!)) return true;
     budget.spend(1 + offsets[after + 1]! - offsets[after]!);
     for (let at = offsets[after]!; at < offsets[after + 1]!; at++)
-      if (paths.reaches(firstCommit[before]!, snapshots[at]!)) return true;
+      if (paths.reaches(firstCommit[before]!, readerSnapshots[at]!)) return true;
     return false;
   };
   const isOrdered = (before: number, after: number): boolean => paths.reaches(lastCommit[before]!, wwTarget[after]!);
-  /** Whether an edge adds nothing to the paths in the window. */
-  const isRedundant = (from: number, to: number): boolean => to - from >= paths.window - 32 || paths.reaches(from, to);
+  /** An edge is not worth adding if it may end outside the window, or if a known path implies it. */
+  const isRedundant = (from: number, to: number): boolean =>
+    to - from >= paths.guaranteedWindow || paths.reaches(from, to);
   const addOrderEdges = (before: number, after: number): void => {
     const writer = chains.firstWriter[after]!;
     const { length } = edges;
     for (let at = offsets[before]!; at < offsets[before + 1]!; at++) {
       // If the layout has no rw edges (parallel snapshot isolation), one matters only if it closes a cycle.
       const isNew = hasRwEdges
-        ? !isRedundant(snapshots[at]!, firstCommit[after]!)
-        : paths.reaches(firstCommit[after]!, snapshots[at]!);
+        ? !isRedundant(readerSnapshots[at]!, firstCommit[after]!)
+        : paths.reaches(firstCommit[after]!, readerSnapshots[at]!);
       if (isNew && readers[at] !== writer) edges.add(readers[at]!, writer, RW);
     }
     // An example needs the ww edge to tell which key an rw edge is about.

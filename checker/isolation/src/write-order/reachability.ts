@@ -9,6 +9,8 @@ import type { Layout } from './polygraph.ts';
 export class Reachability {
   /** The number of positions in the topological order that the window spans. */
   readonly window: number;
+  /** How far ahead every node's window reaches. A window is aligned to words, so part of one may lie behind its node. */
+  readonly guaranteedWindow: number;
   private readonly words: number;
   /**
    * A bit set of `words` words for each position p. Its first word covers the aligned block of 32 positions that
@@ -18,6 +20,7 @@ export class Reachability {
 
   constructor(nodes: number, words: number) {
     this.window = 32 * words;
+    this.guaranteedWindow = 32 * (words - 1);
     this.words = words;
     this.rows = new Int32Array(nodes * words);
   }

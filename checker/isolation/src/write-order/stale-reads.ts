@@ -28,6 +28,10 @@ export const createStaleReadFinder = (
   const findStaleRead = (reader: number): readonly Precedence[] | null => {
     const precedences: Precedence[] = [];
     const isAtOrBeforeReader = (node: number): boolean => positionOf[node]! <= positionOf[reader]!;
+    /**
+     * Queues the first writers of the key's later chains, each with the precedence that it assumes. `from` is NONE at
+     * the start of a path.
+     */
     const reachOverwriters = (chain: number, from: number): void => {
       for (let later = order.neighbour(chain, 1); later !== NONE; later = order.neighbour(later, 1)) {
         const writer = chains.firstWriter[later]!;

@@ -14,13 +14,13 @@ export class Traversal {
   private deferred: number[] = [];
   private deferredCursor = 0;
   private readonly isReached: Uint8Array;
-  private readonly cameFrom: Int32Array;
-  private readonly cameBy: Int32Array;
+  private readonly predecessor: Int32Array;
+  private readonly incomingChoice: Int32Array;
 
   constructor(nodes: number) {
     this.isReached = new Uint8Array(nodes);
-    this.cameFrom = new Int32Array(nodes);
-    this.cameBy = new Int32Array(nodes);
+    this.predecessor = new Int32Array(nodes);
+    this.incomingChoice = new Int32Array(nodes);
   }
 
   clear(): void {
@@ -34,11 +34,12 @@ export class Traversal {
     return this.isReached[node] === 1;
   }
 
+  /** @param choice the caller's number for the choice that the edge rests on; NONE for a known edge */
   reach(node: number, from = NONE, choice = NONE): void {
     if (this.has(node)) return;
     this.isReached[node] = 1;
-    this.cameFrom[node] = from;
-    this.cameBy[node] = choice;
+    this.predecessor[node] = from;
+    this.incomingChoice[node] = choice;
     this.nodes.push(node);
   }
 
@@ -62,8 +63,8 @@ export class Traversal {
   /** The choices on the path to a node, last first. */
   choicesTo(end: number): number[] {
     const choices: number[] = [];
-    for (let node = end; node !== NONE; node = this.cameFrom[node]!)
-      if (this.cameBy[node] !== NONE) choices.push(this.cameBy[node]!);
+    for (let node = end; node !== NONE; node = this.predecessor[node]!)
+      if (this.incomingChoice[node] !== NONE) choices.push(this.incomingChoice[node]!);
     return choices;
   }
 }

@@ -28,6 +28,7 @@ export const computeEffects = (history: TransactionHistory): readonly Effect[] =
   const { size, outcome, stepsFrom, stepsTo, stepKind, stepKey, stepValue, events } = history;
   const begin = new Float64Array(size);
   const end = new Float64Array(size).fill(NEVER_ENDED);
+  // Event t is the invocation of transaction t, and ~t is its completion.
   for (const [at, event] of events.entries()) {
     if (event >= 0) begin[event] = at;
     else end[~event] = at;

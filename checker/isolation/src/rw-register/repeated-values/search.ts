@@ -107,6 +107,7 @@ const mergeIntoCertificate = (orders: readonly ReturnType<typeof linearize>[]): 
     }
   }
   moments.sort((a, b) => a.at - b.at);
+  // A certificate lists the snapshot of transaction t as t, and its commit as ~t.
   const events = Int32Array.from(moments.flatMap(({ transaction }) => [transaction, ~transaction]));
   return { level: 'serializable', strength: STRONG, events };
 };
@@ -192,7 +193,9 @@ const minimiseCore = (all: readonly Effect[], initial: number, budget: Budget): 
  */
 const findPossibleWriters = (reader: Effect, core: readonly Effect[], all: readonly Effect[]): readonly Effect[] =>
   reader.reads.flatMap((key, at) => {
-    if (at % 2 === 1) return [];
+    // `reads` and `writes` alternate keys and values.
+    const isKey = at % 2 === 0;
+    if (!isKey) return [];
     const hasWritten = (effect: Effect): boolean =>
       effect !== reader &&
       effect.begin < reader.end &&
@@ -328,6 +331,7 @@ const linearize = (
   };
   const isMatchingReadOnly = ({ reads, writes, begin }: Effect): boolean =>
     writes.length === 0 &&
+    // Advancing `latestStart` could rule out the write of an omitted transaction.
     (omitted === NONE_OMITTED || begin <= latestStart) &&
     reads.every((value, at) => at % 2 === 0 || currentValue(reads[at - 1]!) === value);
   /** A read-only transaction that matches the current state can safely be placed at once. */
