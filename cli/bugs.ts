@@ -1,6 +1,7 @@
 /**
  * `ordeal bugs`: lists the planted bugs, which are deliberate defects that `--bug` switches on in the built-in Raft
- * cluster to show that Ordeal finds them.
+ * cluster to show that Ordeal finds them. Each has a description (`what`) and the properties that it violates
+ * (`breaks`).
  */
 
 import { Command } from 'commander';

@@ -79,11 +79,11 @@ export function createCompareCommand(setExitCode: (exitCode: number) => void): C
 
 async function runCompare(names: readonly string[], flags: CompareFlags): Promise<number> {
   if (names.length < 2) throw new InputError('there is nothing to compare: name at least two systems');
-  const { tested, network } = await applyProjectToAll(names.map(parseComparedSystem), flags);
+  const { tested: targets, network } = await applyProjectToAll(names.map(parseComparedSystem), flags);
   const exitCode = await reexecInPrivateNetwork(network);
   if (exitCode !== null) return exitCode;
-  const fields = { seed: freshSeed(), ...readSpecFlags(flags), workload: tested[0]?.workload ?? 'set' };
-  const specs = buildComparisonSpecs(tested.map(specFieldsOf), { timeMs: DEFAULT_TIME_MS, ...fields });
+  const fields = { seed: freshSeed(), ...readSpecFlags(flags), workload: targets[0]?.workload ?? 'set' };
+  const specs = buildComparisonSpecs(targets.map(specFieldsOf), { timeMs: DEFAULT_TIME_MS, ...fields });
   for (const spec of specs) requireHostSupport(spec);
   const [first] = specs as [CompleteSpec];
   const { seed, workload, nodes, clients, timeMs } = first;
@@ -179,8 +179,9 @@ function formatComparison(
       outcome,
     ]),
   ];
-  const unexplained = trials.filter(({ outcome, answeredWrongly }) => outcome !== 'pass' && !answeredWrongly);
-  const reasons = unexplained.map(({ system, sentence }) => `  ${formatSystemName(system)}: ${sentence}\n`);
+  // The headline describes anomalies that clients saw. Any other failure, such as a crash, gets its own line.
+  const otherFailures = trials.filter(({ outcome, answeredWrongly }) => outcome !== 'pass' && !answeredWrongly);
+  const reasons = otherFailures.map(({ system, sentence }) => `  ${formatSystemName(system)}: ${sentence}\n`);
   const table = formatTableLines(rows).join('\n');
   const footer = [...formatGapLines('gaps  ', gaps), `  page  ${pagePath}`].join('\n');
   return `${describeComparison(trials)}\n\n${table}\n${reasons.join('')}${violations}\n${footer}\n`;

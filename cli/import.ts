@@ -32,13 +32,15 @@ export function createImportCommand(setExitCode: (exitCode: number) => void): Co
       const isHistory = existsSync(file) && !isBundle(file);
       if (!isHistory && (flags.model ?? flags.workload ?? flags.expect) !== undefined)
         throw new InputError(`--model, --workload and --expect are for a history file, which ${file} is not`);
-      const judging = isHistory ? await resolveJudgeFlags(flags, columns === undefined ? {} : { columns }) : null;
+      const checkerSettings = isHistory
+        ? await resolveJudgeFlags(flags, columns === undefined ? {} : { columns })
+        : null;
       const database = isHistory ? openResultsDatabase(flags.store, 'write') : openDatabaseFor(flags.store, bundle);
       try {
         const { id, outcome } =
-          judging === null
+          checkerSettings === null
             ? findOrImportTrial(database, bundle)
-            : await importHistory(database, file, { ...judging.asked, name: basename(file) }, 'import');
+            : await importHistory(database, file, { ...checkerSettings.importOptions, name: basename(file) }, 'import');
         const { reportPath: report } = writeReport(database, id);
         print(flags.json ? `${JSON.stringify({ trial: id, outcome, report })}\n` : `${id}\n`);
         if (!flags.json && outcome !== 'pass') printStderr(`its verdict is: ${outcome}\n`);

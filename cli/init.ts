@@ -82,6 +82,7 @@ export function createInitCommand(setExitCode: (exitCode: number) => void): Comm
             : starter || system === true
               ? planStarterFiles(directory)
               : await planProjectFiles(directory, { ...target, system }, network);
+      // An existing file is a conflict, unless it is the schema and already up to date.
       const isConflict = ([name, text]: readonly [string, string]): boolean =>
         existsSync(join(directory, name)) &&
         (name !== SCHEMA_FILE || readFileSync(join(directory, name), 'utf8') !== text);

@@ -68,8 +68,8 @@ function runMerge(directories: readonly string[], flags: MergeFlags, onPrepared:
     const page = startPublisher({
       out: flags.out,
       earlier: earlierRuns,
-      nights: DEFAULT_LOOKBACK_RUNS,
-      memory: runLog,
+      lookbackRuns: DEFAULT_LOOKBACK_RUNS,
+      runLog,
     }).finish(nightlyRun);
     printNightlyRun(page, flags);
     return nightlyExitCodeOf(nightlyRun);

@@ -17,6 +17,7 @@ type TrialInput = Exclude<ResolvedInput, { kind: 'history' }>;
 export function openDatabaseFor(directory: string, input: TrialInput): ResultsDatabase {
   const exists = existsSync(join(directory, DATABASE_FILE));
   if (!exists && input.kind === 'bundle') verifyBundle(input.file);
+  // Opening a missing database to read it throws, which is right for the name of a stored trial.
   return openResultsDatabase(directory, exists || input.kind !== 'trial' ? 'write' : 'read');
 }
 

@@ -16,8 +16,11 @@ export class CoverageGaps {
   #uncovered: SharedGaps | undefined;
   #passes = 0;
 
-  /** A rerun may count as a pass although it is vacuous by itself; see evidence.ts. */
-  add({ methods, gaps, silentNodes, uncalledMethods, idleBefore, tested }: TrialSummary, countsAsPass: boolean): void {
+  /** `countsAsPass` may be true for a vacuous rerun of a failure, if it is enough to show that the failure is gone. */
+  add(
+    { methods, gaps, silentNodes, uncalledMethods, originallyIneffective, tested }: TrialSummary,
+    countsAsPass: boolean,
+  ): void {
     for (const name of methods?.offered ?? []) this.offered.add(name);
     if (!countsAsPass) return;
     this.#passes++;
@@ -25,7 +28,7 @@ export class CoverageGaps {
     const { uncovered = [], allowed = [] } = gaps ?? {};
     const trialGaps = { silentNodes, uncalledMethods, gaps: uncovered };
     this.#uncovered = intersectGaps(this.#uncovered ?? trialGaps, trialGaps);
-    const ineffectiveFaults = idleBefore?.filter((name) => !tested.includes(name)) ?? [];
+    const ineffectiveFaults = originallyIneffective?.filter((name) => !tested.includes(name)) ?? [];
     for (const text of [
       ...allowed,
       ...ineffectiveFaults.map((name) => `${name} had no effect, as in the recorded trial`),

@@ -7,14 +7,18 @@ import { toCurrentKindName } from '../checker/explain/kinds.ts';
 import type { Anomaly } from '../checker/verdict.ts';
 import { isSameOracle, type Oracle } from '../trial/verdict/oracle.ts';
 
+/**
+ * Each inner list is one group. "no-order" (no valid order exists) is followed by the types of the contradicting
+ * operations, where "?" marks an indeterminate one. Only fingerprints compare these types.
+ */
 export const EQUIVALENT_SHAPES = [
   ['stale-read', 'nil-after-write'],
   ['newer-then-older', 'no-order read write', 'no-order read write?', 'no-order read write write?'],
 ];
 
 /**
- * The shape by which an anomaly is compared. A read that only an earlier read proves stale has missed no completed
- * write, so it counts as two reads that disagree on the order.
+ * The shape by which an anomaly is compared. A stale read with `premises` missed no completed write: it is stale only
+ * because an earlier read saw a newer value. So it counts as two reads that disagree on the order.
  */
 export function normalizeShape({ shape, facts }: Pick<Anomaly, 'shape' | 'facts'>): string {
   return shape === 'stale-read' && facts.premises !== undefined ? 'newer-then-older' : toCurrentKindName(shape);

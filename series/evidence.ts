@@ -29,8 +29,8 @@ const SUBSTITUTE_METHODS: { readonly [kind: string]: readonly string[] } = {
 };
 const succeededInAnotherPhase: Waiver = ({ methods }, { data: { name } }) =>
   methods?.succeeded.some((method) => method === name || SUBSTITUTE_METHODS[String(name)]?.includes(method)) ?? false;
-const hadNoEffectOriginally: Waiver = ({ idleBefore }, { data: { name } }) =>
-  idleBefore?.includes(String(name)) ?? false;
+const hadNoEffectOriginally: Waiver = ({ originallyIneffective }, { data: { name } }) =>
+  originallyIneffective?.includes(String(name)) ?? false;
 
 /**
  * The waivers by reason. `free` applies if the workload generated the operations, and `picked` if shrinking has listed

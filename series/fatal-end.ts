@@ -37,6 +37,7 @@ export function watchUserCode(spec: CompleteSpec, onFatal: (reason: Reason) => v
   const stopWatchingExit = onForeignExit((code, location) =>
     onFatal(because('code-exited', { code, place: location })),
   );
+  // Loops are watched for only on real processes, and only if the system or the workload is the user's.
   const mayLoop =
     traitsOf(spec).hasRealTime &&
     !(BUILT_IN_DEFINITIONS.systems.has(spec.system) && BUILT_IN_DEFINITIONS.workloads.has(spec.workload));

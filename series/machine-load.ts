@@ -49,6 +49,7 @@ function readCpuTimes() {
 
 /** The current length of the run queue, or 0 outside Linux. The load average would lag by a minute. */
 function countRunnableThreads(): number {
+  // The fourth field is "runnable/total".
   return Number(/(\d+)\//.exec(readTextOrEmpty('/proc/loadavg'))?.[1] ?? 0);
 }
 
@@ -56,9 +57,11 @@ function countRunnableThreads(): number {
 function estimateFreeBytes(): number {
   if (process.platform === 'darwin') return totalmem();
   const groups = readTextOrEmpty('/proc/self/cgroup');
-  const [, v1 = '', group = ''] = /:(memory):(.*)/.exec(groups) ?? /^0:():(.*)/m.exec(groups) ?? [];
+  // A line is "N:memory:/group" with cgroup v1, and "0::/group" with v2, which has no folder for the controller.
+  const [, controller = '', group = ''] = /:(memory):(.*)/.exec(groups) ?? /^0:():(.*)/m.exec(groups) ?? [];
   const stat =
-    readTextOrEmpty(`/sys/fs/cgroup/${v1}${group}/memory.stat`) || readTextOrEmpty(`/sys/fs/cgroup/${v1}/memory.stat`);
+    readTextOrEmpty(`/sys/fs/cgroup/${controller}${group}/memory.stat`) ||
+    readTextOrEmpty(`/sys/fs/cgroup/${controller}/memory.stat`);
   const cached = [...stat.matchAll(/^(?:in)?active_file (\d+)/gm)].reduce((sum, [, bytes]) => sum + Number(bytes), 0);
   return Math.min(freemem(), (process.availableMemory?.() ?? Infinity) + cached);
 }

@@ -28,7 +28,7 @@ function classifyFirstRun(trial: TrialSummary): FirstRunResult {
   return doubt;
 }
 
-/** A trial whose process died or hung is not among these: nobody knows what its clients were told. */
+/** A trial whose process died or hung is not among these, because its clients may already have seen a violation. */
 const START_FAILURES: readonly ReasonCode[] = [
   'node-not-started',
   'node-not-ready',
@@ -44,7 +44,7 @@ const START_FAILURES: readonly ReasonCode[] = [
   'other',
 ];
 
-/** Once the store has answered, a broken trial may be its doing, and no clean rerun takes that back. */
+/** Once an operation has succeeded, the store may be what broke the trial, so a clean rerun must not replace it. */
 const didNotStart = ({ outcome, ok, reasons: [reason] }: TrialSummary): boolean =>
   outcome === 'broken' && ok === 0 && START_FAILURES.some((code) => code === reason?.code);
 

@@ -70,8 +70,8 @@ function findLastExamples(
     const trial = database.getTrial(id);
     const fingerprint = fingerprintOfTrial(database, trial);
     if (fingerprint === null) return [];
-    // A planted bug is no example of a real failure, nor a stale read of a lost write, although their fingerprints are
-    // the same.
+    // The fingerprint alone is too coarse: a planted bug may share one with a real failure, and a stale read with a
+    // lost write.
     const bugs = isRecord(trial.spec) ? (trial.spec.bugs ?? []) : [];
     const failure = JSON.stringify([fingerprint.id, bugs, trial.workload, listedTitle(database, trial)]);
     return { id, failure, title: fingerprint.title, isExcerpt: trial.provenance.historyOf !== undefined };

@@ -80,7 +80,7 @@ export class Runner {
   /**
    * Guards trials on an existing cluster. A queue replaces this default while other machines may test that cluster too.
    */
-  inTurn: RunExclusively = (signal, run) => run(signal);
+  runExclusively: RunExclusively = (signal, run) => run(signal);
   /** How long the last run with `onlyStart` took. */
   startMs: number | undefined;
   readonly #threads: TrialThreadPool;
@@ -151,7 +151,7 @@ export class Runner {
     const first = await this.#runOnce(spec, options, systemOf(spec).existingCluster !== undefined);
     if (first === null) return null;
     if (!hasRealTime || first.trial.stored?.interrupted) return first.trial;
-    // Whatever stopped the trial may also have ended a node.
+    // `doubt` marks a crash or a missed deadline. Stopping the trial may have caused that, so it is not a violation.
     if (first.wasStopped && first.trial.doubt !== undefined) return resolveRerun(first.trial, null, options.store);
     if (!needsRerunAlone(first.trial, first.ranConcurrently)) return first.trial;
     if (spec.byHand) return resolveRerun(first.trial, null, options.store);
@@ -234,7 +234,7 @@ export class Runner {
     };
     try {
       const { signal = new AbortController().signal } = options;
-      return await (systemOf(spec).existingCluster === undefined ? run(signal) : this.inTurn(signal, run));
+      return await (systemOf(spec).existingCluster === undefined ? run(signal) : this.runExclusively(signal, run));
     } finally {
       this.#running--;
       // The caller first gets the chance to stop other trials, or to ask for a more urgent one.
@@ -259,7 +259,7 @@ export class Runner {
   }
 }
 
-/** Whether a trial that was stopped had shown something by then. */
+/** Whether a stopped trial is worth reporting: it found a violation, or broke after operations had succeeded. */
 const hasFailed = ({ outcome, ok }: TrialSummary): boolean =>
   outcome === 'violation' || (outcome === 'broken' && ok > 0);
 

@@ -76,7 +76,7 @@ export interface TrialSummary {
   /** Set if the faults of a rerun differed from those of the recorded trial: a sentence for each. */
   readonly differences?: readonly string[] | undefined;
   /** In a rerun: the kinds of faults that had no effect in the recorded trial. */
-  readonly idleBefore?: readonly string[] | undefined;
+  readonly originallyIneffective?: readonly string[] | undefined;
   /**
    * Set if machine load or the simulator could explain every anomaly. `late`: a missed deadline. `crashed`: a node
    * crashed. `killed`: a node got SIGKILL, as when memory runs out.
@@ -145,10 +145,10 @@ export function summarizeTrial(spec: CompleteSpec, run: FinishedRun): TrialSumma
     ...(isChaseComposed ? listProvedChaseFaults(fault) : []),
   ];
   const differences = describeFaultDifferences(spec, faults);
-  const idleBefore = listIneffectiveKinds(spec.schedule);
+  const originallyIneffective = listIneffectiveKinds(spec.schedule);
   return {
     ...(differences.length > 0 && { differences }),
-    ...(idleBefore.length > 0 && { idleBefore }),
+    ...(originallyIneffective.length > 0 && { originallyIneffective }),
     seed: spec.seed,
     world: spec.world,
     outcome,
@@ -186,7 +186,8 @@ function findEffectiveFaults(faults: readonly FaultRecord[], { outcome, coverage
 function describeResult({ verdict, recording }: FinishedRun, differences: readonly string[]): string {
   const { outcome, anomalies, reasons } = verdict;
   const [first] = anomalies;
-  // The arguments for a wrong answer and for a stall begin with their premises, which say nothing alone.
+  // An anomaly's `argument` is its proof, sentence by sentence. For these two kinds, the first sentence is only a
+  // premise, and makes no summary.
   if (first?.violation === 'linearizability')
     return describeAnomalyBriefly(trialOfHistory('', [...recording.operations], verdict, {}, []), first);
   if (first?.violation === 'liveness' && typeof first.facts.summary === 'string') return first.facts.summary;

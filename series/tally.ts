@@ -19,7 +19,7 @@ import type { TrialSummary } from './summary.ts';
 
 export interface TallyOptions {
   /** The faults and workloads that were asked for by name. Each must take effect in a trial that passes. */
-  readonly asked?: readonly string[] | undefined;
+  readonly requested?: readonly string[] | undefined;
   /** How many trials must be conclusive (see evidence.ts). Default: one. */
   readonly needed?: number;
   /** If the trials rerun a failure: the check that found it. */
@@ -57,7 +57,7 @@ export class Tally {
   /** How many trials ran for each purpose. */
   readonly purposes = new Map<string, number>();
   /** As in the options. A hunt knows what "all faults" means only after its planning. */
-  asked: readonly string[];
+  requested: readonly string[];
   /** The highest seed among the trials; -1 if there is none. */
   highestSeed = -1;
   /** The trials that ran on real processes. */
@@ -79,7 +79,7 @@ export class Tally {
   /** The violations, each with the work that it took to find it. */
   readonly finds = new Map<TrialSummary, Effort>();
   /** The trials that were broken or undecided. */
-  readonly spoiled: TrialSummary[] = [];
+  readonly brokenOrUnknown: TrialSummary[] = [];
   /** The seeds whose trials were stopped at the end of the budget, and do not count. */
   readonly stopped: number[] = [];
   /** For each cause of vacuous trials, one of its sentences and their number. */
@@ -89,9 +89,9 @@ export class Tally {
   /** In how many passes each workload and fault took effect. */
   readonly tested = new Map<string, number>();
   /** The faults that had no effect in some trial. */
-  readonly idle = new Set<string>();
+  readonly ineffectiveFaults = new Set<string>();
   /** In a hunt on processes: the outcomes of each standard scenario's trials. */
-  readonly classics = new Map<string, readonly TrialOutcome[]>();
+  readonly standardOutcomes = new Map<string, readonly TrialOutcome[]>();
   /** In a hunt on processes: the time before its first seed, and what a trial needs to start, recover and be judged. */
   planningMs: number | undefined;
   overheadMs = 0;
@@ -106,7 +106,7 @@ export class Tally {
 
   constructor(options: TallyOptions = {}) {
     this.#options = options;
-    this.asked = options.asked ?? [];
+    this.requested = options.requested ?? [];
   }
 
   add(trial: TrialSummary): void {
@@ -119,11 +119,12 @@ export class Tally {
       case 'find':
         if (!this.#hasTraceOf(trial)) this.finds.set(trial, this.effort);
         break;
+      // A rerun of a violation, as in shrinking, counts only if the tally has no violation yet.
       case 'echo':
         if (this.finds.size === 0) this.finds.set(trial, this.effort);
         break;
       case 'spoils':
-        this.spoiled.push(trial);
+        this.brokenOrUnknown.push(trial);
         break;
       case 'none':
     }
@@ -167,7 +168,8 @@ export class Tally {
     }
     for (const { code, data } of reasons) {
       const name = String(data.name);
-      if (INEFFECTIVE_FAULT_REASONS.includes(code) && !trial.idleBefore?.includes(name)) this.idle.add(name);
+      if (INEFFECTIVE_FAULT_REASONS.includes(code) && !trial.originallyIneffective?.includes(name))
+        this.ineffectiveFaults.add(name);
     }
     if (outcome === 'vacuous') {
       const isSimulatedSeed = traitsOf(trial).isDeterministic && purposeOf(trial) === 'seed';
@@ -180,7 +182,7 @@ export class Tally {
       const keepsBundle = increment(this.#countsByShape, trial.shape ?? outcome) <= BUNDLES_PER_SHAPE_MAX;
       const kept = keepsBundle ? trial : { ...trial, bundle: undefined };
       if (outcome === 'violation') this.finds.set(kept, this.effort);
-      else this.spoiled.push(kept);
+      else this.brokenOrUnknown.push(kept);
     }
   }
 
@@ -199,10 +201,10 @@ export class Tally {
   /** The faults and workloads that keep the series from passing. */
   get untested(): string[] {
     // A default fault need not be drawn. But if it was, and never had an effect, it may be unable to reach the system.
-    // A short hunt may draw only delays, and these show just as well that the nodes do not use their links.
+    // If no node reached another, the same goes for delays, which may be all that a short hunt has drawn.
     const needed = this.peersConnected === false ? [...DEFAULT_FAULTS, 'slow'] : DEFAULT_FAULTS;
-    const idle = needed.filter((name) => this.idle.has(name) && !this.#effective.has(name));
-    return [...new Set([...this.asked, ...idle])].filter((name) => !this.tested.has(name));
+    const neverEffective = needed.filter((name) => this.ineffectiveFaults.has(name) && !this.#effective.has(name));
+    return [...new Set([...this.requested, ...neverEffective])].filter((name) => !this.tested.has(name));
   }
 
   /**
@@ -219,7 +221,7 @@ export class Tally {
 
   get outcome(): TrialOutcome {
     if (this.finds.size > 0) return 'violation';
-    if (this.spoiled.length > 0) return worstOf(this.spoiled.map(({ outcome }) => outcome));
+    if (this.brokenOrUnknown.length > 0) return worstOf(this.brokenOrUnknown.map(({ outcome }) => outcome));
     if (this.interrupted) return 'unknown';
     return this.missing > 0 || this.untested.length > 0 || this.hardlyServed ? 'vacuous' : 'pass';
   }

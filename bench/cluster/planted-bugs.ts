@@ -42,7 +42,7 @@ async function huntForBug(
   const tally = new Tally();
   await runHunt(
     { main: hunt },
-    { from: 1, seedsMax: seeds, tally, endsAt, hunters: () => createLocalExecutor(hunt, runner) },
+    { from: 1, seedsMax: seeds, tally, endsAt, createExecutor: () => createLocalExecutor(hunt, runner) },
   );
   const [find, effort] = [...tally.finds].find(([trial]) => endsAt(trial)) ?? [];
   return find === undefined || effort === undefined ? null : { bug, seed: find.seed, cpuMs: effort.cpuMs, find };

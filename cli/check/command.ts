@@ -216,11 +216,12 @@ function isLikelyOneRun(clientsByFile: readonly (readonly string[])[]): boolean 
 function formatCheckedFile(checked: CheckedFile, flags: CheckFlags): string {
   const { file, outcome, ops, ms, model, format, error, notes } = checked;
   if (error !== null) return `${outcome.padEnd(10)} ${escapeToOneLine(error)}\n`;
-  const data = buildTrialData(outcome === 'pass' ? { ...checked, operations: [] } : checked, flags, {});
+  const trialData = buildTrialData(outcome === 'pass' ? { ...checked, operations: [] } : checked, flags, {});
   const sentence =
-    data === null || outcome === 'pass' ? '' : `\n           ${escapeToOneLine(describeTrialVerdict(data))}`;
+    trialData === null || outcome === 'pass' ? '' : `\n           ${escapeToOneLine(describeTrialVerdict(trialData))}`;
   // For an unknown outcome, the verdict sentence already says what is undecided.
-  const levelsText = data === null || outcome === 'unknown' ? null : describeConsistencyLevels(data.verdict, data);
+  const levelsText =
+    trialData === null || outcome === 'unknown' ? null : describeConsistencyLevels(trialData.verdict, trialData);
   const levels = levelsText === null ? '' : `\n           ${escapeToOneLine(capitalize(levelsText))}.`;
   // Don't repeat reasons that the verdict sentence already includes.
   const areReasonsInSentence =
@@ -232,13 +233,14 @@ function formatCheckedFile(checked: CheckedFile, flags: CheckFlags): string {
 
 /** Presents a checked file as a trial, which is what the report code takes. Returns null if it was not judged. */
 function buildTrialData(checked: CheckedFile, flags: CheckFlags, provenance: ReportProvenance): TrialData | null {
+  // `judging` holds the checker settings that led to the verdict.
   if (checked.verdict?.judging === undefined) return null;
   const { format, tuples, columns } = flags;
   const checkOptions = { ...checked.verdict.judging, format, tuples, columns };
   const command = formatCheckCommand(flags.join ? flags.files : checked.file, checkOptions, flags.config);
-  const expect =
+  const expectedResult =
     checked.outcome === 'unknown' ? 'may reach a verdict with a larger --budget or more --memory' : 'the same verdict';
-  const reproCommands = [{ name: 'check' as const, command, expect }];
+  const reproCommands = [{ name: 'check' as const, command, expect: expectedResult }];
   const { file, operations, verdict, notes, notation, placeOf } = checked;
   return {
     ...trialOfHistory(basename(file), operations, verdict, provenance, reproCommands, notes, notation),
@@ -269,15 +271,15 @@ async function writeFileReport(
   // Loaded only here, because most checks write no report.
   const { renderReport } = await import('../../reports/trial/report.ts');
   const { collectProvenance } = await import('../../trial/provenance.ts');
-  const data = buildTrialData(checked, flags, { ...collectProvenance() });
-  if (data === null) return true;
+  const trialData = buildTrialData(checked, flags, { ...collectProvenance() });
+  if (trialData === null) return true;
   const name = checked.file === STANDARD_INPUT ? 'standard-input' : basename(checked.file);
   let uniqueName = name;
   for (let i = 2; usedNames.has(uniqueName); i++) uniqueName = `${name}-${i}`;
   usedNames.add(uniqueName);
   const path = join(directory, `${uniqueName}.html`);
   try {
-    writeAtomically(path, renderReport(data), 'give --out another folder');
+    writeAtomically(path, renderReport(trialData), 'give --out another folder');
     printStderr(`report  ${escapeToOneLine(path)}\n`);
     return true;
   } catch (error) {

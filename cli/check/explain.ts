@@ -1,6 +1,6 @@
 /**
  * `ordeal check --explain`: prints how a history file was interpreted (format, columns, time unit, model), each line
- * with the flag that overrides it.
+ * with the flag that overrides it. The parser records these decisions in a `FileReading`.
  */
 
 import type { CheckedFile } from '../../checker/files/checked-file.ts';
@@ -35,6 +35,7 @@ const SYNTAXES: { readonly [syntax in FileReading['syntax']]: string } = {
   'name=value': 'lines of name=value',
   table: 'rows of a table',
 };
+/** What one record of the file stands for. */
 const RECORDS: { readonly [records in FileReading['records']]: string } = {
   events: 'an invocation or a completion',
   completions: 'a completion, without a client',
@@ -43,6 +44,7 @@ const RECORDS: { readonly [records in FileReading['records']]: string } = {
   'own operations': 'an operation of ordeal export',
   'etcd operations': "a request of etcd's with its answer",
 };
+/** How an operation's key and arguments are packed into its value field. */
 const PACKINGS: { readonly [packing in FileReading['shape']['packing']]: string } = {
   plain: 'as they are',
   tuple: '[key value] tuples',
@@ -69,6 +71,7 @@ function buildRows({ format, model, notation, operations, error }: CheckedFile, 
   const { fields, shape, ignoredFields, ignored, used } = reading;
   const formatColumnNames = (field: RecordField): string | undefined =>
     fields[field]?.map((name) => `"${name}"`).join(' or ');
+  // The two syntaxes of Jepsen's rows have no named columns, so --columns does not apply to them.
   const formatColumnsFlag = (...recordFields: RecordField[]): string =>
     reading.syntax.endsWith('rows')
       ? ''

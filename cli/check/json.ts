@@ -1,4 +1,7 @@
-/** What `--json` prints for a checked file. */
+/**
+ * Builds the object that `ordeal check --json` prints for a checked file. Histories of transactions (those with
+ * `isolation`) list Elle's anomalies. Others list their results by key, and by consistency model (`promises`).
+ */
 
 import { addSentences } from '../../checker/explain/describe-isolation.ts';
 import type { CheckedFile } from '../../checker/files/checked-file.ts';

@@ -52,6 +52,7 @@ export class Terminal implements ReplTerminal {
         this.#prompt?.show();
       }
     } catch (error) {
+      // At a prompt, a read error only means that the terminal has closed.
       if (this.#prompt === null) throw error;
     } finally {
       this.close();

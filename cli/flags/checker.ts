@@ -43,20 +43,20 @@ export function addJudgeFlags(command: Command): Command {
 }
 
 /**
- * Completes the flags from the configuration and loads the files that they name. Returns the settings twice: `asked`
- * has the model's name, and `options` has it resolved for the checker. Throws InputError, also for a setting that the
- * model would ignore.
+ * Completes the flags from the configuration and loads the files that they name. Returns the settings twice:
+ * `importOptions` has the model's name, and `options` has it resolved for the checker. Throws InputError, also for a
+ * setting that the model would ignore.
  */
 export async function resolveJudgeFlags(flags: JudgeFlags, settings: Omit<ImportOptions, 'model'> = {}) {
   if (flags.model !== undefined && flags.workload !== undefined)
     throw new InputError('name either a --model or a --workload, not both');
-  const asked = { ...(await loadImportOptions(flags)), ...settings };
-  if (!isBuiltInModel(asked.model) && !isFileName(asked.model))
-    throw new InputError(describeUnknownName('model', asked.model, ['auto', ...MODEL_NAMES]));
-  const options = resolveModelOption(asked);
+  const importOptions = { ...(await loadImportOptions(flags)), ...settings };
+  if (!isBuiltInModel(importOptions.model) && !isFileName(importOptions.model))
+    throw new InputError(describeUnknownName('model', importOptions.model, ['auto', ...MODEL_NAMES]));
+  const options = resolveModelOption(importOptions);
   const whyUnsupported = options.model === 'auto' ? null : whyOptionsUnsupported(resolveModel(options.model), options);
   if (whyUnsupported !== null) throw new InputError(whyUnsupported);
-  return { asked, options };
+  return { importOptions, options };
 }
 
 const hasConfigFile = ({ config }: JudgeFlags): boolean =>

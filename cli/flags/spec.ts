@@ -19,6 +19,7 @@ export function addSpecFlags(command: Command, fields: { readonly [name in Field
 
 /** The fields that these flags set. */
 export function readSpecFlags(flags: TestTarget): SpecFields {
+  // `--node` has no field of its own: `specFieldsOf` turns it into an option of the system.
   const fields = FIELD_NAMES.filter((name) => name !== 'node').map((name) => {
     const { flag, toField = (value) => value }: FlagDefinition = FIELDS[name];
     const value: unknown = Reflect.get(flags, new Option(flag).attributeName());

@@ -190,7 +190,7 @@ async function runHunts(parsedFlags: HuntFlags): Promise<number> {
       tally: firstBudget.tally,
       signal: planningSignal,
     });
-    const { parts, asked } = await planning.finally(() => clearTimeout(noticeTimer));
+    const { parts, requested } = await planning.finally(() => clearTimeout(noticeTimer));
     requireWritableResults(flags.store);
     if (flags.system === undefined && flags.bug === undefined && !flags.quiet)
       printStderr('hunting the built-in cluster; name your own store with --system\n');
@@ -201,7 +201,7 @@ async function runHunts(parsedFlags: HuntFlags): Promise<number> {
       const partsWithBugs = { ...parts, main: { ...parts.main, bugs } };
       const huntFlags = { ...flags, seed: seeds[index] ?? flags.seed };
       const { tally, cutoff } = index === 0 ? firstBudget : startBudget();
-      tally.asked = asked;
+      tally.requested = requested;
       if (!signal.aborted)
         results.push(await runAndPrintHunt(partsWithBugs, { flags: huntFlags, runner, signal, cutoff, tally }));
     }
@@ -212,8 +212,8 @@ async function runHunts(parsedFlags: HuntFlags): Promise<number> {
 }
 
 /**
- * Returns the parts of the hunt, and in `asked` the requested faults and workloads, which must take effect for a pass.
- * Also builds the first spec, so that a wrong flag is rejected before any seed runs.
+ * Returns the parts of the hunt (one for each world that it runs in), and the requested faults and workloads, which
+ * must take effect for a pass. Also builds the first spec, so that a wrong flag is rejected before any seed runs.
  */
 async function planHunt(
   flags: HuntFlags,
@@ -234,11 +234,12 @@ async function planHunt(
   });
   buildSeedSpec(flags.seed, parts.main);
   // If the system did not start, its workloads are not known, and the first trial will say why.
-  if (!signal.aborted && tally.spoiled.length === 0) requireHoldTimeUsed(target, [...listPlannedWorkloads(parts.main)]);
+  if (!signal.aborted && tally.brokenOrUnknown.length === 0)
+    requireHoldTimeUsed(target, [...listPlannedWorkloads(parts.main)]);
   const plannedFaults = listPlannedFaults(parts.main);
   return {
     parts,
-    asked: listRequestedNames({
+    requested: listRequestedNames({
       ...target,
       faults: faults?.flatMap((name) => (name === 'all' ? plannedFaults : name)),
     }),
@@ -253,9 +254,9 @@ async function runAndPrintHunt(parts: HuntParts, context: Omit<HuntCommandContex
     await huntWithProgress(parts, { ...context, senders });
     const { effort } = tally;
     const finds = [...tally.finds.keys()].sort(compareCountedFirst);
-    const spoiled = tally.spoiled.toSorted(compareCountedFirst);
+    const brokenOrUnknown = tally.brokenOrUnknown.toSorted(compareCountedFirst);
     const isResumed = senders.some((sender) => sender.isResumed);
-    const { kept, error } = await storeFinds({ finds, spoiled }, flags, {
+    const { kept, error } = await storeFinds({ finds, brokenOrUnknown }, flags, {
       parts,
       tally,
       runner,
@@ -269,7 +270,7 @@ async function runAndPrintHunt(parts: HuntParts, context: Omit<HuntCommandContex
       tally,
       effort,
       finds,
-      spoiled,
+      spoiled: brokenOrUnknown,
       kept,
       next,
       isUnreproducible: error instanceof NotRepeatable,
@@ -290,14 +291,15 @@ async function runAndPrintHunt(parts: HuntParts, context: Omit<HuntCommandContex
 
 /** Stores the first violations, or else one trial that was broken or undecided. */
 async function storeFinds(
-  { finds, spoiled }: Pick<HuntResult, 'finds' | 'spoiled'>,
+  { finds, brokenOrUnknown }: Pick<HuntResult, 'finds' | 'spoiled'>,
   flags: HuntFlags,
   options: Omit<KeepOptions, 'store' | 'shrinkMs'>,
 ) {
   const isAllBugs = isAll(flags.bug);
+  // The hunt's seeds are the "counted" trials. Violations in auxiliary trials, such as planning, are all stored.
   const seedFinds = finds.filter(isCounted).filter(canBeKept);
   const violations = [...seedFinds.slice(0, isAllBugs ? 1 : STORED_MAX), ...finds.filter((find) => !isCounted(find))];
-  const toStore = violations.length > 0 ? violations : spoiled.filter(canBeKept).slice(0, 1);
+  const toStore = violations.length > 0 ? violations : brokenOrUnknown.filter(canBeKept).slice(0, 1);
   const [first] = toStore;
   if (first === undefined) return { kept: [], error: null };
   const isSlow = slowPlanOf(huntPartOf(options.parts, first)) !== null;

@@ -56,7 +56,7 @@ export interface HuntResult extends HuntParts {
   /** The trials with a violation, ordered by seed, followed by those that ran for another purpose, such as planning. */
   readonly finds: readonly TrialSummary[];
   /** The broken and undecided trials, in the same order. */
-  readonly spoiled: readonly TrialSummary[];
+  readonly brokenOrUnknown: readonly TrialSummary[];
   /** The trials that were stored with a report. */
   readonly kept: readonly KeptFind[];
   /** Null if the seeds are used up. */
@@ -71,7 +71,7 @@ export interface NextHunt {
 
 const ROW_INDENT = 30;
 const VACUOUS_SHOWN_MAX = 3;
-const SPOILED_SHOWN_MAX = 5;
+const EXAMPLES_SHOWN_MAX = 5;
 
 /** Describes the plan of a hunt. Nodes that Ordeal hosts in its own process need no plan. */
 export function describeHuntPlan({ main, onProcesses, unsimulated }: HuntParts): string {
@@ -153,10 +153,10 @@ export function formatHuntResult(result: HuntResult, flags: HuntFlags): string {
         : formatTrialLines(stored.trial, flags)),
     );
     if (stored === undefined && find.worlds) lines.push(`    note     ${escapeToOneLine(find.worlds.text)}`);
-    if (stored?.repeats === false) lines.push(`    note     ${NOT_REPRODUCED_MESSAGE}`);
-    if (stored?.small != null) lines.push(...formatShrunkLines(stored.small, flags));
+    if (stored?.isReproduced === false) lines.push(`    note     ${NOT_REPRODUCED_MESSAGE}`);
+    if (stored?.shrunk != null) lines.push(...formatShrunkLines(stored.shrunk, flags));
   }
-  lines.push(...formatSpoiledLines(result, flags));
+  lines.push(...formatBrokenOrUnknownLines(result, flags));
   if (flags.queue !== undefined && tally.trials === 0) lines.push('  no worker finished a trial');
   else if (tally.trials === 0 && !tally.interrupted && flags.budget !== undefined)
     lines.push(
@@ -164,7 +164,7 @@ export function formatHuntResult(result: HuntResult, flags: HuntFlags): string {
       '           if the start may hang, `ordeal run` waits for it and says where',
     );
   const { pass, vacuous, violation, unknown, broken } = tally.outcomes;
-  const others = [...finds, ...result.spoiled].filter((trial) => purposeOf(trial) !== 'seed').length;
+  const others = [...finds, ...result.brokenOrUnknown].filter((trial) => purposeOf(trial) !== 'seed').length;
   const besides = others > 0 ? `; not counting ${pluralize(others, 'trial')} beside the seeds` : '';
   lines.push(
     `  outcomes ${violation} violation, ${broken} broken, ${unknown} unknown, ${vacuous} vacuous, ${pass} pass${besides}`,
@@ -178,21 +178,21 @@ export function formatHuntResult(result: HuntResult, flags: HuntFlags): string {
   const vacuousReasons = hasRunToEnd ? [...tally.vacuous.values()].sort((a, b) => b.trials - a.trials) : [];
   for (const { text, trials } of vacuousReasons.slice(0, VACUOUS_SHOWN_MAX))
     lines.push(`  vacuous  ${pluralize(trials, 'seed')}${trials > 1 ? ', such as' : ''}: ${escapeToOneLine(text)}`);
-  const knownMarks = main.kind === 'hosted' && hasRunToEnd ? (selfTestOf(flags.system).marks ?? []) : [];
-  const missingMarks = knownMarks.filter((name) => !tally.marks.has(name));
-  if (knownMarks.length > 0)
+  const rareStates = main.kind === 'hosted' && hasRunToEnd ? (selfTestOf(flags.system).marks ?? []) : [];
+  const unreachedStates = rareStates.filter((name) => !tally.marks.has(name));
+  if (rareStates.length > 0)
     lines.push(
-      `  reached  ${knownMarks.length - missingMarks.length} of ${knownMarks.length} rare states of the cluster${missingMarks.length > 0 ? `; not ${missingMarks.join(', ')}` : ''}`,
+      `  reached  ${rareStates.length - unreachedStates.length} of ${rareStates.length} rare states of the cluster${unreachedStates.length > 0 ? `; not ${unreachedStates.join(', ')}` : ''}`,
     );
   if (hasRunToEnd) lines.push(...describeOmissions(main, tally).map(indent));
   if (tally.peersConnected === false) lines.push(`  note     ${NO_PEER_CONNECTED}`);
   else if (tally.independentNodes) lines.push(`  note     ${INDEPENDENT_NODES}`);
-  for (const seed of tally.stopped.slice(0, SPOILED_SHOWN_MAX))
+  for (const seed of tally.stopped.slice(0, EXAMPLES_SHOWN_MAX))
     lines.push(
       `  stopped  seed ${seed} did not end within the budget; to run it: ${formatSeedCommand({ seed }, lastPart, flags)}`,
     );
-  if (tally.stopped.length > SPOILED_SHOWN_MAX)
-    lines.push(`  stopped  also ${tally.stopped.slice(SPOILED_SHOWN_MAX).join(', ')}`);
+  if (tally.stopped.length > EXAMPLES_SHOWN_MAX)
+    lines.push(`  stopped  also ${tally.stopped.slice(EXAMPLES_SHOWN_MAX).join(', ')}`);
   if (tally.overloaded > 0)
     lines.push(
       `  note     the machine was overloaded during ${pluralize(tally.overloaded, 'trial')}; a missed deadline there counts only if it recurs alone`,
@@ -202,16 +202,19 @@ export function formatHuntResult(result: HuntResult, flags: HuntFlags): string {
 }
 
 /** Lists the broken and undecided trials, with one example for each cause. */
-function formatSpoiledLines({ tally, spoiled, kept: [stored] }: HuntResult, flags: HuntFlags): string[] {
+function formatBrokenOrUnknownLines(
+  { tally, brokenOrUnknown: spoiled, kept: [stored] }: HuntResult,
+  flags: HuntFlags,
+): string[] {
   const causes = groupBy(spoiled, ({ outcome, reasons: [reason] }) => `${outcome} ${reason && stablePartsOf(reason)}`);
   const lines = [...causes.values()].flatMap((sameCause, index) => {
     const storedExample = sameCause.find((example) => example === stored?.find);
-    const example = storedExample ?? (index < SPOILED_SHOWN_MAX ? sameCause[0] : undefined);
+    const example = storedExample ?? (index < EXAMPLES_SHOWN_MAX ? sameCause[0] : undefined);
     if (example === undefined) return [];
     const others = sameCause.filter((other) => purposeOf(other) === purposeOf(example)).length - 1;
-    const more = others === 0 ? '' : ` and ${pluralize(others, 'other')}`;
+    const othersText = others === 0 ? '' : ` and ${pluralize(others, 'other')}`;
     return [
-      `  ${formatTrialName(example)}${more} ended ${example.outcome}: ${escapeToOneLine(example.summary)}`,
+      `  ${formatTrialName(example)}${othersText} ended ${example.outcome}: ${escapeToOneLine(example.summary)}`,
       ...(storedExample && stored ? formatTrialLines(stored.trial, flags) : []),
     ];
   });
@@ -271,14 +274,14 @@ export function formatBugRow({ main, tally, finds: [find], kept: [stored] }: Hun
   const share = `${tally.finds.size} of ${pluralize(tally.trials, 'seed')}`;
   const row = `${main.bugs.join(',').padEnd(ROW_INDENT)} ${after}${found} (${share})\n`;
   if (find === undefined) return row;
-  const shrunk = stored?.small ?? null;
+  const shrunk = stored?.shrunk ?? null;
   const size =
     shrunk === null ? '' : `, ${describeSize(shrunk.after)}${shrunk.minimal ? '' : ' (shrinking ended early)'}`;
-  const again =
+  const rerunCommand =
     stored === undefined
       ? formatSeedCommand(find, main, flags)
       : formatReproCommand((shrunk ?? stored).trial.id, flags);
-  return `${row}${' '.repeat(ROW_INDENT)} again: ${again}${size}\n`;
+  return `${row}${' '.repeat(ROW_INDENT)} again: ${rerunCommand}${size}\n`;
 }
 
 /**
@@ -319,7 +322,7 @@ export function formatAllBugsSummary(
 }
 
 export function buildHuntJson(result: HuntResult, flags: HuntFlags): object {
-  const { main, tally, effort, finds, spoiled, kept } = result;
+  const { main, tally, effort, finds, brokenOrUnknown: spoiled, kept } = result;
   const lastPart = result.onProcesses ?? main;
   const outcome = outcomeOf(result);
   // Marks count the rare states that trials reached. For processes and servers, they count the workloads and faults of
@@ -363,17 +366,17 @@ export function buildHuntJson(result: HuntResult, flags: HuntFlags): object {
         // Always empty, because hunts no longer try variants of a seed.
         changes: [],
         sentence: stored?.sentence ?? null,
-        ...(stored?.repeats === false && { repeats: false }),
+        ...(stored?.isReproduced === false && { repeats: false }),
         trial: stored?.trial.id ?? null,
         report: stored?.trial.reportPath ?? null,
         again:
           stored === undefined
             ? formatSeedCommand(find, huntPartOf(result, find), flags)
             : formatReproCommand(stored.trial.id, flags),
-        shrunk: stored === undefined ? null : buildShrunkJson(stored.small),
+        shrunk: stored === undefined ? null : buildShrunkJson(stored.shrunk),
       };
     }),
-    shrunk: buildShrunkJson(kept[0]?.small ?? null),
+    shrunk: buildShrunkJson(kept[0]?.shrunk ?? null),
     spoiled: spoiled.map((summary) => {
       const { trial } = kept.find(({ find }) => find === summary) ?? {};
       return { ...buildSeedJson(summary), trial: trial?.id ?? null, report: trial?.reportPath ?? null };

@@ -42,12 +42,12 @@ export async function huntWithProgress(parts: HuntParts, context: HuntCommandCon
   };
   await runHunt(parts, {
     ...limits,
-    async hunters(hunt, share) {
+    async createExecutor(hunt, share) {
       if (url === undefined) return createLocalExecutor(hunt, runner);
       const { queueHunt } = await import('../../series/queue/hunt.ts');
       const queued = await queueHunt(hunt, { ...share, keepGoing }, { url, notify });
       senders.push(queued.sender);
-      runner.inTurn = queued.sender.inTurn;
+      runner.runExclusively = queued.sender.runExclusively;
       return queued;
     },
     onProgress: (hunt) => line.show(() => describeStatus(hunt) + describeUntested(hunt, tally)),

@@ -153,8 +153,8 @@ async function runNightly(flags: NightlyFlags, onPrepared?: () => void): Promise
     const publisher = startPublisher({
       out: flags.out,
       earlier: earlierRuns,
-      nights: lookbackRuns,
-      memory: shard === null ? runLog : null,
+      lookbackRuns,
+      runLog: shard === null ? runLog : null,
     });
     const printedItemIds = new Set<string>();
     let lastProgressAtMs = 0;
@@ -164,9 +164,9 @@ async function runNightly(flags: NightlyFlags, onPrepared?: () => void): Promise
       shard,
       noHunt,
       config: file,
-      own: withoutUndefined({ system: flags.system, node: flags.node, workload: flags.workload }),
+      targetOverrides: withoutUndefined({ system: flags.system, node: flags.node, workload: flags.workload }),
       memory: recallFailures(fullPlan, { config, earlier: earlierRuns, shard, today: readUtcDate() }),
-      places: { store: flags.store, out: flags.out },
+      paths: { store: flags.store, out: flags.out },
       signal: interrupt.signal,
       onChange: (state) => {
         publisher.update(state);

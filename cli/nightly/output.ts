@@ -1,4 +1,8 @@
-/** What `ordeal nightly` and `ordeal merge` print, and what they tell GitHub Actions. */
+/**
+ * Prints the results of `ordeal nightly` and `ordeal merge`, and passes them to GitHub Actions. Besides this run's
+ * `failures`, a page lists those of earlier runs that are `gone`, and those that are still open because they went
+ * `untested`.
+ */
 
 import { appendFileSync } from 'node:fs';
 import { join } from 'node:path';

@@ -66,6 +66,7 @@ function wrapExampleLine(line: string, columns: number): string {
 function wrapLine(line: string, columns: number): string {
   if ([...line].length <= columns) return line;
   const indent = /^\s*/.exec(line)?.[0].length ?? 0;
+  // A table's second column starts after the first gap of two or more spaces.
   const secondColumn = /^\s*\S.*?\s{2,}/.exec(line)?.[0].length ?? indent;
   const hangingIndent = secondColumn <= columns * HANGING_INDENT_SHARE_MAX ? secondColumn : indent + 4;
   let rest = line;

@@ -8,6 +8,7 @@ import type { TrialProgress } from '../../trial/phases/driver.ts';
 
 const PLAIN_INTERVAL_MS = 5000;
 const TERMINAL_INTERVAL_MS = 100;
+const ERASE_LINE = '\r\x1b[2K';
 
 export interface ProgressLine {
   update(progress: TrialProgress): void;
@@ -36,11 +37,11 @@ export function createProgressLine(stream: NodeJS.WriteStream): ProgressLine {
       lastOperations = operations;
       lastElapsedNs = progress.elapsedNs;
       isShown = true;
-      if (stream.isTTY) stream.write(`\r\x1b[2K${line.slice(0, (stream.columns || 80) - 1)}`);
+      if (stream.isTTY) stream.write(`${ERASE_LINE}${line.slice(0, (stream.columns || 80) - 1)}`);
       else stream.write(`${line}\n`);
     },
     clear() {
-      if (isShown && stream.isTTY) stream.write('\r\x1b[2K');
+      if (isShown && stream.isTTY) stream.write(ERASE_LINE);
     },
   };
 }
@@ -70,10 +71,10 @@ export function createStatusLine(stream: NodeJS.WriteStream, quiet: boolean): St
       const now = Date.now();
       if (quiet || now - lastPrintedAtMs < (stream.isTTY ? TERMINAL_INTERVAL_MS : PLAIN_INTERVAL_MS)) return;
       lastPrintedAtMs = now;
-      stream.write(stream.isTTY ? `\r\x1b[2K${text().slice(0, Math.max(20, stream.columns - 1))}` : `${text()}\n`);
+      stream.write(stream.isTTY ? `${ERASE_LINE}${text().slice(0, Math.max(20, stream.columns - 1))}` : `${text()}\n`);
     },
     clear() {
-      if (!quiet && stream.isTTY) stream.write('\r\x1b[2K');
+      if (!quiet && stream.isTTY) stream.write(ERASE_LINE);
     },
   };
 }

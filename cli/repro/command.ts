@@ -306,7 +306,7 @@ async function reproduceRecord(
   const reportPath = savedRate === null ? null : writeReport(database, trial.id).reportPath;
   const expectedFailure = oracle === null ? NO_FAILURE : describeOracle(oracle);
   // Only the unchanged reruns can show that a failure is gone, but any run can show one.
-  const failures = [...tally.finds.keys(), ...tally.spoiled];
+  const failures = [...tally.finds.keys(), ...tally.brokenOrUnknown];
   const worstOutcome = worstOf([
     unchangedReruns?.tally.outcome ?? 'unknown',
     ...failures.map((failure) => failure.outcome),

@@ -215,7 +215,7 @@ export function formatReproSummary(summary: ReproSummary): string {
   const { outcome } = unchanged?.tally ?? {};
   const decisiveRun =
     unchanged?.trials.findLast((run) => run.outcome === outcome) ??
-    unchanged?.tally.spoiled[0] ??
+    unchanged?.tally.brokenOrUnknown[0] ??
     unchanged?.trials.findLast((run) => run.differences !== undefined) ??
     unchanged?.trials.at(-1);
   if (decisiveRun !== undefined && outcome !== 'pass' && (outcome !== 'violation' || decisiveRun.shape === 'crash'))

@@ -102,7 +102,8 @@ function formatCoverageLines({ outcome, coverage, model }: Verdict, nodes: numbe
 
 /** If most operations failed, names the most common error. That error may point to a mistake in the system file. */
 function describeCommonError({ operations, trial, verdict }: TrialData): string | null {
-  if (trial.outcome === 'violation' || verdict.misunderstanding !== undefined) return null;
+  const hasFailedPreflight = verdict.misunderstanding !== undefined;
+  if (trial.outcome === 'violation' || hasFailedPreflight) return null;
   const failed = operations.filter(({ outcome }) => outcome !== 'ok').length;
   const common = findMostCommonError(operations);
   if (common === undefined || failed <= operations.length / 2) return null;

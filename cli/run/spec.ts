@@ -88,6 +88,7 @@ async function loadRecordedSpec(reference: string, flags: SpecFlags): Promise<Ba
     if (!isSameName('system', trial.system ?? '', recorded.system ?? ''))
       return { fields: dropUnknownOptions(fields, flags), network: flags.network, isOtherSystem: true };
     const { world = trial.world } = readSpecFlags(flags);
+    // In the same world, the faults should hit the nodes that they hit in the recorded trial.
     if (fields.schedule && world === trial.world) fields.schedule = buildRerunSpec(database, trial).schedule;
     return { fields, network: flags.network ?? (trial.provenance.network === 'namespaces' ? 'namespaces' : undefined) };
   } finally {

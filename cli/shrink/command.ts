@@ -175,6 +175,8 @@ async function shrinkSimulated(
   }
   if ('problem' in result) {
     printProblem(`${name} was not shrunk, because ${result.problem}`);
+    // A real program under the tracer may be nondeterministic, and its violation stands. Any other simulated trial must
+    // reproduce exactly.
     return exitCodeOf(trialTraits(spec).isTraced ? 'violation' : 'broken');
   }
   if (flags.json) printJson({ from: name, oracle, ...buildStoredShrinkJson(result) });
@@ -212,6 +214,7 @@ async function shrinkOnProcesses(trial: TrialRow, oracle: Oracle, context: Conte
   const { store: database, flags, signal } = context;
   const history = await shrinkHistory(database, trial);
   if (!flags.json) print(formatShrunkHistory(trial, oracle, history));
+  // An imported history, or a session of `ordeal cluster`, has no fault schedule to shrink.
   if (trial.spec === null || historySourceOf(trial) !== null || isReplTrial(trial)) {
     if (flags.json) printJson({ from: trial.id, oracle, history });
     else if (isReplTrial(trial)) print('simulator  a trial by hand: there is no schedule to replay\n');

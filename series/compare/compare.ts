@@ -28,7 +28,7 @@ export function parseComparedSystem(name: string): { readonly system: string; re
  * follow and enough to tell systems apart. Throws InputError if a system does not support the settings.
  */
 export function buildComparisonSpecs(systems: readonly SpecFields[], common: Partial<SpecInput>): CompleteSpec[] {
-  const specs = systems.map((tested) => parseSpec({ ...common, ...tested, faults: [] }));
+  const specs = systems.map((systemFields) => parseSpec({ ...common, ...systemFields, faults: [] }));
   // A schedule names nodes, and a system with roles names its nodes after them.
   const nodeNameLists = new Set(specs.map((spec) => systemOf(spec).roles && nodesOf(spec).join()));
   if (nodeNameLists.size > 1)
@@ -39,20 +39,21 @@ export function buildComparisonSpecs(systems: readonly SpecFields[], common: Par
   const timeMs = Math.max(...specs.map((spec) => spec.timeMs));
   let schedule =
     common.faults === undefined && faults.length > 0 && !roleNodeNames ? [buildLeaderPartition(timeMs, nodes)] : null;
-  return systems.map((tested) => {
+  return systems.map((systemFields) => {
     const spec = parseSpec({
       readers: true,
       bursts: true,
       deletes: true,
       ...common,
-      ...tested,
+      ...systemFields,
       nodes,
       faults,
       timeMs,
       schedule,
     });
     requireHoldTimeUsed(spec);
-    // A fault that waits for a failover would last a different time on each system.
+    // The first system's schedule is reused for the others, without faults that wait for a failover (`until`): those
+    // would last a different time on each system.
     schedule = spec.schedule.filter(({ until }) => until === undefined);
     return { ...spec, schedule };
   });
@@ -77,7 +78,7 @@ const canBePartitioned = (spec: CompleteSpec): boolean =>
 
 /** Cuts off the leader long enough for the others to elect a new one, even if that takes two attempts. */
 function buildLeaderPartition(timeMs: number, nodes: number): ScheduledFault {
-  const asked = { shape: 'leader', mode: 'drop', order: nodeNames(nodes) };
+  const parameters = { shape: 'leader', mode: 'drop', order: nodeNames(nodes) };
   const timeNs = timeMs * 1_000_000;
-  return { kind: 'partition', at: timeNs / 4, durationNs: timeNs / 2, asked };
+  return { kind: 'partition', at: timeNs / 4, durationNs: timeNs / 2, asked: parameters };
 }

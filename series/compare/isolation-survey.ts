@@ -81,7 +81,7 @@ export async function surveySystem(specs: readonly CompleteSpec[], options: Surv
   return { name, title, levels };
 }
 
-/** Failures that have nothing to do with isolation. */
+/** Describes failures such as crashes and outages. Isolation anomalies are all filed under 'linearizability'. */
 const describeOtherFailures = ({ data }: SurveyedTrial): string[] =>
   data.verdict.anomalies
     .filter(({ violation }) => violation !== 'linearizability')
@@ -119,23 +119,24 @@ function summarizeLevel(
   trials: readonly SurveyedTrial[],
   out: string,
 ): Omit<SurveyedLevel, 'outcome' | 'reasons'> {
-  const promised = claimedLevelOf(spec);
+  const claimedLevel = claimedLevelOf(spec);
   const found = new Map<Anomaly['shape'], SurveyFinding>();
   for (const { data, strictVerdict } of trials)
     for (const anomaly of strictVerdict.anomalies) {
       const { shape: kind } = anomaly;
+      // `facts.example` is an index into the isolation checker's own list of anomalies.
       const example = strictVerdict.isolation?.anomalies[Number(anomaly.facts.example)];
       const before = found.get(kind);
       found.set(kind, {
         ...(before ?? { kind, ...writeExampleReport(anomaly, { ...data, verdict: strictVerdict }, spec, out) }),
         count: (example?.count ?? 1) + (before?.count ?? 0),
-        forbidden: before?.forbidden === true || (example !== undefined && isAtLeast(promised, example.breaks)),
+        forbidden: before?.forbidden === true || (example !== undefined && isAtLeast(claimedLevel, example.breaks)),
       });
     }
   const held = trials.map(({ strictVerdict }) => strictVerdict.isolation?.strongest ?? 'none');
   return {
     name: levelOf(spec),
-    promised,
+    promised: claimedLevel,
     held: held.sort((a, b) => rankOf(b) - rankOf(a))[0] ?? 'none',
     trials: trials.map(({ data }) => data.trial.id),
     transactions: trials.reduce((sum, { strictVerdict }) => sum + strictVerdict.statistics.ok, 0),
@@ -159,7 +160,8 @@ function writeExampleReport(
     ...data,
     verdict: { ...data.verdict, anomalies: [anomaly] },
     trial: { ...data.trial, outcome: 'violation', exitCode: exitCodeOf('violation') },
-    // The history may pass at the promised level, so remove --expect from the command.
+    // `repeat` lists the commands that the report suggests. The history may pass at the claimed level, so remove
+    // --expect.
     repeat: data.repeat
       .filter(({ name }) => name === 'check')
       .map((command) => ({ ...command, command: command.command.replace(/ --expect \S+/, ''), expect: null })),

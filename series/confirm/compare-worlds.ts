@@ -57,7 +57,7 @@ export class WorldComparison {
     run: RunAuxiliaryTrial,
   ): Promise<CrossWorldResult | undefined> {
     const { system, options, workload, model, expect } = spec;
-    // Only the simulator asks nodes for their state.
+    // Invariants over the nodes' Raft state are checked only in the simulator, so there is nothing to compare.
     if (failed.oracle?.violation === 'invariant' && options?.['raft-state']) return undefined;
     const kind = JSON.stringify([system, options, workload, model, expect, failed.oracle, failed.doubt]);
     const cached = this.#resultsByKind.get(kind);
@@ -105,10 +105,11 @@ async function tryOnProcesses(
       'It may need a rare order of messages or threads, or timing that only the simulator has.',
   };
   if (failed.doubt === undefined) return upheld;
-  for (let step = 1; step <= FAULT_FREE_SEEDS; step++) {
-    const other = await run(buildFaultFreeSpec(spec, { timeMs, seed: (spec.seed + step) % (SEED_MAX + 1) }));
+  for (let seedOffset = 1; seedOffset <= FAULT_FREE_SEEDS; seedOffset++) {
+    const other = await run(buildFaultFreeSpec(spec, { timeMs, seed: (spec.seed + seedOffset) % (SEED_MAX + 1) }));
     if (other === null) return null;
-    // All seeds share one preflight, so its failure says nothing about how rare it is.
+    // All seeds share one preflight (the initial check of each operation), so its failure says nothing about how rare
+    // it is.
     if (!failsSameCheck(other, failed) || other.onlyPreflightFailed) return upheld;
   }
   const text = `The worlds disagree: ${FAULT_FREE_SEEDS} of ${FAULT_FREE_SEEDS} simulated seeds fail without faults, but ${cleanTrialText} does not.`;

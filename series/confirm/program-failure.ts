@@ -29,8 +29,12 @@ interface RecordingOptions {
 const DISCOVERY_PURPOSES: readonly Purpose[] = ['seed', 'single', 'probe', 'baseline'];
 
 /**
- * Returns the trial with the result of the comparison, which may withdraw its violation. Trials that need none are
- * returned unchanged.
+ * Returns the trial with the result of the comparison, which may withdraw its violation. Only violations of real
+ * programs under the simulator's tracer (`isTraced`) are compared. The first rule that applies decides:
+ *
+ * 1. A rerun with the same trace as the earlier run inherits its result.
+ * 2. A newly discovered failure that affects the series' outcome is compared, and so is a rerun of a withdrawn one.
+ * 3. Any other trial is returned unchanged.
  */
 export async function confirmSimulatedFailure(
   spec: CompleteSpec,
@@ -40,12 +44,12 @@ export async function confirmSimulatedFailure(
 ): Promise<TrialSummary> {
   if (trial.outcome !== 'violation' || !trialTraits(spec).isTraced) return trial;
   const { purpose, store: database, origin, earlier = findStoredRun(database, origin?.repeatOf) } = options;
-  const isNew = DISCOVERY_PURPOSES.includes(purpose) && effectOf({ ...trial, purpose }) !== 'none';
-  let worlds: TrialSummary['worlds'];
+  const isNewFailure = DISCOVERY_PURPOSES.includes(purpose) && effectOf({ ...trial, purpose }) !== 'none';
+  let comparison: TrialSummary['worlds'];
   // Processes may behave differently each time, but the same trace must get the same verdict.
-  if (earlier?.traceHash === trial.traceHash) worlds = earlier.worlds;
-  else if (isNew || earlier?.worlds?.withdrawn) worlds = await compare();
-  return worlds === undefined ? trial : applyWorldComparison(trial, worlds, database);
+  if (earlier?.traceHash === trial.traceHash) comparison = earlier.worlds;
+  else if (isNewFailure || earlier?.worlds?.withdrawn) comparison = await compare();
+  return comparison === undefined ? trial : applyWorldComparison(trial, comparison, database);
 }
 
 function findStoredRun(database: ResultsDatabase | undefined, id: unknown): EarlierRun | undefined {

@@ -152,7 +152,7 @@ async function runSimulatedTries(
     onTrial,
   });
   const [find] = [...tally.finds.keys()].sort(compareCountedFirst);
-  if (find === undefined && tally.outcome !== 'vacuous') return { tally, fitted, bad: tally.spoiled[0] };
+  if (find === undefined && tally.outcome !== 'vacuous') return { tally, fitted, bad: tally.brokenOrUnknown[0] };
   const specToRecord = find?.spec ?? buildVariant(from);
   const recorded = await runner.record(specToRecord, { purpose: 'recording', tally, store: database() });
   if (find === undefined || recorded.outcome === 'violation') return { tally, fitted, bad: recorded };

@@ -63,7 +63,7 @@ export async function measureEntry(given: CorpusEntry, options: MeasureOptions):
   const noFailureNote = `it failed in none of ${pluralize(measured.tries, repeats ? 'nearby scenario' : 'run')} now`;
   const advice = 'so it may guard nothing: add it while the bug is in, with a longer --budget, or before shrinking';
   const notes = [
-    ...tally.spoiled.slice(0, 1).map(({ outcome, summary }) => `a run was ${outcome}: ${summary}`),
+    ...tally.brokenOrUnknown.slice(0, 1).map(({ outcome, summary }) => `a run was ${outcome}: ${summary}`),
     ...(measured.same > 0
       ? []
       : [rate === null ? `${noFailureNote}, ${advice}` : `${noFailureNote}, as expected after a fix`]),

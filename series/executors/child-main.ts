@@ -61,6 +61,7 @@ async function runTask(
       storesOnlyFailure: spec.timeMs <= IN_MEMORY_MS_MAX,
     };
     const { stored, ...trial } = await runStored(spec, settings, emitOnlyBegan);
+    // An unknown outcome that comes from an interruption is not worth keeping.
     const needsBundle = trial.outcome === 'unknown' ? !signal.aborted : ['violation', 'broken'].includes(trial.outcome);
     return { ...trial, ...(needsBundle && { bundle: packBundle(database, stored.id).toString('base64') }) };
   } finally {

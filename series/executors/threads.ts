@@ -21,6 +21,8 @@ import type { ThreadTask } from './thread-main.ts';
 const MEMORY_LIMITS = { maxOldGenerationSizeMb: 2000, maxYoungGenerationSizeMb: 96 };
 /** A trial that is no longer wanted may still finish, because ending its thread would throw away the compiled code. */
 const STOP_GRACE_MS = 1000;
+/** `setTimeout` fires at once if it is given a longer delay. */
+const TIMER_MAX_MS = 2 ** 31 - 1;
 
 export class TrialThreadPool {
   readonly count: number;
@@ -49,7 +51,7 @@ export class TrialThreadPool {
     this.#pool ??= import('piscina').then(({ Piscina }) => new Piscina(options).on('error', ignoreLateReplies));
     const task: ThreadTask = { spec: JSON.stringify(spec), files: filesOf(spec), withExecution };
     const termination = new AbortController();
-    const timers = [setTimeout(() => termination.abort(), Math.min(limitMs, 2 ** 31 - 1))];
+    const timers = [setTimeout(() => termination.abort(), Math.min(limitMs, TIMER_MAX_MS))];
     const stop = (): void => void timers.push(setTimeout(() => termination.abort(), STOP_GRACE_MS));
     signal?.addEventListener('abort', stop);
     try {

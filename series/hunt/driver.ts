@@ -16,7 +16,7 @@ export type SeedShare = Pick<HuntLimits, 'from' | 'seedsMax'>;
 /** `tally` is the one that the hunt was planned with, and `budgetMs` counts from its beginning. */
 export interface HuntOptions extends Omit<HuntLimits, 'onProgress'> {
   /** Creates the executor that runs one part's seeds, on this machine or on a queue. */
-  hunters(hunt: Hunt, share: SeedShare): SeedExecutor | Promise<SeedExecutor>;
+  createExecutor(hunt: Hunt, share: SeedShare): SeedExecutor | Promise<SeedExecutor>;
   /** Called when a violation has stopped the seeds. Resolves to whether the hunt goes on. Default: it does not. */
   readonly afterFind?: () => Promise<boolean>;
   readonly onProgress?: ((hunt: Hunt) => void) | undefined;
@@ -48,7 +48,7 @@ export async function runHunt({ main, onProcesses }: HuntParts, options: HuntOpt
   const shouldContinue = await runPart(main, { from, seedsMax: simulated }, 1 - PROCESS_SHARE.ofTime, options);
   if (!shouldContinue || signal?.aborted || real === 0) return;
   // A broken simulated trial may mean a runaway program, which must not run unconfined on the real machine.
-  if (tally.spoiled.some(({ outcome }) => outcome === 'broken')) return;
+  if (tally.brokenOrUnknown.some(({ outcome }) => outcome === 'broken')) return;
   const next = simulated === null ? findNextSeed(from, tally) : from + simulated;
   await runPart(onProcesses, { from: next, seedsMax: real }, 1, options);
 }
@@ -66,7 +66,7 @@ async function runPart(hunt: Hunt, share: SeedShare, timeShare: number, options:
   if (cutoff?.aborted) return false;
   const totalBudgetMs = options.budgetMs ?? Infinity;
   let budgetMs = timeShare * Math.max(totalBudgetMs - tally.effort.wallMs, Math.min(totalBudgetMs, BUDGET_LEFT_MIN_MS));
-  const executor = await options.hunters(hunt, share);
+  const executor = await options.createExecutor(hunt, share);
   const deadline = performance.now() + budgetMs;
   const end = share.from + (share.seedsMax ?? Infinity);
   const onProgress = (): void => options.onProgress?.(hunt);

@@ -39,10 +39,10 @@ export type Hunt = Readonly<z.output<typeof scenariosSchema>> & {
   readonly bugs: readonly string[];
 };
 
-export const createHostedHunt = (hunted: HuntTarget, bugs: readonly string[], timeMs: number): Hunt => ({
+export const createHostedHunt = (target: HuntTarget, bugs: readonly string[], timeMs: number): Hunt => ({
   kind: 'hosted',
   world: 'simulator',
-  hunted,
+  hunted: target,
   bugs,
   timeMs,
 });
@@ -85,8 +85,8 @@ export const listRequestedNames = ({ faults = [], workload }: HuntTarget): strin
 
 /** The command that tries these seeds again. */
 export function formatHuntCommand(hunt: Hunt, from: number, seeds: number, ...extraArgs: readonly string[]): string {
-  const { hunted, world, bugs } = hunt;
-  const flags = formatFlags({ system: DEFAULT_SYSTEM, ...hunted, world, ...timeFieldsOf(hunt), bugs: [...bugs] });
+  const { hunted: target, world, bugs } = hunt;
+  const flags = formatFlags({ system: DEFAULT_SYSTEM, ...target, world, ...timeFieldsOf(hunt), bugs: [...bugs] });
   return ordealCommand('hunt', ...flags, '--seed', from, '--seeds', seeds, ...extraArgs);
 }
 

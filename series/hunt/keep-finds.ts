@@ -37,8 +37,8 @@ export interface KeptFind {
   /** The verdict in one sentence, as `ordeal run` prints it. */
   readonly sentence: string;
   /** False if a simulated program behaved differently when its seed ran again. */
-  readonly repeats: boolean;
-  readonly small: ShrunkFind | null;
+  readonly isReproduced: boolean;
+  readonly shrunk: ShrunkFind | null;
 }
 
 export interface ShrunkFind {
@@ -109,7 +109,7 @@ export async function keepFinds(
   for (const [index, original] of shrinkable.entries()) {
     const isFirstOfCheck = kept.findIndex(({ find }) => isSameOracle(find.oracle, original.find.oracle)) === index;
     if (isFirstOfCheck && shouldShrink(original))
-      kept[index] = { ...original, small: await shrinkFind(original, options).catch(collectError) };
+      kept[index] = { ...original, shrunk: await shrinkFind(original, options).catch(collectError) };
   }
   return { kept, error: errors[0] ?? null };
 }
@@ -117,9 +117,9 @@ export async function keepFinds(
 async function keepOriginal(find: TrialSummary, options: KeepOptions): Promise<KeptFind> {
   const trial = await storeFind(find, options);
   const data = loadTrialData(options.store, trial.id);
-  const repeats =
+  const isReproduced =
     options.store.getTrial(trial.id).traceHash === find.traceHash && !hasReason(data.verdict, 'program-unrepeatable');
-  const original = { find, trial, sentence: describeTrialVerdict(data), repeats, small: null };
+  const original = { find, trial, sentence: describeTrialVerdict(data), repeats: isReproduced, small: null };
   options.onStored?.(original);
   return original;
 }
@@ -128,8 +128,8 @@ async function keepOriginal(find: TrialSummary, options: KeepOptions): Promise<K
 async function storeFind(find: TrialSummary, options: KeepOptions): Promise<KeptTrial> {
   const { seed, bundle, traceHash } = find;
   const { store: database, parts, tally } = options;
-  const { hunted } = parts.main;
-  if (bundle !== undefined) return importTrialBundle(database, bundle, hunted);
+  const { hunted: target } = parts.main;
+  if (bundle !== undefined) return importTrialBundle(database, bundle, target);
   const spec = specOf(find, parts);
   const isSame = (row: TrialRow) =>
     row.traceHash === traceHash &&
@@ -149,15 +149,15 @@ async function storeFind(find: TrialSummary, options: KeepOptions): Promise<Kept
     `${mismatch}; ` +
       (spec.system === DEFAULT_SYSTEM
         ? 'the simulator is not deterministic here, which is a bug in Ordeal'
-        : `perhaps ${hunted.system} keeps state outside "start", where all nodes and trials share it`),
+        : `perhaps ${target.system} keeps state outside "start", where all nodes and trials share it`),
   );
 }
 
 /** Null if the failure does not recur. */
-async function shrinkFind({ find, trial, repeats }: KeptFind, options: KeepOptions): Promise<ShrunkFind | null> {
+async function shrinkFind({ find, trial, isReproduced }: KeptFind, options: KeepOptions): Promise<ShrunkFind | null> {
   const { store: database, runner, parts, tally, shrinkMs: budgetMs, signal } = options;
   const { oracle } = find;
-  if (budgetMs <= 0 || oracle === null || !repeats) return null;
+  if (budgetMs <= 0 || oracle === null || !isReproduced) return null;
   if (!traitsOf(find).isDeterministic) {
     const { found, minimal } = await shrinkByRerunning(
       database,

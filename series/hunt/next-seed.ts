@@ -21,19 +21,19 @@ export const findNextSeed = (from: number, { highestSeed, stopped }: Tally): num
  * Identifies what is hunted. Faults, sizes, times and the contents of files are left out, so a hunt can continue after
  * they change. It is a hash, because an option may hold a secret.
  */
-export function hashTarget(hunted: HuntTarget, bugs: readonly string[]): string {
-  const { system = DEFAULT_SYSTEM, options = {}, workload, model, expect } = hunted;
+export function hashTarget(target: HuntTarget, bugs: readonly string[]): string {
+  const { system = DEFAULT_SYSTEM, options = {}, workload, model, expect } = target;
   const settings = Object.entries(options).map(([name, value]) => `${name}=${value}`);
-  const target = [system, settings.sort(), workload, model, expect, bugs.toSorted()];
-  return createHash('sha256').update(JSON.stringify(target)).digest('hex');
+  const identity = [system, settings.sort(), workload, model, expect, bugs.toSorted()];
+  return createHash('sha256').update(JSON.stringify(identity)).digest('hex');
 }
 
 /** The same target, without the settings that only state a default. An unknown name is left for planning to refuse. */
-export function withoutDefaults(hunted: HuntTarget): HuntTarget {
-  const { system = DEFAULT_SYSTEM, definitions = BUILT_IN_DEFINITIONS, options = {} } = hunted;
+export function withoutDefaults(target: HuntTarget): HuntTarget {
+  const { system = DEFAULT_SYSTEM, definitions = BUILT_IN_DEFINITIONS, options = {} } = target;
   const definition = definitions.systems.get(system);
   const parsed = definition?.options.safeParse(options).data;
-  if (definition === undefined || parsed === undefined) return hunted;
+  if (definition === undefined || parsed === undefined) return target;
   const isDefault = (name: string): boolean => {
     const { [name]: _, ...others } = options;
     return definition.options.safeParse(others).data?.[name] === parsed[name];
@@ -41,10 +41,10 @@ export function withoutDefaults(hunted: HuntTarget): HuntTarget {
   const [defaultWorkload = 'register'] = listSupportedWorkloads(definition);
   const omitIfDefault = (value: string | undefined, byDefault: unknown) => (value === byDefault ? undefined : value);
   return {
-    ...hunted,
+    ...target,
     options: Object.fromEntries(Object.entries(options).filter(([name]) => !isDefault(name))),
-    workload: omitIfDefault(hunted.workload, defaultWorkload),
-    model: omitIfDefault(hunted.model, definitions.workloads.get(hunted.workload ?? defaultWorkload)?.model),
-    expect: omitIfDefault(hunted.expect, 'linearizable'),
+    workload: omitIfDefault(target.workload, defaultWorkload),
+    model: omitIfDefault(target.model, definitions.workloads.get(target.workload ?? defaultWorkload)?.model),
+    expect: omitIfDefault(target.expect, 'linearizable'),
   };
 }

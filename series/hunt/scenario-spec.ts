@@ -27,39 +27,40 @@ export interface ScenarioOptions {
 }
 
 export function buildScenarioSpec(seed: number, options: ScenarioOptions): CompleteSpec {
-  const { hunted = {} } = options;
-  const system = namedSystem(hunted);
+  const { hunted: target = {} } = options;
+  const system = namedSystem(target);
   const supportedFaults = listPossibleFaults({
-    ...hunted,
+    ...target,
     world: 'simulator',
-    nodes: hunted.nodes ?? system.size.usual,
+    nodes: target.nodes ?? system.size.usual,
   });
   const isBuiltIn = system.selfTest !== undefined;
-  const general = drawScenario(seed, hunted.faults ?? supportedFaults, isBuiltIn);
+  const general = drawScenario(seed, target.faults ?? supportedFaults, isBuiltIn);
+  // Only the built-in cluster supports membership changes.
   const fitted = supportedFaults.includes('membership') ? general : adaptToUserNode(general, system.size.usual);
   const timeMs = Math.max(100, Math.round(options.timeMs * fitted.timeShare));
   const scenario = avoidVacuousTrial(fitted, timeMs);
   // A small cluster that loses a node needs a spare one.
   const spares = supportedFaults.includes('membership') ? Math.max(1, scenario.spares) : 0;
-  const drawn = hunted.nodes === undefined ? scenario : { ...scenario, founders: hunted.nodes, spares };
+  const drawn = target.nodes === undefined ? scenario : { ...scenario, founders: target.nodes, spares };
   const { reads, maxClockDriftPpm, snapshotThresholdBytes, ...replica } = drawn.replica;
   const { network, disk, process, clock, clientsAfterMs } = drawn;
-  const workload = drawWorkload(seed, chooseHostedWorkloads(hunted));
-  const workloadDefinition = workloadOf({ ...hunted, workload });
+  const workload = drawWorkload(seed, chooseHostedWorkloads(target));
+  const workloadDefinition = workloadOf({ ...target, workload });
   const isHardToCheck = workloadDefinition.traits.isAdjustable && !workloadDefinition.traits.allowsManyClients;
   // The commands of a user's workload may all exceed the limit that comes with padding.
   const padding = isBuiltIn && chooseHostedWorkloads({}).includes(workload) ? drawPadding(drawn) : undefined;
-  const learners = isBuiltIn && drawLearners(seed, nodeNames(drawn.founders + drawn.spares));
+  const learners = isBuiltIn && drawLearners(seed, nodeNames(drawn.memberCount + drawn.spares));
   // A user who leaves out kills may have a node that does not promise to survive them.
-  const mayCrash = isBuiltIn || (hunted.faults ?? supportedFaults).some((name) => ['kill', 'chase'].includes(name));
+  const mayCrash = isBuiltIn || (target.faults ?? supportedFaults).some((name) => ['kill', 'chase'].includes(name));
   return parseSpec({
-    ...hunted,
+    ...target,
     workload,
     ...(isHardToCheck && { operationsPerKey: workloadDefinition.operationsPerKey ?? OPERATIONS_PER_KEY }),
-    deletes: hunted.deletes ?? true,
+    deletes: target.deletes ?? true,
     seed,
     world: 'simulator',
-    nodes: drawn.founders,
+    nodes: drawn.memberCount,
     spares: drawn.spares,
     clients: drawn.clients,
     keys: drawn.keys,

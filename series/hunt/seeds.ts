@@ -33,7 +33,7 @@ export interface HuntLimits
 export function runSeeds(hunt: Hunt, seedExecutor: SeedExecutor, limits: HuntLimits): Promise<Tally> {
   const { from, seedsMax, keepGoing = false, endsAt = () => true, tally } = limits;
   const end = Math.min(from + (seedsMax ?? Infinity), SEED_MAX + 1);
-  const { hasRealTime, isDeterministic: repeats } = traitsOf(hunt);
+  const { hasRealTime, isDeterministic } = traitsOf(hunt);
   const { jobs, executor } = hasRealTime
     ? prioritizeSeeds(hunt, seedExecutor, end, limits)
     : { jobs: generateBatches(from, end, seedExecutor.seedsPerJob), executor: seedExecutor };
@@ -52,7 +52,7 @@ export function runSeeds(hunt: Hunt, seedExecutor: SeedExecutor, limits: HuntLim
     ...limits,
     // A failure on processes may not recur, so there is no point in waiting for a lower seed.
     // Nor should one slow batch on a queue hold up the count of a hunt that keeps going.
-    inOrder: repeats && (!keepGoing || seedExecutor.seedsPerJob === 1),
+    inOrder: isDeterministic && (!keepGoing || seedExecutor.seedsPerJob === 1),
     endsAt: (trial) => trial.outcome === 'violation' && !keepGoing && endsAt(trial),
   });
 }
@@ -106,8 +106,8 @@ const BROKEN_SEEDS_MAX = { hosted: 3, programs: 3, servers: 3, processes: 1 };
  * A system that does not start, or a file with a mistake, would break every further trial. The seeds that began first
  * decide, and not those that ended first, which depend on the number of threads.
  */
-function areFirstSeedsBroken({ kind }: Hunt, from: number, { spoiled }: Tally): boolean {
+function areFirstSeedsBroken({ kind }: Hunt, from: number, { brokenOrUnknown }: Tally): boolean {
   const needed = BROKEN_SEEDS_MAX[kind];
-  const broken = spoiled.filter((trial) => trial.outcome === 'broken' && isCounted(trial));
+  const broken = brokenOrUnknown.filter((trial) => trial.outcome === 'broken' && isCounted(trial));
   return broken.filter(({ seed }) => seed >= from && seed < from + needed).length >= needed;
 }

@@ -61,7 +61,7 @@ function findExcludedFaults(hunt: Hunt, spec: CompleteSpec): LeftOutEntry[] {
 
 function findUntested(hunt: Hunt, tally: Tally): string[] {
   const faults = withRoles(listPlannedFaults(hunt), namedSystem(hunt.hunted));
-  const planned = [...listPlannedWorkloads(hunt), ...faults, ...tally.idle];
+  const planned = [...listPlannedWorkloads(hunt), ...faults, ...tally.ineffectiveFaults];
   return [...new Set([...tally.untested, ...planned])].filter((name) => !tally.tested.has(name));
 }
 

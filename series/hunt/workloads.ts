@@ -96,15 +96,17 @@ export function chooseClaimedWorkloads(baseSpec: CompleteSpec, operations: Reado
     const methods = [...operations].join(', ') || 'no method';
     throw new InputError(`no built-in workload fits a client with ${methods}: name yours with --workload`);
   }
+  // If the system claims a consistency level for some workloads, hunt only those.
   const withLevels = supported.filter(
     (workload) => buildJudgeOptions({ ...baseSpec, workload, expect: undefined }).expect !== undefined,
   );
   if (withLevels.length > 0) return withLevels;
-  // A method cannot have two meanings: `read` returns either a register's value, or eventually all jobs.
+  // Drop an eventually consistent workload that shares a method with a strict one, since one `read` cannot serve both.
   const strictMethods = supported.filter(isStrict).flatMap(requiredMethodsOf);
   const selected = supported.filter(
     (name) => isStrict(name) || !requiredMethodsOf(name).some((method) => strictMethods.includes(method)),
   );
+  // Dropping one is a guess, which is accepted only in favour of a register. Otherwise the user must choose.
   if (selected.length === supported.length || selected.some(isRegister)) return selected;
   throw new InputError(
     `the workloads ${supported.join(', ')} fit, but promise different things: choose one with --workload`,

@@ -49,38 +49,38 @@ export class NotRepeatable extends Error {
 export const HOSTED_TRIAL_MS = 5000;
 
 /** May run a few trials. Throws InputError. */
-export async function planHuntParts(hunted: HuntTarget, runner: Runner, options: HuntPartsOptions): Promise<HuntParts> {
+export async function planHuntParts(target: HuntTarget, runner: Runner, options: HuntPartsOptions): Promise<HuntParts> {
   const { world, bugs, timeMs = null } = options;
   const planOnProcesses = async (): Promise<Hunt> => {
-    const plan = await planHunt(hunted, runner, options);
-    return { kind: 'processes', world: 'processes', hunted, bugs, plan };
+    const plan = await planHunt(target, runner, options);
+    return { kind: 'processes', world: 'processes', hunted: target, bugs, plan };
   };
-  const { runsPrograms = false, runsServers = false } = namedSystem(hunted);
+  const { runsPrograms = false, runsServers = false } = namedSystem(target);
   const usesBothWorlds = runsPrograms && world === undefined;
-  if (!usesBothWorlds && (world ?? chooseDefaultWorld(hunted)) === 'processes')
+  if (!usesBothWorlds && (world ?? chooseDefaultWorld(target)) === 'processes')
     return { main: await planOnProcesses() };
   const limitMs = computeCheckLimitMs(options.budgetMs ?? Infinity, usesBothWorlds);
   if (runsServers) {
-    const { plan, refusal } = await planServerHunt(hunted, runner, { ...options, limitMs });
+    const { plan, refusal } = await planServerHunt(target, runner, { ...options, limitMs });
     requireSimulator(refusal, options);
-    return { main: { kind: 'servers', world: 'simulator', hunted, bugs, plan } };
+    return { main: { kind: 'servers', world: 'simulator', hunted: target, bugs, plan } };
   }
   if (!usesBothWorlds) {
     // Parsed only for validation: this throws if the system or its settings do not suit the simulator.
-    parseSpec({ ...hunted, seed: 0, world: world ?? 'simulator' }, (field) => (field === 'world' ? '--world' : field));
+    parseSpec({ ...target, seed: 0, world: world ?? 'simulator' }, (field) => (field === 'world' ? '--world' : field));
     if (!runsPrograms && (options.startMs ?? options.recoveryMs) !== undefined)
       throw new InputError('--start-time and --recovery-time need --world processes');
   }
-  if (!runsPrograms) return { main: createHostedHunt(hunted, bugs, timeMs ?? HOSTED_TRIAL_MS) };
+  if (!runsPrograms) return { main: createHostedHunt(target, bugs, timeMs ?? HOSTED_TRIAL_MS) };
 
   const processHunt = usesBothWorlds ? await planOnProcesses() : undefined;
-  const { plan, refusal } = await planProgramHunt(hunted, runner, { ...options, limitMs });
+  const { plan, refusal } = await planProgramHunt(target, runner, { ...options, limitMs });
   if (processHunt === undefined) requireSimulator(refusal, options);
   else if (refusal !== null) return { main: processHunt, unsimulated: refusal };
   const main: Hunt = {
     kind: 'programs',
     world: 'simulator',
-    hunted,
+    hunted: target,
     bugs,
     plan,
     timeMs: timeMs ?? defaultProgramTimeMs(plan),
@@ -91,7 +91,7 @@ export async function planHuntParts(hunted: HuntTarget, runner: Runner, options:
 /** Throws if the determinism check gave a reason (`refusal`) why the system cannot be simulated. */
 function requireSimulator(refusal: string | null, { tally }: HuntPartsOptions): void {
   // If the check's own trials found a failure, the hunt must go on to report it.
-  const hasFailed = tally.finds.size > 0 || tally.spoiled.some(({ worlds }) => worlds !== undefined);
+  const hasFailed = tally.finds.size > 0 || tally.brokenOrUnknown.some(({ worlds }) => worlds !== undefined);
   if (refusal !== null && !hasFailed) throw new NotRepeatable(`--world simulator: ${refusal}`);
 }
 

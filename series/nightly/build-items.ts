@@ -52,6 +52,7 @@ export function resolveMainTarget(config: Config): TestTarget {
     .target;
 }
 
+/** As in all items, `check` is a hash of what the item tests, without its seed. */
 export function buildCanaryItems(config: Config, day: number): CanaryItem[] {
   const defaultCanaries = selfTestOf(resolveMainTarget(config).system).canaries ?? [];
   const items = (config.canaries ?? defaultCanaries.map((canary) => canarySchema.parse(canary))).map(
@@ -60,27 +61,29 @@ export function buildCanaryItems(config: Config, day: number): CanaryItem[] {
       const project = given.bug === undefined ? config : { definitions: config.definitions };
       const { target, notes } = resolveEntry(project, given, 'a canary');
       printNotes(notes);
-      const hunted = specFieldsOf({ ...target, workload: listDefaultWorkloads(target)[0] });
-      const { system = DEFAULT_SYSTEM } = hunted;
+      const testedFields = specFieldsOf({ ...target, workload: listDefaultWorkloads(target)[0] });
+      const { system = DEFAULT_SYSTEM } = testedFields;
       const name = formatCanaryName({ ...given, system });
-      const { by, world = chooseDefaultWorld(parseConfiguredSpec(`the canary ${name}`, { ...hunted, seed: 0 })) } =
-        given;
+      const {
+        by: expectedCheck,
+        world = chooseDefaultWorld(parseConfiguredSpec(`the canary ${name}`, { ...testedFields, seed: 0 })),
+      } = given;
       const canary = { ...given, system, world };
       const seed = below(draws(day, `nightly.canary.${name}`)(), SEED_LIMIT);
-      const spec = buildCanarySpec({ canary, hunted, seed }, 0);
+      const spec = buildCanarySpec({ canary, hunted: testedFields, seed }, 0);
       const { hasRealTime, simulatesServers } = trialTraits(spec);
       const realTimeTries = given.bug === undefined ? CANARY_TRIES.system : CANARY_TRIES.plantedBug;
       const simulatedTries = simulatesServers ? CANARY_TRIES.servers : CANARY_TRIES.inVirtualTime;
       const tries = canary.tries ?? (hasRealTime ? realTimeTries : simulatedTries);
-      const id = `canary/${world}/${name.slice(0, 200)}/${by}`;
+      const id = `canary/${world}/${name.slice(0, 200)}/${expectedCheck}`;
       return {
         id,
         kind: 'canary',
         system,
         check: hashOf(id),
-        title: `${name} must be caught by ${by} (${world})`,
+        title: `${name} must be caught by ${expectedCheck} (${world})`,
         canary,
-        hunted,
+        hunted: testedFields,
         seed,
         tries,
         estimateMs: runsSlowly(spec) ? estimateTrialMs(spec) : SIMULATED_CANARY_ESTIMATE_MS,
@@ -99,15 +102,16 @@ export function formatCanaryName({ bug, system, node, set = {} }: CanaryConfig):
 
 /** The spec for one attempt at a canary. */
 export function buildCanarySpec(
-  { canary, hunted, seed }: Pick<CanaryItem, 'canary' | 'hunted' | 'seed'>,
+  { canary, hunted: testedFields, seed }: Pick<CanaryItem, 'canary' | 'hunted' | 'seed'>,
   attempt: number,
 ): CompleteSpec {
-  const { bug, world, by, faults, time } = canary;
+  const { bug, world, by: expectedCheck, faults, time } = canary;
   return parseConfiguredSpec(`the canary ${formatCanaryName(canary)}`, {
-    ...hunted,
+    ...testedFields,
     seed: seed + attempt,
     world,
-    check: { invariants: by !== 'linearizability' },
+    // A canary for the history checker must not be caught by an invariant first.
+    check: { invariants: expectedCheck !== 'linearizability' },
     ...(bug !== undefined && { bugs: [bug], faults: [], timeMs: CANARY_TRIAL_MS, nodes: 3, recoveryMs: 10_000 }),
     ...withoutUndefined({ faults, timeMs: time }),
   });
@@ -200,7 +204,7 @@ export function buildHuntItems(config: Config, day: number, bugs: readonly strin
   const leastMs = mayUseBothWorlds ? PROGRAM_HUNT_MIN_MS : runsSlowly(spec) ? estimateTrialMs(spec) : 0;
   if (config.matrices.length > 0 && share * config.budget < leastMs) return [];
   const choosesWorkloads = runsSlowly(spec) || chooseHostedWorkloads(fields).length > 1;
-  const hunted = {
+  const testedFields = {
     ...(matrixFaults !== null && {
       faults: listPossibleFaults(spec, matrixFaults).filter(
         (name) => matrixFaults.includes(name) || matrixFaults.includes('all'),
@@ -215,11 +219,11 @@ export function buildHuntItems(config: Config, day: number, bugs: readonly strin
     system: spec.system,
     world,
     ...(mayUseBothWorlds && { mayUseBothWorlds }),
-    check: hashOf(['hunt', world, hunted]),
+    check: hashOf(['hunt', world, testedFields]),
     title: 'hunting in the time that remains',
     seed: draws(day, 'nightly.hunt')(),
     bugs,
-    hunted,
+    hunted: testedFields,
     timeMs: time,
     share,
     finds,

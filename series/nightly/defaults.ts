@@ -31,6 +31,7 @@ export function computeHuntShare(config: Config, cells: readonly MatrixCell[], s
   if (config.hunt.share !== undefined) return config.hunt.share;
   if (![config, ...cells.map(({ spec }) => spec)].every(isBuiltIn)) return HUNT_SHARE.usual;
   const neededMs = spentMs + cells.reduce((longest, { estimateMs }) => Math.max(longest, estimateMs), 0);
+  // Counting from 99 rounds down, so that the trial is sure to fit.
   const percentLeft = 99 - Math.floor((100 * neededMs) / Math.max(1, config.budget));
   return Math.max(HUNT_SHARE.usual, Math.min(HUNT_SHARE.builtIn, percentLeft / 100));
 }

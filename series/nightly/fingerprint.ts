@@ -83,8 +83,8 @@ export function dedupeSymptoms(symptoms: readonly Fingerprint[]): Fingerprint[] 
 }
 
 /**
- * The ids of all fingerprints whose anomalies differ from this one's only by chance. It needs no trial, so it works for
- * any stored id.
+ * The ids of all fingerprints whose anomalies count as the same bug, such as "stale-read" and "nil-after-write". It
+ * needs no trial, so it works for any stored id.
  */
 export function findEquivalentIds(id: string, system: string | null): string[] {
   const idOf = (parts: string): string =>
@@ -109,6 +109,7 @@ function fingerprintOfAnomaly(anomaly: Anomaly, context: FingerprintContext): Fi
     case 'invariant':
       return buildFingerprint('violation', context, [violation, String(facts.invariant)], title);
     case 'crash': {
+      // `codedReason` is the cause of the crash as a code with data. Earlier versions stored only its text.
       const reason = reasonSchema.safeParse(facts.codedReason).data ?? parseLegacyReason(String(facts.reason ?? ''));
       return {
         ...buildFingerprint('violation', context, [violation, ...stablePartsOf(reason)], appendMessage(title, reason)),

@@ -33,7 +33,7 @@ export interface OutputPaths {
 
 export interface ItemOptions {
   /** Where the item's trials, reports and bundles go. */
-  readonly places: OutputPaths;
+  readonly paths: OutputPaths;
   /** How long a hunt may run. */
   readonly budgetMs: number;
   /** After this much wall time, the item is stopped. */
@@ -48,7 +48,7 @@ export interface ItemContext extends ItemOptions, WithDefinitions {
   readonly store: ResultsDatabase;
   readonly runner: Runner;
   /** Creates the executor for the hunt's seeds. Default: they run on this machine. */
-  readonly hunters?: (hunt: Hunt) => SeedExecutor;
+  readonly createExecutor?: (hunt: Hunt) => SeedExecutor;
 }
 
 /** An item's result. A hunt also returns an extra result for each failure, with its own `id`. */

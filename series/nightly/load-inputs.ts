@@ -41,6 +41,7 @@ export async function loadNightlyInputs(
   const layer = await loadFlagLayer(flags);
   const flagTarget = layer.target;
   const target = resolveProjectTarget(project, layer);
+  // A matrix tests the target's system unless it names another one.
   const testsTargetSystem = (matrix: TestTarget): boolean => keepsName('system', target, matrix);
   const flag = (['system', 'workload'] as const).find((name) => flagTarget[name] !== undefined);
   if (flag !== undefined && fileConfig.matrices.length > 0 && !fileConfig.matrices.some(testsTargetSystem))

@@ -92,6 +92,7 @@ export function estimateTrialMs(spec: CompleteSpec): number {
   }
   // At a matrix's rate, simulated programs are not much quicker than real ones.
   if (!traitsOf(spec).hasRealTime) return SIMULATED_ESTIMATE_MS + (runsPrograms ? spec.timeMs : 0);
+  // Only a fault that lasts `until` a failover can extend the trial into its overtime.
   const overtimeMs = spec.schedule.some(({ until }) => until !== undefined) ? (spec.overtimeMs ?? 0) : 0;
   const waitsMs =
     Math.min(overtimeMs, failoverMs ?? overtimeMs) + serviceWaitsMs(spec, failoverMs || GUESSED_FAILOVER_MS);

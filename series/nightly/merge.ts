@@ -51,9 +51,9 @@ export interface Shards {
 export function readShards(directories: readonly string[], count: number | null = null): Shards {
   const damaged: string[] = [];
   const results = directories.flatMap((directory) => {
-    const run = readNightlyRun(directory);
-    if (typeof run === 'string') damaged.push(run);
-    return run === null || typeof run === 'string' ? [] : [{ directory, run }];
+    const runOrError = readNightlyRun(directory);
+    if (typeof runOrError === 'string') damaged.push(runOrError);
+    return runOrError === null || typeof runOrError === 'string' ? [] : [{ directory, run: runOrError }];
   });
   requireSameRun(results, count);
   const shardCount = results[0]?.run.shard?.count ?? count;
@@ -199,11 +199,20 @@ function shardFolderOf(index: number): string {
 function relocateItem(item: NightlyItem, index: number): NightlyItem {
   const relocate = (file: string | null): string | null => (file === null ? null : `${shardFolderOf(index)}/${file}`);
   const bundle = relocate(item.bundle);
-  const again = buildItemReproCommand(shardFolderOf(index), item);
+  const rerunCommand = buildItemReproCommand(shardFolderOf(index), item);
   const [log, nodeFiles, original] = [item.log, item.nodeFiles, item.original].map(
     (file) => file && `${shardFolderOf(index)}/${file}`,
   );
-  return { ...item, log, nodeFiles, original, shard: index, report: relocate(item.report), bundle, again };
+  return {
+    ...item,
+    log,
+    nodeFiles,
+    original,
+    shard: index,
+    report: relocate(item.report),
+    bundle,
+    again: rerunCommand,
+  };
 }
 
 function buildBrokenShardItem(index: number, count: number, problem: string): NightlyItem {

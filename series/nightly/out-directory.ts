@@ -68,9 +68,9 @@ export function writeOnlySummary(directory: string, summary: string, hasResults:
 }
 
 /** A failure as it appears in JSON output. `out` is the path of the output directory, for the bisect command. */
-export function buildFailureJson(night: NightlyRun, failure: NightlyFailure, out?: string) {
+export function buildFailureJson(run: NightlyRun, failure: NightlyFailure, out?: string) {
   const { fingerprint, memory, items, expected, range } = failure;
-  const bisect = buildBisectCommand(night, failure, out);
+  const bisect = buildBisectCommand(run, failure, out);
   return {
     ...fingerprint,
     new: memory.seenOn === 0,
@@ -87,19 +87,19 @@ export function buildFailureJson(night: NightlyRun, failure: NightlyFailure, out
  * others exist.
  */
 export function writeNightlyOutput(directory: string, page: NightlyPage): void {
-  const { night, failures, gone, untested, gaps } = page;
+  const { night: run, failures, gone, untested, gaps } = page;
   const result = {
-    outcome: nightlyOutcomeOf(night),
-    exitCode: nightlyExitCodeOf(night),
-    sentence: describeNightlyRun(night),
-    failures: failures.map((failure) => buildFailureJson(night, failure)),
+    outcome: nightlyOutcomeOf(run),
+    exitCode: nightlyExitCodeOf(run),
+    sentence: describeNightlyRun(run),
+    failures: failures.map((failure) => buildFailureJson(run, failure)),
     gaps,
     gone,
     untested,
-    night,
+    night: run,
   };
   const files: readonly (readonly [name: string, text: string])[] = [
-    ['junit.xml', renderJUnit(night)],
+    ['junit.xml', renderJUnit(run)],
     ['summary.md', renderSummary(page)],
     ['index.html', renderIndex(page)],
     [RESULT_FILE, `${JSON.stringify(result, null, 1)}\n`],

@@ -76,7 +76,10 @@ export interface HuntItem extends PlanItemBase {
   readonly share: number;
   /** The hunt ends after this many new failures. */
   readonly finds: number;
-  /** The faults that must take effect. Those that it takes from the matrices have trials of their own. */
+  /**
+   * The faults that the configuration names for the hunt, which must take effect. Faults inherited from the matrices
+   * need not, because matrix trials cover them.
+   */
   readonly asked?: readonly string[] | undefined;
 }
 

@@ -71,7 +71,7 @@ export function planNightlyRun(
   const leadingItems = [...corpus.items, ...canaries];
   const share = computeHuntShare(config, cells, sumEstimatesMs(leadingItems));
   const beforeHuntMs = budgetMs * (1 - share) - sumEstimatesMs(canaries);
-  // Regressions take their time from the trials, down to the last one, and then from the hunt.
+  // Regressions reduce the time for matrix trials, but leave enough for one. Beyond that they shorten the hunt.
   const trialBudgetMs = Math.max(
     beforeHuntMs - sumEstimatesMs(corpus.items),
     Math.min(beforeHuntMs, longestFillerTrialMs(cells)),

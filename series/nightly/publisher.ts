@@ -15,9 +15,9 @@ export interface PublishOptions {
   /** Nightly runs before this one, oldest first. */
   readonly earlier: readonly NightlyRun[];
   /** How many earlier nightly runs to compare with. */
-  readonly nights: number;
+  readonly lookbackRuns: number;
   /** The log that stores the nightly run; null for a shard, since only the merged nightly run is stored. */
-  readonly memory: NightlyRunLog | null;
+  readonly runLog: NightlyRunLog | null;
 }
 
 export interface Publisher {
@@ -27,14 +27,14 @@ export interface Publisher {
   finish(run: NightlyRun): NightlyPage;
 }
 
-export function startPublisher({ out, earlier, nights, memory }: PublishOptions): Publisher {
+export function startPublisher({ out, earlier, lookbackRuns, runLog }: PublishOptions): Publisher {
   let latest: NightlyRun | null = null;
   let timer: NodeJS.Timeout | null = null;
   let writtenAt = Number.NEGATIVE_INFINITY;
   const write = (run: NightlyRun): NightlyPage => {
-    const page = buildNightlyPage(run, earlier, nights);
+    const page = buildNightlyPage(run, earlier, lookbackRuns);
     writeNightlyOutput(out, page);
-    memory?.save(run);
+    runLog?.save(run);
     writtenAt = performance.now();
     return page;
   };

@@ -46,12 +46,12 @@ export interface NightlyRunOptions extends Pick<NightlyRun, 'noHunt'> {
   /** The configuration file that the plan came from; null if it uses the defaults. */
   readonly config: string | null;
   /** Overrides the systems named in the configuration. */
-  readonly own?: Pick<NightlyRun, 'system' | 'node' | 'workload'>;
+  readonly targetOverrides?: Pick<NightlyRun, 'system' | 'node' | 'workload'>;
   readonly memory?: FailureMemory;
-  readonly places: OutputPaths;
+  readonly paths: OutputPaths;
   readonly signal: AbortSignal;
   /** Called after every change, and a last time when the nightly run ends. */
-  readonly onChange: (night: NightlyRun) => void;
+  readonly onChange: (run: NightlyRun) => void;
   readonly onProgress: (item: Pick<NightlyItem, 'id'>, text: string) => void;
 }
 
@@ -92,7 +92,7 @@ export async function executeNightlyRun(plan: NightlyPlan, options: NightlyRunOp
     bugs: [...plan.bugs],
     budgetMs,
     config: options.config,
-    ...options.own,
+    ...options.targetOverrides,
     ...(plan.unplanned.length > 0 && { unplanned: plan.unplanned.slice(0, NIGHTLY_ITEMS_MAX) }),
     noHunt: options.noHunt,
     possibleFaults: listFaultsBySystem(plan),
@@ -121,7 +121,7 @@ export async function executeNightlyRun(plan: NightlyPlan, options: NightlyRunOp
       updateItem(id, { state: 'running', startedAt: Date.now(), sentence: 'running' });
       publish();
       return {
-        places: { ...options.places, date: plan.date },
+        paths: { ...options.paths, date: plan.date },
         signal,
         known,
         onProgress: (text) => options.onProgress({ id }, text),
@@ -206,21 +206,21 @@ async function runReplays(
   tracker: RunTracker,
   options: NightlyRunOptions & FailureMemory & Pick<NightlyRun, 'commit'> & { readonly runner: Runner },
 ): Promise<void> {
-  const { open, runner, remote, places, signal } = options;
-  if (remote !== undefined) runner.inTurn = remote.inTurn;
+  const { open, runner, remote, paths, signal } = options;
+  if (remote !== undefined) runner.runExclusively = remote.runExclusively;
   const plannedMs = items.reduce((sum, item) => sum + (isSpare(item) ? 0 : item.estimateMs), 0);
   // Nobody knows yet how many workers will share the planned items.
   const neededMs = remote === undefined ? plannedMs : Math.min(plannedMs, tracker.leftMs() / 2);
   const marginMs = Math.max(tracker.huntMs / 2, GRACE_MS);
   const freeMs = Math.max(tracker.leftMs() - neededMs - marginMs, REPLAY_MS_MIN);
   const reservedMs = tracker.leftMs() - Math.min(freeMs, tracker.leftMs() * REPLAY_SHARE_MAX);
-  const database = openResultsDatabase(places.store, 'write');
+  const database = openResultsDatabase(paths.store, 'write');
   const context = {
     ...options,
     store: database,
     definitions,
     config: options.config ?? undefined,
-    places: { ...places, date },
+    places: { ...paths, date },
   };
   for (const [index, failure] of open.entries()) {
     if (signal.aborted) break;

@@ -37,18 +37,18 @@ export interface ItemNames {
 
 /** Writes the trial's report to the nightly run's directory, bundles the trial if it failed, and returns its result. */
 export function exportTrialResult(
-  { id, title, again }: ItemNames,
+  { id, title, again: rerunCommand }: ItemNames,
   trial: KeptTrial,
   {
     store: database,
-    places,
+    places: paths,
     definitions,
   }: { readonly store: ResultsDatabase; readonly places: OutputPaths } & WithDefinitions,
 ): ItemResult {
   const file = fileNameOf(id);
   const verdict = parseStoredVerdict(database.getTrial(trial.id));
   const failed = verdict.outcome !== 'pass';
-  const bundle = failed ? exportBundle(database, trial.id, places, file) : null;
+  const bundle = failed ? exportBundle(database, trial.id, paths, file) : null;
   const data = loadTrialData(database, trial.id, bundle);
   const fileFlags = buildFileFlags({ ...(data.trial.spec as HuntTarget), definitions });
   const symptoms = symptomsOf(data);
@@ -59,15 +59,19 @@ export function exportTrialResult(
     sentence: describeTrialVerdict(data).slice(0, SENTENCE_CHARS_MAX),
     fingerprint: symptoms[0] ?? fingerprintOf(verdict, { system: data.trial.system }),
     ...(symptoms.length > 0 && { symptoms }),
-    ...(failed && exportNodeOutput(database, trial.id, places.out, `reports/${file}`)),
+    ...(failed && exportNodeOutput(database, trial.id, paths.out, `reports/${file}`)),
     trial: trial.id,
     seed: data.trial.seed,
     report:
       trial.reportPath === null
         ? null
-        : exportReport(bundle === null ? withRerunCommand(data, again) : withFileFlags(data, fileFlags), places, file),
+        : exportReport(
+            bundle === null ? withRerunCommand(data, rerunCommand) : withFileFlags(data, fileFlags),
+            paths,
+            file,
+          ),
     bundle,
-    again: bundle === null ? again : ordealCommand('repro', bundle, ...fileFlags),
+    again: bundle === null ? rerunCommand : ordealCommand('repro', bundle, ...fileFlags),
     measures: computeMeasures(data),
   };
 }
@@ -77,9 +81,9 @@ export function fileNameOf(id: string): string {
   return id.replace(/[^\w+.-]+/g, '-').slice(0, 150);
 }
 
-function exportBundle(database: ResultsDatabase, id: string, places: OutputPaths, file: string): string {
-  mkdirSync(join(places.out, 'bundles'), { recursive: true });
-  writeBundle(database, id, join(places.out, 'bundles', `${file}.ordeal`));
+function exportBundle(database: ResultsDatabase, id: string, paths: OutputPaths, file: string): string {
+  mkdirSync(join(paths.out, 'bundles'), { recursive: true });
+  writeBundle(database, id, join(paths.out, 'bundles', `${file}.ordeal`));
   return `bundles/${file}.ordeal`;
 }
 
@@ -88,8 +92,8 @@ function exportBundle(database: ResultsDatabase, id: string, places: OutputPaths
  * results have no database.
  */
 function withRerunCommand(data: TrialData, command: string | null): TrialData {
-  const repeat = command === null ? [] : [{ name: 'repro', command, expect: null } as const];
-  return { ...data, repeat, logCommand: undefined, repeatIn: 'the project in which the night ran' };
+  const commands = command === null ? [] : [{ name: 'repro', command, expect: null } as const];
+  return { ...data, repeat: commands, logCommand: undefined, repeatIn: 'the project in which the night ran' };
 }
 
 /**
@@ -104,13 +108,13 @@ function buildFileFlags(spec: HuntTarget): string[] {
 
 function withFileFlags(data: TrialData, fileFlags: readonly string[]): TrialData {
   if (data.trial.provenance.files === undefined) return data;
-  const repeat = data.repeat.map((entry) => ({
+  const commands = data.repeat.map((entry) => ({
     ...entry,
     command: [entry.command, ...fileFlags.map(quoteForUserShell)].join(' '),
   }));
   return {
     ...data,
-    repeat,
+    repeat: commands,
     repeatNote: 'If that folder is outside your project, type it in the project and give the path to the bundle.',
   };
 }
@@ -145,6 +149,6 @@ function computeMeasures(data: TrialData): Measurements {
     recoveryNs: recovered.length === 0 ? null : Math.max(...recovered),
     detectedMs: null,
     faults: faults.length,
-    faultsBit: faults.filter(({ bit }) => bit).length,
+    faultsBit: faults.filter(({ bit: tookEffect }) => tookEffect).length,
   };
 }

@@ -126,6 +126,8 @@ function whyUnsuitable(info: string): { readonly why: string; readonly remedy: s
 }
 
 function parseRedisUrl(url: string) {
+  // Splits "scheme://user", "password" and "@host…". The rest is validated without the password, so no error can quote
+  // it.
   const [, beforePassword, urlPassword, afterPassword] = /^(\w+:\/\/[^:/@]*):(.*)(@[^@]*)$/s.exec(url.trim()) ?? [];
   try {
     const { scheme, host, port, user, path, parameters } = parseAddress(

@@ -102,16 +102,24 @@ export async function queueHunt(
   { from, seedsMax, keepGoing }: SeedShare & { readonly keepGoing: boolean },
   options: Omit<SenderOptions, 'files'>,
 ): Promise<SeedExecutor & { readonly sender: Sender }> {
-  const { hunted, bugs } = hunt;
-  const work = { kind: 'hunt', scenarios: scenariosOf(hunt), hunted, bugs, stopAtFind: !keepGoing, from, seedsMax };
-  const sender = await Sender.open(work, { ...options, files: filesOf(hunted) }, usesExistingCluster(hunted));
+  const { hunted: target, bugs } = hunt;
+  const work = {
+    kind: 'hunt',
+    scenarios: scenariosOf(hunt),
+    hunted: target,
+    bugs,
+    stopAtFind: !keepGoing,
+    from,
+    seedsMax,
+  };
+  const sender = await Sender.open(work, { ...options, files: filesOf(target) }, usesExistingCluster(target));
   return { ...createQueueExecutor(sender, hunt), sender, release: () => sender.withdraw() };
 }
 
 /** Trials on an existing cluster would suffer each other's faults, so they run one at a time. */
-export function usesExistingCluster(hunted: SpecNames): boolean {
-  const options = namedSystem(hunted).options.parse(hunted.options ?? {});
-  return systemOf({ ...hunted, options }).existingCluster !== undefined;
+export function usesExistingCluster(target: SpecNames): boolean {
+  const options = namedSystem(target).options.parse(target.options ?? {});
+  return systemOf({ ...target, options }).existingCluster !== undefined;
 }
 
 /** An executor that sends each batch to the queue. `extraFields` are added to every job. */
@@ -159,27 +167,27 @@ export function acceptHunt(
 ): Assignment {
   const { scenarios, bugs } = work;
   const { world } = scenarios;
-  const hunted = { ...work.hunted, definitions: project.definitions };
+  const target = { ...work.hunted, definitions: project.definitions };
   const planned = (scenarios.kind === 'processes' || scenarios.kind === 'servers') && {
     faults: scenarios.plan.faults,
     workload: scenarios.plan.workloads[0],
   };
   const [disallowedOption] = findUntrustedOptions(
-    hunted,
+    target,
     project.targets.map((target) => specFieldsOf(target).options),
   );
   if (disallowedOption !== undefined)
     throw new Error(
       `the option ${disallowedOption} has a text that the worker's project does not use: give it to the worker with --allow-set`,
     );
-  requireHostSupport(parseSpec({ ...hunted, ...planned, world, bugs, seed: 0 }));
+  requireHostSupport(parseSpec({ ...target, ...planned, world, bugs, seed: 0 }));
   const runner = new Runner({ max: threads });
   return {
-    title: `a hunt of ${hunted.system ?? DEFAULT_SYSTEM}`,
+    title: `a hunt of ${target.system ?? DEFAULT_SYSTEM}`,
     capacity: () => runner.capacity(world),
     run: (job, signal) =>
       runBatch(
-        { ...scenarios, hunted, bugs },
+        { ...scenarios, hunted: target, bugs },
         decodePayload('job', job, batchJobSchema),
         runner,
         signal,
@@ -199,9 +207,9 @@ export async function runBatch(
 ): Promise<TrialSummary[]> {
   const trials: TrialSummary[] = [];
   const onTrial = (trial: TrialSummary): void => void trials.push({ ...trial, bundle: dropIfTooLarge(trial.bundle) });
-  const hunters = (): SeedExecutor => ({ ...createLocalExecutor(hunt, runner), capacity: () => 1 });
+  const createExecutor = (): SeedExecutor => ({ ...createLocalExecutor(hunt, runner), capacity: () => 1 });
   // Only the sender sees all seeds, so only it may give up.
   const limits = { from, seedsMax, signal, keepGoing: !stopAtFind, isHopeless: undefined };
-  await runHunt({ main: hunt }, { ...limits, tally: new Tally(), hunters, onTrial });
+  await runHunt({ main: hunt }, { ...limits, tally: new Tally(), createExecutor, onTrial });
   return trials;
 }

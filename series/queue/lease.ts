@@ -26,7 +26,10 @@ const LEASE_SCRIPT = `
   redis.call('SET', KEYS[1], step == 'free' and free or holder, 'PX', ARGV[3])
   return was == free and 'handed over' or 'held'`;
 
-/** Calls `run` while no other trial runs. Resolves to null if the lease was lost. May reject once `stop` is aborted. */
+/**
+ * Calls `run` while no other trial runs. Resolves to null if the lease was lost. May reject once `stop` is aborted. A
+ * holder stops its trial after `silenceMs` without a renewal, so `leaseMs` must exceed that plus the time to stop.
+ */
 export async function withLease<T>(
   redis: Redis,
   { notify, limits: { silenceMs, leaseMs } = LIMITS }: QueueOptions,
@@ -36,8 +39,9 @@ export async function withLease<T>(
   const holder = randomUUID();
   const send = (step: 'take' | 'renew' | 'free') =>
     redis.eval(LEASE_SCRIPT, 1, `${KEY_PREFIX}:lease`, step, holder, leaseMs);
+  const pollMs = silenceMs / 16;
   let takeResult = await send('take');
-  for (; takeResult === 'refused'; takeResult = await send('take')) await sleep(silenceMs / 16, null, { signal: stop });
+  for (; takeResult === 'refused'; takeResult = await send('take')) await sleep(pollMs, null, { signal: stop });
   const lost = new AbortController();
   const signal = AbortSignal.any([stop, lost.signal]);
   // A renewal counts from when it was sent, because its answer may have been held up.
@@ -47,7 +51,7 @@ export async function withLease<T>(
     if (sentAt - renewedAt > silenceMs || (await send('renew').catch(() => 'refused')) === 'refused') lost.abort();
     else renewedAt = Math.max(renewedAt, sentAt);
   };
-  const timer = setInterval(renew, silenceMs / 16);
+  const timer = setInterval(renew, pollMs);
   try {
     if (takeResult !== 'handed over') {
       notify(`waiting ${leaseMs / 1000} s, in case an earlier trial is still running on the cluster`);

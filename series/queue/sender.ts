@@ -30,6 +30,7 @@ export interface SenderOptions extends QueueOptions {
 /** An encoded result, or why all attempts failed. Null if nobody did the job. */
 export type JobOutcome = { readonly result: unknown } | { readonly problem: string } | null;
 
+/** `signal` ends the job at once, whereas `closing` only cancels it if no worker has taken it. */
 interface PendingJob extends JobSignals {
   readonly data: string;
   resolve(end: JobOutcome): void;
@@ -118,7 +119,7 @@ export class Sender {
   }
 
   /** Takes the workers' lease for this machine's own trials on an existing cluster, such as those of shrinking. */
-  readonly inTurn: RunExclusively = (signal, run) =>
+  readonly runExclusively: RunExclusively = (signal, run) =>
     withLease(this.#connection.redis, this.#options, signal, run).catch((error) => {
       if (signal.aborted) return null;
       throw error;
@@ -214,7 +215,8 @@ export class Sender {
 
   /** Adds the job unless Redis has it or it must wait its turn, and takes its result if it has ended. */
   async #reconcileJob(id: string, { data, signal, closing, resolve }: PendingJob): Promise<void> {
-    if (this.#isExclusive && id !== this.#pending.keys().next().value && !closing.aborted) return;
+    const isBehindOlderJob = this.#isExclusive && id !== this.#pending.keys().next().value;
+    if (isBehindOlderJob && !closing.aborted) return;
     const job = await this.#queue.getJob(id);
     if (job === undefined && (closing.aborted || signal.aborted)) resolve(null);
     else if (job === undefined) await this.#queue.add('job', data, { jobId: id });

@@ -164,7 +164,8 @@ class QueueWorker {
       await job.moveToWait(token);
       throw new WaitingError();
     };
-    // A wait for jobs must end before it looks like a silent server.
+    // A blocking wait for jobs (`drainDelay`, in seconds) lasts half of the time after which Redis counts as
+    // unavailable.
     const times = { lockDuration: lockMs, stalledInterval: Math.ceil(0.3 * lockMs), drainDelay: silenceMs / 2000 };
     const settings = {
       ...STALL_SETTINGS,

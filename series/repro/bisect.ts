@@ -93,7 +93,7 @@ function decideVerdict(
     return { commit: 'skip', why: `another failure may hide it: ${describeOracle(other.oracle)} (${other.shape})` };
   if (nearby !== null) return { commit: 'skip', why: `seed ${nearby.seed} failed once, and then did not` };
   if (tally.outcome !== 'pass') {
-    const run = tally.spoiled[0] ?? trials.findLast((trial) => !isEvidence(trial, oracle));
+    const run = tally.brokenOrUnknown[0] ?? trials.findLast((trial) => !isEvidence(trial, oracle));
     return { commit: 'skip', why: run === undefined ? tally.outcome : `${tally.outcome}: ${run.summary}` };
   }
   const certainty = cleanSeeds === undefined ? describeCertainty(rate, tries) : describeCleanSeeds(cleanSeeds, rate);

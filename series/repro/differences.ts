@@ -28,7 +28,7 @@ export interface RerunEnvironment {
   readonly traceHash: string | null;
   readonly hasOnlyRecordedVariables?: boolean | undefined;
   /** Says that a server has written a file that outlasts the trial. */
-  readonly lastingFile?: string | undefined;
+  readonly leftoverFileWarning?: string | undefined;
 }
 
 const NAMES_MAX = 3;
@@ -41,7 +41,7 @@ export const readRerunEnvironment = (trial: TrialRow): RerunEnvironment => ({
   software: readRecordedSoftware(trial),
   traceHash: trial.traceHash,
   hasOnlyRecordedVariables: trial.provenance.hasOnlyRecordedVariables === true,
-  lastingFile: reasonsOf(parseStoredVerdict(trial)).find(({ code }) => code === 'file-outlasts-trial')?.text,
+  leftoverFileWarning: reasonsOf(parseStoredVerdict(trial)).find(({ code }) => code === 'file-outlasts-trial')?.text,
 });
 
 /** `before` is undefined for the records of earlier releases. */
@@ -57,10 +57,10 @@ export function findEnvironmentDifferences(
   const processor = createDifference('processor', [], `the processor: ${now.processor} instead of ${before.processor}`);
   return [
     ...diffFiles('own', before, now),
-    // With such a file, runs differ anyway, and so tell nothing about variables.
-    ...(rerun.lastingFile === undefined
+    // A leftover file makes runs differ anyway, so a different trace says nothing about the variables.
+    ...(rerun.leftoverFileWarning === undefined
       ? diffVariables(spec, rerun)
-      : [createDifference('own', [], rerun.lastingFile)]),
+      : [createDifference('own', [], rerun.leftoverFileWarning)]),
     ...diffFiles('interpreters', before, now),
     ...diffFiles('libraries', before, now),
     ...(before.simulator === now.simulator ? [] : [simulator]),
@@ -106,7 +106,10 @@ function findUnmatchedFiles(files: Software[SoftwareKind], { own, interpreters, 
     .map(([name]) => name);
 }
 
-/** Compares the recorded environment with this shell's. Of `withheld` variables, only the names were recorded. */
+/**
+ * Compares the recorded environment with this shell's. Of `withheld` variables, only the names were recorded.
+ * `isConfirmed` says whether the recorded variables alone were shown to reproduce the trace.
+ */
 function diffVariables(
   spec: CompleteSpec,
   { traceHash, hasOnlyRecordedVariables }: RerunEnvironment,

@@ -98,6 +98,6 @@ export async function searchNearbySeeds(
   const find = finds.find(endsAt) ?? finds[0];
   const tried = simulatesServers
     ? tally.counted
-    : Math.max(0, tally.trials - tally.spoiled.length - shrunkVariants.length);
+    : Math.max(0, tally.trials - tally.brokenOrUnknown.length - shrunkVariants.length);
   return { tally, tried, spec: find?.spec ?? null, isAlike: find !== undefined && endsAt(find) };
 }

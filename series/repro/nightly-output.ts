@@ -24,10 +24,10 @@ const DEPTH_MAX = 4;
  * One bundle for each different violation of a nightly run. Null if `folder` holds no nightly run. Throws InputError.
  */
 export function listViolationBundles(folder: string): string[] | null {
-  const run = existsSync(folder) && statSync(folder).isDirectory() ? readNightlyRun(folder) : null;
-  if (run === null) return null;
-  if (typeof run === 'string') throw new InputError(run);
-  const bundles = run.items.flatMap(({ outcome, fingerprint, bundle }) =>
+  const runOrError = existsSync(folder) && statSync(folder).isDirectory() ? readNightlyRun(folder) : null;
+  if (runOrError === null) return null;
+  if (typeof runOrError === 'string') throw new InputError(runOrError);
+  const bundles = runOrError.items.flatMap(({ outcome, fingerprint, bundle }) =>
     outcome === 'violation' && bundle !== null ? [[fingerprint?.id, path.join(folder, bundle)] as const] : [],
   );
   if (bundles.length === 0) throw new InputError(`the night in ${folder} has no violation`);

@@ -70,6 +70,7 @@ export async function searchInSimulator(
     check.finish(true);
     return { ...tally.effort, found: null, problem };
   }
+  // Leave out the faults that had no effect, or began after the failure.
   const suspects = rankSuspectFaults(spec.schedule, faults, anomalies, operations).filter(
     (fault) => fault.recorded === undefined || mustReproduce(fault),
   );

@@ -87,6 +87,7 @@ export function planReplay(
     .map(dropRecordedTargets)
     .flatMap(({ awaitServiceNs, optional: _, ...planned }, index) => {
       const record = recordsByIndex.get(index);
+      // A fault that never began keeps its planned time, unless that time depended on a wait.
       if (record === undefined) return awaitServiceNs === undefined ? planned : [];
       const at = Math.max(0, record.startedAt - beganAtNs);
       return { ...planned, at, durationNs: Math.max(0, (record.endedAt ?? record.startedAt) - record.startedAt) };
@@ -96,6 +97,7 @@ export function planReplay(
 }
 
 export function buildReplayCandidate(plan: ReplayPlan, number: number): ReplayCandidate {
+  // The second argument of `draw` keeps the choices independent: 0 seed, 1 latency, 2 sync, 3 and 4 a fault's shifts.
   const draw = draws(plan.spec.seed, 'carry');
   const windowNs =
     plan.shownAtNs === null ? null : (WINDOWS_NS[number % WINDOWS_NS.length] as (typeof WINDOWS_NS)[number]);
@@ -178,7 +180,7 @@ export async function searchCandidates(
       yield spec;
     }
   }
-  const { finds, effort, outcomes, spoiled } = await runSeries(
+  const { finds, effort, outcomes, brokenOrUnknown } = await runSeries(
     specs(),
     runner.executor('simulator', { purpose: 'variant' }),
     {
@@ -190,6 +192,6 @@ export async function searchCandidates(
     },
   );
   const find = [...finds.keys()].find(endsAt);
-  const problem = outcomes.broken === effort.trials ? (spoiled[0]?.summary ?? null) : null;
+  const problem = outcomes.broken === effort.trials ? (brokenOrUnknown[0]?.summary ?? null) : null;
   return { ...effort, problem, found: find === undefined ? null : buildCandidate(numbersBySeed.get(find.seed) ?? 0) };
 }

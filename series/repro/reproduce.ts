@@ -91,7 +91,7 @@ export function* generateReruns(
   // A simulated run is deterministic, so its replacement would be inconclusive too.
   const runsMax = traitsOf(spec).isDeterministic ? tries : 2 * tries;
   for (let run = 0; run < runsMax && tally.missing > 0; run++) {
-    if (run >= enough && (tally.spoiled.length > 0 || [...tally.finds.keys()].some(isAlike))) return;
+    if (run >= enough && (tally.brokenOrUnknown.length > 0 || [...tally.finds.keys()].some(isAlike))) return;
     yield spec;
   }
 }

@@ -29,7 +29,7 @@ export function buildRerunSpec(database: ResultsDatabase, trial: TrialRow & With
   const faults = database.readFaults(trial.id);
   // Earlier versions did not record the roles of a fault's nodes.
   const lacksRoles =
-    faults.every(({ asked }) => fieldOf(asked, 'leaders') === null) &&
+    faults.every(({ asked: parameters }) => fieldOf(parameters, 'leaders') === null) &&
     (systemOf(spec).roles !== undefined || database.readNodeEvents(trial.id).some(({ role }) => role === 'leader'));
   return lacksRoles ? spec : withRecordedFaults(spec, faults, findFailureTimeNs(database, trial));
 }
@@ -49,29 +49,30 @@ export function withRecordedFaults(
   const schedule = [...spec.schedule.map(dropRecordedTargets), ...scheduleRecordedRetries(spec, faults)].map(
     (planned, index) => {
       const record = faults.find((fault) => fault.index === index);
-      const hit = record && readRecordedTargets(record);
-      if (!record || !hit) return showsEffects ? { ...planned, recorded: { nodes: [], idle: true } } : planned;
+      const targets = record && readRecordedTargets(record);
+      if (!record || !targets) return showsEffects ? { ...planned, recorded: { nodes: [], idle: true } } : planned;
       const recorded = {
-        nodes: FAULTS.get(record.kind)?.followsCluster ? [] : hit.nodes,
-        ...(hasLeaders && { leaders: hit.leaders }),
+        nodes: FAULTS.get(record.kind)?.followsCluster ? [] : targets.nodes,
+        ...(hasLeaders && { leaders: targets.leaders }),
         ...(showsEffects && !record.bit && record.endedAt !== null && { idle: true }),
         ...(record.startedAt > failedAtNs && { afterFailure: true }),
       };
-      // If the trial was a rerun itself, its nodes may have swapped names.
+      // If the trial was a rerun itself, its nodes may have swapped names, so prefer the parameters that it ran with
+      // (`drawn`).
       return { ...planned, asked: fieldOf(record.asked, 'drawn') ?? planned.asked, recorded };
     },
   );
   return parseSpec({ ...spec, schedule });
 }
 
-/** The faults that were added after the schedule; see nemesis/scheduling/retries.ts. */
+/** Schedules the retries: faults that the nemesis added at the end, for kinds that had not yet taken effect. */
 function scheduleRecordedRetries({ schedule, timeMs }: CompleteSpec, faults: readonly FaultRecord[]): ScheduledFault[] {
   const retries = faults.filter(({ index }) => index >= schedule.length);
-  return retries.map(({ kind, asked, startedAt, endedAt }) => ({
-    kind: schedule.find((planned) => qualifiedFaultName(planned) === qualifyFaultKind(kind, asked))?.kind ?? kind,
+  return retries.map(({ kind, asked: parameters, startedAt, endedAt }) => ({
+    kind: schedule.find((planned) => qualifiedFaultName(planned) === qualifyFaultKind(kind, parameters))?.kind ?? kind,
     at: timeMs * MS + Math.round(startedAt - (retries[0]?.startedAt ?? 0)),
     durationNs: endedAt === null ? SECOND : Math.round(endedAt - startedAt),
-    asked: asked as ScheduledFault['asked'],
+    asked: parameters as ScheduledFault['asked'],
   }));
 }
 

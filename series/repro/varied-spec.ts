@@ -12,11 +12,11 @@ export function varySpec(spec: CompleteSpec, seedOffset: number): CompleteSpec {
   const seed = (spec.seed + seedOffset) % (SEED_MAX + 1);
   const draw = draws(seed, 'varied.count');
   const schedule = spec.schedule.map((fault, index): ScheduledFault => {
-    const asked = Object(fault.asked);
+    const parameters = Object(fault.asked);
     // A call that is rare, such as a rename, may not come a second time.
-    if (!(asked.point?.count > 1)) return fault;
-    const count = between(draw(index), Math.max(1, asked.point.count - 2), asked.point.count + 1);
-    return { ...fault, asked: { ...asked, point: { ...asked.point, count } } };
+    if (!(parameters.point?.count > 1)) return fault;
+    const count = between(draw(index), Math.max(1, parameters.point.count - 2), parameters.point.count + 1);
+    return { ...fault, asked: { ...parameters, point: { ...parameters.point, count } } };
   });
   return { ...spec, seed, schedule };
 }

@@ -108,14 +108,14 @@ function* removeHops(spec: CompleteSpec): CandidateGenerator {
 type Hop = { readonly [name: string]: unknown };
 
 function hopsOf(fault: ScheduledFault | undefined): readonly Hop[] | null {
-  const asked = fault?.asked as { readonly hops?: readonly Hop[] } | null | undefined;
-  return Array.isArray(asked?.hops) ? asked.hops : null;
+  const parameters = fault?.asked as { readonly hops?: readonly Hop[] } | null | undefined;
+  return Array.isArray(parameters?.hops) ? parameters.hops : null;
 }
 
 function withHops(spec: CompleteSpec, faultIndex: number, hops: readonly Hop[]): CompleteSpec {
   const fault = spec.schedule[faultIndex] as ScheduledFault;
-  const asked = { ...(fault.asked as object), hops } as unknown as ScheduledFault['asked'];
-  return { ...spec, schedule: spec.schedule.with(faultIndex, { ...fault, asked }) };
+  const parameters = { ...(fault.asked as object), hops } as unknown as ScheduledFault['asked'];
+  return { ...spec, schedule: spec.schedule.with(faultIndex, { ...fault, asked: parameters }) };
 }
 
 function* removeOperations(spec: CompleteSpec, details: ExecutionDetails): CandidateGenerator {
@@ -240,11 +240,11 @@ function withSchedule(spec: CompleteSpec, schedule: readonly ScheduledFault[]): 
 function withNodes(spec: CompleteSpec, nodes: number, spares: number): CompleteSpec {
   const remainingNodes = nodesOf(spec).slice(0, nodes + spares);
   const schedule = spec.schedule.map((fault) => {
-    const asked = fault.asked as { readonly order?: readonly string[]; readonly size?: number } | null;
-    if (asked === null || !Array.isArray(asked.order)) return fault;
-    const order = asked.order.filter((node: string) => remainingNodes.includes(node));
-    const size = typeof asked.size === 'number' ? { size: Math.min(asked.size, order.length) } : {};
-    return { ...fault, asked: { ...asked, order, ...size } as ScheduledFault['asked'] };
+    const parameters = fault.asked as { readonly order?: readonly string[]; readonly size?: number } | null;
+    if (parameters === null || !Array.isArray(parameters.order)) return fault;
+    const order = parameters.order.filter((node: string) => remainingNodes.includes(node));
+    const size = typeof parameters.size === 'number' ? { size: Math.min(parameters.size, order.length) } : {};
+    return { ...fault, asked: { ...parameters, order, ...size } as ScheduledFault['asked'] };
   });
   return { ...spec, nodes, spares, schedule };
 }

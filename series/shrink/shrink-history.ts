@@ -41,14 +41,17 @@ export interface ShrunkHistory extends OperationCounts {
 export interface ShrunkFile extends OperationCounts {
   readonly file: string;
   readonly model: string;
+  /** The checker settings under which the core is a violation. */
   readonly judging: Judging;
 }
 
 /** Extracts and renumbers the operations of a verdict's first core. Returns null if no anomaly has a core. */
 function extractCore(verdict: Verdict, recorded: readonly Operation[]): Operation[] | null {
+  // Apply the checker's own rewrites first, because the core refers to the operations as it saw them.
   const operations = rewriteAsAddAndGet(markMalformedIndeterminate(recorded, verdict), verdict);
   const anomaly = verdict.anomalies.find(({ core }) => core.length > 0);
   if (anomaly === undefined) return null;
+  // For transactions, `facts.example` is an index into the isolation checker's anomalies.
   const example = verdict.isolation?.anomalies[Number(anomaly.facts.example)];
   if (example !== undefined) {
     const small = extractSmallHistory(example, operations, verdict);

@@ -22,20 +22,24 @@ import type { ShrinkResult } from './shrink.ts';
 export async function storeShrunkTrial(
   { spec, traceHash, nearby }: ShrinkResult,
   originalId: string | null,
-  { store, runner, tally }: { readonly store: ResultsDatabase; readonly runner: Runner; readonly tally: Tally },
+  {
+    store: database,
+    runner,
+    tally,
+  }: { readonly store: ResultsDatabase; readonly runner: Runner; readonly tally: Tally },
 ): Promise<RecordedTrial | { readonly problem: string }> {
-  const options = { tally, store, ...(originalId !== null && { origin: { shrunkFrom: originalId } }) };
-  const { kept, inexact } = await recordAgain(spec, traceHash, runner, options);
-  if (kept === null || inexact !== null) {
-    if (kept !== null) discardTrials(store, [kept.stored.id]);
-    return { problem: `the smaller trial is not exact: ${inexact}` };
+  const options = { tally, store: database, ...(originalId !== null && { origin: { shrunkFrom: originalId } }) };
+  const { kept: recorded, inexact: difference } = await recordAgain(spec, traceHash, runner, options);
+  if (recorded === null || difference !== null) {
+    if (recorded !== null) discardTrials(database, [recorded.stored.id]);
+    return { problem: `the smaller trial is not exact: ${difference}` };
   }
-  const { id } = kept.stored;
+  const { id } = recorded.stored;
   if (nearby?.tries) {
-    const commit = testedCommit(store.getTrial(id).provenance);
-    const oracle = kept.oracle && describeOracle(kept.oracle);
-    saveReproCount(store.directory, id, { ...nearby, other: 0, at: Date.now(), commit, oracle });
+    const commit = testedCommit(database.getTrial(id).provenance);
+    const oracle = recorded.oracle && describeOracle(recorded.oracle);
+    saveReproCount(database.directory, id, { ...nearby, other: 0, at: Date.now(), commit, oracle });
   }
-  if (originalId !== null) writeReport(store, originalId);
-  return kept;
+  if (originalId !== null) writeReport(database, originalId);
+  return recorded;
 }

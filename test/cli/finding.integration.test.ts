@@ -37,7 +37,7 @@ beforeAll(async () => {
     tally,
     effort: tally.effort,
     finds: [...tally.finds.keys()],
-    spoiled: [],
+    brokenOrUnknown: [],
     kept: [],
     next: null,
   };

@@ -40,12 +40,12 @@ describe('a series', () => {
   it.each<[string, TallyOptions, TrialSummary[], string]>([
     [
       'in which a named fault took effect only in vacuous trials',
-      { asked: ['kill'] },
+      { requested: ['kill'] },
       [pass(), { ...small, tested: ['kill'] }],
       'vacuous',
     ],
     ['whose only partition had no effect', {}, [pass('kill'), idle], 'vacuous'],
-    ['in which it took effect in a pass', { asked: ['kill'] }, [pass('kill', 'partition'), idle], 'pass'],
+    ['in which it took effect in a pass', { requested: ['kill'] }, [pass('kill', 'partition'), idle], 'pass'],
     ['with an undecided trial among passes', {}, [pass(), { ...small, outcome: 'unknown' }], 'unknown'],
     ['of trials that are too small', {}, [small], 'vacuous'],
     ['that repeats a shrunk failure', { originalOracle: oracle }, [small], 'pass'],

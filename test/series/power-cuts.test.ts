@@ -31,7 +31,7 @@ it.each([
   [0, 'vacuous'],
   [1, 'pass'],
 ])('a series whose only cut hit one node after %s syncs ends as %s', (syncs, outcome) => {
-  const tally = new Tally({ asked: ['power'] });
+  const tally = new Tally({ requested: ['power'] });
   tally.add(summarizeTrial(spec, { ...passed, faults: [cutOf(['n1'], syncs)] }));
   expect(tally.outcome).toBe(outcome);
 });

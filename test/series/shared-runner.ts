@@ -14,8 +14,8 @@ export function sharedRunner(threads = 1) {
   afterAll(() => runner.close());
   async function hunted(options: ScenarioOptions, limits: Omit<HuntLimits, 'from' | 'tally'>): Promise<Tally> {
     const main = createHostedHunt(options.hunted ?? {}, options.bugs, options.timeMs);
-    const tally = new Tally({ asked: listRequestedNames(main.hunted) });
-    await runHunt({ main }, { from: 1, ...limits, tally, hunters: () => createLocalExecutor(main, runner) });
+    const tally = new Tally({ requested: listRequestedNames(main.hunted) });
+    await runHunt({ main }, { from: 1, ...limits, tally, createExecutor: () => createLocalExecutor(main, runner) });
     return tally;
   }
   return { runner, hunted };

@@ -98,7 +98,7 @@ it.each([
   { name: 'serves most of its operations', trial: { ...few, ok: 6 }, counted: 1, same: 0 },
   {
     name: 'has the idle fault of the original',
-    trial: { ...buildIdleSummary('kill'), idleBefore: ['kill'] },
+    trial: { ...buildIdleSummary('kill'), originallyIneffective: ['kill'] },
     counted: 1,
     same: 0,
   },

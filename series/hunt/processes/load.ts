@@ -1,7 +1,9 @@
 /**
  * Draws the client load for one trial of a hunt on real processes or simulated servers: the numbers of keys and
  * clients, the rate, and the share of reads. The scenario supplies the choices, and the workload's own settings limit
- * them.
+ * them. A workload `isAdjustable` if its clients have no roles and its keys no meaning.
+ *
+ * `draw(n)` is the seed's n-th random number, so each independent choice needs its own n.
  */
 
 import { draws, pick } from '../../../seed/draw.ts';
@@ -51,7 +53,8 @@ export function drawLoad(seed: number, choices: LoadChoices, spec: CompleteSpec)
     workload.keys === undefined ? choices.keys : isAdjustable ? [3, workload.keys] : [workload.keys],
   );
   const clientsMax = allowsManyClients ? Infinity : 6 * keys;
-  const rateMax = workload.ratePerSecond ?? (workload.agreesInMs === undefined ? Infinity : BACKLOG_RATE_MAX);
+  const isEventuallyConsistent = workload.agreesInMs !== undefined;
+  const rateMax = workload.ratePerSecond ?? (isEventuallyConsistent ? BACKLOG_RATE_MAX : Infinity);
   const rate = Math.min(pick(draw(3), choices.rates) || Infinity, rateMax);
   const load = {
     keys,

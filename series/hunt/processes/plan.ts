@@ -99,6 +99,7 @@ function chooseDefaultFaults(spec: CompleteSpec, leftOut: Record<string, string>
       ?.needs.some((need) => !system.worlds[spec.world]?.has(need));
     leftOut[name] = isUnsupported && spec.nodes > 1 && !hasPrivateNetwork() ? 'not supported by this system' : why;
   }
+  // If the system declares which faults it survives, use those. Timing faults are added unless it declares none.
   const declared = system.faults?.(spec.workload);
   if (declared === undefined) return possible;
   const selected = possible.filter(
@@ -137,11 +138,12 @@ async function discoverWorkloads(
     // A workload that does not fit fails every time. Otherwise the store has given a bad answer.
     const second = isRegister(workload) ? null : await runPlanningTrial(workload, false);
     if (second !== null && classifyResult(second) === 'unfit') unfit.set(workload, first);
-    else tally.spoiled.push(first);
+    else tally.brokenOrUnknown.push(first);
   }
   await Promise.all(fitting.map(checkWorkload));
+  // If every workload fails, none is left out, and the failures count against the hunt.
   if (unfit.size === fitting.length) {
-    tally.spoiled.push(...unfit.values());
+    tally.brokenOrUnknown.push(...unfit.values());
     return fitting;
   }
   for (const name of fitting) if (unfit.has(name)) leftOut[name] = unfit.get(name)?.summary ?? '';

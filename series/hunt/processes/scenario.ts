@@ -1,7 +1,10 @@
 /**
  * Turns a seed of a hunt into the spec of a trial on real processes. A few seeds stand for standard scenarios
  * (standard/). The others take a template (templates.ts) in rotation, and draw the workload, cluster size, faults and
- * client load within it. Probabilities are in parts per million.
+ * client load within it.
+ *
+ * `draw(n)` is the seed's n-th random number, so each independent choice needs its own n. Probabilities are in parts
+ * per million.
  */
 
 import type { Fault } from '../../../nemesis/fault.ts';
@@ -26,15 +29,15 @@ const GUESSED_FAILOVER_MS = 1000;
 
 export function buildProcessSpec(
   seed: number,
-  hunted: HuntTarget,
+  target: HuntTarget,
   plan: ProcessPlan,
   bugs: readonly string[] = [],
 ): CompleteSpec {
   const rotated = TEMPLATE_ROTATION[seed % TEMPLATE_ROTATION.length] as ScenarioTemplate;
-  const template = rotated.faults === 'none' && !allowsDelaysOnly(hunted, plan) ? mixedFaults : rotated;
+  const template = rotated.faults === 'none' && !allowsDelaysOnly(target, plan) ? mixedFaults : rotated;
   return (
-    buildStandardTrial(seed, hunted, plan, bugs)?.spec ??
-    drawSpecFromTemplate(seed, template, { hunted, plan, bugs, world: 'processes' })
+    buildStandardTrial(seed, target, plan, bugs)?.spec ??
+    drawSpecFromTemplate(seed, template, { hunted: target, plan, bugs, world: 'processes' })
   );
 }
 
@@ -55,14 +58,14 @@ export interface PlannedHunt {
 export function drawSpecFromTemplate(
   seed: number,
   template: ScenarioTemplate,
-  { hunted, plan, bugs, world }: PlannedHunt,
+  { hunted: target, plan, bugs, world }: PlannedHunt,
 ): CompleteSpec {
   const draw = draws(seed, 'hunt.scenario');
   const { workloads, sizes, startMs, recoveryMs } = plan;
   const canDelay = plan.faults.includes('slow');
   const workload = pick(draw(0), chance(draw(1), 300_000) ? workloads.slice(0, 1) : workloads);
   const nodes = pick(draw(2), chance(draw(3), 500_000) ? sizes.slice(0, 1) : sizes);
-  const baseFields = { ...hunted, seed, world, workload, nodes, bugs, startMs, recoveryMs };
+  const baseFields = { ...target, seed, world, workload, nodes, bugs, startMs, recoveryMs };
   const faultsByName = faultsOf(systemOf(parseSpec({ ...baseFields, faults: [] })), world);
   const kinds = drawFaultKinds(
     seed,
@@ -71,9 +74,9 @@ export function drawSpecFromTemplate(
   );
   const baseSpec = parseSpec({ ...baseFields, faults: kinds.map(({ name }) => name), schedule: [] });
 
-  const { trialMs, ...faultTiming } = (
-    kinds.length === 0 && template.faults !== 'none' ? hotKeyRace : template
-  ).faultTiming(drawFailoverInfo(systemOf(baseSpec), seed));
+  // If the hunt allows no faults, the trial need not be as long as its template's faults would make it.
+  const timingTemplate = kinds.length === 0 && template.faults !== 'none' ? hotKeyRace : template;
+  const { trialMs, ...faultTiming } = timingTemplate.faultTiming(drawFailoverInfo(systemOf(baseSpec), seed));
   const timeMs = plan.timeMs ?? trialMs + (kinds.some(({ name }) => name === 'membership') ? MEMBERSHIP_EXTRA_MS : 0);
   const context = { seed, nodes: nodesOf({ ...baseSpec, nodes, schedule: null }), timeMs };
   const hasDelays = canDelay && nodes > 1 && (kinds.length === 0 || chance(draw(4), template.delayedPpm));
@@ -84,7 +87,7 @@ export function drawSpecFromTemplate(
   return parseSpec({
     ...baseFields,
     ...drawLoad(seed, template, baseSpec),
-    deletes: hunted.deletes ?? true,
+    deletes: target.deletes ?? true,
     spares: baseSpec.spares,
     timeMs,
     operationTimeoutMs: Math.max(8 * delayMaxMs, pick(draw(6), template.timeoutsMs)),

@@ -1,6 +1,10 @@
 /**
  * Draws the nemesis schedule for one trial of a hunt on real processes or simulated servers: a sequence of faults, and
- * background network delays. A fault's `asked` field holds its parameters. Probabilities are in parts per million.
+ * background network delays. A fault's `asked` field holds its parameters. A `movable` one may switch to other links if
+ * its own carry no traffic.
+ *
+ * `draw(index, n)` is a pure function of the seed and its arguments, so each independent choice needs its own n.
+ * Probabilities are in parts per million.
  */
 
 import { MS } from '../../../history/time-units.ts';
@@ -55,10 +59,11 @@ export function drawFaultSequence(
     const occurrence = schedule.filter(({ kind }) => kind === fault.name).length;
     const drawn = fault.draw(draws(seed, `nemesis.${fault.name}`), occurrence, nodes);
     const targetsLeader = fault.atLeader !== undefined && chance(draw(index, 3), timing.atLeaderPpm);
-    const asked = (targetsLeader ? { ...(drawn as object), ...fault.atLeader } : drawn) as ScheduledFault['asked'];
-    const planned = { kind: fault.name, at: atMs * MS, durationNs: lengthMs * MS, asked };
+    const parameters = (targetsLeader ? { ...(drawn as object), ...fault.atLeader } : drawn) as ScheduledFault['asked'];
+    const planned = { kind: fault.name, at: atMs * MS, durationNs: lengthMs * MS, asked: parameters };
     const gapMs = between(draw(index, 4), ...timing.gapMs);
     if (targetsLeader && timing.holdMs !== undefined) {
+      // `withoutStatusNs` is the fault's length if the nodes turn out to report no leader.
       schedule.push({ ...planned, durationNs: timing.holdMs * MS, until: 'failover', withoutStatusNs: lengthMs * MS });
       // The schedule's clock stands still until the failover, so this fault's length is not added.
       atMs += gapMs;
@@ -88,7 +93,9 @@ export function drawUnevenDelays(
   const periodMs = Math.floor(timeMs / periods);
   return Array.from({ length: 2 * periods }, (_, index): ScheduledFault[] => {
     // Half of the periods have a second pattern on top of the first.
-    if (index % 2 === 1 && chance(draw(index, 0), 500_000)) return [];
+    const period = Math.floor(index / 2);
+    const isSecondPattern = index % 2 === 1;
+    if (isSecondPattern && chance(draw(index, 0), 500_000)) return [];
     const all = shuffle(draws(seed, 'hunt.links'), index, allLinks(nodes));
     const node = pick(draw(index, 1), nodes);
     // Most races need one node that knows something before all others do.
@@ -104,7 +111,7 @@ export function drawUnevenDelays(
     ]);
     const totalNs = drawLogUniform(draw(index, 3), Math.ceil(delayMaxMs / 4), delayMaxMs) * MS;
     const jitterNs = links.length === all.length ? totalNs : pick(draw(index, 4), [0, totalNs, totalNs]);
-    return [buildSlowLinksFault(nodes, links, Math.floor(index / 2), periodMs, totalNs - jitterNs, jitterNs)];
+    return [buildSlowLinksFault(nodes, links, period, periodMs, totalNs - jitterNs, jitterNs)];
   }).flat();
 }
 

@@ -90,7 +90,7 @@ export class SeedOrder {
     const tally = this.#tally;
     this.#running.delete(seed);
     if (outcome === undefined) return;
-    for (const name of names) tally.classics.set(name, [...(tally.classics.get(name) ?? []), outcome]);
+    for (const name of names) tally.standardOutcomes.set(name, [...(tally.standardOutcomes.get(name) ?? []), outcome]);
     // If a trial waited for the system, its length does not show its overhead.
     if (estimateMainPhaseMs(spec, tally.overheadMs) > spec.timeMs) return;
     this.#overheadsMs = [...this.#overheadsMs, Math.max(1, performance.now() - began - spec.timeMs)].slice(

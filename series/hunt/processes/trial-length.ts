@@ -10,6 +10,7 @@ import { serviceWaitsMs } from '../../../trial/spec/time-limit.ts';
 /** `overheadMs` is the time that a trial takes beyond its main phase. About half of that is a start of the system. */
 export function estimateMainPhaseMs(spec: CompleteSpec, overheadMs: number): number {
   const { failoverMs } = systemOf(spec);
+  // `overtimeMs` is the most by which waits for a failover may extend the trial. Expect twice the stated failover time.
   const failoverWaitMs = Math.min(spec.overtimeMs ?? 0, 2 * (failoverMs ?? Infinity));
   // After a restart, the old leader's lease may have to run out.
   return spec.timeMs + failoverWaitMs + serviceWaitsMs(spec, overheadMs / 2 + (failoverMs ?? 0));

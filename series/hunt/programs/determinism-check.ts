@@ -78,7 +78,7 @@ export class DeterminismCheck {
     requireNoLeftoverFile(simulated);
     const onProcesses = buildFaultFreeSpec(spec, { ...PROCESS_SETTINGS, startMs: spec.startMs ?? REAL_START_MS });
     const real = await this.#run(onProcesses);
-    // A trial that is broken in both worlds is not the simulator's fault, and the hunt tells its cause.
+    // A trial that is broken in both worlds is not the simulator's fault. The hunt will report its cause.
     if (real === null || (real.outcome === 'broken' && real.reasons[0]?.code === simulated.reasons[0]?.code)) return;
     const simulatedShare = computeSuccessShare(faultFree, simulated);
     const realShare = computeSuccessShare(onProcesses, real);
@@ -96,8 +96,8 @@ export class DeterminismCheck {
   finish(isRefused: boolean): void {
     for (const trial of this.#trials) {
       const neverRan = trial.outcome === 'broken' && trial.ok === 0;
-      const isExcused =
-        trial.world === PROCESS_SETTINGS.world ? neverRan || trial.doubt === 'late' : neverRan && isRefused;
+      const missedDeadline = trial.doubt === 'late';
+      const isExcused = trial.world === PROCESS_SETTINGS.world ? neverRan || missedDeadline : neverRan && isRefused;
       this.#options.tally.add(isExcused ? { ...trial, purpose: 'rerun' } : trial);
     }
   }

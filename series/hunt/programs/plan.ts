@@ -45,7 +45,7 @@ export async function planProgramHunt(
   const { startMs, recoveryMs } = options;
   const processPlan = await planHunt({ ...target, faults: undefined }, runner, options);
   const [workload = 'register'] = processPlan.workloads;
-  const tested = {
+  const probeFields = {
     ...target,
     workload,
     startMs,
@@ -54,7 +54,7 @@ export async function planProgramHunt(
     world: 'simulator',
     nodes: processPlan.sizes[0] ?? 3,
   } as const;
-  const possible = listPossibleFaults(tested);
+  const possible = listPossibleFaults(probeFields);
   const faults = [...(target.faults ?? processPlan.faults)];
   const optInFaults =
     target.faults === undefined ? possible.filter((name) => !faults.includes(name) && name !== 'chase') : [];
@@ -74,7 +74,7 @@ export async function planProgramHunt(
 
   const check = new DeterminismCheck(runner, options);
   try {
-    const electionMs = await checkAndMeasureElectionMs(tested, check);
+    const electionMs = await checkAndMeasureElectionMs(probeFields, check);
     check.finish(false);
     return { plan: { ...plan, electionMs }, refusal: null };
   } catch (error) {
@@ -86,50 +86,61 @@ export async function planProgramHunt(
 
 /** Resolves to the nodes' election timeout in milliseconds, if they show one. Throws CannotSimulateError. */
 async function checkAndMeasureElectionMs(
-  tested: HuntTarget & { readonly nodes: number },
+  probeFields: HuntTarget & { readonly nodes: number },
   check: DeterminismCheck,
 ): Promise<number | null> {
   for (const timeMs of PROBE_LENGTHS_MS) {
-    const spec = buildProbeSpec(tested, timeMs);
+    const spec = buildProbeSpec(probeFields, timeMs);
     const trial = await check.requireDeterminism(spec);
     if (trial === null) break;
     const { elections } = trial.execution ?? {};
+    // A longer probe may help if Raft was recognised but no timeout was seen, or if it was not and nothing succeeded.
     const mayElectLater = elections === undefined ? trial.ok === 0 : !elections.timeoutNs;
     if (mayElectLater && trial.outcome !== 'broken' && timeMs !== PROBE_LENGTHS_MS.at(-1)) continue;
     await check.requireService(spec, trial);
     return elections?.timeoutNs
-      ? Math.ceil((await measureShortestTimeoutNs(tested, check, elections.timeoutNs)) / MS)
+      ? Math.ceil((await measureShortestTimeoutNs(probeFields, check, elections.timeoutNs)) / MS)
       : null;
   }
   return null;
 }
 
 /** Pauses the leader for the second half, so that its followers show how long they wait for it. */
-export function buildProbeSpec(tested: HuntTarget & { readonly nodes: number }, timeMs: number) {
-  return buildLeaderPauseSpec(tested, timeMs, [(timeMs * MS) / 2], (timeMs * MS) / 2);
+export function buildProbeSpec(probeFields: HuntTarget & { readonly nodes: number }, timeMs: number) {
+  return buildLeaderPauseSpec(probeFields, timeMs, [(timeMs * MS) / 2], (timeMs * MS) / 2);
 }
 
 /**
  * Forces several more elections. Timeouts are randomised, so a single one may be twice the shortest, which would make
  * every trial twice as long.
  */
-async function measureShortestTimeoutNs(tested: HuntTarget, check: DeterminismCheck, firstNs: number): Promise<number> {
+async function measureShortestTimeoutNs(
+  probeFields: HuntTarget,
+  check: DeterminismCheck,
+  firstNs: number,
+): Promise<number> {
+  // Every three timeouts, the leader is paused for two.
   const pauseTimesNs = Array.from({ length: MORE_ELECTIONS }, (_, at) => 3 * (at + 1) * firstNs);
   const timeMs = Math.ceil((3 * (MORE_ELECTIONS + 1) * firstNs) / MS);
-  const trial = await check.runExtraTrial(buildLeaderPauseSpec(tested, timeMs, pauseTimesNs, 2 * firstNs));
+  const trial = await check.runExtraTrial(buildLeaderPauseSpec(probeFields, timeMs, pauseTimesNs, 2 * firstNs));
   const seenNs = trial?.execution?.elections?.timeoutNs ?? firstNs;
   // A much shorter one comes from a timer that ran out during a pause.
   return seenNs < firstNs / 2 ? firstNs : Math.min(firstNs, seenNs);
 }
 
-function buildLeaderPauseSpec(tested: HuntTarget, timeMs: number, pauseTimesNs: readonly number[], durationNs: number) {
+function buildLeaderPauseSpec(
+  probeFields: HuntTarget,
+  timeMs: number,
+  pauseTimesNs: readonly number[],
+  durationNs: number,
+) {
   const faultFree = parseSpec({
-    ...tested,
+    ...probeFields,
     timeMs,
     faults: [],
     ratePerSecond: Math.ceil((1000 * PROBE_OPERATIONS) / timeMs),
   });
-  const asked = { target: 'leader', order: nodesOf(faultFree) };
-  const schedule = pauseTimesNs.map((at) => ({ kind: 'pause', at, durationNs, asked }));
+  const parameters = { target: 'leader', order: nodesOf(faultFree) };
+  const schedule = pauseTimesNs.map((at) => ({ kind: 'pause', at, durationNs, asked: parameters }));
   return parseSpec({ ...faultFree, faults: ['pause'], schedule });
 }

@@ -3,8 +3,11 @@
  * those of the built-in cluster, so trials are short and dense, and all times are multiples of the nodes' measured
  * election timeout.
  *
- * Many trials use the chase fault (nemesis/faults/chase.ts), which attacks each new leader in turn. One attack is a
- * hop, and what it does to the leader is its strike. Probabilities are in parts per million.
+ * Many trials use the chase fault, which attacks each new leader in turn. One attack is a hop: it waits up to
+ * `patienceNs` for the leader to reach a state (`moment`), and then applies a fault (`strike`).
+ *
+ * `draw(n)` is the seed's n-th random number, so each independent choice needs its own n. Probabilities are in parts
+ * per million.
  */
 
 import { MS } from '../../../history/time-units.ts';
@@ -140,43 +143,53 @@ interface ScheduleContext {
   readonly seed: number;
   readonly plan: ProgramHuntPlan;
   readonly electionMs: number;
-  readonly names: readonly string[];
+  readonly nodeNames: readonly string[];
   readonly windowNs: number;
 }
 
 const listStrandingFaults = ({ faults }: ProgramHuntPlan): string[] =>
   ['partition', 'partition', 'partition', 'pause'].filter((kind) => faults.includes(kind));
 
-function drawStyle(draw: Draw, { plan, names }: ScheduleContext, forbidsStaleReads: boolean): Style {
-  if (names.length === 1) return 'busy';
+function drawStyle(draw: Draw, { plan, nodeNames }: ScheduleContext, forbidsStaleReads: boolean): Style {
+  if (nodeNames.length === 1) return 'busy';
   if (chance(draw(2), plan.electionMs === null ? 200_000 : 750_000)) return 'chased';
   if (forbidsStaleReads && listStrandingFaults(plan).length > 0 && chance(draw(12), 500_000)) return 'stranded';
   return chance(draw(13), 300_000) ? 'quiet' : 'busy';
 }
 
 /** If no leader is recognised, each fault takes another node. */
-function drawStranding({ seed, plan, names }: ScheduleContext, timeNs: number): ScheduledFault[] {
+function drawStranding({ seed, plan, nodeNames }: ScheduleContext, timeNs: number): ScheduledFault[] {
   const draw = draws(seed, 'hunt.program.stranding');
-  const nodes = shuffle(draw, 0, names);
+  const nodes = shuffle(draw, 0, nodeNames);
   return pick(draw(1), STRANDED_SPANS).map(({ from, to }, index) => {
     const kind = pick(draw(2, index), listStrandingFaults(plan));
     const order = [...nodes.slice(index), ...nodes.slice(0, index)];
     const shape = pick(draw(3, index), ['leader', 'leader-with-minority']);
-    const asked = kind === 'pause' ? { target: 'leader', order } : { shape, mode: 'drop', order };
-    return { kind, at: Math.floor(from * timeNs), durationNs: Math.floor((to - from) * timeNs), asked };
+    const parameters = kind === 'pause' ? { target: 'leader', order } : { shape, mode: 'drop', order };
+    return { kind, at: Math.floor(from * timeNs), durationNs: Math.floor((to - from) * timeNs), asked: parameters };
   });
 }
 
 /** A few kinds at a time, so that none hides another. */
-function drawFaults({ seed, plan, electionMs, names, windowNs }: ScheduleContext, isChased: boolean): ScheduledFault[] {
+function drawFaults(
+  { seed, plan, electionMs, nodeNames, windowNs }: ScheduleContext,
+  isChased: boolean,
+): ScheduledFault[] {
   const draw = draws(seed, 'hunt.program.faults');
   const kinds = shuffle(draw, 0, plan.faults)
     .slice(0, isChased ? pick(draw(1), [0, 0, 0, 1]) : pick(draw(1), [1, 1, 2]))
     .flatMap((name) => FAULTS.get(name) ?? []);
   const allMs = [Math.ceil(electionMs / 2), 3 * electionMs] as const;
-  return drawSchedule(seed, kinds, names, windowNs, Math.max(1, Math.round(pick(draw(2), [800, 1600]) / electionMs)), {
-    allMs,
-  });
+  return drawSchedule(
+    seed,
+    kinds,
+    nodeNames,
+    windowNs,
+    Math.max(1, Math.round(pick(draw(2), [800, 1600]) / electionMs)),
+    {
+      allMs,
+    },
+  );
 }
 
 /** The faults of which each strike is made. Most programs keep nothing on disk, and are killed only on request. */
@@ -191,7 +204,7 @@ const FAULTS_BY_STRIKE: { readonly [strike in Hop['strike']]: readonly string[] 
   spare: [],
 };
 
-function drawChase({ seed, plan, electionMs, names, windowNs }: ScheduleContext): ScheduledFault[] {
+function drawChase({ seed, plan, electionMs, nodeNames, windowNs }: ScheduleContext): ScheduledFault[] {
   const isAllowed = (strike: Hop['strike']): boolean =>
     plan.faults.includes('chase') || FAULTS_BY_STRIKE[strike].every((name) => plan.faults.includes(name));
   const strikes = (['isolate', 'kill', 'pause'] as const).filter(isAllowed);
@@ -207,8 +220,8 @@ function drawChase({ seed, plan, electionMs, names, windowNs }: ScheduleContext)
       patienceNs: Math.round(Math.min(hop.patienceNs, 100 * MS) * scale),
     }),
   );
-  const asked = { order: shuffle(draw, 2, names), lookNs: Math.ceil((scale * MS) / 4), hops };
-  return [{ kind: 'chase', at: 0, durationNs: windowNs, asked }];
+  const parameters = { order: shuffle(draw, 2, nodeNames), lookNs: Math.ceil((scale * MS) / 4), hops };
+  return [{ kind: 'chase', at: 0, durationNs: windowNs, asked: parameters }];
 }
 
 /**
@@ -226,6 +239,7 @@ function drawNetwork(draw: Draw, faults: readonly string[], electionNs: number):
   const mayDuplicate = faults.includes('lossy');
   return {
     ...faultFree,
+    // Each positive number selects another third of the message types for these faults; 0 selects all.
     troubledChoice: targetsMessageTypes ? between(draw(3), 1, 1_000_000) : 0,
     lossPpm: mayDuplicate || faults.includes('partition') ? drawPpmOrZero(4, 300_000) : 0,
     duplicatePpm: mayDuplicate ? drawPpmOrZero(5, 300_000) : 0,

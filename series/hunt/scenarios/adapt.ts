@@ -1,6 +1,9 @@
 /**
  * Adjusts a randomly drawn scenario of a simulated hunt before it becomes a spec: to a user's node instead of the
  * built-in Raft cluster, and so that the trial is unlikely to be vacuous (to test too little for a pass).
+ *
+ * `draw(n)` is the seed's n-th random number, so each independent choice needs its own n. Probabilities are in parts
+ * per million.
  */
 
 import { MS } from '../../../history/time-units.ts';
@@ -19,12 +22,13 @@ const NODE_RATE_MAX = 100;
 export function adaptToUserNode(scenario: Scenario, usualSize: number): Scenario {
   const { seed, kind, network, replica } = scenario;
   const draw = draws(seed, 'swarm.user node');
+  // All kinds but 'broad' assume very short election timeouts, so their late messages are scaled to the node's.
   const stretch = kind === 'broad' ? 1 : Math.ceil((ELECTION_MS * MS) / (replica.tickNs * replica.electionTicks));
   return {
     ...scenario,
     timeShare: 1,
     // A single node or a pair is a design of its own, not a small cluster.
-    founders: usualSize < 3 || chance(draw(0), 250_000) ? usualSize : scenario.founders,
+    memberCount: usualSize < 3 || chance(draw(0), 250_000) ? usualSize : scenario.memberCount,
     spares: 0,
     // Clients that stay are the first to ask a node that has just restarted.
     clientsMoveOn: chance(draw(3), 850_000),
@@ -32,7 +36,8 @@ export function adaptToUserNode(scenario: Scenario, usualSize: number): Scenario
     operationTimeoutMs: Math.max(scenario.attemptTimeoutMs, ELECTION_MS * between(draw(1), 1, 3)),
     network: {
       ...network,
-      // The node's message types are unknown, so use the equivalent settings that need no names.
+      // `troubledFrames` names the message types that network faults hit. A user's types are unknown, so
+      // `troubledChoice` selects a random third of them instead.
       troubledFrames: [],
       troubledChoice: network.troubledFrames.length === 0 ? 0 : between(draw(2), 1, 1_000_000),
       oldRepliesPpm: 0,

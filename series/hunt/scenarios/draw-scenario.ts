@@ -63,7 +63,7 @@ const USER_NODE_SUBSTITUTES = new Map([
 
 /** Draws the scenario of a seed. `faults`: names of the nemesis' faults to choose from. */
 export function drawScenario(seed: number, faults: readonly string[], isBuiltIn = true): Scenario {
-  // The other kinds need the chase fault.
+  // The other kinds need the chase fault, which attacks each new leader in turn.
   if (!faults.includes('chase')) return drawBroad(seed, faults);
   const generator = pick(draws(seed, 'swarm.kind')(), GENERATOR_SLOTS);
   return (isBuiltIn ? generator : (USER_NODE_SUBSTITUTES.get(generator) ?? generator))(seed, faults);
@@ -89,7 +89,7 @@ export function drawBatching(seed: number): { readonly batching?: true; readonly
 /** Draws every setting from its full range, without targeting any situation. */
 function drawBroad(seed: number, faults: readonly string[]): Scenario {
   const drawsFor = (purpose: string): Draw => draws(seed, `swarm.${purpose}`);
-  const founders = pick(drawsFor('founders')(), [3, 3, 3, 5, 5, 7]);
+  const memberCount = pick(drawsFor('founders')(), [3, 3, 3, 5, 5, 7]);
   const network = drawNetwork(drawsFor('network'));
   const enabledFaults = drawFaults(drawsFor('faults'), faults);
   const disk = drawDisk(drawsFor('disk'));
@@ -115,7 +115,7 @@ function drawBroad(seed: number, faults: readonly string[]): Scenario {
     kind: 'broad',
     timeShare,
     clientsAfterMs: null,
-    founders,
+    memberCount,
     spares: ['membership', 'wipe', 'flip'].some((name) => enabledFaults.includes(name))
       ? between(sizeDraw(4), 1, 2)
       : 0,
@@ -133,7 +133,7 @@ function drawBroad(seed: number, faults: readonly string[]): Scenario {
     replica,
     network,
     disk,
-    process: drawProcess(drawsFor('process'), founders),
+    process: drawProcess(drawsFor('process'), memberCount),
     clock: drawClock(drawsFor('clock'), usesLeases ? replica.maxClockDriftPpm : 50_000),
   };
 }
@@ -196,8 +196,8 @@ function drawDisk(draw: Draw): DiskOptions {
   };
 }
 
-function drawProcess(draw: Draw, founders: number): ProcessOptions {
-  const largestMinority = Math.floor((founders - 1) / 2);
+function drawProcess(draw: Draw, memberCount: number): ProcessOptions {
+  const largestMinority = Math.floor((memberCount - 1) / 2);
   return {
     ...FAULT_FREE_PROCESS,
     startNs: drawSubrange(draw(0), MS, 300 * MS),
@@ -205,7 +205,7 @@ function drawProcess(draw: Draw, founders: number): ProcessOptions {
     crashAtEventPpm: chance(draw(3), 300_000) ? drawLogUniform(draw(4), 10, 300) : 0,
     downNs: drawSubrange(draw(5), MS, 2_000 * MS),
     // Sometimes allow a majority, or all nodes, to be down.
-    downMax: chance(draw(6), 250_000) ? founders : Math.max(1, largestMinority),
+    downMax: chance(draw(6), 250_000) ? memberCount : Math.max(1, largestMinority),
   };
 }
 

@@ -19,7 +19,7 @@ export interface Scenario {
   /** Whether a client that is refused moves on to the next node. */
   readonly clientsMoveOn?: boolean;
   /** The numbers of initial members and of spare nodes that may be added later. */
-  readonly founders: number;
+  readonly memberCount: number;
   readonly spares: number;
   readonly clients: number;
   readonly keys: number;

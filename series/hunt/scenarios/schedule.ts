@@ -25,10 +25,10 @@ const OTHERS_END_AT = 0.85;
 
 /** The scenario's `pace` sets how often faults occur. */
 export function drawScenarioSchedule(
-  { seed, faults, founders, spares, pace, kind }: Scenario,
+  { seed, faults, memberCount, spares, pace, kind }: Scenario,
   timeMs: number,
 ): ScheduledFault[] {
-  const nodes = nodeNames(founders + spares);
+  const nodes = nodeNames(memberCount + spares);
   const windowNs = timeMs * 1_000_000;
   const hasLongChase = kind !== 'broad' && faults.includes('chase');
   const timedFaults = faults.filter((name) => !hasLongChase || name !== 'chase');
@@ -42,12 +42,13 @@ export function drawScenarioSchedule(
   );
   if (!hasLongChase) return schedule;
   const draw = draws(seed, 'nemesis.chase');
-  const asked = {
+  // `hops` are the chase's attacks. Two kinds of scenario replace the random ones with attacks on their own subject.
+  const parameters = {
     ...(chase.draw(draw, 0, nodes) as object),
     ...(kind === 'installs' && { hops: drawHops(draw, 0, SNAPSHOT_INSTALL_SCENARIOS) }),
     ...(kind === 'changes' && { hops: drawHops(draw, 0, MEMBERSHIP_CHANGE_SCENARIOS) }),
   };
   // The chase starts within the first 8 % of the trial.
   const at = Math.floor((below(draws(seed, 'nemesis.chase.time')(), 100) * windowNs) / 1250);
-  return [{ kind: 'chase', at, durationNs: Math.floor(windowNs * CHASE_ENDS_AT) - at, asked }, ...schedule];
+  return [{ kind: 'chase', at, durationNs: Math.floor(windowNs * CHASE_ENDS_AT) - at, asked: parameters }, ...schedule];
 }

@@ -25,6 +25,7 @@ export function drawLimits({ seed, clients, kind }: Scenario, padding: Padding |
     ...(kind !== 'broad' && drawSubset(smallest, 'swarm.least limits', 50_000)),
     ...drawSubset(small, 'swarm.limits', 100_000),
     ...(kind === 'retries' && { sessionsMax: small.sessionsMax }),
+    // Commands are limited only if keys are not padded, so that some commands still fit.
     ...(padding?.keyLength === 0 && drawSubset({ commandBytesMax: COMMAND_BYTES }, 'swarm.command limit', 500_000)),
   };
 }

@@ -1,7 +1,10 @@
 /**
  * Two generators of scenarios for simulated hunts of the built-in Raft cluster. In both, a message arrives after its
  * receiver has lost the state that it refers to: a client session that was evicted, or a previous incarnation of the
- * node. Probabilities are in parts per million.
+ * node. Both start from `drawGentle`, a small cluster with a fast, reliable network and disk.
+ *
+ * `draw(n)` is the seed's n-th random number, so each independent choice needs its own n. Probabilities are in parts
+ * per million.
  */
 
 import { MS } from '../../../history/time-units.ts';
@@ -9,7 +12,7 @@ import { between, draws, pick } from '../../../seed/draw.ts';
 import type { Scenario } from './scenario.ts';
 import { drawGentle } from './targeted.ts';
 
-/** Clients lose many answers. sizes.ts leaves them too few sessions, so a retry may find its own closed. */
+/** Clients lose many replies. sizes.ts allows fewer sessions than clients, so a retry may find its session evicted. */
 export function drawRetries(seed: number, faults: readonly string[]): Scenario {
   const base = drawGentle(seed, faults);
   const clientLossPpm = between(draws(seed, 'swarm.retries')(), 50_000, 200_000);
@@ -34,7 +37,7 @@ export function drawRestarts(seed: number, faults: readonly string[]): Scenario 
   return {
     ...base,
     kind: 'restarts',
-    founders: 3,
+    memberCount: 3,
     spares: 0,
     clients: 8,
     ratePerSecond: 600,

@@ -194,10 +194,13 @@ export function drawMembershipChanges(seed: number, faults: readonly string[]): 
   };
 }
 
+/**
+ * The base of all targeted scenarios. `draw(n)` is the seed's n-th random number, so a new setting needs an unused n.
+ */
 export function drawChased(seed: number, faults: readonly string[]): Scenario {
   const drawsFor = (purpose: string): Draw => draws(seed, `swarm.aimed.${purpose}`);
   const draw = drawsFor('size');
-  const founders = pick(draw(0), [3, 3, 4, 4, 5, 5]);
+  const memberCount = pick(draw(0), [3, 3, 4, 4, 5, 5]);
   const electionTicks = 2 * pick(draw(1), [1, 1, 2]) * between(draw(2), 5, 10);
   const heartbeatTicks = drawHeartbeatTicks(draw(22), electionTicks);
   const tickNs = pick(draw(3), [1000, 1500, 2500]) * US;
@@ -220,11 +223,11 @@ export function drawChased(seed: number, faults: readonly string[]): Scenario {
     kind: 'chased',
     timeShare: 0.5,
     clientsAfterMs: chance(draw(9), 300_000) ? between(draw(10), 0, 400) : null,
-    founders,
+    memberCount,
     spares:
       // Give clusters of even size a spare node. Adding one node and removing one then yield configurations with
       // disjoint majorities.
-      founders % 2 === 0 ||
+      memberCount % 2 === 0 ||
       chance(draw(11), 500_000) ||
       otherFaults.some((name) => ['membership', 'wipe', 'flip'].includes(name))
         ? between(draw(12), 1, 2)
@@ -266,7 +269,7 @@ export function drawChased(seed: number, faults: readonly string[]): Scenario {
       crashAtEventPpm: chance(processDraw(3), 200_000) ? drawLogUniform(processDraw(4), 30, 1_000) : 0,
       crashInInstallPpm: chance(processDraw(6), 300_000) ? 300_000 : 0,
       downNs: { min: MS, max: 2 * electionNs },
-      downMax: chance(processDraw(5), 250_000) ? founders : Math.max(1, Math.floor((founders - 1) / 2)),
+      downMax: chance(processDraw(5), 250_000) ? memberCount : Math.max(1, Math.floor((memberCount - 1) / 2)),
     },
     clock: {
       offsetMaxNs: 0,

@@ -30,7 +30,8 @@ export async function planServerHunt(
   const check = new DeterminismCheck(runner, options);
   try {
     const trial = await check.requireDeterminism(spec);
-    // Servers that have passed the preflight serve, although followers may refuse most requests.
+    // Only a broken trial is compared with real processes. Any other has shown that the servers work, even if followers
+    // refuse most requests.
     if (trial?.outcome === 'broken')
       await check.requireService({ ...spec, startMs: startMs ?? namedSystem(target).startMs ?? REAL_START_MS }, trial);
     check.finish(false);

@@ -44,14 +44,19 @@ export function buildServerSpec(seed: number, hunt: PlannedHunt): CompleteSpec {
   });
 }
 
+/** A fault that lasts `until` a failover takes no time on the schedule's clock. */
 const findLastFaultEndMs = (schedule: readonly ScheduledFault[]): number =>
   Math.ceil(Math.max(0, ...schedule.map(({ at, durationNs, until }) => at + (until ? 0 : durationNs))) / MS);
 
-function isApplicable({ faults, preferredFault, needs }: ServerTemplate, { hunted, plan }: PlannedHunt): boolean {
-  if (needs === 'peers' && plan.sizes[0] === 1) return false;
-  if (needs === 'favourite') return plan.faults.some((name) => name.split(':')[0] === preferredFault);
+function isApplicable(
+  { faults, preferredFault, precondition }: ServerTemplate,
+  { hunted: target, plan }: PlannedHunt,
+): boolean {
+  if (precondition === 'peers' && plan.sizes[0] === 1) return false;
+  // The hunt must allow the template's preferred fault, on all nodes ("kill") or on one role ("kill:cache").
+  if (precondition === 'favourite') return plan.faults.some((name) => name.split(':')[0] === preferredFault);
   const hasFaults = plan.faults.length > 0;
-  return faults === 'none' ? !hasFaults || allowsDelaysOnly(hunted, plan) : hasFaults;
+  return faults === 'none' ? !hasFaults || allowsDelaysOnly(target, plan) : hasFaults;
 }
 
 function withRushes(schedule: readonly ScheduledFault[]): ScheduledFault[] {

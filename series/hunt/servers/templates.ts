@@ -13,15 +13,15 @@ export interface ServerTemplate extends ScenarioTemplate {
   /**
    * The template is skipped unless the hunt allows its `preferredFault` ('favourite'), or has several nodes ('peers').
    */
-  readonly needs?: 'favourite' | 'peers';
+  readonly precondition?: 'favourite' | 'peers';
 }
 
-/** Kills while clients write, most of them at crash points. */
+/** Kills nodes while clients write, mostly at a chosen system call. */
 const crashes: ServerTemplate = {
   faults: 'removing',
   preferredFault: 'kill',
   preferredFaultPpm: 1_000_000,
-  needs: 'favourite',
+  precondition: 'favourite',
   faultKindCounts: [1],
   faultTiming: () => ({
     trialMs: 2000,
@@ -49,7 +49,7 @@ const failover: ServerTemplate = {
   ...crashes,
   preferredFault: 'partition',
   preferredFaultPpm: 750_000,
-  needs: 'peers',
+  precondition: 'peers',
   faultTiming: ({ failoverMs, waitsForLeader }) => ({
     trialMs: waitsForLeader ? 1500 : 1500 + 4 * failoverMs,
     lengthMs: waitsForLeader ? [400, 1000] : [Math.ceil(1.5 * failoverMs), 3 * failoverMs],
@@ -65,7 +65,7 @@ const failover: ServerTemplate = {
   registerLoads: [{}],
 };
 
-const { needs: _, ...baseTemplate } = failover;
+const { precondition: _, ...baseTemplate } = failover;
 
 /** One fault that outlasts long timeouts and leases. */
 const longOutage: ServerTemplate = {
@@ -124,7 +124,7 @@ const hotKeyRace: ServerTemplate = {
 /** A race in which only one node's messages are late. */
 const straggler: ServerTemplate = {
   ...hotKeyRace,
-  needs: 'peers',
+  precondition: 'peers',
   delays: drawStragglerDelays,
   readPercents: [75, 85],
 };

@@ -37,37 +37,39 @@ export function runCanaryItem(item: CanaryItem, context: ItemContext): Promise<I
 
 /** Hunts for the canary. If it is meant to test the history checker, invariant checks are turned off. */
 async function huntForCanary(item: CanaryItem, { runner, signal, onProgress }: ItemContext): Promise<ItemResult> {
-  const { by, bug } = item.canary;
-  const hunted = { ...item.hunted, check: { invariants: by !== 'linearizability' } };
+  const { by: expectedCheck, bug } = item.canary;
+  const target = { ...item.hunted, check: { invariants: expectedCheck !== 'linearizability' } };
   const bugs = bug === undefined ? [] : [bug];
   const tally = new Tally();
   const options = { world: item.canary.world, bugs, timeMs: item.canary.time ?? null, tally, signal };
-  const parts = await planHuntParts(hunted, runner, options);
-  const endsAt = ({ oracle }: TrialSummary): boolean => oracle?.violation === by;
-  const limits = { from: item.seed, seedsMax: item.tries, tally, endsAt, signal };
+  const parts = await planHuntParts(target, runner, options);
+  const catchesCanary = ({ oracle }: TrialSummary): boolean => oracle?.violation === expectedCheck;
+  const limits = { from: item.seed, seedsMax: item.tries, tally, endsAt: catchesCanary, signal };
   await runHunt(parts, {
     ...limits,
-    hunters: (hunt) => createLocalExecutor(hunt, runner),
+    createExecutor: (hunt) => createLocalExecutor(hunt, runner),
     onProgress: () => onProgress(pluralize(tally.trials, 'seed')),
   });
   const { trials: seeds, operations, virtualNs, finds } = tally;
-  const find = [...finds.keys()].find(endsAt);
+  const find = [...finds.keys()].find(catchesCanary);
   const measures = { seeds, operations, virtualNs, detectedMs: find === undefined ? null : tally.effort.wallMs };
-  const again = formatHuntCommand(parts.main, item.seed, item.tries);
+  const rerunCommand = formatHuntCommand(parts.main, item.seed, item.tries);
   if (find !== undefined)
     return {
       ...buildCaughtResult(item, measures, `${describeOracle(find.oracle as Oracle)}, ${formatTrialName(find)}`),
-      again,
+      again: rerunCommand,
     };
-  if (signal.aborted) return { ...buildStoppedResult(item, measures, `it was looked for in ${seeds} seeds`), again };
-  const note = finds.size > 0 ? `it was caught only by other checks, ${finds.size} times` : tally.spoiled[0]?.summary;
-  return { ...buildMissedResult(item, measures, `${seeds} seeds`, note ?? null), again };
+  if (signal.aborted)
+    return { ...buildStoppedResult(item, measures, `it was looked for in ${seeds} seeds`), again: rerunCommand };
+  const note =
+    finds.size > 0 ? `it was caught only by other checks, ${finds.size} times` : tally.brokenOrUnknown[0]?.summary;
+  return { ...buildMissedResult(item, measures, `${seeds} seeds`, note ?? null), again: rerunCommand };
 }
 
 /** Runs the canary's fixed spec with successive seeds, until the specified check catches it. */
 async function runCanaryTrials(item: CanaryItem, context: ItemContext): Promise<ItemResult> {
   const { runner, store: database, signal } = context;
-  const { by, world } = item.canary;
+  const { by: expectedCheck, world } = item.canary;
   const tally = new Tally();
   const runs: TrialSummary[] = [];
   function* specs(): Generator<CompleteSpec> {
@@ -76,30 +78,38 @@ async function runCanaryTrials(item: CanaryItem, context: ItemContext): Promise<
       yield buildCanarySpec(item, attempt);
     }
   }
-  const endsAt = ({ stored }: TrialSummary): boolean =>
+  const catchesCanary = ({ stored }: TrialSummary): boolean =>
     stored !== undefined &&
-    parseStoredVerdict(database.getTrial(stored.id)).anomalies.some(({ violation }) => violation === by);
-  const executor = runner.executor(world, { purpose: 'single', store: database, failFast: by === 'linearizability' });
-  await runSeries(specs(), executor, { tally, signal, endsAt, onTrial: (run) => runs.push(run) });
+    parseStoredVerdict(database.getTrial(stored.id)).anomalies.some(({ violation }) => violation === expectedCheck);
+  const executor = runner.executor(world, {
+    purpose: 'single',
+    store: database,
+    failFast: expectedCheck === 'linearizability',
+  });
+  await runSeries(specs(), executor, { tally, signal, endsAt: catchesCanary, onTrial: (run) => runs.push(run) });
   const measures = { seeds: 0, operations: tally.operations, virtualNs: null, detectedMs: null };
   // Prefer an earlier complete attempt to an interrupted one.
-  const run = runs.find(endsAt) ?? runs.findLast(({ stored }) => !stored?.interrupted) ?? runs.at(-1);
-  const again = formatRunCommand(buildCanarySpec(item, (run?.seed ?? item.seed) - item.seed));
-  if (run?.stored !== undefined && endsAt(run)) {
+  const run = runs.find(catchesCanary) ?? runs.findLast(({ stored }) => !stored?.interrupted) ?? runs.at(-1);
+  const rerunCommand = formatRunCommand(buildCanarySpec(item, (run?.seed ?? item.seed) - item.seed));
+  if (run?.stored !== undefined && catchesCanary(run)) {
     // A caught canary is expected, so its trial is not kept as a failure.
     discardTrials(database, [run.stored.id]);
     return {
-      ...buildCaughtResult(item, { ...measures, detectedMs: tally.effort.wallMs }, `${by}, on try ${tally.trials}`),
-      again,
+      ...buildCaughtResult(
+        item,
+        { ...measures, detectedMs: tally.effort.wallMs },
+        `${expectedCheck}, on try ${tally.trials}`,
+      ),
+      again: rerunCommand,
     };
   }
-  const lastResult = run?.stored && exportTrialResult({ ...item, again }, run.stored, context);
+  const lastResult = run?.stored && exportTrialResult({ ...item, again: rerunCommand }, run.stored, context);
   const lastTrialNote = run === undefined ? null : `the last one says: ${lastResult?.sentence ?? run.summary}`;
   const failed = signal.aborted
     ? buildStoppedResult(item, measures, lastTrialNote ?? 'no try came to its end')
     : buildMissedResult(item, measures, `${tally.trials} trials`, lastTrialNote);
   return lastResult === undefined
-    ? { ...failed, again }
+    ? { ...failed, again: rerunCommand }
     : {
         ...failed,
         trial: lastResult.trial,
@@ -125,17 +135,17 @@ function buildCaughtResult(item: CanaryItem, measured: CanaryMeasures, caughtBy:
 }
 
 function buildMissedResult(item: CanaryItem, measured: CanaryMeasures, tried: string, note: string | null): ItemResult {
-  const { bug, by, world } = item.canary;
+  const { bug, by: expectedCheck, world } = item.canary;
   const cause =
     bug === undefined
       ? 'either a checker is broken, or the system no longer fails'
       : 'either a checker is broken, or a change to the replica hides this bug';
-  const sentence = `${describeCanary(item)} was NOT caught by ${by} in ${tried}, so this night's passes cannot be trusted: ${note ?? cause}`;
+  const sentence = `${describeCanary(item)} was NOT caught by ${expectedCheck} in ${tried}, so this night's passes cannot be trusted: ${note ?? cause}`;
   return {
     ...buildResult(item, measured, 'broken', sentence),
     fingerprint: fingerprintOfReason(
       'broken',
-      because('canary-missed', { name: formatCanaryName(item.canary), cause: `${by} (${world})` }),
+      because('canary-missed', { name: formatCanaryName(item.canary), cause: `${expectedCheck} (${world})` }),
       item.system,
     ),
   };

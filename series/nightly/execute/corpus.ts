@@ -1,6 +1,7 @@
 /**
  * Runs one corpus entry (a regression test made from a past failure) as an item of a nightly run, and converts the
- * outcome to the item's result. An entry that could not be loaded is broken.
+ * outcome to the item's result. An entry that could not be loaded is broken. In a result, `again` is the command that
+ * reruns it, and `fingerprint` identifies its failure across runs.
  */
 
 import { because } from '../../../history/reasons/reason.ts';
@@ -11,11 +12,11 @@ import type { CorpusItem } from '../plan-item.ts';
 import { exportTrialResult } from '../trial-result.ts';
 
 export async function runCorpusItem(item: CorpusItem, context: ItemContext): Promise<ItemResult> {
-  const { regression, part } = item;
+  const { regression, part: tryRange } = item;
   const { outcome, sentence, trial, gaps }: CheckedEntry =
     'problem' in regression
       ? { outcome: 'broken', sentence: regression.problem, trial: null }
-      : await checkEntry(regression, { ...context, part, store: () => context.store });
+      : await checkEntry(regression, { ...context, part: tryRange, store: () => context.store });
   if (trial !== null) {
     const result = exportTrialResult({ ...item, again: null }, trial, context);
     return { ...result, sentence: `${sentence.slice(0, 1000)}. ${result.sentence}` };

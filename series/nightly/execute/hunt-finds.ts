@@ -48,7 +48,8 @@ export class HuntFinds {
   async add(find: TrialSummary, shrinkMs: number): Promise<void> {
     if (this.#added.has(find)) return;
     this.#added.add(find);
-    // To record each of thousands of simulated seeds would take longer than the hunt.
+    // A simulated find has no record (`bundle`) and must run again to get one. For thousands of known ones, that would
+    // take longer than the hunt.
     if (this.looksKnown(find) && find.bundle === undefined) {
       this.counts.known++;
       return;
@@ -105,9 +106,9 @@ export async function keepFind(
     ...result,
     sentence: [
       result.sentence,
-      keptFind.small === null ? [] : describeShrinking(keptFind.small),
-      keptFind.small?.scenario?.slice(0, 1000) ?? [],
-      keptFind.repeats ? [] : `But ${NOT_REPRODUCED_MESSAGE}.`,
+      keptFind.shrunk === null ? [] : describeShrinking(keptFind.shrunk),
+      keptFind.shrunk?.scenario?.slice(0, 1000) ?? [],
+      keptFind.isReproduced ? [] : `But ${NOT_REPRODUCED_MESSAGE}.`,
     ]
       .flat()
       .join(' '),
@@ -121,14 +122,14 @@ export async function keepFind(
  * The fingerprint comes from the original trial: a shrunk one may show another anomaly, and depends on the time that
  * was left.
  */
-function buildFindResult(names: ItemNames, { trial, small }: KeptFind, context: ItemContext): ItemResult {
-  if (small === null) return exportTrialResult(names, trial, context);
+function buildFindResult(names: ItemNames, { trial, shrunk }: KeptFind, context: ItemContext): ItemResult {
+  if (shrunk === null) return exportTrialResult(names, trial, context);
   const original = exportTrialResult({ ...names, id: `${names.id}-original` }, trial, context);
-  const shrunk = exportTrialResult(names, small.trial, context);
+  const shrunkResult = exportTrialResult(names, shrunk.trial, context);
   return {
-    ...shrunk,
+    ...shrunkResult,
     fingerprint: original.fingerprint,
-    symptoms: dedupeSymptoms([original, shrunk].flatMap(({ symptoms = [] }) => symptoms)),
+    symptoms: dedupeSymptoms([original, shrunkResult].flatMap(({ symptoms = [] }) => symptoms)),
     ...(original.report !== null && { original: original.report }),
   };
 }

@@ -45,7 +45,7 @@ const HANG_LIMIT_MS = 14_000;
 /** Returns a result for the hunt itself, followed by one for each failure that it found. */
 export async function runHuntItem(item: HuntItem, context: ItemContext): Promise<ItemResult[]> {
   const { runner, signal } = context;
-  const tally = new Tally({ asked: item.asked });
+  const tally = new Tally({ requested: item.asked });
   const budgetMs = context.budgetMs - CLEANUP_MS;
   const leftMs = (): number => Math.max(0, budgetMs - tally.effort.wallMs);
   const cutoff = createCutoffSignal(budgetMs);
@@ -71,8 +71,8 @@ export async function runHuntItem(item: HuntItem, context: ItemContext): Promise
     cutoff,
     tally,
     signal,
-    hunters:
-      context.hunters ??
+    createExecutor:
+      context.createExecutor ??
       ((part) => createLocalExecutor(part, runner, slowPlanOf(part) ? undefined : () => leftMs() + HANG_LIMIT_MS)),
     endsAt: (find) => !finds.looksKnown(find),
     async afterFind() {
@@ -87,33 +87,34 @@ export async function runHuntItem(item: HuntItem, context: ItemContext): Promise
         `${pluralize(tally.trials, 'seed')}, ${pluralize(finds.counts.new, 'new find')}${describeUntested(part, tally)}`,
       ),
   });
+  // Auxiliary trials, such as those of planning, may have found violations too.
   for (const find of tally.finds.keys()) if (!isCounted(find)) await keep(find);
   tally.interrupted = context.signal.aborted;
   // Each violation has a result of its own. So the hunt's result is fingerprinted only by a broken or unknown trial, or
   // by a fault that never took effect.
-  const spoiled = tally.spoiled.toSorted(compareCountedFirst);
-  const spoiledTrial = spoiled.find(({ outcome }) => outcome === 'broken') ?? spoiled[0];
+  const brokenOrUnknown = tally.brokenOrUnknown.toSorted(compareCountedFirst);
+  const problemTrial = brokenOrUnknown.find(({ outcome }) => outcome === 'broken') ?? brokenOrUnknown[0];
   const tested = new Set([...tally.tested.keys(), ...[...tally.finds.keys()].flatMap((find) => find.tested)]);
   const neverEffective = tally.untested.filter((name) => !tested.has(name));
   // Known failures may be expected, and must not then hide that a fault never worked.
   const hasIneffectiveFault =
     finds.counts.known > 0 && finds.counts.new === 0 && neverEffective.length > 0 && !tally.interrupted;
-  const outcome = spoiledTrial?.outcome ?? (hasIneffectiveFault ? 'vacuous' : tally.outcome);
-  const spoiledResult =
-    spoiledTrial === undefined || !canBeKept(spoiledTrial)
+  const outcome = problemTrial?.outcome ?? (hasIneffectiveFault ? 'vacuous' : tally.outcome);
+  const problemResult =
+    problemTrial === undefined || !canBeKept(problemTrial)
       ? null
-      : await keepFind(spoiledTrial, item, { ...keepContext, shrinkMs: 0 });
+      : await keepFind(problemTrial, item, { ...keepContext, shrinkMs: 0 });
   const [untested] = outcome === 'vacuous' ? neverEffective : [];
   const reason =
-    spoiledTrial?.reasons[0] ?? (untested === undefined ? undefined : because('never-tested', { name: untested }));
+    problemTrial?.reasons[0] ?? (untested === undefined ? undefined : because('never-tested', { name: untested }));
   const { trials: seeds, operations, virtualNs } = tally;
   const huntResult = {
-    ...buildBareResult(item, outcome, describeHunt(parts, tally, finds, spoiledTrial)),
+    ...buildBareResult(item, outcome, describeHunt(parts, tally, finds, problemTrial)),
     fingerprint: reason === undefined ? null : fingerprintOfReason(outcome, reason, item.system),
     ...tally.gaps.shared,
     tested: [...tested],
-    trial: spoiledResult?.trial ?? null,
-    report: spoiledResult?.report ?? null,
+    trial: problemResult?.trial ?? null,
+    report: problemResult?.report ?? null,
     again: formatHuntCommand(parts.main, item.seed, mainSeedCount),
     measures: {
       ...NOTHING_MEASURED,
@@ -129,7 +130,7 @@ function describeHunt(
   parts: HuntParts,
   tally: Tally,
   { counts }: HuntFinds,
-  spoiledTrial: TrialSummary | undefined,
+  problemTrial: TrialSummary | undefined,
 ): string {
   const { trials, outcome, outcomes, untested } = tally;
   const where =
@@ -143,13 +144,13 @@ function describeHunt(
   const found = violations.join(', and ') || 'no violation';
   const vacuous = outcomes.vacuous === 0 ? '' : `, ${outcomes.vacuous} inconclusive`;
   const clauses = [`${pluralize(trials, 'seed')}, ${where}: ${found}${vacuous}`];
-  const hasTime = parts.main.kind === 'processes' && parts.main.plan.timeMs !== null;
+  const hasFixedTrialLength = parts.main.kind === 'processes' && parts.main.plan.timeMs !== null;
   const formatRemedy = (budget: string): string =>
-    `the hunt needs ${budget} of the night${hasTime ? ', and no "time"' : ''}`;
+    `the hunt needs ${budget} of the night${hasFixedTrialLength ? ', and no "time"' : ''}`;
   if (outcome === 'pass') clauses.push(...describeStandardCoverage(parts.main, tally, formatRemedy));
   if (trials === 0 && !tally.interrupted) clauses.push('no trial ended within the budget');
-  if (spoiledTrial !== undefined)
-    clauses.push(`${formatTrialName(spoiledTrial)} ended ${spoiledTrial.outcome}: ${spoiledTrial.summary}`);
+  if (problemTrial !== undefined)
+    clauses.push(`${formatTrialName(problemTrial)} ended ${problemTrial.outcome}: ${problemTrial.summary}`);
   if (outcome === 'vacuous' && untested.length > 0)
     clauses.push(`${untested.join(', ')} took effect in no trial that passed`);
   if (['pass', 'vacuous'].includes(outcome) && tally.peersConnected === false) clauses.push(NO_PEER_CONNECTED);

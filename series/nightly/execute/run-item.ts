@@ -22,7 +22,7 @@ import { runHuntItem } from './hunt.ts';
 export async function runPlanItem(item: PlanItem, options: Omit<ItemContext, 'store'>): Promise<ItemResult[]> {
   let database: ResultsDatabase | undefined;
   try {
-    database = openResultsDatabase(options.places.store, 'write');
+    database = openResultsDatabase(options.paths.store, 'write');
     // A hunt enforces its own deadline.
     if (item.kind === 'hunt') return await runHuntItem(item, { ...options, store: database });
     const context = { ...options, store: database, signal: abortAfter(options.limitMs, options.signal) };

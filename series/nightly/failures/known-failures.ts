@@ -59,8 +59,13 @@ export class KnownFailures {
   }
 
   /**
-   * Returns the result with the fingerprint of its failure, which is created if necessary. `replayOf` is set if the
-   * result comes from replaying that failure, and failed the same check.
+   * Returns the result with the fingerprint of its failure. `replayOf` is set if the result comes from replaying that
+   * failure, and failed the same check. The first rule that applies chooses the failure:
+   *
+   * 1. An unknown crash beside a tracked anomaly is a new failure.
+   * 2. A replay belongs to the replayed failure, unless that is an expected one.
+   * 3. The failure that owns the primary symptom takes the result.
+   * 4. Otherwise a new failure is created.
    */
   identify<Result extends FailureFields>(result: Result, system: string, replayOf?: string): Result {
     const { symptoms = [] } = result;
@@ -73,8 +78,9 @@ export class KnownFailures {
     const replayed = replayOf === undefined || this.#expected.has(replayOf) ? undefined : this.#failures.get(replayOf);
     const failure = replayed ?? this.#findOwner(primary, system) ?? this.#addFailure(primary);
     const isExpected = this.#expected.has(failure.id);
-    if (!isExpected && (failure === replayed || failure.state !== 'open'))
-      for (const { id } of symptoms) failure.symptoms.add(id);
+    // A failure that an earlier run left open gains symptoms only from its own replays.
+    const mayGainSymptoms = !isExpected && (failure === replayed || failure.state !== 'open');
+    if (mayGainSymptoms) for (const { id } of symptoms) failure.symptoms.add(id);
     return {
       ...result,
       fingerprint: failure.id === primary.id ? primary : (failure.fingerprint ?? { ...primary, id: failure.id }),

@@ -140,7 +140,7 @@ async function replayExample(
 
   const seeds = tally.counted > 0 && tally.outcomes.broken === 0 ? cleanSeeds : 0;
   const cleanCount = repeats ? seeds : tries;
-  const inconclusive = tally.spoiled[0] ?? trials.find((run) => !isEvidence(run, oracle));
+  const inconclusive = tally.brokenOrUnknown[0] ?? trials.find((run) => !isEvidence(run, oracle));
   const cause =
     tally.interrupted || inconclusive === undefined ? NO_TIME : truncate(inconclusive.summary, CAUSE_CHARS_MAX);
   if (cleanCount === 0) return buildOpenResult(`its replay proved nothing: ${cause}`);

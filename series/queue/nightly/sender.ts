@@ -69,7 +69,7 @@ export async function queueNightlyRun(
     onProgress(`${sender.status}; ${(counts.trials / seconds).toFixed(1)} trials/s, ${left}`);
   }, PROGRESS_EVERY_MS);
   return {
-    inTurn: sender.inTurn,
+    runExclusively: sender.runExclusively,
     close(isFinished) {
       clearInterval(timer);
       return sender.close(isFinished);
@@ -86,7 +86,7 @@ export async function queueNightlyRun(
         if (end === null) return ['no worker finished it in time', ...sender.refusals].join('; ');
         if ('problem' in end) throw new Error(end.problem);
         counts.trials++;
-        return [importWorkerResult(item, end.result, itemOptions.places, definitions)];
+        return [importWorkerResult(item, end.result, itemOptions.paths, definitions)];
       } catch (error) {
         return [buildFailedResult(item, reasonFor(error), itemOptions.signal.aborted)];
       } finally {
@@ -100,16 +100,20 @@ export async function queueNightlyRun(
 function importWorkerResult(
   item: PlanItem,
   payload: unknown,
-  places: OutputPaths,
+  paths: OutputPaths,
   definitions: Definitions,
 ): ItemResult {
   const { packed, ...result } = decodePayload('result', payload, resultSchema);
   if (result.id !== item.id) throw new Error('the result belongs to another item');
   if (packed === undefined) return { ...result, trial: null, report: null, bundle: null };
-  const database = openResultsDatabase(places.store, 'write');
+  const database = openResultsDatabase(paths.store, 'write');
   try {
     const kept = importTrialBundle(database, packed, { definitions });
-    const { sentence: _, ...localResult } = exportTrialResult(result, kept, { store: database, places, definitions });
+    const { sentence: _, ...localResult } = exportTrialResult(result, kept, {
+      store: database,
+      places: paths,
+      definitions,
+    });
     return { ...result, ...localResult, outcome: result.outcome, fingerprint: result.fingerprint };
   } finally {
     database.close();
@@ -123,7 +127,7 @@ function runDistributedHunt(
   options: ItemOptions & WithDefinitions,
   counts: { trials: number },
 ) {
-  const hunters = (planned: Hunt): SeedExecutor => {
+  const createExecutor = (planned: Hunt): SeedExecutor => {
     const remote = createQueueExecutor(sender, planned, { scenarios: scenariosOf(planned) });
     const run: SeedExecutor['run'] = async (seeds, signals) => {
       const trials = await remote.run(seeds, signals);
@@ -133,7 +137,7 @@ function runDistributedHunt(
     return { ...remote, run };
   };
   return withRunner({}, (runner) => {
-    runner.inTurn = sender.inTurn;
-    return runPlanItem(item, { ...options, runner, hunters });
+    runner.runExclusively = sender.runExclusively;
+    return runPlanItem(item, { ...options, runner, createExecutor });
   });
 }

@@ -32,6 +32,7 @@ export const nightlyWorkSchema = z.object({
   hash: z.string(),
 });
 
+/** A job is either one item of the plan, or a batch of the hunt's seeds, starting at `from`. */
 const jobSchema = z.union([
   z.strictObject({ item: z.string() }),
   batchJobSchema.extend({ scenarios: scenariosSchema }),
@@ -85,6 +86,7 @@ export async function acceptNightlyRun(
   };
 }
 
+/** `packed` is the whole record of a trial that did not pass, in base64. */
 type SentResult = ItemResult & { readonly packed: string | undefined; readonly wallMs: number };
 
 /** Runs an item as a local nightly run does, in a folder that is deleted afterwards. */

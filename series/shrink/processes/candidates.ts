@@ -67,8 +67,9 @@ function listSingleFaultSchedules(spec: CompleteSpec, faults: readonly Scheduled
     (fault, index) => faults.map(qualifiedFaultName).indexOf(qualifiedFaultName(fault)) === index,
   );
   const retargeted = onePerKind.map(dropRecordedTargets).flatMap((fault): ScheduledFault[] => {
+    // `atLeader` holds the values that make a fault's parameters (`asked`) target the leader.
     const atLeader = faultsOf(systemOf(spec), spec.world).get(fault.kind)?.atLeader;
-    // A fault that hit all nodes is tried on each role.
+    // A fault that names no role ("kill") is tried on each role ("kill:cache").
     if (roles !== undefined && atLeader !== undefined && !qualifiedFaultName(fault).includes(':'))
       return listRoleFaultNames(systemOf(spec), fault.kind).map((kind) => ({ ...fault, kind }));
     if (atLeader === undefined || faults.length === 1) return [];
@@ -94,6 +95,7 @@ export function proposeFewerFaults(spec: CompleteSpec): CompleteSpec[] {
     const size = Math.ceil(schedule.length / parts);
     for (let from = 0; from < schedule.length; from += size) subsets.push(schedule.toSpliced(from, size));
   }
+  // A schedule is smaller if it has fewer faults, or narrows its only fault to one role.
   const smaller = [...listSingleFaultSchedules(spec, schedule), ...subsets]
     .filter((subset) => subset.length > 0 && (subset.length < schedule.length || subset[0]?.kind !== schedule[0]?.kind))
     .sort((a, b) => a.length - b.length);

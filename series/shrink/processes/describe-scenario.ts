@@ -24,12 +24,12 @@ const FAULT_NOUNS: { readonly [kind: string]: string } = {
  * hit.
  */
 export function describeShrunkScenario(
-  { spec, same, tries }: CandidateRuns,
+  { spec, same: failures, tries }: CandidateRuns,
   control: CandidateRuns | null,
   records: readonly FaultRecord[],
 ): string {
   const { schedule, clients, timeMs } = spec;
-  const rate = `Fails in ${same} of ${pluralize(tries, 'run')}`;
+  const rate = `Fails in ${failures} of ${pluralize(tries, 'run')}`;
   const [first, second] = schedule;
   if (first === undefined)
     return `No fault is needed: run ${pluralize(clients, 'client')} for ${formatTime(timeMs * 1e6)}. ${rate}.`;
@@ -52,7 +52,7 @@ export function describeShrunkScenario(
 }
 
 function describeFaultStep(
-  { kind, durationNs, asked, until }: ScheduledFault,
+  { kind, durationNs, asked: parameters, until }: ScheduledFault,
   record: FaultRecord | undefined,
 ): string {
   const length = until === undefined ? `for ${formatTime(durationNs)}` : 'until another node leads';
@@ -61,8 +61,9 @@ function describeFaultStep(
   const nodes = joinWithAnd(record.targets);
   switch (record.kind) {
     case 'partition':
+      // `aim` is set if the partition targeted a role or the clients. The summary then names them.
       if (fieldOf(record.asked, 'aim') != null) return `partition ${summary} ${length}`;
-      return /^(ring|bridge|one-way)/.test(String(fieldOf(asked as Json, 'shape')))
+      return /^(ring|bridge|one-way)/.test(String(fieldOf(parameters as Json, 'shape')))
         ? `partition the network ${length} (${summary})`
         : `cut ${nodes} off ${length}`;
     case 'kill':

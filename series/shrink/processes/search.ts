@@ -198,6 +198,7 @@ class CandidateTester {
         this.#options.runner.capacity('processes'),
       );
       await Promise.all(Array.from({ length: batchSize }, () => this.#run(runs, rank, signal)));
+      // Give up on a candidate whose runs are mostly inconclusive.
       if (signal.aborted || runs.wasted > runs.tries + 1) return false;
     }
     return true;
@@ -207,7 +208,8 @@ class CandidateTester {
     const { runner, oracle, onProgress, tally = new Tally() } = this.#options;
     const trial = await runner.run(runs.spec, { purpose: 'shrinking', tally, signal, rank });
     if (trial === null || signal.aborted) return;
-    // A candidate that often misses its targets is a poor one, so those runs count against it.
+    // A run whose faults missed their recorded targets (`differences`) is normally inconclusive. Here it counts, so
+    // that unreliable candidates lose.
     if (!isEvidence({ ...trial, differences: undefined }, oracle)) {
       this.problem = trial.summary;
       runs.wasted++;

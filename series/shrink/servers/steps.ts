@@ -97,7 +97,10 @@ function proposeFewerFaults(failing: FailingRun): CompleteSpec[] {
     .map((faults) => trimToFaults({ ...spec, operations: null }, faults, computeTailNs(failing)));
 }
 
-/** A report should name a crash point, several nodes or a long outage only if the failure needs them. */
+/**
+ * A report should name a crash point (a crash at a chosen system call), several nodes or a long outage only if the
+ * failure needs them.
+ */
 function proposeSimplerFaults(failing: FailingRun): CompleteSpec[] {
   const { spec, suspects } = failing;
   const mapFaults = (change: (fault: ScheduledFault) => ScheduledFault) => ({
@@ -117,15 +120,15 @@ function proposeSimplerFaults(failing: FailingRun): CompleteSpec[] {
 }
 
 function withoutCrashPoint(fault: ScheduledFault): ScheduledFault {
-  const { point, ...asked } = Object(fault.asked);
-  return point === undefined ? fault : { ...fault, asked };
+  const { point, ...parameters } = Object(fault.asked);
+  return point === undefined ? fault : { ...fault, asked: parameters };
 }
 
 function restrictToOneNode(fault: ScheduledFault, nodeIndex: number): ScheduledFault {
-  const asked = Object(fault.asked);
-  if (!['all', 'majority'].includes(asked.target) || !(asked.order?.length > 1)) return fault;
-  const order = [...asked.order.slice(nodeIndex), ...asked.order.slice(0, nodeIndex)];
-  return { ...dropRecordedTargets(fault), asked: { ...asked, target: 'one', order } };
+  const parameters = Object(fault.asked);
+  if (!['all', 'majority'].includes(parameters.target) || !(parameters.order?.length > 1)) return fault;
+  const order = [...parameters.order.slice(nodeIndex), ...parameters.order.slice(0, nodeIndex)];
+  return { ...dropRecordedTargets(fault), asked: { ...parameters, target: 'one', order } };
 }
 
 /** Each key costs a final read. With very few, later writes would hide a loss. */

@@ -54,7 +54,7 @@ const MS = 1_000_000;
 /** Runs a seed until its trial is over, or something broke. */
 export function runChaos(seed: number, options: ChaosOptions = {}): ChaosResult {
   const configuration = drawScenario(seed, [...FAULTS.keys()]);
-  const { founders, spares, replica, network, disk, process, clock } = configuration;
+  const { memberCount: founders, spares, replica, network, disk, process, clock } = configuration;
   const nodes = Array.from({ length: founders + spares }, (_, at) => `n${at + 1}`);
   const { appendEntriesMax, inflightMax, ...replicaOptions } = replica;
   const simulator: SimulatorOptions<RaftProtocol> = {

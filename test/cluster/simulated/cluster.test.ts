@@ -85,8 +85,8 @@ describe('swarm', () => {
     const share = (holds: (drawn: ReturnType<typeof drawScenario>) => boolean) =>
       drawn.filter(holds).length / drawn.length;
     const shares = {
-      three: share(({ founders }) => founders === 3),
-      seven: share(({ founders }) => founders === 7),
+      three: share(({ memberCount: founders }) => founders === 3),
+      seven: share(({ memberCount: founders }) => founders === 7),
       kill: share(({ faults }) => faults.includes('kill')),
       loss: share(({ network }) => network.lossPpm > 0),
       duplicates: share(({ network }) => network.duplicatePpm > 0),

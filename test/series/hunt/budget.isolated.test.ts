@@ -39,7 +39,7 @@ it('a trial that is long overdue is stopped, and the hunt does not pass', async 
   const { tally, ms } = await huntFor(20_000, null, { overheadMs: (seed) => (seed === 1 ? 100_000 : 1000) });
   expect(ms).toBe(27_000);
   expect(tally.outcome).toBe('unknown');
-  expect(tally.spoiled[0]?.summary).toMatch(/budget ended .* hunt .*--seed 1 --seeds 1/);
+  expect(tally.brokenOrUnknown[0]?.summary).toMatch(/budget ended .* hunt .*--seed 1 --seeds 1/);
 });
 
 it('the first trials allow for a slow start that planning has shown', async () => {
@@ -74,7 +74,7 @@ it.each([
 it('a simulation that hangs is stopped, and the hunt does not pass', async () => {
   const tally = await withStuckSeed(createHostedHunt({}, [], 1000), 0);
   expect(tally.outcome).toBe('unknown');
-  expect(tally.spoiled[0]?.summary).toMatch(/simulation had run for 67 s.*--seed 2 --seeds 1/);
+  expect(tally.brokenOrUnknown[0]?.summary).toMatch(/simulation had run for 67 s.*--seed 2 --seeds 1/);
 });
 
 it('no trial begins after the cutoff', async () => {

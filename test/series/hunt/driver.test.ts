@@ -33,7 +33,7 @@ async function hunt(main: Hunt, drawn: readonly { outcome: TrialOutcome; turns: 
     return [trialOf(from, main, drawn[from]!.outcome)];
   };
   const hunters = () => ({ seedsPerJob: 1, capacity: () => atOnce, run });
-  await runHunt({ main }, { from: 0, seedsMax: drawn.length, tally, hunters });
+  await runHunt({ main }, { from: 0, seedsMax: drawn.length, tally, createExecutor: hunters });
   return { tally, ran };
 }
 
@@ -137,7 +137,10 @@ it.each<{
     capacity: () => 1,
     run: async ({ from }) => [trialOf(from, part, outcomes?.[from] ?? 'pass')],
   });
-  await runHunt({ main: simulated, onProcesses: real }, { from: 0, seedsMax: 20, ...options, tally, hunters });
+  await runHunt(
+    { main: simulated, onProcesses: real },
+    { from: 0, seedsMax: 20, ...options, tally, createExecutor: hunters },
+  );
   expect(tally).toMatchObject({ trials, onProcesses, highestSeed: trials - 1 });
 });
 
@@ -146,7 +149,12 @@ it('the last batch of a hunt ends with its range, and then the hunters are relea
   const release = vi.fn();
   await runHunt(
     { main: simulated },
-    { from: 3, seedsMax: 6, tally: new Tally(), hunters: () => ({ seedsPerJob: 4, capacity: () => 1, run, release }) },
+    {
+      from: 3,
+      seedsMax: 6,
+      tally: new Tally(),
+      createExecutor: () => ({ seedsPerJob: 4, capacity: () => 1, run, release }),
+    },
   );
   expect(run.mock.calls.map(([batch]) => batch)).toEqual([
     { from: 3, count: 4 },

@@ -73,6 +73,6 @@ describe('the probe', () => {
     const probe = probeWith([hung, hung], tally);
     await expect(probe.requireDeterminism(spec)).rejects.toThrow('ran out of real time');
     probe.finish(true);
-    expect(tally.spoiled).toEqual([]);
+    expect(tally.brokenOrUnknown).toEqual([]);
   });
 });

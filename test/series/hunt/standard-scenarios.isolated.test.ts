@@ -92,6 +92,6 @@ describe('the classics', () => {
       nodes: ['n1', 'n2'],
       faults: listFaultKinds(raft, 'processes'),
     };
-    expect(STANDARD_SCENARIOS['leader cut off'].steps(cluster)).toMatchObject([step]);
+    expect(STANDARD_SCENARIOS['leader cut off'].buildFaults(cluster)).toMatchObject([step]);
   });
 });

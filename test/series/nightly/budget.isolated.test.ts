@@ -47,7 +47,7 @@ function runItems(seconds: Record<string, number>, options: Partial<NightlyRunOp
       id: 'tonight',
       shard: null,
       config: null,
-      places: { store: out, out },
+      paths: { store: out, out },
       signal: new AbortController().signal,
       onChange() {},
       onProgress() {},
@@ -100,7 +100,7 @@ it('replays share half of the night, and the hunt still gets its time', async ()
 
 it('a queue gets the hunt last, and only spare trials may go undone without mention', async () => {
   const run = vi.fn<RemoteItemRunner['run']>(async () => 'no worker');
-  const ended = await runItems({ hunt: 0, trial: 0, spare: 0 }, { remote: { run, inTurn: async () => null } });
+  const ended = await runItems({ hunt: 0, trial: 0, spare: 0 }, { remote: { run, runExclusively: async () => null } });
   expect(statesOf(ended)).toEqual({ hunt: 'not-run', trial: 'not-run' });
   expect(run.mock.calls.map(([{ id }, { budgetMs }]) => `${id} ${budgetMs}`)).toEqual([
     'trial 100000',
@@ -124,7 +124,7 @@ it.each([true, false])('a hunt is expected to fail only if all of its finds are 
 
 it('a night writes its latest state once a second, and nothing after its end', () => {
   const out = scratchDirectory();
-  const publisher = startPublisher({ out, earlier: [], nights: 1, memory: null });
+  const publisher = startPublisher({ out, earlier: [], lookbackRuns: 1, runLog: null });
   const stateAt = (id: string) => buildNightlyRun(1, [], { id });
   for (const id of ['first', 'second', 'third']) publisher.update(stateAt(id));
   expect(readNightlyRun(out)).toMatchObject({ id: 'first' });

@@ -40,7 +40,7 @@ async function tried(item: CanaryItem, tries: number): Promise<ItemResult> {
   const limits = { budgetMs: 0, limitMs: 600_000, signal: new AbortController().signal };
   const [result] = await runPlanItem(
     { ...item, tries },
-    { ...limits, places: { store: directory, out: directory }, runner, onProgress() {} },
+    { ...limits, paths: { store: directory, out: directory }, runner, onProgress() {} },
   );
   return result as ItemResult;
 }

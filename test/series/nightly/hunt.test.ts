@@ -34,9 +34,9 @@ function huntThrough(outcomes: TrialOutcome[], known = new KnownFailures(), aske
       {
         store,
         runner,
-        hunters,
+        createExecutor: hunters,
         known,
-        places: { store: store.directory, out: store.directory },
+        paths: { store: store.directory, out: store.directory },
         budgetMs: 600_000,
         limitMs: 600_000,
         signal: new AbortController().signal,

@@ -21,7 +21,7 @@ it('known failures neither end a night’s hunt, nor are they shrunk or all reco
       runner,
       definitions,
       known: new AllKnown(),
-      places: { store: out, out },
+      paths: { store: out, out },
       budgetMs: 500_000,
       limitMs: 500_000,
       signal: enough.signal,

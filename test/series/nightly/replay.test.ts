@@ -23,7 +23,7 @@ async function replayAs(result: ScriptedResult, change: Partial<ReplayContext> =
     {
       store,
       runner,
-      places: { store: out, out },
+      paths: { store: out, out },
       budgetMs: 600_000,
       limitMs: 600_000,
       commit: 'bb',

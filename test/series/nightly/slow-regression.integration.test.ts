@@ -26,7 +26,7 @@ it('a regression that takes the whole budget keeps no planned trial from running
       shard: null,
       config: null,
       signal: new AbortController().signal,
-      places: { store: directory, out: directory },
+      paths: { store: directory, out: directory },
       onProgress() {},
       onChange({ items: [regression] }) {
         if (regression?.state === 'running') aheadMs = BUDGET_MS;

@@ -57,7 +57,7 @@ it.skipIf(lacks('linux'))(
         id: 'test',
         shard: null,
         config: null,
-        places: { store: directory, out: directory },
+        paths: { store: directory, out: directory },
         signal: new AbortController().signal,
         onChange: () => {},
         onProgress: ({ id }) => {
@@ -95,7 +95,7 @@ it('a canary that runs out of time is broken with a reason and a fingerprint, so
   const places = { store: directory, out: directory };
   const night = await executeNightlyRun(
     { ...plan, items },
-    { ...options, places, onChange: () => {}, onProgress: () => {} },
+    { ...options, paths: places, onChange: () => {}, onProgress: () => {} },
   );
   expect(night.items[0]).toMatchObject({ outcome: 'broken', fingerprint: { outcome: 'broken' } });
   expect(night.items[0]?.sentence).toMatch(/^stopped before the planted bug .+ was caught by liveness: .+ \d+ seeds$/);

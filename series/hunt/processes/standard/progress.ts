@@ -17,7 +17,7 @@ const SLOW_OVERHEAD_MS = 5000;
 /** The suggested budget is the estimate times `margin`, rounded up to a multiple of `stepMs`. */
 const SUGGESTED_BUDGET = { margin: 1.25, stepMs: 10_000 };
 
-const outcomesOf = (tally: Tally, name: StandardScenarioName) => tally.classics.get(name) ?? [];
+const outcomesOf = (tally: Tally, name: StandardScenarioName) => tally.standardOutcomes.get(name) ?? [];
 const isDone = (tally: Tally, name: StandardScenarioName): boolean =>
   outcomesOf(tally, name).some((outcome) => outcome === 'pass' || outcome === 'violation');
 

@@ -29,7 +29,7 @@ export type UntimedFault = Omit<ScheduledFault, 'at'>;
 
 interface StandardScenario {
   /** Null if the system or the hunt's faults rule the scenario out. */
-  steps(cluster: ScenarioCluster): UntimedFault[] | null;
+  buildFaults(cluster: ScenarioCluster): UntimedFault[] | null;
   readonly load: LoadChoices;
   /**
    * The workload to use if the hunt includes it, instead of the hunt's first one. If it is also the first, the trial
@@ -58,7 +58,7 @@ const STEADY_LOAD: LoadChoices = {
 
 export const STANDARD_SCENARIOS: Readonly<Record<StandardScenarioName, StandardScenario>> = {
   'full speed': {
-    steps: () => [],
+    buildFaults: () => [],
     // A database may get one in many thousands of transactions wrong.
     preferred: { workload: listAppend.name, timeMs: 20_000 },
     // A key's first write inserts a row, which databases isolate by other means than an update.
@@ -72,7 +72,7 @@ export const STANDARD_SCENARIOS: Readonly<Record<StandardScenarioName, StandardS
     },
   },
   'leader cut off': {
-    steps: buildLeaderPartition,
+    buildFaults: buildLeaderPartition,
     // Keys must outlast the failover, so that the new leader is asked for what the old one acknowledged.
     load: {
       ...STEADY_LOAD,
@@ -83,7 +83,7 @@ export const STANDARD_SCENARIOS: Readonly<Record<StandardScenarioName, StandardS
     },
   },
   'restart of all nodes': {
-    steps: (cluster) => buildTotalOutages(cluster, 'kill', {}),
+    buildFaults: (cluster) => buildTotalOutages(cluster, 'kill', {}),
     // Mostly reads, because the first write after a restart may overwrite the damage.
     load: {
       ...STEADY_LOAD,
@@ -93,16 +93,18 @@ export const STANDARD_SCENARIOS: Readonly<Record<StandardScenarioName, StandardS
     },
   },
   'power cut': {
-    steps: (cluster) => buildTotalOutages(cluster, 'power', { holdNs: SYNCS_HANG_NS, tearSeed: null }),
+    buildFaults: (cluster) => buildTotalOutages(cluster, 'power', { holdNs: SYNCS_HANG_NS, tearSeed: null }),
     load: STEADY_LOAD,
   },
 };
 
 function buildLeaderPartition({ system, nodes, faults }: ScenarioCluster): UntimedFault[] | null {
   const { roles, failoverMs, hasStatus } = system;
+  // In a system with several roles, partition one that replicates data, preferably the one that clients talk to. The
+  // fault's `aim` names that role.
   const replicated = roles?.filter((role) => role.keepsData && role.nodes.length > 1);
   const role = replicated?.find(({ takesClients }) => takesClients) ?? replicated?.at(-1);
-  // If nothing shows who leads, the first node is the best guess.
+  // `order` lists the candidate nodes. If none reports itself as the leader, the first is cut off.
   const order = roles === undefined ? nodes : (role?.nodes ?? []);
   const fault = faults.find(({ name }) => name === 'partition' || name === `partition:${role?.name}`);
   if (fault === undefined || order.length < 2) return null;

@@ -67,16 +67,16 @@ export function buildStandardTrial(
     nodes: nodesOf(baseSpec),
     faults: plan.faults.flatMap((name) => faultsByName.get(name) ?? []),
   };
-  const names = assigned.filter((name) => STANDARD_SCENARIOS[name].steps(cluster) !== null);
+  const names = assigned.filter((name) => STANDARD_SCENARIOS[name].buildFaults(cluster) !== null);
   const [first] = names;
   if (first === undefined) return null;
   // A combined trial has time for each kind of fault only once.
-  const steps = names
-    .flatMap((name) => STANDARD_SCENARIOS[name].steps(cluster) ?? [])
+  const faults = names
+    .flatMap((name) => STANDARD_SCENARIOS[name].buildFaults(cluster) ?? [])
     .filter(
       ({ kind }, index, all) => names.length === 1 || all.findIndex((candidate) => candidate.kind === kind) === index,
     );
-  const { schedule, endMs, heldMs } = scheduleSequentially(steps, baseSpec.recoveryMs);
+  const { schedule, endMs, heldMs } = scheduleSequentially(faults, baseSpec.recoveryMs);
   const timeMs = Math.max(endMs, preferred && preferred.workload === workloads[0] ? preferred.timeMs : TRIAL_MIN_MS);
   if (plan.timeMs !== null && plan.timeMs < timeMs + heldMs) return null;
   const spec = parseSpec({
@@ -92,14 +92,14 @@ export function buildStandardTrial(
 }
 
 /** `heldMs` is the longest time for which the schedule may stand still, waiting for a failover. */
-function scheduleSequentially(steps: readonly UntimedFault[], recoveryMs: number) {
+function scheduleSequentially(faults: readonly UntimedFault[], recoveryMs: number) {
   const schedule: ScheduledFault[] = [];
   let atMs = FAULT_FREE_MS;
   let heldMs = 0;
-  for (const step of steps) {
-    schedule.push({ ...step, at: atMs * MS, ...(schedule.length > 0 && { awaitServiceNs: recoveryMs * MS }) });
-    if (step.until === undefined) atMs += step.durationNs / MS;
-    else heldMs += step.durationNs / MS;
+  for (const fault of faults) {
+    schedule.push({ ...fault, at: atMs * MS, ...(schedule.length > 0 && { awaitServiceNs: recoveryMs * MS }) });
+    if (fault.until === undefined) atMs += fault.durationNs / MS;
+    else heldMs += fault.durationNs / MS;
     atMs += FAULT_FREE_MS;
   }
   return { schedule, endMs: atMs, heldMs };
