@@ -7,10 +7,10 @@ import type { FaultRecord } from './trial-records.ts';
 
 /** Appends the targeted role, which the fault's parameters store as `aim`, unless the kind already has one. */
 export function qualifyFaultKind(kind: string, parameters: unknown): string {
-  const { aim } = (parameters ?? {}) as { readonly aim?: unknown };
-  return typeof aim === 'string' && !kind.includes(':') ? `${kind}:${aim}` : kind;
+  const { aim: targetedRole } = (parameters ?? {}) as { readonly aim?: unknown };
+  return typeof targetedRole === 'string' && !kind.includes(':') ? `${kind}:${targetedRole}` : kind;
 }
 
-export const namesOfFault = ({ kind, asked }: FaultRecord): string[] => [
-  ...new Set([kind, qualifyFaultKind(kind, asked)]),
+export const namesOfFault = ({ kind, asked: parameters }: FaultRecord): string[] => [
+  ...new Set([kind, qualifyFaultKind(kind, parameters)]),
 ];

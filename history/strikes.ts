@@ -22,8 +22,8 @@ export type Strike = {
 
 /** The strikes in a fault's evidence. Empty unless the fault is a chase. */
 export function strikesOf({ kind, effect }: Pick<FaultRecord, 'kind' | 'effect'>): readonly Strike[] {
-  const { whileItLasted } = (effect ?? {}) as { whileItLasted?: { struck?: Strike[] } };
-  return (kind === 'chase' && whileItLasted?.struck) || [];
+  const { whileItLasted: evidenceDuringFault } = (effect ?? {}) as { whileItLasted?: { struck?: Strike[] } };
+  return (kind === 'chase' && evidenceDuringFault?.struck) || [];
 }
 
 /**

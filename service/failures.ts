@@ -71,7 +71,7 @@ export class FailureIndex {
 
   #computeGroups(): FailureGroups {
     const lines = OUTCOMES.filter((outcome) => outcome !== 'pass')
-      .flatMap((outcome) => this.#listing.page({ outcome, foldsShrunk: true }, GROUPED_TRIALS_MAX).trials)
+      .flatMap((outcome) => this.#listing.page({ outcome, omitsShrunkCopies: true }, GROUPED_TRIALS_MAX).trials)
       .sort((a, b) => b.number - a.number)
       .slice(0, GROUPED_TRIALS_MAX);
     const byGroupKey = new Map<string, { readonly fingerprint: Fingerprint; readonly lines: TrialLine[] }>();

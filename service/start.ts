@@ -110,7 +110,7 @@ async function serve({ directory, readOnly, release }: ServedFolder, options: Se
     if (isStopping) return 'the service is stopping';
     try {
       // One cheap query on each database shows that both can be read.
-      listing.line('');
+      listing.findTrial('');
       jobs.count('waiting');
       return null;
     } catch {

@@ -52,7 +52,7 @@ export class TrialService {
 
   /** A trial by its full name. Throws Problem 404. */
   getTrial(id: string): TrialRow {
-    if (this.parts.listing.line(id) !== null) {
+    if (this.parts.listing.findTrial(id) !== null) {
       try {
         return this.parts.database.getTrial(id);
       } catch (error) {
@@ -86,8 +86,11 @@ export class TrialService {
   /** Finds the recent nightly run that ran a trial. A run that shrank the trial lists only the shrunk one. */
   findNightlyRun(id: string): NightlyRun | null {
     const { listing, nightlyRuns } = this.parts;
-    const line = listing.line(id);
-    return nightlyRuns.findByTrials([id, ...(line === null ? [] : listing.shrunkOf(line).map((shrunk) => shrunk.id))]);
+    const line = listing.findTrial(id);
+    return nightlyRuns.findByTrials([
+      id,
+      ...(line === null ? [] : listing.listShrunkFrom(line).map((shrunk) => shrunk.id)),
+    ]);
   }
 
   hasReport(trial: TrialRow): boolean {

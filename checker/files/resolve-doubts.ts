@@ -36,7 +36,7 @@ export async function resolveDoubts(
 ): Promise<CheckedFile> {
   const { file, outcome, verdict } = checked;
   if (outcome === 'unknown') return checked;
-  const doubts = allDoubts.filter((doubt) => !doubt.needsProof || touchesCore(doubt, checked));
+  const doubts = allDoubts.filter((doubt) => !doubt.countsOnlyInProof || touchesCore(doubt, checked));
   const outcomeByColumns = new Map<string, TrialOutcome>();
   const outcomeWith = async ({ columns }: AlternativeReading): Promise<TrialOutcome> => {
     if (!outcomeByColumns.has(columns)) {

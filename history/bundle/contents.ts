@@ -73,6 +73,7 @@ const ROW_SCHEMAS: { readonly [table: string]: z.ZodType } = {
     targets: jsonOf(z.array(text)),
     started_at: integer,
     ended_at: integer.nullable(),
+    // `asked` holds the fault's parameters, and `bit` is 1 if it took effect.
     asked: json,
     effect: json,
     bit: z.union([z.literal(0), z.literal(1)]),
@@ -115,6 +116,7 @@ const OPTIONAL_ROW_SCHEMAS: typeof ROW_SCHEMAS = {
       at: nonNegative.max(8.64e15),
       code: name.nullable(),
       oracle: name.nullable(),
+      // Of `tries` reruns, `same` matched the recorded trial and `other` failed differently.
       tries: nonNegative.min(1),
       same: nonNegative,
       other: nonNegative,

@@ -19,7 +19,7 @@ export interface HistoryFile {
 
 const FILES_MAX = 100_000;
 const DEPTH_MAX = 20;
-const SLASH = 47;
+const SLASH_BYTE = 47;
 /** Files that Jepsen writes next to history.edn. They either duplicate the history or do not contain it. */
 const BESIDE_HISTORY_EDN = new Set([
   'history.txt',
@@ -49,7 +49,7 @@ export function listHistoryFiles(paths: readonly string[]): HistoryFile[] {
   return files;
 }
 
-/** Keeps one path to each file. */
+/** Keeps one path to each file, preferring a path that the user named to one found in a folder. */
 export function distinctFiles(files: readonly HistoryFile[]): HistoryFile[] {
   const distinct = new Map<string, HistoryFile>();
   for (const file of files) {
@@ -66,7 +66,7 @@ function addFolder(folder: Buffer, files: HistoryFile[], depth: number): void {
   for (const bytes of names) {
     const name = bytes.toString();
     if (name.startsWith('.')) continue;
-    const rawPath = Buffer.concat([folder, Buffer.from(folder.at(-1) === SLASH ? '' : '/'), bytes]);
+    const rawPath = Buffer.concat([folder, Buffer.from(folder.at(-1) === SLASH_BYTE ? '' : '/'), bytes]);
     const path = normalize(rawPath.toString());
     // Do not follow links to folders, or the run that Jepsen's `latest` points to would be judged twice.
     if (lstatSync(rawPath, { throwIfNoEntry: false })?.isDirectory() === true) addFolder(rawPath, files, depth + 1);
@@ -86,8 +86,8 @@ function isFile(path: Buffer): boolean {
 }
 
 /**
- * File types that are never treated as histories, whatever they contain: a document may include examples. Nor are
- * etcd's watches.
+ * Paths that are never treated as histories, whatever they contain: documents and source files, which may include
+ * example events, and the `client-N/watch.json` files in the reports of etcd's robustness tests.
  */
 export const NEVER_A_HISTORY =
   /\.(?:md|html?|svg|png|jpe?g|gif|webp|css|m?[jt]s|py|go|rs|java|cljc?|sh|toml|lock|pdf|sqlite|db|fressian|jepsen)$|\bclient-\d+\/watch\.json$/i;
@@ -97,7 +97,7 @@ const EDN = /\.edn(?:\.gz)?$/i;
 
 /**
  * Whether to report an unrecognised file as an error instead of skipping it. An unchecked history must not look like a
- * pass.
+ * pass. `content` is 'no text' for a binary file and 'nothing' for an empty one.
  */
 export function mustBeHistory(path: string, content: UnrecognisedContent): boolean {
   return (
@@ -108,6 +108,7 @@ export function mustBeHistory(path: string, content: UnrecognisedContent): boole
   );
 }
 
+/** Ignores the suffixes of log rotation: "a.log.1.gz" gives ".log". */
 const extensionOf = (path: string): string => extname(path.toLowerCase().replace(/(?:\.\d+)?(?:\.gz)?$/, ''));
 
 /**

@@ -26,19 +26,18 @@ export function interpretHistory(
   options: { readonly format?: string; readonly model?: unknown },
   name?: string,
 ): ReadHistory {
-  const { format: wanted = 'auto', model = 'auto' } = options;
+  const { format: requestedFormat = 'auto', model = 'auto' } = options;
+  // These two fields are working data of the reader, and are left out of the result.
   const { functions: _, unread: __, ...history } = raw;
-  const { operations, reading } = history;
+  const { operations, reading: dialect } = history;
   try {
-    const notes = [
-      ...applyConventions(raw, typeof model === 'string' && /^auto$|\bset\b/.test(model)),
-      ...history.notes,
-    ];
-    const isKeyedEdn = reading?.syntax === 'EDN' && reading.keyed && isEventDialect(reading);
+    const mayBeSet = typeof model === 'string' && /^auto$|\bset\b/.test(model);
+    const notes = [...applyConventions(raw, mayBeSet), ...history.notes];
+    const isKeyedEdn = dialect?.syntax === 'EDN' && dialect.keyed && isEventDialect(dialect);
     const detected = isKeyedEdn && operations.every(fitsPorcupineKv) ? 'porcupine-kv' : history.format;
-    const format = EDN_FORMATS.test(wanted) && EDN_FORMATS.test(detected) ? wanted : detected;
-    if (wanted !== 'auto' && wanted !== format)
-      notes.unshift(`--format ${wanted} does not fit the file, which was read as ${format}`);
+    const format = EDN_FORMATS.test(requestedFormat) && EDN_FORMATS.test(detected) ? requestedFormat : detected;
+    if (requestedFormat !== 'auto' && requestedFormat !== format)
+      notes.unshift(`--format ${requestedFormat} does not fit the file, which was read as ${format}`);
     const initialUnknown = FORMATS.find((candidate) => candidate.name === format)?.initialUnknown ?? false;
     return {
       ...(isKafka(operations) ? convertKafkaToLog : expandDrains)({ ...history, notes }),

@@ -10,6 +10,7 @@ import type { MutableOperation } from '../operation.ts';
 
 export interface FileOfRun {
   readonly path: string;
+  /** The file's client names, by process number. Its `anonymous` is set if the file names no clients. */
   readonly notation: Notation | undefined;
   readonly isOneClient: boolean;
   /** With the run's times and the file's own process numbers. */
@@ -37,6 +38,7 @@ export function joinClients(files: readonly FileOfRun[]): { names: string[]; not
   for (const [name, parts] of groupByClientName(files)) {
     const all = parts.flatMap(({ operations }) => operations);
     assignNextNumber(name, all);
+    // If the merged client's operations overlap, undo the merge and number each part separately.
     if (parts.length > 1 && checkProcessesAreSequential(all).overlap !== null) {
       names.pop();
       keptApart.push(name);

@@ -1,4 +1,11 @@
-/** Joins the files of one run, such as a file for each client. Their times must come from one clock. */
+/**
+ * Joins the history files of one run, such as a file for each client, into one history. Their times must come from one
+ * clock.
+ *
+ * Besides its operations, each file has a `notation` (its clock and client names), a `reading` (the fields and value
+ * shape that the reader detected), `unread` (the fields that it did not understand) and `judging` (checker settings
+ * that `ordeal export` wrote into it). These are merged too.
+ */
 
 import { hasKeys } from '../formats/dialect/shapes.ts';
 import { joinUnread } from '../formats/doubts/find-doubts.ts';
@@ -16,7 +23,7 @@ const UNITLESS_CLOCK: FileClock = { style: 'number', zero: '0', unitNs: null, zo
 const ONE_CLIENT_NOTE =
   'a file that names no clients counts as one client; if a field names them, pass --columns process=…';
 
-/** A file without clients is taken for one client, unless it has a field that may name several. */
+/** A file that names no clients counts as one client, unless an ignored field looks like a client id (`clientHint`). */
 const isOneClient = ({ notation, reading }: RawHistory): boolean =>
   notation?.anonymous === true && !reading?.clientHint;
 
@@ -52,6 +59,7 @@ export function joinHistories(all: readonly [NamedHistory, ...NamedHistory[]]): 
   const operations = [...sources.keys()];
   sortByInvocation(operations);
   const traitsOfFiles = all.map(({ notation }) => notation?.traits ?? {});
+  // `untold` warns of operations without a result, and `unnamed` of operations without a client.
   const fileLackingResults = all.find(({ notation }) => notation?.traits?.untold !== undefined);
   const fileLackingClients = all.find((file) => file.notation?.traits?.unnamed && !isOneClient(file));
   const traits = {

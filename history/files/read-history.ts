@@ -15,7 +15,7 @@ export interface ReadHistoryOptions extends ParserOptions {
   readonly format?: string;
 }
 
-/** What the reader had understood of a file when it threw an error. */
+/** For each error thrown here, the dialect and fields that the reader had detected up to that point. */
 export const READING_BY_ERROR = new WeakMap<object, FileReading>();
 
 /**
@@ -32,13 +32,14 @@ export async function readHistory(source: string | Readable, options: ReadHistor
 
 /** The first half of `readHistory`, for a file that may hold only a part of its run. */
 export async function readRawHistory(source: string | Readable, options: ReadHistoryOptions = {}): Promise<RawHistory> {
-  const wanted = parseFormatName(options.format ?? 'auto');
+  const requestedFormat = parseFormatName(options.format ?? 'auto');
   const reader = new HistoryReader(options);
   try {
-    return await feedReader(streamText(source), reader, wanted);
+    return await feedReader(streamText(source), reader, requestedFormat);
   } catch (thrown) {
     const code = (thrown as NodeJS.ErrnoException).code ?? '';
-    if (!(thrown instanceof HistoryError) && !/^(E[A-Z]+|Z_.*|ERR_ENCODING.*)$/.test(code)) throw thrown;
+    const isIoOrDecodingError = /^(E[A-Z]+|Z_.*|ERR_ENCODING.*)$/.test(code);
+    if (!(thrown instanceof HistoryError) && !isIoOrDecodingError) throw thrown;
     const error =
       thrown instanceof HistoryError ? thrown : new HistoryError(describeSystemError(code, thrown as Error));
     if (reader.reading !== null) READING_BY_ERROR.set(error, reader.reading);
@@ -65,7 +66,7 @@ function parseFormatName(name: string): string | null {
 async function feedReader(
   text: AsyncIterable<Buffer>,
   reader: HistoryReader,
-  wanted: string | null,
+  requestedFormat: string | null,
 ): Promise<RawHistory> {
   let head = Buffer.alloc(0);
   for await (const chunk of text) {
@@ -74,7 +75,8 @@ async function feedReader(
     reader.document.push(chunk);
   }
   const parsed =
-    reader.end() ?? (wanted !== null && head.toString().trim() === '' ? { ...EMPTY_HISTORY, format: wanted } : null);
+    reader.end() ??
+    (requestedFormat !== null && head.toString().trim() === '' ? { ...EMPTY_HISTORY, format: requestedFormat } : null);
   if (parsed === null) throw createUnrecognisedError(head, reader.document.signs);
   return parsed;
 }

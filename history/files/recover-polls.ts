@@ -17,7 +17,8 @@ const serialiseSends = ({ operations }: ReadHistory): string =>
 
 /** The history.txt beside the file if it is the same run and has the missing answers, or else the history as it is. */
 export async function recoverPollResults(path: string, history: ReadHistory): Promise<ReadHistory> {
-  if (!/(?:^|\/)history\.edn$/.test(path) || history.fileOf || !lacksPollResults(history)) return history;
+  const wasJoinedFromSeveralFiles = history.fileOf !== undefined;
+  if (!/(?:^|\/)history\.edn$/.test(path) || wasJoinedFromSeveralFiles || !lacksPollResults(history)) return history;
   try {
     const fromTxt = await readHistory(path.replace(/edn$/, 'txt'));
     if (lacksPollResults(fromTxt) || serialiseSends(fromTxt) !== serialiseSends(history)) return history;

@@ -41,6 +41,7 @@ export function requireNotArchive(head: Buffer): void {
     );
 }
 
+/** `head` is the start of the file. `signs.found` says whether any of its text resembles a history. */
 export function createUnrecognisedError(head: Buffer, signs: SignsOfHistory): HistoryError {
   const text = head.toString();
   if (text.trim() === '') return new UnrecognisedError('the file is empty', 'nothing');
@@ -51,24 +52,24 @@ export function createUnrecognisedError(head: Buffer, signs: SignsOfHistory): Hi
     .map((line) => line.split(/[;,\t|]/).map((name) => name.trim().replace(/^"|"$/g, '')));
   signs.inspectFileStart(text, rows);
   const isJson = /^\s*[[{]/.test(text);
-  const columns = isJson ? undefined : rows.map(proposeColumns).find((proposed) => proposed !== null);
+  const proposedColumns = isJson ? undefined : rows.map(proposeColumns).find((proposed) => proposed !== null);
   // Consecutive rows of equal width indicate a table.
-  const names = rows.find((row, at) => row.length > 3 && rows[at + 1]?.length === row.length);
+  const tableHeader = rows.find((row, at) => row.length > 3 && rows[at + 1]?.length === row.length);
   const formatHint =
-    names === undefined || isJson
+    tableHeader === undefined || isJson
       ? signs.found
         ? '; expected events like "0 invoke write 1" and "0 ok write 1", or operations like "client=0 op=write value=1 start=100 end=200 result=ok"'
         : `; known formats: ${FORMATS.map((f) => f.name).join(', ')}`
-      : `; map the columns ${names.join(', ')} with --columns process=…,f=…,key=…,value=…,start=…,end=…,result=… (the table needs a header row)`;
+      : `; map the columns ${tableHeader.join(', ')} with --columns process=…,f=…,key=…,value=…,start=…,end=…,result=… (the table needs a header row)`;
   const lacksHeader = !isJson && isOperationRow(rows[0] ?? []);
-  const isText = isUtf8(head.subarray(0, head.lastIndexOf('\n')));
+  const isValidUtf8 = isUtf8(head.subarray(0, head.lastIndexOf('\n')));
   let hint = '';
-  if (!isText) hint = '; it is not valid UTF-8: save it as UTF-8';
-  else if (columns === undefined)
+  if (!isValidUtf8) hint = '; it is not valid UTF-8: save it as UTF-8';
+  else if (proposedColumns === undefined)
     hint = lacksHeader ? '; the table needs a header row, such as client,op,value,result,start,end' : formatHint;
   const error = new UnrecognisedError(
     `no event of any known format was found; the file begins with ${excerpt(text.trimStart())}${hint}`,
-    signs.found || columns !== undefined ? 'like a history' : 'other',
+    signs.found || proposedColumns !== undefined ? 'like a history' : 'other',
   );
-  return isText && columns !== undefined ? addColumnsAdvice(error, '; try:', columns) : error;
+  return isValidUtf8 && proposedColumns !== undefined ? addColumnsAdvice(error, '; try:', proposedColumns) : error;
 }

@@ -64,8 +64,8 @@ export class HistoryReader implements RecordSink {
   readonly #buffered: Parameters<RecordSink['add']>[] = [];
   #builder: HistoryBuilder | null = null;
   #isEventFile = false;
-  #judging: Json = null;
-  begun = false;
+  #checkerSettings: Json = null;
+  hasRecords = false;
 
   constructor(options: ParserOptions) {
     this.#options = options;
@@ -87,9 +87,9 @@ export class HistoryReader implements RecordSink {
     if (kind === null || kind === 'fault') this.#audit.ignore(kind === null ? OTHER_LINES : NEMESIS, line);
     else if (this.#builder !== null) this.#build(this.#builder, kind);
     else {
-      this.#isEventFile ||= !this.begun && kind !== 'operation';
-      this.begun = true;
-      this.#judging ??= fields.record[FIELD['ordeal/judging']] ?? null;
+      this.#isEventFile ||= !this.hasRecords && kind !== 'operation';
+      this.hasRecords = true;
+      this.#checkerSettings ??= fields.record[FIELD['ordeal/judging']] ?? null;
       this.#audit.noteColumns(fields);
       this.#buffered.push([layout, values.slice(0, layout.names.length), line]);
       if (this.#detector.observe(layout, fields, kind)) this.#startBuilding();
@@ -126,18 +126,17 @@ export class HistoryReader implements RecordSink {
         ? ExportedEventsBuilder
         : EventsBuilder;
     this.#builder = new BuilderClass(dialect, this.#fields, this.#audit);
-    const isJepsens =
-      formatOf(dialect, false).startsWith('jepsen') &&
-      dialect.syntax !== 'name=value' &&
-      !this.#buffered[0]?.[0].isJson;
-    if (dialect.records === 'operations' || (BuilderClass === EventsBuilder && !isJepsens)) {
+    const [firstLayout] = this.#buffered[0] ?? [];
+    const isJepsenFile =
+      formatOf(dialect, false).startsWith('jepsen') && dialect.syntax !== 'name=value' && !firstLayout?.isJson;
+    if (dialect.records === 'operations' || (BuilderClass === EventsBuilder && !isJepsenFile)) {
       this.#failures = new FailureCollector();
       this.#fields.onUnknownOutcome = (...seen) => this.#unknownOutcomes.observe(this.#fields, ...seen);
     }
     for (const record of this.#buffered.splice(0)) this.add(...record);
   }
 
-  /** How the file has been read so far. Null if it has shown no record. */
+  /** The dialect and fields detected so far. Null before the first record. */
   get reading(): FileReading | null {
     const dialect = this.#builder?.dialect ?? this.#detector.dialect;
     return dialect && this.#audit.reading(dialect);
@@ -163,9 +162,10 @@ export class HistoryReader implements RecordSink {
     requireColumnsPresent(this.#columnsFlag.columns, (name) => missing.includes(name), this.#options.join === true);
     if ((audit.ignored.get(INVOCATIONS_WITHOUT_PROCESS)?.count ?? 0) > builder.operations.length)
       throw new HistoryError('some invocations have neither a :process nor a completion');
-    const unused = this.#marks?.missing ?? [];
-    // A misspelt name would mark every record.
-    const misspelt = unused.find(({ word }) => word === NO_WORD && this.#options.join !== true);
+    const marksWithoutField = this.#marks?.missing ?? [];
+    // A mark on the word "null" also matches a missing field, so with a misspelt field name it would match every
+    // record.
+    const misspelt = marksWithoutField.find(({ word }) => word === NO_WORD && this.#options.join !== true);
     if (misspelt !== undefined) throw new HistoryError(describeMissingColumn(misspelt.field));
     const parsed = finishHistory(builder, reading);
     this.#unknownOutcomes.requireNone(builder.operations);
@@ -177,12 +177,19 @@ export class HistoryReader implements RecordSink {
     const unread = failures && { ...failures, fields: this.#unread.fields, locationAt: createLocator(builder) };
     for (const [operation, result] of this.#declaredResults)
       if (operation.completedAt !== null) Object.assign(operation, { outcome: 'ok', result });
-    const lacking = new Set([...missing, ...unused.map(({ field }) => field)]);
+    const lacking = new Set([...missing, ...marksWithoutField.map(({ field }) => field)]);
     parsed.notes.push(...describeDialect(reading, this.#options.tuples), ...[...lacking].map(describeMissingColumn));
     if (this.#options.join !== true) parsed.notes.push(...(this.#marks?.notes ?? []));
     parsed.notes.push(...audit.notes(document.isTable), ...document.notes);
     const format = formatOf(reading, document.hadVector && builder.timeless && !reading.fields.index);
-    const judging = this.#judging;
-    return { ...parsed, format, reading, unread, missingColumns: missing, ...(judging !== null && { judging }) };
+    const checkerSettings = this.#checkerSettings;
+    return {
+      ...parsed,
+      format,
+      reading,
+      unread,
+      missingColumns: missing,
+      ...(checkerSettings !== null && { judging: checkerSettings }),
+    };
   }
 }

@@ -36,9 +36,11 @@ export function migrateFingerprint<F extends { id: string; outcome: string; titl
   const { outcome, title, code } = stored;
   // A title has the form "label: sentence (system)".
   const [, label, sentence = '', system = ''] = /^(\w+): (.*) \(((?:[^()]|\([^()]*\))*)\)$/.exec(title) ?? [];
+  // A fingerprint with a code is current. One that is labelled with an anomaly, not an outcome or a crash, keeps its
+  // id.
   if (code !== undefined || (label !== outcome && label !== 'Crash')) return stored;
   const reason = parseLegacyReason(sentence);
-  // Only the problems of merging shards have no system, and their ids have not changed.
+  // An error from merging a sharded nightly run is hashed without a system, and its id has not changed.
   if (stored.id === computeFailureId(outcome, null, [title.slice(label.length + 2)])) return stored;
   return {
     ...stored,

@@ -9,7 +9,10 @@ import type { ReasonCode } from './sentences.ts';
 
 const MATCHED_CHARS_MAX = 2000;
 
-/** A pattern must also fit the title of a fingerprint, in which numbers are masked and the end may be cut off. */
+/**
+ * The first match wins. A pattern must also fit a failure's title in a nightly run, in which numbers are masked and the
+ * end may be cut off.
+ */
 const PATTERNS: { readonly [code in ReasonCode]?: RegExp } = {
   'node-exited': /^node \S+ (?:exited unexpectedly|ended unasked) \((?<name>[^:)]*)\): (?<cause>.*)/,
   'program-exited':
@@ -70,12 +73,12 @@ export function parseLegacyReason(text: string): { code: string; data: { [field:
 /** The traits of an imported history that was stored with its notes only. */
 export function parseLegacyTraits(notes: readonly string[]): FileTraits {
   const has = (pattern: RegExp): boolean => notes.some((note) => pattern.test(note));
-  const untold = notes.find((note) => note.includes(' that says what was found, taken as '));
+  const missingResultNote = notes.find((note) => note.includes(' that says what was found, taken as '));
   return {
     timeless: has(/^the file has no times: |^transactions have no clients and no times: /),
     excerpt: has(/^the file seems to be an excerpt, /),
     drained: has(/ during the drain,/),
-    ...(untold !== undefined && { untold }),
+    ...(missingResultNote !== undefined && { untold: missingResultNote }),
   };
 }
 

@@ -125,6 +125,7 @@ export function createBatchWriter(db: Database, trial: number): (batch: RecordBa
   const write = (batch: RecordBatch): void => {
     runForEachRow(insertOperation, batch.operations, OPERATION_CELLS);
     runForEachRow(updateCompletion, batch.completions, COMPLETION_CELLS);
+    // `asked` holds a fault's parameters, and `bit` says whether it took effect.
     for (const fault of batch.faults)
       insertFault.run(
         fault.index,

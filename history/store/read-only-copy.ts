@@ -41,6 +41,7 @@ export function openTemporaryCopy(file: string): Database {
   let db: Database | undefined;
   try {
     db = openSqlite(copyDatabase(file, directory), { readonly: true });
+    // Read from the copy once before it is deleted.
     db.pragma('user_version');
     return db;
   } finally {

@@ -259,12 +259,12 @@ export class ResultsDatabase {
   }
 
   /**
-   * Reads the `max` messages sent closest to `moments`, in recorded order. Also returns the trial's total message
+   * Reads the `max` messages sent closest to `timesNs`, in recorded order. Also returns the trial's total message
    * count.
    */
-  readMessagesNear(id: string, moments: readonly number[], max: number) {
+  readMessagesNear(id: string, timesNs: readonly number[], max: number) {
     const number = this.#requireTrialNumber(id);
-    const { rows, total } = this.#translateErrors(() => readNearestMessageRows(this.#db, number, moments, max));
+    const { rows, total } = this.#translateErrors(() => readNearestMessageRows(this.#db, number, timesNs, max));
     return { messages: rows.map(parseRowWithDetail<MessageRecord>), total };
   }
 
@@ -340,9 +340,9 @@ export class ResultsDatabase {
     return state === 'running' ? historyDigest(this.readOperations(id)) : null;
   }
 
-  /** Adds facts that are known only once the system runs. */
-  addProvenance(id: string, facts: NewTrial['provenance']): void {
-    this.#update(id, 'provenance = json_patch(provenance, ?)', [JSON.stringify(facts)]);
+  /** Adds provenance entries that are known only once the system runs. */
+  addProvenance(id: string, entries: NewTrial['provenance']): void {
+    this.#update(id, 'provenance = json_patch(provenance, ?)', [JSON.stringify(entries)]);
   }
 
   saveSpec(id: string, spec: NewTrial['spec']): void {

@@ -69,8 +69,13 @@ export const OPERATION_COLUMNS =
   'position, process, f, key, value, outcome, result, error, invoked_at, completed_at, node';
 
 export function parseFaultRow(row: SqliteRow): FaultRecord {
-  const { targets, asked, effect, bit } = row;
-  const decoded = { targets: parseJson(targets), asked: parseJson(asked), effect: parseJson(effect), bit: bit === 1 };
+  const { targets, asked: parameters, effect, bit: tookEffect } = row;
+  const decoded = {
+    targets: parseJson(targets),
+    asked: parseJson(parameters),
+    effect: parseJson(effect),
+    bit: tookEffect === 1,
+  };
   return { ...row, ...decoded } as FaultRecord;
 }
 

@@ -44,7 +44,7 @@ export interface TrialFilter {
   readonly from?: number | undefined;
   readonly to?: number | undefined;
   /** Leaves out a shrunk trial if its original is in the list. */
-  readonly foldsShrunk?: boolean;
+  readonly omitsShrunkCopies?: boolean;
 }
 
 export interface TrialPage {
@@ -61,7 +61,10 @@ export interface TrialPage {
 const INDEX = 'trials_listing_3';
 const SYSTEM_NAME = "CASE WHEN json_valid(provenance) THEN json_extract(provenance, '$.systemName') END";
 const BUGS = "json_extract(spec, '$.bugs')";
-/** An index may not name the table in its expressions. */
+/**
+ * The id of the trial that a trial was shrunk from, without the table's name, which an index expression may not
+ * contain.
+ */
 const ORIGINAL = ORIGINAL_OF.replaceAll('trials.', '');
 const COLUMNS = `number, id, state, outcome, system, world, workload, seed, started_at, duration_ns, ${BUGS}, anomaly, ${ORIGINAL}, ${SYSTEM_NAME}`;
 const FROM_INDEX = `FROM trials INDEXED BY ${INDEX}`;
@@ -107,13 +110,13 @@ export class TrialListing {
   }
 
   /** Looks up one trial's summary. Returns null if there is no such trial. */
-  line(id: string): TrialLine | null {
+  findTrial(id: string): TrialLine | null {
     const row = this.#db.prepare(`SELECT ${COLUMNS} FROM trials WHERE id = ?`).raw().get(id);
     return row === undefined ? null : this.#parseLine(row as unknown[]);
   }
 
   /** The trials that were shrunk from this one, oldest first. */
-  shrunkOf({ id, number }: TrialLine): TrialLine[] {
+  listShrunkFrom({ id, number }: TrialLine): TrialLine[] {
     const sql = `SELECT ${COLUMNS} FROM trials WHERE ${ORIGINAL} = ? AND number > ? ORDER BY number`;
     const rows = this.#db.prepare(sql).raw().all(id, number);
     return rows.map((row) => this.#parseLine(row as unknown[]));
@@ -160,15 +163,15 @@ export class TrialListing {
   }
 
   /**
-   * Finds the id of the newest trial whose `provenance.job` is `mark`, or null. Ignores trials that started before
+   * Finds the id of the newest trial whose `provenance.job` is `jobTag`, or null. Ignores trials that started before
    * `since`.
    */
-  findTrialOfJob(mark: string, since: number): string | null {
+  findTrialOfJob(jobTag: string, since: number): string | null {
     const id = this.#db
       .prepare(`SELECT id FROM trials WHERE started_at >= ? AND json_extract(provenance, '$.job') = ?
                 ORDER BY number DESC LIMIT 1`)
       .pluck()
-      .get(since, mark);
+      .get(since, jobTag);
     return (id as string | undefined) ?? null;
   }
 
@@ -296,7 +299,7 @@ function buildCondition(filter: TrialFilter): Condition {
   if (filter.name !== undefined) where = and(where, 'instr(id, ?) > 0', filter.name);
   if (filter.from !== undefined) where = and(where, 'started_at >= ?', filter.from);
   if (filter.to !== undefined) where = and(where, 'started_at <= ?', filter.to);
-  if (filter.foldsShrunk !== true) return where;
+  if (filter.omitsShrunkCopies !== true) return where;
   // Inside the subquery, the same conditions apply to the original.
   const original = and(where, `id = ${ORIGINAL_OF} AND number < trials.number`);
   const isListed = `EXISTS (SELECT 1 FROM trials AS original ${original.sql})`;

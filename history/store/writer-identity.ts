@@ -45,6 +45,7 @@ function processExists(pid: number): boolean {
 export function readProcessStartTime(pid: number): string | null {
   try {
     const stat = readFileSync(`/proc/${pid}/stat`, 'utf8');
+    // The list begins at field 3, the state, so field 22 has the index 19.
     const fields = stat.slice(stat.lastIndexOf(')') + 2).split(' ');
     if (fields[0] === 'Z') return 'zombie';
     const boot = readFileSync('/proc/sys/kernel/random/boot_id', 'utf8').trim();

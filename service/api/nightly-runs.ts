@@ -87,7 +87,7 @@ export function createNightlyRunRoutes({ parts: { nightlyRuns, listing } }: Tria
           kind,
           outcome,
           sentence,
-          trial: trial && (listing.line(trial)?.id ?? null),
+          trial: trial && (listing.findTrial(trial)?.id ?? null),
         }));
         return {
           status: 200,

@@ -124,7 +124,7 @@ export function createTrialRoutes(trialService: TrialService): AnyRoute[] {
       async handle({ params }) {
         const row = trialService.getTrial(params.trial);
         const sentence = (await trialService.describeVerdict(row))?.whole ?? null;
-        const line = listing.line(row.id);
+        const line = listing.findTrial(row.id);
         if (line === null) throw new Problem(404, 'no-such-trial', `trial "${row.id}" was deleted just now`);
         const verdict = asVerdict(row.verdict);
         const json: TrialJson = {
@@ -142,7 +142,7 @@ export function createTrialRoutes(trialService: TrialService): AnyRoute[] {
           // Counting millions of rows is slow, so prefer the verdict's count.
           operations: verdict?.statistics.operations ?? database.countOperations(row.id),
           faults: database.readFaults(row.id).slice(0, FAULTS_MAX).map(toFaultJson),
-          shrunkTo: listing.shrunkOf(line).map(({ id }) => id),
+          shrunkTo: listing.listShrunkFrom(line).map(({ id }) => id),
           night: trialService.findNightlyRun(row.id)?.id ?? null,
           report: trialService.hasReport(row),
           job: jobs.findByTrial(row.id)?.number ?? null,

@@ -66,7 +66,7 @@ function renderRow(run: NightlyRun): Content[] {
 export function renderNightlyRunPage({ parts: { nightlyRuns, listing } }: TrialService, id: string): Page {
   const { run, earlier } = nightlyRuns.getWithEarlier(id);
   // A nightly run's trials may be in another results folder, or deleted.
-  const findStoredTrial = ({ trial }: NightlyItem): string | null => trial && (listing.line(trial)?.id ?? null);
+  const findStoredTrial = ({ trial }: NightlyItem): string | null => trial && (listing.findTrial(trial)?.id ?? null);
   const links: NightlyLinks = {
     report: (item) => findStoredTrial(item) && `/trials/${item.trial}`,
     // Renders the command that reproduces the item. If its trial is stored here, the command names the downloaded

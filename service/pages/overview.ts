@@ -76,7 +76,7 @@ function renderStanding(
   if (name === null || at === null) return renderHeader('No result yet from a run without planted bugs.');
   const ago = formatAge(Date.now() - at);
   if (run === undefined) {
-    const anomaly = listing.line(name)?.anomaly ?? null;
+    const anomaly = listing.findTrial(name)?.anomaly ?? null;
     const title = [
       anomaly === null ? 'Latest' : `${anomaly} in the latest`,
       ' trial without a planted bug: ',
@@ -98,7 +98,7 @@ function renderStanding(
 function renderSystemTable(standings: readonly Standing[], listing: TrialListing): Markup | null {
   const renderLastTested = (what: Standing['what'], name: string): Content => {
     if (what === 'night') return renderNightlyRunLink(name);
-    const anomaly = listing.line(name)?.anomaly ?? null;
+    const anomaly = listing.findTrial(name)?.anomaly ?? null;
     return [renderTrialLink(name), anomaly && `: ${anomaly}`];
   };
   const rows = standings.map(({ system, what, outcome, at, name }) => [
@@ -124,7 +124,7 @@ function renderCurrentFailures(
 ): Markup | null {
   const renderRow = (title: string, items: readonly NightlyItem[], recurrence: string): Content[] => {
     // The run's trials may be in a different results folder.
-    const trial = items.find((item) => item.trial !== null && listing.line(item.trial) !== null)?.trial ?? null;
+    const trial = items.find((item) => item.trial !== null && listing.findTrial(item.trial) !== null)?.trial ?? null;
     return [
       renderOutcome(items[0]?.outcome ?? null, ''),
       html`${truncate(title, 200)}<br><small>${truncate(items[0]?.sentence ?? '', 300)}</small>`,
@@ -170,7 +170,7 @@ function renderActivity({ parts: { jobs } }: TrialService, latest: NightlyRun | 
 }
 
 function renderLatestTrials(listing: TrialListing): Markup | null {
-  const { trials, total } = listing.page({ foldsShrunk: true }, LATEST_TRIALS_SHOWN);
+  const { trials, total } = listing.page({ omitsShrunkCopies: true }, LATEST_TRIALS_SHOWN);
   const allTrialsLink = renderParagraph(html`<a href="/trials">All trials (${formatCount(total)})</a>`);
   return renderSection(
     'Latest trials',

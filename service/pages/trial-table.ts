@@ -48,7 +48,7 @@ export function renderTrialTable(
 /** Links to the trials that were shrunk from this one, and names their anomaly if it is another. */
 export function renderShrunkLinks(listing: TrialListing, trial: TrialLine): Markup[] {
   if (trial.outcome !== 'violation') return [];
-  return listing.shrunkOf(trial).map(({ id, anomaly }) => {
+  return listing.listShrunkFrom(trial).map(({ id, anomaly }) => {
     const otherAnomaly = anomaly === null || anomaly === trial.anomaly ? '' : `: ${anomaly}`;
     return html`<small class="shrunk"><a href="/trials/${id}" title="${id}">shrunk trial</a>${otherAnomaly}</small>`;
   });

@@ -56,7 +56,7 @@ export async function renderTrialPage(trialService: TrialService, id: string): P
   const job = trialService.parts.jobs.findByTrial(id);
   const activeJob = trialService.findActiveJob(id);
   const sentence = (await trialService.describeVerdict(row))?.body ?? null;
-  const bugs = trialService.parts.listing.line(id)?.bugs ?? [];
+  const bugs = trialService.parts.listing.findTrial(id)?.bugs ?? [];
   const body = html`${renderHeader(row, bugs, sentence, activeJob === null ? (job?.error ?? null) : null)}
 ${job === null ? null : renderList(notesOf(job.task), 'reading')}
 ${activeJob === null ? null : renderLivePanel(trialService, activeJob)}

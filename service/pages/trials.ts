@@ -22,7 +22,11 @@ export function renderTrialsPage({ parts: { listing } }: TrialService, query: ob
   const { values, texts } = parseQuery(QUERY_FIELDS, query);
   const { before, ...filter } = values;
   texts.delete('before');
-  const { trials, total, newer, next } = listing.page({ ...filter, foldsShrunk: true }, PAGE_SIZE, before ?? null);
+  const { trials, total, newer, next } = listing.page(
+    { ...filter, omitsShrunkCopies: true },
+    PAGE_SIZE,
+    before ?? null,
+  );
   const rangeText =
     trials.length === 0
       ? 'none'

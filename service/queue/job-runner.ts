@@ -247,7 +247,7 @@ export class JobRunner {
   #readStoredOutcome(number: number): TrialOutcome | null {
     const job = this.#parts.jobs.get(number);
     if (job === null || job.trial === null || job.task.kind === 'judge') return null;
-    const line = this.#parts.listing.line(job.trial);
+    const line = this.#parts.listing.findTrial(job.trial);
     return line?.state === 'finished' ? line.outcome : null;
   }
 }

@@ -20,8 +20,8 @@ interface Convention {
   apply(operation: MutableOperation): void;
 }
 
-/** Returns a convention if the operations follow it. `used` holds their functions. */
-type ConventionDetector = (operations: readonly Operation[], used: ReadonlySet<string>) => Convention | null;
+/** Returns a convention if the operations follow it. `functionNames` holds the `f` of each. */
+type ConventionDetector = (operations: readonly Operation[], functionNames: ReadonlySet<string>) => Convention | null;
 
 const isIncOrDec = (f: string): boolean => f === 'inc' || f === 'dec';
 const mayReturnNumber = (f: string): boolean => isIncOrDec(f) || f === 'acquire';
@@ -50,14 +50,14 @@ const detectNotFoundWords: ConventionDetector = (operations) => {
  * Increments that return the total become add-and-get. If all results are equal, they may be counts of affected rows
  * instead.
  */
-const detectReturnedTotals: ConventionDetector = (operations, used) => {
-  if (![...used].some(isIncOrDec)) return null;
+const detectReturnedTotals: ConventionDetector = (operations, functionNames) => {
+  if (![...functionNames].some(isIncOrDec)) return null;
   const sums = new Set(
     operations.filter(({ f, outcome }) => isIncOrDec(f) && outcome === 'ok').map((operation) => operation.result),
   );
   if (sums.size < 2 || ![...sums].every(Number.isInteger)) return null;
   // Some counters return the previous value, so the first increment returns 0.
-  const returnsPrevious = !used.has('dec') && sums.has(0);
+  const returnsPrevious = !functionNames.has('dec') && sums.has(0);
   return {
     note: `increments return the ${returnsPrevious ? 'previous' : 'new'} total: judged as add-and-get`,
     apply(operation) {
@@ -76,9 +76,9 @@ const allReadsFind = (operations: readonly Operation[], matches: (result: Json) 
   operations.some(isReadWithValue);
 
 /** Many stores return `{value: 1, version: 3}` after a write of 1. */
-const detectEnvelopes: ConventionDetector = (operations, used) => {
+const detectEnvelopes: ConventionDetector = (operations, functionNames) => {
   const isEnvelope = (result: Json): result is { value: Json } => isRecord(result) && result.value !== undefined;
-  if (![...used].some(isRead) || !allReadsFind(operations, isEnvelope)) return null;
+  if (![...functionNames].some(isRead) || !allReadsFind(operations, isEnvelope)) return null;
   if (operations.some((operation) => isRecord(writtenValueOf(operation)))) return null;
   return {
     note: 'reads return objects: only their value field is judged',
@@ -92,8 +92,13 @@ const detectEnvelopes: ConventionDetector = (operations, used) => {
  * In Jepsen's causal-reverse test, a write inserts a row and a read lists the rows. A register cannot turn numbers into
  * lists.
  */
-const detectWritesAsSet: ConventionDetector = (operations, used) => {
-  if (used.size !== 2 || !used.has('write') || !used.has('read') || !allReadsFind(operations, Array.isArray))
+const detectWritesAsSet: ConventionDetector = (operations, functionNames) => {
+  if (
+    functionNames.size !== 2 ||
+    !functionNames.has('write') ||
+    !functionNames.has('read') ||
+    !allReadsFind(operations, Array.isArray)
+  )
     return null;
   if (operations.some((operation) => operation.f === 'write' && typeof writtenValueOf(operation) === 'object'))
     return null;
@@ -118,12 +123,16 @@ const describeRenaming = (names: readonly (readonly [f: string, name: string])[]
   `functions were mapped to standard names: ${names.map(([f, name]) => `${f} as ${name}`).join(', ')}`;
 
 /** A register has read and write, and a store with keys get and put. */
-const detectSynonyms: ConventionDetector = (operations, used) => {
-  if (['append', 'txn', 'delete'].some((f) => used.has(f)) || !(used.has('get') || used.has('put'))) return null;
+const detectSynonyms: ConventionDetector = (operations, functionNames) => {
+  if (
+    ['append', 'txn', 'delete'].some((f) => functionNames.has(f)) ||
+    !(functionNames.has('get') || functionNames.has('put'))
+  )
+    return null;
   const names = operations.some(({ key }) => key !== null)
     ? { read: 'get', write: 'put' }
     : { get: 'read', put: 'write' };
-  const needed = Object.entries(names).filter(([f]) => used.has(f));
+  const needed = Object.entries(names).filter(([f]) => functionNames.has(f));
   return needed.length === 0 ? null : createRenaming(Object.fromEntries(needed));
 };
 
@@ -131,8 +140,8 @@ const detectSynonyms: ConventionDetector = (operations, used) => {
  * Notes updates whose result differs from their argument, and is not judged. Three functions are exempt: a write's
  * result was already compared with its value, an append may return the new text, and a send returns its offset.
  */
-function describeIgnoredResults(history: RawHistory, used: ReadonlySet<string>): string[] {
-  const ignored = [...used].filter(
+function describeIgnoredResults(history: RawHistory, functionNames: ReadonlySet<string>): string[] {
+  const ignored = [...functionNames].filter(
     (f) => (putsValue(f) && !['write', 'append', 'send'].includes(f)) || mayReturnNumber(f),
   );
   const [first, ...others] = (ignored.length === 0 ? [] : history.operations).filter(
@@ -140,7 +149,7 @@ function describeIgnoredResults(history: RawHistory, used: ReadonlySet<string>):
       // An add may return its value followed by a flag that says whether it was new.
       const returned: Json = f === 'add' && Array.isArray(result) ? (result.at(-1) ?? null) : result;
       const differs = result !== null && typeof returned !== 'boolean' && !sameJson(value, returned);
-      // The models judge totals and tokens.
+      // A number is not ignored: it is a counter's total or a lock's fencing token, which the models check.
       if (mayReturnNumber(f) && /^-?[\d.]+N?$/.test(String(result))) return false;
       return differs && outcome === 'ok' && ignored.includes(f);
     },
@@ -158,16 +167,16 @@ const NO_VALUES = 'says what it wrote: add a column or field "value", or name it
  * @param mayBeSet false if the user named a model other than a set
  */
 export function applyConventions(history: RawHistory, mayBeSet: boolean): string[] {
-  const all = history.operations as MutableOperation[];
+  const operations = history.operations as MutableOperation[];
   const names = new Map(history.functions);
-  const { reading } = history;
+  const { reading: dialect } = history;
   if (LOG_FUNCTIONS.some((f) => names.has(f)) && names.delete('poll'))
-    all.forEach(createRenaming({ dequeue: 'poll' }).apply);
+    operations.forEach(createRenaming({ dequeue: 'poll' }).apply);
   const renamed = [...names].filter(([bare, name]) => bare !== name);
-  const used = collectFunctionNames(all);
-  const isOrdealExport = reading?.records.startsWith('own') === true;
-  const isLiteral = isOrdealExport || (used.size === 1 && used.has('txn'));
-  const detectors = isLiteral
+  const functionNames = collectFunctionNames(operations);
+  const isOrdealExport = dialect?.records.startsWith('own') === true;
+  const takesValuesLiterally = isOrdealExport || (functionNames.size === 1 && functionNames.has('txn'));
+  const detectors = takesValuesLiterally
     ? []
     : [
         detectNotFoundWords,
@@ -176,21 +185,21 @@ export function applyConventions(history: RawHistory, mayBeSet: boolean): string
         ...(mayBeSet ? [detectWritesAsSet] : []),
         detectSynonyms,
       ];
-  const conventions = detectors.flatMap((detect) => detect(all, used) ?? []);
+  const conventions = detectors.flatMap((detect) => detect(operations, functionNames) ?? []);
   const notes = [...(renamed.length === 0 ? [] : [describeRenaming(renamed)]), ...conventions.map(({ note }) => note)];
-  for (const { apply, renames } of conventions) if (!renames) all.forEach(apply);
-  // What a result may be depends on the file's own name for the function.
-  notes.push(...describeIgnoredResults(history, used));
-  for (const { apply, renames } of conventions) if (renames) all.forEach(apply);
-  const write = isLiteral ? undefined : all.find(isWrite);
-  // Without the written values, every read would look like the store's invention.
-  if (write && all.every(({ f, value }) => isRead(f) || value === null) && all.some(isReadWithValue))
+  for (const { apply, renames } of conventions) if (!renames) operations.forEach(apply);
+  // Renamings come last, because `describeIgnoredResults` goes by the function names from before them.
+  notes.push(...describeIgnoredResults(history, functionNames));
+  for (const { apply, renames } of conventions) if (renames) operations.forEach(apply);
+  const write = takesValuesLiterally ? undefined : operations.find(isWrite);
+  // Without the written values, every read would seem to return a value that nobody wrote.
+  if (write && operations.every(({ f, value }) => isRead(f) || value === null) && operations.some(isReadWithValue))
     throw createErrorAt(write.index, history, `no ${write.f} ${NO_VALUES}`);
   if (
     write &&
-    reading?.tuples === 'ruled out' &&
-    all.every((operation) => !isWrite(operation) || isPair(operation.value))
+    dialect?.tuples === 'ruled out' &&
+    operations.every((operation) => !isWrite(operation) || isPair(operation.value))
   )
-    notes.push(`pairs were not read as [key value] tuples: the operation on line ${reading.keylessLine} has no key`);
+    notes.push(`pairs were not read as [key value] tuples: the operation on line ${dialect.keylessLine} has no key`);
   return notes;
 }

@@ -35,20 +35,21 @@ export function isKafka(operations: readonly Operation[]): boolean {
 /** Numbers the operations anew. Throws HistoryError for a step that is neither a send nor a poll. */
 export function convertKafkaToLog(parsed: ParsedHistory): ParsedHistory {
   const operations: Operation[] = [];
-  const sources: number[] = [];
+  const sourceIndexes: number[] = [];
   const clients = { ...parsed.notation?.clients };
   const ignored = new Map<string, number>();
   const extraProcesses = new Map<string, number>();
   const firstExtraProcess = parsed.operations.reduce((most, { process }) => Math.max(most, process + 1), 0);
   const mayRebalance = parsed.operations.some(({ f }) => f === 'subscribe');
   /** By process, the next offset of each key. Null for a consumer that the store may move at any time. */
-  const positions = new Map<number, Map<string, number> | null>();
+  const nextOffsetsByProcess = new Map<number, Map<string, number> | null>();
   for (const operation of parsed.operations) {
     const { index, process, f, outcome, invokedAt } = operation;
+    // After `subscribe`, a rebalance may move the consumer at any time. After `assign`, only its own calls do.
     if (f === 'subscribe' || (f === 'assign' && outcome === 'ok'))
-      positions.set(process, f === 'assign' ? new Map() : null);
-    else if (!positions.has(process)) positions.set(process, mayRebalance ? null : new Map());
-    const nextOffsets = positions.get(process);
+      nextOffsetsByProcess.set(process, f === 'assign' ? new Map() : null);
+    else if (!nextOffsetsByProcess.has(process)) nextOffsetsByProcess.set(process, mayRebalance ? null : new Map());
+    const nextOffsets = nextOffsetsByProcess.get(process);
     if (!hasSteps(operation)) nextOffsets?.clear();
     const parts = parseSteps(operation, parsed).flatMap((step) =>
       isSend(step) ? parseSend(step) : splitPollByKey(step, outcome, nextOffsets),
@@ -68,12 +69,12 @@ export function convertKafkaToLog(parsed: ParsedHistory): ParsedHistory {
         extraProcesses.set(`${process} ${at}`, converted.process);
         clients[converted.process] = clients[process] ?? String(process);
       }
-      sources.push(index);
+      sourceIndexes.push(index);
       if (operations.push(converted) > READ_LIMITS.operationsMax)
         throw new HistoryError(`more than ${READ_LIMITS.operationsMax} operations, counting each key of a poll`);
     }
   }
-  const locations = deriveLocations(parsed, (index) => sources[index] ?? -1);
+  const locations = deriveLocations(parsed, (index) => sourceIndexes[index] ?? -1);
   const notes = [...parsed.notes, 'the kafka workload: each send, and each key that a poll returned, is one operation'];
   if (ignored.size > 0)
     notes.push(`not judged, because they hold no message: ${[...ignored].map(([f, n]) => `${n} ${f}`).join(', ')}`);
@@ -96,19 +97,19 @@ function parseSteps(operation: Operation, parsed: ParsedHistory): readonly Step[
     );
   }
   const steps = outcome === 'ok' ? (result ?? value) : value;
-  const isAnswer = (polled: Json): boolean =>
+  const isPollResult = (polled: Json): boolean =>
     polled === null ||
     (isRecord(polled) && Object.values(polled).every((pairs) => pairs === null || Array.isArray(pairs)));
-  const isSame = (sent: Step, invoked: Step): boolean =>
+  const isSameSend = (sent: Step, invoked: Step): boolean =>
     isSend(invoked) &&
     parseSend(sent).key === parseSend(invoked).key &&
     [invoked[2] ?? null, parseSend(invoked).value].some((message) => sameJson(message, parseSend(sent).value));
-  const isStep = (step: Step, at: number): boolean => {
+  const matchesInvokedStep = (step: Step, at: number): boolean => {
     const invoked = (value as readonly Step[])[at] as Step;
-    if (isSend(step)) return step.length === 3 && isSame(step, invoked);
-    return isPoll(step) && isPoll(invoked) && isAnswer(step[1] ?? null);
+    if (isSend(step)) return step.length === 3 && isSameSend(step, invoked);
+    return isPoll(step) && isPoll(invoked) && isPollResult(step[1] ?? null);
   };
-  if (Array.isArray(value) && Array.isArray(steps) && steps.length === value.length && steps.every(isStep))
+  if (Array.isArray(value) && Array.isArray(steps) && steps.length === value.length && steps.every(matchesInvokedStep))
     return steps;
   const example = '[[:send key [offset message]] [:poll {key [[offset message]]}]]';
   throw createErrorAt(index, parsed, `:${f} has ${shortJson(steps)}; expected the invoked steps, like ${example}`);

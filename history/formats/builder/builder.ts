@@ -52,7 +52,7 @@ export abstract class HistoryBuilder {
   readonly functions = new Map<Json, string>();
   /** The positions of the operations of each client that has no number. */
   readonly unnumbered = new Map<string | undefined, number[]>();
-  /** The assumption about a read that does not say what it found. */
+  /** The note for the user about reads that have no recorded result. */
   readonly missingResultNote: string;
   /** How many operations have a key. */
   keyedCount = 0;
@@ -83,7 +83,7 @@ export abstract class HistoryBuilder {
     return this.operations[position] as MutableOperation;
   }
 
-  /** Counts an assumption about an operation's answer. */
+  /** Notes for the user that an operation's completion was read under the assumption `what`. */
   assume(position: number, what: string): void {
     this.audit.assume(what, this.completionLines.at(position) as number);
   }
@@ -106,9 +106,10 @@ export abstract class HistoryBuilder {
     const { record, line } = this.fields;
     const given = record[FIELD.value] ?? null;
     const expected = record[FIELD.expected];
-    const value =
-      given === '' && FUNCTIONS_WITHOUT_TEXT.has(f) && this.dialect.records !== 'own operations' ? null : given;
+    const isOrdealExport = this.dialect.records === 'own operations';
+    const value = given === '' && FUNCTIONS_WITHOUT_TEXT.has(f) && !isOrdealExport ? null : given;
     if (expected === undefined) return value;
+    // An unknown function with an expected value may be a cas under another name.
     if (f === 'cas' || (!isKnownFunction(f) && f !== 'txn' && expected !== null && expected !== ''))
       return [expected, value];
     if (!isBlank(expected)) this.audit.assume(IGNORED_EXPECTED_NOTE, line);
@@ -153,6 +154,7 @@ export abstract class HistoryBuilder {
     return operation;
   }
 
+  /** Whether the record is marked as a final read, as with Jepsen's `:final? true`. */
   protected isFinal(): boolean {
     const flag = this.fields.record[FIELD.final];
     if (flag === undefined || isNo(flag)) return false;

@@ -43,22 +43,27 @@ export function compareResults({ operations, completionLines, dialect }: History
   return writesToFix.length > 0 ? ['written values appear only in completions'] : [];
 }
 
-/** @param isWhole whether the file has whole operations, and not events */
+/**
+ * Throws HistoryError if the result of an ok write, cas or transaction contradicts its argument.
+ * @param hasWholeOperations whether each record of the file is a whole operation, and not an event
+ */
 export function requireConsistentResult(
   operation: Operation,
-  isWhole: boolean,
+  hasWholeOperations: boolean,
   line: number,
   mayBeTuples = false,
 ): void {
   const { f, value, result, process } = operation;
-  if (result === null || (isWhole && typeof result === 'boolean' && (f !== 'write' || result))) return;
+  // A boolean says whether the operation was applied. An ok write cannot say false.
+  const isSuccessFlag = hasWholeOperations && typeof result === 'boolean' && (f !== 'write' || result);
+  if (result === null || isSuccessFlag) return;
   if (f === 'txn' ? !stepsContradict(value, result) : !contradicts(f, value, result)) return;
-  const alternatives = isWhole ? `null${f === 'write' ? ', true' : ''}, or ` : '';
+  const alternatives = hasWholeOperations ? `null${f === 'write' ? ', true' : ''}, or ` : '';
   const expected =
     f === 'txn'
       ? 'the same steps again, with the values read filled in'
       : `that value again${f === 'cas' ? ', what it found or wrote, or true or false' : ''}`;
-  const found = isWhole
+  const found = hasWholeOperations
     ? `a ${excerpt(f)} that is ok has the "value" ${shortJson(value)} and the "result" ${shortJson(result)}`
     : `:ok of :${f} ${shortJson(result)}, whose invocation${process < 0 ? '' : ` of process ${process}`} has the value ${shortJson(value)}`;
   const error = new HistoryError(`${found}; expected ${alternatives}${expected}`, line);

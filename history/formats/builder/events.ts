@@ -63,8 +63,9 @@ export class EventsBuilder extends HistoryBuilder {
       this.#clients[clientId as string] = client;
     }
     const position = kind === 'invoke' ? this.operations.length : client.position;
-    if ((kind === 'invoke') !== (client.position === IDLE) || (kind !== 'invoke' && client.f !== f))
-      throw fields.error(describeUnexpectedEvent(clientId, kind, f, client));
+    const isIdle = client.position === IDLE;
+    const isExpectedEvent = kind === 'invoke' ? isIdle : !isIdle && client.f === f;
+    if (!isExpectedEvent) throw fields.error(describeUnexpectedEvent(clientId, kind, f, client));
     const eventTime = this.#order.add(position, time, kind === 'invoke', fields.line);
     if (kind === 'invoke') {
       client.position = position;
@@ -95,8 +96,11 @@ export class EventsBuilder extends HistoryBuilder {
         fields.plan.unknown.map(({ name }) => name),
       );
     }
-    if (hasNoProcess ? kind !== 'invoke' : kind !== 'info' || (client?.position ?? IDLE) !== IDLE) return false;
+    const isIdle = (client?.position ?? IDLE) === IDLE;
+    const cannotBePaired = hasNoProcess ? kind === 'invoke' : kind === 'info' && isIdle;
+    if (!cannotBePaired) return false;
     const f = standardFunctionName(bareName(String(fields.record[FIELD.f])));
+    // Keep a client's indeterminate update whose invocation is missing, because reads may observe it.
     if (!hasNoProcess && client === undefined && !/nemesis/i.test(`${clientId}`) && (f === 'txn' || changesState(f)))
       return false;
     this.audit.ignore(
@@ -150,11 +154,12 @@ export class EventsBuilder extends HistoryBuilder {
    */
   #addUnpairedCompletion(clientId: ClientId, type: OperationOutcome, f: string, time: number | null): number {
     const { record, line } = this.fields;
-    // Only a read's tuple or steps are both its argument and its result.
+    // A completed read's value is only its result, unless it also holds the argument: a key, or micro-operations.
     const isResult =
       f === 'generate' || (returnsFoundValue(f) && !isStepList(record[FIELD.value]) && !hasKeys(this.dialect.shape));
     const invokedValue = isResult ? null : this.readInvokedValue(f);
-    // A damaged process number would leave an invocation open, and make an excerpt of the file.
+    // Reject a completion that matches the open invocation of a named client. That name is probably a corrupted process
+    // number, and the file would be mistaken for an excerpt.
     for (const name of typeof clientId === 'number' ? this.unnumbered.keys() : []) {
       const open = this.#clients[name as string];
       if (open?.f === f && open.position !== IDLE && sameJson(open.invokedValue, invokedValue))

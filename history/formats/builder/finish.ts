@@ -17,6 +17,7 @@ import { checkProcessesAreSequential } from './sequential-processes.ts';
 
 const NO_CLIENT_NOTE = 'operations with no client, taken as clients of their own';
 
+/** `reading` describes the file: its syntax, its kind of records, and its own names for each field. */
 export function finishHistory(builder: HistoryBuilder, reading: FileReading) {
   const { fields, syntax, records, clientHint } = reading;
   const { audit } = builder;
@@ -25,9 +26,10 @@ export function finishHistory(builder: HistoryBuilder, reading: FileReading) {
   for (const operation of operations) if (Number.isNaN(operation.completedAt)) operation.completedAt = null;
   resolveReplies(builder, reading);
   const hasJepsensTime = isEventDialect({ records }) && syntax !== 'table' && (fields.time?.[0] ?? 'time') === 'time';
-  const inNanoseconds = builder.timeless || hasJepsensTime || /^(?:own|etcd) /.test(records);
+  const isFromOrdealOrEtcd = /^(?:own|etcd) /.test(records);
+  const inNanoseconds = builder.timeless || hasJepsensTime || isFromOrdealOrEtcd;
   const { clock, notes } = builder.times.clock.convertToNanoseconds(operations, inNanoseconds);
-  const order = builder.order(operations, notes);
+  const orderTraits = builder.order(operations, notes);
   const lineOf = createLineLookup(builder);
   const { overlap, reused } = checkProcessesAreSequential(operations);
   if (overlap !== null) {
@@ -57,9 +59,13 @@ export function finishHistory(builder: HistoryBuilder, reading: FileReading) {
   const problem = anonymous
     ? 'the file names no clients'
     : `line ${builder.invocationLines.at(withoutClient[0] ?? 0)} names no client`;
-  const unnamed = `${problem}; ${clientHint ?? 'name the field of the client with --columns process=…'}`;
-  const untold = audit.formatNote(builder.missingResultNote);
-  const traits = { ...order, ...(untold && { untold }), ...(withoutClient.length > 0 && { unnamed }) };
+  const missingClientNote = `${problem}; ${clientHint ?? 'name the field of the client with --columns process=…'}`;
+  const missingResultNote = audit.formatNote(builder.missingResultNote);
+  const traits = {
+    ...orderTraits,
+    ...(missingResultNote && { untold: missingResultNote }),
+    ...(withoutClient.length > 0 && { unnamed: missingClientNote }),
+  };
   const notation = { traits, clients, ...(clock && { clock }), ...(anonymous && { anonymous }) };
   const functions = new Map([...builder.functions].map(([spelled, name]) => [bareName(String(spelled)), name]));
   return { operations, notes, lineOf, notation, functions };

@@ -33,7 +33,7 @@ export const toOperationOutcome = (f: string, reported: ReportedOutcome): Operat
 const readFlag = ({ values }: RecordFields, { at, isFlag }: FileColumn): boolean | undefined =>
   isFlag ? parseBoolean(values[at]) : undefined;
 
-/** What a field such as `ok` or `success` says. */
+/** The value of a boolean field such as `ok` or `success`. If there are several, false wins. */
 export function readSuccessFlag(fields: RecordFields): boolean | undefined {
   let success: boolean | undefined;
   for (const column of fields.plan.outcomes) if (success !== false) success = readFlag(fields, column) ?? success;
@@ -74,7 +74,13 @@ export function readVagueStatus(fields: RecordFields): string | null {
 const REFUSAL_FLAG_NAME = /abort|reject|refus|fail|error|drop|cancel|expir/i;
 
 /**
- * Null if the record has no outcome and no sign of failure.
+ * Combines `status` with the record's other fields. The first rule that applies decides:
+ * 1. The user declared the outcome.
+ * 2. A failure flag gives info, unless the status reports a failure too and all raised flags are refusals.
+ * 3. A status other than ok is returned.
+ * 4. A false success flag gives info, or a provisional ok if `defers` is set and there is no error.
+ * 5. An ok status or a true success flag gives ok.
+ * 6. An error gives info. Without one, the result is null.
  * @param defers whether the meaning of a bare `"ok": false` is decided later, for the whole file
  */
 export function readOutcome(

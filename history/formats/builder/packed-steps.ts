@@ -13,7 +13,10 @@ import { Int32List } from './int32-list.ts';
 /** If the value is a list, only its first `length` elements belong to the step. */
 export type StepTest = (name: string, key: Json | undefined, value: Json, length: number) => boolean;
 
-/** The steps of the invocation, or those of the completion. Without a result, both are those of the invocation. */
+/**
+ * 'asked' selects the steps of the invocation, and 'answered' those of the completion. Without a result, both select
+ * those of the invocation.
+ */
 export type TransactionSide = 'asked' | 'answered';
 
 /** Whether an operation has a list of steps like `["r", key, value]`, and all of them pass the test. */

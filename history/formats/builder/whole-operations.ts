@@ -50,6 +50,7 @@ export class WholeOperationsBuilder extends HistoryBuilder {
       records === 'etcd operations'
         ? this.#buildEtcdOperation(clientId, start, end)
         : this.#buildOperation(clientId, start, end);
+    // The new operation is already last in the list. By default, its index follows that of the one before it.
     const index = record[FIELD.index] ?? (operations[operations.length - 2]?.index ?? -1) + 1;
     if (!Number.isSafeInteger(index)) throw fields.createFieldError(FIELD.index, 'an integer');
     operation.index = index as number;
@@ -66,10 +67,11 @@ export class WholeOperationsBuilder extends HistoryBuilder {
     const f = this.#requireFunction(record[FIELD.f] ?? (typeIsOutcome ? undefined : record[FIELD.type]));
     const status = record[FIELD.outcome] ?? (typeIsOutcome ? record[FIELD.type] : undefined);
     if (isOrdealExport) this.#requireValidExport(f, status ?? null, end);
-    // A transaction returns no text, so its status needs no evidence from the rest of the file.
+    // A transaction's result is never text, so a word such as "OK" there is a status.
     const resultIsStatus = f === 'txn' && !isOrdealExport && resemblesStatus(record[FIELD.result] ?? null);
-    const word = typeIsOutcome ? record[FIELD.type] : resultIsStatus ? record[FIELD.result] : undefined;
-    const explicitStatus = readStatus(fields) ?? (word === undefined ? null : (parseOutcome(word) ?? 'info'));
+    const statusWord = typeIsOutcome ? record[FIELD.type] : resultIsStatus ? record[FIELD.result] : undefined;
+    const explicitStatus =
+      readStatus(fields) ?? (statusWord === undefined ? null : (parseOutcome(statusWord) ?? 'info'));
     const reported = readOutcome(fields, explicitStatus, end !== null && this.defersFlag(f, explicitStatus));
     if (end === null) this.#requireNoResult(f, reported);
     const value = this.readInvokedValue(f);
@@ -96,6 +98,8 @@ export class WholeOperationsBuilder extends HistoryBuilder {
     if (operation.error !== null && !isOrdealExport && parseOutcome(operation.error) === 'info')
       this.audit.assume('operations that report both success and an error, taken as successful', fields.line);
     if (f === 'txn') requireConsistentResult(operation, true, fields.line);
+    // The rest concerns reads whose value field may hold the value read. If they have a result field too,
+    // replies/blanks.ts chooses between the two at the end of the file.
     if ((resultField !== undefined && argument === null) || !returnsFoundValue(f)) return operation;
     if (resultField !== undefined) {
       if (reported !== 'absent') this.replies.valueFields[operation.index] = argument;

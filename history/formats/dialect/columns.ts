@@ -16,7 +16,7 @@ const SHORT_NAMES: ReadonlyMap<string, RecordField> = new Map([
 export interface ColumnsFlag {
   readonly columns: Columns;
   readonly marks: readonly OutcomeMark[];
-  /** Fields whose unknown words mean nothing. */
+  /** The fields in `ignore=…`, which are never suspected of holding an outcome or data. */
   readonly ignored: readonly string[];
 }
 
@@ -34,7 +34,7 @@ export function parseColumns(text?: string): ColumnsFlag {
       throw new HistoryError(
         `"${part}" names no column; expected for example f=op, with one of ${[...known].join(', ')}`,
       );
-    // `absent` is also a field of true or false.
+    // `absent` names both a mark and a boolean field. It is a mark only if a `:word` or an `@function` follows.
     if (Object.hasOwn(MEANINGS, given) && (field === undefined || /.[:@]/.test(name)))
       marks.push(parseMark(given as MarkMeaning, name));
     else if (field === undefined) ignored.push(name);

@@ -26,7 +26,7 @@ export interface Dialect {
   readonly syntax: Syntax;
   /** "Own" records are those of `ordeal export`, and are taken literally. */
   readonly records: 'events' | 'completions' | 'own events' | 'operations' | 'own operations' | 'etcd operations';
-  /** Whether each event stands in an object among other fields. */
+  /** Whether each event is nested in a logger's object: `{"level": "info", "data": {…}}`. */
   readonly wrapped: boolean;
   /** Whether keys have a field of their own. */
   readonly keyed: boolean;
@@ -36,7 +36,7 @@ export interface Dialect {
    * arise, as when a flag answers it.
    */
   readonly tuples: 'open' | 'ruled out' | null;
-  /** The line that rules it out. */
+  /** The line of the operation without a key that ruled out tuples. */
   readonly keylessLine?: number;
 }
 
@@ -44,8 +44,8 @@ export const isEventDialect = ({ records }: Pick<Dialect, 'records'>): boolean =
 const isTuple = ({ packing, versions }: ValueShape): boolean => packing === 'tuple' && !versions;
 
 export class DialectDetector {
-  readonly #tuples: boolean | undefined;
-  /** What the first record shows. */
+  readonly #tuplesFlag: boolean | undefined;
+  /** The parts of the dialect that the first record decides. */
   first: Pick<Dialect, 'syntax' | 'records' | 'wrapped'> | null = null;
   #keyed: boolean | null = null;
   #keylessLine = 0;
@@ -55,7 +55,7 @@ export class DialectDetector {
 
   /** @param tuples what --tuples or --no-tuples says */
   constructor(tuples: boolean | undefined) {
-    this.#tuples = tuples;
+    this.#tuplesFlag = tuples;
   }
 
   /** Takes the next record. Returns true once the dialect is certain. */
@@ -74,7 +74,8 @@ export class DialectDetector {
     const f = standardFunctionName(bareName(String(record[FIELD.f] ?? 'txn')));
     if ([...this.#candidates.keys()].some(isTuple)) this.#keylessLine = fields.line;
     this.#updateCandidates({ f, invoked: invoked === undefined ? value : invoked, completed }, isKeyed);
-    // Any value is a plain one, so that shape is settled only as the last that is left.
+    // Every value fits the plain shape, which is last in SHAPES. So it is certain only at index 0, when no other
+    // candidate is left.
     return (
       [...this.#candidates].some(
         ([shape, evidence], at) => evidence === 'proves' && (shape !== PLAIN_SHAPE || at === 0),
@@ -92,19 +93,23 @@ export class DialectDetector {
     return { syntax, records, wrapped: fields.plan.isWrapped };
   }
 
+  /**
+   * Whether a shape starts as a candidate. For other tools' events all do, unless a flag selects or excludes tuples.
+   * Whole operations have no versions, and tuples only with --tuples. Only other tools' files have argument lists.
+   */
   #allows(records: Dialect['records'], { packing, versions }: ValueShape): boolean {
     const isOtherToolsEvents = records === 'events' || records === 'completions';
     if (packing === 'tuple')
       return isOtherToolsEvents
-        ? this.#tuples !== false
-        : this.#tuples === true && !versions && records !== 'own events';
-    if (this.#tuples === true && isOtherToolsEvents) return false;
+        ? this.#tuplesFlag !== false
+        : this.#tuplesFlag === true && !versions && records !== 'own events';
+    if (this.#tuplesFlag === true && isOtherToolsEvents) return false;
     return packing === 'plain' ? isOtherToolsEvents || !versions : isOtherToolsEvents || records === 'operations';
   }
 
-  #updateCandidates(exchange: OperationValues, isKeyed: boolean): void {
+  #updateCandidates(values: OperationValues, isKeyed: boolean): void {
     for (const [shape, before] of this.#candidates) {
-      const evidence = isKeyed && hasKeys(shape) ? 'rules out' : weighShape(shape, exchange);
+      const evidence = isKeyed && hasKeys(shape) ? 'rules out' : weighShape(shape, values);
       if (evidence === 'rules out') this.#candidates.delete(shape);
       else if (evidence !== 'none' && before !== 'proves') this.#candidates.set(shape, evidence);
     }
@@ -114,16 +119,16 @@ export class DialectDetector {
   get dialect(): Dialect | null {
     if (this.first === null) return null;
     const remaining = [...this.#candidates];
-    const isForced = this.#tuples === true && isEventDialect(this.first) && this.first.records !== 'own events';
+    const isForced = this.#tuplesFlag === true && isEventDialect(this.first) && this.first.records !== 'own events';
     const proved = remaining.find(([candidate, evidence]) => evidence === 'proves' && candidate !== PLAIN_SHAPE)?.[0];
     const suggested = remaining.find(
-      ([candidate, evidence]) => evidence !== 'none' || (this.#tuples === true && isTuple(candidate)),
+      ([candidate, evidence]) => evidence !== 'none' || (this.#tuplesFlag === true && isTuple(candidate)),
     )?.[0];
     const fallback = (isForced && SHAPES.find(isTuple)) || PLAIN_SHAPE;
     const shape = proved ?? suggested ?? fallback;
     const keyed = this.#keyed === true;
     const infersTuples =
-      shape === PLAIN_SHAPE && !keyed && this.#tuples === undefined && this.first.records === 'events';
+      shape === PLAIN_SHAPE && !keyed && this.#tuplesFlag === undefined && this.first.records === 'events';
     const mayBeTuples =
       remaining.some(([candidate]) => isTuple(candidate)) && this.#candidates.get(PLAIN_SHAPE) === 'proves';
     const tuples = !infersTuples ? null : mayBeTuples ? 'open' : 'ruled out';

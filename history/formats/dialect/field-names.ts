@@ -90,7 +90,10 @@ const TIME_SLOTS: ReadonlySet<number | undefined> = new Set([
   FIELD.duration,
 ]);
 
-/** What a name stands for. Of two names for one field, the one with the lower rank is read. */
+/**
+ * The field that a name stands for. Of two names for one field, the one with the lower rank is read: -1 for a name in
+ * `--columns`, 0 for the canonical name, from 1 for synonyms and from 1000 for guesses. A unit suffix adds 0.5.
+ */
 export interface FieldMatch {
   readonly slot: number;
   readonly rank: number;
@@ -107,12 +110,12 @@ const rankNames = (names: Columns, firstRank: number): [string, FieldMatch][] =>
 const CANONICAL_NAMES = Object.fromEntries(
   FIELDS.filter((field) => !field.includes('/')).map((field) => [field, normaliseName(field)]),
 );
-const KNOWN = new Map([...rankNames(SYNONYMS, 1), ...rankNames(CANONICAL_NAMES, 0)]);
-const GUESSED = new Map(rankNames(GUESSES, 1000));
+const KNOWN_NAMES = new Map([...rankNames(SYNONYMS, 1), ...rankNames(CANONICAL_NAMES, 0)]);
+const GUESSED_NAMES = new Map(rankNames(GUESSES, 1000));
 
 /** The field that a name may stand for, if only as a guess. */
 export const guessField = (name: string): FieldMatch | undefined =>
-  KNOWN.get(normaliseName(name)) ?? GUESSED.get(normaliseName(name));
+  KNOWN_NAMES.get(normaliseName(name)) ?? GUESSED_NAMES.get(normaliseName(name));
 
 const CACHE_SIZE_MAX = 10_000;
 
@@ -124,8 +127,10 @@ export class FieldNames {
   /** The names in `--columns` that have not occurred yet. */
   readonly #missing = new Map<string, string>();
   readonly #cache = new Map<string, FieldMatch | null>();
-  /** The names in `--columns` that may lead into an object, such as `meta.gave_up`, as normalised steps. */
-  readonly paths: { readonly name: string; readonly steps: readonly string[]; readonly match: FieldMatch }[] = [];
+  /**
+   * The names in `--columns` that may lead into an object, such as `meta.gave_up`, split at the dots and normalised.
+   */
+  readonly paths: { readonly name: string; readonly segments: readonly string[]; readonly match: FieldMatch }[] = [];
 
   constructor(columns: Columns) {
     for (const [field, given] of Object.entries(columns)) {
@@ -133,12 +138,12 @@ export class FieldNames {
       const [, name = given, declared = ''] = (TIME_SLOTS.has(slot) && WITH_DECLARED_UNIT.exec(given)) || [];
       const unit = TIME_SLOTS.has(slot) ? (NS_PER_UNIT.get(declared) ?? splitUnit(name)?.unit) : undefined;
       const match: FieldMatch = { slot, rank: DECLARED_RANK, unit };
-      const steps = name.split('.').map(normaliseName);
+      const segments = name.split('.').map(normaliseName);
       this.#declared.set(normaliseName(name), match);
       if (normaliseName(name) !== 'none') this.#missing.set(normaliseName(name), name);
-      if (steps.length > 1) this.paths.push({ name, steps, match });
+      if (segments.length > 1) this.paths.push({ name, segments, match });
       // A file may have several failure flags, and `result=output.text` still needs the rest of `output`.
-      const isInOwnField = steps.length > 1 && KNOWN.get(steps[0] as string)?.slot === slot;
+      const isInOwnField = segments.length > 1 && KNOWN_NAMES.get(segments[0] as string)?.slot === slot;
       if (name === 'none' || (slot !== FIELD.failed && !isInOwnField)) this.#taken.add(slot);
     }
   }
@@ -153,11 +158,11 @@ export class FieldNames {
 
   #lookUp(name: string): FieldMatch | null {
     if (name.startsWith('ordeal/')) return name in FIELD ? { slot: FIELD[name as RecordField], rank: 0 } : null;
-    const plain = normaliseName(name);
-    this.#missing.delete(plain);
-    const declared = this.#declared.get(plain);
+    const normalised = normaliseName(name);
+    this.#missing.delete(normalised);
+    const declared = this.#declared.get(normalised);
     if (declared !== undefined) return declared;
-    const match = KNOWN.get(plain) ?? matchTimeWithUnit(name);
+    const match = KNOWN_NAMES.get(normalised) ?? matchTimeWithUnit(name);
     return match === undefined || this.#taken.has(match.slot) ? null : match;
   }
 
@@ -206,7 +211,7 @@ function splitUnit(name: string): { readonly base: string; readonly unit: number
 
 function matchTimeWithUnit(name: string): FieldMatch | undefined {
   const { base = '', unit } = splitUnit(name) ?? {};
-  const { slot, rank = 0 } = KNOWN.get(normaliseName(base)) ?? {};
+  const { slot, rank = 0 } = KNOWN_NAMES.get(normaliseName(base)) ?? {};
   return slot === undefined || unit === undefined || !TIME_SLOTS.has(slot)
     ? undefined
     : { slot, rank: rank + 0.5, unit };

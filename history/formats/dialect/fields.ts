@@ -38,7 +38,7 @@ interface DeclaredPath {
   readonly column: FileColumn;
   /** The position of the outermost object. */
   readonly from: number;
-  readonly steps: readonly string[];
+  readonly segments: readonly string[];
 }
 
 export interface FieldPlan {
@@ -87,13 +87,20 @@ const MAY_BE_SPLIT: ReadonlySet<number> = new Set([
 ]);
 const FLAG_SLOTS: ReadonlySet<number> = new Set([FIELD.found, FIELD.absent, FIELD.swapped]);
 const NESTING_SLOTS: ReadonlySet<number> = new Set([FIELD.f, FIELD.value, FIELD.result]);
+/**
+ * Of several names for one field, the lowest rank wins. The field's own name has this rank, and synonyms a higher one.
+ */
+const CANONICAL_RANK = 0;
+/** Larger than any name's rank, so that the nesting of a column counts before its name. */
 const NESTED_RANK_STEP = 10_000;
 
 /** Whether a second name of a field is read too. Beside the field's own name, most others mean something else. */
-function supplements({ slot, name, isFlag }: FileColumn, primary: FileColumn): boolean {
+function isSecondaryColumn({ slot, name, isFlag }: FileColumn, primary: FileColumn): boolean {
   if (slot === FIELD.failed) return true;
   if (!MAY_BE_SPLIT.has(slot) || primary.rank === DECLARED_RANK) return false;
-  return primary.rank !== 0 || isFlag || slot === FIELD.error || slot === FIELD.swapped || /^:?new/i.test(name);
+  return (
+    primary.rank !== CANONICAL_RANK || isFlag || slot === FIELD.error || slot === FIELD.swapped || /^:?new/i.test(name)
+  );
 }
 
 export class RecordFields {
@@ -125,8 +132,8 @@ export class RecordFields {
   }
 
   /**
-   * @param mayBeWrapped false in a file whose first event stood on its own, where an event in an object is part of some
-   * report
+   * @param mayBeWrapped whether the event may be nested in a logger's object. False if the file's first event was not:
+   * a nested event then belongs to a checker's report.
    */
   read(layout: RecordLayout, given: RecordValues, line: number, mayBeWrapped: boolean): EventRecord {
     this.line = line;
@@ -190,10 +197,14 @@ export class RecordFields {
 
   #buildPlanFromNames(names: readonly string[]): FieldPlan {
     const paths: DeclaredPath[] = [];
-    for (const { name, steps, match } of this.#names.paths) {
+    for (const { name, segments: steps, match } of this.#names.paths) {
       const from = names.findIndex((outer) => normaliseName(outer) === steps[0]);
       if (from < 0 || names.includes(name)) continue;
-      paths.push({ from, steps: steps.slice(1), column: this.#createColumn(name, names.length + paths.length, match) });
+      paths.push({
+        from,
+        segments: steps.slice(1),
+        column: this.#createColumn(name, names.length + paths.length, match),
+      });
     }
     const columns = [...names.map((name, at) => this.#createColumn(name, at)), ...paths.map(({ column }) => column)];
     return this.#buildPlan(columns, false, paths);
@@ -214,19 +225,21 @@ export class RecordFields {
       const preferred = primary.find(({ slot }) => slot === column.slot);
       if (
         preferred?.rank === column.rank &&
-        (preferred.rank === 0 || preferred.rank === DECLARED_RANK || preferred.name === column.name)
+        (preferred.rank === CANONICAL_RANK || preferred.rank === DECLARED_RANK || preferred.name === column.name)
       )
         throw this.error(describeDuplicateKey(column.name));
       if (column.slot !== UNKNOWN_SLOT && preferred === undefined) primary.push(column);
-      else if (preferred !== undefined && supplements(column, preferred)) secondary.push(column);
+      else if (preferred !== undefined && isSecondaryColumn(column, preferred)) secondary.push(column);
       else unknown.push({ ...column, name: column.path });
     }
     const inFileOrder = (list: FileColumn[]): FileColumn[] => list.sort((a, b) => a.at - b.at);
     const names = columns.map(({ name }) => name);
     const mayWrap = !primary.some(({ slot }) => slot === FIELD.f) && this.#names.resemblesOperation(names) !== 'surely';
-    // In our own format, a result is taken literally.
+    // In Ordeal's format, which the name `invokedAt` identifies, a result is never flattened.
     const mayNest = ({ slot, rank }: FileColumn): boolean =>
-      rank === 0 ? slot === FIELD.result && !names.includes('invokedAt') : rank > 0 && NESTING_SLOTS.has(slot);
+      rank === CANONICAL_RANK
+        ? slot === FIELD.result && !names.includes('invokedAt')
+        : rank > CANONICAL_RANK && NESTING_SLOTS.has(slot);
     const nesting = [
       ...primary.filter(mayNest),
       ...unknown.filter((column) => mayWrap || (mayNest(column) && CALL_WRAPPER_NAME.test(column.name))),
@@ -266,7 +279,7 @@ export class RecordFields {
 
   #followPaths(): void {
     const values = this.values.slice();
-    for (const { column, from, steps } of this.plan.paths) {
+    for (const { column, from, segments: steps } of this.plan.paths) {
       values[column.at] = valueAt(values[from], steps);
       // Looking the name up takes it off the list of missing ones.
       if (values[column.at] !== undefined) this.#names.resolve(column.name);

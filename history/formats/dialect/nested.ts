@@ -8,7 +8,7 @@ import { isRecord, type Json } from '../../operation.ts';
 import { hasRole } from '../../operation-names.ts';
 import { FIELD, type FieldNames, type FileColumn, normaliseName, UNKNOWN_SLOT } from './field-names.ts';
 
-/** Names for all that a call was given or returned. */
+/** Names of objects that hold all of a call's arguments, or its whole response. */
 export const CALL_WRAPPER_NAME = /^:?(?:args|arguments|input|response|output)$/i;
 const RESULT_SLOTS = [FIELD.result, FIELD.outcome, FIELD.swapped];
 const REPLY_SLOTS = [...RESULT_SLOTS, FIELD.value, FIELD.error, FIELD.failed, FIELD.found, FIELD.absent];
@@ -42,11 +42,12 @@ export class NestedObjects {
     return this.#flattenedSignatures.get(signature);
   }
 
+  /** Whether to flatten `object`, the value of the column `outer`. A slot is the Ordeal field that a name maps to. */
   holdsFields(outer: FileColumn, object: object, { f, hasFunction, mayBeWrapped }: NestingContext): boolean {
     const { name, slot } = outer;
     const slots = Object.keys(object).map((inner) => this.#names.slotOf(inner));
     if (slot === UNKNOWN_SLOT) return mayBeWrapped && slots.includes(FIELD.f);
-    if (this.#names.paths.some(({ steps }) => steps[0] === normaliseName(name))) return true;
+    if (this.#names.paths.some(({ segments: steps }) => steps[0] === normaliseName(name))) return true;
     if (slot === FIELD.result) return this.#isReply(outer, object, slots, f);
     // A checker's report also has nested events, but they are not part of the history.
     if (slot === FIELD.f && slots.includes(FIELD.type)) return false;
@@ -56,6 +57,10 @@ export class NestedObjects {
     return slots.includes(FIELD.f) && (slot === FIELD.f || !hasFunction);
   }
 
+  /**
+   * Whether a result is a reply such as `{"ok": true, "value": 1}`, and not a stored object. `isAlias` is set if its
+   * column has another name than `result`, such as `output`.
+   */
   #isReply({ name, isAlias }: FileColumn, object: object, slots: readonly number[], f: string): boolean {
     const names = Object.keys(object);
     if (this.#writtenSignatures.size > 0 && this.#writtenSignatures.has(signatureOf(names))) return false;
@@ -63,7 +68,7 @@ export class NestedObjects {
     this.#hasReplies ||= isAlias && (f === 'put' || f === 'write');
     if (isAlias && (!slots.includes(UNKNOWN_SLOT) || (CALL_WRAPPER_NAME.test(name) && has(RESULT_SLOTS)))) return true;
     if (isUpdate(f) || f === 'cas' || f === 'delete') return isAlias || names.length === 0 || has(REPLY_SLOTS);
-    // What any other function returns is for its model to judge.
+    // The results of other functions go to the model unchanged.
     if (f !== 'read' && f !== 'get' && !takesElement(f)) return false;
     const seemsStatusOnly =
       CALL_WRAPPER_NAME.test(name) &&

@@ -49,7 +49,7 @@ const ARITY: { readonly [f: string]: number } = { read: 0, get: 0, write: 1, put
 export const stripKey = (f: string, given: Json): Json | undefined =>
   isPair(given) ? given[1] : f === 'cas' && Array.isArray(given) && given.length === 3 ? given.slice(1) : undefined;
 
-/** The argument in what a client invoked. Undefined if that has another shape. */
+/** Extracts the argument from an invocation's value. Undefined if the value has another shape. */
 export function extractArgument({ packing, versions }: ValueShape, f: string, given: Json): Json | undefined {
   const value =
     packing === 'plain' ? given : packing === 'tuple' ? stripKey(f, given) : unpackArgumentList(packing, f, given);
@@ -62,7 +62,9 @@ function unpackArgumentList(packing: ValueShape['packing'], f: string, given: Js
   const list = given ?? [];
   if (!Array.isArray(list) || list.length < keyCount) return undefined;
   const rest = list.slice(keyCount);
-  if (rest.length !== (Object.hasOwn(ARITY, f) ? ARITY[f] : keyCount === 1 ? rest.length : -1)) return undefined;
+  // An unknown function may take any number of arguments, but only after a key.
+  const hasRightArity = Object.hasOwn(ARITY, f) ? rest.length === ARITY[f] : keyCount === 1;
+  if (!hasRightArity) return undefined;
   return rest.length > 1 ? rest : (rest[0] ?? null);
 }
 

@@ -9,8 +9,8 @@ import { sameJson } from '../../same-json.ts';
 const MICRO_OPERATIONS: ReadonlySet<Json> = new Set([':r', ':w', ':append', ':read', ':write', 'r', 'w', 'append']);
 
 /**
- * No register holds such a list, so it marks a transaction, whatever that is called. `[:r key]` is the same as `[:r key
- * nil]`.
+ * Whether a value is a list of micro-operations. Its operation is then a transaction, whatever its `f`. `[:r key]` is
+ * short for `[:r key nil]`.
  */
 export const isStepList = (value: Json | undefined): boolean =>
   Array.isArray(value) &&
@@ -36,7 +36,8 @@ const areKnownSteps = (value: Json): value is readonly Step[] =>
   Array.isArray(value) && value.every((step) => Array.isArray(step) && step.length > 1 && KINDS.has(step[0]));
 
 /**
- * Whether an answer that repeats the steps differs in more than the values read. It may also list one result per step.
+ * Whether a completion's steps differ from the invocation's in more than the values read. False if it lists only
+ * results.
  */
 export function stepsContradict(invoked: Json, completed: Json): boolean {
   if (repeatsExactly(invoked, completed)) return false;
@@ -44,7 +45,7 @@ export function stepsContradict(invoked: Json, completed: Json): boolean {
   return invoked.length !== completed.length || invoked.some((step, at) => contradicts(step, completed[at] as Step));
 }
 
-/** The usual answer, which is quick to recognise. */
+/** A fast path for the usual completion: the same steps, with the reads filled in. */
 function repeatsExactly(invoked: Json, completed: Json): boolean {
   if (!Array.isArray(invoked) || !Array.isArray(completed) || invoked.length !== completed.length) return false;
   for (let at = 0; at < invoked.length; at++) {

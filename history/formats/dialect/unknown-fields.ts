@@ -53,27 +53,33 @@ export function requireNoEssentialFieldIgnored(
       new Set(atCompletion).size > 1,
   );
   const keyless = columns.key === undefined && operations.every(({ key, f }) => key === null && f !== 'txn');
-  const keys = keyless ? fields.filter((field) => looksLikeKey(field, operations)) : [];
-  const others = [...fields.filter((field) => !keys.includes(field)), ...keys];
-  const value = writes.length === 0 ? undefined : guessValueField(others, operations, writes, keys);
+  const keyCandidates = keyless ? fields.filter((field) => looksLikeKey(field, operations)) : [];
+  const others = [...fields.filter((field) => !keyCandidates.includes(field)), ...keyCandidates];
+  const value = writes.length === 0 ? undefined : guessValueField(others, operations, writes, keyCandidates);
   const result = reads.length === 0 ? undefined : guessResultField(others, operations, reads, value);
-  const key = keys.find((field) => field !== value && field !== result && field !== outcome);
+  const key = keyCandidates.find((field) => field !== value && field !== result && field !== outcome);
   const guesses = Object.entries({ key, value, result: result === value ? undefined : result, outcome });
-  const unread = guesses.flatMap(([field, found]) => (found === undefined ? [] : [[field, found.name] as const]));
-  if (unread.length === 0) return;
-  if (unread.length === 1 && key !== undefined) requireUnambiguousKey(key, operations);
-  const names = unread.map(([field, name]) => `:${name} looks like the ${field}`).join(', and ');
-  const error = new HistoryError(`${MISSING_FIELD_MESSAGES[unread[0]?.[0] ?? '']}, and the unknown field ${names}`);
-  addColumnsAdvice(error, ': read it with', unread);
+  const suggestedColumns = guesses.flatMap(([field, found]) =>
+    found === undefined ? [] : [[field, found.name] as const],
+  );
+  if (suggestedColumns.length === 0) return;
+  if (suggestedColumns.length === 1 && key !== undefined) requireUnambiguousKey(key, operations);
+  const names = suggestedColumns.map(([field, name]) => `:${name} looks like the ${field}`).join(', and ');
+  const error = new HistoryError(
+    `${MISSING_FIELD_MESSAGES[suggestedColumns[0]?.[0] ?? '']}, and the unknown field ${names}`,
+  );
+  addColumnsAdvice(error, ': read it with', suggestedColumns);
   addColumnsAdvice(
     error,
     ', or ignore it with',
-    unread.map(([field]) => [field, 'none']),
+    suggestedColumns.map(([field]) => [field, 'none']),
   );
-  throw addClientAdvice(error, mayBeClient, unread);
+  throw addClientAdvice(error, mayBeClient, suggestedColumns);
 }
 
-/** If all answered reads have one word in a field, it may as well be an outcome as a key. */
+/**
+ * Throws HistoryError, with a flag for each possibility, if a field that looks like the key could also be the outcome.
+ */
 function requireUnambiguousKey(field: UnreadField, operations: readonly Operation[]): void {
   const choices = suspectOutcomeField(field, operations, () => false, false)?.choices ?? [];
   if (choices.length === 0 || guessField(field.name)?.slot === FIELD.key) return;
@@ -100,25 +106,32 @@ const shareIn = (values: readonly Json[], among: ReadonlySet<Json | undefined>):
 const collectValues = (values: UnreadField['atInvocation'], positions: readonly number[]): Json[] =>
   positions.map((at) => values[at] ?? null).filter(hasContent);
 
-/** Of the fields that every write has, the one whose values the reads find. */
+/**
+ * Guesses which field holds the written value. A candidate must be on every write, and scores 1. It gains up to 2 if
+ * its values are distinct and reads return them, and 1 if no read's invocation has it.
+ */
 function guessValueField(
   fields: readonly UnreadField[],
   operations: readonly Operation[],
   writes: readonly number[],
-  keys: readonly UnreadField[],
+  keyCandidates: readonly UnreadField[],
 ): UnreadField | undefined {
   const reads = findPositions(operations, ({ f }) => returnsFoundValue(f));
   const results = reads.map((at) => collapseValue(operations[at]?.result)).filter(hasContent);
   return pickBestField(fields, (field) => {
     if (writes.some((at) => (field.atInvocation[at] ?? null) === null)) return 0;
     const written = new Set(collectValues(field.atInvocation, writes));
-    const found = results.length > 0 || keys.includes(field) ? results : collectValues(field.atCompletion, reads);
+    const found =
+      results.length > 0 || keyCandidates.includes(field) ? results : collectValues(field.atCompletion, reads);
     const variety = written.size / writes.length;
     return 1 + 2 * shareIn(found, written) * variety + Number(collectValues(field.atInvocation, reads).length === 0);
   });
 }
 
-/** The field in which reads have written values. A serial number has others, and stands on writes too. */
+/**
+ * Guesses which field holds the value read. A plausible field scores 1. It gains up to 2 for the share of its values
+ * that were written, and 1 if no write has it. A register's field that rises with every operation is a serial number.
+ */
 function guessResultField(
   fields: readonly UnreadField[],
   operations: readonly Operation[],
@@ -127,12 +140,13 @@ function guessResultField(
 ): UnreadField | undefined {
   const writes = findPositions(operations, ({ f }) => putsValue(f));
   const written = new Set(writes.map((at) => (value ? value.atInvocation[at] : collapseValue(operations[at]?.value))));
-  // A counter or a text is read as a sum of what was written.
+  // Only a register's reads return single written values. Those of a counter or an appended text return a combination.
   const isRegister =
     [...written].some(hasContent) && writes.every((at) => /^(?:put|write)$/.test(`${operations[at]?.f}`));
   return pickBestField(fields, ({ atCompletion }) => {
-    const rises = (_: Operation, at: number): boolean => Number(atCompletion[at]) > Number(atCompletion[at - 1] ?? -1);
-    if (isRegister && collectValues(atCompletion, writes).length > 0 && operations.every(rises)) return 0;
+    const isSerialNumberAt = (_: Operation, at: number): boolean =>
+      Number(atCompletion[at]) > Number(atCompletion[at - 1] ?? -1);
+    if (isRegister && collectValues(atCompletion, writes).length > 0 && operations.every(isSerialNumberAt)) return 0;
     const found = collectValues(atCompletion, reads);
     const share = shareIn(found, written);
     const isOnReadsOnly = collectValues(atCompletion, writes).length === 0;
@@ -150,6 +164,7 @@ const MISSING_FIELD_MESSAGES: { readonly [field: string]: string } = {
   outcome: 'no operation has an outcome',
 };
 
+/** A key is a string or number on every operation, the same at invocation and completion, that varies but repeats. */
 function looksLikeKey({ atInvocation, atCompletion }: UnreadField, operations: readonly Operation[]): boolean {
   if (!operations.some(({ f }) => isRead(f) || f === 'write' || f === 'put')) return false;
   const values = new Set<Json>();

@@ -49,6 +49,7 @@ export const saysFailed = (value: Json | undefined): boolean =>
 export const isStatus = (result: Json | undefined): boolean =>
   typeof result === 'string' && /^(?:(?:ok|success|succeeded)$|(?:fail|failed|failure|error|timeout)\b)/i.test(result);
 
+/** How status words begin or end. It keeps values such as "yes" or "end" from being parsed as outcomes. */
 const STATUS_START =
   /^(?::|err|no|key|un|in|time|fail|cas|conn|context|deadline|[a-z]+(?:ed|ful|ous|match|flict)$|ok$|done$|maybe$)/i;
 
@@ -78,18 +79,25 @@ export const EXPECTED_OUTCOME = '"ok", "fail" or "info"';
 /** An outcome, or "absent" for "not found". */
 export type ReportedOutcome = OperationOutcome | 'absent';
 
-/** Statuses that are no types of events. A rejected promise may be a timeout, so "rejected" counts like "failed". */
+/**
+ * Status words that are not event types. A JavaScript Promise may be rejected by a timeout, so "rejected" is
+ * indeterminate.
+ */
 const STATUSES = buildSynonymMap<OperationOutcome>({
   ok: 'applied stored written created updated deleted swapped found fulfilled noerror errnone',
   fail: 'mismatch casmismatch errmismatch comparefailed conditionfailed preconditionfailed notapplied notswapped',
   info: 'rejected denied declined uncertain ambiguous maybe indoubt pending incomplete notleader wrongleader noleader',
 });
+/** Errors and HTTP statuses which mean that the request got no definite reply: timeouts, network errors, no leader. */
 const NO_ANSWER =
   /time.?out|timed.?out|deadline|conn|socket|network|host|pipe|\beof\b|unavailable|unreachable|leader|quorum|cancel|^\W*(?:info|unknown|indeterminate|uncertain|ambiguous|(?:err)?maybe|pending|3\d\d|408|499|5\d\d)\b/i;
 
 export const saysNoAnswer = (text: string): boolean => NO_ANSWER.test(text);
 
-/** False for an error that may hide an answer, such as "ErrGone". */
+/**
+ * Whether an error is known to mean either "no reply" or a definite outcome. False for "ErrGone", which might mean "not
+ * found".
+ */
 export const isUnderstoodError = (text: string): boolean =>
   NO_ANSWER.test(text) || (parseOutcome(text) ?? 'info') !== 'info';
 

@@ -33,8 +33,8 @@ export interface Doubt {
   readonly places: readonly RecordLocation[];
   /** The likeliest comes first. None if the field sets records apart, but does not behave like an outcome. */
   readonly choices: readonly AlternativeReading[];
-  /** Whether it counts only where it stands on a record of a violation's proof. */
-  readonly needsProof?: boolean;
+  /** Set for weak evidence, which counts only if one of these operations is part of a violation's proof. */
+  readonly countsOnlyInProof?: boolean;
   /** What to do if no flag can read the field. */
   readonly remedy?: string;
 }
@@ -52,7 +52,7 @@ export function buildAlternative(marks: readonly OutcomeMark[]): AlternativeRead
   return { condition: parts.join(' and '), columns: marks.map(formatMark).join(), isLenient };
 }
 
-/** False for what a harness records in place of a value that it did not get. */
+/** False for the placeholders that harnesses record for a missing value: null, false, "", 0, -1 and []. */
 export function hasContent(value: Json = null): boolean {
   if (typeof value === 'object') return value !== null && (!Array.isArray(value) || value.length > 0);
   return Boolean(value) && value !== -1;

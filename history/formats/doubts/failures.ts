@@ -1,7 +1,6 @@
 /**
  * Collects the errors and statuses of unsuccessful operations while a history file is read. Afterwards, find-doubts.ts
- * examines the failures that no known word explains ("dropped"), since their errors may really be results, such as "not
- * found".
+ * examines the failures that no known word explains, since their errors may really be results, such as "not found".
  */
 
 import type { Json, Operation } from '../../operation.ts';
@@ -24,6 +23,7 @@ export class FailureCollector {
   /** Takes the record that completes an operation. */
   observe(fields: RecordFields, position: number, { f, outcome }: Operation): void {
     const { record } = fields;
+    // An operation with `"ok": false` is only provisionally ok, so it is collected too.
     if (outcome === 'ok' && record[FIELD.outcome] !== false) return;
     const slots = [FIELD.error, FIELD.outcome].filter(
       (slot) => hasContent(record[slot]) && !isGenericWord(record[slot]),
@@ -50,20 +50,23 @@ export class FailureCollector {
     this.#failures.set(name, reported);
   }
 
-  /** @param result the file's name for the result, which may have held a status */
-  summarise(operations: readonly Operation[], result: string | undefined): Omit<UnreadData, 'fields' | 'locationAt'> {
-    const dropped = new Map<number, boolean>();
+  /** @param resultName the file's name for the result field, which may have held a status */
+  summarise(
+    operations: readonly Operation[],
+    resultName: string | undefined,
+  ): Omit<UnreadData, 'fields' | 'locationAt'> {
+    const unexplainedFailures = new Map<number, boolean>();
     for (const at of findPositions(
       operations,
       ({ outcome, completedAt }) => outcome !== 'ok' && completedAt !== null,
     )) {
       const { error } = operations[at] as Operation;
       const isInResult = error !== null && [...this.#failures.values()].every((reported) => reported[at] === undefined);
-      if (result !== undefined && isInResult && !isGenericWord(error)) this.#keep(result, at, error);
-      if (!this.#explained.has(at)) dropped.set(at, this.#withValue.has(at));
+      if (resultName !== undefined && isInResult && !isGenericWord(error)) this.#keep(resultName, at, error);
+      if (!this.#explained.has(at)) unexplainedFailures.set(at, this.#withValue.has(at));
     }
     const failures = [...this.#failures].map(([name, atCompletion]) => ({ name, atInvocation: [], atCompletion }));
-    return { operations, result, failures, dropped };
+    return { operations, resultName, failures, unexplainedFailures };
   }
 }
 

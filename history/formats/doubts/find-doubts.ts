@@ -24,15 +24,15 @@ export interface UnreadData {
   /** The errors and statuses of the operations that did not succeed. */
   readonly failures: readonly UnreadField[];
   /** The operations that failed for no known reason, each with whether its record has a value. */
-  readonly dropped: ReadonlyMap<number, boolean>;
+  readonly unexplainedFailures: ReadonlyMap<number, boolean>;
   /** The file's name for the result. */
-  readonly result: string | undefined;
+  readonly resultName: string | undefined;
   locationAt(position: number): RecordLocation;
 }
 
 /** Call this before `interpretHistory`, which renames functions. */
 export function findDoubts(unread: UnreadData, { marks, ignored }: ColumnsFlag): Doubt[] {
-  const { operations, fields, failures, dropped, result } = unread;
+  const { operations, fields, failures, unexplainedFailures: dropped, resultName: result } = unread;
   let written: ReadonlySet<Json> | undefined;
   const wasWritten = (value: Json): boolean => {
     written ??= new Set(
@@ -40,16 +40,19 @@ export function findDoubts(unread: UnreadData, { marks, ignored }: ColumnsFlag):
     );
     return written.has(value);
   };
-  const isDeclared = ({ name }: UnreadField): boolean => marks.some(({ field }) => matchesFieldName(name, field));
-  const suspect = (field: UnreadField): Suspicion | null => {
+  const hasDeclaredOutcomes = ({ name }: UnreadField): boolean =>
+    marks.some(({ field }) => matchesFieldName(name, field));
+  const runDetectors = (field: UnreadField): Suspicion | null => {
     const likely =
       suspectDataField(field, operations, wasWritten, result) ??
-      suspectOutcomeField(field, operations, wasWritten, isDeclared(field));
-    if (likely?.choices.length || likely?.remedy || isDeclared(field)) return likely;
+      suspectOutcomeField(field, operations, wasWritten, hasDeclaredOutcomes(field));
+    // The two weaker detectors run only if the first two suggest no fix, and `--columns` declares no outcome in this
+    // field.
+    if (likely?.choices.length || likely?.remedy || hasDeclaredOutcomes(field)) return likely;
     return suspectMissingNumbers(field, operations) ?? suspectRareWords(field, operations, wasWritten) ?? likely;
   };
   return [
-    ...fields.map(suspect),
+    ...fields.map(runDetectors),
     ...[...failures, ...fields].flatMap((field) =>
       [suspectFailedReads, suspectFailedUpdates].map((detect) =>
         detect(field, operations, dropped, failures.includes(field)),
@@ -82,10 +85,12 @@ export function joinUnread(files: readonly (UnreadData & { readonly file: string
     operations: parts.flatMap(({ operations }) => operations),
     fields: joinFields('fields'),
     failures: joinFields('failures'),
-    dropped: new Map(
-      parts.flatMap(({ dropped, start }) => [...dropped].map(([at, hasValue]) => [start + at, hasValue] as const)),
+    unexplainedFailures: new Map(
+      parts.flatMap(({ unexplainedFailures: dropped, start }) =>
+        [...dropped].map(([at, hasValue]) => [start + at, hasValue] as const),
+      ),
     ),
-    result: parts.find(({ result }) => result !== undefined)?.result,
+    resultName: parts.find(({ resultName: result }) => result !== undefined)?.resultName,
     locationAt(position) {
       const { file, start, locationAt } = parts.findLast((part) => part.start <= position) as (typeof parts)[number];
       return { ...locationAt(position - start), file };

@@ -49,6 +49,7 @@ export function toMarkWord(value: Json = null, key: Json = null): string {
   const isConstant = (part: string, at: number): boolean =>
     !keyParts.includes(part) && (!/\d/.test(part) || (part.length < 4 && !BEFORE_SERIAL.test(parts[at - 1] ?? '')));
   const kept = value.includes(' ') ? parts.filter(isConstant) : parts;
+  // A value of which nothing is left, such as "✓", gets the word "sign".
   return kept.join('-') || (value.trim() === '' ? NO_WORD : 'sign');
 }
 

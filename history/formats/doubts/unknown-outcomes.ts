@@ -16,7 +16,10 @@ const WORDS_MAX = 20;
 const isConditional = hasRole('tries');
 
 export class UnknownOutcomes {
-  /** For each word, on how many updates it stands, and on how many reads with a value. */
+  /**
+   * For each word (a normalised status), the number of updates that have it, and of reads that returned a value
+   * (`answers`).
+   */
   readonly #words = new Map<string, { readonly field: string; updates: number; answers: number }>();
   /** The words that occur on something other than a cas or a lock request. */
   readonly #wordsOnUnconditional = new Set<string>();
@@ -50,8 +53,9 @@ export class UnknownOutcomes {
     // If no update is known to have succeeded, the commonest word on updates is taken for success.
     const successUpdateCount = hasSuccess ? -1 : Math.max(1, ...counted.map(({ updates }) => updates));
     const marks = [...this.#words].map(([word, { field, updates, answers }]): OutcomeMark => {
-      const failure = updates === 0 ? 'absent' : this.#wordsOnUnconditional.has(word) ? 'info' : 'refused';
-      return { field, word, meaning: answers > 0 || updates === successUpdateCount ? 'ok' : failure };
+      // A word found only on reads suggests "not found", and one found only on cas and lock requests a refusal.
+      const failureMeaning = updates === 0 ? 'absent' : this.#wordsOnUnconditional.has(word) ? 'info' : 'refused';
+      return { field, word, meaning: answers > 0 || updates === successUpdateCount ? 'ok' : failureMeaning };
     });
     const { condition, columns } = buildAlternative(marks);
     const text = `; if ${condition}, pass --columns ${columns} (a word can be ${Object.keys(MEANINGS).join(', ')})`;

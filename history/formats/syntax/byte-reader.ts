@@ -31,7 +31,7 @@ export class ByteReader {
   position = 0;
   line = 1;
   /** Whether the last line that was taken was UTF-8. */
-  lineIsText = true;
+  isLineUtf8 = true;
 
   /** Appends a chunk, and discards the bytes already consumed. */
   push(chunk: Uint8Array): void {
@@ -94,7 +94,7 @@ export class ByteReader {
     const start = this.position;
     this.position = this.lineEnd();
     const text = this.bytes.toString('utf8', start, this.position);
-    this.lineIsText = !text.includes('\uFFFD') || isUtf8(this.bytes.subarray(start, this.position));
+    this.isLineUtf8 = !text.includes('\uFFFD') || isUtf8(this.bytes.subarray(start, this.position));
     return text;
   }
 

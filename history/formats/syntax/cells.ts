@@ -28,6 +28,7 @@ export function parseCell(cell: string): Json {
   if (/^(?:0|[1-9]\d{0,14})$/.test(cell)) return Number(cell);
   if (/^(?:-|nil|null|none|undefined|\(nil\)|<(?:nil|null|none)>|#?n\/a)$/i.test(cell)) return null;
   if (/^(?:true|false)$/i.test(cell)) return cell.toLowerCase() === 'true';
+  // Only a number, or text that begins with a bracket, brace or quote, needs the JSON or EDN parser.
   if (!/^(?:-?(?:0|[1-9]\d*)(?:\.\d+)?(?:[eE][+-]\d{1,2})?$|[[{"])/.test(cell)) return cell;
   // Sets, as Python and PostgreSQL print them, are lists.
   const text = cell.replace(/^\{([^:{}]*)\}$/, '[$1]');

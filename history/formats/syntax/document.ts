@@ -20,11 +20,12 @@ import { TableParser } from './table.ts';
 import { ValueReader } from './value-reader.ts';
 import { WrapperScanner } from './wrappers.ts';
 
+/** One event as a vector: `[0 :invoke :write 3]`. */
 const ROW_AS_VECTOR = /^[[(]\s*(?:"[^"]*"|[\w:-]+)[\s,]+:(?:invoke|ok|fail|info)[\s,]/;
-const VECTOR = /^[[(]\s*(?:[[({#;\])]|$)/;
-const TAGGED = /^#[\w.:/-]+\s*[[{(]/;
+const VECTOR_OF_RECORDS = /^[[(]\s*(?:[[({#;\])]|$)/;
+const TAGGED_COLLECTION = /^#[\w.:/-]+\s*[[{(]/;
 const CHECKER_REPORT = /linearizable prefix was|^analysis invalid/i;
-const VECTOR_ROW = rowLayout('EDN');
+const VECTOR_ROW_LAYOUT = rowLayout('EDN');
 
 export class DocumentParser {
   readonly #reader = new ValueReader();
@@ -68,14 +69,14 @@ export class DocumentParser {
     this.#awaitedBytes -= chunk.length;
     if (this.#awaitedBytes <= 0) this.#readAll();
     this.#bytes += chunk.length;
-    if (!this.#sink.begun && this.#bytes > 2 * READ_LIMITS.itemCharsMax)
+    if (!this.#sink.hasRecords && this.#bytes > 2 * READ_LIMITS.itemCharsMax)
       throw new HistoryError(`there is no event in the first ${this.#bytes} bytes`);
   }
 
   end(): void {
     this.#reader.finish();
     this.#readAll();
-    if (this.#vector === null || !this.#sink.begun) return;
+    if (this.#vector === null || !this.#sink.hasRecords) return;
     const kind = this.#vector.closing === CLOSE_BRACKET ? 'vector' : 'list';
     throw this.#reader.error(`the file ends inside the ${kind} that began on line ${this.#vector.line}: it is cut off`);
   }
@@ -111,7 +112,7 @@ export class DocumentParser {
     const reader = this.#reader;
     const { position, line } = reader;
     let c = first;
-    if (c === HASH && !reader.json && TAGGED.test(reader.peekText(100))) {
+    if (c === HASH && !reader.json && TAGGED_COLLECTION.test(reader.peekText(100))) {
       reader.skipTag();
       c = reader.next();
     }
@@ -134,12 +135,12 @@ export class DocumentParser {
   /** False for other text that starts with a brace. */
   #tryReadMap(start: number, line: number): boolean {
     const reader = this.#reader;
-    const { begun } = this.#sink;
+    const { hasRecords: begun } = this.#sink;
     if (!begun) reader.json = JSON_OBJECT.test(reader.peekText(1000));
     if ((!begun || this.#wrappers.found) && this.#vector === null && this.#wrappers.enter()) return true;
     const layout = this.#layoutOfMap(start, line);
     if (layout !== null) this.#sink.add(layout, this.#maps.values, line);
-    this.#hadMaps ||= layout !== null && this.#sink.begun;
+    this.#hadMaps ||= layout !== null && this.#sink.hasRecords;
     return layout !== null;
   }
 
@@ -151,6 +152,8 @@ export class DocumentParser {
       if (!(thrown instanceof HistoryError)) throw thrown;
       reader.rewind(start, line);
       const text = reader.peekText(1000);
+      // Outside a vector, a map that does not parse is an error only if it has an event type or begins with a known
+      // field.
       const name = /^(?:#[^{]*)?\{\s*:?["“”]?([\w:/-]+)/.exec(text)?.[1] ?? '';
       if (this.#vector === null && !EVENT_TYPE_FIELD.test(text) && !this.#fields.isField(name)) return null;
       // A missing bracket or quote is detected several lines later, so also report the line where the event began.
@@ -167,10 +170,10 @@ export class DocumentParser {
     const reader = this.#reader;
     const ahead = reader.peekText(300);
     if (ROW_AS_VECTOR.test(ahead)) {
-      this.#sink.add(VECTOR_ROW, reader.value(1) as readonly Json[], line);
+      this.#sink.add(VECTOR_ROW_LAYOUT, reader.value(1) as readonly Json[], line);
       return true;
     }
-    if (this.#vector !== null || !VECTOR.test(ahead)) return false;
+    if (this.#vector !== null || !VECTOR_OF_RECORDS.test(ahead)) return false;
     this.#vector = { closing: ahead.startsWith('[') ? CLOSE_BRACKET : CLOSE_PAREN, line };
     this.hadVector = true;
     reader.position++;
@@ -179,7 +182,7 @@ export class DocumentParser {
 
   #readLine(given: string, line: number): void {
     const text = given.includes('\x1b') ? stripVTControlCharacters(given) : given;
-    const { begun } = this.#sink;
+    const { hasRecords: begun } = this.#sink;
     if (!begun) this.signs.inspectLine(text);
     else if (CHECKER_REPORT.test(text)) {
       this.notes.push(`the text after the checker report on line ${line} was ignored`);
@@ -187,7 +190,7 @@ export class DocumentParser {
     }
     const record = this.#lines.read(text, line);
     if (record === null && !begun) this.#table = TableParser.fromHeader(text, this.#fields, this.#audit);
-    if ((record ?? this.#table) !== null && !this.#reader.lineIsText)
+    if ((record ?? this.#table) !== null && !this.#reader.isLineUtf8)
       throw new HistoryError(describeInvalidUtf8(text), line);
     if (record !== null) this.#sink.add(record.layout, record.values, line);
     else if (this.#table === null && /[\p{L}\d]/u.test(text)) this.#audit.ignore(OTHER_LINES, line);
@@ -197,7 +200,7 @@ export class DocumentParser {
     const text = table.takeRow(this.#reader);
     const cells = table.cellsOf(text, line);
     if (cells === null) return;
-    if (!this.#reader.lineIsText) throw new HistoryError(describeInvalidUtf8(text), line);
+    if (!this.#reader.isLineUtf8) throw new HistoryError(describeInvalidUtf8(text), line);
     this.#sink.add(table.layout, cells, line);
   }
 }

@@ -59,6 +59,7 @@ export function parseJepsenRow(line: string, lineNumber: number, hadCells: boole
   const [processText = '', type = '', f = '', rest = ''] =
     match?.slice(1) ?? (hadCells || /invoke|:info/.test(line) ? splitSpreadsheetRow(line) : []);
   if (type === '') return null;
+  // A spreadsheet may write process 3 as 3.0 or 3.00E+00.
   const process = /^\d+(?:\.0*)?(?:[eE]\+?0+)?$/.test(processText) ? Number(processText) : processText;
   // Other programs log these words too, but Jepsen separates them with tabs.
   const isAmidText = line.trimStart() !== line.slice(line.indexOf(processText)) && !DAMAGED_ROW.test(line);

@@ -20,7 +20,7 @@ export type RecordValues = readonly (Json | undefined)[];
 
 export interface RecordSink {
   /** Whether any record so far was a client's event or operation. */
-  readonly begun: boolean;
+  readonly hasRecords: boolean;
   /** `values` may be overwritten after the call, and may be longer than the layout. */
   add(layout: RecordLayout, values: RecordValues, line: number): void;
 }

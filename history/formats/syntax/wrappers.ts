@@ -28,7 +28,7 @@ export class WrapperScanner {
     this.#audit = audit;
   }
 
-  /** Enters the object that comes next if it is a wrapper. An operation is none, whatever lists it holds. */
+  /** Enters the next object if it is a wrapper. An operation is never a wrapper, even if it holds lists. */
   enter(): boolean {
     const reader = this.#reader;
     this.#isOperation = this.#fields.resemblesOperation(this.#peekNames());
@@ -84,6 +84,9 @@ export class WrapperScanner {
     return skippedLines;
   }
 
+  /**
+   * Decides by the list's name and its first item. If the enclosing object may itself be an operation, both must fit.
+   */
   #holdsRecords(name: string, firstItemNames: readonly string[]): boolean {
     const isNamed = RECORD_LIST_NAME.test(name);
     const hasRecords = this.#fields.canFormRecord(firstItemNames);

@@ -25,7 +25,7 @@ import { completionOf, invocationValueOf, readsSets, sortAsSet } from './jepsen-
  * A keyed operation's value becomes a `[key value]` tuple, as in Jepsen's independent tests. Yields chunks of about 64
  * kB.
  */
-export function* writeJepsenEdn(operations: readonly Operation[], judging: Json = null): Generator<string> {
+export function* writeJepsenEdn(operations: readonly Operation[], checkerSettings: Json = null): Generator<string> {
   let text = '';
   let eventIndex = 0;
   let position = 0;
@@ -36,7 +36,7 @@ export function* writeJepsenEdn(operations: readonly Operation[], judging: Json 
     const writesNil = hasRegisters && operation.f === 'delete' && operation.value === null;
     const exported = isFinal ? { ...operation, value: null } : writesNil ? { ...operation, f: 'write' } : operation;
     const fields = invokes
-      ? invocationFields(exported, process, eventIndex++, position++, judging)
+      ? invocationFields(exported, process, eventIndex++, position++, checkerSettings)
       : completionFields(exported, process, eventIndex++, hasSetReads);
     if (writesNil && invokes) fields.push(':ordeal/f :delete');
     text += `{${fields.join(', ')}${isFinal ? ', :final? true' : ''}}\n`;
@@ -53,7 +53,7 @@ function invocationFields(
   process: number,
   eventIndex: number,
   position: number,
-  judging: Json,
+  checkerSettings: Json,
 ): string[] {
   const value = invocationValueOf(operation);
   const fields = [
@@ -68,7 +68,7 @@ function invocationFields(
     if (operation.error !== null) fields.push(`:ordeal/error ${formatEdn(operation.error)}`);
     if (operation.result !== null) fields.push(`:ordeal/result ${formatEdn(operation.result)}`);
   }
-  if (position === 0 && judging !== null) fields.push(`:ordeal/judging ${formatEdn(judging)}`);
+  if (position === 0 && checkerSettings !== null) fields.push(`:ordeal/judging ${formatEdn(checkerSettings)}`);
   if (operation.node !== null) fields.push(`:node ${formatEdn(operation.node)}`);
   return fields;
 }

@@ -75,10 +75,10 @@ test('a shrunk trial belongs to an older original, and is folded only if that is
   expect(store.getOriginal(imported)).toBeNull();
   expect(store.getOriginal(excerpt)?.id).toBe(original);
   expect(idsOf(store.listShrunk(original))).toEqual([shrunk, excerpt]);
-  const line = listing.line(original);
-  expect(line && idsOf(listing.shrunkOf(line))).toEqual([shrunk, excerpt]);
-  expect(idsOf(listing.page({ foldsShrunk: true }, 9).trials)).toEqual([original, imported]);
-  expect(idsOf(listing.page({ foldsShrunk: true, world: 'processes' }, 9).trials)).toEqual([shrunk]);
+  const line = listing.findTrial(original);
+  expect(line && idsOf(listing.listShrunkFrom(line))).toEqual([shrunk, excerpt]);
+  expect(idsOf(listing.page({ omitsShrunkCopies: true }, 9).trials)).toEqual([original, imported]);
+  expect(idsOf(listing.page({ omitsShrunkCopies: true, world: 'processes' }, 9).trials)).toEqual([shrunk]);
 });
 
 test('trials are found and summarised by system, outcome, anomaly, bug, time and job', () => {

@@ -14,7 +14,7 @@ import { createWrittenValueSet, writtenValueOf } from './written-values.ts';
 const RESULT_IN_VALUE_NOTE =
   'reads with an empty result, taken to have found their value, because no read has a result';
 
-/** A function returns nothing if all its results are empty. One empty result among others is an answer. */
+/** Sets the results of an update function to null if all of them are blank. A blank among other results is data. */
 export function clearBlankResults(builder: HistoryBuilder): void {
   if (!builder.replies.hasBlanks) return;
   for (const f of new Set(builder.functions.values())) {
@@ -23,12 +23,10 @@ export function clearBlankResults(builder: HistoryBuilder): void {
     const isCasWithSuccessFlag = f === 'cas' && (builder.replies.signalsInFile & SIGNAL.succeeded) !== 0;
     const isEmpty = (result: Json): boolean =>
       isBlank(result) && (result !== 0 || f === 'write' || f === 'put' || isCasWithSuccessFlag);
-    if (
-      !builder.operations.every(
-        (operation) => operation.f !== f || operation.outcome !== 'ok' || isEmpty(operation.result),
-      )
-    )
-      continue;
+    const returnsData = builder.operations.some(
+      (operation) => operation.f === f && operation.outcome === 'ok' && !isEmpty(operation.result),
+    );
+    if (returnsData) continue;
     // A write without a value may have it in its completion.
     for (const operation of builder.operations)
       if (operation.f === f && (operation.value !== null || operation.result !== 0)) operation.result = null;
@@ -50,7 +48,11 @@ export function clearMetadataOnlyResults(builder: HistoryBuilder, ignoredFields:
   if (!builder.operations.map(writtenValueOf).some(isRecord)) for (const read of emptyReads) read.result = null;
 }
 
-/** Reads have what they found either in their result or in their value. The other field is unused. */
+/**
+ * A file puts the value read either in its result field or in its value field. If only the value field ever has data,
+ * it becomes each read's result. If the result field has data, a read without that field returned null, unless the
+ * blank in its value field was really written.
+ */
 export function chooseReadResultField(builder: HistoryBuilder): void {
   const { replies, operations } = builder;
   if (replies.valueFields.length === 0 && !replies.hasBlanks) return;
@@ -60,8 +62,8 @@ export function chooseReadResultField(builder: HistoryBuilder): void {
   const hasResult = (position: number): boolean => replies.has(position, SIGNAL.result);
   const written = createWrittenValueSet(operations);
   const usesResultField = reads.some((position) => hasResult(position) && !isBlank(builder.at(position).result));
-  const mayBeFound = (value: Json | undefined): boolean => !isBlank(value) && value !== FINAL_READ;
-  const usesValueField = !usesResultField && reads.some((position) => mayBeFound(replies.valueFields[position]));
+  const mayBeReadResult = (value: Json | undefined): boolean => !isBlank(value) && value !== FINAL_READ;
+  const usesValueField = !usesResultField && reads.some((position) => mayBeReadResult(replies.valueFields[position]));
   for (const position of reads) {
     const read = builder.at(position);
     if (isBlank(read.value)) read.value = null;

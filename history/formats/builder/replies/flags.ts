@@ -39,12 +39,13 @@ function resolveSuccessFlag(builder: HistoryBuilder, { fields }: FileReading): v
   const puts = findOkPositions(builder, putsValue);
   const isSetByReads = reads.some(isTrue);
   const isSetByPuts = puts.some(isTrue);
-  const settingFunctions = collectFunctionNames(builder.operations.filter((_, position) => isTrue(position)));
+  const functionsWithTrue = collectFunctionNames(builder.operations.filter((_, position) => isTrue(position)));
   const omitsFalse = (replies.signalsInFile & SIGNAL.notSucceeded) === 0;
+  // A missing flag counts as false if the file never writes false, and the flag is evidently in use for this function.
   const isFalse = (position: number): boolean =>
     !replies.has(position, SIGNAL.succeeded | SIGNAL.declared) &&
     (replies.has(position, SIGNAL.notSucceeded) ||
-      (omitsFalse && (settingFunctions.has(builder.at(position).f) || (isSetByReads && isSetByPuts))));
+      (omitsFalse && (functionsWithTrue.has(builder.at(position).f) || (isSetByReads && isSetByPuts))));
   const written = createWrittenValueSet(builder.operations);
   const hasValue = (position: number): boolean => !isBlank(builder.at(position).result);
   // A read that returns a written value has succeeded, whatever its flag says.
@@ -53,10 +54,10 @@ function resolveSuccessFlag(builder: HistoryBuilder, { fields }: FileReading): v
     !isSetByPuts &&
     reads.some((position) => hasValue(position) && written.has(builder.at(position).result));
   // Where reads lack the flag, a logger may write it only for failures.
-  const isUnusedByReadsAndPuts = isOnlyForConditionals && (settingFunctions.size > 0 || reads.some(isFalse));
+  const isUnusedByReadsAndPuts = isOnlyForConditionals && (functionsWithTrue.size > 0 || reads.some(isFalse));
   const hasErrorField = (fields.error ?? fields.failed) !== undefined;
-  const writesUseIt = isSetByPuts || (puts.some(isFalse) && !puts.every(isFalse));
-  const writesFail = isSetByPuts && puts.some(isFalse);
+  const putsUseFlag = isSetByPuts || (puts.some(isFalse) && !puts.every(isFalse));
+  const putsFailByFlag = isSetByPuts && puts.some(isFalse);
   // If real failures come with an error, a false without one is a definite refusal.
   const explainsFailures = hasErrorField && !(isSetByPuts && [...puts, ...reads].some(isFalse));
 
@@ -66,7 +67,7 @@ function resolveSuccessFlag(builder: HistoryBuilder, { fields }: FileReading): v
     const isExplicit = replies.has(position, SIGNAL.notSucceeded);
     // Whether something other than the flag shows that the store replied.
     const isAnswered =
-      replies.has(position, SIGNAL.status) || (hasErrorField && !isSetByPuts && settingFunctions.size > 0);
+      replies.has(position, SIGNAL.status) || (hasErrorField && !isSetByPuts && functionsWithTrue.size > 0);
     if (isConditional(f)) {
       if (isAnswered || isUnusedByReadsAndPuts) operation.result = false;
       else if (explainsFailures) operation.outcome = 'fail';
@@ -74,12 +75,12 @@ function resolveSuccessFlag(builder: HistoryBuilder, { fields }: FileReading): v
     } else if (returnsFoundValue(f)) {
       if (isUnusedByReadsAndPuts || (hasValue(position) && (isAnswered || !isExplicit))) continue;
       // Where writes fail by this flag, a false may be a failure that the status does not show.
-      if (!isAnswered || writesFail) builder.markIndeterminate(position, NO_REASON_NOTE);
+      if (!isAnswered || putsFailByFlag) builder.markIndeterminate(position, NO_REASON_NOTE);
       else if (isSetByReads) {
         operation.result = null;
         builder.assume(position, FOUND_NOTHING_NOTE);
       }
-    } else if (writesUseIt || !(isAnswered || isUnusedByReadsAndPuts))
+    } else if (putsUseFlag || !(isAnswered || isUnusedByReadsAndPuts))
       builder.markIndeterminate(position, NO_REASON_NOTE);
     else builder.assume(position, FLAG_UNUSED_NOTE);
   }
@@ -96,17 +97,20 @@ function resolveFoundFlag(builder: HistoryBuilder): void {
     !isBlank(builder.at(position).result) && written.has(builder.at(position).result);
   if (!isEverTrue && reads.every(saysNotFound) && reads.some(findsWritten)) return;
   const omitsFalse = (replies.signalsInFile & SIGNAL.notFound) === 0;
-  const zero = [0, ''].find((value) => written.has(value)) ?? null;
+  const writtenBlank = [0, ''].find((value) => written.has(value)) ?? null;
   for (const position of reads) {
     const read = builder.at(position);
     // `omitempty` also leaves out a 0 that was found.
     if (replies.has(position, SIGNAL.found))
-      read.result ??= isRead(read.f) && !replies.has(position, SIGNAL.result) ? zero : null;
+      read.result ??= isRead(read.f) && !replies.has(position, SIGNAL.result) ? writtenBlank : null;
     else if (saysNotFound(position) || (omitsFalse && isBlank(read.result))) read.result = null;
   }
 }
 
-/** Turns the flag into the result of each operation of the function `f`. */
+/**
+ * Turns the `swapped` flag into the result of each operation of the function `f`. If some have true, one without the
+ * flag or any other result was refused (`omitempty`), or is indeterminate if the file does write false elsewhere.
+ */
 function resolveSwappedFlag(builder: HistoryBuilder, f: string): void {
   const { replies } = builder;
   const all = findOkPositions(builder, (name) => name === f);

@@ -18,6 +18,7 @@ const MISSING_KEY_NOTE = 'reads whose error says that the key is missing, taken 
 const UNJUDGED_READ_NOTE =
   'failed reads whose error says that the key is missing, not judged (a read that found nothing is "ok", with the result null)';
 
+/** `reading.fields` holds the file's names for each field that it has. "Own" records come from `ordeal export`. */
 export function resolveReplies(builder: HistoryBuilder, reading: FileReading): void {
   const { records, fields } = reading;
   if (records === 'own events' || records === 'etcd operations') return;
@@ -60,7 +61,10 @@ function resolveMissingKeyErrors(builder: HistoryBuilder, isFromOtherTool: boole
       parseOutcome(operation.error) !== 'absent'
     )
       return;
-    if (builder.replies.has(at, SIGNAL.declared) || (operation.key === null && builder.keyedCount > 0)) return;
+    const hasUserDeclaredOutcome = builder.replies.has(at, SIGNAL.declared);
+    const lacksItsKey = operation.key === null && builder.keyedCount > 0;
+    if (hasUserDeclaredOutcome || lacksItsKey) return;
+    // An ok read that returned a value keeps it, despite the error.
     if (operation.outcome === 'ok' && (operation.result || !isFromOtherTool)) return;
     if (isFromOtherTool) Object.assign(operation, { outcome: 'ok', result: null, value: operation.value || null });
     builder.assume(at, isFromOtherTool ? MISSING_KEY_NOTE : UNJUDGED_READ_NOTE);

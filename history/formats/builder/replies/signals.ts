@@ -42,7 +42,7 @@ const bitFor = (truth: boolean | undefined, yes: number, no: number): number =>
 
 export class ReplySignals {
   readonly #signals = new Int32List();
-  /** What a read has in its value field, if it has a result too. */
+  /** By position, the value field of each read whose record also has a result field. */
   readonly valueFields: (Json | undefined)[] = [];
   /** The union of all operations' signals. */
   signalsInFile = 0;
@@ -64,7 +64,7 @@ export class ReplySignals {
     const answer =
       (fields.plan.hasFlags ? parseBoolean(readSwappedField(fields, f)) : undefined) ?? record[FIELD.result];
     if (typeof answer === 'boolean' && isConditional(f)) signals |= answer ? SIGNAL.swapped : SIGNAL.notSwapped;
-    // Jepsen's events say nothing more, and need no memory here.
+    // Plain Jepsen events have no signals, so nothing is stored for them.
     if (signals === 0 && record[FIELD.outcome] === undefined) return 0;
     if (hasStatus) signals |= SIGNAL.status;
     this.add(position, signals);
@@ -84,7 +84,10 @@ export class ReplySignals {
   }
 }
 
-/** A release has no use for `acquired`. */
+/**
+ * The flag that says whether a cas or lock request succeeded. If the file calls it `acquired`, it does not apply to a
+ * release.
+ */
 const readSwappedField = (fields: RecordFields, f: string): Json | undefined =>
   f === 'release' && /acquired$/i.test(fields.nameOf(FIELD.swapped)) ? undefined : fields.record[FIELD.swapped];
 
@@ -96,6 +99,7 @@ function readFoundFlag(fields: RecordFields): boolean | undefined {
     [FIELD.value]: value,
   } = fields.record;
   if (parseBoolean(absent) === true) return false;
+  // `found` is a flag if it looks like one, or if another field holds the value read. A lone 1 could be that value.
   if (isBlank(found) || (found !== 1 && parseBoolean(found) !== undefined) || (result ?? value ?? null) !== null)
     return parseBoolean(found);
   const name = fields.nameOf(FIELD.found);

@@ -1,8 +1,12 @@
 /**
  * Decides whether the result field of an imported history holds statuses, such as "OK" or "timeout", instead of values,
- * and converts those to outcomes. It may do so for all operations, and reads then have what they found in their value
- * field. Or only for updates, as with Redis. A word that some operation wrote may be data, so it is no evidence for
- * either. Operations are referred to by their position in the file.
+ * and converts those to outcomes. There are two cases:
+ *
+ * - All operations return a status, and the value read is in the value field: `{op: get, value: 5, result: OK}`.
+ * - Only updates do, as in Redis, where SET returns "OK" and GET returns the value.
+ *
+ * A word that some operation wrote may be data, so it is no evidence for either. `at` is an operation's position in the
+ * file. SIGNAL.result says that its record has a result field, and SIGNAL.status that it already has a status.
  */
 
 import type { Json } from '../../../operation.ts';
@@ -16,7 +20,9 @@ import { createWrittenValueSet } from './written-values.ts';
 
 /** These return no text of their own, except perhaps the value that they replaced. */
 const FUNCTIONS_WITHOUT_TEXT_RESULT = ['write', 'put', 'cas', 'delete'];
-const mayBeStatus = (result: Json): boolean => result === 200 || resemblesStatus(result);
+const HTTP_OK = 200;
+
+const mayBeStatus = (result: Json): boolean => result === HTTP_OK || resemblesStatus(result);
 
 /** @param name the file's name for the result */
 export function resolveStatusResults(builder: HistoryBuilder, name: string): void {
@@ -43,10 +49,11 @@ export function resolveStatusResults(builder: HistoryBuilder, name: string): voi
     updates.some(provesStatus) || (nonBooleanUpdates.every(saysOk) && !nonBooleanUpdates.every(isEcho));
   const hasOtherValue = (at: number): boolean =>
     !isBlank(replies.valueFields[at]) && replies.valueFields[at] !== resultAt(at);
-  const allReturnStatus =
-    reads.some(
-      (at) => saysOk(at) && (hasOtherValue(at) || (updatesReturnStatus && hasStatusWord(at) && isUnwritten(at))),
-    ) && reads.every((at) => mayBeStatus(resultAt(at)) || (isUnwritten(at) && isTextOrStatusCode(resultAt(at))));
+  const isReadWithOkStatus = (at: number): boolean =>
+    saysOk(at) && (hasOtherValue(at) || (updatesReturnStatus && hasStatusWord(at) && isUnwritten(at)));
+  const mayHaveStatus = (at: number): boolean =>
+    mayBeStatus(resultAt(at)) || (isUnwritten(at) && isTextOrStatusCode(resultAt(at)));
+  const allReturnStatus = reads.some(isReadWithOkStatus) && reads.every(mayHaveStatus);
   const updatesReturnOk = updatesReturnStatus && updates.some(saysOk);
 
   const isStatusOfUpdate = (at: number): boolean => {

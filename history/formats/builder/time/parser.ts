@@ -12,6 +12,7 @@ const DIGITS_SAFE = 15;
 const NEVER_RETURNED: ReadonlySet<Json> = new Set(['9223372036854775807', '9223372036854775807N']);
 const SECONDS_PER_DAY = 86_400;
 
+/** A time of day, with an optional date (2026-03-04, 4.3.2026 or 3/4/2026), fraction, AM or PM, and zone. */
 const DATE_TIME =
   /^(?:#inst )?"?(?:(?:(?<y>\d{4})[-/.](?<m>\d\d?)[-/.](?<d>\d\d?)|(?<d2>\d\d?)\.(?<m2>\d\d?)\.(?<y2>\d{4})|(?<slashed>\d\d?\/\d\d?\/\d{4}))[T, ]+)?(?<h>\d\d?):(?<min>\d\d):(?<s>\d\d)(?:[.,](?<fraction>\d+))? ?(?<noon>[AP]M)? ?(?:Z|UTC|GMT|(?<zone>[+-]\d\d)(?::?(?<minutes>\d\d))?)?"?$/i;
 const MONTH = /\b(?:jan|feb|mar|apr|may|jun|jul|aug|sep|oct|nov|dec)/i;
@@ -58,6 +59,7 @@ export class TimeParser {
     if (text.length <= DIGITS_SAFE && /^\d+$/.test(text)) return this.read(Number(text), unit) ?? undefined;
     if (GROUPED_DIGITS.test(text)) return this.#parseText(text.replace(/\D/g, ''), unit);
     if (/^\d{1,30}N?$/.test(text)) return this.#subtractBase(`${BigInt(text.replace('N', '')) * BigInt(unit ?? 1)}`);
+    // A decimal with a point or a comma, except for the ambiguous 1,000. N and M are EDN's number suffixes.
     if (/^\d+[.,]\d+(?:E-?\d+)?M?$/i.test(text) && !/^[1-9]\d{0,2},\d{3}$/.test(text)) {
       return this.read(Number(text.replace(',', '.').replace('M', '')), unit) ?? undefined;
     }
@@ -153,7 +155,7 @@ const EPOCH_UNITS = new Map([
   [1e9, 'seconds'],
 ]);
 
-/** The unit in which a record begins between 2014 and 2039 and lasts less than a week, if there is one. */
+/** The unit in which the history begins between 2014 and 2039 and lasts less than a week, if there is one. */
 const inferEpochUnit = (first: number, duration: number): number | undefined =>
   [...EPOCH_UNITS.keys()].find(
     (unit) => first * unit > 1.4e18 && first * unit < 2.2e18 && duration * unit < 7 * SECONDS_PER_DAY * 1e9,

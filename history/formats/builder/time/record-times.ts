@@ -19,6 +19,7 @@ const addUnitAdvice = (error: HistoryError, field: string, name: string): Histor
 /** Go leaves the end of a call that never returned at its zero value. */
 function isEndUnset(fields: RecordFields): boolean {
   const end = fields.record[FIELD.completedAt];
+  // A zero end counts as unset only if the start is after zero (or a date) and the outcome is indeterminate.
   if (typeof end === 'number' ? end !== 0 : end !== '0' && end !== '0001-01-01T00:00:00Z') return false;
   return (
     !(Number(fields.record[FIELD.invokedAt] ?? 0) <= 0) && readOutcome(fields, readStatus(fields), false) === 'info'
@@ -90,9 +91,9 @@ export class RecordTimes {
     const duration = durationWithUnit ?? this.readTime(FIELD.duration) ?? 0;
     let unit = this.#unitOf(slot);
     if (unit === undefined && (durationWithUnit !== undefined || this.#unitOf(FIELD.duration) !== undefined)) {
-      const number = Number(record[slot]);
-      unit = inferUnixTimeUnit(number);
-      if (unit === undefined && !Number.isNaN(number))
+      const numericTime = Number(record[slot]);
+      unit = inferUnixTimeUnit(numericTime);
+      if (unit === undefined && !Number.isNaN(numericTime))
         throw addUnitAdvice(
           fields.error(
             `"${fields.nameOf(FIELD.duration)}" has a unit and "${name}" has none; expected a name with a unit, like ${name}_ms, or ${UNIT_HINT}`,
@@ -107,7 +108,10 @@ export class RecordTimes {
     return slot === FIELD.invokedAt ? [anchorTime, anchorTime + duration] : [anchorTime - duration, anchorTime];
   }
 
-  /** A duration without a unit has that of the time beside it. The file's first one shows whether that can be so. */
+  /**
+   * A duration without a unit is assumed to have the unit of the start or end. Throws HistoryError if the file's first
+   * duration makes that implausible, as when the start is a date.
+   */
   #requireSharedUnit(slot: number, duration: number): void {
     if (this.#sharesUnit) return;
     const fields = this.#fields;

@@ -23,26 +23,27 @@ export function suspectDataField(
   resultName: string | undefined,
 ): Suspicion | null {
   /** Suspects the field if it is filled on operations that lack something, and on no others. */
-  const suspect = (
+  const suspectIfFillsGap = (
     role: string,
     what: string,
     values: typeof atInvocation,
-    lacks: (operation: Operation) => boolean,
+    lacksData: (operation: Operation) => boolean,
   ) => {
     const isFilled = (at: number): boolean => hasContent(values[at]);
-    if (operations.some((operation, at) => isFilled(at) && !lacks(operation))) return null;
+    if (operations.some((operation, at) => isFilled(at) && !lacksData(operation))) return null;
     const positions = findPositions(operations, (_, at) => isFilled(at));
     const choices = [{ condition: `it holds ${what}`, columns: `${role}=${sanitiseFieldName(name)}` }];
     return positions[0] === undefined ? null : { field: name, value: values[positions[0]] ?? null, positions, choices };
   };
-  const expected = suspect(
+  const expected = suspectIfFillsGap(
     'expected',
     'the expected value',
     atInvocation,
     (operation) => operation.f === 'cas' && !Array.isArray(operation.value),
   );
+  // A field that is `true` on a cas is more likely a success flag than the expected value.
   if (expected !== null && expected.value !== true) return expected;
-  const result = suspect(
+  const result = suspectIfFillsGap(
     'result',
     'the result',
     atCompletion,
@@ -61,7 +62,7 @@ export function suspectDataField(
     returnsFoundValue(`${operations[result.positions[0] as number]?.f}`) &&
     operations.some((operation) => returnsFoundValue(operation.f) && hasContent(operation.result));
   if (!result?.positions.some(isPlausibleResult) || seemsStatusCode()) return null;
-  // The flag would hide the results that the reads have.
+  // `--columns result=…` names only one field, so it would hide the results that the reads already have.
   const isSecondResultField =
     resultName !== undefined &&
     operations.some((operation) => returnsFoundValue(operation.f) && hasContent(operation.result)) &&

@@ -1,7 +1,10 @@
 /**
  * The checker learns nothing from the result of an operation that has an error. But in an imported history, an unknown
  * error may be the store's way to say "not found" or "the cas did not match", and dropping it could hide a violation.
- * These detectors find such words, and suggest the `--columns` marks that would read them as results.
+ *
+ * These detectors find such words (normalised values of a field; NO_WORD if it is empty). They suggest marks:
+ * `--columns` entries such as `absent=error:errgone`, which read a word as a result. Labels such as "n2" are not
+ * suspects.
  */
 
 import { groupBy } from '../../../lists.ts';
@@ -15,23 +18,31 @@ import type { UnreadField } from '../unread-fields.ts';
 const WORDS_MAX = 20;
 
 /**
- * @param dropped the positions of the operations that failed, each with whether its record has a value
- * @param isError whether the field is known to hold an error or a status
+ * @param unexplainedFailures the positions of the operations that failed for no known reason, each with whether its
+ * record has a value
+ * @param isErrorField whether the field is known to hold an error or a status
  */
 type WordDetector = (
   field: UnreadField,
   operations: readonly Operation[],
-  dropped: ReadonlyMap<number, boolean>,
-  isError: boolean,
+  unexplainedFailures: ReadonlyMap<number, boolean>,
+  isErrorField: boolean,
 ) => Suspicion | null;
 
 /** Suspects the words that occur on failed reads, and neither on a write nor on an operation that succeeded. */
-export const suspectFailedReads: WordDetector = ({ name: field, atCompletion }, operations, dropped, isError) => {
+export const suspectFailedReads: WordDetector = (
+  { name: field, atCompletion },
+  operations,
+  unexplainedFailures,
+  isErrorField,
+) => {
   const wordAt = (at: number): string => toMarkWord(atCompletion[at], operations[at]?.key);
   const isUnknownWord = (value: Json = null): boolean =>
-    typeof value === 'string' ? !isUnderstoodError(value) && (isError || !isLabel(value)) : typeof value !== 'object';
+    typeof value === 'string'
+      ? !isUnderstoodError(value) && (isErrorField || !isLabel(value))
+      : typeof value !== 'object';
   const byWord = groupBy(
-    [...dropped.keys()].filter(
+    [...unexplainedFailures.keys()].filter(
       (at) => returnsFoundValue(`${operations[at]?.f}`) && wordAt(at) !== NO_WORD && isUnknownWord(atCompletion[at]),
     ),
     wordAt,
@@ -48,7 +59,7 @@ export const suspectFailedReads: WordDetector = ({ name: field, atCompletion }, 
   }
   const marks = [...byWord].slice(0, WORDS_MAX).map(
     ([word, positions]): OutcomeMark => ({
-      meaning: positions.some((at) => dropped.get(at)) ? 'ok' : 'absent',
+      meaning: positions.some((at) => unexplainedFailures.get(at)) ? 'ok' : 'absent',
       field,
       word,
       functions: wordsOnUpdates.has(word) ? [...new Set(positions.map((at) => `${operations[at]?.f}`))] : undefined,
@@ -60,29 +71,34 @@ export const suspectFailedReads: WordDetector = ({ name: field, atCompletion }, 
 };
 
 const isConditional = hasRole('tries');
-/** The store may have turned the request down, or a promise was rejected for a timeout. */
+/** Ambiguous: the store may have refused the request, or a JavaScript Promise was rejected by a timeout. */
 const REJECTED = /\b(?:err)?(?:rejected|denied|declined)\b/;
 
 /** Suspects the words that occur only on failed cas and lock requests, and "rejected" on any update. */
-export const suspectFailedUpdates: WordDetector = ({ name: field, atCompletion }, operations, dropped, isError) => {
+export const suspectFailedUpdates: WordDetector = (
+  { name: field, atCompletion },
+  operations,
+  unexplainedFailures,
+  isErrorField,
+) => {
   const wordAt = (at: number): string => toMarkWord(atCompletion[at], operations[at]?.key);
   const isSuspect = (at: number): boolean => {
     const { f, outcome } = operations[at] as Operation;
     const value = atCompletion[at] ?? null;
     if (typeof value === 'object' || value === '' || saysNoAnswer(String(value))) return false;
     return isConditional(f)
-      ? isError || !isLabel(value)
+      ? isErrorField || !isLabel(value)
       : outcome === 'info' && !returnsFoundValue(f) && REJECTED.test(wordAt(at));
   };
-  const byWord = groupBy([...dropped.keys()].filter(isSuspect), wordAt);
+  const byWord = groupBy([...unexplainedFailures.keys()].filter(isSuspect), wordAt);
   const wordsOnSuccess = new Set<string>();
   const wordsOnUnconditional = new Set<string>();
   for (let at = 0; at < operations.length && byWord.size > 0; at++) {
     const { f, outcome } = operations[at] as Operation;
     const word = wordAt(at);
-    if (!isError && outcome === 'ok' && word !== NO_WORD && wordsOnSuccess.add(word).size > 1) return null;
+    if (!isErrorField && outcome === 'ok' && word !== NO_WORD && wordsOnSuccess.add(word).size > 1) return null;
     if (!isConditional(f)) wordsOnUnconditional.add(word);
-    if (outcome === 'ok' || (!dropped.has(at) && !REJECTED.test(word))) byWord.delete(word);
+    if (outcome === 'ok' || (!unexplainedFailures.has(at) && !REJECTED.test(word))) byWord.delete(word);
   }
   const words = [...byWord.keys()]
     .filter((word) => !wordsOnUnconditional.has(word) || REJECTED.test(word))

@@ -9,6 +9,7 @@ import { putsValue, returnsFoundValue } from '../../../operation-names.ts';
 import { buildAlternative, findPositions, hasContent, type Suspicion } from '../doubt.ts';
 import { splitIntoWords, type UnreadField } from '../unread-fields.ts';
 
+/** The last words of field names for which 0 is an ordinary value. */
 const COUNTS_FROM_ZERO = /^(?:id|seq|index|size|bytes|len|length|hops|shard|partition|ttl|[num]s)$/;
 
 export function suspectMissingNumbers(
@@ -24,6 +25,7 @@ export function suspectMissingNumbers(
   const numberedKeys = new Set<Operation['key']>();
   let fallsBack = false;
   for (const [at, operation] of operations.entries()) {
+    // A read that returned a value did get a reply, so the sentinel cannot mean "no reply".
     if (atCompletion[at] === sentinel && returnsFoundValue(operation.f) && hasContent(operation.result)) return null;
     if (!isOkWrite(operation)) continue;
     if (atCompletion[at] === sentinel) fallsBack ||= numberedKeys.has(operation.key);
@@ -32,5 +34,5 @@ export function suspectMissingNumbers(
   }
   const functions = [...new Set(positions.map((at) => `${operations[at]?.f}`))];
   const choices = [buildAlternative([{ meaning: 'info', field: name, word: String(sentinel), functions }])];
-  return fallsBack ? { field: name, value: sentinel, positions, choices, needsProof: true } : null;
+  return fallsBack ? { field: name, value: sentinel, positions, choices, countsOnlyInProof: true } : null;
 }

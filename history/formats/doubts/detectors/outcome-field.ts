@@ -36,8 +36,8 @@ const ANY_TEXT = '*';
 const REMARK_NAME = /^(?:debug|phase|tag|label)$/;
 const MESSAGE_NAME = /^(?:note|message|msg|comment|remark)$/;
 /**
- * These fields are often unrelated to the outcome. Unless they speak of a failure, they get only readings that make
- * operations indeterminate.
+ * These fields are often unrelated to the outcome. Unless they mention a failure, the only marks suggested for them
+ * make operations indeterminate.
  */
 const ASIDE_NAME = /^(?:comment|remark|level)$/;
 const MEASUREMENT_NAME =
@@ -85,6 +85,10 @@ export function suspectOutcomeField(
   }
 
   const hasSeveralWords = (f: string): boolean => groups.filter(({ counts }) => counts.has(f)).length > 1;
+  /**
+   * Counts a group's updates whose function also occurs with another word. Only there can a word tell success from
+   * failure.
+   */
   const countMixedUpdates = (group: WordGroup): number =>
     countOperations(group, (f) => isUpdate(f) && hasSeveralWords(f));
   // A field that reads do not use has its own word for success.
@@ -106,13 +110,13 @@ export function suspectOutcomeField(
     if (!isBlankWord(group.word) && [...group.counts.keys()].some(hasSeveralWords)) return true;
     return countOperations(successGroup, isUpdate) > 0 && countOperations(group, (name) => name === f) <= 2;
   };
-  const suspect = (group: WordGroup): Suspect[] => {
+  const toSuspects = (group: WordGroup): Suspect[] => {
     const functions = [...group.counts.keys()].filter(
       (f) => mayMarkFunction(group, f) && (group !== readGroup || isUpdate(f)),
     );
     return functions.length === 0 ? [] : [{ group, functions }];
   };
-  const suspects = groups.filter((group) => group !== successGroup && group !== readGroup).flatMap(suspect);
+  const suspects = groups.filter((group) => group !== successGroup && group !== readGroup).flatMap(toSuspects);
   // If no read shows which word means success, there is a second hypothesis: the commoner word marks the failures.
   const isSuccessWordUncertain =
     !isDeclared &&
@@ -123,7 +127,7 @@ export function suspectOutcomeField(
   const areAllConditional = suspects.every(({ functions }) => functions.every(isConditional));
   const isPlausible =
     areAllConditional || countMixedUpdates(successGroup) <= 2 * suspectUpdateCount || successGroup.value === true;
-  const hypotheses = [suspects, isSuccessWordUncertain && isPlausible ? suspect(successGroup) : []].filter(
+  const hypotheses = [suspects, isSuccessWordUncertain && isPlausible ? toSuspects(successGroup) : []].filter(
     (hypothesis) => hypothesis.length > 0,
   );
   // Put the likelier hypothesis first. Failures are usually the rarer group. For a cas, they are the group whose new
@@ -132,12 +136,10 @@ export function suspectOutcomeField(
     areAllConditional && suspects[0]
       ? shareOfObservedCas(suspects[0].group, operations) - shareOfObservedCas(successGroup, operations)
       : 0;
-  if (
-    areAllConditional
-      ? observedShareLead > 0 || (observedShareLead === 0 && isBlankWord(successGroup.word))
-      : countMixedUpdates(successGroup) < suspectUpdateCount
-  )
-    hypotheses.reverse();
+  const isSecondLikelier = areAllConditional
+    ? observedShareLead > 0 || (observedShareLead === 0 && isBlankWord(successGroup.word))
+    : countMixedUpdates(successGroup) < suspectUpdateCount;
+  if (isSecondLikelier) hypotheses.reverse();
   const [hypothesis] = hypotheses;
   if (hypothesis === undefined) return readGroup?.positions.length === 1 ? suspectRareFlag(field, groups) : null;
   const positions = hypothesis
@@ -234,6 +236,10 @@ interface Suspect {
   readonly functions: readonly string[];
 }
 
+/**
+ * Up to three meanings for the suspect words: "not found" or "refused" where the function allows it, indeterminate, and
+ * failed.
+ */
 function buildAlternatives(field: string, suspects: readonly Suspect[]): AlternativeReading[] {
   const buildMarks = (meaningOn: (functions: readonly string[]) => MarkMeaning): OutcomeMark[] =>
     suspects.map(({ group: { word, counts }, functions }) => ({

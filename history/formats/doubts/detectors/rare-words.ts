@@ -20,6 +20,7 @@ export function suspectRareWords(
   operations: readonly Operation[],
   wasWritten: (value: Json) => boolean,
 ): Suspicion | null {
+  // A word is the field's normalised value, or NO_WORD if it is empty.
   const wordAt = (at: number): string => toMarkWord(atCompletion[at], operations[at]?.key);
   const successful = findPositions(operations, ({ outcome }) => outcome === 'ok');
   const byFunction = [...groupBy(successful, (at) => `${operations[at]?.f}`)];
@@ -44,7 +45,7 @@ export function suspectRareWords(
     value: atCompletion[positions[0]] ?? null,
     positions,
     choices: [buildAlternative(marks)],
-    needsProof: true,
+    countsOnlyInProof: true,
   };
 }
 
@@ -69,8 +70,9 @@ function findOutliers(
   const isRising = all.every(
     (at, nth) => typeof values[at] === 'number' && Number(values[at]) >= Number(values[all[nth - 1] ?? at]),
   );
+  // Neither a node name such as "n2" nor a rising counter is an outcome.
   if (areFew(others) && !isLabel(majority) && !isRising) return others;
   const empty = all.filter((at) => (values[at] ?? '') === '');
-  // The first write of a key replaces no value.
+  // A field that holds only written values is probably the previous value, which is empty on a key's first write.
   return empty.length > 0 && areFew(empty) && !all.every((at) => !values[at] || wasWritten(valueAt(at))) ? empty : [];
 }
