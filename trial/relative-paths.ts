@@ -14,7 +14,7 @@ import { splitCommand } from '../systems/maelstrom/node-programs.ts';
 import { projectRoot } from './project/root.ts';
 import { filesOf, type SpecNames } from './spec/definitions.ts';
 
-/** A path where it begins: not in the middle of a word, of another path or of a web address. */
+/** Matches only at the start of a path: not in the middle of a word, of another path or of a web address. */
 const PATH_START = String.raw`(?:file://|(?<![\w./~-]))`;
 const SEPARATOR = `[/\\${path.sep}]`;
 

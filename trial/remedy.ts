@@ -37,12 +37,12 @@ export function suggestRemedy(verdict: Verdict, spec: Json, trialArgs: readonly 
     ...(lacksTime ? ['--time', `${Math.max(TIME_MIN_SECONDS, Math.ceil((2 * timeMs) / 1000))}s`] : []),
   ];
   if (flags.length === 0) return {};
-  const more = [lacksLoad && 'more clients', lacksTime && 'more time'].filter(Boolean).join(' and ');
+  const increases = [lacksLoad && 'more clients', lacksTime && 'more time'].filter(Boolean).join(' and ');
   return {
     remedy: {
       name: 'remedy',
       command: ordealCommand('run', '--spec-of', ...trialArgs, ...flags),
-      expect: `the same trial, with ${more}`,
+      expect: `the same trial, with ${increases}`,
     },
   };
 }

@@ -42,8 +42,8 @@ export interface ReproRate extends Omit<ReproCount, 'at'> {
 export function sumReproRates(counts: readonly ReproCount[]): ReproRate[] {
   const rates = new Map<string, ReproRate>();
   counts.forEach((count, i) => {
-    const known = count.commit !== null && !count.commit.endsWith('-dirty');
-    const name = JSON.stringify([known ? count.commit : i, count.oracle]);
+    const isCleanCommit = count.commit !== null && !count.commit.endsWith('-dirty');
+    const name = JSON.stringify([isCleanCommit ? count.commit : i, count.oracle]);
     const before = rates.get(name);
     rates.delete(name);
     rates.set(name, {

@@ -165,44 +165,46 @@ function createWriteFailure(error: unknown): Reason {
 
 /** Runs a trial on processes, recording as it goes, so that a crash leaves a partial record. */
 async function runOnProcesses(spec: CompleteSpec, id: string, options: RunOptions): Promise<FinishedRun> {
-  const { store, byHand } = options;
+  const { store, byHand: replDriver } = options;
   // A write error ends the trial, because clients must not continue unrecorded.
-  const onError = (error: Error): void => running.observer.failure(createWriteFailure(error), null);
+  const onError = (error: Error): void => trialRun.observer.failure(createWriteFailure(error), null);
   const memory = options.storesOnlyFailure ? new MemoryRecorder() : null;
   const recorder: Recorder = memory ?? startRecorder(store.file, id, { onError });
   const nodeDirectory = nodeFilesOf(store.directory, id);
   const paths = new RelativePaths(spec, nodeDirectory);
-  const running = new TrialRun(spec, paths.wrapRecorder(recorder));
-  let run: SystemRun | null = null;
+  const trialRun = new TrialRun(spec, paths.wrapRecorder(recorder));
+  let systemRun: SystemRun | null = null;
   let durationNs = 0;
   try {
     mkdirSync(nodeDirectory, { recursive: true });
-    run = await (byHand?.startSystem(nodeDirectory, running.observer) ??
-      startSystem(spec, nodeDirectory, running.observer));
-    if (run.system.version !== undefined) store.addProvenance(id, { systemVersion: run.system.version });
-    await (byHand === undefined ? running.drive(run, options) : running.driveRepl(run, byHand, options));
-    if (byHand !== undefined) store.addProvenance(id, byHand.provenance());
-    durationNs = run.system.world.clock.now();
+    systemRun = await (replDriver?.startSystem(nodeDirectory, trialRun.observer) ??
+      startSystem(spec, nodeDirectory, trialRun.observer));
+    if (systemRun.system.version !== undefined) store.addProvenance(id, { systemVersion: systemRun.system.version });
+    await (replDriver === undefined
+      ? trialRun.drive(systemRun, options)
+      : trialRun.driveRepl(systemRun, replDriver, options));
+    if (replDriver !== undefined) store.addProvenance(id, replDriver.provenance());
+    durationNs = systemRun.system.world.clock.now();
   } catch (error) {
     if (error instanceof Error && error.name === 'InputError') throw error;
-    running.recordFailure(durationNs, new EnvironmentMask().maskReason(reasonFor(error)));
+    trialRun.recordFailure(durationNs, new EnvironmentMask().maskReason(reasonFor(error)));
   } finally {
-    await run?.stop();
+    await systemRun?.stop();
     await recorder.close().catch((error: unknown) => {
       const reason = createWriteFailure(error);
-      if (!running.failures.some((failure) => failure.reason.text === reason.text))
-        running.recordFailure(durationNs, reason);
+      if (!trialRun.failures.some((failure) => failure.reason.text === reason.text))
+        trialRun.recordFailure(durationNs, reason);
     });
   }
   options.onStopped?.();
   const operations = memory?.recording().operations ?? [...store.readOperations(id)];
-  const verdict = paths.rewriteData(await running.conclude(operations, options.signal?.aborted ?? false));
+  const verdict = paths.rewriteData(await trialRun.conclude(operations, options.signal?.aborted ?? false));
   const isKept = memory === null || !['pass', 'vacuous'].includes(verdict.outcome);
   if (memory !== null)
-    store.writeBatch(id, isKept ? memory.batch() : { ...emptyBatch(), faults: [...running.faults.values()] });
+    store.writeBatch(id, isKept ? memory.batch() : { ...emptyBatch(), faults: [...trialRun.faults.values()] });
   const tidyUp = (): void => {
     if (isKept) saveMessages(store, id, nodeDirectory, operations, verdict);
   };
-  const methods = summarizeClientMethods(run?.system.operations, operations);
+  const methods = summarizeClientMethods(systemRun?.system.operations, operations);
   return { verdict, traceHash: null, marks: {}, methods, durationNs, recordingNs: recorder.busyNs, tidyUp };
 }

@@ -1,4 +1,7 @@
-/** How a trial relates to the one that it was shrunk from, and to those shrunk from it. */
+/**
+ * Links the reports of a failed trial and of its shrunk versions: smaller trials, found by `ordeal shrink`, that still
+ * fail.
+ */
 
 import type { ResultsDatabase } from '../history/store/results-database.ts';
 import { originalOf, type TrialRow } from '../history/store/stored-trial.ts';
@@ -11,14 +14,14 @@ export function buildShrinkLinks(database: ResultsDatabase, trial: TrialRow): No
     text: `${label} ${id}: ${change}`,
     href: `${id}.html`,
   });
-  const smaller = database
+  const linksToShrunk = database
     .listShrunk(trial.id)
-    .map((small) => link('Shrunk to', small, describeChange(database, trial, small)));
+    .map((shrunkTrial) => link('Shrunk to', shrunkTrial, describeChange(database, trial, shrunkTrial)));
   const name = originalOf(trial);
-  if (name === null) return smaller;
+  if (name === null) return linksToShrunk;
   const original = database.getOriginal(trial.id);
-  if (original === null) return [{ text: `Shrunk from ${name}`, href: null }, ...smaller];
-  return [link('Shrunk from', original, describeChange(database, original, trial)), ...smaller];
+  if (original === null) return [{ text: `Shrunk from ${name}`, href: null }, ...linksToShrunk];
+  return [link('Shrunk from', original, describeChange(database, original, trial)), ...linksToShrunk];
 }
 
 /** Says that a shrunk trial shows another anomaly than its original. Null if it shows the same. */
@@ -27,9 +30,9 @@ export function describeShrunkAnomaly(database: ResultsDatabase, shrunk: string)
   return original && describeAnomalyChange(original, database.getTrial(shrunk));
 }
 
-function describeChange(database: ResultsDatabase, original: TrialRow, small: TrialRow): string {
-  const sizes = `${formatCount(database.countOperations(original.id))} → ${pluralize(database.countOperations(small.id), 'operation')}`;
-  return [sizes, describeAnomalyChange(original, small) ?? []].flat().join('; ');
+function describeChange(database: ResultsDatabase, original: TrialRow, shrunkTrial: TrialRow): string {
+  const sizes = `${formatCount(database.countOperations(original.id))} → ${pluralize(database.countOperations(shrunkTrial.id), 'operation')}`;
+  return [sizes, describeAnomalyChange(original, shrunkTrial) ?? []].flat().join('; ');
 }
 
 function describeAnomalyChange({ anomaly: before }: TrialRow, { anomaly: after }: TrialRow): string | null {

@@ -45,7 +45,7 @@ export function simulateTrial(spec: CompleteSpec, options: SimulateOptions = {})
 async function simulateWithPreflight(spec: CompleteSpec, options: SimulateOptions): Promise<SimulatedTrial> {
   let preflight: SimulatedPreflight | undefined;
   const unjudged = await simulateWithLoopDetection(spec, options, async (system) => {
-    // Where connecting proves service, the start phase has the preflight's job.
+    // No separate preflight is needed if connecting already shows that the store works, or if the trial includes one.
     preflight = system.provesService || trialTraits(spec).startsFaultFree ? undefined : await getCachedPreflight(spec);
     return (driver) => driver.start(preflight?.result);
   });
@@ -110,7 +110,7 @@ async function simulateOnce(spec: CompleteSpec, options: SimulateOptions, guard:
   const running = new TrialRun(spec, recorder);
   let run: SystemRun | null = null;
   try {
-    const watching = {
+    const watchOptions = {
       recordMessages: options.details !== false,
       invariants: spec.check.invariants,
       guard,
@@ -118,7 +118,7 @@ async function simulateOnce(spec: CompleteSpec, options: SimulateOptions, guard:
       listsFiles: options.listsFiles,
       ...(options.trace && { trace: options.trace }),
     };
-    run = await startSystem(spec, options.nodeFiles ?? '', running.observer, watching, options.inherited);
+    run = await startSystem(spec, options.nodeFiles ?? '', running.observer, watchOptions, options.inherited);
     await running.drive(run, options, await start(run.system));
   } catch (error) {
     if (error instanceof InputError) {
@@ -169,9 +169,9 @@ async function simulatePreflight(spec: CompleteSpec): Promise<SimulatedPreflight
   const run = (options: SimulateOptions = {}) =>
     simulateWithLoopDetection(spec, options, async () => (driver) => driver.startPreflightOnly());
   const trial = systemOf(spec).runsPrograms ? await checkDeterminism(spec, run) : await judgeRun(await run());
-  const { service, misunderstanding } = trial.drive ?? {};
-  if (misunderstanding !== undefined) return { result: { misunderstanding } };
-  return { result: service && { service }, ...(hasFailed(trial) && { failed: trial }) };
+  const { servingNodeCounts, clientMismatch } = trial.drive ?? {};
+  if (clientMismatch !== undefined) return { result: { clientMismatch } };
+  return { result: servingNodeCounts && { servingNodeCounts }, ...(hasFailed(trial) && { failed: trial }) };
 }
 
 const hasFailed = ({ verdict }: SimulatedTrial): boolean =>

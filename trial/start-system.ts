@@ -19,24 +19,35 @@ export async function startSystem(
   spec: CompleteSpec,
   location: string | Pick<StartPlan, 'directory' | 'home' | 'startsDown'>,
   observer: SystemObserver,
-  watching: WatchOptions = WATCH_ALL,
+  watchOptions: WatchOptions = WATCH_ALL,
   inherited?: EnvVariables,
 ): Promise<SystemRun> {
   const { seed, world, workload, startMs } = spec;
   const nodes = nodesOf(spec);
-  const founders = nodes.slice(0, spec.nodes);
+  const initialMembers = nodes.slice(0, spec.nodes);
   const system = systemOf(spec);
   const directories = typeof location === 'string' ? { directory: location } : location;
   const { roles, failoverMs = 0 } = system;
   const restartRules = roles && { roles, failoverMs, recoveryMs: spec.recoveryMs };
-  const equipment = requireHostSupport(spec);
+  const hostRequirements = requireHostSupport(spec);
   const inheritsEnvironment = system.runsPrograms || trialTraits(spec).simulatesServers;
   const environment = inheritsEnvironment ? { added: getSpecVariables(spec), inherited } : undefined;
   const run = await system.start(
-    { seed, world, workload, founders, nodes, ...directories, startMs, restartRules, equipment, environment },
+    {
+      seed,
+      world,
+      workload,
+      founders: initialMembers,
+      nodes,
+      ...directories,
+      startMs,
+      restartRules,
+      equipment: hostRequirements,
+      environment,
+    },
     { ...spec, options: spec.options ?? {} },
-    inheritsEnvironment ? new EnvironmentMask().wrapObserver(observer, watching.recordMessages) : observer,
-    { ...watching, staleReads: allowsStaleReads(spec.expect) },
+    inheritsEnvironment ? new EnvironmentMask().wrapObserver(observer, watchOptions.recordMessages) : observer,
+    { ...watchOptions, staleReads: allowsStaleReads(spec.expect) },
   );
   const mismatches = findCapabilityMismatches(capabilitiesOf(system, world), run.system);
   if (mismatches.length === 0) return run;

@@ -19,7 +19,7 @@ export function asVerdict(stored: unknown): Verdict | null {
   return verdictSchema.safeParse(stored).success ? (stored as Verdict) : null;
 }
 
-/** For `readBundle`. Throws StoreError. */
+/** Validates a trial that is read from a bundle (an exported trial). Throws StoreError. */
 export function requireValidVerdict(trial: TrialRow): void {
   if (asVerdict(trial.verdict)?.outcome !== trial.outcome)
     throw new StoreError('not-a-store', `the bundle's trial ${trial.id} has an invalid verdict`);

@@ -63,21 +63,22 @@ export function loadTrialSummary(database: ResultsDatabase, trial: TrialRow) {
 }
 
 /**
- * Loads a trial's data for its report, leaving out messages far from the times of interest. If `bundle` is given, the
- * report's commands use that file, for readers without the store. Throws InputError if there is no verdict yet.
+ * Loads a trial's data for its report, leaving out messages far from the times of interest. `bundle` is the path of the
+ * exported trial. If it is given, the report's commands use that file instead of the results folder. Throws InputError
+ * if there is no verdict yet.
  */
 export function loadTrialData(database: ResultsDatabase, id: string, bundle: string | null = null): TrialData {
   const trial = database.getTrial(id);
-  const head = loadTrialSummary(database, trial);
-  const moments = listTimesOfInterest(head.verdict, head.faults, head.trial.durationNs);
+  const summary = loadTrialSummary(database, trial);
+  const moments = listTimesOfInterest(summary.verdict, summary.faults, summary.trial.durationNs);
   const { messages, total } = database.readMessagesNear(id, moments, MESSAGES_MAX);
   const record: TrialData = {
-    ...head,
-    operations: markMalformedIndeterminate([...database.readOperations(id)], head.verdict),
+    ...summary,
+    operations: markMalformedIndeterminate([...database.readOperations(id)], summary.verdict),
     nodeEvents: database.readNodeEvents(id),
     messages,
     messageTotal: total,
-    ...(bundle === null && suggestRemedy(head.verdict, head.trial.spec, [id, ...storeFlag(database)])),
+    ...(bundle === null && suggestRemedy(summary.verdict, summary.trial.spec, [id, ...storeFlag(database)])),
     logs: database.readLogLines(id),
     logCommand: ordealCommand('logs', ...(bundle === null ? [id, ...storeFlag(database)] : [bundle])),
     repeat: buildReproCommands(database, id, bundle),
@@ -154,6 +155,7 @@ function storeFlag(database: ResultsDatabase): string[] {
   return resultsFolderName(database) === DEFAULT_RESULTS_FOLDER ? [] : ['--store', resultsFolderName(database)];
 }
 
+/** The commands that a report suggests. The `expect` of each tells the reader what it will produce. */
 function buildReproCommands(database: ResultsDatabase, id: string, bundle: string | null): SuggestedCommand[] {
   const trial = database.getTrial(id);
   const storeArgs = storeFlag(database);
@@ -205,15 +207,15 @@ const PROCESSES_REPRO = {
 
 /** The command that checks the history again in the same way. There is none if the model was an object in a test. */
 function buildCheckCommands(trial: TrialRow, storeArgs: readonly string[]): SuggestedCommand[] {
-  const judging = readStoredJudging(trial);
-  if (!isBuiltInModel(judging.model) && !isFileName(judging.workload ?? judging.model)) return [];
+  const judgeOptions = readStoredJudging(trial);
+  if (!isBuiltInModel(judgeOptions.model) && !isFileName(judgeOptions.workload ?? judgeOptions.model)) return [];
   const source = historySourceOf(trial);
   // Use the original file, because an export loses the format's conventions about initial values.
   const command =
     source === null
-      ? `${ordealCommand('export', trial.id, ...storeArgs)} > history.ndjson; ${formatCheckCommand('history.ndjson', judging)}`
+      ? `${ordealCommand('export', trial.id, ...storeArgs)} > history.ndjson; ${formatCheckCommand('history.ndjson', judgeOptions)}`
       : formatCheckCommand(source.history, {
-          ...judging,
+          ...judgeOptions,
           format: source.format,
           tuples: source.tuples,
           columns: source.columns,

@@ -50,9 +50,11 @@ export class TrialRun {
   readonly workload: KnownWorkload;
   /** Violated invariants that do not end the trial, and are reported only if no other invariant is violated. */
   readonly #fallbackAnomalies: Anomaly[] = [];
+  /** Breaches of Raft's rules that were seen in the nodes' messages. They do not change the outcome. */
   readonly #clues: RaftClue[] = [];
   readonly #coverage = new CoverageCounter();
   #liveJudge: LiveJudge | null = null;
+  /** Limits of the simulator that the servers ran into, such as an unreachable host. */
   #obstacles: readonly Reason[] = [];
   #driveResult: DriveResult | null = null;
   /** Called once there is a reason to end the trial early. */
@@ -179,8 +181,8 @@ export class TrialRun {
     const { spec, faults, failures } = this;
     const anomalies = this.anomalies.length > 0 ? this.anomalies : this.#fallbackAnomalies;
     const drive = this.#driveResult;
-    const judging = drive?.finalReads?.judging ?? buildUnfinishedJudgeOptions(spec);
-    const historyVerdict = await judge(operations, { ...judging, ...clockFaultsOf(spec, [...faults.values()]) });
+    const judgeOptions = drive?.finalReads?.judgeOptions ?? buildUnfinishedJudgeOptions(spec);
+    const historyVerdict = await judge(operations, { ...judgeOptions, ...clockFaultsOf(spec, [...faults.values()]) });
     const judged = await judgeLastProbes(historyVerdict, spec, operations, drive?.lastProbes);
     // A late reply is judged, but is no sign that the system served.
     const timedOut = drive?.timedOut;
@@ -196,7 +198,7 @@ export class TrialRun {
       clues: this.#clues,
     };
     const coverage =
-      drive?.mainFrom === undefined
+      drive?.firstMainIndex === undefined
         ? undefined
         : this.#coverage.summarize(spec, withoutLateReplies, observed.faults, drive);
     const { unconnected } = this.#coverage;

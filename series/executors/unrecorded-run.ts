@@ -15,7 +15,7 @@ export async function simulateUnrecorded(
 ): Promise<TrialSummary> {
   const simulated = await simulateTrial(spec, { details: false, listsFiles: withExecution, signal });
   // `drive` is the result of running the clients and the nemesis, and `performed` lists the operations that ran.
-  const { performed = [], ordealBeganAt: clientsBeganAt = 0, elections } = simulated.drive ?? {};
+  const { performed = [], mainBeganAt: clientsBeganAt = 0, elections } = simulated.drive ?? {};
   const shownAfterNs = (simulated.verdict.anomalies[0]?.at ?? Number.MAX_SAFE_INTEGER) - clientsBeganAt;
   const { loadedFiles, hasOnlyRecordedVariables } = simulated;
   const clues = withExecution && trialTraits(spec).simulatesServers ? extractClues(spec, simulated) : undefined;

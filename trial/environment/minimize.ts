@@ -62,14 +62,14 @@ export async function minimizeEnvironment(
     (name, value) =>
       isRuntimeSetting(name, value) || alreadyRecorded.withheld.includes(name) || isRiskyToUnset(name, value, sources),
   );
-  const undecided = Object.keys(inherited).filter(
+  const droppable = Object.keys(inherited).filter(
     (name) => VARIABLE_NAME.test(name) && !Object.hasOwn(alwaysKept, name),
   );
-  const suspects = undecided.filter(
+  const suspects = droppable.filter(
     (name) => !isInstallPathVariable(name) && !COMMON_NAME.test(name) && isMentionedIn(sources, name),
   );
-  const likely = [...undecided.filter((name) => neededBefore.has(name)), ...suspects];
-  const candidates = [...new Set([...likely, ...undecided.filter((name) => /PATH$|HOME$/.test(name)), ...undecided])];
+  const likely = [...droppable.filter((name) => neededBefore.has(name)), ...suspects];
+  const candidates = [...new Set([...likely, ...droppable.filter((name) => /PATH$|HOME$/.test(name)), ...droppable])];
 
   const selectVariables = (names: readonly string[]): EnvVariables => ({
     ...alwaysKept,
@@ -78,7 +78,7 @@ export async function minimizeEnvironment(
   // For servers, the padding keeps the real names. Go puts all names into a hash table, which changes the order of its
   // other maps, and so what a server sends. A suspect's name is still replaced, because the program may only test
   // whether it is set.
-  const keptNames = trialTraits(spec).simulatesServers ? undecided.filter((name) => !suspects.includes(name)) : [];
+  const keptNames = trialTraits(spec).simulatesServers ? droppable.filter((name) => !suspects.includes(name)) : [];
   const selectDropped = (kept: EnvVariables): EnvVariables =>
     filterVariables(inherited, (name) => !Object.hasOwn(kept, name));
   const encodeDroppedSizes = (kept: EnvVariables): string => encodePaddingSizes(selectDropped(kept), keptNames);
@@ -108,6 +108,7 @@ export async function minimizeEnvironment(
   }
   const names = [...new Set([...alreadyRecorded.withheld, ...Object.keys(kept)])];
   const withheld = names.filter((name) => !Object.hasOwn(variables, name)).sort();
+  // `blanks` holds the sizes from which a rerun rebuilds the padding.
   return { variables, withheld, blanks: encodeDroppedSizes(kept), scenario: hashScenario(spec), trace, isConfirmed };
 }
 
@@ -142,21 +143,21 @@ export async function findMinimalSubset(
   isEnough: (names: readonly string[]) => Promise<boolean | null>,
 ): Promise<{ readonly found: readonly string[]; readonly isConfirmed: boolean }> {
   const found: string[] = [];
-  // Together with those found, the first `enough` candidates suffice, and the first `tooFew` do not.
-  let tooFew = -1;
-  let enough = candidates.length + 1;
-  while (enough > 0) {
-    const gallop = tooFew < 1 ? tooFew + 1 : 4 * tooFew;
-    const midpoint = (tooFew + enough) >> 1;
+  // Together with `found`, a prefix of `sufficientCount` candidates suffices, and one of `insufficientCount` does not.
+  let insufficientCount = -1;
+  let sufficientCount = candidates.length + 1;
+  while (sufficientCount > 0) {
+    const gallop = insufficientCount < 1 ? insufficientCount + 1 : 4 * insufficientCount;
+    const midpoint = (insufficientCount + sufficientCount) >> 1;
     const count = Math.min(gallop, midpoint);
     const suffices = await isEnough([...found, ...candidates.slice(0, count)]);
     if (suffices === null || (!suffices && count === candidates.length)) return { found, isConfirmed: false };
-    if (suffices) enough = count;
-    else tooFew = count;
-    if (enough === 0 || enough > tooFew + 1) continue;
-    found.push(candidates[tooFew] as string);
-    enough = tooFew;
-    tooFew = -1;
+    if (suffices) sufficientCount = count;
+    else insufficientCount = count;
+    if (sufficientCount === 0 || sufficientCount > insufficientCount + 1) continue;
+    found.push(candidates[insufficientCount] as string);
+    sufficientCount = insufficientCount;
+    insufficientCount = -1;
   }
   return { found, isConfirmed: true };
 }

@@ -23,6 +23,7 @@ export async function simulateInMatchingEnvironment(
 ): Promise<SimulatedTrial> {
   const { environment } = spec;
   if (environment === undefined || options.inherited !== undefined) return simulate(options);
+  // With another seed, schedule or set of operations, the recorded trace cannot be expected.
   if (environment.scenario !== hashScenario(spec)) return markUnknownIfEnvMissing(spec, await simulate(options));
   const current = await simulate({ ...options, listsFiles: true });
   if (current.traceHash === environment.trace) return current;

@@ -81,10 +81,10 @@ function isUserFile(file: string, root: string, commandFiles: readonly string[],
   if (file.startsWith(`${root}/`)) return commandFiles.includes(file) || !PACKAGE_PATH.test(file.slice(root.length));
   // An interpreter in PREFIX/bin keeps its libraries in PREFIX/lib.
   const prefixes = executed.flatMap((executable) => /^(.+\/)bin\/[^/]+$/.exec(executable)?.[1] ?? []);
-  const isOfInterpreter = prefixes.some(
+  const belongsToInterpreter = prefixes.some(
     (prefix) => file.startsWith(`${prefix}bin/`) || file.startsWith(`${prefix}lib/`),
   );
-  return file === commandFiles.at(-1) || !(SYSTEM_PATH.test(file) || PACKAGE_PATH.test(file) || isOfInterpreter);
+  return file === commandFiles.at(-1) || !(SYSTEM_PATH.test(file) || PACKAGE_PATH.test(file) || belongsToInterpreter);
 }
 
 /**
@@ -93,6 +93,7 @@ function isUserFile(file: string, root: string, commandFiles: readonly string[],
  */
 function digestUserFile(file: string, content: Buffer, isCode: boolean): string | null {
   if (!isCode && content.toString('latin1', 0, 2) !== '#!') return CONFIG_FILE.test(file) ? formatSize(content) : null;
+  // A NUL byte marks a binary.
   if (content.includes(0)) return digestOf(content);
   // Drop the value from assignments such as `const password = "…"`.
   const text = content.toString().replace(/^(\W*(?:\w+ ){0,4}(\w+)\W{0,3}[=:]\s*)["'].*/gm, (line, start, name) => {

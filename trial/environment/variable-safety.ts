@@ -63,8 +63,10 @@ export function isSafeToDisclose(name: string, value: string): boolean {
 export function isSafeToApply(name: string, value: string): boolean {
   if (isRuntimeSetting(name, value)) return true;
   if (LOADS_CODE.test(name) || process.env[name]?.startsWith('/')) return false;
-  if (isSwitch(value) || /^\d+(\.\d+)?[a-z]{0,2}$/.test(value)) return true;
-  return /^\w[\w,=-]{0,200}$/.test(value) && process.env[value] === undefined && !isProgramName(value);
+  const isQuantity = /^\d+(\.\d+)?[a-z]{0,2}$/.test(value);
+  if (isSwitch(value) || isQuantity) return true;
+  const isPlainWord = /^\w[\w,=-]{0,200}$/.test(value);
+  return isPlainWord && process.env[value] === undefined && !isProgramName(value);
 }
 
 /** A program's name is an unsafe value, because a wrapper script may execute a variable, as in "$PYTHON". */
@@ -80,6 +82,7 @@ function isProgramName(word: string): boolean {
 export function isRiskyToUnset(name: string, value: string, sources: readonly Buffer[]): boolean {
   if (!/^[A-Za-z_]\w{0,199}$/.test(name)) return false;
   const isPath = value.includes('/') && !value.includes('://');
+  // Matches a shell's $NAME, with or without braces. For a path, it also matches "NAME" and env.NAME.
   const reference = new RegExp(String.raw`\$\{?${name}\b${isPath ? `|["'.]${name}\\b` : ''}`);
   return sources.some((source) => !source.includes(0) && source.includes(name) && reference.test(source.toString()));
 }

@@ -1,6 +1,6 @@
 /**
- * Judges a history from elsewhere as `ordeal check` does, and stores it as a trial that has no system, world or
- * workload.
+ * Checks a history that another tool recorded, as `ordeal check` does, and stores it as a trial that has no system,
+ * world or workload.
  */
 
 import { checkRun } from '../../checker/files/check-run.ts';
@@ -56,9 +56,9 @@ export async function importHistory(
   for (const { node } of operations) if (node !== null && nodes.size < NODES_MAX) nodes.add(node);
   const names = { model: requested.model, workload: requested.workload };
   const files = storedFilesOf({ ...names, definitions });
-  const reading = { format, tuples: requested.tuples, columns: requested.columns, notes, notation };
+  const parseInfo = { format, tuples: requested.tuples, columns: requested.columns, notes, notation };
   // The spec includes the checker's options, so that an import that is killed before its verdict can be judged later.
-  const source = { history: name, ...verdict.judging, ...names, ...reading, operations: operations.length };
+  const source = { history: name, ...verdict.judging, ...names, ...parseInfo, operations: operations.length };
   const id = database.createTrial({
     spec: source as Json,
     seed: null,

@@ -17,11 +17,11 @@ export interface ImportOptions extends Judging {
   readonly tuples?: boolean;
   /** The field names that the file uses. */
   readonly columns?: string;
-  /** As in JudgeOptions. */
+  /** The project's default consistency levels. Without `expect`, those that the model can check apply. */
   readonly usualExpect?: readonly Expectation[];
 }
 
-/** What judges a history, as flags, a request or the configuration name it. */
+/** The model (or the workload whose model to use) and the consistency level, as the user named them. */
 export type JudgeNames = { readonly [name in 'model' | 'workload' | 'expect']?: string | undefined };
 
 export const namesBuiltInModel = ({ model = 'auto' }: JudgeNames): boolean => model !== 'auto' && !isFileName(model);

@@ -28,13 +28,13 @@ function isAbsence({ shape, facts }: Anomaly, key: string | null): boolean {
 }
 
 export class GrowingHistory {
-  readonly #judging: JudgeOptions;
+  readonly #judgeOptions: JudgeOptions;
   readonly #operationsPerKey: number;
   readonly #keys = new Map<string | null, KeyHistory>();
   readonly #retired = new Set<string | null>();
 
-  constructor(judging: JudgeOptions, operationsPerKey: number) {
-    this.#judging = { ...judging, cutShort: true, timeMs: KEY_TIME_LIMIT_MS };
+  constructor(judgeOptions: JudgeOptions, operationsPerKey: number) {
+    this.#judgeOptions = { ...judgeOptions, cutShort: true, timeMs: KEY_TIME_LIMIT_MS };
     this.#operationsPerKey = operationsPerKey;
   }
 
@@ -61,7 +61,7 @@ export class GrowingHistory {
         this.#keys.delete(name);
       } else if (history.length < key.judgedCount * GROWTH_FACTOR) continue;
       key.judgedCount = history.length;
-      const { anomalies } = await judge(history, { ...this.#judging, ...faultsSoFar });
+      const { anomalies } = await judge(history, { ...this.#judgeOptions, ...faultsSoFar });
       const anomaly = anomalies.find((candidate) => !isAbsence(candidate, name));
       if (anomaly !== undefined) return { ...anomaly, key: name };
     }

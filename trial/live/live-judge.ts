@@ -34,6 +34,7 @@ function whyNotLive(spec: CompleteSpec): string | null {
   if (model === 'auto') return 'unless the workload or --model names the model';
   if (typeof model === 'string')
     return modelTraits(model).isJudgedEarly ? null : `with the model ${model}, which needs the final reads`;
+  // `own` is the user's code: a state machine, or a function that judges a whole history.
   if (typeof model.own === 'function') return 'with a judge function, which needs the whole history';
   // A thread gets a user's model from its file.
   return findModelFiles(spec).length > 0 ? null : 'with a model that is given as an object: give the name of its file';
@@ -58,11 +59,11 @@ export class LiveJudge {
     onViolation: (anomaly: Anomaly) => void,
   ) {
     const { workload, model, operationsPerKey } = spec;
-    const judging = { ...buildJudgeOptions(spec), model: nameOfModel(modelOf(spec)) };
+    const judgeOptions = { ...buildJudgeOptions(spec), model: nameOfModel(modelOf(spec)) };
     const workerData: LiveSettings = {
-      judging,
+      judgeOptions,
       operationsPerKey,
-      named: { workload, model },
+      specNames: { workload, model },
       files: findModelFiles(spec),
     };
     const onResult = (anomaly: Anomaly | null): void => {
@@ -104,6 +105,7 @@ export class LiveJudge {
   completed(index: number, completion: Parameters<DriverRecorder['complete']>[1]): void {
     const invocation = this.#inFlight.get(index);
     if (invocation === undefined) return;
+    // An indeterminate operation may be completed again, by a late reply.
     if (completion.outcome !== 'info') this.#inFlight.delete(index);
     this.#changed.set(index, { ...invocation, ...completion });
   }

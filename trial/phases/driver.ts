@@ -65,31 +65,31 @@ export interface DriveResult {
   /** Not every client could connect, so the main phase never began. */
   readonly neverServed: boolean;
   /** A call showing that the client and the store do not work together. It blames the test setup, not the store. */
-  readonly misunderstanding?: PreflightMismatch;
+  readonly clientMismatch?: PreflightMismatch;
   /** How many nodes served each kind of operation in the preflight. */
-  readonly service?: ServingNodeCounts;
+  readonly servingNodeCounts?: ServingNodeCounts;
   /** Why the preflight turned deletes off. */
   readonly unusableDelete?: PreflightMismatch;
   /** The trial ended in the preflight, so its client may yet have turned out to be mistaken. */
   readonly isClientUnproven?: boolean;
   /** When the clients began and when they were told to stop. */
-  readonly ordealBeganAt: number;
-  readonly ordealEndedAt: number;
+  readonly mainBeganAt: number;
+  readonly mainEndedAt: number;
   /** The main phase's operations in invocation order. Each is a pair of client and sequence number. */
   readonly performed: readonly (readonly [client: number, count: number])[];
   /** The workload's operations that the client has no method for. */
   readonly skipped?: readonly string[];
   /** The index of the main phase's first operation. */
-  readonly mainFrom?: number;
+  readonly firstMainIndex?: number;
   /** When the last heal had taken effect. */
   readonly healedAt: number;
   /** How long after healing the system served again. Null if it did not. */
   readonly recoveredAfterNs: number | null;
   readonly outage?: RecoveryOutage;
   /** Diagnostics from the nodes that did not recover, as sentences for the report. */
-  readonly examined?: readonly string[];
+  readonly nodeDiagnostics?: readonly string[];
   /** The store did not recover, but nothing shows that the faults of this hook were ever undone. */
-  readonly neverUndone?: FaultHook | null;
+  readonly unhealedHook?: FaultHook | null;
   /** The store did not recover, but the user's hooks had left this membership change unfinished. */
   readonly unfinishedChange?: string | null;
   /** The nodes whose files the fault `flip` damaged. */
@@ -207,18 +207,18 @@ export class Driver {
       if (startsFaultFree && result.neverServed) return;
       if (startsFaultFree) yield* this.#runPreflight();
     }
-    if (result.misunderstanding !== undefined) return;
+    if (result.clientMismatch !== undefined) return;
     const { traffic } = system;
     if (traffic !== undefined) yield* awaitCallback((done) => traffic.settle(done));
     this.#sentBefore = traffic?.sent ?? 0;
     if (startsFaultFree) this.#scheduleShardingCheck();
 
     this.#phase = 'ordeal';
-    result.mainFrom = clients.invoked;
-    result.ordealBeganAt = clock.now();
+    result.firstMainIndex = clients.invoked;
+    result.mainBeganAt = clock.now();
     // If simulated background faults were too harsh for the start, go on to see whether the system serves without them.
     if (!result.neverServed) yield* this.#mainPhase.run();
-    result.ordealEndedAt = clock.now();
+    result.mainEndedAt = clock.now();
 
     this.#phase = 'healing';
     this.#stopBackgroundFaults();
@@ -230,11 +230,12 @@ export class Driver {
     if (!result.abandoned && !spec.idle) yield* this.#recoverAndRead();
     const unavailableNodes = result.outage?.nodes ?? (result.finalReads?.unreadable && this.#currentMembers());
     if (unavailableNodes && system.examine)
-      result.examined = yield* awaitCallback((done) => system.examine?.(unavailableNodes, done));
+      result.nodeDiagnostics = yield* awaitCallback((done) => system.examine?.(unavailableNodes, done));
     if (unavailableNodes) result.unfinishedChange = system.operator.unfinishedChange?.() ?? null;
+    // An existing cluster gets its faults from the user's hooks. The witness observes whether they really worked.
     const { witness } = system.world;
     if (unavailableNodes && witness)
-      result.neverUndone = yield* awaitCallback((done) => witness.findUnrecoveredHook(done));
+      result.unhealedHook = yield* awaitCallback((done) => witness.findUnrecoveredHook(done));
   }
 
   /**
@@ -265,13 +266,19 @@ export class Driver {
   *#recoverAndRead(): Coroutine {
     const { spec, system, workload, clients } = this.#trial;
     const result = this.#result;
-    const converges = workload.agreesInMs !== null;
+    const isEventuallyConsistent = workload.agreesInMs !== null;
     // Where the system's invariants watch each node, one new connection is proof enough.
     const provesByConnecting = system.provesService && trialTraits(spec).showsNodeState;
     // A workload's own rules may forbid writing a key again.
     const usedKeys = workload.traits.hasOwnRules || workload.mayRefuse ? [] : [...clients.changedKeys];
     const probeWith = (kinds: readonly string[]) =>
-      awaitRecovery(this.#trial, () => this.#currentMembers(), kinds, result.service ?? null, this.#isSharded);
+      awaitRecovery(
+        this.#trial,
+        () => this.#currentMembers(),
+        kinds,
+        result.servingNodeCounts ?? null,
+        this.#isSharded,
+      );
 
     const intactNodes = this.#mainPhase.lostNodes.excludeLost(system.world.nodes);
     const unready =
@@ -279,7 +286,7 @@ export class Driver {
     if (unready !== null) return this.#recordOutage(unready);
     const outage = yield* provesByConnecting
       ? recoverByConnecting(this.#trial)
-      : probeWith(converges ? workload.kinds().reads : workload.unconditionalKinds());
+      : probeWith(isEventuallyConsistent ? workload.kinds().reads : workload.unconditionalKinds());
     if (outage !== null) return this.#recordOutage(outage);
     result.recoveredAfterNs = system.world.clock.now() - result.healedAt;
     yield* awaitLateReplies(this.#trial);
@@ -294,7 +301,7 @@ export class Driver {
     // so they come last and stay out of the history.
     clients.recording = false;
     result.lastProbes = clients.unrecorded;
-    const writeOutage = yield* converges
+    const writeOutage = yield* isEventuallyConsistent
       ? probeWith(workload.unconditionalKinds())
       : writeUsedKeys(this.#trial, () => this.#currentMembers(), usedKeys);
     // A node may have noticed the last fault only now.
@@ -308,10 +315,10 @@ export class Driver {
     const result = this.#result;
     result.recoveredAfterNs = null;
     // Without a preflight, nothing shows that the client ever worked.
-    const neverWorked = result.service === undefined && this.#trial.clients.changedKeys.size === 0;
+    const neverWorked = result.servingNodeCounts === undefined && this.#trial.clients.changedKeys.size === 0;
     const { hasTrustedClient } = systemOf(this.#trial.spec);
     if (exchange !== null && !hasTrustedClient && (neverWorked || exchange.answer.isMistake))
-      result.misunderstanding = buildPreflightMismatch(this.#trial, exchange);
+      result.clientMismatch = buildPreflightMismatch(this.#trial, exchange);
     else result.outage = outage;
   }
 

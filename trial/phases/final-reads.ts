@@ -20,12 +20,12 @@ import { type AnsweredCall, PROBE_PAUSE_NS } from './probe.ts';
 
 export interface FinalReads {
   /** The index of the last round's first operation. */
-  readonly from: number;
+  readonly lastRoundStart: number;
   readonly keysRead: number;
   /** The last try of a read of acknowledged data that never succeeded. */
   readonly unreadable: AnsweredCall | null;
   /** How to judge the history. Null if the reads stopped before they could show a loss. */
-  readonly judging: JudgeOptions | null;
+  readonly judgeOptions: JudgeOptions | null;
 }
 
 /** After this many tries, a read pauses between tries, and moves from node to node. */
@@ -37,40 +37,41 @@ const ROUND_PAUSE_MAX_NS = 2000 * MS;
 export function* runFinalReads(trial: TrialContext, nodes: readonly NodeId[]): Coroutine<FinalReads> {
   const { spec, system, workload, clients } = trial;
   const { clock } = system.world;
-  const { agreesInMs } = workload;
+  // How long an eventually consistent workload's nodes may take to agree. Null for other workloads.
+  const { agreesInMs: convergenceMs } = workload;
   const { withRealClock = (work) => work() } = system;
-  const waitedMs = Math.max(spec.recoveryMs, workload.traits.statesAgreeTime ? (agreesInMs ?? 0) : 0);
+  const waitedMs = Math.max(spec.recoveryMs, workload.traits.statesAgreeTime ? (convergenceMs ?? 0) : 0);
   const reader = new FinalReader(trial, nodes, waitedMs * MS);
-  const judgingNow = buildJudgeOptions(spec);
-  const judgingAfterWait = { ...judgingNow, waitedMs };
+  const baseOptions = buildJudgeOptions(spec);
+  const optionsAfterWait = { ...baseOptions, waitedMs };
   const mayRepeatReads = checksForMissingData(spec) && workload.finalOperations().length > 0;
   // The built-in models tolerate a read that came before convergence. A user's checker may not.
-  const excusesEarlyReads = mayRepeatReads && typeof judgingNow.model === 'string' && judgingNow.model !== 'auto';
-  if (agreesInMs !== null && !excusesEarlyReads && !workload.readsInPieces) yield* sleep(clock, agreesInMs * MS);
+  const excusesEarlyReads = mayRepeatReads && typeof baseOptions.model === 'string' && baseOptions.model !== 'auto';
+  if (convergenceMs !== null && !excusesEarlyReads && !workload.readsInPieces) yield* sleep(clock, convergenceMs * MS);
   // A job whose worker failed halfway looks done, until another worker takes it over.
-  if (judgingNow.expect?.includes('exactly-once') && spec.schedule.length > 0)
+  if (baseOptions.expect?.includes('exactly-once') && spec.schedule.length > 0)
     yield* sleep(clock, (systemOf(spec).failoverMs || CONVERGENCE_WAIT_MS) * MS);
   for (let round = 0; ; round++) {
-    const from = clients.invoked;
+    const lastRoundStart = clients.invoked;
     const isLast = clock.now() > reader.deadline;
     yield* reader.readEverything();
     const [unreadable = null] = reader.unreadable.values();
-    const buildResult = (judging: JudgeOptions | null): FinalReads => ({
-      from,
+    const buildResult = (judgeOptions: JudgeOptions | null): FinalReads => ({
+      lastRoundStart,
       keysRead: reader.keysRead.size,
       unreadable,
-      judging,
+      judgeOptions,
     });
-    if (unreadable !== null && agreesInMs === null) return buildResult(null);
-    if (!mayRepeatReads) return buildResult(judgingNow);
-    if (isLast) return buildResult(judgingAfterWait);
+    if (unreadable !== null && convergenceMs === null) return buildResult(null);
+    if (!mayRepeatReads) return buildResult(baseOptions);
+    if (isLast) return buildResult(optionsAfterWait);
     // A malformed answer must not end the wait, or a store that is only late would be accused of a loss.
-    const judged = withRealClock(() => judgeWellFormed(clients.history, judgingAfterWait));
-    if (judged instanceof Error) return buildResult(judgingNow);
+    const judged = withRealClock(() => judgeWellFormed(clients.history, optionsAfterWait));
+    if (judged instanceof Error) return buildResult(baseOptions);
     const { verdict } = judged;
-    if (!mayStillPass(verdict) && !verdict.anomalies.some(isAbsence)) return buildResult(judgingNow);
+    if (!mayStillPass(verdict) && !verdict.anomalies.some(isAbsence)) return buildResult(baseOptions);
     const leftNs = reader.deadline - clock.now();
-    // With a contradiction at hand, what else is missing is not worth the wait.
+    // Another anomaly already makes this a violation, so do not wait for the missing data.
     if (leftNs >= 0 && !mayStillPass(verdict)) return buildResult(null);
     if (leftNs >= 0) yield* sleep(clock, Math.min(PROBE_PAUSE_NS * 2 ** round, ROUND_PAUSE_MAX_NS, leftNs + 1));
   }
@@ -117,6 +118,7 @@ class FinalReader {
       let invocation = first;
       let timesBehind = 0;
       const keys = keysOf(invocation);
+      // A failed read counts against the store only if the key may hold acknowledged data.
       const isNeeded = !workload.mayRefuse && keys.some((key) => key === null || clients.changedKeys.has(key));
       while (!this.unreadable.has(node)) {
         const isPastEnd = invocation !== first && this.#isPastEnd(invocation);

@@ -23,20 +23,21 @@ export class LeaseHolders {
 
   constructor(clock: Clock, holdMs: number) {
     this.#clock = clock;
+    // A hold time of 0 means that a lease never expires.
     this.#holdNs = holdMs * MS || Infinity;
   }
 
   onAnswer(connection: Connection, { f, key, value }: Invocation, { outcome, result }: Completion): void {
     const holdId = JSON.stringify([key, value]);
     const now = this.#clock.now();
-    let hasEnded = this.#holds.delete(holdId);
+    let hasAnyHoldEnded = this.#holds.delete(holdId);
     if (f === 'acquire' && outcome === 'ok' && result !== false)
       this.#holds.set(holdId, { key, value, connection, expiresAt: now + this.#holdNs });
     for (const [oldest, { expiresAt }] of this.#holds) {
       if (expiresAt > now) break;
-      hasEnded = this.#holds.delete(oldest);
+      hasAnyHoldEnded = this.#holds.delete(oldest);
     }
-    if (hasEnded) this.#closeIdle();
+    if (hasAnyHoldEnded) this.#closeIdle();
   }
 
   /** Whether the connection asks for a key that it holds for another owner. A reentrant session lock would grant it. */

@@ -47,7 +47,7 @@ export class MainPhase {
   #pacing!: Pacing;
   #retries!: FaultRetries;
   readonly #readers: ReadOnlyClients;
-  /** Both are null unless a fault has `rushNs`. */
+  /** Both are null unless some fault asks for a rush before it (`rushNs`). */
   readonly #rush: RushClock | null;
   readonly #lastWrites: LastWrites | null;
   /** The operations that each client should run, as sorted sequence numbers. Null means all operations. */
@@ -72,13 +72,13 @@ export class MainPhase {
     const { world, operator, clientLinks, ownFaults } = system;
     return awaitCallback((done) => {
       this.#end = done;
-      const founders = world.nodes.slice(0, spec.nodes);
+      const initialMembers = world.nodes.slice(0, spec.nodes);
       const context = {
         world,
         operator,
         clientLinks,
         ownFaults,
-        founders,
+        founders: initialMembers,
         links: new LinkTable(world),
         lostNodes: this.lostNodes,
         guessLeader: this.#createLeaderGuesser(),
@@ -209,12 +209,12 @@ export class MainPhase {
       this.performed.push([client.number, client.count]);
       const invocation = this.#nextOperation(client, burst);
       const invokedAt = clock.now();
-      const witness = system.world.witness?.operation(
+      const reportOutcome = system.world.witness?.operation(
         client.home,
         isReadOnlyOperation(invocation) ? 'reads' : 'writes',
       );
       clients.runOperation(client, invocation, spec.operationTimeoutMs * MS, (answer) => {
-        witness?.(answer.node, answer.outcome === 'ok');
+        reportOutcome?.(answer.node, answer.outcome === 'ok');
         this.#readers.onAnswer(client, invocation, answer);
         if (answer.outcome === 'ok') this.#lastWrites?.onSuccess(invocation, invokedAt);
         const { nodes } = clients;

@@ -39,8 +39,8 @@ import { tryDelete } from './try-delete.ts';
 export type ServingNodeCounts = ReadonlyMap<string, number>;
 
 export type PreflightResult =
-  | { readonly service: ServingNodeCounts; readonly unusableDelete?: PreflightMismatch }
-  | { readonly misunderstanding: PreflightMismatch };
+  | { readonly servingNodeCounts: ServingNodeCounts; readonly unusableDelete?: PreflightMismatch }
+  | { readonly clientMismatch: PreflightMismatch };
 
 /** A follower may need a moment to learn of its leader. */
 const SURVEYS_MAX = 3;
@@ -55,14 +55,14 @@ export function* runPreflight(trial: TrialContext): Coroutine<PreflightResult> {
   const initialMembers = trial.clients.nodes;
   const isTrusted = systemOf(trial.spec).hasTrustedClient === true;
   if (isTrusted) yield* awaitFirstChange(trial, initialMembers);
-  const misunderstanding = isTrusted ? null : yield* tryOperations(trial, initialMembers);
-  if (misunderstanding !== null) return { misunderstanding };
-  const service = yield* countServingNodes(trial, initialMembers, isTrusted);
+  const clientMismatch = isTrusted ? null : yield* tryOperations(trial, initialMembers);
+  if (clientMismatch !== null) return { clientMismatch };
+  const servingNodeCounts = yield* countServingNodes(trial, initialMembers, isTrusted);
   // Trials that begin with faults need no such test: their nodes declare their operations, and have no user's client.
   const problem = trial.workload.deletes && trialTraits(trial.spec).startsFaultFree ? yield* tryDelete(trial) : null;
   if (problem !== null) trial.workload.deletes = false;
   for (const client of trial.clients.all) trial.clients.moveTo(client);
-  return { service, ...(problem && { unusableDelete: buildPreflightMismatch(trial, problem) }) };
+  return { servingNodeCounts, ...(problem && { unusableDelete: buildPreflightMismatch(trial, problem) }) };
 }
 
 /**
@@ -100,8 +100,8 @@ function* tryOperations(trial: TrialContext, nodes: readonly NodeId[]): Coroutin
       clients.moveTo(client, node);
       workload.useNewProbeKey();
       // Every other round writes first, in case the store caches that a key is missing.
-      for (const [step, kind] of kinds.entries()) {
-        const isUnwritten = step < reads.length;
+      for (const [position, kind] of kinds.entries()) {
+        const isUnwritten = position < reads.length;
         if (isUnwritten && round % 2 === 1 && !isLast) continue;
         const exchange = yield* runProbe(trial, client, kind, round, (observed) => attempts.observe(observed));
         if (exchange !== null && isUnwritten) attempts.observeUnwrittenRead(exchange);
@@ -203,12 +203,12 @@ function* countServingNodes(
   const { clock } = trial.system.world;
   let nodes = initialMembers;
   const kinds = trial.workload.unconditionalKinds();
-  const service = new Map<string, number>();
+  const servingNodeCounts = new Map<string, number>();
   const worked = new Set(isTrusted ? [] : kinds);
   let previousSurvey: ProbeSurvey = new Map();
   for (let surveys = 1; ; surveys++) {
     const survey: ProbeSurvey = new Map();
-    const undecidedKinds = kinds.filter((kind) => service.get(kind) !== nodes.length);
+    const undecidedKinds = kinds.filter((kind) => servingNodeCounts.get(kind) !== nodes.length);
     // The recovery will read an unwritten key, which this store may refuse. Measure the baseline in the same way.
     if (isTrusted) trial.workload.useNewProbeKey();
     const timeoutAt = clock.now() + trial.clients.faultFreeTimeoutNs();
@@ -223,9 +223,10 @@ function* countServingNodes(
         servingCount === nodes.length
           ? servingCount
           : Math.min(servingCount, findServingNodes(previousSurvey, kind).length);
-      service.set(kind, Math.max(worked.has(kind) ? 1 : 0, agreed));
+      servingNodeCounts.set(kind, Math.max(worked.has(kind) ? 1 : 0, agreed));
     }
-    if (surveys === SURVEYS_MAX || kinds.every((kind) => service.get(kind) === nodes.length)) return service;
+    if (surveys === SURVEYS_MAX || kinds.every((kind) => servingNodeCounts.get(kind) === nodes.length))
+      return servingNodeCounts;
     previousSurvey = survey;
     yield* sleep(clock, SURVEY_PAUSE_NS);
   }

@@ -38,6 +38,7 @@ export function* runProbe(
 ): Coroutine<AnsweredCall | null> {
   for (let detours = 0; detours <= DETOURS_MAX; detours++) {
     const { workload, clients } = trial;
+    // Such a workload's store may answer false for a key in use, as for a taken lock. On a new key, false is a failure.
     if (workload.mayRefuse) workload.useNewProbeKey();
     const invocation = workload.drawProbe(client.number, client.count++, kind);
     const answer = yield* clients.runFaultFree(client, invocation, earlierFailures);

@@ -110,15 +110,15 @@ export class ReadBackCheck {
 
   #checkTransaction(exchange: AnsweredCall): string | null {
     const { outcome, result } = exchange.answer;
-    const steps = microOpsOf(exchange.invocation);
-    // A transaction on texts answers with a list of results, not with its steps.
+    const microOps = microOpsOf(exchange.invocation);
+    // A transaction on texts answers with a list of results, not with its micro-operations [f, key, value].
     const isChecked = outcome === 'ok' && this.#form !== textForm;
-    const answered = Array.isArray(result) && result.every(Array.isArray) ? (result as Json[][]) : [];
-    if (isChecked && answered.length !== steps.length)
+    const returnedOps = Array.isArray(result) && result.every(Array.isArray) ? (result as Json[][]) : [];
+    if (isChecked && returnedOps.length !== microOps.length)
       return "the same steps, with each read's result in place of null";
-    for (const [at, [f, key, argument]] of steps.entries()) {
+    for (const [at, [f, key, argument]] of microOps.entries()) {
       if (f !== 'r') this.#noteWrite(key, argument);
-      const expected = f === 'r' && isChecked ? this.#checkRead(key, answered[at]?.[2] ?? null, exchange) : null;
+      const expected = f === 'r' && isChecked ? this.#checkRead(key, returnedOps[at]?.[2] ?? null, exchange) : null;
       if (expected !== null) return expected;
     }
     return null;

@@ -12,7 +12,7 @@ import { awaitCallback, type Coroutine, sleep } from './coroutine.ts';
 import type { ServingNodeCounts } from './preflight.ts';
 import { type AnsweredCall, findServingNodes, PROBE_PAUSE_NS, type ProbeSurvey, probeNodes } from './probe.ts';
 
-/** What did not work again in time. */
+/** The nodes that did not serve again within the recovery time. */
 export interface RecoveryOutage {
   readonly nodes: readonly NodeId[];
   /** One of the last probes that failed. Null if the nodes are not ready, or if no client could connect. */
@@ -27,11 +27,12 @@ const USED_KEYS_MAX = 4;
 
 type Members = () => readonly NodeId[];
 
+/** Probes the members with each kind of operation in `kinds`, and then moves all clients to nodes that serve. */
 export function* awaitRecovery(
   trial: TrialContext,
   members: Members,
   kinds: readonly string[],
-  service: ServingNodeCounts | null,
+  servingBeforeFaults: ServingNodeCounts | null,
   isSharded: boolean,
 ): Coroutine<RecoveryOutage | null> {
   const { spec, system, workload, clients } = trial;
@@ -39,7 +40,7 @@ export function* awaitRecovery(
   const survey: ProbeSurvey = new Map();
   // A write to a key of the main phase would hide the loss of its value.
   workload.useNewProbeKey();
-  const outage = yield* awaitService(trial, members, kinds, service, survey);
+  const outage = yield* awaitService(trial, members, kinds, servingBeforeFaults, survey);
   if (outage !== null) return outage;
   if (!isSharded) yield* awaitSingleLeader(trial, deadline);
   // Spare the final reads the search for a node that serves.
@@ -80,6 +81,7 @@ export function* awaitSteadyNodes(
   }
 }
 
+/** Gives the nodes time to answer requests that have already timed out. */
 export function* awaitLateReplies({ spec, system: { world, traffic } }: TrialContext): Coroutine {
   const deadline = world.clock.now() + (spec.lateRepliesMs ?? 0) * MS;
   while (traffic?.unanswered && world.clock.now() < deadline) yield* sleep(world.clock, PROBE_PAUSE_NS);
@@ -111,7 +113,7 @@ function* awaitService(
   trial: TrialContext,
   members: Members,
   kinds: readonly string[],
-  service: ServingNodeCounts | null,
+  servingBeforeFaults: ServingNodeCounts | null,
   survey: ProbeSurvey,
 ): Coroutine<RecoveryOutage | null> {
   const { world } = trial.system;
@@ -121,7 +123,8 @@ function* awaitService(
     const nodes = members();
     yield* probeNodes(trial, nodes, kinds, survey, round);
     const starting = nodes.filter((node) => world.view(node).state === 'starting');
-    const outage = starting.length > 0 ? { nodes: starting, exchange: null } : findOutage(survey, nodes, service);
+    const outage =
+      starting.length > 0 ? { nodes: starting, exchange: null } : findOutage(survey, nodes, servingBeforeFaults);
     if (outage === null || isLast) return outage;
     yield* sleep(world.clock, Math.min(PROBE_PAUSE_NS * (1 + round), PAUSE_MAX_NS));
   }
@@ -130,13 +133,14 @@ function* awaitService(
 function findOutage(
   survey: ProbeSurvey,
   nodes: readonly NodeId[],
-  service: ServingNodeCounts | null,
+  servingBeforeFaults: ServingNodeCounts | null,
 ): RecoveryOutage | null {
   for (const [kind, results] of survey) {
     const serving = findServingNodes(survey, kind);
     const failing = nodes.filter((node) => results.has(node) && !serving.includes(node));
     const exchange = results.get(failing[0] ?? '');
-    if (exchange !== undefined && serving.length < (service?.get(kind) ?? 1)) return { nodes: failing, exchange };
+    if (exchange !== undefined && serving.length < (servingBeforeFaults?.get(kind) ?? 1))
+      return { nodes: failing, exchange };
   }
   return null;
 }

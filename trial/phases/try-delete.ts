@@ -34,10 +34,11 @@ export function* tryDelete(trial: TrialContext): Coroutine<AnsweredCall | null> 
         clients.runOperation(client, invocation, timeoutNs, done, markMissingAsIndeterminate),
       );
       const readAfterDelete = yield* read();
-      const hasFailed =
-        answer.outcome !== 'ok' || (reportsMissingKey(answer) && readAfterDelete?.answer.result !== null);
-      if (!hasFailed && (isOk(readAfterDelete) || !couldRead)) return null;
-      problem = hasFailed ? { invocation, answer } : readAfterDelete;
+      const missedExistingKey = reportsMissingKey(answer) && readAfterDelete?.answer.result !== null;
+      const hasDeleteFailed = answer.outcome !== 'ok' || missedExistingKey;
+      const hasBrokenReads = couldRead && !isOk(readAfterDelete);
+      if (!hasDeleteFailed && !hasBrokenReads) return null;
+      problem = hasDeleteFailed ? { invocation, answer } : readAfterDelete;
       // The final reads include this key, and the client may be unable to read a deleted one.
       yield* write();
     }
@@ -47,6 +48,7 @@ export function* tryDelete(trial: TrialContext): Coroutine<AnsweredCall | null> 
 }
 
 const isOk = (exchange: AnsweredCall | null): boolean => exchange?.answer.outcome === 'ok';
+/** `nullFor` says what the client really got when the result is recorded as null. */
 const reportsMissingKey = ({ result, nullFor }: ClientAnswer): boolean =>
   result === false || result === 0 || nullFor === 'HTTP 404';
 const markMissingAsIndeterminate = (answer: ClientAnswer): ClientAnswer =>

@@ -26,19 +26,22 @@ export function listDefaultWorkloads({
   expect,
   definitions = BUILT_IN_DEFINITIONS,
 }: TestTarget): string[] {
-  const known = definitions.systems.get(system);
-  if (workload !== undefined || (model ?? expect) !== undefined || known?.operations === undefined)
+  const definition = definitions.systems.get(system);
+  if (workload !== undefined || (model ?? expect) !== undefined || definition?.operations === undefined)
     return [workload ?? 'register'];
-  const possible = listSupportedWorkloads(known);
+  const possible = listSupportedWorkloads(definition);
   const defaults = DEFAULT_WORKLOADS.filter((name) => possible.includes(name));
   return defaults.length > 0 ? defaults : [possible[0] ?? 'register'];
 }
 
-/** For the built-in cluster: faults that the usual matrix lacks, and the workloads that its hunt does not draw. */
+/**
+ * Further matrices (combinations of workloads and faults) for the built-in cluster, the only system with `selfTest`.
+ * They add the faults that DEFAULT_FAULT_SETS lacks, and the eventually consistent workloads (those with `agreesInMs`).
+ */
 export function listExtraMatrices({ system = DEFAULT_SYSTEM, workload, model, expect }: TestTarget): object[] {
-  const known = SYSTEMS.get(system);
-  if (known?.selfTest === undefined || (workload ?? model ?? expect) !== undefined) return [];
-  const converging = listSupportedWorkloads(known).filter(
+  const definition = SYSTEMS.get(system);
+  if (definition?.selfTest === undefined || (workload ?? model ?? expect) !== undefined) return [];
+  const converging = listSupportedWorkloads(definition).filter(
     (name) => workloadOf({ workload: name }).agreesInMs !== undefined,
   );
   return [

@@ -14,14 +14,15 @@ export function ignoreOutput(directory: string): string[] {
   try {
     const text = existsSync(file) ? readFileSync(file, 'utf8') : '';
     if (text.includes('\0')) throw new Error('it is not UTF-8');
-    // A line with "!" is the user's decision to commit that folder.
+    // Reduce each pattern to its folder's name. A negated one ("!") counts too: the user chose to commit that folder.
     const mentioned = text.split('\n').map((line) => line.trim().replace(/^!?(?:\*\*)?\/?|\/\**$/g, ''));
     // Add node_modules only to a new file. An existing one already reflects the user's choice.
     const isNew = text === '' && existsSync(path.join(directory, 'node_modules'));
     const wanted = isNew ? ['node_modules', ...OUTPUT_FOLDERS] : OUTPUT_FOLDERS;
     const missing = wanted.filter((name) => !mentioned.includes(name)).map((name) => `${name}/`);
     if (missing.length === 0) return [];
-    const lines = [...(/(?:^|\n)$/.test(text) ? [] : ['']), ...missing, ''];
+    const isAtLineStart = /(?:^|\n)$/.test(text);
+    const lines = [...(isAtLineStart ? [] : ['']), ...missing, ''];
     appendFileSync(file, lines.join(text.includes('\r\n') ? '\r\n' : '\n'));
     return [`Added to ${file}: ${missing.join(' ')}`];
   } catch (error) {

@@ -52,6 +52,7 @@ function mayBeBuilt(file: string): boolean {
   if (/\/target\/(?:debug|release)\//.test(file)) return false;
   if (!existsSync(file)) return ['', '.bin', '.out'].includes(path.extname(file));
   const stats = statSync(file);
+  // An existing file must be executable, and binary: a NUL byte near its start tells it from a script.
   return stats.isFile() && (stats.mode & 0o111) !== 0 && readFileSync(file).subarray(0, 100).includes(0);
 }
 

@@ -114,6 +114,7 @@ function findMentionedPaths(root: string, { system = '', node }: TestTarget): st
   const text = readSystemSources(file)
     .map((part) => part.text)
     .join('\n');
+  // Matches a quoted path that begins with ./, ../ or bin/. The first group is a "[" before it.
   const found = [...text.matchAll(/(\[\s*)?(?:['"`]|\}\/)((?:\.\.?|bin)\/[\w./-]+)(?=['"`])/g)];
   const ordered = [...found.filter(([, opensList]) => opensList), ...found];
   return ordered.map(([, , name = '']) => path.resolve(path.dirname(file), name));

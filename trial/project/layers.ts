@@ -32,9 +32,11 @@ export interface SettingsLayer {
   readonly source: string;
   readonly target: TestTarget;
   /**
-   * An `entry` of the configuration takes nothing from below if it names another system. A `record` is complete, and
-   * takes only the network, which no spec holds. An `amendment` changes single fields of the layer before it: a
-   * recorded system keeps its options when its file has moved.
+   * Changes what the layer inherits from earlier ones:
+   * - 'entry' (a matrix or a canary in ordeal.yaml) inherits nothing if it names another system.
+   * - 'record' (a stored spec) is complete, and inherits only the network, which no spec holds.
+   * - 'amendment' (the flags of a rerun) is merged field by field into the layer before it. So a recorded system keeps
+   *   its options when `--system` gives its file's new path.
    */
   readonly kind?: 'entry' | 'record' | 'amendment' | undefined;
 }
@@ -60,7 +62,7 @@ export function resolveLayers(base: SettingsLayer, ...layers: readonly SettingsL
 
 const DEFAULTS: TestTarget = { system: DEFAULT_SYSTEM, workload: DEFAULT_WORKLOAD };
 
-/** Whether `above` leaves this name open, or states what holds anyway. */
+/** Whether the later layer (`above`) omits this name, or repeats the one that is already in effect. */
 export function keepsName(role: FileRole, below: TestTarget, above: TestTarget): boolean {
   return above[role] === undefined || isSameName(role, above[role], below[role] ?? DEFAULTS[role]);
 }
@@ -87,12 +89,15 @@ function mergeTargets(below: TestTarget, above: TestTarget): TestTarget {
   };
 }
 
-/** The settings from below that still apply. */
+/**
+ * The earlier settings that a layer inherits. `node`, `set` and `network` belong to the system, `model` to the
+ * workload, and `expect` (the consistency level) to both. Each is dropped if the layer replaces its owner.
+ */
 function selectInherited(below: TestTarget, { target: above, kind }: SettingsLayer): TestTarget {
   const { system, node, set, network, workload, model, expect, definitions } = below;
   const isSameSystem = keepsName('system', below, above);
   const isSameWorkload = keepsName('workload', below, above);
-  // What was written without a system is meant for the one that is named later.
+  // Settings that were written without a system apply to whichever system a later layer names.
   const fitsSystem = isSameSystem || system === undefined;
   if (kind === 'record') return { definitions, ...(fitsSystem && { network }) };
   if (kind === 'entry' && !isSameSystem) return { definitions };

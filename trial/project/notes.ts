@@ -7,7 +7,7 @@ import { escapeToOneLine } from '../../runtime/escape-invisible.ts';
 import { hasPrivateNetwork } from '../../runtime/process/private-network.ts';
 import { projectRoot } from './root.ts';
 
-/** Each note is printed once, although a nightly run or a corpus resolves the same settings many times. */
+/** Each note is printed once, although a command that runs many trials resolves the same settings for each. */
 const printedNotes = new Set<string>();
 
 export function printNotes(notes: readonly string[]): void {

@@ -70,7 +70,7 @@ export async function loadTrial(
   const files = filesSchema.safeParse(trial.provenance.files).data ?? [];
   // Inside a configured project, never fall back to the code of another copy.
   const roots = [project.root, ...(project.file === null ? [findProjectRoot(path.dirname(database.directory))] : [])];
-  const { spec: named } = await resolveAndLoad(
+  const { spec: loadedSpec } = await resolveAndLoad(
     recorded,
     { source: 'the recorded trial', kind: 'record' },
     project,
@@ -84,11 +84,11 @@ export async function loadTrial(
       return locations.find((location) => isPresent(role, location));
     },
   );
-  const { definitions, ...spec } = named;
-  if (files.some((file) => file.role === 'system' && file.path === undefined))
-    requireTrustedOptions('the bundle', findUntrustedOptions, named, project, flags);
+  const { definitions, ...spec } = loadedSpec;
+  const isSystemFromBundle = files.some((file) => file.role === 'system' && file.path === undefined);
+  if (isSystemFromBundle) requireTrustedOptions('the bundle', findUntrustedOptions, loadedSpec, project, flags);
   const changes = [
-    ...filesOf(named)
+    ...filesOf(loadedSpec)
       .filter(({ role, sha256 }) => sha256 !== files.find((file) => file.role === role)?.sha256)
       .map(({ role, name }) => ({ of: role, text: `the ${role} ${name} has changed since the trial was recorded` })),
     ...(['system', 'workload', 'model'] as const)
@@ -100,7 +100,7 @@ export async function loadTrial(
   ];
   const model = spec.model === 'auto' && spec.workload !== undefined ? undefined : spec.model;
   const replaced = {
-    ...(changes.some(({ of }) => of === 'model' || of === 'workload') && { model: modelOf({ ...named, model }) }),
+    ...(changes.some(({ of }) => of === 'model' || of === 'workload') && { model: modelOf({ ...loadedSpec, model }) }),
     ...(flags.expect !== undefined && { expect: parseExpectations(flags.expect) }),
   };
   if (flags.expect !== undefined && flags.expect !== String(recorded.expect))

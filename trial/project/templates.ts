@@ -78,13 +78,15 @@ function listNamespaceFaultSets(spec: CompleteSpec): string[][] {
 /** Lines for the faults of a program's machine and the system's own, with a comment for each that is not possible. */
 function formatExtraFaults(spec: CompleteSpec): string[] {
   const { worlds, ownFaults = {}, faults } = systemOf(spec);
-  const ofMachine = worlds.processes?.has('power') && faults === undefined ? ['power', 'disk', 'clock'] : [];
-  const leftOut = explainExcludedFaults(spec);
+  const machineFaults = worlds.processes?.has('power') && faults === undefined ? ['power', 'disk', 'clock'] : [];
+  const exclusionReasons = explainExcludedFaults(spec);
   const alreadyListed = listDefaultFaultSets(spec).flat();
-  return [...chooseDefaultFaults(spec).unavailableHere.keys(), ...ofMachine, ...Object.keys(ownFaults)]
+  return [...chooseDefaultFaults(spec).unavailableHere.keys(), ...machineFaults, ...Object.keys(ownFaults)]
     .filter((name) => !alreadyListed.includes(name))
     .map((name) =>
-      leftOut.has(name) ? `      # [${name}] ${escapeToOneLine(leftOut.get(name) ?? '')}\n` : `      - [${name}]\n`,
+      exclusionReasons.has(name)
+        ? `      # [${name}] ${escapeToOneLine(exclusionReasons.get(name) ?? '')}\n`
+        : `      - [${name}]\n`,
     );
 }
 

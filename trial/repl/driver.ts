@@ -54,9 +54,9 @@ export class ReplDriver {
     return readMembersAtStart(this.#spec, this.#folder);
   }
 
-  /** What the report says besides the history. */
+  /** For the report: the typed commands, and how many keys the data folder held at the start. */
   provenance() {
-    return { typed: this.#typed, heldKeys: this.#result.mainFrom ?? 0 };
+    return { typed: this.#typed, heldKeys: this.#result.firstMainIndex ?? 0 };
   }
 
   /** Starts the world, with all nodes down. Without a data folder, they keep their files in `directory`. */
@@ -108,11 +108,11 @@ export class ReplDriver {
       this.#folder === null ? '' : `, with ${pluralize(client.keys.size, 'key')} in ${this.#folder.path}`;
     terminal.note(`the cluster is ready: ${nodes.members().latest.join(', ')}${existingKeysNote}`);
 
-    result.mainFrom = client.trial.clients.invoked;
-    result.ordealBeganAt = clock.now();
+    result.firstMainIndex = client.trial.clients.invoked;
+    result.mainBeganAt = clock.now();
     await this.#runCommands(context);
     this.#ending.signal.throwIfAborted();
-    result.ordealEndedAt = clock.now();
+    result.mainEndedAt = clock.now();
 
     terminal.note('healing, reading the keys back, and judging');
     await faults.heal();
@@ -144,7 +144,8 @@ export class ReplDriver {
   async #awaitService({ nodes, client }: ReplContext): Promise<boolean> {
     // Counting tries instead of time keeps a suspended or starved process from blaming the cluster.
     for (let tries = 0; tries * CONNECT_TIMEOUT_MS < this.#spec.recoveryMs; tries++) {
-      await nodes.start(nodes.members()[tries < 2 ? 'latest' : 'needed']);
+      const { latest, needed: withFormerMembers } = nodes.members();
+      await nodes.start(tries < 2 ? latest : withFormerMembers);
       const isServed = await client.connect(CONNECT_TIMEOUT_MS * MS);
       this.#ending.signal.throwIfAborted();
       if (isServed) return true;

@@ -47,6 +47,7 @@ export async function executeCommand(command: ReplCommand, context: ReplContext)
     }
     case 'heal':
       await faults.heal();
+      // Without a leader, an election may also need former members whose removal is not committed yet.
       await nodes.start(nodes.members()[currentLeader(nodes.system) === null ? 'needed' : 'latest']);
       return terminal.note('healed');
     case 'add':

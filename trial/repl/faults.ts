@@ -33,7 +33,7 @@ export class ReplFaults {
   #count = 0;
 
   constructor(nodes: ReplNodes, record: (record: FaultRecord) => void) {
-    const { system, founders, lostNodes } = nodes;
+    const { system, initialMembers: founders, lostNodes } = nodes;
     const { world, operator } = system;
     this.#nodes = nodes;
     this.#context = { world, operator, founders, lostNodes, links: new LinkTable(world) };
@@ -153,9 +153,14 @@ export class ReplFaults {
     // Faults skip nodes that they know to be non-voters. The user may name one, so hide the status in that case.
     const withoutStatus = { ...context, operator: createStatusOnlyOperator(context.world.clock, () => null) };
     const inject = (node: NodeId): Promise<string> => {
-      const asked = { ...parameters, target: node === currentLeader(context) ? 'leader' : 'one', order: [node] };
+      // A fault picks its target from `order`, so a list of one node forces the choice.
+      const faultParameters = {
+        ...parameters,
+        target: node === currentLeader(context) ? 'leader' : 'one',
+        order: [node],
+      };
       const faultContext = currentVoters(context).includes(node) ? context : withoutStatus;
-      return this.#begin(fault, (done) => fault.begin(faultContext, asked, done));
+      return this.#begin(fault, (done) => fault.begin(faultContext, faultParameters, done));
     };
     this.#nodes.lastTargets = nodes;
     return Promise.all(nodes.map(inject));

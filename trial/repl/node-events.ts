@@ -11,7 +11,8 @@ export function createEventDescriber(): (event: NodeEvent) => string | null {
     const { kind, node, role, term, detail } = event;
     if (kind === 'exited') {
       latest.delete(node);
-      if (fieldOf(detail, 'asked') === true) return null;
+      const wasRequestedByOrdeal = fieldOf(detail, 'asked') === true;
+      if (wasRequestedByOrdeal) return null;
       if (fieldOf(fieldOf(detail, 'halt'), 'code') === 'removed')
         return `${node} stops, because it is no longer a member`;
       if (fieldOf(detail, 'signal') === 'SIGKILL') return `${node} was killed from outside`;

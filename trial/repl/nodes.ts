@@ -21,8 +21,7 @@ export class ReplNodes {
   readonly system: RunningSystem;
   /** Holds one directory per node. */
   readonly home: string;
-  /** The initial members. */
-  readonly founders: readonly NodeId[];
+  readonly initialMembers: readonly NodeId[];
   readonly lostNodes = new LostNodes();
   /** The targets of the latest fault. */
   lastTargets: readonly NodeId[] = [];
@@ -33,7 +32,7 @@ export class ReplNodes {
   constructor(system: RunningSystem, spec: CompleteSpec, home: string, folder: DataFolder | null) {
     this.system = system;
     this.home = home;
-    this.founders = system.world.nodes.slice(0, spec.nodes);
+    this.initialMembers = system.world.nodes.slice(0, spec.nodes);
     this.#folder = folder;
     this.#started = new Set(folder?.list('started'));
     this.#timeoutMs = spec.operationTimeoutMs;
@@ -42,12 +41,12 @@ export class ReplNodes {
 
   /** The present and former members. The world has further names for nodes to come. */
   get known(): NodeId[] {
-    return this.system.world.nodes.filter((node) => this.#started.has(node) || this.founders.includes(node));
+    return this.system.world.nodes.filter((node) => this.#started.has(node) || this.initialMembers.includes(node));
   }
 
   /** Taken from the disks, because there may be no leader to ask. */
   members(): ReturnType<typeof findMembers> {
-    return findMembers(findNewestLog(this.home, this.system.world.nodes), this.founders);
+    return findMembers(findNewestLog(this.home, this.system.world.nodes), this.initialMembers);
   }
 
   isInState(node: NodeId, ...states: NodeState[]): boolean {

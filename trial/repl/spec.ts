@@ -22,21 +22,25 @@ export function buildReplSpec(given: SpecFields): CompleteSpec {
 }
 
 export function readMembersAtStart(spec: CompleteSpec, folder: DataFolder | null): string[] {
-  const founders = nodeNames(spec.nodes);
-  return folder === null ? founders : findMembers(findNewestLog(folder.home, nodesOf(spec)), founders).latest;
+  const initialMembers = nodeNames(spec.nodes);
+  return folder === null
+    ? initialMembers
+    : findMembers(findNewestLog(folder.home, nodesOf(spec)), initialMembers).latest;
 }
 
 /** The spec for the cluster that a folder holds, or is to hold. Throws InputError if the given size does not fit. */
 export function buildSpecForFolder(given: SpecFields, folder: DataFolder): CompleteSpec {
-  const storedFounders = folder.list('founders');
-  const spec = buildReplSpec(storedFounders.length === 0 ? given : { ...given, nodes: storedFounders.length });
-  const founders = nodeNames(spec.nodes);
+  const storedInitialMembers = folder.list('founders');
+  const spec = buildReplSpec(
+    storedInitialMembers.length === 0 ? given : { ...given, nodes: storedInitialMembers.length },
+  );
+  const initialMembers = nodeNames(spec.nodes);
   const latest = readMembersAtStart(spec, folder);
-  if (![undefined, founders.length, latest.length].includes(given.nodes))
+  if (![undefined, initialMembers.length, latest.length].includes(given.nodes))
     throw new InputError(
       `${folder.path} holds a cluster of ${pluralize(latest.length, 'node')}, not ${given.nodes}: ` +
         'leave out --nodes, and resize it with the commands "add" and "remove"',
     );
-  folder.add('founders', founders);
+  folder.add('founders', initialMembers);
   return spec;
 }

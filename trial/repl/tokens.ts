@@ -14,6 +14,7 @@ export interface ReplToken {
   readonly isQuoted: boolean;
 }
 
+/** Matches a comment, or captures a double-quoted, a single-quoted or a bare word. */
 const TOKEN = /#.*|"((?:[^"\\]|\\.)*)"(?!\S)|'([^']*)'(?!\S)|(\S+)/gs;
 
 /** Throws InputError. */

@@ -28,30 +28,37 @@ export function wrapWorkload(userWorkload: Workload): Workload {
         throw new ReasonError(reason);
       }
     };
+  // `next` draws an operation, `last` lists the final reads, and `sees` observes results. `readOn` continues a final
+  // read that takes several operations: it returns the next one, null at the end, or 'behind' if the node lags.
   const { next, last, sees, readOn } = userWorkload;
   return {
     ...pickKnownFields('workload', userWorkload),
-    next: wrap('next', next, requireValidStep),
-    ...(last && { last: wrap('last', last, requireValidSteps) }),
+    next: wrap('next', next, requireValidOperation),
+    ...(last && { last: wrap('last', last, requireValidOperations) }),
     // Its result only goes back to the workload.
     ...(sees && { sees: wrap('sees', sees, () => {}) }),
     ...(readOn && {
-      readOn: wrap('readOn', readOn, (step) => step === null || step === 'behind' || requireValidStep(step)),
+      readOn: wrap(
+        'readOn',
+        readOn,
+        (operation) => operation === null || operation === 'behind' || requireValidOperation(operation),
+      ),
     }),
   };
 }
 
-function requireValidSteps(steps: unknown): void {
-  if (!Array.isArray(steps)) throw new WrongResultError(steps, 'a list of operations');
-  for (const step of steps) requireValidStep(step);
+function requireValidOperations(operations: unknown): void {
+  if (!Array.isArray(operations)) throw new WrongResultError(operations, 'a list of operations');
+  for (const operation of operations) requireValidOperation(operation);
 }
 
-function requireValidStep(step: unknown): void {
-  const { f, key = null, value, ...others } = Object(step);
-  if (typeof f !== 'string') throw new WrongResultError(step, "an operation such as { f: 'read', key }");
+function requireValidOperation(operation: unknown): void {
+  const { f, key = null, value, ...others } = Object(operation);
+  if (typeof f !== 'string') throw new WrongResultError(operation, "an operation such as { f: 'read', key }");
   if (key !== null && typeof key !== 'string' && !Number.isFinite(key))
-    throw new WrongResultError(step, 'an operation whose key is a text');
-  if (describeNonJsonPart(value) !== null) throw new WrongResultError(step, 'an operation whose value is JSON data');
+    throw new WrongResultError(operation, 'an operation whose key is a text');
+  if (describeNonJsonPart(value) !== null)
+    throw new WrongResultError(operation, 'an operation whose value is JSON data');
   if (value === undefined && putsValue(f) && Object.keys(others).length > 0)
-    throw new WrongResultError(step, 'an operation with its argument in "value"');
+    throw new WrongResultError(operation, 'an operation with its argument in "value"');
 }

@@ -19,6 +19,7 @@ export const supportsDelete = (model: ReturnType<typeof modelOf>): boolean =>
  */
 export function deletesByDefault(spec: SpecNames & Pick<Spec, 'world'>): boolean {
   const { operations, selfTest } = systemOf(spec);
+  // Only the built-in cluster has `selfTest`.
   if (selfTest !== undefined && traitsOf(spec).isDeterministic) return false;
   return workloadOf(spec).traits.deletePercent > 0 && (operations?.has('delete') ?? true);
 }

@@ -20,11 +20,11 @@ export function parseExpectations(text: string): Expectation[] {
 export function requireCheckableExpectation(expect: string | undefined, model: string | UserModel): void {
   if (expect === undefined) return;
   const options = { expect: parseExpectations(expect) };
-  const unused =
+  const problem =
     typeof model !== 'string' || MODEL_NAMES.includes(model)
       ? whyOptionsUnsupported(resolveModel(model), options)
       : null;
-  if (unused !== null) throw new InputError(unused);
+  if (problem !== null) throw new InputError(problem);
 }
 
 export const allowsStaleReads = (expect: string | undefined): boolean =>

@@ -60,6 +60,8 @@ const FLAG_BY_FIELD: { readonly [field: string]: string } = {
 };
 const TIMEOUT_MS = 5000;
 const INTERVAL_MIN_MS = 100;
+/** The indexes of the independent draws for one occurrence of a fault. */
+const DRAW = { pauseBefore: 0, duration: 1, shape: 2 };
 
 /** `node` names one of the programs in `definitions`. Throws InputError. */
 export function buildMaelstromSpec(
@@ -132,22 +134,22 @@ function parseNodeFlags({ nodeCount, nodes: names = nodeNames(5) }: MaelstromTes
 function drawAlternatingSchedule(fault: Fault, spec: CompleteSpec, intervalMs: number): ScheduledFault[] {
   const { seed, timeMs } = spec;
   const nodes = nodesOf(spec);
-  const parameters = draws(seed, `nemesis.${fault.name}`);
-  const timing = draws(seed, `nemesis.${fault.name}.time`);
-  const drawWaitMs = (occurrence: number, part: number): number =>
-    Math.ceil(intervalMs / 2) + between(timing(occurrence, part), 0, intervalMs);
+  const parameterDraws = draws(seed, `nemesis.${fault.name}`);
+  const timingDraws = draws(seed, `nemesis.${fault.name}.time`);
+  const drawWaitMs = (occurrence: number, drawIndex: number): number =>
+    Math.ceil(intervalMs / 2) + between(timingDraws(occurrence, drawIndex), 0, intervalMs);
   const schedule: ScheduledFault[] = [];
-  for (let at = Math.min(drawWaitMs(0, 0), Math.floor(timeMs / 4)); at < timeMs; ) {
+  for (let at = Math.min(drawWaitMs(0, DRAW.pauseBefore), Math.floor(timeMs / 4)); at < timeMs; ) {
     const occurrence = schedule.length;
-    const durationMs = Math.min(drawWaitMs(occurrence, 1), timeMs - at);
+    const durationMs = Math.min(drawWaitMs(occurrence, DRAW.duration), timeMs - at);
     // Maelstrom's partitions cut both directions.
-    const shape = pick(timing(occurrence, 2), ['one', 'halves', nodes.length > 3 ? 'ring' : 'minority']);
-    const asked = {
-      ...(fault.draw(parameters, occurrence, nodes) as object),
+    const shape = pick(timingDraws(occurrence, DRAW.shape), ['one', 'halves', nodes.length > 3 ? 'ring' : 'minority']);
+    const faultParameters = {
+      ...(fault.draw(parameterDraws, occurrence, nodes) as object),
       ...(fault.name === 'partition' && { shape }),
     };
-    schedule.push({ kind: fault.name, at: at * MS, durationNs: durationMs * MS, asked });
-    at += durationMs + drawWaitMs(occurrence + 1, 0);
+    schedule.push({ kind: fault.name, at: at * MS, durationNs: durationMs * MS, asked: faultParameters });
+    at += durationMs + drawWaitMs(occurrence + 1, DRAW.pauseBefore);
   }
   return schedule;
 }

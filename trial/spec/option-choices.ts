@@ -23,9 +23,9 @@ export function listOptionChoices({
   const schema = definitions.systems.get(system)?.options;
   if (!(schema instanceof z.ZodObject)) return [];
   return Object.entries<z.ZodType<OptionChoice['usual']>>(schema.shape).map(([name, field]) => {
-    const usual = field.safeParse(undefined).data;
-    const values = typeof usual === 'boolean' ? ['true', 'false'] : listAllowedValues(field);
-    return { name, usual, values, isText: values === null && typeof usual !== 'number' };
+    const defaultValue = field.safeParse(undefined).data;
+    const values = typeof defaultValue === 'boolean' ? ['true', 'false'] : listAllowedValues(field);
+    return { name, usual: defaultValue, values, isText: values === null && typeof defaultValue !== 'number' };
   });
 }
 
@@ -41,11 +41,10 @@ function listAllowedValues(field: unknown): string[] | null {
  * in `trusted`.
  */
 export function findUntrustedOptions(spec: SpecNames, trusted: readonly SpecNames['options'][]): string[] {
-  const texts = listOptionChoices(spec).flatMap(({ name, usual, isText }) =>
-    isText && ![undefined, usual, ...trusted.map((options) => options?.[name])].includes(spec.options?.[name])
-      ? name
-      : [],
-  );
+  const texts = listOptionChoices(spec).flatMap(({ name, usual: defaultValue, isText }) => {
+    const allowedValues = [undefined, defaultValue, ...trusted.map((options) => options?.[name])];
+    return isText && !allowedValues.includes(spec.options?.[name]) ? name : [];
+  });
   return [...texts, ...findUntrustedVariables(spec, trusted)];
 }
 

@@ -1,4 +1,7 @@
-/** Which faults a spec may ask for, on any machine and on this one. */
+/**
+ * Decides which faults a spec may ask for. The system must have the capabilities that a fault lists in `needs`, such as
+ * links between nodes. This machine must provide the facility that it names in `uses`, such as a FUSE mount.
+ */
 
 import type { Fault } from '../../nemesis/fault.ts';
 import type { TrialSystem } from '../../systems/running-system.ts';
@@ -11,7 +14,10 @@ import { faultsOf, whyNotOnMachine, whyNotOnSystem, whyOptIn } from './system-fa
 
 type SpecInWorld = SpecNames & Pick<Spec, 'world'> & { readonly nodes?: number };
 
-/** What "all" means: the faults that the system and this machine allow. Some count only if they are among `named`. */
+/**
+ * Expands `--faults all` to the faults that the system and this machine allow. Opt-in faults and those for one role are
+ * included only if the user has `named` them.
+ */
 export function listPossibleFaults(spec: SpecInWorld, named: readonly string[] = []): string[] {
   const leftOut = explainExcludedFaults(spec, named);
   const faults = [...faultsOf(systemOf(spec), spec.world).values()];

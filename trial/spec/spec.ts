@@ -40,6 +40,7 @@ export const NODES_MAX = 9;
 
 /** An operation on simulated servers costs milliseconds of processor time. */
 const SIMULATED_SERVER_RATE = 30;
+/** The chance, in parts per million, that a crash waits for a crash point, such as a sync. */
 const CRASH_POINT_PPM = 600_000;
 
 /**
@@ -176,20 +177,20 @@ function requireConsistentFields(spec: Spec, system: TrialSystem, nameOf: NameOf
       `${nameOf(spec.spares > 0 ? 'spares' : 'nodes')}: a system with roles sets the "count" of each`,
     );
   // A member list shorter than the cluster holds bootstrap peers, so it does not limit `--nodes`.
-  const { named = [], usual } = system.size;
-  if (named.length >= usual && spec.nodes + spec.spares > named.length)
+  const { named: hardCodedMembers = [], usual: defaultNodes } = system.size;
+  if (hardCodedMembers.length >= defaultNodes && spec.nodes + spec.spares > hardCodedMembers.length)
     throw new InputError(
-      `${nameOf(spec.nodes > named.length ? 'nodes' : 'spares')}: the system writes out its members (${named.join(', ')}), so further nodes would be outside the cluster: use {peers}, {peers(PORT)} or "lists" in their place`,
+      `${nameOf(spec.nodes > hardCodedMembers.length ? 'nodes' : 'spares')}: the system writes out its members (${hardCodedMembers.join(', ')}), so further nodes would be outside the cluster: use {peers}, {peers(PORT)} or "lists" in their place`,
     );
   for (const name of spec.faults.filter((fault) => fault.includes(':'))) {
-    const aimed = listRoleFaultNames(system, String(stripRoleSuffix(name)));
-    if (aimed.includes(name)) continue;
+    const roleVariants = listRoleFaultNames(system, String(stripRoleSuffix(name)));
+    if (roleVariants.includes(name)) continue;
     if (name.endsWith(`:${CLIENTS}`))
       throw new InputError(
         `the fault "${name}" is not possible: only partition and slow can aim at clients, and only if Ordeal starts the nodes from a "command"`,
       );
     if (system.roles === undefined) throw new InputError(`the fault "${name}" names a role, but the system has none`);
-    throw new InputError(`${nameOf('faults')}: ${describeUnknownName('fault', name, aimed)}`);
+    throw new InputError(`${nameOf('faults')}: ${describeUnknownName('fault', name, roleVariants)}`);
   }
   if (spec.schedule === null && (spec.faultTimeMs?.[1] ?? 0) > spec.timeMs)
     throw new InputError(`${nameOf('faultTimeMs')} is longer than the trial (${nameOf('timeMs')})`);
@@ -229,6 +230,7 @@ function requireValidSchedule(spec: CompleteSpec, system: TrialSystem): void {
   for (const [index, planned] of spec.schedule.entries()) {
     const fault = faults.get(planned.kind);
     if (fault === undefined) throw invalid(describeUnknownName('fault', planned.kind, [...faults.keys()]));
+    // `asked` holds the fault's parameters.
     const { error } = fault.paramsSchema.safeParse(planned.asked);
     if (error !== undefined) throw invalid(describeIssues(error, `schedule.${index}.asked`));
     if (driftPpm !== undefined && planned.kind === clock.name && !isWithinDrift(planned.asked, driftPpm))

@@ -45,6 +45,9 @@ export function requireSupportedWorkload(
     );
 }
 
-function findMissingOperations({ needs = [] }: KnownWorkload, operations: ReadonlySet<string>): readonly string[] {
-  return needs.filter((name) => !operations.has(name));
+function findMissingOperations(
+  { needs: requiredOperations = [] }: KnownWorkload,
+  operations: ReadonlySet<string>,
+): readonly string[] {
+  return requiredOperations.filter((name) => !operations.has(name));
 }

@@ -1,4 +1,8 @@
-/** The faults of one system, and why the system or this machine rules some of them out. */
+/**
+ * Lists the faults of one system, and says why the system or this machine rules some of them out. A fault `needs`
+ * capabilities of the system, and `uses` a facility of the machine, such as a FUSE mount. Only a variant for one role
+ * has a `kind`: that of "kill:cache" is "kill".
+ */
 
 import type { Fault } from '../../nemesis/fault.ts';
 import { flip } from '../../nemesis/faults/flip.ts';
@@ -46,13 +50,13 @@ export function faultsOf({ worlds, ownFaults = {}, roles }: TrialSystem, world: 
   }));
   const byName = (faults: readonly Fault[]) => new Map(faults.map((fault) => [fault.name, fault]));
   const plain = byName([...BUILT_IN_FAULTS.values(), ...variants, ...userDefined]);
-  const aimed = [...plain.values()].flatMap((fault) =>
+  const withRoleVariants = [...plain.values()].flatMap((fault) =>
     roles === undefined ? fault : createRoleVariants(fault, roles),
   );
   const clientFaults = worlds[world]?.has('clients')
     ? [partition, slow].map((fault) => createClientVariant(fault, roles))
     : [];
-  return byName([...aimed, ...clientFaults]);
+  return byName([...withRoleVariants, ...clientFaults]);
 }
 
 /** Those of a system's faults whose names include no role. */
@@ -78,9 +82,9 @@ export function whyNotOnSystem(
   if (nodes === 1 && missing.includes('links')) return 'needs at least 2 nodes';
   if (missing.length > 0)
     return `needs ${missing.map((need) => CAPABILITY_DESCRIPTIONS[need] ?? need).join(', ')}, which the system "${system.name}" (${world}) does not support`;
-  const stated = system.unsupportedFaults?.[fault.kind ?? fault.name];
-  if (typeof stated === 'string' && !isSimulatedClock(fault, system, world))
-    return `does not apply to the system "${system.name}": ${stated}`;
+  const declaredReason = system.unsupportedFaults?.[fault.kind ?? fault.name];
+  if (typeof declaredReason === 'string' && !isSimulatedClock(fault, system, world))
+    return `does not apply to the system "${system.name}": ${declaredReason}`;
   if (system.roles !== undefined && fault.kind === undefined && listAims(fault, system.roles).length === 0)
     return `fits no role of the system "${system.name}"`;
   return nodes < (fault.nodesMin ?? 1) ? `needs at least ${fault.nodesMin} nodes` : null;
@@ -119,8 +123,7 @@ export function whyOptIn(
   if (fault.uses === wallClock.uses && !system.hasTime)
     return 'must be named, because Go and statically linked programs do not see the shift; "all" takes it once the system has "time"';
   if ((fault === flip || fault === wipe) && nodes < 3) return 'needs at least 3 nodes';
-  // Several nodes may share one database. Only a system that can replace any member says that it can do without that
-  // member's files.
+  // Several nodes may share one database. A node's files are known to be redundant only if any member can be replaced.
   if (fault.name === damagedFile.name && fault.needs.includes('files') && !system.worlds.processes?.has('membership'))
     return 'must be named, because it may destroy the only copy of the data';
   return null;

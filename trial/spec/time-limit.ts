@@ -29,7 +29,7 @@ const SIMULATED = { slackMs: 30_000, slowdown: 10, programStartMs: 10_000 };
 /** Enough for JVMs that share one busy core. Any fault may restart them all. */
 const SERVERS = { slowdown: 3, startMs: 15_000, operationMs: 100, fullRate: 5000 };
 
-/** A trial that takes longer than this hangs. */
+/** The wall time after which a trial is taken to hang. */
 export function trialTimeLimitMs(spec: CompleteSpec): number {
   const { hasRealTime, simulatesServers } = trialTraits(spec);
   if (hasRealTime) return longestTrialMs(spec) + SLACK_MS;

@@ -13,10 +13,10 @@ export function findViolationBeforeExit(
   operations: readonly Operation[],
   exitReason: Reason,
 ): Verdict | null {
-  const judging = buildUnfinishedJudgeOptions(spec);
+  const judgeOptions = buildUnfinishedJudgeOptions(spec);
   // Native code that crashes may have recorded anything, and a user's model may be what ended the process.
-  if (exitReason.code === 'process-crashed' || typeof judging.model === 'object') return null;
-  const verdict = judgeOrError(operations, judging);
+  if (exitReason.code === 'process-crashed' || typeof judgeOptions.model === 'object') return null;
+  const verdict = judgeOrError(operations, judgeOptions);
   if (verdict instanceof Error || verdict.outcome !== 'violation') return null;
   // Without overlap, the trial may still have been in its sequential preflight, where the client itself is unproven.
   if (verdict.statistics.overlappingPairs === 0) return null;

@@ -31,9 +31,12 @@ export function clockFaultsOf(
 
 const isClockFault = ({ kind }: { readonly kind: string }): boolean => kind === clock.name;
 
-/** Only one jump of a wall clock has a simple bound. A jump backwards gains as much when it is undone. */
-function toClockFault({ startedAt, endedAt, asked }: FaultRecord): ClockFault {
-  const drawn = fieldOf(asked, 'drawn');
+/**
+ * `gainMs` bounds how far a clock may have run ahead. It is known only for a single jump of a wall clock. A jump
+ * backwards gains as much when it is undone.
+ */
+function toClockFault({ startedAt, endedAt, asked: parameters }: FaultRecord): ClockFault {
+  const drawn = fieldOf(parameters, 'drawn');
   const jumpMs = fieldOf(drawn, 'pattern') === 'jump' ? numberFieldOf(drawn, 'offsetMs') : null;
   return {
     from: startedAt,

@@ -80,6 +80,7 @@ const WRONG_COMMIT =
 
 /** The evidence, and what was found in it. */
 interface Assessment extends TrialEvidence {
+  /** All anomalies: from the history, invariants, crashes and liveness checks. */
   readonly found: readonly Anomaly[];
   /** Why the trial cannot pass, if the store failed to recover but may not be to blame. */
   readonly doubt: Reason | undefined;
@@ -90,8 +91,8 @@ interface Assessment extends TrialEvidence {
 type Reasons = readonly (Reason | string)[];
 
 /**
- * The outcome 'untrusted' becomes 'broken', and discards all anomalies. A rule that applies returns its reasons, which
- * may be an empty list.
+ * The outcome 'untrusted' becomes 'broken', and discards all anomalies. `applies` returns a falsy value, or the reasons
+ * for the outcome. So `condition && []` is a rule that adds no reason of its own.
  */
 interface Rule {
   readonly outcome: TrialOutcome | 'untrusted';
@@ -103,7 +104,7 @@ const PRECEDENCE: readonly Rule[] = [
   // A client that never passed the preflight can make any store look wrong.
   {
     outcome: 'untrusted',
-    applies: (assessment) => assessment.drive?.service === undefined && whyPreflightFailed(assessment),
+    applies: (assessment) => assessment.drive?.servingNodeCounts === undefined && whyPreflightFailed(assessment),
   },
   { outcome: 'untrusted', applies: whyHistoryUnreliable },
   { outcome: 'untrusted', applies: whyHarnessStalled },
@@ -188,14 +189,14 @@ function downgradeViolation(judged: Verdict): Verdict {
  * Only a trial that ran to its end can blame the store for not serving. If the store never served even without faults,
  * the machine may be to blame.
  */
-function hasRunToEnd(spec: CompleteSpec, { abandoned, misunderstanding, neverServed }: DriveResult): boolean {
-  if (abandoned || misunderstanding !== undefined) return false;
+function hasRunToEnd(spec: CompleteSpec, { abandoned, clientMismatch, neverServed }: DriveResult): boolean {
+  if (abandoned || clientMismatch !== undefined) return false;
   return !neverServed || !trialTraits(spec).startsFaultFree;
 }
 
 function whyPreflightFailed({ spec, drive, unconnected = [] }: Assessment): Reasons | false {
-  if (drive?.misunderstanding === undefined) return false;
-  const reasons = preflightReasons(drive.misunderstanding);
+  if (drive?.clientMismatch === undefined) return false;
+  const reasons = preflightReasons(drive.clientMismatch);
   if (systemOf(spec).roles === undefined || unconnected.length === 0) return reasons;
   return [...reasons, `${describeNeverConnected(unconnected)}: see the logs under "nodes" in the results folder`];
 }
@@ -240,19 +241,21 @@ function buildVerdict(assessment: Assessment, outcome: TrialOutcome, reasons: Re
 
 /** Why too little was put to the test. Probes do not count, because they run without faults. */
 function findUntested({ spec, operations, judged, faults, drive, coverage }: TrialEvidence): Reason[] {
-  const { mainFrom, finalReads, performed = [], service, skipped = [] } = drive ?? {};
-  const main = mainFrom === undefined ? operations : operations.slice(mainFrom, mainFrom + performed.length);
-  const counted = finalReads === undefined ? operations : [...main, ...operations.slice(finalReads.from)];
+  const { firstMainIndex, finalReads, performed = [], servingNodeCounts, skipped = [] } = drive ?? {};
+  const main =
+    firstMainIndex === undefined ? operations : operations.slice(firstMainIndex, firstMainIndex + performed.length);
+  const counted = finalReads === undefined ? operations : [...main, ...operations.slice(finalReads.lastRoundStart)];
   // A REPL session has no concurrency, so it needs only what a history file needs. Final reads alone do not suffice.
   if (spec.byHand) return findVacuousHistoryReasons(main.some(wasAnswered) ? counted : main);
-  const isPart = counted.length < operations.length || drive?.timedOut !== undefined;
-  const statistics = { ...judged.statistics, ...(isPart && countHistory(counted)) };
+  const needsRecount = counted.length < operations.length || drive?.timedOut !== undefined;
+  const statistics = { ...judged.statistics, ...(needsRecount && countHistory(counted)) };
   const nodes = clientNodesOf(spec).length;
-  const serving = Math.max(...(service?.values() ?? [nodes]));
+  const serving = Math.max(...(servingNodeCounts?.values() ?? [nodes]));
   const neverFormedCluster = coverage?.peersConnected === false && serving < nodes;
-  const lacking = operations.some(({ outcome, result }) => outcome === 'ok' && result !== null) ? [] : skipped;
+  // Operations that the client has no method for matter only if no other operation returned a value to check.
+  const skippedObservers = operations.some(({ outcome, result }) => outcome === 'ok' && result !== null) ? [] : skipped;
   return [
-    ...lacking.map((name) => because('operation-skipped', { name })),
+    ...skippedObservers.map((name) => because('operation-skipped', { name })),
     ...(lacksHoldTime(spec) && lacksRefusal(main) ? [because('never-refused')] : []),
     ...findNeverSucceededReasons(main, operationKindOf).map(onOneLine),
     ...findVacuousTrialReasons(
@@ -278,8 +281,8 @@ const wasAnswered = (operation: Operation): boolean => operation.outcome === 'ok
 const onOneLine = (reason: Reason): Reason => ({ ...reason, text: escapeToOneLine(reason.text) });
 
 function buildUntrustedVerdict({ judged, drive }: Assessment, reasons: Reasons): Verdict {
-  const { misunderstanding } = drive ?? {};
-  return { ...withoutFindings(judged, 'broken', reasons), ...(misunderstanding && { misunderstanding }) };
+  const { clientMismatch } = drive ?? {};
+  return { ...withoutFindings(judged, 'broken', reasons), ...(clientMismatch && { misunderstanding: clientMismatch }) };
 }
 
 function withoutFindings({ model, judging, statistics }: Verdict, outcome: TrialOutcome, reasons: Reasons): Verdict {

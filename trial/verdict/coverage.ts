@@ -47,9 +47,9 @@ export class CoverageCounter {
     if (kind !== 'status') return;
     const leader = this.#leaders.get(groupOfEvent(event));
     const lastTerm = leader?.term ?? 0;
-    const isNew = (term ?? 0) > lastTerm || ((term ?? 0) === lastTerm && this.#roles.get(node) !== role);
+    const isNewTermOrRole = (term ?? 0) > lastTerm || ((term ?? 0) === lastTerm && this.#roles.get(node) !== role);
     this.#roles.set(node, role);
-    if (role !== 'leader' || !isNew) return;
+    if (role !== 'leader' || !isNewTermOrRole) return;
     if (leader !== undefined && leader.node !== node) this.#leaderChangedAt.push(at);
     this.#leaders.set(groupOfEvent(event), event);
   }
@@ -93,12 +93,14 @@ export class CoverageCounter {
     const ok = main.filter(({ outcome }) => outcome === 'ok');
     const answering = new Set(ok.map(({ node }) => node));
     // An interrupted main phase has no end.
-    const asked = Math.round((spec.ratePerSecond * Math.max(0, drive.ordealEndedAt - drive.ordealBeganAt)) / 1e9);
+    const plannedOperations = Math.round(
+      (spec.ratePerSecond * Math.max(0, drive.mainEndedAt - drive.mainBeganAt)) / 1e9,
+    );
     const spread = answering.size > 1 ? didWritesSpread(operations) : null;
     // `bit` is true for a fault that provably took effect.
     const effective = faults.filter(({ bit }) => bit).sort((a, b) => a.startedAt - b.startedAt);
     const { roles } = systemOf(spec);
-    const spared = roles?.filter(
+    const untargetedRoles = roles?.filter(
       ({ nodes }) => !effective.some(({ targets }) => targets.some((node) => nodes.includes(node))),
     );
     const noDeletes =
@@ -111,7 +113,7 @@ export class CoverageCounter {
     const platformGaps = listPlatformGaps(spec, effective);
     return {
       leaderChanges:
-        this.#leaders.size === 0 ? null : this.#leaderChangedAt.filter((at) => at >= drive.ordealBeganAt).length,
+        this.#leaders.size === 0 ? null : this.#leaderChangedAt.filter((at) => at >= drive.mainBeganAt).length,
       restarts: this.#restarts,
       okDuringFaults: countOkDuringFaults(effective, operations),
       keysRead: drive.finalReads?.keysRead ?? 0,
@@ -127,9 +129,9 @@ export class CoverageCounter {
       ...(this.#dependantExits.size > 0 && { dependantExits: Object.fromEntries(this.#dependantExits) }),
       ...(drive.clientRestarts ? { clientRestarts: drive.clientRestarts } : {}),
       ...(drive.timedOut && { lateReplies: drive.timedOut.size }),
-      ...(spared && { sparedRoles: spared.map(({ name }) => name), unconnected: this.unconnected }),
+      ...(untargetedRoles && { sparedRoles: untargetedRoles.map(({ name }) => name), unconnected: this.unconnected }),
       ...(platformGaps.length > 0 && { platformGaps }),
-      load: { asked: spec.idle || spec.operations !== null ? 0 : asked, ran: main.length, ok: ok.length },
+      load: { asked: spec.idle || spec.operations !== null ? 0 : plannedOperations, ran: main.length, ok: ok.length },
     };
   }
 }

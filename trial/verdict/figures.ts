@@ -16,9 +16,9 @@ const QUANTILES = [0, 0.5, 0.95, 0.99, 1];
 
 export function selectMainPhase(
   operations: readonly Operation[],
-  { mainFrom = 0, performed }: DriveResult,
+  { firstMainIndex = 0, performed }: DriveResult,
 ): readonly Operation[] {
-  return operations.slice(mainFrom, mainFrom + performed.length);
+  return operations.slice(firstMainIndex, firstMainIndex + performed.length);
 }
 
 /** Undefined unless the system counts its messages and the main phase ran to its end. */
@@ -30,17 +30,17 @@ export function computeFigures(
   const { traffic, finalReads } = drive;
   const main = selectMainPhase(operations, drive);
   if (traffic === undefined || main.length === 0) return undefined;
-  const all = traffic.withFinalReads ? [...main, ...operations.slice(finalReads?.from)] : main;
+  const all = traffic.withFinalReads ? [...main, ...operations.slice(finalReads?.lastRoundStart)] : main;
   // Maelstrom counts a poll and its commit as one operation.
   const counted = all.filter(({ f }) => f !== COMMIT);
   const traits = modelTraits(model);
-  const spreadsElements = traits.holds === 'set' && traits.finalReads === 'converging';
+  const isEventuallyConsistentSet = traits.holds === 'set' && traits.finalReads === 'converging';
   return {
     availability: main.filter(({ outcome }) => outcome === 'ok').length / main.length,
     operations: counted.length,
     messages: traffic.sent,
     messagesPerOperation: traffic.sent / counted.length,
-    ...(spreadsElements && { stableLatency: computeStableLatency(counted) }),
+    ...(isEventuallyConsistentSet && { stableLatency: computeStableLatency(counted) }),
   };
 }
 

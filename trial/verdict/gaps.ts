@@ -65,10 +65,12 @@ export function classifyGaps(
 
 /** A node that the system's hard-coded member list omits must have answered, to show that it joined the cluster. */
 function findNodesOutsideCluster(spec: CompleteSpec, coverage: Coverage | undefined): Reason[] {
-  const { named } = systemOf(spec).size;
-  if (named === undefined) return [];
-  const nodes = (coverage?.silentNodes ?? []).filter((node) => !named.includes(node));
-  return nodes.length === 0 ? [] : [because('nodes-outside', { nodes: nodes.join(', '), named: named.join(', ') })];
+  const { named: hardCodedMembers } = systemOf(spec).size;
+  if (hardCodedMembers === undefined) return [];
+  const nodes = (coverage?.silentNodes ?? []).filter((node) => !hardCodedMembers.includes(node));
+  return nodes.length === 0
+    ? []
+    : [because('nodes-outside', { nodes: nodes.join(', '), named: hardCodedMembers.join(', ') })];
 }
 
 /**
@@ -80,12 +82,12 @@ export function markBypassedFaults(
   coverage: Coverage | undefined,
 ): readonly FaultRecord[] {
   if (coverage?.peersConnected !== false) return faults;
-  const isBetweenNodes = ({ kind, asked }: FaultRecord): boolean =>
-    LINK_FAULTS.includes(kind) && !qualifyFaultKind(kind, asked).split(/[:-]/).includes(CLIENTS);
+  const isBetweenNodes = ({ kind, asked: parameters }: FaultRecord): boolean =>
+    LINK_FAULTS.includes(kind) && !qualifyFaultKind(kind, parameters).split(/[:-]/).includes(CLIENTS);
   return faults.map((fault) => (isBetweenNodes(fault) ? { ...fault, bit: false } : fault));
 }
 
-/** The hooks that stopped some node, though not provably the one that they were called for. */
+/** Describes the faults whose user-defined hook stopped some node, though not provably the intended one. */
 function describeUnprovedTargets(faults: readonly FaultRecord[]): string[] {
   const kinds = new Set(
     faults.filter((fault) => faultEvidenceOf(fault).mayHaveHit !== undefined).map(({ kind }) => kind),

@@ -27,8 +27,8 @@ export async function judgeRecord(database: ResultsDatabase, trial: TrialRow & W
     throw new InputError(
       `${source.history}: only ${operations.length} of its ${source.operations} operations were kept: import or upload it again`,
     );
-  const judged = await judgeAsStored(trial, operations);
-  const verdict = source === null ? concludeAgain(database, trial, operations, judged) : judged;
+  const historyVerdict = await judgeAsStored(trial, operations);
+  const verdict = source === null ? concludeAgain(database, trial, operations, historyVerdict) : historyVerdict;
   saveVerdictAndFinish(database, trial.id, verdict, operations);
   return verdict;
 }
@@ -41,25 +41,29 @@ function concludeAgain(
   database: ResultsDatabase,
   trial: TrialRow & WithDefinitions,
   operations: Operation[],
-  judged: Verdict,
+  historyVerdict: Verdict,
 ): Verdict {
-  const before = trial.verdict === null ? null : parseStoredVerdict(trial);
-  const again = conclude({
-    coverage: before?.coverage,
+  const oldVerdict = trial.verdict === null ? null : parseStoredVerdict(trial);
+  const newVerdict = conclude({
+    coverage: oldVerdict?.coverage,
     spec: parseSpecForJudging(trial),
     operations,
-    judged,
+    judged: historyVerdict,
     faults: database.readFaults(trial.id),
-    failures: before?.outcome === 'broken' ? reasonsOf(before).map((reason) => ({ at: 0, reason, detail: null })) : [],
-    anomalies: before?.anomalies.filter(({ violation }) => violation !== 'linearizability') ?? [],
+    failures:
+      oldVerdict?.outcome === 'broken' ? reasonsOf(oldVerdict).map((reason) => ({ at: 0, reason, detail: null })) : [],
+    anomalies: oldVerdict?.anomalies.filter(({ violation }) => violation !== 'linearizability') ?? [],
     drive: null,
-    interrupted: before === null ? trial.state === 'unfinished' : hasReason(before, 'interrupted', 'ended-early'),
+    interrupted:
+      oldVerdict === null ? trial.state === 'unfinished' : hasReason(oldVerdict, 'interrupted', 'ended-early'),
   });
-  // The record lacks what the phases and the runner found: something left untested, a mistaken client, or an overloaded
-  // machine.
-  const keepsEarlierVerdict =
-    (before?.outcome === 'vacuous' && again.outcome !== 'violation') ||
-    (before?.outcome === 'broken' && before.valid === 'unknown' && before.keys.length === 0) ||
-    (before?.outcome === 'unknown' && hasReason(before, 'machine-overloaded'));
-  return keepsEarlierVerdict ? before : { ...again, ...(before?.figures && { figures: before.figures }) };
+  // These three findings came from the running trial, and cannot be derived from its record.
+  const staysVacuous = oldVerdict?.outcome === 'vacuous' && newVerdict.outcome !== 'violation';
+  const wasHistoryUntrusted =
+    oldVerdict?.outcome === 'broken' && oldVerdict.valid === 'unknown' && oldVerdict.keys.length === 0;
+  const wasOverloaded = oldVerdict?.outcome === 'unknown' && hasReason(oldVerdict, 'machine-overloaded');
+  const keepsEarlierVerdict = staysVacuous || wasHistoryUntrusted || wasOverloaded;
+  return keepsEarlierVerdict
+    ? oldVerdict
+    : { ...newVerdict, ...(oldVerdict?.figures && { figures: oldVerdict.figures }) };
 }

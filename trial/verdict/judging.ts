@@ -47,13 +47,15 @@ export function buildJudgeOptions(spec: SpecWithClocks & Pick<Spec, 'expect' | '
  */
 export function checksForMissingData(spec: SpecNames): boolean {
   const model = modelOf(spec);
-  if (typeof model !== 'string') return typeof model.own === 'function' && workloadOf(spec).agreesInMs !== undefined;
-  if (model === 'auto') return workloadOf(spec).agreesInMs !== undefined;
+  const isEventuallyConsistent = (): boolean => workloadOf(spec).agreesInMs !== undefined;
+  // `own` is the user's code: a state machine, or a function that judges a whole history.
+  if (typeof model !== 'string') return typeof model.own === 'function' && isEventuallyConsistent();
+  if (model === 'auto') return isEventuallyConsistent();
   return ['repeated', 'converging'].includes(modelTraits(model).finalReads);
 }
 
 /** How to judge a history whose final reads are not over. */
 export function buildUnfinishedJudgeOptions(spec: Parameters<typeof buildJudgeOptions>[0]): JudgeOptions {
-  const judging = buildJudgeOptions(spec);
-  return typeof judging.model === 'object' && !checksForMissingData(spec) ? judging : { ...judging, cutShort: true };
+  const options = buildJudgeOptions(spec);
+  return typeof options.model === 'object' && !checksForMissingData(spec) ? options : { ...options, cutShort: true };
 }

@@ -15,29 +15,37 @@ import { buildUnfinishedJudgeOptions } from './judging.ts';
 
 /** Adds what the probes show to the verdict on the history. */
 export async function judgeLastProbes(
-  judged: Verdict,
+  historyVerdict: Verdict,
   spec: CompleteSpec,
   operations: readonly Operation[],
   probes: readonly Operation[] = [],
 ): Promise<Verdict> {
-  const judging = { ...buildUnfinishedJudgeOptions(spec), clockFaults: judged.judging?.clockFaults ?? [] };
+  const judgeOptions = { ...buildUnfinishedJudgeOptions(spec), clockFaults: historyVerdict.judging?.clockFaults ?? [] };
   const informative = probes.filter(
     (operation) => operation.outcome === 'ok' && (operation.result !== null || isReadOnlyOperation(operation)),
   );
   // A user's judge may rely on a history that ends with the final reads.
-  const isUserJudge = typeof judging.model === 'object' && typeof judging.model.own === 'function';
-  if (judged.valid !== true || informative.length === 0 || isUserJudge) return judged;
+  const isUserJudge = typeof judgeOptions.model === 'object' && typeof judgeOptions.model.own === 'function';
+  if (historyVerdict.valid !== true || informative.length === 0 || isUserJudge) return historyVerdict;
 
   const all = [...operations, ...probes];
   const keys = new Set(informative.map(({ key }) => key));
   // An operation without a key may touch any other.
   const related = all.some(({ key }) => key === null) ? all : all.filter(({ key }) => keys.has(key));
-  const verdict = await judge(related, { ...judging, ...(judging.model === 'auto' && { model: judged.model }) });
-  const [found] = verdict.anomalies;
+  const probeVerdict = await judge(related, {
+    ...judgeOptions,
+    ...(judgeOptions.model === 'auto' && { model: historyVerdict.model }),
+  });
+  const [found] = probeVerdict.anomalies;
   if (found !== undefined)
-    return { ...judged, outcome: 'violation', valid: false, anomalies: [toTextualAnomaly(found, all)] };
-  if (!hasReason(verdict, 'answer-malformed', 'expiry-unstated')) return judged;
-  return { ...judged, outcome: verdict.outcome, valid: 'unknown', ...buildVerdictReasons(reasonsOf(verdict)) };
+    return { ...historyVerdict, outcome: 'violation', valid: false, anomalies: [toTextualAnomaly(found, all)] };
+  if (!hasReason(probeVerdict, 'answer-malformed', 'expiry-unstated')) return historyVerdict;
+  return {
+    ...historyVerdict,
+    outcome: probeVerdict.outcome,
+    valid: 'unknown',
+    ...buildVerdictReasons(reasonsOf(probeVerdict)),
+  };
 }
 
 /** No report can draw the probes, and no later check can judge them, so the anomaly lists its operations itself. */

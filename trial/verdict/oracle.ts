@@ -19,8 +19,8 @@ export function oracleOf(verdict: Verdict): Oracle | null {
 }
 
 export function oracleOfAnomaly({ violation, shape, facts }: Anomaly): Oracle {
-  const named = violation === 'invariant' || (violation === 'liveness' && shape !== 'no-progress');
-  return { violation, invariant: named ? String(facts.invariant) : null };
+  const hasInvariantName = violation === 'invariant' || (violation === 'liveness' && shape !== 'no-progress');
+  return { violation, invariant: hasInvariantName ? String(facts.invariant) : null };
 }
 
 export function isSameOracle(a: Oracle | null, b: Oracle | null): boolean {

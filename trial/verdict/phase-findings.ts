@@ -35,17 +35,17 @@ const UNDO_CALLS = {
 export function assessRecovery(spec: CompleteSpec, drive: DriveResult): PhaseFindings {
   const findings = assessOutage(spec, drive);
   const { anomaly } = findings;
-  const { neverUndone, damaged = [], service = new Map<string, number>() } = drive;
+  const { unhealedHook, damaged = [], servingNodeCounts = new Map<string, number>() } = drive;
   if (anomaly === undefined) return findings;
   const failure = String(anomaly.facts.summary);
-  if (neverUndone) return { doubt: because('healing-unproved', { ...UNDO_CALLS[neverUndone], failure }) };
+  if (unhealedHook) return { doubt: because('healing-unproved', { ...UNDO_CALLS[unhealedHook], failure }) };
   if (drive.unfinishedChange)
     return { doubt: because('change-unfinished', { problem: drive.unfinishedChange, failure }) };
   if (damaged.length === 0) return findings;
   const damage = escapeToOneLine(joinWithAnd(damaged.map(({ node, how }) => `${node} (${how})`)));
   // Damaged nodes are not probed. Where only the leader serves, a damaged node that runs may be that leader.
   const mayLead =
-    damaged.some(({ isRunning }) => isRunning) && Math.min(...service.values()) < clientNodesOf(spec).length;
+    damaged.some(({ isRunning }) => isRunning) && Math.min(...servingNodeCounts.values()) < clientNodesOf(spec).length;
   if (!systemOf(spec).replicates || mayLead) return { doubt: because('damage-stopped-service', { damage, failure }) };
   const summary = `"flip" damaged only ${damage}, but ${failure}`;
   return { anomaly: { ...anomaly, facts: { ...anomaly.facts, summary } } };
@@ -62,6 +62,7 @@ function assessOutage(spec: CompleteSpec, drive: DriveResult): PhaseFindings {
   }
   const { f } = exchange.invocation;
   const { hasOwnRules } = workloadOf(spec).traits;
+  // The store may rightly refuse an operation of a user's workload whose meaning Ordeal does not know.
   if (exchange.answer.outcome === 'fail' && hasOwnRules && !changesState(f) && !dependsOnState(f))
     return {
       doubt: because('recovery-refused', { name: f, failure: describeFailedCall(exchange) }),
@@ -72,10 +73,14 @@ function assessOutage(spec: CompleteSpec, drive: DriveResult): PhaseFindings {
 
 function assessUnreadableData(spec: CompleteSpec, drive: DriveResult, exchange: AnsweredCall): PhaseFindings {
   const { invocation, answer } = exchange;
-  const converges = workloadOf(spec).agreesInMs !== undefined;
-  if (converges && (drive.service?.get(operationKindOf(invocation)) ?? 0) < clientNodesOf(spec).length)
+  const isEventuallyConsistent = workloadOf(spec).agreesInMs !== undefined;
+  // These reads go through every node, but some nodes did not serve them even before the faults.
+  if (
+    isEventuallyConsistent &&
+    (drive.servingNodeCounts?.get(operationKindOf(invocation)) ?? 0) < clientNodesOf(spec).length
+  )
     return { doubt: because('final-read-failed', { failure: describeFailedCall(exchange) }) };
-  const summary = `${formatClientCall(invocation)} did not succeed through ${converges ? answer.node : 'any node'} (${escapeToOneLine(answer.error ?? '')})`;
+  const summary = `${formatClientCall(invocation)} did not succeed through ${isEventuallyConsistent ? answer.node : 'any node'} (${escapeToOneLine(answer.error ?? '')})`;
   return { anomaly: buildLivenessAnomaly(spec, drive, 'unreadable', summary, [answer.node], exchange) };
 }
 
@@ -84,26 +89,26 @@ function describeFailedCall({ invocation, answer }: AnsweredCall): string {
 }
 
 function buildLivenessAnomaly(
-  { schedule, recoveryMs, byHand }: CompleteSpec,
-  { healedAt, ordealEndedAt, service, examined = [], damaged = [] }: DriveResult,
+  { schedule, recoveryMs, byHand: isReplSession }: CompleteSpec,
+  { healedAt, mainEndedAt, servingNodeCounts, nodeDiagnostics = [], damaged = [] }: DriveResult,
   shape: 'no-progress' | 'unreadable',
   summary: string,
   nodes: readonly string[],
   exchange: AnsweredCall | null,
 ): Anomaly {
-  const wasFaultFree = schedule.length === 0 && !byHand;
+  const wasFaultFree = schedule.length === 0 && !isReplSession;
   const waitedNs = recoveryMs * 1_000_000;
   const before =
     shape === 'unreadable' ? 'The store had acknowledged a change to this data.' : 'This worked when the trial began.';
-  const steps = [
-    ...(shape === 'unreadable' || service !== undefined ? [before] : []),
+  const sentences = [
+    ...(shape === 'unreadable' || servingNodeCounts !== undefined ? [before] : []),
     wasFaultFree
       ? 'No fault was scheduled.'
       : 'Every fault was healed, every node was started, and all links were open.',
     ...(damaged.length === 0 ? [] : ['A damaged node need not run, but the majority of the replicas was intact.']),
     `Ordeal kept trying for ${recoveryMs / 1000} s (--recovery-time).`,
     ...(exchange === null ? [] : [`At the last try, ${describeFailedCall(exchange)}.`]),
-    ...examined,
+    ...nodeDiagnostics,
   ];
   return {
     violation: 'liveness',
@@ -112,8 +117,8 @@ function buildLivenessAnomaly(
     core: [],
     confirmedBy: null,
     culprit: null,
-    at: ordealEndedAt,
-    argument: steps.map((text) => ({ text, operations: [] })),
+    at: mainEndedAt,
+    argument: sentences.map((text) => ({ text, operations: [] })),
     facts: {
       summary,
       nodes,

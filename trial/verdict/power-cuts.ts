@@ -19,18 +19,20 @@ const UNSYNCED = 'the nodes synced nothing in their directories';
 
 const isPowerCut = ({ kind }: FaultRecord): boolean => kind === 'power';
 
-const hitWholeRole = ({ asked }: FaultRecord): boolean => Object(asked).drawn?.target === 'all';
+const hitWholeRole = ({ asked: parameters }: FaultRecord): boolean => Object(parameters).drawn?.target === 'all';
 
 function nodeCutsOf({ effect }: FaultRecord): readonly NodeCut[] {
   const { atBegin } = (effect ?? {}) as { atBegin?: Json };
   return Array.isArray(atBegin) ? (atBegin as NodeCut[]) : [];
 }
 
-/** The cuts that took effect (`bit`), if no node had synced anything before any of the trial's cuts. */
+/** The cuts that took effect, if no node had synced anything before any of the trial's cuts. */
 export function findUnsyncedCuts(faults: readonly FaultRecord[]): FaultRecord[] {
   const cuts = faults.filter(isPowerCut);
   const nodes = cuts.flatMap(nodeCutsOf);
-  return nodes.length > 0 && nodes.every(({ syncs }) => syncs === 0) ? cuts.filter(({ bit }) => bit) : [];
+  return nodes.length > 0 && nodes.every(({ syncs }) => syncs === 0)
+    ? cuts.filter(({ bit: tookEffect }) => tookEffect)
+    : [];
 }
 
 /** For a trial that lost nothing: marks its cuts as without effect, unless surviving nodes explain that. */
@@ -42,8 +44,8 @@ export function markIneffectiveCuts(faults: readonly FaultRecord[], nodes: numbe
   const noEffect = file
     ? `${UNSYNCED}, but wrote to ${file}, which no cut reaches`
     : `${UNSYNCED} and still lost nothing, so their data may be elsewhere`;
-  const harmless = { bit: false, effect: { whileItLasted: { noEffect } } };
-  return faults.map((fault) => (isPowerCut(fault) ? { ...fault, ...harmless } : fault));
+  const withoutEffect = { bit: false, effect: { whileItLasted: { noEffect } } };
+  return faults.map((fault) => (isPowerCut(fault) ? { ...fault, ...withoutEffect } : fault));
 }
 
 /** No cut reaches a file outside the node's directory, and a simulated one does not reach mapped files. */

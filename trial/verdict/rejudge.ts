@@ -49,12 +49,11 @@ export async function rejudge(
       recorded: stored.outcome,
       now: `${pluralize(stored.anomalies.length, 'anomaly', 'anomalies')} recorded`,
     };
-  const recorded = stored.anomalies.some(({ violation }) => violation === 'linearizability')
-    ? 'violation'
-    : (stored.valid === 'unknown' && stored.outcome !== 'vacuous') ||
-        hasReason(stored, 'machine-overloaded', 'contradiction-untrusted')
-      ? 'unknown'
-      : 'pass';
+  // Only the checker's part of the stored outcome is compared. Crashes and invariants are not in the history.
+  const wasUnknown =
+    (stored.valid === 'unknown' && stored.outcome !== 'vacuous') ||
+    hasReason(stored, 'machine-overloaded', 'contradiction-untrusted');
+  const recorded = selectHistoryAnomalies(stored).length > 0 ? 'violation' : wasUnknown ? 'unknown' : 'pass';
   const verdict = await judgeAsStored(trial, [...database.readOperations(trial.id)]);
   const now = verdict.outcome === 'broken' ? 'unknown' : verdict.outcome === 'vacuous' ? 'pass' : verdict.outcome;
   const isEitherUnknown = recorded === 'unknown' || now === 'unknown';
@@ -79,7 +78,7 @@ export async function rejudge(
 function findDifference(
   recorded: Verdict,
   now: Verdict,
-  undecided: boolean,
+  isEitherUnknown: boolean,
   exact: boolean,
 ): { readonly recorded: string; readonly now: string } | null {
   const counts = [recorded, now].map(
@@ -87,7 +86,7 @@ function findDifference(
       `${operations} operations: ${ok} ok, ${fail} fail, ${info} info`,
   );
   if (counts[0] !== counts[1]) return { recorded: counts[0] ?? '', now: counts[1] ?? '' };
-  if (undecided) return null;
+  if (isEitherUnknown) return null;
   if ([...recorded.keys, ...now.keys].some(({ valid }) => valid === 'unknown')) return null;
   const keys = [recorded, now].map(describeFailedKeys);
   if (keys[0] !== keys[1]) return { recorded: keys[0] ?? '', now: keys[1] ?? '' };
@@ -108,6 +107,7 @@ function describeFailedKeys({ keys }: Verdict): string {
   return `wrong: ${failed.sort().join(', ') || 'nothing'}`;
 }
 
+/** Every anomaly that was found in the history has the kind 'linearizability', whatever the model. */
 function selectHistoryAnomalies({ anomalies }: Verdict): readonly Anomaly[] {
   return anomalies.filter(({ violation }) => violation === 'linearizability');
 }

@@ -24,20 +24,23 @@ export interface TrialToJudge extends TrialRow, WithDefinitions {
 }
 
 /**
- * How a trial was judged, or is to be. For the verdicts of earlier versions, which do not say, it is derived from the
- * rest of the record.
+ * The model and checker options of a trial. They come from the first of these that applies:
+ * 1. Without a verdict: the import's options, or else the spec.
+ * 2. The options that are stored in the verdict.
+ * 3. For a verdict of an earlier version, which stored none: its model, with the import's options or the spec.
  */
 export function readStoredJudging(trial: TrialRow & WithDefinitions): Judging {
   const source = historySourceOf(trial);
   if (trial.verdict === null) return source ?? toStoredJudging(buildUnfinishedJudgeOptions(parseSpecForJudging(trial)));
-  const { judging, model, isolation, promises } = parseStoredVerdict(trial);
-  if (judging !== undefined) return judging;
+  const { judging: storedOptions, model, isolation, promises: consistencyResults } = parseStoredVerdict(trial);
+  if (storedOptions !== undefined) return storedOptions;
   if (source !== null) return { ...source, model };
   const { model: specModel, expect: specExpect, check } = (trial.spec ?? {}) as Partial<Spec>;
   const workload = trial.workload ?? '';
   const isWorkloadModel = specModel === undefined && (isFileName(workload) || !isBuiltInModel(model));
   const expect =
-    specExpect?.split(',').flatMap((name) => parseExpectation(name) ?? []) ?? (isolation ?? promises)?.expected;
+    specExpect?.split(',').flatMap((name) => parseExpectation(name) ?? []) ??
+    (isolation ?? consistencyResults)?.expected;
   return {
     model: specModel === undefined || isBuiltInModel(specModel) ? model : specModel,
     ...(isWorkloadModel && { workload }),
@@ -49,17 +52,17 @@ export function readStoredJudging(trial: TrialRow & WithDefinitions): Judging {
 /** Judges all or some of a trial's operations. Throws InputError if its model is a user's that is not loaded. */
 export async function judgeAsStored(trial: TrialToJudge, operations: Operation[]): Promise<Verdict> {
   const { definitions = BUILT_IN_DEFINITIONS, replaced } = trial;
-  const judging = readStoredJudging(trial);
+  const storedOptions = readStoredJudging(trial);
   // The hold time belongs to the recorded model.
-  const { holdMs: _, ...withoutHoldTime } = judging;
-  const kept = replaced?.model === judging.model ? judging : withoutHoldTime;
-  const options = { ...(replaced?.model ? kept : resolveModelOption({ ...judging, definitions })), ...replaced };
+  const { holdMs: _, ...withoutHoldTime } = storedOptions;
+  const kept = replaced?.model === storedOptions.model ? storedOptions : withoutHoldTime;
+  const options = { ...(replaced?.model ? kept : resolveModelOption({ ...storedOptions, definitions })), ...replaced };
   const source = historySourceOf(trial);
   if (source === null) return judge(operations, options);
   const { history, format, notes, notation = {} } = source;
   const initialUnknown = FORMATS.find(({ name }) => name === format)?.initialUnknown ?? false;
-  const read = { operations, format, initialUnknown, notes, notation, lineOf: () => null };
-  const { verdict, error } = await checkHistory(history, read, options);
+  const parsedHistory = { operations, format, initialUnknown, notes, notation, lineOf: () => null };
+  const { verdict, error } = await checkHistory(history, parsedHistory, options);
   if (verdict === null) throw new InputError(error ?? `${history}: no verdict`);
   return verdict;
 }

@@ -30,13 +30,10 @@ export function didWritesSpread(operations: readonly Operation[]): boolean | nul
     const { node, outcome } = operation;
     if (outcome === 'fail') continue;
     for (const [f, key, value] of toMicroOps(operation)) {
+      const wasWrittenElsewhere = (element: Json): boolean =>
+        (writers.get(JSON.stringify([key, element])) ?? node) !== node;
       if (f !== 'r') writers.set(JSON.stringify([key, value]), node);
-      else if (
-        outcome === 'ok' &&
-        writers.size > 0 &&
-        [value].flat().some((element) => (writers.get(JSON.stringify([key, element])) ?? node) !== node)
-      )
-        return true;
+      else if (outcome === 'ok' && writers.size > 0 && [value].flat().some(wasWrittenElsewhere)) return true;
     }
   }
   return writers.size === 0 ? null : false;

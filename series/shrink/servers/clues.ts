@@ -30,7 +30,7 @@ export function extractClues(
   const [anomaly] = verdict.anomalies;
   if (anomaly === undefined) return undefined;
   const { operations } = recording;
-  const { performed = [], ordealBeganAt: beganAt = 0 } = drive ?? {};
+  const { performed = [], mainBeganAt: beganAt = 0 } = drive ?? {};
   const core = anomaly.core.flatMap((index) => operations[index] ?? []);
   const anomalyTimes = [anomaly.at, ...core.map(({ completedAt, invokedAt }) => completedAt ?? invokedAt)];
   const workloadOperations = operations.filter(({ invokedAt }) => invokedAt >= beganAt).slice(0, performed.length);

@@ -22,7 +22,10 @@ async function simulate(more: object) {
     ...more,
   });
   const { verdict, recording, drive } = await simulateTrial(spec, { details: false });
-  const main = recording.operations.slice(drive?.mainFrom, (drive?.mainFrom ?? 0) + (drive?.performed.length ?? 0));
+  const main = recording.operations.slice(
+    drive?.firstMainIndex,
+    (drive?.firstMainIndex ?? 0) + (drive?.performed.length ?? 0),
+  );
   return { outcome: verdict.outcome, main, faults: recording.faults };
 }
 

@@ -76,7 +76,11 @@ describe('after a flip of the only node that has the data', () => {
     const spec = ownSpec({ seed: 1, system: system(RAFT) });
     const isAccused = (isRunning: boolean, serving: number): boolean => {
       const damaged = [{ node: 'n1', how: 'log cut short', isRunning }];
-      const drive: Partial<DriveResult> = { recoveredAfterNs: null, service: new Map([['read', serving]]), damaged };
+      const drive: Partial<DriveResult> = {
+        recoveredAfterNs: null,
+        servingNodeCounts: new Map([['read', serving]]),
+        damaged,
+      };
       return assessRecovery(spec, drive as DriveResult).anomaly !== undefined;
     };
     expect(isAccused(true, 1)).toBe(false);
