@@ -68,11 +68,13 @@ export function acceptSpec(
   ];
   for (const { field, value, max } of limitedFields)
     if (value > max) throw createSpecProblem(`${field}: the service allows at most ${max}, got ${value}`);
-  // Values from the system file or the configuration may be paths and addresses.
+  // An option is trusted if it is not free text, has its default (`usual`) value, or has the configured value. Such
+  // values do not come from the request, and so may be paths and addresses.
   const isTrustedOption = (name: string, value: unknown): boolean =>
     listOptionChoices(spec).some((option) => option.name === name && (!option.isText || option.usual === value)) ||
     offers.some(({ system, options }) => system === spec.system && options?.[name] === value);
   const untrustedOptions = Object.entries(spec.options ?? {}).filter(([name, value]) => !isTrustedOption(name, value));
+  // Such a system connects to a running cluster whose address is one of its options.
   if (systemOf(spec).existingCluster === 'option' && untrustedOptions.length > 0)
     throw createSpecProblem('options.url: a request may not name the address of a cluster');
   // These three names are already validated. Each is either built in or a file that the service was started with.
@@ -105,13 +107,15 @@ export function resolveRequest(
   const requested = targetSchema.safeParse(input).data;
   const offer = offers.find((candidate) => keepsName('system', candidate, requested ?? {})) ?? offers[0];
   if (requested === undefined || offer === undefined) return { spec: input, notes: [] };
-  const isOffered = keepsName('system', offer, requested);
+  const isConfiguredSystem = keepsName('system', offer, requested);
+  // Merge the two layers of settings; the request overrides the project. `set` holds the system's options, as in
+  // `--set`.
   const { target, notes } = resolveLayers(
     { source: 'the project', target: { ...offer, set: offer.options, definitions } },
     {
       source: 'the request',
       target: { ...requested, set: requested.options },
-      kind: kind ?? (isOffered ? undefined : 'entry'),
+      kind: kind ?? (isConfiguredSystem ? undefined : 'entry'),
     },
   );
   return { spec: { ...(input as object), ...specFieldsOf({ ...target, definitions: undefined }) }, notes };

@@ -22,7 +22,8 @@ export function renderBadge(standing: Standing, now: number): string {
   const text = `${standing.outcome ?? 'no result'}${age}`;
   const labelWidth = Math.round(label.length * LETTER_PX + 12);
   const textWidth = Math.round(text.length * LETTER_PX + 12);
-  const title = escapeText(`${label}: ${text}${standing.name === null ? '' : ` (${standing.what} ${standing.name})`}`);
+  const { what: runKind, name: runId } = standing;
+  const title = escapeText(`${label}: ${text}${runId === null ? '' : ` (${runKind} ${runId})`}`);
   const colour = COLOURS[standing.outcome ?? 'none'];
   return `<svg xmlns="http://www.w3.org/2000/svg" width="${labelWidth + textWidth}" height="20" role="img" aria-label="${title}"><title>${title}</title>
 <rect width="${labelWidth + textWidth}" height="20" rx="4" fill="#3a4350"/>

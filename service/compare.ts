@@ -51,7 +51,7 @@ export async function compareTrials(trialService: TrialService, a: string, b: st
     spec: findDifferences(withoutSchedule(left.trial.spec), withoutSchedule(right.trial.spec)),
     sameSchedule: serializeSchedule(left.trial.spec) === serializeSchedule(right.trial.spec),
     measures: buildMeasures(left, right),
-    marks: compareMarks(left.trial, right.trial),
+    marks: compareCoverageCounters(left.trial, right.trial),
   };
 }
 
@@ -98,7 +98,7 @@ function buildMeasures(a: ComparedTrial, b: ComparedTrial): Measure[] {
   ];
 }
 
-function compareMarks(a: TrialRow, b: TrialRow): Measure[] {
+function compareCoverageCounters(a: TrialRow, b: TrialRow): Measure[] {
   const names = [...new Set([...Object.keys(a.marks), ...Object.keys(b.marks)])].sort();
   return names.map((name) => ({ name, unit: 'count', a: a.marks[name] ?? null, b: b.marks[name] ?? null }));
 }
@@ -123,7 +123,10 @@ function formatValue(value: Json): string {
   return text.length > TEXT_MAX ? `${text.slice(0, TEXT_MAX)}…` : text;
 }
 
-/** The schedule as text, without what a rerun adds to it. */
+/**
+ * The fault schedule as JSON. It leaves out the `recorded` fields that a rerun adds, so that a trial and its rerun
+ * compare equal.
+ */
 function serializeSchedule(spec: Json): string {
   const schedule = isRecord(spec) ? (spec.schedule ?? null) : null;
   return JSON.stringify(schedule, (name, value) => (name === 'recorded' ? undefined : value));

@@ -50,6 +50,7 @@ export function listStandings({ parts }: TrialService): Standing[] {
  * run.
  */
 export function selectStanding(standings: readonly Standing[], system?: string): Standing {
+  // `listStandings` puts nightly runs first, so the first standing is a trial's only if there is no nightly run.
   const candidates = standings.filter((standing) =>
     system === undefined ? standing.what === standings[0]?.what : standing.system === system,
   );

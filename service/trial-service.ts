@@ -38,8 +38,11 @@ export interface TrialServiceParts {
   readonly failures: FailureIndex;
   readonly nightlyRuns: NightlyRunCache;
   readonly limits: ServiceLimits;
+  /** The project's configured systems. */
   readonly offers: readonly SystemOffer[];
+  /** The systems, workloads and models that requests may name. */
   readonly definitions: Definitions;
+  /** The project's checker settings, which are the defaults for uploads. */
   readonly project: JudgeNames;
 }
 

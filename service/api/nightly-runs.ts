@@ -79,6 +79,7 @@ export function createNightlyRunRoutes({ parts: { nightlyRuns, listing } }: Tria
         const { run, earlier } = nightlyRuns.getWithEarlier(params.night);
         const groups = groupFailures(run, earlier).map(({ fingerprint, memory: recurrence, items }) => ({
           fingerprint,
+          // `seenOn` counts the earlier nightly runs that had this failure.
           new: recurrence.seenOn === 0,
           items: items.map(({ id }) => id),
         }));
@@ -100,6 +101,7 @@ export function createNightlyRunRoutes({ parts: { nightlyRuns, listing } }: Tria
 
 function toNightlyRunLineJson(run: NightlyRun): z.output<typeof nightlyRunLineSchema> {
   return {
+    // The run's id, date, outcome and number of failures.
     ...toStripCell(run),
     sentence: describeNightlyRun(run),
     systems: systemsOf(run),

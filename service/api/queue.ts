@@ -46,6 +46,7 @@ export function createQueueRoutes(trialService: TrialService): AnyRoute[] {
       responses: { 200: { description: 'The job.', json: jobSchema } },
       async handle({ params, query, response }) {
         trialService.getJob(params.job);
+        // The lookup above throws Problem 404 for an unknown job, before any waiting.
         if (query.wait > 0) await waitForJobEnd(params.job, query.wait * 1000, response);
         return { status: 200, json: toJobJson(trialService.getJob(params.job)) };
       },

@@ -1,4 +1,6 @@
-/** Routes for uploading histories and bundles. The request body is the file, and is streamed to disk. */
+/**
+ * Routes for uploading histories and bundles (exported trials). The request body is the file, and is streamed to disk.
+ */
 
 import type { Request } from 'express';
 import { z } from 'zod';
@@ -121,11 +123,11 @@ function resolveJudgeNames(
       throw createQueryProblem(role, describeUnknownName(role, name, known[role]));
   }
   try {
-    const { reading, notes } = resolveJudge(
+    const { reading: checkerOptions, notes } = resolveJudge(
       { source: 'the project', target: project },
       { source: 'the request', target: { ...names, definitions } },
     );
-    return { ...reading, ...(notes.length > 0 && { notes }) };
+    return { ...checkerOptions, ...(notes.length > 0 && { notes }) };
   } catch (error) {
     throw error instanceof InputError ? createQueryProblem('expect', error.message) : error;
   }

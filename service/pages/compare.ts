@@ -46,14 +46,21 @@ ${renderTrialTable(listing, trials, 'Latest trials', true)}</form>`;
 }
 
 async function renderComparedTrials(trialService: TrialService, left: string, right: string): Promise<Markup> {
-  const { a, b, spec, sameSchedule, measures, marks } = await compareTrials(trialService, left, right);
+  const {
+    a,
+    b,
+    spec: specDifferences,
+    sameSchedule,
+    measures,
+    marks: coverageCounters,
+  } = await compareTrials(trialService, left, right);
   const chartData = [a, b].map(({ trial, series }) => ({
     id: trial.id,
     binNs: series.binNs,
     ok: series.ok,
     p99: series.p99,
   }));
-  const differences = spec.map(({ field, a: x, b: y }) => [html`<code>${field}</code>`, x, y]);
+  const differences = specDifferences.map(({ field, a: x, b: y }) => [html`<code>${field}</code>`, x, y]);
   const charts = [
     renderChartFigure('ok answers per second', html`data-compare="rate"`, 'ok answers per second, A and B'),
     renderChartFigure(
@@ -65,7 +72,7 @@ async function renderComparedTrials(trialService: TrialService, left: string, ri
   const sections = [
     renderSection(
       'Spec',
-      spec.length === 0
+      specDifferences.length === 0
         ? renderParagraph('Both trials have the same spec.')
         : renderTable('Differences between the specs', [{ title: 'field', kind: 'head' }, 'A', 'B'], differences),
     ),
@@ -77,7 +84,9 @@ async function renderComparedTrials(trialService: TrialService, left: string, ri
       renderParagraph(sameSchedule ? 'Both had the same schedule of faults.' : 'The schedules of faults differ.'),
       html`<div class="pair">${renderFaultList('A', a.faults)}${renderFaultList('B', b.faults)}</div>`,
     ]),
-    marks.length === 0 ? null : renderSection('Coverage', renderMeasureTable('Rare states reached', marks)),
+    coverageCounters.length === 0
+      ? null
+      : renderSection('Coverage', renderMeasureTable('Rare states reached', coverageCounters)),
   ];
   return html`<div class="pair">${renderVerdictCard('A', a)}${renderVerdictCard('B', b)}</div>${sections}`;
 }

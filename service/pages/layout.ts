@@ -26,18 +26,18 @@ const NAVIGATION = [
 /** Pages that start jobs. */
 const JOB_STARTING_PATHS = ['/start', '/upload'];
 
-/** The navigation bar, with `more` appended. */
+/** The navigation bar, followed by `extraLinks`. */
 export function renderNavigation(
   currentPath: string | null,
   readOnly: boolean,
   icon: Markup | null,
-  more: Markup | null = null,
+  extraLinks: Markup | null = null,
 ): Markup {
   const entries = NAVIGATION.filter(({ path }) => !readOnly || !JOB_STARTING_PATHS.includes(path));
   return html`<header class="bar"><nav aria-label="Pages"><a class="home" href="/">${icon}Ordeal</a><ul>${entries.map(
     ({ path, name }) =>
       html`<li>${path === currentPath ? html`<a href="${path}" aria-current="page">${name}</a>` : html`<a href="${path}">${name}</a>`}</li>`,
-  )}</ul>${more}</nav></header>`;
+  )}</ul>${extraLinks}</nav></header>`;
 }
 
 /** Renders a whole page. `readOnly` hides controls that would change the results folder. */

@@ -52,11 +52,11 @@ export function renderNightlyRunsPage({ parts: { nightlyRuns, listing } }: Trial
 
 function renderRow(run: NightlyRun): Content[] {
   const titles = groupFailures(run, []).map(({ fingerprint }) => truncate(capitalize(failureTitle(fingerprint)), 80));
-  const more = titles.length > FAILURES_NAMED ? `and ${titles.length - FAILURES_NAMED} more` : null;
+  const omittedNote = titles.length > FAILURES_NAMED ? `and ${titles.length - FAILURES_NAMED} more` : null;
   return [
     run.endedAt === null ? renderOutcome(null, 'not ended') : renderOutcome(toStripCell(run).outcome, ''),
     renderNightlyRunLink(run.id),
-    renderList([...titles.slice(0, FAILURES_NAMED), more], 'plain') ?? '–',
+    renderList([...titles.slice(0, FAILURES_NAMED), omittedNote], 'plain') ?? '–',
     systemsOf(run).join(', ') || '–',
     truncate(run.commit ?? '–', 20),
     renderTimestamp(run.startedAt),
@@ -69,8 +69,8 @@ export function renderNightlyRunPage({ parts: { nightlyRuns, listing } }: TrialS
   const findStoredTrial = ({ trial }: NightlyItem): string | null => trial && (listing.findTrial(trial)?.id ?? null);
   const links: NightlyLinks = {
     report: (item) => findStoredTrial(item) && `/trials/${item.trial}`,
-    // Renders the command that reproduces the item. If its trial is stored here, the command names the downloaded
-    // bundle.
+    // Renders the command that reproduces an item (one trial or hunt of the run). If its trial is stored here, the
+    // command names its bundle: the trial as a downloadable file.
     again(item) {
       const { again: command, bundle } = item;
       const trial = findStoredTrial(item);
@@ -81,8 +81,8 @@ export function renderNightlyRunPage({ parts: { nightlyRuns, listing } }: TrialS
         ordealCommand('repro', bundle),
         ordealCommand('repro', `${trial}.ordeal`),
       );
-      const step = html`<a href="/api/v1/trials/${trial}/bundle" download>Download the bundle</a> into your project, then type:`;
-      return html`${renderParagraph(step)}${renderCopyableCommand(commandForDownload, name)}`;
+      const downloadInstruction = html`<a href="/api/v1/trials/${trial}/bundle" download>Download the bundle</a> into your project, then type:`;
+      return html`${renderParagraph(downloadInstruction)}${renderCopyableCommand(commandForDownload, name)}`;
     },
     night: formatNightlyRunPath,
   };

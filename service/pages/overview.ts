@@ -71,8 +71,8 @@ function renderStanding(
   run: NightlyRun | undefined,
   listing: TrialListing,
 ): Markup {
-  const renderHeader = (title: Content, more: Content = null): Markup =>
-    html`<header class="verdict ${outcome ?? 'none'}"><div class="verdict-line">${renderOutcome(outcome, 'no result')}</div><h1>${title}</h1>${more}</header>`;
+  const renderHeader = (title: Content, details: Content = null): Markup =>
+    html`<header class="verdict ${outcome ?? 'none'}"><div class="verdict-line">${renderOutcome(outcome, 'no result')}</div><h1>${title}</h1>${details}</header>`;
   if (name === null || at === null) return renderHeader('No result yet from a run without planted bugs.');
   const ago = formatAge(Date.now() - at);
   if (run === undefined) {
@@ -96,15 +96,15 @@ function renderStanding(
 }
 
 function renderSystemTable(standings: readonly Standing[], listing: TrialListing): Markup | null {
-  const renderLastTested = (what: Standing['what'], name: string): Content => {
-    if (what === 'night') return renderNightlyRunLink(name);
+  const renderLastTested = (runKind: Standing['what'], name: string): Content => {
+    if (runKind === 'night') return renderNightlyRunLink(name);
     const anomaly = listing.findTrial(name)?.anomaly ?? null;
     return [renderTrialLink(name), anomaly && `: ${anomaly}`];
   };
-  const rows = standings.map(({ system, what, outcome, at, name }) => [
+  const rows = standings.map(({ system, what: runKind, outcome, at, name }) => [
     renderOutcome(outcome, ''),
     formatSystemLabel(system, listing.nameOfSystem(system)) ?? '–',
-    name === null ? '–' : renderLastTested(what, name),
+    name === null ? '–' : renderLastTested(runKind, name),
     at === null ? '–' : formatAge(Date.now() - at),
   ]);
   const columns = [

@@ -40,6 +40,7 @@ export function renderTrialTable(
       trial.workload ?? '–',
       trial.bugs.join(', ') || '–',
       renderTimestamp(trial.startedAt),
+      // An imported history has no workload, and its times need not be nanoseconds.
       trial.durationNs === null || trial.workload === null ? '–' : formatDuration(trial.durationNs),
     ]),
   );

@@ -37,7 +37,7 @@ serveTasks<JobRequest, TrialEvent, TaskResult>(async (request, signal, emit) => 
 }, 0);
 
 async function runTask(
-  { task, mark: jobTag, files }: JobRequest,
+  { task, jobTag, files }: JobRequest,
   database: ResultsDatabase,
   signal: AbortSignal,
   emit: EmitEvent,

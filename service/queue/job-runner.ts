@@ -190,7 +190,9 @@ export class JobRunner {
     this.#startWaitingJobs();
   }
 
-  /** Records a trial on real processes as broken after the job's process crashed or hung. */
+  /**
+   * Gives a trial on real processes the outcome "broken" (it could not run), after the job's process crashed or hung.
+   */
   #markTrialBroken(number: number, { exitReason, stderrTail, wasKilled }: ExitWithoutResult): void {
     const { jobs, database } = this.#parts;
     const { task, trial = null } = jobs.get(number) ?? {};
@@ -231,7 +233,7 @@ export class JobRunner {
   #recoverOrphanedJob(job: Job): void {
     const { jobs, listing } = this.#parts;
     const process = jobs.processOf(job.number);
-    // Its pid may have been reused.
+    // Its pid may have been reused, so compare its start time (`born`) too.
     if (process?.born != null && readProcessStartTime(process.pid) === process.born) killGroup(process.pid);
     const trial = job.trial ?? listing.findTrialOfJob(formatJobTag(job), job.beganAt ?? job.queuedAt);
     if (trial !== null && job.trial === null) jobs.setTrial(job.number, trial);

@@ -65,6 +65,7 @@ function claimOwnership(db: Database, file: string): void {
     | { host: string; pid: number; born: string | null }
     | undefined;
   const self = identifyThisProcess();
+  // The owner has no heartbeat (0), so it counts as alive only if its process is found on this host.
   if (owner !== undefined && owner.pid !== self.pid && mayBeAlive(owner, 0, Date.now()))
     throw new StoreError(
       'busy',

@@ -41,7 +41,7 @@ export interface JobRequest {
   /** The results folder. */
   readonly store: string;
   /** A tag that is stored with the trial, so that a restarted service can find the trial of a job. */
-  readonly mark: string;
+  readonly jobTag: string;
   readonly task: Task;
   /** User files that the service was started with. */
   readonly files: readonly UserFileRecord[];

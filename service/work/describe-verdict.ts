@@ -18,6 +18,14 @@ export function describeStoredVerdict(
 ): HeadedSentence | null {
   if (asVerdict(trial.verdict) === null || trial.outcome === null) return null;
   const summary = loadTrialSummary(database, trial);
-  const judged = markMalformedIndeterminate(operations, summary.verdict);
-  return buildHeadedVerdict({ ...summary, operations: judged, nodeEvents, messages: [], logs: [], repeat: [] });
+  // The checker treated operations with malformed results as indeterminate, so the sentence must too.
+  const operationsAsJudged = markMalformedIndeterminate(operations, summary.verdict);
+  return buildHeadedVerdict({
+    ...summary,
+    operations: operationsAsJudged,
+    nodeEvents,
+    messages: [],
+    logs: [],
+    repeat: [],
+  });
 }
