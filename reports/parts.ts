@@ -67,7 +67,8 @@ export function renderTable(
 
 /** A command with a button that copies it. The button needs reports/browser/copy.ts. */
 export function renderCopyableCommand(text: string, name: string): Markup {
-  // A line never breaks inside a flag, such as between "--" and "model".
+  // A line must not break inside a flag, such as between "--" and "model". Splitting with a capture group puts the
+  // flags at the odd indexes.
   const parts = text.split(/((?<=\s)--?[\w-]+)/);
   const code = parts.map((part, index) => (index % 2 === 1 ? html`<span class="flag">${part}</span>` : part));
   const button = html`<button type="button" class="copy" data-copy="${text}" aria-label="Copy: ${name}">Copy</button>`;

@@ -41,7 +41,7 @@ export function describeTestedSystem({ system = 'raft', name, options, definitio
   return truncate(escapeToOneLine(shown), 200);
 }
 
-/** For a stored trial; null for a history from elsewhere. */
+/** The long form for a stored trial. Null for an imported history, which names no system. */
 export function describeTrialSystem({ system, spec, provenance }: StoredTrialFields): string | null {
   const name = typeof provenance?.systemName === 'string' ? provenance.systemName : null;
   return system === null

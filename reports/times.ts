@@ -46,7 +46,9 @@ export function chooseTimeScale(durationNs: number, { timeless, notation }: Hist
   return { unit, decimals: UNITS[unit].minDecimals, ...(notation?.clock && { clock: notation.clock }) };
 }
 
-/** Whether durations are known in seconds. */
+/**
+ * Whether durations are known in seconds. `unitNs` is null if an imported file has times but does not give their unit.
+ */
 export const hasTimeUnit = ({ timeless, notation }: HistoryTiming): boolean =>
   timeless !== true && notation?.clock?.unitNs !== null;
 

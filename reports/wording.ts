@@ -187,6 +187,7 @@ export function isRead(operation: Operation): boolean {
   return operation.f === 'read' || operation.f === 'get';
 }
 
+/** Whether operations of this name are called for their result, as a read or a dequeue is. */
 const returnsValue = hasRole('reads', 'asks', 'takes', 'issues');
 
 /** Returns a short label for an operation's bar, e.g. "read → 12", "cas 3→4 ✗" or "write 7 ?". */
@@ -201,17 +202,12 @@ export function formatOperationLabel(operation: Operation): string {
   else if (operation.value !== null) text += ` ${formatShortValue(operation.value)}`;
   if (operation.outcome === 'fail') return `${text} ✗`;
   if (operation.outcome === 'info') return `${text} ?`;
-  if (
-    isRead(operation) ||
-    // An empty result is an answer too. Some histories store the answer in the argument field.
-    (returnsValue(operation.f) && (operation.result !== null || operation.value === null)) ||
-    (operation.result !== null &&
-      steps === null &&
-      cas === null &&
-      operation.result !== operation.value &&
-      operation.result !== true)
-  )
-    text += ` → ${formatShortValue(operation.result)}`;
+  const { f, value, result } = operation;
+  // An empty result is an answer too, unless the history stores the answer in the argument field.
+  const hasAnswer = isRead(operation) || (returnsValue(f) && (result !== null || value === null));
+  const isMereAcknowledgement = result === null || result === value || result === true;
+  const isSimpleOperation = steps === null && cas === null;
+  if (hasAnswer || (isSimpleOperation && !isMereAcknowledgement)) text += ` → ${formatShortValue(result)}`;
   return text;
 }
 

@@ -55,7 +55,7 @@ export function mountCharts(root: HTMLElement, model: TimelineModel, view: View)
   const charts: Chart<'line' | 'scatter', Datum[]>[] = [];
   const overlays: ChartOverlay[] = [];
   const canvases = plots.map((plot) => {
-    const canvas = createElement('canvas', { role: 'img', 'aria-label': `${plot.title}: ${plot.about}` });
+    const canvas = createElement('canvas', { role: 'img', 'aria-label': `${plot.title}: ${plot.description}` });
     const box = createElement('div', { class: 'chart-box' }, canvas);
     box.style.height = `${CHART_HEIGHT + FAULT_ROW_HEIGHT * model.faultKinds.length}px`;
     overlays.push(new ChartOverlay(box));
@@ -94,7 +94,7 @@ export function mountCharts(root: HTMLElement, model: TimelineModel, view: View)
   };
   // Let the timeline load first. Draw the charts once the browser is idle or they are about to scroll into view.
   let isNearViewport = false;
-  const ensureDrawn = (): void => {
+  const drawOnce = (): void => {
     if (charts.length > 0 || plots.length === 0) return;
     draw();
     onSchemeChange(draw);
@@ -103,13 +103,13 @@ export function mountCharts(root: HTMLElement, model: TimelineModel, view: View)
     (entries) => {
       isNearViewport = entries.at(-1)?.isIntersecting === true;
       if (!isNearViewport) return;
-      ensureDrawn();
+      drawOnce();
       updateOverlays();
     },
     { rootMargin: '400px' },
   );
   observer.observe(root);
-  runWhenIdle(ensureDrawn);
+  runWhenIdle(drawOnce);
   let pendingFrame = 0;
   view.listen((state, before) => {
     if (state.from === before.from && state.to === before.to && state.cursor === before.cursor) return;
@@ -165,7 +165,7 @@ function buildChartConfiguration(
         },
         y: {
           ...(decades === undefined
-            ? { type: 'linear', beginAtZero: true, suggestedMax: plot.top ?? 0 }
+            ? { type: 'linear', beginAtZero: true, suggestedMax: plot.suggestedMax ?? 0 }
             : buildLogarithmicAxis(decades)),
           afterFit: (scale) => {
             scale.width = AXIS_WIDTH;

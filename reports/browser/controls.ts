@@ -57,6 +57,7 @@ export function createControls(model: TimelineModel, view: View): TimelineContro
   };
 }
 
+/** An option's value is "=" followed by its key, so that an empty key differs from "all keys", whose value is "". */
 function createKeySelector(model: TimelineModel, view: View): HTMLElement {
   const select = createElement('select', { id: 'key-focus' }, createElement('option', { value: '' }, 'all keys'));
   const failing = new Set(model.page.anomalies.map((anomaly) => anomaly.key));

@@ -15,12 +15,12 @@ import { findTimedOrder } from './linearization-points.ts';
 import { sourceLocationOf, type TimelineModel } from './model.ts';
 import type { Selection } from './timeline/view.ts';
 
-/** A fact without a text does not apply, and is not shown. */
-type Fact = readonly [name: string, text: string | null | false | undefined];
+/** A row without a text does not apply, and is not shown. */
+type DetailRow = readonly [name: string, text: string | null | false | undefined];
 
 export interface SelectionDetails {
   readonly title: string;
-  readonly facts: readonly Fact[];
+  readonly rows: readonly DetailRow[];
   /** The stored record, which the pane shows on request. */
   readonly raw: object | null;
   /** The node whose log the pane quotes. */
@@ -47,6 +47,7 @@ export function describeSelection(model: TimelineModel, selection: Selection): S
       return operation === undefined ? null : describeOperation(model, operation);
     }
     case 'fault': {
+      // `index` identifies the fault. `band` selects one of its periods; without it, all are selected.
       const { index, band } = selection;
       const [first, ...others] = model.bands.filter(
         (period, position) => period.index === index && (band ?? position) === position,
@@ -67,7 +68,7 @@ function describeOperation(model: TimelineModel, operation: Operation): Selectio
   const { trial, anomalies } = model.page;
   const at = endTimeOf(operation);
   const scale = refineToDistinguish(model.scale, invokedAt, at);
-  const facts: Fact[] = [
+  const rows: DetailRow[] = [
     ['outcome', OUTCOME_DESCRIPTIONS[outcome]],
     ['answer', outcome === 'ok' && (isRead(operation) || operation.result !== null) && formatValue(operation.result)],
     ['error', operation.error],
@@ -80,7 +81,7 @@ function describeOperation(model: TimelineModel, operation: Operation): Selectio
     ['part of', anomalies.find((anomaly) => anomaly.core.includes(index))?.title],
   ];
   const title = `${formatClient(operation, trial.notation)}: ${describeRequest(operation)}`;
-  return { title, facts, raw: operation, node, since: invokedAt, at, key };
+  return { title, rows, raw: operation, node, since: invokedAt, at, key };
 }
 
 /** Says where the operation stands in the checker's linearization order, and how it changes the model's state. */
@@ -98,7 +99,10 @@ function describeOrderStep(model: TimelineModel, operation: Operation): string |
   return `step ${formatCount(step + 1)} of ${formatCount(steps.length)}; the state ${change}`;
 }
 
-/** A fault can be active in several periods. A period's `bit` is true if the fault provably took effect. */
+/**
+ * Describes the periods in which one fault was active. In a period, `words` is its name, `asked` holds the fault's
+ * parameters, and `bit` is true if it provably took effect.
+ */
 function describeFault(
   { scale, end }: TimelineModel,
   first: PageFault,
@@ -108,7 +112,7 @@ function describeFault(
   const formatPeriod = ({ startedAt, endedAt }: PageFault): string =>
     endedAt === null ? `from ${formatTime(startedAt, scale)} to the end` : formatTimeRange(startedAt, endedAt, scale);
   const isSinglePeriod = others.length === 0;
-  const times: Fact[] = isSinglePeriod
+  const times: DetailRow[] = isSinglePeriod
     ? [
         ['time', formatPeriod(first)],
         ['lasted', formatDuration((first.endedAt ?? end) - first.startedAt)],
@@ -117,7 +121,7 @@ function describeFault(
   const effect = periods.every(showsNoEffect)
     ? '✗ none was seen'
     : 'not known: it was still active when the record ended';
-  const facts: Fact[] = [
+  const rows: DetailRow[] = [
     ['nodes', joinWithAnd([...new Set(periods.flatMap(({ targets }) => targets))])],
     ...times,
     ['and', periods.length > PERIODS_MAX && `${formatCount(periods.length - PERIODS_MAX)} more`],
@@ -127,7 +131,7 @@ function describeFault(
     title: isSinglePeriod
       ? first.words
       : `${joinWithAnd([...new Set(periods.map(({ kind }) => kind))])}: ${pluralize(periods.length, 'period')}`,
-    facts,
+    rows,
     raw: { asked: first.asked, effect: first.effect },
     node: first.targets[0] ?? null,
     since: first.startedAt,
@@ -148,7 +152,7 @@ function describeNode(model: TimelineModel, node: string, at: number): Selection
   const offsetNs = Math.round(
     interpolateOffset(Object.hasOwn(model.page.clocks, node) ? (model.page.clocks[node] ?? []) : [], at) ?? 0,
   );
-  const facts: Fact[] = [
+  const rows: DetailRow[] = [
     ['at', formatTime(at, model.scale)],
     ['state', describeNodeState(state) || (state === null ? 'not started yet' : 'running')],
     [
@@ -160,14 +164,14 @@ function describeNode(model: TimelineModel, node: string, at: number): Selection
     ['clock', offsetNs !== 0 && `${formatDuration(Math.abs(offsetNs))} ${offsetNs > 0 ? 'ahead' : 'behind'}`],
     ['two leaders', model.leaderOverlaps.find((overlap) => overlap.from <= at && at < overlap.to)?.description],
   ];
-  return { title: `node ${node}`, facts, raw: past.at(-1) ?? null, node, since: at, at, key: null };
+  return { title: `node ${node}`, rows, raw: past.at(-1) ?? null, node, since: at, at, key: null };
 }
 
 function describeMessage(model: TimelineModel, message: MessageRecord): SelectionDetails {
   const { id, type, from, to, term, sentAt, arrivedAt } = message;
   const content = fieldOf(message.detail, 'message');
   const scale = refineToDistinguish(model.scale, sentAt, arrivedAt ?? sentAt);
-  const facts: Fact[] = [
+  const rows: DetailRow[] = [
     ['content', content !== null && JSON.stringify(content)],
     ['term', content === null && term > 0 && String(term)],
     ['sent', formatTime(sentAt, scale)],
@@ -177,7 +181,7 @@ function describeMessage(model: TimelineModel, message: MessageRecord): Selectio
   ];
   return {
     title: `${type}, ${from} → ${to}`,
-    facts,
+    rows,
     raw: message,
     node: to,
     since: sentAt,

@@ -56,7 +56,7 @@ export class DetailsPane {
       );
       return;
     }
-    const rows = details.facts.flatMap(([name, text]) => (text ? [[name, text] as const] : []));
+    const rows = details.rows.flatMap(([name, text]) => (text ? [[name, text] as const] : []));
     if (subject === selected)
       this.#liveRegion.textContent = `${details.title}. ${rows.map((row) => row.join(': ')).join('; ')}`;
     const facts = createElement('div', { class: 'details-facts' }, createElement('h3', {}, details.title));

@@ -8,6 +8,10 @@ import type { PageData } from '../trial/page-data/page-data.ts';
 import { formatCount } from '../wording.ts';
 import { createElement, requireElement } from './element.ts';
 
+/**
+ * `download` is null if the embedded operations alone might get another verdict. Its `judging` holds the checker's
+ * settings, which are written into the file.
+ */
 export function wireDownloads({ trial, operations, download, sampledKeys }: PageData): void {
   const name = trial.id.replace(/[^\w.-]+/g, '-').slice(0, 80) || 'trial';
   const findButton = (kind: string): HTMLButtonElement | null =>

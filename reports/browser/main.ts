@@ -78,7 +78,7 @@ function createLegend({ page, spans, messages, lanes, sharesLanes }: TimelineMod
   if (page.orders.length > 0) legend.append(createItem('step', 'when it can have taken effect'));
   if (messages.some(({ arrivedAt }) => arrivedAt === null))
     legend.append(createElement('span', { class: 'key-text' }, '✕ message lost'));
-  if (lanes.some(({ processes: tenures }) => tenures.length > 1))
+  if (lanes.some(({ processes }) => processes.length > 1))
     legend.append(
       createElement(
         'span',

@@ -76,10 +76,11 @@ export function endOf(operation: Operation, end: number): number {
 
 /** Locates an operation in the file from which the history was imported, e.g. "line 5". */
 export function sourceLocationOf({ page }: TimelineModel, { index }: Operation): string | null {
+  const { places: locations } = page;
   return (
-    page.places &&
+    locations &&
     unpackLocation(
-      page.places,
+      locations,
       countLeading(page.operations, (operation) => operation.index < index),
     )
   );

@@ -19,12 +19,12 @@ export type Dataset = ChartDataset<'line' | 'scatter', Datum[]>;
 export interface Plot {
   readonly title: string;
   /** Description for screen readers. */
-  readonly about: string;
+  readonly description: string;
   readonly unit: string;
   /** For a logarithmic axis: the powers of ten at its ends. */
   readonly decades?: readonly [minExponent: number, maxExponent: number];
   /** A linear axis reaches at least this value. */
-  readonly top?: number;
+  readonly suggestedMax?: number;
   readonly datasets: (palette: Palette) => Dataset[];
 }
 
@@ -41,9 +41,10 @@ export function buildPlots({ series, clocks }: Pick<PageRecord, 'series' | 'cloc
   const plots: (Plot | false)[] = [
     {
       title: 'Availability',
-      about: 'share of operations that the system answered, including compare-and-sets that found a different value',
+      description:
+        'share of operations that the system answered, including compare-and-sets that found a different value',
       unit: '% answered',
-      top: 100,
+      suggestedMax: 100,
       datasets: (palette) => [
         {
           ...buildLineDataset('answered', toStepLine(availability.percent, availability.binNs), palette.ok, 0),
@@ -54,7 +55,7 @@ export function buildPlots({ series, clocks }: Pick<PageRecord, 'series' | 'cloc
     },
     {
       title: 'Rate',
-      about: 'operations completed per second',
+      description: 'operations completed per second',
       unit: 'per second',
       datasets: (palette) =>
         OUTCOMES.map((outcome, i) => {
@@ -64,7 +65,7 @@ export function buildPlots({ series, clocks }: Pick<PageRecord, 'series' | 'cloc
     },
     {
       title: 'Latency of every operation',
-      about: 'ok, fail and info operations, milliseconds on a logarithmic axis',
+      description: 'ok, fail and info operations, milliseconds on a logarithmic axis',
       unit: 'ms',
       decades: findEnclosingDecades(OUTCOMES.flatMap((outcome) => latency[outcome].map(([, ms]) => ms))),
       datasets: (palette) =>
@@ -81,7 +82,7 @@ export function buildPlots({ series, clocks }: Pick<PageRecord, 'series' | 'cloc
     ...kinds.map(
       (kind): Plot => ({
         title: `Latency of ok answers: ${kind.f === null ? 'all other operations' : operationNounOf(kind.f)}`,
-        about: 'percentiles over time, milliseconds on a logarithmic axis',
+        description: 'percentiles over time, milliseconds on a logarithmic axis',
         unit: 'ms',
         decades,
         datasets: (palette) =>
@@ -92,7 +93,7 @@ export function buildPlots({ series, clocks }: Pick<PageRecord, 'series' | 'cloc
     ),
     hasClockOffsets(clocks) && {
       title: 'Clock offsets',
-      about: 'offset of each node’s clock in milliseconds',
+      description: 'offset of each node’s clock in milliseconds',
       unit: 'ms',
       datasets: (palette) =>
         Object.entries(clocks).map(([node, points], i) => {
@@ -102,7 +103,7 @@ export function buildPlots({ series, clocks }: Pick<PageRecord, 'series' | 'cloc
     },
     Object.keys(commitLag).length > 0 && {
       title: 'Commit lag',
-      about: 'how many entries each node’s commit index lags behind the highest',
+      description: 'how many entries each node’s commit index lags behind the highest',
       unit: 'entries',
       datasets: (palette) =>
         Object.entries(commitLag).map(([node, points], i) => ({

@@ -19,6 +19,7 @@ export function findOperations(model: TimelineModel, search: string): readonly O
 }
 
 function runSearch(model: TimelineModel, search: string): readonly Operation[] | null {
+  // Rewrite "client 3" as "client=3", so that it stays one word.
   const tokens = search
     .trim()
     .toLowerCase()
@@ -32,7 +33,7 @@ function runSearch(model: TimelineModel, search: string): readonly Operation[] |
 function matches({ page }: TimelineModel, operation: Operation, word: string): boolean {
   if (word.startsWith('#')) return String(operation.index) === word.slice(1);
   if (word.startsWith('client='))
-    return clientNameOf(operation.process, page.trial.notation).toLowerCase() === word.slice(7);
+    return clientNameOf(operation.process, page.trial.notation).toLowerCase() === word.slice('client='.length);
   if (word === 'ok' || word === 'fail' || word === 'info') return operation.outcome === word;
   const texts = [operation.key, operation.f, operationNounOf(operation.f), operation.node, operation.error];
   if (texts.some((text) => text?.toLowerCase().includes(word))) return true;

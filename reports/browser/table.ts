@@ -19,8 +19,10 @@ export function mountOperationsTable(root: HTMLElement, model: TimelineModel, vi
   const status = createElement('p', { class: 'note', 'aria-live': 'polite' });
   const body = createElement('tbody');
   const head = createElement('tr');
+  const hasFileLocations = model.page.places !== null;
+  // A `timeless` history has event positions instead of times, so it has no latencies.
   for (const name of [
-    model.page.places === null ? 'index' : 'where',
+    hasFileLocations ? 'where' : 'index',
     'client',
     'operation',
     'outcome',

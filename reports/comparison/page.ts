@@ -63,16 +63,28 @@ function describeFaults([first]: readonly SystemResult[]): string {
   return `${another === undefined ? singleFaultText : 'All had the same faults at the same times.'} Then everything was repaired, and the clients read the data back.`;
 }
 
-function isLeaderCutOff({ kind, asked }: FaultRecord): boolean {
-  const { drawn } = asked as { readonly drawn?: { readonly shape?: string } };
+function isLeaderCutOff({ kind, asked: parameters }: FaultRecord): boolean {
+  // `drawn` holds the nemesis's random choices.
+  const { drawn } = parameters as { readonly drawn?: { readonly shape?: string } };
   return kind === 'partition' && drawn?.shape === 'leader';
 }
 
 function renderSystemCard(trial: SystemResult): Markup {
-  const { system, summary, outcome, lost, confirmed, silenceNs, latency, unanswered, operations, report, sentence } =
-    trial;
+  const {
+    system,
+    summary,
+    outcome,
+    lost,
+    confirmed,
+    silenceNs: longestOutageNs,
+    latency,
+    unanswered,
+    operations,
+    report,
+    sentence,
+  } = trial;
   const measures = renderFacts([
-    ['Longest outage', silenceNs < 1e8 ? '< 0.1 s' : formatDuration(silenceNs)],
+    ['Longest outage', longestOutageNs < 1e8 ? '< 0.1 s' : formatDuration(longestOutageNs)],
     ['Median latency', latency === null ? '–' : formatDuration(latency.p50)],
     ['p99 latency', latency === null ? '–' : formatDuration(latency.p99)],
     ['Refused, or no answer', formatPercent(unanswered, operations)],

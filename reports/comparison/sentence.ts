@@ -18,8 +18,8 @@ export function describeComparison(trials: readonly SystemResult[]): string {
   const unproved = others.filter(({ outcome }) => outcome !== 'violation' && outcome !== 'pass');
   const passing = others.filter(({ outcome }) => outcome === 'pass');
   const losses = losing.map(
-    ({ system, lost, confirmed }) =>
-      `${formatSystemName(system)} lost ${formatCount(lost ?? 0)} of ${formatCount(confirmed)} writes that it had confirmed`,
+    ({ system, lost, confirmed: acknowledgedWrites }) =>
+      `${formatSystemName(system)} lost ${formatCount(lost ?? 0)} of ${formatCount(acknowledgedWrites)} writes that it had confirmed`,
   );
   const hasLostNothing = (group: readonly SystemResult[]): boolean => group.every(({ lost }) => lost === 0);
   const sentences = [

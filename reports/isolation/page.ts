@@ -60,6 +60,10 @@ function renderSurveyTable(system: SurveyedSystem, phenomena: readonly Phenomeno
   );
 }
 
+/**
+ * Shows the strongest consistency model that the trials satisfied (`held`), and warns if it is weaker than the one that
+ * the database claims for this level (`promised`).
+ */
 function renderHeldLevelCell(level: SurveyedLevel): Markup {
   if (!isTested(level)) return html`<td class="held">${level.reasons[0] ?? 'not tested'}</td>`;
   const failure = isWeakerThanClaimed(level)

@@ -44,6 +44,7 @@ export function toLineEntry({ at, node, level, text }: LogLine): TrialLogEntry {
   return { at, kind: 'log', node, text: level === 'info' ? text : `[${level}] ${text}` };
 }
 
+/** The operation's key, and for a transaction the keys of its micro-operations, each of which is [f, key, value]. */
 export function keysOf({ f, key, value }: Operation): string[] {
   const steps = f === 'txn' && Array.isArray(value) ? value.filter(Array.isArray) : [];
   return [...(key === null ? [] : [key]), ...steps.map(([, stepKey]) => String(stepKey))];

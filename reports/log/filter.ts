@@ -18,6 +18,7 @@ export const stripAnsiColours = (text: string): string => text.replace(ANSI_COLO
  * "12:3".
  */
 export function createWordMatcher(words: readonly string[]): (text: string) => boolean {
+  // A number must not be part of a decimal or a time. Any other word has its metacharacters escaped.
   const patterns = words
     .filter((word) => word !== '')
     .map((word) =>
@@ -49,9 +50,9 @@ export function* filterEntries(
     if (isStart) startLinesLeft.set(node, LINES_AFTER_START);
     if (entryKeys !== undefined) return entryKeys.some((key) => keys?.includes(key));
     if (kind !== 'log') return kind !== 'message' || mentionsKey(text);
-    const left = startLinesLeft.get(node) ?? 0;
-    startLinesLeft.set(node, left - 1);
-    return mentionsKey(text) || (left > 0 && !mentionsSimilarKey(maskNumbers(text)));
+    const linesLeft = startLinesLeft.get(node) ?? 0;
+    startLinesLeft.set(node, linesLeft - 1);
+    return mentionsKey(text) || (linesLeft > 0 && !mentionsSimilarKey(maskNumbers(text)));
   };
   for (const entry of entries) {
     const { kind, node, from } = entry;

@@ -18,19 +18,20 @@ const MESSAGE_CHARS_MAX = 1500;
  * there are too many of either, the last line says how many were left out.
  */
 export function formatAnnotations(page: NightlyPage): string[] {
-  const { night, failures } = page;
-  const outcome = nightlyOutcomeOf(night);
-  const isGreen = outcome === 'pass' && !night.interrupted;
-  const errors = isGreen ? [] : [formatWorkflowCommand('error', `Ordeal: ${outcome}`, formatNightlyHeadline(night))];
+  const { night: run, failures } = page;
+  const outcome = nightlyOutcomeOf(run);
+  const isGreen = outcome === 'pass' && !run.interrupted;
+  const errors = isGreen ? [] : [formatWorkflowCommand('error', `Ordeal: ${outcome}`, formatNightlyHeadline(run))];
   const warnings: string[] = [];
-  for (const { fingerprint, items, memory, expected } of failures) {
+  for (const { fingerprint, items, memory: recurrence, expected } of failures) {
     const [first] = items;
     if (first === undefined) continue;
     const isError = ['violation', 'broken'].includes(effectiveOutcomeOf(first));
-    const more = items.length === 1 ? '' : ` (and ${items.length - 1} more like it)`;
-    const reproLine = first.again === null ? '' : `\nAgain: ${first.again}`;
+    const othersNote = items.length === 1 ? '' : ` (and ${items.length - 1} more like it)`;
+    const { again: reproCommand } = first;
+    const reproLine = reproCommand === null ? '' : `\nAgain: ${reproCommand}`;
     const note = expected === null ? '' : `; ${describeExpected(expected)}`;
-    const text = `${first.id}: ${first.sentence}${more}\n${describeRecurrence(memory)}${note}${reproLine}`;
+    const text = `${first.id}: ${first.sentence}${othersNote}\n${describeRecurrence(recurrence)}${note}${reproLine}`;
     (isError ? errors : warnings).push(formatWorkflowCommand(isError ? 'error' : 'warning', fingerprint.title, text));
   }
   return [...limitAnnotations(errors, 'error'), ...limitAnnotations(warnings, 'warning')];

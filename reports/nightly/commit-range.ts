@@ -25,16 +25,17 @@ export interface CommitRange {
 /** Returns null outside git, and for failures that are not violations. Pass `runs` oldest first. */
 export function findCommitRange(history: FailureHistory, runs: readonly NightlyRun[]): CommitRange | null {
   const { first, last, fingerprint } = history;
-  const firstFailed = testedCommitOf(first.night);
-  if (firstFailed === null || last.night.commit === null || fingerprint.outcome !== 'violation') return null;
+  const firstFailed = testedCommitOf(first.run);
+  if (firstFailed === null || last.run.commit === null || fingerprint.outcome !== 'violation') return null;
   const failed = runs.filter(({ items }) => items.some((item) => item.fingerprint?.id === fingerprint.id));
   // If another run failed at the same commit, this run had the bug too and merely missed it.
   const hadBug = (run: NightlyRun): boolean =>
     failed.some((failedRun) => failedRun === run || isSameCommit(failedRun.commit, run.commit));
+  // The check passed, or a replay of the failing trial showed the failure to be gone.
   const wasClean = (run: NightlyRun): boolean =>
     hasRerunCheck(first, run, ['pass']) ||
     (run.replays ?? []).some(({ failure, isGone }) => isGone && failure === fingerprint.id);
-  const earlierRuns = runs.slice(0, runs.indexOf(first.night)).filter((run) => !hadBug(run));
+  const earlierRuns = runs.slice(0, runs.indexOf(first.run)).filter((run) => !hadBug(run));
   // Prefer a clean run: a check that ended in a different violation may have hidden this one.
   const passed = earlierRuns.findLast(wasClean) ?? earlierRuns.findLast((run) => hasRerunCheck(first, run));
   return { lastPassed: passed === undefined ? null : testedCommitOf(passed), firstFailed };
@@ -68,12 +69,15 @@ export function buildBisectCommand(
   resultsDir = DEFAULT_OUT,
 ): string | null {
   const commits = [range?.firstFailed.commit ?? null, range?.lastPassed?.commit ?? null];
-  const example = rankExamples(items).find(({ bundle, again }) => bundle !== null && again !== null);
+  const example = rankExamples(items).find(
+    ({ bundle, again: reproCommand }) => bundle !== null && reproCommand !== null,
+  );
   if (example === undefined || !commits.every(isCommit)) return null;
   const repro = `${buildItemReproCommand(resultsDir, example)} --bisect`;
-  // Git bisects only at the top of the repository.
+  // Git bisects only at the top of the repository. If the project is in a subfolder (`folder`), go up from there ("a/b"
+  // gives "../.."), and back down for each test.
   const git = folder === undefined ? 'git' : `git -C ${folder.replace(/[^/]+/g, '..')}`;
-  const step = folder === undefined ? repro : `sh -c 'cd "$0" && "$@"' ${quoteForPosixShell(folder)} ${repro}`;
+  const testCommand = folder === undefined ? repro : `sh -c 'cd "$0" && "$@"' ${quoteForPosixShell(folder)} ${repro}`;
   // Git trusts the good commit, but that nightly run may have missed the bug, so test that commit first.
-  return `${git} bisect start ${commits.join(' ')} && ${git} checkout -q ${commits[1]} && ${git} bisect run ${step}`;
+  return `${git} bisect start ${commits.join(' ')} && ${git} checkout -q ${commits[1]} && ${git} bisect run ${testCommand}`;
 }

@@ -14,7 +14,7 @@ export const DEFAULT_LOOKBACK_RUNS = 14;
 
 /** A nightly run in which the failure occurred, and the items that showed it. */
 export interface FailureOccurrence {
-  readonly night: NightlyRun;
+  readonly run: NightlyRun;
   readonly items: readonly NightlyItem[];
 }
 
@@ -57,7 +57,7 @@ export function buildFailureHistories(runs: readonly NightlyRun[], lookback = DE
       });
     }
     for (const [id, history] of histories) {
-      if (history.last.night === run || !systems.has(history.system)) continue;
+      if (history.last.run === run || !systems.has(history.system)) continue;
       const after = recordAbsence(history, run);
       if (after.idleRuns > lookback) histories.delete(id);
       else histories.set(id, after);
@@ -70,7 +70,7 @@ function recordAbsence(history: FailureHistory, run: NightlyRun): FailureHistory
   const { fingerprint, cleanRuns, last } = history;
   const replay = run.replays?.find(({ failure }) => failure === fingerprint.id);
   const cleanReplays = replay?.cleanRuns ?? 0;
-  const codeState = isSameCommit(last.night.commit, run.commit) ? 'unchanged' : 'changed';
+  const codeState = isSameCommit(last.run.commit, run.commit) ? 'unchanged' : 'changed';
   // A failure that is no violation is a missing verdict, so it is gone once the same check reaches one.
   const hasEnded = fingerprint.outcome === 'violation' ? replay?.isGone === true : hasRerunCheck(last, run);
   return {
@@ -90,7 +90,7 @@ export function hasRerunCheck(
   const isSameAsFailedCheck = (item: NightlyItem): boolean =>
     occurrence.items.some(
       (failedItem) =>
-        isSameCheck(failedItem, item) && systemOfItem(occurrence.night, failedItem) === systemOfItem(run, item),
+        isSameCheck(failedItem, item) && systemOfItem(occurrence.run, failedItem) === systemOfItem(run, item),
     );
   return run.items.some(
     (item) => item.kind !== 'replay' && outcomes.includes(item.outcome ?? '') && isSameAsFailedCheck(item),

@@ -33,8 +33,8 @@ const itemsOf = (run: NightlyRun, system: string): NightlyItem[] =>
 
 /** The gaps that all passes of a system have in common. Null if it has no pass. */
 function findSharedGaps(run: NightlyRun, system: string): SharedGaps | null {
-  // An entry of the regression corpus covers only one scenario, so it doesn't count. A failed hunt does count, since it
-  // carries the gaps of its passing trials.
+  // A corpus item reruns one saved failing trial, so it covers too little to count. A hunt that failed does count,
+  // since it carries the gaps of its passing trials.
   const passes: SharedGaps[] = itemsOf(run, system).filter(
     ({ kind, outcome, gaps }) => kind !== 'corpus' && gaps !== undefined && (outcome === 'pass' || gaps.length > 0),
   );
@@ -57,7 +57,7 @@ function describeNewlySilentNodes(
 }
 
 function describeUnusedFaults(run: NightlyRun, system: string): string[] {
-  const used = new Set(itemsOf(run, system).flatMap(({ tested = [] }) => tested));
+  const used = new Set(itemsOf(run, system).flatMap(({ tested: effectiveFaults = [] }) => effectiveFaults));
   const unused = (run.possibleFaults?.[system] ?? []).filter((name) => !used.has(name));
   if (unused.length === 0 || run.endedAt === null) return [];
   return [`faults that took effect in no trial: ${unused.join(', ')}`];

@@ -17,12 +17,12 @@ import { describeTestedSystems } from './systems.ts';
 const RELATIVE_LINKS: NightlyLinks = {
   report: ({ report }) => report && encodeURI(report),
   file: encodeURI,
-  // index-script.js completes the bundle's path.
-  again: ({ again, bundle, id }) =>
-    again === null
+  // The command names a bundle (the exported failing trial) by a relative path, which index-script.js makes absolute.
+  renderRepro: ({ again: reproCommand, bundle, id }) =>
+    reproCommand === null
       ? null
-      : html`<span data-bundle="${bundle ?? ''}">${renderCopyableCommand(again, `repeat ${id}`)}</span>`,
-  night: () => null,
+      : html`<span data-bundle="${bundle ?? ''}">${renderCopyableCommand(reproCommand, `repeat ${id}`)}</span>`,
+  runUrl: () => null,
 };
 
 export function renderIndex(page: NightlyPage): string {

@@ -58,13 +58,15 @@ function renderTestCase(item: NightlyItem): string[] {
     time: formatSeconds(item.wallMs ?? 0),
   })}`;
   const element = resultElementOf(item);
+  // A known violation that the configuration lists as expected is reported as skipped.
   if (item.isExpected)
     return [`${openTag}>`, `<skipped>${escapeText(`expected violation: ${item.sentence}`)}</skipped>`, '</testcase>'];
   if (element === null) return [`${openTag}/>`];
   const type = item.outcome ?? 'not-run';
+  const { again: reproCommand } = item;
   const body = [
     item.sentence,
-    ...(item.again === null ? [] : [`again: ${item.again}`]),
+    ...(reproCommand === null ? [] : [`again: ${reproCommand}`]),
     ...(item.report === null ? [] : [`report: ${item.report}`]),
     ...(item.fingerprint === null ? [] : [`fingerprint: ${item.fingerprint.id} ${item.fingerprint.title}`]),
   ];

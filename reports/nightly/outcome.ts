@@ -93,10 +93,14 @@ export function buildNightlySentences(run: NightlyRun): readonly [result: string
   return [`${title}: ${result}.`, `${state}${ran}; not run: ${listFirstIds(skipped.map(({ id }) => id))}.${notes}`];
 }
 
+/**
+ * Counts the earlier failures whose trials were replayed in this run, and that neither recurred nor were shown to be
+ * gone.
+ */
 function describeOpenFailures({ replays = [], items }: NightlyRun): string[] {
   const seen = new Set(items.map(({ fingerprint }) => fingerprint?.id));
-  const open = replays.filter(({ failure, isGone }) => !isGone && !seen.has(failure)).length;
-  return open === 0 ? [] : [`${pluralize(open, 'earlier failure')} may still be there.`];
+  const unresolvedCount = replays.filter(({ failure, isGone }) => !isGone && !seen.has(failure)).length;
+  return unresolvedCount === 0 ? [] : [`${pluralize(unresolvedCount, 'earlier failure')} may still be there.`];
 }
 
 function listFirstIds(ids: readonly string[]): string {
@@ -111,10 +115,12 @@ export const HOW_TO_REPRODUCE = [
   WITHOUT_NPX_HINT,
 ].join(' ');
 
-/** Returns the command that reproduces an item (its `again`), with the bundle's path prefixed by `folder`. */
-export function buildItemReproCommand(folder: string, { again, bundle }: NightlyItem): string | null {
-  if (again === null || bundle === null) return again;
-  return again.replace(ordealCommand('repro', bundle), () => ordealCommand('repro', join(folder, bundle)));
+/**
+ * Returns the command that reproduces an item, with `folder` put before the path of its bundle (the exported trial).
+ */
+export function buildItemReproCommand(folder: string, { again: reproCommand, bundle }: NightlyItem): string | null {
+  if (reproCommand === null || bundle === null) return reproCommand;
+  return reproCommand.replace(ordealCommand('repro', bundle), () => ordealCommand('repro', join(folder, bundle)));
 }
 
 /** Builds the command that starts the same run again. It gives the same plan unless the configuration has changed. */

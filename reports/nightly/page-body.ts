@@ -43,9 +43,9 @@ export interface NightlyLinks {
   /** The address of a file among the run's results. */
   file?(path: string): string;
   /** Renders the command or control that reproduces a failed item. */
-  again(item: NightlyItem): Markup | null;
+  renderRepro(item: NightlyItem): Markup | null;
   /** The address of another nightly run's page. */
-  night(id: string): string | null;
+  runUrl(id: string): string | null;
 }
 
 /** Maximum rows per table. Failures come first. */
@@ -118,18 +118,18 @@ function renderFailures({ night: run, failures }: NightlyPage, links: NightlyLin
 }
 
 function renderFailure(run: NightlyRun, failure: NightlyFailure, links: NightlyLinks): Markup {
-  const { fingerprint, items, memory, expected, aliases } = failure;
+  const { fingerprint, items, memory: recurrence, expected, aliases } = failure;
   const { id, outcome } = fingerprint;
   const [first = null, ...others] = items
     .slice(0, ITEMS_MAX)
     .map((item) => [
       renderParagraph([renderItemName(item, links.report(item)), ': ', truncate(item.sentence, 700)]),
       renderFileLinks(item, links),
-      links.again(item),
+      links.renderRepro(item),
     ]);
   return html`<article class="failure ${outcome}" id="failure-${id}">
-<h3>${capitalize(failureTitle(fingerprint))}${memory.seenOn === 0 ? html` <span class="fresh">new</span>` : null}</h3>
-<p class="note">${renderOutcomeBadge(outcome)} <span>${describeRecurrence(memory)}</span> <code>${id}</code></p>
+<h3>${capitalize(failureTitle(fingerprint))}${recurrence.seenOn === 0 ? html` <span class="fresh">new</span>` : null}</h3>
+<p class="note">${renderOutcomeBadge(outcome)} <span>${describeRecurrence(recurrence)}</span> <code>${id}</code></p>
 ${expected && renderParagraph(html`<b>${capitalize(describeExpected(expected))}</b>`)}
 ${aliases.length === 0 ? null : renderParagraph(`Also seen as: ${aliases.join('; ')}`, 'note')}
 ${first}${renderCommitRange(run, failure)}${renderCollapsed(`${formatCount(items.length - 1)} more with this failure`, renderList(others))}</article>`;
@@ -166,24 +166,27 @@ export function renderSkippedItems({ items }: Pick<NightlyRun, 'items'>, max = I
   );
 }
 
-export function renderEarlierFailures({ untested, gone }: Pick<NightlyPage, 'untested' | 'gone'>): Content {
-  const renderLine = ({ fingerprint, last, seenOn, replay }: EarlierFailure): Content => [
-    `${truncate(failureTitle(fingerprint), 300)}: seen on ${pluralize(seenOn, 'night')}, most recently on ${last} `,
+export function renderEarlierFailures({ untested: unresolved, gone }: Pick<NightlyPage, 'untested' | 'gone'>): Content {
+  const renderLine = ({ fingerprint, last: lastSeenDate, seenOn: failedRunCount, replay }: EarlierFailure): Content => [
+    `${truncate(failureTitle(fingerprint), 300)}: seen on ${pluralize(failedRunCount, 'night')}, most recently on ${lastSeenDate} `,
     html`<code>${fingerprint.id}</code>`,
     replay === undefined ? null : html`<br>${capitalize(replay)}.`,
   ];
   return [
-    renderSection('Failed earlier, still open', renderList(untested.map(renderLine))),
+    renderSection('Failed earlier, still open', renderList(unresolved.map(renderLine))),
     renderSection('No longer failing', renderList(gone.map(renderLine))),
   ];
 }
 
-function renderTrends({ strip, trends }: NightlyPage, links: NightlyLinks): Markup | null {
-  if (strip.length < 2) return null;
+function renderTrends({ strip: recentOutcomes, trends }: NightlyPage, links: NightlyLinks): Markup | null {
+  if (recentOutcomes.length < 2) return null;
   const measured = trends.filter(({ points }) => points.some(({ value }) => value !== null));
   return renderSection(
     'Trends',
-    [renderOutcomeStrip(strip, links.night), html`<div class="trends">${measured.map(renderSparkline)}</div>`],
+    [
+      renderOutcomeStrip(recentOutcomes, links.runUrl),
+      html`<div class="trends">${measured.map(renderSparkline)}</div>`,
+    ],
     'trends',
   );
 }
@@ -243,7 +246,7 @@ const MEASURE_COLUMNS: readonly MeasureColumn[] = [
   },
   {
     name: 'faults with effect',
-    format: ({ measures }) => (measures.faults === 0 ? null : `${measures.faultsBit} of ${measures.faults}`),
+    format: ({ measures: { faults, faultsBit: effective } }) => (faults === 0 ? null : `${effective} of ${faults}`),
   },
   { name: 'p50', format: ({ measures }) => formatOptional(measures.p50Ns, formatDuration) },
   { name: 'p99', format: ({ measures }) => formatOptional(measures.p99Ns, formatDuration) },

@@ -12,7 +12,7 @@ import type { OutcomeStripCell } from './trends.ts';
 export function renderOutcomeStrip(runs: readonly OutcomeStripCell[], urlOf: (runId: string) => string | null): Markup {
   const cells = runs.map(({ night: runId, outcome, failures }) => {
     const tooltip = `${runId}: ${outcome}, ${pluralize(failures, 'distinct failure')}`;
-    const content = html`${renderOutcomeBadge(outcome)}<b>${failures}</b><span class="day">${runId.slice(5)}</span>`;
+    const content = html`${renderOutcomeBadge(outcome)}<b>${failures}</b><span class="day">${runId.slice('YYYY-'.length)}</span>`;
     const url = urlOf(runId);
     return html`<li class="sign ${outcome}" title="${tooltip}">${url === null ? content : html`<a href="${url}">${content}</a>`}</li>`;
   });

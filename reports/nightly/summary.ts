@@ -96,11 +96,11 @@ function formatFailures({ night: run, failures }: NightlyPage): string {
   if (failures.length === 0) return '';
   const lines = ['### What failed'];
   for (const failure of failures.slice(0, FAILURES_MAX)) {
-    const { fingerprint, items, memory } = failure;
+    const { fingerprint, items, memory: recurrence } = failure;
     lines.push(
       '',
       `#### ${formatTitle(fingerprint)}`,
-      `${fingerprint.outcome} · ${describeRecurrence(memory).replace(/^new/, '**new**')} · \`${fingerprint.id}\``,
+      `${fingerprint.outcome} · ${describeRecurrence(recurrence).replace(/^new/, '**new**')} · \`${fingerprint.id}\``,
       '',
       ...formatFailureContext(run, failure).flatMap((paragraph) => [paragraph, '']),
       ...items.slice(0, ITEMS_OF_FAILURE_MAX).flatMap(formatItemLines),
@@ -142,7 +142,8 @@ function formatItemLines(item: NightlyItem): string[] {
   const files = [item.report, item.log, item.nodeFiles].flatMap((file) => (file ? `\`${escapeInvisible(file)}\`` : []));
   const report = files.length === 0 ? '' : ` (${files.join(', ')})`;
   const lines = [`* **${escapeMarkdown(item.id)}**${report}: ${formatCodeSpan(truncate(item.sentence, 500))}`];
-  if (item.again !== null) lines.push('', `      ${escapeInvisible(item.again.replace(/\s+/g, ' '))}`, '');
+  const { again: reproCommand } = item;
+  if (reproCommand !== null) lines.push('', `      ${escapeInvisible(reproCommand.replace(/\s+/g, ' '))}`, '');
   return lines;
 }
 
@@ -151,8 +152,8 @@ function formatEarlierFailures(title: string, failures: NightlyPage['gone']): st
   const lines = failures
     .slice(-FAILURES_MAX)
     .map(
-      ({ fingerprint, last, seenOn, replay }) =>
-        `* ${formatTitle(fingerprint)}: last seen on ${last} (failed on ${pluralize(seenOn, 'night')})` +
+      ({ fingerprint, last: lastSeenDate, seenOn: failedRunCount, replay }) =>
+        `* ${formatTitle(fingerprint)}: last seen on ${lastSeenDate} (failed on ${pluralize(failedRunCount, 'night')})` +
         (replay === undefined ? '' : `; ${formatCodeSpan(replay)}`),
     );
   return [`### ${title}`, '', ...lines].join('\n');
@@ -189,8 +190,8 @@ function formatCanaries({ night: run }: NightlyPage): string {
   ].join('\n');
 }
 
-function formatTrends({ strip, trends }: NightlyPage): string {
-  const runs = strip.slice(-TREND_POINTS);
+function formatTrends({ strip: recentOutcomes, trends }: NightlyPage): string {
+  const runs = recentOutcomes.slice(-TREND_POINTS);
   if (runs.length < 2) return '';
   const row = (trend: Trend): string =>
     `| ${escapeMarkdown(trend.name)} | ${trend.points
@@ -200,7 +201,7 @@ function formatTrends({ strip, trends }: NightlyPage): string {
   return [
     '### Trends',
     '',
-    `| | ${runs.map(({ night: run }) => run.slice(5)).join(' | ')} |`,
+    `| | ${runs.map(({ night: runId }) => runId.slice('YYYY-'.length)).join(' | ')} |`,
     `|---|${'---:|'.repeat(runs.length)}`,
     `| outcome | ${runs.map(({ outcome }) => (outcome === 'pass' ? outcome : `**${outcome}**`)).join(' | ')} |`,
     `| distinct failures | ${runs.map(({ failures }) => failures).join(' | ')} |`,

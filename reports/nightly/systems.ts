@@ -16,11 +16,12 @@ import { describeNightlyRun, effectiveOutcomeOf, nightlyOutcomeOf } from './outc
  */
 export function systemOfItem(run: NightlyRun, { id, system, fingerprint, again }: NightlyItem): string | null {
   if (id.startsWith('shard/')) return null;
+  // Matches a title that ends in "(etcd)", or a command with "--system etcd".
   const legacyMatch = /\(([^()]+)\)$/.exec(fingerprint?.title ?? '') ?? /--system (\S+)/.exec(again ?? '');
   return system ?? run.system ?? legacyMatch?.[1] ?? 'raft';
 }
 
-/** Canaries and regressions alone do not put a system to the test. */
+/** Only planned trials and hunts (random searches) count as testing a system. The other items rerun known bugs. */
 const trialsAndHuntsOf = ({ items }: NightlyRun): NightlyItem[] =>
   items.filter(({ kind }) => kind === 'trial' || kind === 'hunt');
 
@@ -62,6 +63,8 @@ export function selectComparableRuns(run: NightlyRun, runs: readonly NightlyRun[
 
 /** Whether two items of one system differ only in their seeds. */
 export function isSameCheck(a: NightlyItem, b: NightlyItem): boolean {
+  // `check` is a hash of the item's settings without its seed. If it is missing, compare the ids without a suffix such
+  // as "/s42".
   if (a.check !== undefined && b.check !== undefined) return a.check === b.check;
   const idWithoutSeed = ({ id }: NightlyItem): string => id.replace(/\/s\d+$/, '');
   return idWithoutSeed(a) === idWithoutSeed(b);

@@ -59,7 +59,7 @@ export function groupFailures(
   lookback = DEFAULT_LOOKBACK_RUNS,
 ): NightlyFailure[] {
   const runs = [...selectEarlierRuns(run, earlier, null), run];
-  const present = buildFailureHistories(runs, lookback).filter(({ last }) => last.night === run);
+  const present = buildFailureHistories(runs, lookback).filter(({ last }) => last.run === run);
   const failures = present.map((history): NightlyFailure => {
     const { fingerprint, last } = history;
     const otherSymptoms = collectSymptoms(history).filter(
@@ -88,7 +88,7 @@ function measureRecurrence(
   lookback: number,
 ): FailureRecurrence {
   // A rare failure that is still being replayed is not new, so extend the lookback to its previous occurrence.
-  const previous = occurrences.at(-2)?.night;
+  const previous = occurrences.at(-2)?.run;
   const isReplayed = earlier
     .slice(-lookback)
     .some(({ replays }) => replays?.some((replay) => replay.failure === fingerprint.id));
@@ -135,11 +135,11 @@ function findAbsentFailures(
 ): EarlierFailure[] {
   const systems = new Set(run.items.map((item) => systemOfItem(run, item)));
   return buildFailureHistories([...selectEarlierRuns(run, earlier, null), run], lookback)
-    .filter((history) => history.last.night !== run && systems.has(history.system) && isWanted(history))
+    .filter((history) => history.last.run !== run && systems.has(history.system) && isWanted(history))
     .map(({ fingerprint, occurrences, last }) => ({
       fingerprint,
       seenOn: occurrences.length,
-      last: last.night.date,
+      last: last.run.date,
       replay: run.replays?.find(({ failure }) => failure === fingerprint.id)?.sentence,
     }));
 }

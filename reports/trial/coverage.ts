@@ -42,10 +42,11 @@ export function listCoverageGaps(coverage: Coverage, nodeCount: number, model: s
     unconnected = [],
     load: { asked: requested = 0, ran = 0, ok = 0 } = {},
   } = coverage;
-  // What a model's workload cannot cover is no gap.
+  // Omit gaps that don't apply to this data model. For example, restarts don't matter if its keys store nothing.
   const traits = modelTraits(model);
   const hasState = traits.holds !== 'nothing';
-  const needsLeader =
+  // `sparedRoles` lists the node roles (such as proxy or storage) that no fault hit.
+  const expectsLeader =
     nodeCount > 1 && traits.needsLeader && coverage.sparedRoles === undefined && !coverage.independentNodes;
   const gaps: readonly (readonly [applies: boolean, text: string])[] = [
     [silentNodes.length > 0, describeNeverAnswered(silentNodes)],
@@ -60,7 +61,7 @@ export function listCoverageGaps(coverage: Coverage, nodeCount: number, model: s
     [ok < SHARE_MIN * ran, `only ${formatCount(ok)} of ${formatCount(ran)} operations succeeded, ${ONLY_MAIN_PHASE}`],
     [hasState && coverage.peersConnected === false, 'no peer connected'],
     [nodeCount > 1 && coverage.leaderChanges === 0, 'the leader never changed'],
-    [needsLeader && coverage.leaderChanges === null, 'no node reported a leader, so no fault was aimed at one'],
+    [expectsLeader && coverage.leaderChanges === null, 'no node reported a leader, so no fault was aimed at one'],
     [skippedOperations.length > 0, `the client has no method for the workload's ${skippedOperations.join(', ')}`],
     [uncalledMethods.length > 0, describeNeverCalled(uncalledMethods)],
     [hasState && coverage.restarts === 0, 'no node restarted'],

@@ -24,10 +24,11 @@ export function renderDownloads(data: TrialData): Markup {
 ${historyButton && html`<div id="whole-history">${renderExportHelp(data)}</div>${renderParagraph(caveat, 'note')}`}`;
 }
 
-function renderExportHelp({ trial, repeat }: TrialData): Markup | null {
+function renderExportHelp({ trial, repeat: suggestedCommands }: TrialData): Markup | null {
+  // Only an imported history has no workload.
   if (trial.workload === null)
     return renderParagraph('To check the whole history again, use the original file.', 'note');
-  const checkCommand = repeat.find(({ name }) => name === 'check')?.command;
+  const checkCommand = suggestedCommands.find(({ name }) => name === 'check')?.command;
   const introduction =
     checkCommand === undefined
       ? 'To export the whole history (if you have the trial as a bundle, run “ordeal import” on it first):'

@@ -41,7 +41,7 @@ import {
 } from './sentence/verdict.ts';
 import { renderSystemAnomaly } from './system-anomaly.ts';
 import { renderAnomalyCounts, renderConsistencyLevels, renderStandaloneHistory } from './transaction-levels.ts';
-import type { TrialData } from './trial-data.ts';
+import { isImportedHistory, type TrialData } from './trial-data.ts';
 
 const OTHERS_MAX = 20;
 /** A step that uses more operations does not list their letters. */
@@ -56,7 +56,7 @@ export function renderExplanation(context: ReportContext, anomaly: Anomaly, pict
   const body = [
     renderParagraph(explainAnomalyKind(data, anomaly), 'meaning'),
     // For a file, these name the assumptions that the violation rests on.
-    data.trial.world === null
+    isImportedHistory(data.trial)
       ? data.verdict.reasons.map((note) => renderParagraph(`Note: ${note}`, 'meaning'))
       : [...describeMalformedAnswer(data.verdict), ...describeUndecidedKeys(data.verdict)].map((note) =>
           renderParagraph(note, 'meaning'),
@@ -89,12 +89,19 @@ function explainAnomalyKind(data: TrialData, anomaly: Anomaly): string {
   return displayedKindOf(data, anomaly).meaning;
 }
 
+/**
+ * Whether to mark an operation as the impossible answer. In a cycle, no transaction is more to blame than the others.
+ */
+function isCulprit({ culprit, facts }: Anomaly, index: number): boolean {
+  const isIsolationAnomaly = facts.example !== undefined;
+  return index === culprit && !isIsolationAnomaly;
+}
+
 /** The numbered proof. Each step ends with the letters of the operations it uses. */
 function renderProofSteps({ notation }: TrialData, anomaly: Anomaly, core: ShownCore): Markup | null {
   const letters = new Map(core.operations.map((operation, i) => [operation.index, letterOf(i)]));
   const link = (index: number): Markup => {
-    // `facts.example` marks an isolation anomaly. No transaction of a cycle is more to blame than the others.
-    const style = index === anomaly.culprit && anomaly.facts.example === undefined ? 'letter culprit' : 'letter';
+    const style = isCulprit(anomaly, index) ? 'letter culprit' : 'letter';
     return html` <a class="${style}" href="#op=${index}" title="show it in the timeline">${letters.get(index) ?? ''}</a>`;
   };
   const steps = anomaly.argument.map(({ text, operations }) => {
@@ -113,6 +120,7 @@ const OUTCOME_LABELS: { readonly [outcome in OperationOutcome]: string } = {
 function renderCoreTable({ data, spans }: ReportContext, { operations }: ShownCore, anomaly: Anomaly): Markup | null {
   if (operations.length === 0) return null;
   const scale = chooseAnomalyScale(data, anomaly);
+  const { placeOf: locateInFile } = data;
   const from = { title: 'from', kind: 'number' } as const;
   const to = { title: 'to', kind: 'number' } as const;
   return renderTable(
@@ -125,17 +133,17 @@ function renderCoreTable({ data, spans }: ReportContext, { operations }: ShownCo
       from,
       to,
       'node',
-      data.placeOf === undefined ? 'index' : 'where',
+      locateInFile === undefined ? 'index' : 'where',
     ],
     operations.map((operation, i) => [
-      html`<span class="letter${operation.index === anomaly.culprit && anomaly.facts.example === undefined ? ' culprit' : ''}">${letterOf(i)}</span>`,
+      html`<span class="letter${isCulprit(anomaly, operation.index) ? ' culprit' : ''}">${letterOf(i)}</span>`,
       clientNameOf(operation.process, data.notation),
       `${formatOperationLabel(operation)}${operation.key === null ? '' : ` on ${describeKey(operation.key)}`}`,
       `${OUTCOME_LABELS[operation.outcome]}${operation.error === null ? '' : ` (${truncate(operation.error, 60)})`}`,
       formatTime(operation.invokedAt, scale),
       operation.completedAt === null ? '–' : formatTime(operation.completedAt, scale),
       describeServingNode(spans, operation) || '–',
-      html`<a href="#op=${operation.index}">${data.placeOf?.(operation.index) ?? operation.index}</a>`,
+      html`<a href="#op=${operation.index}">${locateInFile?.(operation.index) ?? operation.index}</a>`,
     ]),
   );
 }
@@ -152,7 +160,7 @@ function renderOtherAnomaliesLink(data: TrialData): Markup | null {
   const kinds = groupOtherAnomalies(data).map(([title, group]) => `${formatCount(group.length)} × ${title}`);
   const link = html`<a href="#others">${others === 1 ? 'One other anomaly' : `${formatCount(others)} other anomalies`}</a>`;
   return renderParagraph(
-    [link, ` in this ${data.trial.world === null ? 'history' : 'trial'}: ${kinds.join(', ')}`],
+    [link, ` in this ${isImportedHistory(data.trial) ? 'history' : 'trial'}: ${kinds.join(', ')}`],
     'more',
   );
 }

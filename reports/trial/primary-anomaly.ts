@@ -21,10 +21,11 @@ const RANKED_MAX = 200;
 const rankingCache = new WeakMap<TrialData, readonly Anomaly[]>();
 
 /**
- * Moves the most convincing anomaly to the front. Among those that clients saw, a loss comes first. Missing writes are
- * ranked by these criteria, in order: a second method confirmed it; it has few operations; the write was acknowledged
- * well before any fault; no node changed state during a call; the gap between write and read is long, compared in
- * powers of two; a leader answered.
+ * Moves the most convincing anomaly to the front. The order changes only if the checker's first anomaly is one that
+ * clients saw. The first rule that applies decides:
+ * 1. A first anomaly that shows data loss stays first, unless its kind is in MISSING_WRITE.
+ * 2. If any anomalies show data loss, the best missing write among them wins, or else the first of them.
+ * 3. If the first anomaly is a missing write, the best missing write wins.
  */
 export function rankAnomalies(data: TrialData): readonly Anomaly[] {
   const cached = rankingCache.get(data);
@@ -50,7 +51,12 @@ export function rankAnomalies(data: TrialData): readonly Anomaly[] {
   return order;
 }
 
-/** Scores that are compared lexicographically; higher is better. */
+/**
+ * Scores a missing write by comparing the `impossible` read with the write that it `contradicted`. Scores are compared
+ * lexicographically, and higher is better: a second method confirmed it; it has few operations; the write was
+ * acknowledged well before any fault; no node changed state during a call; the gap between write and read is long, in
+ * powers of two; a leader answered.
+ */
 function scoreAnomaly(data: TrialData, anomaly: Anomaly): readonly number[] {
   const context = createSentenceContext(data, anomaly);
   const witnesses = witnessesOf(context);

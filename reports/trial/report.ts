@@ -39,7 +39,7 @@ import { createReportContext, trialIndexesOf } from './sentence/context.ts';
 import { chooseAnomalyScale } from './sentence/precision.ts';
 import { staleAnswerOf } from './sentence/stale-answer.ts';
 import { anomalyTitleOf, buildHeadedAnomaly, describeTrialVerdict } from './sentence/verdict.ts';
-import type { TrialData } from './trial-data.ts';
+import { isImportedHistory, type TrialData } from './trial-data.ts';
 
 /** Anomalies that the timeline can jump between; the record may hold more. */
 const ANOMALIES_MAX = 500;
@@ -56,8 +56,8 @@ export function renderReport(data: TrialData): string {
   const [anomaly] = data.trial.outcome === 'violation' ? rankAnomalies(data) : [];
   const [picture = null, ...pictures] = anomaly === undefined ? [] : renderProofPictures(context, anomaly);
   // A trial that broke before its clients began has nothing to draw or count.
-  const hasRecord = data.operations.length > 0 || anomaly !== undefined;
-  const pageRecord = hasRecord ? buildPageRecord(data, series) : null;
+  const hasHistory = data.operations.length > 0 || anomaly !== undefined;
+  const pageRecord = hasHistory ? buildPageRecord(data, series) : null;
   const log = renderLogSection(data, pageRecord?.logs.length ?? 0);
   const usedCharacters = (diagram?.markup.length ?? 0) + (log?.markup.length ?? 0);
   const sections = [
@@ -75,13 +75,13 @@ export function renderReport(data: TrialData): string {
     truncate(data.trial.id, 40),
   ];
   const title = html`${titleParts.filter((part) => part !== null).join(' · ')}`;
-  const body = html`${hasRecord ? html`<a class="skip" href="#timeline">Skip to the timeline</a>` : null}
+  const body = html`${hasHistory ? html`<a class="skip" href="#timeline">Skip to the timeline</a>` : null}
 <main>
 ${renderHeader(data)}
 ${picture === null ? renderNonViolation(data) : html`<section class="proof" aria-label="The proof">${picture}</section>`}
 ${renderSuggestedCommands(data)}
-${hasRecord ? sections : log}
-${renderProvenanceSection(data, hasRecord ? renderDownloads(data) : null)}
+${hasHistory ? sections : log}
+${renderProvenanceSection(data, hasHistory ? renderDownloads(data) : null)}
 </main>
 ${pageRecord && renderEmbeddedData(data, pageRecord, PACKED_CHARACTERS_MAX - usedCharacters)}`;
   return renderStaticPage(title, loadPageStyle('timeline', 'proof', 'diagram'), body, loadPageScript());
@@ -89,7 +89,7 @@ ${pageRecord && renderEmbeddedData(data, pageRecord, PACKED_CHARACTERS_MAX - use
 
 function renderOverviewSection(data: TrialData, series: ChartSeries): Markup | null {
   const shown = renderSection(
-    `The ${data.trial.world === null ? 'history' : 'trial'} at a glance`,
+    `The ${isImportedHistory(data.trial) ? 'history' : 'trial'} at a glance`,
     renderOverview(data, series),
     'at-a-glance',
   );
@@ -103,7 +103,7 @@ function renderScriptContainers({ trial, operations }: TrialData, hasCharts: boo
   const renderContainer = (id: string, title: string): Markup =>
     html`<section id="${id}" class="js-only" aria-labelledby="${id}-title"><h2 id="${id}-title">${title}</h2><div id="${id}-root"></div></section>`;
   const charts = hasCharts
-    ? renderContainer('charts', `The whole ${trial.world === null ? 'history' : 'trial'} in numbers`)
+    ? renderContainer('charts', `The whole ${isImportedHistory(trial) ? 'history' : 'trial'} in numbers`)
     : null;
   return html`${renderContainer('timeline', 'Timeline')}${operations.length === 0 ? null : [charts, renderContainer('operations', 'Operations')]}`;
 }
@@ -124,6 +124,7 @@ function renderEmbeddedData(data: TrialData, pageRecord: PageRecord, charactersM
     if (length <= charactersMax || max < 1000)
       return html`<script type="application/octet-stream" id="page-record">${trustMarkup(record)}</script>
 <script type="application/octet-stream" id="page-operations">${trustMarkup(operations)}</script>`;
+    // Retry with slightly fewer operations than should fit, and at least 3% fewer, so that the loop ends.
     const fittingShare = Math.max(0.05, (charactersMax - record.length) / operations.length);
     max = Math.floor(selected.shown.length * Math.min(0.97, fittingShare * 0.98));
   }
@@ -157,7 +158,8 @@ function buildPageRecord(data: TrialData, series: ChartSeries): PageRecord {
     anomalies: rankAnomalies(data)
       .slice(0, ANOMALIES_MAX)
       .map((anomaly) => {
-        // An anomaly found inside a node has no core, but a stale answer still belongs to a client's operation.
+        // An anomaly that the simulator found inside a node has no core (minimal violating subhistory). For a stale
+        // answer, highlight the read and the write that it missed instead.
         const stale = staleAnswerOf(data, anomaly);
         const staleOperations = [stale?.change?.operation?.index, stale?.read?.index].filter(
           (index) => index !== undefined,

@@ -9,12 +9,12 @@ import { requestedStepsOf } from './loss/collections.ts';
 import { hasRates } from './overview.ts';
 import type { ChartSeries } from './page-data/series.ts';
 import { formatPerformanceRows } from './performance-figures.ts';
-import type { TrialData } from './trial-data.ts';
+import { isImportedHistory, type TrialData } from './trial-data.ts';
 
 /** Shows the amount of activity, the faults that took effect, and the checker's effort. */
 export function renderCoverageSection(data: TrialData, series: ChartSeries): Markup | null {
   const { statistics, model, keys, figures, isolation } = data.verdict;
-  const { operations, ok, fail, info, overlappingPairs, concurrencyMax, ms, steps } = statistics;
+  const { operations, ok, fail, info, overlappingPairs, concurrencyMax, ms, steps: searchSteps } = statistics;
   const concurrencyNote = concurrencyMax === 0 ? '' : `, up to ${formatCount(concurrencyMax)} at once`;
   const latency =
     series.overall === null || !hasTimeUnit(data)
@@ -35,17 +35,22 @@ export function renderCoverageSection(data: TrialData, series: ChartSeries): Mar
     ],
     ['Latency of ok answers', latency.join(', ')],
     ['Elections won', describeElections(data)],
-    ['Checker', `${model}: ${formatDuration(ms * 1e6)}${steps === 0 ? '' : `, ${pluralize(steps, 'step')}`}`],
+    [
+      'Checker',
+      `${model}: ${formatDuration(ms * 1e6)}${searchSteps === 0 ? '' : `, ${pluralize(searchSteps, 'step')}`}`,
+    ],
     ['Undecided', undecided === 0 ? null : pluralize(undecided, 'key')],
   ];
-  const marks = Object.entries(data.marks)
+  const rareStateItems = Object.entries(data.marks)
     .sort(([a], [b]) => (a < b ? -1 : 1))
     .map(
       ([name, times]) =>
         html`<li class="${times === 0 ? 'zero' : 'hit'}"><span>${name}</span><b>${times === 0 ? 'never' : formatCount(times)}</b></li>`,
     );
   const rareStates =
-    marks.length === 0 ? null : html`<div><h3>Rare states reached</h3><ul class="marks">${marks}</ul></div>`;
+    rareStateItems.length === 0
+      ? null
+      : html`<div><h3>Rare states reached</h3><ul class="marks">${rareStateItems}</ul></div>`;
   return renderSection(
     'Coverage',
     [html`<div class="columns">${renderFacts(rows)}${rareStates}</div>`, renderFaultTable(data, series)],
@@ -88,7 +93,7 @@ export function renderProvenanceSection(data: TrialData, downloads: Markup | nul
   const { trial } = data;
   const recorded = Object.entries(trial.provenance).filter(([, value]) => value !== null);
   const rows: (readonly [string, string | null])[] = [
-    [trial.world === null ? 'File' : 'Trial', trial.id],
+    [isImportedHistory(trial) ? 'File' : 'Trial', trial.id],
     ['Started', trial.startedAt],
     ['Outcome and exit code', `${trial.outcome}, ${trial.exitCode}`],
     ...(data.notes ?? []).map((note) => ['How the file was read', note] as const),

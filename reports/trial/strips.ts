@@ -46,6 +46,7 @@ export function renderStackedBars(layers: { readonly [style: string]: readonly n
   const pixelsPerCount = (height - BAR_MIN_PIXELS * layerEntries.length) / Math.max(1, ...totals);
   return totals.flatMap((_, bin) => {
     const x = (100 * bin) / totals.length;
+    // A bar fills 88% of its bin, which leaves a gap before the next.
     const width = 88 / totals.length;
     let y = height;
     return layerEntries.flatMap(([style, { [bin]: amount = 0 }]) => {
@@ -66,7 +67,8 @@ export function renderFaultStrips({ faults, note }: DrawnFaults, x: PercentScale
 }
 
 function renderFaultStrip(period: FaultPeriod, x: PercentScale, scale = SECONDS): Markup {
-  const label = html`<span class="of-fault">${capitalize(period.words)}</span> <small>${formatPeriodTimes(period, scale)}</small>`;
+  const { words: faultName } = period;
+  const label = html`<span class="of-fault">${capitalize(faultName)}</span> <small>${formatPeriodTimes(period, scale)}</small>`;
   return renderStrip(label, renderFaultBlock('fault-band', period, x));
 }
 

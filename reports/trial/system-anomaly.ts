@@ -37,26 +37,28 @@ export function renderSystemAnomaly(data: TrialData, anomaly: Anomaly): Content 
 
 /** The proof steps that the verdict sentence does not already cover. */
 export function listProofSteps(data: TrialData, anomaly: Anomaly): string[] {
-  const { facts, argument } = anomaly;
+  const { facts, argument: proofSteps } = anomaly;
+  // Set if the simulator saw a node answer a read before it had applied a committed log entry (`change`).
   const stale = staleAnswerOf(data, anomaly);
   if (stale === null) {
     const stripFullStop = (text: unknown): string => String(text).replace(/[.\s]+$/, '');
     const alreadyShown = [facts.summary, facts.reason].map(stripFullStop);
-    return argument.map(({ text }) => text).filter((text) => !alreadyShown.includes(stripFullStop(text)));
+    return proofSteps.map(({ text }) => text).filter((text) => !alreadyShown.includes(stripFullStop(text)));
   }
-  const steps = argument.map(({ text }) => (text.endsWith('.') ? text : `${text}.`));
-  const { change, key, wouldBe, node } = stale;
+  const steps = proofSteps.map(({ text }) => (text.endsWith('.') ? text : `${text}.`));
+  const { change, key, correctAnswer, node } = stale;
   if (change !== null) {
-    const { operation, index, by, term, f } = change;
+    const { operation, index, committedBy, term, f } = change;
     const entry =
       operation === null
         ? `a ${operationNounOf(f)} of ${describeKey(key)}`
         : `${formatClient(operation)}'s ${describeRequest(operation)}`;
-    const committed = by === null ? '' : `; ${by} committed it first${term === null ? '' : `, in term ${term}`}`;
+    const committed =
+      committedBy === null ? '' : `; ${committedBy} committed it first${term === null ? '' : `, in term ${term}`}`;
     steps.push(`Entry ${index} of the log is ${entry}${committed}.`);
   }
-  if (isWrongAnswer(stale) && wouldBe !== undefined)
-    steps.push(`With that entry applied, ${node} would have answered ${formatValue(wouldBe)}.`);
+  if (isWrongAnswer(stale) && correctAnswer !== undefined)
+    steps.push(`With that entry applied, ${node} would have answered ${formatValue(correctAnswer)}.`);
   return steps;
 }
 
@@ -65,13 +67,14 @@ export function listProofSteps(data: TrialData, anomaly: Anomaly): string[] {
  */
 function describeClientImpact(data: TrialData, anomaly: Anomaly): string | null {
   const { verdict } = data;
-  const { event } = anomaly.facts;
-  if (typeof event !== 'number') return null;
+  const { event: simulatorEventNumber } = anomaly.facts;
+  if (typeof simulatorEventNumber !== 'number') return null;
   const reader = staleAnswerOf(data, anomaly)?.read ?? null;
   const clientAnomalies = verdict.anomalies.filter(({ violation }) => violation === 'linearizability').length;
   const early = reader === null ? '' : ` before ${formatClient(reader)} received the answer`;
   const detection = `The simulator saw this inside the nodes, and ended the trial${early}.`;
   if (clientAnomalies > 0) return `${detection} Clients got wrong answers, too: see the other anomalies.`;
+  // `keys` lists those that did not pass. With any, or without operations, we can't say that the answers were right.
   if (verdict.keys.length > 0 || verdict.statistics.operations === 0) return detection;
   return anomaly.violation === 'liveness'
     ? `${detection} Clients may have waited, but got no wrong answer.`

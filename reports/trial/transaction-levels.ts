@@ -31,8 +31,9 @@ export function renderAnomalyCounts({ verdict }: TrialData): Markup | null {
 
 /** Renders the anomaly's transactions as a standalone history for a bug report. That history gets the same verdict. */
 export function renderStandaloneHistory({ verdict, operations }: TrialData, anomaly: Anomaly): Markup | null {
-  const example = verdict.isolation?.anomalies[Number(anomaly.facts.example ?? -1)];
-  const history = example === undefined ? null : extractSmallHistory(example, operations, verdict);
+  // `facts.example` is an index into the isolation checker's own list of anomalies.
+  const isolationAnomaly = verdict.isolation?.anomalies[Number(anomaly.facts.example ?? -1)];
+  const history = isolationAnomaly === undefined ? null : extractSmallHistory(isolationAnomaly, operations, verdict);
   if (history === null) return null;
   const text = [...writeNdjson(history)].join('');
   const button = html`<button type="button" class="copy" data-copy="${text}" aria-label="Copy the history">Copy</button>`;

@@ -24,6 +24,7 @@ export interface ReportedTrial {
   readonly seed: number | null;
   /** The system's name, such as "raft"; null if unknown. */
   readonly system: string | null;
+  /** Where the nodes ran, such as the simulator or real processes; null for an imported history. */
   readonly world: string | null;
   readonly workload: string | null;
   readonly nodes: readonly string[];
@@ -37,6 +38,9 @@ export interface ReportedTrial {
   readonly outcome: TrialOutcome;
   readonly exitCode: number;
 }
+
+/** Whether the history was read from a file, and not recorded by a trial. */
+export const isImportedHistory = ({ world }: ReportedTrial): boolean => world === null;
 
 /** A command that a reader can copy. */
 export interface SuggestedCommand {

@@ -71,7 +71,7 @@ export function renderNightlyRunPage({ parts: { nightlyRuns, listing } }: TrialS
     report: (item) => findStoredTrial(item) && `/trials/${item.trial}`,
     // Renders the command that reproduces an item (one trial or hunt of the run). If its trial is stored here, the
     // command names its bundle: the trial as a downloadable file.
-    again(item) {
+    renderRepro(item) {
       const { again: command, bundle } = item;
       const trial = findStoredTrial(item);
       const name = `repeat ${item.id}`;
@@ -84,7 +84,7 @@ export function renderNightlyRunPage({ parts: { nightlyRuns, listing } }: TrialS
       const downloadInstruction = html`<a href="/api/v1/trials/${trial}/bundle" download>Download the bundle</a> into your project, then type:`;
       return html`${renderParagraph(downloadInstruction)}${renderCopyableCommand(commandForDownload, name)}`;
     },
-    night: formatNightlyRunPath,
+    runUrl: formatNightlyRunPath,
   };
   return {
     title: `Night of ${id}`,

@@ -69,9 +69,10 @@ export function drawFaultRow(pen: Pen, row: TimelineRow & { readonly kind: 'faul
     context.fillStyle = showsNoEffect(fault) ? palette.ink : palette['fault-ink'];
     // The next band is drawn over this one if they overlap.
     const maxTextWidth = Math.min(width, pen.x(labels[i + 1]?.startedAt ?? Number.POSITIVE_INFINITY) - x) - 10;
+    const { words: faultName } = fault;
     const text = truncateToWidth(
       context,
-      showsNoEffect(fault) ? `${fault.words} (no effect shown)` : fault.words,
+      showsNoEffect(fault) ? `${faultName} (no effect shown)` : faultName,
       maxTextWidth,
     );
     if (showsNoEffect(fault)) drawTextBackground(pen, text, x + 5, y + height / 2 + 4);
@@ -199,7 +200,7 @@ export interface VisibleMessages {
   readonly tooMany: boolean;
 }
 
-export function findVisibleMessages({ model, state, left, right: width }: Pen): VisibleMessages {
+export function findVisibleMessages({ model, state, left, right }: Pen): VisibleMessages {
   const positions: number[] = [];
   const { messages } = model;
   for (
@@ -213,7 +214,7 @@ export function findVisibleMessages({ model, state, left, right: width }: Pen): 
     if (state.messageType !== '' && message.type !== state.messageType) continue;
     if (state.messageNode !== '' && message.from !== state.messageNode && message.to !== state.messageNode) continue;
     positions.push(i);
-    if (positions.length > (width - left) / MESSAGE_PIXELS) return { positions: [], tooMany: true };
+    if (positions.length > (right - left) / MESSAGE_PIXELS) return { positions: [], tooMany: true };
   }
   return { positions, tooMany: false };
 }

@@ -1,4 +1,7 @@
-/** The row labels at the left edge of the timeline. */
+/**
+ * Draws the row labels at the left edge of a report's timeline. The `Pen` holds the canvas, the trial's data and the
+ * view's state for one frame.
+ */
 
 import { countLeading } from '../../../history/lists.ts';
 import type { Notation } from '../../../history/notation.ts';

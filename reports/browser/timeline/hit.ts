@@ -1,4 +1,7 @@
-/** Hit testing: finds the operation, fault, node or message under the pointer. */
+/**
+ * Hit testing for a report's timeline: finds the operation, fault, node or message under the pointer. A band is a
+ * period in which a fault was active, and a lane is a row of client operations.
+ */
 
 import { countLeading } from '../../../history/lists.ts';
 import { endTimeOf, type Operation } from '../../../history/operation.ts';
@@ -51,7 +54,8 @@ export function hitTest(
       return operation === undefined ? null : { kind: 'op', index: operation.index };
     }
     case 'states': {
-      // The step that happened last, or the operation at which the order got stuck.
+      // This row shows a linearization. Select the operation that was linearized last before this time, or, past the
+      // end of a partial linearization, the operation that could not extend it (`stuck`).
       const { steps, stuck } = row.order;
       const operation =
         stuck !== null && at > endTimeOf(stuck) ? stuck : steps.findLast((step) => step.at <= at)?.operation;

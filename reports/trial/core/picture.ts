@@ -155,7 +155,7 @@ function renderFaultBand(
   bottom: number,
   scale = SECONDS,
 ): Markup {
-  const { startedAt, endedAt, words } = fault;
+  const { startedAt, endedAt, words: faultName } = fault;
   const x = startedAt <= from ? PLOT_LEFT : startedAt > to ? PLOT_RIGHT : xOf(startedAt);
   const end = endedAt === null || endedAt >= to ? PLOT_RIGHT : endedAt < from ? PLOT_LEFT : xOf(endedAt);
   const y = 4 + lane * BAND_HEIGHT;
@@ -163,9 +163,9 @@ function renderFaultBand(
     `${startedAt < from ? '← ' : ''}${text}${endedAt === null || endedAt > to ? ' →' : ''}`;
   const maxCharacters = Math.floor((PLOT_RIGHT - PLOT_LEFT - 12) / SMALL_CHARACTER_WIDTH);
   const text =
-    [addArrows(`${words}, ${formatPeriodTimes(fault, scale)}`), addArrows(words)].find(
+    [addArrows(`${faultName}, ${formatPeriodTimes(fault, scale)}`), addArrows(faultName)].find(
       (candidate) => candidate.length <= maxCharacters,
-    ) ?? truncate(words, maxCharacters);
+    ) ?? truncate(faultName, maxCharacters);
   const start = Math.max(PLOT_LEFT + 6, Math.min(x + 6, PLOT_RIGHT - 6 - text.length * SMALL_CHARACTER_WIDTH));
   const renderArea = (style: string, height: number): Markup =>
     html`<rect class="${style}" x="${formatPixels(x)}" y="${y}" width="${formatPixels(Math.max(end - x, 3))}" height="${height}"/>`;

@@ -14,7 +14,10 @@ import { buildTimeMapping } from './layout.ts';
 import { formatNodeLabel, formatOperationTimes } from './picture.ts';
 import { formatCoreLabel, type ShownCore } from './selection.ts';
 
-/** The pixels that the mapping assumes, and the share of them that stays free on each side. */
+/**
+ * Times are laid out on a nominal width in pixels, then converted to percentages. MARGIN is the share left free on each
+ * side.
+ */
 const WIDTH = 400;
 const MARGIN = 0.02;
 
@@ -27,6 +30,7 @@ export function renderCoreRows({ data, spans }: ReportContext, anomaly: Anomaly,
   const shownFaults = selectFaultsToDraw(data, anomaly, from, to);
   const rows = operations.map((operation, position) => {
     const { index, invokedAt, completedAt, outcome } = operation;
+    // The CSS class. The culprit is the operation whose answer is impossible.
     const kind = index === anomaly.culprit ? 'culprit' : completedAt === null ? 'info' : outcome;
     const details = [
       formatClient(operation, data.notation),

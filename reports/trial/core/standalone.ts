@@ -29,7 +29,7 @@ import { chooseAnomalyScale } from '../sentence/precision.ts';
 import { describeSituation } from '../sentence/situation.ts';
 import { describeTrialVerdict } from '../sentence/verdict.ts';
 import { listProofSteps } from '../system-anomaly.ts';
-import type { TrialData } from '../trial-data.ts';
+import { isImportedHistory, type TrialData } from '../trial-data.ts';
 import { renderCorePicture } from './picture.ts';
 import { type ShownCore, selectShownCore } from './selection.ts';
 
@@ -49,6 +49,7 @@ function renderCoreSvg(data: TrialData): string {
   const lines = wrapText(describeTrialVerdict(data), LINE_CHARACTERS_MAX);
   const picture = anomaly === undefined ? null : renderAnomalyPicture(context, anomaly);
   const innerSvg = picture === null ? '' : picture.markup;
+  // Read the inner picture's height from its markup, and move that picture below the sentence.
   const viewBox = /viewBox="0 0 \d+ (\d+)"/.exec(innerSvg);
   const top = lines.length * LINE_HEIGHT + 18;
   const height = top + Number(viewBox?.[1] ?? 0);
@@ -93,24 +94,24 @@ function renderCoreMarkdown(data: TrialData): string {
   const setup = [trial.system, trial.world, trial.workload].filter((part) => part !== null).join(', ');
   const seed = trial.seed === null ? '' : `, seed ${trial.seed}`;
   lines.push(
-    `${trial.world === null ? 'File' : 'Trial'} ${escapeMarkdown(trial.id)}${setup === '' ? '' : ` (${escapeMarkdown(setup)})`}${seed}.`,
+    `${isImportedHistory(trial) ? 'File' : 'Trial'} ${escapeMarkdown(trial.id)}${setup === '' ? '' : ` (${escapeMarkdown(setup)})`}${seed}.`,
     '',
   );
   if (anomaly !== undefined) {
     const anomalyContext = createSentenceContext(data, anomaly);
     const scale = chooseAnomalyScale(data, anomaly);
-    const facts = [
+    const situation = [
       ...findSplitBrain(anomalyContext).map((leader) => describeMinorityLeader(leader, scale)),
       ...describeSituation(anomalyContext, scale),
     ];
-    if (facts.length > 0) lines.push(escapeMarkdown(facts.join(' ')), '');
+    if (situation.length > 0) lines.push(escapeMarkdown(situation.join(' ')), '');
     const core = selectShownCore(context.byIndex, anomaly);
     const letters = new Map(core.operations.map((operation, i) => [operation.index, letterOf(i)]));
-    const steps =
+    const proofSteps =
       core.operations.length > 0
         ? anomaly.argument
         : listProofSteps(data, anomaly).map((text): Anomaly['argument'][number] => ({ text, operations: [] }));
-    steps.forEach((step, i) => {
+    proofSteps.forEach((step, i) => {
       const names = step.operations.map((index) => letters.get(index)).filter((name) => name !== undefined);
       lines.push(
         `${i + 1}. ${escapeMarkdown(nameProcessesAsClients(step.text, data.notation))}${names.length === 0 || names.length > 8 ? '' : ` (${names.join(', ')})`}`,
@@ -118,7 +119,8 @@ function renderCoreMarkdown(data: TrialData): string {
     });
     if (core.operations.length > 0) lines.push('', ...formatOperationsTable(context, core, scale));
   }
-  for (const command of data.repeat)
+  const { repeat: suggestedCommands } = data;
+  for (const command of suggestedCommands)
     lines.push(
       '',
       `    ${escapeInvisible(command.command.replace(/[\r\n]+/g, ' '))}${command.expect === null ? '' : `   # ${command.expect}`}`,

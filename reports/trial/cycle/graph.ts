@@ -65,19 +65,21 @@ const BOXES_MAX = 36;
 
 /** Null unless the isolation checker found this anomaly. */
 export function buildTransactionGraph({ data, byIndex }: ReportContext, anomaly: Anomaly): TransactionGraph | null {
-  const example = data.verdict.isolation?.anomalies[Number(anomaly.facts.example ?? -1)];
-  if (example === undefined || example.name === 'no-order') return null;
-  const relevantSteps = listRelevantSteps(example, (index) => byIndex.get(index));
-  const edges = findEdges(example, relevantSteps);
-  const order = [...new Set([...edges.flatMap(({ from, to }) => [from, to]), ...transactionsOf(example)])];
+  // `facts.example` is an index into the isolation checker's anomalies. Those named 'no-order' have no cycle to draw.
+  const isolationAnomaly = data.verdict.isolation?.anomalies[Number(anomaly.facts.example ?? -1)];
+  if (isolationAnomaly === undefined || isolationAnomaly.name === 'no-order') return null;
+  const relevantSteps = listRelevantSteps(isolationAnomaly, (index) => byIndex.get(index));
+  const edges = findEdges(isolationAnomaly, relevantSteps);
+  const order = [...new Set([...edges.flatMap(({ from, to }) => [from, to]), ...transactionsOf(isolationAnomaly)])];
   const transactions = order.flatMap((index) => byIndex.get(index) ?? []);
   if (transactions.length !== order.length || order.length === 0 || order.length > BOXES_MAX) return null;
   const lettered = selectShownCore(byIndex, anomaly).operations.map(({ index }) => index);
   const shorten = createShortener(transactions);
   const boxes = transactions.map((operation): TransactionBox => {
-    const where = data.placeOf?.(operation.index) ?? (operation.node === null ? null : `via ${operation.node}`);
+    // The transaction's location in an imported file, such as "line 5", or else its node.
+    const origin = data.placeOf?.(operation.index) ?? (operation.node === null ? null : `via ${operation.node}`);
     const outcome = { ok: null, fail: 'failed', info: 'no answer' }[operation.outcome];
-    const title = [formatClient(operation, data.notation), outcome, where].filter((part) => part !== null).join(', ');
+    const title = [formatClient(operation, data.notation), outcome, origin].filter((part) => part !== null).join(', ');
     const relevantValues = new Map(
       relevantSteps.flatMap(([transaction, step, relevantValue]) =>
         transaction === operation.index ? [[step, relevantValue]] : [],

@@ -39,14 +39,16 @@ const COLUMN = { width: 350, left: 24, right: 40, gap: 34, top: 8 };
 
 export function renderCyclePicture(graph: TransactionGraph, arrangement: Arrangement): Markup {
   const { frames, routes, width, height } = (arrangement === 'row' ? layOutInRows : layOutInColumn)(graph);
-  const marker = `cycle-${arrangement}`;
-  const arrows = graph.arrows.map((arrow, index) => renderArrow(arrow, routes[index] as Route, marker, arrangement));
+  const arrowheadId = `cycle-${arrangement}`;
+  const arrows = graph.arrows.map((arrow, index) =>
+    renderArrow(arrow, routes[index] as Route, arrowheadId, arrangement),
+  );
   const descriptions = graph.arrows.map(
     ({ from, to, phrase }) => `${graph.boxes[from.box]?.letter} ${phrase} ${graph.boxes[to.box]?.letter}`,
   );
   return html`<svg class="core cycle ${arrangement}" viewBox="0 0 ${width} ${height}" width="${width}" height="${height}"
  role="group" aria-label="${descriptions.join('; ') || 'The transactions'}" xmlns="http://www.w3.org/2000/svg">
-<defs><marker id="${marker}" viewBox="0 0 8 8" refX="7" refY="4" markerWidth="6" markerHeight="6" orient="auto">
+<defs><marker id="${arrowheadId}" viewBox="0 0 8 8" refX="7" refY="4" markerWidth="6" markerHeight="6" orient="auto">
 <path class="edge-head" d="M0 0.6 L7.4 4 L0 7.4 Z"/></marker></defs>
 ${graph.boxes.map((box, index) => renderBox(box, frames[index] as Frame))}${arrows}</svg>`;
 }
@@ -67,12 +69,12 @@ function layOutInRows({ boxes, arrows }: TransactionGraph) {
   const maxPerRow = Math.floor((ROW.width - 2 * margin + gap) / (neededWidth + gap));
   const perRow = Math.ceil(boxes.length / Math.ceil(boxes.length / maxPerRow));
   const width = Math.min(ROW.boxMax, Math.floor((ROW.width - 2 * margin + gap) / perRow) - gap);
-  const step = width + (perRow === 2 ? 1.5 * gap : gap);
-  const left = Math.round((ROW.width - (perRow - 1) * step - width) / 2);
+  const columnPitch = width + (perRow === 2 ? 1.5 * gap : gap);
+  const left = Math.round((ROW.width - (perRow - 1) * columnPitch - width) / 2);
   const tallest = Math.max(...boxes.map(heightOf));
   const frames = boxes.map((box, index): Frame => {
     const y = top + Math.floor(index / perRow) * (tallest + below);
-    return { x: left + (index % perRow) * step, y, width, height: heightOf(box) };
+    return { x: left + (index % perRow) * columnPitch, y, width, height: heightOf(box) };
   });
   const routes = arrows.map((arrow): Route => {
     const source = frames[arrow.from.box] as Frame;
@@ -157,10 +159,10 @@ function renderBox({ index, letter, title, lines }: TransactionBox, frame: Frame
 function renderArrow(
   arrow: DependencyArrow,
   { points, label: [x, y], isBetween }: Route,
-  marker: string,
+  arrowheadId: string,
   arrangement: Arrangement,
 ): Markup {
-  const line = html`<path class="edge" d="M${points.map((point) => point.join(' ')).join(' L')}" marker-end="url(#${marker})"/>`;
+  const line = html`<path class="edge" d="M${points.map((point) => point.join(' ')).join(' L')}" marker-end="url(#${arrowheadId})"/>`;
   const renderText = (style: string, content: string, baseline: number, anchor: string): Markup =>
     html`<text class="${style}" x="${x}" y="${baseline}" text-anchor="${anchor}">${content}</text>`;
   if (isBetween)

@@ -23,17 +23,21 @@ export const IN_FLIGHT_NS = 15 * MS;
 export const strikeTimeOf = ({ asked }: FaultRecord): number | null => numberFieldOf(asked, 'struckAt');
 
 /** "n1 was killed after answering client 3, before it synced `wal/0.wal`". Null if no crash point was reached. */
-export function describeCrashPoint(fault: FaultRecord, data: TrialData, suspect?: Operation): string | null {
+export function describeCrashPoint(fault: FaultRecord, data: TrialData, preferredAnswer?: Operation): string | null {
   const point = fieldOf(fault.asked, 'crashPoint');
   const node = textFieldOf(point, 'node');
   if (node === null) return null;
-  const isAnswer = fieldOf(point, 'peer') === 'clients' && fieldOf(point, 'when') === 'after';
+  const crashedAfterReply = fieldOf(point, 'peer') === 'clients' && fieldOf(point, 'when') === 'after';
   // A client may silently use another node, so name one only if the node was seen to answer, or is the only node.
   const answers =
-    isAnswer || data.trial.nodes.length === 1 ? findAnswersInFlight(data, node, strikeTimeOf(fault) ?? 0) : [];
-  const answer = answers.find((operation) => operation === suspect) ?? answers.at(-1);
+    crashedAfterReply || data.trial.nodes.length === 1 ? findAnswersInFlight(data, node, strikeTimeOf(fault) ?? 0) : [];
+  const answer = answers.find((operation) => operation === preferredAnswer) ?? answers.at(-1);
   const answering = answer && `after answering ${formatClient(answer, data.notation)}`;
-  const clauses = [answering, answering && isAnswer ? null : describeSystemCall(point), describePendingWrite(point)];
+  const clauses = [
+    answering,
+    answering && crashedAfterReply ? null : describeSystemCall(point),
+    describePendingWrite(point),
+  ];
   return `${describeCrash(fault, node)} ${clauses.filter(Boolean).join(', ')}`;
 }
 
@@ -74,13 +78,14 @@ const formatPath = (path: string): string =>
   path === '' || path === '.' ? 'its folder' : `\`${truncateMiddle(path, 80)}\``;
 
 /**
- * The crash point that belongs to an anomaly: that of the first crash after a lost write began. Otherwise, that of the
- * last crash before the anomaly, unless its whole proof came later.
+ * Describes the crash that is most relevant to an anomaly. For a lost write, that is the first crash after the write
+ * began. Otherwise it is the last crash between the start of the anomaly's `core` (its minimal violating subhistory)
+ * and the anomaly.
  */
 export function describeAnomalyCrashPoint(data: TrialData, { core, at }: Anomaly, lostWrite?: Operation): string[] {
   const timeOf = (fault: FaultRecord): number => strikeTimeOf(fault) ?? fault.startedAt;
-  const proof = new Set(core);
-  const from = (lostWrite ?? data.operations.find(({ index }) => proof.has(index)))?.invokedAt ?? 0;
+  const coreIndexes = new Set(core);
+  const from = (lostWrite ?? data.operations.find(({ index }) => coreIndexes.has(index)))?.invokedAt ?? 0;
   const crashes = data.faults
     .filter((fault) => ['kill', 'power'].includes(fault.kind) && fault.targets.length > 0)
     .filter((fault) => timeOf(fault) >= from && timeOf(fault) <= at)
@@ -88,7 +93,7 @@ export function describeAnomalyCrashPoint(data: TrialData, { core, at }: Anomaly
   const crash = crashes.at(lostWrite === undefined ? -1 : 0);
   if (crash === undefined) return [];
   const inFlight = crash.targets.flatMap((node) => findAnswersInFlight(data, node, timeOf(crash)));
-  const answer = inFlight.find(({ index }) => proof.has(index));
+  const answer = inFlight.find(({ index }) => coreIndexes.has(index));
   const description =
     describeCrashPoint(crash, data, lostWrite ?? answer) ??
     (answer &&

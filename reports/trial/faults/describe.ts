@@ -92,8 +92,10 @@ export function findMentionedFaults<Fault extends FaultRecord>(
 }
 
 /**
- * The faults active in from..to, or else the last that ended. Faults without effect give way to one that had an effect,
- * however long ago.
+ * Chooses the first of these that exists:
+ * 1. The faults that were active in from..to, except those that showed no effect.
+ * 2. The last effective fault to end, however long ago, if any fault was active or had ended within RECENT_NS.
+ * 3. The active faults that showed no effect.
  */
 function selectFaultsToMention<Fault extends FaultRecord>(
   faults: readonly Fault[],
@@ -104,7 +106,7 @@ function selectFaultsToMention<Fault extends FaultRecord>(
   const effective = active.filter((fault) => !showsNoEffect(fault));
   if (effective.length > 0) return { active: effective };
   const ended = faults.filter((fault) => endOf(fault) <= to).sort((a, b) => endOf(b) - endOf(a));
-  const last = ended.find(({ bit }) => bit);
+  const last = ended.find(({ bit: tookEffect }) => tookEffect);
   const isAnyNear = active.length > 0 || ended.some((fault) => to - endOf(fault) <= RECENT_NS);
   return last !== undefined && isAnyNear ? { active: [], last } : { active };
 }

@@ -55,7 +55,8 @@ function findPeriods({ faults, nodeEvents, trial }: RecordedTrial): FaultPeriod[
     changes.toSorted((a, b) => a.at - b.at),
     ({ node }) => node,
   );
-  const toleranceNs = traitsOf(trial).hasRealTime || trial.provenance?.simulated === 'servers' ? SIMULTANEOUS_NS : 0;
+  const nodesAreProcesses = traitsOf(trial).hasRealTime || trial.provenance?.simulated === 'servers';
+  const toleranceNs = nodesAreProcesses ? SIMULTANEOUS_NS : 0;
   const periods = faults.flatMap((fault): FaultPeriod[] => {
     const strikes = strikesOf(fault);
     // Earlier versions did not record when a strike ended.
@@ -81,13 +82,13 @@ const addDescription = (period: FaultRecord): FaultPeriod => ({ ...period, words
 
 /** One record for each node that was seen to stop. */
 function findStops(fault: FaultRecord, events: EventsByNode): FaultRecord[] {
-  const { kind, asked, startedAt, endedAt } = fault;
+  const { kind, asked: parameters, startedAt, endedAt } = fault;
   const begins = STOP_EVENTS[kind]?.begins;
   // These faults stall the node's syncs for `holdNs` before they kill it. Another fault may stop the same node
   // meanwhile, so look first for a stop after the wait.
-  const stallsFirst = kind === 'power' || fieldOf(asked, 'disksHung') === true;
+  const stallsFirst = kind === 'power' || fieldOf(parameters, 'disksHung') === true;
   const dueAt =
-    strikeTimeOf(fault) ?? startedAt + ((stallsFirst && numberFieldOf(fieldOf(asked, 'drawn'), 'holdNs')) || 0);
+    strikeTimeOf(fault) ?? startedAt + ((stallsFirst && numberFieldOf(fieldOf(parameters, 'drawn'), 'holdNs')) || 0);
   return fault.targets.flatMap((node) => {
     const nodeEvents = events.get(node) ?? [];
     const first = [dueAt, startedAt]
@@ -138,6 +139,7 @@ function buildStrikePeriod(
   events: EventsByNode,
 ): FaultPeriod {
   const { node, strike: action, at, endedAt = null, side = [node] } = strike;
+  // Use the strike's own evidence of an effect if it has any, or else that of the whole chase.
   const tookEffect = strike.proved ?? chase.bit;
   const period = {
     index: chase.index,
@@ -155,6 +157,7 @@ function buildStrikePeriod(
     const first = nodeEvents.findLastIndex((event) => event.kind === begins && event.at <= at);
     return addDescription({ ...period, kind: action, ...(first >= 0 && findStopInterval(nodeEvents, first, action)) });
   }
+  // All other strikes cut links. `side` holds the leader and the nodes that stay with it.
   const blockedLinks = nodes.flatMap((from) =>
     nodes.filter((to) => cutsLink(action, side, from, to)).map((to) => `${from}>${to}`),
   );

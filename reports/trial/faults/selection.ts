@@ -48,5 +48,9 @@ export function selectFaultsToDraw(data: TrialData, anomaly: Anomaly, from: numb
   };
 }
 
+/**
+ * Whether a band stands for this period: the same fault (`index`), the same attack if it made several (`strike`), and
+ * all its nodes.
+ */
 const coversPeriod = (band: FaultPeriod, { index, strike, targets }: FaultPeriod): boolean =>
   band.index === index && band.strike === strike && targets.every((node) => band.targets.includes(node));

@@ -12,13 +12,13 @@ import { formatCount, pluralize, truncate } from '../../wording.ts';
 import { deriveKillTimes } from '../nodes/kill-times.ts';
 import type { ChartSeries } from '../page-data/series.ts';
 import { describeNodeLosses, describeSparedFiles } from '../sentence/power-loss.ts';
-import type { TrialData } from '../trial-data.ts';
+import { isImportedHistory, type TrialData } from '../trial-data.ts';
 import { describeCrashPoint, strikeTimeOf } from './crash-points.ts';
 import { showsNoEffect } from './describe.ts';
 import { type FaultPeriod, faultPeriodsOf } from './periods.ts';
 
 const ROWS_MAX = 200;
-const FACTS_MAX = 6;
+const EVIDENCE_FIELDS_MAX = 6;
 
 const NOTE =
   '“Longest silence” is the longest time without an ok answer during the fault. “Recovered after” is measured from when the fault was healed. ' +
@@ -26,7 +26,7 @@ const NOTE =
 
 export function renderFaultTable(data: TrialData, series: ChartSeries): Content {
   const periods = faultPeriodsOf(data);
-  if (periods.length === 0) return data.trial.world === null ? null : renderParagraph('No faults were recorded.');
+  if (periods.length === 0) return isImportedHistory(data.trial) ? null : renderParagraph('No faults were recorded.');
   const recoveries = new Map(series.recoveries.map((recovery) => [recovery.fault, recovery]));
   const lastOfFault = new Map(periods.map((period) => [period.index, period]));
   const rows = periods.slice(0, ROWS_MAX).map((period) => {
@@ -80,6 +80,10 @@ const STRIKE_TRIGGERS: { readonly [moment: string]: string } = {
   behind: 'while a follower lagged',
 };
 
+/**
+ * Summarises a fault's evidence (`effect`), which the nemesis collects at injection (`atBegin`) and at healing
+ * (`whileItLasted`). A sentence in the evidence is quoted; otherwise the text depends on the kind of fault.
+ */
 function describeEffect(period: FaultPeriod, data: TrialData): string {
   const { faults, nodeEvents } = data;
   const { kind, effect, strike, index } = period;
@@ -118,7 +122,7 @@ const OMITTED_FIELDS = new Set(['pid', 'pids', 'at', 'trialNs', 'nodeNs', 'reads
 
 /** Formats evidence on one line, listing the distinct values of each field. */
 export function formatEvidence(effect: Json): string {
-  const facts = new Map<string, string[]>();
+  const valuesByField = new Map<string, string[]>();
   const walk = (json: Json, name: string): void => {
     if (json === null || json === false || json === 0 || OMITTED_FIELDS.has(name)) return;
     if (Array.isArray(json)) for (const item of json) walk(item as Json, name);
@@ -127,14 +131,14 @@ export function formatEvidence(effect: Json): string {
       const isDuration = typeof json === 'number' && /Ns$/.test(name);
       const text = isDuration ? formatDuration(json) : json === true ? '' : truncate(String(json), 40);
       const label = isDuration ? name.slice(0, -2) : name;
-      const list = facts.get(label);
-      if (list === undefined) facts.set(label, [text]);
+      const list = valuesByField.get(label);
+      if (list === undefined) valuesByField.set(label, [text]);
       else if (!list.includes(text)) list.push(text);
     }
   };
   walk(effect, 'evidence');
-  if (facts.size === 0) return '–';
-  const parts = [...facts].slice(0, FACTS_MAX).map(([name, values]) => {
+  if (valuesByField.size === 0) return '–';
+  const parts = [...valuesByField].slice(0, EVIDENCE_FIELDS_MAX).map(([name, values]) => {
     const more = values.length > 5 ? ` … ${values.length - 4} more` : '';
     return `${truncate(name.replace(/([a-z])([A-Z])/g, '$1 $2').toLowerCase(), 30)} ${values.slice(0, more === '' ? 5 : 4).join(', ')}${more}`.trim();
   });

@@ -25,8 +25,8 @@ export function buildBrokenHeadline(data: TrialData): VerdictText {
   const others = findFailingNodes(data).slice(1);
   const { operations } = verdict.statistics;
   return {
-    fact: `${capitalize(truncate(cause, TEXT_MAX).replace(/[.\s]+$/, ''))}.`,
-    more: [
+    lead: `${capitalize(truncate(cause, TEXT_MAX).replace(/[.\s]+$/, ''))}.`,
+    details: [
       others.length === 0 ? '' : `${joinWithAnd(others)} failed too.`,
       `${capitalize(explainBrokenOutcome(verdict))}. Mend the cause, and run it again.`,
       operations === 0
@@ -37,7 +37,8 @@ export function buildBrokenHeadline(data: TrialData): VerdictText {
 }
 
 export function renderBrokenTrial(data: TrialData): Content {
-  const { misunderstanding } = data.verdict;
+  // Set if a test call before the workload got the wrong answer. Its `place` locates the client's code for that call.
+  const { misunderstanding: preflightMismatch } = data.verdict;
   const [node] = findFailingNodes(data);
   const started = data.nodeEvents.findLast((event) => event.node === node && event.kind === 'started');
   const commands = fieldOf(started?.detail ?? null, 'commands');
@@ -48,8 +49,8 @@ export function renderBrokenTrial(data: TrialData): Content {
     ({ node: author, text }) => `${node === undefined ? `${author}  ` : ''}${truncate(text, 300)}\n`,
   );
   const rows = renderFacts([
-    ['Expected', misunderstanding === undefined ? null : truncate(misunderstanding.expected, TEXT_MAX)],
-    ['Look at', misunderstanding?.place ?? null],
+    ['Expected', preflightMismatch === undefined ? null : truncate(preflightMismatch.expected, TEXT_MAX)],
+    ['Look at', preflightMismatch?.place ?? null],
     [`Command of ${node}`, Array.isArray(commands) ? commands.map(renderCode) : null],
     [
       node === undefined ? 'Latest warnings' : 'Its last lines',
@@ -72,7 +73,10 @@ export function renderBrokenTrial(data: TrialData): Content {
   ]);
 }
 
-/** The nodes that the reasons name, or else those that exited although no fault asked for it. */
+/**
+ * The nodes that the verdict's structured reasons name, or else those that exited by themselves: Ordeal had not `asked`
+ * them to stop, and no fault had hit a node that they depend on.
+ */
 function findFailingNodes({ verdict, nodeEvents, trial }: TrialData): string[] {
   const named = (verdict.codedReasons ?? [])
     .map(({ data }) => String(data.node))

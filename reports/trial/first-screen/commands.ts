@@ -16,20 +16,22 @@ const TITLES: { readonly [name in SuggestedCommand['name']]: string } = {
 
 export function renderSuggestedCommands({
   remedy,
-  repeat,
-  repeatIn,
-  repeatNote,
+  repeat: commands,
+  repeatIn: workingFolder,
+  repeatNote: note,
   operations,
 }: TrialData): Markup | null {
-  const useful = repeat.filter(({ name }) => name !== 'check' || operations.length > 0);
+  const useful = commands.filter(({ name }) => name !== 'check' || operations.length > 0);
   const [first, ...others] = [...(remedy === undefined ? [] : [remedy]), ...useful];
   if (first === undefined) return null;
-  const instructions = [repeatIn === undefined ? '' : `Type this in ${repeatIn}.`, repeatNote ?? ''].join(' ').trim();
+  const instructions = [workingFolder === undefined ? '' : `Type this in ${workingFolder}.`, note ?? '']
+    .join(' ')
+    .trim();
   return html`<section class="repeat" aria-label="Commands">${renderList([renderCommandRow(first)])}${renderParagraph(instructions, 'where')}
 ${renderCollapsed(others.map(({ name }) => TITLES[name]).join(' · '), renderList(others.map(renderCommandRow), 'others'))}</section>`;
 }
 
-function renderCommandRow({ name, command: text, expect }: SuggestedCommand): Markup {
-  const expected = expect === null ? null : html`<span class="expect">${expect}</span>`;
+function renderCommandRow({ name, command: text, expect: expectedResult }: SuggestedCommand): Markup {
+  const expected = expectedResult === null ? null : html`<span class="expect">${expectedResult}</span>`;
   return html`<b class="repeat-name">${TITLES[name]}</b>${renderCopyableCommand(text, TITLES[name].toLowerCase())}${expected}`;
 }

@@ -18,20 +18,20 @@ import { coreOperationsOf, createSentenceContext } from '../sentence/context.ts'
 import { describeTitleContext } from '../sentence/title-context.ts';
 import { anomalyTitleOf, buildHeadline } from '../sentence/verdict.ts';
 import { renderConsistencyLevels } from '../transaction-levels.ts';
-import type { TrialData } from '../trial-data.ts';
+import { isImportedHistory, type TrialData } from '../trial-data.ts';
 import { buildBrokenHeadline } from './broken.ts';
 
 export function renderHeader(data: TrialData): Markup {
   const { outcome, provenance } = data.trial;
-  const { fact, more } = outcome === 'broken' ? buildBrokenHeadline(data) : buildHeadline(data);
+  const { lead, details } = outcome === 'broken' ? buildBrokenHeadline(data) : buildHeadline(data);
   const { scenario } = provenance;
   const related = (data.related ?? []).map(({ text, href }) =>
     href === null ? html`<span>${text}</span>` : html`<a href="${href}">${text}</a>`,
   );
   return html`<header class="verdict ${outcome}">
 <div class="verdict-line">${renderOutcomeBadge(outcome)}${renderAnomalyTitle(data)}<span class="brand">Ordeal</span></div>
-<h1>${renderWithAsides(fact)}</h1>
-${renderParagraph(more.join(' '), 'circumstances')}
+<h1>${renderWithAsides(lead)}</h1>
+${renderParagraph(details.join(' '), 'circumstances')}
 ${typeof scenario === 'string' ? renderParagraph(html`<strong>To reproduce:</strong> ${truncate(scenario, 1500)}`, 'scenario') : null}
 ${outcome === 'violation' && data.verdict.isolation === undefined ? null : renderConsistencyLevels(data)}${renderParagraph(related, 'related')}
 ${renderCaveats(data)}${renderSettings(data)}
@@ -68,6 +68,7 @@ function renderCaveats(data: TrialData): (Markup | null)[] {
 
 /** Shows text in parentheses in a lighter font weight, so that the main clause stands out. */
 function renderWithAsides(sentence: string): Markup {
+  // Splitting with a capture group puts the parenthesised parts at the odd indexes.
   const parts = sentence.split(/(\([^()]*\))/);
   return html`${parts.map((part, i) => (i % 2 === 1 ? html`<span class="aside">${part}</span>` : part))}`;
 }
@@ -75,7 +76,7 @@ function renderWithAsides(sentence: string): Markup {
 function renderSettings(data: TrialData): Markup | null {
   const { trial, verdict } = data;
   const { operations, ok, fail, info } = verdict.statistics;
-  const { commit, projectCommit, systemVersion, heldKeys } = trial.provenance;
+  const { commit, projectCommit, systemVersion, heldKeys: preexistingKeyCount } = trial.provenance;
   const planted = plantedBugsOf(trial.spec);
   const program = trial.system === 'maelstrom' ? textFieldOf(fieldOf(trial.spec, 'options'), 'node') : null;
   const summaryParts = [
@@ -83,8 +84,8 @@ function renderSettings(data: TrialData): Markup | null {
     trial.nodes.length > 0 && pluralize(trial.nodes.length, 'node'),
     trial.world,
     fieldOf(trial.spec, 'byHand') === true ? 'typed by hand' : trial.workload,
-    Number(heldKeys) > 0 &&
-      `with ${pluralize(Number(heldKeys), 'key')} from earlier runs (shown as writes of client 0)`,
+    Number(preexistingKeyCount) > 0 &&
+      `with ${pluralize(Number(preexistingKeyCount), 'key')} from earlier runs (shown as writes of client 0)`,
   ];
   const options = Object.entries(fieldOf(trial.spec, 'options') ?? {}).filter(([, value]) => value !== '');
   const formatOptional = (json: Json | undefined, max: number, prefix = ''): string | null =>
@@ -95,7 +96,7 @@ function renderSettings(data: TrialData): Markup | null {
       : 'as in the file, which names no unit';
   const rows = renderFacts(
     [
-      [trial.world === null ? 'File' : 'Trial', truncate(trial.id, 60)],
+      [isImportedHistory(trial) ? 'File' : 'Trial', truncate(trial.id, 60)],
       ['Version', formatOptional(systemVersion, 120)],
       ['Settings', truncate(options.map(([name, value]) => `${name}=${value}`).join(', '), 300)],
       ['Seed', trial.seed],

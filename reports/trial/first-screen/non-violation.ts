@@ -12,7 +12,7 @@ import { capitalize, formatCount, formatKeyName, formatPercent, pluralize, trunc
 import { describeCoverage, listCoverageGaps } from '../coverage.ts';
 import { showsNoEffect } from '../faults/describe.ts';
 import { describeKeyGroup } from '../sentence/context.ts';
-import type { TrialData } from '../trial-data.ts';
+import { isImportedHistory, type TrialData } from '../trial-data.ts';
 import { renderBrokenTrial } from './broken.ts';
 
 const KEYS_MAX = 12;
@@ -29,10 +29,11 @@ export function renderNonViolation(data: TrialData): Content {
     case 'broken':
       return renderBrokenTrial(data);
     case 'vacuous':
+      // A remedy is a command that would test more. It is shown elsewhere, and replaces this general advice.
       return data.remedy === undefined
         ? renderSection(
             'What to do',
-            renderParagraph(data.trial.world === null ? VACUOUS_FILE_ADVICE : VACUOUS_TRIAL_ADVICE),
+            renderParagraph(isImportedHistory(data.trial) ? VACUOUS_FILE_ADVICE : VACUOUS_TRIAL_ADVICE),
           )
         : null;
     case 'violation':
@@ -53,6 +54,7 @@ function describeWhatHolds({ verdict: { model, isolation, statistics } }: TrialD
     return `No result broke the promise that was checked (model ${model}).`;
   if (isolation === undefined)
     return `A single order of all operations explains every result. The order was replayed to confirm it (model ${model}).`;
+  // `proved` is the isolation level for which the checker found and replayed an order, if any.
   if (isolation.proved === null)
     return `No transaction saw anything that ${isolation.expected.map(formatLevel).join(' and ')} forbids.`;
   return `One order of all transactions explains what they read. It was replayed to confirm ${formatLevel(isolation.proved)}.`;
@@ -62,7 +64,7 @@ function renderPass(data: TrialData): Content {
   const { statistics, coverage, model } = data.verdict;
   const { overlappingPairs, concurrencyMax, info, operations } = statistics;
   const gaps = coverage === undefined ? [] : listCoverageGaps(coverage, data.trial.nodes.length, model);
-  const effective = data.faults.filter((fault) => fault.bit);
+  const effective = data.faults.filter(({ bit: tookEffect }) => tookEffect);
   const kinds = [...new Set(effective.map((fault) => fault.kind))].sort();
   const ineffectiveCount = data.faults.filter(showsNoEffect).length;
   const concurrencyNote = concurrencyMax === 0 ? '' : `, up to ${pluralize(concurrencyMax, 'operation')} at once`;
@@ -78,7 +80,7 @@ function renderPass(data: TrialData): Content {
   ];
   const unanswered = `${pluralize(info, 'operation')} (${formatPercent(info, operations)}) got no answer`;
   const untested = [
-    ...[...gaps, ...(data.trial.world === null ? data.verdict.reasons : [])].map((gap) => `${capitalize(gap)}.`),
+    ...[...gaps, ...(isImportedHistory(data.trial) ? data.verdict.reasons : [])].map((gap) => `${capitalize(gap)}.`),
     'Other timings: a trial tests only one of many possible orders of events.',
     overlappingPairs > 0 ? null : 'Concurrency: no two operations on one key overlapped.',
     info === 0 ? null : `${unanswered}; ${info === 1 ? 'it' : 'they'} may or may not have happened.`,

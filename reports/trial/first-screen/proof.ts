@@ -23,7 +23,7 @@ import { renderNodeRows, renderNodesPicture } from '../nodes/picture.ts';
 import { renderRaftLogs } from '../raft/logs.ts';
 import type { ReportContext } from '../sentence/context.ts';
 import { chooseAnomalyScale } from '../sentence/precision.ts';
-import type { TrialData } from '../trial-data.ts';
+import { isImportedHistory, type TrialData } from '../trial-data.ts';
 
 /** Returns the anomaly's pictures, the most informative first. */
 export function renderProofPictures(context: ReportContext, anomaly: Anomaly): Markup[] {
@@ -93,7 +93,7 @@ function renderCoreFigure(context: ReportContext, anomaly: Anomaly): Markup | nu
 
 function renderLegend(data: TrialData, { operations }: ShownCore, anomaly: Anomaly): Markup {
   const { confirmedBy, culprit } = anomaly;
-  const since = `in ${unitNameOf(chooseAnomalyScale(data, anomaly))} since ${data.trial.world === null ? 'the start of the record' : 'the trial began'}`;
+  const since = `in ${unitNameOf(chooseAnomalyScale(data, anomaly))} since ${isImportedHistory(data.trial) ? 'the start of the record' : 'the trial began'}`;
   const inFile =
     data.timeless === true
       ? 'by the positions of these events in the file, which has no times'

@@ -54,13 +54,13 @@ function findThrownByNode({ nodeEvents }: TrialData, node: string, logged: reado
       texts.push(text);
       sourceRecords.push(line);
     }
-  return findStackTraces(texts).map(({ from, to, error, place }) => {
+  return findStackTraces(texts).map(({ from, to, error, place: sourceLocation }) => {
     const { at } = sourceRecords[from] as LogLine;
     return {
       at,
       node,
       error,
-      place,
+      place: sourceLocation,
       lines: [...new Set(sourceRecords.slice(from, to))],
       isOfLastIncarnation: at >= startedAt,
     };
@@ -75,7 +75,9 @@ export function findLoggedExceptions(data: TrialData): LoggedException[] {
   const lastIncarnationFirst = (a: ThrownException, b: ThrownException): number =>
     Number(b.isOfLastIncarnation) - Number(a.isOfLastIncarnation);
   const thrown = findAllThrown(data).toSorted((a, b) => lastIncarnationFirst(a, b) || a.at - b.at);
-  return [...groupBy(thrown, ({ error, place }) => `${place} ${error.replace(/\d+/g, '')}`).values()]
+  return [
+    ...groupBy(thrown, ({ error, place: sourceLocation }) => `${sourceLocation} ${error.replace(/\d+/g, '')}`).values(),
+  ]
     .map((group) => ({
       ...(group[0] as ThrownException),
       times: group.length,
@@ -95,11 +97,11 @@ export function describeRelatedExceptions(data: TrialData, { violation, facts }:
   return [describeException({ ...last, times: 1, nodes: [last.node] })];
 }
 
-export function describeException({ at, node, error, place, times, nodes }: LoggedException): string {
+export function describeException({ at, node, error, place: sourceLocation, times, nodes }: LoggedException): string {
   const others = sortNodeNames(nodes.filter((other) => other !== node));
   return [
     `At ${formatTime(at)}, ${truncate(node)} logged “${truncate(error, ERROR_CHARS_MAX)}”`,
-    place === undefined ? '' : ` (${truncate(place, 80)})`,
+    sourceLocation === undefined ? '' : ` (${truncate(sourceLocation, 80)})`,
     others.length === 0 ? '' : `; so did ${truncate(joinWithAnd(others), 80)}`,
     times > nodes.length ? `, ${formatCount(times)} times in all.` : '.',
   ].join('');

@@ -22,7 +22,7 @@ import { findLoggedExceptions } from './exceptions.ts';
 import { findLinesNearAnomaly } from './nearby.ts';
 
 /** Each reason to quote a line has its own quota, so that none crowds out another. */
-const QUOTE_LIMITS = { exceptions: 2, ofTrace: 14, ofKey: 14, afterRestarts: 10, nearby: 12, nearbyBesideOthers: 4 };
+const QUOTE_LIMITS = { exceptions: 2, linesPerTrace: 14, keyLines: 14, afterRestarts: 10, nearby: 12, nearbyMin: 4 };
 /** Limits for the searchable log. `packedBytes` is its size after compression. */
 const PAGE_LIMITS = { lines: 20_000, forEachReason: 2000, exceptions: 20, lineChars: 2000, packedBytes: 300_000 };
 const SEARCH_TERMS_MAX = 20;
@@ -57,10 +57,13 @@ export function buildAnomalyTopic(data: TrialData, anomaly: Anomaly): AnomalyTop
 /** In order of time. */
 export function selectQuotedLines(data: TrialData, anomaly: Anomaly): LogLine[] {
   const topic = buildAnomalyTopic(data, anomaly);
-  const keyLines = findKeyLines(data, topic, QUOTE_LIMITS.ofKey);
+  const keyLines = findKeyLines(data, topic, QUOTE_LIMITS.keyLines);
   const traces = findLoggedExceptions(data)
     .slice(0, QUOTE_LIMITS.exceptions)
-    .flatMap(({ lines }) => [...lines.slice(0, QUOTE_LIMITS.ofTrace / 2), ...lines.slice(-QUOTE_LIMITS.ofTrace / 2)]);
+    .flatMap(({ lines }) => [
+      ...lines.slice(0, QUOTE_LIMITS.linesPerTrace / 2),
+      ...lines.slice(-QUOTE_LIMITS.linesPerTrace / 2),
+    ]);
   // A line about another key is a node's usual work, and says nothing about this anomaly or about a restart.
   const namesOtherKey = createOtherKeyMatcher(data, topic);
   const restarts = findLinesAfterRestarts(data, anomaly.violation === 'liveness' ? Infinity : anomaly.at).filter(
@@ -71,7 +74,7 @@ export function selectQuotedLines(data: TrialData, anomaly: Anomaly): LogLine[] 
     QUOTE_LIMITS.afterRestarts,
     (entry) => entry.position * TIER_WEIGHT + topic.distance(entry.line),
   );
-  const nearbyQuota = Math.max(QUOTE_LIMITS.nearbyBesideOthers, QUOTE_LIMITS.nearby - keyLines.length - traces.length);
+  const nearbyQuota = Math.max(QUOTE_LIMITS.nearbyMin, QUOTE_LIMITS.nearby - keyLines.length - traces.length);
   const nearby = findLinesNearAnomaly(
     data,
     anomaly,
@@ -92,16 +95,17 @@ export function selectLogs(data: TrialData): Selected<LogLine> {
   const traces = findLoggedExceptions(data).slice(0, PAGE_LIMITS.exceptions);
   const topic = anomaly && buildAnomalyTopic(data, anomaly);
   const keyLines = topic === undefined ? [] : findKeyLines(data, topic, PAGE_LIMITS.forEachReason);
-  const preferred = [
-    topic === undefined ? [] : findKeyLines({ ...data, logs: keyLines }, topic, QUOTE_LIMITS.ofKey),
+  // Highest priority first. The first tier holds the lines about the key that are also quoted beside the anomaly.
+  const tiers = [
+    topic === undefined ? [] : findKeyLines({ ...data, logs: keyLines }, topic, QUOTE_LIMITS.keyLines),
     keepNearest(traces.flatMap(({ lines }) => lines)),
     keepNearest(findLinesAfterRestarts(data, Infinity).map(({ line }) => line)),
     keyLines,
     keepNearest(logs.filter(({ level }) => level === 'warn' || level === 'error')),
   ].map((lines) => new Set(lines));
   const rank = (line: LogLine): number => {
-    const tier = preferred.findIndex((lines) => lines.has(line));
-    return (tier < 0 ? preferred.length : tier) * TIER_WEIGHT + distanceOf(line.at);
+    const tier = tiers.findIndex((lines) => lines.has(line));
+    return (tier < 0 ? tiers.length : tier) * TIER_WEIGHT + distanceOf(line.at);
   };
   let kept = keepLowestRanked(logs, PAGE_LIMITS.lines, rank);
   for (;;) {

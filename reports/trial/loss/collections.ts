@@ -77,7 +77,7 @@ export function findLostAppends(operations: readonly Operation[], provesLoss: Lo
   );
 }
 
-/** The steps that a transaction asked for. Its result holds them only in some models. */
+/** A transaction's micro-operations as invoked, each [f, key, value]. Only some models repeat them in the result. */
 export const requestedStepsOf = ({ value }: Operation): readonly (readonly Json[])[] =>
   Array.isArray(value) ? value.filter(Array.isArray) : [];
 

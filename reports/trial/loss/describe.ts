@@ -44,9 +44,9 @@ export function describeWriterCrash({ write, fault }: DataLoss): string | null {
 }
 
 /** "n1 acknowledged the write of 23 to k5, lost power 24 ms later, and returned 9 after its restart" */
-export function describeLoss(loss: DataLoss, missing?: string): string {
+export function describeLoss(loss: DataLoss, writeDescription?: string): string {
   const { write, read, isOfRegister } = loss;
-  const subject = missing ?? `the ${describeRequest(write)}`;
+  const subject = writeDescription ?? `the ${describeRequest(write)}`;
   // What the register held instead: a read's result, or the value that a compare-and-set expected.
   const found =
     read === null || !isOfRegister ? undefined : isRead(read) ? read.result : (read.value as readonly [never])[0];
@@ -72,9 +72,10 @@ export function describeLoss(loss: DataLoss, missing?: string): string {
 export function describeLossFault(loss: DataLoss): string {
   const { write, fault } = loss;
   if (fault === null) return '';
+  const { words: faultName } = fault;
   if (describeWriterCrash(loss) !== null && fault.startedAt < endTimeOf(write))
-    return `The acknowledgement was on its way at the ${fault.words}.`;
+    return `The acknowledgement was on its way at the ${faultName}.`;
   const when =
     fault.startedAt >= endTimeOf(write) ? `${formatDuration(fault.startedAt - endTimeOf(write))} before` : 'during';
-  return `${capitalize(`the ${lostNounOf(loss)}`)} was acknowledged ${when} the ${fault.words}.`;
+  return `${capitalize(`the ${lostNounOf(loss)}`)} was acknowledged ${when} the ${faultName}.`;
 }

@@ -33,17 +33,18 @@ export function buildLossEvidence(data: TrialData): LossEvidence {
   const hasStopped = (node: string, write: Operation, read: Operation): boolean =>
     (spans.get(node) ?? []).some(({ up, from }) => !up && from >= write.invokedAt && from < endTimeOf(read));
   return {
+    // `judging` holds the checker's settings; `cutShort` means that the trial stopped before its final reads were over.
     isComplete: data.verdict.judging?.cutShort !== true,
     areAuthoritative: (misses) =>
       misses.some(wasSentToLeader) || 2 * new Set(misses.map(({ node }) => node)).size > clusterSize,
-    hasRestarted(write, [first, second]) {
-      if (first === undefined || spans.size === 0) return false;
-      if (nodes.every((node) => hasStopped(node, write, first))) return true;
+    hasRestarted(write, [firstMiss, secondMiss]) {
+      if (firstMiss === undefined || spans.size === 0) return false;
+      if (nodes.every((node) => hasStopped(node, write, firstMiss))) return true;
       return (
-        second !== undefined &&
-        hasStopped(write.node ?? '', write, first) &&
+        secondMiss !== undefined &&
+        hasStopped(write.node ?? '', write, firstMiss) &&
         wasSentToLeader(write) &&
-        wasSentToLeader(first)
+        wasSentToLeader(firstMiss)
       );
     },
   };

@@ -58,10 +58,12 @@ export function lossOf(data: TrialData, anomaly: Anomaly): DataLoss | null {
 
 /** Whether a read of a set or list missed an element, and the record ends before any later read shows its fate. */
 export function mayBeLost(data: TrialData, { shape, facts, at }: Anomaly): boolean {
-  if (shape !== 'stale-read' || data.verdict.judging?.cutShort !== true) return false;
+  const hasFinalReads = data.verdict.judging?.cutShort !== true;
+  if (shape !== 'stale-read' || hasFinalReads) return false;
   // The checker calls an append missing only if no later read has it.
   if (facts.missing !== undefined) return true;
   const { byIndex, byKey } = trialIndexesOf(data);
+  // `overwrittenBy` is the index of the write that the stale read missed.
   const add = byIndex.get(Number(facts.overwrittenBy ?? -1));
   if (add?.f !== 'add') return false;
   const isElement = (element: Json): boolean => toMapKey(element) === toMapKey(add.value);
@@ -80,6 +82,10 @@ export const isAcknowledgedWrite = (operation: Operation): boolean =>
 /** Sets and lists are read whole, so all their losses are known. */
 const isSetOrListWrite = ({ f }: Operation): boolean => f === 'add' || f === 'txn';
 
+/**
+ * Looks for a lost write among the anomaly's operations. `impossible` is the operation that no order explains, usually
+ * a read, and `contradicted` is the one it conflicts with, usually the write that it missed.
+ */
 function findLoss(context: SentenceContext): DataLoss | null {
   const { data, anomaly, byIndex } = context;
   const isLossShape = LOSS_SHAPES.includes(anomaly.shape);
@@ -92,8 +98,11 @@ function findLoss(context: SentenceContext): DataLoss | null {
     ? [contradicted ?? impossible]
     : [contradicted, ...anomaly.core.map((index) => byIndex.get(index)).reverse()];
   const isLost = (operation: Operation): boolean => {
+    // The checker may blame the write itself, such as an enqueue whose element never came out.
     if (operation === impossible) return isLossShape;
+    // The history shows this write to be lost, but only a read that began after it can be the witness.
     if (found.has(operation)) return endTimeOf(operation) < impossible.invokedAt;
+    // Otherwise trust the checker if the read was authoritative. For sets and lists, `found` is already complete.
     return isLossShape && !isSetOrListWrite(operation) && evidence.areAuthoritative([impossible]);
   };
   const write = candidates.find(
@@ -102,12 +111,15 @@ function findLoss(context: SentenceContext): DataLoss | null {
   if (write == null || (write.f === 'txn' && !isLossShape)) return null;
   const lost = new Set([...found, write]);
   // Of logs, jobs and queues, only the checker knows how many are missing.
-  const { lost: checkerCount, more } = anomaly.facts;
-  const isCounted = isSetOrListWrite(write);
-  const isOfRegister = !isCounted && !isLossShape;
-  const count = Math.max(lost.size, isCounted || isOfRegister ? 0 : Number(checkerCount ?? Number(more ?? 0) + 1));
+  const { lost: checkerCount, more: furtherLostCount } = anomaly.facts;
+  const isCountedFromHistory = isSetOrListWrite(write);
+  const isOfRegister = !isCountedFromHistory && !isLossShape;
+  const count = Math.max(
+    lost.size,
+    isCountedFromHistory || isOfRegister ? 0 : Number(checkerCount ?? Number(furtherLostCount ?? 0) + 1),
+  );
   const read = write === impossible ? null : impossible;
-  const isExact = isCounted && isExhaustive;
+  const isExact = isCountedFromHistory && isExhaustive;
   return { write, read, lost, count, isExact, isOfRegister, fault: findRelatedFault(data, write, read) };
 }
 
@@ -145,6 +157,10 @@ function findLostWrites(data: TrialData): LostWrites {
   return { evidence, found: new Set(lost), isExhaustive };
 }
 
+/**
+ * Prefers, in order: a partition during the write, a crash of the write's node, the next crash of any node, and the
+ * next fault. For a job, the nearest partition or crash wins.
+ */
 function findRelatedFault(data: TrialData, write: Operation, read: Operation | null): FaultPeriod | null {
   const periods = faultPeriodsOf(data).filter((period) => !showsNoEffect(period));
   const laterFaults = periods.filter(

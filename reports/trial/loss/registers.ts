@@ -45,15 +45,19 @@ export function findLostRegisterWrites(
     const later = observations.filter(({ reader }) => reader.invokedAt >= miss.reader.invokedAt);
     // Values that were written after the miss say nothing about what the store held before.
     const ofOlderValues = later.filter(({ writeBeganAt }) => writeBeganAt < endTimeOf(miss.reader));
-    const newest = ofOlderValues.reduce((latest, { writeEndedAt }) => Math.max(latest, writeEndedAt), -Infinity);
+    const newestSeenWriteEnd = ofOlderValues.reduce(
+      (latest, { writeEndedAt }) => Math.max(latest, writeEndedAt),
+      -Infinity,
+    );
     const last = later.at(-1) ?? miss;
-    const isReplaced = ofOlderValues.some(({ reader }) => reader.f === 'cas');
+    const hasCasOnOlderValue = ofOlderValues.some(({ reader }) => reader.f === 'cas');
     const answers = ofOlderValues.map(({ reader }) => reader);
     for (const write of missed) {
       judged.add(write);
-      if (newest >= write.invokedAt) continue;
+      // A later operation saw this write, or one that may be newer, so the miss was only a stale read.
+      if (newestSeenWriteEnd >= write.invokedAt) continue;
       const isMissingAtEnd = isComplete && ofOlderValues.length > 1 && missesWrite(last, write);
-      if (isReplaced || ((isMissingAtEnd || hasRestarted(write, answers)) && areAuthoritative(answers)))
+      if (hasCasOnOlderValue || ((isMissingAtEnd || hasRestarted(write, answers)) && areAuthoritative(answers)))
         lost.push(write);
     }
   }
@@ -67,11 +71,11 @@ const missesWrite = ({ reader, writeEndedAt }: Observation, write: Operation): b
 function findMisses(observations: readonly Observation[], acknowledged: readonly Operation[]): Observation[] {
   const byEnd = acknowledged.toSorted((a, b) => endTimeOf(a) - endTimeOf(b));
   let next = 0;
-  let newest = -Infinity;
+  let latestWriteStart = -Infinity;
   return observations.filter(({ reader, writeEndedAt }) => {
     for (let write = byEnd[next]; write !== undefined && endTimeOf(write) < reader.invokedAt; write = byEnd[++next])
-      newest = Math.max(newest, write.invokedAt);
-    return newest > writeEndedAt;
+      latestWriteStart = Math.max(latestWriteStart, write.invokedAt);
+    return latestWriteStart > writeEndedAt;
   });
 }
 

@@ -1,8 +1,11 @@
 /**
  * Chooses the messages between nodes that a report's sequence diagram shows. Nearly every earlier message precedes a
- * violation causally, so causality alone selects nothing. Instead, several leads are followed back from the violation
- * (what the nodes last received, how an operation's value spread, an election, a crash), and take turns to contribute
- * an exchange until the diagram is full. The choice is a heuristic, not a proof.
+ * violation causally, so causality alone selects nothing. Instead, several trails are followed back from the violation
+ * (the nodes' last received messages, the spread of an operation's value, an election, a crash). They take turns to
+ * contribute an exchange until the diagram is full. The choice is a heuristic, not a proof.
+ *
+ * The `focus` describes the violation: its time, nodes and operations. For a violated Raft invariant it may also have a
+ * log `index`, and `sinceAt`, the time of the earlier of two conflicting events.
  */
 
 import type { Operation } from '../../../history/operation.ts';
@@ -22,7 +25,7 @@ import type { DiagramFocus } from './focus.ts';
 /** Messages that are shown together, such as a request and its reply. */
 type Exchange = readonly (MessageRecord | undefined)[];
 /** Exchanges on one subject, the most informative first. */
-type Lead = readonly Exchange[];
+type Trail = readonly Exchange[];
 
 /** The diagram has a lane for each node. More than this do not fit on a phone. */
 export const LANES_MAX = 9;
@@ -42,14 +45,14 @@ export function chooseMessages(
   const before = ordered.filter((message) => timeOf(message) <= focus.at);
   const history = new MessageHistory(before.length > 0 || focus.anomaly !== null ? before : ordered.slice(0, max));
   const [latestElection = [], ...earlierElections] = focus.elections.map((election) => history.findVotes(election));
-  const leads = [
+  const trails = [
     ...keepFirstByKey(decisive, signatureOf).map((message) => new MessageHistory(ordered).pairWithRequests([message])),
     history.findLastReceived(focus.nodes, focus.at),
     focus.sinceAt === null ? [] : history.findLastReceived(focus.nodes, focus.sinceAt),
     ...focus.operations.map((operation) => history.traceOperation(operation, focus.nodes)),
-    ...(focus.index === null
+    ...(focus.logIndex === null
       ? []
-      : focus.nodes.slice(0, 2).map((node) => history.traceLogEntry(focus.index ?? 0, node))),
+      : focus.nodes.slice(0, 2).map((node) => history.traceLogEntry(focus.logIndex ?? 0, node))),
     latestElection,
     ...earlierElections.slice(0, 1),
     history.findSentBeforeCrash(events.filter(({ node, at }) => focus.nodes.includes(node) && at <= focus.at)),
@@ -63,7 +66,7 @@ export function chooseMessages(
     lanes = needed;
     for (const message of added) chosen.add(message);
   };
-  for (let turn = 0; turn < EXCHANGES_MAX; turn++) for (const lead of leads) addIfFits(lead[turn]);
+  for (let turn = 0; turn < EXCHANGES_MAX; turn++) for (const trail of trails) addIfFits(trail[turn]);
   for (const exchange of earlierElections.flat()) addIfFits(exchange);
   for (const message of keepFirstByKey(history.all, signatureOf).reverse())
     if (chosen.size < max && !isStillInFlight(message)) addIfFits([message]);
@@ -112,7 +115,7 @@ class MessageHistory {
   }
 
   /** The last message that had reached each of the nodes, latest first, with its request or its immediate reply. */
-  findLastReceived(nodes: readonly string[], at: number): Lead {
+  findLastReceived(nodes: readonly string[], at: number): Trail {
     const received = this.all
       .filter((message) => hasArrived(message) && nodes.includes(message.to) && timeOf(message) <= at)
       .reverse();
@@ -127,7 +130,7 @@ class MessageHistory {
   }
 
   /** The message that made a node leader, and the others of its type since the node asked for them. */
-  findVotes({ node, at, term }: NodeEvent): Lead {
+  findVotes({ node, at, term }: NodeEvent): Trail {
     const received = this.all
       .filter((message) => hasArrived(message) && message.to === node && timeOf(message) <= at)
       .reverse();
@@ -147,7 +150,7 @@ class MessageHistory {
    * The messages that carried an operation's value, those to `nodes` first. Otherwise, what its node sent and missed
    * meanwhile.
    */
-  traceOperation({ node, value, invokedAt, completedAt }: Operation, nodes: readonly string[]): Lead {
+  traceOperation({ node, value, invokedAt, completedAt }: Operation, nodes: readonly string[]): Trail {
     const since = this.all.filter(({ sentAt }) => sentAt >= invokedAt);
     const written = collectScalars(value).at(-1);
     const informed = new Set([node]);
@@ -168,7 +171,7 @@ class MessageHistory {
   }
 
   /** How a log entry first reached or left a node in each term, latest first. */
-  traceLogEntry(index: number, node: string): Lead {
+  traceLogEntry(index: number, node: string): Trail {
     const carrying = this.all.filter(
       (message) => (message.from === node || message.to === node) && carriesEntry(message, index),
     );
@@ -177,18 +180,18 @@ class MessageHistory {
   }
 
   /** What a node last sent before its latest crash, and may have forgotten since. */
-  findSentBeforeCrash(events: readonly NodeEvent[]): Lead {
+  findSentBeforeCrash(events: readonly NodeEvent[]): Trail {
     const crash = events.findLast(({ kind }) => kind === 'exited');
     const sent = this.all.filter(({ from, sentAt }) => from === crash?.node && sentAt <= crash.at);
     const distinct = keepFirstByKey(sent, signatureOf).reverse();
     return this.pairWithRequests(keepFirstByKey(distinct, ({ type }) => type).slice(0, 2));
   }
 
-  pairWithRequests(replies: readonly MessageRecord[]): Lead {
+  pairWithRequests(replies: readonly MessageRecord[]): Trail {
     return replies.map((reply) => [this.#requestOf(reply), reply]);
   }
 
-  #pairWithReplies(requests: readonly MessageRecord[]): Lead {
+  #pairWithReplies(requests: readonly MessageRecord[]): Trail {
     return requests
       .slice(0, EXCHANGES_MAX)
       .map((request) => [request, this.all.find((message) => isReplyTo(message, request))]);

@@ -19,7 +19,8 @@ export function contentOf({ detail }: MessageRecord): Fields {
   const { loss: _loss, lostAt: _lostAt, message, ...summary } = fieldsOf(detail);
   if (message === undefined) return summary;
   const { type: _type, ...fields } = fieldsOf(message);
-  return message === fieldsOf(message) ? fields : { content: message };
+  const isObject = message === fieldsOf(message);
+  return isObject ? fields : { content: message };
 }
 
 /** A list that has to be cut still shows its length. */
@@ -79,6 +80,7 @@ export function containsValue(message: MessageRecord, value: Json): boolean {
 /** Whether this is a Raft leader's message with the log entry at `index`. */
 export function carriesEntry(message: MessageRecord, index: number): boolean {
   const content = contentOf(message);
+  // Matches "prev", "prevLogIndex", "prev_log_idx" and the like.
   const [, prevLogIndex] = Object.entries(content).find(([name]) => /^prev(.*(index|idx))?$/i.test(name)) ?? [];
   const { entries } = content;
   // A long list is recorded as its length, or as a text that begins with it.

@@ -44,24 +44,27 @@ interface NotedMessage {
   readonly note: string;
 }
 
-/** The votes that elected the leaders of the term. If some were wrong in themselves, only those. */
+/**
+ * Finds the votes that elected the term's leaders. If some were illegal (a second vote in one term, or a vote for a
+ * stale log), returns only those.
+ */
 function findDecisiveVotes({ messages }: TrialData, anomaly: Anomaly, elections: readonly NodeEvent[]): NotedMessage[] {
   const { term } = anomaly.facts;
-  const cast = elections
+  const votes = elections
     .filter((election) => election.term === term)
     .flatMap((election) => findGrantedVotes(election, messages));
   const logs = new Map(logsOf(anomaly).map((log) => [log.node, log]));
-  const wrong = cast.flatMap((vote): NotedMessage[] => {
-    const other = cast.find(({ from, to }) => from === vote.from && to !== vote.to);
+  const illegalVotes = votes.flatMap((vote): NotedMessage[] => {
+    const other = votes.find(({ from, to }) => from === vote.from && to !== vote.to);
     const note =
       other === undefined
         ? describeVoteForStaleLog(logs.get(vote.from), logs.get(vote.to))
         : `${vote.from} votes for ${vote.to}, and in the same term for ${other.to}`;
     return note === null ? [] : [{ message: vote, note }];
   });
-  return wrong.length > 0
-    ? wrong
-    : cast.map((vote) => ({ message: vote, note: `${vote.to} counts the vote of ${vote.from}` }));
+  return illegalVotes.length > 0
+    ? illegalVotes
+    : votes.map((vote) => ({ message: vote, note: `${vote.to} counts the vote of ${vote.from}` }));
 }
 
 /**
@@ -105,11 +108,11 @@ function findLogEndAsCandidate({
   term,
   lastIndex,
   lastTerm,
-  from,
+  from: firstExcerptIndex,
   terms,
 }: LogExcerpt): { index: number; term: number } | null {
   if (lastTerm < term) return { index: lastIndex, term: lastTerm };
-  const previousTerm = lastIndex === 1 ? 0 : terms[lastIndex - 1 - from];
+  const previousTerm = lastIndex === 1 ? 0 : terms[lastIndex - 1 - firstExcerptIndex];
   return typeof previousTerm === 'number' && previousTerm < term ? { index: lastIndex - 1, term: previousTerm } : null;
 }
 

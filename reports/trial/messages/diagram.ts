@@ -108,7 +108,7 @@ function renderDiagram(context: ReportContext, lanes: readonly string[], rows: r
     const window = [Math.max(0, row.at - LINK_MARGIN_NS), row.at + LINK_MARGIN_NS].map((ns) => (ns / 1e9).toFixed(4));
     const when = html`<a class="when" href="#t=${window.join()}" title="show it in the timeline">${formatTime(row.at)}</a>`;
     const lines = html`<span class="lanes"><svg aria-hidden="true">${renderLaneSlice(context, lanes, row, rows[position - 1] ?? row)}</svg></span>`;
-    return html`<li class="is-${row.kind}">${when}${lines}<span class="what">${row.words}</span></li>\n`;
+    return html`<li class="is-${row.kind}">${when}${lines}<span class="what">${row.caption}</span></li>\n`;
   });
   return html`<div class="sequence"><div class="names${isCrowded ? ' crowded' : ''}" aria-hidden="true">${names}</div><ol>${items}</ol></div>`;
 }
@@ -122,6 +122,8 @@ function renderLaneSlice(
 ): Markup {
   const x = (lane: number): string => `${(((lane + 0.5) * 100) / lanes.length).toFixed(1)}%`;
   const laneStylesAt = (at: number): string[] => {
+    // The reversed interval selects faults that began by `at` and ended strictly after it. A fault without targets
+    // affects all lanes.
     const faulted = selectDiagramFaults(context, at + 1, at).flatMap(({ targets }) =>
       targets.length > 0 ? targets : lanes,
     );

@@ -14,14 +14,14 @@ import { fieldsOf } from './content.ts';
 export interface DiagramFocus {
   readonly anomaly: Anomaly | null;
   readonly at: number;
-  /** When the earlier half of the contradiction happened, if a broken invariant says so. */
+  /** If two events together violate an invariant, the time of the earlier one. */
   readonly sinceAt: number | null;
   readonly nodes: readonly string[];
   readonly operations: readonly Operation[];
   /** The events in which nodes became leader, most relevant first. */
   readonly elections: readonly NodeEvent[];
   /** The position in the log that a broken invariant names. */
-  readonly index: number | null;
+  readonly logIndex: number | null;
   /** The rules that messages broke, each with those messages. */
   readonly clues: readonly RaftClue[];
 }
@@ -37,18 +37,25 @@ export function chooseDiagramFocus(data: TrialData): DiagramFocus {
   const [anomaly] = rankAnomalies(data);
   if (anomaly === undefined) {
     const { durationNs, nodes } = data.trial;
-    const at = Math.min(durationNs, (data.faults.find(({ bit }) => bit)?.startedAt ?? durationNs / 2) + REACTION_NS);
+    const at = Math.min(
+      durationNs,
+      (data.faults.find(({ bit: tookEffect }) => tookEffect)?.startedAt ?? durationNs / 2) + REACTION_NS,
+    );
     const elections = findElectionsUntil(data, at).slice(0, 1);
-    return { anomaly: null, at, sinceAt: null, nodes, operations: [], elections, index: null, clues: [] };
+    return { anomaly: null, at, sinceAt: null, nodes, operations: [], elections, logIndex: null, clues: [] };
   }
   const { facts, core, culprit } = anomaly;
   const stale = staleAnswerOf(data, anomaly);
+  // The impossible answer, the operation that an invariant names, the write that a stale node had not applied, and the
+  // end of the minimal violating subhistory.
   const operationIndexes = [culprit, facts.operation, stale?.change?.operation?.index, ...core.slice(-OPERATIONS_MAX)];
   const operations = data.operations.filter(({ index }) => operationIndexes.includes(index));
   const answers = core.length === 0 ? [] : operations.filter(({ outcome }) => outcome === 'ok');
   const at = Math.max(anomaly.at, ...answers.map(({ completedAt }) => completedAt ?? 0));
   const named = [facts.nodes, fieldsOf(facts.detail).node, operations.map(({ node }) => node)].flat();
   const nodes = [...new Set(named.filter((node) => typeof node === 'string'))];
+  // `facts` holds the anomaly's details by name. Elections in a term that they mention rank first, then those of an
+  // involved node.
   const terms = Object.entries(facts).flatMap(([name, fact]) => (/term/i.test(name) ? fact : []));
   const relevance = ({ node, term }: NodeEvent): number => 2 * +terms.includes(term) + +nodes.includes(node);
   const [latest, ...earlier] = findElectionsUntil(data, at);
@@ -61,7 +68,7 @@ export function chooseDiagramFocus(data: TrialData): DiagramFocus {
     nodes: nodes.length > 0 ? nodes : data.trial.nodes,
     operations,
     elections: elections.slice(0, ELECTIONS_MAX),
-    index: typeof index === 'number' ? index : null,
+    logIndex: typeof index === 'number' ? index : null,
     clues: cluesOf(data, anomaly),
   };
 }

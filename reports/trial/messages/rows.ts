@@ -24,7 +24,7 @@ export interface DiagramRow {
   /** The nodes whose lines get a mark. */
   readonly nodes: readonly string[];
   /** The text beside the lanes. */
-  readonly words: Markup;
+  readonly caption: Markup;
   readonly message?: MessageRecord;
 }
 
@@ -34,6 +34,10 @@ const TEXT_MAX = 200;
 const SLOW_NS = 50e6;
 const LOG_NEAR_NS = 250e6;
 
+/**
+ * `focus` holds the anomaly with its time, operations and clues (violated Raft rules). The `decisive` messages are
+ * those that violated a rule, and are highlighted.
+ */
 export function buildDiagramRows(
   context: ReportContext,
   focus: DiagramFocus,
@@ -76,7 +80,7 @@ export function buildDiagramRows(
         kind: 'log',
         at,
         nodes: [node],
-        words: html`${node} logs: <code>${truncate(text, TEXT_MAX)}</code>`,
+        caption: html`${node} logs: <code>${truncate(text, TEXT_MAX)}</code>`,
       }),
     );
   const undelivered = mainRows.filter(({ message }) => message?.arrivedAt === null);
@@ -118,12 +122,12 @@ function buildMessageRow(
       `sent ${formatDuration(at - sentAt)} earlier${formerRole && `, as ${formerRole}`}`,
   ].filter((note) => note !== false);
   const content = html`<code>${fields.slice(0, FIELDS_MAX).join(' ')}${fields.length > FIELDS_MAX ? ' …' : ''}</code>`;
-  const words = [
+  const caption = [
     html`${truncate(from, 16)} → ${truncate(to, 16)} <b>${truncate(type, 40)}</b>${renderTerm(term)} ${content}`,
     notes.length === 0 ? null : html` <em>${notes.join('; ')}</em>`,
     decisive?.note ? html` <strong class="grave">${capitalize(decisive.note)}.</strong>` : null,
   ];
-  return { kind: decisive === undefined ? 'message' : 'decisive', at, nodes: [], words: html`${words}`, message };
+  return { kind: decisive === undefined ? 'message' : 'decisive', at, nodes: [], caption: html`${caption}`, message };
 }
 
 function renderTerm(term: number | null): Markup | null {
@@ -134,11 +138,11 @@ function buildClientRows({ operations, at: end }: DiagramFocus): DiagramRow[] {
   return operations.flatMap((operation) => {
     const { node, invokedAt, completedAt, outcome } = operation;
     const who = capitalize(formatClient(operation));
-    const row = (at: number, words: Markup): DiagramRow => ({
+    const row = (at: number, caption: Markup): DiagramRow => ({
       kind: 'client',
       at,
       nodes: node === null ? [] : [node],
-      words,
+      caption,
     });
     const call = row(invokedAt, html`${who} asks ${node ?? 'the store'}: <b>${describeRequest(operation)}</b>`);
     if (completedAt === null || completedAt > end) return [call];
@@ -153,8 +157,8 @@ function buildClientRows({ operations, at: end }: DiagramFocus): DiagramRow[] {
 function buildStateRows(spans: readonly NodeSpan[]): DiagramRow[] {
   return spans.flatMap((span, position): DiagramRow[] => {
     const change = describeStateChange(spans[position - 1] ?? span, span);
-    const words = html`<b>${span.node} ${change}</b>${renderTerm(span.term)}`;
-    return change === null ? [] : [{ kind: 'state', at: span.from, nodes: [span.node], words }];
+    const caption = html`<b>${span.node} ${change}</b>${renderTerm(span.term)}`;
+    return change === null ? [] : [{ kind: 'state', at: span.from, nodes: [span.node], caption }];
   });
 }
 
@@ -181,7 +185,7 @@ function buildFaultRows(context: ReportContext, from: number, to: number, max: n
         kind: 'fault',
         at,
         nodes: [],
-        words: html`The ${faultNameOf(fault)} ${event}`,
+        caption: html`The ${faultNameOf(fault)} ${event}`,
       });
       const { startedAt, endedAt } = fault;
       return [row(startedAt, 'begins'), ...(endedAt === null || endedAt > to ? [] : [row(endedAt, 'ends')])];
@@ -191,7 +195,7 @@ function buildFaultRows(context: ReportContext, from: number, to: number, max: n
 function buildAnomalyRows({ data }: ReportContext, { anomaly, at, nodes, clues }: DiagramFocus): DiagramRow[] {
   if (anomaly === null) return [];
   const { summary } = anomaly.facts;
-  const words = html`<b>${anomalyTitleOf(data, anomaly)}</b>${typeof summary === 'string' ? `: ${truncate(summary, 2 * TEXT_MAX)}` : null}`;
+  const caption = html`<b>${anomalyTitleOf(data, anomaly)}</b>${typeof summary === 'string' ? `: ${truncate(summary, 2 * TEXT_MAX)}` : null}`;
   const clueRows = clues
     .filter(({ text }) => text !== '')
     .map(
@@ -199,8 +203,8 @@ function buildAnomalyRows({ data }: ReportContext, { anomaly, at, nodes, clues }
         kind: 'anomaly',
         at: clue.at,
         nodes: clue.nodes.slice(0, 1),
-        words: html`<b>${clue.text}</b>`,
+        caption: html`<b>${clue.text}</b>`,
       }),
     );
-  return [...clueRows, { kind: 'anomaly', at, nodes, words }];
+  return [...clueRows, { kind: 'anomaly', at, nodes, caption }];
 }

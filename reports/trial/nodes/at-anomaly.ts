@@ -35,6 +35,7 @@ export function renderNodesAtAnomaly(
   // Listing a single node that had no faults would add nothing.
   if (spans.size === 0 || (spans.size === 1 && data.faults.length === 0)) return line;
   const witnesses = witnessesOf(context);
+  // The witnesses are the `impossible` answer (also called the culprit) and the operation that it `contradicted`.
   const leadersOfMinority = findSplitBrain(context);
   const culprit = anomaly.culprit === null ? null : (context.byIndex.get(anomaly.culprit) ?? null);
   const nodes = sortNodeNames([...new Set([...data.trial.nodes, ...spans.keys()])]).slice(0, NODES_MAX);
@@ -68,7 +69,7 @@ export function renderNodesAtAnomaly(
     partition === null
       ? nodes.map(renderNode)
       : partition.sides.map((side) => {
-          const { has: sideSize, of: total, unit } = measureSide(data, side, at);
+          const { size: sideSize, total, unit } = measureSide(data, side, at);
           const sideLabel = hasGroups(data) ? 'one side' : `${sideSize} of ${total} ${unit}`;
           return html`<span class="side"><span class="then">${sideLabel}:</span> ${sortNodeNames(side)
             .filter((node) => nodes.includes(node))

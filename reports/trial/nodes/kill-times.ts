@@ -21,7 +21,7 @@ export interface KillTimes {
  * began.
  */
 export function deriveKillTimes(
-  { targets, startedAt, endedAt, asked }: FaultRecord,
+  { targets, startedAt, endedAt, asked: parameters }: FaultRecord,
   events: readonly NodeEvent[],
 ): KillTimes {
   const exits = events
@@ -30,13 +30,15 @@ export function deriveKillTimes(
         kind === 'exited' && targets.includes(node) && at >= startedAt && (endedAt === null || at <= endedAt),
     )
     .map(({ at }) => at);
-  const stallNs = numberFieldOf(fieldOf(asked, 'drawn'), 'holdNs') ?? numberFieldOf(asked, 'holdNs') ?? 0;
-  // `asked` holds the fault's parameters. A stall time (`holdNs`) is drawn even for a system whose disks cannot hang.
-  const wasStalled = stallNs > 0 && (fieldOf(asked, 'disksHung') ?? didDisksHang(fieldOf(asked, 'summary'))) === true;
-  const hung = wasStalled && exits.length > 0 && exits.every((at) => at >= startedAt + stallNs);
+  const stallNs = numberFieldOf(fieldOf(parameters, 'drawn'), 'holdNs') ?? numberFieldOf(parameters, 'holdNs') ?? 0;
+  // The nemesis draws a stall time even for a system whose disks cannot hang, so check that they did.
+  const wasStalled =
+    stallNs > 0 && (fieldOf(parameters, 'disksHung') ?? didDisksHang(fieldOf(parameters, 'summary'))) === true;
+  const diedAfterStall = wasStalled && exits.length > 0 && exits.every((at) => at >= startedAt + stallNs);
   return {
-    hungAt: hung ? startedAt : null,
-    killedAt: hung ? startedAt + stallNs : (numberFieldOf(asked, 'struckAt') ?? startedAt),
+    hungAt: diedAfterStall ? startedAt : null,
+    // `struckAt` is set if the kill waited for a crash point, such as the node's next sync.
+    killedAt: diedAfterStall ? startedAt + stallNs : (numberFieldOf(parameters, 'struckAt') ?? startedAt),
     deadBy: exits.length === 0 ? null : Math.max(...exits),
   };
 }

@@ -18,7 +18,7 @@ export interface MinorityLeader {
   /** When its leadership or the partition ended, whichever came first. */
   readonly until: number;
   /** How many writes it acknowledged while it led the minority. */
-  readonly changes: number;
+  readonly acknowledgedWrites: number;
 }
 
 /** Lists the leaders cut off from a majority at these times, one entry per node and term. */
@@ -51,15 +51,16 @@ function findMinorityLeader(
   const { from: electedAt } = spansOfNode[first] as NodeSpan;
   const partition = findPartitionAt(data, electedAt);
   const side = partition?.sides.find((nodes) => nodes.includes(node));
+  // An election that was reported just after the partition began may have been won before it.
   if (partition === null || side === undefined || electedAt - partition.fault.startedAt <= STATUS_DELAY_MAX_NS)
     return null;
   const share = measureSide(data, side, electedAt, node);
-  if (share.majority) return null;
+  if (share.isMajority) return null;
   const until = Math.min(
     partition.fault.endedAt ?? data.trial.durationNs,
     findLeadershipEnd(spansOfNode, first, state.term),
   );
-  const changes = data.operations.filter(
+  const acknowledgedWrites = data.operations.filter(
     (operation) =>
       operation.node === node &&
       operation.outcome === 'ok' &&
@@ -68,7 +69,7 @@ function findMinorityLeader(
       operation.completedAt > electedAt &&
       operation.completedAt <= until,
   ).length;
-  return { node, term: state.term, electedAt, share, until, changes };
+  return { node, term: state.term, electedAt, share, until, acknowledgedWrites };
 }
 
 function findLeadershipEnd(spansOfNode: readonly NodeSpan[], first: number, term: number): number {
@@ -82,10 +83,10 @@ function findLeadershipEnd(spansOfNode: readonly NodeSpan[], first: number, term
 
 /** Describes a split brain: when the leader was elected, how many voters it could reach, and how many it needed. */
 export function describeMinorityLeader(leader: MinorityLeader, scale: TimeScale): string {
-  const { node, term, electedAt, share, until, changes } = leader;
-  const needed = Math.floor(share.of / 2) + 1;
+  const { node, term, electedAt, share, until, acknowledgedWrites } = leader;
+  const needed = Math.floor(share.total / 2) + 1;
   const name = truncate(node, 24);
-  const elected = `${name} became leader of term ${term} at ${formatTime(electedAt, scale)} with at most ${share.has} of ${share.of} ${share.unit} reachable; ${needed} are needed (split brain).`;
-  if (changes === 0) return elected;
-  return `${elected} It acknowledged ${pluralize(changes, 'change')} in the next ${formatDuration(until - electedAt)}.`;
+  const elected = `${name} became leader of term ${term} at ${formatTime(electedAt, scale)} with at most ${share.size} of ${share.total} ${share.unit} reachable; ${needed} are needed (split brain).`;
+  if (acknowledgedWrites === 0) return elected;
+  return `${elected} It acknowledged ${pluralize(acknowledgedWrites, 'change')} in the next ${formatDuration(until - electedAt)}.`;
 }

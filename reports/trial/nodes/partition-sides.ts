@@ -28,6 +28,7 @@ export function findPartitionAt(data: TrialData, at: number): PartitionSides | n
   return sides === null ? null : { fault, sides };
 }
 
+/** The directed links that were blocked when the partition began, written as "n1>n2". */
 function blockedLinksOf(effect: Json): readonly string[] | null {
   const initialEvidence = fieldOf(effect, 'atBegin') ?? effect;
   const links = fieldOf(initialEvidence, 'blockedLinks');
@@ -61,18 +62,19 @@ function deriveSidesFromLinks(
  * Falls back to the requested sides when the evidence names no links. The evidence must still show dropped messages.
  */
 function parseRequestedSides(fault: FaultRecord, nodes: readonly string[]): readonly (readonly string[])[] | null {
-  const sides = parsePartitionSides(fieldOf(fault.asked, 'summary'));
-  const dropped = fieldOf(fieldOf(fault.effect, 'whileItLasted') ?? fault.effect, 'dropped');
-  if (!fault.bit || typeof dropped !== 'number' || dropped === 0) return null;
+  const { asked: parameters, effect: evidence, bit: tookEffect } = fault;
+  const sides = parsePartitionSides(fieldOf(parameters, 'summary'));
+  const dropped = fieldOf(fieldOf(evidence, 'whileItLasted') ?? evidence, 'dropped');
+  if (!tookEffect || typeof dropped !== 'number' || dropped === 0) return null;
   return sides?.flat().sort().join() === [...nodes].sort().join() ? sides : null;
 }
 
-/** How much of the cluster is on one side of a partition: it `has` 2 `of` 4 voters. */
+/** How much of the cluster is on one side of a partition, such as 2 of 4 voters. */
 export interface SideShare {
-  readonly has: number;
-  readonly of: number;
+  readonly size: number;
+  readonly total: number;
   readonly unit: 'voters' | 'nodes';
-  readonly majority: boolean;
+  readonly isMajority: boolean;
 }
 
 /** Counts against the voter list last reported on that side, or else against the replication group of `node`. */
@@ -87,6 +89,11 @@ export function measureSide(data: TrialData, side: readonly string[], at: number
     reportedAt = event.at;
   }
   const members = voters ?? groupOf(data, node);
-  const has = side.filter((name) => members.includes(name)).length;
-  return { has, of: members.length, unit: voters === null ? 'nodes' : 'voters', majority: 2 * has > members.length };
+  const size = side.filter((name) => members.includes(name)).length;
+  return {
+    size,
+    total: members.length,
+    unit: voters === null ? 'nodes' : 'voters',
+    isMajority: 2 * size > members.length,
+  };
 }

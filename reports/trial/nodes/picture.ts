@@ -43,12 +43,13 @@ type Spans = ReadonlyMap<string, readonly NodeSpan[]>;
  * faults.
  */
 function buildScene(data: TrialData, anomaly: Anomaly, spans: Spans) {
+  // `healedAt` is set if the system did not recover within `waitedNs` after the faults were healed.
   const { healedAt, waitedNs, nodes: named, detail } = anomaly.facts;
   const at = typeof healedAt === 'number' ? healedAt + Number(waitedNs ?? 0) : anomaly.at;
   const lastFaults =
     typeof healedAt === 'number'
       ? faultPeriodsOf(data)
-          .filter(({ bit }) => bit)
+          .filter(({ bit: tookEffect }) => tookEffect)
           .slice(-LAST_FAULTS)
       : [];
   const from = Math.max(0, Math.min(at, lastFaults[0]?.startedAt ?? at) - MARGIN_NS);

@@ -10,16 +10,22 @@ import type { Judging, Verdict } from '../../../checker/verdict.ts';
 import type { TrialData } from '../trial-data.ts';
 
 /** The checker's settings. Verdicts of earlier versions lack them, but name their model and expected consistency. */
-export function judgingOf({ judging, model, isolation, promises }: Verdict): Judging {
-  const expect = (isolation ?? promises)?.expected;
-  return judging ?? { model, ...(expect && { expect }) };
+export function checkerSettingsOf({
+  judging: storedSettings,
+  model,
+  isolation,
+  promises: registerConsistency,
+}: Verdict): Judging {
+  const expectedModels = (isolation ?? registerConsistency)?.expected;
+  return storedSettings ?? { model, ...(expectedModels && { expect: expectedModels }) };
 }
 
 /**
- * The model, if it is built in and checked each key for linearizability by itself. Null for transactions and all other
- * models.
+ * Returns the data model if it is built in and each key was checked for linearizability independently. Returns null for
+ * transactions, weaker consistency models and user-defined models.
  */
 export function findPerKeyModel({ verdict, operations }: TrialData): HistoryModel | null {
-  if (judgingOf(verdict).expect?.some(isWeakConsistency) || operations.some(({ f }) => f === 'txn')) return null;
+  if (checkerSettingsOf(verdict).expect?.some(isWeakConsistency) || operations.some(({ f }) => f === 'txn'))
+    return null;
   return LINEARIZABLE_MODELS.find(({ name }) => name === verdict.model) ?? null;
 }

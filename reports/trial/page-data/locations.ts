@@ -16,26 +16,27 @@ export interface PackedLocations {
 export function packLocations(texts: readonly (string | null)[]): PackedLocations {
   const patterns = new Map<string, number>();
   const pattern: number[] = [];
-  const steps: number[] = [];
+  const deltas: number[] = [];
   let last = 0;
   for (const text of texts) {
+    // Split the text around its first number.
     const [, before, digits = last, after] = /^(\D*)(\d+)(.*)$/s.exec(text ?? '') ?? [];
     // `before` has no digits, so the first "0" marks where the number goes.
     const template = `${before}0${after}`;
     if (before !== undefined && !patterns.has(template)) patterns.set(template, patterns.size);
     pattern.push(before === undefined ? -1 : (patterns.get(template) ?? -1));
-    steps.push(Number(digits) - last);
+    deltas.push(Number(digits) - last);
     last = Number(digits);
   }
   const split = (template: string) =>
     [template.slice(0, template.indexOf('0')), template.slice(template.indexOf('0') + 1)] as const;
-  return { patterns: [...patterns.keys()].map(split), pattern, steps };
+  return { patterns: [...patterns.keys()].map(split), pattern, steps: deltas };
 }
 
 /** The location of the page's n-th operation. */
-export function unpackLocation({ patterns, pattern, steps }: PackedLocations, position: number): string | null {
+export function unpackLocation({ patterns, pattern, steps: deltas }: PackedLocations, position: number): string | null {
   const template = patterns[pattern[position] ?? -1];
   let number = 0;
-  for (let at = 0; at <= position; at++) number += steps[at] ?? 0;
+  for (let at = 0; at <= position; at++) number += deltas[at] ?? 0;
   return template?.join(String(number)) ?? null;
 }

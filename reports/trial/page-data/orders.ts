@@ -17,11 +17,11 @@ import { groupByKey } from '../../../history/lists.ts';
 import type { Operation } from '../../../history/operation.ts';
 import { truncate } from '../../wording.ts';
 import type { TrialData } from '../trial-data.ts';
-import { findPerKeyModel, judgingOf } from './judging.ts';
+import { checkerSettingsOf, findPerKeyModel } from './judging.ts';
 
 /** Limits for all keys of a page together. Failing keys come first. */
 const OPERATIONS_MAX = 20_000;
-const STEPS_MAX = 500_000;
+const TOTAL_SEARCH_STEPS_MAX = 500_000;
 /** One hard search must leave steps for the other keys. */
 const SEARCH_STEPS_MAX = 100_000;
 /** The state of a set or a queue grows with its history, so describing each one takes quadratic time. */
@@ -40,7 +40,7 @@ export interface KeyOrder {
 
 type KeyModel = Model<unknown, unknown, Value>;
 type KeyHistory = readonly CheckOperation<unknown, Value>[];
-/** The ids in order, or why there are none. */
+/** Returns the operations' ids in linearization order, or the checker's outcome if it found no such order. */
 type Search = (history: KeyHistory) => readonly number[] | 'violation' | 'unknown';
 
 /**
@@ -59,33 +59,32 @@ export function findKeyOrders(data: TrialData, shown: readonly Operation[]): Key
 function searchKeys(data: TrialData, shown: readonly Operation[]): KeyOrder[] {
   const historyModel = findPerKeyModel(data);
   if (historyModel === null) return [];
-  const judging = judgingOf(data.verdict);
-  const { initial, initialWrites: opening } = resolveInitial(
+  const settings = checkerSettingsOf(data.verdict);
+  const { initial, initialWrites } = resolveInitial(
     historyModel,
     data.operations,
-    judging.initial ?? judging.initialOfFormat,
+    settings.initial ?? settings.initialOfFormat,
   );
   const model = historyModel.createStateMachine(initial);
   const search = createBudgetedSearch(model);
   const failing = new Set(data.verdict.anomalies.filter(({ core }) => core.length > 0).map(({ key }) => key));
   for (const { key, valid } of data.verdict.keys) if (valid === false) failing.add(key);
-  const keys = [...groupByKey([...opening, ...(judging.nilReads === 'any' ? shown.filter(isNotNilRead) : shown)])];
+  // With `nilReads: 'any'`, a read of nil is legal in every state, so it is left out.
+  const keys = [
+    ...groupByKey([...initialWrites, ...(settings.nilReads === 'any' ? shown.filter(isNotNilRead) : shown)]),
+  ];
   keys.sort(([a], [b]) => Number(failing.has(b)) - Number(failing.has(a)));
+  // Only registers can be checked for session guarantees.
+  const isRegister = historyModel.acceptedOptions?.includes('sessions');
   const orders: KeyOrder[] = [];
   let operationsLeft = OPERATIONS_MAX;
   for (const [key, operations] of keys) {
-    if (
-      operations.length >
-      Math.min(
-        operationsLeft,
-        historyModel.acceptedOptions?.includes('sessions') ? operationsLeft : COLLECTION_OPERATIONS_MAX,
-      )
-    )
-      continue;
+    if (operations.length > operationsLeft || (!isRegister && operations.length > COLLECTION_OPERATIONS_MAX)) continue;
     operationsLeft -= operations.length;
     const history = translateOperations(operations, historyModel);
     const result = search(history);
-    if (result === 'unknown' || (result === 'violation') !== failing.has(key)) continue;
+    const contradictsVerdict = (result === 'violation') !== failing.has(key);
+    if (result === 'unknown' || contradictsVerdict) continue;
     const found = result === 'violation' ? findLongestOrder(history, search) : { ids: result, stuckAt: null };
     if (found !== null) orders.push({ key, stuckAt: found.stuckAt, ...replayOrder(model, history, found.ids) });
   }
@@ -93,7 +92,7 @@ function searchKeys(data: TrialData, shown: readonly Operation[]): KeyOrder[] {
 }
 
 function createBudgetedSearch(model: KeyModel): Search {
-  let stepsLeft = STEPS_MAX;
+  let stepsLeft = TOTAL_SEARCH_STEPS_MAX;
   return (history) => {
     if (history.length === 0) return [];
     // Some models split a key further, such as a set by element. No single order is searched for then.

@@ -21,6 +21,8 @@ export const NODE_EVENTS_MAX = 20_000;
 export const NEAR_NS = 2e9;
 /** Whole keys are sampled only if they fill this share of the limit. Otherwise the timeline would be nearly empty. */
 const FILLED_MIN = 1 / 4;
+/** Larger than any distance in nanoseconds, so that events which repeat a node's state rank last. */
+const UNCHANGED_STATE_PENALTY = 1e18;
 
 export interface Selected<T> {
   readonly shown: readonly T[];
@@ -139,7 +141,7 @@ export function selectNodeEvents(data: TrialData): Selected<NodeEvent> {
   const rank = new Map<NodeEvent, number>();
   for (const event of data.nodeEvents) {
     const state = `${event.kind} ${event.role} ${event.term}`;
-    rank.set(event, (last.get(event.node) === state ? 1e18 : 0) + distanceOf(event.at));
+    rank.set(event, (last.get(event.node) === state ? UNCHANGED_STATE_PENALTY : 0) + distanceOf(event.at));
     last.set(event.node, state);
   }
   return {

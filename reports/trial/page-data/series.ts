@@ -81,6 +81,7 @@ export function computeChartSeries(
   const completed = operations.filter(({ completedAt }) => completedAt !== null);
   for (const operation of completed) {
     const latency = toPlottableMs(latencyOf(operation));
+    // Pack the cell's column (time) and row (latency) into one key. There are far fewer than 1000 rows.
     const cell = binOf(operation) * 1000 + Math.floor(Math.log10(latency * 1e6) * CELLS_PER_DECADE);
     const map = cells[operation.outcome];
     if (!map.has(cell)) map.set(cell, [round(endTimeOf(operation) / 1e6, 1), roundToFourDigits(latency)]);

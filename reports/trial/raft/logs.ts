@@ -27,10 +27,10 @@ export function renderRaftLogs(anomaly: Anomaly): Markup | null {
   const { index: violatingIndex, nodes } = anomaly.facts;
   const [violatingNode] = Array.isArray(nodes) ? nodes : [];
   const logs = logsOf(anomaly).filter(({ node }, position) => position < NODES_MAX || node === violatingNode);
-  const [{ from = 1 } = {}] = logs;
+  const [{ from: firstIndex = 1 } = {}] = logs;
   if (logs.length === 0) return null;
-  const last = Math.max(...logs.map(({ terms }) => from + terms.length - 1), from);
-  const indexes = Array.from({ length: last - from + 1 }, (_, position) => from + position);
+  const last = Math.max(...logs.map(({ terms }) => firstIndex + terms.length - 1), firstIndex);
+  const indexes = Array.from({ length: last - firstIndex + 1 }, (_, position) => firstIndex + position);
   const style = (index: number): string => (index === violatingIndex ? 'named' : '');
   // Long numbers do not fit above every entry.
   const isNumbered = (index: number): boolean =>
@@ -48,9 +48,9 @@ export function renderRaftLogs(anomaly: Anomaly): Markup | null {
 <thead><tr><th scope="col">index</th>${head}<td></td></tr></thead><tbody>${rows}</tbody></table>`;
 }
 
-function renderEntry({ from, terms, commit }: LogExcerpt, index: number): Markup | null {
-  const term = terms[index - from];
+function renderEntry({ from: firstIndex, terms, commit: commitIndex }: LogExcerpt, index: number): Markup | null {
+  const term = terms[index - firstIndex];
   if (term === undefined) return null;
   if (term === null) return html`<span class="entry term-none" title="in a snapshot">·</span>`;
-  return html`<span class="entry ${termClassOf(term)}${index <= commit ? ' committed' : ''}"><span>${String(term)}</span></span>`;
+  return html`<span class="entry ${termClassOf(term)}${index <= commitIndex ? ' committed' : ''}"><span>${String(term)}</span></span>`;
 }

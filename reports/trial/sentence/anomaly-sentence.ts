@@ -55,9 +55,9 @@ import { findMissedAcknowledgedWrite, isWrongAnswer, type StaleAnswer, staleAnsw
 /** Whole sentences, except that the first has no capital. */
 export interface VerdictText {
   /** What happened. */
-  readonly fact: string;
+  readonly lead: string;
   /** The faults around it, and whatever else the reader needs. */
-  readonly more: readonly string[];
+  readonly details: readonly string[];
 }
 
 export interface AnomalyDescription extends VerdictText {
@@ -92,7 +92,7 @@ export function displayedKindOf(data: TrialData, anomaly: Anomaly): Pick<Anomaly
 export function describeAnomaly(data: TrialData, anomaly: Anomaly, detail: Detail): AnomalyDescription {
   const context = createSentenceContext(data, anomaly);
   const scale = chooseAnomalyScale(data, anomaly);
-  const { fact, circumstance } = buildStatement(context, scale, detail);
+  const { lead, circumstance } = buildStatement(context, scale, detail);
   const notes = [
     describeRecoveryWait(anomaly) ?? '',
     mayBeLost(data, anomaly) ? MAY_BE_LOST_NOTE : '',
@@ -100,24 +100,26 @@ export function describeAnomaly(data: TrialData, anomaly: Anomaly, detail: Detai
   ];
   const loss = lossOf(data, anomaly);
   const buildDescription = (first: string, { text, faults }: Circumstance, count = ''): AnomalyDescription => ({
-    fact: first,
-    more: [count, text, ...notes].filter(Boolean),
+    lead: first,
+    details: [count, text, ...notes].filter(Boolean),
     faults,
   });
   if (loss === null)
     return buildDescription(
-      `${fact}.`,
+      `${lead}.`,
       circumstance.text === '' && detail === 'brief' ? describeLatestFault(data, anomaly.at) : circumstance,
     );
   const lossCircumstance = loss.fault === null ? circumstance : { text: describeLossFault(loss), faults: [loss.fault] };
   if (detail === 'full')
-    return buildDescription(`${fact}.`, lossCircumstance, loss.count > 1 ? describeLossCount(loss) : '');
-  const { missing, of } = anomaly.facts;
+    return buildDescription(`${lead}.`, lossCircumstance, loss.count > 1 ? describeLossCount(loss) : '');
+  const { missing: missingElement, of: listKey } = anomaly.facts;
   const trimValues = (operation: Operation): Operation =>
     trimCommonPrefixes(operation, [loss.write, loss.read ?? loss.write]);
   const lossText = describeLoss(
     { ...loss, write: trimValues(loss.write), read: loss.read && trimValues(loss.read) },
-    missing === undefined ? undefined : `the append of ${truncate(String(missing))} to ${describeKey(String(of))}`,
+    missingElement === undefined
+      ? undefined
+      : `the append of ${truncate(String(missingElement))} to ${describeKey(String(listKey))}`,
   );
   const premises = describePremises(context, scale, detail, premisesOfLoss(context, loss));
   return buildDescription(
@@ -128,8 +130,8 @@ export function describeAnomaly(data: TrialData, anomaly: Anomaly, detail: Detai
 
 /** Only what happened, for a line in a list of failures. It needs no record of faults or nodes. */
 export function describeAnomalyBriefly(data: TrialData, anomaly: Anomaly): string {
-  const { fact } = buildStatement(createSentenceContext(data, anomaly), chooseAnomalyScale(data, anomaly), 'brief');
-  return `${fact}.`;
+  const { lead } = buildStatement(createSentenceContext(data, anomaly), chooseAnomalyScale(data, anomaly), 'brief');
+  return `${lead}.`;
 }
 
 const MAY_BE_LOST_NOTE = 'What is missing may be lost: the trial stopped before the final reads that would show it.';
@@ -146,11 +148,15 @@ function reliesOnFail({ operations }: TrialData, { shape, core }: Anomaly): bool
 
 interface Statement {
   /** What happened, without a full stop. */
-  readonly fact: string;
+  readonly lead: string;
   /** A sentence about the faults around it. */
   readonly circumstance: Circumstance;
 }
 
+/**
+ * Uses the first wording that applies: a stale answer seen by the simulator, an isolation anomaly, an anomaly inside
+ * the nodes, the kind's template, a judge's own summary, and finally "no order explains these operations".
+ */
 function buildStatement(context: SentenceContext, scale: TimeScale, detail: Detail): Statement {
   const { anomaly, data, byIndex } = context;
   const { roles, sentence, headline = sentence } = kindOf(anomaly);
@@ -158,7 +164,7 @@ function buildStatement(context: SentenceContext, scale: TimeScale, detail: Deta
   if (stale !== null) {
     const during = [stale.read?.invokedAt ?? anomaly.at, anomaly.at] as const;
     return {
-      fact: describeStaleAnswer(context, stale, scale, detail),
+      lead: describeStaleAnswer(context, stale, scale, detail),
       circumstance: describeFaultsDuring(data, during, 'the read'),
     };
   }
@@ -166,7 +172,7 @@ function buildStatement(context: SentenceContext, scale: TimeScale, detail: Deta
   if (transactionText !== null) {
     const during = [byIndex.get(anomaly.culprit ?? -1)?.invokedAt ?? anomaly.at, anomaly.at] as const;
     return {
-      fact: `${nameProcessesAsClients(transactionText, data.notation)}${formatCoreLocations(context)}`,
+      lead: `${nameProcessesAsClients(transactionText, data.notation)}${formatCoreLocations(context)}`,
       circumstance: describeFaultsDuring(data, during, 'the transaction'),
     };
   }
@@ -182,25 +188,25 @@ function buildStatement(context: SentenceContext, scale: TimeScale, detail: Deta
       ? { ...anomaly.facts, summary: nameProcessesAsClients(summary, data.notation) }
       : anomaly.facts;
   if (hasAllRoles) {
-    const fact = (detail === 'full' ? sentence : headline)(phrases, facts);
+    const lead = (detail === 'full' ? sentence : headline)(phrases, facts);
     const premises = describePremises(context, scale, detail, premisesOf(context));
     return {
-      fact: describeValueFlipFlop(context, scale, detail) ?? fact + premises,
+      lead: describeValueFlipFlop(context, scale, detail) ?? lead + premises,
       circumstance: describeFaultsDuringAnswer(context),
     };
   }
   if (anomaly.shape === 'judged' && anomaly.core.length === 0)
-    return { fact: String(facts.summary), circumstance: NO_CIRCUMSTANCE };
+    return { lead: String(facts.summary), circumstance: NO_CIRCUMSTANCE };
   const opening = `The anomaly appears at ${formatTime(anomaly.at, scale)}`;
   return {
-    fact: describeUnorderable(context, scale, detail),
+    lead: describeUnorderable(context, scale, detail),
     circumstance: describeFaultsAt(data, anomaly.at, opening),
   };
 }
 
 /** Describes a crash, a stall or a broken invariant. These have a time but no operations. */
 function buildSystemStatement({ anomaly, data }: SentenceContext, detail: Detail): Statement {
-  const fact = truncate(kindOf(anomaly).sentence({}, anomaly.facts), 300);
+  const lead = truncate(kindOf(anomaly).sentence({}, anomaly.facts), 300);
   const { healedAt, waitedNs, withinNs, sinceNs } = anomaly.facts;
   const at = typeof sinceNs === 'number' ? sinceNs : anomaly.at;
   const formatDeadline = (ns: Json | undefined, since: string): string =>
@@ -208,21 +214,21 @@ function buildSystemStatement({ anomaly, data }: SentenceContext, detail: Detail
   if (typeof healedAt === 'number')
     return detail === 'full'
       ? {
-          fact: fact + formatDeadline(waitedNs, `healing had ended at ${formatTime(healedAt)}`),
+          lead: lead + formatDeadline(waitedNs, `healing had ended at ${formatTime(healedAt)}`),
           circumstance: NO_CIRCUMSTANCE,
         }
-      : { fact: fact + formatDeadline(waitedNs, 'the faults'), circumstance: describeLastFaults(data) };
-  const healed = findFaultBeforeRestart(data, anomaly);
-  const clause = healed
-    ? `, when Ordeal restarted it after the ${healed.words}`
+      : { lead: lead + formatDeadline(waitedNs, 'the faults'), circumstance: describeLastFaults(data) };
+  const faultBeforeRestart = findFaultBeforeRestart(data, anomaly);
+  const clause = faultBeforeRestart
+    ? `, when Ordeal restarted it after the ${faultBeforeRestart.words}`
     : buildFaultClause(faultPeriodsOf(data), at);
   const opening = `This was at ${formatTime(at)}`;
-  const circumstance = healed
-    ? { text: `${opening}${clause}.`, faults: [healed] }
+  const circumstance = faultBeforeRestart
+    ? { text: `${opening}${clause}.`, faults: [faultBeforeRestart] }
     : describeFaultsAt(data, at, opening);
-  const timed = fact + formatDeadline(withinNs, formatTime(at));
-  if (detail === 'full') return { fact: timed + clause, circumstance: { ...circumstance, text: '' } };
-  return { fact: typeof withinNs === 'number' ? timed : fact, circumstance };
+  const timed = lead + formatDeadline(withinNs, formatTime(at));
+  if (detail === 'full') return { lead: timed + clause, circumstance: { ...circumstance, text: '' } };
+  return { lead: typeof withinNs === 'number' ? timed : lead, circumstance };
 }
 
 const LOCATIONS_MAX = 6;
@@ -242,11 +248,12 @@ function describeIsolationAnomaly(
   detail: Detail,
 ): string | null {
   const operationAt = (index: number): Operation | undefined => byIndex.get(index);
-  const example = data.verdict.isolation?.anomalies[Number(anomaly.facts.example ?? -1)];
-  if (example !== undefined && example.name !== 'no-order') {
-    const sentence = describeExample(example, operationAt, formatInterval);
-    const { length } = example.circle;
-    const isShort = length <= 2 || anomaly.shape === 'long-fork' || isCauseUnseen(example.circle);
+  // `facts.example` is an index into the isolation checker's anomalies, and `circle` is the dependency cycle.
+  const isolationAnomaly = data.verdict.isolation?.anomalies[Number(anomaly.facts.example ?? -1)];
+  if (isolationAnomaly !== undefined && isolationAnomaly.name !== 'no-order') {
+    const sentence = describeExample(isolationAnomaly, operationAt, formatInterval);
+    const { length } = isolationAnomaly.circle;
+    const isShort = length <= 2 || anomaly.shape === 'long-fork' || isCauseUnseen(isolationAnomaly.circle);
     const isTooLong = sentence.length > CYCLE_CHARACTERS_MAX || !isShort;
     if (detail === 'full' || length === 0 || !isTooLong) return sentence;
     const order = length === 2 ? 'the other' : 'the next, and the last before the first';
@@ -257,15 +264,16 @@ function describeIsolationAnomaly(
 
 /** Describes a read that a node answered from stale state, as observed by the simulator. */
 function describeStaleAnswer(context: SentenceContext, stale: StaleAnswer, scale: TimeScale, detail: Detail): string {
-  const { read, node, key, answer, lacks, change } = stale;
+  const { read, node, key, answer, unappliedCount, change } = stale;
   const phrasesFor = (operation: Operation) => buildPhrases(context, scale, operation, detail);
   const phrases = read === null ? null : phrasesFor(read);
   const answerText =
     phrases?.answered() ?? `a read of ${describeKey(key)} (via ${node}) returned ${formatValue(answer)}`;
   if (!isWrongAnswer(stale)) {
-    const entries = lacks === 1 ? 'the newest log entry' : `the newest ${formatCount(lacks)} log entries`;
-    if (stale.wouldBe === undefined) return `${answerText}, while ${node} lacked ${entries}`;
-    return `${answerText}, while ${node} lacked ${entries}. The answer was right by luck, because ${lacks === 1 ? 'that entry does' : 'they do'} not touch ${describeKey(key)}`;
+    const entries =
+      unappliedCount === 1 ? 'the newest log entry' : `the newest ${formatCount(unappliedCount)} log entries`;
+    if (stale.correctAnswer === undefined) return `${answerText}, while ${node} lacked ${entries}`;
+    return `${answerText}, while ${node} lacked ${entries}. The answer was right by luck, because ${unappliedCount === 1 ? 'that entry does' : 'they do'} not touch ${describeKey(key)}`;
   }
   const write = findMissedAcknowledgedWrite(stale);
   if (write !== null && phrases !== null)

@@ -8,7 +8,7 @@ import { formatTime } from '../../times.ts';
 import { formatClient, joinWithAnd, operationNounOf } from '../../wording.ts';
 import { buildFaultClause, buildFaultSentence, findMentionedFaults, showsNoEffect } from '../faults/describe.ts';
 import { type FaultPeriod, faultPeriodsOf } from '../faults/periods.ts';
-import type { TrialData } from '../trial-data.ts';
+import { isImportedHistory, type TrialData } from '../trial-data.ts';
 import { type SentenceContext, witnessesOf } from './context.ts';
 
 export interface Circumstance {
@@ -40,7 +40,10 @@ export function describeFaultsAt(data: TrialData, at: number, opening: string): 
   return { text: clause && `${opening}${clause}.`, faults: findMentionedFaults(faultPeriodsOf(data), at) };
 }
 
-/** The faults during the impossible operation. */
+/**
+ * Names the faults during the operation whose answer is impossible. If the operation that it contradicts has the same
+ * function, the subject tells them apart: "the later read", or "client 3's read".
+ */
 export function describeFaultsDuringAnswer(context: SentenceContext): Circumstance {
   const { impossible, contradicted } = witnessesOf(context) ?? {};
   if (impossible === undefined) return NO_CIRCUMSTANCE;
@@ -63,16 +66,16 @@ export function describeFaultsDuringAnswer(context: SentenceContext): Circumstan
 /** Names the last faults that took effect, for a system that did not recover. */
 export function describeLastFaults(data: TrialData): Circumstance {
   const faults = faultPeriodsOf(data)
-    .filter(({ bit }) => bit)
+    .filter(({ bit: tookEffect }) => tookEffect)
     .slice(-LAST_FAULTS);
-  const names = joinWithAnd(faults.map(({ words }) => `the ${words}`));
+  const names = joinWithAnd(faults.map(({ words: name }) => `the ${name}`));
   const text = `The last ${faults.length === 1 ? 'fault was' : 'faults were'} ${names}.`;
   return faults.length === 0 ? NO_CIRCUMSTANCE : { text, faults };
 }
 
 /** Names the latest earlier fault, for an anomaly that had none nearby. An imported history has no faults to name. */
 export function describeLatestFault(data: TrialData, at: number): Circumstance {
-  if (data.trial.world === null) return NO_CIRCUMSTANCE;
+  if (isImportedHistory(data.trial)) return NO_CIRCUMSTANCE;
   const when = `This was at ${formatTime(at)}`;
   const last = faultPeriodsOf(data).findLast((period) => !showsNoEffect(period) && period.startedAt <= at);
   if (last !== undefined)

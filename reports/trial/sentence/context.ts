@@ -63,6 +63,8 @@ export function witnessesOf({ data, anomaly, byIndex }: SentenceContext): Witnes
   const stale = staleAnswerOf(data, anomaly);
   if (stale !== null)
     return stale.read === null ? null : { impossible: stale.read, contradicted: findMissedAcknowledgedWrite(stale) };
+  // Each kind of anomaly lists its roles, such as "read" and "write", with the impossible one first. `facts` maps a
+  // role to an operation's index.
   const [first, ...others] = kindOf(anomaly).roles.map((role) => byIndex.get(Number(anomaly.facts[role] ?? -1)));
   if (first === undefined) return null;
   return { impossible: first, contradicted: others.find((operation) => operation !== undefined) ?? null };
@@ -87,6 +89,6 @@ export function coreOperationsOf({ anomaly, byIndex }: SentenceContext): readonl
 }
 
 function isCheckedByElement(model: string): boolean {
-  const { holds, finalReads } = modelTraits(model);
-  return holds === 'set' && finalReads === 'once';
+  const { holds: dataType, finalReads } = modelTraits(model);
+  return dataType === 'set' && finalReads === 'once';
 }

@@ -12,14 +12,21 @@ import type { TrialData } from '../trial-data.ts';
 export function findFaultBeforeRestart(data: TrialData, { shape, facts, at }: Anomaly): FaultPeriod | undefined {
   const node = textFieldOf(facts.detail ?? null, 'node');
   if (shape !== 'crash' || node === null) return undefined;
-  const start = data.nodeEvents.findLast(
+  const lastStartupEvent = data.nodeEvents.findLast(
     (event) => event.node === node && event.at <= at && (event.kind === 'started' || event.kind === 'serving'),
   );
-  if (start?.kind !== 'started') return undefined;
-  const fault = data.faults.findLast(({ targets, startedAt, endedAt, effect }) => {
-    const restarts = fieldOf(fieldOf(effect, 'whileItLasted'), 'restarted');
-    const hasFailed = Array.isArray(restarts) && restarts.some((restart) => fieldOf(restart, 'served') === false);
-    return hasFailed && targets.includes(node) && startedAt <= start.at && start.at <= (endedAt ?? at);
+  // The node must have started, but not yet begun to serve.
+  if (lastStartupEvent?.kind !== 'started') return undefined;
+  const fault = data.faults.findLast(({ targets, startedAt, endedAt, effect: evidence }) => {
+    const restarts = fieldOf(fieldOf(evidence, 'whileItLasted'), 'restarted');
+    const hasFailedRestart =
+      Array.isArray(restarts) && restarts.some((restart) => fieldOf(restart, 'served') === false);
+    return (
+      hasFailedRestart &&
+      targets.includes(node) &&
+      startedAt <= lastStartupEvent.at &&
+      lastStartupEvent.at <= (endedAt ?? at)
+    );
   });
   return faultPeriodsOf(data).find(({ index, targets }) => index === fault?.index && targets.includes(node));
 }

@@ -1,6 +1,6 @@
 /**
- * Says which consistency models a history satisfies: isolation levels for transactions, and for registers the models
- * that the verdict lists under `promises`.
+ * Says which consistency models a history satisfies: isolation levels for transactions, and models such as sequential
+ * consistency for registers.
  */
 
 import type { RegisterConsistency } from '../../../checker/expectations.ts';
@@ -19,22 +19,26 @@ export const CONSISTENCY_NAMES: { readonly [model in RegisterConsistency]: strin
 };
 
 /** Null if the verdict has no levels. With `data`, uses the time units and line numbers of the history's file. */
-export function describeConsistencyLevels({ isolation, promises }: Verdict, data?: TrialData): string | null {
+export function describeConsistencyLevels(
+  { isolation, promises: registerConsistency }: Verdict,
+  data?: TrialData,
+): string | null {
   if (isolation !== undefined) return describeLevels(isolation);
-  if (promises === undefined) return null;
-  const { expected, holds, broken, stalest } = promises;
-  const mayBeLinearizable = stalest === null && broken.length === 0 && !expected.includes('linearizable');
+  if (registerConsistency === undefined) return null;
+  const { expected, holds: satisfied, broken: violated, stalest: stalestRead } = registerConsistency;
+  // Don't list linearizability as violated if it was not asked for and nothing refutes it.
+  const mayBeLinearizable = stalestRead === null && violated.length === 0 && !expected.includes('linearizable');
   const listModels = (heading: string, models: readonly RegisterConsistency[]): string[] =>
     models.length === 0 ? [] : [`${heading}: ${joinWithAnd(models.map((model) => CONSISTENCY_NAMES[model]))}`];
   const parts = [
-    ...listModels('kept', holds),
-    ...listModels('not kept', mayBeLinearizable ? [] : ['linearizable', ...broken]),
+    ...listModels('kept', satisfied),
+    ...listModels('not kept', mayBeLinearizable ? [] : ['linearizable', ...violated]),
   ];
-  if (stalest !== null) {
+  if (stalestRead !== null) {
     const scale = data === undefined ? SECONDS : chooseTimeScale(data.trial.durationNs, data);
-    const location = data?.placeOf?.(stalest.read) ?? null;
+    const location = data?.placeOf?.(stalestRead.read) ?? null;
     parts.push(
-      `the worst read${location === null ? '' : ` (${location})`} was stale by ${formatGap(stalest.staleByNs, scale)}`,
+      `the worst read${location === null ? '' : ` (${location})`} was stale by ${formatGap(stalestRead.staleByNs, scale)}`,
     );
   }
   return parts.length === 0 ? null : parts.join('; ');

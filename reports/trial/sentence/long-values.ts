@@ -46,6 +46,7 @@ export function shortenDistinctly(name: string, others: readonly string[], max: 
     0,
     ...others.filter((other) => other !== name).map((other) => commonPrefixLength(name, other)),
   );
+  // Start one character before the difference, or earlier if the rest fits. Drop half a surrogate pair at the cut.
   const from = Math.min(common - 1, name.length - max + 1);
   return truncate(common < max - 3 ? name : `…${name.slice(from).replace(/^[\udc00-\udfff]/, '')}`, max);
 }

@@ -35,11 +35,11 @@ export function buildPhrases(
   recorded: Operation,
   detail: Detail = 'full',
 ): Phrases {
-  const { notation, placeOf } = context.data;
+  const { notation, placeOf: locateInFile } = context.data;
   const operation = trimCommonPrefixes(recorded, coreOperationsOf(context).slice(0, COMPARED_MAX));
   const node = detail === 'full' ? describeServingNode(context.spans, operation) : truncate(operation.node ?? '', 24);
   const formatLocation = (via: string): string => {
-    const parts = [placeOf?.(operation.index), node && (detail === 'full' ? via : 'via ') + node].filter(Boolean);
+    const parts = [locateInFile?.(operation.index), node && (detail === 'full' ? via : 'via ') + node].filter(Boolean);
     return parts.length === 0 ? '' : ` (${parts.join(', ')})`;
   };
   // Don't repeat the key if the sentence already named it when describing the impossible answer.
@@ -75,18 +75,18 @@ export function buildPhrases(
  */
 function describeAnswer({ anomaly }: SentenceContext, operation: Operation, aside?: ResultExcerpt): string {
   const { f, result, value: argument } = operation;
-  const { of, found, piece } = anomaly.facts;
+  const { of: keyRead, found: valueRead, piece: relevantPart } = anomaly.facts;
   if (f === 'txn')
-    return operation.index === anomaly.culprit && typeof of === 'string'
-      ? `read ${of} = ${found}`
+    return operation.index === anomaly.culprit && typeof keyRead === 'string'
+      ? `read ${keyRead} = ${valueRead}`
       : 'seen a newer value';
   if (f === 'cas') return operation.error === KEY_ABSENT_ERROR ? 'was told that the key does not exist' : 'succeeded';
   // Some histories store the answer in the argument field.
   const answer = result ?? (isRead(operation) ? null : argument);
   if (typeof answer === 'boolean') return answer ? 'found it' : 'did not find it';
   if (answer === null || (Array.isArray(answer) && answer.length === 0)) return 'found nothing';
-  const isLonger = Array.isArray(answer) ? answer.length > 1 || aside?.isLacking : answer !== piece;
-  return `returned ${formatValue(answer)}${aside === undefined || !isLonger ? '' : `, ${aside.text}`}`;
+  const needsAside = Array.isArray(answer) ? answer.length > 1 || aside?.isLacking : answer !== relevantPart;
+  return `returned ${formatValue(answer)}${aside === undefined || !needsAside ? '' : `, ${aside.text}`}`;
 }
 
 /** Says when an operation ran, e.g. "from 8.409 to 8.412 s". */

@@ -31,21 +31,22 @@ export function describePowerLoss(data: TrialData): string[] {
   const lossy = data.faults.filter((fault) => describeNodeLosses(fault).length > 0);
   const [anomaly] = data.trial.outcome === 'violation' && lossy.length > 0 ? rankAnomalies(data) : [];
   if (anomaly === undefined) return [];
+  // The core holds the indexes of the operations that prove the anomaly. It is empty for a crash or an outage.
   const core = new Set(anomaly.core);
-  const ends = data.operations.flatMap((operation) =>
+  const coreEndTimes = data.operations.flatMap((operation) =>
     core.has(operation.index) ? (operation.completedAt ?? operation.invokedAt) : [],
   );
-  const cuts = lossy.filter(({ startedAt }) => startedAt <= Math.max(anomaly.at, ...ends));
-  // At a crash point, the answer may arrive after the cut.
-  const writtenAt = Math.min(...ends) - (cuts.some((fault) => strikeTimeOf(fault) !== null) ? IN_FLIGHT_NS : 0);
+  const cuts = lossy.filter(({ startedAt }) => startedAt <= Math.max(anomaly.at, ...coreEndTimes));
+  // A cut that was timed to a system call (it has a strike time) may come before the write's answer arrives.
+  const writtenAt = Math.min(...coreEndTimes) - (cuts.some((fault) => strikeTimeOf(fault) !== null) ? IN_FLIGHT_NS : 0);
   // A write is lost in the first cut after it. For a crash or an outage, the latest cut is the suspect.
   const cutsAfterWrite = cuts.filter((fault) => Number(fieldOf(cutsOf(fault)[0] ?? null, 'at')) >= writtenAt);
   const hitsAllNodes = ({ targets }: FaultRecord): boolean => targets.length >= data.trial.nodes.length;
   const cut = cutsAfterWrite.find(hitsAllNodes) ?? cutsAfterWrite[0] ?? cuts.at(-1);
   if (cut === undefined) return [];
-  const { syncs, simulated } = data.trial.provenance;
+  const { syncs: declaredSyncs, simulated } = data.trial.provenance;
   // The simulator sees every kind of sync.
-  const sawAllSyncs = syncs !== undefined || simulated === 'servers';
+  const sawAllSyncs = declaredSyncs !== undefined || simulated === 'servers';
   if (core.size > 0) {
     const losses = findNodeLosses(cut).slice(0, NODES_NAMED_MAX);
     const isSure = sawAllSyncs || losses.every(({ usesFsync }) => usesFsync);
@@ -101,7 +102,7 @@ function findNodeLosses(fault: FaultRecord, nodes: readonly Json[] = fault.targe
       );
       const also =
         otherChanges.length === 0 ? '' : ` It also lost ${listFirstTwo(otherChanges.map(describeDirectoryChange))}.`;
-      // One sync may belong to the file's creation.
+      // A single sync may only belong to the file's creation, so it takes two to show that the store uses fsync.
       return [
         {
           sentence: `${node} lost ${describeLostData(files, when)}.${also}`,

@@ -20,8 +20,8 @@ export const premisesOf = ({ anomaly, byIndex }: SentenceContext): Operation[] =
   premisesIn(anomaly.facts).flatMap((index) => byIndex.get(index) ?? []);
 
 /**
- * The sentence about a loss names a write and a read. If that write overlaps the older one, the premises prove their
- * order.
+ * A loss is described by the lost write and a read that returned an older write's value. If the two writes overlap,
+ * returns the operations that prove their order.
  */
 export function premisesOfLoss(context: SentenceContext, { write }: DataLoss): Operation[] {
   const older = context.byIndex.get(Number(context.anomaly.facts.write ?? -1));

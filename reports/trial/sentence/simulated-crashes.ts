@@ -11,12 +11,12 @@ import type { TrialData } from '../trial-data.ts';
 
 const NAMED_MAX = 2;
 
-/** Names the crashes between the first operation of the proof and the anomaly, if there were any. */
+/** Names any crashes between the start of the anomaly's `core` (its minimal violating subhistory) and the anomaly. */
 export function describeSimulatedCrashes({ nodeEvents, operations }: TrialData, { core, at }: Anomaly): string[] {
   const allCrashes = nodeEvents.filter(({ kind, detail }) => kind === 'exited' && fieldOf(detail, 'code') === 'crash');
   if (allCrashes.length === 0) return [];
-  const proof = new Set(core);
-  const from = operations.find(({ index }) => proof.has(index))?.invokedAt ?? Infinity;
+  const coreIndexes = new Set(core);
+  const from = operations.find(({ index }) => coreIndexes.has(index))?.invokedAt ?? Infinity;
   const crashes = allCrashes.filter((crash) => crash.at >= from && crash.at <= at);
   if (crashes.length === 0) return [];
   const named = crashes.slice(0, NAMED_MAX).map((crash) => `${crash.node} at ${formatTime(crash.at)}`);

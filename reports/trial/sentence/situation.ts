@@ -1,6 +1,7 @@
 /**
- * Sentences about the nodes and faults around an anomaly, such as which side of a partition a node was on, or what
- * preceded a kill. The record proves each one independently. None claims a cause, and unknown facts are left out.
+ * Writes sentences about the nodes and faults around an anomaly, such as which side of a partition a node was on. Each
+ * follows from the trial's record, and none claims a cause. They concern two witnesses: the operation whose answer is
+ * `impossible`, and the one that it `contradicted`, such as a stale read and the write that it missed.
  */
 
 import { endTimeOf, type Operation } from '../../../history/operation.ts';
@@ -76,15 +77,15 @@ function describePartitionSides(context: SentenceContext, witnesses: Witnesses):
       );
       continue;
     }
-    const { has, of, unit, majority } = measureSide(data, side, at);
+    const { size, total, unit, isMajority } = measureSide(data, side, at);
     const { call, end } = findServingStates(context.spans, operation);
     // Don't mention a majority if the node's role or term changed since the call. It would wrongly seem to justify the
     // answer.
-    const changed = call !== null && end !== null && (call.role !== end.role || call.term !== end.term);
-    const majorityNote = majority ? (changed ? '' : ', a majority') : ', not a majority';
-    const share = `${formatCount(has)} of ${formatCount(of)} ${unit}${majorityNote}`;
+    const hasRoleOrTermChanged = call !== null && end !== null && (call.role !== end.role || call.term !== end.term);
+    const majorityNote = isMajority ? (hasRoleOrTermChanged ? '' : ', a majority') : ', not a majority';
+    const share = `${formatCount(size)} of ${formatCount(total)} ${unit}${majorityNote}`;
     const term = end?.term ?? null;
-    const timeNote = changed ? ` when it ${isRead(operation) ? 'answered' : 'acknowledged'}` : '';
+    const timeNote = hasRoleOrTermChanged ? ` when it ${isRead(operation) ? 'answered' : 'acknowledged'}` : '';
     const others = data.trial.nodes.length - 1;
     sentences.push(
       side.length === 1
@@ -107,6 +108,7 @@ function describeInterveningFaults(
   const noun = `the ${operationNounOf(contradicted.f)}`;
   const sentences: string[] = [];
   const ack = `acknowledged at ${formatTime(acknowledgedAt, scale)}`;
+  // A fault that attacks each new leader has one record for all its attacks (strikes), so add those individually.
   const strikes = faultPeriodsOf(data).filter(({ strike }) => strike !== undefined);
   for (const fault of [...data.faults, ...strikes]) {
     if (showsNoEffect(fault)) continue;
@@ -122,7 +124,7 @@ function describeInterveningFaults(
       const killedWitnessNode = [impossible.node, contradicted.node].some(
         (node) => node !== null && fault.targets.includes(node),
       );
-      // With roles, the data is often not on the node that answered.
+      // Skip kills of uninvolved nodes. With shards or proxies, any node may hold the data, so every kill counts.
       if (!killedAll && !killedWitnessNode && !hasGroups(data)) continue;
       const everyNode =
         data.trial.nodes.length === 2 ? 'Both nodes' : `All ${spellNumber(data.trial.nodes.length)} nodes`;

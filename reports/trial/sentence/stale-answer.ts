@@ -16,9 +16,9 @@ export interface StaleAnswer {
   readonly key: string;
   readonly answer: Json;
   /** The answer that an up-to-date node would have given; undefined if unknown. */
-  readonly wouldBe: Json | undefined;
+  readonly correctAnswer: Json | undefined;
   /** How many committed log entries the node had not applied. */
-  readonly lacks: number;
+  readonly unappliedCount: number;
   /** The read as it would have been recorded if the answer had reached the client. Null if no client was waiting. */
   readonly read: Operation | null;
   /**
@@ -31,7 +31,7 @@ export interface MissingChange {
   /** Log index. */
   readonly index: number;
   /** The node that committed it first, and in which term. */
-  readonly by: string | null;
+  readonly committedBy: string | null;
   readonly term: number | null;
   /** The operation that requested the change; null unless exactly one matches. */
   readonly operation: Operation | null;
@@ -65,8 +65,8 @@ function parseStaleAnswer(data: TrialData, { facts, at }: Anomaly): StaleAnswer 
     term: typeof facts.term === 'number' ? facts.term : null,
     key,
     answer,
-    wouldBe,
-    lacks: committedBefore - appliedIndex,
+    correctAnswer: wouldBe,
+    unappliedCount: committedBefore - appliedIndex,
     read: pendingRead === undefined ? null : { ...pendingRead, node, outcome: 'ok', result: answer, completedAt: at },
     change: parseMissingChange(data, facts, key),
   };
@@ -90,7 +90,7 @@ function parseMissingChange(data: TrialData, facts: Anomaly['facts'], key: strin
   );
   return {
     index: changeIndex,
-    by: typeof changeBy === 'string' && changeBy !== '' ? changeBy : null,
+    committedBy: typeof changeBy === 'string' && changeBy !== '' ? changeBy : null,
     term: typeof changeTerm === 'number' ? changeTerm : null,
     operation: another === undefined ? (operation ?? null) : null,
     f,
@@ -99,7 +99,7 @@ function parseMissingChange(data: TrialData, facts: Anomaly['facts'], key: strin
 }
 
 /** Whether the answer differs from the one that an up-to-date node would have given. */
-export function isWrongAnswer({ answer, wouldBe, change }: StaleAnswer): boolean {
+export function isWrongAnswer({ answer, correctAnswer: wouldBe, change }: StaleAnswer): boolean {
   return change !== null && wouldBe !== undefined && JSON.stringify(answer) !== JSON.stringify(wouldBe);
 }
 
@@ -116,7 +116,7 @@ export function findMissedAcknowledgedWrite({ read, change }: StaleAnswer): Oper
 /** Explains which guarantee was broken, and whether clients could have noticed. */
 export function explainStaleAnswer(stale: StaleAnswer): string {
   const rule = 'A node may answer a read only after applying every entry that was committed when the read arrived.';
-  if (stale.wouldBe === undefined)
+  if (stale.correctAnswer === undefined)
     return `${rule} The record does not show whether this answer was wrong; it is the same bug as a stale read.`;
   if (!isWrongAnswer(stale)) return `${rule} This answer was right by luck; it is the same bug as a stale read.`;
   if (findMissedAcknowledgedWrite(stale) !== null) return ANOMALY_KINDS['stale-read'].meaning;

@@ -14,6 +14,7 @@ import { type SentenceContext, witnessesOf } from './context.ts';
 
 /** Returns a phrase such as "after every node had been killed", or null if the record shows nothing notable. */
 export function describeTitleContext(context: SentenceContext): string | null {
+  // The impossible answer and the operation that it contradicts, such as a stale read and the write that it missed.
   const witnesses = witnessesOf(context);
   if (witnesses === null) return null;
   const { impossible, contradicted } = witnesses;
@@ -52,5 +53,5 @@ function ranOnMinorityLeader({ data, spans }: SentenceContext, operation: Operat
   const partition = findPartitionAt(data, endTimeOf(operation));
   const side = partition?.sides.find((nodes) => nodes.includes(node));
   if (partition === null || side === undefined || partition.fault.startedAt > invokedAt) return false;
-  return !measureSide(data, side, endTimeOf(operation), node).majority;
+  return !measureSide(data, side, endTimeOf(operation), node).isMajority;
 }

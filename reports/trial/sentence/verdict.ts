@@ -110,17 +110,20 @@ function describePass({ verdict, faults }: TrialData): string {
   const { operations, keys } = verdict.statistics;
   const keysPhrase = keys > 1 ? ` on ${formatCount(keys)} keys` : '';
   const faultsPhrase =
-    faults.length === 0 ? '' : `, with ${pluralize(faults.filter(({ bit }) => bit).length, 'fault')} that took effect`;
+    faults.length === 0
+      ? ''
+      : `, with ${pluralize(faults.filter(({ bit: tookEffect }) => tookEffect).length, 'fault')} that took effect`;
   if (verdict.isolation !== undefined)
     return `none of ${pluralize(operations, 'transaction')} saw anything that ${verdict.isolation.expected.map(formatLevel).join(' or ')} forbids${faultsPhrase}.`;
-  if (verdict.promises !== undefined) {
-    const kept = joinWithAnd(verdict.promises.expected.map((model) => CONSISTENCY_NAMES[model]));
+  const { promises: registerConsistency, judging: settings } = verdict;
+  if (registerConsistency !== undefined) {
+    const kept = joinWithAnd(registerConsistency.expected.map((model) => CONSISTENCY_NAMES[model]));
     const notes = verdict.reasons.map((reason) => ` ${capitalize(reason)}.`).join('');
     return `${pluralize(operations, 'operation')}${keysPhrase} kept ${kept}${faultsPhrase}.${notes}`;
   }
   if (findBuiltInModel(verdict.model)?.acceptedOptions?.includes('jobs'))
-    return `every accepted job was done ${verdict.judging?.expect?.includes('exactly-once') ? 'exactly' : 'at least'} once, in ${pluralize(operations, 'operation')}${faultsPhrase}.`;
-  const holdMs = verdict.judging?.holdMs;
+    return `every accepted job was done ${settings?.expect?.includes('exactly-once') ? 'exactly' : 'at least'} once, in ${pluralize(operations, 'operation')}${faultsPhrase}.`;
+  const holdMs = settings?.holdMs;
   if (holdMs)
     return `no lease had two holders within its ${formatCount(holdMs)} ms, in ${pluralize(operations, 'operation')}${keysPhrase}${faultsPhrase}.`;
   return `no inconsistency found in ${pluralize(operations, 'operation')}${keysPhrase}${faultsPhrase}.`;
@@ -128,6 +131,7 @@ function describePass({ verdict, faults }: TrialData): string {
 
 function describeUnknown(data: TrialData): string {
   const { verdict } = data;
+  // A failure in the simulator was withdrawn after a cross-check on real processes.
   if (verdict.worlds?.withdrawn) return joinReasons(verdict.reasons, verdict.worlds.text, WITH_ADVICE_CHARS_MAX);
   const undecided = verdict.keys.filter((key) => key.valid === 'unknown');
   const [first] = undecided;
@@ -152,16 +156,16 @@ export const buildAnomalySentence = (data: TrialData, anomaly: Anomaly): string 
 
 /** Describes an anomaly with its times and nodes. The first anomaly's sentence also serves as the trial's verdict. */
 export function buildHeadedAnomaly(data: TrialData, anomaly: Anomaly): HeadedSentence {
-  const { fact, more } = describeAnomaly(data, anomaly, 'full');
-  return addHeading(anomalyTitleOf(data, anomaly), [fact, ...more].join(' '));
+  const { lead, details } = describeAnomaly(data, anomaly, 'full');
+  return addHeading(anomalyTitleOf(data, anomaly), [lead, ...details].join(' '));
 }
 
 /** The short form for the top of a report, where a picture has the times and roles. */
 export function buildHeadline(data: TrialData): VerdictText {
   const [first] = data.trial.outcome === 'violation' ? rankAnomalies(data) : [];
-  if (first === undefined) return { fact: buildHeadedVerdict(data).body, more: [] };
-  const { fact, more } = describeAnomaly(data, first, 'brief');
-  return { fact: capitalize(fact), more: [...more, ...describeFurtherEvidence(data, first)] };
+  if (first === undefined) return { lead: buildHeadedVerdict(data).body, details: [] };
+  const { lead, details } = describeAnomaly(data, first, 'brief');
+  return { lead: capitalize(lead), details: [...details, ...describeFurtherEvidence(data, first)] };
 }
 
 const describeClues = ({ clues = [] }: Verdict): string[] =>
@@ -172,6 +176,7 @@ const describeClues = ({ clues = [] }: Verdict): string[] =>
  * and real processes compared.
  */
 function describeFurtherEvidence(data: TrialData, first: Anomaly): string[] {
+  // `verdict.keys` lists only the keys that did not pass.
   const mayHaveUnmentionedLoss =
     first.violation === 'linearizability' && data.verdict.keys.length > 0 && lossOf(data, first) === null;
   const lost = mayHaveUnmentionedLoss

@@ -144,7 +144,7 @@ async function replayExample(
   const cause =
     tally.interrupted || inconclusive === undefined ? NO_TIME : truncate(inconclusive.summary, CAUSE_CHARS_MAX);
   if (cleanCount === 0) return buildOpenResult(`its replay proved nothing: ${cause}`);
-  if (isSameCommit(failure.last.night.commit, commit))
+  if (isSameCommit(failure.last.run.commit, commit))
     return buildOpenResult('its replay passed, but the commit is still the one that failed', cleanCount);
   const total = earlierCleanRuns + cleanCount;
   if (total < needed)
@@ -174,7 +174,7 @@ function estimateFailureRate(
   const isSameCell = (item: NightlyItem): boolean =>
     item !== finder && item.kind === 'trial' && isSameCheck(item, finder);
   const failed = 1 + last.items.filter(isSameCell).length;
-  const passed = last.night.items.filter((item) => isSameCell(item) && item.outcome === 'pass').length;
+  const passed = last.run.items.filter((item) => isSameCell(item) && item.outcome === 'pass').length;
   const { same, tries } = readFailureRate(database, trial) ?? { same: failed, tries: failed + passed };
   return { same, tries: tries + cleanRuns.unchanged };
 }

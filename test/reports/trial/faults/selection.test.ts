@@ -50,7 +50,7 @@ test.each(Object.entries(TRIALS))('the picture of %s shows the faults that its s
   fc.assert(
     fc.property(drawnFaults, (faults) => {
       const data = { ...trial, faults };
-      const { fact, more } = buildHeadline(data);
+      const { lead: fact, details: more } = buildHeadline(data);
       // Both forms of a cycle share one picture of the faults.
       const forms = name === 'a cycle' ? [pictureOf(data)] : pictureOf(data).split('narrow-only');
       for (const victim of [fact, ...more, describeTrialVerdict(data)].join().match(/victim\d/g) ?? []) {

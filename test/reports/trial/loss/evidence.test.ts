@@ -144,7 +144,7 @@ it('a loss opens the report, before an earlier stale read, and its picture count
     faults: [fault('power', 3.1, 4)],
   });
   expect(rankAnomalies(data).map(({ key }) => key)).toEqual(['k', 'a']);
-  expect(buildHeadline(data).fact).toBe(
+  expect(buildHeadline(data).lead).toBe(
     'n1 acknowledged the write of 2 to k, lost power 1 s later, and returned the older value 1 after its restart. At least 1 acknowledged write was lost.',
   );
   const text = textOf(renderReport(data));

@@ -88,7 +88,7 @@ it('counts only writes that the store did lose, and all of them on the keys that
     );
     expect(new Set(lossOf(data, first)?.lost), `seed ${seed}`).toEqual(new Set(truth));
     expect(anomalyTitleOf(data, first)).toBe('Acknowledged write lost');
-    expect(buildHeadline(data).fact).toMatch(
+    expect(buildHeadline(data).lead).toMatch(
       /^n1 acknowledged the write of \d+ to ., lost power \d+ ms later, and returned the older value \d+ after its restart\. At least \d+ /,
     );
   }
@@ -147,7 +147,7 @@ it.each([4999, 5050, 5101])('names the kill nearest to the submit of a job that 
     fault(1, 'disk', ['n1'], 5600, 5700, '', null),
     fault(2, 'kill', ['worker2'], 6500, 6600, '', null),
   ];
-  const { fact, more } = buildHeadline({ ...data, faults });
+  const { lead: fact, details: more } = buildHeadline({ ...data, faults });
   expect(fact).toContain('1 acknowledged job was lost or still waiting for a retry');
   expect(more[0]).toMatch(/the kill of worker1\.$/);
 });

@@ -106,7 +106,7 @@ it('the rows tell duplicates, losses, faults and changes of leader in order of t
   });
   expect(
     buildDiagramRows(createReportContext(data), chooseDiagramFocus(data), messages, ['n1', 'n2'], new Map()).map(
-      ({ words }) => textOf(words),
+      ({ caption: words }) => textOf(words),
     ),
   ).toEqual([
     'n1 → n2 vote term 3',

@@ -52,7 +52,7 @@ const TELLS_CORE = /no order explains this and|a long fork, in which|other reads
 
 /** Reads the operations off the sentence, in which each has its index as its place. */
 function namedIn(data: TrialData, anomaly: Anomaly, detail: Detail): { fact: string; named: Operation[] } {
-  const { fact } = describeAnomaly(data, anomaly, detail);
+  const { lead: fact } = describeAnomaly(data, anomaly, detail);
   const loss = detail === 'brief' ? lossOf(data, anomaly) : null;
   // The story of a loss tells of two operations, but lists the places of the whole core.
   const text = loss === null ? fact : fact.replace(/\(<.*?\)/, `<${loss.write.index}><${loss.read?.index}>`);
