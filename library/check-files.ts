@@ -23,6 +23,7 @@ export async function* checkFiles(
 ): AsyncGenerator<CheckedFile> {
   yield* checkEach([paths].flat(), {
     ...options,
+    // An object with the field `own` is a user's model that `createUserModel` has already wrapped.
     model: typeof model === 'string' || 'own' in model ? model : createUserModel(model.name || 'your model', model),
     ...(expect !== undefined && { expect: typeof expect === 'string' ? parseExpectations(expect) : expect }),
   });

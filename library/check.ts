@@ -67,6 +67,7 @@ export async function check(
   const { operations } = sessions;
   const verdict = markVacuousIfUntested(await judgeSessions(sessions, options), operations, resolvedModel);
   if (verdict.outcome === 'pass') return verdict;
+  // The timestamp is YYYYMMDDhhmmss, followed by milliseconds.
   const name = `history-${new Date().toISOString().replace(/\D/g, '').slice(0, 17)}`;
   const data = trialOfHistory(name, operations, verdict, { ...collectProvenance() }, []);
   const sentence = describeTrialVerdict(data);
@@ -82,7 +83,10 @@ export async function check(
   throw new OrdealError(sentence, verdict, verdict.outcome, reportPath);
 }
 
-/** Converts each form of history that `check` accepts into one list of operations. */
+/**
+ * Converts each form of history that `check` accepts into one list of operations. `areSplit` says whether the calls of
+ * one client are spread over several processes.
+ */
 async function collectSessions(history: object, options: JudgeOptions): Promise<SessionHistory> {
   const isUserModel = typeof options.model !== 'string';
   if (Array.isArray(history) && !history.some(isRecorded)) {
@@ -91,9 +95,7 @@ async function collectSessions(history: object, options: JudgeOptions): Promise<
     return { operations, areSplit: false };
   }
   const clients = [...new Set([history].flat())];
-  return mergeSessionProcesses(
-    await collectRecordedOperations(clients, isUserModel),
-    ({ process }) => process % clients.length,
-    options,
-  );
+  // Process numbers are interleaved: of two clients, the first has processes 0, 2, 4, and the second 1, 3, 5.
+  const clientOf = ({ process }: { readonly process: number }): number => process % clients.length;
+  return mergeSessionProcesses(await collectRecordedOperations(clients, isUserModel), clientOf, options);
 }

@@ -187,6 +187,7 @@ export async function collectRecordedOperations(
       completedAt: completedAt === null ? null : completedAt - start,
       node: null,
     }));
+  // A store may return a written value as text, such as "3" for 3. Such results are decoded here.
   const texts = new TextValues(collectFunctionNames(calls));
   for (const call of calls) texts.onInvoke(call);
   return calls.map(({ body, ...call }) => ({ ...call, result: texts.decodeResult(call, call.result, body) }));

@@ -52,10 +52,14 @@ export function mergeSessionProcesses(
   return { operations: renumbered, areSplit: processes > sessions.size };
 }
 
-/** Judges the history. With split sessions, a pass that depends on session order needs linearizability. */
+/**
+ * Judges the history. With split sessions, a pass that depends on session order stands only if the history is also
+ * linearizable.
+ */
 export async function judgeSessions({ operations, areSplit }: SessionHistory, options: JudgeOptions): Promise<Verdict> {
   const verdict = await judge(operations, options);
   if (!areSplit) return verdict;
+  // Treat it like a history that does not name its sessions. `unnamed` holds the explanation for the user.
   const downgraded = retractSessionGuarantees(verdict, {
     traits: { timeless: false, excerpt: false, unnamed: SPLIT_SESSION_ADVICE },
   });

@@ -138,6 +138,7 @@ export async function trial(options: TrialOptions = {}): Promise<PassedTrial> {
   const database = openResultsDatabase(directory, 'write');
   // A user's files normally run in a child process. But objects cannot be sent there, and a debugger would not follow.
   const hasObjects = [options.system, options.workload, options.model].some((option) => typeof option === 'object');
+  // True in the simulator, where a trial needs no ports and leaves nothing behind.
   const { isSelfContained } = traitsOf(spec);
   const inProcess = hasObjects || filesOf(spec).length === 0 || isSelfContained || debuggerUrl() !== undefined;
   const cancelMessage = hasObjects && !isSelfContained ? printIfKilled(KILLED_MESSAGE) : () => {};
@@ -167,7 +168,7 @@ export async function trial(options: TrialOptions = {}): Promise<PassedTrial> {
 }
 
 /** Combines the options with ordeal.yaml into the fields of the spec that say what is tested. */
-async function resolveTarget({ system, node, workload, model, options: set, expect }: TrialOptions) {
+async function resolveTarget({ system, node, workload, model, options: systemOptions, expect }: TrialOptions) {
   let definitions = BUILT_IN_DEFINITIONS;
   /**
    * Adds an object to the definitions, and returns its name. If that name looks like a built-in or a file, it is stored
@@ -192,7 +193,10 @@ async function resolveTarget({ system, node, workload, model, options: set, expe
     workload: register('workload', workload, (name, value) => withWorkload(definitions, name, value)),
     model: register('model', model, (name, value) => withModel(definitions, name, value)),
   };
-  const target = await applyProject<ProjectFlags>({ ...names, node, set, expect, definitions }, 'trial()');
+  const target = await applyProject<ProjectFlags>(
+    { ...names, node, set: systemOptions, expect, definitions },
+    'trial()',
+  );
   if (target.network === 'namespaces' && !hasPrivateNetwork())
     throw new InputError(`${target.system} runs in network namespaces, which trial() cannot enter: use \`ordeal run\``);
   return specFieldsOf(target);

@@ -24,7 +24,7 @@ export interface AdminResult {
  */
 export function askLeader(
   context: NemesisContext,
-  order: AdminOrder,
+  request: AdminOrder,
   timeoutNs: number,
   done: (answer: AdminResult) => void,
 ): void {
@@ -44,10 +44,10 @@ export function askLeader(
       retry('no node is running');
       return;
     }
-    askNode(context, node, order, Math.min(remainingNs, ATTEMPT_TIMEOUT_NS), (answer, leader) => {
+    askNode(context, node, request, Math.min(remainingNs, ATTEMPT_TIMEOUT_NS), (answer, leader) => {
       leaderHint = leader;
       if (answer.accepted) done(answer);
-      // An attempt that the deadline cut short says less than the refusal before it.
+      // If the deadline cut a user's hook short, keep the previous refusal, which explains more than a timeout.
       else retry(context.operator.usesHooks && clock.now() >= deadline ? message : answer.message);
     });
   };
@@ -58,11 +58,11 @@ export function askLeader(
 export function askNode(
   context: NemesisContext,
   node: NodeId,
-  order: AdminOrder,
+  request: AdminOrder,
   timeoutNs: number,
   done: (answer: AdminResult, leader: NodeId | null) => void,
 ): void {
-  context.operator.ask(node, order, timeoutNs, ({ accepted, message, leader }) =>
+  context.operator.ask(node, request, timeoutNs, ({ accepted, message, leader }) =>
     done({ accepted, node, message }, leader),
   );
 }

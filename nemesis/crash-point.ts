@@ -12,12 +12,20 @@ import { type CrashLocation, type CrashPoint, type Evidence, type NodeId, requir
 import type { ScheduledFault } from './scheduling/schedule.ts';
 import { type ClusterView, likelyLeader } from './targets/targets.ts';
 
+/** Each key selects an independent seeded random number. Changing one changes the schedule of every seed. */
+const DRAW_KEY = { point: 10, count: 11, hasCondition: 12 } as const;
+
 export const crashPointSchema = z
   .strictObject({
     call: z.enum(['sync', 'rename', 'send']),
     when: z.enum(['before', 'after']),
+    /** Crash at the n-th matching call, counted from the start of the fault. */
     count: z.number().int().min(1).max(1_000_000).default(1),
     to: z.enum(['clients', 'nodes']).optional(),
+    /**
+     * Counts only sends during a write to the node's files ('unwritten'), or also while written data awaits its sync
+     * ('unsynced').
+     */
     while: z.enum(['unwritten', 'unsynced']).optional(),
     /** If the node has not come to the point by then, the fault strikes anyway. */
     limitNs: z
@@ -79,24 +87,26 @@ const WEIGHTED_POINTS: readonly Pick<CrashPoint, 'call' | 'when' | 'to'>[] = [
 const COUNT_MAX = { send: 8, sync: 4, rename: 1 };
 const CONDITION_PPM = 500_000;
 /** The length of the burst of client operations before the fault, which drives the node to its crash point. */
-const RUSH_NS = 30 * MS;
+const BURST_NS = 30 * MS;
 /** A fault that misses its point still strikes while clients are busy. */
 const DRAWN_LIMIT_NS = 100 * MS;
 
 export function drawCrashPoint(
   draw: Draw,
   occurrence: number,
-  { kind, asked }: Pick<ScheduledFault, 'kind' | 'asked'>,
+  { kind, asked: params }: Pick<ScheduledFault, 'kind' | 'asked'>,
 ) {
-  const { to, ...location } = pick(draw(occurrence, 10), WEIGHTED_POINTS);
+  const { to, ...location } = pick(draw(occurrence, DRAW_KEY.point), WEIGHTED_POINTS);
   const hasCondition =
-    location.call === 'send' && location.when === 'after' && chance(draw(occurrence, 12), CONDITION_PPM);
+    location.call === 'send' &&
+    location.when === 'after' &&
+    chance(draw(occurrence, DRAW_KEY.hasCondition), CONDITION_PPM);
   return {
     ...location,
-    // The clients of a role may be other nodes.
-    ...(to && !('aim' in Object(asked)) && { to }),
+    // A fault on one role (`aim`) counts sends to anyone, because that role's clients may be other nodes.
+    ...(to && !('aim' in Object(params)) && { to }),
     ...(hasCondition && { while: kind.startsWith('power') ? 'unsynced' : 'unwritten' }),
-    count: between(draw(occurrence, 11), 1, hasCondition ? 2 : COUNT_MAX[location.call]),
+    count: between(draw(occurrence, DRAW_KEY.count), 1, hasCondition ? 2 : COUNT_MAX[location.call]),
     limitNs: DRAWN_LIMIT_NS,
   };
 }
@@ -108,7 +118,7 @@ export function addCrashPoints(schedule: readonly ScheduledFault[], seed: number
     isCrashFault(planned.kind) && chance(draw(occurrence), ppm)
       ? {
           ...planned,
-          rushNs: RUSH_NS,
+          rushNs: BURST_NS,
           asked: { ...(planned.asked as object), point: drawCrashPoint(draw, occurrence, planned) },
         }
       : planned,

@@ -16,8 +16,8 @@ import type { ClusterView } from './targets/targets.ts';
 
 /** Everything a fault may use. */
 export interface NemesisContext extends ClusterView {
-  /** The initial members, restored when a membership change is healed. */
-  readonly founders: readonly NodeId[];
+  /** Healing a membership change restores these members. */
+  readonly initialMembers: readonly NodeId[];
   /** All link faults go through here, so that two of them on one link add up instead of undoing each other. */
   readonly links: LinkTable;
   /** Permanently lost nodes, and the lock on membership changes. */
@@ -34,7 +34,7 @@ export interface ActiveFault {
   readonly targets: readonly NodeId[];
   /** A description for display, such as "{n2} | {n1,n3,n4,n5}", "n3 killed" or "n1 +2.0 s". */
   readonly summary: string;
-  /** What reports need to know of the summary, as data. It is stored beside it. */
+  /** Details for reports, such as the crash point that was reached. They are stored beside the summary. */
   readonly facts?: { readonly [name: string]: Json };
   /** The evidence observed right after the fault began. */
   readonly evidence: Json;
@@ -59,6 +59,7 @@ export interface Fault {
   /** Set if the name includes a role, as "kill:cache" does: the kind of fault, "kill". */
   readonly kind?: string;
   readonly summary: string;
+  /** The capabilities that the system under test must have, such as 'kill' or 'links'. */
   readonly needs: readonly Capability[];
   /** The user's hook that injects it into an external cluster. */
   readonly hook?: FaultHook;
@@ -78,7 +79,7 @@ export interface Fault {
    * Overrides drawn parameters so that the fault hits the leader. Only faults that can force a failover have it, and
    * only they are given long durations.
    */
-  readonly atLeader?: { readonly [parameter: string]: string };
+  readonly leaderParams?: { readonly [parameter: string]: string };
   /** It finds its nodes while it runs, from the cluster's state. A rerun cannot choose them beforehand. */
   readonly followsCluster?: boolean;
   /** `done` receives null if there is no target (for example, every node is already down). */

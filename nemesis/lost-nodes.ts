@@ -41,8 +41,8 @@ export class LostNodes {
   /**
    * Ends the change. If it was not seen to finish, a later leader may still complete it, so no other change may start.
    */
-  endChange(settled: boolean): void {
-    this.#isChanging = !settled;
+  endChange(hasFinished: boolean): void {
+    this.#isChanging = !hasFinished;
   }
 
   damagedNodes(world: World): DamagedNode[] {
@@ -64,15 +64,15 @@ export class LostNodes {
     const first = down.filter((node) => !later.includes(node));
     mapConcurrently(first, requireControl(world, 'crashes').restart, (evidence) => {
       if (later.length === 0) done(evidence);
-      else this.restart(world, later, (more) => done([...evidence, ...more]));
+      else this.restart(world, later, (laterEvidence) => done([...evidence, ...laterEvidence]));
     });
   }
 
   /** The initial members, with each lost one replaced by a spare node while spares last. */
-  votersToRestore(world: World, founders: readonly NodeId[]): NodeId[] {
-    const kept = this.excludeLost(founders);
-    const others = this.excludeLost(world.nodes).filter((node) => !founders.includes(node));
-    return [...kept, ...others.slice(0, founders.length - kept.length)];
+  votersToRestore(world: World, initialMembers: readonly NodeId[]): NodeId[] {
+    const kept = this.excludeLost(initialMembers);
+    const others = this.excludeLost(world.nodes).filter((node) => !initialMembers.includes(node));
+    return [...kept, ...others.slice(0, initialMembers.length - kept.length)];
   }
 
   /**

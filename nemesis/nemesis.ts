@@ -54,7 +54,7 @@ const DURATION_MIN_NS = 200_000_000;
 /**
  * After a wait for a failover has timed out, the next gets only this long, and the one after that its full time again.
  */
-const BRIEF_HOLD_NS = 3_000_000_000;
+const BRIEF_FAILOVER_WAIT_NS = 3_000_000_000;
 
 /** Starts running the schedule. Its times are relative to now. */
 export function startNemesis(
@@ -71,8 +71,9 @@ export function startNemesis(
   /** Set by `healAll`, and called once no step is pending. */
   let onStopped: (() => void) | null = null;
   const cancels: (() => void)[] = [];
-  const hold = { totalNs: 0, since: null as number | null, isBrief: false };
-  const heldNs = (): number => hold.totalNs + (hold.since === null ? 0 : world.clock.now() - hold.since);
+  const failoverWait = { totalNs: 0, since: null as number | null, isBrief: false };
+  const heldNs = (): number =>
+    failoverWait.totalNs + (failoverWait.since === null ? 0 : world.clock.now() - failoverWait.since);
 
   const serviceWait = new ServiceWait(world.clock, lastWriteTimes);
   const postponed = { totalNs: 0, since: Infinity };
@@ -113,7 +114,7 @@ export function startNemesis(
     const definition = faults.get(planned.kind);
     if (onStopped !== null || definition === undefined) return;
     if (planned.until !== undefined) {
-      hold.since = firstTriedAt;
+      failoverWait.since = firstTriedAt;
       if (currentLeader(context) === null && world.nodes.some(mayLead)) {
         // Without a leader there is nothing to fail over from.
         if (world.clock.now() - firstTriedAt >= Math.min(TARGET_WAIT_NS, planned.durationNs / 2)) finishEntry(index);
@@ -124,8 +125,8 @@ export function startNemesis(
     pendingSteps++;
     const startedAt = world.clock.now();
     const leaders = currentLeaders(context);
-    const onBegun = (fault: ActiveFault | null, asked: Json): void => {
-      const base = { index, kind: definition.kind ?? planned.kind, startedAt, asked };
+    const onBegun = (fault: ActiveFault | null, params: Json): void => {
+      const base = { index, kind: definition.kind ?? planned.kind, startedAt, asked: params };
       const triedNs = world.clock.now() - firstTriedAt;
       if (fault === null && triedNs < Math.max(TARGET_WAIT_NS, planned.durationNs) && onStopped === null) {
         cancels.push(world.clock.after(RETRY_NS, () => beginFault(planned, index, firstTriedAt)));
@@ -169,13 +170,23 @@ export function startNemesis(
 
   const healAfterFailover = (index: number, { targets }: ActiveFault, limitNs: number): void => {
     const ended = (failedOver: boolean): void => {
-      hold.isBrief = !failedOver && !hold.isBrief;
+      failoverWait.isBrief = !failedOver && !failoverWait.isBrief;
       healFault(index);
     };
-    const { withoutStatusNs = BRIEF_HOLD_NS } = schedule[index] as ScheduledFault;
+    const { withoutStatusNs = BRIEF_FAILOVER_WAIT_NS } = schedule[index] as ScheduledFault;
+    // Nodes that report no leader cannot show a failover, so the fault lasts a fixed time.
     if (!targets.some(mayLead))
       cancels.push(world.clock.after(Math.min(withoutStatusNs, limitNs), () => healFault(index)));
-    else cancels.push(waitForFailover(context, targets, lastWriteTimes, hold.isBrief ? BRIEF_HOLD_NS : limitNs, ended));
+    else
+      cancels.push(
+        waitForFailover(
+          context,
+          targets,
+          lastWriteTimes,
+          failoverWait.isBrief ? BRIEF_FAILOVER_WAIT_NS : limitNs,
+          ended,
+        ),
+      );
   };
 
   /** Sets the timers from one entry of the schedule up to the next that waits for a failover or for service. */
@@ -206,8 +217,8 @@ export function startNemesis(
     requiredFaults.delete(planned);
     finishedCount++;
     if (planned.until === undefined || onStopped !== null) return;
-    hold.totalNs = heldNs();
-    hold.since = null;
+    failoverWait.totalNs = heldNs();
+    failoverWait.since = null;
     scheduleFrom(index + 1, planned.at);
   };
 

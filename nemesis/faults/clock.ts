@@ -10,6 +10,9 @@ import { type Evidence, type NodeId, requireControl, type World } from '../../wo
 import type { Fault } from '../fault.ts';
 import { drawTarget, mapConcurrently, resolveTargets, targetSchema } from '../targets/targets.ts';
 
+/** Each key selects an independent seeded random number. Keys 0 and 1 are reserved for the target. */
+const DRAW_KEY = { isJump: 2, sign: 3, jumpLimit: 4, jump: 5, rate: 6 } as const;
+
 const schema = targetSchema.extend({
   offsetNs: z.number().int(),
   ratePpm: z.number().int(),
@@ -25,13 +28,13 @@ export const clock: Fault = {
   needs: ['clock'],
   paramsSchema: schema,
   draw: (draw: Draw, occurrence, nodes) => {
-    const isJump = draw(occurrence, 2) % 2 === 0;
-    const sign = draw(occurrence, 3) % 2 === 0 ? 1 : -1;
-    const jumpMs = between(draw(occurrence, 5), 1, pick(draw(occurrence, 4), JUMPS_MS));
+    const isJump = draw(occurrence, DRAW_KEY.isJump) % 2 === 0;
+    const sign = draw(occurrence, DRAW_KEY.sign) % 2 === 0 ? 1 : -1;
+    const jumpMs = between(draw(occurrence, DRAW_KEY.jump), 1, pick(draw(occurrence, DRAW_KEY.jumpLimit), JUMPS_MS));
     return {
       ...drawTarget(draw, occurrence, nodes, ['one', 'one', 'minority', 'majority', 'leader', 'leader']),
       offsetNs: isJump ? sign * jumpMs * 1_000_000 : 0,
-      ratePpm: isJump ? 0 : pick(draw(occurrence, 6), RATES_PPM),
+      ratePpm: isJump ? 0 : pick(draw(occurrence, DRAW_KEY.rate), RATES_PPM),
     };
   },
   begin(context, params, done) {
@@ -57,6 +60,7 @@ export const clock: Fault = {
             mapConcurrently(nodes, restore, (after) =>
               onHealed({
                 evidence: { reset: after },
+                // `acknowledged` is present, and false, only if the node did not confirm the setting.
                 tookEffect: evidence.some(({ acknowledged }) => acknowledged !== false),
               }),
             );

@@ -33,6 +33,7 @@ export const compact: Fault = {
           heal: (onHealed) => {
             const after = nodes.map(firstIndexOf);
             const tookEffect = answers.some(({ accepted }) => accepted);
+            // If a user's `admin` hook refused, its message is stored as the reason why the fault had no effect.
             const refusal = context.operator.usesHooks && !tookEffect && { noEffect: answers[0]?.message ?? null };
             onHealed({
               evidence: { firstIndexBefore: before, firstIndexAfter: after, ...refusal },

@@ -9,6 +9,9 @@ import { type Evidence, type HostDiskFault, requireControl } from '../../world/w
 import type { Fault } from '../fault.ts';
 import { drawTarget, mapConcurrently, resolveTargets, targetSchema } from '../targets/targets.ts';
 
+/** Each key selects an independent seeded random number. Keys 0 and 1 are reserved for the target. */
+const DRAW_KEY = { full: 2, syncDelay: 3 } as const;
+
 const schema = targetSchema.extend({ syncDelayNs: z.number().int(), full: z.boolean() });
 
 const POLL_INTERVAL_NS = 20_000_000;
@@ -20,8 +23,8 @@ export const disk: Fault = {
   paramsSchema: schema,
   draw: (draw: Draw, occurrence, nodes) => ({
     ...drawTarget(draw, occurrence, nodes, ['one', 'one', 'minority', 'leader', 'majority']),
-    full: chance(draw(occurrence, 2), 300_000),
-    syncDelayNs: between(draw(occurrence, 3), 5, 300) * 1_000_000,
+    full: chance(draw(occurrence, DRAW_KEY.full), 300_000),
+    syncDelayNs: between(draw(occurrence, DRAW_KEY.syncDelay), 5, 300) * 1_000_000,
   }),
   begin(context, params, done) {
     const { world, lostNodes } = context;
@@ -47,6 +50,7 @@ export const disk: Fault = {
     };
     if (full) poll();
     setAll(fault, (evidence) => {
+      // `acknowledged` is present, and false, only if the node did not confirm the setting.
       const wasSlowed = evidence.some(({ acknowledged }) => acknowledged !== false);
       done({
         targets: nodes,

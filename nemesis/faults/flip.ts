@@ -7,15 +7,19 @@ import { z } from 'zod';
 import { requireControl } from '../../world/world.ts';
 import { defineNodeLossFault } from './node-loss.ts';
 
-const draw32 = z.number().int().min(0).max(0xffff_ffff);
+/** Each key selects an independent seeded random number. Keys 0 and 1 are reserved for the target. */
+const DRAW_KEY = { file: 2, bit: 3 } as const;
+
+/** A random number, which is mapped onto the node's files or a file's bits when the fault begins. */
+const uint32Schema = z.number().int().min(0).max(0xffff_ffff);
 
 export const flip = defineNodeLossFault({
   name: 'flip',
   summary: "one bit in a stopped node's files is corrupted; the node must detect the damage, and is then replaced",
   needs: 'flip',
-  draw: (draw, occurrence) => ({ file: draw(occurrence, 2), bit: draw(occurrence, 3) }),
-  parameters: z.object({ file: draw32, bit: draw32 }),
+  draw: (draw, occurrence) => ({ file: draw(occurrence, DRAW_KEY.file), bit: draw(occurrence, DRAW_KEY.bit) }),
+  parameters: z.object({ file: uint32Schema, bit: uint32Schema }),
   damage: (world, node, choice, done) => requireControl(world, 'hostDisks').flipBit(node, choice, done),
-  proves: (evidence) => evidence.flipped === true,
+  showsEffect: (evidence) => evidence.flipped === true,
   description: 'found a flipped bit',
 });

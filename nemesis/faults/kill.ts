@@ -12,10 +12,13 @@ import { crashPointSchema, waitForCrashPoint } from '../crash-point.ts';
 import type { Fault } from '../fault.ts';
 import { actualTargetKind, drawTarget, mapConcurrently, resolveTargets, targetSchema } from '../targets/targets.ts';
 
+/** Each key selects an independent seeded random number. Keys 0 and 1 are reserved for the target. */
+const DRAW_KEY = { hasHold: 2, hold: 3 } as const;
+
 const schema = targetSchema.extend({
   /** How long syncs hang before the kill. */
   holdNs: z.number().int().min(0).default(0),
-  /** Where the kill strikes, in a world with crash points. */
+  /** The system call at which the node is killed. Only the simulator can do this. */
   point: crashPointSchema.optional(),
 });
 
@@ -28,10 +31,12 @@ export const kill: Fault = {
   needs: ['kill'],
   hook: 'kill',
   paramsSchema: schema,
-  atLeader: { target: 'leader' },
+  leaderParams: { target: 'leader' },
   draw: (draw: Draw, occurrence, nodes) => ({
     ...drawTarget(draw, occurrence, nodes),
-    holdNs: chance(draw(occurrence, 2), 750_000) ? between(draw(occurrence, 3), 5, 150) * MS : 0,
+    holdNs: chance(draw(occurrence, DRAW_KEY.hasHold), 750_000)
+      ? between(draw(occurrence, DRAW_KEY.hold), 5, 150) * MS
+      : 0,
   }),
   begin(context, params, done) {
     const { world, lostNodes } = context;

@@ -18,13 +18,13 @@ interface LinkFaultDefinition {
   /** The capabilities that the fault needs. Defaults to 'links'. */
   readonly needs?: readonly Capability[];
   /**
-   * Generates the parameters for one occurrence. Components 0 and 1 of the draw are reserved for choosing the target.
+   * Generates the parameters for one occurrence. In `draw(occurrence, key)`, keys 0 and 1 are reserved for the target.
    */
   draw(draw: Draw, occurrence: number): { readonly [name: string]: Json };
   readonly parameters: z.ZodType<Partial<LinkRule>>;
   describe(rule: Partial<LinkRule>): string;
   /** Whether the link counters show that the rule took effect. */
-  proves(traffic: LinkSums): boolean;
+  showsEffect(traffic: LinkSums): boolean;
 }
 
 export function defineLinkFault(definition: LinkFaultDefinition): Fault {
@@ -66,7 +66,9 @@ export function defineLinkFault(definition: LinkFaultDefinition): Fault {
           summary: `${where}: ${definition.describe(rule)}`,
           evidence: { links: affectedLinks.length },
           heal: (onHealed) =>
-            removeRule((traffic) => onHealed({ evidence: { ...traffic }, tookEffect: definition.proves(traffic) })),
+            removeRule((traffic) =>
+              onHealed({ evidence: { ...traffic }, tookEffect: definition.showsEffect(traffic) }),
+            ),
         }),
       );
     },

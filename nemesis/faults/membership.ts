@@ -8,6 +8,9 @@ import type { Fault, FaultEffect, NemesisContext } from '../fault.ts';
 import { currentLeader, currentMembers, currentVoters } from '../targets/targets.ts';
 import { changeVoters, formatNodeSet } from '../targets/voters.ts';
 
+/** Selects one of the seeded random numbers of an occurrence. */
+const DRAW_KEY = { size: 0 } as const;
+
 const schema = z.object({
   size: z.number().int().min(1),
   /** A permutation of all nodes. The first `size` nodes become the voters. */
@@ -25,7 +28,10 @@ export const membership: Fault = {
   paramsSchema: schema,
   followsCluster: true,
   draw: (draw: Draw, occurrence, nodes) => ({
-    size: nodes.length <= 3 ? Math.max(1, nodes.length - 1) : pick(draw(occurrence, 0), listClusterSizes(nodes.length)),
+    size:
+      nodes.length <= 3
+        ? Math.max(1, nodes.length - 1)
+        : pick(draw(occurrence, DRAW_KEY.size), listClusterSizes(nodes.length)),
     order: shuffle(draw, occurrence, nodes),
   }),
   begin(context, params, done) {
@@ -42,13 +48,14 @@ export const membership: Fault = {
       return;
     }
     const reportsChange = (node: NodeId): boolean => hasSameNodes(context.operator.status(node)?.voters ?? [], voters);
-    const restore = (isProved: boolean, unconfirmed: Evidence | null, onHealed: Done<FaultEffect>): void => {
-      const seen = currentVoters(context);
-      const tookEffect = isProved || (hadLeader && seen.length > 0 && !hasSameNodes(seen, before));
+    const restore = (isChangeConfirmed: boolean, unconfirmed: Evidence | null, onHealed: Done<FaultEffect>): void => {
+      const votersSeen = currentVoters(context);
+      const tookEffect = isChangeConfirmed || (hadLeader && votersSeen.length > 0 && !hasSameNodes(votersSeen, before));
       restoreVoters(context, RESTORE_TRIES, (restored) => {
         lostNodes.endChange(restored.accepted);
-        const evidence = { votersSeen: seen, restored: { ...restored }, ...(!tookEffect && unconfirmed) };
-        // Removing alone is half of the fault, and would hide a hook that cannot add.
+        const evidence = { votersSeen, restored: { ...restored }, ...(!tookEffect && unconfirmed) };
+        // If a user's hook removed a node but could not add it back, the fault does not count. That would hide the
+        // faulty hook.
         const noEffect = context.operator.unfinishedChange?.();
         onHealed(noEffect ? { evidence: { ...evidence, noEffect }, tookEffect: false } : { evidence, tookEffect });
       });
@@ -71,7 +78,7 @@ export const membership: Fault = {
 
 /** A user's hooks get another try if the leadership changed meanwhile: other faults may have kept them from working. */
 function restoreVoters(context: NemesisContext, tries: number, done: (answer: AdminResult) => void): void {
-  const { world, operator, lostNodes, founders } = context;
+  const { world, operator, lostNodes, initialMembers: founders } = context;
   const leadership = (): string | null => {
     const leader = currentLeader(context);
     return leader && `${leader} ${operator.status(leader)?.term}`;

@@ -18,13 +18,13 @@ interface NodeLossDefinition<DamageParams extends { readonly [name: string]: Jso
   readonly name: string;
   readonly summary: string;
   readonly needs: Capability;
-  /** Parameters of the disk damage. Components 0 and 1 of the draw are reserved for the target. */
+  /** Draws the parameters of the damage. In `draw(occurrence, key)`, keys 0 and 1 are reserved for the target. */
   draw(draw: Draw, occurrence: number): DamageParams;
   readonly parameters: z.ZodType<DamageParams>;
   /** Damages the disk of a node that is down. */
   damage(world: World, node: NodeId, parameters: DamageParams, done: (evidence: Evidence) => void): void;
   /** Whether the evidence from `damage` shows that the disk changed. */
-  proves(evidence: Evidence): boolean;
+  showsEffect(evidence: Evidence): boolean;
   /** Follows the node's name in the summary: "lost its disk". */
   readonly description: string;
 }
@@ -65,7 +65,7 @@ export function defineNodeLossFault<DamageParams extends { readonly [name: strin
               heal: (onHealed) =>
                 replaceLostNode(context, node, (replaced) => {
                   lostNodes.endChange(replaced.settled === true);
-                  onHealed({ evidence: replaced, tookEffect: definition.proves(harmed) });
+                  onHealed({ evidence: replaced, tookEffect: definition.showsEffect(harmed) });
                 }),
             });
           }),
@@ -75,7 +75,10 @@ export function defineNodeLossFault<DamageParams extends { readonly [name: strin
   };
 }
 
-/** Replaces a lost node with a healthy one, if the lost node is still a voter. */
+/**
+ * Replaces a lost node with a healthy one, if the lost node is still a voter. In the result, `settled` means that no
+ * membership change is left pending.
+ */
 export function replaceLostNode(context: NemesisContext, node: NodeId, done: (evidence: Evidence) => void): void {
   const { world, lostNodes } = context;
   const voters = currentVoters(context);
@@ -88,7 +91,7 @@ export function replaceLostNode(context: NemesisContext, node: NodeId, done: (ev
     return;
   }
   // With no known leader the voters are unknown, so ask the next leader for the expected membership.
-  const before = voters.length > 0 ? voters : lostNodes.votersToRestore(world, context.founders);
+  const before = voters.length > 0 ? voters : lostNodes.votersToRestore(world, context.initialMembers);
   const kept = before.filter((voter) => voter !== node);
   const replacement = lostNodes.findReplacement(world, before);
   const wanted = replacement === null ? kept : [...kept, replacement];

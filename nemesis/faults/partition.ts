@@ -7,6 +7,9 @@ import type { ActiveFault, Fault, NemesisContext } from '../fault.ts';
 import { currentMembers, likelyLeader, narrowToGroup } from '../targets/targets.ts';
 import { formatNodeSet } from '../targets/voters.ts';
 
+/** Each key selects an independent seeded random number. */
+const DRAW_KEY = { shape: 0, mode: 1 } as const;
+
 export const PARTITION_SHAPES = [
   'one',
   'minority',
@@ -35,20 +38,23 @@ export const partition: Fault = {
   needs: ['links'],
   hook: 'cut',
   paramsSchema: schema,
-  atLeader: { shape: 'leader' },
+  leaderParams: { shape: 'leader' },
   draw: (draw: Draw, occurrence, nodes) => ({
-    shape: drawShape(draw(occurrence, 0), nodes.length),
-    mode: pick(draw(occurrence, 1), ['drop', 'drop', 'cut'] as const),
+    shape: drawShape(draw(occurrence, DRAW_KEY.shape), nodes.length),
+    mode: pick(draw(occurrence, DRAW_KEY.mode), ['drop', 'drop', 'cut'] as const),
     order: shuffle(draw, occurrence, nodes),
   }),
   begin(context, params, done) {
     const { shape, mode, order } = schema.parse(params);
+    // In a system with several leaders, such as one for each shard, only one leader's group is partitioned.
     const cluster = narrowToGroup(context, order);
     const inScope = order.filter((node) => cluster.scope?.includes(node) ?? true);
-    const known = sortMembersFirst(inScope, currentMembers(cluster));
+    const candidates = sortMembersFirst(inScope, currentMembers(cluster));
     const leader = shape.startsWith('leader') ? likelyLeader(cluster) : null;
+    // The isolated nodes go first: in a rerun those of the recorded trial (`pinned`), otherwise the leader if the shape
+    // needs it.
     const first = context.pinned ?? (leader === null ? [] : [leader]);
-    const arranged = [...first, ...known.filter((node) => !first.includes(node))];
+    const arranged = [...first, ...candidates.filter((node) => !first.includes(node))];
     const description = { targets: listIsolatedNodes(shape, arranged), summary: describePartition(shape, arranged) };
     blockLinks(context, listBlockedLinks(shape, arranged), mode, description, done);
   },

@@ -10,7 +10,7 @@ export const pause: Fault = {
   needs: ['pause'],
   hook: 'pause',
   paramsSchema: targetSchema,
-  atLeader: { target: 'leader' },
+  leaderParams: { target: 'leader' },
   draw: (draw, occurrence, nodes) => drawTarget(draw, occurrence, nodes),
   begin(context, params, done) {
     const { world } = context;
@@ -37,7 +37,7 @@ export const pause: Fault = {
   },
 };
 
-/** Whether the evidence shows that the node is paused. */
+/** Whether the node is paused: by its own state in the simulator, or by the process state "T" (stopped) of proc(5). */
 export function provesPause(evidence: Evidence): boolean {
   return evidence.state === 'paused' || evidence.processState === 'T';
 }

@@ -4,6 +4,9 @@ import { z } from 'zod';
 import { between, type Draw } from '../../seed/draw.ts';
 import { defineLinkFault } from './link-fault.ts';
 
+/** Each key selects an independent seeded random number. Keys 0 and 1 are reserved for the target. */
+const DRAW_KEY = { delay: 2, jitter: 3, reorder: 4, isThrottled: 5, bandwidth: 6 } as const;
+
 const schema = z.object({
   delayNs: z.number().int(),
   jitterNs: z.number().int(),
@@ -16,14 +19,17 @@ export const slow = defineLinkFault({
   needs: ['links', 'delay'],
   summary: 'messages are delayed by 5 to 150 ms and reordered; bandwidth is sometimes limited',
   draw: (draw: Draw, occurrence) => ({
-    delayNs: between(draw(occurrence, 2), 5, 150) * 1_000_000,
-    jitterNs: between(draw(occurrence, 3), 0, 100) * 1_000_000,
-    reorderPpm: between(draw(occurrence, 4), 0, 300_000),
-    bytesPerSecond: draw(occurrence, 5) % 4 === 0 ? between(draw(occurrence, 6), 20_000, 200_000) : 0,
+    delayNs: between(draw(occurrence, DRAW_KEY.delay), 5, 150) * 1_000_000,
+    jitterNs: between(draw(occurrence, DRAW_KEY.jitter), 0, 100) * 1_000_000,
+    reorderPpm: between(draw(occurrence, DRAW_KEY.reorder), 0, 300_000),
+    bytesPerSecond:
+      draw(occurrence, DRAW_KEY.isThrottled) % 4 === 0
+        ? between(draw(occurrence, DRAW_KEY.bandwidth), 20_000, 200_000)
+        : 0,
   }),
   parameters: schema,
   describe: (rule) =>
     `${(rule.delayNs ?? 0) / 1e6} ms + up to ${(rule.jitterNs ?? 0) / 1e6} ms` +
     (rule.bytesPerSecond ? `, ${Math.round(rule.bytesPerSecond / 1000)} kB/s` : ''),
-  proves: (traffic) => traffic.delayed + traffic.reordered > 0,
+  showsEffect: (traffic) => traffic.delayed + traffic.reordered > 0,
 });

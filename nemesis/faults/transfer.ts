@@ -6,6 +6,7 @@ import { askNode, watchAdminChange } from '../admin.ts';
 import type { Fault } from '../fault.ts';
 import { currentLeader, currentMembers } from '../targets/targets.ts';
 
+/** `order` is a permutation of all nodes, which are tried as successors in that order. */
 const schema = z.object({ order: z.array(z.string()) });
 const ATTEMPT_TIMEOUT_NS = 600_000_000;
 const TOTAL_TIMEOUT_NS = 6_000_000_000;

@@ -11,6 +11,6 @@ export const wipe = defineNodeLossFault({
   draw: () => ({}),
   parameters: z.object({}),
   damage: (world, node, _nothing, done) => requireControl(world, 'wipe')(node, done),
-  proves: (evidence) => evidence.wiped === true,
+  showsEffect: (evidence) => evidence.wiped === true,
   description: 'lost its disk',
 });

@@ -14,7 +14,10 @@ interface Rerun {
   readonly schedule: readonly ScheduledFault[];
 }
 
-/** Whether the recorded failure may have needed this fault. */
+/**
+ * Whether the recorded failure may have needed this fault: it took effect (was not `idle`), and began before the
+ * failure showed.
+ */
 export const mustReproduce = ({ recorded }: ScheduledFault): boolean =>
   recorded !== undefined && !recorded.idle && !recorded.afterFailure;
 
@@ -46,6 +49,8 @@ function describeDifference(
   const hasSameRoles =
     original.leaders?.length === 0 ||
     findTargetedLeaders(original, clusterSize).length === findTargetedLeaders(rerun, clusterSize).length;
+  // Another node may lead in the rerun. So if the system reports leaders, compare how many were hit instead of node
+  // names.
   const isSame =
     rerun.nodes.length === original.nodes.length && (original.leaders === undefined ? hasSameNodes : hasSameRoles);
   return isSame ? null : `hit ${formatTargets(rerun)} instead of ${formatTargets(original)}`;
@@ -56,9 +61,10 @@ const formatTargets = ({ nodes, leaders }: RecordedTargets): string =>
 
 /** The kinds of faults that had no effect in the recorded trial, which failed without them. */
 export function listIneffectiveKinds(schedule: readonly ScheduledFault[]): string[] {
-  const namesOf = ({ kind, asked }: ScheduledFault): string[] => [
+  // A fault goes by two names: "kill", and with its role "kill:cache".
+  const namesOf = ({ kind, asked: params }: ScheduledFault): string[] => [
     kind.replace(/:.*/, ''),
-    qualifyFaultKind(kind, asked),
+    qualifyFaultKind(kind, params),
   ];
   const effective = schedule.filter(({ recorded }) => !recorded?.idle).flatMap(namesOf);
   return [...new Set(schedule.flatMap(namesOf))].filter((name) => !effective.includes(name));

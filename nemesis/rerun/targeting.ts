@@ -57,9 +57,10 @@ export class RerunTargeting {
     const beginAsPlanned = (): void => begin(context, params, (active) => done(active, params));
     const pinned = recorded?.nodes.flatMap((node) => this.#nodeByRecordedName.get(node) ?? []) ?? [];
     const mayWait = waitedNs < Math.max(WAIT_MIN_NS, durationNs / 2);
+    const needsElection = (targets: RecordedTargets): boolean =>
+      findTargetedLeaders(targets, context.initialMembers.length).some((node) => unelected.includes(node));
     if (recorded === undefined || pinned.length === 0) beginAsPlanned();
-    else if (mayWait && findTargetedLeaders(recorded, context.founders.length).some((node) => unelected.includes(node)))
-      done(null, params);
+    else if (mayWait && needsElection(recorded)) done(null, params);
     else
       begin({ ...context, pinned }, params, (active) => (active || mayWait ? done(active, params) : beginAsPlanned()));
   }

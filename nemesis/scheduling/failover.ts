@@ -24,6 +24,7 @@ export function waitForFailover(
   const { clock } = world;
   const deadline = clock.now() + limitNs;
   const others = world.nodes.filter((node) => !targets.includes(node));
+  // A group is the set of nodes that share one leader, such as a shard.
   const groups = targets.map((node) => operator.groupOf?.(node));
   const successors = others.filter((node) => groups.includes(operator.groupOf?.(node)));
   const oldTerm = Math.max(0, ...targets.map((node) => operator.status(node)?.term ?? 0));

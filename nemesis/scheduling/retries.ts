@@ -23,6 +23,7 @@ const SERVICE_WAIT_NS = 15_000 * MS;
 /** These take nodes or their traffic away, and may leave another fault nothing to act on. */
 const MASKING_KINDS = ['kill', 'pause', 'power', 'partition', 'chase'];
 
+/** One step of the chase fault: kill the leader as soon as there is one. */
 const KILL_LEADER_HOP = {
   moment: 'elected',
   patienceNs: 500 * MS,
@@ -72,7 +73,8 @@ export class FaultRetries {
 
   note(record: FaultRecord): void {
     this.#records.set(record.index, record);
-    if (record.bit) for (const name of namesOfFault(record)) this.#settled.add(name);
+    const { bit: tookEffect } = record;
+    if (tookEffect) for (const name of namesOfFault(record)) this.#settled.add(name);
   }
 
   /** Call this when the schedule is over, and keep the clients running until `done`. */
@@ -87,6 +89,7 @@ export class FaultRetries {
     );
   }
 
+  /** Only the world of an external cluster has a `witness`, which observes what the user's hooks do. */
   #usesHook(kind: string): boolean {
     return this.#context.world.witness !== undefined && HOOK_RETRY_PARAMS.has(kind);
   }
@@ -102,11 +105,11 @@ export class FaultRetries {
   /** A hook is tried on a node that serves, where its effect shows. */
   #retryNext(waitedNs: number, done: () => void): void {
     const { nodes, clock, witness } = this.#context.world;
-    const { kind, asked = null } = this.#findFaultToRetry() ?? {};
+    const { kind, asked: params = null } = this.#findFaultToRetry() ?? {};
     const serving = witness?.serving() ?? [];
     const node = serving.find((candidate) => candidate === currentLeader(this.#context)) ?? serving[0];
     if (kind === undefined || this.#phase.isOver() || waitedNs > SERVICE_WAIT_NS) done();
-    else if (!this.#usesHook(kind)) this.#retry({ kind, at: 0, durationNs: DURATION_NS, asked }, done);
+    else if (!this.#usesHook(kind)) this.#retry({ kind, at: 0, durationNs: DURATION_NS, asked: params }, done);
     else if (node === undefined)
       clock.after(POLL_INTERVAL_NS, () => this.#retryNext(waitedNs + POLL_INTERVAL_NS, done));
     else {

@@ -11,8 +11,11 @@ import { between, chance, draws } from '../../seed/draw.ts';
 import type { NodeId } from '../../world/world.ts';
 import type { Fault } from '../fault.ts';
 
+/** Each key selects an independent seeded random number for the timing of an occurrence. */
+const DRAW_KEY = { gap: 0, duration: 1, isLong: 2 } as const;
+
 const recordedSchema = z.object({
-  /** The nodes that it hit. Empty for a fault that follows the cluster. */
+  /** The nodes that it hit. Empty for a fault that chooses them as it runs, such as a leadership transfer. */
   nodes: z.array(z.string()),
   /** The nodes that led when it began. Missing if the system reports no leaders. */
   leaders: z.array(z.string()).optional(),
@@ -116,11 +119,15 @@ export function drawSchedule(
     const parameters = draws(seed, `nemesis.${fault.name}`);
     const timing = draws(seed, `nemesis.${fault.name}.time`);
     const drawGapNs = (occurrence: number): number =>
-      Math.round((between(timing(occurrence, 0), GAP_MS.min, GAP_MS.max) * stretch) / pace) * MS;
+      Math.round((between(timing(occurrence, DRAW_KEY.gap), GAP_MS.min, GAP_MS.max) * stretch) / pace) * MS;
     let at = Math.min(drawGapNs(0), Math.floor(windowNs / 4));
     for (let occurrence = 0; ; occurrence++) {
-      const drawDurationMs = (min: number, max: number): number => between(timing(occurrence, 1), min, max);
-      const isLong = longMs !== undefined && fault.atLeader !== undefined && chance(timing(occurrence, 2), LONG_PPM);
+      const drawDurationMs = (min: number, max: number): number =>
+        between(timing(occurrence, DRAW_KEY.duration), min, max);
+      const isLong =
+        longMs !== undefined &&
+        fault.leaderParams !== undefined &&
+        chance(timing(occurrence, DRAW_KEY.isLong), LONG_PPM);
       const drawnMs = Math.max(
         Math.round(drawDurationMs(DURATION_MS.min, DURATION_MS.max) / pace),
         isLong ? drawDurationMs(...longMs) : 0,
@@ -153,7 +160,7 @@ export function addFailoverFaults(
   { windowNs, everyNs, limitNs }: { readonly [time in 'windowNs' | 'everyNs' | 'limitNs']: number },
 ): ScheduledFault[] {
   // A partition comes first: it alone leaves the old leader serving its clients.
-  const failoverKinds = kinds.filter(({ atLeader }) => atLeader !== undefined);
+  const failoverKinds = kinds.filter(({ leaderParams: atLeader }) => atLeader !== undefined);
   failoverKinds.sort((a, b) => Number(b.name === 'partition') - Number(a.name === 'partition'));
   const held: ScheduledFault[] = [];
   const firstAt = Math.min(FIRST_HOLD_NS, Math.floor(windowNs / 25), schedule[0]?.at ?? 0);
@@ -161,7 +168,13 @@ export function addFailoverFaults(
     const fault = failoverKinds[held.length % failoverKinds.length];
     if (fault === undefined) return [...schedule];
     const drawn = fault.draw(draws(seed, 'nemesis.failover'), held.length, nodes) as object;
-    held.push({ kind: fault.name, at, durationNs: limitNs, asked: { ...drawn, ...fault.atLeader }, until: 'failover' });
+    held.push({
+      kind: fault.name,
+      at,
+      durationNs: limitNs,
+      asked: { ...drawn, ...fault.leaderParams },
+      until: 'failover',
+    });
   }
   const shortened = schedule.map((planned) => {
     const nextAt = held[Math.floor((planned.at - firstAt) / everyNs) + 1]?.at ?? windowNs;

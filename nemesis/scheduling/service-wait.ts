@@ -37,7 +37,8 @@ export class ServiceWait {
       const now = clock.now();
       const lastWriteAt = Math.max(-1, ...this.#lastWriteTimes.values());
       if (healedAt > now && isHealed()) healedAt = now;
-      // A store that is down for good costs one wait, and a workload without writes none.
+      // Do not wait if no write has succeeded since the last wait gave up, or ever: the store is down for good, or the
+      // workload has no writes.
       const expectsNoWrites = healedAt <= now && lastWriteAt <= this.#gaveUpAt;
       if (lastWriteAt >= healedAt) servedAt = Math.min(servedAt, now);
       const servicePeriodNs = Math.max(
@@ -47,7 +48,8 @@ export class ServiceWait {
       const startAt = expectsNoWrites ? dueAt : Math.min(dueAt + limitNs, Math.max(dueAt, servedAt + servicePeriodNs));
       if (now < startAt) cancel = clock.after(Math.min(POLL_INTERVAL_NS, startAt - now), poll);
       else {
-        if (healedAt <= now && servedAt > now) this.#gaveUpAt = now;
+        const isHealedButSilent = healedAt <= now && servedAt > now;
+        if (isHealedButSilent) this.#gaveUpAt = now;
         done();
       }
     };

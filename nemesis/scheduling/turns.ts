@@ -34,6 +34,7 @@ export function arrangeInTurns(
   { seed, windowNs, extraNs, hasPairs, lengthMinNs = LENGTH_MIN_NS }: TurnOptions,
 ): ScheduledFault[] | null {
   const kinds = [...groupBy(drawn, ({ kind }) => kind).values()];
+  // Round-robin: the first fault of every kind, then the second of every kind, and so on.
   const queue = kinds
     .flatMap((faults) => faults.map((fault, round) => ({ fault, round })))
     .sort((a, b) => a.round - b.round);
@@ -42,6 +43,7 @@ export function arrangeInTurns(
   const laterFailovers = failoverFaults.slice(1);
   if (windowNs - (failoverFaults[0]?.at ?? 0) < kinds.length * turnMinNs) return null;
 
+  // A fault waits up to `awaitServiceNs` for the store to serve. Only the wait of a required fault extends the trial.
   const required = { awaitServiceNs: Math.min(Math.floor(extraNs / kinds.length), SERVICE_WAIT_MAX_NS) };
   const optional = { awaitServiceNs: Math.min(Math.floor(extraNs / 2), SERVICE_WAIT_MAX_NS), optional: true };
   const drawPairing = draws(seed, 'nemesis.pairs');
@@ -62,10 +64,12 @@ export function arrangeInTurns(
       unpaired.kind !== fault.kind &&
       chance(drawPairing(position), PAIR_PPM)
     ) {
+      // Form a pair: this fault begins halfway through the previous one.
       const halfwayAt = unpaired.at + Math.floor(unpaired.durationNs / 2);
       if (halfwayAt + fault.durationNs <= windowNs) add({ ...fault, at: halfwayAt });
       unpaired = null;
     } else {
+      // The fault gets its own turn, after a failover fault if one is due.
       const failover = at < windowNs && (laterFailovers[0]?.at ?? Infinity) <= at ? laterFailovers.shift() : undefined;
       if (failover !== undefined) {
         schedule.push({ ...failover, at, ...optional });

@@ -8,7 +8,9 @@ import { type LinkCounts, type NodeId, requireControl, type World } from '../../
 import type { LastWriteTimes } from '../scheduling/failover.ts';
 
 const POLL_INTERVAL_NS = 200_000_000;
-/** Among three equal nodes, each takes part in two thirds of the traffic. */
+/**
+ * The busiest node must take part in more than this share of the traffic. Among three equal nodes, each has two thirds.
+ */
 const SHARE_MIN = 0.85;
 /** A node whose last write is this much older than the newest one no longer takes writes. */
 const WRITES_WITHIN_NS = 1_000_000_000;

@@ -17,7 +17,10 @@ export interface ClusterView {
   readonly pinned?: readonly NodeId[] | undefined;
 }
 
-/** Narrows the scope to the group of the first node in `order`, if the nodes have several leaders by design. */
+/**
+ * In a system with several leaders, such as one for each shard, narrows the scope to the nodes that share a leader with
+ * the first node in `order`.
+ */
 export function narrowToGroup(cluster: ClusterView, order: readonly NodeId[]): ClusterView {
   const { world, operator, scope = world.nodes } = cluster;
   const first = order.find((node) => scope.includes(node));
@@ -39,6 +42,7 @@ export function drawTarget(
   nodes: readonly NodeId[],
   from: readonly FaultTarget['target'][] = TARGET_KINDS,
 ): FaultTarget {
+  // The numbers only select seeded random values. Changing them changes the schedule of every seed.
   return { target: pick(draw(occurrence, 0), from), order: shuffle(draw, occurrence * 2 + 1, nodes) };
 }
 

@@ -12,7 +12,7 @@ import { isNetworkFault } from './roles/aims.ts';
 
 const REDRAWS_MAX = 30;
 
-/** A rerun keeps its recorded links. */
+/** The schedule must allow it (`movable`), and the world must count traffic. A rerun keeps its `recorded` links. */
 export const canRetarget = ({ world }: NemesisContext, fault: Fault, { movable, recorded }: ScheduledFault): boolean =>
   movable === true && recorded === undefined && isNetworkFault(fault) && world.links?.counts !== undefined;
 
@@ -28,10 +28,12 @@ export function beginOnUsedLinks(
 ): void {
   const { world } = context;
   const draw = draws(0, `nemesis.move.${planned.at}`);
-  const { parameters } = planned.asked as { readonly parameters?: Json };
+  const { asked: plannedParams } = planned;
+  // The link rule, such as the length of a delay, is kept when the targets are redrawn.
+  const { parameters: linkRule } = plannedParams as { readonly parameters?: Json };
   const redrawParams = (attemptIndex: number): Json => ({
     ...(fault.draw(draw, attemptIndex, world.nodes) as object),
-    ...(parameters !== undefined && { parameters }),
+    ...(linkRule !== undefined && { parameters: linkRule }),
   });
   world.links?.counts?.((counts) => {
     const isLinkUsed = ({ from, to }: DirectedLink): boolean =>
@@ -41,8 +43,8 @@ export function beginOnUsedLinks(
       fault.begin({ ...context, isLinkUsed }, params, (active) => {
         if (active !== null) done(active, params);
         else if (attemptIndex < REDRAWS_MAX) attempt(redrawParams(attemptIndex), attemptIndex + 1);
-        else fault.begin(context, planned.asked, (unmoved) => done(unmoved, planned.asked));
+        else fault.begin(context, plannedParams, (unmoved) => done(unmoved, plannedParams));
       });
-    attempt(planned.asked, 0);
+    attempt(plannedParams, 0);
   });
 }

@@ -84,7 +84,7 @@ function claims(
   const field: NemesisContext = {
     world,
     operator: { ...operator, ...changes },
-    founders: NODES,
+    initialMembers: NODES,
     links: new LinkTable(world),
     lostNodes,
   };

@@ -83,7 +83,7 @@ export class ScriptedCluster {
       },
       ...operatorChanges,
     };
-    this.context = { world, operator, founders: order, links: new LinkTable(world), lostNodes: new LostNodes() };
+    this.context = { world, operator, initialMembers: order, links: new LinkTable(world), lostNodes: new LostNodes() };
   }
 
   advance(ms: number): void {

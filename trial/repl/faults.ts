@@ -36,7 +36,7 @@ export class ReplFaults {
     const { system, initialMembers: founders, lostNodes } = nodes;
     const { world, operator } = system;
     this.#nodes = nodes;
-    this.#context = { world, operator, founders, lostNodes, links: new LinkTable(world) };
+    this.#context = { world, operator, initialMembers: founders, lostNodes, links: new LinkTable(world) };
     this.#record = record;
   }
 

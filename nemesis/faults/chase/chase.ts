@@ -5,8 +5,10 @@
  * takes four such steps). Faults on a timer rarely hit these moments, so this fault polls the cluster and waits for
  * them.
  *
- * Its parameters are a random list of hops, each with a moment, an admin request and a strike. The schedule therefore
- * records what was done and can be shrunk hop by hop.
+ * Its parameters are a random list of hops (hops.ts), so a schedule can be shrunk hop by hop. A hop waits at most
+ * `patienceNs` for the leader to reach a state (`moment`), sends it an admin request (`hop.order`), and `lagNs` later
+ * injects a fault (`strike`). The strike 'spare' injects none, and all others but 'kill' and 'pause' block links.
+ * `hop.turn` rotates the list from which the hop picks further nodes.
  */
 
 import { z } from 'zod';
@@ -23,7 +25,7 @@ import { currentLeader, mapConcurrently } from '../../targets/targets.ts';
 import { changeVoters } from '../../targets/voters.ts';
 import { provesKill } from '../kill.ts';
 import { provesPause } from '../pause.ts';
-import { drawHops, type Hop, hopSchema } from './hops.ts';
+import { CHASE_DRAW_KEY, drawHops, type Hop, hopSchema } from './hops.ts';
 
 const schema = z.object({
   /** Permutation of all nodes, used to choose the leader's side of a partition, transfer targets and members. */
@@ -54,7 +56,7 @@ export const chase: Fault = {
   followsCluster: true,
   draw: (draw: Draw, occurrence, nodes) => ({
     order: shuffle(draw, occurrence, nodes),
-    lookNs: pick(draw(occurrence, 100, 0), [MS / 5, MS / 5, MS]),
+    lookNs: pick(draw(occurrence, CHASE_DRAW_KEY, 0), [MS / 5, MS / 5, MS]),
     hops: drawHops(draw, occurrence),
   }),
   begin(context, params, done) {
@@ -90,14 +92,17 @@ export const chase: Fault = {
 /** The plain faults that are proved to have taken effect within a chase; none for any other fault. */
 export function listProvedChaseFaults(fault: FaultRecord): string[] {
   const { dropped = 0 } = (fault.effect as { whileItLasted?: { dropped?: number } } | null)?.whileItLasted ?? {};
-  return strikesOf(fault).flatMap(({ strike, proved }) =>
-    proved ? strike : proved === null && dropped > 0 ? 'partition' : [],
-  );
+  return strikesOf(fault).flatMap(({ strike, proved }) => {
+    if (proved) return strike;
+    // A strike on links has no proof of its own.
+    const isLinkStrike = proved === null;
+    return isLinkStrike && dropped > 0 ? 'partition' : [];
+  });
 }
 
-function supportsAdminRequest({ operator }: NemesisContext, order: Hop['order']): boolean {
-  if (order === 'none') return true;
-  return operator.abilities.includes(order === 'add' || order === 'remove' ? 'membership' : order);
+function supportsAdminRequest({ operator }: NemesisContext, request: Hop['order']): boolean {
+  if (request === 'none') return true;
+  return operator.abilities.includes(request === 'add' || request === 'remove' ? 'membership' : request);
 }
 
 /** How to heal a leader that was struck. */
@@ -162,7 +167,7 @@ class Chase {
           finish();
           return;
         }
-        const { world, lostNodes, founders } = this.#context;
+        const { world, lostNodes, initialMembers: founders } = this.#context;
         changeVoters(this.#context, lostNodes.votersToRestore(world, founders), RESTORE_TIMEOUT_NS, ({ accepted }) => {
           lostNodes.endChange(accepted);
           finish();
@@ -308,7 +313,7 @@ class Chase {
   }
 
   /** Sends the hop's admin request. The cluster may accept or refuse it. */
-  #sendAdminRequest({ order, turn }: Hop, leader: NodeId, { voters }: NodeStatus): void {
+  #sendAdminRequest({ order: request, turn }: Hop, leader: NodeId, { voters }: NodeStatus): void {
     const { world, lostNodes } = this.#context;
     const rotated = this.#rotateNodes(turn);
     const ask = (wanted: AdminOrder): void => {
@@ -318,7 +323,7 @@ class Chase {
         this.#stepDone();
       });
     };
-    switch (order) {
+    switch (request) {
       case 'none':
         return;
       case 'compact':
@@ -332,7 +337,7 @@ class Chase {
       case 'add':
       case 'remove': {
         const usable = lostNodes.excludeLost(rotated);
-        const outside = order === 'add' ? usable.find((candidate) => !voters.includes(candidate)) : undefined;
+        const outside = request === 'add' ? usable.find((candidate) => !voters.includes(candidate)) : undefined;
         // If all nodes are already members, remove one, so that there is a node to add next time.
         const adding = outside !== undefined;
         const leaving = usable.find((candidate) => voters.includes(candidate) && candidate !== leader);

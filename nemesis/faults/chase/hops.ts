@@ -90,6 +90,13 @@ const SCENARIOS: readonly (readonly Partial<Hop>[])[] = [
   ],
 ];
 const SCENARIOS_MAX = 3;
+/**
+ * The key of the seeded draws for a whole chase. Its subkeys are 0 for the polling interval, 1 for the number of
+ * scenarios, and from 2 on for each scenario.
+ */
+export const CHASE_DRAW_KEY = 100;
+/** Each hop has its own key, with one subkey for each field. */
+const FIRST_HOP_DRAW_KEY = 101;
 
 const ISOLATE_AFTER_APPEND: Partial<Hop> = { moment: 'appended', order: 'none', strike: 'isolate', company: 0 };
 const COMPACT_AFTER_COMMIT: Partial<Hop> = {
@@ -124,10 +131,10 @@ export const MEMBERSHIP_CHANGE_SCENARIOS: typeof SCENARIOS = [5, 10, 15, 20, 30,
 
 export function drawHops(draw: Draw, occurrence: number, scenarios = SCENARIOS): Hop[] {
   const hops: Hop[] = [];
-  const scenarioCount = between(draw(occurrence, 100, 1), 1, SCENARIOS_MAX);
+  const scenarioCount = between(draw(occurrence, CHASE_DRAW_KEY, 1), 1, SCENARIOS_MAX);
   for (let index = 0; index < scenarioCount; index++)
-    for (const fixed of pick(draw(occurrence, 100, 2 + index), scenarios))
-      hops.push({ ...drawHop(draw, occurrence, 101 + hops.length), ...fixed });
+    for (const fixed of pick(draw(occurrence, CHASE_DRAW_KEY, 2 + index), scenarios))
+      hops.push({ ...drawHop(draw, occurrence, FIRST_HOP_DRAW_KEY + hops.length), ...fixed });
   return hops;
 }
 

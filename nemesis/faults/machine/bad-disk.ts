@@ -9,6 +9,9 @@ import { type DiskCounts, type Done, type FileSystemFault, requireControl } from
 import { type Fault, type FaultEffect, toFaultEffect } from '../../fault.ts';
 import { drawTarget, mapConcurrently, resolveTargets, targetSchema } from '../../targets/targets.ts';
 
+/** Each key selects an independent seeded random number. Keys 0 and 1 are reserved for the target. */
+const DRAW_KEY = { kindOffset: 2, delay: 3 } as const;
+
 const KINDS = ['slow', 'full', 'sync-error', 'write-error'] as const;
 const ERROR_DESCRIPTIONS = {
   full: 'full',
@@ -26,9 +29,13 @@ export const badDisk: Fault = {
   paramsSchema: schema,
   draw: (draw, occurrence, nodes) => ({
     ...drawTarget(draw, occurrence, nodes, ['one', 'one', 'minority', 'leader', 'majority']),
-    // Failing writes come first: they also reach a store that never syncs, or that preallocates its files.
-    kind: occurrence === 0 ? 'write-error' : (KINDS[(occurrence + below(draw(0, 2), 4)) % KINDS.length] as string),
-    delayMs: between(draw(occurrence, 3), 5, 300),
+    // Failing writes come first: they also reach a store that never syncs, or that preallocates its files. Later
+    // occurrences cycle through the kinds, from an offset that is drawn once.
+    kind:
+      occurrence === 0
+        ? 'write-error'
+        : (KINDS[(occurrence + below(draw(0, DRAW_KEY.kindOffset), 4)) % KINDS.length] as string),
+    delayMs: between(draw(occurrence, DRAW_KEY.delay), 5, 300),
   }),
   begin(context, params, done) {
     const { kind, delayMs, ...target } = schema.parse(params);

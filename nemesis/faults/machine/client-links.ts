@@ -10,10 +10,13 @@ import type { NodeId } from '../../../world/world.ts';
 import type { ActiveFault, Fault, NemesisContext } from '../../fault.ts';
 import { drawTarget, type FaultTarget, resolveTargets, targetSchema } from '../../targets/targets.ts';
 
+/** Each key selects an independent seeded random number. Keys 0 and 1 are reserved for the target. */
+const DRAW_KEY = { share: 2, delay: 3 } as const;
+
 const schema = targetSchema.extend({ sharePpm: z.number().int().min(0).max(1_000_000) });
 const lateSchema = schema.extend({ delayMs: z.number().int().min(1).max(600_000) });
 
-/** Clients may all use one node, so every other fault covers all nodes. */
+/** Clients may all use one node, so every second occurrence covers all nodes. */
 const targetKindsFor = (occurrence: number): FaultTarget['target'][] =>
   occurrence % 2 === 0 ? ['all'] : ['one', 'leader'];
 
@@ -25,8 +28,8 @@ export const lateRequest: Fault = {
   paramsSchema: lateSchema,
   draw: (draw, occurrence, nodes) => ({
     ...drawTarget(draw, occurrence, nodes, targetKindsFor(occurrence)),
-    sharePpm: between(draw(occurrence, 2), 1, 10) * 10_000,
-    delayMs: between(draw(occurrence, 3), 100, 2500),
+    sharePpm: between(draw(occurrence, DRAW_KEY.share), 1, 10) * 10_000,
+    delayMs: between(draw(occurrence, DRAW_KEY.delay), 100, 2500),
   }),
   begin(context, params, done) {
     const { sharePpm, delayMs, ...target } = lateSchema.parse(params);
@@ -43,7 +46,7 @@ export const lostReply: Fault = {
   paramsSchema: schema,
   draw: (draw, occurrence, nodes) => ({
     ...drawTarget(draw, occurrence, nodes, targetKindsFor(occurrence)),
-    sharePpm: between(draw(occurrence, 2), 5, 20) * 10_000,
+    sharePpm: between(draw(occurrence, DRAW_KEY.share), 5, 20) * 10_000,
   }),
   begin(context, params, done) {
     const { sharePpm, ...target } = schema.parse(params);

@@ -8,6 +8,7 @@ import type { Fault } from '../../fault.ts';
 import { beginBetweenRoles } from '../../targets/roles/between-roles.ts';
 
 export function createClientVariant(fault: Fault, roles: readonly NodeRole[] | undefined): Fault {
+  // In a system with roles, such as web and db, only the nodes that clients connect to can be targets.
   const scope = roles?.flatMap(({ nodes, takesClients }) => (takesClients ? nodes : []));
   return {
     name: `${fault.name}:${CLIENTS}`,
@@ -19,6 +20,7 @@ export function createClientVariant(fault: Fault, roles: readonly NodeRole[] | u
     draw: (draw, occurrence, nodes) => fault.draw(draw, occurrence, scope ?? nodes),
     begin: (context, params, done) =>
       beginBetweenRoles(fault, CLIENTS, { ...context, ...(scope && { scope }) }, params, (active) =>
+        // `aim` is stored with the fault, and holds the part of its name after the colon.
         done(active && { ...active, facts: { aim: CLIENTS } }),
       ),
   };

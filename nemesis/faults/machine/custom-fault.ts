@@ -7,6 +7,9 @@ import { z } from 'zod';
 import { type Fault, toFaultEffect } from '../../fault.ts';
 import { drawTarget, type FaultTarget, resolveTargets, targetSchema } from '../../targets/targets.ts';
 
+/** Each key selects an independent seeded random number. Keys 0 and 1 are reserved for the target. */
+const DRAW_KEY = { seed: 2 } as const;
+
 const schema = targetSchema.extend({ seed: z.uint32().default(0) });
 
 export function createCustomFault(
@@ -19,7 +22,10 @@ export function createCustomFault(
     summary,
     needs: [],
     paramsSchema: schema,
-    draw: (draw, occurrence, nodes) => ({ ...drawTarget(draw, occurrence, nodes, targets), seed: draw(occurrence, 2) }),
+    draw: (draw, occurrence, nodes) => ({
+      ...drawTarget(draw, occurrence, nodes, targets),
+      seed: draw(occurrence, DRAW_KEY.seed),
+    }),
     begin(context, params, done) {
       const { seed, ...target } = schema.parse(params);
       const nodes = resolveTargets(context, target);

@@ -12,6 +12,9 @@ import { type Fault, type FaultEffect, toFaultEffect } from '../../fault.ts';
 import { currentMembers, drawTarget, narrowToGroup, resolveTargets, targetSchema } from '../../targets/targets.ts';
 import { replaceLostNode } from '../node-loss.ts';
 
+/** Each key selects an independent seeded random number. Keys 0 and 1 are reserved for the target. */
+const DRAW_KEY = { truncate: 2, block: 3, bit: 4 } as const;
+
 const schema = targetSchema.extend({ truncate: z.boolean(), block: z.uint32(), bit: z.uint32() });
 
 export const damagedFile: Fault = {
@@ -22,9 +25,9 @@ export const damagedFile: Fault = {
   paramsSchema: schema,
   draw: (draw, occurrence, nodes) => ({
     ...drawTarget(draw, occurrence, nodes, ['one', 'leader']),
-    truncate: chance(draw(occurrence, 2), 300_000),
-    block: draw(occurrence, 3),
-    bit: draw(occurrence, 4),
+    truncate: chance(draw(occurrence, DRAW_KEY.truncate), 300_000),
+    block: draw(occurrence, DRAW_KEY.block),
+    bit: draw(occurrence, DRAW_KEY.bit),
   }),
   begin(context, params, done) {
     const { target, order, ...damage } = schema.parse(params);
@@ -36,6 +39,7 @@ export const damagedFile: Fault = {
     const canDamageAnother = 2 * (damaged.length + 1) < members.length;
     const [node] = resolveTargets(context, {
       target,
+      // `order` lists the candidates. If one more damaged node would be no minority, the same nodes are damaged again.
       order: order.filter((candidate) => canDamageAnother || damaged.includes(candidate)),
     });
     if (node === undefined || !lostNodes.tryBeginChange()) return done(null);

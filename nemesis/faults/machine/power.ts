@@ -19,6 +19,9 @@ import {
 } from '../../targets/targets.ts';
 import { kill } from '../kill.ts';
 
+/** Each key selects an independent seeded random number. Keys 0 and 1 are reserved for the target. */
+const DRAW_KEY = { hold: 2, isTorn: 3, tearSeed: 4 } as const;
+
 const ALL_NODES_EVERY = 3;
 const NOTHING_WRITTEN =
   'the nodes wrote nothing to their directories while they served, so their data may be elsewhere';
@@ -34,7 +37,7 @@ const schema = targetSchema.extend({
     .default(0),
   /** Selects a part of the unsynced data that survives. With null, none does. */
   tearSeed: z.uint32().nullable().default(null),
-  /** Where the cut strikes, in a world with crash points. Syncs then do not hang. */
+  /** The system call at which the power fails. Only the simulator can do this. Syncs then do not hang. */
   point: crashPointSchema.optional(),
 });
 
@@ -48,14 +51,15 @@ export const power: Fault = {
     const isTotal = occurrence % ALL_NODES_EVERY === 0;
     return {
       ...drawTarget(draw, occurrence, nodes, isTotal ? ['all'] : TARGET_KINDS),
-      holdNs: between(draw(occurrence, 2), 5, 150) * MS,
-      tearSeed: !isTotal && chance(draw(occurrence, 3), 500_000) ? draw(occurrence, 4) : null,
+      holdNs: between(draw(occurrence, DRAW_KEY.hold), 5, 150) * MS,
+      tearSeed:
+        !isTotal && chance(draw(occurrence, DRAW_KEY.isTorn), 500_000) ? draw(occurrence, DRAW_KEY.tearSeed) : null,
     };
   },
   begin(context, params, done) {
     const { holdNs, tearSeed, point, ...target } = schema.parse(params);
     const { world } = context;
-    // In a rerun, a total outage does not wait for recorded targets that are down.
+    // A rerun normally waits until the recorded targets (`pinned`) are up. A total outage does not.
     const cluster = target.target === 'all' ? { ...context, pinned: undefined } : context;
     const running = resolveTargets(cluster, target, ['running', 'paused']);
     if (running.length === 0) return done(null);

@@ -9,6 +9,9 @@ import { requireControl } from '../../../world/world.ts';
 import { type Fault, toFaultEffect } from '../../fault.ts';
 import { drawTarget, mapConcurrently, resolveTargets, targetSchema } from '../../targets/targets.ts';
 
+/** Each key selects an independent seeded random number. Keys 0 and 1 are reserved for the target. */
+const DRAW_KEY = { limit: 2, pattern: 3, offset: 4, sign: 5 } as const;
+
 const STEP_MS = 50;
 const OFFSET_MS_MAX = 365 * 86_400_000;
 /** Leases and expiries of real stores range from under a second to minutes. */
@@ -38,11 +41,13 @@ export const wallClock: Fault = {
     // Two in three go far forward, which ends any usual lease early. A strobe comes first, because it does so many
     // times.
     const isLarge = occurrence % 3 < 2;
-    const limitMs = isLarge ? Math.max(...OFFSETS_MS) : pick(draw(occurrence, 2), OFFSETS_MS);
+    const limitMs = isLarge ? Math.max(...OFFSETS_MS) : pick(draw(occurrence, DRAW_KEY.limit), OFFSETS_MS);
     return {
       ...drawTarget(draw, occurrence, nodes, ['one', 'minority', 'majority', 'leader', 'leader']),
-      pattern: ['strobe', 'jump'][occurrence % 3] ?? pick(draw(occurrence, 3), patternSchema.options),
-      offsetMs: between(draw(occurrence, 4), limitMs / 2, limitMs) * (isLarge ? 1 : pick(draw(occurrence, 5), [1, -1])),
+      pattern: ['strobe', 'jump'][occurrence % 3] ?? pick(draw(occurrence, DRAW_KEY.pattern), patternSchema.options),
+      offsetMs:
+        between(draw(occurrence, DRAW_KEY.offset), limitMs / 2, limitMs) *
+        (isLarge ? 1 : pick(draw(occurrence, DRAW_KEY.sign), [1, -1])),
     };
   },
   begin(context, params, done) {

@@ -15,7 +15,7 @@ import { beginBetweenRoles } from './between-roles.ts';
 
 /** These may also hit all nodes of all roles at once. */
 const WHOLE_SYSTEM_KINDS = ['kill', 'power'];
-/** A component of a draw that no fault uses for its own parameters. */
+/** The key of the seeded draws that choose the aim. No fault uses it for its own parameters. */
 const AIM_DRAW_KEY = 1_000_000;
 
 type Parameters = { readonly [name: string]: Json };

@@ -1,6 +1,6 @@
 /**
- * What each kind of fault can aim at in a system with roles: a role, the links between two roles, or those between
- * clients and a role.
+ * Lists the aims of a fault in a system whose nodes have roles, such as web, db and cache. An aim is the part of the
+ * system that the fault targets: a role, the links between two roles, or those between clients and a role.
  */
 
 import { CLIENTS, type NodeRole } from '../../../world/roles.ts';
@@ -23,16 +23,19 @@ export const isNetworkFault = ({ needs }: Fault): boolean => needs.includes('lin
 
 export function listAims(fault: Fault, roles: readonly NodeRole[]): FaultAim[] {
   if (isNetworkFault(fault)) return roles.flatMap((role) => listLinkAims(role, roles));
+  const nodesMin = fault.name === 'chase' ? 2 : (fault.nodesMin ?? 1);
+  const needsData = fault.uses === 'mount' || fault.name === 'flip' || fault.name === 'chase';
+  const needsClients = fault.uses === 'client-proxy';
   const canTarget = ({ name, nodes, keepsData, takesClients }: NodeRole): boolean =>
-    nodes.length >= (fault.name === 'chase' ? 2 : (fault.nodesMin ?? 1)) &&
-    (keepsData || !(fault.uses === 'mount' || fault.name === 'flip' || fault.name === 'chase')) &&
-    (takesClients || fault.uses !== 'client-proxy') &&
+    nodes.length >= nodesMin &&
+    (keepsData || !needsData) &&
+    (takesClients || !needsClients) &&
     name === (fault.role ?? name);
   return roles.filter(canTarget).map(({ name, nodes }) => ({ name, nodes, isDefault: true }));
 }
 
 function listLinkAims(role: NodeRole, roles: readonly NodeRole[]): FaultAim[] {
-  const { name, nodes, after } = role;
+  const { name, nodes, after: dependencies } = role;
   const isOnlyRole = roles.length === 1;
   const toClients = role.takesClients ? [`${CLIENTS}-${name}`, `${name}-${CLIENTS}`] : [];
   return [
@@ -47,7 +50,7 @@ function listLinkAims(role: NodeRole, roles: readonly NodeRole[]): FaultAim[] {
         name: `${name}-${other.name}`,
         nodes,
         others: other.nodes,
-        isDefault: after.includes(other.name),
+        isDefault: dependencies.includes(other.name),
       })),
     ...toClients.map((pairName): FaultAim => ({ name: pairName, nodes, others: CLIENTS, isDefault: false })),
   ];

@@ -1,4 +1,7 @@
-/** Partitions and delays on the links that lead out of a role: to other roles, or to the clients. */
+/**
+ * Begins a partition or a delay on the links that lead out of a role (a kind of node, such as web or db): to other
+ * roles, or to the clients.
+ */
 
 import { z } from 'zod';
 import type { Json } from '../../../history/operation.ts';
@@ -24,7 +27,7 @@ const TARGET_OF_SHAPE: { readonly [shape: string]: FaultTarget['target'] } = {
 const partitionSchema = z.object({ shape: z.string(), mode: z.enum(['drop', 'cut']), order: z.array(z.string()) });
 const delaySchema = z.object({ target: targetSchema, parameters: z.looseObject({ delayNs: z.number().default(0) }) });
 
-/** Begins the network fault `fault` between targets in `context.scope` and `others`. */
+/** Begins `fault` between `others` and some of the role's nodes, which are in `context.scope`. */
 export function beginBetweenRoles(
   fault: Fault,
   others: NonNullable<FaultAim['others']>,
@@ -32,22 +35,32 @@ export function beginBetweenRoles(
   params: Json,
   done: (active: ActiveFault | null) => void,
 ): void {
-  const cut = fault === partition ? partitionSchema.parse(params) : null;
-  const target = cut
-    ? { target: TARGET_OF_SHAPE[cut.shape] ?? 'all', order: cut.order }
+  const partitionParams = fault === partition ? partitionSchema.parse(params) : null;
+  const target = partitionParams
+    ? { target: TARGET_OF_SHAPE[partitionParams.shape] ?? 'all', order: partitionParams.order }
     : delaySchema.parse(params).target;
   const nodes = resolveTargets(context, target);
-  const rest = others === CLIENTS ? [CLIENTS] : others.filter((node) => !(cut && nodes.includes(node)));
-  const sides = `${formatNodeSet(nodes)} | ${formatNodeSet(rest)}`;
-  if (nodes.length === 0 || rest.length === 0) done(null);
-  else if (others !== CLIENTS && cut)
-    blockLinks(context, listLinksBetween(nodes, rest), cut.mode, { targets: nodes, summary: sides }, done);
-  else if (others !== CLIENTS)
-    fault.begin(context, { ...(params as object), links: listLinksBetween(nodes, rest) as unknown as Json }, (active) =>
-      // Its targets are both ends of the links.
-      done(active && { ...active, facts: { chosen: nodes } }),
+  const otherSide =
+    others === CLIENTS ? [CLIENTS] : others.filter((node) => !(partitionParams && nodes.includes(node)));
+  const sides = `${formatNodeSet(nodes)} | ${formatNodeSet(otherSide)}`;
+  if (nodes.length === 0 || otherSide.length === 0) done(null);
+  else if (others !== CLIENTS && partitionParams)
+    blockLinks(
+      context,
+      listLinksBetween(nodes, otherSide),
+      partitionParams.mode,
+      { targets: nodes, summary: sides },
+      done,
     );
-  else if (cut) done(injectClientFault(context, nodes, { kind: 'partition', sharePpm: 1e6 }, sides));
+  else if (others !== CLIENTS)
+    fault.begin(
+      context,
+      { ...(params as object), links: listLinksBetween(nodes, otherSide) as unknown as Json },
+      (active) =>
+        // The fault reports both ends of the links as targets. A rerun needs to know which end was `chosen`.
+        done(active && { ...active, facts: { chosen: nodes } }),
+    );
+  else if (partitionParams) done(injectClientFault(context, nodes, { kind: 'partition', sharePpm: 1e6 }, sides));
   else {
     const delayMs = Math.ceil(delaySchema.parse(params).parameters.delayNs / 1e6);
     const summary = `${CLIENTS}→${nodes.join(', ')}: ${delayMs} ms`;

@@ -58,8 +58,10 @@ export function drawFaultSequence(
     if (index > 0 && lengthMs < timing.lengthMs[0]) break;
     const occurrence = schedule.filter(({ kind }) => kind === fault.name).length;
     const drawn = fault.draw(draws(seed, `nemesis.${fault.name}`), occurrence, nodes);
-    const targetsLeader = fault.atLeader !== undefined && chance(draw(index, 3), timing.atLeaderPpm);
-    const parameters = (targetsLeader ? { ...(drawn as object), ...fault.atLeader } : drawn) as ScheduledFault['asked'];
+    const targetsLeader = fault.leaderParams !== undefined && chance(draw(index, 3), timing.atLeaderPpm);
+    const parameters = (
+      targetsLeader ? { ...(drawn as object), ...fault.leaderParams } : drawn
+    ) as ScheduledFault['asked'];
     const planned = { kind: fault.name, at: atMs * MS, durationNs: lengthMs * MS, asked: parameters };
     const gapMs = between(draw(index, 4), ...timing.gapMs);
     if (targetsLeader && timing.holdMs !== undefined) {

@@ -68,7 +68,7 @@ function listSingleFaultSchedules(spec: CompleteSpec, faults: readonly Scheduled
   );
   const retargeted = onePerKind.map(dropRecordedTargets).flatMap((fault): ScheduledFault[] => {
     // `atLeader` holds the values that make a fault's parameters (`asked`) target the leader.
-    const atLeader = faultsOf(systemOf(spec), spec.world).get(fault.kind)?.atLeader;
+    const atLeader = faultsOf(systemOf(spec), spec.world).get(fault.kind)?.leaderParams;
     // A fault that names no role ("kill") is tried on each role ("kill:cache").
     if (roles !== undefined && atLeader !== undefined && !qualifiedFaultName(fault).includes(':'))
       return listRoleFaultNames(systemOf(spec), fault.kind).map((kind) => ({ ...fault, kind }));
