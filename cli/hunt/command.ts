@@ -270,7 +270,7 @@ async function runAndPrintHunt(parts: HuntParts, context: Omit<HuntCommandContex
       tally,
       effort,
       finds,
-      spoiled: brokenOrUnknown,
+      brokenOrUnknown,
       kept,
       next,
       isUnreproducible: error instanceof NotRepeatable,
@@ -291,7 +291,7 @@ async function runAndPrintHunt(parts: HuntParts, context: Omit<HuntCommandContex
 
 /** Stores the first violations, or else one trial that was broken or undecided. */
 async function storeFinds(
-  { finds, brokenOrUnknown }: Pick<HuntResult, 'finds' | 'spoiled'>,
+  { finds, brokenOrUnknown }: Pick<HuntResult, 'finds' | 'brokenOrUnknown'>,
   flags: HuntFlags,
   options: Omit<KeepOptions, 'store' | 'shrinkMs'>,
 ) {

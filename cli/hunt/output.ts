@@ -203,10 +203,13 @@ export function formatHuntResult(result: HuntResult, flags: HuntFlags): string {
 
 /** Lists the broken and undecided trials, with one example for each cause. */
 function formatBrokenOrUnknownLines(
-  { tally, brokenOrUnknown: spoiled, kept: [stored] }: HuntResult,
+  { tally, brokenOrUnknown, kept: [stored] }: HuntResult,
   flags: HuntFlags,
 ): string[] {
-  const causes = groupBy(spoiled, ({ outcome, reasons: [reason] }) => `${outcome} ${reason && stablePartsOf(reason)}`);
+  const causes = groupBy(
+    brokenOrUnknown,
+    ({ outcome, reasons: [reason] }) => `${outcome} ${reason && stablePartsOf(reason)}`,
+  );
   const lines = [...causes.values()].flatMap((sameCause, index) => {
     const storedExample = sameCause.find((example) => example === stored?.find);
     const example = storedExample ?? (index < EXAMPLES_SHOWN_MAX ? sameCause[0] : undefined);
@@ -322,7 +325,7 @@ export function formatAllBugsSummary(
 }
 
 export function buildHuntJson(result: HuntResult, flags: HuntFlags): object {
-  const { main, tally, effort, finds, brokenOrUnknown: spoiled, kept } = result;
+  const { main, tally, effort, finds, brokenOrUnknown, kept } = result;
   const lastPart = result.onProcesses ?? main;
   const outcome = outcomeOf(result);
   // Marks count the rare states that trials reached. For processes and servers, they count the workloads and faults of
@@ -377,7 +380,7 @@ export function buildHuntJson(result: HuntResult, flags: HuntFlags): object {
       };
     }),
     shrunk: buildShrunkJson(kept[0]?.shrunk ?? null),
-    spoiled: spoiled.map((summary) => {
+    spoiled: brokenOrUnknown.map((summary) => {
       const { trial } = kept.find(({ find }) => find === summary) ?? {};
       return { ...buildSeedJson(summary), trial: trial?.id ?? null, report: trial?.reportPath ?? null };
     }),

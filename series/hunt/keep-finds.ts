@@ -119,7 +119,7 @@ async function keepOriginal(find: TrialSummary, options: KeepOptions): Promise<K
   const data = loadTrialData(options.store, trial.id);
   const isReproduced =
     options.store.getTrial(trial.id).traceHash === find.traceHash && !hasReason(data.verdict, 'program-unrepeatable');
-  const original = { find, trial, sentence: describeTrialVerdict(data), repeats: isReproduced, small: null };
+  const original = { find, trial, sentence: describeTrialVerdict(data), isReproduced, shrunk: null };
   options.onStored?.(original);
   return original;
 }

@@ -42,7 +42,7 @@ export function buildScenarioSpec(seed: number, options: ScenarioOptions): Compl
   const scenario = avoidVacuousTrial(fitted, timeMs);
   // A small cluster that loses a node needs a spare one.
   const spares = supportedFaults.includes('membership') ? Math.max(1, scenario.spares) : 0;
-  const drawn = target.nodes === undefined ? scenario : { ...scenario, founders: target.nodes, spares };
+  const drawn = target.nodes === undefined ? scenario : { ...scenario, memberCount: target.nodes, spares };
   const { reads, maxClockDriftPpm, snapshotThresholdBytes, ...replica } = drawn.replica;
   const { network, disk, process, clock, clientsAfterMs } = drawn;
   const workload = drawWorkload(seed, chooseHostedWorkloads(target));

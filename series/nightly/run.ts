@@ -34,7 +34,7 @@ import { listFaultsBySystem } from './possible-faults.ts';
  * Runs items on other machines. An item must begin within its `budgetMs`. If nobody runs it, the result is a sentence
  * that says why.
  */
-export interface RemoteItemRunner extends Pick<Runner, 'inTurn'> {
+export interface RemoteItemRunner extends Pick<Runner, 'runExclusively'> {
   run(item: PlanItem, options: ItemOptions): Promise<readonly ItemResult[] | string>;
 }
 
@@ -220,7 +220,7 @@ async function runReplays(
     store: database,
     definitions,
     config: options.config ?? undefined,
-    places: { ...paths, date },
+    paths: { ...paths, date },
   };
   for (const [index, failure] of open.entries()) {
     if (signal.aborted) break;

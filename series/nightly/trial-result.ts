@@ -41,9 +41,9 @@ export function exportTrialResult(
   trial: KeptTrial,
   {
     store: database,
-    places: paths,
+    paths,
     definitions,
-  }: { readonly store: ResultsDatabase; readonly places: OutputPaths } & WithDefinitions,
+  }: { readonly store: ResultsDatabase; readonly paths: OutputPaths } & WithDefinitions,
 ): ItemResult {
   const file = fileNameOf(id);
   const verdict = parseStoredVerdict(database.getTrial(trial.id));

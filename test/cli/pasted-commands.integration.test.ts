@@ -57,7 +57,14 @@ describe.skipIf(lacks('bash'))('a command that is printed to be pasted', () => {
     const store = "my store $(touch X) `touch X` it's";
     const tally = new Tally();
     const finds = [summarizeWithoutVerdict({ seed: 5, world: 'simulator' }, 'violation', because('interrupted'))];
-    const result = { main: createHostedHunt({}, [], 5000), tally, effort: tally.effort, finds, spoiled: [], kept: [] };
+    const result = {
+      main: createHostedHunt({}, [], 5000),
+      tally,
+      effort: tally.effort,
+      finds,
+      brokenOrUnknown: [],
+      kept: [],
+    };
     const text = formatHuntResult({ ...result, next: null }, { store, seed: 1, typedArgs: [], shrink: false });
     const command = /again {4}(.*)/.exec(text)?.[1] ?? '';
     expect(wordsOf(command).slice(-6)).toEqual(['--seed', '5', '--seeds', '1', '--store', store]);

@@ -84,7 +84,7 @@ export function buildProgramSpec(
     seed,
     plan,
     electionMs,
-    names: nodesOf({ ...baseFields, spares: 0 }),
+    nodeNames: nodesOf({ ...baseFields, spares: 0 }),
     windowNs: Math.floor(timeMs * MS * FAULTS_END_AT),
   };
   const workloadDefinition = workloadOf(baseFields);

@@ -111,7 +111,7 @@ function importWorkerResult(
     const kept = importTrialBundle(database, packed, { definitions });
     const { sentence: _, ...localResult } = exportTrialResult(result, kept, {
       store: database,
-      places: paths,
+      paths,
       definitions,
     });
     return { ...result, ...localResult, outcome: result.outcome, fingerprint: result.fingerprint };

@@ -102,7 +102,7 @@ async function runItem(item: PlanItem, definitions: Definitions, signal: AbortSi
       limitMs: item.limitMs,
       signal,
       definitions,
-      places: { store: out, out },
+      paths: { store: out, out },
       onProgress() {},
     };
     const [result] = (await withRunner({}, (runner) => runPlanItem(item, { ...options, runner }))) as [ItemResult];

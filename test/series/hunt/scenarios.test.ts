@@ -27,7 +27,7 @@ test('a scenario with lease reads keeps its clocks within their bound', () => {
 test.each([1, 2])('a user’s system of %i nodes keeps its size, and gets a light load', (size) => {
   for (let seed = 0; seed < 30; seed++) {
     const fitted = adaptToUserNode(drawScenario(seed, [...FAULTS.keys()], false), size);
-    expect(fitted).toMatchObject({ founders: size, spares: 0 });
+    expect(fitted).toMatchObject({ memberCount: size, spares: 0 });
     expect(fitted.ratePerSecond).toBeLessThanOrEqual(100);
   }
 });
