@@ -103,7 +103,7 @@ function confirmSkipsByCounting(
   discipline: Discipline,
 ): Recount | null {
   const { calls } = part;
-  const skips = (findSkips(timeline, discipline)?.skips ?? []).map(({ put, answer }) => ({
+  const skips = (findSkips(timeline, discipline)?.skips ?? []).map(({ put, reader: answer }) => ({
     put: calls[put] as CheckedCall,
     answer: calls[answer] as CheckedCall,
   }));

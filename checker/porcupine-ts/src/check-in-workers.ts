@@ -151,7 +151,8 @@ export const checkInWorkers = async (
     if (result !== undefined && result.outcome !== 'unknown') return result;
     // A worker knows only its share of the limits; the reason refers to those of the whole check.
     const workerCause = result?.unknown?.cause;
-    const finalCause = workerCause === 'memory' || !stop.signal.aborted ? (workerCause ?? 'steps') : cause;
+    const endedAtOwnLimit = workerCause === 'memory' || !stop.signal.aborted;
+    const finalCause = endedAtOwnLimit ? (workerCause ?? 'steps') : cause;
     return buildUndecidedResult(part, finalCause, options, result);
   });
   return summariseResults(model.name, partitionResults, operations.length, performance.now() - started);

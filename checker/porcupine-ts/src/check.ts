@@ -53,6 +53,7 @@ export const check = <S, I, O>(
 /** One key of a history while it is checked. */
 export interface PartitionState<I, O> extends Partition<I, O> {
   result?: PartitionResult;
+  /** Set for a violation: where the search got stuck, from which the explanation starts. */
   rejection?: Rejection<I, O>;
   /** Why this key can't be decided. Unset while a decision is still possible, or if the cause applies to all keys. */
   cause?: UnknownReason['cause'];
@@ -86,6 +87,7 @@ export const checkPartitions = <S, I, O>(
     );
     const resultsSoFar = () => parts.map(({ result, effort }) => result ?? { outcome: 'unknown' as const, ...effort });
     const limits = new Limits(options, started, createProgressReporter(parts.length, resultsSoFar, options, started));
+    // A model sets this flag if its search throws on invalid operations anyway, which saves a pass.
     if (model.searchRefusesMisfits !== true) for (const part of parts) validateForModel(model, part.operations);
     searchAll(model, parts, limits, options, confirmViolation);
     explainViolations(model, parts, options, started);
@@ -116,10 +118,11 @@ const searchAll = <S, I, O>(
   // Shortest histories first, so that they do not wait for long ones.
   let undecided = [...parts].sort((a, b) => a.operations.length - b.operations.length);
   for (let round = 0; undecided.length > 0; round++) {
+    // The limits wind down once a violation is confirmed. Until then, the last undecided key gets an unlimited turn.
     const isLastKey = undecided.length === 1 && !limits.isWindingDown;
-    const isFirst = round === 0 && !isLastKey;
+    const isFirstRound = round === 0 && !isLastKey;
     const started = performance.now();
-    const roundDeadline = started + (limits.deadline - started) * (isFirst ? FIRST_TURNS_SHARE : 1);
+    const roundDeadline = started + (limits.deadline - started) * (isFirstRound ? FIRST_TURNS_SHARE : 1);
     for (const [at, part] of undecided.entries()) {
       if (limits.isWindingDown && round >= SHORT_ROUNDS) limits.exceeded ??= 'not reached';
       const now = performance.now();
@@ -130,7 +133,7 @@ const searchAll = <S, I, O>(
       runTurn(model, part, isLastKey ? Number.POSITIVE_INFINITY : steps, limits);
       if (part.result !== undefined) options.onDecided?.(part.result);
       // Another turn would not give this key any more time.
-      else if (limits.isTurnOver && !isFirst) part.cause ??= 'time';
+      else if (limits.isTurnOver && !isFirstRound) part.cause ??= 'time';
       if (part.rejection !== undefined) {
         limits.keepTimeToExplain();
         if (options.stopAtViolation === true) limits.exceeded ??= 'not reached';

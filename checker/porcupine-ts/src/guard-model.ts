@@ -26,7 +26,8 @@ export const guardModel = <S, I, O>(model: GivenModel<S, I, O>): Model<S, I, O> 
   // To detect mutation, `equal` is of no use: a state that was changed in place still equals itself.
   const snapshot = model.key === undefined ? (state: S) => serializer.serialize(state) : key;
   return {
-    // `equal` may compare objects by identity, so inputs with equal contents need not have the same effect.
+    // `equal` may compare objects by identity, so inputs with equal contents need not be interchangeable. An undefined
+    // `effect` tells the search so.
     ...(model.key === undefined ? { effect: () => undefined } : {}),
     ...model,
     [VETTED]: true,
@@ -67,7 +68,10 @@ const requireInitialState = <S, I, O>(model: GivenModel<S, I, O>): S => {
   return initial;
 };
 
-/** Checks only the first result for a pair, since a step returns pairs either always or never. */
+/**
+ * Rejects null, booleans and [boolean, state] pairs, unless the initial state's type suggests that they are real
+ * states. Only the first result is checked for a pair, since a step returns pairs either always or never.
+ */
 const guardStep = <S, I, O>(model: GivenModel<S, I, O>): Model<S, I, O>['step'] => {
   let isFirst = true;
   let mayBeNull: boolean | null = null;
@@ -111,7 +115,8 @@ const guardAgainstMutation = <S, I, O>(
   let latest: S | undefined;
   let before: string | number;
   return (state, input, output) => {
-    if (Object(state) !== state) return step(state, input, output);
+    const isPrimitive = Object(state) !== state;
+    if (isPrimitive) return step(state, input, output);
     if (state !== latest) before = snapshot(state);
     latest = state;
     const next = step(state, input, output);
@@ -135,7 +140,8 @@ const guardKey = <S, I, O>(model: Model<S, I, O>): Model<S, I, O>['key'] => {
 /** Whether a key seems to come from `String` or `JSON.stringify`, applied to something that these cannot show. */
 const omitsContents = (key: string, state: unknown): boolean => {
   if (key.includes('[object ')) return true;
-  if (!/^(?:[[{]|null$)/.test(key) || whyNotJson(state) === null) return false;
+  const looksLikeJson = /^(?:[[{]|null$)/.test(key);
+  if (!looksLikeJson || whyNotJson(state) === null) return false;
   try {
     return key.includes('{}') || key === JSON.stringify(state);
   } catch {

@@ -8,6 +8,7 @@ import type { CheckOptions, UnknownReason } from './outcome.ts';
 export const DEFAULT_MEMORY_BYTES = 2 ** 30;
 /** Default number of violations to explain. */
 export const EXPLAIN_MAX = 10;
+/** The default fraction of the time limit that is reserved for explaining violations. */
 const EXPLAIN_SHARE = 1 / 5;
 /** How long the other keys are searched after a confirmed violation. */
 const WIND_DOWN_MS = 1000;
@@ -18,6 +19,7 @@ const CLOCK_EVERY_POLLS = 64;
 const CLOCK_EVERY_MS = 2;
 
 export class Limits {
+  /** Why the whole check must stop. 'not reached' means that the remaining keys were given up after a violation. */
   exceeded: UnknownReason['cause'] | null = null;
   /** Whether the current key's turn has ended. */
   isTurnOver = false;

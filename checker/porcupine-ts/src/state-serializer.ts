@@ -1,12 +1,16 @@
 /**
- * Writes a model's state as a text that differs whenever states do. JSON is not enough: it shows every Map as `{}`, and
- * a search that takes two states for one skips orders that are possible. Telling equal states apart only costs time, so
- * the order of a Map, a Set or an object's fields counts: a model may depend on it.
+ * Serializes a model's state for the search's memo, so that different states get different texts. JSON is not enough:
+ * it shows every Map as `{}`, so the search would skip a new state as already visited, and could report a false
+ * violation. Different texts for equal states only cost time. So the order of a Map, a Set or an object's fields is
+ * part of the text, in case a model depends on it.
  */
 
 import { isPlainObject } from './value.ts';
 
-/** Matches the source of a class that has private fields, also if they were compiled to a WeakMap. */
+/**
+ * Matches the source of a class that has private fields: `.#name`, or what compilers turn that into, such as
+ * `_name.get(this)` and `__privateGet(this, …)`.
+ */
 const PRIVATE_FIELDS = /\.#[\w$]|\.(?:get|set)\(this[,)]|[pP]rivate\w*\)?\(this,/;
 
 type Fields = { readonly [name: string | symbol]: unknown };

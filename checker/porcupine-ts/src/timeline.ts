@@ -41,10 +41,10 @@ export const buildTimeline = <Input, Output>(
   let concurrencyMax = 0;
   let concurrencyMaxAt = 0;
   for (let at = 0, called = 0, returned = 0; at < events.length; at++) {
-    if (
-      called === n ||
-      (returned < completed && operations[returning[returned]!]!.return! < operations[called]!.call)
-    ) {
+    // On a tie the call comes first, so that the two operations count as concurrent.
+    const isReturnNext =
+      called === n || (returned < completed && operations[returning[returned]!]!.return! < operations[called]!.call);
+    if (isReturnNext) {
       const index = returning[returned++]!;
       events[at] = ~index;
       returns[index] = at;

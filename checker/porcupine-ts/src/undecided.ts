@@ -31,14 +31,14 @@ export const buildUndecidedResult = <I, O>(
   { method, steps, ms } = NO_EFFORT,
 ): PartitionResult => {
   const timeline = buildTimeline(operations);
-  const widest = listOpenAtPeak(timeline);
+  const openAtPeak = listOpenAtPeak(timeline);
   const unreturned = timeline.operations.filter((operation) => operation.return === null);
   const unanswered = timeline.operations.filter(
     (operation) => operation.return !== null && operation.output === undefined,
   );
-  const open = [...unreturned, ...unanswered].slice(0, OPEN_SHOWN_MAX).map(({ id }) => id);
-  const hardship =
-    `at peak concurrency ${widest.length} operations were open, ` +
+  const indeterminateIds = [...unreturned, ...unanswered].slice(0, OPEN_SHOWN_MAX).map(({ id }) => id);
+  const whyHard =
+    `at peak concurrency ${openAtPeak.length} operations were open, ` +
     `${unreturned.length} operations never returned` +
     (unanswered.length > 0 ? `, of ${unanswered.length} more the result is unknown` : '');
   return {
@@ -48,13 +48,20 @@ export const buildUndecidedResult = <I, O>(
     operations: operations.length,
     linearization: null,
     violation: null,
-    unknown: { cause, text: `${CAUSE_DESCRIPTIONS[cause](options)}; ${hardship}`, hardship, widest, open },
+    unknown: {
+      cause,
+      text: `${CAUSE_DESCRIPTIONS[cause](options)}; ${whyHard}`,
+      hardship: whyHard,
+      widest: openAtPeak,
+      open: indeterminateIds,
+    },
     concurrencyMax: timeline.concurrencyMax,
     steps,
     ms,
   };
 };
 
+/** The event at the peak is a call. It holds its operation's index, and operations are numbered in call order. */
 const listOpenAtPeak = ({
   operations,
   events,

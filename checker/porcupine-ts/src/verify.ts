@@ -16,6 +16,7 @@ export const verify = <S, I, O>(
   const model = guardModel(given);
   const positionOf = createPositionFinder(operations);
   const isPlaced = new Uint8Array(operations.length);
+  // A model's `replay` applies operations in place, which avoids copying a large state at each step.
   const allows = model.replay?.() ?? createStepReplay(model);
   let latestCall = Number.NEGATIVE_INFINITY;
   for (const id of linearization) {

@@ -114,12 +114,12 @@ describe('unsound variants of the search for growing strings are caught', () => 
   });
 
   const variants: { readonly [name: string]: Partial<StringSemantics<KvStep, KvOutput>> } = {
-    'a put not treated as resetting the string': { resets: () => undefined },
+    'a put not treated as resetting the string': { replacementText: () => undefined },
     'a get with a shortened result': {
-      target: (input, output) => growth.target(input, output)?.slice(0, -1),
+      observedText: (input, output) => growth.observedText(input, output)?.slice(0, -1),
     },
     'an append treated as a get of its argument': {
-      target: (input, output) => (input.f === 'append' ? input.value : growth.target(input, output)),
+      observedText: (input, output) => (input.f === 'append' ? input.value : growth.observedText(input, output)),
     },
   };
   for (const [name, change] of Object.entries(variants)) it(name, () => expect(isGrowthCaught(change)).toBe(true));

@@ -46,21 +46,23 @@ export const findOutOfBoundsRead = (
   { operations, events }: Timeline<CounterInput, CounterOutput>,
   initial: number,
 ): number[] | null => {
-  let called = NO_ADDS;
+  let calledSums = NO_ADDS;
   let baselines: readonly Baseline[] = [
-    { index: -1, count: initial, before: called, after: called, next: 0, surplus: initial },
+    { index: -1, count: initial, before: calledSums, after: calledSums, next: 0, surplus: initial },
   ];
   let next = 0;
   let returningTotal = 0;
   const baselinesAtCall = new Map<number, readonly Baseline[]>();
   for (const event of events) {
+    // Event i is the call of operation i, and ~i is its return.
     const index = event < 0 ? ~event : event;
     const { input, output: count } = operations[index]!;
     if (event >= 0) {
       next++;
       if (operations[index]!.return !== null) returningTotal += amountOf(input);
-      called = addToSums(called, amountOf(input));
-      if (!Number.isSafeInteger(Math.ceil(Math.abs(initial) + called.up - called.down))) return null;
+      calledSums = addToSums(calledSums, amountOf(input));
+      // Beyond the safe integers, sums are inexact and prove nothing.
+      if (!Number.isSafeInteger(Math.ceil(Math.abs(initial) + calledSums.up - calledSums.down))) return null;
       if (input.f !== 'add') baselinesAtCall.set(index, baselines);
       continue;
     }
@@ -75,8 +77,8 @@ export const findOutOfBoundsRead = (
       // A recent read gives a shorter proof than the initial count.
       const contradicted = [...earlier.slice(1), earlier[0]!].find(({ count: base, before, after }) => {
         const { up, down } = addToSums(after, amount);
-        const lowerBound = addExact(addExact(base, up), addExact(called.down, -before.down));
-        const upperBound = addExact(addExact(base, down), addExact(called.up, -before.up));
+        const lowerBound = addExact(addExact(base, up), addExact(calledSums.down, -before.down));
+        const upperBound = addExact(addExact(base, down), addExact(calledSums.up, -before.up));
         return count < lowerBound || count > upperBound;
       });
       if (contradicted !== undefined) return contradicted.index < 0 ? [index] : [contradicted.index, index];

@@ -36,7 +36,10 @@ interface Configuration {
   readonly order: OperationList | null;
 }
 
-/** Returns a resumable search. Its result is an order, or null if it gave up. */
+/**
+ * Returns a resumable search. Its result is an order, null if it gave up, or 'more' if it was interrupted. In `events`,
+ * i is the call of operation i and ~i its return; `returns[i]` is `events.length` if it never returned.
+ */
 export const createHeuristicSearch = (
   { operations, events, returns }: Timeline<CounterInput, CounterOutput>,
   initial: number,

@@ -186,6 +186,7 @@ const addPossibleWriters = <S, I, O>(
     const isBetter = (writer: CheckOperation<I, O>, known: CheckOperation<I, O>): boolean =>
       shown.has(writer) || (!shown.has(known) && writer.call > known.call);
     const end = reader.return ?? Number.POSITIVE_INFINITY;
+    // `provides` names the value that the reader may have got from the writer.
     if (model.provides !== undefined)
       for (const writer of candidates) {
         const value = writer === reader || writer.call > end ? undefined : model.provides(writer, reader);

@@ -34,11 +34,13 @@ export const confirmCore = <S, I, O>(
 
 /** The textbook search, except that an operation that never returned is not tried where it changes nothing. */
 const searchCore = <S, I, O>(model: Model<S, I, O>, core: Operations<I, O>, timeMs: number): TextbookResult => {
+  // `keyAmong` gives one key to all states that the core's operations cannot distinguish, which shrinks the search.
   const key = model.keyAmong?.(core) ?? model.key;
   const step = (state: S, { input, output, return: end }: Operations<I, O>[number]): S | undefined => {
     const next = model.step(state, input, output);
     return next !== undefined && end === null && key(next) === key(state) ? undefined : next;
   };
+  // Each operation is its own input, so that `step` sees whether it returned. VETTED skips the checks of user models.
   return textbookSearch(
     { name: model.name, [VETTED]: true, init: model.init, step, key },
     core.map((operation) => ({ ...operation, input: operation })),

@@ -44,9 +44,11 @@ export const explainViolation = <S, I, O>(
     signal?.aborted === true ? 0 : Math.max(0, started + share * timeMs - performance.now());
   const isOver = (): boolean => timeLeft(CORE_TIME_SHARE) <= 0;
   const { operations, events } = rejection.timeline;
-  const stuck = ~events[rejection.furthestEvent]!;
-  const focus = model.focus?.(operations, stuck, isOver, rejection.witness) ?? null;
-  const { timeline, furthestEvent, witness } = focus === null ? rejection : searchProjection(model, focus, isOver);
+  // The return of operation i is the event ~i.
+  const stuckIndex = ~events[rejection.furthestEvent]!;
+  const projection = model.focus?.(operations, stuckIndex, isOver, rejection.witness) ?? null;
+  const { timeline, furthestEvent, witness } =
+    projection === null ? rejection : searchProjection(model, projection, isOver);
   const history = listCalledBefore(timeline, furthestEvent);
   const suspects = new Set(witness);
   const core = findCore(model, history, witness && history.filter((operation) => suspects.has(operation)), isOver);
@@ -55,11 +57,11 @@ export const explainViolation = <S, I, O>(
   const ids = core.operations.map(({ id }) => id);
   return {
     core: start === null ? ids : [start.operation.id, ...ids],
-    about: focus?.about ?? null,
+    about: projection?.about ?? null,
     startsFrom: start === null ? null : { operation: start.operation.id, state: describeState(model, start.state) },
     ...confirmCore(modelFromStart, core.operations, timeLeft),
     minimal: core.minimal,
-    stuckAt: operations[stuck]!.id,
+    stuckAt: operations[stuckIndex]!.id,
   };
 };
 
@@ -69,10 +71,10 @@ export const explainViolation = <S, I, O>(
  */
 const searchProjection = <S, I, O>(
   model: Model<S, I, O>,
-  focus: Focus<I, O>,
+  projection: Focus<I, O>,
   isOver: () => boolean,
 ): Rejection<I, O> => {
-  const timeline = buildTimeline(focus.operations);
+  const timeline = buildTimeline(projection.operations);
   const search = model.specialised?.(timeline) ?? null;
   if (search?.advance(WITNESS_STEPS, isOver) === 'violation') return buildRejection(search, timeline);
   return { timeline, furthestEvent: timeline.events.length, witness: null };

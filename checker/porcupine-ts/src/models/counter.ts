@@ -43,8 +43,8 @@ export const counter = (options: CounterOptions = {}): Model<number, CounterInpu
   specialised(timeline, relaxation) {
     const search = () =>
       createGeneralSearch(counter(options), timeline, relaxation, createCeilingCheck(timeline, relaxation?.optional));
-    // For a whole history, try the cheap methods before the general search: two tests of bounds, then a heuristic
-    // order.
+    // The cheap methods (two tests of bounds, then a heuristic order) do not support a relaxation, which makes
+    // operations optional or changes the initial count. `decide` returns null to fall back on the general search.
     if (relaxation !== undefined) return search();
     let heuristic: ReturnType<typeof createHeuristicSearch> | undefined;
     const decide = (interrupted: () => boolean): Decision | null | 'more' => {
@@ -79,6 +79,7 @@ export const findImpossibleCount = (
   let least = initial;
   let most = initial;
   for (const event of events) {
+    // Event i is the call of operation i, and ~i is its return.
     const { input, output } = operations[event < 0 ? ~event : event]!;
     if (event >= 0 && input.f !== 'read') {
       least += Math.min(0, input.amount);

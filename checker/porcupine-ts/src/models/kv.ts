@@ -175,6 +175,7 @@ export const kv = (options: KvOptions = {}): KvModel => {
     observes,
     effect,
     specialised,
+    // The start states that cover every possibility when a check begins in the middle of a history.
     cutStates(operations) {
       const key = onlyKeyOf(operations);
       if (key === undefined) return undefined;
@@ -243,6 +244,7 @@ const whyInvalid = (input: unknown, output: unknown): string | undefined => {
   return undefined;
 };
 
+/** Whether an operation with this output never changes the state. */
 const observes = (input: KvInput, output: Value | undefined): boolean => {
   if (input.f === 'get') return true;
   if (input.f === 'cas') return output === false;
@@ -250,6 +252,7 @@ const observes = (input: KvInput, output: Value | undefined): boolean => {
   return false;
 };
 
+/** Operations with the same label are interchangeable in every state. The lengths keep the labels unambiguous. */
 const effect = (input: KvInput, output: Value | undefined): string | undefined => {
   switch (input.f) {
     case 'put':
@@ -285,17 +288,17 @@ const textOf = (value: Value | undefined): string | undefined =>
 
 /** Classifies each operation for the append-only string search. */
 export const createStringSemantics = (initial: Value): StringSemantics<KvStep, KvOutput> => ({
-  target(input, output) {
+  observedText(input, output) {
     if (input.f === 'get') return textOf(output);
     if (input.f === 'cas') return output === true ? textOf(input.expected) : undefined;
     return input.f === 'append' && typeof output === 'string' ? output : undefined;
   },
-  appends: (input) => (input.f === 'append' ? input.value : undefined),
-  resets(input, output) {
+  appendedText: (input) => (input.f === 'append' ? input.value : undefined),
+  replacementText(input, output) {
     if (input.f === 'delete') return textOf(initial);
     return input.f === 'put' || (input.f === 'cas' && output !== false) ? textOf(input.value) : undefined;
   },
-  compares: (input) => (input.f === 'cas' ? textOf(input.expected) : undefined),
+  comparedText: (input) => (input.f === 'cas' ? textOf(input.expected) : undefined),
 });
 
 /** For histories without transactions. */
@@ -305,7 +308,10 @@ const partitionByConnectedKeys = partitionByConnected<KvInput, KvOutput>((input)
   input.f === 'txn' ? input.steps.map(({ key }) => key) : [input.key],
 );
 
-/** A put or cas provides a whole value; an append provides a substring. */
+/**
+ * Names the value that the reader may have got from the writer, for explanations. A put or cas provides a whole value
+ * or a prefix; an append provides a substring.
+ */
 const provides: NonNullable<KvModel['provides']> = (writer, reader) => {
   const written = stepsOf(writer.input, writer.output);
   for (const { step, output } of stepsOf(reader.input, reader.output)) {

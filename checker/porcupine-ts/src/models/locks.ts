@@ -1,4 +1,7 @@
-/** A mutex with an owner, and a semaphore. */
+/**
+ * The sequential specifications of a mutex with an owner, and of a semaphore. `init`, `step` and `key` define each, and
+ * `misfit` rejects malformed operations. The other fields (see model.ts) speed up the search or improve explanations.
+ */
 
 import { type Model, VETTED } from '../model.ts';
 import { createRegisterFastPath } from '../register/fast-path.ts';
@@ -56,7 +59,7 @@ export const mutex = (): Model<string | number | null, LockInput, LockOutput> =>
   }),
   observes: (_, output) => output === false,
   effect: ({ f, owner }, output) => `${f} ${typeof owner} ${owner} ${output ?? '?'}`,
-  // The placeholder for all other values is not a real owner, but it is never displayed.
+  // The possible owners in the middle of a history. One is a placeholder for all other owners, and is never displayed.
   cutStates: (operations) => ownerRegister.cutStates(operations) as readonly (string | number | null)[],
   provides: (writer, reader) =>
     writer.output !== false &&

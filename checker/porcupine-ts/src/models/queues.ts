@@ -87,6 +87,7 @@ const createContainerModel = (
     misfit: createValidator({ put: { input: { value: ELEMENT } }, take: { output: VALUE }, peek: { output: VALUE } }),
     focus: (operations, stuck, isOver, witness) => projectValues(operations, stuck, witness, createSearch, isOver),
     specialised(timeline, relaxation) {
+      // A relaxation makes operations optional, or starts with other contents. Null selects the general search.
       if (relaxation !== undefined)
         return (relaxation.initial ?? []).length === 0 ? searchRepeated(timeline, relaxation.optional) : null;
       const fallback = (): Search => createSearch(timeline);
@@ -120,6 +121,10 @@ const createContainerModel = (
 const matchesOutput = (first: Value | undefined, output: Value | undefined): boolean =>
   output === undefined || isSameValue(first ?? null, output);
 
+/**
+ * `isAhead`: the put's value surely comes out before the other's. `outranks`: it is ahead of every value that the other
+ * is ahead of. queues/skipped.ts finds lost values with these.
+ */
 export const OLDEST_FIRST: Discipline = {
   isAhead: (put, other) => (put.return ?? Infinity) < other.call,
   outranks: (put, other) => put.return! < other.return!,

@@ -1,4 +1,8 @@
-/** A register: read, write, compare-and-set. */
+/**
+ * The sequential specification of a register: read, write, compare-and-set. `init`, `step` and `key` define it, and
+ * `misfit` rejects malformed operations. The other fields (see model.ts) speed up the search or improve explanations.
+ * The fast path encodes the same semantics as `step`, so change both together.
+ */
 
 import { type Model, type Value, VETTED } from '../model.ts';
 import { createRegisterFastPath } from '../register/fast-path.ts';

@@ -1,4 +1,8 @@
-/** The set model: add, remove, contains, and reads of the whole set. */
+/**
+ * The sequential specification of a set: add, remove, contains, and reads of the whole set. `init`, `step` and `key`
+ * define it, and `misfit` rejects malformed operations. The other fields (see model.ts) speed up the search or improve
+ * explanations.
+ */
 
 import { type Focus, type Model, partitionBy, type Value, VETTED } from '../model.ts';
 import type { CheckOperation } from '../operation.ts';
@@ -69,6 +73,7 @@ export const set = (): SetModel => ({
     const { operations } = timeline;
     const element = onlyElementOf(operations);
     if (element === null) {
+      // Only the general search (null) supports optional operations or another initial state.
       if (relaxation !== undefined) return null;
       const decide = (isOver: () => boolean): Decision | null => {
         const decision = decideGrowingSet(timeline as Timeline<SetInput, Value>);

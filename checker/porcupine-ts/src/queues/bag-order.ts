@@ -15,18 +15,24 @@ const LEAVING = 0;
 const EMPTY = 0.25;
 const COMING = 0.5;
 
-export const findBagOrder: OrderFinder = (spans, ids, empties) => {
+/**
+ * `firstReturn` and `lastCall` range over a value's operations, so the value is surely present between them. A gap is
+ * free if no value is. A witness lists operations that no order explains.
+ */
+export const findBagOrder: OrderFinder = (spans, valueIds, emptyReads) => {
   const { calls, firstReturn, lastCall, timeline } = spans;
-  const nextFreeGap = findFreeGaps(spans, ids);
+  const nextFreeGap = findFreeGaps(spans, valueIds);
   const placed: Placement[] = [];
-  for (const index of empties) {
+  for (const index of emptyReads) {
     const from = calls[index]! + 1;
     const to = timeline.returns[index]!;
     if (nextFreeGap[from]! > to)
-      return { witness: [index, ...findCoveringValues(spans, ids, from, to).flatMap((id) => operationsOf(spans, id))] };
+      return {
+        witness: [index, ...findCoveringValues(spans, valueIds, from, to).flatMap((id) => operationsOf(spans, id))],
+      };
     placed.push({ index, gap: nextFreeGap[from]! + EMPTY });
   }
-  for (const id of ids) {
+  for (const id of valueIds) {
     let gap = Math.min(firstReturn[id]!, lastCall[id]! + 1) + COMING;
     for (const index of operationsOf(spans, id)) {
       gap = Math.max(gap, calls[index]! + 1 + LEAVING);

@@ -41,8 +41,8 @@ const GUESSES_MIN = 40;
 const GUESSED_OPERATIONS = 400_000;
 
 /**
- * Returns a decider for `decideFirst`, or null if the history is ambiguous. The decider itself returns null if it gives
- * up.
+ * Returns a decider for `decideFirst`, or null if the history is ambiguous, for example because a value is put twice.
+ * The decider returns 'more' to be called again, and null if it gives up.
  */
 export const createUnambiguousDecider = (
   timeline: Timeline<ContainerInput, Value>,
@@ -65,15 +65,15 @@ function* decide(
 ): Generator<'more', Decision | null, void> {
   if (isContradiction(recorded)) return { outcome: 'violation', witness: recorded.witness };
   const ids = listRequiredValues(recorded);
-  const known = recorded.unknownTakes.length === 0 ? ids : ids.filter((id) => recorded.take[id] !== NONE);
-  const result = findOrder(recorded, known, recorded.empties);
+  const certainIds = recorded.unknownTakes.length === 0 ? ids : ids.filter((id) => recorded.take[id] !== NONE);
+  const result = findOrder(recorded, certainIds, recorded.empties);
   if (isContradiction(result)) return { outcome: 'violation', witness: result.witness };
-  const matched = skips && assignSkippedValues(recorded, skips);
-  const likely = matched && (yield* guessUnknownTakes(matched, ids, findOrder));
+  const withSkipsAssigned = skips && assignSkippedValues(recorded, skips);
+  const likelyOrder = withSkipsAssigned && (yield* guessUnknownTakes(withSkipsAssigned, ids, findOrder));
   const order =
     recorded.unknownTakes.length === 0
       ? result.order
-      : (likely ?? (yield* guessUnknownTakes(recorded, ids, findOrder)));
+      : (likelyOrder ?? (yield* guessUnknownTakes(recorded, ids, findOrder)));
   if (order === null) return null;
   const unknownPeeks = recorded.unknownPeeks.map((index) => ({ index, gap: recorded.calls[index]! + 1 }));
   return { outcome: 'pass', order: insertPlacements(recorded.calls, order, unknownPeeks) };
@@ -81,13 +81,16 @@ function* decide(
 
 const isContradiction = (result: object): result is Contradiction => 'witness' in result;
 
-/** The likeliest guess: the n-th unknown take removed the n-th skipped value. Null if that is impossible or no help. */
+/**
+ * The likeliest guess: the n-th unknown take removed the n-th skipped value, that is, one that a take or peek should
+ * have seen but did not. Null if that is impossible, or if no value was skipped.
+ */
 const assignSkippedValues = (recorded: Spans, { skips, takes }: Skips): Spans | null => {
   if (skips.length === 0) return null;
   const takerOf = new Map(skips.map(({ put }, at) => [put, takes[at]!]));
-  const take = recorded.take.map((known, id) => takerOf.get(recorded.put[id]!) ?? known);
-  const matched = addPresenceIntervals({ ...recorded, take, unknownTakes: takes.slice(skips.length) });
-  return isContradiction(matched) ? null : matched;
+  const take = recorded.take.map((certainIds, id) => takerOf.get(recorded.put[id]!) ?? certainIds);
+  const withSkipsAssigned = addPresenceIntervals({ ...recorded, take, unknownTakes: takes.slice(skips.length) });
+  return isContradiction(withSkipsAssigned) ? null : withSkipsAssigned;
 };
 
 /** @returns an order with some of the unknown takes; null if none was found */
@@ -102,6 +105,7 @@ function* guessUnknownTakes(
   function* extend(spans: Spans, unassignedTakes: readonly number[]): ReturnType<typeof guessUnknownTakes> {
     yield 'more';
     guessesLeft--;
+    // An operation that never returned has `events.length` as its return.
     const assumedEmpty = unassignedTakes.filter((index) => returns[index]! < events.length);
     const result = findOrder(spans, ids, [...recorded.empties, ...assumedEmpty]);
     if (!isContradiction(result)) return result.order;
@@ -110,7 +114,9 @@ function* guessUnknownTakes(
     const blockedUntil = returns[result.witness[0]!]!;
     for (const taker of unassignedTakes) {
       if (value === undefined || guessesLeft <= 0) return null;
-      if (returns[taker]! <= calls[put[value]!]! || calls[taker]! > blockedUntil) continue;
+      const endsBeforePut = returns[taker]! <= calls[put[value]!]!;
+      const beginsTooLate = calls[taker]! > blockedUntil;
+      if (endsBeforePut || beginsTooLate) continue;
       const take = spans.take.slice();
       take[value] = taker;
       const next = addPresenceIntervals({ ...spans, take });

@@ -75,6 +75,7 @@ const chooseGaps = (
       if (gaps[index]! > end) return buildContradiction(index, start, end, [id], rank);
       latest = Math.max(latest, gaps[index]!);
     }
+    // A value is definitely present from the first return among its operations to their last call.
     coverage.add(firstReturn[id]! + 1, lastCall[id]!, 1);
   }
   for (const index of empties) {
@@ -95,7 +96,10 @@ const buildOrder = (
 ): readonly number[] => {
   const { calls, put, firstReturn, lastCall, timeline } = spans;
   const points = createPoints(timeline.events.length + 1);
-  /** Within a gap, lower ranks come first. */
+  /**
+   * Within a gap, lower ranks come first. A smaller value gets `-rank` to precede the larger ones there, or `rank` to
+   * follow them.
+   */
   const placed: (Placement & { readonly rank: number })[] = [];
   for (const index of empties) {
     placed.push({ index, gap: gaps[index]!, rank: 0 });

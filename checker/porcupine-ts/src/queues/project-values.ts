@@ -40,6 +40,7 @@ export const projectValues = <I extends ContainerInput>(
   createSearch: (timeline: Timeline<I, Value>) => Search,
   isOver: () => boolean,
 ): Focus<I, Value> | null => {
+  // For each operation, the number of the value that it put or saw. NOTHING and UNKNOWN are negative.
   const values = numberValues(operations);
   if (witness !== null) {
     const members = new Set(witness);
@@ -51,11 +52,11 @@ export const projectValues = <I extends ContainerInput>(
     const putAt = new Map(
       operations.flatMap(({ input, call }, at) => (input.f === 'put' ? [[values[at]!, call]] : [])),
     );
-    const early = operations.find(
+    const seenBeforePut = operations.find(
       (operation, at) =>
         values[at]! >= 0 && operation.return !== null && operation.return < (putAt.get(values[at]!) ?? Infinity),
     );
-    return early === undefined ? null : { operations: [early], about: null };
+    return seenBeforePut === undefined ? null : { operations: [seenBeforePut], about: null };
   }
   for (const chosen of generateCombinations(sortValuesByDistance(values, stuck))) {
     if (isOver()) return null;

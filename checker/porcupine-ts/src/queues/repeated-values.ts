@@ -92,8 +92,8 @@ class RepeatedQueueSearch implements Search {
   private readonly record: Int32Array;
   private readonly words: number;
   /**
-   * For each slot, the latest put and the latest reader that took effect. `latestBefore` keeps the entry that each
-   * operation replaced.
+   * For each slot (a number that no two concurrent operations share), the latest put and the latest reader that took
+   * effect. `latestBefore` keeps the entry that each operation replaced.
    */
   private readonly putsLatest: Int32Array;
   private readonly readersLatest: Int32Array;
@@ -113,6 +113,7 @@ class RepeatedQueueSearch implements Search {
     this.readerCalls = new EventList(end);
     this.readerReturns = new EventList(end);
     for (let at = 0; at < end; at++) {
+      // Event i is the call of operation i, and ~i is its return.
       const index = events[at]! < 0 ? ~events[at]! : events[at]!;
       const { f } = operations[index]!.input;
       // A peek with an unknown output fits anywhere.

@@ -24,17 +24,17 @@ export interface Discipline {
 export const ANY_ORDER: Discipline = { isAhead: () => false, outranks: () => false };
 
 /**
- * Indices of operations: `put` added the skipped value, and `answer` is the take or peek that skipped it. `instead` is
- * the put of the value that it saw instead, or NONE if it saw nothing.
+ * Indices of operations: `put` added the skipped value, and `reader` is the take or peek that skipped it. `seenPut`
+ * added the value that the reader saw instead, and is NONE if it saw nothing.
  */
 export interface Skip {
   readonly put: number;
-  readonly answer: number;
-  readonly instead: number;
+  readonly reader: number;
+  readonly seenPut: number;
 }
 
 export interface Skips {
-  /** In the order in which their answers returned. */
+  /** In the order in which their readers returned. */
   readonly skips: readonly Skip[];
   /** The unknown takes that were called before the count ended, in call order. */
   readonly takes: readonly number[];
@@ -51,35 +51,37 @@ export const findSkips = (timeline: Timeline<ContainerInput, Value>, discipline:
     if (input.f === 'put') onlyPut.set(values[index]!, onlyPut.has(values[index]!) ? NONE : index);
 
   const skips: Skip[] = [];
-  const takes: number[] = [];
+  const unknownTakes: number[] = [];
   /** Acknowledged puts that were never taken and are not skipped yet, highest rank first. */
   const waiting: number[] = [];
-  const recordSkipsBy = (answer: number): void => {
-    const instead = onlyPut.get(values[answer]!) ?? NONE;
-    if (instead === NONE && values[answer] !== NOTHING) return;
-    for (let at = 0; at < waiting.length && skips.length <= takes.length; ) {
+  const recordSkipsBy = (reader: number): void => {
+    const seenPut = onlyPut.get(values[reader]!) ?? NONE;
+    // An output proves nothing if it is unknown, or if its value does not identify one put.
+    if (seenPut === NONE && values[reader] !== NOTHING) return;
+    for (let at = 0; at < waiting.length && skips.length <= unknownTakes.length; ) {
       const put = operations[waiting[at]!]!;
-      if (instead !== NONE && !discipline.isAhead(put, operations[instead]!)) return;
-      if (put.return! < operations[answer]!.call) skips.push({ put: waiting.splice(at, 1)[0]!, answer, instead });
+      if (seenPut !== NONE && !discipline.isAhead(put, operations[seenPut]!)) return;
+      if (put.return! < operations[reader]!.call) skips.push({ put: waiting.splice(at, 1)[0]!, reader, seenPut });
       else at++;
     }
   };
   for (const event of events) {
+    // Event i is the call of operation i, and ~i is its return.
     const index = event < 0 ? ~event : event;
     const operation = operations[index]!;
     if (event >= 0) {
-      if (operation.input.f === 'take' && values[index] === UNKNOWN) takes.push(index);
+      if (operation.input.f === 'take' && values[index] === UNKNOWN) unknownTakes.push(index);
     } else if (operation.input.f !== 'put') recordSkipsBy(index);
     else if (!taken.has(values[index]!))
       insertBefore(waiting, index, (other) => discipline.outranks(operation, operations[other]!));
-    if (skips.length > takes.length) break;
+    if (skips.length > unknownTakes.length) break;
   }
-  return { skips, takes };
+  return { skips, takes: unknownTakes };
 };
 
 export const findSkipViolation = (found: Skips | null): Decision | null => {
   if (found === null || found.skips.length <= found.takes.length) return null;
-  const witness = new Set(found.skips.flatMap(({ put, answer, instead }) => [put, answer, instead]));
+  const witness = new Set(found.skips.flatMap(({ put, reader, seenPut }) => [put, reader, seenPut]));
   return { outcome: 'violation', witness: [...witness].filter((index) => index !== NONE) };
 };
 

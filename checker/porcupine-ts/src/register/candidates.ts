@@ -17,7 +17,13 @@ export const SKIP = -1;
 /** No obvious best candidate: all must be generated. */
 export const NONE = -2;
 
-/** A stack of candidates. The best candidate of the latest choice point is on top. */
+/**
+ * A stack of candidates. The best candidate of the latest choice point is on top.
+ *
+ * Of the configuration's bit sets, `matchers` and `writers` have, for each value, the operations that expect it and the
+ * writes that produce it. `observers` are reads and failed cas operations, and `mismatchers` are satisfied by any value
+ * but the expected one. `firstCas` and `nextCas` link the classes that expect a value, as class id + 1.
+ */
 export class RegisterCandidates {
   count = 0;
   /**

@@ -67,17 +67,18 @@ export class DominanceStore {
       // The chain is too long to scan, so fall back to an exact match.
       if (scanned === SCAN_MAX) return this.failed.has(this.recordOf(configuration));
       const offset = entry * this.record.length + HEADER_WORDS;
-      let isWorse = false;
-      for (let w = 0; w < words && !isWorse; w++) {
+      let isStoredWorse = false;
+      for (let w = 0; w < words && !isStoredWorse; w++) {
         const storedDone = records[offset + w]!;
         const storedFree = records[offset + words + w]!;
         const observer = observers[w]!;
-        isWorse =
-          (observer & done[w]! & ~storedDone) !== 0 ||
-          (~observer & ~storedFree & (free[w]! | (done[w]! ^ storedDone))) !== 0;
+        const missingObservers = observer & done[w]! & ~storedDone;
+        const differingWriters = ~observer & ~storedFree & (free[w]! | (done[w]! ^ storedDone));
+        isStoredWorse = missingObservers !== 0 || differingWriters !== 0;
       }
-      for (let c = 0; c < used.length && !isWorse; c++) isWorse = records[offset + 2 * words + c]! > used[c]!;
-      if (!isWorse) return true;
+      for (let c = 0; c < used.length && !isStoredWorse; c++)
+        isStoredWorse = records[offset + 2 * words + c]! > used[c]!;
+      if (!isStoredWorse) return true;
     }
     return false;
   }

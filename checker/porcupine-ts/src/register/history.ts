@@ -62,6 +62,7 @@ export const encodeRegister = <I, O>(
   const initialId = encoding.values.idOf(initial);
   for (let position = 0; position < events.length; position++) {
     const index = events[position]!;
+    // A negative event is a return.
     if (index < 0) continue;
     const operation = operations[index]!;
     encoding.begin(index, position, operation.return === null);
@@ -125,6 +126,7 @@ class Encoding implements RegisterEncoder {
       this.kinds[at] = READ;
       this.from[at] = expectedId;
     } else {
+      // An unreturned cas that did not match is the same as one that never happened, so only a match matters.
       this.kinds[at] = isUnreturned || output !== undefined ? CAS : CAS_UNKNOWN;
       this.from[at] = expectedId;
       this.to[at] = writtenId;

@@ -36,8 +36,9 @@ export const completeLinearization = (
       lastCall = Math.max(lastCall, findCallEvent(history, ~index));
       continue;
     }
-    const state = to[index]!;
-    if (waitingCount === 0 || (state < 0 && lastCall <= moments[at]!)) {
+    // The value that the operation wrote, or -1 if it wrote none.
+    const written = to[index]!;
+    if (waitingCount === 0 || (written < 0 && lastCall <= moments[at]!)) {
       order[next--] = index;
       continue;
     }
@@ -46,7 +47,7 @@ export const completeLinearization = (
     for (let i = 0; i < waitingCount; i++) {
       const other = waiting[i]!;
       const call = findCallEvent(history, other);
-      if (call > moments[at]! || (state >= 0 && isNoOpAt(history, other, state))) order[next--] = other;
+      if (call > moments[at]! || (written >= 0 && isNoOpAt(history, other, written))) order[next--] = other;
       else {
         waiting[kept++] = other;
         lastCall = Math.max(lastCall, call);
@@ -64,6 +65,7 @@ export const completeLinearization = (
 
 /** Finds the call event of an operation that was left out. */
 const findCallEvent = ({ kinds, from, timeline }: RegisterHistory, index: number): number => {
+  // A write expects no value, so its `from` holds the complement of its call event instead.
   if (kinds[index] === WRITE) return ~from[index]!;
   let position = timeline.returns[index]! - 1;
   while (timeline.events[position] !== index) position--;

@@ -15,6 +15,11 @@ import type { RegisterConfiguration } from './state.ts';
 /** Returned instead of an operation when the value is unreachable. */
 export const OUT_OF_REACH = -3;
 
+/**
+ * Open operations that will return are kept in bit sets of `words` words: `matchers` has those that expect each value,
+ * and `observers` those that write nothing. Unreturned ones are counted in classes of equal effect. `firstCas` and
+ * `nextCas` link the classes that expect a value, as class id + 1.
+ */
 export class RegisterReach {
   private readonly configuration: RegisterConfiguration;
   private readonly to: Int32Array;
@@ -77,6 +82,7 @@ export class RegisterReach {
     let last = -1;
     /** Trail index of the latest left-out operation that would have written a leading value; -1 if there is none. */
     let leftOut = -1;
+    // The trail has i if operation i took effect, and ~i if it was left out. Position -1 stands for the initial value.
     for (let at = trail.length - 1; at >= -1; at--) {
       const index = at < 0 ? 0 : trail.indexes[at]!;
       const value = at < 0 ? history.initial : to[index < 0 ? ~index : index]!;

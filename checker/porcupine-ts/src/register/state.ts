@@ -64,6 +64,7 @@ export class RegisterConfiguration {
 
   readonly history: RegisterHistory;
   readonly classes: UnreturnedClasses;
+  /** Event i is the call of operation i, and ~i is its return. */
   private readonly events: Int32Array;
   private readonly slots: Int32Array;
   private readonly kinds: Int32Array;
@@ -198,10 +199,12 @@ export class RegisterConfiguration {
     if (kind !== IGNORED) this.toggleOpen(index);
     else if (timeline.returns[index] === timeline.events.length) return;
     const matches = (kind === WRITE ? this.to : from)[index] === state;
-    if (kind === IGNORED || kind === (matches ? READ : MISMATCH)) {
+    const isSatisfiedObserver = kind === (matches ? READ : MISMATCH);
+    const wouldChangeNothing = kind === (matches ? WRITE : CAS_UNKNOWN);
+    if (kind === IGNORED || isSatisfiedObserver) {
       done[slot >>> 5]! |= bit;
       this.trail.push(index, this.position);
-    } else if (kind === (matches ? WRITE : CAS_UNKNOWN) || optional?.[index] === 1) free[slot >>> 5]! |= bit;
+    } else if (wouldChangeNothing || optional?.[index] === 1) free[slot >>> 5]! |= bit;
   }
 
   /** Adds the operation to the open sets, or removes it from them. */

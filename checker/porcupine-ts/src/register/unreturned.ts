@@ -15,6 +15,7 @@ export interface UnreturnedClasses {
   readonly nextCas: Int32Array;
 }
 
+/** `from` and `to` have the ids of the values that each operation expects and writes. */
 export const classifyUnreturned = ({ timeline, kinds, from, to, valueCount }: RegisterHistory): UnreturnedClasses => {
   const { returns, events, completed } = timeline;
   const classOf = new Int32Array(completed < kinds.length ? kinds.length : 0).fill(-1);
@@ -24,7 +25,8 @@ export const classifyUnreturned = ({ timeline, kinds, from, to, valueCount }: Re
   const writes: number[] = [];
   const idOfEffect = new Map<number, number>();
   for (let index = 0; index < classOf.length; index++) {
-    if (kinds[index] === IGNORED || returns[index]! < events.length) continue;
+    const hasReturned = returns[index]! < events.length;
+    if (kinds[index] === IGNORED || hasReturned) continue;
     const expected = kinds[index] === WRITE ? -1 : from[index]!;
     const effect = expected * valueCount + to[index]!;
     const id = idOfEffect.get(effect) ?? members.length;

@@ -17,9 +17,14 @@ import type { OpenSlots } from './search.ts';
 import { ILLEGAL } from './step-table.ts';
 import type { Supply } from './unreturned/supply.ts';
 
+/** The words of an encoded configuration before its bits: the position and the state. */
+const HEADER_WORDS = 2;
+
 export class Configuration<S, I, O> implements OpenSlots {
+  /** An index into the timeline's events, in which i is the call of operation i and ~i its return. */
   position = 0;
   state: number;
+  /** The operation in each slot, or -1. The slot numbers of unreturned operations lie beyond this array. */
   readonly occupants: Int32Array;
   /** The operations linearized so far. */
   readonly trail: number[] = [];
@@ -40,7 +45,7 @@ export class Configuration<S, I, O> implements OpenSlots {
     this.occupants = new Int32Array(timeline.returningSlots).fill(-1);
     this.idleFrom = (timeline.returningSlots + 31) >>> 5;
     this.bits = new Int32Array(this.idleFrom * (findsIdle ? 2 : 1));
-    this.words = new Int32Array(2 + this.bits.length);
+    this.words = new Int32Array(HEADER_WORDS + this.bits.length);
   }
 
   /** Encodes the configuration as position, state and bits. The array is reused. */
@@ -48,7 +53,7 @@ export class Configuration<S, I, O> implements OpenSlots {
     const { words, bits } = this;
     words[0] = this.position;
     words[1] = this.state;
-    for (let word = 0; word < bits.length; word++) words[2 + word] = bits[word]!;
+    for (let word = 0; word < bits.length; word++) words[HEADER_WORDS + word] = bits[word]!;
     return words;
   }
 
@@ -60,9 +65,9 @@ export class Configuration<S, I, O> implements OpenSlots {
     if (seen.has(record)) return true;
     for (let slot = 0; optional !== undefined && slot < occupants.length; slot++) {
       if (this.isOwed(slot) || optional[occupants[slot]!] !== 1) continue;
-      record[2 + (slot >>> 5)]! ^= 1 << (slot & 31);
+      record[HEADER_WORDS + (slot >>> 5)]! ^= 1 << (slot & 31);
       if (seen.has(record)) return true;
-      record[2 + (slot >>> 5)]! ^= 1 << (slot & 31);
+      record[HEADER_WORDS + (slot >>> 5)]! ^= 1 << (slot & 31);
     }
     return false;
   }
@@ -77,7 +82,7 @@ export class Configuration<S, I, O> implements OpenSlots {
       else if (slots[event]! < occupants.length) occupants[slots[event]!] = -1;
     }
     this.state = records[offset + 1]!;
-    for (let word = 0; word < bits.length; word++) bits[word] = records[offset + 2 + word]!;
+    for (let word = 0; word < bits.length; word++) bits[word] = records[offset + HEADER_WORDS + word]!;
     while (trail.length > trailLength) trail.pop();
   }
 

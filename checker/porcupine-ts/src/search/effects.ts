@@ -1,4 +1,7 @@
-/** Numbers the effects of operations. Operations with the same number are interchangeable in every state. */
+/**
+ * Numbers the effects of operations. Operations with the same number, such as two writes of 5, are interchangeable in
+ * every state, so a search tries only one. The model's `effect` names them; without a name, an operation is unique.
+ */
 
 import type { Model } from '../model.ts';
 import { StateSerializer } from '../state-serializer.ts';

@@ -14,6 +14,7 @@ import { RefiningSearch } from './unreturned/refine.ts';
 
 export const GENERAL_METHOD = 'just-in-time search';
 
+/** `optional` flags operations that need not take effect, and `deadEnds` is a model's own lookahead for pruning. */
 export const createGeneralSearch = <S, I, O>(
   model: Model<S, I, O>,
   timeline: Timeline<I, O>,
@@ -24,8 +25,11 @@ export const createGeneralSearch = <S, I, O>(
   const table = new StepTable(model, timeline);
   const effects = new Effects(model, timeline);
   const isObserver = timeline.operations.map(({ input, output }) => model.observes?.(input, output) === true);
-  const kinds = groupUnreturnedByEffect(timeline, effects, isObserver);
-  const findsIdle = model.observes === undefined && kinds.length > 0;
+  const unreturnedKinds = groupUnreturnedByEffect(timeline, effects, isObserver);
+  // If the model does not name its read-only operations (observers), the search detects those that change nothing.
+  const findsIdle = model.observes === undefined && unreturnedKinds.length > 0;
   const problem = { method, timeline, table, effects, isObserver, findsIdle, initial, optional, deadEnds };
-  return kinds.length === 0 ? new JustInTimeSearch(problem, null) : new RefiningSearch(problem, kinds);
+  return unreturnedKinds.length === 0
+    ? new JustInTimeSearch(problem, null)
+    : new RefiningSearch(problem, unreturnedKinds);
 };

@@ -115,6 +115,9 @@ export class JustInTimeSearch<S, I, O> implements Search {
     if (event > this.furthestEvent) this.furthestEvent = event;
   }
 
+  /**
+   * The slot of the operation that returns now. Each open operation occupies one, and is "owed" until it is linearized.
+   */
   private forcedSlot(): number {
     const { slots, events } = this.problem.timeline;
     return slots[~events[this.current.position]!]!;
@@ -203,7 +206,8 @@ export class JustInTimeSearch<S, I, O> implements Search {
     const { current } = this;
     const { table, deadEnds, isObserver } = this.problem;
     const index = current.occupants[slot]!;
-    // An observer that is not linearized yet is not allowed in this state.
+    // Observers (read-only operations) are linearized as soon as they are legal, so one that is still owed is illegal
+    // here.
     if (index < 0 || !current.isOwed(slot) || isObserver[index]) return false;
     const next = table.step(current.state, index);
     if (next === ILLEGAL) return false;
@@ -217,8 +221,8 @@ export class JustInTimeSearch<S, I, O> implements Search {
     if (leadsToLost && !isLostRound) this.frames[this.top + ROUND] = FIRST_ROUND;
     if (lookahead > NO_DEAD_END || leadsToLost !== isLostRound) return false;
     if (leadsToLost) this.recordProgress(lostBy(lookahead));
-    if ((leadsToLost && isOptional && this.isAsGoodAsLost()) || this.hasEarlierEquivalent(index, isOptional))
-      return false;
+    const gainsNothing = leadsToLost && isOptional && this.isAsGoodAsLost();
+    if (gainsNothing || this.hasEarlierEquivalent(index, isOptional)) return false;
     current.settle(slot);
     current.apply(index, leadsToLost ? table.numberOf(deadEnds!.lost!) : next);
     return true;
@@ -257,7 +261,10 @@ export class JustInTimeSearch<S, I, O> implements Search {
     return true;
   }
 
-  /** Returns NO_DEAD_END, a greater number for a dead end, or a smaller one if the state is lost. */
+  /**
+   * Returns NO_DEAD_END, a greater number (the event that cannot be passed) for a dead end, or a smaller one if the
+   * state is lost. `lostBy` decodes the latter to the event that shows the loss.
+   */
   private lookAhead(state: number): number {
     const { deadEnds, table } = this.problem;
     const lookahead =

@@ -67,13 +67,14 @@ export const searchScope = <S, I, O>(
 export const listCalledBefore = <I, O>(timeline: Timeline<I, O>, event: number, last = Infinity): Operations<I, O> => {
   const { operations, events, returns } = timeline;
   let begin = event;
-  let count = 0;
+  let calledCount = 0;
   for (let calls = 0; begin > 0 && calls < last; ) {
-    count = Math.max(count, events[--begin]! + 1);
+    // A call event is its operation's index, and a return is negative. So this counts the operations called so far.
+    calledCount = Math.max(calledCount, events[--begin]! + 1);
     if (events[begin]! >= 0) calls++;
   }
   const called: CheckOperation<I, O>[] = [];
-  for (let index = 0; index < count; index++)
+  for (let index = 0; index < calledCount; index++)
     if (returns[index]! > begin)
       called.push(returns[index]! <= event ? operations[index]! : { ...operations[index]!, return: null });
   return called;

@@ -22,7 +22,9 @@ export class StepTable<S, I, O> {
   private readonly numbers = new Map<string | number, number>();
   private stateBytes = 0;
   private interrupted: () => boolean = () => false;
-  /** A direct-mapped cache with rows of (state + 1, operation, next state). */
+  /**
+   * A direct-mapped cache with rows of (state + 1, operation, next state). Adding 1 keeps an empty row from matching.
+   */
   private readonly rows: Int32Array;
   private readonly mask: number;
 
@@ -31,6 +33,7 @@ export class StepTable<S, I, O> {
     this.operations = operations;
     // An operation that never returned is tried in many more states.
     const wanted = Math.min(ROWS_MAX, Math.max(ROWS_MIN, 4 * operations.length * (1 + operations.length - completed)));
+    // Round up to a power of two.
     const rows = 1 << (32 - Math.clz32(wanted - 1));
     this.rows = new Int32Array(3 * rows);
     this.mask = rows - 1;

@@ -24,6 +24,7 @@ export const projectElements = (
   isViolation: (operations: Operations) => boolean,
   isOver: () => boolean,
 ): Focus<SetStep, Value> | null => {
+  // A grow-only set is decided directly, and `about` then names the elements at fault. Otherwise, try each element.
   const decision = decideGrowingSet(buildTimeline(operations));
   const witnessElements = decision?.outcome === 'violation' ? decision.about : undefined;
   if (decision !== null && witnessElements === undefined) return null;

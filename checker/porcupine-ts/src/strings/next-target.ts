@@ -47,14 +47,15 @@ export class NextTargetCheck<I, O> implements DeadEndCheck<Value> {
     this.firstTarget = new Int32Array(events.length);
     this.lastReturn = new Int32Array(events.length + 1);
     for (let at = 0; at < events.length; at++) {
+      // Event i is the call of operation i, and ~i is its return.
       const event = events[at]!;
       if (event >= 0) {
         const { input, output, return: end } = operations[event]!;
         const isRequired = end !== null && optional?.[event] !== 1;
-        const compared = semantics.compares(input);
-        texts.push(isRequired ? semantics.target(input, output) : undefined);
+        const compared = semantics.comparedText(input);
+        texts.push(isRequired ? semantics.observedText(input, output) : undefined);
         this.calls.push(at);
-        this.resets.add(event, semantics.resets(input, output), at, end !== null);
+        this.resets.add(event, semantics.replacementText(input, output), at, end !== null);
         this.comparisons.add(event, compared, at, end !== null);
         if (isRequired && texts[event] === undefined) this.mismatches.add(event, compared, at, true);
       }
@@ -65,6 +66,10 @@ export class NextTargetCheck<I, O> implements DeadEndCheck<Value> {
     }
   }
 
+  /**
+   * Returns one of three results: the return event that the search cannot pass (a dead end), `lostBy(event)` if the
+   * history up to that event shows the string to be lost, or NO_DEAD_END.
+   */
   lookAhead(state: Value, position: number, open: OpenSlots): number {
     const { targets, texts, lastReturn } = this;
     const text = state ?? '';

@@ -6,6 +6,7 @@
 import { ILLEGAL, type StepTable } from '../step-table.ts';
 import type { Spent } from './supply.ts';
 
+/** An estimate of the memory that one detour takes. */
 export const DETOUR_BYTES = 80;
 
 export interface Detour {
@@ -26,6 +27,7 @@ export const createEmptyDetour = (state: number, spent: Spent): Detour => ({
   prefix: null,
 });
 
+/** Appends the detour's operations to the order so far. They are linked last to first, so it fills in from the end. */
 export const appendDetour = (trail: number[], detour: Detour): void => {
   for (let left = detour.length; left > 0; left--) trail.push(-1);
   for (let rest = detour, at = trail.length; rest.prefix !== null; rest = rest.prefix) trail[--at] = rest.last;

@@ -15,7 +15,10 @@ export interface UnreturnedKind {
   readonly calls: number[];
 }
 
-/** The largest kinds come first, so that rare ones are saved. Observers are left out, since no order needs them. */
+/**
+ * The largest kinds come first, so that rare ones are saved. Observers (read-only operations) are left out, since no
+ * order needs them.
+ */
 export const groupUnreturnedByEffect = <I, O>(
   timeline: Timeline<I, O>,
   effects: Effects<I, O>,
@@ -25,7 +28,8 @@ export const groupUnreturnedByEffect = <I, O>(
   if (completed === returns.length) return [];
   const kinds = new Map<number, UnreturnedKind>();
   findCallPositions(timeline).forEach((call, index) => {
-    if (returns[index]! < events.length || isObserver[index]) return;
+    const hasReturned = returns[index]! < events.length;
+    if (hasReturned || isObserver[index]) return;
     const kind = kinds.get(effects.idOf(index)) ?? { members: [], calls: [] };
     kinds.set(effects.idOf(index), kind);
     kind.members.push(index);

@@ -109,6 +109,9 @@ export class RefiningSearch<S, I, O> implements Search {
     this.relaxedUntil = this.steps + RELAXED_SHARE * steps;
   }
 
+  /**
+   * A detour is a run of unreturned operations. One that is longer than their number shows that repeats may never end.
+   */
   private limitEndlessRepeats({ longestDetour }: JustInTimeSearch<S, I, O>): void {
     const { operations, completed } = this.problem.timeline;
     if (longestDetour <= operations.length - completed) return;

@@ -40,7 +40,9 @@ export class Supply {
   canSpend(kind: number, event: number): boolean {
     if (this.kinds[kind]!.calls[0]! > event) return false;
     const account = this.accounts[kind]!;
-    return account === NO_ACCOUNT || (this.calls[account]![this.counts[account]!] ?? event) < event;
+    if (account === NO_ACCOUNT) return true;
+    const firstUnspentCall = this.calls[account]![this.counts[account]!];
+    return firstUnspentCall !== undefined && firstUnspentCall < event;
   }
 
   /** The same for the kind of an operation. */
