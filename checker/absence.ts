@@ -9,7 +9,10 @@ import { hasRole } from '../history/operation-names.ts';
 import type { JudgeOptions } from './judge-options.ts';
 import type { Anomaly, Verdict } from './verdict.ts';
 
-/** Whether an operation of this name observes the state. That includes dequeues, which are how a queue is read. */
+/**
+ * Whether an operation of this name observes the state: a read, a look-up such as `contains`, or a dequeue, which is
+ * how a queue is read.
+ */
 const isObservation = hasRole('reads', 'asks', 'takes');
 
 /** The time at which the last change ended. A read that begins at or after it is a final read. */
@@ -34,10 +37,14 @@ export const isAbsence = ({ facts }: Anomaly): boolean => facts.isFinal === true
 export const mayStillPass = ({ outcome, anomalies }: Verdict): boolean =>
   outcome === 'unknown' || (outcome === 'violation' && anomalies.every(isAbsence));
 
-/** Says how long a trial waited for what is absent. Null for other anomalies. */
-export function describeRecoveryWait({ shape, facts: { waitedMs } }: Pick<Anomaly, 'shape' | 'facts'>): string | null {
+/** Says how long a trial retried its final reads. Null for an anomaly that does not rest on them. */
+export function describeRecoveryWait({
+  shape: anomalyKind,
+  facts: { waitedMs },
+}: Pick<Anomaly, 'shape' | 'facts'>): string | null {
   if (typeof waitedMs !== 'number') return null;
-  if (shape === 'job-never-done') return `Ordeal had waited ${waitedMs / 1000} s (--recovery-time).`;
-  const state = ['lost-element', 'lost-message', 'lost-commit', 'never-taken'].includes(shape) ? 'not there' : 'wrong';
+  if (anomalyKind === 'job-never-done') return `Ordeal had waited ${waitedMs / 1000} s (--recovery-time).`;
+  const isLoss = ['lost-element', 'lost-message', 'lost-commit', 'never-taken'].includes(anomalyKind);
+  const state = isLoss ? 'not there' : 'wrong';
   return `It was still ${state} after ${waitedMs / 1000} s (--recovery-time).`;
 }

@@ -24,11 +24,11 @@ import type { Verdict } from './verdict.ts';
 export async function judge(operations: readonly Operation[], requested: JudgeOptions = {}): Promise<Verdict> {
   const result = judgeOrError(operations, requested);
   if (!(result instanceof Error)) return result;
-  const judging = toStoredJudging(requested);
+  const storedOptions = toStoredJudging(requested);
   const statistics = { ...countHistory(operations), concurrencyMax: 0, steps: 0, ms: 0 };
   const reason = result instanceof MalformedAnswer ? result.reason : result.message;
   const details = { anomalies: [], keys: [], statistics, ...buildVerdictReasons([reason]) };
-  return { outcome: 'broken', valid: 'unknown', model: judging.model, judging, ...details };
+  return { outcome: 'broken', valid: 'unknown', model: storedOptions.model, judging: storedOptions, ...details };
 }
 
 /**
@@ -103,12 +103,13 @@ function judgeObject(
     return judgeWeakConsistency(model, operations, expect, options, startedMs);
   const verdict = judgeLinearizable(model, operations, options, startedMs);
   if (model.reviseVerdict !== undefined) return model.reviseVerdict(verdict, operations, options);
+  // Only the register and key-value models can check session guarantees.
   if (verdict.outcome !== 'violation' || !model.acceptedOptions?.includes('sessions')) return verdict;
-  const promises = findSurvivingConsistency(
+  const survivingConsistency = findSurvivingConsistency(
     model,
     nilReads === 'any' ? operations.filter(isNotNilRead) : operations,
     options,
     startedMs,
   );
-  return promises === null ? verdict : { ...verdict, promises };
+  return survivingConsistency === null ? verdict : { ...verdict, promises: survivingConsistency };
 }

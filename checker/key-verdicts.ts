@@ -29,6 +29,8 @@ type KeyPartition = PartitionState<unknown, Value>;
 /** An anomaly, a linearization with which the second method refutes the rejection, or null if it is unconfirmed. */
 type Explanation = ReturnType<typeof explainAnomaly>;
 
+const isAnomaly = (explanation: Explanation): explanation is Anomaly => explanation !== null && 'shape' in explanation;
+
 interface CheckContext {
   readonly model: CheckedModel;
   readonly historyModel: HistoryModel;
@@ -36,7 +38,7 @@ interface CheckContext {
   readonly operations: readonly Operation[];
   readonly options: JudgeOptions;
   /** When judging began, by `performance.now()`. */
-  readonly started: number;
+  readonly startedMs: number;
 }
 
 interface Conclusion {
@@ -44,9 +46,9 @@ interface Conclusion {
   /** The keys that did not pass. */
   readonly keys: readonly KeyVerdict[];
   /** Evidence of a bug in the checker: an invalid certificate, or two searches that disagree. */
-  readonly broken: readonly Reason[];
+  readonly checkerBugs: readonly Reason[];
   /** Why keys are undecided. */
-  readonly unproved: readonly (Reason | string)[];
+  readonly undecided: readonly (Reason | string)[];
 }
 
 export class KeyVerdicts {
@@ -58,7 +60,7 @@ export class KeyVerdicts {
   constructor(context: CheckContext) {
     this.#context = context;
     this.#timeMs = context.options.timeMs ?? DEFAULT_TIME_MS;
-    this.#deadlineMs = context.started + this.#timeMs;
+    this.#deadlineMs = context.startedMs + this.#timeMs;
   }
 
   /**
@@ -68,15 +70,15 @@ export class KeyVerdicts {
   readonly confirmRejection = (part: KeyPartition, parts: readonly KeyPartition[]): boolean => {
     const timeShare = parts.some(({ result }) => result === undefined) ? 0.5 : 1;
     const explanation = this.#explain(part, parts, timeShare * (this.#deadlineMs - performance.now()));
-    return explanation !== null && 'shape' in explanation;
+    return isAnomaly(explanation);
   };
 
   /** Certifies all results after the search has ended. `results[i]` belongs to `parts[i]`. */
   conclude(results: readonly PartitionResult[], parts: readonly KeyPartition[]): Conclusion {
     const { model, options } = this.#context;
     let explainBudgetMs = EXPLAIN_OTHERS_MS;
-    const broken: Reason[] = [];
-    const unproved: (Reason | string)[] = [];
+    const checkerBugs: Reason[] = [];
+    const undecided: (Reason | string)[] = [];
     const anomalies: Anomaly[] = [];
     const keys: KeyVerdict[] = [];
     for (const [index, result] of results.entries()) {
@@ -88,11 +90,11 @@ export class KeyVerdicts {
       if (result.outcome === 'pass') {
         const replayError = whyCertificateInvalid(model, part.operations, result);
         if (replayError === null) continue;
-        broken.push(because('order-invalid', { part: label, why: replayError }));
+        checkerBugs.push(because('order-invalid', { part: label, why: replayError }));
       } else if (part.rejection === undefined) {
-        unproved.push(because('search-undecided', { part: label, why: whyUnknown(result, this.#timeMs) }));
+        undecided.push(because('search-undecided', { part: label, why: whyUnknown(result, this.#timeMs) }));
       } else if (options.onlyPass === true) {
-        unproved.push(`${label} was rejected`);
+        undecided.push(`${label} was rejected`);
       } else if (anomalies.length >= EXPLAIN_MAX || (explainBudgetMs <= 0 && !this.#explained.has(part))) {
         valid = false;
       } else {
@@ -103,26 +105,26 @@ export class KeyVerdicts {
           Math.min(explainBudgetMs / 2, this.#deadlineMs - explainStartedMs),
         );
         explainBudgetMs = Math.min(explainStartedMs + explainBudgetMs, this.#deadlineMs) - performance.now();
-        if (explanation === null) unproved.push(because('rejection-unconfirmed', { part: label }));
-        else if ('shape' in explanation) {
+        if (explanation === null) undecided.push(because('rejection-unconfirmed', { part: label }));
+        else if (isAnomaly(explanation)) {
           anomalies.push(explanation);
           valid = false;
         } else {
           // One of the two searches has a bug, so its other results cannot be trusted either.
           const replayError = verify(model, part.operations, explanation);
           const replay = replayError === null ? 'which replays' : `which does not replay: ${replayError}`;
-          broken.push(because('searches-disagree', { part: label, replay }));
+          checkerBugs.push(because('searches-disagree', { part: label, replay }));
         }
       }
       const reason = result.outcome === 'unknown' ? whyUnknown(result, this.#timeMs) : null;
       keys.push({ key, valid, operations: result.operations, ms: Math.round(result.ms), reason });
     }
-    const stoppedAtViolation = anomalies.length > 0 && unproved.length > 0;
+    const stoppedAtViolation = anomalies.length > 0 && undecided.length > 0;
     return {
       anomalies: anomalies.sort(compareAnomalies),
       keys,
-      broken,
-      unproved: stoppedAtViolation ? [because('keys-undecided', { count: unproved.length })] : unproved,
+      checkerBugs,
+      undecided: stoppedAtViolation ? [because('keys-undecided', { count: undecided.length })] : undecided,
     };
   }
 

@@ -61,6 +61,7 @@ export function judgeWithNilReadPolicy(
     return withReason(judgeFrom(operations.filter(isNotNilRead), initial), NIL_READS_IGNORED_NOTE);
   const verdict = judgeFrom(operations, initial);
   if (nilReads === 'value' || verdict.outcome !== 'violation' || !supportsFunction(model, 'write')) return verdict;
+  // The remaining policy is "any if 0 at first", for Knossos files, which do not state the register's initial value.
   const withoutNilReads = operations.filter(isNotNilRead);
   // If the history passes without its nil reads, nothing proves that it started at 0. Nil is then a real value, so keep
   // the violation.
@@ -74,6 +75,7 @@ export const NIL_READS_IGNORED_NOTE = 'reads of nil were ignored';
 const ASSUMED_ZERO_NOTE =
   'the file is consistent only if the register started at 0, so that was assumed and reads of nil were ignored (--nil-reads value checks them)';
 
+/** Adds a note to the verdict's reasons. It has no machine-readable code, so `codedReasons` gains no entry. */
 export function withReason(verdict: Verdict, reason: string): Verdict {
   return { ...verdict, reasons: [...verdict.reasons, reason], codedReasons: verdict.codedReasons ?? [] };
 }
@@ -109,7 +111,7 @@ function searchAndCertify(
     all.length > LONG_HISTORY_OPERATIONS && historyModel.byKey && counts.keys > 1 && options.stepsMax === undefined;
   const operations = isLong ? dropEasyKeys(all, passes) : all;
   const calls = translateOperations(operations, historyModel);
-  const verdicts = new KeyVerdicts({ model, historyModel, initial, operations, options, started: startedMs });
+  const verdicts = new KeyVerdicts({ model, historyModel, initial, operations, options, startedMs });
   const { result, parts } = checkPartitions(
     model,
     calls,
@@ -117,14 +119,14 @@ function searchAndCertify(
     verdicts.confirmRejection,
   );
   addEffort(result);
-  const { anomalies, keys, broken, unproved } = verdicts.conclude(result.partitions, parts);
+  const { anomalies, keys, checkerBugs, undecided } = verdicts.conclude(result.partitions, parts);
   const outcome =
-    anomalies.length > 0 ? 'violation' : broken.length > 0 ? 'broken' : unproved.length > 0 ? 'unknown' : 'pass';
+    anomalies.length > 0 ? 'violation' : checkerBugs.length > 0 ? 'broken' : undecided.length > 0 ? 'unknown' : 'pass';
   return {
     outcome,
     valid: outcome === 'pass' ? true : outcome === 'violation' ? false : 'unknown',
     model: historyModel.name,
-    ...buildVerdictReasons([...broken, ...unproved].slice(0, REASONS_MAX)),
+    ...buildVerdictReasons([...checkerBugs, ...undecided].slice(0, REASONS_MAX)),
     anomalies,
     keys,
     statistics: { ...counts, ...effort, ms: Math.round(performance.now() - startedMs) },

@@ -21,6 +21,10 @@ export const OK_SHARE_MIN = 0.05;
 /** Unless some operations on the same key overlap, any system that answers in order passes. */
 export const OVERLAPPING_PAIRS_MIN = 10;
 
+// The names of a transaction's steps, with or without the colon of an EDN keyword.
+const WRITE_MICRO_OPERATION = /^:?(?:w|write|put|append|delete)$/;
+const READ_MICRO_OPERATION = /^:?(?:r|read|get)$/;
+
 /**
  * Why a trial is vacuous; empty if it is not. Each kind in `requestedFaults` must have taken effect at least once,
  * which a fault's record stores as `bit`.
@@ -46,13 +50,16 @@ export function findVacuousTrialReasons(
     // whenever it targets all nodes.
     else if (misaimed.length > 0)
       reasons.push(because('fault-without-effect', { name: kind, times: misaimed.length, why: whyNoEffect(misaimed) }));
-    else if (!ofKind.some((fault) => fault.bit))
+    else if (!ofKind.some(({ bit: tookEffect }) => tookEffect))
       reasons.push(because('fault-without-effect', { name: kind, times: ofKind.length, why: whyNoEffect(ofKind) }));
   }
   return reasons;
 }
 
-/** What the nemesis observed while the fault was active. */
+/**
+ * What the nemesis observed while the fault was active: `misaimed` if it hit the wrong node, `noEffect` with the reason
+ * why it did not count, and `unverified` if its effect could not be observed.
+ */
 export function faultEvidenceOf({ effect }: FaultRecord): { readonly [name: string]: Json } {
   return (effect as { whileItLasted?: { [name: string]: Json } } | null)?.whileItLasted ?? {};
 }
@@ -104,13 +111,9 @@ export function findVacuousHistoryReasons(operations: readonly Operation[], mode
   const resolvedModel = model === undefined ? undefined : resolveModel(model, operations);
   const detectsVacuityItself =
     resolvedModel !== undefined && 'judge' in resolvedModel && !resolvedModel.acceptedOptions?.includes('isolation');
-  if (
-    operations.some(
-      (operation) =>
-        operation.outcome === 'ok' && (detectsVacuityItself || (operation.result !== null && observesState(operation))),
-    )
-  )
-    return [];
+  const isInformative = (operation: Operation): boolean =>
+    operation.outcome === 'ok' && (detectsVacuityItself || (operation.result !== null && observesState(operation)));
+  if (operations.some(isInformative)) return [];
   const ok = operations.filter(({ outcome }) => outcome === 'ok');
   if (ok.length === 0) return [because('none-succeeded', { count: operations.length })];
   if (resolvedModel !== undefined && !('judge' in resolvedModel) && hasStateDependentAnswer(resolvedModel, ok))
@@ -145,13 +148,13 @@ function observesState({ f, value, result }: Operation): boolean {
   if (f === 'txn')
     return (
       !Array.isArray(value) ||
-      !value.every((step) => Array.isArray(step) && /^:?(?:w|write|put|append|delete)$/.test(String(step[0])))
+      !value.every((step) => Array.isArray(step) && WRITE_MICRO_OPERATION.test(String(step[0])))
     );
   return dependsOnState(f) || typeof result === 'boolean';
 }
 
 function isReadOnlyTransaction(value: Json): boolean {
   return (
-    Array.isArray(value) && value.every((step) => Array.isArray(step) && /^:?(?:r|read|get)$/.test(String(step[0])))
+    Array.isArray(value) && value.every((step) => Array.isArray(step) && READ_MICRO_OPERATION.test(String(step[0])))
   );
 }

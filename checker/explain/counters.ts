@@ -1,6 +1,7 @@
 /**
  * Classifies a counter's violation of linearizability, for explain.ts: checks a returned count against the lower and
- * upper bounds that the adds invoked so far allow.
+ * upper bounds that the adds invoked so far allow. An operation's field `call` is its invocation time. An anomaly's
+ * proof is the operations that show it, and its premises are further operations for the report to name.
  */
 
 import { addExact, type CounterInput, type CounterOutput } from '../porcupine-ts/src/counters/amounts.ts';
@@ -28,15 +29,17 @@ export function classifyCounterCore(
     const { least: leastByAdds, most } = computeCountBounds(calls, read, Number(initial));
     let least = leastByAdds;
     // Without decrements, the count cannot fall below a value that was read earlier.
-    const seen = core
-      .filter((call) => isBefore(call, read) && typeof call.output === 'number')
-      .map((call) => Number(call.output));
-    if (calls.every(({ input }) => (input.amount ?? 0) >= 0)) least = Math.max(least, ...seen);
-    const counted = calls.filter(
-      (call) => call !== read && call.input.amount !== undefined && call.call <= endOf(read),
+    const earlierCounts = core
+      .filter((operation) => isBefore(operation, read) && typeof operation.output === 'number')
+      .map((operation) => Number(operation.output));
+    if (calls.every(({ input }) => (input.amount ?? 0) >= 0)) least = Math.max(least, ...earlierCounts);
+    const invokedAdds = calls.filter(
+      (operation) => operation !== read && operation.input.amount !== undefined && operation.call <= endOf(read),
     );
-    const proof = [...counted, read];
-    const earlier = core.filter((call) => least > leastByAdds && isBefore(call, read) && call.output === least);
+    const proof = [...invokedAdds, read];
+    const earlier = core.filter(
+      (operation) => least > leastByAdds && isBefore(operation, read) && operation.output === least,
+    );
     if (output < least) return withPremises(classifyAs('lost-increment', { read: read.id }, { least }, proof), earlier);
     if (output > most) return classifyAs('count-too-high', { read: read.id }, { most }, proof);
   }
@@ -55,6 +58,8 @@ function computeCountBounds(
   for (const add of calls) {
     if (add.call > endOf(read) || add === earlier || (earlier !== undefined && isBefore(add, earlier))) continue;
     const { amount = 0 } = add.input;
+    // An add certainly counts if it is this add-and-get itself, or ran wholly after `earlier` and before `read`. Any
+    // other may count or not, so it only widens the bounds.
     const isCertain = add === read || (isBefore(add, read) && (earlier === undefined || isBefore(earlier, add)));
     if (isCertain || amount < 0) least = addExact(least, amount);
     if (isCertain || amount > 0) most = addExact(most, amount);
@@ -70,9 +75,10 @@ export function confirmByRecounting(
   { calls, initial }: RejectedPartition,
   timeline: Timeline<unknown, unknown>,
 ): Recount | null {
-  if (calls.length - timeline.completed <= INDETERMINATE_MAX) return null;
-  const counts = timeline as Timeline<CounterInput, CounterOutput>;
-  const positions = findOutOfBoundsRead(counts, Number(initial)) ?? [];
+  const indeterminateCount = calls.length - timeline.completed;
+  if (indeterminateCount <= INDETERMINATE_MAX) return null;
+  const counterTimeline = timeline as Timeline<CounterInput, CounterOutput>;
+  const positions = findOutOfBoundsRead(counterTimeline, Number(initial)) ?? [];
   const reads = positions.flatMap((index) => calls[index] ?? []);
   const [read, earlier] = reads.toReversed();
   if (read === undefined || (earlier !== undefined && !isBefore(earlier, read))) return null;
@@ -80,9 +86,9 @@ export function confirmByRecounting(
   const roles = { read: read.id };
   // Only increments prove a count too low, and only decrements prove one too high.
   const sign = Number(read.output) < least ? 1 : -1;
-  const proof = buildBoundsWitness(counts, positions)
+  const proof = buildBoundsWitness(counterTimeline, positions)
     .flatMap((index) => calls[index] ?? [])
-    .filter((call) => reads.includes(call) || sign * (call.input.amount ?? 0) > 0);
+    .filter((operation) => reads.includes(operation) || sign * (operation.input.amount ?? 0) > 0);
   const why = `No choice among the adds ${earlier ? 'between these reads' : 'before this read'} gives this count.`;
   const withArgument = (anomaly: ClassifiedAnomaly): Recount => ({ ...withPremises(anomaly, reads), why });
   if (Number(read.output) < least) return withArgument(classifyAs('lost-increment', roles, { least }, proof));

@@ -2,6 +2,9 @@
  * Describes isolation anomalies in terms of the data, for verdicts and reports: "process 3 read x without process 2's
  * append of 7". The input is an example from the isolation checker: one instance of an anomaly, with the edges of its
  * dependency cycle in the stored field `circle`, and other relevant steps in `steps`.
+ *
+ * A step is one of Elle's micro-operations, `[f, key, value]`. A ww edge's `proof` is the read that shows the order of
+ * its two writes.
  */
 
 import { mentionProcess, type Notation, replaceProcessMentions } from '../../history/notation.ts';
@@ -37,8 +40,8 @@ export const describeExample = (
   const describer = new ExampleDescriber(example, operationAt);
   const [first, ...others] = example.circle;
   if (first === undefined) return describer.describeNonCycle(example);
-  const assumed = describer.describeOrderEvidence(example);
-  return `${describeCycle(first, others, describer, operationAt, formatDuration)}${assumed === null ? describer.describeWriteConflict(example) : `; ${assumed.text}`}`;
+  const orderEvidence = describer.describeOrderEvidence(example);
+  return `${describeCycle(first, others, describer, operationAt, formatDuration)}${orderEvidence === null ? describer.describeWriteConflict(example) : `; ${orderEvidence.text}`}`;
 };
 
 const describeCycle = (
@@ -49,6 +52,7 @@ const describeCycle = (
   formatDuration?: (gapNs: number) => string,
 ): string => {
   const [only] = others;
+  // A stale read: the reader missed a write that preceded it in process order or real time.
   if (first.kind === 'rw' && others.length === 1 && only !== undefined && isTimeEdge(only)) {
     const writer = operationAt(only.from);
     const reader = operationAt(only.to);
@@ -61,8 +65,8 @@ const describeCycle = (
   if (partialView !== null) return partialView;
   const conjunction = first.kind === 'rw' && others.every(({ kind }) => kind !== 'rw') ? 'although' : 'and';
   const described = others.slice(0, DESCRIBED_EDGES_MAX - 1).map((edge) => describer.describeEdge(edge));
-  const more = others.length - described.length;
-  return `${describer.describeEdge(first)}, ${conjunction} ${described.join(', and ')}${more > 0 ? `, and so on over ${more} more` : ''}`;
+  const omittedCount = others.length - described.length;
+  return `${describer.describeEdge(first)}, ${conjunction} ${described.join(', and ')}${omittedCount > 0 ? `, and so on over ${omittedCount} more` : ''}`;
 };
 
 /**
@@ -106,33 +110,36 @@ export const formatLevel = (level: IsolationExpectation): string =>
 export const describeLevels = ({
   strongest,
   holds,
-  broken,
+  broken: violated,
   undecided,
   expected,
 }: Pick<IsolationVerdict, 'strongest' | 'holds' | 'broken' | 'undecided' | 'expected'>): string => {
   if (undecided.includes('read-uncommitted'))
-    return broken.length > 0
-      ? `${broken.map(formatLevel).join(' and ')} does not hold; weaker levels are undecided, because values were written more than once`
+    return violated.length > 0
+      ? `${violated.map(formatLevel).join(' and ')} does not hold; weaker levels are undecided, because values were written more than once`
       : 'no level is decided: values were written more than once, and the search for a serial order gave up';
-  const isOpen = (level: IsolationExpectation): boolean => undecided.some((open) => open === level);
-  const unknown = expected.filter(
-    (level) => isOpen(boundsOf(level).weaker ?? level) || isOpen(boundsOf(level).stronger),
+  const isUndecided = (level: IsolationExpectation): boolean =>
+    undecided.some((undecidedLevel) => undecidedLevel === level);
+  const undecidedExpected = expected.filter(
+    (level) => isUndecided(boundsOf(level).weaker ?? level) || isUndecided(boundsOf(level).stronger),
   );
-  const mayBeStronger = undecided.some((open) => strongest !== 'none' && isAtLeast(open, strongest));
+  const mayBeStronger = undecided.some(
+    (undecidedLevel) => strongest !== 'none' && isAtLeast(undecidedLevel, strongest),
+  );
   const held =
     strongest === 'none'
       ? 'no isolation level holds'
       : `${formatLevel(strongest)} is the strongest level that ${mayBeStronger ? 'was proved' : 'holds'}`;
-  const [firstExpected, ...more] = expected;
+  const [firstExpected, ...otherExpected] = expected;
   // `strongest` has no "strong-" or "strong-session-" prefix, so also check that the promised variant holds.
   const isAsExpected =
     firstExpected !== undefined &&
-    more.length === 0 &&
+    otherExpected.length === 0 &&
     [firstExpected, firstExpected.replace(/^strong-(session-)?/, '')].includes(strongest) &&
     holds.some((level) => isAtLeast(level, boundsOf(firstExpected).stronger));
-  const expectation = `; ${expected.map(formatLevel).join(' and ')} ${more.length === 0 ? 'was' : 'were'} expected`;
-  const limit = `; ${unknown.map(formatLevel).join(' and ')} could not be decided within --budget and --memory`;
-  return `${held}${isAsExpected ? ', as expected' : expectation}${unknown.length === 0 ? '' : limit}`;
+  const expectation = `; ${expected.map(formatLevel).join(' and ')} ${otherExpected.length === 0 ? 'was' : 'were'} expected`;
+  const limit = `; ${undecidedExpected.map(formatLevel).join(' and ')} could not be decided within --budget and --memory`;
+  return `${held}${isAsExpected ? ', as expected' : expectation}${undecidedExpected.length === 0 ? '' : limit}`;
 };
 
 /**
@@ -180,8 +187,8 @@ export const buildExampleArgument = (
     text: `${capitalise(describer.describeEdge(edge))}: ${COMES_FIRST[edge.kind]}.`,
     operations: [edge.from, edge.to],
   }));
-  const assumed = describer.describeOrderEvidence(example);
-  return assumed === null ? edges : [...edges, { ...assumed, text: `${capitalise(assumed.text)}.` }];
+  const orderEvidence = describer.describeOrderEvidence(example);
+  return orderEvidence === null ? edges : [...edges, { ...orderEvidence, text: `${capitalise(orderEvidence.text)}.` }];
 };
 
 /** The ordering that each kind of edge implies. */
@@ -210,7 +217,7 @@ const findReadBefore = ({ transaction, step }: StepReference, operationAt: Opera
   return read < 0 || read > step ? [] : [{ transaction, step: read }];
 };
 
-/** Whether a reader saw a write, but not the one that its writer had seen. */
+/** Whether the cycle violates causality: T2 saw T1's write, and T3 saw T2's write but not T1's. */
 export const isCauseUnseen = (cycle: readonly ProvenEdge[]): boolean => {
   const [missed, seen] = cycle;
   return cycle.map(({ kind }) => kind).join(' ') === 'rw wr wr' && missed?.toStep === seen?.fromStep;

@@ -21,7 +21,8 @@ export interface CallInput {
 }
 
 /**
- * An operation as the checker was given it: `id` is its index in the history, `return` is null if it never returned.
+ * An operation as the checker was given it. `id` is its index in the history. `call` and `return` are times; `return`
+ * is null, and `output` undefined, if its outcome is unknown.
  */
 export interface CheckedCall {
   readonly id: number;
@@ -53,7 +54,10 @@ export interface ClassifiedAnomaly {
   readonly proof?: readonly CheckedCall[];
 }
 
-/** Builds an anomaly of the given kind from the operations that its sentence mentions. */
+/**
+ * Builds an anomaly of the given kind. `roles` gives the id of each operation that the kind's sentence mentions, such
+ * as `{ read: 7, overwrittenBy: 4 }`, and `facts` the sentence's other details.
+ */
 export function classifyAs<Name extends AnomalyKindName>(
   kind: Name,
   roles: { readonly [role in RolesOf<Name>]: number },
@@ -66,8 +70,8 @@ export function classifyAs<Name extends AnomalyKindName>(
 }
 
 /**
- * Adds premises: operations that have no role in the anomaly's sentence, but without which those that do would be
- * legal. The report then names them too. The write of a value that a named operation saw need not be among them.
+ * Adds premises: further operations that the report must name, because the anomaly depends on them. An example is an
+ * earlier read that shows which of two values is the older. The writer of a value that was read need not be listed.
  */
 export function withPremises(
   anomaly: ClassifiedAnomaly,

@@ -70,7 +70,8 @@ export function explainAnomaly(request: ExplainRequest): Anomaly | readonly numb
   if (recount !== null) return buildArguedAnomaly(request, recount, 'recounting', recount.why);
   const revisionConflict = byRevisions?.(part, rejection.timeline) ?? null;
   if (revisionConflict !== null) {
-    // Any late answer is impossible in an empty store, so a search of the core alone would confirm nothing.
+    // Search the whole partition. The core alone would always be rejected, because it lacks the writes that led to its
+    // revisions.
     const { outcome, linearization } = searchBriefly(model, calls);
     const confirmedBy = outcome === 'violation' ? 'textbook search' : null;
     return (
@@ -83,6 +84,7 @@ export function explainAnomaly(request: ExplainRequest): Anomaly | readonly numb
     findSmallCore(model, rejection, Math.min(CORE_MS, remainingMs())) ??
     (remainingMs() > CORE_MS ? findSmallCore(model, rejection, remainingMs()) : null);
   if (core === null) return null;
+  // The independent search found a linearization, which refutes the rejection.
   if ('order' in core) return core.order;
   const ids = new Set(core.core);
   const classified = classifyCore?.(
@@ -91,11 +93,11 @@ export function explainAnomaly(request: ExplainRequest): Anomaly | readonly numb
   );
   // Prefer the classifier's proof: it has every operation that the sentence relies on, so it is easier to follow than
   // the core.
-  const complete = classified?.proof === undefined ? null : tryEveryOrder(model, classified.proof);
-  return buildAnomaly(request, complete ?? core, classified ?? null);
+  const confirmedProof = classified?.proof === undefined ? null : tryEveryOrder(model, classified.proof);
+  return buildAnomaly(request, confirmedProof ?? core, classified ?? null);
 }
 
-/** An anomaly that rests on an argument about the whole partition. */
+/** Builds an anomaly that was found by counting or from etcd's revisions, so that no search result describes it. */
 function buildArguedAnomaly(
   request: ExplainRequest,
   classified: ClassifiedAnomaly,
@@ -120,6 +122,8 @@ function buildAnomaly(
   violation: Violation,
   classified: ClassifiedAnomaly | null,
 ): Anomaly {
+  // `about` is the part of the outputs that matters, and `startsFrom` an operation that fixes the core's initial state.
+  // `longest` holds the longest legal prefixes, each with the operations that cannot come next (`blocked`).
   const { core, about, startsFrom, confirmedBy, minimal, longest, stuckAt } = violation;
   // Failed and later operations are not part of the proof, but the sentence mentions them.
   const roles =
@@ -131,7 +135,7 @@ function buildAnomaly(
   // Do not blame the operation that established the starting state.
   const suspect = stuckAt === startsFrom?.operation ? (core.findLast((id) => id !== stuckAt) ?? stuckAt) : stuckAt;
   const culprit = classified?.answer ?? (isOnlyOne ? blocked.id : suspect);
-  const answer = operations.find(({ index }) => index === culprit);
+  const culpritOperation = operations.find(({ index }) => index === culprit);
   const isSet = historyModel.traits.holds === 'set';
   return {
     violation: 'linearizability',
@@ -140,7 +144,7 @@ function buildAnomaly(
     core: shownIds.size === core.length ? core : [...shownIds].sort((a, b) => a - b),
     confirmedBy,
     culprit,
-    at: answer?.completedAt ?? answer?.invokedAt ?? 0,
+    at: culpritOperation?.completedAt ?? culpritOperation?.invokedAt ?? 0,
     argument: buildArgument(violation, isSet, (id) => (isSet ? describeSetRead(operations, id, classified) : null)),
     facts: {
       ...classified?.facts,

@@ -65,7 +65,10 @@ export function toCurrentKindName(name: string): AnomalyKindName {
   return Object.hasOwn(FORMER_NAMES, name) ? (FORMER_NAMES[name] as AnomalyKindName) : 'no-order';
 }
 
-/** Looks up an anomaly's kind. For a broken invariant, uses that invariant's title and meaning. */
+/**
+ * Looks up an anomaly's kind, whose name is stored as `shape`. For a violated invariant, uses that invariant's title
+ * and meaning.
+ */
 export function kindOf({ shape, facts }: { readonly shape: string; readonly facts: AnomalyFacts }): AnomalyKind {
   const entry: AnomalyKind = ANOMALY_KINDS[toCurrentKindName(shape)] as AnomalyKind;
   const { invariant } = facts;

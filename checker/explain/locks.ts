@@ -20,6 +20,8 @@ import {
  * that.
  */
 export function* findTwoHolders({ calls, isOutOfTime }: RejectedPartition): Iterable<ClassifiedAnomaly> {
+  // An output is a token for a grant, false for a refusal, and undefined if unknown. The field `call` is the invocation
+  // time.
   const releases = new Map<CheckedCall['input']['owner'], CheckedCall[]>();
   for (const call of calls)
     if (call.input.f === 'release' && call.output !== false) pushToGroup(releases, call.input.owner, call);
@@ -49,7 +51,10 @@ export function* findTokensNotHigher({ calls }: RejectedPartition): Iterable<Cla
   }
 }
 
-/** An answer of a lock has no value that points to an earlier request, so the sentence names the whole core. */
+/**
+ * Adds the whole core as premises, the operations for the report to name. Unlike a value that was read, a lock's answer
+ * does not identify the earlier request that caused it.
+ */
 export function classifyLockCore(part: RejectedPartition, core: readonly CheckedCall[]): ClassifiedAnomaly | null {
   const anomaly = classify(part, core);
   return anomaly && withPremises(anomaly, core);

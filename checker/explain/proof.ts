@@ -13,6 +13,7 @@ import type { CheckedCall } from './detection.ts';
 
 export type CheckedModel = Model<unknown, unknown, Value>;
 
+/** The memory limit for searching a whole partition. */
 const WHOLE_PART_BYTES = 2 ** 29;
 /** The share of the time for shrinking. The rest is kept for a search of the whole partition. */
 const SHRINK_TIME_SHARE = 0.8;
@@ -22,11 +23,13 @@ export function tryEveryOrder(model: CheckedModel, calls: readonly CheckedCall[]
   if (calls.length > ENUMERATION_MAX) return null;
   const { confirmedBy, longest } = confirmCore(model, calls, () => Number.POSITIVE_INFINITY);
   if (confirmedBy === null) return null;
+  // All operations form the core, in invocation order. Nothing was shrunk, so no outputs were weakened (`about`) and no
+  // prefix was cut off (`startsFrom`).
   const core = [...calls].sort((a, b) => a.call - b.call).map(({ id }) => id);
   return { core, about: null, startsFrom: null, confirmedBy, minimal: false, stuckAt: core.at(-1) ?? 0, longest };
 }
 
-/** A second opinion on a whole partition, if one is cheap. */
+/** Runs the textbook search on a whole partition, within small limits, so its outcome may be unknown. */
 export const searchBriefly = (model: CheckedModel, calls: readonly CheckedCall[]): TextbookResult =>
   textbookSearch(model, calls, { stepsMax: 20_000, memoryBytes: 2 ** 26 });
 

@@ -36,6 +36,7 @@ function classifyQueueCore(
   core: readonly CheckedCall[],
   comesFirst: Order,
 ): ClassifiedAnomaly | null {
+  // The takes and peeks with a known result, latest first. An output of null means that the queue was empty.
   const answers = core.filter(({ input, output }) => input.f !== 'put' && output !== undefined).reverse();
   for (const answer of answers) {
     const value = answer.output ?? null;
@@ -58,7 +59,9 @@ function classifyQueueCore(
       // A peek may see an element until a take of it has ended.
       .filter((take) => answer.input.f === 'take' || isBefore(take, answer));
     const other = takes.find((operation) => operation !== answer);
-    if (other !== undefined && takes.length + Number(!takes.includes(answer)) > puts.length)
+    // Each take needs its own copy of the element, and a peek after them needs one more.
+    const copiesNeeded = takes.length + Number(!takes.includes(answer));
+    if (other !== undefined && copiesNeeded > puts.length)
       return withPremises(classifyAs('taken-twice', { ...roles, other: other.id }, { times: puts.length }), takes);
   }
   return findSkippedElement(part, core, answers, comesFirst);
@@ -87,6 +90,7 @@ function findSkippedElement(
         if (returnedPuts.length === 0 || !returnedPuts.every((operation) => comesFirst(put, operation))) continue;
         return classifyAs('fifo-violation', roles, {}, [put, ...returnedPuts, answer]);
       }
+      // The element counts as lost only if a final read, one after the last change, found the queue empty.
       const isDrained = part.calls.some(({ call, output }) => call >= part.finalFrom && output === null);
       return classifyAs(isDrained && mayHaveTaken.length === 0 ? 'lost-element' : 'wrongly-empty', roles, {}, [
         put,

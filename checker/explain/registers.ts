@@ -53,15 +53,15 @@ interface ValueUses {
 }
 
 /**
- * `read` saw the value of `source`, which had taken effect when `settled` returned. `newer` came between `settled` and
- * `read`.
+ * `read` saw the value of the write `source`, which had taken effect when `effectiveBy` returned: that write itself, or
+ * an earlier read of it. After that, and before `read` began, `newer` wrote or saw another value.
  */
 interface StaleRead {
   readonly read: CheckedCall;
   readonly newer: CheckedCall;
   /** Both undefined for the initial value. */
   readonly source: CheckedCall | undefined;
-  readonly settled: CheckedCall | undefined;
+  readonly effectiveBy: CheckedCall | undefined;
 }
 
 type Events = Pick<Timeline<unknown, unknown>, 'events' | 'slots'>;
@@ -78,7 +78,10 @@ export function* findRegisterAnomalies(part: RejectedPartition, timeline: Events
     yield classifyUnwrittenRead(part, read, seen, values.get(toMapKey(seen))?.firstWriter);
   }
   for (const [value, { writers, firstWriter, firstCas, secondCas }] of values) {
-    if (!firstCas || !secondCas || writers + Number(value === toMapKey(part.initial)) !== 1) continue;
+    if (!firstCas || !secondCas) continue;
+    // A value that was stored twice may legally be replaced twice.
+    const timesStored = writers + Number(value === toMapKey(part.initial));
+    if (timesStored !== 1) continue;
     const proof = addWriters(part, [firstWriter, firstCas, secondCas]);
     yield classifyAs('double-cas', { first: firstCas.id, second: secondCas.id }, {}, proof);
     break;
@@ -87,8 +90,8 @@ export function* findRegisterAnomalies(part: RejectedPartition, timeline: Events
 }
 
 /** If the write was still open when `newer` began, only an earlier read shows which value is the older one. */
-const firstReadOf = ({ source, settled, newer }: StaleRead): CheckedCall[] =>
-  source && settled && !isBefore(source, newer) ? [settled] : [];
+const firstReadOf = ({ source, effectiveBy, newer }: StaleRead): CheckedCall[] =>
+  source && effectiveBy && !isBefore(source, newer) ? [effectiveBy] : [];
 
 function scanForSuspects({ calls, initial }: RejectedPartition, { events, slots }: Events) {
   const values = new Map<Value, ValueUses>();
@@ -101,7 +104,10 @@ function scanForSuspects({ calls, initial }: RejectedPartition, { events, slots 
    */
   let lastWrite: CheckedCall | undefined;
   let lastAccess: CheckedCall | undefined;
-  /** For each open operation's slot, save the two variables above as they were when it was called. */
+  /**
+   * The two variables above as they were when each open operation was called. They are indexed by slot, a number that
+   * no two concurrent operations share.
+   */
   const writeBefore: (CheckedCall | undefined)[] = [];
   const accessBefore: (CheckedCall | undefined)[] = [];
 
@@ -110,11 +116,11 @@ function scanForSuspects({ calls, initial }: RejectedPartition, { events, slots 
     // If a value has one possible writer, any read of it proves that the write had taken effect by then.
     const isProved =
       writers === 1 && uses !== initialUses && firstReader && source && endOf(firstReader) < endOf(source);
-    const settled = isProved ? firstReader : source;
-    if (newer === undefined || (settled !== undefined && !isBefore(settled, newer))) return false;
+    const effectiveBy = isProved ? firstReader : source;
+    if (newer === undefined || (effectiveBy !== undefined && !isBefore(effectiveBy, newer))) return false;
     const written = writtenBy(newer, initial);
     if (usesOf(values, written === undefined ? (seenBy(newer) ?? null) : written) === uses) return false;
-    if (replaced.length < SUSPECTS_MAX) replaced.push({ read, newer, source, settled });
+    if (replaced.length < SUSPECTS_MAX) replaced.push({ read, newer, source, effectiveBy });
     return true;
   };
 
@@ -189,8 +195,11 @@ function classifyUnwrittenRead(
 const requestedValueOf = ({ f, value }: Operation): Value =>
   f === 'cas' && Array.isArray(value) ? (value[1] ?? null) : value;
 
-function classifyStaleRead(part: RejectedPartition, { read, newer, source, settled }: StaleRead): ClassifiedAnomaly {
-  const proof = addWriters(part, [source, settled, newer, read]);
+function classifyStaleRead(
+  part: RejectedPartition,
+  { read, newer, source, effectiveBy }: StaleRead,
+): ClassifiedAnomaly {
+  const proof = addWriters(part, [source, effectiveBy, newer, read]);
   const facts = { ...(source === undefined ? {} : { write: source.id }), staleByNs: read.call - endOf(newer) };
   if (writtenBy(newer, part.initial) === undefined)
     return classifyAs('newer-then-older', { read: read.id, newer: newer.id }, facts, proof);

@@ -17,12 +17,14 @@ import {
   withPremises,
 } from './detection.ts';
 
+/** The elements that a read returned; null for any other operation. */
 const listOf = ({ input, output }: CheckedCall): readonly Value[] | null =>
   input.f === 'read' && Array.isArray(output) ? (output as readonly Value[]) : null;
 
 /** Finds elements that were read but never added, and acknowledged elements that are missing from the last read. */
 export function* findSetAnomalies(part: RejectedPartition): Generator<ClassifiedAnomaly> {
   const adds = new Map<Value, CheckedCall>();
+  // Elements that were also removed, looked up or added again. Their absence is left to `classifySetCore`.
   const otherwiseUsed = new Set<Value>();
   for (const call of part.calls) {
     const { f, value = null } = call.input;
@@ -61,6 +63,7 @@ export function* findSetAnomalies(part: RejectedPartition): Generator<Classified
     ...(lost.length > 1 ? { more: lost.length - 1 } : {}),
   };
   const proof = [add, { ...read, output: [] }];
+  // Only a final read, invoked after the last change, shows a loss. An earlier one may just be stale.
   yield read.call >= part.finalFrom
     ? classifyAs('lost-element', { read: read.id, other: add.id }, facts, proof)
     : classifyAs('stale-read', { read: read.id, overwrittenBy: add.id }, facts, proof);
@@ -72,6 +75,7 @@ function observedPresenceOf(call: CheckedCall, element: Value): boolean | null {
   const list = listOf(call);
   if (list !== null) return list.some((item) => toMapKey(item) === element);
   if (f === 'read' || toMapKey(value) !== element || typeof call.output !== 'boolean') return null;
+  // An add or a remove returns whether it changed the set: false from an add, or true from a remove, means present.
   return f === 'contains' ? call.output : call.output !== (f === 'add');
 }
 
@@ -140,6 +144,7 @@ export function classifySetCore(part: RejectedPartition, core: readonly CheckedC
     }
   const [a, b] = core.filter((call) => listOf(call) !== null);
   if (a === undefined || b === undefined || !hasExtraElement(a, b) || !hasExtraElement(b, a)) return null;
+  // The report also names the core's other operations, except adds that report nothing about the set.
   const others = core.filter(({ input, output }) => input.f !== 'add' || typeof output === 'boolean');
   return withPremises(classifyAs('contradicting-reads', { read: b.id, other: a.id }), others);
 }

@@ -33,7 +33,7 @@ interface Observation {
    * A substring that no operation wrote, or that is impossible at its position; empty if the whole text is accounted
    * for.
    */
-  readonly foreign: string;
+  readonly unexplainedText: string;
   /** The operation that began the text; null if the text was never replaced, undefined if that is ambiguous. */
   readonly origin: CheckedCall | null | undefined;
 }
@@ -70,14 +70,14 @@ function textSeenBy({ input, output }: CheckedCall): string | undefined {
 function buildTextIndex(part: RejectedPartition): TextIndex | null {
   const pieces = new Map<string, Piece>();
   const pieceOf = new Map<number, Piece>();
-  let emptiedFrom = Infinity;
+  let firstClearedAt = Infinity;
   for (const call of part.calls) {
     const { f, value = null } = call.input;
     if (f === 'txn') return null;
     if (f === 'get' || (f === 'cas' && call.output === false)) continue;
     const isReplacement = f !== 'append';
     if (typeof value !== 'string' || value === '') {
-      if (isReplacement) emptiedFrom = Math.min(emptiedFrom, call.call);
+      if (isReplacement) firstClearedAt = Math.min(firstClearedAt, call.call);
       continue;
     }
     const piece = pieces.get(value) ?? { text: value, isReplacement, writers: [] };
@@ -87,6 +87,7 @@ function buildTextIndex(part: RejectedPartition): TextIndex | null {
     piece.writers.push(call);
   }
   const sorted = [...pieces.keys()].sort();
+  // Whether one piece is a prefix of another, like "1" and "12". A text may then split in several ways.
   const havePrefixes = sorted.some((text, at) => sorted[at + 1]?.startsWith(text));
   if (havePrefixes && (part.initial ?? '') !== '') return null;
   const lengths = [...new Set(sorted.map(({ length }) => length))];
@@ -98,8 +99,8 @@ function buildTextIndex(part: RejectedPartition): TextIndex | null {
     const split = (havePrefixes ? findUniqueSplit : splitGreedily)(text, pieces, lengths);
     if (split === null) continue;
     const [first] = split.pieces;
-    const mayBeReplaced = emptiedFrom <= endOf(call) || first?.writers.some(({ input }) => input.f !== 'append');
-    const origin = split.foreign !== '' ? undefined : mayBeReplaced ? first && onlyWriter(first) : null;
+    const mayBeReplaced = firstClearedAt <= endOf(call) || first?.writers.some(({ input }) => input.f !== 'append');
+    const origin = split.unexplainedText !== '' ? undefined : mayBeReplaced ? first && onlyWriter(first) : null;
     observations.push({ call, text, ...split, origin });
   }
   const deletes = part.calls.filter(({ input }) => input.f === 'delete');
@@ -127,7 +128,7 @@ function findUniqueSplit(
     pieces.push(piece);
     end -= piece.text.length;
   }
-  return { pieces: pieces.reverse(), foreign: '' };
+  return { pieces: pieces.reverse(), unexplainedText: '' };
 }
 
 /** Splits a text from the left. That is unambiguous only if no piece is a prefix of another. */
@@ -151,7 +152,7 @@ function splitGreedily(
   }
   let end = at;
   while (end < text.length && (end === at || next(end) === undefined)) end++;
-  return { pieces, foreign: text.slice(at, end) };
+  return { pieces, unexplainedText: text.slice(at, end) };
 }
 
 /** Projects operations onto these pieces, removing all other pieces from their inputs and results. */
@@ -163,7 +164,7 @@ function projectOntoPieces(
 ): CheckedCall[] {
   const projectText = (observation: Observation): Value =>
     observation.pieces.flatMap((piece) => (pieces.includes(piece) ? [piece.text] : [])).join('') +
-      observation.foreign || part.initial;
+      observation.unexplainedText || part.initial;
   return [...new Set([...calls, ...observations.map(({ call }) => call)])].map((call) => {
     const { key = null } = call.input;
     const piece = pieceOf.get(call.id);
@@ -188,18 +189,18 @@ function projectOntoPieces(
  * its own piece.
  */
 function findUnwrittenPiece(index: TextIndex, observation: Observation): ClassifiedAnomaly | null {
-  const { call, foreign, pieces } = observation;
+  const { call, unexplainedText, pieces } = observation;
   const read = call.id;
   const proof = projectOntoPieces(index, [observation], [], []);
-  if (foreign !== '') {
+  if (unexplainedText !== '') {
     const failed = index.part.recorded.find((operation) => {
       const text = operation.f === 'cas' && Array.isArray(operation.value) ? operation.value[1] : operation.value;
       const hasFailed = operation.outcome === 'fail' || (operation.f === 'cas' && operation.result === false);
-      return hasFailed && typeof text === 'string' && text !== '' && foreign.startsWith(text);
+      return hasFailed && typeof text === 'string' && text !== '' && unexplainedText.startsWith(text);
     });
-    if (failed === undefined) return classifyAs('never-appended', { read }, { piece: foreign }, proof);
+    if (failed === undefined) return classifyAs('never-appended', { read }, { piece: unexplainedText }, proof);
     const kind = failed.invokedAt > endOf(call) ? 'from-the-future' : 'failed-write-read';
-    return classifyAs(kind, { read, write: failed.index }, { piece: foreign }, proof);
+    return classifyAs(kind, { read, write: failed.index }, { piece: unexplainedText }, proof);
   }
   const later = pieces.find(({ writers }) => writers.every((operation) => operation.call > endOf(call)));
   const [writer] = later?.writers ?? [];
@@ -303,6 +304,8 @@ function findMissingPiece(index: TextIndex, observation: Observation): Classifie
       (other) =>
         writer !== undefined && onlyWriter(other) !== undefined && isBefore(writer, onlyWriter(other) as CheckedCall),
     );
+    // An append is lost, and not just late, if no later read has it, although the text has a later append or was read
+    // again.
     const isLost =
       !isSeen &&
       !piece.isReplacement &&

@@ -28,6 +28,7 @@ interface Transaction {
   readonly writes: ReadonlyMap<string, Value>;
 }
 
+/** One read or write within a transaction. */
 interface Step {
   readonly isRead: boolean;
   readonly key: string;
@@ -174,7 +175,8 @@ function findCycleAnomaly(part: RejectedPartition, core: readonly Transaction[])
   });
   const [shortest] = cycles.sort((a, b) => a.length - b.length);
   if (shortest === undefined) return null;
-  // Transactions outside the cycle may be what orders its writes.
+  // The report also names transactions outside the cycle, which may be what orders its writes. It can omit a write-only
+  // transaction whose value was read, because that read implies it.
   const premises = core.filter(
     (candidate) => candidate.reads.size > 0 || !readsFrom.some(({ writer }) => writer === candidate),
   );

@@ -37,7 +37,8 @@ export async function tryAlternativeInterpretations(
   const attemptMs = Math.min(ATTEMPT_MS_MAX, Math.max(ATTEMPT_MS_MIN, 3 * verdict.statistics.ms));
   const judgeWith = (overrides: JudgeOptions, history = operations): Promise<Verdict> => {
     const timeMs = Math.max(0, Math.min(attemptMs, deadlineMs - performance.now()));
-    // "any if 0 at first" applies only after a confirmed violation, and `onlyPass` skips confirmation.
+    // `onlyPass` saves time by not confirming violations. But the nil-read policy for Knossos files, "any if 0 at
+    // first", retries with an initial value of 0 only after a confirmed one.
     const onlyPass = options.nilReads !== 'any if 0 at first';
     return judge(history, { ...options, model: model.name, timeMs, onlyPass, ...overrides });
   };
@@ -53,30 +54,32 @@ export async function tryAlternativeInterpretations(
     : guessInitialValues(operations, model, verdict, options, Math.min(deadlineMs, performance.now() + attemptMs));
   // Passing --initial also turns off a format's default for reads of nil, so do the same here.
   const nilReads = options.nilReads === 'any' ? 'any' : 'value';
-  const hint = await findInitialHint(guesses, (flags) => judgeWith({ ...flags, nilReads }));
-  if (hint?.verdict.valid === true) return addNote(verdict, hint.note);
+  const initialGuess = await findInitialHint(guesses, (flags) => judgeWith({ ...flags, nilReads }));
+  if (initialGuess?.verdict.valid === true) return addNote(verdict, initialGuess.note);
   // For transactions, another value type can only explain a read of a value that was never written.
   const mayBeTypeMismatch = verdict.isolation?.anomalies.some(({ name }) => name === 'garbage-read') ?? true;
   const coerced = mayBeTypeMismatch ? coerceNumericStrings(operations) : null;
   if (coerced !== null && (await passes({}, coerced.operations))) return addNote(verdict, coerced.note);
-  // Each core is a violation by itself, so ignoring reads of nil helps only if every core has one.
+  // Each anomaly's core (its minimal violating subhistory) is a violation by itself, so ignoring reads of nil helps
+  // only if every core has one.
   const nilReadIndexes = new Set(operations.filter((operation) => !isNotNilRead(operation)).map(({ index }) => index));
   const hasNilRead =
     nilReadIndexes.size > 0 && verdict.anomalies.every(({ core }) => core.some((index) => nilReadIndexes.has(index)));
   for (const { options: overrides, note } of model.alternatives ?? [])
     if ((overrides.nilReads === undefined || hasNilRead) && (await passes(overrides))) return addNote(verdict, note);
-  if (hint?.verdict.valid !== false) return hint === null ? verdict : addNote(verdict, hint.note);
-  // A core must be a violation by itself. If it is one only with the initial value, it needs the first read that shows
-  // that value.
-  const [first, ...others] = hint.verdict.anomalies;
+  if (initialGuess?.verdict.valid !== false)
+    return initialGuess === null ? verdict : addNote(verdict, initialGuess.note);
+  // A violation remains even with the guessed initial value. Its core must also be a violation without that guess. If
+  // it is not, merge in the original core, whose first read shows the initial value.
+  const [first, ...others] = initialGuess.verdict.anomalies;
   const coreOperations = operations.filter(({ index }) => first?.core.includes(index));
   if (
     first === undefined ||
     verdict.isolation ||
     (await judgeWith({ onlyPass: false }, coreOperations)).valid === false
   )
-    return addNote(hint.verdict, hint.note);
+    return addNote(initialGuess.verdict, initialGuess.note);
   const original = verdict.anomalies.find(({ key }) => key === first.key) ?? verdict.anomalies[0];
   const core = [...new Set([...first.core, ...(original?.core ?? [])])].sort((a, b) => a - b);
-  return addNote({ ...hint.verdict, anomalies: [{ ...first, core }, ...others] }, hint.note);
+  return addNote({ ...initialGuess.verdict, anomalies: [{ ...first, core }, ...others] }, initialGuess.note);
 }

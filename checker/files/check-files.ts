@@ -36,10 +36,10 @@ export async function* checkFiles(
   const unrecognised = new Map<string, string>();
   const files = options.join === true ? distinctFiles(listHistoryFiles(paths)) : listHistoryFiles(paths);
   for (const file of files) {
-    const { path, named } = file;
+    const { path, named: isNamedByUser } = file;
     const fileStartedMs = performance.now();
     // Only files that were found in a folder may be skipped, never those that the user named.
-    if (!named && NEVER_A_HISTORY.test(path)) {
+    if (!isNamedByUser && NEVER_A_HISTORY.test(path)) {
       options.onSkipped?.(path, `${path}: this type of file is not a history`);
       continue;
     }
@@ -48,15 +48,19 @@ export async function* checkFiles(
       if (options.join === true) toJoin.push({ ...(await readPart(read, options)), path, read });
       else yield await checkRun(path, read, options);
     } catch (error) {
-      if (!named && error instanceof UnrecognisedError && !mustBeHistory(path, error.holds)) {
+      if (!isNamedByUser && error instanceof UnrecognisedError && !mustBeHistory(path, error.holds)) {
         if (options.join === true) unrecognised.set(path, error.message);
         else options.onSkipped?.(path, error.message);
       } else {
         // An error in one file must not stop the others from being read.
         isComplete = false;
         const message = error instanceof HistoryError ? error.message : `${path}: the check failed: ${error}`;
-        const reading = READING_BY_ERROR.get(error as object);
-        yield { ...buildBrokenResult(path, message, performance.now() - fileStartedMs), ...(reading && { reading }) };
+        // What the parser had recognised before the error, such as the file's fields.
+        const parseSummary = READING_BY_ERROR.get(error as object);
+        yield {
+          ...buildBrokenResult(path, message, performance.now() - fileStartedMs),
+          ...(parseSummary && { reading: parseSummary }),
+        };
       }
     }
   }
@@ -73,6 +77,7 @@ export async function* checkFiles(
     paths.length === 1 ? paths.join() : `${first.path}${others.length === 0 ? '' : ` and ${others.length} more`}`;
   try {
     const read: RereadableHistory = async (flags) => {
+      // The parts were already parsed with the user's own flags.
       if (flags === options) return joinParts(toJoin, flags);
       const parts: NamedHistory[] = [];
       for (const { path, read } of toJoin) parts.push({ ...(await read(flags)), path });

@@ -25,37 +25,43 @@ export async function checkHistory(
   requested: FileCheckOptions,
   startedMs = performance.now(),
 ): Promise<CheckedFile> {
-  const { operations, format, notes, notation, reading } = history;
-  const fileFacts = { ops: operations.length, format, ...(reading && { reading }) };
+  // `notation` has the file's names for clients, and traits such as whether it drains a queue.
+  const { operations, format, notes, notation, reading: parseSummary } = history;
+  const fileFields = { ops: operations.length, format, ...(parseSummary && { reading: parseSummary }) };
+  // A history that Ordeal exported records, as `judging`, the options with which it was judged.
   const options = await applyExportedJudging(requested, history.judging ?? null);
   if (options instanceof Error)
     return buildBrokenResult(file, `${file}: ${options.message}`, performance.now() - startedMs);
-  const judging = { ...options, ...formatDefaultsOf(history, options), drained: notation?.traits?.drained === true };
+  const judgeOptions = {
+    ...options,
+    ...formatDefaultsOf(history, options),
+    drained: notation?.traits?.drained === true,
+  };
   // Report an invalid history as an error in the file, not as a checker failure.
   const reportInvalid = ({ operation, message }: Error & { readonly operation: number | null }): CheckedFile => {
     const location = operation === null ? null : describeLocation(operation, history);
     const error = [file, location ?? [], message].flat().join(': ');
-    return { ...buildBrokenResult(file, error, performance.now() - startedMs), ...fileFacts };
+    return { ...buildBrokenResult(file, error, performance.now() - startedMs), ...fileFields };
   };
   if (options.holdMs && lacksRealTimes(operations, notation)) return reportInvalid(new ModelError(NEEDS_REAL_TIMES));
-  const judged = judgeWellFormed(operations, judging);
+  const judged = judgeWellFormed(operations, judgeOptions);
   if (judged instanceof Error) return reportInvalid(judged);
   const { verdict: plainVerdict, wellFormed, malformed } = judged;
   // An excerpt lacks the start of its history, so the store's initial state is unknown.
   const isExcerpt = notation?.traits?.excerpt && options.initial === undefined;
   const afterExcerpt =
     isExcerpt && plainVerdict.outcome === 'violation'
-      ? await judgeExcerpt(wellFormed, plainVerdict, judging)
+      ? await judgeExcerpt(wellFormed, plainVerdict, judgeOptions)
       : plainVerdict;
   const isInitialSettled = isExcerpt || options.initial !== undefined;
   const afterAlternatives =
     afterExcerpt.outcome === 'violation'
-      ? await tryAlternativeInterpretations(wellFormed, afterExcerpt, judging, isInitialSettled)
+      ? await tryAlternativeInterpretations(wellFormed, afterExcerpt, judgeOptions, isInitialSettled)
       : afterExcerpt;
   const combined = accountForMalformed(afterAlternatives, malformed, operations);
   if (combined instanceof Error) return reportInvalid(combined);
-  const caveats = combined.outcome === 'pass' ? await listPassCaveats(history, combined, judging) : [];
-  // Guessed initial values are not stored, because judging it again guesses them again.
+  const caveats = combined.outcome === 'pass' ? await listPassCaveats(history, combined, judgeOptions) : [];
+  // Store the options of the first verdict, without guessed initial values: a later check makes the same guesses.
   const withCaveats = {
     ...combined,
     judging: plainVerdict.judging,
@@ -70,7 +76,7 @@ export async function checkHistory(
     fileOf: history.fileOf,
     placeOf: (index: number) => describeLocation(index, history),
   };
-  return { ...result, ...fileFacts, ...locators, notes, operations, ...(notation && { notation }) };
+  return { ...result, ...fileFields, ...locators, notes, operations, ...(notation && { notation }) };
 }
 
 /** The format's defaults for initial values and nil reads. The caller's options override them. */

@@ -49,6 +49,7 @@ export async function checkRun(
       ms: Math.round(performance.now() - startedMs),
     };
   } catch (error) {
+    // Keep the parser's summary of the file, so that check-files.ts can show it with the error.
     if (error instanceof Error && run?.reading) READING_BY_ERROR.set(error, run.reading);
     if (error instanceof HistoryError) await verifyAdvice(error, reread);
     throw error;
@@ -60,7 +61,9 @@ export async function checkRun(
  * or the described model cannot judge the history. Throws HistoryError.
  */
 async function judgeRun(path: string, run: RawHistory, requested: FileCheckOptions, name: string, startedMs?: number) {
-  const description = (requested.model ?? 'auto') === 'auto' && !run.judging ? findTestDescription(path) : null;
+  // Only a history that Ordeal exported has `judging`, the options with which to judge it.
+  const isModelUnspecified = (requested.model ?? 'auto') === 'auto' && !run.judging;
+  const description = isModelUnspecified ? findTestDescription(path) : null;
   const history = await recoverPollResults(path, interpretHistory(run, { ...requested, ...description }, name));
   const check = (options: FileCheckOptions, ...notes: string[]) =>
     checkHistory(name, { ...history, notes: [...notes, ...history.notes] }, options, startedMs);

@@ -22,6 +22,9 @@ const CERTAIN_ANOMALIES: readonly AnomalyShape[] = [
   'wrong-balance',
 ];
 
+/** Among transactions, an earlier write can explain only a value without a writer, or an unclassified anomaly. */
+const mayStemFromEarlierWrites = (kind: AnomalyShape): boolean => kind.startsWith('never-') || kind === 'no-order';
+
 /**
  * Judges the excerpt again, with the initial values that its first reads suggest.
  * @param fromEmpty the violation that was found on the assumption that the store began empty
@@ -38,10 +41,9 @@ export async function judgeExcerpt(
   if (verdict.outcome === 'pass')
     return { ...verdict, ...buildVerdictReasons(['its first reads were taken to show what the store held']) };
   for (const candidate of [verdict, fromEmpty]) {
+    const isTransactional = candidate.isolation !== undefined;
     const anomalies = candidate.anomalies.filter(
-      ({ shape }) =>
-        CERTAIN_ANOMALIES.includes(shape) ||
-        (candidate.isolation !== undefined && !shape.startsWith('never-') && shape !== 'no-order'),
+      ({ shape: kind }) => CERTAIN_ANOMALIES.includes(kind) || (isTransactional && !mayStemFromEarlierWrites(kind)),
     );
     if (anomalies.length > 0) return { ...candidate, anomalies };
   }

@@ -11,8 +11,8 @@ import { isBuiltInModel, resolveModel } from '../models/registry.ts';
 import type { Judging } from '../verdict.ts';
 
 /**
- * What an export of these operations must say; null if nothing. It never names a user's model, because a history must
- * not load code.
+ * Selects, from the options that a verdict stored (`judging`), those that an export must record; null if there are
+ * none. It never names a user's model, because a history must not load code.
  */
 export function buildExportedJudging(judging: Judging, operations: readonly Operation[]): Json {
   const { model, expect, nilReads, total, negativeBalances, holdMs, clockFaults, cutShort } = judging;
@@ -33,7 +33,10 @@ function detectModelName(operations: readonly Operation[]): string | null {
   }
 }
 
-/** Completes the options from what a file says. Under another model, only `cutShort` and the clock faults apply. */
+/**
+ * Fills in unset options from the exported ones. If the user chose another model, only facts about the run apply: that
+ * its final reads did not finish (`cutShort`), and its clock faults.
+ */
 export async function applyExportedJudging<T extends JudgeOptions>(
   options: T,
   exported: Json,

@@ -9,8 +9,8 @@ import type { Verdict } from '../verdict.ts';
 const SHOWN_MAX = 5;
 
 /**
- * Returns the first guess with which the history is valid, or else the first that some read cannot be explained
- * without. Null if there is neither.
+ * Returns the first guess with which the history is valid. Failing that, returns the first needed guess (`isNeeded`):
+ * one with a value that was read, but that no write explains. Null if there is neither.
  * @param judgeWith judges the history as the command would with these flags
  */
 export async function findInitialHint(
@@ -19,6 +19,7 @@ export async function findInitialHint(
 ): Promise<{ readonly verdict: Verdict; readonly note: string } | null> {
   let best = null;
   for (const guess of guesses) {
+    // Any other guess is reported only if it passes, so `onlyPass` skips explaining its violations.
     const verdict = await judgeWith({ initial: guess.initial, onlyPass: !guess.isNeeded });
     const hint = { verdict, note: describeGuess(guess, verdict) };
     if (verdict.valid === true) return hint;

@@ -19,19 +19,21 @@ export async function listPassCaveats(
   { model }: Verdict,
   options: JudgeOptions,
 ): Promise<string[]> {
-  const { holds, finalReads } = modelTraits(model);
+  const { holds: dataType, finalReads } = modelTraits(model);
+  // Without a hold time, only a lease's fencing tokens were checked.
   if (findBuiltInModel(model)?.acceptedOptions?.includes('holdMs') && options.holdMs === undefined)
     return [EXCLUSION_UNCHECKED];
-  if (holds === 'balances' && (options.total ?? options.initial) === undefined)
+  if (dataType === 'balances' && (options.total ?? options.initial) === undefined)
     return ['all reads agree on the total; to find money that was lost before the first read, pass --total'];
+  // An eventually consistent model checks only final reads. If the file names its clients, list those without one.
   if (finalReads === 'converging' && !history.notation?.anonymous) {
     const names = findClientsWithoutFinalRead(history.operations).map(
       (client) => `client ${history.notation?.clients?.[client] ?? client}`,
     );
-    const more = names.length > CLIENTS_SHOWN_MAX ? ', …' : '';
+    const ellipsis = names.length > CLIENTS_SHOWN_MAX ? ', …' : '';
     return names.length === 0
       ? []
-      : [`there is no final read of ${names.slice(0, CLIENTS_SHOWN_MAX).join(', ')}${more}`];
+      : [`there is no final read of ${names.slice(0, CLIENTS_SHOWN_MAX).join(', ')}${ellipsis}`];
   }
   // If the test drained a queue, look for lost elements. A model with repeated final reads has done so already.
   if (!history.notation?.traits?.drained || finalReads === 'repeated') return [];

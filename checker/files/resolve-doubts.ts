@@ -36,6 +36,7 @@ export async function resolveDoubts(
 ): Promise<CheckedFile> {
   const { file, outcome, verdict } = checked;
   if (outcome === 'unknown') return checked;
+  // A doubt with `needsProof` counts only if its field is on an operation that shows the violation.
   const doubts = allDoubts.filter((doubt) => !doubt.countsOnlyInProof || touchesCore(doubt, checked));
   const outcomeByColumns = new Map<string, TrialOutcome>();
   const outcomeWith = async ({ columns }: AlternativeReading): Promise<TrialOutcome> => {
@@ -56,6 +57,8 @@ export async function resolveDoubts(
     const changing = choices.filter(({ columns }) => changesVerdict(outcomeByColumns.get(columns)));
     if (changing.length === 0) continue;
     const suggestions: string[] = [];
+    // Of combined choices, offer only two, each with its `stricter` variant, which takes the same values as definite
+    // outcomes.
     const offered =
       group.length > 1 ? changing.slice(0, 2).flatMap((choice) => [choice.stricter ?? choice, choice]) : choices;
     for (const choice of offered) {
@@ -66,8 +69,8 @@ export async function resolveDoubts(
     const advice = [...new Set(suggestions)].join('; ');
     if (verdict === null) return { ...checked, error: `${checked.error}; ${description}, and was not read: ${advice}` };
     const error = `${file}: the verdict depends on what Ordeal does not understand: ${description}; ${advice}; if it means nothing, use ${formatIgnoreFlag(group)} (${outcome})`;
-    const { ops, format, reading, ms } = checked;
-    return { ...buildBrokenResult(file, error, ms), ops, format, ...(reading && { reading }) };
+    const { ops, format, reading: parseSummary, ms } = checked;
+    return { ...buildBrokenResult(file, error, ms), ops, format, ...(parseSummary && { reading: parseSummary }) };
   }
   if (verdict === null) return checked;
 
@@ -80,6 +83,7 @@ export async function resolveDoubts(
   if (undecided.length > 0) {
     const reason = `${undecided.map(describeDoubt).join(', and ')}, which Ordeal does not understand, and the limits left it open whether the verdict depends on that; if it means nothing, use ${formatIgnoreFlag(undecided)} (${outcome})`;
     const unknown = { outcome: 'unknown', valid: 'unknown' } as const;
+    // Drop the results for isolation levels and consistency models, which are now undecided too.
     const { isolation: _, promises: __, ...rest } = verdict;
     return {
       ...checked,
@@ -104,7 +108,7 @@ function listAlternatives(doubts: readonly Doubt[], outcome: TrialOutcome): Alte
   const withChoices = doubts.filter(({ choices }) => choices.length > 0);
   const alone = withChoices.map((doubt): Alternatives => ({ group: [doubt], choices: doubt.choices }));
   if (withChoices.length < 2 || outcome === 'pass') return alone;
-  // What passes with operations that had no effect also passes if their outcome is unknown.
+  // Prefer lenient choices: a history that passes with some operations failed also passes with them indeterminate.
   const useful = withChoices.map(({ field, choices }) => {
     const prefixWithField = ({ condition, columns, stricter }: AlternativeReading): AlternativeReading => ({
       condition: `in "${field}" ${condition}`,
@@ -130,8 +134,8 @@ function listAlternatives(doubts: readonly Doubt[], outcome: TrialOutcome): Alte
 function describeDoubt({ field, value, places }: Doubt): string {
   const { line, file } = places[0] ?? {};
   const place = `line ${line}${file === undefined ? '' : ` of ${file}`}`;
-  const more = places.length > 1 ? ` (one of ${places.length} such operations)` : '';
-  return `"${field}" is ${value === null ? 'empty' : typeof value === 'object' ? 'filled' : shortJson(value)} for the operation on ${place}${more}`;
+  const countNote = places.length > 1 ? ` (one of ${places.length} such operations)` : '';
+  return `"${field}" is ${value === null ? 'empty' : typeof value === 'object' ? 'filled' : shortJson(value)} for the operation on ${place}${countNote}`;
 }
 
 /** Whether an operation with the doubted field is in an anomaly's core, its minimal violating subhistory. */

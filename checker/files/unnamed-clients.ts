@@ -18,9 +18,9 @@ const isSessionGuarantee = (level: Expectation): boolean =>
 export function retractSessionGuarantees(verdict: Verdict, notation: Notation = {}): Verdict {
   const whyUnnamed = notation.traits?.unnamed ?? (notation.anonymous ? 'the file names no clients' : null);
   if (whyUnnamed === null) return verdict;
-  const { promises, isolation, outcome, judging } = verdict;
-  const expected = judging?.expect?.find(isSessionGuarantee);
-  const retracted = { ...verdict, ...(promises && { promises: { ...promises, holds: [] } }) };
+  const { promises: consistencyResults, isolation, outcome, judging: judgeOptions } = verdict;
+  const expected = judgeOptions?.expect?.find(isSessionGuarantee);
+  const retracted = { ...verdict, ...(consistencyResults && { promises: { ...consistencyResults, holds: [] } }) };
   if (expected !== undefined && (outcome === 'pass' || outcome === 'vacuous')) {
     const { isolation: _, ...undecided } = retracted;
     const why = `${expected} is a promise about each client's session, but ${whyUnnamed}`;
@@ -31,6 +31,7 @@ export function retractSessionGuarantees(verdict: Verdict, notation: Notation = 
       ...buildVerdictReasons([because('levels-undecided', { why })]),
     };
   }
+  // No caveat is needed if no session level is claimed, or under strict serializability, which implies them all.
   if (isolation?.holds.includes('strict-serializable') || !isolation?.holds.some(isSessionGuarantee)) return retracted;
   return {
     ...retracted,

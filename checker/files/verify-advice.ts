@@ -8,6 +8,7 @@ import { type Advice, HistoryError, type ParserOptions, setAdvice } from '../../
 import type { CheckedFile } from './checked-file.ts';
 import { mergeFlags, type Reread } from './rereading.ts';
 
+/** How many suggested flags are tried on top of each other. */
 const DEPTH_MAX = 3;
 
 /**
@@ -23,6 +24,8 @@ export async function verifyAdvice(
   const verified: Advice[] = [];
   for (const advice of depth > DEPTH_MAX ? [] : error.advice) {
     const flags = mergeFlags(earlierFlags, advice.flags);
+    // Null if the file could not be read again, a HistoryError if parsing failed, and otherwise a result, which may
+    // still hold a model's error.
     const result = await reread(flags);
     const keep = (suffix = ''): number => verified.push({ ...advice, text: advice.text + suffix });
     if (result === null) keep(' (not tried)');

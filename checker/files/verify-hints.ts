@@ -13,7 +13,7 @@ import type { CheckedFile } from './checked-file.ts';
 import type { Reread } from './rereading.ts';
 
 export async function verifyHints(checked: CheckedFile, reread: Reread): Promise<CheckedFile> {
-  const { error, verdict, reading } = checked;
+  const { error, verdict, reading: parseSummary } = checked;
   /** Why the file still cannot be judged with these flags; null if it can. */
   const whyNotJudged = async (flags: Parameters<Reread>[0]): Promise<string | null> => {
     const result = await reread(flags);
@@ -29,8 +29,9 @@ export async function verifyHints(checked: CheckedFile, reread: Reread): Promise
   }
   const whyNoTuples = checked.notes.includes(PAIRS_NOTE) ? await whyNotJudged({ tuples: true }) : null;
   const notes = checked.notes.map((note) => (note === PAIRS_NOTE && whyNoTuples ? `${note} (${whyNoTuples})` : note));
-  const hint = reading?.clientHint;
-  const clientField = guessFieldNames(reading?.ignoredFields ?? []).get(FIELD.process);
+  // If the verdict suggests reading an ignored field as the client's name, try that.
+  const hint = parseSummary?.clientHint;
+  const clientField = guessFieldNames(parseSummary?.ignoredFields ?? []).get(FIELD.process);
   if (hint && clientField && reasonsOf(verdict).some(({ text }) => text.includes(hint))) {
     const columns = formatColumns([['process', clientField]]);
     const why = await whyNotJudged({ columns });

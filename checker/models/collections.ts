@@ -173,12 +173,14 @@ type QueueCall = CheckOperation<QueueInput, Value>;
  */
 const unorderedQueue: Model<Multiset, QueueInput, Value> = {
   name: 'unordered-queue',
+  // A built-in model needs none of the runtime checks that guard a user's.
   [VETTED]: true,
   init: () => ({ elements: [], indeterminateTakes: 0 }),
   step({ elements, indeterminateTakes }, input, output) {
     if (input.f === 'put') return { elements: [...elements, JSON.stringify(input.value)].sort(), indeterminateTakes };
     if (output === undefined)
       return { elements, indeterminateTakes: indeterminateTakes + (input.f === 'take' ? 1 : 0) };
+    // An empty result is legal only if indeterminate takes can have removed every element, which uses them up.
     if (output === null)
       return elements.length > indeterminateTakes
         ? undefined
@@ -190,6 +192,8 @@ const unorderedQueue: Model<Multiset, QueueInput, Value> = {
       : { elements, indeterminateTakes };
   },
   key: ({ elements, indeterminateTakes }) => JSON.stringify([indeterminateTakes, elements]),
+  // Tries a direct decision before the general search. It is exact only for the unmodified problem, so it is skipped
+  // when the checker asks for a relaxed one.
   specialised(timeline, relaxation) {
     const decide = relaxation === undefined ? createUnambiguousDecider(timeline, findBagOrder) : null;
     return (
@@ -212,6 +216,7 @@ const unorderedQueue: Model<Multiset, QueueInput, Value> = {
       const remaining = calls.reduce((sum, { input: { f } }) => sum + Number(f === 'put') - Number(f === 'take'), 0);
       const goneAt =
         remaining === 0 ? calls.reduce((last, operation) => Math.max(last, endOf(operation)), -Infinity) : Infinity;
+      // The last return of an empty result that was invoked before the element was certainly gone.
       const latest = latestEnds[countLeading(emptyResults, ({ call }) => call <= goneAt) - 1] ?? -Infinity;
       return calls.some(({ call }) => call <= latest);
     };

@@ -105,7 +105,8 @@ function passesWithTotals(totals: IncrementResultKind, operations: readonly Oper
   const calls = operations.flatMap((operation) => {
     const { index: id, f, value, outcome, invokedAt: call, completedAt } = operation;
     const hasAmount = typeof value === 'number' || (value === null && (f === 'inc' || f === 'dec'));
-    if (f === 'read' ? outcome !== 'ok' : outcome === 'fail' || !hasAmount) return [];
+    const isUsable = f === 'read' ? outcome === 'ok' : outcome !== 'fail' && hasAmount;
+    if (!isUsable) return [];
     if (outcome === 'ok' && counterModel.expectedForm(operation) !== null) return [];
     return {
       id,
@@ -125,7 +126,10 @@ function passesWithTotals(totals: IncrementResultKind, operations: readonly Oper
 const isBigNumber = (value: Json): boolean =>
   typeof value === 'string' && /[MN]$/.test(value) && parseDecimal(value) !== null;
 
-/** The search adds doubles, so it must not judge sums that these would round. */
+/**
+ * The search adds doubles, so this throws ModelError if a key's amounts could add up to a sum that a double would
+ * round.
+ */
 function requireExactSums(operations: readonly Operation[]): void {
   const throwInexact = ({ index }: Operation): never => {
     throw new ModelError(
@@ -151,6 +155,7 @@ function requireExactSums(operations: readonly Operation[]): void {
     // A double holds 15 significant decimal digits exactly.
     if (sum.size > (sum.places === 0 ? Number.MAX_SAFE_INTEGER : 10 ** (15 - sum.places))) throwInexact(operation);
   }
+  // With such fine amounts, digits of a result that look like rounding error may be real.
   const rounded =
     hasTinyDigits &&
     operations.find(({ result }) => typeof result === 'number' && withoutRoundingError(result) !== result);

@@ -15,7 +15,11 @@ const DECIMAL = /^(-?\d{1,100}(?:\.\d{1,100})?(?:e[+-]?\d{1,3})?)[NM]?$/i;
 export function withoutRoundingError(number: number): number {
   if (Number.isInteger(number) || String(number).length < 16) return number;
   const rounded = Number(number.toFixed(9));
-  return rounded !== 0 && rounded === Number(number.toFixed(6)) ? rounded : Math.abs(number) < 1e-12 ? 0 : number;
+  // A long number whose decimal places 7 to 9 round to zeros is a short decimal plus floating-point error.
+  const isNearShortDecimal = rounded !== 0 && rounded === Number(number.toFixed(6));
+  if (isNearShortDecimal) return rounded;
+  const isNearZero = Math.abs(number) < 1e-12;
+  return isNearZero ? 0 : number;
 }
 
 export const countDecimalPlaces = ({ c: digits, e: exponent }: Big): number =>

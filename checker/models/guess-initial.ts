@@ -44,25 +44,27 @@ const UNWRITTEN_VALUE_ANOMALIES: readonly AnomalyShape[] = ['never-written', 'fr
 export function guessInitialValues(
   operations: readonly Operation[],
   model: AnyModel,
-  { judging, keys, anomalies, isolation }: Verdict,
+  { judging: judgeOptions, keys, anomalies, isolation }: Verdict,
   { initialOfFormat, nilReads }: JudgeOptions,
   deadlineMs = Number.POSITIVE_INFINITY,
 ): InitialGuess[] {
-  const { holds } = model.traits;
-  if (!model.acceptedOptions?.includes('initial') || holds === 'balances') return [];
+  const { holds: dataType } = model.traits;
+  if (!model.acceptedOptions?.includes('initial') || dataType === 'balances') return [];
   const hasElements = isCollection(model.traits);
   const empty = hasElements ? [] : (model.initial ?? null);
   const ignoresRealTime =
-    judging?.expect?.every((level) => level !== 'linearizable' && !isRealTimeLevel(level)) === true;
+    judgeOptions?.expect?.every((level) => level !== 'linearizable' && !isRealTimeLevel(level)) === true;
   const keyGuesses = [...collectAccessesByKey(operations, model, deadlineMs)].map(([key, accesses]) => {
     const reads = classifyReads(accesses, ignoresRealTime).filter(({ value }) => value !== null || nilReads !== 'any');
-    if (holds === 'count' && !reads.some(({ isEarly }) => isEarly)) return { key, ...guessCount(accesses) };
-    return { key, ...(hasElements ? guessElements(reads, holds) : guessValue(reads, empty)) };
+    if (dataType === 'count' && !reads.some(({ isEarly }) => isEarly)) return { key, ...guessCount(accesses) };
+    return { key, ...(hasElements ? guessElements(reads, dataType) : guessValue(reads, empty)) };
   });
   const failedKeys = new Set([...keys, ...anomalies].map(({ key }) => key));
   const knowsFailedKeys = !hasElements && keyGuesses.some(({ key }) => failedKeys.has(key));
   // Judging transactions again is slow, and an initial value can't explain most of their anomalies.
   const mayHelp = isolation === undefined || anomalies.some(({ shape }) => UNWRITTEN_VALUE_ANOMALIES.includes(shape));
+  // First guess only the values that nothing else explains, then the bolder ones. A key that passed keeps the cautious
+  // guess.
   const guesses = (mayHelp ? [true, false] : [true]).map((isNeeded) => {
     const all = keyGuesses.flatMap(({ key, needed, possible }) => {
       const value = isNeeded || (knowsFailedKeys && !failedKeys.has(key)) ? needed : possible;
@@ -123,15 +125,15 @@ function guessCount(accesses: readonly Access[]): KeyGuess {
   return { needed: undefined, possible: undefined };
 }
 
-function guessElements(reads: readonly Read[], holds: ModelTraits['holds']): KeyGuess {
+function guessElements(reads: readonly Read[], dataType: ModelTraits['holds']): KeyGuess {
   const elementsOf = (subset: readonly Read[]): Json | undefined => {
     const leftovers = subset.filter(({ value, isExplained }) => value !== null && !isExplained);
     const elements = [...new Map(leftovers.map(({ value }) => [toMapKey(value), value])).values()];
-    return elements.length > ELEMENTS_MAX ? undefined : holds === 'stack' ? elements.reverse() : elements;
+    return elements.length > ELEMENTS_MAX ? undefined : dataType === 'stack' ? elements.reverse() : elements;
   };
   // A set's first read shows all its leftovers. A queue's come out before anything else.
   const end = reads.findIndex(({ operation, value, isExplained }) =>
-    holds === 'set' ? operation !== reads[0]?.operation : isExplained || value === null,
+    dataType === 'set' ? operation !== reads[0]?.operation : isExplained || value === null,
   );
   const first = (end < 0 ? reads : reads.slice(0, end)).filter(({ matchesFailedWrite }) => !matchesFailedWrite);
   return { needed: elementsOf(first), possible: elementsOf(reads) };

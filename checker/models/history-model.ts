@@ -67,7 +67,10 @@ export interface NamedModel {
    */
   expectedForm(operation: Operation): string | null;
   readonly alternatives?: readonly AlternativeInterpretation[];
-  /** The options that it uses; others are refused. `isolation`, `sessions` and `jobs` are the families of `expect`. */
+  /**
+   * The options that it uses; others are refused. `isolation`, `sessions` and `jobs` mean that `--expect` may name an
+   * isolation level, a weak consistency model of registers, or a job guarantee.
+   */
   readonly acceptedOptions?: readonly (
     | 'initial'
     | 'nilReads'

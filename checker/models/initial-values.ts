@@ -33,6 +33,7 @@ export function resolveInitial(
   if (typeof given !== 'object' || Array.isArray(given)) return { initial: given, initialWrites: [] };
   const keys = keysOf(operations);
   const entriesOfKnownKeys = Object.entries(given).filter(([key]) => keys.has(key));
+  // An object that names none of the history's keys is itself the value.
   if (entriesOfKnownKeys.length === 0) return { initial: given, initialWrites: [] };
   const values = new Map(entriesOfKnownKeys.map(([key, value]) => [key, [value]] as const));
   return { initial: model.initial, initialWrites: buildInitialWrites(values, model, operations) };
@@ -67,6 +68,7 @@ export function removeInitialWrites(verdict: Verdict): Verdict {
     const core = anomaly.core.filter((index) => index >= 0);
     if (core.length === anomaly.core.length) return anomaly;
     const culprit = anomaly.culprit !== null && anomaly.culprit >= 0 ? anomaly.culprit : null;
+    // The explanation may mention a synthetic write, so report the anomaly as unclassified.
     return { ...anomaly, shape: 'no-order', core, culprit, argument: [], facts: {} };
   };
   return { ...verdict, anomalies: verdict.anomalies.map(keepRecorded) };

@@ -27,6 +27,8 @@ const fencedLock: Model<Lock, LockInput, number | boolean> = {
   name: 'fenced-lock',
   [VETTED]: true,
   init: () => ({ owner: null, token: 0 }),
+  // The output is a token for a grant, true for a release, false for a refusal, and undefined if unknown. Returns
+  // undefined if that output is illegal.
   step({ owner, token }, input, output) {
     const isPossible = owner === (input.f === 'acquire' ? null : input.owner);
     if (output === false) return isPossible ? undefined : { owner, token };
@@ -36,6 +38,8 @@ const fencedLock: Model<Lock, LockInput, number | boolean> = {
     return { owner: input.owner, token: typeof output === 'number' ? output : token };
   },
   key: ({ owner, token }) => JSON.stringify([owner, token]),
+  // Two hints with which the search prunes: a refusal never changes the state, and operations with the same `effect`
+  // are interchangeable.
   observes: (_, output) => output === false,
   effect: ({ f, owner }, output) => JSON.stringify([f, owner, output ?? null]),
   // When a violation is shrunk, a release must keep its acquire, or the rest would be rejected for the wrong reason.

@@ -17,6 +17,7 @@ const FLAGS = {
 
 /** Why the model can't be used with these options; null if it can. */
 export function whyOptionsUnsupported(model: NamedModel, options: JudgeOptions): string | null {
+  // Of the nil-read policies, only "any" needs the model's support.
   const given = { ...options, nilReads: options.nilReads === 'any' ? true : null };
   for (const setting of Object.keys(FLAGS) as (keyof typeof FLAGS)[])
     if ((given[setting] ?? null) !== null && !model.acceptedOptions?.includes(setting))
@@ -35,12 +36,14 @@ export function whyOptionsUnsupported(model: NamedModel, options: JudgeOptions):
 
 /** Without an explicit `expect`, uses those of the project's default consistency models that this model can decide. */
 export function applyDefaultExpect(model: NamedModel, options: JudgeOptions): JudgeOptions {
-  const expect = options.usualExpect?.filter((level) => canDecide(model, level)) ?? [];
+  const { usualExpect: projectDefaults } = options;
+  const expect = projectDefaults?.filter((level) => canDecide(model, level)) ?? [];
   return expect.length === 0 ? options : { expect, ...options };
 }
 
 function canDecide(model: NamedModel, level: Expectation): boolean {
   if (isJobGuarantee(level)) return model.acceptedOptions?.includes('jobs') === true;
+  // A model with its own `judge` checks the whole history, and does not search for a linearization.
   if ('judge' in model) return model.acceptedOptions?.includes('isolation') === true && !isRegisterConsistency(level);
   // For single operations, strict serializability is linearizability.
   if (level === 'linearizable' || level === 'strict-serializable') return true;

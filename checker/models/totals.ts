@@ -23,8 +23,8 @@ export function numberReturnedBy({ f, outcome, result }: Operation): number | un
 const deltaOf = ({ f, value }: Operation): number => (f === 'dec' ? -1 : 1) * Number(value ?? 1);
 
 /** The count after an increment that returned a number. */
-export const totalAfter = (operation: Operation, totals: IncrementResultKind): number =>
-  addExact(numberReturnedBy(operation) as number, totals === 'previous' ? deltaOf(operation) : 0);
+export const totalAfter = (operation: Operation, resultKind: IncrementResultKind): number =>
+  addExact(numberReturnedBy(operation) as number, resultKind === 'previous' ? deltaOf(operation) : 0);
 
 /** With a smaller lead than this, timeouts may have made the wrong meaning look better. */
 const CLEAR_LEAD = 10;
@@ -44,6 +44,7 @@ export function guessIncrementResults(
     counters.reduce((sum, keyOperations) => sum + scoreChain(keyOperations, totals), 0);
   const newScore = scoreOf('new');
   const previousScore = scoreOf('previous');
+  // Real totals would link at least half of the increments.
   if (2 * Math.max(newScore, previousScore) < answered.length) return 'other numbers';
   const likely = previousScore > newScore ? 'previous' : 'new';
   const other = likely === 'new' ? 'previous' : 'new';
@@ -53,28 +54,29 @@ export function guessIncrementResults(
 const isSuccessfulRead = ({ f, outcome }: Operation): boolean => f === 'read' && outcome === 'ok';
 
 /** How well one counter's numbers fit this meaning: about one point for each increment that begins at a known count. */
-function scoreChain(operations: readonly Operation[], totals: IncrementResultKind): number {
+function scoreChain(operations: readonly Operation[], resultKind: IncrementResultKind): number {
   const answered = operations.filter((operation) => numberReturnedBy(operation) !== undefined);
-  const ends = new Set<Json>(answered.map((operation) => totalAfter(operation, totals)));
-  const starts = answered.map((operation) => addExact(totalAfter(operation, totals), -deltaOf(operation)));
+  const ends = new Set<Json>(answered.map((operation) => totalAfter(operation, resultKind)));
+  const starts = answered.map((operation) => addExact(totalAfter(operation, resultKind), -deltaOf(operation)));
   const lastRead = operations.findLast(isSuccessfulRead);
   const isAhead = (operation: Operation): boolean =>
     lastRead !== undefined &&
     endTimeOf(operation) < lastRead.invokedAt &&
-    totalAfter(operation, totals) > Number(lastRead.result);
+    totalAfter(operation, resultKind) > Number(lastRead.result);
   // With steps of 1, revisions form a chain too. But it begins above zero, and stays ahead of what is read.
   if (starts.every((start) => start > 0) && answered.some(isAhead)) return 0;
   const links = answered.every((operation) => deltaOf(operation) > 0)
     ? scoreRisingChain(
         answered,
-        totals,
+        resultKind,
         operations.filter(({ f, outcome }) => f !== 'read' && outcome === 'info').length,
       )
     : starts.filter((start) => start === 0 || ends.has(start)).length;
   const confirmations = operations.filter((operation, at) =>
-    isConfirmedByRead(operations[at - 1], operation, totals),
+    isConfirmedByRead(operations[at - 1], operation, resultKind),
   ).length;
-  // Steps of 1 form a chain under both meanings, so the reads must tell these apart.
+  // Increments of 1 form a chain both as new and as previous totals, so a confirming read counts double. The last read
+  // breaks ties.
   return links + 2 * confirmations + (ends.has(lastRead?.result ?? null) ? 0.5 : 0);
 }
 
@@ -82,14 +84,14 @@ function scoreChain(operations: readonly Operation[], totals: IncrementResultKin
  * In a counter that only rises, each total builds on the next lower one. An indeterminate increment may explain a gap,
  * but nothing explains an overlap.
  */
-function scoreRisingChain(answered: readonly Operation[], totals: IncrementResultKind, timeouts: number): number {
+function scoreRisingChain(answered: readonly Operation[], resultKind: IncrementResultKind, timeouts: number): number {
   let count = 0;
   let links = 0;
   let gaps = 0;
   let overlaps = 0;
-  for (const operation of answered.toSorted((a, b) => totalAfter(a, totals) - totalAfter(b, totals))) {
+  for (const operation of answered.toSorted((a, b) => totalAfter(a, resultKind) - totalAfter(b, resultKind))) {
     const expected = addExact(count, deltaOf(operation));
-    const total = totalAfter(operation, totals);
+    const total = totalAfter(operation, resultKind);
     if (total === expected) links++;
     else if (total > expected) gaps++;
     else if (total !== count) overlaps++;
@@ -99,9 +101,9 @@ function scoreRisingChain(answered: readonly Operation[], totals: IncrementResul
 }
 
 /** A read repeats the new total of the increment before it, or the previous total of the one after it. */
-function isConfirmedByRead(earlier: Operation | undefined, later: Operation, totals: IncrementResultKind): boolean {
+function isConfirmedByRead(earlier: Operation | undefined, later: Operation, resultKind: IncrementResultKind): boolean {
   if (earlier === undefined || endTimeOf(earlier) >= later.invokedAt) return false;
-  const [change, read] = totals === 'new' ? [earlier, later] : [later, earlier];
+  const [change, read] = resultKind === 'new' ? [earlier, later] : [later, earlier];
   return isSuccessfulRead(read) && read.result === numberReturnedBy(change);
 }
 

@@ -7,8 +7,8 @@ import { HEADER_BYTES } from '../replica/log-format.ts';
 import type { Bug } from './bug.ts';
 
 /**
- * Parses a damaged batch without verifying checksums. Keeps the intact records, plus the index and term of the first
- * damaged one.
+ * Parses a damaged batch without verifying checksums. Each line is a record: E (entry) or H (hard state), then JSON.
+ * Keeps the intact records, and turns the first damaged entry into a no-op if its index and term are readable.
  */
 function salvageRecords(bytes: Uint8Array): string | null {
   let records = '';

@@ -42,6 +42,7 @@ export class CatchUpChecker {
     this.lastProgress = nodes.map(() => ({ since: 0, commit: 0, goal: 0, snapshot: 0, offset: -1 }));
     const { settings, network, disk } = simulator.options;
     this.electionNs = settings.tickNs * settings.electionTicks;
+    // Progress needs a request and its reply, so the bound is divided by this rate twice.
     const deliveryRate = 1 - network.lossPpm / 1_000_000;
     // Clogged links, which hold their messages back, and slow syncs can delay progress beyond any timeout.
     const hasUnboundedDelays = network.clogPpm > 0 || disk.slowSyncPpm > 0;
@@ -127,6 +128,7 @@ export class CatchUpChecker {
 
 function restartPeriod(progress: LastProgress, now: number): void {
   progress.since = now;
+  // No commit index equals -1, so the next check counts as progress.
   progress.commit = -1;
   progress.snapshot = 0;
   progress.offset = -1;

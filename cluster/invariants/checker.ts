@@ -146,9 +146,12 @@ export class InvariantChecker implements InvariantWatch, InvariantContext {
     return this.simulator.now;
   }
 
+  /**
+   * The size of a majority of all nodes; 0 once a membership change or a damaged disk makes such a count meaningless.
+   */
   get majority(): number {
     const { nodes } = this;
-    return this.allAreVoters && !nodes.some(({ hasDamagedDisk: excused }) => excused)
+    return this.allAreVoters && !nodes.some(({ hasDamagedDisk }) => hasDamagedDisk)
       ? Math.floor(nodes.length / 2) + 1
       : 0;
   }
@@ -221,12 +224,13 @@ export class InvariantChecker implements InvariantWatch, InvariantContext {
     if (view.membership.voters.length !== this.nodes.length) this.allAreVoters = false;
     for (const changed of hooks.changed) changed(observed, cause);
     if (hasNewStatus) for (const hook of hooks.statusChanged) hook(observed, cause);
-    const from = observed.firstChange();
-    if (from !== Number.POSITIVE_INFINITY) for (const hook of hooks.logChanged) hook(observed, from, cause);
+    const firstChangedIndex = observed.firstChange();
+    if (firstChangedIndex !== Number.POSITIVE_INFINITY)
+      for (const hook of hooks.logChanged) hook(observed, firstChangedIndex, cause);
     if (observed.isNewLeader()) for (const hook of hooks.becameLeader) hook(observed);
     if (view.commit > observed.commit) for (const hook of hooks.committed) hook(observed, observed.commit, cause);
     if (view.applied !== observed.applied) for (const hook of hooks.applied) hook(observed);
-    observed.remember(from);
+    observed.remember(firstChangedIndex);
   }
 
   onReceive(node: SimulatedNode, from: SimulatedNode, frame: RaftFrame, sentAt: number): void {

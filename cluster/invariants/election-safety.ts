@@ -1,6 +1,6 @@
 /**
- * Checks one leader per term by roles and by messages. A node that wins and steps down within one event shows only in
- * its messages.
+ * Checks that each term has at most one leader. A node counts as leader if it takes that role, or sends a message that
+ * only leaders send (`frames` lists them). A node that wins and steps down within one event shows only in its messages.
  *
  * InvariantChecker calls these hooks while the built-in cluster runs in the simulator.
  */

@@ -188,7 +188,7 @@ export class LeadershipChecker {
       // A slow clock lengthens its node's timeouts.
       const slowness = MILLION / (MILLION + Math.min(0, node.node.clock.ratePpm));
       const boundNs = Math.ceil(this.electionNs * CUT_OFF_TIMEOUTS * slowness * MARGIN);
-      const since = Math.max(this.leaderSince[index] as number, this.simulator.conditions.nodeSince[index] as number);
+      const since = Math.max(this.leaderSince[index] as number, this.healthySince(node));
       if (this.hasQuorumContact(node, now - boundNs)) {
         if (view.termAt(view.commit) === view.term) hasWorkingLeader = true;
       } else if (now - since > boundNs)
@@ -265,6 +265,7 @@ export class LeadershipChecker {
     return node.diskFault.disk === 'healthy' && Math.abs(node.clock.ratePpm) <= RATE_MAX_PPM;
   }
 
+  /** The last time a fault affected the node's process, clock or disk. */
   private healthySince({ node }: ObservedReplica): number {
     return this.simulator.conditions.nodeSince[node.index] as number;
   }
@@ -291,7 +292,9 @@ function meetsTimingRequirement({ network, disk, clock, settings }: SimulatorOpt
   if (clock.rateMaxPpm > RATE_MAX_PPM) return false;
   const latency = network.latencyNs.max + (network.reorderPpm > 0 ? network.reorderNs.max : 0);
   const { tickNs, heartbeatTicks, electionTicks } = settings;
-  return (heartbeatTicks + 1) * tickNs + 2 * latency + 4 * disk.syncNs.max <= (tickNs * electionTicks * 6) / 10;
+  // A heartbeat interval, one round trip and four syncs may take up to 60% of the election timeout.
+  const worstCaseNs = (heartbeatTicks + 1) * tickNs + 2 * latency + 4 * disk.syncNs.max;
+  return worstCaseNs <= (tickNs * electionTicks * 6) / 10;
 }
 
 /** Finds a largest fully connected group. Brute force is fine, because clusters are small. */

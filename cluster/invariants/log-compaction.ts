@@ -39,12 +39,14 @@ export function logIsCompacted(
       const entries = view.applied - durable.baseIndex;
       const scaledLogBytes = (entries * ENTRY_BYTES) / OVERSIZE_FACTOR;
       const isOversized = scaledLogBytes > thresholdBytes && scaledLogBytes > files.lengths(SNAPSHOT_FILE).length;
+      // A slow or faulty disk excuses any delay.
       if (!isOversized || disk.slowSyncPpm > 0 || diskFault.disk !== 'healthy') {
         oversizedSince[index] = Number.POSITIVE_INFINITY;
         return;
       }
       oversizedSince[index] = Math.min(oversizedSince[index] as number, simulator.now);
-      const countedSince = Math.max(oversizedSince[index] as number, simulator.conditions.nodeSince[index] as number);
+      const lastFaultAt = simulator.conditions.nodeSince[index] as number;
+      const countedSince = Math.max(oversizedSince[index] as number, lastFaultAt);
       if (simulator.now - countedSince <= OVERSIZE_NS_MAX) return;
       context.reportViolation(
         'log cut',

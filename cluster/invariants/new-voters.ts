@@ -36,7 +36,7 @@ export function newVotersCatchUp(
   const hasEndedEarly = ({ node, view }: ObservedReplica, { catchUp, term, since }: CatchUpWait): boolean => {
     if (view.role !== 'leader' || view.term !== term) return false;
     if (catchUp.voters.every((voter) => view.membership.voters.includes(voter))) return false;
-    // Elapsed time is unknown if the clock was set in between.
+    // Elapsed time is unknown if a fault has affected the node since, because it may have set the clock.
     if ((simulator.conditions.nodeSince[node.index] as number) >= since) return false;
     return node.clock.read(simulator.now) - node.clock.read(since) < waitNs;
   };
@@ -54,6 +54,7 @@ export function newVotersCatchUp(
       const { node, view, replica, role, membership } = observed;
       const wait = waits[node.index] ?? null;
       if (wait === null && (role !== 'leader' || membership.learners.length === 0)) return;
+      // The leader keeps the same object throughout one wait, so another value means that a wait began or ended.
       const catchUp = replica?.backlog().raft.catchUp ?? null;
       if (catchUp === wait?.catchUp) return;
       waits[node.index] = catchUp && { catchUp, term: view.term, since: simulator.now };

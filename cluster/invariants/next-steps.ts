@@ -23,10 +23,12 @@ export function leaderTakesNextStep(context: InvariantContext): Invariant {
     frames: { afterMessage: ['append-reply'] },
     committed(node) {
       const { view, replica } = node;
+      // A settled leader has committed its membership and an entry of its own term.
       if (replica === null || !isSettledLeader(view)) return;
       const { voters, outgoing, learners } = view.membership;
       if (outgoing !== null) reportStuck('stuck change', node, 'does not leave a joint membership that has committed');
       if (learners.length === 0) return;
+      // `catchUp` is the requested membership, while it waits for its new voters.
       const { catchUp, followers } = replica.backlog().raft;
       const hasCaughtUp = (voter: RaftNodeId): boolean => {
         const follower = followers.get(voter);

@@ -37,7 +37,8 @@ export function peerDuties(context: InvariantContext): Invariant {
       if (role === 'leader' && view.role !== 'leader') unanswered[node.index] = [];
     },
     beforeMessage({ node }, from, { type }) {
-      // A node that starts for the first time ignores all messages until its disk holds its identity.
+      // A node that starts for the first time ignores all messages until its disk holds its identity. It then reports
+      // its first status.
       if (node.hasReported) unanswered[node.index]?.push({ from: from.id, type: type as RequestType });
     },
     sent({ node }, to, frame) {
@@ -63,6 +64,7 @@ export function peerDuties(context: InvariantContext): Invariant {
   };
 }
 
+/** A reply may wait for the disk. That to a read may also wait for the next batch, or for a quorum's confirmation. */
 function mayStillReply({ replica }: ObservedReplica, type: RequestType): boolean {
   if (replica === null) return true;
   const { awaitsDisk, unbatchedRead, raft } = replica.backlog();

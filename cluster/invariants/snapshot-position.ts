@@ -16,6 +16,7 @@ const NAME = 'snapshot equals replay';
 export function snapshotPosition(context: InvariantContext, history: CommittedHistory): Invariant {
   const whyInconsistent = ({ view }: ObservedReplica): string | null => {
     const { baseIndex, baseTerm } = view;
+    // `baseIndex` is the last compacted entry. Its committed term is 0 if the history does not know it.
     const { committedTerm } = history.at(baseIndex);
     if (committedTerm !== 0 && baseTerm !== committedTerm)
       return `gives that entry term ${baseTerm} instead of ${committedTerm}`;

@@ -40,7 +40,8 @@ export function transientStatesEnd(
       const current = last?.occurrence === occurrence ? last : { occurrence, since: now };
       occurrences[stateIndex] = current;
       if (occurrence === false) return;
-      // After a fault, the same value may name a new occurrence.
+      // Restart the time limit after the node's last fault (`nodeSince`): the same value may now identify a new
+      // occurrence.
       if (current.since <= (conditions.nodeSince[node.index] as number)) current.since = now;
       const waitedNs = now - current.since;
       if (waitedNs < timeoutsMax * timeoutNs) return;

@@ -1,7 +1,10 @@
 /**
- * Membership changes by joint consensus (the paper, section 6), one at a time. New voters first catch up as learners.
- * The leader then appends the joint configuration and, once it commits, the new one. When that commits, a leader that
- * is no longer a voter steps down.
+ * Membership changes by joint consensus (Raft paper, section 6), one at a time. New voters first catch up as learners.
+ * The leader then appends the joint configuration, whose `outgoing` holds the old voters, and, once it commits, the new
+ * one. When that commits, a leader that is no longer a voter steps down.
+ *
+ * `core.rules` holds the decisions that a planted bug may replace, and `core.mark` only counts rare states for
+ * coverage.
  */
 
 import type { CatchUp, Core } from './core.ts';

@@ -139,6 +139,7 @@ export class Core {
   durableVote: RaftNodeId | null;
   #unsynced: UnsyncedBatch[] = [];
 
+  /** `founders` are the cluster's initial voters; empty for a node that joins later. */
   constructor(options: RaftOptions, restored: RestoredState, founders: readonly RaftNodeId[]) {
     this.options = options;
     this.rules = options.rules;

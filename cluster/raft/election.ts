@@ -1,6 +1,9 @@
 /**
- * Elections: timeouts, PreVote, votes, and the leader's own check that it still has a quorum (the paper, section 5.2;
- * the dissertation, sections 4.2.3, 6.2 and 9.6).
+ * Elections: timeouts, PreVote, votes, and the leader's own check that it still has a quorum (Raft paper, section 5.2;
+ * Ongaro's dissertation, sections 4.2.3, 6.2 and 9.6).
+ *
+ * `core.rules` holds the decisions that a planted bug may replace, and `core.mark` only counts rare states for
+ * coverage.
  */
 
 import type { Core } from './core.ts';

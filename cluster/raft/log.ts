@@ -124,6 +124,7 @@ export class RaftLog {
     let bytes = 0;
     let index = from - 1;
     while (index < end) {
+      // The size of entry index + 1, since position 0 holds entry baseIndex + 1.
       bytes += this.#bytes[index - this.#baseIndex] ?? 0;
       if (bytes > bytesMax && (index >= from || !atLeastOne)) break;
       index++;
@@ -139,6 +140,7 @@ export class RaftLog {
     let bytes = 0;
     let index = to + 1;
     while (index > start) {
+      // The size of entry index - 1.
       bytes += this.#bytes[index - 2 - this.#baseIndex] ?? 0;
       if (bytes > bytesMax) break;
       index--;

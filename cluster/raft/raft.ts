@@ -1,7 +1,7 @@
 /**
  * The pure Raft core, in the manner of etcd's raft library: ticks, messages and proposals in, batches of effects out
- * (ready.ts). No clock, no I/O, no promises. This file is its public API; core.ts holds the state, the files beside it
- * the algorithm.
+ * (ready.ts). It is synchronous, and has no clock and no I/O. This file is its public API; core.ts holds the state, the
+ * files beside it the algorithm.
  */
 
 import type { Json } from '../../history/operation.ts';
@@ -181,7 +181,7 @@ export class Raft {
     readIndex(this.#core, context);
   }
 
-  /** Whether there are effects to take. */
+  /** Whether there are effects to take. The core's `handed…` fields record what earlier batches gave to the caller. */
   hasReady(): boolean {
     const core = this.#core;
     return (
@@ -252,7 +252,10 @@ export class Raft {
     return from > to ? NO_ENTRIES : core.log.slice(from, to);
   }
 
-  /** Reports that all batches up to this one are durable. Their `promises` may be sent after this call. */
+  /**
+   * Reports that all batches up to this one are durable. Their `promises` (votes, vote requests and acknowledgements)
+   * may be sent after this call.
+   */
   synced(batch: number): void {
     const core = this.#core;
     core.markDurable(batch);

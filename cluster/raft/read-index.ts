@@ -73,6 +73,7 @@ function releaseWaitingReads(core: Core): void {
 }
 
 function releaseRead(core: Core, read: LeaderRead, index: number): void {
+  // The read is this node's own. Any other is a follower's batch, tagged with that follower's incarnation (`life`).
   if (read.from === null) {
     core.readsDone.push({ context: read.context, index });
     return;
@@ -142,6 +143,8 @@ export function handleReadReply(core: Core, reply: ReadReply): void {
     becomeFollower(core, reply.term, null);
     return;
   }
+  // `life` echoes the incarnation that asked. Batch numbers begin again after a restart, so older replies must not
+  // count.
   const contexts = reply.life === core.incarnation ? core.forwarded.completeBatch(reply.batch) : [];
   if (contexts.length === 0) core.mark('stale-reply');
   for (const context of contexts) {

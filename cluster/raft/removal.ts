@@ -13,6 +13,7 @@ import type { RaftNodeId } from './types.ts';
 export function notifyIfRemoved(core: Core, node: RaftNodeId): boolean {
   if (!core.rules.tellsRemoved || core.isMember(node)) return false;
   const { index, term, membership } = core.committedConfiguration;
+  // Index 0 is the initial membership, which has removed nobody.
   if (index === 0 || isMember(membership, node)) return false;
   core.send(node, { type: 'removed', term: core.term, index, indexTerm: term, membership });
   return true;

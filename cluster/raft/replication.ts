@@ -1,4 +1,10 @@
-/** Log replication (the paper, section 5.3): AppendEntries, its reply, and what a leader sends when. */
+/**
+ * Log replication (Raft paper, section 5.3): AppendEntries, its reply, and when a leader sends it. Each carries a
+ * `round`, the number of the leader's latest broadcast. Replies echo it, which confirms reads (read-index.ts).
+ *
+ * `core.rules` holds the decisions that a planted bug may replace, and `core.mark` only counts rare states for
+ * coverage.
+ */
 
 import { advanceChange } from './change.ts';
 import { advanceCommit } from './commit.ts';

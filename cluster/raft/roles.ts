@@ -1,4 +1,7 @@
-/** Role transitions (the paper, figure 4), and the state that each one resets. */
+/**
+ * Role transitions (Raft paper, figure 4), and the state that each one resets. `core.rules` holds the decisions that a
+ * planted bug may replace, and `core.mark` only counts rare states for coverage.
+ */
 
 import type { Core } from './core.ts';
 import { FollowerProgress } from './progress.ts';
@@ -24,6 +27,7 @@ export function becomeFollower(core: Core, term: number, leader: RaftNodeId | nu
 }
 
 function endLeadership(core: Core): void {
+  // Refuse this node's own reads, which have no sender. Followers retry theirs or time out.
   for (const read of core.reads.close()) if (read.from === null) core.refuseRead(read.context);
   core.transferTo = null;
   core.handedOver = false;
@@ -34,6 +38,7 @@ function endLeadership(core: Core): void {
     core.heartbeatDue = false;
     core.flushNeeded = false;
   } else {
+    // Planted bug: keep sending after stepping down.
     core.heartbeatDue = true;
     core.flushNeeded = true;
   }

@@ -1,4 +1,8 @@
-/** What a leader sends to one follower: entries, heartbeats, chunks of a snapshot. */
+/**
+ * Sends a leader's entries, heartbeats and snapshot chunks to one follower. As in etcd, the follower's progress is in
+ * the state probe (one message at a time), replicate (pipelined) or snapshot. It is `active` if it has replied since
+ * the last quorum check.
+ */
 
 import type { Core } from './core.ts';
 import type { FollowerProgress } from './progress.ts';
@@ -69,6 +73,7 @@ export function sendTo(
   if (progress.state !== 'snapshot' && progress.next <= core.log.baseIndex) beginSnapshot(core, progress);
   let sent = false;
   if (progress.state === 'snapshot') sendChunk(core, node, progress);
+  // The entries were compacted, and no snapshot could be started yet.
   else if (progress.next <= core.log.baseIndex) sent = false;
   else if (progress.state === 'replicate') sent = sendPipelined(core, node, progress, cache);
   else sent = sendProbe(core, node, progress, heartbeat, cache);

@@ -1,4 +1,9 @@
-/** InstallSnapshot (the paper, section 7): receiving chunks, installing, and handling replies at the leader. */
+/**
+ * InstallSnapshot (Raft paper, section 7): receiving chunks, installing, and handling replies at the leader.
+ *
+ * `core.rules` holds the decisions that a planted bug may replace, and `core.mark` only counts rare states for
+ * coverage.
+ */
 
 import { advanceCommit } from './commit.ts';
 import type { Core } from './core.ts';
@@ -64,6 +69,7 @@ export function dropObsoleteChunks(core: Core): void {
   if (incoming !== null && !rules.installsSnapshot(incoming.meta.index, core.commit)) core.incoming = null;
 }
 
+/** `next` is the offset wanted next. `match` is the acknowledged log index, or 0 while the snapshot is incomplete. */
 function buildReply(core: Core, chunk: SnapshotChunk, next: number, match: number): SnapshotReply {
   const { index, offset } = chunk;
   const round = acknowledgedRound(core, chunk);

@@ -9,6 +9,10 @@ import type { ClientRequest, ClientResponse } from './client-protocol.ts';
 import type { ReplicaOptions } from './options.ts';
 
 export interface RaftProtocol {
+  /**
+   * The options that all nodes share. The world adds each node's name, the initial voters, and whether it has run
+   * before.
+   */
   readonly settings: Omit<ReplicaOptions, 'id' | 'founders' | 'firstStart'>;
   readonly request: ClientRequest;
   readonly response: ClientResponse;

@@ -197,6 +197,7 @@ function readSegment(disk: Disk, segment: number, synced: boolean, rules: Replic
       expected = judgement.number + 1;
       continue;
     }
+    // Unless a planted bug replaces the rules, nothing of a damaged batch is accepted, and corruption halts the node.
     const accepted = rules.acceptedFromBadTail(bytes.subarray(at));
     if (accepted !== null) patched = reader.readBatch(accepted) === null || patched;
     else if ((judgement.kind === 'corrupt' || synced) && rules.onCorruptLog === 'halt') {

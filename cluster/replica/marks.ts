@@ -3,10 +3,6 @@
  * reports each through Host.mark, and their counts show what the faults have exercised.
  */
 
-/**
- * Interesting states of a replica, reported through Host.mark, in addition to those of the core
- * (cluster/raft/marks.ts).
- */
 export const REPLICA_MARKS = {
   'torn-tail': 'recovery truncated a batch that a crash had left half-written',
   'torn-segment': 'a restart found a segment that a crash had left half-written, and used the one before it',

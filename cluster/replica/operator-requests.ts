@@ -1,6 +1,7 @@
 /**
  * Operator requests: membership changes and leadership transfer. Each is answered on completion rather than on
- * acceptance. At most one of each kind is pending.
+ * acceptance. At most one of each kind is pending, and `to` is the operator who awaits its response. An accepted
+ * request may still take effect after an error, so those errors are indefinite (`false` in `sendError`).
  */
 
 import { isChangeComplete, type WantedMembership } from '../raft/change.ts';

@@ -53,6 +53,7 @@ export class PendingCommands {
       const proposed = raft.propose(logged as unknown as Json);
       if (!proposed.accepted) this.#responder.sendRefusal(to, proposed.refusal);
       else if (this.#rules.answersAt === 'append' && logged.op === 'run') {
+        // Planted bug: answer before the command has committed.
         this.#responder.sendOutcome(to, this.#machine.preview(logged.command));
       } else this.#inLog.set(proposed.index, { to, term: proposed.term });
     }

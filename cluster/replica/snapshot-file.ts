@@ -16,6 +16,7 @@ export function encodeSnapshot({ index, term, membership, data }: Snapshot): Uin
 
 /** Decodes a snapshot file, or returns why it is invalid. */
 export function decodeSnapshot(bytes: Uint8Array): Snapshot | { readonly reason: string } {
+  // The file is a single batch, at offset 0 and with number 0. This verifies its checksums.
   const batch = judgeBatch(bytes, 0, 0);
   if (batch.kind !== 'batch') return { reason: batch.kind === 'end' ? 'the file is empty' : batch.reason };
   if (batch.end !== bytes.length) return { reason: `${bytes.length - batch.end} bytes too many` };

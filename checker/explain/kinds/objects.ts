@@ -1,13 +1,16 @@
 /**
- * The titles and sentences for anomalies of queues, stacks, sets, banks, counters, locks, jobs and etcd. kind.ts
- * describes the fields. The role `read` is the operation with the impossible answer, even if it is not a read.
+ * The titles and sentences for anomalies of queues, stacks, sets, banks, counters, locks, jobs and etcd.
+ *
+ * `roles` names the operations that a sentence mentions; `read` is the one with the impossible answer, even if it is
+ * not a read. `sentence` gets ready-made phrases for each role (kind.ts), and the detector's facts. The fact `more`
+ * counts further elements or jobs with the same anomaly.
  */
 
 import { defineKind } from './kind.ts';
 import { buildExcerpt } from './registers.ts';
 
-const describeOtherJobs = (more: unknown, state: string): string =>
-  more === 0 ? '' : `; ${more === 1 ? 'one more job is' : `${more} more jobs are`} ${state}`;
+const describeOtherJobs = (otherJobCount: unknown, state: string): string =>
+  otherJobCount === 0 ? '' : `; ${otherJobCount === 1 ? 'one more job is' : `${otherJobCount} more jobs are`} ${state}`;
 
 export const OBJECT_KINDS = {
   'never-added': defineKind({
@@ -58,8 +61,8 @@ export const OBJECT_KINDS = {
     meaning:
       'Transfers only move money, so the balances must always add up to the same total. Here money appeared or vanished.',
     roles: ['read'],
-    sentence: ({ read }, { sum, total, others }) =>
-      `${read.call} found ${sum} in all accounts together, but ${others === 0 ? 'they began with' : `${others === 1 ? 'another read' : `${others} other reads`} found`} ${total}`,
+    sentence: ({ read }, { sum, total, others: agreeingReads }) =>
+      `${read.call} found ${sum} in all accounts together, but ${agreeingReads === 0 ? 'they began with' : `${agreeingReads === 1 ? 'another read' : `${agreeingReads} other reads`} found`} ${total}`,
   }),
   'wrong-balance': defineKind({
     title: 'Impossible balance',
@@ -86,8 +89,8 @@ export const OBJECT_KINDS = {
     meaning:
       'An acknowledged element must stay until a client removes it. A request that timed out may have removed one, but more elements are gone than such requests explain.',
     roles: ['read', 'other'],
-    sentence: ({ read, other }, { skipped, unknown }) =>
-      `${read.answered()}, although at least ${skipped} elements that were due earlier never came out, such as that of ${other.name}; requests that timed out can have taken only ${unknown}`,
+    sentence: ({ read, other }, { skipped, unknown: indeterminateTakes }) =>
+      `${read.answered()}, although at least ${skipped} elements that were due earlier never came out, such as that of ${other.name}; requests that timed out can have taken only ${indeterminateTakes}`,
   }),
   'still-there': defineKind({
     title: 'Removed element still there',
@@ -157,15 +160,15 @@ export const OBJECT_KINDS = {
     title: 'Job never done',
     meaning: 'Every job that was accepted must be done in the end. This one was not.',
     roles: ['read', 'submit'],
-    sentence: ({ read, submit }, { job, more }) =>
-      `${submit.call} was accepted, but ${read.call} does not list job ${job} as done${describeOtherJobs(more, 'missing')}`,
+    sentence: ({ read, submit }, { job, more: otherJobCount }) =>
+      `${submit.call} was accepted, but ${read.call} does not list job ${job} as done${describeOtherJobs(otherJobCount, 'missing')}`,
   }),
   'job-done-twice': defineKind({
     title: 'Job done twice',
     meaning: 'A job must take effect exactly once, even if its worker fails halfway. This one took effect again.',
     roles: ['read', 'submit'],
-    sentence: ({ read, submit }, { job, times, more }) =>
-      `${read.call} lists job ${job} ${times === 2 ? 'twice' : `${times} times`}, after ${submit.name}${describeOtherJobs(more, 'repeated')}`,
+    sentence: ({ read, submit }, { job, times, more: otherJobCount }) =>
+      `${read.call} lists job ${job} ${times === 2 ? 'twice' : `${times} times`}, after ${submit.name}${describeOtherJobs(otherJobCount, 'repeated')}`,
   }),
   'id-given-twice': defineKind({
     title: 'Id given out twice',

@@ -1,6 +1,7 @@
 /**
- * The titles and sentences for anomalies of registers, and of strings that grow by append. kind.ts describes the
- * fields.
+ * The titles and sentences for anomalies of registers, and of strings that grow by append. `roles` names the operations
+ * that a sentence mentions. `sentence` gets ready-made phrases for each role (kind.ts), and the facts that the detector
+ * stored.
  */
 
 import { type AnomalyFacts, defineKind, type OperationPhrases, type ResultExcerpt } from './kind.ts';
@@ -8,13 +9,13 @@ import { type AnomalyFacts, defineKind, type OperationPhrases, type ResultExcerp
 /** Names the relevant part of a text or list, as in "with b" or "without 5 and 12 more". */
 export const buildExcerpt = (
   preposition: 'with' | 'without',
-  { piece, element, more }: AnomalyFacts,
+  { piece: substring, element, more: otherCount }: AnomalyFacts,
 ): ResultExcerpt | undefined => {
-  const item = piece ?? element;
+  const item = substring ?? element;
   if (typeof item !== 'string') return undefined;
   return {
     isLacking: preposition === 'without',
-    text: `${preposition} ${item}${typeof more === 'number' ? ` and ${more} more` : ''}`,
+    text: `${preposition} ${item}${typeof otherCount === 'number' ? ` and ${otherCount} more` : ''}`,
   };
 };
 

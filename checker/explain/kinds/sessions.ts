@@ -1,6 +1,7 @@
 /**
  * The titles and sentences for violations of sequential consistency, read-your-writes and monotonic reads, which
- * checker/sessions/ detects. kind.ts describes the fields.
+ * checker/sessions/ detects. `roles` names the operations that a sentence mentions. `sentence` gets ready-made phrases
+ * for each role (kind.ts), and the facts that the detector stored.
  */
 
 import { type AnomalyFacts, defineKind, type OperationPhrases } from './kind.ts';
@@ -20,16 +21,16 @@ export const SESSION_KINDS = {
     title: 'Read went back',
     meaning: 'Once a client has read a value, it must never read an older one.',
     roles: ['read', 'earlier'],
-    sentence: ({ read, earlier }, { before }) =>
-      `${read.answered()}, although ${earlier.name} had seen the newer value ${before}, ${earlier.before(read)}`,
+    sentence: ({ read, earlier }, { before: earlierValue }) =>
+      `${read.answered()}, although ${earlier.name} had seen the newer value ${earlierValue}, ${earlier.before(read)}`,
   }),
   'not-sequential': defineKind({
     title: 'No common order',
     meaning:
       'All clients must see the values of a register in one order, which agrees with the order of their own operations.',
     roles: ['read', 'earlier'],
-    sentence: ({ read, earlier }, { before, after }) =>
-      `${read.call} followed ${earlier.call}, but ${after === undefined ? 'the order of their values is the opposite' : `its value, ${after}, is older than ${before}`}`,
+    sentence: ({ read, earlier }, { before: earlierValue, after: laterValue }) =>
+      `${read.call} followed ${earlier.call}, but ${laterValue === undefined ? 'the order of their values is the opposite' : `its value, ${laterValue}, is older than ${earlierValue}`}`,
   }),
   'no-write-fits': defineKind({
     title: 'No write fits',

@@ -1,6 +1,7 @@
 /**
  * The titles and sentences for transaction anomalies, under their standard names (Adya, Weak consistency, 1999).
- * kind.ts describes the fields.
+ * `roles` names the transactions that a sentence mentions. `sentence` gets ready-made phrases for each role (kind.ts),
+ * and the detector's facts: `of` is a key, `found` the value read from it, and `circle` a dependency cycle.
  */
 
 import { type AnomalyFacts, defineKind } from './kind.ts';

@@ -31,8 +31,9 @@ export interface WriteCandidate {
 }
 
 /**
- * Names an entry by the parts that some answer or condition mentions. No operation can tell two entries with the same
- * name apart.
+ * Maps a key's entry to the name of its equivalence class. The name omits a value, revision or version that no answer
+ * or condition in the history mentions. For example, two entries that differ only in values that nobody read get the
+ * same name.
  */
 export type EntryNaming = (entry: EtcdEntry | undefined) => string;
 
@@ -71,19 +72,22 @@ export function buildCandidates(
   for (const { call, from, to } of unplaced) {
     const { value } = call.input;
     const transaction = transactionOf(call.input);
-    const writesOfBranch = (failed: boolean) =>
-      branchOf(transaction ?? {}, failed).flatMap((step): Json[] =>
+    const writesOfBranch = (isElseBranch: boolean) =>
+      branchOf(transaction ?? {}, isElseBranch).flatMap((step): Json[] =>
         isRange(step) ? [] : 'put' in step ? [[step.put, nameOf(applyPut(step, undefined, 0))]] : [step.delete],
       );
-    const effect =
+    // Timed-out writes with equal conditions and equivalent writes share a candidate. An answered one stands alone.
+    const groupKey =
       call.return === null
         ? JSON.stringify([transaction ? transaction.if : value, writesOfBranch(false), writesOfBranch(true)])
         : call;
+    // A write that is no transaction revokes the lease `value`, which deletes that lease's keys.
     const keys = transaction ? stepsOf(call).flatMap((step) => keyWrittenBy(step) ?? []) : keysByLease.get(value);
     const outcomes: WriteCandidate['outcomes'] = (key, entry, revision) =>
       transaction ? listOutcomes(transaction, key, entry, revision) : entry?.lease === value ? [undefined] : [];
-    if (!candidates.has(effect)) candidates.set(effect, { calls: [], from, to, keys: [...new Set(keys)], outcomes });
-    candidates.get(effect)?.calls.push(call);
+    if (!candidates.has(groupKey))
+      candidates.set(groupKey, { calls: [], from, to, keys: [...new Set(keys)], outcomes });
+    candidates.get(groupKey)?.calls.push(call);
   }
   return [...candidates.values()].sort((a, b) => a.from - b.from);
 }
@@ -98,10 +102,10 @@ function listOutcomes(
   const conditions = transaction.if ?? [];
   const mayHold = conditions.every((condition) => condition.key !== key || isConditionMet(condition, entry));
   const mayFail = !mayHold || conditions.some((condition) => condition.key !== key);
-  const applyBranch = (failed: boolean): (EtcdEntry | undefined)[] => {
+  const applyBranch = (isElseBranch: boolean): (EtcdEntry | undefined)[] => {
     let entries = [entry];
     let isChanged = false;
-    for (const step of branchOf(transaction, failed)) {
+    for (const step of branchOf(transaction, isElseBranch)) {
       if (keyWrittenBy(step) !== key) continue;
       isChanged ||= 'put' in step || entry !== undefined;
       if (!('put' in step)) entries = [undefined];

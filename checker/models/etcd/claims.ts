@@ -40,15 +40,18 @@ export function applyPlacedOperation(
   revision: number,
   startRevision: number,
 ): RevisionContradiction | null {
-  const { call, failed, shownBy } = placed;
+  // `conditionsFailed` is null if the operation's effect is unknown. `revealingRead` is set if its revision is known
+  // only from a read of its value.
+  const { call, failed: conditionsFailed, shownBy: revealingRead } = placed;
   const { f, value } = call.input;
-  const witnesses = shownBy === undefined ? [call] : [call, shownBy];
+  const witnesses = revealingRead === undefined ? [call] : [call, revealingRead];
   const claim: Claim = (key, fits, describeClaim) => {
     const keyState = keys.stateOf(key);
     const removed = keys.keep(key, fits);
     if (removed.length === 0) return null;
     const others = [...keyState.witnesses, ...witnesses];
     keyState.witnesses = others.slice(-WITNESSES_MAX);
+    // The key still has a possible entry.
     if (keyState.layer.size > 0) return null;
     const [entry] = removed;
     const actualState =
@@ -57,7 +60,7 @@ export function applyPlacedOperation(
     const why = isKnown
       ? `at revision ${startRevision} that key ${actualState}`
       : 'no choice among the unanswered writes leads to that';
-    const placementNote = shownBy === undefined ? '' : `wrote revision ${revision}, as a read shows, and so `;
+    const placementNote = revealingRead === undefined ? '' : `wrote revision ${revision}, as a read shows, and so `;
     return { culprit: call, summary: `${placementNote}${describeClaim(shortJson(key))}, but ${why}`, others };
   };
   if (f === 'revoke' && value)
@@ -68,23 +71,24 @@ export function applyPlacedOperation(
         (name) => `must have deleted ${name}`,
       ),
     );
-  if (failed === null) return null;
+  if (conditionsFailed === null) return null;
 
   const transaction = transactionOf(call.input) ?? {};
   const conditions = transaction.if ?? [];
-  const steps = branchOf(transaction, failed);
-  const answer = shownBy === undefined ? (call.output ?? null) : null;
-  if ((failed && conditions.length === 0) || (answer !== null && !isWellFormed(answer, steps)))
+  const steps = branchOf(transaction, conditionsFailed);
+  const answer = revealingRead === undefined ? (call.output ?? null) : null;
+  if ((conditionsFailed && conditions.length === 0) || (answer !== null && !isWellFormed(answer, steps)))
     return { culprit: call, summary: 'got an answer that does not fit its request', others: [] };
   // If several conditions may have failed, nothing is known about any one of them.
   const possiblyFalse = conditions.filter(
-    (condition) => failed && !keys.entriesOf(condition.key).every((entry) => isConditionMet(condition, entry)),
+    (condition) =>
+      conditionsFailed && !keys.entriesOf(condition.key).every((entry) => isConditionMet(condition, entry)),
   );
   const decisive = possiblyFalse.length === 0 ? conditions : possiblyFalse.length === 1 ? possiblyFalse : [];
-  const describeClaim = (name: string): string => `found its condition on ${name} ${!failed}`;
+  const describeClaim = (name: string): string => `found its condition on ${name} ${!conditionsFailed}`;
   return (
     findFirst(decisive, (condition) =>
-      claim(condition.key, (entry) => isConditionMet(condition, entry) !== failed, describeClaim),
+      claim(condition.key, (entry) => isConditionMet(condition, entry) !== conditionsFailed, describeClaim),
     ) ??
     findFirst(steps.entries(), ([stepIndex, step]) => {
       if (isRange(step)) return answer === null ? null : applyRead(keys, call, stepIndex, step, claim);

@@ -39,6 +39,7 @@ export function followKeys(
   const reads = new Map<number, PlacedOperation[]>();
   for (const [revision, readersAtRevision] of readers)
     for (const reader of readersAtRevision) {
+      // A range read may ask for an earlier revision. `failed` is null if it is unknown what the operation did.
       const readRevision =
         reader.failed === null ? revision : ((reader.call.input.value as EtcdRange).revision ?? revision);
       if (readRevision > revision)
@@ -58,12 +59,14 @@ export function followKeys(
   let availableWrites = 0;
   for (let revision = 1; revision <= last; revision++) {
     const writer = writers.get(revision);
+    // Revision 1 is the empty store, which has no writer.
     if (writer === undefined && revision > 1) {
       for (let next = waiting.at(-1); next !== undefined && next.from <= revision; next = waiting.at(-1)) {
         availableWrites += next.calls.length;
         active.push(next);
         waiting.pop();
       }
+      // Each free revision needs an unplaced write of its own.
       if (free.size >= availableWrites) return reportMissingWriter(history, revision);
       active = active.filter(({ to }) => to >= revision);
       const changed = (reads.get(revision) ?? []).flatMap(({ call }) => findRevokedKeys(call, keys));

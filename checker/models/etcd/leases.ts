@@ -11,6 +11,7 @@ import type { EtcdAnswer, EtcdRequest } from './store.ts';
 type Call = CheckOperation<EtcdRequest, EtcdAnswer | null>;
 
 export interface LeaseIndex {
+  /** Whether the lease was granted before the call began, and no revocation began until it had returned. */
   existedDuring(lease: Json, call: Call): boolean;
   /** A revision at which the lease was gone for good; infinite if none is known. */
   endOf(lease: Json): number;

@@ -45,12 +45,14 @@ function createEtcdStateMachine(): Model<EtcdState, EtcdRequest, EtcdAnswer | nu
   const numberOf = createPastInterner();
   const model: Model<EtcdState, EtcdRequest, EtcdAnswer | null> = {
     name: 'etcd',
+    // A built-in model needs none of the runtime checks that guard a user's.
     [VETTED]: true,
     init: () => EMPTY_STATE,
     step,
     key: (state) => JSON.stringify({ ...state, past: numberOf(state.past) }),
     observes: ({ f }) => f === 'range' || f === 'unchecked',
     specialised(history, relaxation) {
+      // The fast methods assume the unmodified history, from an empty store. Null selects the general search.
       if (relaxation !== undefined) return null;
       const fallback = () => createGeneralSearch(model, history);
       return decideFirst(
@@ -82,6 +84,7 @@ export const etcdModel: HistoryModel = {
     result === null || isAnswer(result) ? null : "an answer from a report of etcd's robustness tests",
   explainers: { byRevisions: findRevisionAnomaly },
   functions: {
+    // Roles: 'asks' looks up its argument, and 'tries' changes the state only if it can.
     range: 'asks',
     transaction: 'tries',
     grant: 'other',

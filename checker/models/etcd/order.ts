@@ -140,7 +140,11 @@ function createMoveGenerator(
   for (let at = needed.length - 2; at >= 0; at--) needed[at] = Math.min(...needed.slice(at, at + 2));
 
   /**
-   * In how many revisions the keys that changed were due to change; null if a key can no longer give its later answers.
+   * The slack of a write: how many more revisions the keys that it changes could have stayed unchanged. Null if it
+   * leaves a key with an entry that contradicts later answers.
+   *
+   * `layers` holds each key's possible entries. An entry's `due` is the last revision at which it can be replaced, or 0
+   * if it contradicts later answers. A writer with `shownBy` is known only from a read of its value.
    */
   function computeSlack(before: EtcdState, next: EtcdState): number | null {
     // Unanswered writes compete only within one run of consecutive revisions, so look no further than its end.

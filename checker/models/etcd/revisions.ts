@@ -80,6 +80,7 @@ export function placeOperations(history: EtcdTimeline): RevisionPlacement | Revi
     // An event is an operation's index for its call, and the bitwise complement of the index for its return.
     const call = operations[event < 0 ? ~event : event] as EtcdCall;
     const { input, output } = call;
+    // A `partial` answer gives at most the revision of its request.
     const hasSucceeded = output != null && !output.partial && output.refused === undefined;
     const compacted = Number(compaction?.input.value ?? -1);
     if (event < 0) {
@@ -95,28 +96,29 @@ export function placeOperations(history: EtcdTimeline): RevisionPlacement | Revi
       };
     const revision = output?.revision ?? null;
     const transaction = hasSucceeded && revision !== null ? transactionOf(input) : null;
-    const writes = transaction === null ? null : hasMadeRevision(call, transaction, leases);
-    const mayWrite = writes === null && (input.f === 'revoke' || !stepsOf(call).every(isRange));
-    const floor = revisionOf(latest);
+    const madeRevision = transaction === null ? null : hasMadeRevision(call, transaction, leases);
+    const mayWrite = madeRevision === null && (input.f === 'revoke' || !stepsOf(call).every(isRange));
+    const revisionAtCall = revisionOf(latest);
     if (mayWrite)
       unplaced.push({
         call,
-        from: Math.max(floor + 1, revision ?? 0),
+        from: Math.max(revisionAtCall + 1, revision ?? 0),
         to: revision ?? lastPossibleRevisionOf(call, leases),
       });
     if (revision === null) continue;
-    const claim = `${writes ? 'reported a change' : 'was answered'} at revision ${revision}`;
-    if (revision < floor + Number(writes))
+    const claim = `${madeRevision ? 'reported a change' : 'was answered'} at revision ${revision}`;
+    // No answer may name a revision below the one at its call, and a write must name a higher one.
+    if (revision < revisionAtCall + Number(madeRevision))
       return {
         culprit: call,
-        summary: `${claim}, but the store had reached revision ${floor} before it began`,
+        summary: `${claim}, but the store had reached revision ${revisionAtCall} before it began`,
         others: latest ? [latest] : [],
       };
-    const placed = { call, failed: writes === null ? null : (output?.failed ?? false) };
-    const rival = writes ? writers.get(revision) : undefined;
+    const placed = { call, failed: madeRevision === null ? null : (output?.failed ?? false) };
+    const rival = madeRevision ? writers.get(revision) : undefined;
     if (rival !== undefined)
       return { culprit: call, summary: `${claim}, and so did another request`, others: [rival.call] };
-    if (writes) writers.set(revision, placed);
+    if (madeRevision) writers.set(revision, placed);
     else pushToGroup(readers, revision, placed);
   }
   return { last: revisionOf(latest), writers, readers, unplaced: placeByValues(operations, unplaced, writers) };

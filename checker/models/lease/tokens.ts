@@ -13,6 +13,7 @@ export function checkTokens(granted: readonly Operation[]): Findings {
   const grants = granted.toSorted((a, b) => a.invokedAt - b.invokedAt);
   const byEnd = grants.toSorted((a, b) => endTimeOf(a) - endTimeOf(b));
   const byToken = new Map<number | bigint, Operation>();
+  // The grant with the highest token among those that ended before the current one began.
   let highest: Operation | undefined;
   let endedCount = 0;
   for (const grant of grants) {
@@ -32,7 +33,7 @@ export function checkTokens(granted: readonly Operation[]): Findings {
   return highest === undefined ? { vacuous: 'no lease was granted twice, so no tokens could be compared' } : [];
 }
 
-/** An integer that is too large for a number comes as a string. */
+/** An integer that is too large for a number comes as a string of digits, perhaps with EDN's suffix N. */
 export const isToken = (result: Json): boolean =>
   typeof result === 'number' || (typeof result === 'string' && /^\d{1,100}N?$/.test(result));
 

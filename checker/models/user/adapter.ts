@@ -35,6 +35,8 @@ function adaptStateMachine(name: string, userModel: Model, operations: readonly 
     createStateMachine: () => partitionByKey(model),
     translate(operation) {
       const { f, key, value, result, outcome } = operation;
+      // A compare-and-set that did not match is recorded as failed, but reaches the model as the result false.
+      // Undefined means unknown.
       const output = outcome === 'ok' ? result : isObservedMismatch(operation) ? false : undefined;
       return { input: { f, key, value: isFinalRead(operation) ? null : value }, output };
     },
@@ -54,6 +56,7 @@ function adaptJudge(name: string, judge: Judge): WholeModel {
       // We cannot tell which of a user's findings only mean that a final read lacked data. If the trial cut its final
       // reads short or retried them, all findings are treated so by default.
       const isAbsence = (options.cutShort ?? options.waitedMs) !== undefined;
+      // A string is the judge's reason why the outcome is unknown.
       const marked = typeof findings === 'string' ? findings : findings.map((finding) => ({ isAbsence, ...finding }));
       return buildVerdictFromFindings(name, operations, [marked], startedMs, options);
     },

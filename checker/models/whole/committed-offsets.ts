@@ -30,16 +30,16 @@ export function checkCommitsSurvive(operations: readonly Operation[]): Findings 
   const commits = operations.filter(({ f }) => f === COMMIT);
   const listings = operations.filter(({ f }) => f === LIST_COMMITTED);
   const previous = indexPredecessors(operations);
-  const floor = findLowestSurvivingCommit(commits, previous);
-  if (floor === undefined || offsetOf(floor.commit) === 0) return [];
+  const surviving = findLowestSurvivingCommit(commits, previous);
+  if (surviving === undefined || offsetOf(surviving.commit) === 0) return [];
   // A client that lists straight after its own commit is still consuming.
   const final = listings.filter(
-    (operation) => operation.invokedAt >= floor.since && previous.get(operation)?.f !== COMMIT,
+    (operation) => operation.invokedAt >= surviving.since && previous.get(operation)?.f !== COMMIT,
   );
   const lastOfNode = [...new Map(final.map((operation) => [operation.node, operation])).values()];
   const answered = lastOfNode.filter(({ outcome }) => outcome === 'ok');
-  const tooLow = answered.find((operation) => offsetOf(operation) < offsetOf(floor.commit));
-  if (tooLow !== undefined) return [reportLostCommit(floor.latest, tooLow)];
+  const tooLow = answered.find((operation) => offsetOf(operation) < offsetOf(surviving.commit));
+  if (tooLow !== undefined) return [reportLostCommit(surviving.latest, tooLow)];
   return answered.length > 0 && answered.length === lastOfNode.length
     ? []
     : `some commits were never read back: end the history with ${LIST_COMMITTED} of each key`;

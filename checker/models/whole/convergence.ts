@@ -24,7 +24,7 @@ import {
 import { collectFinalReads, type FinalReaders, identifyReaders } from './final-reads.ts';
 import { createPerKeyJudge, type Findings, type FindOptions, type WholeModel } from './whole-model.ts';
 
-/** How long the preflight, and a user's judge, wait for nodes to converge. */
+/** How long a trial's fault-free first phase, and a user's judge, wait for nodes to converge. */
 export const CONVERGENCE_WAIT_MS = 10_000;
 /** An estimate of the memory that one possible sum takes. */
 const SUM_BYTES = 300;
@@ -46,6 +46,7 @@ function createConvergenceJudge(
     const find = (keyOperations: readonly Operation[], findOptions: FindOptions): Findings => {
       const final = checkFinalReads(keyOperations, readers, buildCheck, findOptions);
       const finalFindings: readonly Finding[] = Array.isArray(final) ? final : [];
+      // Scan all reads unless a final read already shows a contradiction, which is stronger evidence than missing data.
       const earlier = finalFindings.every(({ isAbsence }) => isAbsence)
         ? checkEveryRead(keyOperations, findOptions)
         : [];
@@ -71,6 +72,7 @@ function checkFinalReads(
   for (const [reader, reads] of attempts) {
     options.checkTime();
     const answered = reads.filter(({ outcome }) => outcome === 'ok');
+    // If the history marks its final reads, each must be right. Otherwise only a reader's last answer counts.
     const wrong = (readers.isMarked ? answered : answered.slice(-1)).flatMap(check);
     // If a later read got no answer, the node may have caught up since.
     const mayBeLate = !readers.isMarked && wrong.length > 0 && answered.at(-1) !== reads.at(-1);
@@ -153,6 +155,7 @@ function* bundleEqualAmounts(amounts: readonly Big[]): Generator<Big> {
 }
 
 function amountOf(change: Operation, isExact = false): Big {
+  // An inc or a dec without a value changes the count by 1.
   const amount = parseDecimal(change.value ?? (COUNTER[change.f] === 'counts' ? 1 : null), isExact);
   if (amount === null)
     throw createOperationError(change, `has the value ${shortJson(change.value)}`, 'the number to add');

@@ -52,9 +52,11 @@ export function collectFinalReads(operations: readonly Operation[], readers: Fin
     const reader = read.node ?? mentionProcess(read.process);
     // A mark is trusted unless the read was over before a change began.
     const isAfterChanges = isMarked ? endTimeOf(read) >= lastChangeInvokedAt : read.invokedAt >= quiescentAt;
+    // A process that timed out and was replaced owes no final read: its successor makes it.
     const isExcused = renumbered.has(read.process) && (!isAfterChanges || (isMarked && read.outcome !== 'ok'));
     if (isExcused) continue;
     if (isAfterChanges) pushToGroup(attempts, reader, read);
+    // A client that read earlier owes a final read too. An empty list shows that it made none.
     else if (nodes.length === 0 && hasClients && !attempts.has(reader)) attempts.set(reader, []);
   }
   return attempts;

@@ -61,6 +61,10 @@ interface Entry {
   isPolled: boolean;
 }
 
+/**
+ * Checks one key's log, and returns the first anomaly. A string as the result makes the outcome unknown, and says why.
+ * `quiescentAt` is when the last append ended, and `cutShort` means that the final polls did not finish.
+ */
 function checkLog(
   operations: readonly Operation[],
   quiescentAt: number,
@@ -72,6 +76,7 @@ function checkLog(
   const log = reconstructLog(appends, polls);
   if (!Array.isArray(log)) return [log];
   if (log.length === 0) return { vacuous: 'no append was acknowledged' };
+  // Keep polls with malformed answers, so that an earlier poll is not mistaken for a node's last.
   const finalPolls = operations
     .filter((operation) => operation.f === 'poll' && (operation.outcome === 'ok' || wasMalformed(operation)))
     .filter(({ invokedAt, value }) => invokedAt >= quiescentAt && value !== null);
@@ -199,12 +204,14 @@ function findLostTail(polls: readonly Operation[], log: readonly Entry[]): Findi
   const lastOfProcess = new Map(polls.map((poll) => [poll.process, poll]));
   for (const poll of lastOfNode.values()) {
     if (wasMalformed(poll) || messagesOf(poll).length > 0 || lastOfProcess.get(poll.process) !== poll) continue;
-    const [first, ...more] = log.filter(({ offset, witness }) => offset >= startOf(poll) && !isAfter(witness, poll));
-    const later = more.length > 0 ? `, and without ${more.length} more` : '';
+    const [first, ...otherLost] = log.filter(
+      ({ offset, witness }) => offset >= startOf(poll) && !isAfter(witness, poll),
+    );
+    const later = otherLost.length > 0 ? `, and without ${otherLost.length} more` : '';
     if (first !== undefined)
       return {
         ...buildFinding('lost-message', poll, `found the end of the log without it${later}`, first, {
-          more: more.length,
+          more: otherLost.length,
         }),
         isAbsence: true,
       };

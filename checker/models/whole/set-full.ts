@@ -28,6 +28,7 @@ export const setFullModel: WholeModel = {
   judge: createPerKeyJudge(['add', 'read'], checkSet),
 };
 
+/** Checks one set, and returns its anomalies. A string as the result makes the outcome unknown, and says why. */
 function checkSet(operations: readonly Operation[], { checkTime }: FindOptions): Findings {
   const adds = indexAddsByElement(operations.filter(({ f }) => f === 'add'));
   const reads = operations
@@ -35,7 +36,7 @@ function checkSet(operations: readonly Operation[], { checkTime }: FindOptions):
     .sort((a, b) => a.invokedAt - b.invokedAt);
   const lastRead = reads.at(-1);
   if (lastRead === undefined) return 'a set was never read';
-  const isEarlier = ({ outcome, completedAt }: Operation): boolean =>
+  const succeededBeforeLastRead = ({ outcome, completedAt }: Operation): boolean =>
     outcome === 'ok' && Number(completedAt) < lastRead.invokedAt;
   const seenEarlier = new Set<Json>();
   for (const read of reads) {
@@ -48,13 +49,13 @@ function checkSet(operations: readonly Operation[], { checkTime }: FindOptions):
         return [{ text: `${formatBriefly(element)} is in the set twice`, operations: [read] }];
       listed.add(toMapKey(element));
     }
-    if (isEarlier(read)) for (const element of listed) seenEarlier.add(element);
+    if (succeededBeforeLastRead(read)) for (const element of listed) seenEarlier.add(element);
   }
   if (operations.some((operation) => wasMalformed(operation) && operation.invokedAt >= lastRead.invokedAt))
     return 'the last read of a set was malformed';
   const present = new Set(elementsOf(lastRead).map(toMapKey));
   const lost = [...adds].flatMap(([element, add]) =>
-    !present.has(element) && (isEarlier(add) || seenEarlier.has(element)) ? add : [],
+    !present.has(element) && (succeededBeforeLastRead(add) || seenEarlier.has(element)) ? add : [],
   );
   return lost.length === 0 && present.size === 0
     ? { vacuous: 'no element was added before the last read' }

@@ -27,6 +27,10 @@ export const totalQueueModel: WholeModel = {
   judge: createPerKeyJudge(['enqueue', 'dequeue'], checkQueue),
 };
 
+/**
+ * Checks one queue. `drained` means that the history has Jepsen's drain operation. Returning a reason instead of a list
+ * makes the outcome unknown.
+ */
 function checkQueue(operations: readonly Operation[], { drained = false }: FindOptions): Findings {
   const enqueues = operations.filter(({ f }) => f === 'enqueue');
   const adds = indexAddsByElement(enqueues);
@@ -66,6 +70,6 @@ function isDrained(dequeues: readonly Operation[], quiescentAt: number, isDrainK
   return final.some((dequeue) => isEmpty(dequeue) && endTimeOf(dequeue) >= lastTake);
 }
 
-/** Jepsen's tests record an empty queue as a failed dequeue. */
+/** Jepsen's tests record an empty queue as a failed dequeue, with no error or one that says "empty" or "exhausted". */
 const hasFailedAsEmpty = ({ outcome, error, value }: Operation): boolean =>
   outcome === 'fail' && /^$|empty|exhausted/i.test(error ?? String(value ?? ''));

@@ -78,18 +78,19 @@ export function buildVerdictFromFindings(
   // An absence is data that a final read lacks. It is weaker evidence than a contradiction, so it comes second, and it
   // does not count if the final reads were cut short.
   const findings = [...all.filter(({ isAbsence }) => !isAbsence), ...(cutShort ? [] : absences)];
-  const unknown = results.flatMap((result) =>
+  const unknownReasons = results.flatMap((result) =>
     typeof result === 'string' ? reasonFor(result) : 'code' in result ? result : [],
   );
-  if (cutShort && absences.length > 0) unknown.unshift(because('cut-short'));
+  if (cutShort && absences.length > 0) unknownReasons.unshift(because('cut-short'));
   const vacuous = results.flatMap((result) =>
     typeof result === 'object' && 'vacuous' in result
       ? because('model-untested', { name: model, why: result.vacuous })
       : [],
   );
   const isVacuous = vacuous.length > 0 && vacuous.length === results.length;
-  const distinct = new Map((isVacuous ? vacuous : unknown).map((reason) => [reason.text, reason]));
-  const outcome = findings.length > 0 ? 'violation' : unknown.length > 0 ? 'unknown' : isVacuous ? 'vacuous' : 'pass';
+  const distinct = new Map((isVacuous ? vacuous : unknownReasons).map((reason) => [reason.text, reason]));
+  const outcome =
+    findings.length > 0 ? 'violation' : unknownReasons.length > 0 ? 'unknown' : isVacuous ? 'vacuous' : 'pass';
   return {
     outcome,
     valid: outcome === 'unknown' ? 'unknown' : outcome !== 'violation',
@@ -107,12 +108,13 @@ export function buildVerdictFromFindings(
 }
 
 function toAnomaly(finding: Finding, waitedMs: number | undefined): Anomaly {
-  const { text, operations, found, argument, isAbsence, confirmedBy = null } = finding;
+  const { text, operations, found: classified, argument, isAbsence, confirmedBy = null } = finding;
   const last = operations.at(-1);
-  const culprit = found?.answer ?? last?.index ?? null;
+  const culprit = classified?.answer ?? last?.index ?? null;
   return {
+    // Every anomaly that is found in the history has this class, whatever the model.
     violation: 'linearizability',
-    shape: found?.kind ?? 'judged',
+    shape: classified?.kind ?? 'judged',
     key: last?.key ?? null,
     core: [...new Set(operations.map(({ index }) => index))].sort((a, b) => a - b),
     confirmedBy,
@@ -120,7 +122,7 @@ function toAnomaly(finding: Finding, waitedMs: number | undefined): Anomaly {
     at: last?.completedAt ?? last?.invokedAt ?? 0,
     argument: argument ?? [{ text, operations: operations.map(({ index }) => index) }],
     facts: {
-      ...(found?.facts ?? { summary: text.replace(/[.\s]+$/, ''), read: culprit }),
+      ...(classified?.facts ?? { summary: text.replace(/[.\s]+$/, ''), read: culprit }),
       ...(isAbsence && { isFinal: true, ...(waitedMs !== undefined && { waitedMs }) }),
     },
   };

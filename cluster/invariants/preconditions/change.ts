@@ -15,8 +15,10 @@ export function changePreconditions(context: InvariantContext): Invariant {
   return {
     logChanged(node) {
       const { id, view, membership, membershipIndex } = node;
-      if (node.role !== 'leader' || view.role !== 'leader' || node.term !== view.term) return;
-      if (view.membershipIndex <= membershipIndex || view.membershipIndex <= node.lastIndex) return;
+      const hasStayedLeader = node.role === 'leader' && view.role === 'leader' && node.term === view.term;
+      if (!hasStayedLeader) return;
+      const hasAppendedMembership = view.membershipIndex > membershipIndex && view.membershipIndex > node.lastIndex;
+      if (!hasAppendedMembership) return;
       const problem = whyChangeIsInvalid(node);
       if (problem === null) return;
       context.reportViolation('justified change of members', `${id} changed the membership ${problem}`, [id], {

@@ -148,6 +148,7 @@ export function electionPreconditions(
         );
       const hasStartedCampaign = view.term === term + 1 && (view.role === 'candidate' || view.role === 'leader');
       const isTransfer = cause?.frame.type === 'timeout-now';
+      // TimeoutNow replaces the pre-votes, but only if it is of the node's own term.
       const needsPreVotes = isTransfer ? cause.frame.term !== term : observed.role === 'pre-candidate';
       if (hasStartedCampaign && needsPreVotes && !hasQuorumOfGrants(preVotes, true, observed))
         context.reportViolation(
@@ -156,6 +157,7 @@ export function electionPreconditions(
           [id],
           { term: view.term, voters: [...view.membership.voters], cause: cause?.frame.type ?? null },
         );
+      // The rest checks only a new vote for another node.
       if (view.vote === null || view.vote === id || (view.vote === observed.vote && view.term === term)) return;
       const request = cause?.frame as RequestVote | undefined;
       const wasRequested = request?.type === 'vote' && request.term === view.term && cause?.from === view.vote;

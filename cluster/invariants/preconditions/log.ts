@@ -57,6 +57,7 @@ export function logPreconditions(context: InvariantContext): Invariant {
       if (leader.view.role !== 'leader') return;
       const ownTerm = view.termAt(index);
       const leaderTerm = leader.view.termAt(index);
+      // A compacted entry has no term to compare.
       if (index <= leader.view.lastIndex && (ownTerm === null || leaderTerm === null || ownTerm === leaderTerm)) return;
       context.reportViolation(
         'justified acknowledgement',
@@ -67,7 +68,10 @@ export function logPreconditions(context: InvariantContext): Invariant {
     },
     logChanged(node, from, cause) {
       const { id, view, lastIndex } = node;
+      // `from` is the first changed index, so beyond the old end nothing was truncated. Another invariant covers
+      // leaders.
       if (from > lastIndex || node.role === 'leader') return;
+      // A snapshot justifies the truncation if the old log did not hold its last entry.
       if (cause?.frame.type === 'snapshot' && node.termBefore(view.baseIndex) !== view.baseTerm) return;
       const before = node.termBefore(from);
       const { entries } = cause?.frame.type === 'append' ? (cause.frame as AppendEntries) : { entries: [] };

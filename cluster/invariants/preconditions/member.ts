@@ -52,7 +52,7 @@ export function memberPreconditions(
 
   const checkSnapshot = (id: RaftNodeId, index: number, membership: Membership, verb: string): void => {
     const last = committed.findLast((configuration) => configuration.index <= index) ?? initial;
-    // A node that joins is not told the founders, so its snapshots name no members until the first change.
+    // A node that joins is not told the initial voters, so its snapshots name no members until the first change.
     if (last === initial && membership.voters.length === 0 && simulator.nodes.length > last.membership.voters.length)
       return;
     if (isSameMembership(last.membership, membership)) return;
@@ -119,12 +119,11 @@ export function memberPreconditions(
         const term = Math.max(configuration.term, history.at(index).committedTerm);
         return ownTerm === null || term === ownTerm ? index >= membershipIndex : term > ownTerm;
       };
-      if (
-        [initial, ...committed].some(
-          (configuration, at) => isNewer(configuration, committed[at]) && !isMember(configuration.membership, id),
-        )
-      )
-        return;
+      // With `initial` in front, `committed[at]` is each configuration's successor.
+      const isRemovalCommitted = [initial, ...committed].some(
+        (configuration, at) => isNewer(configuration, committed[at]) && !isMember(configuration.membership, id),
+      );
+      if (isRemovalCommitted) return;
       context.reportViolation(
         'justified removal',
         `${id} shut down as if removed, although every membership committed since it joined includes it`,

@@ -104,17 +104,22 @@ export function readPreconditions(
     ended(observed) {
       endLeaderTerm(observed, leaderTerms[observed.node.index] as LeaderTerm);
     },
-    responded(observed, { request, reachedAt }, response) {
+    responded(observed, { request, reachedAt: arrivedAt }, response) {
       if (request.kind !== 'read' || !response.ok) return;
-      const time = reachedAt - leaseNs;
+      const oldestValidConfirmation = arrivedAt - leaseNs;
       const leaderTerm = leaderTerms[observed.node.index] as LeaderTerm;
       // A node that has led since the read arrived must itself be confirmed; other nodes may rely on any leader's
       // confirmation.
       const hasLed =
-        leaderTerm.term === observed.view.term && observed.view.role === 'leader' && leaderTerm.since < reachedAt;
+        leaderTerm.term === observed.view.term && observed.view.role === 'leader' && leaderTerm.since < arrivedAt;
       const isJustified = hasLed
-        ? isConfirmedSince(observed, leaderTerm, reachedAt > leaderTerm.handedOverAt ? reachedAt : time)
-        : formerLeaderConfirmedAt >= time || context.nodes.some((node) => isConfirmedLeader(node, time));
+        ? isConfirmedSince(
+            observed,
+            leaderTerm,
+            arrivedAt > leaderTerm.handedOverAt ? arrivedAt : oldestValidConfirmation,
+          )
+        : formerLeaderConfirmedAt >= oldestValidConfirmation ||
+          context.nodes.some((node) => isConfirmedLeader(node, oldestValidConfirmation));
       if (isJustified) return;
       const { id, view } = observed;
       context.reportViolation(
@@ -124,7 +129,7 @@ export function readPreconditions(
         {
           term: view.term,
           role: view.role,
-          reachedAt,
+          reachedAt: arrivedAt,
           leaseNs,
           request: request.id,
         },

@@ -35,12 +35,14 @@ export function stepDownPreconditions(
       repliedAt[node.index] = new Map();
       if (role !== 'leader' || view.role === 'leader' || view.term !== term) return;
       if (!view.membership.voters.includes(id) || cause?.frame.type === 'removed') return;
+      // The node's timeout runs on its own clock, which drifts by `ratePpm` parts per million.
       const recentSince =
         simulator.now - (RECENT_TIMEOUT_SHARE * tickNs * electionTicks * MILLION) / (MILLION + node.clock.ratePpm);
       // A recent fault on the node's process, clock or disk may explain the step-down.
       if ((simulator.conditions.nodeSince[node.index] as number) >= recentSince) return;
-      if (!isQuorum(view.membership, (voter) => voter === id || (replies?.get(voter) ?? recentSince) > recentSince))
-        return;
+      const hasRepliedRecently = (voter: RaftNodeId): boolean =>
+        voter === id || (replies?.get(voter) ?? recentSince) > recentSince;
+      if (!isQuorum(view.membership, hasRepliedRecently)) return;
       const summary = `${id} stopped being leader of term ${term}, although a majority had just replied to it`;
       context.reportViolation('justified step-down', summary, [id], { term });
     },

@@ -86,6 +86,7 @@ export function votePreconditions(
         reportVoteDespiteLeader(node, from, `accepted term ${request.term} from`);
       const canVote = request.term > term || vote === null || vote === from;
       if (request.term !== view.term || view.vote === from || !canVote) return;
+      // A node that knows no voters has not joined the cluster yet, and need not vote.
       if (isUpToDate(request, node) && view.membership.voters.length > 0) reportUnjustifiedRefusal(node, from, request);
     },
     sent(node, to, frame, cause) {
