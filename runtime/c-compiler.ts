@@ -33,6 +33,7 @@ export function ensureCacheFolder(name: string): string {
   const folder = path.join(cacheParent(), `ordeal-${name}-${process.getuid?.()}`);
   fs.mkdirSync(folder, { recursive: true, mode: 0o755 });
   const { uid, mode } = fs.lstatSync(folder);
+  // 0o022 is write permission for the group and for others.
   if (uid !== process.getuid?.() || (mode & 0o022) !== 0)
     throw new Error(`another user can change ${folder}: remove it, or set TMPDIR`);
   fs.chmodSync(folder, 0o755);

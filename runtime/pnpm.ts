@@ -19,7 +19,10 @@ export function formatSqliteApproval(folder: string): string | null {
   return `pnpm approve-builds better-sqlite3${declined.join('')}`;
 }
 
-/** Looks in `allowBuilds`, and in the list of older versions. */
+/**
+ * Recognizes `name: true` (under `allowBuilds`), and the lists of older pnpm versions: `- name` in YAML, and
+ * "onlyBuiltDependencies" in JSON.
+ */
 function isApproved(folder: string, name: string): boolean {
   const approval = new RegExp(`${name}['"]?: *true|^ *- *['"]?${name}|"onlyBuiltDependencies"[^\\]]*"${name}`, 'm');
   return ['pnpm-workspace.yaml', 'package.json']

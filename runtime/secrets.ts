@@ -38,11 +38,13 @@ let knownSecrets: readonly string[] = [];
 
 /** Whether an option or environment variable of this name holds a secret. */
 export function isSecretName(name: string): boolean {
+  // PWD is the working directory. "dbPass" becomes "db-Pass", because "pass" counts only as a word, unlike in "bypass".
   return name !== 'PWD' && new RegExp(`${SECRET_NAME}$`, 'i').test(name.replace(/([a-z])(Pass|Pwd)$/, '$1-$2'));
 }
 
 /** The secrets in an address or connection string. */
 export function findSecretsInText(text: string): string[] {
+  // The patterns stop at a space, which the password in a URL may contain.
   const forms = /^\S+:\/\//.test(text) ? [text, text.replaceAll(' ', '%20')] : [text];
   return forms.flatMap((form) =>
     SECRET_PATTERNS.flatMap((pattern) => Array.from(form.matchAll(pattern), ({ groups }) => groups?.secret ?? '')),

@@ -26,7 +26,8 @@ function escapeAnsiC(character: string): string {
 export function quoteForWindows(text: string): string {
   if (/^[\w./:+=-]+$/.test(text)) return text;
   const escaped = escapeToOneLine(text);
-  // PowerShell takes typographic quotes for quotes.
+  // Double quotes cannot hold a double quote, $, `, % or a final backslash. In single quotes, a single quote is
+  // doubled. PowerShell treats typographic quotes like plain ones.
   return /["“”„$`%]|\\$/.test(escaped) ? `'${escaped.replace(/['‘’‚‛]/g, '$&$&')}'` : `"${escaped}"`;
 }
 

@@ -17,6 +17,7 @@ export interface StackFrame {
 const FRAMES_MAX = 100;
 
 export function parseFrames(stack: string): StackFrame[] {
+  // Matches "FILE:12:7" at the end of a line. FILE starts with "file:///", "/", a drive letter or "node:".
   const found = stack.matchAll(/((?:file:\/\/\/|\/|\b[A-Za-z]:\\|node:)[^()\n]*?):(\d+:\d+)\)?$/gm);
   return Array.from(found, ([, file = '', position = '']) => ({ file: pathOf(file), position }));
 }

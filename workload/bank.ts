@@ -18,6 +18,7 @@ export const bank = {
   next({ draw }) {
     if (draw(100) < READ_PERCENT) return readAll;
     const from = draw(ACCOUNTS.length);
+    // Any account other than `from`.
     const to = (from + 1 + draw(ACCOUNTS.length - 1)) % ACCOUNTS.length;
     return { f: 'transfer', value: { from: `${from}`, to: `${to}`, amount: 1 + draw(AMOUNT_MAX) } };
   },

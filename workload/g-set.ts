@@ -14,6 +14,8 @@ export const gSet = {
   agreesInMs: CONVERGENCE_WAIT_MS,
   traits: DEFAULT_TRAITS,
   next: ({ options, draw, unique }) =>
+    // `unique` counts 1, 2, 3 for each key. This workload has no keys, so it uses the empty one.
     draw(100) < Number(options['read-percent'] ?? READ_PERCENT) ? { f: 'read' } : { f: 'add', value: unique('') },
+  // The final read goes through every node, and is repeated while the nodes converge (`agreesInMs`).
   last: () => [{ f: 'read' }],
 } satisfies BuiltInWorkload;

@@ -21,12 +21,14 @@ export function guardWorkload(
       try {
         return hasEnded ? placeholder : call.apply(workload, args);
       } catch (error) {
+        // Only a ReasonError carries an explanation for the verdict.
         if (!(error instanceof ReasonError)) throw error;
         hasEnded = true;
         onError(error.reason);
         return placeholder;
       }
     };
+  // These are the workload's callbacks that run during a trial.
   const { next, last, sees, readOn } = workload;
   return {
     ...workload,

@@ -15,7 +15,8 @@ export const jobs = {
   ratePerSecond: 50,
   traits: DEFAULT_TRAITS,
   next: ({ count, draw, unique }) =>
-    // Each client reads once early on, so that a short trial has reads, too.
+    // Each client's third operation is a read, so that a short trial has reads, too. `unique('')` numbers the jobs.
     count === 2 || draw(100) < READ_PERCENT ? { f: 'read' } : { f: 'submit', value: unique('') },
+  // The final read goes through every node, and is repeated while the workers catch up (`agreesInMs`).
   last: () => [{ f: 'read' }],
 } satisfies BuiltInWorkload;

@@ -25,7 +25,7 @@ type KeyProgress = {
    * that poll.
    */
   readonly racingCommits: ByClient;
-  /** The least that every node must list in the end; null before the first commit. */
+  /** The lowest committed offset that a node may list in the end; null before the first commit. */
   readonly committed: number | null;
 };
 
@@ -50,13 +50,14 @@ export const kafka = {
   traits: { ...log.traits, variantOf: log.name },
   next(turn) {
     const { client, draw, key: drawKey, unique, seen } = turn;
-    const due = chooseFollowUp(turn);
-    if (due !== null) return due;
+    const followUp = chooseFollowUp(turn);
+    if (followUp !== null) return followUp;
     const key = drawKey();
     // Unique across keys too, so that a message served under the wrong key is noticed.
     if (draw(2) === 0) return { f: 'send', key, value: unique('') };
     return { f: 'poll', key, value: readProgress(seen(key)).positions[client] ?? 0 };
   },
+  /** Updates the key's progress after a successful operation. `turn.seen(key)` returns the result. */
   sees({ f, value }, result, before, client) {
     const progress = readProgress(before);
     const { highest, positions, racingCommits } = progress;
@@ -68,13 +69,17 @@ export const kafka = {
       const committed = Math.min(Number(value), racingCommits[client] ?? 0);
       return { ...progress, racingCommits: Object.fromEntries(lowered), committed };
     }
-    const last = highestOffsetIn(result);
-    const moved = {
-      positions: { ...positions, [client]: last + 1 },
-      racingCommits: { ...racingCommits, [client]: last },
+    const lastOffset = highestOffsetIn(result);
+    const afterPoll = {
+      positions: { ...positions, [client]: lastOffset + 1 },
+      racingCommits: { ...racingCommits, [client]: lastOffset },
     };
-    return { ...progress, highest: Math.max(highest, last), ...(f === 'poll' && last >= 0 && moved) };
+    return { ...progress, highest: Math.max(highest, lastOffset), ...(f === 'poll' && lastOffset >= 0 && afterPoll) };
   },
+  /**
+   * Chooses the next final read: more polls, then the listing, then null. 'behind' repeats the operation, because the
+   * node lags.
+   */
   readOn(operation, result, seen) {
     const { highest, committed } = readProgress(seen);
     if (operation.f === LIST_COMMITTED) return Math.max(0, Number(result)) < Number(committed) ? 'behind' : null;

@@ -13,6 +13,7 @@ export const isKeptKey = (key: string | null): boolean => key !== null && KEPT_K
 
 /** Redirects one acquire in ONE_ACQUIRE_IN to a kept key. Returns null for all other operations. */
 export function redirectToKeptKey(drawn: Invocation, { draw }: Turn): Invocation | null {
+  // One draw decides both whether and where to redirect: most indexes lie past the end of the list.
   const key = KEPT_KEYS[draw(ONE_ACQUIRE_IN * KEPT_KEYS.length)];
   return drawn.f !== 'acquire' || key === undefined ? null : { ...drawn, key };
 }

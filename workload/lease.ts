@@ -12,9 +12,11 @@ export const lease = {
   traits: { ...DEFAULT_TRAITS, expiry: 'allowed' },
   next({ client, count, key, previous, supports }) {
     const { operation, answer } = previous ?? {};
+    // An acquire that timed out may have succeeded. The result `false` is a refusal.
     const mayHold = operation?.f === 'acquire' && answer?.outcome !== 'fail' && answer?.result !== false;
-    const keeps = mayHold && answer?.outcome === 'ok' && isKeptKey(operation.key);
-    if (mayHold && !keeps && supports('release'))
+    // Leases on a few special keys are never released, so that they span faults and expire.
+    const keepsUntilExpiry = mayHold && answer?.outcome === 'ok' && isKeptKey(operation.key);
+    if (mayHold && !keepsUntilExpiry && supports('release'))
       return { f: 'release', key: operation.key as string, value: operation.value };
     return { f: 'acquire', key: key(), value: `owner-${client}-${count}` };
   },

@@ -8,5 +8,6 @@ export const linKv = {
   name: 'lin-kv',
   summary: 'register as in Maelstrom: no compare-and-set expects a missing key',
   traits: { ...register.traits, variantOf: register.name },
+  // A compare-and-set expects the key's last `seen` value. For a key without one, expect 0 instead of null.
   next: (turn) => register.next({ ...turn, seen: (key) => turn.seen(key) ?? 0 }),
 } satisfies BuiltInWorkload;

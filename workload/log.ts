@@ -10,7 +10,7 @@ import { type BuiltInWorkload, DEFAULT_TRAITS } from './traits.ts';
 /** How far before the highest known offset a poll may start. */
 const LOOK_BACK = 8;
 
-/** The highest offset in the result of an append or a poll; -1 if it has none. */
+/** The highest offset in the result of an append (an offset) or a poll ([offset, message] pairs); -1 if it has none. */
 export function highestOffsetIn(result: Json): number {
   return isOffset(result) ? result : isPollResult(result) ? (result.at(-1)?.[0] ?? -1) : -1;
 }
@@ -27,8 +27,13 @@ export const log = {
     if (draw(2) === 0) return { f: 'append', key, value: unique(key) };
     return { f: 'poll', key, value: Math.max(0, highestOffsetIn(seen(key)) - draw(LOOK_BACK)) };
   },
+  /** Tracks each key's highest known offset, which `seen` returns. */
   sees: (_operation, result, before) => Math.max(highestOffsetIn(result), highestOffsetIn(before)),
   last: (keys) => keys.map((key) => ({ f: 'poll', key, value: 0 })),
+  /**
+   * Chooses the next final poll, or null at the end of the log. 'behind' repeats the poll, because the node lacks a
+   * known offset.
+   */
   readOn({ key, value }, result, seen) {
     const from = Number(value);
     if (highestOffsetIn(result) >= from) return { f: 'poll', key: key as string, value: highestOffsetIn(result) + 1 };

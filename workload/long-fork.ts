@@ -20,6 +20,7 @@ export const longFork = {
   traits: DEFAULT_TRAITS,
   next(turn) {
     const key = turn.key();
+    // `unique` returns 1 only at its first call for a key, so each key is written once.
     if (turn.draw(100) < WRITE_PERCENT && turn.unique(key) === 1) return txn([['w', key, 1]]);
     const keys = new Set([key, ...Array.from({ length: READS - 1 }, () => turn.key())]);
     return txn([...keys].map(buildRead));

@@ -9,12 +9,12 @@ import type { BuiltInWorkload } from './traits.ts';
 import { buildRead, txn, type WorkloadMicroOp } from './transactions.ts';
 import type { Step, Turn } from './workload.ts';
 
-const STEPS_MAX = 4;
+const MICRO_OPS_MAX = 4;
 
 function drawMixedTransaction(write: 'append' | 'w', { draw, key: drawKey, unique, options }: Turn): Step {
-  const step = (key: string): WorkloadMicroOp => (draw(2) === 0 ? buildRead(key) : [write, key, unique(key)]);
-  const length = 1 + draw(Number(options['max-txn-length'] ?? STEPS_MAX));
-  return txn(Array.from({ length }, () => step(drawKey())));
+  const drawMicroOp = (key: string): WorkloadMicroOp => (draw(2) === 0 ? buildRead(key) : [write, key, unique(key)]);
+  const length = 1 + draw(Number(options['max-txn-length'] ?? MICRO_OPS_MAX));
+  return txn(Array.from({ length }, () => drawMicroOp(drawKey())));
 }
 
 export const txnListAppend = {

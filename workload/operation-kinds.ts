@@ -16,8 +16,8 @@ export const buildDelete = (key: string): Invocation => ({ f: 'delete', key, val
 
 export function isReadOnlyOperation(invocation: Invocation): boolean {
   if (invocation.f !== 'txn') return isReadOnly(invocation.f);
-  const steps = microOpsOf(invocation);
-  return steps.length > 0 && steps.every(([f]) => f === 'r' || isReadOnly(f));
+  const microOps = microOpsOf(invocation);
+  return microOps.length > 0 && microOps.every(([f]) => f === 'r' || isReadOnly(f));
 }
 
 /**

@@ -17,5 +17,6 @@ export const pnCounter = {
     draw(100) < Number(options['read-percent'] ?? READ_PERCENT)
       ? { f: 'read' }
       : { f: 'inc', value: draw(2 * AMOUNT_MAX + 1) - AMOUNT_MAX },
+  // The final read goes through every node, and is repeated while the nodes converge (`agreesInMs`).
   last: () => [{ f: 'read' }],
 } satisfies BuiltInWorkload;

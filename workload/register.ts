@@ -24,6 +24,7 @@ export const register = {
     // Expect the last value that any client saw, which has a fair chance of matching.
     return { f: 'cas', key, value: [turn.seen(key), value] };
   },
+  /** The register's value after a successful operation, which `turn.seen(key)` then returns. */
   sees({ f, value }, result) {
     if (f === 'read') return result;
     return f === 'cas' ? ((value as readonly Json[])[1] ?? null) : value;

@@ -67,6 +67,7 @@ export const WORKLOADS: ReadonlyMap<string, KnownWorkload> = new Map(
 
 /** Merges the `model` and `judge` of a user's workload into one field, and adds its traits. Specs call it `name`. */
 export function resolveUserWorkload(name: string, { model, judge, ...workload }: Workload): KnownWorkload {
+  // In order: a judge function, the model, a model given as `judge`, and detection from the history.
   const checker = typeof judge === 'function' ? judge : (model ?? judge ?? 'auto');
   const checkerName = typeof checker === 'object' ? (checker.name ?? `the model of ${name}`) : name;
   const isRegister = checker === register.model;

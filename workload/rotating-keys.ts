@@ -40,6 +40,7 @@ export class RotatingKeys {
    * quota. All operations of a burst, in which clients act at once, have the same first key.
    */
   next(client: number, count: number, keyIndex: number, burst?: number): string {
+    // A burst draws as client -1, which no real client is.
     const drawn = burst === undefined || keyIndex > 0 ? this.#draw(client, count, keyIndex) : this.#draw(-1, burst);
     return this.#use(below(drawn, this.#parameters.keys));
   }
@@ -49,9 +50,12 @@ export class RotatingKeys {
    * the other keys are needed to show that data was lost.
    */
   isDeletable(key: string): boolean {
+    // The inverse of `#keyOf`.
     const number = Number(key.slice(1)) - 1 - this.#skipped;
     const slots = this.#usesBySlot.length;
-    return (Math.floor(number / slots) + (number % slots)) % 2 === 0;
+    const generation = Math.floor(number / slots);
+    const slot = number % slots;
+    return (generation + slot) % 2 === 0;
   }
 
   get uncontendedKey(): string {

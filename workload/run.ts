@@ -24,7 +24,10 @@ const SAMPLES = 200;
 
 const removesElement = hasRole('takes');
 
-/** How many operations to draw in search of a read, or of a change, and how far apart their draws lie. */
+/**
+ * How many operations to draw in search of a read or a change; `readerTries` applies if it must be a read. Each try
+ * starts `stride` further in the random sequence, so that no two share a number.
+ */
 const LOOK_AHEAD = { tries: 12, readerTries: 200, stride: 2 ** 16 };
 
 /** The kinds of operations in a workload. `reads` are those that show what the store holds. */
@@ -99,6 +102,7 @@ export class WorkloadRun {
   /** Changes the share of reads in any workload, by looking ahead for draws that give the wanted kind. */
   #findFirstDrawIndex(client: number, count: number, readPercent: number | undefined): number {
     if (readPercent === undefined) return 0;
+    // The workload's own draws have indexes from 0, so -1 is independent of them.
     const wantsRead = below(this.#draw(client, count, -1), 100) < readPercent;
     for (
       let first = 0;
@@ -127,6 +131,7 @@ export class WorkloadRun {
       }),
     );
     const all = new Set(drawn.map(operationKindOf));
+    // Final operations count as reads, except for a change that occurs only at the end and returns no data.
     const final = this.finalOperations(['k1']).filter(
       (candidate) =>
         all.has(operationKindOf(candidate)) || isReadOnlyOperation(candidate) || returnsFoundValue(candidate.f),
@@ -155,8 +160,8 @@ export class WorkloadRun {
   }
 
   /**
-   * An operation of this kind on the probe key. If the workload gives the client none now, any operation that it does
-   * give.
+   * Draws an operation of this kind on the probe key. Falls back to any kind if the workload produces none for this
+   * client now.
    */
   drawProbe(client: number, count: number, kind: string): Invocation {
     const key = (): string => (this.#probeKey ??= this.#keys.allocateExtraKey());
@@ -233,7 +238,10 @@ export class WorkloadRun {
     return this.#workload.readOn !== undefined;
   }
 
-  /** What follows a successful final operation. One that takes an element is repeated until it finds none. */
+  /**
+   * The operation that follows a successful final one, or null at the end. 'behind' means that the node lags and must
+   * be asked again. An operation that takes an element is repeated until it finds none.
+   */
   readOn(operation: Invocation, result: Json): Invocation | 'behind' | null {
     if (this.#workload.readOn === undefined) return removesElement(operation.f) && result !== null ? operation : null;
     const next = this.#workload.readOn(operation, result, this.#seenOn(operation));

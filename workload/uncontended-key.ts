@@ -26,7 +26,9 @@ export class UncontendedKey {
   redirect(f: string, unique: (key: string) => number): Invocation | null {
     if (this.#inFlight !== null) return null;
     const known = this.#known?.key === this.#keys.uncontendedKey ? this.#known : null;
-    if (f !== (known === null ? 'write' : 'cas')) return null;
+    // A write makes the value known, and a compare-and-set can then expect it.
+    const neededOperation = known === null ? 'write' : 'cas';
+    if (f !== neededOperation) return null;
     if (this.#hasSwapped && ++this.#eligibleCount % REDIRECT_ONE_IN !== 0) return null;
     const key = this.#keys.useUncontendedKey();
     this.#inFlight = { f, key, value: known === null ? unique(key) : [known.value, unique(key)] };

@@ -31,7 +31,9 @@ export type Capability =
 /** What must be set up before the nodes start. It slows them down, so a trial gets only what its faults use. */
 export type HostRequirement = 'mount' | 'faketime' | 'client-proxy';
 
-/** What both worlds can do to nodes that run on a `Host`. */
+/**
+ * The capabilities of nodes that do all their I/O through Ordeal's `Host` interface, as processes or in the simulator.
+ */
 export const HOSTED_CAPABILITIES: readonly Capability[] = [
   'links',
   'close',

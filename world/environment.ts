@@ -6,7 +6,7 @@
 export type EnvVariables = { readonly [name: string]: string };
 
 export interface NodeEnvironment {
-  /** What the spec sets. */
+  /** The variables that the spec sets. */
   readonly added: EnvVariables;
   /** In the simulator, this takes the place of `inheritedVariables()`. */
   readonly inherited?: EnvVariables | undefined;

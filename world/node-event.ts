@@ -3,7 +3,10 @@ import type { NodeEvent } from '../history/trial-records.ts';
 import type { HostedStatus } from './hosted-node.ts';
 import type { NodeId } from './world.ts';
 
-/** The record of something that happened to a node, with the node's last status if it has reported one. */
+/**
+ * The record of something that happened to a node, with the node's last status if it has reported one. `mistake`
+ * describes an error in the user's file that defines the node.
+ */
 export function buildNodeEvent(
   at: number,
   node: NodeId,

@@ -10,7 +10,10 @@ const KILL_TIMEOUT_MS = 10_000;
 export const ONLY_EXECUTABLES_HINT =
   'Windows starts only .exe files, so name a script after its interpreter, and a .cmd file such as npm after "cmd /c"';
 
-/** Detects a script beforehand, because spawning one fails with an unhelpful EINVAL or UNKNOWN. */
+/**
+ * Detects a script beforehand, because spawning one fails with an unhelpful EINVAL or UNKNOWN. A script is any .cmd or
+ * .bat name, or an existing file with an extension other than .exe and .com.
+ */
 export const isScriptOnWindows = (program: string): boolean =>
   IS_WINDOWS && /\.(?!(exe|com)$)[a-z]+$/i.test(program) && (/\.(cmd|bat)$/i.test(program) || existsSync(program));
 

@@ -68,9 +68,9 @@ function digestOf(source: string): string {
 /** Prefixes the message with the error's location in the user's files, if known: "my-store.ts:12:7: Cannot read …". */
 function describeLoadError(error: unknown, file: string, folder: string): string {
   if (!(error instanceof Error)) return `${file}: it threw ${String(error)}`;
-  // The error format of the TypeScript loader.
-  const [, at, syntax] = /^((?:\/|\w:\\).*:\d+:\d+): ERROR: (.*)$/m.exec(error.message) ?? [];
-  if (at !== undefined) return `${relativePath(process.cwd(), at)}: ${syntax}`;
+  // The TypeScript loader reports "/path/my-store.ts:12:7: ERROR: message".
+  const [, syntaxLocation, syntaxMessage] = /^((?:\/|\w:\\).*:\d+:\d+): ERROR: (.*)$/m.exec(error.message) ?? [];
+  if (syntaxLocation !== undefined) return `${relativePath(process.cwd(), syntaxLocation)}: ${syntaxMessage}`;
   const location =
     findErrorLocation(error, folder) ?? (error instanceof SyntaxError ? locateSyntaxError(path.resolve(file)) : null);
   return `${location ?? file}: ${error.message}`;

@@ -69,6 +69,7 @@ for (let stuckMs = 0; ; await sleep(TICK_MS)) {
   if (stuckMs < afterMs / 2) continue;
   evaluate ??= await connectInspector();
   if (handler !== undefined) {
+    // Evaluating '0' does nothing but wait for the thread to answer.
     await evaluate(stuckMs < afterMs ? '0' : `process[Symbol.for('${handler}')]?.()`);
     continue;
   }

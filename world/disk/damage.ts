@@ -48,7 +48,10 @@ export function damageRecentFiles(directory: string, recent: readonly string[], 
 const listWrittenBlocks = (file: string): Block[] =>
   Array.from(readWrittenBlocks(file, SCANNED_BYTES_MAX), ({ start }) => ({ file, start }));
 
-/** Each block is equally likely to be hit. */
+/**
+ * `block` and `bit` are random 32-bit numbers. The first picks a block, each equally likely, and the second a position
+ * up to its last non-zero byte.
+ */
 function damageOneBlock(blocks: readonly Block[], directory: string, { truncate, block, bit }: FileDamage): Evidence {
   if (blocks.length === 0) return { damaged: false, note: 'the node has written nothing to its directory' };
   const { file, start } = pick(block, blocks);

@@ -8,6 +8,8 @@ export class RangeSet {
     if (at >= end) return;
     const first = this.#countBoundsUpTo(at - 1);
     const last = this.#countBoundsUpTo(end);
+    // After an odd number of bounds, the neighbouring bytes are in the set. A bound is needed where they differ from
+    // the range.
     const needsBound = (index: number): boolean => (index % 2 === 1) !== isMember;
     this.#bounds.splice(first, last - first, ...(needsBound(first) ? [at] : []), ...(needsBound(last) ? [end] : []));
   }

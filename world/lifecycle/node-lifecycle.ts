@@ -169,6 +169,7 @@ export class ProgramNodeLifecycle<I extends Incarnation> {
 
   onKilled(incarnation: I, facts: Evidence = {}, at?: number): void {
     this.#markDown(incarnation, 'killed');
+    // `asked` marks an exit that Ordeal brought about.
     this.#recordEvent('exited', { asked: true, signal: 'SIGKILL', ...facts }, at);
     incarnation.resolveStart({ served: false, reason: 'was killed while it started' });
   }
@@ -204,7 +205,15 @@ export class ProgramNodeLifecycle<I extends Incarnation> {
     this.onEscaped(incarnation, `lives on after its command exited (${command[0]}: ${describeExit(exit)})`);
   }
 
-  /** One of the programs has ended by itself, and all its output has arrived. */
+  /**
+   * One of the programs has ended by itself, and all its output has arrived. The first rule that applies decides:
+   * 1. AppArmor denied it a file before it ever served: the trial is broken.
+   * 2. A fault on this node, or its removal from the cluster, explains the exit: it is only recorded.
+   * 3. It exited with 0 on data from before a removal: the trial is broken.
+   * 4. A fault on a dependency explains the exit: the node is restarted.
+   * 5. A limitation of the world may explain it: the trial is broken.
+   * 6. Otherwise it is a crash.
+   */
   onExited(incarnation: I, program: NodeCommand, end: ProcessEnd, output: ProgramOutput): void {
     const node = this.#id;
     const quotedOutput = quoteOutput(
@@ -212,21 +221,24 @@ export class ProgramNodeLifecycle<I extends Incarnation> {
       this.#hasServed ? undefined : output.errorLine,
       findExitCauseLine(end.output),
     );
-    const profile = this.#hasServed
+    const appArmorProfile = this.#hasServed
       ? null
       : findDenyingProfile(program.command, [output.errorLine ?? '', ...end.output]);
     const { reason, ...facts } = this.#explainExit(program, end, output.crash ?? quotedOutput);
     const { faultedDependency } = incarnation;
-    const limit = this.#findLimitCause(incarnation, reason);
-    if (profile !== null)
-      this.endAsBroken(incarnation, because('start-denied', { node, name: profile, output: quotedOutput ?? '' }));
+    const worldLimitation = this.#findLimitCause(incarnation, reason);
+    if (appArmorProfile !== null)
+      this.endAsBroken(
+        incarnation,
+        because('start-denied', { node, name: appArmorProfile, output: quotedOutput ?? '' }),
+      );
     else if (facts.expected) this.#endWithFailure(incarnation, reason, { ...end, ...facts });
     else if (this.#wasRemoved && end.code === 0)
       this.endAsBroken(incarnation, because('member-stayed-out', { node, output: quotedOutput ?? 'it wrote nothing' }));
     else if (faultedDependency) {
       this.#endWithFailure(incarnation, reason, { ...end, expected: true, faultedDependency });
       this.#restartSoon(incarnation);
-    } else if (limit !== null) this.endAsBroken(incarnation, limit);
+    } else if (worldLimitation !== null) this.endAsBroken(incarnation, worldLimitation);
     else {
       this.#endWithFailure(incarnation, reason, { ...end, ...facts });
       this.#reportFailure(reason, { node, ...end, ...facts });

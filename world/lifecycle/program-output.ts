@@ -41,7 +41,8 @@ export class ProgramOutput {
 
   /** The line that most likely names an error. A usage text or a shutdown may have pushed it out of the last lines. */
   get errorLine(): string | undefined {
-    const thrown = findExitCauseLine(this.lastLines);
-    return /^\S*(?:Error|Exception)\b/.test(thrown) ? thrown : (this.lastLines.find(isErrorLine) ?? this.#firstError);
+    const causeLine = findExitCauseLine(this.lastLines);
+    const startsWithErrorClass = /^\S*(?:Error|Exception)\b/.test(causeLine);
+    return startsWithErrorClass ? causeLine : (this.lastLines.find(isErrorLine) ?? this.#firstError);
   }
 }

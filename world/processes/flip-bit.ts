@@ -5,7 +5,10 @@ import path from 'node:path';
 import { below } from '../../seed/draw.ts';
 import type { BitChoice, Evidence } from '../world.ts';
 
-/** Flips the chosen bit; the evidence holds the byte as read back. Throws the file system's error if it can't. */
+/**
+ * Flips one bit. `choice` holds two random numbers, which `below` maps to a file and to a bit in it. The evidence holds
+ * the byte as read back. Throws the file system's error if it can't.
+ */
 export function flipBitOnDisk(directory: string, choice: BitChoice): Evidence {
   const names = fs.existsSync(directory) ? fs.readdirSync(directory).sort() : [];
   const sized = names.map((name) => ({ name, size: fs.statSync(path.join(directory, name)).size }));

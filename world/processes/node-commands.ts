@@ -68,7 +68,7 @@ export interface NodeLocation {
   sharedAddress(node: NodeId, port?: string): string;
 }
 
-/** Where all nodes are. It is plain data. */
+/** The directories and addresses of all nodes, as plain data. `home` holds one directory for each node. */
 export type ClusterLayout = Pick<Testbed, 'nodes' | 'home' | 'addresses' | 'ports' | 'portsOf'>;
 
 /** Derives one node's directory and addresses from the ports of all nodes. */
@@ -82,6 +82,7 @@ export function buildNodeLocation(id: NodeId, layout: ClusterLayout): NodeLocati
     if (port === undefined) throw new Error(`the node "${node}" has no port${name === '' ? '' : ` "${name}"`}`);
     return `${portsByNode[node].host}:${port}`;
   };
+  // A node listens on its `own` ports. `from[id]` are the ports through which the node `id` reaches it.
   const addressOf = (node: NodeId, name = firstPortOf(node)): string =>
     formatAddress(node, node === id ? portsByNode[id]?.own : portsByNode[node]?.from[id], name);
   const { host = '', own = {} } = portsByNode[id] ?? {};

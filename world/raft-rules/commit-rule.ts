@@ -16,7 +16,8 @@ export function commitRule(group: RaftGroup, history: CommittedHistory): RaftRul
       const { id, view } = node;
       const { commit: index, term } = view;
       const entryTerm = view.termAt(index);
-      // A node may learn of an earlier commit in any way.
+      // Only the first commit of an index is checked, and only if the entry's term is known. Other nodes may learn of
+      // it in any way.
       if (entryTerm === null || entryTerm === 0 || index <= history.lastIndex) return;
       const lacking = group.nodes.filter((other) => !other.mayHold(index, entryTerm));
       if (group.nodes.length - lacking.length < group.majority) {
@@ -36,7 +37,9 @@ export function checkCommitInLeaderTerm(reporter: ViolationReporter, node: Obser
   const { id, view } = node;
   const { commit: index, term } = view;
   const entryTerm = view.termAt(index);
-  if (node.role !== 'leader' || view.role !== 'leader' || node.term !== term || entryTerm === term) return;
+  // `node` holds the state before the event, and `view` the state after it.
+  const isStillLeader = node.role === 'leader' && view.role === 'leader' && node.term === term;
+  if (!isStillLeader || entryTerm === term) return;
   const summary = `${id} committed entry ${index} of term ${entryTerm} by counting replicas, although it is leader of term ${term}`;
   reporter.reportViolation(RULE_NAME, summary, [id], { index, entryTerm, term });
 }

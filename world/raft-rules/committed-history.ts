@@ -1,4 +1,7 @@
-/** The cluster's commit history, shared by the invariants that need it. */
+/**
+ * Remembers the first commit of each index of a simulated Raft cluster's log. The safety rules, such as leader
+ * completeness, compare the nodes' logs with it.
+ */
 
 import type { NodeId } from '../world.ts';
 

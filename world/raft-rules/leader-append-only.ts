@@ -8,6 +8,7 @@ export function leaderAppendOnly(group: RaftGroup): RaftRule {
       const { id, view } = node;
       // `node` holds the state before the event, and `view` the state after it.
       const isStillLeader = node.role === 'leader' && view.role === 'leader' && node.term === view.term;
+      // `from` is the first changed index. Entries up to `baseIndex` were compacted into a snapshot, which is allowed.
       const hasOnlyAppended = Math.max(from, view.baseIndex + 1) > node.lastIndex;
       if (!isStillLeader || hasOnlyAppended) return;
       group.reportViolation(

@@ -15,6 +15,7 @@ const ENTRIES_AFTER = 3;
  * node's log.
  */
 export function addLogExcerpts(facts: Facts, all: readonly ObservedNode[], [firstInvolved]: readonly string[]): Facts {
+  // `view` is a node's latest Raft state. It is null until the node has reported one.
   const nodes = all.filter(({ view }) => view !== null);
   const end = Math.max(0, ...nodes.map(({ view }) => view.lastIndex));
   const index =
@@ -24,6 +25,7 @@ export function addLogExcerpts(facts: Facts, all: readonly ObservedNode[], [firs
   const logs = nodes.map(({ id, node, view }): LogExcerpt => {
     const { role, term, commit, baseIndex, lastIndex, lastTerm } = view;
     const length = Math.max(0, Math.min(last, lastIndex) - from + 1);
+    // Entries up to `baseIndex` were compacted into a snapshot.
     const terms = Array.from({ length }, (_, offset) =>
       from + offset > baseIndex ? view.termAt(from + offset) : null,
     );

@@ -35,6 +35,7 @@ export function logMatching<Entry extends ObservedEntry>(
     forgetAtSize = seen.size + SEEN_MAX;
   };
 
+  /** Checks the node's current log (`view`) from the index `from`. Entries up to `baseIndex` were compacted. */
   const check = (node: ObservedNode, from: number): void => {
     const { view } = node;
     let previousTerm = view.termAt(from - 1);

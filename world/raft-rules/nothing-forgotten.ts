@@ -21,8 +21,11 @@ export function nothingForgotten(group: RaftGroup, history: CommittedHistory): R
     if (election === null) return;
     const { id, view } = node;
     const { leader, term, at, voters } = election;
-    if (view.term > term || (view.term === term && view.vote !== null)) return;
-    if (!voters.delete(node) || voters.size >= group.majority || node.term < term) return;
+    const remembersElection = view.term > term || (view.term === term && view.vote !== null);
+    if (remembersElection) return;
+    const wasVoter = voters.delete(node);
+    const hadReachedTerm = node.term >= term;
+    if (!wasVoter || voters.size >= group.majority || !hadReachedTerm) return;
     const summary =
       view.term < term
         ? `${id} restarted in term ${view.term} and forgot term ${term}, in which ${leader} had been elected`
@@ -33,9 +36,13 @@ export function nothingForgotten(group: RaftGroup, history: CommittedHistory): R
   const checkLog = (node: ObservedNode): void => {
     const index = history.lastIndex;
     const { committedTerm: term, node: committer, at } = history.at(index);
+    // Term 0 means that no committed entry is known.
     if (term === 0 || node.mayHold(index, term)) return;
     const holders = group.nodes.filter((other) => other.mayHold(index, term));
-    if (holders.length >= group.majority || (index > node.baseIndex && node.termBefore(index) !== term)) return;
+    if (holders.length >= group.majority) return;
+    // Entries up to `baseIndex` were in its snapshot.
+    const heldBeforeCrash = index <= node.baseIndex || node.termBefore(index) === term;
+    if (!heldBeforeCrash) return;
     const summary = `${node.id} restarted without entry ${index} of term ${term}, which it held and which was committed; now only ${holders.length} of ${group.nodes.length} nodes can have it`;
     const facts = { index, term, lastIndex: node.view.lastIndex, sinceAt: at };
     group.reportViolation(RULE_NAME, summary, [...new Set([node.id, committer])], facts);
@@ -48,6 +55,7 @@ export function nothingForgotten(group: RaftGroup, history: CommittedHistory): R
       election = { leader: id, term, at: group.now, voters };
     },
     started(node) {
+      // At its first start, a node has nothing to forget.
       if (!node.started) return;
       checkVote(node);
       checkLog(node);

@@ -8,6 +8,10 @@ import type { ObservedNode } from './observed-node.ts';
 import type { RaftGroup, RaftRule } from './rule.ts';
 
 export function stateMachineSafety(group: RaftGroup, history: CommittedHistory): RaftRule {
+  /**
+   * Checks the commits above `from`. `view` is the node's state after the event, and its `baseIndex` is the last index
+   * in its snapshot, whose term may be unknown (null).
+   */
   const check = (node: ObservedNode, from: number): void => {
     const { view } = node;
     for (let index = Math.max(from + 1, view.baseIndex); index <= view.commit; index++) {
@@ -43,11 +47,13 @@ export function stateMachineSafety(group: RaftGroup, history: CommittedHistory):
     started: (node) => check(node, node.view.baseIndex - 1),
     committed: check,
     logChanged(node, from) {
+      // `node.commit` is the commit index before the event. Entries above it may be replaced.
       if (from > node.commit) return;
       const { commit } = node;
       for (let index = Math.max(from, node.view.baseIndex); index <= commit; index++) {
         if (index === node.view.baseIndex && node.view.baseTerm === null) continue;
         const { committedTerm } = history.at(index);
+        // Term 0 means that the committed entry was never observed.
         if (node.view.termAt(index) === committedTerm || committedTerm === 0) continue;
         group.reportViolation(
           'state-machine safety',

@@ -2,6 +2,8 @@
  * Rules against state transitions that no Raft implementation may make. They report a mistake when it is made, long
  * before clients can see its effect. The built-in cluster has stricter rules of the same names, which also read its
  * messages.
+ *
+ * A node's `view` is its state after an event. Its other fields are from before the event.
  */
 
 import type { NodeId } from '../world.ts';
@@ -56,7 +58,10 @@ export function electionRule(group: RaftGroup): RaftRule {
 export function truncationRule(group: RaftGroup): RaftRule {
   return {
     logChanged({ id, view, lastIndex, lastTerm, baseIndex }) {
-      if (view.lastIndex >= lastIndex || lastTerm !== view.term || view.baseIndex !== baseIndex) return;
+      const hasShrunk = view.lastIndex < lastIndex;
+      const endedInCurrentTerm = lastTerm === view.term;
+      const hasNewSnapshot = view.baseIndex !== baseIndex;
+      if (!hasShrunk || !endedInCurrentTerm || hasNewSnapshot) return;
       const index = view.lastIndex + 1;
       const removed = index === lastIndex ? `entry ${index}` : `entries ${index} to ${lastIndex}`;
       const summary = `${id} removed ${removed} from its log, although there was no conflict with the leader of its term ${view.term}`;

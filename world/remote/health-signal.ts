@@ -29,7 +29,7 @@ interface FailureStreak {
   readonly until: number;
   readonly count: number;
   /** See `SignalOutage.failedAgain`. */
-  readonly again: boolean;
+  readonly failedAgain: boolean;
 }
 
 export class HealthSignal {
@@ -75,13 +75,13 @@ export class HealthSignal {
         this.lastSuccessAt = Math.max(this.lastSuccessAt, at);
         this.#failures = null;
       } else if (at >= this.lastSuccessAt) {
-        const { firstEndedAt = now, count = 0, again = false } = this.#failures ?? {};
+        const { firstEndedAt = now, count = 0, failedAgain: again = false } = this.#failures ?? {};
         this.#failures = {
           from,
           firstEndedAt,
           until: now,
           count: count + 1,
-          again: again || (count > 0 && at >= firstEndedAt),
+          failedAgain: again || (count > 0 && at >= firstEndedAt),
         };
       }
     };
@@ -94,12 +94,7 @@ export class HealthSignal {
   outage(now: number): SignalOutage | null {
     const pendingSince = [...this.#pending].map(({ at }) => at).filter((at) => at >= this.lastSuccessAt);
     if (this.successes === 0 || (pendingSince.length === 0 && this.#failures === null)) return null;
-    const {
-      from: firstFailed = now,
-      until = now,
-      count: failed = 0,
-      again: failedAgain = false,
-    } = this.#failures ?? {};
+    const { from: firstFailed = now, until = now, count: failed = 0, failedAgain = false } = this.#failures ?? {};
     const from = Math.min(firstFailed, ...pendingSince);
     const hanging = pendingSince.filter((at) => now - at >= this.outageThresholdMs / 2).length;
     return { from, lengthMs: (hanging > 0 || failed === 0 ? now : until) - from, failed, failedAgain, hanging };

@@ -90,6 +90,7 @@ export class HealthSignals {
       .then((hasPassed) => {
         signal.answer = null;
         signal.hasEverPassed ||= hasPassed;
+        // Checks run only around faults, so only a first run that passes counts towards the fault-free baseline.
         end(hasPassed, this.now(), isFirst && hasPassed);
       });
   }

@@ -8,7 +8,15 @@ import type { EffectEvidence, FaultHook, NodeId } from '../world.ts';
 import type { CheckSignal } from './health-signals.ts';
 import type { HookWatch } from './hook-watch.ts';
 
-/** `linkSignals` are the results of the system's `reaches()` checks, if it has any. */
+/**
+ * `linkSignals` are the results of the system's `reaches()` checks, if it has any. The first rule that applies decides:
+ * 1. Another node stopped instead of the target: the hook is misaimed.
+ * 2. A killed or paused node had no outage, and kept answering clients: no effect.
+ * 3. Some watch saw an outage (its `proof`): the fault worked, and `noEffect` is null.
+ * 4. Other faults could explain every outage: unverified.
+ * 5. `reaches()` showed no cut, or the target's port kept working: no effect.
+ * 6. Otherwise: unverified.
+ */
 export function summarizeHookEffect(
   hook: FaultHook,
   watches: readonly HookWatch[],

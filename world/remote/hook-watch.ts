@@ -134,6 +134,8 @@ export class HookWatch {
     for (const outage of this.#findNewOutages(signals, now)) {
       const { signal, from, failed } = outage;
       if (!signal.isUnusual(outage)) continue;
+      // An outage that was already accepted stays the proof. That of a cut is assessed again, because it may become
+      // final.
       if (this.proof?.signal === signal && this.proof.from === from && hook !== 'cut') return this.proof;
       if (otherFaults.wasDisturbed(signal.lastSuccessAt, from + Math.min(outage.lengthMs, HOOK_LAG_MS_MAX)))
         this.isAmbiguous = true;

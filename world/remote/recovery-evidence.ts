@@ -9,6 +9,10 @@ import type { HealthSignal } from './health-signal.ts';
 import { HOOK_LAG_MS_MAX, type HookWatch } from './hook-watch.ts';
 
 export class RecoveryEvidence {
+  /**
+   * The signals that should come back, for each observed call of a hook. A watch's `proof` is the outage that the call
+   * caused, `returnedAt` is when the hook returned, and `closedAt` when healing began.
+   */
   readonly #awaited = new Map<HookWatch, readonly HealthSignal[]>();
   readonly #recoveredHooks = new Set<FaultHook>();
 
@@ -16,7 +20,7 @@ export class RecoveryEvidence {
    * Notes that a fault is about to be undone. If the fault was proved, the return of any one signal shows that its hook
    * heals. An unproved fault may have acted all the same, so it stays in doubt until all of the signals are up.
    */
-  expect(watch: HookWatch, signals: readonly HealthSignal[]): void {
+  awaitRecovery(watch: HookWatch, signals: readonly HealthSignal[]): void {
     this.#awaited.set(watch, signals);
   }
 

@@ -140,7 +140,7 @@ export class HookWitness implements FaultWitness {
 
   close(watch: HookWatch): void {
     watch.close(this.#signals.now());
-    this.#recovery.expect(watch, this.#selectRecoverySignals(watch));
+    this.#recovery.awaitRecovery(watch, this.#selectRecoverySignals(watch));
   }
 
   #selectRecoverySignals({ proof, subject }: HookWatch): HealthSignal[] {
@@ -201,12 +201,16 @@ export class HookWitness implements FaultWitness {
     return this.#signals.checkSignals.filter(({ node, check }) => check.isLeaderCheck && isCutOff(node));
   }
 
+  /**
+   * The system's `ready` and `status` checks: those that test neither a port (`portFor`), a link (`to`) nor leadership.
+   */
   #selectNodeChecks(): HealthSignal[] {
     return this.#signals.checkSignals.filter(
       ({ check }) => check.portFor === undefined && check.to === undefined && !check.isLeaderCheck,
     );
   }
 
+  /** Whether a fault began or ended in this time, allowing for a hook that acts after it has returned. */
   #wasDisturbed(from: number, until: number, ignoredHook?: FaultHook): boolean {
     return this.#transitions.some((transition) => {
       const lagMs = transition.hook === null ? 0 : (this.#lagsMs.get(transition.hook) ?? HOOK_LAG_MS_MAX);
@@ -237,6 +241,7 @@ export class HookWitness implements FaultWitness {
 
   /** Starts the checks, and waits a limited time for their results, except for checks that are known to fail. */
   async #runChecks(signals: readonly CheckSignal[]): Promise<void> {
+    // The two times are equal if the latest run passed, or if there was none.
     const awaited = signals.filter(
       (signal) => signal.lastSuccessAt === signal.lastRunAt || (signal.successes > 0 && signal.check.portFor),
     );

@@ -76,7 +76,7 @@ export class RemoteWorld<Node extends RemoteNode> implements World {
   readonly #cutLinks = new Map<string, DirectedLink>();
   /** The names of the links that each watched call of `cut` has added. */
   readonly #cutWatches = new Map<HookWatch, readonly string[]>();
-  readonly #stopWatches = new Map<NodeId, { readonly watch: HookWatch; readonly at: number }>();
+  readonly #stoppedNodeWatches = new Map<NodeId, { readonly watch: HookWatch; readonly at: number }>();
 
   constructor(
     system: RemoteControls<Node>,
@@ -128,7 +128,7 @@ export class RemoteWorld<Node extends RemoteNode> implements World {
 
   #kill(id: NodeId, done: Done): void {
     this.#setState(id, 'killed');
-    this.#stopNode('kill', id).then(({ isSeen, failed }) => done({ gone: isSeen, failed }));
+    this.#stopNode('kill', id).then(({ isSeen, failed: hookError }) => done({ gone: isSeen, failed: hookError }));
   }
 
   #restart(id: NodeId, done: Done): void {
@@ -147,16 +147,16 @@ export class RemoteWorld<Node extends RemoteNode> implements World {
         if (wasDown) this.#recordEvent(id, 'started');
         return this.#callNodeHook('restart', id);
       };
-      this.#enqueue(id, () => this.witness.undo('kill', call)).then((failed) => {
+      this.#enqueue(id, () => this.witness.undo('kill', call)).then((hookError) => {
         if (isCancelled) return;
         stopWaiting = waitUntilReady(this.#node(id), this.#system, this.#startMs, {
           ready: () => {
             void this.witness.checkRecovery();
-            resolve({ served: true, failed });
+            resolve({ served: true, failed: hookError });
             this.#setState(id, 'running');
             if (wasDown) this.#recordEvent(id, 'serving');
           },
-          late: (reason) => resolve({ served: false, failed, reason }),
+          late: (reason) => resolve({ served: false, failed: hookError, reason }),
         });
       });
     }).then(done);
@@ -174,8 +174,8 @@ export class RemoteWorld<Node extends RemoteNode> implements World {
     const { state } = this.view(id);
     if (state !== 'running') return { note: `is ${state}` };
     this.#setState(id, 'paused');
-    const { failed } = await this.#stopNode('pause', id);
-    return { failed };
+    const { failed: hookError } = await this.#stopNode('pause', id);
+    return { failed: hookError };
   }
 
   async #resume(id: NodeId): Promise<Evidence> {
@@ -184,31 +184,31 @@ export class RemoteWorld<Node extends RemoteNode> implements World {
     this.#setState(id, 'running');
     const call = async (): Promise<Evidence> => {
       const wasPaused = this.#closeStopWatch(id);
-      const failed = await this.#callNodeHook('resume', id);
-      if (wasPaused && failed === null) this.#recordEvent(id, 'resumed');
-      return { state: failed === null ? 'running' : 'paused', failed };
+      const hookError = await this.#callNodeHook('resume', id);
+      if (wasPaused && hookError === null) this.#recordEvent(id, 'resumed');
+      return { state: hookError === null ? 'running' : 'paused', failed: hookError };
     };
     return this.#enqueue(id, () => this.witness.undo('pause', call));
   }
 
   #stopNode(hook: 'kill' | 'pause', id: NodeId): Promise<{ isSeen: boolean; failed: string | null }> {
     return this.#enqueue(id, async () => {
-      let failed: string | null = null;
+      let hookError: string | null = null;
       const watch = await this.witness.watch(hook, id, async () => {
         this.#closeStopWatch(id);
-        failed = await this.#callNodeHook(hook, id);
+        hookError = await this.#callNodeHook(hook, id);
       });
-      this.#stopWatches.set(id, { watch, at: this.clock.now() });
-      return { isSeen: watch.proof !== null, failed };
+      this.#stoppedNodeWatches.set(id, { watch, at: this.clock.now() });
+      return { isSeen: watch.proof !== null, failed: hookError };
     });
   }
 
   /** Ends the watch over a killed or paused node. If it was seen to stop, records that and returns true. */
   #closeStopWatch(id: NodeId): boolean {
-    const stop = this.#stopWatches.get(id);
+    const stop = this.#stoppedNodeWatches.get(id);
     if (stop === undefined) return false;
     const { watch, at } = stop;
-    this.#stopWatches.delete(id);
+    this.#stoppedNodeWatches.delete(id);
     this.witness.close(watch);
     if (watch.proof !== null) this.#recordEvent(id, watch.subject.hook === 'kill' ? 'exited' : 'paused', at);
     return watch.proof !== null;
@@ -240,9 +240,9 @@ export class RemoteWorld<Node extends RemoteNode> implements World {
       if (isResponse(answer) && answer.status >= 400) throw new Error(`it got HTTP ${answer.status}`);
       return null;
     } catch (error) {
-      const failed = describeHookError(error);
-      this.#observer.failure(because('function-failed', { name, system: this.#system.name, cause: failed }), null);
-      return failed;
+      const hookError = describeHookError(error);
+      this.#observer.failure(because('function-failed', { name, system: this.#system.name, cause: hookError }), null);
+      return hookError;
     }
   }
 
@@ -253,6 +253,7 @@ export class RemoteWorld<Node extends RemoteNode> implements World {
   }
 
   #recordEvent(id: NodeId, kind: NodeEvent['kind'], at = this.clock.now()): void {
+    // `asked` marks an event that Ordeal brought about, unlike a crash.
     if (!this.#isStopped) this.#observer.nodeEvent(buildNodeEvent(at, id, kind, { asked: true }));
   }
 

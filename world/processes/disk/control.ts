@@ -13,7 +13,10 @@ export type DiskCommand =
   | { readonly order: 'stall'; readonly ms: number }
   | { readonly order: 'release' }
   | { readonly order: 'sync' }
-  /** Cuts the power. This command and 'unmount' end the process and leave a plain folder. */
+  /**
+   * Cuts the power. `tearSeed` selects unsynced data that survives; with null, none does. This command and 'unmount'
+   * end the process and leave a plain folder.
+   */
   | { readonly order: 'cut'; readonly tearSeed: number | null }
   | { readonly order: 'unmount' };
 
@@ -25,8 +28,11 @@ export interface DiskReply {
 
 export type DiskMessage = DiskReply | { readonly unsupported: string };
 
-/** Where a node's files really are while its directory is mounted. */
-export function backingPathsOf(directory: string): Record<'home' | 'folder' | 'pool', string> {
-  const home = `${directory}.disk`;
-  return { home, folder: `${home}/folder`, pool: `${home}/pool` };
+/**
+ * Where a node's files really are while its directory is mounted. `root` holds the other two: `plainFolder` is the
+ * directory just before and after the mount, and `pool` has the files' contents in between.
+ */
+export function backingPathsOf(directory: string): Record<'root' | 'plainFolder' | 'pool', string> {
+  const root = `${directory}.disk`;
+  return { root, plainFolder: `${root}/folder`, pool: `${root}/pool` };
 }

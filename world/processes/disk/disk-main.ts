@@ -16,7 +16,7 @@ import { unmount } from './mount.ts';
 
 const WRITEBACK_INTERVAL_MS = 1000;
 
-const [directory = '', device] = process.argv.slice(2);
+const [directory = '', fuseDescriptor] = process.argv.slice(2);
 const trialPid = process.ppid;
 
 /**
@@ -26,42 +26,47 @@ const exit = (): void => void process.kill(process.pid, 'SIGKILL');
 
 process.on('uncaughtException', (error) => {
   console.error(error.message);
-  // A living trial unmounts after it has seen the failure.
+  // If the trial's process still runs, it unmounts after it has seen the failure.
   if (process.ppid !== trialPid) unmount(directory);
   exit();
 });
 // The trial may be gone; the end of the input then ends this process.
 process.stdout.on('error', () => {});
 
+// The trial has moved the node's files to `plainFolder`. While they are mounted, `disk` holds their names and `pool`
+// their contents. Both folders are inside `backing.root`.
 const backing = backingPathsOf(directory);
 const pool = new FilePool(backing.pool);
-const disk = loadFolder(backing.folder, pool);
+const disk = loadFolder(backing.plainFolder, pool);
+// Fails or delays writes and syncs, and counts them.
 const drive = new Drive();
 const send = (message: DiskMessage): void => void process.stdout.write(`${JSON.stringify(message)}\n`);
 
 /** Synchronous, so that no request is answered after a power cut. */
 function unmountAndExit(loss?: PowerCutLoss): void {
-  saveFolder(disk.root, Buffer.from(backing.folder), pool);
+  saveFolder(disk.root, Buffer.from(backing.plainFolder), pool);
   unmount(directory);
-  fs.renameSync(backing.folder, directory);
-  fs.rmSync(backing.home, { recursive: true });
+  fs.renameSync(backing.plainFolder, directory);
+  fs.rmSync(backing.root, { recursive: true });
   send({ counts: drive.counts, ...(loss && { loss }) });
   exit();
 }
 
 function handleCommand(command: DiskCommand): void {
-  if (command.order === 'trouble') drive.setFault(command.trouble);
-  else if (command.order === 'stall') drive.stall(command.ms);
-  else if (command.order === 'release') drive.release();
-  else if (command.order === 'sync') disk.syncAll();
-  else
-    unmountAndExit(
-      command.order === 'cut' ? summarizeLoss(disk.cutPower(createSurvivorDraw(command.tearSeed))) : undefined,
-    );
+  const { order: kind } = command;
+  if (kind === 'trouble') drive.setFault(command.trouble);
+  else if (kind === 'stall') drive.stall(command.ms);
+  else if (kind === 'release') drive.release();
+  else if (kind === 'sync') disk.syncAll();
+  else if (kind === 'cut') {
+    // The seed selects the unsynced writes that survive the power cut.
+    const loss = disk.cutPower(createSurvivorDraw(command.tearSeed));
+    unmountAndExit(summarizeLoss(loss));
+  } else unmountAndExit();
   send({ counts: drive.counts });
 }
 
-serveFuse(Number(device), { disk, drive, unsupported: (unsupported) => send({ unsupported }) });
+serveFuse(Number(fuseDescriptor), { disk, drive, unsupported: (unsupported) => send({ unsupported }) });
 setInterval(() => disk.runWriteback(), WRITEBACK_INTERVAL_MS);
 for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const) process.on(signal, () => {});
 createInterface({ input: process.stdin })

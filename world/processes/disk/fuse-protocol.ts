@@ -45,7 +45,7 @@ const BIG_WRITES = 1 << 5;
 const MAX_PAGES = 1 << 22;
 const KEEP_CACHE = 1 << 1;
 
-/** The request that was read last. Offsets count from the end of its header. */
+/** The request that was read last. The getters read fuse_in_header, and the methods' offsets count from its end. */
 export class FuseRequest {
   readonly buffer = Buffer.alloc(WRITE_BYTES_MAX + BLOCK_BYTES);
 
@@ -103,7 +103,10 @@ function encodeAttributes({ id, size, modifiedAtMs, mode, links, uid, gid }: Ino
 /** Bodies of replies, named after their structures: `entry` is fuse_entry_out. */
 export const FUSE_OUT = {
   empty: packUint32s(),
-  /** Leaves the writeback cache off, so that each write arrives before it returns. Locks stay in the kernel. */
+  /**
+   * Leaves the writeback cache off, so that each write arrives before it returns. Locks stay in the kernel. The words
+   * are major, minor, max_readahead, flags, the background limits, max_write, time_gran and max_pages.
+   */
   init: (readAhead: number) =>
     packUint32s(
       7,
@@ -116,6 +119,7 @@ export const FUSE_OUT = {
       WRITE_BYTES_MAX / BLOCK_BYTES,
       ...zeros(8),
     ),
+  /** nodeid, generation, entry_valid and attr_valid (64 bits each), their nanoseconds, and the attributes. */
   entry: (inode: Inode) =>
     packUint32s(...u64(inode.id), 0, 0, CACHE_SECONDS, 0, CACHE_SECONDS, 0, 0, 0, ...encodeAttributes(inode)),
   attr: (inode: Inode) => packUint32s(CACHE_SECONDS, 0, 0, 0, ...encodeAttributes(inode)),
@@ -123,7 +127,7 @@ export const FUSE_OUT = {
   openAndDropCache: packUint32s(0, 0, 0, 0),
   opendir: (handle: number) => packUint32s(...u64(handle), 0, 0),
   write: (bytes: number) => packUint32s(bytes, 0),
-  /** A disk of 64 GiB that is half empty, or full. */
+  /** A disk of 64 GiB that is half empty, or full: blocks, bfree, bavail, files, ffree, bsize, namelen and frsize. */
   statfs(isFull: boolean) {
     const free = u64(isFull ? 0 : 2 ** 23);
     const inodes = u64(1_000_000);
@@ -139,6 +143,7 @@ export const FUSE_OUT = {
       ...zeros(7),
     );
   },
+  /** ino, off, namelen, type (the top bits of the mode), and the name, padded to 8 bytes. */
   dirent(name: string, inode: Inode, next: number) {
     const head = packUint32s(...u64(inode.id), ...u64(next), name.length, inode.mode >> 12);
     return Buffer.concat([head, Buffer.from(name, 'latin1')], Math.ceil((head.length + name.length) / 8) * 8);

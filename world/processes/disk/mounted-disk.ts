@@ -34,10 +34,11 @@ export class MountedDisk {
     this.#directory = directory;
     const mountCommand = buildMountCommand(directory, [process.execPath, compiledPath('disk.cjs'), directory]);
     const backing = backingPathsOf(directory);
-    for (const folder of [directory, backing.home]) fs.mkdirSync(folder, { recursive: true });
-    fs.renameSync(directory, backing.folder);
+    for (const folder of [directory, backing.root]) fs.mkdirSync(folder, { recursive: true });
+    fs.renameSync(directory, backing.plainFolder);
     fs.mkdirSync(directory);
-    // In a group of its own and without the trial's marker, so that whatever kills the trial leaves it time to unmount.
+    // It must outlive a killed trial to unmount. So it gets its own process group, and lacks the environment variable
+    // by which the trial's processes are found and killed.
     this.#process = spawn(...mountCommand, {
       detached: true,
       env: { PATH: process.env.PATH, UV_THREADPOOL_SIZE: '1' },
@@ -56,7 +57,8 @@ export class MountedDisk {
     this.#closed = new Promise((resolve) =>
       this.#process.on('close', () => {
         this.#isClosed = true;
-        if (!this.#isEnding || this.#pendingReplies.length > 0) {
+        const isUnexpected = !this.#isEnding || this.#pendingReplies.length > 0;
+        if (isUnexpected) {
           unmount(directory);
           observer.failed(stderrTail.trim() || 'its process was killed or stopped answering');
         }
@@ -96,6 +98,7 @@ export class MountedDisk {
    * meanwhile.
    */
   #writeBackMappedPages(): Promise<unknown> {
+    // `head -qc0` opens and closes each file without reading it.
     const findArgs = [path.resolve(this.#directory), '-type', 'f', '-exec', 'head', '-qc0', '{}', '+'];
     return new Promise((resolve) => execFile('find', findArgs, { timeout: REPLY_TIMEOUT_MS }, resolve));
   }

@@ -21,6 +21,7 @@ export function findFileWrittenOutside(
     // The path is checked first, because a call into the node's mount may hang.
     if (!file.startsWith('/') || [directory, ...VOLATILE_FOLDERS].some((folder) => `${file}/`.startsWith(`${folder}/`)))
       return [];
+    // The permissions of a link in /proc/PID/fd show the mode in which the file was opened.
     const isOpenForWriting = (lstatSync(link).mode & constants.S_IWUSR) !== 0;
     const status = statSync(link);
     return isOpenForWriting && status.isFile() && status.nlink > 0 && status.mtimeMs >= sinceMs ? [file] : [];

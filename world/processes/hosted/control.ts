@@ -1,6 +1,7 @@
 /**
- * IPC messages between the trial process and a hosted node. Both ends are our code and start together, so these types
- * are trusted. Data from sockets is validated on receipt.
+ * IPC messages between the trial process and a hosted node, which is a process that does all its I/O through Ordeal's
+ * `Host` interface. Both ends are our code and start together, so these types are trusted. Data from sockets is
+ * validated on receipt.
  */
 
 import type { HaltCode } from '../../host.ts';
@@ -22,7 +23,9 @@ export interface NodeConfig<P extends NodeProtocol = NodeProtocol> {
   readonly networkPort: number;
   /** A secret that identifies this trial, since another trial may have used the same port a moment ago. */
   readonly token: string;
+  /** The machine's monotonic time at the start of the trial. */
   readonly origin: ClockOrigin;
+  /** The offset and rate of the node's clock, relative to the trial's. */
   readonly clock: ClockPiece;
   readonly diskFault: HostDiskFault;
 }

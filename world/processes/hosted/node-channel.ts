@@ -80,6 +80,8 @@ export class NodeChannel {
       },
       explain: (end, damaged) => {
         const { halt, diskWasFull } = incarnation;
+        // An exit is no crash if the node halted deliberately, and a fault gave it cause: damaged files, its removal,
+        // or a full disk.
         const expected =
           halt !== null && (damaged || halt.code === 'removed' || (halt.code === 'disk-full' && diskWasFull));
         const cause = halt?.reason ?? findExitCauseLine(end.output);

@@ -57,6 +57,10 @@ export class ProcessHost implements Host {
     return this.#stopped;
   }
 
+  /**
+   * Fires all pending timers before the clock changes, so that they can still measure elapsed time. The timers that
+   * they start fire right after it.
+   */
   setClock(piece: ClockPiece): void {
     for (const timer of [...this.#timers]) this.#fire(timer);
     this.#clock = piece;
@@ -107,6 +111,7 @@ export class ProcessHost implements Host {
     if (!this.#stopped) this.#dependencies.statusChanged(status);
   }
 
+  /** Only the simulator counts coverage marks. */
   mark(_name: string): void {}
 
   halt(code: HaltCode, reason: string): void {

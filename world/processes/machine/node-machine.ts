@@ -35,7 +35,10 @@ export class NodeMachine {
   /** The counts of earlier mounts. */
   #earlierCounts: DiskCounts = { writes: 0, syncs: 0, slowed: 0, refused: 0 };
   readonly #faultHistory = new DiskFaultHistory();
-  /** When the node began to serve from this mount. What it did before does not show where it keeps its data. */
+  /**
+   * The time and the disk's counts when the node began to serve from this mount. Writes during its startup do not prove
+   * that it keeps its data here.
+   */
   #serving: { readonly counts: DiskCounts; readonly sinceMs: number } | null = null;
   #mountPoint = '';
   #isOff = false;
@@ -79,6 +82,7 @@ export class NodeMachine {
     const evidence = (await starting?.ready) ?? { served: false, reason: 'has no disk' };
     if (evidence.served === true)
       await this.#enqueue(async () => {
+        // Setting the current fault again ('trouble') changes nothing, and returns the disk's counts.
         if (this.#serving === null)
           this.#noteServing(await this.#sendToDisk({ order: 'trouble', trouble: this.#diskFault }));
       });
@@ -119,7 +123,8 @@ export class NodeMachine {
   async cutPower(tearSeed: number | null): Promise<Evidence> {
     const askedAt = this.#testbed.clock.now();
     const serving = this.#serving;
-    const elsewhere = serving && findFileWrittenOutside(this.#supervisor.allPids(), this.#mountPoint, serving.sinceMs);
+    const fileWrittenOutside =
+      serving && findFileWrittenOutside(this.#supervisor.allPids(), this.#mountPoint, serving.sinceMs);
     const { killed, reply } = (await this.#enqueue(() => this.#kill({ order: 'cut', tearSeed }))) ?? {};
     const countWhileServing = (name: keyof DiskCounts): number =>
       reply && serving ? Math.max(0, reply.counts[name] - serving.counts[name]) : 0;
@@ -130,7 +135,7 @@ export class NodeMachine {
       writes: countWhileServing('writes'),
       syncs: countWhileServing('syncs'),
       lost: reply?.loss ?? null,
-      ...(elsewhere && { elsewhere }),
+      ...(fileWrittenOutside && { elsewhere: fileWrittenOutside }),
     };
   }
 

@@ -56,7 +56,11 @@ export async function startMachineWorld(
 export class MachineWorld extends ProcessesWorld {
   readonly #machines: ReadonlyMap<NodeId, NodeMachine>;
 
-  constructor(testbed: Testbed, { system, equipment, diskless, timeOf }: MachinePlan, links: Links | undefined) {
+  constructor(
+    testbed: Testbed,
+    { system, equipment: hostRequirements, diskless, timeOf }: MachinePlan,
+    links: Links | undefined,
+  ) {
     const machines = new Map<NodeId, NodeMachine>();
     const start = (location: NodeLocation) =>
       system.start(location).map((program) => requireNode(machines, location.id).adaptCommand(program));
@@ -64,8 +68,8 @@ export class MachineWorld extends ProcessesWorld {
     for (const id of testbed.nodes) {
       const time = timeOf?.(id);
       const requirements = diskless?.includes(id)
-        ? equipment.filter((requirement) => requirement !== 'mount')
-        : equipment;
+        ? hostRequirements.filter((requirement) => requirement !== 'mount')
+        : hostRequirements;
       machines.set(
         id,
         new NodeMachine(this.supervisor(id), testbed, requirements, time && (() => time(this.place(id)))),

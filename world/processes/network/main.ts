@@ -29,6 +29,7 @@ function openNetwork(config: NetworkConfig): GuardedTrial & { readonly network: 
   return { network, processes, token: config.token };
 }
 
+// If the trial's process dies, this one kills the nodes' processes, which 'watch' messages register.
 guardTrial(() => trial);
 let trial = openNetwork(JSON.parse(process.argv[2] ?? '') as NetworkConfig);
 

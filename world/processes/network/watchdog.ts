@@ -8,6 +8,7 @@ import { describeStall, watchForStalls } from '../stall-watch.ts';
 import { killProcessTree, killStrays } from '../supervisor/process-tree.ts';
 
 export interface GuardedTrial {
+  /** Identifies the trial in the environment of its processes, so that daemonized ones can be found. */
   readonly token: string;
   /** The nodes by process id. */
   readonly processes: Map<number, NodeId>;

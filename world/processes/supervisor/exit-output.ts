@@ -12,7 +12,10 @@ export function describeExit({
   return signal === null ? `exit code ${code}` : `signal ${signal}`;
 }
 
-/** Recognizes the usual words for an error, and the severities of JSON logs. */
+/**
+ * Recognizes three forms: a word such as "error" or "panic", unless it is part of a flag or path ("--log-error",
+ * "error.log"); an exception such as "TypeError:"; and a JSON severity such as "level":"error" or "s":"F".
+ */
 export function isErrorLine(line: string): boolean {
   return /(?<![-_/"])\b(?:error|fatal|ftl|panic|unrecogni[sz]ed|unknown (?:flag|option)|not defined)\b(?![-_.])|\w(?:Error|Exception):|"(?:s|level)":"(?:[EF]|error|fatal|panic)"/i.test(
     line,
@@ -42,6 +45,7 @@ export function formatLastLines(output: readonly string[], causeLine?: string): 
 export function findExitCauseLine(output: readonly string[]): string {
   const lines = output.map((line) => line.trimEnd()).filter((line) => line !== '');
   const last = lines.at(-1) ?? 'it said nothing';
+  // In order: Node's version, a stack frame, a separator, the end of a printed error object, and a native frame.
   if (!/^Node\.js v\d|^\s+at |^-----|^}$|^\s*\d+: 0x/.test(last)) return last;
   return (
     lines.findLast((line) => /^(?:Uncaught )?(?:[\w$.]*(?:Error|Exception)\b[^:]*|FATAL ERROR): /.test(line)) ?? last

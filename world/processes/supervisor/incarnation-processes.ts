@@ -20,7 +20,7 @@ import {
 
 export class IncarnationProcesses {
   readonly programs: NodeProcess[] = [];
-  /** The value of MARKER_VARIABLE in the programs' environment. */
+  /** Identifies this incarnation. Its processes inherit it in the environment variable MARKER_VARIABLE. */
   readonly marker: string;
 
   constructor(marker: string) {
@@ -74,6 +74,7 @@ export class IncarnationProcesses {
     if (IS_WINDOWS) return { killed: await this.#killPrograms(), survivors: [] };
     // A reaper is spared so that it can reap the others, unless it has yet to start its program.
     const launching = this.programs.flatMap(({ pid, reaper }) => (pid === undefined ? (reaper ?? []) : []));
+    // Negative ids are process groups, which are not counted.
     const killed = new Set(killAll(() => [...launching, ...this.#groups, ...this.members()]).filter((pid) => pid > 0));
     for (;;) {
       const remaining = [...killed].filter((pid) => !hasEnded(pid));

@@ -118,6 +118,7 @@ export class NodeProcess {
         onStdoutLine ? 'pipe' : 'ignore',
         'pipe',
         'pipe',
+        // Descriptor 3 carries either IPC or the reaper's reports.
         onMessage ? 'ipc' : this.#hasReaper ? 'pipe' : 'ignore',
       ],
       // Use a separate process group, so that Ctrl-C reaches only the trial, which then shuts its nodes down cleanly.

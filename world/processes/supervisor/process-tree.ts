@@ -100,7 +100,10 @@ export function killAll(find: () => readonly number[]): readonly number[] {
   return [...members];
 }
 
-/** A variable in the environment of every node. Its value begins with the trial's token. */
+/**
+ * An environment variable that all of a node's processes inherit. Its value, the marker, is "TOKEN/NODE/START/", where
+ * the token identifies the trial.
+ */
 export const MARKER_VARIABLE = 'ORDEAL_TRIAL_PROCESS';
 
 /** Kills the processes of a trial that left their node's process tree. */

@@ -74,12 +74,13 @@ export function wrapInReaper({ command, env }: SpawnCommand): SpawnCommand {
   };
 }
 
+/** Parses "started PID", "failed ERRNO" or "ended STATUS". */
 export function parseReaperReport(line: string): ReaperReport {
   const [kind, digits] = line.split(' ');
   const number = Number(digits);
   if (kind === 'started') return { kind, pid: number };
   if (kind === 'failed') return { kind, error: getSystemErrorName(-number) };
-  // The status of wait(2).
+  // A status of wait(2) has the signal in its low 7 bits, and the exit code in its second byte.
   const signal = number & 0x7f;
   if (signal === 0) return { kind: 'ended', code: number >> 8, signal: null };
   const [name = String(signal)] = Object.entries(constants.signals).find(([, value]) => value === signal) ?? [];

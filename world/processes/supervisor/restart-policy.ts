@@ -20,6 +20,7 @@ export interface RestartRules {
 }
 
 export class RestartPolicy implements Restarts {
+  /** How long a restarted node may need to recover after all faults have healed. */
   readonly limitNs: number;
   readonly #clock: Pick<Clock, 'now'>;
   readonly #roles: readonly NodeRole[];
@@ -54,7 +55,10 @@ export class RestartPolicy implements Restarts {
       for (const node of [from, to]) this.noteFault(node, `link ${from} ${to}`, !isSameLinkRule(rule, CLEAR_LINK));
   }
 
-  /** The dependency whose fault would explain an exit of this node now; null if there is none. */
+  /**
+   * The dependency whose fault would explain an exit of this node now; null if there is none. Of several, the one whose
+   * fault ended last.
+   */
   faultedDependency(node: NodeId): NodeId | null {
     const since = this.#clock.now() - this.#graceNs[this.unstableNodes().includes(node) ? 'again' : 'first'];
     const lastFaultEndOf = (id: NodeId): number => Math.max(...(this.#faultEnds.get(id)?.values() ?? []));
@@ -88,6 +92,7 @@ export class RestartPolicy implements Restarts {
     if (this.unstableNodes().includes(node)) this.#steadyAt.set(node, this.#clock.now() + STEADY_MS * MS);
   }
 
+  /** The nodes that were restarted, and have not yet been ready for STEADY_MS. */
   unstableNodes(): NodeId[] {
     return [...this.#steadyAt].flatMap(([node, at]) => (at > this.#clock.now() ? node : []));
   }

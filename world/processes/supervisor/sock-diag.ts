@@ -23,6 +23,8 @@ const NLM_F_REQUEST = 0x1;
 const NLM_F_DUMP = 0x300;
 const ALL_STATES_BUT_TIME_WAIT = 0xfff & ~(1 << 6);
 const HEADER_BYTES = 16;
+/** Offsets in `nlmsghdr`, which begins with the length of the message. */
+const HEADER_OFFSETS = { type: 4, flags: 6 };
 const REQUEST_BYTES = 72;
 /** Offsets in `inet_diag_msg`. Ports are in network byte order. */
 const REPLY_OFFSETS = { localPort: 4, remotePort: 6, inode: 68 };
@@ -56,6 +58,7 @@ export function listSocketsByNetlink(only?: readonly SocketPorts[]): TcpSocket[]
   try {
     const found = only?.map(lookUp);
     const sockets = found?.every((socket) => socket !== null) ? found : [...dump(AF_INET), ...dump(AF_INET6)];
+    // A socket that no process holds open has inode 0.
     return sockets.filter(({ inode }) => inode !== '0');
   } catch {
     descriptor = Number.NaN;
@@ -71,7 +74,7 @@ function lookUp({ localPort, remotePort }: SocketPorts): TcpSocket | null {
   for (const at of [REQUEST_OFFSETS.localHost, REQUEST_OFFSETS.remoteHost]) request.set(LOOPBACK, at);
   writeSync(descriptor, request.fill(ANY_COOKIE, REQUEST_OFFSETS.cookie));
   readSync(descriptor, reply);
-  const socket = reply.readUInt16LE(4) === SOCK_DIAG_BY_FAMILY ? parseSocket(HEADER_BYTES) : null;
+  const socket = reply.readUInt16LE(HEADER_OFFSETS.type) === SOCK_DIAG_BY_FAMILY ? parseSocket(HEADER_BYTES) : null;
   // Without the connection, the kernel answers with a socket that listens on its port.
   return socket?.remotePort === remotePort ? socket : null;
 }
@@ -82,7 +85,7 @@ function dump(family: number): TcpSocket[] {
   for (;;) {
     const length = readSync(descriptor, reply);
     for (let at = 0; at < length; at += reply.readUInt32LE(at)) {
-      const type = reply.readUInt16LE(at + 4);
+      const type = reply.readUInt16LE(at + HEADER_OFFSETS.type);
       const body = at + HEADER_BYTES;
       if (type === NLMSG_DONE && reply.readInt32LE(body) === 0) return sockets;
       if (type !== SOCK_DIAG_BY_FAMILY) throw new Error('the kernel does not list TCP sockets');
@@ -94,8 +97,8 @@ function dump(family: number): TcpSocket[] {
 function buildRequest(family: number, flags: number): Buffer {
   const request = Buffer.allocUnsafe(REQUEST_BYTES).fill(0);
   request.writeUInt32LE(REQUEST_BYTES, 0);
-  request.writeUInt16LE(SOCK_DIAG_BY_FAMILY, 4);
-  request.writeUInt16LE(flags, 6);
+  request.writeUInt16LE(SOCK_DIAG_BY_FAMILY, HEADER_OFFSETS.type);
+  request.writeUInt16LE(flags, HEADER_OFFSETS.flags);
   request.set([family, IPPROTO_TCP], HEADER_BYTES);
   request.writeUInt32LE(ALL_STATES_BUT_TIME_WAIT, HEADER_BYTES + 4);
   return request;

@@ -56,9 +56,9 @@ export class SocketOwners {
   readonly #processes: ReadonlyMap<number, NodeId>;
   readonly #platform: string;
   /** By inode: the socket's node, or how often no node was found to own it. */
-  #known = new Map<string, NodeId | number>();
+  #ownerOrMisses = new Map<string, NodeId | number>();
   #knownForPids = '';
-  #recent: Descriptor[] = [];
+  #recentDescriptors: Descriptor[] = [];
 
   /** `processes` maps process ids to nodes, and may change. A node includes the descendants of its processes. */
   constructor(processes: ReadonlyMap<number, NodeId>, platform: string = process.platform) {
@@ -76,8 +76,9 @@ export class SocketOwners {
       isWanted(localPort, remotePort),
     );
     const pids = [...this.#processes.keys()].join();
-    const known = pids === this.#knownForPids ? this.#known : new Map<string, number>();
-    this.#known = only === undefined || known.size > KNOWN_MAX ? new Map() : known;
+    const known = pids === this.#knownForPids ? this.#ownerOrMisses : new Map<string, number>();
+    // A full scan rebuilds the cache, which drops closed sockets.
+    this.#ownerOrMisses = only === undefined || known.size > KNOWN_MAX ? new Map() : known;
     this.#knownForPids = pids;
     const isInDoubt = (owner: NodeId | number = 0): boolean => typeof owner === 'number' && owner < MISSES_MAX;
     const owners = this.#ownersOf(
@@ -86,7 +87,7 @@ export class SocketOwners {
     return sockets.flatMap(({ inode, ...ports }) => {
       const before = known.get(inode) ?? 0;
       const owner = owners.get(inode) ?? (typeof before === 'number' ? before + 1 : before);
-      this.#known.set(inode, owner);
+      this.#ownerOrMisses.set(inode, owner);
       return isInDoubt(owner) ? [] : [{ node: typeof owner === 'string' ? owner : null, ...ports }];
     });
   }
@@ -101,7 +102,10 @@ export class SocketOwners {
       owners.set(inode, node);
       // The id of a descendant may pass to another process unnoticed.
       if (this.#processes.has(pid))
-        this.#recent = [descriptor, ...this.#recent.filter((other) => other.path !== path)].slice(0, RECENT_MAX);
+        this.#recentDescriptors = [descriptor, ...this.#recentDescriptors.filter((other) => other.path !== path)].slice(
+          0,
+          RECENT_MAX,
+        );
       if (owners.size === inodes.size) break;
     }
     return owners;
@@ -109,7 +113,7 @@ export class SocketOwners {
 
   /** All descriptors of the nodes. A node that redials gets the same few again, so those come first. */
   *#descriptors(): Generator<Descriptor> {
-    yield* this.#recent.filter(({ pid, node }) => this.#processes.get(pid) === node);
+    yield* this.#recentDescriptors.filter(({ pid, node }) => this.#processes.get(pid) === node);
     const seen = new Set<number>();
     for (const [root, node] of this.#roots()) {
       for (const pid of seen.has(root) ? [] : listProcessTree(root)) {
@@ -119,6 +123,10 @@ export class SocketOwners {
     }
   }
 
+  /**
+   * The roots of the nodes' process trees. Without a subreaper, orphans leave those trees, and are found by an
+   * environment variable that they inherited.
+   */
   #roots(): ReadonlyMap<number, NodeId> {
     return [...this.#processes.keys()].some(isReaper) ? this.#processes : addProcessesWithSameMarker(this.#processes);
   }
@@ -139,6 +147,7 @@ export async function findForeignPort(
     const processes = new Map(roots.map((pid) => [pid, '']));
     const members = (): number[] => [...new Set(roots.flatMap((pid) => listProcessTree(pid)))];
     if (roots[0] === undefined) return false;
+    // A listening socket has the remote port 0.
     const isWanted: PortFilter = (local, remote) => local === port && remote === 0;
     if (platform !== 'linux') return (await listSocketsByLsof(isWanted, processes, 'nodes'))?.length !== 0;
     const isOwn = (inode: string): boolean =>

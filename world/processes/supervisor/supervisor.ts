@@ -113,6 +113,7 @@ export class Supervisor {
     this.#testbed.restarts.noteFault(this.location.id, 'pause', pausing);
     await incarnation.launched;
     const members = (): number[] => incarnation.processes.members();
+    // In proc(5), the state 'T' is stopped, and 'S' is sleeping.
     const hasTakenEffect = (): boolean =>
       members().every((pid) => hasEnded(pid) || (processState(pid) === 'T') === pausing);
     while (this.#isAlive(incarnation) && !hasTakenEffect() && clock.now() - askedAt < SIGNAL_TIMEOUT_NS) {
@@ -199,6 +200,7 @@ export class Supervisor {
     const { id, directory } = this.location;
     const namespace = addresses.nodes[id]?.namespace;
     if (program.command.length === 0) throw new Error('its command is empty');
+    // A program with `talk` uses stdout for messages. One with an IPC `channel` is Ordeal's own.
     const logsToStdout = program.talk === undefined && program.channel === undefined;
     const child: NodeProcess = new NodeProcess({
       ...program,
@@ -268,12 +270,12 @@ export class Supervisor {
     child: NodeProcess,
     end: ProcessEnd,
   ): Promise<void> {
-    // A crash just before the kill is still a crash.
-    if (
-      incarnation.ended ||
-      (incarnation.exited ? incarnation.exited !== child : incarnation.killing && end.signal === 'SIGKILL')
-    )
-      return;
+    // Ignore an exit that follows from another program's exit, or from our own SIGKILL. A crash just before the kill is
+    // still a crash.
+    const isSideEffect = incarnation.exited
+      ? incarnation.exited !== child
+      : incarnation.killing && end.signal === 'SIGKILL';
+    if (incarnation.ended || isSideEffect) return;
     incarnation.ended = true;
     await incarnation.launched;
     if (child.pid === undefined) this.lifecycle.onLaunchFailed(incarnation, end.output.join(' '));
@@ -309,6 +311,7 @@ export class Supervisor {
     return null;
   }
 
+  /** A port of the node that accepts connections although no process under `roots` listens on it. */
   #findForeignPort(roots: () => readonly number[], names = this.#ports): Promise<number | null> {
     const ports = names.flatMap((name) => this.location.ports[name] ?? []);
     return findForeignPort(this.location.host, ports, roots);

@@ -22,6 +22,7 @@ export interface TcpSocket extends SocketPorts {
  * is 0 once closed.
  */
 const OPEN_ROW = /:(\w{4}) \w+:(\w{4}) \w\w (?:\S+ +){5}([1-9]\d*) /g;
+/** A row whose state is not 0A, which is TCP_LISTEN. */
 const NOT_LISTENING = /:\w{4} \w+:\w{4} (?!0A)\w\w /;
 /** About one row. The kernel stops once it has written as much as was asked for. */
 const SMALL_READ_BYTES = 150;

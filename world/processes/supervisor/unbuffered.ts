@@ -17,7 +17,7 @@ let additions: Environment | undefined;
 
 /** A program's own variables, extended. One that it sets to "" or removes is left alone. */
 export function buildUnbufferedEnv(programEnv: Environment = {}): Environment {
-  // Perl's option needs a module or a version, after which it takes any code.
+  // Perl's -M needs a module or a version (5), after which it takes any code. `$|=1` turns on autoflush.
   additions ??= { PERL5OPT: '-M5;$|=1', ...buildOrEmpty(buildRubyEnv), ...buildOrEmpty(buildLibcEnv) };
   const extended = Object.entries(additions)
     .filter(([name]) => !(name in programEnv) || programEnv[name])

@@ -6,7 +6,10 @@
 import fs from 'node:fs';
 import { ASAN_ALLOWS_PRELOAD } from '../../../../runtime/c-compiler.ts';
 
-/** The layout of `shared` in shift.c. */
+/**
+ * The layout of `shared` in shift.c: two slots for a 64-bit offset, a byte with the active slot, and a byte that a
+ * reader of the shifted clock sets to 1.
+ */
 const OFFSET_BYTES = 8;
 const IN_USE_POSITION = 16;
 const WAS_READ_POSITION = 17;

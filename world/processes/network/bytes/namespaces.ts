@@ -73,6 +73,7 @@ export class Namespaces {
     await run('sh', ['-ec', BRIDGE_SCRIPT]);
     await nft([FIREWALL_RULES, ...buildSetCommands('add', 'links', this.#links)]);
     const entries = nodes.map(async (node, index): Promise<[NodeId, NodePorts]> => {
+      // There are no proxies here, so the ports that peers dial (`shared`, `from`) are the node's own.
       const own = Object.fromEntries(portNamesOf(this.#config, node).map((name, index) => [name, FIRST_PORT + index]));
       const from = Object.fromEntries(nodes.filter((other) => other !== node).map((other) => [other, own]));
       return [

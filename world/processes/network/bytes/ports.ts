@@ -16,6 +16,7 @@ const TRIES_MAX = 1000;
  */
 export async function reservePort(server: net.Server): Promise<number> {
   for (let tried = 0; tried < TRIES_MAX; tried++) {
+    // Ports come in pairs: the even one holds the reservation, and the odd one is for the program.
     const port = FIRST_PORT + 2 * randomInt(PORT_PAIRS);
     if (!(await tryListen(server, port))) continue;
     const probe = net.createServer();

@@ -169,7 +169,7 @@ export class Proxies {
 
   async #acceptOnSharedPort(caller: net.Socket, to: NodeId, port: number): Promise<void> {
     const isDown = (): boolean => ![...this.#processes.values()].includes(to);
-    // The message that a node has started may arrive in the same turn.
+    // Check again after one turn of the event loop, in which the message that the node has started may arrive.
     if (isDown() && (await nextTurn(true)) && isDown()) return rejectConnection(caller);
     const ports = { localPort: caller.remotePort ?? 0, remotePort: caller.localPort ?? 0 };
     const connection = this.#accept(caller, port, () => this.#callers.remove(connection, ports));
@@ -228,12 +228,16 @@ export class Proxies {
     });
   }
 
+  /**
+   * Reports, once, a node that is partitioned from another but connected to it through a port meant for someone else.
+   */
   #checkForBypass({ node, remotePort }: OwnedSocket): void {
     const address = this.#addresses.get(remotePort);
     if (this.#isBypassed || node === null || address === undefined || address.from === node) return;
     const { from, to } = address;
     const pair = this.#findLinkPair(node, to);
-    if (!(pair?.outbound.blocked || pair?.inbound.blocked)) return;
+    const isPartitioned = pair?.outbound.blocked || pair?.inbound.blocked;
+    if (!isPartitioned) return;
     this.#isBypassed = true;
     const how = from === null ? 'at its own port' : `at the address that was given to ${from} alone`;
     this.#onBypass(because('link-bypassed', { node, to, how }));

@@ -98,7 +98,9 @@ export class SharedCallers {
    */
   #admit(entry: UnidentifiedConnection): void {
     const condition = this.#linkConditionOf(entry.to);
-    if (!(entry.isClient || condition === 'none' || (condition === 'slow' && entry.scans > 0))) return;
+    // Missing a delay is harmless, so one failed scan is enough there.
+    const mayPass = entry.isClient || condition === 'none' || (condition === 'slow' && entry.scans > 0);
+    if (!mayPass) return;
     entry.isWaiting = false;
     entry.connection.assignLinks(null);
   }

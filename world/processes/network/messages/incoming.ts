@@ -31,7 +31,8 @@ export function serveConnection(socket: Socket, node: NodeId, token: string, rec
   const handleFrame = (value: unknown): string | null => {
     if (hello === null) {
       hello = parseHello(value, token);
-      // Most likely a client or the network process of another trial, whose node used this port a moment ago.
+      // A 'link' hello is meant for the network process. A wrong hello most likely comes from another trial, which used
+      // this port a moment ago.
       if (hello === null || hello.hello === 'link' || hello.to !== node) return 'a stranger';
       if (hello.hello === 'client') {
         writer = new FrameWriter(socket);

@@ -192,5 +192,5 @@ export class MessageLink {
 
 /** Maps a 32-bit draw to 0..max inclusive, even if max exceeds 32 bits. */
 function scaleDraw(max: number, drawn: number): number {
-  return Math.floor((drawn / 4294967296) * (max + 1));
+  return Math.floor((drawn / 2 ** 32) * (max + 1));
 }
