@@ -24,8 +24,8 @@ interface BeamNode {
 /** An estimate of the memory that one node takes. */
 const NODE_BYTES = 200;
 /**
- * A required step scores 1, minus this for each position by which it is ahead of the order of completion. A client that
- * runs ahead uses up the writes that other clients' reads will need.
+ * A required (acknowledged) step scores 1, minus this for each position by which it is ahead of its `id`, its rank in
+ * the order of completion. A client that runs ahead uses up the writes that other clients' reads will need.
  */
 const EARLY_COST = 0.01;
 /** The penalty for using an indeterminate write, which could otherwise explain a read at any later time. */
@@ -65,7 +65,8 @@ export function beamSearch(
       for (const choice of allowed.filter((step, at) => !areInterchangeable(step, allowed[at - 1]))) {
         if (!limits.spend(1) || limits.interrupted()) return null;
         prefix.extend(choice);
-        if (prefix.firstPendingId === prefix.requiredCount) return prefix.order;
+        const isComplete = prefix.firstPendingId === prefix.requiredCount;
+        if (isComplete) return prefix.order;
         let { score } = parent;
         for (let at = parent.length; at < prefix.order.length; at++) score += scoreOf(prefix.order[at]!, at);
         if (seen.add(prefix.hash))

@@ -19,17 +19,21 @@ import { buildSteps, type EncodedHistory, type EncodedOperation, type OrderStep 
 
 /** The effort of the first attempt. Effort is the number of states that a search may visit per step to be ordered. */
 export const EFFORT_MIN = 4;
+/**
+ * How far an order may stray from real time: how many completed steps (reads and writes) a step may overtake, and by
+ * how many an indeterminate write may be delayed.
+ */
 const WIDENING_BOUNDS = [
   { overtaking: 0, delay: 60 },
   { ...UNBOUNDED, overtaking: 0 },
   { ...UNBOUNDED, overtaking: 30 },
   UNBOUNDED,
 ];
-/** The budget of search steps for shrinking a violation to its core. */
-const SHRINKING_STEPS = 1_000_000;
+/** How many states the searches may visit in all while they shrink a violation to its core. */
+const SHRINKING_STATES_MAX = 1_000_000;
 
-/** 'kept' means that the model holds. `broken` lists operations that have no legal order, whatever the others do. */
-export type ConsistencyDecision = 'kept' | 'undecided' | { readonly broken: readonly EncodedOperation[] };
+/** `violating` lists operations that have no legal order, whatever the others do. */
+export type ConsistencyDecision = 'satisfied' | 'undecided' | { readonly violating: readonly EncodedOperation[] };
 
 export function decideConsistency(
   consistency: WeakConsistency,
@@ -39,7 +43,7 @@ export function decideConsistency(
 ): ConsistencyDecision {
   const steps = buildSteps(consistency, registers);
   const certify = (order: readonly OrderStep[] | null): ConsistencyDecision =>
-    order !== null && isLegalOrder(order, steps, registers) ? 'kept' : 'undecided';
+    order !== null && isLegalOrder(order, steps, registers) ? 'satisfied' : 'undecided';
   const failures: OrderNotFound[] = [];
   for (const bounds of WIDENING_BOUNDS) {
     const result = searchOrder(steps, registers, bounds, effort, limits);
@@ -48,10 +52,10 @@ export function decideConsistency(
   }
   const { deadEnd } = failures.reduce((furthest, failure) => (failure.reached > furthest.reached ? failure : furthest));
   const suspects = findSuspects(deadEnd, steps, registers);
-  const broken =
+  const violating =
     findViolationNear(suspects, consistency, registers, effort, limits) ??
     (failures.some(isRejected) ? registers.all : null);
-  if (broken !== null) return { broken };
+  if (violating !== null) return { violating };
   return effort === EFFORT_MIN ? 'undecided' : certify(beamSearch(steps, registers, effort, limits));
 }
 
@@ -86,7 +90,7 @@ export function shrinkToCore(
   registers: EncodedHistory,
   limits: Limits,
 ): readonly EncodedOperation[] {
-  const stepsLeftMin = limits.stepsLeft - SHRINKING_STEPS;
+  const stepsLeftMin = limits.stepsLeft - SHRINKING_STATES_MAX;
   return findMinimalWitness(
     violating,
     (subset) => isRejected(searchSubhistory(subset, consistency, registers, EFFORT_MIN, limits)),
@@ -95,12 +99,13 @@ export function shrinkToCore(
 }
 
 const searchSubhistory = (
-  kept: readonly EncodedOperation[],
+  subhistory: readonly EncodedOperation[],
   consistency: WeakConsistency,
   registers: EncodedHistory,
   effort: number,
   limits: Limits,
 ): OrderSearchResult =>
-  searchOrder(buildSteps(consistency, registers, new Set(kept)), registers, UNBOUNDED, effort, limits);
+  searchOrder(buildSteps(consistency, registers, new Set(subhistory)), registers, UNBOUNDED, effort, limits);
 
+/** Whether the search proved that there is no order, rather than giving up. */
 const isRejected = (result: OrderSearchResult): boolean => 'isRejected' in result && result.isRejected;

@@ -57,7 +57,7 @@ export function explainViolation(
     !spansKeys && [...members].every((member) => writersFor(member).every((write) => members.has(write)));
   const failed = registers.failed.filter((operation) => operation.key === key);
   const versions = hasAllWriters ? buildVersions([...operations, ...failed], initialOf(key)) : null;
-  const [exact] =
+  const [versionOrderFinding] =
     versions === null || consistency === 'sequential-across-keys'
       ? []
       : findVersionOrderViolations(consistency, versions);
@@ -65,7 +65,7 @@ export function explainViolation(
     (member) => member.reads !== NO_VALUE && member.operation.outcome === 'ok',
   )!.operation;
   const hasAmbiguousRead = [...core].some((member) => writersFor(member).length > 1);
-  const finding = exact ?? explainByClient(consistency, operations, read, spansKeys, hasAmbiguousRead);
+  const finding = versionOrderFinding ?? explainByClient(consistency, operations, read, spansKeys, hasAmbiguousRead);
   return { ...finding, ...(hasLegalOrder === false && { confirmedBy: 'enumeration' }) };
 }
 
@@ -91,6 +91,7 @@ function explainByClient(
   }));
   return {
     text,
+    // A finding's last operation is its culprit, so the read is repeated at the end.
     operations: [...operations, read],
     argument: [...sessionSteps, { text, operations: [] }],
     found: classifyAs(spansKeys ? 'keys-out-of-order' : 'no-write-fits', { read: read.index }, { rule, summary }),

@@ -19,7 +19,10 @@ export class OrderPrefix {
   readonly hash = new Int32Array(HASH_WORDS);
   /** The ready steps among which the search chooses. Eager reads are left out. */
   readonly ready = new Set<OrderStep>();
-  /** The id of the first required step that is not done. It equals `requiredCount` once the order is complete. */
+  /**
+   * The id of the first required (acknowledged) step that is not done. Required steps have the lowest ids, so this
+   * equals `requiredCount` once the order is complete.
+   */
   firstPendingId = 0;
   readonly requiredCount: number;
   readonly #isExact: boolean;
@@ -30,7 +33,10 @@ export class OrderPrefix {
   readonly #previousValues: number[] = [];
   /** This and the next three arrays are indexed by step id. */
   readonly #isDone: Uint8Array;
-  /** 1 if the step is the `until` of a spare write, which can no longer occur once this step is done. */
+  /**
+   * 1 if a spare write must precede the step. A spare write stands for writes outside the subhistory being searched,
+   * and may occur any number of times until then.
+   */
   readonly #endsSpares: Uint8Array;
   readonly #pendingPredecessors: Uint8Array;
   readonly #successors: OrderStep[][];
@@ -51,7 +57,7 @@ export class OrderPrefix {
     this.#values = [...initial];
     this.#isDone = new Uint8Array(steps.length);
     this.#endsSpares = new Uint8Array(steps.length);
-    this.#pendingPredecessors = Uint8Array.from(steps, ({ after }) => after.length);
+    this.#pendingPredecessors = Uint8Array.from(steps, ({ after: predecessors }) => predecessors.length);
     this.#successors = steps.map(() => []);
     this.#readers = new Int32Array(valueCount);
     this.#requiredReaders = new Int32Array(valueCount);
@@ -93,22 +99,24 @@ export class OrderPrefix {
 
   /** Whether a ready step is possible, and worth trying. */
   allows(step: OrderStep): boolean {
-    const { reads, writes, until } = step;
+    const { reads, writes, until: mustPrecede } = step;
     const value = this.#values[step.key]!;
     if (reads !== NO_VALUE && reads !== value) return false;
     if (writes !== NO_VALUE && writes !== value && this.#wouldStrandRead(value, step)) return false;
     if (isRequired(step)) return true;
     if (writes === value) return false;
-    // An optional write is put off until a read of its value is ready, unless it has to precede `until`.
-    if (until === null) return (this.#readyReaders[writes]?.size ?? 0) > 0;
-    return this.#isDone[until.id] === 0 && this.#readers[writes]! > 0;
+    // An optional write is put off until a read of its value is ready, unless it has to precede some step.
+    if (mustPrecede === null) return (this.#readyReaders[writes]?.size ?? 0) > 0;
+    return this.#isDone[mustPrecede.id] === 0 && this.#readers[writes]! > 0;
   }
 
   /** Whether taking this allowed step next preserves a solution, if there is one. The search then tries no other. */
   isSafe(step: OrderStep): boolean {
     if (!isRequired(step) || this.#endsSpares[step.id] === 1) return false;
     const value = this.#values[step.key]!;
+    // A compare-and-set is safe if it is the last reader of a value that nobody writes again.
     if (step.reads !== NO_VALUE) return this.#readers[value] === 1 && this.#writers[value] === 0;
+    // A write is safe if nobody needs the old value, and all readers of the new one can follow at once.
     const waiting = this.#readyReaders[step.writes];
     if (this.#readers[value] !== 0 || this.#readers[step.writes] !== (waiting?.size ?? 0)) return false;
     return [...(waiting ?? [])].every((read) => this.#isEagerRead(read));

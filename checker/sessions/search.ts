@@ -81,7 +81,10 @@ export function searchOrder(
   return { order: prefix.order };
 }
 
-/** Among the allowed steps within the bounds and after `triedId`: a safe one, or else the one with the lowest id. */
+/**
+ * Among the allowed steps within the bounds and after `triedId`: a safe one, which cannot lose a solution, or else the
+ * one with the lowest id. Required (acknowledged) steps are numbered first, in order of completion.
+ */
 function chooseNextStep(
   prefix: OrderPrefix,
   steps: readonly OrderStep[],
@@ -100,7 +103,10 @@ function chooseNextStep(
   let next: OrderStep | undefined;
   for (const step of prefix.ready) {
     const { invokedAt } = step.operation;
-    if (step.id <= triedId || invokedAt > latest || (invokedAt < earliest && !isRequired(step))) continue;
+    if (step.id <= triedId) continue;
+    const overtakesTooMany = invokedAt > latest;
+    const isDelayedTooLong = invokedAt < earliest && !isRequired(step);
+    if (overtakesTooMany || isDelayedTooLong) continue;
     if (!prefix.allows(step)) continue;
     if (prefix.isSafe(step)) return step;
     if (step.id < (next?.id ?? EXHAUSTED) && !areInterchangeable(step, tried)) next = step;

@@ -7,7 +7,11 @@
 import type { Staleness } from '../verdict.ts';
 import { INITIAL_VERSION, type RegisterVersions, valueRead } from './versions.ts';
 
-/** Null if no read returned a value that an acknowledged write had certainly replaced. */
+/**
+ * Null if no read returned a value that an acknowledged write had certainly replaced. `accesses` are in invocation
+ * order, each with the number of the version that it `reads` and `writes`. `deleted` lists the versions that deletes
+ * wrote.
+ */
 export function findStalestRead({ accesses, values, writers, deleted }: RegisterVersions): Staleness | null {
   const answered = accesses.filter(({ operation }) => operation.outcome === 'ok');
   /** By version: when it had certainly been written, and when it had certainly been replaced. */

@@ -11,7 +11,7 @@
 import type { Json, Operation } from '../../history/operation.ts';
 import type { WeakConsistency } from '../expectations.ts';
 import { toMapKey } from '../explain/detection.ts';
-import { hasFailed, type InitialValueLookup, valueRead, valueWritten } from './versions.ts';
+import { hadNoEffect, type InitialValueLookup, valueRead, valueWritten } from './versions.ts';
 
 /** In place of a value: nothing is read, or nothing is written. */
 export const NO_VALUE = -1;
@@ -42,7 +42,7 @@ export interface OrderStep extends EncodedOperation {
    * An acknowledged operation occurs once, an indeterminate one at most once, and a spare write any number of times.
    */
   readonly occurs: 'once' | 'at most once' | 'any number of times';
-  /** The predecessors, which must come earlier in the order. */
+  /** The steps that must come earlier in the order. */
   readonly after: readonly OrderStep[];
   /** For a spare write (see `buildSteps`), the step that it must precede. */
   until: OrderStep | null;
@@ -65,13 +65,14 @@ export function encodeHistory(operations: readonly Operation[], initialOf: Initi
     };
     return { operation, key, reads: numberOf(valueRead(operation)), writes: numberOf(valueWritten(operation)) };
   };
+  // An indeterminate write may have taken effect, but an indeterminate read shows nothing.
   const all = operations
     .filter(
-      (operation) => !hasFailed(operation) && (operation.outcome === 'ok' || valueWritten(operation) !== undefined),
+      (operation) => !hadNoEffect(operation) && (operation.outcome === 'ok' || valueWritten(operation) !== undefined),
     )
     .sort((a, b) => a.invokedAt - b.invokedAt || a.index - b.index)
     .map(encode);
-  return { all, failed: operations.filter(hasFailed), initial, valueCount };
+  return { all, failed: operations.filter(hadNoEffect), initial, valueCount };
 }
 
 interface Session {
@@ -111,7 +112,7 @@ export function buildSteps(
     const isOk = operation.outcome === 'ok';
     const occurs = isSpare ? 'any number of times' : isOk ? 'once' : 'at most once';
     const addStep = (readValue: number, writtenValue: number, ...earlier: (OrderStep | undefined)[]): OrderStep => {
-      const after = earlier.filter((step) => step !== undefined);
+      const predecessors = earlier.filter((step) => step !== undefined);
       const step: OrderStep = {
         id: 0,
         operation,
@@ -119,7 +120,7 @@ export function buildSteps(
         reads: readValue,
         writes: writtenValue,
         occurs,
-        after,
+        after: predecessors,
         until: null,
       };
       steps.push(step);

@@ -8,7 +8,7 @@ import type { Operation } from '../../history/operation.ts';
 import { isRead } from '../../history/operation-names.ts';
 import type { WeakConsistency } from '../expectations.ts';
 import { toMapKey } from '../explain/detection.ts';
-import { hasFailed, type InitialValueLookup, valueRead } from './versions.ts';
+import { hadNoEffect, type InitialValueLookup, valueRead } from './versions.ts';
 
 const UNTESTED_REASONS = {
   'sequential-across-keys':
@@ -24,17 +24,22 @@ export function whyUntested(
   operations: readonly Operation[],
   initialOf: InitialValueLookup,
 ): string | null {
+  // Which of a client's operations limit its later reads. Under sequential consistency, both kinds do.
+  const writesConstrain = consistency !== 'monotonic-reads';
+  const readsConstrain = consistency !== 'read-your-writes';
   const linked = consistency === 'sequential-across-keys' ? findLinkedKeys(operations) : new Set();
   /** By client: the keys in which it did something that limits its later reads. */
   const constrainedKeys = new Map<number, Set<string | null>>();
-  const answered = operations.filter((operation) => operation.outcome === 'ok' && !hasFailed(operation));
-  for (const operation of answered.sort((a, b) => a.invokedAt - b.invokedAt)) {
+  // A compare-and-set that did not match can be 'ok', but it wrote nothing and names no value that it read.
+  const succeeded = operations.filter((operation) => operation.outcome === 'ok' && !hadNoEffect(operation));
+  for (const operation of succeeded.sort((a, b) => a.invokedAt - b.invokedAt)) {
     const { f, key, process, result } = operation;
-    const read = f === 'txn' ? result : valueRead(operation);
+    const readValue = f === 'txn' ? result : valueRead(operation);
     const keys = constrainedKeys.get(process);
-    if (read !== undefined && keys !== undefined && (keys.has(key) || linked.has(key))) return null;
-    const foundWritten = read !== undefined && toMapKey(read) !== toMapKey(initialOf(key));
-    if ((consistency !== 'monotonic-reads' && !isRead(f)) || (consistency !== 'read-your-writes' && foundWritten))
+    const isConstrained = keys !== undefined && (keys.has(key) || linked.has(key));
+    if (readValue !== undefined && isConstrained) return null;
+    const foundWritten = readValue !== undefined && toMapKey(readValue) !== toMapKey(initialOf(key));
+    if ((writesConstrain && !isRead(f)) || (readsConstrain && foundWritten))
       constrainedKeys.set(process, (keys ?? new Set<string | null>()).add(key));
   }
   return UNTESTED_REASONS[consistency];
@@ -45,8 +50,9 @@ export function whyUntested(
  * use other keys too.
  */
 function findLinkedKeys(operations: readonly Operation[]): Set<string | null> {
+  // An indeterminate write may have taken effect, but an indeterminate read shows nothing.
   const possiblyEffective = operations.filter(
-    (operation) => !hasFailed(operation) && (operation.outcome === 'ok' || !isRead(operation.f)),
+    (operation) => !hadNoEffect(operation) && (operation.outcome === 'ok' || !isRead(operation.f)),
   );
   const sessions = [...groupBy(possiblyEffective, ({ process }) => process).values()];
   const written = new Set(possiblyEffective.filter(({ f }) => !isRead(f)).map(({ key }) => key));

@@ -45,6 +45,7 @@ export function judgeWeakConsistency(
     if (unsupportedOperation === undefined) checker.searchBriefly();
     if (!checker.isDecided) {
       // Linearizability implies every weaker model, and its checker copes better with indeterminate operations.
+      // It gets a quarter of the time limit, or all that is left if no other search can run.
       const linearizabilityMs =
         unsupportedOperation === undefined ? Math.min(timeMs, performance.now() - startedMs + timeMs / 4) : timeMs;
       const linearizabilityOptions = {
@@ -65,15 +66,17 @@ export function judgeWeakConsistency(
     }
     if (unsupportedOperation === undefined && subhistory.length <= EXTRA_SEARCH_OPERATIONS_MAX)
       checker.searchBriefly(WEAK_CONSISTENCY_MODELS.filter((consistency) => !expected.includes(consistency)));
-    const { promises, results } = checker.conclude(
+    const { summary, results } = checker.conclude(
       unsupportedOperation !== undefined
         ? `that takes reads, writes and compare-and-sets, but the history has the operation ${unsupportedOperation.f}`
         : limits.exceeded === 'aborted'
           ? 'the check was stopped'
           : `the search ran out of ${limits.exceeded}${limits.exceeded === 'time' ? ` after ${timeMs} ms` : ''}`,
     );
-    return { ...buildVerdictFromFindings(model.name, operations, results, startedMs), promises };
+    return { ...buildVerdictFromFindings(model.name, operations, results, startedMs), promises: summary };
   };
+  // The option `nilReads` says whether a read of nil is a value or carries no information. `judgeFrom` gets a history
+  // to which it has been applied.
   const verdict = judgeWithNilReadPolicy(model, operations, options, initial, judgeFrom);
   const isKeyByKey = expected.includes('sequential') && !expected.includes('sequential-across-keys');
   return ['pass', 'vacuous'].includes(verdict.outcome) && isKeyByKey && verdict.statistics.keys > 1
@@ -100,9 +103,9 @@ export function findSurvivingConsistency(
     limits,
   );
   if (!checker.hasUniqueValues) return null;
-  // Only keys that were deleted are still open.
+  // With unique values, only keys that were deleted are still undecided.
   if (operations.length <= EXTRA_SEARCH_OPERATIONS_MAX) checker.searchBriefly(WEAK_CONSISTENCY_MODELS);
-  return checker.conclude('').promises;
+  return checker.conclude('').summary;
 }
 
 function createInitialLookup(initial: Value, initialWrites: readonly Operation[]): InitialValueLookup {

@@ -48,11 +48,13 @@ export function findVersionOrderViolations(
 
 function findContradictions(consistency: PerKeyConsistency, versions: RegisterVersions): readonly Finding[] {
   if (versions.unexplained.length > 0) return versions.unexplained.slice(0, 1);
+  // Reading a version again orders nothing. But writing a version after reading it is a contradiction, and must stay.
   const constraints = buildConstraints(consistency, versions).filter(
     ({ earlier, later }) => earlier.version !== later.version || later.verb === 'wrote',
   );
   const chains = buildCasChains(versions, consistency === 'sequential');
-  if ('text' in chains) return [chains];
+  const isFinding = 'text' in chains;
+  if (isFinding) return [chains];
   const { head, depth } = chains;
   // One constraint is a contradiction by itself if it points backwards within a chain, or into the initial chain.
   const backwards = constraints.find(({ earlier: { version: a }, later: { version: b } }) =>
@@ -97,6 +99,7 @@ function buildCasChains(
   const next = new Map<number, number>();
   for (const { operation, reads, writes } of isAtomic ? accesses : []) {
     if (reads === null || writes === null) continue;
+    // The operation that already replaced this version, if any. The initial version has no writer.
     const first = writers[next.get(reads) ?? INITIAL_VERSION];
     if (first !== undefined)
       return {
@@ -146,7 +149,8 @@ function explainCycle(
   versions: RegisterVersions,
 ): Finding {
   const { values, writers } = versions;
-  // Blame the read that goes furthest back by the order in which the writes began.
+  // Blame the read that goes furthest back by the order in which the writes began. The penalty ranks every write below
+  // every read.
   const regressionOf = ({ earlier, later }: Constraint): number =>
     earlier.version - later.version - (later.verb === 'read' ? 0 : 2 * values.length);
   const { earlier, later } = cycle.reduce((worst, constraint) =>

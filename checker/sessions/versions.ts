@@ -47,7 +47,8 @@ export const valueRead = ({ f, value, result }: Operation): Json | undefined =>
   f === 'cas' ? (value as readonly Json[])[0] : isRead(f) ? result : undefined;
 export const valueWritten = ({ f, value }: Operation): Json | undefined =>
   f === 'cas' ? (value as readonly Json[])[1] : isRead(f) ? undefined : f === 'delete' ? null : value;
-export const hasFailed = ({ f, outcome, result }: Operation): boolean =>
+/** A compare-and-set that did not match has no effect either, even if its outcome is 'ok'. */
+export const hadNoEffect = ({ f, outcome, result }: Operation): boolean =>
   outcome === 'fail' || (f === 'cas' && result === false);
 
 /** Null if a value was written more than once, or the initial one again. */
@@ -60,7 +61,7 @@ export function buildVersions(operations: readonly Operation[], initial: Json): 
   for (const operation of operations) {
     const value = valueWritten(operation);
     if (value === undefined) continue;
-    if (hasFailed(operation)) failed.set(toMapKey(value), operation);
+    if (hadNoEffect(operation)) failed.set(toMapKey(value), operation);
     else {
       if (operation.f === 'delete') deletes.set(operation, values.length);
       else if (versionByValue.has(toMapKey(value))) return null;
@@ -72,11 +73,12 @@ export function buildVersions(operations: readonly Operation[], initial: Json): 
   const versionOf = (value: Json | undefined): number | null =>
     value === undefined ? null : (versionByValue.get(toMapKey(value)) ?? null);
   // A write of unknown outcome counts only if it was seen. The loop also visits those that it adds.
-  const effective = new Set(operations.filter((operation) => operation.outcome === 'ok' && !hasFailed(operation)));
+  const effective = new Set(operations.filter((operation) => operation.outcome === 'ok' && !hadNoEffect(operation)));
   const accesses: VersionAccess[] = [];
   const unexplained: Finding[] = [];
   const seenBy = new Map<Operation, Operation>();
   for (const operation of effective) {
+    // With deletes, a read of null could have seen several versions, so it is ignored.
     const value = deletes.size > 0 ? (valueRead(operation) ?? undefined) : valueRead(operation);
     const reads = versionOf(value);
     const writer = writers[reads ?? INITIAL_VERSION];

@@ -35,11 +35,12 @@ interface Check {
   readonly operations: readonly Operation[];
   /** The checks that this one implies. They hold if it does, and it is violated if one of them is. */
   readonly weaker: readonly Check[];
-  /**
-   * 'kept' means satisfied, and 'open' undecided. A function means violated: it builds the explanation on demand,
-   * because that can take longer than the decision.
-   */
-  status: 'kept' | 'open' | (() => Findings);
+  status: 'satisfied' | 'undecided' | Violated;
+}
+
+interface Violated {
+  /** Builds the explanation on demand, because that can take longer than the decision. */
+  readonly explain: () => Findings;
 }
 
 export class WeakConsistencyChecker {
@@ -71,7 +72,7 @@ export class WeakConsistencyChecker {
     const keyChecks = [...groupByKey(operations)].map(([key, keyOperations]) => this.#addKeyChecks(key, keyOperations));
     if (!this.hasUniqueValues) this.#stalest = null;
     if (expected.includes(ACROSS_KEYS))
-      this.#checks.push({ consistency: ACROSS_KEYS, operations, weaker: keyChecks, status: 'open' });
+      this.#checks.push({ consistency: ACROSS_KEYS, operations, weaker: keyChecks, status: 'undecided' });
     this.#propagateAll();
   }
 
@@ -83,7 +84,9 @@ export class WeakConsistencyChecker {
     if (stale !== null && stale.staleByNs > (this.#stalest?.staleByNs ?? 0)) this.#stalest = stale;
     const createCheck = (consistency: PerKeyConsistency, weaker: Check[] = []): Check => {
       const findings = versions && findVersionOrderViolations(consistency, versions);
-      const status = findings?.length ? () => findings : versions?.deleted.length === 0 ? 'kept' : 'open';
+      // After a delete, a read of null does not identify its write, so only a search can show that the model holds.
+      const isConclusive = versions?.deleted.length === 0;
+      const status = findings?.length ? { explain: () => findings } : isConclusive ? 'satisfied' : 'undecided';
       return { consistency, operations, weaker, status };
     };
     const sequential = createCheck('sequential', [createCheck('read-your-writes'), createCheck('monotonic-reads')]);
@@ -94,39 +97,41 @@ export class WeakConsistencyChecker {
   /** Whether an expected model is violated, or all of them hold. */
   get isDecided(): boolean {
     const expectedChecks = this.#checks.filter(({ consistency }) => this.#expected.includes(consistency));
-    return expectedChecks.some(isViolated) || !expectedChecks.some(isOpen);
+    return expectedChecks.some(isViolated) || !expectedChecks.some(isUndecided);
   }
 
   /** Every key gets a short search first, so that a hard one cannot hide a plain violation on another. */
   searchBriefly(models: readonly RegisterConsistency[] = this.#expected): void {
-    this.#searchOpenChecks(EFFORT_MIN, models);
+    this.#searchUndecided(EFFORT_MIN, models);
   }
 
   searchToTheLimits(): void {
     for (let effort = 4 * EFFORT_MIN; !this.isDecided && !this.#limits.interrupted(); effort *= 4)
-      this.#searchOpenChecks(effort, this.#expected);
+      this.#searchUndecided(effort, this.#expected);
   }
 
   /** Call this if the history is linearizable, which implies every weaker model. */
   markAllSatisfied(): void {
-    for (const check of this.#checks.filter(isOpen)) check.status = 'kept';
+    for (const check of this.#checks.filter(isUndecided)) check.status = 'satisfied';
   }
 
-  #searchOpenChecks(effort: number, models: readonly RegisterConsistency[]): void {
+  #searchUndecided(effort: number, models: readonly RegisterConsistency[]): void {
     for (const check of this.#checks) {
       const { consistency, operations } = check;
       propagate(check);
-      // A contradiction within one key is easier to find there.
+      // The check across keys needs those of each key too, which find a contradiction within one key sooner.
       const isWanted = models.includes(consistency) || (consistency === 'sequential' && models.includes(ACROSS_KEYS));
-      if (!isOpen(check) || !isWanted || this.#limits.interrupted()) continue;
+      if (!isUndecided(check) || !isWanted || this.#limits.interrupted()) continue;
       const registers = encodeHistory(operations, this.#initialOf);
       const decision = decideConsistency(consistency, registers, effort, this.#limits);
-      if (decision === 'kept') check.status = 'kept';
-      else if (decision !== 'undecided')
-        check.status = () => {
-          const finding = explainViolation(consistency, decision.broken, registers, this.#initialOf, this.#limits);
+      if (decision === 'satisfied') check.status = 'satisfied';
+      else if (decision !== 'undecided') {
+        const explain = (): Findings => {
+          const finding = explainViolation(consistency, decision.violating, registers, this.#initialOf, this.#limits);
           return typeof finding === 'string' ? finding : [finding];
         };
+        check.status = { explain };
+      }
       propagate(check);
     }
     this.#propagateAll();
@@ -137,15 +142,16 @@ export class WeakConsistencyChecker {
   }
 
   /**
-   * Returns the status of every model (`promises`, the verdict's field) and the findings for the expected ones
-   * (`results`). `whyOpen` says why a model is undecided, if one is.
+   * Returns a summary of all models, and the results for the expected ones: their violations, or else a sentence that
+   * says why they are undecided, or else why they are vacuous. A model is listed as holding only if the history tests
+   * it.
    */
-  conclude(whyOpen: string): { readonly promises: ConsistencyVerdict; readonly results: readonly Findings[] } {
+  conclude(whyUndecided: string): { readonly summary: ConsistencyVerdict; readonly results: readonly Findings[] } {
     const checksOf = (consistency: WeakConsistency): Check[] =>
       this.#checks.filter((check) => check.consistency === consistency);
     const whyCheckUntested = ({ consistency, operations }: Check) =>
       whyUntested(consistency, operations, this.#initialOf);
-    const broken = WEAK_CONSISTENCY_MODELS.filter((consistency) => checksOf(consistency).some(isViolated));
+    const violated = WEAK_CONSISTENCY_MODELS.filter((consistency) => checksOf(consistency).some(isViolated));
     const holds = WEAK_CONSISTENCY_MODELS.filter(
       (consistency) =>
         checksOf(consistency).every(isSatisfied) &&
@@ -154,29 +160,30 @@ export class WeakConsistencyChecker {
     const unmet = WEAK_CONSISTENCY_MODELS.filter(
       (model) => this.#expected.includes(model) && !holds.includes(model),
     ).flatMap(checksOf);
-    const explainers = new Set(unmet.flatMap(({ status }) => (typeof status === 'function' ? status : [])));
-    const open = [...new Set(unmet.filter(isOpen).map(({ consistency }) => consistency))];
+    const explainers = new Set(unmet.flatMap(({ status }) => (typeof status === 'object' ? status.explain : [])));
+    const undecided = [...new Set(unmet.filter(isUndecided).map(({ consistency }) => consistency))];
     const results =
       explainers.size > 0
         ? [...explainers].slice(0, EXPLAINED_MAX).map((explain) => explain())
-        : open.length > 0
-          ? [`whether ${open.join(' and ')} holds; ${whyOpen}`]
+        : undecided.length > 0
+          ? [`whether ${undecided.join(' and ')} holds; ${whyUndecided}`]
           : unmet.map((check) => ({ vacuous: whyCheckUntested(check) ?? '' }));
-    return { promises: { expected: this.#expected, holds, broken, stalest: this.#stalest }, results };
+    return { summary: { expected: this.#expected, holds, broken: violated, stalest: this.#stalest }, results };
   }
 }
 
-const isOpen = ({ status }: Check): boolean => status === 'open';
-const isSatisfied = ({ status }: Check): boolean => status === 'kept';
-const isViolated = ({ status }: Check): boolean => typeof status === 'function';
+const isUndecided = ({ status }: Check): boolean => status === 'undecided';
+const isSatisfied = ({ status }: Check): boolean => status === 'satisfied';
+const isViolated = (check: Check): boolean => !isUndecided(check) && !isSatisfied(check);
 
 /** Passes satisfaction down the tree of implications, and violations up. */
 function propagate(check: Check): void {
   const { weaker } = check;
   for (const implied of weaker) {
-    if (isSatisfied(check) && isOpen(implied)) implied.status = 'kept';
+    if (isSatisfied(check) && isUndecided(implied)) implied.status = 'satisfied';
     propagate(implied);
   }
   // With only one key, the check across keys has the same result as the check of that key.
-  if (isOpen(check)) check.status = (weaker.length === 1 ? weaker[0] : weaker.find(isViolated))?.status ?? 'open';
+  if (isUndecided(check))
+    check.status = (weaker.length === 1 ? weaker[0] : weaker.find(isViolated))?.status ?? 'undecided';
 }

@@ -17,13 +17,13 @@ const EXPECTED_STEPS = "the same steps, with each read's result in place of null
  */
 export function checkTransactionForm(operation: Operation): string | null {
   if (isPacked(operation)) return null;
-  const { value, result } = operation;
+  const { value: requestedSteps, result } = operation;
   if (result === null) return null;
   if (!areSteps(result)) return EXPECTED_STEPS;
-  if (!areSteps(value)) return null;
+  if (!areSteps(requestedSteps)) return null;
   const isAnswered = (requested: MicroOperation, index: number): boolean =>
     isEchoOf(requested, result[index] ?? []) || result.some((step) => isEchoOf(requested, step));
-  return value.every(isAnswered) ? null : EXPECTED_STEPS;
+  return requestedSteps.every(isAnswered) ? null : EXPECTED_STEPS;
 }
 
 export function checkListTransactionForm(operation: Operation): string | null {

@@ -59,17 +59,26 @@ const findLongForks = (lists: ListIndex): ReadonlyMap<string, Cycle> => {
   /** Half cycles, keyed by the writer that a reader saw and the writer that it missed. */
   const halves = new Map<string, Cycle>();
   for (const reads of lists.reads.values())
-    for (const seen of reads)
-      for (const missing of reads) {
-        const saw = lists.appendAt(seen.key, seen.length - 1);
-        const missed = lists.appendAt(missing.key, missing.length);
-        if (saw === undefined || missed === undefined || saw.transaction === missed.transaction) continue;
-        if ([saw.transaction, missed.transaction].includes(seen.transaction)) continue;
-        const half = [buildWrEdge(saw, seen), buildRwEdge(missing, missed)];
-        const other = halves.get(`${missed.transaction},${saw.transaction}`);
-        if (other !== undefined && other[1]?.from !== seen.transaction)
-          cycles.set([saw.transaction, missed.transaction].sort((a, b) => a - b).join(), joinHalves(half, other));
-        halves.set(`${saw.transaction},${missed.transaction}`, half);
+    for (const seeingRead of reads)
+      for (const missingRead of reads) {
+        const seenAppend = lists.appendAt(seeingRead.key, seeingRead.length - 1);
+        const missedAppend = lists.appendAt(missingRead.key, missingRead.length);
+        if (
+          seenAppend === undefined ||
+          missedAppend === undefined ||
+          seenAppend.transaction === missedAppend.transaction
+        )
+          continue;
+        if ([seenAppend.transaction, missedAppend.transaction].includes(seeingRead.transaction)) continue;
+        const half = [buildWrEdge(seenAppend, seeingRead), buildRwEdge(missingRead, missedAppend)];
+        const other = halves.get(`${missedAppend.transaction},${seenAppend.transaction}`);
+        // The second edge of a half starts at its reader, and a fork needs two readers.
+        if (other !== undefined && other[1]?.from !== seeingRead.transaction)
+          cycles.set(
+            [seenAppend.transaction, missedAppend.transaction].sort((a, b) => a - b).join(),
+            joinHalves(half, other),
+          );
+        halves.set(`${seenAppend.transaction},${missedAppend.transaction}`, half);
       }
   return cycles;
 };

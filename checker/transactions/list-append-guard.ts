@@ -10,8 +10,12 @@ import { normaliseStepName } from './steps.ts';
 
 const isNotAppend: StepTest = (name) => normaliseStepName(name) !== 'append';
 
-/** Throws ModelError if a transaction appends a non-string, or if the history has both appends and "r" steps. */
+/**
+ * Throws ModelError if a transaction appends a non-string, or if the history has both appends and "r" steps. Appends of
+ * strings alone are valid for the kv model. A step is a micro-operation: [function, key, value].
+ */
 export function requireNotListAppend(operations: readonly Operation[]): void {
+  // Most histories request no append at all, and this test is faster than the loop below.
   if (operations.every((operation) => operation.f !== 'txn' || everyStep(operation, 'asked', isNotAppend))) return;
   let firstAppend: { readonly operation: Operation; readonly step: Json } | null = null;
   let hasElleRead = false;

@@ -28,7 +28,7 @@ interface Append {
 export const addLostAppends = (verdict: Verdict, operations: readonly Operation[], cutShort = false): Verdict => {
   const { expected = [] } = verdict.isolation ?? {};
   if (verdict.model !== 'list-append' || !expected.some(isRealTimeLevel)) return verdict;
-  // In a replayed serial order that respects time, every read has the earlier appends.
+  // A verified strictly serializable order proves that every read has all earlier appends.
   if (verdict.isolation?.proved === 'strict-serializable' && verdict.outcome === 'pass') return verdict;
   const lost = findLostAppend(operations);
   if (lost === null) return verdict;
@@ -43,7 +43,10 @@ const asStaleRead = ({ facts: { other = null, ...facts }, ...lost }: Anomaly): A
   facts: { ...facts, overwrittenBy: other },
 });
 
-/** Whether the level requires a transaction to see every write acknowledged before it began. */
+/**
+ * Whether the level requires a transaction to see every write acknowledged before it began: "strict-…" and "strong-…",
+ * but not "strong-session-…".
+ */
 export const isRealTimeLevel = (level: string): boolean => /^(?:strict|strong-(?!session))/.test(level);
 
 const findLostAppend = (operations: readonly Operation[]): Anomaly | null => {
@@ -54,6 +57,7 @@ const findLostAppend = (operations: readonly Operation[]): Anomaly | null => {
     reads.get(key)?.push(createRead(operation, list, length)),
   );
   const lastReaders = new Map<string, ReadonlyMap<string, Operation>>();
+  // An append is not lost if some read that began after it did see it.
   const lost = missed.filter(({ key, element, operation }) => {
     const keyReads = reads.get(key) ?? [];
     if (!lastReaders.has(key)) lastReaders.set(key, indexLastReaders(keyReads));
@@ -116,6 +120,7 @@ const toSetKey = (element: Json): number | string => (typeof element === 'number
 const isAfter = (later: Operation, earlier: Operation): boolean =>
   earlier.completedAt !== null && later.invokedAt > earlier.completedAt;
 
+/** `shape` is the kind of anomaly, `argument` its proof in sentences, and `facts` the values for its message. */
 const buildAnomaly = (
   { operation: writer, key, element }: Append,
   { operation, list, length }: Read,

@@ -1,6 +1,8 @@
 /**
  * The registry's entries for histories of transactions. They are judged as a whole, as in Elle, not by stepping a state
- * machine. models/history-model.ts describes the fields.
+ * machine. `conventions` shows users the operations, `expectedForm` validates an answer, and `recognises` detects the
+ * model from a history. Among the traits, `holds` is the type of a key's contents, and `readBack` the form in which
+ * reads show writes.
  */
 
 import { TOTAL_ORDER_TRAITS } from '../models/traits.ts';

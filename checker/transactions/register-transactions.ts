@@ -13,13 +13,17 @@ import { classifyTransactionCore } from '../explain/transactions.ts';
 import type { Anomaly } from '../verdict.ts';
 import { isRead, type MicroOperation, stepKey } from './steps.ts';
 
-/** If the anomaly can be classified, adds its kind and the operations that its sentence mentions. */
+/**
+ * If the anomaly can be classified, sets its kind (`shape`) and the values for its message (`facts`), and adds the
+ * operations that the message mentions to its core.
+ */
 export const classifyRegisterAnomaly = (anomaly: Anomaly, operations: readonly Operation[], initial: Json): Anomaly => {
   const calls = operations.filter(({ outcome }) => outcome !== 'fail').map(toCall);
   const part: RejectedPartition = {
     initial,
     calls,
     recorded: operations,
+    // No read counts as a final read.
     finalFrom: Infinity,
     isOutOfTime: () => false,
   };
@@ -36,6 +40,7 @@ export const classifyRegisterAnomaly = (anomaly: Anomaly, operations: readonly O
   );
   const key = [...keys].sort().join(', ');
   if (match === null) return { ...anomaly, key };
+  // A kind's roles are the names of the facts that hold an operation's index.
   const mentioned = ANOMALY_KINDS[match.kind].roles.map((role) => Number(match.facts[role]));
   return {
     ...anomaly,

@@ -12,8 +12,8 @@ import type { Verdict } from '../verdict.ts';
 import { judgeTransactions } from './transactions.ts';
 
 /**
- * Returns the first extract that shows the anomaly, or null. Tries the relevant steps, then whole transactions, then
- * adds writers.
+ * Returns the first extract that shows the anomaly, or null. Tries only the steps (Elle's micro-operations) that the
+ * example cites, then their whole transactions, and then adds the writers of the values read.
  */
 export const extractSmallHistory = (
   example: Anomaly,
@@ -21,12 +21,13 @@ export const extractSmallHistory = (
   { model, isolation }: Pick<Verdict, 'model' | 'isolation'>,
 ): readonly Operation[] | null => {
   const operationAt = (index: number): Operation | undefined => operations[index];
-  const proofs = example.circle.flatMap(({ proof }) => (proof === undefined ? [] : [proof]));
+  const { circle: cycle } = example;
+  const versionOrderReads = cycle.flatMap(({ proof }) => (proof === undefined ? [] : [proof]));
   const relevantSteps = new Set([
     ...listRelevantSteps(example, operationAt).map(([transaction, step]) => `${transaction} ${step}`),
-    ...proofs.map(({ transaction, step }) => `${transaction} ${step}`),
+    ...versionOrderReads.map(({ transaction, step }) => `${transaction} ${step}`),
   ]);
-  const involved = new Set([...transactionsOf(example), ...proofs.map(({ transaction }) => transaction)]);
+  const involved = new Set([...transactionsOf(example), ...versionOrderReads.map(({ transaction }) => transaction)]);
   const core = [...involved].sort((a, b) => a - b).flatMap((index) => operationAt(index) ?? []);
   const withWriters = (): readonly Operation[] => {
     const readSteps = core.flatMap((operation) => stepsOf(operation).filter(isRead));

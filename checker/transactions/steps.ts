@@ -8,6 +8,7 @@ export type MicroOperation = readonly Json[];
 
 /** "r", "w" or "append", however the history spells it. */
 export const normaliseStepName = (spelled: string): string => {
+  // The common EDN keywords are matched first, which avoids creating a string for each step.
   const name = spelled === ':r' ? 'r' : spelled === ':append' ? 'append' : spelled === ':w' ? 'w' : stripColon(spelled);
   return name === 'read' ? 'r' : name === 'write' ? 'w' : name;
 };

@@ -49,13 +49,15 @@ export const isRwRegister = (operations: readonly Operation[]): boolean => {
 
 /** Throws ModelError if the history is invalid for the model that the options name. */
 export const judgeTransactions = (operations: readonly Operation[], options: JudgeOptions): Verdict => {
-  const { model, initial = null, everyKind } = options;
+  const { model, initial = null, everyKind: reportsImpliedAnomalies } = options;
   const kind = model === 'list-append' ? model : 'rw-register';
   if (kind === 'rw-register') requireNotListAppend(operations);
   try {
     const judged = runIsolationCheck(buildTransactionHistory(kind, operations, initial), options);
-    const reported = everyKind === true && kind === 'list-append' ? addImpliedAnomalies(judged, operations) : judged;
+    const reported =
+      reportsImpliedAnomalies === true && kind === 'list-append' ? addImpliedAnomalies(judged, operations) : judged;
     const verdict = buildIsolationVerdict(reported, countHistory(operations), (index) => operations[index]);
+    // "no-order" only says that no serial order exists, so look for a more specific name.
     const classify = (anomaly: Anomaly): Anomaly =>
       anomaly.shape === 'no-order' ? classifyRegisterAnomaly(anomaly, operations, initial) : anomaly;
     return addLostAppends(
@@ -69,6 +71,7 @@ export const judgeTransactions = (operations: readonly Operation[], options: Jud
   }
 };
 
+/** Adds the long forks and write skews that the checker omits when another anomaly already violates their levels. */
 const addImpliedAnomalies = (judged: JudgedHistory, operations: readonly Operation[]): JudgedHistory => {
   const { anomalies } = judged.result;
   const names = anomalies.map(({ name }) => name);
@@ -96,6 +99,10 @@ const buildTransactionHistory = (
   };
   let current: Operation;
   let stepsAdded = 0;
+  /**
+   * Adds one micro-operation; false if it is malformed. Of a list, only the first `length` elements belong to it. The
+   * lists of a packed operation (the parser's compact form) hold only scalars already.
+   */
   const addStep: StepTest = (rawName, key, stepValue, length) => {
     const f = normaliseStepName(rawName);
     if (key === undefined || (f !== 'r' && f !== (kind === 'list-append' ? 'append' : 'w'))) return false;

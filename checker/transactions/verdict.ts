@@ -46,7 +46,12 @@ const OTHER_LEVELS_MS = 2000;
 /** Throws HistoryRefused for a history that can't be judged. */
 export const runIsolationCheck = (
   history: TransactionHistory,
-  { expect = ['strict-serializable'], timeMs = DEFAULT_TIME_MS, memoryBytes, everyKind }: JudgeOptions = {},
+  {
+    expect = ['strict-serializable'],
+    timeMs = DEFAULT_TIME_MS,
+    memoryBytes,
+    everyKind: reportsAllAnomalies,
+  }: JudgeOptions = {},
 ): JudgedHistory => {
   const startedMs = performance.now();
   const expected = expect.filter((level): level is IsolationExpectation => !isRegisterConsistency(level));
@@ -56,7 +61,7 @@ export const runIsolationCheck = (
     alsoDecide: bounds.map(({ stronger }) => stronger),
     timeMs,
     memoryBytes,
-    strongerMs: everyKind === true ? undefined : OTHER_LEVELS_MS,
+    strongerMs: reportsAllAnomalies === true ? undefined : OTHER_LEVELS_MS,
   });
   const isVacuous = result.valid === true && neverSeesWrites(history);
   const replayError =
@@ -80,6 +85,10 @@ export const buildIsolationVerdict = (
   const { valid: weakerBoundsHold, certificate, ...levels } = result;
   const proved = certificate === null ? null : levelName(certificate.level, certificate.strength);
   const isolation = { ...levels, expected, proved };
+  /**
+   * An expected level forbids an anomaly by name, or because its weaker bound implies the level that the anomaly
+   * violates.
+   */
   const isForbidden = ({ name, breaks }: IsolationAnomaly): boolean =>
     expected.map(boundsOf).some(({ weaker, forbids }) => forbids === name || (weaker && isAtLeast(weaker, breaks)));
   const anomalies = levels.anomalies.flatMap((example, exampleIndex) =>
@@ -88,13 +97,12 @@ export const buildIsolationVerdict = (
   const unprovedLevel = expected.find(
     (level) => !levels.holds.some((held) => isAtLeast(held, boundsOf(level).stronger)),
   );
-  const valid =
-    weakerBoundsHold !== true || unprovedLevel === undefined
-      ? weakerBoundsHold
-      : anomalies.length > 0
-        ? false
-        : 'unknown';
+  // Between a weaker bound that holds and a stronger one that is not proved, only a forbidden anomaly decides.
+  const isBetweenBounds = weakerBoundsHold === true && unprovedLevel !== undefined;
+  const validByAnomalies = anomalies.length > 0 ? false : 'unknown';
+  const valid = isBetweenBounds ? validByAnomalies : weakerBoundsHold;
   const conclude = (): readonly [Verdict['outcome'], ...Reason[]] => {
+    // An invalid certificate is a bug in the checker, not a violation by the system.
     if (replayError !== null) return ['broken', because('order-invalid', { part: 'the history', why: replayError })];
     if (valid === false) return ['violation'];
     if (weakerBoundsHold === 'unknown')
@@ -126,19 +134,20 @@ export const buildIsolationVerdict = (
 
 const describeBounds = (level: IsolationExpectation): string => {
   const { weaker, stronger } = boundsOf(level);
-  const lies = weaker === undefined ? 'follows from' : `lies between ${formatLevel(weaker)}, which holds, and`;
-  return `${formatLevel(level)} has no check of its own. It ${lies} ${formatLevel(stronger)}, which was not proved: see --expect ${stronger}`;
+  const relation = weaker === undefined ? 'follows from' : `lies between ${formatLevel(weaker)}, which holds, and`;
+  return `${formatLevel(level)} has no check of its own. It ${relation} ${formatLevel(stronger)}, which was not proved: see --expect ${stronger}`;
 };
 
 /** @param exampleIndex the example's index in `Verdict.isolation.anomalies` */
 const toVerdictAnomaly = (example: IsolationAnomaly, exampleIndex: number, operationAt: OperationAt): Anomaly => {
+  const { circle: cycle } = example;
   const transactions = transactionsOf(example);
   // The read that shows an order of writes may come much later than the cycle.
-  const timed = example.circle.length === 0 ? transactions : example.circle.map(({ from }) => from);
+  const timed = cycle.length === 0 ? transactions : cycle.map(({ from }) => from);
   const endTimes = timed.map(
     (transaction) => operationAt(transaction)?.completedAt ?? operationAt(transaction)?.invokedAt ?? 0,
   );
-  const keys = new Set([example, ...example.circle].flatMap(({ key }) => (key === undefined ? [] : [String(key)])));
+  const keys = new Set([example, ...cycle].flatMap(({ key }) => (key === undefined ? [] : [String(key)])));
   const [key = null] = keys.size === 1 ? keys : [];
   return {
     violation: 'linearizability',
