@@ -123,7 +123,7 @@ function resolveJudgeNames(
       throw createQueryProblem(role, describeUnknownName(role, name, known[role]));
   }
   try {
-    const { reading: checkerOptions, notes } = resolveJudge(
+    const { options: checkerOptions, notes } = resolveJudge(
       { source: 'the project', target: project },
       { source: 'the request', target: { ...names, definitions } },
     );

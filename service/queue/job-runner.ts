@@ -151,7 +151,7 @@ export class JobRunner {
       Date.now(),
     );
     events.append('began', number, job.trial, { kind: task.kind });
-    const request = { store: database.directory, mark: formatJobTag(job), task, files: definitions.files };
+    const request = { store: database.directory, jobTag: formatJobTag(job), task, files: definitions.files };
     void child
       .run(request, computeTimeLimitMs(task, definitions), (event) => this.#onChildEvent(number, event))
       .then((end) => child.close().then(() => this.#onChildExit(number, running, end)));

@@ -197,12 +197,12 @@ export class RecordFields {
 
   #buildPlanFromNames(names: readonly string[]): FieldPlan {
     const paths: DeclaredPath[] = [];
-    for (const { name, segments: steps, match } of this.#names.paths) {
-      const from = names.findIndex((outer) => normaliseName(outer) === steps[0]);
+    for (const { name, segments, match } of this.#names.paths) {
+      const from = names.findIndex((outer) => normaliseName(outer) === segments[0]);
       if (from < 0 || names.includes(name)) continue;
       paths.push({
         from,
-        segments: steps.slice(1),
+        segments: segments.slice(1),
         column: this.#createColumn(name, names.length + paths.length, match),
       });
     }
@@ -279,8 +279,8 @@ export class RecordFields {
 
   #followPaths(): void {
     const values = this.values.slice();
-    for (const { column, from, segments: steps } of this.plan.paths) {
-      values[column.at] = valueAt(values[from], steps);
+    for (const { column, from, segments } of this.plan.paths) {
+      values[column.at] = valueAt(values[from], segments);
       // Looking the name up takes it off the list of missing ones.
       if (values[column.at] !== undefined) this.#names.resolve(column.name);
     }

@@ -47,7 +47,7 @@ export class NestedObjects {
     const { name, slot } = outer;
     const slots = Object.keys(object).map((inner) => this.#names.slotOf(inner));
     if (slot === UNKNOWN_SLOT) return mayBeWrapped && slots.includes(FIELD.f);
-    if (this.#names.paths.some(({ segments: steps }) => steps[0] === normaliseName(name))) return true;
+    if (this.#names.paths.some(({ segments }) => segments[0] === normaliseName(name))) return true;
     if (slot === FIELD.result) return this.#isReply(outer, object, slots, f);
     // A checker's report also has nested events, but they are not part of the history.
     if (slot === FIELD.f && slots.includes(FIELD.type)) return false;
@@ -85,8 +85,8 @@ const signatureOf = (names: string[]): string => names.sort().join();
 /** @param path normalised names */
 export function valueAt(value: Json | undefined, path: readonly string[]): Json | undefined {
   return path.reduce<Json | undefined>(
-    (outer, step) =>
-      isRecord(outer) ? Object.entries(outer).find(([name]) => normaliseName(name) === step)?.[1] : undefined,
+    (outer, segment) =>
+      isRecord(outer) ? Object.entries(outer).find(([name]) => normaliseName(name) === segment)?.[1] : undefined,
     value,
   );
 }

@@ -32,7 +32,7 @@ export interface UnreadData {
 
 /** Call this before `interpretHistory`, which renames functions. */
 export function findDoubts(unread: UnreadData, { marks, ignored }: ColumnsFlag): Doubt[] {
-  const { operations, fields, failures, unexplainedFailures: dropped, resultName: result } = unread;
+  const { operations, fields, failures, unexplainedFailures, resultName } = unread;
   let written: ReadonlySet<Json> | undefined;
   const wasWritten = (value: Json): boolean => {
     written ??= new Set(
@@ -44,7 +44,7 @@ export function findDoubts(unread: UnreadData, { marks, ignored }: ColumnsFlag):
     marks.some(({ field }) => matchesFieldName(name, field));
   const runDetectors = (field: UnreadField): Suspicion | null => {
     const likely =
-      suspectDataField(field, operations, wasWritten, result) ??
+      suspectDataField(field, operations, wasWritten, resultName) ??
       suspectOutcomeField(field, operations, wasWritten, hasDeclaredOutcomes(field));
     // The two weaker detectors run only if the first two suggest no fix, and `--columns` declares no outcome in this
     // field.
@@ -55,10 +55,10 @@ export function findDoubts(unread: UnreadData, { marks, ignored }: ColumnsFlag):
     ...fields.map(runDetectors),
     ...[...failures, ...fields].flatMap((field) =>
       [suspectFailedReads, suspectFailedUpdates].map((detect) =>
-        detect(field, operations, dropped, failures.includes(field)),
+        detect(field, operations, unexplainedFailures, failures.includes(field)),
       ),
     ),
-    result === undefined ? null : suspectStatusInResult(result, operations, wasWritten),
+    resultName === undefined ? null : suspectStatusInResult(resultName, operations, wasWritten),
   ]
     .filter((suspicion) => suspicion !== null)
     .filter(({ field }) => !ignored.some((name) => matchesFieldName(field, name)))
@@ -86,11 +86,11 @@ export function joinUnread(files: readonly (UnreadData & { readonly file: string
     fields: joinFields('fields'),
     failures: joinFields('failures'),
     unexplainedFailures: new Map(
-      parts.flatMap(({ unexplainedFailures: dropped, start }) =>
-        [...dropped].map(([at, hasValue]) => [start + at, hasValue] as const),
+      parts.flatMap(({ unexplainedFailures, start }) =>
+        [...unexplainedFailures].map(([at, hasValue]) => [start + at, hasValue] as const),
       ),
     ),
-    resultName: parts.find(({ resultName: result }) => result !== undefined)?.resultName,
+    resultName: parts.find(({ resultName }) => resultName !== undefined)?.resultName,
     locationAt(position) {
       const { file, start, locationAt } = parts.findLast((part) => part.start <= position) as (typeof parts)[number];
       return { ...locationAt(position - start), file };

@@ -135,9 +135,9 @@ export class DocumentParser {
   /** False for other text that starts with a brace. */
   #tryReadMap(start: number, line: number): boolean {
     const reader = this.#reader;
-    const { hasRecords: begun } = this.#sink;
-    if (!begun) reader.json = JSON_OBJECT.test(reader.peekText(1000));
-    if ((!begun || this.#wrappers.found) && this.#vector === null && this.#wrappers.enter()) return true;
+    const { hasRecords } = this.#sink;
+    if (!hasRecords) reader.json = JSON_OBJECT.test(reader.peekText(1000));
+    if ((!hasRecords || this.#wrappers.found) && this.#vector === null && this.#wrappers.enter()) return true;
     const layout = this.#layoutOfMap(start, line);
     if (layout !== null) this.#sink.add(layout, this.#maps.values, line);
     this.#hadMaps ||= layout !== null && this.#sink.hasRecords;
@@ -182,14 +182,14 @@ export class DocumentParser {
 
   #readLine(given: string, line: number): void {
     const text = given.includes('\x1b') ? stripVTControlCharacters(given) : given;
-    const { hasRecords: begun } = this.#sink;
-    if (!begun) this.signs.inspectLine(text);
+    const { hasRecords } = this.#sink;
+    if (!hasRecords) this.signs.inspectLine(text);
     else if (CHECKER_REPORT.test(text)) {
       this.notes.push(`the text after the checker report on line ${line} was ignored`);
       return;
     }
     const record = this.#lines.read(text, line);
-    if (record === null && !begun) this.#table = TableParser.fromHeader(text, this.#fields, this.#audit);
+    if (record === null && !hasRecords) this.#table = TableParser.fromHeader(text, this.#fields, this.#audit);
     if ((record ?? this.#table) !== null && !this.#reader.isLineUtf8)
       throw new HistoryError(describeInvalidUtf8(text), line);
     if (record !== null) this.#sink.add(record.layout, record.values, line);

@@ -196,7 +196,7 @@ it.each([
   { code: 'busy', status: 503, retryAfter: '2' },
   { code: 'full', status: 503, retryAfter: '60' },
 ] as const)('the store error "$code" is answered with $status', async ({ code, ...expected }) => {
-  const listing = vi.spyOn(TrialListing.prototype, 'line').mockImplementation(() => {
+  const listing = vi.spyOn(TrialListing.prototype, 'findTrial').mockImplementation(() => {
     throw new StoreError(code, 'failed');
   });
   onTestFinished(() => listing.mockRestore());
