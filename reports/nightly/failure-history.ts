@@ -43,7 +43,7 @@ export function buildFailureHistories(runs: readonly NightlyRun[], lookback = DE
       const [item] = items;
       if (item?.fingerprint == null) continue;
       const before = histories.get(item.fingerprint.id);
-      const last = { night: run, items };
+      const last = { run, items };
       const earlier = before === undefined || before.isGone ? [] : before.occurrences;
       histories.set(item.fingerprint.id, {
         fingerprint: item.fingerprint,

@@ -5,7 +5,7 @@
  * contribute an exchange until the diagram is full. The choice is a heuristic, not a proof.
  *
  * The `focus` describes the violation: its time, nodes and operations. For a violated Raft invariant it may also have a
- * log `index`, and `sinceAt`, the time of the earlier of two conflicting events.
+ * `logIndex`, and `sinceAt`, the time of the earlier of two conflicting events.
  */
 
 import type { Operation } from '../../../history/operation.ts';

@@ -45,10 +45,10 @@ it('a side is measured against the voters that it last reported, and half is no 
     status(9, 'n1', 'leader', 1, alone),
   ];
   expect(measureSide(await trialWith({ nodeEvents }), ['n1', 'n3'], 5e9)).toEqual({
-    has: 1,
-    of: 2,
+    size: 1,
+    total: 2,
     unit: 'voters',
-    majority: false,
+    isMajority: false,
   });
 });
 
@@ -66,7 +66,7 @@ it('a minority leader is charged only with the writes that it acknowledged while
     ],
   });
   expect(findMinorityLeaders(data, createReportContext(data).spans, [3e9, 4e9])).toMatchObject([
-    { node: 'n1', changes: 1, until: 7e9 },
+    { node: 'n1', acknowledgedWrites: 1, until: 7e9 },
   ]);
 });
 
