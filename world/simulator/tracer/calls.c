@@ -41,6 +41,7 @@ static void on_getrandom(struct thread *thread) {
 }
 
 static void on_sched_yield(struct thread *thread) {
+  /* A thread that keeps yielding is busy-waiting. Let it sleep, so that virtual time passes. */
   if (count_empty_poll(thread)) return park_thread(thread, ASLEEP, now());
   answer_call(thread, 0);
   yield_thread(thread);
@@ -90,7 +91,8 @@ static void on_bind(struct thread *thread) {
 /* Opening a named pipe would block. */
 static void on_mknod(struct thread *thread) {
   char path[PATH_MAX] = "";
-  read_memory(thread, argument(thread, call_number(thread) == SYS_mknodat), path, sizeof path - 1);
+  int path_arg = call_number(thread) == SYS_mknodat ? 1 : 0;
+  read_memory(thread, argument(thread, path_arg), path, sizeof path - 1);
   if (is_dotnet_diagnostics_path(path)) answer_call(thread, -EACCES);
   else abort_unhandled_call(thread);
 }

@@ -93,6 +93,7 @@ static void start_program(const struct request *request, char *text) {
   for (char *next = text; next < text + request->length; next += strlen(next) + 1) strings[count++] = next;
   strings[count] = NULL;
   size_t argc = atoi(strings[1]);
+  /* Move the arguments over argc, to make space for the null that ends argv. */
   memmove(strings + 1, strings + 2, argc * sizeof *strings);
   strings[1 + argc] = NULL;
   kill_program();
@@ -102,7 +103,7 @@ static void start_program(const struct request *request, char *text) {
   free(strings);
 }
 
-/* Returns the virtual time at which the program must run next. */
+/* Sets the program's clock, gives it its input, and runs it until it waits. Returns when it must run next. */
 static int64_t step_program(const struct request *request, const char *input) {
   if (program->outcome != OUTCOME_WAITING) return NEVER;
   // The program's own time may be a little ahead.

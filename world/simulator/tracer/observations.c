@@ -5,11 +5,11 @@
 
 #include "tracer.h"
 
-/* The record says whether the wall clock is shifted from this step on. If so, its next reading is reported. */
+/* The simulator's message says whether the wall clock is shifted from now on. If so, its next reading is reported. */
 void on_clock_shift_record(const struct record *record, const char *data) {
   (void)data;
   program->has_unread_shift = record->values[0] != 0;
-  program->wall_ns_at_shift = program->clock->wall_ns;
+  program->reading_before_shift_ns = program->clock->wall_ns;
 }
 
 static bool has_living_process(void) {
@@ -17,10 +17,13 @@ static bool has_living_process(void) {
   return false;
 }
 
-/* Call this after a step, and before what is left of the program is killed. */
+/* Call this each time the program has run, and before its remaining processes are killed. */
 void report_observations(void) {
   if (!is_server() || program->clock == NULL) return;
-  if (program->has_unread_shift && program->clock->wall_ns != program->wall_ns_at_shift) {
+  // The program reads the clock without a system call, but each reading stores a higher value here, as nothing else
+  // does.
+  bool has_read_wall_clock = program->clock->wall_ns != program->reading_before_shift_ns;
+  if (program->has_unread_shift && has_read_wall_clock) {
     program->has_unread_shift = false;
     emit_record((struct record){.subject = SUBJECT_OBSERVATION, .kind = OBSERVATION_READ_SHIFTED_CLOCK});
   }

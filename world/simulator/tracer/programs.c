@@ -27,6 +27,7 @@ void kill_all_programs(void) {
 struct program *next_visible_program(struct program *previous) {
   if (!is_server()) return previous == NULL ? program : NULL;
   for (struct program *next = previous == NULL ? programs : previous + 1; next < programs_end; next++)
+    /* Only servers and their clients have a machine number, and only running programs have a clock. */
     if (next->machine != 0 && next->clock != NULL) return next;
   return NULL;
 }
@@ -43,7 +44,8 @@ size_t collect_woken_slots(uint8_t slots[SLOTS]) {
   size_t count = 0;
   EACH_VISIBLE_PROGRAM(other) {
     program = other;
-    if (other != waker && waker->has_local_peer && other->has_local_peer) other->is_woken |= wake_ready_threads();
+    bool may_share_unix_socket = other != waker && waker->has_local_peer && other->has_local_peer;
+    if (may_share_unix_socket) other->is_woken |= wake_ready_threads();
     if (other->is_woken) slots[count++] = other - programs;
     other->is_woken = false;
   }

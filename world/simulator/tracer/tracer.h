@@ -33,6 +33,8 @@
 #include "protocol.h"
 
 #define NEVER INT64_MAX
+/* The file type of an anonymous inode, such as an eventfd or an epoll descriptor. */
+#define ANON_INODE_TYPE 0
 /* The descriptor under which a program inherits the file with its clock and vDSO. */
 #define CLOCK_DESCRIPTOR 1000
 #define COUNT_OF(array) (sizeof(array) / sizeof *(array))
@@ -135,7 +137,7 @@ struct process {
   struct fd_copy {
     int descriptor;
     enum { NOT_COPIED, PLAIN_FILE, RANDOM_DEVICE, STREAM } kind;
-    /* S_IFREG and so on. It is 0 for an eventfd and the like. */
+    /* S_IFREG and so on, or ANON_INODE_TYPE. */
     mode_t type;
     ino_t inode;
     struct proxy_fd *proxy;
@@ -178,7 +180,7 @@ struct program {
   /* The program's end of its input, and the flags that this has for processes that are not written in Go. */
   int input_reader, input_flags;
   bool began_as_go, is_input_for_go;
-  /* The thread that is in a long turn. It runs next, whatever its rank. */
+  /* The thread that keeps running until it blocks or yields (threads/scheduler.c), or 0. */
   int long_turn_thread_id;
   struct bytes pending_input;
   /* The current step has brought more than one line. */
@@ -186,12 +188,14 @@ struct program {
   struct disk_latency disk_latency;
   uint64_t seed, data_draws;
   int first_id, ids_used, forks_since_output;
-  /* The virtual time for which it has run without becoming idle or writing a message. */
+  /* The virtual time for which it has run without becoming idle or writing to stdout. */
   int64_t busy_ns;
-  /* In how many steps it has written a message. */
+  /* In how many steps it has written to stdout. */
   int64_t output_steps;
-  bool has_executed, has_unread_shift;
-  int64_t wall_ns_at_shift;
+  bool has_executed;
+  /* A fault has shifted its wall clock, and it has not read that since. Its last reading before then is kept. */
+  bool has_unread_shift;
+  int64_t reading_before_shift_ns;
   /* It is or was connected to another program through a Unix socket. */
   bool has_local_peer;
   bool is_woken;
@@ -255,6 +259,9 @@ handler stop_at_reads;
 
 /* tracing/tracee.c */
 #define NO_STOP (-1)
+/* The PTRACE_EVENT_* in a wait status, or 0 for any other stop. */
+static inline int ptrace_event_of(int wait_status) { return wait_status >> 16; }
+static inline bool is_stopped_by(int wait_status, int signal) { return wait_status >> 8 == signal; }
 bool read_memory(const struct thread *, uint64_t address, void *to, size_t length);
 bool write_memory(const struct thread *, uint64_t address, const void *from, size_t length);
 void load_call(struct thread *);

@@ -14,7 +14,7 @@
 static mode_t type_of(int descriptor, const struct stat *status) {
   struct statfs file_system;
   bool may_be_anonymous = S_ISREG(status->st_mode) && status->st_blocks == 0 && fstatfs(descriptor, &file_system) == 0;
-  return may_be_anonymous && file_system.f_type == ANON_INODE_FS_MAGIC ? 0 : status->st_mode & S_IFMT;
+  return may_be_anonymous && file_system.f_type == ANON_INODE_FS_MAGIC ? ANON_INODE_TYPE : status->st_mode & S_IFMT;
 }
 
 /* A descriptor that is not open counts as a plain file: calls on it run natively, and fail. */
@@ -37,6 +37,7 @@ struct fd_copy get_fd_copy(struct process *process, int descriptor) {
   copy->inode = status.st_ino;
   bool is_stream = copy->type == 0 || copy->type == S_IFIFO || copy->type == S_IFSOCK;
   copy->kind = is_random ? RANDOM_DEVICE : is_stream ? STREAM : PLAIN_FILE;
+  /* A proxy is an eventfd that the program got in place of a timerfd or a signalfd. */
   copy->proxy = copy->type == 0 ? find_proxy(process, descriptor) : NULL;
   copy->socket = copy->type == S_IFSOCK ? find_socket_by_inode(copy->inode) : NULL;
   return *copy;
@@ -94,6 +95,9 @@ bool wake_ready_threads(void) {
 /* Parks the call until one of the duplicates is ready. Returns false instead if it has timed out. */
 bool park_until_ready(struct thread *thread, struct pollfd *copies, size_t count, int64_t timeout_ns,
                       long interrupt_result) {
+  /*
+   * A zero timeout expires at once, unless the thread is busy-polling: then it is parked, so that virtual time passes.
+   */
   bool has_timed_out = thread->is_retrying ? thread->deadline <= now() : timeout_ns == 0 && !count_empty_poll(thread);
   if (has_timed_out && timeout_ns != NEVER) return false;
   // The deadline of a wait is kept when the call is handled again, but this call may not have waited before.

@@ -6,6 +6,7 @@
 
 #include "../tracer.h"
 
+/* select's readfds, writefds and exceptfds, which are its arguments 1 to 3. */
 #define SETS 3
 
 static int64_t timeout_ms_to_ns(int timeout) { return timeout < 0 ? NEVER : timeout * MS; }
@@ -18,7 +19,8 @@ static bool park_or_time_out(struct thread *thread, const struct pollfd *request
     if (requested[i].fd < 0) continue;
     struct fd_copy copy = get_fd_copy(thread->process, requested[i].fd);
     if (copy.descriptor < 0) return false;
-    if (copy.proxy != NULL && copy.proxy->timer == NULL) watch_signalfd(thread, copy.proxy);
+    bool is_signalfd = copy.proxy != NULL && copy.proxy->timer == NULL;
+    if (is_signalfd) watch_signalfd(thread, copy.proxy);
     copies[copied++] = (struct pollfd){copy.descriptor, requested[i].events, 0};
   }
   if (is_ready(copies, copied) || park_until_ready(thread, copies, copied, timeout_ns, -EINTR)) return false;
@@ -35,7 +37,9 @@ void write_time_left(const struct thread *thread, int64_t ns) {
 
 static void wait_for_events(struct thread *thread, int64_t timeout_ns) {
   struct pollfd requested = {argument(thread, 0), POLLIN, 0};
-  if (requested.fd < 0 || get_fd_copy(thread->process, requested.fd).type != 0 || (int)argument(thread, 2) <= 0) return;
+  bool may_be_epoll = requested.fd >= 0 && get_fd_copy(thread->process, requested.fd).type == ANON_INODE_TYPE;
+  int max_events = argument(thread, 2);
+  if (!may_be_epoll || max_events <= 0) return;
   if (call_number(thread) != SYS_epoll_wait && !load_wait_mask(thread, argument(thread, 4), argument(thread, 5)))
     return;
   if (park_or_time_out(thread, &requested, 1, timeout_ns)) answer_call(thread, 0);
@@ -48,7 +52,9 @@ void on_epoll_pwait2(struct thread *thread) {
   int64_t timeout = read_duration(thread, argument(thread, 3), 1);
   if (timeout < 0) return answer_call(thread, timeout);
   wait_for_events(thread, timeout);
-  if (thread->state != RUNNABLE || call_number(thread) == NO_CALL) return;
+  bool is_parked_or_answered = thread->state != RUNNABLE || call_number(thread) == NO_CALL;
+  if (is_parked_or_answered) return;
+  // Fetch the events, or the error, by an epoll_pwait with a timeout of zero.
   struct call fallback = thread->call;
   fallback.number = SYS_epoll_pwait;
   fallback.arguments[3] = 0;
@@ -100,6 +106,7 @@ void on_select(struct thread *thread) {
   int limit = MIN((int)argument(thread, 0), DESCRIPTORS_MAX);
   // The kernel looks no further than its own table, and the sets may be no longer.
   if (limit > FD_SETSIZE) limit = MIN(limit, read_proc_number(thread->tid, "status", "\nFDSize:"));
+  /* pselect6 passes the address and the size of its signal mask as a pair. */
   uint64_t mask[2] = {0};
   if (call_number(thread) == SYS_pselect6) read_memory(thread, argument(thread, 5), mask, sizeof mask);
   int64_t timeout = read_duration(thread, argument(thread, 4), call_number(thread) == SYS_select ? US : 1);

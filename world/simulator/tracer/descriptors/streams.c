@@ -1,6 +1,7 @@
 /*
- * Feeds a step's input to a program's stdin, and collects its stdout and stderr for the reply. All three are real
- * pipes, so that the program can poll them and pass them to its children.
+ * Connects a traced program's standard streams to the simulator. In each step, the program gets the simulator's input
+ * on stdin and runs until it waits; its stdout and stderr are collected for the reply. All three are real pipes, so
+ * that the program can poll them and pass them to its children.
  */
 
 #include "../tracer.h"
@@ -50,6 +51,7 @@ static bool drain_pipe(int pipe, struct bytes *bytes) {
 /* Returns whether the program had written anything. */
 bool drain_output(void) {
   bool has_output = drain_pipe(program->stdout_pipe, &step_stdout);
+  /* Output counts as progress, so the limit against fork bombs starts anew. */
   if (has_output) program->forks_since_output = 0;
   return drain_pipe(program->stderr_pipe, &step_stderr) || has_output;
 }

@@ -29,7 +29,11 @@ int64_t draw_disk_latency(const struct thread *thread, int slowness) {
   return ((int64_t)range.min + draw(DRAW_DISK_LATENCY, now(), thread->id) % choices) * (is_slow ? 1 : slowness);
 }
 
-/* The draws are keyed by time, so all writes at one virtual instant get the same answer. */
+/*
+ * Whether a buffered write waits for the disk: always while that is slow, and otherwise in `slowness` of
+ * WRITES_PER_WAIT cases. A thread that has used up its free calls already pays virtual time for each. The draws are
+ * keyed by time, so all writes at one virtual instant get the same answer.
+ */
 bool must_write_wait(const struct thread *thread, int slowness) {
   return !is_busy(thread) && (is_disk_slow() || (int)(draw(DRAW_WRITE_WAIT, now(), 0) % WRITES_PER_WAIT) < slowness);
 }
@@ -56,7 +60,8 @@ static void on_stdout_write(struct thread *thread) {
   if (thread->is_retrying) return;
   advance_time(MESSAGE_NS);
   retry_call(thread);
-  // Go's threads would steal goroutines from each other, using random numbers that an added print would change.
+  // A Go thread keeps running after `end_turn`. If it were switched out, others would steal its goroutines, using
+  // random numbers that an added print would change.
   if (thread->process->is_go && !is_race_seed()) end_turn();
   else force_reschedule();
 }

@@ -32,6 +32,7 @@ static bool find_file(struct thread *thread, int descriptor, struct open_file *f
   if (copy.type != S_IFREG || !find_path_by_fd(copy.descriptor, file->path)) return false;
   file->copy = copy.descriptor;
   file->flags = fcntl(file->copy, F_GETFL);
+  /* An unlinked file has the empty path. */
   return *file->path != 0 && (file->flags & O_ACCMODE) != O_RDONLY && fstat(file->copy, &file->status) == 0;
 }
 
@@ -89,7 +90,9 @@ static void write_file(struct thread *thread, struct open_file *file) {
     char *data = report_with_data(REPORT_WRITTEN, file->path, write.offset, (file->flags & O_DIRECT) != 0, written);
     process_vm_readv(thread->tid, &(struct iovec){data, written}, 1, write.parts, write.count, 0);
   }
-  if (file->flags & O_DSYNC) end_sync(thread, file->path, (file->flags & O_SYNC) != O_SYNC, written);
+  // O_SYNC includes the bit of O_DSYNC.
+  bool is_data_only = (file->flags & O_SYNC) != O_SYNC;
+  if (file->flags & O_DSYNC) end_sync(thread, file->path, is_data_only, written);
   else answer_call(thread, written);
 }
 
@@ -97,6 +100,7 @@ void note_resized(const char *path, const struct stat *before, off_t size) {
   struct written_file *file = note_written(before->st_ino);
   file->was_emptied |= size == 0;
   if (size <= before->st_size) file->reserved_end = 0;
+  /* From the old size, the model can tell whether it has missed writes to this file. */
   report_change(REPORT_MEASURED, path, before->st_size, 0);
   report_change(REPORT_RESIZED, path, size, 0);
 }
@@ -122,7 +126,8 @@ static void on_fallocate(struct thread *thread, struct open_file *file) {
   off_t end = offset + length;
   if (inject_write_fault(thread, mode != PUNCH && needs_space(file, end))) return;
   struct written_file *written = note_written(file->status.st_ino);
-  if (mode & ~KEEP) {
+  bool zeroes_range = mode & ~KEEP;
+  if (zeroes_range) {
     if (fallocate(file->copy, PUNCH, offset, length) != 0) return answer_call(thread, -errno);
     report_change(REPORT_PUNCHED, file->path, offset, end);
   }

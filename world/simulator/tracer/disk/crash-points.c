@@ -8,6 +8,8 @@
 #include "disk.h"
 
 #define REPORTED_FILES_MAX 5
+/* The peer of a send is the number of a node's machine, from 1, or this. */
+#define CLIENT_PEER 0
 /*
  * While armed for a send, writes and syncs take this much longer, so that a premature acknowledgement overtakes them.
  */
@@ -47,10 +49,11 @@ bool is_halted(void) { return current_point()->is_reached; }
 
 int64_t draw_crash_point_delay(const struct thread *thread) {
   if (current_point()->call != CRASH_AT_SEND) return 0;
+  /* The inverted id makes this draw independent of the thread's ordinary disk latency. */
   return DELAY_MIN_NS + draw(DRAW_DISK_LATENCY, now(), ~thread->id) % (DELAY_MAX_NS - DELAY_MIN_NS);
 }
 
-/* A thread whose wait has just ended has not written yet either. */
+/* Whether the thread is in a write whose data has yet to reach the file, even if its wait has just ended. */
 static bool has_unwritten(const struct thread *thread) {
   bool is_waiting = thread->state == ON_DISK || (thread->state == RUNNABLE && thread->is_retrying);
   return is_waiting && thread->disk_work == DISK_WRITING && thread->disk_inode != 0;
@@ -113,7 +116,8 @@ bool check_file_crash_point(struct thread *thread, enum crash_side side, enum cr
 /* What a node sends to itself does not count. */
 static bool check_send_crash_point(struct thread *thread, enum crash_side side, int peer) {
   if (!is_armed_for(side, CRASH_AT_SEND) || peer == program->machine) return false;
-  if (current_point()->receivers == (peer == 0 ? CRASH_TO_NODES : CRASH_TO_CLIENTS)) return false;
+  bool awaits_other_receiver = current_point()->receivers == (peer == CLIENT_PEER ? CRASH_TO_NODES : CRASH_TO_CLIENTS);
+  if (awaits_other_receiver) return false;
   return is_condition_met() && count_call(thread, "", peer);
 }
 

@@ -11,8 +11,12 @@ struct drive {
   /* Null for the clients' machine. */
   char *folder;
   bool is_modelled;
-  int boots, slowness;
+  /* Increases whenever a fault, such as a power cut, replaces the files. */
+  int boots;
+  /* How many times longer than usual a sync takes. */
+  int slowness;
   enum disk_fault fault;
+  /* Faults add `delay_ns` to each sync, and let none finish before `stalled_until`. */
   int64_t delay_ns, stalled_until;
   /* Recently written files, latest first. */
   struct written_file {

@@ -12,13 +12,14 @@ struct drive *current_drive(void) {
 }
 
 static void set_folder(const struct record *record, const char *folder) {
+  int boots = record->values[1];
   // A new boot number means that the simulator has replaced files, so the known inodes are stale.
-  while (current_drive()->boots != record->values[1] && current_drive()->files != NULL)
+  while (current_drive()->boots != boots && current_drive()->files != NULL)
     forget_written(current_drive()->files->inode);
   free(current_drive()->folder);
   current_drive()->folder = strndup(folder, record->length);
   current_drive()->is_modelled = record->values[0];
-  current_drive()->boots = record->values[1];
+  current_drive()->boots = boots;
 }
 
 void on_disk_command(const struct record *record, const char *data) {
@@ -41,6 +42,7 @@ char *report_with_data(enum disk_report kind, const char *path, double first, do
 }
 
 void report_change(enum disk_report kind, const char *path, double first, double second) {
+  /* The simulator models the disk only in trials with disk faults. */
   if (current_drive()->is_modelled) report_with_data(kind, path, first, second, 0);
 }
 

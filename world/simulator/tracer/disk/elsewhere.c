@@ -13,10 +13,12 @@ void note_changed_elsewhere(const char *real_path) {
   struct stat status;
   if (to_node_path(real_path, path) || stat(real_path, &status) != 0 || !S_ISREG(status.st_mode)) return;
   enum origin origin = origin_of_file(real_path);
+  /* Files that describe the machine, as in /proc, hold no data of the node. */
   if (origin == ORIGIN_MACHINE) return;
   to_virtual_path(real_path, path);
-  // The first value says whether the file outlasts the trial.
-  report_with_data(REPORT_ELSEWHERE, path, origin != ORIGIN_TRIAL, 0, 0);
+  // Only the trial's own temporary folders are removed afterwards.
+  bool outlasts_trial = origin != ORIGIN_TRIAL;
+  report_with_data(REPORT_ELSEWHERE, path, outlasts_trial, 0, 0);
 }
 
 void note_written_elsewhere(struct thread *thread) {

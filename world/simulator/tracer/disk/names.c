@@ -75,11 +75,13 @@ bool before_path_call(struct thread *thread, const char *path, const char *secon
   operation = classify_call(thread);
   enum action action = operation.action;
   if (current_drive()->folder == NULL || action == NONE) return true;
-  if (action == OPEN && (!(operation.flags & (O_CREAT | O_TRUNC)) || operation.flags & O_PATH)) return true;
+  bool creates_or_truncates = (operation.flags & (O_CREAT | O_TRUNC)) && !(operation.flags & O_PATH);
+  if (action == OPEN && !creates_or_truncates) return true;
   load_name(path, &first);
   load_name(second_path, &second);
   if (!first.is_inside && !second.is_inside) return true;
   if (is_creating() && !did_exist(&first) && inject_write_fault(thread, true)) return false;
+  /* A crash point counts renames to a name in the folder, except those whose source is known to be missing. */
   bool may_crash = action == RENAME && second.is_inside && (did_exist(&first) || !first.is_inside);
   return !may_crash || !check_file_crash_point(thread, CRASH_BEFORE, CRASH_AT_RENAME, second.path);
 }
@@ -96,14 +98,15 @@ static void note_new_file(void) {
 
 static void note_unlinked(const struct name *name) {
   if (!did_exist(name) || !S_ISREG(name->status.st_mode)) return;
+  /* From the last size, the model can tell whether it has missed writes to this file. */
   report_change(REPORT_MEASURED, name->path, name->status.st_size, 0);
   if (name->status.st_nlink == 1) forget_written(name->status.st_ino);
 }
 
 static void report_two_paths(enum disk_report kind, bool is_exchange) {
-  if (!current_drive()->is_modelled ||
-      (did_exist(&first) && !is_modelled_type(first.status.st_mode) && !did_exist(&second)))
-    return;
+  // Moving a socket or a pipe matters to the model only if that replaces another file.
+  bool affects_no_data = did_exist(&first) && !is_modelled_type(first.status.st_mode) && !did_exist(&second);
+  if (!current_drive()->is_modelled || affects_no_data) return;
   if (!first.is_inside || !second.is_inside)
     return report_change(REPORT_MOVED_ACROSS, first.is_inside ? first.path : second.path, 0, 0);
   size_t length = strlen(second.path);

@@ -59,6 +59,7 @@ bool sync_file(struct thread *thread) {
     if (is_inside) begin_sync(thread, DISK_SYNCING, path, copy.inode);
     return is_inside;
   }
+  /* `begin_sync` has not run, so the thread has waited for a file outside the folder. */
   if (thread->disk_inode == 0) return false;
   // Another thread may have closed the descriptor during the wait.
   if ((!is_inside || copy.inode != thread->disk_inode) && !find_path_by_inode(thread->disk_inode, path)) *path = 0;
@@ -66,7 +67,7 @@ bool sync_file(struct thread *thread) {
   return true;
 }
 
-/* Finds the next file of the folder that the range of an msync shares. */
+/* Finds the next shared mapping ('s' in `maps`) that overlaps the msync's range and whose file is in the folder. */
 static bool find_next_mapping(const struct thread *thread, FILE *maps, char path[PATH_MAX], ino_t *inode) {
   uint64_t from = argument(thread, 0), to = from + argument(thread, 1);
   for (char line[PATH_MAX + 128]; fgets(line, sizeof line, maps) != NULL;) {

@@ -75,7 +75,10 @@ static int replace_argv0(const struct thread *thread, uint64_t *address, const s
   return 0;
 }
 
-/* A program may look for its other files beside the path by which it was started, so it must not see our link. */
+/*
+ * Programs on the user's PATH are found through links that the tracer makes (search-path.c). This passes the link's
+ * target as argv[0], because a program may look for its other files beside that path.
+ */
 static void skip_program_link(const struct thread *thread, struct argv_prefix *prefix) {
   struct resolved_path link;
   if (!is_program_link(program_name) || resolve_path(thread, AT_FDCWD, program_name, 0, &link) != 0) return;
@@ -95,6 +98,7 @@ static void run_exec(struct thread *thread, struct call call) {
 
 void execute_program(struct thread *thread, const struct resolved_path *resolved, int next_arg) {
   read_path(thread, argument(thread, next_arg - 1), program_name);
+  /* `next_arg` is the index of argv, which follows the path. An empty path means execveat on a descriptor. */
   if (program_name[0] == 0) return run_exec(thread, thread->call);
   if (call_number(thread) == SYS_execveat && program_name[0] != '/') strcpy(program_name, resolved->virtual_path);
   struct resolved_path file = *resolved;

@@ -7,7 +7,7 @@
 
 #include <limits.h>
 
-/* The name is made of a link in the thread's folder of /proc, if one is given, and a path below it. */
+/* Logs `path`, relative to the target of /proc/TID/`link` if that is given, such as "cwd" or "fd/3". */
 static void log_file(const struct thread *thread, char kind, const char *link, const char *path) {
   int list = open(LOADED_FILES_LOG, O_WRONLY | O_APPEND | O_CLOEXEC);
   if (list < 0) return;

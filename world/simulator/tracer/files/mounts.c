@@ -55,7 +55,10 @@ void on_view_record(const struct record *record, const char *first) {
   if (strip_folder(second, trial_folder) == NULL) expose_host_entry(second);
 }
 
-/* `*rest` is what the best mount so far leaves of the path. */
+/*
+ * Finds the mount with the longest prefix of `path`, and moves `*rest` to the end of that prefix. Returns null unless
+ * it ends beyond the old `*rest`, so that several lists can be searched in turn.
+ */
 static const struct mount *find_innermost_mount(const struct mount *list, const char *path, bool is_real,
                                                 const char **rest) {
   const struct mount *found = NULL;
@@ -90,7 +93,7 @@ static bool is_python_library(const char *real_path) {
   return strstr(real_path, "/lib/py") || strstr(real_path, "/lib64/py") || strstr(real_path, "/site-packages/");
 }
 
-/* A pipe and the like has a name that is no path. */
+/* Names such as "pipe:[123]", which are not paths, count as created during the trial. */
 enum origin origin_of_file(const char *real_path) {
   if (strip_folder(real_path, machine_folder) || strip_folder(real_path, "/proc")) return ORIGIN_MACHINE;
   if (real_path[0] != '/' || strip_folder(real_path, trial_folder) || strncmp(real_path, "/memfd:", 7) == 0)
@@ -100,7 +103,7 @@ enum origin origin_of_file(const char *real_path) {
   return mount != NULL && !is_python_library(rest) ? ORIGIN_PROJECT : ORIGIN_INSTALLED;
 }
 
-/* What earlier runs have left is hidden, so that the first run is like all others. */
+/* Hides the bytecode caches that earlier runs have left, so that the first run is like all others. */
 bool is_hidden_pycache(const char *real_path) {
   return strcmp(basename(real_path), "__pycache__") == 0 && origin_of_file(real_path) != ORIGIN_TRIAL &&
          !is_python_library(real_path);

@@ -76,6 +76,7 @@ static bool run_with_real_path(struct thread *thread, const struct resolved_path
 }
 
 static void forward_call(struct thread *thread, const struct resolved_path *resolved, int next_arg) {
+  /* A native path needs no translation, so the kernel can run the call unchanged. */
   if (!resolved->is_native) run_with_real_path(thread, resolved, next_arg, NULL);
 }
 
@@ -108,11 +109,11 @@ static void link_or_rename(struct thread *thread, const struct resolved_path *re
   int error = resolve_argument(thread, (struct path_call){NULL, next_arg == 1 ? PATH : AT, LOOKUP_MODIFY, 0, next_arg},
                                &second);
   if (error < 0) return answer_call(thread, error);
-  // Whether the trial's files share a device with the project depends on the host.
+  // The trial's folder shares a device with other files only on some hosts, so crossing between them always fails.
   bool is_named = resolved->descriptor == AT_FDCWD;
-  if (is_named &&
-      (origin_of_file(resolved->real_path) == ORIGIN_TRIAL) != (origin_of_file(second.real_path) == ORIGIN_TRIAL))
-    return answer_call(thread, -EXDEV);
+  bool is_source_in_trial = origin_of_file(resolved->real_path) == ORIGIN_TRIAL;
+  bool is_target_in_trial = origin_of_file(second.real_path) == ORIGIN_TRIAL;
+  if (is_named && is_source_in_trial != is_target_in_trial) return answer_call(thread, -EXDEV);
   if (!run_with_real_path(thread, resolved, next_arg, &second)) return;
   if (!is_link) note_folder_changed(resolved->real_path);
   note_folder_changed(second.real_path);

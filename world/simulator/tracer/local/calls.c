@@ -36,7 +36,7 @@ static const unsigned char ERRORS[] = {
 
 /* Stores that depend on clocks ask whether theirs is synchronised. It seems so even when a fault has moved it. */
 static void on_adjtimex(struct thread *thread) {
-  int arg_index = call_number(thread) == SYS_clock_adjtime;
+  int arg_index = call_number(thread) == SYS_clock_adjtime ? 1 : 0;
   struct timex state;
   if (!read_memory(thread, argument(thread, arg_index), &state, sizeof state)) return answer_call(thread, -EFAULT);
   if (state.modes != 0 && state.modes != ADJ_OFFSET_SS_READ) return answer_call(thread, -EPERM);
@@ -47,6 +47,7 @@ static void on_adjtimex(struct thread *thread) {
   state.maxerror = state.esterror = MS / US;
   state.precision = 1;
   state.tick = 10 * MS / US;
+  /* 500 ppm, with a 16-bit fraction. */
   state.tolerance = 500 << 16;
   answer_with_data(thread, arg_index, &state, sizeof state);
 }

@@ -139,6 +139,7 @@ int find_peer(const struct thread *thread, int socket, struct local_address virt
   const char *path = virtual_address.bytes + PATH_OFFSET;
   int number = path[0] == 0 ? find_abstract(socket, virtual_address) : find_at_path(thread, path);
   if (number < 0) return number;
+  /* From now on either program may wake the other, so the tracer polls the waiting threads of both (programs.c). */
   if (names[number].owner != program) program->has_local_peer = names[number].owner->has_local_peer = true;
   char folder[PATH_MAX + 1];
   if (getcwd(folder, PATH_MAX) == NULL) die("getcwd");

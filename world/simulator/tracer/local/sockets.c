@@ -124,7 +124,8 @@ static void on_accept(struct thread *thread, struct fd_copy copy) {
 
 static void on_receive(struct thread *thread) {
   on_read(thread);
-  if (thread->state == RUNNABLE && call_number(thread) != NO_CALL) run_and_translate_address(thread);
+  bool is_left_to_kernel = thread->state == RUNNABLE && call_number(thread) != NO_CALL;
+  if (is_left_to_kernel) run_and_translate_address(thread);
 }
 
 static void on_send_to(struct thread *thread, struct fd_copy copy) {
@@ -154,7 +155,7 @@ bool handle_local_socket(struct thread *thread) {
   if (number == SYS_socket) on_socket(thread);
   if (!is_socket_call(number)) return number == SYS_socket;
   struct fd_copy copy = get_fd_copy(thread->process, argument(thread, 0));
-  // The kernel gives the error.
+  // The kernel fails a socket call on any other file with ENOTSOCK. A write goes on to its usual handler.
   if (copy.type != S_IFSOCK) return number != SYS_write;
   if (handle_netlink(thread, copy.descriptor)) return true;
   switch (number) {

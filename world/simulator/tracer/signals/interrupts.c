@@ -16,6 +16,9 @@ void park_interruptibly(struct thread *thread, enum thread_state state, int64_t 
 /* Reads the temporary signal mask of a call such as ppoll, if any. Returns false if the kernel would reject it. */
 bool load_wait_mask(struct thread *thread, uint64_t address, size_t length) {
   if (address == 0) return true;
+  /*
+   * The new mask may unblock a pending signal. `is_signalled` makes `route_pending_signals` look at the process again.
+   */
   thread->process->is_signalled |= thread->process->has_pending_signal;
   return thread->has_mask = length == sizeof thread->mask && read_memory(thread, address, &thread->mask, length);
 }
@@ -33,7 +36,8 @@ static void interrupt_wait(struct thread *thread) {
   // sigsuspend returns at once, and the kernel keeps its mask until the handler has begun.
   struct call suspend = {SYS_rt_sigsuspend, {0, sizeof thread->mask}};
   if (thread->has_mask) run_with_data(thread, suspend, 0, &thread->mask, sizeof thread->mask);
-  if (thread->interrupt_result <= RESTART_SYS) interrupt_call(thread, thread->interrupt_result);
+  bool is_restart_code = thread->interrupt_result <= RESTART_SYS;
+  if (is_restart_code) interrupt_call(thread, thread->interrupt_result);
   else answer_call(thread, thread->interrupt_result);
 }
 

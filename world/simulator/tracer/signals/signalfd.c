@@ -34,7 +34,8 @@ void on_signalfd(struct thread *thread) {
   if (argument(thread, 2) != sizeof set || !read_memory(thread, argument(thread, 1), &set, sizeof set)) return;
   struct proxy_fd *proxy =
       descriptor == -1 ? create_proxy(thread, flags) : get_fd_copy(thread->process, descriptor).proxy;
-  if (proxy == NULL || proxy->timer != NULL) return;
+  bool is_signalfd = proxy != NULL && proxy->timer == NULL;
+  if (!is_signalfd) return;
   if (descriptor != -1) answer_call(thread, descriptor);
   proxy->signals = set;
   watch_signalfd(thread, proxy);
@@ -42,6 +43,7 @@ void on_signalfd(struct thread *thread) {
 
 static struct signalfd_siginfo build_signalfd_siginfo(const siginfo_t *info) {
   struct signalfd_siginfo record = {.ssi_signo = info->si_signo, .ssi_code = info->si_code};
+  /* A positive si_code means that the kernel sent the signal. A negative one, as from sigqueue, comes with a value. */
   if (info->si_code == SI_TIMER) {
     record.ssi_tid = info->si_timerid;
     record.ssi_overrun = info->si_overrun;

@@ -99,7 +99,8 @@ void on_kill(struct thread *thread) {
   answer_call(thread, result);
   if (result != 0 || signal == 0) return;
   EACH(process, program->processes) {
-    if (id > 0 ? target == NULL || target->process != process : getpgid(process->pid) != group) continue;
+    bool is_recipient = id > 0 ? target != NULL && target->process == process : getpgid(process->pid) == group;
+    if (!is_recipient) continue;
     if (signal == SIGKILL) kill_process(process);
     else note_signal(process);
   }
@@ -145,7 +146,8 @@ void on_signal_stop(struct thread *thread) {
   on_signal_taken(thread, &info);
   ptrace(PTRACE_SETSIGINFO, thread->tid, NULL, &info);
   struct signal_sets signals = read_signal_sets(thread);
-  if (SIGNAL_BIT(info.si_signo) & ~(signals.caught | signals.ignored)) abandon_all_futexes(thread->process);
+  bool is_fatal = SIGNAL_BIT(info.si_signo) & ~(signals.caught | signals.ignored);
+  if (is_fatal) abandon_all_futexes(thread->process);
 }
 
 /* Takes a pending signal of the set without delivering it. Returns false if there is none. */

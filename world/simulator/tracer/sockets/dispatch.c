@@ -49,6 +49,7 @@ static void on_queue_ioctl(struct thread *thread, struct socket *socket) {
   unsigned request = argument(thread, 1);
   if (request == SIOCATMARK) return answer_with_data(thread, 2, &(int){0}, sizeof(int));
   if (socket->state == LISTENING) return answer_call(thread, -EINVAL);
+  /* The simulator acknowledges in batches, so a smaller rest would seem to stay unsent forever. */
   int unsent = socket->unacknowledged < ACKNOWLEDGED_BYTES_MIN ? 0 : socket->unacknowledged;
   answer_with_data(thread, 2, &(int){request == SIOCINQ ? (int)unread_bytes(socket) : unsent}, sizeof(int));
 }
@@ -89,7 +90,7 @@ static const struct {
     [SYS_sendfile] = {send_file, send_udp},
 };
 
-/* Whether the call is ours if its first argument is one of our sockets. */
+/* Whether HANDLERS covers the call, provided that its first argument is an emulated socket. */
 bool is_socket_call(const struct thread *thread) {
   unsigned long number = call_number(thread);
   return number < COUNT_OF(HANDLERS) && HANDLERS[number].tcp != NULL && (number != SYS_ioctl || is_queue_ioctl(thread));

@@ -22,6 +22,7 @@ static struct time_wait {
 
 static struct binding binding_of(const struct socket *socket) {
   const struct options *options = &socket->options;
+  /* SO_REUSEADDR never allows sharing a port with a listener. */
   return (struct binding){socket->local, options->reuses_address && socket->state != LISTENING, options->reuses_port};
 }
 
@@ -34,7 +35,8 @@ static bool is_conflict(struct binding binding, struct binding other) {
 
 /* A connection that is over gives up its port, unless the program has bound it by number. */
 static bool is_using_port(const struct socket *socket) {
-  return socket->bound.port != 0 || has_peer(socket) || (socket->state != BROKEN && socket->state != CONNECTED);
+  bool is_connection_over = !has_peer(socket) && (socket->state == BROKEN || socket->state == CONNECTED);
+  return socket->bound.port != 0 || !is_connection_over;
 }
 
 static bool has_conflict(const struct socket *socket, struct binding binding) {
@@ -53,7 +55,8 @@ bool is_in_use(const struct socket *socket, struct address address) {
 
 /* Gives the socket a port if it has none. Returns false if none is free. */
 bool choose_port(struct socket *socket) {
-  uint32_t first = draw(DRAW_PORT, 0, 0) % EPHEMERAL_PORTS + socket->id / 2;
+  // Each program starts at a seeded port, and each further socket of it starts one port higher.
+  uint32_t first = draw(DRAW_PORT, 0, 0) % EPHEMERAL_PORTS + creation_index_of(socket);
   for (int tries = 0; socket->local.port == 0 && tries < EPHEMERAL_PORTS; tries++) {
     uint16_t port = FIRST_EPHEMERAL_PORT + (first + tries) % EPHEMERAL_PORTS;
     if (!has_conflict(socket, (struct binding){.address.port = port})) socket->local.port = port;
@@ -75,8 +78,9 @@ static bool is_same_binding(struct binding binding, struct binding other) {
 
 /* Skips the ephemeral port of an outbound connection, which nobody will try to bind. */
 void enter_time_wait(const struct socket *socket) {
-  bool is_outbound = socket->id % 2 == 1;
-  if (is_outbound && socket->bound.port == 0) return;
+  bool has_ephemeral_port = !is_incoming(socket) && socket->bound.port == 0;
+  if (has_ephemeral_port) return;
+  // Renew the binding's entry, or append one.
   struct time_wait **link = &time_waits;
   while (*link != NULL && !is_same_binding((*link)->binding, binding_of(socket))) link = &(*link)->next;
   struct time_wait entry = {*link == NULL ? NULL : (*link)->next, binding_of(socket), program->machine,

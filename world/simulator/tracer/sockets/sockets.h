@@ -43,7 +43,10 @@ struct notifier {
 struct socket {
   struct socket *next;
   struct program *owner;
-  /* We give out odd ids, and the simulator even ones. */
+  /*
+   * Unique within its program. The tracer numbers the sockets that the program creates 1, 3, 5 and so on. The simulator
+   * gives even ids to incoming connections, so the two never collide.
+   */
   int id;
   enum { UNCONNECTED, LISTENING, CONNECTING, CONNECTED, BROKEN } state;
   bool is_udp;
@@ -69,6 +72,9 @@ struct socket {
   int64_t total_read, reported_read, unacknowledged;
 };
 
+static inline bool is_incoming(const struct socket *socket) { return socket->id % 2 == 0; }
+/* For a socket that the program has created: how many it had created before. */
+static inline int creation_index_of(const struct socket *socket) { return socket->id / 2; }
 static inline size_t unread_bytes(const struct socket *socket) { return socket->received.length - socket->read_offset; }
 static inline double pack_address(struct address address) { return (uint64_t)address.host << 16 | address.port; }
 static inline struct address unpack_address(uint64_t value) { return (struct address){value >> 16, value}; }

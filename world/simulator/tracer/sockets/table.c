@@ -21,6 +21,7 @@ void report_with_settings(enum socket_call kind, const struct socket *socket, do
   memcpy(report_call(kind, socket, first, second, sizeof *settings), settings, sizeof *settings);
 }
 
+/* Returns odd ids, because the simulator gives the even ones to incoming connections. */
 int allocate_socket_id(void) { return 2 * program->sockets_made++ + 1; }
 
 struct socket *add_socket(int id, struct options options) {
@@ -40,6 +41,7 @@ void remove_socket(struct socket *socket) {
 
 struct socket *find_socket_by_inode(ino_t inode) {
   EACH(socket, sockets) {
+    /* The notifier is the real Unix socket behind the program's descriptor. */
     if (socket->notifier.inode != inode) continue;
     if (socket->owner == program) return socket;
     report_call(SOCKET_CALL_UNSIMULATED, NULL, UNSIMULATED_PASSED_SOCKET, 0, 0);
@@ -87,6 +89,7 @@ static void close_matching_sockets(bool (*must_close)(const struct socket *)) {
   }
 }
 
+/* `listener` is set only while the socket waits in an accept queue. */
 static bool has_descriptor(const struct socket *socket) { return socket->listener == NULL; }
 
 /* For a program whose processes are gone. */

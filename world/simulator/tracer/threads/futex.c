@@ -98,7 +98,8 @@ static void wait_on_futex(struct thread *thread, uint32_t bits) {
   if (time < 0 || bits == 0) return answer_call(thread, time < 0 ? time : -EINVAL);
   bool is_pi_lock = is_pi_lock_call(thread);
   int result = is_pi_lock ? try_lock_pi(thread) : compare_word(thread, argument(thread, 2));
-  if (result != (is_pi_lock ? -EAGAIN : 0)) return answer_call(thread, result);
+  bool must_wait = is_pi_lock ? result == -EAGAIN : result == 0;
+  if (!must_wait) return answer_call(thread, result);
   enqueue_waiter(thread, futex_argument(thread, 0));
   thread->futex_bits = bits;
   int clock = has_realtime_futex_timeout(thread) ? CLOCK_REALTIME : CLOCK_MONOTONIC;
@@ -113,7 +114,7 @@ static int requeue_waiters(const struct thread *thread) {
   int error = operation_of(thread) == FUTEX_CMP_REQUEUE ? compare_word(thread, argument(thread, 5)) : 0;
   if (error != 0) return error;
   int woken = wake_futex(futex_argument(thread, 0), to_wake, ALL_BITS);
-  // The two futexes may be the same.
+  // Tickets give the order of arrival. The two futexes may be the same, so stop at a waiter that was already moved.
   for (uint64_t first_new = next_ticket(); moved < to_move; moved++) {
     struct thread *waiter = find_first_waiter(futex_argument(thread, 0), ALL_BITS);
     if (waiter == NULL || waiter->ticket >= first_new) break;

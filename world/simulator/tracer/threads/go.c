@@ -23,7 +23,10 @@ bool is_go_file(const char *path) {
   return length > 0 && memmem(page, length, NOTE, sizeof NOTE) != NULL;
 }
 
-/* Runs after each exec. The first executable may be a launcher in Go, whose seccomp filter later ones inherit. */
+/*
+ * Runs after each exec. If the first executable was in Go, its seccomp filter lets reads of stdin run natively. Later
+ * executables inherit that filter but might block in such a read, so their reads must stop again.
+ */
 void prepare_go(struct thread *thread) {
   struct process *process = thread->process;
   char path[64];

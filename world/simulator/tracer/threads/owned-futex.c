@@ -52,7 +52,7 @@ static void abandon_futex(const struct thread *thread, uint64_t address) {
   wake_futex((struct futex){thread->process->pid, address, false}, 1, ALL_BITS);
 }
 
-/* The lowest bit of a link is a flag. */
+/* Releases the futexes in the thread's robust list. The lowest bit of a link marks a PI futex, and is masked off. */
 static void abandon_robust_list(const struct thread *thread) {
   struct {
     uint64_t first, offset, pending;

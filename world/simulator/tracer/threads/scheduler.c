@@ -16,7 +16,7 @@
 #define WAKE_NS (3 * US)
 /*
  * Time must pass for a thread that never waits, for threads that only wake each other, and for one that polls the
- * clock.
+ * clock. So after FREE_CALLS calls without a wait, each costs BUSY_CALL_NS, and likewise for turns and clock readings.
  */
 #define FREE_CALLS 20000
 #define BUSY_CALL_NS (100 * US)
@@ -65,7 +65,7 @@ void yield_thread(struct thread *thread) {
 
 bool is_busy(const struct thread *thread) { return thread->calls > FREE_CALLS; }
 
-/* The lowest runs first. */
+/* The lowest runs first. The upper half counts the thread's yields, and a seeded draw in the lower half breaks ties. */
 static uint64_t rank_of(const struct thread *thread) {
   uint64_t round = (uint64_t)thread->yields << 32;
   return round | (uint32_t)draw(DRAW_RANK, now(), round | thread->id);
@@ -148,6 +148,7 @@ int64_t run_step(void) {
   advance_time(WAKE_NS);
   // The order of threads then depends on nothing that happened in earlier steps, so a shrunk trial often keeps it.
   EACH(thread, program->threads) thread->yields = 0;
+  /* New input may have made a descriptor ready. For a server, so may the network events of this step. */
   bool must_poll = feed_input() || is_server();
   if (must_poll) wake_polling_threads();
   for (int turn = 1; program->outcome == OUTCOME_WAITING; turn++) {

@@ -45,7 +45,8 @@ static bool single_step(struct thread *thread, int *status) {
   get_registers(thread->tid, &current);
   read_memory(thread, instruction_pointer(&current), &code, sizeof code);
   long result = result_of(&current);
-  if (!can_single_step(code) || (result <= RESTART_SYS && result > RESTART_SYS - RESTART_RESULTS)) return false;
+  bool may_restart_call = result <= RESTART_SYS && result > RESTART_SYS - RESTART_RESULTS;
+  if (!can_single_step(code) || may_restart_call) return false;
   int stop = run_until_stop(thread, PTRACE_SINGLESTEP);
   if (stop >> 8 != SIGTRAP) *status = stop;
   else clear_atomic_flags(thread->tid, code);
@@ -82,6 +83,7 @@ static bool detect_cycle(struct thread *thread, int spin_checks, int *status) {
   }
   int length = find_period(states, count, 0);
   thread->spin = (struct spin){.length = length, .park_point = lowest, .began_at = now()};
+  /* Without their DIGEST_BITS, the states are instruction addresses, whose period is one pass through the loop. */
   return length > 0 && length <= PASSES_MAX * find_period(states, count, DIGEST_BITS);
 }
 

@@ -41,12 +41,14 @@ void park_thread(struct thread *thread, enum thread_state state, int64_t deadlin
   thread->parked_at = now();
   thread->requested_deadline = thread->deadline = deadline;
   if (state == ON_DISK) return;
+  /* A wait of under a microsecond counts as a poll. Any other resets the counters that detect busy threads. */
   bool is_poll = deadline >= now() && deadline < now() + US;
   if (!is_poll) thread->calls = thread->empty_polls = 0;
   if (deadline == NEVER) return;
   thread->deadline = add_timer_slack(is_poll && count_empty_poll(thread) ? now() + POLL_DELAY_NS : deadline);
   if (thread->process->is_go) adjust_go_wait(thread);
-  // The wall clock's readings may be ahead, and the wait must not seem short by them. Go measures by the other clock.
+  // Each reading moves the wall clock slightly ahead of virtual time. Add that lead, or the wait would seem too short
+  // by that clock. Go measures waits by the monotonic clock.
   else thread->deadline = MAX(thread->deadline, deadline + (program->clock->wall_ns - now()));
 }
 

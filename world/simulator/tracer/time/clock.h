@@ -8,6 +8,7 @@
 
 #include "../protocol.h"
 
+#define NS 1LL
 #define US 1000LL
 #define MS (1000 * US)
 #define SECOND (1000 * MS)
@@ -22,8 +23,11 @@ struct clock_page {
   /* The wall clock's reading when `steady_ns` is 0. */
   int64_t wall_origin_ns;
   /* The latest reading of each clock, without its origin. Reading one does not move the others. */
-  int64_t wall_ns, monotonic_ns, cycles;
-  /* When these are used up, a reading is a real call, so that time can pass for a thread that watches the clock. */
+  int64_t wall_ns, last_monotonic_ns, last_cycles;
+  /*
+   * How many more readings take no virtual time. After them, a reading is a system call, in which the tracer advances
+   * time. Otherwise a thread that polls the clock would wait forever.
+   */
   int32_t free_readings;
   /* Readings of the monotonic clock lie this much further apart, for a runtime that needs it. */
   int32_t extra_step_ns;
@@ -50,10 +54,11 @@ static inline int64_t next_reading(struct clock_page *page, int64_t *latest, int
 /* Timestamps often have only microseconds. Deadlines come from the monotonic clock, so it moves as little as it can. */
 static inline int64_t read_clock(struct clock_page *page, int clock) {
   if (is_wall_clock(clock)) return page->wall_origin_ns + next_reading(page, &page->wall_ns, US);
-  return MONOTONIC_ORIGIN_NS + next_reading(page, &page->monotonic_ns, 1 + page->extra_step_ns);
+  return MONOTONIC_ORIGIN_NS + next_reading(page, &page->last_monotonic_ns, 1 + page->extra_step_ns);
 }
 
 /* The processor's own counter, at 1 GHz. Go seeds each new thread's random numbers from it. */
 static inline int64_t read_cycles(struct clock_page *page) {
-  return MONOTONIC_ORIGIN_NS + next_reading(page, &page->cycles, 101);
+  enum { CYCLES_PER_READING = 101 };
+  return MONOTONIC_ORIGIN_NS + next_reading(page, &page->last_cycles, CYCLES_PER_READING);
 }

@@ -31,6 +31,8 @@ struct timer {
   int overrun;
 };
 
+static bool is_itimer(const struct timer *timer) { return timer->id < 0; }
+
 static struct timer *find_timer(const struct process *process, int id) {
   EACH(timer, program->timers) if (timer->process == process && timer->id == id) return timer;
   return NULL;
@@ -55,7 +57,7 @@ void delete_timer(struct timer *timer) {
 void delete_timers(const struct process *process) {
   for (struct timer *timer = program->timers, *next; timer != NULL; timer = next) {
     next = timer->next;
-    if (timer->process == process && (process->has_ended || timer->id >= 0)) delete_timer(timer);
+    if (timer->process == process && (process->has_ended || !is_itimer(timer))) delete_timer(timer);
   }
 }
 
@@ -69,7 +71,7 @@ static void send_signal(struct timer *timer) {
   bool is_for_thread = event.notify == SIGEV_THREAD_ID;
   const struct thread *thread = find_thread(is_for_thread ? event.thread_id : timer->process->id);
   if (thread == NULL || event.notify == SIGEV_NONE) return;
-  if (timer->id >= 0 && (timer->is_pending || event.signal < FIRST_QUEUED_SIGNAL)) {
+  if (!is_itimer(timer) && (timer->is_pending || event.signal < FIRST_QUEUED_SIGNAL)) {
     struct signal_sets signals = read_signal_sets(thread);
     if ((is_for_thread ? signals.thread_pending : signals.process_pending) & SIGNAL_BIT(event.signal)) return;
   }
@@ -89,7 +91,7 @@ void note_timer_signal(const struct process *process, siginfo_t *info) {
     info->si_overrun = sender->overrun = MIN(MAX(sender->expirations - 1, 0), INT32_MAX);
     sender->expirations = 0;
     sender->is_pending = false;
-    if (sender->id < 0) *info = (siginfo_t){.si_signo = info->si_signo, .si_code = SI_KERNEL};
+    if (is_itimer(sender)) *info = (siginfo_t){.si_signo = info->si_signo, .si_code = SI_KERNEL};
   }
   EACH(timer, program->timers)
     if (timer->process == process && timer->expirations > 0 && !timer->is_pending) send_signal(timer);
@@ -160,8 +162,8 @@ static int set_timer(const struct thread *thread, struct timer *timer, int arg_i
   return 0;
 }
 
-static struct timer *get_or_add_itimer(struct process *process, int arg_index) {
-  int id = -1 - arg_index, clock = arg_index == ITIMER_REAL ? CLOCK_MONOTONIC : CLOCK_PROCESS_CPUTIME_ID;
+static struct timer *get_or_add_itimer(struct process *process, int which) {
+  int id = -1 - which, clock = which == ITIMER_REAL ? CLOCK_MONOTONIC : CLOCK_PROCESS_CPUTIME_ID;
   if (find_timer(process, id) != NULL) return find_timer(process, id);
   return add_timer((struct timer){.process = process, .id = id, .clock = clock, .event.signal = SIGALRM});
 }
@@ -208,7 +210,7 @@ void on_timer_create(struct thread *thread) {
 
 void on_timer_call(struct thread *thread) {
   struct timer *timer = find_timer(thread->process, argument(thread, 0));
-  if (timer == NULL || timer->id < 0) return answer_call(thread, -EINVAL);
+  if (timer == NULL || is_itimer(timer)) return answer_call(thread, -EINVAL);
   switch (call_number(thread)) {
   case SYS_timer_gettime: return answer_call(thread, get_timer(thread, timer, argument(thread, 1), 1));
   case SYS_timer_getoverrun: return answer_call(thread, timer->overrun);

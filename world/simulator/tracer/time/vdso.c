@@ -9,7 +9,7 @@
 static struct clock_page *const page = (struct clock_page *)CLOCK_ADDRESS;
 
 long VDSO_NAME(clock_gettime)(int clock, int64_t time[2]) {
-  // The tracer answers for clocks that do not exist, and for those that hold an id.
+  // The tracer answers for invalid clocks, and for the CPU-time clock of a given process or thread.
   if ((unsigned)clock > CLOCK_TAI || clock == UNUSED_CLOCK) return raw_syscall(SYS_clock_gettime, clock, (long)time);
   if (page->free_readings <= 0) return raw_syscall(SYS_clock_gettime, clock, (long)time);
   int64_t ns = read_clock(page, clock);
@@ -27,7 +27,7 @@ long VDSO_NAME(gettimeofday)(int64_t time[2], void *zone) {
   return 0;
 }
 
-/* Programs look for it only where the call exists. */
+/* Unused on aarch64, which has no time system call. */
 long VDSO_NAME(time)(int64_t *seconds) {
   if (seconds != NULL || page->free_readings <= cost_of_reading(US)) return raw_syscall(SYS_time, (long)seconds, 0);
   return read_clock(page, CLOCK_REALTIME) / SECOND;

@@ -47,6 +47,7 @@ static int64_t read_cpu_ns(pid_t pid) {
 /* Catches endless loops that do make system calls, or even sleep for microseconds to collect garbage. */
 static bool is_stalled(struct process *process, int64_t cpu_ns) {
   struct progress_mark *mark = &process->progress_mark;
+  /* `output_steps` counts the simulator's steps in which the program has written to stdout. */
   int64_t outputs_needed = mark->output_steps == 0 ? 1 : mark->output_steps + PROGRESS_OUTPUTS;
   bool has_progressed = program->output_steps >= outputs_needed || now() - mark->virtual_ns > PROGRESS_VIRTUAL_NS;
   if (mark->cpu_ns == 0 || has_progressed) *mark = (struct progress_mark){program->output_steps, now(), cpu_ns};
@@ -58,7 +59,7 @@ void on_watchdog_tick(struct thread *thread, struct watchdog *watchdog) {
   if (errno != EINTR) return end_program_with(OUTCOME_LOST, errno);
   char text[512];
   const char *name_end = read_proc(thread->tid, "stat", text, sizeof text) ? strrchr(text, ')') : NULL;
-  // It sleeps in a native call. Most likely it is writing more than the pipe holds.
+  // The state follows "(name) " in the stat file. A thread that sleeps is most likely writing to a full pipe.
   bool is_sleeping = name_end != NULL && name_end[2] == 'S';
   if (is_sleeping && !unblock_output() && ++watchdog->blocked_ticks > BLOCKED_TICKS_MAX)
     end_program_with(OUTCOME_BLOCKS, read_proc(thread->tid, "syscall", text, sizeof text) ? atoi(text) : -1);
