@@ -52,19 +52,19 @@ export async function startHosted<P extends NodeProtocol>(
     TrialSystem['start']
   >
 ): Promise<SystemRun> {
-  const { settings, frames, createNode, createWatch, around = (simulate) => simulate() } = hosted;
+  const { settings, frames, createNode, createWatch, around: wrapSlice = (simulate) => simulate() } = hosted;
   if (plan.world === 'processes') {
     const world = await startHostedProcesses<P>({ ...plan, settings, program: compiledPath(hosted.program) }, observer);
     return createRealTimeRun(hosted.connect(world), () => world.stop());
   }
-  const { nodes, founders, seed } = plan;
+  const { nodes, founders: initialMembers, seed } = plan;
   const { network, disk, process, clock } = simulation ?? FAULT_FREE_SIMULATION;
   const invariantBroken = (violation: InvariantViolation): void => {
     const { request } = violation.facts;
     observer.invariantBroken(violation, typeof request === 'number' ? (system.clientOf?.(request) ?? null) : null);
   };
   const world = new SimulatedWorld<P>(
-    { nodes, founders, settings, seed, network, disk, process, clock, recordMessages, frames },
+    { nodes, founders: initialMembers, settings, seed, network, disk, process, clock, recordMessages, frames },
     { ...observer, invariantBroken },
     { createNode, ...(trace && { trace }), ...(invariants && createWatch && { createWatch }) },
   );
@@ -73,7 +73,7 @@ export async function startHosted<P extends NodeProtocol>(
     system,
     async advance(isOver, betweenSlices) {
       while (!isOver()) {
-        around(() => guard.runSlice(world, isOver));
+        wrapSlice(() => guard.runSlice(world, isOver));
         if (!isOver()) betweenSlices();
         await nextTurn();
       }

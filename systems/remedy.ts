@@ -8,5 +8,6 @@ export function describeWithRemedy(error: unknown, remedies: Remedies): string {
   const { reason, message, code } = error as NodeJS.ErrnoException & { readonly reason?: string };
   const text = (reason ?? (message || String(code))).trim();
   const [, remedy] = remedies.find(([symptom]) => symptom.test(text)) ?? [];
+  // Before a remedy, only the message's first sentence is kept.
   return remedy === undefined ? text : `${text.replace(/\.(?: .*)?$/s, '')}; ${remedy}`;
 }

@@ -89,7 +89,7 @@ export interface RunningSystem {
   readonly traffic?: Traffic;
   readonly world: World;
   /** Whether opening a connection proves that the system is serving. If not, an operation has to succeed first. */
-  readonly provesService: boolean;
+  readonly connectingProvesService: boolean;
   /** Gives faults the nodes' status, and carries out admin requests such as membership changes. */
   readonly operator: Operator;
   /** Injects faults between clients and nodes. */
@@ -107,7 +107,7 @@ export interface RunningSystem {
   /** The version of the software under test. */
   readonly version?: string | undefined;
   /** The source location of the client's method for an operation, such as "my-store.js:12". */
-  readonly placeOf?: ((operation: string) => string | undefined) | undefined;
+  readonly locateClientMethod?: ((operation: string) => string | undefined) | undefined;
   /** How often the client program had to be started again. */
   readonly clientRestarts?: (() => number) | undefined;
   /** Returns nothing unless the nodes' messages are Raft's. */
@@ -163,7 +163,7 @@ export interface SimulatedRun {
 export interface SystemObserver extends WorldObserver {
   /** Reports a violated invariant. `client` is the client waiting for the offending response, if any. */
   invariantBroken(violation: InvariantViolation, client: number | null): void;
-  /** Reports a broken rule that the system was not asked to keep. It changes no outcome. */
+  /** Reports a violation of one of Raft's rules by a system that does not claim to be a Raft. It changes no outcome. */
   clue?(violation: InvariantViolation): void;
 }
 
@@ -198,7 +198,9 @@ export interface StartPlan {
   readonly nodes: readonly NodeId[];
   /** The directory for the nodes' files. Empty for a simulated trial that is not recorded. */
   readonly directory: string;
-  /** For hosted nodes on processes: see `HostedPlan`. */
+  /**
+   * For the REPL's cluster: the folder that keeps the nodes' data between runs, and whether all nodes begin stopped.
+   */
   readonly home?: string;
   readonly startsDown?: boolean;
   /** What the trial's faults need from the machine, such as a FUSE mount or client proxies. */
@@ -266,7 +268,7 @@ export interface ClusterSize {
   readonly usual: number;
   /** The system states its size and may rely on it, so hunts do not vary it. */
   readonly isFixed?: boolean;
-  /** The members that its commands write out. Other nodes may be outside the cluster. */
+  /** The members that its commands name literally. Other nodes may be outside the cluster. */
   readonly named?: readonly string[] | undefined;
   /** Default: 9. */
   readonly max?: number;
@@ -339,6 +341,6 @@ export interface TrialSystem {
     plan: StartPlan,
     settings: SystemSettings,
     observer: SystemObserver,
-    watching: WatchOptions,
+    watchOptions: WatchOptions,
   ): Promise<SystemRun>;
 }

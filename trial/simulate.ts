@@ -46,7 +46,8 @@ async function simulateWithPreflight(spec: CompleteSpec, options: SimulateOption
   let preflight: SimulatedPreflight | undefined;
   const unjudged = await simulateWithLoopDetection(spec, options, async (system) => {
     // No separate preflight is needed if connecting already shows that the store works, or if the trial includes one.
-    preflight = system.provesService || trialTraits(spec).startsFaultFree ? undefined : await getCachedPreflight(spec);
+    preflight =
+      system.connectingProvesService || trialTraits(spec).startsFaultFree ? undefined : await getCachedPreflight(spec);
     return (driver) => driver.start(preflight?.result);
   });
   const trial = await judgeRun(unjudged, options);

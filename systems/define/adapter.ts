@@ -26,7 +26,7 @@ import { warn } from './existing-cluster.ts';
 import { buildViewFromNode } from './independent-nodes.ts';
 import { OutageCheck } from './outage-check.ts';
 import type { NodeControl, SharedNodeFields, StartedNodes } from './started-nodes.ts';
-import { runJoinSteps, runStep } from './step.ts';
+import { runJoinSteps, runUserFunction } from './step.ts';
 import type { AnySystem, Client, ClientAccess, Cluster, Node, System } from './system.ts';
 import { listAdminAbilities, UserOperator } from './user-operator.ts';
 
@@ -71,6 +71,7 @@ export async function startAdapter<World extends NodeControl>(
   );
   const connections = new Map<number, Connection>();
   const clientLinks = new ClientProxies(plan.seed);
+  // An unhandled error may belong to a write that was already recorded as ok, so the history cannot be trusted.
   const ignoreStrayErrors = onStrayError((errorKind, error) =>
     observer.failure(reasonForStrayError(errorKind, error, { system, folder, file }), { spoilsHistory: true }),
   );
@@ -101,17 +102,17 @@ export async function startAdapter<World extends NodeControl>(
       system.client({ ...node, urls: viewOf(node).map(({ url }) => url), turnsTo });
     const locateFunction = (name: string, owner: object = system) => file && locateMethod(file, owner, name);
     const home = nodesForClients.find(({ role }) => system.roles?.[role]?.clients) ?? (nodesForClients[0] as Node);
-    const runSystemStep = <T>(name: string, action: () => Promise<T>, owner?: object): Promise<T> =>
-      runStep(system.name, name, action, locateFunction(name, owner));
-    await runSystemStep('prepare', async () => system.prepare?.(cluster));
+    const runSystemFunction = <T>(name: string, action: () => Promise<T>, owner?: object): Promise<T> =>
+      runUserFunction(system.name, name, action, locateFunction(name, owner));
+    await runSystemFunction('prepare', async () => system.prepare?.(cluster));
     await runJoinSteps(system.name, system, nodes);
-    await runSystemStep('prepare', async () => program?.prepare({ ...home, urls: cluster.urls }));
+    await runSystemFunction('prepare', async () => program?.prepare({ ...home, urls: cluster.urls }));
     await started.syncAll?.();
     // This client only shows which operations are supported.
-    const firstClient = await runSystemStep('client', () => connect(home));
+    const firstClient = await runSystemFunction('client', () => connect(home));
     const operations = listOperations(firstClient);
-    await runSystemStep('close', async () => firstClient.close?.(), firstClient);
-    const version = await runSystemStep('version', async () =>
+    await runSystemFunction('close', async () => firstClient.close?.(), firstClient);
+    const version = await runSystemFunction('version', async () =>
       typeof system.version === 'function' ? system.version(nodes[0] as Node) : system.version,
     );
     const reportFailure = (reason: Reason): void => observer.failure(reason, null);
@@ -132,7 +133,7 @@ export async function startAdapter<World extends NodeControl>(
     const settings = {
       prefix,
       folder,
-      place: locateFunction('client'),
+      clientLocation: locateFunction('client'),
       watcher: outageCheck,
       texts: new TextValues(operations),
       isJoining: (id: string) => joins?.has(id) === true,
@@ -144,9 +145,9 @@ export async function startAdapter<World extends NodeControl>(
       ...(system.urls === undefined && { clientLinks }),
       ...(areIndependent && { seemIndependent }),
       ownFaults: createCustomFaultRunner(system, cluster, world, observer, folder),
-      provesService: false,
+      connectingProvesService: false,
       version: version === undefined ? undefined : maskSecrets(String(version).trim()),
-      placeOf: (operation) => program?.name ?? locateFunction(operation, firstClient),
+      locateClientMethod: (operation) => program?.name ?? locateFunction(operation, firstClient),
       clientRestarts: program && (() => program.restarts),
       examine: (ids, done) =>
         void outageCheck.examine(ids).then((diagnosis) => {
@@ -154,7 +155,7 @@ export async function startAdapter<World extends NodeControl>(
           done('seen' in diagnosis ? diagnosis.seen : []);
         }),
       afterHealing: (done) =>
-        void runSystemStep('afterHealing', async () => {
+        void runSystemFunction('afterHealing', async () => {
           await system.afterHealing?.(cluster);
           program?.onHealed();
           operator.requireStatus();

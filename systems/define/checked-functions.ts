@@ -49,7 +49,7 @@ const ADMIN_CHECKS: ResultChecks<NonNullable<System['admin']>> = {
   transfer: checkAction,
   compact: checkAction,
 };
-/** What `inject` returns is for `evidence` to judge. */
+/** The result of `inject` is not validated, because it only goes back to the user's `evidence` and `heal`. */
 const FAULT_CHECKS: ResultChecks<OwnFault> = { inject: awaitAll, evidence: checkEvidence, heal: requireSuccess };
 
 /** Called just before one of the user's functions runs. */
@@ -83,7 +83,7 @@ function wrapFunctions(owner: object, checks: Record<string, ResultCheck>, onCal
       onCall?.(owner, name);
       return check(original.apply(owner, args));
     };
-    // Messages find the line of a function by its source.
+    // Error messages locate a function by searching the user's file for its source text, so the wrapper keeps that.
     Object.defineProperties(wrapper, {
       toString: { value: () => String(original) },
       length: { value: original.length },

@@ -33,8 +33,8 @@ export function createCustomFaultRunner(
   const createNodeAction = (action: 'kill' | 'restart') => async (node: Node) => {
     const { crashes } = world;
     if (crashes === undefined) throw new Error('the system has no "kill" and "restart"');
-    const { served, reason } = await new Promise<Evidence>((done) => crashes[action](node.id, done));
-    if (served === false && reason !== undefined) throw new Error(`${node.id} ${reason}`);
+    const { served: becameReady, reason } = await new Promise<Evidence>((done) => crashes[action](node.id, done));
+    if (becameReady === false && reason !== undefined) throw new Error(`${node.id} ${reason}`);
   };
   // Resolves to a function that collects the evidence and heals, or to null if `inject` threw NotDone.
   const inject = async (name: string, ids: readonly NodeId[], seed: number) => {

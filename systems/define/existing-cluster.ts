@@ -11,7 +11,7 @@ import { RemoteWorld } from '../../world/remote/world.ts';
 import { formatHostAndPort, parseAddress } from '../address.ts';
 import type { SystemObserver } from '../running-system.ts';
 import type { SharedNodeFields, StartedNodes } from './started-nodes.ts';
-import { runStep } from './step.ts';
+import { runUserFunction } from './step.ts';
 import type { AnySystem, Node } from './system.ts';
 
 export async function useExistingCluster(
@@ -57,7 +57,7 @@ export async function useExistingCluster(
   process.once('exit', warnAtExit);
   const stop = async (wasUsed = true): Promise<void> => {
     try {
-      await runStep(system.name, 'cleanUp', async () =>
+      await runUserFunction(system.name, 'cleanUp', async () =>
         system.cleanUp?.({ nodes, urls, options: sharedFields.options }),
       );
     } catch (error) {

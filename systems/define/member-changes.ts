@@ -18,6 +18,7 @@ const POLL_INTERVAL_MS = 100;
 
 interface ClusterAccess {
   readonly world: NodeControl;
+  /** The nodes that were wiped and are not members again yet, each with the members that it will join. */
   readonly joins: RejoiningNodes;
   node(id: NodeId): Node;
   /** Queries the node now, because its last polled status may be older than the last change. */
@@ -144,9 +145,9 @@ export class MemberChanges {
       if (!progress.isAdded) throw error;
     }
     if (!joins.has(id) || progress.hasJoined) return;
-    const { served, reason } = await runAction(requireControl(world, 'crashes').restart);
+    const { served: becameReady, reason } = await runAction(requireControl(world, 'crashes').restart);
     // Without a reason, it was already starting again after the last failure.
-    if (served !== true) throw new Error(reason === undefined ? progress.problem : `it ${reason}`);
+    if (becameReady !== true) throw new Error(reason === undefined ? progress.problem : `it ${reason}`);
     await this.#system.joinStep?.(joining, leader);
     progress.hasJoined = true;
   }

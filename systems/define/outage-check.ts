@@ -115,6 +115,7 @@ export class OutageCheck implements ClientWatcher {
 
   #isDown({ id, isListening, ready, status, wasReady }: NodeHealth): boolean {
     if (this.#context.world.view(id).state === 'starting') return true;
+    // Only a check that has succeeded before is evidence against the node.
     const checks = [wasReady && ready, this.#context.hadStatus(id) && status].flatMap((check) => check || []);
     const results = checks.map(({ result }) => result).filter((result) => result !== 'mistake');
     if (wasReady && (ready?.result === 'no' || ready?.result === 'threw')) return true;
@@ -134,13 +135,15 @@ export class OutageCheck implements ClientWatcher {
     });
     if (ready !== undefined && this.#context.world.view(id).state === 'starting') {
       const serves = isListening && answer?.outcome === 'ok' && answer.node === id;
-      const isWrong =
-        ready.result === 'mistake' ||
-        (serves && !(wasReady && ready.result === 'no') && ready.result !== 'yes') ||
-        (ready.result === 'silent' && status?.result === 'yes');
+      // A plain "no" from a `ready` that has worked before is believed, even if the node serves.
+      const isCredibleRefusal = wasReady && ready.result === 'no';
+      const rejectsServingNode = serves && !isCredibleRefusal && ready.result !== 'yes';
+      const hangsOnLiveNode = ready.result === 'silent' && status?.result === 'yes';
+      const isWrong = ready.result === 'mistake' || rejectsServingNode || hangsOnLiveNode;
       const observation = serves ? `${describeHealth(health)}, yet it served a client` : describeHealth(health);
       return isWrong ? because('ready-mistaken', { ...buildReasonData('ready'), seen: observation }) : null;
     }
+    // `noClient` is set if the last operation was never sent, because `client()` hung or threw.
     if (answer?.noClient === undefined || this.#isDown(health)) return null;
     if (answer.noClient === 'waiting') return because('client-hung', buildReasonData('client'));
     const count = this.#unclosedCounts.get(id) ?? 0;

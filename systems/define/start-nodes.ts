@@ -17,7 +17,7 @@ import { isUserCodeBug } from './client/client-mistakes.ts';
 import { mayFormCluster, watchAddressAccess } from './independent-nodes.ts';
 import { buildRoleLayout, findRoleFunction, startInOrder } from './roles.ts';
 import type { NodeControl, PortVia, RejoiningNodes, SharedNodeFields, StartedNodes } from './started-nodes.ts';
-import { runJoinSteps, runStep } from './step.ts';
+import { runJoinSteps, runUserFunction } from './step.ts';
 import type { AnySystem, Command, Node, Program } from './system.ts';
 
 const EXPECTED_COMMAND = "a list like ['./my-store', '--port', port]";
@@ -31,7 +31,7 @@ export const hasLinks = (system: AnySystem): boolean => system.nodes !== 1;
 
 /** What either world must know of the nodes before it starts any. */
 export function planMachines(system: AnySystem, plan: StartPlan) {
-  const { nodes, directory, seed, startMs, restartRules, equipment = [] } = plan;
+  const { nodes, directory, seed, startMs, restartRules, equipment: hostRequirements = [] } = plan;
   const ports = system.ports ?? (['main'] as const);
   const roles = buildRoleLayout(system);
   const portEntries = roles?.flatMap((role) =>
@@ -39,7 +39,7 @@ export function planMachines(system: AnySystem, plan: StartPlan) {
   );
   const portsOf = portEntries && Object.fromEntries(portEntries);
   const diskless = roles?.flatMap((role) => (role.keepsData ? [] : role.nodes)) ?? [];
-  return { nodes, directory, seed, startMs, restartRules, equipment, ports, portsOf, diskless };
+  return { nodes, directory, seed, startMs, restartRules, equipment: hostRequirements, ports, portsOf, diskless };
 }
 
 export async function startNodes<World extends Machines>(
@@ -55,7 +55,7 @@ export async function startNodes<World extends Machines>(
   if (system.network === 'namespaces' && !hasPrivateNetwork())
     throw new Error(`the system "${system.name}" needs network namespaces: start it with \`ordeal run\``);
   const { ports, ...machines } = planMachines(system, plan);
-  const { nodes, equipment } = machines;
+  const { nodes, equipment: hostRequirements } = machines;
   const roleLayout = buildRoleLayout(system);
   const layout = roleLayout ?? [{ name: '', nodes, after: [] }];
   const roles = Object.fromEntries((roleLayout ?? []).map((role) => [role.name, role.nodes]));
@@ -77,7 +77,8 @@ export async function startNodes<World extends Machines>(
           throw new Error(`there is no role "${name}"; there are: ${Object.keys(roles).join(', ') || 'none'}`);
         return (roles[name] ?? []).map((id) => location.addressOf(id, port));
       },
-      syncsMatter: equipment.includes('mount'),
+      // Only disk faults and power cuts need the FUSE mount.
+      syncsMatter: hostRequirements.includes('mount'),
       get firstStart() {
         return location.firstStart;
       },
@@ -131,7 +132,7 @@ export async function startNodes<World extends Machines>(
     }
   };
   const prepareRole = async (role: string, roleNodes: readonly Node[]) => {
-    await runStep(system.name, `prepare of ${role}`, async () =>
+    await runUserFunction(system.name, `prepare of ${role}`, async () =>
       system.roles?.[role]?.prepare?.({
         nodes: roleNodes,
         urls: roleNodes.map(({ url }) => url),

@@ -34,7 +34,7 @@ export function listAdminAbilities({ admin, status, client }: AnySystem): AdminA
 export class UserOperator implements Operator {
   readonly usesHooks = true;
   readonly abilities: readonly AdminAbility[];
-  /** Called whenever what it knows of the nodes may have changed. */
+  /** Called whenever a node's cached status may have changed. */
   onChange = (): void => {};
   readonly #system: AnySystem;
   readonly #world: NodeControl;
@@ -122,7 +122,7 @@ export class UserOperator implements Operator {
     );
   }
 
-  ask(id: NodeId, order: AdminOrder, timeoutNs: number, done: Parameters<Operator['ask']>[3]): void {
+  ask(id: NodeId, request: AdminOrder, timeoutNs: number, done: Parameters<Operator['ask']>[3]): void {
     let isPending = true;
     const answer = (accepted: boolean, message: string): void => {
       if (!isPending) return;
@@ -131,7 +131,7 @@ export class UserOperator implements Operator {
       done({ accepted, message, leader: null });
     };
     const cancelTimer = this.#world.clock.after(timeoutNs, () => answer(false, 'no answer in time'));
-    this.#executeOrder(id, order, () => isPending).then(
+    this.#executeAdminRequest(id, request, () => isPending).then(
       () => answer(true, 'accepted'),
       (error: unknown) => answer(false, messageOf(error)),
     );
@@ -143,13 +143,8 @@ export class UserOperator implements Operator {
       if (typeof report?.role === 'string') this.#statusProblem = null;
       else if (report !== null && this.#statusProblem !== null)
         this.#statusProblem = `it returned ${describeUserValue(report)}, not a status such as { role: 'leader', term: 3 }`;
-      if (
-        report === undefined ||
-        report === null ||
-        this.#timer === null ||
-        this.#world.view(node.id).state !== 'running'
-      )
-        return;
+      const isStopped = this.#timer === null;
+      if (report === undefined || report === null || isStopped || this.#world.view(node.id).state !== 'running') return;
       this.nodesWithStatus.add(node.id);
       const { role, term = 0, members = [] } = report;
       if (
@@ -200,18 +195,18 @@ export class UserOperator implements Operator {
     this.#observer.failure(because('function-failed', { name: 'status', system: this.#system.name, cause }), null);
   }
 
-  async #executeOrder(id: NodeId, order: AdminOrder, isWanted: () => boolean): Promise<void> {
+  async #executeAdminRequest(id: NodeId, request: AdminOrder, isWanted: () => boolean): Promise<void> {
     const { admin = {} } = this.#system;
     const node = this.#node(id);
-    switch (order.order) {
+    switch (request.order) {
       case 'compact':
         await admin.compact?.(node);
         return;
       case 'transfer':
-        await admin.transfer?.(node, this.#node(order.to));
+        await admin.transfer?.(node, this.#node(request.to));
         return;
       case 'voters':
-        await this.#members.change(node, order.voters, isWanted);
+        await this.#members.change(node, request.voters, isWanted);
     }
   }
 

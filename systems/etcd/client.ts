@@ -129,7 +129,7 @@ const SKIP_REFUSED_MS = 50;
 
 /** Tries the client's own node first, and moves on to the next whenever the connection is refused. */
 async function requestAnyMember<Answer>(node: ClientNode, path: string, request: object): Promise<Answer> {
-  const { id, url, nodes, urls, options, turnsTo } = node;
+  const { id, url, nodes, urls, options, turnsTo: reportContactedNode } = node;
   const refusedAt = refusalsByTrial.get(options) ?? new Map<string, number>();
   refusalsByTrial.set(options, refusedAt);
   const others = urls
@@ -137,7 +137,7 @@ async function requestAnyMember<Answer>(node: ClientNode, path: string, request:
     .filter((other) => other.id !== id);
   for (const member of [{ id, url }, ...others]) {
     if (performance.now() - (refusedAt.get(member.url) ?? -SKIP_REFUSED_MS) < SKIP_REFUSED_MS) continue;
-    turnsTo(member.id);
+    reportContactedNode(member.id);
     try {
       return await requestGateway<Answer>({ url: member.url, options }, path, request);
     } catch (error) {

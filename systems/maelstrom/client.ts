@@ -82,6 +82,7 @@ export class MaelstromClient implements Connection {
     if (reply === 'down') return { outcome: 'fail', result: null, error: `${this.#node} is down` };
     if (reply === 'timeout') return { outcome: 'info', result: null, error: 'timeout: no answer' };
     const completion = interpretReply(request, reply);
+    // A string describes how the reply violates the protocol.
     if (typeof completion !== 'string') return completion;
     this.#context.onProtocolError(this.#node, completion);
     return { outcome: 'info', result: null, error: completion };

@@ -90,7 +90,7 @@ export class MaelstromCluster {
     return this.#inboxes.get(node)?.isReady === true;
   }
 
-  /** Whether it has ever answered `init`. Until then, what goes wrong is a setup error and no finding. */
+  /** Whether the node has ever answered `init`. Until then, its failures count as setup errors, not as violations. */
   hasStarted(node: NodeId): boolean {
     return this.#started.has(node);
   }
@@ -117,7 +117,7 @@ export class MaelstromCluster {
     return {
       world,
       operations: OPERATIONS,
-      provesService: false,
+      connectingProvesService: false,
       operator: createStatusOnlyOperator(world.clock, status),
       traffic: this.router,
       connect: ({ home, process }) => new MaelstromClient(this.#clientContext, home, process),
@@ -155,6 +155,7 @@ export class MaelstromCluster {
     const report = (): void =>
       this.#context.observer.failure(
         because('node-broke-protocol', { node, how: problem }),
+        // A failure that names a node is a violation by that node. Any other blames the test setup.
         this.hasStarted(node) ? { node } : null,
       );
     // An answer to `init` on the line before may still be on its way.

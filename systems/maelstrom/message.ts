@@ -56,6 +56,7 @@ function describeInvalidJson(line: string, parseError: string): string {
 /** The position after the brace that closes the line's first object; the line's length if there is none. */
 function findEndOfObject(line: string): number {
   let depth = 0;
+  // Matches braces, and whole strings so that the braces inside them are skipped.
   for (const { 0: token, index } of line.matchAll(/"[^"\\]*(?:\\.[^"\\]*)*"|[{}]/g)) {
     if (token === '{') depth++;
     else if (token === '}' && --depth === 0) return index + 1;

@@ -152,7 +152,11 @@ export function buildRequest(operation: Invocation, workload: string): Maelstrom
   return request(operation, workload);
 }
 
-/** Error codes that guarantee the operation has not taken effect and never will. After any other error, it may have. */
+/**
+ * Error codes that guarantee the operation has not taken effect and never will. After any other error, it may have. In
+ * order: node-not-found, not-supported, temporarily-unavailable, malformed-request, abort, key-does-not-exist,
+ * key-already-exists, precondition-failed and txn-conflict.
+ */
 const DEFINITE_ERROR_CODES: ReadonlySet<number> = new Set([1, 10, 11, 12, 14, 20, 21, 22, 30]);
 
 /** If the reply breaks the protocol, returns the rest of a sentence that begins with the node's name. */

@@ -183,6 +183,7 @@ export class Router implements Traffic {
 
   /** Sends the line on. Returns a description of the sender's protocol error, or null. */
   #route(from: string, line: string): string | null {
+    // A UTF-16 unit takes at most 3 bytes in UTF-8, so shorter lines need not be measured.
     if (line.length > FRAME_BYTES_MAX / 3 && Buffer.byteLength(line) > FRAME_BYTES_MAX)
       return `wrote a line of more than ${FRAME_BYTES_MAX} bytes`;
     const message = parseMessage(line);
@@ -198,6 +199,7 @@ export class Router implements Traffic {
       const isUnaddressed = body.in_reply_to == null && String(body.type).endsWith('_ok');
       return isUnaddressed ? `sent a reply without "in_reply_to": ${excerpt(line)}` : null;
     }
+    // A service replies to `src`, so that name must exist. For any other message, `dest` must.
     const [direction, name] = this.#services.has(dest) ? ['from', src] : ['to', dest];
     if (!nodes.includes(name) && !this.#clients.has(name))
       return `sent a message ${direction} "${excerpt(name)}", which does not exist; the nodes are ${nodes[0]} to ${nodes.at(-1)}, and the services ${[...this.#services.keys()].join(', ')}`;

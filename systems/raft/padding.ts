@@ -15,6 +15,8 @@ import type { Padding } from './settings.ts';
 const KEY_FILLER = 'é"\n€\\😀';
 const PADDED_PPM = 100_000;
 const REPLACED_PPM = 10_000;
+/** The indexes of the independent draws for one write. */
+const DRAW = { isPadded: 0, paddingBytes: 1, isReplaced: 2, replacement: 3 };
 const REPLACED_ERROR = 'not sent: a command that tests a size limit took its place';
 
 /** Pads the commands of one client. The store logs the field `padding`, and ignores it. */
@@ -27,15 +29,16 @@ export function withPadding(client: CommandExecutor, { keyLength, bytesMax }: Pa
   const pad = (original: KvCommand): KvCommand & { readonly padding?: string } => {
     const command =
       original.f === 'txn' ? { ...original, steps: original.steps.map(withLongKey) } : withLongKey(original);
-    if (isRead(command) || !chance(draw(++writeCount, 0), PADDED_PPM)) return command;
-    return { ...command, padding: '.'.repeat(below(draw(writeCount, 1), bytesMax + 1)) };
+    if (isRead(command) || !chance(draw(++writeCount, DRAW.isPadded), PADDED_PPM)) return command;
+    return { ...command, padding: '.'.repeat(below(draw(writeCount, DRAW.paddingBytes), bytesMax + 1)) };
   };
   return {
     execute(command, timeoutNs, done) {
       const sent = pad(command);
-      if (isRead(sent) || !chance(draw(writeCount, 2), REPLACED_PPM)) return client.execute(sent, timeoutNs, done);
+      if (isRead(sent) || !chance(draw(writeCount, DRAW.isReplaced), REPLACED_PPM))
+        return client.execute(sent, timeoutNs, done);
       client.execute(
-        pick(draw(writeCount, 3), [...COMMANDS_AT_BOUNDS, ...COMMANDS_BEYOND_BOUNDS]),
+        pick(draw(writeCount, DRAW.replacement), [...COMMANDS_AT_BOUNDS, ...COMMANDS_BEYOND_BOUNDS]),
         timeoutNs,
         (answer) =>
           done(answer.outcome === 'info' ? answer : { outcome: 'fail', error: REPLACED_ERROR, node: answer.node }),

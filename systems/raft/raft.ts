@@ -70,6 +70,7 @@ export const raft: TrialSystem = {
     bugs: {
       all: BUGS,
       check: rulesFor,
+      // A bug's `aid` disables a safeguard that would mask it. Its control disables only that safeguard.
       controlOf: (name) => (findBug(name).aid === undefined ? null : AID_ONLY_PREFIX + name),
     },
     // An unconfirmed read is usually followed by a stale read, which makes a clearer report because it shows the missed
@@ -119,7 +120,7 @@ export class RaftCluster implements RunningSystem {
   readonly world: ReplicaWorld;
   readonly operator: Operator;
   /** Opening a session writes to the log: it needs a leader and a majority. */
-  readonly provesService = true;
+  readonly connectingProvesService = true;
   readonly operations: ReadonlySet<string> = RAFT_OPERATIONS;
   readonly #seed: number;
   readonly #attemptTimeoutNs: number;

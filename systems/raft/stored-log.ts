@@ -51,8 +51,8 @@ export function replayValues({ snapshotData, entries }: RecoveredLog): readonly 
 }
 
 /** The log's latest members, and the nodes that an election may need as long as that membership is not committed. */
-export function findMembers(log: RecoveredLog | undefined, founders: readonly NodeId[]) {
-  let latest = log?.base.index ? membersOf(log.base.membership) : founders;
+export function findMembers(log: RecoveredLog | undefined, initialMembers: readonly NodeId[]) {
+  let latest = log?.base.index ? membersOf(log.base.membership) : initialMembers;
   let needed = latest;
   for (const entry of log?.entries ?? []) {
     if (entry.kind !== 'membership') continue;

@@ -8,6 +8,8 @@ import type { ReplicaWorld } from '../../cluster/replica-world.ts';
 import { chance, type Draw, pick } from '../../seed/draw.ts';
 
 const STRAY_PPM = 50_000;
+/** The indexes of the independent draws for one command. */
+const DRAW = { sendsStrays: 0, receiver: 1 };
 
 /**
  * Wraps `world.request` for one client. After some successful commands, a random node gets a duplicate of the previous
@@ -18,8 +20,8 @@ export function withStrayRequests(world: ReplicaWorld, draw: Draw, nextId: () =>
   const maybeSendStrays = (command: ClientRequest, timeoutNs: number): void => {
     const earlier = lastSucceeded;
     lastSucceeded = command;
-    if (earlier === null || !chance(draw(command.id, 0), STRAY_PPM)) return;
-    const to = pick(draw(command.id, 1), world.nodes);
+    if (earlier === null || !chance(draw(command.id, DRAW.sendsStrays), STRAY_PPM)) return;
+    const to = pick(draw(command.id, DRAW.receiver), world.nodes);
     const selfTransfer = { kind: 'admin', request: { admin: 'transfer-leadership', to } } as const;
     for (const stray of [earlier, selfTransfer]) world.request(to, { ...stray, id: nextId() }, timeoutNs, () => {});
   };

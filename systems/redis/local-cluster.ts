@@ -61,7 +61,15 @@ const bindSettings = (host: string) => [
   ['protected-mode', 'no'],
 ];
 
-function formatServerConfig({ id, nodes, host, ports, options, sharedAddress, syncsMatter }: RedisNode): string {
+function formatServerConfig({
+  id,
+  nodes,
+  host,
+  ports,
+  options,
+  sharedAddress,
+  syncsMatter: hasDiskFaults,
+}: RedisNode): string {
   const [initialMaster = id] = nodes;
   return formatConfig(
     ['port', ports.server],
@@ -69,7 +77,7 @@ function formatServerConfig({ id, nodes, host, ports, options, sharedAddress, sy
     ['save', '""'],
     // Persist writes, so that a master that is killed and restarts at once still has its data.
     ['appendonly', 'yes'],
-    ['appendfsync', options.appendfsync === 'auto' ? (syncsMatter ? 'always' : 'everysec') : options.appendfsync],
+    ['appendfsync', options.appendfsync === 'auto' ? (hasDiskFaults ? 'always' : 'everysec') : options.appendfsync],
     ['repl-diskless-sync-delay', 0],
     ['repl-ping-replica-period', 1],
     ['replica-announce-ip', hostOf(sharedAddress(id, 'server'))],

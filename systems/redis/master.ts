@@ -106,19 +106,19 @@ export class MasterConnection {
   }
 
   async #discoverViaLocalSentinel(): Promise<RedisServer> {
-    const { host, ports, nodes, urls, sharedAddress, turnsTo } = this.#node;
+    const { host, ports, nodes, urls, sharedAddress, turnsTo: reportContactedNode } = this.#node;
     const sentinel = { host, port: ports.sentinel as number };
     if (!this.#seedConnection?.isOpen) this.#seedConnection = await this.#open(sentinel);
     const found = await queryMaster(this.#seedConnection, sentinel);
     const master = nodes.find((node) => sharedAddress(node, 'server') === formatHostAndPort(found));
     if (master === undefined) return found;
-    turnsTo(master);
+    reportContactedNode(master);
     // Nodes reach each other through addresses that faults can cut; clients connect directly.
     return parseAddress(urls[nodes.indexOf(master)] as string);
   }
 
   async #discoverViaSeeds(): Promise<RedisServer> {
-    const { nodes, sharedAddress, turnsTo } = this.#node;
+    const { nodes, sharedAddress, turnsTo: reportContactedNode } = this.#node;
     const problems: string[] = [];
     for (const seed of [...this.#seeds]) {
       try {
@@ -131,7 +131,7 @@ export class MasterConnection {
         };
         const found = await withTimeout(discover(), DISCOVERY_TIMEOUT_MS, 'no answer');
         const master = nodes.find((node) => sharedAddress(node) === formatHostAndPort(found));
-        if (master !== undefined) turnsTo(master);
+        if (master !== undefined) reportContactedNode(master);
         return found;
       } catch (error) {
         problems.push(`${formatHostAndPort(seed)}: ${describeWithRemedy(error, [])}`);

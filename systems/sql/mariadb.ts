@@ -62,13 +62,20 @@ export const mariadb = defineSystem({
     requireUnsetWithUrl('binlog', binlog !== 'auto');
     return [parseMariadbUrl(url)];
   },
-  command: ({ nodes, directory, host, port, options: { 'flush-log-at-commit': flush, binlog }, syncsMatter }) => {
+  command: ({
+    nodes,
+    directory,
+    host,
+    port,
+    options: { 'flush-log-at-commit': flush, binlog },
+    syncsMatter: hasDiskFaults,
+  }) => {
     requirePlatformFeature('shell', 'MariaDB without --set url=…');
     if (nodes.length > 1) throw new Error('MariaDB is tested as one server: leave out --nodes');
     const programs = ['mariadb-install-db', 'mariadbd'].map((name) =>
       requireInstalledServer(name, 'mariadb-server', 'mariadb'),
     );
-    const flushMode = flush === 'auto' ? (syncsMatter ? '1' : '2') : flush;
+    const flushMode = flush === 'auto' ? (hasDiskFaults ? '1' : '2') : flush;
     const hasBinlog = binlog === 'auto' ? flushMode === '1' : binlog === 'on';
     const settings = [
       ...[`--bind-address=${host}`, `--port=${port}`, `--max-connections=${CONNECTIONS_MAX}`],
@@ -113,7 +120,7 @@ const ROLLBACK_CODES = ['ER_LOCK_DEADLOCK', 'ER_LOCK_WAIT_TIMEOUT', 'ER_CHECKREA
 
 async function connect(server: Server): Promise<SqlConnection> {
   const connection = await openSession(server);
-  const { trial } = server;
+  const { trial: table } = server;
   return {
     begin: () => connection.query('start transaction'),
     commit: () =>
@@ -122,19 +129,19 @@ async function connect(server: Server): Promise<SqlConnection> {
       }),
     rollback: () => connection.query('rollback'),
     read: async (key) => {
-      const [rows] = await connection.query(`select v from ${trial} where k = ?`, [key]);
+      const [rows] = await connection.query(`select v from ${table} where k = ?`, [key]);
       const [row] = rows as readonly { readonly v: string }[];
       return row === undefined ? null : (JSON.parse(row.v) as Json);
     },
     write: (key, value) =>
-      connection.query(`insert into ${trial} values (?, ?) on duplicate key update v = values(v)`, [
+      connection.query(`insert into ${table} values (?, ?) on duplicate key update v = values(v)`, [
         key,
         JSON.stringify(value),
       ]),
-    delete: (key) => connection.query(`delete from ${trial} where k = ?`, [key]),
+    delete: (key) => connection.query(`delete from ${table} where k = ?`, [key]),
     append: (key, value) =>
       connection.query(
-        `insert into ${trial} values (?, json_array(?)) on duplicate key update v = json_array_append(v, '$', ?)`,
+        `insert into ${table} values (?, json_array(?)) on duplicate key update v = json_array_append(v, '$', ?)`,
         [key, value, value],
       ),
     close: () => connection.destroy(),

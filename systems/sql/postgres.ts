@@ -46,11 +46,11 @@ export const postgres = defineSystem({
     requireUnsetWithUrl('fsync', fsync !== 'auto');
     return [parsePostgresUrl(url)];
   },
-  command: ({ nodes, directory, host, port, options, syncsMatter }) => {
+  command: ({ nodes, directory, host, port, options, syncsMatter: hasDiskFaults }) => {
     if (nodes.length > 1) throw new Error('PostgreSQL is tested as one server: leave out --nodes');
     const settings = {
       synchronous_commit: options['synchronous-commit'],
-      fsync: options.fsync === 'auto' ? (syncsMatter ? 'on' : 'off') : options.fsync,
+      fsync: options.fsync === 'auto' ? (hasDiskFaults ? 'on' : 'off') : options.fsync,
       // Otherwise each killed server would leave a file in the machine's memory.
       dynamic_shared_memory_type: 'mmap',
       max_connections: CONNECTIONS_MAX,
@@ -81,7 +81,7 @@ const ROLLBACK_CODES = ['40001', '40P01'];
 
 async function connect(server: Server): Promise<SqlConnection> {
   const client = await connectToPostgres(server);
-  const { trial, options } = server;
+  const { trial: table, options } = server;
   const { rows } = await client.query('show synchronous_commit');
   // Values such as remote_apply count as "on". The setting is local to the transaction, since a pooler may share the
   // session.
@@ -100,18 +100,18 @@ async function connect(server: Server): Promise<SqlConnection> {
     },
     rollback: () => client.query('rollback'),
     read: async (key) => {
-      const { rows } = await client.query(`select v from ${trial} where k = $1`, [key]);
+      const { rows } = await client.query(`select v from ${table} where k = $1`, [key]);
       return (rows[0]?.v ?? null) as Json;
     },
     write: (key, value) =>
-      client.query(`insert into ${trial} values ($1, $2) on conflict (k) do update set v = excluded.v`, [
+      client.query(`insert into ${table} values ($1, $2) on conflict (k) do update set v = excluded.v`, [
         key,
         JSON.stringify(value),
       ]),
-    delete: (key) => client.query(`delete from ${trial} where k = $1`, [key]),
+    delete: (key) => client.query(`delete from ${table} where k = $1`, [key]),
     append: (key, value) =>
       client.query(
-        `insert into ${trial} as old values ($1, jsonb_build_array($2::jsonb)) on conflict (k) do update set v = old.v || excluded.v`,
+        `insert into ${table} as old values ($1, jsonb_build_array($2::jsonb)) on conflict (k) do update set v = old.v || excluded.v`,
         [key, JSON.stringify(value)],
       ),
     close: () => client.end(),

@@ -136,7 +136,7 @@ export class Driver {
     this.#mainPhase = new MainPhase(this.#trial);
     this.#onFinished = onFinished;
     this.#stopBackgroundFaults = stopBackgroundFaults;
-    const times = { ordealBeganAt: 0, ordealEndedAt: 0, healedAt: 0, recoveredAfterNs: null };
+    const times = { mainBeganAt: 0, mainEndedAt: 0, healedAt: 0, recoveredAfterNs: null };
     const { performed } = this.#mainPhase;
     this.#result = { ...times, performed, operations: 0, ok: 0, neverServed: false, abandoned: false };
   }
@@ -202,8 +202,8 @@ export class Driver {
     const result = this.#result;
     const { startsFaultFree } = trialTraits(spec);
     if (spec.clientsAfterMs === null && !spec.idle) {
-      // Unless connecting proves service, a node that refuses clients may just be a follower. The preflight decides.
-      result.neverServed = !(yield* connectClients(this.#trial)) && system.provesService;
+      // In most systems a node that refuses clients may just be a follower, so the preflight decides.
+      result.neverServed = !(yield* connectClients(this.#trial)) && system.connectingProvesService;
       if (startsFaultFree && result.neverServed) return;
       if (startsFaultFree) yield* this.#runPreflight();
     }
@@ -268,7 +268,7 @@ export class Driver {
     const result = this.#result;
     const isEventuallyConsistent = workload.agreesInMs !== null;
     // Where the system's invariants watch each node, one new connection is proof enough.
-    const provesByConnecting = system.provesService && trialTraits(spec).showsNodeState;
+    const provesByConnecting = system.connectingProvesService && trialTraits(spec).showsNodeState;
     // A workload's own rules may forbid writing a key again.
     const usedKeys = workload.traits.hasOwnRules || workload.mayRefuse ? [] : [...clients.changedKeys];
     const probeWith = (kinds: readonly string[]) =>

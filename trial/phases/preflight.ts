@@ -190,7 +190,7 @@ export function buildPreflightMismatch(
     node: answer.node,
     expected,
     got: answer.outcome === 'ok' ? returned : `failed with "${answer.error}"`,
-    place: answer.place ?? system.placeOf?.(invocation.f) ?? null,
+    place: answer.place ?? system.locateClientMethod?.(invocation.f) ?? null,
   };
 }
 

@@ -81,7 +81,7 @@ export class ReplDriver {
           once(signal, 'abort'),
           this.#runPhases({ nodes, faults, client, terminal: this.#terminal }),
         ]);
-      const times = { ordealBeganAt: 0, ordealEndedAt: system.world.clock.now(), healedAt: 0, recoveredAfterNs: null };
+      const times = { mainBeganAt: 0, mainEndedAt: system.world.clock.now(), healedAt: 0, recoveredAfterNs: null };
       const counts = { operations: clients.invoked, ok: clients.counts.ok, performed: this.#performed };
       return { ...times, ...counts, neverServed: false, abandoned: signal.aborted, ...this.#result };
     } finally {

@@ -28,6 +28,8 @@ const RESTART_PAUSE_MS = 100;
  */
 const SILENCE_LIMIT_MS = 5000;
 const CRASHES_WITHOUT_REPLY_MAX = 3;
+/** The client number of `status` and `prepare` requests. Real clients count from 1. */
+const NO_CLIENT = 0;
 /** What a program may answer besides operations. */
 const NON_OPERATION_CALLS = ['status', 'close', 'prepare'];
 /** Operations for which false can only be meant as an error. */
@@ -115,7 +117,7 @@ export class ClientProcess {
 
   async status(node: NodeWithUrls): Promise<NodeReport> {
     const report = unwrapReply(
-      await this.#run.request(`${encodeClientFields(node, 0)},"f":"status","args":[]`),
+      await this.#run.request(`${encodeClientFields(node, NO_CLIENT)},"f":"status","args":[]`),
     ) as NodeReport | null;
     if (report === null) throw new Error(`${node.id} has no status`);
     if (typeof report.role === 'string') return report;
@@ -124,7 +126,7 @@ export class ClientProcess {
 
   async prepare(node: NodeWithUrls): Promise<void> {
     if ((await this.started).includes('prepare'))
-      unwrapReply(await this.#run.request(`${encodeClientFields(node, 0)},"f":"prepare","args":[]`));
+      unwrapReply(await this.#run.request(`${encodeClientFields(node, NO_CLIENT)},"f":"prepare","args":[]`));
   }
 
   onHealed(): void {

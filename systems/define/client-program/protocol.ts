@@ -34,6 +34,7 @@ export function parseProgramLine(text: string): ProgramLine {
   if (text.length > LINE_CHARS_MAX) return protocolError(`a line of more than ${LINE_CHARS_MAX >> 20} MB`);
   const fields = parseJsonObject(text);
   if (fields === null) {
+    // A line with an outcome and an id may be a garbled reply, such as Python's {'id': 3, 'ok': None}.
     const id = /["'](?:ok|fail|unknown)["']\s*:/.test(text) ? /["']id["']\s*:\s*(\d+)/.exec(text)?.[1] : undefined;
     return { is: 'log', ...(id !== undefined && { resembles: Number(id) }) };
   }
@@ -55,6 +56,7 @@ export function parseProgramLine(text: string): ProgramLine {
   if (outcome === 'ok' && (fields.error || fields.err))
     return { is: 'mistake', problem: ERROR_AS_RESULT, spoilsHistory: true };
   const value = fields[outcome] ?? null;
+  // The pattern is a cheap first test: an integer above 2^53 has at least 16 digits.
   if (outcome === 'ok' && /\d{16}/.test(text) && hasUnsafeNumber(value))
     return protocolError('a number that is too large to be exact (send it as a string)');
   return { is: 'reply', id, outcome, value, ...(typeof node === 'string' && { node }) };

@@ -1,6 +1,6 @@
 /**
- * Recognises bugs in the client code of a user's system file, such as a missing `await`. They must end the trial as
- * broken, and never be reported as a violation by the store.
+ * Recognises bugs in the client code of a user's system file, such as a missing `await`. They must give the outcome
+ * "broken" (the test itself failed), and never be reported as a violation by the store.
  */
 
 import { readFileSync } from 'node:fs';
@@ -64,9 +64,10 @@ export async function callWatchingFetch(call: () => unknown, kind: 'read' | 'cha
   const result = await pending;
   if (result === undefined && sentCount > 0 && answeredCount === 0)
     throw new UnawaitedError('the method returned before its request was answered: return or await the promise');
-  // Any result of a delete counts as a success, also the false of `response.ok`.
-  const isError = kind === 'delete' ? recentErrorStatus > 0 : kind === 'change' && recentErrorStatus > 500;
-  const isIgnored = result === undefined ? recentErrorStatus > 0 : isError && !isResponse(result);
+  // A method that returns nothing has ignored any HTTP error. One that returns a value may have handled it, except in
+  // two cases: a delete, whose every result would count as a success, and a change that got a status above 500.
+  const isErrorDespiteResult = kind === 'delete' ? recentErrorStatus > 0 : kind === 'change' && recentErrorStatus > 500;
+  const isIgnored = result === undefined ? recentErrorStatus > 0 : isErrorDespiteResult && !isResponse(result);
   if (sentCount === 1 && isIgnored) throw new Error(`HTTP ${recentErrorStatus}, which the client ignored`);
   return result;
 }

@@ -21,6 +21,7 @@ interface WrittenValues {
   wasAppendedTo: boolean;
 }
 
+/** Whether an operation's name is of a known class whose result is not a stored value, such as a write or a cas. */
 const returnsNoValue = hasRole('asks', 'puts', 'counts', 'tries', 'issues', 'other');
 
 /** All clients of a store share one. */

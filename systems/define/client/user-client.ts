@@ -48,7 +48,7 @@ export interface ConnectionSettings {
   /** The folder of the system file. */
   readonly folder?: string;
   /** The source location of the file's `client` function. */
-  readonly place?: string | undefined;
+  readonly clientLocation?: string | undefined;
   readonly watcher?: ClientWatcher;
   readonly texts?: TextValues;
   /** True for a node that Ordeal has emptied. What it answers before it is a member says nothing about the store. */
@@ -89,7 +89,7 @@ export class UserConnection implements Connection {
   }
 
   invoke(operation: Invocation, timeoutNs: number, done: (answer: ClientAnswer) => void): void {
-    const { prefix = '', folder = '.', place: clientLocation, watcher, texts } = this.#settings;
+    const { prefix = '', folder = '.', clientLocation, watcher, texts } = this.#settings;
     const complete = (outcome: Outcome): void => {
       this.#consecutiveFailures = outcome.outcome === 'fail' ? this.#consecutiveFailures + 1 : 0;
       if (this.#consecutiveFailures > 0 && this.#consecutiveFailures % CONSECUTIVE_FAILURES_MAX === 0) this.close();

@@ -11,7 +11,7 @@ import { describeUserValue, messageOf } from '../../../runtime/user-code/user-re
 import type { Disk } from '../../../world/host.ts';
 import type { DefinedHost, Reply } from './node.ts';
 
-/** Reports a wrong call of the method `name`, which ends the trial as broken. */
+/** Reports a wrong call of the method `name`. That ends the trial, and blames the test instead of the store. */
 export type ReportMisuse = (name: string, cause: string) => void;
 
 /** Says what is wrong with an argument; null if nothing is. */
@@ -145,7 +145,7 @@ class PendingWrites {
       if (this.#latestWriteByFile.get(name) === coveredWrite) this.forget(name);
       return done();
     };
-    // Messages find the line of a callback by its source.
+    // Error messages locate a callback by searching the user's file for its source text, so the wrapper keeps that.
     return Object.assign(end, { toString: () => String(done) });
   }
 }

@@ -12,5 +12,6 @@ import type { NodeDefinition } from './node.ts';
 const config = JSON.parse(process.argv[2] ?? '') as NodeConfig<DefinedProtocol>;
 const { file, id } = config.settings;
 const { default: definition } = await importUserModule(file);
+// Ends the process if a handler blocks the event loop for too long.
 startWatchdog({ afterMs: STUCK_MS.again, folders: [path.dirname(file)], isFatal: true });
 runNode(config, (host) => new DefinedNode(definition as NodeDefinition, host, id, config.nodes, config.settings));

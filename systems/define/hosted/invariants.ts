@@ -55,12 +55,12 @@ export function createInvariantCheck(
 
 function collectStates({ nodes }: SimulatorState): Parameters<Invariants[string]>[0] {
   const hasNoState = nodes.every(
-    ({ incarnation: life }) => life?.hosted instanceof DefinedNode && !life.hosted.exposesState,
+    ({ incarnation }) => incarnation?.hosted instanceof DefinedNode && !incarnation.hosted.exposesState,
   );
   if (hasNoState) return nodes.map(({ id }) => createStatelessEntry(id));
-  return nodes.flatMap(({ id, incarnation: life }) => {
-    if (!(life?.hosted instanceof DefinedNode)) return [];
-    const state = life.hosted.state();
+  return nodes.flatMap(({ id, incarnation }) => {
+    if (!(incarnation?.hosted instanceof DefinedNode)) return [];
+    const state = incarnation.hosted.state();
     if (state instanceof Promise) throw new WrongResultError(state, 'the state itself');
     return [{ id, state }];
   });

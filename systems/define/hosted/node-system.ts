@@ -50,7 +50,7 @@ export function createNodeSystem(definition: NodeDefinition, file: string): Tria
       const hosted: HostedSystem<DefinedProtocol> = {
         program: 'defined-node.mjs',
         settings: { file, options: settings.options },
-        // A node may change what it was sent.
+        // Each receiver gets a copy of a message, because a user's node may mutate it.
         frames: 'copy',
         createNode: (host, nodeSettings) =>
           new DefinedNode(definition, host, nodeSettings.id, plan.nodes, nodeSettings, determinismGuard),
@@ -95,7 +95,7 @@ class NodeCluster implements RunningSystem {
   readonly world: HostedWorld<DefinedProtocol>;
   readonly operator: Operator;
   readonly operations: ReadonlySet<string>;
-  readonly provesService = false;
+  readonly connectingProvesService = false;
   readonly withRealClock: RunningSystem['withRealClock'];
   #requestId = 0;
 

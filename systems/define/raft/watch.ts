@@ -102,6 +102,7 @@ export class RaftWatch implements InvariantWatch, RaftGroup {
     if (this.#isDisabled || report === undefined) return null;
     const observed = this.nodes[node.index] as ReportedNode;
     if (this.#initialFirstIndex === undefined && this.#disableOnMistake(findMistakeInNumbering(report))) return null;
+    // A new node has committed nothing, so its commit index is just before its first entry.
     this.#initialFirstIndex ??= report.firstIndex ?? report.commitIndex + 1;
     observed.view = new ReportedState(report, this.#initialFirstIndex);
     const mayHaveCompacted = !isStart || report.commitIndex > observed.view.lastIndex;

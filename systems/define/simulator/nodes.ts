@@ -72,6 +72,9 @@ export function serveWorld(agent: ChannelToAgent, world: ServerWorld, observer: 
   });
 }
 
+/**
+ * For each node, the ports at which a client reaches the others over that node's links, and so shares its partitions.
+ */
 function buildPortsVia(world: ServerWorld): PortsVia {
   const ports = Object.values(world.layout.addresses.nodes).flatMap(({ own }) => Object.values(own));
   const mapPorts = (home: NodeId) => Object.fromEntries(ports.map((port) => [port, world.portVia(home, port)]));

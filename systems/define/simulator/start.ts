@@ -61,11 +61,20 @@ export async function startSimulated(
     });
     serveWorld(agent, world, observer);
     const createProxy = prepareSystemProxy(agent, system, world, sanitize);
-    const { seed, workload, founders, nodes, startMs, equipment = [] } = plan;
+    const { seed, workload, founders: initialMembers, nodes, startMs, equipment: hostRequirements = [] } = plan;
     const agentPlan = {
       source: preparedSource,
       // Nothing that differs between two runs of a seed may reach the agent.
-      plan: { seed, world: plan.world, workload, founders, nodes, startMs, equipment, directory: '' },
+      plan: {
+        seed,
+        world: plan.world,
+        workload,
+        founders: initialMembers,
+        nodes,
+        startMs,
+        equipment: hostRequirements,
+        directory: '',
+      },
       options: mapStrings(Object.fromEntries(Object.entries(options).sort()), (text) => files.toVirtualPath(text)),
       layout,
     };

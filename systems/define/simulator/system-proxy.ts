@@ -33,10 +33,10 @@ export function prepareSystemProxy(
   });
   return ({ operations, version }: AgentStartResult): RunningSystem => ({
     world,
-    provesService: false,
+    connectingProvesService: false,
     version: version && sanitize(version),
     operations: new Set(Object.keys(operations)),
-    placeOf: (operation) => sanitize(operations[operation] ?? null) ?? undefined,
+    locateClientMethod: (operation) => sanitize(operations[operation] ?? null) ?? undefined,
     operator: {
       usesHooks: true,
       abilities: listAdminAbilities(system),

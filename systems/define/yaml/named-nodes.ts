@@ -10,7 +10,9 @@ export function findNamedNodes(description: SystemDescription): string[] | undef
   const { command, environment, files, starts, setup, prepare, join, lists, roles, urls } = description;
   if ((roles ?? urls) !== undefined) return undefined;
   const text = collectLeaves([command, environment, files, starts, setup, prepare, join, lists]).join('\n');
-  const names = [...new Set(text.replace(/^\s*#.*/gm, '').match(/(?<![\w\\-])n[1-9]\b/g))].sort();
+  const withoutComments = text.replace(/^\s*#.*/gm, '');
+  // Matches n1 to n9 as whole words, but not the flag "-n1" or the escape in "\n1".
+  const names = [...new Set(withoutComments.match(/(?<![\w\\-])n[1-9]\b/g))].sort();
   return names.length > 1 ? names : undefined;
 }
 

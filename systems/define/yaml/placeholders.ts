@@ -28,7 +28,10 @@ export interface PlaceholderScope {
 type ValueFilter = (value: string, placeholder: string) => string;
 type ValueEntry = readonly [name: string, get: () => unknown];
 
-/** `${NAME}` belongs to a shell, and `{{port}}` stands for `{port}` itself. */
+/**
+ * Matches `{name}`, `{name(arguments)}`, or the escape `{{name}}`, which stands for the text `{name}`. It skips
+ * `${NAME}`, which belongs to a shell.
+ */
 const PLACEHOLDER = /\{(\{[\w.(), -]+\})\}|(?<!\$)\{([a-z][\w.-]*)(?:\(([^()]*)\))?\}/gi;
 const NODE_FIELDS = ['id', 'number', 'role', 'host', 'port', 'url', 'directory'] as const;
 

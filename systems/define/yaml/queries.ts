@@ -70,6 +70,7 @@ function parseStatus(text: string, { leader, term, members }: StatusPatterns, sc
   return {
     role: findMatches(leader).length > 0 ? 'leader' : 'follower',
     ...(termText !== undefined && { term: Number(termText) }),
+    // A store may list a member by its number, from 1, instead of its name.
     members: [...new Set(findMatches(members).map((name) => scope.node.nodes[Number(name) - 1] ?? name))],
   };
 }

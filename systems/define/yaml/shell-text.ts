@@ -13,7 +13,9 @@ const WRAPPER = /^(?:su|runuser|flock|script|npx)$/;
 const JOINER = /^(?:ssh|sg|watch)$/;
 /** These run the program that follows. After any other, "watch" or "script" is only an argument. */
 const LAUNCHER = /^(?:sudo|doas|env|nice|timeout|setpriv|unshare|runuser)$/;
+/** A flag whose next argument is a script, such as `-c` or `-ec`. */
 const SCRIPT_FLAG = /^(?:-[a-zA-Z]*c[a-zA-Z]*|--(?:session-)?command|--call)$/;
+/** A flag with the script attached, such as `--command=…`. */
 const FLAG_WITH_SCRIPT = /^(?:-[a-zA-Z]*c.|--(?:session-)?command=|--call=)/;
 /** In a script: `. FILE`, `source FILE` or `sh FILE`. */
 const LOADED_FILE = /(?<![^\s;&|(/])(?:\.|source|(?:ba|da|z|k)?sh)[ \t]+(?:[-<]\w*[ \t]+)*([^\s;&|)]+)/g;
@@ -39,6 +41,7 @@ export function isScriptArgument(arg: string, before: readonly string[]): boolea
       return false;
     // With this flag it runs a program itself.
     if (name === 'runuser' && between.some((other) => /^(?:-u|--user)/.test(other))) return false;
+    // `env -S` splits and expands its argument much like a shell.
     if (name === 'env')
       return /^(?:-\w*S|--split-string)$/.test(between.at(-1) ?? '') || /^(?:-S|--split-string=)/.test(arg);
     if (!SHELL.test(name) && !WRAPPER.test(name)) return JOINER.test(name);

@@ -28,7 +28,7 @@ export async function startProcesses(
   command: readonly string[],
   observer: SystemObserver,
 ): Promise<SystemRun> {
-  const { nodes, equipment = [] } = plan;
+  const { nodes, equipment: hostRequirements = [] } = plan;
   const testbed = await openTestbed(plan, [], observer);
   const { clock } = testbed;
   const raft = new RaftMonitor(options, observer, testbed, (node, status) =>
@@ -46,6 +46,7 @@ export async function startProcesses(
       {
         command,
         environment: plan.environment?.added ?? {},
+        // Gets a writer for the program's standard input, and returns the handler for its lines of output.
         talk(writeLine) {
           const startHandshake = cluster.attach(id, writeLine);
           // Deferred until the program is running.
@@ -57,7 +58,11 @@ export async function startProcesses(
     ready: ({ id }) => cluster.hasProtocolError || cluster.isReady(id),
     status: (node) => raft.statusOf(node),
   };
-  const world: MachineWorld = new MachineWorld(testbed, { ...plan, system: programs, equipment }, links);
+  const world: MachineWorld = new MachineWorld(
+    testbed,
+    { ...plan, system: programs, equipment: hostRequirements },
+    links,
+  );
   const close = (): void => {
     cluster.router.close();
     links.close();

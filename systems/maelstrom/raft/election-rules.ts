@@ -7,6 +7,8 @@
 import type { NodeId } from '../../../world/world.ts';
 import type { MessageRef, ReportRuleViolation } from './violations.ts';
 
+type VoterState = 'unanswered' | 'refused' | 'may-have-granted';
+
 export class ElectionRules {
   readonly #reportViolation: ReportRuleViolation;
   /** The first AppendEntries of each term. */
@@ -15,10 +17,11 @@ export class ElectionRules {
   readonly #campaigns = new Map<string, MessageRef>();
   readonly #votes = new Map<string, MessageRef>();
   /**
-   * By candidate and term, the nodes that received its RequestVote. The value is null until a reply is recognised,
-   * false if the node refused its only request, and true if it granted the vote or was asked again.
+   * By candidate and term, the nodes that received its RequestVote. A voter is 'unanswered' until a reply is
+   * recognised, 'refused' if it refused its only request, and 'may-have-granted' if it granted the vote or was asked
+   * again.
    */
-  readonly #possibleVoters = new Map<string, Map<NodeId, boolean | null>>();
+  readonly #possibleVoters = new Map<string, Map<NodeId, VoterState>>();
   readonly #nodeCount: number;
 
   constructor(nodeCount: number, reportViolation: ReportRuleViolation) {
@@ -35,18 +38,21 @@ export class ElectionRules {
    * A request has reached the voter. Until it refuses, it may have granted its vote in a way that we do not recognise.
    */
   onVoteRequestReceived(term: number, candidate: NodeId, voter: NodeId): void {
-    const voters = this.#possibleVoters.get(`${candidate} ${term}`) ?? new Map<NodeId, boolean | null>();
+    const voters = this.#possibleVoters.get(`${candidate} ${term}`) ?? new Map<NodeId, VoterState>();
     // A second request may get another answer.
-    this.#possibleVoters.set(`${candidate} ${term}`, voters.set(voter, voters.has(voter) ? true : null));
+    this.#possibleVoters.set(
+      `${candidate} ${term}`,
+      voters.set(voter, voters.has(voter) ? 'may-have-granted' : 'unanswered'),
+    );
   }
 
   onVoteRefused(term: number, { from: voter, to: candidate }: MessageRef): void {
     const voters = this.#possibleVoters.get(`${candidate} ${term}`);
-    if (voters?.get(voter) === null) voters.set(voter, false);
+    if (voters?.get(voter) === 'unanswered') voters.set(voter, 'refused');
   }
 
   onVoteGranted(term: number, vote: MessageRef): void {
-    this.#possibleVoters.get(`${vote.to} ${term}`)?.set(vote.from, true);
+    this.#possibleVoters.get(`${vote.to} ${term}`)?.set(vote.from, 'may-have-granted');
     const key = `${vote.from} ${term}`;
     const leader = this.#firstAppends.get(term)?.from;
     // A vote for the node that has already won changes nothing.
@@ -73,8 +79,7 @@ export class ElectionRules {
     const { from: leader } = append;
     const campaign = this.#campaigns.get(`${leader} ${term}`);
     const possibleVoters = [...(this.#possibleVoters.get(`${leader} ${term}`) ?? [])];
-    const votesMax =
-      1 + possibleVoters.filter(([voter, mayHaveVoted]) => voter !== leader && mayHaveVoted !== false).length;
+    const votesMax = 1 + possibleVoters.filter(([voter, state]) => voter !== leader && state !== 'refused').length;
     if (campaign === undefined || 2 * votesMax > this.#nodeCount) return;
     const summary = `${leader} led term ${term} with at most ${votesMax} of ${this.#nodeCount} votes`;
     this.#reportViolation('justified leader', summary, [leader], term, [campaign, append], append.sentAt);

@@ -140,8 +140,8 @@ export class RaftMonitor {
   }
 
   /**
-   * Ends the trial as broken if the user asked for Raft's rules, but no leader or no vote was recognised. Rules that
-   * saw nothing must not give a pass.
+   * Fails the test setup if the user asked for Raft's rules, but no leader or no vote was recognised. Rules that saw
+   * nothing must not give a pass.
    */
   requireRecognition(): void {
     if (!this.#isRaft) return;
@@ -185,11 +185,11 @@ export class RaftMonitor {
       : requests.filter((voteRequest) => kind === 'vote' && (term ?? voteRequest.term) === voteRequest.term);
     if (request?.term === undefined || (kind !== 'vote' && term !== undefined && term !== request.term)) return;
     this.#sawVote ||= granted === true && requests.some((voteRequest) => !voteRequest.isPreVote);
-    const isUnclear = term === undefined && others.some((other) => other.term !== request.term);
+    const isTermAmbiguous = term === undefined && others.some((other) => other.term !== request.term);
     const mayBePreVote =
       request.isPreVote ||
       (!body.in_reply_to && isPreVote !== false && requests.some((voteRequest) => voteRequest.isPreVote));
-    if (isUnclear || mayBePreVote) return;
+    if (isTermAmbiguous || mayBePreVote) return;
     if (granted) this.#electionRules.onVoteGranted(request.term, { from, to, sentAt });
     // A refusal carries the voter's own term. Without an id, it may answer the request of an earlier one.
     else if (body.in_reply_to && kind === 'vote' && others.length === 0)

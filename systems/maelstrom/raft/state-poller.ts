@@ -22,6 +22,7 @@ export interface StatePollerListener {
   onMistake(mistake: string): void;
 }
 
+/** The sender of the polls. Its number is far above those of the workload's clients. */
 const POLLER_CLIENT = 'c999999';
 const FIELD_ALIASES: { readonly [plain: string]: keyof RaftReport } = {
   role: 'role',
@@ -61,6 +62,7 @@ export class StatePoller {
   }
 
   onOutputLine(line: string): void {
+    // Only possible replies to a poll are parsed. A string stands for any other line, or for a parse error.
     const message = line.includes(POLLER_CLIENT) ? parseMessage(line) : '';
     if (typeof message === 'string' || message.dest !== POLLER_CLIENT) this.#outputSincePoll.push(line);
     else if (this.#phase === 'asked') this.#onStateReply(message.body);

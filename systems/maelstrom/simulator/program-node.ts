@@ -107,12 +107,9 @@ export class ProgramNode implements HostedNode {
       onMistake: (cause) => this.#fail(because('raft-state-unusable', { node: this.#id, cause })),
     });
     world.clock.after(STATE_TIMEOUT_MS * MS, () => {
-      if (
-        this.reportCount === 0 &&
-        this.#incarnation.number === 0 &&
-        this.#incarnation.node.state === 'running' &&
-        this.#incarnation.alive
-      )
+      const { number, node, alive } = this.#incarnation;
+      const isFirstIncarnation = number === 0;
+      if (this.reportCount === 0 && isFirstIncarnation && node.state === 'running' && alive)
         this.#fail(because('raft-state-unusable', { node: this.#id, cause: 'it did not answer the request' }));
     });
   }

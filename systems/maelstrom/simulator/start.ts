@@ -42,13 +42,24 @@ export async function startSimulated(
   observer: SystemObserver,
   { invariants, recordMessages, trace, listsFiles }: WatchOptions,
 ): Promise<SystemRun> {
-  const { nodes, founders, seed, options, startMs = START_TIMEOUT_MS } = plan;
+  const { nodes, founders: initialMembers, seed, options, startMs = START_TIMEOUT_MS } = plan;
   const command = resolveInterpreter(plan.command, plan.environment?.added);
   const site = await ProgramSite.open(plan.environment, listsFiles);
   const asksForState = options['raft-state'] === true;
   const { network, disk, process, clock } = simulation ?? FAULT_FREE_SIMULATION;
   const world: SimulatedWorld = new SimulatedWorld(
-    { nodes, founders, seed, network, disk, process, clock, recordMessages, settings: {}, frames: 'share' },
+    {
+      nodes,
+      founders: initialMembers,
+      seed,
+      network,
+      disk,
+      process,
+      clock,
+      recordMessages,
+      settings: {},
+      frames: 'share',
+    },
     { ...observer, invariantBroken: (violation) => observer.invariantBroken(violation, null) },
     {
       createNode: (host) => new ProgramNode(context, host as SimulatedIncarnation),

@@ -86,7 +86,7 @@ it.each([
   [0, 'violation'],
   [0.9, 'broken'],
 ])('with messages stalled for a share of %s, no recovery is: %s', async (stalledShare, outcome) => {
-  const times = { ordealBeganAt: 0, ordealEndedAt: 1, healedAt: 1, recoveredAfterNs: null };
+  const times = { mainBeganAt: 0, mainEndedAt: 1, healedAt: 1, recoveredAfterNs: null };
   const drive = { ...times, operations: 0, ok: 0, performed: [], neverServed: false, abandoned: false, stalledShare };
   const seen = {
     operations: [],

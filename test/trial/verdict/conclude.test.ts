@@ -29,8 +29,8 @@ const drive = {
   operations: 500,
   ok: 450,
   recoveredAfterNs: 5,
-  ordealBeganAt: 0,
-  ordealEndedAt: 100,
+  mainBeganAt: 0,
+  mainEndedAt: 100,
   healedAt: 110,
   performed: [],
   neverServed: false,
@@ -126,7 +126,7 @@ const answer = { outcome: 'fail', result: null, error: 'no', node: 'n1' } as con
 const unreadable = { invocation: { f: 'read', key: null, value: null }, answer };
 const UNREAD_NODE = {
   spec: parseSpec({ seed: 1, workload: 'g-set' }),
-  drive: { ...drive, finalReads: { from: 0, keysRead: 0, unreadable, judging: null } },
+  drive: { ...drive, finalReads: { lastRoundStart: 0, keysRead: 0, unreadable, judgeOptions: null } },
 };
 
 describe.each<[string, Partial<TrialEvidence>]>([
@@ -149,10 +149,10 @@ describe.each<[string, Partial<TrialEvidence>]>([
 describe('a contradiction among answers', () => {
   const violated: Verdict = { ...judged, outcome: 'violation', valid: false };
   const misunderstanding = { call: 'read()', node: 'n1', expected: 'an answer', got: 'failed', place: null };
-  const mistaken = { ...drive, recoveredAfterNs: null, misunderstanding };
+  const mistaken = { ...drive, recoveredAfterNs: null, clientMismatch: misunderstanding };
 
   it("outranks a client's mistake after the preflight, but not one in it", () => {
-    const later = { ...mistaken, service: new Map() };
+    const later = { ...mistaken, servingNodeCounts: new Map() };
     expect(outcomeOf({ judged: violated, drive: later }).outcome).toBe('violation');
     expect(outcomeOf({ drive: later })).toMatchObject({ outcome: 'broken', misunderstanding });
     expect(outcomeOf({ judged: violated, drive: mistaken }).outcome).toBe('broken');

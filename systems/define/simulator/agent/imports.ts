@@ -14,7 +14,7 @@ const urlOf = (file: string): string => pathToFileURL(file).href;
 const findModule = (url = ''): PreparedModule | undefined =>
   url.startsWith('file:') ? modules[fileURLToPath(url)] : undefined;
 
-/** `own` has the files of Ordeal's own modules. */
+/** `own` maps the import names "ordeal" and "ordeal/checker" to their compiled files. */
 export const initialize: InitializeHook<{ own: Record<string, string>; modules: PreparedModules }> = (data) => {
   modules = data.modules;
   ownImports.initialize(Object.fromEntries(Object.entries(data.own).map(([name, file]) => [name, urlOf(file)])));

@@ -68,8 +68,8 @@ export class SimulatedMachines implements Machines {
   async start(): Promise<this> {
     const start = (id: NodeId) =>
       new Promise<NodeLocation>((resolve, reject) =>
-        this.#simulator.call('restart', id, ({ served, reason }, failure) =>
-          served ? resolve(this.place(id)) : reject(new ReasonError(failure ?? reasonFor(`node ${id} ${reason}`))),
+        this.#simulator.call('restart', id, ({ served: becameReady, reason }, failure) =>
+          becameReady ? resolve(this.place(id)) : reject(new ReasonError(failure ?? reasonFor(`node ${id} ${reason}`))),
         ),
       );
     await this.#plan.system.startAll?.(start);

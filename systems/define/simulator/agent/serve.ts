@@ -18,7 +18,9 @@ export function serveSystem(
   reportCall: (location: string) => void,
 ): AgentStartResult {
   const { operator, clientLinks, ownFaults, examine, afterHealing, version } = running;
-  const operations = Object.fromEntries([...running.operations].map((name) => [name, running.placeOf?.(name) ?? null]));
+  const operations = Object.fromEntries(
+    [...running.operations].map((name) => [name, running.locateClientMethod?.(name) ?? null]),
+  );
   const connections: Connection[] = [];
   const linkFaultHealers: (((ended: Done<number>) => void) | undefined)[] = [];
   let lastPushedJson = '';
