@@ -206,7 +206,7 @@ describe('a history', () => {
     'is judged by the project with %j',
     async (flags) => {
       write('ordeal.yaml', { model: './model.mjs', expect: 'sequential' });
-      const { asked, options } = await resolveJudgeFlags(flags);
+      const { importOptions: asked, options } = await resolveJudgeFlags(flags);
       expect([asked.usualExpect, options.model, told]).toMatchObject([['sequential'], { name: './model.mjs' }, '']);
     },
   );
