@@ -45,6 +45,7 @@ export class ClientConnections {
       incarnation,
       response: null,
       settled: false,
+      // Invariant checkers fill in these two when the request reaches the node.
       reachedAt: 0,
       committedBefore: 0,
     };

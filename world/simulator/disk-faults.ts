@@ -46,6 +46,7 @@ function flipChosenBit(state: SimulatorState, node: SimulatedNode, choice: BitCh
   const { files } = node;
   const names = files.list().filter((name) => files.lengths(name).length > 0);
   if (names.length === 0) return { flipped: false, state: 'its disk is empty' };
+  // Both fields of `choice` are seeded random numbers, which `below` reduces to an index.
   const file = names[below(choice.file, names.length)] as string;
   const bitIndex = below(choice.bit, files.lengths(file).length * 8);
   const offset = Math.floor(bitIndex / 8);

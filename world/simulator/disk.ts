@@ -12,6 +12,9 @@ export const SECTOR_BYTES = 512;
 /** Capacity of one simulated disk. */
 export const DISK_BYTES_MAX = 1 << 30;
 
+/** The keys of a crash's seeded draws for one file. Changing one changes traces. */
+const DRAW_KEY = { sectorFate: 0, tornLength: 1, fileLoss: 9 };
+const NEW_FILE_LOSS_PPM = 500_000;
 const NO_BYTES = new Uint8Array(0);
 
 interface File {
@@ -142,6 +145,7 @@ export class SimulatedFiles {
    * lost, and which recent removals are undone. Everything that remains is durable.
    */
   crash(options: DiskOptions, draw: Draw): CrashDamage {
+    // A draw's first key is a file's number, from 1, or 0 for a decision about the whole disk.
     let drawIndex = 0;
     // The disk works in order, so a prefix of the pending operations may have completed without being reported.
     const operationsUnderWay = this.pending.length;
@@ -165,7 +169,7 @@ export class SimulatedFiles {
     let fileNumber = 0;
     for (const [name, file] of [...this.files].sort(([a], [b]) => (a < b ? -1 : 1))) {
       fileNumber++;
-      if (!file.hasDurableEntry && chance(draw(fileNumber, 0, 9), 500_000)) {
+      if (!file.hasDurableEntry && chance(draw(fileNumber, 0, DRAW_KEY.fileLoss), NEW_FILE_LOSS_PPM)) {
         this.files.delete(name);
         this.total -= file.length;
         unsyncedBytes += file.length;
@@ -230,11 +234,11 @@ function damageUnsyncedSectors(
   for (let offset = file.durable; offset < file.length; ) {
     const sector = Math.floor(offset / SECTOR_BYTES);
     const sectorEnd = Math.min(file.length, (sector + 1) * SECTOR_BYTES);
-    const fate = below(draw(sector, 0), 1_000_000);
+    const fate = below(draw(sector, DRAW_KEY.sectorFate), 1_000_000);
     let keptTo = offset;
     if (fate < options.keptSectorPpm) keptTo = sectorEnd;
     else if (fate < options.keptSectorPpm + options.tornSectorPpm)
-      keptTo = offset + below(draw(sector, 1), sectorEnd - offset);
+      keptTo = offset + below(draw(sector, DRAW_KEY.tornLength), sectorEnd - offset);
     if (keptTo > offset) {
       // Gaps before surviving bytes read as zeros.
       if (end < offset) holes++;

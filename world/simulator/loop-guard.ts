@@ -44,11 +44,12 @@ export class LoopGuard {
     isFinished: () => boolean,
   ): void {
     const suspectedAt = this.#suspectedAt;
+    // A second run pauses 1 ns before the suspected time, to save the trace hash that the loop has not yet affected.
     const isBeforeSuspectedTime = suspectedAt !== null && world.now < suspectedAt - 1;
     if (suspectedAt !== null && (world.now < suspectedAt || this.traceBefore === ''))
       this.traceBefore = world.traceHash();
-    const until = realMs() + SLICE_MS;
-    const checkInterval = suspectedAt === null ? 32 : 1;
+    const sliceEndMs = realMs() + SLICE_MS;
+    const advancesPerDeadlineCheck = suspectedAt === null ? 32 : 1;
     let now = world.now;
     let eventsAtSameTime = 0;
     let timeAdvances = 0;
@@ -58,7 +59,9 @@ export class LoopGuard {
       if (world.now === now) return false;
       now = world.now;
       eventsAtSameTime = 0;
-      return ++timeAdvances % checkInterval === 0 && now !== suspectedAt && realMs() > until;
+      // A slice ends only when virtual time advances, and never at the suspected time, so a loop there hits the
+      // timeout.
+      return ++timeAdvances % advancesPerDeadlineCheck === 0 && now !== suspectedAt && realMs() > sliceEndMs;
     };
     // A long simulation has long pauses for garbage collection, and is expensive to run again.
     const timeout = Math.ceil(

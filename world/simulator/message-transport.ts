@@ -34,6 +34,8 @@ export interface SimulatedMessage {
 const FIRST_REPLIES = 2;
 const OLD_REPLIES_MAX = 5;
 const TYPES_MAX = 32;
+/** The keys of a replay's seeded draws. Changing one changes traces. */
+const DRAW_KEY = { isReplayed: 0, delay: 1, choice: 2 };
 /**
  * A request triggers a replay with probability `oldRepliesPpm` divided by this; a campaign uses the full rate for each
  * reply.
@@ -81,7 +83,8 @@ export class MessageTransport {
     const number = link.sent;
     link.decideDelivery(state.now, state.network, frame);
     const id = this.messages++;
-    if (link.firstArrival < 0) {
+    const isLost = link.firstArrival < 0;
+    if (isLost) {
       if (state.options.recordMessages)
         this.record(link, frame, state.now, null, id, { loss: link.loss, lostAt: state.now });
       return;
@@ -93,7 +96,8 @@ export class MessageTransport {
     const { connection } = link;
     const message: SimulatedMessage = { link, from, number, connection, frame, text, sentAt: state.now, id };
     state.heap.push(link.firstArrival, EVENT.message, target.index, message);
-    if (link.secondArrival >= 0) state.heap.push(link.secondArrival, EVENT.message, target.index, { ...message });
+    const isDuplicated = link.secondArrival >= 0;
+    if (isDuplicated) state.heap.push(link.secondArrival, EVENT.message, target.index, { ...message });
   }
 
   /** Handles a message reaching the end of its link. Returns true if the node can receive it. */
@@ -126,7 +130,8 @@ export class MessageTransport {
       for (const replies of this.repliesTo(node, other).values())
         for (const reply of replies) {
           const drawIndex = this.replayDraws++;
-          if (chance(this.replyDraw(drawIndex, 0), ppm)) this.replay(node, reply, OLD_REPLY_LATENCIES * latencyNs.max);
+          if (chance(this.replyDraw(drawIndex, DRAW_KEY.isReplayed), ppm))
+            this.replay(node, reply, OLD_REPLY_LATENCIES * latencyNs.max);
         }
   }
 
@@ -137,9 +142,9 @@ export class MessageTransport {
   private answerWithOldReply(node: SimulatedNode, other: SimulatedNode, request: PeerFrame): void {
     const { oldRepliesPpm, latencyNs } = this.state.network;
     const drawIndex = this.replayDraws++;
-    if (!chance(this.replyDraw(drawIndex, 0), oldRepliesPpm / REQUEST_REPLAY_DIVISOR)) return;
+    if (!chance(this.replyDraw(drawIndex, DRAW_KEY.isReplayed), oldRepliesPpm / REQUEST_REPLAY_DIVISOR)) return;
     const replies = this.repliesTo(node, other).get(`${request.type}-reply`);
-    const reply = replies?.[below(this.replyDraw(drawIndex, 2), replies.length)];
+    const reply = replies?.[below(this.replyDraw(drawIndex, DRAW_KEY.choice), replies.length)];
     if (reply !== undefined) this.replay(node, reply, latencyNs.max);
   }
 
@@ -147,9 +152,10 @@ export class MessageTransport {
   private answerWithOldMessage(node: SimulatedNode, other: SimulatedNode, ppm: number): void {
     const drawIndex = this.replayDraws++;
     // A replayed request may cause a message to every node. Those must cause less than one replay in turn.
-    if (!chance(this.replyDraw(drawIndex, 0), ppm / REQUEST_REPLAY_DIVISOR / this.state.nodes.length)) return;
+    if (!chance(this.replyDraw(drawIndex, DRAW_KEY.isReplayed), ppm / REQUEST_REPLAY_DIVISOR / this.state.nodes.length))
+      return;
     const old = [...this.repliesTo(node, other).values()].flat();
-    const message = old[below(this.replyDraw(drawIndex, 2), old.length)];
+    const message = old[below(this.replyDraw(drawIndex, DRAW_KEY.choice), old.length)];
     if (message !== undefined) this.replay(node, message, this.state.network.latencyNs.max);
   }
 
@@ -159,7 +165,7 @@ export class MessageTransport {
     link.inFlight++;
     link.duplicated++;
     state.markWorld('old-reply-again');
-    const delay = scaleToRange({ min: 0, max: withinNs }, this.replyDraw(this.replayDraws, 1));
+    const delay = scaleToRange({ min: 0, max: withinNs }, this.replyDraw(this.replayDraws, DRAW_KEY.delay));
     state.heap.push(state.now + delay, EVENT.message, node.index, { ...reply, connection: link.connection });
   }
 

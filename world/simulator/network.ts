@@ -1,6 +1,7 @@
 /**
  * The network between nodes on virtual time: decides for every message whether it arrives, how often, and when. It
- * schedules nothing itself; the world does. Draws are keyed by (seed, link, number of the message on that link, kind of
+ * schedules nothing itself; the world does. Faults have two sources: `options` has the trial's background faults, and a
+ * link's `rule` is set by the nemesis. Draws are keyed by (seed, link, number of the message on that link, kind of
  * decision).
  */
 
@@ -130,6 +131,7 @@ export class SimulatedLink {
     return { from, to, sent, delivered, dropped, delayed, duplicated, reordered };
   }
 
+  /** `copy` is 0 for the message itself, and 1 for its duplicate. */
   private drawArrival(
     now: number,
     options: NetworkOptions,
@@ -179,14 +181,17 @@ export class SimulatedLink {
   }
 }
 
-/** Bytes of a frame as it would travel on a socket. */
+/** Bytes of a frame as it would travel on a socket: its JSON after a four-byte length. */
 export function frameBytes(frame: PeerFrame): number {
   return JSON.stringify(frame).length + 4;
 }
 
 const choiceDraw = draws(0, 'simulator.troubled types');
 
-/** Whether the background faults of the options apply to this type of message. */
+/**
+ * Whether background faults apply to this type of message. A positive `troubledChoice` seeds the choice of a third of
+ * all types. Otherwise `troubledFrames` lists the types, and is empty for all.
+ */
 function isTargetedType(type: string, { troubledFrames, troubledChoice = 0 }: NetworkOptions): boolean {
   if (troubledChoice > 0) return chance(choiceDraw(troubledChoice, digestOfName(type) >>> 0), 333_333);
   return troubledFrames.length === 0 || troubledFrames.includes(type);

@@ -110,8 +110,8 @@ export class SimulatedLifecycle implements IncarnationContext {
   }
 
   /** Restarts a node after a spontaneous crash, unless it was killed or restarted in the meantime. */
-  restartAfterCrash(node: SimulatedNode, crash: number): void {
-    if (node.selfCrashed && node.crashes === crash && node.state === 'killed') this.scheduleStart(node);
+  restartAfterCrash(node: SimulatedNode, crashNumber: number): void {
+    if (node.selfCrashed && node.crashes === crashNumber && node.state === 'killed') this.scheduleStart(node);
   }
 
   start(node: SimulatedNode, startNumber: number): void {
@@ -133,6 +133,7 @@ export class SimulatedLifecycle implements IncarnationContext {
       incarnation.hosted = state.parts.createNode(incarnation, {
         ...state.options.settings,
         id: node.id,
+        // Founders are the members of the initial configuration. A node that joins later gets none.
         founders: state.options.founders.includes(node.id) ? state.options.founders : [],
         firstStart: !node.hasReported,
       });
@@ -167,6 +168,7 @@ export class SimulatedLifecycle implements IncarnationContext {
       if (kind === EVENT.request) this.clients.breakConnection(subject as OpenRequest);
     this.clients.breakAllConnections(incarnation);
     const draw = this.damageDraws[node.index] as Draw;
+    // A draw takes three keys, so the file and the kind of decision, which is below 16, share one.
     const damage = node.files.crash(this.state.disk, (file = 0, sector = 0, decision = 0) =>
       draw(node.starts, file * 16 + decision, sector),
     );
@@ -190,11 +192,11 @@ export class SimulatedLifecycle implements IncarnationContext {
       if ((subject as DiskDone).incarnation !== incarnation) return;
       if (!this.completeDisk(node, incarnation)) return;
     }
-    if (
-      kind === EVENT.nodeTimer &&
-      ((subject as NodeTimer).incarnation !== incarnation || (subject as NodeTimer).position < 0)
-    )
-      return;
+    if (kind === EVENT.nodeTimer) {
+      const timer = subject as NodeTimer;
+      const hasFired = timer.position < 0;
+      if (timer.incarnation !== incarnation || hasFired) return;
+    }
     if (node.state === 'paused') {
       if (node.queue.length < PAUSED_QUEUE_MAX || kind !== EVENT.message)
         // The disk keeps working while the process is paused: only the callback waits.

@@ -19,6 +19,9 @@ import { EVENT } from './trace.ts';
 export const PAUSED_QUEUE_MAX = 50_000;
 /** An install writes the snapshot, starts and syncs a new log, and removes the old one; then comes the first append. */
 const INSTALL_STEPS = 5;
+/** The keys of seeded draws. Changing one changes traces. */
+const CRASH_KEY = { atDisk: 0, atSend: 1, installStep: 2 };
+const SYNC_KEY = { duration: 0, isSlow: 1 };
 
 export class SimulatedNode {
   readonly id: NodeId;
@@ -43,7 +46,7 @@ export class SimulatedNode {
   readonly queue: { readonly kind: number; readonly subject: unknown }[] = [];
   /** The node crashed spontaneously and will restart automatically. */
   selfCrashed = false;
-  /** The node stopped in the middle of a handler, so it may have done more than a watch has seen. */
+  /** The node stopped in the middle of a handler, so it may have done more than the invariant checker has seen. */
   interrupted = false;
   /** How a fault damaged the node's disk, or null if none did. A node with a damaged disk is allowed to halt. */
   diskDamage: string | null = null;
@@ -135,6 +138,7 @@ export class SimulatedIncarnation implements Host {
   readonly unanswered = new Map<number, OpenRequest>();
   readonly timers: NodeTimer[] = [];
   diskOperations = 0;
+  /** Counts the messages and responses that it has sent. */
   effects = 0;
 
   private readonly world: IncarnationContext;
@@ -209,7 +213,8 @@ export class SimulatedIncarnation implements Host {
     this.state.mark(name);
     if (name === 'snapshot-installed')
       this.installStep =
-        this.diskOperations + below(this.crashDraw(2, this.number, this.diskOperations), INSTALL_STEPS);
+        this.diskOperations +
+        below(this.crashDraw(CRASH_KEY.installStep, this.number, this.diskOperations), INSTALL_STEPS);
   }
 
   halt(code: HaltCode, reason: string): void {
@@ -235,7 +240,11 @@ export class SimulatedIncarnation implements Host {
   private beforeEffect(): void {
     const index = this.effects++;
     const ppm = this.state.process.crashAtEventPpm;
-    if (ppm > 0 && chance(this.crashDraw(1, this.number, index), ppm) && this.world.mayCrash(this.node)) {
+    if (
+      ppm > 0 &&
+      chance(this.crashDraw(CRASH_KEY.atSend, this.number, index), ppm) &&
+      this.world.mayCrash(this.node)
+    ) {
       this.world.crash(this.node, `before effect ${index} of life ${this.number}`);
       throw new CrashedHere();
     }
@@ -251,11 +260,10 @@ export class SimulatedIncarnation implements Host {
     const { crashAtDiskPpm, crashInInstallPpm = 0 } = this.state.process;
     const ppm = Math.max(crashAtDiskPpm, index === this.installStep ? crashInInstallPpm : 0);
     const isPlanned = this.node.crashAtDiskOperation === index;
-    if (
-      !isPlanned &&
-      !(ppm > 0 && chance(this.crashDraw(0, this.number, index), ppm) && this.world.mayCrash(this.node))
-    )
-      return;
+    const mustCrash =
+      isPlanned ||
+      (ppm > 0 && chance(this.crashDraw(CRASH_KEY.atDisk, this.number, index), ppm) && this.world.mayCrash(this.node));
+    if (!mustCrash) return;
     if (isPlanned) this.node.crashAtDiskOperation = -1;
     if (index === this.installStep) this.state.mark('crash-in-install');
     this.state.mark('crash-between-writes');
@@ -273,8 +281,11 @@ export class SimulatedIncarnation implements Host {
   private scheduleDisk(done: () => void): void {
     const { disk, now } = this.state;
     const index = this.syncs++;
-    const isSlow = disk.slowSyncPpm > 0 && chance(this.syncDraw(this.number, index, 1), disk.slowSyncPpm);
-    let durationNs = scaleToRange(isSlow ? disk.slowSyncNs : disk.syncNs, this.syncDraw(this.number, index, 0));
+    const isSlow = disk.slowSyncPpm > 0 && chance(this.syncDraw(this.number, index, SYNC_KEY.isSlow), disk.slowSyncPpm);
+    let durationNs = scaleToRange(
+      isSlow ? disk.slowSyncNs : disk.syncNs,
+      this.syncDraw(this.number, index, SYNC_KEY.duration),
+    );
     if (this.node.diskFault.disk === 'slow') durationNs += this.node.diskFault.delayNs;
     this.diskFreeAt = Math.max(now, this.diskFreeAt) + durationNs;
     this.state.heap.push(this.diskFreeAt, EVENT.diskDone, this.node.index, {

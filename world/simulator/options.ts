@@ -169,8 +169,8 @@ function requireValidField(path: string, name: string, value: unknown): void {
       throw new RangeError(`${path}: expected integers 0 <= min <= max <= ${DURATION_MAX_NS}, not ${min}..${max}`);
     return;
   }
-  const limit =
-    name.endsWith('Ppm') && name !== 'rateMaxPpm' ? 1_000_000 : name === 'rateMaxPpm' ? 500_000 : DURATION_MAX_NS;
+  const limitOfUnit = name.endsWith('Ppm') ? 1_000_000 : DURATION_MAX_NS;
+  const limit = name === 'rateMaxPpm' ? 500_000 : limitOfUnit;
   if (!Number.isInteger(value) || (value as number) < 0 || (value as number) > limit)
     throw new RangeError(`${path}: expected an integer from 0 to ${limit}, not ${value}`);
 }

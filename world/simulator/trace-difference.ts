@@ -20,6 +20,7 @@ export function describeFirstDifference(
   const b = second[index];
   const earlier = (a?.at ?? Infinity) <= (b?.at ?? Infinity) ? a : b;
   const { node, at: ns } = earlier as TraceEvent;
+  // The clients have the index after the last node, and -1 marks an event without a particular node.
   const where = `at ${(ns / 1e9).toFixed(3)} s, ${nodes[node] ?? (node < 0 ? 'a node' : 'a client')}`;
   if (a?.kind !== 'sent' || b?.kind !== 'sent' || a.node !== b.node) return `${where} acted in only one of two runs`;
   const column = [...a.text].findIndex((character, i) => character !== b.text[i]);

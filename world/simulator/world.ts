@@ -93,9 +93,9 @@ export class SimulatedWorld<P extends NodeProtocol = NodeProtocol> implements Ho
     return this.state.marks;
   }
 
-  /** The node whose code is running, or with `orEarlier` the one that ran last. */
-  lastNode(orEarlier: boolean): NodeId | null {
-    return this.state.isInNode || orEarlier ? this.state.lastNode : null;
+  /** The node whose code is running, or with `includesFinished` the one that ran last. */
+  lastNode(includesFinished: boolean): NodeId | null {
+    return this.state.isInNode || includesFinished ? this.state.lastNode : null;
   }
 
   /** Handles every event up to and including virtual time `untilNs`, then advances the clock to it. */
@@ -218,6 +218,7 @@ export class SimulatedWorld<P extends NodeProtocol = NodeProtocol> implements Ho
   readonly timerClocks: TimerClocks = {
     set: (id, setting, done) => {
       const node = this.node(id);
+      // Pending timers were scheduled by the old clock, so all of them fire, both before and after the change.
       for (const timer of node.incarnation?.timers.slice() ?? []) this.lifecycle.deliver(node, EVENT.nodeTimer, timer);
       node.clock.set(this.now, setting.offsetNs, setting.ratePpm);
       node.incarnation?.onClockSet();
@@ -317,6 +318,7 @@ export class SimulatedWorld<P extends NodeProtocol = NodeProtocol> implements Ho
         this.lifecycle.start(nodes[heap.node] as SimulatedNode, subject as number);
         return;
       case EVENT.crash:
+        // This event marks the end of the downtime after a spontaneous crash.
         this.lifecycle.restartAfterCrash(nodes[heap.node] as SimulatedNode, subject as number);
         return;
       case EVENT.message: {

@@ -38,7 +38,10 @@ const VIRTUAL_PROC_PATH = /\/proc\/(self\/task\/)?([5-9]\d{6}|\d{8,})\b/;
 const NO_SPACE = /\bENOSPC\b|no space left on device/i;
 const FULL_BELOW_BYTES = 64 * 1024;
 
-/** `folder` is the tracer's, which holds the nodes' directories. */
+/**
+ * Depending on the outcome, `detail` is a wait status, or the number of a system call or of a missing feature. `folder`
+ * holds the nodes' directories.
+ */
 export function explainEnding(
   node: string,
   program: string,
@@ -46,7 +49,7 @@ export function explainEnding(
   stderrLines: readonly string[],
   folder: string,
 ): ProgramEnding {
-  const endAsUnfit = (name: string, how: string): ProgramEnding => ({
+  const blameSimulatorLimit = (name: string, how: string): ProgramEnding => ({
     reason: because('program-unfit', { node, name, how }),
   });
   const endAsRunaway = (name: string, how: string): ProgramEnding => ({
@@ -56,32 +59,38 @@ export function explainEnding(
   switch (outcome) {
     case 'exited':
       if (hasLogged(NO_SPACE) || isFull(folder))
-        return endAsUnfit('space', `ran out of space in ${dirname(folder)}, which holds the files of simulated nodes`);
+        return blameSimulatorLimit(
+          'space',
+          `ran out of space in ${dirname(folder)}, which holds the files of simulated nodes`,
+        );
       return hasLogged(VIRTUAL_PROC_PATH)
-        ? endAsUnfit('proc', 'failed after looking for its process id in /proc, which is only partly simulated')
+        ? blameSimulatorLimit(
+            'proc',
+            'failed after looking for its process id in /proc, which is only partly simulated',
+          )
         : explainExit(node, program, detail, stderrLines);
     case 'not-started':
       return { reason: because('node-not-started', { node, cause: stderrLines.join(' ') }) };
     case 'unhandled-call': {
       const call = findSyscallName(detail);
-      return endAsUnfit(call, `made the system call ${call}, which the simulator does not handle`);
+      return blameSimulatorLimit(call, `made the system call ${call}, which the simulator does not handle`);
     }
     case 'lacks-feature': {
       const feature = decodeEnum(MISSING_FEATURES, detail);
-      return endAsUnfit(feature, FEATURE_DESCRIPTIONS[feature]);
+      return blameSimulatorLimit(feature, FEATURE_DESCRIPTIONS[feature]);
     }
     case 'uses-socket':
-      return endAsUnfit(
+      return blameSimulatorLimit(
         'socket',
         `used a socket (${findSyscallName(detail)}), and only standard input and output are simulated`,
       );
     case 'spins':
-      return endAsUnfit(
+      return blameSimulatorLimit(
         'spin',
         'ran for seconds and hardly ever waited: it loops forever, or spins until another thread acts',
       );
     case 'blocks':
-      return endAsUnfit(
+      return blameSimulatorLimit(
         'block',
         `blocked in the system call ${findSyscallName(detail)}, where the simulator cannot switch threads`,
       );

@@ -40,7 +40,7 @@ function isHarmless(file: string, contents: Buffer): boolean {
 const ELF = { magic: '\x7fELF\x02', headerBytes: 64, sectionsAt: 40, sectionCount: 60 };
 const SECTION = { bytes: 64, flags: 8, offset: 24, size: 32, isCode: 4 };
 
-/** The sections of a program or library that hold instructions. Its tables of numbers could look like any. */
+/** The executable sections of an ELF file. Data sections are skipped, because their bytes could match by chance. */
 function findCodeSections(file: Buffer): Buffer[] {
   if (file.length < ELF.headerBytes || file.toString('latin1', 0, ELF.magic.length) !== ELF.magic) return [];
   const readUint64 = (offset: number): number => Number(file.readBigUInt64LE(offset));
@@ -63,7 +63,7 @@ function hasRdrand(code: Buffer): boolean {
   );
 }
 
-/** A read of CNTVCT_EL0, into any register. */
+/** Looks for `mrs xN, CNTVCT_EL0`: the aligned little-endian word 0xd53be040, with N in its lowest five bits. */
 function hasCounterRead(code: Buffer): boolean {
   return findOffsets(code, 'e03bd5').some((offset) => offset % 4 === 1 && (code.readUInt8(offset - 1) & 0xe0) === 0x40);
 }

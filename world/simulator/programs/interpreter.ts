@@ -17,20 +17,20 @@ const PATH_QUERIES: readonly { readonly pattern: RegExp; readonly args: readonly
   { pattern: /^ruby$/, args: ['-e', 'puts RbConfig.ruby'] },
   { pattern: /^node$/, args: ['-p', 'process.execPath'] },
 ];
+/** Captures "python3" from "#!/usr/bin/env python3". */
+const ENV_SHEBANG = /^#!\s*\/usr\/bin\/env\s+(\S+)\s*\n/;
 const TIMEOUT_MS = 20_000;
 
 const interpreterCache = new Map<string, string | null>();
 
 /** The same command with the path of its interpreter, past a version manager if there is one. */
-export function resolveInterpreter(command: readonly string[], added: EnvVariables = {}): readonly string[] {
+export function resolveInterpreter(command: readonly string[], extraVariables: EnvVariables = {}): readonly string[] {
   const [program = '', ...args] = command;
-  const interpreterName = path.isAbsolute(program)
-    ? /^#!\s*\/usr\/bin\/env\s+(\S+)\s*\n/.exec(readFileHead(program))?.[1]
-    : program;
+  const interpreterName = path.isAbsolute(program) ? ENV_SHEBANG.exec(readFileHead(program))?.[1] : program;
   if (interpreterName === undefined || interpreterName.includes('/')) return command;
-  const key = JSON.stringify([interpreterName, process.env.PATH, added]);
+  const key = JSON.stringify([interpreterName, process.env.PATH, extraVariables]);
   if (!interpreterCache.has(key))
-    interpreterCache.set(key, findInterpreter(interpreterName, { ...inheritedVariables(), ...added }));
+    interpreterCache.set(key, findInterpreter(interpreterName, { ...inheritedVariables(), ...extraVariables }));
   const interpreter = interpreterCache.get(key) ?? null;
   if (interpreter === null) return command;
   return [interpreter, ...(interpreterName === program ? args : command)];

@@ -12,6 +12,9 @@ export interface LoadedFile {
   readonly isExecuted: boolean;
 }
 
+/** /proc, /sys and /dev, except for /dev/shm, which holds ordinary files. */
+const KERNEL_PATH = /^\/(proc|sys|dev(?!\/shm))\//;
+
 const logPathIn = (folder: string): string => path.join(folder, LOADED_FILES_LOG);
 
 export const startLoadedFilesLog = (folder: string): void => fs.writeFileSync(logPathIn(folder), '');
@@ -20,7 +23,8 @@ export const removeLoadedFilesLog = (folder: string): void => fs.rmSync(logPathI
 /** Returns undefined if no log was started. Leaves out the kernel's files and the trial's own. */
 export function readLoadedFiles(folder: string): LoadedFile[] | undefined {
   if (!fs.existsSync(logPathIn(folder))) return undefined;
+  // Each entry is a letter for "opened" or "executed", a path and a NUL.
   return [...new Set(fs.readFileSync(logPathIn(folder), 'utf8').split('\0').slice(0, -1))]
     .map((entry) => ({ file: entry.slice(1), isExecuted: entry.startsWith(EXECUTED_MARK) }))
-    .filter(({ file }) => !/^\/(proc|sys|dev(?!\/shm))\//.test(file) && !file.startsWith(`${folder}/`));
+    .filter(({ file }) => !KERNEL_PATH.test(file) && !file.startsWith(`${folder}/`));
 }

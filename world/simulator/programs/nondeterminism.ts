@@ -22,6 +22,7 @@ export const UNHIDDEN_INSTRUCTION_HINTS: Readonly<Record<InstructionKind, string
   counter: "the processor's counter, which Linux on arm64 can hide only from version 6.12",
 };
 
+/** Runs a shell under the tracer, in slot 0 at virtual time 0, and has it print whether ASLR applies to it. */
 export async function hasRandomAddresses(): Promise<boolean> {
   const tracer = await Tracer.acquire();
   try {
@@ -32,10 +33,10 @@ export async function hasRandomAddresses(): Promise<boolean> {
       seed: 0,
       run: 0,
     });
-    const [flags, level] = String(tracer.step(0, 0, 0, '').output)
+    const [personalityHex, aslrLevel] = String(tracer.step(0, 0, 0, '').output)
       .trimEnd()
       .split(' ');
-    return Boolean(flags) && level !== '0' && (Number(`0x${flags}`) & ADDR_NO_RANDOMIZE) === 0;
+    return Boolean(personalityHex) && aslrLevel !== '0' && (Number(`0x${personalityHex}`) & ADDR_NO_RANDOMIZE) === 0;
   } finally {
     tracer.kill(0);
     tracer.release();

@@ -1,6 +1,7 @@
 /**
  * Runs one incarnation of a Maelstrom node as an unmodified program under the ptrace tracer. Lines go in on standard
- * input and come out on standard output, and the program's timers follow the simulated node's clock.
+ * input and come out on standard output, and the program's timers follow the simulated node's clock. It runs in steps,
+ * each until its threads wait. A step with any outcome but 'waiting' is its last.
  */
 
 import { reasonFor } from '../../../history/reasons/reason.ts';

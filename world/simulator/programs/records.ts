@@ -17,7 +17,7 @@ export interface StepRecord {
 
 /** A record that comes from the tracer. */
 export interface EmittedRecord extends StepRecord {
-  /** On the program's steady clock. It lies within the step, and so a little after the simulator's time. */
+  /** When the program emitted it, in virtual time. A running program is a little ahead of the simulator's clock. */
   readonly atNs: number;
   readonly values: readonly [number, number, number, number];
   readonly data: Buffer;

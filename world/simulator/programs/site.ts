@@ -45,7 +45,7 @@ export class ProgramSite {
     return new ProgramSite(tracer, environment);
   }
 
-  /** It is empty when the trial begins, and outlasts a kill. */
+  /** The node's directory, which starts empty and outlasts a kill. `slot` is the node's number in the tracer. */
   directoryOf(slot: number, node: string): string {
     const directory = path.join(this.tracer.folder, node);
     if (!this.#directories.has(slot)) fs.mkdirSync(directory, { recursive: true });
@@ -102,6 +102,7 @@ async function requireWorkingPtrace(): Promise<void> {
     const launch = { command: ['/bin/sh', '-c', 'exit 7'], environment: [], directory: '/', seed: 0, run: 0 };
     const started = tracer.start(0, launch);
     const { outcome, detail, errors } = started.outcome === 'waiting' ? tracer.step(0, 0, 0, '') : started;
+    // `detail` is the wait status, which has the exit code in its second byte.
     if (outcome !== 'exited' || detail !== 7 << 8) throw new Error(String(errors).trim() || `a shell ${outcome}`);
     tracer.release();
   } catch (error) {

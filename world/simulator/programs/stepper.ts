@@ -82,7 +82,10 @@ export class Stepper {
     this.#isWoken = true;
   }
 
-  /** Timers cannot be cancelled, so one that is too early stays, and sets the next. */
+  /**
+   * Makes sure that a timer fires by `#dueAt`. Timers cannot be cancelled, so an earlier one is reused: when it fires,
+   * it calls this again.
+   */
   #setTimer(): void {
     const at = this.#dueAt;
     const host = this.#host;

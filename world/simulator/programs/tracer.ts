@@ -135,9 +135,11 @@ export class Tracer {
     const text = [directory, command.length, ...command, ...environment, ''].join('\0');
     const request = this.#prepareRequest('start', slot, text, records);
     request.writeUInt32LE(machine, REQUEST.offsets.machine);
-    const idRange = run * (machine === 0 ? MAELSTROM_SLOTS : SLOTS) + slot;
+    const isMaelstromNode = machine === 0;
+    // Each start in each slot gets its own range of virtual process ids.
+    const idRange = run * (isMaelstromNode ? MAELSTROM_SLOTS : SLOTS) + slot;
     // Random numbers depend on the seed and the first id. A server that gets old ids must not draw old numbers.
-    const reuses = machine === 0 ? 0 : Math.floor(idRange / ID_RANGES);
+    const reuses = isMaelstromNode ? 0 : Math.floor(idRange / ID_RANGES);
     request.writeUInt32LE((seed ^ (reuses << 20)) >>> 0, REQUEST.offsets.seed);
     request.writeUInt32LE(FIRST_VIRTUAL_ID + (idRange % ID_RANGES) * IDS_PER_PROGRAM, REQUEST.offsets.firstId);
     return this.#sendRequest();

@@ -20,11 +20,13 @@ export function startClientProgram(site: ServerSite, program: ServerCommand, lis
   return new ServerProgram(site, {
     ...program,
     directory: program.directory ?? VIRTUAL_PATHS.project,
+    // The count of programs so far is a number that no other client program has.
     position: site.slots.length,
     onOutput(lines, errorLines) {
       for (const line of errorLines)
         limit.pass(Math.floor(clock.now() / SECOND), 'info', output.add(line).text, (_, text) => listener.log(text));
       for (const line of lines) {
+        // In the trace, the clients have the index after the last node.
         clock.traceEvent(EVENT.sent, nodes.length, line);
         listener.line(line);
       }

@@ -27,6 +27,7 @@ interface ArmedCrashPoint {
   readonly point: CrashPoint;
   readonly atNs: number;
   readonly done: Done<CrashLocation | null>;
+  /** Files with a write still in progress when the node halted. */
   readonly unwritten: Set<string>;
   readonly unsynced: Set<string>;
   cancelTimer: () => void;
@@ -59,14 +60,18 @@ export class NodeCrashPoint {
     sendRecord(this.#encodeState());
   }
 
-  onRecord({ kind, atNs, values: [machine], data }: EmittedRecord): void {
+  /**
+   * The tracer reports each unwritten or unsynced file, with its path as `data`, and then 'halted'. For a send,
+   * `peerNumber` is the receiving node, counted from 1, or 0 for the clients.
+   */
+  onRecord({ kind, atNs, values: [peerNumber], data }: EmittedRecord): void {
     const armed = this.#armed;
     const report = decodeEnum(CRASH_REPORTS, kind);
     if (armed === null) throw new Error('a node halted without a crash point');
     if (report !== 'halted') return void armed[report].add(String(data));
     const { clock, nodes } = this.#plan;
     const location: CrashLocation = {
-      ...(armed.point.call === 'send' ? { peer: nodes[machine - 1] ?? 'clients' } : { file: String(data) || '.' }),
+      ...(armed.point.call === 'send' ? { peer: nodes[peerNumber - 1] ?? 'clients' } : { file: String(data) || '.' }),
       unwritten: [...armed.unwritten],
       unsynced: [...new Set([...armed.unwritten, ...armed.unsynced])],
     };

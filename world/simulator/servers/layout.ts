@@ -18,6 +18,7 @@ export function buildLayout(
   const assignPorts = (node: NodeId): NodePorts => {
     const names = portNamesOf({ ports, portsOf }, node);
     const own = Object.fromEntries(names.map((name) => [name, PORTS.first + PORTS.step * assignedCount++]));
+    // The node listens on `own`. `shared` and `from` would be its proxy ports: for any caller, and for each node.
     return { host: '127.0.0.1', own, shared: own, from: Object.fromEntries(nodes.map((caller) => [caller, own])) };
   };
   const addresses = { relayPort: 0, nodes: Object.fromEntries(nodes.map((node) => [node, assignPorts(node)])) };

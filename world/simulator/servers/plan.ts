@@ -42,13 +42,16 @@ export interface ServerPlan extends Omit<TestbedPlan, 'home'> {
   readonly ports: readonly string[];
   /** The real folder that programs see as the project. */
   readonly project?: string | undefined;
+  /** Whether the nemesis can put faults on the links between nodes. */
   readonly hasLinks: boolean;
+  /** The host features that the trial's faults need. With 'mount', disks are modelled. */
   readonly equipment?: readonly HostRequirement[] | undefined;
   /** The nodes that keep no data. */
   readonly diskless?: readonly NodeId[] | undefined;
   readonly environment?: NodeEnvironment | undefined;
   readonly simulation?: Pick<SimulatorOptions, 'network' | 'disk'> | null | undefined;
   readonly trace?: ((event: TraceEvent) => void) | undefined;
+  /** Whether to log the files that programs read or execute, to fingerprint their software. */
   readonly listsFiles?: boolean | undefined;
 }
 

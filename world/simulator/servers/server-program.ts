@@ -1,6 +1,7 @@
 /**
- * One run of a server's or client's program under the ptrace tracer. After each step, it adds the program's records
- * (what it did to sockets and files) to the trace, and routes them to the network model or to the node's machine.
+ * One run of a server's or client's program under the ptrace tracer. It runs in steps, each until its threads wait.
+ * After a step, this class adds the program's records (its operations on sockets and files) to the trace, and routes
+ * them to the network model or to the node's machine.
  */
 
 import type { NodeId } from '../../world.ts';
@@ -65,6 +66,7 @@ export class ServerProgram implements RunningProgram {
         environment: files.environment(environment),
         directory,
         run: slot.runs++,
+        // The tracer numbers machines from 1. The clients' machine follows those of the nodes.
         machine: this.#machineIndex + 1,
         records: [...files.launchRecords(), ...network.launchRecords(this.node), ...(machine?.launchRecords() ?? [])],
       }),
@@ -110,6 +112,7 @@ export class ServerProgram implements RunningProgram {
 
   #routeRecords(records: readonly EmittedRecord[]): void {
     const { clock, network, tracer, slots } = this.#site;
+    // The program may have woken others without the network, as through a Unix socket or a signal.
     for (const slot of tracer.wokenSlots) clock.after(WAKE_NS, () => slots[slot]?.stepper?.wake());
     for (const record of records) {
       // A file outside the node's folder stays out of the trace: it may be a log that gets a new name in each run.

@@ -50,7 +50,7 @@ export async function openServerSite(plan: ServerPlan, observer: WorldObserver):
     nodes,
     latencies: simulation?.network,
     ownerOfPort: (port) => owners.get(port),
-    unfit: ({ node, name, how }) =>
+    onFatalUnsimulatedCall: ({ node, name, how }) =>
       observer.failure(because('program-unfit', { node: node ?? 'client', name, how }), null),
   });
   const restarts = new RestartPolicy(clock, plan.restartRules, plan.startMs);

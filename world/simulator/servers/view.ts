@@ -108,6 +108,8 @@ export class MachineView {
 
   /** For a person who wants to open the files that a message names. The result must not reach the trace. */
   withRealPaths(text: string): string {
+    // Matches a path such as /ordeal/project/a.ts, up to a space, colon, quote or parenthesis, but not within a longer
+    // path.
     return text.replace(/(?<![\w.-])\/ordeal\/(project|lib|node_modules)\b[^\s:'")]*/g, (virtual) =>
       this.toRealPath(virtual),
     );

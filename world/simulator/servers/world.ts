@@ -88,7 +88,7 @@ export class ServerWorld implements World {
     cut: (id, tearSeed, done) => this.#defer(done)(this.#node(id).cutPower(tearSeed)),
   };
   readonly fileSystems: FileSystems = {
-    setFault: (id, trouble, done) => this.#defer(done)(this.#node(id).setDiskFault(trouble)),
+    setFault: (id, fault, done) => this.#defer(done)(this.#node(id).setDiskFault(fault)),
     damage: (id, damage, done) => this.#defer(done)(this.#node(id).damage(damage)),
   };
   readonly wallClocks: WallClocks = {
@@ -101,7 +101,7 @@ export class ServerWorld implements World {
     marks: () => ({}),
     obstacles: () => [
       ...explainUnsimulatedCalls(this.#site.network.listUnsimulatedCalls()),
-      ...this.#describeLastingFiles().slice(0, 1),
+      ...this.#explainFilesOutlastingTrial().slice(0, 1),
     ],
     loadedFiles: () => this.files.loadedFiles(),
   };
@@ -177,9 +177,9 @@ export class ServerWorld implements World {
     await Promise.all(nodes.map(({ log }) => log.close()));
   }
 
-  #describeLastingFiles(): Reason[] {
+  #explainFilesOutlastingTrial(): Reason[] {
     return [...this.#nodes].flatMap(([node, { machine }]) => {
-      const file = machine.disk.lastingFile;
+      const file = machine.disk.fileOutlastingTrial;
       return file === undefined ? [] : [because('file-outlasts-trial', { node, file: this.files.toRealPath(file) })];
     });
   }

@@ -26,7 +26,14 @@ export class ServerBench implements Clock {
   constructor(tracer: Tracer, seed: number, plan: Partial<NetworkPlan> = {}) {
     this.tracer = tracer;
     const unfit = (what: UnsimulatedCall): void => void this.unfit.push(what);
-    this.network = new TcpNetwork({ clock: this, seed, nodes: NODES, ownerOfPort: () => null, unfit, ...plan });
+    this.network = new TcpNetwork({
+      clock: this,
+      seed,
+      nodes: NODES,
+      ownerOfPort: () => null,
+      onFatalUnsimulatedCall: unfit,
+      ...plan,
+    });
   }
 
   now(): number {

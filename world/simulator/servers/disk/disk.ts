@@ -40,7 +40,7 @@ export interface DiskPlan {
 }
 
 export type CutEvidence = {
-  /** Since the node began to serve, and without those to files that no cut can harm. */
+  /** Counted since the node began to serve. Writes to `unseen` files, which a power cut spares, are left out. */
   readonly writes: number;
   readonly syncs: number;
   readonly lost: PowerCutLoss | null;
@@ -51,8 +51,8 @@ export type CutEvidence = {
 };
 
 export class ServerDisk {
-  /** The last file that the node has written, and that the next trial will find. */
-  lastingFile: string | undefined;
+  /** The last file that the node has written outside the trial's folders, where the next trial will find it. */
+  fileOutlastingTrial: string | undefined;
   readonly #plan: DiskPlan;
   readonly #folder: string;
   readonly #counts = { writes: 0, syncs: 0, slowed: 0, refused: 0 } satisfies DiskCounts;
@@ -82,7 +82,7 @@ export class ServerDisk {
     if (this.#isDown) {
       this.#isDown = false;
       if (isModelled) this.#tracker ??= new DiskTracker(this.#ensureFolder(), clock);
-      // The system file may have written a configuration.
+      // The user's system definition may have written a configuration file while the node was down.
       this.#tracker?.catchUp();
     }
     return [encodeFolderCommand(this.#folder, isModelled, this.#boot.number), encodeConditionCommand(this.#condition)];
@@ -96,6 +96,7 @@ export class ServerDisk {
     else if (kind === 'synced' || kind === 'all-synced') this.#counts.syncs++;
     else if (kind === 'sync-called') this.#counts.slowed += Number(report.isSlowed);
     else if (kind === 'refused') this.#counts.refused++;
+    // An ending program lists its most recently written files in order, so rank 0 starts a new list.
     else if (kind === 'recent') this.#recentFiles = [...this.#recentFiles.slice(0, report.rank), decodePath(path)];
     else if (kind === 'elsewhere') this.#noteElsewhere(decodePath(path), report.outlastsTrial);
     this.#tracker?.onReport(report);
@@ -155,7 +156,7 @@ export class ServerDisk {
 
   #noteElsewhere(file: string, outlastsTrial: boolean): void {
     if (this.#boot.beforeServing !== null) this.#lastFileOutside = file;
-    if (outlastsTrial) this.lastingFile = file;
+    if (outlastsTrial) this.fileOutlastingTrial = file;
   }
 
   /** A node may have removed its own folder. */

@@ -32,6 +32,7 @@ export class PageStore implements FileContents {
     return bytes;
   }
 
+  /** The end of the file's last stored page, clamped between `offset` and `end`. Only zeros follow in that range. */
   endOfData(id: number, offset: number, end: number): number {
     let found = offset;
     for (const start of this.pagesOf(id).keys()) found = Math.max(found, start + BLOCK_BYTES);
@@ -55,6 +56,7 @@ export class PageStore implements FileContents {
   resize(id: number, size: number): void {
     const pages = this.pagesOf(id);
     for (const start of pages.keys()) if (start >= size) pages.delete(start);
+    // Zero the rest of the last page, in case the file grows again.
     this.write(id, size, new Uint8Array(BLOCK_BYTES - (size % BLOCK_BYTES)));
   }
 

@@ -11,7 +11,7 @@ import type { SurvivorDraw } from '../../../disk/undo-log.ts';
 import { removeRecursively, withAccess } from './access.ts';
 import type { PageStore } from './pages.ts';
 
-/** The model must equal the folder. */
+/** The model must match the real folder beforehand. `drawSurvivors` chooses which unsynced changes are kept. */
 export function applyPowerCut(
   folder: Buffer,
   model: DiskModel,

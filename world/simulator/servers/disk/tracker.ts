@@ -30,7 +30,7 @@ export class DiskTracker {
   readonly #untrackedFiles = new Set<Inode>();
   /** The paths of the reports that did not fit the model. */
   readonly #mismatchedPaths = new Set<string>();
-  /** After such a report, the model waits for the end of the step, and takes the folder as it is then. */
+  /** Set after such a report. Further reports are ignored until a scheduled `catchUp` has read the real folder. */
   #cancelCatchUp: (() => void) | null = null;
   #lastWritebackNs = 0;
 
@@ -60,7 +60,9 @@ export class DiskTracker {
     return inode !== undefined && this.#untrackedFiles.has(inode);
   }
 
-  /** Takes over what has changed without a report, and returns its paths. Call it only between steps. */
+  /**
+   * Copies unreported changes into the model, and returns their paths. No report may still be waiting to be applied.
+   */
   catchUp(): string[] {
     if (this.#cancelCatchUp !== null) {
       this.#cancelCatchUp();
@@ -129,16 +131,18 @@ export class DiskTracker {
         this.#untrackedFiles.add(this.#findInode(path));
         break;
       case 'measured':
+        // A real size that differs from the model's reveals unreported writes.
         if (this.#findInode(path).size !== report.size) this.#untrackedFiles.add(this.#findInode(path));
         break;
       case 'moved-across':
+        // A link or rename into or out of the folder cannot be replayed, so force a `catchUp`.
         throw new Errno('ENOENT');
       case 'sync-called':
         this.#findInode(path).syncs++;
         break;
       case 'synced':
         model.sync(this.#findInode(path), report.isDataOnly);
-        // Its unseen writes may have needed the journal.
+        // Its unreported writes may have made this sync commit the file system's journal, so assume that they did.
         if (this.#untrackedFiles.has(this.#findInode(path))) model.sync(model.root);
         break;
       case 'all-synced':

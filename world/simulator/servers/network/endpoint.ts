@@ -121,6 +121,7 @@ export class TcpEndpoint implements SimulatedSocket {
     this.forget();
   }
 
+  /** Sends a keep-alive probe if the connection is idle. Returns false if it goes unanswered. */
   probe(): boolean {
     if (!this.outgoing.isEmpty || this.#isFullyShutDown()) return true;
     if (this.outgoing.route.isBlocked() || this.peer.outgoing.route.isBlocked()) return false;
@@ -149,6 +150,7 @@ export class TcpEndpoint implements SimulatedSocket {
 
   #receive(segment: TcpSegment): void {
     this.#timeouts.notePeerActivity();
+    // A segment is a buffer of data, or 'reset' (RST), 'end' (FIN) or 'established' (the end of the handshake).
     if (segment === 'reset') this.onReset();
     else if (segment === 'end' && this.#state !== 'forgotten') {
       this.#hasReceivedFin = true;

@@ -40,6 +40,7 @@ interface Attempt {
 
 /** As in trials on real processes, a refusal between nodes is delayed, so that reconnecting in a loop costs little. */
 const REFUSAL_DELAY_NS = 50 * MS;
+const INADDR_ANY = 0;
 const RETRY_NS = SECOND;
 const BACKOFF_MAX_NS = 120 * SECOND;
 
@@ -96,7 +97,7 @@ export class Handshakes {
   #findTarget({ program, to, via }: PendingConnect, { key }: Attempt) {
     const onPort = [...this.listeners].filter(({ address }) => portOf(address) === portOf(to));
     const exact = onPort.filter(({ address }) => address === to);
-    const matching = exact.length > 0 ? exact : onPort.filter(({ address }) => hostOf(address) === 0);
+    const matching = exact.length > 0 ? exact : onPort.filter(({ address }) => hostOf(address) === INADDR_ANY);
     const listener = matching.length === 0 ? null : pick(key, matching);
     const owner = listener === null ? this.ownerOf(portOf(to)) : listener.program.node;
     const callee = owner === undefined ? program.node : owner;
@@ -119,7 +120,10 @@ export class Handshakes {
     }
     const { listener, outbound, inbound } = this.#findTarget(pending, attempt);
     const isBlocked = outbound.isBlocked() || inbound.isBlocked();
-    [outbound.link, inbound.link].find((link) => link?.blocked)?.countSent(false);
+    // A route has a link only between two nodes. Count the lost packet on it, as evidence that the partition took
+    // effect.
+    const blockedLink = [outbound.link, inbound.link].find((link) => link?.blocked);
+    blockedLink?.countSent(false);
     if (outbound.link?.rule.cut || (listener === null && !isBlocked)) {
       attempt.state = 'refused';
       attempt.alarm.set(outbound.link === null ? inbound.drawArrival(now, 0) : now + REFUSAL_DELAY_NS);

@@ -21,8 +21,8 @@ export interface NetworkPlan {
   readonly latencies?: Latencies | undefined;
   /** The node to which a port was given, whether it listens there or not. */
   readonly ownerOfPort: (port: number) => NodeId | null | undefined;
-  /** A program has done something that makes the trial meaningless. */
-  readonly unfit: (what: UnsimulatedCall) => void;
+  /** Called when a program needs a feature that the simulator lacks, so that the trial cannot go on. */
+  readonly onFatalUnsimulatedCall: (what: UnsimulatedCall) => void;
 }
 
 interface ProgramSockets {
@@ -116,7 +116,8 @@ export class TcpNetwork {
    */
   setPower(node: NodeId, isOn: boolean): void {
     const { withoutPower } = this.#routes;
-    if (isOn !== withoutPower.has(node)) return;
+    const wasOn = !withoutPower.has(node);
+    if (isOn === wasOn) return;
     const ends = [...this.#callers].flatMap((end) => [end, end.peer]).filter(({ program }) => program.node === node);
     if (isOn) {
       withoutPower.delete(node);
@@ -154,6 +155,7 @@ export class TcpNetwork {
     const isRelevant = ({ name, node }: UnsimulatedCall, port: number): boolean => {
       // Most runtimes try IPv6 first.
       if (name === 'ipv6') return !this.#haveListened.has(node) && !this.#haveConnected.has(node);
+      // A connect to an unknown port was harmless if a program of the trial has listened there since.
       return name !== 'port' || this.#handshakes.ownerOf(port) === undefined;
     };
     return [...this.#unsimulatedCalls.values()]
@@ -185,6 +187,7 @@ export class TcpNetwork {
 
   #beginConnect(socket: SimulatedSocket, to: SocketAddress, atNs: number): void {
     const { via = socket.program.node, port = portOf(to) } = this.#aliases[portOf(to) - FIRST_ALIAS_PORT] ?? {};
+    // An address is one number with the port in its low bits. This replaces an alias by the real port.
     const pending = { ...socket, via, to: to - portOf(to) + port };
     this.#add(pending);
     this.#haveConnected.add(pending.program.node);
@@ -194,7 +197,7 @@ export class TcpNetwork {
 
   #establish(pending: PendingConnect, listener: TcpListener, outbound: TcpRoute, inbound: TcpRoute): void {
     const sockets = this.#socketsOf(listener.program);
-    // The tracer gives out the odd ids.
+    // Incoming connections get even ids, because the tracer gives the odd ones to sockets that the program creates.
     sockets.lastIncomingId += 2;
     const caller = new TcpEndpoint(this.#plan.clock, pending, outbound);
     const callee = new TcpEndpoint(
@@ -258,6 +261,6 @@ export class TcpNetwork {
     const isNew = !this.#unsimulatedCalls.has(key);
     if (!isNew || this.#unsimulatedCalls.size < UNSIMULATED_CALLS_MAX)
       this.#unsimulatedCalls.set(key, { what, port: portOf(address) });
-    if (isNew && isFatal(what)) this.#plan.unfit(what);
+    if (isNew && isFatal(what)) this.#plan.onFatalUnsimulatedCall(what);
   }
 }

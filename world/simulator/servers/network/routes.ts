@@ -21,7 +21,7 @@ const BATCH_NS_MAX = 1_000_000;
 const LATENCY_SPIKE = { oneIn: 64, factor: 8 };
 /** A write that fits into a packet arrives whole. Clients are not under test, so they get the packets of loopback. */
 const PACKET_BYTES = { ethernet: 1448, loopback: 32768 };
-/** Each split costs the receiver a step. */
+/** Splits are rare, because each makes the receiving program run once more. */
 const SPLIT_ONE_IN = 8;
 const SMALL_BUFFER_ONE_IN = 3;
 
@@ -35,7 +35,7 @@ export interface TcpRoute {
   readonly hasSmallBuffer: boolean;
   /** Whether nothing can arrive at present. */
   isBlocked(): boolean;
-  /** When a packet arrives, if the link has no rule. */
+  /** When a packet arrives, apart from any delay that the nemesis adds. */
   drawArrival(sentAt: number, write: number): number;
   /** Whether a write arrives apart from one that was made just before it. */
   isSentSeparately(write: number): boolean;
@@ -93,6 +93,7 @@ export class TcpRoutes {
       isSentSeparately: (write) => below(alone(key, write), SPLIT_ONE_IN) === 0,
       drawFirstPartBytes: (write, bytes) => {
         if (bytes <= packetBytes || below(split(key, write), SPLIT_ONE_IN) !== 0) return bytes;
+        // Split after a whole number of packets. The extra key makes this draw independent of the one above.
         return packetBytes * (1 + below(split(key, write, 1), Math.ceil(bytes / packetBytes) - 1));
       },
     };
@@ -103,6 +104,7 @@ export class TcpRoutes {
     const { latency, late } = this.#draws;
     const spread = below(late(key, write), LATENCY_SPIKE.oneIn) === 0 ? LATENCY_SPIKE.factor : 1;
     const batchNs = Math.min(Math.max(min, LOOPBACK_NS), BATCH_NS_MAX);
-    return (Math.floor((sentAt + min + spread * between(latency(key, write), 0, max - min)) / batchNs) + 1) * batchNs;
+    const unbatchedAt = sentAt + min + spread * between(latency(key, write), 0, max - min);
+    return (Math.floor(unbatchedAt / batchNs) + 1) * batchNs;
   }
 }

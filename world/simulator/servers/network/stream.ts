@@ -30,10 +30,13 @@ export class TcpStream {
   readonly #clock: Clock;
   readonly #ends: StreamEnds;
   readonly #alarm: Alarm;
-  /** `earliest` is the arrival without the link's rule. */
+  /**
+   * `earliest` is the arrival time without the delay of the link's rule, which is the fault that the nemesis has set.
+   */
   #queue: { readonly segment: TcpSegment; readonly earliest: number; arrivesAt: number }[] = [];
   #writes = 0;
   #lastSentAt = 0;
+  /** The last write had MSG_MORE or TCP_CORK, so the next one may join its packet. */
   #expectsMore = false;
   #isAbandoned = false;
 
@@ -50,7 +53,7 @@ export class TcpStream {
 
   sendControl(control: TcpControlSegment, atNs: number): void {
     const earliest = this.#arrivalOfWrite(atNs);
-    // As on processes, a slow link does not slow down the handshake.
+    // As in trials on real processes, a slow link does not slow down the handshake.
     this.#enqueue(control, earliest, control === 'established' ? 0 : this.#delayOf(0, atNs));
   }
 
@@ -69,7 +72,7 @@ export class TcpStream {
     if (!this.#alarm.isSet || this.route.isBlocked()) this.#dropUnsent();
   }
 
-  /** As on processes, a new rule ends the delays of the old one. */
+  /** As in trials on real processes, a new rule ends the delays of the old one. */
   onRuleChanged(): void {
     for (const queued of this.#queue) queued.arrivesAt = queued.earliest;
     this.#alarm.clear();

@@ -40,7 +40,10 @@ export class TcpTimeouts {
     this.#lostProbes = 0;
   }
 
-  /** By default, a sender waits for ever for a peer that answers but does not read. */
+  /**
+   * Sending is held up by a blocked 'route' or the peer's closed 'window'; null means that a segment got through. A
+   * closed window times out only with TCP_USER_TIMEOUT.
+   */
   onObstacle(obstacle: StreamObstacle | null): void {
     const limitNs = this.#endpoint.settings.userTimeoutNs ?? (obstacle === 'route' ? RETRANSMISSION_TIMEOUT_NS : null);
     if (obstacle === null) this.notePeerActivity();

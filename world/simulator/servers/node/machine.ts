@@ -31,6 +31,7 @@ export class ServerMachine implements ProgramMachine {
 
   constructor(node: NodeId, site: ServerSite) {
     const { clock, seed, nodes, files, equipment = [], diskless = [] } = site;
+    // A trial with disk faults requires 'mount'. Only then are unsynced changes tracked, for nodes that keep data.
     const isModelled = equipment.includes('mount') && !diskless.includes(node);
     const sendRecord = (record: StepRecord): void => this.#broadcastRecord(record);
     this.node = node;
@@ -63,6 +64,7 @@ export class ServerMachine implements ProgramMachine {
   /** What the program that has just exited left running. A listener suggests that it has daemonized. */
   leftovers(): Leftovers {
     if (this.#openPortsAtExit === null) return 'nothing';
+    // The leftover processes have been killed by now, so a port that has closed since the exit was theirs.
     return this.#countOpenPorts() < this.#openPortsAtExit ? 'listener' : 'processes';
   }
 
@@ -94,6 +96,10 @@ export class ServerMachine implements ProgramMachine {
     this.#broadcastRecord(encodeClockShift(offsetMs !== 0));
   }
 
+  /**
+   * Gives evidence that a clock fault took effect: the node's own time if it can be asked, or else whether it has read
+   * the shifted clock.
+   */
   observeClock(done: Done): void {
     const wasRead = this.#wasShiftRead;
     const offsetMs = Math.round(this.jumpedNs / MS);

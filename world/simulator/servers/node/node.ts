@@ -22,7 +22,7 @@ interface ServerIncarnation extends Incarnation {
   /** One for each program. */
   readonly outputs: ProgramOutput[];
   /** The limit of the simulator that a program met before it exited. */
-  limit?: Reason;
+  simulatorLimit?: Reason;
 }
 
 export class ServerNode {
@@ -47,7 +47,8 @@ export class ServerNode {
         site.clock.traceEvent(EVENT.status, site.nodes.indexOf(id), state);
         site.system.stateChanged?.(id, state);
       },
-      findLimitCause: (incarnation, failure) => incarnation.limit ?? this.#unsimulatedCalls.explainFailure(failure),
+      findLimitCause: (incarnation, failure) =>
+        incarnation.simulatorLimit ?? this.#unsimulatedCalls.explainFailure(failure),
     });
   }
 
@@ -165,7 +166,7 @@ export class ServerNode {
     const { lifecycle } = this;
     const ending = explainEnding(this.#id, program.command[0] ?? '', step, output.keptLines, this.#site.tracer.folder);
     const end = { ...parseWaitStatus(step.detail), output: output.lastLines };
-    if (ending.exit === undefined) incarnation.limit = ending.reason;
+    if (ending.exit === undefined) incarnation.simulatorLimit = ending.reason;
     lifecycle.noteExit(incarnation);
     if (step.outcome !== 'exited') lifecycle.endAsBroken(incarnation, ending.reason);
     else if (lifecycle.wasLauncher(incarnation, end, this.machine.leftovers()))
