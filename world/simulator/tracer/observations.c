@@ -9,7 +9,7 @@
 void on_clock_shift_record(const struct record *record, const char *data) {
   (void)data;
   program->has_unread_shift = record->values[0] != 0;
-  program->reading_before_shift_ns = program->clock->wall_ns;
+  program->reading_before_shift_ns = program->clock->last_wall_reading_ns;
 }
 
 static bool has_living_process(void) {
@@ -22,7 +22,7 @@ void report_observations(void) {
   if (!is_server() || program->clock == NULL) return;
   // The program reads the clock without a system call, but each reading stores a higher value here, as nothing else
   // does.
-  bool has_read_wall_clock = program->clock->wall_ns != program->reading_before_shift_ns;
+  bool has_read_wall_clock = program->clock->last_wall_reading_ns != program->reading_before_shift_ns;
   if (program->has_unread_shift && has_read_wall_clock) {
     program->has_unread_shift = false;
     emit_record((struct record){.subject = SUBJECT_OBSERVATION, .kind = OBSERVATION_READ_SHIFTED_CLOCK});

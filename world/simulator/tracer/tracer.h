@@ -184,7 +184,7 @@ struct program {
   int long_turn_thread_id;
   struct bytes pending_input;
   /* The current step has brought more than one line. */
-  bool has_several_inputs;
+  bool has_several_input_lines;
   struct disk_latency disk_latency;
   uint64_t seed, data_draws;
   int first_id, ids_used, forks_since_output;
@@ -304,7 +304,7 @@ int64_t run_step(void);
 bool needs_long_turns(const struct process *);
 void end_turn(void);
 void force_reschedule(void);
-bool is_busy(const struct thread *);
+bool has_used_free_calls(const struct thread *);
 handler yield_thread;
 
 /* threads/spins.c */
@@ -472,7 +472,7 @@ handler on_read, on_stream_write;
 bool handle_socket_call(struct thread *);
 struct socket *find_socket_by_inode(ino_t);
 void keep_for_blocked_calls(struct process *, int descriptor);
-void note_closing(void);
+void request_socket_sweep(void);
 void sweep_sockets(void);
 void close_sockets(void);
 record_handler on_socket_event;

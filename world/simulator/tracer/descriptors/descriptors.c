@@ -35,17 +35,17 @@ struct fd_copy get_fd_copy(struct process *process, int descriptor) {
   bool is_random = S_ISCHR(status.st_mode) && (status.st_rdev == makedev(1, 8) || status.st_rdev == makedev(1, 9));
   copy->type = type_of(copy->descriptor, &status);
   copy->inode = status.st_ino;
-  bool is_stream = copy->type == 0 || copy->type == S_IFIFO || copy->type == S_IFSOCK;
+  bool is_stream = copy->type == ANON_INODE_TYPE || copy->type == S_IFIFO || copy->type == S_IFSOCK;
   copy->kind = is_random ? RANDOM_DEVICE : is_stream ? STREAM : PLAIN_FILE;
   /* A proxy is an eventfd that the program got in place of a timerfd or a signalfd. */
-  copy->proxy = copy->type == 0 ? find_proxy(process, descriptor) : NULL;
+  copy->proxy = copy->type == ANON_INODE_TYPE ? find_proxy(process, descriptor) : NULL;
   copy->socket = copy->type == S_IFSOCK ? find_socket_by_inode(copy->inode) : NULL;
   return *copy;
 }
 
 /* Our copy would keep a pipe open that the program has closed. */
 void drop_fd_copy(struct process *process, size_t descriptor) {
-  note_closing();
+  request_socket_sweep();
   if (descriptor >= process->fd_copy_count || process->fd_copies[descriptor].kind == NOT_COPIED) return;
   struct fd_copy *copy = &process->fd_copies[descriptor];
   EACH(thread, program->threads)
@@ -61,7 +61,7 @@ void drop_fd_copies(struct process *process) {
   free(process->fd_copies);
   process->fd_copies = NULL;
   process->fd_copy_count = 0;
-  note_closing();
+  request_socket_sweep();
   free_closed_proxies();
 }
 

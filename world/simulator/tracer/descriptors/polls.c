@@ -30,8 +30,8 @@ static bool park_or_time_out(struct thread *thread, const struct pollfd *request
 
 /* Three calls leave the remaining time in an argument. */
 void write_time_left(const struct thread *thread, int64_t ns) {
-  if (call_number(thread) == SYS_ppoll) write_duration(thread, argument(thread, 2), ns, 1);
-  if (call_number(thread) == SYS_pselect6) write_duration(thread, argument(thread, 4), ns, 1);
+  if (call_number(thread) == SYS_ppoll) write_duration(thread, argument(thread, 2), ns, NS);
+  if (call_number(thread) == SYS_pselect6) write_duration(thread, argument(thread, 4), ns, NS);
   if (call_number(thread) == SYS_select) write_duration(thread, argument(thread, 4), ns, US);
 }
 
@@ -49,7 +49,7 @@ void on_epoll_wait(struct thread *thread) { wait_for_events(thread, timeout_ms_t
 
 /* Without this call, Bun spins through the last millisecond before each timer. The host's kernel may lack it. */
 void on_epoll_pwait2(struct thread *thread) {
-  int64_t timeout = read_duration(thread, argument(thread, 3), 1);
+  int64_t timeout = read_duration(thread, argument(thread, 3), NS);
   if (timeout < 0) return answer_call(thread, timeout);
   wait_for_events(thread, timeout);
   bool is_parked_or_answered = thread->state != RUNNABLE || call_number(thread) == NO_CALL;
@@ -68,7 +68,7 @@ void on_poll(struct thread *thread) {
   if (count > 0 && !read_memory(thread, argument(thread, 0), requested, count * sizeof *requested)) return;
   bool is_ppoll = call_number(thread) == SYS_ppoll;
   if (is_ppoll && !load_wait_mask(thread, argument(thread, 3), argument(thread, 4))) return;
-  int64_t timeout = is_ppoll ? read_duration(thread, argument(thread, 2), 1) : timeout_ms_to_ns(argument(thread, 2));
+  int64_t timeout = is_ppoll ? read_duration(thread, argument(thread, 2), NS) : timeout_ms_to_ns(argument(thread, 2));
   if (timeout < 0) return;
   // The results of an earlier call are gone even if a signal ends this one.
   bool has_results = false;
@@ -109,7 +109,7 @@ void on_select(struct thread *thread) {
   /* pselect6 passes the address and the size of its signal mask as a pair. */
   uint64_t mask[2] = {0};
   if (call_number(thread) == SYS_pselect6) read_memory(thread, argument(thread, 5), mask, sizeof mask);
-  int64_t timeout = read_duration(thread, argument(thread, 4), call_number(thread) == SYS_select ? US : 1);
+  int64_t timeout = read_duration(thread, argument(thread, 4), call_number(thread) == SYS_select ? US : NS);
   if (limit < 0 || timeout < 0 || !load_wait_mask(thread, mask[0], mask[1])) return;
   struct pollfd requested[SETS * limit + 1];
   int count = read_sets(thread, limit, requested);

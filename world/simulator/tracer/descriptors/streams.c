@@ -22,7 +22,7 @@ void reserve_bytes(struct bytes *bytes, size_t more) {
 
 void add_input(const char *data, size_t length) {
   struct bytes *pending = &program->pending_input;
-  program->has_several_inputs = length > 0 && memchr(data, '\n', length - 1) != NULL;
+  program->has_several_input_lines = length > 0 && memchr(data, '\n', length - 1) != NULL;
   if (length == 0 || (pending->length > UNREAD_BYTES_MAX && !is_server())) return;
   reserve_bytes(pending, length);
   memcpy(pending->data + pending->length, data, length);

@@ -137,7 +137,7 @@ static bool is_immediate_read(const struct thread *thread, struct fd_copy copy, 
   if (is_socket_only_call(thread)) return copy.type != S_IFSOCK || (message_flags(thread) & MSG_OOB);
   if ((file_flags & O_ACCMODE) == O_WRONLY || (has_offset(thread) && (int64_t)argument(thread, 3) != -1)) return true;
   /* An eventfd rejects a buffer that is shorter than its counter. */
-  return find_remainder(thread, 0).length < (copy.type == 0 ? sizeof(uint64_t) : 1);
+  return find_remainder(thread, 0).length < (copy.type == ANON_INODE_TYPE ? sizeof(uint64_t) : 1);
 }
 
 void on_read(struct thread *thread) {

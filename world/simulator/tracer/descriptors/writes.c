@@ -35,7 +35,8 @@ int64_t draw_disk_latency(const struct thread *thread, int slowness) {
  * keyed by time, so all writes at one virtual instant get the same answer.
  */
 bool must_write_wait(const struct thread *thread, int slowness) {
-  return !is_busy(thread) && (is_disk_slow() || (int)(draw(DRAW_WRITE_WAIT, now(), 0) % WRITES_PER_WAIT) < slowness);
+  if (has_used_free_calls(thread)) return false;
+  return is_disk_slow() || (int)(draw(DRAW_WRITE_WAIT, now(), 0) % WRITES_PER_WAIT) < slowness;
 }
 
 void wait_for_disk(struct thread *thread, enum disk_work work, int64_t ns) {
@@ -51,7 +52,7 @@ enum disk_work pending_disk_work(void) {
 
 /* The data reaches the file after the wait, so a kill loses it. */
 static void on_file_write(struct thread *thread, int copy) {
-  if (thread->is_retrying || is_busy(thread)) return;
+  if (thread->is_retrying || has_used_free_calls(thread)) return;
   if (must_write_wait(thread, 1) || (fcntl(copy, F_GETFL) & O_DSYNC))
     wait_for_disk(thread, DISK_WRITING, draw_disk_latency(thread, 1));
 }
@@ -67,7 +68,7 @@ static void on_stdout_write(struct thread *thread) {
 }
 
 static void on_stderr_write(struct thread *thread) {
-  if (thread->is_retrying || !program->has_several_inputs || !is_race_seed()) return;
+  if (thread->is_retrying || !program->has_several_input_lines || !is_race_seed()) return;
   retry_call(thread);
   yield_thread(thread);
 }

@@ -45,7 +45,7 @@ void on_crash_point_record(const struct record *record, const char *data) {
                                           .is_reached = false};
 }
 
-bool is_halted(void) { return current_point()->is_reached; }
+bool is_halted_at_crash_point(void) { return current_point()->is_reached; }
 
 int64_t draw_crash_point_delay(const struct thread *thread) {
   if (current_point()->call != CRASH_AT_SEND) return 0;
@@ -96,7 +96,7 @@ static void report_dirty_files(const struct thread *halting) {
  * Counts a matching call, and halts the node at the last one. Like its callers, it returns whether the node is halted.
  */
 static bool count_call(struct thread *thread, const char *path, int peer) {
-  if (is_halted() || --current_point()->calls_left > 0) return is_halted();
+  if (is_halted_at_crash_point() || --current_point()->calls_left > 0) return is_halted_at_crash_point();
   current_point()->is_reached = true;
   report_dirty_files(thread);
   emit_report(CRASH_REPORT_HALTED, path, peer);
@@ -122,7 +122,7 @@ static bool check_send_crash_point(struct thread *thread, enum crash_side side, 
 }
 
 bool check_crash_before_send(struct thread *thread, int peer) {
-  return is_halted() || check_send_crash_point(thread, CRASH_BEFORE, peer);
+  return is_halted_at_crash_point() || check_send_crash_point(thread, CRASH_BEFORE, peer);
 }
 
 void check_crash_after_send(struct thread *thread, int peer) { check_send_crash_point(thread, CRASH_AFTER, peer); }

@@ -90,7 +90,7 @@ static void run_exec(struct thread *thread, struct call call) {
   int status = run_until_stop(thread, PTRACE_SYSCALL);
   thread->call.number = NO_CALL;
   if (status == NO_STOP) return;
-  if (status >> 16 == PTRACE_EVENT_EXEC) return on_exec(thread);
+  if (ptrace_event_of(status) == PTRACE_EVENT_EXEC) return on_exec(thread);
   registers after;
   get_registers(thread->tid, &after);
   answer_call(thread, result_of(&after));

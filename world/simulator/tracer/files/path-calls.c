@@ -121,7 +121,7 @@ static void link_or_rename(struct thread *thread, const struct resolved_path *re
 
 static void set_times(struct thread *thread, const struct resolved_path *resolved, int next_arg) {
   struct timespec times[2] = {{0, UTIME_NOW}, {0, UTIME_NOW}};
-  long given[4], unit_ns = call_number(thread) == SYS_utimensat ? 1 : US;
+  long given[4], unit_ns = call_number(thread) == SYS_utimensat ? NS : US;
   bool has_seconds_only = call_number(thread) == SYS_utime;
   if (read_memory(thread, argument(thread, next_arg), given, has_seconds_only ? sizeof given / 2 : sizeof given))
     for (int i = 0; i < 2; i++) {

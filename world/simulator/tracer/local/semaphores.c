@@ -127,7 +127,7 @@ static void serve_waiters(struct semaphore_set *set) {
 void on_semop(struct thread *thread) {
   struct semaphore_set *set = set_of(thread);
   unsigned count = argument(thread, 2);
-  int64_t timeout = call_number(thread) == SYS_semop ? NEVER : read_duration(thread, argument(thread, 3), 1);
+  int64_t timeout = call_number(thread) == SYS_semop ? NEVER : read_duration(thread, argument(thread, 3), NS);
   if (count > OPERATIONS_MAX) return answer_call(thread, -E2BIG);
   if (timeout < 0) return answer_call(thread, timeout);
   if (set == NULL || count == 0) return answer_call(thread, -EINVAL);

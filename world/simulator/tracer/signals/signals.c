@@ -174,7 +174,7 @@ void await_signals(struct thread *thread, uint64_t set, int64_t deadline, long i
 
 void on_sigtimedwait(struct thread *thread) {
   uint64_t set, address = argument(thread, 1);
-  int64_t timeout = read_duration(thread, argument(thread, 2), 1);
+  int64_t timeout = read_duration(thread, argument(thread, 2), NS);
   if (argument(thread, 3) != sizeof set || !read_memory(thread, argument(thread, 0), &set, sizeof set)) return;
   siginfo_t info;
   if (timeout < 0) answer_call(thread, timeout);

@@ -48,7 +48,7 @@ void release_retained_fds(void) {
       *link = retained->next;
       close(retained->copy.descriptor);
       free(retained);
-      note_closing();
+      request_socket_sweep();
     }
   }
 }

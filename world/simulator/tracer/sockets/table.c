@@ -99,7 +99,7 @@ void close_sockets(void) {
 }
 
 /* A close runs natively. To save a stop, we look at its effect at the next call, or at the end of the step. */
-void note_closing(void) { may_have_closed = true; }
+void request_socket_sweep(void) { may_have_closed = true; }
 
 /* Closes the sockets whose last descriptor is gone. */
 void sweep_sockets(void) {

@@ -94,7 +94,7 @@ static int compare_word(const struct thread *thread, uint32_t expected) {
 }
 
 static void wait_on_futex(struct thread *thread, uint32_t bits) {
-  int64_t time = read_duration(thread, argument(thread, 3), 1);
+  int64_t time = read_duration(thread, argument(thread, 3), NS);
   if (time < 0 || bits == 0) return answer_call(thread, time < 0 ? time : -EINVAL);
   bool is_pi_lock = is_pi_lock_call(thread);
   int result = is_pi_lock ? try_lock_pi(thread) : compare_word(thread, argument(thread, 2));

@@ -63,7 +63,7 @@ void yield_thread(struct thread *thread) {
   force_reschedule();
 }
 
-bool is_busy(const struct thread *thread) { return thread->calls > FREE_CALLS; }
+bool has_used_free_calls(const struct thread *thread) { return thread->calls > FREE_CALLS; }
 
 /* The lowest runs first. The upper half counts the thread's yields, and a seeded draw in the lower half breaks ties. */
 static uint64_t rank_of(const struct thread *thread) {
@@ -91,7 +91,7 @@ static int free_readings_of(const struct thread *thread) {
 static void charge_readings(struct thread *thread) {
   bool is_long = count_empty_poll(thread);
   advance_time(is_long ? LONG_CLOCK_POLL_NS : CLOCK_POLL_NS);
-  if (program->clock->wall_ns > now()) advance_time(program->clock->wall_ns - now());
+  if (program->clock->last_wall_reading_ns > now()) advance_time(program->clock->last_wall_reading_ns - now());
   if (is_long) yield_thread(thread);
   else end_turn();
 }
@@ -100,7 +100,7 @@ static void on_call(struct thread *thread) {
   load_call(thread);
   record_stop(thread);
   thread->has_mask = false;
-  if (!is_busy(thread)) thread->calls++;
+  if (!has_used_free_calls(thread)) thread->calls++;
   else {
     advance_time(BUSY_CALL_NS);
     yield_thread(thread);
@@ -109,7 +109,7 @@ static void on_call(struct thread *thread) {
 }
 
 static void on_stop(struct thread *thread, int status) {
-  switch (status >> 16) {
+  switch (ptrace_event_of(status)) {
   case PTRACE_EVENT_SECCOMP: return on_call(thread);
   case PTRACE_EVENT_EXEC: return on_exec(thread);
   case PTRACE_EVENT_CLONE:
@@ -136,7 +136,7 @@ static void run_turn(struct thread *thread) {
     if (program->clock->free_readings <= 0 && thread->state == RUNNABLE) charge_readings(thread);
     if (!is_turn_over) continue;
     // A call that was left to run natively must end first, because it may block once another thread has run.
-    bool is_in_call = status >> 16 == PTRACE_EVENT_SECCOMP && call_number(thread) != NO_CALL;
+    bool is_in_call = ptrace_event_of(status) == PTRACE_EVENT_SECCOMP && call_number(thread) != NO_CALL;
     if (is_in_call && thread->state == RUNNABLE && !thread->is_retrying) run_to_syscall_stop(thread);
     return;
   }
@@ -152,7 +152,7 @@ int64_t run_step(void) {
   bool must_poll = feed_input() || is_server();
   if (must_poll) wake_polling_threads();
   for (int turn = 1; program->outcome == OUTCOME_WAITING; turn++) {
-    if (is_halted()) {
+    if (is_halted_at_crash_point()) {
       drain_output();
       return NEVER;
     }

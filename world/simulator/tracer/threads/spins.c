@@ -48,9 +48,9 @@ static bool single_step(struct thread *thread, int *status) {
   bool may_restart_call = result <= RESTART_SYS && result > RESTART_SYS - RESTART_RESULTS;
   if (!can_single_step(code) || may_restart_call) return false;
   int stop = run_until_stop(thread, PTRACE_SINGLESTEP);
-  if (stop >> 8 != SIGTRAP) *status = stop;
+  if (!is_stopped_by(stop, SIGTRAP)) *status = stop;
   else clear_atomic_flags(thread->tid, code);
-  return stop >> 8 == SIGTRAP;
+  return is_stopped_by(stop, SIGTRAP);
 }
 
 static bool step_to_park_point(struct thread *thread, int *status) {

@@ -49,7 +49,7 @@ void park_thread(struct thread *thread, enum thread_state state, int64_t deadlin
   if (thread->process->is_go) adjust_go_wait(thread);
   // Each reading moves the wall clock slightly ahead of virtual time. Add that lead, or the wait would seem too short
   // by that clock. Go measures waits by the monotonic clock.
-  else thread->deadline = MAX(thread->deadline, deadline + (program->clock->wall_ns - now()));
+  else thread->deadline = MAX(thread->deadline, deadline + (program->clock->last_wall_reading_ns - now()));
 }
 
 /* Wakes the thread. Its call is handled again at the start of its next turn. */

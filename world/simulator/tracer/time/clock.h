@@ -23,7 +23,7 @@ struct clock_page {
   /* The wall clock's reading when `steady_ns` is 0. */
   int64_t wall_origin_ns;
   /* The latest reading of each clock, without its origin. Reading one does not move the others. */
-  int64_t wall_ns, last_monotonic_ns, last_cycles;
+  int64_t last_wall_reading_ns, last_monotonic_ns, last_cycles;
   /*
    * How many more readings take no virtual time. After them, a reading is a system call, in which the tracer advances
    * time. Otherwise a thread that polls the clock would wait forever.
@@ -53,7 +53,7 @@ static inline int64_t next_reading(struct clock_page *page, int64_t *latest, int
 
 /* Timestamps often have only microseconds. Deadlines come from the monotonic clock, so it moves as little as it can. */
 static inline int64_t read_clock(struct clock_page *page, int clock) {
-  if (is_wall_clock(clock)) return page->wall_origin_ns + next_reading(page, &page->wall_ns, US);
+  if (is_wall_clock(clock)) return page->wall_origin_ns + next_reading(page, &page->last_wall_reading_ns, US);
   return MONOTONIC_ORIGIN_NS + next_reading(page, &page->last_monotonic_ns, 1 + page->extra_step_ns);
 }
 

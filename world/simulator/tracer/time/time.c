@@ -51,7 +51,7 @@ int check_timer_clock(int clock) {
 void on_clock_gettime(struct thread *thread) {
   if (!is_clock(argument(thread, 0))) return answer_call(thread, -EINVAL);
   int64_t reading = read_clock(program->clock, argument(thread, 0));
-  answer_call(thread, write_duration(thread, argument(thread, 1), reading, 1) ? 0 : -EFAULT);
+  answer_call(thread, write_duration(thread, argument(thread, 1), reading, NS) ? 0 : -EFAULT);
 }
 
 void on_clock_getres(struct thread *thread) {
@@ -84,7 +84,7 @@ void on_sleep(struct thread *thread) {
   int clock = call_number(thread) == SYS_nanosleep ? CLOCK_MONOTONIC : argument(thread, 0);
   if (check_timer_clock(clock) != 0) return answer_call(thread, check_timer_clock(clock));
   uint64_t address = argument(thread, time_argument(thread));
-  int64_t time = address == 0 ? -EFAULT : read_duration(thread, address, 1);
+  int64_t time = address == 0 ? -EFAULT : read_duration(thread, address, NS);
   if (time < 0) answer_call(thread, time);
   else park_thread(thread, ASLEEP, is_absolute(thread) ? deadline_at(clock, time) : deadline_after(time));
 }
@@ -92,7 +92,7 @@ void on_sleep(struct thread *thread) {
 void interrupt_sleep(struct thread *thread) {
   if (call_number(thread) == SYS_sched_yield) return answer_call(thread, 0);
   uint64_t address = is_absolute(thread) ? 0 : argument(thread, time_argument(thread) + 1);
-  write_duration(thread, address, time_left_of(thread), 1);
+  write_duration(thread, address, time_left_of(thread), NS);
   answer_call(thread, -EINTR);
 }
 

@@ -212,11 +212,11 @@ void on_timer_call(struct thread *thread) {
   struct timer *timer = find_timer(thread->process, argument(thread, 0));
   if (timer == NULL || is_itimer(timer)) return answer_call(thread, -EINVAL);
   switch (call_number(thread)) {
-  case SYS_timer_gettime: return answer_call(thread, get_timer(thread, timer, argument(thread, 1), 1));
+  case SYS_timer_gettime: return answer_call(thread, get_timer(thread, timer, argument(thread, 1), NS));
   case SYS_timer_getoverrun: return answer_call(thread, timer->overrun);
   case SYS_timer_settime:
     return answer_call(thread,
-                       argument(thread, 2) == 0 ? -EINVAL : set_timer(thread, timer, 2, 1, argument(thread, 1)));
+                       argument(thread, 2) == 0 ? -EINVAL : set_timer(thread, timer, 2, NS, argument(thread, 1)));
   }
   delete_timer(timer);
   answer_call(thread, 0);
@@ -235,8 +235,8 @@ void on_timerfd_call(struct thread *thread) {
   const struct proxy_fd *proxy = get_fd_copy(thread->process, argument(thread, 0)).proxy;
   if (proxy == NULL || proxy->timer == NULL) return;
   if (call_number(thread) == SYS_timerfd_gettime)
-    return answer_call(thread, get_timer(thread, proxy->timer, argument(thread, 1), 1));
+    return answer_call(thread, get_timer(thread, proxy->timer, argument(thread, 1), NS));
   int flags = argument(thread, 1);
   if (argument(thread, 2) == 0 || (flags & ~(TFD_TIMER_ABSTIME | TFD_TIMER_CANCEL_ON_SET))) return;
-  answer_call(thread, set_timer(thread, proxy->timer, 2, 1, flags));
+  answer_call(thread, set_timer(thread, proxy->timer, 2, NS, flags));
 }

@@ -36,7 +36,7 @@ void reenter_call(struct thread *thread) {
   ptrace(PTRACE_GETSIGMASK, thread->tid, sizeof mask, &mask);
   ptrace(PTRACE_SETSIGMASK, thread->tid, sizeof all, &all);
   set_registers(thread->tid, rewind_to_call(with_call(thread->registers, thread->call)), NO_CALL);
-  if (run_until_stop(thread, PTRACE_CONT) >> 16 != PTRACE_EVENT_SECCOMP) end_program_with(OUTCOME_LOST, 0);
+  if (ptrace_event_of(run_until_stop(thread, PTRACE_CONT)) != PTRACE_EVENT_SECCOMP) end_program_with(OUTCOME_LOST, 0);
   ptrace(PTRACE_SETSIGMASK, thread->tid, sizeof mask, &mask);
 }
 

@@ -75,7 +75,7 @@ static int resume_and_wait(struct thread *thread, int request, struct watchdog *
     if (tid < 0) on_watchdog_tick(thread, watchdog);
     else if (!WIFSTOPPED(status)) on_task_death(tid, status);
     // A thread that executes a program takes over the id of its process.
-    else if (tid == thread->tid || status >> 16 == PTRACE_EVENT_EXEC) return status;
+    else if (tid == thread->tid || ptrace_event_of(status) == PTRACE_EVENT_EXEC) return status;
     else early_stopped_tid = tid;
     if (thread->process->has_ended || (thread->state == DEAD && thread->exits_alone)) break;
   }
@@ -93,7 +93,7 @@ int run_until_stop(struct thread *thread, int request) {
     int status = may_spin ? park_if_spinning(thread, watchdog.spin_checks) : 0;
     if (status == 0) status = resume_and_wait(thread, request, &watchdog);
     /* The watchdog's SIGSTOP only asks for a spin check, so it is swallowed. */
-    if (!thread->is_stop_pending || status >> 8 != SIGSTOP) return status;
+    if (!thread->is_stop_pending || !is_stopped_by(status, SIGSTOP)) return status;
     thread->is_stop_pending = false;
   }
 }
@@ -108,7 +108,7 @@ void await_first_stop(pid_t tid) {
 long run_to_syscall_stop(struct thread *thread) {
   int status, postponed_signal = 0;
   while ((status = run_until_stop(thread, PTRACE_SYSCALL)) != NO_STOP && WSTOPSIG(status) != SYSCALL_STOP)
-    if (status >> 16 == 0) postponed_signal = WSTOPSIG(status);
+    if (ptrace_event_of(status) == 0) postponed_signal = WSTOPSIG(status);
   if (status == NO_STOP) return -ESRCH;
   if (postponed_signal != 0) syscall(SYS_tgkill, thread->process->pid, thread->tid, postponed_signal);
   registers after;
