@@ -100,6 +100,7 @@ function buildTextIndex(part: RejectedPartition): TextIndex | null {
     if (split === null) continue;
     const [first] = split.pieces;
     const mayBeReplaced = firstClearedAt <= endOf(call) || first?.writers.some(({ input }) => input.f !== 'append');
+    // If no put, cas or delete can have begun the text, it grew from the initial value.
     const origin = split.unexplainedText !== '' ? undefined : mayBeReplaced ? first && onlyWriter(first) : null;
     observations.push({ call, text, ...split, origin });
   }
@@ -112,7 +113,7 @@ function findUniqueSplit(
   text: string,
   known: ReadonlyMap<string, Piece>,
   lengths: readonly number[],
-): Pick<Observation, 'pieces' | 'foreign'> | null {
+): Pick<Observation, 'pieces' | 'unexplainedText'> | null {
   // The last piece of each prefix that can be split; null if several can be last.
   const lastPieces = new Map<number, Piece | null>([[0, null]]);
   for (let at = 0; at < text.length; at++)
@@ -136,7 +137,7 @@ function splitGreedily(
   text: string,
   known: ReadonlyMap<string, Piece>,
   lengths: readonly number[],
-): Pick<Observation, 'pieces' | 'foreign'> {
+): Pick<Observation, 'pieces' | 'unexplainedText'> {
   const pieces: Piece[] = [];
   let at = 0;
   const next = (from: number): Piece | undefined => {

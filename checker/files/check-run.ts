@@ -41,6 +41,7 @@ export async function checkRun(
   let run: RawHistory | undefined;
   try {
     run = await read(requested);
+    // Only fields that the parser did not understand can raise doubts.
     const doubts = run.unread ? findDoubts(run.unread, parseColumns(requested.columns)) : [];
     const checked = await verifyHints(await judgeRun(path, run, requested, name, startedMs), reread);
     if (doubts.length === 0) return checked;
