@@ -10,7 +10,9 @@ export interface RecordedArgument {
   readonly json?: Json;
 }
 
+/** Operations with one argument after the key, such as write, contains and inc. */
 const takesAtMostOne = hasRole('puts', 'asks', 'counts');
+/** Operations without one, such as read and dequeue. */
 const takesNone = hasRole('reads', 'takes');
 
 /**

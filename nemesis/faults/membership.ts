@@ -78,13 +78,13 @@ export const membership: Fault = {
 
 /** A user's hooks get another try if the leadership changed meanwhile: other faults may have kept them from working. */
 function restoreVoters(context: NemesisContext, tries: number, done: (answer: AdminResult) => void): void {
-  const { world, operator, lostNodes, initialMembers: founders } = context;
+  const { world, operator, lostNodes, initialMembers } = context;
   const leadership = (): string | null => {
     const leader = currentLeader(context);
     return leader && `${leader} ${operator.status(leader)?.term}`;
   };
   const before = leadership();
-  changeVoters(context, lostNodes.votersToRestore(world, founders), RESTORE_TIMEOUT_NS, (answer) => {
+  changeVoters(context, lostNodes.votersToRestore(world, initialMembers), RESTORE_TIMEOUT_NS, (answer) => {
     if (tries > 1 && operator.unfinishedChange?.() && leadership() !== before) restoreVoters(context, tries - 1, done);
     else done(answer);
   });

@@ -160,7 +160,7 @@ export function addFailoverFaults(
   { windowNs, everyNs, limitNs }: { readonly [time in 'windowNs' | 'everyNs' | 'limitNs']: number },
 ): ScheduledFault[] {
   // A partition comes first: it alone leaves the old leader serving its clients.
-  const failoverKinds = kinds.filter(({ leaderParams: atLeader }) => atLeader !== undefined);
+  const failoverKinds = kinds.filter(({ leaderParams }) => leaderParams !== undefined);
   failoverKinds.sort((a, b) => Number(b.name === 'partition') - Number(a.name === 'partition'));
   const held: ScheduledFault[] = [];
   const firstAt = Math.min(FIRST_HOLD_NS, Math.floor(windowNs / 25), schedule[0]?.at ?? 0);

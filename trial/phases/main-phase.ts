@@ -78,7 +78,7 @@ export class MainPhase {
         operator,
         clientLinks,
         ownFaults,
-        founders: initialMembers,
+        initialMembers,
         links: new LinkTable(world),
         lostNodes: this.lostNodes,
         guessLeader: this.#createLeaderGuesser(),

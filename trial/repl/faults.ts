@@ -33,10 +33,10 @@ export class ReplFaults {
   #count = 0;
 
   constructor(nodes: ReplNodes, record: (record: FaultRecord) => void) {
-    const { system, initialMembers: founders, lostNodes } = nodes;
+    const { system, initialMembers, lostNodes } = nodes;
     const { world, operator } = system;
     this.#nodes = nodes;
-    this.#context = { world, operator, initialMembers: founders, lostNodes, links: new LinkTable(world) };
+    this.#context = { world, operator, initialMembers, lostNodes, links: new LinkTable(world) };
     this.#record = record;
   }
 

@@ -63,7 +63,10 @@ export class ObservedNode<View extends ObservedRaftState = ObservedRaftState> {
     return this.view.role === 'leader' && (this.role !== 'leader' || this.term !== this.view.term);
   }
 
-  /** False only if the node certainly lacks the entry. */
+  /**
+   * False only if the node certainly lacks the entry. A node that was `interrupted` in the middle of a handler may have
+   * done more than its `view` shows.
+   */
   mayHold(index: number, term: number): boolean {
     const { view } = this;
     if (view === null) return this.node.starts > 0;

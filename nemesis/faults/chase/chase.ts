@@ -167,11 +167,16 @@ class Chase {
           finish();
           return;
         }
-        const { world, lostNodes, initialMembers: founders } = this.#context;
-        changeVoters(this.#context, lostNodes.votersToRestore(world, founders), RESTORE_TIMEOUT_NS, ({ accepted }) => {
-          lostNodes.endChange(accepted);
-          finish();
-        });
+        const { world, lostNodes, initialMembers } = this.#context;
+        changeVoters(
+          this.#context,
+          lostNodes.votersToRestore(world, initialMembers),
+          RESTORE_TIMEOUT_NS,
+          ({ accepted }) => {
+            lostNodes.endChange(accepted);
+            finish();
+          },
+        );
       };
       const last = this.#victim;
       this.#victim = null;

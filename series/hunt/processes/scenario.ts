@@ -104,7 +104,7 @@ function drawFaultKinds(seed: number, template: ScenarioTemplate, possible: read
   // One change of members excludes the next, so a short trial has room for only one such kind.
   const membershipFaults = drawn.filter(({ name }) => MEMBERSHIP_FAULTS.includes(name));
   const all = drawn.filter((fault) => !membershipFaults.slice(1).includes(fault));
-  const leaderFaults = all.filter(({ leaderParams: atLeader }) => atLeader !== undefined);
+  const leaderFaults = all.filter(({ leaderParams }) => leaderParams !== undefined);
   if (template.faults === 'any' || leaderFaults.length === 0)
     return all.slice(0, pick(draw(1), mixedFaults.faultKindCounts));
   const preferred = chance(draw(2), template.preferredFaultPpm ?? 0)

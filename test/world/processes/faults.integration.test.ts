@@ -28,7 +28,7 @@ const write = async (node: string): Promise<string> =>
 it('partitions, kills and pauses of external programs leave evidence and are healed', async () => {
   const records = new Map<number, FaultRecord>();
   const operator = { abilities: [], status: () => null, ask: () => {} };
-  const field = { world, operator, founders: THREE, links: new LinkTable(world), lostNodes: new LostNodes() };
+  const field = { world, operator, initialMembers: THREE, links: new LinkTable(world), lostNodes: new LostNodes() };
   const lasting = { at: 0, durationNs: 3_600_000_000_000 };
   const nemesis = startNemesis(
     field,
