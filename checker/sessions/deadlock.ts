@@ -51,7 +51,7 @@ export function findSuspects(
         if (step === start && path.before !== null) return collectSteps(path);
         if (done.has(step) || visited.has(step)) continue;
         visited.add(step);
-        sessionChain.push(...step.after);
+        sessionChain.push(...step.predecessors);
         const value = currentValueOf(step.key);
         const [writer, another] =
           step.reads === NO_VALUE || step.reads === value ? [] : (writers.get(step.reads) ?? []);

@@ -57,18 +57,18 @@ export class OrderPrefix {
     this.#values = [...initial];
     this.#isDone = new Uint8Array(steps.length);
     this.#endsSpares = new Uint8Array(steps.length);
-    this.#pendingPredecessors = Uint8Array.from(steps, ({ after: predecessors }) => predecessors.length);
+    this.#pendingPredecessors = Uint8Array.from(steps, ({ predecessors }) => predecessors.length);
     this.#successors = steps.map(() => []);
     this.#readers = new Int32Array(valueCount);
     this.#requiredReaders = new Int32Array(valueCount);
     this.#writers = new Int32Array(valueCount);
     this.#readyReaders = new Array(valueCount);
     for (const step of steps) {
-      for (const { id } of step.after) this.#successors[id]!.push(step);
-      if (step.until !== null) this.#endsSpares[step.until.id] = 1;
+      for (const { id } of step.predecessors) this.#successors[id]!.push(step);
+      if (step.mustPrecede !== null) this.#endsSpares[step.mustPrecede.id] = 1;
       this.#adjustCounts(step, 1);
     }
-    for (const step of steps) if (step.after.length === 0) this.#setReady(step, true);
+    for (const step of steps) if (step.predecessors.length === 0) this.#setReady(step, true);
     for (const step of steps) if (this.#canAppendEagerly(step)) this.extend(step);
   }
 
@@ -99,7 +99,7 @@ export class OrderPrefix {
 
   /** Whether a ready step is possible, and worth trying. */
   allows(step: OrderStep): boolean {
-    const { reads, writes, until: mustPrecede } = step;
+    const { reads, writes, mustPrecede } = step;
     const value = this.#values[step.key]!;
     if (reads !== NO_VALUE && reads !== value) return false;
     if (writes !== NO_VALUE && writes !== value && this.#wouldStrandRead(value, step)) return false;

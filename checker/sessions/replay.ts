@@ -10,8 +10,8 @@ const STATES_MAX = 20_000;
 
 const canOccur = (step: OrderStep, done: ReadonlySet<OrderStep>, values: readonly number[]): boolean =>
   !done.has(step) &&
-  step.after.every((earlier) => done.has(earlier)) &&
-  (step.until === null || !done.has(step.until)) &&
+  step.predecessors.every((earlier) => done.has(earlier)) &&
+  (step.mustPrecede === null || !done.has(step.mustPrecede)) &&
   (step.reads === NO_VALUE || step.reads === values[step.key]);
 
 function applyStep(step: OrderStep, done: Set<OrderStep>, values: number[]): void {

@@ -43,9 +43,9 @@ export interface OrderStep extends EncodedOperation {
    */
   readonly occurs: 'once' | 'at most once' | 'any number of times';
   /** The steps that must come earlier in the order. */
-  readonly after: readonly OrderStep[];
+  readonly predecessors: readonly OrderStep[];
   /** For a spare write (see `buildSteps`), the step that it must precede. */
-  until: OrderStep | null;
+  mustPrecede: OrderStep | null;
 }
 
 export function encodeHistory(operations: readonly Operation[], initialOf: InitialValueLookup): EncodedHistory {
@@ -120,8 +120,8 @@ export function buildSteps(
         reads: readValue,
         writes: writtenValue,
         occurs,
-        after: predecessors,
-        until: null,
+        predecessors,
+        mustPrecede: null,
       };
       steps.push(step);
       return step;
@@ -148,7 +148,7 @@ export function buildSteps(
     }
     if (isOk && last !== undefined) {
       session.last = last;
-      for (const spare of session.spares.values()) spare.until = last;
+      for (const spare of session.spares.values()) spare.mustPrecede = last;
       session.spares.clear();
     }
   }
