@@ -11,7 +11,7 @@ import { PROCESS_CAPABILITIES, startProcesses } from './processes/start.ts';
 import { OPERATIONS } from './requests.ts';
 import { SIMULATOR_CAPABILITIES, startSimulated } from './simulator/start.ts';
 
-const SIZE = { defaultNodes: 5, max: 100 };
+const SIZE = { usual: 5, max: 100 };
 const optionsWithoutNode = optionsSchema.omit({ node: true }).loose();
 
 export const createMaelstromSystem = (programs: NodePrograms): TrialSystem => ({
