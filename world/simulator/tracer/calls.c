@@ -41,7 +41,7 @@ static void on_getrandom(struct thread *thread) {
 }
 
 static void on_sched_yield(struct thread *thread) {
-  /* A thread that keeps yielding is busy-waiting. Let it sleep, so that virtual time passes. */
+  // A thread that keeps yielding is busy-waiting. Let it sleep, so that virtual time passes.
   if (count_empty_poll(thread)) return park_thread(thread, ASLEEP, now());
   answer_call(thread, 0);
   yield_thread(thread);

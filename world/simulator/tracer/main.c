@@ -93,7 +93,7 @@ static void start_program(const struct request *request, char *text) {
   for (char *next = text; next < text + request->length; next += strlen(next) + 1) strings[count++] = next;
   strings[count] = NULL;
   size_t argc = atoi(strings[1]);
-  /* Move the arguments over argc, to make space for the null that ends argv. */
+  // Move the arguments over argc, to make space for the null that ends argv.
   memmove(strings + 1, strings + 2, argc * sizeof *strings);
   strings[1 + argc] = NULL;
   kill_program();

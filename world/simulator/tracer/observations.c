@@ -20,8 +20,7 @@ static bool has_living_process(void) {
 /* Call this each time the program has run, and before its remaining processes are killed. */
 void report_observations(void) {
   if (!is_server() || program->clock == NULL) return;
-  // The program reads the clock without a system call, but each reading stores a higher value here, as nothing else
-  // does.
+  // Each reading of the wall clock increases this field in shared memory, and nothing else changes it.
   bool has_read_wall_clock = program->clock->last_wall_reading_ns != program->reading_before_shift_ns;
   if (program->has_unread_shift && has_read_wall_clock) {
     program->has_unread_shift = false;

@@ -27,7 +27,7 @@ void kill_all_programs(void) {
 struct program *next_visible_program(struct program *previous) {
   if (!is_server()) return previous == NULL ? program : NULL;
   for (struct program *next = previous == NULL ? programs : previous + 1; next < programs_end; next++)
-    /* Only servers and their clients have a machine number, and only running programs have a clock. */
+    // Only servers and their clients have a machine number, and only running programs have a clock.
     if (next->machine != 0 && next->clock != NULL) return next;
   return NULL;
 }

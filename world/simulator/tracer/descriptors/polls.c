@@ -106,7 +106,7 @@ void on_select(struct thread *thread) {
   int limit = MIN((int)argument(thread, 0), DESCRIPTORS_MAX);
   // The kernel looks no further than its own table, and the sets may be no longer.
   if (limit > FD_SETSIZE) limit = MIN(limit, read_proc_number(thread->tid, "status", "\nFDSize:"));
-  /* pselect6 passes the address and the size of its signal mask as a pair. */
+  // pselect6 passes the address and the size of its signal mask as a pair.
   uint64_t mask[2] = {0};
   if (call_number(thread) == SYS_pselect6) read_memory(thread, argument(thread, 5), mask, sizeof mask);
   int64_t timeout = read_duration(thread, argument(thread, 4), call_number(thread) == SYS_select ? US : NS);

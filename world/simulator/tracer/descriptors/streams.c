@@ -51,7 +51,7 @@ static bool drain_pipe(int pipe, struct bytes *bytes) {
 /* Returns whether the program had written anything. */
 bool drain_output(void) {
   bool has_output = drain_pipe(program->stdout_pipe, &step_stdout);
-  /* Output counts as progress, so the limit against fork bombs starts anew. */
+  // Output counts as progress, so the limit against fork bombs starts anew.
   if (has_output) program->forks_since_output = 0;
   return drain_pipe(program->stderr_pipe, &step_stderr) || has_output;
 }

@@ -105,11 +105,11 @@ static void transfer_all(struct thread *thread, struct fd_copy copy, short event
 void on_stream_write(struct thread *thread) {
   struct fd_copy copy = get_fd_copy(thread->process, argument(thread, 0));
   if (copy.kind != STREAM) return;
-  /* A proxy stands for a timerfd or a signalfd, and neither can be written. */
+  // A proxy stands for a timerfd or a signalfd, and neither can be written.
   if (copy.proxy != NULL) return answer_call(thread, -EINVAL);
   int file_flags = fcntl(copy.descriptor, F_GETFL);
   if (!is_blocking_call(thread, file_flags)) return;
-  /* A writable descriptor takes a small write whole, so the kernel can run it without blocking. */
+  // A writable descriptor takes a small write whole, so the kernel can run it without blocking.
   bool is_small = thread->transferred == 0 && find_remainder(thread, 0).length <= PIPE_BUF / 2;
   if (is_small && is_ready(&(struct pollfd){copy.descriptor, POLLOUT, 0}, 1)) return;
   transfer_all(thread, copy, POLLOUT, file_flags);
@@ -136,7 +136,7 @@ static bool is_waitall_read(const struct thread *thread, struct fd_copy copy) {
 static bool is_immediate_read(const struct thread *thread, struct fd_copy copy, int file_flags) {
   if (is_socket_only_call(thread)) return copy.type != S_IFSOCK || (message_flags(thread) & MSG_OOB);
   if ((file_flags & O_ACCMODE) == O_WRONLY || (has_offset(thread) && (int64_t)argument(thread, 3) != -1)) return true;
-  /* An eventfd rejects a buffer that is shorter than its counter. */
+  // An eventfd rejects a buffer that is shorter than its counter.
   return find_remainder(thread, 0).length < (copy.type == ANON_INODE_TYPE ? sizeof(uint64_t) : 1);
 }
 

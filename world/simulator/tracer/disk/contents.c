@@ -32,7 +32,7 @@ static bool find_file(struct thread *thread, int descriptor, struct open_file *f
   if (copy.type != S_IFREG || !find_path_by_fd(copy.descriptor, file->path)) return false;
   file->copy = copy.descriptor;
   file->flags = fcntl(file->copy, F_GETFL);
-  /* An unlinked file has the empty path. */
+  // An unlinked file has the empty path.
   return *file->path != 0 && (file->flags & O_ACCMODE) != O_RDONLY && fstat(file->copy, &file->status) == 0;
 }
 
@@ -100,7 +100,7 @@ void note_resized(const char *path, const struct stat *before, off_t size) {
   struct written_file *file = note_written(before->st_ino);
   file->was_emptied |= size == 0;
   if (size <= before->st_size) file->reserved_end = 0;
-  /* From the old size, the model can tell whether it has missed writes to this file. */
+  // From the old size, the model can tell whether it has missed writes to this file.
   report_change(REPORT_MEASURED, path, before->st_size, 0);
   report_change(REPORT_RESIZED, path, size, 0);
 }

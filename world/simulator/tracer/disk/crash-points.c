@@ -49,7 +49,7 @@ bool is_halted_at_crash_point(void) { return current_point()->is_reached; }
 
 int64_t draw_crash_point_delay(const struct thread *thread) {
   if (current_point()->call != CRASH_AT_SEND) return 0;
-  /* The inverted id makes this draw independent of the thread's ordinary disk latency. */
+  // The inverted id makes this draw independent of the thread's ordinary disk latency.
   return DELAY_MIN_NS + draw(DRAW_DISK_LATENCY, now(), ~thread->id) % (DELAY_MAX_NS - DELAY_MIN_NS);
 }
 

@@ -42,7 +42,7 @@ char *report_with_data(enum disk_report kind, const char *path, double first, do
 }
 
 void report_change(enum disk_report kind, const char *path, double first, double second) {
-  /* The simulator models the disk only in trials with disk faults. */
+  // The simulator models the disk only in trials with disk faults.
   if (current_drive()->is_modelled) report_with_data(kind, path, first, second, 0);
 }
 

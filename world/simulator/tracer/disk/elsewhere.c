@@ -13,7 +13,7 @@ void note_changed_elsewhere(const char *real_path) {
   struct stat status;
   if (to_node_path(real_path, path) || stat(real_path, &status) != 0 || !S_ISREG(status.st_mode)) return;
   enum origin origin = origin_of_file(real_path);
-  /* Files that describe the machine, as in /proc, hold no data of the node. */
+  // Files that describe the machine, as in /proc, hold no data of the node.
   if (origin == ORIGIN_MACHINE) return;
   to_virtual_path(real_path, path);
   // Only the trial's own temporary folders are removed afterwards.

@@ -31,7 +31,7 @@ static int visit_entry(const char *real_path, const struct stat *status, int kin
   if (kind == FTW_NS || status->st_ino != search.inode || !to_node_path(real_path, path)) return 0;
   if (!search.is_found || strcmp(path, search.path) < 0) strcpy(search.path, path);
   search.is_found = true;
-  /* A nonzero result ends the walk: the file has no other name. */
+  // A nonzero result ends the walk: the file has no other name.
   return status->st_nlink == 1;
 }
 

@@ -81,7 +81,7 @@ bool before_path_call(struct thread *thread, const char *path, const char *secon
   load_name(second_path, &second);
   if (!first.is_inside && !second.is_inside) return true;
   if (is_creating() && !did_exist(&first) && inject_write_fault(thread, true)) return false;
-  /* A crash point counts renames to a name in the folder, except those whose source is known to be missing. */
+  // A crash point counts renames to a name in the folder, except those whose source is known to be missing.
   bool may_crash = action == RENAME && second.is_inside && (did_exist(&first) || !first.is_inside);
   return !may_crash || !check_file_crash_point(thread, CRASH_BEFORE, CRASH_AT_RENAME, second.path);
 }
@@ -98,7 +98,7 @@ static void note_new_file(void) {
 
 static void note_unlinked(const struct name *name) {
   if (!did_exist(name) || !S_ISREG(name->status.st_mode)) return;
-  /* From the last size, the model can tell whether it has missed writes to this file. */
+  // From the last size, the model can tell whether it has missed writes to this file.
   report_change(REPORT_MEASURED, name->path, name->status.st_size, 0);
   if (name->status.st_nlink == 1) forget_written(name->status.st_ino);
 }

@@ -59,7 +59,7 @@ bool sync_file(struct thread *thread) {
     if (is_inside) begin_sync(thread, DISK_SYNCING, path, copy.inode);
     return is_inside;
   }
-  /* `begin_sync` has not run, so the thread has waited for a file outside the folder. */
+  // `begin_sync` has not run, so the thread has waited for a file outside the folder.
   if (thread->disk_inode == 0) return false;
   // Another thread may have closed the descriptor during the wait.
   if ((!is_inside || copy.inode != thread->disk_inode) && !find_path_by_inode(thread->disk_inode, path)) *path = 0;

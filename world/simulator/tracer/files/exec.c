@@ -98,7 +98,7 @@ static void run_exec(struct thread *thread, struct call call) {
 
 void execute_program(struct thread *thread, const struct resolved_path *resolved, int next_arg) {
   read_path(thread, argument(thread, next_arg - 1), program_name);
-  /* `next_arg` is the index of argv, which follows the path. An empty path means execveat on a descriptor. */
+  // `next_arg` is the index of argv, which follows the path. An empty path means execveat on a descriptor.
   if (program_name[0] == 0) return run_exec(thread, thread->call);
   if (call_number(thread) == SYS_execveat && program_name[0] != '/') strcpy(program_name, resolved->virtual_path);
   struct resolved_path file = *resolved;

@@ -39,7 +39,7 @@ uint64_t hash_name(const char *name) {
 }
 
 static struct statx_timestamp wall_time(void) {
-  /* Clock readings run slightly ahead of virtual time, and a file's time must not precede the latest. */
+  // Clock readings run slightly ahead of virtual time, and a file's time must not precede the latest.
   int64_t ns = program->clock->wall_origin_ns + MAX(now(), program->clock->last_wall_reading_ns);
   return (struct statx_timestamp){.tv_sec = ns / SECOND, .tv_nsec = ns % SECOND};
 }

@@ -28,7 +28,7 @@ static int read_real_link(const char *real_path, char target[PATH_MAX]) {
 
 static void pop_component(char *path) {
   char *slash = strrchr(path, '/');
-  /* The root keeps its slash. */
+  // The root keeps its slash.
   slash[slash == path] = 0;
 }
 
@@ -103,7 +103,7 @@ int append_component(const struct thread *thread, struct resolved_path *resolved
   bool is_in_proc = strip_folder(resolved->virtual_path, "/proc") != NULL;
   bool is_hidden = is_in_proc ? !generate_proc_entry(thread, resolved) : is_hidden_pycache(resolved->real_path);
   if (is_hidden) return -ENOENT;
-  /* `is_native` stays true while the kernel would reach the same file by the untranslated path. */
+  // `is_native` stays true while the kernel would reach the same file by the untranslated path.
   resolved->is_native &= strcmp(native, resolved->real_path) == 0;
   return 0;
 }
@@ -163,9 +163,7 @@ static int walk_path(const struct thread *thread, const char *rest, int lookup_f
     int type = append_component(thread, resolved, name);
     if (type != 0) return type;
     type = find_file_type(resolved, rest, lookup_flags);
-    /*
-     * A link in the last component is followed only on request, or for a trailing slash in a call that changes nothing.
-     */
+    // A link in the last component is followed only on request, or for a trailing slash in a call that changes nothing.
     bool follows = !is_end(rest) || (lookup_flags & LOOKUP_FOLLOW) || (*rest == '/' && !(lookup_flags & LOOKUP_MODIFY));
     if (type != S_IFLNK || !follows) {
       if (is_end(rest) && (lookup_flags & LOOKUP_MODIFY)) return keep_path_suffix(resolved, name, rest);

@@ -76,7 +76,7 @@ static bool run_with_real_path(struct thread *thread, const struct resolved_path
 }
 
 static void forward_call(struct thread *thread, const struct resolved_path *resolved, int next_arg) {
-  /* A native path needs no translation, so the kernel can run the call unchanged. */
+  // A native path needs no translation, so the kernel can run the call unchanged.
   if (!resolved->is_native) run_with_real_path(thread, resolved, next_arg, NULL);
 }
 

@@ -90,7 +90,7 @@ void on_set_user(struct thread *thread) {
   int count = call == SYS_setuid || call == SYS_setgid ? 1 : call == SYS_setreuid || call == SYS_setregid ? 2 : 3;
   for (int arg_index = 0; arg_index < count; arg_index++) {
     int id = argument(thread, arg_index);
-    /* -1 means "leave unchanged", except to setuid and setgid. */
+    // -1 means "leave unchanged", except to setuid and setgid.
     if (id != USER_ID && (id != -1 || count == 1)) return answer_call(thread, id == -1 ? -EINVAL : -EPERM);
   }
   answer_call(thread, 0);

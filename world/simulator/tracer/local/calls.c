@@ -47,7 +47,7 @@ static void on_adjtimex(struct thread *thread) {
   state.maxerror = state.esterror = MS / US;
   state.precision = 1;
   state.tick = 10 * MS / US;
-  /* 500 ppm, with a 16-bit fraction. */
+  // 500 ppm, with a 16-bit fraction.
   state.tolerance = 500 << 16;
   answer_with_data(thread, arg_index, &state, sizeof state);
 }

@@ -70,7 +70,7 @@ static void answer_ipc_stat(struct thread *thread, const struct segment *segment
 
 void on_shmctl(struct thread *thread) {
   int command = argument(thread, 1);
-  /* The other commands, such as IPC_INFO and SHM_STAT, would reveal the host's segments. */
+  // The other commands, such as IPC_INFO and SHM_STAT, would reveal the host's segments.
   if (command > IPC_STAT && command != SHM_LOCK && command != SHM_UNLOCK) return abort_unhandled_call(thread);
   struct shmid_ds state;
   struct segment *segment = find_segment(thread, &state);

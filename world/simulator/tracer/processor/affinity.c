@@ -38,7 +38,7 @@ void unpin_cpu(void) {
 /* A tracee's thread is pinned lazily, when it is about to run. */
 void move_to_pinned_cpu(struct thread *thread) {
   int cpu = sched_getcpu();
-  /* `pinned_cpu` counts from 1, so that 0 means a thread that was never pinned. */
+  // `pinned_cpu` counts from 1, so that 0 means a thread that was never pinned.
   if (caller == 0 || thread->pinned_cpu == cpu + 1) return;
   sched_setaffinity(thread->tid, sizeof pinned_cpus, &pinned_cpus);
   thread->pinned_cpu = cpu + 1;

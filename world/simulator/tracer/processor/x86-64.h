@@ -81,7 +81,7 @@ static inline struct cpuid read_masked_cpuid(uint32_t leaf, uint32_t subleaf) {
                    : "memory");
   // The tracer traps CPUID too, because context switches are faster between processes with the same setting.
   raw_syscall(SYS_arch_prctl, ALLOW_CPUID, false);
-  /* The top byte of ebx is the core's APIC id. */
+  // The top byte of ebx is the core's APIC id.
   if (leaf == 1) result.ecx &= ~RDRAND, result.ebx &= 0xffffff;
   if (leaf == 7 && subleaf == 0) result.ebx &= ~RDSEED, result.ecx &= ~RDPID;
   // These leaves give the core's position in the CPU topology.

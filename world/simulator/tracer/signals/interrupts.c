@@ -16,9 +16,7 @@ void park_interruptibly(struct thread *thread, enum thread_state state, int64_t 
 /* Reads the temporary signal mask of a call such as ppoll, if any. Returns false if the kernel would reject it. */
 bool load_wait_mask(struct thread *thread, uint64_t address, size_t length) {
   if (address == 0) return true;
-  /*
-   * The new mask may unblock a pending signal. `is_signalled` makes `route_pending_signals` look at the process again.
-   */
+  // The new mask may unblock a pending signal. `is_signalled` makes `route_pending_signals` look at the process again.
   thread->process->is_signalled |= thread->process->has_pending_signal;
   return thread->has_mask = length == sizeof thread->mask && read_memory(thread, address, &thread->mask, length);
 }

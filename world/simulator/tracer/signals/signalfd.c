@@ -43,7 +43,7 @@ void on_signalfd(struct thread *thread) {
 
 static struct signalfd_siginfo build_signalfd_siginfo(const siginfo_t *info) {
   struct signalfd_siginfo record = {.ssi_signo = info->si_signo, .ssi_code = info->si_code};
-  /* A positive si_code means that the kernel sent the signal. A negative one, as from sigqueue, comes with a value. */
+  // A positive si_code means that the kernel sent the signal. A negative one, as from sigqueue, comes with a value.
   if (info->si_code == SI_TIMER) {
     record.ssi_tid = info->si_timerid;
     record.ssi_overrun = info->si_overrun;

@@ -81,7 +81,7 @@ void connect_socket(struct thread *thread, struct socket *socket) {
   if (socket->state == UNCONNECTED) return begin_connection(thread, socket, peer);
   if (socket->state == CONNECTING)
     return await_connection(thread, socket, thread->is_retrying ? -EINPROGRESS : -EALREADY);
-  /* The handshake is over. The first connect after it returns its result, and later ones fail. */
+  // The handshake is over. The first connect after it returns its result, and later ones fail.
   if (!socket->has_unreported_connect) return answer_call(thread, -EISCONN);
   socket->has_unreported_connect = false;
   if (has_peer(socket)) return answer_call(thread, 0);
@@ -93,7 +93,7 @@ void accept_connection(struct thread *thread, struct socket *listener) {
   int flags = call_number(thread) == SYS_accept4 ? argument(thread, 3) : 0;
   if (listener->state != LISTENING || (flags & ~(SOCK_NONBLOCK | SOCK_CLOEXEC))) return answer_call(thread, -EINVAL);
   struct socket *oldest = NULL;
-  /* The list is ordered newest first, so the last match is the oldest. */
+  // The list is ordered newest first, so the last match is the oldest.
   EACH(socket, sockets) if (socket->listener == listener) oldest = socket;
   if (oldest == NULL) return await_readable(thread, listener);
   uint64_t pointer = argument(thread, 1);

@@ -49,7 +49,7 @@ static void on_queue_ioctl(struct thread *thread, struct socket *socket) {
   unsigned request = argument(thread, 1);
   if (request == SIOCATMARK) return answer_with_data(thread, 2, &(int){0}, sizeof(int));
   if (socket->state == LISTENING) return answer_call(thread, -EINVAL);
-  /* The simulator acknowledges in batches, so a smaller rest would seem to stay unsent forever. */
+  // The simulator acknowledges in batches, so a smaller rest would seem to stay unsent forever.
   int unsent = socket->unacknowledged < ACKNOWLEDGED_BYTES_MIN ? 0 : socket->unacknowledged;
   answer_with_data(thread, 2, &(int){request == SIOCINQ ? (int)unread_bytes(socket) : unsent}, sizeof(int));
 }

@@ -29,7 +29,7 @@ static void on_received(struct socket *socket, const char *data, size_t length) 
     return break_socket(socket, ECONNRESET);
   }
   struct bytes *received = &socket->received;
-  /* Compact the buffer once more than half of it has been read. */
+  // Compact the buffer once more than half of it has been read.
   if (socket->read_offset > unread_bytes(socket)) {
     received->length = unread_bytes(socket);
     memmove(received->data, received->data + socket->read_offset, received->length);

@@ -75,7 +75,7 @@ static bool is_writable(const struct socket *socket) {
 void notify_readable(struct socket *socket) {
   struct notifier *notifier = &socket->notifier;
   if (notifier->tracer_end < 0 || !is_readable(socket) || notifier->tokens == TOKENS_MAX) return;
-  /* After a shutdown no token can be sent, but repeating the shutdown wakes epoll too. */
+  // After a shutdown no token can be sent, but repeating the shutdown wakes epoll too.
   if (notifier->shows_read_shutdown) shutdown(notifier->tracer_end, SHUT_WR);
   else if (notifier->tokens == 0 || notifier->notified_at != now())
     notifier->tokens += send(notifier->tracer_end, filler, 1, 0) == 1;
@@ -109,7 +109,7 @@ void sync_readiness(struct socket *socket, int tracee_end) {
   struct notifier *notifier = &socket->notifier;
   if (!notifier->is_connected && (socket->state != UNCONNECTED || socket->is_udp))
     connect_notifier(notifier, tracee_end);
-  /* A readable socket keeps one token, and any other none. */
+  // A readable socket keeps one token, and any other none.
   int excess_tokens = notifier->shows_read_shutdown ? 0 : notifier->tokens - is_readable(socket);
   if (excess_tokens > 0) {
     recv(tracee_end, filler, excess_tokens, MSG_DONTWAIT);

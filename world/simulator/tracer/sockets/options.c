@@ -100,7 +100,7 @@ static int set_int_option(struct socket *socket, const struct int_option *option
   else if (value < option->min || value > option->max) return -EINVAL;
   *find_storage(&socket->options, option) = option->rule == DOUBLED ? 2 * value : value;
   socket->options.has_fixed_send_bytes |= option->offset == FIELD(send_bytes);
-  /* `settings`, the first member of `struct options`, holds the options that the simulator's network model needs. */
+  // `settings`, the first member of `struct options`, holds the options that the simulator's network model needs.
   bool is_setting = option->offset < sizeof(struct socket_settings);
   if (is_setting && socket->state != UNCONNECTED) report_with_settings(SOCKET_CALL_SET_OPTIONS, socket, 0, 0);
   return 0;
@@ -136,7 +136,7 @@ static int set_value(struct socket *socket, int level, int name, const union opt
   case OPTION(SOL_IP, IP_ADD_MEMBERSHIP):
   case OPTION(SOL_IP, IP_DROP_MEMBERSHIP): return 0;
   }
-  /* The report carries the level and the option in place of a host and a port. */
+  // The report carries the level and the option in place of a host and a port.
   if (level != SOL_IPV6)
     report_call(SOCKET_CALL_UNSIMULATED, socket, UNSIMULATED_SOCKET_OPTION, pack_address((struct address){level, name}),
                 0);

@@ -22,7 +22,7 @@ static struct time_wait {
 
 static struct binding binding_of(const struct socket *socket) {
   const struct options *options = &socket->options;
-  /* SO_REUSEADDR never allows sharing a port with a listener. */
+  // SO_REUSEADDR never allows sharing a port with a listener.
   return (struct binding){socket->local, options->reuses_address && socket->state != LISTENING, options->reuses_port};
 }
 

@@ -60,13 +60,13 @@ void receive_buffers(struct thread *thread, struct socket *socket) {
   ssize_t copied = copy_to_tracee(thread, socket, &buffers);
   if (copied < 0) return answer_call(thread, thread->transferred > 0 ? thread->transferred : -EFAULT);
   if (!(flags & MSG_PEEK)) consume_bytes(socket, copied);
-  /* A thread that gets data is not busy-polling, and must not be throttled. */
+  // A thread that gets data is not busy-polling, and must not be throttled.
   if (!(flags & MSG_PEEK) && copied > 0) thread->empty_polls = 0;
   thread->transferred += copied;
   if (has_data || socket->is_read_shut) clear_sender_and_control(thread);
   bool has_enough = has_data && (thread->transferred >= needed || socket->state != CONNECTED);
   if (has_enough || socket->is_read_shut) return answer_call(thread, thread->transferred);
   await_readable(thread, socket);
-  /* Wake the parked thread at the next new byte, whatever SO_RCVLOWAT is, and not for bytes that it has peeked at. */
+  // Wake the parked thread at the next new byte, whatever SO_RCVLOWAT is, and not for bytes that it has peeked at.
   if (thread->state == ON_DESCRIPTORS) socket->awaited_bytes = unread_bytes(socket) + 1;
 }

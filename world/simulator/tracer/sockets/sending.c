@@ -29,7 +29,7 @@ static int64_t send_space_of(const struct socket *socket) {
 bool has_send_space(const struct socket *socket) { return send_space_of(socket) >= socket->unacknowledged / 2; }
 
 void acknowledge_bytes(struct socket *socket, int64_t bytes) {
-  /* A buffer that has filled up grows to the large size. */
+  // A buffer that has filled up grows to the large size.
   if (!has_send_space(socket)) choose_send_buffer(socket, false);
   socket->unacknowledged -= bytes;
 }
@@ -71,10 +71,8 @@ static void finish_sending(struct thread *thread, struct socket *socket, ssize_t
   thread->transferred += copied;
   if ((size_t)copied < length && send_space_of(socket) == 0) await_writable(thread, socket);
   else answer_call(thread, thread->transferred);
-  /*
-   * A send lets other threads run. Go programs switch here only in a few seeds, because an added print would then
-   * change their schedule.
-   */
+  // A send lets other threads run. Go programs switch here only in a few seeds, because an added print would then
+  // change their schedule.
   if (!thread->process->is_go || is_race_seed()) force_reschedule();
   check_crash_after_send(thread, socket->peer_node);
 }

@@ -41,7 +41,7 @@ void remove_socket(struct socket *socket) {
 
 struct socket *find_socket_by_inode(ino_t inode) {
   EACH(socket, sockets) {
-    /* The notifier is the real Unix socket behind the program's descriptor. */
+    // The notifier is the real Unix socket behind the program's descriptor.
     if (socket->notifier.inode != inode) continue;
     if (socket->owner == program) return socket;
     report_call(SOCKET_CALL_UNSIMULATED, NULL, UNSIMULATED_PASSED_SOCKET, 0, 0);

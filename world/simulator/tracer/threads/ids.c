@@ -97,7 +97,7 @@ void on_get_group(struct thread *thread) {
   if (id == OUTSIDER_ID) return answer_call(thread, id);
   pid_t member = id == 0 ? thread->tid : to_real_id(id);
   pid_t leader = call_number(thread) == SYS_getsid ? getsid(member) : getpgid(member);
-  /* The program really runs in the tracer's session, which it sees under the id of its own first process. */
+  // The program really runs in the tracer's session, which it sees under the id of its own first process.
   answer_call(thread, leader < 0 ? -errno : leader == getsid(0) ? program->first_id : to_virtual_id(leader));
 }
 

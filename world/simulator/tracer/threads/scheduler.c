@@ -148,7 +148,7 @@ int64_t run_step(void) {
   advance_time(WAKE_NS);
   // The order of threads then depends on nothing that happened in earlier steps, so a shrunk trial often keeps it.
   EACH(thread, program->threads) thread->yields = 0;
-  /* New input may have made a descriptor ready. For a server, so may the network events of this step. */
+  // New input may have made a descriptor ready. For a server, so may the network events of this step.
   bool must_poll = feed_input() || is_server();
   if (must_poll) wake_polling_threads();
   for (int turn = 1; program->outcome == OUTCOME_WAITING; turn++) {

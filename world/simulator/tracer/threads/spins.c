@@ -83,7 +83,7 @@ static bool detect_cycle(struct thread *thread, int spin_checks, int *status) {
   }
   int length = find_period(states, count, 0);
   thread->spin = (struct spin){.length = length, .park_point = lowest, .began_at = now()};
-  /* Without their DIGEST_BITS, the states are instruction addresses, whose period is one pass through the loop. */
+  // Without their DIGEST_BITS, the states are instruction addresses, whose period is one pass through the loop.
   return length > 0 && length <= PASSES_MAX * find_period(states, count, DIGEST_BITS);
 }
 

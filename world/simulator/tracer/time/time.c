@@ -13,7 +13,7 @@ int64_t read_duration(const struct thread *thread, uint64_t address, int64_t uni
   int64_t time[2], per_second = SECOND / unit_ns;
   if (address == 0) return NEVER;
   if (!read_memory(thread, address, time, sizeof time)) return -EFAULT;
-  /* The fields are the seconds and their fraction. Only select accepts a fraction of a second or more. */
+  // The fields are the seconds and their fraction. Only select accepts a fraction of a second or more.
   if (time[0] < 0 || time[1] < 0 || (time[1] >= per_second && call_number(thread) != SYS_select)) return -EINVAL;
   return time[0] > SECONDS_MAX - time[1] / per_second ? NEVER : time[0] * SECOND + time[1] * unit_ns;
 }
@@ -34,7 +34,7 @@ int64_t deadline_at(int clock, int64_t reading_ns) {
 static bool is_clock(int clock) {
   if (clock >= 0 && clock <= CLOCK_TAI) return clock != UNUSED_CLOCK;
   EACH(thread, program->threads) if (~(unsigned)thread->id << 3 == (clock & ~7u)) return true;
-  /* The task id 0 means the caller. */
+  // The task id 0 means the caller.
   return ~clock >> 3 == 0;
 }
 

@@ -107,14 +107,14 @@ static rule load_word(size_t offset) { return (rule)BPF_STMT(BPF_LD | BPF_W | BP
 /* Applies the action if the loaded word is one of the values. A jump reaches over at most 255 of them. */
 static rule *add_rules(rule *next, const int *values, size_t count, uint32_t action) {
   _Static_assert(COUNT_OF(NATIVE_CALLS) <= 256, "split the list");
-  /* A match jumps over the remaining comparisons to the return. If the last one fails too, it skips the return. */
+  // A match jumps over the remaining comparisons to the return. If the last one fails too, it skips the return.
   while (count-- > 0) *next++ = (rule)BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, *values++, count, count == 0);
   *next++ = (rule)BPF_STMT(BPF_RET | BPF_K, action);
   return next;
 }
 
 static rule *add_exception(rule *next, struct exception exception) {
-  /* Any other call skips the comparisons and three more rules: the two loads and the return. */
+  // Any other call skips the comparisons and three more rules: the two loads and the return.
   *next++ = (rule)BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, exception.call, 0, exception.count + 3);
   *next++ = load_word(offsetof(struct seccomp_data, args) + exception.argument * sizeof(uint64_t));
   next = add_rules(next, exception.values, exception.count, exception.action);
@@ -143,7 +143,7 @@ bool install_filter(bool input_never_blocks) {
   if (is_server()) next = add_rules(next, machine_calls, list_machine_calls(machine_calls), STOP);
   if (input_never_blocks) next = add_exception(next, (struct exception){SYS_read, 0, RUN, VALUES(STDIN_FILENO)});
   if (input_never_blocks) next = add_exception(next, (struct exception){SYS_fcntl, 1, STOP, VALUES(F_SETFL)});
-  /* Only a few seeds switch threads at a write to stderr (descriptors/writes.c). The others need no stop there. */
+  // Only a few seeds switch threads at a write to stderr (descriptors/writes.c). The others need no stop there.
   uint32_t stderr_action = is_race_seed() ? STOP : RUN;
   next = add_exception(next, (struct exception){SYS_write, 0, stderr_action, VALUES(STDERR_FILENO)});
   next = add_exception(next, (struct exception){SYS_writev, 0, stderr_action, VALUES(STDERR_FILENO)});

@@ -64,7 +64,7 @@ static ino_t inode_of(int descriptor) {
 
 void launch_program(const char *directory, char **command, char **environment) {
   create_clock();
-  /* A server has its own /tmp and home. If the directory lies in the host's, make it visible. */
+  // A server has its own /tmp and home. If the directory lies in the host's, make it visible.
   if (is_server()) expose_host_entry(directory);
   program->began_as_go = !is_server() && is_go_file(command[0]);
   int streams[3] = {open_stream(&program->stdin_pipe, true), open_stream(&program->stdout_pipe, false),
@@ -92,7 +92,7 @@ void launch_program(const char *directory, char **command, char **environment) {
 }
 
 void kill_program(void) {
-  /* Only a running program has a clock. */
+  // Only a running program has a clock.
   if (program->clock == NULL) return;
   EACH(process, program->processes) kill_process(process);
   EACH(process, program->processes) process->is_reaped = true;

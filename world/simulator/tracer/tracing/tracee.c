@@ -92,7 +92,7 @@ int run_until_stop(struct thread *thread, int request) {
     bool may_spin = watchdog.detects_spins && (watchdog.spin_checks > 0 || thread->spin.was_parked);
     int status = may_spin ? park_if_spinning(thread, watchdog.spin_checks) : 0;
     if (status == 0) status = resume_and_wait(thread, request, &watchdog);
-    /* The watchdog's SIGSTOP only asks for a spin check, so it is swallowed. */
+    // The watchdog's SIGSTOP only asks for a spin check, so it is swallowed.
     if (!thread->is_stop_pending || !is_stopped_by(status, SIGSTOP)) return status;
     thread->is_stop_pending = false;
   }

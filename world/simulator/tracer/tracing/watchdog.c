@@ -47,7 +47,7 @@ static int64_t read_cpu_ns(pid_t pid) {
 /* Catches endless loops that do make system calls, or even sleep for microseconds to collect garbage. */
 static bool is_stalled(struct process *process, int64_t cpu_ns) {
   struct progress_mark *mark = &process->progress_mark;
-  /* `output_steps` counts the simulator's steps in which the program has written to stdout. */
+  // `output_steps` counts the simulator's steps in which the program has written to stdout.
   int64_t outputs_needed = mark->output_steps == 0 ? 1 : mark->output_steps + PROGRESS_OUTPUTS;
   bool has_progressed = program->output_steps >= outputs_needed || now() - mark->virtual_ns > PROGRESS_VIRTUAL_NS;
   if (mark->cpu_ns == 0 || has_progressed) *mark = (struct progress_mark){program->output_steps, now(), cpu_ns};
