@@ -55,17 +55,15 @@ const NOT_FUZZED = new Set(['streamEvents']);
 export function anyRequest(document: Document, ids: readonly string[]): fc.Arbitrary<FuzzRequest> {
   const operations = operationsOf(document).filter(({ operation }) => !NOT_FUZZED.has(operation.operationId));
   const sensible = fc.constantFrom(...operations).chain((asked) => requestTo(asked, ids));
-  const anywhere = fc
-    .tuple(fc.constantFrom('GET', 'POST', 'DELETE', 'PUT', 'PATCH', 'OPTIONS', 'HEAD'), word)
-    .map(
-      ([method, path]): FuzzRequest => ({
-        id: null,
-        method,
-        path: `/${encoded(path)}`,
-        headers: {},
-        body: Buffer.alloc(0),
-      }),
-    );
+  const anywhere = fc.tuple(fc.constantFrom('GET', 'POST', 'DELETE', 'PUT', 'PATCH', 'OPTIONS', 'HEAD'), word).map(
+    ([method, path]): FuzzRequest => ({
+      id: null,
+      method,
+      path: `/${encoded(path)}`,
+      headers: {},
+      body: Buffer.alloc(0),
+    }),
+  );
   const pages = fc
     .tuple(fc.constantFrom('/', '/trials', '/compare', '/queue/1', '/failures', '/start', '/login'), word, word)
     .map(([path, name, value]): FuzzRequest => {
