@@ -5,6 +5,7 @@
 
 import { Command, Option } from 'commander';
 import { EXIT_INTERRUPTED, exitCodeOf, worstOf } from '../history/outcome.ts';
+import { saveReproCount } from '../history/store/repro-counts.ts';
 import { openResultsDatabase, type ResultsDatabase } from '../history/store/results-database.ts';
 import type { TrialOutcome } from '../history/trial-records.ts';
 import { describeGaps } from '../reports/shared-gaps.ts';
@@ -33,6 +34,8 @@ import { loadTarget, normalizeFileNames, openProject, type TestTarget } from '..
 import { loadTrial } from '../trial/project/recorded.ts';
 import { CONFIG_FILE } from '../trial/project/root.ts';
 import { parseSettingFlag } from '../trial/spec/flag-values.ts';
+import { describeOracle } from '../trial/verdict/oracle.ts';
+import { buildStore } from './build.ts';
 import { type AllowFlags, allowFlagOf, createAllowOption, groupAllowedByRole } from './flags/allow.ts';
 import { addRenamedOption } from './flags/deprecated.ts';
 import {
@@ -125,6 +128,7 @@ async function addEntry(reference: string, flags: AddFlags): Promise<number> {
   const database = openDatabaseFor(flags.store, input);
   try {
     const referencedTrial = findOrImportTrial(database, input);
+    buildStore(flags);
     // A shrunk history cannot run, but the trial that it was cut from can.
     const { historyOf } = referencedTrial.provenance;
     const { trial } = await loadTrial(
@@ -133,9 +137,12 @@ async function addEntry(reference: string, flags: AddFlags): Promise<number> {
       flags,
     );
     const entry = buildEntry(database, trial, flags);
+    // `repro` and bisecting go by the same rate.
+    const labels = { other: 0, at: Date.now(), commit: null, oracle: describeOracle(entry.oracle) };
+    const saveRate = (rate: FailureRate) => saveReproCount(database.directory, trial.id, { ...rate, ...labels });
     return (
       (await reexecInPrivateNetwork(flags.tries === undefined && trial.provenance.network)) ??
-      (await measureAndSave(entry, flags))
+      (await measureAndSave(entry, flags, saveRate))
     );
   } finally {
     database.close();
@@ -143,7 +150,11 @@ async function addEntry(reference: string, flags: AddFlags): Promise<number> {
 }
 
 /** Measures how often the entry fails, which sets how many runs it needs, and writes it to the corpus. */
-async function measureAndSave(unmeasured: CorpusEntry, flags: AddFlags): Promise<number> {
+async function measureAndSave(
+  unmeasured: CorpusEntry,
+  flags: AddFlags,
+  saveRate: (rate: FailureRate) => void,
+): Promise<number> {
   const directory = flags.corpus ?? findCorpusDirectory(openProject(flags.config));
   const file = chooseEntryFile(directory, unmeasured.name);
   const runsPerProgressLine = runsSlowly(unmeasured.spec) ? 1 : 50;
@@ -151,9 +162,15 @@ async function measureAndSave(unmeasured: CorpusEntry, flags: AddFlags): Promise
     if (tries % runsPerProgressLine === 0) printStderr(`measuring: ${same} of ${tries} failed\n`);
   };
   return withInterruptibleRunner({ max: 1, showsOutput: true }, async (runner, signal) => {
-    const { entry, notes } = await measureEntry(unmeasured, { runner, signal, budgetMs: flags.budget, onRun });
+    const { entry, measured, notes } = await measureEntry(unmeasured, {
+      runner,
+      signal,
+      budgetMs: flags.budget,
+      onRun,
+    });
     if (signal.aborted) return EXIT_INTERRUPTED;
     addToCorpus(directory, entry);
+    if (measured !== undefined && flags.set === undefined) saveRate(measured);
     print(`${escapeToOneLine(file)}\n`);
     for (const note of notes) printStderr(`${escapeToOneLine(note)}\n`);
     await warnIfTooLongForNightly(entry, flags);
@@ -173,6 +190,7 @@ async function warnIfTooLongForNightly(entry: CorpusEntry, { config }: AddFlags)
 }
 
 async function runCorpus(flags: RunFlags): Promise<number> {
+  buildStore(flags);
   const project = openProject(flags.config);
   const directory = flags.corpus ?? findCorpusDirectory(project);
   const { node, ...files } = groupAllowedByRole(flags);

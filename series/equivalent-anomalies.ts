@@ -1,11 +1,15 @@
 /**
- * Decides whether two trials show the same failure, for shrinking, bisecting and fingerprints. An anomaly's `shape` is
+ * Decides whether two trials show the same failure, for shrinking, reruns and fingerprints. An anomaly's `shape` is
  * its kind, such as "stale-read". One bug can produce several shapes, so some count as equivalent.
  */
 
 import { toCurrentKindName } from '../checker/explain/kinds.ts';
 import type { Anomaly } from '../checker/verdict.ts';
-import { isSameOracle, type Oracle } from '../trial/verdict/oracle.ts';
+import { stablePartsOf } from '../history/reasons/failure-id.ts';
+import { parseLegacyReason } from '../history/reasons/legacy-sentences.ts';
+import type { Reason } from '../history/reasons/reason.ts';
+import { reasonSchema } from '../history/reasons/schema.ts';
+import { describeOracle, isSameOracle, type Oracle, oracleOfAnomaly } from '../trial/verdict/oracle.ts';
 
 /**
  * Each inner list is one group. "no-order" (no valid order exists) is followed by the types of the contradicting
@@ -30,16 +34,32 @@ export function findEquivalentShapes(shape: string): string[] {
   return groups.find((group) => group.includes(shape)) ?? [shape];
 }
 
-interface FailureSignature {
-  readonly oracle: Oracle | null;
-  readonly shapes?: readonly string[] | undefined;
-}
+/** Why a node crashed. */
+export const crashReasonOf = ({ facts }: Anomaly): Reason =>
+  reasonSchema.safeParse(facts.codedReason).data ?? parseLegacyReason(String(facts.reason ?? ''));
 
 /**
- * Whether two trials failed the same check (oracle) with an equivalent anomaly. The check alone is too coarse, because
- * another bug may fail it too.
+ * A symptom is what stays the same when a bug recurs: the check that failed, and the anomaly's shape or the crash's
+ * reason, as in "linearizability: stale-read". Corpus entries store these strings.
  */
-export function isSameFailure(trial: FailureSignature, original: FailureSignature): boolean {
-  const wanted = (original.shapes ?? []).flatMap(findEquivalentShapes);
-  return isSameOracle(trial.oracle, original.oracle) && (trial.shapes ?? []).some((shape) => wanted.includes(shape));
+export function listSymptoms(anomalies: readonly Anomaly[]): string[] {
+  const symptoms = anomalies.map((anomaly) => {
+    const [shape] = findEquivalentShapes(normalizeShape(anomaly));
+    const detail = shape === 'crash' ? stablePartsOf(crashReasonOf(anomaly)).filter(Boolean).join(' ') : shape;
+    return `${describeOracle(oracleOfAnomaly(anomaly))}: ${detail}`;
+  });
+  return [...new Set(symptoms)];
+}
+
+export interface FailureSignature {
+  /** The check that failed first. */
+  readonly oracle: Oracle | null;
+  /** Missing in the corpus entries of earlier releases, which are compared by their check alone. */
+  readonly symptoms?: readonly string[] | undefined;
+}
+
+/** Whether a trial shows a symptom of the failure. The check alone is too coarse: another bug may fail it too. */
+export function isSameFailure(trial: FailureSignature, { oracle, symptoms }: FailureSignature): boolean {
+  if (trial.oracle === null) return false;
+  return symptoms?.some((symptom) => trial.symptoms?.includes(symptom)) ?? isSameOracle(trial.oracle, oracle);
 }

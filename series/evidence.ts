@@ -3,14 +3,13 @@
  * trials.
  *
  * Normally passes and violations count, and vacuous trials (which tested too little) do not. Reruns of a recorded
- * failure differ in two ways. A clean rerun does not count if its faults differed from the recorded ones. And a shrunk
- * trial may be too small ever to pass, yet still show that the failure is gone, so some reasons for being vacuous are
- * waived.
+ * failure differ in two ways. A clean rerun does not count unless it had the recorded faults and the failing
+ * operations. And a shrunk trial may be too small ever to pass, yet still show that the failure is gone, so some
+ * reasons for being vacuous are waived.
  */
 
 import type { Reason } from '../history/reasons/reason.ts';
 import type { ReasonCode } from '../history/reasons/sentences.ts';
-import type { Oracle } from '../trial/verdict/oracle.ts';
 import type { TrialSummary } from './summary.ts';
 
 /** Whether this reason for a vacuous outcome may be ignored in this trial. */
@@ -46,13 +45,25 @@ const WAIVERS: { readonly [code in ReasonCode]?: { readonly free?: Waiver; reado
   'kind-never-succeeded': { picked: succeededInAnotherPhase },
 };
 
-/** If the trial reruns a failure, `originalOracle` is the check that found it. Otherwise it is null. */
-export function isEvidence(trial: TrialSummary, originalOracle: Oracle | null): boolean {
-  const { outcome, reasons, hasPickedOperations } = trial;
-  if (outcome === 'violation') return true;
-  if (originalOracle !== null && trial.differences !== undefined) return false;
-  if (outcome === 'pass') return true;
-  if (outcome !== 'vacuous' || originalOracle === null) return false;
-  const operationSource = hasPickedOperations ? 'picked' : 'free';
-  return reasons.every((reason) => WAIVERS[reason.code as ReasonCode]?.[operationSource]?.(trial, reason));
+/** What a clean rerun of a failure must have done to count. */
+export interface EvidenceRule {
+  /**
+   * The client methods in the failure's proof, each of which must succeed. A delete that always fails loses nothing.
+   */
+  readonly methods?: readonly string[] | undefined;
+  /** Lets a pass count although its faults hit other nodes than in the record. */
+  readonly mayFaultsDiffer?: boolean;
+}
+
+/** Null if the trial counts as evidence. `failure` is null unless the trial reruns one. */
+export function whyInconclusive(trial: TrialSummary, failure: EvidenceRule | null): string | null {
+  const { outcome, reasons, summary } = trial;
+  if (outcome === 'violation') return null;
+  if (failure === null) return outcome === 'pass' ? null : summary;
+  const operationSource = trial.hasPickedOperations ? 'picked' : 'free';
+  const isWaived = (reason: Reason) => WAIVERS[reason.code as ReasonCode]?.[operationSource]?.(trial, reason);
+  if (outcome !== 'pass' && !(outcome === 'vacuous' && reasons.every(isWaived))) return summary;
+  if (trial.differences !== undefined && !failure.mayFaultsDiffer) return summary;
+  const missing = failure.methods?.find((method) => !trial.methods?.succeeded.includes(method));
+  return missing === undefined ? null : `the failure needs ${missing}, which no longer succeeds`;
 }

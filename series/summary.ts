@@ -7,6 +7,7 @@ import type { Anomaly, CrossWorldResult, Verdict } from '../checker/verdict.ts';
 import { namesOfFault } from '../history/fault-names.ts';
 import type { Operation } from '../history/operation.ts';
 import { hasReason, type Reason, reasonsOf } from '../history/reasons/reason.ts';
+import type { Fingerprint } from '../history/store/nightly-run.ts';
 import type { FaultRecord, TrialOutcome } from '../history/trial-records.ts';
 import { listProvedChaseFaults } from '../nemesis/faults/chase/chase.ts';
 import { describeFaultDifferences, listIneffectiveKinds } from '../nemesis/rerun/differences.ts';
@@ -26,7 +27,7 @@ import { isMissedDeadline } from '../trial/verdict/missed-deadline.ts';
 import { type Oracle, oracleOf } from '../trial/verdict/oracle.ts';
 import { findUnsyncedCuts } from '../trial/verdict/power-cuts.ts';
 import { traitsOf, type WorldKind } from '../world/traits.ts';
-import { normalizeShape } from './equivalent-anomalies.ts';
+import { listSymptoms } from './equivalent-anomalies.ts';
 import type { ShrinkClues } from './shrink/servers/clues.ts';
 
 /** Why a trial runs. `purposes.ts` explains each. */
@@ -54,8 +55,10 @@ export interface TrialSummary {
   /** The check and the kind of the first anomaly. Null unless the outcome is a violation. */
   readonly oracle: Oracle | null;
   readonly shape: string | null;
-  /** The kinds of all its anomalies, if it has any. */
-  readonly shapes?: readonly string[] | undefined;
+  /** What its anomalies have in common with other occurrences of the same bugs; see `listSymptoms`. */
+  readonly symptoms?: readonly string[] | undefined;
+  /** The symptoms of all its anomalies, even those that the verdict omits. Present if `examines` was set. */
+  readonly fingerprints?: readonly Fingerprint[] | undefined;
   /** One sentence on what went wrong. */
   readonly summary: string;
   /** Why the trial was broken, undecided or vacuous. */
@@ -69,6 +72,8 @@ export interface TrialSummary {
   readonly virtualNs: number;
   /** Null on processes. */
   readonly traceHash: string | null;
+  /** Set for a simulated trial that failed or is stored. See confirm/same-trial.ts. */
+  readonly answersDigest?: string | undefined;
   /** How often each rare state was reached. */
   readonly marks: { readonly [name: string]: number };
   /** The workload, and the kinds of fault that took effect. */
@@ -154,7 +159,7 @@ export function summarizeTrial(spec: CompleteSpec, run: FinishedRun): TrialSumma
     outcome,
     oracle: oracleOf(verdict),
     shape: anomalies[0]?.shape ?? null,
-    ...(anomalies.length > 0 && { shapes: [...new Set(anomalies.map(normalizeShape))] }),
+    ...(anomalies.length > 0 && { symptoms: listSymptoms(anomalies) }),
     summary: describeResult(run, differences),
     reasons: reasonsOf(verdict),
     operations: statistics.operations,

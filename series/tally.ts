@@ -10,10 +10,9 @@
 import { EXIT_INTERRUPTED, exitCodeOf, worstOf } from '../history/outcome.ts';
 import type { TrialOutcome } from '../history/trial-records.ts';
 import { DEFAULT_FAULTS } from '../trial/spec/schema.ts';
-import { isSameOracle, type Oracle } from '../trial/verdict/oracle.ts';
 import { traitsOf } from '../world/traits.ts';
 import { CoverageGaps } from './coverage-gaps.ts';
-import { isEvidence } from './evidence.ts';
+import { whyInconclusive } from './evidence.ts';
 import { effectOf, purposeOf } from './purposes.ts';
 import type { TrialSummary } from './summary.ts';
 
@@ -22,8 +21,8 @@ export interface TallyOptions {
   readonly requested?: readonly string[] | undefined;
   /** How many trials must be conclusive (see evidence.ts). Default: one. */
   readonly needed?: number;
-  /** If the trials rerun a failure: the check that found it. */
-  readonly originalOracle?: Oracle | null;
+  /** Default: passes and violations are. Reruns of a failure have their own rule; see evidence.ts. */
+  readonly isConclusive?: (trial: TrialSummary) => boolean;
   /** Gets every trial too. It is the tally of a command that runs several series. */
   readonly parent?: Tally | undefined;
 }
@@ -68,8 +67,6 @@ export class Tally {
   overloaded = 0;
   /** The number of conclusive trials; see evidence.ts. */
   counted = 0;
-  /** The number of trials that failed the same check as the failure that they rerun. */
-  same = 0;
   interrupted = false;
   /** The series ended early, because further trials would be broken too. */
   gaveUp = false;
@@ -153,11 +150,9 @@ export class Tally {
     if (trial.overloaded) this.overloaded++;
     this.independentNodes ||= trial.independentNodes === true;
     this.peersConnected ||= trial.peersConnected ?? this.peersConnected;
-    const { originalOracle = null } = this.#options;
-    const isConclusive = isEvidence(trial, originalOracle);
+    const isConclusive = this.#options.isConclusive?.(trial) ?? whyInconclusive(trial, null) === null;
     if (isConclusive) this.counted++;
     this.gaps.add(trial, isConclusive && outcome !== 'violation');
-    if (isSameOracle(trial.oracle, originalOracle)) this.same++;
     for (const [name, times] of Object.entries(trial.marks)) {
       const sum = this.marks.get(name) ?? { times: 0, seeds: 0 };
       this.marks.set(name, { times: sum.times + times, seeds: sum.seeds + 1 });

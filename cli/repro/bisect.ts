@@ -1,23 +1,23 @@
 /** `ordeal repro --bisect`: one step of `git bisect run`, with the exit codes that git expects. */
 
-import { spawnSync } from 'node:child_process';
 import { EXIT_INTERRUPTED } from '../../history/outcome.ts';
 import { describeHistoryChange } from '../../history/store/changed-history.ts';
 import type { ResultsDatabase } from '../../history/store/results-database.ts';
 import type { TrialRow } from '../../history/store/stored-trial.ts';
 import { escapeToOneLine } from '../../runtime/escape-invisible.ts';
-import { hasPrivateNetwork } from '../../runtime/process/private-network.ts';
-import { type BisectVerdict, findFailureShapes, runBisectStep } from '../../series/repro/bisect.ts';
-import { readFailureRate } from '../../series/repro/certainty.ts';
-import { findNightlyFailureRate, listViolationBundles } from '../../series/repro/nightly-output.ts';
+import { type BisectVerdict, runBisectStep } from '../../series/repro/bisect.ts';
+import { listViolationBundles } from '../../series/repro/nightly-output.ts';
 import { resolveInput } from '../../series/repro/resolve-input.ts';
 import { isImportedHistory } from '../../trial/imported/history-source.ts';
 import { InputError } from '../../trial/input-error.ts';
+import { findLaterBuildCommand, findStaleProgram, isMarkedGood } from '../../trial/project/bisection.ts';
 import type { ProjectFlags } from '../../trial/project/project.ts';
-import { loadTrial } from '../../trial/project/recorded.ts';
+import { type LoadedTrial, loadTrial } from '../../trial/project/recorded.ts';
+import { toProjectPath } from '../../trial/project/root.ts';
 import { isReplTrial } from '../../trial/repl/record.ts';
 import { parseStoredVerdict } from '../../trial/stored.ts';
-import { type Oracle, oracleOf } from '../../trial/verdict/oracle.ts';
+import { oracleOf } from '../../trial/verdict/oracle.ts';
+import { BuildError, buildStore } from '../build.ts';
 import type { OutputFlags } from '../flags/parsers.ts';
 import { withInterruptibleRunner } from '../interruptible.ts';
 import { print, printJson } from '../output/print.ts';
@@ -31,6 +31,11 @@ export interface BisectFlags extends ProjectFlags, OutputFlags {
 }
 
 const EXIT_CODES = { good: 0, bad: 1, skip: 125 } as const;
+
+/** After a skip, git would go on trusting that commit. */
+const UNCONFIRMED_GOOD_COMMIT =
+  'the commit that was given as good cannot be judged, so it may have the bug too: start from another one, ' +
+  'or trust it with "git bisect good" and repeat "git bisect run"';
 
 /**
  * Tries to reproduce the failure at the current commit. Throws for a problem that every commit would have, which stops
@@ -46,30 +51,28 @@ export async function reproForBisect(reference: string, flags: BisectFlags): Pro
   const database = openDatabaseFor(flags.store, input);
   try {
     const trial = findOrImportTrial(database, input);
-    const oracle = requireFailedCheck(database, trial);
-    const shapes = findFailureShapes(database, trial, input.kind === 'bundle' ? input.file : null);
+    requireFailedCheck(database, trial);
+    const bundle = input.kind === 'bundle' ? input.file : undefined;
     const printVerdict = (verdict: BisectVerdict): number => {
       if (flags.json) printJson({ trial: trial.id, ...verdict });
       else print(`${trial.id}: ${verdict.commit}: ${escapeToOneLine(verdict.why)}\n`);
+      if (verdict.commit === 'skip' && isMarkedGood()) throw new Error(UNCONFIRMED_GOOD_COMMIT);
       return EXIT_CODES[verdict.commit];
     };
-    // The process outside a private network has already built the program.
-    if (flags.build !== undefined && !hasPrivateNetwork()) {
-      const { status, signal } = spawnSync(flags.build, { shell: true, stdio: ['ignore', 2, 2] });
-      if (status !== 0)
-        return printVerdict({ commit: 'skip', why: `the build failed (${signal ?? `exit code ${status}`})` });
+    let isBuilt: boolean;
+    try {
+      isBuilt = buildStore(flags, () => findLaterBuildCommand(flags.config));
+    } catch (error) {
+      return printVerdict(skipUnusableCommit(error));
     }
     const exitCode = await reexecInPrivateNetwork(trial.provenance.network);
     if (exitCode !== null) return exitCode;
-    const rate =
-      readFailureRate(database, trial) ?? (input.kind === 'bundle' ? findNightlyFailureRate(input.file) : null);
     const { tries, threads } = flags;
     return await withInterruptibleRunner({ max: threads, showsOutput: true }, async (runner, signal) => {
       const verdict = await loadTrial(database, trial, flags)
-        .then((loaded) =>
-          runBisectStep(database, loaded, { runner, signal, oracle, shapes, rate, tries, atOnce: threads }),
-        )
-        .catch(skipOnInputError);
+        .then((loaded) => (isBuilt ? loaded : requireFreshPrograms(loaded)))
+        .then((loaded) => runBisectStep(database, loaded, { runner, signal, bundle, tries, atOnce: threads }))
+        .catch(skipUnusableCommit);
       return signal.aborted ? EXIT_INTERRUPTED : printVerdict(verdict);
     });
   } finally {
@@ -77,19 +80,28 @@ export async function reproForBisect(reference: string, flags: BisectFlags): Pro
   }
 }
 
-/** Returns the check (oracle) that the trial failed. Throws InputError if it failed none or cannot be run again. */
-function requireFailedCheck(database: ResultsDatabase, trial: TrialRow): Oracle {
+/** Throws InputError if the trial failed no check, or cannot be run again. */
+function requireFailedCheck(database: ResultsDatabase, trial: TrialRow): void {
   const change = describeHistoryChange(database, trial);
   if (change !== null) throw new InputError(`the record was changed: ${change}`);
   if (isImportedHistory(trial) || isReplTrial(trial))
     throw new InputError(`trial ${trial.id} has no plan to run again`);
   const oracle = oracleOf(parseStoredVerdict(trial));
   if (oracle === null) throw new InputError(`trial ${trial.id} shows no violation, so there is nothing to bisect`);
-  return oracle;
 }
 
-/** At this commit, the project's files may be missing or invalid. */
-function skipOnInputError(error: unknown): BisectVerdict {
-  if (error instanceof InputError) return { commit: 'skip', why: error.message };
+/** Stops the bisection if every step would test the same program, whatever the commit. */
+function requireFreshPrograms(loaded: LoadedTrial): LoadedTrial {
+  const stale = findStaleProgram(loaded.trial.definitions?.files ?? []);
+  if (stale === undefined) return loaded;
+  throw new Error(
+    `${toProjectPath(stale)} is not in git and was not built for this commit: add --build COMMAND, ` +
+      `or "build" to ordeal.yaml; if it is up to date, add --build ""`,
+  );
+}
+
+/** At this commit, the build may fail, or the project's files may be missing or invalid. */
+function skipUnusableCommit(error: unknown): BisectVerdict {
+  if (error instanceof InputError || error instanceof BuildError) return { commit: 'skip', why: error.message };
   throw error;
 }

@@ -1,46 +1,34 @@
 /**
  * `ordeal repro`: tries to reproduce a recorded trial. It verifies the record and judges it again, then reruns the
- * trial and compares the results. A simulated rerun should have the same trace hash; if changed code makes the seed
- * pass, nearby seeds are tried. On real processes the trial runs several times, to measure a failure rate.
+ * trial and compares the results. series/repro/reproduce.ts makes the runs.
  */
 
 import { Command, Option } from 'commander';
-import { EXIT_INTERRUPTED, exitCodeOf, WORST_FIRST, worstOf } from '../../history/outcome.ts';
+import { EXIT_INTERRUPTED, exitCodeOf, WORST_FIRST } from '../../history/outcome.ts';
 import { describeHistoryChange } from '../../history/store/changed-history.ts';
 import type { ResultsDatabase } from '../../history/store/results-database.ts';
 import { escapeToOneLine } from '../../runtime/escape-invisible.ts';
-import { computeTriesNeeded, type FailureRate, readFailureRate } from '../../series/repro/certainty.ts';
-import {
-  findEnvironmentDifferences,
-  readRecordedSoftware,
-  readRerunEnvironment,
-} from '../../series/repro/differences.ts';
-import { adjustOutcomeForMismatch, findMismatch, hasDrifted, mayHaveChanged } from '../../series/repro/mismatch.ts';
-import { computeSeedsNeeded } from '../../series/repro/nearby-failure.ts';
-import { findNightlyFailureRate, listViolationBundles } from '../../series/repro/nightly-output.ts';
-import {
-  describeVersionChange,
-  type ReproductionResult,
-  reproduceTrial,
-  saveFailureRate,
-} from '../../series/repro/reproduce.ts';
-import { buildRerunSpec } from '../../series/repro/rerun-spec.ts';
-import { resolveInput } from '../../series/repro/resolve-input.ts';
+import { describeVersionChange } from '../../series/repro/differences.ts';
+import { listViolationBundles } from '../../series/repro/nightly-output.ts';
+import { type RecordedFailure, readRecordedFailure, saveFailureRate } from '../../series/repro/recorded-failure.ts';
+import { reproduceTrial } from '../../series/repro/reproduce.ts';
+import { isHistoryFile, resolveInput } from '../../series/repro/resolve-input.ts';
 import { checkFile } from '../../series/shrink/shrink-history.ts';
 import { Tally } from '../../series/tally.ts';
 import { isImportedHistory } from '../../trial/imported/history-source.ts';
-import { describeUnknownName, InputError } from '../../trial/input-error.ts';
+import { InputError } from '../../trial/input-error.ts';
 import { chooseNetworkMode } from '../../trial/project/network.ts';
 import { chooseNightlyNetwork, loadTarget, openProject, targetsOf } from '../../trial/project/project.ts';
 import { type LoadedTrial, loadTrial } from '../../trial/project/recorded.ts';
 import { PROCESS_TRIES } from '../../trial/repro-rate.ts';
 import { parseIntegerFlag, parseListFlag } from '../../trial/spec/flag-values.ts';
-import { parseStoredSpec, parseStoredVerdict } from '../../trial/stored.ts';
+import { parseStoredVerdict } from '../../trial/stored.ts';
 import { writeReport } from '../../trial/trial-report.ts';
-import { describeOracle, type Oracle, oracleOf } from '../../trial/verdict/oracle.ts';
+import { oracleOf } from '../../trial/verdict/oracle.ts';
 import { rejudge } from '../../trial/verdict/rejudge.ts';
 import { judgeAsStored } from '../../trial/verdict/stored-judging.ts';
-import { traitsOf, WORLD_KINDS, type WorldKind } from '../../world/traits.ts';
+import { WORLD_KINDS, type WorldKind } from '../../world/traits.ts';
+import { buildStore } from '../build.ts';
 import { buildCheckedFileJson } from '../check/json.ts';
 import { createExpectOption, resolveJudgeFlags } from '../flags/checker.ts';
 import { addOutputFlags, parseThreadsFlag } from '../flags/parsers.ts';
@@ -52,7 +40,7 @@ import { reexecInPrivateNetwork } from '../private-network.ts';
 import { findOrImportTrial, openDatabaseFor } from '../trial-argument.ts';
 import { type BisectFlags, reproForBisect } from './bisect.ts';
 import { reproduceInOtherWorld } from './other-world.ts';
-import { buildReproJson, formatReproSummary, NO_FAILURE } from './output.ts';
+import { buildReproJson, formatReproSummary } from './output.ts';
 
 interface ReproFlags extends BisectFlags {
   readonly bisect?: boolean;
@@ -85,10 +73,11 @@ const EXAMPLES: readonly HelpExample[] = [
 ];
 
 const HELP_NOTES = `
-The exit code is 1 if any run shows a violation, and otherwise 0. It is 4 if the record was modified, its verdict has
-changed, or a simulated trial did not reproduce with the same code. A run that is inconclusive, or whose faults differed
-from the record, is replaced by another, which at most doubles the number of runs. If too few usable runs remain, the
-exit code is 3. If --world names the other world and the failure does not reproduce there, the exit code is 2, because
+If the recorded trial no longer fails, the trial that it was shrunk from runs too, and then nearby seeds of both. The
+exit code is 1 if any run shows a violation, and 0 if the failure is gone. It is 3 if too few runs could have failed,
+because they lacked the failure's faults or operations. It is 4 if the record was modified, its verdict has changed, or
+a simulated trial did not reproduce with the same code.
+If --world names the other world and the failure does not reproduce there, the exit code is 2, because
 that does not show that it is fixed.`;
 
 export function createReproCommand(setExitCode: (exitCode: number) => void): Command {
@@ -121,7 +110,7 @@ export function createReproCommand(setExitCode: (exitCode: number) => void): Com
         'without',
       ),
     )
-    .option('--build <command>', 'with --bisect: a shell command to run first; if it fails, the commit is skipped')
+    .option('--build <command>', 'a shell command that builds the store first (default: "build" in ordeal.yaml)')
     .addOption(createExpectOption());
   return addOutputFlags(command)
     .addHelpText('after', formatExamples(EXAMPLES))
@@ -133,7 +122,7 @@ async function runRepro(reference: string, flags: ReproFlags): Promise<number> {
   const { tries = 1 } = flags;
   if (tries < 1 || tries > 10_000) throw new InputError('--tries: give 1 to 10000');
   if (flags.bisect) return reproForBisect(reference, flags);
-  if (flags.build !== undefined) throw new InputError('--build needs --bisect');
+  if (!isHistoryFile(reference)) buildStore(flags);
   const bundles = listViolationBundles(reference);
   if (bundles === null) return reproduceInput(reference, flags);
   const { config } = openProject(flags.config);
@@ -157,14 +146,9 @@ async function reproduceInput(reference: string, flags: ReproFlags): Promise<num
       const exitCode = await reexecInPrivateNetwork(trial.provenance.network);
       if (exitCode !== null) return exitCode;
       for (const { text } of changes) printProblem(text);
-      // A nightly run's failure rate is not used for a simulated trial, because its other trials are not nearby seeds
-      // of this one.
-      const rate =
-        readFailureRate(database, trial) ??
-        (input.kind === 'bundle' && !traitsOf(trial).isDeterministic ? findNightlyFailureRate(input.file) : null);
       return await reproduceRecord(
         database,
-        { trial, changes, rate, tally, oracle: oracleOf(parseStoredVerdict(trial)) },
+        { trial, changes, tally, bundle: input.kind === 'bundle' ? input.file : undefined },
         flags,
       );
     }
@@ -177,9 +161,9 @@ async function reproduceInput(reference: string, flags: ReproFlags): Promise<num
     );
     const { id, interrupted } = baseline.stored;
     if (interrupted) return EXIT_INTERRUPTED;
-    const oracle = input.oracle ?? baseline.oracle;
+    const entry = input.oracle ? { ...input.failure, oracle: input.oracle, spec: input.spec } : undefined;
     const trial = { ...database.getTrial(id), definitions: input.spec.definitions };
-    return await reproduceRecord(database, { trial, changes: [], rate: null, tally, oracle }, flags);
+    return await reproduceRecord(database, { trial, changes: [], tally, entry }, flags);
   } finally {
     database.close();
   }
@@ -201,16 +185,17 @@ async function rejudgeFile(file: string, flags: ReproFlags): Promise<number> {
 }
 
 interface RecordToReproduce extends LoadedTrial {
-  /** The check that the trial failed, or null. */
-  readonly oracle: Oracle | null;
-  readonly rate: FailureRate | null;
+  /** The file that the trial came from. */
+  readonly bundle?: string | undefined;
+  /** Set if the trial is a fresh run of this corpus entry. */
+  readonly entry?: RecordedFailure | undefined;
   /** Counts every trial that the command runs. */
   readonly tally: Tally;
 }
 
 async function reproduceRecord(
   database: ResultsDatabase,
-  { trial, changes, oracle, rate, tally }: RecordToReproduce,
+  { trial, changes, bundle, entry, tally }: RecordToReproduce,
   flags: ReproFlags,
 ): Promise<number> {
   const historyChange = describeHistoryChange(database, trial);
@@ -240,102 +225,26 @@ async function reproduceRecord(
     printProblem(`the changed model fails on the record of ${trial.id}: ${rejudged.modelFailure}. Nothing was run.`);
     return exitCodeOf('broken');
   }
+  const oracle = entry?.oracle ?? oracleOf(parseStoredVerdict(trial));
   if (flags.world !== undefined && flags.world !== trial.world)
     return reproduceInOtherWorld(flags.world, { store: database, trial, oracle, flags });
-  // If the baseline of a corpus entry did not fail, its faults are not those of the failure.
-  const spec =
-    oracle !== null && trial.outcome !== 'violation' ? parseStoredSpec(trial) : buildRerunSpec(database, trial);
+  const failure = entry ?? (oracle && readRecordedFailure(database, trial, bundle));
   const warning = describeVersionChange(trial);
   if (warning !== null) printProblem(warning);
-  const isDeterministic = traitsOf(spec).isDeterministic;
-  const tries = flags.tries ?? (isDeterministic ? 1 : computeTriesNeeded(oracle && rate));
-  const faultKinds = [...new Set(spec.schedule.map(({ kind }) => kind))];
-  if (flags.without !== undefined && faultKinds.length === 0)
-    printProblem('this trial has no faults: there is nothing to leave out');
-  const requestedKinds = [...new Set(flags.without ?? [])];
-  const kindsToOmit = faultKinds.length === 0 ? [] : requestedKinds.includes('each') ? faultKinds : requestedKinds;
-  for (const kind of kindsToOmit)
-    if (!faultKinds.includes(kind)) throw new InputError(describeUnknownName('fault of this trial', kind, faultKinds));
-
-  const mayDiffer = mayHaveChanged({ trial, changes, oracle });
-  const results: ReproductionResult[] = [];
-  const { interrupted, probe } = await withInterruptibleRunner(
-    { max: flags.threads, showsOutput: true },
-    async (runner, signal) => {
-      const options = {
-        runner,
-        parent: tally,
-        signal,
-        tries,
-        traceHash: hasDrifted(trial, oracle) ? null : trial.traceHash,
-        of: trial.id,
-        seeds: { from: 0, count: computeSeedsNeeded(spec, rate, 'attended') },
-        enough: flags.tries ?? PROCESS_TRIES,
-        atOnce: flags.threads,
-        onNearby() {
-          if (!flags.quiet) printStderr('this seed takes another course now: trying nearby seeds\n');
-        },
-      };
-      for (const omittedKinds of [[], ...kindsToOmit.map((kind) => [kind])]) {
-        const label = omittedKinds.length === 0 ? '' : ` without ${omittedKinds}`;
-        let runCount = 0;
-        const onTry = ({ tries: usableRuns, same }: { readonly tries: number; readonly same: number }): void => {
-          runCount++;
-          const result = usableRuns === 0 ? 'no run counts yet' : `${same} of ${usableRuns} the same as before`;
-          if (!flags.quiet) printStderr(`run ${runCount} of ${Math.max(runCount, tries)}${label}: ${result}\n`);
-        };
-        if (!signal.aborted)
-          results.push(await reproduceTrial(database, spec, oracle, { ...options, without: omittedKinds, onTry }));
-      }
-      // If the trace differs, one more run distinguishes changed code from nondeterminism.
-      const isUnexplained = results[0]?.sameTrace === false && results[0].nearby === null;
-      const probe = isUnexplained && mayDiffer ? await runner.run(spec, { purpose: 'probe', tally, signal }) : null;
-      return { interrupted: signal.aborted, probe };
-    },
-  );
-
-  const [unchangedReruns] = results;
-  if (unchangedReruns?.nearby && kindsToOmit.length > 0)
-    printProblem(
-      '--without used the recorded trial, which no longer fails, so it does not show which faults are needed',
-    );
-  const savedRate =
-    unchangedReruns === undefined || flags.set !== undefined
-      ? null
-      : saveFailureRate(database, trial, oracle, unchangedReruns);
-  const reportPath = savedRate === null ? null : writeReport(database, trial.id).reportPath;
-  const expectedFailure = oracle === null ? NO_FAILURE : describeOracle(oracle);
-  // Only the unchanged reruns can show that a failure is gone, but any run can show one.
-  const failures = [...tally.finds.keys(), ...tally.brokenOrUnknown];
-  const worstOutcome = worstOf([
-    unchangedReruns?.tally.outcome ?? 'unknown',
-    ...failures.map((failure) => failure.outcome),
-  ]);
-  const isCutShort = interrupted && worstOutcome !== 'violation';
-  const mismatch =
-    unchangedReruns === undefined || isCutShort
-      ? null
-      : findMismatch(database, unchangedReruns, { trial, changes, oracle, probe, interrupted });
-  const outcome = adjustOutcomeForMismatch(mismatch, worstOutcome, spec);
-  const rerun = unchangedReruns?.trials[0]?.stored;
-  const environmentDifferences = rerun
-    ? findEnvironmentDifferences(spec, readRecordedSoftware(trial), readRerunEnvironment(database.getTrial(rerun.id)))
-    : [];
-  const summary = {
-    trial,
-    oracle,
-    expectedFailure,
-    rejudged,
-    warning,
-    rate,
-    results,
-    reportPath,
-    outcome,
-    failures,
-    mismatch,
-    environmentDifferences,
-    flags,
+  const onProgress = (text: string): void => {
+    if (!flags.quiet) printStderr(`${text}\n`);
   };
+  const reproduction = await withInterruptibleRunner({ max: flags.threads, showsOutput: true }, (runner, signal) =>
+    reproduceTrial(
+      database,
+      { trial, changes, oracle },
+      { ...flags, failure, runner, signal, tally, onProgress, onWarning: printProblem },
+    ),
+  );
+  const { recorded, mismatch, outcome, isCutShort } = reproduction;
+  const savedRate = flags.set === undefined ? saveFailureRate(database, trial, oracle, recorded) : null;
+  const reportPath = savedRate === null ? null : writeReport(database, trial.id).reportPath;
+  const summary = { ...reproduction, trial, oracle, rejudged, warning, rate: failure?.rate ?? null, reportPath, flags };
   if (flags.json) printJson(buildReproJson(summary));
   else print(formatReproSummary(summary));
   if (mismatch !== null) printStderr(`ordeal: ${mismatch}\n`);

@@ -12,7 +12,7 @@ import { escapeToOneLine } from '../../runtime/escape-invisible.ts';
 import { ordealCommand } from '../../runtime/shell-quoting.ts';
 import { recordAgain } from '../../series/confirm/record-again.ts';
 import { convertSpecToProcesses, searchInSimulator, whyNotSimulatable } from '../../series/repro/other-world.ts';
-import { reproduceTrial } from '../../series/repro/reproduce.ts';
+import { rerun } from '../../series/repro/rerun.ts';
 import type { Runner } from '../../series/runner.ts';
 import type { TrialSummary } from '../../series/summary.ts';
 import { Tally } from '../../series/tally.ts';
@@ -92,7 +92,7 @@ async function reproduceInSimulator(context: Context): Promise<SearchResult> {
   const counts = { tries: trials, same: found === null ? 0 : 1 };
   const failed = [...tally.finds.keys()].find(({ seed }) => found === null || seed === found.spec.seed);
   if (failed?.spec === undefined) return { ...counts, failed, isExact: false, problem };
-  const { kept, inexact } = await recordAgain(failed.spec, failed.traceHash, runner, { store: database, tally });
+  const { kept, inexact } = await recordAgain(failed.spec, failed, runner, { store: database, tally });
   return { ...counts, failed: kept ?? failed, isExact: inexact === null, problem: inexact };
 }
 
@@ -105,14 +105,16 @@ async function reproduceOnProcesses({
   signal,
 }: Context): Promise<SearchResult> {
   const line = createStatusLine(process.stderr, flags.quiet === true);
-  const { tries, same, trials } = await reproduceTrial(database, convertSpecToProcesses(database, trial), oracle, {
+  const sampleSize = flags.tries ?? PROCESS_TRIES;
+  const { tries, same, trials } = await rerun(convertSpecToProcesses(database, trial), sampleSize, {
     runner,
     signal,
-    tries: flags.tries ?? PROCESS_TRIES,
+    sampleSize,
+    failure: { oracle },
     atOnce: flags.threads,
-    traceHash: null,
-    without: [],
-    of: trial.id,
+    database: () => database,
+    repeatOf: trial.id,
+    keepsRuns: true,
     onTry: (counts) => line.show(() => `on processes: ${counts.same} of ${counts.tries} the same as before`),
   }).finally(line.clear);
   const failed = trials.find((run) => isSameOracle(run.oracle, oracle)) ?? trials.find((run) => run.oracle !== null);

@@ -11,7 +11,8 @@ import type { TrialRow } from '../../history/store/stored-trial.ts';
 import { escapeToOneLine } from '../../runtime/escape-invisible.ts';
 import { ordealCommand } from '../../runtime/shell-quoting.ts';
 import { searchInSimulator, whyNotSimulatable } from '../../series/repro/other-world.ts';
-import { resolveInput } from '../../series/repro/resolve-input.ts';
+import { buildRerunSpec } from '../../series/repro/rerun-spec.ts';
+import { isHistoryFile, resolveInput } from '../../series/repro/resolve-input.ts';
 import type { Runner } from '../../series/runner.ts';
 import { shrinkByRerunning } from '../../series/shrink/processes/shrink.ts';
 import { type ShrinkProgress, shrinkSpec } from '../../series/shrink/shrink.ts';
@@ -25,11 +26,13 @@ import { loadTrial } from '../../trial/project/recorded.ts';
 import { isReplTrial } from '../../trial/repl/record.ts';
 import { describeShrunkAnomaly } from '../../trial/shrunk.ts';
 import { parseDurationFlag } from '../../trial/spec/flag-values.ts';
+import { withOriginal } from '../../trial/spec/original.ts';
 import type { CompleteSpec } from '../../trial/spec/schema.ts';
 import { trialTraits } from '../../trial/spec/traits.ts';
 import { parseStoredSpec, parseStoredVerdict } from '../../trial/stored.ts';
 import { describeOracle, type Oracle, oracleOf } from '../../trial/verdict/oracle.ts';
 import { traitsOf, WORLD_KINDS } from '../../world/traits.ts';
+import { buildStore } from '../build.ts';
 import { createExpectOption, resolveJudgeFlags } from '../flags/checker.ts';
 import { addRenamedOption } from '../flags/deprecated.ts';
 import { addOutputFlags, parseThreadsFlag } from '../flags/parsers.ts';
@@ -95,6 +98,7 @@ export function createShrinkCommand(setExitCode: (exitCode: number) => void): Co
 }
 
 async function runShrink(reference: string, flags: ShrinkFlags): Promise<number> {
+  if (!isHistoryFile(reference)) buildStore(flags);
   const input = await resolveInput(reference, flags);
   if (input.kind === 'history') return shrinkFile(input.file, flags);
   if (input.kind === 'spec' && !traitsOf(input.spec).isDeterministic)
@@ -253,7 +257,12 @@ async function replayAndShrink(trial: TrialRow, oracle: Oracle, context: Context
     return buildReplayJson({ ...search, problem }, result);
   };
   if (search.found === null) return reportSearch(null);
-  const result = await shrinkAndStore(search.found.spec, oracle, trial.id, context);
+  const result = await shrinkAndStore(
+    withOriginal(search.found.spec, buildRerunSpec(database, trial)),
+    oracle,
+    trial.id,
+    context,
+  );
   if (result === null)
     return reportSearch(null, signal.aborted ? 'interrupted' : 'a trial failed there, but not when it ran again');
   return 'problem' in result ? reportSearch(null, result.problem) : reportSearch(result);

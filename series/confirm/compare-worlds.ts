@@ -16,7 +16,7 @@ import { SEED_MAX } from '../../seed/draw.ts';
 import { systemOf } from '../../trial/spec/definitions.ts';
 import type { CompleteSpec } from '../../trial/spec/schema.ts';
 import { isSameOracle } from '../../trial/verdict/oracle.ts';
-import { isEvidence } from '../evidence.ts';
+import { whyInconclusive } from '../evidence.ts';
 import type { TrialSummary } from '../summary.ts';
 import { buildFaultFreeSpec, isFaultFree } from './fault-free-spec.ts';
 
@@ -93,7 +93,7 @@ async function tryOnProcesses(
     const waited = realTrial.doubt === 'late' ? `, where Ordeal waited ${recoveryMs / 1000} s` : '';
     return { agree: true, withdrawn: false, text: `It needs no fault, and shows on real processes too${waited}.` };
   }
-  if (realTrial.outcome === 'violation' || !isEvidence(realTrial, failed.oracle))
+  if (realTrial.outcome === 'violation' || whyInconclusive(realTrial, {}) !== null)
     return buildUndecidedResult(`a trial there ended as ${realTrial.outcome} (${truncate(realTrial.summary, 200)})`);
 
   const cleanTrialText = `a trial of ${timeMs / 1000} s on real processes`;

@@ -23,26 +23,30 @@ import {
 import { type FlagForRole, loadSpec } from '../../trial/project/recorded.ts';
 import { testedCommit } from '../../trial/provenance.ts';
 import { type Definitions, namedSystem } from '../../trial/spec/definitions.ts';
+import { buildOriginalSpec } from '../../trial/spec/original.ts';
 import type { CompleteSpec } from '../../trial/spec/schema.ts';
 import { parseSpec } from '../../trial/spec/spec.ts';
 import { trialTraits } from '../../trial/spec/traits.ts';
-import { parseStoredVerdict } from '../../trial/stored.ts';
-import { oracleOf, oracleSchema } from '../../trial/verdict/oracle.ts';
+import { oracleSchema } from '../../trial/verdict/oracle.ts';
 import { writeAtomically } from '../../trial/write-file.ts';
-import { readFailureRate } from '../repro/certainty.ts';
+import { limitsOf } from '../repro/certainty.ts';
 import { readRecordedSoftware } from '../repro/differences.ts';
-import { buildRerunSpec } from '../repro/rerun-spec.ts';
-import { defaultSeedCount, NEARBY_SEEDS, SERVER_SEEDS_MIN } from './fit-entry.ts';
+import { readRecordedFailure } from '../repro/recorded-failure.ts';
 import { findMovedSystem } from './moved-system.ts';
 
 export const CORPUS_DIRECTORY = 'test/corpus';
 
 const TRIES_MAX = 10_000;
+const OLD_DEFAULT_TRIES = 30;
 
-const entrySchema = z.strictObject({
+export const entrySchema = z.strictObject({
   name: z.string(),
   /** The check that detected the failure. */
   oracle: oracleSchema,
+  /** The kinds of anomaly that count as this failure. */
+  symptoms: z.array(z.string()).optional(),
+  /** The client methods in the failure's proof. A try counts only if each succeeds. */
+  methods: z.array(z.string()).optional(),
   /** The commit at which the failure was found, for reproducing it. */
   commit: z.string().nullable(),
   note: z.string(),
@@ -69,12 +73,6 @@ export interface UnloadableEntry {
   /** The name of its file. */
   readonly name: string;
   readonly problem: string;
-}
-
-/** A range of an entry's tries, which are numbered from 0. */
-export interface TryRange {
-  readonly from: number;
-  readonly count: number;
 }
 
 export interface LoadedCorpus {
@@ -125,11 +123,17 @@ export async function loadCorpus(directory: string, flags: ProjectFlags, flagOf?
       const allowed = { config: flags.config, set: flags.set, definitions };
       const spec = parseSpec(await loadSpec({ ...entry.spec, system }, allowed, flagOf));
       definitions = spec.definitions;
+      // An original that no longer suits the system makes only this entry unloadable.
+      buildOriginalSpec(spec);
       // Earlier versions, which stored no name of the system, gave every simulated entry this number unmeasured.
-      const hasOldDefault = entry.systemName === undefined && entry.tries === NEARBY_SEEDS;
+      const hasOldDefault = entry.systemName === undefined && entry.tries === OLD_DEFAULT_TRIES;
       // Any change to a server changes the execution of a seed, so a single run would prove almost nothing.
-      if (trialTraits(spec).simulatesServers) entry.tries = Math.max(entry.tries ?? 1, SERVER_SEEDS_MIN);
-      entries.push({ ...entry, spec, ...(hasOldDefault && { tries: defaultSeedCount(spec) }) });
+      if (trialTraits(spec).simulatesServers) entry.tries = Math.max(entry.tries ?? 1, limitsOf(spec).triesMin);
+      entries.push({
+        ...entry,
+        spec,
+        ...(hasOldDefault && { tries: Math.max(OLD_DEFAULT_TRIES, limitsOf(spec).triesMin) }),
+      });
     } catch (error) {
       const problem = entry === undefined ? describeError(error) : `${file} cannot be run: ${describeError(error)}`;
       unloadable.push({ name: basename(file), problem });
@@ -188,9 +192,8 @@ export function buildEntry(
   trial: TrialRow,
   given: { readonly name?: string; readonly note: string; readonly tries?: number },
 ): CorpusEntry {
-  const oracle = oracleOf(parseStoredVerdict(trial));
-  if (oracle === null) throw new InputError(`trial ${trial.id} shows no violation`);
-  const spec = buildRerunSpec(database, trial);
+  const { spec, ...failure } = readRecordedFailure(database, trial);
+  const { oracle } = failure;
   const nameParts = [
     ...spec.bugs,
     oracle.invariant ?? oracle.violation,
@@ -207,14 +210,12 @@ export function buildEntry(
   } = given;
   if ((tries ?? 1) > TRIES_MAX) throw new InputError(`--tries: give 1 to ${TRIES_MAX}`);
   const commit = testedCommit(trial.provenance);
-  const rate = readFailureRate(database, trial) ?? undefined;
   return {
     name,
-    oracle,
+    ...failure,
     commit,
     note,
     tries,
-    rate,
     systemName: namedSystem(spec).name,
     software: readRecordedSoftware(trial),
     spec,

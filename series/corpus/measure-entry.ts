@@ -5,28 +5,19 @@
  */
 
 import { pluralize } from '../../reports/wording.ts';
-import type { CompleteSpec } from '../../trial/spec/schema.ts';
 import { traitsOf } from '../../world/traits.ts';
-import { computeDetectionChance, computeTriesNeeded, describeCertainty, type FailureRate } from '../repro/certainty.ts';
+import { describeCertainty, type FailureRate, limitsOf, planTries } from '../repro/certainty.ts';
+import { buildNeighbourSpec, measureFailoverMs } from '../repro/neighbours.ts';
+import { type RerunResult, rerun } from '../repro/rerun.ts';
 import type { Runner } from '../runner.ts';
-import { runSeries } from '../series.ts';
 import { runsSlowly } from '../slow-trials.ts';
 import { Tally } from '../tally.ts';
 import type { CorpusEntry } from './corpus.ts';
-import {
-  buildNeighbourSpec,
-  defaultSeedCount,
-  measureFailoverMs,
-  PROCESS_STRETCH_FACTORS,
-  SERVER_SEEDS_MIN,
-} from './fit-entry.ts';
 
-/** A regression runs unattended, and its rate drifts as the code changes. So it must be surer than `repro`. */
-const CONFIDENCE = 0.99;
 /** Measuring ends after this many failures or runs. */
 const LIMITS = {
-  slow: { failures: 5, runs: 30, triesMax: 100 },
-  quick: { failures: 10, runs: 300, triesMax: 1000 },
+  slow: { failures: 5, runs: 30 },
+  quick: { failures: 10, runs: 300 },
 };
 
 export interface MeasureOptions {
@@ -39,6 +30,8 @@ export interface MeasureOptions {
 
 export interface MeasuredEntry {
   readonly entry: CorpusEntry;
+  /** The new counts, if a run failed. The entry's rate includes them. */
+  readonly measured?: FailureRate | undefined;
   /** Tells the user how likely the entry is to catch the bug again. */
   readonly notes: readonly string[];
 }
@@ -48,65 +41,42 @@ export interface MeasuredEntry {
  * earlier failure rate is used.
  */
 export async function measureEntry(given: CorpusEntry, options: MeasureOptions): Promise<MeasuredEntry> {
-  const { spec, rate: earlierRate = null } = given;
-  const { isDeterministic: repeats } = traitsOf(spec);
-  const defaultTries = repeats ? defaultSeedCount(spec) : computeTriesNeeded(earlierRate);
+  const { spec } = given;
+  const { isDeterministic } = traitsOf(spec);
   const failoverMs = await measureFailoverMs(spec, options.runner, { tally: new Tally(), signal: options.signal });
-  if (given.tries !== undefined || (repeats && spec.bugs.length > 0)) {
-    const { tries = defaultTries } = given;
-    return { entry: { ...given, tries, failoverMs }, notes: repeats ? [] : [describeCertainty(earlierRate, tries)] };
+  if (given.tries !== undefined || (isDeterministic && spec.bugs.length > 0)) {
+    const { tries = limitsOf(spec).triesMin } = given;
+    return {
+      entry: { ...given, tries, failoverMs },
+      notes: isDeterministic ? [] : [describeCertainty(given.rate, tries)],
+    };
   }
-  const { tally, measured } = await runTries(given, options);
-  const runMs = tally.counted === 0 ? undefined : Math.ceil(tally.effort.wallMs / measured.tries);
-  const rate = measured.same > 0 ? measured : earlierRate;
-  const tries = rate === null ? defaultTries : computeRegressionTries(rate, spec);
-  const noFailureNote = `it failed in none of ${pluralize(measured.tries, repeats ? 'nearby scenario' : 'run')} now`;
+  const { tally, same, tries } = await measureRate(given, options);
+  const runMs = tries === 0 ? undefined : Math.ceil(tally.effort.wallMs / tries);
+  const measured = same > 0 ? { same, tries } : undefined;
+  const rate = measured
+    ? { same: same + (given.rate?.same ?? 0), tries: tries + (given.rate?.tries ?? 0) }
+    : given.rate;
+  const plan = planTries({ spec, rate }, 'high');
+  const noFailureNote = `it failed in none of ${pluralize(tries, isDeterministic ? 'nearby scenario' : 'run')} now`;
   const advice = 'so it may guard nothing: add it while the bug is in, with a longer --budget, or before shrinking';
   const notes = [
     ...tally.brokenOrUnknown.slice(0, 1).map(({ outcome, summary }) => `a run was ${outcome}: ${summary}`),
-    ...(measured.same > 0
-      ? []
-      : [rate === null ? `${noFailureNote}, ${advice}` : `${noFailureNote}, as expected after a fix`]),
-    describeCertainty(rate, tries),
+    ...(measured ? [] : [`${noFailureNote}, ${rate ? 'as expected after a fix' : advice}`]),
+    describeCertainty(rate, plan.tries),
   ];
-  const nearbyTries = PROCESS_STRETCH_FACTORS.length;
-  if (!repeats) notes.push(`${nearbyTries} more runs hunt near its scenario, in case the store's timing changes`);
-  const counts = repeats ? { tries } : { tries: tries + nearbyTries, nearbyTries };
-  return { entry: { ...given, ...counts, rate: rate ?? undefined, runMs, failoverMs }, notes };
+  return { entry: { ...given, ...plan, rate, runMs, failoverMs }, measured, notes };
 }
 
-/** Runs what a check of the entry would run, one at a time. Any violation counts, because any fails the check. */
-async function runTries({ spec, oracle, rate }: CorpusEntry, { runner, signal, budgetMs, onRun }: MeasureOptions) {
-  const { isDeterministic: repeats } = traitsOf(spec);
+/** Makes the tries that a check of the entry would make. */
+function measureRate(entry: CorpusEntry, { onRun, ...options }: MeasureOptions): Promise<RerunResult> {
+  const { spec } = entry;
   const { failures, runs } = runsSlowly(spec) ? LIMITS.slow : LIMITS.quick;
-  const tally = new Tally({ originalOracle: oracle });
-  // When an entry of slow trials is checked, inconclusive runs are replaced, so they do not count as tries here.
-  const currentRate = (): FailureRate => ({
-    same: tally.outcomes.violation,
-    tries: runsSlowly(spec) ? tally.counted : tally.trials,
+  const triesIfFixed = entry.rate ? planTries(entry, 'high').tries : runs;
+  return rerun(traitsOf(spec).isDeterministic ? (n) => buildNeighbourSpec(spec, n + 1) : spec, runs, {
+    ...options,
+    failure: entry,
+    isEnough: ({ same, tries }) => same >= failures || (same === 0 && tries >= triesIfFixed),
+    onTry: onRun,
   });
-  const isFixed = (): boolean =>
-    rate !== undefined && currentRate().same === 0 && tally.counted >= computeRegressionTries(rate, spec);
-  function* specs() {
-    for (let n = 1; n <= runs && currentRate().same < failures && !isFixed(); n++)
-      yield repeats ? buildNeighbourSpec(spec, n) : spec;
-  }
-  const executor = runner.executor(spec.world, { purpose: 'repeat' }, () => 1);
-  await runSeries(specs(), executor, {
-    tally,
-    signal,
-    budgetMs,
-    endsAt: ({ outcome }) => outcome === 'broken',
-    onTrial: () => onRun?.(currentRate()),
-  });
-  return { tally, measured: currentRate() };
-}
-
-function computeRegressionTries(rate: FailureRate, spec: CompleteSpec): number {
-  const { isDeterministic: repeats } = traitsOf(spec);
-  const { triesMax } = runsSlowly(spec) ? LIMITS.slow : LIMITS.quick;
-  const seedsMin = runsSlowly(spec) ? SERVER_SEEDS_MIN : defaultSeedCount(spec);
-  let tries = repeats ? seedsMin : computeTriesNeeded(rate);
-  while (tries < triesMax && computeDetectionChance(rate, tries) < CONFIDENCE) tries++;
-  return tries;
 }

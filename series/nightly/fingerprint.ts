@@ -11,9 +11,7 @@ import type { Anomaly, Verdict } from '../../checker/verdict.ts';
 import { groupBy } from '../../history/lists.ts';
 import type { Operation } from '../../history/operation.ts';
 import { computeFailureId, stablePartsOf } from '../../history/reasons/failure-id.ts';
-import { parseLegacyReason } from '../../history/reasons/legacy-sentences.ts';
 import { hasReason, type Reason, reasonFor, reasonsOf } from '../../history/reasons/reason.ts';
-import { reasonSchema } from '../../history/reasons/schema.ts';
 import type { Fingerprint } from '../../history/store/nightly-run.ts';
 import type { ResultsDatabase } from '../../history/store/results-database.ts';
 import type { TrialRow } from '../../history/store/stored-trial.ts';
@@ -24,7 +22,7 @@ import type { TrialData } from '../../reports/trial/trial-data.ts';
 import { truncate } from '../../reports/wording.ts';
 import { asVerdict } from '../../trial/stored.ts';
 import { listedTitle, titleOf } from '../../trial/trial-report.ts';
-import { EQUIVALENT_SHAPES, normalizeShape } from '../equivalent-anomalies.ts';
+import { crashReasonOf, EQUIVALENT_SHAPES, normalizeShape } from '../equivalent-anomalies.ts';
 
 const MESSAGE_CHARS_MAX = 160;
 
@@ -100,7 +98,11 @@ export function fingerprintOfReason(outcome: TrialOutcome, reason: Reason, syste
   };
 }
 
-function fingerprintOfAnomaly(anomaly: Anomaly, context: FingerprintContext): Fingerprint {
+/** Stands for whatever a failed trial may show besides the anomalies that were found. */
+export const fingerprintOfUnexamined = (context: FingerprintContext): Fingerprint =>
+  buildFingerprint('violation', context, ['unexamined'], 'Not every answer could be examined');
+
+export function fingerprintOfAnomaly(anomaly: Anomaly, context: FingerprintContext): Fingerprint {
   const { operation } = context;
   const { violation, facts } = anomaly;
   const shape = normalizeShape(anomaly);
@@ -110,7 +112,7 @@ function fingerprintOfAnomaly(anomaly: Anomaly, context: FingerprintContext): Fi
       return buildFingerprint('violation', context, [violation, String(facts.invariant)], title);
     case 'crash': {
       // `codedReason` is the cause of the crash as a code with data. Earlier versions stored only its text.
-      const reason = reasonSchema.safeParse(facts.codedReason).data ?? parseLegacyReason(String(facts.reason ?? ''));
+      const reason = crashReasonOf(anomaly);
       return {
         ...buildFingerprint('violation', context, [violation, ...stablePartsOf(reason)], appendMessage(title, reason)),
         code: reason.code,

@@ -8,8 +8,9 @@ import type { CanaryConfig } from '../../trial/project/config.ts';
 import type { SpecNames } from '../../trial/spec/definitions.ts';
 import type { CompleteSpec } from '../../trial/spec/schema.ts';
 import type { WorldKind } from '../../world/traits.ts';
-import type { CorpusEntry, TryRange, UnloadableEntry } from '../corpus/corpus.ts';
+import type { CorpusEntry, UnloadableEntry } from '../corpus/corpus.ts';
 import type { HuntTarget } from '../hunt/target.ts';
+import type { TryRange } from '../repro/certainty.ts';
 
 /** One planned item. `estimateMs` is the time budgeted for it; after `limitMs` it is considered hung and is stopped. */
 export type PlanItem = CorpusItem | CanaryItem | TrialItem | HuntItem;

@@ -8,8 +8,9 @@ import { NIGHTLY_ITEMS_MAX, type NightlyItem, NOTHING_MEASURED } from '../../his
 import { InputError } from '../../trial/input-error.ts';
 import type { Config } from '../../trial/project/config.ts';
 import { BUILT_IN_DEFINITIONS, type Definitions } from '../../trial/spec/definitions.ts';
-import { buildCanaryItems, buildHuntItems, buildTrialItems, hashOf } from './build-items.ts';
+import { buildCanaryItems, buildTrialItems, hashOf } from './build-items.ts';
 import { computeHuntShare, resolveMatrices } from './defaults.ts';
+import { buildHuntItems } from './hunt-items.ts';
 import { expandMatrix } from './matrix.ts';
 import type { PlanItem, Regression } from './plan-item.ts';
 import { itemTargetOf } from './plan-item.ts';
@@ -36,7 +37,7 @@ export interface NightlyPlan {
   readonly definitions: Definitions;
   /** A hash of the fields above, as twelve hexadecimal digits. */
   readonly hash: string;
-  /** The regressions and matrix cells for which the budget has no time on this date. */
+  /** The regressions, matrix cells and hunts for which the budget has no time on this date. */
   readonly unplanned: readonly string[];
 }
 
@@ -77,8 +78,8 @@ export function planNightlyRun(
     Math.min(beforeHuntMs, longestFillerTrialMs(cells)),
   );
   const { items: trials, unplanned } = buildTrialItems(cells, day, trialBudgetMs);
-  const items: PlanItem[] = [...leadingItems, ...trials];
-  if (share > 0) items.push(...buildHuntItems(config, day, bugs, share));
+  const hunts = buildHuntItems(config, day, bugs, share);
+  const items: PlanItem[] = [...leadingItems, ...trials, ...hunts.items];
   if (items.length > NIGHTLY_ITEMS_MAX)
     throw new InputError(
       `the plan has ${items.length} items, more than ${NIGHTLY_ITEMS_MAX}: give it a smaller budget`,
@@ -88,7 +89,7 @@ export function planNightlyRun(
     budgetMs,
     bugs,
     items,
-    unplanned: [...corpus.deferred, ...unplanned],
+    unplanned: [...corpus.deferred, ...unplanned, ...hunts.unplanned],
     definitions: config.definitions ?? BUILT_IN_DEFINITIONS,
     hash: hashOf([date, budgetMs, bugs, items.map(withoutPaths)]),
   };
@@ -101,10 +102,13 @@ export function whyRegressionTooLong(config: Config, entry: Regression['entry'])
   const cells = resolveMatrices(config).flatMap((matrix) => expandMatrix(config, matrix, []));
   const regressionBudgetMs = computeRegressionBudgetMs(config, cells, sumEstimatesMs(buildCanaryItems(config, 0)));
   const demand = estimateDemand(entry);
-  const runCount = packTurns([demand], regressionBudgetMs).length;
-  if (runCount === 1) return null;
+  const runCount = packTurns([demand], regressionBudgetMs - demand.fixedMs).length;
+  if (runCount === 1 || (demand.tries === 0 && demand.fixedMs <= regressionBudgetMs)) return null;
   const budgetText = `a night has ${Math.floor(regressionBudgetMs / 1000)} s for regressions`;
-  const result = runCount === 0 ? 'no night will run it' : `its tries are spread over at least ${runCount} nights`;
+  const result =
+    runCount === 0
+      ? 'a night runs at most its recorded trial'
+      : `its tries are spread over at least ${runCount} nights`;
   return `${budgetText} and a try needs ${Math.ceil(demand.runMs / 100) / 10} s, so ${result}: raise the night's budget`;
 }
 

@@ -1,6 +1,7 @@
 /**
  * Chooses which corpus entries (regression tests made from past failures) a nightly run executes, and builds their plan
- * items. They get a bounded part of the budget. If their tries need more, they rotate over several dates (rotation.ts).
+ * items. Every run tries each entry's recorded trial, and the original that it was shrunk from. The further tries get a
+ * bounded part of the budget, and rotate over several dates if they need more (rotation.ts).
  */
 
 import { existsSync } from 'node:fs';
@@ -10,10 +11,12 @@ import { DEFAULT_SYSTEM } from '../../systems/registry.ts';
 import type { Config } from '../../trial/project/config.ts';
 import { specFieldsOf } from '../../trial/project/project.ts';
 import { type SpecNames, systemOf } from '../../trial/spec/definitions.ts';
+import { buildOriginalSpec } from '../../trial/spec/original.ts';
 import type { CompleteSpec } from '../../trial/spec/schema.ts';
 import { traitsOf } from '../../world/traits.ts';
-import { CORPUS_DIRECTORY, type CorpusEntry, readCorpus, type TryRange } from '../corpus/corpus.ts';
-import { buildProcessTrySpec, fitSpecToFailover } from '../corpus/fit-entry.ts';
+import { CORPUS_DIRECTORY, type CorpusEntry, readCorpus } from '../corpus/corpus.ts';
+import { countOriginalRuns, countRuns, type TryRange } from '../repro/certainty.ts';
+import { buildNeighbourSpec, fitSpecToFailover } from '../repro/neighbours.ts';
 import { runsSlowly } from '../slow-trials.ts';
 import { hashOf, requireUniqueIds, resolveMainTarget, SLACK_MS } from './build-items.ts';
 import { estimateTrialMs, longestRealMs, type MatrixCell } from './matrix.ts';
@@ -23,6 +26,7 @@ import { packTurns, type RegressionDemand, selectTurn } from './rotation.ts';
 /** For simulated entries that were not measured. */
 const HOSTED_ENTRY_MS = 1500;
 const PROGRAM_RUN_MS = 500;
+const ONLY_RECORDED: TryRange = { from: 0, count: 1 };
 /** The nightly run's machine may be slower than the one that measured. That matters less where a trial mostly waits. */
 const MARGIN = { realTime: 1.2, simulated: 2 };
 
@@ -65,17 +69,25 @@ export function buildRegressionItems(
   requireUniqueIds(all, 'regression');
   const triesByShard = Array.from({ length: shards }, (_, shard) => {
     const ofShard = all.filter(({ position, runMs }) => position % shards === shard && runMs > 0);
-    return selectTurn(date, packTurns(ofShard, budgetMs / shards));
+    const fixedMs = ofShard.reduce((sum, regression) => sum + regression.fixedMs, 0);
+    return selectTurn(
+      date,
+      packTurns(
+        ofShard.filter(({ tries }) => tries > 0),
+        budgetMs / shards - fixedMs,
+      ),
+    );
   });
   const items = all.flatMap((candidate) => {
-    const part =
-      candidate.runMs === 0 ? { from: 0, count: 1 } : triesByShard[candidate.position % shards]?.get(candidate);
-    return part === undefined ? [] : buildCorpusItem(candidate, part, tested);
+    const turn = triesByShard[candidate.position % shards]?.get(candidate);
+    return turn === undefined && isPlanted(candidate.entry) ? [] : buildCorpusItem(candidate, turn, tested);
   });
   const deferred = all.flatMap(({ id, tries }) => {
     const item = items.find((candidate) => candidate.id === id);
     if (item === undefined) return id;
-    return item.part === undefined ? [] : `${id} (${tries - item.part.count} of its ${tries} tries)`;
+    if (item.part === undefined) return [];
+    const furtherTries = item.part.from === 0 ? 0 : item.part.count;
+    return `${id} (${tries - furtherTries} of its ${tries + 1} tries)`;
   });
   return { items, deferred };
 }
@@ -92,39 +104,65 @@ function loadShippedRegressions(
     .map((entry) => ({ directory, entry }));
 }
 
-export function estimateDemand(entry: Regression['entry']): RegressionDemand {
-  if ('problem' in entry) return { tries: 1, runMs: 0 };
-  const { tries = 1, spec } = entry;
-  // A planted bug must show in one of all its tries, so these stay together.
-  return spec.bugs.length > 0
-    ? { tries: 1, runMs: tries * estimateTryMs(entry) }
-    : { tries, runMs: estimateTryMs(entry) };
+const isPlanted = (entry: Regression['entry']): boolean => 'spec' in entry && entry.spec.bugs.length > 0;
+
+/** `tries` counts only those that may take turns. `fixedMs` is for the runs that every nightly run makes. */
+type EntryDemand = RegressionDemand & { readonly fixedMs: number };
+
+export function estimateDemand(entry: Regression['entry']): EntryDemand {
+  if ('problem' in entry) return { tries: 0, runMs: 0, fixedMs: 0 };
+  const { tries = 1 } = entry;
+  const sumMs = (part?: TryRange) =>
+    listRunSpecs(entry, part).reduce((sum, spec) => sum + estimateRunMs(entry, spec), 0);
+  // A planted bug tests Ordeal, not the store. It must show in one of all its tries, so these take their turn together.
+  if (isPlanted(entry)) return { tries: 1, runMs: sumMs(), fixedMs: 0 };
+  const fixedMs = sumMs(ONLY_RECORDED);
+  return { tries: tries - 1, runMs: tries === 1 ? fixedMs : Math.ceil((sumMs() - fixedMs) / (tries - 1)), fixedMs };
 }
 
-/** The spec of each try, as far as it is known without measuring the failover time. */
-function buildTrySpecs(entry: CorpusEntry): CompleteSpec[] {
-  const spec = fitSpecToFailover(entry);
-  return Array.from({ length: entry.tries ?? 1 }, (_, n) => buildProcessTrySpec(spec, entry, n));
+/** The runs of a check in which all are conclusive. A simulated neighbour is estimated like its own trial. */
+function listRunSpecs(entry: CorpusEntry, part?: TryRange): CompleteSpec[] {
+  const plan = { tries: entry.tries ?? 1, nearbyTries: entry.nearbyTries, part };
+  const list = (spec: CompleteSpec, { repeats, neighbours }: ReturnType<typeof countRuns>): CompleteSpec[] => {
+    const fitted = fitSpecToFailover({ ...entry, spec });
+    const isStretched = (n: number): boolean => n >= repeats && traitsOf(spec).hasRealTime;
+    return Array.from({ length: repeats + neighbours }, (_, n) =>
+      isStretched(n) ? buildNeighbourSpec(fitted, n - repeats + 1) : fitted,
+    );
+  };
+  const original = isPlanted(entry) ? null : buildOriginalSpec(entry.spec);
+  return [
+    ...list(entry.spec, countRuns(entry.spec, plan)),
+    ...(original ? list(original, countOriginalRuns(original, plan)) : []),
+  ];
 }
 
-function estimateTryMs(entry: CorpusEntry): number {
-  const { runMs, tries = 1 } = entry;
-  const spec = fitSpecToFailover(entry);
-  const { hasRealTime } = traitsOf(spec);
-  const margin = hasRealTime ? MARGIN.realTime : MARGIN.simulated;
-  const meanTimeMs = buildTrySpecs(entry).reduce((sum, { timeMs }) => sum + timeMs, 0) / tries;
-  if (runMs !== undefined) return Math.ceil((runMs * margin * meanTimeMs) / entry.spec.timeMs);
+function estimateRunMs({ runMs, tries = 1, spec: recorded }: CorpusEntry, spec: CompleteSpec): number {
+  const margin = traitsOf(spec).hasRealTime ? MARGIN.realTime : MARGIN.simulated;
+  if (runMs !== undefined && spec.world === recorded.world)
+    return Math.ceil((runMs * margin * spec.timeMs) / recorded.timeMs);
   if (runsSlowly(spec)) return estimateTrialMs(spec);
   return systemOf(spec).runsPrograms ? PROGRAM_RUN_MS : Math.ceil(HOSTED_ENTRY_MS / tries);
 }
 
 /** An entry that cannot be loaded is listed under the nightly run's own system, `tested`. */
 function buildCorpusItem(
-  { id, position, directory, entry, tries, runMs }: Regression & RegressionDemand & Pick<CorpusItem, 'id' | 'position'>,
-  part: TryRange,
+  {
+    id,
+    position,
+    directory,
+    entry,
+    tries,
+    runMs,
+    fixedMs,
+  }: Regression & EntryDemand & Pick<CorpusItem, 'id' | 'position'>,
+  turn: TryRange | undefined,
   tested: SpecNames,
 ): CorpusItem {
   const { name } = entry;
+  const furtherTries = turn?.count ?? 0;
+  // Try 0, the recorded trial, takes no turns.
+  const part = turn ? { ...turn, from: turn.from + 1 } : ONLY_RECORDED;
   const common = {
     id,
     kind: 'corpus',
@@ -133,21 +171,21 @@ function buildCorpusItem(
     directory,
     position,
     entry: name,
-    estimateMs: part.count * runMs,
+    estimateMs: fixedMs + furtherTries * runMs,
   } as const;
   if ('problem' in entry) {
     const { system = DEFAULT_SYSTEM } = tested;
     return { ...common, system, seed: null, regression: { ...entry, spec: tested }, limitMs: SLACK_MS };
   }
   const { spec } = entry;
-  const limitOf = runsSlowly(spec) ? longestRealMs : estimateTrialMs;
+  const limitOf = (run: CompleteSpec): number => (runsSlowly(run) ? longestRealMs(run) : estimateTrialMs(run));
   return {
     ...common,
     ...(spec.bugs.length > 0 && { title: `is still found: ${name}` }),
-    ...(part.count < tries && { part }),
+    ...(furtherTries < tries && { part }),
     system: spec.system,
     seed: spec.seed,
     regression: entry,
-    limitMs: SLACK_MS + buildTrySpecs(entry).reduce((sum, trySpec) => sum + limitOf(trySpec), 0),
+    limitMs: SLACK_MS + listRunSpecs(entry).reduce((sum, trySpec) => sum + limitOf(trySpec), 0),
   };
 }

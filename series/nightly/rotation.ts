@@ -4,7 +4,7 @@
  * between runs.
  */
 
-import type { TryRange } from '../corpus/corpus.ts';
+import type { TryRange } from '../repro/certainty.ts';
 
 /** The work of one regression: `tries` runs of `runMs` each. */
 export interface RegressionDemand {

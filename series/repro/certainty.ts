@@ -1,14 +1,13 @@
 /**
- * The statistics of flaky failures: how many clean reruns it takes to call one gone, and what a given number of them
- * proves. `ordeal repro`, bisecting, the corpus and nightly replays all use it.
+ * The statistics of flaky failures: how many clean tries it takes to call one gone, and what they prove. A *try* is a
+ * conclusive run of the recorded trial or of a neighbour, which has another seed and timing. Try 0 is the recorded
+ * trial. In the simulator, all further tries are neighbours; on processes, only the last few are.
  */
 
-import { readReproCounts } from '../../history/store/repro-counts.ts';
-import type { ResultsDatabase } from '../../history/store/results-database.ts';
-import type { TrialRow } from '../../history/store/stored-trial.ts';
 import { pluralize } from '../../reports/wording.ts';
-import { testedCommit } from '../../trial/provenance.ts';
 import { PROCESS_TRIES } from '../../trial/repro-rate.ts';
+import type { CompleteSpec } from '../../trial/spec/schema.ts';
+import { trialTraits } from '../../trial/spec/traits.ts';
 
 /** While the bug was present, `same` of `tries` runs reproduced the failure. */
 export interface FailureRate {
@@ -16,20 +15,74 @@ export interface FailureRate {
   readonly tries: number;
 }
 
-export const CONFIDENCE = 0.95;
-const TRIES_MIN = 3;
-const TRIES_MAX = 100;
+/** The chance that an unfixed bug shows. Somebody waits for `repro`; unattended commands need the high one. */
+const CONFIDENCE = { normal: 0.95, high: 0.99 };
+export type Confidence = keyof typeof CONFIDENCE;
 
+/** By the cost of a run. Inconclusive runs are replaced, up to `runsPerTry` runs for each try. */
+const LIMITS = {
+  processes: { triesMin: 3, triesMax: 100, triesWithoutRate: { normal: PROCESS_TRIES, high: 20 }, runsPerTry: 2 },
+  servers: { triesMin: 5, triesMax: 100, triesWithoutRate: { normal: 30, high: 100 }, runsPerTry: 3 },
+  // A program's failure rate may drop with any build, even of the same source.
+  programs: { triesMin: 100, triesMax: 1000, triesWithoutRate: { normal: 30, high: 300 }, runsPerTry: 10 },
+  hosted: { triesMin: 30, triesMax: 1000, triesWithoutRate: { normal: 30, high: 300 }, runsPerTry: 10 },
+};
+const NEARBY_TRIES_ON_PROCESSES = 2;
 /**
- * Sums the reruns of code that had the bug: series that failed, and series at the recorded commit. Null if none failed.
+ * Keeps the neighbours of different parts apart: it exceeds every `runsPerTry`. As a prime, it skips no stretch factor.
  */
-export function readFailureRate(database: ResultsDatabase, trial: TrialRow): FailureRate | null {
-  const recordedCommit = testedCommit(trial.provenance);
-  const counts = readReproCounts(database.directory, trial.id).filter(
-    ({ same, commit }) => same > 0 || (commit !== null && commit === recordedCommit && !commit.endsWith('-dirty')),
-  );
-  const sum = (field: keyof FailureRate): number => counts.reduce((total, count) => total + count[field], 0);
-  return sum('same') === 0 ? null : { same: sum('same'), tries: sum('tries') };
+const NEIGHBOURS_PER_TRY = 11;
+
+export function limitsOf(spec: CompleteSpec) {
+  const { isDeterministic, simulatesServers, isTraced } = trialTraits(spec);
+  if (!isDeterministic) return LIMITS.processes;
+  return simulatesServers ? LIMITS.servers : isTraced ? LIMITS.programs : LIMITS.hosted;
+}
+
+export interface TryRange {
+  readonly from: number;
+  readonly count: number;
+}
+
+export interface TryPlan {
+  readonly tries: number;
+  /** On processes: how many of the tries are neighbours. Default: none. */
+  readonly nearbyTries?: number | undefined;
+  /** The tries to run now, if they take turns over several nightly runs. */
+  readonly part?: TryRange | undefined;
+  /** How many of the tries earlier nightly runs have passed. */
+  readonly cleanBefore?: number;
+}
+
+export function planTries(
+  { spec, rate }: { readonly spec: CompleteSpec; readonly rate?: FailureRate | undefined },
+  confidence: Confidence,
+): TryPlan {
+  const { triesMin, triesMax, triesWithoutRate } = limitsOf(spec);
+  let tries = rate === undefined ? triesWithoutRate[confidence] : triesMin;
+  while (rate !== undefined && tries < triesMax && computeDetectionChance(rate, tries) < CONFIDENCE[confidence])
+    tries++;
+  if (trialTraits(spec).isDeterministic) return { tries };
+  return { tries: tries + NEARBY_TRIES_ON_PROCESSES, nearbyTries: NEARBY_TRIES_ON_PROCESSES };
+}
+
+/** Splits the tries that are due into repeats and neighbours. If no repeat is due, one runs anyway, `uncounted`. */
+export function countRuns(spec: CompleteSpec, { tries, nearbyTries = 0, part, cleanBefore = 0 }: TryPlan) {
+  const from = part?.from ?? Math.min(cleanBefore, tries - 1);
+  const end = part ? from + part.count : tries;
+  const nearbyFrom = trialTraits(spec).isDeterministic ? 1 : Math.max(1, tries - nearbyTries);
+  return {
+    repeats: Math.max(1, Math.min(end, nearbyFrom) - from),
+    uncounted: from < nearbyFrom ? 0 : 1,
+    neighbours: Math.max(0, end - Math.max(from, nearbyFrom)),
+    firstNeighbour: 1 + NEIGHBOURS_PER_TRY * Math.max(0, from - nearbyFrom),
+  };
+}
+
+/** The trial before shrinking is longer, and its rate is unknown. It gets the fewest tries; a part gets its share. */
+export function countOriginalRuns(original: CompleteSpec, { tries, part }: TryPlan) {
+  const total = Math.ceil((Math.min(tries, limitsOf(original).triesMin) * (part?.count ?? tries)) / tries);
+  return countRuns(original, { tries: total, nearbyTries: 1 });
 }
 
 /**
@@ -42,37 +95,14 @@ export function computeDetectionChance({ same, tries }: FailureRate, runs: numbe
   return 1 - allCleanChance;
 }
 
-export function computeTriesNeeded(rate: FailureRate | null, confidence = CONFIDENCE): number {
-  if (rate === null) return PROCESS_TRIES;
-  let tries = TRIES_MIN;
-  while (tries < TRIES_MAX && computeDetectionChance(rate, tries) < confidence) tries++;
-  return tries;
-}
-
-/** The lowest failure rate p that so many clean runs rule out. It solves (1 - p) ** runs = 1 - CONFIDENCE. */
-const percentRuledOut = (runs: number): number => Math.ceil(100 * (1 - (1 - CONFIDENCE) ** (1 / runs)));
-
-/** Says what so many clean seeds near a simulated failure prove. */
-export function describeCleanSeeds(seeds: number, rate: FailureRate | null = null): string {
-  if (rate === null)
-    return `${pluralize(seeds, 'nearby seed')} can rule out only a bug that hits ${percentRuledOut(seeds)} % of them or more (95 % confidence)`;
-  const percent = Math.min(99, Math.floor(100 * computeDetectionChance(rate, seeds)));
-  return `it failed on ${rate.same} of ${pluralize(rate.tries, 'nearby seed')} before, so ${seeds} would show an unfixed bug ${percent} % of the time`;
-}
-
-/** Says what so many clean runs prove. */
-export function describeCertainty(rate: FailureRate | null, runs: number): string {
-  const tries = `${runs} ${runs === 1 ? 'try' : 'tries'}`;
-  if (rate === null) {
-    const ruledOut = percentRuledOut(runs);
-    const advice = ruledOut > 10 ? `; 10 % takes --tries ${Math.ceil(Math.log(1 - CONFIDENCE) / Math.log(0.9))}` : '';
-    return `its failure rate is unknown: ${tries} can rule out only a rate of ${ruledOut} % or more (95 % confidence)${advice}`;
+/** Says what so many clean tries prove. */
+export function describeCertainty(rate: FailureRate | undefined, count: number): string {
+  const tries = `${count} ${count === 1 ? 'try' : 'tries'}`;
+  if (rate === undefined) {
+    // The lowest failure rate p that is ruled out solves (1 - p) ** count = 1 - confidence.
+    const ruledOut = Math.ceil(100 * (1 - (1 - CONFIDENCE.normal) ** (1 / count)));
+    return `its failure rate is unknown: ${tries} can rule out only a rate of ${ruledOut} % or more (95 % confidence)`;
   }
-  const chance = computeDetectionChance(rate, runs);
-  const advice =
-    chance < CONFIDENCE && runs < computeTriesNeeded(rate)
-      ? `; to be surer, use --tries ${computeTriesNeeded(rate)}`
-      : '';
-  const percent = Math.min(99, Math.floor(100 * chance));
-  return `it failed in ${rate.same} of ${pluralize(rate.tries, 'run')} before, so ${tries} would show an unfixed bug ${percent} % of the time${advice}`;
+  const percent = Math.min(99, Math.floor(100 * computeDetectionChance(rate, count)));
+  return `it failed in ${rate.same} of ${pluralize(rate.tries, 'run')} before, so ${tries} would show an unfixed bug ${percent} % of the time`;
 }

@@ -12,6 +12,7 @@ import { escapeToOneLine } from '../../runtime/escape-invisible.ts';
 import { type Software, type SoftwareKind, softwareSchema } from '../../trial/environment/software.ts';
 import { getRecordedVariables } from '../../trial/environment/spec-variables.ts';
 import { isRuntimeSetting } from '../../trial/environment/variable-safety.ts';
+import { collectProvenance, isRecordedByThisCode } from '../../trial/provenance.ts';
 import type { CompleteSpec } from '../../trial/spec/schema.ts';
 import { trialTraits } from '../../trial/spec/traits.ts';
 import { parseStoredVerdict } from '../../trial/stored.ts';
@@ -145,4 +146,16 @@ function createDifference(
   text: string,
 ): EnvironmentDifference {
   return { of, names, text: truncate(escapeToOneLine(text), 400) };
+}
+
+/** Returns a warning if the trial was recorded by a different version of the code, and null otherwise. */
+export function describeVersionChange({ provenance: recorded }: Pick<TrialRow, 'provenance'>): string | null {
+  if (isRecordedByThisCode(recorded)) return null;
+  const formatCommit = (commit: unknown): string => (typeof commit === 'string' ? commit : 'an unknown commit');
+  const { commit, version } = collectProvenance();
+  if (typeof recorded.version === 'string' && recorded.version !== version)
+    return `the trial was recorded by different code: Ordeal ${recorded.version}, this is ${version}`;
+  return commit === recorded.commit
+    ? `the trial was recorded by different code: both are based on ${formatCommit(commit)}, but uncommitted changes differ`
+    : `the trial was recorded by different code: ${formatCommit(recorded.commit)}, this is ${formatCommit(commit)}`;
 }

@@ -13,30 +13,36 @@ import { trialTraits } from '../../trial/spec/traits.ts';
 import { parseStoredVerdict } from '../../trial/stored.ts';
 import { describeOracle, isSameOracle, type Oracle, oracleOf } from '../../trial/verdict/oracle.ts';
 import { findDifferingOperation } from '../../trial/verdict/rejudge.ts';
+import { isSameTrial } from '../confirm/same-trial.ts';
 import type { TrialSummary } from '../summary.ts';
-import { describeVersionChange, type ReproductionResult } from './reproduce.ts';
+import { describeVersionChange } from './differences.ts';
+import type { RerunResult } from './rerun.ts';
 
-interface OriginalTrial extends LoadedTrial {
+export interface TrialToReproduce extends LoadedTrial {
   readonly oracle: Oracle | null;
 }
 
-export interface MismatchContext extends OriginalTrial {
+export interface MismatchContext extends TrialToReproduce {
   /** One more run, if the rerun differed from the record and the user's code may have changed. */
   readonly probe: TrialSummary | null;
   readonly interrupted: boolean;
+  /** Null if the traces cannot be compared, as on processes. */
+  readonly sameTrace: boolean | null;
+  /** The run that explains the outcome. */
+  readonly decisiveRun: TrialSummary | undefined;
 }
 
 /**
  * Whether the trial is a fresh run of a corpus entry that did not fail the entry's check (`oracle`). The trace of the
  * original failure is then unknown.
  */
-export const hasDrifted = (trial: OriginalTrial['trial'], oracle: Oracle | null): boolean =>
+export const hasDrifted = (trial: TrialToReproduce['trial'], oracle: Oracle | null): boolean =>
   oracle !== null && !isSameOracle(oracle, oracleOf(parseStoredVerdict(trial)));
 
 /**
  * A user's code may change in ways that its hash does not show, such as in a package that it imports. So may a server.
  */
-export const mayHaveChanged = ({ trial, changes, oracle }: OriginalTrial): boolean =>
+export const mayHaveChanged = ({ trial, changes, oracle }: TrialToReproduce): boolean =>
   changes.length > 0 ||
   hasDrifted(trial, oracle) ||
   trial.provenance.files !== undefined ||
@@ -46,13 +52,9 @@ const NONDETERMINISM_MESSAGE =
   'the same code produced a different trial from the same spec: the simulator is not repeatable here';
 
 /** Why the record or the rerun cannot be trusted; null if both can. The first rule that applies decides. */
-export function findMismatch(
-  database: ResultsDatabase,
-  rerun: ReproductionResult,
-  context: MismatchContext,
-): string | null {
-  if (rerun.sameTrace === null) return null;
-  if (!rerun.sameTrace) return isNondeterministic(rerun, context) ? NONDETERMINISM_MESSAGE : null;
+export function findMismatch(database: ResultsDatabase, rerun: RerunResult, context: MismatchContext): string | null {
+  if (context.sameTrace === null) return null;
+  if (!context.sameTrace) return isNondeterministic(rerun, context) ? NONDETERMINISM_MESSAGE : null;
   if (mayHaveChanged(context)) return null;
   return describeChangedRecord(database, rerun, context) ?? describeChangedVerdict(rerun, context);
 }
@@ -71,21 +73,21 @@ export function adjustOutcomeForMismatch(
   return mismatch === null || violationStands ? outcome : 'broken';
 }
 
-function isNondeterministic({ nearby, trials }: ReproductionResult, context: MismatchContext): boolean {
-  const { trial, changes, probe, interrupted } = context;
+function isNondeterministic({ trials }: RerunResult, context: MismatchContext): boolean {
+  const { trial, changes, probe, interrupted, decisiveRun } = context;
   // No code has changed.
   if (!mayHaveChanged(context) && describeVersionChange(trial) === null) return true;
   // Two runs of today's code differ.
-  if (probe !== null && probe.traceHash !== trials[0]?.traceHash) return true;
+  if (probe !== null && trials.some((run) => !isSameTrial(run, probe))) return true;
   if (interrupted) return false;
   // A nearby seed failed, and then passed when it was recorded.
-  if (nearby !== null && trials.every(({ outcome }) => outcome !== 'violation')) return true;
+  if (decisiveRun?.outcome === 'violation' && decisiveRun.stored === undefined) return true;
   return changes.length === 0 && hasReason(parseStoredVerdict(trial), 'program-unrepeatable');
 }
 
 function describeChangedRecord(
   database: ResultsDatabase,
-  { trials }: ReproductionResult,
+  { trials }: RerunResult,
   { trial: { id } }: MismatchContext,
 ): string | null {
   const difference = findDifferingOperation(database, id, trials[0]?.stored?.id ?? id);
@@ -96,15 +98,12 @@ function describeChangedRecord(
   );
 }
 
-function describeChangedVerdict(
-  { same, tries, trials }: ReproductionResult,
-  { oracle }: MismatchContext,
-): string | null {
-  if (same >= tries) return null;
-  const now = trials.find((run) => run.oracle !== oracle && !isSameOracle(run.oracle, oracle))?.oracle ?? null;
+function describeChangedVerdict({ trials }: RerunResult, { oracle }: MismatchContext): string | null {
+  const changed = trials.find((run) => run.oracle !== oracle && !isSameOracle(run.oracle, oracle));
+  if (changed === undefined || changed.outcome === 'unknown') return null;
   const describe = (check: Oracle | null): string => (check === null ? 'no failure' : describeOracle(check));
   const before = describe(oracle);
-  const after = describe(now);
+  const after = describe(changed.oracle);
   return (
     `THE SAME TRIAL, EVENT BY EVENT, IS JUDGED DIFFERENTLY: ${before} then, ${after} now.\n` +
     '        Either the recorded verdict or the checks have changed.'

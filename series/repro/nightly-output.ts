@@ -12,6 +12,8 @@ import { quoteForUserShell } from '../../runtime/shell-quoting.ts';
 import { relativePath } from '../../runtime/slashes.ts';
 import { InputError } from '../../trial/input-error.ts';
 import { listAncestors } from '../../trial/project/root.ts';
+import type { CompleteSpec } from '../../trial/spec/schema.ts';
+import { traitsOf } from '../../world/traits.ts';
 import { readNightlyRun } from '../nightly/merge.ts';
 import type { FailureRate } from './certainty.ts';
 
@@ -50,20 +52,20 @@ export function formatMissingBundleHint(missing: string): string {
 }
 
 /**
- * How many of the nightly run's trials with a bundle's workload and faults failed. Null without the nightly run, or
- * with just one such trial.
+ * How many of a nightly run's trials with the same workload and faults showed an item's failure. Undefined if there is
+ * just one, and in the simulator, where the rate is that of a seed's neighbours.
  */
-export function findNightlyFailureRate(bundle: string): FailureRate | null {
-  for (const { run, failed } of findEnclosingRuns(bundle).filter((enclosing) => enclosing.failed.kind === 'trial')) {
-    const sameCell = run.items.filter((item) => item.state === 'done' && isSameCheck(item, failed));
-    if (sameCell.length > 1)
-      return {
-        same: sameCell.filter(({ fingerprint }) => fingerprint?.id === failed.fingerprint?.id).length,
-        tries: sameCell.length,
-      };
-  }
-  return null;
+export function countCellFailures(run: NightlyRun, failed: NightlyItem, spec: CompleteSpec): FailureRate | undefined {
+  const cell = run.items.filter((item) => item.kind === 'trial' && item.state === 'done' && isSameCheck(item, failed));
+  if (failed.kind !== 'trial' || cell.length < 2 || traitsOf(spec).isDeterministic) return undefined;
+  return {
+    same: cell.filter(({ fingerprint }) => fingerprint?.id === failed.fingerprint?.id).length,
+    tries: cell.length,
+  };
 }
+
+export const findNightlyFailureRate = (bundle: string, spec: CompleteSpec): FailureRate | undefined =>
+  findEnclosingRuns(bundle).flatMap(({ run, failed }) => countCellFailures(run, failed, spec) ?? [])[0];
 
 /** The ids of the failures that a bundle's nightly run saw, replayed or expected, apart from the bundle's own. */
 export function listOtherFailureIds(bundle: string): string[] {

@@ -13,7 +13,7 @@ import type { CompleteSpec } from '../../trial/spec/schema.ts';
 import { parseSpec } from '../../trial/spec/spec.ts';
 import { parseStoredSpec, parseStoredVerdict } from '../../trial/stored.ts';
 import { isSameOracle, type Oracle, oracleOfAnomaly } from '../../trial/verdict/oracle.ts';
-import { isSameFailure, normalizeShape } from '../equivalent-anomalies.ts';
+import { isSameFailure, listSymptoms } from '../equivalent-anomalies.ts';
 import { DeterminismCheck } from '../hunt/programs/determinism-check.ts';
 import type { Runner } from '../runner.ts';
 import { rankSuspectFaults } from '../shrink/processes/suspects.ts';
@@ -74,7 +74,7 @@ export async function searchInSimulator(
   const suspects = rankSuspectFaults(spec.schedule, faults, anomalies, operations).filter(
     (fault) => fault.recorded === undefined || mustReproduce(fault),
   );
-  const original = { oracle, shapes: anomalies.map(normalizeShape) };
+  const original = { oracle, symptoms: listSymptoms(anomalies) };
   const result = await searchCandidates(
     (index) => buildServerCandidate(spec, suspects, index),
     (run) => isSameFailure(run, original),

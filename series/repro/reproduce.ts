@@ -1,182 +1,190 @@
 /**
- * Reruns a recorded trial to see whether its outcome recurs, for `ordeal repro`, bisecting and nightly replays. A trial
- * on real processes runs several times, which gives a failure rate. A simulated one should give the same trace hash. If
- * it does not, and the failure is missing, nearby seeds are searched too, because a code change may only have shifted
- * the events.
+ * The runs of `ordeal repro`. For a failure it asks recurrence.ts whether that is gone; any other trial simply runs
+ * again. It then leaves out kinds of faults if asked to, and checks that a simulated rerun matches its record.
  */
 
-import { type ReproCount, saveReproCount } from '../../history/store/repro-counts.ts';
+import { worstOf } from '../../history/outcome.ts';
 import type { ResultsDatabase } from '../../history/store/results-database.ts';
-import type { TrialRow } from '../../history/store/stored-trial.ts';
+import type { TrialOutcome } from '../../history/trial-records.ts';
 import { qualifiedFaultName } from '../../nemesis/scheduling/schedule.ts';
-import { collectProvenance, isRecordedByThisCode, testedCommit } from '../../trial/provenance.ts';
+import { describeUnknownName, InputError } from '../../trial/input-error.ts';
+import { PROCESS_TRIES } from '../../trial/repro-rate.ts';
 import type { CompleteSpec } from '../../trial/spec/schema.ts';
-import { describeOracle, type Oracle } from '../../trial/verdict/oracle.ts';
+import { findDifferingOperation } from '../../trial/verdict/rejudge.ts';
 import { traitsOf } from '../../world/traits.ts';
+import { digestAnswers, isSameTrial } from '../confirm/same-trial.ts';
 import type { Runner } from '../runner.ts';
-import { runSeries } from '../series.ts';
 import type { TrialSummary } from '../summary.ts';
-import { Tally } from '../tally.ts';
-import { type NearbyOptions, searchNearbySeeds } from './nearby-failure.ts';
+import type { Tally } from '../tally.ts';
+import { countRuns, type FailureRate, planTries } from './certainty.ts';
+import {
+  type EnvironmentDifference,
+  findEnvironmentDifferences,
+  readRecordedSoftware,
+  readRerunEnvironment,
+} from './differences.ts';
+import {
+  adjustOutcomeForMismatch,
+  findMismatch,
+  hasDrifted,
+  type MismatchContext,
+  mayHaveChanged,
+  type TrialToReproduce,
+} from './mismatch.ts';
+import type { RecordedFailure } from './recorded-failure.ts';
+import { decideRecurrence, type Recurrence } from './recurrence.ts';
+import { type RerunResult, rerun } from './rerun.ts';
+import { buildRerunSpec } from './rerun-spec.ts';
 
-/** Returns a warning if the trial was recorded by a different version of the code, and null otherwise. */
-export function describeVersionChange({ provenance: recorded }: Pick<TrialRow, 'provenance'>): string | null {
-  if (isRecordedByThisCode(recorded)) return null;
-  const formatCommit = (commit: unknown): string => (typeof commit === 'string' ? commit : 'an unknown commit');
-  const { commit, version } = collectProvenance();
-  if (typeof recorded.version === 'string' && recorded.version !== version)
-    return `the trial was recorded by different code: Ordeal ${recorded.version}, this is ${version}`;
-  return commit === recorded.commit
-    ? `the trial was recorded by different code: both are based on ${formatCommit(commit)}, but uncommitted changes differ`
-    : `the trial was recorded by different code: ${formatCommit(recorded.commit)}, this is ${formatCommit(commit)}`;
-}
-
-export interface ReproductionResult {
-  /** The kinds of faults left out; empty for the unmodified trial. */
-  readonly without: readonly string[];
-  /** The number of tries, excluding those that were broken or proved nothing. */
-  readonly tries: number;
-  readonly broken: number;
-  readonly inconclusive: number;
-  /** Tries that failed with the same oracle. */
-  readonly same: number;
-  /** Tries that failed in a different way. */
-  readonly other: number;
-  /** Whether every event repeated exactly. Null unless the trial is simulated and was rerun unchanged. */
-  readonly sameTrace: boolean | null;
-  /**
-   * Set if the recorded spec no longer fails and a variant ran instead. The variant may restore operations removed by
-   * shrinking.
-   */
-  readonly nearby: { readonly seed: number; readonly operationsRestored: boolean } | null;
-  /** Set if the simulator tried nearby seeds, and none failed: how many. */
-  readonly cleanSeeds?: number;
-  readonly trials: readonly TrialSummary[];
-  readonly tally: Tally;
-}
-
-export interface ReproduceOptions extends Pick<NearbyOptions, 'seeds' | 'isAlike' | 'budgetMs'> {
+interface ReproduceOptions {
+  readonly failure: RecordedFailure | null;
   readonly runner: Runner;
-  /** The command's tally, which gets every run. */
-  readonly parent?: Tally;
-  /** How many runs at once. Default: one. */
-  readonly atOnce?: number | undefined;
-  readonly tries: number;
-  /** Once a run has failed, stop after this many tries. */
-  readonly enough?: number;
-  /** The trace hash of the recorded trial; null on processes. */
-  readonly traceHash: string | null;
-  /** Kinds of faults to leave out. */
-  readonly without: readonly string[];
-  /**
-   * The id of the recorded trial. It is stored with each rerun, so that a rerun is never mistaken for the latest trial.
-   */
-  readonly of: string;
-  readonly signal?: AbortSignal;
-  /** Called after each try. */
-  readonly onTry?: (progress: { readonly tries: number; readonly same: number }) => void;
-  /** Called before nearby seeds are tried, which takes minutes for servers. */
-  readonly onNearby?: () => void;
+  readonly signal: AbortSignal;
+  /** Gets every run of the command. */
+  readonly tally: Tally;
+  /** How often the recorded trial itself runs. */
+  readonly tries?: number;
+  readonly threads?: number;
+  /** Kinds of faults to leave out, one at a time, or "each". */
+  readonly without?: readonly string[];
+  onProgress(text: string): void;
+  onWarning(text: string): void;
 }
 
-/**
- * Yields the spec until the tally has enough conclusive runs. Inconclusive ones are replaced, at most `tries` times.
- */
-export function* generateReruns(
-  spec: CompleteSpec,
-  tally: Tally,
-  tries: number,
-  { enough = tries, isAlike = () => true }: Pick<ReproduceOptions, 'enough' | 'isAlike'> = {},
-): Generator<CompleteSpec> {
-  // A simulated run is deterministic, so its replacement would be inconclusive too.
-  const runsMax = traitsOf(spec).isDeterministic ? tries : 2 * tries;
-  for (let run = 0; run < runsMax && tally.missing > 0; run++) {
-    if (run >= enough && (tally.brokenOrUnknown.length > 0 || [...tally.finds.keys()].some(isAlike))) return;
-    yield spec;
-  }
+export interface Reproduction extends Pick<MismatchContext, 'sameTrace' | 'decisiveRun'> {
+  /** Null if the recorded trial did not fail. */
+  readonly recurrence: Recurrence | null;
+  readonly recorded: RerunResult;
+  /** By the kind of fault that was left out. */
+  readonly variants: ReadonlyMap<string, RerunResult>;
+  /** The outcome of all runs, and those among them that failed, whatever they ran for. */
+  readonly outcome: TrialOutcome;
+  readonly failures: readonly TrialSummary[];
+  readonly isCutShort: boolean;
+  /** The trace differs, but no operation does, as after adding a print. */
+  readonly isSameHistory: boolean;
+  /** Why a simulated rerun does not match its record, although it should. */
+  readonly mismatch: string | null;
+  readonly environmentDifferences: readonly EnvironmentDifference[];
 }
 
-/** Runs a spec `tries` times and stores each run. `oracle` is the one that detected the recorded failure, or null. */
 export async function reproduceTrial(
   database: ResultsDatabase,
-  spec: CompleteSpec,
-  oracle: Oracle | null,
+  record: TrialToReproduce,
   options: ReproduceOptions,
-): Promise<ReproductionResult> {
-  const { runner, parent, without, signal, seeds, isAlike, budgetMs = null, atOnce = 1 } = options;
-  const purpose = without.length === 0 ? 'repeat' : 'variant';
-  const isKept = (name: string): boolean => !without.includes(name) && !without.includes(name.replace(/:.*/, ''));
-  const schedule = spec.schedule.filter((fault) => isKept(qualifiedFaultName(fault)));
-  const faults = spec.faults.filter(isKept);
-  const rerun = async (specToRun: CompleteSpec) => {
-    const tally = new Tally({ needed: options.tries, originalOracle: oracle, parent });
-    const trials: TrialSummary[] = [];
-    const countReproduced = (): number => (oracle === null ? tally.outcomes.pass : tally.same);
-    const executor = runner.executor(spec.world, { purpose, store: database, origin: { repeatOf: options.of } }, () =>
-      Math.min(atOnce, tally.missing),
-    );
-    await runSeries(generateReruns(specToRun, tally, options.tries, options), executor, {
-      tally,
-      signal,
-      onTrial(trial) {
-        trials.push(trial);
-        options.onTry?.({ tries: tally.counted, same: countReproduced() });
-      },
-    });
-    const { counted: tries, outcomes } = tally;
-    const isExact =
-      traitsOf(spec).isDeterministic && without.length === 0 && outcomes.broken === 0 && !tally.interrupted;
-    return {
-      without,
-      tries,
-      broken: outcomes.broken,
-      inconclusive: tally.trials - tries - outcomes.broken,
-      same: countReproduced(),
-      other: outcomes.violation - tally.same,
-      sameTrace: isExact ? trials.every(({ traceHash }) => traceHash === options.traceHash) : null,
-      nearby: null,
-      trials,
-      tally,
-    };
+): Promise<Reproduction> {
+  const { trial, oracle } = record;
+  const { failure, runner, signal, tally } = options;
+  const spec = failure?.spec ?? buildRerunSpec(database, trial);
+  const { recurrence, recorded, variants } = await runReruns(database, trial.id, spec, options);
+
+  const { outcomes, interrupted } = recorded.tally;
+  const isComparable = traitsOf(spec).isDeterministic && outcomes.broken === 0 && !interrupted;
+  // Without its digest, an edited history shows only in a rerun of the same code. findMismatch reports that.
+  const mayBeEdited = trial.historyDigest === null && !mayHaveChanged(record);
+  const answersDigest = isComparable && !mayBeEdited ? digestAnswers(database.readOperations(trial.id)) : undefined;
+  const sameTrace = isComparable
+    ? !hasDrifted(trial, oracle) && recorded.trials.every((run) => isSameTrial(run, { ...trial, answersDigest }))
+    : null;
+  // If the trace differs, one more run distinguishes changed code from nondeterminism.
+  const probe =
+    sameTrace === false && mayHaveChanged(record) ? await runner.run(spec, { purpose: 'probe', tally, signal }) : null;
+
+  // Only the unchanged reruns can show that a failure is gone, but any run can show one.
+  const { outcome } = recurrence ?? recorded.tally;
+  const decisiveRun = recurrence
+    ? recurrence.decisiveRun
+    : recorded.trials.findLast((run) => outcome !== 'pass' && run.outcome === outcome);
+  const failures = [...tally.finds.keys(), ...tally.brokenOrUnknown].map((run) =>
+    run.stored === undefined && run.spec && run.spec === decisiveRun?.spec ? decisiveRun : run,
+  );
+  const worstOutcome = worstOf([outcome, ...failures.map((run) => run.outcome)]);
+  const isCutShort = signal.aborted && worstOutcome !== 'violation';
+  const context = { ...record, probe, sameTrace, decisiveRun, interrupted: signal.aborted };
+  const mismatch = isCutShort ? null : findMismatch(database, recorded, context);
+  const rerunId = recorded.trials[0]?.stored?.id;
+  return {
+    recurrence,
+    recorded,
+    variants,
+    sameTrace,
+    decisiveRun,
+    failures,
+    isCutShort,
+    mismatch,
+    outcome: adjustOutcomeForMismatch(mismatch, worstOutcome, spec),
+    isSameHistory:
+      sameTrace === false && rerunId !== undefined && findDifferingOperation(database, trial.id, rerunId) === null,
+    environmentDifferences: rerunId
+      ? findEnvironmentDifferences(spec, readRecordedSoftware(trial), readRerunEnvironment(database.getTrial(rerunId)))
+      : [],
   };
-  const result = await rerun({ ...spec, schedule, faults });
-  const { outcome } = result.tally;
-  const isOtherFailure = outcome === 'violation' && isAlike !== undefined && !result.trials.some(isAlike);
-  const isMissed = outcome === 'pass' || outcome === 'vacuous' || isOtherFailure;
-  if (result.sameTrace !== false || oracle === null || !isMissed) return result;
-  options.onNearby?.();
-  const {
-    spec: variant,
-    tally,
-    tried,
-  } = await searchNearbySeeds(spec, oracle, runner, { signal, parent, seeds, isAlike, budgetMs });
-  if (variant === null) return isOtherFailure ? result : { ...result, tally, cleanSeeds: tried };
-  const nearby = { seed: variant.seed, operationsRestored: variant.operations !== spec.operations };
-  return { ...(await rerun(variant)), sameTrace: false, nearby };
 }
 
-/**
- * Stores and returns how often a trial on real processes was reproduced. Returns null if no try completed, if faults
- * were left out, or if the trial is simulated and so reproduces exactly.
- */
-export function saveFailureRate(
-  database: ResultsDatabase,
-  trial: TrialRow,
-  oracle: Oracle | null,
-  { without, tries, same, other, trials }: Omit<ReproductionResult, 'nearby' | 'inconclusive' | 'tally'>,
-): ReproCount | null {
-  const first = trials.find(({ stored }) => stored !== undefined)?.stored;
-  if (traitsOf(trial).isDeterministic || without.length > 0 || first === undefined || tries === 0) return null;
-  // Failures count whatever their faults were. Leaving out only the clean runs that differed would raise the rate.
-  const differing = trials.filter(({ outcome, differences }) => outcome === 'pass' && differences !== undefined);
-  const count: ReproCount = {
-    at: Date.now(),
-    commit: testedCommit(database.getTrial(first.id).provenance),
-    oracle: oracle === null ? null : describeOracle(oracle),
-    tries: oracle !== null && same > 0 ? tries + differing.length : tries,
-    same,
-    other,
+async function runReruns(database: ResultsDatabase, repeatOf: string, spec: CompleteSpec, options: ReproduceOptions) {
+  const { failure, runner, signal, tries, onProgress } = options;
+  const kindsToOmit = resolveKindsToOmit(spec, options);
+  const { isDeterministic } = traitsOf(spec);
+  const plan = tries === undefined || isDeterministic ? planTries(failure ?? { spec }, 'normal') : { tries };
+  const repeats = tries ?? countRuns(spec, plan).repeats;
+  const sampleSize = tries ?? Math.min(repeats, PROCESS_TRIES);
+  const common = {
+    runner,
+    signal,
+    failure,
+    sampleSize,
+    repeatOf,
+    database: () => database,
+    keepsRuns: true,
+    parent: options.tally,
+    atOnce: options.threads,
   };
-  saveReproCount(database.directory, trial.id, count);
-  return count;
+  const reportTries = (label: string) => {
+    let runs = 0;
+    return (counts: FailureRate): void => {
+      const result = counts.tries === 0 ? 'no run counts yet' : `${counts.same} of ${counts.tries} the same as before`;
+      onProgress(`run ${++runs} of ${Math.max(runs, repeats)}${label}: ${result}`);
+    };
+  };
+  const onTry = reportTries('');
+  const onStage = (stage: string): void => onProgress(`not seen yet: trying ${stage}`);
+  const recurrence = failure && (await decideRecurrence(failure, { ...common, ...plan, onTry, onStage }));
+  const recorded = recurrence?.recorded ?? (await rerun(spec, repeats, { ...common, onTry }));
+
+  const variants = new Map<string, RerunResult>();
+  for (const kind of kindsToOmit)
+    if (!signal.aborted)
+      variants.set(
+        kind,
+        await rerun(omitFaults(spec, kind), repeats, {
+          ...common,
+          purpose: 'variant',
+          onTry: reportTries(` without ${kind}`),
+        }),
+      );
+  if (variants.size > 0 && recurrence?.answer === 'recurs' && recorded.same === 0)
+    options.onWarning(
+      '--without used the recorded trial, which no longer fails, so it does not show which faults are needed',
+    );
+  return { recurrence, recorded, variants };
+}
+
+function resolveKindsToOmit({ schedule }: CompleteSpec, { without, onWarning }: ReproduceOptions): string[] {
+  if (without === undefined) return [];
+  const kinds = [...new Set(schedule.map(({ kind }) => kind))];
+  if (kinds.length === 0) onWarning('this trial has no faults: there is nothing to leave out');
+  if (kinds.length === 0 || without.includes('each')) return kinds;
+  const unknown = without.find((kind) => !kinds.includes(kind));
+  if (unknown !== undefined) throw new InputError(describeUnknownName('fault of this trial', unknown, kinds));
+  return [...new Set(without)];
+}
+
+/** Leaving out `kill` also leaves out the kills of one role, such as `kill:cache`. */
+function omitFaults(spec: CompleteSpec, kind: string): CompleteSpec {
+  const isKept = (name: string): boolean => name !== kind && !name.startsWith(`${kind}:`);
+  return {
+    ...spec,
+    faults: spec.faults.filter(isKept),
+    schedule: spec.schedule.filter((fault) => isKept(qualifiedFaultName(fault))),
+  };
 }

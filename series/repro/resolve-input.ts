@@ -10,7 +10,9 @@ import { resolveSpec } from '../../trial/project/recorded.ts';
 import type { CompleteSpec } from '../../trial/spec/schema.ts';
 import { parseSpec } from '../../trial/spec/spec.ts';
 import type { Oracle } from '../../trial/verdict/oracle.ts';
+import { entrySchema } from '../corpus/corpus.ts';
 import { formatMissingBundleHint } from './nightly-output.ts';
+import type { RecordedFailure } from './recorded-failure.ts';
 
 export type ResolvedInput =
   | { readonly kind: 'trial'; readonly reference: string }
@@ -20,6 +22,8 @@ export type ResolvedInput =
       readonly kind: 'spec';
       readonly spec: CompleteSpec;
       readonly oracle: Oracle | null;
+      /** What else a corpus entry knows of its failure. */
+      readonly failure?: Omit<RecordedFailure, 'spec' | 'oracle'> | undefined;
       readonly network: NetworkMode | undefined;
     }
   | { readonly kind: 'history'; readonly file: string };
@@ -44,11 +48,13 @@ function isFile(reference: string): boolean {
   return /[./]/.test(reference) && existsSync(reference) && statSync(reference).isFile();
 }
 
-/**
- * Reads a spec from a file. Returns null if the file holds something else, and throws InputError if the spec is
- * invalid.
- */
-async function readSpecFile(file: string, flags: ProjectFlags): Promise<ResolvedInput | null> {
+/** Whether `resolveInput` would find a history. Loads none of the project's files. */
+export function isHistoryFile(reference: string): boolean {
+  return isFile(reference) && !isBundle(reference) && readSpecJson(reference) === null;
+}
+
+/** Returns null if the file holds neither a spec nor a corpus entry. */
+function readSpecJson(file: string): object | null {
   if (statSync(file).size > SPEC_BYTES_MAX) return null;
   let parsed: unknown;
   try {
@@ -58,11 +64,23 @@ async function readSpecFile(file: string, flags: ProjectFlags): Promise<Resolved
   }
   if (typeof parsed !== 'object' || parsed === null || Array.isArray(parsed)) return null;
   // An NDJSON history with a single operation is also valid JSON.
-  if ('f' in parsed && 'process' in parsed) return null;
+  return 'f' in parsed && 'process' in parsed ? null : parsed;
+}
+
+/** Returns null if the file holds no spec, and throws InputError if the spec is invalid. */
+async function readSpecFile(file: string, flags: ProjectFlags): Promise<ResolvedInput | null> {
+  const parsed = readSpecJson(file);
+  if (parsed === null) return null;
   try {
     const entry = 'spec' in parsed && 'oracle' in parsed ? parsed : { spec: parsed, oracle: null };
     const { spec, network } = await resolveSpec(entry.spec, flags);
-    return { kind: 'spec', spec: parseSpec(spec), oracle: entry.oracle as Oracle | null, network };
+    return {
+      kind: 'spec',
+      spec: parseSpec(spec),
+      oracle: entry.oracle as Oracle | null,
+      failure: entrySchema.safeParse(parsed).data,
+      network,
+    };
   } catch (error) {
     if (error instanceof InputError) throw new InputError(`${file}: ${error.message}`);
     throw error;

@@ -25,7 +25,7 @@ import type { WithDefinitions } from '../../trial/spec/definitions.ts';
 import { parseStoredVerdict } from '../../trial/stored.ts';
 import { writeReport } from '../../trial/trial-report.ts';
 import { judgeAsStored } from '../../trial/verdict/stored-judging.ts';
-import { writeAtomically } from '../../trial/write-file.ts';
+import { isWithinOutput, writeAtomically } from '../../trial/write-file.ts';
 
 /** Operation counts of the whole history and of its core. */
 export interface OperationCounts {
@@ -93,6 +93,8 @@ export async function shrinkHistory(
  * or has no violation, or if the core alone is not rejected.
  */
 export async function shrinkHistoryFile(file: string, target: string, options: JudgeOptions = {}): Promise<ShrunkFile> {
+  if (isWithinOutput(target, file))
+    throw new InputError(`${target} holds the history to shrink: give --core another file`);
   const { verdict, error, operations, format } = await checkFile(file, options);
   if (verdict === null) throw new InputError(error ?? `${file} can't be judged`);
   const core = extractCore(verdict, operations);

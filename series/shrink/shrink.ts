@@ -8,6 +8,7 @@
  * in servers/.
  */
 
+import { withOriginal } from '../../trial/spec/original.ts';
 import type { CompleteSpec } from '../../trial/spec/schema.ts';
 import { parseSpec } from '../../trial/spec/spec.ts';
 import { trialTraits } from '../../trial/spec/traits.ts';
@@ -53,6 +54,7 @@ export interface TrialSize {
 export interface ShrinkResult {
   readonly spec: CompleteSpec;
   readonly traceHash: string | null;
+  readonly answersDigest?: string | undefined;
   readonly before: TrialSize;
   readonly after: TrialSize;
   readonly tried: number;
@@ -114,8 +116,9 @@ export async function shrinkSpec(spec: CompleteSpec, options: ShrinkOptions): Pr
   await (simulatesServers ? searchInSteps(search) : searchInPasses(search));
   const { best } = search;
   return {
-    spec: best.spec,
+    spec: kept === 0 ? spec : withOriginal(best.spec, spec),
     traceHash: best.trial.traceHash,
+    answersDigest: best.trial.answersDigest,
     before: sizeOf(spec, first),
     after: sizeOf(best.spec, best.trial),
     tried,

@@ -20,7 +20,7 @@ import type { ShrinkResult } from './shrink.ts';
  * that does not reproduce exactly is discarded.
  */
 export async function storeShrunkTrial(
-  { spec, traceHash, nearby }: ShrinkResult,
+  { spec, traceHash, answersDigest, nearby }: ShrinkResult,
   originalId: string | null,
   {
     store: database,
@@ -29,7 +29,12 @@ export async function storeShrunkTrial(
   }: { readonly store: ResultsDatabase; readonly runner: Runner; readonly tally: Tally },
 ): Promise<RecordedTrial | { readonly problem: string }> {
   const options = { tally, store: database, ...(originalId !== null && { origin: { shrunkFrom: originalId } }) };
-  const { kept: recorded, inexact: difference } = await recordAgain(spec, traceHash, runner, options);
+  const { kept: recorded, inexact: difference } = await recordAgain(
+    spec,
+    { traceHash, answersDigest },
+    runner,
+    options,
+  );
   if (recorded === null || difference !== null) {
     if (recorded !== null) discardTrials(database, [recorded.stored.id]);
     return { problem: `the smaller trial is not exact: ${difference}` };

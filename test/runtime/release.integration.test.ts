@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import { parse } from 'yaml';
 import { ordealDirectory, ordealVersion } from '../../runtime/compiled.ts';
-import { describeVersionChange } from '../../series/repro/reproduce.ts';
+import { describeVersionChange } from '../../series/repro/differences.ts';
 import { ordeal } from '../cli/command.ts';
 import { lacks } from '../needs.ts';
 

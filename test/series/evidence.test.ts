@@ -1,12 +1,11 @@
 import { describe, expect, it } from 'vitest';
 import { because } from '../../history/reasons/reason.ts';
-import { generateReruns } from '../../series/repro/reproduce.ts';
+import { whyInconclusive } from '../../series/evidence.ts';
 import { runSeries } from '../../series/series.ts';
 import { summarizeWithoutVerdict, type TrialSummary } from '../../series/summary.ts';
 import { Tally, type TallyOptions } from '../../series/tally.ts';
-import { parseSpec } from '../../trial/spec/spec.ts';
 
-const oracle = { violation: 'linearizability', invariant: null } as const;
+const RERUN: TallyOptions = { isConclusive: (trial) => whyInconclusive(trial, {}) === null };
 const pass = (...tested: string[]): TrialSummary => ({
   ...summarizeWithoutVerdict({ seed: 1, world: 'processes' }, 'pass', because('interrupted')),
   reasons: [],
@@ -48,34 +47,19 @@ describe('a series', () => {
     ['in which it took effect in a pass', { requested: ['kill'] }, [pass('kill', 'partition'), idle], 'pass'],
     ['with an undecided trial among passes', {}, [pass(), { ...small, outcome: 'unknown' }], 'unknown'],
     ['of trials that are too small', {}, [small], 'vacuous'],
-    ['that repeats a shrunk failure', { originalOracle: oracle }, [small], 'pass'],
-    ['that repeats it on processes without any operation', { originalOracle: oracle }, [empty], 'vacuous'],
-    ['that repeats it in the simulator without any operation', { originalOracle: oracle }, [shrunk(empty)], 'pass'],
-    ['that repeats a whole trial, which is refused', { originalOracle: oracle }, [simulated(refusing())], 'vacuous'],
-    ['that repeats a shrunk trial, which is refused', { originalOracle: oracle }, [shrunk(refusing())], 'vacuous'],
-    ['whose writes are always refused', { originalOracle: oracle }, [shrunk(refusing('read'))], 'vacuous'],
-    ['whose writes succeed after the faults', { originalOracle: oracle }, [shrunk(refusing('write'))], 'pass'],
-    ['that repeats it in the simulator without its fault', { originalOracle: oracle }, [shrunk(idle)], 'vacuous'],
+    ['that repeats a shrunk failure', RERUN, [small], 'pass'],
+    ['that repeats it on processes without any operation', RERUN, [empty], 'vacuous'],
+    ['that repeats it in the simulator without any operation', RERUN, [shrunk(empty)], 'pass'],
+    ['that repeats a whole trial, which is refused', RERUN, [simulated(refusing())], 'vacuous'],
+    ['that repeats a shrunk trial, which is refused', RERUN, [shrunk(refusing())], 'vacuous'],
+    ['whose writes are always refused', RERUN, [shrunk(refusing('read'))], 'vacuous'],
+    ['whose writes succeed after the faults', RERUN, [shrunk(refusing('write'))], 'pass'],
+    ['that repeats it in the simulator without its fault', RERUN, [shrunk(idle)], 'vacuous'],
   ])('%s', (_, options, trials, outcome) => {
     const tally = new Tally(options);
     for (const trial of trials) tally.add(trial);
     expect(tally.outcome).toBe(outcome);
   });
-
-  it.each([
-    [[pass(), idle, idle, idle, idle, idle], 6, 'vacuous'],
-    [[pass('partition'), idle, pass('partition'), idle, pass('partition'), idle], 5, 'pass'],
-  ])(
-    'of three reruns replaces those that prove nothing, and does not pass on one (%#)',
-    async (runs, trials, outcome) => {
-      const tally = new Tally({ needed: 3, originalOracle: oracle });
-      const executor = { capacity: () => Math.min(2, tally.missing), run: async () => runs.splice(0, 1) };
-      expect(await runSeries(generateReruns(parseSpec({ seed: 1 }), tally, 3), executor, { tally })).toMatchObject({
-        trials,
-        outcome,
-      });
-    },
-  );
 
   it('that counts in order ends at the same trial, whichever job is fastest', async () => {
     const answers = new Map<number, () => void>();

@@ -9,6 +9,7 @@ import { because, buildVerdictReasons } from '../../history/reasons/reason.ts';
 import type { ResultsDatabase } from '../../history/store/results-database.ts';
 import type { StoredRunSettings } from '../../series/executors/stored-run.ts';
 import { type RecordedTrial, summarizeTrial } from '../../series/summary.ts';
+import { summarizeClientMethods } from '../../trial/client-methods.ts';
 import { collectProvenance } from '../../trial/provenance.ts';
 import type { CompleteSpec } from '../../trial/spec/schema.ts';
 import { nodesOf } from '../../trial/spec/spec.ts';
@@ -98,6 +99,7 @@ export async function storeScriptedTrial(
       virtualNs: 0,
       traceHash: null,
       marks: {},
+      methods: summarizeClientMethods([], operations),
     }),
     stored: { id, reportPath: null, reportError: null, interrupted: result === 'interrupted', recordingNs: 0 },
   };

@@ -1,7 +1,8 @@
 import { expect, it } from 'vitest';
 import { because } from '../../history/reasons/reason.ts';
+import { whyInconclusive } from '../../series/evidence.ts';
 import { Tally } from '../../series/tally.ts';
-import { buildIdleSummary, buildSummary, OUTAGE, tallyTrials, WRONG_ANSWER } from './summaries.ts';
+import { buildIdleSummary, buildSummary, OUTAGE, tallyTrials } from './summaries.ts';
 
 const pass = buildSummary('pass');
 const wrong = buildSummary('violation');
@@ -91,17 +92,19 @@ const few = buildSummary('vacuous', {
   reasons: [because('few-succeeded', { ok: 5, operations: 10, needed: '20' })],
 });
 it.each([
-  { name: 'passes under other faults', trial: { ...pass, differences: ['no kill'] }, counted: 0, same: 0 },
-  { name: 'fails under other faults', trial: { ...wrong, differences: ['no kill'] }, counted: 1, same: 1 },
-  { name: 'fails another check', trial: { ...wrong, oracle: OUTAGE }, counted: 1, same: 0 },
-  { name: 'serves half of its operations', trial: { ...few, ok: 5 }, counted: 0, same: 0 },
-  { name: 'serves most of its operations', trial: { ...few, ok: 6 }, counted: 1, same: 0 },
+  { name: 'passes under other faults', trial: { ...pass, differences: ['no kill'] }, counted: 0 },
+  { name: 'fails under other faults', trial: { ...wrong, differences: ['no kill'] }, counted: 1 },
+  { name: 'fails another check', trial: { ...wrong, oracle: OUTAGE }, counted: 1 },
+  { name: 'serves half of its operations', trial: { ...few, ok: 5 }, counted: 0 },
+  { name: 'serves most of its operations', trial: { ...few, ok: 6 }, counted: 1 },
   {
     name: 'has the idle fault of the original',
     trial: { ...buildIdleSummary('kill'), originallyIneffective: ['kill'] },
     counted: 1,
-    same: 0,
   },
-])('counts a rerun that $name $counted times', ({ trial, counted, same }) => {
-  expect(tallyTrials([trial], { originalOracle: WRONG_ANSWER })).toMatchObject({ counted, same, untested: [] });
+])('counts a rerun that $name $counted times', ({ trial, counted }) => {
+  expect(tallyTrials([trial], { isConclusive: (run) => whyInconclusive(run, {}) === null })).toMatchObject({
+    counted,
+    untested: [],
+  });
 });

@@ -130,6 +130,8 @@ export const specSchema = z.strictObject({
    */
   recoveryMs: z.number().int().min(100).max(RECOVERY_MAX_MS).default(DEFAULT_RECOVERY_MS),
   // Fields that only the built-in cluster reads.
+  /** Set by shrinking: the world, seed, load and faults of the trial that this one was shrunk from. Reruns try both. */
+  original: z.record(z.string(), z.unknown()).optional(),
   ...raftSettingsSchema.shape,
   /** Limits and settings of the checker. */
   check: z

@@ -13,13 +13,14 @@ import { exportTrialResult } from '../trial-result.ts';
 
 export async function runCorpusItem(item: CorpusItem, context: ItemContext): Promise<ItemResult> {
   const { regression, part: tryRange } = item;
-  const { outcome, sentence, trial, gaps }: CheckedEntry =
+  const isExcused = context.known?.createExcuseTest(item.system);
+  const { outcome, sentence, headline, trial, gaps }: CheckedEntry =
     'problem' in regression
       ? { outcome: 'broken', sentence: regression.problem, trial: null }
-      : await checkEntry(regression, { ...context, part: tryRange, store: () => context.store });
+      : await checkEntry(regression, { ...context, part: tryRange, isExcused, store: () => context.store });
   if (trial !== null) {
     const result = exportTrialResult({ ...item, again: null }, trial, context);
-    return { ...result, sentence: `${sentence.slice(0, 1000)}. ${result.sentence}` };
+    return { ...result, sentence: `${headline ?? sentence.slice(0, 1000)}. ${result.sentence}` };
   }
   const reason = because('corpus-regressed', { name: regression.name, problem: sentence });
   const fingerprint =

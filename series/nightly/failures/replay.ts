@@ -10,30 +10,20 @@
 import { reasonFor } from '../../../history/reasons/reason.ts';
 import type { NightlyItem, Replay } from '../../../history/store/nightly-run.ts';
 import { saveReproCount } from '../../../history/store/repro-counts.ts';
-import type { ResultsDatabase } from '../../../history/store/results-database.ts';
 import { discardTrials } from '../../../history/store/results-folder.ts';
 import type { TrialRow } from '../../../history/store/stored-trial.ts';
 import { type FailureHistory, isSameCommit, rankExamples } from '../../../reports/nightly/failure-history.ts';
-import { isSameCheck } from '../../../reports/nightly/systems.ts';
 import { pluralize, truncate } from '../../../reports/wording.ts';
 import { abortAfter } from '../../../runtime/abort-after.ts';
 import { loadTrial } from '../../../trial/project/recorded.ts';
+import { buildOriginalSpec } from '../../../trial/spec/original.ts';
 import type { CompleteSpec } from '../../../trial/spec/schema.ts';
-import { trialTraits } from '../../../trial/spec/traits.ts';
-import { parseStoredVerdict } from '../../../trial/stored.ts';
-import { describeOracle, isSameOracle, oracleOf } from '../../../trial/verdict/oracle.ts';
+import { describeOracle } from '../../../trial/verdict/oracle.ts';
 import { traitsOf } from '../../../world/traits.ts';
-import type { TryRange } from '../../corpus/corpus.ts';
-import { isEvidence } from '../../evidence.ts';
-import {
-  computeTriesNeeded,
-  describeCertainty,
-  describeCleanSeeds,
-  type FailureRate,
-  readFailureRate,
-} from '../../repro/certainty.ts';
-import { computeSeedsNeeded } from '../../repro/nearby-failure.ts';
-import { type ReproductionResult, reproduceTrial } from '../../repro/reproduce.ts';
+import { planTries } from '../../repro/certainty.ts';
+import { countCellFailures } from '../../repro/nightly-output.ts';
+import { readRecordedFailure } from '../../repro/recorded-failure.ts';
+import { decideRecurrence, NO_TIME } from '../../repro/recurrence.ts';
 import { buildRerunSpec } from '../../repro/rerun-spec.ts';
 import type { ItemContext, ItemResult } from '../item.ts';
 import { exportTrialResult } from '../trial-result.ts';
@@ -46,7 +36,7 @@ export interface ReplayContext extends ItemContext, Pick<FailureMemory, 'isStill
 }
 
 export interface FailureReplayResult extends Omit<Replay, 'failure'> {
-  /** `finder` is the earlier item whose trial ran. `isSame`: it failed the same check as then. */
+  /** `finder` is the earlier item whose trial ran. `isSame`: it shows the same failure as then. */
   readonly violation?: { readonly result: ItemResult; readonly finder: NightlyItem; readonly isSame: boolean };
 }
 
@@ -58,9 +48,7 @@ interface FailureExample {
 
 /** The most concurrent runs. The runner allows fewer on a busy machine. */
 const CONCURRENCY_MAX = 3;
-const RUNS_MIN = { recurred: 5, seenOnce: 10 };
 const CAUSE_CHARS_MAX = 500;
-const NO_TIME = 'the budget left too little time';
 
 const buildOpenResult = (sentence: string, cleanRuns = 0): FailureReplayResult => ({
   isGone: false,
@@ -100,109 +88,54 @@ async function findExample(
 }
 
 async function replayExample(
-  failure: FailureHistory,
-  example: FailureExample,
+  history: FailureHistory,
+  { finder, trial, spec }: FailureExample,
   context: ReplayContext,
 ): Promise<FailureReplayResult> {
-  const { store: database, commit } = context;
-  const { isDeterministic: repeats } = traitsOf(example.spec);
-  const oracle = oracleOf(parseStoredVerdict(example.trial));
-  const rate = estimateFailureRate(failure, example, database);
-  const nearbyRate = readFailureRate(database, example.trial);
-  const earlierCleanRuns = failure.cleanRuns.changed;
-  const needed = repeats ? computeSeedsNeeded(example.spec, nearbyRate, 'unattended') : computeRunsNeeded(rate);
-  const part = { from: earlierCleanRuns, count: Math.max(1, needed - earlierCleanRuns) };
-  const { trials, tally, tries, cleanSeeds = 0 } = await rerunExample(example, part, context);
-  const failed = trials.find(({ outcome }) => outcome === 'violation');
-  const otherTrialIds = trials.flatMap((run) => (run === failed ? [] : (run.stored?.id ?? [])));
-  discardTrials(database, otherTrialIds);
-
-  if (failed?.stored !== undefined) {
-    const isSame = isSameOracle(failed.oracle, oracle);
-    // The next nightly run replays this new trial, and `repro` gets its bundle, so it inherits the failure rate.
-    const updatedRate = repeats
-      ? nearbyRate
-      : { same: rate.same + tally.same, tries: rate.tries + earlierCleanRuns + tries };
-    if (isSame && oracle !== null && updatedRate !== null) {
-      saveReproCount(database.directory, failed.stored.id, {
-        ...updatedRate,
-        other: 0,
-        at: Date.now(),
-        commit,
-        oracle: describeOracle(oracle),
-      });
-    }
-    const names = { id: `replay/${failure.fingerprint.id}`, title: `replay of ${example.finder.id}`, again: null };
-    const result = { ...exportTrialResult(names, failed.stored, context), tested: failed.tested };
-    const sentence = isSame ? 'its replay failed' : 'its replay failed another check';
-    return { ...buildOpenResult(sentence), violation: { result, finder: example.finder, isSame } };
-  }
-
-  const seeds = tally.counted > 0 && tally.outcomes.broken === 0 ? cleanSeeds : 0;
-  const cleanCount = repeats ? seeds : tries;
-  const inconclusive = tally.brokenOrUnknown[0] ?? trials.find((run) => !isEvidence(run, oracle));
-  const cause =
-    tally.interrupted || inconclusive === undefined ? NO_TIME : truncate(inconclusive.summary, CAUSE_CHARS_MAX);
-  if (cleanCount === 0) return buildOpenResult(`its replay proved nothing: ${cause}`);
-  if (isSameCommit(failure.last.run.commit, commit))
-    return buildOpenResult('its replay passed, but the commit is still the one that failed', cleanCount);
-  const total = earlierCleanRuns + cleanCount;
-  if (total < needed)
-    return buildOpenResult(`its replay has passed ${total} of the ${needed} runs needed: ${cause}`, cleanCount);
-  const proof = repeats
-    ? `in the simulator; ${describeCleanSeeds(total, nearbyRate)}`
-    : `${pluralize(total, 'time')}; ${describeProof(rate, total)}`;
-  return { isGone: true, cleanRuns: cleanCount, sentence: `its replay passed ${proof}` };
-}
-
-/** The rate errs on the high side, because it may count the trial that was chosen for having failed. */
-const computeRunsNeeded = (rate: FailureRate): number =>
-  Math.max(computeTriesNeeded(rate), rate.same > 1 ? RUNS_MIN.recurred : RUNS_MIN.seenOnce);
-
-const describeProof = (rate: FailureRate, runs: number): string =>
-  rate.same > 1 ? describeCertainty(rate, runs) : 'no rerun had ever failed, so a rare bug may still be there';
-
-/**
- * Estimates the failure rate as `same` failures in `tries` runs. If no rerun has failed yet, it uses the other seeds of
- * the same matrix cell.
- */
-function estimateFailureRate(
-  { last, cleanRuns }: FailureHistory,
-  { finder, trial }: FailureExample,
-  database: ResultsDatabase,
-): FailureRate {
-  const isSameCell = (item: NightlyItem): boolean =>
-    item !== finder && item.kind === 'trial' && isSameCheck(item, finder);
-  const failed = 1 + last.items.filter(isSameCell).length;
-  const passed = last.run.items.filter((item) => isSameCell(item) && item.outcome === 'pass').length;
-  const { same, tries } = readFailureRate(database, trial) ?? { same: failed, tries: failed + passed };
-  return { same, tries: tries + cleanRuns.unchanged };
-}
-
-/** Ends at the first run that fails, or that ends after the failure's share of the time. */
-function rerunExample(
-  { trial, spec }: FailureExample,
-  part: TryRange,
-  context: ReplayContext,
-): Promise<ReproductionResult> {
-  const { store: database, runner, budgetMs, limitMs, signal } = context;
-  const startedAt = performance.now();
-  const outOfTime = new AbortController();
-  let runs = 0;
-  return reproduceTrial(database, spec, oracleOf(parseStoredVerdict(trial)), {
+  const { store: database, runner, commit, budgetMs } = context;
+  const recordedFailure = readRecordedFailure(database, trial);
+  const knownRate = recordedFailure.rate ?? countCellFailures(history.last.run, finder, spec);
+  // Clean runs of the commit that failed show that the failure is rarer than it seemed.
+  const rate = knownRate && { ...knownRate, tries: knownRate.tries + history.cleanRuns.unchanged };
+  const isOriginalTested = context.isStillTested(finder, buildOriginalSpec(spec) ?? spec);
+  const failure = { ...recordedFailure, rate, spec: isOriginalTested ? spec : { ...spec, original: undefined } };
+  const plan = { ...planTries(failure, 'high'), cleanBefore: history.cleanRuns.changed };
+  const { answer, why, decisiveRun, recorded, cleanTries } = await decideRecurrence(failure, {
+    ...plan,
     runner,
-    tries: traitsOf(spec).isDeterministic ? 1 : part.count,
-    seeds: part,
-    budgetMs: trialTraits(spec).simulatesServers ? budgetMs : null,
-    enough: 1,
+    budgetMs,
+    database: () => database,
+    repeatOf: trial.id,
+    isExcused: context.known?.createExcuseTest(spec.system),
     atOnce: CONCURRENCY_MAX,
-    without: [],
-    of: trial.id,
-    traceHash: trial.traceHash,
-    signal: abortAfter(limitMs, signal, outOfTime.signal),
-    onTry() {
-      context.onProgress(pluralize(++runs, 'run'));
-      if (!traitsOf(spec).isDeterministic && performance.now() - startedAt > budgetMs) outOfTime.abort();
-    },
+    signal: abortAfter(context.limitMs, context.signal),
+    onTry: ({ tries }) => context.onProgress(pluralize(tries, 'run')),
   });
+
+  if (decisiveRun?.outcome === 'violation' && decisiveRun.stored !== undefined) {
+    const isSame = answer === 'recurs';
+    // The next nightly run replays this new trial, and `repro` gets its bundle, so it inherits the failure rate.
+    const updatedRate = traitsOf(spec).isDeterministic
+      ? rate
+      : { same: (rate?.same ?? 0) + recorded.same, tries: (rate?.tries ?? 0) + plan.cleanBefore + recorded.tries };
+    const labels = { other: 0, at: Date.now(), commit, oracle: describeOracle(failure.oracle) };
+    if (isSame && updatedRate?.same)
+      saveReproCount(database.directory, decisiveRun.stored.id, { ...updatedRate, ...labels });
+    const names = { id: `replay/${history.fingerprint.id}`, title: `replay of ${finder.id}`, again: null };
+    const result = { ...exportTrialResult(names, decisiveRun.stored, context), tested: decisiveRun.tested };
+    const sentence = isSame ? 'its replay failed' : 'its replay failed in another way';
+    return { ...buildOpenResult(sentence), violation: { result, finder, isSame } };
+  }
+  if (decisiveRun?.stored !== undefined) discardTrials(database, [decisiveRun.stored.id]);
+
+  const cause = truncate(why, CAUSE_CHARS_MAX);
+  if (answer !== 'gone' && cleanTries === 0) return buildOpenResult(`its replay proved nothing: ${cause}`);
+  if (isSameCommit(history.last.run.commit, commit))
+    return buildOpenResult('its replay passed, but the commit is still the one that failed', cleanTries);
+  if (answer === 'gone') return { isGone: true, cleanRuns: cleanTries, sentence: `its replay passed; ${why}` };
+  const passed = Math.min(plan.cleanBefore + cleanTries, plan.tries - 1);
+  return buildOpenResult(
+    `its replay has passed ${passed} of the ${plan.tries} runs needed: ${cause}`,
+    passed - Math.min(passed, plan.cleanBefore),
+  );
 }

@@ -13,7 +13,7 @@ import { setMaxListeners } from 'node:events';
 import type { ScheduledFault } from '../../../nemesis/scheduling/schedule.ts';
 import type { CompleteSpec } from '../../../trial/spec/schema.ts';
 import { isSameOracle, type Oracle } from '../../../trial/verdict/oracle.ts';
-import { isEvidence } from '../../evidence.ts';
+import { whyInconclusive } from '../../evidence.ts';
 import type { Runner } from '../../runner.ts';
 import { Tally } from '../../tally.ts';
 import {
@@ -210,7 +210,7 @@ class CandidateTester {
     if (trial === null || signal.aborted) return;
     // A run whose faults missed their recorded targets (`differences`) is normally inconclusive. Here it counts, so
     // that unreliable candidates lose.
-    if (!isEvidence({ ...trial, differences: undefined }, oracle)) {
+    if (whyInconclusive(trial, { mayFaultsDiffer: true }) !== null) {
       this.problem = trial.summary;
       runs.wasted++;
       return;

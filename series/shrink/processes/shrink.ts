@@ -8,6 +8,7 @@ import type { ResultsDatabase } from '../../../history/store/results-database.ts
 import type { TrialRow } from '../../../history/store/stored-trial.ts';
 import { testedCommit } from '../../../trial/provenance.ts';
 import type { WithDefinitions } from '../../../trial/spec/definitions.ts';
+import { withOriginal } from '../../../trial/spec/original.ts';
 import type { CompleteSpec } from '../../../trial/spec/schema.ts';
 import { parseStoredVerdict } from '../../../trial/stored.ts';
 import { writeReport } from '../../../trial/trial-report.ts';
@@ -46,7 +47,7 @@ export async function shrinkByRerunning(
   );
   const operations = [...database.readOperations(original.id)];
   const suspects = rankSuspectFaults(spec.schedule, database.readFaults(original.id), anomalies, operations);
-  const { smallest, control, ...effort } = await searchSmallerTrial(spec, suspects, options);
+  const { smallest, control, ...effort } = await searchSmallerTrial(withOriginal(spec, spec), suspects, options);
   if (smallest?.bundle === undefined) return { ...effort, found: null };
   const { tries, same, other } = smallest;
   let scenario = '';

@@ -6,10 +6,10 @@
  */
 
 import type { CompleteSpec } from '../../../trial/spec/schema.ts';
-import { buildNeighbourSpec } from '../../corpus/fit-entry.ts';
 import { isSameFailure } from '../../equivalent-anomalies.ts';
-import { isEvidence } from '../../evidence.ts';
+import { whyInconclusive } from '../../evidence.ts';
 import type { FailureRate } from '../../repro/certainty.ts';
+import { buildNeighbourSpec } from '../../repro/neighbours.ts';
 import { varySpec } from '../../repro/varied-spec.ts';
 import type { TrialSummary } from '../../summary.ts';
 import { SHRINK_STEPS, type ShrinkStep } from './steps.ts';
@@ -66,7 +66,7 @@ export async function measureNearbyRate(
   for (let n = 1; n <= MEASURE_LIMITS.runs && same < MEASURE_LIMITS.failures; n++) {
     const trial = await run(buildNeighbourSpec(spec, n));
     if (trial === null) break;
-    if (isEvidence(trial, original.oracle)) tries++;
+    if (whyInconclusive(trial, {}) === null) tries++;
     if (isSameFailure(trial, original)) same++;
   }
   return { same, tries };

@@ -1,8 +1,10 @@
 import { spawnSync } from 'node:child_process';
+import { appendFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { scratchDirectory } from '../../history/scratch.ts';
 import { lacks } from '../../needs.ts';
-import { inProcessShellIn } from '../../project/projects.ts';
+import { inProcessShellIn, projectWith, shellIn } from '../../project/projects.ts';
 import { writeSolo } from '../../series/solo-node.ts';
 import { COMMAND } from '../command.ts';
 import { ordealInProcess } from '../in-process.ts';
@@ -11,11 +13,16 @@ const RUN = 'run --system ./solo.mjs --world simulator --nodes 1 --faults none -
 const REPRO = 'repro latest --threads 1';
 const INVENTS = "if (operation.f === 'read' && asked > 20) return reply.ok(999999);";
 
-it.skipIf(lacks('git'))('git bisect finds the commit of a failure, past one that does not load', async () => {
-  const cwd = scratchDirectory();
+function createRepository(cwd: string) {
   const identity = ['-c', 'user.name=Test', '-c', 'user.email=test@example.com', '-c', 'commit.gpgsign=false'];
   const git = (...args: string[]) => spawnSync('git', [...identity, ...args], { cwd, encoding: 'utf8' }).stdout;
   git('init');
+  return git;
+}
+
+it.skipIf(lacks('git'))('git bisect finds the commit of a failure, past one that does not load', async () => {
+  const cwd = scratchDirectory();
+  const git = createRepository(cwd);
   const commits = { first: '', typo: '(', unfinished: '((', mended: ';', guilty: INVENTS, last: `${INVENTS};` };
   for (const [subject, statement] of Object.entries(commits)) {
     git('add', writeSolo(cwd, statement));
@@ -38,6 +45,36 @@ it('a commit with only another anomaly is skipped, and one whose bug has moved t
   expect(await ordeal(`${REPRO} --bisect --tries 5`, 125)).toContain('another failure may hide it');
 
   writeSolo(cwd, `if (host.id === 'n1' && host.random('rare', 0) % 100 === 0) ${INVENTS}`);
-  expect(await ordeal(REPRO, 0)).toContain('30 nearby seeds can rule out only');
+  expect(await ordeal(REPRO, 0)).toContain('30 tries can rule out only');
   await ordeal(`${REPRO} --bisect`, 1);
 });
+
+it.skipIf(lacks('git'))('a stale program stops git, and so does a good commit that cannot be built', async () => {
+  const cwd = projectWith({ '.gitignore': 'solo.mjs', 'ordeal.yaml': 'system: ./solo.mjs\n' });
+  const git = createRepository(cwd);
+  const ordeal = inProcessShellIn(cwd);
+  writeSolo(cwd, INVENTS);
+  await ordeal(RUN, 1);
+  git('add', 'ordeal.yaml');
+  for (const subject of ['good', 'middle']) git('commit', '--allow-empty', '-m', subject);
+  git('checkout', '-b', 'later');
+  expect(await ordeal(`${REPRO} --bisect`, 128)).toContain('./solo.mjs is not in git');
+
+  appendFileSync(join(cwd, 'ordeal.yaml'), 'build: exit 7\n');
+  git('commit', '-am', 'bad');
+  git('bisect', 'start', 'later', 'later~2');
+  expect(await ordeal(`${REPRO} --bisect`, 125)).toContain('the build failed (exit code 7)');
+  git('checkout', 'later~2');
+  expect(await ordeal(`${REPRO} --bisect`, 128)).toContain('given as good cannot be judged');
+});
+
+it.each(['Promise.reject(new Error());', 'process.exit(0);'])(
+  '%s while loading is no verdict for git',
+  async (line) => {
+    const cwd = scratchDirectory();
+    writeSolo(cwd, INVENTS);
+    await inProcessShellIn(cwd)(RUN, 1);
+    appendFileSync(join(cwd, 'solo.mjs'), `\n${line}`);
+    await shellIn(cwd)(`${REPRO} --bisect`, 128);
+  },
+);

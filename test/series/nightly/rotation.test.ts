@@ -2,6 +2,7 @@ import fc from 'fast-check';
 import { expect, it } from 'vitest';
 import type { CorpusEntry } from '../../../series/corpus/corpus.ts';
 import { planNightlyRun, selectShard, whyRegressionTooLong } from '../../../series/nightly/plan.ts';
+import { estimateDemand } from '../../../series/nightly/regression-items.ts';
 import { packTurns, selectTurn } from '../../../series/nightly/rotation.ts';
 import { parseConfig } from '../../../trial/project/config-file.ts';
 import { parseSpec } from '../../../trial/spec/spec.ts';
@@ -45,7 +46,7 @@ it.each([1, 7])('a job that runs every %i days reaches every turn', (step) => {
     expect(new Set(range(turns.length + 1).map((at) => selectTurn(dateOf(at * step), turns)))).toEqual(new Set(turns));
 });
 
-it('no corpus takes the last trial or half of a shard, and the plan names each entry that waits', () => {
+it('every regression runs on every date, but further tries wait rather than take half of a shard', () => {
   fc.assert(
     fc.property(demands, upTo(10), upTo(3), upTo(31), (all, minutes, shards, day) => {
       const regressions = all.map((one, at) => ({ directory: '.', entry: { ...ENTRY, ...one, name: `e${at}` } }));
@@ -54,9 +55,13 @@ it('no corpus takes the last trial or half of a shard, and the plan names each e
       expect(plan.items.slice(-2).map(({ kind }) => kind)).toEqual(['trial', 'hunt']);
       for (const index of range(shards, 1)) {
         const own = selectShard(plan, { index, count: shards }).items.filter(({ kind }) => kind === 'corpus');
-        expect(sum(own.map(({ estimateMs }) => estimateMs))).toBeLessThan(budget / shards / 2);
+        const hasFurtherTries = own.some(
+          (item) => item.kind === 'corpus' && item.estimateMs > estimateDemand(item.regression).fixedMs,
+        );
+        if (hasFurtherTries) expect(sum(own.map(({ estimateMs }) => estimateMs))).toBeLessThan(budget / shards / 2);
       }
       for (const id of regressions.map(({ entry }) => `corpus/${entry.name}`)) {
+        expect(plan.items.map((item) => item.id)).toContain(id);
         const isWhole = plan.items.some((item) => item.id === id && !('part' in item));
         expect(plan.unplanned.some((text) => text.split(' ')[0] === id)).toBe(!isWhole);
       }
@@ -68,6 +73,6 @@ it('no corpus takes the last trial or half of a shard, and the plan names each e
 it('warns of an entry that needs several nights, or fits none', () => {
   const warning = (runMs: number) => whyRegressionTooLong({ ...config, budget: 75_000 }, { ...ENTRY, tries: 4, runMs });
   expect(warning(1000)).toBeNull();
-  expect(warning(10_000)).toContain('at least 2 nights');
-  expect(warning(60_000)).toContain('no night will run it');
+  expect(warning(10_000)).toContain('at least 3 nights');
+  expect(warning(60_000)).toContain('at most its recorded trial');
 });

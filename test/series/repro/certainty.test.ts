@@ -1,5 +1,6 @@
 import { expect, it } from 'vitest';
-import { computeDetectionChance, computeTriesNeeded, describeCertainty } from '../../../series/repro/certainty.ts';
+import { computeDetectionChance, countRuns, describeCertainty, planTries } from '../../../series/repro/certainty.ts';
+import { parseSpec } from '../../../trial/spec/spec.ts';
 
 it.each([
   [1, 1],
@@ -7,7 +8,8 @@ it.each([
   [5, 10],
   [2, 20],
 ])('the tries for a failure in %i of %i runs show it 95 %% of the time', (same, tries) => {
-  const runs = computeTriesNeeded({ same, tries });
+  const spec = parseSpec({ seed: 1 });
+  const runs = countRuns(spec, planTries({ spec, rate: { same, tries } }, 'normal')).repeats;
   // Averages over all true rates, weighted by how well each explains the known runs.
   let weights = 0;
   let shown = 0;
@@ -20,7 +22,7 @@ it.each([
   expect(computeDetectionChance({ same, tries }, runs)).toBeCloseTo(shown / weights, 3);
 });
 
-it('too few clean runs come with the number that is needed', () => {
-  expect(describeCertainty({ same: 5, tries: 10 }, 1)).toMatch(/50 % of the time; to be surer, use --tries 6$/);
-  expect(describeCertainty(null, 5)).toMatch(/rate is unknown.* 46 % or more.*--tries 29$/);
+it('clean runs come with what they prove', () => {
+  expect(describeCertainty({ same: 5, tries: 10 }, 1)).toMatch(/50 % of the time$/);
+  expect(describeCertainty(undefined, 5)).toMatch(/rate is unknown.* 46 % or more/);
 });

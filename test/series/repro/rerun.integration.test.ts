@@ -5,6 +5,7 @@ import { because } from '../../../history/reasons/reason.ts';
 import type { FaultRecord } from '../../../history/trial-records.ts';
 import { readRecordedTargets } from '../../../nemesis/records.ts';
 import { findTargetedLeaders } from '../../../nemesis/rerun/targeting.ts';
+import { whyInconclusive } from '../../../series/evidence.ts';
 import { withRecordedFaults } from '../../../series/repro/rerun-spec.ts';
 import { runWithVacuousRetries } from '../../../series/retry-vacuous.ts';
 import { summarizeTrial, summarizeWithoutVerdict, type TrialSummary } from '../../../series/summary.ts';
@@ -38,7 +39,7 @@ async function run(spec: CompleteSpec) {
 }
 
 function asRerun(trial: TrialSummary): Tally {
-  const tally = new Tally({ originalOracle: { violation: 'linearizability', invariant: null } });
+  const tally = new Tally({ isConclusive: (run) => whyInconclusive(run, {}) === null });
   tally.add(trial);
   return tally;
 }

@@ -1,36 +1,19 @@
 /** The searches among trials of servers, with a stand-in for the simulator that costs nothing. */
 
-import fc from 'fast-check';
 import { expect, it } from 'vitest';
-import { because } from '../../../history/reasons/reason.ts';
 import { MS } from '../../../history/time-units.ts';
 import type { ScheduledFault } from '../../../nemesis/scheduling/schedule.ts';
 import { chance, draws } from '../../../seed/draw.ts';
-import { searchNearbySeeds } from '../../../series/repro/nearby-failure.ts';
 import { buildServerCandidate } from '../../../series/repro/replay-servers.ts';
-import { Runner, type RunnerTrialOptions } from '../../../series/runner.ts';
 import { shrinkSpec } from '../../../series/shrink/shrink.ts';
-import { summarizeWithoutVerdict, type TrialSummary } from '../../../series/summary.ts';
+import type { TrialSummary } from '../../../series/summary.ts';
 import type { CompleteSpec } from '../../../trial/spec/schema.ts';
 import { parseSpec } from '../../../trial/spec/spec.ts';
 import { seriesLength } from '../../series-length.ts';
+import { createScriptedRunner } from '../scripted-results.ts';
 
 const oracle = { violation: 'linearizability', invariant: null } as const;
 const ETCD = { system: 'etcd', world: 'simulator' } as const;
-
-function runnerWith(result: (spec: CompleteSpec) => Partial<TrialSummary>): Runner {
-  const run = async (spec: CompleteSpec, { tally, purpose }: RunnerTrialOptions) => {
-    const trial = {
-      ...summarizeWithoutVerdict(spec, 'vacuous', because('no-operations')),
-      purpose,
-      spec,
-      ...result(spec),
-    };
-    tally.add(trial);
-    return trial;
-  };
-  return Object.assign(new Runner({ max: 2 }), { run });
-}
 
 /** Eight pauses, of which the one at `culprit` is a kill instead. */
 function specWith(seed: number, culprit: number): CompleteSpec {
@@ -51,7 +34,7 @@ function chaoticStore(original: CompleteSpec, ppm: number) {
   const periodOf = ({ at, durationNs }: ScheduledFault) => ({ fromNs: at, toNs: at + durationNs });
   return (spec: CompleteSpec): Partial<TrialSummary> => {
     const kill = killIn(spec);
-    if (kill === undefined) return { outcome: 'violation', oracle, shapes: ['another'] };
+    if (kill === undefined) return { outcome: 'violation', oracle, symptoms: ['another'] };
     const isLucky = past(spec) === past(original) || chance(draws(1, past(spec))(), ppm);
     if (!isLucky || spec.timeMs * MS < kill.at) return { outcome: 'pass' };
     const clues = {
@@ -64,7 +47,7 @@ function chaoticStore(original: CompleteSpec, ppm: number) {
     return {
       outcome: 'violation',
       oracle,
-      shapes: ['stale-read'],
+      symptoms: ['stale-read'],
       execution: { performed: [], shownAfterNs: 0, clues },
     };
   };
@@ -73,8 +56,8 @@ function chaoticStore(original: CompleteSpec, ppm: number) {
 async function shrunkWith(seed: number, culprit: number, ppm: number) {
   const spec = specWith(seed, culprit);
   const store = chaoticStore(spec, ppm);
-  const shrunk = await shrinkSpec(spec, { runner: runnerWith(store), oracle, budgetMs: Infinity });
-  expect(store(shrunk!.spec).shapes).toEqual(['stale-read']);
+  const shrunk = await shrinkSpec(spec, { runner: createScriptedRunner(store), oracle, budgetMs: Infinity });
+  expect(store(shrunk!.spec).symptoms).toEqual(['stale-read']);
   expect(shrunk!.tried).toBeLessThan(60);
   return shrunk!;
 }
@@ -90,24 +73,6 @@ it('shrinking mostly finds the one fault of a failure that shows in a third of t
   );
   expect(all.filter(({ after }) => after.faults === 1).length).toBeGreaterThanOrEqual(0.8 * all.length);
 });
-
-it('a failure is gone only after enough different seeds that proved something', () =>
-  fc.assert(
-    fc.asyncProperty(fc.nat(1_000_000), fc.integer({ min: 1, max: 12 }), async (ppm, count) => {
-      const passed = new Set<number>();
-      const runner = runnerWith(({ seed }) =>
-        chance(draws(seed, 'proves')(), ppm) && passed.add(seed) ? { outcome: 'pass' } : {},
-      );
-      const first = await searchNearbySeeds(specWith(1, 0), oracle, runner, { seeds: { from: 0, count } });
-      expect({ tried: first.tried, outcome: first.tally.outcome }).toEqual({
-        tried: passed.size,
-        outcome: passed.size >= count ? 'pass' : 'vacuous',
-      });
-      const next = await searchNearbySeeds(specWith(1, 0), oracle, runner, { seeds: { from: first.tried, count } });
-      expect(first.tried + next.tried).toBe(passed.size);
-    }),
-    { seed: 1, numRuns: 30 },
-  ));
 
 it('a failure of processes is tried with other seeds, less load, and with and without crash points', () => {
   const recorded = parseSpec({ system: 'etcd', seed: 1, faults: ['kill', 'partition'], ratePerSecond: 0 });

@@ -5,7 +5,7 @@ import BetterSqlite from 'better-sqlite3';
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
 import { main } from '../../../cli/main.ts';
 import { DATABASE_FILE, openResultsDatabase, type ResultsDatabase } from '../../../history/store/results-database.ts';
-import { reproduceTrial } from '../../../series/repro/reproduce.ts';
+import { rerun } from '../../../series/repro/rerun.ts';
 import { runTrial, type TrialResult } from '../../../trial/run.ts';
 import { parseSpec } from '../../../trial/spec/spec.ts';
 import { parseStoredSpec, parseStoredVerdict } from '../../../trial/stored.ts';
@@ -101,9 +101,12 @@ describe('a record', () => {
     db.close();
     await inStore(changed, async (store) => {
       const trial = store.getTrial('latest');
-      const options = { runner, tries: 1, traceHash: trial.traceHash, without: [], of: trial.id };
-      const again = await reproduceTrial(store, parseStoredSpec(trial), oracleOf(parseStoredVerdict(trial)), options);
-      expect(again).toMatchObject({ sameTrace: true, same: 1 });
+      const options = { runner, database: () => store, keepsRuns: true, repeatOf: trial.id };
+      const again = await rerun(parseStoredSpec(trial), 1, {
+        ...options,
+        failure: { oracle: oracleOf(parseStoredVerdict(trial)) },
+      });
+      expect(again).toMatchObject({ trials: [{ traceHash: trial.traceHash }], same: 1 });
       expect(findDifferingOperation(store, trial.id, again.trials[0]?.stored?.id ?? '')).toMatch(
         /^operation 0 is recorded as/,
       );

@@ -1,5 +1,5 @@
 /**
- * Adapts a corpus entry (the spec of a past failure, kept as a regression test) to the current build of the system.
+ * Adapts the spec of a past failure to the current build of the system.
  * Replaying it unchanged would soon test nothing, for two reasons:
  *
  * - Faults that were timed for one election timeout miss their moments under another. So the failover time is measured
@@ -14,30 +14,17 @@ import type { CompleteSpec } from '../../trial/spec/schema.ts';
 import { defaultRecoveryMs } from '../../trial/spec/timing.ts';
 import { traitsOf } from '../../world/traits.ts';
 import { buildProbeSpec, PROBE_LENGTHS_MS } from '../hunt/programs/plan.ts';
-import { scaleAllTimes, stretchSchedule } from '../repro/scaled-spec.ts';
-import { varySpec } from '../repro/varied-spec.ts';
 import type { Runner } from '../runner.ts';
 import type { SeriesOptions } from '../series.ts';
+import { scaleAllTimes, stretchSchedule } from './scaled-spec.ts';
+import { varySpec } from './varied-spec.ts';
 
 /** A scenario, and the failover time that it was made for. */
-interface TimedScenario {
+export interface TimedScenario {
   readonly spec: CompleteSpec;
   readonly failoverMs?: number | undefined;
 }
 
-interface TryCounts {
-  readonly tries?: number | undefined;
-  readonly nearbyTries?: number | undefined;
-}
-
-/** How many seeds to try, starting with the spec's own. */
-export const NEARBY_SEEDS = 30;
-/**
- * The fewest seeds for simulated servers. Each takes seconds, so beyond this the failure's rate decides how many run.
- */
-export const SERVER_SEEDS_MIN = 5;
-/** Enough to show a failure rate of 5 % in 99 of 100 checks. */
-const PROGRAM_SEEDS = 100;
 const SCALE_FACTOR_MAX = 20;
 /** How often the chase fault polls the nodes per election timeout, as set in hunt/programs/scenario.ts. */
 const POLLS_PER_ELECTION = 400;
@@ -53,15 +40,11 @@ const NOISE_SHARE = 0.1;
 const STRETCH_FACTORS = [1.75, 1, 1.5, 1.25, 2, 0.75];
 
 /** On processes no timer can be probed, and a shorter fault might have no effect. */
-export const PROCESS_STRETCH_FACTORS = [1.5, 2];
+const PROCESS_STRETCH_FACTORS = [2, 1.5];
 
 /** Only for simulated Maelstrom programs can short probe trials measure the election timeout. */
-export const canMeasureFailover = (spec: CompleteSpec): boolean =>
+const canMeasureFailover = (spec: CompleteSpec): boolean =>
   traitsOf(spec).isDeterministic && systemOf(spec).runsPrograms === true;
-
-/** The fewest tries of a simulated entry. A program's failure rate may drop with any build, even of the same source. */
-export const defaultSeedCount = (spec: CompleteSpec): number =>
-  canMeasureFailover(spec) ? PROGRAM_SEEDS : NEARBY_SEEDS;
 
 /** The time that the system needs to replace a leader: probed for simulated programs, and otherwise as it states. */
 export async function measureFailoverMs(spec: CompleteSpec, runner: Runner, { tally, signal }: SeriesOptions) {
@@ -119,25 +102,18 @@ export function fitSpecToFailover(entry: TimedScenario, failoverMs = systemOf(en
   return { ...stretchSchedule(spec, factor), recoveryMs: Math.max(spec.recoveryMs, defaultRecoveryMs(systemOf(spec))) };
 }
 
-/**
- * The n-th neighbour of a simulated spec. It restores the operations that shrinking removed, because another order of
- * events may need them.
- */
-export function buildNeighbourSpec(spec: CompleteSpec, n: number): CompleteSpec {
-  return { ...varySpec(stretchSchedule(spec, STRETCH_FACTORS[n % STRETCH_FACTORS.length] ?? 1), n), operations: null };
+/** Probes the current failover time, if the recorded one is known. Returns a function that scales a spec to it. */
+export async function measureTimeScale(recorded: TimedScenario, runner: Runner, options: SeriesOptions) {
+  const failoverMs = findRecordedFailoverMs(recorded);
+  const currentMs = failoverMs && (await measureFailoverMs(recorded.spec, runner, options));
+  return (spec: CompleteSpec): CompleteSpec => fitSpecToFailover({ spec, failoverMs }, currentMs);
 }
 
 /**
- * The spec of an entry's n-th try on processes. The last `nearbyTries` hit the same nodes, with other operations and
- * times.
+ * The n-th neighbour of a spec, counted from 1. It restores the operations that shrinking removed, because another
+ * order of events may need them.
  */
-export function buildProcessTrySpec(
-  spec: CompleteSpec,
-  { tries = 1, nearbyTries = 0 }: TryCounts,
-  n: number,
-): CompleteSpec {
-  const nearbyIndex = n - Math.max(1, tries - nearbyTries);
-  if (nearbyIndex < 0) return spec;
-  const factor = PROCESS_STRETCH_FACTORS[nearbyIndex % PROCESS_STRETCH_FACTORS.length] ?? 1;
-  return { ...stretchSchedule(spec, factor), seed: spec.seed + nearbyIndex + 1 };
+export function buildNeighbourSpec(spec: CompleteSpec, n: number): CompleteSpec {
+  const factors = traitsOf(spec).isDeterministic ? STRETCH_FACTORS : PROCESS_STRETCH_FACTORS;
+  return { ...varySpec(stretchSchedule(spec, factors[n % factors.length] ?? 1), n), operations: null };
 }

@@ -1,13 +1,8 @@
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
-import {
-  buildNeighbourSpec,
-  buildProcessTrySpec,
-  findRecordedFailoverMs,
-  fitSpecToFailover,
-} from '../../../series/corpus/fit-entry.ts';
 import { buildProgramSpec, defaultProgramTimeMs } from '../../../series/hunt/programs/scenario.ts';
 import { buildScenarioSpec } from '../../../series/hunt/scenario-spec.ts';
+import { buildNeighbourSpec, findRecordedFailoverMs, fitSpecToFailover } from '../../../series/repro/neighbours.ts';
 import { BUILT_IN_DEFINITIONS, withProgram } from '../../../trial/spec/definitions.ts';
 import type { CompleteSpec } from '../../../trial/spec/schema.ts';
 import { parseSpec } from '../../../trial/spec/spec.ts';
@@ -67,14 +62,13 @@ it('on processes, faults grow with the failover time that the system states, and
   expect(fitSpecToFailover({ spec, failoverMs: 2000 })).toBe(spec);
 });
 
-it('on processes, the last tries hit the recorded nodes for longer', () => {
+it('on processes, neighbours hit the recorded nodes for longer', () => {
   const asked = { target: 'one', order: ['n1', 'n2', 'n3'] };
   const recorded = { nodes: ['n2'] };
   const schedule = [{ kind: 'pause', at: 1e9, durationNs: 1e9, asked, recorded }];
   const spec = parseSpec({ seed: 1, nodes: 3, timeMs: 3000, schedule });
-  const tries = [0, 1, 2, 3].map((n) => parseSpec(buildProcessTrySpec(spec, { tries: 4, nearbyTries: 2 }, n)));
+  const tries = [1, 2].map((n) => parseSpec(buildNeighbourSpec(spec, n)));
   expect(tries.map(({ schedule }) => schedule[0])).toMatchObject(
-    [1e9, 1e9, 1.5e9, 2e9].map((durationNs) => ({ durationNs, recorded })),
+    [1.5e9, 2e9].map((durationNs) => ({ durationNs, recorded })),
   );
-  expect(buildProcessTrySpec(spec, { tries: 1, nearbyTries: 2 }, 0)).toBe(spec);
 });

@@ -2,15 +2,11 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { searchNearbySeeds } from '../../../series/repro/nearby-failure.ts';
-import { simulateTrial } from '../../../trial/simulate.ts';
 import { parseSpec } from '../../../trial/spec/spec.ts';
 import { ordealInProcess } from '../../cli/in-process.ts';
 import { seriesLength } from '../../series-length.ts';
 import { createTemporaryFolder } from '../../systems/maelstrom/simulator/simulation.ts';
-import { sharedRunner } from '../shared-runner.ts';
 
-const { runner } = sharedRunner();
 const ORACLE = { violation: 'linearizability', invariant: null } as const;
 const SHRUNK = parseSpec({
   seed: 1,
@@ -22,17 +18,11 @@ const SHRUNK = parseSpec({
   operations: [],
 });
 
-it('reproduces a failure that needs operations removed by shrinking', async () => {
-  const spec = { ...SHRUNK, bugs: ['ack-at-append'] };
-  expect((await simulateTrial(spec)).verdict.outcome).toBe('vacuous');
-  expect((await searchNearbySeeds(spec, ORACLE, runner)).spec).toMatchObject({ operations: null });
-});
-
 describe('repro of a corpus entry whose own seed no longer fails', () => {
   const folder = createTemporaryFolder();
 
   it.each([
-    { bugs: ['ack-at-append'], code: 1, says: 'no longer fails as recorded, but seed' },
+    { bugs: ['ack-at-append'], code: 1, says: 'no longer fails as recorded, but a nearby seed' },
     { bugs: [], code: 0, says: 'no violation any more, nor on nearby seeds' },
   ])('tries nearby seeds, with the bugs $bugs', async ({ bugs, code, says }) => {
     const entry = { name: 'entry', oracle: ORACLE, commit: null, spec: { ...SHRUNK, bugs } };
@@ -40,7 +30,7 @@ describe('repro of a corpus entry whose own seed no longer fails', () => {
     expect(await ordealInProcess(folder, 'repro', '--threads', '1', 'entry.json')).toMatchObject({
       code,
       out: expect.stringContaining(says),
-      err: expect.stringContaining('trying nearby seeds'),
+      err: expect.stringContaining('trying a nearby seed'),
     });
   });
 

@@ -1,0 +1,83 @@
+/** What reruns need to know of a past failure. It is read from a stored trial; a corpus entry has the same fields. */
+
+import { type ReproCount, readReproCounts, saveReproCount } from '../../history/store/repro-counts.ts';
+import type { ResultsDatabase } from '../../history/store/results-database.ts';
+import type { TrialRow } from '../../history/store/stored-trial.ts';
+import { InputError } from '../../trial/input-error.ts';
+import { testedCommit } from '../../trial/provenance.ts';
+import { parseStoredVerdict } from '../../trial/stored.ts';
+import { describeOracle, type Oracle, oracleOfAnomaly } from '../../trial/verdict/oracle.ts';
+import { traitsOf } from '../../world/traits.ts';
+import { type FailureSignature, listSymptoms } from '../equivalent-anomalies.ts';
+import type { EvidenceRule } from '../evidence.ts';
+import { findEquivalentIds, fingerprintOf } from '../nightly/fingerprint.ts';
+import type { FailureRate } from './certainty.ts';
+import type { TimedScenario } from './neighbours.ts';
+import { findNightlyFailureRate, listOtherFailureIds } from './nightly-output.ts';
+import type { RerunResult } from './rerun.ts';
+import { buildRerunSpec } from './rerun-spec.ts';
+
+export interface RecordedFailure extends FailureSignature, EvidenceRule, TimedScenario {
+  /** The check that failed. */
+  readonly oracle: Oracle;
+  readonly rate?: FailureRate | undefined;
+}
+
+/**
+ * `bundle` is the file that the trial came from. If it lies in a nightly run's output, that run tells how often the
+ * failure shows, and which of the trial's anomalies belong to other failures. Throws InputError.
+ */
+export function readRecordedFailure(database: ResultsDatabase, trial: TrialRow, bundle?: string) {
+  const { id, system } = trial;
+  const verdict = parseStoredVerdict(trial);
+  const operations = [...database.readOperations(id)];
+  const otherIds = bundle ? listOtherFailureIds(bundle).flatMap((other) => findEquivalentIds(other, system)) : [];
+  const context = { system, operation: (index: number) => operations[index] };
+  const own = verdict.anomalies.filter(
+    (anomaly) => !otherIds.includes(fingerprintOf({ ...verdict, anomalies: [anomaly] }, context)?.id ?? ''),
+  );
+  const anomalies = own.length > 0 ? own : verdict.anomalies;
+  if (anomalies[0] === undefined) throw new InputError(`trial ${id} shows no violation`);
+  const proof = anomalies.flatMap(({ core }) => core).flatMap((index) => operations[index] ?? []);
+  const spec = buildRerunSpec(database, trial);
+  return {
+    spec,
+    oracle: oracleOfAnomaly(anomalies[0]),
+    symptoms: listSymptoms(anomalies),
+    methods: [...new Set(proof.filter(({ outcome }) => outcome === 'ok').map(({ f }) => f))].sort(),
+    rate: readFailureRate(database, trial) ?? (bundle ? findNightlyFailureRate(bundle, spec) : undefined),
+  } satisfies RecordedFailure;
+}
+
+/** Sums the reruns of code that had the bug: series that failed, and series at the recorded commit. */
+function readFailureRate(database: ResultsDatabase, trial: TrialRow): FailureRate | undefined {
+  const recordedCommit = testedCommit(trial.provenance);
+  const counts = readReproCounts(database.directory, trial.id).filter(
+    ({ same, commit }) => same > 0 || (commit !== null && commit === recordedCommit && !commit.endsWith('-dirty')),
+  );
+  const sum = (field: keyof FailureRate): number => counts.reduce((total, count) => total + count[field], 0);
+  return sum('same') === 0 ? undefined : { same: sum('same'), tries: sum('tries') };
+}
+
+/** Stores how often a trial on processes was reproduced. Null if it is simulated, or if no rerun was conclusive. */
+export function saveFailureRate(
+  database: ResultsDatabase,
+  trial: TrialRow,
+  oracle: Oracle | null,
+  { tries, same, other, trials }: Omit<RerunResult, 'tally'>,
+): ReproCount | null {
+  const first = trials.find(({ stored }) => stored !== undefined)?.stored;
+  if (traitsOf(trial).isDeterministic || first === undefined || tries === 0) return null;
+  // Failures count whatever their faults were. Leaving out only the clean runs that differed would raise the rate.
+  const differing = trials.filter(({ outcome, differences }) => outcome === 'pass' && differences !== undefined);
+  const count: ReproCount = {
+    at: Date.now(),
+    commit: testedCommit(database.getTrial(first.id).provenance),
+    oracle: oracle === null ? null : describeOracle(oracle),
+    tries: oracle !== null && same > 0 ? tries + differing.length : tries,
+    same,
+    other,
+  };
+  saveReproCount(database.directory, trial.id, count);
+  return count;
+}

@@ -1,0 +1,165 @@
+/**
+ * The one answer to "is it fixed?", for `repro`, bisecting, nightly replays and the corpus. It runs, in this order:
+ *
+ * 1. the recorded trial: once in the simulator, repeatedly on processes;
+ * 2. the original trial, if the recorded one was shrunk from it;
+ * 3. neighbours of both (other seeds and timing), because any code change shifts the events of a seed.
+ *
+ * The failure *recurs* if a run shows it. It is *gone* if no run failed in any way, and enough runs were conclusive,
+ * which means that they could have failed. Otherwise it is *undecided*. A shrunk trial may be too small ever to be
+ * conclusive; runs of the original then take the place of its runs.
+ */
+
+import type { TrialOutcome } from '../../history/trial-records.ts';
+import { buildOriginalSpec } from '../../trial/spec/original.ts';
+import type { CompleteSpec } from '../../trial/spec/schema.ts';
+import { traitsOf } from '../../world/traits.ts';
+import { isSameFailure } from '../equivalent-anomalies.ts';
+import { whyInconclusive } from '../evidence.ts';
+import type { TrialSummary } from '../summary.ts';
+import { Tally } from '../tally.ts';
+import { countOriginalRuns, countRuns, describeCertainty, limitsOf, type TryPlan } from './certainty.ts';
+import { buildNeighbourSpec, fitSpecToFailover, measureTimeScale } from './neighbours.ts';
+import type { RecordedFailure } from './recorded-failure.ts';
+import { type RerunOptions, type RerunResult, rerun, storeDecisiveRun } from './rerun.ts';
+
+export type RerunStage =
+  | 'the recorded trial'
+  | 'the original trial'
+  | 'a nearby seed'
+  | 'a seed near the original trial';
+
+export interface RecurrenceOptions extends Omit<RerunOptions, 'failure'>, TryPlan {
+  readonly onStage?: (stage: RerunStage) => void;
+}
+
+export interface Recurrence {
+  readonly answer: 'recurs' | 'gone' | 'undecided';
+  /** An undecided answer is a violation if a run showed another failure. */
+  readonly outcome: TrialOutcome;
+  /** The anomaly's sentence, or how sure "gone" is, or why the answer is undecided. */
+  readonly why: string;
+  /** Unless the failure is gone: the run that shows why, and its stage. */
+  readonly decisiveRun: TrialSummary | undefined;
+  readonly stage: RerunStage;
+  /** The runs of the recorded trial itself. */
+  readonly recorded: RerunResult;
+  /** How many of the planned tries were conclusive. Zero if any run failed. */
+  readonly cleanTries: number;
+  /** Holds all runs. */
+  readonly tally: Tally;
+}
+
+export const NO_TIME = 'the budget left too little time';
+
+/** Throws InputError if the original trial no longer suits the system. */
+export async function decideRecurrence(failure: RecordedFailure, options: RecurrenceOptions): Promise<Recurrence> {
+  const tally = new Tally({ parent: options.parent, isConclusive: (run) => whyInconclusive(run, failure) === null });
+  const { stages, recorded, cleanTries, isEnough } = await runStages(failure, { ...options, parent: tally });
+  tally.interrupted = options.signal?.aborted ?? false;
+  const runs = [...stages.values()].flatMap(({ trials }) => trials);
+  // Only one run is reported, so an expected failure must not take the place of another.
+  const unexcused = [...tally.finds.keys()].filter((run) => !options.isExcused?.(run));
+  const finds = unexcused.length > 0 ? unexcused : [...tally.finds.keys()];
+  const recurring = finds.findLast((run) => isSameFailure(run, failure));
+  const failed = recurring ?? finds[0] ?? tally.brokenOrUnknown.find(({ outcome }) => outcome === tally.outcome);
+  const isGone = isEnough && failed === undefined && !tally.interrupted;
+  const run = isGone ? undefined : (failed ?? runs.findLast((one) => whyInconclusive(one, failure) !== null));
+  const [stage = 'the recorded trial'] = [...stages].find(([, { trials }]) => run && trials.includes(run)) ?? [];
+  const decisiveRun = await storeDecisiveRun(run, runs, options);
+  const details = { decisiveRun, stage, recorded, tally, cleanTries: finds.length > 0 ? 0 : cleanTries };
+
+  if (recurring) return { ...details, answer: 'recurs', outcome: 'violation', why: recurring.summary };
+  if (isGone) {
+    const certainty = describeCertainty(failure.rate, cleanTries + (options.cleanBefore ?? 0));
+    const why = [certainty, failure.spec.original && 'the original trial no longer fails either'];
+    return { ...details, answer: 'gone', outcome: 'pass', why: why.filter(Boolean).join('; ') };
+  }
+  const undecided = { ...details, answer: 'undecided' } as const;
+  if (failed?.outcome === 'violation')
+    return { ...undecided, outcome: 'violation', why: `another failure may hide it: ${failed.summary}` };
+  if (tally.interrupted || run === undefined) return { ...undecided, outcome: 'unknown', why: NO_TIME };
+  return { ...undecided, outcome: failed?.outcome ?? 'vacuous', why: whyInconclusive(run, failure) ?? run.summary };
+}
+
+async function runStages(failure: RecordedFailure, options: RecurrenceOptions & { readonly parent: Tally }) {
+  const { spec } = failure;
+  const { parent: tally, runner, signal } = options;
+  const original = buildOriginalSpec(spec);
+  const planned = countRuns(spec, options);
+  const deadline = performance.now() + (options.budgetMs ?? Infinity);
+  const { isDeterministic } = traitsOf(spec);
+  const scaleOnProcesses = (trial: CompleteSpec) =>
+    isDeterministic ? trial : fitSpecToFailover({ ...failure, spec: trial });
+
+  const repeats = isDeterministic ? (options.sampleSize ?? 1) : planned.repeats;
+  const recorded = await rerun(scaleOnProcesses(spec), repeats, { ...options, failure });
+  const stages = new Map<RerunStage, RerunResult>([['the recorded trial', recorded]]);
+  let isOutOfTime = recorded.tally.missing > 0 && performance.now() >= deadline;
+
+  // Another failure does not end the search at once, because a later run may still show this one.
+  const isOver = (): boolean =>
+    signal?.aborted ||
+    isOutOfTime ||
+    tally.brokenOrUnknown.length > 0 ||
+    tally.finds.size >= limitsOf(spec).triesMin ||
+    [...tally.finds.keys()].some((run) => isSameFailure(run, failure));
+  /** Returns how many runs were conclusive. */
+  const runStage = async (
+    stage: RerunStage,
+    specs: Parameters<typeof rerun>[0],
+    needed: number,
+    more: Partial<RerunOptions>,
+  ) => {
+    if (needed <= 0 || isOver()) return 0;
+    options.onStage?.(stage);
+    const result = await rerun(specs, needed, {
+      ...options,
+      failure,
+      sampleSize: 1,
+      budgetMs: null,
+      onTry: undefined,
+      ...more,
+    });
+    stages.set(stage, result);
+    return result.tries;
+  };
+  // Of the original's many faults, some nearly always hit other nodes on processes.
+  const asOriginal = { failure: { ...failure, mayFaultsDiffer: true } };
+  let originalRuns =
+    original === null
+      ? 0
+      : await runStage(
+          'the original trial',
+          scaleOnProcesses(original),
+          countOriginalRuns(original, options).repeats,
+          asOriginal,
+        );
+
+  // An inconclusive simulation would be so again, so a neighbour replaces it.
+  const neighbours = planned.neighbours + (isDeterministic && recorded.tries === 0 ? 1 : 0);
+  const scale =
+    neighbours === 0 || isOver() ? scaleOnProcesses : await measureTimeScale(failure, runner, { tally, signal });
+  const neighboursOf = (trial: CompleteSpec) => (n: number) =>
+    buildNeighbourSpec(scale(trial), planned.firstNeighbour + n);
+  const nearbyRuns = await runStage('a nearby seed', neighboursOf(spec), neighbours, {
+    budgetMs: deadline - performance.now(),
+  });
+  const conclusive = Math.min(recorded.tries, planned.repeats) + nearbyRuns;
+  const shortfall = planned.repeats + planned.neighbours - conclusive;
+  const result = { stages, recorded, cleanTries: Math.max(0, conclusive - planned.uncounted) };
+  if (original === null) return { ...result, isEnough: shortfall <= 0 };
+
+  isOutOfTime = shortfall > 0 && performance.now() >= deadline;
+  const wanted = countOriginalRuns(original, options);
+  // At least one run of the original must be conclusive, and more if the recorded trial fell short of its tries.
+  const needed = Math.max(1, Math.min(shortfall, limitsOf(original).triesWithoutRate.high));
+  originalRuns += await runStage(
+    'a seed near the original trial',
+    neighboursOf(original),
+    Math.max(wanted.neighbours, needed - originalRuns),
+    asOriginal,
+  );
+  const isEnough = originalRuns >= needed && !isOutOfTime;
+  return { ...result, isEnough, cleanTries: result.cleanTries + (isEnough && shortfall > 0 ? needed : 0) };
+}

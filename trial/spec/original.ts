@@ -1,0 +1,45 @@
+/**
+ * A shrunk spec keeps the trial that it was shrunk from in its field `original`, and so do bundles and regressions.
+ * Shrinking removes all slack, so a change that only makes a bug rarer often lets the shrunk trial pass.
+ *
+ * `original` holds only the scenario: the world, seed, load and faults. What is tested always comes from the enclosing
+ * spec. So `--set` applies to both trials, and a bundle cannot name further code to run.
+ */
+
+import { InputError } from '../input-error.ts';
+import type { CompleteSpec, SpecInput } from './schema.ts';
+import { parseSpec } from './spec.ts';
+
+const SHARED_FIELDS: readonly string[] = [
+  'system',
+  'options',
+  'environment',
+  'bugs',
+  'workload',
+  'model',
+  'expect',
+  'holdMs',
+  'definitions',
+  'original',
+] satisfies (keyof CompleteSpec)[];
+
+const selectShared = (spec: object) =>
+  Object.fromEntries(Object.entries(spec).filter(([name]) => SHARED_FIELDS.includes(name)));
+const selectScenario = (spec: object) =>
+  Object.fromEntries(Object.entries(spec).filter(([name]) => !SHARED_FIELDS.includes(name)));
+
+/** Notes in `shrunk` that it comes from `source`. If that was shrunk itself, the first original stays. */
+export function withOriginal(shrunk: CompleteSpec, source: CompleteSpec): CompleteSpec {
+  return { ...shrunk, original: source.original ?? selectScenario(source) };
+}
+
+/** Null if the spec was not shrunk, or by an earlier release. Throws InputError if it does not suit the system. */
+export function buildOriginalSpec(spec: CompleteSpec): CompleteSpec | null {
+  if (spec.original === undefined) return null;
+  try {
+    return parseSpec({ ...selectScenario(spec.original), ...selectShared(spec) } as SpecInput);
+  } catch (error) {
+    if (!(error instanceof InputError)) throw error;
+    throw new InputError(`the trial that it was shrunk from ("original" in its spec) cannot run: ${error.message}`);
+  }
+}
