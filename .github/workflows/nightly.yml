@@ -56,6 +56,12 @@ jobs:
   self-test:
     runs-on: ubuntu-24.04
     timeout-minutes: 350
+    strategy:
+      fail-fast: false
+      matrix:
+        draws: [cases, lives]
+    env:
+      LIVES: ${{ matrix.draws == 'lives' && 'yes' || '' }}
     steps:
       - uses: actions/checkout@v7
       - uses: actions/setup-node@v7
@@ -67,14 +73,14 @@ jobs:
         # Without pipefail, the step would have the exit code of tee.
         run: |
           set -o pipefail
-          npx tsx bench/self-test.ts --budget "${BUDGET:-30m}" 2>&1 | tee self-test.log
-      # A case that failed leaves its project and reports. tar keeps their links to this checkout as links.
+          npx tsx bench/self-test.ts ${LIVES:+--lives} --budget "${BUDGET:-30m}" 2>&1 | tee self-test.log
+      # A case or life that failed leaves its project and reports. tar keeps their links to this checkout as links.
       - if: failure()
         run: find /tmp -maxdepth 1 -name 'ordeal-self-test-*' -printf '%f\n' | tar -czf self-test.tar.gz -C /tmp -T -
       - if: always()
         uses: actions/upload-artifact@v7
         with:
-          name: self-test-${{ github.run_attempt }}
+          name: self-test-${{ matrix.draws }}-${{ github.run_attempt }}
           path: self-test.*
           retention-days: 30
   # The suite, with each seeded series at its full length.

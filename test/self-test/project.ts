@@ -89,12 +89,17 @@ function configFilesOf(attempt: Attempt): Files {
   return mistake === 'two-configs' ? { 'ordeal.yaml': text, 'ordeal.yml': text } : { [spelling.configFile]: text };
 }
 
-const bundles = new Map<string, string>();
-
 /** A file of descriptions/ as plain JavaScript. The spelling stays out, so that both spellings test the same code. */
 function compiled(name: string, { spelling: _, otherSpelling: __, ...one }: Case): string {
+  return `const THIS_CASE = ${JSON.stringify(one)};\n${bundleFile(`descriptions/${name}.ts`)}`;
+}
+
+const bundles = new Map<string, string>();
+
+/** A file of this folder with all that it imports, except Ordeal. */
+export function bundleFile(name: string): string {
   if (!bundles.has(name)) {
-    const entryPoints = [fileURLToPath(new URL(`descriptions/${name}.ts`, import.meta.url))];
+    const entryPoints = [fileURLToPath(new URL(name, import.meta.url))];
     const { outputFiles } = buildSync({
       entryPoints,
       bundle: true,
@@ -105,5 +110,5 @@ function compiled(name: string, { spelling: _, otherSpelling: __, ...one }: Case
     });
     bundles.set(name, outputFiles.map(({ text }) => text).join(''));
   }
-  return `const THIS_CASE = ${JSON.stringify(one)};\n${bundles.get(name)}`;
+  return bundles.get(name) as string;
 }

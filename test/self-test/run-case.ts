@@ -13,7 +13,7 @@ import { writeProject } from './project.ts';
 
 export const EXIT = { pass: 0, violation: 1, unknown: 2, vacuous: 3, broken: 4, usage: 64 } as const;
 
-interface Ended {
+export interface Ended {
   readonly words: readonly string[];
   /** Null if the command had to be killed. */
   readonly exitCode: number | null;
@@ -64,14 +64,19 @@ const earlierVersionOf = (attempt: Attempt): Attempt => ({
 async function runOnce(ordeal: string, folder: string, attempt: Attempt): Promise<Run> {
   writeProject(folder, attempt);
   const before = storedIn(folder).map(({ id }) => id);
-  const ended = await execute(ordeal, folder, wordsOf(attempt), hangMsOf(attempt));
+  const ended = await execute(ordeal, folder, wordsOf(attempt), { timeout: hangMsOf(attempt) });
   const stored = storedIn(folder).filter(({ id }) => !before.includes(id));
   return { ...ended, attempt, folder, stored, truth: readTruth(folder) };
 }
 
-function execute(ordeal: string, cwd: string, words: readonly string[], timeout = HANG_MS): Promise<Ended> {
+export function execute(
+  ordeal: string,
+  cwd: string,
+  words: readonly string[],
+  { timeout = HANG_MS, env = process.env } = {},
+): Promise<Ended> {
   return new Promise((resolve) => {
-    const child = execFile(process.execPath, [ordeal, ...words], { cwd, timeout }, (_error, out, err) =>
+    const child = execFile(process.execPath, [ordeal, ...words], { cwd, timeout, env }, (_error, out, err) =>
       resolve({ words, exitCode: child.killed ? null : child.exitCode, out, err }),
     );
   });

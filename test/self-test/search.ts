@@ -8,7 +8,7 @@ import { quoteForPosixShell } from '../../runtime/shell-quoting.ts';
 import { type Case, PLAIN } from './case.ts';
 import { cases } from './draw-case.ts';
 import { differenceBetween, PROPERTIES, SAME_IN_EVERY_SPELLING } from './properties.ts';
-import { EXIT, type Run, runCase } from './run-case.ts';
+import { type Ended, EXIT, type Run, runCase } from './run-case.ts';
 import { JOURNAL } from './store/journal.ts';
 
 export interface Failure {
@@ -131,10 +131,14 @@ export function describeFailures(ordeal: string, { case: one, patiences, failure
 
 export function describeRun(ordeal: string, { folder, words, exitCode, out, err }: Run): string {
   const command = ['node', ordeal, ...words].map(quoteForPosixShell).join(' ');
-  const lines = (out || err).split('\n').filter(Boolean).slice(-SHOWN.lines);
   return [
     `  exit code ${exitCode} from:`,
     `    (cd ${quoteForPosixShell(folder)} && rm -r ${JOURNAL} && mkdir ${JOURNAL} && ${command})`,
-    ...lines.map((line) => `    | ${line.slice(0, SHOWN.columns)}`),
+    ...quoteOutput({ out, err }),
   ].join('\n');
+}
+
+export function quoteOutput({ out, err }: Pick<Ended, 'out' | 'err'>): string[] {
+  const lines = (out || err).split('\n').filter(Boolean).slice(-SHOWN.lines);
+  return lines.map((line) => `    | ${line.slice(0, SHOWN.columns)}`);
 }

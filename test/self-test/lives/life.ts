@@ -1,0 +1,55 @@
+/** A life is what happens to a project around one flaw: it is planted and found, and then people try to fix it. */
+
+import { z } from 'zod';
+
+/** `overflows` and `asserts` are crashes with different reasons. */
+const flawKind = z.enum(['loses-writes', 'ignores-deletes', 'invents', 'overflows', 'asserts']);
+export type FlawKind = z.output<typeof flawKind>;
+
+/** What keeps a commit from being tested. */
+const obstacle = z.enum(['operation-fails', 'cannot-start', 'stray-error', 'broken-build']);
+export type Obstacle = z.output<typeof obstacle>;
+
+const matrixName = z.enum(['plain', 'paused', 'durable']);
+export type MatrixName = z.output<typeof matrixName>;
+
+const defineStep = <Name extends string, Shape extends z.ZodRawShape>(name: Name, shape: Shape) =>
+  z.strictObject({ do: z.literal(name), ...shape });
+
+const stepSchema = z.discriminatedUnion('do', [
+  defineStep('find', { by: z.enum(['run', 'nightly']) }),
+  defineStep('shrink', {}),
+  // Adds a regression. The tries of a slow one are split over several nightly runs.
+  defineStep('keep', { isSlow: z.boolean() }),
+  defineStep('expect', {}),
+
+  // These edit the code. All but `add-flaw` replace the previous attempt at a fix.
+  defineStep('refactor', {}),
+  defineStep('delay-flaw', {}),
+  defineStep('fix-partly', { leaves: z.enum(['the found seed', 'half of the other seeds']) }),
+  defineStep('fix', { flaws: z.enum(['first', 'all']) }),
+  defineStep('botch-fix', { obstacle }),
+  defineStep('add-flaw', { kind: flawKind, shows: z.enum(['soon', 'late', 'in some seeds']) }),
+
+  // These ask whether the flaw is fixed.
+  defineStep('repro', { from: z.enum(['store', 'bundle']) }),
+  defineStep('bisect', {}),
+  defineStep('corpus', {}),
+  // Without `remembers`, the run starts with an empty results folder, as after the loss of CI's cache.
+  defineStep('nightly', { matrices: z.array(matrixName).readonly(), hunts: z.boolean(), remembers: z.boolean() }),
+]);
+export type Step = z.output<typeof stepSchema>;
+export type StepOf<Name extends Step['do']> = Extract<Step, { do: Name }>;
+
+export const lifeSchema = z.strictObject({
+  seed: z.number().int().min(0),
+  workload: z.enum(['register', 'list-append']),
+  /** The flaw that is planted before the first step. */
+  flaw: flawKind,
+  /** What a flaw waits for. One that waits for time shrinks to a trial that is too small to pass alone. */
+  trigger: z.enum(['time', 'requests']),
+  /** Where the user states the build command: nowhere, in `--build`, or in ordeal.yaml. */
+  build: z.enum(['by hand', 'flag', 'key']),
+  steps: z.array(stepSchema).readonly(),
+});
+export type Life = z.output<typeof lifeSchema>;

@@ -1,0 +1,86 @@
+import { describe, expect, it } from 'vitest';
+import { COMMAND } from '../../cli/command.ts';
+import { seriesLength } from '../../series-length.ts';
+import type { Life, Step } from './life.ts';
+import { describeLifeFailures, tryLife } from './search.ts';
+
+type Lives = Record<string, Partial<Life> & Pick<Life, 'steps'>>;
+
+const PLAIN = { seed: 1, workload: 'register', flaw: 'loses-writes', trigger: 'time', build: 'by hand' } as const;
+const FIND: Step = { do: 'find', by: 'run' };
+const FIND_NIGHTLY: Step = { do: 'find', by: 'nightly' };
+const FIX: Step = { do: 'fix', flaws: 'all' };
+const REPRO: Step = { do: 'repro', from: 'store' };
+const NIGHTLY = { do: 'nightly', matrices: ['plain'], hunts: false, remembers: true } as const;
+
+const SHORT_LIVES: Lives = {
+  'a flaw moves beyond the shrunk trial, and is then fixed': {
+    steps: [
+      FIND,
+      { do: 'shrink' },
+      { do: 'keep', isSlow: false },
+      { do: 'delay-flaw' },
+      { do: 'repro', from: 'bundle' },
+      { do: 'corpus' },
+      FIX,
+      REPRO,
+    ],
+  },
+  'a flaw in transactions is fixed for half of the seeds': {
+    workload: 'list-append',
+    steps: [FIND, { do: 'fix-partly', leaves: 'half of the other seeds' }, REPRO],
+  },
+  'ignored deletes now fail altogether': {
+    flaw: 'ignores-deletes',
+    steps: [FIND, { do: 'botch-fix', obstacle: 'operation-fails' }, REPRO],
+  },
+  'a crash is bisected across commits that do not start or build': {
+    flaw: 'overflows',
+    build: 'key',
+    steps: [
+      FIND,
+      { do: 'botch-fix', obstacle: 'cannot-start' },
+      { do: 'bisect' },
+      FIX,
+      { do: 'bisect' },
+      { do: 'botch-fix', obstacle: 'broken-build' },
+      { do: 'bisect' },
+    ],
+  },
+  'a rare flaw has a regression that is split over nightly runs': {
+    steps: [FIND, { do: 'keep', isSlow: true }, { do: 'fix-partly', leaves: 'the found seed' }, NIGHTLY],
+  },
+  'a second flaw shows late in a trial with an expected failure': {
+    steps: [FIND_NIGHTLY, { do: 'expect' }, { do: 'add-flaw', kind: 'invents', shows: 'late' }, NIGHTLY],
+  },
+};
+
+/** These hunt, or replay hundreds of seeds. */
+const LONG_LIVES: Lives = {
+  'some seeds of a hunt crash after an expected failure': {
+    flaw: 'invents',
+    steps: [
+      FIND_NIGHTLY,
+      { do: 'expect' },
+      { do: 'add-flaw', kind: 'asserts', shows: 'in some seeds' },
+      { ...NIGHTLY, hunts: true, remembers: false },
+    ],
+  },
+  'two matrices have different options and faults': {
+    steps: [FIND, FIX, { ...NIGHTLY, matrices: ['paused', 'durable'], hunts: true }],
+  },
+  'a nightly run replays a fixed flaw in transactions': {
+    workload: 'list-append',
+    steps: [FIND_NIGHTLY, FIX, NIGHTLY],
+  },
+};
+
+describe('Ordeal knows whether a flaw is fixed', () => {
+  const lives = seriesLength({ suite: SHORT_LIVES, nightly: { ...SHORT_LIVES, ...LONG_LIVES } });
+
+  it.each(Object.entries(lives))('when %s', async (_, life) => {
+    const tried = await tryLife(COMMAND, { ...PLAIN, ...life });
+    expect(tried.failures.length, describeLifeFailures(tried)).toBe(0);
+    expect(tried.life.steps).toEqual(life.steps);
+  });
+});
