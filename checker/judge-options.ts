@@ -58,6 +58,8 @@ export interface JudgeOptions {
   readonly usualExpect?: readonly Expectation[];
   /** For list transactions: report long forks and write skews even if another anomaly already violates their levels. */
   readonly everyKind?: boolean;
+  /** Reports as many anomalies as one pass can find, and not just enough for a verdict. See every-anomaly.ts. */
+  readonly everyAnomaly?: boolean;
   readonly signal?: AbortSignal;
   readonly onProgress?: NonNullable<CheckOptions['onProgress']>;
 }

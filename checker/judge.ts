@@ -103,6 +103,7 @@ function judgeObject(
     return judgeWeakConsistency(model, operations, expect, options, startedMs);
   const verdict = judgeLinearizable(model, operations, options, startedMs);
   if (model.reviseVerdict !== undefined) return model.reviseVerdict(verdict, operations, options);
+  if (options.everyAnomaly) return verdict;
   // Only the register and key-value models can check session guarantees.
   if (verdict.outcome !== 'violation' || !model.acceptedOptions?.includes('sessions')) return verdict;
   const survivingConsistency = findSurvivingConsistency(

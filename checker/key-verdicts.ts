@@ -56,6 +56,7 @@ export class KeyVerdicts {
   readonly #timeMs: number;
   readonly #deadlineMs: number;
   readonly #explained = new Map<KeyPartition, Explanation>();
+  readonly #furtherAnomalies: Anomaly[] = [];
 
   constructor(context: CheckContext) {
     this.#context = context;
@@ -121,7 +122,7 @@ export class KeyVerdicts {
     }
     const stoppedAtViolation = anomalies.length > 0 && undecided.length > 0;
     return {
-      anomalies: anomalies.sort(compareAnomalies),
+      anomalies: [...anomalies.sort(compareAnomalies), ...this.#furtherAnomalies],
       keys,
       checkerBugs,
       undecided: stoppedAtViolation ? [because('keys-undecided', { count: undecided.length })] : undecided,
@@ -147,6 +148,7 @@ export class KeyVerdicts {
       operations: recorded,
       finalFrom: findFinalReadsStart(recorded, options),
       timeMs: Math.max(0, timeMs),
+      onFurther: options.everyAnomaly ? (anomaly) => this.#furtherAnomalies.push(anomaly) : undefined,
     });
     this.#explained.set(part, explanation);
     return explanation;

@@ -46,7 +46,8 @@ export function separateMalformed(model: NamedModel, operations: readonly Operat
   };
 }
 
-function markIndeterminate(operation: Operation): Operation & { readonly wasMalformed: true } {
+/** Sets an operation's answer aside. */
+export function markIndeterminate(operation: Operation): Operation & { readonly wasMalformed: true } {
   const error = `malformed answer: ${shortJson(operation.result)}`;
   return { ...operation, outcome: 'info', result: null, error, wasMalformed: true };
 }

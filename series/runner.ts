@@ -146,7 +146,7 @@ export class Runner {
   async #runWithOverloadRetry(spec: CompleteSpec, options: RunnerTrialOptions): Promise<TrialSummary | null> {
     const { isSelfContained, hasRealTime } = traitsOf(spec);
     if (isSelfContained && options.store === undefined && !options.onlyStart)
-      return this.#threads.run(spec, timeLimitMsOf(spec, options), options.signal, options.withExecution);
+      return this.#threads.run(spec, timeLimitMsOf(spec, options), options.signal, options);
     // Trials on an existing cluster would suffer each other's faults.
     const first = await this.#runOnce(spec, options, systemOf(spec).existingCluster !== undefined);
     if (first === null) return null;

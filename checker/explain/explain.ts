@@ -35,6 +35,8 @@ export interface ExplainRequest {
   /** A read that begins at this time or later is a final read, so what it lacks counts as lost. */
   readonly finalFrom: number;
   readonly timeMs: number;
+  /** If set, gets the further anomalies of the same kind that a scanner finds in the same pass. */
+  readonly onFurther?: ((anomaly: Anomaly) => void) | undefined;
 }
 
 /** The fraction of the time limit spent scanning the whole partition. The rest is spent finding a small core. */
@@ -60,12 +62,11 @@ export function explainAnomaly(request: ExplainRequest): Anomaly | readonly numb
     finalFrom: request.finalFrom,
     isOutOfTime: () => performance.now() > scanDeadlineMs,
   };
-  for (const find of scanners)
-    for (const suspect of find(part, rejection.timeline)) {
-      const violation = tryEveryOrder(model, suspect.proof ?? []);
-      if (violation !== null) return buildAnomaly(request, violation, suspect);
-      if (part.isOutOfTime()) break;
-    }
+  for (const find of scanners) {
+    const [first, ...further] = confirmSuspects(request, part, find(part, rejection.timeline));
+    for (const anomaly of further) request.onFurther?.(anomaly);
+    if (first !== undefined) return first;
+  }
   const recount = byRecounting?.(part, rejection.timeline) ?? null;
   if (recount !== null) return buildArguedAnomaly(request, recount, 'recounting', recount.why);
   const revisionConflict = byRevisions?.(part, rejection.timeline) ?? null;
@@ -95,6 +96,28 @@ export function explainAnomaly(request: ExplainRequest): Anomaly | readonly numb
   // the core.
   const confirmedProof = classified?.proof === undefined ? null : tryEveryOrder(model, classified.proof);
   return buildAnomaly(request, confirmedProof ?? core, classified ?? null);
+}
+
+/** Stops at the first confirmed suspect, unless the request asks for further ones. */
+function confirmSuspects(
+  request: ExplainRequest,
+  part: RejectedPartition,
+  suspects: Iterable<ClassifiedAnomaly>,
+): Anomaly[] {
+  const confirmed: Anomaly[] = [];
+  const culprits = new Set<number>();
+  for (const suspect of suspects) {
+    const { kind, answer, proof = [] } = suspect;
+    // A proof that rests on a wrong answer would blame a right one.
+    if (kind !== (confirmed[0]?.shape ?? kind) || proof.some(({ id }) => culprits.has(id))) continue;
+    const violation = tryEveryOrder(request.model, proof);
+    if (violation !== null) {
+      confirmed.push(buildAnomaly(request, violation, suspect));
+      culprits.add(answer);
+    }
+    if (part.isOutOfTime() || (violation !== null && request.onFurther === undefined)) break;
+  }
+  return confirmed;
 }
 
 /** Builds an anomaly that was found by counting or from etcd's revisions, so that no search result describes it. */

@@ -21,6 +21,7 @@ export const TRANSACTION_MODELS: readonly WholeModel[] = [
     expectedForm: checkListTransactionForm,
     acceptedOptions: ['isolation'],
     recognises: isListAppend,
+    listsEveryKind: true,
     judge: judgeTransactions,
   },
   {
@@ -33,6 +34,7 @@ export const TRANSACTION_MODELS: readonly WholeModel[] = [
     expectedForm: checkTransactionForm,
     acceptedOptions: ['isolation', 'initial'],
     recognises: isRwRegister,
+    listsEveryKind: true,
     judge: judgeTransactions,
   },
   {
@@ -42,6 +44,7 @@ export const TRANSACTION_MODELS: readonly WholeModel[] = [
     traits: { ...TOTAL_ORDER_TRAITS, holds: 'value', readBack: 'value' },
     expectedForm: checkTransactionForm,
     acceptedOptions: ['isolation', 'initial'],
+    listsEveryKind: true,
     judge: judgeTransactions,
   },
   {
@@ -52,6 +55,7 @@ export const TRANSACTION_MODELS: readonly WholeModel[] = [
     traits: { ...TOTAL_ORDER_TRAITS, holds: 'value', readBack: 'value' },
     expectedForm: checkTransactionForm,
     acceptedOptions: ['isolation'],
+    listsEveryKind: true,
     judge: (operations, options) =>
       (options.expect === undefined ? createPerKeyJudge(['txn'], findLongFork) : judgeTransactions)(
         operations,

@@ -32,6 +32,9 @@ export function nightlyExitCodeOf(run: NightlyRun): number {
   return run.interrupted ? EXIT_INTERRUPTED : exitCodeOf(nightlyOutcomeOf(run));
 }
 
+/** Matches the only hunt or one of several, but not their finds, such as "hunt/s7". */
+const HUNT_ID = /^hunt(-\w+)?$/;
+
 /**
  * The items to count. A hunt (a random search) that found violations is left out, because each is an item of its own.
  */
@@ -39,7 +42,7 @@ export function selectCountedItems<T extends Pick<NightlyItem, 'id' | 'outcome' 
   items: readonly T[],
 ): T[] {
   return items.filter(
-    ({ id, outcome, fingerprint }) => id !== 'hunt' || outcome !== 'violation' || fingerprint !== null,
+    ({ id, outcome, fingerprint }) => !HUNT_ID.test(id) || outcome !== 'violation' || fingerprint !== null,
   );
 }
 

@@ -1,6 +1,6 @@
 /**
  * Searches simulate their trials without recording them. This runs a failing one again to store it, and compares the
- * trace hashes of both runs to check that it reproduces exactly.
+ * traces and answers of both runs to check that it reproduces exactly.
  */
 
 import { because } from '../../history/reasons/reason.ts';
@@ -10,6 +10,7 @@ import type { CompleteSpec } from '../../trial/spec/schema.ts';
 import type { Runner, RunnerTrialOptions } from '../runner.ts';
 import type { RecordedTrial } from '../summary.ts';
 import { addReason } from './revise.ts';
+import { describeTrialDifference, isSameTrial, type TrialIdentity } from './same-trial.ts';
 
 export interface RecordingResult {
   /** Null if this run did not fail. What the clients saw in the first one still stands. */
@@ -20,7 +21,7 @@ export interface RecordingResult {
 
 export async function recordAgain(
   spec: CompleteSpec,
-  traceHash: string | null,
+  earlier: TrialIdentity,
   runner: Runner,
   options: Pick<RunnerTrialOptions, 'tally' | 'origin'> & { readonly store: ResultsDatabase },
 ): Promise<RecordingResult> {
@@ -28,12 +29,12 @@ export async function recordAgain(
   const reportedReason = trial.reasons.find(({ code }) => code === 'program-unrepeatable');
   const reason =
     reportedReason ??
-    because('program-unrepeatable', { difference: `trace ${trial.traceHash} instead of ${traceHash}` });
+    because('program-unrepeatable', { difference: describeTrialDifference(trial, earlier) ?? 'another verdict' });
   if (trial.outcome !== 'violation') {
     discardTrials(options.store, [trial.stored.id]);
     return { kept: null, inexact: trial.outcome === 'broken' ? trial.summary : reason.text };
   }
-  if (reportedReason === undefined && trial.traceHash === traceHash) return { kept: trial, inexact: null };
+  if (reportedReason === undefined && isSameTrial(trial, earlier)) return { kept: trial, inexact: null };
   if (reportedReason === undefined) addReason(trial, reason, options.store);
   return { kept: trial, inexact: reason.text };
 }

@@ -52,11 +52,12 @@ async function runTask(
   try {
     if (!task.isScratch) return await runStored(spec, { ...task.settings, store: database, signal }, emit);
     const emitOnlyBegan = (event: TrialEvent): void => void ('began' in event && emit(event));
-    const { failFast = true } = task.settings;
+    const { failFast = true, examines } = task.settings;
     const settings = {
       store: database,
       signal,
       failFast,
+      examines,
       report: false,
       storesOnlyFailure: spec.timeMs <= IN_MEMORY_MS_MAX,
     };

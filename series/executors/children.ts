@@ -79,10 +79,19 @@ export class TrialProcessPool {
     limitMs: number,
     options: ChildRunOptions,
   ): Promise<TrialSummary> {
-    const { store: database, signal, onlyStart = false, onEvent = () => {}, failFast, warnsEarly, origin } = options;
+    const {
+      store: database,
+      signal,
+      onlyStart = false,
+      onEvent = () => {},
+      failFast,
+      warnsEarly,
+      examines,
+      origin,
+    } = options;
     this.#idle = this.#idle.filter(({ isAlive }) => isAlive);
     const child = this.#idle.pop() ?? this.#spawnChild();
-    const settings = { failFast, warnsEarly, ...(origin && { origin }) };
+    const settings = { failFast, warnsEarly, examines, ...(origin && { origin }) };
     const task = { spec, files: filesOf(spec), settings, directory, isScratch: database === undefined, onlyStart };
     const stop = (): void => child.stop();
     let id: string | undefined;

@@ -9,18 +9,28 @@ import { join } from 'node:path';
 import { openResultsDatabase, type ResultsDatabase } from '../../history/store/results-database.ts';
 import { type RunOptions, runTrial } from '../../trial/run.ts';
 import type { CompleteSpec } from '../../trial/spec/schema.ts';
+import { traitsOf } from '../../world/traits.ts';
+import { digestAnswers } from '../confirm/same-trial.ts';
 import { endAsBroken, watchUserCode } from '../fatal-end.ts';
+import { listAllFingerprints } from '../nightly/failures/examine.ts';
 import { type RecordedTrial, summarizeTrial, type TrialEvent } from '../summary.ts';
 
 export interface StoredRunSettings extends Pick<RunOptions, 'origin' | 'report' | 'storesOnlyFailure'> {
   readonly failFast?: boolean | undefined;
+  /** Adds the `fingerprints` of a violation to the summary. */
+  readonly examines?: boolean | undefined;
   /** Checks the history while it grows, to report a violation before the trial ends. */
   readonly warnsEarly?: boolean | undefined;
 }
 
 export async function runStored(
   spec: CompleteSpec,
-  { warnsEarly, failFast = false, ...settings }: StoredRunSettings & Pick<RunOptions, 'store' | 'signal' | 'byHand'>,
+  {
+    warnsEarly,
+    examines,
+    failFast = false,
+    ...settings
+  }: StoredRunSettings & Pick<RunOptions, 'store' | 'signal' | 'byHand'>,
   emit: (event: TrialEvent) => void,
 ): Promise<RecordedTrial> {
   let id = '';
@@ -37,9 +47,14 @@ export async function runStored(
     ...(warnsEarly && { onViolation: (violation) => emit({ violation }) }),
   }).finally(watch.stop);
   const faults = settings.store.readFaults(stored.id);
-  const recording = { operations: settings.store.readOperations(stored.id) };
+  const recording = { operations: { [Symbol.iterator]: () => settings.store.readOperations(stored.id) } };
   const finished = { verdict, faults, recording, virtualNs: durationNs, traceHash, marks, methods };
-  return { ...summarizeTrial(spec, finished), stored };
+  return {
+    ...summarizeTrial(spec, finished),
+    stored,
+    ...(traitsOf(spec).isDeterministic && { answersDigest: digestAnswers(recording.operations) }),
+    ...(examines && { fingerprints: listAllFingerprints(spec, verdict, recording.operations) }),
+  };
 }
 
 /** Calls `use` with a temporary results database, and deletes it afterwards. */

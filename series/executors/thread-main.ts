@@ -6,14 +6,12 @@ import type { Definitions, UserFileRecord } from '../../trial/spec/definitions.t
 import type { CompleteSpec } from '../../trial/spec/schema.ts';
 import { loadDefinitions } from '../../trial/spec/user-files.ts';
 import type { TrialSummary } from '../summary.ts';
-import { simulateUnrecorded } from './unrecorded-run.ts';
+import { type SummaryExtras, simulateUnrecorded } from './unrecorded-run.ts';
 
-export interface ThreadTask {
+export interface ThreadTask extends SummaryExtras {
   /** As JSON, which is quicker to send than the object. */
   readonly spec: string;
   readonly files: readonly UserFileRecord[];
-  /** Whether the summary should include the details of the execution, which shrinking needs. */
-  readonly withExecution: boolean;
 }
 
 /**
@@ -22,12 +20,12 @@ export interface ThreadTask {
  */
 const definitionsCache = new Map<string, Promise<Definitions>>();
 
-export async function simulate({ spec: text, files, withExecution }: ThreadTask): Promise<TrialSummary> {
+export async function simulate({ spec: text, files, ...extras }: ThreadTask): Promise<TrialSummary> {
   const key = JSON.stringify(files);
   const definitions = definitionsCache.get(key) ?? loadDefinitions(files);
   definitionsCache.set(key, definitions);
   const spec: CompleteSpec = { ...JSON.parse(text), definitions: await definitions };
-  return simulateUnrecorded(spec, { withExecution });
+  return simulateUnrecorded(spec, extras);
 }
 
 export { doNothing } from '../../runtime/process/thread-pool.ts';

@@ -13,6 +13,7 @@ import { filesOf } from '../../trial/spec/definitions.ts';
 import type { CompleteSpec } from '../../trial/spec/schema.ts';
 import { summarizeWithoutVerdict, type TrialSummary } from '../summary.ts';
 import type { ThreadTask } from './thread-main.ts';
+import type { SummaryExtras } from './unrecorded-run.ts';
 
 /**
  * A runaway thread fails instead of exhausting the machine. The young generation holds several trials, so it is
@@ -37,7 +38,7 @@ export class TrialThreadPool {
     spec: CompleteSpec,
     limitMs: number,
     signal: AbortSignal | undefined,
-    withExecution = false,
+    { withExecution, examines }: SummaryExtras = {},
   ): Promise<TrialSummary | null> {
     const filename = toImportOnlyPath(compiledPath('trial-thread.mjs'));
     const options = {
@@ -49,7 +50,7 @@ export class TrialThreadPool {
       resourceLimits: MEMORY_LIMITS,
     };
     this.#pool ??= import('piscina').then(({ Piscina }) => new Piscina(options).on('error', ignoreLateReplies));
-    const task: ThreadTask = { spec: JSON.stringify(spec), files: filesOf(spec), withExecution };
+    const task: ThreadTask = { spec: JSON.stringify(spec), files: filesOf(spec), withExecution, examines };
     const termination = new AbortController();
     const timers = [setTimeout(() => termination.abort(), Math.min(limitMs, TIMER_MAX_MS))];
     const stop = (): void => void timers.push(setTimeout(() => termination.abort(), STOP_GRACE_MS));

@@ -6,12 +6,22 @@
 import { type SimulateOptions, simulateTrial } from '../../trial/simulate.ts';
 import type { CompleteSpec } from '../../trial/spec/schema.ts';
 import { trialTraits } from '../../trial/spec/traits.ts';
+import { digestAnswers } from '../confirm/same-trial.ts';
+import { listAllFingerprints } from '../nightly/failures/examine.ts';
 import { extractClues } from '../shrink/servers/clues.ts';
 import { summarizeTrial, type TrialSummary } from '../summary.ts';
 
+/** What a summary should include besides its usual fields. */
+export interface SummaryExtras {
+  /** The details of the execution, which shrinking needs. */
+  readonly withExecution?: boolean | undefined;
+  /** The `fingerprints` of a violation. */
+  readonly examines?: boolean | undefined;
+}
+
 export async function simulateUnrecorded(
   spec: CompleteSpec,
-  { withExecution = false, signal }: Pick<SimulateOptions, 'signal'> & { readonly withExecution?: boolean },
+  { withExecution = false, examines, signal }: Pick<SimulateOptions, 'signal'> & SummaryExtras,
 ): Promise<TrialSummary> {
   const simulated = await simulateTrial(spec, { details: false, listsFiles: withExecution, signal });
   // `drive` is the result of running the clients and the nemesis, and `performed` lists the operations that ran.
@@ -19,8 +29,11 @@ export async function simulateUnrecorded(
   const shownAfterNs = (simulated.verdict.anomalies[0]?.at ?? Number.MAX_SAFE_INTEGER) - clientsBeganAt;
   const { loadedFiles, hasOnlyRecordedVariables } = simulated;
   const clues = withExecution && trialTraits(spec).simulatesServers ? extractClues(spec, simulated) : undefined;
+  const { verdict, recording } = simulated;
   return {
     ...summarizeTrial(spec, simulated),
+    ...(verdict.outcome === 'violation' && { answersDigest: digestAnswers(recording.operations) }),
+    ...(examines && { fingerprints: listAllFingerprints(spec, verdict, recording.operations) }),
     ...(simulated.onlyPreflightFailed && { onlyPreflightFailed: true }),
     ...(withExecution && {
       execution: { performed, shownAfterNs, clues, elections, loadedFiles, hasOnlyRecordedVariables },

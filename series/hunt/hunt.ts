@@ -37,6 +37,8 @@ export type Hunt = Readonly<z.output<typeof scenariosSchema>> & {
   readonly hunted: HuntTarget;
   /** The planted bugs to enable. */
   readonly bugs: readonly string[];
+  /** Whether the summaries of its violations get `fingerprints`. */
+  readonly examines?: boolean | undefined;
 };
 
 export const createHostedHunt = (target: HuntTarget, bugs: readonly string[], timeMs: number): Hunt => ({

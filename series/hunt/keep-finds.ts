@@ -16,6 +16,7 @@ import { trialTraits } from '../../trial/spec/traits.ts';
 import { loadTrialData, writeReport } from '../../trial/trial-report.ts';
 import { isSameOracle } from '../../trial/verdict/oracle.ts';
 import { traitsOf } from '../../world/traits.ts';
+import { describeTrialDifference } from '../confirm/same-trial.ts';
 import { importTrialBundle, type KeptTrial } from '../import-bundle.ts';
 import { isCounted } from '../purposes.ts';
 import type { Runner } from '../runner.ts';
@@ -137,8 +138,9 @@ async function storeFind(find: TrialSummary, options: KeepOptions): Promise<Kept
   const alreadyStored = options.isResumed ? database.listTrials().find(isSame) : undefined;
   if (alreadyStored !== undefined) return { id: alreadyStored.id, ...writeReport(database, alreadyStored.id) };
   const trial = await options.runner.record(spec, { purpose: 'recording', tally, store: database, earlier: find });
-  if (trial.traceHash === traceHash) return trial.stored;
-  const mismatch = `seed ${seed} did not repeat: trace ${trial.traceHash} instead of ${traceHash}`;
+  const difference = describeTrialDifference(trial, find);
+  if (difference === null) return trial.stored;
+  const mismatch = `seed ${seed} did not repeat: ${difference}`;
   if (trialTraits(spec).isTraced) {
     if (trial.outcome === 'violation') return trial.stored;
     // The violation still counts without a record, but a trial that passed must not be stored in its place.

@@ -32,7 +32,7 @@ const LIVE_CHECK_MIN_MS = 10_000;
 
 /** `limitMs` shortens the deadline of simulated trials. */
 export function createLocalExecutor(hunt: Hunt, runner: Runner, limitMs?: () => number): SeedExecutor {
-  const { world } = hunt;
+  const { world, examines } = hunt;
   const { hasRealTime } = traitsOf(hunt);
   return {
     seedsPerJob: 1,
@@ -44,7 +44,7 @@ export function createLocalExecutor(hunt: Hunt, runner: Runner, limitMs?: () => 
       const settings = hasRealTime
         ? { failFast: spec.timeMs + (spec.overtimeMs ?? 0) >= LIVE_CHECK_MIN_MS }
         : { limitMs: limitMs?.() };
-      const trials = await runner.executor(world, { purpose: 'seed', ...settings }).run(spec, signals);
+      const trials = await runner.executor(world, { purpose: 'seed', examines, ...settings }).run(spec, signals);
       const trial = trials.at(-1);
       const controlSpec = trial?.outcome === 'violation' ? buildControlSpec(spec) : null;
       if (trial === undefined || controlSpec === null) return trials;

@@ -1,7 +1,7 @@
 /**
  * Builds the items of a nightly run's plan from the configuration, for plan.ts: canaries (known bugs that a check must
- * catch), trials for the cells of the test matrices, and the hunt (a random search in the remaining time). All seeds
- * derive from `day`, the date as YYYYMMDD, so every machine builds the same items.
+ * catch) and trials for the cells of the test matrices. All seeds derive from `day`, the date as YYYYMMDD, so every
+ * machine builds the same items.
  */
 
 import { createHash } from 'node:crypto';
@@ -9,22 +9,19 @@ import { NIGHTLY_ITEMS_MAX } from '../../history/store/nightly-run.ts';
 import { below, draws, shuffle } from '../../seed/draw.ts';
 import { DEFAULT_SYSTEM } from '../../systems/registry.ts';
 import { InputError } from '../../trial/input-error.ts';
-import { type CanaryConfig, type Config, canarySchema } from '../../trial/project/config.ts';
+import { type CanaryConfig, type Config, canarySchema, type Matrix } from '../../trial/project/config.ts';
 import { listDefaultWorkloads } from '../../trial/project/default-trials.ts';
 import { keepsName } from '../../trial/project/layers.ts';
 import { printNotes } from '../../trial/project/notes.ts';
 import { resolveEntry, specFieldsOf, type TestTarget, withoutUndefined } from '../../trial/project/project.ts';
 import { selfTestOf } from '../../trial/spec/choices.ts';
-import { systemOf } from '../../trial/spec/definitions.ts';
-import { listPossibleFaults } from '../../trial/spec/possible-faults.ts';
 import type { CompleteSpec } from '../../trial/spec/schema.ts';
 import { parseSpec } from '../../trial/spec/spec.ts';
 import { trialTraits } from '../../trial/spec/traits.ts';
 import { chooseDefaultWorld } from '../hunt/processes/plan.ts';
-import { chooseHostedWorkloads } from '../hunt/workloads.ts';
 import { runsSlowly } from '../slow-trials.ts';
-import { estimateTrialMs, longestRealMs, type MatrixCell, parseConfiguredSpec } from './matrix.ts';
-import type { CanaryItem, HuntItem, TrialItem } from './plan-item.ts';
+import { estimateTrialMs, longestRealMs, type MatrixCell, parseConfiguredSpec, sortMatrices } from './matrix.ts';
+import type { CanaryItem, TrialItem } from './plan-item.ts';
 
 const SIMULATED_CANARY_ESTIMATE_MS = 5000;
 const CANARY_TRIAL_MS = 8000;
@@ -37,20 +34,16 @@ const SEED_LIMIT = 1_000_000_000;
 export const hashOf = (value: unknown): string =>
   createHash('sha256').update(JSON.stringify(value)).digest('hex').slice(0, 12);
 
-/** What the hunt and the default canaries test: the project's system, or else the one that the matrices test. */
-export function resolveMainTarget(config: Config): TestTarget {
-  const { matrices } = config;
-  const matrix =
-    matrices.find((candidate) => keepsName('system', config, candidate)) ??
-    (config.system === undefined ? matrices[0] : undefined);
-  const { target } = resolveEntry(config, matrix ?? {});
-  if (matrix?.workloads === undefined) return target;
-  const workload = target.workload ?? matrix.workloads[0];
-  // A matrix's `model` and `expect` apply only to its own workloads.
-  const isOfMatrix = matrix.workloads.some((name) => keepsName('workload', { workload }, { workload: name }));
-  return resolveEntry(config, { ...matrix, workload, ...(!isOfMatrix && { model: undefined, expect: undefined }) })
-    .target;
+/** The matrices of the project's system. If the project names none and every matrix does, all of them. */
+export function listMainMatrices(config: Config): Matrix[] {
+  const matrices = sortMatrices(config.matrices);
+  const ofProject = matrices.filter((matrix) => keepsName('system', config, matrix));
+  return ofProject.length === 0 && config.system === undefined ? matrices : ofProject;
 }
+
+/** What the default canaries and regressions test: the project's system, or else one that the matrices test. */
+export const resolveMainTarget = (config: Config): TestTarget =>
+  resolveEntry(config, listMainMatrices(config)[0] ?? {}).target;
 
 /** As in all items, `check` is a hash of what the item tests, without its seed. */
 export function buildCanaryItems(config: Config, day: number): CanaryItem[] {
@@ -168,70 +161,6 @@ function buildTrialItem({ id, matrix, spec: unseeded, estimateMs }: MatrixCell, 
     estimateMs,
     limitMs: longestRealMs(spec) + SLACK_MS,
   };
-}
-
-/** Enough for the determinism check and a few seeds, even if they must run on processes. */
-const PROGRAM_HUNT_MIN_MS = 10_000;
-
-/** Plans no hunt of slow trials if its share of the budget is too short for one trial. */
-export function buildHuntItems(config: Config, day: number, bugs: readonly string[], share: number): HuntItem[] {
-  const target = resolveMainTarget(config);
-  const { time = null, finds, world = chooseDefaultWorld(target) } = config.hunt;
-  // A user's matrices say which faults and sizes the store is meant to survive.
-  const isBuiltIn = (target.system ?? DEFAULT_SYSTEM) === DEFAULT_SYSTEM;
-  const userMatrices = isBuiltIn
-    ? []
-    : config.matrices.filter((matrix) => resolveEntry(config, matrix).target.system === target.system);
-  const matrixFaults =
-    userMatrices.length > 0 && userMatrices.every((matrix) => matrix.faults)
-      ? userMatrices.flatMap(({ faults = [] }) => faults.flat())
-      : null;
-  const sizes = [...new Set(userMatrices.flatMap(({ nodes }) => nodes))];
-  const [workload] = listDefaultWorkloads(target);
-  const fields = {
-    ...specFieldsOf(target),
-    ...withoutUndefined({ nodes: sizes.length === 1 ? sizes[0] : undefined, faults: config.hunt.faults }),
-  };
-  const spec = parseConfiguredSpec('the hunt', {
-    ...fields,
-    workload,
-    world,
-    timeMs: time ?? undefined,
-    seed: 0,
-    bugs: [...bugs],
-  });
-  const mayUseBothWorlds = config.hunt.world === undefined && systemOf(spec).runsPrograms === true;
-  const leastMs = mayUseBothWorlds ? PROGRAM_HUNT_MIN_MS : runsSlowly(spec) ? estimateTrialMs(spec) : 0;
-  if (config.matrices.length > 0 && share * config.budget < leastMs) return [];
-  const choosesWorkloads = runsSlowly(spec) || chooseHostedWorkloads(fields).length > 1;
-  const testedFields = {
-    ...(matrixFaults !== null && {
-      faults: listPossibleFaults(spec, matrixFaults).filter(
-        (name) => matrixFaults.includes(name) || matrixFaults.includes('all'),
-      ),
-    }),
-    ...(!choosesWorkloads && { workload: spec.workload }),
-    ...fields,
-  };
-  const item: HuntItem = {
-    id: 'hunt',
-    kind: 'hunt',
-    system: spec.system,
-    world,
-    ...(mayUseBothWorlds && { mayUseBothWorlds }),
-    check: hashOf(['hunt', world, testedFields]),
-    title: 'hunting in the time that remains',
-    seed: draws(day, 'nightly.hunt')(),
-    bugs,
-    hunted: testedFields,
-    timeMs: time,
-    share,
-    finds,
-    asked: config.hunt.faults && spec.faults,
-    estimateMs: 0,
-    limitMs: Number.MAX_SAFE_INTEGER,
-  };
-  return [item];
 }
 
 /** Throws InputError for duplicate IDs, whose results would be indistinguishable. */

@@ -8,7 +8,7 @@ import { type Config, configSchema, type Matrix } from '../../trial/project/conf
 import { listExtraMatrices } from '../../trial/project/default-trials.ts';
 import { withoutUndefined } from '../../trial/project/project.ts';
 import { namedSystem } from '../../trial/spec/definitions.ts';
-import type { MatrixCell } from './matrix.ts';
+import { type MatrixCell, sortMatrices } from './matrix.ts';
 
 const HUNT_SHARE = { usual: 0.25, builtIn: 0.6 };
 
@@ -20,7 +20,7 @@ const isBuiltIn = (target: Parameters<typeof namedSystem>[0]): boolean => namedS
 export function resolveMatrices(config: Config): readonly Matrix[] {
   const schema = configSchema.shape.matrices;
   const isDefault = isDeepStrictEqual(config.matrices.map(withoutUndefined), schema.parse([{}]));
-  return isDefault ? schema.parse([{}, ...listExtraMatrices(config)]) : config.matrices;
+  return isDefault ? schema.parse([{}, ...listExtraMatrices(config)]) : sortMatrices(config.matrices);
 }
 
 /**

@@ -38,7 +38,7 @@ export interface ItemOptions {
   readonly budgetMs: number;
   /** After this much wall time, the item is stopped. */
   readonly limitMs: number;
-  /** Tells a hunt which violations are known from earlier runs. */
+  /** Which violations are expected, or known from earlier runs. */
   readonly known?: KnownFailures;
   readonly onProgress: (text: string) => void;
   readonly signal: AbortSignal;

@@ -34,6 +34,12 @@ export interface MatrixCell {
   readonly estimateMs: number;
 }
 
+/** Sorts by name and then by content, so that the order in the configuration changes nothing. */
+export function sortMatrices(matrices: readonly Matrix[]): Matrix[] {
+  const keyOf = (matrix: Matrix): string => JSON.stringify([matrix.name, matrix]);
+  return matrices.toSorted((a, b) => (keyOf(a) < keyOf(b) ? -1 : 1));
+}
+
 /** Throws InputError for a combination that the system cannot run. */
 export function expandMatrix(project: TestTarget, matrix: Matrix, bugs: readonly string[]): MatrixCell[] {
   const where = `the matrix "${matrix.name}"`;

@@ -25,7 +25,7 @@ import { runPlanItem } from './execute/run-item.ts';
 import { KnownFailures } from './failures/known-failures.ts';
 import { type FailureMemory, NO_MEMORY } from './failures/memory.ts';
 import { type FailureReplayResult, replayFailure } from './failures/replay.ts';
-import type { ItemOptions, ItemResult, OutputPaths } from './item.ts';
+import type { ItemContext, ItemOptions, ItemResult, OutputPaths } from './item.ts';
 import { createPendingItem, type NightlyPlan, type Shard } from './plan.ts';
 import type { PlanItem } from './plan-item.ts';
 import { listFaultsBySystem } from './possible-faults.ts';
@@ -111,9 +111,10 @@ export async function executeNightlyRun(plan: NightlyPlan, options: NightlyRunOp
     if (before !== undefined) items.set(id, { ...before, ...change });
   };
 
+  const hunts = plan.items.filter((item) => item.kind === 'hunt');
   const tracker: RunTracker = {
     leftMs: () => deadline - performance.now(),
-    huntMs: budgetMs * (plan.items.find((item) => item.kind === 'hunt')?.share ?? 0),
+    huntMs: budgetMs * hunts.reduce((sum, { share }) => sum + share, 0),
     drop: ({ id }) => items.delete(id),
     skip: ({ id }, reason) =>
       updateItem(id, { state: 'not-run', sentence: `not run: ${reason}`.slice(0, SENTENCE_CHARS_MAX) }),
@@ -130,8 +131,11 @@ export async function executeNightlyRun(plan: NightlyPlan, options: NightlyRunOp
     leftMsFor(item) {
       const leftMs = tracker.leftMs();
       const extended = leftMs + Math.min(extensionMs, EXTENSION_MAX_MS);
-      if (item.kind === 'hunt') return Math.max(leftMs, Math.min(extended, tracker.huntMs));
-      return isSpare(item) ? leftMs : extended;
+      if (item.kind !== 'hunt') return isSpare(item) ? leftMs : extended;
+      const huntsLeft = hunts.length - hunts.indexOf(item);
+      // A hunt that overran, as by finishing a slow trial, must not starve the next one.
+      const availableMs = item === hunts[0] ? extended : Math.max(extended, leftMs + OVERTIME_MS);
+      return Math.max(leftMs / huntsLeft, Math.min(availableMs, budgetMs * item.share));
     },
     end(planned, results, wallMs) {
       if (planned.kind === 'corpus') extensionMs += Math.max(0, wallMs - planned.estimateMs);
@@ -157,7 +161,7 @@ export async function executeNightlyRun(plan: NightlyPlan, options: NightlyRunOp
   publish();
   if (memory.open.length > 0)
     await withRunner({}, (runner) =>
-      runReplays(plan, tracker, { ...options, ...memory, runner, commit: record.commit }),
+      runReplays(plan, tracker, { ...options, ...memory, known, runner, commit: record.commit }),
     );
   await (options.remote
     ? runRemotely(plan, tracker, signal, options.remote)
@@ -182,7 +186,7 @@ function markExpectedHunt(results: readonly ItemResult[]): readonly ItemResult[]
 /** Tracks the remaining time, and updates the run's record as items start and end. */
 interface RunTracker {
   leftMs(): number;
-  /** The time left, plus what replays and slow regressions have taken from the planned items. */
+  /** The time left, plus what replays and slow regressions have taken from the planned items. Hunts divide it. */
   leftMsFor(item: PlanItem): number;
   /** The time that spare trials must leave to the hunt. */
   readonly huntMs: number;
@@ -204,7 +208,7 @@ const INTERRUPTED = 'the night was interrupted before this item started';
 async function runReplays(
   { items, definitions, date }: NightlyPlan,
   tracker: RunTracker,
-  options: NightlyRunOptions & FailureMemory & Pick<NightlyRun, 'commit'> & { readonly runner: Runner },
+  options: NightlyRunOptions & FailureMemory & Pick<NightlyRun, 'commit'> & Pick<ItemContext, 'runner' | 'known'>,
 ): Promise<void> {
   const { open, runner, remote, paths, signal } = options;
   if (remote !== undefined) runner.runExclusively = remote.runExclusively;
@@ -292,11 +296,13 @@ async function runRemotely(
     else tracker.skip(planned, signal.aborted ? 'the night was interrupted' : resultsOrReason);
   };
   await Promise.all(items.filter(({ kind }) => kind !== 'hunt').map(run));
-  await Promise.all(items.filter(({ kind }) => kind === 'hunt').map(run));
+  for (const hunt of items.filter(({ kind }) => kind === 'hunt')) await run(hunt);
 }
 
 /** Returns the reason to skip an item for lack of time, or null if it can start. Canaries always run. */
 function whyNoTime(item: PlanItem, leftMs: number): string | null {
+  // A regression begins with its recorded trial, which may fail long before the estimate is over.
+  if (item.kind === 'corpus' && leftMs > 0) return null;
   const neededMs =
     item.kind === 'hunt' ? HUNT_MS_MIN : item.kind === 'canary' ? Number.NEGATIVE_INFINITY : item.estimateMs;
   if (leftMs >= neededMs) return null;

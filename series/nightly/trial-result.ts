@@ -11,6 +11,7 @@ import type { Measurements } from '../../history/store/nightly-run.ts';
 import type { ResultsDatabase } from '../../history/store/results-database.ts';
 import { computeChartSeries } from '../../reports/trial/page-data/series.ts';
 import { renderReport } from '../../reports/trial/report.ts';
+import { describeAnomalyBriefly } from '../../reports/trial/sentence/anomaly-sentence.ts';
 import { describeTrialVerdict } from '../../reports/trial/sentence/verdict.ts';
 import type { TrialData } from '../../reports/trial/trial-data.ts';
 import { ordealCommand, quoteForUserShell } from '../../runtime/shell-quoting.ts';
@@ -21,7 +22,8 @@ import { loadTrialData } from '../../trial/trial-report.ts';
 import { traitsOf } from '../../world/traits.ts';
 import type { HuntTarget } from '../hunt/target.ts';
 import type { KeptTrial } from '../import-bundle.ts';
-import { fingerprintOf, symptomsOf } from './fingerprint.ts';
+import { examineTrial } from './failures/examine.ts';
+import { findEquivalentIds, fingerprintOf, symptomsOf } from './fingerprint.ts';
 import type { ItemResult, OutputPaths } from './item.ts';
 import { exportNodeOutput } from './node-output.ts';
 import { INDEX_FROM_REPORT } from './out-directory.ts';
@@ -51,12 +53,12 @@ export function exportTrialResult(
   const bundle = failed ? exportBundle(database, trial.id, paths, file) : null;
   const data = loadTrialData(database, trial.id, bundle);
   const fileFlags = buildFileFlags({ ...(data.trial.spec as HuntTarget), definitions });
-  const symptoms = symptomsOf(data);
+  const { symptoms, notes } = collectAllSymptoms(data, { definitions });
   return {
     id,
     title,
     outcome: verdict.outcome,
-    sentence: describeTrialVerdict(data).slice(0, SENTENCE_CHARS_MAX),
+    sentence: [describeTrialVerdict(data), ...notes].join(' ').slice(0, SENTENCE_CHARS_MAX),
     fingerprint: symptoms[0] ?? fingerprintOf(verdict, { system: data.trial.system }),
     ...(symptoms.length > 0 && { symptoms }),
     ...(failed && exportNodeOutput(database, trial.id, paths.out, `reports/${file}`)),
@@ -73,6 +75,21 @@ export function exportTrialResult(
     bundle,
     again: bundle === null ? rerunCommand : ordealCommand('repro', bundle, ...fileFlags),
     measures: computeMeasures(data),
+  };
+}
+
+/** `notes` has a sentence for each symptom that the trial's report does not show. */
+function collectAllSymptoms(data: TrialData, { definitions }: WithDefinitions) {
+  const { system, provenance } = data.trial;
+  const reported = symptomsOf(data);
+  const reportedIds = reported.flatMap(({ id }) => findEquivalentIds(id, system));
+  const all = examineTrial({ system, systemName: provenance.systemName, definitions }, data.verdict, data.operations);
+  const further = all.filter(({ fingerprint }) => !reportedIds.includes(fingerprint.id));
+  return {
+    symptoms: [...reported, ...further.map(({ fingerprint }) => fingerprint)],
+    notes: further.map(({ example }) =>
+      example === null ? 'Not every other answer could be examined.' : `Also: ${describeAnomalyBriefly(data, example)}`,
+    ),
   };
 }
 

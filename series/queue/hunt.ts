@@ -8,6 +8,7 @@ import { z } from 'zod';
 import { worldsSchema } from '../../checker/verdict-schema.ts';
 import { because } from '../../history/reasons/reason.ts';
 import { reasonSchema } from '../../history/reasons/schema.ts';
+import { fingerprintSchema } from '../../history/store/nightly-run.ts';
 import { OUTCOMES } from '../../history/trial-records.ts';
 import { messageOf } from '../../runtime/user-code/user-results.ts';
 import { SEED_MAX } from '../../seed/draw.ts';
@@ -74,12 +75,15 @@ const summarySchema = z.object({
   outcome: z.enum(OUTCOMES),
   oracle: oracleSchema.nullable(),
   shape: nameSchema.nullable(),
+  symptoms: z.array(z.string()).optional(),
+  fingerprints: z.array(fingerprintSchema).optional(),
   summary: z.string(),
   reasons: z.array(reasonSchema),
   operations: countSchema,
   ok: countSchema,
   virtualNs: z.number(),
   traceHash: nameSchema.nullable(),
+  answersDigest: nameSchema.optional(),
   marks: z.record(nameSchema, countSchema),
   tested: z.array(nameSchema),
   gaps: z.object({ uncovered: z.array(z.string()), allowed: z.array(z.string()) }).optional(),

@@ -63,7 +63,15 @@ describe('the tables', () => {
   };
   /** Only Ordeal's own code sets these fields, so the manual leaves them out. */
   const INTERNAL: { readonly [type: string]: readonly string[] } = {
-    CheckFilesOptions: ['onlyPass', 'everyKind', 'usualExpect', 'initialOfFormat', 'waitedMs', 'drained'],
+    CheckFilesOptions: [
+      'onlyPass',
+      'everyKind',
+      'everyAnomaly',
+      'usualExpect',
+      'initialOfFormat',
+      'waitedMs',
+      'drained',
+    ],
     Finding: ['found', 'confirmedBy'],
   };
   const subjects = rows.flatMap(({ subject }) => (/^[A-Z]/.test(subject) ? subject.split(' ') : []));

@@ -50,6 +50,7 @@ function adaptJudge(name: string, judge: Judge): WholeModel {
     conventions: '',
     traits: UNKNOWN_TRAITS,
     expectedForm: acceptAnyForm,
+    listsEveryKind: true,
     judge(operations, options) {
       const startedMs = performance.now();
       const findings = runUserJudge(name, judge, operations);

@@ -30,6 +30,7 @@ export const bankModel: WholeModel = {
   recognises: (operations) =>
     operations.every(({ f }) => f === 'transfer' || f === 'read') &&
     operations.some(({ f, result }) => f === 'transfer' || isBalances(result)),
+  listsEveryKind: true,
   judge: createPerKeyJudge(['read', 'transfer'], checkBank),
 };
 

@@ -22,7 +22,7 @@ import {
   reportLostElements,
 } from './elements.ts';
 import { collectFinalReads, type FinalReaders, identifyReaders } from './final-reads.ts';
-import { createPerKeyJudge, type Findings, type FindOptions, type WholeModel } from './whole-model.ts';
+import { createPerKeyJudge, type Findings, type FindOptions, joinFindings, type WholeModel } from './whole-model.ts';
 
 /** How long a trial's fault-free first phase, and a user's judge, wait for nodes to converge. */
 export const CONVERGENCE_WAIT_MS = 10_000;
@@ -47,10 +47,11 @@ function createConvergenceJudge(
       const final = checkFinalReads(keyOperations, readers, buildCheck, findOptions);
       const finalFindings: readonly Finding[] = Array.isArray(final) ? final : [];
       // Scan all reads unless a final read already shows a contradiction, which is stronger evidence than missing data.
-      const earlier = finalFindings.every(({ isAbsence }) => isAbsence)
-        ? checkEveryRead(keyOperations, findOptions)
-        : [];
-      return earlier.length === 0 ? final : [...earlier, ...finalFindings];
+      const earlier =
+        options.everyAnomaly || finalFindings.every(({ isAbsence }) => isAbsence)
+          ? checkEveryRead(keyOperations, findOptions)
+          : [];
+      return joinFindings(earlier, final);
     };
     return createPerKeyJudge(functions, find)(operations, options);
   };
@@ -94,14 +95,15 @@ const buildSetCheck: FinalCheckBuilder = (changes) => {
   };
 };
 
-function findNeverAdded(operations: readonly Operation[], { checkTime }: FindOptions): Finding[] {
+function findNeverAdded(operations: readonly Operation[], { checkTime, everyAnomaly }: FindOptions): Finding[] {
+  const findings: Finding[] = [];
   const adds = indexAddsByElement(operations.filter(({ f }) => f !== 'read'));
   for (const read of operations.filter(({ f, outcome }) => f === 'read' && outcome === 'ok')) {
     checkTime();
-    const findings = findUnexpectedElement(read, elementsOf(read), adds);
-    if (findings.length > 0) return findings;
+    findings.push(...findUnexpectedElement(read, elementsOf(read), adds, everyAnomaly));
+    if (findings.length > 0 && !everyAnomaly) break;
   }
-  return [];
+  return findings;
 }
 
 /** A final read must be the sum of all acknowledged increments, plus any subset of the indeterminate ones. */
@@ -171,6 +173,7 @@ export const CONVERGENCE_MODELS: readonly WholeModel[] = [
     conventions: 'add v, read → list',
     traits: { ...CONVERGING, holds: 'set', readBack: 'list' },
     expectedForm: checkListReadForm,
+    listsEveryKind: true,
     judge: createConvergenceJudge(['add', 'read'], buildSetCheck, findNeverAdded),
   },
   {
@@ -180,6 +183,7 @@ export const CONVERGENCE_MODELS: readonly WholeModel[] = [
     traits: { ...CONVERGING, holds: 'set', readBack: 'list' },
     expectedForm: checkListReadForm,
     recognises: (operations) => operations.some(({ f }) => f === 'broadcast'),
+    listsEveryKind: true,
     judge: createConvergenceJudge(['broadcast', 'read'], buildSetCheck, findNeverAdded),
   },
   {
@@ -190,6 +194,7 @@ export const CONVERGENCE_MODELS: readonly WholeModel[] = [
     traits: { ...CONVERGING, holds: 'count', readBack: 'sum' },
     expectedForm: ({ f, result }) => (f !== 'read' || parseDecimal(result ?? 0) !== null ? null : 'a number'),
     acceptedOptions: ['initial'],
+    listsEveryKind: true,
     judge: createConvergenceJudge(Object.keys(COUNTER), buildCounterCheck),
   },
 ];

@@ -19,6 +19,7 @@ export const echoModel: WholeModel = {
   },
   expectedForm: acceptAnyForm,
   recognises: (operations) => operations[0]?.f === 'echo',
+  listsEveryKind: true,
   judge: createPerKeyJudge(['echo'], (operations) => {
     const answered = operations.filter(({ outcome }) => outcome === 'ok');
     if (answered.length === 0) return { vacuous: 'no request was answered' };

@@ -3,6 +3,7 @@
  * added.
  */
 
+import { groupBy } from '../../../history/lists.ts';
 import type { Json, Operation } from '../../../history/operation.ts';
 import { classifyAs, formatBriefly, toMapKey } from '../../explain/detection.ts';
 import { createOperationError } from '../history-model.ts';
@@ -29,14 +30,19 @@ export function indexAddsByElement(adds: readonly Operation[]): ReadonlyMap<Json
   return byElement;
 }
 
-/** Reports the first of these elements that was never added, or whose add failed. */
+/** Reports the first of these elements that was never added, or whose add failed; with `ofEachKind`, one of each. */
 export function findUnexpectedElement(
   read: Operation,
   elements: readonly Json[],
   adds: ReadonlyMap<Json, Operation>,
+  ofEachKind = false,
 ): Finding[] {
-  const unexpected = elements.find((item) => (adds.get(toMapKey(item))?.outcome ?? 'fail') === 'fail');
-  if (unexpected === undefined) return [];
+  const unexpected = elements.filter((item) => (adds.get(toMapKey(item))?.outcome ?? 'fail') === 'fail');
+  const kinds = groupBy(unexpected, (item) => ofEachKind && adds.has(toMapKey(item)));
+  return [...kinds.values()].flatMap(([first = null]) => reportUnexpectedElement(read, first, adds));
+}
+
+function reportUnexpectedElement(read: Operation, unexpected: Json, adds: ReadonlyMap<Json, Operation>): Finding[] {
   const element = formatBriefly(unexpected);
   const add = adds.get(toMapKey(unexpected));
   const text = `${element} was returned, but never added.`;

@@ -10,7 +10,7 @@ import { classifyAs, formatBriefly, toMapKey } from '../../explain/detection.ts'
 import { wasMalformed } from '../../malformed.ts';
 import type { Finding } from '../user/user-model.ts';
 import { checkListReadForm, elementsOf, findUnexpectedElement, indexAddsByElement } from './elements.ts';
-import { createPerKeyJudge, type Findings, type FindOptions, type WholeModel } from './whole-model.ts';
+import { createPerKeyJudge, type Findings, type FindOptions, joinFindings, type WholeModel } from './whole-model.ts';
 
 export const jobsModel: WholeModel = {
   name: 'jobs',
@@ -26,25 +26,31 @@ export const jobsModel: WholeModel = {
   },
   expectedForm: checkListReadForm,
   acceptedOptions: ['jobs'],
+  listsEveryKind: true,
   judge: createPerKeyJudge(['submit', 'read'], checkJobs),
 };
 
-function checkJobs(operations: readonly Operation[], { expect, checkTime }: FindOptions): Findings {
+function checkJobs(operations: readonly Operation[], { expect, checkTime, everyAnomaly }: FindOptions): Findings {
   const submits = operations.filter(({ f }) => f === 'submit');
   const submitByJob = indexAddsByElement(submits);
   const reads = operations.filter(({ f, outcome }) => f === 'read' && outcome === 'ok');
   const submitted = expect?.includes('exactly-once')
     ? countOccurrences(submits.filter(mayHaveSucceeded).map(({ value }) => value))
     : null;
+  const findings: Finding[] = [];
   for (const read of reads) {
     checkTime();
-    const findings = [
-      ...findUnexpectedElement(read, elementsOf(read), submitByJob),
+    findings.push(
+      ...findUnexpectedElement(read, elementsOf(read), submitByJob, everyAnomaly),
       ...(submitted ? findDuplicateJob(read, reads, submitted, submitByJob) : []),
-    ];
-    if (findings.length > 0) return findings.slice(0, 1);
+    );
+    if (findings.length > 0 && !everyAnomaly) return findings.slice(0, 1);
   }
-  const accepted = submits.filter(({ outcome }) => outcome === 'ok');
+  return joinFindings(findings, checkFinalReads(operations, reads));
+}
+
+function checkFinalReads(operations: readonly Operation[], reads: readonly Operation[]): Findings {
+  const accepted = operations.filter(({ f, outcome }) => f === 'submit' && outcome === 'ok');
   if (accepted.length === 0) return { vacuous: 'no job was accepted' };
   const quiescentAt = findQuiescenceTime(operations);
   const finalReads = [...reads, ...operations.filter(wasMalformed)]

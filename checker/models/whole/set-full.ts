@@ -3,6 +3,7 @@
 import type { Json, Operation } from '../../../history/operation.ts';
 import { formatBriefly, toMapKey } from '../../explain/detection.ts';
 import { wasMalformed } from '../../malformed.ts';
+import type { Finding } from '../user/user-model.ts';
 import {
   checkListReadForm,
   elementsOf,
@@ -10,7 +11,7 @@ import {
   indexAddsByElement,
   reportLostElements,
 } from './elements.ts';
-import { createPerKeyJudge, type Findings, type FindOptions, type WholeModel } from './whole-model.ts';
+import { createPerKeyJudge, type Findings, type FindOptions, joinFindings, type WholeModel } from './whole-model.ts';
 
 export const setFullModel: WholeModel = {
   name: 'set-full',
@@ -25,11 +26,12 @@ export const setFullModel: WholeModel = {
     needsLeader: true,
   },
   expectedForm: checkListReadForm,
+  listsEveryKind: true,
   judge: createPerKeyJudge(['add', 'read'], checkSet),
 };
 
 /** Checks one set, and returns its anomalies. A string as the result makes the outcome unknown, and says why. */
-function checkSet(operations: readonly Operation[], { checkTime }: FindOptions): Findings {
+function checkSet(operations: readonly Operation[], { checkTime, everyAnomaly }: FindOptions): Findings {
   const adds = indexAddsByElement(operations.filter(({ f }) => f === 'add'));
   const reads = operations
     .filter(({ f, outcome }) => f === 'read' && outcome === 'ok')
@@ -39,25 +41,27 @@ function checkSet(operations: readonly Operation[], { checkTime }: FindOptions):
   const succeededBeforeLastRead = ({ outcome, completedAt }: Operation): boolean =>
     outcome === 'ok' && Number(completedAt) < lastRead.invokedAt;
   const seenEarlier = new Set<Json>();
+  const findings: Finding[] = [];
   for (const read of reads) {
     checkTime();
-    const findings = findUnexpectedElement(read, elementsOf(read), adds);
-    if (findings.length > 0) return findings;
+    findings.push(...findUnexpectedElement(read, elementsOf(read), adds, everyAnomaly));
     const listed = new Set<Json>();
     for (const element of elementsOf(read)) {
       if (listed.has(toMapKey(element)))
-        return [{ text: `${formatBriefly(element)} is in the set twice`, operations: [read] }];
+        findings.push({ text: `${formatBriefly(element)} is in the set twice`, operations: [read] });
       listed.add(toMapKey(element));
     }
+    if (findings.length > 0 && !everyAnomaly) return findings.slice(0, 1);
     if (succeededBeforeLastRead(read)) for (const element of listed) seenEarlier.add(element);
   }
   if (operations.some((operation) => wasMalformed(operation) && operation.invokedAt >= lastRead.invokedAt))
-    return 'the last read of a set was malformed';
+    return joinFindings(findings, 'the last read of a set was malformed');
   const present = new Set(elementsOf(lastRead).map(toMapKey));
   const lost = [...adds].flatMap(([element, add]) =>
     !present.has(element) && (succeededBeforeLastRead(add) || seenEarlier.has(element)) ? add : [],
   );
-  return lost.length === 0 && present.size === 0
+  findings.push(...reportLostElements(lastRead, lost));
+  return findings.length === 0 && present.size === 0
     ? { vacuous: 'no element was added before the last read' }
-    : reportLostElements(lastRead, lost);
+    : findings;
 }

@@ -8,8 +8,9 @@ import { because } from '../../../history/reasons/reason.ts';
 import { findQuiescenceTime } from '../../absence.ts';
 import { classifyAs, formatBriefly, toMapKey } from '../../explain/detection.ts';
 import { acceptAnyForm } from '../history-model.ts';
+import type { Finding } from '../user/user-model.ts';
 import { findUnexpectedElement, indexAddsByElement } from './elements.ts';
-import { createPerKeyJudge, type Findings, type FindOptions, type WholeModel } from './whole-model.ts';
+import { createPerKeyJudge, type Findings, type FindOptions, joinFindings, type WholeModel } from './whole-model.ts';
 
 export const totalQueueModel: WholeModel = {
   name: 'total-queue',
@@ -24,6 +25,7 @@ export const totalQueueModel: WholeModel = {
     needsLeader: true,
   },
   expectedForm: acceptAnyForm,
+  listsEveryKind: true,
   judge: createPerKeyJudge(['enqueue', 'dequeue'], checkQueue),
 };
 
@@ -31,22 +33,29 @@ export const totalQueueModel: WholeModel = {
  * Checks one queue. `drained` means that the history has Jepsen's drain operation. Returning a reason instead of a list
  * makes the outcome unknown.
  */
-function checkQueue(operations: readonly Operation[], { drained = false }: FindOptions): Findings {
+function checkQueue(operations: readonly Operation[], { drained = false, everyAnomaly }: FindOptions): Findings {
   const enqueues = operations.filter(({ f }) => f === 'enqueue');
   const adds = indexAddsByElement(enqueues);
   const acknowledged = enqueues.filter(({ outcome }) => outcome === 'ok');
   const waiting = groupBy(acknowledged, ({ value }) => toMapKey(value));
   const dequeues = operations.filter(({ f }) => f === 'dequeue');
+  const findings: Finding[] = [];
   for (const dequeue of dequeues) {
     const element = dequeue.result ?? dequeue.value;
     if (dequeue.outcome !== 'ok' || element === null) continue;
-    const findings = findUnexpectedElement(dequeue, [element], adds);
-    if (findings.length > 0) return findings;
+    findings.push(...findUnexpectedElement(dequeue, [element], adds));
+    if (findings.length > 0 && !everyAnomaly) return findings;
     waiting.get(toMapKey(element))?.pop();
   }
-  const lost = [...waiting.values()].flat();
+  if (waiting.size === 0) return joinFindings(findings, { vacuous: 'no enqueue was acknowledged' });
+  return joinFindings(findings, checkLosses(operations, [...waiting.values()].flat(), drained));
+}
+
+/** `lost` holds the acknowledged enqueues whose elements no dequeue returned. */
+function checkLosses(operations: readonly Operation[], lost: readonly Operation[], drained: boolean): Findings {
+  const dequeues = operations.filter(({ f }) => f === 'dequeue');
   const [first] = lost;
-  if (first === undefined) return waiting.size === 0 ? { vacuous: 'no enqueue was acknowledged' } : [];
+  if (first === undefined) return [];
   const text = `${formatBriefly(first.value)}${lost.length > 1 ? ` and ${lost.length - 1} more` : ''} never came out`;
   if (!isDrained(dequeues, findQuiescenceTime(operations), drained)) return because('queue-undrained', { what: text });
   if (lost.length <= dequeues.filter(({ outcome }) => outcome === 'info').length)

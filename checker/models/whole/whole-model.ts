@@ -15,6 +15,8 @@ import { type Finding, nameOfModel } from '../user/user-model.ts';
 export interface WholeModel extends NamedModel {
   /** Whether "auto" should choose this model. Without it, the model must be asked for by name. */
   recognises?(operations: readonly Operation[]): boolean;
+  /** Set if one verdict with `everyAnomaly` has an example of each kind of anomaly in the history. */
+  readonly listsEveryKind?: true;
   /** Throws ModelError if the history makes no sense under this model. */
   judge(operations: readonly Operation[], options: JudgeOptions): Verdict;
 }
@@ -65,13 +67,17 @@ export function createPerKeyJudge(
   };
 }
 
+/** Adds the contradictions among earlier answers to what the final reads show. */
+export const joinFindings = (earlier: readonly Finding[], final: Findings): Findings =>
+  earlier.length === 0 ? final : [...earlier, ...(Array.isArray(final) ? final : [])];
+
 /** Combines the results for the parts of a history. It is vacuous only if every part is. */
 export function buildVerdictFromFindings(
   model: string,
   operations: readonly Operation[],
   results: readonly Findings[],
   startedMs: number,
-  { cutShort, waitedMs }: JudgeOptions = {},
+  { cutShort, waitedMs, everyAnomaly }: JudgeOptions = {},
 ): Verdict {
   const all = results.flatMap((result): readonly Finding[] => (Array.isArray(result) ? result : []));
   const absences = all.filter(({ isAbsence }) => isAbsence);
@@ -96,7 +102,9 @@ export function buildVerdictFromFindings(
     valid: outcome === 'unknown' ? 'unknown' : outcome !== 'violation',
     model,
     ...buildVerdictReasons([...distinct.values()].slice(0, REPORTED_MAX)),
-    anomalies: findings.slice(0, REPORTED_MAX).map((finding) => toAnomaly(finding, waitedMs)),
+    anomalies: (everyAnomaly ? findings : findings.slice(0, REPORTED_MAX)).map((finding) =>
+      toAnomaly(finding, waitedMs),
+    ),
     keys: [],
     statistics: {
       ...countHistory(operations),

@@ -3,8 +3,8 @@
  * is shrunk. For one that is known from earlier runs, an unshrunk example is enough.
  */
 
-import { maskVaryingParts } from '../../../history/reasons/failure-id.ts';
 import { because } from '../../../history/reasons/reason.ts';
+import type { Fingerprint } from '../../../history/store/nightly-run.ts';
 import { formatCount, pluralize } from '../../../reports/wording.ts';
 import { loadTrialData } from '../../../trial/trial-report.ts';
 import { formatHuntCommand } from '../../hunt/hunt.ts';
@@ -41,7 +41,7 @@ export class HuntFinds {
 
   /** Whether a find of the same kind has turned out to be a known failure. */
   looksKnown(find: TrialSummary): boolean {
-    return this.#knownKinds.has(approximateFingerprint(find));
+    return this.#knownKinds.has(kindOfFind(find));
   }
 
   /** Stores and counts a find, unless it was added before. */
@@ -55,20 +55,22 @@ export class HuntFinds {
       return;
     }
     const { store: database, known } = this.#context;
-    let isKnown = false;
-    const shouldShrink = ({ trial }: KeptFind): boolean => {
-      isKnown = known?.isKnown(symptomsOf(loadTrialData(database, trial.id)), this.#item.system) ?? false;
-      return !isKnown;
-    };
-    this.results.push(await keepFind(find, this.#item, { ...this.#context, shrinkMs, shouldShrink }));
-    this.counts[isKnown ? 'known' : 'new']++;
-    if (isKnown) this.#knownKinds.add(approximateFingerprint(find));
+    const isKnown = (symptoms: readonly Fingerprint[] = []) => known?.isKnown(symptoms, this.#item.system) ?? false;
+    // Shrinking follows the first anomaly. If that is known, it would lose a new one behind it.
+    const shouldShrink = ({ trial }: KeptFind): boolean =>
+      !isKnown(symptomsOf(loadTrialData(database, trial.id)).slice(0, 1));
+    const result = await keepFind(find, this.#item, { ...this.#context, shrinkMs, shouldShrink });
+    this.results.push(result);
+    this.counts[isKnown(result.symptoms) ? 'known' : 'new']++;
+    // Later finds of this kind get no result, so an excuse must hold for all that their summaries list.
+    const standsForItsKind = !known?.expectsAny || isKnown(find.fingerprints);
+    if (isKnown(result.symptoms) && standsForItsKind) this.#knownKinds.add(kindOfFind(find));
   }
 }
 
-/** Approximates a fingerprint from the summary alone, without the trial's record. `tested[0]` is the workload. */
-const approximateFingerprint = ({ oracle, shape, summary, tested }: TrialSummary): string =>
-  JSON.stringify([oracle, shape, tested[0], shape === 'crash' && maskVaryingParts(summary)]);
+/** Tells finds apart by their summaries alone, without their records. `tested[0]` is the workload. */
+const kindOfFind = ({ fingerprints, symptoms = [], tested }: TrialSummary): string =>
+  JSON.stringify([tested[0], (fingerprints?.map(({ id }) => id) ?? symptoms).toSorted()]);
 
 export async function keepFind(
   find: TrialSummary,
@@ -82,7 +84,7 @@ export async function keepFind(
   // Planning trials all have the same seed, on every shard, so their ids need the hunt's seed and a number.
   const number = [...context.tally.finds.keys()].indexOf(find) + 1;
   const names = {
-    id: isCounted(find) ? `hunt/s${seed}` : `hunt/s${item.seed}-${purposeOf(find)}-${number}`,
+    id: isCounted(find) ? `${item.id}/s${seed}` : `${item.id}/s${item.seed}-${purposeOf(find)}-${number}`,
     title: `found by hunting, ${formatTrialName(find)}`,
     again: formatHuntCommand(huntPartOf(context.parts, find), seed, 1),
   };

@@ -71,9 +71,11 @@ export async function runHuntItem(item: HuntItem, context: ItemContext): Promise
     cutoff,
     tally,
     signal,
-    createExecutor:
-      context.createExecutor ??
-      ((part) => createLocalExecutor(part, runner, slowPlanOf(part) ? undefined : () => leftMs() + HANG_LIMIT_MS)),
+    createExecutor(part) {
+      const hunt = { ...part, examines: context.known?.expectsAny };
+      const limitMs = slowPlanOf(part) ? undefined : () => leftMs() + HANG_LIMIT_MS;
+      return context.createExecutor?.(hunt) ?? createLocalExecutor(hunt, runner, limitMs);
+    },
     endsAt: (find) => !finds.looksKnown(find),
     async afterFind() {
       for (const find of [...tally.finds.keys()].filter(isCounted)) if (wantsMore()) await keep(find);

@@ -11,7 +11,8 @@
 
 import type { ExpectedFailure, Fingerprint, NightlyItem } from '../../../history/store/nightly-run.ts';
 import { collectSymptoms, type FailureHistory } from '../../../reports/nightly/failure-history.ts';
-import { findEquivalentIds } from '../fingerprint.ts';
+import type { TrialSummary } from '../../summary.ts';
+import { findEquivalentIds, fingerprintOfUnexamined } from '../fingerprint.ts';
 
 type FailureFields = Pick<NightlyItem, 'fingerprint' | 'symptoms' | 'isExpected'>;
 
@@ -53,6 +54,22 @@ export class KnownFailures {
     return owner !== undefined && (owner.state === 'open' || this.#expected.has(owner.id));
   }
 
+  /** If so, failed trials must be examined in full (see examine.ts). */
+  get expectsAny(): boolean {
+    return this.#expected.size > 0;
+  }
+
+  /** Tells whether a run shows only expected failures. Undefined if there are none. */
+  createExcuseTest(system: string): ((run: TrialSummary) => boolean) | undefined {
+    return this.expectsAny ? ({ fingerprints = [] }) => this.#excuses(fingerprints, system) : undefined;
+  }
+
+  /** Whether expected failures own all these symptoms. False for a trial that was not examined, and so has none. */
+  #excuses(symptoms: readonly Fingerprint[], system: string): boolean {
+    const primary = this.#findPrimarySymptom(symptoms, system);
+    return primary !== undefined && this.#expected.has(this.#findOwner(primary, system)?.id ?? '');
+  }
+
   markGone(id: string): void {
     const failure = this.#failures.get(id);
     if (failure !== undefined) failure.state = 'gone';
@@ -63,7 +80,7 @@ export class KnownFailures {
    * failure, and failed the same check. The first rule that applies chooses the failure:
    *
    * 1. An unknown crash beside a tracked anomaly is a new failure.
-   * 2. A replay belongs to the replayed failure, unless that is an expected one.
+   * 2. A replay belongs to the replayed failure, unless that is expected, or all that the replay shows is.
    * 3. The failure that owns the primary symptom takes the result.
    * 4. Otherwise a new failure is created.
    */
@@ -75,12 +92,17 @@ export class KnownFailures {
     const isTracked = replayOf !== undefined || this.#findOwner(primary, system) !== undefined;
     if (crash !== undefined && isTracked) return this.identify({ ...result, symptoms: [crash] }, system);
     // An expected failure gains no symptoms: they might be those of a new bug, which would then never fail a run.
-    const replayed = replayOf === undefined || this.#expected.has(replayOf) ? undefined : this.#failures.get(replayOf);
+    const replayed =
+      replayOf === undefined || this.#expected.has(replayOf) || this.#excuses(symptoms, system)
+        ? undefined
+        : this.#failures.get(replayOf);
     const failure = replayed ?? this.#findOwner(primary, system) ?? this.#addFailure(primary);
     const isExpected = this.#expected.has(failure.id);
     // A failure that an earlier run left open gains symptoms only from its own replays.
     const mayGainSymptoms = !isExpected && (failure === replayed || failure.state !== 'open');
-    if (mayGainSymptoms) for (const { id } of symptoms) failure.symptoms.add(id);
+    // If a failure owned this symptom, expecting it would excuse answers that nobody examined.
+    const unexaminedId = fingerprintOfUnexamined({ system }).id;
+    if (mayGainSymptoms) for (const { id } of symptoms) if (id !== unexaminedId) failure.symptoms.add(id);
     return {
       ...result,
       fingerprint: failure.id === primary.id ? primary : (failure.fingerprint ?? { ...primary, id: failure.id }),

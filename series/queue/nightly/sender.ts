@@ -128,7 +128,11 @@ function runDistributedHunt(
   counts: { trials: number },
 ) {
   const createExecutor = (planned: Hunt): SeedExecutor => {
-    const remote = createQueueExecutor(sender, planned, { scenarios: scenariosOf(planned) });
+    const remote = createQueueExecutor(sender, planned, {
+      item: item.id,
+      examines: planned.examines,
+      scenarios: scenariosOf(planned),
+    });
     const run: SeedExecutor['run'] = async (seeds, signals) => {
       const trials = await remote.run(seeds, signals);
       counts.trials += trials.length;

@@ -32,10 +32,14 @@ export const nightlyWorkSchema = z.object({
   hash: z.string(),
 });
 
-/** A job is either one item of the plan, or a batch of the hunt's seeds, starting at `from`. */
+/** A job is either one item of the plan, or a batch of a hunt's seeds, starting at `from`. */
 const jobSchema = z.union([
   z.strictObject({ item: z.string() }),
-  batchJobSchema.extend({ scenarios: scenariosSchema }),
+  batchJobSchema.extend({
+    item: z.string().default('hunt'),
+    examines: z.boolean().optional(),
+    scenarios: scenariosSchema,
+  }),
 ]);
 
 /** Throws if this worker's plan differs from the sender's, or if it misses a canary. */
@@ -66,7 +70,6 @@ export async function acceptNightlyRun(
     canaries.set(item.id, result);
   }
   const runner = new Runner({ max: threads });
-  const hunt = items.find((item) => item.kind === 'hunt');
   let huntWorld: WorldKind | null = null;
   return {
     title: `the night of ${date}`,
@@ -76,10 +79,11 @@ export async function acceptNightlyRun(
     async run(data, stop) {
       const job = decodePayload('job', data, jobSchema);
       huntWorld = 'from' in job ? job.scenarios.world : null;
-      if ('from' in job && hunt !== undefined)
-        return runBatch({ ...job.scenarios, hunted: hunt.hunted, bugs }, job, runner, stop);
-      const item = items.find(({ id, kind }) => 'item' in job && id === job.item && kind !== 'hunt');
-      if (item === undefined) throw new Error('the job is not in the plan of this night');
+      const item = items.find(({ id }) => id === job.item);
+      if ('from' in job && item?.kind === 'hunt')
+        return runBatch({ ...job.scenarios, hunted: item.hunted, bugs, examines: job.examines }, job, runner, stop);
+      if (item === undefined || item.kind === 'hunt' || 'from' in job)
+        throw new Error('the job is not in the plan of this night');
       return canaries.get(item.id) ?? runItem(item, definitions, stop);
     },
     close: () => runner.close(),

@@ -16,7 +16,7 @@ it.each([
     withScratchDatabase((store) =>
       withRunner({}, async (runner) => {
         runner.record = async (spec) => ({ ...(await storeScriptedTrial(spec, result, { store })), traceHash });
-        const { kept, inexact } = await recordAgain(parseSpec({ seed: 1 }), 'same', runner, {
+        const { kept, inexact } = await recordAgain(parseSpec({ seed: 1 }), { traceHash: 'same' }, runner, {
           store,
           tally: new Tally(),
         });

@@ -7,6 +7,7 @@ import { buildFailureHistories } from '../../../reports/nightly/failure-history.
 import { buildNightlyPage } from '../../../reports/nightly/page-data.ts';
 import { KnownFailures } from '../../../series/nightly/failures/known-failures.ts';
 import { recallFailures } from '../../../series/nightly/failures/memory.ts';
+import { fingerprintOfUnexamined } from '../../../series/nightly/fingerprint.ts';
 import type { ItemResult } from '../../../series/nightly/item.ts';
 import { planNightlyRun, type Shard } from '../../../series/nightly/plan.ts';
 import type { TrialItem } from '../../../series/nightly/plan-item.ts';
@@ -212,4 +213,24 @@ it('a failure is not known once it is gone, nor on its first night', () => {
   known.markGone(stale.id);
   known.identify(showing(invented), 'raft');
   expect([stale, invented].filter((one) => known.isKnown([one], 'raft'))).toEqual([]);
+});
+
+describe('an expected failure', () => {
+  const expected = [{ failure: stale.id, reason: 'known', until: '2099-01-01', hasExpired: false }];
+  const recall = (...symptoms: Fingerprint[]) => {
+    const first = new KnownFailures().identify(showing(...symptoms), 'raft');
+    return new KnownFailures(buildFailureHistories([buildNightlyRun(1, [first])]), expected);
+  };
+
+  it('excuses no trial that was examined only in part, even if its first trial was such a trial', () => {
+    const unexamined = fingerprintOfUnexamined({ system: 'raft' });
+    const { isExpected, fingerprint } = recall(stale, unexamined).identify(showing(stale, unexamined), 'raft');
+    expect({ isExpected, fingerprint }).toEqual({ isExpected: undefined, fingerprint: unexamined });
+  });
+
+  it('excuses the replay of another failure only once that shows nothing else', () => {
+    const replay = (...symptoms: Fingerprint[]) => recall(invented).identify(showing(...symptoms), 'raft', invented.id);
+    expect(replay(stale, invented).isExpected).toBeUndefined();
+    expect(replay(stale).isExpected).toBe(true);
+  });
 });

@@ -133,3 +133,36 @@ describe('the plan of a night', () => {
     );
   });
 });
+
+describe('the hunts of several matrices', () => {
+  const weak = { name: 'weak', set: { reads: 'serializable' }, expect: 'sequential', faults: [['pause']], seeds: 1 };
+  const strict = { name: 'strict', faults: [['kill']], seeds: 1 };
+  const planOf = (matrices: object[]) =>
+    planNightlyRun(parseConfig(JSON.stringify({ system: 'etcd', budget: '1h', matrices }), 'a test'), {
+      date: '2026-11-21',
+      bugs: [],
+    });
+
+  it('keep each matrix’s settings with its own faults', () => {
+    const hunts = planOf([weak, strict]).items.filter((item) => item.kind === 'hunt');
+    expect(
+      new Set(
+        hunts.map(({ hunted, share }) => ({
+          options: hunted.options,
+          expect: hunted.expect,
+          faults: hunted.faults,
+          share,
+        })),
+      ),
+    ).toEqual(
+      new Set([
+        { options: weak.set, expect: 'sequential', faults: ['pause'], share: 0.125 },
+        { faults: ['kill'], share: 0.125 },
+      ]),
+    );
+  });
+
+  it('do not depend on the order of the matrices, nor does the rest of the plan', () => {
+    expect(planOf([weak, strict]).hash).toBe(planOf([strict, weak]).hash);
+  });
+});

@@ -1,0 +1,129 @@
+/**
+ * Plans the hunts of a nightly run: random searches in the time that remains. A matrix says which faults the store is
+ * meant to survive with that matrix's options, size and consistency model. So matrices share a hunt only if they agree
+ * on these settings.
+ */
+
+import { groupBy } from '../../history/lists.ts';
+import { draws, shuffle } from '../../seed/draw.ts';
+import { DEFAULT_SYSTEM } from '../../systems/registry.ts';
+import type { Config, Matrix } from '../../trial/project/config.ts';
+import { listDefaultWorkloads } from '../../trial/project/default-trials.ts';
+import { keepsName } from '../../trial/project/layers.ts';
+import { resolveEntry, specFieldsOf, type TestTarget, withoutUndefined } from '../../trial/project/project.ts';
+import { systemOf } from '../../trial/spec/definitions.ts';
+import { listPossibleFaults } from '../../trial/spec/possible-faults.ts';
+import { chooseDefaultWorld } from '../hunt/processes/plan.ts';
+import { chooseHostedWorkloads } from '../hunt/workloads.ts';
+import { runsSlowly } from '../slow-trials.ts';
+import { hashOf, listMainMatrices } from './build-items.ts';
+import { estimateTrialMs, parseConfiguredSpec } from './matrix.ts';
+import type { HuntItem } from './plan-item.ts';
+
+/** Enough for the determinism check and a few seeds, even if they must run on processes. */
+const PROGRAM_HUNT_MIN_MS = 10_000;
+/** The time for hunting is not divided into smaller parts than this. */
+const PART_MIN_MS = 3000;
+
+/**
+ * Divides `share` of the budget evenly. If it is too short for all hunts, the date chooses some, and `unplanned` names
+ * the others. If it is too short for one slow trial, there is no hunt.
+ */
+export function buildHuntItems(config: Config, day: number, bugs: readonly string[], share: number) {
+  if (share === 0) return { items: [], unplanned: [] };
+  const groups = groupBy(listMainMatrices(config), (matrix) => {
+    const { target, nodes } = resolveHuntSettings(config, matrix);
+    return hashOf([specFieldsOf({ ...target, definitions: undefined }), nodes]);
+  });
+  const hunts = [...(groups.size === 0 ? new Map<string, Matrix[]>([['', []]]) : groups)].map(([hash, matrices]) => {
+    const names = [...new Set(matrices.map(({ name }) => name))].join(', ');
+    const id = groups.size > 1 ? `hunt-${hash}` : 'hunt';
+    const title = groups.size > 1 ? `hunting with the settings of ${names}` : 'hunting in the time that remains';
+    return buildHunt(config, matrices, { id, title, seed: draws(day, `nightly.${id}`)(), bugs, share });
+  });
+  const availableMs = share * config.budget;
+  const possible = hunts.filter(({ leastMs }) => config.matrices.length === 0 || leastMs <= availableMs);
+  const partMs = Math.max(PART_MIN_MS, ...possible.map(({ leastMs }) => leastMs));
+  const count = Math.max(1, Math.floor(availableMs / partMs));
+  const chosen = shuffle(draws(day, 'nightly.hunts'), 0, possible).slice(0, count);
+  const omitted = chosen.length === 0 ? [] : hunts.filter((hunt) => !chosen.includes(hunt));
+  return {
+    items: chosen.map(({ item }): HuntItem => ({ ...item, share: share / chosen.length })),
+    unplanned: omitted.map(({ item }) => item.title.slice(0, 200)),
+  };
+}
+
+/** The built-in cluster must survive every fault at every size, whatever its matrices try. */
+const isBuiltIn = ({ system = DEFAULT_SYSTEM }: TestTarget): boolean => system === DEFAULT_SYSTEM;
+
+/** `nodes` is undefined if the hunt chooses the sizes. */
+function resolveHuntSettings(config: Config, matrix: Matrix | undefined) {
+  const { target } = resolveEntry(config, matrix === undefined ? {} : chooseWorkload(config, matrix));
+  return { target, nodes: !isBuiltIn(target) && matrix?.nodes?.length === 1 ? matrix.nodes[0] : undefined };
+}
+
+/** Prefers the project's workload, which is hunted even if no matrix has it. */
+function chooseWorkload(config: Config, matrix: Matrix): TestTarget {
+  if (matrix.workloads === undefined) return matrix;
+  const { workload = matrix.workloads[0] } = resolveEntry(config, matrix).target;
+  const hasWorkload = ({ workloads }: Matrix): boolean =>
+    workloads?.some((name) => keepsName('workload', { workload }, { workload: name })) ?? true;
+  if (hasWorkload(matrix)) return { ...matrix, workload };
+  if (listMainMatrices(config).some(hasWorkload)) return { ...matrix, workload: matrix.workloads[0] };
+  // A matrix's `model` and `expect` apply only to its own workloads.
+  return { ...matrix, workload, model: undefined, expect: undefined };
+}
+
+/** The hunt of matrices that have the same settings, and the least time that it needs. */
+function buildHunt(
+  config: Config,
+  matrices: readonly Matrix[],
+  given: Pick<HuntItem, 'id' | 'title' | 'seed' | 'bugs' | 'share'>,
+): { readonly item: HuntItem; readonly leastMs: number } {
+  const { target, nodes } = resolveHuntSettings(config, matrices[0]);
+  const { time = null, finds, world = chooseDefaultWorld(target) } = config.hunt;
+  const matrixFaults =
+    !isBuiltIn(target) && matrices.length > 0 && matrices.every(({ faults }) => faults)
+      ? matrices.flatMap(({ faults = [] }) => faults.flat())
+      : null;
+  const [workload] = listDefaultWorkloads(target);
+  const fields = {
+    ...specFieldsOf(target),
+    ...withoutUndefined({ nodes, faults: config.hunt.faults }),
+  };
+  const spec = parseConfiguredSpec('the hunt', {
+    ...fields,
+    workload,
+    world,
+    timeMs: time ?? undefined,
+    seed: 0,
+    bugs: [...given.bugs],
+  });
+  const mayUseBothWorlds = config.hunt.world === undefined && systemOf(spec).runsPrograms === true;
+  const leastMs = mayUseBothWorlds ? PROGRAM_HUNT_MIN_MS : runsSlowly(spec) ? estimateTrialMs(spec) : 0;
+  const choosesWorkloads = runsSlowly(spec) || chooseHostedWorkloads(fields).length > 1;
+  const testedFields = {
+    ...(matrixFaults !== null && {
+      faults: listPossibleFaults(spec, matrixFaults).filter(
+        (name) => matrixFaults.includes(name) || matrixFaults.includes('all'),
+      ),
+    }),
+    ...(!choosesWorkloads && { workload: spec.workload }),
+    ...fields,
+  };
+  const item: HuntItem = {
+    ...given,
+    kind: 'hunt',
+    system: spec.system,
+    world,
+    ...(mayUseBothWorlds && { mayUseBothWorlds }),
+    check: hashOf(['hunt', world, testedFields]),
+    hunted: testedFields,
+    timeMs: time,
+    finds,
+    asked: config.hunt.faults && spec.faults,
+    estimateMs: 0,
+    limitMs: Number.MAX_SAFE_INTEGER,
+  };
+  return { item, leastMs };
+}
