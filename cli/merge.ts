@@ -1,6 +1,5 @@
 /** `ordeal merge`: combine the shards of a nightly run. */
 
-import { resolve } from 'node:path';
 import { Command, InvalidArgumentError } from 'commander';
 import { openNightlyRunLog } from '../history/store/nightly-run-log.ts';
 import { DEFAULT_OUT } from '../reports/nightly/commit-range.ts';
@@ -10,6 +9,7 @@ import { copyShardFiles, importViolations, mergeShards, readShards } from '../se
 import { prepareOutputDirectory } from '../series/nightly/out-directory.ts';
 import { startPublisher } from '../series/nightly/publisher.ts';
 import { InputError } from '../trial/input-error.ts';
+import { isWithinOutput } from '../trial/write-file.ts';
 import { DEFAULT_RESULTS_FOLDER } from './flags/parsers.ts';
 import { readUtcDate } from './nightly/command.ts';
 import { printNightlyRun, withErrorSummary } from './nightly/output.ts';
@@ -49,8 +49,11 @@ export function createMergeCommand(setExitCode: (exitCode: number) => void): Com
     .addHelpText('after', formatExamples(EXAMPLES))
     .addHelpText('after', HELP_NOTES)
     .action(async (directories: string[], flags: MergeFlags) => {
-      if (directories.some((directory) => resolve(directory) === resolve(flags.out)))
-        throw new InputError(`--out ${flags.out} is one of the directories to be joined: give another one`);
+      const inside = directories.find((directory) => isWithinOutput(flags.out, directory));
+      if (inside !== undefined)
+        throw new InputError(
+          `--out ${flags.out} holds ${inside}, one of the directories to be joined: give another one`,
+        );
       setExitCode(await withErrorSummary(flags.out, (onPrepared) => runMerge(directories, flags, onPrepared)));
     });
 }

@@ -28,3 +28,12 @@ ${body}${script === undefined ? null : html`\n<script>${trustMarkup(script)}</sc
 function computeCspHash(text: string): string {
   return `sha256-${createHash('sha256').update(text, 'utf8').digest('base64')}`;
 }
+
+/** Recognises the pages of this and earlier releases by their head. */
+export function isStaticPage(text: string): boolean {
+  return text.startsWith(`<!doctype html>
+<html lang="en">
+<head>
+<meta charset="utf-8">
+<meta http-equiv="Content-Security-Policy" content="default-src 'none'; `);
+}

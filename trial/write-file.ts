@@ -1,9 +1,11 @@
 /** Writes user-named output files atomically, with a clear error on failure. */
 
-import { realpathSync, renameSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import { existsSync, readFileSync, realpathSync, renameSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { dirname, resolve } from 'node:path';
 import { makeDirectory } from '../history/store/directory.ts';
 import { StoreError } from '../history/store/store-error.ts';
+import { isStaticPage } from '../reports/static-page.ts';
+import { isInside } from '../runtime/slashes.ts';
 import { InputError } from './input-error.ts';
 
 /** Writes a file, creating its folder if needed. `advice` tells the user what to do if the path is not writable. */
@@ -23,6 +25,18 @@ export function writeAtomically(path: string, text: string, advice: string): voi
     tryRemove(temporaryPath);
     throw createWriteError(path, error, advice);
   }
+}
+
+/** For a page whose name Ordeal chooses inside `--out`. Throws InputError if somebody else's file has that name. */
+export function requireReplaceablePage(path: string): void {
+  if (existsSync(path) && statSync(path).isFile() && !isStaticPage(readFileSync(path, 'utf8')))
+    throw new InputError(`${path} was not written by Ordeal: move it, or give --out another directory`);
+}
+
+/** Whether `input` is the file or folder `output`, or lies inside it, also by way of links. */
+export function isWithinOutput(output: string, input: string): boolean {
+  if (isInside(output, input)) return true;
+  return existsSync(output) && existsSync(input) && isInside(realpathSync(output), realpathSync(input));
 }
 
 /** A full disk is a store error. Any other failure is a usage error, because the user chose the path. */

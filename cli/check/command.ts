@@ -24,7 +24,7 @@ import { escapeToOneLine } from '../../runtime/escape-invisible.ts';
 import { CHECK_MEMORY_MB, CHECK_TIME_MS, formatCheckCommand } from '../../trial/imported/check-command-line.ts';
 import { describeUnknownName, InputError } from '../../trial/input-error.ts';
 import { joinRepeatedFlag, parseDurationFlag } from '../../trial/spec/flag-values.ts';
-import { createWriteError, writeAtomically } from '../../trial/write-file.ts';
+import { createWriteError, requireReplaceablePage, writeAtomically } from '../../trial/write-file.ts';
 import { addJudgeFlags, type JudgeFlags, resolveJudgeFlags } from '../flags/checker.ts';
 import { addRenamedOption } from '../flags/deprecated.ts';
 import { parseColumnsFlag, parseJsonFlag, parsePositiveDurationFlag, parsePositiveFlag } from '../flags/parsers.ts';
@@ -279,6 +279,7 @@ async function writeFileReport(
   usedNames.add(uniqueName);
   const path = join(directory, `${uniqueName}.html`);
   try {
+    requireReplaceablePage(path);
     writeAtomically(path, renderReport(trialData), 'give --out another folder');
     printStderr(`report  ${escapeToOneLine(path)}\n`);
     return true;

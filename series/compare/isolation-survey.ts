@@ -20,7 +20,7 @@ import { listOptionChoices } from '../../trial/spec/option-choices.ts';
 import type { CompleteSpec } from '../../trial/spec/schema.ts';
 import { parseSpec } from '../../trial/spec/spec.ts';
 import { loadTrialData } from '../../trial/trial-report.ts';
-import { writeAtomically } from '../../trial/write-file.ts';
+import { requireReplaceablePage, writeAtomically } from '../../trial/write-file.ts';
 import type { Runner } from '../runner.ts';
 import { runSeries } from '../series.ts';
 import type { TrialSummary } from '../summary.ts';
@@ -166,6 +166,7 @@ function writeExampleReport(
       .filter(({ name }) => name === 'check')
       .map((command) => ({ ...command, command: command.command.replace(/ --expect \S+/, ''), expect: null })),
   };
+  requireReplaceablePage(join(out, report));
   writeAtomically(join(out, report), renderReport(exampleData), 'give --out another directory');
   return { sentence: buildAnomalySentence(exampleData, anomaly), report };
 }

@@ -1,7 +1,16 @@
 /** A nightly run's output directory. Preparing it leaves unrelated files alone, and every write is atomic. */
 
-import { existsSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
+import {
+  existsSync,
+  readdirSync,
+  readFileSync,
+  realpathSync,
+  renameSync,
+  rmdirSync,
+  rmSync,
+  writeFileSync,
+} from 'node:fs';
+import { dirname, join } from 'node:path';
 import { makeDirectory } from '../../history/store/directory.ts';
 import type { NightlyRun } from '../../history/store/nightly-run.ts';
 import { buildBisectCommand } from '../../reports/nightly/commit-range.ts';
@@ -9,48 +18,80 @@ import { renderIndex } from '../../reports/nightly/index-page.ts';
 import { renderJUnit } from '../../reports/nightly/junit.ts';
 import { describeNightlyRun, nightlyExitCodeOf, nightlyOutcomeOf } from '../../reports/nightly/outcome.ts';
 import type { NightlyPage } from '../../reports/nightly/page-data.ts';
-import { renderSummary, SUMMARY_HEAD } from '../../reports/nightly/summary.ts';
+import { renderProblem, renderSummary, SUMMARY_HEAD } from '../../reports/nightly/summary.ts';
 import type { NightlyFailure } from '../../reports/nightly/trends.ts';
+import { isStaticPage } from '../../reports/static-page.ts';
 import { InputError } from '../../trial/input-error.ts';
 import { createWriteError } from '../../trial/write-file.ts';
 
 export const RESULT_FILE = 'result.json';
 export const INDEX_FROM_REPORT = '../index.html';
-/** Everything that a nightly run writes. These entries are removed before the next nightly run. */
-const OUTPUT_NAMES = [RESULT_FILE, 'junit.xml', 'summary.md', 'index.html', 'reports', 'bundles', 'shards'];
+/** The files at the top of the directory, and how to tell them from other tools' files of the same name. */
+const TOP_FILES: { readonly [name: string]: (text: string) => boolean } = {
+  'junit.xml': (text) => text.includes('<testsuites name="ordeal nightly '),
+  'summary.md': (text) => text.startsWith(SUMMARY_HEAD),
+  'index.html': isStaticPage,
+  [RESULT_FILE]: (text) => /"format": ?"ordeal-night /.test(text),
+};
+/** A report or a bundle in the result of any release. The groups are its shard's folder and its trial's name. */
+const LISTED_TRIAL = /"(shards\/\d+\/)?(?:reports|bundles)\/(\w[\w+.-]*)\.(?:html|ordeal)"/g;
 /** Where a nightly run that cannot start puts the earlier results, so that nobody takes them for its own. */
 const PREVIOUS_RUN_FOLDER = 'previous-night';
 
-/**
- * Creates the directory, or clears an earlier nightly run's output. Throws InputError if it is not empty but holds no
- * nightly run's result.
- */
+/** Creates the directory, or removes what an earlier nightly run wrote there. Throws InputError. */
 export function prepareOutputDirectory(directory: string): void {
   try {
     claimDirectory(directory);
-    if (hasNightlyOutput(join(directory, PREVIOUS_RUN_FOLDER)))
-      rmSync(join(directory, PREVIOUS_RUN_FOLDER), { recursive: true });
-    for (const name of OUTPUT_NAMES) rmSync(join(directory, name), { recursive: true, force: true });
+    const previous = listOutput(join(directory, PREVIOUS_RUN_FOLDER)).map((name) => join(PREVIOUS_RUN_FOLDER, name));
+    for (const name of [...previous, ...listOutput(directory)]) {
+      rmSync(join(directory, name), { recursive: true });
+      removeEmptyParents(directory, name);
+    }
+    // If the run dies before its first result, the next one still recognises the directory by this file.
+    writeFileSync(join(directory, 'summary.md'), renderProblem('it ended before its first result'));
   } catch (error) {
     if (error instanceof InputError) throw error;
     throw createWriteError(directory, error, 'give --out another directory');
   }
 }
 
-/** Creates the directory. Throws InputError if it holds unrelated files and no nightly output. */
+/**
+ * Creates the directory. Throws InputError if it holds only unrelated files, or one that a nightly run would overwrite.
+ */
 function claimDirectory(directory: string): void {
   makeDirectory(directory);
-  const unrelated = readdirSync(directory).find((name) => !OUTPUT_NAMES.includes(name) && !name.endsWith('.tmp'));
-  if (unrelated !== undefined && !hasNightlyOutput(directory))
+  const own = listOutput(directory);
+  const others = readdirSync(directory).filter((name) => !own.includes(name) && !name.endsWith('.tmp'));
+  const unrelated = others.find((name) => own.length === 0 || Object.hasOwn(TOP_FILES, name));
+  if (unrelated !== undefined)
     throw new InputError(
       `${directory} contains files that are not nightly output (${unrelated}): give --out an empty or a new directory`,
     );
 }
 
-function hasNightlyOutput(directory: string): boolean {
-  if (existsSync(join(directory, RESULT_FILE))) return true;
-  const summary = join(directory, 'summary.md');
-  return existsSync(summary) && readFileSync(summary, 'utf8').startsWith(SUMMARY_HEAD);
+/** What a nightly run wrote in the directory. The result comes last, so that an interrupted removal can be resumed. */
+function listOutput(directory: string): string[] {
+  const topFiles = Object.entries(TOP_FILES)
+    .filter(([name, isOwn]) => isOwn(tryReadText(join(directory, name)) ?? ''))
+    .map(([name]) => name);
+  const result = topFiles.includes(RESULT_FILE) ? (readResult(directory) ?? '') : '';
+  const listed = [...result.matchAll(LISTED_TRIAL)].flatMap(([, shard = '', trial]) => [
+    `${shard}bundles/${trial}.ordeal`,
+    `${shard}reports/${trial}.html`,
+    `${shard}reports/${trial}/log.txt`,
+    `${shard}reports/${trial}/nodes`,
+  ]);
+  // A link may lead out of the directory.
+  const isPresent = (name: string): boolean =>
+    existsSync(join(directory, name)) && realpathSync(join(directory, name)) === join(realpathSync(directory), name);
+  return [...new Set(listed.filter(isPresent)), ...topFiles];
+}
+
+function removeEmptyParents(directory: string, name: string): void {
+  const parent = dirname(name);
+  if (parent === '.' || readdirSync(join(directory, parent)).length > 0) return;
+  rmdirSync(join(directory, parent));
+  removeEmptyParents(directory, parent);
 }
 
 /**
@@ -60,9 +101,12 @@ function hasNightlyOutput(directory: string): boolean {
 export function writeOnlySummary(directory: string, summary: string, hasResults: boolean): void {
   claimDirectory(directory);
   if (!hasResults && existsSync(join(directory, RESULT_FILE))) {
-    makeDirectory(join(directory, PREVIOUS_RUN_FOLDER));
-    for (const name of OUTPUT_NAMES.filter((entry) => existsSync(join(directory, entry))))
-      renameSync(join(directory, name), join(directory, PREVIOUS_RUN_FOLDER, name));
+    for (const name of listOutput(directory)) {
+      const target = join(directory, PREVIOUS_RUN_FOLDER, name);
+      makeDirectory(dirname(target));
+      renameSync(join(directory, name), target);
+      removeEmptyParents(directory, name);
+    }
   }
   writeFileSync(join(directory, 'summary.md'), summary);
 }
@@ -112,8 +156,12 @@ export function writeNightlyOutput(directory: string, page: NightlyPage): void {
 
 /** Reads a directory's result file. Returns null if the nightly run never wrote one. */
 export function readResult(directory: string): string | null {
+  return tryReadText(join(directory, RESULT_FILE));
+}
+
+function tryReadText(file: string): string | null {
   try {
-    return readFileSync(join(directory, RESULT_FILE), 'utf8');
+    return readFileSync(file, 'utf8');
   } catch {
     return null;
   }
