@@ -12,6 +12,7 @@ import { escapeToOneLine } from '../runtime/escape-invisible.ts';
 import { ordealCommand } from '../runtime/shell-quoting.ts';
 import { buildShrinkLinks } from '../trial/shrunk.ts';
 import { parseIntegerFlag } from '../trial/spec/flag-values.ts';
+import type { CompleteSpec } from '../trial/spec/schema.ts';
 import { listedTitle, loadTrialData } from '../trial/trial-report.ts';
 import { buildStoreArgs, DEFAULT_RESULTS_FOLDER } from './flags/parsers.ts';
 import { print, printJson, printStderr } from './output/print.ts';
@@ -117,6 +118,12 @@ function printTrialDetails(database: ResultsDatabase, trial: TrialRow, flags: Sh
     const effectNote = fault.bit ? '' : fault.endedAt === null ? '  (still in force)' : '  (no effect seen)';
     print(`  ${from} to ${to} s  ${escapeToOneLine(fault.words)}${effectNote}\n`);
   }
-  print(`  spec       ${JSON.stringify({ ...(trial.spec as object), schedule: undefined })}\n`);
+  print(`  spec       ${formatSpec(trial.spec as Partial<CompleteSpec> | null)}\n`);
   if (trial.reportPath !== null) print(`  report     ${database.directory}/${trial.reportPath}\n`);
+}
+
+/** Leaves out the schedules, which are long, and the environment variables that the trial does not depend on. */
+function formatSpec(spec: Partial<CompleteSpec> | null): string {
+  const environment = spec?.environment && { ...spec.environment, blanks: undefined };
+  return JSON.stringify({ ...spec, schedule: undefined, original: undefined, environment });
 }

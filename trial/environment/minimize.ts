@@ -108,8 +108,15 @@ export async function minimizeEnvironment(
   }
   const names = [...new Set([...alreadyRecorded.withheld, ...Object.keys(kept)])];
   const withheld = names.filter((name) => !Object.hasOwn(variables, name)).sort();
-  // `blanks` holds the sizes from which a rerun rebuilds the padding.
-  return { variables, withheld, blanks: encodeDroppedSizes(kept), scenario: hashScenario(spec), trace, isConfirmed };
+  // A failure may be committed as a regression, so its padding keeps the real names only if the trace needs them.
+  const anonymousSizes = encodePaddingSizes(selectDropped(kept));
+  const recordedValues = filterVariables(variables, (name) => name in kept);
+  const canHideNames =
+    hasFailed &&
+    keptNames.length > 0 &&
+    (await traceWith({ ...buildPaddingEnv(anonymousSizes), ...kept, ...recordedValues })) === trace;
+  const blanks = canHideNames ? anonymousSizes : encodeDroppedSizes(kept);
+  return { variables, withheld, blanks, scenario: hashScenario(spec), trace, isConfirmed };
 }
 
 const isMentionedIn = (sources: readonly Buffer[], text: string): boolean =>

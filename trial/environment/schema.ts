@@ -13,8 +13,8 @@ export const environmentSchema = z.strictObject({
   /** Other variables that it depends on, whose values may be secret or load code. A rerun inherits their values. */
   withheld: z.array(name).max(10_000),
   /**
-   * The sizes of all other variables: "6+3" for the bytes of name and value, or for servers "EDITOR=3". A rerun can
-   * replace them with dummy variables that take up the same memory.
+   * The sizes of all other variables: "6+3" for the bytes of name and value, or "EDITOR=3" if a server's trace may
+   * depend on the names. A rerun can replace them with dummy variables that take up the same memory.
    */
   blanks: z.string().max(200_000),
   /** A digest of the seed, faults and operations that the trial had. */

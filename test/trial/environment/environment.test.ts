@@ -62,6 +62,13 @@ it('a record holds a value only if it is plain and the trial depends on it', asy
   for (const text of [...Object.values(secrets), 'UNREAD']) expect(JSON.stringify(environment)).not.toContain(text);
 });
 
+it("a server's record names no unrelated variable, if its trace allows that", async () => {
+  exported({ UNRELATED: 'abc' });
+  const spec = parseSpec({ seed: 1, system: 'etcd', world: 'simulator' });
+  const experiment = { trace: 'same', hasFailed: true, sources: [], traceWith: async () => 'same' };
+  expect(JSON.stringify(await minimizeEnvironment(spec, experiment))).not.toContain('UNRELATED');
+});
+
 it('servers repeat for another user, although the names of all their variables matter', async () => {
   exported({ MY_TOKEN: 'swordfish', PLACE: '/a/folder', USER: 'someone', BUG: '1' });
   const spec = parseSpec({ seed: 1, system: 'etcd', world: 'simulator' });
