@@ -8,6 +8,11 @@ const EXIT_PASS = 0;
 const EXIT_VIOLATION = 1;
 const EXIT_BROKEN = 4;
 const EXIT_USAGE = 64;
+const EXIT_STOPS_BISECT = 128;
+
+/** The exit code that the command returned, once it has ended in order. */
+let returnedCode;
+if (process.argv.includes('--bisect')) stopBisectOnAbnormalExit();
 
 const [major] = process.versions.node.split('.').map(Number);
 if (major === undefined || major < 20) {
@@ -34,9 +39,26 @@ for (const stream of [process.stdout, process.stderr])
     process.exit(141);
   });
 const directory = await findCompiledDirectory();
-process.exitCode = (await tryFastCheck()) ?? (await runMain());
+returnedCode = (await tryFastCheck()) ?? (await runMain());
+process.exitCode = returnedCode;
 // Timers or sockets that a user's file left open must not keep the process alive after its output is written.
 setInterval(() => process.stdout.writableLength === 0 && process.exit(), 1000).unref();
+
+/**
+ * Git takes a code below 128 for a verdict on the commit. So a stray error, or a `process.exit` in a user's file, must
+ * stop the bisection. This wraps `emit`, because it must run after all listeners, which may change the code.
+ */
+function stopBisectOnAbnormalExit() {
+  const emit = process.emit.bind(process);
+  process.emit = (event, ...args) => {
+    try {
+      return emit(event, ...args);
+    } finally {
+      const code = process.exitCode ?? 0;
+      if (event === 'exit' && code !== returnedCode && code < EXIT_STOPS_BISECT) process.exitCode = EXIT_STOPS_BISECT;
+    }
+  };
+}
 
 async function runMain() {
   const main = await import(pathToFileURL(`${directory}/main.mjs`).href);

@@ -23,6 +23,7 @@ import { requireHostSupport } from '../trial/spec/possible-faults.ts';
 import type { CompleteSpec } from '../trial/spec/schema.ts';
 import { freshSeed } from '../trial/spec/spec.ts';
 import { loadTrialData } from '../trial/trial-report.ts';
+import { buildStore } from './build.ts';
 import { addOutputFlags, buildStoreArgs, type OutputFlags } from './flags/parsers.ts';
 import { createConfigOption } from './flags/project.ts';
 import { addSpecFlags, readSpecFlags } from './flags/spec.ts';
@@ -79,6 +80,7 @@ export function createCompareCommand(setExitCode: (exitCode: number) => void): C
 
 async function runCompare(names: readonly string[], flags: CompareFlags): Promise<number> {
   if (names.length < 2) throw new InputError('there is nothing to compare: name at least two systems');
+  buildStore(flags);
   const { tested: targets, network } = await applyProjectToAll(names.map(parseComparedSystem), flags);
   const exitCode = await reexecInPrivateNetwork(network);
   if (exitCode !== null) return exitCode;

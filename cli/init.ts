@@ -74,7 +74,7 @@ export function createInitCommand(setExitCode: (exitCode: number) => void): Comm
         throw new InputError('--starter writes a new system file, and --system names one that exists: give only one');
       // The faults that a nightly run can use depend on the disk that the project is on.
       setMountRoot(directory);
-      const { files, notes } =
+      const { files, extended, notes } =
         example !== undefined
           ? planExampleFiles(example)
           : client !== undefined
@@ -86,12 +86,15 @@ export function createInitCommand(setExitCode: (exitCode: number) => void): Comm
       const isConflict = ([name, text]: readonly [string, string]): boolean =>
         existsSync(join(directory, name)) &&
         (name !== SCHEMA_FILE || readFileSync(join(directory, name), 'utf8') !== text);
-      const conflicts = files.filter(isConflict).map(([name]) => join(directory, name));
-      if (conflicts.length > 0 && !force)
+      const kept = force ? [] : files.filter(isConflict);
+      const conflicts = kept.map(([name]) => join(directory, name));
+      if (conflicts.length > 0 && extended === undefined)
         throw new InputError(
           `${conflicts.join(' and ')} would be overwritten: nothing was written; --force overwrites, and --out names another folder`,
         );
-      for (const [name, text] of files) {
+      for (const path of conflicts) printStderr(`${escapeToOneLine(path)} was not changed; --force overwrites it\n`);
+      const written = [...(extended === undefined ? [] : [extended]), ...files.filter((file) => !kept.includes(file))];
+      for (const [name, text] of written) {
         const path = join(directory, name);
         writeAtomically(path, text, 'give --out another folder');
         print(`${escapeToOneLine(path)}\n`);

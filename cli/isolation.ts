@@ -22,7 +22,8 @@ import { Tally } from '../series/tally.ts';
 import { InputError } from '../trial/input-error.ts';
 import { applyProjectToAll, type ProjectFlags, specFieldsOf } from '../trial/project/project.ts';
 import { formatFlags } from '../trial/spec/fields.ts';
-import { writeAtomically } from '../trial/write-file.ts';
+import { requireReplaceablePage, writeAtomically } from '../trial/write-file.ts';
+import { buildStore } from './build.ts';
 import { addRenamedOption } from './flags/deprecated.ts';
 import { addOutputFlags, type OutputFlags, parsePositiveFlag } from './flags/parsers.ts';
 import { createConfigOption } from './flags/project.ts';
@@ -76,6 +77,9 @@ export function createIsolationCommand(setExitCode: (exitCode: number) => void):
 }
 
 async function surveyIsolation(names: readonly string[], flags: IsolationFlags): Promise<number> {
+  const page = join(flags.out, 'index.html');
+  requireReplaceablePage(page);
+  buildStore(flags);
   const { tested, network } = await applyProjectToAll(
     names.length === 0 ? [{}] : names.map((system) => ({ system })),
     flags,
@@ -97,7 +101,6 @@ async function surveyIsolation(names: readonly string[], flags: IsolationFlags):
     for (const specs of specsPerSystem) systems.push(await surveySystem(specs, { ...survey, runner, signal }));
     return signal.aborted;
   }).finally(() => database.close());
-  const page = join(flags.out, 'index.html');
   const extraArgs = [
     ...(flags.tries === 1 ? [] : ['--tries', flags.tries]),
     ...(flags.config === undefined ? [] : ['--config', flags.config]),

@@ -5,6 +5,7 @@ import { escapeToOneLine } from '../runtime/escape-invisible.ts';
 import type { OptionOverrides } from '../trial/project/project.ts';
 import { FILE_ROLES } from '../trial/spec/definitions.ts';
 import { parseSettingFlag } from '../trial/spec/flag-values.ts';
+import { buildStore } from './build.ts';
 import { type AllowFlags, createAllowOption, groupAllowedByRole } from './flags/allow.ts';
 import { addRenamedOption } from './flags/deprecated.ts';
 import { parseThreadsFlag } from './flags/parsers.ts';
@@ -55,6 +56,7 @@ export function createWorkerCommand(setExitCode: (exitCode: number) => void): Co
     .addHelpText('after', formatExamples(EXAMPLES))
     .addHelpText('after', HELP_NOTES)
     .action(async (flags: WorkerFlags) => {
+      buildStore(flags);
       // Loaded here, so that the list of commands does not wait for BullMQ.
       const { runProjectWorker } = await import('../series/queue/assignments.ts');
       const interrupt = new AbortController();

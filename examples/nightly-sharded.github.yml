@@ -27,11 +27,11 @@ jobs:
           path: ordeal-data/ordeal.sqlite*
           key: ordeal-data-${{ github.run_id }}-${{ github.run_attempt }}
           restore-keys: ordeal-data-
-      - env: { SHARD: '${{ matrix.shard }}/4', DATE: '${{ needs.date.outputs.today }}' }
-        run: exec ./node_modules/.bin/ordeal nightly --budget 2h --shard "$SHARD" --seed-of "$DATE" --out out
+      - env: { SHARD: '${{ matrix.shard }}', DATE: '${{ needs.date.outputs.today }}' }
+        run: exec ./node_modules/.bin/ordeal nightly --budget 2h --shard "$SHARD/4" --seed-of "$DATE" --out "shards/$SHARD"
       - if: always()
         uses: actions/upload-artifact@v7
-        with: { name: 'shard-${{ matrix.shard }}', path: out, overwrite: true }   # run again, it replaces its first result
+        with: { name: 'shard-${{ matrix.shard }}', path: shards, overwrite: true }   # run again, it replaces its first result
   merge:
     needs: shard
     if: always()
@@ -42,7 +42,7 @@ jobs:
         with: { node-version: 24, cache: npm }
       - run: npm ci
       - uses: actions/download-artifact@v8
-        with: { pattern: shard-*, path: shards }
+        with: { pattern: shard-*, path: shards, merge-multiple: true }   # each artifact brings its own subfolder
       - uses: actions/cache/restore@v6
         with:
           path: ordeal-data/ordeal.sqlite*

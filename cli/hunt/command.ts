@@ -31,6 +31,7 @@ import { plantedBugs, selfTestOf } from '../../trial/spec/choices.ts';
 import { parseDurationFlag, parseIntegerFlag } from '../../trial/spec/flag-values.ts';
 import { requireHoldTimeUsed } from '../../trial/spec/hold-time.ts';
 import { createWriteError } from '../../trial/write-file.ts';
+import { buildStore } from '../build.ts';
 import { addRenamedOption } from '../flags/deprecated.ts';
 import { groupOptions } from '../flags/groups.ts';
 import { addOutputFlags, parseThreadsFlag } from '../flags/parsers.ts';
@@ -165,6 +166,7 @@ export function createHuntCommand(setExitCode: (exitCode: number) => void): Comm
 
 /** Runs one hunt. With `--bug all`, runs a separate hunt for each bug. */
 async function runHunts(parsedFlags: HuntFlags): Promise<number> {
+  buildStore(parsedFlags);
   const flags = await applyProject({
     ...(parsedFlags.seeds === undefined && { budget: DEFAULT_BUDGET_MS }),
     ...parsedFlags,

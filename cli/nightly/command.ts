@@ -22,6 +22,7 @@ import type { Config } from '../../trial/project/config.ts';
 import { withoutUndefined } from '../../trial/project/project.ts';
 import { parseDurationFlag, parseListFlag } from '../../trial/spec/flag-values.ts';
 import { requireHostSupport } from '../../trial/spec/possible-faults.ts';
+import { buildStore } from '../build.ts';
 import { DEFAULT_RESULTS_FOLDER } from '../flags/parsers.ts';
 import { createConfigOption } from '../flags/project.ts';
 import { formatExamples, type HelpExample } from '../output/help-text.ts';
@@ -108,6 +109,7 @@ export function createNightlyCommand(setExitCode: (exitCode: number) => void): C
 }
 
 async function runNightly(flags: NightlyFlags, onPrepared?: () => void): Promise<number> {
+  buildStore(flags);
   const { file, config, regressions, notes } = await loadNightlyInputs(flags);
   const exitCode = await reexecInPrivateNetwork(config.network, flags.queue);
   if (exitCode !== null) return exitCode;

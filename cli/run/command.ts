@@ -15,6 +15,7 @@ import { FIELD_NAMES } from '../../trial/spec/fields.ts';
 import { requireHostSupport } from '../../trial/spec/possible-faults.ts';
 import type { CompleteSpec } from '../../trial/spec/schema.ts';
 import { loadTrialData } from '../../trial/trial-report.ts';
+import { buildStore } from '../build.ts';
 import { addOutputFlags, type OutputFlags } from '../flags/parsers.ts';
 import { createConfigOption } from '../flags/project.ts';
 import { addSpecFlags, createNetworkOption } from '../flags/spec.ts';
@@ -79,6 +80,7 @@ export async function createRunCommand(
 }
 
 async function runFromFlags(flags: RunFlags): Promise<number> {
+  buildStore(flags);
   const { spec, network } = await buildRunSpec(flags);
   const failFastWarning = flags.failFast ? whyNoFailFast(spec) : null;
   if (failFastWarning !== null) printProblem(failFastWarning);

@@ -56,7 +56,7 @@ export function describeRange({ lastPassed, firstFailed }: CommitRange): string 
 
 export const HOW_TO_BISECT =
   `“git bisect” expects the night’s results in the project’s ${DEFAULT_OUT}/. ` +
-  'If the store must be built, add --build COMMAND. End with “git bisect reset”. ' +
+  'Each step runs the “build” command of ordeal.yaml. End with “git bisect reset”. ' +
   'If git says “both good and bad”, the night that passed had missed the bug: start from an older commit.';
 
 /**

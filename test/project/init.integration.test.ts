@@ -1,5 +1,6 @@
 /** What `ordeal init` writes must work on GitHub's runner. */
 
+import { execSync } from 'node:child_process';
 import { chmodSync, mkdirSync } from 'node:fs';
 import path from 'node:path';
 import { afterEach, describe, expect, it, vi } from 'vitest';
@@ -10,7 +11,7 @@ import { quoteForPosixShell } from '../../runtime/shell-quoting.ts';
 import { loadNightlyInputs } from '../../series/nightly/load-inputs.ts';
 import { ignoreOutput } from '../../trial/project/gitignore.ts';
 import { planProjectFiles } from '../../trial/project/init.ts';
-import { buildInstallCommands } from '../../trial/project/install-steps.ts';
+import { guessBuildCommand } from '../../trial/project/install-steps.ts';
 import type { NetworkMode } from '../../trial/project/network.ts';
 import { applyProject, type ProjectFlags, type TestTarget } from '../../trial/project/project.ts';
 import { lacks } from '../needs.ts';
@@ -42,6 +43,14 @@ it('the workflow lets mariadbd use the workspace, and changes AppArmor for no ot
   expect((await init(projectWith({}), { system: 'etcd' })).script).not.toMatch(/apparmor|nftables/);
 });
 
+it.skipIf(lacks('linux'))('the workflow finds an Ordeal that a workspace has installed at its top', async () => {
+  const top = projectWith({ '.git': '', 'packages/store/package.json': '{}', 'node_modules/.bin/ordeal': 'echo "$1"' });
+  chmodSync(path.join(top, 'node_modules/.bin/ordeal'), 0o755);
+  const cwd = path.join(top, 'packages/store');
+  const lastStep = (await init(cwd)).script.split('\n').at(-1) ?? '';
+  expect(execSync(lastStep, { cwd, encoding: 'utf8' })).toBe('nightly\n');
+});
+
 describe('Go programs are built where the system starts them', () => {
   const MAIN = 'package main\n';
   const MODULE = 'module example.org/me/kv/v2\n';
@@ -63,8 +72,8 @@ describe('Go programs are built where the system starts them', () => {
   ])('%j and the command %s', (files, command, builds) => {
     const sources = Object.fromEntries(files.map((name) => [name, name.endsWith('.go') ? MAIN : MODULE]));
     const root = projectWith({ 'go.mod': MODULE, ...sources, 'system.js': systemFile('', command) });
-    const commands = buildInstallCommands(root, root, [{ system: './system.js' }]);
-    expect(commands.filter((one) => one.startsWith('go '))).toEqual(builds.map((one) => `go build ${one}`));
+    const commands = guessBuildCommand(root, root, [{ system: './system.js' }])?.split(' && ') ?? [];
+    expect(commands).toEqual(builds.map((one) => `go build ${one}`));
   });
 
   it('also for a Maelstrom node, and from a project in a subfolder', () => {
@@ -75,7 +84,7 @@ describe('Go programs are built where the system starts them', () => {
       'tests/bin/echo': '\x7fELF\0',
     });
     chmodSync(path.join(top, 'tests/bin/echo'), 0o755);
-    expect(buildInstallCommands(path.join(top, 'tests'), top, [{ system: 'maelstrom', node: './bin/echo' }])).toContain(
+    expect(guessBuildCommand(path.join(top, 'tests'), top, [{ system: 'maelstrom', node: './bin/echo' }])).toContain(
       'go build -C .. -o tests/bin/echo ./echo',
     );
   });

@@ -2,6 +2,7 @@
 
 import { statSync } from 'node:fs';
 import path from 'node:path';
+import { parseDocument } from 'yaml';
 import { type Config, configSchema } from './config.ts';
 import { isEmptyYaml, parseYaml, readYamlText } from './yaml-file.ts';
 
@@ -18,4 +19,10 @@ export function parseConfig(text: string, file: string): Config {
   return system === undefined
     ? config
     : { system: typeof system === 'string' ? system : `./${path.basename(file)}`, ...config };
+}
+
+/** Reads only `build`, from a configuration whose other keys need not be valid. */
+export function findBuildKey(text: string): string | undefined {
+  const build = parseDocument(text).get('build');
+  return typeof build === 'string' ? build : undefined;
 }

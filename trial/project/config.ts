@@ -175,6 +175,10 @@ export const configSchema = z.strictObject({
     .describe(
       'The system under test: a name, a file such as `./store.js`, or its description. Default: `raft`, the built-in cluster.',
     ),
+  build: z
+    .string()
+    .optional()
+    .describe("A shell command that builds the store. It runs once in this file's folder, before a command's trials."),
   workload: workload.optional().describe('What clients do: a name or a file. Default: `register`.'),
   expect,
   network: z

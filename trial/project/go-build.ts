@@ -1,5 +1,5 @@
 /**
- * Guesses the `go build` commands for the CI workflow that `ordeal init` writes. Each builds one of the repository's
+ * Guesses the `go build` commands for the configuration that `ordeal init` writes. Each builds one of the repository's
  * programs at the path from which the system under test starts it.
  */
 

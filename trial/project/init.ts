@@ -6,8 +6,9 @@ import { formatSqliteApproval } from '../../runtime/pnpm.ts';
 import { relativePath } from '../../runtime/slashes.ts';
 import { InputError } from '../input-error.ts';
 import { buildConfigJsonSchema } from './config.ts';
+import { findBuildKey } from './config-file.ts';
 import { findSystemFiles } from './find-system.ts';
-import { buildInstallCommands, findPnpmFolder, readPackageJson } from './install-steps.ts';
+import { buildInstallCommands, findPnpmFolder, guessBuildCommand, readPackageJson } from './install-steps.ts';
 import { chooseNetworkMode, type NetworkMode } from './network.ts';
 import {
   chooseNightlyNetwork,
@@ -19,11 +20,14 @@ import {
   targetsOf,
 } from './project.ts';
 import { configName, listAncestors, setProjectRoot } from './root.ts';
-import { formatConfigTemplate, formatWorkflowTemplate, SCHEMA_FILE, WORKFLOW_FILE } from './templates.ts';
+import { addBuildKey, formatConfigTemplate, formatWorkflowTemplate, SCHEMA_FILE, WORKFLOW_FILE } from './templates.ts';
+import { readYamlText } from './yaml-file.ts';
 
 export interface NewFiles {
   /** Names are relative to the project. */
   readonly files: readonly (readonly [name: string, text: string])[];
+  /** An existing file with an addition. Writing it loses nothing, so it needs no `--force`. */
+  readonly extended?: readonly [name: string, text: string];
   /** What the user should know or do next. */
   readonly notes: readonly string[];
 }
@@ -52,6 +56,10 @@ export async function planProjectFiles(directory: string, flags: TestTarget, net
     buildInstallCommands(root, repositoryRoot, targets, usedNetwork),
     relativePath(repositoryRoot, root),
   );
+  const configText = existsSync(path.join(root, file)) ? readYamlText(path.join(root, file)) : '';
+  // The user's own command is kept, even if the rest of the file is replaced.
+  const ownBuild = keptConfig?.build ?? findBuildKey(configText);
+  const newBuild = ownBuild === undefined ? guessBuildCommand(root, repositoryRoot, targets) : undefined;
   const tested = [...new Set(targets.flatMap((entry) => entry.node ?? entry.system ?? []))];
   const names = tested.map((name) => (name === `./${file}` ? 'the system that it describes' : name));
   const { dependencies, devDependencies } = readPackageJson(root);
@@ -59,11 +67,15 @@ export async function planProjectFiles(directory: string, flags: TestTarget, net
   const approval = pnpm === undefined ? null : formatSqliteApproval(pnpm);
   return {
     files: [
-      ...(keptConfig === null ? [[file, formatConfigTemplate({ ...target, definitions }, network)] as const] : []),
+      ...(keptConfig === null
+        ? [[file, formatConfigTemplate({ ...target, definitions }, network, ownBuild ?? newBuild)] as const]
+        : []),
       [SCHEMA_FILE, buildConfigJsonSchema()],
       [relativePath(root, path.join(repositoryRoot, WORKFLOW_FILE)), workflow],
     ],
+    ...(keptConfig !== null && newBuild !== undefined && { extended: [file, addBuildKey(configText, newBuild)] }),
     notes: [
+      ...(newBuild === undefined ? [] : [`Check "build" in ${file}, which runs before trials: ${newBuild}`]),
       tested.length === 0
         ? "No system file was found, so this tests Ordeal's built-in cluster. To test your store: init --force --system FILE"
         : `${file} tests ${names.join(', ')}. Check the workflow's install steps, and try: npx ordeal run`,

@@ -1,6 +1,6 @@
 /**
- * Guesses the install steps of the GitHub workflow that `ordeal init` writes: Ordeal, the project's build, and the
- * servers that its system starts.
+ * Guesses commands for `ordeal init`: the project's build, and the workflow's steps that install Ordeal and the servers
+ * that the system starts.
  */
 
 import { existsSync, readFileSync } from 'node:fs';
@@ -45,11 +45,7 @@ const PACKAGE_MANAGERS = [
   ['yarn.lock', 'corepack enable && yarn install'],
   ['package-lock.json', 'npm ci'],
 ] as const;
-/** GitHub's runners have these toolchains. */
-const BUILDS = [
-  ['Cargo.toml', 'cargo build --release'],
-  ['requirements.txt', 'python3 -m pip install -r requirements.txt'],
-] as const;
+const PIP_INSTALL = 'python3 -m pip install -r requirements.txt';
 
 const names = z.record(z.string(), z.unknown()).optional();
 const manifestSchema = z.object({ scripts: names, dependencies: names, devDependencies: names });
@@ -92,14 +88,24 @@ export function buildInstallCommands(
     ...(packages.includes('mariadb-server') ? [ALLOW_MARIADB] : []),
     ...(hasNamespaces ? [ALLOW_NAMESPACES] : []),
     install,
-    ...(readPackageJson(root).scripts?.build === undefined ? [] : ['npm run build']),
-    ...findGoBuildCommands(
-      root,
-      repositoryRoot,
-      targets.flatMap((target) => findMentionedPaths(root, target)),
-    ),
-    ...BUILDS.filter(applies).map(([, command]) => command),
+    ...(existsSync(path.join(root, 'requirements.txt')) ? [PIP_INSTALL] : []),
   ];
+}
+
+/** The value for the key `build`, if the project seems to need one. GitHub's runners have these toolchains. */
+export function guessBuildCommand(
+  root: string,
+  repositoryRoot: string,
+  targets: readonly TestTarget[],
+): string | undefined {
+  if (targets.every(({ system }) => system === undefined)) return undefined;
+  const mentionedPaths = targets.flatMap((target) => findMentionedPaths(root, target));
+  const commands = [
+    ...(readPackageJson(root).scripts?.build === undefined ? [] : ['npm run build']),
+    ...findGoBuildCommands(root, repositoryRoot, mentionedPaths),
+    ...(existsSync(path.join(root, 'Cargo.toml')) ? ['cargo build --release'] : []),
+  ];
+  return commands.length === 0 ? undefined : commands.join(' && ');
 }
 
 /**

@@ -1,6 +1,6 @@
 /** The files that `ordeal init` writes: a configuration for the project's system, and a workflow. */
 
-import { stringify } from 'yaml';
+import { parseDocument, stringify } from 'yaml';
 import { escapeToOneLine } from '../../runtime/escape-invisible.ts';
 import { ONLY_WITH_PROXIES } from '../../world/processes/world.ts';
 import { CLIENTS } from '../../world/roles.ts';
@@ -18,7 +18,7 @@ export const SCHEMA_FILE = 'ordeal.schema.json';
 export const WORKFLOW_FILE = '.github/workflows/ordeal.yml';
 
 /** Spells out the defaults for a target whose files are loaded. Throws InputError if it cannot run. */
-export function formatConfigTemplate(target: TestTarget = {}, network?: NetworkMode): string {
+export function formatConfigTemplate(target: TestTarget = {}, network?: NetworkMode, build?: string): string {
   const [workload] = listDefaultWorkloads(target);
   const spec = parseSpec({ seed: 0, ...specFieldsOf({ ...target, workload }) });
   requireSupportedNetwork(spec, network);
@@ -36,6 +36,7 @@ export function formatConfigTemplate(target: TestTarget = {}, network?: NetworkM
   return `# yaml-language-server: $schema=./${SCHEMA_FILE}
 # What every command tests, unless a flag says otherwise: system (or node), set, workload, model. Files are relative to this one.
 ${Object.keys(targetFields).length === 0 ? '# system: ./my-store.js\n' : stringify(targetFields)}
+${formatBuildKey(build)}
 # The rest configures \`ordeal nightly\`.
 
 # Wall time of the whole night; with shards, the total across all shards.
@@ -66,6 +67,22 @@ memory:
   nights: 14
   keepTrials: 14
 `;
+}
+
+function formatBuildKey(build: string | undefined): string {
+  const line = build === undefined ? '# build: make\n' : stringify({ build }, { lineWidth: 0 });
+  return `# A shell command that builds the store. It runs once before the trials of each command.\n${line}`;
+}
+
+/** Adds the key `build` to the text of a configuration that lacks it. */
+export function addBuildKey(text: string, build: string): string {
+  const lines = `${text.endsWith('\n') ? '' : '\n'}\n${formatBuildKey(build)}`;
+  const appended = text + (text.includes('\r\n') ? lines.replaceAll('\n', '\r\n') : lines);
+  if (parseDocument(appended).errors.length === 0) return appended;
+  // Appending keeps the user's layout, but does not work if the whole file is indented or in braces.
+  const document = parseDocument(text);
+  document.set('build', build);
+  return document.toString({ lineWidth: 0 });
 }
 
 /** `init` itself runs outside the namespaces, where more faults are possible. */
@@ -110,6 +127,14 @@ function formatRunValue(command: string): string {
   return stringify(command, { lineWidth: 0 }).trim().replaceAll('\n', '\n          ');
 }
 
+/** A workspace may install Ordeal in any folder from the project's up to the top of the repository. */
+function formatExecOrdeal(folder: string): string {
+  if (folder === '') return 'exec ./node_modules/.bin/ordeal';
+  const levels = folder.split('/').length + 1;
+  const binFolders = Array.from({ length: levels }, (_, up) => `$PWD/${'../'.repeat(up)}node_modules/.bin`);
+  return `PATH="${binFolders.join(':')}:$PATH" exec ordeal`;
+}
+
 /** `folder` leads from the top of the repository to the project. */
 export function formatWorkflowTemplate(install: readonly string[], folder = ''): string {
   const formatPath = (name: string): string => formatFlowYaml(folder === '' ? name : `${folder}/${name}`);
@@ -143,6 +168,7 @@ ${folder === '' ? '' : `    defaults:\n      run:\n        working-directory: ${
         with:
           node-version: 24
       # Ordeal is one of the project's devDependencies. Add anything else that your system needs to start.
+      # The nightly run itself builds the store, with the command under "build" in ordeal.yaml.
 ${install.map((command) => `      - run: ${formatRunValue(command)}`).join('\n')}
       # Restore the latest database to compare with earlier nights. The first night starts without one.
       - uses: actions/cache/restore@v6
@@ -155,7 +181,7 @@ ${install.map((command) => `      - run: ${formatRunValue(command)}`).join('\n')
           BUDGET: \${{ inputs.budget }}
           SEED_OF: \${{ inputs.seed_of }}
         # exec replaces the shell, so that Ordeal receives the signal when the run is cancelled.
-        run: exec ./node_modules/.bin/ordeal nightly \${BUDGET:+--budget "$BUDGET"} \${SEED_OF:+--seed-of "$SEED_OF"} --out ordeal-nightly --store ordeal-data
+        run: ${formatExecOrdeal(folder)} nightly \${BUDGET:+--budget "$BUDGET"} \${SEED_OF:+--seed-of "$SEED_OF"} --out ordeal-nightly --store ordeal-data
       - if: always()
         uses: actions/cache/save@v6
         with:

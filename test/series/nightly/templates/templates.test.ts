@@ -94,13 +94,14 @@ describe('commands in templates', () => {
 
   it('run the installed Ordeal, never a downloaded package of the same name', () => {
     expect(commands.length).toBe(5);
-    for (const command of commands) expect(command).toMatch(/^(exec \.\/node_modules\/\.bin\/|npx --no )ordeal /);
+    for (const command of commands)
+      expect(command).toMatch(/^(exec \.\/node_modules\/\.bin\/|PATH="\S+" exec |npx --no )ordeal /);
   });
 
   it("start a night with exec, so that it receives the shell's signals", () => {
     const nights = commands.filter((command) => command.includes('ordeal nightly'));
     expect(nights.length).toBe(4);
-    for (const command of nights) expect(command).toMatch(/^exec \.\//);
+    for (const command of nights) expect(command).toMatch(/^(PATH="\S+" )?exec /);
   });
 });
 

@@ -1,0 +1,85 @@
+/** What git knows about the project during `git bisect`. Outside a repository, every answer is empty. */
+
+import { spawnSync } from 'node:child_process';
+import { existsSync, readFileSync, statSync } from 'node:fs';
+import path from 'node:path';
+import { isInside } from '../../runtime/slashes.ts';
+import { splitCommand } from '../../systems/maelstrom/node-programs.ts';
+import type { UserFileRecord } from '../spec/definitions.ts';
+import { isYaml } from '../spec/file-name.ts';
+import { findBuildKey } from './config-file.ts';
+import { CONFIG_FILES, projectRoot } from './root.ts';
+
+const SCRIPT = /\.([cm]?[jt]s|py|rb|sh)$/;
+const COMPILED = /\.(jar|class|wasm|node|so|dll|exe)$/;
+/** Installed packages, as in node_modules and .venv, are not built from the project's commits. */
+const INSTALLED = /[\\/](node_modules|\.?venv)[\\/]/;
+const RELATIVE_PATH = /[\w.-]+(?:\/[\w.-]+)+/g;
+
+/** Returns what git printed, or '' if it failed. */
+function runGit(...args: string[]): string {
+  const { status, stdout } = spawnSync('git', args, { cwd: projectRoot(), encoding: 'utf8' });
+  return status === 0 ? stdout.trimEnd() : '';
+}
+
+function findGitFile(name: string): string | null {
+  const file = path.resolve(projectRoot(), runGit('rev-parse', '--git-path', name));
+  return isFile(file) ? file : null;
+}
+
+function readGitFile(name: string): string {
+  const file = findGitFile(name);
+  return file === null ? '' : readFileSync(file, 'utf8');
+}
+
+const isFile = (file: string): boolean => existsSync(file) && statSync(file).isFile();
+
+/** Whether the bisection already takes the checked-out commit for good. */
+export const isMarkedGood = (): boolean => runGit('for-each-ref', '--points-at=HEAD', 'refs/bisect/good-*') !== '';
+
+/**
+ * For a commit from before the project had the key `build`: its value where the user started the bisection, or else at
+ * the first commit that was marked bad.
+ */
+export function findLaterBuildCommand(configPath?: string): string | undefined {
+  const start = readGitFile('BISECT_START').trim();
+  const [, bad = ''] = /^# bad: \[(\w+)\]/m.exec(readGitFile('BISECT_LOG')) ?? [];
+  const names = configPath === undefined ? CONFIG_FILES : [path.basename(configPath)];
+  return [start, bad]
+    .filter((revision) => revision !== '')
+    .flatMap((revision) => names.map((name) => findBuildKey(runGit('show', `${revision}:./${name}`))))
+    .find((command) => command !== undefined);
+}
+
+/** Finds a built program that the files name, and that is older than the checkout, so comes from another commit. */
+export function findStaleProgram(files: readonly UserFileRecord[]): string | undefined {
+  const head = findGitFile('HEAD');
+  if (head === null) return undefined;
+  const repository = path.resolve(projectRoot(), runGit('rev-parse', '--show-cdup'));
+  const isInRepository = (file: string) => isInside(repository, file) && !INSTALLED.test(file) && isFile(file);
+  const entryFiles = files.flatMap((file) => (file.role === 'node' ? splitCommand(file.path) : file.path));
+  const reachable = new Set(entryFiles.filter(isFile));
+  // Iterating over a Set also visits elements added during the loop.
+  for (const file of reachable) for (const next of listNamedPaths(file).filter(isInRepository)) reachable.add(next);
+  const checkedOutAtMs = statSync(head).mtimeMs;
+  return [...reachable].find(
+    (file) => isInRepository(file) && statSync(file).mtimeMs < checkedOutAtMs && isBuildOutput(file),
+  );
+}
+
+/** The paths in a script or a YAML file, resolved from its folder. */
+function listNamedPaths(file: string): string[] {
+  if (!(SCRIPT.test(file) || isYaml(file) || (isExecutable(file) && !isBinary(file)))) return [];
+  const text = readFileSync(file, 'utf8').replace(/\$\w+\//g, './');
+  return (text.match(RELATIVE_PATH) ?? []).map((name) => path.resolve(path.dirname(file), name));
+}
+
+/** An untracked script counts only if git ignores it, because users keep their tests untracked while they bisect. */
+function isBuildOutput(file: string): boolean {
+  if (SCRIPT.test(file)) return runGit('check-ignore', '--', file) !== '';
+  return isBinary(file) && runGit('ls-files', '--', file) === '';
+}
+
+const isExecutable = (file: string): boolean => (statSync(file).mode & 0o111) !== 0;
+const isBinary = (file: string): boolean =>
+  COMPILED.test(file) || (isExecutable(file) && readFileSync(file).includes(0));
