@@ -84,12 +84,12 @@ it.each<[string, Step[], string[]]>([
   ['reads that disagree about it are the same symptom', [read(3), read(2)], ['stale-read']],
   [
     'a wrongly refused compare-and-set is another',
-    [read(3), ['write', 4], read(4), ['cas', [4, 5], false]],
+    [read(3), read(3), ['write', 4], read(4), ['cas', [4, 5], false]],
     ['stale-read', 'refused-cas'],
   ],
 ])('after a stale read and a slow write, %s', async (_, steps, kinds) => {
   const history = buildSerialHistory([...staleRead(), ['write', 3], ...steps]).map((operation) =>
-    operation.value === 3 ? { ...operation, completedAt: 99 } : operation,
+    operation.value === 3 ? { ...operation, completedAt: 11 } : operation,
   );
   const symptoms = examineTrial({ system: 'a store' }, await judge(history, { model: 'cas-register' }), history);
   expect(symptoms.map(({ example }) => example?.shape)).toEqual(kinds);
