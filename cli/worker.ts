@@ -41,6 +41,9 @@ export function createWorkerCommand(setExitCode: (exitCode: number) => void): Co
     .description('run trials for hunts and nightly runs that other machines put on a queue')
     .requiredOption('--queue <url>', 'the Redis server of the queue: redis://host:port, or rediss:// for TLS')
     .addOption(createConfigOption());
+  // One flag for each kind of file that a job can name: --allow (a system file), --allow-workload, --allow-model and
+  // --allow-node. Their old spellings --system, --workload, --model and --node still work, as does --set for
+  // --allow-set.
   for (const role of FILE_ROLES) addRenamedOption(command, createAllowOption(role, 'jobs'), `--${role}`);
   const allowSetOption = new Option(
     '--allow-set <name=value>',
@@ -61,6 +64,7 @@ export function createWorkerCommand(setExitCode: (exitCode: number) => void): Co
       const stopListening = onShutdownRequest(() => interrupt.abort());
       const notify = (text: string): void => printStderr(`${escapeToOneLine(text)}\n`);
       await runProjectWorker(
+        // The worker takes the allowed files as `system`, `workload`, `model` and `node`.
         { ...flags, ...groupAllowedByRole(flags), set: flags.allowSet },
         { url: flags.queue, signal: interrupt.signal, notify },
       ).finally(stopListening);

@@ -20,7 +20,7 @@ import { slow } from './faults/slow-links.ts';
 import { transfer } from './faults/transfer.ts';
 import { wipe } from './faults/wipe.ts';
 
-/** The faults that run both in the simulator and on processes. */
+/** The basic faults, which run both in the simulator and on processes. BUILT_IN_FAULTS below is the full list. */
 export const FAULTS: ReadonlyMap<string, Fault> = new Map(
   [partition, kill, pause, clock, slow, lossy, disk, membership, transfer, compact, wipe, flip, chase].map((fault) => [
     fault.name,
@@ -28,9 +28,21 @@ export const FAULTS: ReadonlyMap<string, Fault> = new Map(
   ]),
 );
 
-/** Each takes the place of the fault with the same name, in a world that has what it needs. */
-export const FAULT_VARIANTS: readonly Fault[] = [wallClock, badDisk, damagedFile, hostedPower];
+/**
+ * Other implementations of built-in faults. A variant replaces the fault with the same `name` if the world in which the
+ * system runs (simulator or processes) offers every capability in the variant's `needs`, such as 'files'.
+ */
+export const FAULT_VARIANTS: readonly Fault[] = [
+  wallClock, // Replaces `clock`.
+  badDisk, // Replaces `disk`.
+  damagedFile, // Replaces `flip`.
+  hostedPower, // Replaces `power`.
+];
 
+/**
+ * Every built-in fault that a user can name: FAULTS, plus those that need control over a machine's power or over the
+ * clients' connections.
+ */
 export const BUILT_IN_FAULTS: ReadonlyMap<string, Fault> = new Map(
   [...FAULTS.values(), power, lateRequest, lostReply].map((fault) => [fault.name, fault]),
 );

@@ -12,7 +12,7 @@ export class InputError extends Error {
   }
 }
 
-/** Builds an error for an unknown name. It suggests the closest match and lists the available names. */
+/** Returns the message for an unknown name. It suggests the closest match and lists the available names. */
 export function describeUnknownName(what: string, name: string, available: readonly string[]): string {
   const closest = findClosestName(name, available);
   const hint = closest === null ? '' : ` (did you mean "${closest}"?)`;
@@ -20,7 +20,8 @@ export function describeUnknownName(what: string, name: string, available: reado
 }
 
 /**
- * Finds the closest name, or returns null. The edit distance must be at most 3, and less than half the name's length.
+ * Finds the candidate closest to `name`, ignoring case, or returns null. The edit distance must be at most 3, and less
+ * than half the candidate's length.
  */
 export function findClosestName(name: string, available: readonly string[]): string | null {
   let best: string | null = null;

@@ -34,7 +34,7 @@ export function currentReads(context: InvariantContext, history: CommittedHistor
       ...(last === undefined ? {} : { change: last.command as unknown as Json, changeIndex: last.index }),
       ...(last === undefined
         ? {}
-        : { changeBy: history.at(last.index).node, changeTerm: history.at(last.index).commitTerm }),
+        : { changeBy: history.at(last.index).node, changeTerm: history.at(last.index).committerTerm }),
     };
   };
 

@@ -17,7 +17,7 @@ export function snapshotPosition(context: InvariantContext, history: CommittedHi
   const whyInconsistent = ({ view }: ObservedReplica): string | null => {
     const { baseIndex, baseTerm } = view;
     // `baseIndex` is the last compacted entry. Its committed term is 0 if the history does not know it.
-    const { committedTerm } = history.at(baseIndex);
+    const { entryTerm: committedTerm } = history.at(baseIndex);
     if (committedTerm !== 0 && baseTerm !== committedTerm)
       return `gives that entry term ${baseTerm} instead of ${committedTerm}`;
     if (view.commit < baseIndex) return `its commit index is only ${view.commit}`;

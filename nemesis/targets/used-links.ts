@@ -11,25 +11,31 @@ import type { ScheduledFault } from '../scheduling/schedule.ts';
 import { isNetworkFault } from './roles/aims.ts';
 
 const REDRAWS_MAX = 30;
+/** A fixed seed is enough: the label of the draws contains the fault's planned time, so they vary with the schedule. */
+const REDRAW_SEED = 0;
 
 /** The schedule must allow it (`movable`), and the world must count traffic. A rerun keeps its `recorded` links. */
 export const canRetarget = ({ world }: NemesisContext, fault: Fault, { movable, recorded }: ScheduledFault): boolean =>
   movable === true && recorded === undefined && isNetworkFault(fault) && world.links?.counts !== undefined;
 
 /**
- * Draws other targets until the fault meets a link in use. If none does, it begins as planned. `done` also gets the
- * parameters used.
+ * Begins the fault with its planned targets, or else with redrawn ones, as soon as they include a link in use. If no
+ * draw does, the fault begins as planned, on idle links.
+ * @param onBegun called once, with the running fault (null if it found no target at all) and the parameters that it was
+ * given
  */
 export function beginOnUsedLinks(
   context: NemesisContext,
   fault: Fault,
   planned: ScheduledFault,
-  done: (active: ActiveFault | null, params: Json) => void,
+  onBegun: (runningFault: ActiveFault | null, params: Json) => void,
 ): void {
   const { world } = context;
-  const draw = draws(0, `nemesis.move.${planned.at}`);
+  const draw = draws(REDRAW_SEED, `nemesis.move.${planned.at}`);
+  // A schedule stores all of a fault's parameters, including its targets, under `asked`.
   const { asked: plannedParams } = planned;
-  // The link rule, such as the length of a delay, is kept when the targets are redrawn.
+  // One of them, itself named `parameters`, is the rule for the affected links, such as the length of a delay. A redraw
+  // keeps it.
   const { parameters: linkRule } = plannedParams as { readonly parameters?: Json };
   const redrawParams = (attemptIndex: number): Json => ({
     ...(fault.draw(draw, attemptIndex, world.nodes) as object),
@@ -39,11 +45,12 @@ export function beginOnUsedLinks(
     const isLinkUsed = ({ from, to }: DirectedLink): boolean =>
       [from, to].every((node) => world.view(node).state === 'running') &&
       counts.some((link) => link.from === from && link.to === to && link.sent > 0);
+    // Given `isLinkUsed`, a fault whose links are all idle does not begin, and reports null.
     const attempt = (params: Json, attemptIndex: number): void =>
-      fault.begin({ ...context, isLinkUsed }, params, (active) => {
-        if (active !== null) done(active, params);
+      fault.begin({ ...context, isLinkUsed }, params, (runningFault) => {
+        if (runningFault !== null) onBegun(runningFault, params);
         else if (attemptIndex < REDRAWS_MAX) attempt(redrawParams(attemptIndex), attemptIndex + 1);
-        else fault.begin(context, plannedParams, (unmoved) => done(unmoved, plannedParams));
+        else fault.begin(context, plannedParams, (faultAsPlanned) => onBegun(faultAsPlanned, plannedParams));
       });
     attempt(plannedParams, 0);
   });

@@ -1,6 +1,11 @@
 /**
  * Defines a hunt: a search for violations through many short, varied trials. A `Hunt` is plain data that maps each seed
  * to the spec of one trial, so a worker on another machine derives the same trial from the same seed.
+ *
+ * Three terms, from general to specific:
+ * - A plan is made once for a hunt. It lists what the seeds may choose from, such as faults and workloads.
+ * - A scenario is what one seed draws from those choices.
+ * - A spec is that scenario as the complete settings of a trial, ready to run.
  */
 
 import { z } from 'zod';
@@ -33,7 +38,7 @@ export const scenariosSchema = z.discriminatedUnion('kind', [
 ]);
 
 export type Hunt = Readonly<z.output<typeof scenariosSchema>> & {
-  /** The system under test, and the settings that the user has fixed. */
+  /** The hunt's target: the system under test, and the settings that the user has fixed for all trials. */
   readonly hunted: HuntTarget;
   /** The planted bugs to enable. */
   readonly bugs: readonly string[];
@@ -60,7 +65,10 @@ export function buildSeedSpec(seed: number, hunt: Hunt): CompleteSpec {
   }
 }
 
-/** The plan of a hunt whose seeds are few and take seconds: on processes, or of simulated servers. */
+/**
+ * Returns the plan if the hunt is slow, and otherwise null, so callers also use it as a test for slowness. Hunts on
+ * processes or simulated servers are slow: each trial takes seconds, so they get through few seeds.
+ */
 export const slowPlanOf = (hunt: Hunt): ProcessPlan | null =>
   hunt.kind === 'processes' || hunt.kind === 'servers' ? hunt.plan : null;
 

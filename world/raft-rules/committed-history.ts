@@ -6,17 +6,23 @@
 import type { NodeId } from '../world.ts';
 
 export interface Commit {
-  /** The term of the first entry committed at this index, or 0 if unknown. */
-  readonly committedTerm: number;
-  /** The term of the first node seen to commit it. These terms never decrease from one index to the next. */
-  readonly commitTerm: number;
+  /** The term in which the entry was created, or 0 if no node was seen to commit this index. */
+  readonly entryTerm: number;
+  /**
+   * The term that the committing node was in: a leader of term 5 may commit an entry of term 3. It is raised to that of
+   * the previous index, if that is higher.
+   */
+  readonly committerTerm: number;
+  /** The first node seen to commit the entry. */
   readonly node: NodeId;
-  readonly at: number;
+  /** The simulated time of that commit, in nanoseconds. */
+  readonly committedAt: number;
 }
 
-const UNKNOWN: Commit = { committedTerm: 0, commitTerm: 0, node: '', at: 0 };
+const UNKNOWN: Commit = { entryTerm: 0, committerTerm: 0, node: '', committedAt: 0 };
 
 export class CommittedHistory {
+  /** By log index. The log starts at 1, so element 0 is a placeholder. */
   private readonly commits = [UNKNOWN];
 
   /** Highest index known to be committed. */
@@ -32,19 +38,19 @@ export class CommittedHistory {
    * Records that a node in term `nodeTerm` committed an entry. Returns any conflicting entry committed earlier, or
    * null.
    */
-  commit(index: number, term: number, nodeTerm: number, node: NodeId, at: number): Commit | null {
+  commit(index: number, entryTerm: number, nodeTerm: number, node: NodeId, committedAt: number): Commit | null {
     const known = this.at(index);
-    if (known.committedTerm !== 0) return known.committedTerm === term ? null : known;
-    const { commitTerm } = this.at(Math.min(index - 1, this.lastIndex));
-    while (this.commits.length < index) this.commits.push({ ...UNKNOWN, commitTerm, at });
-    this.commits[index] = { committedTerm: term, commitTerm: Math.max(nodeTerm, commitTerm), node, at };
+    if (known.entryTerm !== 0) return known.entryTerm === entryTerm ? null : known;
+    const { committerTerm } = this.at(Math.min(index - 1, this.lastIndex));
+    while (this.commits.length < index) this.commits.push({ ...UNKNOWN, committerTerm, committedAt });
+    this.commits[index] = { entryTerm, committerTerm: Math.max(nodeTerm, committerTerm), node, committedAt };
     return null;
   }
 
   /** The last index committed in a term before `term`. */
   lastCommittedBefore(term: number): number {
     let index = this.lastIndex;
-    while (index >= 0 && this.at(index).commitTerm >= term) index--;
+    while (index >= 0 && this.at(index).committerTerm >= term) index--;
     return index;
   }
 }

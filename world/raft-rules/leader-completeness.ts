@@ -12,7 +12,7 @@ export function leaderCompleteness(group: RaftGroup, history: CommittedHistory):
       const index = history.lastCommittedBefore(view.term);
       // `view` is the new leader's state. Entries up to `baseIndex` are in its snapshot, and cannot be compared.
       if (index <= view.baseIndex) return;
-      const { committedTerm, node, at } = history.at(index);
+      const { entryTerm: committedTerm, node, committedAt: at } = history.at(index);
       const term = view.termAt(index);
       // Term 0 means that the committed entry was never observed.
       if (committedTerm === 0 || term === committedTerm) return;

@@ -35,7 +35,7 @@ export function nothingForgotten(group: RaftGroup, history: CommittedHistory): R
 
   const checkLog = (node: ObservedNode): void => {
     const index = history.lastIndex;
-    const { committedTerm: term, node: committer, at } = history.at(index);
+    const { entryTerm: term, node: committer, committedAt: at } = history.at(index);
     // Term 0 means that no committed entry is known.
     if (term === 0 || node.mayHold(index, term)) return;
     const holders = group.nodes.filter((other) => other.mayHold(index, term));

@@ -36,9 +36,9 @@ export function stateMachineSafety(group: RaftGroup, history: CommittedHistory):
       if (first === null) continue;
       group.reportViolation(
         'state-machine safety',
-        `${node.id} committed an entry of term ${term} at index ${index}, where ${first.node} had committed one of term ${first.committedTerm}`,
+        `${node.id} committed an entry of term ${term} at index ${index}, where ${first.node} had committed one of term ${first.entryTerm}`,
         [first.node, node.id],
-        { index, term, otherTerm: first.committedTerm, sinceAt: first.at },
+        { index, term, otherTerm: first.entryTerm, sinceAt: first.committedAt },
       );
       return;
     }
@@ -52,7 +52,7 @@ export function stateMachineSafety(group: RaftGroup, history: CommittedHistory):
       const { commit } = node;
       for (let index = Math.max(from, node.view.baseIndex); index <= commit; index++) {
         if (index === node.view.baseIndex && node.view.baseTerm === null) continue;
-        const { committedTerm } = history.at(index);
+        const { entryTerm: committedTerm } = history.at(index);
         // Term 0 means that the committed entry was never observed.
         if (node.view.termAt(index) === committedTerm || committedTerm === 0) continue;
         group.reportViolation(

@@ -3,8 +3,10 @@
  * kind (list-append or rw-register) finds the non-cycle anomalies and decides which levels dependency cycles break.
  * This file combines the two findings, picks the examples to report, and asks for a certificate of a level that holds.
  *
- * Each level comes in three strengths: plain, strong session and strong (real time). `brokenFrom` and `heldBelow` give,
- * for each level, the strength from which it is proven broken and the one below which it is proven to hold.
+ * Each level is decided at three strengths: 0 (PLAIN), 1 with session order, and 2 (STRONG) with real time too. It is
+ * proven to hold below `heldBelow[level]`, proven broken from `brokenFrom[level]` up, and undecided in between. A
+ * `LevelName`, such as "strong-session-serializable", names a level at a strength, and `isAtLeast(a, b)` says that a
+ * implies b.
  */
 
 import { type Anomaly, listNonCycleAnomalies } from './anomalies/anomalies.ts';
@@ -25,14 +27,14 @@ import {
   type LevelName,
   type LevelSummary,
   levelName,
-  NOTHING_HELD,
+  NO_LEVEL_BROKEN,
+  NO_LEVEL_PROVEN,
   PLAIN,
   propagateToStronger,
   STRONG,
   type Strength,
   type StrengthBound,
   summariseLevels,
-  UNBROKEN,
 } from './levels/levels.ts';
 import { judgeLists } from './list-append/check.ts';
 import { judgeRegisters } from './rw-register/check.ts';
@@ -73,12 +75,12 @@ export const checkIsolation = (history: TransactionHistory, options: CheckOption
   const brokenWithoutCycles = findLevelsBrokenBy(nonCycleAnomalies);
   const brokenFrom = propagateToStronger(minBounds(brokenWithoutCycles, judgement.brokenFrom));
   const heldBelow = propagateToStronger(minBounds(brokenWithoutCycles, judgement.heldBelow));
-  const provable = CERTIFIABLE_LEVELS.flatMap((level) => {
+  const certifiableModels = CERTIFIABLE_LEVELS.flatMap((level) => {
     const strength = heldBelow[level] - 1;
     return strength < PLAIN ? [] : [{ level, strength: strength as Strength }];
   });
-  // Pick the strongest provable level that implies all expected levels.
-  const proved = provable.find(({ level, strength }) =>
+  // Certify the strongest of these that implies all expected levels.
+  const modelToCertify = certifiableModels.find(({ level, strength }) =>
     expect.every((expected) => isAtLeast(levelName(level, strength), expected)),
   );
   const verdicts = expect.map((level) => isHeld(level, brokenFrom, heldBelow));
@@ -101,7 +103,7 @@ export const checkIsolation = (history: TransactionHistory, options: CheckOption
     valid: verdicts.includes(false) ? false : verdicts.includes('unknown') ? 'unknown' : true,
     ...summary,
     anomalies: [...nonCycleExamples, ...cycleExamples],
-    certificate: proved === undefined ? null : judgement.certify(proved.level, proved.strength),
+    certificate: modelToCertify === undefined ? null : judgement.certify(modelToCertify.level, modelToCertify.strength),
   };
 };
 
@@ -137,8 +139,9 @@ const checkRepeatedValues = (
   budget: Budget,
 ): IsolationResult => {
   const search = searchSerialOrder(history, budget);
-  const brokenFrom: LevelBounds = search.outcome === 'broken' ? { ...UNBROKEN, serializable: STRONG } : UNBROKEN;
-  const heldBelow = search.outcome === 'holds' ? UNBROKEN : NOTHING_HELD;
+  const brokenFrom: LevelBounds =
+    search.outcome === 'broken' ? { ...NO_LEVEL_BROKEN, serializable: STRONG } : NO_LEVEL_BROKEN;
+  const heldBelow = search.outcome === 'holds' ? NO_LEVEL_BROKEN : NO_LEVEL_PROVEN;
   const verdicts = expect.map((level) => isHeld(level, brokenFrom, heldBelow));
   const listRelevantSteps = (transaction: number) =>
     Array.from({ length: history.stepsTo[transaction]! - history.stepsFrom[transaction]! }, (_, step) => ({
@@ -174,7 +177,7 @@ const minBounds = (a: LevelBounds, b: LevelBounds): LevelBounds =>
   Object.fromEntries(LEVELS.map((level) => [level, Math.min(a[level], b[level])])) as unknown as LevelBounds;
 
 const findLevelsBrokenBy = (nonCycleAnomalies: NonCycleAnomalies): LevelBounds => {
-  const brokenFrom: Record<Level, StrengthBound> = { ...UNBROKEN };
+  const brokenFrom: Record<Level, StrengthBound> = { ...NO_LEVEL_BROKEN };
   for (const name of nonCycleAnomalies.byName.keys()) brokenFrom[WEAKEST_LEVEL_BROKEN_BY[name]] = PLAIN;
   return brokenFrom;
 };

@@ -7,15 +7,19 @@ import type { Anomaly } from './anomalies/anomalies.ts';
 import type { NonCycleAnomalies } from './anomalies/non-cycle.ts';
 import type { Certify } from './certificate/certificate.ts';
 import type { Edges } from './graph/edges.ts';
-import { type LevelBounds, type LevelName, UNBROKEN } from './levels/levels.ts';
+import { type LevelBounds, type LevelName, NO_LEVEL_BROKEN } from './levels/levels.ts';
 
 export interface Judgement {
   readonly nonCycleAnomalies: NonCycleAnomalies;
   /**
-   * For each isolation level, the strength (plain, session, real time) from which cycles violate it, and the one below
-   * which it is proven to have no such cycle.
+   * For each isolation level, the lowest strength at which cycles violate it: 0 is plain, 1 adds session order, 2 real
+   * time too, and 3 means never.
    */
   readonly brokenFrom: LevelBounds;
+  /**
+   * On the same scale, the strength below which the level is proven to have no such cycle. Between the two, it is
+   * undecided.
+   */
   readonly heldBelow: LevelBounds;
   /** Finds an example of each kind of cycle that occurs. */
   readonly findCycles: () => readonly Anomaly[];
@@ -46,8 +50,8 @@ export type Decision =
 
 export const createAcyclicJudgement = (nonCycleAnomalies: NonCycleAnomalies, certify: Certify): Judgement => ({
   nonCycleAnomalies,
-  brokenFrom: UNBROKEN,
-  heldBelow: UNBROKEN,
+  brokenFrom: NO_LEVEL_BROKEN,
+  heldBelow: NO_LEVEL_BROKEN,
   findCycles: () => [],
   findSpecificCycle: () => null,
   certify,

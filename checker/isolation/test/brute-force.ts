@@ -5,7 +5,7 @@
  */
 
 import type { HistoryKind, Value } from '../src/history/history.ts';
-import { LEVELS, type Level, type LevelBounds, NEVER, PLAIN, type Strength } from '../src/levels/levels.ts';
+import { LEVELS, type Level, type LevelBounds, NEVER_BROKEN, PLAIN, type Strength } from '../src/levels/levels.ts';
 import type { Step, Transaction } from './cases.ts';
 
 type Pairs = readonly (readonly boolean[])[];
@@ -17,15 +17,15 @@ export const judgeByBruteForce = (kind: HistoryKind, operations: readonly Transa
   const failed = all.filter(({ outcome }) => outcome === 'fail');
   const brokenFrom = Object.fromEntries(LEVELS.map((level) => [level, PLAIN])) as Record<
     Level,
-    Strength | typeof NEVER
+    Strength | typeof NEVER_BROKEN
   >;
   for (let choice = 0; choice < 2 ** unknown.length; choice++) {
     const committed = [...certain, ...unknown.filter((_, at) => (choice >> at) & 1)];
     const judge = new Judge(kind, committed, failed);
     for (const order of ordersOf(committed.map((_, at) => at))) {
-      if (LEVELS.every((level) => brokenFrom[level] === NEVER)) return brokenFrom;
+      if (LEVELS.every((level) => brokenFrom[level] === NEVER_BROKEN)) return brokenFrom;
       for (const level of LEVELS)
-        while (brokenFrom[level] !== NEVER && judge.allows(level, brokenFrom[level] as Strength, order))
+        while (brokenFrom[level] !== NEVER_BROKEN && judge.allows(level, brokenFrom[level] as Strength, order))
           brokenFrom[level]++;
     }
   }

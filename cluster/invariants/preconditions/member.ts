@@ -116,7 +116,7 @@ export function memberPreconditions(
       // under each.
       const isNewer = (configuration: CommittedMembership, next: CommittedMembership | undefined): boolean => {
         const index = next === undefined ? Math.max(configuration.index, history.lastIndex) : next.index - 1;
-        const term = Math.max(configuration.term, history.at(index).committedTerm);
+        const term = Math.max(configuration.term, history.at(index).entryTerm);
         return ownTerm === null || term === ownTerm ? index >= membershipIndex : term > ownTerm;
       };
       // With `initial` in front, `committed[at]` is each configuration's successor.

@@ -26,15 +26,19 @@ export function stepDownPreconditions(
   /** For each leader, when each follower last replied under the current term and membership. */
   const repliedAt = context.nodes.map(() => new Map<RaftNodeId, number>());
   return {
+    // Only messages of these types reach the `afterMessage` hook.
     frames: { afterMessage: ['append-reply', 'snapshot-reply'] },
     afterMessage({ node, view }, from, { term }) {
       if (view.role === 'leader' && term === view.term) repliedAt[node.index]?.set(from, simulator.now);
     },
-    statusChanged({ id, node, view, role, term }, cause) {
+    statusChanged({ id, node, view, role: previousRole, term }, cause) {
       const replies = repliedAt[node.index];
       repliedAt[node.index] = new Map();
-      if (role !== 'leader' || view.role === 'leader' || view.term !== term) return;
-      if (!view.membership.voters.includes(id) || cause?.frame.type === 'removed') return;
+      const hasSteppedDownWithinTerm = previousRole === 'leader' && view.role !== 'leader' && view.term === term;
+      if (!hasSteppedDownWithinTerm) return;
+      // `cause.frame` is the message that led to the change, if any.
+      const wasRemoved = !view.membership.voters.includes(id) || cause?.frame.type === 'removed';
+      if (wasRemoved) return;
       // The node's timeout runs on its own clock, which drifts by `ratePpm` parts per million.
       const recentSince =
         simulator.now - (RECENT_TIMEOUT_SHARE * tickNs * electionTicks * MILLION) / (MILLION + node.clock.ratePpm);

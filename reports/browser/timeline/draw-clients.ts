@@ -17,7 +17,7 @@ const TICK_WIDTH = 2.5;
 const LABELLED_MAX = 400;
 
 export interface Emphasis {
-  /** Indexes of the operations that prove an anomaly. */
+  /** Indexes of the operations in the anomalies' cores. A core is the small subhistory that shows an anomaly. */
   readonly core: ReadonlySet<number>;
   /** Indexes of the operations whose answer is impossible. */
   readonly culprits: ReadonlySet<number>;
@@ -43,7 +43,7 @@ export function computeEmphasis(
   const core = new Set<number>();
   const culprits = new Set<number>();
   for (const anomaly of model.page.anomalies) {
-    // Another key's proof would look like a part of this one.
+    // Skip the anomalies of other keys, whose cores would look like a part of the focused key's.
     if (key !== null && anomaly.key !== null && anomaly.key !== key && model.keys.includes(anomaly.key)) continue;
     for (const index of anomaly.core) core.add(index);
     if (anomaly.culprit !== null) culprits.add(anomaly.culprit);
@@ -79,7 +79,10 @@ export function rasterizeLane(
   const bars: Operation[] = [];
   const pixelsPerNs = (pen.right - pen.left) / (to - from);
   let hasTicks = false;
-  for (let i = countLeading(lane.maxEnds, (time) => time < from); i < starts.length; i++) {
+  // `maxEnds[i]` is the latest end among operations 0 to i. It never decreases, so a binary search can skip the
+  // operations that end before the visible range.
+  const firstVisible = countLeading(lane.maxEnds, (time) => time < from);
+  for (let i = firstVisible; i < starts.length; i++) {
     const start = starts[i] as number;
     if (start > to) break;
     const end = ends[i] as number;
@@ -99,18 +102,19 @@ export function rasterizeLane(
 }
 
 /**
- * Draws the bars of a lane, and as many labels as there is room for. The operations of `proof` have a caption instead.
+ * Draws the bars of a lane, and as many labels as there is room for. The `captioned` operations get no label, because
+ * draw-captions.ts names them.
  */
 export function drawBars(
   pen: Pen,
   row: LaneRow,
   bars: readonly Operation[],
   emphasis: Emphasis,
-  proof: ReadonlySet<Operation>,
+  captioned: ReadonlySet<Operation>,
 ): void {
   for (const operation of bars) drawBar(pen, row, operation, emphasis);
   if (row.height < 16 || bars.length > LABELLED_MAX) return;
-  for (const operation of bars) if (!proof.has(operation)) drawLabel(pen, row, operation, emphasis);
+  for (const operation of bars) if (!captioned.has(operation)) drawLabel(pen, row, operation, emphasis);
 }
 
 /** The left and right edges of a bar, which has a minimum width and ends just outside the plot. */
@@ -177,6 +181,7 @@ function drawLabel(pen: Pen, row: LaneRow, operation: Operation, emphasis: Empha
   const { context, palette, model } = pen;
   const [x, end] = barEdgesOf(pen, operation, emphasis);
   const lane = model.lanes[row.lane]?.operations ?? [];
+  // A binary search for the lane's first operation with a higher index.
   const next = lane[countLeading(lane, ({ index }) => index <= operation.index)];
   const limit = Math.min(pen.right, next === undefined ? pen.right : pen.x(next.invokedAt));
   const focused = isFocused(pen, operation, emphasis) || emphasis.core.has(operation.index);

@@ -3,9 +3,14 @@
  * each read identifies its write.
  *
  * A read misses a write if it began after the write ended, yet returned an older value. That may only be a stale read.
- * The write is lost if no later operation saw it or anything as new, and the store had settled on the older value:
- * either a compare-and-set succeeded on it, or a leader or a majority returned it at the end of the history or after a
- * restart.
+ * The write is lost if no later operation saw it or anything as new, and one of these shows that the store had settled
+ * on an older value:
+ *
+ * 1. A compare-and-set succeeded on such a value.
+ * 2. A leader or a majority returned such values, there were at least two such reads, and the final read misses the
+ *    write too.
+ * 3. A leader or a majority returned such values after all nodes had restarted, or after the write's leader had
+ *    stopped.
  */
 
 import { endTimeOf, type Json, type Operation } from '../../../history/operation.ts';
@@ -33,7 +38,7 @@ const MISSES_MAX = 200;
 /** Empty unless every value is written at most once. */
 export function findLostRegisterWrites(
   operations: readonly Operation[],
-  { isComplete, areAuthoritative, hasRestarted }: LossEvidence,
+  { endsWithFinalReads, areFromLeaderOrMajority, isMissingAfterRestart }: LossEvidence,
 ): Operation[] {
   const observations = collectObservations(operations);
   const acknowledged = operations.filter(({ f, outcome }) => outcome === 'ok' && WRITES.includes(f));
@@ -42,22 +47,29 @@ export function findLostRegisterWrites(
   for (const miss of findMisses(observations, acknowledged).slice(0, MISSES_MAX)) {
     const missed = acknowledged.filter((write) => !judged.has(write) && missesWrite(miss, write));
     if (missed.length === 0) continue;
-    const later = observations.filter(({ reader }) => reader.invokedAt >= miss.reader.invokedAt);
-    // Values that were written after the miss say nothing about what the store held before.
-    const ofOlderValues = later.filter(({ writeBeganAt }) => writeBeganAt < endTimeOf(miss.reader));
-    const newestSeenWriteEnd = ofOlderValues.reduce(
+    const observationsSinceMiss = observations.filter(({ reader }) => reader.invokedAt >= miss.reader.invokedAt);
+    // Keep the observations of values whose write began before the miss ended. Later values say nothing about what the
+    // store held then.
+    const observationsOfEarlierWrites = observationsSinceMiss.filter(
+      ({ writeBeganAt }) => writeBeganAt < endTimeOf(miss.reader),
+    );
+    const newestSeenWriteEnd = observationsOfEarlierWrites.reduce(
       (latest, { writeEndedAt }) => Math.max(latest, writeEndedAt),
       -Infinity,
     );
-    const last = later.at(-1) ?? miss;
-    const hasCasOnOlderValue = ofOlderValues.some(({ reader }) => reader.f === 'cas');
-    const answers = ofOlderValues.map(({ reader }) => reader);
+    const lastObservation = observationsSinceMiss.at(-1) ?? miss;
+    const hasCasOnOlderValue = observationsOfEarlierWrites.some(({ reader }) => reader.f === 'cas');
+    const readers = observationsOfEarlierWrites.map(({ reader }) => reader);
     for (const write of missed) {
       judged.add(write);
       // A later operation saw this write, or one that may be newer, so the miss was only a stale read.
       if (newestSeenWriteEnd >= write.invokedAt) continue;
-      const isMissingAtEnd = isComplete && ofOlderValues.length > 1 && missesWrite(last, write);
-      if (hasCasOnOlderValue || ((isMissingAtEnd || hasRestarted(write, answers)) && areAuthoritative(answers)))
+      const isMissingAtEnd =
+        endsWithFinalReads && observationsOfEarlierWrites.length > 1 && missesWrite(lastObservation, write);
+      if (
+        hasCasOnOlderValue ||
+        ((isMissingAtEnd || isMissingAfterRestart(write, readers)) && areFromLeaderOrMajority(readers))
+      )
         lost.push(write);
     }
   }

@@ -80,6 +80,9 @@ test('unread fields and unexplained failures stay with their operations', async 
     return { path, ...(await readRawHistory(Readable.from([line]), { join: true })) };
   };
   const { unread } = joinHistories([await read('a', { result: 1 }), await read('b', { error: 'zorp', colour: 'red' })]);
-  expect(unread).toMatchObject({ fields: [{ atCompletion: [undefined, 'red'] }], dropped: new Map([[1, false]]) });
+  expect(unread).toMatchObject({
+    fields: [{ atCompletion: [undefined, 'red'] }],
+    unexplainedFailures: new Map([[1, false]]),
+  });
   expect(unread?.locationAt(1)).toEqual({ file: 'b', line: 1 });
 });

@@ -2,8 +2,9 @@
  * A node's directory on a real file system. Appends wait in user space until `sync`, because a SIGKILL does not empty
  * the kernel's page cache. A killed process therefore loses its unsynced data, as in a power failure.
  *
- * All operations run one after another, in the order of their calls: at any moment the directory holds the effect of a
- * prefix of them. Consecutive queued syncs of one file are merged (group commit).
+ * `sync`, `replace` and `remove` are queued, and run in the order of their calls: at any moment the directory holds the
+ * effect of a prefix of them. Consecutive queued syncs of one file are merged (group commit). `list`, `read`,
+ * `truncate` and `probe` bypass the queue.
  */
 
 import fs from 'node:fs';
@@ -42,9 +43,9 @@ export class NodeDisk implements Disk {
   #stopped = false;
 
   /**
-   * Opens the directory, creating it. `onError` is called once, for the first operation that fails; nothing is done
-   * after it. `onSlowSync` is called for each sync that took unusually long, injected delays included. Throws the file
-   * system's error if the directory can't be used.
+   * Opens the directory, creating it. `onError` is called once, for the first queued operation that fails, and the
+   * queue then stops. `onSlowSync` is called for each sync that took unusually long, injected delays included. Throws
+   * the file system's error if the directory can't be used.
    */
   constructor(
     directory: string,
@@ -65,7 +66,7 @@ export class NodeDisk implements Disk {
     this.#fault = fault;
   }
 
-  /** Stops the disk. Afterwards, no operation starts and no callback runs. */
+  /** Stops the queue. Afterwards, no queued operation starts or calls back. */
   stop(): void {
     this.#stopped = true;
   }
@@ -83,6 +84,10 @@ export class NodeDisk implements Disk {
     }
   }
 
+  /**
+   * Shortens a file at once and durably, ahead of anything queued. A node may call this only while it starts, to cut
+   * off a torn tail.
+   */
   truncate(name: string, length: number): void {
     const file = this.#path(name);
     if (!fs.existsSync(file) || fs.statSync(file).size <= length) return;

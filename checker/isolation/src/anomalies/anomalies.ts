@@ -29,7 +29,7 @@ import {
   type LevelName,
   levelName,
   modelOf,
-  NEVER,
+  NEVER_BROKEN,
   STRONG,
   type Strength,
 } from '../levels/levels.ts';
@@ -77,6 +77,7 @@ export interface Anomaly {
 export const findVersionOrderReads = ({ circle: cycle }: Pick<Anomaly, 'circle'>): readonly StepReference[] =>
   cycle.flatMap(({ kind, proof }) => (kind === 'ww' && proof !== undefined ? [proof] : []));
 
+/** Indexed by strength: 0 counts only ww, wr and rw edges, 1 also process edges, and 2 (STRONG) also realtime edges. */
 export const SUFFIX_BY_STRENGTH = ['', '-process', '-realtime'] as const;
 
 /**
@@ -132,10 +133,10 @@ export const findCycleAnomalies = (
 ): readonly Anomaly[] => {
   const anomalies: Anomaly[] = [];
   for (const kinds of CYCLE_KIND_GROUPS) {
-    let lowestReportedStrength: Strength | typeof NEVER = NEVER;
+    let lowestReportedStrength: Strength | typeof NEVER_BROKEN = NEVER_BROKEN;
     for (const { name, level, pathLevel, closingEdge } of kinds) {
       const strength = brokenFrom[level];
-      if (strength >= lowestReportedStrength || strength === NEVER) continue;
+      if (strength >= lowestReportedStrength || strength === NEVER_BROKEN) continue;
       lowestReportedStrength = strength;
       const searchBudget = name === 'G1c' && strength === STRONG ? budget.createShare(REALTIME_G1C_WORK) : budget;
       const cycle = findProvenCycle(

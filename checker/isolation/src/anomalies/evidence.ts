@@ -71,10 +71,10 @@ export const createListEdgeProver = (
     return undefined;
   };
   /**
-   * Returns the list length that proves this append directly follows the first `length` elements, or null if it does
-   * not follow them.
+   * Returns how long a read must be to show that this append directly follows the first `length` elements, or null if
+   * it does not follow them.
    */
-  const findProofLength = (append: number, length: number): number | null => {
+  const findOrderingReadLength = (append: number, length: number): number | null => {
     const key = stepKey[append]!;
     const nextElement =
       keyOffsets[key]! + length === keyOffsets[key + 1] ? -1 : committedFrom[keyOffsets[key]! + length]!;
@@ -83,10 +83,16 @@ export const createListEdgeProver = (
     // An unread append comes after the whole longest list.
     return nextElement < 0 ? keyOffsets[key + 1]! - keyOffsets[key]! : null;
   };
-  /** @param proofLength a read of at least this many elements shows the order of the two versions */
-  const buildEdge = (kind: EdgeKind, sourceStep: number, targetStep: number, proofLength?: number): ProvenEdge => {
+  /** @param orderingReadLength a read of at least this many elements shows the order of the two versions */
+  const buildEdge = (
+    kind: EdgeKind,
+    sourceStep: number,
+    targetStep: number,
+    orderingReadLength?: number,
+  ): ProvenEdge => {
     const key = stepKey[sourceStep]!;
-    const proof = proofLength === undefined || proofLength === 0 ? undefined : findRead(key, proofLength);
+    const proof =
+      orderingReadLength === undefined || orderingReadLength === 0 ? undefined : findRead(key, orderingReadLength);
     return {
       kind,
       from: transactionOf[sourceStep]!,
@@ -114,11 +120,11 @@ export const createListEdgeProver = (
             if (seenLength > 0 && appends[committedUpTo[keyOffsets[key]! + seenLength - 1]!] === sourceStep)
               return buildEdge('wr', sourceStep, targetStep);
         } else if (kind === RW) {
-          const proofLength = findProofLength(targetStep, stepValue[sourceStep]!);
-          if (proofLength !== null) return buildEdge('rw', sourceStep, targetStep, proofLength);
+          const orderingReadLength = findOrderingReadLength(targetStep, stepValue[sourceStep]!);
+          if (orderingReadLength !== null) return buildEdge('rw', sourceStep, targetStep, orderingReadLength);
         } else if (kind === WW && listIndexOf[sourceStep]! >= 0) {
-          const proofLength = findProofLength(targetStep, listIndexOf[sourceStep]! + 1);
-          if (proofLength !== null) return buildEdge('ww', sourceStep, targetStep, proofLength);
+          const orderingReadLength = findOrderingReadLength(targetStep, listIndexOf[sourceStep]! + 1);
+          if (orderingReadLength !== null) return buildEdge('ww', sourceStep, targetStep, orderingReadLength);
         }
       }
     // At read atomic and causal, a read sees or misses any element, not only those at the end of what it found.

@@ -23,8 +23,8 @@ export interface ExcerptContext {
   readonly size: number;
   readonly excerpt: (members: readonly number[]) => Excerpt;
   /**
-   * Checks an excerpt. `brokenFrom` in the result is the lowest strength (plain, session, real time) that violates each
-   * level.
+   * Checks an excerpt. The result has the lowest strength at which each level is broken: 0 is plain, 1 adds session
+   * order, and 2 real time too.
    */
   readonly judge: (history: TransactionHistory, goals: Goals) => Judgement;
   readonly budget: Budget;

@@ -26,7 +26,7 @@ export type Certify = (level: CertifiableLevel, strength: Strength) => Certifica
 /**
  * Builds a certificate by sorting the level's graph topologically. Returns null if that fails. At snapshot isolation it
  * tries only one order of the unordered writers, so the level may hold even then.
- * @param isCommitted by transaction; uncommitted ones are left out of the order
+ * @param isCommitted 1 for each transaction that took effect; the others are left out of the order
  * @param unordered groups of transactions that wrote the same key in unknown order
  */
 export const buildCertificate = (

@@ -4,11 +4,20 @@
  * whose overwriter is visible to the reader (visible-overwrites.ts).
  *
  * Each level is decided at three strengths: PLAIN, SESSION (with process edges) and STRONG (with realtime edges too).
- * More edges only add cycles, so the answer for a level is the lowest strength at which it is broken, or NEVER.
+ * More edges only add cycles, so the answer for a level is the lowest strength at which it is broken, or NEVER_BROKEN.
+ * These four are the numbers 0 to 3.
  */
 
 import type { Budget } from '../budget.ts';
-import { type Level, NEVER, PLAIN, SESSION, STRONG, type Strength, type StrengthBound } from '../levels/levels.ts';
+import {
+  type Level,
+  NEVER_BROKEN,
+  PLAIN,
+  SESSION,
+  STRONG,
+  type Strength,
+  type StrengthBound,
+} from '../levels/levels.ts';
 import { pushToGroup } from '../lists.ts';
 import { type Edges, KINDS_END, LINK, PROCESS, REALTIME, RW, WR, WW } from './edges.ts';
 import { findComponents } from './graph.ts';
@@ -20,8 +29,8 @@ import { findVisibleOverwrites, type OverwrittenVersions, type VisibilityRule } 
  * ran out.
  */
 interface ProvenBounds {
-  readonly broken: StrengthBound;
-  readonly held: StrengthBound;
+  readonly brokenFrom: StrengthBound;
+  readonly heldBelow: StrengthBound;
 }
 
 /** The edges along which transactions see each other, and the versions that were read and overwritten. */
@@ -61,8 +70,8 @@ export const decideAllLevels = (
   const { parallel, ...cycleBounds } = decideCycleLevels(edges, budget);
   // These checks are the slowest, so skip them where prefix consistency or parallel snapshot isolation already implies
   // the level.
-  const held = Math.max(cycleBounds.prefix, parallel.held) as StrengthBound;
-  const visibility = held === NEVER || budget.isSpent ? null : buildVisibility();
+  const impliedBelowStrength = Math.max(cycleBounds.prefix, parallel.heldBelow) as StrengthBound;
+  const visibility = impliedBelowStrength === NEVER_BROKEN || budget.isSpent ? null : buildVisibility();
   const decideByVisibility = (isTransitive: boolean): ProvenBounds =>
     findLowestBrokenStrength(
       (strength) =>
@@ -74,7 +83,7 @@ export const decideAllLevels = (
               visibilityRuleAt(strength, isTransitive),
               budget,
             ),
-      held,
+      impliedBelowStrength,
     );
   const atomic = decideByVisibility(false);
   const causal = decideByVisibility(true);
@@ -84,11 +93,12 @@ export const decideAllLevels = (
     causal: causal[side],
     'read-atomic': atomic[side],
   });
-  return { brokenFrom: collectBounds('broken'), heldBelow: collectBounds('held') };
+  return { brokenFrom: collectBounds('brokenFrom'), heldBelow: collectBounds('heldBelow') };
 };
 
 /**
- * Decides all levels but causal and read atomic; `parallel` is parallel snapshot isolation. From snapshot isolation up,
+ * Decides all levels but causal and read atomic. Each gets the lowest strength at which it is broken. Parallel snapshot
+ * isolation gets two thresholds, because its check may run out of budget. For snapshot isolation and serializability,
  * only cycles with an rw edge count, because the others already break read committed.
  */
 export const decideCycleLevels = (
@@ -99,34 +109,37 @@ export const decideCycleLevels = (
     findLowestBrokenStrength((strength) => {
       const graph = buildLevelGraph(edges, level, strength);
       return hasCycleThrough(edges, graph, findComponents(graph), kinds);
-    }).broken;
+    }).brokenFrom;
   const anyKind = KINDS_END - 1;
   // A LINK edge continues an rw edge that ends at a helper node, so it counts as rw.
-  const snapshot = findCycleStrength('snapshot-isolation', RW | LINK);
-  const parallel = findLowestBrokenStrength((strength) => hasGSingle(edges, strength, budget), snapshot);
+  const snapshotIsolationStrength = findCycleStrength('snapshot-isolation', RW | LINK);
+  const parallel = findLowestBrokenStrength(
+    (strength) => hasGSingle(edges, strength, budget),
+    snapshotIsolationStrength,
+  );
   return {
     'read-uncommitted': findCycleStrength('read-uncommitted', anyKind),
     'read-committed': findCycleStrength('read-committed', anyKind),
     parallel,
     prefix: findCycleStrength('prefix', anyKind),
-    'snapshot-isolation': snapshot,
+    'snapshot-isolation': snapshotIsolationStrength,
     serializable: findCycleStrength('serializable', RW | LINK),
   };
 };
 
-/** The lowest strength at which a level is broken. @param held the level is known to hold below this strength */
+/** Tests a level from the highest strength down. It is known to hold below `heldBelow`. */
 const findLowestBrokenStrength = (
   isBroken: (strength: Strength) => boolean | 'unknown',
-  held: StrengthBound = PLAIN,
+  heldBelow: StrengthBound = PLAIN,
 ): ProvenBounds => {
-  let broken: StrengthBound = NEVER;
+  let brokenFrom: StrengthBound = NEVER_BROKEN;
   for (const strength of [STRONG, SESSION, PLAIN] as const) {
-    const answer = strength >= held && isBroken(strength);
-    if (answer === 'unknown') return { broken, held };
+    const answer = strength >= heldBelow && isBroken(strength);
+    if (answer === 'unknown') return { brokenFrom, heldBelow };
     if (!answer) break;
-    broken = strength;
+    brokenFrom = strength;
   }
-  return { broken, held: broken };
+  return { brokenFrom, heldBelow: brokenFrom };
 };
 
 /**

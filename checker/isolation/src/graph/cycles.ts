@@ -38,32 +38,32 @@ const OVERTIME_VISITS_MAX = 300_000;
 
 /**
  * @param graph the edges that the return path may use
- * @param closing edge kinds, one of which must occur in the cycle; these edges need not be in the graph
+ * @param closingKinds a mask of edge kinds, one of which must occur in the cycle; these edges need not be in the graph
  * @param isPossible false if a closing edge is known to lie on no cycle
  */
 export const findShortestCycle = (
   edges: Edges,
   graph: LevelGraph,
-  closing: number,
+  closingKinds: number,
   isPossible: (source: number, target: number) => boolean,
   budget: Budget,
 ): Cycle | null => {
   const search = new ReturnPathSearch(edges, graph, budget);
   const candidates: number[] = [];
   for (let edge = 0; edge < edges.length; edge++)
-    if ((edges.kinds.values[edge]! & closing) !== 0)
+    if ((edges.kinds.values[edge]! & closingKinds) !== 0)
       if (isPossible(edges.sources.values[edge]!, edges.targets.values[edge]!)) candidates.push(edge);
   let mayHaveLongerCycle = true;
-  for (let length = 1; mayHaveLongerCycle && search.edgesLeft > 0; length++) {
+  for (let length = 1; mayHaveLongerCycle && search.edgeVisitsLeft > 0; length++) {
     mayHaveLongerCycle = false;
     for (const edge of candidates) {
       const hops = search.closeCycle(edge, length);
       if (hops !== null) return { hops, isShortest: true, count: countCyclesOfLength(search, candidates, length) };
       mayHaveLongerCycle ||= search.hitLengthLimit;
-      if (search.edgesLeft <= 0) break;
+      if (search.edgeVisitsLeft <= 0) break;
     }
   }
-  search.edgesLeft = Number.POSITIVE_INFINITY;
+  search.edgeVisitsLeft = Number.POSITIVE_INFINITY;
   for (const edge of candidates) {
     const hops = search.closeCycle(edge, Number.POSITIVE_INFINITY);
     if (hops !== null) return { hops, isShortest: false, count: 1 };
@@ -73,7 +73,7 @@ export const findShortestCycle = (
 };
 
 const countCyclesOfLength = (search: ReturnPathSearch, candidates: readonly number[], length: number): number => {
-  search.edgesLeft = COUNTING_VISITS_MAX;
+  search.edgeVisitsLeft = COUNTING_VISITS_MAX;
   const found = new Set<string>();
   for (const edge of candidates) {
     const hops = search.closeCycle(edge, length);
@@ -84,13 +84,13 @@ const countCyclesOfLength = (search: ReturnPathSearch, candidates: readonly numb
           .sort((a, b) => a - b)
           .join(),
       );
-    if (search.edgesLeft <= 0) break;
+    if (search.edgeVisitsLeft <= 0) break;
   }
   return found.size;
 };
 
 class ReturnPathSearch {
-  edgesLeft = EDGE_VISITS_MAX;
+  edgeVisitsLeft = EDGE_VISITS_MAX;
   /** Whether the length limit cut the search short. */
   hitLengthLimit = false;
   private readonly edges: Edges;
@@ -121,7 +121,7 @@ class ReturnPathSearch {
   closeCycle(edge: number, lengthMax: number): readonly Hop[] | null {
     const { graph, predecessor, incomingEdge } = this;
     if (!this.budget.spend(this.seen.length) && lengthMax < Number.POSITIVE_INFINITY)
-      this.edgesLeft = Math.min(this.edgesLeft, OVERTIME_VISITS_MAX);
+      this.edgeVisitsLeft = Math.min(this.edgeVisitsLeft, OVERTIME_VISITS_MAX);
     for (const node of this.seen) predecessor[node] = -1;
     this.seen = [];
     this.hitLengthLimit = false;
@@ -148,7 +148,7 @@ class ReturnPathSearch {
       while (frontier.length > 0) {
         const node = frontier.pop()!;
         for (let at = graph.offsets[node]!; at < graph.offsets[node + 1]!; at++) {
-          this.edgesLeft--;
+          this.edgeVisitsLeft--;
           const target = graph.targets[at]!;
           const viaEdge = graph.edges[at]!;
           // Only edges that leave a transaction add to the length. Snapshot-to-commit edges and edges out of helpers
@@ -163,7 +163,7 @@ class ReturnPathSearch {
       }
       if (predecessor[goal] !== -1) return this.traceHops(goal, edge);
       for (let at = 0; at < next.length; at += 3) reach(next[at]!, next[at + 1]!, next[at + 2]!);
-      if (this.edgesLeft <= 0) return null;
+      if (this.edgeVisitsLeft <= 0) return null;
     }
     return null;
   }
@@ -171,7 +171,7 @@ class ReturnPathSearch {
   /** The node itself if it is a transaction, otherwise the transactions that the helper node stands for. */
   private expandToTransactions(node: number): readonly number[] {
     const transactions: number[] = [];
-    for (const stack = [node]; stack.length > 0; this.edgesLeft--) {
+    for (const stack = [node]; stack.length > 0; this.edgeVisitsLeft--) {
       const next = stack.pop()!;
       if (next < this.edges.transactions) transactions.push(next);
       else for (const linked of (this.links.get(next) ?? []).toReversed()) stack.push(linked);
@@ -180,7 +180,7 @@ class ReturnPathSearch {
   }
 
   /** Follows the predecessors back from `goal`, and merges each path through helper nodes into one hop. */
-  private traceHops(goal: number, closing: number): readonly Hop[] {
+  private traceHops(goal: number, closingEdge: number): readonly Hop[] {
     const { sources, targets, kinds, transactions } = this.edges;
     const path: number[] = [];
     let start = goal;
@@ -188,7 +188,7 @@ class ReturnPathSearch {
       if (this.incomingEdge[start]! < this.edges.length) path.push(this.incomingEdge[start]!);
     const hops: Hop[] = [];
     const first = this.graph.transactionOf(start);
-    hops.push({ from: sources.values[closing]!, to: first, kind: kinds.values[closing]! });
+    hops.push({ from: sources.values[closingEdge]!, to: first, kind: kinds.values[closingEdge]! });
     let from = first;
     let kind = 0;
     for (const edge of path.reverse()) {

@@ -15,6 +15,9 @@ export const groupItems = (groupCount: number, itemCount: number, groupOf: (item
 export const targetsOf = ({ offsets, targets }: Graph, node: number): Int32Array =>
   targets.subarray(offsets[node]!, offsets[node + 1]!);
 
+/** The items of one group in a result of `groupItems`. */
+export const itemsInGroup: (groups: Graph, group: number) => Int32Array = targetsOf;
+
 /** @param nodes the number of possible targets */
 export const reverseGraph = (graph: Graph, nodes = graph.nodes): Graph => {
   const { offsets, targets } = graph;

@@ -8,7 +8,10 @@
 import { OK, type TransactionHistory } from '../history/history.ts';
 import { type Edges, PROCESS, REALTIME } from './edges.ts';
 
-/** @param isCommitted by transaction; an unacknowledged transaction gets no outgoing edges */
+/**
+ * @param isCommitted 1 for each transaction that took effect; the others get no edges. An indeterminate one gets only
+ * incoming edges.
+ */
 export const addTimeEdges = (edges: Edges, history: TransactionHistory, isCommitted: Uint8Array): void => {
   const { events, client, outcome } = history;
   const lastOfClient = new Int32Array(client.length + 1).fill(-1);

@@ -47,7 +47,7 @@ export interface TransactionHistory {
   readonly stepKind: Uint8Array;
   /** For each step, the index into `keys`. */
   readonly stepKey: Int32Array;
-  /** For a write or a register read: the index into `values`. For a list read: the list's length. */
+  /** For a write or a register read: the index into `values`. For a list read of the kind READ: the list's length. */
   readonly stepValue: Int32Array;
   readonly keys: readonly Value[];
   readonly values: readonly Value[];

@@ -24,8 +24,8 @@ export type Level = (typeof LEVELS)[number];
 export const PLAIN = 0;
 export const SESSION = 1;
 export const STRONG = 2;
-/** A bound above all strengths: a level that is broken from NEVER is not broken. */
-export const NEVER = 3;
+/** A threshold above all strengths, for a level that is broken at none of them. */
+export const NEVER_BROKEN = 3;
 export type Strength = typeof PLAIN | typeof SESSION | typeof STRONG;
 
 export type LevelName =
@@ -74,7 +74,7 @@ export const LEVEL_NAMES: readonly LevelName[] = MODELS.map(({ level, strength }
 
 export const modelOf = (name: LevelName): ConsistencyModel => MODELS[LEVEL_NAMES.indexOf(name)]!;
 
-/** Whether level `name` implies level `other`. */
+/** Whether the model `name` implies `other`: its level implies the other's, and its strength is no lower. */
 export const isAtLeast = (name: LevelName, other: LevelName): boolean => {
   const model = modelOf(name);
   const weaker = modelOf(other);
@@ -85,7 +85,7 @@ export const isAtLeast = (name: LevelName, other: LevelName): boolean => {
 const WELL_KNOWN_MODELS: readonly LevelName[] = ['strict-serializable', 'strong-session-serializable', ...LEVELS];
 
 /** A threshold on the scale of strengths. */
-export type StrengthBound = Strength | typeof NEVER;
+export type StrengthBound = Strength | typeof NEVER_BROKEN;
 
 /**
  * A threshold for each level. As `brokenFrom`, it is the lowest strength at which the level is proven broken. As
@@ -93,9 +93,11 @@ export type StrengthBound = Strength | typeof NEVER;
  */
 export type LevelBounds = { readonly [level in Level]: StrengthBound };
 
-export const UNBROKEN = Object.fromEntries(LEVELS.map((level) => [level, NEVER])) as LevelBounds;
+/** The thresholds of a history without a violation. */
+export const NO_LEVEL_BROKEN = Object.fromEntries(LEVELS.map((level) => [level, NEVER_BROKEN])) as LevelBounds;
 
-export const NOTHING_HELD = Object.fromEntries(LEVELS.map((level) => [level, PLAIN])) as LevelBounds;
+/** The value of `heldBelow` before any level is proven to hold. */
+export const NO_LEVEL_PROVEN = Object.fromEntries(LEVELS.map((level) => [level, PLAIN])) as LevelBounds;
 
 /** Propagates each broken level to all stronger levels. */
 export const propagateToStronger = (brokenFrom: LevelBounds): LevelBounds =>

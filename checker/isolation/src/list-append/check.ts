@@ -3,8 +3,9 @@
  * dependency graph is known and its cycles decide the levels. The exception is the order among appends that nobody
  * read, which matters to snapshot isolation and parallel snapshot isolation and is searched for.
  *
- * `brokenFrom` and `heldBelow` give, for each level, the strength (plain, session, real time) from which it is proven
- * broken and the one below which it is proven to hold.
+ * Each level is decided at three strengths: 0 is plain, 1 adds session order, and 2 (STRONG) real time too. It is
+ * proven to hold below `heldBelow[level]`, proven broken from `brokenFrom[level]` up, and undecided in between. A
+ * threshold of 3 lies above all strengths.
  */
 
 import { type Anomaly, findCycleAnomalies, findSpecificCycleAnomaly } from '../anomalies/anomalies.ts';
@@ -51,24 +52,25 @@ export const judgeLists = (
   // rules out, search for an order of the unread appends. What is proven for the first level carries over to the
   // second, which is weaker.
   const polygraph = dependencies.buildUnreadPolygraph(subgraph, components);
-  const acyclicBelow = propagateToStronger(heldBelow);
-  let held = acyclicBelow.serializable;
-  heldBelow['snapshot-isolation'] = heldBelow['parallel-snapshot-isolation'] = held;
+  const acyclicBelowStrength = propagateToStronger(heldBelow);
+  let provenBelowStrength = acyclicBelowStrength.serializable;
+  heldBelow['snapshot-isolation'] = heldBelow['parallel-snapshot-isolation'] = provenBelowStrength;
   const isDecided = (name: LevelName): boolean =>
     (!goals.ignoresNonCycleAnomalies && nonCycleAnomalies.breaks(modelOf(name).level)) ||
     isHeld(name, propagateToStronger(brokenFrom), propagateToStronger(heldBelow)) !== 'unknown';
   const searchBudget = budget.createShare(Number.POSITIVE_INFINITY);
   for (const level of ['snapshot-isolation', 'parallel-snapshot-isolation'] as const) {
-    for (let strength = acyclicBelow[level] - 1; strength >= held; strength--) {
+    for (let strength = acyclicBelowStrength[level] - 1; strength >= provenBelowStrength; strength--) {
+      // Once the requested levels are decided, the others get only `othersMs`.
       if (goals.othersMs !== undefined && goals.levels.every(isDecided)) searchBudget.shorten(goals.othersMs);
       const { outcome } =
         polygraph === null
           ? { outcome: 'holds' }
           : decideLevel(polygraph, { level, strength: strength as Strength }, searchBudget);
       if (outcome === 'broken') brokenFrom[level] = strength as Strength;
-      if (outcome === 'holds') held = (strength + 1) as StrengthBound;
+      if (outcome === 'holds') provenBelowStrength = (strength + 1) as StrengthBound;
     }
-    heldBelow[level] = heldBelow['parallel-snapshot-isolation'] = held;
+    heldBelow[level] = heldBelow['parallel-snapshot-isolation'] = provenBelowStrength;
   }
   const findCycles = () => findCycleAnomalies(() => [subgraph], dependencies.proveEdge, brokenFrom, budget);
   const findSpecificCycle = (breaks: LevelName): Anomaly => {

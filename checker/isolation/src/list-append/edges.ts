@@ -88,14 +88,17 @@ export const scanTransactions = (
   const touchedBy = new Int32Array(lists.length).fill(-1);
   /** The list length that the transaction read, excluding its own appends; -1 until it reads the list. */
   const externalLength = new Int32Array(lists.length);
-  const firstRead = new Int32Array(lists.length);
+  const firstReadStep = new Int32Array(lists.length);
   const longestSeen = new Int32Array(lists.length);
   const ownAppendCount = new Int32Array(lists.length);
   const lastOwnAppend = new Int32Array(lists.length);
   /** Whether the transaction's own appends are adjacent in the list. */
   const areOwnAppendsAdjacent = new Uint8Array(lists.length);
-  /** For each version, records the append of the first transaction that both read and extended it. */
-  const updatedBy = new Int32Array(appends.length + lists.length).fill(-1);
+  /**
+   * For each version, the append step of the first transaction that both read and extended it, or -1. A second such
+   * append is a lost update.
+   */
+  const firstUpdateStep = new Int32Array(appends.length + lists.length).fill(-1);
 
   for (let transaction = 0; transaction < history.size; transaction++) {
     if (isCommitted[transaction] === 0) continue;
@@ -126,8 +129,8 @@ export const scanTransactions = (
         } else if (externalLength[key]! >= 0) {
           // A list of n elements has n + 1 versions, so each earlier key shifts the numbering by one.
           const version = keyOffsets[key]! + key + externalLength[key]!;
-          const other = updatedBy[version]!;
-          if (other < 0) updatedBy[version] = step;
+          const other = firstUpdateStep[version]!;
+          if (other < 0) firstUpdateStep[version] = step;
           else anomalies.record('lost-update', step, other);
         }
         ownAppendCount[key]!++;
@@ -140,20 +143,20 @@ export const scanTransactions = (
       const last = length === 0 ? -1 : appends[keyOffsets[key]! + length - 1]!;
       if (last >= 0 && transactionOf[last] !== transaction && isIntermediate[last] === 1)
         anomalies.record('G1b', step, last);
-      const ownAppends = ownAppendCount[key]!;
-      const lengthBeforeOwn = length - ownAppends;
+      const appendsSoFar = ownAppendCount[key]!;
+      const lengthBeforeOwn = length - appendsSoFar;
       const missesOwnAppends =
-        ownAppends > 0 &&
+        appendsSoFar > 0 &&
         (areOwnAppendsAdjacent[key] === 0 || listIndexOf[lastOwnAppend[key]!] !== length - 1 || lengthBeforeOwn < 0);
       if (missesOwnAppends) {
         anomalies.record('internal', step, lastOwnAppend[key]!);
         onRead(transaction, key, length, false);
       } else if (externalLength[key]! >= 0 && externalLength[key] !== lengthBeforeOwn) {
-        anomalies.record('internal', step, firstRead[key]!);
-        if (ownAppends === 0) onRead(transaction, key, lengthBeforeOwn, true);
+        anomalies.record('internal', step, firstReadStep[key]!);
+        if (appendsSoFar === 0) onRead(transaction, key, lengthBeforeOwn, true);
       } else if (externalLength[key]! < 0) {
         externalLength[key] = lengthBeforeOwn;
-        firstRead[key] = step;
+        firstReadStep[key] = step;
         onRead(transaction, key, lengthBeforeOwn, true);
       }
     }

@@ -1,7 +1,21 @@
 /**
- * Picks the cycles to report for a register history, after its levels are decided. For each level that it found broken,
- * the `LevelSearch` holds the lowest broken strength (plain, session, real time) and a graph with a forbidden cycle.
- * This file maps those levels to Adya's kinds of cycle, and takes the examples from those graphs.
+ * Picks the cycles to report for a register history, after its levels are decided. Nothing here changes the verdict.
+ *
+ * Two independent orderings occur:
+ * - Levels are weaker or stronger: serializable implies snapshot isolation, which implies causal, and so on.
+ * - Strengths are lower or higher, and say which edges count: 0 only ww, wr and rw; 1 also process; 2 also realtime.
+ *
+ * `brokenFrom[level]` is the lowest strength at which the search found that level broken, or NEVER_BROKEN (3). For
+ * example, 2 for serializable means that strict serializability is broken. So the minimum of several such thresholds
+ * says from which strength any of their levels is broken.
+ *
+ * `findCycleAnomalies` looks for one of Adya's kinds of cycle for each of five levels. The other three levels count
+ * towards these:
+ * - G0: read uncommitted.
+ * - G1c: read committed.
+ * - G-single: parallel snapshot isolation, and also causal and read atomic.
+ * - G-nonadjacent: snapshot isolation, and also prefix consistency.
+ * - G2-item: serializable.
  */
 
 import {
@@ -22,9 +36,9 @@ import {
   type LevelBounds,
   type LevelName,
   modelOf,
-  NEVER,
+  NEVER_BROKEN,
+  NO_LEVEL_BROKEN,
   type StrengthBound,
-  UNBROKEN,
 } from '../levels/levels.ts';
 import type { LevelSearch } from './level-search.ts';
 
@@ -33,18 +47,19 @@ const KNOWN_CYCLES_WORK = 5_000_000;
 /** A cycle of this length is still easy to follow. */
 const SHORT_CYCLE_LENGTH = 4;
 
+/** These graphs cover the whole history, so node t is transaction t. */
 const toCycleGraph = (edges: Edges): CycleGraph => ({
   edges,
   original: new Int32Array(edges.transactions).map((_, at) => at),
 });
 
-const minBound = (...strengths: StrengthBound[]): StrengthBound => Math.min(...strengths) as StrengthBound;
+const lowestStrength = (...strengths: StrengthBound[]): StrengthBound => Math.min(...strengths) as StrengthBound;
 
 /**
- * Finds an example of each kind of cycle. A level is skipped if a weaker one is broken, since the same anomaly breaks
- * both.
- * @param getKnownEdges the edges that every version order has. If read committed is broken, no stronger level was
- * examined, so these edges are searched for cycles with rw edges.
+ * Finds an example of each kind of cycle. Of G-single, G-nonadjacent and G2-item, a later kind is reported only if it
+ * occurs at a lower strength than the earlier ones, whose cycles break its level too.
+ * @param getKnownEdges the edges that every version order has. Once read committed is broken, the search skips the
+ * stronger levels at that strength, so these edges are searched for cycles with rw edges.
  */
 export const findRegisterCycles = (
   search: LevelSearch,
@@ -54,31 +69,39 @@ export const findRegisterCycles = (
 ): readonly Anomaly[] => {
   const { brokenFrom, proofs } = search;
   const knownEdges = proofs.has('read-committed') ? getKnownEdges() : undefined;
-  const knownBounds = knownEdges && decideCycleLevels(knownEdges, budget.createShare(KNOWN_CYCLES_WORK));
-  // A violation of read atomic or causal is a G-single too, and one of prefix consistency breaks snapshot isolation.
-  const gSingleFrom = minBound(
-    knownBounds?.parallel.broken ?? NEVER,
+  const brokenByKnownEdges = knownEdges && decideCycleLevels(knownEdges, budget.createShare(KNOWN_CYCLES_WORK));
+  const gSingleStrength = lowestStrength(
+    brokenByKnownEdges?.parallel.broken ?? NEVER_BROKEN,
     brokenFrom['parallel-snapshot-isolation'],
     brokenFrom.causal,
     brokenFrom['read-atomic'],
   );
-  const snapshotBrokenFrom = minBound(knownBounds?.['snapshot-isolation'] ?? NEVER, brokenFrom['snapshot-isolation']);
-  const cycleBounds: LevelBounds = {
+  const snapshotIsolationStrength = lowestStrength(
+    brokenByKnownEdges?.['snapshot-isolation'] ?? NEVER_BROKEN,
+    brokenFrom['snapshot-isolation'],
+  );
+  const strengthToReport: LevelBounds = {
     ...brokenFrom,
-    'parallel-snapshot-isolation': gSingleFrom,
-    'snapshot-isolation': minBound(gSingleFrom, snapshotBrokenFrom, brokenFrom.prefix),
-    serializable: minBound(knownBounds?.serializable ?? NEVER, brokenFrom.serializable),
+    'parallel-snapshot-isolation': gSingleStrength,
+    'snapshot-isolation': lowestStrength(gSingleStrength, snapshotIsolationStrength, brokenFrom.prefix),
+    serializable: lowestStrength(brokenByKnownEdges?.serializable ?? NEVER_BROKEN, brokenFrom.serializable),
   };
+  /**
+   * The graphs to search, best first: those of this level and the weaker ones that broke at the same strength, then the
+   * known edges.
+   */
   const graphsFor = (level: Level): readonly CycleGraph[] => {
-    const brokenLevels = impliedBy(level).filter((weaker) => brokenFrom[weaker] === cycleBounds[level]);
+    const brokenLevels = impliedBy(level).filter((weaker) => brokenFrom[weaker] === strengthToReport[level]);
     return [...brokenLevels.reverse().map((broken) => proofs.get(broken)!), ...(knownEdges ? [knownEdges] : [])].map(
       toCycleGraph,
     );
   };
-  const anomalies = findCycleAnomalies(graphsFor, proveEdge, cycleBounds, budget).map((anomaly): Anomaly => {
-    // If a weaker level is undecided, the cycle may be of the kind that it forbids.
+  const anomalies = findCycleAnomalies(graphsFor, proveEdge, strengthToReport, budget).map((anomaly): Anomaly => {
+    // If parallel snapshot isolation is undecided, nothing searched for G-single. A cycle that was found as another
+    // kind may then be one, and is renamed.
     const { strength } = modelOf(anomaly.breaks);
-    const hasOneRwEdge = anomaly.circle.filter(({ kind }) => kind === 'rw').length === 1;
+    const { circle: cycle } = anomaly;
+    const hasOneRwEdge = cycle.filter(({ kind }) => kind === 'rw').length === 1;
     const isUndecided = search.isUndecided({ level: 'parallel-snapshot-isolation', strength });
     return hasOneRwEdge && isUndecided ? { ...anomaly, name: `G-single${SUFFIX_BY_STRENGTH[strength]}` } : anomaly;
   });
@@ -87,16 +110,17 @@ export const findRegisterCycles = (
 
 /** A write skew of two transactions, if only long cycles show so far that serializability is broken. */
 const findShortWriteSkew = (
-  { brokenFrom: { serializable }, proofs }: LevelSearch,
+  { brokenFrom, proofs }: LevelSearch,
   found: readonly Anomaly[],
   proveEdge: EdgeProver,
   budget: Budget,
 ): readonly Anomaly[] => {
-  const proof = proofs.get('serializable');
+  const violationGraph = proofs.get('serializable');
   const isShortExample = ({ breaks, circle: cycle }: Anomaly): boolean =>
-    modelOf(breaks).strength <= serializable && cycle.length <= SHORT_CYCLE_LENGTH;
-  if (proof === undefined || found.some(isShortExample)) return [];
-  return findCycleAnomalies(() => [toCycleGraph(proof)], proveEdge, { ...UNBROKEN, serializable }, budget).filter(
+    modelOf(breaks).strength <= brokenFrom.serializable && cycle.length <= SHORT_CYCLE_LENGTH;
+  if (violationGraph === undefined || found.some(isShortExample)) return [];
+  const onlySerializableBroken = { ...NO_LEVEL_BROKEN, serializable: brokenFrom.serializable };
+  return findCycleAnomalies(() => [toCycleGraph(violationGraph)], proveEdge, onlySerializableBroken, budget).filter(
     ({ circle: cycle }) => cycle.length === 2 && cycle.every(({ kind }) => kind === 'rw'),
   );
 };
@@ -111,9 +135,9 @@ export const findSpecificRegisterCycle = (
   budget: Budget,
 ): Anomaly | null => {
   const { level } = modelOf(breaks);
-  const proof = proofs.get(level);
-  if (proof === undefined) return null;
-  const graph = toCycleGraph(proof);
+  const violationGraph = proofs.get(level);
+  if (violationGraph === undefined) return null;
+  const graph = toCycleGraph(violationGraph);
   return findSpecificCycleAnomaly(
     breaks,
     level === 'prefix' ? [graph] : [buildMissedWriteGraph(graph), graph],

@@ -14,7 +14,7 @@ import { keepCommittedEvents } from '../certificate/certificate.ts';
 import type { TransactionHistory } from '../history/history.ts';
 import type { WriteIndex } from '../history/write-index.ts';
 import { createAcyclicJudgement, type Decision, type Goals, type Judgement } from '../judgement.ts';
-import { type ConsistencyModel, implies, type Level, MODELS, modelOf, NEVER } from '../levels/levels.ts';
+import { type ConsistencyModel, implies, type Level, MODELS, modelOf, NEVER_BROKEN } from '../levels/levels.ts';
 import { decideLevel } from '../write-order/decide.ts';
 import type { Polygraph } from '../write-order/polygraph.ts';
 import { findRegisterCycles, findSpecificRegisterCycle } from './anomalies.ts';
@@ -34,12 +34,12 @@ const WORK_AFTER_VIOLATION = 200_000_000;
  */
 const OVERTIME_WORK = 50_000_000;
 
-/** Each level at all strengths, the strongest first: it has the most known edges, and so the least to search. */
-const modelsOf = (...levels: Level[]): readonly ConsistencyModel[] =>
+/** Each level at all strengths, the highest first: it has the most known edges, and so the least to search. */
+const atAllStrengths = (...levels: Level[]): readonly ConsistencyModel[] =>
   levels.flatMap((level) => MODELS.filter((model) => model.level === level));
 
 /** The cheap and the familiar levels come first. */
-const OTHER_MODELS = modelsOf(
+const OTHER_MODELS = atAllStrengths(
   'read-atomic',
   'causal',
   'snapshot-isolation',
@@ -53,7 +53,7 @@ const planAttempts = (goal: ConsistencyModel): readonly ConsistencyModel[] => {
   const { level, strength } = goal;
   if (level === 'read-atomic') return [goal];
   if (level === 'causal') return [modelOf('strong-session-causal'), goal];
-  const levels = level === 'serializable' ? modelsOf(level) : modelsOf('snapshot-isolation', level);
+  const levels = level === 'serializable' ? atAllStrengths(level) : atAllStrengths('snapshot-isolation', level);
   return levels.filter((model) => model.strength >= strength);
 };
 
@@ -78,14 +78,14 @@ export const judgeRegisters = (
     polygraphs.set(forbidsLostUpdates, polygraph);
     return polygraph;
   };
-  const decide = (model: ConsistencyModel, turn: Budget): Decision =>
-    (isWeakLevel(model.level) ? weakLevels.decide(model, turn) : null) ??
-    decideLevel(polygraphFor(model.level), model, turn);
+  const decide = (model: ConsistencyModel, attemptBudget: Budget): Decision =>
+    (isWeakLevel(model.level) ? weakLevels.decide(model, attemptBudget) : null) ??
+    decideLevel(polygraphFor(model.level), model, attemptBudget);
 
   const search = new LevelSearch(decide, history.stepKind.length);
   // Read uncommitted holds at every strength: the unknown version order can always be chosen without a cycle of writes.
-  search.heldBelow['read-uncommitted'] = NEVER;
-  for (const model of modelsOf('read-committed')) search.attempt(model, budget);
+  search.heldBelow['read-uncommitted'] = NEVER_BROKEN;
+  for (const model of atAllStrengths('read-committed')) search.attempt(model, budget);
   const requested = goals.levels.map(modelOf);
   const isViolated = (): boolean =>
     requested.some((goal) => nonCycleAnomalies.breaks(goal.level) || search.isBroken(goal));
@@ -101,6 +101,8 @@ export const judgeRegisters = (
     if (goal.level === 'read-atomic') search.attempt(goal, overtime);
     else if (!search.attempted.has(goal)) search.attempt(goal, budget);
 
+  // `othersMs` limits the models that were not requested: undefined leaves them the rest of the budget, and 0 skips
+  // them.
   const othersWork = isViolated() ? WORK_AFTER_VIOLATION : WORK_AFTER_PASS;
   const othersBudget = budget.createShare(goals.othersMs === undefined ? Number.POSITIVE_INFINITY : othersWork);
   othersBudget.shorten(goals.othersMs ?? Number.POSITIVE_INFINITY);

@@ -2,6 +2,9 @@
  * Shares a budget among the consistency models to decide for a register history, where one decision can take
  * exponential time. A consistency model is a level at a strength (plain, strong session or strong). Each decision also
  * settles others: a model that holds implies all weaker ones, and a broken one breaks all stronger ones.
+ *
+ * Strengths are the numbers 0 to 2, in that order, and a threshold of 3 lies above them all. Levels have an ordering of
+ * their own: `impliedBy(level)` lists a level and all weaker ones.
  */
 
 import type { Budget } from '../budget.ts';
@@ -12,9 +15,9 @@ import {
   impliedBy,
   implies,
   type Level,
-  NOTHING_HELD,
+  NO_LEVEL_BROKEN,
+  NO_LEVEL_PROVEN,
   type StrengthBound,
-  UNBROKEN,
 } from '../levels/levels.ts';
 
 /**
@@ -26,20 +29,20 @@ const FIRST_TURN_WORK_PER_STEP = 2000;
 
 export class LevelSearch {
   /** Each level is proven to hold below this strength. */
-  readonly heldBelow: Record<Level, StrengthBound> = { ...NOTHING_HELD };
+  readonly heldBelow: Record<Level, StrengthBound> = { ...NO_LEVEL_PROVEN };
   /** The strength from which a level was found broken by an attempt of its own, rather than by implication. */
-  readonly brokenFrom: Record<Level, StrengthBound> = { ...UNBROKEN };
+  readonly brokenFrom: Record<Level, StrengthBound> = { ...NO_LEVEL_BROKEN };
   /** For each such level, a graph that contains a forbidden cycle. */
   readonly proofs = new Map<Level, Edges>();
   readonly attempted = new Set<ConsistencyModel>();
   private readonly orders: (ConsistencyModel & { readonly events: Int32Array })[] = [];
   private readonly decide: (model: ConsistencyModel, budget: Budget) => Decision;
-  private readonly size: number;
+  private readonly stepCount: number;
 
-  /** @param size the number of steps in the history */
-  constructor(decide: (model: ConsistencyModel, budget: Budget) => Decision, size: number) {
+  /** @param stepCount the number of steps in the history */
+  constructor(decide: (model: ConsistencyModel, budget: Budget) => Decision, stepCount: number) {
     this.decide = decide;
-    this.size = size;
+    this.stepCount = stepCount;
   }
 
   isBroken({ level, strength }: ConsistencyModel): boolean {
@@ -70,12 +73,13 @@ export class LevelSearch {
     }
   }
 
-  /** The levels take turns of growing length, so that a hard one does not keep the others undecided. */
+  /** The models take turns of growing length, so that a hard one does not keep the others undecided. */
   decideInTurns(models: readonly ConsistencyModel[], budget: Budget, isDone = (): boolean => false): void {
     const waiting = new Set(models);
-    for (let turnWork = FIRST_TURN_WORK_PER_STEP * (this.size + 100); waiting.size > 0; turnWork *= 4)
+    for (let turnWork = FIRST_TURN_WORK_PER_STEP * (this.stepCount + 100); waiting.size > 0; turnWork *= 4)
       for (const model of waiting) {
-        if (isDone() || (this.isUndecided(model) && !budget.ensureRemaining(MIN_WORK_PER_STEP * this.size))) return;
+        if (isDone() || (this.isUndecided(model) && !budget.ensureRemaining(MIN_WORK_PER_STEP * this.stepCount)))
+          return;
         const isLast = [...waiting].every((other) => other === model || !this.isUndecided(other));
         const turn = isLast ? budget : budget.createShare(turnWork);
         this.attempt(model, turn);

@@ -26,6 +26,7 @@ export const buildObservedEdges = (
 ): Edges => {
   const edges = new Edges(history.size);
   addTimeEdges(edges, history, versions.isCommitted);
+  // The last reader that got an edge from each writer, to avoid repeated edges.
   const lastReader = new Int32Array(history.size).fill(-1);
   for (const reads of [versions.reads, versions.readsAfterOwnWrite])
     for (const { transaction, version } of reads) {
@@ -55,6 +56,7 @@ export const buildRegisterPolygraph = (
   const versionRead = (readIndex: number): number =>
     reads[readIndex]!.version === INITIAL ? initialOf(reads[readIndex]!.key) : reads[readIndex]!.version;
 
+  /** For each version, the next one in its chain, or -1. */
   const successor = new Int32Array(versionCount).fill(-1);
   const hasPredecessor = new Uint8Array(versionCount);
   if (forbidsLostUpdates)
@@ -78,6 +80,7 @@ export const buildRegisterPolygraph = (
   const keys = createInt32List();
   const firstWriter = createInt32List();
   const lastWriter = createInt32List();
+  /** For each version, the chain that ends with it. All others have -1, which makes `buildGraph` omit their readers. */
   const chainEndedBy = new Int32Array(versionCount).fill(-1);
   for (const [key, keyVersions] of versions.entries()) {
     const writers: number[] = [];

@@ -5,14 +5,21 @@
  */
 
 import type { NonCycleAnomalies } from '../anomalies/non-cycle.ts';
-import { groupItems, targetsOf } from '../graph/groups.ts';
+import { groupItems, itemsInGroup } from '../graph/groups.ts';
 import { FAIL, INFO, OK, READ, type TransactionHistory, WRITE } from '../history/history.ts';
 import type { WriteIndex } from '../history/write-index.ts';
 
 /** Pseudo-version for the register's initial value. */
 export const INITIAL = -1;
 
+/**
+ * In `firstReadFrom`: the transaction began with a write to the key, or with a read of an aborted or unwritten value.
+ */
 const NOT_READ = -2;
+/**
+ * No step, transaction, key or value. `writes.find` returns it for a value that nobody wrote, so it must equal INITIAL.
+ */
+const NONE = -1;
 
 export interface RegisterRead {
   readonly transaction: number;
@@ -24,13 +31,20 @@ export interface RegisterRead {
 }
 
 export interface RegisterVersions {
-  /** By transaction. An indeterminate transaction counts as committed if one of its writes was read. */
+  /**
+   * For each transaction, 1 if it committed. An indeterminate one counts as committed if one of its writes was read.
+   */
   readonly isCommitted: Uint8Array;
-  /** Maps each write to its version. A version is identified by the transaction's last write to that register. */
+  /**
+   * For each step that writes, its version: the step of its transaction's last write to that register. NONE for a read.
+   */
   readonly versionOf: Int32Array;
   /** For each key, the versions of committed transactions, as they were recorded. */
   readonly versions: readonly Int32Array[];
-  /** By transaction, the reads that came before its own write to the key. Repeated reads of a version count once. */
+  /**
+   * All reads that precede their transaction's own write to the key, sorted by transaction. A read that repeats the
+   * transaction's first read of the key is left out.
+   */
   readonly reads: readonly RegisterRead[];
   /**
    * Reads that missed the transaction's own write. They prove that a version was visible, but not that later ones were
@@ -39,11 +53,12 @@ export interface RegisterVersions {
   readonly readsAfterOwnWrite: readonly RegisterRead[];
 }
 
+/** @param initialValue the history's number for null, which every register holds at first; NONE if null never occurs */
 export const inferRegisterVersions = (
   history: TransactionHistory,
   writes: WriteIndex,
   anomalies: NonCycleAnomalies,
-  initial = history.valueNumbers.get(null) ?? -1,
+  initialValue = history.valueNumbers.get(null) ?? -1,
 ): RegisterVersions => {
   const { size, outcome, stepsFrom, stepsTo, stepKind, stepKey, stepValue, keys } = history;
   const { transactionOf } = writes;
@@ -63,37 +78,35 @@ export const inferRegisterVersions = (
   const readsAfterOwnWrite: RegisterRead[] = [];
   /** The last transaction that accessed each key. The next four arrays hold that transaction's state for the key. */
   const touchedBy = new Int32Array(keys.length).fill(-1);
-  /**
-   * The value that the transaction should read, given its own earlier write or read; -1 if it has not accessed the key.
-   */
-  const expected = new Int32Array(keys.length);
+  /** The value that the transaction should read, given its own earlier write or read; NONE before its first access. */
+  const expectedValue = new Int32Array(keys.length);
   /** The write that the transaction's first access to the key read: a step, INITIAL or NOT_READ. */
   const firstReadFrom = new Int32Array(keys.length);
   /** The step that set `expected`. */
   const expectedSetBy = new Int32Array(keys.length);
   const hasWritten = new Uint8Array(keys.length);
   /**
-   * For each version, the first transaction that read it and then wrote the register. Initial versions are stored at
-   * the end.
+   * For each version, the write step of the first transaction that read it and then wrote the register. A second such
+   * write is a lost update. The initial version of key k has the index `stepKind.length + k`.
    */
-  const updatedBy = new Int32Array(stepKind.length + keys.length).fill(-1);
+  const firstUpdateStep = new Int32Array(stepKind.length + keys.length).fill(-1);
   for (let transaction = 0; transaction < size; transaction++) {
     if (isCommitted[transaction] === 0) continue;
     for (let step = stepsFrom[transaction]!; step < stepsTo[transaction]!; step++) {
       const key = stepKey[step]!;
       if (touchedBy[key] !== transaction) {
         touchedBy[key] = transaction;
-        expected[key] = -1;
+        expectedValue[key] = -1;
         firstReadFrom[key] = NOT_READ;
         hasWritten[key] = 0;
       }
       if (stepKind[step] === WRITE) {
         if (hasWritten[key] === 0 && firstReadFrom[key] !== NOT_READ) {
           const version = firstReadFrom[key]! < 0 ? stepKind.length + key : firstReadFrom[key]!;
-          if (updatedBy[version]! >= 0) anomalies.record('lost-update', step, updatedBy[version]!);
-          else updatedBy[version] = step;
+          if (firstUpdateStep[version]! >= 0) anomalies.record('lost-update', step, firstUpdateStep[version]!);
+          else firstUpdateStep[version] = step;
         }
-        expected[key] = stepValue[step]!;
+        expectedValue[key] = stepValue[step]!;
         expectedSetBy[key] = step;
         hasWritten[key] = 1;
         continue;
@@ -101,11 +114,11 @@ export const inferRegisterVersions = (
       if (stepKind[step] !== READ) continue;
       const write = findWriteReadBy(step);
       const writer = write < 0 ? -1 : transactionOf[write]!;
-      const isFirstAccess = expected[key] === -1;
-      const isExpected = isFirstAccess || expected[key] === stepValue[step];
+      const isFirstAccess = expectedValue[key] === -1;
+      const isExpected = isFirstAccess || expectedValue[key] === stepValue[step];
       if (!isExpected) anomalies.record('internal', step, expectedSetBy[key]!);
       if (isFirstAccess) {
-        expected[key] = stepValue[step]!;
+        expectedValue[key] = stepValue[step]!;
         expectedSetBy[key] = step;
       }
       if (writer === transaction) {
@@ -113,7 +126,7 @@ export const inferRegisterVersions = (
         if (isFirstAccess) firstReadFrom[key] = write;
         continue;
       }
-      if (write < 0 && stepValue[step] !== initial) {
+      if (write < 0 && stepValue[step] !== initialValue) {
         anomalies.recordGarbageRead(history.values[stepValue[step]!]!, () => step);
         continue;
       }
@@ -128,23 +141,25 @@ export const inferRegisterVersions = (
       else if (isFirstAccess || !isExpected) reads.push({ transaction, key, version, step });
     }
   }
-  const byKey = groupItems(keys.length, stepKey.length, (step) =>
+  const versionsByKey = groupItems(keys.length, stepKey.length, (step) =>
     versionOf[step] === step && isCommitted[transactionOf[step]!] === 1 ? stepKey[step]! : -1,
   );
-  return { isCommitted, versionOf, versions: keys.map((_, key) => targetsOf(byKey, key)), reads, readsAfterOwnWrite };
+  const versions = keys.map((_, key) => itemsInGroup(versionsByKey, key));
+  return { isCommitted, versionOf, versions, reads, readsAfterOwnWrite };
 };
 
 const mapWritesToVersions = (history: TransactionHistory): Int32Array => {
   const { size, stepsFrom, stepsTo, stepKind, stepKey, keys } = history;
   const versionOf = new Int32Array(stepKind.length).fill(-1);
-  const last = new Int32Array(keys.length).fill(-1);
+  const lastWriteStep = new Int32Array(keys.length).fill(-1);
   for (let transaction = 0; transaction < size; transaction++)
     for (let step = stepsTo[transaction]! - 1; step >= stepsFrom[transaction]!; step--) {
       if (stepKind[step] !== WRITE) continue;
       const key = stepKey[step]!;
-      const later = last[key]!;
-      if (later < step || later >= stepsTo[transaction]!) last[key] = step;
-      versionOf[step] = last[key]!;
+      const storedStep = lastWriteStep[key]!;
+      const isOutsideTransaction = storedStep < step || storedStep >= stepsTo[transaction]!;
+      if (isOutsideTransaction) lastWriteStep[key] = step;
+      versionOf[step] = lastWriteStep[key]!;
     }
   return versionOf;
 };

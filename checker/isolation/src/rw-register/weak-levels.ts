@@ -66,7 +66,7 @@ export class WeakLevelChecker {
     const recentPairs = new Float64Array(level === 'read-committed' ? 0 : 2 * this.versions.reads.length + 1);
     // False once constraints were dropped for lack of memory or time. A cycle still counts then, but its absence does
     // not.
-    let isComplete = true;
+    let hasAllConstraints = true;
     const addConstraint: OnVisibleWriter = ({ transaction, version }, writer) => {
       const source = version === INITIAL ? -1 : this.transactionOf[version]!;
       if (writer === source || writer === transaction) return;
@@ -75,23 +75,23 @@ export class WeakLevelChecker {
       const isRepeat = source >= 0 && recentPairs[slot] === pair;
       if (isRepeat && edges.length > ALWAYS_KEPT_CONSTRAINTS) return;
       recentPairs[slot] = pair;
-      isComplete &&=
+      hasAllConstraints &&=
         constraints.length < ALWAYS_KEPT_CONSTRAINTS || CONSTRAINT_BYTES * constraints.length < budget.memoryBytes;
-      if (!isComplete) return;
+      if (!hasAllConstraints) return;
       budget.spend(10);
       if (source >= 0) edges.add(writer, source, WW);
       constraints.push({ reader: transaction, writer, source });
     };
     if (level === 'read-atomic') this.visitDirectlyVisible(strength, budget, addConstraint);
     if (level === 'causal' && !this.visitCausallyVisible(strength, budget, addConstraint)) return null;
-    isComplete &&= level === 'read-committed' || budget.spend(0);
+    hasAllConstraints &&= level === 'read-committed' || budget.spend(0);
     const { componentOf, hasCycle } = findComponents(buildLevelGraph(edges, 'read-committed', strength));
     const violated = constraints.filter(
       ({ writer, source }) => source < 0 || componentOf[writer] === componentOf[source],
     );
     if (hasCycle || violated.length > 0)
       return { outcome: 'broken', edges: this.buildExampleGraph(violated, strength) };
-    return { outcome: isComplete ? 'holds' : 'unknown' };
+    return { outcome: hasAllConstraints ? 'holds' : 'unknown' };
   }
 
   /**
@@ -121,8 +121,8 @@ export class WeakLevelChecker {
   private visitDirectlyVisible(strength: Strength, budget: Budget, onVisible: OnVisibleWriter): void {
     const { events, client, outcome, size, keys, stepKey } = this.history;
     const { reads, versionOf } = this.versions;
-    const readFrom = reverseGraph(this.observed.toGraph(WR));
-    const readsOf = groupItems(size, reads.length, (at) => reads[at]!.transaction);
+    const writersByReader = reverseGraph(this.observed.toGraph(WR));
+    const readsByTransaction = groupItems(size, reads.length, (at) => reads[at]!.transaction);
     const keysWritten = buildGraph(
       size,
       stepKey.length,
@@ -148,8 +148,8 @@ export class WeakLevelChecker {
         continue;
       }
       begin[event] = now;
-      const firstRead = readsOf.offsets[event]!;
-      for (let at = firstRead; at < readsOf.offsets[event + 1]!; at++) {
+      const firstRead = readsByTransaction.offsets[event]!;
+      for (let at = firstRead; at < readsByTransaction.offsets[event + 1]!; at++) {
         const read = reads[at]!;
         previousRead[at] = lastRead[read.key]!;
         lastRead[read.key] = at;
@@ -157,7 +157,7 @@ export class WeakLevelChecker {
         if (sessionWriter !== undefined) onVisible(read, sessionWriter);
         for (const { writer } of latestWriters[read.key]!) onVisible(read, writer);
       }
-      for (const writer of targetsOf(readFrom, event)) {
+      for (const writer of targetsOf(writersByReader, event)) {
         const from = keysWritten.offsets[writer]!;
         const to = keysWritten.offsets[writer + 1]!;
         if (!budget.spend(5 + to - from)) return;

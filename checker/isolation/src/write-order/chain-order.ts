@@ -30,6 +30,7 @@ export class ChainOrder {
   private readonly begunBy: Graph;
   private readonly chains: Chains;
   private readonly layout: Layout;
+  /** False at causal and parallel snapshot isolation, whose layouts ignore rw edges. */
   private readonly hasRwEdges: boolean;
   private readonly sorted: Int32Array;
   private readonly sortedIndexOf: Int32Array;
@@ -52,7 +53,7 @@ export class ChainOrder {
     this.isUnchecked = new Uint8Array(length).fill(1);
   }
 
-  /** The next or the previous chain of the same key, or NONE. */
+  /** The next (direction 1) or the previous (-1) chain of the same key, or NONE. */
   neighbour(chain: number, direction: Direction): number {
     const at = this.sortedIndexOf[chain]! + direction;
     const { key } = this.chains;

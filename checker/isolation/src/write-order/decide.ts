@@ -31,6 +31,7 @@ const EDGE_BYTES = 50;
 export const decideLevel = (given: Polygraph, model: ConsistencyModel, budget: Budget): Decision => {
   const polygraph = { ...given, edges: given.edges.copy() };
   const { edges } = polygraph;
+  // `isSolved` is true if a version order exists, false if none does, and 'unknown' if work or memory ran out.
   const search = (layout: Layout, workPerItem: number) => {
     const share = budget.createShare(workPerItem * (edges.nodes + edges.length + 1));
     const theory = new WriteOrderTheory(polygraph, layout, share);

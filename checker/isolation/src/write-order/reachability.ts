@@ -9,7 +9,7 @@ import type { Layout } from './polygraph.ts';
 export class Reachability {
   /** The number of positions in the topological order that the window spans. */
   readonly window: number;
-  /** How far ahead every node's window reaches. A window is aligned to words, so part of one may lie behind its node. */
+  /** How far ahead every node's window reaches. It is aligned to words, so a part may lie behind the node. */
   readonly guaranteedWindow: number;
   private readonly words: number;
   /**

@@ -32,10 +32,10 @@ const CLAUSE_BYTES = 300;
 export class Solver {
   private readonly theory: Theory;
   private readonly budget: Budget;
-  /** By literal. */
+  /** These two are indexed by literal. A variable is unassigned if neither of its literals is true. */
   private readonly isTrue: boolean[] = [];
   private readonly watchers: Clause[][] = [];
-  /** By variable: its decision level, and the clause that forced it. */
+  /** Indexed by variable: its decision level, and the clause that forced it (null for a decision). */
   private readonly levelOf: number[] = [];
   private readonly reasonOf: (Clause | null)[] = [];
   /** The true literals in order, how many of them the theory knows, and the positions of the decisions among them. */

@@ -4,7 +4,7 @@ import { whyCertificateInvalid } from '../../src/certificate/verify.ts';
 import { type CheckOptions, checkIsolation } from '../../src/check.ts';
 import { decideCycleLevels } from '../../src/graph/cycle-levels.ts';
 import { Edges, RW, WR, WW } from '../../src/graph/edges.ts';
-import { isAtLeast, type LevelName, PLAIN, propagateToStronger, UNBROKEN } from '../../src/levels/levels.ts';
+import { isAtLeast, type LevelName, NO_LEVEL_BROKEN, PLAIN, propagateToStronger } from '../../src/levels/levels.ts';
 import { Solver } from '../../src/write-order/solver.ts';
 import { buildHistory, type Step, type Transaction } from '../cases.ts';
 import { createRandom } from '../random-histories.ts';
@@ -93,7 +93,7 @@ it('agrees with trying every write order, where pruning settles none', () => {
         edges.add(writer, writer ^ 1, WW);
         edges.add(WRITERS + writer, writer ^ 1, RW);
       }
-      return propagateToStronger({ ...UNBROKEN, ...decideCycleLevels(edges, new Budget()) });
+      return propagateToStronger({ ...NO_LEVEL_BROKEN, ...decideCycleLevels(edges, new Budget()) });
     });
     const level = (['serializable', 'snapshot-isolation', 'prefix'] as const)[seed % 3]!;
     const valid = byOrder.some((brokenFrom) => brokenFrom[level] > PLAIN);

@@ -52,13 +52,13 @@ export type SerialOrderResult =
 const VISITED_BYTES = 60;
 /** A Map holds little more than this. */
 const VISITED_MAX = 16_000_000;
-/** Each independent part gets this many tries, before any gets the rest of the budget. */
-const FIRST_TRIES = 5_000_000;
+/** A try is one step of the search. Each independent part gets this many, before any gets the rest of the budget. */
+const FIRST_ROUND_TRIES = 5_000_000;
 /** This many tries are enough to find an order in most valid histories. */
 const QUICK_TRIES_PER_TRANSACTION = 300;
 /** Maximum number of register pairs to check in isolation. */
 const PAIRS_MAX = 200;
-/** Budget for shrinking the core. */
+/** The tries for shrinking a violation to a few transactions. */
 const CORE_TRIES_MAX = 2_000_000;
 
 /**
@@ -75,7 +75,7 @@ export const searchSerialOrder = (history: TransactionHistory, budget: Budget): 
     if (found !== null) return { outcome: 'broken', ...found };
   }
   const orders = parts.map((): ReturnType<typeof linearize> => 'unknown');
-  for (const left of [FIRST_TRIES, Number.MAX_SAFE_INTEGER])
+  for (const left of [FIRST_ROUND_TRIES, Number.MAX_SAFE_INTEGER])
     for (const [at, part] of parts.entries()) {
       if (orders[at] === 'unknown') orders[at] = linearize(part, initial, { left, budget });
       if (orders[at] === null) return { outcome: 'broken', core: minimiseCore(part, initial, budget), keys: null };
@@ -112,6 +112,7 @@ const mergeIntoCertificate = (orders: readonly ReturnType<typeof linearize>[]): 
   return { level: 'serializable', strength: STRONG, events };
 };
 
+/** The history's number for null, which every register holds at first. If null never occurs, -1 matches no read. */
 const initialValueOf = ({ valueNumbers }: TransactionHistory): number => valueNumbers.get(null) ?? -1;
 
 interface CoreInRegisters {
@@ -160,7 +161,8 @@ const projectPairs = (keys: readonly number[], pairs: readonly number[]): readon
   pairs.filter((_, at) => keys.includes(pairs[at - (at % 2)]!));
 
 /**
- * Finds a few transactions that have no valid order, whatever the others did. Adds the writers they may have read from.
+ * Finds a core: a few transactions that have no valid order, whatever the others did. Adds the writers they may have
+ * read from.
  */
 const minimiseCore = (all: readonly Effect[], initial: number, budget: Budget): readonly number[] => {
   const tries = { left: CORE_TRIES_MAX, budget };
@@ -282,7 +284,7 @@ const linearize = (
         return false;
     return true;
   };
-  let unplaced = effects.filter(({ end }) => end !== NEVER_ENDED).length;
+  let unplacedCompletedCount = effects.filter(({ end }) => end !== NEVER_ENDED).length;
   /** Appends a transaction to the order. If that leads to a visited configuration, undoes it and returns false. */
   const place = (node: number, isForced: boolean): boolean => {
     const { reads, writes, begin, end } = effects[node - 1]!;
@@ -303,7 +305,7 @@ const linearize = (
     latestStart = Math.max(latestStart, begin);
     unlink(node);
     unlink(node + count);
-    if (end !== NEVER_ENDED) unplaced--;
+    if (end !== NEVER_ENDED) unplacedCompletedCount--;
     awaited.place(node - 1);
     if (isForced || visited.get(hash.low) !== hash.high) {
       if (!isForced) visited.set(hash.low, hash.high);
@@ -326,7 +328,7 @@ const linearize = (
     }
     hash.toggle(-1, node);
     awaited.unplace(node - 1);
-    if (effects[node - 1]!.end !== NEVER_ENDED) unplaced++;
+    if (effects[node - 1]!.end !== NEVER_ENDED) unplacedCompletedCount++;
     return { node, isForced };
   };
   const isMatchingReadOnly = ({ reads, writes, begin }: Effect): boolean =>
@@ -347,7 +349,7 @@ const linearize = (
 
   const visitedMax = Math.min(VISITED_MAX, tries.budget.memoryBytes / VISITED_BYTES);
   placeReaders();
-  for (let node = next[0]!; unplaced > 0; ) {
+  for (let node = next[0]!; unplacedCompletedCount > 0; ) {
     if (tries.left % 256 === 0 && (tries.budget.isSpent || visited.size > visitedMax)) tries.left = 0;
     if (tries.left-- <= 0) return 'unknown';
     if (node > 0 && node <= count) {
