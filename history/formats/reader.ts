@@ -103,10 +103,13 @@ export class HistoryReader implements RecordSink {
     const meaning = isCompletion ? this.#marks?.findMeaning(fields) : undefined;
     fields.declaredOutcome = meaning === 'refused' ? 'fail' : meaning;
     const position = builder.add(kind);
+    // The builder ignored the record.
     if (position < 0) return;
     audit.used++;
     audit.noteColumns(fields);
-    this.#unread.observe(fields, position, position === countBefore, isCompletion, this.#failures !== null);
+    const beginsOperation = position === countBefore;
+    const isFromUnknownTool = this.#failures !== null;
+    this.#unread.observe(fields, position, beginsOperation, isCompletion, isFromUnknownTool);
     if (!isCompletion) return;
     const operation = operations[position] as MutableOperation;
     if (meaning === 'refused' && isConditional(operation.f)) this.#declaredResults.set(operation, false);
@@ -177,8 +180,11 @@ export class HistoryReader implements RecordSink {
     const unread = failures && { ...failures, fields: this.#unread.fields, locationAt: createLocator(builder) };
     for (const [operation, result] of this.#declaredResults)
       if (operation.completedAt !== null) Object.assign(operation, { outcome: 'ok', result });
-    const lacking = new Set([...missing, ...marksWithoutField.map(({ field }) => field)]);
-    parsed.notes.push(...describeDialect(reading, this.#options.tuples), ...[...lacking].map(describeMissingColumn));
+    const absentFieldNames = new Set([...missing, ...marksWithoutField.map(({ field }) => field)]);
+    parsed.notes.push(
+      ...describeDialect(reading, this.#options.tuples),
+      ...[...absentFieldNames].map(describeMissingColumn),
+    );
     if (this.#options.join !== true) parsed.notes.push(...(this.#marks?.notes ?? []));
     parsed.notes.push(...audit.notes(document.isTable), ...document.notes);
     const format = formatOf(reading, document.hadVector && builder.timeless && !reading.fields.index);

@@ -26,6 +26,7 @@ const hasValueOnlyInCompletion = ({ value, result, outcome }: Operation): boolea
  */
 export function compareResults({ operations, completionLines, dialect }: HistoryBuilder): string[] {
   if (dialect.records === 'own events') return [];
+  // Some files invoke every write with nil, and give its value only on completion. That value becomes the argument.
   const areValuesInCompletions =
     isEventDialect(dialect) &&
     operations.every((operation) => !isWrite(operation) || hasValueOnlyInCompletion(operation));
@@ -37,6 +38,7 @@ export function compareResults({ operations, completionLines, dialect }: History
         operation,
         !isEventDialect(dialect),
         completionLines.at(at) as number,
+        // 'open' means that the file's pairs could still be [key value] tuples.
         dialect.tuples === 'open',
       );
   });

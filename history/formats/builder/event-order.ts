@@ -1,10 +1,15 @@
 /**
- * Makes the times of events agree with their real order.
+ * Makes the times of events agree with their real order. Equal times mean concurrent. The first rule that applies
+ * decides:
  *
- * File order takes precedence, because one process wrote the events as they happened. Jepsen timestamps an event before
- * writing it, so its times can go slightly backwards. Times take precedence in a file that was written as operations
- * ended, or put together from the logs of several clients. Any other file is refused if its times and its order put two
- * operations in opposite orders, which no delay in logging explains. Equal times mean concurrent.
+ * 1. If the file has no times, or the same time throughout, each event's position becomes its time.
+ * 2. If times never run backwards, nothing changes.
+ * 3. If the file was written as operations ended, or put together from the logs of several clients, the times win, and
+ *    the operations are sorted by them. No operation may end before it begins.
+ * 4. If times and file order put two operations in opposite orders, which no delay in logging explains, the file is
+ *    refused, unless it is an excerpt.
+ * 5. Otherwise file order wins, because one process wrote the events as they happened, and times are raised to fit.
+ *    Jepsen timestamps an event before writing it, so its times can go slightly backwards.
  */
 
 import { endTimeOf, FINAL_READ, type MutableOperation, sortByInvocation } from '../../operation.ts';
@@ -75,16 +80,17 @@ export class EventOrder {
         this.#firstBackwardsLine,
       ).advising(', or pass --columns time=none if they are in the right order', { columns: 'time=none' });
     let last = Number.NEGATIVE_INFINITY;
-    let lastCompletion = Number.NEGATIVE_INFINITY;
-    let lastCompletionInFile = Number.NaN;
+    let adjustedCompletionTime = Number.NEGATIVE_INFINITY;
+    let recordedCompletionTime = Number.NaN;
     // Make the times monotonic. An invocation stays strictly after the previous completion, unless the file gave both
     // the same time.
     this.#mapEventTimes(operations, (time, _, isInvocation) => {
       last = Math.max(last, time);
-      if (isInvocation && last <= lastCompletion && time !== lastCompletionInFile) last = lastCompletion + 1;
+      if (isInvocation && last <= adjustedCompletionTime && time !== recordedCompletionTime)
+        last = adjustedCompletionTime + 1;
       if (!isInvocation) {
-        lastCompletion = last;
-        lastCompletionInFile = time;
+        adjustedCompletionTime = last;
+        recordedCompletionTime = time;
       }
       return last;
     });

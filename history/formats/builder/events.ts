@@ -186,11 +186,11 @@ export class EventsBuilder extends HistoryBuilder {
     const { record } = fields;
     const { f } = operation;
     // A generic type such as "response" does not imply success, so the other fields decide.
-    const isOk = record[FIELD.type] === ':ok' || record[FIELD.type] === 'ok';
-    const typeDecides = type !== 'ok' || (isOk && record[FIELD.failed] === undefined);
+    const isTypeLiterallyOk = record[FIELD.type] === ':ok' || record[FIELD.type] === 'ok';
+    const typeDecides = type !== 'ok' || (isTypeLiterallyOk && record[FIELD.failed] === undefined);
     const status = typeDecides
       ? typeOrAbsence(fields, type, f)
-      : (readStatus(fields) ?? (isOk && !readError(fields) ? 'ok' : null));
+      : (readStatus(fields) ?? (isTypeLiterallyOk && !readError(fields) ? 'ok' : null));
     const reported = readOutcome(fields, status, this.defersFlag(f, status)) ?? 'ok';
     operation.outcome = toOperationOutcome(f, reported);
     if (record[FIELD.error] !== undefined)

@@ -16,11 +16,11 @@ import { isHarmless } from '../dialect/unknown-fields.ts';
 import {
   EXPECTED_OUTCOME,
   isBlank,
+  isOutcomeWord,
   parseClientId,
   parseEventType,
   parseOutcome,
   type ReportedOutcome,
-  resemblesStatus,
 } from '../dialect/vocabulary.ts';
 import { excerpt, shortJson } from '../format.ts';
 import { type ClientId, HistoryBuilder } from './builder.ts';
@@ -65,14 +65,16 @@ export class WholeOperationsBuilder extends HistoryBuilder {
     // The type holds the outcome or the function.
     const typeIsOutcome = parseEventType(record[FIELD.type]) !== null;
     const f = this.#requireFunction(record[FIELD.f] ?? (typeIsOutcome ? undefined : record[FIELD.type]));
-    const status = record[FIELD.outcome] ?? (typeIsOutcome ? record[FIELD.type] : undefined);
-    if (isOrdealExport) this.#requireValidExport(f, status ?? null, end);
+    const rawOutcomeField = record[FIELD.outcome] ?? (typeIsOutcome ? record[FIELD.type] : undefined);
+    if (isOrdealExport) this.#requireValidExport(f, rawOutcomeField ?? null, end);
     // A transaction's result is never text, so a word such as "OK" there is a status.
-    const resultIsStatus = f === 'txn' && !isOrdealExport && resemblesStatus(record[FIELD.result] ?? null);
-    const statusWord = typeIsOutcome ? record[FIELD.type] : resultIsStatus ? record[FIELD.result] : undefined;
-    const explicitStatus =
-      readStatus(fields) ?? (statusWord === undefined ? null : (parseOutcome(statusWord) ?? 'info'));
-    const reported = readOutcome(fields, explicitStatus, end !== null && this.defersFlag(f, explicitStatus));
+    const resultIsStatus = f === 'txn' && !isOrdealExport && isOutcomeWord(record[FIELD.result] ?? null);
+    const fallbackWord = typeIsOutcome ? record[FIELD.type] : resultIsStatus ? record[FIELD.result] : undefined;
+    // The status comes from the outcome field, or else from the type or the result. `readOutcome` then weighs it
+    // against flags and errors.
+    const parsedStatus =
+      readStatus(fields) ?? (fallbackWord === undefined ? null : (parseOutcome(fallbackWord) ?? 'info'));
+    const reported = readOutcome(fields, parsedStatus, end !== null && this.defersFlag(f, parsedStatus));
     if (end === null) this.#requireNoResult(f, reported);
     const value = this.readInvokedValue(f);
     const argument = this.requireArgument(f, value);
@@ -80,11 +82,11 @@ export class WholeOperationsBuilder extends HistoryBuilder {
     operation.completedAt = end;
     operation.outcome = toOperationOutcome(f, reported ?? (end === null ? 'info' : 'ok'));
     operation.error = isOrdealExport ? errorText(record[FIELD.error]) : readError(fields);
-    if (explicitStatus === 'info' && !isOrdealExport) operation.error ??= readVagueStatus(fields);
+    if (parsedStatus === 'info' && !isOrdealExport) operation.error ??= readVagueStatus(fields);
     const signals =
       isOrdealExport && !fields.plan.hasFlags
         ? 0
-        : this.replies.observe(fields, operation.index, f, explicitStatus !== null);
+        : this.replies.observe(fields, operation.index, f, parsedStatus !== null);
     const resultField = reported === 'absent' ? null : resultIsStatus ? undefined : readResult(fields, f);
     const result =
       shape === PLAIN_SHAPE || resultField === undefined
@@ -92,7 +94,7 @@ export class WholeOperationsBuilder extends HistoryBuilder {
         : extractResult(shape, f, value, resultField);
     if (result === undefined) throw this.createShapeError(`the result ${shortJson(resultField)} has another key`);
     operation.result = result;
-    if (reported === 'info' && status === undefined && !isBlank(result) && operation.error !== null)
+    if (reported === 'info' && rawOutcomeField === undefined && !isBlank(result) && operation.error !== null)
       this.audit.assume('operations with both a result and an error, taken to have an unknown outcome', fields.line);
     if (operation.outcome !== 'ok') return operation;
     if (operation.error !== null && !isOrdealExport && parseOutcome(operation.error) === 'info')
@@ -132,21 +134,21 @@ export class WholeOperationsBuilder extends HistoryBuilder {
     throw fields.error(`${what}; add the time, or remove the result if no answer came`);
   }
 
-  #requireValidExport(f: string, explicitStatus: Json, end: number | null): void {
+  #requireValidExport(f: string, rawOutcomeField: Json, end: number | null): void {
     const { fields } = this;
     const { record } = fields;
     for (const { name } of fields.plan.unknown)
       if (!isHarmless(name))
         throw fields.error(`an unknown field ${JSON.stringify(name)}; expected only ${EXPORT_FIELDS}`);
     const answer = end !== null ? 'completedAt' : (record[FIELD.result] ?? null) !== null ? 'result' : null;
-    if (explicitStatus === null && answer !== null)
+    if (rawOutcomeField === null && answer !== null)
       throw fields.error(`there is a "${answer}" and no "outcome"; expected ${EXPECTED_OUTCOME} as "outcome"`);
-    if (explicitStatus !== null && (parseEventType(explicitStatus) ?? 'invoke') === 'invoke')
+    if (rawOutcomeField !== null && (parseEventType(rawOutcomeField) ?? 'invoke') === 'invoke')
       throw fields.createFieldError(FIELD.outcome, EXPECTED_OUTCOME);
     if (
       record[FIELD.result] !== undefined ||
       (record[FIELD.value] ?? null) === null ||
-      parseEventType(explicitStatus) !== 'ok'
+      parseEventType(rawOutcomeField) !== 'ok'
     )
       return;
     const what = `a ${excerpt(f)} that is ok has the "value" ${shortJson(record[FIELD.value])} and no "result"`;

@@ -1,6 +1,12 @@
 /**
  * Decides whether an error message in an imported history means "the key is missing", as opposed to errors that only
  * sound like it, such as "host not found". The text is split into lower-case words and matched against phrase lists.
+ *
+ * The first rule that applies decides:
+ * 1. A word about the infrastructure means no: "session not found".
+ * 2. A phrase that is the whole message, apart from filler words, means yes: "error: not found".
+ * 3. A phrase about a stored item means yes, anywhere in the message: "no such key".
+ * 4. Anything else means no: "file not found".
  */
 
 const anyOf = (words: string): string => `(?:${words.replaceAll(', ', '|')})`;

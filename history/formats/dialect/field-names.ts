@@ -178,7 +178,10 @@ export class FieldNames {
     return [...this.#missing.values()];
   }
 
-  /** Whether these names are enough for a record: they must include a function, and a type or a time. */
+  /**
+   * Whether these names are enough for a record. It takes at least three, with any two of a function, a type and a
+   * start. A duration with an end or a time counts as a start.
+   */
   canFormRecord(names: readonly string[]): boolean {
     if (names.length < 3) return false;
     const has = this.#createSlotTest(names);

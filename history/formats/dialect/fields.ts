@@ -55,9 +55,9 @@ export interface FieldPlan {
   /** The paths in --columns that begin in this layout. Their values are put behind the record's own. */
   readonly paths: readonly DeclaredPath[];
   /** Columns in which an object may hold more fields. */
-  readonly nesting: readonly FileColumn[];
+  readonly flattenableColumns: readonly FileColumn[];
   /** Cached plans for flattened records, keyed by the names in their nested objects. */
-  readonly nested: Map<string, FieldPlan>;
+  readonly flattenedPlans: Map<string, FieldPlan>;
   /** Whether the whole event stands in such an object, as it does among the fields of a logger. */
   readonly isWrapped: boolean;
   readonly hasUnits: boolean;
@@ -88,7 +88,8 @@ const MAY_BE_SPLIT: ReadonlySet<number> = new Set([
 const FLAG_SLOTS: ReadonlySet<number> = new Set([FIELD.found, FIELD.absent, FIELD.swapped]);
 const NESTING_SLOTS: ReadonlySet<number> = new Set([FIELD.f, FIELD.value, FIELD.result]);
 /**
- * Of several names for one field, the lowest rank wins. The field's own name has this rank, and synonyms a higher one.
+ * Of several names for one field, the lowest rank wins. The field's own name has this rank, synonyms a higher one, and
+ * a name from `--columns` the lower DECLARED_RANK.
  */
 const CANONICAL_RANK = 0;
 /** Larger than any name's rank, so that the nesting of a column counts before its name. */
@@ -142,7 +143,7 @@ export class RecordFields {
     this.plan = this.#planOfLayout;
     this.values = layout.cells === undefined ? given : this.#parseCells(given, layout.cells.decimalComma);
     if (this.plan.paths.length > 0) this.#followPaths();
-    if (this.plan.nesting.length > 0 && layout.cells === undefined)
+    if (this.plan.flattenableColumns.length > 0 && layout.cells === undefined)
       this.#flattenNested(layout.names.length + this.plan.paths.length, mayBeWrapped && layout.isJson === true);
     const { plan, values } = this;
     // Clear the slots that only the previous record filled, lowest bit first.
@@ -158,8 +159,9 @@ export class RecordFields {
       const current = record[slot] ?? null;
       const other = values[at];
       const isEmpty = isBlank(current) || (current === false && slot === FIELD.swapped);
-      const isVacant = slot === FIELD.failed ? !saysFailed(current) : current === null || (isEmpty && Boolean(other));
-      if (isVacant && other !== undefined) record[slot] = other;
+      const mayOverwrite =
+        slot === FIELD.failed ? !saysFailed(current) : current === null || (isEmpty && Boolean(other));
+      if (mayOverwrite && other !== undefined) record[slot] = other;
     }
     if (isRecord(record[FIELD.value])) this.#noteWrittenObject(record[FIELD.value] as object);
     return record;
@@ -234,15 +236,18 @@ export class RecordFields {
     }
     const inFileOrder = (list: FileColumn[]): FileColumn[] => list.sort((a, b) => a.at - b.at);
     const names = columns.map(({ name }) => name);
-    const mayWrap = !primary.some(({ slot }) => slot === FIELD.f) && this.#names.resemblesOperation(names) !== 'surely';
+    const mayBeLoggerRecord =
+      !primary.some(({ slot }) => slot === FIELD.f) && this.#names.resemblesOperation(names) !== 'surely';
     // In Ordeal's format, which the name `invokedAt` identifies, a result is never flattened.
-    const mayNest = ({ slot, rank }: FileColumn): boolean =>
+    const mayHoldFields = ({ slot, rank }: FileColumn): boolean =>
       rank === CANONICAL_RANK
         ? slot === FIELD.result && !names.includes('invokedAt')
         : rank > CANONICAL_RANK && NESTING_SLOTS.has(slot);
-    const nesting = [
-      ...primary.filter(mayNest),
-      ...unknown.filter((column) => mayWrap || (mayNest(column) && CALL_WRAPPER_NAME.test(column.name))),
+    const flattenableColumns = [
+      ...primary.filter(mayHoldFields),
+      ...unknown.filter(
+        (column) => mayBeLoggerRecord || (mayHoldFields(column) && CALL_WRAPPER_NAME.test(column.name)),
+      ),
     ];
     const outcomes = [...primary, ...secondary].filter(({ slot }) => slot === FIELD.outcome);
     const hasFlags = outcomes.some(({ isFlag }) => isFlag) || primary.some(({ slot }) => FLAG_SLOTS.has(slot));
@@ -261,8 +266,8 @@ export class RecordFields {
       primary: inFileOrder(primary),
       secondary,
       unknown: inFileOrder(unknown),
-      nesting,
-      nested: new Map(),
+      flattenableColumns,
+      flattenedPlans: new Map(),
       ...traits,
     };
   }
@@ -291,21 +296,21 @@ export class RecordFields {
   #flattenNested(length: number, mayBeWrapped: boolean): void {
     const { plan, values } = this;
     let hasObject = false;
-    for (const { at } of plan.nesting) hasObject ||= isRecord(values[at]);
+    for (const { at } of plan.flattenableColumns) hasObject ||= isRecord(values[at]);
     if (!hasObject) return;
     const context = { f: this.#findFunction(), hasFunction: this.columnOf(FIELD.f) !== undefined, mayBeWrapped };
     // A write may return the object that it stored.
     const topLevel = this.columnOf(FIELD.value);
     if (topLevel?.isAlias === false && isRecord(values[topLevel.at]))
       this.#noteWrittenObject(values[topLevel.at] as object);
-    const flattened = plan.nesting.filter(
+    const flattened = plan.flattenableColumns.filter(
       (outer) => isRecord(values[outer.at]) && this.#objects.holdsFields(outer, values[outer.at] as object, context),
     );
     if (flattened.length === 0) return;
     const cacheKey = flattened.map(({ at }) => `${at} ${Object.keys(values[at] as object).join('\n')}`).join('\0');
-    this.plan = plan.nested.get(cacheKey) ?? this.#buildFlattenedPlan(flattened, length);
+    this.plan = plan.flattenedPlans.get(cacheKey) ?? this.#buildFlattenedPlan(flattened, length);
     this.values = values.slice(0, length).concat(...flattened.map(({ at }) => Object.values(values[at] as object)));
-    plan.nested.set(cacheKey, this.plan);
+    plan.flattenedPlans.set(cacheKey, this.plan);
   }
 
   #buildFlattenedPlan(flattened: readonly FileColumn[], length: number): FieldPlan {
@@ -336,7 +341,7 @@ export class RecordFields {
     const { plan, values } = this;
     const topLevel = values[(this.columnOf(FIELD.f) ?? this.columnOf(FIELD.type))?.at ?? -1];
     if (typeof topLevel === 'string') return this.#standardName(topLevel);
-    for (const { at } of plan.nesting) {
+    for (const { at } of plan.flattenableColumns) {
       const object = values[at];
       if (!isRecord(object)) continue;
       for (const name in object) {

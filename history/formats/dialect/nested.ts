@@ -10,8 +10,8 @@ import { FIELD, type FieldNames, type FileColumn, normaliseName, UNKNOWN_SLOT } 
 
 /** Names of objects that hold all of a call's arguments, or its whole response. */
 export const CALL_WRAPPER_NAME = /^:?(?:args|arguments|input|response|output)$/i;
-const RESULT_SLOTS = [FIELD.result, FIELD.outcome, FIELD.swapped];
-const REPLY_SLOTS = [...RESULT_SLOTS, FIELD.value, FIELD.error, FIELD.failed, FIELD.found, FIELD.absent];
+const ANSWER_SLOTS = [FIELD.result, FIELD.outcome, FIELD.swapped];
+const ANY_REPLY_SLOTS = [...ANSWER_SLOTS, FIELD.value, FIELD.error, FIELD.failed, FIELD.found, FIELD.absent];
 const isUpdate = hasRole('puts', 'counts');
 const takesElement = hasRole('takes');
 
@@ -59,22 +59,29 @@ export class NestedObjects {
 
   /**
    * Whether a result is a reply such as `{"ok": true, "value": 1}`, and not a stored object. `isAlias` is set if its
-   * column has another name than `result`, such as `output`.
+   * column has another name than `result`, such as `output`. The first rule that applies decides:
+   * 1. It is no reply if an object with the same keys was written.
+   * 2. Under an alias, it is one if all its keys are known fields. Under `output` or `response`, one of ANSWER_SLOTS is
+   *    enough.
+   * 3. For an update, it is one if it is under an alias, is empty, or has one of ANY_REPLY_SLOTS.
+   * 4. For a read or a take, it is one if it is empty, has one of ANY_REPLY_SLOTS, or seems to be only a status:
+   *    `output: {"hit": false}`.
+   * 5. For any other function, it is none.
    */
   #isReply({ name, isAlias }: FileColumn, object: object, slots: readonly number[], f: string): boolean {
     const names = Object.keys(object);
     if (this.#writtenSignatures.size > 0 && this.#writtenSignatures.has(signatureOf(names))) return false;
     const has = (wanted: readonly number[]): boolean => slots.some((slot) => wanted.includes(slot));
     this.#hasReplies ||= isAlias && (f === 'put' || f === 'write');
-    if (isAlias && (!slots.includes(UNKNOWN_SLOT) || (CALL_WRAPPER_NAME.test(name) && has(RESULT_SLOTS)))) return true;
-    if (isUpdate(f) || f === 'cas' || f === 'delete') return isAlias || names.length === 0 || has(REPLY_SLOTS);
+    if (isAlias && (!slots.includes(UNKNOWN_SLOT) || (CALL_WRAPPER_NAME.test(name) && has(ANSWER_SLOTS)))) return true;
+    if (isUpdate(f) || f === 'cas' || f === 'delete') return isAlias || names.length === 0 || has(ANY_REPLY_SLOTS);
     // The results of other functions go to the model unchanged.
     if (f !== 'read' && f !== 'get' && !takesElement(f)) return false;
     const seemsStatusOnly =
       CALL_WRAPPER_NAME.test(name) &&
       this.#writtenSignatures.size === 0 &&
       (this.#hasReplies || Object.values(object).some((value) => typeof value === 'boolean'));
-    if (names.length > 0 && !has(REPLY_SLOTS) && !seemsStatusOnly) return false;
+    if (names.length > 0 && !has(ANY_REPLY_SLOTS) && !seemsStatusOnly) return false;
     this.#flattenedSignatures.set(signatureOf(names), name);
     return true;
   }

@@ -93,6 +93,13 @@ export interface OperationValues {
 /** A shape that is only suggested is taken at the end of the file, if nothing ruled it out. */
 export type ShapeEvidence = 'rules out' | 'none' | 'suggests' | 'proves';
 
+/**
+ * What one operation says about a shape. Values that do not fit rule it out. Examples of those that fit:
+ * - A completion with a version, `[7 3]` after `[nil 3]`, proves versions.
+ * - `read [x nil]` proves tuples. `write [x 1]` only suggests them, since the value may be a pair.
+ * - `read ["x"]` that returns 1 proves a key and arguments. `write [1]` suggests arguments.
+ * - Any value "proves" the plain shape, so the caller considers that shape last.
+ */
 export function weighShape(shape: ValueShape, { f, invoked, completed }: OperationValues): ShapeEvidence {
   // A read that never got under way may lack its key.
   if (isRead(f) && invoked === null && completed === undefined) return 'none';

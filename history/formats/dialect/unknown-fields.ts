@@ -2,6 +2,12 @@
  * Rejects a history file in which an unknown field appears to hold the key, value, result or outcome that its
  * operations lack, because a verdict without that field would be meaningless. The error suggests a `--columns` flag.
  * All other unknown fields are ignored.
+ *
+ * Each is looked for only if `--columns` does not name it, and the whole file lacks it:
+ * 1. The outcome, if all operations are ok: a field with an outcome on each, not always ok (`state: "timeout"`).
+ * 2. The value, if no write has one: see `guessValueField`.
+ * 3. The result, if no successful read has one: see `guessResultField`.
+ * 4. The key, if no operation has one: the first field that `looksLikeKey` and was not chosen above.
  */
 
 import type { Json, Operation } from '../../operation.ts';
@@ -12,7 +18,7 @@ import { collapseValue, type UnreadField } from '../doubts/unread-fields.ts';
 import { HistoryError } from '../format.ts';
 import { addClientAdvice, addColumnsAdvice, formatColumnsOption } from './columns.ts';
 import { type Columns, FIELD, guessField, normaliseName } from './field-names.ts';
-import { isStatus, parseOutcome } from './vocabulary.ts';
+import { isGenericStatus, parseOutcome } from './vocabulary.ts';
 
 /** Fields that vary between operations but are not keys. */
 const HARMLESS =
@@ -32,7 +38,8 @@ export function requireNoEssentialFieldIgnored(
 ): void {
   const fields = unknown.filter(({ name }) => !isHarmless(name));
   if (fields.length === 0) return;
-  const hasNoData = ({ value, result }: Operation): boolean => value === null && (result === null || isStatus(result));
+  const hasNoData = ({ value, result }: Operation): boolean =>
+    value === null && (result === null || isGenericStatus(result));
   /** The positions of some operations, if none of them has a value. */
   const findAllWithoutData = (matches: (operation: Operation) => boolean): number[] =>
     operations.every((operation) => !matches(operation) || hasNoData(operation))
@@ -54,9 +61,10 @@ export function requireNoEssentialFieldIgnored(
   );
   const keyless = columns.key === undefined && operations.every(({ key, f }) => key === null && f !== 'txn');
   const keyCandidates = keyless ? fields.filter((field) => looksLikeKey(field, operations)) : [];
-  const others = [...fields.filter((field) => !keyCandidates.includes(field)), ...keyCandidates];
-  const value = writes.length === 0 ? undefined : guessValueField(others, operations, writes, keyCandidates);
-  const result = reads.length === 0 ? undefined : guessResultField(others, operations, reads, value);
+  const fieldsWithKeysLast = [...fields.filter((field) => !keyCandidates.includes(field)), ...keyCandidates];
+  const value =
+    writes.length === 0 ? undefined : guessValueField(fieldsWithKeysLast, operations, writes, keyCandidates);
+  const result = reads.length === 0 ? undefined : guessResultField(fieldsWithKeysLast, operations, reads, value);
   const key = keyCandidates.find((field) => field !== value && field !== result && field !== outcome);
   const guesses = Object.entries({ key, value, result: result === value ? undefined : result, outcome });
   const suggestedColumns = guesses.flatMap(([field, found]) =>

@@ -35,6 +35,7 @@ const normaliseWord = (word: string): string =>
 
 export const isYes = (value: Json | undefined): boolean =>
   typeof value === 'boolean' ? value : /^(?:true|t|yes|y|1)$/i.test(String(value));
+/** Also true of an empty field and of placeholders such as "-" and "nil", unlike in `parseBoolean`. */
 export const isNo = (value: Json): boolean => /^(?:|-|0|none|nil|null|no|n|false|f)$/i.test(String(value));
 export const isNoError = (error: Json): boolean => !error || isNo(error) || /^ok$/i.test(String(error));
 
@@ -45,18 +46,21 @@ export const isNoError = (error: Json): boolean => !error || isNo(error) || /^ok
 export const saysFailed = (value: Json | undefined): boolean =>
   isYes(value) || (typeof value === 'string' && FAILURE_WORD.test(value.toLowerCase()));
 
-/** Whether a result is a generic status word instead of a value. */
-export const isStatus = (result: Json | undefined): boolean =>
+/** Whether a result is one of the few words that any tool uses as a status, such as "ok", "failed" or "timeout". */
+export const isGenericStatus = (result: Json | undefined): boolean =>
   typeof result === 'string' && /^(?:(?:ok|success|succeeded)$|(?:fail|failed|failure|error|timeout)\b)/i.test(result);
 
 /** How status words begin or end. It keeps values such as "yes" or "end" from being parsed as outcomes. */
 const STATUS_START =
   /^(?::|err|no|key|un|in|time|fail|cas|conn|context|deadline|[a-z]+(?:ed|ful|ous|match|flict)$|ok$|done$|maybe$)/i;
 
-/** Wider than `isStatus`: whether a result would be a status if nobody wrote it. */
-export const resemblesStatus = (result: Json): boolean =>
+/**
+ * Whether a result reads as an outcome: a generic status, or a store's own word such as "stored" or "ErrNoKey". It may
+ * still be data, if a client wrote it.
+ */
+export const isOutcomeWord = (result: Json): boolean =>
   typeof result === 'string' &&
-  (result === 'OK' || isStatus(result) || (STATUS_START.test(result) && parseOutcome(result) !== undefined));
+  (result === 'OK' || isGenericStatus(result) || (STATUS_START.test(result) && parseOutcome(result) !== undefined));
 
 /** Whether a logger may write this into a field that is not used. */
 export const isBlank = (value: Json = null): boolean => value === null || value === '' || value === 0;
@@ -112,6 +116,13 @@ export function parseOutcome(word: Json): ReportedOutcome | undefined {
   return outcomeCache.get(word);
 }
 
+/**
+ * The first rule that applies decides:
+ * 1. 404, or a text such as "key not found", is 'absent'.
+ * 2. Any other HTTP status goes by its number.
+ * 3. A word in TYPES or STATUSES has the outcome listed there, unless that is 'invoke'.
+ * 4. A text that contains a FAILURE_WORD is 'info'.
+ */
 function parseOutcomeText(word: string): ReportedOutcome | undefined {
   const text = normaliseWord(word);
   const status = Number(/^(?:http[/\d.]* )?([2-5]\d\d)\b/.exec(text)?.[1] ?? 0);

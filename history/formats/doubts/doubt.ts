@@ -33,7 +33,7 @@ export interface Doubt {
   readonly places: readonly RecordLocation[];
   /** The likeliest comes first. None if the field sets records apart, but does not behave like an outcome. */
   readonly choices: readonly AlternativeReading[];
-  /** Set for weak evidence, which counts only if one of these operations is part of a violation's proof. */
+  /** Set for weak evidence, which counts only if one of these operations is among the few that show a violation. */
   readonly countsOnlyInProof?: boolean;
   /** What to do if no flag can read the field. */
   readonly remedy?: string;

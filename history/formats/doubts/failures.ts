@@ -16,8 +16,9 @@ import { collapseValue } from './unread-fields.ts';
 export class FailureCollector {
   /** The errors and statuses of the operations that did not succeed, by field and position. */
   readonly #failures = new Map<string, Json[]>();
-  /** The positions of the operations whose failure we understand, and of those that have a value all the same. */
+  /** The positions of the operations whose failure is understood, such as a timeout. */
   readonly #explained = new Set<number>();
+  /** The positions of the other failed operations whose record has a value or a result. */
   readonly #withValue = new Set<number>();
 
   /** Takes the record that completes an operation. */
@@ -50,7 +51,10 @@ export class FailureCollector {
     this.#failures.set(name, reported);
   }
 
-  /** @param resultName the file's name for the result field, which may have held a status */
+  /**
+   * @param resultName what the imported file calls its result field, such as "output". That field may have held a
+   * status.
+   */
   summarise(
     operations: readonly Operation[],
     resultName: string | undefined,

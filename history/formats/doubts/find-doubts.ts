@@ -25,7 +25,7 @@ export interface UnreadData {
   readonly failures: readonly UnreadField[];
   /** The operations that failed for no known reason, each with whether its record has a value. */
   readonly unexplainedFailures: ReadonlyMap<number, boolean>;
-  /** The file's name for the result. */
+  /** What the imported file calls its result field, such as "output". */
   readonly resultName: string | undefined;
   locationAt(position: number): RecordLocation;
 }

@@ -50,7 +50,8 @@ export class UnknownOutcomes {
     const hasSuccess =
       operations.some(({ f, outcome }) => outcome === 'ok' && !returnsFoundValue(f)) ||
       counted.some(({ updates, answers }) => updates > 0 && answers > 0);
-    // If no update is known to have succeeded, the commonest word on updates is taken for success.
+    // If no update is known to have succeeded, the commonest word on updates is taken for success. Otherwise -1 matches
+    // no word's count.
     const successUpdateCount = hasSuccess ? -1 : Math.max(1, ...counted.map(({ updates }) => updates));
     const marks = [...this.#words].map(([word, { field, updates, answers }]): OutcomeMark => {
       // A word found only on reads suggests "not found", and one found only on cas and lock requests a refusal.

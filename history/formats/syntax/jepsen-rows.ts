@@ -11,11 +11,12 @@ import { ValueReader } from './value-reader.ts';
  * A fast path for rows whose value needs no parser. Its groups: 1 log prefix, 2 process, 3 type, 4 function, 5 integer
  * value, 6 and 7 a pair of integers, 8 error.
  */
-const USUAL_ROW =
+const FAST_PATH_ROW =
   /^(INFO +jepsen\.util - )?(\d+)\t(:invoke|:ok|:fail|:info)\t(:[a-z]+)\t(?:nil|(0|[1-9]\d{0,8})|\[(0|[1-9]\d{0,8}) (0|[1-9]\d{0,8})\]|(?<=:(?:fail|info)\t:[a-z]+\t):([a-z-]+))$/;
 const ROW = /(?:^|\s)(:?[^\s:]+)[ \t]+(:(?:invoke|ok|fail|info))[ \t]+(:[^\s]+)(?:[ \t]+(.*))?$/s;
 /** Like ROW, but without colons. Only numbers and timestamps may precede the event. */
-const BARE_ROW = /^\s*(?:[\d:.,TZ/-]+[ \t]+)*(\d+)[ \t]+(invoke|ok|fail|info)[ \t]+([a-z][\w-]*)(?:[ \t]+(.*))?$/s;
+const ROW_WITHOUT_COLONS =
+  /^\s*(?:[\d:.,TZ/-]+[ \t]+)*(\d+)[ \t]+(invoke|ok|fail|info)[ \t]+([a-z][\w-]*)(?:[ \t]+(.*))?$/s;
 /**
  * Matches a malformed or truncated event. The signs are a type after a tab, a process with a keyword in one of the next
  * two tab-separated fields, or a jepsen.util log line with any whitespace between its fields.
@@ -41,7 +42,7 @@ export interface LineRecord {
 }
 
 export function parseUsualRow(line: string): LineRecord | null {
-  const row = USUAL_ROW.exec(line);
+  const row = FAST_PATH_ROW.exec(line);
   if (row === null) return null;
   const value = row[5] !== undefined ? Number(row[5]) : row[6] === undefined ? null : [Number(row[6]), Number(row[7])];
   return {
@@ -55,7 +56,7 @@ export function parseUsualRow(line: string): LineRecord | null {
  * after an earlier row in that form (`hadCells`).
  */
 export function parseJepsenRow(line: string, lineNumber: number, hadCells: boolean): LineRecord | null {
-  const match = ROW.exec(line) ?? BARE_ROW.exec(line);
+  const match = ROW.exec(line) ?? ROW_WITHOUT_COLONS.exec(line);
   const [processText = '', type = '', f = '', rest = ''] =
     match?.slice(1) ?? (hadCells || /invoke|:info/.test(line) ? splitSpreadsheetRow(line) : []);
   if (type === '') return null;

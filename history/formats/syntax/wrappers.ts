@@ -16,7 +16,7 @@ export class WrapperScanner {
   readonly #reader: ValueReader;
   readonly #fields: FieldNames;
   readonly #audit: ReadAudit;
-  #isOperation: ReturnType<FieldNames['resemblesOperation']> = 'no';
+  #outerResemblesOperation: ReturnType<FieldNames['resemblesOperation']> = 'no';
   /** The number of objects that enclose the reader. */
   depth = 0;
   /** Whether the file has had a wrapper. */
@@ -31,8 +31,8 @@ export class WrapperScanner {
   /** Enters the next object if it is a wrapper. An operation is never a wrapper, even if it holds lists. */
   enter(): boolean {
     const reader = this.#reader;
-    this.#isOperation = this.#fields.resemblesOperation(this.#peekNames());
-    if (this.#isOperation === 'surely') return false;
+    this.#outerResemblesOperation = this.#fields.resemblesOperation(this.#peekNames());
+    if (this.#outerResemblesOperation === 'surely') return false;
     const { position, line } = reader;
     reader.position++;
     this.depth = 1;
@@ -90,7 +90,7 @@ export class WrapperScanner {
   #holdsRecords(name: string, firstItemNames: readonly string[]): boolean {
     const isNamed = RECORD_LIST_NAME.test(name);
     const hasRecords = this.#fields.canFormRecord(firstItemNames);
-    return this.#isOperation === 'no'
+    return this.#outerResemblesOperation === 'no'
       ? isNamed || (hasRecords && this.#reader.json && this.#fields.resemblesOperation(firstItemNames) !== 'no')
       : isNamed && hasRecords;
   }

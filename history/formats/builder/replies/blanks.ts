@@ -21,10 +21,10 @@ export function clearBlankResults(builder: HistoryBuilder): void {
     if (!isUpdate(f) && !isConditional(f)) continue;
     // Elsewhere, 0 may be an offset, a total or a refusal.
     const isCasWithSuccessFlag = f === 'cas' && (builder.replies.signalsInFile & SIGNAL.succeeded) !== 0;
-    const isEmpty = (result: Json): boolean =>
+    const isPlaceholder = (result: Json): boolean =>
       isBlank(result) && (result !== 0 || f === 'write' || f === 'put' || isCasWithSuccessFlag);
     const returnsData = builder.operations.some(
-      (operation) => operation.f === f && operation.outcome === 'ok' && !isEmpty(operation.result),
+      (operation) => operation.f === f && operation.outcome === 'ok' && !isPlaceholder(operation.result),
     );
     if (returnsData) continue;
     // A write without a value may have it in its completion.
@@ -59,20 +59,23 @@ export function chooseReadResultField(builder: HistoryBuilder): void {
   // A log's poll has an argument, but is still called dequeue here.
   const hasPolls = [...builder.functions.keys()].some((name) => /poll/i.test(String(name)));
   const reads = findOkPositions(builder, (f) => returnsFoundValue(f) && !(hasPolls && f === 'dequeue'));
-  const hasResult = (position: number): boolean => replies.has(position, SIGNAL.result);
+  const recordHasResultField = (position: number): boolean => replies.has(position, SIGNAL.result);
   const written = createWrittenValueSet(operations);
-  const usesResultField = reads.some((position) => hasResult(position) && !isBlank(builder.at(position).result));
+  const isDataInResultField = reads.some(
+    (position) => recordHasResultField(position) && !isBlank(builder.at(position).result),
+  );
   const mayBeReadResult = (value: Json | undefined): boolean => !isBlank(value) && value !== FINAL_READ;
-  const usesValueField = !usesResultField && reads.some((position) => mayBeReadResult(replies.valueFields[position]));
+  const isDataInValueField =
+    !isDataInResultField && reads.some((position) => mayBeReadResult(replies.valueFields[position]));
   for (const position of reads) {
     const read = builder.at(position);
     if (isBlank(read.value)) read.value = null;
-    if (usesValueField && hasResult(position)) {
+    if (isDataInValueField && recordHasResultField(position)) {
       builder.takeValueAsResult(position);
       builder.assume(position, RESULT_IN_VALUE_NOTE);
     } else if (
-      usesResultField &&
-      !hasResult(position) &&
+      isDataInResultField &&
+      !recordHasResultField(position) &&
       read.result !== null &&
       isBlank(read.result) &&
       !written.has(read.result)

@@ -28,8 +28,23 @@ export function resolveFlags(builder: HistoryBuilder, reading: FileReading): voi
 }
 
 /**
- * Decides what a false `ok` means on each operation: a refused cas or lock request, a read that found nothing, or an
- * unused field. Without evidence for any of these, the operation becomes indeterminate.
+ * Decides what a false `ok` means on each operation. For each kind of function, the first rule that applies decides.
+ *
+ * A cas or lock request:
+ * 1. It returned false, if the store replied (`{status: 200, ok: false}`) or reads and puts do not use the flag.
+ * 2. It failed definitely, if the file reports other failures in an error field.
+ * 3. Otherwise it is indeterminate.
+ *
+ * A read:
+ * 1. It stays ok if reads and puts do not use the flag. So does a read with a value, if the store replied or the flag
+ *    is only missing.
+ * 2. It is indeterminate if nothing shows a reply, or if puts have both true and false.
+ * 3. It found nothing, if other reads have true, as with Go's `value, ok`. Otherwise it stays as it is.
+ *
+ * Any other update:
+ * 1. It is indeterminate if puts use the flag.
+ * 2. It stays ok if the store replied, or reads and puts do not use the flag.
+ * 3. Otherwise it is indeterminate.
  */
 function resolveSuccessFlag(builder: HistoryBuilder, { fields }: FileReading): void {
   const { replies } = builder;
@@ -37,50 +52,50 @@ function resolveSuccessFlag(builder: HistoryBuilder, { fields }: FileReading): v
   if (builder.operations.every(({ outcome }, position) => isTrue(position) || outcome !== 'ok')) return;
   const reads = findOkPositions(builder, returnsFoundValue);
   const puts = findOkPositions(builder, putsValue);
-  const isSetByReads = reads.some(isTrue);
-  const isSetByPuts = puts.some(isTrue);
+  const someReadHasTrue = reads.some(isTrue);
+  const somePutHasTrue = puts.some(isTrue);
   const functionsWithTrue = collectFunctionNames(builder.operations.filter((_, position) => isTrue(position)));
   const omitsFalse = (replies.signalsInFile & SIGNAL.notSucceeded) === 0;
   // A missing flag counts as false if the file never writes false, and the flag is evidently in use for this function.
-  const isFalse = (position: number): boolean =>
+  const countsAsFalse = (position: number): boolean =>
     !replies.has(position, SIGNAL.succeeded | SIGNAL.declared) &&
     (replies.has(position, SIGNAL.notSucceeded) ||
-      (omitsFalse && (functionsWithTrue.has(builder.at(position).f) || (isSetByReads && isSetByPuts))));
+      (omitsFalse && (functionsWithTrue.has(builder.at(position).f) || (someReadHasTrue && somePutHasTrue))));
   const written = createWrittenValueSet(builder.operations);
   const hasValue = (position: number): boolean => !isBlank(builder.at(position).result);
   // A read that returns a written value has succeeded, whatever its flag says.
-  const isOnlyForConditionals =
-    !isSetByReads &&
-    !isSetByPuts &&
+  const readsSucceedWithoutTrue =
+    !someReadHasTrue &&
+    !somePutHasTrue &&
     reads.some((position) => hasValue(position) && written.has(builder.at(position).result));
   // Where reads lack the flag, a logger may write it only for failures.
-  const isUnusedByReadsAndPuts = isOnlyForConditionals && (functionsWithTrue.size > 0 || reads.some(isFalse));
+  const isUnusedByReadsAndPuts = readsSucceedWithoutTrue && (functionsWithTrue.size > 0 || reads.some(countsAsFalse));
   const hasErrorField = (fields.error ?? fields.failed) !== undefined;
-  const putsUseFlag = isSetByPuts || (puts.some(isFalse) && !puts.every(isFalse));
-  const putsFailByFlag = isSetByPuts && puts.some(isFalse);
+  const putsUseFlag = somePutHasTrue || (puts.some(countsAsFalse) && !puts.every(countsAsFalse));
+  const putsHaveTrueAndFalse = somePutHasTrue && puts.some(countsAsFalse);
   // If real failures come with an error, a false without one is a definite refusal.
-  const explainsFailures = hasErrorField && !(isSetByPuts && [...puts, ...reads].some(isFalse));
+  const failuresComeWithError = hasErrorField && !(somePutHasTrue && [...puts, ...reads].some(countsAsFalse));
 
-  for (const position of findOkPositions(builder, isKnownFunction).filter(isFalse)) {
+  for (const position of findOkPositions(builder, isKnownFunction).filter(countsAsFalse)) {
     const operation = builder.at(position);
     const { f } = operation;
-    const isExplicit = replies.has(position, SIGNAL.notSucceeded);
+    const isFalseWrittenOut = replies.has(position, SIGNAL.notSucceeded);
     // Whether something other than the flag shows that the store replied.
-    const isAnswered =
-      replies.has(position, SIGNAL.status) || (hasErrorField && !isSetByPuts && functionsWithTrue.size > 0);
+    const hasStoreReplied =
+      replies.has(position, SIGNAL.status) || (hasErrorField && !somePutHasTrue && functionsWithTrue.size > 0);
     if (isConditional(f)) {
-      if (isAnswered || isUnusedByReadsAndPuts) operation.result = false;
-      else if (explainsFailures) operation.outcome = 'fail';
+      if (hasStoreReplied || isUnusedByReadsAndPuts) operation.result = false;
+      else if (failuresComeWithError) operation.outcome = 'fail';
       else builder.markIndeterminate(position, NO_REASON_NOTE);
     } else if (returnsFoundValue(f)) {
-      if (isUnusedByReadsAndPuts || (hasValue(position) && (isAnswered || !isExplicit))) continue;
+      if (isUnusedByReadsAndPuts || (hasValue(position) && (hasStoreReplied || !isFalseWrittenOut))) continue;
       // Where writes fail by this flag, a false may be a failure that the status does not show.
-      if (!isAnswered || putsFailByFlag) builder.markIndeterminate(position, NO_REASON_NOTE);
-      else if (isSetByReads) {
+      if (!hasStoreReplied || putsHaveTrueAndFalse) builder.markIndeterminate(position, NO_REASON_NOTE);
+      else if (someReadHasTrue) {
         operation.result = null;
         builder.assume(position, FOUND_NOTHING_NOTE);
       }
-    } else if (putsUseFlag || !(isAnswered || isUnusedByReadsAndPuts))
+    } else if (putsUseFlag || !(hasStoreReplied || isUnusedByReadsAndPuts))
       builder.markIndeterminate(position, NO_REASON_NOTE);
     else builder.assume(position, FLAG_UNUSED_NOTE);
   }

@@ -22,11 +22,11 @@ export const SIGNAL = {
   swapped: 16,
   notSwapped: 32,
   /** A status word or an event's type gave the outcome. */
-  status: 64,
+  hasStatus: 64,
   /** The user declared the outcome with `--columns`. */
-  declared: 128,
+  outcomeSetByUser: 128,
   /** The record has a field for the result. */
-  result: 256,
+  hasResultField: 256,
 } as const;
 
 /** Whether the store may answer "no", as to a cas or a lock request. */
@@ -79,6 +79,7 @@ export class ReplySignals {
     this.signalsInFile |= bits;
   }
 
+  /** Whether the operation has any of these signals. */
   has(position: number, bits: number): boolean {
     return ((this.#signals.at(position) ?? 0) & bits) !== 0;
   }

@@ -1,18 +1,30 @@
 /**
  * Decides whether the result field of an imported history holds statuses, such as "OK" or "timeout", instead of values,
- * and converts those to outcomes. There are two cases:
+ * and converts those to outcomes. `at` is an operation's position in the file.
  *
- * - All operations return a status, and the value read is in the value field: `{op: get, value: 5, result: OK}`.
- * - Only updates do, as in Redis, where SET returns "OK" and GET returns the value.
+ * An outcome word is a text that reads as an outcome: a generic status ("ok", "failed", "timeout"), or a store's own
+ * word ("stored", "ErrNoKey"). A result is unwritten if no operation wrote that value; a written one may be data.
  *
- * A word that some operation wrote may be data, so it is no evidence for either. `at` is an operation's position in the
- * file. SIGNAL.result says that its record has a result field, and SIGNAL.status that it already has a status.
+ * Two questions are answered for the whole file:
+ *
+ * A. Do updates return statuses, as SET does in Redis? Yes if one returns an unwritten outcome word (`put 5 → "OK"`),
+ * or if all their results, booleans aside, say ok and some differ from the argument (`put 5 → 200`).
+ *
+ * B. Do reads return statuses? Yes if no read's result is clearly data, and one says ok. That one must have another
+ * value beside it (`{op: get, value: 5, result: OK}`) or, given A, be an unwritten outcome word.
+ *
+ * Then these results are converted:
+ * 1. Given B, those of all reads, and any text or HTTP status of an update. Rules 2 to 4 apply only without B.
+ * 2. Given A, an update's outcome word, if it is unwritten or some update says ok.
+ * 3. Given A and an update that says ok, any unwritten text from FUNCTIONS_WITHOUT_TEXT_RESULT: `put 5 → "busy"`.
+ * 4. Given A, a read's unwritten outcome word other than ok, if its record has no status yet: `get → "timeout"`.
+ * 5. An unknown function's generic status, if its record is a whole operation with no status yet: `sell → "failed"`.
  */
 
 import type { Json } from '../../../operation.ts';
 import { returnsFoundValue } from '../../../operation-names.ts';
 import { isEventDialect } from '../../dialect/dialect.ts';
-import { isBlank, isStatus, parseOutcome, resemblesStatus } from '../../dialect/vocabulary.ts';
+import { isBlank, isGenericStatus, isOutcomeWord, parseOutcome } from '../../dialect/vocabulary.ts';
 import type { HistoryBuilder } from '../builder.ts';
 import { toOperationOutcome } from '../outcomes.ts';
 import { isKnownFunction, SIGNAL } from './signals.ts';
@@ -22,75 +34,86 @@ import { createWrittenValueSet } from './written-values.ts';
 const FUNCTIONS_WITHOUT_TEXT_RESULT = ['write', 'put', 'cas', 'delete'];
 const HTTP_OK = 200;
 
-const mayBeStatus = (result: Json): boolean => result === HTTP_OK || resemblesStatus(result);
+const isOutcomeWordOr200 = (result: Json): boolean => result === HTTP_OK || isOutcomeWord(result);
 
-/** @param name the file's name for the result */
-export function resolveStatusResults(builder: HistoryBuilder, name: string): void {
+/** @param resultFieldName what the imported file calls its result field, such as "output"; used in error messages */
+export function resolveStatusResults(builder: HistoryBuilder, resultFieldName: string): void {
   const { operations, replies } = builder;
-  if (!operations.some((operation) => operation.f !== 'txn' && mayBeStatus(operation.result))) return;
+  if (!operations.some((operation) => operation.f !== 'txn' && isOutcomeWordOr200(operation.result))) return;
   const reads: number[] = [];
   const updates: number[] = [];
-  const others: number[] = [];
+  const unknownCalls: number[] = [];
   operations.forEach((operation, at) => {
     if (operation.f !== 'txn' && replies.has(at, SIGNAL.result) && operation.result !== null && operation.result !== '')
-      (returnsFoundValue(operation.f) ? reads : isKnownFunction(operation.f) ? updates : others).push(at);
+      (returnsFoundValue(operation.f) ? reads : isKnownFunction(operation.f) ? updates : unknownCalls).push(at);
   });
   const written = createWrittenValueSet(operations);
   const resultAt = (at: number): Json => builder.at(at).result;
-  const hasStatusWord = (at: number): boolean => resemblesStatus(resultAt(at));
   const isUnwritten = (at: number): boolean => !written.has(resultAt(at));
-  const saysOk = (at: number): boolean => mayBeStatus(resultAt(at)) && parseOutcome(resultAt(at)) === 'ok';
-  const isEcho = (at: number): boolean => resultAt(at) === builder.at(at).value;
+  const isUnwrittenOutcomeWord = (at: number): boolean => isOutcomeWord(resultAt(at)) && isUnwritten(at);
+  const saysOk = (at: number): boolean => isOutcomeWordOr200(resultAt(at)) && parseOutcome(resultAt(at)) === 'ok';
+
+  // Question A.
+  const equalsArgument = (at: number): boolean => resultAt(at) === builder.at(at).value;
   // An append may return the concatenated text, which nobody wrote as such, but which ends with its argument.
-  const provesStatus = (at: number): boolean =>
-    hasStatusWord(at) && isUnwritten(at) && !String(resultAt(at)).endsWith(String(builder.at(at).value));
+  const endsWithArgument = (at: number): boolean => String(resultAt(at)).endsWith(String(builder.at(at).value));
   const nonBooleanUpdates = updates.filter((at) => typeof resultAt(at) !== 'boolean');
   const updatesReturnStatus =
-    updates.some(provesStatus) || (nonBooleanUpdates.every(saysOk) && !nonBooleanUpdates.every(isEcho));
+    updates.some((at) => isUnwrittenOutcomeWord(at) && !endsWithArgument(at)) ||
+    (nonBooleanUpdates.every(saysOk) && !nonBooleanUpdates.every(equalsArgument));
+
+  // Question B.
   const hasOtherValue = (at: number): boolean =>
     !isBlank(replies.valueFields[at]) && replies.valueFields[at] !== resultAt(at);
-  const isReadWithOkStatus = (at: number): boolean =>
-    saysOk(at) && (hasOtherValue(at) || (updatesReturnStatus && hasStatusWord(at) && isUnwritten(at)));
-  const mayHaveStatus = (at: number): boolean =>
-    mayBeStatus(resultAt(at)) || (isUnwritten(at) && isTextOrStatusCode(resultAt(at)));
-  const allReturnStatus = reads.some(isReadWithOkStatus) && reads.every(mayHaveStatus);
-  const updatesReturnOk = updatesReturnStatus && updates.some(saysOk);
+  const isAcknowledgement = (at: number): boolean =>
+    saysOk(at) && (hasOtherValue(at) || (updatesReturnStatus && isUnwrittenOutcomeWord(at)));
+  const isClearlyData = (at: number): boolean =>
+    !isOutcomeWordOr200(resultAt(at)) && (written.has(resultAt(at)) || !isTextOrHttpCode(resultAt(at)));
+  const readsReturnStatus = reads.some(isAcknowledgement) && !reads.some(isClearlyData);
+  const someUpdateSaysOk = updatesReturnStatus && updates.some(saysOk);
 
-  const isStatusOfUpdate = (at: number): boolean => {
-    if (allReturnStatus) return isTextOrStatusCode(resultAt(at));
-    if (hasStatusWord(at)) return updatesReturnStatus && (updatesReturnOk || isUnwritten(at));
+  // Rules 1, 2 and 3.
+  const shouldConvertUpdate = (at: number): boolean => {
+    if (readsReturnStatus) return isTextOrHttpCode(resultAt(at));
+    if (isOutcomeWord(resultAt(at))) return updatesReturnStatus && (someUpdateSaysOk || isUnwritten(at));
     return (
-      updatesReturnOk &&
+      someUpdateSaysOk &&
       typeof resultAt(at) === 'string' &&
       isUnwritten(at) &&
       FUNCTIONS_WITHOUT_TEXT_RESULT.includes(builder.at(at).f)
     );
   };
+  // Rule 4.
   const isFailedRead = (at: number): boolean =>
-    updatesReturnStatus && hasStatusWord(at) && isUnwritten(at) && !saysOk(at) && !replies.has(at, SIGNAL.status);
-  const isStatusOfOther = (at: number): boolean =>
-    isStatus(resultAt(at)) && !isEventDialect(builder.dialect) && !replies.has(at, SIGNAL.status);
-  const statuses = [
-    ...updates.filter(isStatusOfUpdate),
-    ...(allReturnStatus ? reads : reads.filter(isFailedRead)),
-    ...others.filter(isStatusOfOther),
+    updatesReturnStatus && isUnwrittenOutcomeWord(at) && !saysOk(at) && !replies.has(at, SIGNAL.status);
+  // Rule 5.
+  const shouldConvertUnknownCall = (at: number): boolean =>
+    isGenericStatus(resultAt(at)) && !isEventDialect(builder.dialect) && !replies.has(at, SIGNAL.status);
+  const toConvert = [
+    ...updates.filter(shouldConvertUpdate),
+    ...(readsReturnStatus ? reads : reads.filter(isFailedRead)),
+    ...unknownCalls.filter(shouldConvertUnknownCall),
   ];
-  for (const at of statuses.sort((a, b) => a - b)) convertResultToOutcome(builder, at, name);
+  for (const at of toConvert.sort((a, b) => a - b)) convertResultToOutcome(builder, at, resultFieldName);
 }
 
-const isTextOrStatusCode = (result: Json): boolean =>
+const isTextOrHttpCode = (result: Json): boolean =>
   typeof result === 'string' || (typeof result === 'number' && parseOutcome(result) !== undefined);
 
-function convertResultToOutcome(builder: HistoryBuilder, at: number, name: string): void {
+function convertResultToOutcome(builder: HistoryBuilder, at: number, resultFieldName: string): void {
   const { replies, fields } = builder;
   const operation = builder.at(at);
   const word = operation.result;
-  const isDeclared = replies.has(at, SIGNAL.declared);
-  const reported = isDeclared ? 'ok' : parseOutcome(word);
-  if (reported === undefined) fields.onUnknownOutcome(name, word, builder.completionLines.at(at) as number, operation);
+  // An outcome that the user set with `--columns` must stay. Taking the word as ok leaves it unchanged.
+  const isOutcomeSetByUser = replies.has(at, SIGNAL.declared);
+  const reported = isOutcomeSetByUser ? 'ok' : parseOutcome(word);
+  if (reported === undefined)
+    fields.onUnknownOutcome(resultFieldName, word, builder.completionLines.at(at) as number, operation);
+  // The word may replace an ok. It replaces another outcome only with a definite failure, and only if no status gave
+  // that outcome.
   const mayOverrideOutcome = operation.outcome === 'ok' || (reported === 'fail' && !replies.has(at, SIGNAL.status));
   if (mayOverrideOutcome) operation.outcome = toOperationOutcome(operation.f, reported ?? 'info');
-  if (reported === 'info' && !isStatus(word)) operation.error ??= String(word);
+  if (reported === 'info' && !isGenericStatus(word)) operation.error ??= String(word);
   operation.result = null;
   if (reported === 'ok' && returnsFoundValue(operation.f)) builder.takeValueAsResult(at);
   replies.add(at, SIGNAL.status);

@@ -38,8 +38,8 @@ export class TimeParser {
   #previousSeconds: number | null = null;
 
   /**
-   * Returns null for a missing time and undefined for an invalid one. `unit` is nanoseconds per unit of a numeric
-   * value, if known.
+   * Returns null for a missing time, which files also write as -1 or "", and undefined for an invalid one. `unit` is
+   * nanoseconds per unit of a numeric value, if known.
    */
   read(value: Json | undefined, unit?: number): number | null | undefined {
     if (unit === undefined && Number.isSafeInteger(value) && value !== -1) return value as number;
@@ -120,6 +120,8 @@ export class TimeParser {
       (most, { invokedAt, completedAt }) => Math.max(most, completedAt ?? invokedAt),
       first,
     );
+    // Times with a named unit are in nanoseconds already. For plain numbers, guess: a Unix time by its size
+    // (1700000000000 is in milliseconds), or else seconds if there are fractions. Other numbers are not scaled.
     const epochUnit = isUnitless ? inferEpochUnit(Number(base) + first, last - first) : undefined;
     const guessedUnit = epochUnit ?? (this.#hasFractions ? 1e9 : undefined);
     const origin =

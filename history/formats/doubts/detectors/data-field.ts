@@ -14,7 +14,7 @@ const mayReturnData = (f: string): boolean => hasComputedResult(f) || f === 'add
 
 /**
  * @param wasWritten whether some operation wrote this value
- * @param resultName the file's name for the result
+ * @param resultName what the imported file calls its result field, such as "output"
  */
 export function suspectDataField(
   { name, atInvocation, atCompletion }: UnreadField,

@@ -6,6 +6,17 @@
  * The ok operations are grouped by their word. A read that returned a value did succeed, so an outcome field has one
  * word on all such reads, and few words in all, whereas a node, a serial number or a size has many. That word, or else
  * the commonest one on updates, is taken to mean success, and the other groups are suspects.
+ *
+ * `suspectOutcomeField` goes through these steps:
+ * 1. Give up on a measurement (`size`), on too few or too many words, and on a text that a client wrote.
+ * 2. If reads with a value have several words that no update has ("hit", "cached"), start again with the updates alone.
+ *    If they have several other words, the field is no outcome.
+ * 3. Choose the word for success, and check that the words look like outcomes, unlike "n2" or a rising term.
+ * 4. Suspect each other word, on the functions where it may mark a failure.
+ * 5. If the word for success is uncertain, add the opposite hypothesis, and put the likelier one first.
+ *
+ * For example, if `gave_up` is false on all reads and 98 puts, and true on 2 puts, the first suggestion is
+ * `info=gave_up:true`. NO_WORD is the word of an empty field. The blank words are NO_WORD, "false" and "0".
  */
 
 import { isRecord, type Json, type Operation } from '../../../operation.ts';
@@ -33,13 +44,13 @@ const ANY_TEXT = '*';
  * Names of free-text fields, which count only if they speak of a failure. A message is treated so only if some read
  * that returned a value has one too.
  */
-const REMARK_NAME = /^(?:debug|phase|tag|label)$/;
+const FREE_TEXT_NAME = /^(?:debug|phase|tag|label)$/;
 const MESSAGE_NAME = /^(?:note|message|msg|comment|remark)$/;
 /**
  * These fields are often unrelated to the outcome. Unless they mention a failure, the only marks suggested for them
  * make operations indeterminate.
  */
-const ASIDE_NAME = /^(?:comment|remark|level)$/;
+const OFTEN_UNRELATED_NAME = /^(?:comment|remark|level)$/;
 const MEASUREMENT_NAME =
   /^(?:id|version|rev|revision|seq|index|size|bytes|len|length|count|hops|shard|partition|ttl|[num]s)$/;
 
@@ -53,21 +64,21 @@ const isUpdate = (f: string): boolean => !returnsFoundValue(f);
 
 /**
  * @param wasWritten whether some operation wrote this value
- * @param isDeclared whether the user has declared marks in the field, and so has settled which word means success
+ * @param hasUserMarks whether the user has declared marks in the field, and so has settled which word means success
  */
 export function suspectOutcomeField(
   field: UnreadField,
   operations: readonly Operation[],
   wasWritten: (value: Json) => boolean,
-  isDeclared: boolean,
+  hasUserMarks: boolean,
 ): Suspicion | null {
   const lastWord = splitIntoWords(field.name).at(-1) ?? '';
   if (MEASUREMENT_NAME.test(lastWord)) return null;
-  const isRemark =
-    REMARK_NAME.test(lastWord) ||
+  const isFreeText =
+    FREE_TEXT_NAME.test(lastWord) ||
     (MESSAGE_NAME.test(lastWord) &&
       operations.some((operation, at) => field.atCompletion[at] && isReadWithValue(operation)));
-  const groups = groupByWord(field, operations, isRemark, false) ?? groupByWord(field, operations, isRemark, true);
+  const groups = groupByWord(field, operations, isFreeText, false) ?? groupByWord(field, operations, isFreeText, true);
   if (groups === null || groups.length < 2) return null;
   if (groups.some(({ value }) => typeof value === 'string' && value !== '' && wasWritten(value))) return null;
   const [readGroup, secondReadGroup] = groups.filter(({ readsWithValue }) => readsWithValue > 0);
@@ -79,7 +90,7 @@ export function suspectOutcomeField(
       return suspectRareFlag(field, groups);
     const atCompletion = operations.map(({ f }, at) => (isUpdate(f) ? field.atCompletion[at] : null));
     return (
-      suspectOutcomeField({ ...field, atCompletion }, operations, wasWritten, isDeclared) ??
+      suspectOutcomeField({ ...field, atCompletion }, operations, wasWritten, hasUserMarks) ??
       suspectRareFlag(field, groups)
     );
   }
@@ -101,9 +112,9 @@ export function suspectOutcomeField(
 
   const updateCount = groups.reduce((sum, group) => sum + countOperations(group, isUpdate), 0);
   /** A word that stands on all operations of a function describes that function, unless they are too few to tell. */
-  const mayMarkFunction = (group: WordGroup, f: string): boolean => {
+  const mayMarkFailureOf = (group: WordGroup, f: string): boolean => {
     if (hasSeveralWords(f)) return true;
-    if (group.word === NO_WORD || isDeclared) return false;
+    if (group.word === NO_WORD || hasUserMarks) return false;
     if (isConditional(f) && operations.some((operation) => operation.f === f && typeof operation.result === 'boolean'))
       return false;
     if (isBooleanGroup(group) && (isConditional(f) || updateCount === 1 || !isUpdate(f))) return true;
@@ -112,22 +123,22 @@ export function suspectOutcomeField(
   };
   const toSuspects = (group: WordGroup): Suspect[] => {
     const functions = [...group.counts.keys()].filter(
-      (f) => mayMarkFunction(group, f) && (group !== readGroup || isUpdate(f)),
+      (f) => mayMarkFailureOf(group, f) && (group !== readGroup || isUpdate(f)),
     );
     return functions.length === 0 ? [] : [{ group, functions }];
   };
   const suspects = groups.filter((group) => group !== successGroup && group !== readGroup).flatMap(toSuspects);
   // If no read shows which word means success, there is a second hypothesis: the commoner word marks the failures.
   const isSuccessWordUncertain =
-    !isDeclared &&
-    !isRemark &&
+    !hasUserMarks &&
+    !isFreeText &&
     (successGroup !== readGroup || isBlankWord(successGroup.word)) &&
     suspects.every(({ functions }) => readGroup === undefined || functions.every(isUpdate));
   const suspectUpdateCount = suspects.reduce((sum, { group }) => sum + countMixedUpdates(group), 0);
   const areAllConditional = suspects.every(({ functions }) => functions.every(isConditional));
-  const isPlausible =
+  const isOppositePlausible =
     areAllConditional || countMixedUpdates(successGroup) <= 2 * suspectUpdateCount || successGroup.value === true;
-  const hypotheses = [suspects, isSuccessWordUncertain && isPlausible ? toSuspects(successGroup) : []].filter(
+  const hypotheses = [suspects, isSuccessWordUncertain && isOppositePlausible ? toSuspects(successGroup) : []].filter(
     (hypothesis) => hypothesis.length > 0,
   );
   // Put the likelier hypothesis first. Failures are usually the rarer group. For a cas, they are the group whose new
@@ -136,19 +147,20 @@ export function suspectOutcomeField(
     areAllConditional && suspects[0]
       ? shareOfObservedCas(suspects[0].group, operations) - shareOfObservedCas(successGroup, operations)
       : 0;
-  const isSecondLikelier = areAllConditional
+  const isOppositeLikelier = areAllConditional
     ? observedShareLead > 0 || (observedShareLead === 0 && isBlankWord(successGroup.word))
     : countMixedUpdates(successGroup) < suspectUpdateCount;
-  if (isSecondLikelier) hypotheses.reverse();
+  if (isOppositeLikelier) hypotheses.reverse();
   const [hypothesis] = hypotheses;
   if (hypothesis === undefined) return readGroup?.positions.length === 1 ? suspectRareFlag(field, groups) : null;
   const positions = hypothesis
     .flatMap(({ group, functions }) => group.positions.filter((at) => functions.includes(`${operations[at]?.f}`)))
     .sort((a, b) => a - b);
-  const isAside = ASIDE_NAME.test(lastWord) && hypothesis.every(({ group }) => parseOutcome(group.value) === undefined);
+  const isProbablyUnrelated =
+    OFTEN_UNRELATED_NAME.test(lastWord) && hypothesis.every(({ group }) => parseOutcome(group.value) === undefined);
   const choices = hypotheses
     .flatMap((candidate) => buildAlternatives(field.name, candidate))
-    .filter((choice) => choice.isLenient || !isAside);
+    .filter((choice) => choice.isLenient || !isProbablyUnrelated);
   return { field: field.name, value: field.atCompletion[positions[0] as number] ?? null, positions, choices };
 }
 
@@ -166,7 +178,7 @@ function shareOfObservedCas({ positions }: WordGroup, operations: readonly Opera
 function groupByWord(
   { atCompletion }: UnreadField,
   operations: readonly Operation[],
-  isRemark: boolean,
+  isFreeText: boolean,
   mergesSentences: boolean,
 ): WordGroup[] | null {
   const groups = new Map<string, WordGroup>();
@@ -177,7 +189,7 @@ function groupByWord(
     const { f, key, outcome } = operation;
     if (outcome !== 'ok' || (isConditional(f) && operation.result === false)) continue;
     const given = atCompletion[at] ?? null;
-    const value = isRemark && given !== null && (parseOutcome(given) ?? 'ok') === 'ok' ? null : given;
+    const value = isFreeText && given !== null && (parseOutcome(given) ?? 'ok') === 'ok' ? null : given;
     if (value !== last)
       word = mergesSentences && typeof value === 'string' && value.includes(' ') ? ANY_TEXT : toMarkWord(value, key);
     last = value;
@@ -194,7 +206,10 @@ function groupByWord(
   return [...groups.values()];
 }
 
-/** Rules out labels such as "n2", and numbers that count something. */
+/**
+ * Rules out objects, labels such as "n2", and numbers that count something. Booleans always qualify. So do integers
+ * that are all 0 or 1, or among which 200 means success.
+ */
 function areOutcomeWords(
   groups: readonly WordGroup[],
   successGroup: WordGroup,

@@ -1,7 +1,7 @@
 /**
  * The last detector that is tried on an ignored field of an imported history. If a few ok operations have another value
  * there than most operations of their function, it suggests the `--columns` flag that makes them indeterminate. That is
- * weak evidence, so it counts only if such an operation is part of a violation's proof.
+ * weak evidence, so it counts only if such an operation is among the few that show a violation.
  */
 
 import { groupBy } from '../../../lists.ts';

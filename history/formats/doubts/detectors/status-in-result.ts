@@ -12,7 +12,7 @@ import { suspectOutcomeField } from './outcome-field.ts';
 
 const WORDS_MAX = 4;
 
-/** @param field the file's name for the result */
+/** @param field what the imported file calls its result field, such as "output" */
 export function suspectStatusInResult(
   field: string,
   operations: readonly Operation[],
