@@ -22,6 +22,7 @@ export const bank = {
     const to = (from + 1 + draw(ACCOUNTS.length - 1)) % ACCOUNTS.length;
     return { f: 'transfer', value: { from: `${from}`, to: `${to}`, amount: 1 + draw(AMOUNT_MAX) } };
   },
+  // The final read, after all faults are healed.
   last: () => [readAll],
 } satisfies BuiltInWorkload;
 

@@ -15,5 +15,6 @@ export const counter = {
     const key = drawKey();
     return draw(100) < READ_PERCENT ? { f: 'read', key } : { f: 'inc', key, value: 1 + draw(INCREMENT_MAX) };
   },
+  // The final reads, after all faults are healed.
   last: (keys) => keys.map((key) => ({ f: 'read', key })),
 } satisfies BuiltInWorkload;

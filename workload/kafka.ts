@@ -16,7 +16,7 @@ type ByClient = { readonly [client: string]: number };
 
 /** What is known of one key. */
 type KeyProgress = {
-  /** The highest offset that any client has seen. */
+  /** The highest offset that any client has seen; -1 before the first. */
   readonly highest: number;
   /** Where each client polls next. */
   readonly positions: ByClient;
@@ -46,6 +46,7 @@ export const kafka = {
   ...log,
   name: 'kafka',
   summary: 'log as in Maelstrom: clients send messages, and each polls on from its own position and commits it',
+  // A client must have these. Commits and listings are optional, and are drawn only if it has both.
   needs: ['send', 'poll'],
   traits: { ...log.traits, variantOf: log.name },
   next(turn) {

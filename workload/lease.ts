@@ -8,6 +8,7 @@ export const lease = {
   summary: 'locks that may expire or be refused; one owner within the hold time, and rising fencing tokens',
   model: 'lease',
   needs: ['acquire'],
+  // A key that was used may stay locked, so only a new key can show that the store still serves.
   mayRefuse: true,
   traits: { ...DEFAULT_TRAITS, expiry: 'allowed' },
   next({ client, count, key, previous, supports }) {

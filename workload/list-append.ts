@@ -26,5 +26,6 @@ export const listAppend = {
       const append = ['append', key, turn.unique(key)] as const;
       return drawn < READ_PERCENT + READ_AND_APPEND_PERCENT ? [buildRead(key), append] : [append];
     }),
+  // The final reads, after all faults are healed.
   last: readEach,
 } satisfies BuiltInWorkload;

@@ -20,7 +20,9 @@ export const log = {
   summary: 'appends of unique messages to logs, and polls from an offset',
   model: 'log',
   needs: ['append', 'poll'],
+  // How long the final polls wait for a node that lags, at least.
   agreesInMs: CONVERGENCE_WAIT_MS,
+  // The final polls go past the last known offset, where a store may refuse them.
   traits: { ...DEFAULT_TRAITS, pollsPastEnd: true },
   next({ draw, key: drawKey, unique, seen }) {
     const key = drawKey();
@@ -29,6 +31,7 @@ export const log = {
   },
   /** Tracks each key's highest known offset, which `seen` returns. */
   sees: (_operation, result, before) => Math.max(highestOffsetIn(result), highestOffsetIn(before)),
+  // The first of each log's final polls, after all faults are healed.
   last: (keys) => keys.map((key) => ({ f: 'poll', key, value: 0 })),
   /**
    * Chooses the next final poll, or null at the end of the log. 'behind' repeats the poll, because the node lacks a

@@ -25,5 +25,6 @@ export const longFork = {
     const keys = new Set([key, ...Array.from({ length: READS - 1 }, () => turn.key())]);
     return txn([...keys].map(buildRead));
   },
+  // The final reads, after all faults are healed.
   last: readEach,
 } satisfies BuiltInWorkload;

@@ -15,5 +15,6 @@ export const queue = {
     const key = drawKey();
     return draw(100) < DEQUEUE_PERCENT ? { f: 'dequeue', key } : { f: 'enqueue', key, value: unique(key) };
   },
+  // After all faults are healed, each of these is repeated until its queue is empty.
   last: (keys) => keys.map((key) => ({ f: 'dequeue', key })),
 } satisfies BuiltInWorkload;

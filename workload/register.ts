@@ -13,7 +13,10 @@ export const register = {
   name: 'register',
   summary: 'reads, unique writes, compare-and-set and deletes on short-lived registers',
   model: 'cas-register',
+  // A client must have these. Compare-and-set and delete are optional, and are skipped if it lacks them.
   needs: ['read', 'write'],
+  // Registers are quick to check, even with long histories and many clients. `next` draws no deletes: in a trial with
+  // deletes, run.ts turns `deletePercent` of the changes on every other key into deletes.
   traits: { ...DEFAULT_TRAITS, isRegister: true, allowsManyClients: true, deletePercent: 25 },
   next(turn) {
     const key = turn.key();
@@ -29,5 +32,6 @@ export const register = {
     if (f === 'read') return result;
     return f === 'cas' ? ((value as readonly Json[])[1] ?? null) : value;
   },
+  // The final reads, after all faults are healed.
   last: (keys) => keys.map((key) => ({ f: 'read', key })),
 } satisfies BuiltInWorkload;

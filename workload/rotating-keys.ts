@@ -12,9 +12,13 @@ export interface WorkloadParameters {
   readonly keys: number;
   /** A key is replaced after this many operations, so that its history stays short enough to check. */
   readonly operationsPerKey: number;
+  /** Overrides the workload's share of reads. This field and the next three are for run.ts. */
   readonly readPercent?: number | undefined;
+  /** Whether clients sometimes act at once on one key. */
   readonly bursts?: boolean | undefined;
+  /** Whether some changes become deletes. */
   readonly deletes?: boolean | undefined;
+  /** How long a lease lasts, if that is known. */
   readonly holdMs?: number | undefined;
 }
 

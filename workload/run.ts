@@ -46,7 +46,7 @@ export class WorkloadRun {
   readonly skipped = new Set<string>();
   readonly #workload: Omit<Workload, 'model'>;
   /** The operations that clients support; null means all. */
-  readonly #operations: ReadonlySet<string> | null;
+  readonly #supportedFunctions: ReadonlySet<string> | null;
   readonly #keys: RotatingKeys;
   readonly #uncontendedKey: UncontendedKey | null;
   readonly #keepsLeases: boolean;
@@ -58,8 +58,11 @@ export class WorkloadRun {
   /** Each client's previous operation and its answer. */
   readonly #previous: Turn['previous'][] = [];
   #kinds: OperationKinds | null = null;
-  #probeKey: string | null = null;
-  /** The key that the latest probe used. It differs from the probe key if the workload names its keys itself. */
+  #keyForProbes: string | null = null;
+  /**
+   * The key that the latest probe used: null if it had none, and undefined before the first. It differs from
+   * `#keyForProbes` if the workload names its keys itself.
+   */
   #lastProbedKey: string | null | undefined;
 
   constructor(
@@ -70,7 +73,7 @@ export class WorkloadRun {
     this.traits = workload.traits ?? USER_WORKLOAD_TRAITS;
     this.#options = parameters.options ?? {};
     this.#workload = workload;
-    this.#operations = operations;
+    this.#supportedFunctions = operations;
     this.#readPercent = parameters.readPercent;
     this.deletes = parameters.deletes === true && this.traits.deletePercent > 0 && (operations?.has('delete') ?? true);
     const usesCas = this.traits.isRegister && this.traits.isAdjustable && (operations?.has('cas') ?? true);
@@ -83,7 +86,11 @@ export class WorkloadRun {
 
   /**
    * Generates a client's `count`-th operation, counting from 0. It depends only on the seed, the arguments and earlier
-   * completions.
+   * completions. The workload draws it, and at most one of these then changes it:
+   * 1. Some acquires of a lease move to a key that is never released.
+   * 2. Some writes and compare-and-sets move to a key that has one operation at a time.
+   * 3. Some changes become deletes.
+   * @param burst the number of the burst, if the operation is part of one. In a burst, clients act at once on one key.
    */
   next(client: number, count: number, mustRead = false, burst?: number): Invocation {
     const readPercent = mustRead ? 100 : burst === undefined ? this.#readPercent : undefined;
@@ -150,12 +157,12 @@ export class WorkloadRun {
 
   /** Later probes use a key that no operation has used before. */
   useNewProbeKey(): void {
-    this.#probeKey = null;
+    this.#keyForProbes = null;
     this.#lastProbedKey = undefined;
   }
 
   useProbeKey(key: string): void {
-    this.#probeKey = key;
+    this.#keyForProbes = key;
     this.#lastProbedKey = undefined;
   }
 
@@ -164,7 +171,7 @@ export class WorkloadRun {
    * client now.
    */
   drawProbe(client: number, count: number, kind: string): Invocation {
-    const key = (): string => (this.#probeKey ??= this.#keys.allocateExtraKey());
+    const key = (): string => (this.#keyForProbes ??= this.#keys.allocateExtraKey());
     const turn = { ...this.#createTurn(client, count), key };
     const search = (): Invocation | undefined => {
       const final = this.kinds().reads.includes(kind) ? this.finalOperations([key()]) : [];
@@ -188,7 +195,7 @@ export class WorkloadRun {
   #drawSupported(turn: Turn): Invocation {
     for (let tries = 0; tries < TRIES_MAX; tries++) {
       const step = this.#workload.next(turn);
-      if (this.#operations?.has(step.f) ?? true) return invocationOf(step);
+      if (this.#supportedFunctions?.has(step.f) ?? true) return invocationOf(step);
       this.skipped.add(step.f);
     }
     throw new ReasonError(because('workload-unsupported', { name: this.#workload.name }));
@@ -230,7 +237,7 @@ export class WorkloadRun {
     keys: readonly string[] = [...(this.#keepsLeases ? KEPT_KEYS : []), ...this.#keys.newestFirst()],
   ): readonly Invocation[] {
     const steps = this.#workload.last?.(keys) ?? [];
-    return steps.filter(({ f }) => this.#operations?.has(f) ?? true).map(invocationOf);
+    return steps.filter(({ f }) => this.#supportedFunctions?.has(f) ?? true).map(invocationOf);
   }
 
   /** Whether a final read is paged over several operations, as for a log. */
@@ -268,7 +275,7 @@ export class WorkloadRun {
       },
       previous: this.#previous[client] ?? null,
       seen: (key) => this.#seen.get(key) ?? null,
-      supports: (f) => this.#operations?.has(f) ?? true,
+      supports: (f) => this.#supportedFunctions?.has(f) ?? true,
     };
   }
 }

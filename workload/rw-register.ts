@@ -20,5 +20,6 @@ export const rwRegister = {
     drawTransaction(turn, (key) =>
       turn.draw(100) < WRITE_PERCENT ? [buildRead(key), ['w', key, turn.unique(key)]] : [buildRead(key)],
     ),
+  // The final reads, after all faults are healed.
   last: readEach,
 } satisfies BuiltInWorkload;

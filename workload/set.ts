@@ -15,5 +15,6 @@ export const set = {
     const key = drawKey();
     return draw(100) < READ_PERCENT ? { f: 'read', key } : { f: 'add', key, value: unique(key) };
   },
+  // The final reads, after all faults are healed.
   last: (keys) => keys.map((key) => ({ f: 'read', key })),
 } satisfies BuiltInWorkload;

@@ -7,6 +7,7 @@ export const uniqueIds = {
   summary: 'ids that must be unique',
   model: 'unique-ids',
   needs: ['generate'],
+  // The check stays fast however many clients run at once.
   traits: { ...DEFAULT_TRAITS, allowsManyClients: true },
   next: () => ({ f: 'generate' }),
 } satisfies BuiltInWorkload;

@@ -40,8 +40,8 @@ export const describeExample = (
   const describer = new ExampleDescriber(example, operationAt);
   const [first, ...others] = example.circle;
   if (first === undefined) return describer.describeNonCycle(example);
-  const orderEvidence = describer.describeOrderEvidence(example);
-  return `${describeCycle(first, others, describer, operationAt, formatDuration)}${orderEvidence === null ? describer.describeWriteConflict(example) : `; ${orderEvidence.text}`}`;
+  const outsideTransactions = describer.describeOutsideTransactions(example);
+  return `${describeCycle(first, others, describer, operationAt, formatDuration)}${outsideTransactions === null ? describer.describeWriteConflict(example) : `; ${outsideTransactions.text}`}`;
 };
 
 const describeCycle = (
@@ -126,7 +126,7 @@ export const describeLevels = ({
   const mayBeStronger = undecided.some(
     (undecidedLevel) => strongest !== 'none' && isAtLeast(undecidedLevel, strongest),
   );
-  const held =
+  const strongestText =
     strongest === 'none'
       ? 'no isolation level holds'
       : `${formatLevel(strongest)} is the strongest level that ${mayBeStronger ? 'was proved' : 'holds'}`;
@@ -137,9 +137,9 @@ export const describeLevels = ({
     otherExpected.length === 0 &&
     [firstExpected, firstExpected.replace(/^strong-(session-)?/, '')].includes(strongest) &&
     holds.some((level) => isAtLeast(level, boundsOf(firstExpected).stronger));
-  const expectation = `; ${expected.map(formatLevel).join(' and ')} ${otherExpected.length === 0 ? 'was' : 'were'} expected`;
-  const limit = `; ${undecidedExpected.map(formatLevel).join(' and ')} could not be decided within --budget and --memory`;
-  return `${held}${isAsExpected ? ', as expected' : expectation}${undecidedExpected.length === 0 ? '' : limit}`;
+  const expectedText = `; ${expected.map(formatLevel).join(' and ')} ${otherExpected.length === 0 ? 'was' : 'were'} expected`;
+  const undecidedText = `; ${undecidedExpected.map(formatLevel).join(' and ')} could not be decided within --budget and --memory`;
+  return `${strongestText}${isAsExpected ? ', as expected' : expectedText}${undecidedExpected.length === 0 ? '' : undecidedText}`;
 };
 
 /**
@@ -187,8 +187,10 @@ export const buildExampleArgument = (
     text: `${capitalise(describer.describeEdge(edge))}: ${COMES_FIRST[edge.kind]}.`,
     operations: [edge.from, edge.to],
   }));
-  const orderEvidence = describer.describeOrderEvidence(example);
-  return orderEvidence === null ? edges : [...edges, { ...orderEvidence, text: `${capitalise(orderEvidence.text)}.` }];
+  const outsideTransactions = describer.describeOutsideTransactions(example);
+  return outsideTransactions === null
+    ? edges
+    : [...edges, { ...outsideTransactions, text: `${capitalise(outsideTransactions.text)}.` }];
 };
 
 /** The ordering that each kind of edge implies. */
@@ -286,7 +288,9 @@ class ExampleDescriber {
   }
 
   /** Names the transactions outside a cycle that it relies on; null if there are none. */
-  describeOrderEvidence({ steps }: Anomaly): { readonly text: string; readonly operations: readonly number[] } | null {
+  describeOutsideTransactions({
+    steps,
+  }: Anomaly): { readonly text: string; readonly operations: readonly number[] } | null {
     const operations = [...new Set(steps.map(({ transaction }) => transaction))];
     if (operations.length === 0) return null;
     const who =

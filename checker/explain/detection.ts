@@ -1,6 +1,12 @@
 /**
  * What the anomaly detectors in this folder share: their input, a partition of the history that the linearizability
  * search rejected, and their output, an anomaly classified as one of the kinds in kinds.ts.
+ *
+ * Three sets of operations occur:
+ * - A core is a small subhistory that a search has shown not to be linearizable. Classifiers take it as input.
+ * - A proof is a detector's own choice of operations that show the anomaly. If explain.ts accepts it, it is reported as
+ *   the core.
+ * - Premises are operations that the report's sentence must name, besides those that have a role in it.
  */
 
 import type { Json, Operation } from '../../history/operation.ts';
@@ -47,7 +53,7 @@ export interface RejectedPartition {
 
 export interface ClassifiedAnomaly {
   readonly kind: AnomalyKindName;
-  /** The operation that gave the impossible answer. */
+  /** The id of the operation that gave the impossible answer; -1 if the kind has no roles. */
   readonly answer: number;
   readonly facts: AnomalyFacts;
   /** A few operations that suffice to prove the anomaly, with their results reduced to the relevant part. */
@@ -84,6 +90,9 @@ export function withPremises(
 
 export const premisesIn = ({ premises }: AnomalyFacts): number[] =>
   Array.isArray(premises) ? premises.map(Number) : [];
+
+/** The operation's invocation time. */
+export const startOf = ({ call: invokedAt }: CheckedCall): number => invokedAt;
 
 /** The operation's return time; infinite if it never returned. */
 export const endOf = (call: CheckedCall): number => call.return ?? Number.POSITIVE_INFINITY;

@@ -2,9 +2,14 @@
  * Turns a partition (usually one key) that the linearizability search rejected into an anomaly: a core of a few
  * operations that no order explains, the kind of contradiction, and where the longest legal orders get stuck.
  *
- * The model's own detectors (explainers.ts) are tried first. If they find nothing, the partition is shrunk to a core,
- * which the model may classify. A new model needs no code here: an unclassified anomaly is reported as "No possible
- * order".
+ * The first of these methods that succeeds decides. The first three are optional hooks of the model (explainers.ts),
+ * and each proposes a `proof`: the operations to report as the core.
+ * 1. `scanners` look for known anomalies. A proof counts if trying every order of it fails.
+ * 2. `byRecounting` confirms a wrong count by arithmetic.
+ * 3. `byRevisions` finds an answer that contradicts the store's own revisions.
+ * 4. The partition is shrunk to a core, which the model may classify.
+ *
+ * A new model needs no code here: an unclassified anomaly is reported as "No possible order".
  */
 
 import type { Json, Operation } from '../../history/operation.ts';
@@ -67,7 +72,7 @@ export function explainAnomaly(request: ExplainRequest): Anomaly | readonly numb
       if (part.isOutOfTime()) break;
     }
   const recount = byRecounting?.(part, rejection.timeline) ?? null;
-  if (recount !== null) return buildArguedAnomaly(request, recount, 'recounting', recount.why);
+  if (recount !== null) return buildAnomalyWithoutSearch(request, recount, 'recounting', recount.why);
   const revisionConflict = byRevisions?.(part, rejection.timeline) ?? null;
   if (revisionConflict !== null) {
     // Search the whole partition. The core alone would always be rejected, because it lacks the writes that led to its
@@ -76,29 +81,34 @@ export function explainAnomaly(request: ExplainRequest): Anomaly | readonly numb
     const confirmedBy = outcome === 'violation' ? 'textbook search' : null;
     return (
       linearization ??
-      buildArguedAnomaly(request, revisionConflict, confirmedBy, `The request ${revisionConflict.facts.summary}.`)
+      buildAnomalyWithoutSearch(
+        request,
+        revisionConflict,
+        confirmedBy,
+        `The request ${revisionConflict.facts.summary}.`,
+      )
     );
   }
   const remainingMs = (): number => startedMs + timeMs - performance.now();
-  const core =
+  const shrunk =
     findSmallCore(model, rejection, Math.min(CORE_MS, remainingMs())) ??
     (remainingMs() > CORE_MS ? findSmallCore(model, rejection, remainingMs()) : null);
-  if (core === null) return null;
+  if (shrunk === null) return null;
   // The independent search found a linearization, which refutes the rejection.
-  if ('order' in core) return core.order;
-  const ids = new Set(core.core);
+  if ('order' in shrunk) return shrunk.order;
+  const ids = new Set(shrunk.core);
   const classified = classifyCore?.(
     part,
     calls.filter(({ id }) => ids.has(id)),
   );
   // Prefer the classifier's proof: it has every operation that the sentence relies on, so it is easier to follow than
   // the core.
-  const confirmedProof = classified?.proof === undefined ? null : tryEveryOrder(model, classified.proof);
-  return buildAnomaly(request, confirmedProof ?? core, classified ?? null);
+  const violationOfProof = classified?.proof === undefined ? null : tryEveryOrder(model, classified.proof);
+  return buildAnomaly(request, violationOfProof ?? shrunk, classified ?? null);
 }
 
 /** Builds an anomaly that was found by counting or from etcd's revisions, so that no search result describes it. */
-function buildArguedAnomaly(
+function buildAnomalyWithoutSearch(
   request: ExplainRequest,
   classified: ClassifiedAnomaly,
   confirmedBy: string | null,
@@ -125,7 +135,7 @@ function buildAnomaly(
   // `about` is the part of the outputs that matters, and `startsFrom` an operation that fixes the core's initial state.
   // `longest` holds the longest legal prefixes, each with the operations that cannot come next (`blocked`).
   const { core, about, startsFrom, confirmedBy, minimal, longest, stuckAt } = violation;
-  // Failed and later operations are not part of the proof, but the sentence mentions them.
+  // Failed and later operations are not part of the core, but the sentence mentions them.
   const roles =
     classified === null ? [] : ANOMALY_KINDS[classified.kind].roles.map((role) => Number(classified.facts[role]));
   const shownIds = new Set([...core, ...roles, ...premisesIn(classified?.facts ?? {})]);
@@ -145,7 +155,9 @@ function buildAnomaly(
     confirmedBy,
     culprit,
     at: culpritOperation?.completedAt ?? culpritOperation?.invokedAt ?? 0,
-    argument: buildArgument(violation, isSet, (id) => (isSet ? describeSetRead(operations, id, classified) : null)),
+    argument: describeStuckOrders(violation, isSet, (id) =>
+      isSet ? describeSetRead(operations, id, classified) : null,
+    ),
     facts: {
       ...classified?.facts,
       ...(classified === null ? { minimal } : {}),
@@ -158,8 +170,8 @@ function buildAnomaly(
 const LISTED_ELEMENTS_MAX = 2;
 
 /**
- * A set's proof keeps only the elements that matter. Describes such a read by what it really returned; null for other
- * operations.
+ * In a set's core, reads keep only the elements that matter. Describes such a read by what it really returned; null for
+ * other operations.
  */
 function describeSetRead(
   operations: readonly Operation[],
@@ -180,7 +192,7 @@ const LISTED_ORDERS_MAX = 3;
  * Where the longest orders get stuck. The core of a set leaves out the other elements, so its states are only part of
  * the set.
  */
-function buildArgument(
+function describeStuckOrders(
   { core, startsFrom, longest }: Violation,
   isSet: boolean,
   describe: (id: number) => string | null,

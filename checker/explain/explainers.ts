@@ -13,7 +13,10 @@ type Scan<Result> = (part: RejectedPartition, timeline: Timeline<unknown, Value>
 export type Recount = ClassifiedAnomaly & { readonly why: string };
 
 export interface Explainers {
-  /** These scan a whole partition and yield anomalies with proofs. They scale no worse than the check itself. */
+  /**
+   * These scan a whole partition and yield suspected anomalies, each with a few operations for explain.ts to confirm.
+   * They scale no worse than the check itself.
+   */
   readonly scanners?: readonly Scan<Iterable<ClassifiedAnomaly>>[];
   /** Confirms a wrong count by adding up, where no search would end in time. */
   readonly byRecounting?: Scan<Recount | null>;

@@ -20,8 +20,7 @@ import {
  * that.
  */
 export function* findTwoHolders({ calls, isOutOfTime }: RejectedPartition): Iterable<ClassifiedAnomaly> {
-  // An output is a token for a grant, false for a refusal, and undefined if unknown. The field `call` is the invocation
-  // time.
+  // An output is a token for a grant, false for a refusal, and undefined if unknown.
   const releases = new Map<CheckedCall['input']['owner'], CheckedCall[]>();
   for (const call of calls)
     if (call.input.f === 'release' && call.output !== false) pushToGroup(releases, call.input.owner, call);
@@ -60,6 +59,13 @@ export function classifyLockCore(part: RejectedPartition, core: readonly Checked
   return anomaly && withPremises(anomaly, core);
 }
 
+/**
+ * The first rule that applies decides:
+ * 1. If the core has one refusal, that refusal is wrong. With several, no kind fits.
+ * 2. If the last grant's token is no higher than the previous one, whose owner has a release, the token is wrong.
+ * 3. Two grants without a release are two holders.
+ * 4. With more releases than acquires, the last successful release held nothing.
+ */
 function classify({ calls }: RejectedPartition, core: readonly CheckedCall[]): ClassifiedAnomaly | null {
   const refused = core.filter(({ output }) => output === false);
   const [firstRefused] = refused;

@@ -31,6 +31,14 @@ export const createQueueExplainers = (discipline: Discipline): Explainers => ({
 const putsOf = ({ calls }: RejectedPartition, value: Value): readonly CheckedCall[] =>
   calls.filter(({ input }) => input.f === 'put' && toMapKey(input.value ?? null) === toMapKey(value));
 
+/**
+ * Tests each returned element, latest first. The first rule that applies decides:
+ * 1. Nobody put it, or its put failed.
+ * 2. All its puts began after it was returned.
+ * 3. It came out more often than it was put.
+ *
+ * If no rule applies to any element, looks for one that was skipped.
+ */
 function classifyQueueCore(
   part: RejectedPartition,
   core: readonly CheckedCall[],
@@ -112,24 +120,24 @@ function confirmSkipsByCounting(
     answer: calls[answer] as CheckedCall,
   }));
   const last = skips.at(-1);
-  // A single element has a proof that is small enough to search.
+  // A single skipped element involves so few operations that a search can confirm it.
   if (last === undefined || skips.length === 1) return null;
   const takes = calls.filter(({ input }) => input.f === 'take');
   const indeterminateTakes = takes.filter(({ output, call }) => output === undefined && call <= endOf(last.answer));
   const skipped = new Set(skips.map(({ put }) => put)).size;
   if (skipped <= indeterminateTakes.length) return null;
   const returned = new Set(takes.map(({ output }) => toMapKey(output ?? null)));
-  const proof = new Set<CheckedCall>();
+  const involved = new Set<CheckedCall>();
   for (const { put, answer } of skips) {
     const returnedPuts = putsOf(part, answer.output ?? null);
     const isDue = isBefore(put, answer) && returnedPuts.every((other) => discipline.isAhead(put, other));
     if (!isDue || returned.has(toMapKey(put.input.value ?? null)) || endOf(answer) > endOf(last.answer)) return null;
-    for (const operation of [put, answer, ...returnedPuts]) proof.add(operation);
+    for (const operation of [put, answer, ...returnedPuts]) involved.add(operation);
   }
   const roles = { read: last.answer.id, other: last.put.id };
-  const core = calls.filter((operation) => proof.has(operation));
+  const involvedInOrder = calls.filter((operation) => involved.has(operation));
   return {
-    ...classifyAs('skipped-elements', roles, { skipped, unknown: indeterminateTakes.length }, core),
+    ...classifyAs('skipped-elements', roles, { skipped, unknown: indeterminateTakes.length }, involvedInOrder),
     why: `Each of the ${skipped} elements had to be gone by then, but a request that timed out removes at most one.`,
   };
 }

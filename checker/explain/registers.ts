@@ -19,7 +19,7 @@ import {
   withPremises,
 } from './detection.ts';
 
-/** Proofs that need more operations than this are left to the search for a small core. */
+/** A proof gets no further writers once it has more operations than this. */
 const PROOF_MAX = 8;
 /** How many suspect reads to keep for each kind of anomaly. The first suspect is nearly always confirmed. */
 const SUSPECTS_MAX = 100;
@@ -114,9 +114,9 @@ function scanForSuspects({ calls, initial }: RejectedPartition, { events, slots 
   const recordIfStale = (read: CheckedCall, uses: ValueUses, newer: CheckedCall | undefined): boolean => {
     const { writers, lastWriter: source, firstReader } = uses;
     // If a value has one possible writer, any read of it proves that the write had taken effect by then.
-    const isProved =
+    const wasReadBeforeWriteEnded =
       writers === 1 && uses !== initialUses && firstReader && source && endOf(firstReader) < endOf(source);
-    const effectiveBy = isProved ? firstReader : source;
+    const effectiveBy = wasReadBeforeWriteEnded ? firstReader : source;
     if (newer === undefined || (effectiveBy !== undefined && !isBefore(effectiveBy, newer))) return false;
     const written = writtenBy(newer, initial);
     if (usesOf(values, written === undefined ? (seenBy(newer) ?? null) : written) === uses) return false;
@@ -229,7 +229,10 @@ function addWriters(
   return [...proof];
 }
 
-/** Searches a confirmed core for a compare-and-set that was refused although the register held the expected value. */
+/**
+ * Searches a core, a small subhistory that is known not to be linearizable, for a compare-and-set that was refused
+ * although the register held the expected value.
+ */
 export function findRefusedCas(
   { initial, calls }: RejectedPartition,
   core: readonly CheckedCall[],
@@ -241,16 +244,19 @@ export function findRefusedCas(
     const valueAfter = [writtenBy(call, initial), seenBy(call)].find((value) => value !== undefined);
     return valueAfter !== undefined && toMapKey(valueAfter) === expected;
   };
-  const witness = core.filter((other) => isBefore(other, refused) && leavesExpected(other)).at(-1);
-  if (witness === undefined) return core.length === 1 ? classifyAs('refused-cas', { read: refused.id }) : null;
+  const lastToLeaveExpected = core.filter((other) => isBefore(other, refused) && leavesExpected(other)).at(-1);
+  if (lastToLeaveExpected === undefined)
+    return core.length === 1 ? classifyAs('refused-cas', { read: refused.id }) : null;
   const mayReplace = calls.some(
     (other) =>
       other.call <= endOf(refused) &&
-      !isBefore(other, witness) &&
+      !isBefore(other, lastToLeaveExpected) &&
       writtenBy(other, initial) !== undefined &&
       !leavesExpected(other),
   );
   return mayReplace
     ? null
-    : withPremises(classifyAs('refused-cas', { read: refused.id }, { other: witness.id }), [witness]);
+    : withPremises(classifyAs('refused-cas', { read: refused.id }, { other: lastToLeaveExpected.id }), [
+        lastToLeaveExpected,
+      ]);
 }

@@ -79,7 +79,17 @@ function observedPresenceOf(call: CheckedCall, element: Value): boolean | null {
   return f === 'contains' ? call.output : call.output !== (f === 'add');
 }
 
-/** Classifies a core, a small subhistory that is known not to be linearizable. */
+/**
+ * Classifies a core, a small subhistory that is known not to be linearizable. For each answer, latest first, and each
+ * element, the first rule that applies decides:
+ * 1. The element is present, but was never added, or its add failed or began later.
+ * 2. If an add or remove may have produced what the answer saw, the element is skipped.
+ * 3. It is present after a completed remove.
+ * 4. It is absent after a completed add: lost if a final read lacks it and nobody saw it later, otherwise a stale read.
+ * 5. It is absent, although an earlier operation saw it.
+ *
+ * Failing that, two reads may each have an element that the other lacks.
+ */
 export function classifySetCore(part: RejectedPartition, core: readonly CheckedCall[]): ClassifiedAnomaly | null {
   const elementOf = ({ input }: CheckedCall): Value => toMapKey(input.value ?? null);
   const elements = new Set(core.filter(({ input }) => input.f !== 'read').map(elementOf));
@@ -103,7 +113,7 @@ export function classifySetCore(part: RejectedPartition, core: readonly CheckedC
           return classifyAs('added-later', { ...roles, other: first.id }, facts);
       }
       // Search the whole partition: an operation outside the core may have removed the element.
-      const changes = part.calls.filter(
+      const possibleChanges = part.calls.filter(
         (operation) =>
           operation !== answer &&
           elementOf(operation) === element &&
@@ -112,21 +122,23 @@ export function classifySetCore(part: RejectedPartition, core: readonly CheckedC
       );
       const contradictingName = isPresent ? 'remove' : 'add';
       const restoringName = isPresent ? 'add' : 'remove';
-      const changed = changes.findLast(
+      const contradictedChange = possibleChanges.findLast(
         (operation) => operation.input.f === contradictingName && isBefore(operation, answer),
       );
-      const mayBeRestored = changes.some(
-        (operation) => operation.input.f === restoringName && (changed === undefined || !isBefore(operation, changed)),
+      const mayBeRestored = possibleChanges.some(
+        (operation) =>
+          operation.input.f === restoringName &&
+          (contradictedChange === undefined || !isBefore(operation, contradictedChange)),
       );
       if (mayBeRestored) continue;
       const projectOntoElement = (operation: CheckedCall): CheckedCall => {
         const list = listOf(operation);
         return list === null ? operation : { ...operation, output: list.filter((item) => toMapKey(item) === element) };
       };
-      const proof = changed === undefined ? [] : [changed, projectOntoElement(answer)];
-      if (changed !== undefined && isPresent)
-        return classifyAs('still-there', { ...roles, other: changed.id }, facts, proof);
-      if (changed !== undefined) {
+      const proof = contradictedChange === undefined ? [] : [contradictedChange, projectOntoElement(answer)];
+      if (contradictedChange !== undefined && isPresent)
+        return classifyAs('still-there', { ...roles, other: contradictedChange.id }, facts, proof);
+      if (contradictedChange !== undefined) {
         const isSeenLater = part.calls.some(
           (operation) => endOf(operation) > endOf(answer) && observedPresenceOf(operation, element) === true,
         );
@@ -134,8 +146,8 @@ export function classifySetCore(part: RejectedPartition, core: readonly CheckedC
           (operation) => operation.call >= part.finalFrom && observedPresenceOf(operation, element) === false,
         );
         return isSeenLater || !isAbsentFromFinalRead
-          ? classifyAs('stale-read', { ...roles, overwrittenBy: changed.id }, facts, proof)
-          : classifyAs('lost-element', { ...roles, other: changed.id }, facts, proof);
+          ? classifyAs('stale-read', { ...roles, overwrittenBy: contradictedChange.id }, facts, proof)
+          : classifyAs('lost-element', { ...roles, other: contradictedChange.id }, facts, proof);
       }
       const seen = core.findLast(
         (operation) => isBefore(operation, answer) && observedPresenceOf(operation, element) === true,

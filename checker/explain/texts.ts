@@ -300,7 +300,7 @@ function findMissingPiece(index: TextIndex, observation: Observation): Classifie
       [...(origin === null ? [] : [origin]), writer],
     );
     const later = index.observations.filter((other) => other !== observation && endOf(other.call) > call.call);
-    const isSeen = later.some((other) => other.pieces.includes(piece));
+    const isReadLater = later.some((other) => other.pieces.includes(piece));
     const hasLaterPiece = pieces.some(
       (other) =>
         writer !== undefined && onlyWriter(other) !== undefined && isBefore(writer, onlyWriter(other) as CheckedCall),
@@ -308,12 +308,12 @@ function findMissingPiece(index: TextIndex, observation: Observation): Classifie
     // An append is lost, and not just late, if no later read has it, although the text has a later append or was read
     // again.
     const isLost =
-      !isSeen &&
+      !isReadLater &&
       !piece.isReplacement &&
       (hasLaterPiece || later.some((other) => isBefore(call, other.call) && other.origin === origin));
     const facts = { piece: piece.text, staleByNs: call.call - endOf(writer) };
     if (isLost) return classifyAs('lost-update', { read: call.id, lost: id }, facts, proof);
-    if (observation.text === '' && !isSeen)
+    if (observation.text === '' && !isReadLater)
       return classifyAs('nil-after-write', { read: call.id, write: id }, facts, proof);
     return classifyAs('stale-read', { read: call.id, overwrittenBy: id }, facts, proof);
   }

@@ -196,7 +196,17 @@ function findShortestPath(edges: readonly Edge[], from: Transaction, to: Transac
   return null;
 }
 
-/** Classifies a cycle by its edges. */
+/**
+ * Classifies a cycle by its edges. The first pattern that fits decides:
+ * - Only wr: circular information flow.
+ * - rw, rt: a stale read, or a lost update if the reader wrote the key too.
+ * - rw, wr: a fractured read.
+ * - rw, rw: a lost update on one key, or write skew on two.
+ * - rw, wr, rt: a newer value was read, and then an older one.
+ * - rw, wr, rw, wr, whose two readers write nothing: a long fork.
+ * - One rw and no ww: a write was seen without its cause.
+ * - Anything else: circular dependencies.
+ */
 function classifyCycle(cycle: readonly Edge[]): ClassifiedAnomaly {
   /** The cycle, rotated so that its edges have exactly these kinds; null if no rotation does. */
   const matchPattern = (...pattern: readonly EdgeKind[]): readonly Edge[] | null => {

@@ -15,7 +15,7 @@ import {
   WEAK_CONSISTENCY_MODELS,
   type WeakConsistency,
 } from '../expectations.ts';
-import type { Findings } from '../models/whole/whole-model.ts';
+import type { KeyCheckResult } from '../models/whole/whole-model.ts';
 import type { Limits } from '../porcupine-ts/src/limits.ts';
 import type { ConsistencyVerdict, Staleness } from '../verdict.ts';
 import { decideConsistency, EFFORT_MIN } from './decide.ts';
@@ -40,7 +40,7 @@ interface Check {
 
 interface Violated {
   /** Builds the explanation on demand, because that can take longer than the decision. */
-  readonly explain: () => Findings;
+  readonly explain: () => KeyCheckResult;
 }
 
 export class WeakConsistencyChecker {
@@ -126,7 +126,7 @@ export class WeakConsistencyChecker {
       const decision = decideConsistency(consistency, registers, effort, this.#limits);
       if (decision === 'satisfied') check.status = 'satisfied';
       else if (decision !== 'undecided') {
-        const explain = (): Findings => {
+        const explain = (): KeyCheckResult => {
           const finding = explainViolation(consistency, decision.violating, registers, this.#initialOf, this.#limits);
           return typeof finding === 'string' ? finding : [finding];
         };
@@ -146,7 +146,10 @@ export class WeakConsistencyChecker {
    * says why they are undecided, or else why they are vacuous. A model is listed as holding only if the history tests
    * it.
    */
-  conclude(whyUndecided: string): { readonly summary: ConsistencyVerdict; readonly results: readonly Findings[] } {
+  conclude(whyUndecided: string): {
+    readonly summary: ConsistencyVerdict;
+    readonly results: readonly KeyCheckResult[];
+  } {
     const checksOf = (consistency: WeakConsistency): Check[] =>
       this.#checks.filter((check) => check.consistency === consistency);
     const whyCheckUntested = ({ consistency, operations }: Check) =>

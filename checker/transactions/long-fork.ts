@@ -4,11 +4,11 @@ import { mentionProcess } from '../../history/notation.ts';
 import type { Operation } from '../../history/operation.ts';
 import { stepsOf } from '../explain/describe-isolation.ts';
 import { createOperationError, shortJson } from '../models/history-model.ts';
-import type { Findings, FindOptions } from '../models/whole/whole-model.ts';
+import type { KeyCheckOptions, KeyCheckResult } from '../models/whole/whole-model.ts';
 import { isRead, stepKey } from './steps.ts';
 
 /** Returns the first long fork, or a sentence if the history cannot be judged, or why it is vacuous. */
-export function findLongFork(operations: readonly Operation[], { checkTime }: FindOptions): Findings {
+export function findLongFork(operations: readonly Operation[], { checkTime }: KeyCheckOptions): KeyCheckResult {
   const written = new Set<string>();
   for (const operation of operations) {
     const steps = stepsOf(operation);

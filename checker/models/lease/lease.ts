@@ -9,7 +9,7 @@ import { classifyAs } from '../../explain/detection.ts';
 import type { JudgeOptions } from '../../judge-options.ts';
 import { ModelError } from '../history-model.ts';
 import type { Finding } from '../user/user-model.ts';
-import { createPerKeyJudge, type Findings, type WholeModel } from '../whole/whole-model.ts';
+import { createPerKeyJudge, type KeyCheckResult, type WholeModel } from '../whole/whole-model.ts';
 import { computeHolds, findFirstOverlap, type HoldOverlap, isGrant } from './holds.ts';
 import { hasContention } from './refusals.ts';
 import { checkTokens, isToken } from './tokens.ts';
@@ -48,7 +48,7 @@ export const leaseModel: WholeModel = {
 };
 
 /** Checks the operations of one key. A string as the result makes the outcome unknown, and says why. */
-function checkLease(operations: readonly Operation[], hasTokens: boolean, options: JudgeOptions): Findings {
+function checkLease(operations: readonly Operation[], hasTokens: boolean, options: JudgeOptions): KeyCheckResult {
   const { holdMs, clockFaults = [] } = options;
   const holds = holdMs === undefined ? [] : computeHolds(operations, holdMs, clockFaults);
   const overlap = findFirstOverlap(holds);

@@ -6,10 +6,10 @@
 import { endTimeOf, type Json, type Operation } from '../../../history/operation.ts';
 import { classifyAs } from '../../explain/detection.ts';
 import type { Finding } from '../user/user-model.ts';
-import type { Findings } from '../whole/whole-model.ts';
+import type { KeyCheckResult } from '../whole/whole-model.ts';
 
 /** Takes the grants of one key that have a token. */
-export function checkTokens(granted: readonly Operation[]): Findings {
+export function checkTokens(granted: readonly Operation[]): KeyCheckResult {
   const grants = granted.toSorted((a, b) => a.invokedAt - b.invokedAt);
   const byEnd = grants.toSorted((a, b) => endTimeOf(a) - endTimeOf(b));
   const byToken = new Map<number | bigint, Operation>();

@@ -10,7 +10,7 @@ import { parseDecimal, sumOf } from '../decimals.ts';
 import { ModelError, NIL_AS_UNKNOWN, shortJson } from '../history-model.ts';
 import { TOTAL_ORDER_TRAITS } from '../traits.ts';
 import type { Finding } from '../user/user-model.ts';
-import { createPerKeyJudge, type Findings, type FindOptions, type WholeModel } from './whole-model.ts';
+import { createPerKeyJudge, type KeyCheckOptions, type KeyCheckResult, type WholeModel } from './whole-model.ts';
 
 export const bankModel: WholeModel = {
   name: 'bank',
@@ -42,7 +42,11 @@ const hasOnlyAmounts = (result: Json): boolean =>
     (balance) => balance === null || typeof balance === 'number' || parseDecimal(balance) !== null,
   );
 
-function checkBank(operations: readonly Operation[], options: FindOptions): Findings {
+/**
+ * Returns the first wrong total and the first impossible balance (none is a pass), or `{ vacuous }` if nothing was
+ * tested.
+ */
+function checkBank(operations: readonly Operation[], options: KeyCheckOptions): KeyCheckResult {
   const reads = operations.filter(({ f, outcome }) => f === 'read' && outcome === 'ok');
   const readsBySum = new Map<string, Operation[]>();
   const accounts = new Set<string>();
@@ -74,7 +78,11 @@ function checkBank(operations: readonly Operation[], options: FindOptions): Find
   return [];
 }
 
-function computeStatedTotal({ total, initial = null }: FindOptions, accountCount: number): string | null {
+/**
+ * The total from --total, or from --initial, which gives all balances or one for every account. Null without either
+ * flag.
+ */
+function computeStatedTotal({ total, initial = null }: KeyCheckOptions, accountCount: number): string | null {
   if (total !== undefined && initial !== null) throw new ModelError('give either --total or --initial, not both');
   if (total === undefined && initial === null) return null;
   const parts: readonly Json[] =
@@ -108,11 +116,11 @@ function inferTotal(readsBySum: ReadonlyMap<string, readonly Operation[]>, opera
 function findWrongTotal(
   readsBySum: ReadonlyMap<string, readonly Operation[]>,
   total: string,
-  isGiven: boolean,
+  isTotalStated: boolean,
 ): Finding | undefined {
   const [sum, [read] = []] = [...readsBySum].find(([readSum]) => readSum !== total) ?? [];
   if (sum === undefined || read === undefined) return undefined;
-  const correctReads = isGiven ? [] : (readsBySum.get(total) ?? []);
+  const correctReads = isTotalStated ? [] : (readsBySum.get(total) ?? []);
   return {
     text: `The balances add up to ${sum} instead of ${total}.`,
     operations: [...correctReads.slice(0, 1), read],

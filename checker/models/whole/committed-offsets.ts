@@ -10,7 +10,7 @@ import { COMMIT, LIST_COMMITTED } from '../../../history/operation-names.ts';
 import { classifyAs, formatBriefly } from '../../explain/detection.ts';
 import { createOperationError, shortJson } from '../history-model.ts';
 import type { Finding } from '../user/user-model.ts';
-import type { Findings } from './whole-model.ts';
+import type { KeyCheckResult } from './whole-model.ts';
 
 /** A listing that would let a consumer skip a message. It needs no final reads. */
 export function findListingTooHigh(operations: readonly Operation[], log: readonly LogEntry[]): Finding | null {
@@ -26,15 +26,15 @@ export function findListingTooHigh(operations: readonly Operation[], log: readon
  * Checks that each node's final listing reflects the last commit. A string as the result makes the outcome unknown.
  * @param operations all those of one key, in order of invocation
  */
-export function checkCommitsSurvive(operations: readonly Operation[]): Findings {
+export function checkCommitsSurvive(operations: readonly Operation[]): KeyCheckResult {
   const commits = operations.filter(({ f }) => f === COMMIT);
   const listings = operations.filter(({ f }) => f === LIST_COMMITTED);
-  const previous = indexPredecessors(operations);
-  const surviving = findLowestSurvivingCommit(commits, previous);
+  const predecessorOf = indexPredecessors(operations);
+  const surviving = findLowestSurvivingCommit(commits, predecessorOf);
   if (surviving === undefined || offsetOf(surviving.commit) === 0) return [];
   // A client that lists straight after its own commit is still consuming.
   const final = listings.filter(
-    (operation) => operation.invokedAt >= surviving.since && previous.get(operation)?.f !== COMMIT,
+    (operation) => operation.invokedAt >= surviving.since && predecessorOf.get(operation)?.f !== COMMIT,
   );
   const lastOfNode = [...new Map(final.map((operation) => [operation.node, operation])).values()];
   const answered = lastOfNode.filter(({ outcome }) => outcome === 'ok');
@@ -66,12 +66,12 @@ const endOf = ({ outcome, completedAt }: Operation): number =>
 /** For each operation, the one before it of the same process. */
 function indexPredecessors(operations: readonly Operation[]): Map<Operation, Operation | undefined> {
   const latest = new Map<number, Operation>();
-  const previous = new Map<Operation, Operation | undefined>();
+  const predecessorOf = new Map<Operation, Operation | undefined>();
   for (const operation of operations) {
-    previous.set(operation, latest.get(operation.process));
+    predecessorOf.set(operation, latest.get(operation.process));
     latest.set(operation.process, operation);
   }
-  return previous;
+  return predecessorOf;
 }
 
 /**
@@ -80,12 +80,12 @@ function indexPredecessors(operations: readonly Operation[]): Map<Operation, Ope
  */
 function findLowestSurvivingCommit(
   commits: readonly Operation[],
-  previous: ReadonlyMap<Operation, Operation | undefined>,
+  predecessorOf: ReadonlyMap<Operation, Operation | undefined>,
 ) {
   const acknowledged = commits.filter(({ outcome }) => outcome === 'ok');
   if (acknowledged.length === 0) return undefined;
   const latest = acknowledged.reduce((a, b) => (endOf(b) >= endOf(a) ? b : a));
-  const beganAt = previous.get(latest)?.completedAt ?? Number.NEGATIVE_INFINITY;
+  const beganAt = predecessorOf.get(latest)?.completedAt ?? Number.NEGATIVE_INFINITY;
   const rivals = commits.filter((operation) => operation.outcome !== 'fail' && endOf(operation) >= beganAt);
   const commit = rivals.reduce((a, b) => (offsetOf(b) < offsetOf(a) ? b : a), latest);
   return { latest, commit, since: endOf(latest) };

@@ -22,7 +22,7 @@ import {
   reportLostElements,
 } from './elements.ts';
 import { collectFinalReads, type FinalReaders, identifyReaders } from './final-reads.ts';
-import { createPerKeyJudge, type Findings, type FindOptions, type WholeModel } from './whole-model.ts';
+import { createPerKeyJudge, type KeyCheckOptions, type KeyCheckResult, type WholeModel } from './whole-model.ts';
 
 /** How long a trial's fault-free first phase, and a user's judge, wait for nodes to converge. */
 export const CONVERGENCE_WAIT_MS = 10_000;
@@ -32,25 +32,25 @@ const SUM_BYTES = 300;
 /** Given all changes, returns a check for one final read, or a sentence that says why there is none. */
 type FinalCheckBuilder = (
   changes: readonly Operation[],
-  options: FindOptions,
+  options: KeyCheckOptions,
 ) => ((read: Operation) => Finding[]) | string;
 
 /** `checkEveryRead` finds anomalies that no delay explains, and that so need no final read. */
 function createConvergenceJudge(
   functions: readonly string[],
   buildCheck: FinalCheckBuilder,
-  checkEveryRead: (operations: readonly Operation[], options: FindOptions) => Finding[] = () => [],
+  checkEveryRead: (operations: readonly Operation[], options: KeyCheckOptions) => Finding[] = () => [],
 ): WholeModel['judge'] {
   return (operations, options) => {
     const readers = identifyReaders(operations);
-    const find = (keyOperations: readonly Operation[], findOptions: FindOptions): Findings => {
-      const final = checkFinalReads(keyOperations, readers, buildCheck, findOptions);
-      const finalFindings: readonly Finding[] = Array.isArray(final) ? final : [];
+    const find = (keyOperations: readonly Operation[], findOptions: KeyCheckOptions): KeyCheckResult => {
+      const finalReadsResult = checkFinalReads(keyOperations, readers, buildCheck, findOptions);
+      const finalFindings: readonly Finding[] = Array.isArray(finalReadsResult) ? finalReadsResult : [];
       // Scan all reads unless a final read already shows a contradiction, which is stronger evidence than missing data.
-      const earlier = finalFindings.every(({ isAbsence }) => isAbsence)
+      const findingsOfAnyRead = finalFindings.every(({ isAbsence }) => isAbsence)
         ? checkEveryRead(keyOperations, findOptions)
         : [];
-      return earlier.length === 0 ? final : [...earlier, ...finalFindings];
+      return findingsOfAnyRead.length === 0 ? finalReadsResult : [...findingsOfAnyRead, ...finalFindings];
     };
     return createPerKeyJudge(functions, find)(operations, options);
   };
@@ -60,8 +60,8 @@ function checkFinalReads(
   operations: readonly Operation[],
   readers: FinalReaders,
   buildCheck: FinalCheckBuilder,
-  options: FindOptions,
-): Findings {
+  options: KeyCheckOptions,
+): KeyCheckResult {
   const changes = operations.filter(({ f }) => f !== 'read');
   const attempts = collectFinalReads(operations, readers);
   if ([...attempts.values()].every((reads) => reads.length === 0)) return because('nodes-unread', { nodes: '' });
@@ -94,7 +94,7 @@ const buildSetCheck: FinalCheckBuilder = (changes) => {
   };
 };
 
-function findNeverAdded(operations: readonly Operation[], { checkTime }: FindOptions): Finding[] {
+function findNeverAdded(operations: readonly Operation[], { checkTime }: KeyCheckOptions): Finding[] {
   const adds = indexAddsByElement(operations.filter(({ f }) => f !== 'read'));
   for (const read of operations.filter(({ f, outcome }) => f === 'read' && outcome === 'ok')) {
     checkTime();
@@ -162,6 +162,10 @@ function amountOf(change: Operation, isExact = false): Big {
   return change.f === 'dec' ? amount.neg() : amount;
 }
 
+/**
+ * A trial repeats its final reads until the nodes converge, and --fail-fast cannot check it before then. It needs
+ * neither concurrent operations nor a fault on a leader to test these models.
+ */
 const CONVERGING = { finalReads: 'converging', isJudgedEarly: false, needsOverlap: false, needsLeader: false } as const;
 
 export const CONVERGENCE_MODELS: readonly WholeModel[] = [

@@ -10,10 +10,13 @@ export const echoModel: WholeModel = {
   summary: 'each answer repeats its request',
   conventions: 'echo v → v, or {"echo": v}',
   traits: {
+    // Nodes store nothing, so a trial has nothing to read back before or after the faults.
     holds: 'nothing',
     readBack: null,
     finalReads: 'none',
+    // A wrong answer shows at once, so --fail-fast can check a running trial.
     isJudgedEarly: true,
+    // A trial needs neither concurrent operations nor a fault on a leader to test this model.
     needsOverlap: false,
     needsLeader: false,
   },

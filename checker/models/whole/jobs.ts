@@ -10,7 +10,7 @@ import { classifyAs, formatBriefly, toMapKey } from '../../explain/detection.ts'
 import { wasMalformed } from '../../malformed.ts';
 import type { Finding } from '../user/user-model.ts';
 import { checkListReadForm, elementsOf, findUnexpectedElement, indexAddsByElement } from './elements.ts';
-import { createPerKeyJudge, type Findings, type FindOptions, type WholeModel } from './whole-model.ts';
+import { createPerKeyJudge, type KeyCheckOptions, type KeyCheckResult, type WholeModel } from './whole-model.ts';
 
 export const jobsModel: WholeModel = {
   name: 'jobs',
@@ -19,8 +19,11 @@ export const jobsModel: WholeModel = {
   traits: {
     holds: 'other',
     readBack: 'list',
+    // After the faults, a trial reads again until no job is missing.
     finalReads: 'repeated',
+    // An undone job shows only in the final reads, so --fail-fast cannot check a running trial.
     isJudgedEarly: false,
+    // A trial needs neither concurrent operations nor a fault on a leader to test this model.
     needsOverlap: false,
     needsLeader: false,
   },
@@ -29,18 +32,22 @@ export const jobsModel: WholeModel = {
   judge: createPerKeyJudge(['submit', 'read'], checkJobs),
 };
 
-function checkJobs(operations: readonly Operation[], { expect, checkTime }: FindOptions): Findings {
+/**
+ * Returns the first anomaly (none is a pass), the reason why the outcome is unknown, or `{ vacuous }` if nothing was
+ * tested.
+ */
+function checkJobs(operations: readonly Operation[], { expect, checkTime }: KeyCheckOptions): KeyCheckResult {
   const submits = operations.filter(({ f }) => f === 'submit');
   const submitByJob = indexAddsByElement(submits);
   const reads = operations.filter(({ f, outcome }) => f === 'read' && outcome === 'ok');
-  const submitted = expect?.includes('exactly-once')
+  const allowedRunsByJob = expect?.includes('exactly-once')
     ? countOccurrences(submits.filter(mayHaveSucceeded).map(({ value }) => value))
     : null;
   for (const read of reads) {
     checkTime();
     const findings = [
       ...findUnexpectedElement(read, elementsOf(read), submitByJob),
-      ...(submitted ? findDuplicateJob(read, reads, submitted, submitByJob) : []),
+      ...(allowedRunsByJob ? findDuplicateJob(read, reads, allowedRunsByJob, submitByJob) : []),
     ];
     if (findings.length > 0) return findings.slice(0, 1);
   }
@@ -73,11 +80,13 @@ function countOccurrences(jobs: readonly Json[]): Map<Json, number> {
 function findDuplicateJob(
   read: Operation,
   reads: readonly Operation[],
-  submitted: ReadonlyMap<Json, number>,
+  allowedRunsByJob: ReadonlyMap<Json, number>,
   submitByJob: ReadonlyMap<Json, Operation>,
 ): Finding[] {
   const surplusIn = (listing: Operation) =>
-    [...countOccurrences(elementsOf(listing))].filter(([job, times]) => times > (submitted.get(job) ?? Infinity));
+    [...countOccurrences(elementsOf(listing))].filter(
+      ([job, times]) => times > (allowedRunsByJob.get(job) ?? Infinity),
+    );
   const [job = null, times = 0] = surplusIn(read)[0] ?? [];
   const submit = submitByJob.get(job);
   if (submit === undefined) return [];
@@ -91,7 +100,7 @@ function findDuplicateJob(
  * A job counts as done if the last read through any node lists it. If jobs were still being completed in the second
  * half of the final reads, the outcome is unknown, since the workers may only be slow.
  */
-function findUndoneJob(accepted: readonly Operation[], finalReads: readonly Operation[]): Findings {
+function findUndoneJob(accepted: readonly Operation[], finalReads: readonly Operation[]): KeyCheckResult {
   const first = finalReads[0];
   const last = finalReads.at(-1);
   if (first === undefined || last === undefined) return because('jobs-unread');

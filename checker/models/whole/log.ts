@@ -16,7 +16,7 @@ import { createOperationError, shortJson } from '../history-model.ts';
 import { TOTAL_ORDER_TRAITS } from '../traits.ts';
 import type { Finding } from '../user/user-model.ts';
 import { checkCommitsSurvive, findListingTooHigh } from './committed-offsets.ts';
-import { createPerKeyJudge, type Findings, type WholeModel } from './whole-model.ts';
+import { createPerKeyJudge, type KeyCheckResult, type WholeModel } from './whole-model.ts';
 
 export type PollResult = readonly (readonly [offset: number, message: Json])[];
 
@@ -70,7 +70,7 @@ function checkLog(
   quiescentAt: number,
   areAllPollsAnswered: boolean,
   { cutShort }: JudgeOptions,
-): Findings {
+): KeyCheckResult {
   const appends = operations.filter(isAppend);
   const polls = operations.filter(({ f, outcome }) => f === 'poll' && outcome === 'ok');
   const log = reconstructLog(appends, polls);

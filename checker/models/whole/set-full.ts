@@ -10,7 +10,7 @@ import {
   indexAddsByElement,
   reportLostElements,
 } from './elements.ts';
-import { createPerKeyJudge, type Findings, type FindOptions, type WholeModel } from './whole-model.ts';
+import { createPerKeyJudge, type KeyCheckOptions, type KeyCheckResult, type WholeModel } from './whole-model.ts';
 
 export const setFullModel: WholeModel = {
   name: 'set-full',
@@ -18,18 +18,26 @@ export const setFullModel: WholeModel = {
   conventions: 'add v, read → list',
   traits: {
     holds: 'set',
+    // Reads show what was written as a list.
     readBack: 'list',
+    // After the faults, a trial reads again until nothing is missing.
     finalReads: 'repeated',
+    // A loss shows only in the final reads, so --fail-fast cannot check a running trial.
     isJudgedEarly: false,
+    // A trial without concurrent operations is vacuous.
     needsOverlap: true,
+    // Such stores usually have a leader, so it is a gap in coverage if no fault could target one.
     needsLeader: true,
   },
   expectedForm: checkListReadForm,
   judge: createPerKeyJudge(['add', 'read'], checkSet),
 };
 
-/** Checks one set, and returns its anomalies. A string as the result makes the outcome unknown, and says why. */
-function checkSet(operations: readonly Operation[], { checkTime }: FindOptions): Findings {
+/**
+ * Checks one set. Returns its anomalies (none is a pass), a string that says why the outcome is unknown, or `{ vacuous
+ * }` if nothing was tested.
+ */
+function checkSet(operations: readonly Operation[], { checkTime }: KeyCheckOptions): KeyCheckResult {
   const adds = indexAddsByElement(operations.filter(({ f }) => f === 'add'));
   const reads = operations
     .filter(({ f, outcome }) => f === 'read' && outcome === 'ok')

@@ -9,7 +9,7 @@ import { findQuiescenceTime } from '../../absence.ts';
 import { classifyAs, formatBriefly, toMapKey } from '../../explain/detection.ts';
 import { acceptAnyForm } from '../history-model.ts';
 import { findUnexpectedElement, indexAddsByElement } from './elements.ts';
-import { createPerKeyJudge, type Findings, type FindOptions, type WholeModel } from './whole-model.ts';
+import { createPerKeyJudge, type KeyCheckOptions, type KeyCheckResult, type WholeModel } from './whole-model.ts';
 
 export const totalQueueModel: WholeModel = {
   name: 'total-queue',
@@ -17,10 +17,15 @@ export const totalQueueModel: WholeModel = {
   conventions: 'enqueue v, dequeue → v; null if empty; drain → [v, …]',
   traits: {
     holds: 'queue',
+    // A dequeue shows one value that was written.
     readBack: 'value',
+    // After the faults, a trial dequeues again until nothing is missing.
     finalReads: 'repeated',
+    // A loss shows only after the drain, so --fail-fast cannot check a running trial.
     isJudgedEarly: false,
+    // A trial without concurrent operations is vacuous.
     needsOverlap: true,
+    // Such stores usually have a leader, so it is a gap in coverage if no fault could target one.
     needsLeader: true,
   },
   expectedForm: acceptAnyForm,
@@ -28,10 +33,13 @@ export const totalQueueModel: WholeModel = {
 };
 
 /**
- * Checks one queue. `drained` means that the history has Jepsen's drain operation. Returning a reason instead of a list
- * makes the outcome unknown.
+ * Checks one queue. Returns its anomalies (none is a pass), the reason why the outcome is unknown, or `{ vacuous }` if
+ * nothing was tested.
  */
-function checkQueue(operations: readonly Operation[], { drained = false }: FindOptions): Findings {
+function checkQueue(
+  operations: readonly Operation[],
+  { drained: hasDrainOperation = false }: KeyCheckOptions,
+): KeyCheckResult {
   const enqueues = operations.filter(({ f }) => f === 'enqueue');
   const adds = indexAddsByElement(enqueues);
   const acknowledged = enqueues.filter(({ outcome }) => outcome === 'ok');
@@ -48,19 +56,23 @@ function checkQueue(operations: readonly Operation[], { drained = false }: FindO
   const [first] = lost;
   if (first === undefined) return waiting.size === 0 ? { vacuous: 'no enqueue was acknowledged' } : [];
   const text = `${formatBriefly(first.value)}${lost.length > 1 ? ` and ${lost.length - 1} more` : ''} never came out`;
-  if (!isDrained(dequeues, findQuiescenceTime(operations), drained)) return because('queue-undrained', { what: text });
+  if (!isDrained(dequeues, findQuiescenceTime(operations), hasDrainOperation))
+    return because('queue-undrained', { what: text });
   if (lost.length <= dequeues.filter(({ outcome }) => outcome === 'info').length)
     return `${text}, but may have gone to a dequeue of unknown outcome`;
   const classified = classifyAs('never-taken', { add: first.index }, { lost: lost.length });
   return [{ text: `${text}.`, operations: [first], found: classified, isAbsence: true }];
 }
 
-/** Whether a dequeue after the last enqueue found the queue empty, and no later one found an element. */
-function isDrained(dequeues: readonly Operation[], quiescentAt: number, isDrainKnown: boolean): boolean {
+/**
+ * Whether a dequeue after the last enqueue found the queue empty, and no later one found an element. If the history has
+ * Jepsen's drain operation, any answered dequeue after the last enqueue is enough.
+ */
+function isDrained(dequeues: readonly Operation[], quiescentAt: number, hasDrainOperation: boolean): boolean {
   const final = dequeues.filter(
     (dequeue) => dequeue.invokedAt >= quiescentAt && (dequeue.outcome === 'ok' || hasFailedAsEmpty(dequeue)),
   );
-  if (isDrainKnown) return final.length > 0;
+  if (hasDrainOperation) return final.length > 0;
   const isEmpty = (dequeue: Operation): boolean =>
     dequeue.outcome !== 'ok' || (dequeue.result ?? dequeue.value) === null;
   const lastTake = final.reduce(

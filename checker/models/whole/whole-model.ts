@@ -20,11 +20,14 @@ export interface WholeModel extends NamedModel {
 }
 
 /**
- * The problems (none is a pass), a sentence that says why the outcome is unknown, or the reason why nothing was tested.
+ * What the check of one key returns:
+ * - A list of anomalies. An empty list is a pass.
+ * - A `Reason` or a string: the outcome is unknown, and this says why.
+ * - `{ vacuous }`: nothing was tested, and this says why.
  */
-export type Findings = readonly Finding[] | Reason | string | { readonly vacuous: string };
+export type KeyCheckResult = readonly Finding[] | Reason | string | { readonly vacuous: string };
 
-export interface FindOptions extends JudgeOptions {
+export interface KeyCheckOptions extends JudgeOptions {
   /** Call this in long loops. Once the time limit is reached it throws, and the outcome is unknown. */
   checkTime(): void;
 }
@@ -40,7 +43,7 @@ class OutOfTime extends Error {}
  */
 export function createPerKeyJudge(
   functions: readonly string[],
-  find: (keyOperations: readonly Operation[], options: FindOptions) => Findings,
+  checkKey: (keyOperations: readonly Operation[], options: KeyCheckOptions) => KeyCheckResult,
 ): WholeModel['judge'] {
   return (operations, options) => {
     const startedMs = performance.now();
@@ -51,11 +54,11 @@ export function createPerKeyJudge(
     const checkTime = (): void => {
       if (performance.now() - startedMs > timeMs) throw new OutOfTime();
     };
-    const results: Findings[] = [];
+    const results: KeyCheckResult[] = [];
     try {
       for (const keyOperations of groupByKey(operations).values()) {
         checkTime();
-        results.push(find(keyOperations, { ...options, checkTime }));
+        results.push(checkKey(keyOperations, { ...options, checkTime }));
       }
     } catch (error) {
       if (!(error instanceof OutOfTime)) throw error;
@@ -69,7 +72,7 @@ export function createPerKeyJudge(
 export function buildVerdictFromFindings(
   model: string,
   operations: readonly Operation[],
-  results: readonly Findings[],
+  results: readonly KeyCheckResult[],
   startedMs: number,
   { cutShort, waitedMs }: JudgeOptions = {},
 ): Verdict {
