@@ -17,6 +17,7 @@ import {
   endOf,
   isBefore,
   type RejectedPartition,
+  startOf,
   withPremises,
 } from './detection.ts';
 import type { Recount } from './explainers.ts';
@@ -37,7 +38,7 @@ export function classifyCounterCore(
       .map((operation) => Number(operation.output));
     if (operations.every(({ input }) => (input.amount ?? 0) >= 0)) least = Math.max(least, ...earlierCounts);
     const invokedAdds = operations.filter(
-      (operation) => operation !== read && operation.input.amount !== undefined && operation.call <= endOf(read),
+      (operation) => operation !== read && operation.input.amount !== undefined && startOf(operation) <= endOf(read),
     );
     const proof = [...invokedAdds, read];
     const earlierRead = core.filter(
@@ -60,7 +61,7 @@ function computeCountBounds(
   let least = count;
   let most = count;
   for (const add of operations) {
-    if (add.call > endOf(read) || add === earlierRead || (earlierRead !== undefined && isBefore(add, earlierRead)))
+    if (startOf(add) > endOf(read) || add === earlierRead || (earlierRead !== undefined && isBefore(add, earlierRead)))
       continue;
     const { amount = 0 } = add.input;
     // An add certainly counts if it is this add-and-get itself, or ran wholly after `earlierRead` and before `read`.

@@ -97,7 +97,7 @@ export const startOf = ({ call: invokedAt }: CheckedCall): number => invokedAt;
 /** The operation's return time; infinite if it never returned. */
 export const endOf = (call: CheckedCall): number => call.return ?? Number.POSITIVE_INFINITY;
 
-export const isBefore = (a: CheckedCall, b: CheckedCall): boolean => endOf(a) < b.call;
+export const isBefore = (a: CheckedCall, b: CheckedCall): boolean => endOf(a) < startOf(b);
 
 /** Converts a value to a Map key, so that equal values get the same key. */
 export const toMapKey = (value: Value): Value =>

@@ -12,6 +12,7 @@ import {
   endOf,
   isBefore,
   type RejectedPartition,
+  startOf,
   withPremises,
 } from './detection.ts';
 
@@ -25,9 +26,11 @@ export function* findTwoHolders({ calls, isOutOfTime }: RejectedPartition): Iter
   for (const call of calls)
     if (call.input.f === 'release' && call.output !== false) pushToGroup(releases, call.input.owner, call);
   const mayHandOver = (from: CheckedCall, to: CheckedCall): boolean =>
-    from.call <= endOf(to) &&
-    (releases.get(from.input.owner) ?? []).some((release) => endOf(release) >= from.call && release.call <= endOf(to));
-  const grants = calls.filter(({ output }) => typeof output === 'number').sort((a, b) => a.call - b.call);
+    startOf(from) <= endOf(to) &&
+    (releases.get(from.input.owner) ?? []).some(
+      (release) => endOf(release) >= startOf(from) && startOf(release) <= endOf(to),
+    );
+  const grants = calls.filter(({ output }) => typeof output === 'number').sort((a, b) => startOf(a) - startOf(b));
   for (const [index, second] of grants.entries()) {
     const first = grants[index - 1];
     if (isOutOfTime()) return;
@@ -75,7 +78,7 @@ function classify({ calls }: RejectedPartition, core: readonly CheckedCall[]): C
     ({ input, output }) => input.f === 'acquire' && (output === true || typeof output === 'number'),
   );
   const released = core.filter(({ input }) => input.f === 'release');
-  const [last, previous] = [...acquired].sort((a, b) => b.call - a.call);
+  const [last, previous] = [...acquired].sort((a, b) => startOf(b) - startOf(a));
   // The core may omit a release. In that case the lock was free, and only the token is wrong.
   const wasFree = calls.some(({ input }) => input.f === 'release' && input.owner === previous?.input.owner);
   if (last !== undefined && previous !== undefined && wasFree && isNoHigher(last.output, previous.output))
@@ -91,7 +94,7 @@ const isNoHigher = (token: CheckedCall['output'], previous: CheckedCall['output'
   typeof token === 'number' && typeof previous === 'number' && token <= previous;
 
 export function classifyIdCore(_: RejectedPartition, core: readonly CheckedCall[]): ClassifiedAnomaly | null {
-  const [last, previous] = [...core].sort((a, b) => b.call - a.call);
+  const [last, previous] = [...core].sort((a, b) => startOf(b) - startOf(a));
   return last === undefined || previous === undefined
     ? null
     : classifyAs('id-given-twice', { read: last.id, other: previous.id });

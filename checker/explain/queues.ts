@@ -15,6 +15,7 @@ import {
   endOf,
   isBefore,
   type RejectedPartition,
+  startOf,
   toMapKey,
   withPremises,
 } from './detection.ts';
@@ -60,7 +61,7 @@ function classifyQueueCore(
         : classifyAs('failed-add-seen', { ...roles, other: failed.index });
     }
     const [first] = puts;
-    if (first !== undefined && !puts.some((put) => put.call <= endOf(answer)))
+    if (first !== undefined && !puts.some((put) => startOf(put) <= endOf(answer)))
       return classifyAs('added-later', { ...roles, other: first.id });
     const takes = answers
       .filter((operation) => toMapKey(operation.output ?? null) === toMapKey(value) && operation.input.f === 'take')
@@ -91,15 +92,19 @@ function findSkippedElement(
         ({ input, output }) => input.f === 'take' && (output === undefined || toMapKey(output) === value),
       );
       if (value === toMapKey(answer.output ?? null) || !isBefore(put, answer)) continue;
-      if (mayHaveTaken.some((operation) => operation.call <= endOf(answer))) continue;
+      if (mayHaveTaken.some((operation) => startOf(operation) <= endOf(answer))) continue;
       const roles = { read: answer.id, other: put.id };
       if (answer.output !== null) {
-        const returnedPuts = putsOf(part, answer.output ?? null).filter((operation) => operation.call <= endOf(answer));
+        const returnedPuts = putsOf(part, answer.output ?? null).filter(
+          (operation) => startOf(operation) <= endOf(answer),
+        );
         if (returnedPuts.length === 0 || !returnedPuts.every((operation) => comesFirst(put, operation))) continue;
         return classifyAs('fifo-violation', roles, {}, [put, ...returnedPuts, answer]);
       }
       // The element counts as lost only if a final read, one after the last change, found the queue empty.
-      const isDrained = part.calls.some(({ call, output }) => call >= part.finalFrom && output === null);
+      const isDrained = part.calls.some(
+        ({ call: invokedAt, output }) => invokedAt >= part.finalFrom && output === null,
+      );
       return classifyAs(isDrained && mayHaveTaken.length === 0 ? 'lost-element' : 'wrongly-empty', roles, {}, [
         put,
         answer,
@@ -123,7 +128,9 @@ function confirmSkipsByCounting(
   // A single skipped element involves so few operations that a search can confirm it.
   if (last === undefined || skips.length === 1) return null;
   const takes = calls.filter(({ input }) => input.f === 'take');
-  const indeterminateTakes = takes.filter(({ output, call }) => output === undefined && call <= endOf(last.answer));
+  const indeterminateTakes = takes.filter(
+    ({ output, call: invokedAt }) => output === undefined && invokedAt <= endOf(last.answer),
+  );
   const skipped = new Set(skips.map(({ put }) => put)).size;
   if (skipped <= indeterminateTakes.length) return null;
   const returned = new Set(takes.map(({ output }) => toMapKey(output ?? null)));

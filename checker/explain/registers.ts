@@ -15,6 +15,7 @@ import {
   endOf,
   isBefore,
   type RejectedPartition,
+  startOf,
   toMapKey,
   withPremises,
 } from './detection.ts';
@@ -142,8 +143,8 @@ function scanForSuspects({ calls, initial }: RejectedPartition, { events, slots 
   const onReturn = (call: CheckedCall, slot: number): void => {
     const seen = seenBy(call);
     const writes = writtenBy(call, initial) !== undefined;
-    if (writes && call.call >= (lastWrite ?? call).call) lastWrite = call;
-    if ((writes || seen !== undefined) && call.call >= (lastAccess ?? call).call) lastAccess = call;
+    if (writes && startOf(call) >= startOf(lastWrite ?? call)) lastWrite = call;
+    if ((writes || seen !== undefined) && startOf(call) >= startOf(lastAccess ?? call)) lastAccess = call;
     if (seen === undefined) return;
     const uses = usesOf(values, seen);
     if (uses.writers === 0 && uses !== initialUses && unwritten.length < SUSPECTS_MAX) unwritten.push(call);
@@ -200,7 +201,7 @@ function classifyStaleRead(
   { read, newer, source, effectiveBy }: StaleRead,
 ): ClassifiedAnomaly {
   const proof = addWriters(part, [source, effectiveBy, newer, read]);
-  const facts = { ...(source === undefined ? {} : { write: source.id }), staleByNs: read.call - endOf(newer) };
+  const facts = { ...(source === undefined ? {} : { write: source.id }), staleByNs: startOf(read) - endOf(newer) };
   if (writtenBy(newer, part.initial) === undefined)
     return classifyAs('newer-then-older', { read: read.id, newer: newer.id }, facts, proof);
   if (writtenBy(read, part.initial) !== undefined)
@@ -219,7 +220,7 @@ function addWriters(
   for (const call of proof) {
     const seen = toMapKey(seenBy(call) ?? initial);
     const isWriter = (other: CheckedCall): boolean => {
-      const written = other === call || other.call > endOf(call) ? undefined : writtenBy(other, initial);
+      const written = other === call || startOf(other) > endOf(call) ? undefined : writtenBy(other, initial);
       return written !== undefined && toMapKey(written) === seen;
     };
     if (seen === toMapKey(initial) || [...proof].some(isWriter) || proof.size > PROOF_MAX) continue;
@@ -249,7 +250,7 @@ export function findRefusedCas(
     return core.length === 1 ? classifyAs('refused-cas', { read: refused.id }) : null;
   const mayReplace = calls.some(
     (other) =>
-      other.call <= endOf(refused) &&
+      startOf(other) <= endOf(refused) &&
       !isBefore(other, lastToLeaveExpected) &&
       writtenBy(other, initial) !== undefined &&
       !leavesExpected(other),

@@ -13,6 +13,7 @@ import {
   formatBriefly,
   isBefore,
   type RejectedPartition,
+  startOf,
   toMapKey,
   withPremises,
 } from './detection.ts';
@@ -64,7 +65,7 @@ export function* findSetAnomalies(part: RejectedPartition): Generator<Classified
   };
   const proof = [add, { ...read, output: [] }];
   // Only a final read, invoked after the last change, shows a loss. An earlier one may just be stale.
-  yield read.call >= part.finalFrom
+  yield startOf(read) >= part.finalFrom
     ? classifyAs('lost-element', { read: read.id, other: add.id }, facts, proof)
     : classifyAs('stale-read', { read: read.id, overwrittenBy: add.id }, facts, proof);
 }
@@ -109,7 +110,7 @@ export function classifySetCore(part: RejectedPartition, core: readonly CheckedC
           return failed === undefined
             ? classifyAs('never-added', roles, facts)
             : classifyAs('failed-add-seen', { ...roles, other: failed.index }, facts);
-        if (adds.every((operation) => operation.call > endOf(answer)))
+        if (adds.every((operation) => startOf(operation) > endOf(answer)))
           return classifyAs('added-later', { ...roles, other: first.id }, facts);
       }
       // Search the whole partition: an operation outside the core may have removed the element.
@@ -118,7 +119,7 @@ export function classifySetCore(part: RejectedPartition, core: readonly CheckedC
           operation !== answer &&
           elementOf(operation) === element &&
           operation.output !== false &&
-          operation.call <= endOf(answer),
+          startOf(operation) <= endOf(answer),
       );
       const contradictingName = isPresent ? 'remove' : 'add';
       const restoringName = isPresent ? 'add' : 'remove';
@@ -143,7 +144,7 @@ export function classifySetCore(part: RejectedPartition, core: readonly CheckedC
           (operation) => endOf(operation) > endOf(answer) && observedPresenceOf(operation, element) === true,
         );
         const isAbsentFromFinalRead = part.calls.some(
-          (operation) => operation.call >= part.finalFrom && observedPresenceOf(operation, element) === false,
+          (operation) => startOf(operation) >= part.finalFrom && observedPresenceOf(operation, element) === false,
         );
         return isSeenLater || !isAbsentFromFinalRead
           ? classifyAs('stale-read', { ...roles, overwrittenBy: contradictedChange.id }, facts, proof)

@@ -13,6 +13,7 @@ import {
   endOf,
   isBefore,
   type RejectedPartition,
+  startOf,
   withPremises,
 } from './detection.ts';
 
@@ -77,7 +78,7 @@ function buildTextIndex(part: RejectedPartition): TextIndex | null {
     if (f === 'get' || (f === 'cas' && call.output === false)) continue;
     const isReplacement = f !== 'append';
     if (typeof value !== 'string' || value === '') {
-      if (isReplacement) firstClearedAt = Math.min(firstClearedAt, call.call);
+      if (isReplacement) firstClearedAt = Math.min(firstClearedAt, startOf(call));
       continue;
     }
     const piece = pieces.get(value) ?? { text: value, isReplacement, writers: [] };
@@ -203,7 +204,7 @@ function findUnwrittenPiece(index: TextIndex, observation: Observation): Classif
     const kind = failed.invokedAt > endOf(call) ? 'from-the-future' : 'failed-write-read';
     return classifyAs(kind, { read, write: failed.index }, { piece: unexplainedText }, proof);
   }
-  const later = pieces.find(({ writers }) => writers.every((operation) => operation.call > endOf(call)));
+  const later = pieces.find(({ writers }) => writers.every((operation) => startOf(operation) > endOf(call)));
   const [writer] = later?.writers ?? [];
   if (later !== undefined && writer !== undefined)
     return classifyAs(
@@ -299,7 +300,7 @@ function findMissingPiece(index: TextIndex, observation: Observation): Classifie
       [piece, ...originPieces],
       [...(origin === null ? [] : [origin]), writer],
     );
-    const later = index.observations.filter((other) => other !== observation && endOf(other.call) > call.call);
+    const later = index.observations.filter((other) => other !== observation && endOf(other.call) > startOf(call));
     const isReadLater = later.some((other) => other.pieces.includes(piece));
     const hasLaterPiece = pieces.some(
       (other) =>
@@ -311,7 +312,7 @@ function findMissingPiece(index: TextIndex, observation: Observation): Classifie
       !isReadLater &&
       !piece.isReplacement &&
       (hasLaterPiece || later.some((other) => isBefore(call, other.call) && other.origin === origin));
-    const facts = { piece: piece.text, staleByNs: call.call - endOf(writer) };
+    const facts = { piece: piece.text, staleByNs: startOf(call) - endOf(writer) };
     if (isLost) return classifyAs('lost-update', { read: call.id, lost: id }, facts, proof);
     if (observation.text === '' && !isReadLater)
       return classifyAs('nil-after-write', { read: call.id, write: id }, facts, proof);
@@ -328,7 +329,7 @@ function findDeletedPiece(index: TextIndex, observation: Observation): Classifie
     writer && index.deletes.find((candidate) => isBefore(writer, candidate) && isBefore(candidate, call));
   if (writer === undefined || deletion === undefined) return null;
   const proof = [...projectOntoPieces(index, [observation], pieces.slice(0, 1), [writer]), deletion];
-  const facts = { staleByNs: call.call - endOf(deletion) };
+  const facts = { staleByNs: startOf(call) - endOf(deletion) };
   return classifyAs('stale-read', { read: call.id, overwrittenBy: deletion.id }, facts, proof);
 }
 

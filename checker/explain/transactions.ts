@@ -16,6 +16,7 @@ import {
   formatBriefly,
   isBefore,
   type RejectedPartition,
+  startOf,
   toMapKey,
   withPremises,
 } from './detection.ts';
@@ -119,7 +120,7 @@ function findReadWithoutWriter(part: RejectedPartition, core: readonly Transacti
           ? classifyAs('never-written', { read: call.id }, facts)
           : classifyAs('aborted-read', { read: call.id, other: failed.index }, facts);
       }
-      if (writers.every((candidate) => candidate.call > endOf(call)))
+      if (writers.every((candidate) => startOf(candidate) > endOf(call)))
         return classifyAs('from-the-future', { read: call.id, write: writer.id }, facts);
       const isReplaced = (candidate: CheckedCall): boolean => {
         const last = toReadsAndWrites(candidate, part.initial)?.findLast((step) => !step.isRead && step.key === key);
@@ -234,7 +235,7 @@ function classifyCycle(cycle: readonly Edge[]): ClassifiedAnomaly {
   if (fractured !== undefined) return classifyAs('fractured-read', rolesOf(fractured), readFactsOf(fractured));
   const skew = matchPattern('rw', 'rw');
   if (skew !== null) {
-    const later = skew.reduce((a, b) => (b.from.call.call > a.from.call.call ? b : a));
+    const later = skew.reduce((a, b) => (startOf(b.from.call) > startOf(a.from.call) ? b : a));
     const { read, other } = rolesOf(later);
     return skew[0]?.key === skew[1]?.key
       ? classifyAs('lost-update', { read, lost: other }, { ...readFactsOf(later), atOnce: true })

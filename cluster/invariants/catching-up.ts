@@ -121,7 +121,10 @@ export class CatchUpChecker {
     const { conditions } = this.simulator;
     const indexA = a.node.index;
     const indexB = b.node.index;
-    const lastFaultAt = Math.max(conditions.nodeSince[indexA] as number, conditions.nodeSince[indexB] as number);
+    const lastFaultAt = Math.max(
+      conditions.nodeDisturbedAt[indexA] as number,
+      conditions.nodeDisturbedAt[indexB] as number,
+    );
     return Math.max(conditions.connectedSince(indexA, indexB), lastFaultAt);
   }
 }

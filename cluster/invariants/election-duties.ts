@@ -96,7 +96,7 @@ export class ElectionDutyChecker {
       if (node.replica === null || state !== 'running' || node.hasDamagedDisk || diskFault.disk !== 'healthy') continue;
       const { view } = node;
       if (view.role === 'leader' || view.role === 'learner' || this.hasRemovalNotice[index]) continue;
-      const lastFaultAt = this.simulator.conditions.nodeSince[index] as number;
+      const lastFaultAt = this.simulator.conditions.nodeDisturbedAt[index] as number;
       const since = Math.max(this.timerResetAt[index] as number, lastFaultAt);
       // A slow clock lengthens its node's timeouts.
       const slowness = MILLION / (MILLION + Math.min(0, clock.ratePpm));

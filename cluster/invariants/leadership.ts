@@ -267,7 +267,7 @@ export class LeadershipChecker {
 
   /** The last time a fault affected the node's process, clock or disk. */
   private healthySince({ node }: ObservedReplica): number {
-    return this.simulator.conditions.nodeSince[node.index] as number;
+    return this.simulator.conditions.nodeDisturbedAt[node.index] as number;
   }
 
   private byId(id: RaftNodeId): ObservedReplica | undefined {

@@ -45,7 +45,7 @@ export function logIsCompacted(
         return;
       }
       oversizedSince[index] = Math.min(oversizedSince[index] as number, simulator.now);
-      const lastFaultAt = simulator.conditions.nodeSince[index] as number;
+      const lastFaultAt = simulator.conditions.nodeDisturbedAt[index] as number;
       const countedSince = Math.max(oversizedSince[index] as number, lastFaultAt);
       if (simulator.now - countedSince <= OVERSIZE_NS_MAX) return;
       context.reportViolation(

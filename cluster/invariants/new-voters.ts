@@ -37,7 +37,7 @@ export function newVotersCatchUp(
     if (view.role !== 'leader' || view.term !== term) return false;
     if (catchUp.voters.every((voter) => view.membership.voters.includes(voter))) return false;
     // Elapsed time is unknown if a fault has affected the node since, because it may have set the clock.
-    if ((simulator.conditions.nodeSince[node.index] as number) >= since) return false;
+    if ((simulator.conditions.nodeDisturbedAt[node.index] as number) >= since) return false;
     return node.clock.read(simulator.now) - node.clock.read(since) < waitNs;
   };
 

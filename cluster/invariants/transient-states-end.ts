@@ -40,9 +40,9 @@ export function transientStatesEnd(
       const current = last?.occurrence === occurrence ? last : { occurrence, since: now };
       occurrences[stateIndex] = current;
       if (occurrence === false) return;
-      // Restart the time limit after the node's last fault (`nodeSince`): the same value may now identify a new
+      // Restart the time limit after the node's last fault: the same value may now identify a new
       // occurrence.
-      if (current.since <= (conditions.nodeSince[node.index] as number)) current.since = now;
+      if (current.since <= (conditions.nodeDisturbedAt[node.index] as number)) current.since = now;
       const waitedNs = now - current.since;
       if (waitedNs < timeoutsMax * timeoutNs) return;
       const { term, commit, lastIndex } = view;
@@ -58,7 +58,7 @@ export function transientStatesEnd(
       const { now, conditions } = simulator;
       const { index } = observed.node;
       // A node that has just resumed has yet to handle its timers and completed syncs.
-      if (now < (nextCheckAt[index] as number) || now <= (conditions.nodeSince[index] as number)) return;
+      if (now < (nextCheckAt[index] as number) || now <= (conditions.nodeDisturbedAt[index] as number)) return;
       nextCheckAt[index] = now + electionNs;
       const state = inspectNode(observed, now);
       if (state !== null) checkNode(observed, state);

@@ -111,7 +111,11 @@ describe('deletes', () => {
   });
 
   it('are not counted as the loss of a write, and hide none that came later', () => {
-    const evidence = { isComplete: true, areAuthoritative: () => true, hasRestarted: () => false };
+    const evidence = {
+      endsWithFinalReads: true,
+      areFromLeaderOrMajority: () => true,
+      isMissingAfterRestart: () => false,
+    };
     const lostAfter = (outcome: Operation['outcome']) =>
       findLostRegisterWrites(
         inTurn(['write', 1], ['delete', null, { outcome }], ['write', 2], ['read', null], ['read', null]),

@@ -13,14 +13,14 @@ export class FaultConditions {
   /** A link has been slowed at some point, so messages may be in flight for longer than the base latency. */
   slowed = false;
   /** For each node, when its process, clock or disk was last disturbed. */
-  readonly nodeSince: number[];
+  readonly nodeDisturbedAt: number[];
   readonly #nodes: number;
   readonly #linkSince: number[];
   readonly #linkClear: boolean[];
 
   constructor(nodes: number) {
     this.#nodes = nodes;
-    this.nodeSince = new Array<number>(nodes).fill(0);
+    this.nodeDisturbedAt = new Array<number>(nodes).fill(0);
     this.#linkSince = new Array<number>(nodes * nodes).fill(0);
     this.#linkClear = new Array<boolean>(nodes * nodes).fill(true);
   }
@@ -28,7 +28,7 @@ export class FaultConditions {
   /** `until` is the current time, or the time when the fault's effects end. */
   noteNodeChange(node: number, until: number): void {
     this.changedAt = Math.max(this.changedAt, until);
-    this.nodeSince[node] = Math.max(this.nodeSince[node] as number, until);
+    this.nodeDisturbedAt[node] = Math.max(this.nodeDisturbedAt[node] as number, until);
   }
 
   noteLinkChange(from: number, to: number, rule: LinkRule, now: number): void {

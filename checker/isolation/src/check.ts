@@ -4,9 +4,9 @@
  * This file combines the two findings, picks the examples to report, and asks for a certificate of a level that holds.
  *
  * Each level is decided at three strengths: 0 (PLAIN), 1 with session order, and 2 (STRONG) with real time too. It is
- * proven to hold below `heldBelow[level]`, proven broken from `brokenFrom[level]` up, and undecided in between. A
- * `LevelName`, such as "strong-session-serializable", names a level at a strength, and `isAtLeast(a, b)` says that a
- * implies b.
+ * proven to hold below `heldBelowStrength[level]`, proven broken from `brokenFromStrength[level]` up, and undecided in
+ * between. A `LevelName`, such as "strong-session-serializable", names a level at a strength, and `isAtLeast(a, b)`
+ * says that a implies b.
  */
 
 import { type Anomaly, listNonCycleAnomalies } from './anomalies/anomalies.ts';
@@ -73,18 +73,18 @@ export const checkIsolation = (history: TransactionHistory, options: CheckOption
   const judgement = judge(history, writes, budget, { levels: [...expect, ...alsoDecide], othersMs: strongerMs });
   const { nonCycleAnomalies } = judgement;
   const brokenWithoutCycles = findLevelsBrokenBy(nonCycleAnomalies);
-  const brokenFrom = propagateToStronger(minBounds(brokenWithoutCycles, judgement.brokenFrom));
-  const heldBelow = propagateToStronger(minBounds(brokenWithoutCycles, judgement.heldBelow));
+  const brokenFromStrength = propagateToStronger(minBounds(brokenWithoutCycles, judgement.brokenFromStrength));
+  const heldBelowStrength = propagateToStronger(minBounds(brokenWithoutCycles, judgement.heldBelowStrength));
   const certifiableModels = CERTIFIABLE_LEVELS.flatMap((level) => {
-    const strength = heldBelow[level] - 1;
+    const strength = heldBelowStrength[level] - 1;
     return strength < PLAIN ? [] : [{ level, strength: strength as Strength }];
   });
   // Certify the strongest of these that implies all expected levels.
   const modelToCertify = certifiableModels.find(({ level, strength }) =>
     expect.every((expected) => isAtLeast(levelName(level, strength), expected)),
   );
-  const verdicts = expect.map((level) => isHeld(level, brokenFrom, heldBelow));
-  const summary = summariseLevels(brokenFrom, heldBelow);
+  const verdicts = expect.map((level) => isHeld(level, brokenFromStrength, heldBelowStrength));
+  const summary = summariseLevels(brokenFromStrength, heldBelowStrength);
   const nonCycleExamples = listNonCycleAnomalies(history, nonCycleAnomalies);
   let cycleExamples = collectCycleExamples(judgement, nonCycleExamples, summary.broken, expect);
   if (cycleExamples.some((anomaly) => breaksAny(anomaly, expect))) {
@@ -139,10 +139,10 @@ const checkRepeatedValues = (
   budget: Budget,
 ): IsolationResult => {
   const search = searchSerialOrder(history, budget);
-  const brokenFrom: LevelBounds =
+  const brokenFromStrength: LevelBounds =
     search.outcome === 'broken' ? { ...NO_LEVEL_BROKEN, serializable: STRONG } : NO_LEVEL_BROKEN;
-  const heldBelow = search.outcome === 'holds' ? NO_LEVEL_BROKEN : NO_LEVEL_PROVEN;
-  const verdicts = expect.map((level) => isHeld(level, brokenFrom, heldBelow));
+  const heldBelowStrength = search.outcome === 'holds' ? NO_LEVEL_BROKEN : NO_LEVEL_PROVEN;
+  const verdicts = expect.map((level) => isHeld(level, brokenFromStrength, heldBelowStrength));
   const listRelevantSteps = (transaction: number) =>
     Array.from({ length: history.stepsTo[transaction]! - history.stepsFrom[transaction]! }, (_, step) => ({
       transaction,
@@ -155,7 +155,7 @@ const checkRepeatedValues = (
     );
   return {
     valid: verdicts.includes(false) ? false : verdicts.includes('unknown') ? 'unknown' : true,
-    ...summariseLevels(brokenFrom, heldBelow),
+    ...summariseLevels(brokenFromStrength, heldBelowStrength),
     anomalies:
       search.outcome === 'broken'
         ? [
@@ -177,7 +177,7 @@ const minBounds = (a: LevelBounds, b: LevelBounds): LevelBounds =>
   Object.fromEntries(LEVELS.map((level) => [level, Math.min(a[level], b[level])])) as unknown as LevelBounds;
 
 const findLevelsBrokenBy = (nonCycleAnomalies: NonCycleAnomalies): LevelBounds => {
-  const brokenFrom: Record<Level, StrengthBound> = { ...NO_LEVEL_BROKEN };
-  for (const name of nonCycleAnomalies.byName.keys()) brokenFrom[WEAKEST_LEVEL_BROKEN_BY[name]] = PLAIN;
-  return brokenFrom;
+  const brokenFromStrength: Record<Level, StrengthBound> = { ...NO_LEVEL_BROKEN };
+  for (const name of nonCycleAnomalies.byName.keys()) brokenFromStrength[WEAKEST_LEVEL_BROKEN_BY[name]] = PLAIN;
+  return brokenFromStrength;
 };

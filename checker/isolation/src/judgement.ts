@@ -15,12 +15,12 @@ export interface Judgement {
    * For each isolation level, the lowest strength at which cycles violate it: 0 is plain, 1 adds session order, 2 real
    * time too, and 3 means never.
    */
-  readonly brokenFrom: LevelBounds;
+  readonly brokenFromStrength: LevelBounds;
   /**
    * On the same scale, the strength below which the level is proven to have no such cycle. Between the two, it is
    * undecided.
    */
-  readonly heldBelow: LevelBounds;
+  readonly heldBelowStrength: LevelBounds;
   /** Finds an example of each kind of cycle that occurs. */
   readonly findCycles: () => readonly Anomaly[];
   /** Finds a cycle that breaks prefix consistency, causal or read atomic, which those of `findCycles` need not do. */
@@ -50,8 +50,8 @@ export type Decision =
 
 export const createAcyclicJudgement = (nonCycleAnomalies: NonCycleAnomalies, certify: Certify): Judgement => ({
   nonCycleAnomalies,
-  brokenFrom: NO_LEVEL_BROKEN,
-  heldBelow: NO_LEVEL_BROKEN,
+  brokenFromStrength: NO_LEVEL_BROKEN,
+  heldBelowStrength: NO_LEVEL_BROKEN,
   findCycles: () => [],
   findSpecificCycle: () => null,
   certify,

@@ -15,7 +15,7 @@ export const judgeByBruteForce = (kind: HistoryKind, operations: readonly Transa
   const certain = all.filter(({ outcome }) => outcome === 'ok');
   const unknown = all.filter(({ outcome }) => outcome === 'info');
   const failed = all.filter(({ outcome }) => outcome === 'fail');
-  const brokenFrom = Object.fromEntries(LEVELS.map((level) => [level, PLAIN])) as Record<
+  const brokenFromStrength = Object.fromEntries(LEVELS.map((level) => [level, PLAIN])) as Record<
     Level,
     Strength | typeof NEVER_BROKEN
   >;
@@ -23,13 +23,16 @@ export const judgeByBruteForce = (kind: HistoryKind, operations: readonly Transa
     const committed = [...certain, ...unknown.filter((_, at) => (choice >> at) & 1)];
     const judge = new Judge(kind, committed, failed);
     for (const order of ordersOf(committed.map((_, at) => at))) {
-      if (LEVELS.every((level) => brokenFrom[level] === NEVER_BROKEN)) return brokenFrom;
+      if (LEVELS.every((level) => brokenFromStrength[level] === NEVER_BROKEN)) return brokenFromStrength;
       for (const level of LEVELS)
-        while (brokenFrom[level] !== NEVER_BROKEN && judge.allows(level, brokenFrom[level] as Strength, order))
-          brokenFrom[level]++;
+        while (
+          brokenFromStrength[level] !== NEVER_BROKEN &&
+          judge.allows(level, brokenFromStrength[level] as Strength, order)
+        )
+          brokenFromStrength[level]++;
     }
   }
-  return brokenFrom;
+  return brokenFromStrength;
 };
 
 function* ordersOf(left: readonly number[]): Generator<readonly number[]> {

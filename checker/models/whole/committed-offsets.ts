@@ -49,7 +49,7 @@ interface LogEntry {
   readonly offset: number;
   readonly message: Operation['value'];
   /** The append or poll that shows the message at this offset. */
-  readonly witness: Operation;
+  readonly shownBy: Operation;
 }
 
 /** A consumer starts at 0 if nothing is listed, so null, -1 and 0 mean the same. */
@@ -112,7 +112,7 @@ function findSkippedMessage(
   const facts = { message: formatBriefly(next.message), offset: next.offset };
   return {
     text: `No client had committed offset ${next.offset} or higher, but ${mentionProcess(listing.process)} was told ${listing.result}.`,
-    operations: [next.witness, listing],
-    found: classifyAs('commit-too-high', { read: listing.index, other: next.witness.index }, facts),
+    operations: [next.shownBy, listing],
+    found: classifyAs('commit-too-high', { read: listing.index, other: next.shownBy.index }, facts),
   };
 }

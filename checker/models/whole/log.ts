@@ -57,7 +57,7 @@ interface Entry {
   readonly offset: number;
   readonly message: Json;
   /** The acknowledged append, or else the first poll that returned the message. */
-  readonly witness: Operation;
+  readonly shownBy: Operation;
   isPolled: boolean;
 }
 
@@ -106,23 +106,23 @@ function reconstructLog(appends: readonly Operation[], polls: readonly Operation
       );
   }
   const entries = new Map<number, Entry>();
-  const recordEntry = (witness: Operation, offset: number, message: Json): Finding | null => {
+  const recordEntry = (shownBy: Operation, offset: number, message: Json): Finding | null => {
     const source = sent.get(toMapKey(message));
-    if (source === undefined || source.append.outcome === 'fail' || isAfter(source.append, witness))
-      return reportNeverAppended(witness, message, source?.append);
+    if (source === undefined || source.append.outcome === 'fail' || isAfter(source.append, shownBy))
+      return reportNeverAppended(shownBy, message, source?.append);
     if (source.entry === undefined) {
       const holder = entries.get(offset);
       if (holder !== undefined) {
         const rival = formatBriefly(message);
-        return buildFinding('offset-conflict', witness, `has ${rival} there`, holder, { rival });
+        return buildFinding('offset-conflict', shownBy, `has ${rival} there`, holder, { rival });
       }
-      source.entry = { offset, message, witness, isPolled: false };
+      source.entry = { offset, message, shownBy, isPolled: false };
       entries.set(offset, source.entry);
     }
-    source.entry.isPolled ||= witness !== source.append;
+    source.entry.isPolled ||= shownBy !== source.append;
     return source.entry.offset === offset
       ? null
-      : buildFinding('duplicate-message', witness, `has it at offset ${offset}`, source.entry);
+      : buildFinding('duplicate-message', shownBy, `has it at offset ${offset}`, source.entry);
   };
   for (const append of appends) {
     const { outcome, result, value } = append;
@@ -205,7 +205,7 @@ function findLostTail(polls: readonly Operation[], log: readonly Entry[]): Findi
   for (const poll of lastOfNode.values()) {
     if (wasMalformed(poll) || messagesOf(poll).length > 0 || lastOfProcess.get(poll.process) !== poll) continue;
     const [first, ...otherLost] = log.filter(
-      ({ offset, witness }) => offset >= startOf(poll) && !isAfter(witness, poll),
+      ({ offset, shownBy }) => offset >= startOf(poll) && !isAfter(shownBy, poll),
     );
     const later = otherLost.length > 0 ? `, and without ${otherLost.length} more` : '';
     if (first !== undefined)
@@ -224,9 +224,9 @@ function findReorderedAppend(appends: readonly Operation[]): Finding | null {
   const latest = new Map<number, Operation>();
   for (const append of appends) {
     if (append.outcome !== 'ok') continue;
-    const witness = latest.get(append.process);
-    if (witness !== undefined && Number(append.result) < Number(witness.result)) {
-      const earlier = { offset: Number(witness.result), message: witness.value, witness };
+    const shownBy = latest.get(append.process);
+    if (shownBy !== undefined && Number(append.result) < Number(shownBy.result)) {
+      const earlier = { offset: Number(shownBy.result), message: shownBy.value, shownBy };
       return buildFinding('reordered-message', append, `came later and got offset ${append.result}`, earlier);
     }
     latest.set(append.process, append);
@@ -242,12 +242,12 @@ function buildFinding(
   entry: Omit<Entry, 'isPolled'>,
   extraFacts: { readonly rival?: string; readonly more?: number } = {},
 ): Finding {
-  const { witness, offset } = entry;
+  const { shownBy, offset } = entry;
   const message = formatBriefly(entry.message);
   return {
     text: `Message ${message} is at offset ${offset}, but the ${culprit.f} of ${mentionProcess(culprit.process)} ${claim}.`,
-    operations: [witness, culprit],
-    found: classifyAs(kind, { read: culprit.index, other: witness.index }, { message, offset, claim, ...extraFacts }),
+    operations: [shownBy, culprit],
+    found: classifyAs(kind, { read: culprit.index, other: shownBy.index }, { message, offset, claim, ...extraFacts }),
   };
 }
 

@@ -42,7 +42,7 @@ export function answerPreconditions(
       view.membershipIndex > view.commit ||
       view.membership.outgoing !== null ||
       [...(incarnation?.requests.values() ?? [])].some(({ request }) => request.kind === 'admin');
-    const lastFaultAt = simulator.conditions.nodeSince[node.index] as number;
+    const lastFaultAt = simulator.conditions.nodeDisturbedAt[node.index] as number;
     const waitedNs = simulator.now - Math.max(lastActivityAt[node.index] as number, lastFaultAt);
     if (isUnderWay || waitedNs <= CHANGE_TIMEOUTS_MAX * tickNs * electionTicks) return;
     context.reportViolation(

@@ -43,7 +43,7 @@ export function stepDownPreconditions(
       const recentSince =
         simulator.now - (RECENT_TIMEOUT_SHARE * tickNs * electionTicks * MILLION) / (MILLION + node.clock.ratePpm);
       // A recent fault on the node's process, clock or disk may explain the step-down.
-      if ((simulator.conditions.nodeSince[node.index] as number) >= recentSince) return;
+      if ((simulator.conditions.nodeDisturbedAt[node.index] as number) >= recentSince) return;
       const hasRepliedRecently = (voter: RaftNodeId): boolean =>
         voter === id || (replies?.get(voter) ?? recentSince) > recentSince;
       if (!isQuorum(view.membership, hasRepliedRecently)) return;

@@ -40,7 +40,7 @@ export function votePreconditions(
 
   const hasRecentLeaderContact = ({ node, role }: ObservedReplica): boolean => {
     if (reads !== 'lease') return false;
-    const lastFaultAt = simulator.conditions.nodeSince[node.index] as number;
+    const lastFaultAt = simulator.conditions.nodeDisturbedAt[node.index] as number;
     // A leader that just resumed processes its elapsed ticks first, and may step down.
     if (role === 'leader') return lastFaultAt < simulator.now;
     const contactAt = leaderContactAt[node.index] as number;

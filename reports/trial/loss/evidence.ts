@@ -11,17 +11,17 @@ import type { TrialData } from '../trial-data.ts';
 /** `misses` are answers that began after a write was acknowledged, and lack it. */
 export interface LossEvidence {
   /** Whether the history ends with final reads. */
-  readonly isComplete: boolean;
+  readonly endsWithFinalReads: boolean;
   /**
    * Whether the misses come from a leader, or from a majority of the nodes. A miss on the node that acknowledged the
    * write is not enough, since that node may only have forwarded it.
    */
-  readonly areAuthoritative: (misses: readonly Operation[]) => boolean;
+  readonly areFromLeaderOrMajority: (misses: readonly Operation[]) => boolean;
   /**
    * Whether every node had restarted before the first miss, or a new leader missed it again after the old one had
    * stopped.
    */
-  readonly hasRestarted: (write: Operation, misses: readonly Operation[]) => boolean;
+  readonly isMissingAfterRestart: (write: Operation, misses: readonly Operation[]) => boolean;
 }
 
 export function buildLossEvidence(data: TrialData): LossEvidence {
@@ -34,10 +34,10 @@ export function buildLossEvidence(data: TrialData): LossEvidence {
     (spans.get(node) ?? []).some(({ up, from }) => !up && from >= write.invokedAt && from < endTimeOf(read));
   return {
     // `judging` holds the checker's settings; `cutShort` means that the trial stopped before its final reads were over.
-    isComplete: data.verdict.judging?.cutShort !== true,
-    areAuthoritative: (misses) =>
+    endsWithFinalReads: data.verdict.judging?.cutShort !== true,
+    areFromLeaderOrMajority: (misses) =>
       misses.some(wasSentToLeader) || 2 * new Set(misses.map(({ node }) => node)).size > clusterSize,
-    hasRestarted(write, [firstMiss, secondMiss]) {
+    isMissingAfterRestart(write, [firstMiss, secondMiss]) {
       if (firstMiss === undefined || spans.size === 0) return false;
       if (nodes.every((node) => hasStopped(node, write, firstMiss))) return true;
       return (

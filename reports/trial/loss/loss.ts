@@ -103,7 +103,7 @@ function findLoss(context: SentenceContext): DataLoss | null {
     // The history shows this write to be lost, but only a read that began after it can be the witness.
     if (found.has(operation)) return endTimeOf(operation) < impossible.invokedAt;
     // Otherwise trust the checker if the read was authoritative. For sets and lists, `found` is already complete.
-    return isLossShape && !isSetOrListWrite(operation) && evidence.areAuthoritative([impossible]);
+    return isLossShape && !isSetOrListWrite(operation) && evidence.areFromLeaderOrMajority([impossible]);
   };
   const write = candidates.find(
     (operation) => operation != null && isAcknowledgedWrite(operation) && isLost(operation),
@@ -139,9 +139,9 @@ interface LostWrites {
 
 function findLostWrites(data: TrialData): LostWrites {
   const evidence = buildLossEvidence(data);
-  let isExhaustive = evidence.isComplete;
+  let isExhaustive = evidence.endsWithFinalReads;
   const provesLoss: LossTest = (misses) => {
-    const isProved = evidence.isComplete && evidence.areAuthoritative(misses);
+    const isProved = evidence.endsWithFinalReads && evidence.areFromLeaderOrMajority(misses);
     isExhaustive &&= isProved;
     return isProved;
   };

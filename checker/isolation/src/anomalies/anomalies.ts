@@ -114,8 +114,8 @@ const CYCLE_KIND_GROUPS: readonly (readonly CycleKind[])[] = [
   ],
 ];
 
-/** A graph in which to search for cycles. `original` maps its nodes to the transactions of the history. */
-export interface CycleGraph extends Pick<CyclicSubgraph, 'edges' | 'original'> {
+/** A graph in which to search for cycles. `numberInHistory` maps its nodes to the transactions of the history. */
+export interface CycleGraph extends Pick<CyclicSubgraph, 'edges' | 'numberInHistory'> {
   /** The ww edges, if `edges` lacks them. */
   readonly writeOrder?: Edges;
 }
@@ -123,19 +123,19 @@ export interface CycleGraph extends Pick<CyclicSubgraph, 'edges' | 'original'> {
 /**
  * Finds an example of each kind of cycle that is known to occur, weakest level first.
  * @param graphsFor the graphs that may contain a level's cycle, best first
- * @param brokenFrom for each level, the lowest strength at which cycles break it
+ * @param brokenFromStrength for each level, the lowest strength at which cycles break it
  */
 export const findCycleAnomalies = (
   graphsFor: (level: keyof LevelBounds) => readonly CycleGraph[],
   proveEdge: EdgeProver,
-  brokenFrom: LevelBounds,
+  brokenFromStrength: LevelBounds,
   budget: Budget,
 ): readonly Anomaly[] => {
   const anomalies: Anomaly[] = [];
   for (const kinds of CYCLE_KIND_GROUPS) {
     let lowestReportedStrength: Strength | typeof NEVER_BROKEN = NEVER_BROKEN;
     for (const { name, level, pathLevel, closingEdge } of kinds) {
-      const strength = brokenFrom[level];
+      const strength = brokenFromStrength[level];
       if (strength >= lowestReportedStrength || strength === NEVER_BROKEN) continue;
       lowestReportedStrength = strength;
       const searchBudget = name === 'G1c' && strength === STRONG ? budget.createShare(REALTIME_G1C_WORK) : budget;
@@ -237,14 +237,18 @@ const findCycle = (
 
 /** Translates a cycle to the transaction numbers of the history, and attaches the steps that prove each edge. */
 const proveCycle = ({ hops }: Cycle, graph: CycleGraph, proveEdge: EdgeProver): readonly ProvenEdge[] => {
-  const { original } = graph;
+  const { numberInHistory } = graph;
   const { sources, targets, kinds } = graph.writeOrder ?? graph.edges;
   const wroteBefore = (first: number, second: number): boolean =>
     kinds.used.some(
       (kind, edge) =>
-        kind === WW && original[sources.values[edge]!] === first && original[targets.values[edge]!] === second,
+        kind === WW &&
+        numberInHistory[sources.values[edge]!] === first &&
+        numberInHistory[targets.values[edge]!] === second,
     );
-  return hops.map(({ from, to, kind }) => proveEdge({ from: original[from]!, to: original[to]!, kind }, wroteBefore));
+  return hops.map(({ from, to, kind }) =>
+    proveEdge({ from: numberInHistory[from]!, to: numberInHistory[to]!, kind }, wroteBefore),
+  );
 };
 
 /**

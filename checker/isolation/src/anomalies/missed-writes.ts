@@ -59,17 +59,17 @@ export const buildMissedAppendGraph = (
  * For registers, whose graph has its rw edges already. The ww edges are kept aside in `writeOrder`, where they tell
  * which key an rw edge is about.
  */
-export const buildMissedWriteGraph = ({ edges, original }: CycleGraph): CycleGraph => ({
+export const buildMissedWriteGraph = ({ edges, numberInHistory }: CycleGraph): CycleGraph => ({
   edges: makeSessionsTransitive(copyWithoutWwEdges(edges)),
-  original,
+  numberInHistory,
   writeOrder: edges,
 });
 
-const copyWithoutWwEdges = (original: Edges): Edges => {
-  const edges = new Edges(original.transactions);
-  edges.nodes = original.nodes;
-  for (let edge = 0; edge < original.length; edge++)
-    if (original.kinds.values[edge] !== WW)
-      edges.add(original.sources.values[edge]!, original.targets.values[edge]!, original.kinds.values[edge]!);
+const copyWithoutWwEdges = (graph: Edges): Edges => {
+  const edges = new Edges(graph.transactions);
+  edges.nodes = graph.nodes;
+  for (let edge = 0; edge < graph.length; edge++)
+    if (graph.kinds.values[edge] !== WW)
+      edges.add(graph.sources.values[edge]!, graph.targets.values[edge]!, graph.kinds.values[edge]!);
   return edges;
 };

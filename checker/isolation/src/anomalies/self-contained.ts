@@ -35,16 +35,17 @@ export const makeSelfContained = (anomaly: Anomaly, { size, excerpt, judge, budg
   const { level, strength } = modelOf(anomaly.breaks);
   const onlyLevel: Goals = { levels: [anomaly.breaks], othersMs: 0, ignoresNonCycleAnomalies: true };
   const breaksLevel = (members: readonly number[]): boolean =>
-    !budget.isSpent && propagateToStronger(judge(excerpt(members).history, onlyLevel).brokenFrom)[level] <= strength;
+    !budget.isSpent &&
+    propagateToStronger(judge(excerpt(members).history, onlyLevel).brokenFromStrength)[level] <= strength;
   const cycleTransactions = [
     ...anomaly.circle.map(({ from }) => from),
     ...findVersionOrderReads(anomaly).map((read) => read.transaction),
   ];
   if (breaksLevel(cycleTransactions)) return anomaly;
-  // The excerpt's transactions (`original`) include the writers of the values read. They are seeds too, because they
-  // may have run long before the cycle.
+  // The excerpt's transactions (`numberInHistory`) include the writers of the values read. They are seeds too, because
+  // they may have run long before the cycle.
   const members = shrinkMembers(
-    growUntilBroken(excerpt(cycleTransactions).original, size, breaksLevel, budget),
+    growUntilBroken(excerpt(cycleTransactions).numberInHistory, size, breaksLevel, budget),
     breaksLevel,
   );
   if (members.length === 0 || members.length > TRANSACTIONS_MAX) return anomaly;
@@ -57,7 +58,7 @@ export const makeSelfContained = (anomaly: Anomaly, { size, excerpt, judge, budg
   const cycle = found?.circle.map((edge) => toOriginalEdge(edge, minimal)) ?? anomaly.circle;
   // Of the writers that the members read from, only those on the cycle's keys are worth showing.
   const keys = cycle.map(({ key }) => key);
-  const supportingSteps = minimal.original.flatMap((transaction, index) => {
+  const supportingSteps = minimal.numberInHistory.flatMap((transaction, index) => {
     if (cycle.some(({ from }) => from === transaction)) return [];
     return members.includes(transaction)
       ? listStepsOnSharedKeys(index, minimal)
@@ -107,8 +108,8 @@ const shrinkMembers = (
 /** Translates an edge from the numbering of the excerpt to that of the whole history. */
 const toOriginalEdge = ({ from, to, fromStep, toStep, proof, ...edge }: ProvenEdge, minimal: Excerpt): ProvenEdge => ({
   ...edge,
-  from: minimal.original[from]!,
-  to: minimal.original[to]!,
+  from: minimal.numberInHistory[from]!,
+  to: minimal.numberInHistory[to]!,
   ...(fromStep !== undefined && { fromStep: minimal.steps[from]![fromStep]!.step }),
   ...(toStep !== undefined && { toStep: minimal.steps[to]![toStep]!.step }),
   ...(proof !== undefined && { proof: minimal.steps[proof.transaction]![proof.step]! }),

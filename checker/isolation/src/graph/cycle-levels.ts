@@ -29,8 +29,8 @@ import { findVisibleOverwrites, type OverwrittenVersions, type VisibilityRule } 
  * ran out.
  */
 interface ProvenBounds {
-  readonly brokenFrom: StrengthBound;
-  readonly heldBelow: StrengthBound;
+  readonly brokenFromStrength: StrengthBound;
+  readonly heldBelowStrength: StrengthBound;
 }
 
 /** The edges along which transactions see each other, and the versions that were read and overwritten. */
@@ -66,11 +66,14 @@ export const decideAllLevels = (
   edges: Edges,
   buildVisibility: () => Visibility,
   budget: Budget,
-): Record<'brokenFrom' | 'heldBelow', Record<Level, StrengthBound>> => {
-  const { parallel, ...cycleBounds } = decideCycleLevels(edges, budget);
+): Record<'brokenFromStrength' | 'heldBelowStrength', Record<Level, StrengthBound>> => {
+  const { parallelSnapshotIsolation, ...cycleBounds } = decideCycleLevels(edges, budget);
   // These checks are the slowest, so skip them where prefix consistency or parallel snapshot isolation already implies
   // the level.
-  const impliedBelowStrength = Math.max(cycleBounds.prefix, parallel.heldBelow) as StrengthBound;
+  const impliedBelowStrength = Math.max(
+    cycleBounds.prefix,
+    parallelSnapshotIsolation.heldBelowStrength,
+  ) as StrengthBound;
   const visibility = impliedBelowStrength === NEVER_BROKEN || budget.isSpent ? null : buildVisibility();
   const decideByVisibility = (isTransitive: boolean): ProvenBounds =>
     findLowestBrokenStrength(
@@ -89,11 +92,14 @@ export const decideAllLevels = (
   const causal = decideByVisibility(true);
   const collectBounds = (side: keyof ProvenBounds): Record<Level, StrengthBound> => ({
     ...cycleBounds,
-    'parallel-snapshot-isolation': parallel[side],
+    'parallel-snapshot-isolation': parallelSnapshotIsolation[side],
     causal: causal[side],
     'read-atomic': atomic[side],
   });
-  return { brokenFrom: collectBounds('brokenFrom'), heldBelow: collectBounds('heldBelow') };
+  return {
+    brokenFromStrength: collectBounds('brokenFromStrength'),
+    heldBelowStrength: collectBounds('heldBelowStrength'),
+  };
 };
 
 /**
@@ -104,42 +110,42 @@ export const decideAllLevels = (
 export const decideCycleLevels = (
   edges: Edges,
   budget: Budget,
-): Record<CycleLevel, StrengthBound> & { readonly parallel: ProvenBounds } => {
+): Record<CycleLevel, StrengthBound> & { readonly parallelSnapshotIsolation: ProvenBounds } => {
   const findCycleStrength = (level: CycleLevel, kinds: number): StrengthBound =>
     findLowestBrokenStrength((strength) => {
       const graph = buildLevelGraph(edges, level, strength);
       return hasCycleThrough(edges, graph, findComponents(graph), kinds);
-    }).brokenFrom;
+    }).brokenFromStrength;
   const anyKind = KINDS_END - 1;
   // A LINK edge continues an rw edge that ends at a helper node, so it counts as rw.
   const snapshotIsolationStrength = findCycleStrength('snapshot-isolation', RW | LINK);
-  const parallel = findLowestBrokenStrength(
+  const parallelSnapshotIsolation = findLowestBrokenStrength(
     (strength) => hasGSingle(edges, strength, budget),
     snapshotIsolationStrength,
   );
   return {
     'read-uncommitted': findCycleStrength('read-uncommitted', anyKind),
     'read-committed': findCycleStrength('read-committed', anyKind),
-    parallel,
+    parallelSnapshotIsolation,
     prefix: findCycleStrength('prefix', anyKind),
     'snapshot-isolation': snapshotIsolationStrength,
     serializable: findCycleStrength('serializable', RW | LINK),
   };
 };
 
-/** Tests a level from the highest strength down. It is known to hold below `heldBelow`. */
+/** Tests a level from the highest strength down. It is known to hold below `heldBelowStrength`. */
 const findLowestBrokenStrength = (
   isBroken: (strength: Strength) => boolean | 'unknown',
-  heldBelow: StrengthBound = PLAIN,
+  heldBelowStrength: StrengthBound = PLAIN,
 ): ProvenBounds => {
-  let brokenFrom: StrengthBound = NEVER_BROKEN;
+  let brokenFromStrength: StrengthBound = NEVER_BROKEN;
   for (const strength of [STRONG, SESSION, PLAIN] as const) {
-    const answer = strength >= heldBelow && isBroken(strength);
-    if (answer === 'unknown') return { brokenFrom, heldBelow };
+    const answer = strength >= heldBelowStrength && isBroken(strength);
+    if (answer === 'unknown') return { brokenFromStrength, heldBelowStrength };
     if (!answer) break;
-    brokenFrom = strength;
+    brokenFromStrength = strength;
   }
-  return { brokenFrom, heldBelow: brokenFrom };
+  return { brokenFromStrength, heldBelowStrength: brokenFromStrength };
 };
 
 /**

@@ -9,8 +9,8 @@ import type { Components } from './graph.ts';
 
 export interface CyclicSubgraph {
   readonly edges: Edges;
-  /** Maps each node of the subgraph to its number in the whole graph. */
-  readonly original: Int32Array;
+  /** Maps each node of the subgraph to its number in the graph of the whole history. */
+  readonly numberInHistory: Int32Array;
   /** Maps each node of the whole graph to its number in the subgraph, or to -1 if it lies on no cycle. */
   readonly subgraphNodeOf: Int32Array;
 }
@@ -24,8 +24,9 @@ export const extractCyclicSubgraph = (edges: Edges, { componentOf, isCyclic }: C
   const subgraph = new Edges(transactions);
   for (let node = edges.transactions; node < edges.nodes; node++)
     if (isOnCycle(node)) subgraphNodeOf[node] = subgraph.addHelperNode();
-  const original = new Int32Array(subgraph.nodes);
-  for (let node = 0; node < edges.nodes; node++) if (subgraphNodeOf[node]! >= 0) original[subgraphNodeOf[node]!] = node;
+  const numberInHistory = new Int32Array(subgraph.nodes);
+  for (let node = 0; node < edges.nodes; node++)
+    if (subgraphNodeOf[node]! >= 0) numberInHistory[subgraphNodeOf[node]!] = node;
   const sources = edges.sources.used;
   const targets = edges.targets.used;
   const kinds = edges.kinds.used;
@@ -35,5 +36,5 @@ export const extractCyclicSubgraph = (edges: Edges, { componentOf, isCyclic }: C
     if (source >= 0 && target >= 0 && componentOf[sources[edge]!] === componentOf[targets[edge]!])
       subgraph.add(source, target, kinds[edge]!);
   }
-  return { edges: subgraph, original, subgraphNodeOf };
+  return { edges: subgraph, numberInHistory, subgraphNodeOf };
 };

@@ -11,7 +11,7 @@ import type { WriteIndex } from './write-index.ts';
 export interface Excerpt {
   readonly history: TransactionHistory;
   /** For each of its transactions, the number in the whole history. */
-  readonly original: readonly number[];
+  readonly numberInHistory: readonly number[];
   /** For each of its transactions, where each step (a read or a write) stands in the whole history. */
   readonly steps: readonly (readonly StepReference[])[];
 }
@@ -44,8 +44,8 @@ export const createExcerptBuilder = (
     const reads =
       history.kind === 'list-append' ? [] : transactions.flatMap(stepsOf).filter((step) => stepKind[step] === READ);
     const writers = reads.map((step) => writerOf(step, stepValue[step]!)).filter((writer) => writer >= 0);
-    const original = [...new Set([...transactions, ...writers])].sort((a, b) => a - b);
-    const keptSteps = original.map((transaction) =>
+    const numberInHistory = [...new Set([...transactions, ...writers])].sort((a, b) => a - b);
+    const keptSteps = numberInHistory.map((transaction) =>
       stepsOf(transaction).filter((step) =>
         members.has(transaction) ? stepKind[step] !== UNKNOWN_READ : stepKind[step] === WRITE,
       ),
@@ -58,18 +58,18 @@ export const createExcerptBuilder = (
       else if (history.kind === 'list-append') builder.readList(key, listOf(step).filter(isAppendedByMember));
       else builder.readRegister(key, values[stepValue[step]!]!);
     };
-    const excerptEvents = original.flatMap((transaction, at) => [
+    const excerptEvents = numberInHistory.flatMap((transaction, at) => [
       { time: begin[transaction]!, at, isEnd: false },
       { time: end[transaction]!, at, isEnd: true },
     ]);
     for (const { at, isEnd } of excerptEvents.sort((a, b) => a.time - b.time))
       if (isEnd) {
-        builder.complete(at, OUTCOMES[history.outcome[original[at]!]!]!);
+        builder.complete(at, OUTCOMES[history.outcome[numberInHistory[at]!]!]!);
         for (const step of keptSteps[at]!) addStep(step);
-      } else builder.invoke(history.client[original[at]!]!);
-    const steps = original.map((transaction, at) =>
+      } else builder.invoke(history.client[numberInHistory[at]!]!);
+    const steps = numberInHistory.map((transaction, at) =>
       keptSteps[at]!.map((step) => ({ transaction, step: step - stepsFrom[transaction]! })),
     );
-    return { history: builder.finish(), original, steps };
+    return { history: builder.finish(), numberInHistory, steps };
   };
 };

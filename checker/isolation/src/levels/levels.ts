@@ -88,21 +88,21 @@ const WELL_KNOWN_MODELS: readonly LevelName[] = ['strict-serializable', 'strong-
 export type StrengthBound = Strength | typeof NEVER_BROKEN;
 
 /**
- * A threshold for each level. As `brokenFrom`, it is the lowest strength at which the level is proven broken. As
- * `heldBelow`, it is the lowest at which the level is not proven to hold.
+ * A threshold for each level. As `brokenFromStrength`, it is the lowest strength at which the level is proven broken.
+ * As `heldBelowStrength`, it is the lowest at which the level is not proven to hold.
  */
 export type LevelBounds = { readonly [level in Level]: StrengthBound };
 
 /** The thresholds of a history without a violation. */
 export const NO_LEVEL_BROKEN = Object.fromEntries(LEVELS.map((level) => [level, NEVER_BROKEN])) as LevelBounds;
 
-/** The value of `heldBelow` before any level is proven to hold. */
+/** The value of `heldBelowStrength` before any level is proven to hold. */
 export const NO_LEVEL_PROVEN = Object.fromEntries(LEVELS.map((level) => [level, PLAIN])) as LevelBounds;
 
 /** Propagates each broken level to all stronger levels. */
-export const propagateToStronger = (brokenFrom: LevelBounds): LevelBounds =>
+export const propagateToStronger = (brokenFromStrength: LevelBounds): LevelBounds =>
   Object.fromEntries(
-    LEVELS.map((level) => [level, Math.min(...impliedBy(level).map((weaker) => brokenFrom[weaker]))]),
+    LEVELS.map((level) => [level, Math.min(...impliedBy(level).map((weaker) => brokenFromStrength[weaker]))]),
   ) as unknown as LevelBounds;
 
 export interface LevelSummary {
@@ -116,20 +116,27 @@ export interface LevelSummary {
 }
 
 /** Whether the named model holds, given the bounds that `summariseLevels` takes. */
-export const isHeld = (name: LevelName, brokenFrom: LevelBounds, heldBelow: LevelBounds): boolean | 'unknown' => {
+export const isHeld = (
+  name: LevelName,
+  brokenFromStrength: LevelBounds,
+  heldBelowStrength: LevelBounds,
+): boolean | 'unknown' => {
   const { level, strength } = modelOf(name);
-  if (strength >= brokenFrom[level]) return false;
-  return strength < heldBelow[level] ? true : 'unknown';
+  if (strength >= brokenFromStrength[level]) return false;
+  return strength < heldBelowStrength[level] ? true : 'unknown';
 };
 
 /**
- * @param brokenFrom each level is proven broken at this strength and above
- * @param heldBelow each level is proven to hold below this strength; differs from `brokenFrom` where a level is
- * undecided
+ * @param brokenFromStrength each level is proven broken at this strength and above
+ * @param heldBelowStrength each level is proven to hold below this strength; differs from `brokenFromStrength` where a
+ * level is undecided
  */
-export const summariseLevels = (brokenFrom: LevelBounds, heldBelow: LevelBounds = brokenFrom): LevelSummary => {
-  const holds = ({ level, strength }: ConsistencyModel): boolean => strength < heldBelow[level];
-  const isBroken = ({ level, strength }: ConsistencyModel): boolean => strength >= brokenFrom[level];
+export const summariseLevels = (
+  brokenFromStrength: LevelBounds,
+  heldBelowStrength: LevelBounds = brokenFromStrength,
+): LevelSummary => {
+  const holds = ({ level, strength }: ConsistencyModel): boolean => strength < heldBelowStrength[level];
+  const isBroken = ({ level, strength }: ConsistencyModel): boolean => strength >= brokenFromStrength[level];
   const isStronger = (model: ConsistencyModel, other: ConsistencyModel): boolean =>
     model !== other && model.strength >= other.strength && implies(model.level, other.level);
   const held = MODELS.filter(holds);

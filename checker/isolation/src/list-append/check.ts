@@ -4,8 +4,8 @@
  * read, which matters to snapshot isolation and parallel snapshot isolation and is searched for.
  *
  * Each level is decided at three strengths: 0 is plain, 1 adds session order, and 2 (STRONG) real time too. It is
- * proven to hold below `heldBelow[level]`, proven broken from `brokenFrom[level]` up, and undecided in between. A
- * threshold of 3 lies above all strengths.
+ * proven to hold below `heldBelowStrength[level]`, proven broken from `brokenFromStrength[level]` up, and undecided in
+ * between. A threshold of 3 lies above all strengths.
  */
 
 import { type Anomaly, findCycleAnomalies, findSpecificCycleAnomaly } from '../anomalies/anomalies.ts';
@@ -43,7 +43,7 @@ export const judgeLists = (
   if (nonCycleAnomalies.breaksEveryLevel) return createAcyclicJudgement(nonCycleAnomalies, certify);
   const components = findComponents(buildLevelGraph(edges, 'serializable', STRONG));
   const subgraph = extractCyclicSubgraph(edges, components);
-  const { brokenFrom, heldBelow } = decideAllLevels(
+  const { brokenFromStrength, heldBelowStrength } = decideAllLevels(
     subgraph.edges,
     () => dependencies.buildVisibility(subgraph),
     budget,
@@ -52,12 +52,12 @@ export const judgeLists = (
   // rules out, search for an order of the unread appends. What is proven for the first level carries over to the
   // second, which is weaker.
   const polygraph = dependencies.buildUnreadPolygraph(subgraph, components);
-  const acyclicBelowStrength = propagateToStronger(heldBelow);
+  const acyclicBelowStrength = propagateToStronger(heldBelowStrength);
   let provenBelowStrength = acyclicBelowStrength.serializable;
-  heldBelow['snapshot-isolation'] = heldBelow['parallel-snapshot-isolation'] = provenBelowStrength;
+  heldBelowStrength['snapshot-isolation'] = heldBelowStrength['parallel-snapshot-isolation'] = provenBelowStrength;
   const isDecided = (name: LevelName): boolean =>
     (!goals.ignoresNonCycleAnomalies && nonCycleAnomalies.breaks(modelOf(name).level)) ||
-    isHeld(name, propagateToStronger(brokenFrom), propagateToStronger(heldBelow)) !== 'unknown';
+    isHeld(name, propagateToStronger(brokenFromStrength), propagateToStronger(heldBelowStrength)) !== 'unknown';
   const searchBudget = budget.createShare(Number.POSITIVE_INFINITY);
   for (const level of ['snapshot-isolation', 'parallel-snapshot-isolation'] as const) {
     for (let strength = acyclicBelowStrength[level] - 1; strength >= provenBelowStrength; strength--) {
@@ -67,12 +67,12 @@ export const judgeLists = (
         polygraph === null
           ? { outcome: 'holds' }
           : decideLevel(polygraph, { level, strength: strength as Strength }, searchBudget);
-      if (outcome === 'broken') brokenFrom[level] = strength as Strength;
+      if (outcome === 'broken') brokenFromStrength[level] = strength as Strength;
       if (outcome === 'holds') provenBelowStrength = (strength + 1) as StrengthBound;
     }
-    heldBelow[level] = heldBelow['parallel-snapshot-isolation'] = provenBelowStrength;
+    heldBelowStrength[level] = heldBelowStrength['parallel-snapshot-isolation'] = provenBelowStrength;
   }
-  const findCycles = () => findCycleAnomalies(() => [subgraph], dependencies.proveEdge, brokenFrom, budget);
+  const findCycles = () => findCycleAnomalies(() => [subgraph], dependencies.proveEdge, brokenFromStrength, budget);
   const findSpecificCycle = (breaks: LevelName): Anomaly => {
     const { level, strength } = modelOf(breaks);
     if (level === 'prefix') return findSpecificCycleAnomaly(breaks, [subgraph], dependencies.proveEdge, budget);
@@ -82,9 +82,14 @@ export const judgeLists = (
       strength,
     );
     return {
-      ...findSpecificCycleAnomaly(breaks, [{ edges, original: subgraph.original }], dependencies.proveEdge, budget),
+      ...findSpecificCycleAnomaly(
+        breaks,
+        [{ edges, numberInHistory: subgraph.numberInHistory }],
+        dependencies.proveEdge,
+        budget,
+      ),
       count,
     };
   };
-  return { nonCycleAnomalies, brokenFrom, heldBelow, findCycles, findSpecificCycle, certify };
+  return { nonCycleAnomalies, brokenFromStrength, heldBelowStrength, findCycles, findSpecificCycle, certify };
 };

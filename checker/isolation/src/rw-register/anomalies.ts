@@ -5,9 +5,9 @@
  * - Levels are weaker or stronger: serializable implies snapshot isolation, which implies causal, and so on.
  * - Strengths are lower or higher, and say which edges count: 0 only ww, wr and rw; 1 also process; 2 also realtime.
  *
- * `brokenFrom[level]` is the lowest strength at which the search found that level broken, or NEVER_BROKEN (3). For
- * example, 2 for serializable means that strict serializability is broken. So the minimum of several such thresholds
- * says from which strength any of their levels is broken.
+ * `brokenFromStrength[level]` is the lowest strength at which the search found that level broken, or NEVER_BROKEN (3).
+ * For example, 2 for serializable means that strict serializability is broken. So the minimum of several such
+ * thresholds says from which strength any of their levels is broken.
  *
  * `findCycleAnomalies` looks for one of Adya's kinds of cycle for each of five levels. The other three levels count
  * towards these:
@@ -50,7 +50,7 @@ const SHORT_CYCLE_LENGTH = 4;
 /** These graphs cover the whole history, so node t is transaction t. */
 const toCycleGraph = (edges: Edges): CycleGraph => ({
   edges,
-  original: new Int32Array(edges.transactions).map((_, at) => at),
+  numberInHistory: new Int32Array(edges.transactions).map((_, at) => at),
 });
 
 const lowestStrength = (...strengths: StrengthBound[]): StrengthBound => Math.min(...strengths) as StrengthBound;
@@ -67,34 +67,35 @@ export const findRegisterCycles = (
   proveEdge: EdgeProver,
   budget: Budget,
 ): readonly Anomaly[] => {
-  const { brokenFrom, proofs } = search;
-  const knownEdges = proofs.has('read-committed') ? getKnownEdges() : undefined;
+  const { brokenFromStrength, violationGraphs } = search;
+  const knownEdges = violationGraphs.has('read-committed') ? getKnownEdges() : undefined;
   const brokenByKnownEdges = knownEdges && decideCycleLevels(knownEdges, budget.createShare(KNOWN_CYCLES_WORK));
   const gSingleStrength = lowestStrength(
-    brokenByKnownEdges?.parallel.broken ?? NEVER_BROKEN,
-    brokenFrom['parallel-snapshot-isolation'],
-    brokenFrom.causal,
-    brokenFrom['read-atomic'],
+    brokenByKnownEdges?.parallelSnapshotIsolation.brokenFromStrength ?? NEVER_BROKEN,
+    brokenFromStrength['parallel-snapshot-isolation'],
+    brokenFromStrength.causal,
+    brokenFromStrength['read-atomic'],
   );
   const snapshotIsolationStrength = lowestStrength(
     brokenByKnownEdges?.['snapshot-isolation'] ?? NEVER_BROKEN,
-    brokenFrom['snapshot-isolation'],
+    brokenFromStrength['snapshot-isolation'],
   );
   const strengthToReport: LevelBounds = {
-    ...brokenFrom,
+    ...brokenFromStrength,
     'parallel-snapshot-isolation': gSingleStrength,
-    'snapshot-isolation': lowestStrength(gSingleStrength, snapshotIsolationStrength, brokenFrom.prefix),
-    serializable: lowestStrength(brokenByKnownEdges?.serializable ?? NEVER_BROKEN, brokenFrom.serializable),
+    'snapshot-isolation': lowestStrength(gSingleStrength, snapshotIsolationStrength, brokenFromStrength.prefix),
+    serializable: lowestStrength(brokenByKnownEdges?.serializable ?? NEVER_BROKEN, brokenFromStrength.serializable),
   };
   /**
    * The graphs to search, best first: those of this level and the weaker ones that broke at the same strength, then the
    * known edges.
    */
   const graphsFor = (level: Level): readonly CycleGraph[] => {
-    const brokenLevels = impliedBy(level).filter((weaker) => brokenFrom[weaker] === strengthToReport[level]);
-    return [...brokenLevels.reverse().map((broken) => proofs.get(broken)!), ...(knownEdges ? [knownEdges] : [])].map(
-      toCycleGraph,
-    );
+    const brokenLevels = impliedBy(level).filter((weaker) => brokenFromStrength[weaker] === strengthToReport[level]);
+    return [
+      ...brokenLevels.reverse().map((broken) => violationGraphs.get(broken)!),
+      ...(knownEdges ? [knownEdges] : []),
+    ].map(toCycleGraph);
   };
   const anomalies = findCycleAnomalies(graphsFor, proveEdge, strengthToReport, budget).map((anomaly): Anomaly => {
     // If parallel snapshot isolation is undecided, nothing searched for G-single. A cycle that was found as another
@@ -110,16 +111,16 @@ export const findRegisterCycles = (
 
 /** A write skew of two transactions, if only long cycles show so far that serializability is broken. */
 const findShortWriteSkew = (
-  { brokenFrom, proofs }: LevelSearch,
+  { brokenFromStrength, violationGraphs }: LevelSearch,
   found: readonly Anomaly[],
   proveEdge: EdgeProver,
   budget: Budget,
 ): readonly Anomaly[] => {
-  const violationGraph = proofs.get('serializable');
+  const violationGraph = violationGraphs.get('serializable');
   const isShortExample = ({ breaks, circle: cycle }: Anomaly): boolean =>
-    modelOf(breaks).strength <= brokenFrom.serializable && cycle.length <= SHORT_CYCLE_LENGTH;
+    modelOf(breaks).strength <= brokenFromStrength.serializable && cycle.length <= SHORT_CYCLE_LENGTH;
   if (violationGraph === undefined || found.some(isShortExample)) return [];
-  const onlySerializableBroken = { ...NO_LEVEL_BROKEN, serializable: brokenFrom.serializable };
+  const onlySerializableBroken = { ...NO_LEVEL_BROKEN, serializable: brokenFromStrength.serializable };
   return findCycleAnomalies(() => [toCycleGraph(violationGraph)], proveEdge, onlySerializableBroken, budget).filter(
     ({ circle: cycle }) => cycle.length === 2 && cycle.every(({ kind }) => kind === 'rw'),
   );
@@ -129,13 +130,13 @@ const findShortWriteSkew = (
  * Finds a cycle that breaks prefix consistency, causal or read atomic. Null if the search has no graph for that level.
  */
 export const findSpecificRegisterCycle = (
-  { proofs }: LevelSearch,
+  { violationGraphs }: LevelSearch,
   breaks: LevelName,
   proveEdge: EdgeProver,
   budget: Budget,
 ): Anomaly | null => {
   const { level } = modelOf(breaks);
-  const violationGraph = proofs.get(level);
+  const violationGraph = violationGraphs.get(level);
   if (violationGraph === undefined) return null;
   const graph = toCycleGraph(violationGraph);
   return findSpecificCycleAnomaly(

@@ -84,7 +84,7 @@ export const judgeRegisters = (
 
   const search = new LevelSearch(decide, history.stepKind.length);
   // Read uncommitted holds at every strength: the unknown version order can always be chosen without a cycle of writes.
-  search.heldBelow['read-uncommitted'] = NEVER_BROKEN;
+  search.heldBelowStrength['read-uncommitted'] = NEVER_BROKEN;
   for (const model of atAllStrengths('read-committed')) search.attempt(model, budget);
   const requested = goals.levels.map(modelOf);
   const isViolated = (): boolean =>
@@ -112,8 +112,8 @@ export const judgeRegisters = (
   const getKnownEdges = () => (othersBudget.isSpent ? undefined : polygraphFor('prefix').edges);
   return {
     nonCycleAnomalies,
-    brokenFrom: search.brokenFrom,
-    heldBelow: search.heldBelow,
+    brokenFromStrength: search.brokenFromStrength,
+    heldBelowStrength: search.heldBelowStrength,
     findCycles: () => findRegisterCycles(search, getKnownEdges, proveEdge, isViolated() ? budget : othersBudget),
     findSpecificCycle: (breaks) => findSpecificRegisterCycle(search, breaks, proveEdge, budget),
     certify(level, strength) {

@@ -29,11 +29,11 @@ const FIRST_TURN_WORK_PER_STEP = 2000;
 
 export class LevelSearch {
   /** Each level is proven to hold below this strength. */
-  readonly heldBelow: Record<Level, StrengthBound> = { ...NO_LEVEL_PROVEN };
+  readonly heldBelowStrength: Record<Level, StrengthBound> = { ...NO_LEVEL_PROVEN };
   /** The strength from which a level was found broken by an attempt of its own, rather than by implication. */
-  readonly brokenFrom: Record<Level, StrengthBound> = { ...NO_LEVEL_BROKEN };
+  readonly brokenFromStrength: Record<Level, StrengthBound> = { ...NO_LEVEL_BROKEN };
   /** For each such level, a graph that contains a forbidden cycle. */
-  readonly proofs = new Map<Level, Edges>();
+  readonly violationGraphs = new Map<Level, Edges>();
   readonly attempted = new Set<ConsistencyModel>();
   private readonly orders: (ConsistencyModel & { readonly events: Int32Array })[] = [];
   private readonly decide: (model: ConsistencyModel, budget: Budget) => Decision;
@@ -46,11 +46,11 @@ export class LevelSearch {
   }
 
   isBroken({ level, strength }: ConsistencyModel): boolean {
-    return impliedBy(level).some((weaker) => this.brokenFrom[weaker] <= strength);
+    return impliedBy(level).some((weaker) => this.brokenFromStrength[weaker] <= strength);
   }
 
   isUndecided(model: ConsistencyModel): boolean {
-    return model.strength >= this.heldBelow[model.level] && !this.isBroken(model);
+    return model.strength >= this.heldBelowStrength[model.level] && !this.isBroken(model);
   }
 
   /** Snapshots and commits in an order that satisfies the level. */
@@ -64,11 +64,11 @@ export class LevelSearch {
     const { level, strength } = model;
     const decision = this.decide(model, budget);
     if (decision.outcome === 'broken') {
-      this.brokenFrom[level] = strength;
-      this.proofs.set(level, decision.edges);
+      this.brokenFromStrength[level] = strength;
+      this.violationGraphs.set(level, decision.edges);
     } else if (decision.outcome === 'holds') {
       for (const weaker of impliedBy(level))
-        this.heldBelow[weaker] = Math.max(this.heldBelow[weaker], strength + 1) as StrengthBound;
+        this.heldBelowStrength[weaker] = Math.max(this.heldBelowStrength[weaker], strength + 1) as StrengthBound;
       if (decision.events !== undefined) this.orders.push({ ...model, events: decision.events });
     }
   }

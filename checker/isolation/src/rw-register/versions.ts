@@ -58,7 +58,7 @@ export const inferRegisterVersions = (
   history: TransactionHistory,
   writes: WriteIndex,
   anomalies: NonCycleAnomalies,
-  initialValue = history.valueNumbers.get(null) ?? -1,
+  initialValue = history.valueNumbers.get(null) ?? NONE,
 ): RegisterVersions => {
   const { size, outcome, stepsFrom, stepsTo, stepKind, stepKey, stepValue, keys } = history;
   const { transactionOf } = writes;
@@ -69,41 +69,41 @@ export const inferRegisterVersions = (
     if (outcome[transaction] !== OK) continue;
     isCommitted[transaction] = 1;
     for (let step = stepsFrom[transaction]!; step < stepsTo[transaction]!; step++) {
-      const write = stepKind[step] === READ ? findWriteReadBy(step) : -1;
-      if (write >= 0 && outcome[transactionOf[write]!] === INFO) isCommitted[transactionOf[write]!] = 1;
+      const write = stepKind[step] === READ ? findWriteReadBy(step) : NONE;
+      if (write !== NONE && outcome[transactionOf[write]!] === INFO) isCommitted[transactionOf[write]!] = 1;
     }
   }
 
   const reads: RegisterRead[] = [];
   const readsAfterOwnWrite: RegisterRead[] = [];
   /** The last transaction that accessed each key. The next four arrays hold that transaction's state for the key. */
-  const touchedBy = new Int32Array(keys.length).fill(-1);
+  const touchedBy = new Int32Array(keys.length).fill(NONE);
   /** The value that the transaction should read, given its own earlier write or read; NONE before its first access. */
   const expectedValue = new Int32Array(keys.length);
   /** The write that the transaction's first access to the key read: a step, INITIAL or NOT_READ. */
   const firstReadFrom = new Int32Array(keys.length);
-  /** The step that set `expected`. */
+  /** The step that set `expectedValue`. */
   const expectedSetBy = new Int32Array(keys.length);
   const hasWritten = new Uint8Array(keys.length);
   /**
    * For each version, the write step of the first transaction that read it and then wrote the register. A second such
    * write is a lost update. The initial version of key k has the index `stepKind.length + k`.
    */
-  const firstUpdateStep = new Int32Array(stepKind.length + keys.length).fill(-1);
+  const firstUpdateStep = new Int32Array(stepKind.length + keys.length).fill(NONE);
   for (let transaction = 0; transaction < size; transaction++) {
     if (isCommitted[transaction] === 0) continue;
     for (let step = stepsFrom[transaction]!; step < stepsTo[transaction]!; step++) {
       const key = stepKey[step]!;
       if (touchedBy[key] !== transaction) {
         touchedBy[key] = transaction;
-        expectedValue[key] = -1;
+        expectedValue[key] = NONE;
         firstReadFrom[key] = NOT_READ;
         hasWritten[key] = 0;
       }
       if (stepKind[step] === WRITE) {
         if (hasWritten[key] === 0 && firstReadFrom[key] !== NOT_READ) {
-          const version = firstReadFrom[key]! < 0 ? stepKind.length + key : firstReadFrom[key]!;
-          if (firstUpdateStep[version]! >= 0) anomalies.record('lost-update', step, firstUpdateStep[version]!);
+          const version = firstReadFrom[key] === INITIAL ? stepKind.length + key : firstReadFrom[key]!;
+          if (firstUpdateStep[version] !== NONE) anomalies.record('lost-update', step, firstUpdateStep[version]!);
           else firstUpdateStep[version] = step;
         }
         expectedValue[key] = stepValue[step]!;
@@ -113,8 +113,8 @@ export const inferRegisterVersions = (
       }
       if (stepKind[step] !== READ) continue;
       const write = findWriteReadBy(step);
-      const writer = write < 0 ? -1 : transactionOf[write]!;
-      const isFirstAccess = expectedValue[key] === -1;
+      const writer = write === NONE ? NONE : transactionOf[write]!;
+      const isFirstAccess = expectedValue[key] === NONE;
       const isExpected = isFirstAccess || expectedValue[key] === stepValue[step];
       if (!isExpected) anomalies.record('internal', step, expectedSetBy[key]!);
       if (isFirstAccess) {
@@ -126,23 +126,23 @@ export const inferRegisterVersions = (
         if (isFirstAccess) firstReadFrom[key] = write;
         continue;
       }
-      if (write < 0 && stepValue[step] !== initialValue) {
+      if (write === NONE && stepValue[step] !== initialValue) {
         anomalies.recordGarbageRead(history.values[stepValue[step]!]!, () => step);
         continue;
       }
-      if (writer >= 0 && outcome[writer] === FAIL) {
+      if (writer !== NONE && outcome[writer] === FAIL) {
         anomalies.record('G1a', step, write);
         continue;
       }
-      if (write >= 0 && versionOf[write] !== write) anomalies.record('G1b', step, write);
-      const version = write < 0 ? INITIAL : versionOf[write]!;
+      if (write !== NONE && versionOf[write] !== write) anomalies.record('G1b', step, write);
+      const version = write === NONE ? INITIAL : versionOf[write]!;
       if (isFirstAccess) firstReadFrom[key] = write;
       if (hasWritten[key] === 1) readsAfterOwnWrite.push({ transaction, key, version, step });
       else if (isFirstAccess || !isExpected) reads.push({ transaction, key, version, step });
     }
   }
   const versionsByKey = groupItems(keys.length, stepKey.length, (step) =>
-    versionOf[step] === step && isCommitted[transactionOf[step]!] === 1 ? stepKey[step]! : -1,
+    versionOf[step] === step && isCommitted[transactionOf[step]!] === 1 ? stepKey[step]! : NONE,
   );
   const versions = keys.map((_, key) => itemsInGroup(versionsByKey, key));
   return { isCommitted, versionOf, versions, reads, readsAfterOwnWrite };
@@ -150,8 +150,8 @@ export const inferRegisterVersions = (
 
 const mapWritesToVersions = (history: TransactionHistory): Int32Array => {
   const { size, stepsFrom, stepsTo, stepKind, stepKey, keys } = history;
-  const versionOf = new Int32Array(stepKind.length).fill(-1);
-  const lastWriteStep = new Int32Array(keys.length).fill(-1);
+  const versionOf = new Int32Array(stepKind.length).fill(NONE);
+  const lastWriteStep = new Int32Array(keys.length).fill(NONE);
   for (let transaction = 0; transaction < size; transaction++)
     for (let step = stepsTo[transaction]! - 1; step >= stepsFrom[transaction]!; step--) {
       if (stepKind[step] !== WRITE) continue;

@@ -96,7 +96,7 @@ it('agrees with trying every write order, where pruning settles none', () => {
       return propagateToStronger({ ...NO_LEVEL_BROKEN, ...decideCycleLevels(edges, new Budget()) });
     });
     const level = (['serializable', 'snapshot-isolation', 'prefix'] as const)[seed % 3]!;
-    const valid = byOrder.some((brokenFrom) => brokenFrom[level] > PLAIN);
+    const valid = byOrder.some((brokenFromStrength) => brokenFromStrength[level] > PLAIN);
     expect({ seed, valid: isValid(transactions, level) }).toEqual({ seed, valid });
     outcomes.add(valid);
   }

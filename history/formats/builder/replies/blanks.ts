@@ -59,7 +59,7 @@ export function chooseReadResultField(builder: HistoryBuilder): void {
   // A log's poll has an argument, but is still called dequeue here.
   const hasPolls = [...builder.functions.keys()].some((name) => /poll/i.test(String(name)));
   const reads = findOkPositions(builder, (f) => returnsFoundValue(f) && !(hasPolls && f === 'dequeue'));
-  const recordHasResultField = (position: number): boolean => replies.has(position, SIGNAL.result);
+  const recordHasResultField = (position: number): boolean => replies.has(position, SIGNAL.hasResultField);
   const written = createWrittenValueSet(operations);
   const isDataInResultField = reads.some(
     (position) => recordHasResultField(position) && !isBlank(builder.at(position).result),

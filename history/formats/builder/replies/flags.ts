@@ -58,7 +58,7 @@ function resolveSuccessFlag(builder: HistoryBuilder, { fields }: FileReading): v
   const omitsFalse = (replies.signalsInFile & SIGNAL.notSucceeded) === 0;
   // A missing flag counts as false if the file never writes false, and the flag is evidently in use for this function.
   const countsAsFalse = (position: number): boolean =>
-    !replies.has(position, SIGNAL.succeeded | SIGNAL.declared) &&
+    !replies.has(position, SIGNAL.succeeded | SIGNAL.outcomeSetByUser) &&
     (replies.has(position, SIGNAL.notSucceeded) ||
       (omitsFalse && (functionsWithTrue.has(builder.at(position).f) || (someReadHasTrue && somePutHasTrue))));
   const written = createWrittenValueSet(builder.operations);
@@ -82,7 +82,7 @@ function resolveSuccessFlag(builder: HistoryBuilder, { fields }: FileReading): v
     const isFalseWrittenOut = replies.has(position, SIGNAL.notSucceeded);
     // Whether something other than the flag shows that the store replied.
     const hasStoreReplied =
-      replies.has(position, SIGNAL.status) || (hasErrorField && !somePutHasTrue && functionsWithTrue.size > 0);
+      replies.has(position, SIGNAL.hasStatus) || (hasErrorField && !somePutHasTrue && functionsWithTrue.size > 0);
     if (isConditional(f)) {
       if (hasStoreReplied || isUnusedByReadsAndPuts) operation.result = false;
       else if (failuresComeWithError) operation.outcome = 'fail';
@@ -117,7 +117,7 @@ function resolveFoundFlag(builder: HistoryBuilder): void {
     const read = builder.at(position);
     // `omitempty` also leaves out a 0 that was found.
     if (replies.has(position, SIGNAL.found))
-      read.result ??= isRead(read.f) && !replies.has(position, SIGNAL.result) ? writtenBlank : null;
+      read.result ??= isRead(read.f) && !replies.has(position, SIGNAL.hasResultField) ? writtenBlank : null;
     else if (saysNotFound(position) || (omitsFalse && isBlank(read.result))) read.result = null;
   }
 }
@@ -142,7 +142,7 @@ function resolveSwappedFlag(builder: HistoryBuilder, f: string): void {
     } else if (
       !hasTrue ||
       isOrdealExport ||
-      replies.has(position, SIGNAL.declared) ||
+      replies.has(position, SIGNAL.outcomeSetByUser) ||
       typeof operation.result === 'boolean'
     )
       continue;

@@ -61,7 +61,7 @@ function resolveMissingKeyErrors(builder: HistoryBuilder, isFromOtherTool: boole
       parseOutcome(operation.error) !== 'absent'
     )
       return;
-    const hasUserDeclaredOutcome = builder.replies.has(at, SIGNAL.declared);
+    const hasUserDeclaredOutcome = builder.replies.has(at, SIGNAL.outcomeSetByUser);
     const lacksItsKey = operation.key === null && builder.keyedCount > 0;
     if (hasUserDeclaredOutcome || lacksItsKey) return;
     // An ok read that returned a value keeps it, despite the error.

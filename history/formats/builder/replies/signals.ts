@@ -53,8 +53,8 @@ export class ReplySignals {
   observe(fields: RecordFields, position: number, f: string, hasStatus: boolean): number {
     const { record } = fields;
     let signals =
-      (record[FIELD.result] === undefined ? 0 : SIGNAL.result) |
-      (fields.declaredOutcome === undefined ? 0 : SIGNAL.declared);
+      (record[FIELD.result] === undefined ? 0 : SIGNAL.hasResultField) |
+      (fields.declaredOutcome === undefined ? 0 : SIGNAL.outcomeSetByUser);
     this.hasBlanks ||= isBlank(record[FIELD.result] ?? true) || isBlank(record[FIELD.value] ?? true);
     if (fields.plan.hasFlags) {
       signals |= bitFor(readSuccessFlag(fields), SIGNAL.succeeded, SIGNAL.notSucceeded);
@@ -66,7 +66,7 @@ export class ReplySignals {
     if (typeof answer === 'boolean' && isConditional(f)) signals |= answer ? SIGNAL.swapped : SIGNAL.notSwapped;
     // Plain Jepsen events have no signals, so nothing is stored for them.
     if (signals === 0 && record[FIELD.outcome] === undefined) return 0;
-    if (hasStatus) signals |= SIGNAL.status;
+    if (hasStatus) signals |= SIGNAL.hasStatus;
     this.add(position, signals);
     return signals;
   }

@@ -44,7 +44,12 @@ export function resolveStatusResults(builder: HistoryBuilder, resultFieldName: s
   const updates: number[] = [];
   const unknownCalls: number[] = [];
   operations.forEach((operation, at) => {
-    if (operation.f !== 'txn' && replies.has(at, SIGNAL.result) && operation.result !== null && operation.result !== '')
+    if (
+      operation.f !== 'txn' &&
+      replies.has(at, SIGNAL.hasResultField) &&
+      operation.result !== null &&
+      operation.result !== ''
+    )
       (returnsFoundValue(operation.f) ? reads : isKnownFunction(operation.f) ? updates : unknownCalls).push(at);
   });
   const written = createWrittenValueSet(operations);
@@ -85,10 +90,10 @@ export function resolveStatusResults(builder: HistoryBuilder, resultFieldName: s
   };
   // Rule 4.
   const isFailedRead = (at: number): boolean =>
-    updatesReturnStatus && isUnwrittenOutcomeWord(at) && !saysOk(at) && !replies.has(at, SIGNAL.status);
+    updatesReturnStatus && isUnwrittenOutcomeWord(at) && !saysOk(at) && !replies.has(at, SIGNAL.hasStatus);
   // Rule 5.
   const shouldConvertUnknownCall = (at: number): boolean =>
-    isGenericStatus(resultAt(at)) && !isEventDialect(builder.dialect) && !replies.has(at, SIGNAL.status);
+    isGenericStatus(resultAt(at)) && !isEventDialect(builder.dialect) && !replies.has(at, SIGNAL.hasStatus);
   const toConvert = [
     ...updates.filter(shouldConvertUpdate),
     ...(readsReturnStatus ? reads : reads.filter(isFailedRead)),
@@ -105,16 +110,16 @@ function convertResultToOutcome(builder: HistoryBuilder, at: number, resultField
   const operation = builder.at(at);
   const word = operation.result;
   // An outcome that the user set with `--columns` must stay. Taking the word as ok leaves it unchanged.
-  const isOutcomeSetByUser = replies.has(at, SIGNAL.declared);
+  const isOutcomeSetByUser = replies.has(at, SIGNAL.outcomeSetByUser);
   const reported = isOutcomeSetByUser ? 'ok' : parseOutcome(word);
   if (reported === undefined)
     fields.onUnknownOutcome(resultFieldName, word, builder.completionLines.at(at) as number, operation);
   // The word may replace an ok. It replaces another outcome only with a definite failure, and only if no status gave
   // that outcome.
-  const mayOverrideOutcome = operation.outcome === 'ok' || (reported === 'fail' && !replies.has(at, SIGNAL.status));
+  const mayOverrideOutcome = operation.outcome === 'ok' || (reported === 'fail' && !replies.has(at, SIGNAL.hasStatus));
   if (mayOverrideOutcome) operation.outcome = toOperationOutcome(operation.f, reported ?? 'info');
   if (reported === 'info' && !isGenericStatus(word)) operation.error ??= String(word);
   operation.result = null;
   if (reported === 'ok' && returnsFoundValue(operation.f)) builder.takeValueAsResult(at);
-  replies.add(at, SIGNAL.status);
+  replies.add(at, SIGNAL.hasStatus);
 }

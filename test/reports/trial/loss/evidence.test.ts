@@ -19,11 +19,11 @@ const newer = operation(2, 'write', 2);
 describe('answers that lack a write', () => {
   it('speak for the store if they come from a leader or from more than half of the nodes', async () => {
     const data = await trialWith({ nodeEvents: [status(0, 'n4', 'leader', 1)] });
-    const { areAuthoritative } = buildLossEvidence({
+    const { areFromLeaderOrMajority } = buildLossEvidence({
       ...data,
       trial: { ...data.trial, nodes: ['n1', 'n2', 'n3', 'n4'] },
     });
-    const suffice = (...nodes: string[]) => areAuthoritative(nodes.map((node) => read(5, 1, node)));
+    const suffice = (...nodes: string[]) => areFromLeaderOrMajority(nodes.map((node) => read(5, 1, node)));
     expect({
       half: suffice('n1', 'n2', 'n2'),
       majority: suffice('n1', 'n2', 'n3'),
@@ -47,7 +47,10 @@ describe('answers that lack a write', () => {
         ...exits.map((at, node) => event(at, `n${node + 1}`, 'exited')),
       ];
       expect(
-        buildLossEvidence(await trialWith({ nodeEvents })).hasRestarted(newer, Array(misses).fill(read(5, 1, 'n2'))),
+        buildLossEvidence(await trialWith({ nodeEvents })).isMissingAfterRestart(
+          newer,
+          Array(misses).fill(read(5, 1, 'n2')),
+        ),
       ).toBe(isAfter);
     },
   );
@@ -59,24 +62,29 @@ it.each([
   {
     after: 'one read misses it after a restart',
     later: [read(3, 1)],
-    evidence: { hasRestarted: () => true },
+    evidence: { isMissingAfterRestart: () => true },
     isLost: true,
   },
   { after: 'it comes back', later: [read(3, 1), read(4, 2), read(5, 1)], isLost: false },
-  { after: 'the trial is cut short', later: [read(3, 1), read(4, 1)], evidence: { isComplete: false }, isLost: false },
+  {
+    after: 'the trial is cut short',
+    later: [read(3, 1), read(4, 1)],
+    evidence: { endsWithFinalReads: false },
+    isLost: false,
+  },
   {
     after: 'a minority misses it',
     later: [read(3, 1), read(4, 1)],
-    evidence: { areAuthoritative: () => false },
+    evidence: { areFromLeaderOrMajority: () => false },
     isLost: false,
   },
   { after: 'the older value is swapped', later: [operation(3, 'cas', [1, 3])], isLost: true },
   { after: 'a value is written twice', later: [read(3, 1), read(4, 1), operation(5, 'write', 2)], isLost: false },
 ])('a write to a register is lost if $after: $isLost', ({ later, evidence, isLost }) => {
   const lost = findLostRegisterWrites([older, newer, ...later], {
-    isComplete: true,
-    areAuthoritative: () => true,
-    hasRestarted: () => false,
+    endsWithFinalReads: true,
+    areFromLeaderOrMajority: () => true,
+    isMissingAfterRestart: () => false,
     ...evidence,
   });
   expect(lost).toEqual(isLost ? [newer] : []);
