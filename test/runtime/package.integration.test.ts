@@ -27,7 +27,7 @@ it.skipIf(lacks('clone'))('every file that the sources refer to is compiled', ()
   const asked = sources
     .filter((file) => existsSync(path.join(root, file)))
     .flatMap((file) =>
-      [...read(file).matchAll(/\b(?:compiled|urlOf|text)\('([\w-]+\.\w+)'\)/g)].map((match) => match[1]!),
+      [...read(file).matchAll(/\b(?:compiledPath|urlOf|loadAsset)\('([\w-]+\.\w+)'\)/g)].map((match) => match[1]!),
     );
   expect(asked).toContain('recording-thread.mjs');
   expect(asked.filter((file) => !existsSync(compiledPath(file)))).toEqual([]);

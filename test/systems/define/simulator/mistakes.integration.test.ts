@@ -42,7 +42,7 @@ it('names the last call before a loop', () => {
     line(['', 1000, '["calling",["system.mjs:3"],[]]'].join(MESSAGE_MARK));
     ended(explainEnding('client', 'node', { outcome: 'spins', detail: 0 }, [], folder));
   };
-  const world = { clock, startClient, files: { shown: String } };
+  const world = { clock, startClient, files: { toVirtualPath: String } };
   startAgent(world as never, undefined, 'store', { onOutput() {}, onFailure: ({ text }) => told.push(text) });
   while (told.length === 0) clock.runNextEvent();
   expect(told[0]).toMatch(/without waiting; the last call was to system.mjs:3/);
