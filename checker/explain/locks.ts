@@ -12,6 +12,7 @@ import {
   endOf,
   isBefore,
   type RejectedPartition,
+  startOf,
   withPremises,
 } from './detection.ts';
 
@@ -20,15 +21,16 @@ import {
  * that.
  */
 export function* findTwoHolders({ calls, isOutOfTime }: RejectedPartition): Iterable<ClassifiedAnomaly> {
-  // An output is a token for a grant, false for a refusal, and undefined if unknown. The field `call` is the invocation
-  // time.
+  // An output is a token for a grant, false for a refusal, and undefined if unknown.
   const releases = new Map<CheckedCall['input']['owner'], CheckedCall[]>();
   for (const call of calls)
     if (call.input.f === 'release' && call.output !== false) pushToGroup(releases, call.input.owner, call);
   const mayHandOver = (from: CheckedCall, to: CheckedCall): boolean =>
-    from.call <= endOf(to) &&
-    (releases.get(from.input.owner) ?? []).some((release) => endOf(release) >= from.call && release.call <= endOf(to));
-  const grants = calls.filter(({ output }) => typeof output === 'number').sort((a, b) => a.call - b.call);
+    startOf(from) <= endOf(to) &&
+    (releases.get(from.input.owner) ?? []).some(
+      (release) => endOf(release) >= startOf(from) && startOf(release) <= endOf(to),
+    );
+  const grants = calls.filter(({ output }) => typeof output === 'number').sort((a, b) => startOf(a) - startOf(b));
   for (const [index, second] of grants.entries()) {
     const first = grants[index - 1];
     if (isOutOfTime()) return;
@@ -60,6 +62,13 @@ export function classifyLockCore(part: RejectedPartition, core: readonly Checked
   return anomaly && withPremises(anomaly, core);
 }
 
+/**
+ * The first rule that applies decides:
+ * 1. If the core has one refusal, that refusal is wrong. With several, no kind fits.
+ * 2. If the last grant's token is no higher than the previous one, whose owner has a release, the token is wrong.
+ * 3. Two grants without a release are two holders.
+ * 4. With more releases than acquires, the last successful release held nothing.
+ */
 function classify({ calls }: RejectedPartition, core: readonly CheckedCall[]): ClassifiedAnomaly | null {
   const refused = core.filter(({ output }) => output === false);
   const [firstRefused] = refused;
@@ -69,7 +78,7 @@ function classify({ calls }: RejectedPartition, core: readonly CheckedCall[]): C
     ({ input, output }) => input.f === 'acquire' && (output === true || typeof output === 'number'),
   );
   const released = core.filter(({ input }) => input.f === 'release');
-  const [last, previous] = [...acquired].sort((a, b) => b.call - a.call);
+  const [last, previous] = [...acquired].sort((a, b) => startOf(b) - startOf(a));
   // The core may omit a release. In that case the lock was free, and only the token is wrong.
   const wasFree = calls.some(({ input }) => input.f === 'release' && input.owner === previous?.input.owner);
   if (last !== undefined && previous !== undefined && wasFree && isNoHigher(last.output, previous.output))
@@ -85,7 +94,7 @@ const isNoHigher = (token: CheckedCall['output'], previous: CheckedCall['output'
   typeof token === 'number' && typeof previous === 'number' && token <= previous;
 
 export function classifyIdCore(_: RejectedPartition, core: readonly CheckedCall[]): ClassifiedAnomaly | null {
-  const [last, previous] = [...core].sort((a, b) => b.call - a.call);
+  const [last, previous] = [...core].sort((a, b) => startOf(b) - startOf(a));
   return last === undefined || previous === undefined
     ? null
     : classifyAs('id-given-twice', { read: last.id, other: previous.id });

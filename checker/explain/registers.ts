@@ -15,11 +15,12 @@ import {
   endOf,
   isBefore,
   type RejectedPartition,
+  startOf,
   toMapKey,
   withPremises,
 } from './detection.ts';
 
-/** Proofs that need more operations than this are left to the search for a small core. */
+/** A proof gets no further writers once it has more operations than this. */
 const PROOF_MAX = 8;
 /** How many suspect reads to keep for each kind of anomaly. The first suspect is nearly always confirmed. */
 const SUSPECTS_MAX = 100;
@@ -114,9 +115,9 @@ function scanForSuspects({ calls, initial }: RejectedPartition, { events, slots 
   const recordIfStale = (read: CheckedCall, uses: ValueUses, newer: CheckedCall | undefined): boolean => {
     const { writers, lastWriter: source, firstReader } = uses;
     // If a value has one possible writer, any read of it proves that the write had taken effect by then.
-    const isProved =
+    const wasReadBeforeWriteEnded =
       writers === 1 && uses !== initialUses && firstReader && source && endOf(firstReader) < endOf(source);
-    const effectiveBy = isProved ? firstReader : source;
+    const effectiveBy = wasReadBeforeWriteEnded ? firstReader : source;
     if (newer === undefined || (effectiveBy !== undefined && !isBefore(effectiveBy, newer))) return false;
     const written = writtenBy(newer, initial);
     if (usesOf(values, written === undefined ? (seenBy(newer) ?? null) : written) === uses) return false;
@@ -142,8 +143,8 @@ function scanForSuspects({ calls, initial }: RejectedPartition, { events, slots 
   const onReturn = (call: CheckedCall, slot: number): void => {
     const seen = seenBy(call);
     const writes = writtenBy(call, initial) !== undefined;
-    if (writes && call.call >= (lastWrite ?? call).call) lastWrite = call;
-    if ((writes || seen !== undefined) && call.call >= (lastAccess ?? call).call) lastAccess = call;
+    if (writes && startOf(call) >= startOf(lastWrite ?? call)) lastWrite = call;
+    if ((writes || seen !== undefined) && startOf(call) >= startOf(lastAccess ?? call)) lastAccess = call;
     if (seen === undefined) return;
     const uses = usesOf(values, seen);
     if (uses.writers === 0 && uses !== initialUses && unwritten.length < SUSPECTS_MAX) unwritten.push(call);
@@ -200,7 +201,7 @@ function classifyStaleRead(
   { read, newer, source, effectiveBy }: StaleRead,
 ): ClassifiedAnomaly {
   const proof = addWriters(part, [source, effectiveBy, newer, read]);
-  const facts = { ...(source === undefined ? {} : { write: source.id }), staleByNs: read.call - endOf(newer) };
+  const facts = { ...(source === undefined ? {} : { write: source.id }), staleByNs: startOf(read) - endOf(newer) };
   if (writtenBy(newer, part.initial) === undefined)
     return classifyAs('newer-then-older', { read: read.id, newer: newer.id }, facts, proof);
   if (writtenBy(read, part.initial) !== undefined)
@@ -219,7 +220,7 @@ function addWriters(
   for (const call of proof) {
     const seen = toMapKey(seenBy(call) ?? initial);
     const isWriter = (other: CheckedCall): boolean => {
-      const written = other === call || other.call > endOf(call) ? undefined : writtenBy(other, initial);
+      const written = other === call || startOf(other) > endOf(call) ? undefined : writtenBy(other, initial);
       return written !== undefined && toMapKey(written) === seen;
     };
     if (seen === toMapKey(initial) || [...proof].some(isWriter) || proof.size > PROOF_MAX) continue;
@@ -229,7 +230,10 @@ function addWriters(
   return [...proof];
 }
 
-/** Searches a confirmed core for a compare-and-set that was refused although the register held the expected value. */
+/**
+ * Searches a core, a small subhistory that is known not to be linearizable, for a compare-and-set that was refused
+ * although the register held the expected value.
+ */
 export function findRefusedCas(
   { initial, calls }: RejectedPartition,
   core: readonly CheckedCall[],
@@ -241,16 +245,19 @@ export function findRefusedCas(
     const valueAfter = [writtenBy(call, initial), seenBy(call)].find((value) => value !== undefined);
     return valueAfter !== undefined && toMapKey(valueAfter) === expected;
   };
-  const witness = core.filter((other) => isBefore(other, refused) && leavesExpected(other)).at(-1);
-  if (witness === undefined) return core.length === 1 ? classifyAs('refused-cas', { read: refused.id }) : null;
+  const lastToLeaveExpected = core.filter((other) => isBefore(other, refused) && leavesExpected(other)).at(-1);
+  if (lastToLeaveExpected === undefined)
+    return core.length === 1 ? classifyAs('refused-cas', { read: refused.id }) : null;
   const mayReplace = calls.some(
     (other) =>
-      other.call <= endOf(refused) &&
-      !isBefore(other, witness) &&
+      startOf(other) <= endOf(refused) &&
+      !isBefore(other, lastToLeaveExpected) &&
       writtenBy(other, initial) !== undefined &&
       !leavesExpected(other),
   );
   return mayReplace
     ? null
-    : withPremises(classifyAs('refused-cas', { read: refused.id }, { other: witness.id }), [witness]);
+    : withPremises(classifyAs('refused-cas', { read: refused.id }, { other: lastToLeaveExpected.id }), [
+        lastToLeaveExpected,
+      ]);
 }

@@ -16,6 +16,7 @@ import {
   formatBriefly,
   isBefore,
   type RejectedPartition,
+  startOf,
   toMapKey,
   withPremises,
 } from './detection.ts';
@@ -119,7 +120,7 @@ function findReadWithoutWriter(part: RejectedPartition, core: readonly Transacti
           ? classifyAs('never-written', { read: call.id }, facts)
           : classifyAs('aborted-read', { read: call.id, other: failed.index }, facts);
       }
-      if (writers.every((candidate) => candidate.call > endOf(call)))
+      if (writers.every((candidate) => startOf(candidate) > endOf(call)))
         return classifyAs('from-the-future', { read: call.id, write: writer.id }, facts);
       const isReplaced = (candidate: CheckedCall): boolean => {
         const last = toReadsAndWrites(candidate, part.initial)?.findLast((step) => !step.isRead && step.key === key);
@@ -196,7 +197,17 @@ function findShortestPath(edges: readonly Edge[], from: Transaction, to: Transac
   return null;
 }
 
-/** Classifies a cycle by its edges. */
+/**
+ * Classifies a cycle by its edges. The first pattern that fits decides:
+ * - Only wr: circular information flow.
+ * - rw, rt: a stale read, or a lost update if the reader wrote the key too.
+ * - rw, wr: a fractured read.
+ * - rw, rw: a lost update on one key, or write skew on two.
+ * - rw, wr, rt: a newer value was read, and then an older one.
+ * - rw, wr, rw, wr, whose two readers write nothing: a long fork.
+ * - One rw and no ww: a write was seen without its cause.
+ * - Anything else: circular dependencies.
+ */
 function classifyCycle(cycle: readonly Edge[]): ClassifiedAnomaly {
   /** The cycle, rotated so that its edges have exactly these kinds; null if no rotation does. */
   const matchPattern = (...pattern: readonly EdgeKind[]): readonly Edge[] | null => {
@@ -224,7 +235,7 @@ function classifyCycle(cycle: readonly Edge[]): ClassifiedAnomaly {
   if (fractured !== undefined) return classifyAs('fractured-read', rolesOf(fractured), readFactsOf(fractured));
   const skew = matchPattern('rw', 'rw');
   if (skew !== null) {
-    const later = skew.reduce((a, b) => (b.from.call.call > a.from.call.call ? b : a));
+    const later = skew.reduce((a, b) => (startOf(b.from.call) > startOf(a.from.call) ? b : a));
     const { read, other } = rolesOf(later);
     return skew[0]?.key === skew[1]?.key
       ? classifyAs('lost-update', { read, lost: other }, { ...readFactsOf(later), atOnce: true })

@@ -3,8 +3,10 @@
  * kind (list-append or rw-register) finds the non-cycle anomalies and decides which levels dependency cycles break.
  * This file combines the two findings, picks the examples to report, and asks for a certificate of a level that holds.
  *
- * Each level comes in three strengths: plain, strong session and strong (real time). `brokenFrom` and `heldBelow` give,
- * for each level, the strength from which it is proven broken and the one below which it is proven to hold.
+ * Each level is decided at three strengths: 0 (PLAIN), 1 with session order, and 2 (STRONG) with real time too. It is
+ * proven to hold below `heldBelowStrength[level]`, proven broken from `brokenFromStrength[level]` up, and undecided in
+ * between. A `LevelName`, such as "strong-session-serializable", names a level at a strength, and `isAtLeast(a, b)`
+ * says that a implies b.
  */
 
 import { type Anomaly, listNonCycleAnomalies } from './anomalies/anomalies.ts';
@@ -25,14 +27,14 @@ import {
   type LevelName,
   type LevelSummary,
   levelName,
-  NOTHING_HELD,
+  NO_LEVEL_BROKEN,
+  NO_LEVEL_PROVEN,
   PLAIN,
   propagateToStronger,
   STRONG,
   type Strength,
   type StrengthBound,
   summariseLevels,
-  UNBROKEN,
 } from './levels/levels.ts';
 import { judgeLists } from './list-append/check.ts';
 import { judgeRegisters } from './rw-register/check.ts';
@@ -71,18 +73,18 @@ export const checkIsolation = (history: TransactionHistory, options: CheckOption
   const judgement = judge(history, writes, budget, { levels: [...expect, ...alsoDecide], othersMs: strongerMs });
   const { nonCycleAnomalies } = judgement;
   const brokenWithoutCycles = findLevelsBrokenBy(nonCycleAnomalies);
-  const brokenFrom = propagateToStronger(minBounds(brokenWithoutCycles, judgement.brokenFrom));
-  const heldBelow = propagateToStronger(minBounds(brokenWithoutCycles, judgement.heldBelow));
-  const provable = CERTIFIABLE_LEVELS.flatMap((level) => {
-    const strength = heldBelow[level] - 1;
+  const brokenFromStrength = propagateToStronger(minBounds(brokenWithoutCycles, judgement.brokenFromStrength));
+  const heldBelowStrength = propagateToStronger(minBounds(brokenWithoutCycles, judgement.heldBelowStrength));
+  const certifiableModels = CERTIFIABLE_LEVELS.flatMap((level) => {
+    const strength = heldBelowStrength[level] - 1;
     return strength < PLAIN ? [] : [{ level, strength: strength as Strength }];
   });
-  // Pick the strongest provable level that implies all expected levels.
-  const proved = provable.find(({ level, strength }) =>
+  // Certify the strongest of these that implies all expected levels.
+  const modelToCertify = certifiableModels.find(({ level, strength }) =>
     expect.every((expected) => isAtLeast(levelName(level, strength), expected)),
   );
-  const verdicts = expect.map((level) => isHeld(level, brokenFrom, heldBelow));
-  const summary = summariseLevels(brokenFrom, heldBelow);
+  const verdicts = expect.map((level) => isHeld(level, brokenFromStrength, heldBelowStrength));
+  const summary = summariseLevels(brokenFromStrength, heldBelowStrength);
   const nonCycleExamples = listNonCycleAnomalies(history, nonCycleAnomalies);
   let cycleExamples = collectCycleExamples(judgement, nonCycleExamples, summary.broken, expect);
   if (cycleExamples.some((anomaly) => breaksAny(anomaly, expect))) {
@@ -101,7 +103,7 @@ export const checkIsolation = (history: TransactionHistory, options: CheckOption
     valid: verdicts.includes(false) ? false : verdicts.includes('unknown') ? 'unknown' : true,
     ...summary,
     anomalies: [...nonCycleExamples, ...cycleExamples],
-    certificate: proved === undefined ? null : judgement.certify(proved.level, proved.strength),
+    certificate: modelToCertify === undefined ? null : judgement.certify(modelToCertify.level, modelToCertify.strength),
   };
 };
 
@@ -137,9 +139,10 @@ const checkRepeatedValues = (
   budget: Budget,
 ): IsolationResult => {
   const search = searchSerialOrder(history, budget);
-  const brokenFrom: LevelBounds = search.outcome === 'broken' ? { ...UNBROKEN, serializable: STRONG } : UNBROKEN;
-  const heldBelow = search.outcome === 'holds' ? UNBROKEN : NOTHING_HELD;
-  const verdicts = expect.map((level) => isHeld(level, brokenFrom, heldBelow));
+  const brokenFromStrength: LevelBounds =
+    search.outcome === 'broken' ? { ...NO_LEVEL_BROKEN, serializable: STRONG } : NO_LEVEL_BROKEN;
+  const heldBelowStrength = search.outcome === 'holds' ? NO_LEVEL_BROKEN : NO_LEVEL_PROVEN;
+  const verdicts = expect.map((level) => isHeld(level, brokenFromStrength, heldBelowStrength));
   const listRelevantSteps = (transaction: number) =>
     Array.from({ length: history.stepsTo[transaction]! - history.stepsFrom[transaction]! }, (_, step) => ({
       transaction,
@@ -152,7 +155,7 @@ const checkRepeatedValues = (
     );
   return {
     valid: verdicts.includes(false) ? false : verdicts.includes('unknown') ? 'unknown' : true,
-    ...summariseLevels(brokenFrom, heldBelow),
+    ...summariseLevels(brokenFromStrength, heldBelowStrength),
     anomalies:
       search.outcome === 'broken'
         ? [
@@ -174,7 +177,7 @@ const minBounds = (a: LevelBounds, b: LevelBounds): LevelBounds =>
   Object.fromEntries(LEVELS.map((level) => [level, Math.min(a[level], b[level])])) as unknown as LevelBounds;
 
 const findLevelsBrokenBy = (nonCycleAnomalies: NonCycleAnomalies): LevelBounds => {
-  const brokenFrom: Record<Level, StrengthBound> = { ...UNBROKEN };
-  for (const name of nonCycleAnomalies.byName.keys()) brokenFrom[WEAKEST_LEVEL_BROKEN_BY[name]] = PLAIN;
-  return brokenFrom;
+  const brokenFromStrength: Record<Level, StrengthBound> = { ...NO_LEVEL_BROKEN };
+  for (const name of nonCycleAnomalies.byName.keys()) brokenFromStrength[WEAKEST_LEVEL_BROKEN_BY[name]] = PLAIN;
+  return brokenFromStrength;
 };

@@ -5,7 +5,7 @@
  */
 
 import type { HistoryKind, Value } from '../src/history/history.ts';
-import { LEVELS, type Level, type LevelBounds, NEVER, PLAIN, type Strength } from '../src/levels/levels.ts';
+import { LEVELS, type Level, type LevelBounds, NEVER_BROKEN, PLAIN, type Strength } from '../src/levels/levels.ts';
 import type { Step, Transaction } from './cases.ts';
 
 type Pairs = readonly (readonly boolean[])[];
@@ -15,21 +15,24 @@ export const judgeByBruteForce = (kind: HistoryKind, operations: readonly Transa
   const certain = all.filter(({ outcome }) => outcome === 'ok');
   const unknown = all.filter(({ outcome }) => outcome === 'info');
   const failed = all.filter(({ outcome }) => outcome === 'fail');
-  const brokenFrom = Object.fromEntries(LEVELS.map((level) => [level, PLAIN])) as Record<
+  const brokenFromStrength = Object.fromEntries(LEVELS.map((level) => [level, PLAIN])) as Record<
     Level,
-    Strength | typeof NEVER
+    Strength | typeof NEVER_BROKEN
   >;
   for (let choice = 0; choice < 2 ** unknown.length; choice++) {
     const committed = [...certain, ...unknown.filter((_, at) => (choice >> at) & 1)];
     const judge = new Judge(kind, committed, failed);
     for (const order of ordersOf(committed.map((_, at) => at))) {
-      if (LEVELS.every((level) => brokenFrom[level] === NEVER)) return brokenFrom;
+      if (LEVELS.every((level) => brokenFromStrength[level] === NEVER_BROKEN)) return brokenFromStrength;
       for (const level of LEVELS)
-        while (brokenFrom[level] !== NEVER && judge.allows(level, brokenFrom[level] as Strength, order))
-          brokenFrom[level]++;
+        while (
+          brokenFromStrength[level] !== NEVER_BROKEN &&
+          judge.allows(level, brokenFromStrength[level] as Strength, order)
+        )
+          brokenFromStrength[level]++;
     }
   }
-  return brokenFrom;
+  return brokenFromStrength;
 };
 
 function* ordersOf(left: readonly number[]): Generator<readonly number[]> {

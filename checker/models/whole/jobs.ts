@@ -10,7 +10,13 @@ import { classifyAs, formatBriefly, toMapKey } from '../../explain/detection.ts'
 import { wasMalformed } from '../../malformed.ts';
 import type { Finding } from '../user/user-model.ts';
 import { checkListReadForm, elementsOf, findUnexpectedElement, indexAddsByElement } from './elements.ts';
-import { createPerKeyJudge, type Findings, type FindOptions, joinFindings, type WholeModel } from './whole-model.ts';
+import {
+  createPerKeyJudge,
+  joinFindings,
+  type KeyCheckOptions,
+  type KeyCheckResult,
+  type WholeModel,
+} from './whole-model.ts';
 
 export const jobsModel: WholeModel = {
   name: 'jobs',
@@ -19,8 +25,11 @@ export const jobsModel: WholeModel = {
   traits: {
     holds: 'other',
     readBack: 'list',
+    // After the faults, a trial reads again until no job is missing.
     finalReads: 'repeated',
+    // An undone job shows only in the final reads, so --fail-fast cannot check a running trial.
     isJudgedEarly: false,
+    // A trial needs neither concurrent operations nor a fault on a leader to test this model.
     needsOverlap: false,
     needsLeader: false,
   },
@@ -30,11 +39,18 @@ export const jobsModel: WholeModel = {
   judge: createPerKeyJudge(['submit', 'read'], checkJobs),
 };
 
-function checkJobs(operations: readonly Operation[], { expect, checkTime, everyAnomaly }: FindOptions): Findings {
+/**
+ * Returns its anomalies (none is a pass), the reason why the outcome is unknown, or `{ vacuous }` if nothing was
+ * tested.
+ */
+function checkJobs(
+  operations: readonly Operation[],
+  { expect, checkTime, everyAnomaly }: KeyCheckOptions,
+): KeyCheckResult {
   const submits = operations.filter(({ f }) => f === 'submit');
   const submitByJob = indexAddsByElement(submits);
   const reads = operations.filter(({ f, outcome }) => f === 'read' && outcome === 'ok');
-  const submitted = expect?.includes('exactly-once')
+  const allowedRunsByJob = expect?.includes('exactly-once')
     ? countOccurrences(submits.filter(mayHaveSucceeded).map(({ value }) => value))
     : null;
   const findings: Finding[] = [];
@@ -42,14 +58,14 @@ function checkJobs(operations: readonly Operation[], { expect, checkTime, everyA
     checkTime();
     findings.push(
       ...findUnexpectedElement(read, elementsOf(read), submitByJob, everyAnomaly),
-      ...(submitted ? findDuplicateJob(read, reads, submitted, submitByJob) : []),
+      ...(allowedRunsByJob ? findDuplicateJob(read, reads, allowedRunsByJob, submitByJob) : []),
     );
     if (findings.length > 0 && !everyAnomaly) return findings.slice(0, 1);
   }
   return joinFindings(findings, checkFinalReads(operations, reads));
 }
 
-function checkFinalReads(operations: readonly Operation[], reads: readonly Operation[]): Findings {
+function checkFinalReads(operations: readonly Operation[], reads: readonly Operation[]): KeyCheckResult {
   const accepted = operations.filter(({ f, outcome }) => f === 'submit' && outcome === 'ok');
   if (accepted.length === 0) return { vacuous: 'no job was accepted' };
   const quiescentAt = findQuiescenceTime(operations);
@@ -79,11 +95,13 @@ function countOccurrences(jobs: readonly Json[]): Map<Json, number> {
 function findDuplicateJob(
   read: Operation,
   reads: readonly Operation[],
-  submitted: ReadonlyMap<Json, number>,
+  allowedRunsByJob: ReadonlyMap<Json, number>,
   submitByJob: ReadonlyMap<Json, Operation>,
 ): Finding[] {
   const surplusIn = (listing: Operation) =>
-    [...countOccurrences(elementsOf(listing))].filter(([job, times]) => times > (submitted.get(job) ?? Infinity));
+    [...countOccurrences(elementsOf(listing))].filter(
+      ([job, times]) => times > (allowedRunsByJob.get(job) ?? Infinity),
+    );
   const [job = null, times = 0] = surplusIn(read)[0] ?? [];
   const submit = submitByJob.get(job);
   if (submit === undefined) return [];
@@ -97,7 +115,7 @@ function findDuplicateJob(
  * A job counts as done if the last read through any node lists it. If jobs were still being completed in the second
  * half of the final reads, the outcome is unknown, since the workers may only be slow.
  */
-function findUndoneJob(accepted: readonly Operation[], finalReads: readonly Operation[]): Findings {
+function findUndoneJob(accepted: readonly Operation[], finalReads: readonly Operation[]): KeyCheckResult {
   const first = finalReads[0];
   const last = finalReads.at(-1);
   if (first === undefined || last === undefined) return because('jobs-unread');
