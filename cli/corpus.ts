@@ -12,10 +12,10 @@ import { describeGaps } from '../reports/shared-gaps.ts';
 import { appendTestedSystem, describeTestedSystem } from '../reports/tested-system.ts';
 import { escapeToOneLine } from '../runtime/escape-invisible.ts';
 import { ordealCommand } from '../runtime/shell-quoting.ts';
+import { buildEntry } from '../series/corpus/build-entry.ts';
 import { type CheckedEntry, checkEntry } from '../series/corpus/check-entry.ts';
 import {
   addToCorpus,
-  buildEntry,
   CORPUS_DIRECTORY,
   type CorpusEntry,
   chooseEntryFile,

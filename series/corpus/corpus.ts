@@ -6,8 +6,6 @@
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { basename, join, resolve } from 'node:path';
 import { z } from 'zod';
-import type { ResultsDatabase } from '../../history/store/results-database.ts';
-import type { TrialRow } from '../../history/store/stored-trial.ts';
 import { pluralize } from '../../reports/wording.ts';
 import { relativePath } from '../../runtime/slashes.ts';
 import { DEFAULT_SYSTEM } from '../../systems/registry.ts';
@@ -21,8 +19,7 @@ import {
   type ProjectFlags,
 } from '../../trial/project/project.ts';
 import { type FlagForRole, loadSpec } from '../../trial/project/recorded.ts';
-import { testedCommit } from '../../trial/provenance.ts';
-import { type Definitions, namedSystem } from '../../trial/spec/definitions.ts';
+import type { Definitions } from '../../trial/spec/definitions.ts';
 import { buildOriginalSpec } from '../../trial/spec/original.ts';
 import type { CompleteSpec } from '../../trial/spec/schema.ts';
 import { parseSpec } from '../../trial/spec/spec.ts';
@@ -30,13 +27,11 @@ import { trialTraits } from '../../trial/spec/traits.ts';
 import { oracleSchema } from '../../trial/verdict/oracle.ts';
 import { writeAtomically } from '../../trial/write-file.ts';
 import { limitsOf } from '../repro/certainty.ts';
-import { readRecordedSoftware } from '../repro/differences.ts';
-import { readRecordedFailure } from '../repro/recorded-failure.ts';
 import { findMovedSystem } from './moved-system.ts';
 
 export const CORPUS_DIRECTORY = 'test/corpus';
 
-const TRIES_MAX = 10_000;
+export const TRIES_MAX = 10_000;
 const OLD_DEFAULT_TRIES = 30;
 
 export const entrySchema = z.strictObject({
@@ -184,40 +179,4 @@ export function addToCorpus(directory: string, { spec, software, ...entry }: Cor
   const file = chooseEntryFile(directory, entry.name);
   writeAtomically(file, `${JSON.stringify({ ...entry, spec, software }, null, 2)}\n`, 'give --corpus another folder');
   return file;
-}
-
-/** The entry for a failed trial whose files are loaded, not yet measured. Throws InputError. */
-export function buildEntry(
-  database: ResultsDatabase,
-  trial: TrialRow,
-  given: { readonly name?: string; readonly note: string; readonly tries?: number },
-): CorpusEntry {
-  const { spec, ...failure } = readRecordedFailure(database, trial);
-  const { oracle } = failure;
-  const nameParts = [
-    ...spec.bugs,
-    oracle.invariant ?? oracle.violation,
-    ...(spec.bugs.length === 0 ? [spec.seed] : []),
-  ];
-  const {
-    name = nameParts
-      .join('-')
-      .toLowerCase()
-      .replace(/[^a-z0-9]+/g, '-')
-      .slice(0, 60),
-    note,
-    tries,
-  } = given;
-  if ((tries ?? 1) > TRIES_MAX) throw new InputError(`--tries: give 1 to ${TRIES_MAX}`);
-  const commit = testedCommit(trial.provenance);
-  return {
-    name,
-    ...failure,
-    commit,
-    note,
-    tries,
-    systemName: namedSystem(spec).name,
-    software: readRecordedSoftware(trial),
-    spec,
-  };
 }
