@@ -4,7 +4,7 @@ import fc from 'fast-check';
 import type { Life, Step } from './life.ts';
 import { advance, createModel, hasDone, isEdit, isPossible, isQuestion, type Model } from './model.ts';
 
-const QUESTIONS_MAX = { perLife: 5, perEdit: 2 };
+const QUESTIONS_MAX = { perLife: 4, perEdit: 2 };
 const DRAWN_STEPS_MAX = 3000;
 
 const WEIGHTED_STEPS: readonly (readonly [weight: number, Step])[] = [
@@ -13,11 +13,11 @@ const WEIGHTED_STEPS: readonly (readonly [weight: number, Step])[] = [
   [50, { do: 'shrink' }],
   [15, { do: 'keep', isSlow: false }],
   [15, { do: 'keep', isSlow: true }],
-  [40, { do: 'expect' }],
+  [80, { do: 'expect' }],
   [1, { do: 'refactor' }],
-  [5, { do: 'delay-flaw' }],
+  [15, { do: 'delay-flaw' }],
   [3, { do: 'fix-partly', leaves: 'the found seed' }],
-  [5, { do: 'fix-partly', leaves: 'half of the other seeds' }],
+  [8, { do: 'fix-partly', leaves: 'half of the other seeds' }],
   [2, { do: 'fix', flaws: 'first' }],
   [3, { do: 'fix', flaws: 'all' }],
   [5, { do: 'botch-fix', obstacle: 'operation-fails' }],
@@ -43,7 +43,7 @@ const nightlySteps: fc.Arbitrary<Step> = fc.record({
 });
 
 const steps = fc.oneof(
-  { weight: 3, arbitrary: nightlySteps },
+  { weight: 5, arbitrary: nightlySteps },
   ...WEIGHTED_STEPS.map(([weight, step]) => ({ weight, arbitrary: fc.constant(step) })),
 );
 
@@ -72,7 +72,8 @@ function isWorthwhile(model: Model, step: Step): boolean {
     if (isEdit(step) && !hasDone(model, 'add-flaw')) return step.do === 'add-flaw';
     if (last.do === 'add-flaw') return step.do === 'nightly' && step.hunts === (last.shows === 'in some seeds');
   }
-  if (isEdit(step)) return !isEdit(last) && step !== past.findLast(isEdit);
+  if (step.do === 'delay-flaw' && !hasDone(model, 'shrink')) return false;
+  if (isEdit(step)) return !isEdit(last) && !past.includes(step);
   if (!isQuestion(step)) return true;
   const sinceEdit = past.slice(past.findLastIndex(isEdit) + 1);
   if (!past.some(isEdit) || sinceEdit.length === QUESTIONS_MAX.perEdit) return false;

@@ -26,10 +26,6 @@ const SHORT_LIVES: Lives = {
       REPRO,
     ],
   },
-  'a flaw in transactions is fixed for half of the seeds': {
-    workload: 'list-append',
-    steps: [FIND, { do: 'fix-partly', leaves: 'half of the other seeds' }, REPRO],
-  },
   'ignored deletes now fail altogether': {
     flaw: 'ignores-deletes',
     steps: [FIND, { do: 'botch-fix', obstacle: 'operation-fails' }, REPRO],
@@ -50,13 +46,17 @@ const SHORT_LIVES: Lives = {
   'a rare flaw has a regression that is split over nightly runs': {
     steps: [FIND, { do: 'keep', isSlow: true }, { do: 'fix-partly', leaves: 'the found seed' }, NIGHTLY],
   },
+};
+
+/** These run long trials or many seeds. */
+const LONG_LIVES: Lives = {
+  'a flaw in transactions is fixed for half of the seeds': {
+    workload: 'list-append',
+    steps: [FIND, { do: 'fix-partly', leaves: 'half of the other seeds' }, REPRO],
+  },
   'a second flaw shows late in a trial with an expected failure': {
     steps: [FIND_NIGHTLY, { do: 'expect' }, { do: 'add-flaw', kind: 'invents', shows: 'late' }, NIGHTLY],
   },
-};
-
-/** These hunt, or replay hundreds of seeds. */
-const LONG_LIVES: Lives = {
   'some seeds of a hunt crash after an expected failure': {
     flaw: 'invents',
     steps: [
