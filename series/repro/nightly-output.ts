@@ -12,8 +12,6 @@ import { quoteForUserShell } from '../../runtime/shell-quoting.ts';
 import { relativePath } from '../../runtime/slashes.ts';
 import { InputError } from '../../trial/input-error.ts';
 import { listAncestors } from '../../trial/project/root.ts';
-import type { CompleteSpec } from '../../trial/spec/schema.ts';
-import { traitsOf } from '../../world/traits.ts';
 import { readNightlyRun } from '../nightly/merge.ts';
 import type { FailureRate } from './certainty.ts';
 
@@ -53,19 +51,19 @@ export function formatMissingBundleHint(missing: string): string {
 
 /**
  * How many of a nightly run's trials with the same workload and faults showed an item's failure. Undefined if there is
- * just one, and in the simulator, where the rate is that of a seed's neighbours.
+ * just one.
  */
-export function countCellFailures(run: NightlyRun, failed: NightlyItem, spec: CompleteSpec): FailureRate | undefined {
+export function countCellFailures(run: NightlyRun, failed: NightlyItem): FailureRate | undefined {
   const cell = run.items.filter((item) => item.kind === 'trial' && item.state === 'done' && isSameCheck(item, failed));
-  if (failed.kind !== 'trial' || cell.length < 2 || traitsOf(spec).isDeterministic) return undefined;
+  if (failed.kind !== 'trial' || cell.length < 2) return undefined;
   return {
     same: cell.filter(({ fingerprint }) => fingerprint?.id === failed.fingerprint?.id).length,
     tries: cell.length,
   };
 }
 
-export const findNightlyFailureRate = (bundle: string, spec: CompleteSpec): FailureRate | undefined =>
-  findEnclosingRuns(bundle).flatMap(({ run, failed }) => countCellFailures(run, failed, spec) ?? [])[0];
+export const findNightlyFailureRate = (bundle: string): FailureRate | undefined =>
+  findEnclosingRuns(bundle).flatMap(({ run, failed }) => countCellFailures(run, failed) ?? [])[0];
 
 /** The ids of the failures that a bundle's nightly run saw, replayed or expected, apart from the bundle's own. */
 export function listOtherFailureIds(bundle: string): string[] {

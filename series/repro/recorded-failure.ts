@@ -45,7 +45,7 @@ export function readRecordedFailure(database: ResultsDatabase, trial: TrialRow, 
     oracle: oracleOfAnomaly(anomalies[0]),
     symptoms: listSymptoms(anomalies),
     methods: [...new Set(proof.filter(({ outcome }) => outcome === 'ok').map(({ f }) => f))].sort(),
-    rate: readFailureRate(database, trial) ?? (bundle ? findNightlyFailureRate(bundle, spec) : undefined),
+    rate: readFailureRate(database, trial) ?? (bundle ? findNightlyFailureRate(bundle) : undefined),
   } satisfies RecordedFailure;
 }
 

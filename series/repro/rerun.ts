@@ -16,7 +16,9 @@ import type { TrialSummary } from '../summary.ts';
 import { Tally } from '../tally.ts';
 import { type FailureRate, limitsOf } from './certainty.ts';
 
-export interface RerunOptions extends Pick<SeriesOptions, 'signal' | 'budgetMs'> {
+export interface RerunOptions extends Pick<SeriesOptions, 'signal'> {
+  /** After this time, no run begins except the first. */
+  readonly budgetMs?: number | null;
   readonly runner: Runner;
   /** Null if the recorded trial did not fail. */
   readonly failure: (FailureSignature & EvidenceRule) | null;
@@ -70,6 +72,7 @@ export async function rerun(
     atOnce = 1,
     purpose = 'repeat',
   } = options;
+  const deadline = performance.now() + (budgetMs ?? Infinity);
   const isRepeat = typeof specs !== 'function';
   const specAt = isRepeat ? () => specs : specs;
   const first = specAt(0);
@@ -92,6 +95,7 @@ export async function rerun(
     for (let n = 0; n < runsMax && !isHopeless(); n++) {
       const isSettled = options.isEnough?.(count()) ?? (recurrences > 0 || tally.finds.size >= triesMin);
       if ((isSettled || tally.brokenOrUnknown.length > 0) && n >= sampleSize) return;
+      if (n > 0 && performance.now() >= deadline) return;
       yield specAt(n);
     }
   }
@@ -108,7 +112,6 @@ export async function rerun(
   await runSeries(generateSpecs(), executor, {
     tally,
     signal,
-    budgetMs,
     onlyNeeded: true,
     inOrder: !isStored,
     endsAt: (run) => !isStored && options.isEnough === undefined && isRecurrence(run),

@@ -94,7 +94,7 @@ async function replayExample(
 ): Promise<FailureReplayResult> {
   const { store: database, runner, commit, budgetMs } = context;
   const recordedFailure = readRecordedFailure(database, trial);
-  const knownRate = recordedFailure.rate ?? countCellFailures(history.last.run, finder, spec);
+  const knownRate = recordedFailure.rate ?? countCellFailures(history.last.run, finder);
   // Clean runs of the commit that failed show that the failure is rarer than it seemed.
   const rate = knownRate && { ...knownRate, tries: knownRate.tries + history.cleanRuns.unchanged };
   const isOriginalTested = context.isStillTested(finder, buildOriginalSpec(spec) ?? spec);

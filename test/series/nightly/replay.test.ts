@@ -37,13 +37,13 @@ async function replayAs(result: ScriptedResult, change: Partial<ReplayContext> =
   return { ...replayed, storedTrials: store.listTrials().length };
 }
 
-it('a failure that was seen once is gone after ten clean runs, which add up over nights and are not kept', async () => {
-  expect(await replayAs('pass', {}, 7)).toMatchObject({ isGone: true, cleanRuns: 3, storedTrials: 1 });
+it('a failure that was seen once is gone after 22 clean runs, which add up over nights and are not kept', async () => {
+  expect(await replayAs('pass', {}, 7)).toMatchObject({ isGone: true, cleanRuns: 15, storedTrials: 1 });
 });
 
 it.each<[string, ScriptedResult, Partial<ReplayContext>]>([
   ['still the one that failed', 'pass', { commit: 'aa' }],
-  ['1 of the 10 runs needed', 'pass', { budgetMs: 0 }],
+  ['1 of the 22 runs needed', 'pass', { budgetMs: 0 }],
   ['too little time', 'pass', { limitMs: 1000 }],
   ['the configuration no longer has', 'pass', { isStillTested: () => false }],
   ['proved nothing', 'broken', {}],
