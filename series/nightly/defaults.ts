@@ -20,7 +20,7 @@ const isBuiltIn = (target: Parameters<typeof namedSystem>[0]): boolean => namedS
 export function resolveMatrices(config: Config): readonly Matrix[] {
   const schema = configSchema.shape.matrices;
   const isDefault = isDeepStrictEqual(config.matrices.map(withoutUndefined), schema.parse([{}]));
-  return isDefault ? schema.parse([{}, ...listExtraMatrices(config)]) : sortMatrices(config.matrices);
+  return sortMatrices(isDefault ? schema.parse([{}, ...listExtraMatrices(config)]) : config.matrices);
 }
 
 /**
