@@ -48,7 +48,7 @@ async function run(...given: Parameters<typeof specOf>) {
 
 describe.skipIf(lacks('mount')).concurrent('on a mounted disk', () => {
   it('a store that syncs passes power cuts', async () => {
-    expect((await run(['power'])).told).toMatch(/^pass/);
+    expect((await run(['power'], { timeMs: 4000 })).told).toMatch(/^pass/);
   });
 
   it('a store that never syncs loses data, and the report says which', async () => {
