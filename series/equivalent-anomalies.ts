@@ -45,10 +45,18 @@ export const crashReasonOf = ({ facts }: Anomaly): Reason =>
 export function listSymptoms(anomalies: readonly Anomaly[]): string[] {
   const symptoms = anomalies.map((anomaly) => {
     const [shape] = findEquivalentShapes(normalizeShape(anomaly));
-    const detail = shape === 'crash' ? stablePartsOf(crashReasonOf(anomaly)).filter(Boolean).join(' ') : shape;
+    const detail = shape === 'crash' ? identifyCrash(crashReasonOf(anomaly)) : shape;
     return `${describeOracle(oracleOfAnomaly(anomaly))}: ${detail}`;
   });
   return [...new Set(symptoms)];
+}
+
+/** Leaves out the folders of paths, which depend on where the project lies and where the command was typed. */
+function identifyCrash(reason: Reason): string {
+  const cause = String(reason.data.cause ?? '').replace(/(?<!\S)\S*[\\/]/g, '');
+  return stablePartsOf({ ...reason, data: { ...reason.data, cause } })
+    .filter(Boolean)
+    .join(' ');
 }
 
 export interface FailureSignature {
