@@ -59,7 +59,7 @@ export async function checkEntry(
   if (outcome === 'violation') {
     if (isPlanted) return { ...checked, outcome: 'pass', sentence: 'it is still caught' };
     const result = answer === 'recurs' ? 'fails again' : 'fails in another way';
-    const headline = `${name} ${result}, in ${stage}`;
+    const headline = `${name} ${result}, in ${stage}, seed ${decisiveRun?.seed}`;
     return { ...checked, headline, sentence: `${headline}: ${decisiveRun?.summary}` };
   }
   if (tally.interrupted) return { outcome: 'unknown', trial: null, sentence: `${name} was interrupted` };

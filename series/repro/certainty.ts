@@ -75,7 +75,8 @@ export function countRuns(spec: CompleteSpec, { tries, nearbyTries = 0, part, cl
     repeats: Math.max(1, Math.min(end, nearbyFrom) - from),
     uncounted: from < nearbyFrom ? 0 : 1,
     neighbours: Math.max(0, end - Math.max(from, nearbyFrom)),
-    firstNeighbour: 1 + NEIGHBOURS_PER_TRY * Math.max(0, from - nearbyFrom),
+    // Neighbour 0 keeps the seed, which is worth trying if it gets removed operations back.
+    firstNeighbour: (spec.operations === null ? 1 : 0) + NEIGHBOURS_PER_TRY * Math.max(0, from - nearbyFrom),
   };
 }
 

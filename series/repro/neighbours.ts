@@ -110,8 +110,8 @@ export async function measureTimeScale(recorded: TimedScenario, runner: Runner, 
 }
 
 /**
- * The n-th neighbour of a spec, counted from 1. It restores the operations that shrinking removed, because another
- * order of events may need them.
+ * The n-th neighbour of a spec, whose seed is higher by n. It restores the operations that shrinking removed, because
+ * another order of events may need them.
  */
 export function buildNeighbourSpec(spec: CompleteSpec, n: number): CompleteSpec {
   const factors = traitsOf(spec).isDeterministic ? STRETCH_FACTORS : PROCESS_STRETCH_FACTORS;

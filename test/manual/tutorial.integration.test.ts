@@ -36,7 +36,7 @@ const STEPS: readonly Step[] = [
   },
   { exitCode: 1, says: /violation, the same as before: linearizability.*the same trial, event by event/s },
   { exitCode: 0, says: /test\/corpus\/lost-write\.json/, sparing: '--tries 1' },
-  { exitCode: 0, says: /no violation any more.*how sure +it failed in \d+ of \d+ runs/s },
+  { exitCode: 0, says: /no violation any more.*how sure +it failed in (\d+ of \d+ runs|…) before/s },
   { exitCode: 0, says: /pass +corpus\/lost-write.*PASS +Night of .* 2 checks ran/s, sparing: '--seed-of 2026-12-31' },
 ];
 

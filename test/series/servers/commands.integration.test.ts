@@ -38,7 +38,8 @@ describe.skipIf(lacks('python3') || (await lacksPtrace()))('a failure of real se
 
     edit(copy, 'store.py', FORGETS, REMEMBERS);
     await elsewhere('corpus add small.ordeal --tries 1', 0);
-    expect(await elsewhere('corpus run', 0)).toContain('not seen in 5 seeds');
+    // Five simulated tries, and three of the original on processes.
+    expect(await elsewhere('corpus run', 0)).toContain('not seen in 8 seeds');
   });
 
   it('is left to processes, with the reason, if the store does not repeat in the simulator', async () => {
