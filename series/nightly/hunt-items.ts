@@ -31,10 +31,7 @@ const PART_MIN_MS = 3000;
  */
 export function buildHuntItems(config: Config, day: number, bugs: readonly string[], share: number) {
   if (share === 0) return { items: [], unplanned: [] };
-  const groups = groupBy(listMainMatrices(config), (matrix) => {
-    const { target, nodes } = resolveHuntSettings(config, matrix);
-    return hashOf([specFieldsOf({ ...target, definitions: undefined }), nodes]);
-  });
+  const groups = groupBySettings(config);
   const hunts = [...(groups.size === 0 ? new Map<string, Matrix[]>([['', []]]) : groups)].map(([hash, matrices]) => {
     const names = [...new Set(matrices.map(({ name }) => name))].join(', ');
     const id = groups.size > 1 ? `hunt-${hash}` : 'hunt';
@@ -51,6 +48,25 @@ export function buildHuntItems(config: Config, day: number, bugs: readonly strin
     items: chosen.map(({ item }): HuntItem => ({ ...item, share: share / chosen.length })),
     unplanned: omitted.map(({ item }) => item.title.slice(0, 200)),
   };
+}
+
+/** The matrices to hunt, by a hash of their settings. */
+function groupBySettings(config: Config): ReadonlyMap<string, Matrix[]> {
+  const hashSettings = (matrix: Matrix): string => {
+    const { target, nodes } = resolveHuntSettings(config, matrix);
+    return hashOf([specFieldsOf({ ...target, definitions: undefined }), nodes]);
+  };
+  const matrices = listMainMatrices(config);
+  const withoutWorkloads = matrices.filter(({ workloads }) => workloads === undefined).map(hashSettings);
+  // A hunt of the built-in cluster draws its own workloads and faults, so these alone are no reason for another hunt.
+  const isCovered = (matrix: Matrix): boolean =>
+    matrix.workloads !== undefined &&
+    isBuiltIn(resolveEntry(config, matrix).target) &&
+    withoutWorkloads.includes(hashSettings({ ...matrix, workloads: undefined }));
+  return groupBy(
+    matrices.filter((matrix) => !isCovered(matrix)),
+    hashSettings,
+  );
 }
 
 /** The built-in cluster must survive every fault at every size, whatever its matrices try. */
