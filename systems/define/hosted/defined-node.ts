@@ -35,7 +35,7 @@ export interface DefinedProtocol extends NodeProtocol {
 /** Calls the node's code, and decides whether that code may currently use its host. */
 export interface HandlerGuard {
   /** Runs `call`, which invokes the node's function `source`. Returns undefined if the guard aborted it. */
-  handle<T>(call: () => T, source: unknown): T | undefined;
+  handle<T>(call: () => T, source: unknown, log: (text: string) => void): T | undefined;
   canUseHost(): boolean;
 }
 
@@ -47,6 +47,7 @@ export class DefinedNode implements HostedNode<DefinedProtocol> {
   readonly #folder: string;
   readonly #nodes: readonly string[];
   readonly #guard: HandlerGuard;
+  readonly #log: (text: string) => void;
   readonly #handlers: Handlers | undefined;
   readonly #isRaft: boolean | undefined;
   /** The status after the last complete event. */
@@ -69,6 +70,7 @@ export class DefinedNode implements HostedNode<DefinedProtocol> {
     this.#id = id;
     this.#nodes = nodes;
     this.#guard = guard;
+    this.#log = (text) => host.log('info', text);
     this.#isRaft = definition.raft;
     this.#folder = path.dirname(file);
     const start = (): Handlers => {
@@ -156,7 +158,7 @@ export class DefinedNode implements HostedNode<DefinedProtocol> {
       after: guardEffect((delayNs, fire) => this.#after(delayNs, wrapCallback(fire))),
       random: (purpose, which) => host.random(purpose, which),
       mark: (name) => host.mark(name),
-      log: (text) => host.log('info', text),
+      log: this.#log,
       send: guardEffect((to, message) => {
         // A node's message to itself crosses no link.
         if (to === id) host.after(0, () => this.#deliver(id, message));
@@ -191,7 +193,7 @@ export class DefinedNode implements HostedNode<DefinedProtocol> {
   #runGuarded<T>(call: () => T, source: unknown): T | undefined {
     if (this.#mistake !== undefined) return undefined;
     try {
-      return this.#guard.handle(call, source);
+      return this.#guard.handle(call, source, this.#log);
     } catch (error) {
       if (this.#mistake === undefined) throw error;
       return undefined;

@@ -6,6 +6,7 @@
 
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
+import { format } from 'node:util';
 import { because, type Reason } from '../../../history/reasons/reason.ts';
 import { relativePath } from '../../../runtime/slashes.ts';
 import { findErrorLocation, listFileAndImports, prefixErrorLocation } from '../../../runtime/user-code/user-file.ts';
@@ -42,6 +43,9 @@ const FORBIDDEN_GLOBALS: readonly ForbiddenGlobal[] = [
   { holder: globalThis, name: 'fetch', label: 'fetch', alternative: 'host.send(node, message)' },
 ];
 
+/** These write to a stream, which would call `process.nextTick`. A handler's output goes to its node's log instead. */
+const CONSOLE_METHODS = ['log', 'info', 'debug', 'warn', 'error'] as const;
+
 /** Modules rejected at import, because their functions cannot be intercepted individually. */
 const FORBIDDEN_IMPORT =
   /^(?:import|export)\b[^;'"]*?\bfrom\s*['"](?:node:)?(child_process|cluster|dgram|dns|fs|http|https|http2|net|os|perf_hooks|process|timers|tls|worker_threads)(?:\/\w+)?['"]/gm;
@@ -50,6 +54,7 @@ export class DeterminismGuard implements HandlerGuard {
   readonly #file: string;
   readonly #onProblem: (problem: Reason) => void;
   #isInHandler = false;
+  #log = (_text: string): void => {};
   #hasReported = false;
   #restoreGlobals = (): void => {};
 
@@ -92,13 +97,19 @@ export class DeterminismGuard implements HandlerGuard {
       construct: (target, args) => (args.length === 0 ? rejectCurrentDate() : Reflect.construct(target, args)),
       apply: rejectCurrentDate,
     });
+    const realConsole = Object.fromEntries(CONSOLE_METHODS.map((name) => [name, console[name]]));
+    for (const name of CONSOLE_METHODS)
+      console[name] = (...args) =>
+        this.#isInHandler ? this.#log(format(...args)) : this.runUnrestricted(() => console[name](...args));
     this.#restoreGlobals = () => {
+      Object.assign(console, realConsole);
       globalThis.Date = RealDate;
       for (const [index, { holder, name }] of FORBIDDEN_GLOBALS.entries()) Reflect.set(holder, name, originals[index]);
     };
   }
 
-  handle<T>(call: () => T, source: unknown): T | undefined {
+  handle<T>(call: () => T, source: unknown, log: (text: string) => void): T | undefined {
+    this.#log = log;
     this.#isInHandler = true;
     try {
       const result = call();

@@ -133,6 +133,13 @@ describe('a user-defined node', () => {
     expect(verdict.reasons[0]).toEqual(expect.stringMatching(message));
   });
 
+  it('prints to its own log', async () => {
+    const printing = nodeWith('printing', 'console.log("got %s", f);');
+    const { verdict, recording } = await simulate(printing, { nodes: 1, faults: [], timeMs: 500 });
+    expect(verdict.outcome).toBe('pass');
+    expect(recording.logs).toContainEqual(expect.objectContaining({ node: 'n1', text: 'got write' }));
+  });
+
   it('gets an error that names the line that threw', async () => {
     const { verdict } = await simulate(nodeWith('throws', 'values.nothing.get(key);'), { nodes: 1 });
     expect(JSON.stringify(verdict.anomalies[0])).toMatch(/n1 threw: [^"]*throws\.js:11:24: Cannot read properties/);
