@@ -159,7 +159,7 @@ async function measureAndSave(
   const file = chooseEntryFile(directory, unmeasured.name);
   const runsPerProgressLine = runsSlowly(unmeasured.spec) ? 1 : 50;
   const onRun = ({ same, tries }: FailureRate): void => {
-    if (tries % runsPerProgressLine === 0) printStderr(`measuring: ${same} of ${tries} failed\n`);
+    if (tries > 0 && tries % runsPerProgressLine === 0) printStderr(`measuring: ${same} of ${tries} failed\n`);
   };
   return withInterruptibleRunner({ max: 1, showsOutput: true }, async (runner, signal) => {
     const { entry, measured, notes } = await measureEntry(unmeasured, {

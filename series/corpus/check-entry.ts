@@ -6,11 +6,13 @@
  * and passes only if the bug is still caught.
  */
 
+import { saveReproCount } from '../../history/store/repro-counts.ts';
 import type { ResultsDatabase } from '../../history/store/results-database.ts';
 import type { TrialOutcome } from '../../history/trial-records.ts';
 import type { SharedGaps } from '../../reports/shared-gaps.ts';
 import { pluralize } from '../../reports/wording.ts';
 import { fingerprintSoftware } from '../../trial/environment/software.ts';
+import { describeOracle } from '../../trial/verdict/oracle.ts';
 import { traitsOf } from '../../world/traits.ts';
 import { limitsOf, type TryRange } from '../repro/certainty.ts';
 import { type EnvironmentDifference, findEnvironmentDifferences } from '../repro/differences.ts';
@@ -58,6 +60,10 @@ export async function checkEntry(
   const checked = { outcome, trial: decisiveRun?.stored ?? null, ...(differences.length > 0 && { differences }) };
   if (outcome === 'violation') {
     if (isPlanted) return { ...checked, outcome: 'pass', sentence: 'it is still caught' };
+    // Reruns of the new trial go by the entry's rate.
+    const labels = { other: 0, at: Date.now(), commit: null, oracle: describeOracle(entry.oracle) };
+    if (answer === 'recurs' && entry.rate && checked.trial)
+      saveReproCount(store().directory, checked.trial.id, { ...entry.rate, ...labels });
     const result = answer === 'recurs' ? 'fails again' : 'fails in another way';
     const headline = `${name} ${result}, in ${stage}, seed ${decisiveRun?.seed}`;
     return { ...checked, headline, sentence: `${headline}: ${decisiveRun?.summary}` };

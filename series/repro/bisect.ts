@@ -38,5 +38,6 @@ export async function runBisectStep(
   });
   if (recorded.same > 0 && !changes.some(({ of }) => of === 'option'))
     saveFailureRate(database, trial, failure.oracle, recorded);
-  return { commit: VERDICTS[answer], why: outcome === 'pass' || outcome === 'violation' ? why : `${outcome}: ${why}` };
+  const prefix = answer === 'gone' ? 'not seen; ' : `${outcome}: `;
+  return { commit: VERDICTS[answer], why: outcome === 'violation' ? why : prefix + why };
 }
