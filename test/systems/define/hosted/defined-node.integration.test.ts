@@ -135,9 +135,9 @@ describe('a user-defined node', () => {
 
   it('prints to its own log', async () => {
     const printing = nodeWith('printing', 'console.log("got %s", f);');
-    const { verdict, recording } = await simulate(printing, { nodes: 1, faults: [], timeMs: 500 });
+    const { verdict, batch } = await simulate(printing, { nodes: 1, faults: [], timeMs: 500 });
     expect(verdict.outcome).toBe('pass');
-    expect(recording.logs).toContainEqual(expect.objectContaining({ node: 'n1', text: 'got write' }));
+    expect(JSON.stringify(batch())).toContain('got write');
   });
 
   it('gets an error that names the line that threw', async () => {
