@@ -20,7 +20,10 @@ const SEQUENCES = Number(process.env.ORDEAL_CALL_SEQUENCES ?? seriesLength({ sui
 const RESET = 'Connection reset by peer';
 let tracer: Tracer;
 let bench: ServerBench;
-/** A real listener has this port too, so a connection that escaped would be seen. */
+/**
+ * A real listener has this port too, so a connection that escaped would be seen. The kernel chooses it, and the
+ * network's draws depend on it, so a test of a distribution needs a large sample.
+ */
 let port: number;
 
 const seeds = (count: number): number[] => Array.from({ length: count }, (_, at) => at + 1);
@@ -153,7 +156,7 @@ describe.skipIf(await lacksPtrace())('simulated TCP', () => {
   it('splits a write only between packets', () => {
     const { client, server } = connected();
     const firstReads = (length: number): string[] =>
-      seeds(80).map(() => {
+      seeds(500).map(() => {
         client.sendLine(`write ${length}`);
         const got = call(server, 'read 9999');
         if (Number(got) < length) call(server, 'read 9999');
@@ -164,7 +167,7 @@ describe.skipIf(await lacksPtrace())('simulated TCP', () => {
   });
 
   it('cuts a large write short in some seeds', () => {
-    const sent = seeds(10).map((seed) => call(connected(seed).client, 'offer 300000'));
+    const sent = seeds(30).map((seed) => call(connected(seed).client, 'offer 300000'));
     expect(new Set(sent)).toEqual(new Set(['87040', '300000']));
   });
 
