@@ -10,7 +10,8 @@ hunt: { share: 0 }`;
 it('a regression is measured, follows its system to another file, and runs beside a damaged one', async () => {
   const root = projectWith({ 'node.js': FLAWED_NODE, 'ordeal.yaml': CONFIG });
   const ordeal = inProcessShellIn(root);
-  await ordeal('run --world simulator --seed 1 --faults none --nodes 1 --time 400ms --rate 800', 1);
+  const run = 'run --world simulator --seed 1 --faults none --nodes 1 --time 400ms --rate 800';
+  await ordeal(run, 1);
   expect(await ordeal('corpus add latest --name hidden', 0)).toContain('99 % of the time');
   const entry = JSON.parse(read(root, 'test/corpus/hidden.json'));
   expect(entry).toMatchObject({ tries: 30, rate: { same: 10 }, runMs: expect.any(Number) });
@@ -18,9 +19,13 @@ it('a regression is measured, follows its system to another file, and runs besid
   renameSync(path.join(root, 'node.js'), path.join(root, 'moved.js'));
   edit(root, 'ordeal.yaml', 'node.js', 'moved.js');
   expect(await ordeal('corpus run', 1)).toContain('its regressions run on ./moved.js');
+  await ordeal(`${run} --store unmeasured`, 1);
 
   edit(root, 'moved.js', FLAW, '');
-  expect(await ordeal('corpus add latest --corpus late --budget 100ms', 0)).toContain('it may guard nothing');
+  expect(await ordeal('corpus add latest --store unmeasured --corpus weak --budget 100ms', 0)).toContain(
+    'it may guard nothing',
+  );
+  expect(await ordeal('corpus add latest --corpus late --budget 100ms', 0)).toContain('failed in 10 of 10 runs');
   edit(root, 'test/corpus/hidden.json', '"tries": 30', '"tries": 3');
   writeFileSync(path.join(root, 'test/corpus/damaged.json'), '{');
   writeFileSync(path.join(root, 'test/corpus/other.json'), JSON.stringify({ ...entry, systemName: 'other' }));
