@@ -7,6 +7,7 @@
 import { separateMalformed } from '../../checker/malformed.ts';
 import { findBuiltInModel } from '../../checker/models/registry.ts';
 import type { Verdict } from '../../checker/verdict.ts';
+import type { IoRecord } from '../../history/io-events.ts';
 import type { Notation } from '../../history/notation.ts';
 import type { Json, Operation } from '../../history/operation.ts';
 import { exitCodeOf } from '../../history/outcome.ts';
@@ -60,6 +61,8 @@ export interface TrialData {
   readonly messages: readonly MessageRecord[];
   /** The total number of recorded messages. Set when `messages` holds only those that the page shows. */
   readonly messageTotal?: number;
+  /** The sends, receives, writes, syncs and kills of simulated servers. Absent if none were recorded. */
+  readonly io?: IoRecord | undefined;
   readonly logs: readonly LogLine[];
   /** The command that prints the whole log. Absent if the reader has neither the results database nor a bundle. */
   readonly logCommand?: string | undefined;
