@@ -23,7 +23,7 @@ export const SLOW_TRY_MS = 60_000;
 /** The part of result.json that the properties read. */
 export interface NightlyResult {
   readonly failures: readonly { readonly id: string }[];
-  readonly gone: readonly { readonly fingerprint: { readonly id: string } }[];
+  readonly gone: readonly { readonly fingerprint: { readonly id: string }; readonly replay?: string }[];
   readonly untested: NightlyResult['gone'];
   readonly night: NightlyRun;
 }

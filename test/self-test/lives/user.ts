@@ -85,7 +85,7 @@ export class User {
   async #find({ by }: StepOf<'find'>): Promise<void> {
     this.#project.build();
     const { run, trial } = await (by === 'run' ? this.#findByRun() : this.#findByNightly());
-    if (run.exitCode === EXIT.pass) throw new FlawNotFound();
+    if (run.exitCode === EXIT.pass || run.exitCode === EXIT.vacuous) throw new FlawNotFound();
     const [started] = run.journal;
     if (run.exitCode !== EXIT.violation || !trial || !started) throw new CommandError(run);
     this.#trials.set('original', trial);
@@ -135,7 +135,8 @@ export class User {
   #readClaims({ matrices }: StepOf<'nightly'>, run: CommandRun, { gone, untested, night }: NightlyResult): Claim[] {
     const claims: Claim[] = [];
     const hasFlaw = (list: typeof gone) => list.some(({ fingerprint }) => this.#failureIds.includes(fingerprint.id));
-    if (hasFlaw(gone)) claims.push({ by: 'replay', isGone: true });
+    // The list also holds the failures that earlier runs have closed, which this one did not replay.
+    if (hasFlaw(gone.filter(({ replay }) => replay !== undefined))) claims.push({ by: 'replay', isGone: true });
     // A failure rightly stays open if its matrix has left the configuration.
     if (hasFlaw(untested) && matrices.includes('plain')) claims.push({ by: 'replay', isGone: false });
     if (hasDone(this.#model, 'keep')) {
