@@ -28,6 +28,8 @@ export interface ReproSummary extends Reproduction {
   readonly trial: TrialRow;
   /** The check that the recorded trial failed. */
   readonly oracle: Oracle | null;
+  /** The verdict of the decisive run as its report has it, if that run failed and was stored. */
+  readonly sentence?: string | undefined;
   /** The outcome of judging the record again. */
   readonly rejudged: { readonly now: string; readonly agrees: boolean };
   /** Set if another version of Ordeal recorded the trial. */
@@ -184,7 +186,7 @@ export function formatReproSummary(summary: ReproSummary): string {
   const verdict = isMismatch ? `BROKEN: the rerun does not match the record; reruns: ${reruns}` : found;
   const lines = [appendTestedSystem(`${trial.id}: ${verdict}.`, describeTrialSystem(trial))];
   if (decisiveRun !== undefined) {
-    const why = recurrence?.outcome === 'vacuous' ? recurrence.why : decisiveRun.summary;
+    const why = recurrence?.outcome === 'vacuous' ? recurrence.why : (summary.sentence ?? decisiveRun.summary);
     lines.push(`  why       seed ${decisiveRun.seed}: ${escapeToOneLine(why)}`);
   }
   lines.push(
