@@ -174,7 +174,15 @@ const coverageSchema = z.object({
   /** Why no delete was sent, although the client has one. */
   noDeletes: z.string().exactOptional(),
   /** The main phase's operations: how many its rate asked for (0 without a rate), ran and succeeded. */
-  load: z.object({ asked: count, ran: count, ok: count }).exactOptional(),
+  load: z
+    .object({
+      asked: count,
+      ran: count,
+      ok: count,
+      /** If they are the calls of a script: the index of the first. */
+      firstScripted: count.exactOptional(),
+    })
+    .exactOptional(),
   /** In a system with roles: those that no fault hit, and the nodes that exchanged nothing with any other. */
   sparedRoles: list(z.string()).exactOptional(),
   unconnected: list(z.string()).exactOptional(),

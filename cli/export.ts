@@ -13,26 +13,33 @@ import { openResultsDatabase } from '../history/store/results-database.ts';
 import type { TrialRow } from '../history/store/stored-trial.ts';
 import { escapeInvisible, escapeToOneLine } from '../runtime/escape-invisible.ts';
 import { describeUnknownName, InputError } from '../trial/input-error.ts';
+import { formatSpecFile } from '../trial/spec/spec-file.ts';
 import { parseStoredVerdict } from '../trial/stored.ts';
 import { readStoredJudging } from '../trial/verdict/stored-judging.ts';
 import { DEFAULT_RESULTS_FOLDER } from './flags/parsers.ts';
-import { printProblem, printStderr } from './output/print.ts';
+import { print, printProblem, printStderr } from './output/print.ts';
 
 const WRITERS = new Map([
   ['ndjson', writeNdjson],
   ['edn', writeJepsenEdn],
 ]);
+const FORMATS = [...WRITERS.keys(), 'spec'];
 
 export function createExportCommand(setExitCode: (exitCode: number) => void): Command {
   return new Command('export')
     .description("print a trial's history as NDJSON (one operation per line) or as Jepsen's EDN, for Knossos and Elle")
     .argument('<trial>', 'name of a trial, a unique part of it, or "latest"')
-    .option('--format <name>', `${[...WRITERS.keys()].join(' or ')}`, 'ndjson')
+    .option(
+      '--format <name>',
+      'ndjson or edn; or spec, which prints its settings, faults and script for `run --spec`',
+      'ndjson',
+    )
     .option('--bundle <file>', 'write the whole trial (spec, schedule, history, messages, logs) to this file instead')
     .option('--store <dir>', 'the results folder', DEFAULT_RESULTS_FOLDER)
     .action(async (reference: string, flags: { format: string; bundle?: string; store: string }) => {
+      setExitCode(0);
       const write = WRITERS.get(flags.format);
-      if (write === undefined) throw new InputError(describeUnknownName('format', flags.format, [...WRITERS.keys()]));
+      if (!FORMATS.includes(flags.format)) throw new InputError(describeUnknownName('format', flags.format, FORMATS));
       const database = openResultsDatabase(flags.store, 'read');
       try {
         const trial = database.getTrial(reference);
@@ -41,9 +48,9 @@ export function createExportCommand(setExitCode: (exitCode: number) => void): Co
         if (flags.bundle !== undefined) {
           const bytes = writeBundle(database, trial.id, flags.bundle);
           printStderr(`${escapeToOneLine(flags.bundle)}: ${bytes} bytes\n`);
-          setExitCode(0);
           return;
         }
+        if (write === undefined) return printSpec(trial);
         const operations = [...database.readOperations(trial.id)];
         // Escape control characters on a terminal; pipes get the history unchanged.
         const { isTTY } = process.stdout;
@@ -52,8 +59,12 @@ export function createExportCommand(setExitCode: (exitCode: number) => void): Co
       } finally {
         database.close();
       }
-      setExitCode(0);
     });
+}
+
+function printSpec({ id, spec, workload }: TrialRow): void {
+  if (workload === null) throw new InputError(`trial ${id} is an imported history, which has no spec`);
+  print(formatSpecFile(Object(spec)));
 }
 
 /** Returns the checker settings to write into the export, so that `ordeal check` judges it as the trial was judged. */

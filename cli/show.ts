@@ -7,7 +7,9 @@ import { originalOf, type TrialRow } from '../history/store/stored-trial.ts';
 import { appendTestedSystem, describeTrialSystem, formatSystemLabel } from '../reports/tested-system.ts';
 import { formatDuration } from '../reports/times.ts';
 import { faultPeriodsOf } from '../reports/trial/faults/periods.ts';
+import { formatScriptSteps } from '../reports/trial/script-steps.ts';
 import { describeTrialVerdict } from '../reports/trial/sentence/verdict.ts';
+import type { TrialData } from '../reports/trial/trial-data.ts';
 import { escapeToOneLine } from '../runtime/escape-invisible.ts';
 import { ordealCommand } from '../runtime/shell-quoting.ts';
 import { buildShrinkLinks } from '../trial/shrunk.ts';
@@ -16,6 +18,7 @@ import type { CompleteSpec } from '../trial/spec/schema.ts';
 import { listedTitle, loadTrialData } from '../trial/trial-report.ts';
 import { buildStoreArgs, DEFAULT_RESULTS_FOLDER } from './flags/parsers.ts';
 import { print, printJson, printStderr } from './output/print.ts';
+import { formatScriptLines } from './output/script-lines.ts';
 
 interface ShowFlags {
   readonly store: string;
@@ -101,10 +104,7 @@ function printTrialDetails(database: ResultsDatabase, trial: TrialRow, flags: Sh
     print(
       `  not judged yet; \`${ordealCommand('report', trial.id, ...buildStoreArgs(flags.store))}\` judges what was recorded\n`,
     );
-  else
-    print(
-      `  ${escapeToOneLine(appendTestedSystem(describeTrialVerdict(loadTrialData(database, trial.id)), describeTrialSystem(trial)))}\n`,
-    );
+  else printVerdict(loadTrialData(database, trial.id));
   for (const { text } of buildShrinkLinks(database, trial)) print(`  ${escapeToOneLine(text)}\n`);
   print(`  operations ${database.countOperations(trial.id)}\n`);
   for (const fault of faultPeriodsOf({
@@ -122,8 +122,13 @@ function printTrialDetails(database: ResultsDatabase, trial: TrialRow, flags: Sh
   if (trial.reportPath !== null) print(`  report     ${database.directory}/${trial.reportPath}\n`);
 }
 
+function printVerdict(data: TrialData): void {
+  print(`  ${escapeToOneLine(appendTestedSystem(describeTrialVerdict(data), describeTrialSystem(data.trial)))}\n`);
+  for (const line of formatScriptLines(formatScriptSteps(data))) print(`${line}\n`);
+}
+
 /** Leaves out the schedules, which are long, and the environment variables that the trial does not depend on. */
 function formatSpec(spec: Partial<CompleteSpec> | null): string {
   const environment = spec?.environment && { ...spec.environment, blanks: undefined };
-  return JSON.stringify({ ...spec, schedule: undefined, original: undefined, environment });
+  return JSON.stringify({ ...spec, schedule: undefined, script: undefined, original: undefined, environment });
 }

@@ -28,11 +28,15 @@ export interface NemesisObserver {
   fault(record: FaultRecord): void;
   /** Called in between, when the fault has done more. */
   faultActed?(record: FaultRecord): void;
+  /** Called when a fault begins to heal. Its record ends later, for example once its nodes have restarted. */
+  healing?(index: number): void;
   /** Asks clients for a burst of operations. Called `rushNs` before a fault whose schedule entry sets that field. */
   rush?(index: number, rushNs: number): void;
 }
 
 export interface Nemesis {
+  /** Maps the nodes of a recorded trial to those of this one. */
+  readonly rerunTargeting: RerunTargeting;
   /** Descriptions of the active faults, for the progress line. */
   active(): readonly string[];
   /** How long the schedule has stood still, waiting for failovers. */
@@ -101,6 +105,7 @@ export function startNemesis(
     const running = activeFaults.get(index);
     if (running === undefined) return;
     activeFaults.delete(index);
+    observer.healing?.(index);
     pendingSteps++;
     running.fault.heal((effect) => {
       observer.fault({ ...addEffect(running.record, running.fault, effect), endedAt: world.clock.now() });
@@ -225,6 +230,7 @@ export function startNemesis(
   scheduleFrom(0, 0);
 
   return {
+    rerunTargeting,
     heldNs,
     postponedNs,
     hasRequiredFaultsLeft: () => requiredFaults.size > 0,

@@ -21,6 +21,7 @@ import type { TrialResult } from '../trial/run.ts';
 import type { SimulatedTrial } from '../trial/simulate.ts';
 import { systemOf } from '../trial/spec/definitions.ts';
 import type { CompleteSpec } from '../trial/spec/schema.ts';
+import { hasPickedOperations } from '../trial/spec/script.ts';
 import { trialTraits } from '../trial/spec/traits.ts';
 import { markBypassedFaults } from '../trial/verdict/gaps.ts';
 import { isMissedDeadline } from '../trial/verdict/missed-deadline.ts';
@@ -28,7 +29,7 @@ import { type Oracle, oracleOf } from '../trial/verdict/oracle.ts';
 import { findUnsyncedCuts } from '../trial/verdict/power-cuts.ts';
 import { traitsOf, type WorldKind } from '../world/traits.ts';
 import { listSymptoms } from './equivalent-anomalies.ts';
-import type { ShrinkClues } from './shrink/servers/clues.ts';
+import type { FrozenRun } from './shrink/servers/freeze.ts';
 
 /** Why a trial runs. `purposes.ts` explains each. */
 export type Purpose =
@@ -64,6 +65,8 @@ export interface TrialSummary {
   /** Why the trial was broken, undecided or vacuous. */
   readonly reasons: readonly Reason[];
   readonly operations: number;
+  /** Those of the main phase, without Ordeal's own probes and final reads. */
+  readonly mainOperations?: number | undefined;
   /** How many of the operations succeeded. */
   readonly ok: number;
   /** Its spec lists the operations to run, as after shrinking in the simulator. */
@@ -107,6 +110,8 @@ export interface TrialSummary {
   readonly stored?: StoredTrial;
   /** Details of a simulated execution, on which shrinking builds. Present if `withExecution` was set. */
   readonly execution?: ExecutionDetails;
+  /** For an unrecorded failure of simulated servers or of a script: its calls and faults, which shrinking needs. */
+  readonly frozen?: FrozenRun | undefined;
   /** The methods that the client has, and those that succeeded. A run with `onlyStart` reports nothing else. */
   readonly methods?: ClientMethods | undefined;
 }
@@ -128,8 +133,6 @@ export interface ExecutionDetails
     Pick<SimulatedTrial, 'loadedFiles' | 'hasOnlyRecordedVariables'> {
   /** When the first anomaly showed, from the start of the clients. */
   readonly shownAfterNs: number;
-  /** For a failure of servers. */
-  readonly clues?: ShrinkClues | undefined;
 }
 
 interface FinishedRun extends Pick<TrialSummary, 'virtualNs' | 'traceHash' | 'marks' | 'methods'> {
@@ -163,8 +166,9 @@ export function summarizeTrial(spec: CompleteSpec, run: FinishedRun): TrialSumma
     summary: describeResult(run, differences),
     reasons: reasonsOf(verdict),
     operations: statistics.operations,
+    mainOperations: verdict.coverage?.load?.ran,
     ok: statistics.ok,
-    hasPickedOperations: spec.operations !== null,
+    hasPickedOperations: hasPickedOperations(spec),
     virtualNs,
     traceHash,
     marks,

@@ -5,7 +5,7 @@
 import type { Verdict } from '../checker/verdict.ts';
 import type { Json } from '../history/operation.ts';
 import { hasReason, reasonsOf } from '../history/reasons/reason.ts';
-import { numberFieldOf } from '../reports/json-field.ts';
+import { fieldOf, numberFieldOf } from '../reports/json-field.ts';
 import type { TrialData } from '../reports/trial/trial-data.ts';
 import { ordealCommand } from '../runtime/shell-quoting.ts';
 
@@ -29,6 +29,7 @@ export function faultsLackedTime(verdict: Verdict): boolean {
 export function suggestRemedy(verdict: Verdict, spec: Json, trialArgs: readonly string[]): Pick<TrialData, 'remedy'> {
   const [clients, rate, timeMs] = ['clients', 'ratePerSecond', 'timeMs'].map((name) => numberFieldOf(spec, name));
   if (verdict.outcome !== 'vacuous' || clients == null || rate == null || timeMs == null) return {};
+  if (fieldOf(spec, 'script') !== null) return {};
   const lacksLoad = hasReason(verdict, 'few-overlapped', 'few-succeeded', 'no-operations');
   const lacksTime = hasReason(verdict, 'few-succeeded') || faultsLackedTime(verdict);
   const flags = [

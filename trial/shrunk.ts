@@ -7,6 +7,7 @@ import type { ResultsDatabase } from '../history/store/results-database.ts';
 import { originalOf, type TrialRow } from '../history/store/stored-trial.ts';
 import type { TrialData } from '../reports/trial/trial-data.ts';
 import { formatCount, pluralize } from '../reports/wording.ts';
+import { asVerdict } from './stored.ts';
 
 /** The links for a trial's report. They lead to the other reports in the results folder. */
 export function buildShrinkLinks(database: ResultsDatabase, trial: TrialRow): NonNullable<TrialData['related']> {
@@ -30,8 +31,13 @@ export function describeShrunkAnomaly(database: ResultsDatabase, shrunk: string)
   return original && describeAnomalyChange(original, database.getTrial(shrunk));
 }
 
+/** Leaves out Ordeal's own probes and final reads, where the verdict tells them apart. */
+export function countMainOperations(database: ResultsDatabase, id: string): number {
+  return asVerdict(database.getTrial(id).verdict)?.coverage?.load?.ran ?? database.countOperations(id);
+}
+
 function describeChange(database: ResultsDatabase, original: TrialRow, shrunkTrial: TrialRow): string {
-  const sizes = `${formatCount(database.countOperations(original.id))} → ${pluralize(database.countOperations(shrunkTrial.id), 'operation')}`;
+  const sizes = `${formatCount(countMainOperations(database, original.id))} → ${pluralize(countMainOperations(database, shrunkTrial.id), 'operation')}`;
   return [sizes, describeAnomalyChange(original, shrunkTrial) ?? []].flat().join('; ');
 }
 

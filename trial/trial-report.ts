@@ -78,6 +78,7 @@ export function loadTrialData(database: ResultsDatabase, id: string, bundle: str
     nodeEvents: database.readNodeEvents(id),
     messages,
     messageTotal: total,
+    io: database.readIoRecord(id),
     ...(bundle === null && suggestRemedy(summary.verdict, summary.trial.spec, [id, ...storeFlag(database)])),
     logs: database.readLogLines(id),
     logCommand: ordealCommand('logs', ...(bundle === null ? [id, ...storeFlag(database)] : [bundle])),
@@ -179,6 +180,7 @@ function buildReproCommands(database: ResultsDatabase, id: string, bundle: strin
   };
   // A bundle needs no check command, because repro judges it again. There is also no database to export from.
   const check = bundle === null ? buildCheckCommands(trial, storeArgs) : [];
+  if (bundle === null && Object(trial.spec).script !== undefined) return [repro, buildEditCommand(trialArgs), ...check];
   if (trial.outcome !== 'violation' || trial.provenance.shrunkFrom !== undefined) return [repro, ...check];
   const shrink: SuggestedCommand = {
     name: 'shrink',
@@ -186,6 +188,14 @@ function buildReproCommands(database: ResultsDatabase, id: string, bundle: strin
     expect: isDeterministic ? 'a smaller trial with the same failure' : PROCESSES_SHRINK,
   };
   return [repro, shrink, ...check];
+}
+
+function buildEditCommand(trialArgs: readonly string[]): SuggestedCommand {
+  return {
+    name: 'edit',
+    command: `${ordealCommand('export', ...trialArgs, '--format', 'spec')} > script.json`,
+    expect: `a file to edit, and to run with ${ordealCommand('run', '--spec', 'script.json')}`,
+  };
 }
 
 function buildReplayCommands(trial: TrialRow): SuggestedCommand[] {

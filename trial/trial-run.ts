@@ -19,6 +19,7 @@ import { type DriveResult, Driver, type TrialProgress } from './phases/driver.ts
 import type { ReplDriver } from './repl/driver.ts';
 import { systemOf, workloadOf } from './spec/definitions.ts';
 import type { CompleteSpec } from './spec/schema.ts';
+import { requireSupportedScript } from './spec/script.ts';
 import { requireSupportedWorkload } from './spec/supported.ts';
 import { trialTraits } from './spec/traits.ts';
 import { clockFaultsOf } from './verdict/clock-faults.ts';
@@ -79,6 +80,7 @@ export class TrialRun {
       },
       clue: ({ invariant: rule, summary: text, at, nodes, facts }) =>
         this.#clues.push({ rule, text, at, nodes, messages: facts.messages as RaftClue['messages'] }),
+      operationOf: (client) => this.#operationOf(client),
       invariantBroken: (violation, client) => {
         const anomaly = toInvariantAnomaly(violation, client === null ? null : this.#operationOf(client));
         if (systemOf(spec).selfTest?.reportedLast.includes(violation.invariant)) this.#fallbackAnomalies.push(anomaly);
@@ -106,6 +108,7 @@ export class TrialRun {
     const { world } = system;
     const { spec } = this;
     requireSupportedWorkload(this.workload, spec.system, system.operations);
+    requireSupportedScript(spec, system.operations);
     this.#coverage.methods = system.operations;
     this.#now = () => world.clock.now();
     const listening = new AbortController();

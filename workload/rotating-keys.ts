@@ -3,7 +3,9 @@
  * every key's history stays short enough to check, however long the trial runs.
  */
 
+import type { Invocation } from '../history/operation.ts';
 import { below, type Draw } from '../seed/draw.ts';
+import { listGeneratedKeys } from './script/script.ts';
 
 /** Workload parameters, all taken from the spec. */
 export interface WorkloadParameters {
@@ -20,6 +22,8 @@ export interface WorkloadParameters {
   readonly deletes?: boolean | undefined;
   /** How long a lease lasts, if that is known. */
   readonly holdMs?: number | undefined;
+  /** The calls that replace the drawn operations. Probes avoid their keys and values. */
+  readonly script?: readonly Invocation[] | undefined;
 }
 
 export class RotatingKeys {
@@ -31,11 +35,14 @@ export class RotatingKeys {
   readonly #extra: string[] = [];
   /** How many key numbers were taken before the rotation began. */
   #skipped = 0;
+  /** The keys of a script, which take the place of the rotation. */
+  readonly #scripted: ReadonlySet<string> | undefined;
 
   /** The uncontended key (see uncontended-key.ts) has a slot of its own, which `next` never picks. */
   constructor(parameters: WorkloadParameters, draw: Draw, hasUncontendedKey = false) {
     this.#parameters = parameters;
     this.#draw = draw;
+    this.#scripted = parameters.script && new Set(parameters.script.flatMap(listGeneratedKeys));
     this.#usesBySlot = new Array<number>(parameters.keys + (hasUncontendedKey ? 1 : 0)).fill(0);
   }
 
@@ -78,11 +85,12 @@ export class RotatingKeys {
     if (usesMax === 0) this.#skipped++;
     const key = `k${rotated + this.#extra.length + 1}`;
     this.#extra.push(key);
-    return key;
+    return this.#scripted?.has(key) ? this.allocateExtraKey() : key;
   }
 
   /** All keys used so far: those of the rotation, newest first, then the others. */
   newestFirst(): readonly string[] {
+    if (this.#scripted !== undefined) return [...new Set([...this.#scripted, ...this.#extra])];
     const { operationsPerKey } = this.#parameters;
     const keys: string[] = [];
     const generations = this.#usesBySlot.map((invoked) => Math.floor(invoked / operationsPerKey));

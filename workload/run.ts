@@ -12,6 +12,7 @@ import { below, draws } from '../seed/draw.ts';
 import { KEPT_KEYS, redirectToKeptKey } from './kept-leases.ts';
 import { buildDelete, isReadOnlyOperation, operationKindOf } from './operation-kinds.ts';
 import { RotatingKeys, type WorkloadParameters } from './rotating-keys.ts';
+import { listNumbers, SCRIPT_NUMBER_LIMIT } from './script/script.ts';
 import { USER_WORKLOAD_TRAITS, type WorkloadTraits } from './traits.ts';
 import { UncontendedKey } from './uncontended-key.ts';
 import type { Step, Turn, Workload } from './workload.ts';
@@ -54,6 +55,8 @@ export class WorkloadRun {
   readonly #options: Turn['options'];
   readonly #readPercent: number | undefined;
   readonly #lastUniqueValue = new Map<string, number>();
+  /** Probes must not build their unique values from these. */
+  readonly #scriptedNumbers: ReadonlySet<number>;
   readonly #seen = new Map<string, Json>();
   /** Each client's previous operation and its answer. */
   readonly #previous: Turn['previous'][] = [];
@@ -73,6 +76,7 @@ export class WorkloadRun {
     this.traits = workload.traits ?? USER_WORKLOAD_TRAITS;
     this.#options = parameters.options ?? {};
     this.#workload = workload;
+    this.#scriptedNumbers = new Set(parameters.script?.flatMap(listNumbers));
     this.#supportedFunctions = operations;
     this.#readPercent = parameters.readPercent;
     this.deletes = parameters.deletes === true && this.traits.deletePercent > 0 && (operations?.has('delete') ?? true);
@@ -172,7 +176,8 @@ export class WorkloadRun {
    */
   drawProbe(client: number, count: number, kind: string): Invocation {
     const key = (): string => (this.#keyForProbes ??= this.#keys.allocateExtraKey());
-    const turn = { ...this.#createTurn(client, count), key };
+    const freeCount = this.#scriptedNumbers.has(count) ? count + SCRIPT_NUMBER_LIMIT : count;
+    const turn = { ...this.#createTurn(client, count), key, count: freeCount };
     const search = (): Invocation | undefined => {
       const final = this.kinds().reads.includes(kind) ? this.finalOperations([key()]) : [];
       let found: Invocation | undefined;
@@ -269,7 +274,8 @@ export class WorkloadRun {
       draw: (limit) => below(this.#draw(client, count, drawn++), limit),
       key: () => this.#keys.next(client, count, keys++, burst),
       unique: (key) => {
-        const value = (this.#lastUniqueValue.get(key) ?? 0) + 1;
+        let value = (this.#lastUniqueValue.get(key) ?? 0) + 1;
+        while (this.#scriptedNumbers.has(value)) value++;
         this.#lastUniqueValue.set(key, value);
         return value;
       },
@@ -280,6 +286,6 @@ export class WorkloadRun {
   }
 }
 
-function invocationOf({ f, key, value }: Step): Invocation {
+export function invocationOf({ f, key, value }: Step): Invocation {
   return { f, key: key ?? null, value: value ?? null };
 }

@@ -28,6 +28,7 @@ import { plantedBugs, selfTestOf } from '../../trial/spec/choices.ts';
 import { describeOracle } from '../../trial/verdict/oracle.ts';
 import { traitsOf } from '../../world/traits.ts';
 import { buildStoreArgs, type OutputFlags } from '../flags/parsers.ts';
+import { formatScriptLines } from '../output/script-lines.ts';
 import { validityOf } from '../run/output.ts';
 
 export interface HuntFlags extends ProjectFlags, OutputFlags {
@@ -225,11 +226,12 @@ function formatBrokenOrUnknownLines(
 }
 
 function formatShrunkLines(
-  { trial, before, after, minimal, scenario, change }: ShrunkFind,
+  { trial, before, after, minimal, scenario, steps, change }: ShrunkFind,
   flags: HuntFlags,
 ): string[] {
   return [
     `  shrunk from ${describeSize(before)} to ${describeSize(after)}${minimal ? '' : ' (shrinking ended early)'}`,
+    ...formatScriptLines(steps),
     ...(scenario === undefined ? [] : [`    scenario ${escapeToOneLine(scenario)}`]),
     ...(change === null ? [] : [`    note     ${escapeToOneLine(change)}`]),
     ...formatTrialLines(trial, flags),
@@ -396,6 +398,6 @@ function buildSeedJson(trial: TrialSummary): object {
 
 function buildShrunkJson(shrunk: ShrunkFind | null): object | null {
   if (shrunk === null) return null;
-  const { before, after, minimal, scenario } = shrunk;
-  return { trial: shrunk.trial.id, report: shrunk.trial.reportPath, before, after, minimal, scenario };
+  const { before, after, minimal, scenario, steps } = shrunk;
+  return { trial: shrunk.trial.id, report: shrunk.trial.reportPath, before, after, minimal, scenario, steps };
 }

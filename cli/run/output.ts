@@ -13,6 +13,7 @@ import { appendTestedSystem, describeTestedSystem } from '../../reports/tested-s
 import { formatTime } from '../../reports/times.ts';
 import { describeCoverage, describeUnusedLinks, listCoverageGaps } from '../../reports/trial/coverage.ts';
 import { formatPerformanceRows } from '../../reports/trial/performance-figures.ts';
+import { formatScriptSteps } from '../../reports/trial/script-steps.ts';
 import { describeConsistencyLevels } from '../../reports/trial/sentence/levels.ts';
 import { describePowerLoss } from '../../reports/trial/sentence/power-loss.ts';
 import { buildHeadedVerdict, describeUndecidedKeys } from '../../reports/trial/sentence/verdict.ts';
@@ -30,12 +31,16 @@ import { describeOracle } from '../../trial/verdict/oracle.ts';
 import { buildStoreArgs } from '../flags/parsers.ts';
 import { formatGapLines } from '../output/gap-lines.ts';
 import { print, printJson, printProblem } from '../output/print.ts';
+import { formatScriptLines } from '../output/script-lines.ts';
 
 /** Describes the trial that is about to run. `requestedFaults` is the value of `--faults`. */
 export function describeTrialStart(spec: CompleteSpec, requestedFaults: readonly string[] | undefined): string {
   const bugs = spec.bugs.length === 0 ? '' : `, with the bug ${spec.bugs.join(' and ')}`;
   const faults = spec.faults.length === 0 ? 'no faults' : spec.faults.join(', ');
   const rate = spec.ratePerSecond === 0 && !spec.idle ? 'full speed' : `${spec.ratePerSecond} ops/s`;
+  const load = spec.script
+    ? `a script of ${pluralize(spec.script.length, 'call')}`
+    : `${pluralize(spec.clients, 'client')} at ${rate}`;
   const leftOut =
     requestedFaults === undefined
       ? chooseDefaultFaults(spec).leftOut.filter((name) => !spec.faults.includes(name))
@@ -50,7 +55,7 @@ export function describeTrialStart(spec: CompleteSpec, requestedFaults: readonly
   const nodes = systemOf(spec).roles === undefined ? pluralize(spec.nodes, 'node') : nodesOf(spec).join(', ');
   return (
     `seed ${spec.seed}: ${describeTestedSystem(spec)}, ${nodes} (${spec.world}), ` +
-    `${pluralize(spec.clients, 'client')} at ${rate} for ${spec.timeMs / 1000} s; ` +
+    `${load} for ${spec.timeMs / 1000} s; ` +
     `${faults}${without}${bugs}; ${judged}` +
     [...unavailableHere, ...excludedFromAll]
       .map(([name, why]) => `\n  left out: ${name} ${escapeToOneLine(why)}`)
@@ -87,6 +92,7 @@ export function printTrial(
         trial.outcome === 'violation' ? sentence : body,
         describeCommonError(data),
         powerLoss,
+        formatScriptSteps(data),
       ),
     );
   if (trial.stored.reportError !== null) warnOfMissingReport(trial.stored.id, trial.stored.reportError, flags.store);
@@ -117,6 +123,7 @@ function formatTrialResult(
   sentence: string,
   note: string | null,
   powerLoss: readonly string[],
+  steps: readonly string[],
 ): string {
   const levels = describeConsistencyLevels(result.verdict);
   const { isolation, statistics } = result.verdict;
@@ -124,6 +131,7 @@ function formatTrialResult(
   const keysText = isolation === undefined ? ` on ${pluralize(keys, 'key')}` : '';
   const lines = [
     appendTestedSystem(`${result.verdict.outcome.toUpperCase()}  ${sentence}`, describeTestedSystem(spec)),
+    ...formatScriptLines(steps),
     ...(levels === null ? [] : [`  levels  ${levels}`]),
     ...powerLoss.map((line) => `  disk    ${escapeToOneLine(line)}`),
     ...formatPerformanceRows(result.verdict.figures).map(

@@ -56,8 +56,8 @@ export async function buildRunSpec(
 
 /** Lists the overridden fields that the fault schedule depends on. If there are any, it must be drawn again. */
 function findChangedScheduleInputs({ fields, isOtherSystem }: BaseSpec, flagFields: SpecFields): FieldName[] {
-  // A handwritten spec with a schedule may leave these to the flags.
-  const stated = (['timeMs', 'seed', 'nodes', 'spares'] as const).filter((name) => name in fields);
+  // A handwritten spec with a schedule may leave these to the flags. The faults of a script do not depend on them.
+  const stated = (['timeMs', 'seed', 'nodes', 'spares'] as const).filter((name) => name in fields && !fields.script);
   const changed = (['faults', 'faultTimeMs', ...stated] as const).filter(
     (name) => name in flagFields && !isDeepStrictEqual(flagFields[name], fields[name]),
   );

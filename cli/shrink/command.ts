@@ -8,6 +8,7 @@ import { Command, Option } from 'commander';
 import { EXIT_INTERRUPTED, exitCodeOf } from '../../history/outcome.ts';
 import type { ResultsDatabase } from '../../history/store/results-database.ts';
 import type { TrialRow } from '../../history/store/stored-trial.ts';
+import { formatScriptSteps } from '../../reports/trial/script-steps.ts';
 import { escapeToOneLine } from '../../runtime/escape-invisible.ts';
 import { ordealCommand } from '../../runtime/shell-quoting.ts';
 import { searchInSimulator, whyNotSimulatable } from '../../series/repro/other-world.ts';
@@ -30,6 +31,7 @@ import { withOriginal } from '../../trial/spec/original.ts';
 import type { CompleteSpec } from '../../trial/spec/schema.ts';
 import { trialTraits } from '../../trial/spec/traits.ts';
 import { parseStoredSpec, parseStoredVerdict } from '../../trial/stored.ts';
+import { loadTrialData } from '../../trial/trial-report.ts';
 import { describeOracle, type Oracle, oracleOf } from '../../trial/verdict/oracle.ts';
 import { traitsOf, WORLD_KINDS } from '../../world/traits.ts';
 import { buildStore } from '../build.ts';
@@ -61,7 +63,8 @@ const BUDGET_MS = { quick: 60_000, slow: 300_000 };
 
 const METHODS_HELP = `
 The method depends on the input:
-  a simulated trial, or its spec    removes as many faults, operations, nodes, clients and keys as possible
+  a simulated trial, or its spec    removes as many faults, operations, nodes, clients and keys as possible;
+                                    a failure of servers becomes a script of a few literal calls
   a trial on processes              shrinks its history, then reruns it with fewer and shorter faults and fewer clients;
                                     the simulator is tried first if possible, because failures reproduce exactly there
   a history in a file               writes the operations that contradict each other to a new file`;
@@ -204,18 +207,24 @@ async function shrinkAndStore(
     signal,
     oracle,
     budgetMs: flags.budget ?? (trialTraits(spec).simulatesServers ? BUDGET_MS.slow : BUDGET_MS.quick),
+    measuresRate: true,
     onProgress,
   });
   line.clear();
   if (shrunk === null) return null;
   const kept = await storeShrunkTrial(shrunk, original, { store: database, runner, tally });
   if ('problem' in kept) return kept;
-  return { shrunk, kept, change: describeShrunkAnomaly(database, kept.stored.id) };
+  const steps = formatScriptSteps(loadTrialData(database, kept.stored.id));
+  return { shrunk, kept, steps, change: describeShrunkAnomaly(database, kept.stored.id) };
 }
 
 /** Shrinks the history to its core, then the faults: in the simulator if the failure shows there, else on processes. */
 async function shrinkOnProcesses(trial: TrialRow, oracle: Oracle, context: Context): Promise<number> {
   const { store: database, flags, signal } = context;
+  if (Object(trial.spec).script !== undefined)
+    throw new InputError(
+      `a script is shrunk only in the simulator: ${ordealCommand('run', '--spec-of', trial.id, '--world', 'simulator')}`,
+    );
   const history = await shrinkHistory(database, trial);
   if (!flags.json) print(formatShrunkHistory(trial, oracle, history));
   // An imported history, or a session of `ordeal cluster`, has no fault schedule to shrink.

@@ -19,6 +19,7 @@ import type { ProjectFlags } from '../../trial/project/project.ts';
 import { describeOracle, type Oracle } from '../../trial/verdict/oracle.ts';
 import type { WorldKind } from '../../world/traits.ts';
 import { buildStoreArgs, type OutputFlags } from '../flags/parsers.ts';
+import { formatScriptLines } from '../output/script-lines.ts';
 
 export interface ShrinkFlags extends ProjectFlags, OutputFlags {
   readonly threads?: number;
@@ -31,6 +32,8 @@ export interface ShrinkFlags extends ProjectFlags, OutputFlags {
 export interface StoredShrink {
   readonly shrunk: ShrinkResult;
   readonly kept: RecordedTrial;
+  /** The numbered steps of its script, if it has one. */
+  readonly steps: readonly string[];
   /** Set if the smaller trial shows another anomaly. */
   readonly change: string | null;
 }
@@ -67,7 +70,7 @@ export function describeEffort({ trials: tried, virtualNs, wallMs }: Effort): st
 }
 
 export function formatStoredShrink(
-  { shrunk: { spec, before, after, tried, minimal, nearby }, kept, change }: StoredShrink,
+  { shrunk: { spec, before, after, tried, minimal, nearby }, kept, steps, change }: StoredShrink,
   flags: ShrinkFlags,
 ): string {
   const finished = nearby === undefined ? 'nothing more can be removed' : 'no further step kept the failure';
@@ -75,6 +78,9 @@ export function formatStoredShrink(
   return (
     `${appendTestedSystem(ended, describeTestedSystem(spec))}\n` +
     (kept.shape === 'crash' ? `  crash   seed ${kept.seed}: ${escapeToOneLine(kept.summary)}\n` : '') +
+    formatScriptLines(steps)
+      .map((line) => `${line}\n`)
+      .join('') +
     formatNoteLine(change) +
     `  before  ${describeSize(before)}\n  after   ${describeSize(after)}\n  trial   ${kept.stored.id}\n` +
     `  trace   ${kept.traceHash}: a second run was the same, event by event\n` +
@@ -86,13 +92,18 @@ export function formatStoredShrink(
 
 const formatNoteLine = (note: string | null): string => (note === null ? '' : `  note    ${escapeToOneLine(note)}\n`);
 
-export function buildStoredShrinkJson({ shrunk: { before, after, tried, minimal }, kept }: StoredShrink): object {
+export function buildStoredShrinkJson({
+  shrunk: { before, after, tried, minimal },
+  kept,
+  steps,
+}: StoredShrink): object {
   return {
     trial: kept.stored.id,
     before,
     after,
     tried,
     minimal,
+    steps,
     traceHash: kept.traceHash,
     report: kept.stored.reportPath,
   };

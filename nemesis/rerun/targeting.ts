@@ -52,7 +52,7 @@ export class RerunTargeting {
     done: (active: ActiveFault | null, params: Json) => void,
   ): void {
     const context = this.#context;
-    const unelected = this.#remapLeaders(recorded?.leaders ?? []);
+    const unelected = this.remapLeaders(recorded?.leaders ?? []);
     const params = recorded === undefined ? (drawn as Json) : this.#renameNodes(drawn as Json);
     const beginAsPlanned = (): void => begin(context, params, (active) => done(active, params));
     const pinned = recorded?.nodes.flatMap((node) => this.#nodeByRecordedName.get(node) ?? []) ?? [];
@@ -65,8 +65,13 @@ export class RerunTargeting {
       begin({ ...context, pinned }, params, (active) => (active || mayWait ? done(active, params) : beginAsPlanned()));
   }
 
+  /** The node that now stands for one of the record. */
+  resolveNode(recorded: NodeId): NodeId {
+    return this.#nodeByRecordedName.get(recorded) ?? recorded;
+  }
+
   /** Lets the current leaders stand for the recorded ones. Returns those whose group has no leader now. */
-  #remapLeaders(leaders: readonly NodeId[]): NodeId[] {
+  remapLeaders(leaders: readonly NodeId[]): NodeId[] {
     const unelected: NodeId[] = [];
     for (const recorded of leaders) {
       const before = this.#nodeByRecordedName.get(recorded);

@@ -20,6 +20,7 @@ import { renderProofPictures } from './first-screen/proof.ts';
 import { renderLogSection } from './log/section.ts';
 import { selectLogs } from './log/selection.ts';
 import { renderMessageDiagram } from './messages/diagram.ts';
+import { renderEventDiagram } from './messages/io/section.ts';
 import { hasRates, renderOverview } from './overview.ts';
 import { buildClockLines } from './page-data/clocks.ts';
 import { packOperations } from './page-data/columns.ts';
@@ -34,6 +35,7 @@ import {
 } from './page-data/selection.ts';
 import { type ChartSeries, computeChartSeries, computeDensity } from './page-data/series.ts';
 import { rankAnomalies } from './primary-anomaly.ts';
+import { renderScriptSection } from './script-section.ts';
 import { renderCoverageSection, renderProvenanceSection } from './sections.ts';
 import { createReportContext, trialIndexesOf } from './sentence/context.ts';
 import { chooseAnomalyScale } from './sentence/precision.ts';
@@ -53,15 +55,16 @@ export function renderReport(data: TrialData): string {
   const context = createReportContext(data);
   const series = computeChartSeries(data.operations, data.faults, data.nodeEvents, data.trial.durationNs);
   const diagram = renderMessageDiagram(context);
+  const eventDiagram = renderEventDiagram(context);
   const [anomaly] = data.trial.outcome === 'violation' ? rankAnomalies(data) : [];
   const [picture = null, ...pictures] = anomaly === undefined ? [] : renderProofPictures(context, anomaly);
   // A trial that broke before its clients began has nothing to draw or count.
   const hasHistory = data.operations.length > 0 || anomaly !== undefined;
   const pageRecord = hasHistory ? buildPageRecord(data, series) : null;
   const log = renderLogSection(data, pageRecord?.logs.length ?? 0);
-  const usedCharacters = (diagram?.markup.length ?? 0) + (log?.markup.length ?? 0);
+  const usedCharacters = html`${diagram}${eventDiagram}${log}`.markup.length;
   const sections = [
-    anomaly === undefined ? null : [renderExplanation(context, anomaly, pictures), diagram],
+    anomaly === undefined ? null : [eventDiagram, renderExplanation(context, anomaly, pictures), diagram],
     renderOverviewSection(data, series),
     renderScriptContainers(data, hasRates(data)),
     log,
@@ -79,7 +82,7 @@ export function renderReport(data: TrialData): string {
 <main>
 ${renderHeader(data)}
 ${picture === null ? renderNonViolation(data) : html`<section class="proof" aria-label="The proof">${picture}</section>`}
-${renderSuggestedCommands(data)}
+${renderSuggestedCommands(data)}${renderScriptSection(data)}
 ${hasHistory ? sections : log}
 ${renderProvenanceSection(data, hasHistory ? renderDownloads(data) : null)}
 </main>

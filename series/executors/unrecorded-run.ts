@@ -5,10 +5,9 @@
 
 import { type SimulateOptions, simulateTrial } from '../../trial/simulate.ts';
 import type { CompleteSpec } from '../../trial/spec/schema.ts';
-import { trialTraits } from '../../trial/spec/traits.ts';
 import { digestAnswers } from '../confirm/same-trial.ts';
 import { listAllFingerprints } from '../nightly/failures/examine.ts';
-import { extractClues } from '../shrink/servers/clues.ts';
+import { freezeRun, shrinksToScript } from '../shrink/servers/freeze.ts';
 import { summarizeTrial, type TrialSummary } from '../summary.ts';
 
 /** What a summary should include besides its usual fields. */
@@ -28,15 +27,15 @@ export async function simulateUnrecorded(
   const { performed = [], mainBeganAt: clientsBeganAt = 0, elections } = simulated.drive ?? {};
   const shownAfterNs = (simulated.verdict.anomalies[0]?.at ?? Number.MAX_SAFE_INTEGER) - clientsBeganAt;
   const { loadedFiles, hasOnlyRecordedVariables } = simulated;
-  const clues = withExecution && trialTraits(spec).simulatesServers ? extractClues(spec, simulated) : undefined;
   const { verdict, recording } = simulated;
   return {
     ...summarizeTrial(spec, simulated),
     ...(verdict.outcome === 'violation' && { answersDigest: digestAnswers(recording.operations) }),
+    ...(shrinksToScript(spec) && { frozen: freezeRun(spec, simulated) }),
     ...(examines && { fingerprints: listAllFingerprints(spec, verdict, recording.operations) }),
     ...(simulated.onlyPreflightFailed && { onlyPreflightFailed: true }),
     ...(withExecution && {
-      execution: { performed, shownAfterNs, clues, elections, loadedFiles, hasOnlyRecordedVariables },
+      execution: { performed, shownAfterNs, elections, loadedFiles, hasOnlyRecordedVariables },
     }),
   };
 }

@@ -8,6 +8,7 @@ import { hasReason } from '../../history/reasons/reason.ts';
 import type { ResultsDatabase } from '../../history/store/results-database.ts';
 import { discardTrials } from '../../history/store/results-folder.ts';
 import type { TrialRow } from '../../history/store/stored-trial.ts';
+import { formatScriptSteps } from '../../reports/trial/script-steps.ts';
 import { describeTrialVerdict } from '../../reports/trial/sentence/verdict.ts';
 import { DEFAULT_SYSTEM } from '../../systems/registry.ts';
 import { describeShrunkAnomaly } from '../../trial/shrunk.ts';
@@ -50,6 +51,8 @@ export interface ShrunkFind {
   readonly minimal: boolean;
   /** On processes: the steps that reproduce the failure, and how often they do. */
   readonly scenario?: string;
+  /** The numbered steps of its script, if it has one. */
+  readonly steps?: readonly string[];
   /** Set if the smaller trial shows another anomaly. */
   readonly change: string | null;
 }
@@ -172,10 +175,10 @@ async function shrinkFind({ find, trial, isReproduced }: KeptFind, options: Keep
     );
     return found && { ...found, minimal, change: describeShrunkAnomaly(database, found.trial.id) };
   }
-  const shrunk = await shrinkSpec(specOf(find, parts), { runner, tally, oracle, budgetMs, signal });
+  const shrunk = await shrinkSpec(specOf(find, parts), { runner, tally, oracle, budgetMs, signal, failed: find });
   if (shrunk === null) return null;
   const kept = await storeShrunkTrial(shrunk, trial.id, options);
-  return 'problem' in kept
-    ? null
-    : { ...shrunk, trial: kept.stored, change: describeShrunkAnomaly(database, kept.stored.id) };
+  if ('problem' in kept) return null;
+  const steps = formatScriptSteps(loadTrialData(database, kept.stored.id));
+  return { ...shrunk, trial: kept.stored, steps, change: describeShrunkAnomaly(database, kept.stored.id) };
 }

@@ -9,6 +9,7 @@
  */
 
 import { MS } from '../../history/time-units.ts';
+import { isCrashFault } from '../../nemesis/crash-point.ts';
 import { systemOf } from '../../trial/spec/definitions.ts';
 import type { CompleteSpec } from '../../trial/spec/schema.ts';
 import { defaultRecoveryMs } from '../../trial/spec/timing.ts';
@@ -25,6 +26,9 @@ export interface TimedScenario {
   readonly failoverMs?: number | undefined;
 }
 
+const RUSH_NS = 30 * MS;
+/** A script ends with its last step. Clients with drawn operations get this long to see the damage. */
+const TAIL_MS = 1500;
 const SCALE_FACTOR_MAX = 20;
 /** How often the chase fault polls the nodes per election timeout, as set in hunt/programs/scenario.ts. */
 const POLLS_PER_ELECTION = 400;
@@ -115,5 +119,16 @@ export async function measureTimeScale(recorded: TimedScenario, runner: Runner, 
  */
 export function buildNeighbourSpec(spec: CompleteSpec, n: number): CompleteSpec {
   const factors = traitsOf(spec).isDeterministic ? STRETCH_FACTORS : PROCESS_STRETCH_FACTORS;
-  return { ...varySpec(stretchSchedule(spec, factors[n % factors.length] ?? 1), n), operations: null };
+  const varied = varySpec(stretchSchedule(spec, factors[n % factors.length] ?? 1), n);
+  // Unlike drawn operations, a script keeps its meaning under another seed, so every other neighbour keeps it.
+  return spec.script !== undefined && n % 2 === 1 ? varied : restoreLoad(varied);
+}
+
+/** Lets clients draw all their operations again. A script that the user wrote stays. */
+export function restoreLoad(spec: CompleteSpec): CompleteSpec {
+  const { script, ...rest } = spec;
+  if (script === undefined || spec.original === undefined) return { ...spec, operations: null };
+  // A script puts its write just before a crash. Drawn operations need a rush for that.
+  const schedule = spec.schedule.map((fault) => (isCrashFault(fault.kind) ? { ...fault, rushNs: RUSH_NS } : fault));
+  return { ...rest, schedule, timeMs: spec.timeMs + TAIL_MS };
 }

@@ -17,6 +17,7 @@ import { isSameFailure, listSymptoms } from '../equivalent-anomalies.ts';
 import { DeterminismCheck } from '../hunt/programs/determinism-check.ts';
 import type { Runner } from '../runner.ts';
 import { rankSuspectFaults } from '../shrink/processes/suspects.ts';
+import { restoreLoad } from './neighbours.ts';
 import {
   planReplay,
   type ReplayOptions,
@@ -29,10 +30,13 @@ import { buildServerCandidate, whyServersNotSimulatable } from './replay-servers
 import { buildRerunSpec, withRecordedFaults } from './rerun-spec.ts';
 
 /** Why a failure of processes cannot be tried in the simulator, as far as its record tells; null if it can. */
-export const whyNotSimulatable = (trial: TrialRow): string | null =>
-  trial.provenance.network === 'namespaces'
-    ? 'the simulator has no network namespaces'
-    : whyNotReplayable(parseStoredSpec(trial));
+export function whyNotSimulatable(trial: TrialRow): string | null {
+  if (trial.provenance.network === 'namespaces') return 'the simulator has no network namespaces';
+  const spec = parseStoredSpec(trial);
+  return spec.script
+    ? 'a script needs no search: use `run --spec-of` with `--world simulator`'
+    : whyNotReplayable(spec);
+}
 
 interface SimulatorSearchOptions extends ReplayOptions {
   readonly store: ResultsDatabase;
@@ -93,7 +97,7 @@ export async function searchInSimulator(
  * roles. Throws InputError.
  */
 export function convertSpecToProcesses(database: ResultsDatabase, trial: TrialRow): CompleteSpec {
-  const spec = parseSpec({ ...parseStoredSpec(trial), world: 'processes', operations: null, simulation: null });
+  const spec = parseSpec({ ...restoreLoad(parseStoredSpec(trial)), world: 'processes', simulation: null });
   requireHostSupport(spec);
   return systemOf(spec).runsServers ? withRecordedFaults(spec, database.readFaults(trial.id)) : spec;
 }

@@ -17,7 +17,7 @@ function scaleField(spec: CompleteSpec, name: 'timeMs' | 'operationTimeoutMs' | 
   return specSchema.shape[name].safeParse(Math.ceil(spec[name] * factor)).data ?? spec[name];
 }
 
-/** The same faults in the same order, over a longer or shorter time. */
+/** The same faults and scripted calls in the same order, over a longer or shorter time. */
 export function stretchSchedule(spec: CompleteSpec, factor: number): CompleteSpec {
   const timeMs = scaleField(spec, 'timeMs', factor);
   const scaleNs = (ns: number): number => Math.round(ns * (timeMs / spec.timeMs));
@@ -31,10 +31,12 @@ export function stretchSchedule(spec: CompleteSpec, factor: number): CompleteSpe
       ),
     }),
   );
+  const script = spec.script?.map((call) => ({ ...call, at: scaleNs(call.at) }));
+  const stretched = { ...spec, timeMs, schedule, ...(script && { script }) };
   const { simulation } = spec;
-  if (simulation?.network.troubledUntilNs === undefined) return { ...spec, timeMs, schedule };
+  if (simulation?.network.troubledUntilNs === undefined) return stretched;
   const network = { ...simulation.network, troubledUntilNs: scaleNs(simulation.network.troubledUntilNs) };
-  return { ...spec, timeMs, schedule, simulation: { ...simulation, network } };
+  return { ...stretched, simulation: { ...simulation, network } };
 }
 
 /**

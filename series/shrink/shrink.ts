@@ -13,11 +13,13 @@ import type { CompleteSpec } from '../../trial/spec/schema.ts';
 import { parseSpec } from '../../trial/spec/spec.ts';
 import { trialTraits } from '../../trial/spec/traits.ts';
 import { isSameOracle, type Oracle } from '../../trial/verdict/oracle.ts';
+import { keysOf } from '../../workload/operation-kinds.ts';
 import type { FailureRate } from '../repro/certainty.ts';
 import type { Runner } from '../runner.ts';
 import type { ExecutionDetails, TrialSummary } from '../summary.ts';
 import { Tally } from '../tally.ts';
 import { SHRINK_PASSES } from './passes.ts';
+import { shrinksToScript } from './servers/freeze.ts';
 import { measureNearbyRate, type ShrinkSearch, searchInSteps } from './servers/search.ts';
 
 export interface ShrinkOptions {
@@ -27,6 +29,10 @@ export interface ShrinkOptions {
   readonly oracle: Oracle;
   /** Wall time after which the smallest spec so far is returned. */
   readonly budgetMs: number;
+  /** A run of the spec that was just made. For servers, it saves the first run. */
+  readonly failed?: TrialSummary;
+  /** For servers: also measures how often the trials near the result fail. That may take longer than the search. */
+  readonly measuresRate?: boolean;
   readonly onProgress?: (progress: ShrinkProgress) => void;
   readonly signal?: AbortSignal;
 }
@@ -41,7 +47,7 @@ export interface ShrinkProgress {
 
 /** A trial's size, used to show how much it was shrunk. */
 export interface TrialSize {
-  /** The number of client operations, including final reads. */
+  /** The number of client operations, without Ordeal's own probes and final reads. */
   readonly operations: number;
   /** The number of scheduled faults. */
   readonly faults: number;
@@ -70,14 +76,15 @@ const SEARCH_SHARE = 0.85;
 
 export function sizeOf(
   spec: CompleteSpec,
-  { operations, virtualNs }: Pick<TrialSummary, 'operations' | 'virtualNs'>,
+  { mainOperations = 0, virtualNs }: Pick<TrialSummary, 'mainOperations' | 'virtualNs'>,
 ): TrialSize {
+  const { script } = spec;
   return {
-    operations,
+    operations: mainOperations,
     faults: spec.schedule.length,
     nodes: spec.nodes + spec.spares,
-    clients: spec.clients,
-    keys: spec.keys,
+    clients: script ? new Set(script.map(({ client }) => client)).size : spec.clients,
+    keys: script ? new Set(script.flatMap(keysOf)).size : spec.keys,
     virtualMs: Math.round(virtualNs / 1e6),
   };
 }
@@ -93,14 +100,14 @@ export async function shrinkSpec(spec: CompleteSpec, options: ShrinkOptions): Pr
     performance.now() > startedAt + share * options.budgetMs || (signal?.aborted ?? false);
   const run = (trialSpec: CompleteSpec) =>
     runner.run(trialSpec, { purpose: 'shrinking', tally, signal, withExecution: true });
-  const first = await run(spec);
+  const first = options.failed?.frozen ? options.failed : await run(spec);
   if (first === null || !isSameOracle(first.oracle, options.oracle)) return null;
-  const { simulatesServers } = trialTraits(spec);
+  const measuresRate = options.measuresRate && trialTraits(spec).simulatesServers;
   let tried = 0;
   let kept = 0;
   const search = {
     best: { spec, trial: first },
-    isOver: () => hasUsedBudgetShare(simulatesServers ? SEARCH_SHARE : 1),
+    isOver: () => hasUsedBudgetShare(measuresRate ? SEARCH_SHARE : 1),
     async attempt(proposed, trying, isAlike = () => true): Promise<boolean> {
       options.onProgress?.({ tried, kept, size: sizeOf(search.best.spec, search.best.trial), trying });
       tried++;
@@ -113,7 +120,7 @@ export async function shrinkSpec(spec: CompleteSpec, options: ShrinkOptions): Pr
       return true;
     },
   } satisfies ShrinkSearch;
-  await (simulatesServers ? searchInSteps(search) : searchInPasses(search));
+  await (shrinksToScript(spec) ? searchInSteps(search) : searchInPasses(search));
   const { best } = search;
   return {
     spec: kept === 0 ? spec : withOriginal(best.spec, spec),
@@ -124,7 +131,7 @@ export async function shrinkSpec(spec: CompleteSpec, options: ShrinkOptions): Pr
     tried,
     kept,
     minimal: !search.isOver(),
-    ...(simulatesServers && {
+    ...(measuresRate && {
       nearby: await measureNearbyRate(best, async (trialSpec) => (hasUsedBudgetShare(1) ? null : run(trialSpec))),
     }),
   };

@@ -81,6 +81,8 @@ export interface DriveResult {
   readonly skipped?: readonly string[];
   /** The index of the main phase's first operation. */
   readonly firstMainIndex?: number;
+  /** When each scheduled fault began to heal, by its index. */
+  readonly healTimes?: ReadonlyMap<number, number>;
   /** When the last heal had taken effect. */
   readonly healedAt: number;
   /** How long after healing the system served again. Null if it did not. */
@@ -137,8 +139,8 @@ export class Driver {
     this.#onFinished = onFinished;
     this.#stopBackgroundFaults = stopBackgroundFaults;
     const times = { mainBeganAt: 0, mainEndedAt: 0, healedAt: 0, recoveredAfterNs: null };
-    const { performed } = this.#mainPhase;
-    this.#result = { ...times, performed, operations: 0, ok: 0, neverServed: false, abandoned: false };
+    const { performed, healTimes } = this.#mainPhase;
+    this.#result = { ...times, performed, healTimes, operations: 0, ok: 0, neverServed: false, abandoned: false };
   }
 
   /**

@@ -14,16 +14,18 @@ import { FaultRetries } from '../../nemesis/scheduling/retries.ts';
 import { findOnlyWriter, watchBusiestNode } from '../../nemesis/targets/leader-guess.ts';
 import { type ClusterView, currentLeader } from '../../nemesis/targets/targets.ts';
 import { isReadOnlyOperation } from '../../workload/operation-kinds.ts';
+import type { ScriptCall } from '../../workload/script/script.ts';
 import { traitsOf } from '../../world/traits.ts';
 import { systemOf } from '../spec/definitions.ts';
 import { faultsOf } from '../spec/system-faults.ts';
 import { trialTraits } from '../spec/traits.ts';
 import type { TrialClient, TrialContext } from './clients.ts';
-import { awaitCallback, type Coroutine } from './coroutine.ts';
+import { awaitCallback, type Coroutine, runCoroutine } from './coroutine.ts';
 import { LastWrites } from './last-writes.ts';
 import { Pacing } from './pacing.ts';
 import { ReadOnlyClients } from './read-only-clients.ts';
 import { RushClock } from './rush.ts';
+import { playScript } from './script-player.ts';
 
 const OVERLOAD_PAUSE_NS = 50 * MS;
 /**
@@ -41,6 +43,8 @@ const BURST_AT_CHANGE = 4;
 export class MainPhase {
   /** The operations in invocation order. Each is a pair of client and sequence number. */
   readonly performed: (readonly [client: number, count: number])[] = [];
+  /** When each scheduled fault began to heal, by its index. */
+  readonly healTimes = new Map<number, number>();
   readonly lostNodes: LostNodes;
   nemesis: Nemesis | null = null;
   readonly #trial: TrialContext;
@@ -52,6 +56,7 @@ export class MainPhase {
   readonly #lastWrites: LastWrites | null;
   /** The operations that each client should run, as sorted sequence numbers. Null means all operations. */
   readonly #selectedOperations: readonly (readonly number[])[] | null;
+  #isPlayingScript = false;
   /** Null unless the phase is running. */
   #end: (() => void) | null = null;
 
@@ -86,13 +91,15 @@ export class MainPhase {
       const faults = faultsOf(systemOf(spec), spec.world);
       // Faults are retried only on real or simulated servers. In other simulations, trying another seed is cheap, and a
       // stored spec must keep its trace hash.
-      this.#retries = new FaultRetries(context, trialTraits(spec).recoversSlowly ? spec.schedule : [], faults, this);
+      const mayRetry = trialTraits(spec).recoversSlowly && spec.script === undefined;
+      this.#retries = new FaultRetries(context, mayRetry ? spec.schedule : [], faults, this);
       this.nemesis = startNemesis(
         context,
         spec.schedule,
         {
           fault: (record) => this.record(record),
           faultActed: (record) => recorder.fault(record),
+          healing: (index) => this.healTimes.set(index, world.clock.now()),
           rush: (index, rushNs) => this.#rush?.begin(index, rushNs),
         },
         clients.changedAt,
@@ -104,6 +111,7 @@ export class MainPhase {
       // first.
       world.clock.after(spec.timeMs * MS, traitsOf(spec).hasRealTime ? () => world.clock.after(0, onTimeUp) : onTimeUp);
       if (spec.idle) return;
+      if (spec.script !== undefined) return this.#playScript(spec.script, this.nemesis);
       if (spec.clientsAfterMs === null) for (const client of clients.all) this.#schedule(client);
       else this.#joinLater(spec.clientsAfterMs);
       if (spec.bursts) this.#keepBursting(currentLeader(system), world.clock.now());
@@ -141,7 +149,7 @@ export class MainPhase {
     const { spec, system } = this.#trial;
     const owedNs = Math.min((this.nemesis?.heldNs() ?? 0) - (spec.timeMs * MS) / 2, (spec.overtimeMs ?? 0) * MS);
     const overtimeNs = spentNs - (this.nemesis?.postponedNs() ?? 0);
-    const catchesUp = this.nemesis?.hasRequiredFaultsLeft() && overtimeNs < CATCH_UP_MAX_NS;
+    const catchesUp = this.#isPlayingScript || (this.nemesis?.hasRequiredFaultsLeft() && overtimeNs < CATCH_UP_MAX_NS);
     if (this.#end === null || (overtimeNs >= Math.max(0, owedNs) && !catchesUp)) this.#retries.run(() => this.stop());
     else system.world.clock.after(OVERTIME_STEP_NS, () => this.#stopAfterOvertime(spentNs + OVERTIME_STEP_NS));
   }
@@ -179,6 +187,20 @@ export class MainPhase {
       if (this.#end === null) return;
       for (const client of clients.all)
         client.connection.open(leftMs * MS, (opened) => opened && this.#schedule(client));
+    });
+  }
+
+  #playScript(script: readonly ScriptCall[], { rerunTargeting }: Nemesis): void {
+    // The calls before the first fault must already follow the leader.
+    rerunTargeting.remapLeaders(this.#trial.spec.schedule[0]?.recorded?.leaders ?? []);
+    const calls = playScript(this.#trial, script, {
+      resolveNode: (node) => rerunTargeting.resolveNode(node),
+      isOver: () => this.isOver(),
+      onCall: (client) => this.performed.push([client.number, client.count++]),
+    });
+    this.#isPlayingScript = true;
+    runCoroutine(calls, () => {
+      this.#isPlayingScript = false;
     });
   }
 

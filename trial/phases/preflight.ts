@@ -60,6 +60,8 @@ export function* runPreflight(trial: TrialContext): Coroutine<PreflightResult> {
   const servingNodeCounts = yield* countServingNodes(trial, initialMembers, isTrusted);
   // Trials that begin with faults need no such test: their nodes declare their operations, and have no user's client.
   const problem = trial.workload.deletes && trialTraits(trial.spec).startsFaultFree ? yield* tryDelete(trial) : null;
+  if (problem !== null && trial.spec.script?.some(({ f }) => f === 'delete'))
+    return { clientMismatch: buildPreflightMismatch(trial, problem) };
   if (problem !== null) trial.workload.deletes = false;
   for (const client of trial.clients.all) trial.clients.moveTo(client);
   return { servingNodeCounts, ...(problem && { unusableDelete: buildPreflightMismatch(trial, problem) }) };

@@ -9,6 +9,7 @@ import { SEED_MAX } from '../../seed/draw.ts';
 import { holdTimeSchema } from '../../systems/define/schema.ts';
 import { raftSettingsSchema } from '../../systems/raft/settings.ts';
 import { DEFAULT_SYSTEM } from '../../systems/registry.ts';
+import { scriptCallSchema } from '../../workload/script/script.ts';
 import { WORLD_KINDS } from '../../world/traits.ts';
 import { environmentSchema } from '../environment/schema.ts';
 import type { Definitions, WithDefinitions } from './definitions.ts';
@@ -118,6 +119,8 @@ export const specSchema = z.strictObject({
   deletes: z.boolean().optional(),
   /** The fault schedule; null to generate it from the seed. */
   schedule: z.array(scheduledFaultSchema).max(100_000).nullable().default(null),
+  /** If set, clients send exactly these calls while the faults run. */
+  script: z.array(scriptCallSchema).max(10_000).optional(),
   /** If set, clients run only these operations. Each is a pair of client and zero-based sequence number. */
   operations: z
     .array(z.tuple([z.number().int().min(0), z.number().int().min(0).max(10_000_000)]))
@@ -129,9 +132,9 @@ export const specSchema = z.strictObject({
    * read. Default: the system's, or 30 s.
    */
   recoveryMs: z.number().int().min(100).max(RECOVERY_MAX_MS).default(DEFAULT_RECOVERY_MS),
-  // Fields that only the built-in cluster reads.
   /** Set by shrinking: the world, seed, load and faults of the trial that this one was shrunk from. Reruns try both. */
   original: z.record(z.string(), z.unknown()).optional(),
+  // Fields that only the built-in cluster reads.
   ...raftSettingsSchema.shape,
   /** Limits and settings of the checker. */
   check: z

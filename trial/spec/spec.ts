@@ -7,7 +7,7 @@ import { randomInt } from 'node:crypto';
 import { z } from 'zod';
 import { addCrashPoints } from '../../nemesis/crash-point.ts';
 import { clock, isWithinDrift, limitToDrift } from '../../nemesis/faults/clock.ts';
-import type { ScheduledFault } from '../../nemesis/scheduling/schedule.ts';
+import { qualifiedFaultName, type ScheduledFault } from '../../nemesis/scheduling/schedule.ts';
 import { messageOf } from '../../runtime/user-code/user-results.ts';
 import { DEFAULT_SYSTEM } from '../../systems/registry.ts';
 import type { SystemSettings, TrialSystem } from '../../systems/running-system.ts';
@@ -28,6 +28,7 @@ import { requireHoldTime } from './hold-time.ts';
 import { isTooDeep, TOO_DEEP } from './nesting.ts';
 import { capabilitiesOf, chooseDefaultFaults, listPossibleFaults, requireSupportedFaults } from './possible-faults.ts';
 import { type CompleteSpec, DEFAULT_RATE, type Spec, type SpecInput, specSchema } from './schema.ts';
+import { computeScriptDefaults, requireValidScript } from './script.ts';
 import { requireSupportedWorkload } from './supported.ts';
 import { faultNames, faultsOf, listRoleFaultNames } from './system-faults.ts';
 import { defaultLength, defaultRecoveryMs, drawTimedSchedule } from './timing.ts';
@@ -56,6 +57,8 @@ export function parseSpec(input: unknown, nameOf: NameOf = (field) => field): Co
   const complete = { ...spec, schedule: spec.schedule ?? drawSpecSchedule(spec, system) };
   requireValidSchedule(complete, system);
   requireSupportedFaults(complete);
+  if (complete.script !== undefined)
+    requireValidScript(complete, { all: nodesOf(complete), withClients: clientNodesOf(complete) });
   return complete;
 }
 
@@ -67,7 +70,8 @@ function parseFields(input: unknown, nameOf: NameOf): ParsedFields {
   const { definitions: given, ...fields } = (isObject ? input : {}) as SpecInput;
   if ('byHand' in fields)
     throw new InputError('a trial by hand has no plan to run; its report shows how to type the commands again');
-  if (isTooDeep(fields.schedule)) throw new InputError(`the trial's spec is not valid: its schedule ${TOO_DEEP}`);
+  for (const name of ['schedule', 'script'] as const)
+    if (isTooDeep(fields[name])) throw new InputError(`the trial's spec is not valid: its ${name} ${TOO_DEEP}`);
   // JSON cannot hold a function, so a file or a request cannot bring definitions.
   const hasValidDefinitions = given === undefined || typeof given?.toJSON === 'function';
   const definitions = (hasValidDefinitions && given) || BUILT_IN_DEFINITIONS;
@@ -140,7 +144,9 @@ function computeDefaults(spec: ParsedFields, given: SpecInput, system: TrialSyst
   const { recoversSlowly } = trialTraits(spec);
   const sized = { ...spec, nodes: given.nodes ?? system.size.usual };
   const scheduled = spec.schedule?.map(({ kind }) => kind);
-  const named = given.faults ?? scheduled ?? chooseDefaultFaults(sized).taken;
+  // A script is edited by hand, so its schedule overrules a list of faults that may be out of date.
+  const scripted = spec.script && (spec.schedule?.map(qualifiedFaultName) ?? given.faults ?? []);
+  const named = scripted ?? given.faults ?? scheduled ?? chooseDefaultFaults(sized).taken;
   const faults = [...new Set(named.flatMap((name) => (name === 'all' ? listPossibleFaults(sized) : name)))];
   return {
     nodes: sized.nodes,
@@ -155,6 +161,7 @@ function computeDefaults(spec: ParsedFields, given: SpecInput, system: TrialSyst
     ...(spec.schedule === null && recoversSlowly && { bursts: spec.bursts ?? true }),
     ...(spec.schedule === null && deletesByDefault(spec) && { deletes: spec.deletes ?? true }),
     spares: spec.spares ?? (findNodeDestroyingFault({ ...spec, faults }, system) === undefined ? 0 : 1),
+    ...computeScriptDefaults(spec, given),
   };
 }
 

@@ -162,7 +162,8 @@ function assessEvidence(evidence: TrialEvidence): Assessment {
   const judged = drive?.isClientUnproven ? downgradeViolation(evidence.judged) : evidence.judged;
   const hasEnded = drive !== null && hasRunToEnd(spec, drive);
   const { anomaly, doubt } = hasEnded && !spec.idle ? assessRecovery(spec, drive) : {};
-  const { availability } = systemOf(spec).guarantees ?? {};
+  // The few calls of a script are no sample of the store's availability.
+  const availability = spec.script ? undefined : systemOf(spec).guarantees?.availability;
   const found = [
     ...evidence.anomalies,
     ...judged.anomalies,

@@ -15,6 +15,7 @@ import { supportsDelete } from '../spec/deletes.ts';
 import { isFileName } from '../spec/file-name.ts';
 import { chooseDefaultFaults } from '../spec/possible-faults.ts';
 import type { CompleteSpec } from '../spec/schema.ts';
+import { hasPickedOperations } from '../spec/script.ts';
 import { clientNodesOf } from '../spec/spec.ts';
 import { selectMainPhase } from './figures.ts';
 import { didWritesSpread } from './write-spread.ts';
@@ -121,7 +122,8 @@ export class CoverageCounter {
       peersConnected: this.#peersConnected,
       ...(this.#areIndependent && { independentNodes: true }),
       ...(drive.peersSilent !== undefined && { peersSilent: drive.peersSilent }),
-      silentNodes: spec.byHand ? [] : clientNodesOf({ ...spec, spares: 0 }).filter((node) => !answering.has(node)),
+      silentNodes:
+        spec.byHand || spec.script ? [] : clientNodesOf({ ...spec, spares: 0 }).filter((node) => !answering.has(node)),
       ...(spread !== null && { writesSpread: spread }),
       ...(skipped.length > 0 && { skippedOperations: skipped }),
       ...(uncalled.length > 0 && { uncalledMethods: uncalled }),
@@ -131,7 +133,12 @@ export class CoverageCounter {
       ...(drive.timedOut && { lateReplies: drive.timedOut.size }),
       ...(untargetedRoles && { sparedRoles: untargetedRoles.map(({ name }) => name), unconnected: this.unconnected }),
       ...(platformGaps.length > 0 && { platformGaps }),
-      load: { asked: spec.idle || spec.operations !== null ? 0 : plannedOperations, ran: main.length, ok: ok.length },
+      load: {
+        asked: spec.idle || hasPickedOperations(spec) ? 0 : plannedOperations,
+        ran: main.length,
+        ok: ok.length,
+        ...(spec.script && { firstScripted: drive.firstMainIndex ?? 0 }),
+      },
     };
   }
 }

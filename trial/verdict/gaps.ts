@@ -21,6 +21,9 @@ import { describeSparedFiles } from './power-cuts.ts';
 
 const LINK_FAULTS = ['partition', 'slow', 'lossy'];
 const SILENT_PEERS_GAP = 'the nodes sent each other nothing, so network faults had nothing to act on';
+/** A script asks only about its own calls, and a correct store may refuse some of them. One must succeed. */
+const LOW_LOAD_REASONS = ['few-succeeded', 'few-overlapped', 'kind-never-succeeded', 'never-refused'];
+
 /** Deletes are rare. Among fewer successful operations than this, there may be none by chance. */
 const OK_FOR_A_DELETE = 200;
 
@@ -41,7 +44,9 @@ export function classifyGaps(
   const vacuous = findNodesOutsideCluster(spec, coverage);
   const allowed = new Set<string>(spec.byHand ? ['operations were typed one at a time'] : []);
   if (lacksHoldTime(spec)) allowed.add(EXCLUSION_UNCHECKED);
+  if (spec.script !== undefined) allowed.add('only the calls of a script ran');
   for (const reason of untested) {
+    if (spec.script !== undefined && coverage?.load?.ok && LOW_LOAD_REASONS.includes(reason.code)) continue;
     const isSequential = reason.code === 'few-overlapped';
     const ineffectiveFault = reason.code === 'fault-without-effect' ? String(reason.data.name) : '';
     const lacksDelete = reason.code === 'kind-never-succeeded' && reason.data.name === 'delete';

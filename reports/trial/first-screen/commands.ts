@@ -11,6 +11,7 @@ const TITLES: { readonly [name in SuggestedCommand['name']]: string } = {
   remedy: 'Test more',
   repro: 'Run it again',
   shrink: 'Make it smaller',
+  edit: 'Edit the script',
   check: 'Check the history again',
 };
 

@@ -7,6 +7,7 @@ import { saveReproCount } from '../../../history/store/repro-counts.ts';
 import type { ResultsDatabase } from '../../../history/store/results-database.ts';
 import type { TrialRow } from '../../../history/store/stored-trial.ts';
 import { testedCommit } from '../../../trial/provenance.ts';
+import { countMainOperations } from '../../../trial/shrunk.ts';
 import type { WithDefinitions } from '../../../trial/spec/definitions.ts';
 import { withOriginal } from '../../../trial/spec/original.ts';
 import type { CompleteSpec } from '../../../trial/spec/schema.ts';
@@ -65,10 +66,10 @@ export async function shrinkByRerunning(
   });
   // The original's report links to the new trial.
   writeReport(database, original.id);
-  const measureSize = (trialSpec: CompleteSpec, operations: number) =>
-    sizeOf(trialSpec, { operations, virtualNs: trialSpec.timeMs * 1e6 });
-  const before = measureSize(spec, operations.length);
-  const after = measureSize(smallest.spec, database.countOperations(trial.id));
+  const measureSize = (trialSpec: CompleteSpec, id: string) =>
+    sizeOf(trialSpec, { mainOperations: countMainOperations(database, id), virtualNs: trialSpec.timeMs * 1e6 });
+  const before = measureSize(spec, original.id);
+  const after = measureSize(smallest.spec, trial.id);
   const withoutFaults = control && { tries: control.tries, same: control.same };
   return { ...effort, found: { trial, scenario, before, after, runs: { tries, same }, withoutFaults } };
 }

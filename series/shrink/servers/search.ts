@@ -1,18 +1,22 @@
 /**
- * Shrinks a failing trial of simulated servers in a few dozen runs, by going once through the steps of steps.ts, each
- * with a fixed number of trials. Delta debugging would need thousands, and relies on small changes having small
- * effects. Here any change shifts all later events, so a candidate may pass by chance, and is also tried with a few
- * other seeds.
+ * Shrinks a failing trial of simulated servers. A run takes seconds, so it goes once through a list of steps, each with
+ * a limited number of trials. It first turns the failure into a script, and shortens that. Only if no script fails does
+ * it shrink the drawn load instead.
  */
 
+import { workloadOf } from '../../../trial/spec/definitions.ts';
 import type { CompleteSpec } from '../../../trial/spec/schema.ts';
+import { whyNotScriptable } from '../../../workload/script/rules.ts';
 import { isSameFailure } from '../../equivalent-anomalies.ts';
 import { whyInconclusive } from '../../evidence.ts';
 import type { FailureRate } from '../../repro/certainty.ts';
 import { buildNeighbourSpec } from '../../repro/neighbours.ts';
 import { varySpec } from '../../repro/varied-spec.ts';
 import type { TrialSummary } from '../../summary.ts';
-import { SHRINK_STEPS, type ShrinkStep } from './steps.ts';
+import { shiftScript } from './build-script.ts';
+import { LOAD_STEPS } from './load-steps.ts';
+import { FIRST_SCRIPT, SCRIPT_STEPS } from './script-steps.ts';
+import type { ShrinkStep } from './step.ts';
 
 export interface FailingTrial {
   readonly spec: CompleteSpec;
@@ -28,29 +32,42 @@ export interface ShrinkSearch {
 }
 
 export async function searchInSteps(search: ShrinkSearch): Promise<void> {
-  const original = search.best.trial;
+  const { spec, trial: original } = search.best;
   const seen = new Set<string>();
-  for (const step of SHRINK_STEPS)
-    for (let run = 0; run < step.trials && !search.isOver(); run++) {
-      seen.add(JSON.stringify(search.best.spec));
-      const next = listCandidates(step, search.best).find((spec) => !seen.has(JSON.stringify(spec)));
-      if (next === undefined) break;
-      seen.add(JSON.stringify(next));
-      await search.attempt(next, step.name, (trial) => isSameFailure(trial, original));
+  const runSteps = async (steps: readonly ShrinkStep[]): Promise<void> => {
+    for (const step of steps) {
+      let candidates = listCandidates(step, search.best, seen);
+      for (let run = 0; run < step.trials && !search.isOver(); run++) {
+        const { done, value: candidate } = candidates.next();
+        if (done) break;
+        if (await search.attempt(candidate, step.name, (trial) => isSameFailure(trial, original)))
+          candidates = listCandidates(step, search.best, seen);
+      }
     }
+  };
+  const toScript = whyNotScriptable(workloadOf(spec), spec.options) === null ? [FIRST_SCRIPT] : [];
+  await runSteps(toScript);
+  // A smaller load gives another execution, which may be easier to freeze.
+  if (search.best.spec.script === undefined) await runSteps([...LOAD_STEPS, ...toScript]);
+  if (search.best.spec.script !== undefined) await runSteps(SCRIPT_STEPS);
 }
 
-/** All candidates as they are, then the first variation of each, and so on. */
-function listCandidates(
-  { candidates, variations }: ShrinkStep,
-  { spec, trial: { execution } }: FailingTrial,
-): CompleteSpec[] {
-  if (execution?.clues === undefined) return [];
-  const unvaried = candidates({ ...execution.clues, performed: execution.performed, spec });
-  return [
-    ...unvaried,
-    ...Array.from({ length: variations }, (_, n) => unvaried.map((candidate) => varySpec(candidate, n + 1))).flat(),
-  ];
+/** Each candidate that has not been `seen`, followed by its variations. */
+function* listCandidates(
+  step: ShrinkStep,
+  { spec, trial: { frozen } }: FailingTrial,
+  seen: Set<string>,
+): Generator<CompleteSpec, void> {
+  const proof = frozen?.proofs[0];
+  if (frozen === undefined || proof === undefined) return;
+  for (const candidate of step.propose({ ...frozen, proof, spec })) {
+    const text = JSON.stringify(candidate);
+    if (seen.has(text)) continue;
+    seen.add(text);
+    yield candidate;
+    const vary = candidate.script === undefined ? varySpec : shiftScript;
+    for (let variation = 1; variation <= step.variations; variation++) yield vary(candidate, variation);
+  }
 }
 
 /** Measuring ends after this many failures or runs. */

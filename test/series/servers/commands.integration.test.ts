@@ -1,3 +1,4 @@
+import { writeFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { lacks, lacksPtrace } from '../../needs.ts';
 import { CHECKOUT, edit, inProcessShellIn, projectWith, read } from '../../project/projects.ts';
@@ -25,7 +26,7 @@ const FILES = {
 const RUN = 'run --faults kill --time 1s --clients 2 --keys 30 --rate 100 --seed 1';
 
 describe.skipIf(lacks('python3') || (await lacksPtrace()))('a failure of real servers', () => {
-  it('shrinks to an exact trial, which repeats in another folder until the store is mended', async () => {
+  it('shrinks to a script, which repeats in another folder until the store is mended', async () => {
     const root = projectWith(FILES);
     const copy = projectWith(FILES);
     const here = inProcessShellIn(root);
@@ -33,6 +34,13 @@ describe.skipIf(lacks('python3') || (await lacksPtrace()))('a failure of real se
     await here(RUN, 1);
     const shrunk = JSON.parse(await here('shrink latest --threads 1 --json --quiet', 1));
     expect(shrunk).toMatchObject({ simulated: { after: { faults: 1 } }, processes: null });
+    expect(shrunk.simulated.after.operations).toBeLessThanOrEqual(3);
+    expect(shrunk.simulated.steps.join('\n')).toMatch(
+      /write\("k\d+", 7310001\) succeeds.* kill n1.* restart n1.*returns null.*wrong$/s,
+    );
+    const script = await here('export latest --format spec', 0);
+    writeFileSync(`${copy}/script.json`, script.replace('7310001', '42'));
+    expect(await elsewhere('run --spec script.json --world processes', 1)).toContain(', 42) succeeds');
     await here('export latest --bundle', 0, `${copy}/small.ordeal`);
     expect(await elsewhere('repro small.ordeal', 1)).toContain(`${shrunk.simulated.traceHash}: the same trial`);
 

@@ -2,7 +2,6 @@
 
 import { expect, it } from 'vitest';
 import { MS } from '../../../history/time-units.ts';
-import type { ScheduledFault } from '../../../nemesis/scheduling/schedule.ts';
 import { chance, draws } from '../../../seed/draw.ts';
 import { buildServerCandidate } from '../../../series/repro/replay-servers.ts';
 import { shrinkSpec } from '../../../series/shrink/shrink.ts';
@@ -26,37 +25,34 @@ function specWith(seed: number, culprit: number): CompleteSpec {
   return parseSpec({ ...ETCD, seed, schedule, timeMs: 10_000 });
 }
 
-/** The kill loses a write by a chance that depends on all that came before it. Without the kill, another bug shows. */
+/**
+ * The kill loses a write by a chance that depends on all that came before it, and never in a script. Without the kill,
+ * another bug shows.
+ */
 function chaoticStore(original: CompleteSpec, ppm: number) {
   const killIn = ({ schedule }: CompleteSpec) => schedule.find(({ kind }) => kind === 'kill');
   const past = (spec: CompleteSpec) =>
     JSON.stringify([spec.seed, spec.clients, spec.schedule.filter(({ at }) => at <= (killIn(spec)?.at ?? 0))]);
-  const periodOf = ({ at, durationNs }: ScheduledFault) => ({ fromNs: at, toNs: at + durationNs });
   return (spec: CompleteSpec): Partial<TrialSummary> => {
     const kill = killIn(spec);
     if (kill === undefined) return { outcome: 'violation', oracle, symptoms: ['another'] };
     const isLucky = past(spec) === past(original) || chance(draws(1, past(spec))(), ppm);
-    if (!isLucky || spec.timeMs * MS < kill.at) return { outcome: 'pass' };
-    const clues = {
-      coreSpan: { fromNs: kill.at, toNs: spec.timeMs * MS },
-      faultSpans: spec.schedule.map(periodOf),
-      suspects: spec.schedule.toSorted((a, b) => Math.abs(a.at - kill.at) - Math.abs(b.at - kill.at)),
-      core: [],
-      onSameKeys: [],
-    };
-    return {
-      outcome: 'violation',
-      oracle,
-      symptoms: ['stale-read'],
-      execution: { performed: [], shownAfterNs: 0, clues },
-    };
+    if (!isLucky || spec.script || spec.timeMs * MS < kill.at) return { outcome: 'pass' };
+    const faults = spec.schedule.map((fault, index) => ({ fault, index, struckNs: fault.at }));
+    const proofs = [{ positions: [], keys: [], fromNs: kill.at, toNs: spec.timeMs * MS }];
+    return { outcome: 'violation', oracle, symptoms: ['stale-read'], frozen: { calls: [], faults, proofs } };
   };
 }
 
 async function shrunkWith(seed: number, culprit: number, ppm: number) {
   const spec = specWith(seed, culprit);
   const store = chaoticStore(spec, ppm);
-  const shrunk = await shrinkSpec(spec, { runner: createScriptedRunner(store), oracle, budgetMs: Infinity });
+  const shrunk = await shrinkSpec(spec, {
+    runner: createScriptedRunner(store),
+    oracle,
+    budgetMs: Infinity,
+    measuresRate: true,
+  });
   expect(store(shrunk!.spec).symptoms).toEqual(['stale-read']);
   expect(shrunk!.tried).toBeLessThan(60);
   return shrunk!;

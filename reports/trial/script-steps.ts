@@ -1,0 +1,102 @@
+/**
+ * Tells a trial that ran a script as numbered steps, which can be pasted into a bug report. They come from the record,
+ * so they show what each call answered and when each fault really struck. Of Ordeal's own probes and final reads, only
+ * those in the proof appear.
+ */
+
+import { endTimeOf, type Operation } from '../../history/operation.ts';
+import { returnsFoundValue } from '../../history/operation-names.ts';
+import { escapeToOneLine } from '../../runtime/escape-invisible.ts';
+import { formatClientCall } from '../../workload/operation-kinds.ts';
+import { fieldOf, numberFieldOf } from '../json-field.ts';
+import { describeTrialSystem } from '../tested-system.ts';
+import { formatTime } from '../times.ts';
+import { formatClient, joinWithAnd, pluralize, truncate } from '../wording.ts';
+import { describeCrashPoint, strikeTimeOf } from './faults/crash-points.ts';
+import { type FaultPeriod, faultPeriodsOf } from './faults/periods.ts';
+import { rankAnomalies } from './primary-anomaly.ts';
+import type { TrialData } from './trial-data.ts';
+
+interface TimedStep {
+  readonly at: number;
+  readonly text: string;
+  /** For a call that was answered: when. */
+  readonly answeredAt?: number;
+}
+
+const ANSWER_CHARACTERS_MAX = 80;
+/** How a fault that stops nodes begins and ends. */
+const STOP_VERBS: { readonly [kind: string]: readonly [begin: string, end: string] } = {
+  kill: ['kill', 'restart'],
+  power: ['cut the power of', 'restart'],
+  pause: ['pause', 'resume'],
+};
+
+/** One line for each step. Empty if the trial has no script. */
+export function formatScriptSteps(data: TrialData): string[] {
+  const { firstScripted, ran = 0 } = data.verdict.coverage?.load ?? {};
+  if (firstScripted === undefined) return [];
+  const [anomaly] = rankAnomalies(data);
+  const isScripted = ({ index }: Operation): boolean => index >= firstScripted && index < firstScripted + ran;
+  const calls = data.operations
+    .filter((operation) => isScripted(operation) || anomaly?.core.includes(operation.index))
+    .map((operation) => ({
+      ...describeCall(operation),
+      note: `${isScripted(operation) ? '' : ' (added by Ordeal)'}${operation.index === anomaly?.culprit ? '  ← wrong' : ''}`,
+    }));
+  const finding = anomaly?.core.length === 0 ? String(anomaly.facts.summary ?? anomaly.argument[0]?.text) : null;
+  const steps: (TimedStep & { readonly note?: string })[] = [
+    { at: 0, text: `start ${describeTrialSystem(data.trial)} with ${pluralize(data.trial.nodes.length, 'node')}` },
+    ...calls,
+    ...listStalls(data),
+    ...faultPeriodsOf(data).flatMap((period) => describeFault(period, data)),
+    ...(anomaly && finding ? [{ at: anomaly.at, text: truncate(finding, 200), note: '  ← wrong' }] : []),
+  ].sort((a, b) => a.at - b.at);
+  // What follows the last call of the proof only cleans up.
+  const lastAt = anomaly ? Math.max(anomaly.at, ...calls.map(({ at }) => at)) : Infinity;
+  const shown = steps.filter(({ at }) => at <= lastAt);
+  const timeWidth = formatTime(shown.at(-1)?.at ?? 0).length;
+  return shown.map(({ at, text, answeredAt = 0, note = '' }, position) => {
+    const number = String(position + 1).padStart(String(shown.length).length);
+    const overlap = answeredAt > (shown[position + 1]?.at ?? Infinity) ? ` at ${formatTime(answeredAt)}` : '';
+    return `${number}. ${formatTime(at).padStart(timeWidth)}  ${escapeToOneLine(text)}${overlap}${note}`;
+  });
+}
+
+function describeCall(operation: Operation): TimedStep {
+  const text = `${formatClient(operation)} to ${operation.node}: ${formatClientCall(operation)} ${describeAnswer(operation)}`;
+  return { at: operation.invokedAt, text, ...(operation.outcome === 'ok' && { answeredAt: endTimeOf(operation) }) };
+}
+
+function describeAnswer({ f, outcome, result, error }: Operation): string {
+  const reason = error === null ? '' : ` (${truncate(error, ANSWER_CHARACTERS_MAX)})`;
+  if (outcome !== 'ok') return `${outcome === 'fail' ? 'is refused' : 'has an unknown outcome'}${reason}`;
+  const hasResult = returnsFoundValue(f) || (result !== null && result !== true);
+  return hasResult ? `returns ${truncate(JSON.stringify(result), ANSWER_CHARACTERS_MAX)}` : 'succeeds';
+}
+
+/** A power cut may first stall the syncs of its nodes. */
+function listStalls({ faults }: TrialData): TimedStep[] {
+  return faults
+    .filter((fault) => fault.kind === 'power' && strikeTimeOf(fault) === null)
+    .filter(({ asked }) => numberFieldOf(fieldOf(asked, 'drawn'), 'holdNs'))
+    .map(({ startedAt, targets }) => ({ at: startedAt, text: `stall the syncs of ${joinWithAnd(targets)}` }));
+}
+
+function describeFault(period: FaultPeriod, data: TrialData): TimedStep[] {
+  const { kind, targets, words, startedAt, endedAt } = period;
+  if (targets.length === 0 && !period.bit) return [];
+  const [begin, end] = STOP_VERBS[kind]?.map((verb) => `${verb} ${joinWithAnd(targets.toSorted())}`) ?? [];
+  const leaders = data.trial.nodes.length > 1 ? [fieldOf(period.asked, 'leaders') ?? []].flat().map(String) : [];
+  const details = [describeCrashPoint(period, data), leaders.length > 0 && `leader: ${joinWithAnd(leaders)}`];
+  return [
+    { at: startedAt, text: [begin ?? `begin the ${words}`, ...details].filter(Boolean).join('; ') },
+    ...(endedAt === null ? [] : [{ at: endedAt, text: end ?? `end the ${words}` }]),
+  ];
+}
+
+/** Keeps the first step and the last ones, which lead to the failure. */
+export function abridgeSteps(steps: readonly string[], max: number): readonly string[] {
+  if (steps.length <= max) return steps;
+  return [...steps.slice(0, 1), `… ${pluralize(steps.length - max + 1, 'more step')}`, ...steps.slice(2 - max)];
+}

@@ -1,0 +1,133 @@
+/**
+ * Freezes a failing run: its operations become literal calls, and its faults get the nodes and times that they had.
+ * A drawn operation changes its kind, key and time when earlier ones are removed. A frozen one stays as it is.
+ */
+
+import type { Anomaly } from '../../../checker/verdict.ts';
+import { endTimeOf, type Operation } from '../../../history/operation.ts';
+import type { FaultRecord } from '../../../history/trial-records.ts';
+import { readRecordedTargets } from '../../../nemesis/records.ts';
+import { FAULTS } from '../../../nemesis/registry.ts';
+import type { ScheduledFault } from '../../../nemesis/scheduling/schedule.ts';
+import { fieldOf, numberFieldOf } from '../../../reports/json-field.ts';
+import type { DriveResult } from '../../../trial/phases/driver.ts';
+import type { SimulatedTrial } from '../../../trial/simulated.ts';
+import type { CompleteSpec } from '../../../trial/spec/schema.ts';
+import { clientNodesOf } from '../../../trial/spec/spec.ts';
+import { trialTraits } from '../../../trial/spec/traits.ts';
+import { selectMainPhase } from '../../../trial/verdict/figures.ts';
+import { isReadOnlyOperation, keysOf } from '../../../workload/operation-kinds.ts';
+import type { ScriptCall } from '../../../workload/script/script.ts';
+import { listSymptoms } from '../../equivalent-anomalies.ts';
+
+/** All times count from the start of the main phase. */
+export interface FrozenRun {
+  readonly calls: readonly FrozenCall[];
+  readonly faults: readonly FrozenFault[];
+  /** The most promising first. */
+  readonly proofs: readonly FrozenProof[];
+}
+
+export interface FrozenCall {
+  readonly call: ScriptCall;
+  /** Its client and sequence number, as in a spec's `operations`. */
+  readonly drawnAs: readonly [client: number, count: number];
+  readonly endNs: number;
+  /** It is not a read, and the store did not refuse it. */
+  readonly mayHaveChanged: boolean;
+}
+
+export interface FrozenFault {
+  readonly fault: ScheduledFault;
+  /** Its position in the schedule of the run. */
+  readonly index: number;
+  /** When it hit its nodes, after any wait for a crash point or with stalled syncs. */
+  readonly struckNs: number;
+}
+
+/** The core of one anomaly: the operations that contradict each other. A crash or an outage has none. */
+export interface FrozenProof {
+  /** Positions in `calls`. The core may also hold probes and final reads, which every trial makes by itself. */
+  readonly positions: readonly number[];
+  readonly keys: readonly (string | null)[];
+  readonly fromNs: number;
+  readonly toNs: number;
+}
+
+const PROOFS_MAX = 3;
+
+/** Other simulated trials are cheap enough for thousands of runs, and barely change when an operation is removed. */
+export const shrinksToScript = (spec: CompleteSpec): boolean =>
+  trialTraits(spec).simulatesServers || spec.script !== undefined;
+
+/** Undefined unless the run has an anomaly, and has reached its main phase. */
+export function freezeRun(spec: CompleteSpec, run: SimulatedTrial): FrozenRun | undefined {
+  const { verdict, recording, faults, drive } = run;
+  if (verdict.anomalies.length === 0 || drive?.firstMainIndex === undefined) return undefined;
+  const [symptom] = listSymptoms(verdict.anomalies);
+  const proofs = verdict.anomalies
+    .filter((anomaly) => listSymptoms([anomaly])[0] === symptom)
+    .map((anomaly) => freezeProof(anomaly, recording.operations, drive));
+  // A proof that rests on a probe alone would leave the reader no call to follow.
+  const costOf = ({ positions }: FrozenProof): number => positions.length || Number.MAX_SAFE_INTEGER;
+  return {
+    calls: selectMainPhase(recording.operations, drive).map((operation, position) =>
+      freezeCall(operation, drive.performed[position] ?? [0, 0], clientNodesOf(spec), drive.mainBeganAt),
+    ),
+    faults: faults.flatMap((record) => freezeFault(record, spec, drive) ?? []).sort((a, b) => a.fault.at - b.fault.at),
+    proofs: proofs.sort((a, b) => costOf(a) - costOf(b) || a.toNs - b.toNs).slice(0, PROOFS_MAX),
+  };
+}
+
+function freezeCall(
+  operation: Operation,
+  drawnAs: FrozenCall['drawnAs'],
+  nodes: string[],
+  beganAt: number,
+): FrozenCall {
+  const { f, key, value, invokedAt, outcome, result } = operation;
+  const [client] = drawnAs;
+  const node = nodes.find((candidate) => candidate === operation.node) ?? (nodes[client % nodes.length] as string);
+  const at = Math.round(invokedAt - beganAt);
+  return {
+    // An offset means nothing once appends are removed.
+    call: { at, client, node, f, key, value: f === 'poll' ? 0 : (value as ScriptCall['value']) },
+    drawnAs,
+    endNs: endTimeOf(operation) - beganAt,
+    mayHaveChanged: !isReadOnlyOperation(operation) && outcome !== 'fail' && result !== false,
+  };
+}
+
+/** Null if the fault found no target. */
+function freezeFault(record: FaultRecord, { schedule }: CompleteSpec, drive: DriveResult): FrozenFault | null {
+  const { index, startedAt, endedAt, asked } = record;
+  const targets = readRecordedTargets(record);
+  if (targets === null) return null;
+  const planned = schedule[index] ?? schedule.find(({ kind }) => kind.startsWith(record.kind));
+  const healAt = drive.healTimes?.get(index) ?? endedAt ?? startedAt + (planned?.durationNs ?? 0);
+  const drawn = fieldOf(asked, 'drawn');
+  const stallNs = record.kind === 'power' ? (numberFieldOf(drawn, 'holdNs') ?? 0) : 0;
+  const fault = {
+    kind: planned?.kind ?? record.kind,
+    at: Math.round(startedAt - drive.mainBeganAt),
+    durationNs: Math.round(healAt - startedAt),
+    asked: drawn as ScheduledFault['asked'],
+    recorded: {
+      nodes: FAULTS.get(record.kind)?.followsCluster ? [] : targets.nodes,
+      ...(targets.leaders?.length && { leaders: targets.leaders }),
+    },
+  };
+  const struckAt = numberFieldOf(asked, 'struckAt') ?? startedAt + stallNs;
+  return { fault, index, struckNs: Math.round(struckAt - drive.mainBeganAt) };
+}
+
+function freezeProof({ core, at }: Anomaly, operations: readonly Operation[], drive: DriveResult): FrozenProof {
+  const { firstMainIndex = 0, performed, mainBeganAt } = drive;
+  const proof = core.flatMap((index) => operations[index] ?? []);
+  return {
+    positions: core.map((index) => index - firstMainIndex).filter((position) => position in performed),
+    keys: [...new Set(proof.flatMap(keysOf))],
+    fromNs: Math.min(at, ...proof.map(({ invokedAt }) => invokedAt)) - mainBeganAt,
+    toNs: Math.max(at, ...proof.map(endTimeOf)) - mainBeganAt,
+  };
+}
