@@ -4,6 +4,7 @@ import { once } from 'node:events';
 import { existsSync } from 'node:fs';
 import { Command, InvalidArgumentError, Option } from 'commander';
 import { isBundle, openBundle } from '../history/bundle/bundle.ts';
+import { IO_EVENT_KINDS } from '../history/io-events.ts';
 import { openResultsDatabase } from '../history/store/results-database.ts';
 import { ENTRY_KINDS, type EntryKind } from '../reports/log/entries.ts';
 import { formatMissingBundleHint, listViolationBundles } from '../series/repro/nightly-output.ts';
@@ -23,6 +24,10 @@ interface LogsFlags {
   readonly to?: number;
   readonly kind?: readonly EntryKind[];
   readonly messages?: boolean;
+  readonly events?: boolean;
+  readonly stacks?: boolean;
+  readonly text?: string;
+  readonly json?: boolean;
 }
 
 const EXAMPLES: readonly HelpExample[] = [
@@ -32,6 +37,7 @@ const EXAMPLES: readonly HelpExample[] = [
     command: 'ordeal logs failure.ordeal --from 4s --to 4.5s --messages',
     explanation: 'Show half a second of a bundle, with the messages between nodes',
   },
+  { command: 'ordeal logs latest --events --text 7310014', explanation: 'Follow a value through simulated servers' },
 ];
 
 export function createLogsCommand(setExitCode: (exitCode: number) => void): Command {
@@ -47,10 +53,14 @@ export function createLogsCommand(setExitCode: (exitCode: number) => void): Comm
       'only operations and lines that name these keys, and the faults and restarts',
       parseListFlag,
     )
+    .option('--text <text>', 'only lines that contain this text, and events whose bytes do')
     .option('--from <time>', 'begin at this time of the trial, such as 4.2s', parseTimeFlag)
     .option('--to <time>', 'end at this time', parseTimeFlag)
     .option('--kind <kinds>', `only these kinds of line: ${ENTRY_KINDS.join(', ')}`, parseKindsFlag)
     .option('--messages', 'add the recorded messages between nodes')
+    .option('--events', 'add the numbered sends, receives, writes, syncs and kills of simulated servers')
+    .option('--stacks', 'print the events of Go programs with their stacks')
+    .option('--json', 'print each line as a JSON object, with all recorded bytes of an event')
     .option('--store <dir>', 'the results folder', DEFAULT_RESULTS_FOLDER)
     .addHelpText('after', formatExamples(EXAMPLES))
     .action(async (reference: string, flags: LogsFlags) => {
@@ -77,10 +87,13 @@ async function printLog({ text, hint }: TrialLog): Promise<void> {
 }
 
 function buildLogQuery(flags: LogsFlags): LogQuery {
-  const { on = flags.node, key, from = -Infinity, to = Infinity, kind = DEFAULT_ENTRY_KINDS, messages } = flags;
+  const { on = flags.node, key, from = -Infinity, to = Infinity, kind, text, stacks, json } = flags;
   if (from > to) throw new InputError('--from is later than --to');
+  const kinds = [...(kind ?? DEFAULT_ENTRY_KINDS)];
+  if (flags.messages) kinds.push('message');
+  if (flags.events || (stacks && kind === undefined)) kinds.push(...IO_EVENT_KINDS);
   // The output rounds times to microseconds, so widen the range by half of one.
-  return { nodes: on, keys: key, fromNs: from - 500, toNs: to + 500, kinds: messages ? [...kind, 'message'] : kind };
+  return { nodes: on, keys: key, fromNs: from - 500, toNs: to + 500, kinds, text, showsStacks: stacks, asJson: json };
 }
 
 /**

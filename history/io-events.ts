@@ -83,3 +83,10 @@ export interface IoRecord {
 }
 
 export const isTruncated = (event: IoEvent): boolean => 'bytes' in event && event.bytes.length < event.length;
+
+/** An estimate of the memory that an event takes without its bytes. */
+const EVENT_OVERHEAD_BYTES = 256;
+
+/** What an event counts against the limits of a record. */
+export const sizeOfEvent = (event: IoEvent): number =>
+  EVENT_OVERHEAD_BYTES + ('bytes' in event ? event.bytes.length : 0);

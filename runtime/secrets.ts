@@ -68,6 +68,16 @@ export function findSecretsInValues(values: object): string[] {
   return forms.filter((secret) => secret.length >= VALUE_LENGTH_MIN && !/^(?:true|false|none)$/i.test(secret));
 }
 
+export const listKnownSecrets = (): readonly string[] => knownSecrets;
+
+/** The start and end of each secret that is recognised by its place in the text. */
+export function locateSecretsByPattern(text: string): [start: number, end: number][] {
+  return SECRET_PATTERNS.flatMap((pattern) => [...text.matchAll(pattern)]).map((match) => {
+    const end = match.index + match[0].length;
+    return [end - (match.groups?.secret?.length ?? 0), end];
+  });
+}
+
 export function maskSecrets(text: string): string {
   let masked = text;
   for (const secret of knownSecrets) masked = masked.replaceAll(secret, MASK);

@@ -56,6 +56,7 @@ export function formatTracerHeader(): string {
     formatEnum('crash_condition', 'CRASH_CONDITION', enums.CRASH_CONDITIONS),
     formatEnum('crash_report', 'CRASH_REPORT', enums.CRASH_REPORTS),
     formatEnum('observation', 'OBSERVATION', enums.OBSERVATIONS),
+    formatEnum('io_report', 'IO', enums.IO_REPORTS),
     ...[RANGE, DISK_LATENCY, REQUEST, REPLY, RECORD, SOCKET_SETTINGS].map(formatStruct),
   ];
   return `${sections.join('\n\n')}\n`;

@@ -8,6 +8,7 @@
 
 import type { z } from 'zod';
 import type { LevelName } from '../checker/isolation/src/index.ts';
+import type { IoRecord } from '../history/io-events.ts';
 import type { Completion, Invocation } from '../history/operation.ts';
 import type { Reason } from '../history/reasons/reason.ts';
 import type { Capability, HostRequirement } from '../world/capabilities.ts';
@@ -15,6 +16,7 @@ import type { NodeEnvironment } from '../world/environment.ts';
 import type { Operator } from '../world/operator.ts';
 import type { RestartRules } from '../world/processes/supervisor/restart-policy.ts';
 import type { NodeRole } from '../world/roles.ts';
+import type { DebugStops } from '../world/simulator/debug-stops.ts';
 import type { LoopGuard } from '../world/simulator/loop-guard.ts';
 import type { LoadedFile } from '../world/simulator/programs/loaded-files.ts';
 import type { TraceEvent } from '../world/simulator/trace.ts';
@@ -158,9 +160,13 @@ export interface SimulatedRun {
   obstacles?(): readonly Reason[];
   /** The files that simulated programs have loaded, if `listsFiles` asked for them. */
   loadedFiles?(): readonly LoadedFile[] | undefined;
+  /** The I/O events of simulated servers, if `recordMessages` asked for them. Secrets are not masked yet. */
+  io?(): IoRecord | undefined;
 }
 
 export interface SystemObserver extends WorldObserver {
+  /** The index of a client's operation in flight, or null. */
+  operationOf?(client: number): number | null;
   /** Reports a violated invariant. `client` is the client waiting for the offending response, if any. */
   invariantBroken(violation: InvariantViolation, client: number | null): void;
   /** Reports a violation of one of Raft's rules by a system that does not claim to be a Raft. It changes no outcome. */
@@ -175,6 +181,7 @@ export interface WatchOptions {
   readonly staleReads?: boolean;
   readonly trace?: (event: TraceEvent) => void;
   readonly guard?: LoopGuard;
+  readonly debug?: DebugStops | undefined;
   readonly listsFiles?: boolean | undefined;
   /** Ends a long start. */
   readonly signal?: AbortSignal | undefined;

@@ -15,6 +15,8 @@ import { explainNondeterminism } from '../world/simulator/programs/nondeterminis
 import { type ClientMethods, summarizeClientMethods } from './client-methods.ts';
 import { EnvironmentMask } from './environment/masking.ts';
 import { recordEnvironment } from './environment/record.ts';
+import { maskIoEvents } from './io/mask.ts';
+import { selectIoEvents } from './io/select.ts';
 import { collectProvenance, projectCommit } from './provenance.ts';
 import { RelativePaths } from './relative-paths.ts';
 import type { ReplDriver } from './repl/driver.ts';
@@ -124,12 +126,14 @@ export async function runTrial(spec: CompleteSpec, options: RunOptions): Promise
 async function runInSimulator(spec: CompleteSpec, id: string, options: RunOptions): Promise<FinishedRun> {
   const nodeFiles = nodeFilesOf(options.store.directory, id);
   const simulated = await simulateTrial(spec, { ...options, nodeFiles, listsFiles: true });
-  const { verdict, batch, traceHash, marks, virtualNs, methods, version } = simulated;
+  const { verdict, batch, traceHash, marks, virtualNs, methods, version, io } = simulated;
   if (version !== undefined) options.store.addProvenance(id, { systemVersion: version });
   const paths = new RelativePaths(spec, nodeFiles);
   const record = batch();
   const logLines = record.logLines.map((line) => ({ ...line, text: paths.rewriteText(line.text) }));
   options.store.writeBatch(id, { ...record, logLines, nodeEvents: paths.rewriteData(record.nodeEvents) });
+  if (io !== undefined)
+    options.store.writeIoRecord(id, { ...io, events: maskIoEvents(selectIoEvents(io.events, simulated)) });
   const matchesRecordedTrace = traceHash === spec.environment?.trace;
   const needsDeterminismCheck = verdict.outcome === 'violation' && trialTraits(spec).isTraced && !matchesRecordedTrace;
   const checked = needsDeterminismCheck ? await checkDeterminism(spec, verdict, traceHash, options.signal) : verdict;

@@ -25,6 +25,7 @@ import { projectRoot } from './project/root.ts';
 import type { SimulatedTrial, SimulateOptions } from './simulated.ts';
 import { type Definitions, filesOf, systemOf } from './spec/definitions.ts';
 import type { CompleteSpec } from './spec/schema.ts';
+import { hasPickedOperations } from './spec/script.ts';
 import { nodesOf, parseSpec } from './spec/spec.ts';
 import { trialTraits } from './spec/traits.ts';
 import { startSystem } from './start-system.ts';
@@ -52,7 +53,7 @@ async function simulateWithPreflight(spec: CompleteSpec, options: SimulateOption
   });
   const trial = await judgeRun(unjudged, options);
   // A shrunk trial asks only whether its own operations still fail.
-  const isShrunk = spec.operations !== null || spec.idle;
+  const isShrunk = hasPickedOperations(spec) || spec.idle;
   if (preflight?.failed === undefined || isShrunk || trial.verdict.outcome === 'violation') return trial;
   const { traceHash, events, marks, loadedFiles } = trial;
   return { ...preflight.failed, traceHash, events, marks, loadedFiles, onlyPreflightFailed: true };
@@ -115,6 +116,7 @@ async function simulateOnce(spec: CompleteSpec, options: SimulateOptions, guard:
       recordMessages: options.details !== false,
       invariants: spec.check.invariants,
       guard,
+      debug: options.debug,
       signal: options.signal,
       listsFiles: options.listsFiles,
       ...(options.trace && { trace: options.trace }),
@@ -134,10 +136,11 @@ async function simulateOnce(spec: CompleteSpec, options: SimulateOptions, guard:
   const traceHash = run?.simulated?.traceHash() ?? '';
   const events = run?.simulated?.events() ?? 0;
   const loadedFiles = run?.simulated?.loadedFiles?.();
+  const io = run?.simulated?.io?.();
   await run?.stop();
   const marks = run?.simulated?.marks() ?? {};
   const { version, operations: offered = systemOf(spec).operations } = run?.system ?? {};
-  return { running, recorder, traceHash, events, virtualNs, loadedFiles, marks, version, offered };
+  return { running, recorder, traceHash, events, virtualNs, loadedFiles, io, marks, version, offered };
 }
 
 interface SimulatedPreflight {

@@ -1,10 +1,12 @@
 /** The options and the result of a simulated trial. */
 
 import type { Verdict } from '../checker/verdict.ts';
+import type { IoRecord } from '../history/io-events.ts';
 import type { RecordBatch } from '../history/store/batch.ts';
 import type { Recording } from '../history/store/memory-recorder.ts';
 import type { FaultRecord } from '../history/trial-records.ts';
 import type { EnvVariables } from '../world/environment.ts';
+import type { DebugStops } from '../world/simulator/debug-stops.ts';
 import type { LoadedFile } from '../world/simulator/programs/loaded-files.ts';
 import type { TraceEvent } from '../world/simulator/trace.ts';
 import type { ClientMethods } from './client-methods.ts';
@@ -22,6 +24,8 @@ export interface SimulateOptions extends DriveOptions {
   readonly listsFiles?: boolean;
   /** The variables that the programs inherit in place of this process's environment. */
   readonly inherited?: EnvVariables;
+  /** Stops for a debugger. The trial then runs only once, and nothing limits its real time. */
+  readonly debug?: DebugStops;
 }
 
 export interface SimulatedTrial {
@@ -29,6 +33,8 @@ export interface SimulatedTrial {
   readonly recording: Recording;
   /** The record in the form that the results database accepts. */
   batch(): RecordBatch;
+  /** The I/O events of simulated servers, in a run with details. Secrets are not masked yet. */
+  readonly io?: IoRecord | undefined;
   /** The driver's result; null if the trial could not run. */
   readonly drive: DriveResult | null;
   readonly faults: readonly FaultRecord[];
@@ -44,6 +50,8 @@ export interface SimulatedTrial {
   readonly loadedFiles?: readonly LoadedFile[] | undefined;
   /** Set if this process's environment gave a different trace, so that the rerun used only the recorded variables. */
   readonly hasOnlyRecordedVariables?: true | undefined;
+  /** What the programs inherited in that case. */
+  readonly inherited?: EnvVariables;
   /** The trial found nothing, but the fault-free run before it failed. The verdict and the record are of that run. */
   readonly onlyPreflightFailed?: boolean;
 }

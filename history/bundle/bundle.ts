@@ -163,6 +163,8 @@ export function copyTrial(from: ResultsDatabase, trial: TrialRow, to: ResultsDat
   to.writeBatch(id, batch);
   const lines = from.readSourceLines(trial.id);
   if (lines !== null) to.writeSourceLines(id, lines);
+  const io = from.readIoRecord(trial.id);
+  if (io !== undefined) to.writeIoRecord(id, io);
   to.saveVerdict(id, trial.outcome, trial.verdict as object);
   if (trial.anomaly !== null) to.saveAnomaly(id, trial.anomaly);
   const { durationNs, outcome, traceHash, marks, historyDigest } = trial;

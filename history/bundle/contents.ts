@@ -9,6 +9,7 @@ import { z } from 'zod';
 import { openConnection } from '../store/results-database.ts';
 import { asStoreError, StoreError } from '../store/store-error.ts';
 import { OUTCOMES } from '../trial-records.ts';
+import { ioRecordRowSchema } from './io-record-schema.ts';
 
 const integer = z.number().int();
 const nonNegative = integer.min(0);
@@ -123,6 +124,7 @@ const OPTIONAL_ROW_SCHEMAS: typeof ROW_SCHEMAS = {
     })
     .refine(({ tries, same, other }) => same + other <= tries),
   source_lines: z.object({ lines: jsonOf(z.array(nonNegative.nullable())) }),
+  io_records: ioRecordRowSchema,
 };
 
 /**

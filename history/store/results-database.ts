@@ -8,12 +8,14 @@
 import { existsSync } from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
 import type { Database } from 'better-sqlite3';
+import type { IoRecord } from '../io-events.ts';
 import type { Operation } from '../operation.ts';
 import type { FaultRecord, LogLine, MessageRecord, NodeEvent, TrialOutcome } from '../trial-records.ts';
 import { createBatchWriter, emptyBatch, parseOperationRow, pushOperation, type RecordBatch } from './batch.ts';
 import { makeDirectory } from './directory.ts';
 import { reclaimFreeSpace } from './free-space.ts';
 import { historyDigest } from './history-digest.ts';
+import { type IoRecordRow, packIoRecord, unpackIoRecord } from './io-record.ts';
 import { readNearestMessageRows } from './nearest-messages.ts';
 import { isReadOnlyError, openTemporaryCopy } from './read-only-copy.ts';
 import { createSchema, isEmpty, PER_TRIAL_TABLES, upgradeSchema, verifySchema } from './schema.ts';
@@ -274,7 +276,7 @@ export class ResultsDatabase {
    */
   readSourceLines(id: string): (number | null)[] | null {
     const number = this.#requireTrialNumber(id);
-    if (this.#db.prepare("SELECT 1 FROM sqlite_master WHERE name = 'source_lines'").get() === undefined) return null;
+    if (!this.#hasTable('source_lines')) return null;
     const lines = this.#translateErrors(() =>
       this.#db.prepare('SELECT lines FROM source_lines WHERE trial = ?').pluck().get(number),
     );
@@ -285,6 +287,24 @@ export class ResultsDatabase {
     const number = this.#requireTrialNumber(id);
     this.#translateErrors(() =>
       this.#db.prepare('INSERT INTO source_lines VALUES (?, ?)').run(number, JSON.stringify(lines)),
+    );
+  }
+
+  /** Undefined unless the trial simulated servers, in a version that records their I/O events. */
+  readIoRecord(id: string): IoRecord | undefined {
+    const number = this.#requireTrialNumber(id);
+    if (!this.#hasTable('io_records')) return undefined;
+    return this.#translateErrors(() => {
+      const row = this.#db.prepare<[number], IoRecordRow>('SELECT * FROM io_records WHERE trial = ?').get(number);
+      return row && unpackIoRecord(row);
+    });
+  }
+
+  writeIoRecord(id: string, record: IoRecord): void {
+    const number = this.#requireTrialNumber(id);
+    const { listing, payloads } = packIoRecord(record);
+    this.#translateErrors(() =>
+      this.#db.prepare('INSERT INTO io_records VALUES (?, ?, ?)').run(number, listing, payloads),
     );
   }
 
@@ -404,6 +424,11 @@ export class ResultsDatabase {
         this.#db.pragma('synchronous = NORMAL');
       }
     });
+  }
+
+  /** An older database is not upgraded if it is only read. */
+  #hasTable(name: string): boolean {
+    return this.#db.prepare('SELECT 1 FROM sqlite_master WHERE name = ?').get(name) !== undefined;
   }
 
   #requireTrialNumber(id: string): number {

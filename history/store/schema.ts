@@ -29,6 +29,8 @@ const MIGRATIONS: readonly string[] = [
    CREATE TABLE source_lines (trial INTEGER PRIMARY KEY, lines TEXT NOT NULL);`,
   // Version 6 adds the seed at which the hunts of each target continue.
   'CREATE TABLE IF NOT EXISTS hunts (target TEXT PRIMARY KEY, next_seed INTEGER NOT NULL) WITHOUT ROWID;',
+  // Version 7 adds the I/O events of simulated servers (io-record.ts).
+  'CREATE TABLE IF NOT EXISTS io_records (trial INTEGER PRIMARY KEY, listing BLOB NOT NULL, payloads BLOB NOT NULL);',
 ];
 /** Incremented on every schema change. Stored in `PRAGMA user_version`. */
 export const SCHEMA_VERSION = 1 + MIGRATIONS.length;
@@ -76,6 +78,7 @@ export const PER_TRIAL_TABLES = [
   'messages',
   'repro_counts',
   'source_lines',
+  'io_records',
 ] as const;
 
 /** Creates the tables in an empty database. Safe when several processes do it at once. */

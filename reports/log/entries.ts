@@ -3,6 +3,7 @@
  * form, so that they can be merged by time. `ordeal logs`, the report and its script all use this.
  */
 
+import { IO_EVENT_KINDS, type IoEvent } from '../../history/io-events.ts';
 import { endTimeOf, type Operation } from '../../history/operation.ts';
 import type { LogLine, MessageRecord, NodeEvent } from '../../history/trial-records.ts';
 import { escapeInvisible, escapeToOneLine } from '../../runtime/escape-invisible.ts';
@@ -14,7 +15,7 @@ import { clockOffsetOf } from '../trial/nodes/timeline.ts';
 import type { PageAnomaly, PageFault } from '../trial/page-data/page-data.ts';
 import { describeKey, describeRequest, formatClient, isRead, truncate } from '../wording.ts';
 
-export const ENTRY_KINDS = ['log', 'client', 'fault', 'node', 'message', 'anomaly'] as const;
+export const ENTRY_KINDS = ['log', 'client', 'fault', 'node', 'message', 'anomaly', ...IO_EVENT_KINDS] as const;
 export type EntryKind = (typeof ENTRY_KINDS)[number];
 
 export interface TrialLogEntry {
@@ -29,6 +30,8 @@ export interface TrialLogEntry {
   readonly from?: string;
   /** True for the entry that records the start of the node's process. */
   readonly isStart?: boolean;
+  /** The whole I/O event, of whose bytes `text` may show only a part. */
+  readonly event?: IoEvent;
 }
 
 /** How many lines to keep after a node starts, since they usually say what it has recovered. */
@@ -153,4 +156,9 @@ export const nodeColumnWidth = (nodes: readonly string[]): number => Math.max(2,
 export function formatEntry({ at, kind, node, text }: TrialLogEntry, nodeWidth: number): string {
   const columns = `${formatTimeColumn(at)}  ${escapeToOneLine(node ?? '-').padEnd(nodeWidth)}  ${kind.padEnd(7)}  `;
   return `${columns}${escapeInvisible(text).split('\n').join(`\n${columns}`)}\n`;
+}
+
+/** One line of JSON. An I/O event adds all its fields. */
+export function formatEntryAsJson({ at, kind, node, text, event }: TrialLogEntry): string {
+  return `${escapeInvisible(JSON.stringify({ at, kind, node, text, ...event }))}\n`;
 }

@@ -1,11 +1,14 @@
-/** Narrows a trial's log to some nodes, keys or kinds of entry. */
+/** Narrows a trial's log to some nodes, keys or kinds of entry, or to a text. */
 
+import type { IoEvent } from '../../history/io-events.ts';
 import { type EntryKind, LINES_AFTER_START, type TrialLogEntry } from './entries.ts';
+import { appendDecodedBase64, encodeAsBytes } from './io-text.ts';
 
 export interface LogFilter {
   readonly nodes?: readonly string[] | undefined;
   readonly keys?: readonly string[] | undefined;
   readonly kinds?: readonly EntryKind[] | undefined;
+  readonly text?: string | undefined;
 }
 
 // biome-ignore lint/suspicious/noControlCharactersInRegex: a colour begins with one
@@ -33,22 +36,24 @@ export const toWireKeys = (keys: readonly string[], system: string | null): read
   system === 'maelstrom' ? keys.map((key) => key.replace(/^k(?=\d+$)/, '')) : keys;
 
 /**
- * Yields the entries that pass the filter. A filter by key also keeps, as context, the faults, the node events and each
- * node's first lines after a start.
+ * Yields the entries that pass the filter. A filter by key also keeps, as context, the faults, the node events, the
+ * kills, each node's first lines after a start, and the next sync of a file to which the key was written.
  */
 export function* filterEntries(
   entries: Iterable<TrialLogEntry>,
-  { nodes, keys, kinds }: LogFilter,
+  { nodes, keys, kinds, text: soughtText }: LogFilter,
   system: string | null,
 ): Generator<TrialLogEntry> {
   const mentionsKey = createWordMatcher(toWireKeys(keys ?? [], system));
+  const eventConcernsKey = createEventMatcher(keys ?? []);
   // A line that names another key (k7, when we want k3) is ordinary work, so it is not kept as a start-up line.
   const maskNumbers = (text: string): string => stripAnsiColours(text).replace(/\d+/g, '#');
   const mentionsSimilarKey = createWordMatcher((keys ?? []).filter((key) => /\D/.test(key)).map(maskNumbers));
   const startLinesLeft = new Map<string | null, number>();
-  const concernsKey = ({ kind, node, text, keys: entryKeys, isStart }: TrialLogEntry): boolean => {
+  const concernsKey = ({ kind, node, text, keys: entryKeys, isStart, event }: TrialLogEntry): boolean => {
     if (isStart) startLinesLeft.set(node, LINES_AFTER_START);
     if (entryKeys !== undefined) return entryKeys.some((key) => keys?.includes(key));
+    if (event !== undefined) return eventConcernsKey(event);
     if (kind !== 'log') return kind !== 'message' || mentionsKey(text);
     const linesLeft = startLinesLeft.get(node) ?? 0;
     startLinesLeft.set(node, linesLeft - 1);
@@ -59,6 +64,25 @@ export function* filterEntries(
     const isSystemWide = kind === 'fault' || kind === 'anomaly';
     if (nodes !== undefined && !isSystemWide && !nodes.some((wanted) => wanted === node || wanted === from)) continue;
     if (keys !== undefined && !concernsKey(entry)) continue;
+    if (soughtText !== undefined && !containsText(entry, soughtText)) continue;
     if (kinds === undefined || kinds.includes(kind)) yield entry;
   }
+}
+
+/** The returned test must see the events in order. */
+function createEventMatcher(keys: readonly string[]): (event: IoEvent) => boolean {
+  const mentionsKey = createWordMatcher(keys.map(encodeAsBytes));
+  const filesAwaitingSync = new Set<string>();
+  return (event) => {
+    if (event.kind === 'kill') return true;
+    if (event.kind === 'sync') return event.file === '*' || filesAwaitingSync.delete(`${event.node} ${event.file}`);
+    const carriesKey = mentionsKey(appendDecodedBase64(event.bytes));
+    if (carriesKey && event.kind === 'write') filesAwaitingSync.add(`${event.node} ${event.file}`);
+    return carriesKey;
+  };
+}
+
+function containsText({ text, event }: TrialLogEntry, sought: string): boolean {
+  if (text.includes(sought)) return true;
+  return event !== undefined && 'bytes' in event && appendDecodedBase64(event.bytes).includes(encodeAsBytes(sought));
 }

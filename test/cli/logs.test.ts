@@ -1,8 +1,9 @@
 import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterAll, expect, it } from 'vitest';
-import { writeBundle } from '../../history/bundle/bundle.ts';
+import { afterAll, describe, expect, it } from 'vitest';
+import { copyTrial, writeBundle } from '../../history/bundle/bundle.ts';
+import type { IoEvent } from '../../history/io-events.ts';
 import { emptyBatch } from '../../history/store/batch.ts';
 import { openResultsDatabase } from '../../history/store/results-database.ts';
 import { readTrialLog } from '../../trial/log/read.ts';
@@ -81,6 +82,67 @@ it("tells a key's story in an unfinished trial, with escapes as text and a hint 
   const texts = ['one', 'three', 'k3 \\u001b[2J\\u000d', '$& more'];
   expect(out).toBe(texts.map((text) => `  1.000000  n1  log      ${text}\n`).join(''));
   expect(err).toContain('n2 logged nothing');
+});
+
+describe('I/O events', () => {
+  const stack = [{ function: 'main.save', file: '/src/wal.go', line: 7 }];
+  const payload = (bytes: string) => ({ offset: 0, length: bytes.length, bytes });
+  const place = (number: number, node = 'n1') => ({ number, at: number * 1000, node });
+  const request = payload(`{"${btoa('k3')}":"${btoa('7310014')}"}`);
+  const lost = { at: 7000, ranges: [[2, 8]] } as const;
+  const events: IoEvent[] = [
+    { kind: 'send', ...place(1, 'client'), peer: 'n1', connection: 1, ...request },
+    {
+      kind: 'write',
+      ...place(2),
+      file: 'a\nb',
+      ...payload('\x02k3\x1b[2J\x9b'),
+      end: { at: 3000, after: 3 },
+      lost,
+      stack,
+    },
+    { kind: 'receive', ...place(3, 'n2'), peer: 'n1', connection: 2, ...payload(`${' '.repeat(2000)}k31=7310015`) },
+    { kind: 'sync', ...place(4), file: 'a\nb', end: null, stack },
+    { kind: 'kill', ...place(7), isPowerCut: true },
+  ];
+  function bundleEvents(name: string, recorded: IoEvent[]): string {
+    const copy = copyTrial(store, store.getTrial(id), store);
+    store.writeIoRecord(copy, { events: recorded, total: 7 });
+    writeBundle(store, copy, join(folder, name));
+    return copy;
+  }
+  const withEvents = bundleEvents('events.ordeal', events);
+
+  it('are printed as text, with their stacks and what was left out', async () => {
+    const { out, err } = await logs(withEvents, '--kind', 'write,kill', '--stacks');
+    expect(out.trimEnd().split('\n')).toEqual([
+      String.raw`  0.000002  n1      write    #2 a\nb at 0, 8 bytes, ended at 0.000003 after #3, bytes 2 to 7 lost in the power cut at 0.000007: \x02k3\x1b[2J\x9b`,
+      '  0.000002  n1      write    #2     main.save  /src/wal.go:7',
+      '  0.000007  n1      kill     #7 by a power cut',
+    ]);
+    expect(err).toContain('keeps 5 of 7 events, and leaves out #5 to #6');
+    expect((await logs(withEvents, '--events', '--text', '7310015')).out).toMatch(/: … +k31=7310015\n/);
+    expect((await logs(id, '--kind', 'send')).err).toContain('no recorded events');
+  });
+
+  it.each([
+    ['--to 1ms', ''],
+    ['--events --on client', '1'],
+    ['--events --key k3', '1,2,4,7'],
+    ['--events --text 7310014', '1'],
+    ['--events --from 0.000003 --to 0.000004', '3,4'],
+  ])('are chosen by %s', async (flags, numbers) => {
+    const { out } = await logs(withEvents, ...flags.split(' '));
+    expect((out.match(/(?<= {2}#)\d+/g) ?? []).join()).toBe(numbers);
+  });
+
+  it('come whole out of a bundle as JSON, unless they are invalid', async () => {
+    const { out } = await logs('events.ordeal', '--kind', 'send,receive,write,sync,kill', '--json');
+    expect(out).not.toContain('\x9b');
+    expect(JSON.parse(`[${out.trimEnd().replaceAll('\n', ',')}]`)).toMatchObject(events);
+    bundleEvents('invalid.ordeal', events.toReversed());
+    expect((await logs('invalid.ordeal')).err).toContain('io_records whose listing is invalid');
+  });
 });
 
 it.each([

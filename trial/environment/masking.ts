@@ -24,10 +24,15 @@ interface MaskRule {
 export class EnvironmentMask {
   #rules: readonly MaskRule[] | undefined;
 
-  maskText(text: string): string {
+  /** The values that must not be shown in this text, the longest first. */
+  listValuesToMask(text: string): string[] {
     this.#rules ??= buildMaskRules();
+    return this.#rules.filter(({ context }) => text.includes(context)).map(({ value }) => value);
+  }
+
+  maskText(text: string): string {
     let masked = text;
-    for (const { value, context } of this.#rules) if (text.includes(context)) masked = masked.replaceAll(value, MASK);
+    for (const value of this.listValuesToMask(text)) masked = masked.replaceAll(value, MASK);
     return masked;
   }
 

@@ -1,12 +1,13 @@
 /** Merges the records of a stored trial into one log. Lines, operations and messages are never all in memory. */
 
 import { kindOf } from '../../checker/explain/kinds.ts';
+import { CLIENT_NODE, IO_EVENT_KINDS, type IoRecord } from '../../history/io-events.ts';
 import type { ResultsDatabase } from '../../history/store/results-database.ts';
 import type { TrialRow } from '../../history/store/stored-trial.ts';
 import {
-  ENTRY_KINDS,
   type EntryKind,
   formatEntry,
+  formatEntryAsJson,
   nodeColumnWidth,
   sortByTime,
   type TrialLogEntry,
@@ -19,6 +20,8 @@ import {
   toNodeEntries,
 } from '../../reports/log/entries.ts';
 import { filterEntries, type LogFilter } from '../../reports/log/filter.ts';
+import { toIoEntry } from '../../reports/log/io-entries.ts';
+import { describeOmissions, listByteForms } from '../../reports/log/io-text.ts';
 import { describeSilentNodes } from '../../reports/log/silent-nodes.ts';
 import { faultPeriodsOf } from '../../reports/trial/faults/periods.ts';
 import { describeUnknownName, InputError } from '../input-error.ts';
@@ -27,6 +30,8 @@ import { asVerdict } from '../stored.ts';
 export interface LogQuery extends LogFilter {
   readonly fromNs?: number;
   readonly toNs?: number;
+  readonly showsStacks?: boolean | undefined;
+  readonly asJson?: boolean | undefined;
 }
 
 export interface TrialLog {
@@ -36,9 +41,13 @@ export interface TrialLog {
   readonly hint: string | null;
 }
 
-/** Messages would drown everything else. */
-export const DEFAULT_ENTRY_KINDS: readonly EntryKind[] = ENTRY_KINDS.filter((kind) => kind !== 'message');
+/** Messages and I/O events would drown everything else. */
+export const DEFAULT_ENTRY_KINDS: readonly EntryKind[] = ['log', 'client', 'fault', 'node', 'anomaly'];
 const CHUNK_CHARS = 64 * 1024;
+const NO_EVENTS_HINT =
+  'This trial has no recorded events. Only servers in the simulator have them; `ordeal repro` records them for an older trial.';
+const NO_STACKS_HINT = 'No event has a stack. Only programs that were built with Go 1.13 or later have them.';
+const NO_MESSAGES_HINT = 'Add --events to see what simulated servers sent and received.';
 
 /** Throws InputError for a node that the trial does not have. */
 export function readTrialLog(database: ResultsDatabase, trial: TrialRow, query: LogQuery = {}): TrialLog {
@@ -47,7 +56,10 @@ export function readTrialLog(database: ResultsDatabase, trial: TrialRow, query: 
   const nodeEvents = database.readNodeEvents(id);
   const records = database.readInTimeOrder(id, fromNs, toNs);
   const loggingNodes = records.loggingNodes();
-  const nodes = [...new Set([...trial.nodes, ...nodeEvents.map(({ node }) => node), ...loggingNodes])];
+  const wantsIo = IO_EVENT_KINDS.some((kind) => kinds.includes(kind));
+  const io = wantsIo ? database.readIoRecord(id) : undefined;
+  const clients = io === undefined ? [] : [CLIENT_NODE];
+  const nodes = [...new Set([...trial.nodes, ...nodeEvents.map(({ node }) => node), ...loggingNodes, ...clients])];
   const unknown = query.nodes?.find((node) => !nodes.includes(node));
   if (unknown !== undefined) throw new InputError(describeUnknownName('node', unknown, nodes));
 
@@ -62,16 +74,30 @@ export function readTrialLog(database: ResultsDatabase, trial: TrialRow, query: 
     filterByTime(toFaultEntries(faultPeriodsOf({ trial, nodeEvents, faults: database.readFaults(id) }))),
     streamEntries('client', records.invocations, toInvocationEntry),
     streamEntries('message', records.messages, toMessageEntry),
+    filterByTime(toIoEntries(io, query)),
     filterByTime(toNodeEntries(nodeEvents)),
     streamEntries('log', records.lines, toLineEntry),
     streamEntries('client', records.completions, toCompletionEntry),
     filterByTime(sortByTime(anomalies).map((anomaly) => toAnomalyEntry({ ...anomaly, title: kindOf(anomaly).title }))),
   ]);
   const selectedNodeEvents = nodeEvents.filter(({ node }) => query.nodes?.includes(node) ?? true);
+  const nodeWidth = nodeColumnWidth(nodes);
+  const format = query.asJson ? formatEntryAsJson : (entry: TrialLogEntry) => formatEntry(entry, nodeWidth);
+  const hints = [
+    describeSilentNodes(selectedNodeEvents, new Set(loggingNodes)),
+    wantsIo && (io === undefined ? NO_EVENTS_HINT : describeOmissions(io)),
+    query.showsStacks && io?.events.every(({ stack }) => stack === undefined) && NO_STACKS_HINT,
+    !wantsIo && kinds.includes('message') && trial.provenance.simulated === 'servers' && NO_MESSAGES_HINT,
+  ];
   return {
-    text: formatInChunks(filterEntries(entries, { ...query, kinds }, trial.system), nodeColumnWidth(nodes)),
-    hint: describeSilentNodes(selectedNodeEvents, new Set(loggingNodes)),
+    text: formatInChunks(filterEntries(entries, { ...query, kinds }, trial.system), format),
+    hint: hints.filter(Boolean).join(' ') || null,
   };
+}
+
+function toIoEntries(io: IoRecord | undefined, { text, keys = [], showsStacks = false }: LogQuery): TrialLogEntry[] {
+  const soughtBytes = (text === undefined ? keys : [text]).flatMap(listByteForms);
+  return sortByTime(io?.events ?? []).map((event) => toIoEntry(event, { showsStacks, soughtBytes }));
 }
 
 /** Each source is in order of time. At equal times, the earlier source goes first. */
@@ -94,10 +120,13 @@ function* mergeByTime(sources: readonly Iterator<TrialLogEntry, unknown>[]): Gen
   }
 }
 
-function* formatInChunks(entries: Iterable<TrialLogEntry>, nodeWidth: number): Generator<string> {
+function* formatInChunks(
+  entries: Iterable<TrialLogEntry>,
+  format: (entry: TrialLogEntry) => string,
+): Generator<string> {
   let chunk = '';
   for (const entry of entries) {
-    chunk += formatEntry(entry, nodeWidth);
+    chunk += format(entry);
     if (chunk.length < CHUNK_CHARS) continue;
     yield chunk;
     chunk = '';

@@ -17,7 +17,7 @@
 import { FileBlocks } from './blocks.ts';
 import { collectPaths, Errno, type FileContents, hasType, type Inode, type Ownership } from './inode.ts';
 import type { PowerCutLoss, UndoneChange } from './loss.ts';
-import { type FileChange, RECORD_BYTES, type SurvivorDraw, UndoLog } from './undo-log.ts';
+import { type FileChange, RECORD_BYTES, type SurvivorDraw, type UndoListener, UndoLog } from './undo-log.ts';
 
 /** Linux writes dirty data back after this long. */
 const WRITE_BACK_MS = 30_000;
@@ -125,21 +125,21 @@ export class DiskModel {
     return this.#undoLog.read(file, at, length);
   }
 
-  write(file: Inode, at: number, bytes: Uint8Array): void {
+  write(file: Inode, at: number, bytes: Uint8Array, onUndo?: UndoListener): void {
     this.touch(file);
-    this.#undoLog.write(file, at, bytes);
+    this.#undoLog.write(file, at, bytes, onUndo);
     this.#limitMemory();
   }
 
   /** A write with O_DIRECT, to a drive whose cache survives a power cut. */
-  writeDirect(file: Inode, at: number, bytes: Uint8Array): void {
+  writeDirect(file: Inode, at: number, bytes: Uint8Array, onUndo?: UndoListener): void {
     this.touch(file);
     const end = at + bytes.length;
     const starts = [...new Set([at, file.size, ...file.blocks.boundsIn(at, end)])]
       .filter((start) => start >= at && start < end)
       .sort((a, b) => a - b);
     const parts = starts.map((start, index) =>
-      this.#undoLog.write(file, start, bytes.subarray(start - at, (starts[index + 1] ?? end) - at)),
+      this.#undoLog.write(file, start, bytes.subarray(start - at, (starts[index + 1] ?? end) - at), onUndo),
     );
     const waiting = this.#submit(file, parts);
     if (waiting.length > 0) this.#addToJournal('data', file, [], waiting);

@@ -24,6 +24,9 @@ export function createSurvivorDraw(tearSeed: number | null): SurvivorDraw {
   return (count) => (tearSeed === null ? 0 : below(draw(drawn++), count + 1));
 }
 
+/** Is told which range of a file a power cut has taken from one write. */
+export type UndoListener = (start: number, end: number) => void;
+
 /** A write, or with length 0 a change of size. */
 export interface FileChange {
   readonly atMs: number;
@@ -38,6 +41,7 @@ export interface FileChange {
   needsSpace: boolean;
   /** A durable change stays in the log while an earlier one is not durable. */
   isDurable: boolean;
+  onUndo?: UndoListener | undefined;
 }
 
 export class UndoLog {
@@ -69,9 +73,10 @@ export class UndoLog {
     return available > 0 ? this.#contents.read(file.id, at, available) : NO_BYTES;
   }
 
-  write(file: Inode, at: number, bytes: Uint8Array): FileChange {
+  write(file: Inode, at: number, bytes: Uint8Array, onUndo?: UndoListener): FileChange {
     const end = at + bytes.length;
     const change = this.#appendChange(file, at, bytes.length, this.read(file, at, bytes.length));
+    change.onUndo = onUndo;
     if (!change.isInPlace) file.blocks.markWritten(at, end);
     this.#writeContents(file, at, bytes);
     return change;
@@ -114,6 +119,7 @@ export class UndoLog {
     const durable: (FileChange & { readonly bytes: Uint8Array })[] = [];
     for (const change of undone.reverse()) {
       if (change.isDurable) durable.push({ ...change, bytes: this.read(file, change.at, change.length) });
+      else change.onUndo?.(change.at, change.at + change.length);
       if (file.size !== change.sizeBefore) this.#resize(file, change.sizeBefore);
       if (change.replaced.length > 0) this.#contents.write(file.id, change.at, change.replaced);
     }

@@ -25,7 +25,7 @@ export async function startSimulated(
   plan: StartPlan,
   { options, simulation }: SystemSettings,
   trialObserver: SystemObserver,
-  { trace, listsFiles, signal }: WatchOptions,
+  { recordMessages, trace, listsFiles, signal, debug }: WatchOptions,
 ): Promise<SystemRun> {
   const project = source.is === 'file' ? source.project() : undefined;
   const sanitize: SanitizeTexts = (data) =>
@@ -45,6 +45,8 @@ export async function startSimulated(
       simulation,
       trace,
       listsFiles,
+      gdbStop: debug?.gdb,
+      recordsIo: recordMessages,
     },
     observer,
   );

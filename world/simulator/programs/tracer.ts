@@ -10,9 +10,12 @@ import { type ChildProcess, spawn } from 'node:child_process';
 import fs from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
+import type { GdbStop } from '../debug-stops.ts';
 import { type DiskOptions, FAULT_FREE_DISK } from '../options.ts';
 import {
+  DEBUG_STOP_OUTCOME,
   FIRST_VIRTUAL_ID,
+  GDB_SOCKET,
   IDS_PER_PROGRAM,
   READY_LINE,
   REPLY_FIFO,
@@ -77,6 +80,7 @@ export class Tracer {
   #reply = Buffer.alloc(1 << 16);
   #idleTimer: NodeJS.Timeout | undefined;
   #isClosed = false;
+  #gdbStop: GdbStop | undefined;
 
   private constructor(folder: string) {
     this.folder = folder;
@@ -168,6 +172,13 @@ export class Tracer {
     return this.#sendRequest().records;
   }
 
+  /** The request in which the event happens will block until gdb lets it go on. */
+  stopForGdb(stop: GdbStop): void {
+    this.#gdbStop = stop;
+    this.#prepareRequest('debug', 0, `${stop.event}\0`);
+    this.#sendRequest();
+  }
+
   /** Runs `work` with this thread and the programs on one processor, which makes each step several times quicker. */
   runPinnedToCpu(work: () => void): void {
     this.#prepareRequest('pin-cpu', 0, '').writeUInt32LE(this.#threadId, REQUEST.offsets.callerTid);
@@ -218,6 +229,11 @@ export class Tracer {
   #readReply(): StepResult {
     const { offsets } = REPLY;
     const receivedBytes = this.#receive(0, REPLY.bytes);
+    if (this.#reply.readInt32LE(offsets.outcome) === DEBUG_STOP_OUTCOME) {
+      const pid = this.#reply.readInt32LE(offsets.detail);
+      this.#gdbStop?.onStopped({ pid, socket: path.join(this.folder, GDB_SOCKET) });
+      return this.#readReply();
+    }
     const stdoutEnd = REPLY.bytes + this.#reply.readUInt32LE(offsets.stdoutLength);
     const stderrEnd = stdoutEnd + this.#reply.readUInt32LE(offsets.stderrLength);
     const recordsEnd = stderrEnd + this.#reply.readUInt32LE(offsets.recordsLength);

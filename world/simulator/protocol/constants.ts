@@ -8,6 +8,13 @@ export const REQUEST_FIFO = 'requests';
 export const REPLY_FIFO = 'replies';
 export const READY_LINE = 'ready';
 
+/**
+ * The socket for gdb in the tracer's folder. Once it listens, the tracer sends an extra reply before that of the
+ * current request: with this outcome, and the stopped process's id as its detail.
+ */
+export const GDB_SOCKET = 'gdb';
+export const DEBUG_STOP_OUTCOME = 255;
+
 /** The log of loaded files in the tracer's folder. Each entry is one of the marks, a path and a NUL. */
 export const LOADED_FILES_LOG = 'loaded';
 export const OPENED_MARK = 'o';
@@ -28,6 +35,10 @@ export const MONOTONIC_ORIGIN_NS = 1_000_000_000_000;
 
 /** Each TCP acknowledgement costs a step, so they are batched. Every send buffer is at least twice this large. */
 export const ACKNOWLEDGED_BYTES_MIN = 16384;
+
+/** How many bytes and return addresses are recorded of one I/O event. */
+export const IO_EVENT_BYTES_MAX = 65536;
+export const STACK_FRAMES_MAX = 64;
 
 /** Linux's defaults for somaxconn and ip_local_port_range. */
 export const BACKLOG_MAX = 4096;

@@ -5,7 +5,7 @@
  */
 
 /** What a request asks the tracer to do. */
-export const COMMANDS = ['start', 'step', 'kill', 'pin-cpu', 'unpin-cpu'] as const;
+export const COMMANDS = ['start', 'step', 'kill', 'pin-cpu', 'unpin-cpu', 'debug'] as const;
 
 /** How a step ended. After anything but 'waiting' the program is gone, and programs/ending.ts explains why. */
 export const OUTCOMES = [
@@ -29,7 +29,7 @@ export const MISSING_FEATURES = ['outside-socket', 'socket-path', 'netlink'] as 
 export const DISK_WORK = ['idle', 'syncing', 'writing'] as const;
 
 /** What a record is about. Each subject has its own kinds of record, which follow. */
-export const SUBJECTS = ['network', 'disk', 'machine', 'crash-point', 'observation'] as const;
+export const SUBJECTS = ['network', 'disk', 'machine', 'crash-point', 'observation', 'io'] as const;
 
 /** Network records from the tracer, and to it. servers/network/records.ts has their fields. */
 export const SOCKET_CALLS = [
@@ -95,6 +95,19 @@ export const CRASH_REPORTS = ['unwritten', 'unsynced', 'halted'] as const;
 
 /** Observation records from the tracer (servers/observations.ts). */
 export const OBSERVATIONS = ['read-shifted-clock', 'left-processes'] as const;
+
+/** I/O records from the tracer. servers/io/records.ts has their fields. */
+export const IO_REPORTS = [
+  'executable',
+  'stack',
+  'send',
+  'receive',
+  'write',
+  'written',
+  'sync',
+  'ended',
+  'kill',
+] as const;
 
 /** Returns the name for a number that the tracer has sent. */
 export function decodeEnum<Name extends string>(names: readonly Name[], index: number): Name {

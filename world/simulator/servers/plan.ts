@@ -9,6 +9,7 @@ import type { TimeAnswer } from '../../lifecycle/clock-evidence.ts';
 import type { ProgramLaunch } from '../../processes/supervisor/node-process.ts';
 import type { TestbedPlan } from '../../processes/testbed.ts';
 import type { NodeId, NodeState } from '../../world.ts';
+import type { GdbStop } from '../debug-stops.ts';
 import type { SimulatorOptions } from '../options.ts';
 import type { ProgramEnding } from '../programs/ending.ts';
 import type { TraceEvent } from '../trace.ts';
@@ -51,8 +52,11 @@ export interface ServerPlan extends Omit<TestbedPlan, 'home'> {
   readonly environment?: NodeEnvironment | undefined;
   readonly simulation?: Pick<SimulatorOptions, 'network' | 'disk'> | null | undefined;
   readonly trace?: ((event: TraceEvent) => void) | undefined;
+  readonly gdbStop?: GdbStop | undefined;
   /** Whether to log the files that programs read or execute, to fingerprint their software. */
   readonly listsFiles?: boolean | undefined;
+  /** Whether to record I/O events. That does not change the trace. */
+  readonly recordsIo?: boolean | undefined;
 }
 
 /** Receives the output of the program that runs the clients. */

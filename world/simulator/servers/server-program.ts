@@ -11,6 +11,7 @@ import type { StepResult } from '../programs/tracer.ts';
 import { SLOTS } from '../protocol/constants.ts';
 import { EVENT } from '../trace.ts';
 import { isAboutFileElsewhere } from './disk/records.ts';
+import { START_RECORDING } from './io/records.ts';
 import type { ServerCommand } from './plan.ts';
 import type { RunningProgram } from './running-program.ts';
 import type { ServerSite, TracerSlot } from './site.ts';
@@ -68,7 +69,12 @@ export class ServerProgram implements RunningProgram {
         run: slot.runs++,
         // The tracer numbers machines from 1. The clients' machine follows those of the nodes.
         machine: this.#machineIndex + 1,
-        records: [...files.launchRecords(), ...network.launchRecords(this.node), ...(machine?.launchRecords() ?? [])],
+        records: [
+          ...files.launchRecords(),
+          ...network.launchRecords(this.node),
+          ...(machine?.launchRecords() ?? []),
+          ...(site.recordsIo ? [START_RECORDING] : []),
+        ],
       }),
       steadyNow: clock.now,
       jumpedNs: () => machine?.jumpedNs ?? 0,
@@ -115,6 +121,11 @@ export class ServerProgram implements RunningProgram {
     // The program may have woken others without the network, as through a Unix socket or a signal.
     for (const slot of tracer.wokenSlots) clock.after(WAKE_NS, () => slots[slot]?.stepper?.wake());
     for (const record of records) {
+      // Only some runs record I/O events, so these must stay out of the trace.
+      if (record.subject === 'io') {
+        this.#site.io?.onRecord(this, record);
+        continue;
+      }
       // A file outside the node's folder stays out of the trace: it may be a log that gets a new name in each run.
       if (!isAboutFileElsewhere(record)) clock.traceRecord(this.#machineIndex, record);
       if (record.subject === 'network') network.onRecord(this, record);

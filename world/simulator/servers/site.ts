@@ -11,6 +11,7 @@ import { type DiskOptions, FAULT_FREE_DISK } from '../options.ts';
 import { whyNoSimulator } from '../programs/site.ts';
 import type { Stepper } from '../programs/stepper.ts';
 import { Tracer } from '../programs/tracer.ts';
+import { IoRecorder } from './io/recorder.ts';
 import { buildLayout, portsOfNode } from './layout.ts';
 import { TcpNetwork } from './network/network.ts';
 import type { ServerPlan } from './plan.ts';
@@ -31,6 +32,7 @@ export interface ServerSite extends ServerPlan {
   readonly slots: TracerSlot[];
   readonly files: MachineView;
   readonly network: TcpNetwork;
+  readonly io: IoRecorder | undefined;
   readonly restarts: RestartPolicy;
   readonly observer: WorldObserver;
   diskTimes: DiskOptions;
@@ -53,12 +55,14 @@ export async function openServerSite(plan: ServerPlan, observer: WorldObserver):
     onFatalUnsimulatedCall: ({ node, name, how }) =>
       observer.failure(because('program-unfit', { node: node ?? 'client', name, how }), null),
   });
+  const io = plan.recordsIo ? new IoRecorder(clock, network) : undefined;
   const restarts = new RestartPolicy(clock, plan.restartRules, plan.startMs);
   const diskTimes = simulation?.disk ?? FAULT_FREE_DISK;
   const tracer = await Tracer.spawn();
   try {
+    if (plan.gdbStop !== undefined) tracer.stopForGdb(plan.gdbStop);
     const files = new MachineView({ ...plan, folder: tracer.folder });
-    return { ...plan, layout, clock, tracer, slots: [], files, network, restarts, observer, diskTimes };
+    return { ...plan, layout, clock, tracer, slots: [], files, network, io, restarts, observer, diskTimes };
   } catch (error) {
     tracer.close();
     throw error;

@@ -104,6 +104,7 @@ export class ServerWorld implements World {
       ...this.#explainFilesOutlastingTrial().slice(0, 1),
     ],
     loadedFiles: () => this.files.loadedFiles(),
+    io: () => this.#site.io?.toRecord(),
   };
 
   allowExit(id: NodeId, isAllowed: boolean): void {

@@ -40,6 +40,7 @@ static int remove_entry(const char *path, const struct stat *status, int kind, s
 }
 
 static void clean_up(void) {
+  end_debugging();
   unpin_cpu();
   kill_all_programs();
   nftw(folder, remove_entry, 16, FTW_DEPTH | FTW_PHYS | FTW_MOUNT);
@@ -53,6 +54,19 @@ static void receive_bytes(struct bytes *bytes, size_t length) {
     if (received > 0) bytes->length += received;
     else if (received == 0 || errno != EINTR) exit(0);
   }
+}
+
+/* For a long wait in the middle of a request. Exits if the simulator goes away meanwhile. */
+void await_ready_or_exit(int descriptor, short event) {
+  struct pollfd awaited[] = {{descriptor, event, 0}, {requests, 0, 0}};
+  while (poll(awaited, COUNT_OF(awaited), -1) < 0)
+    if (errno != EINTR) die("poll");
+  if (awaited[1].revents != 0) exit(0);
+}
+
+void announce_debug_stop(pid_t pid) {
+  struct reply reply = {.outcome = DEBUG_STOP_OUTCOME, .detail = pid};
+  if (write(replies, &reply, sizeof reply) < 0) exit(0);
 }
 
 static void send_reply(int64_t next_ns) {
@@ -159,6 +173,8 @@ int main(int argc, char **argv) {
     else if (request.command == COMMAND_STEP) next_ns = step_program(&request, bytes.data + sizeof request);
     else if (request.command == COMMAND_PIN_CPU) pin_to_current_cpu(request.caller_tid);
     else if (request.command == COMMAND_UNPIN_CPU) unpin_cpu();
+    else if (request.command == COMMAND_DEBUG) choose_debugged_event(atoll(bytes.data + sizeof request));
+    else if (request.command == COMMAND_KILL) record_kill();
     if (request.command == COMMAND_STEP) report_observations();
     if (request.command == COMMAND_KILL || program->outcome != OUTCOME_WAITING) kill_program();
     send_reply(next_ns);

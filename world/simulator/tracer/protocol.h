@@ -11,13 +11,16 @@
 
 #define ACKNOWLEDGED_BYTES_MIN 16384
 #define BACKLOG_MAX 4096
+#define DEBUG_STOP_OUTCOME 255
 #define EPHEMERAL_PORTS 28232
 #define EXECUTED_MARK "x"
 #define FIRST_EPHEMERAL_PORT 32768
 #define FIRST_VIRTUAL_ID 5000000
 #define FREE_MEMORY_BYTES 4294967296LL
+#define GDB_SOCKET "gdb"
 #define HOST_NAME "ordeal"
 #define IDS_PER_PROGRAM 100000
+#define IO_EVENT_BYTES_MAX 65536
 #define KERNEL_RELEASE "5.8.0"
 #define LOADED_FILES_LOG "loaded"
 #define MACHINE_FOLDER ".machine"
@@ -29,6 +32,7 @@
 #define REPLY_FIFO "replies"
 #define REQUEST_FIFO "requests"
 #define SLOTS 256
+#define STACK_FRAMES_MAX 64
 #define TOTAL_MEMORY_BYTES 8589934592LL
 #define USER_ID 1000
 #define VIRTUAL_HOME "/ordeal/home"
@@ -40,6 +44,7 @@ enum command {
   COMMAND_KILL,
   COMMAND_PIN_CPU,
   COMMAND_UNPIN_CPU,
+  COMMAND_DEBUG,
 };
 
 enum outcome {
@@ -74,6 +79,7 @@ enum subject {
   SUBJECT_MACHINE,
   SUBJECT_CRASH_POINT,
   SUBJECT_OBSERVATION,
+  SUBJECT_IO,
 };
 
 enum socket_call {
@@ -182,6 +188,18 @@ enum crash_report {
 enum observation {
   OBSERVATION_READ_SHIFTED_CLOCK,
   OBSERVATION_LEFT_PROCESSES,
+};
+
+enum io_report {
+  IO_EXECUTABLE,
+  IO_STACK,
+  IO_SEND,
+  IO_RECEIVE,
+  IO_WRITE,
+  IO_WRITTEN,
+  IO_SYNC,
+  IO_ENDED,
+  IO_KILL,
 };
 
 struct range {

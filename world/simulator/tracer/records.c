@@ -21,6 +21,8 @@ static record_handler *const RECORD_HANDLERS[] = {
     [SUBJECT_CRASH_POINT] = on_crash_point_record,
     // Whether its wall clock is shifted
     [SUBJECT_OBSERVATION] = on_clock_shift_record,
+    // That I/O events must be recorded
+    [SUBJECT_IO] = on_io_record,
 };
 
 /* Adds a record to the reply. Returns where the caller must write its data, which is valid until the next record. */

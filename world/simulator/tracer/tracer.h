@@ -74,6 +74,8 @@ struct thread {
   enum disk_work disk_work;
   /* The file in a server's folder that its call waits for, or 0. */
   ino_t disk_inode;
+  /* The numbers of the I/O events that its call has begun and not ended, or 0. */
+  int64_t write_event, sync_event;
   /* Its calls and its polls that found nothing since it last waited, and its yields in this step. */
   int calls, empty_polls, yields;
   /* See set_tid_address(2). */
@@ -115,6 +117,8 @@ struct process {
   struct program *program;
   pid_t pid;
   int id, pidfd;
+  /* Where its executable has its entry point, if it has called exec. */
+  uint64_t entry_address;
   bool is_go, has_long_turns, is_signalled, has_ended, is_reaped;
   /* The id of the Go runtime's sysmon thread, or 0 until it is known. */
   int sysmon_id;
@@ -199,6 +203,8 @@ struct program {
   /* It is or was connected to another program through a Unix socket. */
   bool has_local_peer;
   bool is_woken;
+  /* The virtual id of the process that had its latest I/O event. */
+  int latest_io_process_id;
   /* The number of its seccomp stops, and a digest of them (tracing/stops.c). */
   uint32_t stops, digest;
   enum outcome outcome;
@@ -224,6 +230,8 @@ typedef void handler(struct thread *);
 /* main.c */
 _Noreturn void die(const char *what);
 void *xrealloc(void *memory, size_t size);
+void announce_debug_stop(pid_t);
+void await_ready_or_exit(int descriptor, short event);
 
 /* programs.c */
 #define EACH_VISIBLE_PROGRAM(item) for (struct program *item = NULL; (item = next_visible_program(item)) != NULL;)
@@ -249,6 +257,21 @@ void dispatch_records(const char *bytes, size_t length);
 record_handler on_clock_shift_record;
 void report_observations(void);
 
+/* io-events.c */
+struct file_write {
+  off_t offset;
+  size_t length, count;
+  struct iovec parts[UIO_MAXIOV];
+};
+record_handler on_io_record;
+void record_executable(const struct process *);
+void record_transfer(struct thread *, enum io_report, int socket_id, const char *data, size_t length);
+void record_write_begin(struct thread *, const char *path, const struct file_write *);
+void record_write_end(struct thread *, const char *path, const struct file_write *);
+void record_sync_begin(struct thread *, const char *path);
+void record_call_end(struct thread *, int error);
+void record_kill(void);
+
 /* tracing/launch.c */
 void launch_program(const char *directory, char **command, char **environment);
 void kill_program(void);
@@ -268,6 +291,8 @@ void load_call(struct thread *);
 void answer_call(struct thread *, long result);
 void interrupt_call(struct thread *, long result);
 bool emulate_trapped_instruction(struct thread *);
+struct watchdog;
+int resume_and_wait(struct thread *, int request, struct watchdog *);
 int run_until_stop(struct thread *, int request);
 void await_first_stop(pid_t tid);
 long run_to_syscall_stop(struct thread *);
@@ -298,6 +323,14 @@ struct watchdog {
 void start_watchdog_timer(void);
 void on_watchdog_tick(struct thread *, struct watchdog *);
 void end_program_with(enum outcome, int detail);
+
+/* debugger/session.c */
+void choose_debugged_event(int64_t number);
+void stop_if_debugged_event(int64_t number, const struct thread *);
+int resume_under_debugger(struct thread *, int request, struct watchdog *);
+void report_exit_to_gdb(const struct process *, int status);
+void report_exec_to_gdb(const struct process *);
+void end_debugging(void);
 
 /* threads/scheduler.c */
 int64_t run_step(void);

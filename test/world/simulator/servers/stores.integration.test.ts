@@ -1,3 +1,4 @@
+import { isDeepStrictEqual } from 'node:util';
 import { expect, it } from 'vitest';
 import { ordealDirectory } from '../../../../runtime/compiled.ts';
 import { simulateTrial } from '../../../../trial/simulate.ts';
@@ -26,6 +27,8 @@ async function outcomeOfTwoRuns(given: Partial<SpecInput>): Promise<string> {
   expect(describeFirstDifference(first.trace, second.trace, nodesOf(spec))).toBeNull();
   expect(second.traceHash).toBe(first.traceHash);
   expect(second.batch()).toEqual(first.batch());
+  expect(first.io?.total).toBeGreaterThan(0);
+  expect(isDeepStrictEqual(second.io, first.io)).toBe(true);
   return first.verdict.outcome;
 }
 

@@ -12,6 +12,7 @@ import { decodePath, type PowerCutLoss, summarizeLoss } from '../../../disk/loss
 import { createSurvivorDraw } from '../../../disk/undo-log.ts';
 import type { Clock, DiskCounts, Evidence, FileDamage, FileSystemFault } from '../../../world.ts';
 import type { EmittedRecord, StepRecord } from '../../programs/records.ts';
+import type { IoRecorder } from '../io/recorder.ts';
 import { emptyDirectory, listNames } from './access.ts';
 import {
   type DiskCondition,
@@ -37,6 +38,8 @@ export interface DiskPlan {
   readonly isModelled: boolean;
   /** Sends the record to all running programs of the node, before they run again. */
   readonly sendRecord: (record: StepRecord) => void;
+  /** Learns which writes a power cut has undone. */
+  readonly io?: IoRecorder | undefined;
 }
 
 export type CutEvidence = {
@@ -99,7 +102,7 @@ export class ServerDisk {
     // An ending program lists its most recently written files in order, so rank 0 starts a new list.
     else if (kind === 'recent') this.#recentFiles = [...this.#recentFiles.slice(0, report.rank), decodePath(path)];
     else if (kind === 'elsewhere') this.#noteElsewhere(decodePath(path), report.outlastsTrial);
-    this.#tracker?.onReport(report);
+    this.#tracker?.onReport(report, kind === 'written' ? this.#plan.io?.watchLastWrite() : undefined);
   }
 
   noteServing(): void {

@@ -9,7 +9,7 @@ import { MS, SECOND } from '../../../../history/time-units.ts';
 import { collectPaths, Errno, type Inode } from '../../../disk/inode.ts';
 import type { PowerCutLoss } from '../../../disk/loss.ts';
 import { DiskModel } from '../../../disk/model.ts';
-import type { SurvivorDraw } from '../../../disk/undo-log.ts';
+import type { SurvivorDraw, UndoListener } from '../../../disk/undo-log.ts';
 import type { Clock } from '../../../world.ts';
 import { adoptFolder } from './adopt.ts';
 import { PageStore } from './pages.ts';
@@ -40,11 +40,12 @@ export class DiskTracker {
     this.#model = new DiskModel(fs.statSync(folder), this.#pages, () => Math.floor(clock.now() / MS));
   }
 
-  onReport(report: DiskReport): void {
+  /** `onUndo` is for the report of a write. */
+  onReport(report: DiskReport, onUndo?: UndoListener): void {
     if (this.#cancelCatchUp !== null) return;
     if (this.#clock.now() >= this.#lastWritebackNs + WRITEBACK_INTERVAL_NS) this.#runWriteback();
     try {
-      this.#apply(report);
+      this.#apply(report, onUndo);
     } catch (error) {
       if (!(error instanceof Errno)) throw error;
       this.#mismatchedPaths.add(report.path);
@@ -95,7 +96,7 @@ export class DiskTracker {
   }
 
   /** Throws Errno if the report does not fit the model. */
-  #apply(report: DiskReport): void {
+  #apply(report: DiskReport, onUndo?: UndoListener): void {
     const model = this.#model;
     const { path } = report;
     switch (report.kind) {
@@ -112,8 +113,8 @@ export class DiskTracker {
         model.rename(...this.#findEntry(path), ...this.#findEntry(report.newPath), report.isExchange);
         break;
       case 'written':
-        if (report.isDirect) model.writeDirect(this.#findInode(path), report.offset, report.bytes);
-        else model.write(this.#findInode(path), report.offset, report.bytes);
+        if (report.isDirect) model.writeDirect(this.#findInode(path), report.offset, report.bytes, onUndo);
+        else model.write(this.#findInode(path), report.offset, report.bytes, onUndo);
         break;
       case 'resized':
         model.truncate(this.#findInode(path), report.size);

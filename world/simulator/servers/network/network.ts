@@ -25,8 +25,16 @@ export interface NetworkPlan {
   readonly onFatalUnsimulatedCall: (what: UnsimulatedCall) => void;
 }
 
+export interface ConnectionEnd {
+  /** Connections are numbered from 1, in the order in which they were established. */
+  readonly connection: number;
+  readonly peer: MachineId;
+}
+
 interface ProgramSockets {
   readonly byId: Map<number, TcpListener | PendingConnect | TcpEndpoint>;
+  /** By socket id. They are never removed, because a program may still read from a connection that is gone. */
+  readonly connectionEnds: Map<number, ConnectionEnd>;
   lastIncomingId: number;
 }
 
@@ -47,6 +55,7 @@ export class TcpNetwork {
   readonly #haveListened = new Set<MachineId>();
   readonly #haveConnected = new Set<MachineId>();
   readonly #unsimulatedCalls = new Map<string, { readonly what: UnsimulatedCall; readonly port: number }>();
+  #connectionCount = 0;
 
   constructor(plan: NetworkPlan) {
     const { clock, seed, nodes, ownerOfPort } = plan;
@@ -130,6 +139,16 @@ export class TcpNetwork {
     }
   }
 
+  hasPower(node: NodeId): boolean {
+    return !this.#routes.withoutPower.has(node);
+  }
+
+  requireConnectionEnd(program: RunningProgram, socketId: number): ConnectionEnd {
+    const end = this.#socketsOf(program).connectionEnds.get(socketId);
+    if (end === undefined) throw new Error(`socket ${socketId} has never been connected`);
+    return end;
+  }
+
   isListening(node: NodeId, port: number): boolean {
     return this.portsOf(node).includes(port);
   }
@@ -170,7 +189,7 @@ export class TcpNetwork {
   }
 
   #socketsOf(program: RunningProgram): ProgramSockets {
-    const sockets = this.#programs.get(program) ?? { byId: new Map(), lastIncomingId: 0 };
+    const sockets = this.#programs.get(program) ?? { byId: new Map(), connectionEnds: new Map(), lastIncomingId: 0 };
     this.#programs.set(program, sockets);
     return sockets;
   }
@@ -208,6 +227,9 @@ export class TcpNetwork {
     this.#add(caller);
     this.#add(callee);
     this.#callers.add(caller);
+    const connection = ++this.#connectionCount;
+    this.#socketsOf(caller.program).connectionEnds.set(caller.id, { connection, peer: callee.program.node });
+    sockets.connectionEnds.set(callee.id, { connection, peer: caller.program.node });
     listener.acceptQueue.add(callee.id);
     listener.program.sendRecord(
       encodeSocketEvent({

@@ -42,6 +42,7 @@ export class ServerMachine implements ProgramMachine {
       folder: files.toRealPath(files.directoryOf(node)),
       isModelled,
       sendRecord,
+      io: site.io,
     });
     this.crashPoint = new NodeCrashPoint({ clock, nodes, sendRecord });
     this.#site = site;

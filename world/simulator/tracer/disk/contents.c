@@ -20,12 +20,6 @@ struct open_file {
   char path[PATH_MAX];
 };
 
-struct write {
-  off_t offset;
-  size_t length, count;
-  struct iovec parts[IOV_MAX];
-};
-
 /* Returns false unless the descriptor can write to a file in the folder. */
 static bool find_file(struct thread *thread, int descriptor, struct open_file *file) {
   struct fd_copy copy = get_fd_copy(thread->process, descriptor);
@@ -50,7 +44,7 @@ static int flags_of_write(const struct thread *thread, int flags) {
   return call_flags & WRITE_NO_APPEND ? flags & ~O_APPEND : flags;
 }
 
-static void load_write(const struct thread *thread, const struct open_file *file, struct write *write) {
+static void load_write(const struct thread *thread, const struct open_file *file, struct file_write *write) {
   long number = call_number(thread);
   write->parts[0] = (struct iovec){(void *)argument(thread, 1), argument(thread, 2)};
   write->count = 1;
@@ -77,14 +71,23 @@ static bool delay_write(struct thread *thread, const struct open_file *file) {
 }
 
 static void write_file(struct thread *thread, struct open_file *file) {
-  struct write write;
+  struct file_write write;
   file->flags = flags_of_write(thread, file->flags);
-  if (!thread->is_retrying && delay_write(thread, file)) return;
   load_write(thread, file, &write);
-  if (write.length == 0 || inject_write_fault(thread, needs_space(file, write.offset + write.length))) return;
+  if (!thread->is_retrying) {
+    record_write_begin(thread, file->path, &write);
+    if (delay_write(thread, file)) return;
+  }
+  if (write.length == 0) return record_call_end(thread, 0);
+  if (inject_write_fault(thread, needs_space(file, write.offset + write.length))) return;
   long written = run_to_syscall_stop(thread);
   require_host_space(written);
-  if (written <= 0) return answer_call(thread, written);
+  if (written <= 0) {
+    record_call_end(thread, -written);
+    return answer_call(thread, written);
+  }
+  write.length = written;
+  record_write_end(thread, file->path, &write);
   note_written(file->status.st_ino);
   if (current_drive()->is_modelled) {
     char *data = report_with_data(REPORT_WRITTEN, file->path, write.offset, (file->flags & O_DIRECT) != 0, written);
@@ -165,7 +168,7 @@ static bool change_file(struct thread *thread, void change(struct thread *, stru
 /* Returns false if the call is left to its usual handler. */
 bool handle_disk_call(struct thread *thread) {
   if (current_drive()->folder == NULL) return false;
-  if (!thread->is_retrying) thread->disk_inode = 0;
+  if (!thread->is_retrying) thread->disk_inode = thread->write_event = thread->sync_event = 0;
   switch (call_number(thread)) {
   case SYS_write:
   case SYS_writev:

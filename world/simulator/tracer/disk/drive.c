@@ -48,6 +48,7 @@ void report_change(enum disk_report kind, const char *path, double first, double
 
 void fail_disk_call(struct thread *thread, int error) {
   report_change(REPORT_REFUSED, "", 0, 0);
+  record_call_end(thread, error);
   answer_call(thread, -error);
 }
 

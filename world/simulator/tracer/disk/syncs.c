@@ -13,6 +13,7 @@
 
 /* A sync of an unchanged file is quick on any drive. A recovery may make thousands. */
 void begin_sync(struct thread *thread, enum disk_work work, const char *path, ino_t inode) {
+  record_sync_begin(thread, inode == 0 ? "*" : path);
   struct written_file *file = work == DISK_WRITING ? note_written(inode) : find_written_file(inode);
   if (file != NULL) file->is_ever_synced = true;
   int slowness = file != NULL && file->is_unsynced ? current_drive()->slowness : 1;
@@ -41,6 +42,7 @@ static void note_synced(const char *path, ino_t inode, bool is_data_only) {
 }
 
 static void complete_sync(struct thread *thread, const char *path, long result) {
+  record_call_end(thread, 0);
   answer_call(thread, result);
   check_file_crash_point(thread, CRASH_AFTER, CRASH_AT_SYNC, path);
 }

@@ -43,6 +43,7 @@ static inline struct call decode_call(const registers *r) {
 static inline long result_of(const registers *r) { return r->regs[0]; }
 static inline uint64_t instruction_pointer(const registers *r) { return r->pc; }
 static inline uint64_t stack_pointer(const registers *r) { return r->sp; }
+static inline uint64_t frame_pointer(const registers *r) { return r->regs[29]; }
 
 static inline registers with_call(registers r, struct call call) {
   r.regs[8] = call.number;
@@ -90,6 +91,20 @@ static inline bool can_single_step(uint32_t code) {
 
 /* Atomic instructions set no flags on aarch64. */
 static inline void clear_atomic_flags(pid_t tid, uint32_t code) { (void)tid, (void)code; }
+
+#define BREAKPOINT_CODE "\x00\x00\x20\xd4"
+#define BREAKPOINT_TRAP_CODE TRAP_BRKPT
+
+/* x0 to x30, sp, pc and cpsr; then v0 to v31, fpsr and fpcr. */
+static const struct register_range GDB_REGISTERS[] = {{NT_PRSTATUS, 0, 33 * 8 + 4}, {NT_PRFPREG, 0, 32 * 16 + 2 * 4}};
+
+/* Not implemented: aarch64 traps before the write, so the thread would have to be stepped over it. */
+static inline bool watch_words(pid_t tid, const uint64_t *addresses, size_t count) {
+  (void)tid, (void)addresses;
+  return count == 0;
+}
+
+static inline registers rewind_to_trap(registers r) { return r; }
 
 static inline long raw_syscall(long number, long first, long second) {
   register long x8 __asm__("x8") = number, x0 __asm__("x0") = first, x1 __asm__("x1") = second;

@@ -11,11 +11,14 @@
  *   HIDDEN_HWCAP2          the features that programs are not told of in their auxiliary vector
  *   CPU_SETUP_CALLS        made after each exec, they hide what differs between runs, if the machine can do that
  *   RANDOM_FUNCTION        the code of a function that returns four bytes from getrandom, if random-device.c is needed
+ *   BREAKPOINT_CODE        the instruction of a breakpoint, whose SIGTRAP has the si_code BREAKPOINT_TRAP_CODE
+ *   GDB_REGISTERS          the registers in the order in which gdb expects them
  */
 
 #include <elf.h>
 #include <linux/audit.h>
 #include <stdbool.h>
+#include <stddef.h>
 #include <string.h>
 #include <sys/prctl.h>
 #include <sys/ptrace.h>
@@ -45,6 +48,7 @@ static inline struct call decode_call(const registers *);
 static inline long result_of(const registers *);
 static inline uint64_t instruction_pointer(const registers *);
 static inline uint64_t stack_pointer(const registers *);
+static inline uint64_t frame_pointer(const registers *);
 
 static inline registers with_call(registers, struct call);
 static inline registers with_result(registers, long result);
@@ -60,6 +64,18 @@ static inline bool emulate_instruction(registers *, uint32_t code, struct clock_
 static inline bool can_single_step(uint32_t code);
 /* After an atomic instruction, clears flags that no program uses but that would hide a cycle from threads/spins.c. */
 static inline void clear_atomic_flags(pid_t tid, uint32_t code);
+
+/* Bytes of one of the kernel's register sets, such as NT_PRSTATUS. With the set 0, they are unavailable. */
+struct register_range {
+  int set;
+  size_t offset, length;
+};
+
+#define WATCHED_WORDS_MAX 4
+/* Makes writes to just these aligned words of 8 bytes raise SIGTRAP. Returns false if the processor cannot. */
+static inline bool watch_words(pid_t tid, const uint64_t *addresses, size_t count);
+/* Moves back to the breakpoint that has raised SIGTRAP. */
+static inline registers rewind_to_trap(registers);
 
 /* A system call without the C library. */
 static inline long raw_syscall(long number, long first, long second);

@@ -38,6 +38,7 @@ static inline struct call decode_call(const registers *r) {
 static inline long result_of(const registers *r) { return r->rax; }
 static inline uint64_t instruction_pointer(const registers *r) { return r->rip; }
 static inline uint64_t stack_pointer(const registers *r) { return r->rsp; }
+static inline uint64_t frame_pointer(const registers *r) { return r->rbp; }
 
 static inline registers with_call(registers r, struct call call) {
   r.rax = call.number;
@@ -134,6 +135,45 @@ static inline void clear_atomic_flags(pid_t tid, uint32_t code) {
   get_registers(tid, &r);
   r.eflags &= ~(PARITY | HALF_CARRY);
   set_registers(tid, r, NO_CALL);
+}
+
+#define BREAKPOINT_CODE "\xcc"
+#define BREAKPOINT_TRAP_CODE SI_KERNEL
+
+#define FULL(name) {NT_PRSTATUS, offsetof(registers, name), 8}
+#define HALF(name) {NT_PRSTATUS, offsetof(registers, name), 4}
+#define FLOATING(name, length) {NT_PRFPREG, offsetof(struct user_fpregs_struct, name), length}
+#define X87(index) FLOATING(st_space[4 * index], 10)
+static const struct register_range GDB_REGISTERS[] = {
+    FULL(rax), FULL(rbx), FULL(rcx), FULL(rdx), FULL(rsi), FULL(rdi), FULL(rbp), FULL(rsp),
+    FULL(r8), FULL(r9), FULL(r10), FULL(r11), FULL(r12), FULL(r13), FULL(r14), FULL(r15),
+    FULL(rip), HALF(eflags), HALF(cs), HALF(ss), HALF(ds), HALF(es), HALF(fs), HALF(gs),
+    X87(0), X87(1), X87(2), X87(3), X87(4), X87(5), X87(6), X87(7),
+    // The control registers of the x87, which the kernel has in another format.
+    {0, 0, 32},
+    FLOATING(xmm_space, 256), FLOATING(mxcsr, 4), FULL(orig_rax), FULL(fs_base), FULL(gs_base)};
+#undef FULL
+#undef HALF
+#undef FLOATING
+#undef X87
+
+static inline bool set_debug_register(pid_t tid, size_t index, uint64_t value) {
+  return ptrace(PTRACE_POKEUSER, tid, offsetof(struct user, u_debugreg) + index * sizeof value, value) == 0;
+}
+
+static inline bool watch_words(pid_t tid, const uint64_t *addresses, size_t count) {
+  const uint64_t CONTROL_REGISTER = 7, ENABLED = 1, WRITES_OF_8_BYTES = 9 << 16;
+  uint64_t control = 0;
+  for (size_t i = 0; i < count; i++) {
+    if (!set_debug_register(tid, i, addresses[i])) return false;
+    control |= ENABLED << 2 * i | WRITES_OF_8_BYTES << 4 * i;
+  }
+  return set_debug_register(tid, CONTROL_REGISTER, control);
+}
+
+static inline registers rewind_to_trap(registers r) {
+  r.rip--;
+  return r;
 }
 
 static inline long raw_syscall(long number, long first, long second) {

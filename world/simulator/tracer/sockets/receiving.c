@@ -10,7 +10,8 @@
  */
 #define UNREPORTED_BYTES_MAX 1024
 
-static void consume_bytes(struct socket *socket, size_t length) {
+static void consume_bytes(struct thread *thread, struct socket *socket, size_t length) {
+  if (length > 0) record_transfer(thread, IO_RECEIVE, socket->id, socket->received.data + socket->read_offset, length);
   socket->read_offset += length;
   socket->total_read += length;
   if (socket->total_read - socket->reported_read <= UNREPORTED_BYTES_MAX) return;
@@ -59,7 +60,7 @@ void receive_buffers(struct thread *thread, struct socket *socket) {
   int64_t needed = flags & MSG_WAITALL ? requested : MIN(requested, socket->options.settings.low_water);
   ssize_t copied = copy_to_tracee(thread, socket, &buffers);
   if (copied < 0) return answer_call(thread, thread->transferred > 0 ? thread->transferred : -EFAULT);
-  if (!(flags & MSG_PEEK)) consume_bytes(socket, copied);
+  if (!(flags & MSG_PEEK)) consume_bytes(thread, socket, copied);
   // A thread that gets data is not busy-polling, and must not be throttled.
   if (!(flags & MSG_PEEK) && copied > 0) thread->empty_polls = 0;
   thread->transferred += copied;

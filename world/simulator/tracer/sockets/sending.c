@@ -66,6 +66,7 @@ static void finish_sending(struct thread *thread, struct socket *socket, ssize_t
   if (check_crash_before_send(thread, socket->peer_node)) return;
   bool has_more = socket->options.is_corked || (message_flags(thread) & MSG_MORE);
   advance_time(SEND_NS);
+  record_transfer(thread, IO_SEND, socket->id, outgoing.data, copied);
   memcpy(report_call(SOCKET_CALL_SEND, socket, has_more, 0, copied), outgoing.data, copied);
   socket->unacknowledged += copied;
   thread->transferred += copied;

@@ -119,6 +119,7 @@ void on_thread_exit(struct thread *thread) {
 void on_process_exit(struct thread *thread) { abandon_all_futexes(thread->process); }
 
 static void end_process(struct process *process, int status) {
+  report_exit_to_gdb(process, status);
   process->has_ended = true;
   close(process->pidfd);
   drop_fd_copies(process);

@@ -66,6 +66,7 @@ static void rewrite_auxiliary_vector(struct thread *thread) {
     if (entry->a_type == AT_NULL) break;
     if (entry->a_type == AT_RANDOM) write_random(thread, entry->a_un.a_val, 16);
     if (entry->a_type == AT_HWCAP2) entry->a_un.a_val &= ~HIDDEN_HWCAP2;
+    if (entry->a_type == AT_ENTRY) thread->process->entry_address = entry->a_un.a_val;
     if (entry->a_type == AT_ENTRY) replace_random_device(thread, entry->a_un.a_val);
     if (is_server() && entry->a_type == AT_EXECFN) restore_program_name(thread, entry->a_un.a_val);
     if (is_server() && entry->a_type >= AT_UID && entry->a_type <= AT_EGID) entry->a_un.a_val = USER_ID;
@@ -92,6 +93,7 @@ void on_exec(struct thread *thread) {
   thread->id = process->id;
   thread->clear_child_tid = 0;
   thread->calls = 0;
+  report_exec_to_gdb(process);
   note_executed(thread);
   drop_fd_copies(process);
   delete_timers(process);
@@ -102,6 +104,7 @@ void on_exec(struct thread *thread) {
   if (is_server()) map_scratch(thread);
   rewrite_auxiliary_vector(thread);
   prepare_go(thread);
+  record_executable(process);
   process->has_long_turns = needs_long_turns(process);
   program->has_executed = true;
 }

@@ -66,7 +66,7 @@ bool emulate_trapped_instruction(struct thread *thread) {
   return true;
 }
 
-static int resume_and_wait(struct thread *thread, int request, struct watchdog *watchdog) {
+int resume_and_wait(struct thread *thread, int request, struct watchdog *watchdog) {
   if (ptrace(request, thread->tid, NULL, (long)thread->signal_to_deliver) != 0) end_program_with(OUTCOME_LOST, errno);
   thread->signal_to_deliver = 0;
   while (program->outcome == OUTCOME_WAITING) {
@@ -91,7 +91,7 @@ int run_until_stop(struct thread *thread, int request) {
   for (;;) {
     bool may_spin = watchdog.detects_spins && (watchdog.spin_checks > 0 || thread->spin.was_parked);
     int status = may_spin ? park_if_spinning(thread, watchdog.spin_checks) : 0;
-    if (status == 0) status = resume_and_wait(thread, request, &watchdog);
+    if (status == 0) status = resume_under_debugger(thread, request, &watchdog);
     // The watchdog's SIGSTOP only asks for a spin check, so it is swallowed.
     if (!thread->is_stop_pending || !is_stopped_by(status, SIGSTOP)) return status;
     thread->is_stop_pending = false;

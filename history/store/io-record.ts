@@ -1,0 +1,57 @@
+/**
+ * Packs a trial's I/O events into one row of the results database. They are always read together, and repeat each other
+ * so much that they compress far better together than one by one.
+ */
+
+import { gunzipSync, gzipSync } from 'node:zlib';
+import type { CallFrame, IoEvent, IoRecord } from '../io-events.ts';
+
+/** Both columns are compressed with gzip. */
+export interface IoRecordRow {
+  /** An `EventListing` as JSON. */
+  readonly listing: Buffer;
+  /** The bytes of all events, one after the other. */
+  readonly payloads: Buffer;
+}
+
+interface EventListing {
+  readonly total: number;
+  readonly stacks: readonly (readonly CallFrame[])[];
+  /** Here `stack` is an index into `stacks`, and `bytes` is a count. The other fields are those of an `IoEvent`. */
+  readonly events: readonly { readonly stack: number | undefined; readonly bytes: number | undefined }[];
+}
+
+const UNPACKED_BYTES_MAX = 64 * 2 ** 20;
+
+export const unpackColumn = (column: Buffer): Buffer => gunzipSync(column, { maxOutputLength: UNPACKED_BYTES_MAX });
+
+export function packIoRecord({ events, total }: IoRecord): IoRecordRow {
+  const stacks = [...new Set(events.flatMap(({ stack }) => (stack === undefined ? [] : [stack])))];
+  const stackIndexes = new Map(stacks.map((stack, index) => [stack, index]));
+  const listing: EventListing = {
+    total,
+    stacks,
+    events: events.map((event) => ({
+      ...event,
+      stack: event.stack && stackIndexes.get(event.stack),
+      bytes: 'bytes' in event ? event.bytes.length : undefined,
+    })),
+  };
+  const payloads = events.map((event) => ('bytes' in event ? event.bytes : '')).join('');
+  return { listing: gzipSync(JSON.stringify(listing)), payloads: gzipSync(Buffer.from(payloads, 'latin1')) };
+}
+
+export function unpackIoRecord(row: IoRecordRow): IoRecord {
+  const listing: EventListing = JSON.parse(String(unpackColumn(row.listing)));
+  const payloads = unpackColumn(row.payloads);
+  let end = 0;
+  const events = listing.events.map(({ stack, bytes, ...fields }) => {
+    end += bytes ?? 0;
+    return {
+      ...fields,
+      ...(bytes !== undefined && { bytes: payloads.toString('latin1', end - bytes, end) }),
+      ...(stack !== undefined && { stack: listing.stacks[stack] }),
+    } as IoEvent;
+  });
+  return { events, total: listing.total };
+}

@@ -1,0 +1,70 @@
+/** Shows and searches the bytes and stacks of I/O events. Bytes are held as Latin-1 text, one character for each. */
+
+import { type CallFrame, type IoRecord, isTruncated } from '../../history/io-events.ts';
+import { formatCount, pluralize } from '../wording.ts';
+
+const SHORT_ESCAPES: { readonly [byte: string]: string } = { '\n': '\\n', '\r': '\\r', '\t': '\\t', '\\': '\\\\' };
+/** A shorter piece of base64 would occur by chance. */
+const BASE64_CHARS_MIN = 6;
+const LISTED_GAPS_MAX = 4;
+
+/** Returns printable ASCII on one line. */
+export function escapeBytes(bytes: string): string {
+  return bytes.replace(
+    /[^ -~]|\\/g,
+    (byte) => SHORT_ESCAPES[byte] ?? `\\x${byte.charCodeAt(0).toString(16).padStart(2, '0')}`,
+  );
+}
+
+export const encodeAsBytes = (text: string): string =>
+  Array.from(new TextEncoder().encode(text), (byte) => String.fromCharCode(byte)).join('');
+
+/**
+ * The base64 of some bytes at each of the three alignments. The forms lack the characters that also depend on
+ * neighbouring bytes, so they also match if the first or last byte differs.
+ */
+export function listBase64Forms(bytes: string): string[] {
+  return [0, 1, 2].map((shift) =>
+    btoa(' '.repeat(shift) + bytes).slice(Math.ceil((shift * 4) / 3), Math.floor(((shift + bytes.length) * 4) / 3)),
+  );
+}
+
+/** The bytes by which a text can be found: its UTF-8, and then its base64. */
+export function listByteForms(text: string): string[] {
+  const bytes = encodeAsBytes(text);
+  return [bytes, ...listBase64Forms(bytes).filter((form) => form.length >= BASE64_CHARS_MIN)];
+}
+
+/** Returns the bytes, followed by the decoding of each word in them that may be base64. A search in this is exact. */
+export function appendDecodedBase64(bytes: string): string {
+  const words = (bytes.match(/[A-Za-z\d+/]{2,}={0,2}/g) ?? []).filter((word) => word.length % 4 === 0);
+  return [bytes, ...words.map((word) => atob(word))].join('\n');
+}
+
+/** The packages of Go's standard library through which I/O passes. A module's own name need not have a dot. */
+const STANDARD_PACKAGE =
+  /^(?:archive|bufio|bytes|compress|context|crypto|database|encoding|fmt|html|internal|io|log|mime|net|os|reflect|runtime|strings|sync|syscall|text|time|vendor)[./]/;
+
+/** Leaves out Go's standard library. */
+export const selectOwnFrames = (stack: readonly CallFrame[]): CallFrame[] =>
+  stack.filter((frame) => !STANDARD_PACKAGE.test(frame.function));
+
+/** Such as "raft.go:249". */
+export const formatFrame = ({ file, line }: CallFrame): string => `${file.slice(file.lastIndexOf('/') + 1)}:${line}`;
+
+/** Says what the record has left out. Null if it is complete. */
+export function describeOmissions({ events, total }: IoRecord): string | null {
+  const gaps = [...events, { number: total + 1 }].flatMap(({ number }, index) => {
+    const first = (events[index - 1]?.number ?? 0) + 1;
+    if (first === number) return [];
+    return first === number - 1 ? `#${first}` : `#${first} to #${number - 1}`;
+  });
+  const listed = gaps.slice(0, LISTED_GAPS_MAX).join(', ') + (gaps.length > LISTED_GAPS_MAX ? ' and more' : '');
+  const truncatedCount = events.filter(isTruncated).length;
+  const sentences = [
+    gaps.length > 0 &&
+      `The record keeps ${formatCount(events.length)} of ${pluralize(total, 'event')}, and leaves out ${listed}.`,
+    truncatedCount > 0 && `Only the first bytes of ${pluralize(truncatedCount, 'large event')} were recorded.`,
+  ];
+  return sentences.filter(Boolean).join(' ') || null;
+}

@@ -1,0 +1,107 @@
+import { readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { describe, expect, it, onTestFinished } from 'vitest';
+import { quoteForPosixShell } from '../../../../../runtime/shell-quoting.ts';
+import { resolveInterpreter } from '../../../../../world/simulator/programs/interpreter.ts';
+import { IO_EVENT_BYTES_MAX } from '../../../../../world/simulator/protocol/constants.ts';
+import type { ServerPlan } from '../../../../../world/simulator/servers/plan.ts';
+import type { CrashLocation, DiskCounts } from '../../../../../world/world.ts';
+import { lacks, lacksPtrace } from '../../../../needs.ts';
+import { simulatedShells } from '../shell-nodes.ts';
+
+const PRELUDE = `
+import _socket, _thread, time
+from os import *
+log = open('log', O_RDWR | O_CREAT)
+s = _socket.socket()
+print('ready', flush=True)
+time.sleep(0.1)`;
+const ACCEPT = "s.bind(('127.0.0.1', 12000)); s.listen(); peer = s._accept()[0]";
+const CONNECT = "s.connect(('127.0.0.1', 12000))";
+
+/** Starts a node for each piece of Python, which begins a moment after the node is ready. */
+async function startNodes(scripts: readonly string[], plan: Partial<ServerPlan> = {}) {
+  const command = resolveInterpreter(['python3', '-IS', 'node.py']).map(quoteForPosixShell).join(' ');
+  const programs = Object.fromEntries(scripts.map((_, index) => [`n${index + 1}`, [command]]));
+  const shells = await simulatedShells(programs, { recordsIo: true, ...plan });
+  const { world, act, folderOf } = shells;
+  onTestFinished(() => world.stop());
+  for (const [index, node] of world.nodes.entries()) {
+    writeFileSync(join(folderOf(node), 'node.py'), [PRELUDE, scripts[index], 'time.sleep(99)'].join('\n'));
+    await act((done) => world.crashes.restart(node, done));
+  }
+  return {
+    ...shells,
+    runOneSecond: () => act<void>((done) => world.clock.after(1e9, done)),
+    listEvents: () => world.simulated.io()?.events,
+  };
+}
+
+describe.skipIf((await lacksPtrace()) || lacks('python3'))('recorded I/O events', () => {
+  it('follow bytes from a peer to the disk, repeat exactly, and leave the trace as it is', async () => {
+    const run = async (recordsIo: boolean) => {
+      const { world, act, runOneSecond, listEvents } = await startNodes(
+        [`${ACCEPT}; writev(log, [read(peer, 1), read(peer, 1)]); fsync(log)`, `${CONNECT}; s.send(b'a\\xff')`],
+        { recordsIo },
+      );
+      await runOneSecond();
+      await act((done) => world.crashes.kill('n1', done));
+      return { events: listEvents(), trace: world.simulated.traceHash() };
+    };
+    const first = await run(true);
+    expect(first.events).toMatchObject([
+      { number: 1, kind: 'send', node: 'n2', peer: 'n1', connection: 1, offset: 0, bytes: 'a\xff' },
+      { number: 2, kind: 'receive', node: 'n1', peer: 'n2', connection: 1, offset: 0, bytes: 'a' },
+      { number: 3, kind: 'receive', offset: 1, bytes: '\xff' },
+      { number: 4, kind: 'write', file: 'log', offset: 0, bytes: 'a\xff', end: { after: 4 } },
+      { number: 5, kind: 'sync', file: 'log', end: { after: 5 } },
+      { number: 6, kind: 'kill', node: 'n1', isPowerCut: false },
+    ]);
+    expect(await run(true)).toEqual(first);
+    expect(await run(false)).toEqual({ events: undefined, trace: first.trace });
+  });
+
+  it('include a write that an answer overtook, and that never ended', async () => {
+    const { world, act, listEvents } = await startNodes([
+      `${ACCEPT}; _thread.start_new_thread(write, (log, b'late')); time.sleep(0.0003); write(peer, b'ok')`,
+      CONNECT,
+    ]);
+    await act<CrashLocation | null>((done) =>
+      world.crashPoints.arm('n1', { call: 'send', when: 'after', count: 1 }, 1e9, done),
+    );
+    await act((done) => world.crashes.kill('n1', done));
+    expect(listEvents()).toMatchObject([
+      { kind: 'write', bytes: 'late', end: null },
+      { kind: 'send' },
+      { kind: 'kill' },
+    ]);
+  });
+
+  it.each([null, 1, 2, 3])('mark exactly the bytes that a power cut lost, with the tear %s', async (tearSeed) => {
+    const { world, act, folderOf, runOneSecond, listEvents } = await startNodes(
+      ["write(log, b's'); fsync(log); rename('log', 'new'); sync()\nfor _ in range(5): write(log, b'u' * 2000)"],
+      { equipment: ['mount'] },
+    );
+    await runOneSecond();
+    await act((done) => world.power.cut('n1', tearSeed, done));
+    const size = readFileSync(join(folderOf('n1'), 'new')).length;
+    const writes = listEvents()?.filter((event) => event.kind === 'write') ?? [];
+    expect(writes).toHaveLength(6);
+    for (const { offset, length, lost } of writes)
+      expect(lost?.ranges).toEqual(offset + length > size ? [[Math.max(offset, size), offset + length]] : undefined);
+    expect(listEvents()?.at(-1)).toMatchObject({ kind: 'kill', isPowerCut: true });
+  });
+
+  it('give the error of a call, and the length of a write that is too large to keep', async () => {
+    const { world, act, runOneSecond, listEvents } = await startNodes(
+      ["try: write(open('log', O_RDWR | O_DSYNC), b'x' * 100000)\nexcept OSError: pass"],
+      { equipment: ['mount'] },
+    );
+    await act<DiskCounts>((done) => world.fileSystems.setFault('n1', { kind: 'sync-error' }, done));
+    await runOneSecond();
+    expect(listEvents()).toMatchObject([
+      { kind: 'write', length: 100_000, bytes: 'x'.repeat(IO_EVENT_BYTES_MAX) },
+      { kind: 'sync', end: { error: 'EIO' } },
+    ]);
+  });
+});

@@ -1,0 +1,42 @@
+/** Where a simulation stops for a debugger. A stop changes neither the order of events nor the trace. */
+
+import type { NodeId } from '../world.ts';
+
+export interface StoppedProcess {
+  /** The kernel's id, not the one that the program sees. */
+  readonly pid: number;
+  /** The Unix socket on which the tracer waits for gdb. If a connection just closes, the simulation goes on. */
+  readonly socket: string;
+}
+
+/** For servers, which the tracer stops (tracer/debugger/). */
+export interface GdbStop {
+  /** The number of an I/O event. */
+  readonly event: number;
+  /** The thread blocks after this call, until gdb lets the server go on. */
+  onStopped(process: StoppedProcess): void;
+}
+
+/** An event that a hosted node is about to handle. */
+export interface NodeDelivery {
+  /** Counts all events of the world, from 1. */
+  readonly event: number;
+  readonly at: number;
+  readonly node: NodeId;
+  /** The id of a client's request, or null for another kind of event. */
+  readonly request: number | null;
+}
+
+/** Gets the function that is about to handle an event. */
+export type HandlerListener = (handler: unknown) => void;
+
+/**
+ * For hosted nodes, which run in this process. It is asked before each of their events, and returns a listener for the
+ * one at which to stop. `operation` is the index of the call that a request belongs to.
+ */
+export type InspectorStop = (delivery: NodeDelivery, operation: number | null) => HandlerListener | undefined;
+
+export interface DebugStops {
+  readonly gdb?: GdbStop;
+  readonly inspector?: InspectorStop;
+}

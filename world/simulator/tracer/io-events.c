@@ -1,0 +1,106 @@
+/*
+ * Numbers the sends, receives, writes, syncs and kills of all servers and clients, and reports them to the simulator
+ * (servers/io/recorder.ts) if it has asked for them. Recording takes no virtual time and draws nothing, so a run is the
+ * same with and without it.
+ */
+
+#include "tracer.h"
+
+static bool is_recording;
+
+void on_io_record(const struct record *record, const char *data) {
+  (void)record, (void)data;
+  is_recording = true;
+}
+
+/* `thread` is stopped in the call that makes the event. It is null for a kill, which has yet to happen. */
+static int64_t number_event(struct thread *thread) {
+  static int64_t count;
+  stop_if_debugged_event(++count, thread);
+  return count;
+}
+
+static void emit_with_data(struct record record, const void *data) { memcpy(emit_record(record), data, record.length); }
+
+/* Runs after each exec. The address of the entry point tells where the executable was loaded. */
+void record_executable(const struct process *process) {
+  if (!is_recording || !process->is_go) return;
+  char link[32], path[PATH_MAX];
+  snprintf(link, sizeof link, "/proc/%d/exe", process->pid);
+  ssize_t length = readlink(link, path, sizeof path);
+  struct record record = {SUBJECT_IO, IO_EXECUTABLE, MAX(length, 0), .values = {process->id, process->entry_address}};
+  emit_with_data(record, path);
+}
+
+/* Go keeps frame pointers. On both processors, one points to the caller's, which the return address follows. */
+static void emit_go_stack(const struct thread *thread) {
+  uint64_t addresses[STACK_FRAMES_MAX];
+  struct {
+    uint64_t caller, return_address;
+  } frame = {frame_pointer(&thread->registers), 0};
+  size_t count = 0;
+  while (count < STACK_FRAMES_MAX && read_memory(thread, frame.caller, &frame, sizeof frame))
+    addresses[count++] = frame.return_address;
+  struct record record = {SUBJECT_IO, IO_STACK, count * sizeof *addresses, .values = {thread->process->id}};
+  emit_with_data(record, addresses);
+}
+
+/* Returns the event's number. The caller must emit its record next, because the stack belongs to that. */
+static int64_t begin_event(struct thread *thread) {
+  if (thread->process->is_go) emit_go_stack(thread);
+  return number_event(thread);
+}
+
+void record_transfer(struct thread *thread, enum io_report kind, int socket_id, const char *data, size_t length) {
+  if (!is_recording) return;
+  int64_t number = begin_event(thread);
+  struct record record = {SUBJECT_IO, kind, MIN(length, IO_EVENT_BYTES_MAX), .values = {number, socket_id, length}};
+  emit_with_data(record, data);
+}
+
+/* The record's data are the path, a NUL, and as many of the bytes as are kept and can be read. */
+static void emit_write(const struct thread *thread, enum io_report kind, const char *path,
+                       const struct file_write *write) {
+  static char bytes[IO_EVENT_BYTES_MAX];
+  struct iovec local = {bytes, MIN(write->length, sizeof bytes)};
+  ssize_t copied = process_vm_readv(thread->tid, &local, 1, write->parts, write->count, 0);
+  if (copied < 0) copied = 0;
+  struct record record = {SUBJECT_IO, kind, strlen(path) + 1 + copied,
+                          .values = {thread->write_event, write->offset, MIN(write->length, INT32_MAX)}};
+  memcpy(stpcpy(emit_record(record), path) + 1, bytes, copied);
+}
+
+void record_write_begin(struct thread *thread, const char *path, const struct file_write *write) {
+  if (!is_recording || write->length == 0) return;
+  thread->write_event = begin_event(thread);
+  emit_write(thread, IO_WRITE, path, write);
+}
+
+/* Reports the bytes and their offset again, because other threads may have changed both while the write waited. */
+void record_write_end(struct thread *thread, const char *path, const struct file_write *write) {
+  if (thread->write_event != 0) emit_write(thread, IO_WRITTEN, path, write);
+  thread->write_event = 0;
+}
+
+void record_sync_begin(struct thread *thread, const char *path) {
+  if (!is_recording) return;
+  thread->sync_event = begin_event(thread);
+  emit_with_data((struct record){SUBJECT_IO, IO_SYNC, strlen(path), .values = {thread->sync_event}}, path);
+}
+
+static void end_event(int64_t *number, int error) {
+  if (*number != 0) emit_record((struct record){SUBJECT_IO, IO_ENDED, 0, .values = {*number, error}});
+  *number = 0;
+}
+
+/* Ends the events of the thread's call, with an errno or 0. A write with O_SYNC has two. */
+void record_call_end(struct thread *thread, int error) {
+  end_event(&thread->write_event, error);
+  end_event(&thread->sync_event, error);
+}
+
+void record_kill(void) {
+  // Only a running program has a clock.
+  if (is_recording && program->clock != NULL)
+    emit_record((struct record){SUBJECT_IO, IO_KILL, 0, .values = {number_event(NULL)}});
+}
