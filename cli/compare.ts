@@ -31,7 +31,7 @@ import { withInterruptibleRunner } from './interruptible.ts';
 import { formatGapLines } from './output/gap-lines.ts';
 import { formatExamples, type HelpExample } from './output/help-text.ts';
 import { formatTableLines, print, printJson, printProblem, printStderr } from './output/print.ts';
-import { createProgressLine } from './output/progress.ts';
+import { createProgressListener, createStatusLine } from './output/progress.ts';
 import { formatViolations } from './output/violation-lines.ts';
 import { reexecInPrivateNetwork } from './private-network.ts';
 
@@ -125,19 +125,18 @@ async function runCompare(names: readonly string[], flags: CompareFlags): Promis
 async function runTrials(
   names: readonly string[],
   specs: readonly CompleteSpec[],
-  { quiet }: CompareFlags,
+  flags: CompareFlags,
   { runner, signal, store: database }: { runner: Runner; signal: AbortSignal; store: ResultsDatabase },
 ) {
   const trials: SystemResult[] = [];
   const tally = new Tally({ needed: specs.length });
-  let line = createProgressLine(process.stderr);
+  const line = createStatusLine(process.stderr, flags);
+  let showProgress = createProgressListener(line);
   function* announceSpecs(): Generator<CompleteSpec> {
     for (const [index, spec] of specs.entries()) {
-      if (!quiet)
-        printStderr(
-          `${formatSystemName(names[index] as string)} (${index + 1} of ${specs.length}), seed ${spec.seed}\n`,
-        );
-      line = createProgressLine(process.stderr);
+      const title = `${formatSystemName(names[index] as string)} (${index + 1} of ${specs.length}), seed ${spec.seed}`;
+      line.show(() => title, title);
+      showProgress = createProgressListener(line, `${title}: `);
       yield spec;
     }
   }
@@ -158,9 +157,9 @@ async function runTrials(
       );
     }
   };
-  const onEvent = (event: TrialEvent): void => void ('progress' in event && !quiet && line.update(event.progress));
+  const onEvent = (event: TrialEvent): void => void ('progress' in event && showProgress(event.progress));
   const executor = runner.executor('processes', { purpose: 'single', store: database, onEvent });
-  await runSeries(announceSpecs(), executor, { tally, signal, onTrial });
+  await runSeries(announceSpecs(), executor, { tally, signal, onTrial }).finally(line.clear);
   return { tally, trials };
 }
 

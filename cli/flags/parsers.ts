@@ -3,7 +3,7 @@
  * expected.
  */
 
-import { type Command, InvalidArgumentError } from 'commander';
+import { type Command, InvalidArgumentError, Option } from 'commander';
 import { parseColumns } from '../../history/formats/dialect/columns.ts';
 import type { Json } from '../../history/operation.ts';
 import { OUTCOMES, type TrialOutcome } from '../../history/trial-records.ts';
@@ -82,12 +82,16 @@ export interface OutputFlags {
   readonly store: string;
   readonly json?: boolean;
   readonly quiet?: boolean;
+  readonly verbose?: boolean;
 }
+
+export const createVerboseOption = (): Option => new Option('--verbose', 'print all details, and more progress');
 
 /** For commands that run trials. `json` says what `--json` prints. */
 export function addOutputFlags(command: Command, json = 'one JSON object'): Command {
   return command
     .option('--store <dir>', 'the results folder, for trials and their reports', DEFAULT_RESULTS_FOLDER)
     .option('--json', `print ${json} instead of text`)
+    .addOption(createVerboseOption())
     .option('--quiet', 'no progress on standard error');
 }

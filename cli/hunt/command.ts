@@ -67,7 +67,7 @@ const FLAG_GROUPS = {
   'What to test:': 'system node set workload no-deletes model expect hold-time no-invariants bug config',
   'Each trial:': 'faults nodes time world start-time recovery-time network',
   'Where trials run:': 'threads queue',
-  'Output:': 'store json quiet help',
+  'Output:': 'store json verbose quiet help',
 };
 
 const EXAMPLES: readonly HelpExample[] = [
@@ -306,7 +306,7 @@ async function storeFinds(
   if (first === undefined) return { kept: [], error: null };
   const isSlow = slowPlanOf(huntPartOf(options.parts, first)) !== null;
   const shrinkMs = flags.shrink ? (isAllBugs ? SHRINK_BUDGET_ALL_MS : SHRINK_BUDGET_MS[isSlow ? 'slow' : 'quick']) : 0;
-  const line = createStatusLine(process.stderr, flags.quiet === true);
+  const line = createStatusLine(process.stderr, flags);
   const onProgress = (text: string): void => line.show(() => `shrinking: ${text}`);
   const onStored = ({ find, sentence }: KeptFind): void => {
     if (isSlow && shrinkMs > 0 && find === violations[0] && !flags.quiet)

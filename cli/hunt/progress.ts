@@ -29,7 +29,7 @@ export async function huntWithProgress(parts: HuntParts, context: HuntCommandCon
   const { flags, runner, signal, cutoff, tally, senders } = context;
   const { queue: url, keepGoing = false, seed: from, seeds: seedsMax = null, budget: budgetMs = null } = flags;
   const limits = { from, seedsMax, budgetMs, keepGoing, signal, cutoff, tally };
-  const line = createStatusLine(process.stderr, flags.quiet === true);
+  const line = createStatusLine(process.stderr, flags);
   const notify = (text: string): void => {
     line.clear();
     printProblem(text);

@@ -1,80 +1,66 @@
 /**
- * Shows a trial's progress on standard error. A terminal gets one updating line; other outputs get a line every five
- * seconds.
+ * Shows progress on standard error. A terminal gets one line that updates. A log gets a line when something changes,
+ * and one each half minute.
  */
 
 import { escapeToOneLine } from '../../runtime/escape-invisible.ts';
 import type { TrialProgress } from '../../trial/phases/driver.ts';
 
-const PLAIN_INTERVAL_MS = 5000;
-const TERMINAL_INTERVAL_MS = 100;
+const INTERVAL_MS = { terminal: 100, verboseLog: 5000, log: 30_000 };
 const ERASE_LINE = '\r\x1b[2K';
 
-export interface ProgressLine {
-  update(progress: TrialProgress): void;
-  /** Erases the line before other output is printed. */
-  clear(): void;
+interface ProgressFlags {
+  readonly quiet?: boolean;
+  readonly verbose?: boolean;
 }
 
-export function createProgressLine(stream: NodeJS.WriteStream): ProgressLine {
-  let lastPrintedAtMs = 0;
-  let lastOperations = 0;
-  let lastElapsedNs = 0;
-  let isShown = false;
-  return {
-    update(progress) {
-      const now = Date.now();
-      if (!stream.isTTY && now - lastPrintedAtMs < PLAIN_INTERVAL_MS) return;
-      const operations = progress.ok + progress.fail + progress.info;
-      // The counts fall when a simulation restarts from the beginning.
-      if (operations < lastOperations) {
-        lastOperations = 0;
-        lastElapsedNs = 0;
-      }
-      const seconds = Math.max(0.001, (progress.elapsedNs - lastElapsedNs) / 1e9);
-      const line = escapeToOneLine(describeProgress(progress, Math.round((operations - lastOperations) / seconds)));
-      lastPrintedAtMs = now;
-      lastOperations = operations;
-      lastElapsedNs = progress.elapsedNs;
-      isShown = true;
-      if (stream.isTTY) stream.write(`${ERASE_LINE}${line.slice(0, (stream.columns || 80) - 1)}`);
-      else stream.write(`${line}\n`);
-    },
-    clear() {
-      if (isShown && stream.isTTY) stream.write(ERASE_LINE);
-    },
-  };
-}
-
-function describeProgress(progress: TrialProgress, perSecond: number): string {
-  const elapsed = `${(progress.elapsedNs / 1e9).toFixed(1).padStart(5)} s`;
-  const counts = `${progress.ok} ok, ${progress.fail} fail, ${progress.info} info`;
-  const faults = progress.faults.length === 0 ? 'no fault' : progress.faults.join('; ');
-  // 'ordeal' is the main phase, in which clients and the nemesis run.
-  const phase = progress.phase === 'ordeal' ? faults : progress.phase;
-  return `${elapsed}  ${perSecond} ops/s  ${counts}  leader ${progress.leader ?? '—'}  ${phase}`;
-}
-
-/**
- * A progress line for work other than a trial. It updates in place on a terminal, and is printed periodically
- * elsewhere.
- */
 export interface StatusLine {
-  show(text: () => string): void;
+  /** Sets the line's text. A log gets it at once if `state` is given, and differs from the last one. */
+  show(text: () => string, state?: string): void;
+  /** Erases the line before other output is printed, and stops it until the next `show`. */
   clear(): void;
 }
 
-export function createStatusLine(stream: NodeJS.WriteStream, quiet: boolean): StatusLine {
-  let lastPrintedAtMs = Date.now();
-  return {
-    show(text) {
-      const now = Date.now();
-      if (quiet || now - lastPrintedAtMs < (stream.isTTY ? TERMINAL_INTERVAL_MS : PLAIN_INTERVAL_MS)) return;
-      lastPrintedAtMs = now;
-      stream.write(stream.isTTY ? `${ERASE_LINE}${text().slice(0, Math.max(20, stream.columns - 1))}` : `${text()}\n`);
-    },
-    clear() {
-      if (!quiet && stream.isTTY) stream.write(ERASE_LINE);
-    },
+export function createStatusLine(stream: NodeJS.WriteStream, { quiet, verbose }: ProgressFlags): StatusLine {
+  const logIntervalMs = verbose ? INTERVAL_MS.verboseLog : INTERVAL_MS.log;
+  const intervalMs = stream.isTTY ? INTERVAL_MS.terminal : logIntervalMs;
+  let dueAtMs = stream.isTTY || verbose ? 0 : Date.now() + intervalMs;
+  let lastState: string | undefined;
+  let timer: NodeJS.Timeout | undefined;
+  const show = (text: () => string, state = lastState): void => {
+    if (quiet) return;
+    if (Date.now() >= dueAtMs || state !== lastState) {
+      const line = escapeToOneLine(text());
+      stream.write(stream.isTTY ? ERASE_LINE + line.slice(0, (stream.columns || 80) - 1) : `${line}\n`);
+      dueAtMs = Date.now() + intervalMs;
+      lastState = state;
+    }
+    // A slow trial may report nothing for minutes.
+    clearTimeout(timer);
+    timer = setTimeout(show, Math.max(0, dueAtMs - Date.now()), text).unref();
+  };
+  const clear = (): void => {
+    if (timer !== undefined && stream.isTTY) stream.write(ERASE_LINE);
+    clearTimeout(timer);
+    timer = undefined;
+  };
+  return { show, clear };
+}
+
+/** Returns a listener that shows a trial's progress on `line`, with the rate since its previous call. */
+export function createProgressListener(line: StatusLine, prefix = ''): (progress: TrialProgress) => void {
+  const start = { operations: 0, elapsedNs: 0 };
+  let last = start;
+  return ({ ok, fail, info, elapsedNs, faults, leader, phase }) => {
+    const operations = ok + fail + info;
+    // The counts fall when a trial starts again.
+    if (operations < last.operations) last = start;
+    const perSecond = Math.round((operations - last.operations) / Math.max(0.001, (elapsedNs - last.elapsedNs) / 1e9));
+    last = { operations, elapsedNs };
+    const elapsed = `${(elapsedNs / 1e9).toFixed(1).padStart(5)} s`;
+    // 'ordeal' is the main phase, in which clients and the nemesis run.
+    const activity = phase === 'ordeal' ? faults.join('; ') || 'no fault' : phase;
+    const counts = `${ok} ok, ${fail} fail, ${info} info`;
+    line.show(() => `${prefix}${elapsed}  ${perSecond} ops/s  ${counts}  leader ${leader ?? '—'}  ${activity}`);
   };
 }

@@ -81,7 +81,7 @@ async function reproduceInSimulator(context: Context): Promise<SearchResult> {
   const whyUnavailable = whyNotSimulatable(trial);
   if (whyUnavailable !== null) throw new InputError(`--world simulator: ${whyUnavailable}`);
   const tally = new Tally();
-  const line = createStatusLine(process.stderr, flags.quiet === true);
+  const line = createStatusLine(process.stderr, flags);
   const { found, trials, problem } = await searchInSimulator(trial, oracle, {
     ...context,
     tally,
@@ -104,7 +104,7 @@ async function reproduceOnProcesses({
   runner,
   signal,
 }: Context): Promise<SearchResult> {
-  const line = createStatusLine(process.stderr, flags.quiet === true);
+  const line = createStatusLine(process.stderr, flags);
   const sampleSize = flags.tries ?? PROCESS_TRIES;
   const { tries, same, trials } = await rerun(convertSpecToProcesses(database, trial), sampleSize, {
     runner,

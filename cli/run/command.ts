@@ -22,7 +22,7 @@ import { addSpecFlags, createNetworkOption } from '../flags/spec.ts';
 import { withInterruptibleRunner } from '../interruptible.ts';
 import { formatExamples, type HelpExample } from '../output/help-text.ts';
 import { printProblem, printStderr } from '../output/print.ts';
-import { createProgressLine } from '../output/progress.ts';
+import { createProgressListener, createStatusLine } from '../output/progress.ts';
 import { reexecInPrivateNetwork } from '../private-network.ts';
 import { addRunHelp } from './help.ts';
 import { describeTrialStart, formatEarlyWarning, printTrial } from './output.ts';
@@ -113,7 +113,8 @@ async function runAndPrintTrial(
   options: { store: ResultsDatabase; signal: AbortSignal },
 ) {
   const { failFast = false, quiet } = flags;
-  const line = createProgressLine(process.stderr);
+  const line = createStatusLine(process.stderr, flags);
+  const showProgress = createProgressListener(line);
   const printNotice = (text: string): void => {
     line.clear();
     if (!quiet) printStderr(`${text}\n`);
@@ -138,7 +139,7 @@ async function runAndPrintTrial(
         writeTrialNote({ store: options.store.directory, id: event.began, json: flags.json === true });
       if ('fatal' in event) printResult(event.fatal);
       if ('violation' in event) printNotice(formatEarlyWarning(event.violation, failFast));
-      if ('progress' in event && !quiet) line.update(event.progress);
+      if ('progress' in event) showProgress(event.progress);
     },
   });
   printResult(trial);

@@ -29,7 +29,7 @@ const FLAG_GROUPS = {
   'Judging:': 'expect hold-time model fail-fast no-invariants',
   'Where the settings come from:': 'config spec spec-of',
   [BUILT_IN_ONLY]: 'bug reads',
-  'Output:': 'store json quiet help',
+  'Output:': 'store json verbose quiet help',
 };
 
 /** Help is about the system that `run` would test. Its file is loaded only if this command's help is asked for. */

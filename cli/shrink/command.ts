@@ -198,7 +198,7 @@ async function shrinkAndStore(
   original: string | null,
   { store: database, flags, runner, tally, signal }: Context,
 ): Promise<StoredShrink | { readonly problem: string } | null> {
-  const line = createStatusLine(process.stderr, flags.quiet === true);
+  const line = createStatusLine(process.stderr, flags);
   const onProgress = ({ tried, size, trying }: ShrinkProgress): void =>
     line.show(() => `${tried} tried: ${describeSize(size)}; trying ${trying}`);
   const shrunk = await shrinkSpec(spec, {
@@ -239,7 +239,7 @@ async function shrinkOnProcesses(trial: TrialRow, oracle: Oracle, context: Conte
     throw new InputError(`--world simulator: ${whyUnavailable}`);
   const replayed =
     whyUnavailable === null && flags.world !== 'processes' ? await replayAndShrink(trial, oracle, context) : null;
-  const line = createStatusLine(process.stderr, flags.quiet === true);
+  const line = createStatusLine(process.stderr, flags);
   const limits = { budgetMs: flags.budget ?? BUDGET_MS.slow, onProgress: (text: string) => line.show(() => text) };
   const isDone = replayed?.simulated || flags.world === 'simulator' || signal.aborted;
   const rerun = isDone
@@ -256,7 +256,7 @@ async function shrinkOnProcesses(trial: TrialRow, oracle: Oracle, context: Conte
 /** Replays the faults in the simulator over many seeds, and shrinks a trial that fails in the same way. */
 async function replayAndShrink(trial: TrialRow, oracle: Oracle, context: Context) {
   const { store: database, flags, runner, signal } = context;
-  const line = createStatusLine(process.stderr, flags.quiet === true);
+  const line = createStatusLine(process.stderr, flags);
   const tally = new Tally();
   const onProgress = (): void => line.show(() => `searching the simulator: ${describeEffort(tally.effort)}`);
   const options = { store: database, runner, tally, signal, budgetMs: flags.budget ?? BUDGET_MS.quick, onProgress };
