@@ -23,6 +23,10 @@ export function groupBy<Key, Item>(items: Iterable<Item>, keyOf: (item: Item) =>
   return groups;
 }
 
+export function keepFirstByKey<Item>(items: Iterable<Item>, keyOf: (item: Item) => unknown): Item[] {
+  return [...groupBy(items, keyOf).values()].flatMap((group) => group.slice(0, 1));
+}
+
 /** Binary search: how many items at the start of a list pass a test that all later ones fail. */
 export function countLeading<Item>(list: ArrayLike<Item>, passes: (item: Item) => boolean): number {
   let low = 0;

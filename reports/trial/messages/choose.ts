@@ -8,6 +8,7 @@
  * `logIndex`, and `sinceAt`, the time of the earlier of two conflicting events.
  */
 
+import { keepFirstByKey } from '../../../history/lists.ts';
 import type { Operation } from '../../../history/operation.ts';
 import type { MessageRecord, NodeEvent } from '../../../history/trial-records.ts';
 import {
@@ -92,19 +93,6 @@ export function chooseDecisive(
 const hasArrived = ({ arrivedAt }: MessageRecord): boolean => arrivedAt !== null;
 const routeOf = (message: MessageRecord): string =>
   `${message.from} ${message.to} ${termOf(message)} ${hasArrived(message)}`;
-
-function keepFirstByKey(
-  messages: readonly MessageRecord[],
-  keyOf: (message: MessageRecord) => string,
-): MessageRecord[] {
-  const seen = new Set<string>();
-  return messages.filter((message) => {
-    const key = keyOf(message);
-    const isFirst = !seen.has(key);
-    seen.add(key);
-    return isFirst;
-  });
-}
 
 /** The messages up to the violation, in order of time. */
 class MessageHistory {

@@ -14,18 +14,30 @@ import { keepLowestRanked } from '../page-data/selection.ts';
 import { termClassOf } from '../raft/logs.ts';
 import type { ReportContext } from '../sentence/context.ts';
 import { anomalyTitleOf } from '../sentence/verdict.ts';
-import { contentOf, describeUndelivered, formatMessageField, termOf, timeOf } from './content.ts';
+import { contentOf, describeUndelivered, formatMessageField, isStillInFlight, termOf, timeOf } from './content.ts';
 import type { DecisiveNote } from './decisive.ts';
 import type { DiagramFocus } from './focus.ts';
 
 export interface DiagramRow {
   readonly kind: 'message' | 'decisive' | 'state' | 'log' | 'client' | 'fault' | 'anomaly';
   readonly at: number;
+  /** The time whose node states the lanes show, if it is not `at`. */
+  readonly statesAt?: number;
   /** The nodes whose lines get a mark. */
   readonly nodes: readonly string[];
   /** The text beside the lanes. */
   readonly caption: Markup;
+  readonly arrow?: DiagramArrow;
   readonly message?: MessageRecord;
+}
+
+export interface DiagramArrow {
+  readonly from: string;
+  /** Null for the node's own disk. */
+  readonly to: string | null;
+  /** `pending` is not known to have arrived, nor to be lost. */
+  readonly end: 'arrived' | 'pending' | 'lost' | 'synced';
+  readonly term?: number | null;
 }
 
 const FIELDS_MAX = 12;
@@ -127,14 +139,16 @@ function buildMessageRow(
     notes.length === 0 ? null : html` <em>${notes.join('; ')}</em>`,
     decisive?.note ? html` <strong class="grave">${capitalize(decisive.note)}.</strong>` : null,
   ];
-  return { kind: decisive === undefined ? 'message' : 'decisive', at, nodes: [], caption: html`${caption}`, message };
+  const kind = decisive === undefined ? 'message' : 'decisive';
+  const end = arrivedAt !== null ? 'arrived' : isStillInFlight(message) ? 'pending' : 'lost';
+  return { kind, at, nodes: [], caption: html`${caption}`, arrow: { from, to, end, term }, message };
 }
 
 function renderTerm(term: number | null): Markup | null {
   return term ? html` <span class="term ${termClassOf(term)}">term ${term}</span>` : null;
 }
 
-function buildClientRows({ operations, at: end }: DiagramFocus): DiagramRow[] {
+export function buildClientRows({ operations, at: end }: DiagramFocus): DiagramRow[] {
   return operations.flatMap((operation) => {
     const { node, invokedAt, completedAt, outcome } = operation;
     const who = capitalize(formatClient(operation));
@@ -154,7 +168,7 @@ function buildClientRows({ operations, at: end }: DiagramFocus): DiagramRow[] {
   });
 }
 
-function buildStateRows(spans: readonly NodeSpan[]): DiagramRow[] {
+export function buildStateRows(spans: readonly NodeSpan[]): DiagramRow[] {
   return spans.flatMap((span, position): DiagramRow[] => {
     const change = describeStateChange(spans[position - 1] ?? span, span);
     const caption = html`<b>${span.node} ${change}</b>${renderTerm(span.term)}`;
@@ -177,7 +191,7 @@ export function selectDiagramFaults({ data }: ReportContext, from: number, to: n
   );
 }
 
-function buildFaultRows(context: ReportContext, from: number, to: number, max: number): DiagramRow[] {
+export function buildFaultRows(context: ReportContext, from: number, to: number, max: number): DiagramRow[] {
   return selectDiagramFaults(context, from, to)
     .slice(-max)
     .flatMap((fault) => {
@@ -192,7 +206,7 @@ function buildFaultRows(context: ReportContext, from: number, to: number, max: n
     });
 }
 
-function buildAnomalyRows({ data }: ReportContext, { anomaly, at, nodes, clues }: DiagramFocus): DiagramRow[] {
+export function buildAnomalyRows({ data }: ReportContext, { anomaly, at, nodes, clues }: DiagramFocus): DiagramRow[] {
   if (anomaly === null) return [];
   const { summary } = anomaly.facts;
   const caption = html`<b>${anomalyTitleOf(data, anomaly)}</b>${typeof summary === 'string' ? `: ${truncate(summary, 2 * TEXT_MAX)}` : null}`;

@@ -1,0 +1,159 @@
+/**
+ * Traces the calls of an anomaly's proof through the I/O record: the request, the answer, and the events that carry
+ * what a call wrote. The protocol is unknown, so all of this rests on bytes, times and nodes.
+ */
+
+import type { Anomaly } from '../../../../checker/verdict.ts';
+import { CLIENT_NODE, type IoEvent, type TransferEvent } from '../../../../history/io-events.ts';
+import { groupBy } from '../../../../history/lists.ts';
+import { endTimeOf, type Json, type Operation } from '../../../../history/operation.ts';
+import { isReadOnly, returnsFoundValue } from '../../../../history/operation-names.ts';
+import { trimToRelevantSteps } from '../../core/transaction-steps.ts';
+import { requestedStepsOf } from '../../loss/collections.ts';
+import { lossOf } from '../../loss/loss.ts';
+import { type ReportContext, witnessesOf } from '../../sentence/context.ts';
+import { collectScalars } from '../content.ts';
+import { createValueFinder, isDistinctive, type Scalar, type ValueFinder, type ValueMatch } from './encodings.ts';
+import { bytesOf, CLOCK_SLACK_NS, type EventIndex } from './event-index.ts';
+
+export interface TracedCall {
+  readonly operation: Operation;
+  /** Whether the anomaly is about this call. The others only complete the proof, as the write of a stale value does. */
+  readonly isCentral: boolean;
+  /** What it wrote. Empty for a call such as a read or a delete, which is traced by its key. */
+  readonly values: readonly Scalar[];
+  /** The events that carry a value, or else the key, in order. */
+  readonly carriers: ReadonlyMap<IoEvent, readonly ValueMatch[]>;
+  readonly request: TransferEvent | undefined;
+  readonly answer: TransferEvent | undefined;
+}
+
+const VALUES_PER_CALL_MAX = 2;
+/** A short value counts only within this many bytes of its key. */
+const KEY_DISTANCE_MAX = 32;
+
+/** `proof` holds the operations of the proof that the diagram has room for. The central calls come first. */
+export function traceProofCalls(
+  context: ReportContext,
+  index: EventIndex,
+  anomaly: Anomaly,
+  proof: readonly Operation[],
+): TracedCall[] {
+  const addWriter = (operation: Operation): Operation[] => [operation, ...findWriter(context, operation)];
+  const loss = lossOf(context.data, anomaly);
+  const witnesses = witnessesOf({ ...context, anomaly });
+  const missed = loss?.write ?? witnesses?.contradicted;
+  const impossible = loss?.read ?? witnesses?.impossible;
+  const central = missed ? [...addWriter(missed), ...(impossible ? [impossible] : [])] : [];
+  const hasCentralChange = central.some(({ f }) => !isReadOnly(f));
+  return [...new Set([...central, ...proof.flatMap(addWriter)])].map((operation) => {
+    const values = listWrittenValues(trimToRelevantSteps(operation, anomaly));
+    const carriers = findCarriers(context, index, operation, values);
+    const isCentral = !hasCentralChange || central.includes(operation);
+    return { operation, isCentral, values, carriers, ...findExchange(index, operation, carriers) };
+  });
+}
+
+export const isDuring = ({ at }: IoEvent, { invokedAt, completedAt }: Operation): boolean =>
+  at >= invokedAt - CLOCK_SLACK_NS && at <= (completedAt ?? Infinity) + CLOCK_SLACK_NS;
+
+const isScalar = (json: Json): json is Scalar => typeof json === 'number' || (typeof json === 'string' && json !== '');
+
+function listWrittenValues(operation: Operation): Scalar[] {
+  const scalars = collectScalars(writtenPartOf(operation)).filter(isScalar);
+  return (scalars.some(isDistinctive) ? scalars.filter(isDistinctive) : scalars).slice(-VALUES_PER_CALL_MAX);
+}
+
+function writtenPartOf(operation: Operation): Json {
+  const { f, value } = operation;
+  if (isReadOnly(f)) return null;
+  if (f === 'txn') return requestedStepsOf(operation).flatMap((step) => (step[0] === 'r' ? [] : step.slice(2)));
+  return f === 'cas' && Array.isArray(value) ? value.slice(1) : value;
+}
+
+/** The latest call that may have written what `reader` returned, if there is one. */
+function findWriter({ byKey }: ReportContext, reader: Operation): Operation[] {
+  const { f, key, result } = reader;
+  if (!returnsFoundValue(f) || !isScalar(result)) return [];
+  const writers = (byKey.get(key) ?? []).filter(
+    (other) => other.invokedAt <= endTimeOf(reader) && listWrittenValues(other).includes(result),
+  );
+  const unrefused = writers.filter(({ outcome }) => outcome !== 'fail');
+  return (unrefused.length > 0 ? unrefused : writers).slice(-1);
+}
+
+/**
+ * A value is searched for until another call writes it to the same key. A short value without a key, or a key alone,
+ * would match the events of other calls, so it is searched for only during its own.
+ */
+function findCarriers(
+  { byKey }: ReportContext,
+  { events }: EventIndex,
+  operation: Operation,
+  values: readonly Scalar[],
+): Map<IoEvent, ValueMatch[]> {
+  const { key, invokedAt } = operation;
+  const isIdentifiable = values.some((value) => key !== null || isDistinctive(value));
+  const rewrite = byKey
+    .get(key)
+    ?.find(
+      (other) =>
+        other.invokedAt > endTimeOf(operation) && listWrittenValues(other).some((value) => values.includes(value)),
+    );
+  const candidates = isIdentifiable
+    ? events.filter(({ at }) => at >= invokedAt - CLOCK_SLACK_NS && at < (rewrite?.invokedAt ?? Infinity))
+    : events.filter((event) => isDuring(event, operation));
+  const find = createCallFinder(key, values);
+  return new Map(
+    candidates.map((event) => [event, find(bytesOf(event))] as const).filter(([, matches]) => matches.length > 0),
+  );
+}
+
+function createCallFinder(key: string | null, values: readonly Scalar[]): ValueFinder {
+  const finders = values.map(createValueFinder);
+  const findValues: ValueFinder = (bytes) => finders.flatMap((find) => find(bytes));
+  if (key === null || values.some(isDistinctive)) return findValues;
+  const findKey = createValueFinder(key);
+  if (values.length === 0) return findKey;
+  return (bytes) => {
+    const keys = findKey(bytes);
+    // The 7 of a neighbouring key such as "k7" is no value.
+    const isInName = ({ from, encoding }: ValueMatch) => encoding === 'text' && /[a-z]/.test(bytes.charAt(from - 1));
+    const matches = keys.length === 0 ? [] : findValues(bytes).filter((match) => !isInName(match));
+    return keys.flatMap(
+      ({ to }) => matches.find((match) => match.from >= to && match.from - to <= KEY_DISTANCE_MAX) ?? [],
+    );
+  };
+}
+
+/**
+ * Of the connections on which a client sent something during the call, prefers those with the call's value or key, then
+ * those to its node. The answer is what the client read nearest to the call's end: the next send after the request
+ * would be wrong for a transaction, or on a shared connection.
+ */
+function findExchange(
+  { sends, receives }: EventIndex,
+  operation: Operation,
+  carriers: TracedCall['carriers'],
+): Pick<TracedCall, 'request' | 'answer'> {
+  const during = sends.filter((send) => isDuring(send, operation));
+  const fromClients = during.filter(({ node }) => node === CLIENT_NODE);
+  const requests = narrowIfAny(
+    narrowIfAny(fromClients, (send) => carriers.has(send)),
+    ({ peer }) => peer === operation.node,
+  );
+  const byConnection = groupBy(requests, ({ connection }) => connection);
+  const findRequest = (answer: TransferEvent): TransferEvent | undefined =>
+    byConnection.get(answer.connection)?.findLast(({ number }) => number < answer.number);
+  const distanceFromEnd = (send: TransferEvent): number =>
+    Math.abs((receives.get(send)?.at ?? Infinity) - endTimeOf(operation));
+  const [answer] = during
+    .filter((send) => send.peer === CLIENT_NODE && findRequest(send) !== undefined)
+    .filter((send) => distanceFromEnd(send) <= (operation.outcome === 'ok' ? Number.MAX_VALUE : CLOCK_SLACK_NS))
+    .sort((a, b) => distanceFromEnd(a) - distanceFromEnd(b) || b.number - a.number);
+  return { request: answer === undefined ? requests[0] : findRequest(answer), answer };
+}
+
+function narrowIfAny<Item>(items: readonly Item[], isPreferred: (item: Item) => boolean): readonly Item[] {
+  return items.some(isPreferred) ? items.filter(isPreferred) : items;
+}

@@ -1,0 +1,138 @@
+/**
+ * Renders the text of an I/O event's row: what happened, the bytes, and the program's own frames. The event's number
+ * opens the rest: the command that stops a replay there, more bytes, and the whole stack.
+ */
+
+import {
+  type CallFrame,
+  CLIENT_NODE,
+  type IoEvent,
+  isTruncated,
+  type SyncEvent,
+  type TransferEvent,
+  type WriteEvent,
+} from '../../../../history/io-events.ts';
+import { isReadOnly } from '../../../../history/operation-names.ts';
+import { type Content, html, type Markup } from '../../../escape.ts';
+import { formatFrame, selectOwnFrames } from '../../../log/io-text.ts';
+import { renderCopyableCommand, renderParagraph } from '../../../parts.ts';
+import { formatDuration } from '../../../times.ts';
+import {
+  describeRequest,
+  formatCount,
+  formatOperationLabel,
+  pluralize,
+  truncate,
+  truncateMiddle,
+} from '../../../wording.ts';
+import type { TrialData } from '../../trial-data.ts';
+import type { EventFocus } from './choose.ts';
+import type { ValueMatch } from './encodings.ts';
+import { lostRangesOf, renderExcerpt } from './excerpt.ts';
+
+const SHORT_EXCERPT_WIDTH = 160;
+const LONG_EXCERPT_WIDTH = 1000;
+const OWN_FRAMES_MAX = 10;
+const FILE_NAME_MAX = 40;
+
+export function renderEventCaption(data: TrialData, focus: EventFocus, event: IoEvent): Markup {
+  const matches = focus.calls
+    .filter(({ operation }) => !isReadOnly(operation.f))
+    .flatMap(({ carriers }) => carriers.get(event) ?? []);
+  const receive = focus.receives.get(event);
+  // A client's own events and stacks say nothing about the store.
+  const serverEvents = [event, ...(receive ? [receive] : [])].filter(({ node }) => node !== CLIENT_NODE);
+  const [main = event] = serverEvents;
+  const details = [
+    serverEvents.map((own) => [renderDebugCommand(data, own), renderStack(own.stack ?? [])]),
+    'bytes' in event
+      ? renderParagraph([`${describePayload(event)}: `, renderExcerpt(event, matches, LONG_EXCERPT_WIDTH)])
+      : null,
+  ];
+  const lines = [
+    renderParagraph(renderHeadline(focus, event), 'headline'),
+    'bytes' in event
+      ? renderParagraph([renderExcerpt(event, matches, SHORT_EXCERPT_WIDTH), renderEncoding(matches)], 'bytes')
+      : null,
+    event.node === CLIENT_NODE ? null : renderOwnFrames(event.stack ?? []),
+  ];
+  return html`${lines}<details><summary title="debug this event">#${main.number}</summary>${details}</details>`;
+}
+
+function renderHeadline(focus: EventFocus, event: IoEvent): Content {
+  switch (event.kind) {
+    case 'kill':
+      return html`<b>${event.node} ${event.isPowerCut ? 'loses power' : 'is killed'}</b>`;
+    case 'write':
+    case 'sync':
+      return renderFileHeadline(event);
+    case 'send':
+    case 'receive': {
+      const note = focus.receives.has(event) ? null : html` <em>${event.peer} was not seen reading this</em>`;
+      return html`${event.node} → ${event.peer}${renderCallLabel(focus, event)}${note}`;
+    }
+  }
+}
+
+/** Names the call whose request or answer this is: "probably" if its request shows neither its value nor its key. */
+function renderCallLabel({ calls }: EventFocus, send: TransferEvent): Markup | null {
+  const call = calls.find(({ request, answer }) => send === request || send === answer);
+  if (call?.request === undefined) return null;
+  const { operation, request, carriers } = call;
+  const label =
+    send === request
+      ? html`asks: <b>${describeRequest(operation)}</b>`
+      : html`answers: <b>${formatOperationLabel(operation)}${operation.outcome === 'ok' && call.values.length > 0 ? ' ✓' : ''}</b>`;
+  return html` ${carriers.has(request) ? '' : 'probably '}${label}`;
+}
+
+function renderFileHeadline(event: WriteEvent | SyncEvent): Markup {
+  const { node, kind, end, file } = event;
+  const target = file === '*' ? 'all files' : file === '.' ? 'its data folder' : truncateMiddle(file, FILE_NAME_MAX);
+  const problem = describeFileProblem(event);
+  const note = problem === null ? null : html` <strong class="grave">${problem}</strong>`;
+  return html`${node} <b>${end === null ? `begins to ${kind}` : `${kind}s`}</b> ${target}${note}`;
+}
+
+function describeFileProblem(event: WriteEvent | SyncEvent): string | null {
+  if (event.end === null) return `This ${event.kind} never finished.`;
+  if (event.end.error !== undefined) return `It failed with ${event.end.error}.`;
+  if (event.kind === 'sync' || event.lost === undefined) return null;
+  const count = lostRangesOf(event).reduce((sum, { from, to }) => sum + to - from, 0);
+  const share = count < event.length ? `${formatCount(count)} of its ${pluralize(event.length, 'byte')}` : 'this write';
+  return `The power cut ${formatDuration(Math.max(0, event.lost.at - event.at))} later undid ${share}.`;
+}
+
+function renderEncoding([match]: readonly ValueMatch[]): Markup | null {
+  if (match === undefined || match.encoding === 'text') return null;
+  return html` <small>(${truncate(String(match.value))}, ${match.encoding})</small>`;
+}
+
+function describePayload(event: TransferEvent | WriteEvent): string {
+  const place = event.kind === 'write' ? event.file : `connection ${event.connection}`;
+  const kept = isTruncated(event) ? `, of which the record kept ${formatCount(event.bytes.length)}` : '';
+  return `${pluralize(event.length, 'byte')} at offset ${formatCount(event.offset)} of ${place}${kept}`;
+}
+
+function renderOwnFrames(stack: readonly CallFrame[]): Markup | null {
+  const own = selectOwnFrames(stack);
+  const frames = own.slice(0, OWN_FRAMES_MAX).map((frame, i) => {
+    // The function's name without its package and receiver. A closure keeps the name of the function around it.
+    const name = frame.function.replace(/^(.*\/)?[^.]*\.(\(.*?\)\.)?/, '');
+    return html`${i === 0 ? '' : ' ← '}<span>${truncate(name, 40)} <b>${formatFrame(frame)}</b></span>`;
+  });
+  return renderParagraph([frames, own.length > OWN_FRAMES_MAX ? ' ← …' : ''], 'frames');
+}
+
+function renderStack(stack: readonly CallFrame[]): Markup | null {
+  const lines = stack.map((frame) => `${frame.function}  ${frame.file}:${frame.line}`);
+  return lines.length === 0 ? null : html`<pre>${lines.join('\n')}</pre>`;
+}
+
+/** A reader without `logCommand` has no stored trial to replay. */
+function renderDebugCommand({ repeat, logCommand }: TrialData, { number, node, kind }: IoEvent): Content {
+  const repro = logCommand === undefined ? undefined : repeat.find(({ name }) => name === 'repro');
+  if (repro === undefined) return renderParagraph(`The ${kind} on ${node} is event ${number}.`);
+  const title = `Stop a replay at the ${kind} on ${node}`;
+  return [renderParagraph(`${title}:`), renderCopyableCommand(`${repro.command} --debug ${number}`, title)];
+}

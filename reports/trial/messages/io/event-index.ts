@@ -1,0 +1,52 @@
+/** Pairs each send of an I/O record with the receive that read it, so that the diagram can draw both as one arrow. */
+
+import { CLIENT_NODE, type IoEvent, type IoRecord, type TransferEvent } from '../../../../history/io-events.ts';
+import { countLeading, groupBy } from '../../../../history/lists.ts';
+
+export interface EventIndex {
+  /** The events that can have a row, in order. Receives and what a node sends to itself are left out. */
+  readonly events: readonly IoEvent[];
+  readonly sends: readonly TransferEvent[];
+  /** For a send, the receive that read its last byte, if the record has one. */
+  readonly receives: ReadonlyMap<IoEvent, TransferEvent>;
+}
+
+/** The simulator lets a program run this far ahead of the others, so times of different programs may be off by it. */
+export const CLOCK_SLACK_NS = 1e6;
+
+export const isSend = (event: IoEvent): event is TransferEvent => event.kind === 'send';
+
+export const involvesClient = (event: IoEvent): boolean => nodesOf(event).includes(CLIENT_NODE);
+
+export const nodesOf = (event: IoEvent): string[] => ('peer' in event ? [event.node, event.peer] : [event.node]);
+
+export const bytesOf = (event: IoEvent): string => ('bytes' in event ? event.bytes : '');
+
+/** Equal for the events of one kind from one node to one peer or file. */
+export const routeOf = (event: IoEvent): string =>
+  [event.kind, ...nodesOf(event), 'file' in event ? event.file : ''].join(' ');
+
+/** Whether a write or sync failed or never ended, or a power cut undid some of it. */
+export function isFailedOrLost(event: IoEvent): boolean {
+  if (event.kind === 'write' && event.lost !== undefined) return true;
+  return 'end' in event && (event.end === null || event.end.error !== undefined);
+}
+
+export function indexEvents(record: IoRecord): EventIndex {
+  const events = record.events.filter(
+    (event) => event.kind !== 'receive' && !(isSend(event) && event.peer === event.node),
+  );
+  const sends = events.filter(isSend);
+  const streams = groupBy(
+    record.events.filter((event): event is TransferEvent => event.kind === 'receive'),
+    ({ connection, node }) => `${connection} ${node}`,
+  );
+  const receives = new Map<IoEvent, TransferEvent>();
+  for (const send of sends) {
+    const stream = streams.get(`${send.connection} ${send.peer}`) ?? [];
+    const end = send.offset + send.length;
+    const receive = stream[countLeading(stream, ({ offset, length }) => offset + length < end)];
+    if (receive !== undefined && receive.offset < end) receives.set(send, receive);
+  }
+  return { events, sends, receives };
+}

@@ -1,0 +1,95 @@
+/**
+ * Builds the diagram's rows from the chosen I/O events, and puts faults, role changes and the anomaly between them.
+ * Events are ordered by number, because their times may be slightly out of order.
+ */
+
+import { CLIENT_NODE, type IoEvent } from '../../../../history/io-events.ts';
+import { html } from '../../../escape.ts';
+import type { ReportContext } from '../../sentence/context.ts';
+import type { DiagramFocus } from '../focus.ts';
+import { buildAnomalyRows, buildClientRows, buildFaultRows, buildStateRows, type DiagramRow } from '../rows.ts';
+import { renderEventCaption } from './caption.ts';
+import type { EventFocus } from './choose.ts';
+import { CLOCK_SLACK_NS, involvesClient, isFailedOrLost } from './event-index.ts';
+
+/** `order` is an event's number, or lies between two numbers. */
+type OrderedRow = DiagramRow & { readonly order: number };
+
+const FAULTS_MAX = 6;
+const STATE_ROWS_PER_NODE_MAX = 6;
+
+export function buildEventRows(
+  context: ReportContext,
+  diagramFocus: DiagramFocus,
+  focus: EventFocus,
+  events: readonly IoEvent[],
+  lanes: readonly string[],
+): DiagramRow[] {
+  const eventRows = events
+    .flatMap((event) => [buildEventRow(context, focus, event), ...buildCompletionRows(focus, event, events)])
+    .map((row) => showStatesBeforeKill(row, events))
+    .sort((a, b) => a.order - b.order);
+  const times = [...eventRows.map(({ at }) => at), focus.until];
+  const from = Math.min(...times);
+  const to = Math.max(...times);
+  const isShownAsKill = ({ at, nodes }: DiagramRow): boolean =>
+    events.some(
+      (kill) => kill.kind === 'kill' && nodes.includes(kill.node) && Math.abs(kill.at - at) <= CLOCK_SLACK_NS,
+    );
+  const states = lanes.flatMap((node) =>
+    buildStateRows(context.spans.get(node) ?? [])
+      .filter((row) => row.at >= from && row.at <= to && !isShownAsKill(row))
+      .slice(-STATE_ROWS_PER_NODE_MAX),
+  );
+  const untraced = focus.calls.filter(({ isCentral, request }) => isCentral && request === undefined);
+  const contextRows = [
+    ...buildFaultRows(context, from, to, FAULTS_MAX),
+    ...states,
+    ...buildClientRows({ ...diagramFocus, operations: untraced.map(({ operation }) => operation) }),
+    ...buildAnomalyRows(context, { ...diagramFocus, at: focus.until, nodes: focus.suspects }),
+  ].map((row) => ({ ...row, order: (eventRows.findLast(({ at }) => at <= row.at)?.order ?? 0) + 0.1 }));
+  return [...eventRows, ...contextRows].sort((a, b) => a.order - b.order || a.at - b.at);
+}
+
+/** A node's last events may have the very time of its kill. Their rows must still show it running. */
+function showStatesBeforeKill(row: OrderedRow, events: readonly IoEvent[]): OrderedRow {
+  const kill = events.find(({ kind, number }) => kind === 'kill' && number >= row.order);
+  return kill === undefined || kill.number === row.order ? row : { ...row, statesAt: Math.min(row.at, kill.at - 1) };
+}
+
+/** A client's request stands where the node read it. Any other event stands where it began. */
+function anchorOf({ receives }: EventFocus, event: IoEvent): IoEvent {
+  return event.node === CLIENT_NODE ? (receives.get(event) ?? event) : event;
+}
+
+function buildEventRow({ data }: ReportContext, focus: EventFocus, event: IoEvent): OrderedRow {
+  const { number, at } = anchorOf(focus, event);
+  const row = { order: number, at, nodes: [], caption: renderEventCaption(data, focus, event) };
+  if (event.kind === 'kill') return { ...row, kind: 'fault', nodes: [event.node] };
+  if (event.kind === 'write' || event.kind === 'sync') {
+    const isLost = isFailedOrLost(event);
+    const end = isLost ? 'lost' : event.kind === 'sync' ? 'synced' : 'arrived';
+    return { ...row, kind: isLost ? 'decisive' : 'message', arrow: { from: event.node, to: null, end } };
+  }
+  const isOfProof = focus.calls.some(({ request, answer }) => event === request || event === answer);
+  const end = focus.receives.has(event) ? 'arrived' : 'pending';
+  return { ...row, kind: isOfProof ? 'client' : 'message', arrow: { from: event.node, to: event.peer, end } };
+}
+
+/**
+ * A single row suggests that its event was complete before the next row. If the node did something else first, a second
+ * row shows when it read the message, or when its write or sync ended.
+ */
+function buildCompletionRows(focus: EventFocus, event: IoEvent, shown: readonly IoEvent[]): OrderedRow[] {
+  const buildIfOvertaken = (node: string, order: number, at: number, text: string): OrderedRow[] => {
+    const isOvertaken = shown
+      .map((other) => anchorOf(focus, other))
+      .some((other) => other.node === node && other.number > event.number && other.number < order);
+    return isOvertaken ? [{ kind: 'log', order, at, nodes: [node], caption: html`${node} ${text}` }] : [];
+  };
+  if ('end' in event && event.end !== null)
+    return buildIfOvertaken(event.node, event.end.after + 0.5, event.end.at, `ends the ${event.kind} #${event.number}`);
+  const receive = focus.receives.get(event);
+  if (receive === undefined || involvesClient(event)) return [];
+  return buildIfOvertaken(receive.node, receive.number, receive.at, `reads #${event.number} from ${event.node}`);
+}

@@ -1,0 +1,35 @@
+import { describe, expect, it } from 'vitest';
+import { createValueFinder } from '../../../../../reports/trial/messages/io/encodings.ts';
+
+const findEncodings = (value: string | number, bytes: string): string[] =>
+  createValueFinder(value)(bytes).map(({ encoding }) => encoding);
+
+describe('searching bytes for a value', () => {
+  it.each([
+    ['text', '{"value":7310014}'],
+    ['text', '\x02\x07k37310014'],
+    ['hex', '0x6F8ABE'],
+    ['hex', '37333130303134'],
+    ['big-endian', '\0\0\0\0\0\x6f\x8a\xbe'],
+    ['big-endian', '\x03\x6f\x8a\xbe'],
+    ['little-endian', '\xbe\x8a\x6f\0'],
+    ['varint', '\x08\xbe\x95\xbe\x03'],
+    ['zigzag varint', '\xfc\xaa\xfc\x06'],
+    ['double', '\x41\x5b\xe2\xaf\x80\0\0\0'],
+    ['double', '\0\0\0\x80\xaf\xe2\x5b\x41'],
+  ])('finds it once as %s in %j, and not the next number', (encoding, bytes) => {
+    expect(findEncodings(7310014, bytes)).toEqual([encoding]);
+    expect(findEncodings(7310015, bytes)).toEqual([]);
+  });
+
+  it.each(['', '=', 'v=', 'a long prefix, v='])('finds it in base64 after %j, and not the next number', (prefix) => {
+    const bytes = `{"v":"${btoa(`${prefix}7310014`)}"}`;
+    expect(findEncodings(7310014, bytes)).toEqual(['base64']);
+    expect(findEncodings(7310015, bytes)).toEqual([]);
+  });
+
+  it('does not take a part of a longer number for it', () => {
+    expect(findEncodings(7310014, `17310014 73100140 ${btoa('73100140')}`)).toEqual([]);
+    expect(findEncodings('k1', 'k16')).toEqual([]);
+  });
+});

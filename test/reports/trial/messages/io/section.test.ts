@@ -1,0 +1,141 @@
+import { describe, expect, it } from 'vitest';
+import type { IoEvent } from '../../../../../history/io-events.ts';
+import { renderEventDiagram } from '../../../../../reports/trial/messages/io/section.ts';
+import { createReportContext } from '../../../../../reports/trial/sentence/context.ts';
+import type { TrialData } from '../../../../../reports/trial/trial-data.ts';
+import { buildSequentialTrial } from '../../../small-trial.ts';
+
+const MS = 1e6;
+const VALUE = 7310014;
+
+/** A send and its receive, a millisecond later. */
+function transfer(ms: number, node: string, peer: string, bytes: string, connection = 1): object[] {
+  const payload = { connection, offset: ms * 1000, length: bytes.length, bytes };
+  return [
+    { kind: 'send', at: ms * MS, node, peer, ...payload },
+    { kind: 'receive', at: (ms + 1) * MS, node: peer, peer: node, ...payload },
+  ];
+}
+
+const sync = (ms: number, fields = {}): object => ({ kind: 'sync', at: ms * MS, node: 'n1', file: 'wal', ...fields });
+const write = (ms: number, bytes: string, fields = {}): object =>
+  sync(ms, { kind: 'write', offset: 100, length: bytes.length, bytes, ...fields });
+const kill = (ms: number, isPowerCut: boolean): object => ({ kind: 'kill', at: ms * MS, node: 'n1', isPowerCut });
+
+const REQUEST = transfer(5000, 'client', 'n1', `put k1 ${VALUE}`);
+const ANSWER = transfer(5099, 'n1', 'client', 'done');
+const READ = [...transfer(6000, 'client', 'n1', 'get k1'), ...transfer(6099, 'n1', 'client', 'none')];
+
+/** n1 acknowledges a write between 5 and 5.1 s, and a second later a read finds nothing. */
+async function buildLostWrite(drafts: readonly object[], value = VALUE): Promise<TrialData> {
+  const data = await buildSequentialTrial({ model: 'register' }, ['write', value], ['read', null]);
+  const events = (drafts.flat() as IoEvent[]).map((draft, i) => ({
+    ...('file' in draft && { end: { at: draft.at, after: i + 1 } }),
+    ...draft,
+    number: i + 1,
+  }));
+  return {
+    ...data,
+    trial: { ...data.trial, nodes: ['n1', 'n2', 'n3'] },
+    operations: data.operations.map((operation) => ({ ...operation, key: 'k1' })),
+    io: { events, total: events.length },
+    repeat: [{ name: 'repro', command: 'ordeal repro small', expect: null }],
+    logCommand: 'ordeal logs small',
+  };
+}
+
+/** `text` and `rows` are what a reader sees without a click. */
+function render(data: TrialData) {
+  const [markup = ''] = renderEventDiagram(createReportContext(data))?.markup.split('<details><summary>Show') ?? [];
+  const toText = (part: string): string =>
+    part
+      .replace(/<details>.*?<\/details>|<a .*?<\/a>|<\/p>/gs, ' ')
+      .replace(/<[^>]*>/g, '')
+      .replace(/\s+/g, ' ')
+      .trim();
+  return { markup, text: toText(markup), rows: markup.match(/<li .*?<\/li>/gs)?.map(toText) ?? [] };
+}
+
+describe('the path of a value', () => {
+  it('shows an answer that left before the write ended, with the program’s own frames', async () => {
+    const stack = [
+      { function: 'os.(*File).Write', file: '/usr/lib/go/src/os/file.go', line: 1 },
+      { function: 'example.org/db.(*Log).Save', file: '/src/raft.go', line: 249 },
+    ];
+    const unfinished = write(5010, '\x01\xbe\x8a\x6f\0', { end: null, stack });
+    const noise = [transfer(5020, 'n1', 'n1', `${VALUE}`, 2), transfer(5030, 'n1', 'client', 'for another call')];
+    const data = await buildLostWrite([sync(4000), REQUEST, unfinished, ...noise, ANSWER, kill(5200, false), READ]);
+    const { rows, markup } = render(data);
+    expect(rows.slice(0, -1)).toEqual([
+      'client → n1 asks: write of 7310014 to k1 put k1 7310014',
+      'n1 begins to write wal This write never finished. 01 be 8a 6f 00 (7310014, little-endian) Save raft.go:249',
+      'n1 → client answers: write 7310014 ✓ done',
+      'n1 is killed',
+      'client → n1 asks: read of k1 get k1',
+      'n1 → client answers: read → nothing none',
+    ]);
+    expect(markup).toContain('<mark>be 8a 6f 00</mark>');
+    expect(markup).toContain('ordeal repro small --debug 4');
+    expect(render({ ...data, logCommand: undefined }).markup).not.toContain('--debug');
+  });
+
+  it('shows a sync that came too early, and strikes out just the lost bytes, as text', async () => {
+    const torn = write(5020, `${VALUE} <img>`, { lost: { at: 5200 * MS, ranges: [[108, 113]] } });
+    const { text, markup } = render(await buildLostWrite([REQUEST, sync(5010), torn, ANSWER, kill(5200, true), READ]));
+    expect(text).toMatch(/n1 syncs wal n1 writes wal .* undid 5 of its 13 bytes.*answers.*n1 loses power/);
+    expect(markup).toContain('<mark>7310014</mark> <del>&lt;img&gt;</del>');
+  });
+
+  it('gives the end of a sync its own row if the answer overtook it', async () => {
+    const slow = sync(5020, { end: { at: 5150 * MS, after: 6 } });
+    const { text } = render(await buildLostWrite([REQUEST, write(5010, `${VALUE}`), slow, ANSWER, READ]));
+    expect(text).toMatch(/n1 syncs wal .*answers: write.*n1 ends the sync #4/);
+  });
+
+  it('shows the first exchanges of the nodes that a fault had kept apart', async () => {
+    const beats = (ms: number) => [...transfer(ms, 'n1', 'n3', 'beat', 3), ...transfer(ms + 2, 'n3', 'n1', 'beat', 3)];
+    const healed = [...transfer(5600, 'n1', 'n2', 'I have 24', 2), ...transfer(5610, 'n2', 'n1', 'take 25', 2)];
+    const data = await buildLostWrite([REQUEST, ANSWER, beats(5300), healed, beats(5700), READ]);
+    const period = { startedAt: 4000 * MS, endedAt: 5500 * MS };
+    const fault = { index: 0, kind: 'partition', targets: ['n2'], asked: {}, effect: {}, bit: true, ...period };
+    const { text } = render({ ...data, faults: [fault] });
+    expect(text).toMatch(/not seen on n2 or n3.*ends n1 → n2 I have 24 n2 → n1 take 25/);
+    expect(text).not.toContain('beat');
+  });
+
+  it('follows a short value only beside its key, and says so', async () => {
+    const events = [
+      transfer(5000, 'client', 'n1', 'put k1 2'),
+      write(5010, 'k16=2 k1=3 k2=4'),
+      write(5020, 'k1=2'),
+      ANSWER,
+      READ,
+    ];
+    const { text } = render(await buildLostWrite(events, 2));
+    expect(text).toMatch(/may still match by chance.*k1=2/);
+    expect(text).not.toContain('k16');
+  });
+
+  it('says "not seen" of an encrypted value, and shows the events during its call', async () => {
+    const events = [transfer(5000, 'client', 'n1', '\x17\x03'), write(5010, '\x01\x02'), ANSWER, READ];
+    expect(render(await buildLostWrite(events)).text).toMatch(/7310014 was not seen.*probably asks.*writes wal 01 02/);
+  });
+
+  it('says what the record left out', async () => {
+    const data = await buildLostWrite([READ]);
+    const { text } = render({ ...data, io: { events: data.io?.events ?? [], total: 904 } });
+    expect(text).toMatch(/4 of 904 events.*Client 0 asks n1: write/);
+  });
+
+  it.each([
+    ['crash', 'crash', 'get k1'],
+    ['liveness', 'no-progress', 'none'],
+  ] as const)('shows the last events and lost writes of a %s violation', async (violation, shape, last) => {
+    const data = await buildLostWrite([write(5010, 'half', { end: null }), kill(5200, false), READ]);
+    const fields = { violation, shape, core: [], culprit: null, at: 6010 * MS, facts: { nodes: ['n1'] } };
+    const anomalies = data.verdict.anomalies.map((anomaly) => ({ ...anomaly, ...fields }));
+    const { text, rows } = render({ ...data, verdict: { ...data.verdict, anomalies } });
+    expect(text).toMatch(/^The events that led to it.*never finished.*n1 is killed/);
+    expect(rows.at(-2)).toContain(last);
+  });
+});
