@@ -4,7 +4,7 @@
  */
 
 import { spawnSync } from 'node:child_process';
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { copyFileSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -40,6 +40,8 @@ const PICTURES: readonly Picture[] = [
   },
   { file: 'raft.png', command: 'hunt --system ./raft.js', height: 416 },
   { file: 'tutorial.png', command: 'hunt --system ./system.mjs --faults kill --no-shrink', height: 476 },
+  // This one needs etcd 3.4.16 first on the PATH.
+  { file: 'value-path.png', command: 'run --spec etcd-lost-write.json', height: 900, part: '#events > .sequence' },
   { file: 'comparison.png', command: 'compare redis redis:wait=1 etcd raft --workload set', height: 1240 },
   { file: 'isolation.png', command: 'isolation postgres mariadb', height: 770 },
 ];
@@ -52,6 +54,7 @@ mkdirSync(outputFolder, { recursive: true });
 const workFolder = mkdtempSync(join(tmpdir(), 'ordeal-pictures-'));
 writeEdited(join(workFolder, 'raft.js'), [MISTAKES['log-check-by-length']?.edit ?? ['', '']]);
 for (const { file, text } of BLOCKS) if (file !== undefined) writeFileSync(join(workFolder, file), text);
+copyFileSync(new URL('etcd-lost-write.json', import.meta.url), join(workFolder, 'etcd-lost-write.json'));
 const browser = await launchBrowser();
 try {
   for (const picture of PICTURES)
