@@ -5,9 +5,11 @@
  */
 
 import { setImmediate as nextTurn } from 'node:timers/promises';
+import { SECOND } from '../history/time-units.ts';
 import { compiledPath } from '../runtime/compiled.ts';
 import type { HostedWorld, NodeProtocol } from '../world/hosted-node.ts';
 import { startHostedProcesses } from '../world/processes/hosted/world.ts';
+import type { HandlerListener, NodeDelivery } from '../world/simulator/debug-stops.ts';
 import { LoopGuard } from '../world/simulator/loop-guard.ts';
 import {
   EXACT_CLOCKS,
@@ -48,9 +50,12 @@ export interface HostedSystem<P extends NodeProtocol>
 
 export async function startHosted<P extends NodeProtocol>(
   hosted: HostedSystem<P>,
-  ...[plan, { simulation }, observer, { invariants, recordMessages, trace, guard = new LoopGuard(null) }]: Parameters<
-    TrialSystem['start']
-  >
+  ...[
+    plan,
+    { simulation },
+    observer,
+    { invariants, recordMessages, trace, debug, guard = new LoopGuard(null) },
+  ]: Parameters<TrialSystem['start']>
 ): Promise<SystemRun> {
   const { settings, frames, createNode, createWatch, around: wrapSlice = (simulate) => simulate() } = hosted;
   if (plan.world === 'processes') {
@@ -63,17 +68,29 @@ export async function startHosted<P extends NodeProtocol>(
     const { request } = violation.facts;
     observer.invariantBroken(violation, typeof request === 'number' ? (system.clientOf?.(request) ?? null) : null);
   };
+  const findDebugStop = (delivery: NodeDelivery): HandlerListener | undefined => {
+    const client = delivery.request === null ? null : (system.clientOf?.(delivery.request) ?? null);
+    const listener = debug?.inspector?.(delivery, client === null ? null : (observer.operationOf?.(client) ?? null));
+    const { withRealClock } = system;
+    return listener && withRealClock ? (handler) => withRealClock(() => listener(handler)) : listener;
+  };
   const world = new SimulatedWorld<P>(
     { nodes, founders: initialMembers, settings, seed, network, disk, process, clock, recordMessages, frames },
     { ...observer, invariantBroken },
-    { createNode, ...(trace && { trace }), ...(invariants && createWatch && { createWatch }) },
+    {
+      createNode,
+      ...(debug && { findDebugStop }),
+      ...(trace && { trace }),
+      ...(invariants && createWatch && { createWatch }),
+    },
   );
   const system = hosted.connect(world);
   return {
     system,
     async advance(isOver, betweenSlices) {
       while (!isOver()) {
-        wrapSlice(() => guard.runSlice(world, isOver));
+        // The guard would take a breakpoint for an endless loop.
+        wrapSlice(() => (debug ? world.runUntil(isOver, world.now + SECOND) : guard.runSlice(world, isOver)));
         if (!isOver()) betweenSlices();
         await nextTurn();
       }

@@ -35,7 +35,7 @@ export type Program =
   | ('etcd' | 'redis-server' | 'postgres' | 'mariadbd' | 'nats-server' | 'patroni')
   | ('etcdctl' | 'zookeeper' | 'kazoo')
   | ('cc' | 'c++' | 'musl-gcc' | 'go' | 'javac' | 'perl' | 'python3' | 'ruby')
-  | ('bash' | 'git' | 'openssl')
+  | ('bash' | 'gdb' | 'git' | 'openssl')
   | ('chromium' | 'fusermount3' | 'ip' | 'jemalloc' | 'lsof' | 'nft');
 
 interface Ability {

@@ -65,6 +65,8 @@ export interface HostedNode<P extends NodeProtocol = NodeProtocol> {
   status(): P['status'];
   /** In the simulator: the node has been killed or has exited. */
   onEnd?(): void;
+  /** For a debugger, if the node adapts a user's handlers: passes the next one to `listener` just before it runs. */
+  beforeNextHandler?(listener: (handler: unknown) => void): void;
 }
 
 /** The result of a client request: the node's response, or why none arrived. */

@@ -7,7 +7,9 @@ import { Command, Option } from 'commander';
 import { EXIT_INTERRUPTED, exitCodeOf, WORST_FIRST } from '../../history/outcome.ts';
 import { describeHistoryChange } from '../../history/store/changed-history.ts';
 import type { ResultsDatabase } from '../../history/store/results-database.ts';
+import { describeTrialVerdict } from '../../reports/trial/sentence/verdict.ts';
 import { escapeToOneLine } from '../../runtime/escape-invisible.ts';
+import { requireDebuggable } from '../../series/repro/debug/replay.ts';
 import { describeVersionChange } from '../../series/repro/differences.ts';
 import { listViolationBundles } from '../../series/repro/nightly-output.ts';
 import { type RecordedFailure, readRecordedFailure, saveFailureRate } from '../../series/repro/recorded-failure.ts';
@@ -23,7 +25,7 @@ import { type LoadedTrial, loadTrial } from '../../trial/project/recorded.ts';
 import { PROCESS_TRIES } from '../../trial/repro-rate.ts';
 import { parseIntegerFlag, parseListFlag } from '../../trial/spec/flag-values.ts';
 import { parseStoredVerdict } from '../../trial/stored.ts';
-import { writeReport } from '../../trial/trial-report.ts';
+import { loadTrialData, writeReport } from '../../trial/trial-report.ts';
 import { oracleOf } from '../../trial/verdict/oracle.ts';
 import { rejudge } from '../../trial/verdict/rejudge.ts';
 import { judgeAsStored } from '../../trial/verdict/stored-judging.ts';
@@ -39,11 +41,13 @@ import { print, printJson, printProblem, printStderr } from '../output/print.ts'
 import { reexecInPrivateNetwork } from '../private-network.ts';
 import { findOrImportTrial, openDatabaseFor } from '../trial-argument.ts';
 import { type BisectFlags, reproForBisect } from './bisect.ts';
+import { debugTrial } from './debug.ts';
 import { reproduceInOtherWorld } from './other-world.ts';
 import { buildReproJson, formatReproSummary } from './output.ts';
 
 interface ReproFlags extends BisectFlags {
   readonly bisect?: boolean;
+  readonly debug?: number | true;
   readonly without?: string[];
   readonly world?: WorldKind;
 }
@@ -58,6 +62,10 @@ const EXAMPLES: readonly HelpExample[] = [
   {
     command: 'ordeal repro latest --world simulator',
     explanation: 'Search the simulator for a failure that was found on processes',
+  },
+  {
+    command: 'ordeal repro latest --debug',
+    explanation: 'Stop a simulated trial where its proof begins, for a debugger',
   },
   { command: 'ordeal repro failure.ordeal', explanation: 'Reproduce the failure in a bundle that somebody sent' },
   {
@@ -110,6 +118,14 @@ export function createReproCommand(setExitCode: (exitCode: number) => void): Com
         'without',
       ),
     )
+    .addOption(
+      new Option(
+        '--debug [event]',
+        "stop a simulated trial for gdb or Node's inspector (default: where the proof's first call reaches its node)",
+      )
+        .argParser(parseIntegerFlag)
+        .conflicts(['tries', 'without', 'world', 'threads', 'bisect', 'json']),
+    )
     .option('--build <command>', 'a shell command that builds the store first (default: "build" in ordeal.yaml)')
     .addOption(createExpectOption());
   return addOutputFlags(command)
@@ -121,10 +137,12 @@ export function createReproCommand(setExitCode: (exitCode: number) => void): Com
 async function runRepro(reference: string, flags: ReproFlags): Promise<number> {
   const { tries = 1 } = flags;
   if (tries < 1 || tries > 10_000) throw new InputError('--tries: give 1 to 10000');
+  if (typeof flags.debug === 'number' && flags.debug < 1) throw new InputError('--debug: events are numbered from 1');
   if (flags.bisect) return reproForBisect(reference, flags);
   if (!isHistoryFile(reference)) buildStore(flags);
   const bundles = listViolationBundles(reference);
   if (bundles === null) return reproduceInput(reference, flags);
+  if (flags.debug) throw new InputError(`--debug: name one bundle in ${reference}`);
   const { config } = openProject(flags.config);
   const definitions = await loadTarget(...targetsOf(config));
   const exitCode = await reexecInPrivateNetwork(chooseNightlyNetwork({ ...config, definitions }));
@@ -152,6 +170,7 @@ async function reproduceInput(reference: string, flags: ReproFlags): Promise<num
         flags,
       );
     }
+    if (flags.debug) requireDebuggable(input.spec);
     const exitCode = await reexecInPrivateNetwork(chooseNetworkMode([input.spec], input.network));
     if (exitCode !== null) return exitCode;
     // A spec has no recorded run, so run it once to get a baseline for the reruns.
@@ -171,6 +190,7 @@ async function reproduceInput(reference: string, flags: ReproFlags): Promise<num
 
 /** A history file can be judged again, but not rerun. */
 async function rejudgeFile(file: string, flags: ReproFlags): Promise<number> {
+  if (flags.debug) throw new InputError(`--debug: ${file} is a history, so there is nothing to replay`);
   if (flags.tries !== undefined || flags.without !== undefined || flags.world !== undefined)
     throw new InputError(`${file} is a history: it can be judged again, not run again (--tries, --without, --world)`);
   const checked = await checkFile(file, (await resolveJudgeFlags(flags)).options);
@@ -204,11 +224,13 @@ async function reproduceRecord(
     return exitCodeOf('broken');
   }
   if (isImportedHistory(trial)) {
+    if (flags.debug) throw new InputError(`--debug: ${trial.id} is an imported history, so there is nothing to replay`);
     const { outcome, model } = await judgeAsStored(trial, [...database.readOperations(trial.id)]);
     if (flags.json) printJson({ trial: trial.id, outcome, model });
     else print(`${trial.id}: ${outcome} by the model ${model}; an imported history has nothing to run again\n`);
     return exitCodeOf(outcome);
   }
+  if (flags.debug) return debugTrial(database, trial, flags.debug === true ? undefined : flags.debug);
   const hasOtherJudge = changes.some(({ of }) => of === 'workload' || of === 'model');
   const rejudged = await rejudge(database, trial);
   if (!rejudged.agrees && !hasOtherJudge) {
@@ -244,7 +266,19 @@ async function reproduceRecord(
   const { recorded, mismatch, outcome, isCutShort } = reproduction;
   const savedRate = flags.set === undefined ? saveFailureRate(database, trial, oracle, recorded) : null;
   const reportPath = savedRate === null ? null : writeReport(database, trial.id).reportPath;
-  const summary = { ...reproduction, trial, oracle, rejudged, warning, rate: failure?.rate ?? null, reportPath, flags };
+  const failedRun = reproduction.decisiveRun?.outcome === 'violation' ? reproduction.decisiveRun.stored : undefined;
+  const sentence = failedRun && describeTrialVerdict(loadTrialData(database, failedRun.id));
+  const summary = {
+    ...reproduction,
+    sentence,
+    trial,
+    oracle,
+    rejudged,
+    warning,
+    rate: failure?.rate ?? null,
+    reportPath,
+    flags,
+  };
   if (flags.json) printJson(buildReproJson(summary));
   else print(formatReproSummary(summary));
   if (mismatch !== null) printStderr(`ordeal: ${mismatch}\n`);

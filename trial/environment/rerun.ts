@@ -22,7 +22,7 @@ export async function simulateInMatchingEnvironment(
   simulate: Simulate,
 ): Promise<SimulatedTrial> {
   const { environment } = spec;
-  if (environment === undefined || options.inherited !== undefined) return simulate(options);
+  if (environment === undefined || options.inherited !== undefined || options.debug) return simulate(options);
   // With another seed, schedule or set of operations, the recorded trace cannot be expected.
   if (environment.scenario !== hashScenario(spec)) return markUnknownIfEnvMissing(spec, await simulate(options));
   const current = await simulate({ ...options, listsFiles: true });
@@ -35,7 +35,7 @@ export async function simulateInMatchingEnvironment(
   if (recorded.traceHash !== environment.trace || hidesViolation) return markUnknownIfEnvMissing(spec, current);
   // The test run kept no details. Run it once more with the caller's options, replacing the first run's files.
   if (options.nodeFiles) rmSync(options.nodeFiles, { recursive: true, force: true });
-  return { ...(await simulate({ ...options, inherited })), hasOnlyRecordedVariables: true };
+  return { ...(await simulate({ ...options, inherited })), hasOnlyRecordedVariables: true, inherited };
 }
 
 /**

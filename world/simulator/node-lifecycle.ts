@@ -207,6 +207,7 @@ export class SimulatedLifecycle implements IncarnationContext {
       if (kind === EVENT.request) this.clients.breakConnection(subject as OpenRequest);
       return;
     }
+    if (this.state.parts.findDebugStop) this.offerToDebugger(node, incarnation.hosted as HostedNode, kind, subject);
     this.state.lastNode = node.id;
     this.state.isInNode = true;
     try {
@@ -217,6 +218,17 @@ export class SimulatedLifecycle implements IncarnationContext {
     this.state.isInNode = false;
     node.interrupted = !incarnation.alive;
     if (incarnation.alive && this.state.watch !== null) this.state.watch.afterEvent(node, kind === EVENT.message);
+  }
+
+  private offerToDebugger(node: SimulatedNode, hosted: HostedNode, kind: number, subject: NodeSubject): void {
+    const { parts, events, now } = this.state;
+    const request = kind === EVENT.request ? (subject as OpenRequest).request.id : null;
+    const listener = parts.findDebugStop?.({ event: events + 1, at: now, node: node.id, request });
+    if (listener === undefined) return;
+    if (hosted.beforeNextHandler) hosted.beforeNextHandler(listener);
+    else if (kind === EVENT.request) listener(hosted.onRequest);
+    else if (kind === EVENT.message) listener(hosted.onFrame);
+    else listener(kind === EVENT.nodeTimer ? (subject as NodeTimer).fire : (subject as DiskDone).done);
   }
 
   private handle(node: SimulatedNode, incarnation: SimulatedIncarnation, kind: number, subject: NodeSubject): void {

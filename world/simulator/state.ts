@@ -10,6 +10,7 @@ import type { HostedNode, NodeProtocol, NodeStart } from '../hosted-node.ts';
 import { buildNodeEvent } from '../node-event.ts';
 import type { LinkAbility, NodeId, WorldObserver } from '../world.ts';
 import { FaultConditions } from './conditions.ts';
+import type { HandlerListener, NodeDelivery } from './debug-stops.ts';
 import { EventHeap } from './heap.ts';
 import type { WorldMark } from './marks.ts';
 import { SimulatedNode } from './node.ts';
@@ -32,6 +33,8 @@ export interface SimulatorParts<P extends NodeProtocol = NodeProtocol> {
   readonly usesHostDisks?: boolean;
   /** Called for every event of the trace, after it was absorbed into the hash. */
   readonly trace?: (event: TraceEvent) => void;
+  /** Asked before each event of a node. It returns a listener if a debugger stops there. */
+  readonly findDebugStop?: ((delivery: NodeDelivery) => HandlerListener | undefined) | undefined;
   /** Checks invariants after every event. */
   createWatch?(state: SimulatorState<P>): InvariantWatch;
 }

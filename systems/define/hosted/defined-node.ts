@@ -12,6 +12,7 @@ import { findErrorLocation } from '../../../runtime/user-code/user-file.ts';
 import { describeUserValue, messageOf } from '../../../runtime/user-code/user-results.ts';
 import type { Host } from '../../../world/host.ts';
 import type { HostedNode, HostedStatus, NodeProtocol, NodeRequest, PeerFrame } from '../../../world/hosted-node.ts';
+import type { HandlerListener } from '../../../world/simulator/debug-stops.ts';
 import { hasRaftLog, type ReportWithLog } from '../raft/reported-state.ts';
 import { findMistakeInStatus } from '../raft/status-mistakes.ts';
 import { createCheckedHost, createCheckedReply, type ReportMisuse } from './checked-host.ts';
@@ -47,6 +48,7 @@ export class DefinedNode implements HostedNode<DefinedProtocol> {
   readonly #folder: string;
   readonly #nodes: readonly string[];
   readonly #guard: HandlerGuard;
+  #handlerListener: HandlerListener | undefined;
   readonly #log: (text: string) => void;
   readonly #handlers: Handlers | undefined;
   readonly #isRaft: boolean | undefined;
@@ -106,6 +108,10 @@ export class DefinedNode implements HostedNode<DefinedProtocol> {
       () => this.#handlers?.request(operation, createCheckedReply(reply, f, this.#reportMistake)),
       this.#handlers?.request,
     );
+  }
+
+  beforeNextHandler(listener: HandlerListener): void {
+    this.#handlerListener = listener;
   }
 
   status(): HostedStatus {
@@ -186,6 +192,8 @@ export class DefinedNode implements HostedNode<DefinedProtocol> {
   }
 
   #handleEvent(call: () => unknown, source: unknown): void {
+    this.#handlerListener?.(source);
+    this.#handlerListener = undefined;
     this.#runGuarded(call, source);
     this.#publishStatus();
   }

@@ -97,6 +97,8 @@ class NodeCluster implements RunningSystem {
   readonly operations: ReadonlySet<string>;
   readonly connectingProvesService = false;
   readonly withRealClock: RunningSystem['withRealClock'];
+  /** The id of each client's latest request. */
+  readonly #lastRequests: number[] = [];
   #requestId = 0;
 
   constructor(world: HostedWorld<DefinedProtocol>, { operations }: NodeDefinition, determinismGuard: DeterminismGuard) {
@@ -112,12 +114,18 @@ class NodeCluster implements RunningSystem {
     this.operator = { ...operator, managesOwnMembers: true };
   }
 
-  connect({ home }: { readonly home: string }): Connection {
+  clientOf(requestId: number): number | null {
+    const client = this.#lastRequests.indexOf(requestId);
+    return client < 0 ? null : client;
+  }
+
+  connect({ client, home }: { readonly client: number; readonly home: string }): Connection {
     const { world } = this;
     return {
       open: (_timeoutNs, done) => void world.clock.after(0, () => done(true)),
       invoke: ({ f, key, value }, timeoutNs, done) => {
         const request = { kind: 'operation', id: ++this.#requestId, f, key, value };
+        this.#lastRequests[client] = request.id;
         const complete = (answer: Omit<ClientAnswer, 'node'>): void => done({ ...answer, node: home });
         world.request(home, request, timeoutNs, (result) => {
           if (result.kind !== 'response')

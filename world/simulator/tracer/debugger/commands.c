@@ -5,7 +5,8 @@
 
 #include "debugger.h"
 
-#define FEATURES "swbreak+;vContSupported+;qXfer:auxv:read+;qXfer:threads:read+;qXfer:libraries-svr4:read+"
+#define FEATURES \
+  "QStartNoAckMode+;swbreak+;vContSupported+;qXfer:auxv:read+;qXfer:threads:read+;qXfer:libraries-svr4:read+"
 
 static struct bytes reply;
 /* The thread whose registers gdb reads. */

@@ -12,6 +12,8 @@
 #define INTERRUPT_BYTE 3
 
 static int gdb = -1;
+/* gdb turns them off at once. Otherwise it could still be acknowledging the last packet when the socket closes. */
+static bool has_acknowledgements = true;
 static struct {
   unsigned char data[PAGE_BYTES];
   ssize_t next, length;
@@ -54,7 +56,7 @@ static void send_bytes(const char *data, size_t length) {
   }
 }
 
-/* Returns null if gdb has gone. A Unix socket loses nothing, so checksums and acknowledgements are skipped. */
+/* Returns null if gdb has gone. A Unix socket loses nothing, so checksums are not verified. */
 const char *receive_packet(void) {
   static char packet[PACKET_BYTES_MAX + 1];
   int byte;
@@ -66,8 +68,11 @@ const char *receive_packet(void) {
     packet[length++] = byte;
   }
   packet[length] = 0;
-  send_bytes("+", 1);
-  return packet;
+  if (has_acknowledgements) send_bytes("+", 1);
+  if (strcmp(packet, "QStartNoAckMode") != 0) return packet;
+  has_acknowledgements = false;
+  send_text("OK");
+  return receive_packet();
 }
 
 /* Whether the user has pressed Ctrl-C in gdb, or gdb has gone. Does not wait. */

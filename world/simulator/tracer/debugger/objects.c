@@ -61,17 +61,17 @@ static uint64_t find_dynamic_section(const struct thread *thread) {
   return 0;
 }
 
-/* Returns the address of the dynamic linker's list, which begins with the executable, or 0. */
-static uint64_t find_link_map(const struct thread *thread) {
+/* Returns the address of the dynamic linker's `r_debug`, or 0. */
+static uint64_t find_linker_state(const struct thread *thread) {
   Elf64_Dyn entry;
-  struct r_debug debug = {0};
   uint64_t address = find_dynamic_section(thread);
   for (; read_memory(thread, address, &entry, sizeof entry) && entry.d_tag != DT_NULL; address += sizeof entry)
-    if (entry.d_tag == DT_DEBUG) read_memory(thread, entry.d_un.d_ptr, &debug, sizeof debug);
-  return (uint64_t)debug.r_map;
+    if (entry.d_tag == DT_DEBUG) return entry.d_un.d_ptr;
+  return 0;
 }
 
-static void append_library(struct bytes *xml, const struct thread *thread, uint64_t address, struct link_map library) {
+static void append_library(struct bytes *xml, const struct thread *thread, uint64_t linker_state, uint64_t address,
+                           struct link_map library) {
   char name[PATH_MAX];
   struct resolved_path file;
   // The vDSO has a name, but no path.
@@ -79,15 +79,20 @@ static void append_library(struct bytes *xml, const struct thread *thread, uint6
   if (resolve_path(thread, AT_FDCWD, name, LOOKUP_FOLLOW, &file) != 0) return;
   append_text(xml, "<library");
   append_name(xml, file.is_native && name[0] == '/' ? name : file.real_path, false);
+  append_text(xml, " lmid=\"%#lx\"", linker_state);
   append_text(xml, " lm=\"%#lx\" l_addr=\"%#lx\" l_ld=\"%#lx\"/>", address, library.l_addr, (uint64_t)library.l_ld);
 }
 
 static void list_libraries(struct bytes *xml, const struct thread *thread) {
   append_text(xml, "<library-list-svr4 version=\"1.0\">");
   struct link_map library;
-  uint64_t address = find_link_map(thread);
+  struct r_debug debug;
+  uint64_t linker_state = find_linker_state(thread);
+  read_memory(thread, linker_state, &debug, sizeof debug);
+  // The list begins with the executable.
+  uint64_t address = (uint64_t)debug.r_map;
   for (int i = 0; i < LIBRARIES_MAX && read_memory(thread, address, &library, sizeof library); i++) {
-    if (i > 0) append_library(xml, thread, address, library);
+    if (i > 0) append_library(xml, thread, linker_state, address, library);
     address = (uint64_t)library.l_next;
   }
   append_text(xml, "</library-list-svr4>");

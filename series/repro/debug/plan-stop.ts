@@ -1,0 +1,42 @@
+/** Decides where a debugged replay stops, from a rehearsal: a run of today's code without a debugger. */
+
+import { InputError } from '../../../trial/input-error.ts';
+import { maskIoEvents } from '../../../trial/io/mask.ts';
+import type { SimulatedTrial } from '../../../trial/simulated.ts';
+import { trialTraits } from '../../../trial/spec/traits.ts';
+import type { DebugStops } from '../../../world/simulator/debug-stops.ts';
+import { chooseDefaultStop } from './default-stop.ts';
+import { createInspectorStop } from './inspector.ts';
+import { describeServerEvent, findDefaultEvent, isSameAction, requireNodeEvent } from './server-event.ts';
+import type { DebugNotice, DebugTask } from './task.ts';
+
+/** Throws InputError if it cannot stop where the user asked. */
+export function planStop(
+  task: DebugTask,
+  rehearsal: SimulatedTrial,
+  notify: (notice: DebugNotice) => void,
+): DebugStops {
+  const { verdict, recording, traceHash, io = { events: [], total: 0 } } = rehearsal;
+  if (rehearsal.onlyPreflightFailed)
+    throw new InputError('--debug: only the preflight fails, which is a run of its own; debug a trial of another seed');
+  const hasChanged = traceHash !== task.recordedTrace;
+  if (hasChanged) {
+    const text = `the trial no longer runs as recorded, as after a rebuild; its outcome is now: ${verdict.outcome}`;
+    notify({ kind: 'warning', text });
+  }
+  const defaultStop = chooseDefaultStop(verdict, recording.operations);
+  if (!trialTraits(task.spec).simulatesServers)
+    return { inspector: createInspectorStop(task.event ?? defaultStop, notify) };
+
+  const number = task.event ?? findDefaultEvent(io, defaultStop);
+  const event = maskIoEvents(io.events).find((candidate) => candidate.number === number);
+  const { recordedEvent } = task;
+  if (hasChanged && recordedEvent !== undefined && !(event && isSameAction(event, recordedEvent)))
+    throw new InputError(
+      `--debug ${number}: that number now belongs to another event. Leave it out, or run \`repro\` without --debug ` +
+        'and debug the trial that it records',
+    );
+  requireNodeEvent(io, number);
+  const place = event === undefined ? `event ${number}, which the record leaves out` : describeServerEvent(event);
+  return { gdb: { event: number, onStopped: (stopped) => notify({ kind: 'gdb', place, ...stopped }) } };
+}

@@ -1,0 +1,21 @@
+import { copyFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect, it } from 'vitest';
+import { scratchDirectory } from '../../../history/scratch.ts';
+import { ordealIn } from '../../command.ts';
+import { RECORDED_END, startProgram, startStoppedReplay } from './stopped-replay.ts';
+
+it("repro --debug breaks in a defined node's handler, and ends with the recorded trace", async () => {
+  const folder = scratchDirectory();
+  copyFileSync(new URL('../../../../examples/my-node.js', import.meta.url), join(folder, 'my-node.js'));
+  const flags = '--system ./my-node.js --set acknowledge=early --world simulator --faults kill --rate 50 --seed 1';
+  expect(await ordealIn(folder, 'run', ...flags.split(' '))).toMatchObject({ code: 1 });
+  const replay = await startStoppedReplay(folder);
+  expect(replay.command).toMatch(/^node inspect 127\.0\.0\.1:\d+$/);
+  const inspector = startProgram(folder, process.execPath, ...replay.command.split(' ').slice(1));
+  await inspector.awaitOutput('request(operation, reply)');
+  inspector.child.stdin.write('exec operation.f.toUpperCase()\n');
+  await inspector.awaitOutput('WRITE');
+  inspector.child.stdin.write('cont\n');
+  expect(await replay.ended).toEqual(RECORDED_END);
+});
