@@ -10,7 +10,7 @@ import { prepareOutputDirectory } from '../series/nightly/out-directory.ts';
 import { startPublisher } from '../series/nightly/publisher.ts';
 import { InputError } from '../trial/input-error.ts';
 import { isWithinOutput } from '../trial/write-file.ts';
-import { DEFAULT_RESULTS_FOLDER } from './flags/parsers.ts';
+import { createVerboseOption, DEFAULT_RESULTS_FOLDER } from './flags/parsers.ts';
 import { readUtcDate } from './nightly/command.ts';
 import { printNightlyRun, withErrorSummary } from './nightly/output.ts';
 import { formatExamples, type HelpExample } from './output/help-text.ts';
@@ -20,6 +20,7 @@ interface MergeFlags {
   readonly store: string;
   readonly shards?: number;
   readonly json?: boolean;
+  readonly verbose?: boolean;
 }
 
 const EXAMPLES: readonly HelpExample[] = [
@@ -46,6 +47,7 @@ export function createMergeCommand(setExitCode: (exitCode: number) => void): Com
       parseShardCountFlag,
     )
     .option('--json', 'print the result as one JSON object')
+    .addOption(createVerboseOption())
     .addHelpText('after', formatExamples(EXAMPLES))
     .addHelpText('after', HELP_NOTES)
     .action(async (directories: string[], flags: MergeFlags) => {

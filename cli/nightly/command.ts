@@ -9,7 +9,6 @@ import { openResultsDatabase } from '../../history/store/results-database.ts';
 import { DEFAULT_OUT } from '../../reports/nightly/commit-range.ts';
 import { NO_HUNT_REASONS } from '../../reports/nightly/gaps.ts';
 import { nightlyExitCodeOf } from '../../reports/nightly/outcome.ts';
-import { escapeToOneLine } from '../../runtime/escape-invisible.ts';
 import { recallFailures } from '../../series/nightly/failures/memory.ts';
 import { loadNightlyInputs } from '../../series/nightly/load-inputs.ts';
 import { prepareOutputDirectory } from '../../series/nightly/out-directory.ts';
@@ -23,13 +22,14 @@ import { withoutUndefined } from '../../trial/project/project.ts';
 import { parseDurationFlag, parseListFlag } from '../../trial/spec/flag-values.ts';
 import { requireHostSupport } from '../../trial/spec/possible-faults.ts';
 import { buildStore } from '../build.ts';
-import { DEFAULT_RESULTS_FOLDER } from '../flags/parsers.ts';
+import { createVerboseOption, DEFAULT_RESULTS_FOLDER } from '../flags/parsers.ts';
 import { createConfigOption } from '../flags/project.ts';
 import { formatExamples, type HelpExample } from '../output/help-text.ts';
 import { print, printJson, printProblem, printStderr } from '../output/print.ts';
 import { reexecInPrivateNetwork } from '../private-network.ts';
 import { onShutdownRequest } from '../shutdown.ts';
 import { describePlan, printNightlyRun, withErrorSummary } from './output.ts';
+import { createNightlyProgress } from './progress.ts';
 
 interface NightlyFlags {
   readonly system?: string;
@@ -45,10 +45,9 @@ interface NightlyFlags {
   readonly bug?: string[];
   readonly dryRun?: boolean;
   readonly json?: boolean;
+  readonly verbose?: boolean;
   readonly quiet?: boolean;
 }
-
-const PROGRESS_EVERY_MS = 5000;
 
 const EXAMPLES: readonly HelpExample[] = [
   { command: 'ordeal nightly', explanation: 'Run regressions, canaries, trials and a hunt, in 30 minutes' },
@@ -99,6 +98,7 @@ export function createNightlyCommand(setExitCode: (exitCode: number) => void): C
     )
     .option('--dry-run', 'print the plan and exit')
     .option('--json', 'print the result as one JSON object')
+    .addOption(createVerboseOption())
     .option('--quiet', 'no progress on standard error')
     .addHelpText('after', formatExamples(EXAMPLES))
     .addHelpText('after', HELP_NOTES)
@@ -118,7 +118,7 @@ async function runNightly(flags: NightlyFlags, onPrepared?: () => void): Promise
   const fullPlan = planNightlyRun(config, { date, bugs: flags.bug ?? [], regressions, shards: flags.shard?.count });
   const hasHunt = fullPlan.items.some(({ kind }) => kind === 'hunt');
   const noHunt = hasHunt ? undefined : config.hunt.share === 0 ? 'off' : 'no-time';
-  if (noHunt === 'no-time') printProblem(NO_HUNT_REASONS[noHunt]);
+  if (noHunt === 'no-time' && flags.dryRun) printProblem(NO_HUNT_REASONS[noHunt]);
   const shard = flags.shard ?? null;
   const plan = shard === null ? fullPlan : selectShard(fullPlan, shard);
   if (flags.dryRun) {
@@ -129,15 +129,18 @@ async function runNightly(flags: NightlyFlags, onPrepared?: () => void): Promise
   for (const item of plan.items) if (item.kind === 'trial') requireHostSupport(item.spec);
   prepareOutputDirectory(flags.out);
   onPrepared?.();
-  const printProgress = (text: string): void => {
-    if (!flags.quiet) printStderr(text);
+  if (flags.verbose && !flags.quiet) printStderr(describePlan(plan, shard));
+  const progress = createNightlyProgress(flags);
+  const notify = (problem: string): void => {
+    progress.clear();
+    printProblem(problem);
   };
-  printProgress(describePlan(plan, shard));
 
   const runLog = openNightlyRunLog(flags.store, 'write');
   const interrupt = new AbortController();
   const onSignal = (): void => {
-    printProgress('interrupted: judging the results so far; interrupt again to exit immediately\n');
+    progress.clear();
+    if (!flags.quiet) printStderr('interrupted: judging the results so far; interrupt again to exit immediately\n');
     interrupt.abort();
   };
   const stopListening = onShutdownRequest(onSignal);
@@ -146,8 +149,8 @@ async function runNightly(flags: NightlyFlags, onPrepared?: () => void): Promise
   try {
     if (flags.queue !== undefined) {
       const { queueNightlyRun } = await import('../../series/queue/nightly/sender.ts');
-      queued = await queueNightlyRun(plan, { url: flags.queue, notify: printProblem }, (text) =>
-        printProgress(`          queue: ${text}\n`),
+      queued = await queueNightlyRun(plan, { url: flags.queue, notify }, (text) =>
+        progress.onProgress({ id: 'queue' }, text),
       );
     }
     const earlierRuns = runLog.list();
@@ -158,8 +161,6 @@ async function runNightly(flags: NightlyFlags, onPrepared?: () => void): Promise
       lookbackRuns,
       runLog: shard === null ? runLog : null,
     });
-    const printedItemIds = new Set<string>();
-    let lastProgressAtMs = 0;
     const nightlyRun = await executeNightlyRun(plan, {
       id: runLog.freshId(plan.date),
       remote: queued,
@@ -172,20 +173,11 @@ async function runNightly(flags: NightlyFlags, onPrepared?: () => void): Promise
       signal: interrupt.signal,
       onChange: (state) => {
         publisher.update(state);
-        for (const item of state.items) {
-          if (item.state !== 'done' || printedItemIds.has(item.id)) continue;
-          printedItemIds.add(item.id);
-          printProgress(
-            `${(item.outcome ?? '').padEnd(9)} ${item.id}${item.outcome === 'pass' ? '' : `: ${escapeToOneLine(item.sentence)}`}\n`,
-          );
-        }
+        progress.onChange(state);
       },
-      onProgress: (item, text) => {
-        if (Date.now() - lastProgressAtMs < PROGRESS_EVERY_MS) return;
-        lastProgressAtMs = Date.now();
-        printProgress(`          ${item.id}: ${text}\n`);
-      },
+      onProgress: progress.onProgress,
     });
+    progress.clear();
     const page = publisher.finish(nightlyRun);
     if (shard === null) pruneOldPasses(flags.store, config, [...earlierRuns, nightlyRun]);
     printNightlyRun(page, flags);
@@ -193,6 +185,7 @@ async function runNightly(flags: NightlyFlags, onPrepared?: () => void): Promise
     return nightlyExitCodeOf(nightlyRun);
   } finally {
     await queued?.close(isFinished);
+    progress.clear();
     stopListening();
     runLog.close();
   }

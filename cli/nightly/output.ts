@@ -5,26 +5,19 @@
  */
 
 import { appendFileSync } from 'node:fs';
-import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { formatAnnotations } from '../../reports/nightly/annotations.ts';
-import { buildBisectCommand, DEFAULT_OUT, describeRange } from '../../reports/nightly/commit-range.ts';
-import { describeExpected, describeUnusedExpectations } from '../../reports/nightly/expected.ts';
-import {
-  buildItemReproCommand,
-  describeNightlyRun,
-  nightlyExitCodeOf,
-  nightlyOutcomeOf,
-} from '../../reports/nightly/outcome.ts';
+import { DEFAULT_OUT } from '../../reports/nightly/commit-range.ts';
+import { nightlyExitCodeOf, nightlyOutcomeOf } from '../../reports/nightly/outcome.ts';
 import type { NightlyPage } from '../../reports/nightly/page-data.ts';
+import { describeNightlyRun } from '../../reports/nightly/sentence.ts';
 import { renderProblem, renderSummary } from '../../reports/nightly/summary.ts';
-import { formatNightlyHeadline, systemsOf } from '../../reports/nightly/systems.ts';
-import { describeRecurrence, type EarlierFailure } from '../../reports/nightly/trends.ts';
+import { systemsOf } from '../../reports/nightly/systems.ts';
 import { escapeToOneLine } from '../../runtime/escape-invisible.ts';
 import { buildFailureJson, writeOnlySummary } from '../../series/nightly/out-directory.ts';
 import type { NightlyPlan, Shard } from '../../series/nightly/plan.ts';
-import { formatGapLines } from '../output/gap-lines.ts';
 import { print, printJson, printProblem, printStderr } from '../output/print.ts';
+import { formatNightlyRun, type NightlyOutputFlags } from './result.ts';
 
 /**
  * Calls `run`, and writes a summary of the error for CI if it throws. `run` calls `onPrepared` once `out` no longer
@@ -62,7 +55,7 @@ function writeErrorSummary(out: string, problem: string, hasResults: boolean): v
 }
 
 /** Prints a finished nightly run. On GitHub Actions, also writes annotations and the step summary. */
-export function printNightlyRun(page: NightlyPage, flags: { readonly out: string; readonly json?: boolean }): void {
+export function printNightlyRun(page: NightlyPage, flags: NightlyOutputFlags): void {
   const { night: nightlyRun } = page;
   const outcome = nightlyOutcomeOf(nightlyRun);
   if (flags.json) {
@@ -85,7 +78,7 @@ export function printNightlyRun(page: NightlyPage, flags: { readonly out: string
       gaps: page.gaps,
       out: flags.out,
     });
-  } else print(formatNightlyRun(page, flags.out));
+  } else print(formatNightlyRun(page, flags));
   if (process.env.GITHUB_ACTIONS === 'true')
     for (const line of formatAnnotations(page)) (flags.json ? printStderr : print)(`${line}\n`);
   appendStepSummary(renderSummary(page));
@@ -99,35 +92,6 @@ function appendStepSummary(text: string): void {
   } catch (error) {
     printProblem(`cannot write to GITHUB_STEP_SUMMARY (${(error as NodeJS.ErrnoException).code})`);
   }
-}
-
-function formatNightlyRun({ night: nightlyRun, failures, gone, untested, gaps }: NightlyPage, out: string): string {
-  const lines = [`${nightlyOutcomeOf(nightlyRun).toUpperCase()}  ${formatNightlyHeadline(nightlyRun)}`];
-  for (const failure of failures) {
-    const { fingerprint, items, memory, expected, range } = failure;
-    lines.push(`  ${escapeToOneLine(fingerprint.title)} [${fingerprint.id}], ${describeRecurrence(memory)}`);
-    if (expected !== null) lines.push(`    ${escapeToOneLine(describeExpected(expected))}`);
-    const [first] = items;
-    if (first === undefined) continue;
-    lines.push(
-      `    ${escapeToOneLine(`${first.id}: ${first.sentence}`)}${items.length === 1 ? '' : ` (and ${items.length - 1} more)`}`,
-    );
-    const reproCommand = buildItemReproCommand(out, first);
-    if (reproCommand !== null) lines.push(`    again    ${escapeToOneLine(reproCommand)}`);
-    if (range !== null) lines.push(`    commits  ${escapeToOneLine(describeRange(range))}`);
-    const bisect = buildBisectCommand(nightlyRun, failure, out);
-    if (bisect !== null) lines.push(`    bisect   ${escapeToOneLine(bisect)}`);
-  }
-  const describeEarlierFailure = ({ fingerprint: { title }, replay }: EarlierFailure) =>
-    escapeToOneLine(replay ? `${title}; ${replay}` : title);
-  for (const failure of gone) lines.push(`  gone since ${failure.last}: ${describeEarlierFailure(failure)}`);
-  for (const failure of untested)
-    lines.push(`  failed on ${failure.last}, still open: ${describeEarlierFailure(failure)}`);
-  for (const entry of describeUnusedExpectations(nightlyRun))
-    lines.push(`  expected, but not seen: ${escapeToOneLine(entry)}`);
-  lines.push(...formatGapLines('gaps     ', gaps));
-  lines.push(`  results  ${escapeToOneLine(join(out, 'index.html'))}`);
-  return `${lines.join('\n')}\n`;
 }
 
 export function describePlan(plan: NightlyPlan, shard: Shard | null): string {

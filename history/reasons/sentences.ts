@@ -231,7 +231,8 @@ export const SENTENCES = {
   'aid-alone-fails': () => "the bug's aid alone fails in the same way",
   'never-tested': ({ name }: StringFields<'name'>) => `${name} took effect in no trial that passed`,
   'canary-missed': ({ name, cause }: StringFields<'name' | 'cause'>) => `the canary ${name} was not caught by ${cause}`,
-  'corpus-regressed': ({ name, problem }: StringFields<'name' | 'problem'>) => `corpus ${name}: ${problem}`,
+  'corpus-regressed': ({ name, problem }: StringFields<'name' | 'problem'>) =>
+    problem.startsWith(`${name} `) ? `the regression ${problem}` : `the regression ${name}: ${problem}`,
   'item-hung': ({ why }: StringFields<'why'>) => `it was killed: ${why}, and it did not stop`,
   'item-exited': ({ name, cause }: StringFields<'name' | 'cause'>) =>
     `its process ended (${name})${cause === '' ? ', and said nothing' : `: ${cause}`}`,

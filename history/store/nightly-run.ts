@@ -97,10 +97,16 @@ export const nightlyItemSchema = z.strictObject({
   state: z.enum(['waiting', 'running', 'done', 'not-run']),
   /** Null until it is done. */
   outcome: outcome.nullable(),
-  /** The result, in one sentence. */
+  /** The result in full. */
   sentence: text,
+  /** A violation as its report tells it: the anomaly's name, one short sentence, and the steps of its script. */
+  finding: z
+    .strictObject({ name: z.string().optional(), headline: text, steps: z.array(z.string()).readonly().optional() })
+    .optional(),
   /** What a trial or a hunt that passed has not covered. */
   gaps: z.array(z.string()).readonly().optional(),
+  /** What a hunt as a whole has left out, such as scenarios for which it had no time. */
+  omissions: z.array(z.string()).readonly().optional(),
   /** Nodes that never answered a client. */
   silentNodes: z.array(name).readonly().optional(),
   uncalledMethods: z.array(name).readonly().optional(),

@@ -4,9 +4,10 @@
  */
 
 import { describeExpected } from './expected.ts';
+import { describeFailure } from './failure-text.ts';
 import { effectiveOutcomeOf, nightlyOutcomeOf } from './outcome.ts';
 import type { NightlyPage } from './page-data.ts';
-import { formatNightlyHeadline } from './systems.ts';
+import { formatNightlyHeadline } from './sentence.ts';
 import { describeRecurrence } from './trends.ts';
 
 /** GitHub shows at most ten errors and ten warnings per step. */
@@ -23,16 +24,16 @@ export function formatAnnotations(page: NightlyPage): string[] {
   const isGreen = outcome === 'pass' && !run.interrupted;
   const errors = isGreen ? [] : [formatWorkflowCommand('error', `Ordeal: ${outcome}`, formatNightlyHeadline(run))];
   const warnings: string[] = [];
-  for (const { fingerprint, items, memory: recurrence, expected } of failures) {
-    const [first] = items;
-    if (first === undefined) continue;
-    const isError = ['violation', 'broken'].includes(effectiveOutcomeOf(first));
+  for (const failure of failures) {
+    const { items, memory: recurrence, expected } = failure;
+    const { example, name, headline } = describeFailure(failure);
+    const isError = ['violation', 'broken'].includes(effectiveOutcomeOf(example));
     const othersNote = items.length === 1 ? '' : ` (and ${items.length - 1} more like it)`;
-    const { again: reproCommand } = first;
+    const { again: reproCommand } = example;
     const reproLine = reproCommand === null ? '' : `\nAgain: ${reproCommand}`;
     const note = expected === null ? '' : `; ${describeExpected(expected)}`;
-    const text = `${first.id}: ${first.sentence}${othersNote}\n${describeRecurrence(recurrence)}${note}${reproLine}`;
-    (isError ? errors : warnings).push(formatWorkflowCommand(isError ? 'error' : 'warning', fingerprint.title, text));
+    const text = `${example.id}: ${headline}${othersNote}\n${describeRecurrence(recurrence)}${note}${reproLine}`;
+    (isError ? errors : warnings).push(formatWorkflowCommand(isError ? 'error' : 'warning', name, text));
   }
   return [...limitAnnotations(errors, 'error'), ...limitAnnotations(warnings, 'warning')];
 }

@@ -55,9 +55,9 @@ export function describeRange({ lastPassed, firstFailed }: CommitRange): string 
 }
 
 export const HOW_TO_BISECT =
-  `“git bisect” expects the night’s results in the project’s ${DEFAULT_OUT}/. ` +
+  `“git bisect” expects the nightly run’s results in the project’s ${DEFAULT_OUT}/. ` +
   'Each step runs the “build” command of ordeal.yaml. End with “git bisect reset”. ' +
-  'If git says “both good and bad”, the night that passed had missed the bug: start from an older commit.';
+  'If git says “both good and bad”, the nightly run that passed had missed the bug: start from an older commit.';
 
 /**
  * `resultsDir` is where the reader has the run's results. Returns null unless there are two commits and a bundle (the

@@ -19,6 +19,6 @@ export function describeUnusedExpectations({ expected = [], items, endedAt, shar
     .filter(({ failure }) => !items.some(({ fingerprint }) => fingerprint?.id === failure))
     .map(
       ({ failure, reason }) =>
-        `${failure} (${reason}); check its id in "expectedFailures", or remove it if it is fixed`,
+        `${failure} (${reason}) was not seen: check its id in "expectedFailures", or remove it if it is fixed`,
     );
 }

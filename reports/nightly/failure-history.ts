@@ -28,6 +28,8 @@ export interface FailureHistory {
   /** Replayed trials that did not fail since the last occurrence: at the commit that failed, and at other commits. */
   readonly cleanRuns: { readonly unchanged: number; readonly changed: number };
   readonly isGone: boolean;
+  /** The run that announces the failure as closed: the first complete one since it is gone. */
+  readonly closedBy?: NightlyRun | undefined;
   /** How many consecutive runs of its system have neither seen nor replayed it. */
   readonly idleRuns: number;
 }
@@ -73,12 +75,18 @@ function recordAbsence(history: FailureHistory, run: NightlyRun): FailureHistory
   const codeState = isSameCommit(last.run.commit, run.commit) ? 'unchanged' : 'changed';
   // A failure that is no violation is a missing verdict, so it is gone once the same check reaches one.
   const hasEnded = fingerprint.outcome === 'violation' ? replay?.isGone === true : hasRerunCheck(last, run);
+  const isGone = history.isGone || hasEnded;
   return {
     ...history,
     cleanRuns: { ...cleanRuns, [codeState]: cleanRuns[codeState] + cleanReplays },
-    isGone: history.isGone || hasEnded,
+    isGone,
+    closedBy: history.closedBy ?? (isGone && isComplete(run) ? run : undefined),
     idleRuns: cleanReplays > 0 ? 0 : history.idleRuns + 1,
   };
+}
+
+export function isComplete(run: NightlyRun): boolean {
+  return run.endedAt !== null && !run.interrupted && run.items.every(({ state }) => state === 'done');
 }
 
 /** Whether a check that showed the failure in `occurrence` also ran in `run`, with one of these outcomes. */

@@ -1,11 +1,11 @@
 /**
- * Describes a nightly run's coverage gaps for its "Not covered" list: what every passing trial of a system left
+ * Describes a nightly run's coverage gaps for its "not tested" line: what every passing trial of a system left
  * untested, faults that never took effect, and a missing hunt (the random search for failures).
  */
 
 import type { NightlyItem, NightlyRun } from '../../history/store/nightly-run.ts';
 import { describeGaps, intersectGaps, type SharedGaps } from '../shared-gaps.ts';
-import { joinWithAnd } from '../wording.ts';
+import { joinWithAnd, truncateMiddle } from '../wording.ts';
 import { systemOfItem, systemsOf } from './systems.ts';
 
 /** Pass `earlier` oldest first. */
@@ -23,9 +23,19 @@ export function describeNightlyGaps(run: NightlyRun, earlier: readonly NightlyRu
   return [...systemGaps, ...(run.noHunt === undefined ? [] : [NO_HUNT_REASONS[run.noHunt]])];
 }
 
+/** Names the first item that did not run, and the first for which the plan had no room, and counts the others. */
+export function describeOmittedItems({ items, unplanned = [] }: NightlyRun): string[] {
+  const describe = ([first, ...others]: readonly string[], why: string): string[] =>
+    first === undefined
+      ? []
+      : [`${truncateMiddle(first, 60)}${others.length === 0 ? '' : ` and ${others.length} more`} (${why})`];
+  const skipped = items.filter(({ outcome }) => outcome === null).map(({ id }) => id);
+  return [...describe(skipped, 'not run'), ...describe(unplanned, 'no room in the budget')];
+}
+
 export const NO_HUNT_REASONS = {
-  off: 'this night has no hunt, because hunt.share is 0',
-  'no-time': 'this night has no hunt, because its share of the budget is too short for a trial: raise --budget',
+  off: 'no hunt (hunt.share is 0)',
+  'no-time': 'no hunt (its share is too short for a trial: raise --budget)',
 };
 
 const itemsOf = (run: NightlyRun, system: string): NightlyItem[] =>
@@ -51,7 +61,7 @@ function describeNewlySilentNodes(
   for (const run of earlier.toReversed()) {
     const before = findSharedGaps(run, system);
     const nodes = before === null ? [] : silentNodes.filter((node) => !before.silentNodes?.includes(node));
-    if (nodes.length > 0) return [`${joinWithAnd(nodes)} fell silent after the night of ${run.date}`];
+    if (nodes.length > 0) return [`${joinWithAnd(nodes)} fell silent after the nightly run of ${run.date}`];
   }
   return [];
 }

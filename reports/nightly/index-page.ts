@@ -7,12 +7,10 @@ import { loadNightlyScript, loadPageStyle } from '../browser-bundle.ts';
 import { html } from '../escape.ts';
 import { renderCopyableCommand } from '../parts.ts';
 import { renderStaticPage } from '../static-page.ts';
-import { appendTestedSystem } from '../tested-system.ts';
-import { truncate } from '../wording.ts';
-import { describeNightlyRun } from './outcome.ts';
-import { type NightlyLinks, renderNightlyBody } from './page-body.ts';
+import type { NightlyLinks } from './banner.ts';
+import { renderNightlyBody } from './page-body.ts';
 import type { NightlyPage } from './page-data.ts';
-import { describeTestedSystems } from './systems.ts';
+import { formatNightlyHeadline } from './sentence.ts';
 
 const RELATIVE_LINKS: NightlyLinks = {
   report: ({ report }) => report && encodeURI(report),
@@ -26,8 +24,7 @@ const RELATIVE_LINKS: NightlyLinks = {
 };
 
 export function renderIndex(page: NightlyPage): string {
-  const title = html`${appendTestedSystem(truncate(describeNightlyRun(page.night), 90), describeTestedSystems(page.night))} · Ordeal`;
-  const body = html`<a class="skip" href="#trials">Skip to the trials</a>
-<main>${renderNightlyBody(page, RELATIVE_LINKS)}</main>`;
+  const title = html`${formatNightlyHeadline(page.night)} · Ordeal`;
+  const body = html`<main>${renderNightlyBody(page, RELATIVE_LINKS)}</main>`;
   return renderStaticPage(title, loadPageStyle('night'), body, loadNightlyScript());
 }

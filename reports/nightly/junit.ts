@@ -6,7 +6,8 @@
 
 import type { NightlyItem, NightlyItemKind, NightlyRun } from '../../history/store/nightly-run.ts';
 import { escapeText } from '../escape.ts';
-import { describeTestedSystems, formatNightlyHeadline } from './systems.ts';
+import { describeNightlyRun } from './sentence.ts';
+import { describeTestedSystems } from './systems.ts';
 
 const SUITE_NAMES: { readonly [kind in NightlyItemKind]: string } = {
   replay: 'replays of earlier failures',
@@ -42,7 +43,7 @@ function renderSuite(run: NightlyRun, kind: NightlyItemKind, items: readonly Nig
       plan: run.plan,
       version: run.version,
       commit: run.commit ?? 'unknown',
-      sentence: formatNightlyHeadline(run),
+      sentence: describeNightlyRun(run),
     }).map(([name, value]) => `<property${renderAttributes({ name, value })}/>`),
     '</properties>',
     ...items.flatMap((item) => renderTestCase(item)),

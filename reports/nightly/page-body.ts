@@ -1,57 +1,32 @@
 /**
- * Renders the body of a nightly run's page, for its index file and for the service: the verdict, then what failed, then
- * a table for each kind of item. An item is one check of the run; `ITEM_SECTIONS` describes the kinds.
+ * Renders the body of a nightly run's page, for its index file and for the service: the banner, the trends, and a
+ * folded table for each kind of item. An item is one check of the run; `ITEM_SECTIONS` describes the kinds.
  */
 
 import { WORST_FIRST } from '../../history/outcome.ts';
 import type { NightlyItem, NightlyRun } from '../../history/store/nightly-run.ts';
-import { type Content, html, type Markup } from '../escape.ts';
+import { html, type Markup } from '../escape.ts';
 import { renderOutcomeBadge } from '../outcome-badge.ts';
 import {
   renderCollapsed,
   renderCopyableCommand,
   renderFacts,
-  renderList,
   renderParagraph,
   renderSection,
   renderTable,
 } from '../parts.ts';
-import { appendTestedSystem, formatSystemLabel } from '../tested-system.ts';
 import { formatDuration } from '../times.ts';
-import { capitalize, formatCount, pluralize, truncate } from '../wording.ts';
-import { renderCanaryWarning } from './canary-warning.ts';
-import { buildBisectCommand, describeRange, HOW_TO_BISECT } from './commit-range.ts';
-import { describeExpected, describeUnusedExpectations } from './expected.ts';
-import {
-  buildNightlyCommand,
-  buildNightlySentences,
-  HOW_TO_REPRODUCE,
-  nightlyExitCodeOf,
-  nightlyOutcomeOf,
-  outcomeOfItem,
-} from './outcome.ts';
+import { formatCount, truncate } from '../wording.ts';
+import { type NightlyLinks, renderFailure, renderItemName, renderNightlyBanner } from './banner.ts';
+import { describeFailure } from './failure-text.ts';
+import { buildNightlyCommand, HOW_TO_REPRODUCE, nightlyExitCodeOf, outcomeOfItem } from './outcome.ts';
 import type { NightlyPage } from './page-data.ts';
 import { renderSparkline } from './sparkline.ts';
 import { renderOutcomeStrip } from './strip.ts';
-import { describeTestedSystems, systemsOf } from './systems.ts';
-import { describeRecurrence, type EarlierFailure, failureTitle, type NightlyFailure } from './trends.ts';
-
-/** Links that differ between the index file and the service. Each is null if the reader cannot reach its target. */
-export interface NightlyLinks {
-  /** The address of an item's report. */
-  report(item: NightlyItem): string | null;
-  /** The address of a file among the run's results. */
-  file?(path: string): string;
-  /** Renders the command or control that reproduces a failed item. */
-  renderRepro(item: NightlyItem): Markup | null;
-  /** The address of another nightly run's page. */
-  runUrl(id: string): string | null;
-}
+import { isExcused } from './trends.ts';
 
 /** Maximum rows per table. Failures come first. */
 const ROWS_MAX = 3000;
-/** How many items a list holds. */
-const ITEMS_MAX = 200;
 
 const ITEM_SECTIONS = [
   { kind: 'replay', id: 'replays', title: 'Replays that failed', note: 'The trials of earlier failures, run again.' },
@@ -59,7 +34,7 @@ const ITEM_SECTIONS = [
     kind: 'canary',
     id: 'canaries',
     title: 'Checks that must fail (canaries)',
-    note: 'These test the checker with planted bugs and faulty systems. If it misses one, don’t trust this night’s passes.',
+    note: 'These test the checker with planted bugs and faulty systems. If it misses one, don’t trust this run’s passes.',
   },
   { kind: 'trial', id: 'trials', title: 'Trials', note: '' },
   { kind: 'hunt', id: 'hunt', title: 'Hunt', note: 'Random trials, run in the remaining time.' },
@@ -72,110 +47,16 @@ const ITEM_SECTIONS = [
 ] as const;
 
 export function renderNightlyBody(page: NightlyPage, links: NightlyLinks): Markup {
-  const { night: run } = page;
-  return html`${renderHeader(page)}
-${renderFailures(page, links)}
-${renderSkippedItems(run)}
-${renderEarlierFailures(page)}
-${renderSection('Expected, but not seen', renderList(describeUnusedExpectations(run)))}
-${renderTrends(page, links)}
+  const { night: run, failures } = page;
+  const excused = failures.filter(isExcused).map((failure) => renderFailure(run, failure, links));
+  return html`${renderNightlyBanner(page, links, 'Ordeal')}
+<div class="run-details">
+${failures.length === 0 ? null : renderCollapsed('Where to run these commands', renderParagraph(HOW_TO_REPRODUCE))}
+${renderCollapsed(`Expected failures (${excused.length})`, excused)}
 ${ITEM_SECTIONS.map((kind) => renderItemTable(run, kind, links))}
-${renderAbout(run)}`;
-}
-
-function renderHeader({ night: run, gaps }: NightlyPage): Markup {
-  const outcome = nightlyOutcomeOf(run);
-  const state = run.interrupted ? 'interrupted' : run.endedAt === null ? 'not ended' : null;
-  const names = systemsOf(run).map((systemId) =>
-    formatSystemLabel(systemId, run.items.findLast(({ system }) => system === systemId)?.systemName),
-  );
-  const tested = renderFacts(
-    [
-      ['System', truncate(names.join(', '), 200) || 'none'],
-      ['Commit', run.commit && truncate(run.commit, 20)],
-      ['Planted in every trial', run.bugs.join(', ')],
-    ],
-    'facts',
-  );
-  const notCovered =
-    gaps.length === 0 ? null : html`<div class="not-covered"><b>Not covered</b>${renderList(gaps)}</div>`;
-  const [result, ...extent] = buildNightlySentences(run);
-  return html`<header class="verdict ${outcome}">
-<div class="verdict-line">${renderOutcomeBadge(outcome)}${state && html`<span class="shape">${state}</span>`}<span class="brand">Ordeal nightly</span></div>
-<h1>${appendTestedSystem(result, describeTestedSystems(run))}</h1>
-${renderParagraph(extent, 'circumstances')}${notCovered}${renderCanaryWarning(run)}${tested}
-</header>`;
-}
-
-function renderFailures({ night: run, failures }: NightlyPage, links: NightlyLinks): Markup | null {
-  if (failures.length === 0) return null;
-  const instructions = renderCollapsed('Where to run these commands', renderParagraph(HOW_TO_REPRODUCE));
-  return renderSection(
-    'What failed',
-    [failures.map((failure) => renderFailure(run, failure, links)), instructions],
-    'failures',
-  );
-}
-
-function renderFailure(run: NightlyRun, failure: NightlyFailure, links: NightlyLinks): Markup {
-  const { fingerprint, items, memory: recurrence, expected, aliases } = failure;
-  const { id, outcome } = fingerprint;
-  const [first = null, ...others] = items
-    .slice(0, ITEMS_MAX)
-    .map((item) => [
-      renderParagraph([renderItemName(item, links.report(item)), ': ', truncate(item.sentence, 700)]),
-      renderFileLinks(item, links),
-      links.renderRepro(item),
-    ]);
-  return html`<article class="failure ${outcome}" id="failure-${id}">
-<h3>${capitalize(failureTitle(fingerprint))}${recurrence.seenOn === 0 ? html` <span class="fresh">new</span>` : null}</h3>
-<p class="note">${renderOutcomeBadge(outcome)} <span>${describeRecurrence(recurrence)}</span> <code>${id}</code></p>
-${expected && renderParagraph(html`<b>${capitalize(describeExpected(expected))}</b>`)}
-${aliases.length === 0 ? null : renderParagraph(`Also seen as: ${aliases.join('; ')}`, 'note')}
-${first}${renderCommitRange(run, failure)}${renderCollapsed(`${formatCount(items.length - 1)} more with this failure`, renderList(others))}</article>`;
-}
-
-function renderFileLinks({ log, nodeFiles, original }: NightlyItem, { file }: NightlyLinks): Markup | null {
-  const named = Object.entries({ 'Whole log': log, 'Nodes’ files': nodeFiles, 'Report before shrinking': original });
-  const links = named.map(([name, path]) => (path && file ? html`<a href="${file(path)}">${name}</a>` : null));
-  return renderParagraph(links, 'note');
-}
-
-function renderCommitRange(run: NightlyRun, failure: NightlyFailure): Content {
-  if (failure.range === null) return null;
-  const bisect = buildBisectCommand(run, failure);
-  const bisectHelp = bisect && [
-    renderCopyableCommand(bisect, `bisect ${failure.fingerprint.id}`),
-    renderParagraph(HOW_TO_BISECT, 'note'),
-  ];
-  return [
-    renderParagraph(`It ${describeRange(failure.range)}.${bisect === null ? '' : ' To find the commit:'}`),
-    bisectHelp,
-  ];
-}
-
-/** Planned items that did not run, each with its reason. */
-export function renderSkippedItems({ items }: Pick<NightlyRun, 'items'>, max = ITEMS_MAX): Markup | null {
-  const skipped = items.filter(({ state }) => state === 'not-run');
-  const lines = skipped
-    .slice(0, max)
-    .map((item) => [renderItemName(item, null), ': ', truncate(item.sentence.replace(/^not run: /, ''), 300)]);
-  return renderSection(
-    'Not run',
-    renderList([...lines, skipped.length > max ? `and ${formatCount(skipped.length - max)} more` : null]),
-  );
-}
-
-export function renderEarlierFailures({ untested: unresolved, gone }: Pick<NightlyPage, 'untested' | 'gone'>): Content {
-  const renderLine = ({ fingerprint, last: lastSeenDate, seenOn: failedRunCount, replay }: EarlierFailure): Content => [
-    `${truncate(failureTitle(fingerprint), 300)}: seen on ${pluralize(failedRunCount, 'night')}, most recently on ${lastSeenDate} `,
-    html`<code>${fingerprint.id}</code>`,
-    replay === undefined ? null : html`<br>${capitalize(replay)}.`,
-  ];
-  return [
-    renderSection('Failed earlier, still open', renderList(unresolved.map(renderLine))),
-    renderSection('No longer failing', renderList(gone.map(renderLine))),
-  ];
+${renderAbout(run)}
+</div>
+${renderTrends(page, links)}`;
 }
 
 function renderTrends({ strip: recentOutcomes, trends }: NightlyPage, links: NightlyLinks): Markup | null {
@@ -185,7 +66,7 @@ function renderTrends({ strip: recentOutcomes, trends }: NightlyPage, links: Nig
     'Trends',
     [
       renderOutcomeStrip(recentOutcomes, links.runUrl),
-      html`<div class="trends">${measured.map(renderSparkline)}</div>`,
+      renderCollapsed('Measurements', html`<div class="trends">${measured.map(renderSparkline)}</div>`),
     ],
     'trends',
   );
@@ -205,7 +86,7 @@ function renderItemTable(
     .slice(0, ROWS_MAX)
     .map((item) => [
       renderItemOutcome(item),
-      [renderItemName(item, links.report(item)), renderItemNote(item)],
+      [renderItemName(item, links), renderItemNote(item)],
       ...measures.map(({ format }) => format(item) ?? '–'),
     ]);
   const columns = [
@@ -220,13 +101,14 @@ function renderItemTable(
       ? renderParagraph(`and ${formatCount(items.length - ROWS_MAX)} more, all in result.json`)
       : null,
   ];
-  return renderSection(html`${title} <span class="count">${items.length}</span>`, body, id);
+  return html`<section id="${id}">${renderCollapsed(`${title} (${formatCount(items.length)})`, body)}</section>`;
 }
 
 /** The note below an item's name. For a failure it only links to the full description further up the page. */
-function renderItemNote({ fingerprint, state, kind, outcome, sentence }: NightlyItem): Markup | null {
+function renderItemNote(item: NightlyItem): Markup | null {
+  const { fingerprint, state, kind, outcome, sentence } = item;
   if (fingerprint !== null)
-    return html`<span class="said"><a href="#failure-${fingerprint.id}">${truncate(capitalize(failureTitle(fingerprint)), 60)}</a></span>`;
+    return html`<span class="said"><a href="#failure-${fingerprint.id}">${describeFailure({ fingerprint, items: [item] }).name}</a></span>`;
   if (state !== 'done' || (outcome === 'pass' && kind === 'trial')) return null;
   return html`<span class="said">${truncate(sentence, kind === 'hunt' ? 1500 : 260)}</span>`;
 }
@@ -270,16 +152,11 @@ function renderItemOutcome(item: NightlyItem): Markup {
   return html`<span class="sign ${item.outcome}">${renderOutcomeBadge(item.outcome)}</span>`;
 }
 
-function renderItemName({ id, shard }: NightlyItem, address: string | null): Content {
-  const name = id.replace(/^(trial|canary|corpus)\//, '');
-  return [address === null ? name : html`<a href="${address}">${name}</a>`, shard === null ? '' : ` (shard ${shard})`];
-}
-
 function renderAbout(run: NightlyRun): Markup | null {
   const total = (name: 'operations' | 'seeds'): string =>
     formatCount(run.items.reduce((sum, { measures }) => sum + measures[name], 0));
-  const instructions = `To run this night again, type this in the project where it ran${run.commit === null ? '' : ', at the same commit'}:`;
-  return renderSection('About this night', [
+  const instructions = `To repeat this nightly run, type this in the project where it ran${run.commit === null ? '' : ', at the same commit'}:`;
+  return renderCollapsed('About this nightly run', [
     renderFacts(
       [
         ['Began', `${new Date(run.startedAt).toISOString().slice(0, 19)}Z`],
@@ -294,7 +171,7 @@ function renderAbout(run: NightlyRun): Markup | null {
       'facts',
     ),
     renderParagraph(instructions),
-    renderCopyableCommand(buildNightlyCommand(run), 'run this night again'),
+    renderCopyableCommand(buildNightlyCommand(run), 'repeat this nightly run'),
     renderParagraph(
       'Simulated trials repeat exactly. Trials on real processes get the same faults at the same times but can end differently.',
       'note',

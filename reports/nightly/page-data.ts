@@ -24,6 +24,8 @@ export interface NightlyPage {
   readonly failures: readonly NightlyFailure[];
   /** Earlier failures that have been shown to be gone. */
   readonly gone: readonly EarlierFailure[];
+  /** Those of them that this run has closed. Only these are announced. */
+  readonly closed: readonly EarlierFailure[];
   /** Earlier violations that may still be there. */
   readonly untested: readonly EarlierFailure[];
   /** Sentences about what the run did not put to the test. */
@@ -42,10 +44,12 @@ export function buildNightlyPage(
   const comparableRuns = selectComparableRuns(run, earlier)
     .filter(({ id }) => id !== run.id)
     .slice(-TREND_RUNS);
+  const gone = findGoneFailures(run, earlier, lookback);
   return {
     night: run,
     failures: groupFailures(run, earlier, lookback),
-    gone: findGoneFailures(run, earlier, lookback),
+    gone,
+    closed: gone.filter(({ closedBy }) => closedBy === run.id),
     untested: findOpenFailures(run, earlier, lookback),
     gaps: describeNightlyGaps(run, comparableRuns),
     strip: [...comparableRuns, run].map(toStripCell),

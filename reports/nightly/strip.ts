@@ -16,5 +16,5 @@ export function renderOutcomeStrip(runs: readonly OutcomeStripCell[], urlOf: (ru
     const url = urlOf(runId);
     return html`<li class="sign ${outcome}" title="${tooltip}">${url === null ? content : html`<a href="${url}">${content}</a>`}</li>`;
   });
-  return html`<figure class="strip"><figcaption>Outcome and number of distinct failures, oldest night first</figcaption><ol>${cells}</ol></figure>`;
+  return html`<figure class="strip"><figcaption>Outcome and number of distinct failures, oldest first</figcaption><ol>${cells}</ol></figure>`;
 }

@@ -1,24 +1,19 @@
 /**
- * Writes a short Markdown summary of a nightly run for CI: a tally of its items (checks), new and known failures,
- * canaries (known bugs that must be caught) and trends.
+ * Writes a nightly run's Markdown summary for CI: the verdict, what was not tested, and each failure with its command.
+ * Everything else is folded.
  */
 
-import {
-  type Fingerprint,
-  NIGHTLY_ITEM_KINDS,
-  type NightlyItem,
-  type NightlyRun,
-} from '../../history/store/nightly-run.ts';
+import { NIGHTLY_ITEM_KINDS, type NightlyItem, type NightlyRun } from '../../history/store/nightly-run.ts';
 import { escapeInvisible } from '../../runtime/escape-invisible.ts';
 import { escapeMarkdown } from '../escape.ts';
 import { formatDuration } from '../times.ts';
-import { capitalize, pluralize, truncate } from '../wording.ts';
-import { CANARY_SETTING, NO_CANARY_WARNING } from './canary-warning.ts';
+import { capitalize, truncate } from '../wording.ts';
 import { buildBisectCommand, describeRange, HOW_TO_BISECT } from './commit-range.ts';
-import { describeExpected, describeUnusedExpectations } from './expected.ts';
+import { describeExpected } from './expected.ts';
+import { describeFailure } from './failure-text.ts';
+import { listNightlyNotes } from './notes.ts';
 import {
   buildNightlyCommand,
-  describeNightlyRun,
   HOW_TO_REPRODUCE,
   nightlyExitCodeOf,
   nightlyOutcomeOf,
@@ -27,14 +22,21 @@ import {
   tallyItems,
 } from './outcome.ts';
 import type { NightlyPage } from './page-data.ts';
-import { describeTestedSystems, systemsOf } from './systems.ts';
-import { describeRecurrence, formatTrendValue, type NightlyFailure, type Trend } from './trends.ts';
+import { formatNightlyHeadline } from './sentence.ts';
+import { systemsOf } from './systems.ts';
+import {
+  describeRecurrence,
+  failureStateOf,
+  formatTrendValue,
+  isExcused,
+  type NightlyFailure,
+  type Trend,
+} from './trends.ts';
 
 /** GitHub allows summaries of up to 1 MiB, but nobody reads that much. */
 const SUMMARY_CHARS_MAX = 60_000;
 const FAILURES_MAX = 40;
 const ITEMS_OF_FAILURE_MAX = 5;
-const NOT_RUN_MAX = 20;
 const TREND_POINTS = 8;
 
 export const SUMMARY_HEAD = '## Ordeal: ';
@@ -46,27 +48,29 @@ export function renderProblem(problem: string): string {
     .filter(Boolean)
     .slice(0, 20)
     .map((line) => formatCodeSpan(truncate(line, 1000)));
-  return `${SUMMARY_HEAD}NO VERDICT\n\nThe night could not be completed: ${lines.join('\n\n')}\n`;
+  return `${SUMMARY_HEAD}NO VERDICT\n\nThe nightly run could not be completed: ${lines.join('\n\n')}\n`;
 }
 
 export function renderSummary(page: NightlyPage): string {
-  const { night: run } = page;
-  const outcome = nightlyOutcomeOf(run);
+  const { night: run, failures } = page;
   const state = run.interrupted ? ' (interrupted)' : run.endedAt === null ? ' so far' : '';
-  const tested = describeTestedSystems(run);
+  const notes = listNightlyNotes(page);
+  const unexpected = failures.filter((failure) => !isExcused(failure));
   const parts = [
-    `${SUMMARY_HEAD}${outcome.toUpperCase()}${state}${tested === null ? '' : ` · ${escapeMarkdown(tested)}`}`,
-    escapeMarkdown(describeNightlyRun(run)),
-    formatTallyTable(page),
-    formatQuotedList('Not covered', page.gaps),
-    formatFailures(page),
-    formatEarlierFailures('Failed earlier, still open', page.untested),
-    formatEarlierFailures('No longer failing', page.gone),
-    formatQuotedList('Expected, but not seen', describeUnusedExpectations(run)),
-    formatSkippedItems(page),
-    formatCanaries(page),
-    formatTrends(page),
-    formatFooter(page),
+    `${SUMMARY_HEAD}${nightlyOutcomeOf(run).toUpperCase()}${state}`,
+    escapeMarkdown(formatNightlyHeadline(run)),
+    ...notes.map(({ label, line }) => `**${capitalize(label)}:** ${formatCodeSpan(line)}`),
+    ...formatFailures(run, unexpected),
+    ...fold('All results', [
+      formatTallyTable(page),
+      ...formatFailures(run, failures.filter(isExcused)),
+      ...notes.map(({ label, details }) => formatQuotedList(capitalize(label), details)),
+      formatCanaries(page),
+      formatTrends(page),
+      failures.length === 0 ? '' : HOW_TO_REPRODUCE,
+      failures.some((failure) => buildBisectCommand(run, failure) !== null) ? HOW_TO_BISECT : '',
+      formatFooter(page),
+    ]),
   ];
   const text = `${parts.filter((part) => part !== '').join('\n\n')}\n`;
   if (text.length <= SUMMARY_CHARS_MAX) return text;
@@ -92,24 +96,31 @@ function formatTallyTable({ night: run }: NightlyPage): string {
   ].join('\n');
 }
 
-function formatFailures({ night: run, failures }: NightlyPage): string {
-  if (failures.length === 0) return '';
-  const lines = ['### What failed'];
-  for (const failure of failures.slice(0, FAILURES_MAX)) {
-    const { fingerprint, items, memory: recurrence } = failure;
-    lines.push(
-      '',
-      `#### ${formatTitle(fingerprint)}`,
-      `${fingerprint.outcome} · ${describeRecurrence(recurrence).replace(/^new/, '**new**')} · \`${fingerprint.id}\``,
-      '',
-      ...formatFailureContext(run, failure).flatMap((paragraph) => [paragraph, '']),
-      ...items.slice(0, ITEMS_OF_FAILURE_MAX).flatMap(formatItemLines),
-    );
-    if (items.length > ITEMS_OF_FAILURE_MAX) lines.push(`* and ${items.length - ITEMS_OF_FAILURE_MAX} more`);
-  }
-  if (failures.length > FAILURES_MAX) lines.push('', `… and ${failures.length - FAILURES_MAX} more failures.`);
-  const canBisect = failures.some((failure) => buildBisectCommand(run, failure) !== null);
-  return [...lines, '', HOW_TO_REPRODUCE, ...(canBisect ? [HOW_TO_BISECT] : [])].join('\n');
+function fold(summary: string, paragraphs: readonly string[]): string[] {
+  return [`<details><summary>${summary}</summary>`, ...paragraphs, '</details>'];
+}
+
+function formatFailures(run: NightlyRun, failures: readonly NightlyFailure[]): string[] {
+  const paragraphs = failures.slice(0, FAILURES_MAX).flatMap((failure) => formatFailure(run, failure));
+  if (failures.length > FAILURES_MAX) paragraphs.push(`… and ${failures.length - FAILURES_MAX} more failures.`);
+  return paragraphs;
+}
+
+function formatFailure(run: NightlyRun, failure: NightlyFailure): string[] {
+  const { fingerprint, items, memory: recurrence } = failure;
+  const { example, name, headline, steps } = describeFailure(failure);
+  return [
+    `#### ${escapeMarkdown(`${name} in ${example.id}`)} · ${failureStateOf(failure)} · \`${fingerprint.id}\``,
+    formatCodeSpan(headline),
+    example.again === null ? '' : formatCodeLine(example.again),
+    ...(steps.length === 0 ? [] : fold('Script', [steps.map(formatCodeLine).join('\n')])),
+    ...fold('Details', [
+      `${capitalize(describeRecurrence(recurrence))}.`,
+      ...formatFailureContext(run, failure),
+      ...items.slice(0, ITEMS_OF_FAILURE_MAX).map((item) => formatItem(item, headline)),
+      items.length > ITEMS_OF_FAILURE_MAX ? `* and ${items.length - ITEMS_OF_FAILURE_MAX} more` : '',
+    ]),
+  ];
 }
 
 function formatFailureContext(run: NightlyRun, failure: NightlyFailure): string[] {
@@ -119,14 +130,11 @@ function formatFailureContext(run: NightlyRun, failure: NightlyFailure): string[
     expected && `**${escapeMarkdown(capitalize(describeExpected(expected)))}**`,
     aliases.length === 0 ? null : `Also seen as ${aliases.map(formatCodeSpan).join(', ')}.`,
     range && `It ${escapeMarkdown(describeRange(range))}.${bisect === null ? '' : ' To find the commit:'}`,
-    bisect && `    ${escapeInvisible(bisect.replace(/\s+/g, ' '))}`,
+    bisect && formatCodeLine(bisect),
   ].filter((paragraph) => paragraph !== null);
 }
 
-/** If a fingerprint has a `code`, its title quotes an untrusted message, which must go in a code span. */
-function formatTitle({ title, code }: Fingerprint): string {
-  return code === undefined ? escapeMarkdown(title) : formatCodeSpan(title);
-}
+const formatCodeLine = (text: string): string => `    ${escapeInvisible(text.replace(/\s/g, ' '))}`;
 
 /**
  * Text from nodes and clients goes in a code span. Anywhere else, GitHub would turn "@name" into a mention and an
@@ -138,35 +146,13 @@ function formatCodeSpan(text: string): string {
   return `${fence} ${line} ${fence}`;
 }
 
-function formatItemLines(item: NightlyItem): string[] {
-  const files = [item.report, item.log, item.nodeFiles].flatMap((file) => (file ? `\`${escapeInvisible(file)}\`` : []));
+function formatItem(item: NightlyItem, headline: string): string {
+  const files = [item.report, item.bundle, item.log, item.nodeFiles].flatMap((file) =>
+    file ? `\`${escapeInvisible(file)}\`` : [],
+  );
   const report = files.length === 0 ? '' : ` (${files.join(', ')})`;
-  const lines = [`* **${escapeMarkdown(item.id)}**${report}: ${formatCodeSpan(truncate(item.sentence, 500))}`];
-  const { again: reproCommand } = item;
-  if (reproCommand !== null) lines.push('', `      ${escapeInvisible(reproCommand.replace(/\s+/g, ' '))}`, '');
-  return lines;
-}
-
-function formatEarlierFailures(title: string, failures: NightlyPage['gone']): string {
-  if (failures.length === 0) return '';
-  const lines = failures
-    .slice(-FAILURES_MAX)
-    .map(
-      ({ fingerprint, last: lastSeenDate, seenOn: failedRunCount, replay }) =>
-        `* ${formatTitle(fingerprint)}: last seen on ${lastSeenDate} (failed on ${pluralize(failedRunCount, 'night')})` +
-        (replay === undefined ? '' : `; ${formatCodeSpan(replay)}`),
-    );
-  return [`### ${title}`, '', ...lines].join('\n');
-}
-
-function formatSkippedItems({ night: run }: NightlyPage): string {
-  const items = run.items.filter(({ outcome, state }) => outcome === null && state !== 'running');
-  if (items.length === 0) return '';
-  const lines = items
-    .slice(0, NOT_RUN_MAX)
-    .map(({ id, sentence }) => `* ${escapeMarkdown(id)}${sentence === '' ? '' : `: ${formatCodeSpan(sentence)}`}`);
-  if (items.length > NOT_RUN_MAX) lines.push(`* and ${items.length - NOT_RUN_MAX} more`);
-  return ['### Not run', '', ...lines].join('\n');
+  const sentence = item.sentence.endsWith(headline) ? '' : `: ${formatCodeSpan(truncate(item.sentence, 1000))}`;
+  return `* **${escapeMarkdown(item.id)}**${report}${sentence}`;
 }
 
 function formatQuotedList(title: string, texts: readonly string[]): string {
@@ -175,7 +161,7 @@ function formatQuotedList(title: string, texts: readonly string[]): string {
 
 function formatCanaries({ night: run }: NightlyPage): string {
   const items = run.items.filter(({ kind }) => kind === 'canary');
-  if (items.length === 0) return `### Checks that must fail (canaries)\n\n${NO_CANARY_WARNING} \`${CANARY_SETTING}\``;
+  if (items.length === 0) return '';
   const lines = items.map((item) => {
     const result = outcomeOfItem(item) === 'pass' ? 'caught' : `**${item.outcome ?? 'not run'}**`;
     const shard = item.shard === null ? '' : ` (shard ${item.shard})`;
@@ -215,6 +201,6 @@ function formatFooter({ night: run }: NightlyPage): string {
   const text =
     `Plan ${run.plan} of ${run.date}${bugs}; tested ${systemsOf(run).join(', ') || 'nothing'}; ` +
     `commit ${run.commit ?? 'unknown'}; ${took}, budget ` +
-    `${formatDuration(run.budgetMs * 1e6)}; exit code ${nightlyExitCodeOf(run)}. To repeat this plan, run this in the project where the night ran:`;
+    `${formatDuration(run.budgetMs * 1e6)}; exit code ${nightlyExitCodeOf(run)}. To repeat this plan, run this in the tested project:`;
   return `${escapeMarkdown(text)} \`${buildNightlyCommand(run)}\``;
 }

@@ -5,9 +5,9 @@
 import { worstOf } from '../../history/outcome.ts';
 import type { NightlyItem, NightlyRun } from '../../history/store/nightly-run.ts';
 import type { TrialOutcome } from '../../history/trial-records.ts';
-import { appendTestedSystem, describeTestedSystem } from '../tested-system.ts';
+import { describeTestedSystem } from '../tested-system.ts';
 import { joinWithAnd, truncate } from '../wording.ts';
-import { describeNightlyRun, effectiveOutcomeOf, nightlyOutcomeOf } from './outcome.ts';
+import { effectiveOutcomeOf, nightlyOutcomeOf } from './outcome.ts';
 
 /**
  * Returns the system that an item tested, or null for the item that stands for a missing shard. Records of earlier
@@ -43,9 +43,6 @@ export function describeTestedSystems(run: NightlyRun): string | null {
   });
   return names.length === 0 ? null : truncate(joinWithAnd([...new Set(names)]), 200);
 }
-
-export const formatNightlyHeadline = (run: NightlyRun): string =>
-  appendTestedSystem(describeNightlyRun(run), describeTestedSystems(run));
 
 /** A run's outcome for one system alone. A missed canary or a missing shard counts against every system. */
 export function outcomeOfSystem(run: NightlyRun, system: string | null): TrialOutcome {

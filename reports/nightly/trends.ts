@@ -14,7 +14,9 @@ import {
   collectSymptoms,
   DEFAULT_LOOKBACK_RUNS,
   type FailureHistory,
+  isComplete,
 } from './failure-history.ts';
+import { describeFailure } from './failure-text.ts';
 import { nightlyOutcomeOf, selectCountedItems } from './outcome.ts';
 import { systemOfItem } from './systems.ts';
 
@@ -44,8 +46,11 @@ export interface FailureRecurrence {
 /** A failure that occurred in `seenOn` earlier runs, most recently on the date `last`, but not in this one. */
 export interface EarlierFailure {
   readonly fingerprint: Fingerprint;
+  readonly title: string;
   readonly seenOn: number;
   readonly last: string;
+  /** The id of the run that closed it, if it is gone. */
+  readonly closedBy?: string | undefined;
   /** A sentence with the result of replaying the failing trial in this run, if it was replayed. */
   readonly replay?: string | undefined;
 }
@@ -76,8 +81,8 @@ export function groupFailures(
     };
   });
   // Expected failures come last.
-  const rank = ({ fingerprint, items }: NightlyFailure): number =>
-    WORST_FIRST.indexOf(items.every(({ isExpected }) => isExpected) ? 'pass' : fingerprint.outcome);
+  const rank = (failure: NightlyFailure): number =>
+    WORST_FIRST.indexOf(isExcused(failure) ? 'pass' : failure.fingerprint.outcome);
   const position = ({ items }: NightlyFailure): number => run.items.indexOf(items[0] as NightlyItem);
   return failures.sort((a, b) => rank(a) - rank(b) || position(a) - position(b));
 }
@@ -136,29 +141,31 @@ function findAbsentFailures(
   const systems = new Set(run.items.map((item) => systemOfItem(run, item)));
   return buildFailureHistories([...selectEarlierRuns(run, earlier, null), run], lookback)
     .filter((history) => history.last.run !== run && systems.has(history.system) && isWanted(history))
-    .map(({ fingerprint, occurrences, last }) => ({
+    .map(({ fingerprint, occurrences, last, closedBy }) => ({
       fingerprint,
+      title: describeFailure({ fingerprint, items: last.items }).title,
+      closedBy: closedBy?.id,
       seenOn: occurrences.length,
       last: last.run.date,
       replay: run.replays?.find(({ failure }) => failure === fingerprint.id)?.sentence,
     }));
 }
 
-/** A fingerprint's title without the outcome, which is shown separately. */
-export function failureTitle({ title, outcome }: Fingerprint): string {
-  return title.startsWith(`${outcome}: `) ? title.slice(outcome.length + 2) : title;
+/** Whether the configuration expects the failure, so that it does not fail the run. */
+export const isExcused = ({ items }: NightlyFailure): boolean => items.every(({ isExpected }) => isExpected);
+
+export function failureStateOf(failure: NightlyFailure): 'new' | 'open' | 'expected' | 'expired' {
+  if (isExcused(failure)) return 'expected';
+  if (failure.expected?.hasExpired) return 'expired';
+  return failure.memory.seenOn === 0 ? 'new' : 'open';
 }
 
-/** Says whether a failure is new or known, e.g. "seen on 3 of the last 14 nights, first on 2026-11-08". */
+/** Says whether a failure is new or known, e.g. "seen in 3 of the last 14 nightly runs, first on 2026-11-08". */
 export function describeRecurrence({ nights, seenOn, first }: FailureRecurrence): string {
-  if (nights === 0) return 'new: there is no earlier night to compare with';
-  if (seenOn === 0) return `new: not seen on the last ${nights === 1 ? 'night' : `${nights} nights`}`;
-  if (nights === 1) return `also seen on the previous night, ${first}`;
-  return `seen on ${seenOn} of the last ${nights} nights, first on ${first}`;
-}
-
-export function isComplete(run: NightlyRun): boolean {
-  return run.endedAt !== null && !run.interrupted && run.items.every(({ state }) => state === 'done');
+  if (nights === 0) return 'new: there is no earlier nightly run to compare with';
+  if (seenOn === 0) return `new: not seen in the last ${nights === 1 ? 'nightly run' : `${nights} nightly runs`}`;
+  if (nights === 1) return `also seen in the previous nightly run, on ${first}`;
+  return `seen in ${seenOn} of the last ${nights} nightly runs, first on ${first}`;
 }
 
 function hasFailure(run: NightlyRun, fingerprint: string): boolean {

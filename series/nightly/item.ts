@@ -54,7 +54,10 @@ export interface ItemContext extends ItemOptions, WithDefinitions {
 /** An item's result. A hunt also returns an extra result for each failure, with its own `id`. */
 export interface ItemResult
   extends SharedGaps,
-    Pick<NightlyItem, 'symptoms' | 'isExpected' | 'tested' | 'log' | 'nodeFiles' | 'original'> {
+    Pick<
+      NightlyItem,
+      'finding' | 'omissions' | 'symptoms' | 'isExpected' | 'tested' | 'log' | 'nodeFiles' | 'original'
+    > {
   readonly id: string;
   readonly title: string;
   readonly outcome: TrialOutcome;

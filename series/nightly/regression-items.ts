@@ -6,6 +6,7 @@
 
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
+import { pluralize } from '../../reports/wording.ts';
 import { ordealDirectory } from '../../runtime/compiled.ts';
 import { DEFAULT_SYSTEM } from '../../systems/registry.ts';
 import type { Config } from '../../trial/project/config.ts';
@@ -87,7 +88,7 @@ export function buildRegressionItems(
     if (item === undefined) return id;
     if (item.part === undefined) return [];
     const furtherTries = item.part.from === 0 ? 0 : item.part.count;
-    return `${id} (${tries - furtherTries} of its ${tries + 1} tries)`;
+    return `${pluralize(tries - furtherTries, 'further try', 'further tries')} of ${id}`;
   });
   return { items, deferred };
 }

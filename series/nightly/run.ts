@@ -199,7 +199,7 @@ interface RunTracker {
 }
 
 const isSpare = (item: PlanItem): boolean => item.kind === 'trial' && item.isSpare;
-const INTERRUPTED = 'the night was interrupted before this item started';
+const INTERRUPTED = 'the nightly run was interrupted before this item started';
 
 /**
  * Replays are not part of the plan, which must be the same on machines with different results databases. They take
@@ -293,7 +293,7 @@ async function runRemotely(
     if (typeof resultsOrReason !== 'string')
       tracker.end(planned, resultsOrReason, Math.round(performance.now() - startedAt));
     else if (isSpare(planned) && tracker.huntMs > 0) tracker.drop(planned);
-    else tracker.skip(planned, signal.aborted ? 'the night was interrupted' : resultsOrReason);
+    else tracker.skip(planned, signal.aborted ? 'the nightly run was interrupted' : resultsOrReason);
   };
   await Promise.all(items.filter(({ kind }) => kind !== 'hunt').map(run));
   for (const hunt of items.filter(({ kind }) => kind === 'hunt')) await run(hunt);

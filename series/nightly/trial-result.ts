@@ -11,7 +11,9 @@ import type { Measurements } from '../../history/store/nightly-run.ts';
 import type { ResultsDatabase } from '../../history/store/results-database.ts';
 import { computeChartSeries } from '../../reports/trial/page-data/series.ts';
 import { renderReport } from '../../reports/trial/report.ts';
+import { abridgeSteps, formatScriptSteps } from '../../reports/trial/script-steps.ts';
 import { describeAnomalyBriefly } from '../../reports/trial/sentence/anomaly-sentence.ts';
+import { summarizeVerdict } from '../../reports/trial/sentence/short-verdict.ts';
 import { describeTrialVerdict } from '../../reports/trial/sentence/verdict.ts';
 import type { TrialData } from '../../reports/trial/trial-data.ts';
 import { ordealCommand, quoteForUserShell } from '../../runtime/shell-quoting.ts';
@@ -29,6 +31,7 @@ import { exportNodeOutput } from './node-output.ts';
 import { INDEX_FROM_REPORT } from './out-directory.ts';
 
 const SENTENCE_CHARS_MAX = 2000;
+const STEPS_MAX = 25;
 
 /** `again`: the command that reruns the item if there is no bundle. */
 export interface ItemNames {
@@ -60,7 +63,7 @@ export function exportTrialResult(
     outcome: verdict.outcome,
     sentence: [describeTrialVerdict(data), ...notes].join(' ').slice(0, SENTENCE_CHARS_MAX),
     fingerprint: symptoms[0] ?? fingerprintOf(verdict, { system: data.trial.system }),
-    ...(symptoms.length > 0 && { symptoms }),
+    ...(symptoms.length > 0 && { symptoms, finding: buildFinding(data) }),
     ...(failed && exportNodeOutput(database, trial.id, paths.out, `reports/${file}`)),
     trial: trial.id,
     seed: data.trial.seed,
@@ -76,6 +79,12 @@ export function exportTrialResult(
     again: bundle === null ? rerunCommand : ordealCommand('repro', bundle, ...fileFlags),
     measures: computeMeasures(data),
   };
+}
+
+function buildFinding(data: TrialData): ItemResult['finding'] {
+  const { title, sentence } = summarizeVerdict(data);
+  const steps = abridgeSteps(formatScriptSteps(data), STEPS_MAX);
+  return { name: title ?? undefined, headline: sentence.slice(0, SENTENCE_CHARS_MAX), steps };
 }
 
 /** `notes` has a sentence for each symptom that the trial's report does not show. */
@@ -110,7 +119,7 @@ function exportBundle(database: ResultsDatabase, id: string, paths: OutputPaths,
  */
 function withRerunCommand(data: TrialData, command: string | null): TrialData {
   const commands = command === null ? [] : [{ name: 'repro', command, expect: null } as const];
-  return { ...data, repeat: commands, logCommand: undefined, repeatIn: 'the project in which the night ran' };
+  return { ...data, repeat: commands, logCommand: undefined, repeatIn: 'the project of the nightly run' };
 }
 
 /**
@@ -140,7 +149,10 @@ function withFileFlags(data: TrialData, fileFlags: readonly string[]): TrialData
 function exportReport(data: TrialData, { out, date }: OutputPaths, file: string): string {
   // The reports of related trials are not in this folder, so they get no links.
   const related = [
-    { text: date === undefined ? 'All results of this night' : `Night of ${date}`, href: INDEX_FROM_REPORT },
+    {
+      text: date === undefined ? 'All results of this nightly run' : `Nightly run of ${date}`,
+      href: INDEX_FROM_REPORT,
+    },
     ...(data.trial.outcome === 'pass' ? [] : [{ text: 'The whole log', href: `${file}/log.txt` }]),
     ...(data.related ?? []).map(({ text }) => ({ text, href: null })),
   ];

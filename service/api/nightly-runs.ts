@@ -3,7 +3,7 @@
 import { z } from 'zod';
 import { outcomeSchema } from '../../checker/verdict-schema.ts';
 import { NIGHTLY_ITEM_KINDS, type NightlyRun } from '../../history/store/nightly-run.ts';
-import { describeNightlyRun } from '../../reports/nightly/outcome.ts';
+import { describeNightlyRun } from '../../reports/nightly/sentence.ts';
 import { systemsOf } from '../../reports/nightly/systems.ts';
 import { groupFailures, toStripCell } from '../../reports/nightly/trends.ts';
 import { filterNightlyRuns } from '../nightly-runs.ts';

@@ -42,7 +42,7 @@ function renderTrialPicker(trialService: TrialService, first: string | null): Ma
   return html`<h1>Compare ${first === null ? 'two trials' : html`${renderTrialLink(first)} with …`}</h1>
 <form method="get" action="/compare">${first === null ? null : html`<input type="hidden" name="t" value="${first}">`}
 <p>Choose ${first === null ? 'two' : 'one'} of the latest. <button type="submit">Compare</button></p>
-${renderTrialTable(listing, trials, 'Latest trials', true)}</form>`;
+${renderTrialTable(trialService, trials, 'Latest trials', true)}</form>`;
 }
 
 async function renderComparedTrials(trialService: TrialService, left: string, right: string): Promise<Markup> {

@@ -5,6 +5,7 @@ import { type Content, html, type Markup } from '../../reports/escape.ts';
 import { renderOutcomeBadge } from '../../reports/outcome-badge.ts';
 import type { Assets } from '../assets.ts';
 import { formatAge } from '../badge.ts';
+import type { FailureState } from '../failure-states.ts';
 
 export interface Page {
   readonly title: string;
@@ -15,7 +16,7 @@ export interface Page {
 
 const NAVIGATION = [
   { path: '/', name: 'Overview' },
-  { path: '/nights', name: 'Nights' },
+  { path: '/nights', name: 'Nightly runs' },
   { path: '/trials', name: 'Trials' },
   { path: '/failures', name: 'Failures' },
   { path: '/queue', name: 'Queue' },
@@ -72,6 +73,10 @@ export function renderOutcome(outcome: TrialOutcome | null, otherwise: string): 
     : html`<span class="tone ${outcome}">${renderOutcomeBadge(outcome)}</span>`;
 }
 
+export function renderFailureState(state: FailureState): Markup {
+  return html` <span class="failure-state is-${state.replace(' ', '-')}">${state}</span>`;
+}
+
 export function renderTrialLink(id: string): Markup {
   return html`<a href="/trials/${id}">${id}</a>`;
 }
@@ -79,7 +84,7 @@ export function renderTrialLink(id: string): Markup {
 export const formatNightlyRunPath = (id: string): string => `/nights/${encodeURIComponent(id)}`;
 
 export function renderNightlyRunLink(id: string): Markup {
-  return html`<a class="night" href="${formatNightlyRunPath(id)}">Night of ${id}</a>`;
+  return html`<a class="night" href="${formatNightlyRunPath(id)}">Nightly run of ${id}</a>`;
 }
 
 /** Shows a UTC time such as "2026-11-21 04:03". Tooltips and screen readers also get its age. */

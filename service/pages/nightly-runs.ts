@@ -1,26 +1,37 @@
 /** The /nights pages: the list of nightly runs, and the details of one. */
 
 import type { NightlyItem, NightlyRun } from '../../history/store/nightly-run.ts';
+import type { TrialListing } from '../../history/store/trial-listing.ts';
 import { OUTCOMES } from '../../history/trial-records.ts';
 import { type Content, html } from '../../reports/escape.ts';
-import { type NightlyLinks, renderNightlyBody } from '../../reports/nightly/page-body.ts';
+import type { NightlyLinks } from '../../reports/nightly/banner.ts';
+import { describeFailure } from '../../reports/nightly/failure-text.ts';
+import { renderNightlyBody } from '../../reports/nightly/page-body.ts';
 import { buildNightlyPage } from '../../reports/nightly/page-data.ts';
 import { renderOutcomeStrip } from '../../reports/nightly/strip.ts';
 import { systemsOf } from '../../reports/nightly/systems.ts';
-import { failureTitle, groupFailures, toStripCell } from '../../reports/nightly/trends.ts';
+import { groupFailures, toStripCell } from '../../reports/nightly/trends.ts';
 import { renderCopyableCommand, renderList, renderParagraph, renderTable } from '../../reports/parts.ts';
 import { capitalize, truncate } from '../../reports/wording.ts';
 import { ordealCommand } from '../../runtime/shell-quoting.ts';
 import { nightlyRunFilterFields } from '../api/nightly-runs.ts';
+import { FailureStates } from '../failure-states.ts';
 import { filterNightlyRuns } from '../nightly-runs.ts';
 import type { TrialService } from '../trial-service.ts';
 import { parseQuery, renderFilterForm, renderSelectFilter } from './filters.ts';
-import { formatNightlyRunPath, type Page, renderNightlyRunLink, renderOutcome, renderTimestamp } from './layout.ts';
+import {
+  formatNightlyRunPath,
+  type Page,
+  renderFailureState,
+  renderNightlyRunLink,
+  renderOutcome,
+  renderTimestamp,
+} from './layout.ts';
 
 const FAILURES_NAMED = 4;
 const COLUMNS = [
   { title: 'outcome', kind: 'bare' },
-  { title: 'night', kind: 'head' },
+  { title: 'nightly run', kind: 'head' },
   'failures',
   'system',
   'commit',
@@ -31,6 +42,7 @@ export function renderNightlyRunsPage({ parts: { nightlyRuns, listing } }: Trial
   const { values, texts } = parseQuery(nightlyRunFilterFields, query);
   const runs = nightlyRuns.listRecent();
   const matching = filterNightlyRuns(runs, values);
+  const states = new FailureStates(runs);
   const filters = renderFilterForm('/nights', texts, [
     renderSelectFilter(texts, 'outcome', OUTCOMES),
     renderSelectFilter(texts, 'anomaly', listing.valuesOf('anomaly')),
@@ -38,20 +50,23 @@ export function renderNightlyRunsPage({ parts: { nightlyRuns, listing } }: Trial
   ]);
   const emptyMessage =
     runs.length > 0
-      ? 'No night matches these filters.'
-      : html`No nights yet: run <code>npx ordeal nightly</code> with this results folder.`;
+      ? 'No nightly run matches these filters.'
+      : html`No nightly runs yet: run <code>npx ordeal nightly</code> with this results folder.`;
   const results =
     matching.length === 0
       ? renderParagraph(emptyMessage)
       : [
           renderOutcomeStrip(matching.map(toStripCell), formatNightlyRunPath),
-          renderTable('Nights', COLUMNS, matching.map(renderRow).reverse()),
+          renderTable('Nightly runs', COLUMNS, matching.map((run) => renderRow(run, states)).reverse()),
         ];
-  return { title: 'Nights', navigationPath: '/nights', body: html`<h1>Nights</h1>${filters}${results}` };
+  return { title: 'Nightly runs', navigationPath: '/nights', body: html`<h1>Nightly runs</h1>${filters}${results}` };
 }
 
-function renderRow(run: NightlyRun): Content[] {
-  const titles = groupFailures(run, []).map(({ fingerprint }) => truncate(capitalize(failureTitle(fingerprint)), 80));
+function renderRow(run: NightlyRun, states: FailureStates): Content[] {
+  const titles = groupFailures(run, []).map((failure) => [
+    truncate(capitalize(describeFailure(failure).title), 80),
+    renderFailureState(states.ofFingerprint(failure.fingerprint.id)),
+  ]);
   const omittedNote = titles.length > FAILURES_NAMED ? `and ${titles.length - FAILURES_NAMED} more` : null;
   return [
     run.endedAt === null ? renderOutcome(null, 'not ended') : renderOutcome(toStripCell(run).outcome, ''),
@@ -65,9 +80,14 @@ function renderRow(run: NightlyRun): Content[] {
 
 export function renderNightlyRunPage({ parts: { nightlyRuns, listing } }: TrialService, id: string): Page {
   const { run, earlier } = nightlyRuns.getWithEarlier(id);
+  const body = renderNightlyBody(buildNightlyPage(run, earlier), buildNightlyLinks(listing));
+  return { title: `Nightly run of ${id}`, navigationPath: '/nights', body };
+}
+
+export function buildNightlyLinks(listing: TrialListing): NightlyLinks {
   // A nightly run's trials may be in another results folder, or deleted.
   const findStoredTrial = ({ trial }: NightlyItem): string | null => trial && (listing.findTrial(trial)?.id ?? null);
-  const links: NightlyLinks = {
+  return {
     report: (item) => findStoredTrial(item) && `/trials/${item.trial}`,
     // Renders the command that reproduces an item (one trial or hunt of the run). If its trial is stored here, the
     // command names its bundle: the trial as a downloadable file.
@@ -85,10 +105,5 @@ export function renderNightlyRunPage({ parts: { nightlyRuns, listing } }: TrialS
       return html`${renderParagraph(downloadInstruction)}${renderCopyableCommand(commandForDownload, name)}`;
     },
     runUrl: formatNightlyRunPath,
-  };
-  return {
-    title: `Night of ${id}`,
-    navigationPath: '/nights',
-    body: renderNightlyBody(buildNightlyPage(run, earlier), links),
   };
 }

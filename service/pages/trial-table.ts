@@ -5,15 +5,22 @@ import { html, type Markup } from '../../reports/escape.ts';
 import { renderTable } from '../../reports/parts.ts';
 import { formatSystemLabel } from '../../reports/tested-system.ts';
 import { formatDuration } from '../../reports/times.ts';
-import { renderOutcome, renderTimestamp, renderTrialLink } from './layout.ts';
+import { FailureStates } from '../failure-states.ts';
+import type { TrialService } from '../trial-service.ts';
+import { renderFailureState, renderOutcome, renderTimestamp, renderTrialLink } from './layout.ts';
 
 /** `isSelectable` adds checkboxes for choosing two trials to compare. */
 export function renderTrialTable(
-  listing: TrialListing,
+  { parts: { listing, nightlyRuns } }: TrialService,
   trials: readonly TrialLine[],
   label: string,
   isSelectable = false,
 ): Markup {
+  const states = new FailureStates(nightlyRuns.listRecent());
+  const renderAnomaly = (trial: TrialLine): Markup => {
+    const state = states.ofTrials([trial, ...listing.listShrunkFrom(trial)]);
+    return html`<b>${trial.anomaly}</b>${state === 'not tracked' ? null : renderFailureState(state)}`;
+  };
   const renderCheckbox = ({ id }: TrialLine): Markup =>
     html`<input type="checkbox" name="t" value="${id}" aria-label="Compare ${id}">`;
   return renderTable(
@@ -33,7 +40,7 @@ export function renderTrialTable(
     trials.map((trial) => [
       ...(isSelectable ? [renderCheckbox(trial)] : []),
       renderOutcome(trial.outcome, trial.state),
-      trial.anomaly === null ? '–' : html`<b>${trial.anomaly}</b>`,
+      trial.anomaly === null ? '–' : renderAnomaly(trial),
       [renderTrialLink(trial.id), renderShrunkLinks(listing, trial)],
       formatSystemLabel(trial.system, trial.systemName) ?? '–',
       trial.world ?? '–',

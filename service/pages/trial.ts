@@ -3,7 +3,7 @@
 import type { TrialRow } from '../../history/store/stored-trial.ts';
 import { html, type Markup } from '../../reports/escape.ts';
 import { renderCollapsed, renderFacts, renderList, renderParagraph } from '../../reports/parts.ts';
-import { appendTestedSystem, describeTrialSystem, formatSystemLabel } from '../../reports/tested-system.ts';
+import { appendTestedSystem, describeTrialSystem } from '../../reports/tested-system.ts';
 import { formatDuration } from '../../reports/times.ts';
 import { truncate } from '../../reports/wording.ts';
 import { historySourceOf, isImportedHistory } from '../../trial/imported/history-source.ts';
@@ -69,15 +69,13 @@ ${renderSpec(row)}`;
 function renderHeader(row: TrialRow, bugs: readonly string[], sentence: string | null, failure: string | null): Markup {
   const source = historySourceOf(row);
   const hasNoTimes = source?.notation?.traits?.timeless === true;
-  const systemLabel = [formatSystemLabel(row.system, row.provenance.systemName), row.world, row.workload]
-    .filter((part) => part !== null)
-    .join(' · ');
+  const systemLabel = [describeTrialSystem(row), row.world, row.workload].filter((part) => part !== null).join(' · ');
   const headline =
     sentence ??
     (row.state === 'running'
       ? 'This trial is running.'
       : source === null
-        ? 'The recording of this trial was cut short. You can still judge the part that was recorded.'
+        ? 'The recording of this trial was cut short, but you can still judge the part that was recorded.'
         : failure === null
           ? 'This history has not been judged yet.'
           : `This history could not be judged: ${truncate(failure, 600)}`);
@@ -95,7 +93,7 @@ function renderHeader(row: TrialRow, bugs: readonly string[], sentence: string |
     'facts',
   );
   return html`<header class="verdict ${row.outcome ?? 'none'}"><div class="verdict-line">${renderOutcome(row.outcome, row.state)}</div>
-<h1>${appendTestedSystem(headline, describeTrialSystem(row))}</h1>${renderList(notes, 'reading')}${facts}</header>`;
+<h1>${headline}</h1>${renderList(notes, 'reading')}${facts}</header>`;
 }
 
 /** Renders the job's current state. The browser script then replays its events from the start. */

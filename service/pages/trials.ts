@@ -18,7 +18,8 @@ const QUERY_FIELDS = { ...trialFilterFields, before: z.coerce.number().int().min
 
 export const NO_TRIALS = html`No trials yet: <a href="/start">start one</a>, or run <code>npx ordeal run</code>.`;
 
-export function renderTrialsPage({ parts: { listing } }: TrialService, query: object): Page {
+export function renderTrialsPage(trialService: TrialService, query: object): Page {
+  const { listing } = trialService.parts;
   const { values, texts } = parseQuery(QUERY_FIELDS, query);
   const { before, ...filter } = values;
   texts.delete('before');
@@ -36,7 +37,7 @@ export function renderTrialsPage({ parts: { listing } }: TrialService, query: ob
 ${renderFilters(listing, texts)}
 <form method="get" action="/compare">
 <p class="list-head"><span>${rangeText}${texts.size > 0 ? ' that match' : ''}, newest first</span><button type="submit">Compare the two selected</button></p>
-${trials.length === 0 ? emptyMessage : renderTrialTable(listing, trials, 'Trials', true)}
+${trials.length === 0 ? emptyMessage : renderTrialTable(trialService, trials, 'Trials', true)}
 </form>
 <p class="pages">${newer > 0 ? html`<a href="${formatPageUrl(texts, null)}">newest</a>` : null}
 ${next === null ? null : html`<a rel="next" href="${formatPageUrl(texts, next)}">older →</a>`}</p>`;

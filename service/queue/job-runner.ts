@@ -168,7 +168,8 @@ export class JobRunner {
     } else if ('violation' in event) {
       const { at, key } = event.violation;
       const anomaly = kindOf(event.violation).title;
-      const text = `Violation at ${formatTime(at)}: ${anomaly}${key === null ? '' : ` on ${describeKey(key)}`}`;
+      // The page gives no name yet, since the whole record may justify another one.
+      const text = `Violation at ${formatTime(at)}${key === null ? '' : ` on ${describeKey(key)}`}`;
       events.append('violation', number, jobs.get(number)?.trial ?? null, { elapsedMs: at / 1e6, anomaly, text });
     }
   }

@@ -4,12 +4,16 @@ import type { Operation } from '../../history/operation.ts';
 import type { ResultsDatabase } from '../../history/store/results-database.ts';
 import type { TrialRow } from '../../history/store/stored-trial.ts';
 import type { NodeEvent } from '../../history/trial-records.ts';
+import { summarizeVerdict } from '../../reports/trial/sentence/short-verdict.ts';
 import { buildHeadedVerdict, type HeadedSentence } from '../../reports/trial/sentence/verdict.ts';
 import { markMalformedIndeterminate } from '../../reports/trial/trial-data.ts';
 import { asVerdict } from '../../trial/stored.ts';
 import { loadTrialSummary } from '../../trial/trial-report.ts';
 
-/** Returns null if the trial has no verdict. Operations and node events are needed only for a violation. */
+/**
+ * The `body` is the report's short sentence, for the pages. Returns null if the trial has no verdict. Operations and
+ * node events are needed only for a violation.
+ */
 export function describeStoredVerdict(
   database: ResultsDatabase,
   trial: TrialRow,
@@ -20,12 +24,6 @@ export function describeStoredVerdict(
   const summary = loadTrialSummary(database, trial);
   // The checker treated operations with malformed results as indeterminate, so the sentence must too.
   const operationsAsJudged = markMalformedIndeterminate(operations, summary.verdict);
-  return buildHeadedVerdict({
-    ...summary,
-    operations: operationsAsJudged,
-    nodeEvents,
-    messages: [],
-    logs: [],
-    repeat: [],
-  });
+  const data = { ...summary, operations: operationsAsJudged, nodeEvents, messages: [], logs: [], repeat: [] };
+  return { ...buildHeadedVerdict(data), body: summarizeVerdict(data).sentence };
 }

@@ -1,7 +1,6 @@
 import { cpSync, readdirSync } from 'node:fs';
 import path from 'node:path';
 import { assert, expect, it } from 'vitest';
-import { formatProcessShrink } from '../../cli/shrink/output.ts';
 import { saveReproCount } from '../../history/store/repro-counts.ts';
 import { openResultsDatabase } from '../../history/store/results-database.ts';
 import { withRunner } from '../../series/runner.ts';
@@ -41,7 +40,7 @@ async function shrinkForOneRun(root: string): Promise<string> {
     const stop = new AbortController();
     const options = { oracle, budgetMs: 200_000, signal: stop.signal, onProgress: () => stop.abort() };
     const rerun = await withRunner({ max: 1 }, (runner) => shrinkByRerunning(store, trial, { ...options, runner }));
-    return formatProcessShrink(rerun, null, { store: store.directory });
+    return rerun.found?.scenario ?? '';
   } finally {
     store.close();
     restore();
@@ -69,7 +68,7 @@ it.skipIf(lacks('python3'))(
     const rate = { at: Date.now(), commit: null, oracle: 'linearizability', tries: 3, same: 3, other: 0 };
     saveReproCount(path.join(server, 'ordeal-data'), String(nightIn(server).items[0]?.trial), rate);
     edit(server, 'store.py', WRONG, RIGHT);
-    expect(await inProcessShellIn(server)('nightly --seed-of 2026-11-21', 0)).toContain('gone since');
+    expect(await inProcessShellIn(server)('nightly --seed-of 2026-11-21', 0)).toContain('  closed ');
     expect(readdirSync(server).filter((name) => /\.[cm]?[jt]s$/.test(name))).toEqual([]);
   },
 );

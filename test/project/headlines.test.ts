@@ -10,7 +10,7 @@ import { CHECKOUT, inProcessShellIn, projectWith, read } from './projects.ts';
 it('run names the model before a trial, and the system with its verdict, as show does', async () => {
   const root = projectWith({ 'ordeal.yaml': 'expect: sequential' });
   const text = await inProcessShellIn(root)('run --world simulator --seed 1 --nodes 3 --faults none --time 1s', 0);
-  expect(text).toMatch(/^seed 1: .*; workload register, model cas-register, promise sequential$/m);
+  expect(text).toMatch(/^seed 1: .*; workload register, model cas-register, consistency model sequential$/m);
   expect(text).toMatch(/^PASS {2}.* Tested: the built-in cluster\.$/m);
   expect((await ordealInProcess(root, 'show', 'latest')).out).toContain('Tested: the built-in cluster.');
 });
@@ -28,8 +28,8 @@ it('each headline of a night names the system', async () => {
   const root = projectWith({});
   const { out } = await ordealInProcess(root, 'merge', path.join(CHECKOUT, 'test/format-4/data/night'));
   const file = (name: string): string => read(root, 'ordeal-nightly', name);
-  expect(out).toMatch(/^VIOLATION {2}Night of .* Tested: the system in \.\/ordeal\.yaml\.\n/);
-  expect(file('summary.md')).toMatch(/^## Ordeal: VIOLATION · .*yaml/);
+  expect(out).toMatch(/^VIOLATION {2}Nightly run of \S+ on the system in \.\/ordeal\.yaml: /);
+  expect(file('summary.md')).toMatch(/^## Ordeal: VIOLATION\n\n.*yaml/);
   expect(file('junit.xml')).toMatch(/<testsuites name="ordeal nightly [^"]*ordeal\.yaml"/);
   for (const tag of ['title', 'h1']) expect(file('index.html')).toMatch(new RegExp(`<${tag}>[^<]*ordeal.yaml`));
 });

@@ -131,5 +131,5 @@ it('a violation is told while its trial runs, and ends the trial if the form ask
     events += Buffer.from(piece).toString();
     if (events.includes('event: ended')) break;
   }
-  expect(events).toMatch(/event: violation\ndata: .*"text":"Violation at [\d.]+ s: /);
+  expect(events).toMatch(/event: violation\ndata: .*"text":"Violation at [\d.]+ s/);
 });

@@ -140,7 +140,7 @@ function buildMissedResult(item: CanaryItem, measured: CanaryMeasures, tried: st
     bug === undefined
       ? 'either a checker is broken, or the system no longer fails'
       : 'either a checker is broken, or a change to the replica hides this bug';
-  const sentence = `${describeCanary(item)} was NOT caught by ${expectedCheck} in ${tried}, so this night's passes cannot be trusted: ${note ?? cause}`;
+  const sentence = `${describeCanary(item)} was NOT caught by ${expectedCheck} in ${tried}, so this nightly run's passes cannot be trusted: ${note ?? cause}`;
   return {
     ...buildResult(item, measured, 'broken', sentence),
     fingerprint: fingerprintOfReason(

@@ -15,7 +15,7 @@ import { createCutoffSignal, GRACE_MS } from '../../hunt/budget.ts';
 import { runHunt } from '../../hunt/driver.ts';
 import { formatHuntCommand, slowPlanOf } from '../../hunt/hunt.ts';
 import { canBeKept } from '../../hunt/keep-finds.ts';
-import { describeStandardCoverage } from '../../hunt/processes/standard/progress.ts';
+import { computeStandardCoverage, describeStandardCoverage } from '../../hunt/processes/standard/progress.ts';
 import { createLocalExecutor } from '../../hunt/seed-executor.ts';
 import { describeOmissions, describeUntested } from '../../hunt/untested.ts';
 import {
@@ -114,6 +114,7 @@ export async function runHuntItem(item: HuntItem, context: ItemContext): Promise
     ...buildBareResult(item, outcome, describeHunt(parts, tally, finds, problemTrial)),
     fingerprint: reason === undefined ? null : fingerprintOfReason(outcome, reason, item.system),
     ...tally.gaps.shared,
+    omissions: listHuntOmissions(parts, tally),
     tested: [...tested],
     trial: problemResult?.trial ?? null,
     report: problemResult?.report ?? null,
@@ -126,6 +127,18 @@ export async function runHuntItem(item: HuntItem, context: ItemContext): Promise
     },
   };
   return [huntResult, ...finds.results];
+}
+
+/** Short phrases for the run's "not tested" line. The hunt's sentence explains them. */
+function listHuntOmissions({ main, unsimulated }: HuntParts, tally: Tally): string[] {
+  const { missed = [], inconclusive = [] } = computeStandardCoverage(main, tally) ?? {};
+  const scenarios = missed.length + inconclusive.length;
+  return [
+    tally.peersConnected === false && 'traffic between the nodes (none connected to another)',
+    scenarios > 0 && `${pluralize(scenarios, 'classic scenario')} of the hunt`,
+    tally.hardlyServed && 'most simulated seeds (the program hardly served)',
+    unsimulated !== undefined && 'a hunt in the simulator',
+  ].filter((phrase) => phrase !== false);
 }
 
 function describeHunt(
@@ -148,7 +161,7 @@ function describeHunt(
   const clauses = [`${pluralize(trials, 'seed')}, ${where}: ${found}${vacuous}`];
   const hasFixedTrialLength = parts.main.kind === 'processes' && parts.main.plan.timeMs !== null;
   const formatRemedy = (budget: string): string =>
-    `the hunt needs ${budget} of the night${hasFixedTrialLength ? ', and no "time"' : ''}`;
+    `the hunt needs ${budget} of the nightly run${hasFixedTrialLength ? ', and no "time"' : ''}`;
   if (outcome === 'pass') clauses.push(...describeStandardCoverage(parts.main, tally, formatRemedy));
   if (trials === 0 && !tally.interrupted) clauses.push('no trial ended within the budget');
   if (problemTrial !== undefined)

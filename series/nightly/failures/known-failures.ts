@@ -14,7 +14,10 @@ import { collectSymptoms, type FailureHistory } from '../../../reports/nightly/f
 import type { TrialSummary } from '../../summary.ts';
 import { findEquivalentIds, fingerprintOfUnexamined } from '../fingerprint.ts';
 
-type FailureFields = Pick<NightlyItem, 'fingerprint' | 'symptoms' | 'isExpected'>;
+type FailureFields = Pick<NightlyItem, 'fingerprint' | 'symptoms' | 'isExpected' | 'finding'>;
+
+/** Replaces a report's name and headline if these belong to another failure in the same trial. */
+const SECOND_FINDING = { headline: 'It occurred beside a known failure, with which the trial’s report opens.' };
 
 interface TrackedFailure {
   readonly id: string;
@@ -89,8 +92,10 @@ export class KnownFailures {
     const primary = this.#findPrimarySymptom(symptoms, system);
     if (primary === undefined) return result;
     const crash = this.#findNewCrash(symptoms, system);
+    const replaceFinding = (symptom: Fingerprint) => (symptom === symptoms[0] ? {} : { finding: SECOND_FINDING });
     const isTracked = replayOf !== undefined || this.#findOwner(primary, system) !== undefined;
-    if (crash !== undefined && isTracked) return this.identify({ ...result, symptoms: [crash] }, system);
+    if (crash !== undefined && isTracked)
+      return this.identify({ ...result, symptoms: [crash], ...replaceFinding(crash) }, system);
     // An expected failure gains no symptoms: they might be those of a new bug, which would then never fail a run.
     const replayed =
       replayOf === undefined || this.#expected.has(replayOf) || this.#excuses(symptoms, system)
@@ -105,6 +110,7 @@ export class KnownFailures {
     if (mayGainSymptoms) for (const { id } of symptoms) if (id !== unexaminedId) failure.symptoms.add(id);
     return {
       ...result,
+      ...replaceFinding(primary),
       fingerprint: failure.id === primary.id ? primary : (failure.fingerprint ?? { ...primary, id: failure.id }),
       symptoms: symptoms.filter((symptom) => includesSymptom(failure.symptoms, symptom, system)),
       ...(isExpected && { isExpected }),

@@ -82,7 +82,7 @@ async function findExample(
     const { trial } = await loadTrial(database, database.getTrial(finder.trial), { config, definitions });
     const spec = buildRerunSpec(database, trial);
     if (context.isStillTested(finder, spec)) return { finder, trial, spec };
-    problem = 'the configuration no longer has its options, workload, promise or faults';
+    problem = 'the configuration no longer has its options, workload, consistency model or faults';
   }
   return problem;
 }

@@ -3,22 +3,17 @@ import { type NightlyItem, type NightlyRun, NOTHING_MEASURED } from '../../../hi
 import { formatAnnotations } from '../../../reports/nightly/annotations.ts';
 import { buildBisectCommand } from '../../../reports/nightly/commit-range.ts';
 import { describeUnusedExpectations } from '../../../reports/nightly/expected.ts';
-import { buildFailureHistories, rankExamples } from '../../../reports/nightly/failure-history.ts';
+import { buildFailureHistories, isComplete, rankExamples } from '../../../reports/nightly/failure-history.ts';
 import { describeNightlyGaps } from '../../../reports/nightly/gaps.ts';
 import { renderIndex } from '../../../reports/nightly/index-page.ts';
 import { renderJUnit } from '../../../reports/nightly/junit.ts';
-import { describeNightlyRun, nightlyOutcomeOf } from '../../../reports/nightly/outcome.ts';
+import { nightlyOutcomeOf } from '../../../reports/nightly/outcome.ts';
 import { buildNightlyPage } from '../../../reports/nightly/page-data.ts';
+import { describeNightlyRun } from '../../../reports/nightly/sentence.ts';
 import { renderSparkline } from '../../../reports/nightly/sparkline.ts';
 import { renderSummary } from '../../../reports/nightly/summary.ts';
 import { isSameCheck, outcomeOfSystem, systemsOf } from '../../../reports/nightly/systems.ts';
-import {
-  computeTrendPoint,
-  findOpenFailures,
-  groupFailures,
-  isComplete,
-  toStripCell,
-} from '../../../reports/nightly/trends.ts';
+import { computeTrendPoint, findOpenFailures, groupFailures, toStripCell } from '../../../reports/nightly/trends.ts';
 import { buildFailedItem, buildItem, buildNightlyRun, buildReplays } from '../../series/nightly/records.ts';
 import { textOf } from '../records.ts';
 
@@ -68,7 +63,7 @@ describe('a night with mixed outcomes', () => {
   it('counts each item once in its sentence', () => {
     const items = [...mixed.items, buildItem({ kind: 'canary', outcome: 'broken' })];
     expect(describeNightlyRun(buildNightlyRun(9, items))).toContain(
-      '1 violation, 1 expected violation, 1 canary not caught, so don’t trust a pass, 1 broken and 1 undecided. 7 of 8 checks ran',
+      '1 canary not caught, 1 error, 1 undecided result, 1 of 8 checks not run and 1 expected failure.',
     );
   });
 
@@ -76,16 +71,16 @@ describe('a night with mixed outcomes', () => {
     const summary = renderSummary(buildNightlyPage(buildNightlyRun(9, [...mixed.items, broken, broken]), []));
     expect(summary).toContain('| canary | 1 | 1 | · | · | · | · | · |\n| trial | 8 | 1 | 2 | 3 | 1 | · | 1 |');
     expect(summary).toContain('| bug (shard 2) | caught |');
-    expect(summary).toContain('### Not run\n\n* trial/skipped');
+    expect(summary).toContain('**Not tested:** ` trial/skipped (not run)');
   });
 
   it('lists the worst trials first in the index, and marks only new failures', () => {
     const index = renderIndex(
       buildNightlyPage(buildNightlyRun(9, [buildItem(), broken, stale, skipped]), [buildNightlyRun(8, [stale])]),
     );
-    expect(textOf(index)).toMatch(/Trials 4 .*Violation stale .*Broken broken .*not run skipped .*Pass register/);
-    expect(textOf(index)).toContain('Not run skipped: no time');
-    expect(index.match(/<h3>.*class="fresh"/g)).toEqual([expect.stringMatching(/no program/i)]);
+    expect(textOf(index)).toMatch(/Trials \(4\).*Violation stale .*Broken broken .*not run skipped .*Pass register/);
+    expect(textOf(index)).toContain('trial/skipped: not run: no time');
+    expect(textOf(index)).toMatch(/open in trial\/stale.*new in trial\/broken/);
   });
 });
 
@@ -186,7 +181,7 @@ it('a night has the gaps that all its passes share, whatever their figures', () 
     expect.stringMatching(/^n2 never answered/),
     'only 3 ran',
     'never called: cas',
-    'n2 fell silent after the night of 2026-11-08',
+    'n2 fell silent after the nightly run of 2026-11-08',
     expect.stringContaining('hunt.share is 0'),
   ]);
 });
@@ -205,7 +200,7 @@ describe('an earlier failure', () => {
 
   it('stays open only if it is a violation that is neither seen nor gone', () => {
     const says = (one: NightlyItem, isGone: boolean) =>
-      describeNightlyRun(buildNightlyRun(9, [one], buildReplays(stale, isGone))).includes('may still be there');
+      describeNightlyRun(buildNightlyRun(9, [one], buildReplays(stale, isGone))).includes('still open');
     expect({ open: says(buildItem(), false), gone: says(buildItem(), true), seen: says(stale, false) }).toEqual({
       open: true,
       gone: false,

@@ -79,11 +79,11 @@ describe.skipIf(lacks('chromium'))('the page of a night in a browser', () => {
     [360, true],
   ])('%i wide, dark: %s, fits, is accessible, and makes no requests', async (width, dark) => {
     const { page, troubles } = await tab.load(written(), { width, dark });
-    expect(await page.locator('h1').textContent()).toContain(': 9 violations');
+    expect(await page.locator('h1').textContent()).toContain(': 1 violation ');
     expect(await page.evaluate('document.documentElement.scrollWidth <= window.innerWidth')).toBe(true);
     expect(troubles).toEqual([]);
     // The page's CSP forbids other scripts, so the checker is injected from outside.
-    await page.locator('details').first().locator('summary').click();
+    await page.evaluate('for (const fold of document.querySelectorAll("details")) fold.open = true');
     const axe = readFileSync(createRequire(import.meta.url).resolve('axe-core/axe.min.js'), 'utf8');
     const result = await page.evaluate<AxeResult>(`${axe}; axe.run(document)`);
     expect(result.violations.map(({ id, nodes }) => `${id}: ${nodes[0]?.html}`)).toEqual([]);
@@ -92,7 +92,7 @@ describe.skipIf(lacks('chromium'))('the page of a night in a browser', () => {
   it('offers a command with the bundle’s whole path, which works in any folder', async () => {
     const file = written();
     const { page } = await tab.load(file);
-    const copy = page.locator('#failures button').first();
+    const copy = page.locator('.failure button').first();
     expect(await copy.getAttribute('data-copy')).toBe(
       `npx ordeal repro ${quoteForPosixShell(`${dirname(file)}/bundles/v.ordeal`)}`,
     );
@@ -104,7 +104,7 @@ describe.skipIf(lacks('chromium'))('the page of a night in a browser', () => {
 
   it('links from a failure to its report', async () => {
     const { page } = await tab.load(written());
-    await follow(page.locator('#failures a').first());
+    await follow(page.locator('.failure a').first());
     expect(await page.title()).toBe('one');
   });
 });

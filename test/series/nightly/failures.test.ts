@@ -176,7 +176,10 @@ it('a night says since when a node is silent', () => {
     buildNightlyRun(1, [buildItem({ gaps: [] })]),
     buildNightlyRun(2, silent),
   ]);
-  expect(gaps).toEqual([expect.stringContaining('n3 never answered'), 'n3 fell silent after the night of 2026-11-01']);
+  expect(gaps).toEqual([
+    expect.stringContaining('n3 never answered'),
+    'n3 fell silent after the nightly run of 2026-11-01',
+  ]);
 });
 
 it('a hunt that met an expected failure still has the gaps of its passes', () => {

@@ -5,8 +5,9 @@ import { type NightlyItem, NOTHING_MEASURED, nightlyRunSchema } from '../../../h
 import { formatAnnotations } from '../../../reports/nightly/annotations.ts';
 import { renderIndex } from '../../../reports/nightly/index-page.ts';
 import { renderJUnit } from '../../../reports/nightly/junit.ts';
-import { describeNightlyRun, nightlyExitCodeOf, nightlyOutcomeOf } from '../../../reports/nightly/outcome.ts';
+import { nightlyExitCodeOf, nightlyOutcomeOf } from '../../../reports/nightly/outcome.ts';
 import { buildNightlyPage } from '../../../reports/nightly/page-data.ts';
+import { describeNightlyRun } from '../../../reports/nightly/sentence.ts';
 import { renderSummary } from '../../../reports/nightly/summary.ts';
 import { buildFailedItem, buildItem, buildNightlyRun, buildReplays } from './records.ts';
 
@@ -61,10 +62,10 @@ describe('the outcome of a night', () => {
 
   it('is summarised in a sentence that omits nothing', () => {
     expect(describeNightlyRun(buildNightlyRun(1, each))).toBe(
-      'Night of 2026-11-01: 1 violation, 1 broken, 1 undecided and 1 inconclusive. 7 of 8 checks ran; not run: trial/later.',
+      'Nightly run of 2026-11-01 on the built-in cluster: 1 violation (Violation), 1 error, 1 undecided result, 1 inconclusive result and 1 of 8 checks not run. Not tested: trial/later (not run).',
     );
     expect(describeNightlyRun(buildNightlyRun(1, [buildFailedItem('broken', 'missed', { kind: 'canary' })]))).toMatch(
-      /1 canary not caught, so don’t trust a pass\. 1 check ran\.$/,
+      /1 canary not caught\.$/,
     );
     expect(describeNightlyRun(buildNightlyRun(1, [hunt]))).toMatch(/no inconsistency found in/);
   });
@@ -132,16 +133,16 @@ describe('the summary', () => {
         earlier,
       ),
     );
-    expect(text).toContain('seen on 1 of the last 2 nights');
-    expect(text).toContain('**new**: not seen on the last 2 nights');
-    expect(text).toMatch(/### No longer failing[\s\S]*old .*last seen on 2026-11-01/);
+    expect(text).toContain('Seen in 1 of the last 2 nightly runs');
+    expect(text).toContain('New: not seen in the last 2 nightly runs');
+    expect(text).toMatch(/Closed:.*old .*last seen on 2026-11-01/);
   });
 
   it('puts a node’s words in a code span, where a name or an address stays text', () => {
     const text = renderSummary(
       buildNightlyPage(buildNightlyRun(1, [buildFailedItem('broken', 'ask @ann at `www.example.org`')]), []),
     );
-    expect(text).toContain(': `` ask @ann at `www.example.org` ``');
+    expect(text).toContain('\n`` ask @ann at `www.example.org` ``');
     expect(text.replace(/`` .*? ``/g, '')).not.toContain('@ann');
   });
 
@@ -153,7 +154,7 @@ describe('the summary', () => {
     );
     const text = renderSummary(buildNightlyPage(buildNightlyRun(1, [hostile, ...many]), []));
     expect(text.length).toBeLessThan(70_000);
-    const outsideOfCode = text.split('\n').filter((line) => !line.startsWith('      '));
+    const outsideOfCode = text.split('\n').filter((line) => !line.startsWith('    '));
     expect(outsideOfCode.join('\n').replace(/(`+) .*? \1(?!`)/g, '')).not.toMatch(/<b>|^::/m);
     expect(text).not.toContain('\u202e');
   });
@@ -175,9 +176,9 @@ describe('a night whose hunt found violations', () => {
   // Earlier versions recorded the hunt itself as a pass.
   const red = nightlyRunSchema.parse(buildNightlyRun(1, [buildItem(), hunt, find(1), find(2), find(3)]));
 
-  it('shows the hunt as failed everywhere, and counts each find once', () => {
+  it('shows the hunt as failed everywhere, and counts its finds as one failure', () => {
     const page = buildNightlyPage(red, []);
-    expect(describeNightlyRun(red)).toContain(': 3 violations.');
+    expect(describeNightlyRun(red)).toContain(': 1 violation ');
     expect(renderSummary(page)).toContain('| hunt | 3 | · | 3 |');
     expect(renderJUnit(red)).toMatch(/<testcase name="hunt"[^>]*>\n<failure/);
     expect(/<section id="hunt">.*?<\/section>/s.exec(renderIndex(page))?.[0]).not.toContain('Pass');

@@ -63,7 +63,7 @@ it('every regression runs on every date, but further tries wait rather than take
       for (const id of regressions.map(({ entry }) => `corpus/${entry.name}`)) {
         expect(plan.items.map((item) => item.id)).toContain(id);
         const isWhole = plan.items.some((item) => item.id === id && !('part' in item));
-        expect(plan.unplanned.some((text) => text.split(' ')[0] === id)).toBe(!isWhole);
+        expect(plan.unplanned.some((text) => text.split(' ').at(-1) === id)).toBe(!isWhole);
       }
     }),
     { numRuns: 30 },

@@ -13,7 +13,7 @@ it('a simulated night is red with a planted bug, which repeats and is left out o
   const results = join(place.directory, 'out');
   const red = await ordeal(...place.arguments('out', '--bug', 'follower-read'));
   expect(red.code, red.err).toBe(1);
-  expect(red.out).toMatch(/VIOLATION .*\n.*Read from an old state.*new/);
+  expect(red.out).toMatch(/VIOLATION .*\n.*Read from an old state.*, new, /s);
   const { failures, night } = place.result('out');
   expect(failures[0]).toMatchObject({ title: 'Read from an old state (raft)', new: true });
   expect(night.items.find(({ kind }) => kind === 'canary')?.outcome).toBe('pass');
@@ -33,12 +33,13 @@ it('a simulated night is red with a planted bug, which repeats and is left out o
   });
 
   writeFileSync(place.config, withOneSeed(WITHOUT_CANARY));
-  const second = await place.nightly('out', '--bug', 'follower-read');
-  expect(second.out).toContain('new: there is no earlier night to compare with');
+  const second = await place.nightly('out', '--bug', 'follower-read', '--verbose');
+  expect(second.out).toContain('new: there is no earlier nightly run to compare with');
 
   const green = await ordeal(...place.arguments('out'));
   expect(green).toMatchObject({ code: 0, out: expect.stringMatching(/^PASS /) });
-  expect(green.out).not.toContain('gone since');
+  expect(green.out).not.toContain('closed');
+  expect(green.err).not.toContain('plan ');
   expect(place.result('out').night.items.map(({ outcome }) => outcome)).toEqual(['pass', 'pass']);
   expect(readdirSync(results)).toEqual(expect.arrayContaining([...OUTPUT_FILES, 'reports']));
   expect(readdirSync(results)).not.toContain('bundles');

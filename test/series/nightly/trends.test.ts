@@ -24,8 +24,8 @@ describe('the comparison with earlier nights', () => {
     ];
     const [seen, fresh] = groupFailures(buildNightlyRun(5, [crash, stale]), earlier);
     expect(seen?.memory).toEqual({ nights: 4, seenOn: 2, first: '2026-11-02', last: '2026-11-04' });
-    expect(describeRecurrence(seen?.memory as never)).toBe('seen on 2 of the last 4 nights, first on 2026-11-02');
-    expect(describeRecurrence(fresh?.memory as never)).toBe('new: not seen on the last 4 nights');
+    expect(describeRecurrence(seen?.memory as never)).toBe('seen in 2 of the last 4 nightly runs, first on 2026-11-02');
+    expect(describeRecurrence(fresh?.memory as never)).toBe('new: not seen in the last 4 nightly runs');
     expect(describeRecurrence(groupFailures(buildNightlyRun(5, [stale]), [])[0]?.memory as never)).toMatch(
       /^new: there is no earlier/,
     );

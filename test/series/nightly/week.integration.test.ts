@@ -47,7 +47,7 @@ it('in a week of nights each bug is new once, known while it lasts and gone afte
   const [replay] = nightIn(join(folder, '2026-12-22')).items;
   expect(replay).toMatchObject({ kind: 'replay', outcome: 'violation' });
   expect(read(folder, '2026-12-22/ordeal-nightly', replay?.log ?? '')).toContain('read');
-  expect(read(folder, '2026-12-23/ordeal-nightly/summary.md')).toMatch(/Not covered.*in no trial: .*kill.*no hunt/s);
+  expect(read(folder, '2026-12-23/ordeal-nightly/summary.md')).toMatch(/Not tested.*in no trial: .*kill.*no hunt/s);
 });
 
 it('a shard’s failure is replayed and can be expected, and a refused night leaves a summary', async () => {
@@ -61,7 +61,9 @@ it('a shard’s failure is replayed and can be expected, and a refused night lea
   const failure = nightIn(root).items[0]?.fingerprint?.id;
   const entry = `expectedFailures: [{ failure: "${failure}", reason: ticket 12, until: 2999-01-01 }]`;
   writeFileSync(join(root, 'ordeal.yaml'), configOf(BUSY) + entry);
-  expect(await ordeal('nightly --seed-of 2026-11-20', 0)).toMatch(/PASS .*2 expected violations.*ticket 12.*replay\//s);
+  expect(await ordeal('nightly --seed-of 2026-11-20 --verbose', 0)).toMatch(
+    /PASS .*1 expected failure.*replay\/.*ticket 12/s,
+  );
   expect(read(root, 'ordeal-nightly/junit.xml')).toContain('<skipped>');
 
   edit(root, 'ordeal.yaml', '2999-01-01', 'soon');

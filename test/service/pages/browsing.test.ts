@@ -52,7 +52,7 @@ describe('nights', () => {
   ])('are filtered by "%s", newest first', async (query, days) => {
     const ids = days.map((day) => `2026-11-${day}`);
     expect(await get(`/nights?${query}`)).toMatchObject({ nights: ids.map((id) => ({ night: id })) });
-    expect((await page(`/nights?${query}`)).match(/(?<=class="night"[^>]*>Night of )[\d-]+/g) ?? []).toEqual(ids);
+    expect((await page(`/nights?${query}`)).match(/(?<=class="night"[^>]*>Nightly run of )[\d-]+/g) ?? []).toEqual(ids);
   });
 
   it('know which failures are new, and link with their trials', async () => {

@@ -16,8 +16,10 @@ it('the overview lists each failed item once, with or without a fingerprint', as
   nights.close();
   const service = await runService(directory);
   onTestFinished(() => stopAndRemove(service));
-  const section = /Needs attention.*?<\/section>/s.exec(await (await service.ask('/')).text())?.[0];
-  expect(section?.match(/(?<=<small>)[^<]*/g)).toEqual(['lost', 'interrupted']);
+  const overview = await (await service.ask('/')).text();
+  expect(overview.match(/\b(lost|interrupted)\b/g)).toEqual(['interrupted', 'lost']);
+  expect(overview).toMatch(/<h1>[^.<]*\.<\/h1>/);
+  expect(await (await service.ask('/nights')).text()).toMatch(/Lost \(raft\) <span[^>]*>open</);
 });
 
 it('the table of trends lists the latest 14 nightly runs, newest first', async () => {
@@ -52,6 +54,6 @@ it('a good night of one system does not hide a bad night of another', async () =
   });
   expect(await (await service.ask('/api/v1/badge.svg?system=etcd')).text()).toContain('ordeal: pass');
   const overview = await (await service.ask('/')).text();
-  expect(overview).toMatch(/Needs attention.*lost a write/s);
-  expect(overview).not.toContain('No longer failing');
+  expect(overview).toMatch(/<h1>.*lost a write.*<\/header>/s);
+  expect(overview).not.toContain('Closed:');
 });

@@ -161,9 +161,8 @@ describe.skipIf(lacks('chromium'))('the overview', () => {
     const { page, troubles } = await open('/');
     expect(await page.locator('header.verdict').textContent()).toContain('Violation');
     const text = (await page.locator('main').textContent()) ?? '';
-    expect(text).toContain('Night of 2026-11-20: ');
-    expect(text).toContain('Needs attention');
-    expect(text).toContain('new: not seen on the last');
+    expect(text).toContain('Nightly run of 2026-11-20 on ');
+    expect(text).toContain('New: not seen in the last');
     expect(text).toContain('an old one');
     const drawn = await page.evaluate<boolean[]>(DRAWN);
     expect(drawn.length).toBeGreaterThan(1);

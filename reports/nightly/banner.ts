@@ -1,0 +1,112 @@
+/**
+ * Renders the top of a nightly run's page and of the service's overview: the verdict in one sentence, what was not
+ * tested, and each failure with its command.
+ */
+
+import type { NightlyItem, NightlyRun } from '../../history/store/nightly-run.ts';
+import { type Content, html, type Markup } from '../escape.ts';
+import { renderOutcomeBadge } from '../outcome-badge.ts';
+import { renderCollapsed, renderCopyableCommand, renderList, renderParagraph } from '../parts.ts';
+import { capitalize, pluralize, truncate } from '../wording.ts';
+import { buildBisectCommand, describeRange, HOW_TO_BISECT } from './commit-range.ts';
+import { describeExpected } from './expected.ts';
+import { describeFailure } from './failure-text.ts';
+import { listNightlyNotes, type NightlyNote } from './notes.ts';
+import { nightlyOutcomeOf } from './outcome.ts';
+import type { NightlyPage } from './page-data.ts';
+import { formatNightlyHeadline } from './sentence.ts';
+import { describeRecurrence, failureStateOf, isExcused, type NightlyFailure } from './trends.ts';
+
+/** Links that differ between the index file and the service. Each is null if the reader cannot reach its target. */
+export interface NightlyLinks {
+  /** The address of an item's report. */
+  report(item: NightlyItem): string | null;
+  /** The address of a file among the run's results. */
+  file?(path: string): string;
+  /** Renders the command or control that reproduces a failed item. */
+  renderRepro(item: NightlyItem): Markup | null;
+  /** The address of another nightly run's page. */
+  runUrl(id: string): string | null;
+}
+
+const ITEMS_MAX = 200;
+
+/** `origin` stands beside the outcome, before the commit. */
+export function renderNightlyBanner(page: NightlyPage, links: NightlyLinks, origin: Content): Markup {
+  const { night: run } = page;
+  const outcome = nightlyOutcomeOf(run);
+  const commit = run.commit && ` · commit ${truncate(run.commit, 20)}`;
+  const planted = run.bugs.length === 0 ? null : ` · planted in every trial: ${run.bugs.join(', ')}`;
+  return html`<header class="verdict ${outcome}">
+<div class="verdict-line">${renderOutcomeBadge(outcome)}<span class="run-origin">${origin}${commit}${planted}</span></div>
+<h1>${formatNightlyHeadline(run)}</h1>
+${renderNotesAndFailures(page, links)}
+</header>`;
+}
+
+export function renderNotesAndFailures(page: NightlyPage, links: NightlyLinks): Content {
+  const unexpected = page.failures.filter((failure) => !isExcused(failure));
+  return [
+    listNightlyNotes(page).map(renderNote),
+    unexpected.map((failure) => renderFailure(page.night, failure, links)),
+  ];
+}
+
+function renderNote({ label, line, details }: NightlyNote): Markup | null {
+  const text = html`<b>${capitalize(label)}:</b> ${line}`;
+  return renderCollapsed(text, renderList(details), 'run-note') ?? renderParagraph(text, 'run-note');
+}
+
+export function renderFailure(run: NightlyRun, failure: NightlyFailure, links: NightlyLinks): Markup {
+  const { fingerprint, items, memory: recurrence, expected, aliases } = failure;
+  const { example, name, headline, steps } = describeFailure(failure);
+  const report = links.report(example);
+  const state = failureStateOf(failure);
+  const renderItem = (item: NightlyItem): Content => [
+    renderItemName(item, links),
+    item.sentence.endsWith(headline) ? null : `: ${truncate(item.sentence, 1500)}`,
+    renderFileLinks(item, links),
+    item === example ? null : links.renderRepro(item),
+  ];
+  const script = steps.length === 0 ? null : html`<pre tabindex="0">${steps.join('\n')}</pre>`;
+  const details = [
+    renderParagraph(`${capitalize(describeRecurrence(recurrence))}.`),
+    aliases.length === 0 ? null : renderParagraph(`Also seen as: ${aliases.join('; ')}`),
+    renderCommitRange(run, failure),
+    renderList(items.slice(0, ITEMS_MAX).map(renderItem)),
+  ];
+  return html`<article class="failure ${fingerprint.outcome}" id="failure-${fingerprint.id}">
+<div class="failure-line"><h2>${report === null ? name : html`<a href="${report}">${name}</a>`}</h2>
+<span class="failure-state is-${state}">${state}</span> <small>in ${example.id} · <code>${fingerprint.id}</code></small></div>
+${renderParagraph(headline)}
+${expected?.hasExpired ? renderParagraph(`It ${describeExpected(expected)}`) : null}
+${links.renderRepro(example)}
+${renderCollapsed('Script', script)}
+${renderCollapsed(`History, and ${pluralize(items.length, 'check')} with this failure`, details)}</article>`;
+}
+
+function renderFileLinks({ log, nodeFiles, original }: NightlyItem, { file }: NightlyLinks): Markup | null {
+  const named = Object.entries({ 'Whole log': log, 'Nodes’ files': nodeFiles, 'Report before shrinking': original });
+  const links = named.map(([name, path]) => (path && file ? html`<a href="${file(path)}">${name}</a>` : null));
+  return renderParagraph(links, 'note file-links');
+}
+
+function renderCommitRange(run: NightlyRun, failure: NightlyFailure): Content {
+  if (failure.range === null) return null;
+  const bisect = buildBisectCommand(run, failure);
+  const bisectHelp = bisect && [
+    renderCopyableCommand(bisect, `bisect ${failure.fingerprint.id}`),
+    renderParagraph(HOW_TO_BISECT, 'note'),
+  ];
+  return [
+    renderParagraph(`It ${describeRange(failure.range)}.${bisect === null ? '' : ' To find the commit:'}`),
+    bisectHelp,
+  ];
+}
+
+export function renderItemName(item: NightlyItem, links: NightlyLinks): Content {
+  const { id, shard } = item;
+  const address = links.report(item);
+  const name = id.replace(/^(trial|canary|corpus)\//, '');
+  return [address === null ? name : html`<a href="${address}">${name}</a>`, shard === null ? '' : ` (shard ${shard})`];
+}

@@ -1,0 +1,83 @@
+/**
+ * Lists what qualifies a nightly run's verdict: expected, open and closed failures, and what was not tested. Each kind
+ * is one line in the terminal, the summary and the pages, with its details behind `--verbose` or a fold.
+ */
+
+import type { NightlyRun } from '../../history/store/nightly-run.ts';
+import { pluralize, truncate } from '../wording.ts';
+import { describeExpected, describeUnusedExpectations } from './expected.ts';
+import { describeFailure } from './failure-text.ts';
+import { describeOmittedItems } from './gaps.ts';
+import { selectCountedItems } from './outcome.ts';
+import type { NightlyPage } from './page-data.ts';
+import { type EarlierFailure, isExcused } from './trends.ts';
+
+export interface NightlyNote {
+  readonly label: 'no verdict' | 'expected' | 'still open' | 'closed' | 'not tested';
+  /** It counts the entries for which it has no room. */
+  readonly line: string;
+  /** Everything in full. Empty if that would only repeat the line. */
+  readonly details: readonly string[];
+}
+
+const LINE_CHARS_MAX = 220;
+const DETAILS_MAX = 200;
+
+const NO_CANARY_ADVICE =
+  'No canary ran, so nothing shows that the checker works. To run one, add this line to the configuration: ' +
+  'canaries: [{ bug: follower-read }]';
+
+export function listNightlyNotes({ night: run, failures, untested: open, closed, gaps }: NightlyPage): NightlyNote[] {
+  // An interrupted item, for example, has no fingerprint, and so is not among the failures.
+  const withoutVerdict = selectCountedItems(run.items)
+    .filter(({ fingerprint, outcome, isExpected }) => !fingerprint && outcome && outcome !== 'pass' && !isExpected)
+    .map(({ id, sentence }) => `${id}: ${sentence}`);
+  const excused = failures.filter(isExcused).map((failure) => {
+    const { title } = describeFailure(failure);
+    return failure.expected === null
+      ? title
+      : `${title}, ${describeExpected(failure.expected).replace('expected ', '')}`;
+  });
+  return [
+    buildNote('no verdict', withoutVerdict),
+    buildNote('expected', [...excused, ...describeUnusedExpectations(run)]),
+    buildNote('still open', open.map(nameEarlierFailure), open.map(describeEarlierFailure)),
+    buildNote('closed', closed.map(nameEarlierFailure), closed.map(describeEarlierFailure)),
+    buildNotTestedNote(run, gaps),
+  ].filter(({ line }) => line !== '');
+}
+
+const nameEarlierFailure = ({ title, last }: EarlierFailure): string => `${truncate(title, 100)}, last seen on ${last}`;
+
+const describeEarlierFailure = ({ title, fingerprint, seenOn, replay }: EarlierFailure): string =>
+  `${title} [${fingerprint.id}] was seen in ${pluralize(seenOn, 'nightly run')}${replay ? `; ${replay}` : ''}`;
+
+function buildNotTestedNote(run: NightlyRun, gaps: readonly string[]): NightlyNote {
+  const { items, unplanned = [] } = run;
+  const hasCanary = items.some(({ kind }) => kind === 'canary');
+  const allGaps = [...gaps, ...new Set(items.flatMap(({ omissions = [] }) => omissions))];
+  return buildNote(
+    'not tested',
+    [...describeOmittedItems(run), ...(hasCanary ? [] : ['the checker (no canary)']), ...allGaps],
+    [
+      ...(hasCanary ? [] : [NO_CANARY_ADVICE]),
+      ...allGaps,
+      ...items
+        .filter(({ outcome }) => outcome === null)
+        .map(({ id, sentence, state }) => `${id}: ${sentence || state}`),
+      ...unplanned.map((name) => `the budget had no room for ${name}`),
+    ],
+  );
+}
+
+function buildNote(label: NightlyNote['label'], entries: readonly string[], details = entries): NightlyNote {
+  let count = 1;
+  while (count < entries.length && entries.slice(0, count + 1).join('; ').length <= LINE_CHARS_MAX) count++;
+  const line = keepFirst(entries, count)
+    .map((entry) => truncate(entry, LINE_CHARS_MAX))
+    .join('; ');
+  return { label, line, details: line === details.join('; ') ? [] : keepFirst(details, DETAILS_MAX) };
+}
+
+const keepFirst = (entries: readonly string[], max: number): readonly string[] =>
+  entries.length <= max ? entries : [...entries.slice(0, max), `and ${entries.length - max} more`];

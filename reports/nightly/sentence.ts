@@ -1,0 +1,81 @@
+/** States a nightly run's verdict. It counts distinct failures, however many items or replays showed each. */
+
+import { groupBy } from '../../history/lists.ts';
+import type { NightlyItem, NightlyRun } from '../../history/store/nightly-run.ts';
+import type { TrialOutcome } from '../../history/trial-records.ts';
+import { joinWithAnd, pluralize } from '../wording.ts';
+import { describeFailure } from './failure-text.ts';
+import { describeOmittedItems } from './gaps.ts';
+import { selectCountedItems } from './outcome.ts';
+import { describeTestedSystems } from './systems.ts';
+
+const NAMED_MAX = 3;
+
+/** One sentence: "Nightly run of 2026-11-21 on etcd: 1 violation (Stale read) and 1 expected failure." */
+export function formatNightlyHeadline(run: NightlyRun): string {
+  const systems = describeTestedSystems(run);
+  const subject = [
+    run.interrupted ? 'Interrupted nightly run' : run.endedAt === null ? 'Unfinished nightly run' : 'Nightly run',
+    `of ${run.date}`,
+    run.shard && `(shard ${run.shard.index} of ${run.shard.count})`,
+    systems && `on ${systems}`,
+  ];
+  return `${subject.filter(Boolean).join(' ')}: ${describeResult(run)}.`;
+}
+
+/** The headline and what did not run, for JSON and JUnit, whose readers may show nothing else. */
+export function describeNightlyRun(run: NightlyRun): string {
+  const omitted = describeOmittedItems(run);
+  return formatNightlyHeadline(run) + (omitted.length === 0 ? '' : ` Not tested: ${omitted.join('; ')}.`);
+}
+
+function describeResult(run: NightlyRun): string {
+  const { items } = run;
+  if (items.length === 0) return 'there was nothing to run';
+  const groups = [...groupBy(selectCountedItems(items), (item) => item.fingerprint?.id ?? item.id).values()];
+  const select = (wanted: TrialOutcome) =>
+    groups.filter((group) => group.some(({ outcome, isExpected }) => outcome === wanted && !isExpected));
+  const missedCanaries = select('broken').filter((group) => group.some(({ kind }) => kind === 'canary')).length;
+  const skipped = items.filter(({ outcome }) => outcome === null).length;
+  const problems = [
+    ...describeViolations(select('violation')),
+    ...countIfAny(missedCanaries, 'canary not caught', 'canaries not caught'),
+    ...countIfAny(select('broken').length - missedCanaries, 'error'),
+    ...countIfAny(select('unknown').length, 'undecided result'),
+    ...countIfAny(select('vacuous').length, 'inconclusive result'),
+    ...(skipped === 0 ? [] : [`${skipped} of ${pluralize(items.length, 'check')} not run`]),
+  ];
+  const known = [
+    ...countIfAny(groups.filter((group) => group.every(({ isExpected }) => isExpected)).length, 'expected failure'),
+    ...countIfAny(countUnresolvedReplays(run), 'earlier failure').map((text) => `${text} still open`),
+  ];
+  if (problems.length > 0) return joinWithAnd([...problems, ...known]);
+  if (!items.some(({ kind }) => kind === 'trial' || kind === 'hunt')) return 'neither a trial nor a hunt ran';
+  const operations = pluralize(
+    items.reduce((sum, { measures }) => sum + measures.operations, 0),
+    'operation',
+  );
+  return known.length === 0
+    ? `no inconsistency found in ${operations}`
+    : `nothing new in ${operations}, but ${joinWithAnd(known)}`;
+}
+
+const countIfAny = (count: number, noun: string, many?: string): string[] =>
+  count === 0 ? [] : [pluralize(count, noun, many)];
+
+function describeViolations(groups: readonly (readonly NightlyItem[])[]): string[] {
+  const names = new Set(
+    groups.flatMap((items) => {
+      const fingerprint = items[0]?.fingerprint;
+      return fingerprint ? describeFailure({ fingerprint, items }).name : [];
+    }),
+  );
+  const list = [...names].slice(0, NAMED_MAX).join('; ') + (names.size > NAMED_MAX ? '; …' : '');
+  return countIfAny(groups.length, 'violation').map((count) => (list === '' ? count : `${count} (${list})`));
+}
+
+/** Counts the replayed failures that neither recurred nor were shown to be gone. */
+function countUnresolvedReplays({ replays = [], items }: NightlyRun): number {
+  const seen = new Set(items.map(({ fingerprint }) => fingerprint?.id));
+  return replays.filter(({ failure, isGone }) => !isGone && !seen.has(failure)).length;
+}

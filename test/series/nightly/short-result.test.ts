@@ -1,0 +1,93 @@
+/** What the terminal, the CI summary and the page show of a nightly run before the reader asks for more. */
+
+import { describe, expect, it } from 'vitest';
+import { formatNightlyRun } from '../../../cli/nightly/result.ts';
+import { because } from '../../../history/reasons/reason.ts';
+import type { NightlyItem } from '../../../history/store/nightly-run.ts';
+import { renderIndex } from '../../../reports/nightly/index-page.ts';
+import { buildNightlyPage, type NightlyPage } from '../../../reports/nightly/page-data.ts';
+import { renderSummary } from '../../../reports/nightly/summary.ts';
+import { KnownFailures } from '../../../series/nightly/failures/known-failures.ts';
+import { fingerprintOfReason } from '../../../series/nightly/fingerprint.ts';
+import { buildItem, buildNightlyRun, buildReplays } from './records.ts';
+
+const HEADLINE = 'The write was in the 57 bytes of wal.log that n1 lost.';
+
+function buildViolation(name: string, digit: string, change: Partial<NightlyItem> = {}) {
+  const fingerprint = { id: digit.repeat(12), outcome: 'violation', title: `${name} (raft)` } as const;
+  const told = { sentence: 'The long story.', finding: { name, headline: HEADLINE }, again: 'npx ordeal repro x' };
+  return { ...buildItem({ outcome: 'violation', ...told, ...change }), fingerprint };
+}
+
+const lost = buildViolation('Acknowledged write lost', '1');
+const fixed = buildViolation('Duplicate', '2');
+const excused = buildViolation('Stale read', '3', { isExpected: true });
+const expected = [{ failure: excused.fingerprint.id, reason: 'ticket 12', until: '2027-01-01', hasExpired: false }];
+const unplanned = ['6 further tries of corpus/x', ...Array.from({ length: 99 }, (_, n) => `trial/${n}`)];
+const qualifiedPass = buildNightlyPage(
+  buildNightlyRun(2, [buildItem(), excused], { expected, unplanned, noHunt: 'off', ...buildReplays(fixed) }),
+  [buildNightlyRun(1, [lost, fixed])],
+);
+
+const inTerminal = (page: NightlyPage): string => formatNightlyRun(page, { out: 'out' });
+
+/** Removes what the folds hide, the innermost first. */
+function closeFolds(text: string): string {
+  const closed = text.replace(
+    /<details[^>]*><summary>((?:(?!<\/summary>).)*)<\/summary>(?:(?!<details).)*?<\/details>/gs,
+    '$1',
+  );
+  return closed === text ? text : closeFolds(closed);
+}
+
+describe.each([
+  ['terminal', inTerminal],
+  ['summary', (page: NightlyPage) => closeFolds(renderSummary(page))],
+  ['page', (page: NightlyPage) => closeFolds(/<header.*<\/header>/s.exec(renderIndex(page))?.[0] ?? '')],
+])('the %s', (_, show) => {
+  it('counts distinct failures, and gives each its name, headline and command', () => {
+    const replays = [lost, excused].map((item) => ({ ...item, kind: 'replay' as const }));
+    const text = show(buildNightlyPage(buildNightlyRun(1, [...replays, lost, excused], { expected }), []));
+    expect(text).toContain(': 1 violation (Acknowledged write lost) and 1 expected failure.');
+    expect(text.split(HEADLINE)).toHaveLength(2);
+    expect(text).toContain('npx ordeal repro x');
+    expect(text).not.toContain('The long story');
+  });
+
+  it('hides nothing that qualifies a pass', () => {
+    for (const words of ['ticket 12', 'Acknowledged write lost', 'no canary', 'no hunt', 'corpus/x and 99 more'])
+      expect(show(qualifiedPass)).toContain(words);
+  });
+
+  it('announces a closed failure only in the first complete run', () => {
+    const runs = [
+      buildNightlyRun(1, [fixed]),
+      buildNightlyRun(2, [buildItem()], { ...buildReplays(fixed), interrupted: true }),
+      buildNightlyRun(3, [buildItem()]),
+      buildNightlyRun(4, [buildItem()]),
+    ];
+    const pages = runs.map((run) => buildNightlyPage(run, runs));
+    expect(pages.map((page) => /closed/i.test(show(page)))).toEqual([false, false, true, false]);
+    expect(pages.at(-1)?.gone).toHaveLength(1);
+  });
+
+  it('says once why a regression is broken', () => {
+    const sentence = 'flaw could not be checked: no port';
+    const reason = because('corpus-regressed', { name: 'flaw', problem: sentence });
+    const item = buildItem({ outcome: 'broken', sentence, fingerprint: fingerprintOfReason('broken', reason, 'raft') });
+    expect(show(buildNightlyPage(buildNightlyRun(1, [item]), [])).match(/flaw|no port/g)).toEqual(['flaw', 'no port']);
+  });
+});
+
+it('a pass with every qualification, or a failure, takes six short lines in the terminal', () => {
+  for (const page of [qualifiedPass, buildNightlyPage(buildNightlyRun(1, [lost, lost], { unplanned }), [])])
+    expect(inTerminal(page)).toMatch(/^(.{1,140}\n){6}$/);
+  expect(formatNightlyRun(qualifiedPass, { out: 'out', verbose: true })).toContain('no room for trial/98');
+});
+
+it('a new failure does not borrow the name and headline of an expected one in the same trial', () => {
+  const both = { ...excused, isExpected: false, symptoms: [excused.fingerprint, lost.fingerprint] };
+  const item = new KnownFailures([], expected).identify(both, 'raft');
+  const text = inTerminal(buildNightlyPage(buildNightlyRun(1, [item]), []));
+  expect(text).toContain('Acknowledged write lost: It occurred beside a known failure');
+});
