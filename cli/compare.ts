@@ -28,11 +28,11 @@ import { addOutputFlags, buildStoreArgs, type OutputFlags } from './flags/parser
 import { createConfigOption } from './flags/project.ts';
 import { addSpecFlags, readSpecFlags } from './flags/spec.ts';
 import { withInterruptibleRunner } from './interruptible.ts';
-import { formatGapLines } from './output/gap-lines.ts';
+import { listViolations } from './output/failures.ts';
 import { formatExamples, type HelpExample } from './output/help-text.ts';
 import { formatTableLines, print, printJson, printProblem, printStderr } from './output/print.ts';
 import { createProgressListener, createStatusLine } from './output/progress.ts';
-import { formatViolations } from './output/violation-lines.ts';
+import { formatResult, type Result } from './output/result.ts';
 import { reexecInPrivateNetwork } from './private-network.ts';
 
 type CompareFlags = ProjectFlags & OutputFlags;
@@ -94,9 +94,9 @@ async function runCompare(names: readonly string[], flags: CompareFlags): Promis
     const { tally, trials } = await withInterruptibleRunner({ showsOutput: true }, (runner, signal) =>
       runTrials(names, specs, flags, { runner, signal, store: database }),
     );
-    const violations = formatViolations(tally, flags.store);
+    const violations = listViolations(tally, flags.store);
     if (tally.interrupted || trials.length === 0) {
-      printStderr(violations);
+      for (const violation of violations) printStderr(formatResult(violation, flags));
       return tally.exitCode;
     }
     const pagePath = path.join(database.directory, 'reports', `compare-${trials[0]?.trial}.html`);
@@ -114,7 +114,7 @@ async function runCompare(names: readonly string[], flags: CompareFlags): Promis
       renderComparison({ trials, seed, nodes, clients, timeMs, workload: workloadInfo, command }),
     );
     if (flags.json) printJson({ ...buildComparisonJson(trials, pagePath, seed, workload), gaps: tally.gaps.sentences });
-    else print(formatComparison(trials, violations, tally.gaps.sentences, pagePath));
+    else print(formatResult(buildComparisonResult(trials, violations, tally.gaps.sentences, pagePath), flags));
     return tally.exitCode;
   } finally {
     database.close();
@@ -135,7 +135,7 @@ async function runTrials(
   function* announceSpecs(): Generator<CompleteSpec> {
     for (const [index, spec] of specs.entries()) {
       const title = `${formatSystemName(names[index] as string)} (${index + 1} of ${specs.length}), seed ${spec.seed}`;
-      line.show(() => title, title);
+      line.show(() => title);
       showProgress = createProgressListener(line, `${title}: `);
       yield spec;
     }
@@ -163,12 +163,12 @@ async function runTrials(
   return { tally, trials };
 }
 
-function formatComparison(
+function buildComparisonResult(
   trials: readonly SystemResult[],
-  violations: string,
+  violations: readonly Result[],
   gaps: readonly string[],
   pagePath: string,
-): string {
+): Result {
   const rows = [
     ['', 'lost', 'longest outage', 'median latency', 'p99 latency', 'verdict'],
     ...trials.map(({ system, lost, confirmed, silenceNs, latency, outcome }) => [
@@ -180,12 +180,16 @@ function formatComparison(
       outcome,
     ]),
   ];
-  // The headline describes anomalies that clients saw. Any other failure, such as a crash, gets its own line.
-  const otherFailures = trials.filter(({ outcome, answeredWrongly }) => outcome !== 'pass' && !answeredWrongly);
-  const reasons = otherFailures.map(({ system, sentence }) => `  ${formatSystemName(system)}: ${sentence}\n`);
-  const table = formatTableLines(rows).join('\n');
-  const footer = [...formatGapLines('gaps  ', gaps), `  page  ${pagePath}`].join('\n');
-  return `${describeComparison(trials)}\n\n${table}\n${reasons.join('')}${violations}\n${footer}\n`;
+  const withoutVerdict = trials
+    .filter(({ outcome }) => outcome !== 'pass' && outcome !== 'violation')
+    .map(({ system, sentence }) => ({ headline: `${formatSystemName(system)}: ${sentence}` }));
+  return {
+    headline: describeComparison(trials),
+    table: formatTableLines(rows),
+    failures: [...violations, ...withoutVerdict],
+    gaps,
+    report: pagePath,
+  };
 }
 
 function buildComparisonJson(

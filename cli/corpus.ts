@@ -4,14 +4,15 @@
  */
 
 import { Command, Option } from 'commander';
+import { groupBy } from '../history/lists.ts';
 import { EXIT_INTERRUPTED, exitCodeOf, worstOf } from '../history/outcome.ts';
 import { saveReproCount } from '../history/store/repro-counts.ts';
 import { openResultsDatabase, type ResultsDatabase } from '../history/store/results-database.ts';
 import type { TrialOutcome } from '../history/trial-records.ts';
-import { describeGaps } from '../reports/shared-gaps.ts';
+import { describeGaps, kindOfGap } from '../reports/shared-gaps.ts';
 import { appendTestedSystem, describeTestedSystem } from '../reports/tested-system.ts';
+import { pluralize } from '../reports/wording.ts';
 import { escapeToOneLine } from '../runtime/escape-invisible.ts';
-import { ordealCommand } from '../runtime/shell-quoting.ts';
 import { buildEntry } from '../series/corpus/build-entry.ts';
 import { type CheckedEntry, checkEntry } from '../series/corpus/check-entry.ts';
 import {
@@ -27,7 +28,6 @@ import { loadNightlyInputs } from '../series/nightly/load-inputs.ts';
 import { whyRegressionTooLong } from '../series/nightly/plan.ts';
 import type { FailureRate } from '../series/repro/certainty.ts';
 import { resolveInput } from '../series/repro/resolve-input.ts';
-import { runsSlowly } from '../series/slow-trials.ts';
 import { InputError } from '../trial/input-error.ts';
 import { chooseNetworkMode } from '../trial/project/network.ts';
 import { loadTarget, normalizeFileNames, openProject, type TestTarget } from '../trial/project/project.ts';
@@ -39,15 +39,17 @@ import { buildStore } from './build.ts';
 import { type AllowFlags, allowFlagOf, createAllowOption, groupAllowedByRole } from './flags/allow.ts';
 import { addRenamedOption } from './flags/deprecated.ts';
 import {
-  buildStoreArgs,
+  createVerboseOption,
   DEFAULT_RESULTS_FOLDER,
   parsePositiveDurationFlag,
   parsePositiveFlag,
 } from './flags/parsers.ts';
 import { addRerunFlags, createConfigOption } from './flags/project.ts';
 import { withInterruptibleRunner } from './interruptible.ts';
-import { formatGapLines } from './output/gap-lines.ts';
+import { linkToTrial } from './output/failures.ts';
 import { print, printJson, printProblem, printStderr } from './output/print.ts';
+import { createStatusLine } from './output/progress.ts';
+import { formatResult, type Result } from './output/result.ts';
 import { reexecInPrivateNetwork } from './private-network.ts';
 import { findOrImportTrial, openDatabaseFor } from './trial-argument.ts';
 
@@ -67,13 +69,14 @@ interface AddFlags extends CorpusFlags, TestTarget {
 interface RunFlags extends CorpusFlags, AllowFlags, Pick<TestTarget, 'set'> {
   readonly only?: string;
   readonly json?: boolean;
+  readonly verbose?: boolean;
 }
 
 export function createCorpusCommand(setExitCode: (exitCode: number) => void): Command {
   const addCommand = addDirectoryFlags(addRerunFlags(new Command('add')))
     .description('save a failing trial as a regression (shrink it first), and measure how often it fails')
     .argument('<trial>', 'name of a trial, "latest", or a bundle')
-    .option('--name <name>', 'name of the entry (default: its bug and the check that failed)')
+    .option('--name <name>', 'name of the entry (default: from its anomaly, and its seed or planted bug)')
     .addOption(new Option('--note <text>', 'a note to store with the entry').default('', 'none'))
     .option(
       '--tries <n>',
@@ -89,6 +92,7 @@ export function createCorpusCommand(setExitCode: (exitCode: number) => void): Co
   const runCommand = addDirectoryFlags(addEntryFlags(new Command('run')))
     .description('run every entry: fixed bugs must stay fixed, planted bugs must still be found')
     .option('--json', 'print one JSON object per entry instead of text')
+    .addOption(createVerboseOption())
     .action(async (flags: RunFlags) => setExitCode(await runCorpus(flags)));
   return new Command('corpus')
     .description('keep failures in the repository as regression tests, and run them')
@@ -157,17 +161,15 @@ async function measureAndSave(
 ): Promise<number> {
   const directory = flags.corpus ?? findCorpusDirectory(openProject(flags.config));
   const file = chooseEntryFile(directory, unmeasured.name);
-  const runsPerProgressLine = runsSlowly(unmeasured.spec) ? 1 : 50;
-  const onRun = ({ same, tries }: FailureRate): void => {
-    if (tries > 0 && tries % runsPerProgressLine === 0) printStderr(`measuring: ${same} of ${tries} failed\n`);
-  };
+  const line = createStatusLine(process.stderr, {});
+  const onRun = ({ same, tries }: FailureRate): void => line.show(() => `measuring: ${same} of ${tries} failed`);
   return withInterruptibleRunner({ max: 1, showsOutput: true }, async (runner, signal) => {
     const { entry, measured, notes } = await measureEntry(unmeasured, {
       runner,
       signal,
       budgetMs: flags.budget,
       onRun,
-    });
+    }).finally(line.clear);
     if (signal.aborted) return EXIT_INTERRUPTED;
     addToCorpus(directory, entry);
     if (measured !== undefined && flags.set === undefined) saveRate(measured);
@@ -185,7 +187,7 @@ async function warnIfTooLongForNightly(entry: CorpusEntry, { config }: AddFlags)
     if (warning !== null) printProblem(warning);
   } catch (error) {
     if (!(error instanceof InputError)) throw error;
-    printProblem(`cannot tell whether the entry fits a night: ${error.message}`);
+    printProblem(`cannot tell whether the entry fits a nightly run: ${error.message}`);
   }
 }
 
@@ -215,31 +217,54 @@ async function runCorpus(flags: RunFlags): Promise<number> {
   };
   return withInterruptibleRunner({ showsOutput: true }, async (runner, signal) => {
     const outcomes: TrialOutcome[] = [];
+    const passes: PassedEntry[] = [];
+    const line = createStatusLine(process.stderr, flags);
     for (const entry of entries) {
-      const checked = await checkEntry(entry, { runner, store: getDatabase, signal });
+      line.show(() => `entry ${outcomes.length + 1} of ${entries.length}: ${entry.name}`);
+      const checked = await checkEntry(entry, { runner, store: getDatabase, signal }).finally(line.clear);
       if (signal.aborted && checked.outcome !== 'violation') break;
       // A planted bug that is no longer found exits with 1, too.
       outcomes.push(checked.isMissed ? 'violation' : checked.outcome);
       if (flags.json) printJson(buildEntryJson(entry, checked));
-      else print(formatEntryResult(entry, checked, flags));
+      else if (checked.outcome === 'pass' && !flags.verbose) passes.push({ entry, checked });
+      else print(formatResult(buildEntryResult(entry, checked, flags), flags));
     }
+    if (passes.length > 0) print(formatResult(summarizePasses(passes, entries.length, flags), flags));
     return signal.aborted && !outcomes.includes('violation') ? EXIT_INTERRUPTED : exitCodeOf(worstOf(outcomes));
   }).finally(() => database?.close());
 }
 
-function formatEntryResult({ name, spec }: CorpusEntry, checked: CheckedEntry, flags: RunFlags): string {
-  const { outcome, sentence, trial } = checked;
-  const gaps = describeGaps(checked.gaps ?? {});
-  const verdict =
-    outcome === 'pass' ? `as expected  ${escapeToOneLine(name)}: ${sentence}` : `WRONG  ${escapeToOneLine(sentence)}`;
-  const lines = [
-    appendTestedSystem(verdict.replace(/\.?$/, '.'), describeTestedSystem(spec)),
-    ...formatGapLines('gaps    ', gaps),
-  ];
-  for (const { text } of checked.differences ?? []) lines.push(`  differs ${text}`);
-  if (trial?.reportPath) lines.push(`  report  ${trial.reportPath}`);
-  if (trial !== null) lines.push(`  again   ${ordealCommand('repro', trial.id, ...buildStoreArgs(flags.store))}`);
-  return `${lines.join('\n')}\n`;
+function buildEntryResult({ name, spec }: CorpusEntry, checked: CheckedEntry, flags: RunFlags): Result {
+  const { outcome, sentence, trial, differences = [], gaps = {} } = checked;
+  const verdict = outcome === 'pass' ? `as expected  ${name}: ${sentence}` : `WRONG  ${sentence}`;
+  return {
+    headline: appendTestedSystem(verdict.replace(/\.?$/, '.'), describeTestedSystem(spec)),
+    notes: [['differs', differences.map(({ text }) => text).join('; ')]],
+    gaps: describeGaps(gaps),
+    ...(trial && linkToTrial(trial, flags.store)),
+  };
+}
+
+interface PassedEntry {
+  readonly entry: CorpusEntry;
+  readonly checked: CheckedEntry;
+}
+
+/** One result for all entries that passed. It names each kind of gap that any of them had. */
+function summarizePasses(passes: readonly PassedEntry[], total: number, flags: RunFlags): Result {
+  const [first] = passes;
+  if (first && total === 1) return buildEntryResult(first.entry, first.checked, flags);
+  const systems = new Set(passes.map(({ entry }) => describeTestedSystem(entry.spec)));
+  const differences = new Set(passes.flatMap(({ checked }) => checked.differences ?? []).map(({ text }) => text));
+  const gaps = passes.flatMap(({ checked }) => describeGaps(checked.gaps ?? {}));
+  const verdict = `as expected  ${passes.length} of ${pluralize(total, 'entry', 'entries')}.`;
+  return {
+    headline: appendTestedSystem(verdict, [...systems].join(', ')),
+    notes: [['differs', [...differences].join('; ')]],
+    gaps: [...groupBy(gaps, kindOfGap).values()].map(
+      (alike) => `${alike[0]} (${pluralize(alike.length, 'entry', 'entries')})`,
+    ),
+  };
 }
 
 function buildEntryJson({ name, spec: { system } }: CorpusEntry, checked: CheckedEntry): object {

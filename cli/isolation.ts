@@ -29,9 +29,11 @@ import { addOutputFlags, type OutputFlags, parsePositiveFlag } from './flags/par
 import { createConfigOption } from './flags/project.ts';
 import { addSpecFlags, readSpecFlags } from './flags/spec.ts';
 import { withInterruptibleRunner } from './interruptible.ts';
+import { listViolations } from './output/failures.ts';
 import { formatExamples, type HelpExample } from './output/help-text.ts';
-import { formatTableLines, print, printJson, printStderr } from './output/print.ts';
-import { formatViolations } from './output/violation-lines.ts';
+import { formatTableLines, print, printJson } from './output/print.ts';
+import { createStatusLine } from './output/progress.ts';
+import { formatResult, labelRows, type Result } from './output/result.ts';
 import { reexecInPrivateNetwork } from './private-network.ts';
 
 interface IsolationFlags extends ProjectFlags, OutputFlags {
@@ -91,16 +93,19 @@ async function surveyIsolation(names: readonly string[], flags: IsolationFlags):
   const { seed = 1, timeMs = 5000 } = fields;
   const specsPerSystem = tested.map((target) => buildLevelSpecs({ ...specFieldsOf(target), seed, timeMs }));
   const database = openResultsDatabase(flags.store, 'write');
-  const onTrial = (system: string, level: string | null): void => {
-    if (!flags.quiet) printStderr(`${system}${level === null ? '' : `, ${formatLevelName(level)}`} …\n`);
-  };
+  const line = createStatusLine(process.stderr, flags);
+  const onTrial = (system: string, level: string | null): void =>
+    line.show(() => `${system}${level === null ? '' : `, ${formatLevelName(level)}`} …`);
   const systems: SurveyedSystem[] = [];
   const tally = new Tally();
   const survey = { out: flags.out, trials: flags.tries, store: database, parent: tally, onTrial };
   const interrupted = await withInterruptibleRunner({ showsOutput: true }, async (runner, signal) => {
     for (const specs of specsPerSystem) systems.push(await surveySystem(specs, { ...survey, runner, signal }));
     return signal.aborted;
-  }).finally(() => database.close());
+  }).finally(() => {
+    line.clear();
+    database.close();
+  });
   const extraArgs = [
     ...(flags.tries === 1 ? [] : ['--tries', flags.tries]),
     ...(flags.config === undefined ? [] : ['--config', flags.config]),
@@ -108,14 +113,16 @@ async function surveyIsolation(names: readonly string[], flags: IsolationFlags):
   const command = ordealCommand('isolation', ...names, ...formatFlags(fields), ...extraArgs);
   const date = new Date().toISOString().slice(0, 10);
   writeAtomically(page, renderIsolationPage({ systems, date, command }), 'give --out another directory');
-  const tables = systems.map((system) => formatLevelTable(system, systems)).join('\n');
-  if (flags.json) for (const system of systems) printJson({ ...system, page });
-  else print(`${tables}${formatViolations(tally, flags.store)}\n  page  ${page}\n`);
+  const ending = { failures: listViolations(tally, flags.store), report: page };
+  for (const system of systems) {
+    if (flags.json) printJson({ ...system, page });
+    else print(formatResult({ ...buildLevelTable(system, systems), ...(system === systems.at(-1) && ending) }, flags));
+  }
   const worst = worstOf(systems.flatMap((system) => system.levels.map(({ outcome }) => outcome)));
   return interrupted && worst !== 'violation' ? EXIT_INTERRUPTED : exitCodeOf(worst);
 }
 
-function formatLevelTable(system: SurveyedSystem, systems: readonly SurveyedSystem[]): string {
+function buildLevelTable(system: SurveyedSystem, systems: readonly SurveyedSystem[]): Result {
   const phenomena = selectPhenomena(systems);
   const head = ['', 'what held', ...phenomena.map(({ title }) => title.toLowerCase())];
   const rows = system.levels.map((level) => [
@@ -129,5 +136,5 @@ function formatLevelTable(system: SurveyedSystem, systems: readonly SurveyedSyst
       ...level.reasons,
     ].map((note) => `${formatLevelName(level.name ?? 'all transactions')}: ${note}`),
   );
-  return `${[system.title, ...formatTableLines([head, ...rows], 2), ...notes.map((line) => `  ${line}`)].join('\n')}\n`;
+  return { headline: system.title, table: formatTableLines([head, ...rows], 2), notes: labelRows('note', notes) };
 }

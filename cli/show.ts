@@ -18,7 +18,7 @@ import type { CompleteSpec } from '../trial/spec/schema.ts';
 import { listedTitle, loadTrialData } from '../trial/trial-report.ts';
 import { buildStoreArgs, DEFAULT_RESULTS_FOLDER } from './flags/parsers.ts';
 import { print, printJson, printStderr } from './output/print.ts';
-import { formatScriptLines } from './output/script-lines.ts';
+import { formatScriptLines } from './output/result.ts';
 
 interface ShowFlags {
   readonly store: string;
@@ -124,7 +124,7 @@ function printTrialDetails(database: ResultsDatabase, trial: TrialRow, flags: Sh
 
 function printVerdict(data: TrialData): void {
   print(`  ${escapeToOneLine(appendTestedSystem(describeTrialVerdict(data), describeTrialSystem(data.trial)))}\n`);
-  for (const line of formatScriptLines(formatScriptSteps(data))) print(`${line}\n`);
+  for (const line of formatScriptLines(formatScriptSteps(data))) print(`    ${line}\n`);
 }
 
 /** Leaves out the schedules, which are long, and the environment variables that the trial does not depend on. */

@@ -37,12 +37,13 @@ import { groupOptions } from '../flags/groups.ts';
 import { addOutputFlags, parseThreadsFlag } from '../flags/parsers.ts';
 import { createConfigOption } from '../flags/project.ts';
 import { addSpecFlags, createNetworkOption, readSpecFlags } from '../flags/spec.ts';
+import { collectTypedArgs } from '../flags/typed-args.ts';
 import { withInterruptibleRunner } from '../interruptible.ts';
 import { formatExamples, type HelpExample } from '../output/help-text.ts';
 import { print, printJson, printProblem, printStderr } from '../output/print.ts';
 import { createStatusLine } from '../output/progress.ts';
 import { reexecInPrivateNetwork } from '../private-network.ts';
-import { collectTypedArgs, findFirstSeeds, saveNextSeed } from './continue.ts';
+import { findFirstSeeds, isRepeatedOnResume, saveNextSeed } from './continue.ts';
 import {
   buildHuntJson,
   describeHuntPlan,
@@ -55,7 +56,6 @@ import {
 import { type HuntCommandContext, huntWithProgress } from './progress.ts';
 
 const DEFAULT_BUDGET_MS = 60_000;
-const PLANNING_NOTICE_DELAY_MS = 5000;
 /** A hunt stores at most this many violations with a report. For the rest, it prints only the seeds. */
 const STORED_MAX = 5;
 const SHRINK_BUDGET_MS = { quick: 30_000, slow: 60_000 };
@@ -157,7 +157,7 @@ export function createHuntCommand(setExitCode: (exitCode: number) => void): Comm
     )
     .option('--queue <url>', 'hand the trials to `ordeal worker` on other machines, through this Redis server');
   groupOptions(addOutputFlags(command, 'one JSON object for each hunt'), FLAG_GROUPS);
-  const typedArgs = collectTypedArgs(command);
+  const typedArgs = collectTypedArgs(command, isRepeatedOnResume);
   return command
     .addHelpText('after', formatExamples(EXAMPLES))
     .addHelpText('after', HELP_NOTES)
@@ -183,20 +183,18 @@ async function runHunts(parsedFlags: HuntFlags): Promise<number> {
     const firstBudget = startBudget();
     const planningSignal = AbortSignal.any([signal, firstBudget.cutoff]);
     setMaxListeners(0, planningSignal);
-    const noticeTimer = setTimeout(
-      () => flags.quiet || printStderr('starting the system, to plan the hunt\n'),
-      PLANNING_NOTICE_DELAY_MS,
-    );
+    const line = createStatusLine(process.stderr, flags);
+    line.show(() => 'planning the hunt');
     const planning = planHunt({ ...flags, seed: seeds[0] ?? flags.seed }, bugsPerHunt[0] ?? [], {
       runner,
       tally: firstBudget.tally,
       signal: planningSignal,
     });
-    const { parts, requested } = await planning.finally(() => clearTimeout(noticeTimer));
+    const { parts, requested } = await planning.finally(line.clear);
     requireWritableResults(flags.store);
     if (flags.system === undefined && flags.bug === undefined && !flags.quiet)
       printStderr('hunting the built-in cluster; name your own store with --system\n');
-    if (!planningSignal.aborted && !flags.quiet) printStderr(describeHuntPlan(parts));
+    if (!planningSignal.aborted && flags.verbose && !flags.quiet) printStderr(describeHuntPlan(parts));
     const results: HuntResult[] = [];
     if (flags.continue && !flags.quiet && !isAll(flags.bug)) printStderr(`continuing from seed ${seeds[0]}\n`);
     for (const [index, bugs] of bugsPerHunt.entries()) {
@@ -308,11 +306,11 @@ async function storeFinds(
   const shrinkMs = flags.shrink ? (isAllBugs ? SHRINK_BUDGET_ALL_MS : SHRINK_BUDGET_MS[isSlow ? 'slow' : 'quick']) : 0;
   const line = createStatusLine(process.stderr, flags);
   const onProgress = (text: string): void => line.show(() => `shrinking: ${text}`);
-  const onStored = ({ find, sentence }: KeptFind): void => {
-    if (isSlow && shrinkMs > 0 && find === violations[0] && !flags.quiet)
-      printStderr(
-        `${formatTrialName(find)}: ${sentence}\nshrinking for up to ${shrinkMs / 1000} s; Ctrl-C keeps what was found\n`,
-      );
+  const onStored = ({ find }: KeptFind): void => {
+    if (shrinkMs === 0 || find !== violations[0]) return;
+    const notice = `${formatTrialName(find)} failed; shrinking for up to ${shrinkMs / 1000} s (Ctrl-C keeps what was found)`;
+    if (isSlow && !flags.quiet) printStderr(`${notice}\n`);
+    line.show(() => 'shrinking');
   };
   try {
     const database = openResultsDatabase(flags.store, 'write');

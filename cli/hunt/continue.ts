@@ -4,7 +4,6 @@
  * resumes a hunt.
  */
 
-import type { Command } from 'commander';
 import { raiseNextSeed, readNextSeed } from '../../history/store/hunts.ts';
 import { StoreError } from '../../history/store/store-error.ts';
 import { ordealCommand } from '../../runtime/shell-quoting.ts';
@@ -16,21 +15,7 @@ import { specFieldsOf } from '../../trial/project/project.ts';
 import { printProblem } from '../output/print.ts';
 import type { HuntFlags, NextHunt } from './output.ts';
 
-const FLAGS_OMITTED_ON_RESUME = ['seed', 'from', 'continue', 'learn'];
-
-/** Returns a list that fills with the command's flags as they are parsed. */
-export function collectTypedArgs(command: Command): readonly string[] {
-  const args: string[] = [];
-  for (const name of command.options
-    .map((option) => option.name())
-    .filter((flag) => !FLAGS_OMITTED_ON_RESUME.includes(flag)))
-    command.on(`option:${name}`, (value?: string) => {
-      // An address with a password must not reach a log.
-      const shown = name === 'queue' && value?.includes('@') ? 'URL' : value;
-      args.push(`--${name}`, ...(shown === undefined ? [] : [shown]));
-    });
-  return args;
-}
+export const isRepeatedOnResume = (flag: string): boolean => !['seed', 'from', 'continue', 'learn'].includes(flag);
 
 /**
  * The first seed of each hunt. A target that was never hunted begins at 1, so a script needs only one command. Throws

@@ -8,28 +8,28 @@ import { stablePartsOf } from '../../history/reasons/failure-id.ts';
 import { appendTestedSystem, describeTestedSystem } from '../../reports/tested-system.ts';
 import { formatDuration } from '../../reports/times.ts';
 import { INDEPENDENT_NODES, NO_PEER_CONNECTED } from '../../reports/trial/coverage.ts';
-import { capitalize, pluralize, truncate } from '../../reports/wording.ts';
+import { pluralize, truncate } from '../../reports/wording.ts';
 import { escapeToOneLine } from '../../runtime/escape-invisible.ts';
 import { ordealCommand } from '../../runtime/shell-quoting.ts';
+import { describeFailure } from '../../series/describe-failure.ts';
 import { formatHuntCommand, type Hunt, listPlannedWorkloads, slowPlanOf } from '../../series/hunt/hunt.ts';
 import { type KeptFind, NOT_REPRODUCED_MESSAGE, type ShrunkFind } from '../../series/hunt/keep-finds.ts';
-import { computeStandardCoverage, describeStandardCoverage } from '../../series/hunt/processes/standard/progress.ts';
+import { computeStandardCoverage } from '../../series/hunt/processes/standard/progress.ts';
 import type { HuntLimits } from '../../series/hunt/seeds.ts';
-import { describeLeftOut, describeOmissions, findOmissions } from '../../series/hunt/untested.ts';
+import { findOmissions } from '../../series/hunt/untested.ts';
 import { describeNotSimulated, HARDLY_SERVED_MESSAGE, type HuntParts, huntPartOf } from '../../series/hunt/worlds.ts';
-import type { KeptTrial } from '../../series/import-bundle.ts';
 import { formatTrialName, purposeOf } from '../../series/purposes.ts';
-import type { TrialSize } from '../../series/shrink/shrink.ts';
 import type { TrialSummary } from '../../series/summary.ts';
 import type { Effort, Tally } from '../../series/tally.ts';
 import { DEFAULT_SYSTEM } from '../../systems/registry.ts';
 import type { ProjectFlags } from '../../trial/project/project.ts';
-import { plantedBugs, selfTestOf } from '../../trial/spec/choices.ts';
-import { describeOracle } from '../../trial/verdict/oracle.ts';
+import { plantedBugs } from '../../trial/spec/choices.ts';
 import { traitsOf } from '../../world/traits.ts';
 import { buildStoreArgs, type OutputFlags } from '../flags/parsers.ts';
-import { formatScriptLines } from '../output/script-lines.ts';
+import { describeReduction, describeSizeBriefly, linkToTrial } from '../output/failures.ts';
+import { formatResult, type Result, type Row } from '../output/result.ts';
 import { validityOf } from '../run/output.ts';
+import { explainHuntGaps, listHuntGaps, listVacuousCauses } from './coverage.ts';
 
 export interface HuntFlags extends ProjectFlags, OutputFlags {
   readonly queue?: string;
@@ -71,29 +71,22 @@ export interface NextHunt {
 }
 
 const ROW_INDENT = 30;
-const VACUOUS_SHOWN_MAX = 3;
 const EXAMPLES_SHOWN_MAX = 5;
 
 /** Describes the plan of a hunt. Nodes that Ordeal hosts in its own process need no plan. */
-export function describeHuntPlan({ main, onProcesses, unsimulated }: HuntParts): string {
+export function describeHuntPlan({ main, onProcesses }: HuntParts): string {
   if (main.kind === 'hosted') return '';
-  const { sizes, faults, leftOut } = main.plan;
+  const { sizes, faults } = main.plan;
   const where =
     main.kind === 'processes' ? 'on processes' : `in the simulator${onProcesses ? ', then on processes' : ''}`;
   const electionMs = main.kind === 'programs' ? main.plan.electionMs : null;
   const electionNote = electionMs === null ? '' : `; a Raft that campaigns after ${electionMs} ms`;
   const nodes = `${sizes.length > 2 ? `${sizes[0]} to ${sizes.at(-1)}` : sizes.join(' or ')} node${sizes.join() === '1' ? '' : 's'}`;
-  const lines = [
-    `hunting ${where}: ${nodes}; ${listPlannedWorkloads(main).join(', ')}; ${faults.join(', ') || 'no faults'}${electionNote}`,
-    ...(unsimulated === undefined ? [] : [`  ${describeNotSimulated(unsimulated)}`]),
-    ...describeLeftOut(leftOut).map(indent),
-  ];
-  return `${lines.map(escapeToOneLine).join('\n')}\n`;
+  const plan = `${nodes}; ${listPlannedWorkloads(main).join(', ')}; ${faults.join(', ') || 'no faults'}${electionNote}`;
+  return `hunting ${where}: ${escapeToOneLine(plan)}\n`;
 }
 
 const outcomeOf = ({ isUnreproducible, tally }: HuntResult) => (isUnreproducible ? 'broken' : tally.outcome);
-
-const indent = (line: string): string => `  ${line}`;
 
 /** Formats the progress line. It shows only counts, so that nobody mistakes it for a verdict. */
 export function describeProgress({ effort: { trials, wallMs }, finds }: Tally): string {
@@ -121,132 +114,101 @@ function describeTotals({ effort: { trials, wallMs, virtualNs }, tally, main, on
   return `${pluralize(trials, 'seed')} in ${formatDuration(wallMs * 1e6)} (${perSecond}/s), ${work}, ${pluralize(tally.finds.size, 'violation')}`;
 }
 
-/** Qualifies a pass: says which standard scenarios were not covered, and what budget would cover them. */
-function describePassLimits(result: HuntResult, { seeds, time }: HuntFlags): string[] {
-  if (outcomeOf(result) !== 'pass') return [];
-  const limitingFlags = [...(seeds === undefined ? [] : ['--seeds']), ...(time === undefined ? [] : ['--time'])].join(
-    ' and ',
-  );
-  const describeRemedy = (budget: string): string =>
-    `--budget ${budget} would do${limitingFlags && `, without ${limitingFlags}`}`;
-  return describeStandardCoverage(result.main, result.tally, describeRemedy).map(
-    (sentence) => `${capitalize(sentence)}.`,
+export function formatHuntResult(result: HuntResult, flags: HuntFlags): string {
+  const { tally, main, finds, next, unsimulated } = result;
+  const totals = `${describeTotals(result)}${tally.interrupted ? ', interrupted' : ''}`;
+  // Coverage is meaningless if the hunt stopped at its first failure, or if nothing passed.
+  const hasRunToEnd = (finds.length === 0 || flags.keepGoing) && !tally.gaveUp;
+  const hasCoverage = hasRunToEnd && tally.outcomes.pass > 0;
+  return formatResult(
+    {
+      headline: appendTestedSystem(`${outcomeOf(result).toUpperCase()}  ${totals}.`, describeTestedSystem(main.hunted)),
+      failures: [...listFinds(result, flags), ...listBrokenOrUnknown(result, flags)],
+      notes: [
+        ...(tally.outcome === 'vacuous' ? listVacuousCauses(tally).slice(0, 1) : []),
+        ['note', unsimulated && describeNotSimulated(unsimulated)],
+        ['note', tally.peersConnected === false ? NO_PEER_CONNECTED : tally.independentNodes && INDEPENDENT_NODES],
+        ['hint', suggestRemedy(result, flags)],
+      ],
+      gaps: hasCoverage ? listHuntGaps(main, tally) : [],
+      details: [...(hasRunToEnd ? explainHuntGaps(main, tally) : []), ...listSeedDetails(result, flags)],
+      next: [['next', (hasRunToEnd || flags.verbose) && next?.command]],
+    },
+    flags,
   );
 }
 
-export function formatHuntResult(result: HuntResult, flags: HuntFlags): string {
-  const { tally, main, finds, kept } = result;
-  const lastPart = result.onProcesses ?? main;
-  const totals = `${describeTotals(result)}${tally.interrupted ? ', interrupted' : ''}`;
-  const headline = [`${outcomeOf(result).toUpperCase()}  ${totals}.`, ...describePassLimits(result, flags)].join(' ');
-  const lines = [appendTestedSystem(headline, describeTestedSystem(main.hunted))];
-  if (tally.hardlyServed) lines.push(`  note     ${HARDLY_SERVED_MESSAGE}`);
-  else if (tally.outcome === 'vacuous' && tally.outcomes.pass > 0)
-    lines.push(
-      `  untested ${tally.untested.join(', ')}: took effect in no trial that passed; hunt longer, or choose the faults with --faults`,
-    );
-  for (const find of finds) {
-    const stored = kept.find((candidate) => candidate.find === find);
-    lines.push(`  ${formatTrialName(find)}: ${stored?.sentence ?? describeFinding(find)}`);
-    lines.push(
-      ...(stored === undefined
-        ? [`    again    ${formatSeedCommand(find, huntPartOf(result, find), flags)}`]
-        : formatTrialLines(stored.trial, flags)),
-    );
-    if (stored === undefined && find.worlds) lines.push(`    note     ${escapeToOneLine(find.worlds.text)}`);
-    if (stored?.isReproduced === false) lines.push(`    note     ${NOT_REPRODUCED_MESSAGE}`);
-    if (stored?.shrunk != null) lines.push(...formatShrunkLines(stored.shrunk, flags));
-  }
-  lines.push(...formatBrokenOrUnknownLines(result, flags));
-  if (flags.queue !== undefined && tally.trials === 0) lines.push('  no worker finished a trial');
-  else if (tally.trials === 0 && !tally.interrupted && flags.budget !== undefined)
-    lines.push(
-      '  note     no trial ended within the budget, which includes starting the system; give a longer --budget',
-      '           if the start may hang, `ordeal run` waits for it and says where',
-    );
+/** Says what to change, if the hunt proved less than it could. */
+function suggestRemedy({ tally, main }: HuntResult, { queue, budget, seeds, time }: HuntFlags): string | null {
+  if (tally.gaveUp) return 'the hunt gave up, because it began with broken seeds';
+  if (tally.hardlyServed) return HARDLY_SERVED_MESSAGE;
+  if (tally.trials === 0 && queue !== undefined) return 'no worker finished a trial';
+  if (tally.trials === 0 && !tally.interrupted && budget !== undefined)
+    return 'no trial ended within the budget: give a longer --budget, or see with `ordeal run` whether the start hangs';
+  if (tally.outcome === 'vacuous' && tally.outcomes.pass > 0)
+    return `${tally.untested.join(', ')} took effect in no trial that passed: hunt longer, or choose the faults with --faults`;
+  const budgetMs = tally.outcome === 'pass' && computeStandardCoverage(main, tally)?.budgetMs;
+  if (!budgetMs) return null;
+  const limits = [seeds && '--seeds', time && '--time'].filter(Boolean).join(' and ');
+  return `the standard scenarios need --budget ${budgetMs / 1000}s${limits && `, without ${limits}`}`;
+}
+
+function listSeedDetails({ tally, main, onProcesses, finds, brokenOrUnknown }: HuntResult, flags: HuntFlags): Row[] {
   const { pass, vacuous, violation, unknown, broken } = tally.outcomes;
-  const others = [...finds, ...result.brokenOrUnknown].filter((trial) => purposeOf(trial) !== 'seed').length;
+  const others = [...finds, ...brokenOrUnknown].filter((trial) => purposeOf(trial) !== 'seed').length;
   const besides = others > 0 ? `; not counting ${pluralize(others, 'trial')} beside the seeds` : '';
-  lines.push(
-    `  outcomes ${violation} violation, ${broken} broken, ${unknown} unknown, ${vacuous} vacuous, ${pass} pass${besides}`,
-  );
-  if (result.onProcesses !== undefined)
-    lines.push(`  worlds   ${tally.trials - tally.onProcesses} simulated, ${tally.onProcesses} on processes`);
-  if (result.unsimulated !== undefined)
-    lines.push(`  note     ${escapeToOneLine(describeNotSimulated(result.unsimulated))}`);
-  // Coverage is meaningless if the hunt stopped at its first failure.
-  const hasRunToEnd = finds.length === 0 || flags.keepGoing;
-  const vacuousReasons = hasRunToEnd ? [...tally.vacuous.values()].sort((a, b) => b.trials - a.trials) : [];
-  for (const { text, trials } of vacuousReasons.slice(0, VACUOUS_SHOWN_MAX))
-    lines.push(`  vacuous  ${pluralize(trials, 'seed')}${trials > 1 ? ', such as' : ''}: ${escapeToOneLine(text)}`);
-  const rareStates = main.kind === 'hosted' && hasRunToEnd ? (selfTestOf(flags.system).marks ?? []) : [];
-  const unreachedStates = rareStates.filter((name) => !tally.marks.has(name));
-  if (rareStates.length > 0)
-    lines.push(
-      `  reached  ${rareStates.length - unreachedStates.length} of ${rareStates.length} rare states of the cluster${unreachedStates.length > 0 ? `; not ${unreachedStates.join(', ')}` : ''}`,
-    );
-  if (hasRunToEnd) lines.push(...describeOmissions(main, tally).map(indent));
-  if (tally.peersConnected === false) lines.push(`  note     ${NO_PEER_CONNECTED}`);
-  else if (tally.independentNodes) lines.push(`  note     ${INDEPENDENT_NODES}`);
-  for (const seed of tally.stopped.slice(0, EXAMPLES_SHOWN_MAX))
-    lines.push(
-      `  stopped  seed ${seed} did not end within the budget; to run it: ${formatSeedCommand({ seed }, lastPart, flags)}`,
-    );
-  if (tally.stopped.length > EXAMPLES_SHOWN_MAX)
-    lines.push(`  stopped  also ${tally.stopped.slice(EXAMPLES_SHOWN_MAX).join(', ')}`);
-  if (tally.overloaded > 0)
-    lines.push(
-      `  note     the machine was overloaded during ${pluralize(tally.overloaded, 'trial')}; a missed deadline there counts only if it recurs alone`,
-    );
-  if (result.next !== null) lines.push(`  continue from seed ${result.next.seed}: ${result.next.command}`);
-  return `${lines.join('\n')}\n`;
+  return [
+    [
+      'seeds',
+      `${violation} violation, ${broken} broken, ${unknown} unknown, ${vacuous} vacuous, ${pass} pass${besides}`,
+    ],
+    ['worlds', onProcesses && `${tally.trials - tally.onProcesses} simulated, ${tally.onProcesses} on processes`],
+    ...tally.stopped.map((seed): Row => ['stopped', formatSeedCommand({ seed }, onProcesses ?? main, flags)]),
+  ];
+}
+
+/** Lists one example of each failure, or with `--verbose` every failing seed. */
+function listFinds(result: HuntResult, flags: HuntFlags): Result[] {
+  const groups = groupBy(result.finds, (find) => (flags.verbose ? find : `${find.title} ${find.symptoms?.[0]}`));
+  return [...groups.values()].map((alike) => {
+    const stored = result.kept.find(({ find }) => alike.includes(find));
+    const find = stored?.find ?? (alike[0] as TrialSummary);
+    const shrunk = stored?.shrunk;
+    const sentence = shrunk?.sentence ?? ((flags.verbose && stored?.sentence) || describeFailure(find));
+    const others = alike.length > 1 ? ` Also in ${pluralize(alike.length - 1, 'other trial')}.` : '';
+    return {
+      headline: `${formatTrialName(find)}: ${sentence}${others}`,
+      script: shrunk?.scenario ? [shrunk.scenario] : shrunk?.steps,
+      notes: [
+        ['note', find.worlds && !sentence.includes(find.worlds.text) && find.worlds.text],
+        ['note', stored?.isReproduced === false && NOT_REPRODUCED_MESSAGE],
+        ['shrunk', shrunk && describeReduction(shrunk)],
+      ],
+      details: [['before', shrunk && `${stored.trial.id}: ${stored.sentence}`]],
+      ...(stored
+        ? linkToTrial((shrunk ?? stored).trial, flags.store)
+        : { next: [['again', formatSeedCommand(find, huntPartOf(result, find), flags)]] }),
+    };
+  });
 }
 
 /** Lists the broken and undecided trials, with one example for each cause. */
-function formatBrokenOrUnknownLines(
-  { tally, brokenOrUnknown, kept: [stored] }: HuntResult,
-  flags: HuntFlags,
-): string[] {
+function listBrokenOrUnknown({ brokenOrUnknown, kept: [stored] }: HuntResult, flags: HuntFlags): Result[] {
   const causes = groupBy(
     brokenOrUnknown,
     ({ outcome, reasons: [reason] }) => `${outcome} ${reason && stablePartsOf(reason)}`,
   );
-  const lines = [...causes.values()].flatMap((sameCause, index) => {
+  return [...causes.values()].flatMap((sameCause, index) => {
     const storedExample = sameCause.find((example) => example === stored?.find);
     const example = storedExample ?? (index < EXAMPLES_SHOWN_MAX ? sameCause[0] : undefined);
     if (example === undefined) return [];
     const others = sameCause.filter((other) => purposeOf(other) === purposeOf(example)).length - 1;
     const othersText = others === 0 ? '' : ` and ${pluralize(others, 'other')}`;
-    return [
-      `  ${formatTrialName(example)}${othersText} ended ${example.outcome}: ${escapeToOneLine(example.summary)}`,
-      ...(storedExample && stored ? formatTrialLines(stored.trial, flags) : []),
-    ];
+    return {
+      headline: `${formatTrialName(example)}${othersText} ended ${example.outcome}: ${example.summary}`,
+      ...(storedExample && stored && linkToTrial(stored.trial, flags.store)),
+    };
   });
-  return tally.gaveUp ? [...lines, '  stopped  the hunt gave up, because it began with broken seeds'] : lines;
-}
-
-function formatShrunkLines(
-  { trial, before, after, minimal, scenario, steps, change }: ShrunkFind,
-  flags: HuntFlags,
-): string[] {
-  return [
-    `  shrunk from ${describeSize(before)} to ${describeSize(after)}${minimal ? '' : ' (shrinking ended early)'}`,
-    ...formatScriptLines(steps),
-    ...(scenario === undefined ? [] : [`    scenario ${escapeToOneLine(scenario)}`]),
-    ...(change === null ? [] : [`    note     ${escapeToOneLine(change)}`]),
-    ...formatTrialLines(trial, flags),
-  ];
-}
-
-const describeSize = ({ operations, faults }: TrialSize): string =>
-  `${pluralize(operations, 'operation')} and ${pluralize(faults, 'fault')}`;
-
-function formatTrialLines({ id, reportPath }: KeptTrial, flags: HuntFlags): string[] {
-  return [
-    `    trial    ${id}`,
-    ...(reportPath === null ? [] : [`    report   ${reportPath}`]),
-    `    again    ${formatReproCommand(id, flags)}`,
-  ];
 }
 
 /** The command that reruns a failing seed whose trial was not stored. */
@@ -265,15 +227,11 @@ function formatReproCommand(trial: string, { store }: HuntFlags): string {
   return ordealCommand('repro', trial, ...buildStoreArgs(store));
 }
 
-function describeFinding(find: TrialSummary): string {
-  const oracle = find.oracle === null ? find.outcome : describeOracle(find.oracle);
-  return `${oracle}${find.shape === null || find.oracle?.invariant != null ? '' : ` (${find.shape})`}: ${escapeToOneLine(find.summary)}`;
-}
-
 /** One row of the output of `--bug all`. */
 export function formatBugRow({ main, tally, finds: [find], kept: [stored] }: HuntResult, flags: HuntFlags): string {
   const missed = tally.interrupted ? 'interrupted before anything was found' : 'not found';
-  const found = find === undefined ? missed : `seed ${find.seed}, ${truncate(describeFinding(find), 100)}`;
+  const found =
+    find === undefined ? missed : `seed ${find.seed}, ${truncate(escapeToOneLine(describeFailure(find)), 100)}`;
   const [first] = tally.finds.values();
   const after = first === undefined ? '' : `after ${formatDuration(first.wallMs * 1e6)}: `;
   const share = `${tally.finds.size} of ${pluralize(tally.trials, 'seed')}`;
@@ -281,7 +239,7 @@ export function formatBugRow({ main, tally, finds: [find], kept: [stored] }: Hun
   if (find === undefined) return row;
   const shrunk = stored?.shrunk ?? null;
   const size =
-    shrunk === null ? '' : `, ${describeSize(shrunk.after)}${shrunk.minimal ? '' : ' (shrinking ended early)'}`;
+    shrunk === null ? '' : `, ${describeSizeBriefly(shrunk.after)}${shrunk.minimal ? '' : ' (shrinking ended early)'}`;
   const rerunCommand =
     stored === undefined
       ? formatSeedCommand(find, main, flags)

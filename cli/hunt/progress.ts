@@ -40,6 +40,8 @@ export async function huntWithProgress(parts: HuntParts, context: HuntCommandCon
     if (sender !== undefined) return `${sender.status}; ${describeRemainingWork(tally, limits)}; ${counts}`;
     return traitsOf(hunt).isSelfContained ? counts : `${counts}; up to ${runner.capacity(hunt.world)} at once`;
   };
+  // Without --keep-going, the result follows the first violation at once.
+  const getState = () => (keepGoing && tally.finds.size > 0 ? 'failing' : undefined);
   await runHunt(parts, {
     ...limits,
     async createExecutor(hunt, share) {
@@ -50,7 +52,6 @@ export async function huntWithProgress(parts: HuntParts, context: HuntCommandCon
       runner.runExclusively = queued.sender.runExclusively;
       return queued;
     },
-    onProgress: (hunt) => line.show(() => describeStatus(hunt) + describeUntested(hunt, tally)),
-  });
-  line.clear();
+    onProgress: (hunt) => line.show(() => describeStatus(hunt) + describeUntested(hunt, tally), getState()),
+  }).finally(line.clear);
 }

@@ -14,6 +14,8 @@ export interface Result {
   readonly headline: string;
   /** The steps that lead to a failure. */
   readonly script?: readonly string[] | undefined;
+  /** The lines of a table that is itself the answer, as in a comparison. */
+  readonly table?: readonly string[];
   /** The failures of a series, each in the same shape. */
   readonly failures?: readonly Result[];
   /** What the reader must know to trust the verdict, or to mend a test that proved nothing. */
@@ -31,6 +33,9 @@ const SCRIPT_STEPS_MAX = 25;
 
 export const labelRows = (label: string, texts: readonly Row[1][]): Row[] => texts.map((text) => [label, text]);
 
+export const formatScriptLines = (steps: readonly string[]): string[] =>
+  abridgeSteps(steps, SCRIPT_STEPS_MAX).map((step) => `  ${step}`);
+
 export function formatResult(result: Result, { verbose = false }: { readonly verbose?: boolean }): string {
   return `${listLines(result, verbose).map(escapeToOneLine).join('\n')}\n`;
 }
@@ -45,9 +50,9 @@ function listLines(result: Result, verbose: boolean): string[] {
     ...next,
   ];
   const body = [
-    ...abridgeSteps(script, SCRIPT_STEPS_MAX).map((step) => `  ${step}`),
+    ...formatScriptLines(script),
     ...failures.flatMap((failure) => listLines(failure, verbose)),
     ...new Set(rows.flatMap(([label, text]) => (text ? `${label.padEnd(LABEL_WIDTH)} ${text}` : []))),
   ];
-  return [headline, ...body.map((line) => `  ${line}`)];
+  return [headline, ...(result.table ?? []), ...body.map((line) => `  ${line}`)];
 }

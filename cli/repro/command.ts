@@ -25,7 +25,7 @@ import { type LoadedTrial, loadTrial } from '../../trial/project/recorded.ts';
 import { PROCESS_TRIES } from '../../trial/repro-rate.ts';
 import { parseIntegerFlag, parseListFlag } from '../../trial/spec/flag-values.ts';
 import { parseStoredVerdict } from '../../trial/stored.ts';
-import { loadTrialData, writeReport } from '../../trial/trial-report.ts';
+import { listedTitle, loadTrialData, writeReport } from '../../trial/trial-report.ts';
 import { oracleOf } from '../../trial/verdict/oracle.ts';
 import { rejudge } from '../../trial/verdict/rejudge.ts';
 import { judgeAsStored } from '../../trial/verdict/stored-judging.ts';
@@ -38,6 +38,7 @@ import { addRerunFlags } from '../flags/project.ts';
 import { withInterruptibleRunner } from '../interruptible.ts';
 import { formatExamples, type HelpExample } from '../output/help-text.ts';
 import { print, printJson, printProblem, printStderr } from '../output/print.ts';
+import { createStatusLine } from '../output/progress.ts';
 import { reexecInPrivateNetwork } from '../private-network.ts';
 import { findOrImportTrial, openDatabaseFor } from '../trial-argument.ts';
 import { type BisectFlags, reproForBisect } from './bisect.ts';
@@ -174,7 +175,7 @@ async function reproduceInput(reference: string, flags: ReproFlags): Promise<num
     const exitCode = await reexecInPrivateNetwork(chooseNetworkMode([input.spec], input.network));
     if (exitCode !== null) return exitCode;
     // A spec has no recorded run, so run it once to get a baseline for the reruns.
-    if (!flags.quiet) printStderr('a spec has no record: running it once as the baseline\n');
+    if (flags.verbose && !flags.quiet) printStderr('a spec has no record: running it once as the baseline\n');
     const baseline = await withInterruptibleRunner({ showsOutput: true }, (runner, signal) =>
       runner.record(input.spec, { purpose: 'baseline', tally, store: database, signal }),
     );
@@ -248,29 +249,34 @@ async function reproduceRecord(
     return exitCodeOf('broken');
   }
   const oracle = entry?.oracle ?? oracleOf(parseStoredVerdict(trial));
+  const title = entry ? "the entry's failure" : (listedTitle(database, trial) ?? 'no failure');
   if (flags.world !== undefined && flags.world !== trial.world)
-    return reproduceInOtherWorld(flags.world, { store: database, trial, oracle, flags });
+    return reproduceInOtherWorld(flags.world, { store: database, trial, oracle, title, flags });
   const failure = entry ?? (oracle && readRecordedFailure(database, trial, bundle));
   const warning = describeVersionChange(trial);
   if (warning !== null) printProblem(warning);
-  const onProgress = (text: string): void => {
-    if (!flags.quiet) printStderr(`${text}\n`);
+  const line = createStatusLine(process.stderr, flags);
+  const onProgress = (text: string): void => line.show(() => text, flags.verbose ? text : undefined);
+  const onWarning = (text: string): void => {
+    line.clear();
+    printProblem(text);
   };
   const reproduction = await withInterruptibleRunner({ max: flags.threads, showsOutput: true }, (runner, signal) =>
     reproduceTrial(
       database,
       { trial, changes, oracle },
-      { ...flags, failure, runner, signal, tally, onProgress, onWarning: printProblem },
+      { ...flags, failure, runner, signal, tally, onProgress, onWarning },
     ),
-  );
+  ).finally(line.clear);
   const { recorded, mismatch, outcome, isCutShort } = reproduction;
   const savedRate = flags.set === undefined ? saveFailureRate(database, trial, oracle, recorded) : null;
   const reportPath = savedRate === null ? null : writeReport(database, trial.id).reportPath;
   const failedRun = reproduction.decisiveRun?.outcome === 'violation' ? reproduction.decisiveRun.stored : undefined;
-  const sentence = failedRun && describeTrialVerdict(loadTrialData(database, failedRun.id));
+  const sentence = failedRun && flags.verbose ? describeTrialVerdict(loadTrialData(database, failedRun.id)) : undefined;
   const summary = {
     ...reproduction,
     sentence,
+    title,
     trial,
     oracle,
     rejudged,

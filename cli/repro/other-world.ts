@@ -8,9 +8,9 @@ import type { ResultsDatabase } from '../../history/store/results-database.ts';
 import type { TrialRow } from '../../history/store/stored-trial.ts';
 import { appendTestedSystem, describeTrialSystem } from '../../reports/tested-system.ts';
 import { pluralize } from '../../reports/wording.ts';
-import { escapeToOneLine } from '../../runtime/escape-invisible.ts';
 import { ordealCommand } from '../../runtime/shell-quoting.ts';
 import { recordAgain } from '../../series/confirm/record-again.ts';
+import { describeFailure } from '../../series/describe-failure.ts';
 import { convertSpecToProcesses, searchInSimulator, whyNotSimulatable } from '../../series/repro/other-world.ts';
 import { rerun } from '../../series/repro/rerun.ts';
 import type { Runner } from '../../series/runner.ts';
@@ -22,8 +22,10 @@ import { describeOracle, isSameOracle, type Oracle } from '../../trial/verdict/o
 import { traitsOf, type WorldKind } from '../../world/traits.ts';
 import { buildStoreArgs } from '../flags/parsers.ts';
 import { withInterruptibleRunner } from '../interruptible.ts';
+import { linkToTrial } from '../output/failures.ts';
 import { print, printJson } from '../output/print.ts';
 import { createStatusLine } from '../output/progress.ts';
+import { formatResult, type Row } from '../output/result.ts';
 import type { BisectFlags } from './bisect.ts';
 
 /** Without `--tries`, the search in the simulator ends after this time. */
@@ -33,6 +35,8 @@ interface Context {
   readonly store: ResultsDatabase;
   readonly trial: TrialRow;
   readonly oracle: Oracle;
+  /** The name of the recorded failure. */
+  readonly title: string;
   readonly flags: BisectFlags;
   readonly runner: Runner;
   readonly signal: AbortSignal;
@@ -52,7 +56,7 @@ interface SearchResult {
 
 export async function reproduceInOtherWorld(
   world: WorldKind,
-  { oracle, ...input }: Pick<Context, 'store' | 'trial' | 'flags'> & { readonly oracle: Oracle | null },
+  { oracle, ...input }: Pick<Context, 'store' | 'trial' | 'title' | 'flags'> & { readonly oracle: Oracle | null },
 ): Promise<number> {
   const { trial, flags } = input;
   if (oracle === null) {
@@ -134,20 +138,18 @@ function formatHeadline(
   return `UNKNOWN: not seen in ${pluralize(tries, 'run')} ${where}, which does not show that it is gone; before: ${expectedFailure}`;
 }
 
-function formatSearchResult(world: WorldKind, result: SearchResult, { trial, oracle, flags }: Context): string {
+function formatSearchResult(world: WorldKind, result: SearchResult, { trial, title, flags }: Context): string {
   const { failed, isExact, problem } = result;
-  const stored = failed?.stored;
-  const lines = [
-    appendTestedSystem(
-      `${trial.id}: ${formatHeadline(world, result, describeOracle(oracle))}.`,
-      describeTrialSystem(trial),
-    ),
-    isExact && `  trace     ${failed?.traceHash}: a second run was the same, event by event`,
-    problem !== null && `  ${failed ? 'not exact' : 'why      '} ${escapeToOneLine(problem)}`,
-    stored?.reportPath && `  report    ${stored.reportPath}`,
-    stored && `  again     ${ordealCommand('repro', stored.id, ...buildStoreArgs(flags.store))}`,
+  const headline = appendTestedSystem(
+    `${trial.id}: ${formatHeadline(world, result, title)}.`,
+    describeTrialSystem(trial),
+  );
+  const notes: Row[] = [
+    ['why', failed ? describeFailure(failed) : problem],
+    ['trace', isExact && `${failed?.traceHash}: a second run was the same, event by event`],
+    ['trace', failed && problem && `not exact: ${problem}`],
   ];
-  return `${lines.filter(Boolean).join('\n')}\n`;
+  return formatResult({ headline, notes, ...(failed?.stored && linkToTrial(failed.stored, flags.store)) }, flags);
 }
 
 function buildSearchJson(world: WorldKind, result: SearchResult, { trial, oracle }: Context): object {

@@ -6,8 +6,8 @@
 import type { TrialRow } from '../../history/store/stored-trial.ts';
 import { appendTestedSystem, describeTrialSystem } from '../../reports/tested-system.ts';
 import { pluralize } from '../../reports/wording.ts';
-import { escapeToOneLine } from '../../runtime/escape-invisible.ts';
 import { ordealCommand } from '../../runtime/shell-quoting.ts';
+import { describeFailure } from '../../series/describe-failure.ts';
 import { formatTrialName, purposeOf } from '../../series/purposes.ts';
 import { computeDetectionChance, type FailureRate } from '../../series/repro/certainty.ts';
 import { hasDrifted } from '../../series/repro/mismatch.ts';
@@ -20,15 +20,16 @@ import type { ProjectFlags } from '../../trial/project/project.ts';
 import { describeRate, wilsonInterval } from '../../trial/repro-rate.ts';
 import { describeOracle, type Oracle } from '../../trial/verdict/oracle.ts';
 import { traitsOf } from '../../world/traits.ts';
-import { buildStoreArgs } from '../flags/parsers.ts';
-import { formatGapLines } from '../output/gap-lines.ts';
-import { describeFailureBriefly } from '../output/violation-lines.ts';
+import { buildStoreArgs, type OutputFlags } from '../flags/parsers.ts';
+import { formatResult, type Row } from '../output/result.ts';
 
 export interface ReproSummary extends Reproduction {
   readonly trial: TrialRow;
   /** The check that the recorded trial failed. */
   readonly oracle: Oracle | null;
-  /** The verdict of the decisive run as its report has it, if that run failed and was stored. */
+  /** The name of the recorded failure. */
+  readonly title: string;
+  /** With `--verbose`: the long verdict of the decisive run, if that run failed and was stored. */
   readonly sentence?: string | undefined;
   /** The outcome of judging the record again. */
   readonly rejudged: { readonly now: string; readonly agrees: boolean };
@@ -38,7 +39,7 @@ export interface ReproSummary extends Reproduction {
   readonly rate: FailureRate | null;
   /** The report that now shows the rate. */
   readonly reportPath: string | null;
-  readonly flags: ProjectFlags & { readonly store: string };
+  readonly flags: ProjectFlags & OutputFlags;
 }
 
 /** The run that makes the outcome worse than that of the unchanged reruns. */
@@ -48,8 +49,6 @@ function findWorseFailure(summary: ReproSummary): TrialSummary | undefined {
 }
 
 const outcomeOfReruns = ({ recurrence, recorded }: ReproSummary) => (recurrence ?? recorded.tally).outcome;
-
-const nameFailure = ({ oracle }: ReproSummary): string => (oracle === null ? 'no failure' : describeOracle(oracle));
 
 const gapsOf = ({ outcome, recurrence, recorded }: ReproSummary): string[] =>
   outcome === 'pass' ? (recurrence ?? recorded).tally.gaps.sentences : [];
@@ -107,9 +106,8 @@ const countInconclusive = ({ tally }: RerunResult): number => tally.trials - tal
 
 /** Summarises the reruns in which no faults were left out. */
 function formatHeadline(summary: ReproSummary): string {
-  const { trial, recurrence, recorded, sameTrace } = summary;
+  const { trial, recurrence, recorded, sameTrace, title: name } = summary;
   const { tries, same, other } = recorded;
-  const name = nameFailure(summary);
   const outcome = outcomeOfReruns(summary);
   const recordedOutcome = trial.outcome ?? 'unfinished';
   if (outcome !== 'pass' && outcome !== 'violation') {
@@ -136,24 +134,26 @@ function formatHeadline(summary: ReproSummary): string {
 }
 
 /** The lines on how often the recorded trial failed, with all its faults or `without` one kind. */
-function formatRateLines(row: RerunResult, without: string | null, summary: ReproSummary): string[] {
+function listRateRows(row: RerunResult, without: string | null, summary: ReproSummary): Row[] {
   const isSingleExactRun = traitsOf(summary.trial).isDeterministic && row.trials.length === 1;
   if (isSingleExactRun && without === null) return [];
-  const label = (without === null ? 'rerun' : `without ${without}`).padEnd(summary.variants.size === 0 ? 9 : 22);
-  const result = isSingleExactRun ? (row.same === 1 ? 'again' : 'not again') : describeRate(row.same, row.tries);
+  const result = isSingleExactRun
+    ? row.same === 1
+      ? 'the same'
+      : 'not the same'
+    : `the same in ${describeRate(row.same, row.tries, 'run')}`;
   const note = (count: number, text: string): string => (count === 0 ? '' : ` (${count} ${text})`);
   const notes =
     note(row.other, 'failed differently') +
     note(row.tally.outcomes.broken, 'more were broken and are not counted') +
     note(countInconclusive(row), 'more were inconclusive and are not counted');
-  const lines = [`  ${label} ${row.tries === 0 ? 'no usable run' : `${nameFailure(summary)}: ${result}`}${notes}`];
+  const rate = `${row.tries === 0 ? 'no usable run' : result}${notes}`;
   const differing = listFaultDifferences(row);
   const [example] = differing.flat();
-  if (example !== undefined)
-    lines.push(
-      `  faults    differed in ${differing.length} of ${pluralize(row.trials.length, 'run')}: ${escapeToOneLine(example)}`,
-    );
-  return lines;
+  return [
+    without === null ? ['rerun', rate] : ['without', `${without}: ${rate}`],
+    ['faults', example && `differed in ${differing.length} of ${pluralize(row.trials.length, 'run')}: ${example}`],
+  ];
 }
 
 function describeTrace({ trial, recorded, sameTrace, isSameHistory }: ReproSummary): string {
@@ -175,51 +175,65 @@ function formatLogsCommand(summary: ReproSummary): string | null {
   return run ? ordealCommand('logs', run.id, ...buildStoreArgs(summary.flags.store)) : null;
 }
 
+/** The anomaly's sentence, or why the reruns proved nothing, or how sure it is that the failure is gone. */
+function explainOutcome({ recurrence, decisiveRun, sentence, title, outcome }: ReproSummary): string | undefined {
+  if (decisiveRun === undefined) return outcome === 'pass' ? recurrence?.why : undefined;
+  const brief = decisiveRun.title === title ? decisiveRun.summary : describeFailure(decisiveRun);
+  return `seed ${decisiveRun.seed}: ${recurrence?.outcome === 'vacuous' ? recurrence.why : (sentence ?? brief)}`;
+}
+
+function listGaps(summary: ReproSummary): string[] {
+  const { trial, recurrence, outcome } = summary;
+  const mayLackVariables =
+    recurrence !== null && outcome === 'pass' && trial.system === 'maelstrom' && !traitsOf(trial).isDeterministic;
+  const advice = 'on processes, inherited variables are not recorded: set those that the failure needs';
+  return [...gapsOf(summary), ...(mayLackVariables ? [advice] : [])];
+}
+
+function describeRejudging({ rejudged: { now, agrees } }: ReproSummary): string {
+  const result = now === 'pass' ? 'no wrong answer reached a client before the trial ended' : now;
+  return `the old record, judged again: ${result}, ${agrees ? 'the same as before' : 'by a changed model'}`;
+}
+
 export function formatReproSummary(summary: ReproSummary): string {
-  const { trial, rejudged, recurrence, decisiveRun, reportPath } = summary;
-  const rejudgedText =
-    rejudged.now === 'pass' ? 'no wrong answer reached a client before the trial ended' : rejudged.now;
+  const { trial, outcome, rejudged, variants, reportPath, flags } = summary;
   const reruns = formatHeadline(summary);
   const worse = findWorseFailure(summary);
   const found = worse === undefined ? reruns : `${worse.outcome} in a ${formatTrialName(worse)}; reruns: ${reruns}`;
-  const isMismatch = summary.mismatch !== null && summary.outcome === 'broken';
+  const isMismatch = summary.mismatch !== null && outcome === 'broken';
   const verdict = isMismatch ? `BROKEN: the rerun does not match the record; reruns: ${reruns}` : found;
-  const lines = [appendTestedSystem(`${trial.id}: ${verdict}.`, describeTrialSystem(trial))];
-  if (decisiveRun !== undefined) {
-    const why = recurrence?.outcome === 'vacuous' ? recurrence.why : (summary.sentence ?? decisiveRun.summary);
-    lines.push(`  why       seed ${decisiveRun.seed}: ${escapeToOneLine(why)}`);
-  }
-  lines.push(
-    `  history   the old record, judged again: ${rejudgedText}, ${rejudged.agrees ? 'the same as before' : 'by a changed model'}`,
-    ...formatRateLines(summary.recorded, null, summary),
-    ...[...summary.variants].flatMap(([without, row]) => formatRateLines(row, without, summary)),
-  );
-  if (recurrence !== null && summary.outcome === 'pass') {
-    lines.push(`  how sure  ${recurrence.why}`);
-    if (trial.system === 'maelstrom' && !traitsOf(trial).isDeterministic)
-      lines.push('  note      on processes, inherited variables are not recorded: set those that the failure needs');
-  }
-  lines.push(...formatGapLines('gaps      ', gapsOf(summary)));
-  if (summary.sameTrace !== null && !hasDrifted(trial, summary.oracle))
-    lines.push(`  trace     ${describeTrace(summary)}`);
-  for (const { text } of summary.environmentDifferences) lines.push(`  differs   ${text}`);
-  if (worse !== undefined) {
-    lines.push(`  ${purposeOf(worse).padEnd(9)} ${describeFailureBriefly(worse)}`);
-    if (worse.stored?.reportPath) lines.push(`  report    ${worse.stored.reportPath}`);
-    lines.push(`  again     ${formatReproCommand(worse, summary)}`);
-  }
-  const shownReport = findRunToShow(summary)?.reportPath;
-  if (worse === undefined && shownReport) lines.push(`  report    ${shownReport}, of the last such run`);
-  const processesCommand = suggestProcessesCommand(summary);
-  if (processesCommand !== null) lines.push(`  instead   ${processesCommand}`);
+  const rateRows = listRateRows(summary.recorded, null, summary);
+  const rejudgedRow: Row = ['history', describeRejudging(summary)];
   const simulatorCommand = suggestSimulatorCommand(summary);
-  if (simulatorCommand !== null)
-    lines.push(`  hint      a rare failure may repeat exactly in the simulator: ${simulatorCommand}`);
-  if (reportPath !== null)
-    lines.push(`  kept      the rate is stored with the trial and shown in its report: ${reportPath}`);
-  const logsCommand = formatLogsCommand(summary);
-  if (logsCommand !== null) lines.push(`  logs      ${logsCommand}`);
-  return `${lines.join('\n')}\n`;
+  return formatResult(
+    {
+      headline: appendTestedSystem(`${trial.id}: ${verdict}.`, describeTrialSystem(trial)),
+      notes: [
+        ['why', worse && describeFailure(worse)],
+        ['why', explainOutcome(summary)],
+        ...(rejudged.agrees ? [] : [rejudgedRow]),
+        // If a failure is gone, the headline has counted its clean runs already.
+        ...(outcome === 'pass' && summary.recurrence !== null ? [] : rateRows.slice(0, 1)),
+        ...[...variants].flatMap(([without, row]) => listRateRows(row, without, summary)),
+        ['trace', summary.sameTrace !== null && !hasDrifted(trial, summary.oracle) && describeTrace(summary)],
+        ['differs', summary.environmentDifferences.map(({ text }) => text).join('; ')],
+      ],
+      gaps: listGaps(summary),
+      details: [
+        ...rateRows,
+        rejudgedRow,
+        ['kept', reportPath && `the rate is stored with the trial and shown in its report: ${reportPath}`],
+      ],
+      report: outcome === 'pass' && !flags.verbose ? null : (worse ? worse.stored : findRunToShow(summary))?.reportPath,
+      next: [
+        ['again', worse && formatReproCommand(worse, summary)],
+        ['instead', suggestProcessesCommand(summary)],
+        ['hint', simulatorCommand && `a rare failure may repeat exactly in the simulator: ${simulatorCommand}`],
+        ['logs', formatLogsCommand(summary)],
+      ],
+    },
+    flags,
+  );
 }
 
 export function buildReproJson(summary: ReproSummary): object {
@@ -240,7 +254,7 @@ export function buildReproJson(summary: ReproSummary): object {
     })),
     answer: recurrence?.answer ?? null,
     logs: formatLogsCommand(summary),
-    oracle: nameFailure(summary),
+    oracle: summary.oracle === null ? 'no failure' : describeOracle(summary.oracle),
     record: rejudged.now,
     knownRate: rate,
     confidence: rate === null || !recurrence?.cleanTries ? null : computeDetectionChance(rate, recurrence.cleanTries),

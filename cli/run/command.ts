@@ -19,6 +19,7 @@ import { buildStore } from '../build.ts';
 import { addOutputFlags, type OutputFlags } from '../flags/parsers.ts';
 import { createConfigOption } from '../flags/project.ts';
 import { addSpecFlags, createNetworkOption } from '../flags/spec.ts';
+import { collectTypedArgs } from '../flags/typed-args.ts';
 import { withInterruptibleRunner } from '../interruptible.ts';
 import { formatExamples, type HelpExample } from '../output/help-text.ts';
 import { printProblem, printStderr } from '../output/print.ts';
@@ -32,7 +33,14 @@ import { buildRunSpec, type SpecFlags } from './spec.ts';
 interface RunFlags extends SpecFlags {
   readonly faults?: string[];
   readonly failFast?: boolean;
+  /** The flags for a hunt of the same target, which is suggested after a pass. */
+  readonly huntArgs?: readonly string[] | undefined;
 }
+
+const FLAGS_SHARED_WITH_HUNT = [
+  ...['config', 'system', 'node', 'workload', 'no-deletes', 'model', 'expect', 'hold-time', 'no-invariants', 'bug'],
+  ...['faults', 'nodes', 'world', 'start-time', 'recovery-time', 'network', 'store'],
+];
 
 const BUGS_HELP = 'switch planted bugs on; `ordeal bugs` lists them';
 
@@ -73,13 +81,14 @@ export async function createRunCommand(
     .option('--spec <file>', 'a spec as JSON; flags override its fields')
     .option('--spec-of <trial>', 'the spec of an earlier trial ("latest", or part of its name); flags override');
   await addRunHelp(addOutputFlags(command), argv);
+  const typedArgs = collectTypedArgs(command, (name) => FLAGS_SHARED_WITH_HUNT.includes(name));
   return command
     .addHelpText('after', formatExamples(EXAMPLES))
     .addHelpText('after', HELP_NOTES)
-    .action(async (flags: RunFlags) => setExitCode(await runFromFlags(flags)));
+    .action(async (flags: RunFlags) => setExitCode(await runFromFlags(flags, typedArgs)));
 }
 
-async function runFromFlags(flags: RunFlags): Promise<number> {
+async function runFromFlags(flags: RunFlags, typedArgs: readonly string[]): Promise<number> {
   buildStore(flags);
   const { spec, network } = await buildRunSpec(flags);
   const failFastWarning = flags.failFast ? whyNoFailFast(spec) : null;
@@ -87,10 +96,12 @@ async function runFromFlags(flags: RunFlags): Promise<number> {
   requireSupportedNetwork(spec, network);
   const exitCode = await reexecInPrivateNetwork(chooseNetworkMode([spec], network));
   if (exitCode !== null) return exitCode;
-  return runAndPrint([spec], flags);
+  // A hunt takes no spec, and an option may hold a secret that must not reach a log.
+  const canSuggestHunt = (flags.spec ?? flags.specOf ?? flags.set) === undefined;
+  return runAndPrint([spec], { ...flags, huntArgs: canSuggestHunt ? typedArgs : undefined });
 }
 
-type TrialFlags = OutputFlags & Pick<RunFlags, 'failFast' | 'faults'>;
+type TrialFlags = OutputFlags & Pick<RunFlags, 'failFast' | 'faults' | 'huntArgs'>;
 
 /** Runs trials with a progress line and prints their verdicts, until one does not pass. Returns the exit code. */
 export function runAndPrint(specs: readonly CompleteSpec[], flags: TrialFlags): Promise<number> {
@@ -119,29 +130,32 @@ async function runAndPrintTrial(
     line.clear();
     if (!quiet) printStderr(`${text}\n`);
   };
-  printNotice(describeTrialStart(spec, flags.faults));
+  printNotice(describeTrialStart(spec, flags));
   const startedAtMs = performance.now();
   const printResult = (trial: RecordedTrial): void => {
     line.clear();
     const ms = Math.round(performance.now() - startedAtMs);
     printTrial(trial, spec, loadTrialData(options.store, trial.stored.id), { ...flags, ms });
   };
-  const trial = await runner.record(spec, {
-    ...createSingleTrialOptions(),
-    ...options,
-    failFast,
-    warnsEarly: !quiet,
-    onRerun: () =>
-      printNotice('the machine was overloaded, so this failure may not be the store’s: running the trial again'),
-    onComparing: () => printNotice('this failure needs no fault, so it may be the simulator’s: trying real processes'),
-    onEvent(event) {
-      if ('began' in event)
-        writeTrialNote({ store: options.store.directory, id: event.began, json: flags.json === true });
-      if ('fatal' in event) printResult(event.fatal);
-      if ('violation' in event) printNotice(formatEarlyWarning(event.violation, failFast));
-      if ('progress' in event) showProgress(event.progress);
-    },
-  });
+  const trial = await runner
+    .record(spec, {
+      ...createSingleTrialOptions(),
+      ...options,
+      failFast,
+      warnsEarly: !quiet,
+      onRerun: () =>
+        printNotice('the machine was overloaded, so this failure may not be the store’s: running the trial again'),
+      onComparing: () =>
+        printNotice('this failure needs no fault, so it may be the simulator’s: trying real processes'),
+      onEvent(event) {
+        if ('began' in event)
+          writeTrialNote({ store: options.store.directory, id: event.began, json: flags.json === true });
+        if ('fatal' in event) printResult(event.fatal);
+        if ('violation' in event) printNotice(formatEarlyWarning(event.violation, failFast));
+        if ('progress' in event) showProgress(event.progress);
+      },
+    })
+    .finally(line.clear);
   printResult(trial);
   return trial;
 }

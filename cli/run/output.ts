@@ -3,24 +3,33 @@
  * JSON.
  */
 
-import { kindOf } from '../../checker/explain/kinds.ts';
 import { nameOfModel } from '../../checker/models/user/user-model.ts';
-import type { Anomaly, Verdict } from '../../checker/verdict.ts';
+import type { Anomaly, PerformanceFigures, Verdict } from '../../checker/verdict.ts';
 import { findMostCommonError } from '../../history/common-error.ts';
 import { hasReason, reasonsOf } from '../../history/reasons/reason.ts';
 import type { TrialOutcome } from '../../history/trial-records.ts';
 import { appendTestedSystem, describeTestedSystem } from '../../reports/tested-system.ts';
 import { formatTime } from '../../reports/times.ts';
-import { describeCoverage, describeUnusedLinks, listCoverageGaps } from '../../reports/trial/coverage.ts';
+import {
+  describeCoverage,
+  describeUnusedLinks,
+  INDEPENDENT_NODES,
+  listCoverageGaps,
+} from '../../reports/trial/coverage.ts';
 import { formatPerformanceRows } from '../../reports/trial/performance-figures.ts';
 import { formatScriptSteps } from '../../reports/trial/script-steps.ts';
 import { describeConsistencyLevels } from '../../reports/trial/sentence/levels.ts';
-import { describePowerLoss } from '../../reports/trial/sentence/power-loss.ts';
-import { buildHeadedVerdict, describeUndecidedKeys } from '../../reports/trial/sentence/verdict.ts';
+import { describePowerLoss, UNSEEN_CALLS_WARNING } from '../../reports/trial/sentence/power-loss.ts';
+import {
+  describeMalformedAnswer,
+  describeTrialVerdict,
+  describeUndecidedKeys,
+} from '../../reports/trial/sentence/verdict.ts';
 import type { TrialData } from '../../reports/trial/trial-data.ts';
-import { pluralize } from '../../reports/wording.ts';
+import { formatPercent, pluralize } from '../../reports/wording.ts';
 import { escapeToOneLine } from '../../runtime/escape-invisible.ts';
 import { ordealCommand } from '../../runtime/shell-quoting.ts';
+import { describeStoredResult } from '../../series/describe-failure.ts';
 import type { RecordedTrial } from '../../series/summary.ts';
 import { faultsLackedTime } from '../../trial/remedy.ts';
 import { modelOf, systemOf } from '../../trial/spec/definitions.ts';
@@ -28,13 +37,15 @@ import { chooseDefaultFaults, explainExcludedFaults } from '../../trial/spec/pos
 import type { CompleteSpec } from '../../trial/spec/schema.ts';
 import { nodesOf } from '../../trial/spec/spec.ts';
 import { describeOracle } from '../../trial/verdict/oracle.ts';
-import { buildStoreArgs } from '../flags/parsers.ts';
-import { formatGapLines } from '../output/gap-lines.ts';
+import { buildStoreArgs, type OutputFlags } from '../flags/parsers.ts';
 import { print, printJson, printProblem } from '../output/print.ts';
-import { formatScriptLines } from '../output/script-lines.ts';
+import { formatResult, labelRows, type Result, type Row } from '../output/result.ts';
 
-/** Describes the trial that is about to run. `requestedFaults` is the value of `--faults`. */
-export function describeTrialStart(spec: CompleteSpec, requestedFaults: readonly string[] | undefined): string {
+/** Describes the trial that is about to run. */
+export function describeTrialStart(
+  spec: CompleteSpec,
+  { faults: requestedFaults, verbose }: { readonly faults?: readonly string[]; readonly verbose?: boolean },
+): string {
   const bugs = spec.bugs.length === 0 ? '' : `, with the bug ${spec.bugs.join(' and ')}`;
   const faults = spec.faults.length === 0 ? 'no faults' : spec.faults.join(', ');
   const rate = spec.ratePerSecond === 0 && !spec.idle ? 'full speed' : `${spec.ratePerSecond} ops/s`;
@@ -49,61 +60,127 @@ export function describeTrialStart(spec: CompleteSpec, requestedFaults: readonly
     ? [...explainExcludedFaults(spec)].filter(([name]) => !requestedFaults.includes(name))
     : [];
   const unavailableHere = requestedFaults === undefined ? chooseDefaultFaults(spec).unavailableHere : [];
-  const without = leftOut.length === 0 ? '' : ` (left out for ${spec.system}: ${leftOut.join(', ')})`;
-  const consistencyModel = spec.expect === undefined ? '' : `, promise ${spec.expect}`;
+  const explained = [...unavailableHere, ...excludedFromAll];
+  const omitted = new Set([...leftOut, ...explained.map(([name]) => name)]);
+  const without = omitted.size === 0 ? '' : ` (left out: ${[...omitted].join(', ')})`;
+  const consistencyModel = spec.expect === undefined ? '' : `, consistency model ${spec.expect}`;
   const judged = escapeToOneLine(`workload ${spec.workload}, model ${nameOfModel(modelOf(spec))}${consistencyModel}`);
   const nodes = systemOf(spec).roles === undefined ? pluralize(spec.nodes, 'node') : nodesOf(spec).join(', ');
   return (
     `seed ${spec.seed}: ${describeTestedSystem(spec)}, ${nodes} (${spec.world}), ` +
     `${load} for ${spec.timeMs / 1000} s; ` +
     `${faults}${without}${bugs}; ${judged}` +
-    [...unavailableHere, ...excludedFromAll]
-      .map(([name, why]) => `\n  left out: ${name} ${escapeToOneLine(why)}`)
-      .join('')
+    (verbose ? explained : []).map(([name, why]) => `\n  left out: ${name} ${escapeToOneLine(why)}`).join('')
   );
 }
 
 export function formatEarlyWarning(anomaly: Anomaly, failFast: boolean): string {
   const key = anomaly.key === null ? '' : ` on key ${anomaly.key}`;
   const next = failFast ? 'ending the trial' : 'the trial goes on (Ctrl-C or --fail-fast ends it)';
-  return escapeToOneLine(`violation at ${formatTime(anomaly.at)}: ${kindOf(anomaly).title}${key}; ${next}`);
+  return escapeToOneLine(`violation at ${formatTime(anomaly.at)}${key}; ${next}`);
 }
 
 /** The runner's summary of a trial, with its whole verdict. */
 type JudgedTrial = RecordedTrial & { readonly verdict: Verdict };
 
+interface PrintFlags extends OutputFlags {
+  /** How long the trial took, with its start and judging. */
+  readonly ms: number;
+  readonly huntArgs?: readonly string[] | undefined;
+}
+
 export function printTrial(
   trial: RecordedTrial,
   spec: CompleteSpec,
   data: TrialData,
-  flags: { json?: boolean; store: string; ms: number },
+  flags: PrintFlags,
   printText = print,
 ): void {
-  const result = { ...trial, verdict: data.verdict };
-  const { whole: sentence, body } = buildHeadedVerdict(data);
-  const powerLoss = describePowerLoss(data);
-  if (flags.json)
-    printJson({ ...buildTrialJson(result, spec, flags.ms, sentence), ...(powerLoss.length > 0 && { powerLoss }) });
-  else
-    printText(
-      formatTrialResult(
-        result,
-        spec,
-        trial.outcome === 'violation' ? sentence : body,
-        describeCommonError(data),
-        powerLoss,
-        formatScriptSteps(data),
-      ),
-    );
+  const judged = { ...trial, verdict: data.verdict };
+  if (flags.json) {
+    const powerLoss = describePowerLoss(data);
+    printJson({
+      ...buildTrialJson(judged, spec, flags.ms, describeTrialVerdict(data)),
+      ...(powerLoss.length > 0 && { powerLoss }),
+    });
+  } else printText(formatResult(buildTrialResult(judged, spec, data, flags), flags));
   if (trial.stored.reportError !== null) warnOfMissingReport(trial.stored.id, trial.stored.reportError, flags.store);
 }
 
-function formatCoverageLines({ outcome, coverage, model }: Verdict, nodes: number): string[] {
-  const note = describeUnusedLinks(coverage);
-  if (outcome === 'violation' && note !== null) return [`  note    ${note}`];
-  if (outcome !== 'pass' || coverage === undefined) return [];
-  const gaps = listCoverageGaps(coverage, nodes, model);
-  return [`  covered ${describeCoverage(coverage, model)}`, ...formatGapLines('gaps    ', gaps)];
+function buildTrialResult(trial: JudgedTrial, spec: CompleteSpec, data: TrialData, flags: PrintFlags): Result {
+  const { outcome, coverage, model, figures } = trial.verdict;
+  const isPass = outcome === 'pass';
+  const sentence = flags.verbose && outcome === 'violation' ? describeTrialVerdict(data) : describeStoredResult(data);
+  const caveats = listCaveats(data).filter((caveat) => !sentence.includes(caveat));
+  return {
+    headline: appendTestedSystem(`${outcome.toUpperCase()}  ${sentence}`, describeTestedSystem(spec)),
+    script: formatScriptSteps(data),
+    notes: [
+      ...labelRows('note', isPass ? [] : caveats),
+      ['figures', isPass && !flags.verbose && figures && summarizeFigures(figures)],
+      ['hint', isTooShortForFaults(trial) && 'a longer trial gives each kind of fault more chances: --time 30s'],
+    ],
+    gaps: isPass ? [...caveats, ...(coverage ? listCoverageGaps(coverage, spec.nodes, model) : [])] : [],
+    details: listDetails(trial, data),
+    report: trial.stored.reportPath ?? 'NONE: it could not be rendered',
+    next: [['next', suggestCommand(trial, spec, flags)]],
+  };
+}
+
+/** Lists what limits the verdict, or casts doubt on it. */
+function listCaveats(data: TrialData): string[] {
+  const { verdict } = data;
+  const { outcome, coverage } = verdict;
+  const caveats = [
+    ...reasonsOf(verdict).flatMap(({ code, text }) =>
+      code === 'totals-unjudged' || code === 'totals-assumed' ? text : [],
+    ),
+    ...describeUndecidedKeys(verdict),
+    describeCommonError(data),
+    outcome === 'pass' && coverage?.independentNodes && INDEPENDENT_NODES,
+  ];
+  if (outcome === 'violation')
+    caveats.push(
+      describeUnusedLinks(coverage),
+      hasReason(verdict, 'program-unrepeatable') && verdict.reasons[0],
+      verdict.worlds?.text,
+      ...describeMalformedAnswer(verdict),
+      describePowerLoss(data).find((sentence) => sentence === UNSEEN_CALLS_WARNING),
+    );
+  return caveats.filter((caveat) => typeof caveat === 'string');
+}
+
+/** The figures by which Maelstrom's challenges are graded. */
+function summarizeFigures({ availability, messagesPerOperation, stableLatency }: PerformanceFigures): string {
+  const ms = stableLatency?.quantilesMs;
+  const latency = ms ? `; stable latency: median ${ms[0.5]}, max ${ms[1]} ms` : '';
+  return `availability: ${formatPercent(availability, 1)}; messages per operation: ${messagesPerOperation.toFixed(2)}${latency}`;
+}
+
+function listDetails({ verdict, stored, traceHash }: JudgedTrial, data: TrialData): Row[] {
+  const { outcome, coverage, model, isolation, figures } = verdict;
+  const { ok, fail, info, keys, ms } = verdict.statistics;
+  const keysText = isolation === undefined ? ` on ${pluralize(keys, 'key')}` : '';
+  const losses = describePowerLoss(data).filter((sentence) => sentence !== UNSEEN_CALLS_WARNING);
+  return [
+    ['levels', describeConsistencyLevels(verdict)],
+    ...labelRows('disk', losses),
+    ...formatPerformanceRows(figures).map(([name, text]): Row => ['figures', `${name.toLowerCase()}: ${text}`]),
+    ['covered', outcome === 'pass' && coverage && describeCoverage({ ...coverage, independentNodes: false }, model)],
+    ['trial', stored.id],
+    ['judged', `${ok} ok, ${fail} fail, ${info} info${keysText} in ${(ms / 1000).toFixed(2)} s`],
+    ['trace', traceHash],
+  ];
+}
+
+function suggestCommand(
+  { verdict: { outcome }, stored }: JudgedTrial,
+  spec: CompleteSpec,
+  { huntArgs, store }: PrintFlags,
+): string | undefined {
+  if (outcome === 'pass') return huntArgs && ordealCommand('hunt', ...huntArgs);
+  const command = outcome === 'violation' && !spec.script ? 'shrink' : 'logs';
+  return ordealCommand(command, stored.id, ...buildStoreArgs(store));
 }
 
 /** If most operations failed, names the most common error. That error may point to a mistake in the system file. */
@@ -115,46 +192,6 @@ function describeCommonError({ operations, trial, verdict }: TrialData): string 
   if (common === undefined || failed <= operations.length / 2) return null;
   const [error, times] = common;
   return `${failed} of ${operations.length} operations did not succeed; ${times} of them: ${escapeToOneLine(error)}`;
-}
-
-function formatTrialResult(
-  result: JudgedTrial,
-  spec: CompleteSpec,
-  sentence: string,
-  note: string | null,
-  powerLoss: readonly string[],
-  steps: readonly string[],
-): string {
-  const levels = describeConsistencyLevels(result.verdict);
-  const { isolation, statistics } = result.verdict;
-  const { ok, fail, info, keys, ms } = statistics;
-  const keysText = isolation === undefined ? ` on ${pluralize(keys, 'key')}` : '';
-  const lines = [
-    appendTestedSystem(`${result.verdict.outcome.toUpperCase()}  ${sentence}`, describeTestedSystem(spec)),
-    ...formatScriptLines(steps),
-    ...(levels === null ? [] : [`  levels  ${levels}`]),
-    ...powerLoss.map((line) => `  disk    ${escapeToOneLine(line)}`),
-    ...formatPerformanceRows(result.verdict.figures).map(
-      ([name, text], index) => `  ${index === 0 ? 'figures' : '       '} ${name.toLowerCase()}: ${text}`,
-    ),
-    ...formatCoverageLines(result.verdict, spec.nodes),
-    `  trial   ${result.stored.id}`,
-    `  judged  ${ok} ok, ${fail} fail, ${info} info${keysText} in ${(ms / 1000).toFixed(2)} s`,
-    ...(result.traceHash ? [`  trace   ${result.traceHash}`] : []),
-    `  report  ${result.stored.reportPath ?? 'NONE: it could not be rendered'}`,
-    ...(result.verdict.outcome === 'violation' && hasReason(result.verdict, 'program-unrepeatable')
-      ? [`  note    ${escapeToOneLine(result.verdict.reasons[0] ?? '')}`]
-      : []),
-    ...reasonsOf(result.verdict)
-      .filter(({ code }) => code === 'totals-unjudged' || code === 'totals-assumed')
-      .map(({ text }) => `  note    ${text}`),
-    ...describeUndecidedKeys(result.verdict).map((line) => `  note    ${line}`),
-    ...(note === null ? [] : [`  note    ${note}`]),
-    ...(isTooShortForFaults(result)
-      ? ['  hint    a longer trial gives each kind of fault more chances: --time 30s']
-      : []),
-  ];
-  return `${lines.join('\n')}\n`;
 }
 
 /** A rendering failure changes neither verdict nor exit code, but the user must know that the report is missing. */

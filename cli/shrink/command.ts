@@ -8,9 +8,9 @@ import { Command, Option } from 'commander';
 import { EXIT_INTERRUPTED, exitCodeOf } from '../../history/outcome.ts';
 import type { ResultsDatabase } from '../../history/store/results-database.ts';
 import type { TrialRow } from '../../history/store/stored-trial.ts';
-import { formatScriptSteps } from '../../reports/trial/script-steps.ts';
-import { escapeToOneLine } from '../../runtime/escape-invisible.ts';
+import { describeTestedSystem } from '../../reports/tested-system.ts';
 import { ordealCommand } from '../../runtime/shell-quoting.ts';
+import { describeShrunkTrial } from '../../series/describe-failure.ts';
 import { searchInSimulator, whyNotSimulatable } from '../../series/repro/other-world.ts';
 import { buildRerunSpec } from '../../series/repro/rerun-spec.ts';
 import { isHistoryFile, resolveInput } from '../../series/repro/resolve-input.ts';
@@ -25,14 +25,12 @@ import { historySourceOf } from '../../trial/imported/history-source.ts';
 import { InputError } from '../../trial/input-error.ts';
 import { loadTrial } from '../../trial/project/recorded.ts';
 import { isReplTrial } from '../../trial/repl/record.ts';
-import { describeShrunkAnomaly } from '../../trial/shrunk.ts';
 import { parseDurationFlag } from '../../trial/spec/flag-values.ts';
 import { withOriginal } from '../../trial/spec/original.ts';
 import type { CompleteSpec } from '../../trial/spec/schema.ts';
 import { trialTraits } from '../../trial/spec/traits.ts';
 import { parseStoredSpec, parseStoredVerdict } from '../../trial/stored.ts';
-import { loadTrialData } from '../../trial/trial-report.ts';
-import { describeOracle, type Oracle, oracleOf } from '../../trial/verdict/oracle.ts';
+import { type Oracle, oracleOf } from '../../trial/verdict/oracle.ts';
 import { traitsOf, WORLD_KINDS } from '../../world/traits.ts';
 import { buildStore } from '../build.ts';
 import { createExpectOption, resolveJudgeFlags } from '../flags/checker.ts';
@@ -43,19 +41,21 @@ import { withInterruptibleRunner } from '../interruptible.ts';
 import { formatExamples, type HelpExample } from '../output/help-text.ts';
 import { print, printJson, printProblem } from '../output/print.ts';
 import { createStatusLine } from '../output/progress.ts';
+import { formatResult, type Result } from '../output/result.ts';
 import { reexecInPrivateNetwork } from '../private-network.ts';
 import { findOrImportTrial, openDatabaseFor } from '../trial-argument.ts';
 import {
+  buildHistoryResult,
   buildProcessShrinkJson,
   buildReplayJson,
+  buildSimulatedResult,
+  buildSmallestResult,
   buildStoredShrinkJson,
   describeEffort,
+  describeShrunkHistory,
   describeSize,
-  formatProcessShrink,
-  formatShrunkHistory,
-  formatSimulatorSearch,
-  formatStoredShrink,
   type ShrinkFlags,
+  type SimulatorAttempt,
   type StoredShrink,
 } from './output.ts';
 
@@ -153,12 +153,13 @@ function findOriginalTrial(database: ResultsDatabase, trial: TrialRow): TrialRow
 async function shrinkFile(file: string, flags: ShrinkFlags): Promise<number> {
   const { options } = await resolveJudgeFlags(flags);
   const result = await shrinkHistoryFile(file, flags.core ?? `${basename(file)}.core.ndjson`, options);
+  const text: Result = {
+    headline: `${file}: ${describeShrunkHistory(result)}`,
+    notes: [['history', result.file]],
+    next: [['again', formatCheckCommand(result.file, result.judging, flags.config)]],
+  };
   if (flags.json) printJson({ ...result, from: file });
-  else
-    print(
-      `${escapeToOneLine(file)}: ${result.before} operations, of which ${result.after} contradict each other\n` +
-        `  history ${escapeToOneLine(result.file)}\n  again   ${formatCheckCommand(result.file, result.judging, flags.config)}\n`,
-    );
+  else print(formatResult(text, flags));
   return exitCodeOf('violation');
 }
 
@@ -177,7 +178,7 @@ async function shrinkSimulated(
   if (result === null && signal.aborted) return EXIT_INTERRUPTED;
   if (oracle === null) throw new InputError(`${name} shows no violation: there is nothing to shrink`);
   if (result === null) {
-    printProblem(`${name} no longer shows the same failure (${describeOracle(oracle)}): \`ordeal repro\` says why`);
+    printProblem(`${name} no longer shows the same failure: \`ordeal repro\` says why`);
     return exitCodeOf('broken');
   }
   if ('problem' in result) {
@@ -187,7 +188,7 @@ async function shrinkSimulated(
     return exitCodeOf(trialTraits(spec).isTraced ? 'violation' : 'broken');
   }
   if (flags.json) printJson({ from: name, oracle, ...buildStoredShrinkJson(result) });
-  else print(`${describeOracle(oracle)}, ${formatStoredShrink(result, flags)}`);
+  else print(formatResult(buildSimulatedResult(result, describeTestedSystem(spec), [], flags), flags));
   return exitCodeOf('violation');
 }
 
@@ -209,13 +210,11 @@ async function shrinkAndStore(
     budgetMs: flags.budget ?? (trialTraits(spec).simulatesServers ? BUDGET_MS.slow : BUDGET_MS.quick),
     measuresRate: true,
     onProgress,
-  });
-  line.clear();
+  }).finally(line.clear);
   if (shrunk === null) return null;
   const kept = await storeShrunkTrial(shrunk, original, { store: database, runner, tally });
   if ('problem' in kept) return kept;
-  const steps = formatScriptSteps(loadTrialData(database, kept.stored.id));
-  return { shrunk, kept, steps, change: describeShrunkAnomaly(database, kept.stored.id) };
+  return { shrunk, kept, ...describeShrunkTrial(database, kept.stored.id) };
 }
 
 /** Shrinks the history to its core, then the faults: in the simulator if the failure shows there, else on processes. */
@@ -226,12 +225,13 @@ async function shrinkOnProcesses(trial: TrialRow, oracle: Oracle, context: Conte
       `a script is shrunk only in the simulator: ${ordealCommand('run', '--spec-of', trial.id, '--world', 'simulator')}`,
     );
   const history = await shrinkHistory(database, trial);
-  if (!flags.json) print(formatShrunkHistory(trial, oracle, history));
   // An imported history, or a session of `ordeal cluster`, has no fault schedule to shrink.
   if (trial.spec === null || historySourceOf(trial) !== null || isReplTrial(trial)) {
     if (flags.json) printJson({ from: trial.id, oracle, history });
-    else if (isReplTrial(trial)) print('simulator  a trial by hand: there is no schedule to replay\n');
-    else print('simulator  a history without a spec: there are no faults to replay\n');
+    else {
+      const why = `${isReplTrial(trial) ? 'a trial by hand' : 'a history without a spec'} has no faults to replay`;
+      print(formatResult(buildHistoryResult(trial, history, [['note', why]], database), flags));
+    }
     return exitCodeOf('violation');
   }
   const whyUnavailable = whyNotSimulatable(trial);
@@ -246,26 +246,23 @@ async function shrinkOnProcesses(trial: TrialRow, oracle: Oracle, context: Conte
     ? null
     : await shrinkByRerunning(database, trial, { ...context, ...limits, oracle }).finally(line.clear);
   const parts = { history: history && { ...history, report: history.reportPath }, search: null, simulated: null };
+  const simulator = replayed && buildReplayJson(replayed.search, replayed.simulated);
   if (flags.json)
-    printJson({ from: trial.id, oracle, ...parts, ...replayed, processes: rerun && buildProcessShrinkJson(rerun) });
-  else if (rerun !== null)
-    print(formatProcessShrink(rerun, rerun.found && describeShrunkAnomaly(database, rerun.found.trial.id), flags));
+    printJson({ from: trial.id, oracle, ...parts, ...simulator, processes: rerun && buildProcessShrinkJson(rerun) });
+  else print(formatResult(buildSmallestResult(trial, { history, replayed, rerun }, database, flags), flags));
   return exitCodeOf('violation');
 }
 
 /** Replays the faults in the simulator over many seeds, and shrinks a trial that fails in the same way. */
-async function replayAndShrink(trial: TrialRow, oracle: Oracle, context: Context) {
+async function replayAndShrink(trial: TrialRow, oracle: Oracle, context: Context): Promise<SimulatorAttempt> {
   const { store: database, flags, runner, signal } = context;
   const line = createStatusLine(process.stderr, flags);
   const tally = new Tally();
   const onProgress = (): void => line.show(() => `searching the simulator: ${describeEffort(tally.effort)}`);
   const options = { store: database, runner, tally, signal, budgetMs: flags.budget ?? BUDGET_MS.quick, onProgress };
   const search = await searchInSimulator(trial, oracle, options).finally(line.clear);
-  const reportSearch = (result: StoredShrink | null, problem = search.problem) => {
-    if (!flags.json) print(formatSimulatorSearch(trial, oracle, { ...search, problem }, result, flags));
-    return buildReplayJson({ ...search, problem }, result);
-  };
-  if (search.found === null) return reportSearch(null);
+  if (search.found === null) return { search, simulated: null };
+  const giveUp = (problem: string) => ({ search: { ...search, problem }, simulated: null });
   const result = await shrinkAndStore(
     withOriginal(search.found.spec, buildRerunSpec(database, trial)),
     oracle,
@@ -273,6 +270,6 @@ async function replayAndShrink(trial: TrialRow, oracle: Oracle, context: Context
     context,
   );
   if (result === null)
-    return reportSearch(null, signal.aborted ? 'interrupted' : 'a trial failed there, but not when it ran again');
-  return 'problem' in result ? reportSearch(null, result.problem) : reportSearch(result);
+    return giveUp(signal.aborted ? 'interrupted' : 'a trial failed there, but not when it ran again');
+  return 'problem' in result ? giveUp(result.problem) : { search, simulated: result };
 }

@@ -1,14 +1,15 @@
 /**
- * Formats the results of `ordeal shrink`, as text or as JSON. Each step has its own section: the shrunk history, the
- * search and shrink in the simulator, and the reruns on real processes.
+ * Presents the results of `ordeal shrink`, as text or as JSON. The text shows the smallest failure that was found: in
+ * the simulator, or else on processes, or else in the history.
  */
 
+import type { ResultsDatabase } from '../../history/store/results-database.ts';
 import type { TrialRow } from '../../history/store/stored-trial.ts';
-import { appendTestedSystem, describeTestedSystem, describeTrialSystem } from '../../reports/tested-system.ts';
+import { appendTestedSystem, describeTrialSystem } from '../../reports/tested-system.ts';
 import { formatDuration } from '../../reports/times.ts';
 import { pluralize } from '../../reports/wording.ts';
-import { escapeToOneLine } from '../../runtime/escape-invisible.ts';
-import { ordealCommand } from '../../runtime/shell-quoting.ts';
+import { describeShrunkTrial, describeStoredResult, type ShrunkDescription } from '../../series/describe-failure.ts';
+import type { ShrunkFind } from '../../series/hunt/keep-finds.ts';
 import type { ReplayResult } from '../../series/repro/replay-in-simulator.ts';
 import type { ProcessShrinkResult } from '../../series/shrink/processes/shrink.ts';
 import type { ShrinkResult, TrialSize } from '../../series/shrink/shrink.ts';
@@ -16,10 +17,11 @@ import type { ShrunkHistory } from '../../series/shrink/shrink-history.ts';
 import type { RecordedTrial } from '../../series/summary.ts';
 import type { Effort } from '../../series/tally.ts';
 import type { ProjectFlags } from '../../trial/project/project.ts';
-import { describeOracle, type Oracle } from '../../trial/verdict/oracle.ts';
+import { loadTrialData } from '../../trial/trial-report.ts';
 import type { WorldKind } from '../../world/traits.ts';
-import { buildStoreArgs, type OutputFlags } from '../flags/parsers.ts';
-import { formatScriptLines } from '../output/script-lines.ts';
+import type { OutputFlags } from '../flags/parsers.ts';
+import { describeReduction, linkToTrial } from '../output/failures.ts';
+import type { Result, Row } from '../output/result.ts';
 
 export interface ShrinkFlags extends ProjectFlags, OutputFlags {
   readonly threads?: number;
@@ -29,68 +31,111 @@ export interface ShrinkFlags extends ProjectFlags, OutputFlags {
 }
 
 /** The result of shrinking in the simulator, with the stored run of the smaller trial. */
-export interface StoredShrink {
+export interface StoredShrink extends ShrunkDescription {
   readonly shrunk: ShrinkResult;
   readonly kept: RecordedTrial;
-  /** The numbered steps of its script, if it has one. */
-  readonly steps: readonly string[];
-  /** Set if the smaller trial shows another anomaly. */
-  readonly change: string | null;
 }
 
-export function formatShrunkHistory(trial: TrialRow, oracle: Oracle, history: ShrunkHistory | null): string {
-  const head = `${appendTestedSystem(`${trial.id}: ${describeOracle(oracle)}, on processes.`, describeTrialSystem(trial))}\n`;
-  if (history === null) return `${head}history    its clients saw no contradiction, so there is nothing to shrink\n`;
-  const report = history.reportPath === null ? '' : `  report  ${history.reportPath}\n`;
-  return `${head}history    ${history.before} operations, of which ${history.after} contradict each other\n  trial   ${history.id}\n${report}`;
+export interface SimulatorAttempt {
+  readonly search: ReplayResult;
+  readonly simulated: StoredShrink | null;
 }
 
-export function formatSimulatorSearch(
+/** The ways to shrink a trial on processes. One that was not tried is null. */
+interface ShrinkAttempts {
+  readonly history: ShrunkHistory | null;
+  readonly replayed: SimulatorAttempt | null;
+  readonly rerun: ProcessShrinkResult | null;
+}
+
+export function buildSmallestResult(
   trial: TrialRow,
-  oracle: Oracle,
-  search: ReplayResult,
-  result: StoredShrink | null,
+  { history, replayed, rerun }: ShrinkAttempts,
+  database: ResultsDatabase,
   flags: ShrinkFlags,
-): string {
-  if (search.problem !== null) return `simulator  NOT used: ${escapeToOneLine(search.problem)}\n`;
-  if (search.found === null || result === null)
-    return (
-      `simulator  NOT found there: ${describeEffort(search)} with the same faults, none of which showed the same failure (${describeOracle(oracle)})\n` +
-      `           \`${ordealCommand('repro', trial.id, ...buildStoreArgs(flags.store))}\` measures the failure rate on processes; ` +
-      '`--budget 10m` searches longer\n'
-    );
-  return (
-    `simulator  found there with the same faults: ${describeEffort(search)}\n  how     ${search.found.how}\n` +
-    `  shrunk  ${formatStoredShrink(result, flags)}`
-  );
+): Result {
+  const system = describeTrialSystem(trial);
+  const historyRow: Row = ['history', history && `${history.id}: ${describeShrunkHistory(history)}`];
+  const searchRow: Row = ['search', replayed && describeSimulatorSearch(replayed.search)];
+  if (replayed?.simulated) return buildSimulatedResult(replayed.simulated, system, [historyRow, searchRow], flags);
+  if (rerun?.found) {
+    const found = { ...rerun.found, minimal: rerun.minimal, ...describeShrunkTrial(database, rerun.found.trial.id) };
+    const details: Row[] = [historyRow, ['tried', pluralize(rerun.tried, 'run')]];
+    return buildShrinkResult(found, system, { notes: [searchRow], details }, flags);
+  }
+  return {
+    ...buildHistoryResult(trial, history, [searchRow, ['search', rerun && whyNotShrunk(rerun)]], database),
+    ...linkToTrial({ id: trial.id, reportPath: history?.reportPath ?? null }, flags.store),
+  };
+}
+
+/** The result if only the history could be shrunk. `reasons` say why. */
+export function buildHistoryResult(
+  trial: TrialRow,
+  history: ShrunkHistory | null,
+  reasons: readonly Row[],
+  database: ResultsDatabase,
+): Result {
+  return {
+    headline: formatShrinkHeadline(
+      describeStoredResult(loadTrialData(database, (history ?? trial).id)),
+      describeTrialSystem(trial),
+    ),
+    notes: [['history', describeShrunkHistory(history)], ...reasons],
+    report: history?.reportPath,
+  };
+}
+
+const formatShrinkHeadline = (sentence: string, system: string | null): string =>
+  appendTestedSystem(`VIOLATION  ${sentence}`, system);
+
+/** `notes` and `details` tell how the search went. */
+function buildShrinkResult(
+  found: ShrunkFind,
+  system: string | null,
+  { notes = [], details = [] }: Pick<Result, 'notes' | 'details'>,
+  flags: ShrinkFlags,
+): Result {
+  return {
+    headline: formatShrinkHeadline(found.sentence, system),
+    script: found.scenario === undefined ? found.steps : [found.scenario],
+    notes: [['shrunk', describeReduction(found)], ...notes],
+    details: [['before', describeSize(found.before)], ['after', describeSize(found.after)], ...details],
+    ...linkToTrial(found.trial, flags.store),
+  };
+}
+
+export function buildSimulatedResult(
+  { shrunk, kept, ...description }: StoredShrink,
+  system: string | null,
+  earlierSteps: readonly Row[],
+  flags: ShrinkFlags,
+): Result {
+  const { tried, nearby } = shrunk;
+  const notes: Row[] = [['trace', `${kept.traceHash}: a second run in the simulator was the same, event by event`]];
+  const details: Row[] = [
+    ...earlierSteps,
+    ['tried', pluralize(tried, 'run')],
+    ['nearby', nearby && nearby.tries > 0 && `${nearby.same} of ${pluralize(nearby.tries, 'other seed')} failed too`],
+  ];
+  return buildShrinkResult({ ...shrunk, ...description, trial: kept.stored }, system, { notes, details }, flags);
+}
+
+export function describeShrunkHistory(history: Pick<ShrunkHistory, 'before' | 'after'> | null): string {
+  if (history === null) return 'its clients saw no contradiction, so there is nothing to shrink';
+  return `${history.before} operations, of which ${history.after} contradict each other`;
+}
+
+function describeSimulatorSearch(search: ReplayResult): string {
+  if (search.problem !== null) return `the simulator was not used: ${search.problem}`;
+  if (search.found === null)
+    return `not found in the simulator: ${describeEffort(search)}; --budget 10m searches longer`;
+  return `found in the simulator: ${describeEffort(search)}; ${search.found.how}`;
 }
 
 export function describeEffort({ trials: tried, virtualNs, wallMs }: Effort): string {
   return `${tried} tried in ${formatDuration(wallMs * 1e6)} (${formatDuration(virtualNs)} of virtual time)`;
 }
-
-export function formatStoredShrink(
-  { shrunk: { spec, before, after, tried, minimal, nearby }, kept, steps, change }: StoredShrink,
-  flags: ShrinkFlags,
-): string {
-  const finished = nearby === undefined ? 'nothing more can be removed' : 'no further step kept the failure';
-  const ended = `${minimal ? finished : 'the search ended early'} (${tried} tries).`;
-  return (
-    `${appendTestedSystem(ended, describeTestedSystem(spec))}\n` +
-    (kept.shape === 'crash' ? `  crash   seed ${kept.seed}: ${escapeToOneLine(kept.summary)}\n` : '') +
-    formatScriptLines(steps)
-      .map((line) => `${line}\n`)
-      .join('') +
-    formatNoteLine(change) +
-    `  before  ${describeSize(before)}\n  after   ${describeSize(after)}\n  trial   ${kept.stored.id}\n` +
-    `  trace   ${kept.traceHash}: a second run was the same, event by event\n` +
-    (nearby?.tries ? `  nearby  ${nearby.same} of ${pluralize(nearby.tries, 'other seed')} failed too\n` : '') +
-    (kept.stored.reportPath === null ? '' : `  report  ${kept.stored.reportPath}\n`) +
-    `  again   ${ordealCommand('repro', kept.stored.id, ...buildStoreArgs(flags.store))}\n`
-  );
-}
-
-const formatNoteLine = (note: string | null): string => (note === null ? '' : `  note    ${escapeToOneLine(note)}\n`);
 
 export function buildStoredShrinkJson({
   shrunk: { before, after, tried, minimal },
@@ -117,35 +162,17 @@ export function buildReplayJson(search: ReplayResult, result: StoredShrink | nul
   };
 }
 
-export function formatProcessShrink(
-  { found, tried, minimal, problem }: ProcessShrinkResult,
-  change: string | null,
-  flags: ShrinkFlags,
-): string {
-  if (problem !== null) return `processes  NOT shrunk, because no run proved anything: ${escapeToOneLine(problem)}\n`;
-  if (found === null) {
-    const why = minimal ? 'it is rare, or it has been fixed' : 'it was interrupted, or needs a longer --budget';
-    return `processes  NOT shrunk: the failure did not recur in ${pluralize(tried, 'run')}; ${why}\n`;
-  }
-  const { scenario, before, after, trial } = found;
-  return (
-    `scenario   ${escapeToOneLine(scenario)}\n` +
-    `  search  ${minimal ? 'no smaller trial failed about as often' : 'ended early'} (${pluralize(tried, 'run')})\n` +
-    formatNoteLine(change) +
-    `  before  ${describeSize(before, '')}\n  after   ${describeSize(after, '')}\n  trial   ${trial.id}\n` +
-    (trial.reportPath === null ? '' : `  report  ${trial.reportPath}\n`) +
-    `  again   ${ordealCommand('repro', trial.id, ...buildStoreArgs(flags.store))}\n`
-  );
+function whyNotShrunk({ tried, minimal, problem }: ProcessShrinkResult): string {
+  if (problem !== null) return `not shrunk on processes, because no run proved anything: ${problem}`;
+  const why = minimal ? 'it is rare, or it has been fixed' : 'it was interrupted, or needs a longer --budget';
+  return `not shrunk on processes: the failure did not recur in ${pluralize(tried, 'run')}; ${why}`;
 }
 
 export function buildProcessShrinkJson({ found, ...effort }: ProcessShrinkResult): object {
   return { ...effort, ...found, trial: found?.trial.id ?? null, report: found?.trial.reportPath ?? null };
 }
 
-export function describeSize(
-  { operations, faults, nodes, clients, keys, virtualMs }: TrialSize,
-  clock = ' of virtual time',
-): string {
+export function describeSize({ operations, faults, nodes, clients, keys, virtualMs }: TrialSize): string {
   const counts = [
     pluralize(operations, 'operation'),
     pluralize(faults, 'fault'),
@@ -153,5 +180,5 @@ export function describeSize(
     pluralize(clients, 'client'),
     pluralize(keys, 'key'),
   ];
-  return `${counts.join(', ')}, ${formatDuration(virtualMs * 1e6)}${clock}`;
+  return `${counts.join(', ')}, ${formatDuration(virtualMs * 1e6)}`;
 }

@@ -49,6 +49,7 @@ export const SHARED_FLAGS: { readonly [flag: string]: string } = {
   '--dry-run': 'prints what would be done, and does nothing',
   '--hold-time <duration>': 'how long a lease lasts',
   '--json': 'prints [JSON](json-output.md) instead of text',
+  '--verbose': 'prints [all details](outcomes.md#what-a-command-prints), and more progress',
   '--quiet': 'prints no progress',
 };
 

@@ -5,6 +5,7 @@ import type { TrialRow } from '../../history/store/stored-trial.ts';
 import { InputError } from '../../trial/input-error.ts';
 import { testedCommit } from '../../trial/provenance.ts';
 import { namedSystem } from '../../trial/spec/definitions.ts';
+import { listedTitle } from '../../trial/trial-report.ts';
 import { readRecordedSoftware } from '../repro/differences.ts';
 import { readRecordedFailure } from '../repro/recorded-failure.ts';
 import { type CorpusEntry, TRIES_MAX } from './corpus.ts';
@@ -19,7 +20,7 @@ export function buildEntry(
   const { oracle } = failure;
   const nameParts = [
     ...spec.bugs,
-    oracle.invariant ?? oracle.violation,
+    oracle.invariant ?? listedTitle(database, trial) ?? 'violation',
     ...(spec.bugs.length === 0 ? [spec.seed] : []),
   ];
   const {

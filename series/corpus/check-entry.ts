@@ -14,6 +14,7 @@ import { pluralize } from '../../reports/wording.ts';
 import { fingerprintSoftware } from '../../trial/environment/software.ts';
 import { describeOracle } from '../../trial/verdict/oracle.ts';
 import { traitsOf } from '../../world/traits.ts';
+import { describeFailure } from '../describe-failure.ts';
 import { limitsOf, type TryRange } from '../repro/certainty.ts';
 import { type EnvironmentDifference, findEnvironmentDifferences } from '../repro/differences.ts';
 import { decideRecurrence, type RecurrenceOptions } from '../repro/recurrence.ts';
@@ -66,7 +67,7 @@ export async function checkEntry(
       saveReproCount(store().directory, checked.trial.id, { ...entry.rate, ...labels });
     const result = answer === 'recurs' ? 'fails again' : 'fails in another way';
     const headline = `${name} ${result}, in ${stage}, seed ${decisiveRun?.seed}`;
-    return { ...checked, headline, sentence: `${headline}: ${decisiveRun?.summary}` };
+    return { ...checked, headline, sentence: `${headline}: ${decisiveRun ? describeFailure(decisiveRun) : why}` };
   }
   if (tally.interrupted) return { outcome: 'unknown', trial: null, sentence: `${name} was interrupted` };
   if (answer === 'undecided') return { ...checked, sentence: `${name} could not be checked: ${why}` };

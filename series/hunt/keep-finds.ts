@@ -8,16 +8,15 @@ import { hasReason } from '../../history/reasons/reason.ts';
 import type { ResultsDatabase } from '../../history/store/results-database.ts';
 import { discardTrials } from '../../history/store/results-folder.ts';
 import type { TrialRow } from '../../history/store/stored-trial.ts';
-import { formatScriptSteps } from '../../reports/trial/script-steps.ts';
 import { describeTrialVerdict } from '../../reports/trial/sentence/verdict.ts';
 import { DEFAULT_SYSTEM } from '../../systems/registry.ts';
-import { describeShrunkAnomaly } from '../../trial/shrunk.ts';
 import type { CompleteSpec } from '../../trial/spec/schema.ts';
 import { trialTraits } from '../../trial/spec/traits.ts';
 import { loadTrialData, writeReport } from '../../trial/trial-report.ts';
 import { isSameOracle } from '../../trial/verdict/oracle.ts';
 import { traitsOf } from '../../world/traits.ts';
 import { describeTrialDifference } from '../confirm/same-trial.ts';
+import { describeShrunkTrial, type ShrunkDescription } from '../describe-failure.ts';
 import { importTrialBundle, type KeptTrial } from '../import-bundle.ts';
 import { isCounted } from '../purposes.ts';
 import type { Runner } from '../runner.ts';
@@ -36,14 +35,14 @@ export const NOT_REPRODUCED_MESSAGE =
 export interface KeptFind {
   readonly find: TrialSummary;
   readonly trial: KeptTrial;
-  /** The verdict in one sentence, as `ordeal run` prints it. */
+  /** The verdict in its long form. */
   readonly sentence: string;
   /** False if a simulated program behaved differently when its seed ran again. */
   readonly isReproduced: boolean;
   readonly shrunk: ShrunkFind | null;
 }
 
-export interface ShrunkFind {
+export interface ShrunkFind extends ShrunkDescription {
   readonly trial: KeptTrial;
   readonly before: TrialSize;
   readonly after: TrialSize;
@@ -51,10 +50,6 @@ export interface ShrunkFind {
   readonly minimal: boolean;
   /** On processes: the steps that reproduce the failure, and how often they do. */
   readonly scenario?: string;
-  /** The numbered steps of its script, if it has one. */
-  readonly steps?: readonly string[];
-  /** Set if the smaller trial shows another anomaly. */
-  readonly change: string | null;
 }
 
 export interface KeepOptions {
@@ -173,12 +168,11 @@ async function shrinkFind({ find, trial, isReproduced }: KeptFind, options: Keep
         budgetMs,
       },
     );
-    return found && { ...found, minimal, change: describeShrunkAnomaly(database, found.trial.id) };
+    return found && { ...found, minimal, ...describeShrunkTrial(database, found.trial.id) };
   }
   const shrunk = await shrinkSpec(specOf(find, parts), { runner, tally, oracle, budgetMs, signal, failed: find });
   if (shrunk === null) return null;
   const kept = await storeShrunkTrial(shrunk, trial.id, options);
   if ('problem' in kept) return null;
-  const steps = formatScriptSteps(loadTrialData(database, kept.stored.id));
-  return { ...shrunk, trial: kept.stored, steps, change: describeShrunkAnomaly(database, kept.stored.id) };
+  return { ...shrunk, trial: kept.stored, ...describeShrunkTrial(database, kept.stored.id) };
 }

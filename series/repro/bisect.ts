@@ -3,6 +3,7 @@
 import type { ResultsDatabase } from '../../history/store/results-database.ts';
 import type { LoadedTrial } from '../../trial/project/recorded.ts';
 import { traitsOf } from '../../world/traits.ts';
+import { describeFailure } from '../describe-failure.ts';
 import { planTries } from './certainty.ts';
 import { readRecordedFailure, saveFailureRate } from './recorded-failure.ts';
 import { decideRecurrence, type RecurrenceOptions } from './recurrence.ts';
@@ -28,7 +29,7 @@ export async function runBisectStep(
   { bundle, tries, ...options }: BisectOptions,
 ): Promise<BisectVerdict> {
   const failure = readRecordedFailure(database, trial, bundle);
-  const { answer, outcome, why, recorded } = await decideRecurrence(failure, {
+  const { answer, outcome, why, recorded, decisiveRun } = await decideRecurrence(failure, {
     ...options,
     ...(tries === undefined ? planTries(failure, 'high') : { tries }),
     sampleSize: traitsOf(trial).isDeterministic ? 1 : SAMPLE_ON_PROCESSES,
@@ -38,6 +39,7 @@ export async function runBisectStep(
   });
   if (recorded.same > 0 && !changes.some(({ of }) => of === 'option'))
     saveFailureRate(database, trial, failure.oracle, recorded);
+  if (answer === 'recurs' && decisiveRun) return { commit: VERDICTS[answer], why: describeFailure(decisiveRun) };
   const prefix = answer === 'gone' ? 'not seen; ' : `${outcome}: `;
   return { commit: VERDICTS[answer], why: outcome === 'violation' ? why : prefix + why };
 }

@@ -11,7 +11,7 @@ import type { LoadedTrial } from '../../trial/project/recorded.ts';
 import type { CompleteSpec } from '../../trial/spec/schema.ts';
 import { trialTraits } from '../../trial/spec/traits.ts';
 import { parseStoredVerdict } from '../../trial/stored.ts';
-import { describeOracle, isSameOracle, type Oracle, oracleOf } from '../../trial/verdict/oracle.ts';
+import { isSameOracle, type Oracle, oracleOf } from '../../trial/verdict/oracle.ts';
 import { findDifferingOperation } from '../../trial/verdict/rejudge.ts';
 import { isSameTrial } from '../confirm/same-trial.ts';
 import type { TrialSummary } from '../summary.ts';
@@ -98,12 +98,11 @@ function describeChangedRecord(
   );
 }
 
-function describeChangedVerdict({ trials }: RerunResult, { oracle }: MismatchContext): string | null {
+function describeChangedVerdict({ trials }: RerunResult, { trial, oracle }: MismatchContext): string | null {
   const changed = trials.find((run) => run.oracle !== oracle && !isSameOracle(run.oracle, oracle));
   if (changed === undefined || changed.outcome === 'unknown') return null;
-  const describe = (check: Oracle | null): string => (check === null ? 'no failure' : describeOracle(check));
-  const before = describe(oracle);
-  const after = describe(changed.oracle);
+  const before = oracle === null ? 'no failure' : (trial.anomaly ?? 'another failure');
+  const after = changed.title ?? 'no failure';
   return (
     `THE SAME TRIAL, EVENT BY EVENT, IS JUDGED DIFFERENTLY: ${before} then, ${after} now.\n` +
     '        Either the recorded verdict or the checks have changed.'

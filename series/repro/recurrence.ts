@@ -14,6 +14,7 @@ import type { TrialOutcome } from '../../history/trial-records.ts';
 import { buildOriginalSpec } from '../../trial/spec/original.ts';
 import type { CompleteSpec } from '../../trial/spec/schema.ts';
 import { traitsOf } from '../../world/traits.ts';
+import { describeFailure } from '../describe-failure.ts';
 import { isSameFailure } from '../equivalent-anomalies.ts';
 import { whyInconclusive } from '../evidence.ts';
 import type { TrialSummary } from '../summary.ts';
@@ -77,7 +78,7 @@ export async function decideRecurrence(failure: RecordedFailure, options: Recurr
   }
   const undecided = { ...details, answer: 'undecided' } as const;
   if (failed?.outcome === 'violation')
-    return { ...undecided, outcome: 'violation', why: `another failure may hide it: ${failed.summary}` };
+    return { ...undecided, outcome: 'violation', why: `another failure may hide it: ${describeFailure(failed)}` };
   if (tally.interrupted || run === undefined) return { ...undecided, outcome: 'unknown', why: NO_TIME };
   return { ...undecided, outcome: failed?.outcome ?? 'vacuous', why: whyInconclusive(run, failure) ?? run.summary };
 }

@@ -141,9 +141,10 @@ async function runReruns(database: ResultsDatabase, repeatOf: string, spec: Comp
   };
   const reportTries = (label: string) => {
     let runs = 0;
-    return (counts: FailureRate): void => {
-      const result = counts.tries === 0 ? 'no run counts yet' : `${counts.same} of ${counts.tries} the same as before`;
-      onProgress(`run ${++runs} of ${Math.max(runs, repeats)}${label}: ${result}`);
+    onProgress(`running the trial again${label}`);
+    return ({ same }: FailureRate): void => {
+      const result = same === 0 ? '' : `, ${same} the same as before`;
+      onProgress(`finished run ${++runs} of ${Math.max(runs, repeats)}${label}${result}`);
     };
   };
   const onTry = reportTries('');

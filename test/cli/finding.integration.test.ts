@@ -66,7 +66,7 @@ describe('a hunt', () => {
     expect(error).toBeInstanceOf(Error);
     const [find] = result.finds;
     const again = `npx ordeal hunt --system raft --world simulator --time 500ms --bug ack-at-append --seed ${find?.seed} --seeds 1`;
-    expect(formatHuntResult(result, flags)).toContain(`  seed ${find?.seed}: ${find?.oracle?.violation}`);
+    expect(formatHuntResult(result, flags)).toContain(`  seed ${find?.seed}: ${find?.title}`);
     for (const told of [formatHuntResult(result, flags), formatBugRow(result, flags)]) expect(told).toContain(again);
   });
 
@@ -77,7 +77,9 @@ describe('a hunt', () => {
     expect(error).toBeNull();
     const [first] = kept;
     expect(first?.sentence).toMatch(/^[A-Z].*\.$/s);
-    expect(formatHuntResult({ ...result, kept }, flags)).toContain(`  seed ${first?.find.seed}: ${first?.sentence}\n`);
+    expect(formatHuntResult({ ...result, kept }, { ...flags, verbose: true })).toContain(
+      `  seed ${first?.find.seed}: ${first?.sentence}\n`,
+    );
   });
 
   it('records only its first failure once it is well past its budget', async () => {

@@ -66,7 +66,7 @@ describe.skipIf(lacks('bash'))('a command that is printed to be pasted', () => {
       kept: [],
     };
     const text = formatHuntResult({ ...result, next: null }, { store, seed: 1, typedArgs: [], shrink: false });
-    const command = /again {4}(.*)/.exec(text)?.[1] ?? '';
+    const command = /again {3}(.*)/.exec(text)?.[1] ?? '';
     expect(wordsOf(command).slice(-6)).toEqual(['--seed', '5', '--seeds', '1', '--store', store]);
     expect(readdirSync(directory)).toEqual([]);
   });

@@ -121,7 +121,7 @@ describe('shrink and repro', () => {
     made.saveVerdict(id, 'pass', { ...verdict, outcome: 'pass', valid: true, anomalies: [] });
     made.close();
     const { code, err } = await ordeal('repro', id, ...inStore);
-    expect(err).toMatch(/THE SAME TRIAL, EVENT BY EVENT, IS JUDGED DIFFERENTLY: no failure then, invariant/);
+    expect(err).toMatch(/THE SAME TRIAL, EVENT BY EVENT, IS JUDGED DIFFERENTLY: no failure then, [A-Z].* now/);
     expect(code).toBe(4);
   });
 });

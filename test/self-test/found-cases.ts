@@ -160,7 +160,7 @@ export const ON_PROCESSES: FoundCases = {
     fields: { command: 'hunt', description: 'hooks', alsoOffers: 'log' },
     patience: 2,
     outcome: 'pass',
-    says: /register, log;/,
+    says: /^PASS(?!.*left out:[^;]*\blog\b)/s,
   },
   'servers that look independent, but talk over UDP': {
     fields: { description: 'javascript', mistake: 'peers-use-udp' },

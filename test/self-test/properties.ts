@@ -22,6 +22,7 @@ import {
   simulatesServers,
   statesHoldTime,
 } from './case.ts';
+import { whyLossIsUntrue, whyRoleIsUntrue } from './oracle/claims.ts';
 import { wasFelt } from './oracle/truth.ts';
 import { EXIT, type Run } from './run-case.ts';
 import { isWorker } from './store/worker.ts';
@@ -105,6 +106,10 @@ export const PROPERTIES = {
     const mustShow = statesHoldTime(run.attempt) || (quirks.length === 0 && faults?.length === 0);
     return flaws.includes('grants-all') && flawedTrial === null && mustShow ? 'it granted every acquire' : null;
   },
+
+  'no more is called lost than the store has lost': whyLossIsUntrue,
+
+  'a node had the role that a sentence gives it': whyRoleIsUntrue,
 
   'a broken invariant is never passed'(run) {
     return passed(run) && run.truth.notes.has('invariant broken') ? 'the invariant said that it was broken' : null;
@@ -214,12 +219,12 @@ export const PROPERTIES = {
     return unnamed.length === 0 ? null : `the pass does not mention ${unnamed.join(', ')}`;
   },
 
-  'a hunt that passes has restarted all nodes, or says in its first line that it has not'(run) {
+  'a hunt that passes has restarted all nodes, or says among its gaps that it has not'(run) {
     const { command, description, faults, nodes, switches } = run.attempt;
     const startsProcesses = (description === 'javascript' || description === 'yaml') && !simulatesServers(run.attempt);
     if (!passed(run) || command !== 'hunt' || !startsProcesses || faults?.includes('kill') === false) return null;
     const { tested: _, ...owed } = (switches.includes('json') && JSON.parse(run.out).classics) || {};
-    const admitted = switches.includes('json') ? JSON.stringify(owed) : run.out.split('\n')[0];
+    const admitted = switches.includes('json') ? JSON.stringify(owed) : /^ {2}gaps .*/m.exec(run.out)?.[0];
     const killed = [...run.truth.notes].filter((note) => note.endsWith(' felt kill')).length;
     return killed >= nodes || admitted?.includes('restart of all nodes') ? null : `only ${killed} nodes were killed`;
   },

@@ -107,9 +107,9 @@ describe('on the command line', () => {
 
   it('a pass with a fixed schedule says what it covered, and its page names the version and the settings', async () => {
     writeFileSync(path.join(folder, 'spec.json'), JSON.stringify({ ...USUAL, nodes: undefined }));
-    const { out } = await run('--spec', 'spec.json', '--set', 'store=404', '--quiet');
+    const { out } = await run('--spec', 'spec.json', '--set', 'store=404', '--verbose');
     expect(out).toMatch(
-      /covered 1 restart, .* keys read at the end\n {2}gaps {4}.*cas; never called: add; unsynced data was not dropped\n/,
+      /gaps {4}.*cas; never called: add; unsynced data was not dropped\n {2}covered 1 restart, .* keys read at the end\n/,
     );
     const page = readFileSync(path.resolve(folder, /report {2}(.*)/.exec(out)?.[1] ?? ''), 'utf8');
     for (const text of ['1.2.3 on n1', 'store=404', 'Unsynced data was not dropped']) expect(page).toContain(text);

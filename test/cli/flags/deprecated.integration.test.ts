@@ -87,7 +87,7 @@ it('corpus run asks for --allow before it runs a file, which then selects nothin
   });
   const { code, out, err } = await ordeal('corpus run --corpus own --allow ./node.js');
   expect(code, out + err).toBe(0);
-  expect(out.match(/^as expected/gm)?.length, out + err).toBe(2);
+  expect(out).toMatch(/^as expected {2}2 of 2 entries/);
 });
 
 it.each(['worker --queue none', 'serve --port 0'])('%s loads the file of --system before it starts', async (line) => {

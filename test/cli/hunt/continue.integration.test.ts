@@ -6,8 +6,8 @@ import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import Database from 'better-sqlite3';
 import { afterAll, expect, it } from 'vitest';
+import { collectTypedArgs } from '../../../cli/flags/typed-args.ts';
 import { createHuntCommand } from '../../../cli/hunt/command.ts';
-import { collectTypedArgs } from '../../../cli/hunt/continue.ts';
 import { because } from '../../../history/reasons/reason.ts';
 import { raiseNextSeed, readNextSeed } from '../../../history/store/hunts.ts';
 import { SEED_MAX } from '../../../seed/draw.ts';
@@ -31,7 +31,7 @@ const hunt = async (flags: string) =>
 
 it('a hunt prints the command that goes on after it, and trying an old seed again does not rewind that', async () => {
   const { out } = await ordealInProcess(folder, ...`hunt --from=2 --seeds 3 ${QUICK}`.split(' '));
-  expect(out.split('\n').at(-2)).toBe(`  continue from seed 5: npx ordeal hunt --seeds 3 ${QUICK} --continue`);
+  expect(out.split('\n').at(-2)).toBe(`  next    npx ordeal hunt --seeds 3 ${QUICK} --continue`);
   expect(await hunt(`--seeds 1 ${QUICK}`)).toMatchObject({ from: 1, continue: { seed: 5 } });
   expect(await hunt(`--continue --seeds 2 ${QUICK}`)).toMatchObject({
     from: 5,
@@ -137,7 +137,7 @@ it('a store of version 5 remembers no hunt, and is upgraded by the first', () =>
 
 it("the command to continue leaves out a queue's password", () => {
   const command = createHuntCommand(() => {});
-  const words = collectTypedArgs(command);
+  const words = collectTypedArgs(command, () => true);
   command.parseOptions(['--queue', 'redis://:secret@127.0.0.1:6379', '--keep-going']);
   expect(words).toEqual(['--queue', 'URL', '--keep-going']);
 });

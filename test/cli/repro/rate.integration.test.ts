@@ -37,7 +37,7 @@ test('repro of a trial on processes stores the failure rate and regenerates the 
   const page = (): string => readFileSync(reportPath as string, 'utf8');
   expect(page()).not.toContain('in 1 of 1 run');
 
-  const ended = await ordealInProcess(directory, 'repro', id, '--tries', '1', '--store', directory, '--quiet');
+  const ended = await ordealInProcess(directory, 'repro', id, '--tries', '1', '--store', directory, '--verbose');
   expect(ended).toMatchObject({ code: 0, out: expect.stringContaining('the rate is stored with the trial') });
   expect(readReproCounts(directory, id)).toMatchObject([{ tries: 1, same: 1, oracle: null }]);
   expect(page()).toContain('no failure again in 1 of 1 run, ');

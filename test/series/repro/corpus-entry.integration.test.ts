@@ -27,7 +27,7 @@ describe('repro of a corpus entry whose own seed no longer fails', () => {
   ])('tries nearby seeds, with the bugs $bugs', async ({ bugs, code, says }) => {
     const entry = { name: 'entry', oracle: ORACLE, commit: null, spec: { ...SHRUNK, bugs } };
     writeFileSync(join(folder, 'entry.json'), JSON.stringify(entry));
-    expect(await ordealInProcess(folder, 'repro', '--threads', '1', 'entry.json')).toMatchObject({
+    expect(await ordealInProcess(folder, 'repro', '--threads', '1', '--verbose', 'entry.json')).toMatchObject({
       code,
       out: expect.stringContaining(says),
       err: expect.stringContaining('trying a nearby seed'),

@@ -55,7 +55,7 @@ describe.skipIf(lacks('python3') || (await lacksPtrace()))('a failure of real se
     const here = inProcessShellIn(projectWith({ ...FILES, 'store.py': countsRuns + FILES['store.py'] }));
     await here(RUN, 1);
     expect(await here('shrink latest --world simulator --threads 1', 1)).toMatch(
-      /simulator +NOT used: .*did not repeat/,
+      /simulator was not used: .*did not repeat/,
     );
     skipTrialsAfterViolation();
     const shrunk = JSON.parse(await here('shrink latest --threads 1 --json --quiet', 1));

@@ -17,7 +17,7 @@ it.skipIf(lacks('nats-server', 'mount'))(
     symlinkSync(`${ordealDirectory()}/node_modules`, `${folder}/node_modules`);
     const nats = '--system ./nats.mjs --workload log --keys 1 --clients 6 --rate 60 --time 2s';
     expect((await run(`${nats} --faults none`)).out).toMatch(/^PASS/);
-    expect((await run(`${nats} --faults power --nodes 1 --recovery-time 3s`)).out).toMatch(
+    expect((await run(`${nats} --faults power --nodes 1 --recovery-time 3s --verbose`)).out).toMatch(
       /^VIOLATION.*n1 lost .* of jetstream/s,
     );
   },

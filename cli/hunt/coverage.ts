@@ -1,0 +1,52 @@
+/** Says what a hunt did not test: in one line of gaps, and with the reasons among the details. */
+
+import { pluralize } from '../../reports/wording.ts';
+import type { Hunt } from '../../series/hunt/hunt.ts';
+import { computeStandardCoverage } from '../../series/hunt/processes/standard/progress.ts';
+import { describeLeftOut, findOmissions } from '../../series/hunt/untested.ts';
+import type { Tally } from '../../series/tally.ts';
+import { selfTestOf } from '../../trial/spec/choices.ts';
+import { labelRows, type Row } from '../output/result.ts';
+
+const VACUOUS_CAUSES_MAX = 3;
+
+const listNames = (heading: string, names: readonly string[]): string | false =>
+  names.length > 0 && `${heading}: ${names.join(', ')}`;
+
+export function listHuntGaps(hunt: Hunt, tally: Tally): string[] {
+  const { untested, untestedMethods, leftOut, gaps } = findOmissions(hunt, tally);
+  const { missed = [], inconclusive = [] } = computeStandardCoverage(hunt, tally) ?? {};
+  const { outcomes, stopped, overloaded } = tally;
+  const unreached = listUnreachedStates(hunt, tally).length;
+  return [
+    listNames('untested', [...missed, ...inconclusive, ...untested]),
+    listNames('untested client methods', untestedMethods),
+    listNames('left out', Object.keys(leftOut)),
+    ...gaps,
+    unreached > 0 && `${pluralize(unreached, 'rare state')} not reached`,
+    outcomes.vacuous > 0 && pluralize(outcomes.vacuous, 'vacuous seed'),
+    stopped.length > 0 && `${pluralize(stopped.length, 'seed')} did not end within the budget`,
+    overloaded > 0 && `the machine was overloaded during ${pluralize(overloaded, 'trial')}`,
+  ].filter((gap) => gap !== false);
+}
+
+export function explainHuntGaps(hunt: Hunt, tally: Tally): Row[] {
+  return [
+    ...listVacuousCauses(tally),
+    ...labelRows('why', describeLeftOut(findOmissions(hunt, tally).leftOut)),
+    ['states', listNames('not reached', listUnreachedStates(hunt, tally))],
+  ];
+}
+
+/** The most frequent cause comes first. */
+export function listVacuousCauses({ vacuous }: Tally): Row[] {
+  return [...vacuous.values()]
+    .sort((a, b) => b.trials - a.trials)
+    .slice(0, VACUOUS_CAUSES_MAX)
+    .map(({ text, trials }) => ['vacuous', `${pluralize(trials, 'seed')}${trials > 1 ? ', such as' : ''}: ${text}`]);
+}
+
+function listUnreachedStates(hunt: Hunt, { marks }: Tally): string[] {
+  const rareStates = hunt.kind === 'hosted' ? (selfTestOf(hunt.hunted.system).marks ?? []) : [];
+  return rareStates.filter((name) => !marks.has(name));
+}

@@ -1,0 +1,35 @@
+/** Presents stored failures: what each trial found, where its report is, and how to reproduce it. */
+
+import { pluralize } from '../../reports/wording.ts';
+import { ordealCommand } from '../../runtime/shell-quoting.ts';
+import { describeFailure } from '../../series/describe-failure.ts';
+import type { ShrunkFind } from '../../series/hunt/keep-finds.ts';
+import type { KeptTrial } from '../../series/import-bundle.ts';
+import type { TrialSize } from '../../series/shrink/shrink.ts';
+import type { Tally } from '../../series/tally.ts';
+import { buildStoreArgs } from '../flags/parsers.ts';
+import type { Result } from './result.ts';
+
+/** The last lines of a failure's result. */
+export function linkToTrial({ id, reportPath }: KeptTrial, resultsFolder: string): Pick<Result, 'report' | 'next'> {
+  return { report: reportPath, next: [['again', ordealCommand('repro', id, ...buildStoreArgs(resultsFolder))]] };
+}
+
+export const describeSizeBriefly = ({ operations, faults }: TrialSize): string =>
+  `${pluralize(operations, 'operation')} and ${pluralize(faults, 'fault')}`;
+
+export function describeReduction({ before, after, minimal, change }: ShrunkFind): string {
+  const sizes = `from ${describeSizeBriefly(before)} to ${describeSizeBriefly(after)}`;
+  return [sizes, !minimal && 'the search ended early', change].filter(Boolean).join('; ');
+}
+
+export function listViolations({ finds }: Tally, resultsFolder: string): Result[] {
+  return [...finds.keys()].flatMap((trial) => {
+    const { spec, stored } = trial;
+    if (spec === undefined || stored === undefined) return [];
+    return {
+      headline: `violation in ${spec.system}: ${describeFailure(trial)}`,
+      ...linkToTrial(stored, resultsFolder),
+    };
+  });
+}

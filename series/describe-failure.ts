@@ -1,0 +1,35 @@
+/** Words a trial's result for the terminal, with the name and the sentence that its report has. */
+
+import type { ResultsDatabase } from '../history/store/results-database.ts';
+import { formatScriptSteps } from '../reports/trial/script-steps.ts';
+import { summarizeVerdict } from '../reports/trial/sentence/short-verdict.ts';
+import type { TrialData } from '../reports/trial/trial-data.ts';
+import { describeShrunkAnomaly } from '../trial/shrunk.ts';
+import { loadTrialData } from '../trial/trial-report.ts';
+import type { TrialSummary } from './summary.ts';
+
+/** Returns "Stale read: …" for a violation, and otherwise why there is no verdict. */
+export const describeFailure = ({ title, summary }: Pick<TrialSummary, 'title' | 'summary'>): string =>
+  title === undefined ? summary : `${title}: ${summary}`;
+
+export function describeStoredResult(data: TrialData): string {
+  const { title, sentence } = summarizeVerdict(data);
+  return describeFailure({ title: title ?? undefined, summary: sentence });
+}
+
+export interface ShrunkDescription {
+  readonly sentence: string;
+  /** The numbered steps of its script, if it has one. */
+  readonly steps: readonly string[];
+  /** Set if the smaller trial shows another anomaly. */
+  readonly change: string | null;
+}
+
+export function describeShrunkTrial(database: ResultsDatabase, id: string): ShrunkDescription {
+  const data = loadTrialData(database, id);
+  return {
+    sentence: describeStoredResult(data),
+    steps: formatScriptSteps(data),
+    change: describeShrunkAnomaly(database, id),
+  };
+}
