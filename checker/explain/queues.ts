@@ -4,6 +4,7 @@
  * subhistory that is known not to be linearizable.
  */
 
+import { putsValue } from '../../history/operation-names.ts';
 import type { Value } from '../porcupine-ts/src/model.ts';
 import { type Discipline, findSkips } from '../porcupine-ts/src/queues/skipped.ts';
 import type { ContainerInput } from '../porcupine-ts/src/queues/spans.ts';
@@ -54,7 +55,8 @@ function classifyQueueCore(
     const roles = { read: answer.id };
     if (puts.length === 0) {
       const failed = part.recorded.find(
-        (operation) => operation.outcome === 'fail' && toMapKey(operation.value) === toMapKey(value),
+        (operation) =>
+          operation.outcome === 'fail' && putsValue(operation.f) && toMapKey(operation.value) === toMapKey(value),
       );
       return failed === undefined
         ? classifyAs('never-added', roles)

@@ -6,6 +6,7 @@
  */
 
 import type { Operation } from '../../history/operation.ts';
+import { isReadOnly } from '../../history/operation-names.ts';
 import type { Value } from '../porcupine-ts/src/model.ts';
 import type { Timeline } from '../porcupine-ts/src/timeline.ts';
 import {
@@ -186,15 +187,20 @@ function classifyUnwrittenRead(
   if (laterWriter !== undefined)
     return classifyAs('from-the-future', { read: read.id, write: laterWriter.id }, {}, [read, laterWriter]);
   const failed = part.recorded.find(
-    (operation) => operation.outcome === 'fail' && toMapKey(requestedValueOf(operation)) === toMapKey(value),
+    (operation) =>
+      operation.outcome === 'fail' &&
+      !isReadOnly(operation.f) &&
+      toMapKey(requestedValueOf(operation)) === toMapKey(value),
   );
   if (failed === undefined) return classifyAs('never-written', { read: read.id }, {}, [read]);
   const kind = failed.invokedAt > endOf(read) ? 'from-the-future' : 'failed-write-read';
   return classifyAs(kind, { read: read.id, write: failed.index }, {}, [read]);
 }
 
-const requestedValueOf = ({ f, value }: Operation): Value =>
-  f === 'cas' && Array.isArray(value) ? (value[1] ?? null) : value;
+function requestedValueOf({ f, value }: Operation): Value {
+  if (f === 'delete') return null;
+  return f === 'cas' && Array.isArray(value) ? (value[1] ?? null) : value;
+}
 
 function classifyStaleRead(
   part: RejectedPartition,

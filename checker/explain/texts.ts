@@ -5,6 +5,7 @@
  * so that the caller can confirm it by trying every order.
  */
 
+import { changesState } from '../../history/operation-names.ts';
 import type { Value } from '../porcupine-ts/src/model.ts';
 import {
   type CheckedCall,
@@ -196,6 +197,7 @@ function findUnwrittenPiece(index: TextIndex, observation: Observation): Classif
   const proof = projectOntoPieces(index, [observation], [], []);
   if (unexplainedText !== '') {
     const failed = index.part.recorded.find((operation) => {
+      if (!changesState(operation.f)) return false;
       const text = operation.f === 'cas' && Array.isArray(operation.value) ? operation.value[1] : operation.value;
       const hasFailed = operation.outcome === 'fail' || (operation.f === 'cas' && operation.result === false);
       return hasFailed && typeof text === 'string' && text !== '' && unexplainedText.startsWith(text);

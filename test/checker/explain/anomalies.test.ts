@@ -86,3 +86,12 @@ test('each kind of anomaly has a small history, and a sentence that reads well',
     kinds.has(kind) || [...ofSystem, 'no-leader', 'overdue-campaign', 'left-behind', 'crash', 'judged'].includes(kind);
   expect(Object.keys(ANOMALY_KINDS).filter((kind) => !isShown(kind))).toEqual([]);
 });
+
+test.each([
+  ['cas-register', 'write 1', 'read → 7', 'read 7', 'never-written'],
+  ['cas-register', 'write 1', 'read → 7', 'delete 7', 'never-written'],
+  ['queue', 'enqueue 1', 'dequeue → 7', 'dequeue 7', 'never-added'],
+  ['kv', 'append "a"', 'get → "az"', 'get "z"', 'never-appended'],
+])('%s: after %s and %s, a failed %s is not named as the writer', async (model, write, read, failed, kind) => {
+  expect(await told(`${model}: x\n1 ${write} @0-1\n2 ${read} @2-3\n3 ${failed} @4-5 fail`)).toContain(`= ${kind},`);
+});
