@@ -24,6 +24,18 @@ test.each([
 });
 
 test.each([
+  { start: 1760000000, took: 2, ns: 2e9 },
+  { start: 1760000000000, took: 500, ns: 500e6 },
+  { start: 1760000000000000, took: 500, ns: 500e3 },
+  { start: 1760000000000, took: 500_000, ns: 500_000 },
+  { start: 1760000000, took: 500, ns: 500 },
+])('Jepsen’s events at $start and $took later are $ns ns apart', async ({ start, took, ns }) => {
+  const event = (type: string, time: number) => JSON.stringify({ process: 0, type, f: 'write', value: 1, time });
+  const { operations } = await readText(`${event('invoke', start)}\n${event('ok', start + took)}`);
+  expect(operations.map(({ invokedAt, completedAt }) => Number(completedAt) - invokedAt)).toEqual([ns]);
+});
+
+test.each([
   [
     { end_ms: 5, latency_us: 2000 },
     { invokedAt: 3e6, completedAt: 5e6 },

@@ -11,6 +11,8 @@ const DIGITS_SAFE = 15;
 /** Users of Porcupine give the largest integer as the end of a call that never returned. */
 const NEVER_RETURNED: ReadonlySet<Json> = new Set(['9223372036854775807', '9223372036854775807N']);
 const SECONDS_PER_DAY = 86_400;
+/** No test is expected to start its operations further apart than this, on average. */
+const MEAN_SPACING_NS_MAX = 10e9;
 
 /** A time of day, with an optional date (2026-03-04, 4.3.2026 or 3/4/2026), fraction, AM or PM, and zone. */
 const DATE_TIME =
@@ -105,7 +107,7 @@ export class TimeParser {
 
   /**
    * Converts times to integer nanoseconds where their unit is known or evident, and says how the file writes them.
-   * @param isNanoseconds whether the format counts plain numbers in nanoseconds
+   * @param isNanoseconds whether the format counts plain numbers in nanoseconds, unless they are evidently Unix times
    */
   convertToNanoseconds(
     operations: readonly MutableOperation[],
@@ -113,8 +115,7 @@ export class TimeParser {
   ): { readonly clock?: FileClock; readonly notes: string[] } {
     const base = BigInt(this.#base?.text ?? 0);
     const isUnitless = this.#unitNs === undefined && this.#zoneMinutes === undefined;
-    if (operations.length === 0 || (isNanoseconds && isUnitless && base === 0n && !this.#hasFractions))
-      return { notes: [] };
+    if (operations.length === 0) return { notes: [] };
     const first = operations.reduce((least, { invokedAt }) => Math.min(least, invokedAt), Infinity);
     const last = operations.reduce(
       (most, { invokedAt, completedAt }) => Math.max(most, completedAt ?? invokedAt),
@@ -123,6 +124,11 @@ export class TimeParser {
     // Times with a named unit are in nanoseconds already. For plain numbers, guess: a Unix time by its size
     // (1700000000000 is in milliseconds), or else seconds if there are fractions. Other numbers are not scaled.
     const epochUnit = isUnitless ? inferEpochUnit(Number(base) + first, last - first) : undefined;
+    if (isNanoseconds && isUnitless && base === 0n && !this.#hasFractions) {
+      // Nanoseconds from the 30th minute of a run look like milliseconds since 1970, but would then be hours apart.
+      const spacingNs = ((last - first) * (epochUnit ?? 0)) / operations.length;
+      if (spacingNs === 0 || spacingNs > MEAN_SPACING_NS_MAX) return { notes: [] };
+    }
     const guessedUnit = epochUnit ?? (this.#hasFractions ? 1e9 : undefined);
     const origin =
       base !== 0n || epochUnit !== undefined || (this.#hasFractions && first > 1e6) ? Math.floor(first) : 0;
