@@ -261,7 +261,7 @@ function describeUnknownFunctions(used: readonly string[]): string {
     nearest === undefined || unknownTo(nearest).length === used.length
       ? ''
       : `; nearest is ${nearest.name}, which lacks ${formatList(unknownTo(nearest))} and knows ${Object.keys(nearest.functions).join(', ')}`;
-  return `no model knows ${used.length === 1 ? '' : 'all of '}${formatList(used)}${nearestHint} (models and what they know: ordeal check --help)`;
+  return `no model knows ${used.length === 1 ? '' : 'all of '}${formatList(used)}${nearestHint} (models and what they know: ordeal check --help; for a model of your own: --model FILE)`;
 }
 
 /**

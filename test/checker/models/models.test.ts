@@ -298,7 +298,7 @@ describe('models of recorded histories', () => {
     );
     expect(error).toContain('no model knows all of enqueue, requeue; nearest is queue, which lacks requeue and knows');
     expect(error?.length).toBeLessThan(250);
-    expect((await judged(line('dance'), {})).error).toContain('no model knows dance (');
+    expect((await judged(line('dance'), {})).error).toMatch(/no model knows dance \(.*--model FILE/);
   });
 });
 
