@@ -13,6 +13,9 @@ export function electionSafety(context: InvariantContext): Invariant {
   return {
     frames: { sent: ['append', 'snapshot', 'timeout-now'] },
     becameLeader: ({ id, view }) => checkLeader(id, view.term),
-    sent: ({ id }, _to, { term }) => checkLeader(id, term),
+    sent({ id, view }, _to, { type, term }) {
+      if (view.role === 'leader' && view.term === term) checkLeader(id, term);
+      else checkLeader(id, term, { type, senderRole: view.role, senderTerm: view.term });
+    },
   };
 }

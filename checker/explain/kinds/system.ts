@@ -104,6 +104,11 @@ export const INVARIANTS: { readonly [name: string]: { readonly title: string; re
     meaning:
       'Raft allows one leader per term. Two leaders can accept different writes at the same log index (split brain), and acknowledged writes vanish.',
   },
+  'message term': {
+    title: 'Message with a wrong term',
+    meaning:
+      'A leader’s message must carry the term that its sender leads. Otherwise followers reject it, or mistake it for another leader’s.',
+  },
   'election won': {
     title: 'Elected node that did not lead',
     meaning:

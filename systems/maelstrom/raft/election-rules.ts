@@ -71,7 +71,7 @@ export class ElectionRules {
     if (vote !== undefined && vote.to !== vote.from) this.#reportLeaderDoubleVote(term, vote, append.sentAt);
     if (first === append) this.#checkMajority(term, append);
     if (first.from === append.from) return;
-    const summary = `two nodes led term ${term}: ${first.from} and ${append.from}`;
+    const summary = `two nodes sent AppendEntries for term ${term}: ${first.from} and ${append.from}`;
     this.#reportViolation('election safety', summary, [first.from, append.from], term, [first, append], append.sentAt);
   }
 

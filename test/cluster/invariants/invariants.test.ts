@@ -70,6 +70,20 @@ describe('the invariants', () => {
     expect(seen.broken[0]).toMatchObject({ nodes: ['n1', 'n2'], facts: { term: 1 } });
   });
 
+  it('message term: a leader that labels a message with an old term is not called its leader', () => {
+    const { b, later, broken, seen } = healthy();
+    Object.assign(b, { term: 2, vote: 'n2' });
+    b.store([]);
+    later();
+    b.role = 'leader';
+    later();
+    b.host.send('n3', frame('snapshot', 1));
+    expect(broken()).toEqual(['message term']);
+    expect(seen.broken[0]?.summary).toBe(
+      'n2 sent “snapshot” with term 1 as leader in term 2, but n1 was leader of term 1',
+    );
+  });
+
   it('election safety: a leader so short-lived that only its frames show it', () => {
     const { c, broken } = healthy();
     c.host.send('n2', frame('append', 1, { entries: [] }));

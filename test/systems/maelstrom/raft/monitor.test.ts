@@ -96,7 +96,10 @@ describe("Raft's messages", () => {
     pass('n2', 'n0', ask(16));
     pass('n0', 'n2', grant(16));
     pass('n2', 'n0', append(16));
-    expect(violations).toEqual(['n0 voted twice in term 16: for n1 and for n2', 'two nodes led term 16: n1 and n2']);
+    expect(violations).toEqual([
+      'n0 voted twice in term 16: for n1 and for n2',
+      'two nodes sent AppendEntries for term 16: n1 and n2',
+    ]);
     pass('n0', 'n1', ask(17));
     expect(raft.statusOf('n1')).toMatchObject({ role: 'follower', term: 17 });
   });
@@ -105,7 +108,7 @@ describe("Raft's messages", () => {
     const usual = watching({});
     const off = watching({ raft: false });
     for (const { pass } of [usual, off]) for (const node of ['n1', 'n2']) pass(node, 'n0', PAPER[2](3));
-    expect(usual).toMatchObject({ violations: [], clues: ['two nodes led term 3: n1 and n2'] });
+    expect(usual).toMatchObject({ violations: [], clues: ['two nodes sent AppendEntries for term 3: n1 and n2'] });
     expect(off.clues).toEqual([]);
     expect(off.raft.statusOf('n1')).toBe(null);
   });

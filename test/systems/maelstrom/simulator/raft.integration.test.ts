@@ -154,7 +154,7 @@ describe.each((await lacksPtrace()) ? ['processes'] : ['simulator', 'processes']
 
     it('are named beside what clients saw, with their messages and logs', async () => {
       const { sentence, report } = await ordeal('run', ...flags, '--world', world);
-      expect(sentence).toMatch(/client \d+.* At .*, two nodes led term 16: n\d and n\d\./i);
+      expect(sentence).toMatch(/client \d+.* At .*, two nodes sent AppendEntries for term 16: n\d and n\d\./i);
       const page = readFileSync(path.resolve(folder, report), 'utf8');
       expect(page).toMatch(/class="is-decisive".*append_entries/);
       expect(page).toContain('thinks that it leads');
@@ -162,7 +162,7 @@ describe.each((await lacksPtrace()) ? ['processes'] : ['simulator', 'processes']
 
     it('are a violation by themselves with raft=true', async () => {
       const { sentence } = await ordeal('run', ...flags, '--world', world, '--set', 'raft=true');
-      expect(sentence).toMatch(/^Two leaders in one term: two nodes led term 16/i);
+      expect(sentence).toMatch(/^Two leaders in one term: two nodes sent AppendEntries for term 16/i);
     });
   },
 );
