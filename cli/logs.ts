@@ -27,6 +27,7 @@ interface LogsFlags {
   readonly events?: boolean;
   readonly stacks?: boolean;
   readonly text?: string;
+  readonly verbose?: boolean;
   readonly json?: boolean;
 }
 
@@ -50,7 +51,7 @@ export function createLogsCommand(setExitCode: (exitCode: number) => void): Comm
     .addOption(nodeAlias)
     .option(
       '--key <keys>',
-      'only operations and lines that name these keys, and the faults and restarts',
+      'only operations and lines that name these keys, and the faults between them',
       parseListFlag,
     )
     .option('--text <text>', 'only lines that contain this text, and events whose bytes do')
@@ -60,6 +61,7 @@ export function createLogsCommand(setExitCode: (exitCode: number) => void): Comm
     .option('--messages', 'add the recorded messages between nodes')
     .option('--events', 'add the numbered sends, receives, writes, syncs and kills of simulated servers')
     .option('--stacks', 'print the events of Go programs with their stacks')
+    .option('--verbose', 'print each line as the node wrote it; with --key, add all faults and node events')
     .option('--json', 'print each line as a JSON object, with all recorded bytes of an event')
     .option('--store <dir>', 'the results folder', DEFAULT_RESULTS_FOLDER)
     .addHelpText('after', formatExamples(EXAMPLES))
@@ -92,8 +94,11 @@ function buildLogQuery(flags: LogsFlags): LogQuery {
   const kinds = [...(kind ?? DEFAULT_ENTRY_KINDS)];
   if (flags.messages) kinds.push('message');
   if (flags.events || (stacks && kind === undefined)) kinds.push(...IO_EVENT_KINDS);
+  const isReadable = !flags.verbose && !json;
+  const isKeyStory = isReadable && kind === undefined && text === undefined;
   // The output rounds times to microseconds, so widen the range by half of one.
-  return { nodes: on, keys: key, fromNs: from - 500, toNs: to + 500, kinds, text, showsStacks: stacks, asJson: json };
+  const range = { fromNs: from - 500, toNs: to + 500 };
+  return { nodes: on, keys: key, ...range, kinds, text, showsStacks: stacks, isReadable, isKeyStory, asJson: json };
 }
 
 /**
@@ -103,7 +108,7 @@ function buildLogQuery(flags: LogsFlags): LogQuery {
 function findBundle(reference: string): string | null {
   const nightlyBundles = listViolationBundles(reference) ?? [];
   if (nightlyBundles.length > 1)
-    throw new InputError(`this night has several violations; give one of ${nightlyBundles.join(', ')}`);
+    throw new InputError(`this nightly run has several violations; give one of ${nightlyBundles.join(', ')}`);
   const [file = reference] = nightlyBundles;
   if (!isBundle(file) && !/[./]/.test(file)) return null;
   if (!existsSync(file)) throw new InputError(`${file}: there is no such file${formatMissingBundleHint(file)}`);

@@ -18,6 +18,7 @@ import {
   toNodeEntries,
 } from '../log/entries.ts';
 import { filterEntries } from '../log/filter.ts';
+import { toReadableEntries } from '../log/repeats.ts';
 import { sortNodeNames } from '../trial/nodes/timeline.ts';
 import type { PageData } from '../trial/page-data/page-data.ts';
 import { formatCount, pluralize } from '../wording.ts';
@@ -32,6 +33,7 @@ export class LogView {
   readonly #key = createElement('input', { type: 'search', id: 'log-key' });
   readonly #node = createElement('select', { id: 'log-node' }, createElement('option', { value: '' }, 'all'));
   readonly #operationsBox = createElement('input', { type: 'checkbox', id: 'log-operations' });
+  readonly #rawBox = createElement('input', { type: 'checkbox', id: 'log-raw' });
   readonly #previousButton = createElement('button', { type: 'button' }, 'Previous lines');
   readonly #nextButton = createElement('button', { type: 'button' }, 'Next lines');
   readonly #status = createElement('p', { class: 'note', 'aria-live': 'polite' });
@@ -42,7 +44,7 @@ export class LogView {
 
   constructor(root: HTMLElement, page: PageData) {
     this.#page = page;
-    this.#allEntries = collectEntries(page, false);
+    this.#allEntries = this.#collectEntries();
     const nodes = sortNodeNames([...new Set(this.#allEntries.flatMap(({ node }) => node ?? []))]);
     this.#nodeWidth = nodeColumnWidth(nodes);
     this.#node.append(...nodes.map((node) => createElement('option', { value: node }, node)));
@@ -55,10 +57,11 @@ export class LogView {
       createField('Key', this.#key),
       createField('Node', this.#node),
       createField('Operations', this.#operationsBox),
+      createField('Raw lines', this.#rawBox),
       createElement('span', { class: 'buttons' }, this.#previousButton, this.#nextButton),
     );
     controls.addEventListener('input', ({ target }) => {
-      if (target === this.#operationsBox) this.#allEntries = collectEntries(page, this.#operationsBox.checked);
+      if (target === this.#operationsBox || target === this.#rawBox) this.#allEntries = this.#collectEntries();
       this.#applyFilters();
     });
     this.#previousButton.addEventListener('click', () =>
@@ -71,6 +74,11 @@ export class LogView {
     this.#applyFilters();
   }
 
+  #collectEntries(): TrialLogEntry[] {
+    const entries = mergeEntries(this.#page, this.#operationsBox.checked);
+    return this.#rawBox.checked ? entries : [...toReadableEntries(entries)];
+  }
+
   /** Applies the filters, and shows what is around `entry`, or else around the anomaly. */
   #applyFilters(entry?: TrialLogEntry): void {
     const toFilter = ({ value }: { readonly value: string }) => (value.trim() === '' ? undefined : [value.trim()]);
@@ -80,7 +88,9 @@ export class LogView {
       { nodes: toFilter(this.#node), keys: toFilter(this.#key) },
       this.#page.trial.system,
     );
-    this.#matches = [...entries].filter(({ text }) => text.toLowerCase().includes(query));
+    this.#matches = [...entries].filter(({ text, line }) =>
+      `${text}\n${line?.text ?? ''}`.toLowerCase().includes(query),
+    );
     const anomalyAt = this.#page.anomalies[0]?.at ?? 0;
     const middle = entry ? this.#matches.indexOf(entry) : countLeading(this.#matches, ({ at }) => at < anomalyAt);
     const row = this.#showPage(Math.min(middle - ROWS_MAX / 2, this.#matches.length - ROWS_MAX), middle);
@@ -129,7 +139,7 @@ export class LogView {
   }
 }
 
-function collectEntries(page: PageData, withOperations: boolean): TrialLogEntry[] {
+function mergeEntries(page: PageData, withOperations: boolean): TrialLogEntry[] {
   const operations = withOperations ? page.operations : [];
   return sortByTime([
     ...toFaultEntries(page.faults),

@@ -14,6 +14,7 @@ import { contentOf, describeUndelivered, timeOf } from '../trial/messages/conten
 import { clockOffsetOf } from '../trial/nodes/timeline.ts';
 import type { PageAnomaly, PageFault } from '../trial/page-data/page-data.ts';
 import { describeKey, describeRequest, formatClient, isRead, truncate } from '../wording.ts';
+import { prefixLevel } from './structured.ts';
 
 export const ENTRY_KINDS = ['log', 'client', 'fault', 'node', 'message', 'anomaly', ...IO_EVENT_KINDS] as const;
 export type EntryKind = (typeof ENTRY_KINDS)[number];
@@ -30,6 +31,13 @@ export interface TrialLogEntry {
   readonly from?: string;
   /** True for the entry that records the start of the node's process. */
   readonly isStart?: boolean;
+  /** True if the node reports that it leads. */
+  readonly isLeader?: boolean;
+  /** For the start of a fault, when it ends. */
+  readonly endsAt?: number;
+  readonly operationIndex?: number;
+  /** The log line as it was recorded. */
+  readonly line?: LogLine;
   /** The whole I/O event, of whose bytes `text` may show only a part. */
   readonly event?: IoEvent;
 }
@@ -37,14 +45,14 @@ export interface TrialLogEntry {
 /** How many lines to keep after a node starts, since they usually say what it has recovered. */
 export const LINES_AFTER_START = 3;
 const RESULT_CHARS_MAX = 300;
-/** These faults get no entry for their end, because the node's restart or resumption has one. */
-const NODE_STOPPING_FAULTS = ['kill', 'power', 'pause'];
+/** These faults get no entry for their end, because the node's exit, restart or resumption has one. */
+const NODE_STOPPING_FAULTS = ['stall', 'kill', 'power', 'pause'];
 
 export const sortByTime = <T extends { readonly at: number }>(items: readonly T[]): T[] =>
   items.toSorted((a, b) => a.at - b.at);
 
-export function toLineEntry({ at, node, level, text }: LogLine): TrialLogEntry {
-  return { at, kind: 'log', node, text: level === 'info' ? text : `[${level}] ${text}` };
+export function toLineEntry(line: LogLine): TrialLogEntry {
+  return { at: line.at, kind: 'log', node: line.node, text: prefixLevel(line.level, line.text), line };
 }
 
 /** The operation's key, and for a transaction the keys of its micro-operations, each of which is [f, key, value]. */
@@ -76,6 +84,7 @@ function toClientEntry(operation: Operation, at: number, text: string): TrialLog
     node: operation.node,
     text: `${formatClient(operation)} ${text}`,
     keys: keysOf(operation),
+    operationIndex: operation.index,
   };
 }
 
@@ -96,9 +105,12 @@ export function toFaultEntries(periods: readonly PageFault[]): TrialLogEntry[] {
   const entry = (at: number, text: string): TrialLogEntry => ({ at, kind: 'fault', node: null, text });
   const entries = periods.flatMap((period) => {
     const { kind, startedAt, endedAt, words: description } = period;
-    if (endedAt === null) return [entry(startedAt, description)];
+    if (endedAt === null) return [{ ...entry(startedAt, description), endsAt: Infinity }];
     const effect = showsNoEffect(period) ? ' (no effect seen)' : '';
-    const start = entry(startedAt, `${description}, for ${formatDuration(endedAt - startedAt)}${effect}`);
+    const start = {
+      ...entry(startedAt, `${description}, for ${formatDuration(endedAt - startedAt)}${effect}`),
+      endsAt: endedAt,
+    };
     return NODE_STOPPING_FAULTS.includes(kind) ? [start] : [start, entry(endedAt, `end of the ${description}`)];
   });
   return sortByTime(entries);
@@ -115,7 +127,9 @@ export function toNodeEntries(events: readonly NodeEvent[]): TrialLogEntry[] {
     if (kind === 'clock' && (offsets.get(node) ?? 0) === clockOffsetNs(event)) return [];
     if (kind === 'status' || kind === 'started') statuses.set(node, text);
     if (kind === 'clock') offsets.set(node, clockOffsetNs(event));
-    return [{ at, kind: 'node', node, text, isStart: kind === 'started' }];
+    return [
+      { at, kind: 'node', node, text, isStart: kind === 'started', isLeader: kind === 'status' && role === 'leader' },
+    ];
   });
 }
 

@@ -31,7 +31,7 @@ async function rowsOf(...flags: readonly string[]) {
 }
 
 it('prints each log line, call, answer and message once, in order of time', async () => {
-  const rows = await rowsOf('--messages');
+  const rows = await rowsOf('--messages', '--verbose');
   const countOf = (kind: string): number => rows.filter((row) => row.kind === kind).length;
   const answered = [...store.readOperations(id)].filter(({ completedAt }) => completedAt !== null);
   expect(rows.map(({ at }) => at)).toEqual(rows.map(({ at }) => at).sort((a, b) => a - b));
@@ -55,9 +55,9 @@ it('filters by node, key, kind, and times that were copied from its output', asy
 
 it('prints the same of a bundle, without making a store, and writes the same to a file', async () => {
   const elsewhere = scratchDirectory();
-  const { out } = await logs(id);
+  const { out } = await logs(id, '--verbose');
   writeBundle(store, id, join(elsewhere, 'a.ordeal'));
-  expect(await ordealInProcess(elsewhere, 'logs', 'a.ordeal')).toEqual({ code: 0, out, err: '' });
+  expect(await ordealInProcess(elsewhere, 'logs', 'a.ordeal', '--verbose')).toEqual({ code: 0, out, err: '' });
   expect(readdirSync(elsewhere)).toEqual(['a.ordeal']);
   writeTrialLog(store, id, join(elsewhere, 'new', 'log.txt'));
   expect(readFileSync(join(elsewhere, 'new', 'log.txt'), 'utf8')).toBe(out);
@@ -82,6 +82,19 @@ it("tells a key's story in an unfinished trial, with escapes as text and a hint 
   const texts = ['one', 'three', 'k3 \\u001b[2J\\u000d', '$& more'];
   expect(out).toBe(texts.map((text) => `  1.000000  n1  log      ${text}\n`).join(''));
   expect(err).toContain('n2 logged nothing');
+});
+
+it('shortens the story of a key, unless --verbose or --json asks for the record', async () => {
+  const unfinished = store.createTrial({ ...store.getTrial(id), seed: 7 });
+  const batch = emptyBatch();
+  const text = '{"level":"warn","msg":"stored","key":"k3"}';
+  batch.nodeEvents.push({ ...store.readNodeEvents(id)[0]!, at: 0, node: 'n1', kind: 'started' });
+  batch.logLines.push({ at: 1e9, node: 'n1', level: 'info', text });
+  store.writeBatch(unfinished, batch);
+  const print = async (...flags: string[]) => (await logs(unfinished, '--key', 'k3', ...flags)).out;
+  expect(await print()).toBe('  1.000000  n1  log      [warn] stored  key=k3\n');
+  expect(await print('--verbose')).toContain(`started\n  1.000000  n1  log      ${text}`);
+  expect(await print('--json')).toContain(JSON.stringify(text));
 });
 
 describe('I/O events', () => {

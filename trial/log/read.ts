@@ -1,6 +1,5 @@
-/** Merges the records of a stored trial into one log. Lines, operations and messages are never all in memory. */
+/** Merges the records of a stored trial into one log. Lines and messages are never all in memory. */
 
-import { kindOf } from '../../checker/explain/kinds.ts';
 import { CLIENT_NODE, IO_EVENT_KINDS, type IoRecord } from '../../history/io-events.ts';
 import type { ResultsDatabase } from '../../history/store/results-database.ts';
 import type { TrialRow } from '../../history/store/stored-trial.ts';
@@ -19,18 +18,26 @@ import {
   toMessageEntry,
   toNodeEntries,
 } from '../../reports/log/entries.ts';
-import { filterEntries, type LogFilter } from '../../reports/log/filter.ts';
+import { filterEntries, type LogFilter, toWireKeys } from '../../reports/log/filter.ts';
 import { toIoEntry } from '../../reports/log/io-entries.ts';
 import { describeOmissions, listByteForms } from '../../reports/log/io-text.ts';
+import { selectKeyStory } from '../../reports/log/key-story.ts';
+import { toReadableEntries } from '../../reports/log/repeats.ts';
 import { describeSilentNodes } from '../../reports/log/silent-nodes.ts';
 import { faultPeriodsOf } from '../../reports/trial/faults/periods.ts';
+import { anomalyTitleOf } from '../../reports/trial/sentence/anomaly-sentence.ts';
 import { describeUnknownName, InputError } from '../input-error.ts';
 import { asVerdict } from '../stored.ts';
+import { loadTrialHistory } from '../trial-report.ts';
 
 export interface LogQuery extends LogFilter {
   readonly fromNs?: number;
   readonly toNs?: number;
   readonly showsStacks?: boolean | undefined;
+  /** Shows structured lines by level and message, and folds repeats. */
+  readonly isReadable?: boolean;
+  /** With `keys`, leaves out most of the context. */
+  readonly isKeyStory?: boolean;
   readonly asJson?: boolean | undefined;
 }
 
@@ -63,7 +70,6 @@ export function readTrialLog(database: ResultsDatabase, trial: TrialRow, query: 
   const unknown = query.nodes?.find((node) => !nodes.includes(node));
   if (unknown !== undefined) throw new InputError(describeUnknownName('node', unknown, nodes));
 
-  const anomalies = asVerdict(trial.verdict)?.anomalies ?? [];
   const filterByTime = (entries: readonly TrialLogEntry[]) =>
     entries.filter(({ at }) => at >= fromNs && at <= toNs).values();
   function* streamEntries<T>(kind: EntryKind, rows: () => Iterable<T>, entryOf: (row: T) => TrialLogEntry) {
@@ -78,7 +84,7 @@ export function readTrialLog(database: ResultsDatabase, trial: TrialRow, query: 
     filterByTime(toNodeEntries(nodeEvents)),
     streamEntries('log', records.lines, toLineEntry),
     streamEntries('client', records.completions, toCompletionEntry),
-    filterByTime(sortByTime(anomalies).map((anomaly) => toAnomalyEntry({ ...anomaly, title: kindOf(anomaly).title }))),
+    filterByTime(kinds.includes('anomaly') ? readAnomalyEntries(database, trial) : []),
   ]);
   const selectedNodeEvents = nodeEvents.filter(({ node }) => query.nodes?.includes(node) ?? true);
   const nodeWidth = nodeColumnWidth(nodes);
@@ -89,10 +95,22 @@ export function readTrialLog(database: ResultsDatabase, trial: TrialRow, query: 
     query.showsStacks && io?.events.every(({ stack }) => stack === undefined) && NO_STACKS_HINT,
     !wantsIo && kinds.includes('message') && trial.provenance.simulated === 'servers' && NO_MESSAGES_HINT,
   ];
+  const matches = filterEntries(entries, { ...query, kinds }, trial.system);
+  const shown =
+    query.isKeyStory && query.keys ? selectKeyStory(matches, toWireKeys(query.keys, trial.system)) : matches;
   return {
-    text: formatInChunks(filterEntries(entries, { ...query, kinds }, trial.system), format),
+    text: formatInChunks(query.isReadable ? toReadableEntries(shown) : shown, format),
     hint: hints.filter(Boolean).join(' ') || null,
   };
+}
+
+/** An anomaly's name depends on the whole history, which is loaded only if there is one. */
+function readAnomalyEntries(database: ResultsDatabase, trial: TrialRow): TrialLogEntry[] {
+  if (!asVerdict(trial.verdict)?.anomalies.length) return [];
+  const data = loadTrialHistory(database, trial);
+  return sortByTime(data.verdict.anomalies).map((anomaly) =>
+    toAnomalyEntry({ ...anomaly, title: anomalyTitleOf(data, anomaly) }),
+  );
 }
 
 function toIoEntries(io: IoRecord | undefined, { text, keys = [], showsStacks = false }: LogQuery): TrialLogEntry[] {

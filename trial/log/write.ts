@@ -6,7 +6,7 @@ import { escapeToOneLine } from '../../runtime/escape-invisible.ts';
 import { createWriteError } from '../write-file.ts';
 import { readTrialLog } from './read.ts';
 
-/** Writes what `ordeal logs` prints to a file, creating its folder if needed. */
+/** Writes what `ordeal logs --verbose` prints to a file, creating its folder if needed. */
 export function writeTrialLog(database: ResultsDatabase, id: string, file: string): void {
   const { text, hint } = readTrialLog(database, database.getTrial(id));
   try {

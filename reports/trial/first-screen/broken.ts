@@ -6,6 +6,7 @@
 import type { NodeEvent } from '../../../history/trial-records.ts';
 import { type Content, html } from '../../escape.ts';
 import { fieldOf, textFieldOf } from '../../json-field.ts';
+import { describeLine } from '../../log/structured.ts';
 import { renderFacts, renderList, renderSection } from '../../parts.ts';
 import { capitalize, joinWithAnd, pluralize, truncate } from '../../wording.ts';
 import type { VerdictText } from '../sentence/anomaly-sentence.ts';
@@ -46,7 +47,7 @@ export function renderBrokenTrial(data: TrialData): Content {
   const relativePathStart = logPath.indexOf(`/nodes/${data.trial.id}/`);
   const renderCode = (text: unknown): Content => html`<code>${truncate(String(text), TEXT_MAX)}</code> `;
   const lines = findLastLogLines(data).map(
-    ({ node: author, text }) => `${node === undefined ? `${author}  ` : ''}${truncate(text, 300)}\n`,
+    (line) => `${node === undefined ? `${line.node}  ` : ''}${truncate(describeLine(line), 300)}\n`,
   );
   const rows = renderFacts([
     ['Expected', preflightMismatch === undefined ? null : truncate(preflightMismatch.expected, TEXT_MAX)],

@@ -5,22 +5,15 @@
  */
 
 import type { Anomaly } from '../../../checker/verdict.ts';
-import { groupBy } from '../../../history/lists.ts';
 import { endTimeOf, type Json } from '../../../history/operation.ts';
 import type { LogLine } from '../../../history/trial-records.ts';
-import { keepLowestRanked } from '../page-data/selection.ts';
 import type { TrialData } from '../trial-data.ts';
 
-/** Lines further from the anomaly than this are treated as unrelated. */
+/** How far to look before and after each time of interest. */
 const AROUND_NS = 1e9;
 
-/** Shares about `max` lines evenly among the nodes. */
-export function findLinesNearAnomaly(
-  data: TrialData,
-  { at, core, facts }: Anomaly,
-  max: number,
-  isWanted: (line: LogLine) => boolean,
-): LogLine[] {
+/** Also covers the time since the last fault began, but not the start-up, unless the anomaly came that early. */
+export function findLinesNearAnomaly(data: TrialData, { at, core, facts }: Anomaly): LogLine[] {
   const { clues = [] } = data.verdict;
   const coreIndexes = new Set(core);
   const operations = data.operations.filter(({ index }) => coreIndexes.has(index));
@@ -34,8 +27,11 @@ export function findLinesNearAnomaly(
     ...extractNodeNames(facts.detail),
   ];
   involvedNodes.push(...leaders, ...clues.flatMap((clue) => clue.nodes));
-  const distanceNs = (line: LogLine): number =>
-    times.reduce((least, time) => Math.min(least, Math.abs(line.at - time)), Infinity);
+  const startUpEnd = startUpEndOf(data);
+  const earliest = Math.min(...clues.map((clue) => clue.at), at) <= startUpEnd ? -Infinity : startUpEnd;
+  const lastFaultAt = data.faults.findLast(({ startedAt }) => startedAt <= at)?.startedAt ?? at;
+  const isNear = (line: LogLine): boolean =>
+    (line.at >= lastFaultAt && line.at <= at) || times.some((time) => Math.abs(line.at - time) <= AROUND_NS);
   // If nodes have different roles, such as an app and its database, the cause is often in a node that no client talks
   // to, so include them all. Include a client program's log too.
   const { roles, client } = data.trial.provenance;
@@ -43,15 +39,14 @@ export function findLinesNearAnomaly(
     ...(roles === undefined ? [] : data.trial.nodes),
     ...(client === undefined ? [] : ['client']),
   ]);
-  const nearbyLines = data.logs.filter(
-    (line) =>
-      (extraSources.has(line.node) || involvedNodes.includes(line.node)) &&
-      distanceNs(line) <= AROUND_NS &&
-      isWanted(line),
+  return data.logs.filter(
+    (line) => (extraSources.has(line.node) || involvedNodes.includes(line.node)) && line.at >= earliest && isNear(line),
   );
-  const byNode = groupBy(nearbyLines, ({ node }) => node);
-  return [...byNode.values()].flatMap((lines) => keepLowestRanked(lines, Math.ceil(max / byNode.size), distanceNs));
 }
+
+/** The time of the first operation or fault. What the nodes logged before it is mostly their banner. */
+export const startUpEndOf = ({ operations, faults }: TrialData): number =>
+  Math.min(operations[0]?.invokedAt ?? Infinity, faults[0]?.startedAt ?? Infinity);
 
 /** The node that became leader last. */
 function leaderAt({ nodeEvents }: TrialData, at: number): string | null {

@@ -6,7 +6,7 @@
 import { html, type Markup } from '../../escape.ts';
 import { toLineEntry } from '../../log/entries.ts';
 import { describeSilentNodes } from '../../log/silent-nodes.ts';
-import { renderCollapsed, renderCopyableCommand, renderParagraph, renderSection } from '../../parts.ts';
+import { renderCollapsed, renderCopyableCommand, renderFoldedSection, renderParagraph } from '../../parts.ts';
 import { formatCount, pluralize } from '../../wording.ts';
 import type { TrialData } from '../trial-data.ts';
 import { describeException, findLoggedExceptions } from './exceptions.ts';
@@ -19,7 +19,7 @@ const TRACE_LINES_MAX = 40;
 export function renderLogSection(data: TrialData, embeddedCount: number): Markup | null {
   const { logs, nodeEvents, logCommand } = data;
   const hint = renderParagraph(describeSilentNodes(nodeEvents, new Set(logs.map(({ node }) => node))), 'note');
-  if (logs.length === 0) return renderSection('Log', hint, 'log');
+  if (logs.length === 0) return renderFoldedSection('Log', hint, 'log');
   const exceptions = findLoggedExceptions(data);
   const others = exceptions.length - EXCEPTIONS_MAX;
   const body = [
@@ -41,7 +41,7 @@ export function renderLogSection(data: TrialData, embeddedCount: number): Markup
       ? null
       : [renderParagraph('To print the whole log:', 'note'), renderCopyableCommand(logCommand, 'print the whole log')],
   ];
-  return renderSection('Log', body, 'log');
+  return renderFoldedSection('Log', body, 'log');
 }
 
 function describeOmittedLines({ logs, verdict }: TrialData, embeddedCount: number): string {

@@ -1,7 +1,7 @@
 /**
  * Selects node log lines for a report: a few dozen to quote beside an anomaly, and as many as fit for the page's
  * searchable log. Both prefer lines that name the anomaly's key, stack traces, lines after a restart, and lines near
- * the anomaly's time.
+ * the anomaly's time. Among those, the excerpt prefers the lines that are rare in the trial.
  */
 
 import { deflateRawSync } from 'node:zlib';
@@ -10,7 +10,10 @@ import { countLeading, groupBy } from '../../../history/lists.ts';
 import { endTimeOf, type Operation } from '../../../history/operation.ts';
 import type { LogLine } from '../../../history/trial-records.ts';
 import { keysOf, LINES_AFTER_START, sortByTime } from '../../log/entries.ts';
+import { firstOf, type SimilarLines } from '../../log/excerpt-row.ts';
 import { createWordMatcher, toWireKeys } from '../../log/filter.ts';
+import { countSimilarLines, stripTimestamp, templateOf } from '../../log/repeats.ts';
+import { describeLine } from '../../log/structured.ts';
 import { selectShownCore } from '../core/selection.ts';
 import { collectScalars } from '../messages/content.ts';
 import { createDistanceMeasure, keepLowestRanked, type Selected } from '../page-data/selection.ts';
@@ -19,10 +22,12 @@ import { trialIndexesOf } from '../sentence/context.ts';
 import { staleAnswerOf } from '../sentence/stale-answer.ts';
 import type { TrialData } from '../trial-data.ts';
 import { findLoggedExceptions } from './exceptions.ts';
-import { findLinesNearAnomaly } from './nearby.ts';
+import { findLinesNearAnomaly, startUpEndOf } from './nearby.ts';
 
 /** Each reason to quote a line has its own quota, so that none crowds out another. */
-const QUOTE_LIMITS = { exceptions: 2, linesPerTrace: 14, keyLines: 14, afterRestarts: 10, nearby: 12, nearbyMin: 4 };
+const QUOTE_LIMITS = { exceptions: 2, linesPerTrace: 14, keyLines: 14, afterRestarts: 6, rare: 10, repeated: 3 };
+/** Where to look for what a node has recovered, counted from its first line after a restart. */
+const RECOVERY_LIMITS = { lines: 40, durationNs: 500e6 };
 /** Limits for the searchable log. `packedBytes` is its size after compression. */
 const PAGE_LIMITS = { lines: 20_000, forEachReason: 2000, exceptions: 20, lineChars: 2000, packedBytes: 300_000 };
 const SEARCH_TERMS_MAX = 20;
@@ -54,8 +59,14 @@ export function buildAnomalyTopic(data: TrialData, anomaly: Anomaly): AnomalyTop
   };
 }
 
-/** In order of time. */
-export function selectQuotedLines(data: TrialData, anomaly: Anomaly): LogLine[] {
+export interface QuotedLines {
+  /** In order of time. */
+  readonly lines: readonly LogLine[];
+  /** What the nodes kept repeating around the anomaly. */
+  readonly repeated: readonly SimilarLines[];
+}
+
+export function selectQuotedLines(data: TrialData, anomaly: Anomaly): QuotedLines {
   const topic = buildAnomalyTopic(data, anomaly);
   const keyLines = findKeyLines(data, topic, QUOTE_LIMITS.keyLines);
   const traces = findLoggedExceptions(data)
@@ -66,23 +77,44 @@ export function selectQuotedLines(data: TrialData, anomaly: Anomaly): LogLine[] 
     ]);
   // A line about another key is a node's usual work, and says nothing about this anomaly or about a restart.
   const namesOtherKey = createOtherKeyMatcher(data, topic);
-  const restarts = findLinesAfterRestarts(data, anomaly.violation === 'liveness' ? Infinity : anomaly.at).filter(
-    ({ line, position }) => position === 0 || !namesOtherKey(line),
+  const rankByRarity = (line: LogLine): number =>
+    countSimilarLines(data.logs, line) * TIER_WEIGHT + topic.distance(line);
+  const isBanner = createBannerMatcher(data);
+  const restarts = findLinesAfterRestarts(data, anomaly.violation === 'liveness' ? Infinity : anomaly.at);
+  const recoveries = restarts.flatMap((lines) => {
+    const candidates = lines.filter((line, position) => position === 0 || !namesOtherKey(line));
+    // A short start-up is quoted whole: "recovered 0 keys" is news, even if the first start said the same.
+    const news = candidates.length <= LINES_AFTER_START ? candidates : candidates.filter((line) => !isBanner(line));
+    return keepLowestRanked([...groupBy(news, templateOf).values()].map(firstOf), LINES_AFTER_START, rankByRarity);
+  });
+  const afterRestarts = keepLowestRanked(recoveries, QUOTE_LIMITS.afterRestarts, topic.distance);
+  const chosen = new Set([...keyLines, ...traces, ...afterRestarts]);
+  const banners = new Set(restarts.flat().filter(isBanner));
+  const nearby = findLinesNearAnomaly(data, anomaly).filter(
+    (line) => !chosen.has(line) && !banners.has(line) && (keyLines.length === 0 || !namesOtherKey(line)),
   );
-  const afterRestarts = keepLowestRanked(
-    restarts,
-    QUOTE_LIMITS.afterRestarts,
-    (entry) => entry.position * TIER_WEIGHT + topic.distance(entry.line),
-  );
-  const nearbyQuota = Math.max(QUOTE_LIMITS.nearbyMin, QUOTE_LIMITS.nearby - keyLines.length - traces.length);
-  const nearby = findLinesNearAnomaly(
-    data,
-    anomaly,
-    nearbyQuota,
-    (line) => keyLines.length === 0 || !namesOtherKey(line),
-  );
-  const chosen = new Set([...keyLines, ...traces, ...afterRestarts.map(({ line }) => line), ...nearby]);
-  return sortByTime(data.logs.filter((line) => chosen.has(line)));
+  const groups = [...groupBy(nearby, templateOf).values()];
+  const rare = groups.filter((lines) => !isRoutine(data, lines)).flat();
+  for (const line of keepLowestRanked(rare, QUOTE_LIMITS.rare, rankByRarity)) chosen.add(line);
+  const routine = groups.filter((lines) => isRoutine(data, lines));
+  return {
+    lines: sortByTime(data.logs.filter((line) => chosen.has(line))),
+    repeated: keepLowestRanked(routine, QUOTE_LIMITS.repeated, (lines) => rankByRarity(firstOf(lines))),
+  };
+}
+
+/** Whether a node logged several of these lines, and the trial has more of their kind than it has nodes. */
+function isRoutine({ logs, trial }: TrialData, lines: SimilarLines): boolean {
+  const authors = new Set(lines.map(({ node }) => node));
+  return lines.length > authors.size && countSimilarLines(logs, firstOf(lines)) > trial.nodes.length;
+}
+
+/** Matches the lines that say what a node said at its first start, apart from the time and the process id. */
+function createBannerMatcher(data: TrialData): (line: LogLine) => boolean {
+  const contentOf = (line: LogLine): string => stripTimestamp(describeLine(line)).replace(/\bpid\W+\d+/i, '');
+  const startUpEnd = startUpEndOf(data);
+  const banner = new Set(data.logs.filter(({ at }) => at < startUpEnd).map(contentOf));
+  return (line) => banner.has(contentOf(line));
 }
 
 /** The lines for the page's searchable log, in order of time. */
@@ -99,7 +131,7 @@ export function selectLogs(data: TrialData): Selected<LogLine> {
   const tiers = [
     topic === undefined ? [] : findKeyLines({ ...data, logs: keyLines }, topic, QUOTE_LIMITS.keyLines),
     keepNearest(traces.flatMap(({ lines }) => lines)),
-    keepNearest(findLinesAfterRestarts(data, Infinity).map(({ line }) => line)),
+    keepNearest(findLinesAfterRestarts(data, Infinity).flatMap((lines) => lines.slice(0, LINES_AFTER_START))),
     keyLines,
     keepNearest(logs.filter(({ level }) => level === 'warn' || level === 'error')),
   ].map((lines) => new Set(lines));
@@ -136,15 +168,16 @@ function createOtherKeyMatcher({ operations }: TrialData, { keys }: AnomalyTopic
   return ({ text }) => (text.match(/[a-z][\w-]*/gi) ?? []).some((word) => others.has(word));
 }
 
-/** Finds each node's first lines after each restart. `position` counts from 0 after each. */
-function findLinesAfterRestarts({ logs, nodeEvents }: TrialData, until: number): { line: LogLine; position: number }[] {
+/** Finds a node's first lines, for each restart. */
+function findLinesAfterRestarts({ logs, nodeEvents }: TrialData, until: number): LogLine[][] {
   const linesByNode = groupBy(logs, ({ node }) => node);
   const starts = nodeEvents.filter(({ kind, at }) => kind === 'started' && at <= until);
   return [...groupBy(starts, ({ node }) => node)].flatMap(([node, nodeStarts]) =>
-    nodeStarts.slice(1).flatMap(({ at }) => {
+    nodeStarts.slice(1).map(({ at }) => {
       const lines = linesByNode.get(node) ?? [];
       const first = countLeading(lines, (line) => line.at < at);
-      return lines.slice(first, first + LINES_AFTER_START).map((line, position) => ({ line, position }));
+      const end = (lines[first]?.at ?? at) + RECOVERY_LIMITS.durationNs;
+      return lines.slice(first, first + RECOVERY_LIMITS.lines).filter((line) => line.at <= end);
     }),
   );
 }

@@ -5,6 +5,7 @@
 
 import type { MessageRecord } from '../../../history/trial-records.ts';
 import { html, type Markup } from '../../escape.ts';
+import { describeLine } from '../../log/structured.ts';
 import { formatDuration } from '../../times.ts';
 import { capitalize, describeRequest, formatClient, formatOperationLabel, truncate } from '../../wording.ts';
 import { faultNameOf, findFaultsDuring, showsNoEffect } from '../faults/describe.ts';
@@ -88,11 +89,11 @@ export function buildDiagramRows(
   const logs = keepLowestRanked(relevantLines.reverse(), contextRowsMax, distance)
     .reverse()
     .map(
-      ({ at, node, text }): DiagramRow => ({
+      (line): DiagramRow => ({
         kind: 'log',
-        at,
-        nodes: [node],
-        caption: html`${node} logs: <code>${truncate(text, TEXT_MAX)}</code>`,
+        at: line.at,
+        nodes: [line.node],
+        caption: html`${line.node} logs: <code>${truncate(describeLine(line), TEXT_MAX)}</code>`,
       }),
     );
   const undelivered = mainRows.filter(({ message }) => message?.arrivedAt === null);
@@ -169,8 +170,10 @@ export function buildClientRows({ operations, at: end }: DiagramFocus): DiagramR
 }
 
 export function buildStateRows(spans: readonly NodeSpan[]): DiagramRow[] {
-  return spans.flatMap((span, position): DiagramRow[] => {
-    const change = describeStateChange(spans[position - 1] ?? span, span);
+  // A leader whose role is unknown between two polls has not been seen to step down.
+  const known = spans.filter(({ isChanging }) => !isChanging);
+  return known.flatMap((span, position): DiagramRow[] => {
+    const change = describeStateChange(known[position - 1] ?? span, span);
     const caption = html`<b>${span.node} ${change}</b>${renderTerm(span.term)}`;
     return change === null ? [] : [{ kind: 'state', at: span.from, nodes: [span.node], caption }];
   });

@@ -92,7 +92,7 @@ describe('the log of a trial', () => {
     ).toBe(kept);
   });
 
-  it('quotes the named node and the leader of that time in equal shares', async () => {
+  it('quotes the named node and the leader of that time', async () => {
     const data = await trialWith({
       nodeEvents: [status(1, 'n3', 'leader', 1), status(2, 'n2', 'leader', 2), status(9, 'n3', 'leader', 3)],
       logs: [
@@ -102,9 +102,11 @@ describe('the log of a trial', () => {
         logLine(5, 'n3', 'bystander'),
       ],
     });
-    expect(
-      findLinesNearAnomaly(data, anomaly(5, { facts: { nodes: ['n1'] } }), 2, () => true).map(({ text }) => text),
-    ).toEqual(['leader', 'nearest']);
+    expect(findLinesNearAnomaly(data, anomaly(5, { facts: { nodes: ['n1'] } })).map(({ text }) => text)).toEqual([
+      'leader',
+      'further',
+      'nearest',
+    ]);
   });
 });
 

@@ -5,6 +5,7 @@ import type { LogLine, NodeEvent } from '../../../history/trial-records.ts';
 import { mergeFaultLabels } from '../../../reports/browser/timeline/fault-labels.ts';
 import { sortByTime } from '../../../reports/log/entries.ts';
 import { createWordMatcher } from '../../../reports/log/filter.ts';
+import { renderLogExcerpt } from '../../../reports/trial/log/quote.ts';
 import { renderLogSection } from '../../../reports/trial/log/section.ts';
 import { selectLogs, selectQuotedLines } from '../../../reports/trial/log/selection.ts';
 import { renderReport } from '../../../reports/trial/report.ts';
@@ -46,10 +47,30 @@ it('an anomaly is shown with nearby log lines from the nodes involved', () => {
     line(at, 'somebody else', 'n99'),
     ...many(50, () => 'chatter'),
   ];
-  expect(textsOf(selectQuotedLines({ ...data, nodeEvents: [], logs }, anomaly))).toEqual([
-    'acknowledged',
-    ...Array(11).fill('chatter'),
+  const { lines, repeated } = selectQuotedLines({ ...data, nodeEvents: [], logs }, anomaly);
+  expect(textsOf(lines)).toEqual(['acknowledged']);
+  expect(repeated.map(textsOf)).toEqual([Array(50).fill('chatter')]);
+});
+
+it('tells of a lost leadership before the connection resets that preceded it, and keeps the raw line', () => {
+  const zap = (msg: string, peer = 0) => JSON.stringify({ level: 'warn', msg, peer });
+  const resets = many(30, (peer) => zap('connection reset', peer));
+  const { markup } = renderLogExcerpt(
+    { ...data, nodeEvents: [], logs: [...resets, line(at + 5e8, zap('stepped down'))] },
+    anomaly,
+  )!;
+  expect(markup.match(/\[warn\].*?(?=<\/small>)/g)).toEqual([
+    '[warn] stepped down  <small>peer=0',
+    '[warn] connection reset  <small>(30 such lines)',
   ]);
+  expect(markup).toContain('&quot;msg&quot;:&quot;stepped down&quot;');
+});
+
+it('after a restart, quotes what differs from the banner of the first start', () => {
+  const startUp = (at: number, clock: string, keys: number) =>
+    ['Welcome', 'version 7', 'configured', `loaded ${keys} keys`, 'ready'].map((text) => line(at, `${clock} ${text}`));
+  const logged = logging(startUp(-1, '10:00:00', 0), startUp(2e9, '10:00:02', 19));
+  expect(textsOf(selectQuotedLines(logged, anomaly).lines)).toEqual(['10:00:02 loaded 19 keys']);
 });
 
 it('quotes the key, restarts and stack traces, however far away, in place of lines about other keys', () => {
@@ -61,7 +82,7 @@ it('quotes the key, restarts and stack traces, however far away, in place of lin
         many(50, () => `stored ${other}`),
       ),
       anomaly,
-    ),
+    ).lines,
   ).toEqual(TELLING);
 });
 
