@@ -6,7 +6,6 @@
  * have been rebuilt, and the environment in which that repeats the record.
  */
 
-import inspector from 'node:inspector';
 import { serveTasks } from '../../runtime/process/serve-tasks.ts';
 import { InputError } from '../../trial/input-error.ts';
 import { type SimulatedTrial, simulateTrial } from '../../trial/simulate.ts';
@@ -30,8 +29,6 @@ async function replay(task: DebugTask, emit: (notice: DebugNotice) => void): Pro
   });
   const { inherited } = rehearsal;
   const debugged = await simulateTrial(spec, { debug, ...(inherited && { inherited }) });
-  // Otherwise the process would wait at its exit until the debugger disconnects.
-  inspector.close();
   if (!hasStopped)
     throw new InputError('--debug: the replay ended before a node reached the stop; name an earlier event');
   return summarize(debugged);

@@ -54,6 +54,8 @@ export async function replayUnderDebugger(
     if (notice.kind === 'gdb') tracerFolder = dirname(notice.socket);
     onNotice(notice);
   });
+  // Node would not exit while a debugger is still connected to its inspector.
+  child.stop(0);
   await child.close();
   // Once the child is gone, its tracer kills the nodes and then removes its folder.
   for (let ms = 0; ms < CLEAN_UP_MS_MAX && existsSync(tracerFolder); ms += POLL_MS) await sleep(POLL_MS);

@@ -8,7 +8,8 @@ import { RECORDED_END, startProgram, startStoppedReplay } from './stopped-replay
 it("repro --debug breaks in a defined node's handler, and ends with the recorded trace", async () => {
   const folder = scratchDirectory();
   copyFileSync(new URL('../../../../examples/my-node.js', import.meta.url), join(folder, 'my-node.js'));
-  const flags = '--system ./my-node.js --set acknowledge=early --world simulator --faults kill --rate 50 --seed 1';
+  const flags =
+    '--system ./my-node.js --set acknowledge=early --world simulator --faults kill --rate 20 --time 8s --seed 1';
   expect(await ordealIn(folder, 'run', ...flags.split(' '))).toMatchObject({ code: 1 });
   const replay = await startStoppedReplay(folder);
   expect(replay.command).toMatch(/^node inspect 127\.0\.0\.1:\d+$/);
