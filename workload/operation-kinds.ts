@@ -1,7 +1,4 @@
-/** What a trial needs to know about an operation, whatever the workload. */
-
-import { shortJson } from '../checker/models/history-model.ts';
-import type { Invocation, Json } from '../history/operation.ts';
+import type { Invocation } from '../history/operation.ts';
 import { isReadOnly } from '../history/operation-names.ts';
 import type { WorkloadMicroOp } from './transactions.ts';
 
@@ -30,10 +27,4 @@ export function operationKindOf(invocation: Invocation): string {
 
 export function keysOf(invocation: Invocation): readonly (string | null)[] {
   return invocation.f === 'txn' ? microOpsOf(invocation).map(([, key]) => key) : [invocation.key];
-}
-
-/** The operation as a call of the client's method: `write("k1", 3)`. */
-export function formatClientCall({ f, key, value }: Invocation): string {
-  const values: readonly Json[] = f === 'cas' && Array.isArray(value) ? value : value === null ? [] : [value];
-  return `${f}(${(key === null ? values : [key, ...values]).map(shortJson).join(', ')})`;
 }

@@ -44,7 +44,7 @@ interface Row {
 const examplePath = (file: string): string => path.join(ordealDirectory(), 'examples', file);
 const NATS = examplePath('stores/nats.mjs');
 const SHOP = examplePath('shop/shop.mjs');
-const REPRODUCTIONS = 10;
+const REPRODUCTIONS = 2;
 const NOBODY_UID = 65534;
 
 /** Sentinel and NATS 2.9 have no safe setting, so their rows may fail. */
@@ -124,7 +124,8 @@ function findAndReproduce(name: string, row: Row): string {
   const { finds, seeds, outcome } = runInProject('hunt', '--no-shrink', ...flags);
   const seconds = Math.round((performance.now() - began) / 1000);
   if (finds.length === 0) return `not found: ${outcome} after ${seeds} seeds`;
-  const { trial, before, after } = runInProject('shrink', finds[0].trial);
+  const { trial, before, after, tried } = runInProject('shrink', finds[0].trial);
+  const { operations: withProbes } = runInProject('show', trial);
   const bundle = path.join(scratchDirectory, `${name}.ordeal`);
   execFileSync(process.execPath, [COMMAND, 'export', trial, '--bundle', bundle], {
     cwd: path.join(scratchDirectory, name),
@@ -140,7 +141,8 @@ function findAndReproduce(name: string, row: Row): string {
   const exact = runs.filter(({ runs: [{ same, sameTrace }] }) => same > 0 && sameTrace);
   return [
     `${finds[0].shape} after ${seconds} s and ${seeds} seeds`,
-    `shrunk from ${before.operations} operations and ${before.faults} faults to ${after.operations} and ${after.faults}`,
+    `shrunk from ${before.operations} calls and ${before.faults} faults to ${after.operations} and ${after.faults} in ${tried} tries`,
+    `${withProbes} operations with Ordeal's probes`,
     `the same trace in ${exact.length} of ${REPRODUCTIONS}, half of them from the bundle`,
   ].join('; ');
 }

@@ -4,17 +4,17 @@
  * those in the proof appear.
  */
 
+import { formatClientCall } from '../../checker/explain/client-call.ts';
 import { endTimeOf, type Operation } from '../../history/operation.ts';
 import { returnsFoundValue } from '../../history/operation-names.ts';
 import { escapeToOneLine } from '../../runtime/escape-invisible.ts';
-import { formatClientCall } from '../../workload/operation-kinds.ts';
-import { fieldOf, numberFieldOf } from '../json-field.ts';
+import { fieldOf } from '../json-field.ts';
 import { describeTrialSystem } from '../tested-system.ts';
 import { formatTime } from '../times.ts';
 import { formatClient, joinWithAnd, pluralize, truncate } from '../wording.ts';
-import { describeCrashPoint, strikeTimeOf } from './faults/crash-points.ts';
-import { type FaultPeriod, faultPeriodsOf } from './faults/periods.ts';
-import { rankAnomalies } from './primary-anomaly.ts';
+import { describeCrashMoment } from './faults/crash-points.ts';
+import { type FaultPeriod, faultPeriodsOf, isStall } from './faults/periods.ts';
+import { isScriptedCall, rankAnomalies } from './primary-anomaly.ts';
 import type { TrialData } from './trial-data.ts';
 
 interface TimedStep {
@@ -34,10 +34,9 @@ const STOP_VERBS: { readonly [kind: string]: readonly [begin: string, end: strin
 
 /** One line for each step. Empty if the trial has no script. */
 export function formatScriptSteps(data: TrialData): string[] {
-  const { firstScripted, ran = 0 } = data.verdict.coverage?.load ?? {};
-  if (firstScripted === undefined) return [];
+  if (data.verdict.coverage?.load?.firstScripted === undefined) return [];
   const [anomaly] = rankAnomalies(data);
-  const isScripted = ({ index }: Operation): boolean => index >= firstScripted && index < firstScripted + ran;
+  const isScripted = ({ index }: Operation): boolean => isScriptedCall(data, index);
   const calls = data.operations
     .filter((operation) => isScripted(operation) || anomaly?.core.includes(operation.index))
     .map((operation) => ({
@@ -48,7 +47,6 @@ export function formatScriptSteps(data: TrialData): string[] {
   const steps: (TimedStep & { readonly note?: string })[] = [
     { at: 0, text: `start ${describeTrialSystem(data.trial)} with ${pluralize(data.trial.nodes.length, 'node')}` },
     ...calls,
-    ...listStalls(data),
     ...faultPeriodsOf(data).flatMap((period) => describeFault(period, data)),
     ...(anomaly && finding ? [{ at: anomaly.at, text: truncate(finding, 200), note: '  ← wrong' }] : []),
   ].sort((a, b) => a.at - b.at);
@@ -64,7 +62,7 @@ export function formatScriptSteps(data: TrialData): string[] {
 }
 
 function describeCall(operation: Operation): TimedStep {
-  const text = `${formatClient(operation)} to ${operation.node}: ${formatClientCall(operation)} ${describeAnswer(operation)}`;
+  const text = `${formatClient(operation)} to ${operation.node}: ${formatClientCall(operation, JSON.stringify)} ${describeAnswer(operation)}`;
   return { at: operation.invokedAt, text, ...(operation.outcome === 'ok' && { answeredAt: endTimeOf(operation) }) };
 }
 
@@ -75,22 +73,15 @@ function describeAnswer({ f, outcome, result, error }: Operation): string {
   return hasResult ? `returns ${truncate(JSON.stringify(result), ANSWER_CHARACTERS_MAX)}` : 'succeeds';
 }
 
-/** A power cut may first stall the syncs of its nodes. */
-function listStalls({ faults }: TrialData): TimedStep[] {
-  return faults
-    .filter((fault) => fault.kind === 'power' && strikeTimeOf(fault) === null)
-    .filter(({ asked }) => numberFieldOf(fieldOf(asked, 'drawn'), 'holdNs'))
-    .map(({ startedAt, targets }) => ({ at: startedAt, text: `stall the syncs of ${joinWithAnd(targets)}` }));
-}
-
 function describeFault(period: FaultPeriod, data: TrialData): TimedStep[] {
   const { kind, targets, words, startedAt, endedAt } = period;
   if (targets.length === 0 && !period.bit) return [];
+  if (isStall(period)) return [{ at: startedAt, text: `stall the syncs of ${joinWithAnd(targets.toSorted())}` }];
   const [begin, end] = STOP_VERBS[kind]?.map((verb) => `${verb} ${joinWithAnd(targets.toSorted())}`) ?? [];
   const leaders = data.trial.nodes.length > 1 ? [fieldOf(period.asked, 'leaders') ?? []].flat().map(String) : [];
-  const details = [describeCrashPoint(period, data), leaders.length > 0 && `leader: ${joinWithAnd(leaders)}`];
+  const action = [begin ?? `begin the ${words}`, describeCrashMoment(period, data)].filter(Boolean).join(' ');
   return [
-    { at: startedAt, text: [begin ?? `begin the ${words}`, ...details].filter(Boolean).join('; ') },
+    { at: startedAt, text: leaders.length > 0 ? `${action}; leader: ${joinWithAnd(leaders)}` : action },
     ...(endedAt === null ? [] : [{ at: endedAt, text: end ?? `end the ${words}` }]),
   ];
 }

@@ -113,6 +113,7 @@ describe('deletes', () => {
   it('are not counted as the loss of a write, and hide none that came later', () => {
     const evidence = {
       endsWithFinalReads: true,
+      isAfterFaults: () => true,
       areFromLeaderOrMajority: () => true,
       isMissingAfterRestart: () => false,
     };

@@ -9,12 +9,13 @@
  */
 
 import { isDeepStrictEqual } from 'node:util';
+import { formatClientCall } from '../../checker/explain/client-call.ts';
 import { shortJson } from '../../checker/models/history-model.ts';
 import { modelTraits } from '../../checker/models/registry.ts';
 import type { PreflightMismatch } from '../../checker/verdict.ts';
 import type { Json } from '../../history/operation.ts';
 import { MS } from '../../history/time-units.ts';
-import { formatClientCall, operationKindOf } from '../../workload/operation-kinds.ts';
+import { operationKindOf } from '../../workload/operation-kinds.ts';
 import type { NodeId } from '../../world/world.ts';
 import { modelOf, systemOf } from '../spec/definitions.ts';
 import { trialTraits } from '../spec/traits.ts';

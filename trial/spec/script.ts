@@ -1,8 +1,8 @@
 /** Completes and checks a spec that has a script: literal calls in place of a workload's drawn ones. */
 
+import { formatClientCall } from '../../checker/explain/client-call.ts';
 import { ReasonError } from '../../history/reasons/reason.ts';
 import { MS } from '../../history/time-units.ts';
-import { formatClientCall } from '../../workload/operation-kinds.ts';
 import { ScriptRules, whyNotScriptable } from '../../workload/script/rules.ts';
 import type { ScriptCall } from '../../workload/script/script.ts';
 import { describeUnknownName, InputError } from '../input-error.ts';

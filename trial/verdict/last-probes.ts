@@ -4,12 +4,13 @@
  * gone, and a lock may repeat a token.
  */
 
+import { formatClientCall } from '../../checker/explain/client-call.ts';
 import { judge } from '../../checker/judge.ts';
 import { shortJson } from '../../checker/models/history-model.ts';
 import type { Anomaly, Verdict } from '../../checker/verdict.ts';
 import type { Operation } from '../../history/operation.ts';
 import { buildVerdictReasons, hasReason, reasonsOf } from '../../history/reasons/reason.ts';
-import { formatClientCall, isReadOnlyOperation } from '../../workload/operation-kinds.ts';
+import { isReadOnlyOperation } from '../../workload/operation-kinds.ts';
 import type { CompleteSpec } from '../spec/schema.ts';
 import { buildUnfinishedJudgeOptions } from './judging.ts';
 

@@ -3,12 +3,13 @@
  * is a liveness anomaly, or only a doubt if the store may be right.
  */
 
+import { formatClientCall } from '../../checker/explain/client-call.ts';
 import type { Anomaly } from '../../checker/verdict.ts';
 import { changesState, dependsOnState } from '../../history/operation-names.ts';
 import { because, type Reason } from '../../history/reasons/reason.ts';
 import { joinWithAnd } from '../../reports/wording.ts';
 import { escapeToOneLine } from '../../runtime/escape-invisible.ts';
-import { formatClientCall, operationKindOf } from '../../workload/operation-kinds.ts';
+import { operationKindOf } from '../../workload/operation-kinds.ts';
 import type { DriveResult } from '../phases/driver.ts';
 import type { AnsweredCall } from '../phases/probe.ts';
 import { systemOf, workloadOf } from '../spec/definitions.ts';

@@ -7,10 +7,11 @@
  */
 
 import { isDeepStrictEqual } from 'node:util';
-import type { Invocation, Json } from '../../history/operation.ts';
+import { formatClientCall } from '../../checker/explain/client-call.ts';
+import { type Invocation, isRecord, type Json } from '../../history/operation.ts';
 import { below, draws } from '../../seed/draw.ts';
 import { isKeptKey } from '../kept-leases.ts';
-import { formatClientCall, microOpsOf } from '../operation-kinds.ts';
+import { microOpsOf } from '../operation-kinds.ts';
 import { invocationOf } from '../run.ts';
 import type { WorkloadTraits } from '../traits.ts';
 import type { Turn, Workload } from '../workload.ts';
@@ -18,8 +19,8 @@ import { listGeneratedKeys, listNumbers, type ScriptCall } from './script.ts';
 
 type ScriptedWorkload = Pick<Workload, 'name' | 'next'> & { readonly traits: WorkloadTraits };
 
-/** Enough to draw each of the bank's 280 transfers. */
-const DRAWS_MAX = 5000;
+/** A call may be rare if it is a user's, or has several arguments: the bank draws 280 different transfers. */
+const DRAWS_MAX = { common: 500, rare: 5000 };
 const EXAMPLES = 200;
 /** Stands for a number that the call does not contain. */
 const FOREIGN_NUMBER = Number.MAX_SAFE_INTEGER - 1234;
@@ -148,7 +149,8 @@ export class ScriptRules {
       });
       return this.#splitIntoParts(invocationOf(generated)).some((part) => isDeepStrictEqual(part, call)) ? used : null;
     };
-    for (let sample = 0; sample < DRAWS_MAX; sample++) {
+    const drawsMax = traits.hasOwnRules || isRecord(call.value) ? DRAWS_MAX.rare : DRAWS_MAX.common;
+    for (let sample = 0; sample < drawsMax; sample++) {
       // Some workloads make a value unique with the client's count. The others must not use up a count.
       const used = generateOnce(sample, false) ?? generateOnce(sample, true);
       if (used !== null) return used;

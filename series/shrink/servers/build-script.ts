@@ -4,7 +4,9 @@ import { MS } from '../../../history/time-units.ts';
 import type { ScheduledFault } from '../../../nemesis/scheduling/schedule.ts';
 import { workloadOf } from '../../../trial/spec/definitions.ts';
 import type { CompleteSpec } from '../../../trial/spec/schema.ts';
+import { clientNodesOf } from '../../../trial/spec/spec.ts';
 import { ScriptRules } from '../../../workload/script/rules.ts';
+import { varySpec } from '../../repro/varied-spec.ts';
 import { withSchedule } from '../processes/candidates.ts';
 import type { FrozenCall, FrozenFault } from './freeze.ts';
 
@@ -13,6 +15,7 @@ const CRASH_POINT_REACH_NS = 150 * MS;
 const TIME_MIN_MS = 100;
 /** Small enough to keep the order of the steps and the store's timers, and no multiple of a usual clock tick. */
 const SHIFT_NS = 137_000;
+const HEAD_START_NS = 20 * MS;
 
 /** Leaves out the calls that would now break the workload's rules, such as a release whose acquire is gone. */
 export function buildScript(
@@ -39,8 +42,35 @@ export function moveStart(fault: ScheduledFault, at: number): ScheduledFault {
   return { ...fault, at, durationNs: Math.max(0, fault.at + fault.durationNs - at) };
 }
 
-/** The simulator's draws depend on the time. So a small shift gives another execution, with the same first leader. */
-export function shiftScript(spec: CompleteSpec, times: number): CompleteSpec {
-  const shift = <Step extends { at: number }>(step: Step): Step => ({ ...step, at: step.at + times * SHIFT_NS });
-  return { ...spec, script: spec.script?.map(shift), schedule: spec.schedule.map(shift) };
+/**
+ * Gives each call to the first idle client of its node, whose connection the preflight has warmed up. Calls keep their
+ * clients if any has a text as its value, because that names its client.
+ */
+export function useFewerClients(spec: CompleteSpec, calls: readonly FrozenCall[]): readonly FrozenCall[] {
+  if (workloadOf(spec).traits.hasOwnRules || calls.some(({ call }) => typeof call.value === 'string')) return calls;
+  const nodes = clientNodesOf(spec);
+  const busyUntil = new Map<number, number>();
+  return calls.map((frozen) => {
+    let client = nodes.indexOf(frozen.call.node);
+    while ((busyUntil.get(client) ?? -1) > frozen.call.at) client += nodes.length;
+    busyUntil.set(client, frozen.endNs);
+    return client < spec.clients ? { ...frozen, call: { ...frozen.call, client } } : frozen;
+  });
 }
+
+/**
+ * The simulator's draws depend on the time, so a small shift gives another execution with the same first leader. Later
+ * variations give the calls a head start on the faults, because their connections may now be cold. A crash point waits
+ * for its call anyway, but may need a slow disk write, so it gets other seeds instead.
+ */
+export function varyScript(spec: CompleteSpec, variation: number): CompleteSpec {
+  if (variation > 1 && hasCrashPoint(spec)) return varySpec(spec, variation);
+  const delayNs = SHIFT_NS + (variation - 1) * HEAD_START_NS;
+  return {
+    ...spec,
+    script: spec.script?.map((call) => ({ ...call, at: call.at + SHIFT_NS })),
+    schedule: spec.schedule.map((fault) => ({ ...fault, at: fault.at + delayNs })),
+  };
+}
+
+const hasCrashPoint = ({ schedule }: CompleteSpec): boolean => schedule.some(({ asked }) => Object(asked).point);

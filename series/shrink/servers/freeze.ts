@@ -67,7 +67,9 @@ export function freezeRun(spec: CompleteSpec, run: SimulatedTrial): FrozenRun | 
   const [symptom] = listSymptoms(verdict.anomalies);
   const proofs = verdict.anomalies
     .filter((anomaly) => listSymptoms([anomaly])[0] === symptom)
-    .map((anomaly) => freezeProof(anomaly, recording.operations, drive));
+    .map((anomaly) =>
+      anomaly.shape === 'no-progress' ? locateOutage(run, drive) : freezeProof(anomaly, recording.operations, drive),
+    );
   // A proof that rests on a probe alone would leave the reader no call to follow.
   const costOf = ({ positions }: FrozenProof): number => positions.length || Number.MAX_SAFE_INTEGER;
   return {
@@ -119,6 +121,17 @@ function freezeFault(record: FaultRecord, { schedule }: CompleteSpec, drive: Dri
   };
   const struckAt = numberFieldOf(asked, 'struckAt') ?? startedAt + stallNs;
   return { fault, index, struckNs: Math.round(struckAt - drive.mainBeganAt) };
+}
+
+/** An outage is reported only after the recovery time. It began with the fault that followed the last change. */
+function locateOutage({ recording, faults }: SimulatedTrial, drive: DriveResult): FrozenProof {
+  const { mainBeganAt, mainEndedAt } = drive;
+  const lastChange = selectMainPhase(recording.operations, drive).findLast(
+    (operation) => operation.outcome === 'ok' && !isReadOnlyOperation(operation),
+  );
+  const from = lastChange?.invokedAt ?? mainBeganAt;
+  const to = faults.find(({ endedAt }) => endedAt === null || endedAt > from)?.endedAt ?? mainEndedAt;
+  return { positions: [], keys: [], fromNs: from - mainBeganAt, toNs: to - mainBeganAt };
 }
 
 function freezeProof({ core, at }: Anomaly, operations: readonly Operation[], drive: DriveResult): FrozenProof {

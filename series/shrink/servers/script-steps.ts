@@ -6,18 +6,19 @@
 import { MS } from '../../../history/time-units.ts';
 import type { CompleteSpec } from '../../../trial/spec/schema.ts';
 import { isReadOnlyOperation, keysOf } from '../../../workload/operation-kinds.ts';
-import { aimCrashPoint, buildScript } from './build-script.ts';
+import { aimCrashPoint, buildScript, useFewerClients } from './build-script.ts';
 import { hasDistinctiveValues, withDistinctiveValues } from './distinctive-values.ts';
 import type { FrozenCall, FrozenFault, FrozenProof } from './freeze.ts';
 import { MILDER_FAULTS } from './milder-faults.ts';
 import type { FailingRun, ShrinkStep } from './step.ts';
 
-export const FIRST_SCRIPT: ShrinkStep = { name: 'a script', propose: proposeFirstScripts, variations: 1, trials: 18 };
+export const FIRST_SCRIPT: ShrinkStep = { name: 'a script', propose: proposeFirstScripts, variations: 2, trials: 24 };
 
 const FEWER_FAULTS: ShrinkStep = { name: 'fewer faults', propose: proposeFewerFaults, variations: 0, trials: 10 };
 
 export const SCRIPT_STEPS: readonly ShrinkStep[] = [
   FEWER_FAULTS,
+  { name: 'the end of the proof', propose: proposeEndOfProof, variations: 5, trials: 6 },
   { name: 'fewer calls', propose: proposeFewerCalls, variations: 0, trials: 30 },
   FEWER_FAULTS,
   ...MILDER_FAULTS,
@@ -27,7 +28,7 @@ export const SCRIPT_STEPS: readonly ShrinkStep[] = [
 /** A fault lasts this much longer than the proof, in case an answer now comes later. */
 const SLACK_NS = 50 * MS;
 /** A proof of at most this many calls stays whole, even if the final reads could replace one of them. */
-const SMALL_PROOF = 4;
+const SMALL_PROOF = 3;
 
 const selectProofCalls = (calls: readonly FrozenCall[], { positions }: FrozenProof): FrozenCall[] =>
   calls.filter((_, position) => positions.includes(position));
@@ -66,9 +67,13 @@ function* proposeFirstScripts(failing: FailingRun): Iterable<CompleteSpec> {
   if (spec.script !== undefined) return;
   const earlier = selectEarlierFaults(faults, proof);
   const isOnProofKey = ({ call }: FrozenCall): boolean => keysOf(call).some((key) => proof.keys.includes(key));
-  const guesses: (readonly [FrozenCall[], FrozenFault[]])[] = [
-    [selectProofCalls(calls, proof), selectNearFaults(faults, proof)],
-    [selectProofCalls(calls, proof), earlier],
+  // Without a proof, suspect the last change before each fault, and before the failure.
+  const lastChanges = [...earlier.map(({ struckNs }) => struckNs), proof.toNs].map((ns) =>
+    calls.findLast(({ call, mayHaveChanged }) => mayHaveChanged && call.at < ns),
+  );
+  const guesses: (readonly [readonly FrozenCall[], FrozenFault[]])[] = [
+    [useFewerClients(spec, selectProofCalls(calls, proof)), selectNearFaults(faults, proof)],
+    [selectCalls(failing, (frozen) => proof.positions.length === 0 && lastChanges.includes(frozen)), earlier],
     [selectCalls(failing, (frozen) => frozen.mayHaveChanged && isOnProofKey(frozen)), earlier],
     ...proofs.slice(1).map((other) => [selectProofCalls(calls, other), selectNearFaults(faults, other)] as const),
     // A read may matter too: it can fill a cache.
@@ -82,7 +87,7 @@ function* proposeFirstScripts(failing: FailingRun): Iterable<CompleteSpec> {
     [selectCalls(failing, ({ mayHaveChanged }) => mayHaveChanged), earlier],
   ];
   for (const [keptCalls, keptFaults] of guesses)
-    yield withDistinctiveValues(buildAimedScript(spec, keptCalls, keptFaults));
+    yield withDistinctiveValues(buildAimedScript({ ...spec, deletes: false }, keptCalls, keptFaults));
   // The run as it was, with its values and crash points.
   yield buildScript(
     spec,
@@ -101,6 +106,14 @@ function* proposeFewerFaults({ spec, calls, faults, proof }: FailingRun): Iterab
         calls,
         kept.map(({ fault }) => fault),
       );
+}
+
+/** A longer proof often begins with calls that only set up an old value. Its last change and what follows may do. */
+function proposeEndOfProof({ spec, calls, faults, proof }: FailingRun): CompleteSpec[] {
+  const proofCalls = selectProofCalls(calls, proof);
+  const lastChange = proofCalls.findLastIndex(({ mayHaveChanged }) => mayHaveChanged);
+  if (calls.length <= SMALL_PROOF || lastChange < 0 || proofCalls.length - lastChange > SMALL_PROOF) return [];
+  return [buildAimedScript(spec, useFewerClients(spec, proofCalls.slice(lastChange)), faults)];
 }
 
 /** Delta debugging: without all calls beside the proof, then without each half of them, each quarter, and so on. */

@@ -13,7 +13,7 @@ import type { FailureRate } from '../../repro/certainty.ts';
 import { buildNeighbourSpec } from '../../repro/neighbours.ts';
 import { varySpec } from '../../repro/varied-spec.ts';
 import type { TrialSummary } from '../../summary.ts';
-import { shiftScript } from './build-script.ts';
+import { varyScript } from './build-script.ts';
 import { LOAD_STEPS } from './load-steps.ts';
 import { FIRST_SCRIPT, SCRIPT_STEPS } from './script-steps.ts';
 import type { ShrinkStep } from './step.ts';
@@ -65,7 +65,8 @@ function* listCandidates(
     if (seen.has(text)) continue;
     seen.add(text);
     yield candidate;
-    const vary = candidate.script === undefined ? varySpec : shiftScript;
+    if (candidate.script?.length === 0) continue;
+    const vary = candidate.script === undefined ? varySpec : varyScript;
     for (let variation = 1; variation <= step.variations; variation++) yield vary(candidate, variation);
   }
 }

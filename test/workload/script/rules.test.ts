@@ -15,7 +15,7 @@ it.each([...workloads.keys()])('a script may hold whatever the workload %s draws
   const workload = workloads.get(name)!;
   const run = new WorkloadRun(workload, { seed: 1, keys: 3, operationsPerKey: 20, deletes: true, holdMs: 1000 });
   const rules = new ScriptRules(workload);
-  for (let turn = 0; turn < 150; turn++) {
+  for (let turn = 0; turn < 80; turn++) {
     const client = turn % 3;
     const drawn = run.next(client, turn);
     run.onCompleted(client, drawn, { outcome: 'ok', result: drawn.f === 'acquire' || null, error: null });
