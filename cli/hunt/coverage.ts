@@ -3,7 +3,7 @@
 import { pluralize } from '../../reports/wording.ts';
 import type { Hunt } from '../../series/hunt/hunt.ts';
 import { computeStandardCoverage } from '../../series/hunt/processes/standard/progress.ts';
-import { describeLeftOut, findOmissions } from '../../series/hunt/untested.ts';
+import { describeLeftOut, findOmissions, UNNAMED_FAULT } from '../../series/hunt/untested.ts';
 import type { Tally } from '../../series/tally.ts';
 import { selfTestOf } from '../../trial/spec/choices.ts';
 import { labelRows, type Row } from '../output/result.ts';
@@ -18,10 +18,13 @@ export function listHuntGaps(hunt: Hunt, tally: Tally): string[] {
   const { missed = [], inconclusive = [] } = computeStandardCoverage(hunt, tally) ?? {};
   const { outcomes, stopped, overloaded } = tally;
   const unreached = listUnreachedStates(hunt, tally).length;
+  const leftOutNames = Object.entries(leftOut).map(([name, why]) =>
+    why === UNNAMED_FAULT ? 'faults not in --faults' : name,
+  );
   return [
     listNames('untested', [...missed, ...inconclusive, ...untested]),
     listNames('untested client methods', untestedMethods),
-    listNames('left out', Object.keys(leftOut)),
+    listNames('left out', [...new Set(leftOutNames)]),
     ...gaps,
     unreached > 0 && `${pluralize(unreached, 'rare state')} not reached`,
     outcomes.vacuous > 0 && pluralize(outcomes.vacuous, 'vacuous seed'),

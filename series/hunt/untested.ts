@@ -15,6 +15,9 @@ import type { Tally } from '../tally.ts';
 import { buildSeedSpec, type Hunt, listPlannedFaults, listPlannedWorkloads, slowPlanOf } from './hunt.ts';
 import { findSupportedWorkloads, isOtherLock, isWeakerVariant } from './workloads.ts';
 
+/** Why a fault is left out if the user chose others. */
+export const UNNAMED_FAULT = 'not among the faults that were named';
+
 export interface Omissions {
   /** The faults and workloads that seeds choose from, and that are in no trial that passed. */
   readonly untested: readonly string[];
@@ -55,7 +58,7 @@ function findExcludedWorkloads(hunt: Hunt, fitting: readonly string[]): LeftOutE
 function findExcludedFaults(hunt: Hunt, spec: CompleteSpec): LeftOutEntry[] {
   const planned = listPlannedFaults(hunt);
   const unchosen = listPossibleFaults(spec).filter((name) => !planned.includes(name));
-  if (hunt.hunted.faults !== undefined) return unchosen.map((name) => [name, 'not among the faults that were named']);
+  if (hunt.hunted.faults !== undefined) return unchosen.map((name) => [name, UNNAMED_FAULT]);
   return hunt.kind === 'hosted' ? [...explainExcludedFaults(spec)] : [];
 }
 

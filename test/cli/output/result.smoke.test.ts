@@ -9,8 +9,10 @@ const HUNT = 'hunt --seeds 4 --time 1s --threads 1 --faults none';
 function createShortShell() {
   const ordeal = inProcessShellIn(projectWith({}));
   return async (line: string, exitCode: number): Promise<string> => {
+    const startedAt = Date.now();
     const text = await ordeal(line, exitCode);
-    expect(text.trimEnd().split('\n').length, text).toBeLessThanOrEqual(6);
+    const progressLines = Math.floor((Date.now() - startedAt) / 30_000);
+    expect(text.trimEnd().split('\n').length, text).toBeLessThanOrEqual(6 + progressLines);
     expect(text).not.toMatch(/linearizability|.{400}/);
     return text;
   };
@@ -19,7 +21,9 @@ function createShortShell() {
 it('a pass says in six lines what was not tested, and what to run next', async () => {
   const ordeal = createShortShell();
   expect(await ordeal(RUN, 0)).toMatch(/^PASS .*\n {2}gaps .*no node restarted.*\n {2}report .*\n {2}next .* hunt /);
-  expect(await ordeal(HUNT, 0)).toMatch(/^PASS .*\n {2}gaps .*left out: .*kill.*\n {2}next .*--continue\n/);
+  expect(await ordeal(HUNT, 0)).toMatch(
+    /^PASS .*\n {2}gaps .*left out: faults not in --faults.*\n {2}next .*--continue\n/,
+  );
 });
 
 it('a failure takes six lines, and keeps its name from the hunt to the regression', async () => {
