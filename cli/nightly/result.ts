@@ -44,12 +44,12 @@ export function formatNightlyRun(page: NightlyPage, flags: NightlyOutputFlags): 
 
 function buildFailureResult(run: NightlyRun, failure: NightlyFailure, out: string): Result {
   const { fingerprint, items, memory, expected, range } = failure;
-  const { example, name, headline, steps } = describeFailure(failure);
+  const { example, place, name, headline, steps } = describeFailure(failure);
   const state = expected?.hasExpired ? describeExpected(expected) : failureStateOf(failure);
   return {
     headline: `${name}: ${headline}`,
     script: steps,
-    notes: [['failure', `${fingerprint.id}, ${state}, in ${example.id}`]],
+    notes: [['failure', `${fingerprint.id}, ${state}, in ${place}`]],
     details: [
       ['history', describeRecurrence(memory)],
       ...labelRows(

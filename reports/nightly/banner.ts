@@ -7,7 +7,7 @@ import type { NightlyItem, NightlyRun } from '../../history/store/nightly-run.ts
 import { type Content, html, type Markup } from '../escape.ts';
 import { renderOutcomeBadge } from '../outcome-badge.ts';
 import { renderCollapsed, renderCopyableCommand, renderList, renderParagraph } from '../parts.ts';
-import { capitalize, pluralize, truncate } from '../wording.ts';
+import { capitalize, truncate } from '../wording.ts';
 import { buildBisectCommand, describeRange, HOW_TO_BISECT } from './commit-range.ts';
 import { describeExpected } from './expected.ts';
 import { describeFailure } from './failure-text.ts';
@@ -59,7 +59,7 @@ function renderNote({ label, line, details }: NightlyNote): Markup | null {
 
 export function renderFailure(run: NightlyRun, failure: NightlyFailure, links: NightlyLinks): Markup {
   const { fingerprint, items, memory: recurrence, expected, aliases } = failure;
-  const { example, name, headline, steps } = describeFailure(failure);
+  const { example, place, name, headline, steps } = describeFailure(failure);
   const report = links.report(example);
   const state = failureStateOf(failure);
   const renderItem = (item: NightlyItem): Content => [
@@ -77,12 +77,12 @@ export function renderFailure(run: NightlyRun, failure: NightlyFailure, links: N
   ];
   return html`<article class="failure ${fingerprint.outcome}" id="failure-${fingerprint.id}">
 <div class="failure-line"><h2>${report === null ? name : html`<a href="${report}">${name}</a>`}</h2>
-<span class="failure-state is-${state}">${state}</span> <small>in ${example.id} · <code>${fingerprint.id}</code></small></div>
+<span class="failure-state is-${state}">${state}</span> <small>in ${place} · <code>${fingerprint.id}</code></small></div>
 ${renderParagraph(headline)}
 ${expected?.hasExpired ? renderParagraph(`It ${describeExpected(expected)}`) : null}
 ${links.renderRepro(example)}
 ${renderCollapsed('Script', script)}
-${renderCollapsed(`History, and ${pluralize(items.length, 'check')} with this failure`, details)}</article>`;
+${renderCollapsed('Details', details)}</article>`;
 }
 
 function renderFileLinks({ log, nodeFiles, original }: NightlyItem, { file }: NightlyLinks): Markup | null {

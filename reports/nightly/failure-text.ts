@@ -17,6 +17,8 @@ interface FailedItems {
 export interface FailureText {
   /** The item whose report and command stand for the failure. */
   readonly example: NightlyItem;
+  /** Where it was seen: the example's id, unless that only repeats the failure's. */
+  readonly place: string;
   /** The anomaly, as in "Stale read", or else the outcome. It never quotes a node. */
   readonly name: string;
   /** What happened. It may quote a node. */
@@ -36,6 +38,7 @@ export function describeFailure({ fingerprint, items }: FailedItems): FailureTex
   const headline = finding?.headline ?? sentence.replace(`${name}: `, '');
   return {
     example,
+    place: example.kind === 'replay' ? 'a replay' : example.id,
     name,
     headline: truncate(headline, HEADLINE_CHARS_MAX),
     title: hasMessage ? failureTitle(fingerprint) : name + (SYSTEM_SUFFIX.exec(fingerprint.title)?.[0] ?? ''),

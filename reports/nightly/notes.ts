@@ -8,7 +8,7 @@ import { pluralize, truncate } from '../wording.ts';
 import { describeExpected, describeUnusedExpectations } from './expected.ts';
 import { describeFailure } from './failure-text.ts';
 import { describeOmittedItems } from './gaps.ts';
-import { selectCountedItems } from './outcome.ts';
+import { nightlyOutcomeOf, selectCountedItems } from './outcome.ts';
 import type { NightlyPage } from './page-data.ts';
 import { type EarlierFailure, isExcused } from './trends.ts';
 
@@ -20,7 +20,10 @@ export interface NightlyNote {
   readonly details: readonly string[];
 }
 
-const LINE_CHARS_MAX = 220;
+const LINE_CHARS_MAX = 300;
+/** Gaps decide what a pass is worth, but matter little beside a failure. */
+const GAPS_CHARS_MAX = { pass: 500, otherwise: 130 };
+const NAMES_MAX = 3;
 const DETAILS_MAX = 200;
 
 const NO_CANARY_ADVICE =
@@ -49,8 +52,8 @@ export function listNightlyNotes({ night: run, failures, untested: open, closed,
 
 const nameEarlierFailure = ({ title, last }: EarlierFailure): string => `${truncate(title, 100)}, last seen on ${last}`;
 
-const describeEarlierFailure = ({ title, fingerprint, seenOn, replay }: EarlierFailure): string =>
-  `${title} [${fingerprint.id}] was seen in ${pluralize(seenOn, 'nightly run')}${replay ? `; ${replay}` : ''}`;
+const describeEarlierFailure = ({ title, fingerprint, seenOn, last, replay }: EarlierFailure): string =>
+  `${title} [${fingerprint.id}] was seen in ${pluralize(seenOn, 'nightly run')}, last on ${last}${replay ? `; ${replay}` : ''}`;
 
 function buildNotTestedNote(run: NightlyRun, gaps: readonly string[]): NightlyNote {
   const { items, unplanned = [] } = run;
@@ -58,7 +61,7 @@ function buildNotTestedNote(run: NightlyRun, gaps: readonly string[]): NightlyNo
   const allGaps = [...gaps, ...new Set(items.flatMap(({ omissions = [] }) => omissions))];
   return buildNote(
     'not tested',
-    [...describeOmittedItems(run), ...(hasCanary ? [] : ['the checker (no canary)']), ...allGaps],
+    [...describeOmittedItems(run), ...(hasCanary ? [] : ['the checker (no canary)']), ...allGaps.map(abridgeGap)],
     [
       ...(hasCanary ? [] : [NO_CANARY_ADVICE]),
       ...allGaps,
@@ -67,12 +70,24 @@ function buildNotTestedNote(run: NightlyRun, gaps: readonly string[]): NightlyNo
         .map(({ id, sentence, state }) => `${id}: ${sentence || state}`),
       ...unplanned.map((name) => `the budget had no room for ${name}`),
     ],
+    nightlyOutcomeOf(run) === 'pass' ? GAPS_CHARS_MAX.pass : GAPS_CHARS_MAX.otherwise,
   );
 }
 
-function buildNote(label: NightlyNote['label'], entries: readonly string[], details = entries): NightlyNote {
+/** Cuts a gap's closing explanation, or shortens its list of names, to leave room for the other gaps. */
+const abridgeGap = (gap: string): string =>
+  gap
+    .replace(/, (so|not counting) .*/, '')
+    .replace(/(?<=: )[\w-]+(, [\w-]+)+$/, (list) => keepFirst(list.split(', '), NAMES_MAX).join(', '));
+
+function buildNote(
+  label: NightlyNote['label'],
+  entries: readonly string[],
+  details = entries,
+  charsMax = LINE_CHARS_MAX,
+): NightlyNote {
   let count = 1;
-  while (count < entries.length && entries.slice(0, count + 1).join('; ').length <= LINE_CHARS_MAX) count++;
+  while (count < entries.length && entries.slice(0, count + 1).join('; ').length <= charsMax) count++;
   const line = keepFirst(entries, count)
     .map((entry) => truncate(entry, LINE_CHARS_MAX))
     .join('; ');

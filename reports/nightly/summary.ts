@@ -108,9 +108,9 @@ function formatFailures(run: NightlyRun, failures: readonly NightlyFailure[]): s
 
 function formatFailure(run: NightlyRun, failure: NightlyFailure): string[] {
   const { fingerprint, items, memory: recurrence } = failure;
-  const { example, name, headline, steps } = describeFailure(failure);
+  const { example, place, name, headline, steps } = describeFailure(failure);
   return [
-    `#### ${escapeMarkdown(`${name} in ${example.id}`)} · ${failureStateOf(failure)} · \`${fingerprint.id}\``,
+    `#### ${escapeMarkdown(`${name} in ${place}`)} · ${failureStateOf(failure)} · \`${fingerprint.id}\``,
     formatCodeSpan(headline),
     example.again === null ? '' : formatCodeLine(example.again),
     ...(steps.length === 0 ? [] : fold('Script', [steps.map(formatCodeLine).join('\n')])),

@@ -24,6 +24,8 @@ export function describeStoredVerdict(
   const summary = loadTrialSummary(database, trial);
   // The checker treated operations with malformed results as indeterminate, so the sentence must too.
   const operationsAsJudged = markMalformedIndeterminate(operations, summary.verdict);
-  const data = { ...summary, operations: operationsAsJudged, nodeEvents, messages: [], logs: [], repeat: [] };
+  // The I/O events show which file lost a value.
+  const io = operations.length === 0 ? {} : { io: database.readIoRecord(trial.id) };
+  const data = { ...summary, ...io, operations: operationsAsJudged, nodeEvents, messages: [], logs: [], repeat: [] };
   return { ...buildHeadedVerdict(data), body: summarizeVerdict(data).sentence };
 }
