@@ -40,6 +40,13 @@ export interface NodeEvent {
   readonly mistake?: NodeMistake;
 }
 
+/** How often a server is asked for its status. Only an answer that differs from the one before is recorded. */
+export const STATUS_POLL_INTERVAL_MS = 200;
+
+/** Whether the status answers a poll. A node that announces each change itself also gives its members or its log. */
+export const isPolledStatus = ({ kind, commitIndex, detail }: NodeEvent): boolean =>
+  kind === 'status' && commitIndex === null && (detail === null || groupOfEvent({ detail }) !== '');
+
 /** A mistake in the file of a node. `name` is the function concerned. */
 export interface NodeMistake {
   readonly name: string;

@@ -90,7 +90,7 @@ export function endAsBroken(
     faults: database.readFaults(id),
     virtualNs: trial.durationNs ?? 0,
   };
-  const recording = { operations: database.readOperations(id) };
+  const recording = { operations: database.readOperations(id), nodeEvents: database.readNodeEvents(id) };
   return {
     ...summarizeTrial(spec as unknown as CompleteSpec, {
       ...finished,

@@ -5,15 +5,13 @@
 
 import type { Anomaly, CrossWorldResult, Verdict } from '../checker/verdict.ts';
 import { namesOfFault } from '../history/fault-names.ts';
-import type { Operation } from '../history/operation.ts';
 import { hasReason, type Reason, reasonsOf } from '../history/reasons/reason.ts';
 import type { Fingerprint } from '../history/store/nightly-run.ts';
 import type { FaultRecord, TrialOutcome } from '../history/trial-records.ts';
 import { listProvedChaseFaults } from '../nemesis/faults/chase/chase.ts';
 import { describeFaultDifferences, listIneffectiveKinds } from '../nemesis/rerun/differences.ts';
 import { listCoverageGaps } from '../reports/trial/coverage.ts';
-import { describeAnomalyBriefly } from '../reports/trial/sentence/anomaly-sentence.ts';
-import { trialOfHistory } from '../reports/trial/trial-data.ts';
+import { summarizeVerdict } from '../reports/trial/sentence/short-verdict.ts';
 import { escapeToOneLine } from '../runtime/escape-invisible.ts';
 import type { ClientMethods } from '../trial/client-methods.ts';
 import type { DriveResult, TrialProgress } from '../trial/phases/driver.ts';
@@ -29,6 +27,7 @@ import { type Oracle, oracleOf } from '../trial/verdict/oracle.ts';
 import { findUnsyncedCuts } from '../trial/verdict/power-cuts.ts';
 import { traitsOf, type WorldKind } from '../world/traits.ts';
 import { listSymptoms } from './equivalent-anomalies.ts';
+import { buildRunData, type RunRecord } from './run-data.ts';
 import type { FrozenRun } from './shrink/servers/freeze.ts';
 
 /** Why a trial runs. `purposes.ts` explains each. */
@@ -60,6 +59,8 @@ export interface TrialSummary {
   readonly symptoms?: readonly string[] | undefined;
   /** The symptoms of all its anomalies, even those that the verdict omits. Present if `examines` was set. */
   readonly fingerprints?: readonly Fingerprint[] | undefined;
+  /** A violation's name for readers, as in its report: "Stale read". Workers of earlier versions send none. */
+  readonly title?: string | undefined;
   /** One sentence on what went wrong. */
   readonly summary: string;
   /** Why the trial was broken, undecided or vacuous. */
@@ -135,12 +136,7 @@ export interface ExecutionDetails
   readonly shownAfterNs: number;
 }
 
-interface FinishedRun extends Pick<TrialSummary, 'virtualNs' | 'traceHash' | 'marks' | 'methods'> {
-  readonly verdict: Verdict;
-  readonly faults: readonly FaultRecord[];
-  /** Read only to describe a violation. */
-  readonly recording: { readonly operations: Iterable<Operation> };
-}
+type FinishedRun = RunRecord & Pick<TrialSummary, 'traceHash' | 'marks' | 'methods'>;
 
 export function summarizeTrial(spec: CompleteSpec, run: FinishedRun): TrialSummary {
   const { verdict, faults, virtualNs, traceHash, marks, methods } = run;
@@ -163,7 +159,7 @@ export function summarizeTrial(spec: CompleteSpec, run: FinishedRun): TrialSumma
     oracle: oracleOf(verdict),
     shape: anomalies[0]?.shape ?? null,
     ...(anomalies.length > 0 && { symptoms: listSymptoms(anomalies) }),
-    summary: describeResult(run, differences),
+    ...describeResult(spec, run, differences),
     reasons: reasonsOf(verdict),
     operations: statistics.operations,
     mainOperations: verdict.coverage?.load?.ran,
@@ -192,16 +188,20 @@ function findEffectiveFaults(faults: readonly FaultRecord[], { outcome, coverage
   return markBypassedFaults(faults, coverage).filter((fault) => fault.bit && !unproved.includes(fault));
 }
 
-function describeResult({ verdict, recording }: FinishedRun, differences: readonly string[]): string {
-  const { outcome, anomalies, reasons } = verdict;
-  const [first] = anomalies;
-  // An anomaly's `argument` is its proof, sentence by sentence. For these two kinds, the first sentence is only a
-  // premise, and makes no summary.
-  if (first?.violation === 'linearizability')
-    return describeAnomalyBriefly(trialOfHistory('', [...recording.operations], verdict, {}, []), first);
-  if (first?.violation === 'liveness' && typeof first.facts.summary === 'string') return first.facts.summary;
+function describeResult(
+  spec: CompleteSpec,
+  run: RunRecord,
+  differences: readonly string[],
+): Pick<TrialSummary, 'title' | 'summary'> {
+  const { outcome, anomalies, reasons } = run.verdict;
+  if (outcome === 'violation') {
+    const { title, sentence } = summarizeVerdict(buildRunData(spec, run));
+    return { title: title ?? undefined, summary: sentence };
+  }
   const isClean = outcome === 'pass' || outcome === 'vacuous';
-  return first?.argument[0]?.text ?? [...(isClean ? differences : []), ...reasons].slice(0, 3).join('; ');
+  return {
+    summary: anomalies[0]?.argument[0]?.text ?? [...(isClean ? differences : []), ...reasons].slice(0, 3).join('; '),
+  };
 }
 
 function findCoverageGaps({ nodes }: CompleteSpec, { outcome, coverage, model }: Verdict): TrialSummary['gaps'] {

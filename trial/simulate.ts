@@ -210,9 +210,8 @@ async function checkDeterminism(
   }
 }
 
-/** Records only the data needed for a verdict. */
+/** Records only the data needed for a verdict and its sentence. */
 class TerseRecorder extends MemoryRecorder {
-  override nodeEvent(): void {}
   override logLine(): void {}
   override message(): void {}
 }

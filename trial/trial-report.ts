@@ -14,7 +14,7 @@ import type { ResultsDatabase } from '../history/store/results-database.ts';
 import type { TrialRow } from '../history/store/stored-trial.ts';
 import { listDiagramTimes } from '../reports/trial/messages/focus.ts';
 import { listTimesOfInterest, MESSAGES_MAX } from '../reports/trial/page-data/selection.ts';
-import { rankAnomalies } from '../reports/trial/primary-anomaly.ts';
+import { primaryAnomalyOf } from '../reports/trial/primary-anomaly.ts';
 import { renderReport } from '../reports/trial/report.ts';
 import { anomalyTitleOf } from '../reports/trial/sentence/anomaly-sentence.ts';
 import {
@@ -62,6 +62,13 @@ export function loadTrialSummary(database: ResultsDatabase, trial: TrialRow) {
   };
 }
 
+/** What it takes to rank and name a trial's anomalies. Throws InputError if there is no verdict yet. */
+export function loadTrialHistory(database: ResultsDatabase, trial: TrialRow): TrialData {
+  const summary = loadTrialSummary(database, trial);
+  const operations = markMalformedIndeterminate([...database.readOperations(trial.id)], summary.verdict);
+  return { ...summary, operations, nodeEvents: database.readNodeEvents(trial.id), messages: [], logs: [], repeat: [] };
+}
+
 /**
  * Loads a trial's data for its report, leaving out messages far from the times of interest. `bundle` is the path of the
  * exported trial. If it is given, the report's commands use that file instead of the results folder. Throws InputError
@@ -69,13 +76,11 @@ export function loadTrialSummary(database: ResultsDatabase, trial: TrialRow) {
  */
 export function loadTrialData(database: ResultsDatabase, id: string, bundle: string | null = null): TrialData {
   const trial = database.getTrial(id);
-  const summary = loadTrialSummary(database, trial);
+  const summary = loadTrialHistory(database, trial);
   const moments = listTimesOfInterest(summary.verdict, summary.faults, summary.trial.durationNs);
   const { messages, total } = database.readMessagesNear(id, moments, MESSAGES_MAX);
   const record: TrialData = {
     ...summary,
-    operations: markMalformedIndeterminate([...database.readOperations(id)], summary.verdict),
-    nodeEvents: database.readNodeEvents(id),
     messages,
     messageTotal: total,
     io: database.readIoRecord(id),
@@ -102,7 +107,7 @@ export function loadTrialData(database: ResultsDatabase, id: string, bundle: str
 
 /** The anomaly that a violation's report is titled with; null for other outcomes. */
 export function titleOf(data: TrialData): string | null {
-  const [first] = data.trial.outcome === 'violation' ? rankAnomalies(data) : [];
+  const first = primaryAnomalyOf(data);
   return first === undefined ? null : anomalyTitleOf(data, first);
 }
 

@@ -3,8 +3,8 @@
 import type { Anomaly } from '../../checker/verdict.ts';
 import { endTimeOf, type Operation } from '../../history/operation.ts';
 import { showsNoEffect } from './faults/describe.ts';
-import { faultPeriodsOf } from './faults/periods.ts';
-import { lossOf } from './loss/loss.ts';
+import { faultPeriodsOf, isStall } from './faults/periods.ts';
+import { findVanishedWrite, lossOf } from './loss/loss.ts';
 import { findServingStates } from './nodes/timeline.ts';
 import { createSentenceContext, type SentenceContext, witnessesOf } from './sentence/context.ts';
 import type { TrialData } from './trial-data.ts';
@@ -20,35 +20,64 @@ const RANKED_MAX = 200;
 
 const rankingCache = new WeakMap<TrialData, readonly Anomaly[]>();
 
+/** The anomaly that stands for the trial in every output. Undefined unless the outcome is a violation. */
+export const primaryAnomalyOf = (data: TrialData): Anomaly | undefined =>
+  data.trial.outcome === 'violation' ? rankAnomalies(data)[0] : undefined;
+
 /**
- * Moves the most convincing anomaly to the front. The order changes only if the checker's first anomaly is one that
- * clients saw. The first rule that applies decides:
- * 1. A first anomaly that shows data loss stays first, unless its kind is in MISSING_WRITE.
- * 2. If any anomalies show data loss, the best missing write among them wins, or else the first of them.
- * 3. If the first anomaly is a missing write, the best missing write wins.
+ * Moves the most convincing anomaly to the front. A script's own calls go before Ordeal's probes, and then a proved
+ * loss goes before a write that was only not found.
  */
 export function rankAnomalies(data: TrialData): readonly Anomaly[] {
   const cached = rankingCache.get(data);
   if (cached !== undefined) return cached;
   const { anomalies } = data.verdict;
-  const first = anomalies[0];
-  const considered =
-    first?.violation === 'linearizability' && anomalies.length > 1 ? anomalies.slice(0, RANKED_MAX) : [];
-  const losses = considered.filter((anomaly) => lossOf(data, anomaly) !== null);
-  const candidates = losses.length > 0 ? losses : MISSING_WRITE.has(first?.shape ?? 'no-order') ? considered : [];
+  const scripted = anomalies.filter(
+    ({ core }) => core.length === 0 || core.some((index) => isScriptedCall(data, index)),
+  );
+  const candidates = scripted.some(({ core }) => core.length > 0) ? scripted : anomalies;
+  const loss = chooseAnomaly(data, candidates, lossOf);
+  const primary = loss && lossOf(data, loss) ? loss : chooseAnomaly(data, candidates, findVanishedWrite);
+  const order = primary === undefined ? anomalies : [primary, ...anomalies.filter((anomaly) => anomaly !== primary)];
+  rankingCache.set(data, order);
+  return order;
+}
+
+/**
+ * The anomaly whose kind gives a nightly failure its id. Users store these ids, so this choice must stay as it is. To
+ * open reports with another anomaly, change `rankAnomalies`.
+ */
+export const findIdentifyingAnomaly = (data: TrialData): Anomaly | undefined =>
+  chooseAnomaly(data, data.verdict.anomalies, findVanishedWrite);
+
+export function isScriptedCall({ verdict }: TrialData, index: number): boolean {
+  const { firstScripted = Infinity, ran = 0 } = verdict.coverage?.load ?? {};
+  return index >= firstScripted && index < firstScripted + ran;
+}
+
+/**
+ * Chooses the checker's first anomaly, unless clients saw it and one of these rules applies:
+ * 1. A first anomaly that shows data loss stays first, unless its kind is in MISSING_WRITE.
+ * 2. If any anomalies show data loss, the best missing write among them wins, or else the first of them.
+ * 3. If the first anomaly is a missing write, the best missing write wins.
+ */
+function chooseAnomaly(
+  data: TrialData,
+  anomalies: readonly Anomaly[],
+  findLoss: typeof findVanishedWrite,
+): Anomaly | undefined {
+  const [first] = anomalies;
+  if (first?.violation !== 'linearizability' || anomalies.length === 1) return first;
+  const considered = anomalies.slice(0, RANKED_MAX);
+  const losses = considered.filter((anomaly) => findLoss(data, anomaly) !== null);
+  if (losses[0] === first && !MISSING_WRITE.has(first.shape)) return first;
+  const candidates = losses.length > 0 ? losses : MISSING_WRITE.has(first.shape) ? considered : [];
   const scored = candidates
     .filter(({ shape }) => MISSING_WRITE.has(shape))
     .map((anomaly) => ({ anomaly, weight: scoreAnomaly(data, anomaly) }));
   // The sort is stable, so ties keep the checker's order.
   scored.sort((a, b) => compareScores(b.weight, a.weight));
-  const [best] = scored;
-  const primary =
-    first !== undefined && losses[0] === first && !MISSING_WRITE.has(first.shape)
-      ? first
-      : (best?.anomaly ?? losses[0]);
-  const order = primary === undefined ? anomalies : [primary, ...anomalies.filter((anomaly) => anomaly !== primary)];
-  rankingCache.set(data, order);
-  return order;
+  return scored[0]?.anomaly ?? losses[0] ?? first;
 }
 
 /**
@@ -65,10 +94,13 @@ function scoreAnomaly(data: TrialData, anomaly: Anomaly): readonly number[] {
   const acknowledgedAt = endTimeOf(contradicted);
   const isClearOfFaults = !faultPeriodsOf(data).some(
     (fault) =>
-      !showsNoEffect(fault) && fault.startedAt >= acknowledgedAt && fault.startedAt - acknowledgedAt < FAULT_MARGIN_NS,
+      !showsNoEffect(fault) &&
+      !isStall(fault) &&
+      fault.startedAt >= acknowledgedAt &&
+      fault.startedAt - acknowledgedAt < FAULT_MARGIN_NS,
   );
   const gapNs = Math.max(1, impossible.invokedAt - acknowledgedAt);
-  const { call, end } = findServingStates(context.spans, impossible);
+  const { call, end } = findServingStates(context.reportedSpans, impossible);
   const size = anomaly.core.length;
   return [
     Number(anomaly.confirmedBy !== null),
@@ -83,8 +115,8 @@ function scoreAnomaly(data: TrialData, anomaly: Anomaly): readonly number[] {
 }
 
 /** Scores how much a node changed during an operation. A new role, a new term and a pause each add to the score. */
-function countStateChanges({ spans }: SentenceContext, operation: Operation): number {
-  const { call, end, pausedMeanwhile } = findServingStates(spans, operation);
+function countStateChanges({ reportedSpans }: SentenceContext, operation: Operation): number {
+  const { call, end, pausedMeanwhile } = findServingStates(reportedSpans, operation);
   const pauses = Number(pausedMeanwhile || call?.paused === true);
   // A node that was still starting had not reported a role yet.
   if (call === null || call.role === null) return pauses;

@@ -47,8 +47,12 @@ export async function runStored(
     ...(warnsEarly && { onViolation: (violation) => emit({ violation }) }),
   }).finally(watch.stop);
   const faults = settings.store.readFaults(stored.id);
-  const recording = { operations: { [Symbol.iterator]: () => settings.store.readOperations(stored.id) } };
-  const finished = { verdict, faults, recording, virtualNs: durationNs, traceHash, marks, methods };
+  const recording = {
+    operations: { [Symbol.iterator]: () => settings.store.readOperations(stored.id) },
+    nodeEvents: { [Symbol.iterator]: () => settings.store.readNodeEvents(stored.id).values() },
+  };
+  const io = verdict.outcome === 'violation' ? settings.store.readIoRecord(stored.id) : undefined;
+  const finished = { verdict, faults, io, recording, virtualNs: durationNs, traceHash, marks, methods };
   return {
     ...summarizeTrial(spec, finished),
     stored,

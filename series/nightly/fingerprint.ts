@@ -17,7 +17,7 @@ import type { ResultsDatabase } from '../../history/store/results-database.ts';
 import type { TrialRow } from '../../history/store/stored-trial.ts';
 import type { TrialOutcome } from '../../history/trial-records.ts';
 import { formatSystemLabel } from '../../reports/tested-system.ts';
-import { rankAnomalies } from '../../reports/trial/primary-anomaly.ts';
+import { findIdentifyingAnomaly } from '../../reports/trial/primary-anomaly.ts';
 import type { TrialData } from '../../reports/trial/trial-data.ts';
 import { truncate } from '../../reports/wording.ts';
 import { asVerdict } from '../../trial/stored.ts';
@@ -60,15 +60,15 @@ export function fingerprintOf(verdict: Verdict, context: FingerprintContext): Fi
 }
 
 /**
- * A violation's symptoms: the distinct fingerprints of its anomalies. The one that its report opens with comes first.
+ * A violation's symptoms: the distinct fingerprints of its anomalies. The first has the title of its report.
  */
 export function symptomsOf(data: TrialData): Fingerprint[] {
   const byIndex = new Map(data.operations.map((operation) => [operation.index, operation]));
   const { system, outcome, provenance } = data.trial;
   const context = { system, systemName: provenance.systemName, operation: (index: number) => byIndex.get(index) };
-  const [opening] = outcome === 'violation' ? rankAnomalies(data) : [];
-  if (opening === undefined) return [];
-  const titled = fingerprintOfAnomaly(opening, { ...context, title: titleOf(data) });
+  const identifying = outcome === 'violation' ? findIdentifyingAnomaly(data) : undefined;
+  if (identifying === undefined) return [];
+  const titled = fingerprintOfAnomaly(identifying, { ...context, title: titleOf(data) });
   const all = data.verdict.anomalies.map((anomaly) => fingerprintOfAnomaly(anomaly, context));
   // Among equivalent anomalies, the first in the verdict gives the id, as in `fingerprintOf`.
   const equivalentIds = findEquivalentIds(titled.id, system);

@@ -12,8 +12,7 @@ import type { ResultsDatabase } from '../../history/store/results-database.ts';
 import { computeChartSeries } from '../../reports/trial/page-data/series.ts';
 import { renderReport } from '../../reports/trial/report.ts';
 import { abridgeSteps, formatScriptSteps } from '../../reports/trial/script-steps.ts';
-import { describeAnomalyBriefly } from '../../reports/trial/sentence/anomaly-sentence.ts';
-import { summarizeVerdict } from '../../reports/trial/sentence/short-verdict.ts';
+import { summarizeAnomaly, summarizeVerdict } from '../../reports/trial/sentence/short-verdict.ts';
 import { describeTrialVerdict } from '../../reports/trial/sentence/verdict.ts';
 import type { TrialData } from '../../reports/trial/trial-data.ts';
 import { ordealCommand, quoteForUserShell } from '../../runtime/shell-quoting.ts';
@@ -97,7 +96,9 @@ function collectAllSymptoms(data: TrialData, { definitions }: WithDefinitions) {
   return {
     symptoms: [...reported, ...further.map(({ fingerprint }) => fingerprint)],
     notes: further.map(({ example }) =>
-      example === null ? 'Not every other answer could be examined.' : `Also: ${describeAnomalyBriefly(data, example)}`,
+      example === null
+        ? 'Not every other answer could be examined.'
+        : `Also: ${summarizeAnomaly(data, example).sentence}`,
     ),
   };
 }

@@ -5,6 +5,7 @@
  */
 
 import { because } from '../../history/reasons/reason.ts';
+import { STATUS_POLL_INTERVAL_MS } from '../../history/trial-records.ts';
 import { describeUserValue, isResponse, messageOf } from '../../runtime/user-code/user-results.ts';
 import type { AdminAbility, AdminOrder, NodeStatus, Operator } from '../../world/operator.ts';
 import { type NodeId, requireNode, type WorldObserver } from '../../world/world.ts';
@@ -15,7 +16,6 @@ import { findRoleFunction } from './roles.ts';
 import type { NodeControl, RejoiningNodes } from './started-nodes.ts';
 import type { AnySystem, Node, NodeReport } from './system.ts';
 
-const POLL_INTERVAL_MS = 200;
 /** A node that does not answer within this time is asked again. */
 const STATUS_TIMEOUT_MS = 2000;
 
@@ -85,7 +85,7 @@ export class UserOperator implements Operator {
       }
       this.onChange();
     };
-    this.#timer = reporting.length === 0 ? null : setInterval(pollAll, POLL_INTERVAL_MS).unref();
+    this.#timer = reporting.length === 0 ? null : setInterval(pollAll, STATUS_POLL_INTERVAL_MS).unref();
   }
 
   stop(): void {

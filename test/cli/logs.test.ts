@@ -10,7 +10,9 @@ import { readTrialLog } from '../../trial/log/read.ts';
 import { writeTrialLog } from '../../trial/log/write.ts';
 import { runTrial } from '../../trial/run.ts';
 import { parseSpec } from '../../trial/spec/spec.ts';
+import { saveVerdictAndFinish } from '../../trial/stored.ts';
 import { scratchDirectory } from '../history/scratch.ts';
+import { operation, read, trialWith } from '../reports/records.ts';
 import { ordealInProcess } from './in-process.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'ordeal-logs-'));
@@ -61,6 +63,16 @@ it('prints the same of a bundle, without making a store, and writes the same to 
   expect(readdirSync(elsewhere)).toEqual(['a.ordeal']);
   writeTrialLog(store, id, join(elsewhere, 'new', 'log.txt'));
   expect(readFileSync(join(elsewhere, 'new', 'log.txt'), 'utf8')).toBe(out);
+});
+
+it('names an anomaly as the report does', async () => {
+  const lost = store.createTrial({ ...store.getTrial(id), seed: 77 });
+  const { operations, verdict } = await trialWith({
+    operations: [operation(1, 'write', 1), ...store.getTrial(id).nodes.map((node) => read(2, null, node))],
+  });
+  store.writeOperations(lost, operations);
+  saveVerdictAndFinish(store, lost, verdict, operations);
+  expect((await logs(lost, '--kind', 'anomaly')).out).toContain('Acknowledged write lost');
 });
 
 it('closes its queries if the reader stops early', () => {

@@ -18,7 +18,8 @@ it.each(['register', 'kv', 'set', 'counter', 'long-fork'])(
     const spec = parseSpec({ ...STALE_READS, workload });
     const unrecorded = await simulateUnrecorded(spec, {});
     const stored = await withScratchDatabase((store) => runStored(spec, { store, report: false }, () => {}));
-    expect(unrecorded.summary).toMatch(/^client \d+('s)? (read|get) .*\.$/);
-    expect(stored.summary).toBe(unrecorded.summary);
+    expect(unrecorded.summary).toMatch(/^Client \d+('s)? (read|get) .*\.$/);
+    expect(unrecorded.title).toBeDefined();
+    expect(stored).toMatchObject({ title: unrecorded.title, summary: unrecorded.summary });
   },
 );

@@ -8,37 +8,53 @@ import type { Anomaly } from '../../../checker/verdict.ts';
 import { endTimeOf, type Json, type Operation } from '../../../history/operation.ts';
 import { MS } from '../../../history/time-units.ts';
 import type { FaultRecord } from '../../../history/trial-records.ts';
-import { fieldOf, numberFieldOf, textFieldOf } from '../../json-field.ts';
+import { fieldOf, textFieldOf } from '../../json-field.ts';
 import { formatTime } from '../../times.ts';
 import { formatClient, truncate, truncateMiddle } from '../../wording.ts';
+import { findDroppedCopies } from '../loss/dropped-copies.ts';
+import { primaryAnomalyOf } from '../primary-anomaly.ts';
 import type { TrialData } from '../trial-data.ts';
+import { faultPeriodsOf, strikeTimeOf } from './periods.ts';
 
 /**
  * An answer that arrives within this time of a crash is attributed to the crashed node. A later one may come from
  * another node, to which the client's library has failed over.
  */
-export const IN_FLIGHT_NS = 15 * MS;
+const IN_FLIGHT_NS = 15 * MS;
 
-/** When a fault that waited for a crash point struck, whether or not the point was reached. Null for other faults. */
-export const strikeTimeOf = ({ asked }: FaultRecord): number | null => numberFieldOf(asked, 'struckAt');
+/** "n1 was killed just after it answered client 3". Null unless one of the period's nodes reached a crash point. */
+export function describeCrashPoint(period: FaultRecord, data: TrialData, preferredAnswer?: Operation): string | null {
+  const node = textFieldOf(fieldOf(period.asked, 'crashPoint'), 'node');
+  if (node === null || !period.targets.includes(node)) return null;
+  return `${describeCrash(period, node)} ${describeCrashMoment({ ...period, targets: [node] }, data, preferredAnswer)}`;
+}
 
-/** "n1 was killed after answering client 3, before it synced `wal/0.wal`". Null if no crash point was reached. */
-export function describeCrashPoint(fault: FaultRecord, data: TrialData, preferredAnswer?: Operation): string | null {
-  const point = fieldOf(fault.asked, 'crashPoint');
+/** Continues a clause about the period's nodes: "just after it answered client 3, before it synced `wal/0.wal`". */
+export function describeCrashMoment(period: FaultRecord, data: TrialData, preferredAnswer?: Operation): string | null {
+  const point = fieldOf(period.asked, 'crashPoint');
   const node = textFieldOf(point, 'node');
-  if (node === null) return null;
+  if (node === null || !period.targets.includes(node)) return null;
+  const subject = period.targets.length === 1 ? 'it' : truncate(node, 24);
   const crashedAfterReply = fieldOf(point, 'peer') === 'clients' && fieldOf(point, 'when') === 'after';
   // A client may silently use another node, so name one only if the node was seen to answer, or is the only node.
   const answers =
-    crashedAfterReply || data.trial.nodes.length === 1 ? findAnswersInFlight(data, node, strikeTimeOf(fault) ?? 0) : [];
+    crashedAfterReply || data.trial.nodes.length === 1
+      ? findAnswersInFlight(data, node, strikeTimeOf(period) ?? 0)
+      : [];
   const answer = answers.find((operation) => operation === preferredAnswer) ?? answers.at(-1);
-  const answering = answer && `after answering ${formatClient(answer, data.notation)}`;
+  const answering = answer && `just after ${subject} answered ${formatClient(answer, data.notation)}`;
+  const dropped = findDroppedCopies(data, primaryAnomalyOf(data)).filter(
+    (copy) => copy.node === node && copy.stop.index === period.index,
+  );
   const clauses = [
     answering,
-    answering && crashedAfterReply ? null : describeSystemCall(point),
-    describePendingWrite(point),
+    answering && crashedAfterReply ? null : describeSystemCall(point, subject),
+    describePendingWrite(
+      point,
+      dropped.map(({ file }) => file),
+    ),
   ];
-  return `${describeCrash(fault, node)} ${clauses.filter(Boolean).join(', ')}`;
+  return clauses.filter(Boolean).join(', ');
 }
 
 /** The operations that the node must have answered before it stopped, because their answers arrived just afterwards. */
@@ -51,22 +67,23 @@ function findAnswersInFlight({ operations, nodeEvents }: TrialData, node: string
     .sort((a, b) => endTimeOf(a) - endTimeOf(b));
 }
 
-function describeSystemCall(point: Json): string {
+function describeSystemCall(point: Json, subject: string): string {
   const when = fieldOf(point, 'when') === 'before' ? 'just before' : 'just after';
   const file = textFieldOf(point, 'file');
   const peer = textFieldOf(point, 'peer');
   switch (fieldOf(point, 'call')) {
     case 'sync':
-      return `${when} it synced ${file === null ? 'its files' : formatPath(file)}`;
+      return `${when} ${subject} synced ${file === null ? 'its files' : formatPath(file)}`;
     case 'rename':
-      return `${when} it renamed a file${file === null ? '' : ` to ${formatPath(file)}`}`;
+      return `${when} ${subject} renamed a file${file === null ? '' : ` to ${formatPath(file)}`}`;
     default:
-      return `${when} it sent data${peer === null ? '' : ` to ${peer === 'clients' ? 'a client' : truncate(peer, 24)}`}`;
+      return `${when} ${subject} sent data${peer === null ? '' : ` to ${peer === 'clients' ? 'a client' : truncate(peer, 24)}`}`;
   }
 }
 
-function describePendingWrite(point: Json): string | null {
-  const firstPathIn = (name: string) => [fieldOf(point, name)].flat()[0];
+/** A node always has some file to write or sync, so this names only one that lost the missing value. */
+function describePendingWrite(point: Json, filesWithValue: readonly Json[]): string | null {
+  const firstPathIn = (name: string) => [fieldOf(point, name)].flat().find((path) => filesWithValue.includes(path));
   const unwritten = firstPathIn('unwritten');
   const unsynced = firstPathIn('unsynced');
   if (typeof unwritten === 'string') return `before it wrote ${formatPath(unwritten)}`;
@@ -83,22 +100,24 @@ const formatPath = (path: string): string =>
  * and the anomaly.
  */
 export function describeAnomalyCrashPoint(data: TrialData, { core, at }: Anomaly, lostWrite?: Operation): string[] {
-  const timeOf = (fault: FaultRecord): number => strikeTimeOf(fault) ?? fault.startedAt;
   const coreIndexes = new Set(core);
   const from = (lostWrite ?? data.operations.find(({ index }) => coreIndexes.has(index)))?.invokedAt ?? 0;
-  const crashes = data.faults
+  const crashes = faultPeriodsOf(data)
     .filter((fault) => ['kill', 'power'].includes(fault.kind) && fault.targets.length > 0)
-    .filter((fault) => timeOf(fault) >= from && timeOf(fault) <= at)
-    .sort((a, b) => timeOf(a) - timeOf(b));
-  const crash = crashes.at(lostWrite === undefined ? -1 : 0);
-  if (crash === undefined) return [];
-  const inFlight = crash.targets.flatMap((node) => findAnswersInFlight(data, node, timeOf(crash)));
+    .filter(({ startedAt }) => startedAt >= from && startedAt <= at);
+  const nearest = crashes.at(lostWrite === undefined ? -1 : 0);
+  if (nearest === undefined) return [];
+  // Nodes that restart at different times have different periods.
+  const struckNode = textFieldOf(fieldOf(nearest.asked, 'crashPoint'), 'node') ?? lostWrite?.node ?? '';
+  const crash =
+    crashes.find(({ index, targets }) => index === nearest.index && targets.includes(struckNode)) ?? nearest;
+  const inFlight = crash.targets.flatMap((node) => findAnswersInFlight(data, node, crash.startedAt));
   const answer = inFlight.find(({ index }) => coreIndexes.has(index));
   const description =
     describeCrashPoint(crash, data, lostWrite ?? answer) ??
     (answer &&
       `${describeCrash(crash, answer.node ?? '')} while ${formatClient(answer, data.notation)}'s answer was on its way`);
-  return description ? [`At ${formatTime(timeOf(crash))}, ${description}.`] : [];
+  return description ? [`At ${formatTime(crash.startedAt)}, ${description}.`] : [];
 }
 
 const describeCrash = ({ kind }: FaultRecord, node: string): string =>

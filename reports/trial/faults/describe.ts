@@ -34,6 +34,7 @@ export function describeFaultRecord(fault: FaultRecord): string {
   const targets = truncate(joinWithAnd(sortNodeNames(fault.targets)), 60);
   if ((fault.kind === 'kill' || fault.kind === 'pause') && targets !== '') return `${kind} of ${targets}`;
   if (fault.kind === 'power' && targets !== '') return `power cut of ${targets}`;
+  if (fault.kind === 'stall') return `sync stall of ${targets}`;
   const hasSides =
     fault.kind === 'partition' && !SHAPES_WITHOUT_SIDES.includes(fieldOf(fieldOf(fault.asked, 'drawn'), 'shape'));
   if (summary !== null) return hasSides ? `${kind} ${summary}` : `${kind} fault (${summary})`;
@@ -121,7 +122,7 @@ function groupPeriodsByFault<Fault extends FaultRecord>(periods: readonly Fault[
 }
 
 /** Lists faults, e.g. "the kill of n1, the pause of n2 and 1 other fault". */
-function listActiveFaults(periods: readonly FaultRecord[]): string {
+export function listActiveFaults(periods: readonly FaultRecord[]): string {
   const groups = groupPeriodsByFault(periods);
   const names = groups.slice(0, NAMED_MAX).map((group) => {
     const first = group[0] as FaultRecord;

@@ -2,10 +2,11 @@
  * Works out what each fault really did, to which nodes, from when to when. Reports use these periods instead of the
  * fault records, for two reasons. A record spans the nemesis's whole work, including the waits before a kill and for
  * the restart, so the real times come from the node events. And a chase, a fault that attacks each new leader, has one
- * record for many attacks (strikes).
+ * record for many attacks (strikes). If a fault stalls syncs before it stops the nodes, the stall is a period too.
  */
 
 import { groupBy } from '../../../history/lists.ts';
+import { didDisksHang } from '../../../history/reasons/legacy-sentences.ts';
 import { cutsLink, type Strike, strikesOf } from '../../../history/strikes.ts';
 import type { FaultRecord, NodeEvent } from '../../../history/trial-records.ts';
 import { traitsOf } from '../../../world/traits.ts';
@@ -13,8 +14,7 @@ import { fieldOf, numberFieldOf } from '../../json-field.ts';
 import { joinWithAnd } from '../../wording.ts';
 import { sortNodeNames } from '../nodes/timeline.ts';
 import type { TrialData } from '../trial-data.ts';
-import { strikeTimeOf } from './crash-points.ts';
-import { describeFaultRecord, findFaultsDuring } from './describe.ts';
+import { describeFaultRecord, findFaultsDuring, showsNoEffect } from './describe.ts';
 
 /** A period keeps the `index` of its fault. For a strike, `kind` is what the strike did, such as "kill". */
 export interface FaultPeriod extends FaultRecord {
@@ -40,6 +40,19 @@ const STOP_EVENTS: { readonly [kind: string]: { readonly begins: string; readonl
  */
 const SIMULTANEOUS_NS = 100e6;
 
+export const isStall = ({ kind }: FaultRecord): boolean => kind === 'stall';
+
+/** When a fault that waited for a crash point struck, whether or not the point was reached. Null for other faults. */
+export const strikeTimeOf = ({ asked }: FaultRecord): number | null => numberFieldOf(asked, 'struckAt');
+
+/** How long the fault stalled the syncs of its nodes before it stopped them. */
+export function stallNsOf(fault: FaultRecord): number {
+  const { kind, asked } = fault;
+  // The nemesis draws a time even if it cannot stall the system's disks, or waits for a crash point instead.
+  const stalls = fieldOf(asked, 'disksHung') ?? (kind === 'power' || didDisksHang(fieldOf(asked, 'summary')));
+  return stalls && strikeTimeOf(fault) === null ? (numberFieldOf(fieldOf(asked, 'drawn') ?? asked, 'holdNs') ?? 0) : 0;
+}
+
 const periodCache = new WeakMap<RecordedTrial, readonly FaultPeriod[]>();
 
 /** In order of their start. */
@@ -63,7 +76,7 @@ function findPeriods({ faults, nodeEvents, trial }: RecordedTrial): FaultPeriod[
     if (strikes.length > 0 && strikes.every(({ endedAt }) => endedAt !== undefined))
       return strikes.map((strike) => buildStrikePeriod(fault, strike, trial.nodes, events));
     const stops = mergeStops(findStops(fault, events), (a, b) => Math.abs(a - b) <= toleranceNs);
-    return (stops.length > 0 ? stops : [fault]).map(addDescription);
+    return (stops.length > 0 ? [...findStall(fault, stops), ...stops] : [fault]).map(addDescription);
   });
   return periods.sort((a, b) => a.startedAt - b.startedAt);
 }
@@ -80,15 +93,18 @@ export function findBandsDuring(data: RecordedTrial, from: number, to: number): 
 
 const addDescription = (period: FaultRecord): FaultPeriod => ({ ...period, words: describeFaultRecord(period) });
 
+function findStall(fault: FaultRecord, stops: readonly FaultRecord[]): FaultRecord[] {
+  const endedAt = Math.max(...stops.map(({ startedAt }) => startedAt));
+  if (stallNsOf(fault) === 0 || endedAt <= fault.startedAt) return [];
+  return [{ ...fault, kind: 'stall', endedAt, asked: null, effect: null, bit: !showsNoEffect(fault) }];
+}
+
 /** One record for each node that was seen to stop. */
 function findStops(fault: FaultRecord, events: EventsByNode): FaultRecord[] {
-  const { kind, asked: parameters, startedAt, endedAt } = fault;
+  const { kind, startedAt, endedAt } = fault;
   const begins = STOP_EVENTS[kind]?.begins;
-  // These faults stall the node's syncs for `holdNs` before they kill it. Another fault may stop the same node
-  // meanwhile, so look first for a stop after the wait.
-  const stallsFirst = kind === 'power' || fieldOf(parameters, 'disksHung') === true;
-  const dueAt =
-    strikeTimeOf(fault) ?? startedAt + ((stallsFirst && numberFieldOf(fieldOf(parameters, 'drawn'), 'holdNs')) || 0);
+  // Another fault may stop the same node during a stall, so look first for a stop after it.
+  const dueAt = strikeTimeOf(fault) ?? startedAt + stallNsOf(fault);
   return fault.targets.flatMap((node) => {
     const nodeEvents = events.get(node) ?? [];
     const first = [dueAt, startedAt]
@@ -96,7 +112,11 @@ function findStops(fault: FaultRecord, events: EventsByNode): FaultRecord[] {
         nodeEvents.findIndex((event) => event.kind === begins && event.at >= from && event.at <= (endedAt ?? Infinity)),
       )
       .find((found) => found >= 0);
-    return first === undefined ? [] : [{ ...fault, targets: [node], ...findStopInterval(nodeEvents, first, kind) }];
+    // A fault that the trial's end cut short has no final evidence, but this stop was seen.
+    const bit = fault.bit || endedAt === null;
+    return first === undefined
+      ? []
+      : [{ ...fault, bit, targets: [node], ...findStopInterval(nodeEvents, first, kind) }];
   });
 }
 

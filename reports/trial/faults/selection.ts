@@ -6,10 +6,11 @@
 import type { Anomaly } from '../../../checker/verdict.ts';
 import { pluralize } from '../../wording.ts';
 import { describeAnomaly } from '../sentence/anomaly-sentence.ts';
+import { describeLatestFault } from '../sentence/circumstances.ts';
 import { trialIndexesOf } from '../sentence/context.ts';
 import type { TrialData } from '../trial-data.ts';
 import { showsNoEffect } from './describe.ts';
-import { type FaultPeriod, findBandsDuring } from './periods.ts';
+import { type FaultPeriod, faultPeriodsOf, findBandsDuring } from './periods.ts';
 
 /** Faults that the headline does not name are added up to this total. */
 const PREFERRED_BAND_COUNT = 3;
@@ -21,13 +22,23 @@ export interface DrawnFaults {
   readonly note: string | null;
 }
 
+/** The faults that the anomaly's sentences name, each with the stall of syncs that led up to it. */
+export function listNamedFaults(data: TrialData, anomaly: Anomaly): readonly FaultPeriod[] {
+  const { faults } = describeAnomaly(data, anomaly, 'brief');
+  const named = faults.every(showsNoEffect) ? [...faults, ...describeLatestFault(data, anomaly.at).faults] : faults;
+  const stalls = faultPeriodsOf(data).filter(
+    ({ kind, index }) => kind === 'stall' && named.some((fault) => fault.index === index),
+  );
+  return [...stalls, ...named];
+}
+
 export function selectFaultsToDraw(data: TrialData, anomaly: Anomaly, from: number, to: number): DrawnFaults {
   const bands = findBandsDuring(data, from, to);
-  const named = describeAnomaly(data, anomaly, 'brief').faults;
+  const named = listNamedFaults(data, anomaly);
   const drawn = new Set(named.map((period) => bands.find((band) => coversPeriod(band, period)) ?? period));
   const distance = ({ startedAt, endedAt }: FaultPeriod): number =>
     Math.max(0, startedAt - anomaly.at, anomaly.at - (endedAt ?? Infinity));
-  // Prefer crashes of the nodes that served the anomaly's operations, because the text below the picture mentions them.
+  // Prefer crashes of the nodes that served the anomaly's operations.
   const servingNodes = anomaly.core.map((index) => trialIndexesOf(data).byIndex.get(index)?.node);
   const crashesServingNode = ({ kind, targets }: FaultPeriod): boolean =>
     (kind === 'kill' || kind === 'power') && targets.some((node) => servingNodes.includes(node));
@@ -52,5 +63,8 @@ export function selectFaultsToDraw(data: TrialData, anomaly: Anomaly, from: numb
  * Whether a band stands for this period: the same fault (`index`), the same attack if it made several (`strike`), and
  * all its nodes.
  */
-const coversPeriod = (band: FaultPeriod, { index, strike, targets }: FaultPeriod): boolean =>
-  band.index === index && band.strike === strike && targets.every((node) => band.targets.includes(node));
+const coversPeriod = (band: FaultPeriod, { index, kind, strike, targets }: FaultPeriod): boolean =>
+  band.index === index &&
+  band.kind === kind &&
+  band.strike === strike &&
+  targets.every((node) => band.targets.includes(node));

@@ -9,13 +9,12 @@ import { fieldOf, numberFieldOf } from '../../json-field.ts';
 import { renderParagraph, renderTable } from '../../parts.ts';
 import { formatDuration, formatTime } from '../../times.ts';
 import { formatCount, pluralize, truncate } from '../../wording.ts';
-import { deriveKillTimes } from '../nodes/kill-times.ts';
 import type { ChartSeries } from '../page-data/series.ts';
 import { describeNodeLosses, describeSparedFiles } from '../sentence/power-loss.ts';
 import { isImportedHistory, type TrialData } from '../trial-data.ts';
-import { describeCrashPoint, strikeTimeOf } from './crash-points.ts';
+import { describeCrashPoint } from './crash-points.ts';
 import { showsNoEffect } from './describe.ts';
-import { type FaultPeriod, faultPeriodsOf } from './periods.ts';
+import { type FaultPeriod, faultPeriodsOf, strikeTimeOf } from './periods.ts';
 
 const ROWS_MAX = 200;
 const EVIDENCE_FIELDS_MAX = 6;
@@ -85,8 +84,7 @@ const STRIKE_TRIGGERS: { readonly [moment: string]: string } = {
  * (`whileItLasted`). A sentence in the evidence is quoted; otherwise the text depends on the kind of fault.
  */
 function describeEffect(period: FaultPeriod, data: TrialData): string {
-  const { faults, nodeEvents } = data;
-  const { kind, effect, strike, index } = period;
+  const { kind, effect, strike } = period;
   if (strike !== undefined) return `a chase struck ${strike.node} ${STRIKE_TRIGGERS[strike.moment ?? ''] ?? ''}`.trim();
   const finalEvidence = fieldOf(effect, 'whileItLasted');
   const observed = ['kill', 'pause', 'partition'].includes(kind) ? fieldOf(finalEvidence, 'observed') : null;
@@ -99,11 +97,10 @@ function describeEffect(period: FaultPeriod, data: TrialData): string {
     case 'kill':
     case 'power': {
       const losses = [...describeNodeLosses(period), ...describeSparedFiles(period)];
-      if (strikeTimeOf(period) !== null)
-        return [`${describeCrashPoint(period, data) ?? 'The crash point was not reached'}.`, ...losses].join(' ');
-      const { hungAt, killedAt } = deriveKillTimes(faults.find((fault) => fault.index === index) ?? period, nodeEvents);
-      const hung = hungAt === null ? '' : `Syncs hung for ${formatDuration(killedAt - hungAt)} before.`;
-      return losses.join(' ') || hung || (period.bit ? 'seen to stop' : '');
+      const wasMissed = strikeTimeOf(period) !== null && fieldOf(period.asked, 'crashPoint') === null;
+      const point = wasMissed ? 'The crash point was not reached' : describeCrashPoint(period, data);
+      if (point !== null) return [`${point}.`, ...losses].join(' ');
+      return losses.join(' ') || (period.bit ? 'seen to stop' : '');
     }
     case 'pause':
       return period.bit ? 'seen to stand still' : '';

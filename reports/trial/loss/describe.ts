@@ -1,9 +1,11 @@
-/** Writes a report's sentences about lost writes. They give the order of events, and never claim a cause. */
+/** Writes a report's sentences about missing writes. They give the order of events, and never claim a cause. */
 
-import { endTimeOf } from '../../../history/operation.ts';
+import type { Anomaly } from '../../../checker/verdict.ts';
+import { endTimeOf, type Operation } from '../../../history/operation.ts';
 import { formatDuration } from '../../times.ts';
 import {
   capitalize,
+  describeKey,
   describeRequest,
   formatValue,
   isRead,
@@ -11,7 +13,8 @@ import {
   pluralize,
   truncate,
 } from '../../wording.ts';
-import type { DataLoss } from './loss.ts';
+import { trimCommonPrefixes } from '../sentence/long-values.ts';
+import type { DataLoss, MissingWrite } from './loss.ts';
 
 const NOUNS: { readonly [f: string]: string } = {
   add: 'element',
@@ -36,7 +39,7 @@ export function describeLossCount(loss: Pick<DataLoss, 'write' | 'count' | 'isEx
 const CRASH_VERBS: { readonly [kind: string]: string } = { power: 'lost power', kill: 'was killed' };
 
 /** How the node that acknowledged the write stopped afterwards: "lost power 24 ms later". Null if it did not. */
-export function describeWriterCrash({ write, fault }: DataLoss): string | null {
+export function describeWriterCrash({ write, fault }: MissingWrite): string | null {
   const crashVerb = fault?.targets.includes(write.node ?? '') ? CRASH_VERBS[fault.kind] : undefined;
   if (fault === null || crashVerb === undefined || fault.startedAt <= write.invokedAt) return null;
   if (fault.startedAt < endTimeOf(write)) return `${crashVerb} while the answer was on its way`;
@@ -44,32 +47,48 @@ export function describeWriterCrash({ write, fault }: DataLoss): string | null {
 }
 
 /** "n1 acknowledged the write of 23 to k5, lost power 24 ms later, and returned 9 after its restart" */
-export function describeLoss(loss: DataLoss, writeDescription?: string): string {
-  const { write, read, isOfRegister } = loss;
-  const subject = writeDescription ?? `the ${describeRequest(write)}`;
-  // What the register held instead: a read's result, or the value that a compare-and-set expected.
-  const found =
-    read === null || !isOfRegister ? undefined : isRead(read) ? read.result : (read.value as readonly [never])[0];
-  let answer = 'did not have it';
-  if (found === null) answer = 'found nothing';
-  else if (found !== undefined)
-    answer = `${read?.f === 'cas' ? 'had' : 'returned'} the older value ${formatValue(found)}`;
-  const writer = write.node == null ? null : truncate(write.node, 24);
-  const reader = read?.node == null ? null : truncate(read.node, 24);
-  const missClause =
-    read === null
-      ? 'it never came out'
-      : `${reader ?? `a later ${operationNounOf(read.f)}`} ${reader ? 'later ' : ''}${answer}`;
-  if (writer === null) return `${subject} was acknowledged, but ${missClause}`;
-  const stopped = describeWriterCrash(loss);
-  if (stopped === null) return `${writer} acknowledged ${subject}, but ${missClause}`;
-  return writer === reader
-    ? `${writer} acknowledged ${subject}, ${stopped}, and ${answer} after its restart`
-    : `${writer} acknowledged ${subject} and ${stopped}; ${missClause}`;
+export function describeLoss(missing: MissingWrite, anomaly: Anomaly): string {
+  const { acknowledgement, answer, miss } = buildClauses(missing, anomaly);
+  const stopped = describeWriterCrash(missing);
+  if (stopped === null) return `${acknowledgement}, but ${miss}`;
+  return missing.write.node === missing.read?.node
+    ? `${acknowledgement}, ${stopped}, and ${answer} after its restart`
+    : `${acknowledgement} and ${stopped}; ${miss}`;
+}
+
+/** "n1 acknowledged the write of 23 to k5 before the kill of n1, but n2 later found nothing" */
+export function describeLossWithFault(missing: MissingWrite, anomaly: Anomaly, faultName: string): string {
+  const { write, fault } = missing;
+  const { acknowledgement, miss } = buildClauses(missing, anomaly);
+  const isBefore = (fault?.startedAt ?? 0) >= endTimeOf(write) || describeWriterCrash(missing) !== null;
+  return `${acknowledgement} ${isBefore ? 'before' : 'during'} ${faultName}, but ${miss}`;
+}
+
+function buildClauses(missing: MissingWrite, { facts: { missing: element, of: listKey } }: Anomaly) {
+  const both = [missing.write, missing.read ?? missing.write];
+  const write = trimCommonPrefixes(missing.write, both);
+  const read = missing.read && trimCommonPrefixes(missing.read, both);
+  const subject =
+    element === undefined
+      ? `the ${describeRequest(write)}`
+      : `the append of ${truncate(String(element))} to ${describeKey(String(listKey))}`;
+  const acknowledgement =
+    write.node === null ? `${subject} was acknowledged` : `${truncate(write.node, 24)} acknowledged ${subject}`;
+  if (read === null) return { acknowledgement, answer: '', miss: 'it never came out' };
+  const answer = missing.isOfRegister ? describeOlderValue(read) : 'did not have it';
+  const reader = read.node === null ? `a later ${operationNounOf(read.f)}` : `${truncate(read.node, 24)} later`;
+  return { acknowledgement, answer, miss: `${reader} ${answer}` };
+}
+
+/** What the register held instead: a read's result, or the value that a compare-and-set expected. */
+function describeOlderValue(read: Operation): string {
+  const [found = null] = isRead(read) ? [read.result] : [read.value].flat();
+  if (found === null) return 'found nothing';
+  return `${read.f === 'cas' ? 'had' : 'returned'} the older value ${formatValue(found)}`;
 }
 
 /** "The write was acknowledged 24 ms before the power cut of n1." Empty if no fault was near. */
-export function describeLossFault(loss: DataLoss): string {
+export function describeLossFault(loss: MissingWrite): string {
   const { write, fault } = loss;
   if (fault === null) return '';
   const { words: faultName } = fault;

@@ -12,6 +12,8 @@ import type { TrialData } from '../trial-data.ts';
 export interface LossEvidence {
   /** Whether the history ends with final reads. */
   readonly endsWithFinalReads: boolean;
+  /** Whether every fault had been healed when the read began. */
+  readonly isAfterFaults: (read: Operation) => boolean;
   /**
    * Whether the misses come from a leader, or from a majority of the nodes. A miss on the node that acknowledged the
    * write is not enough, since that node may only have forwarded it.
@@ -25,7 +27,7 @@ export interface LossEvidence {
 }
 
 export function buildLossEvidence(data: TrialData): LossEvidence {
-  const { spans } = trialIndexesOf(data);
+  const { reportedSpans: spans } = trialIndexesOf(data);
   const { nodes } = data.trial;
   const clusterSize = Math.max(nodes.length, new Set(data.operations.map(({ node }) => node)).size);
   const wasSentToLeader = (operation: Operation): boolean =>
@@ -35,6 +37,7 @@ export function buildLossEvidence(data: TrialData): LossEvidence {
   return {
     // `judging` holds the checker's settings; `cutShort` means that the trial stopped before its final reads were over.
     endsWithFinalReads: data.verdict.judging?.cutShort !== true,
+    isAfterFaults: ({ invokedAt }) => data.faults.every(({ endedAt }) => endedAt !== null && endedAt <= invokedAt),
     areFromLeaderOrMajority: (misses) =>
       misses.some(wasSentToLeader) || 2 * new Set(misses.map(({ node }) => node)).size > clusterSize,
     isMissingAfterRestart(write, [firstMiss, secondMiss]) {

@@ -1,7 +1,8 @@
 /**
  * Decides whether an anomaly shows data loss: a write that was acknowledged and never came back. The checker reports
  * one impossible answer; this looks at the rest of the history, so that the report can say "lost" rather than "stale",
- * count all lost writes, and name the nearest fault. It does not affect the verdict.
+ * count all lost writes, and name the nearest fault. A write that vanished, but that nobody looked for after
+ * recovery, was only "not found". None of this affects the verdict.
  */
 
 import { toMapKey } from '../../../checker/explain/detection.ts';
@@ -11,7 +12,7 @@ import { endTimeOf, type Json, type Operation } from '../../../history/operation
 import { changesState } from '../../../history/operation-names.ts';
 import { isRead } from '../../wording.ts';
 import { findFaultsDuring, showsNoEffect } from '../faults/describe.ts';
-import { type FaultPeriod, faultPeriodsOf } from '../faults/periods.ts';
+import { type FaultPeriod, faultPeriodsOf, isStall } from '../faults/periods.ts';
 import { createSentenceContext, type SentenceContext, trialIndexesOf, witnessesOf } from '../sentence/context.ts';
 import type { TrialData } from '../trial-data.ts';
 import {
@@ -23,21 +24,24 @@ import {
   requestedStepsOf,
 } from './collections.ts';
 import { buildLossEvidence, type LossEvidence } from './evidence.ts';
-import { findLostRegisterWrites } from './registers.ts';
+import { findLostRegisterWrites, findVanishedRegisterWrites } from './registers.ts';
 
-export interface DataLoss {
-  /** The lost write that the anomaly proves, and the read that missed it. A drained queue has no single such read. */
+export interface MissingWrite {
+  /** The write that the anomaly is about, and the read that missed it. A drained queue has no single such read. */
   readonly write: Operation;
   readonly read: Operation | null;
+  readonly isOfRegister: boolean;
+  /** The partition during which the write was acknowledged, or else the stop or other fault that came next. */
+  readonly fault: FaultPeriod | null;
+}
+
+export interface DataLoss extends MissingWrite {
   /** All acknowledged operations that are known to be lost. */
   readonly lost: ReadonlySet<Operation>;
   /** May be higher than the number of `lost`, if the checker counted more than it named. */
   readonly count: number;
   /** False if more may be lost: in a register, a later write hides the loss of an earlier one. */
   readonly isExact: boolean;
-  readonly isOfRegister: boolean;
-  /** The partition during which the write was acknowledged, or else the stop or other fault that came next. */
-  readonly fault: FaultPeriod | null;
 }
 
 /** Kinds of anomaly (`shape`) that rest on one read, which may only have been stale. */
@@ -55,6 +59,14 @@ export function lossOf(data: TrialData, anomaly: Anomaly): DataLoss | null {
   if (!cached.has(anomaly)) cached.set(anomaly, findLoss(createSentenceContext(data, anomaly)));
   return cached.get(anomaly) ?? null;
 }
+
+/** The anomaly's write, if it looks lost. That is reason to show the anomaly first, but not to call it a loss. */
+export const findVanishedWrite = (data: TrialData, anomaly: Anomaly): MissingWrite | null =>
+  findMissingWrite(createSentenceContext(data, anomaly), 'vanished');
+
+/** The anomaly's write, if it was lost or not found. Null for a mere stale read. */
+export const missingWriteOf = (data: TrialData, anomaly: Anomaly): MissingWrite | null =>
+  lossOf(data, anomaly) ?? findVanishedWrite(data, anomaly);
 
 /** Whether a read of a set or list missed an element, and the record ends before any later read shows its fate. */
 export function mayBeLost(data: TrialData, { shape, facts, at }: Anomaly): boolean {
@@ -83,16 +95,16 @@ export const isAcknowledgedWrite = (operation: Operation): boolean =>
 const isSetOrListWrite = ({ f }: Operation): boolean => f === 'add' || f === 'txn';
 
 /**
- * Looks for a lost write among the anomaly's operations. `impossible` is the operation that no order explains, usually
- * a read, and `contradicted` is the one it conflicts with, usually the write that it missed.
+ * Finds a missing write among the anomaly's operations. `impossible` is the operation that no order explains,
+ * usually a read, and `contradicted` is the one it conflicts with, usually the write that it missed.
  */
-function findLoss(context: SentenceContext): DataLoss | null {
+function findMissingWrite(context: SentenceContext, among: 'found' | 'vanished'): MissingWrite | null {
   const { data, anomaly, byIndex } = context;
   const isLossShape = LOSS_SHAPES.includes(anomaly.shape);
   const witnesses = isLossShape || POSSIBLE_LOSS_SHAPES.includes(anomaly.shape) ? witnessesOf(context) : null;
   if (witnesses === null) return null;
   const { impossible, contradicted } = witnesses;
-  const { evidence, found, isExhaustive } = lostWritesOf(data);
+  const { evidence, [among]: found } = lostWritesOf(data);
   // An anomaly may name a read of the lost value instead of its write.
   const candidates = isLossShape
     ? [contradicted ?? impossible]
@@ -109,18 +121,25 @@ function findLoss(context: SentenceContext): DataLoss | null {
     (operation) => operation != null && isAcknowledgedWrite(operation) && isLost(operation),
   );
   if (write == null || (write.f === 'txn' && !isLossShape)) return null;
+  const read = write === impossible ? null : impossible;
+  const isOfRegister = !isSetOrListWrite(write) && !isLossShape;
+  return { write, read, isOfRegister, fault: findRelatedFault(data, write, read) };
+}
+
+function findLoss(context: SentenceContext): DataLoss | null {
+  const missing = findMissingWrite(context, 'found');
+  if (missing === null) return null;
+  const { write, isOfRegister } = missing;
+  const { found, isExhaustive } = lostWritesOf(context.data);
   const lost = new Set([...found, write]);
   // Of logs, jobs and queues, only the checker knows how many are missing.
-  const { lost: checkerCount, more: furtherLostCount } = anomaly.facts;
+  const { lost: checkerCount, more: furtherLostCount } = context.anomaly.facts;
   const isCountedFromHistory = isSetOrListWrite(write);
-  const isOfRegister = !isCountedFromHistory && !isLossShape;
   const count = Math.max(
     lost.size,
     isCountedFromHistory || isOfRegister ? 0 : Number(checkerCount ?? Number(furtherLostCount ?? 0) + 1),
   );
-  const read = write === impossible ? null : impossible;
-  const isExact = isCountedFromHistory && isExhaustive;
-  return { write, read, lost, count, isExact, isOfRegister, fault: findRelatedFault(data, write, read) };
+  return { ...missing, lost, count, isExact: isCountedFromHistory && isExhaustive };
 }
 
 /** All acknowledged operations that the record shows to be lost, whether or not an anomaly names one. */
@@ -133,6 +152,8 @@ export function lostWritesOf(data: TrialData): LostWrites {
 interface LostWrites {
   readonly evidence: LossEvidence;
   readonly found: ReadonlySet<Operation>;
+  /** Those that look lost, with or without proof. This differs from `found` only for registers. */
+  readonly vanished: ReadonlySet<Operation>;
   /** False if a last read lacks further elements, without proof that they are gone. */
   readonly isExhaustive: boolean;
 }
@@ -146,15 +167,24 @@ function findLostWrites(data: TrialData): LostWrites {
     return isProved;
   };
   const failingKeys = new Set(data.verdict.keys.map(({ key }) => key));
-  const lost = [...trialIndexesOf(data).byKey].flatMap(([key, operations]) => {
+  const registers: (readonly Operation[])[] = [];
+  const elements = [...trialIndexesOf(data).byKey].flatMap(([key, operations]) => {
     const has = (f: string): boolean => operations.some((operation) => operation.f === f);
     if (has('txn'))
       return modelTraits(data.verdict.model).readBack === 'list' ? findLostAppends(operations, provesLoss) : [];
     if (has('add')) return findLostSetElements(operations, provesLoss);
     if (has('enqueue')) return findLostQueueElements(operations);
-    return failingKeys.has(key) && operations.some(isRead) ? findLostRegisterWrites(operations, evidence) : [];
+    if (failingKeys.has(key) && operations.some(isRead)) registers.push(operations);
+    return [];
   });
-  return { evidence, found: new Set(lost), isExhaustive };
+  const collect = (find: typeof findLostRegisterWrites): Set<Operation> =>
+    new Set([...elements, ...registers.flatMap((operations) => find(operations, evidence))]);
+  return {
+    evidence,
+    found: collect(findLostRegisterWrites),
+    vanished: collect(findVanishedRegisterWrites),
+    isExhaustive,
+  };
 }
 
 /**
@@ -162,7 +192,7 @@ function findLostWrites(data: TrialData): LostWrites {
  * next fault. For a job, the nearest partition or crash wins.
  */
 function findRelatedFault(data: TrialData, write: Operation, read: Operation | null): FaultPeriod | null {
-  const periods = faultPeriodsOf(data).filter((period) => !showsNoEffect(period));
+  const periods = faultPeriodsOf(data).filter((period) => !showsNoEffect(period) && !isStall(period));
   const laterFaults = periods.filter(
     ({ startedAt }) => startedAt >= endTimeOf(write) && startedAt < (read === null ? Infinity : endTimeOf(read)),
   );

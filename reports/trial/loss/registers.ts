@@ -1,16 +1,6 @@
 /**
- * Finds the acknowledged writes of one register that were lost, for a report to count. Values must be unique, so that
- * each read identifies its write.
- *
- * A read misses a write if it began after the write ended, yet returned an older value. That may only be a stale read.
- * The write is lost if no later operation saw it or anything as new, and one of these shows that the store had settled
- * on an older value:
- *
- * 1. A compare-and-set succeeded on such a value.
- * 2. A leader or a majority returned such values, there were at least two such reads, and the final read misses the
- *    write too.
- * 3. A leader or a majority returned such values after all nodes had restarted, or after the write's leader had
- *    stopped.
+ * Finds the acknowledged writes of one register that were lost, or that were not found. Values must be unique, so that
+ * each read identifies its write. A read misses a write if it began after the write ended, yet returned an older value.
  */
 
 import { endTimeOf, type Json, type Operation } from '../../../history/operation.ts';
@@ -35,14 +25,39 @@ const WRITES = ['write', 'put', 'cas'];
  */
 const MISSES_MAX = 200;
 
-/** Empty unless every value is written at most once. */
-export function findLostRegisterWrites(
+/**
+ * A write is lost if the final read misses it, after the store has recovered. An earlier miss proves nothing, because a
+ * store may hide data for a while. The last misses must come from a leader or a majority, and be at least two unless
+ * they follow a restart.
+ */
+export function findLostRegisterWrites(operations: readonly Operation[], evidence: LossEvidence): Operation[] {
+  const observations = collectObservations(operations).slice(-MISSES_MAX);
+  const last = observations.at(-1);
+  if (last === undefined || !evidence.endsWithFinalReads || !evidence.isAfterFaults(last.reader)) return [];
+  return operations.filter((write) => {
+    if (!isAcknowledged(write) || !missesWrite(last, write)) return false;
+    const firstMiss = observations.findLastIndex((observation) => !missesWrite(observation, write)) + 1;
+    const readers = observations.slice(firstMiss).map(({ reader }) => reader);
+    const isSettled = readers.length > 1 || evidence.isMissingAfterRestart(write, readers);
+    return isSettled && evidence.areFromLeaderOrMajority(readers);
+  });
+}
+
+/**
+ * Finds the writes that look lost, although the key may have been overwritten before anybody looked again. After the
+ * first miss, no operation saw the write or anything as new, and one of these holds:
+ *
+ * 1. A compare-and-set succeeded on an older value.
+ * 2. A leader or a majority missed it at least twice, and so does the last read.
+ * 3. A leader or a majority missed it after all nodes had restarted, or after the write's leader had stopped.
+ */
+export function findVanishedRegisterWrites(
   operations: readonly Operation[],
   { endsWithFinalReads, areFromLeaderOrMajority, isMissingAfterRestart }: LossEvidence,
 ): Operation[] {
   const observations = collectObservations(operations);
-  const acknowledged = operations.filter(({ f, outcome }) => outcome === 'ok' && WRITES.includes(f));
-  const lost: Operation[] = [];
+  const acknowledged = operations.filter(isAcknowledged);
+  const vanished: Operation[] = [];
   const judged = new Set<Operation>();
   for (const miss of findMisses(observations, acknowledged).slice(0, MISSES_MAX)) {
     const missed = acknowledged.filter((write) => !judged.has(write) && missesWrite(miss, write));
@@ -70,11 +85,13 @@ export function findLostRegisterWrites(
         hasCasOnOlderValue ||
         ((isMissingAtEnd || isMissingAfterRestart(write, readers)) && areFromLeaderOrMajority(readers))
       )
-        lost.push(write);
+        vanished.push(write);
     }
   }
-  return lost;
+  return vanished;
 }
+
+const isAcknowledged = ({ f, outcome }: Operation): boolean => outcome === 'ok' && WRITES.includes(f);
 
 const missesWrite = ({ reader, writeEndedAt }: Observation, write: Operation): boolean =>
   write.invokedAt > writeEndedAt && endTimeOf(write) < reader.invokedAt;

@@ -1,7 +1,9 @@
 /** Finds leaders that were elected on the minority side of a partition. Such an election proves a split brain. */
 
+import { endTimeOf } from '../../../history/operation.ts';
 import { formatDuration, formatTime, type TimeScale } from '../../times.ts';
 import { isRead, pluralize, truncate } from '../../wording.ts';
+import { type SentenceContext, witnessesOf } from '../sentence/context.ts';
 import type { TrialData } from '../trial-data.ts';
 import { findPartitionAt, measureSide, type SideShare } from './partition-sides.ts';
 import { type NodeSpan, nodeStateAt } from './timeline.ts';
@@ -47,13 +49,14 @@ function findMinorityLeader(
   const spansOfNode = spans.get(node) ?? [];
   const first = spansOfNode.findIndex((span) => span.role === 'leader' && span.term === state.term);
   // The previous role must be known; otherwise the node may have been elected much earlier.
-  if (first <= 0 || spansOfNode[first - 1]?.role === null) return null;
+  const before = spansOfNode[first - 1];
+  if (before === undefined || (before.role === null && !before.isChanging)) return null;
   const { from: electedAt } = spansOfNode[first] as NodeSpan;
   const partition = findPartitionAt(data, electedAt);
   const side = partition?.sides.find((nodes) => nodes.includes(node));
   // An election that was reported just after the partition began may have been won before it.
-  if (partition === null || side === undefined || electedAt - partition.fault.startedAt <= STATUS_DELAY_MAX_NS)
-    return null;
+  const earliest = before.isChanging ? before.from : electedAt - STATUS_DELAY_MAX_NS;
+  if (partition === null || side === undefined || earliest <= partition.fault.startedAt) return null;
   const share = measureSide(data, side, electedAt, node);
   if (share.isMajority) return null;
   const until = Math.min(
@@ -89,4 +92,13 @@ export function describeMinorityLeader(leader: MinorityLeader, scale: TimeScale)
   const elected = `${name} became leader of term ${term} at ${formatTime(electedAt, scale)} with at most ${share.size} of ${share.total} ${share.unit} reachable; ${needed} are needed (split brain).`;
   if (acknowledgedWrites === 0) return elected;
   return `${elected} It acknowledged ${pluralize(acknowledgedWrites, 'change')} in the next ${formatDuration(until - electedAt)}.`;
+}
+
+/** Finds leaders that had no majority while the anomaly's operations ran. */
+export function findSplitBrain(context: SentenceContext): readonly MinorityLeader[] {
+  const witnesses = witnessesOf(context);
+  if (witnesses === null) return [];
+  const { impossible, contradicted } = witnesses;
+  const times = [...(contradicted === null ? [] : [endTimeOf(contradicted)]), impossible.invokedAt];
+  return findMinorityLeaders(context.data, context.spans, times);
 }

@@ -5,7 +5,8 @@
 
 import { groupBy } from '../../../history/lists.ts';
 import { isRecord, type Operation } from '../../../history/operation.ts';
-import type { NodeEvent } from '../../../history/trial-records.ts';
+import { MS } from '../../../history/time-units.ts';
+import { isPolledStatus, type NodeEvent, STATUS_POLL_INTERVAL_MS } from '../../../history/trial-records.ts';
 import { textFieldOf } from '../../json-field.ts';
 import { truncate } from '../../wording.ts';
 
@@ -19,6 +20,8 @@ export interface ReportedNodeState {
   readonly leader: string | null;
   /** The node's replication group, such as its shard, if each group has its own leader. */
   readonly group?: string;
+  /** Set between two polls that differ. The role and the term are then null. */
+  readonly isChanging?: boolean;
 }
 
 /** A period in which a node's role, term and liveness did not change. The last span runs to the end of the record. */
@@ -31,8 +34,32 @@ export interface NodeSpan extends ReportedNodeState {
 /** The role shown for a node that is serving but never reports a role. */
 const RUNNING = 'running';
 
+/** How long before its record a polled change may have happened: one interval, and the time that an answer takes. */
+const POLL_GAP_NS = (STATUS_POLL_INTERVAL_MS + 50) * MS;
+
 /** Splits each node's history into spans, in order of time. Nodes without events have no spans. */
 export function buildNodeSpans(events: readonly NodeEvent[], endNs: number): ReadonlyMap<string, readonly NodeSpan[]> {
+  const polls = new Set(events.filter(isPolledStatus).map(({ node, at }) => `${node} ${at}`));
+  const splitBeforePoll = (span: NodeSpan, next: NodeSpan | undefined): NodeSpan[] => {
+    if (span.role === null || next === undefined || !polls.has(`${next.node} ${next.from}`)) return [span];
+    const from = Math.max(span.from, span.to - POLL_GAP_NS);
+    const gap = { ...span, from, role: null, term: null, isChanging: true };
+    // A role that only one poll saw keeps a span without length.
+    return [{ ...span, to: from }, gap];
+  };
+  return new Map(
+    [...buildReportedSpans(events, endNs)].map(([node, spans]) => [
+      node,
+      spans.flatMap((span, position) => splitBeforePoll(span, spans[position + 1])),
+    ]),
+  );
+}
+
+/** Like `buildNodeSpans`, but each role lasts until the next is reported. That is a guess, and must not be shown. */
+export function buildReportedSpans(
+  events: readonly NodeEvent[],
+  endNs: number,
+): ReadonlyMap<string, readonly NodeSpan[]> {
   const byNode = groupBy(events, (event) => event.node);
   const spans = new Map<string, NodeSpan[]>();
   // A store without elections reports term 0 throughout.
@@ -103,12 +130,13 @@ export function nodeStateAt(
 }
 
 /**
- * Describes a node's state, e.g. "follower of n1, term 4" or "down"; in short, "follower t4". Returns '' if the state
- * is unknown.
+ * Describes a node's state, e.g. "follower of n1, term 4" or "down"; in short, "follower t4". Returns '' if the node
+ * has reported nothing.
  */
 export function describeNodeState(state: ReportedNodeState | null, isShort = false): string {
   if (state === null) return '';
   if (!state.up) return 'down';
+  if (state.isChanging) return isShort ? '?' : 'role unknown';
   if (state.role === null || (state.paused && state.role === RUNNING)) return state.paused ? 'paused' : '';
   const leaderSuffix = state.leader === null || isShort ? '' : ` of ${truncate(state.leader, 16)}`;
   const term = state.term === null ? '' : `${isShort ? ' t' : ', term '}${state.term}`;
@@ -169,7 +197,7 @@ export function describeServingNode(spans: ReadonlyMap<string, readonly NodeSpan
   const singleRole =
     roleAtEnd === '' || roleAtCall === roleAtEnd
       ? roleAtCall
-      : roleAtCall === '' || (ok && end?.role === 'leader')
+      : roleAtCall === '' || (ok && end?.role === 'leader' && !call?.isChanging)
         ? roleAtEnd
         : null;
   if (singleRole === null)

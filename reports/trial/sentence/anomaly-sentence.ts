@@ -24,10 +24,10 @@ import {
   spellNumber,
   truncate,
 } from '../../wording.ts';
-import { buildFaultClause } from '../faults/describe.ts';
-import { type FaultPeriod, faultPeriodsOf } from '../faults/periods.ts';
+import { buildFaultClause, findMentionedFaults } from '../faults/describe.ts';
+import { type FaultPeriod, faultPeriodsOf, isStall } from '../faults/periods.ts';
 import { describeLoss, describeLossCount, describeLossFault, describeWriterCrash } from '../loss/describe.ts';
-import { lossOf, mayBeLost } from '../loss/loss.ts';
+import { lossOf, type MissingWrite, mayBeLost, missingWriteOf } from '../loss/loss.ts';
 import type { TrialData } from '../trial-data.ts';
 import {
   type Circumstance,
@@ -46,7 +46,6 @@ import {
   type SentenceContext,
 } from './context.ts';
 import { findFaultBeforeRestart } from './failed-restart.ts';
-import { trimCommonPrefixes } from './long-values.ts';
 import { buildPhrases, type Detail } from './phrases.ts';
 import { chooseAnomalyScale } from './precision.ts';
 import { describePremises, describeValueFlipFlop, premisesOf, premisesOfLoss } from './premises.ts';
@@ -61,6 +60,8 @@ export interface VerdictText {
 }
 
 export interface AnomalyDescription extends VerdictText {
+  /** The one of the `details` that is about the faults. */
+  readonly faultSentence: string;
   /** The faults that the sentences name. */
   readonly faults: readonly FaultPeriod[];
 }
@@ -76,62 +77,71 @@ const LOST_WRITE = {
     'An acknowledged write must stay until another replaces it. The store went back to an older value, and this write never came back.',
 };
 
+const WRITE_NOT_FOUND = {
+  title: ANOMALY_KINDS['nil-after-write'].title,
+  meaning:
+    'An acknowledged write must stay until another replaces it. This one was missing, but the final reads do not show whether it was lost or only hidden for a while.',
+};
+
+/** The anomaly's name in every output. */
 export function anomalyTitleOf(data: TrialData, anomaly: Anomaly): string {
   const stale = staleAnswerOf(data, anomaly);
   if (stale !== null && isWrongAnswer(stale)) return 'Stale read';
   return displayedKindOf(data, anomaly).title;
 }
 
-/** The checker's kind, unless the whole record shows that what one read missed is lost. */
+/** The checker's kind, unless the whole record shows that what one read missed stayed missing. */
 export function displayedKindOf(data: TrialData, anomaly: Anomaly): Pick<AnomalyKind, 'title' | 'meaning'> {
   if (mayBeLost(data, anomaly)) return STALE_OR_LOST;
-  const loss = lossOf(data, anomaly);
-  return loss?.isOfRegister ? LOST_WRITE : loss?.write.f === 'add' ? ANOMALY_KINDS['lost-element'] : kindOf(anomaly);
+  const missing = missingWriteOf(data, anomaly);
+  if (missing?.isOfRegister) return lossOf(data, anomaly) === null ? WRITE_NOT_FOUND : LOST_WRITE;
+  return missing?.write.f === 'add' ? ANOMALY_KINDS['lost-element'] : kindOf(anomaly);
 }
 
 export function describeAnomaly(data: TrialData, anomaly: Anomaly, detail: Detail): AnomalyDescription {
   const context = createSentenceContext(data, anomaly);
   const scale = chooseAnomalyScale(data, anomaly);
-  const { lead, circumstance } = buildStatement(context, scale, detail);
+  const { lead: claim, proof: lead = claim, circumstance } = buildStatement(context, scale, detail);
   const notes = [
     describeRecoveryWait(anomaly) ?? '',
     mayBeLost(data, anomaly) ? MAY_BE_LOST_NOTE : '',
     data.trial.provenance.client === 'program' && reliesOnFail(data, anomaly) ? WRONG_FAIL_NOTE : '',
   ];
-  const loss = lossOf(data, anomaly);
+  const missing = missingWriteOf(data, anomaly);
   const buildDescription = (first: string, { text, faults }: Circumstance, count = ''): AnomalyDescription => ({
     lead: first,
     details: [count, text, ...notes].filter(Boolean),
+    faultSentence: text,
     faults,
   });
-  if (loss === null)
+  const nearest = circumstance.text === '' && detail === 'brief' ? describeLatestFault(data, anomaly.at) : circumstance;
+  if (missing === null) return buildDescription(`${lead}.`, nearest);
+  const loss = lossOf(data, anomaly);
+  const lossCircumstance = describeMissingWriteFault(data, missing, detail) ?? nearest;
+  if (detail === 'full')
     return buildDescription(
       `${lead}.`,
-      circumstance.text === '' && detail === 'brief' ? describeLatestFault(data, anomaly.at) : circumstance,
+      lossCircumstance,
+      loss !== null && loss.count > 1 ? describeLossCount(loss) : '',
     );
-  const lossCircumstance = loss.fault === null ? circumstance : { text: describeLossFault(loss), faults: [loss.fault] };
-  if (detail === 'full')
-    return buildDescription(`${lead}.`, lossCircumstance, loss.count > 1 ? describeLossCount(loss) : '');
-  const { missing: missingElement, of: listKey } = anomaly.facts;
-  const trimValues = (operation: Operation): Operation =>
-    trimCommonPrefixes(operation, [loss.write, loss.read ?? loss.write]);
-  const lossText = describeLoss(
-    { ...loss, write: trimValues(loss.write), read: loss.read && trimValues(loss.read) },
-    missingElement === undefined
-      ? undefined
-      : `the append of ${truncate(String(missingElement))} to ${describeKey(String(listKey))}`,
-  );
-  const premises = describePremises(context, scale, detail, premisesOfLoss(context, loss));
+  const premises = describePremises(context, scale, detail, premisesOfLoss(context, missing));
+  const count = loss === null ? '' : ` ${describeLossCount(loss)}`;
   return buildDescription(
-    `${lossText}${formatCoreLocations(context)}${premises}. ${describeLossCount(loss)}`,
-    describeWriterCrash(loss) === null ? lossCircumstance : { ...lossCircumstance, text: '' },
+    `${describeLoss(missing, anomaly)}${formatCoreLocations(context)}${premises}.${count}`,
+    lossCircumstance,
   );
 }
 
-/** Only what happened, for a line in a list of failures. It needs no record of faults or nodes. */
-export function describeAnomalyBriefly(data: TrialData, anomaly: Anomaly): string {
-  const { lead } = buildStatement(createSentenceContext(data, anomaly), chooseAnomalyScale(data, anomaly), 'brief');
-  return `${lead}.`;
+function describeMissingWriteFault(data: TrialData, missing: MissingWrite, detail: Detail): Circumstance | null {
+  const { fault } = missing;
+  if (fault === null) return null;
+  const isInLead = detail === 'brief' && describeWriterCrash(missing) !== null;
+  const stalls = faultPeriodsOf(data).filter((period) => isStall(period) && period.index === fault.index);
+  const sentences = [
+    ...(isInLead ? [] : [describeLossFault(missing)]),
+    ...stalls.map(({ startedAt }) => `Ordeal had stalled syncs since ${formatTime(startedAt)}.`),
+  ];
+  return { text: sentences.join(' '), faults: [...stalls, fault] };
 }
 
 const MAY_BE_LOST_NOTE = 'What is missing may be lost: the trial stopped before the final reads that would show it.';
@@ -149,6 +159,8 @@ function reliesOnFail({ operations }: TrialData, { shape, core }: Anomaly): bool
 interface Statement {
   /** What happened, without a full stop. */
   readonly lead: string;
+  /** A longer form of `lead`, if that alone does not show why it is wrong. It may have several sentences. */
+  readonly proof?: string;
   /** A sentence about the faults around it. */
   readonly circumstance: Circumstance;
 }
@@ -157,14 +169,16 @@ interface Statement {
  * Uses the first wording that applies: a stale answer seen by the simulator, an isolation anomaly, an anomaly inside
  * the nodes, the kind's template, a judge's own summary, and finally "no order explains these operations".
  */
-function buildStatement(context: SentenceContext, scale: TimeScale, detail: Detail): Statement {
+export function buildStatement(context: SentenceContext, scale: TimeScale, detail: Detail): Statement {
   const { anomaly, data, byIndex } = context;
   const { roles, sentence, headline = sentence } = kindOf(anomaly);
   const stale = staleAnswerOf(data, anomaly);
   if (stale !== null) {
     const during = [stale.read?.invokedAt ?? anomaly.at, anomaly.at] as const;
+    const lead = describeStaleAnswer(context, stale, scale, detail);
     return {
-      lead: describeStaleAnswer(context, stale, scale, detail),
+      lead,
+      proof: lead + describeLuck(stale),
       circumstance: describeFaultsDuring(data, during, 'the read'),
     };
   }
@@ -191,7 +205,8 @@ function buildStatement(context: SentenceContext, scale: TimeScale, detail: Deta
     const lead = (detail === 'full' ? sentence : headline)(phrases, facts);
     const premises = describePremises(context, scale, detail, premisesOf(context));
     return {
-      lead: describeValueFlipFlop(context, scale, detail) ?? lead + premises,
+      lead,
+      proof: describeValueFlipFlop(context, scale, detail) ?? lead + premises,
       circumstance: describeFaultsDuringAnswer(context),
     };
   }
@@ -207,7 +222,7 @@ function buildStatement(context: SentenceContext, scale: TimeScale, detail: Deta
 /** Describes a crash, a stall or a broken invariant. These have a time but no operations. */
 function buildSystemStatement({ anomaly, data }: SentenceContext, detail: Detail): Statement {
   const lead = truncate(kindOf(anomaly).sentence({}, anomaly.facts), 300);
-  const { healedAt, waitedNs, withinNs, sinceNs } = anomaly.facts;
+  const { healedAt, waitedNs, withinNs, sinceNs, boundNs = 0 } = anomaly.facts;
   const at = typeof sinceNs === 'number' ? sinceNs : anomaly.at;
   const formatDeadline = (ns: Json | undefined, since: string): string =>
     typeof ns === 'number' ? ` within ${formatDuration(ns)} after ${since}` : `, at ${formatTime(at)}`;
@@ -217,7 +232,10 @@ function buildSystemStatement({ anomaly, data }: SentenceContext, detail: Detail
           lead: lead + formatDeadline(waitedNs, `healing had ended at ${formatTime(healedAt)}`),
           circumstance: NO_CIRCUMSTANCE,
         }
-      : { lead: lead + formatDeadline(waitedNs, 'the faults'), circumstance: describeLastFaults(data) };
+      : {
+          lead: lead + formatDeadline(waitedNs, data.faults.length > 0 ? 'the faults' : 'the workload'),
+          circumstance: describeLastFaults(data),
+        };
   const faultBeforeRestart = findFaultBeforeRestart(data, anomaly);
   const clause = faultBeforeRestart
     ? `, when Ordeal restarted it after the ${faultBeforeRestart.words}`
@@ -226,9 +244,11 @@ function buildSystemStatement({ anomaly, data }: SentenceContext, detail: Detail
   const circumstance = faultBeforeRestart
     ? { text: `${opening}${clause}.`, faults: [faultBeforeRestart] }
     : describeFaultsAt(data, at, opening);
+  // A node that overran a time bound did so during the faults of that whole time.
+  const faults = boundNs ? findMentionedFaults(faultPeriodsOf(data), at - Number(boundNs), at) : circumstance.faults;
   const timed = lead + formatDeadline(withinNs, formatTime(at));
   if (detail === 'full') return { lead: timed + clause, circumstance: { ...circumstance, text: '' } };
-  return { lead: typeof withinNs === 'number' ? timed : lead, circumstance };
+  return { lead: typeof withinNs === 'number' ? timed : lead, circumstance: { ...circumstance, faults } };
 }
 
 const LOCATIONS_MAX = 6;
@@ -236,7 +256,7 @@ const LOCATIONS_MAX = 6;
 const CYCLE_CHARACTERS_MAX = 200;
 
 /** The locations of the core's operations in the imported file: " (line 3, line 5)". */
-function formatCoreLocations({ anomaly: { core }, data }: SentenceContext): string {
+export function formatCoreLocations({ anomaly: { core }, data }: SentenceContext): string {
   const locations = new Set(core.slice(0, LOCATIONS_MAX).flatMap((index) => data.placeOf?.(index) ?? []));
   return locations.size === 0 ? '' : ` (${[...locations].join(', ')}${core.length > LOCATIONS_MAX ? ', …' : ''})`;
 }
@@ -272,14 +292,19 @@ function describeStaleAnswer(context: SentenceContext, stale: StaleAnswer, scale
   if (!isWrongAnswer(stale)) {
     const entries =
       unappliedCount === 1 ? 'the newest log entry' : `the newest ${formatCount(unappliedCount)} log entries`;
-    if (stale.correctAnswer === undefined) return `${answerText}, while ${node} lacked ${entries}`;
-    return `${answerText}, while ${node} lacked ${entries}. The answer was right by luck, because ${unappliedCount === 1 ? 'that entry does' : 'they do'} not touch ${describeKey(key)}`;
+    return `${answerText}, while ${node} lacked ${entries}`;
   }
   const write = findMissedAcknowledgedWrite(stale);
   if (write !== null && phrases !== null)
     return `${answerText}, although ${phrasesFor(write).name} ${phrasesFor(write).acknowledgedBefore(phrases)}`;
   const missedChange = change?.operation == null ? 'a newer value' : phrasesFor(change.operation).name;
   return `${answerText}, although ${missedChange} had been committed before ${node} was asked`;
+}
+
+function describeLuck(stale: StaleAnswer): string {
+  if (isWrongAnswer(stale) || stale.correctAnswer === undefined) return '';
+  const subject = stale.unappliedCount === 1 ? 'that entry does' : 'they do';
+  return `. The answer was right by luck, because ${subject} not touch ${describeKey(stale.key)}`;
 }
 
 /** The fallback for anomalies without a sentence of their own. */
@@ -296,7 +321,7 @@ function describeUnorderable(context: SentenceContext, scale: TimeScale, detail:
     return `${buildPhrases(context, scale, only, detail).answered()}, which no other operation explains`;
   const from = Math.min(...operations.map(({ invokedAt }) => invokedAt));
   const timeRange =
-    operations.length === 0 || detail === 'brief'
+    operations.length === 0 || detail !== 'full'
       ? ''
       : `, from ${formatTimeRange(from, Math.max(...operations.map(endTimeOf)), scale)},`;
   return `no order of ${subject}${formatCoreLocations(context)}${key}${timeRange} explains what they returned`;

@@ -7,9 +7,10 @@ import { endTimeOf } from '../../../history/operation.ts';
 import { formatTime } from '../../times.ts';
 import { formatClient, joinWithAnd, operationNounOf } from '../../wording.ts';
 import { buildFaultClause, buildFaultSentence, findMentionedFaults, showsNoEffect } from '../faults/describe.ts';
-import { type FaultPeriod, faultPeriodsOf } from '../faults/periods.ts';
+import { type FaultPeriod, faultPeriodsOf, isStall } from '../faults/periods.ts';
 import { isImportedHistory, type TrialData } from '../trial-data.ts';
 import { type SentenceContext, witnessesOf } from './context.ts';
+import { findSimulatedCrashes } from './simulated-crashes.ts';
 
 export interface Circumstance {
   /** Empty if there is nothing to say. */
@@ -66,7 +67,7 @@ export function describeFaultsDuringAnswer(context: SentenceContext): Circumstan
 /** Names the last faults that took effect, for a system that did not recover. */
 export function describeLastFaults(data: TrialData): Circumstance {
   const faults = faultPeriodsOf(data)
-    .filter(({ bit: tookEffect }) => tookEffect)
+    .filter((period) => period.bit && !isStall(period))
     .slice(-LAST_FAULTS);
   const names = joinWithAnd(faults.map(({ words: name }) => `the ${name}`));
   const text = `The last ${faults.length === 1 ? 'fault was' : 'faults were'} ${names}.`;
@@ -83,6 +84,7 @@ export function describeLatestFault(data: TrialData, at: number): Circumstance {
       text: `${when}. The latest fault was the ${last.words}, at ${formatTime(last.startedAt)}.`,
       faults: [last],
     };
+  if (findSimulatedCrashes(data).some((crash) => crash.at <= at)) return NO_CIRCUMSTANCE;
   const why = data.faults.length === 0 ? 'without any fault' : 'before any fault had taken effect';
   return { text: `${when}, ${why}.`, faults: [] };
 }

@@ -8,7 +8,7 @@ import type { Anomaly } from '../../../checker/verdict.ts';
 import { groupBy } from '../../../history/lists.ts';
 import type { Operation } from '../../../history/operation.ts';
 import { formatKeyList } from '../../wording.ts';
-import { buildNodeSpans, type NodeSpan } from '../nodes/timeline.ts';
+import { buildNodeSpans, buildReportedSpans, type NodeSpan } from '../nodes/timeline.ts';
 import type { TrialData } from '../trial-data.ts';
 import { findMissedAcknowledgedWrite, staleAnswerOf } from './stale-answer.ts';
 
@@ -17,6 +17,8 @@ interface TrialIndexes {
   readonly byIndex: ReadonlyMap<number, Operation>;
   readonly byKey: ReadonlyMap<string | null, readonly Operation[]>;
   readonly spans: ReadonlyMap<string, readonly NodeSpan[]>;
+  /** For weighing anomalies only; see `buildReportedSpans`. */
+  readonly reportedSpans: ReadonlyMap<string, readonly NodeSpan[]>;
 }
 
 /** The trial data and the indexes that all parts of a report share. */
@@ -38,6 +40,7 @@ export function trialIndexesOf(data: TrialData): TrialIndexes {
     byIndex: new Map(data.operations.map((operation) => [operation.index, operation])),
     byKey,
     spans: buildNodeSpans(data.nodeEvents, data.trial.durationNs),
+    reportedSpans: buildReportedSpans(data.nodeEvents, data.trial.durationNs),
   };
   indexCache.set(data, indexes);
   return indexes;

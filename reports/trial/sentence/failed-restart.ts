@@ -28,5 +28,5 @@ export function findFaultBeforeRestart(data: TrialData, { shape, facts, at }: An
       lastStartupEvent.at <= (endedAt ?? at)
     );
   });
-  return faultPeriodsOf(data).find(({ index, targets }) => index === fault?.index && targets.includes(node));
+  return faultPeriodsOf(data).findLast(({ index, targets }) => index === fault?.index && targets.includes(node));
 }

@@ -26,8 +26,8 @@ export interface Phrases extends OperationPhrases {
   readonly operation: Operation;
 }
 
-/** `brief` leaves out times and roles, for a sentence that stands above a picture of them. */
-export type Detail = 'full' | 'brief';
+/** `brief` leaves out times and roles, which a picture shows. `short` also leaves out the gaps between calls. */
+export type Detail = 'full' | 'brief' | 'short';
 
 export function buildPhrases(
   context: SentenceContext,
@@ -48,6 +48,7 @@ export function buildPhrases(
     impossible !== undefined && operation.index !== impossible.index && operation.key === impossible.key;
   const call = `${formatClient(operation, notation)}'s ${describeRequest(operation)}${detail === 'full' ? ` ${describeTimeRange(operation, scale)}` : ''}${formatLocation('via ')}`;
   const before = (other: OperationPhrases): string => {
+    if (detail === 'short') return 'earlier';
     const later = (other as Phrases).operation;
     const determiner =
       later.f === operation.f && later.process !== operation.process ? `${formatClient(later, notation)}'s` : 'the';

@@ -1,18 +1,23 @@
 /**
  * Describes the unsynced data that a power cut dropped before a violation. A power fault's evidence has one record for
- * each node that was cut, with the `files` that lost data and the directory changes that were `undone`.
+ * each node that was cut, with the `files` that lost data and the directory changes that were `undone`. A cut
+ * nearly always drops something, so the data is only listed, unless the missing value was seen in it.
  */
 
+import type { Anomaly } from '../../../checker/verdict.ts';
+import { groupBy } from '../../../history/lists.ts';
 import type { Json } from '../../../history/operation.ts';
 import type { FaultRecord } from '../../../history/trial-records.ts';
 import { fieldOf } from '../../json-field.ts';
-import { formatDuration, formatTime } from '../../times.ts';
+import { formatTime } from '../../times.ts';
 import { joinWithAnd, pluralize, truncateMiddle } from '../../wording.ts';
-import { IN_FLIGHT_NS, strikeTimeOf } from '../faults/crash-points.ts';
-import { rankAnomalies } from '../primary-anomaly.ts';
+import { type FaultPeriod, faultPeriodsOf } from '../faults/periods.ts';
+import { findDroppedCopies } from '../loss/dropped-copies.ts';
+import { missingWriteOf } from '../loss/loss.ts';
+import { primaryAnomalyOf } from '../primary-anomaly.ts';
 import type { TrialData } from '../trial-data.ts';
 
-const NODES_NAMED_MAX = 3;
+const NAMED_MAX = 3;
 const CHANGE_NOUNS: { readonly [kind: string]: string } = {
   rename: 'rename',
   delete: 'deletion',
@@ -20,48 +25,55 @@ const CHANGE_NOUNS: { readonly [kind: string]: string } = {
   resize: 'change of size',
 };
 const UNSEEN_CALLS_NOTE = "Ordeal's disk does not see sync, syncfs or sync_file_range";
-const UNSEEN_CALLS_WARNING = `${UNSEEN_CALLS_NOTE}: if the store relies on one of them, this loss may not be real. If it does not, give the system "syncsWithFsync: true".`;
-const MAYBE_UNRELATED = 'A power cut dropped unsynced data earlier, which may be unrelated.';
+export const UNSEEN_CALLS_WARNING = `${UNSEEN_CALLS_NOTE}: if the store relies on one of them, this loss may not be real. If it does not, give the system "syncsWithFsync: true".`;
 
 /**
  * Sentences on what the likeliest cut dropped, and on the limits of that evidence. None if no cut came before a
  * violation.
  */
 export function describePowerLoss(data: TrialData): string[] {
-  const lossy = data.faults.filter((fault) => describeNodeLosses(fault).length > 0);
-  const [anomaly] = data.trial.outcome === 'violation' && lossy.length > 0 ? rankAnomalies(data) : [];
+  const anomaly = primaryAnomalyOf(data);
   if (anomaly === undefined) return [];
-  // The core holds the indexes of the operations that prove the anomaly. It is empty for a crash or an outage.
-  const core = new Set(anomaly.core);
-  const coreEndTimes = data.operations.flatMap((operation) =>
-    core.has(operation.index) ? (operation.completedAt ?? operation.invokedAt) : [],
-  );
-  const cuts = lossy.filter(({ startedAt }) => startedAt <= Math.max(anomaly.at, ...coreEndTimes));
-  // A cut that was timed to a system call (it has a strike time) may come before the write's answer arrives.
-  const writtenAt = Math.min(...coreEndTimes) - (cuts.some((fault) => strikeTimeOf(fault) !== null) ? IN_FLIGHT_NS : 0);
-  // A write is lost in the first cut after it. For a crash or an outage, the latest cut is the suspect.
-  const cutsAfterWrite = cuts.filter((fault) => Number(fieldOf(cutsOf(fault)[0] ?? null, 'at')) >= writtenAt);
-  const hitsAllNodes = ({ targets }: FaultRecord): boolean => targets.length >= data.trial.nodes.length;
-  const cut = cutsAfterWrite.find(hitsAllNodes) ?? cutsAfterWrite[0] ?? cuts.at(-1);
+  const copies = findDroppedCopies(data, anomaly).filter(({ stop }) => stop.kind === 'power');
+  const cut = copies[0]?.stop ?? findLikeliestCut(data, anomaly);
   if (cut === undefined) return [];
+  const opening = `The power cut at ${formatTime(cut.startedAt)} dropped unsynced data`;
+  if (copies.length > 0) {
+    const byFile = groupBy(
+      copies.filter(({ stop }) => stop.index === cut.index),
+      ({ file }) => formatPath(file),
+    );
+    const places = [...byFile].map(([file, same]) => `${file} on ${joinWithAnd(same.map(({ node }) => node))}`);
+    return [`${opening} that held the value: ${places.slice(0, NAMED_MAX).join('; ')}.`];
+  }
+  // The core holds the indexes of the operations that prove the anomaly. It is empty for a crash or an outage.
+  const hasCore = anomaly.core.length > 0;
+  const failing = [...asList(anomaly.facts.nodes ?? null), fieldOf(anomaly.facts.detail ?? null, 'node')];
+  const losses = findNodeLosses(cut).filter(({ node }) => hasCore || failing.includes(node));
+  const list = `${opening}, which may be unrelated${losses.length > 0 ? `: ${listLosses(losses)}` : ''}.`;
   const { syncs: declaredSyncs, simulated } = data.trial.provenance;
   // The simulator sees every kind of sync.
-  const sawAllSyncs = declaredSyncs !== undefined || simulated === 'servers';
-  if (core.size > 0) {
-    const losses = findNodeLosses(cut).slice(0, NODES_NAMED_MAX);
-    const isSure = sawAllSyncs || losses.every(({ usesFsync }) => usesFsync);
-    return [...losses.map(({ sentence }) => sentence), ...(isSure ? [] : [UNSEEN_CALLS_WARNING])];
-  }
-  const failing = [...asList(anomaly.facts.nodes ?? null), fieldOf(anomaly.facts.detail ?? null, 'node')];
-  return [
-    ...describeNodeLosses(cut, failing).slice(0, NODES_NAMED_MAX),
-    sawAllSyncs ? MAYBE_UNRELATED : `${MAYBE_UNRELATED} ${UNSEEN_CALLS_NOTE}.`,
-  ];
+  if (declaredSyncs !== undefined || simulated === 'servers') return [list];
+  if (!hasCore) return [list, `${UNSEEN_CALLS_NOTE}.`];
+  return losses.every(({ usesFsync }) => usesFsync) ? [list] : [list, UNSEEN_CALLS_WARNING];
 }
 
-/** What each node lost in this fault. */
-export function describeNodeLosses(fault: FaultRecord, nodes: readonly Json[] = fault.targets): string[] {
-  return findNodeLosses(fault, nodes).map(({ sentence }) => sentence);
+/** A write is lost in the first cut after it, above all in one of all nodes. Otherwise the latest is the suspect. */
+function findLikeliestCut(data: TrialData, anomaly: Anomaly): FaultPeriod | undefined {
+  const core = new Set(anomaly.core);
+  const proof = data.operations.filter(({ index }) => core.has(index));
+  const until = proof.reduce((latest, { completedAt }) => Math.max(latest, completedAt ?? 0), anomaly.at);
+  const cuts = faultPeriodsOf(data).filter((period) => period.startedAt <= until && findNodeLosses(period).length > 0);
+  const { write = proof[0], fault } = missingWriteOf(data, anomaly) ?? {};
+  const later = cuts.filter(({ startedAt }) => startedAt >= (write?.invokedAt ?? Infinity));
+  const total = later.find((period) => cutsOf(period).length >= data.trial.nodes.length);
+  return later.find((period) => period === fault) ?? total ?? later[0] ?? cuts.at(-1);
+}
+
+/** What the period's nodes lost. */
+export function describeNodeLosses(period: FaultRecord): string[] {
+  const losses = findNodeLosses(period).filter(({ node }) => period.targets.includes(node));
+  return losses.length === 0 ? [] : [`${listLosses(losses)}.`];
 }
 
 /** Names the files from which a simulated cut dropped nothing, because they were written through mmap. */
@@ -73,62 +85,47 @@ export function describeSparedFiles(fault: FaultRecord): string[] {
 }
 
 interface NodeLoss {
-  readonly sentence: string;
+  readonly node: string;
+  /** "57 bytes of wal.log" */
+  readonly what: string;
   /** The store was seen to use fsync on what it lost, so it does not rely on a call that the disk cannot see. */
   readonly usesFsync: boolean;
 }
 
-function findNodeLosses(fault: FaultRecord, nodes: readonly Json[] = fault.targets): NodeLoss[] {
+/** Nodes that lost the same share a clause. */
+function listLosses(losses: readonly NodeLoss[]): string {
+  return [...groupBy(losses, ({ what }) => what)]
+    .slice(0, NAMED_MAX)
+    .map(([what, same]) => `${joinWithAnd(same.map(({ node }) => node))} lost ${what}`)
+    .join('; ');
+}
+
+function findNodeLosses(fault: FaultRecord): NodeLoss[] {
   return cutsOf(fault).flatMap((cut): NodeLoss[] => {
-    const node = fieldOf(cut, 'node');
+    const node = String(fieldOf(cut, 'node'));
     const lost = fieldOf(cut, 'lost');
-    if (!nodes.includes(node)) return [];
-    const when = `the power cut at ${formatTime(Number(fieldOf(cut, 'at')))}`;
     const files = asList(fieldOf(lost, 'files'));
     const undone = asList(fieldOf(lost, 'undone'));
     const [change = null] = undone;
     if (fieldOf(change, 'onlyFileSynced') === true) {
       // The next version of the temporary file is lost too, which is harmless.
-      const [other] = files.filter((file) => fieldOf(file, 'path') !== fieldOf(change, 'path'));
-      const also = other === undefined ? '' : ` It also lost ${describeLostBytes(other)}.`;
-      const sentence = `${node} lost ${describeDirectoryChange(change)} in ${when}: it had synced the file, but not the directory.${also}`;
-      return [{ sentence, usesFsync: true }];
+      const others = files.filter((file) => fieldOf(file, 'path') !== fieldOf(change, 'path'));
+      const first = `${describeDirectoryChange(change)} (the file was synced, but not its directory)`;
+      return [{ node, what: listFirstFew([first, ...others.map(describeLostBytes)]), usesFsync: true }];
     }
-    if (files[0] !== undefined) {
-      // Don't mention the undone creation of a file whose lost data is mentioned already.
-      const paths = files.map((file) => fieldOf(file, 'path'));
-      const otherChanges = undone.filter(
-        (entry) => fieldOf(entry, 'kind') !== 'create' || !paths.includes(fieldOf(entry, 'path')),
-      );
-      const also =
-        otherChanges.length === 0 ? '' : ` It also lost ${listFirstTwo(otherChanges.map(describeDirectoryChange))}.`;
-      // A single sync may only belong to the file's creation, so it takes two to show that the store uses fsync.
-      return [
-        {
-          sentence: `${node} lost ${describeLostData(files, when)}.${also}`,
-          usesFsync: Number(fieldOf(files[0], 'syncs')) > 1,
-        },
-      ];
-    }
+    // Don't mention the undone creation of a file whose lost data is mentioned already.
+    const paths = files.map((file) => fieldOf(file, 'path'));
+    const changes = undone.filter(
+      (entry) => fieldOf(entry, 'kind') !== 'create' || !paths.includes(fieldOf(entry, 'path')),
+    );
+    const items = [...files.map(describeLostBytes), ...changes.map(describeDirectoryChange)];
     // Older records only count the changes.
     const count = Number(fieldOf(lost, 'directoryChanges'));
-    if (change === null && count === 0) return [];
-    const what =
-      change === null
-        ? pluralize(count, 'unsynced directory change')
-        : listFirstTwo(undone.map(describeDirectoryChange));
-    return [{ sentence: `${node} lost ${what} in ${when}.`, usesFsync: false }];
+    if (items.length === 0 && count === 0) return [];
+    const what = items.length === 0 ? pluralize(count, 'directory change') : listFirstFew(items);
+    // A single sync may only belong to the file's creation, so it takes two to show that the store uses fsync.
+    return [{ node, what, usesFsync: Number(fieldOf(files[0] ?? null, 'syncs')) > 1 }];
   });
-}
-
-function describeLostData([file = null, other, ...rest]: readonly Json[], when: string): string {
-  const agoMs = fieldOf(file, 'syncedAgoMs');
-  const synced =
-    agoMs === null
-      ? "not synced between the node's start and"
-      : `last synced ${formatDuration(Number(agoMs) * 1e6)} before`;
-  const also = other === undefined ? '' : `, and ${describeLostBytes(other)}${rest.length > 0 ? ', among others' : ''}`;
-  return `${describeLostBytes(file)}, ${synced} ${when}${also}`;
 }
 
 function describeDirectoryChange(change: Json): string {
@@ -136,8 +133,8 @@ function describeDirectoryChange(change: Json): string {
   return `the ${CHANGE_NOUNS[String(fieldOf(change, 'kind'))]} of ${formatPath(fieldOf(change, 'path'))}${to === null ? '' : ` to ${formatPath(to)}`}`;
 }
 
-const listFirstTwo = (items: readonly string[]): string =>
-  joinWithAnd(items.length > 2 ? [...items.slice(0, 2), 'other changes'] : items);
+const listFirstFew = (items: readonly string[]): string =>
+  joinWithAnd(items.length > NAMED_MAX ? [...items.slice(0, NAMED_MAX), 'more'] : items);
 
 const formatPath = (path: Json): string => truncateMiddle(String(path), 80);
 
@@ -148,7 +145,9 @@ function cutsOf({ kind, effect }: FaultRecord): readonly Json[] {
 const asList = (json: Json): readonly Json[] => (Array.isArray(json) ? json : []);
 
 function describeLostBytes(file: Json): string {
-  return `${formatBytes(Number(fieldOf(file, 'bytes')))} of ${formatPath(fieldOf(file, 'path'))}`;
+  // The time of the last sync would mislead, because Ordeal may have stalled a later one.
+  const isUnsynced = fieldOf(file, 'syncs') === 0 && fieldOf(file, 'syncedAgoMs') === null;
+  return `${formatBytes(Number(fieldOf(file, 'bytes')))} of ${formatPath(fieldOf(file, 'path'))}${isUnsynced ? ' (not synced since the start)' : ''}`;
 }
 
 function formatBytes(bytes: number): string {

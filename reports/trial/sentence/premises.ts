@@ -9,7 +9,7 @@ import { isObservedMismatch } from '../../../checker/models/mismatch.ts';
 import { endTimeOf, type Operation } from '../../../history/operation.ts';
 import type { TimeScale } from '../../times.ts';
 import { formatValue, isRead, joinWithAnd, pluralize } from '../../wording.ts';
-import type { DataLoss } from '../loss/loss.ts';
+import type { MissingWrite } from '../loss/loss.ts';
 import { type SentenceContext, witnessesOf } from './context.ts';
 import { buildPhrases, type Detail, type Phrases } from './phrases.ts';
 
@@ -23,7 +23,7 @@ export const premisesOf = ({ anomaly, byIndex }: SentenceContext): Operation[] =
  * A loss is described by the lost write and a read that returned an older write's value. If the two writes overlap,
  * returns the operations that prove their order.
  */
-export function premisesOfLoss(context: SentenceContext, { write }: DataLoss): Operation[] {
+export function premisesOfLoss(context: SentenceContext, { write }: MissingWrite): Operation[] {
   const older = context.byIndex.get(Number(context.anomaly.facts.write ?? -1));
   if (older !== undefined && hasEndedBefore(older, write)) return [];
   return [...premisesOf(context), witnessesOf(context)?.contradicted ?? write].filter(

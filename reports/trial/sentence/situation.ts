@@ -9,7 +9,7 @@ import type { FaultRecord } from '../../../history/trial-records.ts';
 import { fieldOf } from '../../json-field.ts';
 import { formatTime, formatTimeRange, type TimeScale } from '../../times.ts';
 import { capitalize, formatCount, isRead, joinWithAnd, operationNounOf, spellNumber, truncate } from '../../wording.ts';
-import { showsNoEffect } from '../faults/describe.ts';
+import { faultNameOf, showsNoEffect } from '../faults/describe.ts';
 import { faultPeriodsOf } from '../faults/periods.ts';
 import { hasGroups } from '../nodes/groups.ts';
 import { deriveKillTimes } from '../nodes/kill-times.ts';
@@ -34,7 +34,7 @@ export function describeSituation(context: SentenceContext, scale: TimeScale): r
 /**
  * Says what a node did, e.g. "acknowledged the write". Adds the client's name to tell two reads, or two writes, apart.
  */
-export function describeNodeAction(operation: Operation, { impossible, contradicted }: Witnesses): string {
+function describeNodeAction(operation: Operation, { impossible, contradicted }: Witnesses): string {
   const needsClientName =
     contradicted !== null &&
     isRead(contradicted) === isRead(impossible) &&
@@ -112,12 +112,15 @@ function describeInterveningFaults(
   const strikes = faultPeriodsOf(data).filter(({ strike }) => strike !== undefined);
   for (const fault of [...data.faults, ...strikes]) {
     if (showsNoEffect(fault)) continue;
-    const { hungAt, killedAt, deadBy } = deriveKillTimes(fault, data.nodeEvents);
+    const { killedAt, deadBy } = deriveKillTimes(fault, data.nodeEvents);
     if (killedAt <= acknowledgedAt || killedAt >= endTimeOf(impossible)) continue;
     if (fault.kind === 'partition') {
+      const isFirst = !faultPeriodsOf(data).some(
+        ({ kind, startedAt }) => kind === 'partition' && startedAt < fault.startedAt,
+      );
       if (fault.startedAt <= impossible.invokedAt)
         sentences.push(
-          `The partition began after ${noun} was acknowledged (${ack}, partition at ${formatTime(fault.startedAt, scale)}).`,
+          `${isFirst ? 'The' : 'Another'} ${faultNameOf(fault)} began after ${noun} was acknowledged (${ack}, partition at ${formatTime(fault.startedAt, scale)}).`,
         );
     } else if (fault.kind === 'kill') {
       const killedAll = data.trial.nodes.length > 1 && data.trial.nodes.every((node) => fault.targets.includes(node));
@@ -130,10 +133,7 @@ function describeInterveningFaults(
         data.trial.nodes.length === 2 ? 'Both nodes' : `All ${spellNumber(data.trial.nodes.length)} nodes`;
       const subject = killedAll ? everyNode : joinWithAnd(sortNodeNames(fault.targets));
       const were = killedAll || fault.targets.length > 1 ? 'were' : 'was';
-      const order =
-        hungAt === null || deadBy === null
-          ? `(${ack}, kill at ${formatTime(deadBy ?? killedAt, scale)})`
-          : `(${ack}; disks hung from ${formatTime(hungAt, scale)}, dead by ${formatTime(deadBy, scale)})`;
+      const order = `(${ack}, kill at ${formatTime(deadBy ?? killedAt, scale)})`;
       const restartNote = haveAllRestarted(fault)
         ? `, and ${were} serving again by ${formatTime(fault.endedAt as number, scale)}`
         : '';

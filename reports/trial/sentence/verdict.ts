@@ -15,11 +15,12 @@ import {
   pluralize,
   truncate,
 } from '../../wording.ts';
-import { describeAnomalyCrashPoint, strikeTimeOf } from '../faults/crash-points.ts';
+import { describeAnomalyCrashPoint } from '../faults/crash-points.ts';
+import { strikeTimeOf } from '../faults/periods.ts';
 import { describeRelatedExceptions } from '../log/exceptions.ts';
 import { describeLossCount } from '../loss/describe.ts';
-import { lossOf, lostWritesOf } from '../loss/loss.ts';
-import { rankAnomalies } from '../primary-anomaly.ts';
+import { lossOf, lostWritesOf, missingWriteOf } from '../loss/loss.ts';
+import { primaryAnomalyOf } from '../primary-anomaly.ts';
 import type { TrialData } from '../trial-data.ts';
 import { anomalyTitleOf, describeAnomaly, type VerdictText } from './anomaly-sentence.ts';
 import { describeKeyGroup } from './context.ts';
@@ -53,7 +54,7 @@ export function buildHeadedVerdict(data: TrialData): HeadedSentence {
   const { verdict } = data;
   switch (data.trial.outcome) {
     case 'violation': {
-      const first = rankAnomalies(data)[0];
+      const first = primaryAnomalyOf(data);
       if (first === undefined) return addHeading('Violation', joinReasons(verdict.reasons, 'no details were recorded'));
       const { whole, body } = buildHeadedAnomaly(data, first);
       const clues = [...describeFurtherEvidence(data, first), ...describeMalformedAnswer(verdict)]
@@ -162,7 +163,7 @@ export function buildHeadedAnomaly(data: TrialData, anomaly: Anomaly): HeadedSen
 
 /** The short form for the top of a report, where a picture has the times and roles. */
 export function buildHeadline(data: TrialData): VerdictText {
-  const [first] = data.trial.outcome === 'violation' ? rankAnomalies(data) : [];
+  const first = primaryAnomalyOf(data);
   if (first === undefined) return { lead: buildHeadedVerdict(data).body, details: [] };
   const { lead, details } = describeAnomaly(data, first, 'brief');
   return { lead: capitalize(lead), details: [...details, ...describeFurtherEvidence(data, first)] };
@@ -185,7 +186,7 @@ function describeFurtherEvidence(data: TrialData, first: Anomaly): string[] {
   const [write] = lost;
   const clues = [...describeSimulatedCrashes(data, first), ...describeClues(data.verdict)];
   if (data.faults.some((fault) => strikeTimeOf(fault) !== null))
-    clues.unshift(...describeAnomalyCrashPoint(data, first, lossOf(data, first)?.write));
+    clues.unshift(...describeAnomalyCrashPoint(data, first, missingWriteOf(data, first)?.write));
   clues.push(...describeRelatedExceptions(data, first));
   if (data.verdict.worlds !== undefined) clues.push(data.verdict.worlds.text);
   return write === undefined ? clues : [describeLossCount({ write, count: lost.length, isExact: false }), ...clues];

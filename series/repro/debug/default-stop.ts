@@ -1,8 +1,9 @@
 /** Says where a debugged replay stops if the user names no event. */
 
-import type { Verdict } from '../../../checker/verdict.ts';
 import type { Json, Operation } from '../../../history/operation.ts';
 import { fieldOf } from '../../../reports/json-field.ts';
+import { primaryAnomalyOf } from '../../../reports/trial/primary-anomaly.ts';
+import type { TrialData } from '../../../reports/trial/trial-data.ts';
 
 export type DefaultStop =
   /** Where the first of these calls reaches its node. */
@@ -10,7 +11,9 @@ export type DefaultStop =
   /** At a failure whose proof has no calls, such as a crash. Only hosted nodes know its `event`. */
   | { readonly at: number; readonly node: Json; readonly event: Json };
 
-export function chooseDefaultStop({ anomalies: [anomaly] }: Verdict, operations: readonly Operation[]): DefaultStop {
+export function chooseDefaultStop(data: TrialData): DefaultStop {
+  const { operations } = data;
+  const anomaly = primaryAnomalyOf(data);
   if (anomaly === undefined) return { calls: operations };
   const core = new Set(anomaly.core);
   if (core.size > 0) return { calls: operations.filter(({ index }) => core.has(index)) };

@@ -5,6 +5,7 @@ import { maskIoEvents } from '../../../trial/io/mask.ts';
 import type { SimulatedTrial } from '../../../trial/simulated.ts';
 import { trialTraits } from '../../../trial/spec/traits.ts';
 import type { DebugStops } from '../../../world/simulator/debug-stops.ts';
+import { buildRunData } from '../../run-data.ts';
 import { chooseDefaultStop } from './default-stop.ts';
 import { createInspectorStop } from './inspector.ts';
 import { describeServerEvent, findDefaultEvent, isSameAction, requireNodeEvent } from './server-event.ts';
@@ -16,7 +17,7 @@ export function planStop(
   rehearsal: SimulatedTrial,
   notify: (notice: DebugNotice) => void,
 ): DebugStops {
-  const { verdict, recording, traceHash, io = { events: [], total: 0 } } = rehearsal;
+  const { verdict, traceHash, io = { events: [], total: 0 } } = rehearsal;
   if (rehearsal.onlyPreflightFailed)
     throw new InputError('--debug: only the preflight fails, which is a run of its own; debug a trial of another seed');
   const hasChanged = traceHash !== task.recordedTrace;
@@ -24,7 +25,7 @@ export function planStop(
     const text = `the trial no longer runs as recorded, as after a rebuild; its outcome is now: ${verdict.outcome}`;
     notify({ kind: 'warning', text });
   }
-  const defaultStop = chooseDefaultStop(verdict, recording.operations);
+  const defaultStop = chooseDefaultStop(buildRunData(task.spec, rehearsal));
   if (!trialTraits(task.spec).simulatesServers)
     return { inspector: createInspectorStop(task.event ?? defaultStop, notify) };
 

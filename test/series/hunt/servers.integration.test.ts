@@ -21,7 +21,8 @@ describe.skipIf((await lacksPtrace()) || lacks('python3'))('a store that answers
     for (let seed = 1; seed <= 60; seed++) {
       const spec = buildSeedSpec(seed, main);
       // A plain kill may hit a slow write, too.
-      if (!/n1 was killed after answering client \d+/.test(describeTrialVerdict(await simulateSpec(spec)))) continue;
+      if (!/n1 was killed just after it answered client \d+/.test(describeTrialVerdict(await simulateSpec(spec))))
+        continue;
       const mended = await simulateSpec({ ...spec, options: { answers: 'late' } });
       expect(mended.verdict.outcome).toBe('pass');
       return;

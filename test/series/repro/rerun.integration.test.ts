@@ -155,5 +155,5 @@ it('the summary of a stall says what did not work', async () => {
   const system = writeSolo(scratchDirectory(), "if (asked > 50) return reply.notDone('disk full');");
   await addFile('system', system);
   const { summary } = await run(specOf({ system, faults: [], recoveryMs: 1000 }));
-  expect(summary).toMatch(/^no \w+ succeeded through n1.*disk full/);
+  expect(summary).toMatch(/^No \w+ succeeded through n1.*disk full/);
 });

@@ -10,7 +10,7 @@ import { endTimeOf, type Json, type Operation } from '../../../../history/operat
 import { isReadOnly, returnsFoundValue } from '../../../../history/operation-names.ts';
 import { trimToRelevantSteps } from '../../core/transaction-steps.ts';
 import { requestedStepsOf } from '../../loss/collections.ts';
-import { lossOf } from '../../loss/loss.ts';
+import { missingWriteOf } from '../../loss/loss.ts';
 import { type ReportContext, witnessesOf } from '../../sentence/context.ts';
 import { collectScalars } from '../content.ts';
 import { createValueFinder, isDistinctive, type Scalar, type ValueFinder, type ValueMatch } from './encodings.ts';
@@ -40,7 +40,7 @@ export function traceProofCalls(
   proof: readonly Operation[],
 ): TracedCall[] {
   const addWriter = (operation: Operation): Operation[] => [operation, ...findWriter(context, operation)];
-  const loss = lossOf(context.data, anomaly);
+  const loss = missingWriteOf(context.data, anomaly);
   const witnesses = witnessesOf({ ...context, anomaly });
   const missed = loss?.write ?? witnesses?.contradicted;
   const impossible = loss?.read ?? witnesses?.impossible;
@@ -59,7 +59,7 @@ export const isDuring = ({ at }: IoEvent, { invokedAt, completedAt }: Operation)
 
 const isScalar = (json: Json): json is Scalar => typeof json === 'number' || (typeof json === 'string' && json !== '');
 
-function listWrittenValues(operation: Operation): Scalar[] {
+export function listWrittenValues(operation: Operation): Scalar[] {
   const scalars = collectScalars(writtenPartOf(operation)).filter(isScalar);
   return (scalars.some(isDistinctive) ? scalars.filter(isDistinctive) : scalars).slice(-VALUES_PER_CALL_MAX);
 }
@@ -109,7 +109,7 @@ function findCarriers(
   );
 }
 
-function createCallFinder(key: string | null, values: readonly Scalar[]): ValueFinder {
+export function createCallFinder(key: string | null, values: readonly Scalar[]): ValueFinder {
   const finders = values.map(createValueFinder);
   const findValues: ValueFinder = (bytes) => finders.flatMap((find) => find(bytes));
   if (key === null || values.some(isDistinctive)) return findValues;

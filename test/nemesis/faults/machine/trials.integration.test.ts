@@ -54,8 +54,8 @@ describe.skipIf(lacks('mount')).concurrent('on a mounted disk', () => {
   it('a store that never syncs loses data, and the report says which', async () => {
     const { told, data } = await run(['power'], { options: { sync: 'never' }, ...IMPATIENT });
     expect(told).toMatch(LOSS);
-    expect(describePowerLoss(data)[0]).toMatch(/^n1 lost \d+ (bytes|kB) of journal, not synced/);
-    expect(renderReport(data)).toMatch(/of journal, not synced[^<]*syncfs/);
+    expect(describePowerLoss(data)[0]).toMatch(/n1 lost \d+ (bytes|kB) of journal \(not synced/);
+    expect(renderReport(data)).toMatch(/of journal \(not synced[^<]*syncfs/);
   });
 
   it('a store that keeps its data elsewhere does not pass', async () => {

@@ -15,15 +15,13 @@ async function sentence(crashPoint: Json, afterNs: number): Promise<string> {
   return describeTrialVerdict({ ...data, operations, faults: [{ ...kill, asked: { struckAt, crashPoint } }] });
 }
 
-it('names the client whose answer was on its way', async () => {
-  expect(await sentence(ANSWERED, -1e5)).toContain(
-    'n1 was killed after answering client 3, before it synced `wal/0.wal`.',
-  );
+it('names the client whose answer was on its way, and no file that is not known to hold the value', async () => {
+  expect(await sentence(ANSWERED, -1e5)).toContain('n1 was killed just after it answered client 3.');
 });
 
 it('names no client if the history has no such answer', async () => {
   expect(await sentence({ ...ANSWERED, unwritten: ['db'] }, 1e6)).toContain(
-    'n1 was killed just after it sent data to a client, before it wrote `db`.',
+    'n1 was killed just after it sent data to a client.',
   );
 });
 
@@ -37,6 +35,6 @@ it('tells of an answer on its way even if the point was missed', async () => {
 });
 
 it('says nothing of a point that was missed, or that came after the anomaly', async () => {
-  expect(await sentence(null, -1e5)).not.toContain('answering');
-  expect(await sentence(ANSWERED, 5e9)).not.toContain('wal');
+  expect(await sentence(null, -1e5)).not.toContain('it answered');
+  expect(await sentence(ANSWERED, 5e9)).not.toContain('just after');
 });

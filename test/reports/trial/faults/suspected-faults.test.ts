@@ -23,9 +23,9 @@ it('a kill is timed by the exits of its own targets, after any hang of their dis
   ];
   const timesWith = (holdNs: number, disksHung: boolean) =>
     deriveKillTimes(fault('kill', 1, 6, { targets: ['n1', 'n2'], asked: { drawn: { holdNs }, disksHung } }), exits);
-  expect(timesWith(2e9, true)).toEqual({ hungAt: 1e9, killedAt: 3e9, deadBy: 4e9 });
-  expect(timesWith(2e9, false)).toEqual({ hungAt: null, killedAt: 1e9, deadBy: 4e9 });
-  expect(timesWith(2.5e9, true).hungAt).toBeNull();
+  expect(timesWith(2e9, true)).toEqual({ killedAt: 3e9, deadBy: 4e9 });
+  expect(timesWith(2e9, false)).toEqual({ killedAt: 1e9, deadBy: 4e9 });
+  expect(timesWith(2.5e9, true).killedAt).toBe(1e9);
 });
 
 it('a pause ends when its node is killed', async () => {
@@ -66,7 +66,7 @@ describe('among several power cuts', () => {
     fault('power', at, at + 0.5, {
       targets,
       asked: { struckAt: at * 1e9, crashPoint: { node: 'n1', call: 'sync' } },
-      effect: [{ node: 'n1', at: at * 1e9, lost: { directoryChanges: 1 } }],
+      effect: targets.map((node) => ({ node, at: at * 1e9, lost: { directoryChanges: 1 } })),
     });
   const faults = [1, 3, 5, 9].map((at) => cutAt(at));
 

@@ -6,12 +6,11 @@ import {
   findLostSetElements,
 } from '../../../../reports/trial/loss/collections.ts';
 import { buildLossEvidence } from '../../../../reports/trial/loss/evidence.ts';
-import { lossOf, lostWritesOf, mayBeLost } from '../../../../reports/trial/loss/loss.ts';
+import { lostWritesOf, mayBeLost, missingWriteOf } from '../../../../reports/trial/loss/loss.ts';
 import { findLostRegisterWrites } from '../../../../reports/trial/loss/registers.ts';
 import { rankAnomalies } from '../../../../reports/trial/primary-anomaly.ts';
-import { renderReport } from '../../../../reports/trial/report.ts';
 import { buildHeadline } from '../../../../reports/trial/sentence/verdict.ts';
-import { anomaly, event, fault, operation, read, status, textOf, trialWith } from '../../records.ts';
+import { anomaly, event, fault, operation, read, status, trialWith } from '../../records.ts';
 
 const older = operation(1, 'write', 1);
 const newer = operation(2, 'write', 2);
@@ -78,11 +77,23 @@ it.each([
     evidence: { areFromLeaderOrMajority: () => false },
     isLost: false,
   },
-  { after: 'the older value is swapped', later: [operation(3, 'cas', [1, 3])], isLost: true },
+  {
+    after: 'it comes back, and then goes for good',
+    later: [read(3, 1), read(4, 2), read(5, 1), read(6, 1)],
+    isLost: true,
+  },
+  {
+    after: 'a fault is still active',
+    later: [read(3, 1), read(4, 1)],
+    evidence: { isAfterFaults: () => false },
+    isLost: false,
+  },
+  { after: 'the key changes before the final read', later: [operation(3, 'cas', [1, 3]), read(4, 3)], isLost: false },
   { after: 'a value is written twice', later: [read(3, 1), read(4, 1), operation(5, 'write', 2)], isLost: false },
 ])('a write to a register is lost if $after: $isLost', ({ later, evidence, isLost }) => {
   const lost = findLostRegisterWrites([older, newer, ...later], {
     endsWithFinalReads: true,
+    isAfterFaults: () => true,
     areFromLeaderOrMajority: () => true,
     isMissingAfterRestart: () => false,
     ...evidence,
@@ -125,9 +136,7 @@ it('a loss is told with the partition around it, else its node’s stop, else an
   const unrelated = [fault('kill', 0, 0.5), fault('kill', 3, 4, { bit: false }), fault('kill', 12, 13)];
   for (const [at, expected] of preferred.entries()) {
     const data = await trialWith({ operations, faults: [...unrelated, ...preferred.slice(at)] });
-    expect(lossOf(data, data.verdict.anomalies[0]!)).toMatchObject({
-      count: 1,
-      isExact: false,
+    expect(missingWriteOf(data, data.verdict.anomalies[0]!)).toMatchObject({
       fault: { startedAt: expected.startedAt },
     });
   }
@@ -145,7 +154,7 @@ it('the count of lost elements is exact only if a majority lacks each', async ()
   expect(await lossAfter([2])).toEqual({ count: 1, isExhaustive: false });
 });
 
-it('a loss opens the report, before an earlier stale read, and its picture counts the other writes', async () => {
+it('a loss opens the report, before an earlier stale read', async () => {
   const onlyLate = [operation(0, 'write', 1), read(0.3, null), read(0.6, 1)].map((one) => ({ ...one, key: 'a' }));
   const data = await trialWith({
     operations: [...onlyLate, older, newer, read(8, 1), read(9, 1, 'n2')],
@@ -155,9 +164,6 @@ it('a loss opens the report, before an earlier stale read, and its picture count
   expect(buildHeadline(data).lead).toBe(
     'n1 acknowledged the write of 2 to k, lost power 1 s later, and returned the older value 1 after its restart. At least 1 acknowledged write was lost.',
   );
-  const text = textOf(renderReport(data));
-  expect(text).toContain('after a power cut');
-  expect(text).toContain('1 lost 0 others');
 });
 
 it.each([

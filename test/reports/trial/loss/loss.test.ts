@@ -23,7 +23,7 @@ const KEYS = ['a', 'b', 'c'];
 /**
  * With "crash", the store forgets what it did since its last sync. With "lag", reads see that synced state for a while.
  */
-async function played(seed: number, flaw: 'crash' | 'lag') {
+async function played(seed: number, flaw: 'crash' | 'lag', writesUntil = OPERATIONS) {
   const draw = draws(seed, 'toy');
   let state = new Map<string, number>();
   let synced = new Map<string, number>();
@@ -50,7 +50,7 @@ async function played(seed: number, flaw: 'crash' | 'lag') {
     if (at === CRASH && flaw === 'crash') state = new Map(synced);
     const key = KEYS[draw(at, 0) % KEYS.length] as string;
     const isLagging = flaw === 'lag' && at >= SYNCED && at < CRASH + 20;
-    if (draw(at, 1) % 3 > 0) run('read', key, null, (isLagging ? synced : state).get(key) ?? null);
+    if (draw(at, 1) % 3 > 0 || at >= writesUntil) run('read', key, null, (isLagging ? synced : state).get(key) ?? null);
     else run('write', key, state.set(key, at).get(key) ?? null, null);
   }
   for (const key of KEYS) run('read', key, null, state.get(key) ?? null);
@@ -78,7 +78,7 @@ const SEEDS = Array.from({ length: 30 }, (_, at) => at + 1);
 it('counts only writes that the store did lose, and all of them on the keys that show it', async () => {
   let violations = 0;
   for (const seed of SEEDS) {
-    const data = await played(seed, 'crash');
+    const data = await played(seed, 'crash', CRASH);
     const [first] = rankAnomalies(data);
     if (first === undefined) continue;
     violations++;

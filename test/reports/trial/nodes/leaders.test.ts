@@ -1,14 +1,11 @@
 import { expect, it } from 'vitest';
-import type { NodeEvent } from '../../../../history/trial-records.ts';
-import { renderNodesAtAnomaly } from '../../../../reports/trial/nodes/at-anomaly.ts';
 import { findConcurrentLeaders } from '../../../../reports/trial/nodes/concurrent-leaders.ts';
 import { groupOf } from '../../../../reports/trial/nodes/groups.ts';
 import { findMinorityLeaders } from '../../../../reports/trial/nodes/minority-leaders.ts';
 import { measureSide } from '../../../../reports/trial/nodes/partition-sides.ts';
 import { buildNodeSpans } from '../../../../reports/trial/nodes/timeline.ts';
-import { createReportContext, createSentenceContext } from '../../../../reports/trial/sentence/context.ts';
-import { describeTitleContext } from '../../../../reports/trial/sentence/title-context.ts';
-import { anomaly, event, fault, operation, read, status, textOf, trialWith } from '../../records.ts';
+import { createReportContext } from '../../../../reports/trial/sentence/context.ts';
+import { event, fault, operation, read, status, trialWith } from '../../records.ts';
 
 const cutOff = fault('partition', 1, 9, { effect: { blockedLinks: ['n1>n2', 'n1>n3', 'n2>n1', 'n3>n1'] } });
 
@@ -66,39 +63,6 @@ it('a minority leader is charged only with the writes that it acknowledged while
     ],
   });
   expect(findMinorityLeaders(data, createReportContext(data).spans, [3e9, 4e9])).toMatchObject([
-    { node: 'n1', acknowledgedWrites: 1, until: 7e9 },
+    { node: 'n1', acknowledgedWrites: 1, until: 6.75e9 },
   ]);
-});
-
-const targets = ['n1', 'n2', 'n3'];
-
-it.each([
-  { what: 'a partition around the write', one: cutOff, title: 'acknowledged by a leader without a majority' },
-  {
-    what: 'a partition around the read',
-    one: { ...cutOff, startedAt: 3e9 },
-    title: 'answered by a leader without a majority',
-  },
-  { what: 'a partition that began during the read', one: { ...cutOff, startedAt: 5.05e9 }, title: null },
-  { what: 'a kill of all nodes', one: fault('kill', 3, 4, { targets }), title: 'after every node had been killed' },
-  { what: 'a kill of one node', one: fault('kill', 3, 4), title: null },
-  { what: 'a kill before the write', one: fault('kill', 0, 1, { targets }), title: null },
-  { what: 'a kill after the read', one: fault('kill', 6, 7, { targets }), title: null },
-])('$what adds $title to the title of a stale read', async ({ one, title }) => {
-  const data = await trialWith({
-    faults: [one],
-    nodeEvents: [status(0, 'n1', 'leader', 1)],
-    operations: [operation(2, 'write', 1), read(5, null)],
-  });
-  expect(describeTitleContext(createSentenceContext(data, data.verdict.anomalies[0]!))).toBe(title);
-});
-
-it('two running leaders are called a bug only if they share a term', async () => {
-  const textWith = async (...events: NodeEvent[]) => {
-    const data = await trialWith({ nodeEvents: [status(0, 'n1', 'leader', 1), ...events] });
-    return textOf(renderNodesAtAnomaly(data, anomaly(5), createReportContext(data).spans));
-  };
-  expect(await textWith(status(1, 'n2', 'leader', 1))).toContain('never be two in one term');
-  expect(await textWith(status(1, 'n2', 'leader', 2))).toContain('until n1 learns of the higher term');
-  expect(await textWith(status(1, 'n2', 'leader', 2), event(2, 'n1', 'paused'))).not.toContain('at once');
 });

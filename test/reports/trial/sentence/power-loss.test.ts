@@ -59,7 +59,7 @@ describe("a power cut's explanation", () => {
     rename('data.tmp', 'data');
     append('data.tmp');
     expect(notes()).toEqual([
-      expect.stringMatching(/^n1 lost the rename of data.tmp to data in .*synced the file, but not the directory\.$/),
+      expect.stringMatching(/n1 lost the rename of data.tmp to data \(the file was synced, but not its directory\)\.$/),
     ]);
   });
 
@@ -70,7 +70,7 @@ describe("a power cut's explanation", () => {
     disk.root.syncs++;
     append('log');
     expect(notes()).toEqual([
-      expect.stringMatching(/^n1 lost 10 bytes of log, not synced.* It also lost the rename of meta.tmp to meta\.$/),
+      expect.stringMatching(/n1 lost 10 bytes of log \(not synced.* and the rename of meta.tmp to meta\.$/),
       UNSURE,
     ]);
   });
@@ -85,7 +85,7 @@ describe("a power cut's explanation", () => {
     disk.remove(folder, 'k1');
     disk.remove(disk.root, 'keys');
     expect(notes()[0]).toMatch(
-      /^n1 lost the deletion of keys\/k1, the deletion of keys and other changes in the power/,
+      /n1 lost the deletion of keys\/k1, the deletion of keys and the change of size of log\.$/,
     );
   });
 
@@ -93,12 +93,12 @@ describe("a power cut's explanation", () => {
     const { append, sync, notes } = store();
     for (const _ of [1, 2]) sync(append('log'));
     append('log');
-    expect(notes()).toEqual([expect.stringMatching(/^n1 lost 10 bytes of log, last synced/)]);
+    expect(notes()).toEqual([expect.stringMatching(/may be unrelated: n1 lost 10 bytes of log\.$/)]);
   });
 
   it('reads a record that only counts directory changes', () => {
     expect(notesOn({ files: [], directoryChanges: 2 })).toEqual([
-      expect.stringMatching(/^n1 lost 2 unsynced directory changes in/),
+      expect.stringMatching(/n1 lost 2 directory changes/),
       UNSURE,
     ]);
   });

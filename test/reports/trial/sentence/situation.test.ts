@@ -4,16 +4,13 @@ import type { Anomaly } from '../../../../checker/verdict.ts';
 import type { Json, Operation } from '../../../../history/operation.ts';
 import type { FaultRecord, NodeEvent } from '../../../../history/trial-records.ts';
 import { SECONDS } from '../../../../reports/times.ts';
-import { buildArrowCurve, placeLabels } from '../../../../reports/trial/core/labels.ts';
-import { findSplitBrain } from '../../../../reports/trial/nodes/at-anomaly.ts';
-import { describeMinorityLeader } from '../../../../reports/trial/nodes/minority-leaders.ts';
+import { describeMinorityLeader, findSplitBrain } from '../../../../reports/trial/nodes/minority-leaders.ts';
 import { findPartitionAt } from '../../../../reports/trial/nodes/partition-sides.ts';
 import { rankAnomalies } from '../../../../reports/trial/primary-anomaly.ts';
 import { renderReport } from '../../../../reports/trial/report.ts';
 import { createSentenceContext } from '../../../../reports/trial/sentence/context.ts';
 import { chooseAnomalyScale } from '../../../../reports/trial/sentence/precision.ts';
 import { describeSituation } from '../../../../reports/trial/sentence/situation.ts';
-import { describeTitleContext } from '../../../../reports/trial/sentence/title-context.ts';
 import { describeTrialVerdict } from '../../../../reports/trial/sentence/verdict.ts';
 import { type TrialData, trialOfHistory } from '../../../../reports/trial/trial-data.ts';
 import { judgeWithFixedTiming } from '../../fixtures.ts';
@@ -99,10 +96,6 @@ function facts(data: TrialData): readonly string[] {
   return describeSituation(createSentenceContext(data, anomaly), chooseAnomalyScale(data, anomaly));
 }
 
-function titled(data: TrialData): string | null {
-  return describeTitleContext(createSentenceContext(data, rankAnomalies(data)[0] as Anomaly));
-}
-
 const MISSED: readonly Row[] = [
   [1, 'write', 14, null, 'n3', 1.0e9, 1.1e9],
   [2, 'read', null, null, 'n4', 1.3e9, 1.4e9],
@@ -144,7 +137,7 @@ describe('the line of facts', () => {
     expect(await elected(before, status('n4', 0.9e9, 'leader', 2))).toEqual([]);
   });
 
-  test('shows a split brain in bold, without the note that two leaders can briefly coexist', async () => {
+  test('shows a split brain as a warning', async () => {
     const events = [
       status('n4', 0.3e9, 'leader', 1),
       status('n3', 0.4e9, 'follower', 1),
@@ -152,10 +145,8 @@ describe('the line of facts', () => {
     ];
     const page = renderReport(await trial(ofKey('k', MISSED), [partition(0.5e9, 2e9, HALVES)], events));
     expect(page).toContain(
-      '<strong class="grave">n3 became leader of term 2 at 0.900 s with at most 1 of 3 voters reachable',
+      '<p class="meaning grave">n3 became leader of term 2 at 0.900 s with at most 1 of 3 voters reachable',
     );
-    expect(page).toContain('Two leaders at once: n3 (term 2) and n4 (term 1).</span>');
-    expect(page).toContain('<span class="circumstance">, acknowledged by a leader without a majority</span>');
   });
 
   test('omits sides that the evidence does not prove', async () => {
@@ -196,9 +187,6 @@ describe('the line of facts', () => {
     expect(facts(await trial(ofKey('k', rows), [kill(5_747_357_220, 9_562_721_173, true)]))).toEqual([
       'All four nodes were killed after the write was acknowledged (acknowledged at 5.7471 s, kill at 5.7474 s), and were serving again by 9.5627 s.',
     ]);
-    expect(titled(await trial(ofKey('k', rows), [kill(5_747_357_220, 9_562_721_173, true)]))).toBe(
-      'after every node had been killed',
-    );
     const unserved = await trial(ofKey('k', rows), [kill(5_747_357_220, 9_562_721_173, false)]);
     expect(facts(unserved).join()).not.toContain('serving again');
     const ofTwo = { ...unserved, trial: { ...unserved.trial, nodes: ['n3', 'n4'] } };
@@ -208,12 +196,10 @@ describe('the line of facts', () => {
     const held = { ...hung, asked: { summary: 'all killed 100 ms after their disks hung', drawn: { holdNs: 100e6 } } };
     const exits = NODES.map((node, i) => ({ ...status(node, 5.81e9 + i, 'follower', 1), kind: 'exited' as const }));
     const told = facts(await trial(ofKey('k', rows), [held], exits));
-    expect(told[0]).toContain(
-      '(acknowledged at 5.747 s; disks hung from 5.700 s, dead by 5.810 s), and were serving again by',
-    );
+    expect(told[0]).toContain('(acknowledged at 5.747 s, kill at 5.810 s), and were serving again by');
     // A program's disk cannot hang, whatever was drawn.
     const plain = { ...held, asked: { ...held.asked, summary: 'all killed' } };
-    expect(facts(await trial(ofKey('k', rows), [plain], exits)).join()).not.toContain('hung');
+    expect(facts(await trial(ofKey('k', rows), [plain], exits))).toEqual([]);
     // The kill came before the acknowledgement, so it is not mentioned.
     expect(facts(await trial(ofKey('k', rows), [kill(5.7e9, 9e9, true)]))).toEqual([]);
   });
@@ -278,117 +264,5 @@ describe('the primary anomaly', () => {
     const data = await trial([...missing('k1', 2e9, 2.1e9, 'n1'), ...missing('k2', 2e9, 4e9, 'n1')], []);
     expect(rankAnomalies(data).map(({ key }) => key)).toEqual(['k2', 'k1']);
     expect(renderReport(data)).toContain('One other anomaly</a> in this history: 1 × Acknowledged write not found');
-  });
-});
-
-describe('labels of the picture', () => {
-  test('stay inside the plot and do not overlap if there is room', () => {
-    fc.assert(
-      fc.property(
-        fc.array(fc.record({ x: fc.integer({ min: 100, max: 850 }), width: fc.integer({ min: 4, max: 60 }) }), {
-          minLength: 1,
-          maxLength: 5,
-        }),
-        (drawn) => {
-          const bars = drawn.map(({ x, width }, i) => ({ x, end: x + width, y: 40 + i * 56 }));
-          const curves = bars.slice(1).flatMap((bar, i) => {
-            const from = bars[i] as (typeof bars)[number];
-            return from.end < bar.x ? [buildArrowCurve(from, bar)] : [];
-          });
-          const sizes = bars.map((bar) => ({ bar, full: 240, short: 140 }));
-          placeLabels(sizes, curves, [], 84, 940).forEach((place, i) => {
-            expect(place.x).toBeGreaterThanOrEqual(84);
-            expect(place.x + ({ full: 240, short: 140, letter: 17 } as const)[place.form]).toBeLessThanOrEqual(940);
-            expect(Math.abs(place.baseline - ((bars[i]?.y ?? 0) + 9))).toBeLessThan(24);
-          });
-        },
-      ),
-    );
-  });
-
-  test('never cover other labels or bars, and the impossible result keeps its text', () => {
-    fc.assert(
-      fc.property(
-        fc.array(fc.record({ gap: fc.integer({ min: 18, max: 60 }), width: fc.integer({ min: 20, max: 60 }) }), {
-          minLength: 6,
-          maxLength: 10,
-        }),
-        fc.integer({ min: 1, max: 4 }),
-        fc.nat(),
-        (drawn, rows, which) => {
-          const bars = Array.from({ length: rows }, (_, row) => {
-            let x = 92;
-            return drawn.map(({ gap, width }) => {
-              const bar = { x: x + gap, end: x + gap + width, y: 29 + row * 56 };
-              x = bar.end;
-              return bar;
-            });
-          })
-            .flat()
-            .filter(({ end }) => end <= 900);
-          const first = which % bars.length;
-          const widths = { full: 240, short: 110, letter: 17 } as const;
-          const cut = { x: 300, y: 29 + (rows - 1) * 56 + 26, width: 70, height: 13 };
-          const places = placeLabels(
-            bars.map((bar) => ({ bar, full: 240, short: 110 })),
-            [],
-            [cut],
-            84,
-            940,
-            first,
-          );
-          expect(places[first]?.form).not.toBe('letter');
-          const boxes = places.map(({ x, baseline, form }) => ({
-            x,
-            y: baseline - 12,
-            width: widths[form],
-            height: 15,
-          }));
-          const overlaps = (a: typeof cut, b: typeof cut): boolean =>
-            a.x < b.x + b.width && b.x < a.x + a.width && a.y < b.y + b.height && b.y < a.y + a.height;
-          boxes.forEach((box, i) => {
-            expect(boxes.some((other, j) => j !== i && overlaps(box, other))).toBe(false);
-            expect(overlaps(box, cut)).toBe(false);
-            const others = bars
-              .filter((_, j) => j !== i)
-              .map(({ x, end, y }) => ({ x, y, width: end - x, height: 18 }));
-            expect(others.some((other) => overlaps(box, other))).toBe(false);
-          });
-        },
-      ),
-      { numRuns: 60 },
-    );
-  });
-
-  test('make way for an arrow that comes down to a bar at the right edge', () => {
-    const bars = [
-      { x: 500, end: 840, y: 40 },
-      { x: 905, end: 920, y: 96 },
-    ] as const;
-    const [, label] = placeLabels(
-      bars.map((bar) => ({ bar, full: 200, short: 160 })),
-      [buildArrowCurve(bars[0], bars[1])],
-      [],
-      84,
-      940,
-    );
-    expect(label?.baseline).toBeGreaterThan(96);
-  });
-
-  test('mark omitted time on the bar too', async () => {
-    const data = await trial(
-      ofKey('k', [
-        [3, 'write', 13, null, 'n3', 0.98e9, 0.99e9],
-        [1, 'write', 14, null, 'n3', 1.0e9, 5e9],
-        [2, 'read', null, 13, 'n4', 5.01e9, 5.02e9],
-      ]),
-      [partition(0.5e9, null, HALVES)],
-    );
-    const page = renderReport(data);
-    expect(page).toContain('s left out</text>');
-    expect(page.match(/<path class="gap"/g)).toHaveLength(1);
-    expect(page).toContain('partition {n2,n3} | {n1,n4}, from 0.500 s to the end →');
-    // A lane's background is drawn beneath a fault's tint.
-    expect(page.indexOf('class="row alt"')).toBeLessThan(page.indexOf('class="fault-ground"'));
   });
 });

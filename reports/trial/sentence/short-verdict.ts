@@ -1,0 +1,80 @@
+/**
+ * The verdict of a trial as a name and one short sentence: what went wrong, on which node, and during or after which
+ * fault. Times, roles, counts and premises are left to the long form in verdict.ts.
+ */
+
+import type { Anomaly } from '../../../checker/verdict.ts';
+import { capitalize, joinWithAnd, truncate, truncateMiddle } from '../../wording.ts';
+import { listActiveFaults, showsNoEffect } from '../faults/describe.ts';
+import { type FaultPeriod, faultPeriodsOf } from '../faults/periods.ts';
+import { describeLossWithFault } from '../loss/describe.ts';
+import { findDroppedCopies } from '../loss/dropped-copies.ts';
+import { type MissingWrite, missingWriteOf } from '../loss/loss.ts';
+import { primaryAnomalyOf } from '../primary-anomaly.ts';
+import type { TrialData } from '../trial-data.ts';
+import { anomalyTitleOf, buildStatement, formatCoreLocations } from './anomaly-sentence.ts';
+import { describeLatestFault } from './circumstances.ts';
+import { createSentenceContext, type SentenceContext, witnessesOf } from './context.ts';
+import { chooseAnomalyScale } from './precision.ts';
+import { buildHeadedVerdict } from './verdict.ts';
+
+export interface ShortVerdict {
+  /** The anomaly's name, such as "Stale read". Null if there is no anomaly. */
+  readonly title: string | null;
+  /** It does not repeat the title or the outcome. */
+  readonly sentence: string;
+}
+
+export function summarizeVerdict(data: TrialData): ShortVerdict {
+  const anomaly = primaryAnomalyOf(data);
+  if (anomaly === undefined) return { title: null, sentence: buildHeadedVerdict(data).body };
+  return summarizeAnomaly(data, anomaly);
+}
+
+export function summarizeAnomaly(data: TrialData, anomaly: Anomaly): ShortVerdict & { readonly title: string } {
+  const context = createSentenceContext(data, anomaly);
+  const missing = missingWriteOf(data, anomaly);
+  const text = missing?.fault ? describeMissingWrite(context, missing, missing.fault) : describeWithFault(context);
+  return { title: anomalyTitleOf(data, anomaly), sentence: `${capitalize(text)}.` };
+}
+
+/** For a missing write, the fault that matters is the one near the write. The read may come much later. */
+function describeMissingWrite(context: SentenceContext, missing: MissingWrite, fault: FaultPeriod): string {
+  const { data, anomaly } = context;
+  const copy = findDroppedCopies(data, anomaly).find(({ stop }) => stop.index === fault.index && stop.kind === 'power');
+  const file = copy === undefined ? '' : `; the cut dropped it from ${truncateMiddle(copy.file, 60)}`;
+  return describeLossWithFault(missing, anomaly, nameWholeFault(data, fault)) + formatCoreLocations(context) + file;
+}
+
+function describeWithFault(context: SentenceContext): string {
+  const { data, anomaly, byIndex } = context;
+  const { lead, circumstance } = buildStatement(context, chooseAnomalyScale(data, anomaly), 'short');
+  const culprit = witnessesOf(context)?.impossible ?? byIndex.get(anomaly.culprit ?? -1);
+  const node = truncate(culprit?.node ?? '', 24);
+  const claim = lead.includes(node) ? lead : `${lead} (seen via ${node})`;
+  const nearby = circumstance.faults.filter((period) => !showsNoEffect(period));
+  const last = nearby.at(-1) ?? describeLatestFault(data, anomaly.at).faults[0];
+  if (last === undefined) return claim;
+  if (anomaly.facts.healedAt !== undefined) return `${claim}; the last fault was ${nameWholeFault(data, last)}`;
+  const { sinceNs = anomaly.at, boundNs = 0 } = anomaly.facts;
+  const from = culprit?.invokedAt ?? Number(sinceNs) - Number(boundNs);
+  const active = nearby.filter(({ endedAt }) => endedAt === null || endedAt > from);
+  return `${active.length > 0 ? `during ${listActiveFaults(active.map(dropParameters))}` : `after ${nameWholeFault(data, last)}`}, ${claim}`;
+}
+
+/** Names all the nodes that stopped together, although they have different periods if they came back separately. */
+const nameWholeFault = (data: TrialData, { index, kind, strike }: FaultPeriod): string =>
+  listActiveFaults(
+    faultPeriodsOf(data)
+      .filter((other) => other.index === index && other.kind === kind && other.strike === strike)
+      .map(dropParameters),
+  );
+
+/** "clock fault (clock of n1 jumps …)" becomes "clock fault on n1". */
+function dropParameters(period: FaultPeriod): FaultPeriod {
+  const name = period.words.replace(/ \(.*\)$/, '');
+  if (!name.endsWith(' fault')) return { ...period, words: name };
+  // Without its parameters, a partition that has no sides would say nothing.
+  if (period.kind === 'partition' || period.targets.length === 0) return period;
+  return { ...period, words: `${name} on ${joinWithAnd(period.targets)}` };
+}

@@ -1,0 +1,25 @@
+/** Gives a finished run the form that reports read, so that it gets the name and sentence of a stored trial. */
+
+import type { Verdict } from '../checker/verdict.ts';
+import type { Operation } from '../history/operation.ts';
+import type { FaultRecord, NodeEvent } from '../history/trial-records.ts';
+import { type TrialData, trialOfHistory } from '../reports/trial/trial-data.ts';
+import type { CompleteSpec } from '../trial/spec/schema.ts';
+import { nodesOf } from '../trial/spec/spec.ts';
+import { trialTraits } from '../trial/spec/traits.ts';
+
+export interface RunRecord {
+  readonly verdict: Verdict;
+  readonly faults: readonly FaultRecord[];
+  readonly virtualNs: number;
+  readonly io?: TrialData['io'];
+  /** Read only to describe a violation. */
+  readonly recording: { readonly operations: Iterable<Operation>; readonly nodeEvents?: Iterable<NodeEvent> };
+}
+
+export function buildRunData(spec: CompleteSpec, { verdict, faults, virtualNs, io, recording }: RunRecord): TrialData {
+  const provenance = trialTraits(spec).simulatesServers ? { simulated: 'servers' } : {};
+  const data = trialOfHistory('', [...recording.operations], verdict, provenance, []);
+  const trial = { ...data.trial, world: spec.world, nodes: nodesOf(spec), durationNs: virtualNs };
+  return { ...data, trial, faults, io, nodeEvents: [...(recording.nodeEvents ?? [])] };
+}

@@ -1,0 +1,154 @@
+/** Sentences that once said more than the record showed. */
+
+import { describe, expect, it } from 'vitest';
+import type { Coverage } from '../../../../checker/verdict.ts';
+import type { WriteEvent } from '../../../../history/io-events.ts';
+import type { Json } from '../../../../history/operation.ts';
+import { toFaultEntries } from '../../../../reports/log/entries.ts';
+import { chooseTimeScale } from '../../../../reports/times.ts';
+import { faultPeriodsOf } from '../../../../reports/trial/faults/periods.ts';
+import { findIdentifyingAnomaly, primaryAnomalyOf } from '../../../../reports/trial/primary-anomaly.ts';
+import { createSentenceContext } from '../../../../reports/trial/sentence/context.ts';
+import { describePowerLoss } from '../../../../reports/trial/sentence/power-loss.ts';
+import { summarizeVerdict } from '../../../../reports/trial/sentence/short-verdict.ts';
+import { describeSituation } from '../../../../reports/trial/sentence/situation.ts';
+import { describeTrialVerdict } from '../../../../reports/trial/sentence/verdict.ts';
+import { fingerprintOfAnomaly, symptomsOf } from '../../../../series/nightly/fingerprint.ts';
+import { chooseDefaultStop } from '../../../../series/repro/debug/default-stop.ts';
+import { event, fault, operation, read, status, trialWith } from '../../records.ts';
+
+const NODES = ['n1', 'n2', 'n3'];
+const write = operation(2, 'write', 7310002);
+const LOST = [write, read(8, null), read(9, null, 'n2')];
+const RESTARTS = NODES.flatMap((node) => [event(2.25, node, 'exited'), event(3, node, 'started')]);
+
+function cutPower(asked: Json = {}) {
+  const lost = { files: [{ path: 'wal', bytes: 57, syncs: 9, syncedAgoMs: 151 }] };
+  const effect = NODES.map((node) => ({ node, at: 2.251e9, lost }));
+  return { faults: [fault('power', 2.099, 4, { targets: NODES, asked, effect })], nodeEvents: RESTARTS };
+}
+
+describe('a write that is missing after a restart', () => {
+  it('is lost if the final reads miss it', async () => {
+    expect(summarizeVerdict(await trialWith({ operations: LOST, ...cutPower() }))).toEqual({
+      title: 'Acknowledged write lost',
+      sentence: expect.stringMatching(
+        /^n1 acknowledged the write of 7310002 to k before the power cut of n1, n2 and n3, but n. later found nothing\.$/,
+      ),
+    });
+  });
+
+  it('is only not found if its key is overwritten before them', async () => {
+    const data = await trialWith({ operations: [...LOST, operation(10, 'write', 3), read(11, 3)], ...cutPower() });
+    expect(describeTrialVerdict(data)).toMatch(/^Acknowledged write not found: (?!.*lost)/);
+  });
+});
+
+it('a proved loss names the trial and stops the debugger, but does not change the id of the failure', async () => {
+  const unproved = [
+    operation(0, 'write', 1),
+    read(15, null),
+    read(16, null, 'n2'),
+    operation(17, 'write', 3),
+    read(18, 3),
+  ];
+  const data = await trialWith({
+    operations: [...unproved.map((call) => ({ ...call, key: 'a' })), ...LOST],
+    ...cutPower(),
+  });
+  const identifying = findIdentifyingAnomaly(data)!;
+  expect({ primary: primaryAnomalyOf(data)?.key, identifying: identifying.key }).toEqual({
+    primary: 'k',
+    identifying: 'a',
+  });
+  expect(symptomsOf(data)[0]).toEqual(
+    fingerprintOfAnomaly(identifying, { system: null, title: 'Acknowledged write lost' }),
+  );
+  expect(chooseDefaultStop(data)).toMatchObject({ calls: [{ key: 'k' }, { key: 'k' }] });
+});
+
+it("a script's own calls go before a loss among Ordeal's probes", async () => {
+  const scripted = [operation(10, 'write', 1), read(11, null), read(12, 1)].map((call) => ({ ...call, key: 'a' }));
+  const coverage = { load: { firstScripted: LOST.length, ran: scripted.length } } as Coverage;
+  const data = await trialWith({ operations: [...LOST, ...scripted], verdict: { coverage } });
+  expect([primaryAnomalyOf(data)?.key, findIdentifyingAnomaly(data)?.key]).toEqual(['a', 'k']);
+});
+
+it.each([
+  { changedAt: 2.2, detail: null, says: '(n1, role unknown)' },
+  { changedAt: 3, detail: null, says: '(n1, follower, term 12)' },
+  { changedAt: 2.2, detail: { voters: NODES }, says: '(n1, follower, term 12)' },
+])('a role is unknown only just before a poll that differs (case %#)', async ({ changedAt, detail, says }) => {
+  const nodeEvents = [status(0, 'n1', 'follower', 12, detail), status(changedAt, 'n1', 'leader', 21, detail)];
+  expect(describeTrialVerdict(await trialWith({ operations: LOST, nodeEvents }))).toContain(says);
+});
+
+it('a power cut has one time, and the stall before it is named', async () => {
+  const { faults, nodeEvents } = cutPower({ drawn: { holdNs: 151e6 } });
+  const earlierCrashPoint = fault('kill', 1, 1.5, { asked: { struckAt: 1e9 } });
+  const data = await trialWith({ operations: LOST, faults: [earlierCrashPoint, ...faults], nodeEvents });
+  expect(describeTrialVerdict(data)).toMatch(
+    /150 ms before the power cut of n1, n2 and n3\. Ordeal had stalled syncs since 2\.099 s\.$/,
+  );
+  expect(describePowerLoss(data)).toEqual([
+    'The power cut at 2.250 s dropped unsynced data, which may be unrelated: n1, n2 and n3 lost 57 bytes of wal.',
+  ]);
+  expect(toFaultEntries(faultPeriodsOf(data)).slice(1)).toMatchObject([
+    { at: 2.099e9, text: 'sync stall of n1, n2 and n3, for 151 ms' },
+    { at: 2.25e9, text: 'power cut of n1, n2 and n3, for 750 ms' },
+  ]);
+});
+
+function writeFile(file: string, lostFrom?: number): WriteEvent {
+  const payload = { offset: 100, length: 20, bytes: 'k=7310002 j=7310005\n' };
+  const lost = lostFrom === undefined ? {} : { lost: { at: 2.25e9, ranges: [[lostFrom, 120] as const] } };
+  return { kind: 'write', number: 1, at: 2.05e9, node: 'n1', file, end: { at: 2.05e9, after: 1 }, ...payload, ...lost };
+}
+
+it.each([
+  { what: 'its lost bytes held the value', events: [writeFile('wal', 100)], isNamed: true },
+  { what: 'it lost only the bytes after the value', events: [writeFile('wal', 110)], isNamed: false },
+  { what: 'another file kept the value', events: [writeFile('wal', 100), writeFile('data')], isNamed: false },
+  { what: 'the value was not seen', events: [], isNamed: false },
+])('a file is the cause if $what: $isNamed', async ({ events, isNamed }) => {
+  const crashPoint = { node: 'n1', call: 'send', when: 'after', peer: 'clients', unsynced: ['index', 'wal'] };
+  const data = await trialWith({
+    operations: LOST,
+    ...cutPower({ struckAt: 2.25e9, crashPoint }),
+    io: { events, total: 2 },
+  });
+  expect({
+    short: summarizeVerdict(data).sentence.endsWith('the cut dropped it from wal.'),
+    crashPoint: describeTrialVerdict(data).match(/before it synced `(\w+)`/)?.[1],
+    list: describePowerLoss(data).join().includes('held the value: wal on n1'),
+  }).toEqual({ short: isNamed, crashPoint: isNamed ? 'wal' : undefined, list: isNamed });
+});
+
+const partition = (from: number, to: number, summary: string) => fault('partition', from, to, { asked: { summary } });
+
+it('two partitions are told apart', async () => {
+  const data = await trialWith({
+    operations: LOST,
+    faults: [partition(1, 3, '{n2} | {n1,n3}'), partition(4, 6, '{n1} | {n2,n3}')],
+  });
+  const facts = describeSituation(createSentenceContext(data, primaryAnomalyOf(data)!), chooseTimeScale(20e9, data));
+  expect(summarizeVerdict(data).sentence).toContain('during the partition {n2} | {n1,n3}');
+  expect(facts.join()).toContain('Another partition {n1} | {n2,n3} began after the write');
+});
+
+it.each([
+  {
+    faults: [partition(1, 9, '{n2} | {n1,n3} (connections cut)')],
+    opening: 'During the partition {n2} | {n1,n3}, client',
+  },
+  {
+    faults: [fault('clock', 1, 2, { asked: { summary: 'n1 jumps' } })],
+    opening: 'After the clock fault on n1, client',
+  },
+  { faults: [fault('pause', 1, 9, { bit: false }), fault('kill', 12, 13)], opening: 'Client' },
+])('the short sentence names only a fault that had taken effect: $opening', async ({ faults, opening }) => {
+  const data = await trialWith({ operations: [write, read(8, null, 'n2'), read(10, 7310002)], faults });
+  expect(summarizeVerdict(data).sentence).toBe(
+    `${opening} 1's read of k (via n2) found nothing, although client 0's write of 7310002 (via n1) had been acknowledged earlier.`,
+  );
+});
