@@ -41,6 +41,7 @@ export const QUIRKS = [
   'starts-late',
   'plain-text',
   'independent',
+  'changes-role',
   ...PROCESS_QUIRKS,
 ] as const;
 export type Quirk = (typeof QUIRKS)[number];
@@ -63,6 +64,7 @@ export const FLAWS = [
   'garbage',
   'garbage-once',
   'forgets-on-restart',
+  'hides-on-restart',
   'refuses-everything',
   'ignores-deletes',
   'keeps-exiting',

@@ -136,6 +136,8 @@ function fitToDescription(drawn: Case): Case {
   const speaksHttp = description !== 'defineNode' && description !== 'maelstrom';
   const hasOwnFaults = description === 'javascript' || description === 'hooks';
   const faults = drawn.faults?.filter((fault) => fault !== 'jam' || hasOwnFaults) ?? null;
+  // A restart would change the role again, perhaps twice between two polls.
+  const reportsRoles = description === 'javascript' && drawn.command === 'run' && faults?.length === 0;
   const invariant = description === 'defineNode' ? drawn.invariant : null;
   return {
     ...drawn,
@@ -143,7 +145,9 @@ function fitToDescription(drawn: Case): Case {
     nodes: faults?.includes('partition') ? Math.max(2, drawn.nodes) : drawn.nodes,
     // An existing cluster cannot be simulated, and neither can UDP.
     world: description === 'hooks' || drawn.mistake === 'peers-use-udp' ? null : drawn.world,
-    quirks: drawn.quirks.filter((quirk) => quirk !== 'plain-text' || speaksHttp),
+    quirks: drawn.quirks
+      .filter((quirk) => quirk !== 'plain-text' || speaksHttp)
+      .filter((quirk) => quirk !== 'changes-role' || reportsRoles),
     invariant,
     breaksInvariant: drawn.breaksInvariant && invariant !== null,
   };
@@ -252,7 +256,7 @@ function fitLease(drawn: Case): Case {
 
 function fitFlaws(drawn: Case): Case {
   if (drawn.flaws.length === 0) return { ...drawn, flawedTrial: null, flawedAfter: PLAIN.flawedAfter };
-  const needsKills = drawn.flaws.includes('forgets-on-restart') && drawn.faults?.length === 0;
+  const needsKills = drawn.flaws.some((flaw) => flaw.endsWith('-on-restart')) && drawn.faults?.length === 0;
   const flawedTrial = drawn.flawedTrial && Math.min(drawn.flawedTrial, trialsAtMost(drawn));
   return { ...drawn, flawedTrial, faults: needsKills ? ['kill'] : drawn.faults };
 }

@@ -22,6 +22,11 @@ export type FoundCases = { readonly [what: string]: FoundCase };
 const SIMULATED = { world: 'simulator' } as const;
 
 export const SIMULATED_NODES: FoundCases = {
+  'a store that only hides its data for a while': {
+    fields: { ...SIMULATED, flaws: ['hides-on-restart'] },
+    outcome: 'violation',
+    says: /Acknowledged write not found/,
+  },
   'garbage beside a contradiction': {
     fields: { ...SIMULATED, workload: 'counter', flaws: ['invents', 'garbage'] },
     outcome: 'violation',
@@ -220,6 +225,13 @@ export const ON_PROCESSES: FoundCases = {
 
 /** Only the nightly job runs these. In the suite, the tests named above each check the same behaviour. */
 export const CHECKED_ELSEWHERE: { readonly [what: string]: Partial<Case> } = {
+  // test/reports/trial/sentence/claims
+  'a role that changes between two polls': {
+    ...SIMULATED,
+    description: 'javascript',
+    flaws: ['loses'],
+    quirks: ['changes-role'],
+  },
   // test/series/every-trial
   'a violation in the baseline alone': {
     command: 'repro-spec',

@@ -1,7 +1,7 @@
 /** Runs the real `ordeal` command on a case, and collects what Ordeal said and what the store knows. */
 
 import { execFile } from 'node:child_process';
-import { existsSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { openResultsDatabase } from '../../history/store/results-database.ts';
 import type { TrialRow } from '../../history/store/stored-trial.ts';
@@ -23,6 +23,8 @@ export interface Ended {
 
 export interface StoredTrial extends TrialRow {
   readonly faults: readonly FaultRecord[];
+  /** The HTML of its report; empty if it has none. */
+  readonly report: string;
 }
 
 export interface Run extends Ended {
@@ -85,11 +87,15 @@ export function execute(
 function storedIn(folder: string): StoredTrial[] {
   const directory = join(folder, 'ordeal-data');
   if (!existsSync(join(directory, 'ordeal.sqlite'))) return [];
+  const readReport = ({ reportPath }: TrialRow): string =>
+    reportPath !== null && existsSync(join(directory, reportPath))
+      ? readFileSync(join(directory, reportPath), 'utf8')
+      : '';
   const store = openResultsDatabase(directory, 'read');
   try {
     return store
       .listTrials()
-      .map((trial) => ({ ...trial, faults: store.readFaults(trial.id) }))
+      .map((trial) => ({ ...trial, faults: store.readFaults(trial.id), report: readReport(trial) }))
       .reverse();
   } finally {
     store.close();

@@ -9,6 +9,11 @@ import { plainFields, programOf, recoveryField, roleFields, serverFields } from 
 const peersOf = (node: Pick<Node, 'id' | 'role' | 'nodes' | 'peers' | 'addressOf'>): readonly string[] =>
   node.role === '' ? node.peers : node.nodes.filter((id) => id !== node.id).map((id) => node.addressOf(id));
 
+async function status({ host, port }: Node) {
+  const response = await fetch(`http://${host}:${port}/role`);
+  return { role: await response.text() };
+}
+
 export default defineSystem({
   ...plainFields(thisCase),
   ...recoveryField(thisCase),
@@ -21,6 +26,7 @@ export default defineSystem({
     String(node.options.label),
     thisCase.quirks.includes('independent') ? '' : peersOf(node).join(),
   ],
+  ...(thisCase.quirks.includes('changes-role') && { status }),
   client,
   faults: { jam },
 });

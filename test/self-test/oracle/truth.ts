@@ -14,6 +14,9 @@ export interface TrialTruth extends Proofs {
   /** Equal in two trials that took the same course. */
   readonly hashOfAnswers: string;
   readonly operations: ReadonlySet<string>;
+  /** The answers to `write`, and how many changes of any kind the store acknowledged and did not keep. */
+  readonly writes: readonly Answer[];
+  readonly losses: number;
 }
 
 export interface Truth {
@@ -35,6 +38,8 @@ export function readTruth(folder: string): Truth {
         answers: answers.length,
         hashOfAnswers: createHash('sha256').update(JSON.stringify(answers)).digest('hex'),
         operations: new Set(answers.map(({ f }) => f)),
+        writes: answers.filter(({ f }) => f === 'write'),
+        losses: answers.filter(({ isLost }) => isLost).length,
         ...proofsIn(answers),
       };
     });

@@ -10,7 +10,7 @@ export const REFUSED = 503;
 export function serve(replica: Replica, { url = '' }: IncomingMessage, response: ServerResponse): void {
   if (url === '/jam') replica.feel('jam');
   if (!url.startsWith('/do/')) {
-    response.end();
+    response.end(url === '/role' ? replica.reportRole() : undefined);
     return;
   }
   const request: Request = JSON.parse(decodeURIComponent(url.slice('/do/'.length)));

@@ -27,10 +27,14 @@ export interface Answer extends Request {
   readonly isWrong: boolean;
   /** The store acknowledged this change and did not keep it. */
   readonly isLost: boolean;
+  /** What the primary would have answered to a poll, when it executed the request. */
+  readonly role?: string;
 }
 
 export type Note =
   | 'misbehaved'
+  | 'forgot its data'
+  | `reported ${string}`
   | 'mistake made'
   | 'model consulted'
   | 'invariant consulted'

@@ -26,6 +26,9 @@ export class Primary {
   #snapshot: Data | null = null;
   #sinceReadBack = 0;
   #isSpared = false;
+  /** Reads find nothing in these keys until they change, or until a new key is written, as in Ordeal's recovery. */
+  readonly #hiddenKeys = new Set<string | null>();
+  #awaitsPoll = thisCase.quirks.includes('changes-role');
   #changes = 0;
   #reads = 0;
 
@@ -38,7 +41,22 @@ export class Primary {
       this.#makeWayFor(entry.change);
       this.#change(entry.change, entry.times);
     }
-    if (this.#actual.size > 0 && this.#misbehaves('forgets-on-restart')) this.#actual.clear();
+    if (this.#actual.size > 0 && this.#misbehaves('forgets-on-restart')) {
+      note('forgot its data');
+      this.#actual.clear();
+    }
+    if (this.#actual.size > 0 && this.#misbehaves('hides-on-restart'))
+      for (const key of this.#actual.keys()) this.#hiddenKeys.add(key);
+  }
+
+  answerPoll(): string {
+    this.#awaitsPoll = false;
+    return this.#role;
+  }
+
+  /** The role changes just when the flaws begin, so that the first anomalies lie between two polls. */
+  get #role(): string {
+    return this.#snapshot === null ? 'follower' : 'leader';
   }
 
   execute(id: string, request: Request, reply: (reply: Reply) => void): void {
@@ -56,9 +74,13 @@ export class Primary {
     const [after, actual] = apply(before, request);
     const isChange = after !== before || correctAfter !== correctBefore;
     const hasBegun = this.#snapshot !== null;
-    const result = hasBegun && showsData(request.f) ? this.#flawedRead(request, before) : actual;
+    const role = this.#role;
+    const shown = hasBegun && showsData(request.f) ? this.#flawedRead(request, before) : actual;
+    const result = this.#hiddenKeys.has(request.key) && request.f === 'read' ? apply(null, request)[1] : shown;
     const times = hasBegun && isChange ? this.#flawedTimes(request) : 1;
     if (isChange) {
+      if (before === null) this.#hiddenKeys.clear();
+      else this.#hiddenKeys.delete(request.key);
       this.#log.append({ id, change: request, times });
       this.#change(request, times);
     }
@@ -66,7 +88,7 @@ export class Primary {
     this.#log.sync(() => {
       const isWrong = JSON.stringify(result) !== JSON.stringify(correct);
       const told = ['tokenless', 'neither'].includes(thisCase.lease) ? result !== false : result;
-      recordAnswer(trial, { ...request, result: told, isWrong, isLost: times === 0 });
+      recordAnswer(trial, { ...request, result: told, isWrong, isLost: times === 0, role });
       reply({ result: told });
     });
   }
@@ -98,7 +120,7 @@ export class Primary {
   #countDown({ f }: Request, state: Json): void {
     const findsSomething = state !== null && (showsData(f) || f === 'generate' || f === 'acquire');
     if (this.#sinceReadBack > 0 || findsSomething) this.#sinceReadBack++;
-    if (this.#sinceReadBack > thisCase.flawedAfter) this.#snapshot ??= new Map(this.#actual);
+    if (this.#sinceReadBack > thisCase.flawedAfter && !this.#awaitsPoll) this.#snapshot ??= new Map(this.#actual);
   }
 
   #flawedTimes({ f }: Request): number {

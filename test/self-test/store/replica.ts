@@ -41,6 +41,12 @@ export class Replica {
     if (thisCase.faults?.length !== 0 || has('only-primary-serves')) this.#tick(machine.nowMs());
   }
 
+  reportRole(): string {
+    const role = this.#primary?.answerPoll() ?? 'follower';
+    note(`reported ${role}`);
+    return role;
+  }
+
   feel(fault: Fault): void {
     note(`${this.#machine.id} felt ${fault}`);
   }
