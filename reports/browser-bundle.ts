@@ -16,16 +16,17 @@ export function loadPageScript(): string {
 /** JavaScript of a nightly run's index page. */
 export const loadNightlyScript = (): string => loadAsset('night-page.js');
 
-type PageKind = 'timeline' | 'proof' | 'diagram' | 'night' | 'comparison' | 'isolation';
+type PageKind = 'timeline' | 'picture' | 'proof' | 'diagram' | 'night' | 'comparison' | 'isolation';
 
 /** The styles of every page, followed by those of one kind of page. */
 export function loadPageStyle(...kinds: readonly PageKind[]): string {
   return ['page', ...kinds].map((name) => loadAsset(`${name}.css`)).join('');
 }
 
-/** Styles for a standalone SVG. */
+/** Styles for a standalone SVG. Many viewers know no CSS variables, so it gets the page's light colours. */
 export function loadPictureStyle(): string {
-  return loadAsset('picture.css');
+  const lookUp = (name: string): string => new RegExp(`${name}:([^;}]+)`).exec(loadAsset('page.css'))?.[1] ?? '';
+  return loadAsset('picture.css').replace(/var\((--[\w-]+)\)/g, (_, name: string) => lookUp(name));
 }
 
 function loadAsset(file: string): string {

@@ -11,6 +11,11 @@ export function renderSection(title: Content, body: Content, id?: string): Marku
   return html`<section${renderAttribute('id', id)}><h2>${title}</h2>${body}</section>`;
 }
 
+/** A section that shows only its heading until the reader opens it, or follows a link to `id`. */
+export function renderFoldedSection(title: Content, body: Content, id: string): Markup | null {
+  return isEmpty(body) ? null : renderCollapsed(html`<h2>${title}</h2>`, html`<div id="${id}">${body}</div>`, 'fold');
+}
+
 /** Content that stays closed until the reader opens it. */
 export function renderCollapsed(summary: Content, body: Content, style?: string): Markup | null {
   if (isEmpty(body)) return null;

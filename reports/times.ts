@@ -23,11 +23,11 @@ export interface HistoryTiming {
 
 /** Each unit's size in nanoseconds, and its minimum and maximum decimals. Records have nanosecond resolution. */
 const UNITS = {
-  s: { ns: 1e9, minDecimals: 3, maxDecimals: 9, name: 'seconds' },
-  µs: { ns: 1e3, minDecimals: 0, maxDecimals: 3, name: 'microseconds' },
-  ns: { ns: 1, minDecimals: 0, maxDecimals: 0, name: 'nanoseconds' },
+  s: { ns: 1e9, minDecimals: 3, maxDecimals: 9 },
+  µs: { ns: 1e3, minDecimals: 0, maxDecimals: 3 },
+  ns: { ns: 1, minDecimals: 0, maxDecimals: 0 },
   /** Records without times use each event's zero-based position instead. */
-  event: { ns: 1, minDecimals: 0, maxDecimals: 0, name: 'events' },
+  event: { ns: 1, minDecimals: 0, maxDecimals: 0 },
 } as const;
 
 /** The longest records that are still shown in nanoseconds and in microseconds. */
@@ -56,11 +56,6 @@ export const hasTimeUnit = ({ timeless, notation }: HistoryTiming): boolean =>
 export function formatGap(ns: number, { unit, clock }: TimeScale): string {
   if (unit !== 'event' && clock?.unitNs !== null) return formatDuration(ns);
   return `${Math.round(ns)} ${unit === 'event' ? 'event' : 'time unit'}${Math.round(ns) === 1 ? '' : 's'}`;
-}
-
-/** The unit's name in the plural: "seconds". */
-export function unitNameOf({ unit }: TimeScale): string {
-  return UNITS[unit].name;
 }
 
 /** Raises the scale to at least `minDecimals` decimals, up to its unit's maximum. */

@@ -17,29 +17,28 @@ interface Picture {
   readonly file: string;
   /** The arguments of the ordeal command that writes the page. */
   readonly command: string;
-  readonly height: number;
+  /** Default: down to the end of a violation's proof. */
+  readonly height?: number;
   /** Selector of the part to show. Default: the top of the page. */
   readonly part?: string;
 }
 
 const STALE_READ = 'run --system etcd --set reads=serializable --faults partition';
 const PICTURES: readonly Picture[] = [
-  { file: 'planted-bug.png', command: 'run --bug follower-read --seed 1', height: 560 },
-  { file: 'report.png', command: STALE_READ, height: 640 },
+  { file: 'planted-bug.png', command: 'run --bug follower-read --seed 1' },
+  { file: 'report.png', command: STALE_READ },
   { file: 'timeline.png', command: STALE_READ, height: 900, part: '#timeline' },
   {
     file: 'loss.png',
     command: 'run --system redis --nodes 1 --faults power --time 6s --workload set --set appendfsync=everysec',
-    height: 490,
   },
   {
     file: 'cycle.png',
     command:
       'run --system postgres --workload list-append --faults none --time 4s --set isolation=repeatable-read --expect serializable',
-    height: 450,
   },
-  { file: 'raft.png', command: 'hunt --system ./raft.js', height: 416 },
-  { file: 'tutorial.png', command: 'hunt --system ./system.mjs --faults kill --no-shrink', height: 476 },
+  { file: 'raft.png', command: 'hunt --system ./raft.js' },
+  { file: 'tutorial.png', command: 'hunt --system ./system.mjs --faults kill --no-shrink' },
   // This one needs etcd 3.4.16 first on the PATH.
   { file: 'value-path.png', command: 'run --spec etcd-lost-write.json', height: 900, part: '#events > .sequence' },
   { file: 'comparison.png', command: 'compare redis redis:wait=1 etcd raft --workload set', height: 1240 },
@@ -80,10 +79,12 @@ function generatePage(command: string): string {
 async function takePicture({ file, command, height, part }: Picture): Promise<void> {
   const path = pagesByCommand.get(command) ?? generatePage(command);
   pagesByCommand.set(command, path);
-  const { page, troubles } = await openFile(browser, path, { width: 1120, height, dark: false }, '');
+  const { page, troubles } = await openFile(browser, path, { width: 1120, height: height ?? 1200, dark: false }, '');
   if ((await page.locator('script').count()) > 0) await page.waitForSelector('html[data-ready]');
   if (troubles.length > 0) throw new Error(`${file}: ${troubles.join('; ')}`);
   const outputFile = join(outputFolder, file);
+  const proof = height === undefined ? await page.locator('.proof').boundingBox() : null;
+  if (proof !== null) await page.setViewportSize({ width: 1120, height: Math.ceil(proof.y + proof.height) + 14 });
   if (part === undefined) await page.screenshot({ path: outputFile });
   else await screenshotElement(page, part, outputFile);
   await page.context().close();
@@ -92,8 +93,9 @@ async function takePicture({ file, command, height, part }: Picture): Promise<vo
 
 async function screenshotElement(page: Page, part: string, path: string): Promise<void> {
   const element = page.locator(part);
+  if (!(await element.isVisible())) await page.locator(`details:has(${part}) > summary`).click();
   await element.scrollIntoViewIfNeeded();
-  // Charts are drawn when they scroll into view, which takes two frames.
+  // A section is drawn when it is opened, which takes two frames.
   await page.evaluate('new Promise((done) => requestAnimationFrame(() => requestAnimationFrame(done)))');
   await element.screenshot({ path });
 }

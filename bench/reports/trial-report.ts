@@ -38,7 +38,7 @@ async function measure(count: number): Promise<void> {
   const renderMs = performance.now() - began;
   const readyMs: number[] = [];
   for (let i = 0; i < OPENINGS; i++) {
-    const { page, troubles } = await openFile(browser, path);
+    const { page, troubles } = await openFile(browser, path, {}, '#timeline');
     await page.waitForSelector('html[data-ready]', { timeout: 60_000 });
     readyMs.push(Number(await page.evaluate('document.documentElement.dataset.ready')));
     if (i === OPENINGS - 1) {

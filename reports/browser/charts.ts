@@ -92,39 +92,17 @@ export function mountCharts(root: HTMLElement, model: TimelineModel, view: View)
     });
     updateOverlays();
   };
-  // Let the timeline load first. Draw the charts once the browser is idle or they are about to scroll into view.
-  let isNearViewport = false;
-  const drawOnce = (): void => {
-    if (charts.length > 0 || plots.length === 0) return;
-    draw();
-    onSchemeChange(draw);
-  };
-  const observer = new IntersectionObserver(
-    (entries) => {
-      isNearViewport = entries.at(-1)?.isIntersecting === true;
-      if (!isNearViewport) return;
-      drawOnce();
-      updateOverlays();
-    },
-    { rootMargin: '400px' },
-  );
-  observer.observe(root);
-  runWhenIdle(drawOnce);
+  draw();
+  onSchemeChange(draw);
   let pendingFrame = 0;
   view.listen((state, before) => {
     if (state.from === before.from && state.to === before.to && state.cursor === before.cursor) return;
-    if (pendingFrame !== 0 || charts.length === 0 || !isNearViewport) return;
+    if (pendingFrame !== 0 || charts.length === 0) return;
     pendingFrame = requestAnimationFrame(() => {
       pendingFrame = 0;
       updateOverlays();
     });
   });
-}
-
-/** Some browsers lack requestIdleCallback. */
-function runWhenIdle(run: () => void): void {
-  if ('requestIdleCallback' in window) window.requestIdleCallback(run, { timeout: 3000 });
-  else setTimeout(run, 1000);
 }
 
 function buildChartConfiguration(

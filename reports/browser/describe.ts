@@ -25,10 +25,11 @@ export interface SelectionDetails {
   readonly raw: object | null;
   /** The node whose log the pane quotes. */
   readonly node: string | null;
-  /** The item's start and end. Log times are shown relative to `at`. */
+  /** The item's start and end. */
   readonly since: number;
   readonly at: number;
   readonly key: string | null;
+  readonly operation?: Operation;
 }
 
 const PERIODS_MAX = 8;
@@ -63,7 +64,7 @@ export function describeSelection(model: TimelineModel, selection: Selection): S
   }
 }
 
-function describeOperation(model: TimelineModel, operation: Operation): SelectionDetails {
+export function describeOperation(model: TimelineModel, operation: Operation): SelectionDetails {
   const { index, completedAt, invokedAt, node, outcome, key } = operation;
   const { trial, anomalies } = model.page;
   const at = endTimeOf(operation);
@@ -81,7 +82,7 @@ function describeOperation(model: TimelineModel, operation: Operation): Selectio
     ['part of', anomalies.find((anomaly) => anomaly.core.includes(index))?.title],
   ];
   const title = `${formatClient(operation, trial.notation)}: ${describeRequest(operation)}`;
-  return { title, rows, raw: operation, node, since: invokedAt, at, key };
+  return { title, rows, raw: operation, node, since: invokedAt, at, key, operation };
 }
 
 /** Says where the operation stands in the checker's linearization order, and how it changes the model's state. */

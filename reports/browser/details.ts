@@ -1,16 +1,12 @@
-/** The details pane: the selected or hovered item, its raw record, and its node's log around that time. */
+/** The details pane: the selected or hovered item, its raw record, and its node's events and log around that time. */
 
-import { countLeading } from '../../history/lists.ts';
-import type { LogLine } from '../../history/trial-records.ts';
-import { formatDuration } from '../times.ts';
 import { formatValue } from '../wording.ts';
-import { describeSelection } from './describe.ts';
+import { describeSelection, type SelectionDetails } from './describe.ts';
 import { createElement } from './element.ts';
 import type { TimelineModel } from './model.ts';
+import { createOperationEvents } from './operation-events.ts';
+import { createNodeLog, createOperationLog } from './operation-log.ts';
 import type { View } from './timeline/view.ts';
-
-const LOG_LINES_MAX = 14;
-const LOG_AROUND_NS = 1e9;
 
 export class DetailsPane {
   readonly element: HTMLElement;
@@ -56,22 +52,18 @@ export class DetailsPane {
       );
       return;
     }
-    const rows = details.rows.flatMap(([name, text]) => (text ? [[name, text] as const] : []));
     if (subject === selected)
-      this.#liveRegion.textContent = `${details.title}. ${rows.map((row) => row.join(': ')).join('; ')}`;
-    const facts = createElement('div', { class: 'details-facts' }, createElement('h3', {}, details.title));
-    const list = createElement('dl', { class: 'rows' });
-    for (const [name, text] of rows)
-      list.append(createElement('div', {}, createElement('dt', {}, name), createElement('dd', {}, text)));
-    facts.append(list);
+      this.#liveRegion.textContent = `${details.title}. ${listRows(details)
+        .map((row) => row.join(': '))
+        .join('; ')}`;
+    const facts = createFacts(details);
     if (details.key !== null && details.key !== this.#view.state.key) {
       const keyToFollow = details.key;
       const button = createElement('button', { type: 'button' }, `Follow key ${formatValue(keyToFollow)}`);
       button.addEventListener('click', () => this.#view.set({ key: keyToFollow }));
       facts.append(button);
     }
-    const side = createElement('div', { class: 'details-side' });
-    if (details.node !== null) side.append(...this.#buildLogExcerpt(details.node, details.since, details.at));
+    const side = createActivity(this.#model, details);
     if (details.raw !== null) {
       const fields = Object.entries(details.raw).filter(([, json]) => json !== null);
       const text = fields.map(([name, json]) => `${name}: ${JSON.stringify(json)}`).join('\n');
@@ -79,30 +71,27 @@ export class DetailsPane {
         createElement('summary', {}, 'Record'),
         createElement('pre', { tabindex: '0' }, text),
       );
-      side.append(this.#rawRecord);
+      facts.append(this.#rawRecord);
     }
     this.#body.replaceChildren(facts, side);
   }
+}
 
-  #buildLogExcerpt(node: string, since: number, at: number): Node[] {
-    const lines = this.#model.page.logs.filter(
-      (line) => line.node === node && line.at >= since - LOG_AROUND_NS && line.at <= at + LOG_AROUND_NS,
-    );
-    if (lines.length === 0) return [];
-    const middle = countLeading(lines, (line) => line.at < at);
-    const first = Math.max(0, middle - LOG_LINES_MAX / 2);
-    const formatLine = (line: LogLine): string =>
-      `${line.at >= at ? '+' : '−'}${formatDuration(Math.abs(line.at - at))}  ${line.level}  ${line.text}`;
-    return [
-      createElement('h3', {}, `Log of ${node} around that time`),
-      createElement(
-        'pre',
-        { tabindex: '0' },
-        lines
-          .slice(first, first + LOG_LINES_MAX)
-          .map(formatLine)
-          .join('\n'),
-      ),
-    ];
-  }
+const listRows = ({ rows }: SelectionDetails) => rows.flatMap(([name, text]) => (text ? [[name, text] as const] : []));
+
+export function createFacts(details: SelectionDetails): HTMLElement {
+  const rows = listRows(details).map(([name, text]) =>
+    createElement('div', {}, createElement('dt', {}, name), createElement('dd', {}, text)),
+  );
+  const list = createElement('dl', { class: 'rows' }, ...rows);
+  return createElement('div', { class: 'details-facts' }, createElement('h3', {}, details.title), list);
+}
+
+/** What the item's node did and logged at the time. */
+export function createActivity({ page }: TimelineModel, { operation, node, since, at }: SelectionDetails): HTMLElement {
+  const side = createElement('div', { class: 'details-side' });
+  if (operation !== undefined) side.append(...createOperationEvents(page, operation));
+  const log = operation ? createOperationLog(page, operation) : createNodeLog(page, { node, from: since, to: at });
+  if (log !== null) side.append(createElement('h3', {}, 'Logged around that time'), log);
+  return side;
 }

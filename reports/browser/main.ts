@@ -10,8 +10,10 @@ import { decodePage } from './decode.ts';
 import { DetailsPane } from './details.ts';
 import { wireDownloads } from './downloads.ts';
 import { createElement, requireElement } from './element.ts';
+import { mountWhenOpened, openSection } from './folds.ts';
 import { LogView } from './log.ts';
 import { buildTimelineModel, type TimelineModel } from './model.ts';
+import { mountProofDetails } from './proof-details.ts';
 import { installShortcuts } from './shortcuts.ts';
 import { mountOperationsTable } from './table.ts';
 import { TimelineCanvas } from './timeline/timeline.ts';
@@ -23,6 +25,7 @@ wireCopyButtons();
 if (document.getElementById('timeline-root') !== null)
   start().catch((error: unknown) => {
     const reason = error instanceof Error ? error.message : String(error);
+    requireElement('timeline').closest('details')?.setAttribute('open', '');
     requireElement('timeline-root').replaceChildren(
       createElement(
         'p',
@@ -36,30 +39,35 @@ async function start(): Promise<void> {
   const model = buildTimelineModel(await decodePage());
   wireDownloads(model.page);
   const view = new View(model);
-  const controls = createControls(model, view);
-  const root = requireElement('timeline-root');
-  root.append(createLegend(model), controls.element);
-  const timeline = new TimelineCanvas(root, model, view);
-  root.append(new DetailsPane(model, view).element);
-  const openHelp = installShortcuts(model, view, controls.search, controls.showStatus);
-  controls.help.addEventListener('click', openHelp);
-  if (model.page.operations.length > 0) mountOperationsTable(requireElement('operations-root'), model, view);
-  const charts = document.getElementById('charts-root');
-  if (charts !== null) mountCharts(charts, model, view);
-  const log = document.getElementById('log-root');
-  if (log !== null) new LogView(log, model.page);
+  let timeline: TimelineCanvas | undefined;
+  mountWhenOpened('timeline-root', (container) => {
+    timeline = mountTimeline(container, model, view);
+  });
+  const proofDetails = document.getElementById('proof-details');
+  if (proofDetails !== null) mountProofDetails(proofDetails, model, view);
+  mountWhenOpened('operations-root', (container) => mountOperationsTable(container, model, view));
+  mountWhenOpened('charts-root', (container) => mountCharts(container, model, view));
+  mountWhenOpened('log-root', (container) => new LogView(container, model.page));
   const applyFragment = (hash: string): void => {
-    if (view.applyFragment(hash)) requireElement('timeline').scrollIntoView({ block: 'start' });
+    openSection(view.applyFragment(hash) ? 'timeline' : hash.slice(1));
   };
   addEventListener('hashchange', ({ newURL }) => {
     // Use the event's URL, because the page may already have overwritten location.hash.
     const { hash } = new URL(newURL);
     applyFragment(hash);
-    if (hash === '#log') document.getElementById('log-search')?.focus();
-    else timeline.focus();
+    if (hash === '#timeline' || hash.includes('=')) timeline?.focus();
   });
   applyFragment(location.hash);
   document.documentElement.dataset.ready = String(Math.round(performance.now()));
+}
+
+function mountTimeline(root: HTMLElement, model: TimelineModel, view: View): TimelineCanvas {
+  const controls = createControls(model, view);
+  root.append(createLegend(model), controls.element);
+  const timeline = new TimelineCanvas(root, model, view);
+  root.append(new DetailsPane(model, view).element);
+  controls.help.addEventListener('click', installShortcuts(model, view, controls.search, controls.showStatus));
+  return timeline;
 }
 
 function createLegend({ page, spans, messages, lanes, sharesLanes }: TimelineModel): HTMLElement {

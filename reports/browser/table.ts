@@ -5,6 +5,8 @@
 import type { Operation } from '../../history/operation.ts';
 import { formatGap, formatTime, formatTimeRange } from '../times.ts';
 import { clientNameOf, describeRequest, formatCount, formatValue, isRead, pluralize } from '../wording.ts';
+import { describeOperation } from './describe.ts';
+import { createActivity } from './details.ts';
 import { createElement } from './element.ts';
 import { chooseWindowScale, sourceLocationOf, type TimelineModel, WINDOW_RESOLUTION } from './model.ts';
 import { findOperations } from './search.ts';
@@ -48,7 +50,7 @@ export function mountOperationsTable(root: HTMLElement, model: TimelineModel, vi
     page = Math.min(page, pageCount - 1);
     const first = page * ROWS_MAX;
     const shown = inWindow.slice(first, first + ROWS_MAX);
-    body.replaceChildren(...shown.map((operation) => createRow(operation, model, view)));
+    body.replaceChildren(...shown.flatMap((operation) => createRows(operation, model, view)));
     const keyPhrase = key === null || search !== '' ? '' : ` on key ${formatValue(key)}`;
     const rangePhrase =
       pageCount > 1 ? `Showing ${formatCount(first + 1)} to ${formatCount(first + shown.length)} of ` : '';
@@ -95,7 +97,8 @@ export function mountOperationsTable(root: HTMLElement, model: TimelineModel, vi
   draw();
 }
 
-function createRow(operation: Operation, model: TimelineModel, view: View): HTMLElement {
+/** The selected operation gets a second row, with its events and log lines. */
+function createRows(operation: Operation, model: TimelineModel, view: View): HTMLElement[] {
   const { index, process, outcome, completedAt, invokedAt } = operation;
   const { selected } = view.state;
   const link = createElement('a', { href: `#op=${index}` }, sourceLocationOf(model, operation) ?? String(index));
@@ -132,6 +135,9 @@ function createRow(operation: Operation, model: TimelineModel, view: View): HTML
     ),
   );
   if (model.nodes.length > 0) row.append(createElement('td', {}, operation.node ?? '–'));
-  if (selected?.kind === 'op' && selected.index === index) row.className = 'selected';
-  return row;
+  if (selected?.kind !== 'op' || selected.index !== index) return [row];
+  row.className = 'selected';
+  const activity = createActivity(model, describeOperation(model, operation));
+  const cell = createElement('td', { colspan: String(row.cells.length) }, activity);
+  return activity.hasChildNodes() ? [row, createElement('tr', { class: 'activity' }, cell)] : [row];
 }

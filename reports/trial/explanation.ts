@@ -1,36 +1,28 @@
 /**
- * Renders the explanation below a violation's picture: what the consistency model requires, the numbered steps of the
- * proof, the core (the minimal violating subhistory) as a table, and the nodes at that moment. Also lists the trial's
- * other anomalies.
+ * Renders the explanation below a violation's picture: what the consistency model requires, and the numbered steps of
+ * the proof. Also lists the trial's other anomalies.
  */
 
 import type { Anomaly } from '../../checker/verdict.ts';
 import { groupBy } from '../../history/lists.ts';
-import type { OperationOutcome } from '../../history/operation.ts';
 import { type Content, html, type Markup } from '../escape.ts';
-import { renderCollapsed, renderList, renderParagraph, renderSection, renderTable } from '../parts.ts';
-import { formatTime } from '../times.ts';
+import { renderCollapsed, renderFoldedSection, renderList, renderParagraph, renderSection } from '../parts.ts';
 import {
-  clientNameOf,
-  describeKey,
+  capitalize,
   formatCount,
   formatKeyName,
-  formatOperationLabel,
   letterOf,
   nameProcessesAsClients,
   PROOF_STEP_CHARACTERS_MAX,
-  pluralize,
   truncate,
   truncateMiddle,
 } from '../wording.ts';
-import { type ShownCore, selectShownCore } from './core/selection.ts';
+import { isCulprit, type ShownCore, selectShownCore } from './core/selection.ts';
 import { renderLogExcerpt } from './log/quote.ts';
-import { renderNodesAtAnomaly } from './nodes/at-anomaly.ts';
-import { describeServingNode } from './nodes/timeline.ts';
+import { describeMinorityLeader, findSplitBrain } from './nodes/minority-leaders.ts';
 import { rankAnomalies } from './primary-anomaly.ts';
-import { displayedKindOf } from './sentence/anomaly-sentence.ts';
-import { describeKeyGroup, isElement, type ReportContext } from './sentence/context.ts';
-import { describePowerLoss } from './sentence/power-loss.ts';
+import { describeAnomaly, displayedKindOf } from './sentence/anomaly-sentence.ts';
+import { describeKeyGroup, isElement, type ReportContext, type SentenceContext } from './sentence/context.ts';
 import { chooseAnomalyScale } from './sentence/precision.ts';
 import { explainStaleAnswer, staleAnswerOf } from './sentence/stale-answer.ts';
 import {
@@ -47,12 +39,12 @@ const OTHERS_MAX = 20;
 /** A step that uses more operations does not list their letters. */
 const LETTERS_MAX = 8;
 
-/** `pictures` are those that are not shown at the top of the report. */
-export function renderExplanation(context: ReportContext, anomaly: Anomaly, pictures: Content): Markup | null {
-  const { data, byIndex, spans } = context;
+export function renderExplanation(context: SentenceContext): Markup | null {
+  const { data, byIndex, anomaly } = context;
   const core = selectShownCore(byIndex, anomaly);
-  const subject =
-    core.operations.length === 1 ? 'This operation' : `These ${pluralize(core.operations.length, 'operation')}`;
+  const scale = chooseAnomalyScale(data, anomaly);
+  const { lead, faultSentence } = describeAnomaly(data, anomaly, 'brief');
+  const account = [capitalize(lead), faultSentence, describeConfirmation(anomaly)];
   const body = [
     renderParagraph(explainAnomalyKind(data, anomaly), 'meaning'),
     // For a file, these name the assumptions that the violation rests on.
@@ -62,11 +54,9 @@ export function renderExplanation(context: ReportContext, anomaly: Anomaly, pict
           renderParagraph(note, 'meaning'),
         ),
     anomaly.core.length === 0 ? renderSystemAnomaly(data, anomaly) : renderProofSteps(data, anomaly, core),
-    pictures,
-    renderParagraph(describePowerLoss(data).join(' '), 'meaning'),
-    renderNodesAtAnomaly(data, anomaly, spans),
+    findSplitBrain(context).map((leader) => renderParagraph(describeMinorityLeader(leader, scale), 'meaning grave')),
     data.verdict.isolation === undefined ? renderConsistencyLevels(data) : null,
-    renderCollapsed(`${subject} as a table`, renderCoreTable(context, core, anomaly), 'core-table'),
+    renderCollapsed('In more detail', renderParagraph(account.filter(Boolean).join(' '), 'meaning')),
     renderLogExcerpt(data, anomaly),
     renderStandaloneHistory(data, anomaly),
     data.verdict.isolation === undefined ? renderOtherAnomaliesLink(data) : renderAnomalyCounts(data),
@@ -89,14 +79,6 @@ function explainAnomalyKind(data: TrialData, anomaly: Anomaly): string {
   return displayedKindOf(data, anomaly).meaning;
 }
 
-/**
- * Whether to mark an operation as the impossible answer. In a cycle, no transaction is more to blame than the others.
- */
-function isCulprit({ culprit, facts }: Anomaly, index: number): boolean {
-  const isIsolationAnomaly = facts.example !== undefined;
-  return index === culprit && !isIsolationAnomaly;
-}
-
 /** The numbered proof. Each step ends with the letters of the operations it uses. */
 function renderProofSteps({ notation }: TrialData, anomaly: Anomaly, core: ShownCore): Markup | null {
   const letters = new Map(core.operations.map((operation, i) => [operation.index, letterOf(i)]));
@@ -111,42 +93,14 @@ function renderProofSteps({ notation }: TrialData, anomaly: Anomaly, core: Shown
   return steps.length === 0 ? null : html`<ol class="argument">${steps}</ol>`;
 }
 
-const OUTCOME_LABELS: { readonly [outcome in OperationOutcome]: string } = {
-  ok: '✓ ok',
-  fail: '✗ fail',
-  info: '? info',
+/** Plain descriptions of the methods that can confirm an anomaly. */
+const CONFIRMATIONS: { readonly [method: string]: string } = {
+  enumeration: 'trying every possible order',
+  'textbook search': 'a second, simpler search',
 };
 
-function renderCoreTable({ data, spans }: ReportContext, { operations }: ShownCore, anomaly: Anomaly): Markup | null {
-  if (operations.length === 0) return null;
-  const scale = chooseAnomalyScale(data, anomaly);
-  const { placeOf: locateInFile } = data;
-  const from = { title: 'from', kind: 'number' } as const;
-  const to = { title: 'to', kind: 'number' } as const;
-  return renderTable(
-    'Operations of the core',
-    [
-      { title: '#', kind: 'head' },
-      'client',
-      'operation',
-      'outcome',
-      from,
-      to,
-      'node',
-      locateInFile === undefined ? 'index' : 'where',
-    ],
-    operations.map((operation, i) => [
-      html`<span class="letter${isCulprit(anomaly, operation.index) ? ' culprit' : ''}">${letterOf(i)}</span>`,
-      clientNameOf(operation.process, data.notation),
-      `${formatOperationLabel(operation)}${operation.key === null ? '' : ` on ${describeKey(operation.key)}`}`,
-      `${OUTCOME_LABELS[operation.outcome]}${operation.error === null ? '' : ` (${truncate(operation.error, 60)})`}`,
-      formatTime(operation.invokedAt, scale),
-      operation.completedAt === null ? '–' : formatTime(operation.completedAt, scale),
-      describeServingNode(spans, operation) || '–',
-      html`<a href="#op=${operation.index}">${locateInFile?.(operation.index) ?? operation.index}</a>`,
-    ]),
-  );
-}
+const describeConfirmation = ({ confirmedBy }: Anomaly): string | null =>
+  confirmedBy && `Confirmed by ${CONFIRMATIONS[confirmedBy] ?? truncate(confirmedBy, 40)}.`;
 
 /** Groups by title all anomalies except the one at the top of the report. */
 function groupOtherAnomalies(data: TrialData): (readonly [string, readonly Anomaly[]])[] {
@@ -171,9 +125,7 @@ export function renderOtherAnomalies(context: ReportContext): Markup | null {
   const renderItem = (anomaly: Anomaly): Content => {
     const core = selectShownCore(byIndex, anomaly);
     const { body } = buildHeadedAnomaly(data, anomaly);
-    return (
-      renderCollapsed(body, [renderProofSteps(data, anomaly, core), renderCoreTable(context, core, anomaly)]) ?? body
-    );
+    return renderCollapsed(body, renderProofSteps(data, anomaly, core)) ?? body;
   };
   const groups = groupOtherAnomalies(data).map(([title, group]) => [
     html`<h3>${title} <span class="count">${group.length}</span></h3>`,
@@ -182,5 +134,5 @@ export function renderOtherAnomalies(context: ReportContext): Markup | null {
       ? renderParagraph(`and ${formatCount(group.length - OTHERS_MAX)} more of this kind, all in the record`)
       : null,
   ]);
-  return renderSection('Other anomalies', groups, 'others');
+  return renderFoldedSection('Other anomalies', groups, 'others');
 }

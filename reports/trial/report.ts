@@ -3,7 +3,7 @@
 import { deflateRawSync } from 'node:zlib';
 import { loadPageScript, loadPageStyle } from '../browser-bundle.ts';
 import { html, type Markup, trustMarkup } from '../escape.ts';
-import { renderSection } from '../parts.ts';
+import { renderFoldedSection, renderSection } from '../parts.ts';
 import { renderStaticPage } from '../static-page.ts';
 import { describeTrialSystem } from '../tested-system.ts';
 import { chooseTimeScale } from '../times.ts';
@@ -13,10 +13,9 @@ import { buildTransactionGraph } from './cycle/graph.ts';
 import { renderDownloads } from './downloads.ts';
 import { renderExplanation, renderOtherAnomalies } from './explanation.ts';
 import { faultPeriodsOf } from './faults/periods.ts';
-import { renderSuggestedCommands } from './first-screen/commands.ts';
 import { renderHeader } from './first-screen/header.ts';
 import { renderNonViolation } from './first-screen/non-violation.ts';
-import { renderProofPictures } from './first-screen/proof.ts';
+import { renderProofSection } from './first-screen/proof.ts';
 import { renderLogSection } from './log/section.ts';
 import { selectLogs } from './log/selection.ts';
 import { renderMessageDiagram } from './messages/diagram.ts';
@@ -24,6 +23,7 @@ import { renderEventDiagram } from './messages/io/section.ts';
 import { hasRates, renderOverview } from './overview.ts';
 import { buildClockLines } from './page-data/clocks.ts';
 import { packOperations } from './page-data/columns.ts';
+import { selectIoEntries } from './page-data/io-entries.ts';
 import type { PageRecord } from './page-data/page-data.ts';
 import { buildPageSample } from './page-data/sample.ts';
 import {
@@ -57,15 +57,14 @@ export function renderReport(data: TrialData): string {
   const diagram = renderMessageDiagram(context);
   const eventDiagram = renderEventDiagram(context);
   const [anomaly] = data.trial.outcome === 'violation' ? rankAnomalies(data) : [];
-  const [picture = null, ...pictures] = anomaly === undefined ? [] : renderProofPictures(context, anomaly);
+  const violation = anomaly && { ...context, anomaly };
   // A trial that broke before its clients began has nothing to draw or count.
   const hasHistory = data.operations.length > 0 || anomaly !== undefined;
   const pageRecord = hasHistory ? buildPageRecord(data, series) : null;
   const log = renderLogSection(data, pageRecord?.logs.length ?? 0);
   const usedCharacters = html`${diagram}${eventDiagram}${log}`.markup.length;
   const sections = [
-    anomaly === undefined ? null : [eventDiagram, renderExplanation(context, anomaly, pictures), diagram],
-    renderOverviewSection(data, series),
+    violation ? [eventDiagram, renderExplanation(violation), diagram] : renderOverviewSection(data, series),
     renderScriptContainers(data, hasRates(data)),
     log,
     anomaly === undefined ? diagram : null,
@@ -81,34 +80,34 @@ export function renderReport(data: TrialData): string {
   const body = html`${hasHistory ? html`<a class="skip" href="#timeline">Skip to the timeline</a>` : null}
 <main>
 ${renderHeader(data)}
-${picture === null ? renderNonViolation(data) : html`<section class="proof" aria-label="The proof">${picture}</section>`}
-${renderSuggestedCommands(data)}${renderScriptSection(data)}
+${violation ? renderProofSection(violation) : renderNonViolation(data)}
+${renderScriptSection(data)}
 ${hasHistory ? sections : log}
 ${renderProvenanceSection(data, hasHistory ? renderDownloads(data) : null)}
 </main>
 ${pageRecord && renderEmbeddedData(data, pageRecord, PACKED_CHARACTERS_MAX - usedCharacters)}`;
-  return renderStaticPage(title, loadPageStyle('timeline', 'proof', 'diagram'), body, loadPageScript());
+  return renderStaticPage(title, loadPageStyle('timeline', 'picture', 'proof', 'diagram'), body, loadPageScript());
 }
 
 function renderOverviewSection(data: TrialData, series: ChartSeries): Markup | null {
-  const shown = renderSection(
+  return renderSection(
     `The ${isImportedHistory(data.trial) ? 'history' : 'trial'} at a glance`,
     renderOverview(data, series),
     'at-a-glance',
   );
-  return data.trial.outcome === 'violation' ? html`<div class="static-only">${shown}</div>` : shown;
 }
 
 /**
  * Renders empty containers for the page's script to fill. Charts need times, and both charts and table need operations.
  */
 function renderScriptContainers({ trial, operations }: TrialData, hasCharts: boolean): Markup {
-  const renderContainer = (id: string, title: string): Markup =>
-    html`<section id="${id}" class="js-only" aria-labelledby="${id}-title"><h2 id="${id}-title">${title}</h2><div id="${id}-root"></div></section>`;
+  const renderContainer = (id: string, title: string): Markup | null =>
+    renderFoldedSection(title, html`<div id="${id}-root"></div>`, id);
   const charts = hasCharts
     ? renderContainer('charts', `The whole ${isImportedHistory(trial) ? 'history' : 'trial'} in numbers`)
     : null;
-  return html`${renderContainer('timeline', 'Timeline')}${operations.length === 0 ? null : [charts, renderContainer('operations', 'Operations')]}`;
+  const folds = operations.length === 0 ? null : [renderContainer('operations', 'Operations'), charts];
+  return html`<div class="js-only">${renderContainer('timeline', 'Timeline')}${folds}</div>`;
 }
 
 /**
@@ -183,6 +182,7 @@ function buildPageRecord(data: TrialData, series: ChartSeries): PageRecord {
     faults: faultPeriodsOf(data),
     nodeEvents: events.shown,
     messages: messages.shown,
+    io: selectIoEntries(data),
     logs: logs.shown,
     series,
     clocks: buildClockLines(data.nodeEvents, data.trial),

@@ -1,7 +1,7 @@
 /** The sections at the end of a report: how much the trial tested, and where the record came from. */
 
 import { html, type Markup } from '../escape.ts';
-import { type Fact, renderCollapsed, renderFacts, renderSection } from '../parts.ts';
+import { type Fact, renderCollapsed, renderFacts, renderFoldedSection } from '../parts.ts';
 import { formatDuration, hasTimeUnit } from '../times.ts';
 import { formatCount, formatPercent, pluralize, truncate } from '../wording.ts';
 import { renderFaultTable } from './faults/table.ts';
@@ -51,7 +51,7 @@ export function renderCoverageSection(data: TrialData, series: ChartSeries): Mar
     rareStateItems.length === 0
       ? null
       : html`<div><h3>Rare states reached</h3><ul class="marks">${rareStateItems}</ul></div>`;
-  return renderSection(
+  return renderFoldedSection(
     'Coverage',
     [html`<div class="columns">${renderFacts(rows)}${rareStates}</div>`, renderFaultTable(data, series)],
     'coverage',
@@ -112,5 +112,5 @@ export function renderProvenanceSection(data: TrialData, downloads: Markup | nul
     renderCollapsed('Versions and machine', renderFacts(origin)),
     renderCollapsed('The spec', spec, 'spec'),
   ];
-  return renderSection('Evidence and provenance', body, 'evidence');
+  return renderFoldedSection('Evidence and provenance', body, 'evidence');
 }

@@ -72,7 +72,7 @@ function renderFaultStrip(period: FaultPeriod, x: PercentScale, scale = SECONDS)
   return renderStrip(label, renderFaultBlock('fault-band', period, x));
 }
 
-export function formatPeriodTimes({ startedAt, endedAt }: FaultPeriod, scale: TimeScale): string {
+function formatPeriodTimes({ startedAt, endedAt }: FaultPeriod, scale: TimeScale): string {
   return endedAt === null
     ? `from ${formatTime(startedAt, scale)} to the end`
     : formatTimeRange(startedAt, endedAt, scale, '–');

@@ -5,7 +5,7 @@ import { describe, expect, onTestFinished, test } from 'vitest';
 import { renderComparison } from '../../reports/comparison/page.ts';
 import { renderIsolationPage } from '../../reports/isolation/page.ts';
 import { renderReport } from '../../reports/trial/report.ts';
-import { buildHeadline } from '../../reports/trial/sentence/verdict.ts';
+import { summarizeVerdict } from '../../reports/trial/sentence/short-verdict.ts';
 import type { TrialData } from '../../reports/trial/trial-data.ts';
 import { escapeInvisible } from '../../runtime/escape-invisible.ts';
 import { lacks } from '../needs.ts';
@@ -22,7 +22,7 @@ import {
 } from './fixtures.ts';
 import { hostile } from './hostile.ts';
 import { isolationPage } from './isolation-page.ts';
-import { keepTexts, untilTrue, useReportPages } from './report-pages.ts';
+import { goTo, keepTexts, untilTrue, useReportPages } from './report-pages.ts';
 
 /** The parts of an axe-core result that the tests use. */
 interface AxeResult {
@@ -58,12 +58,12 @@ describe.skipIf(lacks('chromium'))('the page in a browser', () => {
   test.each(Object.keys(makers))('draws %s accessibly, and without an error, a warning or a request', async (name) => {
     const audit = AUDITS[name];
     const { page, troubles } = await open(name, { dark: audit?.dark ?? false });
-    await page.locator('#charts-root').scrollIntoViewIfNeeded();
+    await goTo(page, '#charts');
     await untilTrue(page, "document.querySelectorAll('#charts-root canvas').length > 3");
     const heading = (await page.locator('h1').textContent()) ?? '';
     expect(heading.length, name).toBeGreaterThan(20);
     if (name !== 'hostile' && name !== 'broken')
-      expect(heading).toBe(buildHeadline(written.get(name) as TrialData).lead);
+      expect(heading).toBe(summarizeVerdict(written.get(name) as TrialData).sentence);
     expect(troubles, name).toEqual([]);
     expect(await page.evaluate("'hacked' in window"), name).toBe(false);
     if (audit === undefined) return;
@@ -83,7 +83,7 @@ describe.skipIf(lacks('chromium'))('the page in a browser', () => {
       }`);
     onTestFinished(() => script.dispose());
     const { page } = await open('hostile');
-    await page.locator('#charts-root').scrollIntoViewIfNeeded();
+    await goTo(page, '#charts');
     await untilTrue(page, "document.querySelectorAll('#charts-root canvas').length > 3");
     const drawn = (await page.evaluate('[...window.drawn]')) as string[];
     expect(drawn.some((text) => text.startsWith('clients that used </script>'))).toBe(true);
@@ -93,20 +93,20 @@ describe.skipIf(lacks('chromium'))('the page in a browser', () => {
   test('shows the outcome, the sentence, the argument and the commands without JavaScript', async () => {
     const { page } = await openAlone('staleRead', { javaScript: false });
     expect(await page.locator('.outcome').textContent()).toBe('Violation');
-    for (const part of ['h1', '.argument', 'svg.core', '.repeat code', '#at-a-glance svg', '#coverage table'])
+    for (const part of ['h1', '.argument', 'svg.core', '.repeat code'])
       expect(await page.locator(part).first().isVisible(), part).toBe(true);
     for (const part of ['#timeline', '#charts', '.copy'])
       expect(await page.locator(part).first().isVisible(), part).toBe(false);
   });
 
-  test('draws its charts without scrolling, and shows only a note if no clock was changed', async () => {
+  test('draws its charts when their section is opened, and shows only a note if no clock was changed', async () => {
     const calm = written.get('splitBrain') as TrialData;
     const nodeEvents = calm.nodeEvents.map((event) => ({ ...event, detail: { clockOffsetNs: 0 } }));
     writeFileSync(pathOf('calm.html'), renderReport({ ...calm, nodeEvents }));
     for (const name of ['staleRead', 'calm']) {
       const { page } = await openAlone(name);
+      await page.getByRole('heading', { name: 'in numbers' }).click();
       await untilTrue(page, "document.querySelectorAll('.chart-window:not([hidden])').length > 3");
-      expect(await page.evaluate('scrollY')).toBe(0);
       const said = (await page.locator('#charts-root').textContent()) ?? '';
       expect(said.includes('No clock was changed.'), name).toBe(name === 'calm');
     }
@@ -147,7 +147,7 @@ describe.skipIf(lacks('chromium'))('the page in a browser', () => {
     await page.emulateMedia({ media: 'print', colorScheme: 'dark' });
     expect(await page.evaluate('getComputedStyle(document.body).backgroundColor')).toBe('rgb(255, 255, 255)');
     expect(await page.evaluate('getComputedStyle(document.querySelector("h1")).color')).toBe('rgb(29, 35, 43)');
-    for (const part of ['h1', '.argument', 'svg.core', '#at-a-glance svg', '#coverage table'])
+    for (const part of ['h1', '.argument', 'svg.core', '#coverage table'])
       expect(await page.locator(part).first().isVisible(), part).toBe(true);
     for (const part of ['#timeline', '#charts', 'button'])
       expect(await page.locator(part).first().isVisible(), part).toBe(false);

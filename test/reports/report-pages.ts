@@ -30,8 +30,10 @@ export function useReportPages(makers: { readonly [name: string]: () => Promise<
     }
     browser = await launchBrowser();
     tab = await openTab(browser);
-    // The charts are a third of a page's cost. This tab is never idle, so it draws them only when they are scrolled to.
-    await tab.page.addInitScript('window.requestIdleCallback = () => 0');
+    // This tab opens all sections but the charts, which are a third of a page's cost.
+    await tab.page.addInitScript(`addEventListener('DOMContentLoaded', () => {
+      for (const fold of document.querySelectorAll('.fold:not(:has(#charts))')) fold.open = true;
+    })`);
   });
 
   afterAll(async () => {
@@ -46,7 +48,7 @@ export function useReportPages(makers: { readonly [name: string]: () => Promise<
     return watched;
   }
 
-  /** Opens a page in a tab of its own, which draws the charts when it is idle. */
+  /** Opens a page in a tab of its own, with its sections folded. */
   async function openAlone(name: string, looks: PageOptions = {}): Promise<WatchedPage> {
     const watched = await openFile(browser, join(directory, `${name}.html`), looks);
     onTestFinished(() => watched.page.context().close());

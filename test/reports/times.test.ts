@@ -114,7 +114,7 @@ describe('the page of a record of a few ticks', () => {
   test('has one unit, and no rates over time', async () => {
     const text = await page(read(0, 4, 5), { ...read(9, 12, 0), f: 'write', value: 5, result: null });
     expect(text).toContain('from 0 to 4 ns returned 5');
-    expect(text).toContain('in nanoseconds since the start of the record');
+    expect(text).toContain('>12 ns<');
     expect(text).not.toContain('id="charts-root"');
     expect(text).not.toContain('id="at-a-glance"');
     expect(text.slice(0, text.indexOf('id="page-record"'))).not.toMatch(/[\d.]+ s</);
@@ -122,9 +122,10 @@ describe('the page of a record of a few ticks', () => {
 
   test('shows a single moment once', async () => {
     const text = await page(read(7, 7, 3));
-    const axis = [...text.matchAll(/class="tick-text"[^>]*>([^<]*)</g)].map(([, mark]) => mark);
+    const axis = [...text.slice(text.indexOf('class="narrow-only')).matchAll(/class="time"[^>]*>([^<]*)</g)].map(
+      ([, mark]) => mark,
+    );
     expect(axis).toEqual(['7 ns']);
-    expect(text).toContain('>at 7 ns<');
-    expect(text).toContain('The operation that no order explains');
+    expect(text).toContain(', at 7 ns<');
   });
 });

@@ -43,3 +43,11 @@ export function formatCoreLabel(operation: Operation, all: readonly Operation[])
 function distanceFromAnomaly(operation: Operation, anomaly: Anomaly): number {
   return operation.index === anomaly.culprit ? -1 : Math.abs(operation.invokedAt - anomaly.at);
 }
+
+/**
+ * Whether to mark an operation as the impossible answer. In a cycle, no transaction is more to blame than the others.
+ */
+export function isCulprit({ culprit, facts }: Anomaly, index: number): boolean {
+  const isIsolationAnomaly = facts.example !== undefined;
+  return index === culprit && !isIsolationAnomaly;
+}

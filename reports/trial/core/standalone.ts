@@ -19,9 +19,10 @@ import {
 } from '../../wording.ts';
 import { buildTransactionGraph } from '../cycle/graph.ts';
 import { renderCyclePicture } from '../cycle/picture.ts';
-import { findSplitBrain } from '../nodes/at-anomaly.ts';
-import { describeMinorityLeader } from '../nodes/minority-leaders.ts';
-import { renderNodesPicture } from '../nodes/picture.ts';
+import { wrapText } from '../lanes/layout.ts';
+import { renderLanesPicture } from '../lanes/picture.ts';
+import { buildStory } from '../lanes/story.ts';
+import { describeMinorityLeader, findSplitBrain } from '../nodes/minority-leaders.ts';
 import { describeServingNode } from '../nodes/timeline.ts';
 import { rankAnomalies } from '../primary-anomaly.ts';
 import { createReportContext, createSentenceContext, type ReportContext } from '../sentence/context.ts';
@@ -30,7 +31,6 @@ import { describeSituation } from '../sentence/situation.ts';
 import { describeTrialVerdict } from '../sentence/verdict.ts';
 import { listProofSteps } from '../system-anomaly.ts';
 import { isImportedHistory, type TrialData } from '../trial-data.ts';
-import { renderCorePicture } from './picture.ts';
 import { type ShownCore, selectShownCore } from './selection.ts';
 
 /** Returns standalone SVG or Markdown. Deterministic. Without an anomaly, it shows the verdict sentence. */
@@ -64,26 +64,9 @@ function renderCoreSvg(data: TrialData): string {
 }
 
 function renderAnomalyPicture(context: ReportContext, anomaly: Anomaly): Markup | null {
-  const { data, byIndex, spans } = context;
   const graph = buildTransactionGraph(context, anomaly);
   if (graph !== null) return renderCyclePicture(graph, 'row');
-  return anomaly.core.length === 0
-    ? renderNodesPicture(data, anomaly, spans)
-    : renderCorePicture(data, anomaly, selectShownCore(byIndex, anomaly), spans);
-}
-
-/** Breaks a text at spaces into lines of at most `max` characters; a longer word gets a line of its own. */
-function wrapText(text: string, max: number): string[] {
-  const lines: string[] = [];
-  let line = '';
-  for (const word of text.split(' ')) {
-    if (line !== '' && line.length + word.length + 1 > max) {
-      lines.push(line);
-      line = word;
-    } else line = line === '' ? word : `${line} ${word}`;
-  }
-  lines.push(line);
-  return lines;
+  return renderLanesPicture(buildStory({ ...context, anomaly }), WIDTH);
 }
 
 function renderCoreMarkdown(data: TrialData): string {

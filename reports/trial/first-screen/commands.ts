@@ -15,21 +15,24 @@ const TITLES: { readonly [name in SuggestedCommand['name']]: string } = {
   check: 'Check the history again',
 };
 
-export function renderSuggestedCommands({
-  remedy,
-  repeat: commands,
-  repeatIn: workingFolder,
-  repeatNote: note,
-  operations,
-}: TrialData): Markup | null {
+function listCommands({ remedy, repeat: commands, operations }: TrialData): SuggestedCommand[] {
   const useful = commands.filter(({ name }) => name !== 'check' || operations.length > 0);
-  const [first, ...others] = [...(remedy === undefined ? [] : [remedy]), ...useful];
+  return remedy === undefined ? useful : [remedy, ...useful];
+}
+
+export function renderNextCommand(data: TrialData): Markup | null {
+  const [first] = listCommands(data);
   if (first === undefined) return null;
-  const instructions = [workingFolder === undefined ? '' : `Type this in ${workingFolder}.`, note ?? '']
-    .join(' ')
-    .trim();
-  return html`<section class="repeat" aria-label="Commands">${renderList([renderCommandRow(first)])}${renderParagraph(instructions, 'where')}
-${renderCollapsed(others.map(({ name }) => TITLES[name]).join(' · '), renderList(others.map(renderCommandRow), 'others'))}</section>`;
+  return html`${renderList([renderCommandRow(first)], 'repeat')}${renderParagraph(data.repeatNote ?? null, 'where')}`;
+}
+
+export function renderOtherCommands(data: TrialData): Markup | null {
+  const [first, ...others] = listCommands(data);
+  const where = first && data.repeatIn ? `Type the commands in ${data.repeatIn}.` : null;
+  return renderCollapsed(others.length === 0 ? 'Where to type it' : 'More commands', [
+    renderList(others.map(renderCommandRow), 'repeat'),
+    renderParagraph(where, 'where'),
+  ]);
 }
 
 function renderCommandRow({ name, command: text, expect: expectedResult }: SuggestedCommand): Markup {

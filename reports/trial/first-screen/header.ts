@@ -1,6 +1,6 @@
 /**
- * Renders the header of a trial's report: the outcome, a one-sentence headline with its circumstances, any caveats, and
- * the trial's settings, collapsed.
+ * Renders the header of a trial's report: the outcome with one sentence, what a pass did not test, any caveats, and the
+ * next command. The trial's settings and the other commands are collapsed.
  */
 
 import { isFinalRead, type Json, type Operation } from '../../../history/operation.ts';
@@ -15,35 +15,31 @@ import { capitalize, formatCount, joinWithAnd, pluralize, truncate } from '../..
 import { describeUnusedLinks } from '../coverage.ts';
 import { rankAnomalies } from '../primary-anomaly.ts';
 import { coreOperationsOf, createSentenceContext } from '../sentence/context.ts';
-import { describeTitleContext } from '../sentence/title-context.ts';
-import { anomalyTitleOf, buildHeadline } from '../sentence/verdict.ts';
+import { summarizeVerdict } from '../sentence/short-verdict.ts';
 import { renderConsistencyLevels } from '../transaction-levels.ts';
 import { isImportedHistory, type TrialData } from '../trial-data.ts';
 import { buildBrokenHeadline } from './broken.ts';
+import { renderNextCommand, renderOtherCommands } from './commands.ts';
+import { renderGaps } from './non-violation.ts';
 
 export function renderHeader(data: TrialData): Markup {
   const { outcome, provenance } = data.trial;
-  const { lead, details } = outcome === 'broken' ? buildBrokenHeadline(data) : buildHeadline(data);
+  const { title, sentence } = summarizeVerdict(data);
+  const { lead, details } = outcome === 'broken' ? buildBrokenHeadline(data) : { lead: sentence, details: [] };
   const { scenario } = provenance;
   const related = (data.related ?? []).map(({ text, href }) =>
     href === null ? html`<span>${text}</span>` : html`<a href="${href}">${text}</a>`,
   );
   return html`<header class="verdict ${outcome}">
-<div class="verdict-line">${renderOutcomeBadge(outcome)}${renderAnomalyTitle(data)}<span class="brand">Ordeal</span></div>
+<div class="verdict-line">${renderOutcomeBadge(outcome)}${title && html`<span class="shape">${title}</span>`}<span class="brand">Ordeal</span></div>
 <h1>${renderWithAsides(lead)}</h1>
 ${renderParagraph(details.join(' '), 'circumstances')}
 ${typeof scenario === 'string' ? renderParagraph(html`<strong>To reproduce:</strong> ${truncate(scenario, 1500)}`, 'scenario') : null}
-${outcome === 'violation' && data.verdict.isolation === undefined ? null : renderConsistencyLevels(data)}${renderParagraph(related, 'related')}
-${renderCaveats(data)}${renderSettings(data)}
+${outcome === 'violation' && data.verdict.isolation === undefined ? null : renderConsistencyLevels(data)}
+${renderCaveats(data)}${outcome === 'pass' ? renderGaps(data) : null}
+${renderNextCommand(data)}
+<div class="asides">${renderSettings(data)}${renderOtherCommands(data)}${renderParagraph(related, 'related')}</div>
 </header>`;
-}
-
-function renderAnomalyTitle(data: TrialData): Markup | null {
-  const [first] = data.trial.outcome === 'violation' ? rankAnomalies(data) : [];
-  if (first === undefined) return null;
-  const circumstance = describeTitleContext(createSentenceContext(data, first));
-  const aside = circumstance === null ? null : html`<span class="circumstance">, ${circumstance}</span>`;
-  return html`<span class="shape">${anomalyTitleOf(data, first)}${aside}</span>`;
 }
 
 /** Renders reasons to doubt a violation: signs that the history or the setup is at fault, and not the system. */

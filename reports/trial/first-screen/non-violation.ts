@@ -6,9 +6,9 @@
 import { formatLevel } from '../../../checker/explain/describe-isolation.ts';
 import { hasReason } from '../../../history/reasons/reason.ts';
 import { type Content, html } from '../../escape.ts';
-import { renderList, renderParagraph, renderSection, renderTable } from '../../parts.ts';
+import { renderFoldedSection, renderList, renderParagraph, renderSection, renderTable } from '../../parts.ts';
 import { formatDuration } from '../../times.ts';
-import { capitalize, formatCount, formatKeyName, formatPercent, pluralize, truncate } from '../../wording.ts';
+import { formatCount, formatKeyName, formatPercent, pluralize, truncate } from '../../wording.ts';
 import { describeCoverage, listCoverageGaps } from '../coverage.ts';
 import { showsNoEffect } from '../faults/describe.ts';
 import { describeKeyGroup } from '../sentence/context.ts';
@@ -20,7 +20,7 @@ const KEYS_MAX = 12;
 export function renderNonViolation(data: TrialData): Content {
   switch (data.trial.outcome) {
     case 'pass':
-      return html`<div class="columns">${renderPass(data)}</div>`;
+      return renderPass(data);
     case 'unknown':
       // The system behaved differently in the simulator and on real processes.
       if (data.verdict.worlds !== undefined)
@@ -63,11 +63,10 @@ function describeWhatHolds({ verdict: { model, isolation, statistics } }: TrialD
 function renderPass(data: TrialData): Content {
   const { statistics, coverage, model } = data.verdict;
   const { overlappingPairs, concurrencyMax, info, operations } = statistics;
-  const gaps = coverage === undefined ? [] : listCoverageGaps(coverage, data.trial.nodes.length, model);
   const effective = data.faults.filter(({ bit: tookEffect }) => tookEffect);
   const kinds = [...new Set(effective.map((fault) => fault.kind))].sort();
-  const ineffectiveCount = data.faults.filter(showsNoEffect).length;
   const concurrencyNote = concurrencyMax === 0 ? '' : `, up to ${pluralize(concurrencyMax, 'operation')} at once`;
+  const unanswered = `${pluralize(info, 'operation')} (${formatPercent(info, operations)}) got no answer`;
   const tested = [
     coverage === undefined ? null : `${describeCoverage(coverage, model)}.`,
     describeWhatHolds(data),
@@ -77,20 +76,24 @@ function renderPass(data: TrialData): Content {
     data.faults.length === 0
       ? null
       : `${pluralize(effective.length, 'fault')} took effect${kinds.length === 0 ? '' : `: ${kinds.join(', ')}`}.`,
-  ];
-  const unanswered = `${pluralize(info, 'operation')} (${formatPercent(info, operations)}) got no answer`;
-  const untested = [
-    ...[...gaps, ...(isImportedHistory(data.trial) ? data.verdict.reasons : [])].map((gap) => `${capitalize(gap)}.`),
-    'Other timings: a trial tests only one of many possible orders of events.',
-    overlappingPairs > 0 ? null : 'Concurrency: no two operations on one key overlapped.',
     info === 0 ? null : `${unanswered}; ${info === 1 ? 'it' : 'they'} may or may not have happened.`,
-    data.faults.length === 0 ? 'Behaviour under faults: there were none.' : null,
-    ineffectiveCount === 0 ? null : `${pluralize(ineffectiveCount, 'fault')} showed no effect.`,
+    'A trial tests only one of many possible orders of events.',
   ];
-  return [
-    renderSection('What was tested', renderList(tested)),
-    renderSection('What was not tested', renderList(untested)),
-  ];
+  return renderFoldedSection('What was tested', renderList(tested), 'tested');
+}
+
+/** Everything that qualifies a pass, in one line. */
+export function renderGaps(data: TrialData): Content {
+  const { statistics, coverage, model, reasons } = data.verdict;
+  const ineffectiveCount = data.faults.filter(showsNoEffect).length;
+  const gaps = [
+    ...(coverage === undefined ? [] : listCoverageGaps(coverage, data.trial.nodes.length, model)),
+    ...(isImportedHistory(data.trial) ? reasons : []),
+    statistics.overlappingPairs === 0 && 'no two operations on one key overlapped',
+    data.faults.length === 0 && 'no fault was recorded',
+    ineffectiveCount > 0 && `${pluralize(ineffectiveCount, 'fault')} showed no effect`,
+  ].filter(Boolean);
+  return gaps.length === 0 ? null : renderParagraph(html`<b>Not tested:</b> ${gaps.join('; ')}.`, 'meaning');
 }
 
 function renderUnknown(data: TrialData): Content {

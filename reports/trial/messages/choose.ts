@@ -74,22 +74,6 @@ export function chooseMessages(
   return ordered.filter((message) => chosen.has(message));
 }
 
-/** The decisive messages alone, and as many of their requests as fit. */
-export function chooseDecisive(
-  messages: readonly MessageRecord[],
-  decisive: readonly MessageRecord[],
-  max: number,
-): MessageRecord[] {
-  const ordered = messages.toSorted((a, b) => timeOf(a) - timeOf(b));
-  const shown = keepFirstByKey(decisive, signatureOf).slice(0, max);
-  const chosen = new Set(
-    [...new Set([...shown, ...new MessageHistory(ordered).pairWithRequests(shown).flat()])]
-      .filter(Boolean)
-      .slice(0, max),
-  );
-  return ordered.filter((message) => chosen.has(message));
-}
-
 const hasArrived = ({ arrivedAt }: MessageRecord): boolean => arrivedAt !== null;
 const routeOf = (message: MessageRecord): string =>
   `${message.from} ${message.to} ${termOf(message)} ${hasArrived(message)}`;

@@ -3,19 +3,16 @@
 import type { MessageRecord } from '../../../history/trial-records.ts';
 import { traitsOf } from '../../../world/traits.ts';
 import { html, type Markup } from '../../escape.ts';
-import { renderCollapsed, renderParagraph, renderSection } from '../../parts.ts';
+import { renderCollapsed, renderFoldedSection, renderParagraph, renderSection } from '../../parts.ts';
 import { formatCount, pluralize } from '../../wording.ts';
 import type { ReportContext } from '../sentence/context.ts';
-import { chooseDecisive, chooseMessages } from './choose.ts';
+import { chooseMessages } from './choose.ts';
 import { termOf } from './content.ts';
 import { findDecisiveMessages } from './decisive.ts';
 import { chooseDiagramFocus, type DiagramFocus } from './focus.ts';
-import { buildDiagramRows, type DiagramRow } from './rows.ts';
+import { buildDiagramRows } from './rows.ts';
 import { chooseLanes, renderSequence } from './sequence.ts';
 
-const DECISIVE_MESSAGES_MAX = 4;
-/** Besides messages, the short diagram has at most this many rows. */
-const EVENT_ROWS_MAX = 4;
 const INITIAL_MESSAGES_MAX = 14;
 const EXPANDED_MESSAGES_MAX = 60;
 
@@ -51,32 +48,13 @@ export function renderMessageDiagram(context: ReportContext): Markup | null {
       ? renderCollapsed(`Show ${expanded.length} messages`, renderMessages(expanded))
       : null,
   ];
-  return renderSection(
-    focus.anomaly === null ? 'A sample of the messages' : 'The messages that led to it',
-    body,
-    'messages',
-  );
+  return focus.anomaly === null
+    ? renderFoldedSection('A sample of the messages', body, 'messages')
+    : renderSection('The messages that led to it', body, 'messages');
 }
 
 const NONE_KEPT = html`No message from before this violation was kept.
 A long trial keeps only its latest messages; <code>--fail-fast</code> ends it in time.`;
-
-/** Only the messages that decided a broken rule of Raft, and the latest events among them. Null if there are none. */
-export function renderDecisiveDiagram(context: ReportContext): Markup | null {
-  const focus = chooseDiagramFocus(context.data);
-  const decisive = findDecisiveMessages(context.data, focus);
-  if (decisive.size === 0) return null;
-  const messages = chooseDecisive(context.data.messages, [...decisive.keys()], DECISIVE_MESSAGES_MAX);
-  const lanes = chooseLanes(context, listInvolvedNodes(focus, messages));
-  const rows = buildDiagramRows(context, focus, messages, lanes, decisive);
-  const isEvent = ({ kind }: DiagramRow): boolean => kind === 'state' || kind === 'fault';
-  const events = rows.filter(isEvent).slice(-EVENT_ROWS_MAX);
-  return renderSequence(
-    context,
-    { lanes },
-    rows.filter((row) => row.message !== undefined || events.includes(row)),
-  );
-}
 
 const listInvolvedNodes = (focus: DiagramFocus, messages: readonly MessageRecord[]): string[] => [
   ...messages.flatMap(({ from, to }) => [from, to]),

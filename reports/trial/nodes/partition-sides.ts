@@ -22,10 +22,14 @@ export function findPartitionAt(data: TrialData, at: number): PartitionSides | n
   );
   const fault = active[0];
   if (fault === undefined || active.length > 1 || showsNoEffect(fault)) return null;
-  const { nodes } = data.trial;
-  const links = blockedLinksOf(fault.effect);
-  const sides = links === null ? parseRequestedSides(fault, nodes) : deriveSidesFromLinks(links, nodes);
+  const sides = findPartitionSides(fault, data.trial.nodes);
   return sides === null ? null : { fault, sides };
+}
+
+/** Null if the cut links do not split the nodes cleanly. */
+export function findPartitionSides(fault: FaultRecord, nodes: readonly string[]): PartitionSides['sides'] | null {
+  const links = blockedLinksOf(fault.effect);
+  return links === null ? parseRequestedSides(fault, nodes) : deriveSidesFromLinks(links, nodes);
 }
 
 /** The directed links that were blocked when the partition began, written as "n1>n2". */

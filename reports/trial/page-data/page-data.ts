@@ -6,6 +6,7 @@
 import type { Notation } from '../../../history/notation.ts';
 import type { Json, Operation } from '../../../history/operation.ts';
 import type { FaultRecord, LogLine, MessageRecord, NodeEvent } from '../../../history/trial-records.ts';
+import type { TrialLogEntry } from '../../log/entries.ts';
 import type { TimeScale } from '../../times.ts';
 import type { Clocks } from './clocks.ts';
 import type { PackedLocations } from './locations.ts';
@@ -49,6 +50,8 @@ export interface PageRecord {
   readonly faults: readonly PageFault[];
   readonly nodeEvents: readonly NodeEvent[];
   readonly messages: readonly MessageRecord[];
+  /** The nodes' I/O events as text, and whether these are all that the trial had. */
+  readonly io: { readonly entries: readonly TrialLogEntry[]; readonly isComplete: boolean };
   readonly logs: readonly LogLine[];
   readonly series: ChartSeries;
   readonly clocks: Clocks;

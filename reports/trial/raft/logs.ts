@@ -28,7 +28,9 @@ export function renderRaftLogs(anomaly: Anomaly): Markup | null {
   const [violatingNode] = Array.isArray(nodes) ? nodes : [];
   const logs = logsOf(anomaly).filter(({ node }, position) => position < NODES_MAX || node === violatingNode);
   const [{ from: firstIndex = 1 } = {}] = logs;
-  if (logs.length === 0) return null;
+  // Equal logs show nothing, unless the invariant names one of their entries.
+  const areEqual = logs.length > 1 && new Set(logs.map(({ terms, commit }) => `${terms} ${commit}`)).size === 1;
+  if (logs.length === 0 || (areEqual && violatingIndex === undefined)) return null;
   const last = Math.max(...logs.map(({ terms }) => firstIndex + terms.length - 1), firstIndex);
   const indexes = Array.from({ length: last - firstIndex + 1 }, (_, position) => firstIndex + position);
   const style = (index: number): string => (index === violatingIndex ? 'named' : '');

@@ -3,7 +3,7 @@
 import type { Anomaly } from '../../../checker/verdict.ts';
 import { endTimeOf } from '../../../history/operation.ts';
 import { chooseTimeScale, refineToDistinguish, refineToMeasure, type TimeScale } from '../../times.ts';
-import { findPrecedenceArrows } from '../core/layout.ts';
+import { findPrecedenceArrows } from '../core/precedence.ts';
 import { faultPeriodsOf } from '../faults/periods.ts';
 import type { TrialData } from '../trial-data.ts';
 import { coreOperationsOf, createSentenceContext, witnessesOf } from './context.ts';
@@ -17,7 +17,7 @@ const ORDERED_MAX = 36;
 
 /**
  * Picks enough decimals to show the gap between the two conflicting operations to within 1%. These times must also look
- * different: each one's start and end, the two ends of each arrow, and a fault and a nearby operation.
+ * different: each one's start and end, an end and the next start, and a fault and a nearby operation.
  */
 export function chooseAnomalyScale(data: TrialData, anomaly: Anomaly): TimeScale {
   const context = createSentenceContext(data, anomaly);

@@ -105,22 +105,28 @@ describe.skipIf(lacks('chromium'))('the timeline in a browser', () => {
     expect(await detailsTitle(page)).toBe('pause of n1');
   });
 
-  test('links from a letter of the proof to its operation in the timeline', async () => {
-    const { page, troubles } = await open('staleRead');
-    expect(await page.locator('svg.core a').count()).toBe(3);
-    for (const [letter, title] of [
-      ['.argument a >> nth=0', 'client 5: write of 12 to k77'],
-      ['svg.core a .bar >> nth=1', 'client 1: write of 15 to k77'],
-    ] as const) {
-      await page.evaluate('scrollTo(0, 0)');
-      await page.locator(letter).click();
-      await until(async () => (await detailsTitle(page)) === title, `the details of ${title}`);
-      await untilTrue(page, "document.querySelector('#timeline').getBoundingClientRect().top < innerHeight / 2");
-      // The bars last 3 and 5 ms.
-      const [from, to] = await windowOf(page);
-      expect(to - from).toBeLessThan(0.05);
-    }
+  test('opens at the operation that a letter of the proof links to', async () => {
+    const { page, troubles } = await openAlone('staleRead');
+    await page.waitForSelector('html[data-ready]');
+    await page.locator('.argument a').first().click();
+    expect(await detailsTitle(page)).toBe('client 5: write of 12 to k77');
+    await untilTrue(page, "document.querySelector('#timeline').getBoundingClientRect().top < innerHeight / 2");
+    // The bar lasts 3 ms.
+    const [from, to] = await windowOf(page);
+    expect(to - from).toBeLessThan(0.05);
     expect(troubles).toEqual([]);
+  });
+
+  test("shows a selected operation's messages and log lines in the first picture, the timeline and the table", async () => {
+    const { page } = await open('staleRead');
+    const bar = page.locator('.wide-only .wrong .bar');
+    await bar.click();
+    for (const part of ['#proof-details', '#timeline', '#operations'])
+      expect(await page.locator(`${part} .details-side`).textContent(), part).toMatch(
+        /^Messages of n2.*no heartbeat from a majority/s,
+      );
+    await bar.click();
+    expect(await page.locator('#proof-details').textContent()).toBe('');
   });
 
   test('scrolls to the timeline when a shortcut affects it', async () => {
@@ -237,15 +243,15 @@ describe.skipIf(lacks('chromium'))('the timeline in a browser', () => {
 
   test('shows the raw record of what is selected, and what its node logged around it', async () => {
     const { page } = await open('staleRead', {}, '#fault=1');
-    const side = async (): Promise<string> => (await page.locator('.details-side').textContent()) ?? '';
+    const side = async (): Promise<string> => (await page.locator('.details-body').textContent()) ?? '';
     expect(await detailsTitle(page)).toBe('partition {n2} | {n1,n3,n4,n5}');
     expect(await side()).toMatch(/^effect: .*"dropped":412,"delivered":0/m);
-    expect(await side()).toMatch(/^Log of n2 around that time.*no heartbeat from a majority for 180 ms.*Record/s);
+    expect(await side()).toMatch(/Logged around that time.*no heartbeat from a majority for 180 ms/s);
     await page.evaluate("location.hash = '#t=8.05,8.45&node=n1@8.3'");
     await untilTrue(page, "document.querySelector('.details h3')?.textContent === 'node n1'");
     expect(await page.locator('.details-facts').textContent()).toContain('two leadersn1 t5, n2 t4');
     await goTo(page, '#t=1,3&node=n1@1.5');
-    expect(await side()).toMatch(/^Record/);
+    expect(await side()).not.toContain('Logged around');
   });
 
   test('searches the log, and shows the lines around a hit', async () => {
@@ -291,7 +297,7 @@ describe.skipIf(lacks('chromium'))('the timeline in a browser', () => {
 
   test('keeps the charts in step with the timeline', async () => {
     const { page } = await open('staleRead');
-    await page.locator('#charts-root').scrollIntoViewIfNeeded();
+    await goTo(page, '#charts');
     await untilTrue(page, "document.querySelectorAll('.chart-window:not([hidden])').length > 3");
     const frames = (): Promise<number[]> =>
       page.evaluate<number[]>(
@@ -312,10 +318,10 @@ describe.skipIf(lacks('chromium'))('the timeline in a browser', () => {
 
   test("shows the canvas's data in a table too", async () => {
     const { page } = await open('staleRead');
-    expect(await page.locator('#operations tbody tr').count()).toBe(7);
+    expect(await page.locator('#operations tbody th').count()).toBe(7);
     expect(await page.locator('#operations tr.selected').textContent()).toContain('read of k77');
     await page.locator('#key-focus').selectOption('');
-    await untilTrue(page, "document.querySelectorAll('#operations tbody tr').length === 25");
+    await untilTrue(page, "document.querySelectorAll('#operations tbody th').length === 25");
     await page.locator('#operations tbody a').first().click();
     expect(await detailsTitle(page)).toContain('client ');
   });
@@ -327,6 +333,7 @@ describe.skipIf(lacks('chromium'))('a page of more than 100,000 operations', () 
     writeFileSync(path, renderReport(await large(110_000)));
     const { page, troubles } = await openAlone('large');
     await page.waitForSelector('html[data-ready]');
+    for (const section of ['#evidence', '#charts', '#timeline']) await goTo(page, section);
     expect(await page.locator('#timeline .note').textContent()).toMatch(
       /Showing [\d,]+ operations of 110,000: all those of [\d,]+ of [\d,]+ keys\./,
     );

@@ -2,7 +2,7 @@ import { expect, it } from 'vitest';
 import type { Anomaly, Coverage } from '../../../checker/verdict.ts';
 import { listCoverageGaps } from '../../../reports/trial/coverage.ts';
 import { renderDownloads } from '../../../reports/trial/downloads.ts';
-import { renderSuggestedCommands } from '../../../reports/trial/first-screen/commands.ts';
+import { renderHeader } from '../../../reports/trial/first-screen/header.ts';
 import { renderNonViolation } from '../../../reports/trial/first-screen/non-violation.ts';
 import { renderReport } from '../../../reports/trial/report.ts';
 import { describeTrialVerdict } from '../../../reports/trial/sentence/verdict.ts';
@@ -106,7 +106,7 @@ it('a broken trial quotes the last lines of the node that exited unasked', async
 it('a remedy is the first command, and an empty history is not offered for checking', async () => {
   const repeat = (['repro', 'check'] as const).map((name) => ({ name, command: name, expect: null }));
   const data = await trialWith({ repeat, remedy: { name: 'remedy', command: 'remedy', expect: null } });
-  expect(renderSuggestedCommands(data)?.markup.match(/(?<=data-copy=")\w+/g)).toEqual(['remedy', 'repro']);
+  expect(renderHeader(data).markup.match(/(?<=data-copy=")\w+/g)).toEqual(['remedy', 'repro']);
 });
 
 it('only a history without a wrong answer is offered with the warning that it may pass', async () => {

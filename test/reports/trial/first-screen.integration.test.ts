@@ -83,12 +83,12 @@ async function vacuous(): Promise<TrialData> {
 const long = (last: string): string => `${'x'.repeat(5000)}${last}`;
 
 const KINDS: readonly (readonly [name: string, make: () => Promise<TrialData>, told: RegExp])[] = [
-  ['a pass', passing, /What was not tested/],
-  ['a stale read', staleRead, /returned 12.*partition \{n2\}.*write 15.*read → 12.*ordeal repro/is],
-  ['a lost write', lostWrite, /write lost.*n1 acknowledged.*was killed.*1 lost.*What was left: read → 31/s],
+  ['a pass', passing, /Not tested:/],
+  ['a stale read', staleRead, /returned 12.*ordeal repro.*partition \{n2\}.*write 15.*read → 12/is],
+  ['a lost write', lostWrite, /Kill of n1.*write 32.*acknowledged.*killed.*read → 31/s],
   ['two compare-and-sets', splitBrain, /both replaced the same value.*cas 3→4.*cas 3→5/s],
-  ['a broken rule without logs', invariant, /both leader of term 8.*partition/s],
-  ["a user's Raft", ownRaft, /without committed entry.*n\d votes for (a|an empty) log.*its own ends in term/s],
+  ['a broken rule without logs', invariant, /both leader of term 8.*Partition/s],
+  ["a user's Raft", ownRaft, /without committed entry.*Each entry of a log/s],
   ['write skew', () => ring(2), /append 1000 to account-1.*did not see/s],
   ['a ring of four', () => ring(4), /Each of four transactions(.*did not see){4}/s],
   ['a ring of six', () => ring(6), /(.*did not see){6}/s],
@@ -125,7 +125,7 @@ const KINDS: readonly (readonly [name: string, make: () => Promise<TrialData>, t
 
 /** Runs in the page. Lists what sticks out sideways, is too small to read, or covers other text. */
 const FLAWS = `(() => {
-  const parts = [...document.querySelectorAll('main > header, .proof, .repeat')];
+  const parts = [...document.querySelectorAll('main > header, .proof')];
   const texts = parts.flatMap((part) => {
     const [walker, found] = [document.createTreeWalker(part, NodeFilter.SHOW_TEXT), []];
     for (let node = walker.nextNode(); node !== null; node = walker.nextNode()) {

@@ -34,7 +34,7 @@ test('warns that the file may omit results, but only next to an empty result', a
 
 test('does not mention a trial', async () => {
   const text = visible(await pageOf([PUT, line(1, 'dequeue', 20, 30, ',"result":null')]));
-  expect(text).toContain('in seconds since the start of the record');
+  expect(text).toContain('Time is not to scale');
   expect(text.slice(0, text.indexOf('<script'))).not.toMatch(/>[^<]*\btrial\b/i);
 });
 
@@ -47,42 +47,4 @@ test('labels a numeric key as a key', async () => {
   expect(page).toContain('write of 3 had');
   expect(page).toContain('>key 0</span>');
   expect(page).not.toContain('key key');
-});
-
-test('keeps the labels of the last row off the axis', async () => {
-  // An arrow points down to the second bar, which pushes its label below it.
-  const page = await pageOf([
-    PUT,
-    line(2, 'dequeue', 30, 40, ',"result":"a"'),
-    line(0, 'dequeue', 50, 60, ',"result":"a"'),
-  ]);
-  const axis = Number(/<line class="axis"[^>]* y1="([\d.]+)"/.exec(page)?.[1]);
-  const baselines = [...page.matchAll(/<text class="op-text" x="[\d.]+" y="([\d.]+)"/g)].map(([, y]) => Number(y));
-  expect(baselines).toHaveLength(3);
-  for (const baseline of baselines) expect(axis - baseline).toBeGreaterThanOrEqual(8);
-});
-
-test('labels omitted time spans side by side, and drops labels that do not fit', async () => {
-  // Short operations with long pauses between them, and one of a usual length at the end.
-  const pauses = 12;
-  const lines: string[] = [];
-  for (let at = 0; at < pauses; at++) lines.push(line(0, 'write', at * 1000, at * 1000 + 1, `,"value":${at}`));
-  for (let at = 0; at < 8; at++)
-    lines.push(line(1, 'write', 11_002 + at * 20, 11_012 + at * 20, `,"value":${20 + at}`));
-  lines.push(line(2, 'read', 11_300, 11_310, ',"result":0'));
-  const { operations } = await readHistory(Readable.from([Buffer.from(lines.join('\n'))]));
-  const verdict = await judge(operations, { model: 'register' });
-  const [anomaly] = verdict.anomalies;
-  if (anomaly === undefined) throw new Error('there is an anomaly');
-  const whole = { ...verdict, anomalies: [{ ...anomaly, core: operations.map(({ index }) => index) }] };
-  const page = renderReport(trialOfHistory('history.ndjson', operations, whole, {}, []));
-  const texts = [...page.matchAll(/<text class="cut-text" x="([\d.]+)"[^>]*>([^<]*)</g)].map(([, x, text = '']) => {
-    const half = (text.length * 6.3) / 2;
-    return { from: Number(x) - half, to: Number(x) + half };
-  });
-  expect(page.match(/ left out<\/title>/g)?.length).toBeGreaterThan(5);
-  expect(texts.length).toBeGreaterThan(1);
-  texts.slice(1).forEach(({ from }, at) => {
-    expect(from).toBeGreaterThanOrEqual(texts[at]?.to ?? 0);
-  });
 });

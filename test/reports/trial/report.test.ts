@@ -69,14 +69,10 @@ describe('a report', () => {
       'Stale read',
       'returned 12',
       '310 ms before the read began',
-      'Stale read<span class="circumstance">, answered by a leader without a majority</span>',
-      'The nodes when that read began (8.409 s):',
-      'Two leaders at once: n1 (term 5) and n2 (term 4). That can happen for a moment, until n2 learns of the higher term.',
-      'n2, which answered the read, was cut off from the other four: its side was 1 of 5 nodes, not a majority.',
-      '<b>n1</b> leader, term 5: acknowledged the write',
+      '>leader, term 5<',
+      '>cut off from n1, n3, n4 and n5<',
       'Why this is impossible',
-      '<svg class="core"',
-      'marker-end',
+      '<svg class="core lanes"',
       'npx ordeal repro',
       'cas-register',
       'seed',
@@ -86,26 +82,19 @@ describe('a report', () => {
 
   test('has a first screen for each outcome that says what is known and what is not', async () => {
     const expected: readonly (readonly [() => Promise<TrialData>, readonly string[]])[] = [
-      [passing, ['What was tested', 'What was not tested', '1 fault showed no effect']],
+      [passing, ['What was tested', 'Not tested:', '1 fault showed no effect']],
       [unknown, ['What could not be decided', 'k3', 'out of memory', '10 of 12 keys were checked completely']],
       [vacuous, ['no two operations on one key overlapped', 'What to do']],
       [broken, ['What failed', 'EMFILE', 'Its last lines', 'without a violation']],
-      [
-        lostWrite,
-        [
-          'Acknowledged write lost',
-          'was killed 4 ms later; n3 later returned the older value 31',
-          'At least 1 acknowledged write was lost',
-        ],
-      ],
-      [splitBrain, ['Two compare-and-sets', 'n3, leader, term 8', ', one acknowledged by a leader without a majority']],
+      [lostWrite, ['Acknowledged write not found', 'was killed 4 ms later; n3 later returned the older value 31']],
+      [splitBrain, ['Two compare-and-sets', '>leader, term 8<']],
       [
         invariant,
         [
           'Two leaders in one term',
           'Raft allows one leader per term.',
           'What was seen',
-          '<svg class="core nodes"',
+          '<svg class="core lanes"',
           'One other anomaly',
           'Two compare-and-sets',
         ],
@@ -176,7 +165,7 @@ describe('a report', () => {
     expectIn(
       body,
       'No order of these 60 operations explains what they returned.',
-      '36 of 60 operations that no order explains, nearest to the anomaly',
+      '36 of 60 operations of the proof, nearest to the anomaly',
       'dequeue → 36',
       'the head is 11.',
       'read → [0,1,2,3,4',

@@ -45,7 +45,7 @@ describe('a history without times', () => {
     const below = page.slice(page.indexOf('</header>'), page.indexOf('id="page-record"'));
     for (const absent of ['Latency', ' a second<', 'charts-root', 'at-a-glance', 'seconds since', ' ns<'])
       expect(below, absent).not.toContain(absent);
-    expect(below).toContain('event 4–5');
+    expect(below).toContain('>event 4<');
   });
 
   test("keeps the reader's notes with the evidence", () => {

@@ -210,6 +210,7 @@ describe.skipIf(lacks('chromium'))('a trial', () => {
     // The trial runs until this point, however slow the browser was. The page must notice its end without a reload.
     expect((await service.api('POST', `${new URL(page.url()).pathname}/cancel`)).status).toBe(202);
     // The report takes the place of the live page, below the same navigation.
+    await page.getByRole('heading', { name: 'Timeline' }).click();
     await page.waitForSelector('#timeline-root canvas');
     await page.waitForLoadState();
     expect(await page.locator('header.verdict').count()).toBe(1);
@@ -250,6 +251,7 @@ describe.skipIf(lacks('chromium'))('a trial', () => {
     await page.selectOption('select[name=tuples]', 'yes');
     await page.click('text=Upload');
     await page.waitForURL('**/trials/*');
+    await page.getByRole('heading', { name: 'Timeline' }).click();
     await page.waitForSelector('#timeline-root canvas');
     await page.waitForLoadState();
     expect(await page.locator('h1').textContent()).toContain('onerror');

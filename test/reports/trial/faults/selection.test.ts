@@ -4,7 +4,8 @@ import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import type { Anomaly } from '../../../../checker/verdict.ts';
 import { renderProofPictures } from '../../../../reports/trial/first-screen/proof.ts';
-import { createReportContext } from '../../../../reports/trial/sentence/context.ts';
+import { createSentenceContext } from '../../../../reports/trial/sentence/context.ts';
+import { summarizeVerdict } from '../../../../reports/trial/sentence/short-verdict.ts';
 import { buildHeadline, describeTrialVerdict } from '../../../../reports/trial/sentence/verdict.ts';
 import type { TrialData } from '../../../../reports/trial/trial-data.ts';
 import { seriesLength } from '../../../series-length.ts';
@@ -42,18 +43,19 @@ const drawnFaults = fc
   );
 
 const pictureOf = (data: TrialData): string =>
-  renderProofPictures(createReportContext(data), data.verdict.anomalies[0] as Anomaly)[0]?.markup ?? '';
+  renderProofPictures(createSentenceContext(data, data.verdict.anomalies[0] as Anomaly)).markup;
 
-test.each(Object.entries(TRIALS))('the picture of %s shows the faults that its sentences name', async (name, make) => {
+test.each(Object.entries(TRIALS))('the picture of %s shows the faults that its sentences name', async (_, make) => {
   const trial = await make();
   let named = 0;
   fc.assert(
     fc.property(drawnFaults, (faults) => {
       const data = { ...trial, faults };
       const { lead: fact, details: more } = buildHeadline(data);
-      // Both forms of a cycle share one picture of the faults.
-      const forms = name === 'a cycle' ? [pictureOf(data)] : pictureOf(data).split('narrow-only');
-      for (const victim of [fact, ...more, describeTrialVerdict(data)].join().match(/victim\d/g) ?? []) {
+      const forms = pictureOf(data).split('narrow-only').slice(-2);
+      for (const victim of [summarizeVerdict(data).sentence, fact, ...more, describeTrialVerdict(data)]
+        .join()
+        .match(/victim\d/g) ?? []) {
         for (const form of forms) expect(form).toContain(victim);
         named++;
       }
@@ -68,7 +70,7 @@ test('a picture prefers the faults near the wrong answer, and counts the others'
     fault(at, 'kill', [`victim${at}`], 5100 + 350 * at, 5200 + 350 * at, '', null),
   );
   for (const form of pictureOf({ ...(await staleRead()), faults }).split('narrow-only')) {
-    expect(form.match(/victim\d/g)).toEqual(['victim2', 'victim3', 'victim4']);
+    expect(form.match(/victim\d/g)?.sort()).toEqual(['victim2', 'victim3', 'victim4']);
     expect(form).toContain('Not drawn: 2 other faults');
   }
 });

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { chooseDecisive, chooseMessages } from '../../../../reports/trial/messages/choose.ts';
+import { chooseMessages } from '../../../../reports/trial/messages/choose.ts';
 import { carriesEntry } from '../../../../reports/trial/messages/content.ts';
 import { findDecisiveMessages } from '../../../../reports/trial/messages/decisive.ts';
 import { chooseDiagramFocus } from '../../../../reports/trial/messages/focus.ts';
@@ -70,7 +70,7 @@ it('without an anomaly, it shows distinct messages until a second after the firs
   expect(chooseMessages(heartbeats, [], focus, 1)).toEqual([heartbeats[4]]);
 });
 
-it('a reply is shown with the request that has its id, if there is room', () => {
+it('a reply is shown with the request that has its id', async () => {
   const request = message(1, 'n1', 'n2', { msg_id: 1 });
   const reply = message(4, 'n2', 'n1', { in_reply_to: 1 });
   const all = [
@@ -80,8 +80,8 @@ it('a reply is shown with the request that has its id, if there is room', () => 
     reply,
     message(5, 'n1', 'n2', { msg_id: 1 }),
   ];
-  expect(chooseDecisive(all, [reply], 4)).toEqual([request, reply]);
-  expect(chooseDecisive(all, [reply], 1)).toEqual([reply]);
+  const focus = chooseDiagramFocus(await trialWith({}));
+  expect(chooseMessages(all, [], focus, 2, [reply])).toEqual([request, reply]);
 });
 
 it.each([{ entries: ['a', 'b'] }, { entries: 2 }, { entries: '2 items' }])(

@@ -96,7 +96,7 @@ describe('a stale response detected inside a node', () => {
       { key: 'k77', culprit: read.index, core: [write.index, read.index] },
     ]);
     expect(renderCore(judged, 'md')).toContain('3. With that entry applied, n2 would have answered 15.');
-    expect(renderCore(judged, 'svg')).toContain('class="core nodes"');
+    expect(renderCore(judged, 'svg')).toContain('class="core lanes"');
   });
 
   test('is not a client-visible stale read if no client had seen the new value', () => {

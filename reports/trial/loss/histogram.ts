@@ -1,20 +1,15 @@
-/**
- * Renders the picture of a data loss as strips on one time axis: the faults, a histogram of acknowledged writes with
- * the lost ones marked, one lost write, and the read that missed it.
- */
+/** Renders many losses as a histogram of the acknowledged writes, with the lost ones marked, below the faults. */
 
 import type { Anomaly } from '../../../checker/verdict.ts';
 import { endTimeOf, type Operation } from '../../../history/operation.ts';
 import { html, type Markup } from '../../escape.ts';
-import { chooseTimeScale, formatGap, formatTime } from '../../times.ts';
-import { describeKey, describeRequest, formatCount, formatOperationLabel, truncate } from '../../wording.ts';
+import { chooseTimeScale, formatGap } from '../../times.ts';
+import { formatCount } from '../../wording.ts';
 import { selectFaultsToDraw } from '../faults/selection.ts';
-import { trimCommonPrefixes } from '../sentence/long-values.ts';
 import {
   createPercentScale,
   type PercentScale,
   renderAxisStrip,
-  renderBlock,
   renderFaultBlock,
   renderFaultStrips,
   renderStackedBars,
@@ -23,13 +18,16 @@ import {
 } from '../strips.ts';
 import type { TrialData } from '../trial-data.ts';
 import { lostNounOf } from './describe.ts';
-import { type DataLoss, isAcknowledgedWrite } from './loss.ts';
+import { type DataLoss, isAcknowledgedWrite, lossOf } from './loss.ts';
 
 const BINS = 60;
-const HEIGHT = 96;
+const HEIGHT = 64;
+/** Fewer losses show no pattern, and the first picture has an example. */
+const LOSSES_MIN = 10;
 
-export function renderLossPicture(data: TrialData, anomaly: Anomaly, loss: DataLoss): Markup {
-  const { write, read } = loss;
+export function renderLossHistogram(data: TrialData, anomaly: Anomaly): Markup | null {
+  const loss = lossOf(data, anomaly);
+  if (loss === null || loss.lost.size < LOSSES_MIN) return null;
   const { from, to } = chooseWindow(loss, data.trial.durationNs);
   const toPercent = createPercentScale(from, to);
   const scale = chooseTimeScale(data.trial.durationNs, data);
@@ -41,36 +39,9 @@ export function renderLossPicture(data: TrialData, anomaly: Anomaly, loss: DataL
   const lost = shown.filter((operation) => loss.lost.has(operation)).length;
   const legend = html`<b>Acknowledged ${lostNounOf(loss)}s</b> <small>per ${formatGap((to - from) / BINS, scale)}</small>
 <span class="key culprit">${formatCount(lost)} lost</span> <span class="key ok">${formatCount(shown.length - lost)} others</span>`;
-  const renderExample = (
-    operation: Operation,
-    title: string,
-    describe: (shown: Operation) => string,
-    style: string,
-  ): Markup => {
-    const text = describe(trimCommonPrefixes(operation, [write, read ?? write]));
-    const where = [
-      operation.node === null ? '' : `via ${truncate(operation.node, 24)}`,
-      `at ${formatTime(endTimeOf(operation), scale)}`,
-    ].join(' ');
-    const isAfterWindow = endTimeOf(operation) > to;
-    const mark = isAfterWindow
-      ? html`<text x="100%" dx="-4" y="12" text-anchor="end">later →</text>`
-      : renderBlock(style, toPercent(operation.invokedAt), toPercent(endTimeOf(operation)));
-    const name = html`<b>${title}:</b> <a href="#op=${operation.index}">${text}</a> <small>${where}</small>`;
-    return renderStrip(name, [shade, mark]);
-  };
-  const describeMiss = (operation: Operation): string => {
-    if (loss.isOfRegister)
-      return `${formatOperationLabel(operation)}${operation.key === null ? '' : ` on ${describeKey(operation.key)}`}`;
-    return operation.f === 'txn'
-      ? 'a later transaction read the list without it'
-      : `${describeRequest(operation)}, without it`;
-  };
   return renderStrips('What was acknowledged, and what was lost', [
     renderFaultStrips(shownFaults, toPercent, scale),
     renderStrip(legend, [shade, renderHistogram(shown, loss, toPercent)], HEIGHT),
-    renderExample(write, 'One of the lost', describeRequest, 'lost'),
-    read === null ? null : renderExample(read, 'What was left', describeMiss, 'found'),
     renderAxisStrip(from, to, scale),
   ]);
 }

@@ -1,0 +1,110 @@
+/** Draws one lane, from the top: its operations, the node's roles as a strip, and what the faults did to it. */
+
+import { html, type Markup } from '../../escape.ts';
+import { formatTime, formatTimeRange, type TimeScale } from '../../times.ts';
+import { truncate } from '../../wording.ts';
+import { CHARACTER_WIDTHS, type Extent, measureText, packRows, placeWithin, type TimeAxis } from './layout.ts';
+import type { Mark } from './marks.ts';
+import { drawRoles } from './roles.ts';
+import {
+  createSpacer,
+  faultStyleOf,
+  locateInterval,
+  renderBox,
+  renderText,
+  type Slice,
+  stackSlices,
+} from './shapes.ts';
+import type { Lane } from './story.ts';
+
+const LINE_HEIGHT = 16;
+const BAR_HEIGHT = 11;
+const BADGE_WIDTH = 21;
+const PADDING = 6;
+const LABEL_CHARACTERS_MAX = 48;
+/** Captions that fit into none of these rows are left out. The strip still shows each stop. */
+const CAPTION_ROWS_MAX = 2;
+
+export function drawLane(lane: Lane, axis: TimeAxis, scale: TimeScale): Slice {
+  const markRows = packRows(lane.marks.map((mark) => placeMark(mark, axis)));
+  const upper = stackSlices([
+    createSpacer(PADDING),
+    ...markRows.map((row) => drawMarkRow(row, scale)),
+    drawRoles(lane.spans, axis, scale),
+  ]);
+  const { height, content } = stackSlices([upper, ...drawCaptions(lane, axis), createSpacer(PADDING)]);
+  const shades = lane.hits.map(({ fault }) =>
+    renderBox(`shade ${faultStyleOf(fault)}`, locateInterval(axis, fault.startedAt, fault.endedAt), 0, height),
+  );
+  const nameStyle = lane.marks.some(({ isWrong }) => isWrong) ? 'lane-name wrong' : 'lane-name';
+  const name = renderText(nameStyle, 8, upper.height - 4, lane.name);
+  return { height, content: html`${shades}<path class="rule" d="M0 0H${axis.right}"/>${name}${content}` };
+}
+
+/** The extent covers both the bar and its text. */
+interface PlacedMark extends Mark, Extent {
+  readonly bar: Extent;
+  readonly textX: number;
+}
+
+function placeMark(mark: Mark, axis: TimeAxis): PlacedMark {
+  const room = axis.right - axis.left;
+  const indent = mark.letter === undefined ? 0 : BADGE_WIDTH;
+  const label = truncate(
+    mark.label,
+    Math.min(LABEL_CHARACTERS_MAX, Math.floor((room - indent) / CHARACTER_WIDTHS.bold)),
+  );
+  const note = truncate(mark.note, Math.floor(room / CHARACTER_WIDTHS.plain));
+  const bar = locateInterval(axis, mark.from, mark.to);
+  const text = placeWithin(axis, bar.left, Math.max(indent + measureText(label, 'bold'), measureText(note)));
+  return { ...mark, label, note, bar, textX: text.left, left: text.left, right: Math.max(bar.right, text.right) };
+}
+
+function drawMarkRow(row: readonly PlacedMark[], scale: TimeScale): Slice {
+  const barY = (row.some(({ note }) => note !== '') ? 2 : 1) * LINE_HEIGHT + 3;
+  return { height: barY + BAR_HEIGHT + 3, content: row.map((mark) => renderMark(mark, barY, scale)) };
+}
+
+function renderMark(mark: PlacedMark, barY: number, scale: TimeScale): Markup {
+  const { operation, letter, label, note, from, to, textX, isWrong } = mark;
+  const labelY = barY - 6 - (note === '' ? 0 : LINE_HEIGHT);
+  const badge =
+    letter === undefined
+      ? null
+      : html`<circle class="badge" cx="${textX + 8}" cy="${labelY - 4}" r="8"/>${renderText('badge-text', textX + 8, labelY, letter)}`;
+  const times = to === null || to === from ? `at ${formatTime(from, scale)}` : formatTimeRange(from, to, scale);
+  const parts = [
+    badge,
+    renderText('label', textX + (badge === null ? 0 : BADGE_WIDTH), labelY, label),
+    note === '' ? null : renderText('remark', textX, barY - 6, note),
+    renderBox('bar', mark.bar, barY, BAR_HEIGHT),
+  ];
+  const group = html`<g class="${isWrong ? 'wrong' : (operation?.outcome ?? '')}"><title>${label}, ${times}</title>${parts}</g>`;
+  return operation === undefined ? group : html`<a href="#op=${operation.index}">${group}</a>`;
+}
+
+/** Each caption has an arrow at its time, and extends to the left if the right has no room. */
+function drawCaptions({ hits, restarts }: Lane, axis: TimeAxis): Slice[] {
+  const captions = [
+    ...hits.map(({ fault, effect }) => ({ at: fault.startedAt, words: effect, style: faultStyleOf(fault) })),
+    ...restarts.map((at) => ({ at, words: 'restarted', style: 'remark' })),
+  ];
+  const placed = captions
+    .filter(({ words }) => words !== '')
+    .map(({ at, words, style }) => {
+      const x = axis.x(at);
+      const text = truncate(words, Math.floor((axis.right - axis.left) / CHARACTER_WIDTHS.plain) - 2);
+      const width = measureText(text) + 8;
+      const fitsRight = x + width <= axis.right;
+      const extent = placeWithin(axis, fitsRight ? x : x - width, width);
+      const hasArrow = x > axis.left && (fitsRight || x - width >= axis.left);
+      const arrow = hasArrow ? html`<path class="pointer" d="M${x} 3l4 9h-8z"/>` : null;
+      const caption = fitsRight
+        ? renderText(style, x + 8, 13, text)
+        : renderText(`${style} end`, extent.right - 8, 13, text);
+      return { ...extent, content: [arrow, caption] };
+    });
+  return packRows(placed)
+    .slice(0, CAPTION_ROWS_MAX)
+    .map((row) => ({ height: LINE_HEIGHT - 1, content: row.map(({ content }) => content) }));
+}

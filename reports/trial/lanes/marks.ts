@@ -1,0 +1,59 @@
+/** Turns the operations of a proof into labelled bars, each with a note on its part in the anomaly. */
+
+import type { Operation } from '../../../history/operation.ts';
+import { isReadOnly } from '../../../history/operation-names.ts';
+import { formatClient, letterOf } from '../../wording.ts';
+import { formatCoreLabel, isCulprit, selectShownCore } from '../core/selection.ts';
+import { lossOf } from '../loss/loss.ts';
+import { type SentenceContext, witnessesOf } from '../sentence/context.ts';
+import { staleAnswerOf } from '../sentence/stale-answer.ts';
+
+/** A bar in a lane: an operation, or a finding such as a crash. */
+export interface Mark {
+  readonly lane: string;
+  readonly from: number;
+  /** Null if the operation may have taken effect at any later time. */
+  readonly to: number | null;
+  readonly label: string;
+  readonly note: string;
+  readonly isWrong: boolean;
+  readonly operation?: Operation;
+  /** The operation's name in the steps of the proof. */
+  readonly letter?: string;
+}
+
+export function listOperationMarks(context: SentenceContext): Mark[] {
+  const { data, anomaly, byIndex } = context;
+  // The simulator sees a stale answer inside the node, and ends the trial before the client has it.
+  const stale = staleAnswerOf(data, anomaly);
+  const named = [stale?.change?.operation, stale?.read ?? byIndex.get(Number(anomaly.facts.operation ?? -1))];
+  const hasCore = anomaly.core.length > 0;
+  const operations = hasCore
+    ? selectShownCore(byIndex, anomaly).operations
+    : named.filter((operation) => operation != null);
+  return operations.map((operation, position): Mark => {
+    const { index, node, process, invokedAt: from, completedAt, outcome } = operation;
+    const client = formatClient(operation, data.notation);
+    const isStale = operation === stale?.read;
+    const part = isStale ? 'from an old state' : describePart(context, operation);
+    return {
+      operation,
+      from,
+      ...(hasCore && { letter: letterOf(position) }),
+      lane: node ?? data.notation?.clients?.[process] ?? client,
+      to: outcome === 'info' ? null : completedAt,
+      label: formatCoreLabel(operation, operations),
+      note: [node !== null && client, part].filter(Boolean).join(', '),
+      isWrong: isStale || isCulprit(anomaly, index),
+    };
+  });
+}
+
+function describePart(context: SentenceContext, { index, f, outcome }: Operation): string {
+  const { data, anomaly } = context;
+  if (outcome !== 'ok') return outcome === 'fail' ? 'failed' : 'outcome unknown';
+  if (index === lossOf(data, anomaly)?.write.index) return 'acknowledged, then lost';
+  if (isCulprit(anomaly, index)) return 'impossible answer';
+  if (anomaly.shape === 'lease-held-twice') return 'holds the lease';
+  return index === witnessesOf(context)?.contradicted?.index && !isReadOnly(f) ? 'acknowledged' : '';
+}

@@ -1,0 +1,138 @@
+/**
+ * Decides what a violation's first picture shows: a lane for each node with its roles and the operations of the proof
+ * that it served, the faults, and the times that must be told apart. An operation without a node gets its client's lane.
+ */
+
+import type { Anomaly } from '../../../checker/verdict.ts';
+import { groupBy } from '../../../history/lists.ts';
+import { fieldOf } from '../../json-field.ts';
+import type { TimeScale } from '../../times.ts';
+import { joinWithAnd, pluralize } from '../../wording.ts';
+import { showsNoEffect } from '../faults/describe.ts';
+import type { FaultPeriod } from '../faults/periods.ts';
+import { type DrawnFaults, listNamedFaults, selectFaultsToDraw } from '../faults/selection.ts';
+import { findPartitionSides } from '../nodes/partition-sides.ts';
+import { type NodeSpan, sortNodeNames } from '../nodes/timeline.ts';
+import type { SentenceContext } from '../sentence/context.ts';
+import { chooseAnomalyScale } from '../sentence/precision.ts';
+import { anomalyTitleOf } from '../sentence/verdict.ts';
+import type { TrialData } from '../trial-data.ts';
+import { listOperationMarks, type Mark } from './marks.ts';
+
+export interface Story extends DrawnFaults {
+  readonly lanes: readonly Lane[];
+  /** The times that the axis keeps apart, the most important first. */
+  readonly times: readonly number[];
+  readonly scale: TimeScale;
+}
+
+export interface Lane {
+  readonly name: string;
+  readonly marks: readonly Mark[];
+  readonly spans: readonly NodeSpan[];
+  readonly hits: readonly FaultHit[];
+  readonly restarts: readonly number[];
+}
+
+/** What a fault did to one node. `effect` is empty if the fault's name says it all. */
+interface FaultHit {
+  readonly fault: FaultPeriod;
+  readonly effect: string;
+}
+
+/** Nodes that have no part in the anomaly are added up to this many lanes. */
+const NODES_MAX = 9;
+/** The axis makes room for this many changes of leader, the latest ones. */
+const ELECTIONS_MAX = 4;
+/** How much is shown before an anomaly that has no operations. */
+const LEAD_IN_NS = 1e9;
+
+const FAULT_EFFECTS: ReadonlyMap<string, string> = new Map([
+  ['kill', 'killed'],
+  ['power', 'power cut'],
+  ['stall', 'syncs stalled'],
+]);
+
+export function buildStory(context: SentenceContext): Story {
+  const { data, anomaly, spans } = context;
+  const operationMarks = listOperationMarks(context);
+  const hasProof = anomaly.core.length > 0 || operationMarks.some(({ isWrong }) => isWrong);
+  const marks = hasProof ? operationMarks : [...operationMarks, ...listFindingMarks(data, anomaly)];
+  const markTimes = marks
+    .toSorted((a, b) => Number(b.isWrong) - Number(a.isWrong))
+    .flatMap(({ from, to }) => [to ?? from, from]);
+  const bounds = [...markTimes, ...listNamedFaults(data, anomaly).map(({ startedAt }) => startedAt)];
+  if (!hasProof) bounds.push(Math.max(0, Math.min(anomaly.at - LEAD_IN_NS, Number(anomaly.facts.sinceAt ?? Infinity))));
+  const from = Math.min(...bounds);
+  const to = Math.max(...bounds);
+  const isShown = (at: number | null): at is number => at !== null && at >= from && at <= to;
+  const { faults, note } = selectFaultsToDraw(data, anomaly, from, to);
+  const marksByLane = groupBy(marks, ({ lane }) => lane);
+  const { names, omittedCount } = chooseLaneNames(context, [...marksByLane.keys()]);
+  const lanes = names.map((name): Lane => {
+    const allSpans = spans.get(name) ?? [];
+    const restarts = allSpans.filter(({ up }, position) => up && allSpans[position - 1]?.up === false);
+    return {
+      name,
+      marks: marksByLane.get(name) ?? [],
+      spans: allSpans.filter((span) => span.to >= from && span.from <= to),
+      hits: faults.flatMap((fault) => findHit(data, fault, name) ?? []),
+      restarts: restarts.map((span) => span.from).filter(isShown),
+    };
+  });
+  const faultTimes = faults.flatMap(({ startedAt, endedAt }) => [startedAt, endedAt]);
+  const notes = [note, omittedCount > 0 && `Not drawn: ${pluralize(omittedCount, 'other node')}`];
+  return {
+    lanes,
+    faults,
+    note: notes.filter(Boolean).join('. ') || null,
+    times: [...new Set([from, to, ...markTimes, ...faultTimes, ...listRoleChanges(lanes)].filter(isShown))],
+    scale: chooseAnomalyScale(data, anomaly),
+  };
+}
+
+/** Marks a crash or a broken invariant at its time, and an outage for as long as Ordeal waited, on the nodes named. */
+function listFindingMarks(data: TrialData, anomaly: Anomaly): Mark[] {
+  const { healedAt, waitedNs, sinceNs, withinNs, nodes, detail } = anomaly.facts;
+  const from = Number(healedAt ?? sinceNs ?? anomaly.at);
+  const to = from + Number(waitedNs ?? withinNs ?? 0);
+  const named = data.trial.nodes.filter((node) => [nodes, fieldOf(detail ?? null, 'node')].flat().includes(node));
+  const isOfAll = named.length === 0 || (named.length > 2 && named.length === data.trial.nodes.length);
+  const label = anomalyTitleOf(data, anomaly);
+  return (isOfAll ? ['system'] : named).map((lane) => ({ lane, from, to, label, note: '', isWrong: true }));
+}
+
+/** Lanes that are no nodes come first. A node of which nothing is known gets no lane. */
+function chooseLaneNames(
+  { data, spans }: SentenceContext,
+  marked: readonly string[],
+): { readonly names: readonly string[]; readonly omittedCount: number } {
+  const isNode = (name: string): boolean => spans.has(name) || data.trial.nodes.includes(name);
+  const bystanders = sortNodeNames([...spans.keys()].filter((node) => !marked.includes(node)));
+  const added = bystanders.slice(0, Math.max(0, NODES_MAX - marked.length));
+  return {
+    names: [...marked.filter((name) => !isNode(name)), ...sortNodeNames([...marked.filter(isNode), ...added])],
+    omittedCount: bystanders.length - added.length,
+  };
+}
+
+/** A partition with clear sides hits the nodes that have no majority. Any other fault hits its targets. */
+function findHit(data: TrialData, fault: FaultPeriod, node: string): FaultHit | null {
+  if (showsNoEffect(fault)) return null;
+  const { nodes } = data.trial;
+  const sides = fault.kind === 'partition' ? findPartitionSides(fault, nodes) : null;
+  const side = sides?.find((members) => members.includes(node));
+  if (side === undefined)
+    return fault.targets.includes(node) ? { fault, effect: FAULT_EFFECTS.get(fault.kind) ?? '' } : null;
+  const others = nodes.filter((other) => !side.includes(other));
+  return side.length > others.length ? null : { fault, effect: `cut off from ${joinWithAnd(others)}` };
+}
+
+/** When the latest leaders took over, and when each node entered the state in which it ended a mark. */
+function listRoleChanges(lanes: readonly Lane[]): number[] {
+  const leaders = lanes.flatMap(({ spans }) => spans.filter(({ role }) => role === 'leader'));
+  const underMarks = lanes.flatMap(({ marks, spans }) =>
+    marks.flatMap(({ from, to }) => spans.findLast((span) => span.from <= (to ?? from)) ?? []),
+  );
+  return [...leaders.sort((a, b) => b.from - a.from).slice(0, ELECTIONS_MAX), ...underMarks].map(({ from }) => from);
+}

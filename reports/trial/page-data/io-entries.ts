@@ -1,0 +1,32 @@
+/** Chooses the I/O events that a report embeds, to show them beside a selected operation. */
+
+import { CLIENT_NODE } from '../../../history/io-events.ts';
+import { endTimeOf } from '../../../history/operation.ts';
+import { toIoEntry } from '../../log/io-entries.ts';
+import { truncate } from '../../wording.ts';
+import { selectShownCore } from '../core/selection.ts';
+import { rankAnomalies } from '../primary-anomaly.ts';
+import { trialIndexesOf } from '../sentence/context.ts';
+import type { TrialData } from '../trial-data.ts';
+import type { PageRecord } from './page-data.ts';
+import { keepLowestRanked } from './selection.ts';
+
+const EVENTS_MAX = 2000;
+const TEXT_CHARACTERS_MAX = 200;
+
+/** Returns the nodes' events that are nearest to the operations of the proof, and whether those are all. */
+export function selectIoEntries(data: TrialData): PageRecord['io'] {
+  const { events = [], total = 0 } = data.io ?? {};
+  const [anomaly] = rankAnomalies(data);
+  const proof = anomaly === undefined ? [] : selectShownCore(trialIndexesOf(data).byIndex, anomaly).operations;
+  const times = [anomaly?.at ?? 0, ...proof.flatMap((operation) => [operation.invokedAt, endTimeOf(operation)])];
+  const ofNodes = events.filter(({ node }) => node !== CLIENT_NODE);
+  const nearest = keepLowestRanked(ofNodes, EVENTS_MAX, ({ at }) =>
+    Math.min(...times.map((time) => Math.abs(time - at))),
+  );
+  const entries = nearest.map((event) => {
+    const { at, kind, node, text } = toIoEntry(event, { showsStacks: false, soughtBytes: [] });
+    return { at, kind, node, text: truncate(text, TEXT_CHARACTERS_MAX) };
+  });
+  return { entries, isComplete: events.length === total && nearest.length === ofNodes.length };
+}
