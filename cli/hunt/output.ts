@@ -174,7 +174,8 @@ function listFinds(result: HuntResult, flags: HuntFlags): Result[] {
     const stored = result.kept.find(({ find }) => alike.includes(find));
     const find = stored?.find ?? (alike[0] as TrialSummary);
     const shrunk = stored?.shrunk;
-    const sentence = shrunk?.sentence ?? ((flags.verbose && stored?.sentence) || describeFailure(find));
+    const sentence =
+      shrunk?.sentence ?? (flags.verbose ? stored?.sentence : stored?.shortSentence) ?? describeFailure(find);
     const others = alike.length > 1 ? ` Also in ${pluralize(alike.length - 1, 'other trial')}.` : '';
     return {
       headline: `${formatTrialName(find)}: ${sentence}${others}`,

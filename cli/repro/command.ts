@@ -9,6 +9,7 @@ import { describeHistoryChange } from '../../history/store/changed-history.ts';
 import type { ResultsDatabase } from '../../history/store/results-database.ts';
 import { describeTrialVerdict } from '../../reports/trial/sentence/verdict.ts';
 import { escapeToOneLine } from '../../runtime/escape-invisible.ts';
+import { describeStoredResult } from '../../series/describe-failure.ts';
 import { requireDebuggable } from '../../series/repro/debug/replay.ts';
 import { describeVersionChange } from '../../series/repro/differences.ts';
 import { listViolationBundles } from '../../series/repro/nightly-output.ts';
@@ -272,7 +273,8 @@ async function reproduceRecord(
   const savedRate = flags.set === undefined ? saveFailureRate(database, trial, oracle, recorded) : null;
   const reportPath = savedRate === null ? null : writeReport(database, trial.id).reportPath;
   const failedRun = reproduction.decisiveRun?.outcome === 'violation' ? reproduction.decisiveRun.stored : undefined;
-  const sentence = failedRun && flags.verbose ? describeTrialVerdict(loadTrialData(database, failedRun.id)) : undefined;
+  const describe = flags.verbose ? describeTrialVerdict : describeStoredResult;
+  const sentence = failedRun && describe(loadTrialData(database, failedRun.id));
   const summary = {
     ...reproduction,
     sentence,

@@ -29,7 +29,7 @@ export interface ReproSummary extends Reproduction {
   readonly oracle: Oracle | null;
   /** The name of the recorded failure. */
   readonly title: string;
-  /** With `--verbose`: the long verdict of the decisive run, if that run failed and was stored. */
+  /** The verdict of the decisive run as its report has it, if that run failed and was stored. */
   readonly sentence?: string | undefined;
   /** The outcome of judging the record again. */
   readonly rejudged: { readonly now: string; readonly agrees: boolean };
@@ -178,8 +178,9 @@ function formatLogsCommand(summary: ReproSummary): string | null {
 /** The anomaly's sentence, or why the reruns proved nothing, or how sure it is that the failure is gone. */
 function explainOutcome({ recurrence, decisiveRun, sentence, title, outcome }: ReproSummary): string | undefined {
   if (decisiveRun === undefined) return outcome === 'pass' ? recurrence?.why : undefined;
-  const brief = decisiveRun.title === title ? decisiveRun.summary : describeFailure(decisiveRun);
-  return `seed ${decisiveRun.seed}: ${recurrence?.outcome === 'vacuous' ? recurrence.why : (sentence ?? brief)}`;
+  const why = recurrence?.outcome === 'vacuous' ? recurrence.why : (sentence ?? describeFailure(decisiveRun));
+  // The headline has the name already, unless this is another anomaly.
+  return `seed ${decisiveRun.seed}: ${why.replace(`${title}: `, '')}`;
 }
 
 function listGaps(summary: ReproSummary): string[] {

@@ -16,7 +16,7 @@ import { loadTrialData, writeReport } from '../../trial/trial-report.ts';
 import { isSameOracle } from '../../trial/verdict/oracle.ts';
 import { traitsOf } from '../../world/traits.ts';
 import { describeTrialDifference } from '../confirm/same-trial.ts';
-import { describeShrunkTrial, type ShrunkDescription } from '../describe-failure.ts';
+import { describeShrunkTrial, describeStoredResult, type ShrunkDescription } from '../describe-failure.ts';
 import { importTrialBundle, type KeptTrial } from '../import-bundle.ts';
 import { isCounted } from '../purposes.ts';
 import type { Runner } from '../runner.ts';
@@ -37,6 +37,8 @@ export interface KeptFind {
   readonly trial: KeptTrial;
   /** The verdict in its long form. */
   readonly sentence: string;
+  /** Its name and one sentence. The record may tell more than the summary of the seed, such as a source line. */
+  readonly shortSentence: string;
   /** False if a simulated program behaved differently when its seed ran again. */
   readonly isReproduced: boolean;
   readonly shrunk: ShrunkFind | null;
@@ -118,7 +120,14 @@ async function keepOriginal(find: TrialSummary, options: KeepOptions): Promise<K
   const data = loadTrialData(options.store, trial.id);
   const isReproduced =
     options.store.getTrial(trial.id).traceHash === find.traceHash && !hasReason(data.verdict, 'program-unrepeatable');
-  const original = { find, trial, sentence: describeTrialVerdict(data), isReproduced, shrunk: null };
+  const original = {
+    find,
+    trial,
+    sentence: describeTrialVerdict(data),
+    shortSentence: describeStoredResult(data),
+    isReproduced,
+    shrunk: null,
+  };
   options.onStored?.(original);
   return original;
 }
