@@ -1,6 +1,6 @@
 /** The folded sections of a report, which the script fills on demand. */
 
-/** Fills a container, if the page has it, once its section is open. Until then it has no size to lay anything out in. */
+/** Fills a container, if the page has it, once its section is open. Until then it has no size. */
 export function mountWhenOpened(id: string, mount: (container: HTMLElement) => void): void {
   const container = document.getElementById(id);
   if (container === null) return;

@@ -69,7 +69,7 @@ export function renderFaultStrips({ faults, note }: DrawnFaults, x: PercentScale
 function renderFaultStrip(period: FaultPeriod, x: PercentScale, scale = SECONDS): Markup {
   const { words: faultName } = period;
   const label = html`<span class="of-fault">${capitalize(faultName)}</span> <small>${formatPeriodTimes(period, scale)}</small>`;
-  return renderStrip(label, renderFaultBlock('fault-band', period, x));
+  return renderStrip(label, renderFaultBlock(period.kind === 'stall' ? 'stall' : 'fault-band', period, x));
 }
 
 function formatPeriodTimes({ startedAt, endedAt }: FaultPeriod, scale: TimeScale): string {

@@ -15,7 +15,7 @@ import {
   type Slice,
   stackSlices,
 } from './shapes.ts';
-import type { Lane } from './story.ts';
+import type { StoryLane } from './story.ts';
 
 const LINE_HEIGHT = 16;
 const BAR_HEIGHT = 11;
@@ -25,7 +25,7 @@ const LABEL_CHARACTERS_MAX = 48;
 /** Captions that fit into none of these rows are left out. The strip still shows each stop. */
 const CAPTION_ROWS_MAX = 2;
 
-export function drawLane(lane: Lane, axis: TimeAxis, scale: TimeScale): Slice {
+export function drawLane(lane: StoryLane, axis: TimeAxis, scale: TimeScale): Slice {
   const markRows = packRows(lane.marks.map((mark) => placeMark(mark, axis)));
   const upper = stackSlices([
     createSpacer(PADDING),
@@ -84,7 +84,7 @@ function renderMark(mark: PlacedMark, barY: number, scale: TimeScale): Markup {
 }
 
 /** Each caption has an arrow at its time, and extends to the left if the right has no room. */
-function drawCaptions({ hits, restarts }: Lane, axis: TimeAxis): Slice[] {
+function drawCaptions({ hits, restarts }: StoryLane, axis: TimeAxis): Slice[] {
   const captions = [
     ...hits.map(({ fault, effect }) => ({ at: fault.startedAt, words: effect, style: faultStyleOf(fault) })),
     ...restarts.map((at) => ({ at, words: 'restarted', style: 'remark' })),

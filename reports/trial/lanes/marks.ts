@@ -2,7 +2,7 @@
 
 import type { Operation } from '../../../history/operation.ts';
 import { isReadOnly } from '../../../history/operation-names.ts';
-import { formatClient, letterOf } from '../../wording.ts';
+import { formatClient, formatValue, letterOf } from '../../wording.ts';
 import { formatCoreLabel, isCulprit, selectShownCore } from '../core/selection.ts';
 import { lossOf } from '../loss/loss.ts';
 import { type SentenceContext, witnessesOf } from '../sentence/context.ts';
@@ -52,7 +52,10 @@ export function listOperationMarks(context: SentenceContext): Mark[] {
 function describePart(context: SentenceContext, { index, f, outcome }: Operation): string {
   const { data, anomaly } = context;
   if (outcome !== 'ok') return outcome === 'fail' ? 'failed' : 'outcome unknown';
-  if (index === lossOf(data, anomaly)?.write.index) return 'acknowledged, then lost';
+  const loss = lossOf(data, anomaly);
+  if (index === loss?.write.index) return 'acknowledged, then lost';
+  // The label of a long set cannot show what is missing.
+  if (index === loss?.read?.index && loss.write.f === 'add') return `lacks ${formatValue(loss.write.value)}`;
   if (isCulprit(anomaly, index)) return 'impossible answer';
   if (anomaly.shape === 'lease-held-twice') return 'holds the lease';
   return index === witnessesOf(context)?.contradicted?.index && !isReadOnly(f) ? 'acknowledged' : '';

@@ -1,6 +1,6 @@
 /**
  * Decides what a violation's first picture shows: a lane for each node with its roles and the operations of the proof
- * that it served, the faults, and the times that must be told apart. An operation without a node gets its client's lane.
+ * that it served, the faults, and the times to tell apart. An operation without a node gets its client's lane.
  */
 
 import type { Anomaly } from '../../../checker/verdict.ts';
@@ -11,7 +11,7 @@ import { joinWithAnd, pluralize } from '../../wording.ts';
 import { showsNoEffect } from '../faults/describe.ts';
 import type { FaultPeriod } from '../faults/periods.ts';
 import { type DrawnFaults, listNamedFaults, selectFaultsToDraw } from '../faults/selection.ts';
-import { findPartitionSides } from '../nodes/partition-sides.ts';
+import { blockedLinksOf, findPartitionSides } from '../nodes/partition-sides.ts';
 import { type NodeSpan, sortNodeNames } from '../nodes/timeline.ts';
 import type { SentenceContext } from '../sentence/context.ts';
 import { chooseAnomalyScale } from '../sentence/precision.ts';
@@ -20,13 +20,13 @@ import type { TrialData } from '../trial-data.ts';
 import { listOperationMarks, type Mark } from './marks.ts';
 
 export interface Story extends DrawnFaults {
-  readonly lanes: readonly Lane[];
+  readonly lanes: readonly StoryLane[];
   /** The times that the axis keeps apart, the most important first. */
   readonly times: readonly number[];
   readonly scale: TimeScale;
 }
 
-export interface Lane {
+export interface StoryLane {
   readonly name: string;
   readonly marks: readonly Mark[];
   readonly spans: readonly NodeSpan[];
@@ -69,7 +69,7 @@ export function buildStory(context: SentenceContext): Story {
   const { faults, note } = selectFaultsToDraw(data, anomaly, from, to);
   const marksByLane = groupBy(marks, ({ lane }) => lane);
   const { names, omittedCount } = chooseLaneNames(context, [...marksByLane.keys()]);
-  const lanes = names.map((name): Lane => {
+  const lanes = names.map((name): StoryLane => {
     const allSpans = spans.get(name) ?? [];
     const restarts = allSpans.filter(({ up }, position) => up && allSpans[position - 1]?.up === false);
     return {
@@ -93,10 +93,13 @@ export function buildStory(context: SentenceContext): Story {
 
 /** Marks a crash or a broken invariant at its time, and an outage for as long as Ordeal waited, on the nodes named. */
 function listFindingMarks(data: TrialData, anomaly: Anomaly): Mark[] {
-  const { healedAt, waitedNs, sinceNs, withinNs, nodes, detail } = anomaly.facts;
+  const { healedAt, waitedNs, sinceNs, withinNs, nodes, detail, invariant } = anomaly.facts;
   const from = Number(healedAt ?? sinceNs ?? anomaly.at);
   const to = from + Number(waitedNs ?? withinNs ?? 0);
-  const named = data.trial.nodes.filter((node) => [nodes, fieldOf(detail ?? null, 'node')].flat().includes(node));
+  const involved = [nodes, fieldOf(detail ?? null, 'node')].flat().filter((node) => typeof node === 'string');
+  // An invariant names the node that broke it first, and then its witnesses. Of two leaders, neither is more to blame.
+  const hasWitnesses = anomaly.shape === 'invariant' && invariant !== 'election safety';
+  const named = [...new Set(hasWitnesses ? involved.slice(0, 1) : involved)];
   const isOfAll = named.length === 0 || (named.length > 2 && named.length === data.trial.nodes.length);
   const label = anomalyTitleOf(data, anomaly);
   return (isOfAll ? ['system'] : named).map((lane) => ({ lane, from, to, label, note: '', isWrong: true }));
@@ -116,20 +119,22 @@ function chooseLaneNames(
   };
 }
 
-/** A partition with clear sides hits the nodes that have no majority. Any other fault hits its targets. */
-function findHit(data: TrialData, fault: FaultPeriod, node: string): FaultHit | null {
+/** A partition hits the nodes whose links it cut, except a side with a majority. Any other fault hits its targets. */
+function findHit({ trial: { nodes } }: TrialData, fault: FaultPeriod, node: string): FaultHit | null {
   if (showsNoEffect(fault)) return null;
-  const { nodes } = data.trial;
-  const sides = fault.kind === 'partition' ? findPartitionSides(fault, nodes) : null;
-  const side = sides?.find((members) => members.includes(node));
-  if (side === undefined)
-    return fault.targets.includes(node) ? { fault, effect: FAULT_EFFECTS.get(fault.kind) ?? '' } : null;
-  const others = nodes.filter((other) => !side.includes(other));
-  return side.length > others.length ? null : { fault, effect: `cut off from ${joinWithAnd(others)}` };
+  const ofTarget = fault.targets.includes(node) ? { fault, effect: FAULT_EFFECTS.get(fault.kind) ?? '' } : null;
+  if (fault.kind !== 'partition') return ofTarget;
+  const side = findPartitionSides(fault, nodes)?.find((members) => members.includes(node));
+  if (side !== undefined && 2 * side.length > nodes.length) return null;
+  const links = new Set(blockedLinksOf(fault.effect));
+  const others = nodes.filter((other) =>
+    side === undefined ? links.has(`${node}>${other}`) && links.has(`${other}>${node}`) : !side.includes(other),
+  );
+  return others.length === 0 ? ofTarget : { fault, effect: `cut off from ${joinWithAnd(others)}` };
 }
 
 /** When the latest leaders took over, and when each node entered the state in which it ended a mark. */
-function listRoleChanges(lanes: readonly Lane[]): number[] {
+function listRoleChanges(lanes: readonly StoryLane[]): number[] {
   const leaders = lanes.flatMap(({ spans }) => spans.filter(({ role }) => role === 'leader'));
   const underMarks = lanes.flatMap(({ marks, spans }) =>
     marks.flatMap(({ from, to }) => spans.findLast((span) => span.from <= (to ?? from)) ?? []),

@@ -33,7 +33,7 @@ export function findPartitionSides(fault: FaultRecord, nodes: readonly string[])
 }
 
 /** The directed links that were blocked when the partition began, written as "n1>n2". */
-function blockedLinksOf(effect: Json): readonly string[] | null {
+export function blockedLinksOf(effect: Json): readonly string[] | null {
   const initialEvidence = fieldOf(effect, 'atBegin') ?? effect;
   const links = fieldOf(initialEvidence, 'blockedLinks');
   return Array.isArray(links) ? links.filter((link) => typeof link === 'string') : null;

@@ -25,7 +25,8 @@ export function selectIoEntries(data: TrialData): PageRecord['io'] {
     Math.min(...times.map((time) => Math.abs(time - at))),
   );
   const entries = nearest.map((event) => {
-    const { at, kind, node, text } = toIoEntry(event, { showsStacks: false, soughtBytes: [] });
+    const { at, kind, node } = event;
+    const { text } = toIoEntry(event, { showsStacks: false, soughtBytes: [] });
     return { at, kind, node, text: truncate(text, TEXT_CHARACTERS_MAX) };
   });
   return { entries, isComplete: events.length === total && nearest.length === ofNodes.length };

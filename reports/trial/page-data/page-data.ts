@@ -3,10 +3,10 @@
  * Times are nanoseconds since the trial began.
  */
 
+import type { IoEvent } from '../../../history/io-events.ts';
 import type { Notation } from '../../../history/notation.ts';
 import type { Json, Operation } from '../../../history/operation.ts';
 import type { FaultRecord, LogLine, MessageRecord, NodeEvent } from '../../../history/trial-records.ts';
-import type { TrialLogEntry } from '../../log/entries.ts';
 import type { TimeScale } from '../../times.ts';
 import type { Clocks } from './clocks.ts';
 import type { PackedLocations } from './locations.ts';
@@ -26,6 +26,8 @@ export interface PageAnomaly {
 
 /** A period in which a fault was active. `words` is its name, such as "kill of n1". */
 export type PageFault = FaultRecord & { readonly words: string };
+
+type PageIoEvent = Pick<IoEvent, 'at' | 'kind' | 'node'> & { readonly text: string };
 
 export interface PageRecord {
   readonly trial: {
@@ -51,7 +53,7 @@ export interface PageRecord {
   readonly nodeEvents: readonly NodeEvent[];
   readonly messages: readonly MessageRecord[];
   /** The nodes' I/O events as text, and whether these are all that the trial had. */
-  readonly io: { readonly entries: readonly TrialLogEntry[]; readonly isComplete: boolean };
+  readonly io: { readonly entries: readonly PageIoEvent[]; readonly isComplete: boolean };
   readonly logs: readonly LogLine[];
   readonly series: ChartSeries;
   readonly clocks: Clocks;

@@ -4,6 +4,7 @@
  */
 
 import type { Anomaly } from '../../../checker/verdict.ts';
+import { fieldOf } from '../../json-field.ts';
 import { capitalize, joinWithAnd, truncate, truncateMiddle } from '../../wording.ts';
 import { listActiveFaults, showsNoEffect } from '../faults/describe.ts';
 import { type FaultPeriod, faultPeriodsOf } from '../faults/periods.ts';
@@ -72,6 +73,7 @@ const nameWholeFault = (data: TrialData, { index, kind, strike }: FaultPeriod): 
 
 /** "clock fault (clock of n1 jumps …)" becomes "clock fault on n1". */
 function dropParameters(period: FaultPeriod): FaultPeriod {
+  if (fieldOf(fieldOf(period.asked, 'drawn'), 'shape') === 'ring') return { ...period, words: 'ring partition' };
   const name = period.words.replace(/ \(.*\)$/, '');
   if (!name.endsWith(' fault')) return { ...period, words: name };
   // Without its parameters, a partition that has no sides would say nothing.

@@ -44,7 +44,7 @@ describe('ordeal maelstrom test', () => {
     const { id, verdict, reportPath } = await runTrial({ ...spec, recoveryMs: 300 }, { store });
     expect(describeTrialVerdict(loadTrialData(store, id))).toMatch(/^Lost element/);
     expect(verdict.figures?.stableLatency?.lost).toBeGreaterThan(0);
-    const [, diagram = ''] = /<section id="messages"(.*?)<\/ol>/s.exec(readFileSync(reportPath ?? '', 'utf8')) ?? [];
+    const [, diagram = ''] = / id="messages"(.*?)<\/ol>/s.exec(readFileSync(reportPath ?? '', 'utf8')) ?? [];
     const [, element] = /asks n\d: <b>\D+(\d+)/.exec(diagram) ?? [];
     expect(diagram).toMatch(new RegExp(`message=${element} .*never arrived \\(the link was cut\\)`));
     expect(diagram).toContain('logs: <code>learned');

@@ -52,6 +52,7 @@ test('operations without a node get the lanes of their clients', async () => {
 });
 
 test.each([
+  { shape: 'invariant', facts: { invariant: 'leader completeness', nodes: ['n3', 'n1'] }, mark: { lane: 'n3' } },
   { shape: 'crash', facts: { detail: { node: 'n2' } }, mark: { lane: 'n2', from: 5e9, to: 5e9 } },
   { shape: 'no-progress', facts: { healedAt: 5e9, waitedNs: 3e9 }, mark: { lane: 'system', from: 5e9, to: 8e9 } },
 ] as const)('a finding of the kind $shape is marked where and when it was seen', async ({ shape, facts, mark }) => {

@@ -83,7 +83,7 @@ describe('a stale response detected inside a node', () => {
       'Entry 42 of the log is client 1&#39;s write of 15 to k77; n1 committed it first, in term 5.',
       'With that entry applied, n2 would have answered 15.',
       'before client 3 received the answer',
-      'which answered the read, was cut off from the other four',
+      'cut off from n1, n3, n4 and n5',
       'The simulator saw this inside the nodes',
     ])
       expect(page.includes(part) || page.includes(part.replace('&#39;', "'")), part).toBe(true);

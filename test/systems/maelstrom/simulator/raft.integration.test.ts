@@ -70,7 +70,7 @@ describe.skipIf((await lacksPtrace()) || lacks('go'))('a Raft in Go', () => {
     const [{ sentence, report, trial: name }] = finds;
     expect(sentence).toMatch(/n\d voted twice in term \d+/);
     const [, diagram = ''] =
-      /<section id="messages"(.*?)<\/ol>/s.exec(readFileSync(path.resolve(folder, report), 'utf8')) ?? [];
+      / id="messages"(.*?)<\/ol>/s.exec(readFileSync(path.resolve(folder, report), 'utf8')) ?? [];
     expect(diagram.match(/class="is-decisive"/g)?.length).toBe(2);
     const again = await ordealInProcess(folder, 'repro', name);
     expect({ code: again.code, out: again.out }).toEqual({ code: 1, out: expect.stringContaining('event by event') });
