@@ -1,6 +1,7 @@
 /** Narrows a trial's log to some nodes, keys or kinds of entry, or to a text. */
 
 import type { IoEvent } from '../../history/io-events.ts';
+import { createValueFinder, isDistinctive } from '../trial/messages/io/encodings.ts';
 import { type EntryKind, LINES_AFTER_START, type TrialLogEntry } from './entries.ts';
 import { appendDecodedBase64, encodeAsBytes } from './io-text.ts';
 
@@ -45,6 +46,7 @@ export function* filterEntries(
   system: string | null,
 ): Generator<TrialLogEntry> {
   const mentionsKey = createWordMatcher(toWireKeys(keys ?? [], system));
+  const containsText = createTextMatcher(soughtText ?? '');
   const eventConcernsKey = createEventMatcher(keys ?? []);
   // A line that names another key (k7, when we want k3) is ordinary work, so it is not kept as a start-up line.
   const maskNumbers = (text: string): string => stripAnsiColours(text).replace(/\d+/g, '#');
@@ -64,7 +66,7 @@ export function* filterEntries(
     const isSystemWide = kind === 'fault' || kind === 'anomaly';
     if (nodes !== undefined && !isSystemWide && !nodes.some((wanted) => wanted === node || wanted === from)) continue;
     if (keys !== undefined && !concernsKey(entry)) continue;
-    if (soughtText !== undefined && !containsText(entry, soughtText)) continue;
+    if (!containsText(entry)) continue;
     if (kinds === undefined || kinds.includes(kind)) yield entry;
   }
 }
@@ -82,7 +84,12 @@ function createEventMatcher(keys: readonly string[]): (event: IoEvent) => boolea
   };
 }
 
-function containsText({ text, event }: TrialLogEntry, sought: string): boolean {
-  if (text.includes(sought)) return true;
-  return event !== undefined && 'bytes' in event && appendDecodedBase64(event.bytes).includes(encodeAsBytes(sought));
+/** Also finds a long number in its binary forms, as the report does. A short one would match everywhere. */
+function createTextMatcher(sought: string): (entry: TrialLogEntry) => boolean {
+  const findNumber = /^\d+$/.test(sought) && isDistinctive(sought) ? createValueFinder(Number(sought)) : () => [];
+  return ({ text, event }) => {
+    if (text.includes(sought)) return true;
+    if (event === undefined || !('bytes' in event)) return false;
+    return appendDecodedBase64(event.bytes).includes(encodeAsBytes(sought)) || findNumber(event.bytes).length > 0;
+  };
 }

@@ -155,6 +155,8 @@ describe('I/O events', () => {
     ['--events --on client', '1'],
     ['--events --key k3', '1,2,4,7'],
     ['--events --text 7310014', '1'],
+    // The bytes "k3" and 1b as a big-endian number.
+    [`--events --text ${0x6b331b}`, '2'],
     ['--events --from 0.000003 --to 0.000004', '3,4'],
   ])('are chosen by %s', async (flags, numbers) => {
     const { out } = await logs(withEvents, ...flags.split(' '));
