@@ -22,7 +22,7 @@ export interface NightlyNote {
 
 const LINE_CHARS_MAX = 300;
 /** Gaps decide what a pass is worth, but matter little beside a failure. */
-const GAPS_CHARS_MAX = { pass: 500, otherwise: 130 };
+const GAPS_CHARS_MAX = { pass: Infinity, otherwise: 130 };
 const NAMES_MAX = 3;
 const DETAILS_MAX = 200;
 
