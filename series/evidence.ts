@@ -41,6 +41,7 @@ const WAIVERS: { readonly [code in ReasonCode]?: { readonly free?: Waiver; reado
   'few-succeeded': { free: mostSucceeded, picked: anySucceeded },
   'fault-never-happened': { free: hadNoEffectOriginally, picked: hadNoEffectOriginally },
   'fault-without-effect': { free: hadNoEffectOriginally, picked: hadNoEffectOriginally },
+  'script-unanswered': { picked: anySucceeded },
   'no-operations': { picked: () => true },
   'kind-never-succeeded': { picked: succeededInAnotherPhase },
 };

@@ -101,7 +101,7 @@ export function createReproCommand(setExitCode: (exitCode: number) => void): Com
     )
     .option(
       '--tries <n>',
-      `number of runs (default: 1 in the simulator; on processes, from the known failure rate, or ${PROCESS_TRIES})`,
+      `runs of the recorded trial itself; nearby seeds may follow (default: 1 in the simulator; on processes, from the known failure rate, or ${PROCESS_TRIES})`,
       parseIntegerFlag,
     )
     .option(

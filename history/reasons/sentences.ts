@@ -188,6 +188,7 @@ export const SENTENCES = {
   'none-returned': ({ count }: NumberFields<'count'>) =>
     `none of the ${count} operations that succeeded returned a value: no answer could have been wrong`,
   'nothing-written': () => 'nothing was ever written, and nothing was found: no answer was put to the test',
+  'script-unanswered': () => 'no call of the script succeeded; note that its times are in nanoseconds',
   'never-refused': () =>
     'no acquire was ever refused, so the lock may exclude nobody: state how long a hold lasts, with holdMs in the system or --hold-time',
   'model-untested': ({ why }: StringFields<'name' | 'why'>) => why,

@@ -45,7 +45,7 @@ export const isImportedHistory = ({ world }: ReportedTrial): boolean => world ==
 
 /** A command that a reader can copy. */
 export interface SuggestedCommand {
-  readonly name: 'repro' | 'shrink' | 'check' | 'remedy';
+  readonly name: 'repro' | 'shrink' | 'edit' | 'check' | 'remedy';
   readonly command: string;
   /** The expected result, e.g. "exactly the same trial"; null if unknown. */
   readonly expect: string | null;

@@ -41,6 +41,12 @@ export function requireValidScript(spec: CompleteSpec, nodes: ScriptNodes): void
   for (const node of spec.schedule.flatMap(({ recorded }) => recorded?.nodes ?? []))
     if (!nodes.all.includes(node))
       throw new InputError(`the trial's schedule is not valid: ${describeUnknownName('node', node, nodes.all)}`);
+  for (const { kind, asked, recorded } of spec.schedule) {
+    const { target, order } = Object(asked);
+    // Such a cut ignores its recorded nodes.
+    if (kind.startsWith('power') && target === 'all' && recorded && recorded.nodes.length < order.length)
+      throw new InputError(`the trial's schedule is not valid: a power cut of only some nodes needs "target": "one"`);
+  }
   for (const call of script) {
     if (!nodes.withClients.includes(call.node))
       throw refuseCall(call, describeUnknownName('node', call.node, nodes.withClients));

@@ -45,8 +45,9 @@ export function classifyGaps(
   const allowed = new Set<string>(spec.byHand ? ['operations were typed one at a time'] : []);
   if (lacksHoldTime(spec)) allowed.add(EXCLUSION_UNCHECKED);
   if (spec.script !== undefined) allowed.add('only the calls of a script ran');
+  if (spec.script !== undefined && !coverage?.load?.ok) vacuous.push(because('script-unanswered'));
   for (const reason of untested) {
-    if (spec.script !== undefined && coverage?.load?.ok && LOW_LOAD_REASONS.includes(reason.code)) continue;
+    if (spec.script !== undefined && LOW_LOAD_REASONS.includes(reason.code)) continue;
     const isSequential = reason.code === 'few-overlapped';
     const ineffectiveFault = reason.code === 'fault-without-effect' ? String(reason.data.name) : '';
     const lacksDelete = reason.code === 'kind-never-succeeded' && reason.data.name === 'delete';

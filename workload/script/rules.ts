@@ -95,7 +95,9 @@ export class ScriptRules {
     );
     const examples = new Map(drawn.map((example) => [example.f, formatClientCall(example)]));
     const allowed = examples.get(f) ?? [...examples.values()].join(' or ');
-    return `in the workload "${this.#workload.name}", client ${client} can here only send a call like ${allowed}`;
+    const hint =
+      examples.has(f) && allowed.includes('k1') ? '; keys are k1, k2 and so on, and values count from 1' : '';
+    return `in the workload "${this.#workload.name}", client ${client} can here only send a call like ${allowed}${hint}`;
   }
 
   /** Changing the node closes the connection, at which a store may free its locks. */

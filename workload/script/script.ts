@@ -11,7 +11,7 @@ export const scriptCallSchema = z.strictObject({
   /** When it is sent, in nanoseconds on the schedule's clock; later if its client still awaits an answer. */
   at: z
     .number()
-    .int()
+    .int('expected a whole number of nanoseconds')
     .min(0)
     .max(86_000 * SECOND),
   /** The client that sends it, counted from 0. */

@@ -43,7 +43,7 @@ export function summarizeAnomaly(data: TrialData, anomaly: Anomaly): ShortVerdic
 function describeMissingWrite(context: SentenceContext, missing: MissingWrite, fault: FaultPeriod): string {
   const { data, anomaly } = context;
   const copy = findDroppedCopies(data, anomaly).find(({ stop }) => stop.index === fault.index && stop.kind === 'power');
-  const file = copy === undefined ? '' : `; the cut dropped it from ${truncateMiddle(copy.file, 60)}`;
+  const file = copy === undefined ? '' : `; the cut dropped the write from ${truncateMiddle(copy.file, 60)}`;
   return describeLossWithFault(missing, anomaly, nameWholeFault(data, fault)) + formatCoreLocations(context) + file;
 }
 

@@ -112,7 +112,7 @@ function* proposeFewerFaults({ spec, calls, faults, proof }: FailingRun): Iterab
 function proposeEndOfProof({ spec, calls, faults, proof }: FailingRun): CompleteSpec[] {
   const proofCalls = selectProofCalls(calls, proof);
   const lastChange = proofCalls.findLastIndex(({ mayHaveChanged }) => mayHaveChanged);
-  if (calls.length <= SMALL_PROOF || lastChange < 0 || proofCalls.length - lastChange > SMALL_PROOF) return [];
+  if (proofCalls.length <= SMALL_PROOF || lastChange < 0 || proofCalls.length - lastChange > SMALL_PROOF) return [];
   return [buildAimedScript(spec, useFewerClients(spec, proofCalls.slice(lastChange)), faults)];
 }
 

@@ -41,7 +41,7 @@ export function describeSightings(
     writes.length > 0 &&
       writes.every(isFailedOrLost) &&
       'Each disk write in which it was seen was unfinished, failed or lost bytes.',
-    isShort && `A value this short counts only ${limit}, and may still match by chance.`,
+    isShort && `So short a value was searched for only ${limit}, and may still match by chance.`,
   ];
   return sentences.filter(Boolean).join(' ');
 }

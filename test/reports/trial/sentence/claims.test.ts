@@ -118,7 +118,7 @@ it.each([
     io: { events, total: 2 },
   });
   expect({
-    short: summarizeVerdict(data).sentence.endsWith('the cut dropped it from wal.'),
+    short: summarizeVerdict(data).sentence.endsWith('the cut dropped the write from wal.'),
     crashPoint: describeTrialVerdict(data).match(/before it synced `(\w+)`/)?.[1],
     list: describePowerLoss(data).join().includes('held the value: wal on n1'),
   }).toEqual({ short: isNamed, crashPoint: isNamed ? 'wal' : undefined, list: isNamed });
