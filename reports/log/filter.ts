@@ -1,7 +1,6 @@
-/** Narrows a trial's log to some nodes, keys or kinds of entry, or to a text. */
+/** Narrows a trial's log to some nodes, keys or kinds of entry. */
 
 import type { IoEvent } from '../../history/io-events.ts';
-import { createValueFinder, isDistinctive } from '../trial/messages/io/encodings.ts';
 import { type EntryKind, LINES_AFTER_START, type TrialLogEntry } from './entries.ts';
 import { appendDecodedBase64, encodeAsBytes } from './io-text.ts';
 
@@ -9,7 +8,6 @@ export interface LogFilter {
   readonly nodes?: readonly string[] | undefined;
   readonly keys?: readonly string[] | undefined;
   readonly kinds?: readonly EntryKind[] | undefined;
-  readonly text?: string | undefined;
 }
 
 // biome-ignore lint/suspicious/noControlCharactersInRegex: a colour begins with one
@@ -42,11 +40,10 @@ export const toWireKeys = (keys: readonly string[], system: string | null): read
  */
 export function* filterEntries(
   entries: Iterable<TrialLogEntry>,
-  { nodes, keys, kinds, text: soughtText }: LogFilter,
+  { nodes, keys, kinds }: LogFilter,
   system: string | null,
 ): Generator<TrialLogEntry> {
   const mentionsKey = createWordMatcher(toWireKeys(keys ?? [], system));
-  const containsText = createTextMatcher(soughtText ?? '');
   const eventConcernsKey = createEventMatcher(keys ?? []);
   // A line that names another key (k7, when we want k3) is ordinary work, so it is not kept as a start-up line.
   const maskNumbers = (text: string): string => stripAnsiColours(text).replace(/\d+/g, '#');
@@ -66,7 +63,6 @@ export function* filterEntries(
     const isSystemWide = kind === 'fault' || kind === 'anomaly';
     if (nodes !== undefined && !isSystemWide && !nodes.some((wanted) => wanted === node || wanted === from)) continue;
     if (keys !== undefined && !concernsKey(entry)) continue;
-    if (!containsText(entry)) continue;
     if (kinds === undefined || kinds.includes(kind)) yield entry;
   }
 }
@@ -81,15 +77,5 @@ function createEventMatcher(keys: readonly string[]): (event: IoEvent) => boolea
     const carriesKey = mentionsKey(appendDecodedBase64(event.bytes));
     if (carriesKey && event.kind === 'write') filesAwaitingSync.add(`${event.node} ${event.file}`);
     return carriesKey;
-  };
-}
-
-/** Also finds a long number in its binary forms, as the report does. A short one would match everywhere. */
-function createTextMatcher(sought: string): (entry: TrialLogEntry) => boolean {
-  const findNumber = /^\d+$/.test(sought) && isDistinctive(sought) ? createValueFinder(Number(sought)) : () => [];
-  return ({ text, event }) => {
-    if (text.includes(sought)) return true;
-    if (event === undefined || !('bytes' in event)) return false;
-    return appendDecodedBase64(event.bytes).includes(encodeAsBytes(sought)) || findNumber(event.bytes).length > 0;
   };
 }

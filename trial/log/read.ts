@@ -24,6 +24,7 @@ import { describeOmissions, listByteForms } from '../../reports/log/io-text.ts';
 import { selectKeyStory } from '../../reports/log/key-story.ts';
 import { toReadableEntries } from '../../reports/log/repeats.ts';
 import { describeSilentNodes } from '../../reports/log/silent-nodes.ts';
+import { searchEntries } from '../../reports/log/text-search.ts';
 import { faultPeriodsOf } from '../../reports/trial/faults/periods.ts';
 import { anomalyTitleOf } from '../../reports/trial/sentence/anomaly-sentence.ts';
 import { describeUnknownName, InputError } from '../input-error.ts';
@@ -36,6 +37,8 @@ export interface LogQuery extends LogFilter {
   readonly showsStacks?: boolean | undefined;
   /** Shows structured lines by level and message, and folds repeats. */
   readonly isReadable?: boolean;
+  /** Keeps only the entries that contain this. */
+  readonly text?: string | undefined;
   /** With `keys`, leaves out most of the context. */
   readonly isKeyStory?: boolean;
   readonly asJson?: boolean | undefined;
@@ -95,7 +98,7 @@ export function readTrialLog(database: ResultsDatabase, trial: TrialRow, query: 
     query.showsStacks && io?.events.every(({ stack }) => stack === undefined) && NO_STACKS_HINT,
     !wantsIo && kinds.includes('message') && trial.provenance.simulated === 'servers' && NO_MESSAGES_HINT,
   ];
-  const matches = filterEntries(entries, { ...query, kinds }, trial.system);
+  const matches = searchEntries(filterEntries(entries, { ...query, kinds }, trial.system), query.text ?? '');
   const shown =
     query.isKeyStory && query.keys ? selectKeyStory(matches, toWireKeys(query.keys, trial.system)) : matches;
   return {
