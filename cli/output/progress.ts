@@ -52,6 +52,8 @@ export function createProgressListener(line: StatusLine, prefix = ''): (progress
   const start = { operations: 0, elapsedNs: 0 };
   let last = start;
   return ({ ok, fail, info, elapsedNs, faults, leader, phase }) => {
+    // The simulator's last report may come after the verdict has been printed.
+    if (phase === 'done') return;
     const operations = ok + fail + info;
     // The counts fall when a trial starts again.
     if (operations < last.operations) last = start;
