@@ -170,6 +170,7 @@ const SESSIONS: { readonly [name: string]: readonly (readonly [table: string, co
     ['shrink', 'shrink latest --threads 1'],
     ['repro --world', 'repro latest --world processes --tries 1'],
     ['show', 'show latest'],
+    ['logs', 'logs latest --kind anomaly'],
     ['hunt', 'hunt --bug follower-read --seeds 20 --threads 1 --no-shrink'],
     ['prune', 'prune --older-than 1d --dry-run'],
   ],
