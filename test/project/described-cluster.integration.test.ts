@@ -251,7 +251,10 @@ describe('the example of', () => {
     const root = projectWith({});
     await inProcessShellIn(root)('init --example zookeeper', 0);
     expect(
-      await shellIn(root)('run --system ./zookeeper.yaml --faults none --time 2s --rate 100 --op-timeout 5s', 0),
+      await shellIn(root)(
+        'run --system ./zookeeper.yaml --faults none --time 2s --rate 100 --op-timeout 5s --verbose',
+        0,
+      ),
     ).toContain('leader change');
   });
 });

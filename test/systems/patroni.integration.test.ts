@@ -17,7 +17,7 @@ it.skipIf(lacks('patroni', 'postgres', 'etcd', 'user-namespaces'))(
     const system = path.join(CHECKOUT, 'examples/patroni/patroni.yaml');
     const run = (setting: string, exitCode: number) =>
       ordeal(
-        `run --quiet --spec spec.json --set ${setting}`,
+        `run --quiet --verbose --spec spec.json --set ${setting}`,
         exitCode,
         '--store',
         scratchDirectory(),
