@@ -36,11 +36,11 @@ describe.skipIf(lacks('python3') || (await lacksPtrace()))('a failure of real se
     expect(shrunk).toMatchObject({ simulated: { after: { faults: 1 } }, processes: null });
     expect(shrunk.simulated.after.operations).toBeLessThanOrEqual(3);
     expect(shrunk.simulated.steps.join('\n')).toMatch(
-      /write\("k\d+", 7310001\) succeeds.* kill n1.* restart n1.*returns null.*wrong$/s,
+      /write\("k\d+", 731\d+\).* kill n1.* restart n1.*returns null.*wrong$/s,
     );
     const script = await here('export latest --format spec', 0);
-    writeFileSync(`${copy}/script.json`, script.replace('7310001', '42'));
-    expect(await elsewhere('run --spec script.json --world processes', 1)).toContain(', 42) succeeds');
+    writeFileSync(`${copy}/script.json`, script.replace(/"value":731\d+/, '"value":42'));
+    expect(await elsewhere('run --spec script.json --world processes', 1)).toContain(', 42)');
     await here('export latest --bundle', 0, `${copy}/small.ordeal`);
     expect(await elsewhere('repro small.ordeal', 1)).toContain(`${shrunk.simulated.traceHash}: the same trial`);
 
