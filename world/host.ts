@@ -88,6 +88,9 @@ export interface Host<P extends NodeProtocol = NodeProtocol> extends NodeHost {
    * Role, term, leader or membership changed: the world records it. Commit and applied indexes are polled by the world.
    */
   statusChanged(status: P['status']): void;
-  /** Stops a node that can't continue, for example because its log is corrupt. `reason` is shown to the user. */
+  /**
+   * Stops a node that can't continue, for example because its log is corrupt. `reason` is shown to the user. Frames and
+   * responses from before this call are still sent; later ones are not.
+   */
   halt(code: HaltCode, reason: string): void;
 }

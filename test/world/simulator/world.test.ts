@@ -4,7 +4,15 @@ import { FAULT_FREE_NETWORK, FAULT_FREE_PROCESS } from '../../../world/simulator
 import type { TraceEvent } from '../../../world/simulator/trace.ts';
 import { CLEAR_LINK, type Evidence, type LinkCounts } from '../../../world/world.ts';
 import { firstDifference } from './first-difference.ts';
-import { buildFaultFreeOptions, createStubWorld, MS, put, SECOND, type StubReplica } from './stub-replica.ts';
+import {
+  buildFaultFreeOptions,
+  createStubWorld,
+  type Gossip,
+  MS,
+  put,
+  SECOND,
+  type StubReplica,
+} from './stub-replica.ts';
 
 /** Runs an action of the world until it is done, and gives its evidence. */
 function done(
@@ -424,6 +432,18 @@ describe('simulated processes', () => {
     expect(seen.failures).toEqual(['n2 ended by itself: corrupt: record 7 is damaged']);
     expect(world.view('n1').state).toBe('exited');
     expect(world.view('n2').state).toBe('exited');
+  });
+
+  it('deliver a message that was sent before a halt, and none that was sent after it', () => {
+    const { world, replica } = createStubWorld(buildFaultFreeOptions(2, 9));
+    world.run(SECOND);
+    const { host } = replica('n1');
+    const gossip = (count: number): Gossip => ({ type: 'gossip', term: 1, count });
+    host.send('n2', gossip(-1));
+    host.halt('removed', 'no longer a member');
+    host.send('n2', gossip(-2));
+    world.run(2 * SECOND);
+    expect(replica('n2').received.filter(({ count }) => count < 0)).toMatchObject([{ count: -1 }]);
   });
 
   it('have clocks that jump and drift, and timers that follow their rate and fire when the clock is set', () => {

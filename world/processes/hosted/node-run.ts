@@ -19,8 +19,8 @@ import { NodeDisk } from './node-disk.ts';
 import { ProcessHost } from './node-host.ts';
 
 const STATUS_POLL_MS = 100;
-/** How long a halting node tries to report the reason. */
-const HALT_REPORT_TIMEOUT_MS = 500;
+/** How long a halting node tries to send its last messages and to report the reason. */
+const HALT_TIMEOUT_MS = 500;
 
 export const CRASH_EXIT_CODE = 19;
 export const HALT_EXIT_CODES: { readonly [code in HaltCode]: number } = {
@@ -76,8 +76,10 @@ export function runNode<P extends NodeProtocol>(
     halted: (code, reason) => {
       disk.stop();
       const end = (): void => process.exit(HALT_EXIT_CODES[code]);
-      sendToTrial({ type: 'halt', code, reason }, end);
-      setTimeout(end, HALT_REPORT_TIMEOUT_MS);
+      // The last messages matter: with them, a removed leader answers the operator and hands over to its successor.
+      const flushed = Promise.all([...peers.values(), ...clients.values()].map((output) => output.flush()));
+      sendToTrial({ type: 'halt', code, reason }, () => void flushed.then(end));
+      setTimeout(end, HALT_TIMEOUT_MS);
     },
   });
 

@@ -3,7 +3,7 @@ import os from 'node:os';
 import path from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { buildSync } from 'esbuild';
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import type { ClientRequest, ClientResponse } from '../../../../cluster/replica/client-protocol.ts';
 import type { RaftProtocol } from '../../../../cluster/replica/host.ts';
 import type { ReplicaRequestResult } from '../../../../cluster/replica-world.ts';
@@ -13,6 +13,7 @@ import { compiledPath } from '../../../../runtime/compiled.ts';
 import { type HostedProcesses, startHostedProcesses } from '../../../../world/processes/hosted/world.ts';
 import { processState } from '../../../../world/processes/supervisor/process-tree.ts';
 import { CLEAR_LINK, type Evidence } from '../../../../world/world.ts';
+import { scratchDirectory } from '../../../history/scratch.ts';
 import { until } from '../../../until.ts';
 import { FIVE, SETTINGS, startFive } from './cluster-of-five.ts';
 
@@ -36,16 +37,20 @@ function startOne(directory: string, nodeProgram?: string, failure: (reason: str
   );
 }
 
-/** The program of a node whose replica throws at its first request. */
-function crashingNode(directory: string): string {
+/** Builds the program of a node. `replica` is the source of an object, which may use `host` and the node's `id`. */
+function buildNodeProgram(directory: string, replica: string): string {
   const run = fileURLToPath(new URL('../../../../world/processes/hosted/node-run.ts', import.meta.url));
-  const outfile = path.join(directory, 'crashing.cjs');
+  const outfile = path.join(directory, 'node.cjs');
   const contents = `import { runNode } from ${JSON.stringify(run)};
-    runNode(JSON.parse(process.argv[2]), () => ({
-      onFrame() {}, onRequest() { throw new Error('never seen before'); }, status() { return {}; },
-    }));`;
+    runNode(JSON.parse(process.argv[2]), (host, { id }) => (${replica}));`;
   buildSync({ stdin: { contents, resolveDir: directory }, outfile, bundle: true, platform: 'node' });
   return outfile;
+}
+
+/** The program of a node whose replica throws at its first request. */
+function crashingNode(directory: string): string {
+  const replica = `{ onFrame() {}, onRequest() { throw new Error('never seen before'); }, status: () => ({}) }`;
+  return buildNodeProgram(directory, replica);
 }
 
 type Body = ClientRequest extends infer R ? (R extends { id: number } ? Omit<R, 'id'> : never) : never;
@@ -266,6 +271,37 @@ describe('a world of five processes', () => {
     await until(() => failures.length > 0, 'the kill to be reported');
     expect(failures[0]?.reason).toContain('node n1 exited unexpectedly (signal SIGKILL)');
     expect(world.view('n1').state).toBe('exited');
+  });
+});
+
+describe('a node that halts', () => {
+  // The ping and its answer show that the link is connected before n1 sends its last message.
+  const replica = `{
+    status: () => ({}),
+    onRequest: () => host.send('n2', { type: 'ping', term: 1 }),
+    onFrame(from, { type }) {
+      host.log('info', id + ' received ' + type);
+      if (type === 'ping') host.send(from, { type: 'pong', term: 1 });
+      if (type !== 'pong') return;
+      host.send(from, { type: 'farewell', term: 1 });
+      host.halt('removed', 'no longer a member');
+    },
+  }`;
+
+  it('first sends its last message', async () => {
+    const directory = scratchDirectory();
+    const nodes = ['n1', 'n2'];
+    const lines: string[] = [];
+    const world = await startHostedProcesses<RaftProtocol>(
+      { nodes, founders: nodes, settings: SETTINGS, seed: 1, directory, program: buildNodeProgram(directory, replica) },
+      { ...QUIET, logLine: ({ text }) => void lines.push(text) },
+    );
+    onTestFinished(() => world.stop());
+    await until(() => {
+      world.request('n1', { kind: 'status', id: 1 }, SECOND, () => {});
+      return world.view('n1').state === 'exited';
+    }, 'n1 to halt');
+    await until(() => lines.some((line) => line.includes('n2 received farewell')), 'the last message to arrive');
   });
 });
 

@@ -142,6 +142,13 @@ export class FrameWriter {
       this.#buffer = Buffer.allocUnsafeSlow(INITIAL_BUFFER_BYTES);
   }
 
+  /** Writes the collected frames now. Resolves when the kernel has taken all of them, or the socket has failed. */
+  async flush(): Promise<void> {
+    this.turnEnded();
+    // Writes complete in order, so an empty one waits for all earlier ones.
+    if (this.#socket.writable) await new Promise((done) => this.#socket.write('', done));
+  }
+
   #reserve(bytes: number): void {
     if (bytes <= this.#buffer.length) return;
     const larger = Buffer.allocUnsafeSlow(Math.max(bytes, this.#buffer.length * 2));

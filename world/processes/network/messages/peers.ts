@@ -36,6 +36,11 @@ export class Peer {
     } else if (this.#writer.backlogBytes < BACKLOG_BYTES_MAX) this.#writer.write(text);
   }
 
+  /** Resolves when the frames sent so far have left this process. Does not wait for a missing connection. */
+  async flush(): Promise<void> {
+    await this.#writer?.flush();
+  }
+
   #connect(): void {
     const socket = net.connect({ host: '127.0.0.1', port: this.#networkPort, noDelay: true });
     socket.on('connect', () => {
