@@ -59,7 +59,7 @@ export function saveVerdictAndFinish(
 /** Like `parseStoredSpec`, but also accepts a REPL session, which can be judged but not rerun. */
 export function parseSpecForJudging(trial: TrialRow & WithDefinitions): CompleteSpec {
   if (!isReplTrial(trial)) return parseStoredSpec(trial);
-  const { byHand: _, ...spec } = trial.spec as { readonly [field: string]: Json };
+  const { byHand: _, electionTimeoutMs: _timeout, ...spec } = trial.spec as { readonly [field: string]: Json };
   return { ...parseStoredSpec({ ...trial, spec }), byHand: true };
 }
 

@@ -13,6 +13,7 @@ import { COMMAND_NAMES } from '../../trial/repl/commands.ts';
 import { DataFolder } from '../../trial/repl/data-folder.ts';
 import { ReplDriver } from '../../trial/repl/driver.ts';
 import { buildReplSpec, buildSpecForFolder } from '../../trial/repl/spec.ts';
+import { parseDurationFlag } from '../../trial/spec/flag-values.ts';
 import type { CompleteSpec } from '../../trial/spec/schema.ts';
 import { loadTrialData } from '../../trial/trial-report.ts';
 import { DEFAULT_RESULTS_FOLDER, type OutputFlags } from '../flags/parsers.ts';
@@ -26,6 +27,7 @@ import { Terminal } from './terminal.ts';
 
 interface ClusterFlags extends OutputFlags, TestTarget {
   readonly data?: string;
+  readonly electionTimeout?: number;
 }
 
 /** 128 + SIGPIPE. */
@@ -59,6 +61,11 @@ export function createClusterCommand(setExitCode: (exitCode: number) => void): C
     operationTimeoutMs: 'how long an operation keeps trying (default: 5s)',
   });
   return command
+    .option(
+      '--election-timeout <duration>',
+      'slow elections down: a node campaigns after 1 to 2 times this long without a leader (default: 300ms)',
+      parseDurationFlag,
+    )
     .option('--store <dir>', 'the results folder, for trials and their reports', DEFAULT_RESULTS_FOLDER)
     .option('--quiet', 'print only answers, problems and the verdict')
     .addHelpText('after', PROMPT_HELP)
@@ -68,7 +75,7 @@ export function createClusterCommand(setExitCode: (exitCode: number) => void): C
 }
 
 async function runCluster(flags: ClusterFlags): Promise<number> {
-  const fields = readSpecFlags(flags);
+  const fields = { ...readSpecFlags(flags), electionTimeoutMs: flags.electionTimeout };
   // This comes first, so that a wrong flag creates no folder.
   const spec = buildReplSpec(fields);
   if (flags.data === undefined) return runRepl(spec, null, flags);

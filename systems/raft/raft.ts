@@ -101,11 +101,13 @@ export const raft: TrialSystem = {
   },
 };
 
-function buildReplicaSettings({ simulation, reads, maxClockDriftPpm, snapshotThresholdBytes, bugs }: RaftSettings) {
+function buildReplicaSettings(settings: RaftSettings) {
+  const { simulation, electionTimeoutMs, reads, maxClockDriftPpm, snapshotThresholdBytes, bugs } = settings;
   const { appendEntriesMax, inflightMax, snapshotChunkBytes, limits, ...timing } =
     simulation?.replica ?? DEFAULT_TUNING;
   return {
     ...timing,
+    ...(electionTimeoutMs !== undefined && { electionTicks: Math.ceil((electionTimeoutMs * MS) / timing.tickNs) }),
     reads,
     maxClockDriftPpm,
     snapshotThresholdBytes,

@@ -72,4 +72,7 @@ export const raftSettingsSchema = z.strictObject({
   simulation: simulationSchema.nullable().default(null),
 });
 
-export type RaftSettings = z.output<typeof raftSettingsSchema>;
+export type RaftSettings = z.output<typeof raftSettingsSchema> & {
+  /** The shortest election timeout. Only `ordeal cluster` sets it, so no parsed spec has it. */
+  readonly electionTimeoutMs?: number;
+};

@@ -21,8 +21,10 @@ export const COMMANDS = {
   heal: { usage: '', summary: 'end every fault' },
   add: { usage: '[NODE...]', summary: 'add members (default: one new node)' },
   remove: { usage: 'NODE...', summary: 'remove members' },
+  transfer: { usage: '[NODE]', summary: 'hand leadership over (default: to a follower)' },
+  snapshot: { usage: '[NODE...]', summary: 'compact logs (default: on all running members)' },
   status: { usage: '', summary: 'show the nodes and the active faults' },
-  log: { usage: '[NODE] [COUNT]', summary: "show the last entries of a node's Raft log" },
+  log: { usage: '[NODE...] [COUNT]', summary: 'show the end of Raft logs; "all" compares them' },
   wait: { usage: 'DURATION', summary: 'let time pass, such as 500ms or 2s' },
   help: { usage: '[COMMAND]', summary: 'list the commands' },
   quit: { usage: '', summary: 'heal, read the keys back, and judge (Ctrl-D)' },
@@ -41,6 +43,7 @@ const SYNONYMS: { readonly [name in CommandName]?: readonly string[] } = {
   delete: ['del', 'rm'],
   kill: ['stop', 'crash'],
   partition: ['isolate'],
+  snapshot: ['compact'],
   status: ['members', 'leader'],
   wait: ['sleep'],
 };
@@ -51,7 +54,9 @@ export type ReplCommand =
   | { readonly name: 'kill' | 'restart' | 'pause' | 'resume' | 'add' | 'remove'; readonly nodes: readonly string[] }
   | { readonly name: 'partition'; readonly groups: readonly (readonly string[])[] }
   | { readonly name: 'clock'; readonly nodes: readonly string[]; readonly setting: ClockSetting }
-  | { readonly name: 'log'; readonly node: string | undefined; readonly count: number }
+  | { readonly name: 'transfer'; readonly node: string }
+  | { readonly name: 'snapshot'; readonly nodes: readonly string[] }
+  | { readonly name: 'log'; readonly nodes: readonly string[]; readonly count: number }
   | { readonly name: 'wait'; readonly ms: number }
   | { readonly name: 'help'; readonly about: readonly CommandName[] }
   | { readonly name: 'heal' | 'status' | 'quit' };
@@ -116,6 +121,10 @@ function parseControlCommand(
     case 'resume':
     case 'add':
       return { name, nodes: words };
+    case 'transfer':
+      return words.length > 1 ? null : { name, node: words[0] ?? 'follower' };
+    case 'snapshot':
+      return { name, nodes: words.length === 0 ? ['all'] : words };
     case 'partition': {
       const groups = text.split('|').map(split);
       return groups.some((group) => group.length === 0) ? null : { name, groups };
@@ -126,7 +135,7 @@ function parseControlCommand(
     }
     case 'log': {
       const count = /^\d+$/.test(words.at(-1) ?? '') ? Number(words.pop()) : DEFAULT_LOG_ENTRIES;
-      return words.length > 1 || count === 0 ? null : { name, node: words[0], count };
+      return count === 0 ? null : { name, nodes: words, count };
     }
     case 'wait':
       return { name, ms: parseDurationMs(text) };

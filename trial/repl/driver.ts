@@ -100,6 +100,7 @@ export class ReplDriver {
     const { clock } = nodes.system.world;
     const result = this.#result;
     this.#checkFolder();
+    if (this.#spec.electionTimeoutMs !== undefined) terminal.note('waiting for the first election timeout');
     result.neverServed = !(await this.#awaitService(context));
     if (result.neverServed) return;
     const log = findNewestLog(nodes.home, nodes.system.world.nodes);

@@ -7,9 +7,9 @@ import type { NodeId } from '../../world/world.ts';
 import { describeUnknownName, InputError } from '../input-error.ts';
 import type { ReplClient } from './client.ts';
 import type { ReplCommand } from './commands.ts';
-import type { ReplFaults } from './faults.ts';
+import type { AdminOutcome, ReplFaults } from './faults.ts';
 import type { ReplNodes } from './nodes.ts';
-import { buildLogRows, buildStatusRows } from './tables.ts';
+import { buildLogComparisonRows, buildLogRows, buildStatusRows, LOG_COMPARISON_LEGEND } from './tables.ts';
 import type { ReplTerminal } from './terminal.ts';
 import { formatToken, NIL } from './tokens.ts';
 
@@ -20,7 +20,7 @@ export interface ReplContext {
   readonly terminal: ReplTerminal;
 }
 
-/** The wait before showing state. Followers learn of a commit with the next heartbeat, and report it later still. */
+/** The wait before reading state. Followers learn of a commit with the next heartbeat, and report it later still. */
 const STATUS_DELAY_MS = 200;
 
 /** Throws InputError if the command cannot be carried out. */
@@ -54,15 +54,18 @@ export async function executeCommand(command: ReplCommand, context: ReplContext)
       return changeMembers(await chooseNodesToAdd(command.nodes, nodes), [], context);
     case 'remove':
       return changeMembers([], await nodes.resolve(command.nodes), context);
+    case 'transfer':
+      return transferLeadership(command.node, context);
+    case 'snapshot':
+      await sleep(STATUS_DELAY_MS);
+      return takeSnapshots(await nodes.resolve(command.nodes), context);
     case 'status':
       await sleep(STATUS_DELAY_MS);
       terminal.table(buildStatusRows(nodes));
       return terminal.table(faults.describeLinkAndClockFaults().map((text) => [text]));
     case 'log':
       await sleep(STATUS_DELAY_MS);
-      return terminal.table(
-        buildLogRows(nodes, await nodes.resolveOne(command.node ?? nodes.chooseContactNode()), command.count),
-      );
+      return printLogs(await nodes.resolve(command.nodes), command.count, context);
     case 'wait':
       return terminal.wait(command.ms);
     case 'help':
@@ -113,4 +116,25 @@ async function changeMembers(added: NodeId[], removed: NodeId[], { faults, termi
   const { accepted, summary } = await faults.changeMembers(added, removed);
   if (accepted) terminal.note(summary);
   else terminal.problem(`${summary} timed out, and may still take effect: it needs a majority of both groups`);
+}
+
+async function transferLeadership(selector: string, { nodes, faults, terminal }: ReplContext): Promise<void> {
+  const leader = await nodes.awaitLeader();
+  printAdminOutcome(await faults.transferLeadership(leader, await nodes.resolveOne(selector)), terminal);
+}
+
+async function takeSnapshots(named: readonly NodeId[], { faults, terminal }: ReplContext): Promise<void> {
+  for (const outcome of await faults.takeSnapshots(named)) printAdminOutcome(outcome, terminal);
+}
+
+function printAdminOutcome({ accepted, summary, message }: AdminOutcome, terminal: ReplTerminal): void {
+  if (accepted) terminal.note(summary);
+  else terminal.problem(`${summary} was not confirmed: ${message}`);
+}
+
+function printLogs(named: readonly NodeId[], count: number, { nodes, terminal }: ReplContext): void {
+  if (named.length > 1) {
+    terminal.table(buildLogComparisonRows(nodes, named, count));
+    terminal.note(LOG_COMPARISON_LEGEND);
+  } else terminal.table(buildLogRows(nodes, named[0] ?? nodes.chooseContactNode(), count));
 }

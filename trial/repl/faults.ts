@@ -4,13 +4,15 @@
  */
 
 import type { FaultRecord } from '../../history/trial-records.ts';
-import type { AdminResult } from '../../nemesis/admin.ts';
+import { type AdminResult, askNode } from '../../nemesis/admin.ts';
 import type { ActiveFault, Fault, FaultEffect, NemesisContext } from '../../nemesis/fault.ts';
 import { clock } from '../../nemesis/faults/clock.ts';
+import { compact } from '../../nemesis/faults/compact.ts';
 import { kill } from '../../nemesis/faults/kill.ts';
 import { membership } from '../../nemesis/faults/membership.ts';
 import { blockLinks, partition } from '../../nemesis/faults/partition.ts';
 import { pause } from '../../nemesis/faults/pause.ts';
+import { transfer } from '../../nemesis/faults/transfer.ts';
 import { LinkTable } from '../../nemesis/links.ts';
 import { addEffect, buildFaultRecord } from '../../nemesis/records.ts';
 import { currentLeader, currentVoters } from '../../nemesis/targets/targets.ts';
@@ -22,7 +24,10 @@ import { allLinks, type ClockSetting, type DirectedLink, type NodeId, type NodeS
 import { InputError } from '../input-error.ts';
 import type { ReplNodes } from './nodes.ts';
 
-const CHANGE_TIMEOUT_NS = 10e9;
+const ADMIN_TIMEOUT_NS = 10e9;
+
+/** The answer to a membership change, a leadership transfer or a snapshot, with a description of the request. */
+export type AdminOutcome = AdminResult & { readonly summary: string };
 
 export class ReplFaults {
   readonly #nodes: ReplNodes;
@@ -117,7 +122,7 @@ export class ReplFaults {
   }
 
   /** A change that is not `accepted` in time may still complete. */
-  async changeMembers(added: readonly NodeId[], removed: readonly NodeId[]) {
+  async changeMembers(added: readonly NodeId[], removed: readonly NodeId[]): Promise<AdminOutcome> {
     this.#nodes.requireNotLost(added);
     const { voters: before = [], learners = [] } = this.#nodes.status(await this.#nodes.awaitLeader()) ?? {};
     for (const node of added) if (before.includes(node)) throw new InputError(`${node} is already a member`);
@@ -132,13 +137,44 @@ export class ReplFaults {
     await this.#nodes.start(added);
     const summary = `voters ${formatNodeSet(before)} → ${formatNodeSet(voters)}`;
     const targets = [...added, ...removed];
-    const change = new Promise<AdminResult>((done) => changeVoters(this.#context, voters, CHANGE_TIMEOUT_NS, done));
-    const heal: ActiveFault['heal'] = (done) =>
-      void change.then((answer) => done({ evidence: { ...answer }, tookEffect: answer.accepted }));
-    await this.#begin(membership, (done) => done({ targets, summary, evidence: { votersBefore: before }, heal }));
-    await this.#end(membership);
     this.#nodes.lastTargets = targets;
-    return { ...(await change), summary };
+    return this.#runAdminRequest(membership, { targets, summary, evidence: { votersBefore: before } }, (done) =>
+      changeVoters(this.#context, voters, ADMIN_TIMEOUT_NS, done),
+    );
+  }
+
+  transferLeadership(leader: NodeId, successor: NodeId): Promise<AdminOutcome> {
+    if (successor === leader) throw new InputError(`${leader} is already the leader`);
+    if (!this.#nodes.status(leader)?.voters.includes(successor)) throw new InputError(`${successor} is not a voter`);
+    this.#requireSomeInState([successor], 'running');
+    if (this.isCut(leader, successor)) throw new InputError(`${successor} is cut off from the leader, ${leader}`);
+    const summary = `leadership ${leader} → ${successor}`;
+    return this.#runAdminRequest(transfer, { targets: [leader, successor], summary, evidence: {} }, (done) =>
+      askNode(this.#context, leader, { order: 'transfer', to: successor }, ADMIN_TIMEOUT_NS, done),
+    );
+  }
+
+  /** Skips the nodes that are not running. */
+  takeSnapshots(named: readonly NodeId[]): Promise<AdminOutcome[]> {
+    const takeSnapshot = (node: NodeId): Promise<AdminOutcome> =>
+      this.#runAdminRequest(compact, { targets: [node], summary: `snapshot on ${node}`, evidence: {} }, (done) =>
+        askNode(this.#context, node, { order: 'compact' }, ADMIN_TIMEOUT_NS, done),
+      );
+    return Promise.all(this.#requireSomeInState(named, 'running').map(takeSnapshot));
+  }
+
+  /** Records a request as a fault that lasts until its answer, and that took effect if the request was accepted. */
+  async #runAdminRequest(
+    fault: Fault,
+    description: Pick<ActiveFault, 'targets' | 'summary' | 'evidence'>,
+    send: (done: (answer: AdminResult) => void) => void,
+  ): Promise<AdminOutcome> {
+    const answered = new Promise<AdminResult>(send);
+    const heal: ActiveFault['heal'] = (done) =>
+      void answered.then((answer) => done({ evidence: { ...answer }, tookEffect: answer.accepted }));
+    await this.#begin(fault, (done) => done({ ...description, heal }));
+    await this.#end(fault, description.targets);
+    return { ...(await answered), summary: description.summary };
   }
 
   #requireSomeInState(named: readonly NodeId[], ...states: NodeState[]): NodeId[] {

@@ -4,16 +4,19 @@ import type { TrialRow } from '../../history/store/stored-trial.ts';
 import { fieldOf } from '../../reports/json-field.ts';
 import { IS_WINDOWS } from '../../runtime/platform.ts';
 import { ordealCommand, quoteForUserShell } from '../../runtime/shell-quoting.ts';
-import { formatFlags, type SpecFields } from '../spec/fields.ts';
+import { formatFlags } from '../spec/fields.ts';
+import type { ReplSettings } from './spec.ts';
 
 export const isReplTrial = ({ spec }: Pick<TrialRow, 'spec'>): boolean => fieldOf(spec, 'byHand') === true;
 
 /** The shell command that types the same lines into a new cluster. Null if they were not kept. */
 export function formatReplayCommand({ spec, provenance: { typed } }: TrialRow): string | null {
   if (!Array.isArray(typed) || typed.length === 0) return null;
-  const { nodes, bugs } = spec as SpecFields;
+  const { nodes, bugs, electionTimeoutMs } = spec as ReplSettings;
+  const flags = formatFlags({ nodes, bugs });
+  if (electionTimeoutMs !== undefined) flags.push('--election-timeout', `${electionTimeoutMs / 1000}s`);
   const lines = typed.map((line) => quoteForUserShell(String(line))).join(' ');
   // PowerShell's echo prints each word on a line.
   const print = IS_WINDOWS ? 'echo' : "printf '%s\\n'";
-  return `${print} ${lines} | ${ordealCommand('cluster', ...formatFlags({ nodes, bugs }))}`;
+  return `${print} ${lines} | ${ordealCommand('cluster', ...flags)}`;
 }

@@ -25,7 +25,7 @@ export function buildLogRows(nodes: ReplNodes, node: NodeId, count: number): str
   const log = readLog(nodes.home, node);
   if (log.kind === 'empty') throw new InputError(`${node} has no log`);
   if (log.kind === 'unusable') throw new InputError(`the log of ${node} cannot be read: ${log.reason}`);
-  const committed = Math.max(log.hardState.commit, nodes.status(node)?.commitIndex ?? 0);
+  const committed = commitIndexOf(nodes, node, log);
   const rows = [
     ...(log.base.index > 0 ? [[log.base.index, log.base.term, 'yes', 'snapshot up to here']] : []),
     ...log.entries.map((entry) => [
@@ -36,6 +36,45 @@ export function buildLogRows(nodes: ReplNodes, node: NodeId, count: number): str
     ]),
   ];
   return [['index', 'term', 'committed', `entry on ${node}`], ...rows.slice(-count).map((row) => row.map(String))];
+}
+
+export const LOG_COMPARISON_LEGEND = 't1 = term 1; * = not committed, as far as that node knows';
+
+/** One node's log in a comparison. */
+interface LogColumn {
+  readonly heading: string;
+  /** The last index that the node's snapshot covers, or 0. */
+  readonly snapshotIndex: number;
+  readonly cellsByIndex: ReadonlyMap<number, string>;
+}
+
+/** Several logs side by side, with a row for each of the last `count` indexes. */
+export function buildLogComparisonRows(nodes: ReplNodes, compared: readonly NodeId[], count: number): string[][] {
+  const columns = compared.map((node) => buildLogColumn(nodes, node));
+  const indexes = [...new Set(columns.flatMap(({ cellsByIndex }) => [...cellsByIndex.keys()]))].sort((a, b) => a - b);
+  const cellAt = (index: number, { cellsByIndex, snapshotIndex }: LogColumn): string =>
+    cellsByIndex.get(index) ?? (index < snapshotIndex ? 'in snapshot' : '-');
+  return [
+    ['index', ...columns.map(({ heading }) => heading)],
+    ...indexes.slice(-count).map((index) => [String(index), ...columns.map((column) => cellAt(index, column))]),
+  ];
+}
+
+function buildLogColumn(nodes: ReplNodes, node: NodeId): LogColumn {
+  const log = readLog(nodes.home, node);
+  const cellsByIndex = new Map<number, string>();
+  if (log.kind !== 'recovered')
+    return { heading: `${node} (${log.kind === 'empty' ? 'no log' : 'unreadable'})`, snapshotIndex: 0, cellsByIndex };
+  const committed = commitIndexOf(nodes, node, log);
+  if (log.base.index > 0) cellsByIndex.set(log.base.index, `t${log.base.term} snapshot`);
+  for (const entry of log.entries)
+    cellsByIndex.set(entry.index, `t${entry.term}${entry.index > committed ? '*' : ''} ${describeEntry(entry)}`);
+  return { heading: node, snapshotIndex: log.base.index, cellsByIndex };
+}
+
+/** The commit index on disk may lag behind the one that the node has reported. */
+function commitIndexOf(nodes: ReplNodes, node: NodeId, log: RecoveredLog): number {
+  return Math.max(log.hardState.commit, nodes.status(node)?.commitIndex ?? 0);
 }
 
 function describeEntry(entry: RecoveredLog['entries'][number]): string {

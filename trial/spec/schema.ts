@@ -157,6 +157,8 @@ export type Spec = z.output<typeof specSchema> & {
   readonly definitions: Definitions;
   /** Its operations and faults were typed in `ordeal cluster`. No parsed spec has this, because it cannot run. */
   readonly byHand?: true;
+  /** The value of `ordeal cluster --election-timeout`. Only a spec with `byHand` has it. */
+  readonly electionTimeoutMs?: number;
 };
 
 export type CompleteSpec = Spec & { readonly schedule: NonNullable<Spec['schedule']> };

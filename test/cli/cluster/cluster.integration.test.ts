@@ -55,6 +55,30 @@ describe('ordeal cluster', () => {
     expect(err.match(/line \d+/g)).toEqual(['line 3', 'line 4']);
   });
 
+  it('with slow elections, shows an uncommitted entry that is overwritten, a transfer and a snapshot', async () => {
+    const folder = scratchDirectory();
+    // The first write ends when the isolated leader has stepped down and the client has retried at the next one.
+    const overwrite = ['partition leader', 'put a 1', 'log all', 'heal', 'get a via last', 'log last'];
+    const script = [...overwrite, 'transfer leader', 'transfer last', 'snapshot leader', 'log all'];
+    const { code, out, err } = await start(folder, '--nodes', '3', '--election-timeout', '1500ms').end(
+      script.join('\n'),
+    );
+    expect(code, err).toBe(0);
+    const [, diverged = '', healed, compacted] = out.split('index');
+    const uncommitted = /^ +(\d+) .*t\d\* put a 1/m.exec(diverged)?.[1];
+    expect(healed, out).toMatch(new RegExp(`^ +${uncommitted} +\\d +yes +new leader`, 'm'));
+    expect(compacted).toMatch(/in snapshot.*t\d snapshot/s);
+    expect(Number(/\[(\S+) s\] n\d is elected/.exec(err)?.[1])).toBeGreaterThanOrEqual(1.5);
+    expect(err).toMatch(/is already the leader.*leadership n\d → (n\d)\n.*snapshot on \1\n/s);
+    const report = readFileSync(join(folder, /report {2}(.*)/.exec(err)?.[1] ?? ''), 'utf8');
+    expect(report).toContain('--election-timeout 1.5s');
+  });
+
+  it.each(['10ms', '2m'])('refuses an election timeout of %s', async (timeout) => {
+    const refused = await ordealInProcess(scratchDirectory(), 'cluster', '--election-timeout', timeout);
+    expect(refused).toMatchObject({ code: 64, err: expect.stringContaining('from 300ms to 1m') });
+  });
+
   it('finds the stale read of a planted bug, in a record that can be judged again but not run again', async () => {
     const folder = scratchDirectory();
     const script = 'put a 1\npartition follower\nput a 2\nget a via last\n';

@@ -21,7 +21,10 @@ describe('a typed line', () => {
     ['partition n1,n2|n3', { groups: [['n1', 'n2'], ['n3']] }],
     ['clock n1 -1.5s', { setting: { offsetNs: -1.5e9, ratePpm: 0 } }],
     ['clock leader 0.5x', { setting: { offsetNs: 0, ratePpm: -500_000 } }],
-    ['log 3', { node: undefined, count: 3 }],
+    ['log 3', { nodes: [], count: 3 }],
+    ['log n1 leader 3', { nodes: ['n1', 'leader'], count: 3 }],
+    ['snapshot', { nodes: ['all'] }],
+    ['transfer', { node: 'follower' }],
   ])('is understood: %s', (line, command) => expect(parseCommand(line)).toMatchObject(command));
 
   it.each([
@@ -34,6 +37,7 @@ describe('a typed line', () => {
     ['put a (nil)', 'use "delete"'],
     ['partition n1 |', 'usage: partition'],
     ['clock n1 0x', 'from 0.1x'],
+    ['transfer n1 n2', 'usage: transfer'],
     ['wait 2', 'such as 2s'],
   ])('is refused with advice: %s', (line, advice) => expect(() => parseCommand(line)).toThrow(advice));
 
