@@ -69,5 +69,7 @@ export interface FailureSignature {
 /** Whether a trial shows a symptom of the failure. The check alone is too coarse: another bug may fail it too. */
 export function isSameFailure(trial: FailureSignature, { oracle, symptoms }: FailureSignature): boolean {
   if (trial.oracle === null) return false;
-  return symptoms?.some((symptom) => trial.symptoms?.includes(symptom)) ?? isSameOracle(trial.oracle, oracle);
+  // A sanitizer's report beside the first finding is a bug of its own, which may show in every trial.
+  const own = symptoms?.filter((symptom, index) => index === 0 || !symptom.endsWith(': sanitizer-report'));
+  return own?.some((symptom) => trial.symptoms?.includes(symptom)) ?? isSameOracle(trial.oracle, oracle);
 }

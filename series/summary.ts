@@ -25,6 +25,7 @@ import { markBypassedFaults } from '../trial/verdict/gaps.ts';
 import { isMissedDeadline } from '../trial/verdict/missed-deadline.ts';
 import { type Oracle, oracleOf } from '../trial/verdict/oracle.ts';
 import { findUnsyncedCuts } from '../trial/verdict/power-cuts.ts';
+import { isSanitizerReport } from '../trial/verdict/sanitizer-reports.ts';
 import { traitsOf, type WorldKind } from '../world/traits.ts';
 import { listSymptoms } from './equivalent-anomalies.ts';
 import { buildRunData, type RunRecord } from './run-data.ts';
@@ -218,7 +219,8 @@ function findCoverageGaps({ nodes }: CompleteSpec, { outcome, coverage, model }:
 }
 
 function classifyDoubt(verdict: Verdict): TrialSummary['doubt'] {
-  const { anomalies } = verdict;
+  // Load never causes a sanitizer's report, but a report does not confirm what else went wrong.
+  const anomalies = verdict.anomalies.filter((anomaly) => !isSanitizerReport(anomaly));
   if (anomalies.length === 0) return hasReason(verdict, 'messages-stalled') ? 'late' : undefined;
   if (!anomalies.every((anomaly) => anomaly.shape === 'crash' || isMissedDeadline(anomaly))) return undefined;
   const crash = anomalies.find(({ shape }) => shape === 'crash');

@@ -164,6 +164,18 @@ export interface SimulatedRun {
   io?(): IoRecord | undefined;
 }
 
+/** One answer of a Raft server's `status`. The node had this state at some time in the `durationNs` before `at`. */
+export interface TermPoll {
+  readonly node: NodeId;
+  /** Its replication group, which has terms of its own. */
+  readonly group: string;
+  /** In lower case. */
+  readonly role: string;
+  readonly term: number;
+  readonly at: number;
+  readonly durationNs: number;
+}
+
 export interface SystemObserver extends WorldObserver {
   /** The index of a client's operation in flight, or null. */
   operationOf?(client: number): number | null;
@@ -171,6 +183,8 @@ export interface SystemObserver extends WorldObserver {
   invariantBroken(violation: InvariantViolation, client: number | null): void;
   /** Reports a violation of one of Raft's rules by a system that does not claim to be a Raft. It changes no outcome. */
   clue?(violation: InvariantViolation): void;
+  /** Once a former leader shows a lower term, gets its last poll as leader, and then every further poll. */
+  termPolled?(poll: TermPoll): void;
 }
 
 /** Recording and checking options for a simulated world. They do not affect the execution. */

@@ -30,6 +30,7 @@ import { nodesOf, parseSpec } from './spec/spec.ts';
 import { trialTraits } from './spec/traits.ts';
 import { startSystem } from './start-system.ts';
 import { TrialRun } from './trial-run.ts';
+import { isSanitizerReport } from './verdict/sanitizer-reports.ts';
 
 export type { SimulatedTrial, SimulateOptions };
 
@@ -54,10 +55,20 @@ async function simulateWithPreflight(spec: CompleteSpec, options: SimulateOption
   const trial = await judgeRun(unjudged, options);
   // A shrunk trial asks only whether its own operations still fail.
   const isShrunk = hasPickedOperations(spec) || spec.idle;
-  if (preflight?.failed === undefined || isShrunk || trial.verdict.outcome === 'violation') return trial;
+  if (preflight?.failed === undefined || isShrunk || outranksPreflight(trial, preflight.failed)) return trial;
   const { traceHash, events, marks, loadedFiles } = trial;
   return { ...preflight.failed, traceHash, events, marks, loadedFiles, onlyPreflightFailed: true };
 }
+
+/** Sanitizers' reports may be in every run, so they must not displace another finding. */
+function outranksPreflight(trial: SimulatedTrial, preflight: SimulatedTrial): boolean {
+  const { outcome } = trial.verdict;
+  if (hasOnlySanitizerReports(preflight)) return outcome === 'violation' || outcome === 'broken';
+  return outcome === 'violation' && !hasOnlySanitizerReports(trial);
+}
+
+const hasOnlySanitizerReports = ({ verdict: { anomalies } }: SimulatedTrial): boolean =>
+  anomalies.length > 0 && anomalies.every(isSanitizerReport);
 
 type UnjudgedRun = Awaited<ReturnType<typeof simulateOnce>>;
 

@@ -13,6 +13,7 @@ import { fieldOf } from '../reports/json-field.ts';
 import type { SystemObserver, SystemRun } from '../systems/running-system.ts';
 import { guardWorkload } from '../workload/guard.ts';
 import type { KnownWorkload } from '../workload/registry.ts';
+import type { SanitizerDetail } from '../world/lifecycle/sanitizers/reader.ts';
 import { canJudgeLive, LiveJudge } from './live/live-judge.ts';
 import type { DriverRecorder } from './phases/clients.ts';
 import { type DriveResult, Driver, type TrialProgress } from './phases/driver.ts';
@@ -27,6 +28,8 @@ import { conclude, type TrialFailure, toInvariantAnomaly } from './verdict/concl
 import { CoverageCounter } from './verdict/coverage.ts';
 import { buildUnfinishedJudgeOptions } from './verdict/judging.ts';
 import { judgeLastProbes } from './verdict/last-probes.ts';
+import { toSanitizerAnomaly } from './verdict/sanitizer-reports.ts';
+import { TermRegressionCheck } from './verdict/term-regression.ts';
 
 export interface DriveOptions {
   readonly onProgress?: (progress: TrialProgress) => void;
@@ -53,6 +56,9 @@ export class TrialRun {
   readonly #fallbackAnomalies: Anomaly[] = [];
   /** Breaches of Raft's rules that were seen in the nodes' messages. They do not change the outcome. */
   readonly #clues: RaftClue[] = [];
+  /** By serial number. A later version of a report replaces the earlier one. */
+  readonly #sanitizerReports = new Map<number, Anomaly>();
+  readonly #terms = new TermRegressionCheck();
   readonly #coverage = new CoverageCounter();
   #liveJudge: LiveJudge | null = null;
   /** Limits of the simulator that the servers ran into, such as an unreachable host. */
@@ -70,11 +76,18 @@ export class TrialRun {
     this.observer = {
       nodeEvent: (event) => {
         this.#coverage.onNodeEvent(event);
+        this.#terms.onNodeEvent(event);
         recorder.nodeEvent(event);
       },
       logLine: (line) => recorder.logLine(line),
       message: (record) => recorder.message(record),
+      termPolled: (poll) => this.#terms.onPoll(poll),
       failure: (reason, detail) => {
+        if (reason.code === 'sanitizer-report') {
+          const { serial, at } = detail as SanitizerDetail;
+          this.#sanitizerReports.set(serial, toSanitizerAnomaly(reason, at));
+          return;
+        }
         this.failures.push({ at: this.#now(), reason, detail });
         this.#onProblem();
       },
@@ -197,7 +210,8 @@ export class TrialRun {
       judged,
       faults: [...faults.values()],
       failures,
-      anomalies,
+      anomalies: [...anomalies, ...this.#sanitizerReports.values()],
+      termRegression: this.#terms.findViolation([...faults.values()], Object.keys(systemOf(spec).ownFaults ?? {})),
       clues: this.#clues,
     };
     const coverage =
@@ -214,11 +228,13 @@ export class TrialRun {
       invoke: (invocation) => {
         const index = recorder.invoke(invocation);
         this.#liveJudge?.invoked(index, invocation);
+        this.#terms.onInvoked(index);
         return index;
       },
       complete: (index, completion) => {
         recorder.complete(index, completion);
         this.#liveJudge?.completed(index, completion);
+        this.#terms.onCompleted(index, completion);
       },
       fault: (record: FaultRecord) => {
         faults.set(record.index, record);

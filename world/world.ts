@@ -311,7 +311,7 @@ export interface WorldObserver {
   message(record: MessageRecord): void;
   /**
    * Reports a failure. An unrequested node exit sets `detail.node` and is a violation. A failure in Ordeal itself is
-   * `broken`.
+   * `broken`. A sanitizer's report is a violation that does not end the trial (lifecycle/sanitizers/reader.ts).
    */
   failure(reason: Reason, detail: Json): void;
 }

@@ -49,6 +49,14 @@ export const SENTENCES = {
   'messages-stalled': ({ share }: StringFields<'share'>) =>
     `this machine could not carry the nodes' messages in time (they stood still for ${share} of the trial): lower the rate or the number of nodes, or send fewer messages`,
   'node-broke-protocol': ({ node, how }: StringFields<'node' | 'how'>) => `node ${node} ${how}`,
+  'sanitizer-report': ({
+    node,
+    tool,
+    name,
+    message,
+  }: StringFields<'node' | 'tool' | 'kind' | 'place' | 'name' | 'message'>) =>
+    `${name}, reported by ${tool} on ${node}${message && `: ${message}`}`,
+  'also-broken': ({ why }: StringFields<'why'>) => `the trial was also broken: ${why}`,
   'link-bypassed': ({ node, to, how }: StringFields<'node' | 'to' | 'how'>) =>
     `${node} stayed connected to ${to} while their link was cut: it reached it ${how}, bypassing Ordeal's network. ` +
     'If nodes exchange addresses, each must advertise its shared address.',

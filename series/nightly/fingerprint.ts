@@ -1,9 +1,9 @@
 /**
  * Decides whether two failures are the same. A fingerprint hashes only properties that stay the same when a bug recurs.
  * These are the outcome, the system, the kind of violation, and one detail. The detail is the invariant's name, the
- * anomaly's shape, or the reason's code and cause. Seeds, keys, times, faults and the size of the core are left out,
- * because they differ between occurrences of the same bug. The title is for readers only, so a failure keeps its id
- * when its title changes.
+ * anomaly's shape, the name of a sanitizer's report, or the reason's code and cause. Seeds, keys, times, faults and the
+ * size of the core are left out, because they differ between occurrences of the same bug. The title is for readers
+ * only, so a failure keeps its id when its title changes.
  */
 
 import { kindOf } from '../../checker/explain/kinds.ts';
@@ -117,6 +117,10 @@ export function fingerprintOfAnomaly(anomaly: Anomaly, context: FingerprintConte
         ...buildFingerprint('violation', context, [violation, ...stablePartsOf(reason)], appendMessage(title, reason)),
         code: reason.code,
       };
+    }
+    case 'sanitizer-report': {
+      const name = String(facts.name);
+      return { ...buildFingerprint('violation', context, [violation, shape, name], `${title}: ${name}`), code: shape };
     }
     case 'no-order':
       return buildFingerprint(

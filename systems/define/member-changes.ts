@@ -36,6 +36,8 @@ interface JoinProgress {
 }
 
 export class MemberChanges {
+  /** The nodes that were ever asked to leave or join. The user's functions may have given them new data. */
+  readonly changedNodes = new Set<NodeId>();
   readonly #system: AnySystem;
   readonly #access: ClusterAccess;
   /** The nodes whose removal was asked for. No other node is ever emptied, whatever a status says. */
@@ -101,6 +103,7 @@ export class MemberChanges {
       if (!isWanted()) return;
       const progress = this.#pendingJoins.get(id) ?? { problem: 'adding it took too long' };
       this.#pendingJoins.set(id, progress);
+      this.changedNodes.add(id);
       try {
         await this.#add(leader, node(id), members, progress);
         members = await this.#awaitMembership(leader, id);
@@ -116,6 +119,7 @@ export class MemberChanges {
     for (const id of leaving) {
       if (!isWanted()) return;
       this.#removedNodes.add(id);
+      this.changedNodes.add(id);
       world.allowExit?.(id, true);
       await this.#system.admin?.remove?.(leader, node(id));
     }

@@ -136,7 +136,8 @@ export interface System<O extends OptionDefaults = OptionDefaults> {
    */
   status?(node: Node<O>): NodeReport | Promise<NodeReport>;
   /**
-   * True if `status` gives a Raft role and term, both from one instant. Two leaders of one term are then a violation.
+   * True if `status` gives a Raft role and term, both from one instant. Two leaders of one term are then a violation,
+   * and so is a former leader that serves in a lower term.
    */
   readonly raft?: boolean;
   /**

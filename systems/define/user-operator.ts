@@ -9,12 +9,14 @@ import { STATUS_POLL_INTERVAL_MS } from '../../history/trial-records.ts';
 import { describeUserValue, isResponse, messageOf } from '../../runtime/user-code/user-results.ts';
 import type { AdminAbility, AdminOrder, NodeStatus, Operator } from '../../world/operator.ts';
 import { type NodeId, requireNode, type WorldObserver } from '../../world/world.ts';
+import type { SystemObserver } from '../running-system.ts';
 import { readResponseBody } from './client/call-outcome.ts';
 import { isUserCodeBug, NoStatusError } from './client/client-mistakes.ts';
 import { MemberChanges } from './member-changes.ts';
 import { findRoleFunction } from './roles.ts';
 import type { NodeControl, RejoiningNodes } from './started-nodes.ts';
 import type { AnySystem, Node, NodeReport } from './system.ts';
+import { createTermPollFilter } from './term-polls.ts';
 
 /** A node that does not answer within this time is asked again. */
 const STATUS_TIMEOUT_MS = 2000;
@@ -46,6 +48,7 @@ export class UserOperator implements Operator {
   /** The groups in which some node has led. */
   readonly #groupsWithLeader = new Set<string>();
   readonly #observer: WorldObserver;
+  readonly #onTermPolled: ReturnType<typeof createTermPollFilter>;
   readonly #members: MemberChanges;
   /** What was wrong with the latest status, as long as none has had a role. Null once one has. */
   #statusProblem: string | null | undefined;
@@ -55,12 +58,13 @@ export class UserOperator implements Operator {
     system: AnySystem,
     world: NodeControl,
     nodes: readonly Node[],
-    observer: WorldObserver,
+    observer: WorldObserver & Pick<SystemObserver, 'termPolled'>,
     abilities = listAdminAbilities(system),
     joins: RejoiningNodes = new Map(),
   ) {
     this.abilities = abilities;
     this.#observer = observer;
+    this.#onTermPolled = createTermPollFilter(world.clock, (poll) => observer.termPolled?.(poll));
     this.#system = system;
     this.#world = world;
     this.#nodes = new Map(nodes.map((node) => [node.id, node]));
@@ -77,8 +81,9 @@ export class UserOperator implements Operator {
         const { state } = world.view(node.id);
         if (state !== 'running' && state !== 'paused') this.#statuses.delete(node.id);
         if (state !== 'running' || Date.now() - (pendingSinceMs.get(node.id) ?? 0) < STATUS_TIMEOUT_MS) continue;
-        pendingSinceMs.set(node.id, Date.now());
-        void this.#pollStatus(node).finally(() => {
+        const askedAtMs = Date.now();
+        pendingSinceMs.set(node.id, askedAtMs);
+        void this.#pollStatus(node, askedAtMs).finally(() => {
           pendingSinceMs.delete(node.id);
           this.onChange();
         });
@@ -137,7 +142,7 @@ export class UserOperator implements Operator {
     );
   }
 
-  async #pollStatus(node: Node): Promise<void> {
+  async #pollStatus(node: Node, askedAtMs: number): Promise<void> {
     try {
       const report = await this.#fetchReport(node);
       if (typeof report?.role === 'string') this.#statusProblem = null;
@@ -171,6 +176,8 @@ export class UserOperator implements Operator {
         };
         this.#observer.nodeEvent({ at: this.#world.clock.now(), node: node.id, kind: 'status', ...eventFields });
       }
+      if (this.#system.raft && Number.isSafeInteger(term) && !this.#members.changedNodes.has(node.id))
+        this.#onTermPolled({ node: node.id, group, role: role.toLowerCase(), term, askedAtMs });
       this.#statuses.set(node.id, { role, term, voters: members, firstIndex: 0, lastIndex: 0, commitIndex: 0 });
     } catch (error) {
       if (error instanceof NoStatusError && this.#statusProblem !== null) this.#statusProblem = error.message;

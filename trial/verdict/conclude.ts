@@ -36,6 +36,7 @@ import { classifyGaps, markBypassedFaults } from './gaps.ts';
 import { isMissedDeadline } from './missed-deadline.ts';
 import { assessRecovery } from './phase-findings.ts';
 import { markIneffectiveCuts } from './power-cuts.ts';
+import { addSanitizerReports, isSanitizerReport } from './sanitizer-reports.ts';
 
 /** A problem that ended or invalidated the trial, reported by its world. */
 export interface TrialFailure {
@@ -53,8 +54,10 @@ export interface TrialEvidence {
   readonly judged: Verdict;
   readonly faults: readonly FaultRecord[];
   readonly failures: readonly TrialFailure[];
-  /** Violated invariants and other findings from the replicas' internal state. */
+  /** Violated invariants, sanitizers' reports and other findings from the replicas' internal state. */
   readonly anomalies: readonly Anomaly[];
+  /** Listed after what clients saw, which gives a failure its id. */
+  readonly termRegression?: InvariantViolation | undefined;
   /** Breaches of Raft's rules that were seen in the nodes' messages. They are no violation by themselves. */
   readonly clues?: readonly RaftClue[];
   /** Null if only the stored record is available, so the trial's progress is unknown. */
@@ -143,6 +146,11 @@ const PRECEDENCE: readonly Rule[] = [
 ];
 
 export function conclude(evidence: TrialEvidence): Verdict {
+  const anomalies = evidence.anomalies.filter((anomaly) => !isSanitizerReport(anomaly));
+  return addSanitizerReports(applyPrecedence({ ...evidence, anomalies }), evidence.anomalies.filter(isSanitizerReport));
+}
+
+function applyPrecedence(evidence: TrialEvidence): Verdict {
   const assessment = assessEvidence(evidence);
   for (const { outcome, applies } of PRECEDENCE) {
     const ruleReasons = applies(assessment);
@@ -171,6 +179,7 @@ function assessEvidence(evidence: TrialEvidence): Assessment {
     ...failures.filter((failure) => hasDetail(failure, 'node')).map(toCrashAnomaly),
     ...(anomaly === undefined ? [] : [anomaly]),
     ...(hasEnded && availability !== undefined ? checkAvailability(operations, drive, availability) : []),
+    ...(evidence.termRegression === undefined ? [] : [toInvariantAnomaly(evidence.termRegression)]),
   ];
   const untested = judged.outcome === 'pass' ? findUntested(evidence) : [];
   const { vacuous, allowed } = classifyGaps(untested, spec, drive, coverage, evidence.faults);

@@ -6,7 +6,7 @@ import { VIOLATION_KINDS } from '../../checker/verdict-schema.ts';
 
 export const oracleSchema = z.strictObject({
   violation: z.enum(VIOLATION_KINDS),
-  /** The name of the invariant or liveness property. Null for the other kinds, which have only one check each. */
+  /** The name of the invariant, liveness property or sanitizer's report. Null for kinds with only one check. */
   invariant: z.string().nullable(),
 });
 
@@ -19,6 +19,7 @@ export function oracleOf(verdict: Verdict): Oracle | null {
 }
 
 export function oracleOfAnomaly({ violation, shape, facts }: Anomaly): Oracle {
+  if (shape === 'sanitizer-report') return { violation, invariant: String(facts.name) };
   const hasInvariantName = violation === 'invariant' || (violation === 'liveness' && shape !== 'no-progress');
   return { violation, invariant: hasInvariantName ? String(facts.invariant) : null };
 }

@@ -79,6 +79,12 @@ export const SYSTEM_KINDS = {
     roles: [],
     sentence: describeFromSummary,
   }),
+  'sanitizer-report': defineKind({
+    title: 'Sanitizer report',
+    meaning: 'A sanitizer or race detector in a node found a bug, whether or not clients saw its effect.',
+    roles: [],
+    sentence: describeFromSummary,
+  }),
   crash: defineKind({
     title: 'Crash',
     meaning: 'A node exited unexpectedly.',

@@ -188,6 +188,8 @@ function describeFurtherEvidence(data: TrialData, first: Anomaly): string[] {
   if (data.faults.some((fault) => strikeTimeOf(fault) !== null))
     clues.unshift(...describeAnomalyCrashPoint(data, first, missingWriteOf(data, first)?.write));
   clues.push(...describeRelatedExceptions(data, first));
+  for (const { code, text } of reasonsOf(data.verdict))
+    if (code === 'also-broken') clues.push(capitalize(joinReasons([text], '')));
   if (data.verdict.worlds !== undefined) clues.push(data.verdict.worlds.text);
   return write === undefined ? clues : [describeLossCount({ write, count: lost.length, isExact: false }), ...clues];
 }

@@ -4,6 +4,7 @@ import { type Examination, findEveryAnomaly, hasUnjudgedPart } from '../../../ch
 import type { Anomaly, Verdict } from '../../../checker/verdict.ts';
 import type { Operation } from '../../../history/operation.ts';
 import { isRead } from '../../../history/operation-names.ts';
+import { hasReason } from '../../../history/reasons/reason.ts';
 import type { Fingerprint } from '../../../history/store/nightly-run.ts';
 import { resolveModelOption } from '../../../trial/imported/import-options.ts';
 import type { WithDefinitions } from '../../../trial/spec/definitions.ts';
@@ -64,6 +65,6 @@ function examineHistory({ definitions }: Tested, verdict: Verdict, operations: r
   const { anomalies, model, judging = { model } } = verdict;
   // After a crash, for example, the checker may have found nothing, and then it has not stopped early.
   if (anomalies.every(({ violation }) => violation !== 'linearizability'))
-    return { anomalies: [], isComplete: !hasUnjudgedPart(verdict) };
+    return { anomalies: [], isComplete: !hasUnjudgedPart(verdict) && !hasReason(verdict, 'also-broken') };
   return findEveryAnomaly(operations, resolveModelOption({ ...judging, definitions }), EXAMINE_MS);
 }

@@ -107,7 +107,8 @@ export class KnownFailures {
     const mayGainSymptoms = !isExpected && (failure === replayed || failure.state !== 'open');
     // If a failure owned this symptom, expecting it would excuse answers that nobody examined.
     const unexaminedId = fingerprintOfUnexamined({ system }).id;
-    if (mayGainSymptoms) for (const { id } of symptoms) if (id !== unexaminedId) failure.symptoms.add(id);
+    const gained = symptoms.filter((symptom) => symptom.id !== unexaminedId && !standsAlone(symptom));
+    if (mayGainSymptoms && !standsAlone(failure.fingerprint)) for (const { id } of gained) failure.symptoms.add(id);
     return {
       ...result,
       ...replaceFinding(primary),
@@ -117,7 +118,10 @@ export class KnownFailures {
     };
   }
 
-  /** A crash beside a known wrong answer is more likely a new bug than a new symptom. Only crashes have a code. */
+  /**
+   * A crash beside a known wrong answer is more likely a new bug than a new symptom. Only crashes and sanitizers'
+   * reports have a code.
+   */
   #findNewCrash(symptoms: readonly Fingerprint[], system: string): Fingerprint | undefined {
     if (symptoms.every(({ code }) => code !== undefined)) return undefined;
     return symptoms.find((symptom) => symptom.code !== undefined && this.#findOwner(symptom, system) === undefined);
@@ -150,6 +154,9 @@ export class KnownFailures {
     return failure;
   }
 }
+
+/** A sanitizer's report shares its failure with no other symptom, so that expecting one never excuses the other. */
+const standsAlone = (symptom: Fingerprint | undefined): boolean => symptom?.code === 'sanitizer-report';
 
 function includesSymptom(ids: Iterable<string>, symptom: Fingerprint, system: string): boolean {
   const equivalentIds = findEquivalentIds(symptom.id, system);

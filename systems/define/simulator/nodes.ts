@@ -57,6 +57,7 @@ export function serveWorld(agent: ChannelToAgent, world: ServerWorld, observer: 
   agent.register({
     nodeEvent: (event) => observer.nodeEvent({ ...event, at: clock.now() }),
     logLine: (line) => observer.logLine({ ...line, at: clock.now() }),
+    termPolled: (poll) => observer.termPolled?.({ ...poll, at: clock.now() }),
     failure: observer.failure,
     invariantBroken: (violation) => observer.invariantBroken({ ...violation, at: clock.now() }, null),
     kill: crashes.kill,

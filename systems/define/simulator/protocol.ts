@@ -87,7 +87,7 @@ export interface AgentCalls extends Pick<Operator, 'ask'>, CustomFaultRunner {
 
 /** What the agent calls in the simulator. */
 export interface SimulatorCalls
-  extends Pick<SystemObserver, 'nodeEvent' | 'logLine' | 'failure' | 'invariantBroken'>,
+  extends Pick<Required<SystemObserver>, 'nodeEvent' | 'termPolled' | 'logLine' | 'failure' | 'invariantBroken'>,
     Pick<Restarts, 'noteFault'> {
   /** The agent cannot go on. */
   giveUp(reason: Reason): void;

@@ -205,7 +205,7 @@ export const descriptionSchema = z
       .optional()
       .describe('The isolation level that its transactions promise. Default: `strict-serializable`.'),
     raft: systemFields.raft.describe(
-      'True if `status` gives a Raft role and term. Two leaders of one term are then a violation.',
+      'True if `status` gives a Raft role and term. Two leaders of one term are then a violation, and so is a former leader that serves in a lower term.',
     ),
     startMs: systemFields.startMs.describe('How long a node may take to become ready. Default: 30 s.'),
     failoverMs: millisecondsSchema

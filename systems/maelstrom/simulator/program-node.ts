@@ -7,6 +7,7 @@
 import { because, type Reason } from '../../../history/reasons/reason.ts';
 import { MS } from '../../../history/time-units.ts';
 import type { HostedNode, HostedStatus, PeerFrame } from '../../../world/hosted-node.ts';
+import { SanitizerReader } from '../../../world/lifecycle/sanitizers/reader.ts';
 import { quoteOutput } from '../../../world/processes/supervisor/exit-output.ts';
 import type { SimulatedIncarnation } from '../../../world/simulator/node.ts';
 import type { ProgramEnding } from '../../../world/simulator/programs/ending.ts';
@@ -51,12 +52,14 @@ export class ProgramNode implements HostedNode {
     this.#context = context;
     this.#incarnation = incarnation;
     this.#id = incarnation.node.id;
+    const sanitizers = new SanitizerReader(this.#id, world.clock, context.observer);
     this.#program = new SimulatedProgram(site, incarnation, command, seed, {
       onLine: (line) => {
         world.traceOutput(incarnation.node, line);
         if (this.#poller === null) cluster.router.onLine(this.#id, line);
         else this.#poller.onOutputLine(line);
       },
+      onErrorLine: (line) => sanitizers.read(line),
       onIdle: () => this.#poller?.onIdle(),
       onEnd: (ending) => this.#onProgramEnd(ending),
     });

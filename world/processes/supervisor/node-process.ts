@@ -70,6 +70,8 @@ export interface NodeProcessOptions extends ProgramLaunch {
   readonly outputFile?: string;
   /** Lets several processes share one limit. By default, each has its own. */
   readonly logLimit?: LogLimit;
+  /** Gets every line of the log, whatever the limit. */
+  readonly onOutputLine?: (text: string) => void;
   readonly onLogLine: (level: LogLevel, text: string) => void;
   /**
    * Called once, after `ended` and after all output has arrived. If the process failed to start, the output is the
@@ -245,6 +247,7 @@ export class NodeProcess {
 
   #logLine(line: string, defaultLevel: LogLevel): void {
     const { text, level = defaultLevel } = this.output.add(line);
+    this.#options.onOutputLine?.(text);
     const second = Math.floor(performance.now() / 1000);
     this.#limit.pass(second, this.#options.channel ? level : 'info', text, this.#options.onLogLine);
   }

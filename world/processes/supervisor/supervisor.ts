@@ -9,6 +9,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { because } from '../../../history/reasons/reason.ts';
 import { buildNsenterPrefix } from '../../../runtime/process/private-network.ts';
 import { type Incarnation, type Leftovers, ProgramNodeLifecycle } from '../../lifecycle/node-lifecycle.ts';
+import { SanitizerReader } from '../../lifecycle/sanitizers/reader.ts';
 import { LogLimit } from '../../log-limit.ts';
 import type { BitChoice, Evidence, NodeId, NodeState } from '../../world.ts';
 import { flipBitOnDisk } from '../flip-bit.ts';
@@ -202,6 +203,7 @@ export class Supervisor {
     if (program.command.length === 0) throw new Error('its command is empty');
     // A program with `talk` uses stdout for messages. One with an IPC `channel` is Ordeal's own.
     const logsToStdout = program.talk === undefined && program.channel === undefined;
+    const sanitizers = new SanitizerReader(id, clock, observer);
     const child: NodeProcess = new NodeProcess({
       ...program,
       command: [...(namespace === undefined ? [] : buildNsenterPrefix(namespace)), ...program.command],
@@ -212,6 +214,7 @@ export class Supervisor {
       directory: program.directory ?? directory,
       outputFile: outputFileOf(directory, incarnation.processes.programs.length),
       logLimit: this.#logLimit,
+      onOutputLine: (text) => sanitizers.read(text),
       onLogLine: (level, text) => observer.logLine({ at: clock.now(), node: id, level, text }),
       adoptsOrphans: program.channel === undefined,
       watch: (pid, isRunning) => network.send(isRunning ? { type: 'watch', pid, node: id } : { type: 'unwatch', pid }),

@@ -16,6 +16,8 @@ import type { StepResult } from './tracer.ts';
 export interface ProgramListener {
   /** A line of standard output. */
   onLine(line: string): void;
+  /** A line of standard error, even one that the log leaves out. */
+  onErrorLine?(line: string): void;
   /** All lines of a step have been delivered, and no thread is waiting for the disk. */
   onIdle(): void;
   onEnd(ending: ProgramEnding): void;
@@ -88,6 +90,7 @@ export class SimulatedProgram {
     if (isJvmOptionsNotice(line)) return;
     const text = truncateLogLine(line.replaceAll(`${this.#site.tracer.folder}/`, 'nodes/'));
     if (this.stderrLines.push(text) > 2 * KEPT_LINES) this.stderrLines.splice(0, KEPT_LINES);
+    this.#listener.onErrorLine?.(text);
     const limit = this.#site.logLimitOf(this.#incarnation.node.index);
     limit.pass(Math.floor(this.#steadyNow() / SECOND), 'info', text, (level, passed) =>
       this.#incarnation.log(level, passed),

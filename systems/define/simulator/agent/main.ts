@@ -52,6 +52,7 @@ const observer: SystemObserver = {
   logLine: (line) => simulator.call('logLine', line),
   failure: (reason, detail) => simulator.call('failure', reason, detail),
   invariantBroken: (violation, client) => simulator.call('invariantBroken', violation, client),
+  termPolled: (poll) => simulator.call('termPolled', poll),
   message() {},
 };
 

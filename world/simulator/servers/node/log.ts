@@ -7,6 +7,7 @@ import fs from 'node:fs';
 import path from 'node:path';
 import { SECOND } from '../../../../history/time-units.ts';
 import type { ProgramOutput } from '../../../lifecycle/program-output.ts';
+import { SanitizerReader } from '../../../lifecycle/sanitizers/reader.ts';
 import { LogLimit } from '../../../log-limit.ts';
 import { OutputFile, outputFileOf } from '../../../processes/supervisor/output-file.ts';
 import type { NodeId } from '../../../world.ts';
@@ -34,6 +35,7 @@ export class NodeLog {
     const node = this.#node;
     const { clock, observer, system } = this.#site;
     const file = this.#fileOf(position);
+    const sanitizers = new SanitizerReader(node, clock, observer);
     return (lines) => {
       const at = clock.now();
       file?.write(lines.map((line) => `${line}\n`).join(''));
@@ -42,6 +44,7 @@ export class NodeLog {
         this.#limit.pass(Math.floor(at / SECOND), 'info', line, (level, text) =>
           observer.logLine({ at, node, level, text }),
         );
+      for (const line of texts) sanitizers.read(line);
       system.wrote?.(node, texts);
     };
   }
