@@ -29,7 +29,9 @@ export function playScript(trial: TrialContext, script: readonly ScriptCall[], h
         if (f !== 'release') clients.moveTo(client, clients.nodes.includes(home) ? home : node);
         hooks.onCall(client);
         const invocation = f === 'delete' && workload.deletes ? buildDelete(String(key)) : { f, key, value };
-        yield* awaitCallback<unknown>((done) => clients.runOperation(client, invocation, spec.operationTimeoutMs * MS, done));
+        yield* awaitCallback<unknown>((done) =>
+          clients.runOperation(client, invocation, spec.operationTimeoutMs * MS, done),
+        );
       }
     }),
   );
