@@ -119,6 +119,8 @@ function buildTrialResult(trial: JudgedTrial, spec: CompleteSpec, data: TrialDat
       ...labelRows('note', isPass ? [] : caveats),
       ['figures', isPass && !flags.verbose && figures && summarizeFigures(figures)],
       ['hint', isTooShortForFaults(trial) && 'a longer trial gives each kind of fault more chances: --time 30s'],
+      // The commands that examine a failure take this name, and users' scripts read it here.
+      ['trial', outcome === 'violation' && trial.stored.id],
     ],
     gaps: isPass ? [...caveats, ...(coverage ? listCoverageGaps(coverage, spec.nodes, model) : [])] : [],
     details: listDetails(trial, data),
