@@ -77,3 +77,19 @@ it('a failure of processes is tried with other seeds, less load, and with and wi
   expect(new Set(specs.map(({ schedule }) => schedule.some(({ asked }) => Object(asked).point))).size).toBe(2);
   for (const { ratePerSecond } of specs) expect(ratePerSecond > 0 && ratePerSecond < 400).toBe(true);
 });
+
+it.each([
+  { losesIn: ['power', 'kill'], mildest: 'kill' },
+  { losesIn: ['power'], mildest: 'power' },
+])('a script of a store that loses data in $losesIn ends with $mildest on one node', async ({ losesIn, mildest }) => {
+  const asked = { target: 'all', order: ['n1', 'n2', 'n3'] };
+  const spec = parseSpec({ ...ETCD, seed: 1, script: [], schedule: [{ kind: 'power', at: 0, durationNs: MS, asked }] });
+  const runner = createScriptedRunner(({ schedule }) => {
+    if (!schedule.some(({ kind }) => losesIn.includes(kind))) return { outcome: 'pass' };
+    const faults = schedule.map((fault, index) => ({ fault, index, struckNs: fault.at }));
+    const proofs = [{ positions: [], keys: [], fromNs: 0, toNs: MS }];
+    return { outcome: 'violation', oracle, frozen: { calls: [], faults, proofs } };
+  });
+  const shrunk = await shrinkSpec(spec, { runner, oracle, budgetMs: Infinity });
+  expect(shrunk?.spec.schedule).toMatchObject([{ kind: mildest, recorded: { nodes: ['n1'] } }]);
+});

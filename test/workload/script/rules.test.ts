@@ -83,3 +83,10 @@ it("a user's workload whose calls depend on each other cannot have a script", ()
   expect(whyNotScriptable(userWorkload(({ seen }) => ({ f: 'set', value: seen('k1') })))).toMatch(/earlier answers/);
   expect(whyNotScriptable(userWorkload(({ count }) => ({ f: count % 2 ? 'pay' : 'order' })))).toMatch(/fixed order/);
 });
+
+it("probes avoid a script's keys and values, and the final reads include its keys", () => {
+  const script = [call('enqueue', 'k1', 1), call('enqueue', 'k9', 2)];
+  const run = new WorkloadRun(workloads.get('queue')!, { seed: 1, keys: 1, operationsPerKey: 20, script });
+  expect(run.drawProbe(0, 0, 'enqueue')).toEqual({ f: 'enqueue', key: 'k2', value: 3 });
+  expect(run.finalOperations().map(({ key }) => key)).toEqual(['k1', 'k9', 'k2']);
+});
