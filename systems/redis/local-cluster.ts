@@ -39,7 +39,8 @@ export async function formCluster(nodes: readonly RedisNode[]): Promise<void> {
     const [, , replicas] = (await sendOnce(host, port, ['ROLE'])) as readonly RedisReply[];
     return (replicas as readonly RedisReply[]).length === nodes.length - 1;
   });
-  for (const node of nodes) await monitorMaster(node);
+  // A node is ready once its server listens. Its Sentinel may take longer.
+  for (const node of nodes) await pollUntil('a Sentinel to start', () => monitorMaster(node).then(() => true));
   for (const node of nodes) await pollUntil('the Sentinels to find each other', () => hasDiscoveredAll(node));
 }
 

@@ -7,10 +7,12 @@ import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import type { Json } from '../../../history/operation.ts';
 import { NotDone } from '../../../systems/define/system.ts';
 import { openConnection, parseFieldList, sendCommand } from '../../../systems/redis/connection.ts';
-import { sendOnce } from '../../../systems/redis/local-cluster.ts';
+import { formCluster, sendOnce } from '../../../systems/redis/local-cluster.ts';
+import type { RedisNode } from '../../../systems/redis/options.ts';
 import type { ClientAnswer, SystemRun } from '../../../systems/running-system.ts';
 import { parseSpec } from '../../../trial/spec/spec.ts';
 import { startSystem } from '../../../trial/start-system.ts';
+import { reservePort } from '../../../world/processes/network/bytes/ports.ts';
 import type { ProcessesWorld } from '../../../world/processes/world.ts';
 import { CLEAR_LINK, type DirectedLink } from '../../../world/world.ts';
 import { lacks } from '../../needs.ts';
@@ -35,6 +37,30 @@ it('a Redis command whose connection breaks has an unknown outcome, and is never
   await expect((await openConnection(address)).pipeline(['PING'])).rejects.toThrow();
   expect(received).toEqual(['connection', 'INCR', 'connection', 'PING']);
   server.close();
+});
+
+it('forming a Redis cluster waits for a Sentinel that starts after its server', async () => {
+  const answering = (reply: string) =>
+    net.createServer((socket) => socket.on('error', () => {}).on('data', () => socket.write(reply)));
+  const server = answering('*3\r\n+master\r\n:0\r\n*0\r\n');
+  const sentinel = answering('*6\r\n+num-other-sentinels\r\n+0\r\n+num-slaves\r\n+0\r\n+flags\r\n+master\r\n');
+  const listen = async (listener: net.Server): Promise<number> => {
+    await once(listener.listen(0, '127.0.0.1'), 'listening');
+    return (listener.address() as net.AddressInfo).port;
+  };
+  const reservation = net.createServer();
+  const sentinelPort = await listen(sentinel);
+  // The first attempt goes to a port on which nothing listens.
+  const closedPorts = [await reservePort(reservation)];
+  const ports = {
+    get sentinel() {
+      return closedPorts.pop() ?? sentinelPort;
+    },
+  };
+  const port = await listen(server);
+  const node = { id: 'n1', nodes: ['n1'], host: '127.0.0.1', port, ports, sharedAddress: () => `127.0.0.1:${port}` };
+  await expect(formCluster([node as unknown as RedisNode])).resolves.toBeUndefined();
+  for (const listener of [server, sentinel, reservation]) listener.close();
 });
 
 it.each([
