@@ -22,8 +22,8 @@ export interface HuntOptions extends Omit<HuntLimits, 'onProgress'> {
   readonly onProgress?: ((hunt: Hunt) => void) | undefined;
 }
 
-/** The share of real processes in a hunt that also uses the simulator. */
-const PROCESS_SHARE = { ofTime: 0.2, ofSeeds: 0.01 };
+/** The share of real processes in a hunt that also uses the simulator. Servers gain less speed from simulation. */
+const PROCESS_SHARE = { ofTime: 0.2, ofTimeForServers: 0.5, ofSeeds: 0.01 };
 /** If planning has used up the budget, the first trials may still begin. */
 const BUDGET_LEFT_MIN_MS = 1000;
 /**
@@ -45,7 +45,8 @@ export async function runHunt({ main, onProcesses }: HuntParts, options: HuntOpt
     return;
   }
   const { simulated, real } = splitSeeds(seedsMax);
-  const shouldContinue = await runPart(main, { from, seedsMax: simulated }, 1 - PROCESS_SHARE.ofTime, options);
+  const processShare = main.kind === 'servers' ? PROCESS_SHARE.ofTimeForServers : PROCESS_SHARE.ofTime;
+  const shouldContinue = await runPart(main, { from, seedsMax: simulated }, 1 - processShare, options);
   if (!shouldContinue || signal?.aborted || real === 0) return;
   // A broken simulated trial may mean a runaway program, which must not run unconfined on the real machine.
   if (tally.brokenOrUnknown.some(({ outcome }) => outcome === 'broken')) return;

@@ -5,19 +5,21 @@
  * - Hosted nodes, which do all I/O through Ordeal, run in the simulator.
  * - Maelstrom programs run in the simulator and then on processes, because the simulator cannot show a race between two
  *   of their system calls. If they fail the determinism check, they run only on processes.
- * - Servers and all other systems run on processes.
+ * - Servers and all other systems run on processes. A nightly run treats servers like Maelstrom programs.
  *
  * With `--world simulator` there is no fallback, so a failed determinism check is an error.
  */
 
 import { InputError } from '../../trial/input-error.ts';
 import { namedSystem } from '../../trial/spec/definitions.ts';
+import { listPossibleFaults } from '../../trial/spec/possible-faults.ts';
 import { parseSpec } from '../../trial/spec/spec.ts';
 import type { WorldKind } from '../../world/traits.ts';
 import type { Runner } from '../runner.ts';
 import { GRACE_MS } from './budget.ts';
 import { createHostedHunt, type Hunt } from './hunt.ts';
 import { chooseDefaultWorld, type HuntPlanOptions, planHunt } from './processes/plan.ts';
+import type { DeterminismCheckOptions } from './programs/determinism-check.ts';
 import { planProgramHunt } from './programs/plan.ts';
 import { defaultProgramTimeMs } from './programs/scenario.ts';
 import { planServerHunt } from './servers/plan.ts';
@@ -26,6 +28,8 @@ import type { HuntTarget } from './target.ts';
 export interface HuntPartsOptions extends HuntPlanOptions {
   /** The value of `--world`, if the user gave one. */
   readonly world?: WorldKind | undefined;
+  /** Whether servers are hunted in both worlds, unless `world` is given. */
+  readonly maySimulateServers?: boolean | undefined;
   /** The planted bugs to enable. */
   readonly bugs: readonly string[];
   readonly budgetMs?: number | undefined;
@@ -34,9 +38,9 @@ export interface HuntPartsOptions extends HuntPlanOptions {
 export interface HuntParts {
   /** The part that runs first, and often the only one. */
   readonly main: Hunt;
-  /** The hunt on processes that follows one of simulated programs. */
+  /** The hunt on processes that follows the simulated one. */
   readonly onProcesses?: Hunt;
-  /** Why programs are hunted on processes alone. */
+  /** Why programs or servers are hunted on processes alone. */
   readonly unsimulated?: string;
 }
 
@@ -51,15 +55,17 @@ export const HOSTED_TRIAL_MS = 5000;
 /** May run a few trials. Throws InputError. */
 export async function planHuntParts(target: HuntTarget, runner: Runner, options: HuntPartsOptions): Promise<HuntParts> {
   const { world, bugs, timeMs = null } = options;
-  const planOnProcesses = async (): Promise<Hunt> => {
+  const planOnProcesses = async (): Promise<Hunt & { readonly kind: 'processes' }> => {
     const plan = await planHunt(target, runner, options);
     return { kind: 'processes', world: 'processes', hunted: target, bugs, plan };
   };
   const { runsPrograms = false, runsServers = false } = namedSystem(target);
-  const usesBothWorlds = runsPrograms && world === undefined;
+  const usesBothWorlds = world === undefined && (runsPrograms || (runsServers && options.maySimulateServers === true));
   if (!usesBothWorlds && (world ?? chooseDefaultWorld(target)) === 'processes')
     return { main: await planOnProcesses() };
   const limitMs = computeCheckLimitMs(options.budgetMs ?? Infinity, usesBothWorlds);
+  if (runsServers && usesBothWorlds)
+    return addSimulatedServers(await planOnProcesses(), runner, { ...options, limitMs });
   if (runsServers) {
     const { plan, refusal } = await planServerHunt(target, runner, { ...options, limitMs });
     requireSimulator(refusal, options);
@@ -86,6 +92,32 @@ export async function planHuntParts(target: HuntTarget, runner: Runner, options:
     timeMs: timeMs ?? defaultProgramTimeMs(plan),
   };
   return processHunt === undefined ? { main } : { main, onProcesses: processHunt };
+}
+
+/** Puts a hunt in the simulator before the one on processes, if the servers run there. */
+async function addSimulatedServers(
+  onProcesses: Hunt & { readonly kind: 'processes' },
+  runner: Runner,
+  options: DeterminismCheckOptions,
+): Promise<HuntParts> {
+  const { hunted: target, bugs } = onProcesses;
+  const possible = listPossibleFaults({ ...target, world: 'simulator' }, target.faults);
+  const hunted = {
+    ...target,
+    ...(target.faults && { faults: target.faults.filter((name) => name === 'all' || possible.includes(name)) }),
+  };
+  try {
+    const { plan, refusal } = await planServerHunt(hunted, runner, {
+      ...options,
+      workloads: onProcesses.plan.workloads,
+    });
+    if (refusal !== null) return { main: onProcesses, unsimulated: refusal };
+    return { main: { kind: 'servers', world: 'simulator', hunted, bugs, plan }, onProcesses };
+  } catch (error) {
+    // The same settings are valid on processes, so it is the simulator that does not support them.
+    if (!(error instanceof InputError)) throw error;
+    return { main: onProcesses, unsimulated: error.message };
+  }
 }
 
 /** Throws if the determinism check gave a reason (`refusal`) why the system cannot be simulated. */

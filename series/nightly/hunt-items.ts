@@ -22,6 +22,8 @@ import type { HuntItem } from './plan-item.ts';
 
 /** Enough for the determinism check and a few seeds, even if they must run on processes. */
 const PROGRAM_HUNT_MIN_MS = 10_000;
+/** With less time for hunting, the determinism check of servers would leave too little for their seeds. */
+const SERVER_SIMULATION_MIN_MS = 30_000;
 /** The time for hunting is not divided into smaller parts than this. */
 const PART_MIN_MS = 3000;
 
@@ -115,8 +117,11 @@ function buildHunt(
     seed: 0,
     bugs: [...given.bugs],
   });
-  const mayUseBothWorlds = config.hunt.world === undefined && systemOf(spec).runsPrograms === true;
-  const leastMs = mayUseBothWorlds ? PROGRAM_HUNT_MIN_MS : runsSlowly(spec) ? estimateTrialMs(spec) : 0;
+  const { runsPrograms, runsServers, worlds } = systemOf(spec);
+  const maySimulateServers =
+    runsServers && worlds.simulator !== undefined && given.share * config.budget >= SERVER_SIMULATION_MIN_MS;
+  const mayUseBothWorlds = config.hunt.world === undefined && (runsPrograms || maySimulateServers);
+  const leastMs = mayUseBothWorlds && runsPrograms ? PROGRAM_HUNT_MIN_MS : runsSlowly(spec) ? estimateTrialMs(spec) : 0;
   const choosesWorkloads = runsSlowly(spec) || chooseHostedWorkloads(fields).length > 1;
   const testedFields = {
     ...(matrixFaults !== null && {

@@ -69,7 +69,7 @@ export interface HuntItem extends PlanItemBase {
   readonly bugs: readonly string[];
   readonly hunted: HuntTarget;
   readonly world: WorldKind;
-  /** Hunts in the simulator and on processes. Set for Maelstrom programs, unless the configuration names the world. */
+  /** Hunts in the simulator and on processes. Set for programs and servers, unless `hunt.world` is given. */
   readonly mayUseBothWorlds?: true;
   /** The length of each trial; null for the hunt's default. */
   readonly timeMs: number | null;

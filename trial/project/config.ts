@@ -223,7 +223,9 @@ export const configSchema = z.strictObject({
       world: z
         .enum(WORLD_KINDS)
         .optional()
-        .describe('Where it hunts. Default: the simulator, if the system runs in it; both for a Maelstrom node.'),
+        .describe(
+          'Where it hunts. Default: both for servers and Maelstrom nodes that the simulator can run; the simulator for hosted nodes.',
+        ),
       faults: z
         .array(fault)
         .max(50)

@@ -59,7 +59,11 @@ export function listExtraMatrices({ system = DEFAULT_SYSTEM, workload, model, ex
 export function listDefaultFaultSets(spec: CompleteSpec, isAllowed = (_fault: string) => true): string[][] {
   const tolerated = systemOf(spec).faults?.(spec.workload);
   const possible = listPossibleFaults(spec).filter((name) => isAllowed(name) && (tolerated?.includes(name) ?? true));
-  const sets = [...DEFAULT_FAULT_SETS, tolerated ?? []].map((set) => set.filter((name) => possible.includes(name)));
+  // A power cut tests nothing in a store that keeps no files.
+  const powerCuts = systemOf(spec).syncsWithFsync ? ['power'] : [];
+  const sets = [...DEFAULT_FAULT_SETS, powerCuts, tolerated ?? []].map((set) =>
+    set.filter((name) => possible.includes(name)),
+  );
   const distinct = new Map(sets.filter((set) => set.length > 0).map((set) => [set.join(), set]));
   return distinct.size === 0 ? [[]] : [...distinct.values()];
 }

@@ -43,6 +43,8 @@ export interface HuntPlanOptions extends Partial<Pick<ProcessPlan, 'timeMs' | 's
   /** The hunt's tally, which gets the trials of planning too. */
   readonly tally: Tally;
   readonly signal?: AbortSignal;
+  /** The client's workloads, if the plan for another world has already found them. */
+  readonly workloads?: string[];
 }
 
 export const OPT_IN_FAULT_REASON = 'this kind of system gets it only if --faults names it';
@@ -74,7 +76,7 @@ export async function planHunt(
   const leftOut: Record<string, string> = {};
   const workloads = isWorkloadFixed(target, baseSpec)
     ? [baseSpec.workload]
-    : await discoverWorkloads(baseSpec, runner, options, leftOut);
+    : (options.workloads ?? (await discoverWorkloads(baseSpec, runner, options, leftOut)));
   const faults = target.faults === undefined ? chooseDefaultFaults(baseSpec, leftOut) : baseSpec.faults;
   const variesSize = target.nodes === undefined && baseSpec.nodes >= 3 && !systemOf(baseSpec).size.isFixed;
   return { workloads, sizes: variesSize ? [3, 5] : [baseSpec.nodes], faults, timeMs, startMs, recoveryMs, leftOut };

@@ -52,6 +52,7 @@ export async function runHuntItem(item: HuntItem, context: ItemContext): Promise
   const lateOrInterrupted = abortAfter(budgetMs + GRACE_MS, signal);
   const parts = await planHuntParts(item.hunted, runner, {
     world: item.mayUseBothWorlds ? undefined : item.world,
+    maySimulateServers: true,
     bugs: item.bugs,
     timeMs: item.timeMs,
     budgetMs,

@@ -1,5 +1,5 @@
 import { fileURLToPath } from 'node:url';
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, vi } from 'vitest';
 import { describeTrialVerdict } from '../../../reports/trial/sentence/verdict.ts';
 import { buildSeedSpec } from '../../../series/hunt/hunt.ts';
 import { planHuntParts } from '../../../series/hunt/worlds.ts';
@@ -12,6 +12,29 @@ import { simulateSpec } from '../../reports/simulated.ts';
 
 describe.skipIf((await lacksPtrace()) || lacks('python3'))('a store that answers one call before it writes', () => {
   const system = fileURLToPath(new URL('hasty-store.mjs', import.meta.url));
+
+  it('is hunted in both worlds by a nightly run, or on processes if the simulator refuses it', async () => {
+    const definitions = await withFile(BUILT_IN_DEFINITIONS, 'system', system);
+    const hunted = { system, definitions, workload: 'register', faults: ['kill'] };
+    const planning = { maySimulateServers: true, bugs: [], tally: new Tally() };
+    await withRunner({ max: 1 }, async (runner) => {
+      expect(await planHuntParts(hunted, runner, planning)).toMatchObject({
+        main: { world: 'simulator', plan: { faults: ['kill'] } },
+        onProcesses: { world: 'processes' },
+      });
+      const run = runner.run.bind(runner);
+      let traces = 0;
+      vi.spyOn(runner, 'run').mockImplementation(async (spec, options) => {
+        const trial = await run(spec, options);
+        return trial && { ...trial, traceHash: String(traces++) };
+      });
+      expect(await planHuntParts(hunted, runner, planning)).toMatchObject({
+        main: { world: 'processes' },
+        unsimulated: expect.stringContaining('did not repeat itself'),
+      });
+    });
+    expect(planning.tally.brokenOrUnknown).toEqual([]);
+  }, 300_000);
 
   it('loses a write at a crash point, but not once it is mended', async () => {
     const definitions = await withFile(BUILT_IN_DEFINITIONS, 'system', system);

@@ -5,6 +5,7 @@ import type { CanaryItem } from '../../../series/nightly/plan-item.ts';
 import { parseConfig } from '../../../trial/project/config-file.ts';
 import { formatRunCommand } from '../../../trial/spec/fields.ts';
 import type { CompleteSpec } from '../../../trial/spec/schema.ts';
+import { whyCannotMount } from '../../../world/processes/disk/mount.ts';
 import { addSystem, own } from '../../own-definitions.ts';
 
 addSystem(
@@ -27,6 +28,15 @@ it('a night tests only the project’s system, and gives it the time that its fa
     expect(limitMs).toBeGreaterThan(185_000 + spec.recoveryMs);
     expect(formatRunCommand(spec)).not.toContain('--time');
   }
+});
+
+it.each([
+  ['', true],
+  ['budget: 110s\nhunt: { time: 2s }', undefined],
+  ['hunt: { world: processes }', undefined],
+])('servers are hunted in both worlds if there is time and no world is named: %j', (text, expected) => {
+  const { items } = planNightlyRun(parseConfig(`system: etcd\n${text}`, 'a test'), { date: '2026-12-18', bugs: [] });
+  expect(items.filter((item) => item.kind === 'hunt').map((hunt) => hunt.mayUseBothWorlds)).toEqual([expected]);
 });
 
 it('a matrix is obeyed or refused', () => {
@@ -59,7 +69,7 @@ matrices:
   expect(specs.length).toBeGreaterThan(4);
   for (const spec of specs) expect(spec).toMatchObject({ system: 'etcd', workload: 'register', nodes: 3 });
   expect(new Set(specs.flatMap(({ faults }) => faults))).toEqual(
-    new Set(['partition', 'kill', 'pause', 'slow', 'compact', 'transfer']),
+    new Set(['partition', 'kill', 'pause', 'slow', 'compact', 'transfer', ...(whyCannotMount() ? [] : ['power'])]),
   );
   expect(formatRunCommand(specs[0] as CompleteSpec)).toMatch(
     /^npx ordeal run --system etcd --set reads=linearizable .*--workload register /,
