@@ -4,9 +4,10 @@
 
 import fs from 'node:fs';
 import { dirname, join } from 'node:path';
+import { readWrittenBlocks } from '../../runtime/written-blocks.ts';
 
 const SECTOR_BYTES = 512;
-const CHUNK_BYTES = 64 * 1024;
+const HOLE_BYTES_MIN = 64 * 1024;
 
 export const nodeFilesOf = (resultsDirectory: string, id: string): string => join(resultsDirectory, 'nodes', id);
 
@@ -15,7 +16,7 @@ export function copyNodeFiles(from: string, to: string): void {
   const filter = (file: string, copy: string): boolean => {
     const entry = fs.lstatSync(file);
     if (!entry.isFile()) return entry.isDirectory() || entry.isSymbolicLink();
-    const isSparse = entry.size > entry.blocks * SECTOR_BYTES + CHUNK_BYTES;
+    const isSparse = entry.size > entry.blocks * SECTOR_BYTES + HOLE_BYTES_MIN;
     if (isSparse) copySparseFile(file, copy, entry);
     return !isSparse;
   };
@@ -24,19 +25,12 @@ export function copyNodeFiles(from: string, to: string): void {
 
 /** Keeps the file's holes. Servers preallocate large logs, which a plain copy would fill with zeros. */
 function copySparseFile(from: string, to: string, { size, mode, atime, mtime }: fs.Stats): void {
-  const chunk = Buffer.alloc(CHUNK_BYTES);
-  const zeros = Buffer.alloc(CHUNK_BYTES);
-  const source = fs.openSync(from, 'r');
   const target = fs.openSync(to, 'w', mode);
   try {
-    for (let offset = 0; offset < size; offset += CHUNK_BYTES) {
-      const length = fs.readSync(source, chunk, 0, CHUNK_BYTES, offset);
-      if (!chunk.equals(zeros)) fs.writeSync(target, chunk, 0, length, offset);
-    }
+    for (const { start, bytes } of readWrittenBlocks(from)) fs.writeSync(target, bytes, 0, bytes.length, start);
     fs.ftruncateSync(target, size);
     fs.futimesSync(target, atime, mtime);
   } finally {
-    fs.closeSync(source);
     fs.closeSync(target);
   }
 }

@@ -4,9 +4,10 @@
  * to but not including `end`.
  */
 
+import { BLOCK_BYTES } from '../../runtime/written-blocks.ts';
 import { RangeSet } from './ranges.ts';
 
-export const BLOCK_BYTES = 4096;
+export { BLOCK_BYTES };
 
 const roundDown = (offset: number): number => Math.floor(offset / BLOCK_BYTES) * BLOCK_BYTES;
 const roundUp = (offset: number): number => Math.ceil(offset / BLOCK_BYTES) * BLOCK_BYTES;

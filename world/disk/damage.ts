@@ -7,10 +7,10 @@ import fs from 'node:fs';
 import path from 'node:path';
 import { setImmediate } from 'node:timers/promises';
 import { relativePath } from '../../runtime/slashes.ts';
+import { readWrittenBlocks } from '../../runtime/written-blocks.ts';
 import { below, pick } from '../../seed/draw.ts';
 import type { Evidence, FileDamage } from '../world.ts';
 import { BLOCK_BYTES } from './blocks.ts';
-import { readWrittenBlocks } from './written-blocks.ts';
 
 /** Only the most recently changed files are candidates: they hold the trial's data. */
 export const RECENT_FILES_MAX = 8;

@@ -1,13 +1,13 @@
 /**
  * Updates the disk model, which knows what a power cut would undo, to match a node's real files. This catches changes
- * that the tracer did not report, such as writes through a mapping. It is unknown whether those were synced, so they
+ * that the tracer did not report, such as writes to standard error. It is unknown whether those were synced, so they
  * count as durable. That can hide a loss of data, but never invent one.
  */
 
 import fs from 'node:fs';
+import { readWrittenBlocks } from '../../../../runtime/written-blocks.ts';
 import { FILE_TYPE, type Inode, joinPathBytes } from '../../../disk/inode.ts';
 import type { DiskModel } from '../../../disk/model.ts';
-import { readWrittenBlocks } from '../../../disk/written-blocks.ts';
 import { listNames, withAccess } from './access.ts';
 import type { PageStore } from './pages.ts';
 
@@ -72,9 +72,13 @@ export function adoptFolder(folder: Buffer, model: DiskModel, pages: PageStore):
   function loadContents(file: Inode, realPath: Buffer, size: number): void {
     model.makeDurable(file);
     pages.free(file.id);
-    for (const { start, bytes } of readWrittenBlocks(realPath)) pages.write(file.id, start, bytes);
+    for (const { start, bytes } of readWrittenBlocks(realPath)) {
+      pages.write(file.id, start, bytes);
+      file.blocks.markWritten(start, start + bytes.length);
+    }
+    // Only a file that has changed in place, as through a mapping, is known to keep its other holes.
+    if (size !== file.size) file.blocks.markWritten(0, size);
     file.size = size;
-    file.blocks.markWritten(0, size);
     file.blocks.markDurable(0, size);
   }
 

@@ -2,9 +2,9 @@
  * Holds the contents of the disk model's files in memory, as sparse pages by inode id. Pages of zeros are not stored.
  */
 
+import { isZeros } from '../../../../runtime/written-blocks.ts';
 import { BLOCK_BYTES } from '../../../disk/blocks.ts';
 import type { FileContents } from '../../../disk/inode.ts';
-import { isZeros } from '../../../disk/written-blocks.ts';
 
 const startOfPage = (offset: number): number => offset - (offset % BLOCK_BYTES);
 
