@@ -192,6 +192,8 @@ const coverageSchema = z.object({
   clientRestarts: count.exactOptional(),
   /** How many operations a reply completed after their timeout. The other counts here take them as unanswered. */
   lateReplies: count.exactOptional(),
+  /** Present if simulated servers used UDP. Datagrams to the outside were dropped; the first addresses are listed. */
+  datagrams: z.object({ betweenNodes: count, toOutside: count, outsideAddresses: list(z.string()) }).exactOptional(),
   /** What the machine that ran the trial could not do, as sentences. */
   platformGaps: list(z.string()).exactOptional(),
   /** What would have made the trial vacuous, had it not been allowed. */
@@ -290,7 +292,7 @@ export const verdictSchema = z
     figures: figuresSchema.exactOptional(),
     /** Broken rules of Raft that the trial did not ask for. Without a violation, only those about commits. */
     clues: list(clueSchema).exactOptional(),
-    /** Present if a simulated program failed without any fault. */
+    /** Present if a simulated program failed without any fault, or after a refused call. */
     worlds: worldsSchema.exactOptional(),
     /** Present for a trial that failed its preflight. */
     misunderstanding: preflightFailureSchema.exactOptional(),

@@ -92,7 +92,7 @@ export interface TrialSummary {
    * crashed. `killed`: a node got SIGKILL, as when memory runs out.
    */
   readonly doubt?: 'late' | 'crashed' | 'killed' | undefined;
-  /** The result of the cross-check on real processes. Set if a simulated program failed without any fault. */
+  /** The result of the cross-check on real processes. Set for a failure without faults, or after a refused call. */
   readonly worlds?: CrossWorldResult | undefined;
   /** The failure is that of the simulated preflight, which all seeds share. */
   readonly onlyPreflightFailed?: boolean;
@@ -100,6 +100,8 @@ export interface TrialSummary {
   /** Whether any node reached another, if that is known. */
   readonly peersConnected?: boolean | undefined;
   readonly independentNodes?: boolean | undefined;
+  /** How many datagrams simulated servers sent each other. Undefined if they did not use UDP at all. */
+  readonly peerDatagrams?: number | undefined;
   /** What a pass did not cover, and what it had to take on trust. */
   readonly gaps?: { readonly uncovered: readonly string[]; readonly allowed: readonly string[] } | undefined;
   /** The nodes through which no operation succeeded. Only on processes. */
@@ -173,6 +175,7 @@ export function summarizeTrial(spec: CompleteSpec, run: FinishedRun): TrialSumma
     tested: [spec.workload, ...new Set(findEffectiveFaults(faults, verdict).flatMap(namesOf))],
     peersConnected: verdict.coverage?.peersConnected ?? undefined,
     independentNodes: verdict.coverage?.independentNodes,
+    peerDatagrams: verdict.coverage?.datagrams?.betweenNodes,
     silentNodes: trialTraits(spec).startsFaultFree ? verdict.coverage?.silentNodes : undefined,
     uncalledMethods: verdict.coverage?.uncalledMethods,
     gaps: findCoverageGaps(spec, verdict),

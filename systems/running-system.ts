@@ -8,6 +8,7 @@
 
 import type { z } from 'zod';
 import type { LevelName } from '../checker/isolation/src/index.ts';
+import type { DatagramCounts } from '../checker/verdict.ts';
 import type { IoRecord } from '../history/io-events.ts';
 import type { Completion, Invocation } from '../history/operation.ts';
 import type { Reason } from '../history/reasons/reason.ts';
@@ -15,6 +16,7 @@ import type { Capability, HostRequirement } from '../world/capabilities.ts';
 import type { NodeEnvironment } from '../world/environment.ts';
 import type { Operator } from '../world/operator.ts';
 import type { RestartRules } from '../world/processes/supervisor/restart-policy.ts';
+import type { RefusedCall } from '../world/refused-call.ts';
 import type { NodeRole } from '../world/roles.ts';
 import type { DebugStops } from '../world/simulator/debug-stops.ts';
 import type { LoopGuard } from '../world/simulator/loop-guard.ts';
@@ -153,11 +155,12 @@ export interface SimulatedRun {
   events(): number;
   /** Interesting states and how often they were reached. */
   marks(): { readonly [name: string]: number };
-  /**
-   * What may have hindered simulated servers or their clients: something unreachable, or a file that outlasts the
-   * trial.
-   */
+  /** The calls that the simulator has refused, the latest first. */
+  refusals?(): readonly RefusedCall[];
+  /** What else may have hindered simulated servers: a file that outlasts the trial. */
   obstacles?(): readonly Reason[];
+  /** Undefined unless simulated servers have used UDP. */
+  datagrams?(): DatagramCounts | undefined;
   /** The files that simulated programs have loaded, if `listsFiles` asked for them. */
   loadedFiles?(): readonly LoadedFile[] | undefined;
   /** The I/O events of simulated servers, if `recordMessages` asked for them. Secrets are not masked yet. */

@@ -14,6 +14,7 @@ import type { SystemObserver, SystemRun } from '../systems/running-system.ts';
 import { guardWorkload } from '../workload/guard.ts';
 import type { KnownWorkload } from '../workload/registry.ts';
 import type { SanitizerDetail } from '../world/lifecycle/sanitizers/reader.ts';
+import type { RefusedCall } from '../world/refused-call.ts';
 import { canJudgeLive, LiveJudge } from './live/live-judge.ts';
 import type { DriverRecorder } from './phases/clients.ts';
 import { type DriveResult, Driver, type TrialProgress } from './phases/driver.ts';
@@ -62,6 +63,7 @@ export class TrialRun {
   readonly #coverage = new CoverageCounter();
   #liveJudge: LiveJudge | null = null;
   /** Limits of the simulator that the servers ran into, such as an unreachable host. */
+  #refusals: readonly RefusedCall[] = [];
   #obstacles: readonly Reason[] = [];
   #driveResult: DriveResult | null = null;
   /** Called once there is a reason to end the trial early. */
@@ -162,6 +164,7 @@ export class TrialRun {
         .finally(() => clearInterval(reporting));
     });
     listening.abort();
+    this.#refusals = run.simulated?.refusals?.() ?? [];
     this.#obstacles = run.simulated?.obstacles?.() ?? [];
     this.#liveJudge?.stop();
     if (this.#driveResult === null)
@@ -213,6 +216,7 @@ export class TrialRun {
       anomalies: [...anomalies, ...this.#sanitizerReports.values()],
       termRegression: this.#terms.findViolation([...faults.values()], Object.keys(systemOf(spec).ownFaults ?? {})),
       clues: this.#clues,
+      refusals: this.#refusals,
     };
     const coverage =
       drive?.firstMainIndex === undefined

@@ -8,6 +8,7 @@ import { stablePartsOf } from '../../history/reasons/failure-id.ts';
 import { appendTestedSystem, describeTestedSystem } from '../../reports/tested-system.ts';
 import { formatDuration } from '../../reports/times.ts';
 import { INDEPENDENT_NODES, NO_PEER_CONNECTED } from '../../reports/trial/coverage.ts';
+import { describeRefusedCalls } from '../../reports/trial/sentence/refused-calls.ts';
 import { pluralize, truncate } from '../../reports/wording.ts';
 import { escapeToOneLine } from '../../runtime/escape-invisible.ts';
 import { ordealCommand } from '../../runtime/shell-quoting.ts';
@@ -181,6 +182,7 @@ function listFinds(result: HuntResult, flags: HuntFlags): Result[] {
       headline: `${formatTrialName(find)}: ${sentence}${others}`,
       script: shrunk?.scenario ? [shrunk.scenario] : shrunk?.steps,
       notes: [
+        ...describeRefusedCalls(find.reasons).map((text): Row => ['note', !sentence.includes(text) && text]),
         ['note', find.worlds && !sentence.includes(find.worlds.text) && find.worlds.text],
         ['note', stored?.isReproduced === false && NOT_REPRODUCED_MESSAGE],
         ['shrunk', shrunk && describeReduction(shrunk)],

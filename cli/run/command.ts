@@ -145,8 +145,7 @@ async function runAndPrintTrial(
       warnsEarly: !quiet,
       onRerun: () =>
         printNotice('the machine was overloaded, so this failure may not be the store’s: running the trial again'),
-      onComparing: () =>
-        printNotice('this failure needs no fault, so it may be the simulator’s: trying real processes'),
+      onComparing: () => printNotice('this failure may be the simulator’s: trying real processes'),
       onEvent(event) {
         if ('began' in event)
           writeTrialNote({ store: options.store.directory, id: event.began, json: flags.json === true });

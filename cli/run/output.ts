@@ -20,6 +20,7 @@ import { formatPerformanceRows } from '../../reports/trial/performance-figures.t
 import { formatScriptSteps } from '../../reports/trial/script-steps.ts';
 import { describeConsistencyLevels } from '../../reports/trial/sentence/levels.ts';
 import { describePowerLoss, UNSEEN_CALLS_WARNING } from '../../reports/trial/sentence/power-loss.ts';
+import { describeRefusedCalls } from '../../reports/trial/sentence/refused-calls.ts';
 import {
   describeMalformedAnswer,
   describeTrialVerdict,
@@ -145,6 +146,7 @@ function listCaveats(data: TrialData): string[] {
     caveats.push(
       describeUnusedLinks(coverage),
       hasReason(verdict, 'program-unrepeatable') && verdict.reasons[0],
+      ...describeRefusedCalls(reasonsOf(verdict)),
       verdict.worlds?.text,
       ...describeMalformedAnswer(verdict),
       describePowerLoss(data).find((sentence) => sentence === UNSEEN_CALLS_WARNING),

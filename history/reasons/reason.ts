@@ -58,3 +58,6 @@ export function reasonsOf({ reasons, codedReasons }: VerdictReasons): Reason[] {
 export function hasReason(verdict: VerdictReasons, ...codes: readonly ReasonCode[]): boolean {
   return reasonsOf(verdict).some(({ code }) => codes.includes(code as ReasonCode));
 }
+
+/** Whether the reason names a call that the simulator has refused. */
+export const namesRefusedCall = ({ code }: Reason): boolean => code === 'call-refused' || code === 'call-tolerated';

@@ -69,6 +69,11 @@ export const SENTENCES = {
     `programs cannot be simulated on this machine: ${cause}`,
   'program-unfit': ({ node, how }: StringFields<'node' | 'name' | 'how'>) =>
     `node ${node} ${how}; try --world processes`,
+  'call-refused': ({ node, how }: StringFields<'node' | 'name' | 'how'>) => `node ${node} ${how}`,
+  'call-tolerated': ({ node, how }: StringFields<'node' | 'name' | 'how'>) =>
+    `node ${node} ${how}, but became ready all the same`,
+  'failed-after-refusal': ({ calls, comparison, failure }: StringFields<'name' | 'calls' | 'comparison' | 'failure'>) =>
+    `the simulator may be at fault, so try --world processes: ${calls}. ${comparison} The failure: ${failure}`,
   'file-outlasts-trial': ({ node, file }: StringFields<'node' | 'file'>) =>
     `node ${node} wrote to ${file}, which outlasts a trial and may change the next one; keep its data in its "directory"`,
   'program-ran-away': ({ node, how }: StringFields<'node' | 'name' | 'how'>) => `node ${node} ${how}, and was stopped`,

@@ -7,23 +7,22 @@
  * 3. A clean run there proves little, because a bug may need a rare order of messages or threads. So the violation is
  *    withdrawn only if it is not rare: several further fault-free seeds must all fail in the simulator.
  *
+ * If the simulator had refused a call, the failure is tried on processes even if it needs faults (after-refusal.ts).
+ *
  * Only a crash or a missed deadline (a trial with `doubt`) can be withdrawn. An inconsistent history never is.
  */
 
 import type { CrossWorldResult } from '../../checker/verdict.ts';
 import { truncate } from '../../reports/wording.ts';
-import { SEED_MAX } from '../../seed/draw.ts';
 import { systemOf } from '../../trial/spec/definitions.ts';
 import type { CompleteSpec } from '../../trial/spec/schema.ts';
 import { isSameOracle } from '../../trial/verdict/oracle.ts';
 import { whyInconclusive } from '../evidence.ts';
 import type { TrialSummary } from '../summary.ts';
+import { compareWithFaults, followsRefusal, followsSuspectCall } from './after-refusal.ts';
 import { buildFaultFreeSpec, isFaultFree } from './fault-free-spec.ts';
+import { FURTHER_SEEDS, failsInFurtherSeeds, failsSameCheck, type RunAuxiliaryTrial } from './further-seeds.ts';
 
-/** Runs an unrecorded trial for the comparison. Resolves to null if it was stopped. */
-export type RunAuxiliaryTrial = (spec: CompleteSpec) => Promise<TrialSummary | null>;
-
-export const FAULT_FREE_SEEDS = 5;
 /** Limits for the trial on real processes, for which the user waits in real time. */
 const TIME_MAX_MS = 15_000;
 const RECOVERY_MAX_MS = 10_000;
@@ -42,7 +41,7 @@ export class WorldComparison {
   #queueTail: Promise<unknown> = Promise.resolve();
 
   /**
-   * Resolves to undefined if the failure needs faults. Comparisons run one at a time, so that each can use the cached
+   * Resolves to undefined if nothing was compared. Comparisons run one at a time, so that each can use the cached
    * results of earlier ones.
    */
   compare(spec: CompleteSpec, failed: TrialSummary, run: RunAuxiliaryTrial): Promise<CrossWorldResult | undefined> {
@@ -56,10 +55,24 @@ export class WorldComparison {
     failed: TrialSummary,
     run: RunAuxiliaryTrial,
   ): Promise<CrossWorldResult | undefined> {
-    const { system, options, workload, model, expect } = spec;
+    const withoutFaults = followsSuspectCall(failed) ? undefined : await this.#compareWithoutFaults(spec, failed, run);
+    if (withoutFaults !== undefined || !followsRefusal(failed)) return withoutFaults;
+    const calls = failed.reasons.map(({ code, data }) => [code, data.name]);
+    const kind = JSON.stringify([identifyKind(spec, failed), failed.symptoms, calls]);
+    const worlds = this.#resultsByKind.get(kind) ?? (await compareWithFaults(spec, failed, run));
+    // Another seed's faults may yet show a real bug on processes, so a withdrawal holds only for this trial.
+    if (!worlds.withdrawn) this.#resultsByKind.set(kind, worlds);
+    return worlds;
+  }
+
+  async #compareWithoutFaults(
+    spec: CompleteSpec,
+    failed: TrialSummary,
+    run: RunAuxiliaryTrial,
+  ): Promise<CrossWorldResult | undefined> {
     // Invariants over the nodes' Raft state are checked only in the simulator, so there is nothing to compare.
-    if (failed.oracle?.violation === 'invariant' && options?.['raft-state']) return undefined;
-    const kind = JSON.stringify([system, options, workload, model, expect, failed.oracle, failed.doubt]);
+    if (failed.oracle?.violation === 'invariant' && spec.options?.['raft-state']) return undefined;
+    const kind = identifyKind(spec, failed);
     const cached = this.#resultsByKind.get(kind);
     if (this.#kindsNeedingFaults.has(kind) && !isFaultFree(spec)) return undefined;
     const faultFree = isFaultFree(spec) ? failed : await run(buildFaultFreeSpec(spec));
@@ -75,8 +88,8 @@ export class WorldComparison {
   }
 }
 
-const failsSameCheck = (trial: TrialSummary, other: TrialSummary): boolean =>
-  isSameOracle(trial.oracle, other.oracle) && trial.doubt === other.doubt;
+const identifyKind = ({ system, options, workload, model, expect }: CompleteSpec, failed: TrialSummary): string =>
+  JSON.stringify([system, options, workload, model, expect, failed.oracle, failed.doubt]);
 
 /** Performs steps 2 and 3. Resolves to null if a trial was stopped. */
 async function tryOnProcesses(
@@ -105,14 +118,10 @@ async function tryOnProcesses(
       'It may need a rare order of messages or threads, or timing that only the simulator has.',
   };
   if (failed.doubt === undefined) return upheld;
-  for (let seedOffset = 1; seedOffset <= FAULT_FREE_SEEDS; seedOffset++) {
-    const other = await run(buildFaultFreeSpec(spec, { timeMs, seed: (spec.seed + seedOffset) % (SEED_MAX + 1) }));
-    if (other === null) return null;
-    // All seeds share one preflight (the initial check of each operation), so its failure says nothing about how rare
-    // it is.
-    if (!failsSameCheck(other, failed) || other.onlyPreflightFailed) return upheld;
-  }
-  const text = `The worlds disagree: ${FAULT_FREE_SEEDS} of ${FAULT_FREE_SEEDS} simulated seeds fail without faults, but ${cleanTrialText} does not.`;
+  const isCommon = await failsInFurtherSeeds(buildFaultFreeSpec(spec, { timeMs }), failed, run);
+  if (isCommon === null) return null;
+  if (!isCommon) return upheld;
+  const text = `The worlds disagree: ${FURTHER_SEEDS} of ${FURTHER_SEEDS} simulated seeds fail without faults, but ${cleanTrialText} does not.`;
   return { agree: false, withdrawn: true, text };
 }
 

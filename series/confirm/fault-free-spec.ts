@@ -7,13 +7,17 @@ import { systemOf } from '../../trial/spec/definitions.ts';
 import type { CompleteSpec } from '../../trial/spec/schema.ts';
 import { parseSpec } from '../../trial/spec/spec.ts';
 
-/** The same seed and clients, without the nemesis and without the simulator's own faults. It prints no logs. */
-export function buildFaultFreeSpec(spec: CompleteSpec, changes: Partial<CompleteSpec> = {}): CompleteSpec {
+/** The same seed and clients, without any fault. */
+export const buildFaultFreeSpec = (spec: CompleteSpec, changes: Partial<CompleteSpec> = {}): CompleteSpec =>
+  buildAuxiliarySpec(spec, { faults: [], schedule: [], ...changes });
+
+/** The same trial without the simulator's own faults. It prints no logs. */
+export function buildAuxiliarySpec(spec: CompleteSpec, changes: Partial<CompleteSpec>): CompleteSpec {
   // Only for Maelstrom programs do the log-* options print logs. In a user's system file they may mean anything, and
   // stay.
   const printsLogs = (name: string) => systemOf(spec).runsPrograms && name.startsWith('log-');
   const options = Object.fromEntries(Object.entries(spec.options ?? {}).filter(([name]) => !printsLogs(name)));
-  return parseSpec({ ...spec, options, faults: [], schedule: [], simulation: undefined, ...changes });
+  return parseSpec({ ...spec, options, simulation: undefined, ...changes });
 }
 
 export const isFaultFree = ({ schedule, simulation }: CompleteSpec): boolean => schedule.length === 0 && !simulation;

@@ -10,6 +10,7 @@ import { trialTraits } from '../../trial/spec/traits.ts';
 import { parseStoredVerdict } from '../../trial/stored.ts';
 import { effectOf } from '../purposes.ts';
 import type { Purpose, TrialSummary } from '../summary.ts';
+import { followsSuspectCall } from './after-refusal.ts';
 import { applyWorldComparison } from './revise.ts';
 
 type EarlierRun = Pick<TrialSummary, 'traceHash' | 'worlds'>;
@@ -34,6 +35,7 @@ const DISCOVERY_PURPOSES: readonly Purpose[] = ['seed', 'single', 'probe', 'base
  *
  * 1. A rerun with the same trace as the earlier run inherits its result.
  * 2. A newly discovered failure that affects the series' outcome is compared, and so is a rerun of a withdrawn one.
+ *    A failure after a suspect refused call counts as new in a rerun too: changed code may make new calls.
  * 3. Any other trial is returned unchanged.
  */
 export async function confirmSimulatedFailure(
@@ -44,7 +46,10 @@ export async function confirmSimulatedFailure(
 ): Promise<TrialSummary> {
   if (trial.outcome !== 'violation' || !trialTraits(spec).isTraced) return trial;
   const { purpose, store: database, origin, earlier = findStoredRun(database, origin?.repeatOf) } = options;
-  const isNewFailure = DISCOVERY_PURPOSES.includes(purpose) && effectOf({ ...trial, purpose }) !== 'none';
+  const effect = effectOf({ ...trial, purpose });
+  const isNewFailure = DISCOVERY_PURPOSES.includes(purpose)
+    ? effect !== 'none'
+    : effect === 'counts' && followsSuspectCall(trial);
   let comparison: TrialSummary['worlds'];
   // Processes may behave differently each time, but the same trace must get the same verdict.
   if (earlier?.traceHash === trial.traceHash) comparison = earlier.worlds;

@@ -5,7 +5,7 @@
  */
 
 import type { CrossWorldResult, Verdict } from '../../checker/verdict.ts';
-import { because, buildVerdictReasons, type Reason } from '../../history/reasons/reason.ts';
+import { because, buildVerdictReasons, namesRefusedCall, type Reason } from '../../history/reasons/reason.ts';
 import type { ResultsDatabase } from '../../history/store/results-database.ts';
 import { truncate } from '../../reports/wording.ts';
 import { parseStoredVerdict } from '../../trial/stored.ts';
@@ -43,8 +43,16 @@ export function applyWorldComparison(
 ): TrialSummary {
   const compared = { ...trial, worlds };
   if (!worlds.withdrawn) return saveRevision(compared, database);
-  const failure = truncate(trial.summary, 400);
-  return withdrawViolation(compared, because('worlds-disagree', { name: trial.shape ?? '', failure }), database);
+  return withdrawViolation(compared, explainWithdrawal(trial, worlds), database);
+}
+
+function explainWithdrawal({ summary, shape, reasons }: TrialSummary, worlds: CrossWorldResult): Reason {
+  const failure = truncate(summary, 400);
+  const refusals = reasons.filter(namesRefusedCall);
+  const [latest] = refusals;
+  if (latest === undefined) return because('worlds-disagree', { name: shape ?? '', failure });
+  const calls = refusals.map(({ text }) => text).join('; ');
+  return because('failed-after-refusal', { name: String(latest.data.name), calls, comparison: worlds.text, failure });
 }
 
 /** Adds a reason to the stored verdict, without changing its outcome. */

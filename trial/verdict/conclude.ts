@@ -24,6 +24,7 @@ import { describeNeverConnected, NO_PEER_CONNECTED } from '../../reports/trial/c
 import { formatPercent, joinWithAnd, truncate } from '../../reports/wording.ts';
 import { escapeToOneLine } from '../../runtime/escape-invisible.ts';
 import { operationKindOf } from '../../workload/operation-kinds.ts';
+import type { RefusedCall } from '../../world/refused-call.ts';
 import type { InvariantViolation } from '../../world/simulator/watch.ts';
 import type { DriveResult } from '../phases/driver.ts';
 import { systemOf } from '../spec/definitions.ts';
@@ -36,6 +37,7 @@ import { classifyGaps, markBypassedFaults } from './gaps.ts';
 import { isMissedDeadline } from './missed-deadline.ts';
 import { assessRecovery } from './phase-findings.ts';
 import { markIneffectiveCuts } from './power-cuts.ts';
+import { explainRefusals } from './refusals.ts';
 import { addSanitizerReports, isSanitizerReport } from './sanitizer-reports.ts';
 
 /** A problem that ended or invalidated the trial, reported by its world. */
@@ -66,7 +68,9 @@ export interface TrialEvidence {
   readonly coverage?: Coverage | undefined;
   /** The nodes that exchanged nothing with any other. It is known even if the preflight failed. */
   readonly unconnected?: readonly string[];
-  /** What may have hindered simulated servers, such as a host out of reach. Any verdict but a pass tells of it. */
+  /** The calls that the simulator has refused, the latest first. */
+  readonly refusals?: readonly RefusedCall[];
+  /** What else may have hindered simulated servers, such as a leftover file. Any verdict but a pass tells of it. */
   readonly obstacles?: readonly Reason[];
 }
 
@@ -111,12 +115,6 @@ const PRECEDENCE: readonly Rule[] = [
   },
   { outcome: 'untrusted', applies: whyHistoryUnreliable },
   { outcome: 'untrusted', applies: whyHarnessStalled },
-  // A host out of reach is like a partition that never heals: it excuses all that is late, but no contradiction.
-  {
-    outcome: 'untrusted',
-    applies: ({ obstacles = [], found }) =>
-      hasReason(buildVerdictReasons(obstacles), 'program-unfit') && areAllMissedDeadlines(found) && [],
-  },
   { outcome: 'violation', applies: ({ found, judged }) => (found.length > 0 || judged.outcome === 'violation') && [] },
   { outcome: 'untrusted', applies: whyPreflightFailed },
   { outcome: 'broken', applies: ({ failures }) => failures.length > 0 && failures.map(({ reason }) => reason) },
@@ -155,9 +153,14 @@ function applyPrecedence(evidence: TrialEvidence): Verdict {
   for (const { outcome, applies } of PRECEDENCE) {
     const ruleReasons = applies(assessment);
     if (!ruleReasons) continue;
+    const refusals = explainRefusals(
+      evidence.refusals ?? [],
+      outcome === 'untrusted' ? 'broken' : outcome,
+      assessment.found,
+    );
     const reasons = hasReason(buildVerdictReasons(ruleReasons), 'program-unfit')
       ? ruleReasons
-      : [...ruleReasons, ...(assessment.obstacles ?? [])];
+      : [...ruleReasons, ...refusals, ...(assessment.obstacles ?? [])];
     return outcome === 'untrusted'
       ? buildUntrustedVerdict(assessment, reasons)
       : buildVerdict(assessment, outcome, reasons);

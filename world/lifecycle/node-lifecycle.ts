@@ -47,8 +47,8 @@ export interface NodeRunner<I extends Incarnation> {
   /** Kills the remaining processes of a failed incarnation. */
   clear(incarnation: I): void;
   status?(): HostedStatus | null | undefined;
-  /** Finds a limitation of the world that may have caused this failure. The store is then not to blame. */
-  findLimitCause?(incarnation: I, failure: string): Reason | null;
+  /** Finds a limitation of the world that may have caused its failure. The store is then not to blame. */
+  findLimitCause?(incarnation: I): Reason | null;
   stateChanged?(state: NodeState): void;
 }
 
@@ -148,10 +148,7 @@ export class ProgramNodeLifecycle<I extends Incarnation> {
     const hint = mayLackPort ? '; if its role listens on no port, set "ports" to []' : '';
     const data = { node: this.#id, why: why + hint, output: output ?? 'it has written nothing' };
     const reason = because('node-not-ready', data);
-    incarnation.resolveStart({
-      served: false,
-      reason: this.#recordFailure(this.#findLimitCause(incarnation, reason) ?? reason),
-    });
+    incarnation.resolveStart({ served: false, reason: this.#recordFailure(reason) });
   }
 
   onPauseChanged(incarnation: I, isPaused: boolean, evidence: Evidence, at?: number): void {
@@ -226,7 +223,7 @@ export class ProgramNodeLifecycle<I extends Incarnation> {
       : findDenyingProfile(program.command, [output.errorLine ?? '', ...end.output]);
     const { reason, ...facts } = this.#explainExit(program, end, output.crash ?? quotedOutput);
     const { faultedDependency } = incarnation;
-    const worldLimitation = this.#findLimitCause(incarnation, reason);
+    const worldLimitation = this.#runner.findLimitCause?.(incarnation) ?? null;
     if (appArmorProfile !== null)
       this.endAsBroken(
         incarnation,
@@ -310,10 +307,6 @@ export class ProgramNodeLifecycle<I extends Incarnation> {
   #setState(state: NodeState): void {
     this.#state = state;
     this.#runner.stateChanged?.(state);
-  }
-
-  #findLimitCause(incarnation: I, reason: Reason): Reason | null {
-    return this.#runner.findLimitCause?.(incarnation, this.#stripNodeName(reason)) ?? null;
   }
 
   /** Returns the reason's text for the node's events, which name the node already. */

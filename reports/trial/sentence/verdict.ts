@@ -25,6 +25,7 @@ import type { TrialData } from '../trial-data.ts';
 import { anomalyTitleOf, describeAnomaly, type VerdictText } from './anomaly-sentence.ts';
 import { describeKeyGroup } from './context.ts';
 import { CONSISTENCY_NAMES } from './levels.ts';
+import { describeRefusedCalls } from './refused-calls.ts';
 import { describeSimulatedCrashes } from './simulated-crashes.ts';
 
 export { anomalyTitleOf };
@@ -190,6 +191,7 @@ function describeFurtherEvidence(data: TrialData, first: Anomaly): string[] {
   clues.push(...describeRelatedExceptions(data, first));
   for (const { code, text } of reasonsOf(data.verdict))
     if (code === 'also-broken') clues.push(capitalize(joinReasons([text], '')));
+  clues.push(...describeRefusedCalls(reasonsOf(data.verdict)));
   if (data.verdict.worlds !== undefined) clues.push(data.verdict.worlds.text);
   return write === undefined ? clues : [describeLossCount({ write, count: lost.length, isExact: false }), ...clues];
 }

@@ -33,6 +33,8 @@ const SIMULATED_SETTINGS = { timeMs: 10_000, ratePerSecond: 20 };
 /** A program that serves in neither world must not use up the budget. */
 const PROCESS_SETTINGS = { world: 'processes', timeMs: 1500, ratePerSecond: 20, recoveryMs: 5000 } as const;
 const REAL_START_MS = 5000;
+/** The reasons for which a comparison with real processes withdraws a violation. */
+const WITHDRAWALS = ['worlds-disagree', 'failed-after-refusal'];
 
 export class DeterminismCheck {
   readonly #runner: Pick<Runner, 'run'>;
@@ -122,7 +124,7 @@ export class DeterminismCheck {
   }
 
   #findRefusal(reasons: readonly Reason[]): CannotSimulateError | undefined {
-    const reason = reasons.find(({ code }) => SIMULATOR_REFUSALS.includes(code) || code === 'worlds-disagree');
+    const reason = reasons.find(({ code }) => SIMULATOR_REFUSALS.includes(code) || WITHDRAWALS.includes(code));
     if (reason !== undefined) return createRefusal(reason);
     if (!reasons.some(({ code }) => code === 'item-hung')) return undefined;
     return new CannotSimulateError(

@@ -109,7 +109,11 @@ export async function startSimulated(
       world.stopBackgroundFaults();
       if (!asksForState) raft.requireRecognition();
     },
-    simulated: { ...createSimulatedRun(world), loadedFiles: () => readLoadedFiles(site.tracer.folder) },
+    simulated: {
+      ...createSimulatedRun(world),
+      refusals: () => site.refusals.list(),
+      loadedFiles: () => readLoadedFiles(site.tracer.folder),
+    },
     async stop() {
       world.stop();
       site.close(plan.directory);

@@ -1,7 +1,8 @@
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { because } from '../../../history/reasons/reason.ts';
-import { FAULT_FREE_SEEDS, WorldComparison } from '../../../series/confirm/compare-worlds.ts';
+import { WorldComparison } from '../../../series/confirm/compare-worlds.ts';
+import { FURTHER_SEEDS } from '../../../series/confirm/further-seeds.ts';
 import { applyWorldComparison } from '../../../series/confirm/revise.ts';
 import { CannotSimulateError, DeterminismCheck } from '../../../series/hunt/programs/determinism-check.ts';
 import type { RunnerTrialOptions } from '../../../series/runner.ts';
@@ -39,7 +40,7 @@ it('a violation is withdrawn only if it is no contradiction, every calm seed has
         fc.record({
           first: fc.constant(first),
           twin: mostly(first),
-          others: fc.array(mostly(first), { minLength: FAULT_FREE_SEEDS, maxLength: FAULT_FREE_SEEDS }),
+          others: fc.array(mostly(first), { minLength: FURTHER_SEEDS, maxLength: FURTHER_SEEDS }),
           real: mostly('pass'),
         }),
       ),
@@ -62,6 +63,40 @@ it('a violation is withdrawn only if it is no contradiction, every calm seed has
           again: worlds,
         });
         expect(worlds?.agree === false).toBe(needsNoFault && real === 'pass');
+      },
+    ),
+    { seed: 1, numRuns: 200 },
+  ));
+
+it('a failure that needs faults and follows a refused call is tried on processes with them, and never passes', () =>
+  fc.assert(
+    fc.asyncProperty(
+      fc.record({
+        first: fc.constantFrom<End>('loss', 'contradiction'),
+        code: fc.constantFrom('call-refused', 'call-tolerated'),
+        others: mostly('loss'),
+        real: fc.oneof(fc.constant<End>('pass'), ends, fc.constant(null)),
+      }),
+      async ({ first, code, others, real }) => {
+        const realSchedules: CompleteSpec['schedule'][] = [];
+        const run = async (one: CompleteSpec) => {
+          if (one.world === 'simulator') return ended(one, one.schedule.length === 0 ? 'pass' : others);
+          realSchedules.push(one.schedule);
+          return real && ended(one, real);
+        };
+        const failed = {
+          ...ended(spec, first),
+          reasons: [because(code, { node: 'n1', name: 'bpf', how: 'tried bpf' })],
+        };
+        const worlds = await new WorldComparison().compare(spec, failed, run);
+        const { outcome, reasons } = worlds === undefined ? failed : applyWorldComparison(failed, worlds, undefined);
+        const failsOnProcesses = real !== null && ENDS[real].outcome === 'violation';
+        const isOurs = code === 'call-refused' ? !failsOnProcesses : real === 'pass' && others === 'loss';
+        expect({ outcome, realSchedules, reason: reasons[0]?.text }).toEqual({
+          outcome: first === 'loss' && isOurs ? 'unknown' : 'violation',
+          realSchedules: first === 'loss' ? [spec.schedule] : [],
+          reason: expect.stringContaining('tried bpf'),
+        });
       },
     ),
     { seed: 1, numRuns: 200 },

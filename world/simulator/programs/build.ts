@@ -85,11 +85,13 @@ function compileTracer(sources: readonly string[], folder: string, isSanitized: 
   }
 }
 
+let syscallMacros: string | undefined;
+
 /** The name of a system call, from the machine's own headers. */
 export function findSyscallName(number: number): string {
   try {
-    const macros = runCompiler('sys/syscall.h', ['-E', '-dM', '-include', 'sys/syscall.h', '-x', 'c', '/dev/null']);
-    return new RegExp(`^#define __NR_(\\w+) ${number}$`, 'm').exec(macros)?.[1] ?? `number ${number}`;
+    syscallMacros ??= runCompiler('sys/syscall.h', ['-E', '-dM', '-include', 'sys/syscall.h', '-x', 'c', '/dev/null']);
+    return new RegExp(`^#define __NR(?:3264)?_(\\w+) ${number}$`, 'm').exec(syscallMacros)?.[1] ?? `number ${number}`;
   } catch {
     return `number ${number}`;
   }

@@ -48,6 +48,7 @@ export class SimulatedProgram {
     this.#listener = listener;
     const { tracer, environment } = site;
     const { node, number: run } = incarnation;
+    site.refusals.noteStart(node.id);
     this.#stepper = new Stepper({
       tracer,
       slot: node.index,
@@ -77,6 +78,11 @@ export class SimulatedProgram {
   }
 
   #onStep(step: StepResult, lines: readonly string[], errorLines: readonly string[]): void {
+    const { refusals } = this.#site;
+    const { id } = this.#incarnation.node;
+    for (const record of step.records) if (record.subject === 'refusal') refusals.onRecord(id, record);
+    // Its first line answers `init`.
+    if (lines.length > 0) refusals.noteReady(id);
     for (const line of errorLines) this.#log(line);
     for (const line of lines) this.#listener.onLine(line);
     if (step.outcome !== 'waiting') this.#end(step);

@@ -11,6 +11,7 @@ import { messageOf } from '../../../runtime/user-code/user-results.ts';
 import { type EnvVariables, FIXED_VARIABLES, inheritedVariables, type NodeEnvironment } from '../../environment.ts';
 import { LogLimit } from '../../log-limit.ts';
 import { removeLoadedFilesLog, startLoadedFilesLog } from './loaded-files.ts';
+import { RefusalLog } from './refusals.ts';
 import { Tracer } from './tracer.ts';
 
 /** A user's own value wins. */
@@ -28,6 +29,7 @@ const JAVA_OPTION = '-XX:+PerfDisableSharedMem';
 export class ProgramSite {
   readonly tracer: Tracer;
   readonly environment: readonly string[];
+  readonly refusals = new RefusalLog();
   readonly #directories = new Map<number, string>();
   readonly #logLimits: LogLimit[] = [];
 

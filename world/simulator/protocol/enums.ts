@@ -5,7 +5,7 @@
  */
 
 /** What a request asks the tracer to do. */
-export const COMMANDS = ['start', 'step', 'kill', 'pin-cpu', 'unpin-cpu', 'debug'] as const;
+export const COMMANDS = ['start', 'step', 'kill', 'pin-cpu', 'unpin-cpu', 'debug', 'power-off'] as const;
 
 /** How a step ended. After anything but 'waiting' the program is gone, and programs/ending.ts explains why. */
 export const OUTCOMES = [
@@ -29,7 +29,7 @@ export const MISSING_FEATURES = ['outside-socket', 'socket-path', 'netlink'] as 
 export const DISK_WORK = ['idle', 'syncing', 'writing'] as const;
 
 /** What a record is about. Each subject has its own kinds of record, which follow. */
-export const SUBJECTS = ['network', 'disk', 'machine', 'crash-point', 'observation', 'io'] as const;
+export const SUBJECTS = ['network', 'disk', 'machine', 'crash-point', 'observation', 'io', 'refusal'] as const;
 
 /** Network records from the tracer, and to it. servers/network/records.ts has their fields. */
 export const SOCKET_CALLS = [
@@ -42,6 +42,9 @@ export const SOCKET_CALLS = [
   'close',
   'set-options',
   'unsimulated',
+  'bind-udp',
+  'send-datagram',
+  'read-datagram',
 ] as const;
 export const SOCKET_EVENTS = [
   'booted',
@@ -52,13 +55,21 @@ export const SOCKET_EVENTS = [
   'peer-shutdown',
   'reset',
   'timed-out',
+  'datagram',
+  'port-unreachable',
 ] as const;
 
 /** What a program tried to use in the socket call 'unsimulated'. */
 export const UNSIMULATED_FEATURES = ['ipv6', 'address', 'dns', 'udp', 'passed-socket', 'socket-option'] as const;
 
 /** Disk records to the tracer, and from it. servers/disk/records.ts has their fields. */
-export const DISK_COMMANDS = ['set-folder', 'set-condition'] as const;
+export const DISK_COMMANDS = [
+  'set-folder',
+  'set-condition',
+  'scan-mappings',
+  'forget-mappings',
+  'restore-inode',
+] as const;
 export const DISK_REPORTS = [
   'created',
   'linked',
@@ -78,6 +89,9 @@ export const DISK_REPORTS = [
   'all-synced',
   'refused',
   'elsewhere',
+  'mapped-write',
+  'unwatched',
+  'identified',
 ] as const;
 
 /** The fault that the disk command 'set-condition' injects. */

@@ -10,8 +10,9 @@ import { isJvmOptionsNotice, Stepper } from '../programs/stepper.ts';
 import type { StepResult } from '../programs/tracer.ts';
 import { SLOTS } from '../protocol/constants.ts';
 import { EVENT } from '../trace.ts';
-import { isAboutFileElsewhere } from './disk/records.ts';
+import { isUntracedDiskReport } from './disk/records.ts';
 import { START_RECORDING } from './io/records.ts';
+import { isUdpBinding } from './network/records.ts';
 import type { ServerCommand } from './plan.ts';
 import type { RunningProgram } from './running-program.ts';
 import type { ServerSite, TracerSlot } from './site.ts';
@@ -98,7 +99,8 @@ export class ServerProgram implements RunningProgram {
   kill(): void {
     if (!this.#isAlive) return;
     this.#isAlive = false;
-    this.#routeRecords(this.#site.tracer.kill(this.#slot));
+    const isPowerCut = this.node !== null && !this.#site.network.hasPower(this.node);
+    this.#routeRecords(this.#site.tracer.kill(this.#slot, { isPowerCut }));
   }
 
   #onStep(step: StepResult, lines: readonly string[], errorLines: readonly string[]): void {
@@ -121,13 +123,18 @@ export class ServerProgram implements RunningProgram {
     // The program may have woken others without the network, as through a Unix socket or a signal.
     for (const slot of tracer.wokenSlots) clock.after(WAKE_NS, () => slots[slot]?.stepper?.wake());
     for (const record of records) {
+      // The trace has the effects of a refusal, and must stay what it was in releases that did not report them.
+      if (record.subject === 'refusal') {
+        this.#site.refusals.onRecord(this.node, record);
+        continue;
+      }
       // Only some runs record I/O events, so these must stay out of the trace.
       if (record.subject === 'io') {
         this.#site.io?.onRecord(this, record);
         continue;
       }
-      // A file outside the node's folder stays out of the trace: it may be a log that gets a new name in each run.
-      if (!isAboutFileElsewhere(record)) clock.traceRecord(this.#machineIndex, record);
+      // A UDP socket that sends nothing must not change the trace of a stored trial.
+      if (!isUntracedDiskReport(record) && !isUdpBinding(record)) clock.traceRecord(this.#machineIndex, record);
       if (record.subject === 'network') network.onRecord(this, record);
       else this.#plan.machine?.onRecord(record);
     }

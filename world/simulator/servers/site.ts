@@ -1,5 +1,5 @@
 /**
- * Creates the state that all simulated servers of one trial and their clients share: the virtual clock, the TCP model,
+ * Creates the state that all simulated servers of one trial and their clients share: the virtual clock, the network,
  * the virtual file system, and the tracer (the ptrace program that runs them).
  */
 
@@ -8,12 +8,14 @@ import type { ClusterLayout } from '../../processes/node-commands.ts';
 import { RestartPolicy } from '../../processes/supervisor/restart-policy.ts';
 import type { WorldObserver } from '../../world.ts';
 import { type DiskOptions, FAULT_FREE_DISK } from '../options.ts';
+import { RefusalLog } from '../programs/refusals.ts';
 import { whyNoSimulator } from '../programs/site.ts';
 import type { Stepper } from '../programs/stepper.ts';
 import { Tracer } from '../programs/tracer.ts';
 import { IoRecorder } from './io/recorder.ts';
 import { buildLayout, portsOfNode } from './layout.ts';
-import { TcpNetwork } from './network/network.ts';
+import { ServerNetwork } from './network/network.ts';
+import { isUnreachable } from './network/unsimulated.ts';
 import type { ServerPlan } from './plan.ts';
 import { ServerTimeline } from './timeline.ts';
 import { MachineView, VIRTUAL_PATHS } from './view.ts';
@@ -31,7 +33,8 @@ export interface ServerSite extends ServerPlan {
   readonly tracer: Tracer;
   readonly slots: TracerSlot[];
   readonly files: MachineView;
-  readonly network: TcpNetwork;
+  readonly network: ServerNetwork;
+  readonly refusals: RefusalLog;
   readonly io: IoRecorder | undefined;
   readonly restarts: RestartPolicy;
   readonly observer: WorldObserver;
@@ -46,7 +49,7 @@ export async function openServerSite(plan: ServerPlan, observer: WorldObserver):
   const clock = new ServerTimeline(plan.trace);
   const layout = buildLayout(plan, VIRTUAL_PATHS.nodes);
   const owners = new Map(nodes.flatMap((node) => portsOfNode(layout, node).map((port) => [port, node] as const)));
-  const network = new TcpNetwork({
+  const network = new ServerNetwork({
     clock,
     seed,
     nodes,
@@ -55,6 +58,9 @@ export async function openServerSite(plan: ServerPlan, observer: WorldObserver):
     onFatalUnsimulatedCall: ({ node, name, how }) =>
       observer.failure(because('program-unfit', { node: node ?? 'client', name, how }), null),
   });
+  const refusals = new RefusalLog(() =>
+    network.listUnsimulatedCalls().map((call) => ({ ...call, isUnreachable: isUnreachable(call.name) })),
+  );
   const io = plan.recordsIo ? new IoRecorder(clock, network) : undefined;
   const restarts = new RestartPolicy(clock, plan.restartRules, plan.startMs);
   const diskTimes = simulation?.disk ?? FAULT_FREE_DISK;
@@ -62,7 +68,7 @@ export async function openServerSite(plan: ServerPlan, observer: WorldObserver):
   try {
     if (plan.gdbStop !== undefined) tracer.stopForGdb(plan.gdbStop);
     const files = new MachineView({ ...plan, folder: tracer.folder });
-    return { ...plan, layout, clock, tracer, slots: [], files, network, io, restarts, observer, diskTimes };
+    return { ...plan, layout, clock, tracer, slots: [], files, network, refusals, io, restarts, observer, diskTimes };
   } catch (error) {
     tracer.close();
     throw error;

@@ -26,7 +26,6 @@ import {
 } from '../../world.ts';
 import { SLICE_MS } from '../programs/stepper.ts';
 import { startClientProgram } from './clients.ts';
-import { explainUnsimulatedCalls } from './network/unsimulated.ts';
 import { ServerNode } from './node/node.ts';
 import type { ClientListener, ClientProgramInput, ServerCommand, ServerPlan } from './plan.ts';
 import { openServerSite, type ServerSite } from './site.ts';
@@ -99,10 +98,9 @@ export class ServerWorld implements World {
     traceHash: (): string => this.#site.clock.hash.toHex(),
     events: (): number => this.#site.clock.events,
     marks: () => ({}),
-    obstacles: () => [
-      ...explainUnsimulatedCalls(this.#site.network.listUnsimulatedCalls()),
-      ...this.#explainFilesOutlastingTrial().slice(0, 1),
-    ],
+    datagrams: () => this.#site.network.countDatagrams(),
+    obstacles: () => this.#explainFilesOutlastingTrial().slice(0, 1),
+    refusals: () => this.#site.refusals.list(),
     loadedFiles: () => this.files.loadedFiles(),
     io: () => this.#site.io?.toRecord(),
   };
@@ -113,7 +111,8 @@ export class ServerWorld implements World {
 
   /** Why the node last exited or did not start. Until it has served, the observer is not told of that. */
   lastFailure(id: NodeId): Reason | null {
-    return this.#node(id).lifecycle.lastFailure;
+    const { lastFailure } = this.#node(id).lifecycle;
+    return lastFailure && this.#site.refusals.explainFailedStart(id, lastFailure);
   }
 
   /** Another number for a port, by which clients reach it over the links of the node `via`. */

@@ -271,6 +271,6 @@ void handle_call(struct thread *thread) {
   if (is_server() && handle_disk_call(thread)) return;
   unsigned long number = call_number(thread);
   if (number < COUNT_OF(HANDLERS) && HANDLERS[number] != NULL) HANDLERS[number](thread);
-  else if (number > NEWEST_CALL) answer_call(thread, -ENOSYS);
+  else if (number > NEWEST_CALL) refuse_call(thread, ENOSYS, "");
   else abort_unhandled_call(thread);
 }

@@ -64,6 +64,10 @@ struct thread {
   /* The latest call, whose number is NO_CALL once it is answered, and the registers with which it began. */
   struct call call;
   registers registers;
+  /* What `answer_call` last gave it. */
+  long result;
+  /* It is no task, and only waits for the disk on behalf of an AIO request (aio/requests.c). */
+  bool is_aio_worker;
   /* The call was parked, and must be handled again before the thread runs. */
   bool is_retrying;
   /* It has called exit, as opposed to exit_group. */
@@ -78,6 +82,8 @@ struct thread {
   int64_t write_event, sync_event;
   /* Its calls and its polls that found nothing since it last waited, and its yields in this step. */
   int calls, empty_polls, yields;
+  /* How many of its calls were refused without counting as a stop. */
+  int free_refusals;
   /* See set_tid_address(2). */
   uint64_t clear_child_tid;
   struct scheduling {
@@ -92,6 +98,8 @@ struct thread {
   long interrupt_result;
   /* For a call that takes several attempts: the bytes transferred so far, and the time that it has backed off. */
   int64_t transferred, backoff_ns;
+  /* When the timeout of its recvmmsg ends. */
+  int64_t batch_deadline;
   /* The descriptors that it waits for, as our copies of them. */
   struct pollfd *awaited;
   size_t awaited_count;
@@ -128,6 +136,11 @@ struct process {
   /* The ids of the thread that has created it, and of its own thread that is first in line for the next signal. */
   int creator_id, preferred_thread_id;
   int death_signal, timers_created;
+  /* The action that it has set for SIGSEGV, in the kernel's layout. */
+  struct signal_action {
+    void (*function)(int);
+    uint64_t flags, restorer, mask;
+  } segv_action;
   /* The resource limits that a server has changed. */
   struct limits {
     struct rlimit values[RLIM_NLIMITS];
@@ -148,6 +161,7 @@ struct process {
     struct socket *socket;
   } *fd_copies;
   size_t fd_copy_count;
+  struct aio_context *aio_contexts;
 };
 
 /* An eventfd in place of a timerfd or a signalfd. */
@@ -169,7 +183,7 @@ struct bytes {
 struct program {
   /* For a server or its client: the number of its simulated machine, from 1. It is 0 for a Maelstrom node. */
   int machine;
-  struct thread *threads;
+  struct thread *threads, *aio_workers;
   struct process *processes, *root;
   struct timer *timers;
   struct proxy_fd *proxies;
@@ -230,6 +244,7 @@ typedef void handler(struct thread *);
 /* main.c */
 _Noreturn void die(const char *what);
 void *xrealloc(void *memory, size_t size);
+void *allocate_aligned(size_t size);
 void announce_debug_stop(pid_t);
 void await_ready_or_exit(int descriptor, short event);
 
@@ -253,6 +268,21 @@ extern struct bytes step_records;
 char *emit_record(struct record);
 void dispatch_records(const char *bytes, size_t length);
 
+/* refusals.c */
+struct refusal {
+  int call, error;
+  enum { ALL_PROGRAMS, SERVERS, MAELSTROM_NODES } scope;
+  enum { ANY_ARGUMENTS, ARGUMENT_EQUALS, ARGUMENT_HAS_BITS } condition;
+  int arg_index;
+  uint32_t value;
+  const char *variant;
+};
+#define EACH_REFUSAL(item) for (const struct refusal *item = NULL; (item = next_refusal(item)) != NULL;)
+const struct refusal *next_refusal(const struct refusal *previous);
+bool refuse_if_listed(struct thread *);
+long note_refusal(const struct thread *, int error, const char *variant);
+void refuse_call(struct thread *, int error, const char *variant);
+
 /* observations.c */
 record_handler on_clock_shift_record;
 void report_observations(void);
@@ -261,8 +291,11 @@ void report_observations(void);
 struct file_write {
   off_t offset;
   size_t length, count;
+  /* The bytes are in these parts of the thread's memory, unless the tracer holds them. */
   struct iovec parts[UIO_MAXIOV];
+  const char *held_data;
 };
+size_t copy_written_bytes(const struct thread *, const struct file_write *, char *to, size_t length);
 record_handler on_io_record;
 void record_executable(const struct process *);
 void record_transfer(struct thread *, enum io_report, int socket_id, const char *data, size_t length);
@@ -358,6 +391,7 @@ int64_t draw_disk_latency(const struct thread *, int slowness);
 bool must_write_wait(const struct thread *, int slowness);
 void wait_for_disk(struct thread *, enum disk_work, int64_t ns);
 enum disk_work pending_disk_work(void);
+void reset_disk_wait(struct thread *);
 handler on_write, on_sync, on_msync;
 
 /* files/machine.c */
@@ -496,10 +530,23 @@ struct buffers {
   size_t count, length;
 };
 int load_buffers(const struct thread *, size_t done, struct buffers *);
+bool is_batch_call(const struct thread *);
 bool is_socket_only_call(const struct thread *);
 int message_flags(const struct thread *);
 void await_event(struct thread *, struct fd_copy, short event, int64_t timeout_ns);
 handler on_read, on_stream_write;
+
+/* descriptors/copies.c */
+/* The most that Linux transfers in one call. */
+#define TRANSFER_BYTES_MAX 0x7ffff000
+handler on_copy;
+
+/* aio/ */
+handler on_aio_call;
+int64_t complete_aio_requests(void);
+void drain_aio_requests(const struct process *);
+void discard_aio_requests(void);
+void delete_aio_contexts(struct process *);
 
 /* sockets/ */
 bool handle_socket_call(struct thread *);
@@ -532,6 +579,11 @@ void send_external_signals(void);
 bool dequeue_signal(struct thread *, uint64_t set, siginfo_t *);
 void await_signals(struct thread *, uint64_t set, int64_t deadline, long interrupt_result);
 handler on_signal_stop, set_death_signal, on_kill, on_pause, on_sigsuspend, on_sigtimedwait;
+
+/* signals/segv-action.c */
+void forget_segv_handler(struct process *);
+bool note_segv_action(struct thread *);
+handler restore_segv_action;
 
 /* signals/interrupts.c */
 /* The kernel's -ERESTARTSYS and -ERESTARTNOINTR: restart after a handler with SA_RESTART, and after any handler. */

@@ -49,6 +49,16 @@ describe.skipIf((await lacksPtrace()) || lacks('python3'))('a simulated failure'
     expect(message).toContain(agree ? 'on real processes too' : 'worlds disagree');
   });
 
+  it.each([
+    ['os.close(os.pidfd_open(os.getpid()))', 'unknown', false],
+    ['os.close(os.pidfd_open(-1))', 'violation', true],
+  ])('after the refused call in "%s" ends as %s, and names it', async (code, outcome, agree) => {
+    const asked = { ...IDS, node: idNode(code), time: '500ms', rate: 150, faults: [] };
+    const { verdict, message } = await trial({ ...asked, store: path.join(folder, 'library') }).catch((error) => error);
+    expect(verdict).toMatchObject({ outcome, worlds: { agree } });
+    expect(message).toContain('the system call pidfd_open, which the simulator refused (ENOSYS)');
+  });
+
   it('that is withdrawn sends a hunt to processes, keeps it from passing, and repeats with the same verdict', async () => {
     const flags = ['--workload', 'unique-ids', '--nodes', '1', '--seeds', '1', '--time', '500ms', '--threads', '1'];
     const { out } = await ordealInProcess(folder, 'hunt', '--node', idNode('assert not simulated'), ...flags, '--json');

@@ -1,12 +1,11 @@
 /**
- * Describes the network calls that failed only because the simulator lacks a feature, such as DNS, IPv6 or UDP. If a
- * server then does not work, the trial blames the simulator and not the store.
+ * Describes the network calls that failed only because the simulator lacks a feature, such as DNS or IPv6. They
+ * enter the trial's log of refused calls (programs/refusals.ts).
  */
 
-import { because, type Reason } from '../../../../history/reasons/reason.ts';
 import type { NodeId } from '../../../world.ts';
 import { UNSIMULATED_FEATURES } from '../../protocol/enums.ts';
-import { hostOf, portOf, type SocketAddress, type UnsimulatedFeature } from './records.ts';
+import { formatAddress, hostOf, portOf, type SocketAddress, type UnsimulatedFeature } from './records.ts';
 
 /** The features that the tracer reports, and two that the network model recognizes itself. */
 const UNSIMULATED = [...UNSIMULATED_FEATURES, 'port', 'reverse-dns'] as const;
@@ -27,15 +26,11 @@ const DNS_HEADER_BYTES = 12;
 /**
  * Whether the call ends the trial. Others just fail as on a machine without a network, which many programs tolerate.
  */
-export const isFatal = ({ name }: UnsimulatedCall): boolean => name === 'udp' || name === 'passed-socket';
+export const isFatal = ({ name }: UnsimulatedCall): boolean => name === 'passed-socket';
 
-/** What may have kept a program from reaching another: one reason of each kind. Reverse lookups serve only for logs. */
-export function explainUnsimulatedCalls(calls: readonly UnsimulatedCall[]): Reason[] {
-  const kinds = UNSIMULATED.filter((kind) => kind !== 'socket-option' && kind !== 'reverse-dns');
-  return kinds
-    .flatMap((kind) => calls.find(({ name }) => name === kind) ?? [])
-    .map(({ node, name, how }) => because('program-unfit', { node: node ?? 'client', name, how }));
-}
+/** Whether such a call may have kept a program from reaching another. Reverse lookups serve only for logs. */
+export const isUnreachable = (name: UnsimulatedCall['name']): boolean =>
+  name !== 'socket-option' && name !== 'reverse-dns';
 
 export function classifyFeature(feature: UnsimulatedFeature, query: Buffer): UnsimulatedCall['name'] {
   return parseDnsName(query).endsWith('.arpa') ? 'reverse-dns' : feature;
@@ -46,7 +41,7 @@ export function describeUnsimulatedCall(
   address: SocketAddress,
   query: Buffer = Buffer.alloc(0),
 ): string {
-  const addressText = `${[24, 16, 8, 0].map((shift) => (hostOf(address) >>> shift) & 255).join('.')}:${portOf(address)}`;
+  const addressText = formatAddress(address);
   switch (name) {
     case 'ipv6':
       return 'asked for an IPv6 socket, and the simulator has only IPv4';
@@ -58,7 +53,7 @@ export function describeUnsimulatedCall(
     case 'reverse-dns':
       return `looked up the name ${JSON.stringify(parseDnsName(query))}, and the simulator has no DNS`;
     case 'udp':
-      return `sent a UDP datagram to ${addressText}, and the simulator carries only TCP`;
+      return `sent a UDP datagram to ${addressText}, which is outside the trial, and the simulator dropped it`;
     case 'passed-socket':
       return 'got a socket from a program that was started separately, which the simulator does not handle';
     case 'socket-option':

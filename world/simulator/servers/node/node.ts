@@ -16,7 +16,6 @@ import type { ServerSite } from '../site.ts';
 import { NodeLog } from './log.ts';
 import { ServerMachine } from './machine.ts';
 import { awaitFirstSend } from './quiet-start.ts';
-import { UnsimulatedCallTracker } from './unsimulated-calls.ts';
 
 interface ServerIncarnation extends Incarnation {
   /** One for each program. */
@@ -32,12 +31,10 @@ export class ServerNode {
   readonly #id: NodeId;
   readonly #site: ServerSite;
   readonly #diskFaults = new DiskFaultHistory();
-  readonly #unsimulatedCalls: UnsimulatedCallTracker;
 
   constructor(id: NodeId, site: ServerSite) {
     this.#id = id;
     this.#site = site;
-    this.#unsimulatedCalls = new UnsimulatedCallTracker(id, site);
     this.machine = new ServerMachine(id, site);
     this.log = new NodeLog(id, site);
     this.lifecycle = new ProgramNodeLifecycle(id, site, {
@@ -47,8 +44,7 @@ export class ServerNode {
         site.clock.traceEvent(EVENT.status, site.nodes.indexOf(id), state);
         site.system.stateChanged?.(id, state);
       },
-      findLimitCause: (incarnation, failure) =>
-        incarnation.simulatorLimit ?? this.#unsimulatedCalls.explainFailure(failure),
+      findLimitCause: (incarnation) => incarnation.simulatorLimit ?? null,
     });
   }
 
@@ -59,6 +55,7 @@ export class ServerNode {
     const incarnation: ServerIncarnation = { startedAt: clock.now(), resolveStart: started, outputs: [] };
     if (!this.lifecycle.begin(incarnation)) return;
     network.setPower(id, true);
+    this.#site.refusals.noteStart(id);
     this.#diskFaults.noteStart(this.machine.disk.counts);
     const directory = files.directoryOf(id);
     system.commands(id, this.lifecycle.firstStart, (answer) => {
@@ -143,7 +140,7 @@ export class ServerNode {
     const ready = (): void => {
       if (incarnation !== this.lifecycle.current) return;
       this.machine.disk.noteServing();
-      this.#unsimulatedCalls.noteServing();
+      this.#site.refusals.noteReady(this.#id);
       this.lifecycle.onReady(incarnation);
     };
     const late = (why: string): void => {

@@ -5,6 +5,7 @@
  */
 
 #include "../tracer.h"
+#include "../files/files.h"
 #include "disk.h"
 
 #include <linux/falloc.h>
@@ -20,14 +21,18 @@ struct open_file {
   char path[PATH_MAX];
 };
 
-/* Returns false unless the descriptor can write to a file in the folder. */
-static bool find_file(struct thread *thread, int descriptor, struct open_file *file) {
-  struct fd_copy copy = get_fd_copy(thread->process, descriptor);
-  if (copy.type != S_IFREG || !find_path_by_fd(copy.descriptor, file->path)) return false;
-  file->copy = copy.descriptor;
+/* Returns false unless our descriptor can write to a file in the folder. */
+static bool load_file(int copy, struct open_file *file) {
+  if (!find_path_by_fd(copy, file->path)) return false;
+  file->copy = copy;
   file->flags = fcntl(file->copy, F_GETFL);
   // An unlinked file has the empty path.
   return *file->path != 0 && (file->flags & O_ACCMODE) != O_RDONLY && fstat(file->copy, &file->status) == 0;
+}
+
+static bool find_file(struct thread *thread, int descriptor, struct open_file *file) {
+  struct fd_copy copy = get_fd_copy(thread->process, descriptor);
+  return copy.type == S_IFREG && load_file(copy.descriptor, file);
 }
 
 /* Whether a write up to `end` needs new blocks. Our fallocate leaves holes, so all holes count as allocated. */
@@ -36,8 +41,8 @@ static bool needs_space(const struct open_file *file, off_t end) {
   return end > roundup(MAX(file->status.st_size, written == NULL ? 0 : written->reserved_end), BLOCK_BYTES);
 }
 
-static int flags_of_write(const struct thread *thread, int flags) {
-  int call_flags = call_number(thread) == SYS_pwritev2 ? argument(thread, 5) : 0;
+/* Adds the RWF_* flags of one write to the flags of its file. */
+int apply_write_flags(int flags, int call_flags) {
   if (call_flags & WRITE_DSYNC) flags |= O_DSYNC;
   if (call_flags & WRITE_SYNC) flags |= O_SYNC;
   if (call_flags & WRITE_APPEND) flags |= O_APPEND;
@@ -48,6 +53,7 @@ static void load_write(const struct thread *thread, const struct open_file *file
   long number = call_number(thread);
   write->parts[0] = (struct iovec){(void *)argument(thread, 1), argument(thread, 2)};
   write->count = 1;
+  write->held_data = NULL;
   if (number != SYS_write && number != SYS_pwrite64) {
     write->count = MIN(argument(thread, 2), IOV_MAX);
     read_memory(thread, argument(thread, 1), write->parts, write->count * sizeof *write->parts);
@@ -70,28 +76,29 @@ static bool delay_write(struct thread *thread, const struct open_file *file) {
   return true;
 }
 
-static void write_file(struct thread *thread, struct open_file *file) {
-  struct file_write write;
-  file->flags = flags_of_write(thread, file->flags);
-  load_write(thread, file, &write);
-  if (!thread->is_retrying) {
-    record_write_begin(thread, file->path, &write);
-    if (delay_write(thread, file)) return;
-  }
-  if (write.length == 0) return record_call_end(thread, 0);
-  if (inject_write_fault(thread, needs_space(file, write.offset + write.length))) return;
-  long written = run_to_syscall_stop(thread);
+static long write_held_data(int descriptor, const struct file_write *write) {
+  long written = pwrite(descriptor, write->held_data, write->length, write->offset);
+  if (written < 0) return -errno;
+  note_modified(&(struct resolved_path){.descriptor = descriptor});
+  return written;
+}
+
+static void finish_write(struct thread *thread, const struct open_file *file, struct file_write *write) {
+  if (inject_write_fault(thread, needs_space(file, write->offset + write->length))) return;
+  long written = write->held_data == NULL ? run_to_syscall_stop(thread) : write_held_data(file->copy, write);
   require_host_space(written);
   if (written <= 0) {
     record_call_end(thread, -written);
     return answer_call(thread, written);
   }
-  write.length = written;
-  record_write_end(thread, file->path, &write);
+  write->length = written;
+  record_write_end(thread, file->path, write);
   note_written(file->status.st_ino);
+  write_shadow(file->status.st_ino, write->offset, written);
   if (current_drive()->is_modelled) {
-    char *data = report_with_data(REPORT_WRITTEN, file->path, write.offset, (file->flags & O_DIRECT) != 0, written);
-    process_vm_readv(thread->tid, &(struct iovec){data, written}, 1, write.parts, write.count, 0);
+    bool is_direct = file->flags & O_DIRECT;
+    char *data = report_with_data(REPORT_WRITTEN, file->path, write->offset, is_direct, written);
+    copy_written_bytes(thread, write, data, written);
   }
   // O_SYNC includes the bit of O_DSYNC.
   bool is_data_only = (file->flags & O_SYNC) != O_SYNC;
@@ -99,8 +106,51 @@ static void write_file(struct thread *thread, struct open_file *file) {
   else answer_call(thread, written);
 }
 
+static void write_file(struct thread *thread, struct open_file *file) {
+  struct file_write write;
+  file->flags = apply_write_flags(file->flags, call_number(thread) == SYS_pwritev2 ? argument(thread, 5) : 0);
+  load_write(thread, file, &write);
+  if (!thread->is_retrying) {
+    record_write_begin(thread, file->path, &write);
+    if (delay_write(thread, file)) return;
+  }
+  if (write.length == 0) return record_call_end(thread, 0);
+  finish_write(thread, file, &write);
+}
+
+/* Always fills in `write`. Returns false unless it changes a file in the folder. */
+static bool load_held_write(struct held_write held, struct open_file *file, struct file_write *write) {
+  *write = (struct file_write){.offset = held.offset, .length = held.length, .held_data = held.data};
+  bool is_inside = load_file(held.descriptor, file);
+  file->flags = apply_write_flags(fcntl(held.descriptor, F_GETFL), held.rwf_flags);
+  if (file->flags & O_APPEND && fstat(held.descriptor, &file->status) == 0) write->offset = file->status.st_size;
+  return is_inside && held.length > 0;
+}
+
+/* Returns whether it has parked the thread. `finish_held_write` must follow in either case. */
+bool begin_held_write(struct thread *thread, struct held_write held) {
+  struct open_file file;
+  struct file_write write;
+  if (!load_held_write(held, &file, &write)) return false;
+  record_write_begin(thread, file.path, &write);
+  thread->disk_inode = file.status.st_ino;
+  return delay_write(thread, &file);
+}
+
+/* Answers the call, unless the node halts at a crash point. */
+void finish_held_write(struct thread *thread, struct held_write held) {
+  struct open_file file;
+  struct file_write write;
+  if (load_held_write(held, &file, &write)) return finish_write(thread, &file, &write);
+  if (current_drive()->folder != NULL) note_descriptor_written_elsewhere(held.descriptor);
+  long written = write_held_data(held.descriptor, &write);
+  record_call_end(thread, MAX(-written, 0));
+  answer_call(thread, written);
+}
+
 void note_resized(const char *path, const struct stat *before, off_t size) {
   struct written_file *file = note_written(before->st_ino);
+  resize_shadow(before->st_ino);
   file->was_emptied |= size == 0;
   if (size <= before->st_size) file->reserved_end = 0;
   // From the old size, the model can tell whether it has missed writes to this file.
@@ -124,7 +174,7 @@ static void on_fallocate(struct thread *thread, struct open_file *file) {
   int mode = argument(thread, 1);
   off_t offset = argument(thread, 2), length = argument(thread, 3);
   if (offset < 0 || length <= 0) return answer_call(thread, -EINVAL);
-  if (mode != PUNCH && (mode & ~(KEEP | ZERO))) return answer_call(thread, -EOPNOTSUPP);
+  if (mode != PUNCH && (mode & ~(KEEP | ZERO))) return refuse_call(thread, EOPNOTSUPP, "with a rare mode");
   if (length > INT64_MAX - offset) return answer_call(thread, -EFBIG);
   off_t end = offset + length;
   if (inject_write_fault(thread, mode != PUNCH && needs_space(file, end))) return;
@@ -132,6 +182,7 @@ static void on_fallocate(struct thread *thread, struct open_file *file) {
   bool zeroes_range = mode & ~KEEP;
   if (zeroes_range) {
     if (fallocate(file->copy, PUNCH, offset, length) != 0) return answer_call(thread, -errno);
+    punch_shadow(file->status.st_ino, offset, length);
     report_change(REPORT_PUNCHED, file->path, offset, end);
   }
   if (mode != PUNCH) {
@@ -143,8 +194,12 @@ static void on_fallocate(struct thread *thread, struct open_file *file) {
 
 static void note_mapping(struct thread *thread) {
   struct open_file file;
-  bool can_write = argument(thread, 2) & PROT_WRITE && (argument(thread, 3) & (MAP_SHARED | MAP_ANON)) == MAP_SHARED;
-  if (can_write && find_file(thread, argument(thread, 4), &file)) report_change(REPORT_MAPPED, file.path, 0, 0);
+  bool is_shared_file = (argument(thread, 3) & (MAP_SHARED | MAP_ANON)) == MAP_SHARED;
+  if (!is_shared_file || !find_file(thread, argument(thread, 4), &file)) return;
+  bool is_writable = argument(thread, 2) & PROT_WRITE;
+  if (is_writable) report_change(REPORT_MAPPED, file.path, 0, 0);
+  // The file is open for writing, so mprotect can make the mapping writable later, without a stop.
+  if (is_writable || current_drive()->is_modelled) watch_mapped_file(file.copy, file.status.st_ino, file.path);
 }
 
 /* For a descriptor that the program has used. Closing matters only to a file that was emptied and written anew. */
@@ -155,6 +210,7 @@ void note_closed(struct fd_copy copy) {
   struct stat status;
   if (file == NULL || !file->was_emptied || fstat(copy.descriptor, &status) != 0 || status.st_size == 0) return;
   file->was_emptied = false;
+  scan_mapped_file(copy.inode);
   if (find_path_by_fd(copy.descriptor, path)) report_change(REPORT_CLOSED, path, 0, 0);
 }
 
@@ -168,7 +224,7 @@ static bool change_file(struct thread *thread, void change(struct thread *, stru
 /* Returns false if the call is left to its usual handler. */
 bool handle_disk_call(struct thread *thread) {
   if (current_drive()->folder == NULL) return false;
-  if (!thread->is_retrying) thread->disk_inode = thread->write_event = thread->sync_event = 0;
+  if (!thread->is_retrying) reset_disk_wait(thread);
   switch (call_number(thread)) {
   case SYS_write:
   case SYS_writev:

@@ -113,10 +113,12 @@ static void link_or_rename(struct thread *thread, const struct resolved_path *re
   bool is_named = resolved->descriptor == AT_FDCWD;
   bool is_source_in_trial = origin_of_file(resolved->real_path) == ORIGIN_TRIAL;
   bool is_target_in_trial = origin_of_file(second.real_path) == ORIGIN_TRIAL;
-  if (is_named && is_source_in_trial != is_target_in_trial) return answer_call(thread, -EXDEV);
+  if (is_named && is_source_in_trial != is_target_in_trial)
+    return refuse_call(thread, EXDEV, "between the trial's files and the host's");
   if (!run_with_real_path(thread, resolved, next_arg, &second)) return;
   if (!is_link) note_folder_changed(resolved->real_path);
   note_folder_changed(second.real_path);
+  note_status_changed(second.real_path);
 }
 
 static void set_times(struct thread *thread, const struct resolved_path *resolved, int next_arg) {
@@ -180,7 +182,7 @@ static const struct path_call PATH_CALLS[] = {
 };
 
 /* Only some file systems have extended attributes, so ours has none. */
-static void reject_xattr(struct thread *thread) { answer_call(thread, -ENOTSUP); }
+static void reject_xattr(struct thread *thread) { refuse_call(thread, ENOTSUP, ""); }
 
 static handler *const OTHER_CALLS[] = {
     [SYS_getcwd] = on_getcwd,

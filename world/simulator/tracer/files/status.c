@@ -82,7 +82,8 @@ void on_chown(struct thread *thread, const struct resolved_path *resolved, int n
   int error = get_virtual_statx(resolved, &reported);
   for (int arg_index = next_arg; error == 0 && arg_index <= next_arg + 1; arg_index++) {
     int id = argument(thread, arg_index);
-    if (id != -1 && (id != USER_ID || reported.stx_uid != USER_ID)) error = -EPERM;
+    if (id != -1 && (id != USER_ID || reported.stx_uid != USER_ID))
+      error = note_refusal(thread, EPERM, "with another owner");
   }
   answer_call(thread, error);
 }

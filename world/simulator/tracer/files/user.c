@@ -57,7 +57,7 @@ static int exchange_limit(struct thread *thread, int id, unsigned resource, uint
   if (new_address != 0) {
     if (!read_memory(thread, new_address, &wanted, sizeof wanted)) return -EFAULT;
     if (wanted.rlim_cur > wanted.rlim_max) return -EINVAL;
-    if (wanted.rlim_max > old.rlim_max) return -EPERM;
+    if (wanted.rlim_max > old.rlim_max) return note_refusal(thread, EPERM, "to raise a hard limit");
     owner->process->limits.values[resource] = wanted;
     owner->process->limits.is_set[resource] = true;
     apply_limit(owner->tid, resource, wanted.rlim_cur);
@@ -91,14 +91,15 @@ void on_set_user(struct thread *thread) {
   for (int arg_index = 0; arg_index < count; arg_index++) {
     int id = argument(thread, arg_index);
     // -1 means "leave unchanged", except to setuid and setgid.
-    if (id != USER_ID && (id != -1 || count == 1)) return answer_call(thread, id == -1 ? -EINVAL : -EPERM);
+    if (id == -1 && count == 1) return answer_call(thread, -EINVAL);
+    if (id != -1 && id != USER_ID) return refuse_call(thread, EPERM, "with another id");
   }
   answer_call(thread, 0);
 }
 
 void on_groups(struct thread *thread) {
   int capacity = argument(thread, 0);
-  if (call_number(thread) == SYS_setgroups) answer_call(thread, -EPERM);
+  if (call_number(thread) == SYS_setgroups) refuse_call(thread, EPERM, "");
   else answer_call(thread, capacity < 0 ? -EINVAL : capacity == 0 || write_user(thread, 1) ? 1 : -EFAULT);
 }
 

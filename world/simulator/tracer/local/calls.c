@@ -1,6 +1,6 @@
 /*
  * Dispatches the system calls that only servers may make, apart from those on TCP, UDP and files: System V IPC, Unix
- * sockets, adjtimex, and optional kernel features that simply fail.
+ * sockets, copies between descriptors, AIO, adjtimex, and optional kernel features that simply fail.
  */
 
 #include "../tracer.h"
@@ -13,8 +13,6 @@
  * that a server may depend on are not listed: they end the trial, which then names them.
  */
 static const unsigned char ERRORS[] = {
-    [SYS_io_setup] = ENOSYS,
-    [SYS_io_destroy] = ENOSYS,
     [SYS_io_uring_enter] = ENOSYS,
     [SYS_io_uring_register] = ENOSYS,
     [SYS_perf_event_open] = ENOSYS,
@@ -39,7 +37,7 @@ static void on_adjtimex(struct thread *thread) {
   int arg_index = call_number(thread) == SYS_clock_adjtime ? 1 : 0;
   struct timex state;
   if (!read_memory(thread, argument(thread, arg_index), &state, sizeof state)) return answer_call(thread, -EFAULT);
-  if (state.modes != 0 && state.modes != ADJ_OFFSET_SS_READ) return answer_call(thread, -EPERM);
+  if (state.modes != 0 && state.modes != ADJ_OFFSET_SS_READ) return refuse_call(thread, EPERM, "to set the clock");
   int64_t ns = read_clock(program->clock, CLOCK_REALTIME);
   memset(&state, 0, sizeof state);
   state.time = (struct timeval){ns / SECOND, ns % SECOND / US};
@@ -63,6 +61,15 @@ static handler *const HANDLERS[] = {
     [SYS_semop] = on_semop,
     [SYS_semtimedop] = on_semop,
     [SYS_semctl] = on_semctl,
+    [SYS_io_setup] = on_aio_call,
+    [SYS_io_submit] = on_aio_call,
+    [SYS_io_getevents] = on_aio_call,
+    [SYS_io_pgetevents] = on_aio_call,
+    [SYS_io_cancel] = on_aio_call,
+    [SYS_io_destroy] = on_aio_call,
+    [SYS_sendfile] = on_copy,
+    [SYS_splice] = on_copy,
+    [SYS_copy_file_range] = on_copy,
     [SYS_adjtimex] = on_adjtimex,
     [SYS_clock_adjtime] = on_adjtimex,
 };
@@ -71,7 +78,7 @@ static handler *const HANDLERS[] = {
 bool handle_local_call(struct thread *thread) {
   unsigned long number = call_number(thread);
   if (number < COUNT_OF(HANDLERS) && HANDLERS[number] != NULL) HANDLERS[number](thread);
-  else if (number < COUNT_OF(ERRORS) && ERRORS[number] != 0) answer_call(thread, -ERRORS[number]);
+  else if (number < COUNT_OF(ERRORS) && ERRORS[number] != 0) refuse_call(thread, ERRORS[number], "");
   else return number == SYS_ioctl ? handle_interface_ioctl(thread) : handle_local_socket(thread);
   return true;
 }

@@ -55,7 +55,7 @@ static void answer_interface_query(struct thread *thread, unsigned command) {
   case SIOCGIFDSTADDR: set_address(&request, INADDR_LOOPBACK); break;
   case SIOCGIFBRDADDR: set_address(&request, INADDR_ANY); break;
   case SIOCGIFNETMASK: set_address(&request, ~0u << (32 - PREFIX_BITS)); break;
-  default: return answer_call(thread, -EOPNOTSUPP);
+  default: return refuse_call(thread, EOPNOTSUPP, "on a network interface");
   }
   answer_with_data(thread, 2, &request, sizeof request);
 }
@@ -77,7 +77,7 @@ static struct local_address netlink_address(uint32_t port) {
 }
 
 void open_netlink(struct thread *thread) {
-  if ((int)argument(thread, 2) != NETLINK_ROUTE) return answer_call(thread, -EPROTONOSUPPORT);
+  if ((int)argument(thread, 2) != NETLINK_ROUTE) return refuse_call(thread, EPROTONOSUPPORT, "with AF_NETLINK");
   if (kernel_socket < 0 &&
       bind_virtual_address(kernel_socket = socket(AF_UNIX, SOCK_DGRAM | SOCK_CLOEXEC, 0), netlink_address(0)) != 0)
     die("netlink");

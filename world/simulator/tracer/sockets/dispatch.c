@@ -29,11 +29,14 @@ void await_readable(struct thread *thread, struct socket *socket) {
 
 static long create_socket(struct thread *thread, int family, int type, int protocol) {
   if (family == AF_INET6) report_call(SOCKET_CALL_UNSIMULATED, NULL, UNSIMULATED_IPV6, 0, 0);
+  else if (family != AF_INET) note_refusal(thread, EAFNOSUPPORT, "with a family other than IP");
   if (family != AF_INET) return -EAFNOSUPPORT;
   int kind = type & TYPE_BITS;
-  if (kind != SOCK_STREAM && kind != SOCK_DGRAM) return kind == SOCK_RAW ? -EPERM : -ESOCKTNOSUPPORT;
-  if (protocol != 0 && protocol != (kind == SOCK_STREAM ? IPPROTO_TCP : IPPROTO_UDP)) return -EPROTONOSUPPORT;
-  struct socket *socket = add_socket(allocate_socket_id(), default_options());
+  if (kind != SOCK_STREAM && kind != SOCK_DGRAM)
+    return note_refusal(thread, kind == SOCK_RAW ? EPERM : ESOCKTNOSUPPORT, "for neither a stream nor datagrams");
+  if (protocol != 0 && protocol != (kind == SOCK_STREAM ? IPPROTO_TCP : IPPROTO_UDP))
+    return note_refusal(thread, EPROTONOSUPPORT, "for neither TCP nor UDP");
+  struct socket *socket = add_socket(allocate_socket_id(), default_options(kind == SOCK_DGRAM));
   socket->is_udp = kind == SOCK_DGRAM;
   long descriptor = open_notifier(thread, socket, type & ~TYPE_BITS);
   if (descriptor < 0) remove_socket(socket);
@@ -51,7 +54,8 @@ static void on_queue_ioctl(struct thread *thread, struct socket *socket) {
   if (socket->state == LISTENING) return answer_call(thread, -EINVAL);
   // The simulator acknowledges in batches, so a smaller rest would seem to stay unsent forever.
   int unsent = socket->unacknowledged < ACKNOWLEDGED_BYTES_MIN ? 0 : socket->unacknowledged;
-  answer_with_data(thread, 2, &(int){request == SIOCINQ ? (int)unread_bytes(socket) : unsent}, sizeof(int));
+  int unread = socket->datagrams != NULL ? socket->datagrams->length : unread_bytes(socket);
+  answer_with_data(thread, 2, &(int){request == SIOCINQ ? unread : unsent}, sizeof(int));
 }
 
 static void reject_call(struct thread *thread, struct socket *socket) {
@@ -62,7 +66,7 @@ static void reject_call(struct thread *thread, struct socket *socket) {
 static const struct {
   socket_handler *tcp, *udp;
 } HANDLERS[] = {
-    [SYS_bind] = {bind_socket, bind_socket},
+    [SYS_bind] = {bind_socket, bind_udp},
     [SYS_listen] = {listen_socket, reject_call},
     [SYS_accept] = {accept_connection, reject_call},
     [SYS_accept4] = {accept_connection, reject_call},
@@ -74,20 +78,20 @@ static const struct {
     [SYS_setsockopt] = {set_option, set_option},
     [SYS_ioctl] = {on_queue_ioctl, on_queue_ioctl},
 
-    [SYS_read] = {receive_buffers, receive_buffers},
-    [SYS_readv] = {receive_buffers, receive_buffers},
-    [SYS_preadv2] = {receive_buffers, receive_buffers},
-    [SYS_recvfrom] = {receive_buffers, receive_buffers},
-    [SYS_recvmsg] = {receive_buffers, receive_buffers},
+    [SYS_read] = {receive_buffers, receive_datagrams},
+    [SYS_readv] = {receive_buffers, receive_datagrams},
+    [SYS_preadv2] = {receive_buffers, receive_datagrams},
+    [SYS_recvfrom] = {receive_buffers, receive_datagrams},
+    [SYS_recvmsg] = {receive_buffers, receive_datagrams},
     [SYS_recvmmsg] = {reject_call, receive_datagrams},
 
-    [SYS_write] = {send_buffers, send_udp},
-    [SYS_writev] = {send_buffers, send_udp},
-    [SYS_pwritev2] = {send_buffers, send_udp},
-    [SYS_sendto] = {send_buffers, send_udp},
-    [SYS_sendmsg] = {send_buffers, send_udp},
-    [SYS_sendmmsg] = {reject_call, send_udp},
-    [SYS_sendfile] = {send_file, send_udp},
+    [SYS_write] = {send_buffers, send_datagrams},
+    [SYS_writev] = {send_buffers, send_datagrams},
+    [SYS_pwritev2] = {send_buffers, send_datagrams},
+    [SYS_sendto] = {send_buffers, send_datagrams},
+    [SYS_sendmsg] = {send_buffers, send_datagrams},
+    [SYS_sendmmsg] = {reject_call, send_datagrams},
+    [SYS_sendfile] = {send_file, send_datagrams},
 };
 
 /* Whether HANDLERS covers the call, provided that its first argument is an emulated socket. */
@@ -107,9 +111,8 @@ bool handle_socket_call(struct thread *thread) {
   }
   if (!is_socket_call(thread)) return false;
   struct socket *socket = get_call_fd(thread).socket;
-  // On other descriptors the ioctl runs natively, and sendfile fails so that programs fall back to read and write.
-  if (socket == NULL && number == SYS_sendfile) answer_call(thread, -EINVAL);
-  if (socket == NULL) return number == SYS_ioctl || number == SYS_sendfile;
+  // On other descriptors the ioctl runs natively.
+  if (socket == NULL) return number == SYS_ioctl;
   (socket->is_udp ? HANDLERS[number].udp : HANDLERS[number].tcp)(thread, socket);
   if (thread->state == DEAD) return true;
   // The descriptor may have a new socket by now.

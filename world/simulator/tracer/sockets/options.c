@@ -11,7 +11,7 @@
 #define BUFFER_BYTES_MAX 212992
 #define SEGMENT_BYTES 32768
 #define FIELD(name) offsetof(struct options, name)
-/* Marks an option that has no effect, and is stored only for getsockopt. */
+/* Marks an option that is stored only for getsockopt and `is_option_set`. */
 #define INERT FIELD(inert)
 
 /* An option whose value is an int. */
@@ -88,10 +88,16 @@ static const struct int_option *find_int_option(int level, int name) {
   return NULL;
 }
 
-struct options default_options(void) {
+struct options default_options(bool is_udp) {
   struct options options = {.congestion = "cubic"};
   for (size_t i = 0; i < COUNT_OF(INT_OPTIONS); i++) *find_storage(&options, &INT_OPTIONS[i]) = INT_OPTIONS[i].initial;
+  if (is_udp) options.send_bytes = options.settings.receive_bytes = BUFFER_BYTES_MAX;
   return options;
+}
+
+/* The option must be one of INT_OPTIONS. */
+bool is_option_set(struct socket *socket, int level, int name) {
+  return *find_storage(&socket->options, find_int_option(level, name)) != 0;
 }
 
 static int set_int_option(struct socket *socket, const struct int_option *option, int value) {
@@ -199,6 +205,7 @@ void get_option(struct thread *thread, struct socket *socket) {
   int capacity;
   if (!read_memory(thread, argument(thread, 4), &capacity, sizeof capacity)) return answer_call(thread, -EFAULT);
   int length = capacity < 0 ? -EINVAL : get_value(socket, argument(thread, 1), argument(thread, 2), &value);
+  if (length == -ENOPROTOOPT) return refuse_call(thread, ENOPROTOOPT, "with an unknown option");
   if (length < 0) return answer_call(thread, length);
   if (length < capacity) write_memory(thread, argument(thread, 4), &length, sizeof length);
   if (MIN(length, capacity) == 0) answer_call(thread, 0);

@@ -7,7 +7,6 @@
 #include "sockets.h"
 #include "../disk/disk.h"
 
-#define SEND_NS (3 * US)
 /* Linux fills a whole packet even if the buffer is smaller. */
 #define BUFFER_BYTES_MIN (2 * ACKNOWLEDGED_BYTES_MIN)
 /* A buffer is large on loopback. On Ethernet it begins small and grows. The seed chooses for each connection. */
@@ -34,13 +33,20 @@ void acknowledge_bytes(struct socket *socket, int64_t bytes) {
   socket->unacknowledged -= bytes;
 }
 
+void raise_sigpipe(struct thread *thread) {
+  syscall(SYS_tgkill, thread->process->pid, thread->tid, SIGPIPE);
+  note_signal(thread->process);
+}
+
+/* Lets other threads run. Go programs switch only in a few seeds, because an added print then changes the schedule. */
+void reschedule_after_send(const struct thread *thread) {
+  if (!thread->process->is_go || is_race_seed()) force_reschedule();
+}
+
 static void fail_to_send(struct thread *thread, struct socket *socket) {
   if (thread->transferred > 0) return answer_call(thread, thread->transferred);
   int error = socket->error != 0 ? take_error(socket) : EPIPE;
-  if (error == EPIPE && !(message_flags(thread) & MSG_NOSIGNAL)) {
-    syscall(SYS_tgkill, thread->process->pid, thread->tid, SIGPIPE);
-    note_signal(thread->process);
-  }
+  if (error == EPIPE && !(message_flags(thread) & MSG_NOSIGNAL)) raise_sigpipe(thread);
   answer_call(thread, -error);
 }
 
@@ -72,15 +78,13 @@ static void finish_sending(struct thread *thread, struct socket *socket, ssize_t
   thread->transferred += copied;
   if ((size_t)copied < length && send_space_of(socket) == 0) await_writable(thread, socket);
   else answer_call(thread, thread->transferred);
-  // A send lets other threads run. Go programs switch here only in a few seeds, because an added print would then
-  // change their schedule.
-  if (!thread->process->is_go || is_race_seed()) force_reschedule();
+  reschedule_after_send(thread);
   check_crash_after_send(thread, socket->peer_node);
 }
 
 void send_buffers(struct thread *thread, struct socket *socket) {
   if (message_flags(thread) & MSG_OOB) return abort_unhandled_call(thread);
-  if (message_flags(thread) & MSG_FASTOPEN) return answer_call(thread, -EOPNOTSUPP);
+  if (message_flags(thread) & MSG_FASTOPEN) return refuse_call(thread, EOPNOTSUPP, "with MSG_FASTOPEN");
   struct buffers buffers;
   int error = load_buffers(thread, thread->transferred, &buffers);
   if (error != 0 || (buffers.length == 0 && call_number(thread) == SYS_writev)) return answer_call(thread, error);
@@ -88,6 +92,15 @@ void send_buffers(struct thread *thread, struct socket *socket) {
   struct iovec local = {outgoing.data, outgoing.length};
   ssize_t copied = process_vm_readv(thread->tid, &local, 1, buffers.parts, buffers.count, 0);
   finish_sending(thread, socket, copied < 0 ? -EFAULT : copied, buffers.length);
+}
+
+/* For splice. Answers or parks the call, and returns how many of our bytes it has sent. */
+size_t send_bytes(struct thread *thread, struct socket *socket, const char *data, size_t length) {
+  int64_t sent_before = thread->transferred;
+  if (!begin_sending(thread, socket, length)) return 0;
+  memcpy(outgoing.data, data, outgoing.length);
+  finish_sending(thread, socket, outgoing.length, length);
+  return thread->transferred - sent_before;
 }
 
 void send_file(struct thread *thread, struct socket *socket) {

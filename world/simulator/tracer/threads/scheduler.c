@@ -96,8 +96,14 @@ static void charge_readings(struct thread *thread) {
   else end_turn();
 }
 
+/* Like a native call, a listed refusal leaves the schedule alone, unless the thread keeps making such calls. */
+static bool refuse_for_free(struct thread *thread) {
+  if (thread->free_refusals >= FREE_CALLS || !refuse_if_listed(thread)) return false;
+  thread->free_refusals++;
+  return true;
+}
+
 static void on_call(struct thread *thread) {
-  load_call(thread);
   record_stop(thread);
   thread->has_mask = false;
   if (!has_used_free_calls(thread)) thread->calls++;
@@ -105,7 +111,7 @@ static void on_call(struct thread *thread) {
     advance_time(BUSY_CALL_NS);
     yield_thread(thread);
   }
-  handle_call(thread);
+  if (thread->free_refusals < FREE_CALLS || !refuse_if_listed(thread)) handle_call(thread);
 }
 
 static void on_stop(struct thread *thread, int status) {
@@ -132,6 +138,10 @@ static void run_turn(struct thread *thread) {
   while (thread->state == RUNNABLE && program->outcome == OUTCOME_WAITING) {
     int status = run_until_stop(thread, PTRACE_CONT);
     if (status == NO_STOP) return;
+    if (ptrace_event_of(status) == PTRACE_EVENT_SECCOMP) {
+      load_call(thread);
+      if (refuse_for_free(thread) || note_segv_action(thread)) continue;
+    }
     on_stop(thread, status);
     if (program->clock->free_readings <= 0 && thread->state == RUNNABLE) charge_readings(thread);
     if (!is_turn_over) continue;
@@ -160,6 +170,8 @@ int64_t run_step(void) {
     must_poll = false;
     if (turn > FREE_TURNS) advance_time(BUSY_TURN_NS);
     expire_waits();
+    // An AIO request may have reached the crash point.
+    if (is_halted_at_crash_point()) continue;
     struct thread *thread = route_pending_signals();
     if (thread == NULL) thread = choose_thread();
     if (thread == NULL) {

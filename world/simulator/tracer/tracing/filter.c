@@ -17,10 +17,9 @@
 #define RUN SECCOMP_RET_ALLOW
 #define STOP SECCOMP_RET_TRACE
 #define FAIL_WITH(error) (SECCOMP_RET_ERRNO | (error))
-#define RULES_MAX 512
-/* PR_SCHED_CORE and SO_PEERPIDFD, which older headers lack. */
+#define RULES_MAX 1024
+/* PR_SCHED_CORE, which older headers lack. */
 #define SHARE_CORE 62
-#define PEER_PIDFD 77
 
 /* These give the same answer in every run, block rarely or never, and neither take nor return an id. */
 static const int NATIVE_CALLS[] = {
@@ -49,13 +48,7 @@ static const int NATIVE_CALLS[] = {
     SYS_sched_get_priority_max,
 };
 
-/* Programs do without these, because older kernels lack them. */
-static const int ENOSYS_CALLS[] = {
-    SYS_rseq, SYS_clone3, SYS_io_uring_setup, SYS_pidfd_open, SYS_pidfd_send_signal, SYS_pidfd_getfd, SYS_close_range,
-    SYS_sendfile, SYS_splice, SYS_copy_file_range, SYS_openat2, SYS_sched_getattr, SYS_sched_setattr,
-};
-
-/* The action applies if an argument of the call has one of the values. It overrides the lists above. */
+/* The action applies if an argument of the call has one of the values. It overrides the list above. */
 struct exception {
   int call, argument;
   uint32_t action;
@@ -73,6 +66,7 @@ static const struct exception EXCEPTIONS[] = {
     {SYS_newfstatat, 3, RUN, VALUES(AT_EMPTY_PATH)},
     {SYS_statx, 2, RUN, VALUES(AT_EMPTY_PATH)},
     {SYS_mmap, 2, STOP, VALUES(PROT_READ | PROT_EXEC)},
+    {SYS_rt_sigaction, 0, STOP, VALUES(SIGSEGV)},
     {SYS_prlimit64, 0, RUN, VALUES(0)},
     {SYS_flock, 1, RUN, VALUES(LOCK_UN, LOCK_SH | LOCK_NB, LOCK_EX | LOCK_NB)},
     {SYS_fcntl, 1, STOP,
@@ -81,7 +75,6 @@ static const struct exception EXCEPTIONS[] = {
     {SYS_ioctl, 1, STOP, VALUES(FIOSETOWN, FIOGETOWN, SIOCSPGRP, SIOCGPGRP, TIOCSPGRP, TIOCGPGRP, TIOCGSID)},
     {SYS_prctl, 0, STOP, VALUES(PR_SET_PTRACER, PR_SET_PDEATHSIG, PR_GET_PDEATHSIG, PR_SET_DUMPABLE, SHARE_CORE)},
     {SYS_getsockopt, 2, STOP, VALUES(SO_PEERCRED)},
-    {SYS_getsockopt, 2, FAIL_WITH(ENOPROTOOPT), VALUES(PEER_PIDFD)},
     {SYS_setsockopt, 2, STOP, VALUES(SO_PASSCRED)},
 };
 
@@ -93,12 +86,6 @@ static const struct exception INTERFACE_IOCTLS = {
     SYS_ioctl, 1, STOP,
     VALUES(SIOCGIFCONF, SIOCGIFNAME, SIOCGIFINDEX, SIOCGIFFLAGS, SIOCGIFMTU, SIOCGIFMETRIC, SIOCGIFTXQLEN,
            SIOCGIFHWADDR, SIOCGIFADDR, SIOCGIFDSTADDR, SIOCGIFBRDADDR, SIOCGIFNETMASK, SIOCETHTOOL)};
-
-/*
- * On arm64, Redis tests this advice through /proc/self/smaps, and exits if it cannot. A server has no such file,
- * because its numbers differ from run to run. So we answer as a kernel without the advice does.
- */
-static const struct exception LAZY_FREEING = {SYS_madvise, 2, FAIL_WITH(EINVAL), VALUES(MADV_FREE)};
 
 typedef struct sock_filter rule;
 
@@ -118,6 +105,18 @@ static rule *add_exception(rule *next, struct exception exception) {
   *next++ = (rule)BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, exception.call, 0, exception.count + 3);
   *next++ = load_word(offsetof(struct seccomp_data, args) + exception.argument * sizeof(uint64_t));
   next = add_rules(next, exception.values, exception.count, exception.action);
+  *next++ = load_word(offsetof(struct seccomp_data, nr));
+  return next;
+}
+
+/* A refused call must stop, so that it is reported. One that is always refused is not native, and needs no rule. */
+static rule *add_refusal(rule *next, const struct refusal *refusal) {
+  if (refusal->condition == ANY_ARGUMENTS) return next;
+  int comparison = refusal->condition == ARGUMENT_EQUALS ? BPF_JEQ : BPF_JSET;
+  *next++ = (rule)BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, refusal->call, 0, 4);
+  *next++ = load_word(offsetof(struct seccomp_data, args) + refusal->arg_index * sizeof(uint64_t));
+  *next++ = (rule)BPF_JUMP(BPF_JMP | comparison | BPF_K, refusal->value, 0, 1);
+  *next++ = (rule)BPF_STMT(BPF_RET | BPF_K, STOP);
   *next++ = load_word(offsetof(struct seccomp_data, nr));
   return next;
 }
@@ -151,12 +150,12 @@ bool install_filter(bool input_never_blocks) {
   if (is_server()) next = add_exception(next, INTERFACE_IOCTLS);
   if (is_server()) next = add_rules(next, SOCKET_CALLS, COUNT_OF(SOCKET_CALLS), STOP);
   if (is_server()) next = add_exception(next, QUEUE_IOCTLS);
-  if (is_server() && ARCHITECTURE == AUDIT_ARCH_AARCH64) next = add_exception(next, LAZY_FREEING);
-  // Go falls back from splice to read and write only after EINVAL.
-  if (is_server()) next = add_rules(next, VALUES(SYS_splice), FAIL_WITH(EINVAL));
+  EACH_REFUSAL(refusal) next = add_refusal(next, refusal);
+  if (is_server()) next = add_rules(next, VALUES(SYS_splice, SYS_copy_file_range), STOP);
   if (is_server()) next = add_disk_rules(next);
   next = add_rules(next, NATIVE_CALLS, COUNT_OF(NATIVE_CALLS), RUN);
-  next = add_rules(next, ENOSYS_CALLS, COUNT_OF(ENOSYS_CALLS), FAIL_WITH(ENOSYS));
+  // The C library tries this in every thread and does without it, so it is not worth a stop and a report.
+  next = add_rules(next, VALUES(SYS_rseq), FAIL_WITH(ENOSYS));
   *next++ = (rule)BPF_STMT(BPF_RET | BPF_K, STOP);
   struct sock_fprog filter = {next - rules, rules};
   return trap_cycle_counter() && prctl(PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0) == 0 &&

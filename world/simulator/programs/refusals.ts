@@ -1,0 +1,112 @@
+/**
+ * The log of all calls that the simulator has refused in one trial, whether in the tracer (tracer/refusals.c) or in the
+ * network model. It sets apart what a node has shown that it can do without, because runtimes probe for features at
+ * every start. trial/verdict/refusals.ts decides what the rest means for a verdict.
+ */
+
+import { constants } from 'node:os';
+import { because, type Reason } from '../../../history/reasons/reason.ts';
+import type { RefusedCall } from '../../refused-call.ts';
+import type { NodeId } from '../../world.ts';
+import { findSyscallName } from './build.ts';
+import type { EmittedRecord } from './records.ts';
+
+/** The tries of one node at one system call. */
+interface Entry {
+  readonly node: NodeId | null;
+  readonly number: number;
+  readonly errno: number;
+  readonly variant: string;
+  /** Runtimes commonly make this call only to learn what the machine offers. */
+  readonly isProbe: boolean;
+  atNs: number;
+  triesSinceStart: number;
+  /** How many tries the node had made when it first became ready. */
+  toleratedTries: number;
+  /** No run of the node has made more tries than that. */
+  wasTolerated: boolean;
+}
+
+export class RefusalLog {
+  readonly #entries = new Map<string, Entry>();
+  /** For each node that has been ready: the features of the network that it had been refused by then. */
+  readonly #toleratedFeatures = new Map<NodeId | null, ReadonlySet<string>>();
+  readonly #listNetworkCalls: () => readonly RefusedCall[];
+
+  /** The network is asked each time, because a connection to a closed port stops counting once a node listens there. */
+  constructor(listNetworkCalls: () => readonly RefusedCall[] = () => []) {
+    this.#listNetworkCalls = listNetworkCalls;
+  }
+
+  onRecord(node: NodeId | null, { values: [number, errno, probe], data, atNs }: EmittedRecord): void {
+    const call = { node, number, errno, variant: data.toString(), isProbe: probe !== 0 };
+    const key = JSON.stringify(call);
+    const entry = this.#entries.get(key) ?? {
+      ...call,
+      atNs,
+      triesSinceStart: 0,
+      toleratedTries: 0,
+      wasTolerated: false,
+    };
+    entry.atNs = atNs;
+    if (++entry.triesSinceStart > entry.toleratedTries) entry.wasTolerated = false;
+    this.#entries.set(key, entry);
+  }
+
+  noteStart(node: NodeId): void {
+    for (const entry of this.#entriesOf(node)) entry.triesSinceStart = 0;
+  }
+
+  /** Only the first time counts: after a restart, a node may open its port although its recovery has failed. */
+  noteReady(node: NodeId): void {
+    if (this.#hasBeenReady(node)) return;
+    const networkCalls = this.#listNetworkCalls().filter((call) => call.node === node);
+    this.#toleratedFeatures.set(node, new Set(networkCalls.map(({ name }) => name)));
+    for (const entry of this.#entriesOf(node)) {
+      entry.toleratedTries = entry.triesSinceStart;
+      entry.wasTolerated = true;
+    }
+  }
+
+  /** The latest comes first. A common probe is listed only if a node has made it more often than at its first start. */
+  list(): RefusedCall[] {
+    const systemCalls = [...this.#entries.values()]
+      .filter(({ node, isProbe, wasTolerated }) => !isProbe || (this.#hasBeenReady(node) && !wasTolerated))
+      .map(toRefusedCall);
+    const networkCalls = this.#listNetworkCalls().map((call) => ({
+      ...call,
+      wasTolerated: this.#toleratedFeatures.get(call.node)?.has(call.name) ?? false,
+    }));
+    // Calls of one step may have the same time.
+    return [...systemCalls, ...networkCalls].sort((a, b) => a.atNs - b.atNs).reverse();
+  }
+
+  /** If the node has never been ready, adds its latest refusal to the reason why it failed. */
+  explainFailedStart(node: NodeId, failure: Reason): Reason {
+    if (this.#hasBeenReady(node) || !['program-exited', 'node-not-ready'].includes(failure.code)) return failure;
+    const latest = this.list().find((call) => call.node === node);
+    if (latest !== undefined) {
+      const how = `${failure.text.replace(`node ${node} `, '')}; before that it ${latest.how}`;
+      return because('program-unfit', { node, name: latest.name, how });
+    }
+    const probes = this.#entriesOf(node).map(({ number }) => findSyscallName(number));
+    if (probes.length === 0) return failure;
+    const hint = `the simulator had refused ${probes.join(' and ')}, which most programs can do without`;
+    return { ...failure, text: `${failure.text}; ${hint}` };
+  }
+
+  #hasBeenReady(node: NodeId | null): boolean {
+    return this.#toleratedFeatures.has(node);
+  }
+
+  #entriesOf(node: NodeId): Entry[] {
+    return [...this.#entries.values()].filter((entry) => entry.node === node);
+  }
+}
+
+function toRefusedCall({ node, number, errno, variant, atNs, wasTolerated }: Entry): RefusedCall {
+  const name = findSyscallName(number);
+  const error = Object.entries(constants.errno).find(([, value]) => value === errno)?.[0] ?? `error ${errno}`;
+  const how = `made the system call ${name}${variant && ` ${variant}`}, which the simulator refused (${error})`;
+  return { node, name, how, atNs, wasTolerated };
+}
