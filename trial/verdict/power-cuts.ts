@@ -48,7 +48,7 @@ export function markIneffectiveCuts(faults: readonly FaultRecord[], nodes: numbe
   return faults.map((fault) => (isPowerCut(fault) ? { ...fault, ...withoutEffect } : fault));
 }
 
-/** No cut reaches a file outside the node's directory, and a simulated one does not reach mapped files. */
+/** No cut reaches a file outside the node's directory, and a simulated one spares files with unseen writes. */
 export function describeSparedFiles(faults: readonly FaultRecord[]): string[] {
   const [first, second, third] = new Set(
     faults.filter(isPowerCut).flatMap((fault) => faultEvidenceOf(fault).spared ?? []),

@@ -25,7 +25,7 @@ const DRAW_KEY = { hold: 2, isTorn: 3, tearSeed: 4 } as const;
 const ALL_NODES_EVERY = 3;
 const NOTHING_WRITTEN =
   'the nodes wrote nothing to their directories while they served, so their data may be elsewhere';
-const ONLY_MAPPED = 'the nodes wrote only through mappings, which the simulator does not see; try --world processes';
+const ONLY_UNSEEN = 'the nodes wrote only in ways that the simulator does not see; try --world processes';
 
 const schema = targetSchema.extend({
   /** How long syncs hang before the cut. */
@@ -70,7 +70,7 @@ export const power: Fault = {
     const cutNode = (node: NodeId, then: Done): void =>
       cut(node, tearSeed === null ? null : tearSeed + nodes.indexOf(node), then);
     const onCut = (cuts: Evidence[], facts: Evidence): void => {
-      // The files that the cut could not affect: those outside the node's directory, and those written through mmap.
+      // The files that the cut could not affect: those outside the node's directory, and those with unseen writes.
       const spared = [...new Set(cuts.flatMap(({ elsewhere = [], unseen = [] }) => [elsewhere, unseen].flat()))];
       const effect = { noEffect: whyNoEffect(cuts), ...(spared.length > 0 && { spared }) };
       done({
@@ -92,7 +92,7 @@ function whyNoEffect(cuts: readonly Evidence[]): string | null {
   if (cuts.some(({ writes }) => Number(writes) > 0)) return null;
   const file = cuts.find(({ elsewhere }) => elsewhere)?.elsewhere;
   if (file) return `the nodes wrote nothing to their directories while they served, but wrote elsewhere, to ${file}`;
-  return cuts.some(({ unseen }) => Array.isArray(unseen) && unseen.length > 0) ? ONLY_MAPPED : NOTHING_WRITTEN;
+  return cuts.some(({ unseen }) => Array.isArray(unseen) && unseen.length > 0) ? ONLY_UNSEEN : NOTHING_WRITTEN;
 }
 
 /** A node that writes through Ordeal's own disk interface loses its unsynced data in any kill. */

@@ -76,12 +76,12 @@ export function describeNodeLosses(period: FaultRecord): string[] {
   return losses.length === 0 ? [] : [`${listLosses(losses)}.`];
 }
 
-/** Names the files from which a simulated cut dropped nothing, because they were written through mmap. */
+/** Names the files from which a simulated cut dropped nothing, because they had changed without a report. */
 export function describeSparedFiles(fault: FaultRecord): string[] {
   const paths = new Set(cutsOf(fault).flatMap((cut) => asList(fieldOf(cut, 'unseen')).map(formatPath)));
   if (paths.size === 0) return [];
   const names = joinWithAnd(paths.size > 2 ? [...[...paths].slice(0, 2), 'other files'] : [...paths]);
-  return [`The cut spared ${names}, because the simulator does not see writes through a mapping.`];
+  return [`The cut spared ${names}, because the simulator did not see every write there.`];
 }
 
 interface NodeLoss {

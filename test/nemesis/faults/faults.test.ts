@@ -101,7 +101,7 @@ describe('faults of nodes', () => {
 
   it.each([
     [{ elsewhere: '/data' }, 'wrote elsewhere, to /data'],
-    [{ unseen: ['db'] }, 'only through mappings'],
+    [{ unseen: ['db'] }, 'the simulator does not see'],
     [{ unseen: [] }, 'may be elsewhere'],
   ])('a power cut that finds %j says why it had no effect', (evidence, why) => {
     cluster.evidence['cut n1'] = { writes: 0, ...evidence };

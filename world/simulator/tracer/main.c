@@ -5,6 +5,7 @@
  */
 
 #include "tracer.h"
+#include "disk/disk.h"
 
 #include <ftw.h>
 #include <sys/prctl.h>
@@ -31,6 +32,13 @@ void *xrealloc(void *memory, size_t size) {
   void *moved = realloc(memory, size == 0 ? 1 : size);
   if (moved == NULL) die("realloc");
   return moved;
+}
+
+/* For data that may be read or written with O_DIRECT. */
+void *allocate_aligned(size_t size) {
+  void *memory = NULL;
+  if ((errno = posix_memalign(&memory, getpagesize(), MAX(size, 1))) != 0) die("posix_memalign");
+  return memory;
 }
 
 static int remove_entry(const char *path, const struct stat *status, int kind, struct FTW *position) {
@@ -126,6 +134,7 @@ static int64_t step_program(const struct request *request, const char *input) {
   program->disk_latency = request->disk_latency;
   add_input(input, request->length);
   dispatch_records(input + request->length, request->records_length);
+  scan_mapped_files_if_due();
   send_external_signals();
   int64_t next_ns = run_step();
   sweep_sockets();
@@ -174,9 +183,11 @@ int main(int argc, char **argv) {
     else if (request.command == COMMAND_PIN_CPU) pin_to_current_cpu(request.caller_tid);
     else if (request.command == COMMAND_UNPIN_CPU) unpin_cpu();
     else if (request.command == COMMAND_DEBUG) choose_debugged_event(atoll(bytes.data + sizeof request));
-    else if (request.command == COMMAND_KILL) record_kill();
+    else if (request.command == COMMAND_POWER_OFF) discard_aio_requests();
+    bool is_kill = request.command == COMMAND_KILL || request.command == COMMAND_POWER_OFF;
+    if (is_kill) record_kill();
     if (request.command == COMMAND_STEP) report_observations();
-    if (request.command == COMMAND_KILL || program->outcome != OUTCOME_WAITING) kill_program();
+    if (is_kill || program->outcome != OUTCOME_WAITING) kill_program();
     send_reply(next_ns);
   }
 }

@@ -20,6 +20,10 @@ import {
   decodeDiskReport,
   encodeConditionCommand,
   encodeFolderCommand,
+  encodeRestoreCommand,
+  FORGET_MAPPINGS,
+  type RestoredFile,
+  SCAN_MAPPINGS,
 } from './records.ts';
 import { DiskTracker } from './tracker.ts';
 
@@ -27,7 +31,7 @@ const STALL_NS_MAX = 3 * SECOND;
 /** Each trial draws one of these. Fast disks hide the bugs in which an acknowledgement overtakes a sync. */
 const SLOWNESS_FACTORS = [1, 1, 3, 10];
 const UNSEEN_FILES_MAX = 5;
-const WRITE_KINDS: readonly DiskReport['kind'][] = ['created', 'written', 'punched', 'reserved'];
+const WRITE_KINDS: readonly DiskReport['kind'][] = ['created', 'written', 'mapped-write', 'punched', 'reserved'];
 
 export interface DiskPlan {
   readonly clock: Clock;
@@ -47,7 +51,7 @@ export type CutEvidence = {
   readonly writes: number;
   readonly syncs: number;
   readonly lost: PowerCutLoss | null;
-  /** Files that lost nothing, because they were mapped for writing or changed in another way that Ordeal cannot see. */
+  /** Files that lost nothing, because they changed in a way that Ordeal cannot see. */
   readonly unseen: readonly string[];
   /** The last file outside its folder that it has written since it began to serve. */
   readonly elsewhere?: string;
@@ -69,6 +73,9 @@ export class ServerDisk {
   #recentFiles: readonly string[] = [];
   #lastFileOutside: string | undefined;
   #isDown = true;
+  #hasWritableMappings = false;
+  /** The tracer learns of these at the next start. */
+  #restoredFiles: RestoredFile[] = [];
 
   constructor(plan: DiskPlan) {
     this.#plan = plan;
@@ -82,19 +89,27 @@ export class ServerDisk {
 
   launchRecords(): StepRecord[] {
     const { isModelled, clock } = this.#plan;
+    const records = [
+      encodeFolderCommand(this.#folder, isModelled, this.#boot.number),
+      encodeConditionCommand(this.#condition),
+    ];
     if (this.#isDown) {
       this.#isDown = false;
-      if (isModelled) this.#tracker ??= new DiskTracker(this.#ensureFolder(), clock);
+      if (isModelled) this.#tracker ??= new DiskTracker(this.#ensureFolder(), clock, () => this.#onMismatchRepaired());
       // The user's system definition may have written a configuration file while the node was down.
       this.#tracker?.catchUp();
+      records.push(FORGET_MAPPINGS, ...this.#restoredFiles.splice(0).map(encodeRestoreCommand));
     }
-    return [encodeFolderCommand(this.#folder, isModelled, this.#boot.number), encodeConditionCommand(this.#condition)];
+    return records;
   }
 
   /** Must get all disk records of a step or a kill before the next event. */
   onRecord(record: EmittedRecord): void {
     const report = decodeDiskReport(record);
     const { kind, path } = report;
+    if (kind === 'mapped' || kind === 'mapped-write') this.#hasWritableMappings = true;
+    // The tracker may have read these bytes from the real file before the tracer found them.
+    if (kind === 'mapped-write' && this.#tracker?.hasBytes(path, report.offset, report.bytes)) return;
     if (WRITE_KINDS.includes(kind) && !this.#tracker?.isUntracked(path)) this.#counts.writes++;
     else if (kind === 'synced' || kind === 'all-synced') this.#counts.syncs++;
     else if (kind === 'sync-called') this.#counts.slowed += Number(report.isSlowed);
@@ -116,6 +131,7 @@ export class ServerDisk {
   /** Ends the setup: all is durable, and the drive takes on the trial's speed. */
   syncAll(): void {
     this.#tracker?.syncAll();
+    this.#plan.sendRecord(SCAN_MAPPINGS);
     if (!this.#isDown) this.#boot.beforeServing = this.counts;
     this.#updateCondition({ slowness: pick(draws(this.#plan.seed, 'disk.slowness')(), SLOWNESS_FACTORS) });
   }
@@ -133,7 +149,8 @@ export class ServerDisk {
   cutPower(tearSeed: number | null): CutEvidence {
     const { writes, syncs } = this.#counts;
     const before = this.#boot.beforeServing ?? this.#counts;
-    const { loss, unseen = [] } = this.#tracker?.cutPower(createSurvivorDraw(tearSeed)) ?? {};
+    const { loss, unseen = [], restored = [] } = this.#tracker?.cutPower(createSurvivorDraw(tearSeed)) ?? {};
+    this.#restoredFiles.push(...restored);
     this.#reboot();
     return {
       writes: writes - before.writes,
@@ -153,8 +170,14 @@ export class ServerDisk {
     const folder = this.#ensureFolder();
     const files = listNames(folder).map(decodePath);
     emptyDirectory(folder);
+    this.#restoredFiles = [];
     this.#reboot();
     return { wiped: true, files };
+  }
+
+  /** The tracker has read the real files, so the tracer's copies of mapped ones must follow. */
+  #onMismatchRepaired(): void {
+    if (this.#hasWritableMappings) this.#plan.sendRecord(SCAN_MAPPINGS);
   }
 
   #noteElsewhere(file: string, outlastsTrial: boolean): void {

@@ -14,6 +14,12 @@ export type DiskReport = { readonly path: string } & (
   | { readonly kind: 'linked'; readonly newPath: string }
   | { readonly kind: 'renamed'; readonly newPath: string; readonly isExchange: boolean }
   | { readonly kind: 'written'; readonly offset: number; readonly isDirect: boolean; readonly bytes: Buffer }
+  /** A block that was changed through a mapping, at `sinceNs` or up to a second later. */
+  | { readonly kind: 'mapped-write'; readonly offset: number; readonly sinceNs: number; readonly bytes: Buffer }
+  /** The file has a mapping whose writes the tracer cannot find. */
+  | { readonly kind: 'unwatched' }
+  /** The inode number that programs see, just before the file or a folder above it is removed or renamed. */
+  | { readonly kind: 'identified'; readonly inodeNumber: number }
   | { readonly kind: 'resized'; readonly size: number }
   | { readonly kind: 'punched' | 'reserved'; readonly start: number; readonly end: number }
   /** The file's real size, just before it is truncated or unlinked. */
@@ -47,6 +53,10 @@ export function decodeDiskReport(record: EmittedRecord): DiskReport {
       return { kind, path, newPath: payload.toString('latin1'), isExchange: values[0] === 1 };
     case 'written':
       return { kind, path, offset: values[0], isDirect: values[1] === 1, bytes: payload };
+    case 'mapped-write':
+      return { kind, path, offset: values[0], sinceNs: values[1], bytes: payload };
+    case 'identified':
+      return { kind, path, inodeNumber: values[0] };
     case 'resized':
     case 'measured':
       return { kind, path, size: values[0] };
@@ -66,8 +76,29 @@ export function decodeDiskReport(record: EmittedRecord): DiskReport {
   }
 }
 
-export const isAboutFileElsewhere = ({ subject, kind }: EmittedRecord): boolean =>
-  subject === 'disk' && DISK_REPORTS[kind] === 'elsewhere';
+/**
+ * These may differ between two runs that behave alike. A file elsewhere may be a log with a new name, a mapping may
+ * hold addresses, and files are identified in the order of the host's file system.
+ */
+const UNTRACED_KINDS: readonly DiskReport['kind'][] = ['elsewhere', 'mapped-write', 'unwatched', 'identified'];
+
+export const isUntracedDiskReport = ({ subject, kind }: EmittedRecord): boolean =>
+  subject === 'disk' && UNTRACED_KINDS.includes(decodeEnum(DISK_REPORTS, kind));
+
+/** The tracer keeps a copy of what the model knows of each mapped file. These refresh the copies, and drop them. */
+export const SCAN_MAPPINGS: StepRecord = { subject: 'disk', kind: DISK_COMMANDS.indexOf('scan-mappings'), values: [] };
+export const FORGET_MAPPINGS: StepRecord = { ...SCAN_MAPPINGS, kind: DISK_COMMANDS.indexOf('forget-mappings') };
+
+/** A file that a power cut has brought back, and the inode number under which the tracer has its times. */
+export interface RestoredFile {
+  readonly realPath: Buffer;
+  readonly inodeNumber: number;
+}
+
+export function encodeRestoreCommand({ realPath, inodeNumber }: RestoredFile): StepRecord {
+  const data = Buffer.concat([realPath, Buffer.of(0)]);
+  return { subject: 'disk', kind: DISK_COMMANDS.indexOf('restore-inode'), values: [inodeNumber], data };
+}
 
 export function encodeFolderCommand(folder: string, isModelled: boolean, boots: number): StepRecord {
   return {

@@ -6,7 +6,7 @@
 
 import fs from 'node:fs';
 import { MS, SECOND } from '../../../../history/time-units.ts';
-import { collectPaths, Errno, type Inode } from '../../../disk/inode.ts';
+import { collectPaths, Errno, type Inode, joinPathBytes } from '../../../disk/inode.ts';
 import type { PowerCutLoss } from '../../../disk/loss.ts';
 import { DiskModel } from '../../../disk/model.ts';
 import type { SurvivorDraw, UndoListener } from '../../../disk/undo-log.ts';
@@ -14,9 +14,16 @@ import type { Clock } from '../../../world.ts';
 import { adoptFolder } from './adopt.ts';
 import { PageStore } from './pages.ts';
 import { applyPowerCut } from './power-cut.ts';
-import type { DiskReport } from './records.ts';
+import type { DiskReport, RestoredFile } from './records.ts';
 
 const WRITEBACK_INTERVAL_NS = SECOND;
+
+interface PowerCut {
+  readonly loss: PowerCutLoss;
+  /** The files that were spared because of unreported changes. */
+  readonly unseen: string[];
+  readonly restored: RestoredFile[];
+}
 
 export class DiskTracker {
   readonly #folder: Buffer;
@@ -24,8 +31,8 @@ export class DiskTracker {
   readonly #pages = new PageStore();
   readonly #model: DiskModel;
   /**
-   * Files that change without reports, as through a mapping. It is not enough to compare them before a cut: the bytes
-   * that a write, a truncation or a removal has replaced are unknown too.
+   * Files that change without reports, as standard error does. It is not enough to compare them before a cut: the
+   * bytes that a write, a truncation or a removal has replaced are unknown too.
    */
   readonly #untrackedFiles = new Set<Inode>();
   /** The paths of the reports that did not fit the model. */
@@ -33,11 +40,17 @@ export class DiskTracker {
   /** Set after such a report. Further reports are ignored until a scheduled `catchUp` has read the real folder. */
   #cancelCatchUp: (() => void) | null = null;
   #lastWritebackNs = 0;
+  /** The model's time while it takes a write that was found late. */
+  #backdatedNs: number | null = null;
+  readonly #inodeNumbers = new WeakMap<Inode, number>();
+  readonly #onMismatchRepaired: () => void;
 
-  constructor(folder: Buffer, clock: Clock) {
+  constructor(folder: Buffer, clock: Clock, onMismatchRepaired: () => void) {
+    this.#onMismatchRepaired = onMismatchRepaired;
     this.#folder = folder;
     this.#clock = clock;
-    this.#model = new DiskModel(fs.statSync(folder), this.#pages, () => Math.floor(clock.now() / MS));
+    const nowMs = (): number => Math.floor((this.#backdatedNs ?? clock.now()) / MS);
+    this.#model = new DiskModel(fs.statSync(folder), this.#pages, nowMs);
   }
 
   /** `onUndo` is for the report of a write. */
@@ -49,16 +62,23 @@ export class DiskTracker {
     } catch (error) {
       if (!(error instanceof Errno)) throw error;
       this.#mismatchedPaths.add(report.path);
-      this.#cancelCatchUp = this.#clock.after(0, () => this.catchUp());
+      this.#cancelCatchUp = this.#clock.after(0, () => {
+        this.catchUp();
+        this.#onMismatchRepaired();
+      });
     }
   }
 
   /** Whether the file changes without reports, so that a power cut will leave it whole. */
   isUntracked(path: string): boolean {
     if (this.#untrackedFiles.size === 0) return false;
-    let inode: Inode | undefined = this.#model.root;
-    for (const name of path.split('/')) inode = inode?.entries.get(name);
+    const inode = this.#lookUp(path);
     return inode !== undefined && this.#untrackedFiles.has(inode);
+  }
+
+  hasBytes(path: string, offset: number, bytes: Buffer): boolean {
+    const file = this.#lookUp(path);
+    return file !== undefined && bytes.equals(this.#model.read(file, offset, bytes.length));
   }
 
   /**
@@ -79,15 +99,19 @@ export class DiskTracker {
     this.#mismatchedPaths.clear();
   }
 
-  /** `unseen` lists the files that were spared because of unreported changes. Do not use the tracker afterwards. */
-  cutPower(drawSurvivors: SurvivorDraw): { loss: PowerCutLoss; unseen: string[] } {
+  /** Do not use the tracker afterwards. */
+  cutPower(drawSurvivors: SurvivorDraw): PowerCut {
     const differing = this.catchUp();
     const paths = collectPaths(this.#model.root);
     const untracked = [...this.#untrackedFiles].flatMap((file) => paths.get(file) ?? []);
     for (const file of this.#untrackedFiles) this.#model.makeDurable(file);
     this.#runWriteback();
     const loss = applyPowerCut(this.#folder, this.#model, this.#pages, drawSurvivors);
-    return { loss, unseen: [...new Set([...untracked, ...differing, ...this.#mismatchedPaths])] };
+    const restored = [...collectPaths(this.#model.root)].flatMap(([inode, path]) => {
+      const inodeNumber = this.#inodeNumbers.get(inode);
+      return inodeNumber === undefined ? [] : [{ realPath: joinPathBytes(this.#folder, path), inodeNumber }];
+    });
+    return { loss, restored, unseen: [...new Set([...untracked, ...differing, ...this.#mismatchedPaths])] };
   }
 
   #runWriteback(): void {
@@ -128,7 +152,20 @@ export class DiskTracker {
       case 'closed':
         model.close(this.#findInode(path));
         break;
-      case 'mapped':
+      case 'mapped-write': {
+        const file = this.#findInode(path);
+        this.#backdatedNs = report.sinceNs;
+        model.write(file, report.offset, report.bytes);
+        this.#backdatedNs = null;
+        break;
+      }
+      case 'identified': {
+        // The model has no sockets or pipes.
+        const inode = this.#lookUp(path);
+        if (inode !== undefined) this.#inodeNumbers.set(inode, report.inodeNumber);
+        break;
+      }
+      case 'unwatched':
         this.#untrackedFiles.add(this.#findInode(path));
         break;
       case 'measured':
@@ -149,6 +186,12 @@ export class DiskTracker {
       case 'all-synced':
         model.syncAll();
     }
+  }
+
+  #lookUp(path: string): Inode | undefined {
+    let inode: Inode | undefined = this.#model.root;
+    for (const name of path.split('/')) inode = inode?.entries.get(name);
+    return inode;
   }
 
   #findInode(path: string): Inode {

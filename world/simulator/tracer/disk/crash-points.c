@@ -67,9 +67,10 @@ static bool has_unsynced(const struct written_file *file) {
 static bool is_condition_met(void) {
   if (current_point()->condition == CRASH_CONDITION_NONE) return true;
   EACH(thread, program->threads) if (has_unwritten(thread)) return true;
-  if (current_point()->condition == CRASH_CONDITION_UNSYNCED)
-    EACH(file, current_drive()->files)
-      if (has_unsynced(file)) return true;
+  EACH(worker, program->aio_workers) if (has_unwritten(worker)) return true;
+  if (current_point()->condition != CRASH_CONDITION_UNSYNCED) return false;
+  scan_mapped_files();
+  EACH(file, current_drive()->files) if (has_unsynced(file)) return true;
   return false;
 }
 
@@ -77,12 +78,18 @@ static void emit_report(enum crash_report kind, const char *path, int peer) {
   memcpy(emit_record((struct record){SUBJECT_CRASH_POINT, kind, strlen(path), .values = {peer}}), path, strlen(path));
 }
 
+static void report_unwritten_files(const struct thread *threads, const struct thread *halting) {
+  char path[PATH_MAX];
+  EACH(thread, threads)
+    if (thread != halting && has_unwritten(thread) && find_path_by_inode(thread->disk_inode, path))
+      emit_report(CRASH_REPORT_UNWRITTEN, path, 0);
+}
+
 /* The files that the store does sync come before the others, which may only be its logs. */
 static void report_dirty_files(const struct thread *halting) {
   char path[PATH_MAX];
-  EACH(thread, program->threads)
-    if (thread != halting && has_unwritten(thread) && find_path_by_inode(thread->disk_inode, path))
-      emit_report(CRASH_REPORT_UNWRITTEN, path, 0);
+  report_unwritten_files(program->threads, halting);
+  report_unwritten_files(program->aio_workers, halting);
   int reported = 0;
   for (int round = 0; round < 2; round++)
     EACH(file, current_drive()->files) {
@@ -98,6 +105,7 @@ static void report_dirty_files(const struct thread *halting) {
 static bool count_call(struct thread *thread, const char *path, int peer) {
   if (is_halted_at_crash_point() || --current_point()->calls_left > 0) return is_halted_at_crash_point();
   current_point()->is_reached = true;
+  scan_mapped_files();
   report_dirty_files(thread);
   emit_report(CRASH_REPORT_HALTED, path, peer);
   // Park the thread forever, so that the scheduler does not finish its call.
@@ -110,7 +118,8 @@ static bool is_armed_for(enum crash_side side, enum crash_call call) {
 }
 
 bool check_file_crash_point(struct thread *thread, enum crash_side side, enum crash_call call, const char *path) {
-  return is_armed_for(side, call) && count_call(thread, path, 0);
+  // The AIO requests that outlast their process do not count.
+  return is_armed_for(side, call) && !thread->process->has_ended && count_call(thread, path, 0);
 }
 
 /* What a node sends to itself does not count. */

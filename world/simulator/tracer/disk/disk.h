@@ -26,6 +26,9 @@ struct drive {
     off_t reserved_end;
     bool is_unsynced, is_ever_synced, was_emptied;
   } *files;
+  /* The files that were mapped since the node started, and when all of them were last scanned for writes. */
+  struct mapped_file *mapped_files;
+  int64_t scanned_at;
 };
 
 /* drive.c */
@@ -54,12 +57,35 @@ bool before_path_call(struct thread *, const char *path, const char *second_path
 void after_path_call(struct thread *, long result);
 
 /* contents.c */
+/* A write to any regular file whose bytes the tracer holds, as for splice or AIO. The descriptor is our own. */
+struct held_write {
+  int descriptor, rwf_flags;
+  off_t offset;
+  const char *data;
+  size_t length;
+};
+int apply_write_flags(int file_flags, int rwf_flags);
+bool begin_held_write(struct thread *, struct held_write);
+void finish_held_write(struct thread *, struct held_write);
 bool handle_disk_call(struct thread *);
 void note_resized(const char *path, const struct stat *before, off_t size);
 void note_closed(struct fd_copy);
 
+/* mappings.c. A function that takes only an inode does nothing unless that file is watched. */
+void watch_mapped_file(int descriptor, ino_t, const char *path);
+bool is_watched(ino_t);
+void forget_mapped_files(void);
+void scan_mapped_file(ino_t);
+void scan_mapped_files(void);
+void scan_mapped_files_if_due(void);
+void flush_mapped_range(ino_t, off_t start, off_t end);
+void write_shadow(ino_t, off_t offset, size_t length);
+void resize_shadow(ino_t);
+void punch_shadow(ino_t, off_t offset, off_t length);
+
 /* elsewhere.c */
 void note_changed_elsewhere(const char *real_path);
+void note_descriptor_written_elsewhere(int descriptor);
 handler note_written_elsewhere;
 
 /* syncs.c */

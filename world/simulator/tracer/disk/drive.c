@@ -4,6 +4,7 @@
  */
 
 #include "../tracer.h"
+#include "../files/files.h"
 #include "disk.h"
 
 struct drive *current_drive(void) {
@@ -22,12 +23,21 @@ static void set_folder(const struct record *record, const char *folder) {
   current_drive()->boots = boots;
 }
 
-void on_disk_command(const struct record *record, const char *data) {
-  if (record->kind == DISK_COMMAND_SET_FOLDER) return set_folder(record, data);
+static void set_condition(const struct record *record) {
   current_drive()->fault = record->values[0];
   current_drive()->delay_ns = record->values[1];
   current_drive()->stalled_until = record->values[2];
   current_drive()->slowness = record->values[3];
+}
+
+void on_disk_command(const struct record *record, const char *data) {
+  switch (record->kind) {
+  case DISK_COMMAND_SET_FOLDER: return set_folder(record, data);
+  case DISK_COMMAND_SET_CONDITION: return set_condition(record);
+  case DISK_COMMAND_SCAN_MAPPINGS: return scan_mapped_files();
+  case DISK_COMMAND_FORGET_MAPPINGS: return forget_mapped_files();
+  case DISK_COMMAND_RESTORE_INODE: return restore_inode(record->values[0], data);
+  }
 }
 
 bool is_disk_full(const char *real_path) {

@@ -21,10 +21,14 @@ void note_changed_elsewhere(const char *real_path) {
   report_with_data(REPORT_ELSEWHERE, path, outlasts_trial, 0, 0);
 }
 
+/* For one of our own descriptors. */
+void note_descriptor_written_elsewhere(int descriptor) {
+  char link[32], real_path[PATH_MAX] = "";
+  snprintf(link, sizeof link, "/proc/self/fd/%d", descriptor);
+  if (readlink(link, real_path, sizeof real_path - 1) > 0) note_changed_elsewhere(real_path);
+}
+
 void note_written_elsewhere(struct thread *thread) {
   struct fd_copy copy = get_fd_copy(thread->process, argument(thread, 0));
-  if (thread->is_retrying || copy.type != S_IFREG) return;
-  char link[32], real_path[PATH_MAX] = "";
-  snprintf(link, sizeof link, "/proc/self/fd/%d", copy.descriptor);
-  if (readlink(link, real_path, sizeof real_path - 1) > 0) note_changed_elsewhere(real_path);
+  if (!thread->is_retrying && copy.type == S_IFREG) note_descriptor_written_elsewhere(copy.descriptor);
 }

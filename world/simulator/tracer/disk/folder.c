@@ -11,6 +11,7 @@
 #define DELETED_MARK " (deleted)"
 
 bool to_node_path(const char *real_path, char path[PATH_MAX]) {
+  if (current_drive()->folder == NULL) return false;
   size_t length = strlen(current_drive()->folder);
   if (strncmp(real_path, current_drive()->folder, length) != 0) return false;
   const char *rest = real_path + length;

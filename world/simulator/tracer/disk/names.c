@@ -5,7 +5,10 @@
  */
 
 #include "../tracer.h"
+#include "../files/files.h"
 #include "disk.h"
+
+#include <ftw.h>
 
 /* RENAME_EXCHANGE, which older headers lack. */
 #define EXCHANGE 2
@@ -68,6 +71,24 @@ static bool is_creating(void) {
 /* Sockets and pipes hold no data. */
 static bool is_modelled_type(mode_t mode) { return S_ISREG(mode) || S_ISDIR(mode) || S_ISLNK(mode); }
 
+static int report_inode_number(const char *real_path, const struct stat *status, int kind, struct FTW *position) {
+  (void)status, (void)kind, (void)position;
+  char path[PATH_MAX];
+  uint64_t number = find_inode_number(real_path);
+  if (number != 0 && to_node_path(real_path, path)) report_change(REPORT_IDENTIFIED, path, number, 0);
+  return 0;
+}
+
+/*
+ * To undo a removal or a rename, a power cut creates the file anew, or the folder with all below it. By their virtual
+ * inode numbers they then get their times back. A rename may also write the file's data out, which must be known.
+ */
+static void report_before_losing_name(const struct name *name) {
+  if (!current_drive()->is_modelled || !did_exist(name)) return;
+  scan_mapped_file(name->status.st_ino);
+  nftw(name->real_path, report_inode_number, 16, FTW_PHYS);
+}
+
 /* Takes real paths without links. Returns false if it has answered the call, or the node has halted. */
 bool before_path_call(struct thread *thread, const char *path, const char *second_path) {
   first.real_path = NULL;
@@ -81,6 +102,10 @@ bool before_path_call(struct thread *thread, const char *path, const char *secon
   load_name(second_path, &second);
   if (!first.is_inside && !second.is_inside) return true;
   if (is_creating() && !did_exist(&first) && inject_write_fault(thread, true)) return false;
+  if (action == REMOVE || action == RENAME) {
+    report_before_losing_name(&first);
+    report_before_losing_name(&second);
+  }
   // A crash point counts renames to a name in the folder, except those whose source is known to be missing.
   bool may_crash = action == RENAME && second.is_inside && (did_exist(&first) || !first.is_inside);
   return !may_crash || !check_file_crash_point(thread, CRASH_BEFORE, CRASH_AT_RENAME, second.path);

@@ -49,6 +49,7 @@ static void complete_sync(struct thread *thread, const char *path, long result) 
 
 void end_sync(struct thread *thread, const char *path, bool is_data_only, long result) {
   if (!check_sync_faults(thread, path)) return;
+  flush_mapped_range(thread->disk_inode, 0, INT64_MAX);
   note_synced(path, thread->disk_inode, is_data_only);
   complete_sync(thread, path, result);
 }
@@ -69,34 +70,54 @@ bool sync_file(struct thread *thread) {
   return true;
 }
 
+/* The part of a file that an msync covers through one mapping. */
+struct mapped_range {
+  char path[PATH_MAX];
+  ino_t inode;
+  off_t start, end;
+  bool is_writable;
+};
+
 /* Finds the next shared mapping ('s' in `maps`) that overlaps the msync's range and whose file is in the folder. */
-static bool find_next_mapping(const struct thread *thread, FILE *maps, char path[PATH_MAX], ino_t *inode) {
-  uint64_t from = argument(thread, 0), to = from + argument(thread, 1);
+static bool find_next_mapping(const struct thread *thread, FILE *maps, struct mapped_range *range) {
+  uint64_t from = argument(thread, 0), to = from + roundup(argument(thread, 1), (uint64_t)getpagesize());
   for (char line[PATH_MAX + 128]; fgets(line, sizeof line, maps) != NULL;) {
-    unsigned long start, end;
+    unsigned long start, end, offset;
     char permissions[5], *real_path = strchr(line, '/');
-    if (real_path == NULL || sscanf(line, "%lx-%lx %4s %*s %*s %lu", &start, &end, permissions, inode) != 4) continue;
+    if (real_path == NULL) continue;
+    if (sscanf(line, "%lx-%lx %4s %lx %*s %lu", &start, &end, permissions, &offset, &range->inode) != 5) continue;
     *strchrnul(real_path, '\n') = 0;
-    if (start >= to || end <= from || permissions[3] != 's' || !to_node_path(real_path, path)) continue;
-    if (access(real_path, F_OK) == 0 || find_path_by_inode(*inode, path)) return true;
+    if (start >= to || end <= from || permissions[3] != 's' || !to_node_path(real_path, range->path)) continue;
+    range->start = offset + MAX(from, start) - start;
+    range->end = offset + MIN(to, end) - start;
+    range->is_writable = permissions[1] == 'w';
+    if (access(real_path, F_OK) == 0 || find_path_by_inode(range->inode, range->path)) return true;
   }
   return false;
 }
 
-/* Handles msync. It syncs the whole of each mapped file, not only the range. */
+/* As on a mount, this keeps the mapped writes in the range, and all that the model already knows of the file. */
+static void sync_mapped_range(const struct mapped_range *range) {
+  // A file is not watched if it was mapped before it had a name in the folder.
+  if (range->is_writable && !is_watched(range->inode)) report_change(REPORT_UNWATCHED, range->path, 0, 0);
+  flush_mapped_range(range->inode, range->start, range->end);
+  note_synced(range->path, range->inode, true);
+}
+
+/* Handles msync. As on Linux, MS_ASYNC does nothing. */
 bool sync_mappings(struct thread *thread) {
   if ((argument(thread, 2) & ~MS_INVALIDATE) != MS_SYNC || argument(thread, 0) % getpagesize() != 0) return false;
-  char name[32], path[PATH_MAX], next_path[PATH_MAX];
+  char name[32];
   snprintf(name, sizeof name, "/proc/%d/maps", thread->tid);
   FILE *maps = fopen(name, "re");
   if (maps == NULL) die(name);
-  ino_t inode;
-  bool is_inside = find_next_mapping(thread, maps, path, &inode);
-  if (is_inside && !thread->is_retrying) begin_sync(thread, DISK_SYNCING, path, note_written(inode)->inode);
-  else if (is_inside && check_sync_faults(thread, path)) {
-    note_synced(path, inode, true);
-    while (find_next_mapping(thread, maps, next_path, &inode)) note_synced(next_path, inode, true);
-    complete_sync(thread, path, 0);
+  struct mapped_range first, next;
+  bool is_inside = find_next_mapping(thread, maps, &first);
+  if (is_inside && !thread->is_retrying) begin_sync(thread, DISK_SYNCING, first.path, note_written(first.inode)->inode);
+  else if (is_inside && check_sync_faults(thread, first.path)) {
+    sync_mapped_range(&first);
+    while (find_next_mapping(thread, maps, &next)) sync_mapped_range(&next);
+    complete_sync(thread, first.path, 0);
   }
   fclose(maps);
   return is_inside;
@@ -107,6 +128,7 @@ bool sync_everything(struct thread *thread) {
   if (!thread->is_retrying && type != S_IFREG && type != S_IFDIR) return false;
   if (!thread->is_retrying) begin_sync(thread, DISK_SYNCING, "", 0);
   else if (check_sync_faults(thread, "")) {
+    scan_mapped_files();
     EACH(file, current_drive()->files) file->is_unsynced = false;
     report_change(REPORT_ALL_SYNCED, "", 0, 0);
     complete_sync(thread, "", 0);

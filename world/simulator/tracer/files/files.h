@@ -94,6 +94,9 @@ int get_virtual_statx(const struct resolved_path *, struct statx *);
 void note_created(const char *real_path);
 void note_folder_changed(const char *real_path);
 void note_modified(const struct resolved_path *);
+void note_status_changed(const char *real_path);
+uint64_t find_inode_number(const char *real_path);
+void restore_inode(uint64_t number, const char *real_path);
 void note_times(const struct resolved_path *, const struct timespec times[2]);
 
 /* status.c */

@@ -15,13 +15,15 @@
 #define FIRST_NUMBER 100
 #define FIRST_HASHED_NUMBER (1ULL << 48)
 
-/* MariaDB writes its log through a mapping, unseen by the disk model, if it lies on the device of /dev/shm. */
+/* MariaDB writes its log as to persistent memory, without syncs, if it lies on the device of /dev/shm. */
 enum device { MAIN_DEVICE = 1, SHARED_MEMORY_DEVICE, KERNEL_DEVICE };
 
 struct inode {
   struct inode *next;
   /* The real device and inode number, and the birth time, because a file system may reuse a number. */
-  uint64_t identity[5];
+  struct identity {
+    uint64_t major, minor, number, born_seconds, born_ns;
+  } identity;
   uint64_t number;
   enum origin origin;
   enum device device;
@@ -60,22 +62,68 @@ static void init_inode(struct inode *inode, const char *real_path, const struct 
   inode->accessed = inode->modified = inode->changed = inode->born;
 }
 
-/* The file is our descriptor, or the path if that is AT_FDCWD. Returns null with errno. */
-static struct inode *get_inode(int descriptor, const char *real_path, struct statx *status, bool is_new) {
+/* The file is our descriptor, or the path if that is AT_FDCWD. */
+static bool stat_real_file(int descriptor, const char *real_path, struct statx *status) {
   const char *path = descriptor == AT_FDCWD ? real_path : "";
-  if (statx(descriptor, path, AT_EMPTY_PATH | AT_SYMLINK_NOFOLLOW, STATX_BASIC_STATS | STATX_BTIME, status) != 0)
-    return NULL;
-  struct inode key = {.identity = {status->stx_dev_major, status->stx_dev_minor, status->stx_ino,
-                                   status->stx_btime.tv_sec, status->stx_btime.tv_nsec}};
-  struct inode **link = &buckets[status->stx_ino % COUNT_OF(buckets)];
-  while (*link != NULL && memcmp((*link)->identity, key.identity, sizeof key.identity) != 0) link = &(*link)->next;
-  if (*link != NULL && !is_new) return *link;
-  if (*link == NULL) *link = memcpy(xrealloc(NULL, sizeof key), &key, sizeof key);
+  return statx(descriptor, path, AT_EMPTY_PATH | AT_SYMLINK_NOFOLLOW, STATX_BASIC_STATS | STATX_BTIME, status) == 0;
+}
+
+static struct identity identity_of(const struct statx *status) {
+  return (struct identity){status->stx_dev_major, status->stx_dev_minor, status->stx_ino, status->stx_btime.tv_sec,
+                           status->stx_btime.tv_nsec};
+}
+
+static struct inode *find_inode(const struct statx *status) {
+  struct identity identity = identity_of(status);
+  EACH(inode, buckets[status->stx_ino % COUNT_OF(buckets)])
+    if (memcmp(&inode->identity, &identity, sizeof identity) == 0) return inode;
+  return NULL;
+}
+
+/* It hides any older entry of the same identity. That one stays, because a power cut may bring its file back. */
+static void insert_inode(struct inode *inode, const struct statx *status) {
+  struct inode **bucket = &buckets[status->stx_ino % COUNT_OF(buckets)];
+  inode->identity = identity_of(status);
+  inode->next = *bucket;
+  *bucket = inode;
+}
+
+/* Returns null with errno. */
+static struct inode *get_inode(int descriptor, const char *real_path, struct statx *status, bool is_new) {
+  if (!stat_real_file(descriptor, real_path, status)) return NULL;
+  struct inode *inode = is_new ? NULL : find_inode(status);
+  if (inode != NULL) return inode;
+  inode = xrealloc(NULL, sizeof *inode);
+  insert_inode(inode, status);
   char fd_link[32], name[PATH_MAX] = "";
   sprintf(fd_link, "/proc/self/fd/%d", descriptor);
-  init_inode(*link, descriptor != AT_FDCWD && readlink(fd_link, name, sizeof name - 1) > 0 ? name : real_path, status,
+  init_inode(inode, descriptor != AT_FDCWD && readlink(fd_link, name, sizeof name - 1) > 0 ? name : real_path, status,
              is_new);
-  return *link;
+  return inode;
+}
+
+static struct inode *find_inode_by_path(const char *real_path) {
+  struct statx status;
+  return stat_real_file(AT_FDCWD, real_path, &status) ? find_inode(&status) : NULL;
+}
+
+/* Returns 0 for a file that has no entry yet. */
+uint64_t find_inode_number(const char *real_path) {
+  const struct inode *inode = find_inode_by_path(real_path);
+  return inode == NULL ? 0 : inode->number;
+}
+
+/* Gives a file that a power cut has brought back, as a new real file, the number and the times that it had. */
+void restore_inode(uint64_t number, const char *real_path) {
+  struct statx status;
+  if (!stat_real_file(AT_FDCWD, real_path, &status)) return;
+  for (size_t bucket = 0; bucket < COUNT_OF(buckets); bucket++)
+    for (struct inode **link = &buckets[bucket]; *link != NULL; link = &(*link)->next) {
+      struct inode *inode = *link;
+      if (inode->number != number) continue;
+      *link = inode->next;
+      return insert_inode(inode, &status);
+    }
 }
 
 /* The umask of whoever made the file must not show. */
@@ -116,6 +164,11 @@ static void touch_file(int descriptor, const char *real_path) {
 }
 
 void note_modified(const struct resolved_path *resolved) { touch_file(resolved->descriptor, resolved->real_path); }
+
+void note_status_changed(const char *real_path) {
+  struct inode *inode = find_inode_by_path(real_path);
+  if (inode != NULL) inode->changed = wall_time();
+}
 
 /* Updates the times of the parent folder, which has gained or lost this name. */
 void note_folder_changed(const char *real_path) {

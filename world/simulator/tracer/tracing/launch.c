@@ -96,6 +96,7 @@ void kill_program(void) {
   if (program->clock == NULL) return;
   EACH(process, program->processes) kill_process(process);
   EACH(process, program->processes) process->is_reaped = true;
+  scan_mapped_files();
   report_recent_files();
   program->root = NULL;
   free_dead_tasks();

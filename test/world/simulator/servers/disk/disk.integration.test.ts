@@ -5,21 +5,19 @@ import { lacks, lacksPtrace } from '../../../../needs.ts';
 import { DURABLE_CONTENT_BY_CASE, NEW, OLD, WRITE_SCRIPT } from '../../../disk/ways-to-write.ts';
 import { createMachine } from './machine.ts';
 
-/** Unlike a mount, the simulator sees syncfs, and does not see writes through a mapping. */
-const KEPT_ONLY_HERE = ['syncfs', 'mmap'];
+/** Unlike a mount, the simulator sees syncfs. */
+const KEPT_ONLY_HERE = ['syncfs'];
 
 describe.skipIf(lacks('python3') || (await lacksPtrace()))("a simulated server's disk", () => {
   const lacksDirect = lacks('direct-writes');
-  const cases = DURABLE_CONTENT_BY_CASE.filter(
-    ([name]) => name !== 'copy_file_range' && !(lacksDirect && name.includes('O_DIRECT')),
-  );
+  const cases = DURABLE_CONTENT_BY_CASE.filter(([name]) => !(lacksDirect && name.includes('O_DIRECT')));
   it.each(cases)('keeps what %s makes durable on processes, and no more', async (name, left) => {
     const machine = await createMachine();
     fs.writeFileSync(`${machine.folder}/f`, OLD);
     const program = machine.start('n1', [fs.readFileSync(WRITE_SCRIPT, 'utf8'), '.', name]);
     machine.bench.runUntil(() => program.outcome !== 'waiting');
     expect(program).toMatchObject({ outcome: 'exited', detail: 0, errors: '' });
-    expect(machine.cut().unseen).toEqual(name.startsWith('mmap') ? ['f'] : []);
+    expect(machine.cut().unseen).toEqual([]);
     expect(machine.read('f')).toBe(KEPT_ONLY_HERE.includes(name) ? NEW : left);
   });
 
@@ -41,8 +39,9 @@ describe.skipIf(lacks('python3') || (await lacksPtrace()))("a simulated server's
     ['as standard error', "dup2(opened('f'), 2); write(2, b'new'); fsync(2)"],
     ['elsewhere', "write(opened('/tmp/elsewhere.dat'), b'new'); rename('/tmp/elsewhere.dat', 'f'); fsync(opened('f'))"],
     [
-      'by a mapping, and overwritten',
-      "f = opened('f'); write(f, b'old'); m = mmap.mmap(f, 0); m[:] = b'mid'; m.flush(); pwrite(f, b'new', 0)",
+      'by a mapping from elsewhere, and overwritten',
+      "f = opened('/tmp/f'); write(f, b'old'); m = mmap.mmap(f, 0); rename('/tmp/f', 'f'); fsync(f); " +
+        "m[:] = b'mid'; m.flush(); pwrite(f, b'new', 0)",
     ],
   ])('spares a file that was written %s, and only that', async (_, line) => {
     const machine = await createMachine();
@@ -53,12 +52,34 @@ describe.skipIf(lacks('python3') || (await lacksPtrace()))("a simulated server's
     expect(machine.read('g')).toBe('');
   });
 
-  it('does not take writes to a mapped file as proof that a cut had an effect', async () => {
+  it('does not take writes to a spared file as proof that a cut had an effect', async () => {
     const machine = await createMachine();
-    machine.run("f = opened('f'); write(f, b'old'); m = mmap.mmap(f, 0)");
+    machine.run("f = opened('f'); dup2(f, 2); write(2, b'old'); ftruncate(f, 2)");
     machine.disk.syncAll();
     machine.run("allocate(f, 0, 0, 9000); write(f, b'more')");
     expect(machine.cut()).toMatchObject({ writes: 0, unseen: ['f'] });
+  });
+
+  it('gives the files that a cut brings back their times and inode numbers, cut after cut', async () => {
+    const machine = await createMachine();
+    const list = "said = [(s.st_ino, s.st_mtime_ns) for s in map(lstat, ['a', 'b', 'c', 'd', 'd/e'])]";
+    machine.run("mkdir('d'); [opened(name) for name in ['a', 'b', 'c', 'd/e']]; utime('b', (5, 5)); sync()");
+    const before = machine.run(list);
+    for (let cuts = 0; cuts < 2; cuts++) {
+      machine.run("unlink('a'); opened('a'); rename('b', 'c'); rename('d', 'moved')");
+      expect(machine.cut().lost?.directoryChanges).toBe(4);
+      expect(machine.run(list)).toBe(before);
+    }
+  });
+
+  it('updates times for a rename, and for the sync of a mapped write', async () => {
+    const machine = await createMachine(1, false);
+    machine.run("f = opened('f'); write(f, b'old'); m = mmap.mmap(f, 0)");
+    const isUpdated = (time: string, line: string) =>
+      machine.run(`before = fstat(f).${time}; fsync(f); ${line}; said = fstat(f).${time} > before`);
+    expect(isUpdated('st_mtime_ns', 'm.flush()')).toBe('False');
+    expect(isUpdated('st_mtime_ns', "m[:] = b'new'; m.flush()")).toBe('True');
+    expect(isUpdated('st_ctime_ns', "rename('f', 'g')")).toBe('True');
   });
 
   it('finishes a sync whose descriptor another thread closes', async () => {

@@ -7,6 +7,7 @@ def check(result):
 def opened(name, flags=0): return open(name, O_RDWR | O_CREAT | flags, 0o644)
 def allocate(fd, mode, at, length): check(libc.fallocate(fd, mode, long(at), long(length)))
 def exchange(one, other): check(libc.renameat2(-100, one.encode(), -100, other.encode(), 2))
+def address_of(mapping): return long(ctypes.addressof(ctypes.c_char.from_buffer(mapping)))
 def sync_folder(): fsync(open('.', O_RDONLY))
 def aside(work): _thread.start_new_thread(work, ())
 def listening(port): s = _socket.socket(); s.bind(('127.0.0.1', port)); s.listen(); return s

@@ -22,7 +22,7 @@ const MAPPED_AND_SYNCED: Call = {
   line: "g = opened('m', O_TRUNC); write(g, b'old'); mmap.mmap(g, 0)[:] = b'NEW'; sync()",
   syncs: 'all',
 };
-/** After one of these, the model equals the real files again, although it has never seen what was synced. */
+/** After one of these, the real files no longer show what was synced. */
 const HIDING_CALLS = ["unlink('m')", "rename('z', 'm')", 'ftruncate(g, 0)', "pwrite(g, b'end', 0)"];
 
 function drawCall(draw: (which: number) => number, maps: boolean): Call {
@@ -46,7 +46,9 @@ function drawCall(draw: (which: number) => number, maps: boolean): Call {
     `${pick(draw(7), ['link', 'link', 'symlink'])}(${name}, ${other})`,
     `unlink(${name})`,
     pick(draw(8), [`mkdir(${folder})`, `rmdir(${folder})`, `rename('d', 'e')`, `rename('e', 'd')`]),
-    ...(maps ? [`if fstat(${fd}).st_size > 4: mmap.mmap(${fd}, 0)[-4:] = b'%4d' % ${at}`] : []),
+    ...(maps ? ['-4:', ':4', '1:5'] : []).map(
+      (range) => `if fstat(${fd}).st_size > 4: mmap.mmap(${fd}, 0)[${range}] = b'%4d' % ${at % 3}`,
+    ),
   ];
   // A sync of a file also marks it for the twin.
   const marking = (line: string): Call => ({ line: `${line}; utime(${fd}, (1, 1))`, syncs: 'file' });
@@ -54,6 +56,7 @@ function drawCall(draw: (which: number) => number, maps: boolean): Call {
     marking(`fsync(${fd})`),
     marking(`fdatasync(${fd})`),
     marking(`pwritev(${fd}, [${bytes}], ${at}, RWF_DSYNC)`),
+    ...(maps ? [marking(`if fstat(${fd}).st_size > 0: mmap.mmap(${fd}, 0).flush()`)] : []),
     { line: 'sync_folder()', syncs: 'names' },
     { line: pick(draw(7), ['sync()', `check(libc.syncfs(${fd}))`]), syncs: 'all' },
   ];
@@ -153,6 +156,9 @@ describe.skipIf(lacks('python3') || (await lacksPtrace()))('after random calls o
 
   it.each(SEEDS)('a cut keeps what was synced, also if it was written through a mapping (seed %i)', async (seed) => {
     const machine = await createMachine(seed);
-    for (let round = 0; round < CUTS; round++) callAndCut(machine, seed, round, true);
+    for (let round = 0; round < CUTS; round++) {
+      const { unseen, told } = callAndCut(machine, seed, round, true);
+      expect(unseen, told).toEqual([]);
+    }
   });
 });
