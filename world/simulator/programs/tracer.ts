@@ -166,9 +166,10 @@ export class Tracer {
   }
 
   /** Returns the records of its end, such as those of the sockets that close. */
-  kill(slot: number): readonly EmittedRecord[] {
+  kill(slot: number, { isPowerCut = false } = {}): readonly EmittedRecord[] {
     if (this.#isClosed) return NO_RECORDS;
-    this.#prepareRequest('kill', slot, '');
+    // Only a power cut loses the AIO requests in flight.
+    this.#prepareRequest(isPowerCut ? 'power-off' : 'kill', slot, '');
     return this.#sendRequest().records;
   }
 

@@ -58,13 +58,19 @@ void record_transfer(struct thread *thread, enum io_report kind, int socket_id, 
   emit_with_data(record, data);
 }
 
+/* Returns how many bytes could be read. */
+size_t copy_written_bytes(const struct thread *thread, const struct file_write *write, char *to, size_t length) {
+  ssize_t copied = length;
+  if (write->held_data != NULL) memcpy(to, write->held_data, length);
+  else copied = process_vm_readv(thread->tid, &(struct iovec){to, length}, 1, write->parts, write->count, 0);
+  return MAX(copied, 0);
+}
+
 /* The record's data are the path, a NUL, and as many of the bytes as are kept and can be read. */
 static void emit_write(const struct thread *thread, enum io_report kind, const char *path,
                        const struct file_write *write) {
   static char bytes[IO_EVENT_BYTES_MAX];
-  struct iovec local = {bytes, MIN(write->length, sizeof bytes)};
-  ssize_t copied = process_vm_readv(thread->tid, &local, 1, write->parts, write->count, 0);
-  if (copied < 0) copied = 0;
+  size_t copied = copy_written_bytes(thread, write, bytes, MIN(write->length, sizeof bytes));
   struct record record = {SUBJECT_IO, kind, strlen(path) + 1 + copied,
                           .values = {thread->write_event, write->offset, MIN(write->length, INT32_MAX)}};
   memcpy(stpcpy(emit_record(record), path) + 1, bytes, copied);

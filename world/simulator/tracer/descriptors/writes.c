@@ -44,9 +44,16 @@ void wait_for_disk(struct thread *thread, enum disk_work work, int64_t ns) {
   park_thread(thread, ON_DISK, now() + ns);
 }
 
+/* Lets a call that has already waited, or has made another write, begin a new wait for the disk. */
+void reset_disk_wait(struct thread *thread) {
+  thread->is_retrying = false;
+  thread->disk_inode = thread->write_event = thread->sync_event = 0;
+}
+
 enum disk_work pending_disk_work(void) {
   enum disk_work work = DISK_IDLE;
   EACH(thread, program->threads) if (thread->state == ON_DISK && thread->disk_work > work) work = thread->disk_work;
+  EACH(worker, program->aio_workers) work = MAX(work, worker->disk_work);
   return work;
 }
 

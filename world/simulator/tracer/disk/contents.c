@@ -42,11 +42,11 @@ static bool needs_space(const struct open_file *file, off_t end) {
 }
 
 /* Adds the RWF_* flags of one write to the flags of its file. */
-int apply_write_flags(int flags, int call_flags) {
-  if (call_flags & WRITE_DSYNC) flags |= O_DSYNC;
-  if (call_flags & WRITE_SYNC) flags |= O_SYNC;
-  if (call_flags & WRITE_APPEND) flags |= O_APPEND;
-  return call_flags & WRITE_NO_APPEND ? flags & ~O_APPEND : flags;
+int apply_write_flags(int flags, int rwf_flags) {
+  if (rwf_flags & WRITE_DSYNC) flags |= O_DSYNC;
+  if (rwf_flags & WRITE_SYNC) flags |= O_SYNC;
+  if (rwf_flags & WRITE_APPEND) flags |= O_APPEND;
+  return rwf_flags & WRITE_NO_APPEND ? flags & ~O_APPEND : flags;
 }
 
 static void load_write(const struct thread *thread, const struct open_file *file, struct file_write *write) {

@@ -24,7 +24,10 @@ static const struct retained_fd *find_retained_fd(const struct thread *thread) {
 /* Our copy of the descriptor with which the call began. */
 struct fd_copy get_call_fd(struct thread *thread) {
   const struct retained_fd *retained = find_retained_fd(thread);
-  return retained != NULL ? retained->copy : get_fd_copy(thread->process, argument(thread, 0));
+  if (retained != NULL) return retained->copy;
+  struct fd_copy first = get_fd_copy(thread->process, argument(thread, 0));
+  bool is_splice_to_socket = call_number(thread) == SYS_splice && first.socket == NULL;
+  return is_splice_to_socket ? get_fd_copy(thread->process, argument(thread, 2)) : first;
 }
 
 /* Call this before a descriptor is closed. */

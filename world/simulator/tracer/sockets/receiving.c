@@ -1,5 +1,5 @@
 /*
- * Emulates read, recv and their variants on TCP and UDP sockets. They copy from the buffer that the simulator's events
+ * Emulates read, recv and their variants on TCP sockets. They copy from the buffer that the simulator's events
  * have filled (events.c), or park the thread until enough has arrived.
  */
 
@@ -10,7 +10,7 @@
  */
 #define UNREPORTED_BYTES_MAX 1024
 
-static void consume_bytes(struct thread *thread, struct socket *socket, size_t length) {
+void consume_bytes(struct thread *thread, struct socket *socket, size_t length) {
   if (length > 0) record_transfer(thread, IO_RECEIVE, socket->id, socket->received.data + socket->read_offset, length);
   socket->read_offset += length;
   socket->total_read += length;
@@ -39,9 +39,20 @@ static ssize_t copy_to_tracee(const struct thread *thread, const struct socket *
 
 /* The error of a read that finds no data, or 0. */
 static int error_without_data(struct socket *socket) {
-  if (socket->has_received_fin || socket->is_udp) return 0;
+  if (socket->has_received_fin) return 0;
   if (socket->error != 0) return take_error(socket);
   return socket->state == UNCONNECTED || socket->state == LISTENING ? ENOTCONN : 0;
+}
+
+/* For splice. Returns how many bytes it has copied, 0 at the end of the stream, or an error such as -EAGAIN. */
+long peek_received(struct socket *socket, char *data, size_t length) {
+  length = MIN(length, unread_bytes(socket));
+  if (length > 0) {
+    memcpy(data, socket->received.data + socket->read_offset, length);
+    return length;
+  }
+  int error = error_without_data(socket);
+  return error != 0 || socket->is_read_shut ? -error : -EAGAIN;
 }
 
 void receive_buffers(struct thread *thread, struct socket *socket) {

@@ -10,6 +10,7 @@
 #include <sys/socket.h>
 
 #define INERT_OPTIONS_MAX 48
+#define SEND_NS (3 * US)
 
 /* In the host's byte order. */
 struct address {
@@ -25,7 +26,7 @@ struct options {
   struct linger linger;
   struct timeval receive_timeout, send_timeout;
   char congestion[16];
-  /* Options without any effect, which are stored only for getsockopt. */
+  /* Options that are stored only for getsockopt and `is_option_set`. */
   int inert[INERT_OPTIONS_MAX];
 };
 
@@ -38,6 +39,15 @@ struct notifier {
   int64_t notified_at;
   int tokens, hung_up_ends;
   bool is_connected, is_buffer_filled, shows_read_shutdown, shows_write_shutdown, shows_error;
+};
+
+struct datagram {
+  struct datagram *next;
+  struct address source, destination;
+  /* The simulator's number for it. */
+  int64_t number;
+  size_t length;
+  char bytes[];
 };
 
 struct socket {
@@ -64,6 +74,8 @@ struct socket {
   bool has_unreported_connect;
   bool is_read_shut, is_write_shut, has_received_fin;
   int error;
+  /* What a UDP socket has yet to read, oldest first. */
+  struct datagram *datagrams;
   /* The program has read `received` up to `read_offset`. */
   struct bytes received;
   size_t read_offset;
@@ -132,15 +144,38 @@ socket_handler listen_socket, connect_socket, accept_connection, shutdown_socket
 /* sending.c */
 void choose_send_buffer(struct socket *, bool is_small);
 bool has_send_space(const struct socket *);
+void reschedule_after_send(const struct thread *);
 void acknowledge_bytes(struct socket *, int64_t bytes);
+size_t send_bytes(struct thread *, struct socket *, const char *data, size_t length);
+handler raise_sigpipe;
 socket_handler send_buffers, send_file;
 
 /* receiving.c */
+long peek_received(struct socket *, char *data, size_t length);
+void consume_bytes(struct thread *, struct socket *, size_t length);
 socket_handler receive_buffers;
 
 /* options.c */
-struct options default_options(void);
+struct options default_options(bool is_udp);
+bool is_option_set(struct socket *, int level, int name);
 socket_handler set_option, get_option;
 
-/* udp.c */
-socket_handler connect_udp, send_udp, receive_datagrams;
+/* events.c */
+int node_number_of(const struct program *);
+
+/* udp/socket.c */
+void report_udp_binding(const struct socket *);
+void close_udp(struct socket *);
+int count_messages(const struct thread *);
+uint64_t find_msghdr(const struct thread *);
+int load_message_buffers(const struct thread *, struct buffers *);
+bool finish_message(struct thread *, long result);
+socket_handler bind_udp, connect_udp;
+
+/* udp/sending.c */
+socket_handler send_datagrams;
+
+/* udp/receiving.c */
+void queue_datagram(struct socket *, const struct record *, const char *data);
+void remove_first_datagram(struct socket *);
+socket_handler receive_datagrams;

@@ -70,6 +70,7 @@ void on_new_child(struct thread *parent) {
   uint64_t flags = number == SYS_clone ? argument(parent, 0) : number == SYS_vfork ? CLONE_VFORK : 0;
   struct thread *child = flags & CLONE_THREAD ? add_thread(tid, parent->process) : add_process(tid, find_parent(tid));
   child->scheduling = parent->scheduling;
+  child->process->segv_action = parent->process->segv_action;
   if (!(flags & CLONE_THREAD)) child->process->creator_id = parent->id;
   if (flags & CLONE_PARENT_SETTID) write_memory(parent, argument(parent, 2), &child->id, sizeof child->id);
   if (flags & CLONE_CHILD_SETTID) write_memory(child, argument(parent, CLONE_CHILD_ID), &child->id, sizeof child->id);
@@ -121,6 +122,7 @@ void on_process_exit(struct thread *thread) { abandon_all_futexes(thread->proces
 static void end_process(struct process *process, int status) {
   report_exit_to_gdb(process, status);
   process->has_ended = true;
+  delete_aio_contexts(process);
   close(process->pidfd);
   drop_fd_copies(process);
   delete_timers(process);

@@ -75,7 +75,8 @@ static void expire_wait(struct thread *thread) {
 
 /* Ends the waits that are over, and returns the next deadline. */
 int64_t expire_waits(void) {
-  int64_t next = fire_timers();
+  int64_t next_timer = fire_timers(), next_completion = complete_aio_requests();
+  int64_t next = MIN(next_timer, next_completion);
   EACH(thread, program->threads) {
     if (thread->state == RUNNABLE || thread->state == DEAD) continue;
     if (thread->deadline <= now()) expire_wait(thread);

@@ -97,6 +97,8 @@ void on_exec(struct thread *thread) {
   note_executed(thread);
   drop_fd_copies(process);
   delete_timers(process);
+  forget_segv_handler(process);
+  delete_aio_contexts(process);
   release_vfork_parent(thread);
   run_to_syscall_stop(thread);
   get_registers(thread->tid, &thread->registers);

@@ -42,7 +42,9 @@ static void leave_call(struct thread *thread, registers after, long number) {
 
 /* Skips the call, and gives it this result. Errors are negative. */
 void answer_call(struct thread *thread, long result) {
-  leave_call(thread, with_result(thread->registers, result), NO_CALL);
+  thread->result = result;
+  if (thread->is_aio_worker) thread->state = DEAD;
+  else leave_call(thread, with_result(thread->registers, result), NO_CALL);
 }
 
 /*
@@ -63,6 +65,7 @@ bool emulate_trapped_instruction(struct thread *thread) {
   read_memory(thread, instruction_pointer(&current), &code, sizeof code);
   if (!emulate_instruction(&current, code, program->clock)) return false;
   set_registers(thread->tid, current, NO_CALL);
+  restore_segv_action(thread);
   return true;
 }
 
@@ -134,7 +137,7 @@ void write_code(const struct thread *thread, uint64_t address, const char *code,
   }
 }
 
-/* Makes an extra call, in a thread that has stopped at the end of one. */
+/* Makes an extra call, in a thread that has stopped at the end of one, or for a signal that it will not get. */
 long inject_call(struct thread *thread, struct call call) {
   registers before;
   get_registers(thread->tid, &before);

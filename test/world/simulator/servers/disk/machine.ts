@@ -11,6 +11,8 @@ import { MachineView } from '../../../../../world/simulator/servers/view.ts';
 import type { NodeId } from '../../../../../world/world.ts';
 import { type BenchProgram, ServerBench } from '../../tracer/server-bench.ts';
 
+/** Python that defines `aio`. */
+export const AIO = fs.readFileSync(new URL('aio.py', import.meta.url), 'utf8');
 const OBEY = fs.readFileSync(new URL('obey.py', import.meta.url), 'utf8');
 
 export async function createMachine(seed = 1, isModelled = true): Promise<Machine> {

@@ -7,6 +7,7 @@ import { IO_EVENT_BYTES_MAX } from '../../../../../world/simulator/protocol/cons
 import type { ServerPlan } from '../../../../../world/simulator/servers/plan.ts';
 import type { CrashLocation, DiskCounts } from '../../../../../world/world.ts';
 import { lacks, lacksPtrace } from '../../../../needs.ts';
+import { AIO } from '../disk/machine.ts';
 import { simulatedShells } from '../shell-nodes.ts';
 
 const PRELUDE = `
@@ -75,6 +76,34 @@ describe.skipIf((await lacksPtrace()) || lacks('python3'))('recorded I/O events'
       { kind: 'send' },
       { kind: 'kill' },
     ]);
+  });
+
+  it('follow bytes that are spliced from a peer to the disk', async () => {
+    const { runOneSecond, listEvents } = await startNodes([
+      `${ACCEPT}; r, w = pipe(); splice(peer, w, 9); splice(r, log, 9)`,
+      `${CONNECT}; r, w = pipe(); write(w, b'ab'); splice(r, s.fileno(), 9)`,
+    ]);
+    await runOneSecond();
+    expect(listEvents()).toMatchObject(['send', 'receive', 'write'].map((kind) => ({ kind, bytes: 'ab' })));
+  });
+
+  it.skipIf(lacks('direct-writes')).each([
+    ['a power cut loses', false],
+    ['a kill lets finish', true],
+  ])('include an AIO write in flight, which %s', async (_, isKilled) => {
+    const submit = "aio.write(open('log', O_RDWR | O_DIRECT), b'x' * 4096, 0, RWF_DSYNC)";
+    const { world, act, folderOf, listEvents } = await startNodes(
+      [`${ACCEPT}\n${AIO}\nsync(); ${submit}; write(peer, b'ok')`, CONNECT],
+      { equipment: ['mount'] },
+    );
+    await act<CrashLocation | null>((done) =>
+      world.crashPoints.arm('n1', { call: 'send', when: 'after', while: 'unwritten', count: 1 }, 1e9, done),
+    );
+    if (isKilled) await act((done) => world.crashes.kill('n1', done));
+    await act((done) => world.power.cut('n1', null, done));
+    const end = isKilled ? { after: 5 } : null;
+    expect(listEvents()?.slice(1, 4)).toMatchObject([{ kind: 'write', end }, { kind: 'sync', end }, { kind: 'send' }]);
+    expect(readFileSync(join(folderOf('n1'), 'log'))).toHaveLength(isKilled ? 4096 : 0);
   });
 
   it.each([null, 1, 2, 3])('mark exactly the bytes that a power cut lost, with the tear %s', async (tearSeed) => {

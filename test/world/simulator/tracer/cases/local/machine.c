@@ -38,7 +38,6 @@ PROGRAM(lists_interfaces) {
 }
 
 CASE(servers_can_try_out_the_kernel) {
-  SHOW(syscall(SYS_io_setup, 0, NULL) < 0);
   SHOW(syscall(SYS_perf_event_open, NULL, 0, -1, -1, 0L) < 0);
   SHOW(unshare(-1) < 0);
   struct timex state = {0};
