@@ -55,6 +55,8 @@ const SAFEST_SETTINGS: Record<string, Row> = {
   nats: { system: NATS, options: { reads: 'after-write' } },
   postgres: { system: 'postgres' },
   shop: { system: SHOP, options: { caching: 'versioned' } },
+  dqlite: { system: path.join(ordealDirectory(), 'bench/world/dqlite.mjs'), faults: ['kill', 'partition'] },
+  consul: { system: path.join(ordealDirectory(), 'bench/world/consul.mjs'), faults: ['kill', 'partition', 'lossy'] },
 };
 
 const FINDINGS: Record<string, Row> = {
