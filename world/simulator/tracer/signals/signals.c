@@ -148,6 +148,8 @@ void on_signal_stop(struct thread *thread) {
   struct signal_sets signals = read_signal_sets(thread);
   bool is_fatal = SIGNAL_BIT(info.si_signo) & ~(signals.caught | signals.ignored);
   if (is_fatal) abandon_all_futexes(thread->process);
+  if (info.si_signo == SIGSEGV && (thread->process->segv_action.flags & SA_RESETHAND))
+    forget_segv_handler(thread->process);
 }
 
 /* Takes a pending signal of the set without delivering it. Returns false if there is none. */

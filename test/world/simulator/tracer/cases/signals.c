@@ -154,3 +154,48 @@ CASE(bad_arguments_about_signals) {
   SHOW(signalfd(STDOUT_FILENO, &set, 0));
   SHOW(signalfd(999, &set, 0));
 }
+
+static char *guarded_page;
+
+static void read_counter(void) {
+#ifdef __x86_64__
+  __asm__ volatile("rdtsc" ::: "eax", "edx");
+#else
+  __asm__ volatile("mrs x0, cntvct_el0" ::: "x0");
+#endif
+}
+
+/* A handler runs with its own signal blocked. */
+static void open_guarded_page(int signal) {
+  handled[signal]++;
+  read_counter();
+  mprotect(guarded_page, 1, PROT_READ | PROT_WRITE);
+}
+
+static long touch_guarded_page(void) {
+  guarded_page = mmap(NULL, 1, PROT_NONE, MAP_PRIVATE | MAP_ANONYMOUS, -1, 0);
+  *(volatile char *)guarded_page = 1;
+  return handled[SIGSEGV];
+}
+
+/* Returns whether the signal is still blocked. */
+static long read_counter_while_blocked(void) {
+  sigset_t mask;
+  set_blocked(SIGSEGV, true);
+  read_counter();
+  pthread_sigmask(SIG_BLOCK, NULL, &mask);
+  return sigismember(&mask, SIGSEGV);
+}
+
+CASE(reading_the_counter_keeps_the_action_for_faults) {
+  signal(SIGSEGV, open_guarded_page);
+  SHOW(join(start_thread(read_counter_while_blocked)));
+  SHOW(reap(start_child(read_counter_while_blocked)));
+  SHOW(touch_guarded_page());
+  SHOW(touch_guarded_page());
+  sigaction(SIGSEGV, &(struct sigaction){.sa_handler = open_guarded_page, .sa_flags = SA_RESETHAND}, NULL);
+  SHOW(touch_guarded_page());
+  SHOW(signal(SIGSEGV, SIG_IGN) == SIG_DFL);
+  read_counter();
+  SHOW(signal(SIGSEGV, SIG_DFL) == SIG_IGN);
+}
