@@ -8,6 +8,8 @@
  *   not writable  we have filled its small send buffer
  *   shut down     we have shut down our end
  *   error         we have closed our end, where one byte always lies unread
+ *
+ * The last cannot be undone. A UDP socket outlives its errors, so it shows them as readable instead.
  */
 
 #include "sockets.h"
@@ -63,6 +65,7 @@ static void connect_notifier(struct notifier *notifier, int tracee_end) {
 }
 
 static bool is_readable(const struct socket *socket) {
+  if (socket->is_udp) return socket->datagrams != NULL || socket->error != 0;
   size_t needed = socket->awaited_bytes > 0 ? socket->awaited_bytes : (size_t)socket->options.settings.low_water;
   return socket->accept_queue_length > 0 || unread_bytes(socket) >= needed;
 }
@@ -71,10 +74,34 @@ static bool is_writable(const struct socket *socket) {
   return socket->state != LISTENING && socket->state != CONNECTING && (socket->is_write_shut || has_send_space(socket));
 }
 
+/* Returns our copy of one of the program's descriptors for the notifier, or -1. */
+static int find_tracee_end(const struct notifier *notifier) {
+  EACH(thread, program->threads) {
+    int limit = thread->state == DEAD ? 0 : read_proc_number(thread->tid, "status", "\nFDSize:");
+    for (int descriptor = 0; descriptor < limit; descriptor++) {
+      char path[64];
+      struct stat status;
+      snprintf(path, sizeof path, "/proc/%d/fd/%d", thread->tid, descriptor);
+      if (stat(path, &status) == 0 && S_ISSOCK(status.st_mode) && status.st_ino == notifier->inode)
+        return get_fd_copy(thread->process, descriptor).descriptor;
+    }
+  }
+  return -1;
+}
+
+static void take_back_tokens(struct notifier *notifier, int tracee_end, int count) {
+  if (count <= 0 || tracee_end < 0) return;
+  recv(tracee_end, filler, count, MSG_DONTWAIT);
+  notifier->tokens -= count;
+}
+
 /* Each arrival is a new edge for epoll, even if the socket was readable. */
 void notify_readable(struct socket *socket) {
   struct notifier *notifier = &socket->notifier;
-  if (notifier->tracer_end < 0 || !is_readable(socket) || notifier->tokens == TOKENS_MAX) return;
+  if (notifier->tracer_end < 0 || !is_readable(socket)) return;
+  // Tokens pile up while the program makes no call on the socket.
+  if (notifier->tokens == TOKENS_MAX) take_back_tokens(notifier, find_tracee_end(notifier), TOKENS_MAX - 1);
+  if (notifier->tokens == TOKENS_MAX) return;
   // After a shutdown no token can be sent, but repeating the shutdown wakes epoll too.
   if (notifier->shows_read_shutdown) shutdown(notifier->tracer_end, SHUT_WR);
   else if (notifier->tokens == 0 || notifier->notified_at != now())
@@ -98,7 +125,7 @@ void raise_readiness(struct socket *socket) {
   if (is_write_shut && !notifier->shows_write_shutdown) shutdown(notifier->tracer_end, SHUT_RD);
   notifier->shows_read_shutdown = is_read_shut;
   notifier->shows_write_shutdown = is_write_shut;
-  if (socket->error == 0) return;
+  if (socket->error == 0 || socket->is_udp) return;
   close(notifier->tracer_end);
   notifier->tracer_end = -1;
   notifier->shows_error = true;
@@ -110,11 +137,7 @@ void sync_readiness(struct socket *socket, int tracee_end) {
   if (!notifier->is_connected && (socket->state != UNCONNECTED || socket->is_udp))
     connect_notifier(notifier, tracee_end);
   // A readable socket keeps one token, and any other none.
-  int excess_tokens = notifier->shows_read_shutdown ? 0 : notifier->tokens - is_readable(socket);
-  if (excess_tokens > 0) {
-    recv(tracee_end, filler, excess_tokens, MSG_DONTWAIT);
-    notifier->tokens -= excess_tokens;
-  }
+  if (!notifier->shows_read_shutdown) take_back_tokens(notifier, tracee_end, notifier->tokens - is_readable(socket));
   if (!notifier->is_buffer_filled && !is_writable(socket)) {
     send(tracee_end, filler, FILLER_BYTES, MSG_DONTWAIT);
     send(tracee_end, filler, 1, MSG_DONTWAIT);

@@ -142,14 +142,19 @@ CASE(options_read_back) {
   SHOW(set_number(server, SOL_SOCKET, SO_LINGER, 1));
 }
 
-CASE(idle_udp_socket) {
-  int one = socket(AF_INET, SOCK_DGRAM | SOCK_NONBLOCK, 0), other = socket(AF_INET, SOCK_DGRAM, 0);
-  SHOW(bind_to(one, 0));
-  SHOW(bind_to(other, port_of(one)));
-  SHOW(connect_to(other, port_of(one)));
-  SHOW(peer_port_of(other) == port_of(one) && port_of(other) > 0);
-  SHOW(events_of(one));
-  SHOW(read(one, bytes, 1));
-  SHOW(write(one, bytes, 1));
-  SHOW(listen(one, 1));
+/* The descriptor that epoll watches is closed, so only a duplicate that was never used keeps the socket. */
+CASE(each_unread_arrival_is_an_edge) {
+  open_pair();
+  int epoll = epoll_create1(0), duplicate = dup(server), edges = 0;
+  struct epoll_event event = {EPOLLIN | EPOLLET, {0}};
+  epoll_ctl(epoll, EPOLL_CTL_ADD, server, &event);
+  close(server);
+  for (int arrival = 0; arrival < 300; arrival++) {
+    if (write(client, "x", 1) != 1) abort();
+    edges += epoll_wait(epoll, &event, 1, LONG_MS);
+    edges += epoll_wait(epoll, &event, 1, 0);
+  }
+  SHOW(edges);
+  SHOW(read(duplicate, bytes, 1000));
+  SHOW(events_of(duplicate));
 }
