@@ -39,12 +39,14 @@ interface EventPayload {
   readonly bytes: string;
 }
 
-/** A program has handed bytes to a TCP connection, or has read them from it. */
+/** A program has handed bytes to a socket, or has read them from it. */
 export interface TransferEvent extends NumberedEvent, EventPayload {
   readonly kind: 'send' | 'receive';
   readonly peer: string;
-  /** Both ends have the same number. */
+  /** Both ends have the same number. Each UDP datagram has one of its own, which its duplicate shares. */
   readonly connection: number;
+  /** For a datagram, the address to which it was sent. If no program of the trial has that, `peer` is the sender. */
+  readonly datagramTo?: string;
 }
 
 /** A call on the node's data folder. Its number and time are those of its beginning. */
@@ -81,6 +83,9 @@ export interface IoRecord {
   /** How many events the trial had, with those that were left out. */
   readonly total: number;
 }
+
+export const describeChannel = ({ connection, datagramTo }: TransferEvent): string =>
+  datagramTo === undefined ? `connection ${connection}` : `datagram ${connection} for ${datagramTo}`;
 
 export const isTruncated = (event: IoEvent): boolean => 'bytes' in event && event.bytes.length < event.length;
 

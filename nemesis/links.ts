@@ -80,7 +80,7 @@ export type LinkSums = Omit<LinkCounts, keyof DirectedLink>;
 
 /** Subtracts one reading of the link counters from a later one. */
 export function subtractCounts(after: LinkSums, before: LinkSums): LinkSums {
-  return mapCounters((counter) => after[counter] - before[counter]);
+  return mapCounters([after], (counter) => (after[counter] ?? 0) - (before[counter] ?? 0));
 }
 
 function linkName(link: DirectedLink): string {
@@ -88,10 +88,10 @@ function linkName(link: DirectedLink): string {
 }
 
 function sumCounts(counts: readonly LinkCounts[]): LinkSums {
-  return mapCounters((counter) => counts.reduce((sum, link) => sum + link[counter], 0));
+  return mapCounters(counts, (counter) => counts.reduce((sum, link) => sum + (link[counter] ?? 0), 0));
 }
 
-function mapCounters(compute: (counter: keyof LinkSums) => number): LinkSums {
+function mapCounters(inputs: readonly LinkSums[], compute: (counter: keyof LinkSums) => number): LinkSums {
   return {
     sent: compute('sent'),
     delivered: compute('delivered'),
@@ -99,6 +99,7 @@ function mapCounters(compute: (counter: keyof LinkSums) => number): LinkSums {
     delayed: compute('delayed'),
     duplicated: compute('duplicated'),
     reordered: compute('reordered'),
+    ...(inputs.some(({ lost }) => lost !== undefined) && { lost: compute('lost') }),
   };
 }
 

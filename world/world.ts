@@ -76,6 +76,8 @@ export interface LinkCounts extends DirectedLink {
   readonly delayed: number;
   readonly duplicated: number;
   readonly reordered: number;
+  /** On a link that also carries byte streams: the part of `dropped` that `lossPpm` has caused. */
+  readonly lost?: number;
 }
 
 /**

@@ -1,4 +1,4 @@
-/** Lossy links: some messages vanish, some arrive twice. */
+/** Lossy links: some messages vanish, some arrive twice. Between servers, these are UDP datagrams. */
 
 import { z } from 'zod';
 import { between, type Draw } from '../../seed/draw.ts';
@@ -19,7 +19,7 @@ export const lossy = defineLinkFault({
   }),
   parameters: schema,
   describe: (rule) => `lose ${formatPercent(rule.lossPpm)}, repeat ${formatPercent(rule.duplicatePpm)}`,
-  showsEffect: (traffic) => traffic.dropped + traffic.duplicated > 0,
+  showsEffect: (traffic) => (traffic.lost ?? traffic.dropped) + traffic.duplicated > 0,
 });
 
 function formatPercent(ppm = 0): string {

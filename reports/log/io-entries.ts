@@ -1,6 +1,12 @@
 /** Converts the I/O events of simulated servers to the entries that `ordeal logs` prints. */
 
-import type { IoEvent, SyncEvent, TransferEvent, WriteEvent } from '../../history/io-events.ts';
+import {
+  describeChannel,
+  type IoEvent,
+  type SyncEvent,
+  type TransferEvent,
+  type WriteEvent,
+} from '../../history/io-events.ts';
 import { escapeToOneLine } from '../../runtime/escape-invisible.ts';
 import { pluralize } from '../wording.ts';
 import { formatTimeColumn, type TrialLogEntry } from './entries.ts';
@@ -30,7 +36,7 @@ function describeIoEvent(event: IoEvent): string {
     case 'send':
     case 'receive': {
       const direction = event.kind === 'send' ? 'to' : 'from';
-      return `${direction} ${event.peer}, connection ${event.connection}, ${pluralize(event.length, 'byte')}`;
+      return `${direction} ${event.peer}, ${describeChannel(event)}, ${pluralize(event.length, 'byte')}`;
     }
     case 'write':
       return `${event.file} at ${event.offset}, ${pluralize(event.length, 'byte')}${describeEnd(event)}${describeLoss(event)}`;

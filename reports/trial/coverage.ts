@@ -12,7 +12,16 @@ const SHARE_MIN = 0.5;
 const ONLY_MAIN_PHASE = 'not counting the first and final checks';
 
 export function describeCoverage(
-  { leaderChanges, restarts, okDuringFaults, keysRead, independentNodes, dependantExits, lateReplies }: Coverage,
+  {
+    leaderChanges,
+    restarts,
+    okDuringFaults,
+    keysRead,
+    independentNodes,
+    dependantExits,
+    lateReplies,
+    datagrams,
+  }: Coverage,
   model: string,
 ): string {
   const counted = [
@@ -20,6 +29,7 @@ export function describeCoverage(
     pluralize(restarts, 'restart') + describeDependantExits(dependantExits),
     `${pluralize(okDuringFaults, 'successful operation')} during faults`,
     ...(lateReplies ? [`${pluralize(lateReplies, 'operation')} answered after the timeout`] : []),
+    ...(datagrams?.betweenNodes ? [`${pluralize(datagrams.betweenNodes, 'datagram')} between nodes`] : []),
     ...(keysRead === 0 && modelTraits(model).finalReads === 'none'
       ? []
       : [`${pluralize(keysRead, 'key')} read at the end`]),

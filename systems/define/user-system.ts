@@ -85,7 +85,7 @@ export function toTrialSystem(system: AnySystem, folder: string, file?: string, 
     },
     worlds: {
       processes: capabilities,
-      ...(whyNotSimulated === undefined && { simulator: new Set(capabilities).add('crash-points') }),
+      ...(whyNotSimulated === undefined && { simulator: addSimulatedCapabilities(capabilities) }),
     },
     whyNotSimulated,
     runsServers: system.urls === undefined,
@@ -107,6 +107,12 @@ function capabilitiesOf(system: AnySystem): ReadonlySet<Capability> {
   if (system.urls !== undefined) return new Set([...remoteCapabilities(system), ...adminAbilities]);
   const links: Capability[] = hasLinks(system) ? ['links', ...BYTE_LINK_ABILITIES] : [];
   return new Set([...links, ...MACHINE_CAPABILITIES, 'clients', ...adminAbilities]);
+}
+
+/** Simulated links also carry datagrams, which are single messages. */
+function addSimulatedCapabilities(onProcesses: ReadonlySet<Capability>): ReadonlySet<Capability> {
+  const capabilities = new Set(onProcesses).add('crash-points');
+  return capabilities.has('links') ? capabilities.add('messages') : capabilities;
 }
 
 function whyNoSimulator({ urls, network }: AnySystem, source: SystemSource | undefined): string | undefined {

@@ -33,7 +33,7 @@ export const etcd = defineSystem<typeof options>({
     requireUnsetWithUrl('fsync', url !== '' && fsync === 'off');
     return parseUrls(url);
   },
-  unsupportedFaults: { clock: 'the shift does not reach Go programs' },
+  unsupportedFaults: { clock: 'the shift does not reach Go programs', lossy: 'its nodes use only TCP' },
   failoverMs: 1000,
   holdMs: 0,
   ports: ['client', 'peer'],

@@ -17,6 +17,7 @@ export const redis = defineSystem({
   summary: 'a key-value store: one primary takes writes, and a replica can take over',
   options,
   urlsGiven,
+  unsupportedFaults: { lossy: 'its nodes use only TCP' },
   failoverMs: 3000,
   holdMs: (values) => values['lock-expiry-ms'],
   ports: ['server', 'sentinel'],

@@ -119,6 +119,7 @@ describe('what a fault claims', () => {
 
   it.each([
     ['lossy', { dropped: 1 }, true],
+    ['lossy', { dropped: 1, lost: 0 }, false],
     ['lossy', { duplicated: 1 }, true],
     ['lossy', { delayed: 1 }, false],
     ['slow', { delayed: 1 }, true],

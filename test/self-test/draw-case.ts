@@ -10,6 +10,7 @@ import {
   CLUSTERS,
   COMMANDS,
   cutsPower,
+  DATA_FILES,
   DESCRIPTIONS,
   type Description,
   DIAGNOSTICS,
@@ -85,6 +86,7 @@ export const cases: fc.Arbitrary<Case> = fc
     diagnostics: sometimes(80, oneOf(DIAGNOSTICS), null),
     habits: sometimes(70, oneOrTwoOf(HABITS), []),
     whenSimulated: sometimes(25, oneOf(WHEN_SIMULATED), null),
+    dataFile: sometimes(70, oneOf(DATA_FILES), null),
   })
   .map(fitted);
 
@@ -143,7 +145,7 @@ function fitToDescription(drawn: Case): Case {
     ...drawn,
     faults,
     nodes: faults?.includes('partition') ? Math.max(2, drawn.nodes) : drawn.nodes,
-    // An existing cluster cannot be simulated, and neither can UDP.
+    // An existing cluster cannot be simulated, and UDP bypasses the links only on processes.
     world: description === 'hooks' || drawn.mistake === 'peers-use-udp' ? null : drawn.world,
     quirks: drawn.quirks
       .filter((quirk) => quirk !== 'plain-text' || speaksHttp)
@@ -153,14 +155,23 @@ function fitToDescription(drawn: Case): Case {
   };
 }
 
-/** Only servers that Ordeal starts get power cuts. They sync only their log, so they must not depend on other files. */
+/** Only servers that Ordeal starts get power cuts. They sync only their data, so they must not depend on other files. */
 function fitPower(drawn: Case): Case {
   const { description, mistake, faults, quirks, flaws } = drawn;
   const isPossible = ['javascript', 'yaml'].includes(description) && [null, 'data-elsewhere'].includes(mistake);
-  if (!isPossible || !cutsPower(drawn))
-    return { ...drawn, diagnostics: null, faults: faults?.filter((fault) => fault !== 'power') ?? null };
+  const skipsSyncs = flaws.includes('skips-syncs');
+  if (!isPossible || !(cutsPower(drawn) || skipsSyncs))
+    return {
+      ...drawn,
+      diagnostics: null,
+      dataFile: null,
+      flaws: flaws.filter((flaw) => flaw !== 'skips-syncs'),
+      faults: faults?.filter((fault) => fault !== 'power') ?? null,
+    };
   return {
     ...drawn,
+    ...(mistake !== null && { dataFile: null }),
+    ...(skipsSyncs && { dataFile: drawn.dataFile ?? 'written', faults: ['power'], flawedTrial: null }),
     cluster: null,
     quirks: quirks.filter((quirk) => quirk !== 'detaches-worker'),
     flaws: flaws.filter((flaw) => flaw !== 'keeps-exiting'),

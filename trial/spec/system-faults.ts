@@ -6,6 +6,7 @@
 
 import type { Fault } from '../../nemesis/fault.ts';
 import { flip } from '../../nemesis/faults/flip.ts';
+import { lossy } from '../../nemesis/faults/lossy-links.ts';
 import { createClientVariant } from '../../nemesis/faults/machine/client-variant.ts';
 import { createCustomFault } from '../../nemesis/faults/machine/custom-fault.ts';
 import { damagedFile } from '../../nemesis/faults/machine/damaged-file.ts';
@@ -114,6 +115,8 @@ export function whyOptIn(
   world: WorldKind = 'processes',
 ): string | null {
   if (fault === hostedPower) return 'is what "kill" already does to this system';
+  if (fault.name === lossy.name && system.runsServers)
+    return 'must be named, because it acts only on UDP; a hunt takes it if the nodes send each other datagrams';
   if (isSimulatedClock(fault, system, world)) {
     // The system may instead have excluded the fault because it relies on correct clocks.
     if (system.unsupportedFaults?.clock) return 'must be named, because the system has it in "unsupportedFaults"';

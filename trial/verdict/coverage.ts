@@ -1,6 +1,6 @@
 /** Counts what a trial put to the test, so that a pass can say how much it is worth. */
 
-import type { Coverage } from '../../checker/verdict.ts';
+import type { Coverage, DatagramCounts } from '../../checker/verdict.ts';
 import type { Operation } from '../../history/operation.ts';
 import { collectFunctionNames } from '../../history/operation-names.ts';
 import { type FaultRecord, groupOfEvent, type NodeEvent } from '../../history/trial-records.ts';
@@ -34,6 +34,7 @@ export class CoverageCounter {
   #killLosesUnsynced = false;
   #peersConnected: boolean | null = null;
   #areIndependent = false;
+  #datagrams: DatagramCounts | undefined;
   /** The nodes that neither sent anything to another node, nor were sent anything. */
   unconnected: readonly NodeId[] = [];
   /** The client's methods. */
@@ -60,7 +61,8 @@ export class CoverageCounter {
   }
 
   /** Call this at the end of a trial, before the world stops. */
-  async inspectLinks({ system: { world, seemIndependent }, advance }: SystemRun): Promise<void> {
+  async inspectLinks({ system: { world, seemIndependent }, advance, simulated }: SystemRun): Promise<void> {
+    this.#datagrams = simulated?.datagrams?.();
     const { links } = world;
     // Only links that can close connections see all traffic between nodes.
     if (world.nodes.length === 1 || !links?.abilities.includes('close')) return;
@@ -132,6 +134,7 @@ export class CoverageCounter {
       ...(drive.clientRestarts ? { clientRestarts: drive.clientRestarts } : {}),
       ...(drive.timedOut && { lateReplies: drive.timedOut.size }),
       ...(untargetedRoles && { sparedRoles: untargetedRoles.map(({ name }) => name), unconnected: this.unconnected }),
+      ...(this.#datagrams && { datagrams: this.#datagrams }),
       ...(platformGaps.length > 0 && { platformGaps }),
       load: {
         asked: spec.idle || hasPickedOperations(spec) ? 0 : plannedOperations,

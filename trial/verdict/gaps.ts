@@ -65,6 +65,7 @@ export function classifyGaps(
       ...describeUnprovedTargets(faults),
       ...describeSparedFiles(faults),
       ...describeUncheckedInvariants(spec),
+      ...describeDroppedDatagrams(coverage),
     ],
   };
 }
@@ -99,6 +100,12 @@ function describeUnprovedTargets(faults: readonly FaultRecord[]): string[] {
     faults.filter((fault) => faultEvidenceOf(fault).mayHaveHit !== undefined).map(({ kind }) => kind),
   );
   return [...kinds].map((kind) => `a ${kind} may have hit another node than its target: several fell silent together`);
+}
+
+function describeDroppedDatagrams(coverage: Coverage | undefined): string[] {
+  const { toOutside = 0, outsideAddresses = [] } = coverage?.datagrams ?? {};
+  if (toOutside === 0) return [];
+  return [`datagrams to addresses outside the trial were dropped: ${toOutside} (${outsideAddresses.join(', ')})`];
 }
 
 function describeUncheckedInvariants(spec: CompleteSpec): string[] {

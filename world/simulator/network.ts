@@ -53,12 +53,15 @@ export class SimulatedLink {
   sent = 0;
   delivered = 0;
   dropped = 0;
+  /** The part of `dropped` that was lost at random. */
+  lost = 0;
   delayed = 0;
   duplicated = 0;
   reordered = 0;
   inFlight = 0;
 
   private readonly draw: Draw;
+  private readonly bytesOf: (frame: PeerFrame) => number;
   /** Arrival time of the last message that was not reordered. */
   private lastArrival = 0;
   /** When the throttled line is free again. */
@@ -66,7 +69,8 @@ export class SimulatedLink {
   private cloggedUntil = 0;
   private highestArrived = -1;
 
-  constructor(from: NodeId, to: NodeId, seed: number) {
+  constructor(from: NodeId, to: NodeId, seed: number, bytesOf = frameBytes) {
+    this.bytesOf = bytesOf;
     this.from = from;
     this.to = to;
     this.draw = draws(seed, `simulator.link ${from}>${to}`);
@@ -78,6 +82,7 @@ export class SimulatedLink {
     this.secondArrival = -1;
     this.loss = this.route(this.sent++, now, options, frame);
     if (this.loss !== null) this.dropped++;
+    if (this.loss === 'lost') this.lost++;
   }
 
   /** Sets the arrival times, or returns why the message is lost. */
@@ -148,7 +153,7 @@ export class SimulatedLink {
     let at = now;
     let delayed = false;
     if (rule.bytesPerSecond > 0) {
-      this.freeAt = Math.max(now, this.freeAt) + Math.ceil((frameBytes(frame) * 1e9) / rule.bytesPerSecond);
+      this.freeAt = Math.max(now, this.freeAt) + Math.ceil((this.bytesOf(frame) * 1e9) / rule.bytesPerSecond);
       at = this.freeAt;
       delayed = true;
     }

@@ -1,11 +1,16 @@
 /**
  * Plans a hunt (a search through many seeds) of real server binaries in the simulator. It chooses workloads and faults
  * as for real processes, and then checks with a brief trial that the servers run deterministically there.
+ * Nodes that send each other datagrams also get the fault `lossy`.
  */
 
+import { lossy } from '../../../nemesis/faults/lossy-links.ts';
 import { namedSystem } from '../../../trial/spec/definitions.ts';
+import { listPossibleFaults } from '../../../trial/spec/possible-faults.ts';
+import type { CompleteSpec } from '../../../trial/spec/schema.ts';
 import { parseSpec } from '../../../trial/spec/spec.ts';
 import type { Runner } from '../../runner.ts';
+import type { TrialSummary } from '../../summary.ts';
 import { type ProcessPlan, planHunt } from '../processes/plan.ts';
 import { CannotSimulateError, DeterminismCheck, type DeterminismCheckOptions } from '../programs/determinism-check.ts';
 import type { HuntTarget } from '../target.ts';
@@ -15,6 +20,8 @@ import type { HuntTarget } from '../target.ts';
  * anyway.
  */
 const BRIEF_TRIAL = { seed: 0, world: 'simulator', faults: [], timeMs: 300, clients: 6 } as const;
+/** Gossip may come only every few seconds. */
+const GOSSIP_TRIAL = { timeMs: 10_000, ratePerSecond: 5 };
 /** The determinism check's default limit for a start on processes suits only small programs. */
 const REAL_START_MS = 30_000;
 
@@ -34,11 +41,32 @@ export async function planServerHunt(
     // refuse most requests.
     if (trial?.outcome === 'broken')
       await check.requireService({ ...spec, startMs: startMs ?? namedSystem(target).startMs ?? REAL_START_MS }, trial);
+    const addsLossy = mayAddLossy(target, spec, plan) && (await sendsDatagrams(spec, trial, check));
     check.finish(false);
-    return { plan, refusal: null };
+    return { plan: addsLossy ? withLossy(plan) : plan, refusal: null };
   } catch (error) {
     if (!(error instanceof CannotSimulateError)) throw error;
     check.finish(true);
     return { plan, refusal: error.message };
   }
+}
+
+const mayAddLossy = ({ faults = ['all'] }: HuntTarget, spec: CompleteSpec, plan: ProcessPlan): boolean =>
+  faults.includes('all') &&
+  !plan.faults.includes(lossy.name) &&
+  listPossibleFaults(spec, [lossy.name]).includes(lossy.name);
+
+/** Nodes that used UDP in the brief trial, but not with each other, get a longer one. */
+async function sendsDatagrams(
+  spec: CompleteSpec,
+  brief: TrialSummary | null,
+  check: DeterminismCheck,
+): Promise<boolean> {
+  const trial = brief?.peerDatagrams === 0 ? await check.runExtraTrial(parseSpec({ ...spec, ...GOSSIP_TRIAL })) : brief;
+  return (trial?.peerDatagrams ?? 0) > 0;
+}
+
+function withLossy(plan: ProcessPlan): ProcessPlan {
+  const { [lossy.name]: _, ...leftOut } = plan.leftOut;
+  return { ...plan, faults: [...plan.faults, lossy.name], leftOut };
 }

@@ -81,6 +81,19 @@ const longOutage: ServerTemplate = {
   rates: [10],
 };
 
+/** Datagrams are lost and duplicated, and often reordered too. It takes seconds, because gossip is sparse. */
+const lossyDatagrams: ServerTemplate = {
+  ...crashes,
+  preferredFault: 'lossy',
+  faultKindCounts: [1, 1, 2],
+  faultTiming: () => ({ trialMs: 10_000, lengthMs: [2500, 5000], gapMs: [200, 500], atLeaderPpm: 300_000 }),
+  awaitsService: false,
+  delayedPpm: 500_000,
+  keys: [1, 2, 4],
+  rates: [20],
+  registerLoads: [{}],
+};
+
 /** Any faults, one after another. */
 const sequentialFaults: ServerTemplate = {
   ...baseTemplate,
@@ -130,4 +143,4 @@ const straggler: ServerTemplate = {
 };
 
 // biome-ignore format: one turn of the cycle
-export const SERVER_TEMPLATE_ROTATION: readonly ServerTemplate[] = [longOutage, failover, crashes, powerCuts, hotKeyRace, sequentialFaults, crashes, mixedFaults, straggler, failover, powerCuts, sequentialFaults, crashes];
+export const SERVER_TEMPLATE_ROTATION: readonly ServerTemplate[] = [longOutage, failover, crashes, powerCuts, lossyDatagrams, hotKeyRace, sequentialFaults, crashes, mixedFaults, straggler, failover, powerCuts, sequentialFaults, crashes];

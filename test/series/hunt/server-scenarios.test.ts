@@ -1,12 +1,18 @@
+import { fileURLToPath } from 'node:url';
 import { expect, it } from 'vitest';
+import { because } from '../../../history/reasons/reason.ts';
 import { buildSeedSpec, type Hunt, scenariosSchema } from '../../../series/hunt/hunt.ts';
 import { chooseDefaultWorld, planHunt } from '../../../series/hunt/processes/plan.ts';
+import { planServerHunt } from '../../../series/hunt/servers/plan.ts';
 import type { HuntTarget } from '../../../series/hunt/target.ts';
 import { scenariosOf } from '../../../series/queue/hunt.ts';
-import { withRunner } from '../../../series/runner.ts';
+import { type Runner, withRunner } from '../../../series/runner.ts';
+import { summarizeWithoutVerdict } from '../../../series/summary.ts';
 import { Tally } from '../../../series/tally.ts';
+import { BUILT_IN_DEFINITIONS } from '../../../trial/spec/definitions.ts';
 import { listPossibleFaults } from '../../../trial/spec/possible-faults.ts';
 import { parseSpec } from '../../../trial/spec/spec.ts';
+import { withFile } from '../../../trial/spec/user-files.ts';
 
 async function seedsOf(hunted: HuntTarget, timeMs: number | null = null, length = 80) {
   const plan = await withRunner({}, (runner) => planHunt(hunted, runner, { tally: new Tally(), timeMs }, 'simulator'));
@@ -26,6 +32,26 @@ it('servers stay on processes unless asked, and get crash points and a light loa
 it('a system that rules out clock faults gets them in the simulator, but only by name', () => {
   const spec = parseSpec({ system: 'etcd', seed: 1, world: 'simulator', faults: ['clock'] });
   expect(listPossibleFaults(spec)).not.toContain('clock');
+});
+
+it.each([
+  { early: undefined, late: undefined, faults: undefined, isLossy: false },
+  { early: 0, late: 0, faults: undefined, isLossy: false },
+  { early: 0, late: 3, faults: undefined, isLossy: true },
+  { early: 3, late: 3, faults: ['all'], isLossy: true },
+  { early: 3, late: 3, faults: ['kill'], isLossy: false },
+])('a hunt adds lossy only for nodes that send each other datagrams: %j', async ({ early, late, faults, isLossy }) => {
+  const run: Runner['run'] = async (spec) => ({
+    ...summarizeWithoutVerdict(spec, 'vacuous', because('script-unanswered')),
+    peerDatagrams: spec.timeMs < 1000 ? early : late,
+  });
+  const system = fileURLToPath(new URL('../../../bench/world/consul.mjs', import.meta.url));
+  const definitions = await withFile(BUILT_IN_DEFINITIONS, 'system', system);
+  const hunted = { system, definitions, workload: 'register', ...(faults && { faults }) };
+  const { plan } = await planServerHunt(hunted, { run } as Runner, { tally: new Tally(), limitMs: Infinity });
+  const hunt: Hunt = { kind: 'servers', world: 'simulator', hunted, bugs: [], plan };
+  const drawn = Array.from({ length: 8 }, (_, seed) => buildSeedSpec(seed, hunt).faults);
+  expect(drawn.flat().includes('lossy')).toBe(isLossy);
 });
 
 it.each(['etcd', 'redis', 'postgres'])(

@@ -6,6 +6,7 @@
 import {
   type CallFrame,
   CLIENT_NODE,
+  describeChannel,
   type IoEvent,
   isTruncated,
   type SyncEvent,
@@ -109,7 +110,7 @@ function renderEncoding([match]: readonly ValueMatch[]): Markup | null {
 }
 
 function describePayload(event: TransferEvent | WriteEvent): string {
-  const place = event.kind === 'write' ? event.file : `connection ${event.connection}`;
+  const place = event.kind === 'write' ? event.file : describeChannel(event);
   const kept = isTruncated(event) ? `, of which the record kept ${formatCount(event.bytes.length)}` : '';
   return `${pluralize(event.length, 'byte')} at offset ${formatCount(event.offset)} of ${place}${kept}`;
 }

@@ -45,8 +45,10 @@ export function indexEvents(record: IoRecord): EventIndex {
   for (const send of sends) {
     const stream = streams.get(`${send.connection} ${send.peer}`) ?? [];
     const end = send.offset + send.length;
-    const receive = stream[countLeading(stream, ({ offset, length }) => offset + length < end)];
-    if (receive !== undefined && receive.offset < end) receives.set(send, receive);
+    // One call reads a datagram, even if it is empty or does not fit.
+    const isDatagram = send.datagramTo !== undefined;
+    const receive = stream[isDatagram ? 0 : countLeading(stream, ({ offset, length }) => offset + length < end)];
+    if (receive !== undefined && (isDatagram || receive.offset < end)) receives.set(send, receive);
   }
   return { events, sends, receives };
 }

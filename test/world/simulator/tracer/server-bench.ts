@@ -2,7 +2,7 @@
 
 import type { EmittedRecord, StepRecord } from '../../../../world/simulator/programs/records.ts';
 import type { StepResult, Tracer, TracerLaunch } from '../../../../world/simulator/programs/tracer.ts';
-import { type NetworkPlan, TcpNetwork } from '../../../../world/simulator/servers/network/network.ts';
+import { type NetworkPlan, ServerNetwork } from '../../../../world/simulator/servers/network/network.ts';
 import type { UnsimulatedCall } from '../../../../world/simulator/servers/network/unsimulated.ts';
 import type { RunningProgram } from '../../../../world/simulator/servers/running-program.ts';
 import type { Clock, NodeId } from '../../../../world/world.ts';
@@ -16,7 +16,7 @@ const NODES = ['n1', 'n2', 'n3'];
 
 export class ServerBench implements Clock {
   readonly tracer: Tracer;
-  readonly network: TcpNetwork;
+  readonly network: ServerNetwork;
   readonly unfit: UnsimulatedCall[] = [];
   /** By their slots. */
   readonly programs: BenchProgram[] = [];
@@ -26,7 +26,7 @@ export class ServerBench implements Clock {
   constructor(tracer: Tracer, seed: number, plan: Partial<NetworkPlan> = {}) {
     this.tracer = tracer;
     const unfit = (what: UnsimulatedCall): void => void this.unfit.push(what);
-    this.network = new TcpNetwork({
+    this.network = new ServerNetwork({
       clock: this,
       seed,
       nodes: NODES,

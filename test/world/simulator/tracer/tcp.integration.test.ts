@@ -72,6 +72,21 @@ function connected(seed = 1, from: string | null = 'n1') {
   return { client, server };
 }
 
+function connectedOverUdp() {
+  newBench();
+  const client = start('n1');
+  const server = start('n2');
+  expect(call(server, `bind-udp ${port}`)).toBe('0');
+  expect(call(client, `connect-udp ${port}`)).toBe('0');
+  return { client, server };
+}
+
+/** Returns the numbers of the datagrams that have arrived, which the program also sends back. */
+function echoNumbers(program: BenchProgram): number[] {
+  call(program, 'echo-numbers');
+  return program.lines.slice(0, -1).map(Number);
+}
+
 function setRule(rule: Partial<LinkRule>, links = allLinks(['n1', 'n2'])): void {
   const rules = links.map((link) => ({ ...link, rule: { ...CLEAR_LINK, ...rule } }));
   bench.network.links.set(rules, () => {});
@@ -99,20 +114,21 @@ async function realListener(host: string) {
   return { port, expectUntouched };
 }
 
-async function sendDatagramInVain(toPort: number): Promise<void> {
+async function sendDatagramInVain(toPort: number): Promise<string> {
   const real = dgram.createSocket('udp4').bind(toPort, '127.0.0.77').unref();
   await once(real, 'listening');
   const { port, address } = real.address();
   newBench();
-  expect(call(start('n1'), `udp ${port} ${address}`)).toBe('Network is unreachable');
+  const answer = call(start('n1'), `udp ${port} ${address}`);
   real.send('the first', port, address);
   expect(String((await once(real, 'message'))[0])).toBe('the first');
   real.close();
+  return answer;
 }
 
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
-describe.skipIf(await lacksPtrace())('simulated TCP', () => {
+describe.skipIf(await lacksPtrace())('simulated TCP and UDP', () => {
   beforeAll(async () => {
     compileCases(folder, 'tcp');
     tracer = await Tracer.acquire();
@@ -287,13 +303,66 @@ describe.skipIf(await lacksPtrace())('simulated TCP', () => {
     await real.expectUntouched();
   });
 
-  it('sends no datagram, and ends the trial', async () => {
-    await sendDatagramInVain(0);
-    expect(bench.unfit).toMatchObject([{ node: 'n1', name: 'udp' }]);
+  it.each<[Partial<LinkRule>, (keyof LinkCounts)[]]>([
+    [{}, []],
+    [{ drop: true }, ['dropped']],
+    [{ cut: true }, ['dropped']],
+    [{ lossPpm: 300_000 }, ['dropped', 'lost']],
+    [{ duplicatePpm: 300_000 }, ['duplicated']],
+    [{ delayNs: 20 * MS, jitterNs: 20 * MS }, ['delayed']],
+    [{ reorderPpm: 300_000 }, ['reordered']],
+  ])('counts what the rule %j does to datagrams, as their receiver sees it', (rule, effects) => {
+    const { client, server } = connectedOverUdp();
+    setRule(rule);
+    call(client, 'send-numbers 100');
+    const numbers = echoNumbers(server);
+    const distinct = new Set(numbers).size;
+    expect(counts()).toMatchObject({
+      sent: 100,
+      dropped: 100 - distinct,
+      duplicated: numbers.length - distinct,
+      reordered: numbers.filter((number, at) => number < Math.max(...numbers.slice(0, at))).length,
+    });
+    const counters = ['dropped', 'lost', 'duplicated', 'delayed', 'reordered'] as const;
+    expect(counters.filter((name) => counts()?.[name])).toEqual(effects);
+    setRule({});
+    call(client, 'send-numbers 2');
+    expect(echoNumbers(server)).toEqual([0, 1]);
+  });
+
+  it("carries a client's datagrams and their replies over the links of a node", () => {
+    const { server } = connectedOverUdp();
+    const client = start(null);
+    call(client, `connect-udp ${bench.network.portVia('n1', port)}`);
+    call(client, 'send-numbers 2');
+    expect([server, client].map(echoNumbers)).toEqual([
+      [0, 1],
+      [0, 1],
+    ]);
+    setRule({ drop: true }, [{ from: 'n2', to: 'n1' }]);
+    expect([server, client].map(echoNumbers)).toEqual([[0, 1], []]);
+  });
+
+  it.each([
+    [true, 'Connection refused'],
+    [false, 'waits'],
+  ])('answers a datagram to a killed node only if it has power: %s', (hasPower, expected) => {
+    const { client, server } = connectedOverUdp();
+    bench.network.setPower('n2', hasPower);
+    server.kill();
+    call(client, 'send-numbers 1');
+    expect(call(client, 'read 9')).toBe(expected);
+  });
+
+  it('drops and counts a datagram to a real socket', async () => {
+    expect(await sendDatagramInVain(0)).toBe('21');
+    expect(bench.network.countDatagrams()).toMatchObject({ betweenNodes: 0, toOutside: 1 });
+    expect(bench.network.listUnsimulatedCalls()).toMatchObject([{ node: 'n1', name: 'udp' }]);
+    expect(bench.unfit).toEqual([]);
   });
 
   it.skipIf(lacks('dns-port'))('sends no DNS query, and names the host', async () => {
-    await sendDatagramInVain(53);
+    expect(await sendDatagramInVain(53)).toBe('Network is unreachable');
     expect({ how: bench.network.listUnsimulatedCalls()[0]?.how, unfit: bench.unfit }).toEqual({
       how: expect.stringContaining('"db.test"'),
       unfit: [],

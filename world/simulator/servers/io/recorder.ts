@@ -13,7 +13,7 @@ import {
 import type { UndoListener } from '../../../disk/undo-log.ts';
 import type { Clock } from '../../../world.ts';
 import type { EmittedRecord } from '../../programs/records.ts';
-import type { ConnectionEnd, TcpNetwork } from '../network/network.ts';
+import type { ConnectionEnd, ServerNetwork } from '../network/network.ts';
 import type { RunningProgram } from '../running-program.ts';
 import { type GoSymbols, loadGoSymbols } from './go-symbols.ts';
 import { decodeIoReport } from './records.ts';
@@ -23,7 +23,7 @@ const MEMORY_BYTES_MAX = 192 * 2 ** 20;
 
 export class IoRecorder {
   readonly #clock: Clock;
-  readonly #network: TcpNetwork;
+  readonly #network: ServerNetwork;
   readonly #events = new Map<number, IoEvent>();
   readonly #streamOffsets = new WeakMap<ConnectionEnd, { send: number; receive: number }>();
   readonly #goProcesses = new Map<number, { readonly symbols: GoSymbols | null; readonly entryAddress: number }>();
@@ -33,7 +33,7 @@ export class IoRecorder {
   #lastWrittenNumber = 0;
   #memoryBytes = 0;
 
-  constructor(clock: Clock, network: TcpNetwork) {
+  constructor(clock: Clock, network: ServerNetwork) {
     this.#clock = clock;
     this.#network = network;
   }
@@ -98,6 +98,7 @@ export class IoRecorder {
   /** Counts transferred bytes, and returns their connection and their position in it. */
   #advanceStream(program: RunningProgram, socket: number, direction: 'send' | 'receive', length: number) {
     const end = this.#network.requireConnectionEnd(program, socket);
+    if (end.datagramTo !== undefined) return { ...end, peer: end.peer ?? CLIENT_NODE, offset: 0 };
     const offsets = this.#streamOffsets.get(end) ?? { send: 0, receive: 0 };
     this.#streamOffsets.set(end, { ...offsets, [direction]: offsets[direction] + length });
     return { peer: end.peer ?? CLIENT_NODE, connection: end.connection, offset: offsets[direction] };

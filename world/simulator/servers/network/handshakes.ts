@@ -1,5 +1,5 @@
 /**
- * Simulates TCP handshakes for `TcpNetwork`. When a SYN arrives, the connect succeeds, is refused (no listener, or a
+ * Simulates TCP handshakes for `ServerNetwork`. When a SYN arrives, the connect succeeds, is refused (no listener, or a
  * cut link), or goes unanswered (a partition, or a full accept queue) and is retried until it times out.
  */
 

@@ -1,17 +1,27 @@
 /**
- * The model of the TCP network between simulated servers and their clients. The tracer emulates a program's socket
+ * The model of the network between simulated servers and their clients. The tracer emulates a program's socket
  * calls (tracer/sockets/) and reports them here. This class connects sockets, carries their data, and applies the
- * nemesis's link rules, which mean the same as in trials on real processes.
+ * nemesis's link rules, which mean the same as in trials on real processes. It leaves UDP to datagrams.ts.
  */
 
+import type { DatagramCounts } from '../../../../checker/verdict.ts';
 import { type Clock, isSameLinkRule, type Links, type NodeId, type RuledLink } from '../../../world.ts';
 import type { EmittedRecord, StepRecord } from '../../programs/records.ts';
 import { EPHEMERAL_PORTS, FIRST_EPHEMERAL_PORT } from '../../protocol/constants.ts';
 import type { RunningProgram } from '../running-program.ts';
+import { DatagramNetwork } from './datagrams.ts';
 import { type SimulatedSocket, TcpEndpoint } from './endpoint.ts';
 import { Handshakes, type PendingConnect, type TcpListener } from './handshakes.ts';
-import { decodeSocketCall, encodeSocketEvent, portOf, type SocketAddress } from './records.ts';
-import { type Latencies, type MachineId, type TcpRoute, TcpRoutes } from './routes.ts';
+import {
+  type DatagramContent,
+  decodeSocketCall,
+  encodeSocketEvent,
+  formatAddress,
+  portOf,
+  type SocketAddress,
+  withPort,
+} from './records.ts';
+import { type Latencies, type MachineId, type PortAlias, type TcpRoute, TcpRoutes } from './routes.ts';
 import { classifyFeature, describeUnsimulatedCall, isFatal, type UnsimulatedCall } from './unsimulated.ts';
 
 export interface NetworkPlan {
@@ -26,14 +36,19 @@ export interface NetworkPlan {
 }
 
 export interface ConnectionEnd {
-  /** Connections are numbered from 1, in the order in which they were established. */
+  /** Connections are numbered from 1, in the order in which they were established. Each datagram counts as one. */
   readonly connection: number;
   readonly peer: MachineId;
+  /** For a datagram, the address to which it was sent. */
+  readonly datagramTo?: string;
 }
 
 interface ProgramSockets {
   readonly byId: Map<number, TcpListener | PendingConnect | TcpEndpoint>;
-  /** By socket id. They are never removed, because a program may still read from a connection that is gone. */
+  /**
+   * By socket id. They are never removed, because a program may still read from a connection that is gone. A UDP socket
+   * has that of the datagram which it has last sent or read.
+   */
   readonly connectionEnds: Map<number, ConnectionEnd>;
   lastIncomingId: number;
 }
@@ -42,19 +57,22 @@ const UNSIMULATED_CALLS_MAX = 1000;
 /** The aliases that `portVia` hands out lie above the ephemeral ports. */
 const FIRST_ALIAS_PORT = FIRST_EPHEMERAL_PORT + EPHEMERAL_PORTS;
 
-export class TcpNetwork {
+export class ServerNetwork {
   readonly links: Links;
   readonly #plan: NetworkPlan;
   readonly #routes: TcpRoutes;
   readonly #handshakes: Handshakes;
+  readonly #datagrams: DatagramNetwork;
+  /** The receiving end of each datagram, by its number. */
+  readonly #datagramEnds = new Map<number, ConnectionEnd>();
   readonly #programs = new WeakMap<RunningProgram, ProgramSockets>();
   /** The calling end of each connection that a program still has. */
   readonly #callers = new Set<TcpEndpoint>();
-  readonly #aliases: { readonly via: NodeId; readonly port: number }[] = [];
+  readonly #aliases: PortAlias[] = [];
   readonly #booted = new Set<MachineId>();
   readonly #haveListened = new Set<MachineId>();
   readonly #haveConnected = new Set<MachineId>();
-  readonly #unsimulatedCalls = new Map<string, { readonly what: UnsimulatedCall; readonly port: number }>();
+  readonly #unsimulatedCalls = new Map<string, { readonly what: UnsimulatedCall; readonly address: SocketAddress }>();
   #connectionCount = 0;
 
   constructor(plan: NetworkPlan) {
@@ -63,20 +81,28 @@ export class TcpNetwork {
     this.#plan = plan;
     this.#routes = routes;
     this.#handshakes = new Handshakes({ clock, routes, ownerOfPort, connect: this.#establish.bind(this) });
+    this.#datagrams = new DatagramNetwork({
+      clock,
+      seed,
+      routes,
+      ownerOfPort: (port) => this.#handshakes.ownerOf(port),
+      findAlias: (port) => this.#aliases[port - FIRST_ALIAS_PORT],
+    });
     this.links = {
-      abilities: ['close', 'delay'],
+      abilities: ['close', 'delay', 'messages'],
       set: (rules, done) => {
         this.#setRules(rules);
         clock.after(0, done);
       },
-      counts: (done) => void clock.after(0, () => done(routes.links.map((link) => link.counts()))),
+      counts: (done) =>
+        void clock.after(0, () => done(routes.links.map((link) => this.#datagrams.addLinkCounts(link.counts())))),
     };
   }
 
   launchRecords(node: MachineId): StepRecord[] {
     if (this.#booted.has(node)) return [];
     this.#booted.add(node);
-    return [encodeSocketEvent({ kind: 'booted' })];
+    return [encodeSocketEvent({ kind: 'booted', hasClients: node === null })];
   }
 
   onRecord(program: RunningProgram, record: EmittedRecord): void {
@@ -114,8 +140,25 @@ export class TcpNetwork {
       case 'set-options':
         if (socket !== undefined) socket.settings = call.settings;
         break;
+      case 'bind-udp':
+        this.#datagrams.bind(program, id, call.address, call.peer);
+        break;
+      case 'send-datagram':
+        this.#sendDatagram(program, id, call, atNs);
+        break;
+      case 'read-datagram':
+        this.#socketsOf(program).connectionEnds.set(id, this.#datagramEnds.get(call.number) as ConnectionEnd);
+        break;
       case 'unsimulated':
-        this.#noteUnsimulated(program.node, classifyFeature(call.feature, call.dnsQuery), call.address, call.dnsQuery);
+        if (call.feature === 'address' && this.#datagrams.findSocket(program, id))
+          this.#dropDatagram(program, call.address);
+        else
+          this.#noteUnsimulated(
+            program.node,
+            classifyFeature(call.feature, call.dnsQuery),
+            call.address,
+            call.dnsQuery,
+          );
     }
   }
 
@@ -139,6 +182,10 @@ export class TcpNetwork {
     }
   }
 
+  countDatagrams(): DatagramCounts | undefined {
+    return this.#datagrams.counts();
+  }
+
   hasPower(node: NodeId): boolean {
     return !this.#routes.withoutPower.has(node);
   }
@@ -153,13 +200,14 @@ export class TcpNetwork {
     return this.portsOf(node).includes(port);
   }
 
-  /** Whether the node listens, but only on these ports, and has never opened a connection. */
+  /** Whether the node listens, but only on these ports, and has never opened a connection or sent to a peer. */
   onlyAccepts(node: NodeId, ports: readonly number[]): boolean {
     const listeningPorts = this.portsOf(node);
     return (
       listeningPorts.length > 0 &&
       listeningPorts.every((port) => ports.includes(port)) &&
-      !this.#haveConnected.has(node)
+      !this.#haveConnected.has(node) &&
+      !this.#datagrams.hasSentToPeer(node)
     );
   }
 
@@ -171,14 +219,15 @@ export class TcpNetwork {
 
   /** What has failed only because it is not simulated, and may explain why a program does not work. */
   listUnsimulatedCalls(): UnsimulatedCall[] {
-    const isRelevant = ({ name, node }: UnsimulatedCall, port: number): boolean => {
+    const isRelevant = ({ name, node }: UnsimulatedCall, address: SocketAddress): boolean => {
       // Most runtimes try IPv6 first.
       if (name === 'ipv6') return !this.#haveListened.has(node) && !this.#haveConnected.has(node);
+      if (name === 'udp') return this.#datagrams.ownerOf(address) === undefined;
       // A connect to an unknown port was harmless if a program of the trial has listened there since.
-      return name !== 'port' || this.#handshakes.ownerOf(port) === undefined;
+      return name !== 'port' || this.#handshakes.ownerOf(portOf(address)) === undefined;
     };
     return [...this.#unsimulatedCalls.values()]
-      .filter(({ what, port }) => isRelevant(what, port))
+      .filter(({ what, address }) => isRelevant(what, address))
       .map(({ what }) => what);
   }
 
@@ -206,8 +255,7 @@ export class TcpNetwork {
 
   #beginConnect(socket: SimulatedSocket, to: SocketAddress, atNs: number): void {
     const { via = socket.program.node, port = portOf(to) } = this.#aliases[portOf(to) - FIRST_ALIAS_PORT] ?? {};
-    // An address is one number with the port in its low bits. This replaces an alias by the real port.
-    const pending = { ...socket, via, to: to - portOf(to) + port };
+    const pending = { ...socket, via, to: withPort(to, port) };
     this.#add(pending);
     this.#haveConnected.add(pending.program.node);
     if (this.#handshakes.ownerOf(port) === undefined) this.#noteUnsimulated(pending.program.node, 'port', pending.to);
@@ -243,6 +291,22 @@ export class TcpNetwork {
     callee.completeHandshake(caller);
   }
 
+  #sendDatagram(program: RunningProgram, id: number, content: DatagramContent, atNs: number): void {
+    const sender = this.#datagrams.findSocket(program, id);
+    if (sender === undefined) throw new Error(`socket ${id} has no port`);
+    const number = ++this.#connectionCount;
+    const peer = this.#datagrams.send(sender, { ...content, number }, atNs);
+    const end = { connection: number, peer: program.node, datagramTo: formatAddress(content.destination) };
+    this.#socketsOf(program).connectionEnds.set(id, peer === undefined ? end : { ...end, peer });
+    if (peer === undefined) this.#dropDatagram(program, content.destination);
+    else this.#datagramEnds.set(number, end);
+  }
+
+  #dropDatagram({ node }: RunningProgram, address: SocketAddress): void {
+    this.#datagrams.countDropped(address);
+    this.#noteUnsimulated(node, 'udp', address);
+  }
+
   #close(program: RunningProgram, id: number, totalRead: number, sendsReset: boolean, atNs: number): void {
     const { byId } = this.#socketsOf(program);
     const socket = byId.get(id);
@@ -263,6 +327,7 @@ export class TcpNetwork {
       const link = this.#routes.link(from, to);
       if (link === null || isSameLinkRule(link.rule, rule)) continue;
       link.setRule(rule);
+      this.#datagrams.setRule({ from, to, rule });
       changed.add(link);
     }
     for (const caller of this.#callers) {
@@ -282,7 +347,7 @@ export class TcpNetwork {
     const key = `${node} ${what.how}`;
     const isNew = !this.#unsimulatedCalls.has(key);
     if (!isNew || this.#unsimulatedCalls.size < UNSIMULATED_CALLS_MAX)
-      this.#unsimulatedCalls.set(key, { what, port: portOf(address) });
+      this.#unsimulatedCalls.set(key, { what, address });
     if (isNew && isFatal(what)) this.#plan.onFatalUnsimulatedCall(what);
   }
 }

@@ -1,5 +1,5 @@
 /**
- * The records between the TCP model and the tracer (tracer/sockets/), which emulates a program's socket calls. The
+ * The records between the network model and the tracer (tracer/sockets/), which emulates a program's socket calls. The
  * tracer reports each call that affects the network, and the model sends events back. `id` identifies a socket within
  * its program.
  */
@@ -14,6 +14,15 @@ export type SocketAddress = number;
 
 export const portOf = (address: SocketAddress): number => address % 2 ** 16;
 export const hostOf = (address: SocketAddress): number => Math.floor(address / 2 ** 16);
+export const withPort = (address: SocketAddress, port: number): SocketAddress => address - portOf(address) + port;
+export const formatAddress = (address: SocketAddress): string =>
+  `${[24, 16, 8, 0].map((shift) => (hostOf(address) >>> shift) & 255).join('.')}:${portOf(address)}`;
+
+export interface DatagramContent {
+  readonly source: SocketAddress;
+  readonly destination: SocketAddress;
+  readonly bytes: Buffer;
+}
 
 /** The socket options that matter to the network. */
 export interface SocketSettings {
@@ -45,6 +54,10 @@ export type SocketCall = { readonly id: number } & (
   | { readonly kind: 'shutdown' }
   | { readonly kind: 'close'; readonly totalReadBytes: number; readonly sendsReset: boolean }
   | { readonly kind: 'set-options'; readonly settings: SocketSettings }
+  /** A UDP socket has new addresses. Its port is 0 once it is closed. */
+  | { readonly kind: 'bind-udp'; readonly address: SocketAddress; readonly peer: SocketAddress }
+  | ({ readonly kind: 'send-datagram' } & DatagramContent)
+  | { readonly kind: 'read-datagram'; readonly number: number }
   /** For an unknown socket option, `address` holds the level as its host and the option as its port. */
   | {
       readonly kind: 'unsimulated';
@@ -56,7 +69,7 @@ export type SocketCall = { readonly id: number } & (
 
 export type SocketEvent =
   /** The machine has just booted, and so has no ports in TIME_WAIT. */
-  | { readonly kind: 'booted' }
+  | { readonly kind: 'booted'; readonly hasClients: boolean }
   /** A connection has joined the accept queue of the listener `id`. */
   | {
       readonly kind: 'incoming';
@@ -70,7 +83,11 @@ export type SocketEvent =
   | { readonly kind: 'received'; readonly id: number; readonly bytes: Buffer }
   /** This many more bytes have left the send buffer. */
   | { readonly kind: 'acknowledged'; readonly id: number; readonly byteCount: number }
-  | { readonly kind: 'peer-shutdown' | 'reset' | 'timed-out'; readonly id: number };
+  | ({ readonly kind: 'datagram'; readonly id: number; readonly number: number } & DatagramContent)
+  | { readonly kind: 'peer-shutdown' | 'reset' | 'timed-out' | 'port-unreachable'; readonly id: number };
+
+export const isUdpBinding = ({ subject, kind }: EmittedRecord): boolean =>
+  subject === 'network' && SOCKET_CALLS[kind] === 'bind-udp';
 
 export function decodeSocketCall(record: EmittedRecord): SocketCall {
   const { values, data } = record;
@@ -93,6 +110,12 @@ export function decodeSocketCall(record: EmittedRecord): SocketCall {
       return { kind, id, totalReadBytes: values[1], sendsReset: values[2] !== 0 };
     case 'set-options':
       return { kind, id, settings: decodeSettings(data) };
+    case 'bind-udp':
+      return { kind, id, address: values[1], peer: values[2] };
+    case 'send-datagram':
+      return { kind, id, source: values[1], destination: values[2], bytes: data };
+    case 'read-datagram':
+      return { kind, id, number: values[1] };
     case 'unsimulated':
       return { kind, id, feature: decodeEnum(UNSIMULATED_FEATURES, values[1]), address: values[2], dnsQuery: data };
   }
@@ -103,7 +126,7 @@ export function encodeSocketEvent(event: SocketEvent): StepRecord {
   const kind = SOCKET_EVENTS.indexOf(event.kind);
   switch (event.kind) {
     case 'booted':
-      return { subject, kind, values: [] };
+      return { subject, kind, values: [0, Number(event.hasClients)] };
     case 'incoming':
       return { subject, kind, values: [event.id, event.newId, event.address, event.peer] };
     case 'established':
@@ -112,6 +135,9 @@ export function encodeSocketEvent(event: SocketEvent): StepRecord {
       return { subject, kind, values: [event.id], data: event.bytes };
     case 'acknowledged':
       return { subject, kind, values: [event.id, event.byteCount] };
+    case 'datagram':
+      return { subject, kind, values: [event.id, event.source, event.destination, event.number], data: event.bytes };
+    case 'port-unreachable':
     case 'peer-shutdown':
     case 'reset':
     case 'timed-out':

@@ -13,8 +13,14 @@ export type Latencies = Pick<NetworkOptions, 'latencyNs' | 'clientLatencyNs'>;
 /** A node, or null for the clients' machine. */
 export type MachineId = NodeId | null;
 
+/** Another number for a port, by which a client reaches it over the links of the node `via`. */
+export interface PortAlias {
+  readonly via: NodeId;
+  readonly port: number;
+}
+
 /** The latency within a machine. It is constant, because loopback keeps the order even across connections. */
-const LOOPBACK_NS = 20_000;
+export const LOOPBACK_NS = 20_000;
 /** Unless its spec has latencies, a trial draws one of these. A packet takes one to three times as long. */
 const LATENCIES_NS = [50_000, 50_000, 100_000, 100_000, 200_000, 400_000, 1_000_000];
 const BATCH_NS_MAX = 1_000_000;
@@ -47,7 +53,7 @@ export class TcpRoutes {
   readonly links: readonly ByteLink[];
   readonly withoutPower = new Set<MachineId>();
   readonly #nodes: readonly MachineId[];
-  readonly #latencies: Latencies;
+  readonly latencies: Latencies;
   readonly #draws: Readonly<Record<'key' | 'latency' | 'late' | 'alone' | 'split' | 'buffer', Draw>>;
   readonly #connectCounts = new Map<string, number>();
 
@@ -56,7 +62,7 @@ export class TcpRoutes {
     this.links = allLinks(nodes).map(({ from, to }) => new ByteLink(from, to, seed));
     this.#nodes = nodes;
     const min = pick(createDraw('scale')(), LATENCIES_NS);
-    this.#latencies = latencies ?? { latencyNs: { min, max: 2 * min }, clientLatencyNs: { min, max: 2 * min } };
+    this.latencies = latencies ?? { latencyNs: { min, max: 2 * min }, clientLatencyNs: { min, max: 2 * min } };
     this.#draws = {
       key: createDraw('key'),
       latency: createDraw('latency'),
@@ -80,7 +86,7 @@ export class TcpRoutes {
 
   createRoute(from: MachineId, to: MachineId, link: ByteLink | null, key: number): TcpRoute {
     const { alone, split, buffer } = this.#draws;
-    const range = link === null ? this.#latencies.clientLatencyNs : this.#latencies.latencyNs;
+    const range = link === null ? this.latencies.clientLatencyNs : this.latencies.latencyNs;
     const packetBytes = to === null || to === from ? PACKET_BYTES.loopback : PACKET_BYTES.ethernet;
     return {
       link,

@@ -17,8 +17,13 @@ static bool has_msghdr(const struct thread *thread) {
   return call_number(thread) == SYS_recvmsg || call_number(thread) == SYS_sendmsg;
 }
 
+bool is_batch_call(const struct thread *thread) {
+  return call_number(thread) == SYS_recvmmsg || call_number(thread) == SYS_sendmmsg;
+}
+
 bool is_socket_only_call(const struct thread *thread) {
-  return has_msghdr(thread) || call_number(thread) == SYS_recvfrom || call_number(thread) == SYS_sendto;
+  long number = call_number(thread);
+  return has_msghdr(thread) || is_batch_call(thread) || number == SYS_recvfrom || number == SYS_sendto;
 }
 
 static bool has_offset(const struct thread *thread) {

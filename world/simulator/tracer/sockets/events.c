@@ -5,6 +5,22 @@
 
 #include "sockets.h"
 
+static int clients_machine;
+
+/* The number of the program's node, from 1, or 0 for a client. */
+int node_number_of(const struct program *other) { return other->machine == clients_machine ? 0 : other->machine; }
+
+/* values[1] says whether it is the clients' machine. */
+static void on_booted(const struct record *record) {
+  if (record->values[1] != 0) clients_machine = program->machine;
+  clear_time_waits();
+}
+
+static void on_port_unreachable(struct socket *socket) {
+  socket->error = ECONNREFUSED;
+  notify_readable(socket);
+}
+
 /* values[1] says whether the send buffer starts small. */
 static void on_established(struct socket *socket, const struct record *record) {
   socket->state = CONNECTED;
@@ -52,10 +68,10 @@ static int error_of_reset(const struct socket *socket) {
 }
 
 void on_socket_event(const struct record *record, const char *data) {
-  if (record->kind == SOCKET_EVENT_BOOTED) return clear_time_waits();
+  if (record->kind == SOCKET_EVENT_BOOTED) return on_booted(record);
   struct socket *socket = sockets;
   while (socket != NULL && (socket->owner != program || socket->id != record->values[0])) socket = socket->next;
-  if (socket == NULL || socket->state == UNCONNECTED || socket->state == BROKEN) return;
+  if (socket == NULL || (socket->state == UNCONNECTED && !socket->is_udp) || socket->state == BROKEN) return;
   switch (record->kind) {
   case SOCKET_EVENT_INCOMING: on_incoming(socket, record); break;
   case SOCKET_EVENT_ESTABLISHED: on_established(socket, record); break;
@@ -64,6 +80,8 @@ void on_socket_event(const struct record *record, const char *data) {
   case SOCKET_EVENT_PEER_SHUTDOWN: on_peer_shutdown(socket); break;
   case SOCKET_EVENT_RESET: break_socket(socket, error_of_reset(socket)); break;
   case SOCKET_EVENT_TIMED_OUT: break_socket(socket, ETIMEDOUT); break;
+  case SOCKET_EVENT_DATAGRAM: queue_datagram(socket, record, data); break;
+  case SOCKET_EVENT_PORT_UNREACHABLE: on_port_unreachable(socket); break;
   }
   raise_readiness(socket);
 }

@@ -77,7 +77,8 @@ static void close_socket(struct socket *socket) {
   struct linger linger = socket->options.linger;
   bool sends_reset = unread_bytes(socket) > 0 || (linger.l_onoff && linger.l_linger == 0);
   if (socket->state == CONNECTED && !socket->has_received_fin && !sends_reset) enter_time_wait(socket);
-  report_close(socket, sends_reset);
+  if (socket->is_udp) close_udp(socket);
+  else report_close(socket, sends_reset);
   remove_socket(socket);
 }
 

@@ -28,6 +28,23 @@ static long keep_alive(int seconds) {
   return set_number(current, SOL_TCP, TCP_KEEPINTVL, 1);
 }
 
+static long send_numbers(int count) {
+  for (int number = 0; number < count; number++)
+    if (write(current, &number, sizeof number) < 0) return -1;
+  return count;
+}
+
+/* Prints the numbers of the datagrams that have arrived, each on a line, and sends them back. */
+static long echo_numbers(void) {
+  struct sockaddr_in from;
+  socklen_t length = sizeof from;
+  for (int number; recvfrom(current, &number, sizeof number, MSG_DONTWAIT, (void *)&from, &length) > 0;) {
+    printf("%d\n", number);
+    sendto(current, &number, sizeof number, 0, (void *)&from, sizeof from);
+  }
+  return -1;
+}
+
 static long obey(const char *order, int number, const char *host) {
   static const char QUERY[] = "header......\2db\4test";
   struct sockaddr_in to = {AF_INET, htons(number), {inet_addr(host)}, {0}};
@@ -40,6 +57,10 @@ static long obey(const char *order, int number, const char *host) {
   if (IS("keep-alive")) return keep_alive(number);
   if (IS("user-timeout")) return set_number(current, SOL_TCP, TCP_USER_TIMEOUT, 1000 * number);
   if (IS("ipv6")) return socket(AF_INET6, SOCK_STREAM, 0);
+  if (IS("bind-udp")) return bind(current = socket(AF_INET, SOCK_DGRAM, 0), (void *)&to, sizeof to);
+  if (IS("connect-udp")) return connect(current = socket(AF_INET, SOCK_DGRAM, 0), (void *)&to, sizeof to);
+  if (IS("send-numbers")) return send_numbers(number);
+  if (IS("echo-numbers")) return echo_numbers();
   if (IS("udp")) return sendto(socket(AF_INET, SOCK_DGRAM, 0), QUERY, sizeof QUERY, 0, (void *)&to, sizeof to);
   abort();
 }

@@ -1,4 +1,4 @@
-/* Tools for the cases about TCP. A case connects only to sockets that it has bound itself. */
+/* Tools for the cases about TCP and UDP. A case connects only to sockets that it has bound itself. */
 
 #include "../cases.h"
 

@@ -1,0 +1,202 @@
+/**
+ * The model of UDP between simulated programs (tracer/sockets/udp/ emulates their calls). Between two nodes a datagram
+ * is a message on a `SimulatedLink`, which the nemesis can drop, delay, duplicate and reorder. Without a fault, each
+ * arrives once and in order. A datagram to an address that no program of the trial has is dropped and counted.
+ */
+
+import type { DatagramCounts } from '../../../../checker/verdict.ts';
+import { type Draw, draws, pick } from '../../../../seed/draw.ts';
+import type { PeerFrame } from '../../../hosted-node.ts';
+import type { Clock, LinkCounts, RuledLink } from '../../../world.ts';
+import { SimulatedLink } from '../../network.ts';
+import { FAULT_FREE_NETWORK, type NetworkOptions } from '../../options.ts';
+import type { RunningProgram } from '../running-program.ts';
+import {
+  type DatagramContent,
+  encodeSocketEvent,
+  formatAddress,
+  hostOf,
+  portOf,
+  type SocketAddress,
+  withPort,
+} from './records.ts';
+import { LOOPBACK_NS, type MachineId, type PortAlias, type TcpRoutes } from './routes.ts';
+
+export interface DatagramPlan {
+  readonly clock: Clock;
+  readonly seed: number;
+  readonly routes: Pick<TcpRoutes, 'latencies' | 'links' | 'withoutPower'>;
+  /** The machine that was given a port, or has listened there for TCP. */
+  readonly ownerOfPort: (port: number) => MachineId | undefined;
+  readonly findAlias: (port: number) => PortAlias | undefined;
+}
+
+export interface Datagram extends DatagramContent {
+  readonly number: number;
+}
+
+export interface UdpSocket {
+  readonly program: RunningProgram;
+  readonly id: number;
+  readonly address: SocketAddress;
+  /** 0 unless it is connected. */
+  readonly peer: SocketAddress;
+  /** For each real port, the alias by which the socket has last sent there. Replies take the same way back. */
+  readonly aliasPorts: Map<number, number>;
+}
+
+const INADDR_ANY = 0;
+const LOOPBACK_NET = 127;
+const NAMED_ADDRESSES_MAX = 3;
+
+export class DatagramNetwork {
+  readonly #plan: DatagramPlan;
+  readonly #links: readonly SimulatedLink[];
+  readonly #options: NetworkOptions;
+  readonly #drawSocket: Draw;
+  #sockets: UdpSocket[] = [];
+  /** Who has bound each port most recently. */
+  readonly #owners = new Map<number, MachineId>();
+  readonly #droppedByAddress = new Map<SocketAddress, number>();
+  readonly #sentToPeers = new Map<MachineId, number>();
+  #hasNodeListened = false;
+
+  constructor(plan: DatagramPlan) {
+    const { routes, seed } = plan;
+    this.#plan = plan;
+    this.#links = routes.links.map(({ from, to }) => new SimulatedLink(from, to, seed, sizeOfFrame));
+    this.#options = { ...FAULT_FREE_NETWORK, latencyNs: routes.latencies.latencyNs };
+    this.#drawSocket = draws(seed, 'udp.socket');
+  }
+
+  /** Port 0 removes the socket. */
+  bind(program: RunningProgram, id: number, address: SocketAddress, peer: SocketAddress): void {
+    const old = this.findSocket(program, id);
+    this.#sockets = this.#sockets.filter((socket) => socket !== old);
+    if (portOf(address) === 0) return;
+    this.#sockets.push({ program, id, address, peer, aliasPorts: old?.aliasPorts ?? new Map() });
+    this.#owners.set(portOf(address), program.node);
+    this.#hasNodeListened ||= program.node !== null && peer === 0;
+  }
+
+  findSocket(program: RunningProgram, id: number): UdpSocket | undefined {
+    return this.#sockets.find((socket) => socket.program === program && socket.id === id);
+  }
+
+  /** Undefined for an address that is no part of the trial. */
+  ownerOf(address: SocketAddress): MachineId | undefined {
+    if (hostOf(address) >>> 24 !== LOOPBACK_NET) return undefined;
+    const port = portOf(address);
+    return this.#owners.has(port) ? this.#owners.get(port) : this.#plan.ownerOfPort(port);
+  }
+
+  /** Returns the machine that the datagram is for. If there is none, it does nothing. */
+  send(sender: UdpSocket, asSent: Datagram, atNs: number): MachineId | undefined {
+    const { clock, findAlias } = this.#plan;
+    const alias = findAlias(portOf(asSent.destination));
+    if (alias !== undefined) sender.aliasPorts.set(alias.port, portOf(asSent.destination));
+    const datagram = alias ? { ...asSent, destination: withPort(asSent.destination, alias.port) } : asSent;
+    const receiver = this.#findReceiver(datagram);
+    const from = sender.program.node;
+    const to = receiver === undefined ? this.ownerOf(datagram.destination) : receiver.program.node;
+    if (to === undefined) return undefined;
+    if (from !== null && to !== null && from !== to) addOne(this.#sentToPeers, from);
+    const replyAlias = receiver && findAlias(portOf(sourceSeenBy(receiver, datagram)));
+    const link = this.#findLink(alias?.via ?? from, replyAlias?.via ?? to);
+    const deliver = (): void => {
+      const socket = this.#findReceiver(datagram);
+      if (socket?.program.node === to) {
+        const source = sourceSeenBy(socket, datagram);
+        socket.program.sendRecord(encodeSocketEvent({ ...datagram, kind: 'datagram', id: socket.id, source }));
+        if (link !== undefined) link.delivered++;
+      } else if (sender.peer === asSent.destination) this.#sendPortUnreachable(sender, to, link);
+    };
+    if (link === undefined) clock.after(atNs - clock.now() + this.#fixedLatencyNs(from, to), deliver);
+    else this.#carry(link, datagram, atNs, deliver);
+    return to;
+  }
+
+  countDropped(address: SocketAddress): void {
+    addOne(this.#droppedByAddress, address);
+  }
+
+  hasSentToPeer(node: MachineId): boolean {
+    return this.#sentToPeers.has(node);
+  }
+
+  setRule({ from, to, rule }: RuledLink): void {
+    this.#findLink(from, to)?.setRule(rule);
+  }
+
+  /** Adds a link's datagrams to the counts of its TCP traffic. */
+  addLinkCounts(tcp: LinkCounts): LinkCounts {
+    const link = this.#findLink(tcp.from, tcp.to);
+    const sums = { ...tcp, lost: link?.lost ?? 0 };
+    for (const name of ['sent', 'delivered', 'dropped', 'delayed', 'duplicated', 'reordered'] as const)
+      sums[name] += link?.[name] ?? 0;
+    return sums;
+  }
+
+  /** Undefined if the trial had nothing to do with UDP. */
+  counts(): DatagramCounts | undefined {
+    // A datagram was only early if a program of the trial has bound its port since.
+    const dropped = [...this.#droppedByAddress].filter(([address]) => this.ownerOf(address) === undefined);
+    if (!this.#hasNodeListened && this.#sentToPeers.size + dropped.length === 0) return undefined;
+    return {
+      betweenNodes: sumCounts([...this.#sentToPeers]),
+      toOutside: sumCounts(dropped),
+      outsideAddresses: dropped.slice(0, NAMED_ADDRESSES_MAX).map(([address]) => formatAddress(address)),
+    };
+  }
+
+  #findLink(from: MachineId, to: MachineId): SimulatedLink | undefined {
+    return this.#links.find((link) => link.from === from && link.to === to);
+  }
+
+  #fixedLatencyNs(from: MachineId, to: MachineId): number {
+    return from === to ? LOOPBACK_NS : this.#plan.routes.latencies.clientLatencyNs.max;
+  }
+
+  /** The most specific socket gets it. Among equals, as with SO_REUSEPORT, each source keeps to one. */
+  #findReceiver(datagram: Datagram): UdpSocket | undefined {
+    const { source, destination } = datagram;
+    const matching = this.#sockets
+      .filter(({ address }) => address === destination || address === withPort(INADDR_ANY, portOf(destination)))
+      .filter((socket) => socket.peer === 0 || socket.peer === sourceSeenBy(socket, datagram));
+    const rankOf = ({ address, peer }: UdpSocket): number => Number(address === destination) + Number(peer !== 0);
+    const bestRank = Math.max(...matching.map(rankOf));
+    const best = matching.filter((socket) => rankOf(socket) === bestRank);
+    return best.length === 0 ? undefined : pick(this.#drawSocket(portOf(source)), best);
+  }
+
+  #carry(link: SimulatedLink, { bytes }: Datagram, atNs: number, deliver: () => void): void {
+    const { clock } = this.#plan;
+    const { sent: number, connection } = link;
+    link.decideDelivery(atNs, this.#options, toFrame(bytes));
+    for (const arrival of [link.firstArrival, link.secondArrival])
+      if (arrival >= 0) clock.after(arrival - clock.now(), () => link.onArrival(number, connection) && deliver());
+  }
+
+  /** ICMP's answer from a closed port, which only a connected socket notices. */
+  #sendPortUnreachable({ program, id }: UdpSocket, machine: MachineId, outbound: SimulatedLink | undefined): void {
+    const { clock, routes } = this.#plan;
+    const ruleBack = outbound && this.#findLink(outbound.to, outbound.from)?.rule;
+    if (routes.withoutPower.has(machine) || ruleBack?.drop || ruleBack?.cut) return;
+    clock.after(this.#fixedLatencyNs(machine, program.node), () =>
+      program.sendRecord(encodeSocketEvent({ kind: 'port-unreachable', id })),
+    );
+  }
+}
+
+const toFrame = (bytes: Buffer): PeerFrame => ({ type: 'datagram', term: 0, message: bytes.toString('latin1') });
+const sizeOfFrame = ({ message }: PeerFrame): number => String(message).length;
+
+const sourceSeenBy = ({ aliasPorts }: UdpSocket, { source }: Datagram): SocketAddress =>
+  withPort(source, aliasPorts.get(portOf(source)) ?? portOf(source));
+
+function addOne<Key>(counts: Map<Key, number>, key: Key): void {
+  counts.set(key, (counts.get(key) ?? 0) + 1);
+}
+
+const sumCounts = (entries: readonly (readonly [unknown, number])[]): number =>
+  entries.reduce((sum, [, count]) => sum + count, 0);
