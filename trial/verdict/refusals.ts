@@ -29,10 +29,11 @@ function explainViolation(calls: readonly RefusedCall[], found: readonly Anomaly
   const hasCrash = found.some(({ shape }) => shape === 'crash');
   const isOutage = !hasCrash && found.some(isMissedDeadline);
   // A client's call can explain only an outage, and only by keeping the client from a host. A reverse lookup serves
-  // for logs, so it matters only if its error is fatal.
+  // for logs, so it matters only if its error is fatal. A dropped datagram gives no error, so only a wait can follow.
   const relevant = calls
     .filter(({ node, isUnreachable }) => node !== null || (isOutage && isUnreachable))
-    .filter(({ name }) => name !== 'reverse-dns' || hasCrash);
+    .filter(({ name }) => name !== 'reverse-dns' || hasCrash)
+    .filter(({ name }) => name !== 'udp' || isOutage);
   const suspects = relevant.filter(({ wasTolerated, isUnreachable }) => !wasTolerated || (isOutage && isUnreachable));
   if (suspects.length > 0) return toReasons('call-refused', suspects);
   return hasCrash || isOutage ? toReasons('call-tolerated', relevant) : [];

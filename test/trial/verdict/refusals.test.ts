@@ -17,6 +17,7 @@ it.each([
   [{ node: null, isUnreachable: true }, 'liveness', ['call-refused']],
   [{ node: null, isUnreachable: true }, 'crash', []],
   [{ name: 'reverse-dns' }, 'liveness', []],
+  [{ name: 'udp', isUnreachable: true }, 'crash', []],
 ])('after a refused call with %j, a violation of the kind %s has the reasons %j', async (call, violation, codes) => {
   const spec = parseSpec({ seed: 1 });
   const verdict = conclude({
