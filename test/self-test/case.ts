@@ -56,6 +56,9 @@ export const WHEN_SIMULATED = ['silent', 'exits'] as const;
 /** How a server writes diagnostic output to its directory. */
 export const DIAGNOSTICS = ['unsynced', 'synced-at-start', 'synced'] as const;
 
+/** How a server writes a file that it needs after a power cut. With the flaw `skips-syncs`, it never syncs that file. */
+export const DATA_FILES = ['written', 'mapped'] as const;
+
 export const FLAWS = [
   'loses',
   'duplicates',
@@ -69,6 +72,7 @@ export const FLAWS = [
   'ignores-deletes',
   'keeps-exiting',
   'grants-all',
+  'skips-syncs',
 ] as const;
 export type Flaw = (typeof FLAWS)[number];
 
@@ -191,6 +195,7 @@ export interface Case {
   /** How many more requests it serves correctly after a client has first read something back. */
   readonly flawedAfter: number;
   readonly diagnostics: (typeof DIAGNOSTICS)[number] | null;
+  readonly dataFile: (typeof DATA_FILES)[number] | null;
   readonly habits: readonly Habit[];
   readonly whenSimulated: (typeof WHEN_SIMULATED)[number] | null;
 
@@ -234,6 +239,7 @@ export const PLAIN: Case = {
   flawedTrial: null,
   flawedAfter: 10,
   diagnostics: null,
+  dataFile: null,
   habits: [],
   whenSimulated: null,
   description: 'defineNode',

@@ -20,6 +20,7 @@ export interface FoundCase {
 export type FoundCases = { readonly [what: string]: FoundCase };
 
 const SIMULATED = { world: 'simulator' } as const;
+const CUT_IN_BOTH_WORLDS = { ...SIMULATED, description: 'javascript', faults: ['power'], inBothWorlds: true } as const;
 
 export const SIMULATED_NODES: FoundCases = {
   'a store that only hides its data for a while': {
@@ -284,6 +285,10 @@ export const CHECKED_ELSEWHERE: { readonly [what: string]: Partial<Case> } = {
     diagnostics: 'unsynced',
   },
   'a power cut on processes that hits only diagnostic output': { mistake: 'data-elsewhere', diagnostics: 'unsynced' },
+  // test/world/simulator/servers/disk and test/world/processes/disk
+  'a written file that is never synced': { ...CUT_IN_BOTH_WORLDS, dataFile: 'written', flaws: ['skips-syncs'] },
+  'a mapped file that is never synced': { ...CUT_IN_BOTH_WORLDS, dataFile: 'mapped', flaws: ['skips-syncs'] },
+  'a mapped file that is synced page by page': { ...CUT_IN_BOTH_WORLDS, dataFile: 'mapped' },
   // test/series/repro/nearby-failure
   'a corpus entry whose own seed no longer fails': { ...SIMULATED, command: 'repro-entry', quirks: ['slow'] },
 };

@@ -188,6 +188,15 @@ export const PROPERTIES = {
     return command !== 'hunt' && sparedNode ? null : 'the store synced nothing while it served';
   },
 
+  'in both worlds, a power cut of all nodes takes the data that was never synced'(run) {
+    const { attempt, truth, stored } = run;
+    if (!attempt.flaws.includes('skips-syncs') || !passed(run) || truth.notes.has('forgot its data')) return null;
+    const wasCut = stored
+      .flatMap(({ faults }) => faults)
+      .some(({ kind, bit, targets }) => kind === 'power' && bit && targets.length === attempt.nodes);
+    return wasCut || attempt.command === 'hunt' ? `its ${attempt.dataFile} file lost nothing` : null;
+  },
+
   'a simulated failure counts as gone only after other seeds have passed'(run) {
     const { attempt, truth } = run;
     if (!passed(run) || !repeatsFailure(attempt) || attempt.world !== 'simulator') return null;

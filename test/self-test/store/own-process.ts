@@ -1,11 +1,13 @@
 /** The machine of a replica that is a program, and runs in a directory that outlasts a kill. */
 
+import { withDataFile } from './data-file.ts';
 import { openLog } from './log-files.ts';
 import type { Machine } from './machine.ts';
 import { Replica } from './replica.ts';
+import { thisCase } from './this-case.ts';
 
 export function replicaInOwnProcess(given: Pick<Machine, 'id' | 'nodes' | 'send' | 'infersPauses'>): Replica {
-  const log = openLog();
+  const log = thisCase.dataFile === null ? openLog() : withDataFile(openLog());
   const replica = new Replica({
     ...given,
     incarnation: log.recovered.length,
