@@ -151,7 +151,6 @@ bool install_filter(bool input_never_blocks) {
   if (is_server()) next = add_rules(next, SOCKET_CALLS, COUNT_OF(SOCKET_CALLS), STOP);
   if (is_server()) next = add_exception(next, QUEUE_IOCTLS);
   EACH_REFUSAL(refusal) next = add_refusal(next, refusal);
-  if (is_server()) next = add_rules(next, VALUES(SYS_splice, SYS_copy_file_range), STOP);
   if (is_server()) next = add_disk_rules(next);
   next = add_rules(next, NATIVE_CALLS, COUNT_OF(NATIVE_CALLS), RUN);
   // The C library tries this in every thread and does without it, so it is not worth a stop and a report.
