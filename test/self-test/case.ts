@@ -56,7 +56,7 @@ export const WHEN_SIMULATED = ['silent', 'exits'] as const;
 /** How a server writes diagnostic output to its directory. */
 export const DIAGNOSTICS = ['unsynced', 'synced-at-start', 'synced'] as const;
 
-/** How a server writes a file that it needs after a power cut. With the flaw `skips-syncs`, it never syncs that file. */
+/** How a server writes a file that it needs after a power cut. With the flaw `skips-syncs`, it is never synced. */
 export const DATA_FILES = ['written', 'mapped'] as const;
 
 export const FLAWS = [
