@@ -1,4 +1,3 @@
-import { fileURLToPath } from 'node:url';
 import { expect, it } from 'vitest';
 import { because } from '../../../history/reasons/reason.ts';
 import { buildSeedSpec, type Hunt, scenariosSchema } from '../../../series/hunt/hunt.ts';
@@ -9,10 +8,9 @@ import { scenariosOf } from '../../../series/queue/hunt.ts';
 import { type Runner, withRunner } from '../../../series/runner.ts';
 import { summarizeWithoutVerdict } from '../../../series/summary.ts';
 import { Tally } from '../../../series/tally.ts';
-import { BUILT_IN_DEFINITIONS } from '../../../trial/spec/definitions.ts';
+import { BUILT_IN_DEFINITIONS, namedSystem } from '../../../trial/spec/definitions.ts';
 import { listPossibleFaults } from '../../../trial/spec/possible-faults.ts';
 import { parseSpec } from '../../../trial/spec/spec.ts';
-import { withFile } from '../../../trial/spec/user-files.ts';
 
 async function seedsOf(hunted: HuntTarget, timeMs: number | null = null, length = 80) {
   const plan = await withRunner({}, (runner) => planHunt(hunted, runner, { tally: new Tally(), timeMs }, 'simulator'));
@@ -45,9 +43,9 @@ it.each([
     ...summarizeWithoutVerdict(spec, 'vacuous', because('script-unanswered')),
     peerDatagrams: spec.timeMs < 1000 ? early : late,
   });
-  const system = fileURLToPath(new URL('../../../bench/world/consul.mjs', import.meta.url));
-  const definitions = await withFile(BUILT_IN_DEFINITIONS, 'system', system);
-  const hunted = { system, definitions, workload: 'register', ...(faults && { faults }) };
+  const { withOptions: _, ...gossiping } = { ...namedSystem({ system: 'etcd' }), unsupportedFaults: {} };
+  const definitions = { ...BUILT_IN_DEFINITIONS, systems: new Map([['etcd', gossiping]]) };
+  const hunted = { system: 'etcd', definitions, ...(faults && { faults }) };
   const { plan } = await planServerHunt(hunted, { run } as Runner, { tally: new Tally(), limitMs: Infinity });
   const hunt: Hunt = { kind: 'servers', world: 'simulator', hunted, bugs: [], plan };
   const drawn = Array.from({ length: 8 }, (_, seed) => buildSeedSpec(seed, hunt).faults);
