@@ -23,7 +23,6 @@ export type CheckStatistics = VerdictField<'statistics'>;
 export type IsolationVerdict = VerdictField<'isolation'>;
 /** What a trial put to the test. */
 export type Coverage = VerdictField<'coverage'>;
-export type DatagramCounts = NonNullable<Coverage['datagrams']>;
 /** How well the nodes did their work, measured as in Maelstrom. */
 export type PerformanceFigures = VerdictField<'figures'>;
 

@@ -8,7 +8,6 @@
 
 import type { z } from 'zod';
 import type { LevelName } from '../checker/isolation/src/index.ts';
-import type { DatagramCounts } from '../checker/verdict.ts';
 import type { IoRecord } from '../history/io-events.ts';
 import type { Completion, Invocation } from '../history/operation.ts';
 import type { Reason } from '../history/reasons/reason.ts';
@@ -25,7 +24,7 @@ import type { TraceEvent } from '../world/simulator/trace.ts';
 import type { InvariantViolation } from '../world/simulator/watch.ts';
 import type { ClientLinks, CustomFaultRunner } from '../world/system-faults.ts';
 import type { WorldKind } from '../world/traits.ts';
-import type { NodeId, World, WorldObserver } from '../world/world.ts';
+import type { DatagramCounts, NodeId, World, WorldObserver } from '../world/world.ts';
 import type { System } from './define/system.ts';
 import type { RaftSettings } from './raft/settings.ts';
 

@@ -68,6 +68,14 @@ export interface RuledLink extends DirectedLink {
   readonly rule: LinkRule;
 }
 
+/** The UDP datagrams of a trial. Those to outside addresses were dropped. */
+export interface DatagramCounts {
+  readonly betweenNodes: number;
+  readonly toOutside: number;
+  /** The first few only. */
+  readonly outsideAddresses: readonly string[];
+}
+
 /** Message counts for one directed link since the trial began. */
 export interface LinkCounts extends DirectedLink {
   readonly sent: number;

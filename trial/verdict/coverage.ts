@@ -1,6 +1,6 @@
 /** Counts what a trial put to the test, so that a pass can say how much it is worth. */
 
-import type { Coverage, DatagramCounts } from '../../checker/verdict.ts';
+import type { Coverage } from '../../checker/verdict.ts';
 import type { Operation } from '../../history/operation.ts';
 import { collectFunctionNames } from '../../history/operation-names.ts';
 import { type FaultRecord, groupOfEvent, type NodeEvent } from '../../history/trial-records.ts';
@@ -8,7 +8,7 @@ import { killLosesUnsynced } from '../../nemesis/faults/kill.ts';
 import type { SystemRun } from '../../systems/running-system.ts';
 import { whyNoSocketOwners } from '../../world/processes/supervisor/sockets.ts';
 import { traitsOf } from '../../world/traits.ts';
-import type { NodeId, World } from '../../world/world.ts';
+import type { DatagramCounts, NodeId, World } from '../../world/world.ts';
 import type { DriveResult } from '../phases/driver.ts';
 import { modelOf, systemOf, workloadOf } from '../spec/definitions.ts';
 import { supportsDelete } from '../spec/deletes.ts';

@@ -4,10 +4,9 @@
  * arrives once and in order. A datagram to an address that no program of the trial has is dropped and counted.
  */
 
-import type { DatagramCounts } from '../../../../checker/verdict.ts';
 import { type Draw, draws, pick } from '../../../../seed/draw.ts';
 import type { PeerFrame } from '../../../hosted-node.ts';
-import type { Clock, LinkCounts, RuledLink } from '../../../world.ts';
+import type { Clock, DatagramCounts, LinkCounts, RuledLink } from '../../../world.ts';
 import { SimulatedLink } from '../../network.ts';
 import { FAULT_FREE_NETWORK, type NetworkOptions } from '../../options.ts';
 import type { RunningProgram } from '../running-program.ts';

@@ -4,7 +4,7 @@
  * nemesis's link rules, which mean the same as in trials on real processes. It leaves UDP to datagrams.ts.
  */
 
-import type { DatagramCounts } from '../../../../checker/verdict.ts';
+import type { DatagramCounts } from '../../../world.ts';
 import { type Clock, isSameLinkRule, type Links, type NodeId, type RuledLink } from '../../../world.ts';
 import type { EmittedRecord, StepRecord } from '../../programs/records.ts';
 import { EPHEMERAL_PORTS, FIRST_EPHEMERAL_PORT } from '../../protocol/constants.ts';
