@@ -18,9 +18,12 @@ export const CROSS_COMPILER = 'aarch64-linux-gnu-gcc';
 const TRACER_TESTS = 'test/world/simulator/tracer';
 const PROGRAM_TESTS = 'test/systems/maelstrom/simulator';
 const GUEST = 'scripts/arm64/guest';
+/** Each is a test file, and a folder of cases that only servers can run. */
+const SERVER_TOPICS = ['tcp', 'local'];
 const TESTS = [
   `${TRACER_TESTS}/instructions.integration.test.ts`,
   `${TRACER_TESTS}/tracer.integration.test.ts`,
+  ...SERVER_TOPICS.map((topic) => `${TRACER_TESTS}/${topic}.integration.test.ts`),
   `${PROGRAM_TESTS}/languages.integration.test.ts`,
 ];
 /** The first needs tsx. The others are slow under emulation, and show little that C, Go and Python do not. */
@@ -72,6 +75,10 @@ function crossCompile(folder: string): void {
     checkoutPath(`${TRACER_TESTS}/instructions.c`),
   ]);
   compileCases(folder);
+  for (const topic of SERVER_TOPICS) {
+    fs.mkdirSync(path.join(folder, topic));
+    compileCases(path.join(folder, topic), topic);
+  }
   for (const language of LANGUAGES) if (['c', 'go'].includes(language.name)) language.build(folder);
 }
 

@@ -8,4 +8,6 @@ import { findUnhiddenKind } from '../../../world/simulator/programs/instructions
 const PRESENT = ['linux', 'cc', 'go', 'python3', 'hidden-random', ...(findUnhiddenKind() ? [] : ['hidden-counter'])];
 
 export const lacks = (...needs: readonly string[]): boolean => needs.some((need) => !PRESENT.includes(need));
+/** The guest has no network. */
+export const outerAddress = (): string => '';
 export const lacksPtrace = async (): Promise<boolean> => false;

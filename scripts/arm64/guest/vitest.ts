@@ -14,9 +14,23 @@ interface Suite {
   readonly before: Action[];
   readonly members: (Suite | { readonly name: string; readonly test: Action | null })[];
   readonly after: Action[];
+  /** These apply to the suite's own tests, not to those of nested suites. */
+  readonly beforeEach: Action[];
+  readonly afterEach: Action[];
 }
 
-let currentSuite: Suite = { name: '', before: [], members: [], after: [] };
+const createSuite = (name: string): Suite => ({
+  name,
+  before: [],
+  members: [],
+  after: [],
+  beforeEach: [],
+  afterEach: [],
+});
+
+let currentSuite = createSuite('');
+/** What to do once the running test has ended. */
+const cleanUps: Action[] = [];
 
 /** Adds `skipIf` and `each`. */
 function withVariants(define: (name: string, body: Action) => void) {
@@ -33,12 +47,15 @@ function withVariants(define: (name: string, body: Action) => void) {
 
 export const beforeAll = (action: Action) => currentSuite.before.push(action);
 export const afterAll = (action: Action) => currentSuite.after.push(action);
+export const beforeEach = (action: Action) => currentSuite.beforeEach.push(action);
+export const afterEach = (action: Action) => currentSuite.afterEach.push(action);
+export const onTestFinished = (action: Action) => cleanUps.push(action);
 export const it = withVariants((name, test) =>
   currentSuite.members.push({ name: `${currentSuite.name} ${name}`, test }),
 );
 export const describe = withVariants((name, body) => {
   const outer = currentSuite;
-  currentSuite = { name: `${outer.name} ${name}`, before: [], members: [], after: [] };
+  currentSuite = createSuite(`${outer.name} ${name}`);
   outer.members.push(currentSuite);
   body();
   currentSuite = outer;
@@ -47,7 +64,8 @@ export const describe = withVariants((name, body) => {
 /** Runs the tests that have been defined, and ends the process. */
 export async function runTests(only: RegExp, excluded: RegExp): Promise<never> {
   const counts = { passed: 0, failed: 0, skipped: 0 };
-  async function runSuite({ before, members, after }: Suite): Promise<void> {
+  async function runSuite(suite: Suite): Promise<void> {
+    const { before, members, after } = suite;
     for (const action of before) {
       const cleanUp = await action();
       if (typeof cleanUp === 'function') after.push(() => cleanUp());
@@ -55,7 +73,8 @@ export async function runTests(only: RegExp, excluded: RegExp): Promise<never> {
     for (const member of members) {
       if ('members' in member) await runSuite(member);
       else if (only.test(member.name)) {
-        const result = member.test === null || excluded.test(member.name) ? 'skipped' : await runTest(member.test);
+        const result =
+          member.test === null || excluded.test(member.name) ? 'skipped' : await runTest(member.test, suite);
         counts[result]++;
         console.log(`${result}:${member.name}`);
       }
@@ -67,12 +86,18 @@ export async function runTests(only: RegExp, excluded: RegExp): Promise<never> {
   process.exit(counts.failed === 0 && counts.passed > 0 ? 0 : 1);
 }
 
-async function runTest(test: Action): Promise<'passed' | 'failed'> {
+async function runTest(test: Action, suite: Suite): Promise<'passed' | 'failed'> {
   try {
+    for (const action of suite.beforeEach) {
+      const cleanUp = await action();
+      if (typeof cleanUp === 'function') cleanUps.push(() => cleanUp());
+    }
     await test();
     return 'passed';
   } catch (error) {
     console.dir(error, { depth: 4 });
     return 'failed';
+  } finally {
+    for (const action of [...suite.afterEach, ...cleanUps.splice(0).reverse()]) await action();
   }
 }
