@@ -17,7 +17,7 @@ export const kv = {
   needs: ['get', 'append'],
   // `next` draws no deletes. In a trial with deletes, run.ts turns this share of the puts and appends on every other
   // key into deletes.
-  traits: { ...DEFAULT_TRAITS, deletePercent: 10 },
+  traits: { ...DEFAULT_TRAITS, deletePercent: 10, writeOnceFunction: 'append' },
   next({ client, count, draw, key: drawKey }) {
     const key = drawKey();
     const drawn = draw(100);

@@ -17,7 +17,13 @@ export const register = {
   needs: ['read', 'write'],
   // Registers are quick to check, even with long histories and many clients. `next` draws no deletes: in a trial with
   // deletes, run.ts turns `deletePercent` of the changes on every other key into deletes.
-  traits: { ...DEFAULT_TRAITS, isRegister: true, allowsManyClients: true, deletePercent: 25 },
+  traits: {
+    ...DEFAULT_TRAITS,
+    isRegister: true,
+    allowsManyClients: true,
+    deletePercent: 25,
+    writeOnceFunction: 'write',
+  },
   next(turn) {
     const key = turn.key();
     const drawn = turn.draw(100);

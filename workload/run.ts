@@ -16,12 +16,16 @@ import { listNumbers, SCRIPT_NUMBER_LIMIT } from './script/script.ts';
 import { USER_WORKLOAD_TRAITS, type WorkloadTraits } from './traits.ts';
 import { UncontendedKey } from './uncontended-key.ts';
 import type { Step, Turn, Workload } from './workload.ts';
+import { WriteOnceKeys } from './write-once-keys.ts';
 
 /** How many times to ask the workload for an operation that the client supports. */
 const TRIES_MAX = 1000;
 
 /** How many operations to draw in search of the workload's kinds, or of one kind. */
 const SAMPLES = 200;
+
+/** Some workloads build unique values from a turn's count. Writes to write-once keys count from here, above any client. */
+const FIRST_WRITE_ONCE_COUNT = 100_000_000;
 
 const removesElement = hasRole('takes');
 
@@ -45,6 +49,7 @@ export class WorkloadRun {
   deletes: boolean;
   /** The operations that the workload has asked for, and that clients do not support. */
   readonly skipped = new Set<string>();
+  readonly writeOnceKeys = new WriteOnceKeys();
   readonly #workload: Omit<Workload, 'model'>;
   /** The operations that clients support; null means all. */
   readonly #supportedFunctions: ReadonlySet<string> | null;
@@ -60,6 +65,7 @@ export class WorkloadRun {
   readonly #seen = new Map<string, Json>();
   /** Each client's previous operation and its answer. */
   readonly #previous: Turn['previous'][] = [];
+  #writeOnceCount = FIRST_WRITE_ONCE_COUNT;
   #kinds: OperationKinds | null = null;
   #keyForProbes: string | null = null;
   /**
@@ -97,11 +103,36 @@ export class WorkloadRun {
    * @param burst the number of the burst, if the operation is part of one. In a burst, clients act at once on one key.
    */
   next(client: number, count: number, mustRead = false, burst?: number): Invocation {
-    const readPercent = mustRead ? 100 : burst === undefined ? this.#readPercent : undefined;
-    const turn = this.#createTurn(client, count, this.#findFirstDrawIndex(client, count, readPercent), burst);
+    const turn = this.#createMainTurn(client, count, mustRead, burst);
     const drawn = this.#drawSupported(turn);
     if (this.#keepsLeases) return redirectToKeptKey(drawn, turn) ?? drawn;
     return this.#uncontendedKey?.redirect(drawn.f, turn.unique) ?? this.#replaceWithDelete(drawn, turn) ?? drawn;
+  }
+
+  /** Whether `next` would give a change to a client that may write. It uses up no key and no value. */
+  isChangeNext(client: number, count: number, burst?: number): boolean {
+    return !isReadOnlyOperation(this.#drawSample(this.#createMainTurn(client, count, false, burst)));
+  }
+
+  /** Draws the write for a write-once key. Null if the workload or the client has no such operation. */
+  drawWriteOnce(client: number): Invocation | null {
+    for (let tries = 0; tries < SAMPLES; tries++) {
+      const count = this.#writeOnceCount++;
+      if (this.#drawSample(this.#createTurn(client, count)).f !== this.traits.writeOnceFunction) continue;
+      const key = this.writeOnceKeys.allocate();
+      return this.#drawSupported({ ...this.#createTurn(client, count), key: () => key });
+    }
+    return null;
+  }
+
+  #createMainTurn(client: number, count: number, mustRead: boolean, burst: number | undefined): Turn {
+    const readPercent = mustRead ? 100 : burst === undefined ? this.#readPercent : undefined;
+    return this.#createTurn(client, count, this.#findFirstDrawIndex(client, count, readPercent), burst);
+  }
+
+  /** Draws an operation that never runs. */
+  #drawSample(turn: Turn): Invocation {
+    return this.#drawSupported({ ...turn, key: () => 'k1', unique: () => 1 });
   }
 
   #replaceWithDelete(drawn: Invocation, { draw }: Turn): Invocation | null {
@@ -120,11 +151,7 @@ export class WorkloadRun {
       first < (readPercent === 100 ? LOOK_AHEAD.readerTries : LOOK_AHEAD.tries) * LOOK_AHEAD.stride;
       first += LOOK_AHEAD.stride
     ) {
-      const sample = this.#drawSupported({
-        ...this.#createTurn(client, count, first),
-        key: () => 'k1',
-        unique: () => 1,
-      });
+      const sample = this.#drawSample(this.#createTurn(client, count, first));
       if (isReadOnlyOperation(sample) === wantsRead) return first;
     }
     return 0;
@@ -134,12 +161,7 @@ export class WorkloadRun {
   kinds(): OperationKinds {
     if (this.#kinds !== null) return this.#kinds;
     const drawn = Array.from({ length: SAMPLES }, (_, count) =>
-      this.#drawSupported({
-        ...this.#createTurn(count % 2, count + 1),
-        key: () => 'k1',
-        unique: () => 1,
-        previous: null,
-      }),
+      this.#drawSample({ ...this.#createTurn(count % 2, count + 1), previous: null }),
     );
     const all = new Set(drawn.map(operationKindOf));
     // Final operations count as reads, except for a change that occurs only at the end and returns no data.
@@ -211,6 +233,7 @@ export class WorkloadRun {
     this.#previous[client] = { operation, answer };
     const completion = toRecordedCompletion(operation.f, answer);
     this.#uncontendedKey?.onCompleted(operation, completion);
+    if (operation.f === this.traits.writeOnceFunction) this.writeOnceKeys.onWriteCompleted(operation, completion);
     this.#updateSeen(client, operation, completion);
     return completion;
   }
@@ -239,7 +262,11 @@ export class WorkloadRun {
 
   /** Operations that end the trial, after everything is healed. */
   finalOperations(
-    keys: readonly string[] = [...(this.#keepsLeases ? KEPT_KEYS : []), ...this.#keys.newestFirst()],
+    keys: readonly string[] = [
+      ...(this.#keepsLeases ? KEPT_KEYS : []),
+      ...this.#keys.newestFirst(),
+      ...this.writeOnceKeys.list(),
+    ],
   ): readonly Invocation[] {
     const steps = this.#workload.last?.(keys) ?? [];
     return steps.filter(({ f }) => this.#supportedFunctions?.has(f) ?? true).map(invocationOf);

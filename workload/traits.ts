@@ -20,6 +20,8 @@ export interface WorkloadTraits {
   readonly allowsManyClients: boolean;
   /** The share of a key's changes that become deletes, if the trial deletes that key. */
   readonly deletePercent: number;
+  /** The operation that fills a write-once key. Null if the workload has no such keys. */
+  readonly writeOnceFunction: string | null;
   /** The workload of which this is Maelstrom's variant. A hunt takes a variant only if it is named. */
   readonly variantOf: string | null;
   /** For a workload of locks: whether a hold may expire. A hunt takes the one that fits what the system states. */
@@ -42,6 +44,7 @@ export const DEFAULT_TRAITS: WorkloadTraits = {
   isRegister: false,
   allowsManyClients: false,
   deletePercent: 0,
+  writeOnceFunction: null,
   variantOf: null,
   expiry: null,
 };

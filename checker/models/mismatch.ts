@@ -13,7 +13,7 @@ export function toRecordedCompletion(f: string, { outcome, result, error }: Comp
     : { outcome, result, error: null };
 }
 
-export function isObservedMismatch(operation: Operation): boolean {
+export function isObservedMismatch(operation: Pick<Operation, 'f' | 'outcome' | 'error'>): boolean {
   return (
     operation.f === 'cas' &&
     operation.outcome === 'fail' &&

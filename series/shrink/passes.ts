@@ -34,6 +34,7 @@ export const SHRINK_PASSES: readonly ShrinkPass[] = [
   { name: 'fewer faults', begin: removeFaults },
   { name: 'fewer attacks on the leader', begin: removeHops },
   { name: 'fewer operations', begin: removeOperations },
+  { name: 'no write-once keys', begin: removeWriteOnceKeys },
   { name: 'fewer nodes', begin: removeNodes },
   { name: 'fewer clients', begin: removeClients },
   { name: 'fewer keys', begin: removeKeys },
@@ -119,7 +120,9 @@ function withHops(spec: CompleteSpec, faultIndex: number, hops: readonly Hop[]):
 }
 
 function* removeOperations(spec: CompleteSpec, details: ExecutionDetails): CandidateGenerator {
-  const performed = details.performed.map(([client, count]): [number, number] => [client, count]);
+  // Operations on write-once keys share the sequence number of the one that they accompany.
+  const turns = new Map(details.performed.map((turn) => [turn.join(), turn]));
+  const performed = [...turns.values()].map(([client, count]): [number, number] => [client, count]);
   const planned = spec.operations?.length ?? Number.POSITIVE_INFINITY;
   let start = spec;
   // Start by listing only the operations that actually ran. This drops those planned for after the trial's end.
@@ -128,6 +131,10 @@ function* removeOperations(spec: CompleteSpec, details: ExecutionDetails): Candi
     if (!(yield start)) return;
   }
   yield* removeChunks(start.operations ?? [], (operations) => ({ ...start, operations }));
+}
+
+function* removeWriteOnceKeys(spec: CompleteSpec): CandidateGenerator {
+  if (spec.writeOnceKeys) yield { ...spec, writeOnceKeys: false };
 }
 
 /** Other seeds are worth trying only with at least this many operations. */

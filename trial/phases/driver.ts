@@ -272,7 +272,8 @@ export class Driver {
     // Where the system's invariants watch each node, one new connection is proof enough.
     const provesByConnecting = system.connectingProvesService && trialTraits(spec).showsNodeState;
     // A workload's own rules may forbid writing a key again.
-    const usedKeys = workload.traits.hasOwnRules || workload.mayRefuse ? [] : [...clients.changedKeys];
+    const mayWriteAgain = !workload.traits.hasOwnRules && !workload.mayRefuse;
+    const usedKeys = mayWriteAgain ? [...clients.changedKeys].filter((key) => !workload.writeOnceKeys.has(key)) : [];
     const probeWith = (kinds: readonly string[]) =>
       awaitRecovery(
         this.#trial,

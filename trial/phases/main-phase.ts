@@ -3,27 +3,23 @@
  * a burst, all clients act at once on one key (pacing.ts). In a rush, they speed up just before a fault (rush.ts).
  */
 
-import type { Invocation } from '../../history/operation.ts';
 import { MS } from '../../history/time-units.ts';
 import type { FaultRecord } from '../../history/trial-records.ts';
-import { isCrashFault } from '../../nemesis/crash-point.ts';
 import { LinkTable } from '../../nemesis/links.ts';
 import { LostNodes } from '../../nemesis/lost-nodes.ts';
 import { type Nemesis, startNemesis } from '../../nemesis/nemesis.ts';
 import { FaultRetries } from '../../nemesis/scheduling/retries.ts';
 import { findOnlyWriter, watchBusiestNode } from '../../nemesis/targets/leader-guess.ts';
 import { type ClusterView, currentLeader } from '../../nemesis/targets/targets.ts';
-import { isReadOnlyOperation } from '../../workload/operation-kinds.ts';
 import type { ScriptCall } from '../../workload/script/script.ts';
 import { traitsOf } from '../../world/traits.ts';
 import { systemOf } from '../spec/definitions.ts';
 import { faultsOf } from '../spec/system-faults.ts';
 import { trialTraits } from '../spec/traits.ts';
+import { ClientTurns } from './client-turns.ts';
 import type { TrialClient, TrialContext } from './clients.ts';
 import { awaitCallback, type Coroutine, runCoroutine } from './coroutine.ts';
-import { LastWrites } from './last-writes.ts';
 import { Pacing } from './pacing.ts';
-import { ReadOnlyClients } from './read-only-clients.ts';
 import { RushClock } from './rush.ts';
 import { playScript } from './script-player.ts';
 
@@ -41,7 +37,7 @@ const LEADER_POLL_NS = 50 * MS;
 const BURST_AT_CHANGE = 4;
 
 export class MainPhase {
-  /** The operations in invocation order. Each is a pair of client and sequence number. */
+  /** The operations in invocation order. Each is a pair of client and sequence number; those of a turn share it. */
   readonly performed: (readonly [client: number, count: number])[] = [];
   /** When each scheduled fault began to heal, by its index. */
   readonly healTimes = new Map<number, number>();
@@ -50,10 +46,9 @@ export class MainPhase {
   readonly #trial: TrialContext;
   #pacing!: Pacing;
   #retries!: FaultRetries;
-  readonly #readers: ReadOnlyClients;
-  /** Both are null unless some fault asks for a rush before it (`rushNs`). */
+  readonly #turns: ClientTurns;
+  /** Null unless some fault asks for a rush before it (`rushNs`). */
   readonly #rush: RushClock | null;
-  readonly #lastWrites: LastWrites | null;
   /** The operations that each client should run, as sorted sequence numbers. Null means all operations. */
   readonly #selectedOperations: readonly (readonly number[])[] | null;
   #isPlayingScript = false;
@@ -63,12 +58,15 @@ export class MainPhase {
   constructor(trial: TrialContext) {
     this.#trial = trial;
     this.lostNodes = new LostNodes(systemOf(trial.spec).roles);
-    this.#readers = new ReadOnlyClients(trial);
     this.#selectedOperations = groupSelectedOperations(trial.spec);
-    const { spec, system, workload } = trial;
+    const { spec, system } = trial;
     const hasRush = spec.schedule.some(({ rushNs }) => rushNs !== undefined);
     this.#rush = hasRush ? new RushClock(system.world.clock, spec.ratePerSecond) : null;
-    this.#lastWrites = hasRush && workload.traits.isRegister && workload.traits.isAdjustable ? new LastWrites() : null;
+    this.#turns = new ClientTurns(trial, {
+      hasRush,
+      isOver: () => this.isOver(),
+      onCall: (client, count) => this.performed.push([client.number, count]),
+    });
   }
 
   /** Runs until the time is up or `stop` is called. Faults are still active then. */
@@ -100,7 +98,10 @@ export class MainPhase {
           fault: (record) => this.record(record),
           faultActed: (record) => recorder.fault(record),
           healing: (index) => this.healTimes.set(index, world.clock.now()),
-          rush: (index, rushNs) => this.#rush?.begin(index, rushNs),
+          rush: (index, rushNs) => {
+            this.#turns.onRush();
+            this.#rush?.begin(index, rushNs);
+          },
         },
         clients.changedAt,
         faults,
@@ -127,9 +128,8 @@ export class MainPhase {
     const { spec, system, recorder } = this.#trial;
     recorder.fault(fault);
     this.#retries.note(fault);
-    this.#readers.onFault(fault);
+    this.#turns.onFault(fault);
     this.#rush?.end(fault.index);
-    if (fault.endedAt === null && isCrashFault(fault.kind)) this.#lastWrites?.onCrash(system.world.clock.now());
     // Added latency causes no sudden change of state, so it gets no burst.
     if (spec.bursts && fault.kind !== 'slow')
       system.world.clock.after(0, () => this.#pacing.startBurst(BURST_AT_CHANGE));
@@ -204,18 +204,10 @@ export class MainPhase {
     });
   }
 
-  #nextOperation(client: TrialClient, burst: number | undefined): Invocation {
-    const { workload } = this.#trial;
-    const count = client.count++;
-    const unreadKey = this.#lastWrites?.pickUnreadKey(client.number);
-    const read = unreadKey === undefined ? undefined : workload.finalOperations([unreadKey])[0];
-    return read ?? workload.next(client.number, count, this.#readers.mustRead(client), burst);
-  }
-
   /** Lets a client do its next operation now, or when it is due. */
   #schedule(client: TrialClient): void {
     if (this.#end === null) return;
-    const { spec, system, clients, recorder } = this.#trial;
+    const { spec, system, recorder } = this.#trial;
     const { clock } = system.world;
     const now = (this.#rush ?? clock).now();
     const count =
@@ -228,20 +220,7 @@ export class MainPhase {
     this.#pacing.advance(client.number, client.count, now);
     const runNext = (burst?: number): void => {
       if (this.#end === null) return;
-      this.performed.push([client.number, client.count]);
-      const invocation = this.#nextOperation(client, burst);
-      const invokedAt = clock.now();
-      const reportOutcome = system.world.witness?.operation(
-        client.home,
-        isReadOnlyOperation(invocation) ? 'reads' : 'writes',
-      );
-      clients.runOperation(client, invocation, spec.operationTimeoutMs * MS, (answer) => {
-        reportOutcome?.(answer.node, answer.outcome === 'ok');
-        this.#readers.onAnswer(client, invocation, answer);
-        if (answer.outcome === 'ok') this.#lastWrites?.onSuccess(invocation, invokedAt);
-        const { nodes } = clients;
-        if (spec.clientsMoveOn && answer.outcome === 'fail')
-          clients.moveTo(client, nodes[(nodes.indexOf(client.home) + 1) % nodes.length]);
+      this.#turns.run(client, burst, () => {
         if (client.count % OPERATIONS_PER_TURN_MAX === 0 && traitsOf(spec).hasRealTime)
           clock.after(0, () => this.#schedule(client));
         else this.#schedule(client);

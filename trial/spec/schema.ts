@@ -101,6 +101,16 @@ export const specSchema = z.strictObject({
    */
   clientsMoveOn: z.boolean().optional(),
   /**
+   * While faults run, one client stays on each node. The others leave a node that refuses them for one that serves.
+   * Clients of locks and of a user's workload all stay.
+   */
+  followLeader: z.boolean().optional(),
+  /**
+   * In the workloads `register`, `lin-kv` and `kv`, clients add writes around each fault, to keys that are never
+   * written again. They read them after later failovers, and at the end.
+   */
+  writeOnceKeys: z.boolean().optional(),
+  /**
    * Some clients only read, so that a node that is cut off is still asked while its writes hang. Default: true with
    * faults, on processes and for simulated servers, unless `schedule` is given.
    */

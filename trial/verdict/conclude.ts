@@ -185,7 +185,7 @@ function assessEvidence(evidence: TrialEvidence): Assessment {
     ...(evidence.termRegression === undefined ? [] : [toInvariantAnomaly(evidence.termRegression)]),
   ];
   const untested = judged.outcome === 'pass' ? findUntested(evidence) : [];
-  const { vacuous, allowed } = classifyGaps(untested, spec, drive, coverage, evidence.faults);
+  const { vacuous, allowed } = classifyGaps(untested, spec, drive, coverage, evidence.faults, operations);
   const differences = describeFaultDifferences(spec, evidence.faults).map(
     (text) => `unlike in the recorded trial, ${text}`,
   );

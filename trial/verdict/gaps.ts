@@ -8,6 +8,7 @@ import { modelTraits } from '../../checker/models/registry.ts';
 import { faultEvidenceOf } from '../../checker/vacuous.ts';
 import type { Coverage } from '../../checker/verdict.ts';
 import { qualifyFaultKind } from '../../history/fault-names.ts';
+import type { Operation } from '../../history/operation.ts';
 import { werePeersSilent } from '../../history/reasons/legacy-sentences.ts';
 import { because, type Reason } from '../../history/reasons/reason.ts';
 import type { FaultRecord } from '../../history/trial-records.ts';
@@ -17,7 +18,8 @@ import { modelOf, systemOf, workloadOf } from '../spec/definitions.ts';
 import { lacksHoldTime } from '../spec/hold-time.ts';
 import type { CompleteSpec } from '../spec/schema.ts';
 import { trialTraits } from '../spec/traits.ts';
-import { describeSparedFiles } from './power-cuts.ts';
+import { describeSparedFiles, markIneffectiveCuts } from './power-cuts.ts';
+import { hasSurvivingWrites } from './surviving-writes.ts';
 
 const LINK_FAULTS = ['partition', 'slow', 'lossy'];
 const SILENT_PEERS_GAP = 'the nodes sent each other nothing, so network faults had nothing to act on';
@@ -37,10 +39,14 @@ export function classifyGaps(
   drive: DriveResult | null,
   coverage: Coverage | undefined,
   faults: readonly FaultRecord[] = [],
+  operations: readonly Operation[] = [],
 ): { vacuous: Reason[]; allowed: string[] } {
   const { allowsGaps } = systemOf(spec).guarantees ?? {};
   const isSilent = drive?.peersSilent ?? coverage?.peersSilent ?? werePeersSilent(coverage?.allowedGaps);
   const mayLackDelete = workloadOf(spec).traits.deletePercent > 0 && (coverage?.load?.ok ?? Infinity) < OK_FOR_A_DELETE;
+  const hasCheckedWriteOnceKeys = (): boolean =>
+    spec.writeOnceKeys === true &&
+    hasSurvivingWrites(operations, markIneffectiveCuts(markBypassedFaults(faults, coverage), spec.nodes));
   const vacuous = findNodesOutsideCluster(spec, coverage);
   const allowed = new Set<string>(spec.byHand ? ['operations were typed one at a time'] : []);
   if (lacksHoldTime(spec)) allowed.add(EXCLUSION_UNCHECKED);
@@ -54,7 +60,7 @@ export function classifyGaps(
     if (isSequential && !modelTraits(modelOf(spec)).needsOverlap) continue;
     if (isSilent && LINK_FAULTS.includes(ineffectiveFault)) allowed.add(SILENT_PEERS_GAP);
     else if (allowsGaps && ineffectiveFault === 'partition') allowed.add('no partition dropped a message');
-    else if (allowsGaps && isSequential) allowed.add('hardly any operations overlapped');
+    else if (isSequential && (allowsGaps || hasCheckedWriteOnceKeys())) allowed.add('hardly any operations overlapped');
     else if (lacksDelete && mayLackDelete) allowed.add('no delete succeeded while the workload ran');
     else vacuous.push(reason);
   }
