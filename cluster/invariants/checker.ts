@@ -49,6 +49,10 @@ import { stepDownPreconditions } from './preconditions/step-down.ts';
 import { votePreconditions } from './preconditions/vote.ts';
 import { snapshotEqualsReplay } from './snapshot-equals-replay.ts';
 import { snapshotPosition } from './snapshot-position.ts';
+import { changeTimers } from './timers/changes.ts';
+import { electionTimer } from './timers/election.ts';
+import { replicationTimers } from './timers/replication.ts';
+import { requestTimers } from './timers/requests.ts';
 import { transientStatesEnd } from './transient-states-end.ts';
 
 /** For each hook, its implementations across all invariants. */
@@ -95,7 +99,9 @@ export const ACTION_INVARIANTS: readonly InvariantFactory[] = [
   newVotersCatchUp,
   peerDuties,
 ];
-const ALL_INVARIANTS = [...STATE_INVARIANTS, ...ACTION_INVARIANTS, transientStatesEnd];
+/** Timer invariants: no timer may fire too early or too late. */
+const TIMER_INVARIANTS = [transientStatesEnd, electionTimer, replicationTimers, changeTimers, requestTimers];
+const ALL_INVARIANTS = [...STATE_INVARIANTS, ...ACTION_INVARIANTS, ...TIMER_INVARIANTS];
 /** What must hold even where stale reads are allowed. */
 export const INVARIANTS_WITHOUT_READS = ALL_INVARIANTS.filter(
   (factory) => factory !== currentReads && factory !== readPreconditions,
@@ -182,6 +188,7 @@ export class InvariantChecker implements InvariantWatch, InvariantContext {
     const observed = this.nodes[node.index] as ObservedReplica;
     observed.replica = node.incarnation?.hosted as InspectableReplica;
     observed.view = observed.replica.inspect().raft;
+    observed.backlog = observed.replica.backlog();
     for (const started of this.hooks.started) started(observed);
     for (const applied of this.hooks.applied) applied(observed);
     this.electionDuties.onStart(observed);
@@ -214,7 +221,7 @@ export class InvariantChecker implements InvariantWatch, InvariantContext {
     if (wasMessage && observed.role === 'leader' && view.role === 'leader')
       for (const hook of hooks.afterLeaderMessage) hook(observed);
     if (hasNewStatus || observed.logDiffers()) this.afterChange(observed, hasNewStatus, cause);
-    for (const hook of hooks.afterEvent) hook(observed);
+    for (const hook of hooks.afterEvent) hook(observed, cause);
   }
 
   private afterChange(observed: ObservedReplica, hasNewStatus: boolean, cause: ReceivedMessage | null): void {
@@ -264,7 +271,8 @@ export class InvariantChecker implements InvariantWatch, InvariantContext {
   onRespond(request: OpenRequest<RaftProtocol>, response: ClientResponse): void {
     const observed = this.nodes[request.node.index] as ObservedReplica;
     if (observed.replica === null) return;
-    for (const responded of this.hooks.responded) responded(observed, request, response);
+    const cause = this.receivingNode === request.node ? this.cause : null;
+    for (const responded of this.hooks.responded) responded(observed, request, response, cause);
   }
 
   onDurable(node: SimulatedNode, file: string): void {

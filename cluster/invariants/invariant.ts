@@ -52,9 +52,14 @@ export interface Invariant {
   /** The node is sending a frame, possibly in the middle of an event. `cause` is the message being handled, if any. */
   sent?(node: ObservedReplica, to: RaftNodeId, frame: RaftFrame, cause: ReceivedMessage | null): void;
   /** The node is responding to a client. */
-  responded?(node: ObservedReplica, request: OpenRequest<RaftProtocol>, response: ClientResponse): void;
+  responded?(
+    node: ObservedReplica,
+    request: OpenRequest<RaftProtocol>,
+    response: ClientResponse,
+    cause: ReceivedMessage | null,
+  ): void;
   /** The node has handled any event. Called last, when the copy of its state has been updated. */
-  afterEvent?(node: ObservedReplica): void;
+  afterEvent?(node: ObservedReplica, cause: ReceivedMessage | null): void;
   /** The node is stopping, for any reason. If it exited on its own, `node.lastExit` says why. */
   ended?(node: ObservedReplica): void;
 }

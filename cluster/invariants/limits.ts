@@ -41,7 +41,7 @@ export function limitsKept(
   };
 
   const isErrorJustified = (
-    { view, node, replica }: ObservedReplica,
+    { view, node, replica, backlog }: ObservedReplica,
     request: ClientRequest,
     { error, definite }: ErrorResponse,
   ): boolean => {
@@ -55,7 +55,7 @@ export function limitsKept(
         return commandBytes(request) > limits.commandBytesMax || hasAppend(request);
       case 'bad-session':
         // A session is closed only to make room for another, so the table stays full.
-        return (replica?.backlog().sessions ?? 0) >= limits.sessionsMax;
+        return backlog.sessions >= limits.sessionsMax;
       case 'bad-request':
         // Only a command that its session has already passed is refused with an unknown outcome.
         if (request.kind === 'command' && !definite)
@@ -83,9 +83,9 @@ export function limitsKept(
       }
     },
     logChanged(node) {
-      const { view, replica } = node;
-      if (view.role !== 'leader' || replica === null) return;
-      const { pending, sessions, raft } = replica.backlog();
+      const { view, backlog } = node;
+      if (view.role !== 'leader') return;
+      const { pending, sessions, raft } = backlog;
       checkLimit(node, pending, limits.pendingMax, 'pending requests');
       checkLimit(node, sessions, limits.sessionsMax, 'open sessions');
       for (const { inflight } of raft.followers.values())

@@ -51,11 +51,11 @@ export function newVotersCatchUp(
       if (lagging !== undefined) report(observed, `made ${lagging} a voter before it had caught up`);
     },
     afterEvent(observed) {
-      const { node, view, replica, role, membership } = observed;
+      const { node, view, backlog, role, membership } = observed;
       const wait = waits[node.index] ?? null;
       if (wait === null && (role !== 'leader' || membership.learners.length === 0)) return;
       // The leader keeps the same object throughout one wait, so another value means that a wait began or ended.
-      const catchUp = replica?.backlog().raft.catchUp ?? null;
+      const { catchUp } = backlog.raft;
       if (catchUp === wait?.catchUp) return;
       waits[node.index] = catchUp && { catchUp, term: view.term, since: simulator.now };
       if (wait !== null && hasEndedEarly(observed, wait)) report(observed, 'stopped waiting for new voters too soon');

@@ -22,14 +22,14 @@ export function leaderTakesNextStep(context: InvariantContext): Invariant {
   return {
     frames: { afterMessage: ['append-reply'] },
     committed(node) {
-      const { view, replica } = node;
+      const { view, backlog } = node;
       // A settled leader has committed its membership and an entry of its own term.
-      if (replica === null || !isSettledLeader(view)) return;
+      if (!isSettledLeader(view)) return;
       const { voters, outgoing, learners } = view.membership;
       if (outgoing !== null) reportStuck('stuck change', node, 'does not leave a joint membership that has committed');
       if (learners.length === 0) return;
       // `catchUp` is the requested membership, while it waits for its new voters.
-      const { catchUp, followers } = replica.backlog().raft;
+      const { catchUp, followers } = backlog.raft;
       const hasCaughtUp = (voter: RaftNodeId): boolean => {
         const follower = followers.get(voter);
         return voters.includes(voter) || (follower?.state === 'replicate' && follower.match === view.lastIndex);
@@ -38,10 +38,10 @@ export function leaderTakesNextStep(context: InvariantContext): Invariant {
         reportStuck('stuck change', node, 'does not promote learners that have caught up');
     },
     afterMessage(node, from, frame) {
-      const { view, replica } = node;
+      const { view, backlog } = node;
       const { accepted, index, term } = frame as AppendEntriesReply;
       if (!accepted || view.role !== 'leader' || term !== view.term || index !== view.lastIndex) return;
-      const state = replica?.backlog().raft.followers.get(from)?.state ?? 'replicate';
+      const state = backlog.raft.followers.get(from)?.state ?? 'replicate';
       if (state !== 'replicate')
         reportStuck('stuck queue', node, `treats ${from} as lagging, although it has the whole log`);
       if (view.commit === index || !isSettledLeader(view)) return;

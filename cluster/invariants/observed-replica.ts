@@ -21,6 +21,7 @@ export interface InspectableReplica extends HostedNode<RaftProtocol> {
     readonly appliedIndex: number;
     readonly machine: Pick<KvMachine, 'hash' | 'hasApplied'>;
   };
+  /** The result reads the live state too. */
   backlog(): ReplicaBacklog;
 }
 
@@ -36,6 +37,8 @@ export class ObservedReplica extends ObservedNode<RaftView> {
 
   /** The live state. Only valid while the node is up and has been restored from its disk. */
   replica: InspectableReplica | null = null;
+  /** Its live counters and queues. Valid whenever `replica` is. */
+  backlog!: ReplicaBacklog;
 
   /** The last term in which the running node withdrew its vote. */
   voteWithdrawnInTerm = -1;

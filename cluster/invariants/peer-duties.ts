@@ -65,8 +65,7 @@ export function peerDuties(context: InvariantContext): Invariant {
 }
 
 /** A reply may wait for the disk. That to a read may also wait for the next batch, or for a quorum's confirmation. */
-function mayStillReply({ replica }: ObservedReplica, type: RequestType): boolean {
-  if (replica === null) return true;
-  const { awaitsDisk, unbatchedRead, raft } = replica.backlog();
-  return awaitsDisk || (type === 'read' && (raft.leaderReads > 0 || unbatchedRead !== undefined));
+function mayStillReply({ backlog }: ObservedReplica, type: RequestType): boolean {
+  if (type === 'read' && (backlog.unbatchedRead !== undefined || backlog.raft.leaderReads > 0)) return true;
+  return backlog.awaitsDisk;
 }

@@ -67,13 +67,13 @@ export function transientStatesEnd(
 }
 
 function inspectNode(
-  { node: { incarnation, files }, view, replica }: ObservedReplica,
+  { node: { incarnation, files }, view, backlog }: ObservedReplica,
   now: number,
 ): ReplicaSample | null {
-  if (incarnation === null || replica === null) return null;
+  if (incarnation === null) return null;
   return {
     view,
-    backlog: replica.backlog(),
+    backlog,
     unanswered: [...incarnation.unanswered.values()] as unknown as ReplicaSample['unanswered'],
     isDiskIdle: incarnation.diskFreeAt < now,
     logSegments: files.list().filter((name) => segmentNumber(name) !== null).length,

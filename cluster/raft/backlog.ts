@@ -8,6 +8,8 @@ import type { FollowerProgress } from './progress.ts';
 import type { RaftNodeId } from './types.ts';
 
 export interface RaftBacklog {
+  /** How often this node has started PreVote. */
+  readonly preVoteRounds: number;
   /** The target of a leadership transfer that is under way. */
   readonly transferTo: RaftNodeId | null;
   /** The same object for as long as one change waits for its new voters. */
@@ -20,6 +22,8 @@ export interface RaftBacklog {
   readonly waitingReads: number;
   /** How many of this follower's reads wait for a read index from the leader. */
   readonly forwardedReads: number;
+  /** The number of the request in which it has asked for that index. */
+  readonly forwardedBatch: number | null;
   /** The index of a snapshot that has arrived in part. */
   readonly incomingIndex: number | null;
   /**
@@ -28,20 +32,60 @@ export interface RaftBacklog {
   readonly outbox: number;
   readonly followers: ReadonlyMap<
     RaftNodeId,
-    Readonly<Pick<FollowerProgress, 'state' | 'match' | 'next' | 'inflight'>>
+    Readonly<Pick<FollowerProgress, 'state' | 'match' | 'next' | 'inflight' | 'ackedRound'>>
   >;
 }
 
-export function backlogOf(core: Core): RaftBacklog {
-  return {
-    transferTo: core.transferTo,
-    catchUp: core.catchUp,
-    departed: core.removalNoticesLeft.size,
-    leaderReads: core.reads.size,
-    waitingReads: core.reads.waiting.length,
-    forwardedReads: core.forwarded.size,
-    incomingIndex: core.incoming?.meta.index ?? null,
-    outbox: core.messages.length + core.promises.length + core.readsDone.length + core.readsRefused.length,
-    followers: core.progress,
-  };
+/** Reads the live state, because invariants look at a field or two after every event of a simulated world. */
+export class CoreBacklog implements RaftBacklog {
+  private readonly core: Core;
+
+  constructor(core: Core) {
+    this.core = core;
+  }
+
+  get preVoteRounds(): number {
+    return this.core.preVoteRounds;
+  }
+
+  get transferTo(): RaftNodeId | null {
+    return this.core.transferTo;
+  }
+
+  get catchUp(): Readonly<CatchUp> | null {
+    return this.core.catchUp;
+  }
+
+  get departed(): number {
+    return this.core.removalNoticesLeft.size;
+  }
+
+  get leaderReads(): number {
+    return this.core.reads.size;
+  }
+
+  get waitingReads(): number {
+    return this.core.reads.waiting.length;
+  }
+
+  get forwardedReads(): number {
+    return this.core.forwarded.size;
+  }
+
+  get forwardedBatch(): number | null {
+    return this.core.forwarded.pendingBatch;
+  }
+
+  get incomingIndex(): number | null {
+    return this.core.incoming?.meta.index ?? null;
+  }
+
+  get followers(): RaftBacklog['followers'] {
+    return this.core.progress;
+  }
+
+  get outbox(): number {
+    const { messages, promises, readsDone, readsRefused } = this.core;
+    return messages.length + promises.length + readsDone.length + readsRefused.length;
+  }
 }

@@ -93,6 +93,8 @@ export class Core {
   votes = new Map<RaftNodeId, boolean>();
   /** The leader requested this campaign. */
   campaignIsTransfer = false;
+  /** How often this node has started PreVote. Only the invariants read it. */
+  preVoteRounds = 0;
 
   // State used only by leaders.
   progress = new Map<RaftNodeId, FollowerProgress>();

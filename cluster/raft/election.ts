@@ -24,7 +24,7 @@ export function tickElection(core: Core): void {
   }
   if (core.role === 'pre-candidate' || core.role === 'candidate') core.mark('election-split');
   core.resetElectionTimer();
-  if (core.rules.preVote) startPreVote(core);
+  if (core.rules.preVote && (core.role !== 'candidate' || core.rules.candidateRepeatsPreVote)) startPreVote(core);
   else campaign(core, false);
 }
 

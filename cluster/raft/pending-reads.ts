@@ -104,6 +104,11 @@ export class ForwardedReads {
     return this.#size;
   }
 
+  /** The number of the newest batch, or null if every batch has been answered. */
+  get pendingBatch(): number | null {
+    return this.#size > this.#waiting.length ? this.#batch : null;
+  }
+
   get hasWaiting(): boolean {
     return this.#waiting.length > 0;
   }

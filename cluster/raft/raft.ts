@@ -5,7 +5,7 @@
  */
 
 import type { Json } from '../../history/operation.ts';
-import { backlogOf, type RaftBacklog } from './backlog.ts';
+import { CoreBacklog, type RaftBacklog } from './backlog.ts';
 import { proposeMembership, type WantedMembership } from './change.ts';
 import { advanceCommit } from './commit.ts';
 import { Core } from './core.ts';
@@ -312,8 +312,9 @@ export class Raft {
     return this.#view;
   }
 
+  /** Like `inspect`, the result reads the live state. */
   backlog(): RaftBacklog {
-    return backlogOf(this.#core);
+    return new CoreBacklog(this.#core);
   }
 }
 

@@ -53,6 +53,7 @@ function hasNewEntries(core: Core): boolean {
 }
 
 export function handleAppend(core: Core, from: RaftNodeId, request: AppendEntries): void {
+  const { electionElapsed } = core;
   if (!followLeader(core, from, request.term)) {
     if (request.term < core.term) {
       if (core.rules.staleAppendResetsTimer) core.resetElectionTimer();
@@ -75,7 +76,10 @@ export function handleAppend(core: Core, from: RaftNodeId, request: AppendEntrie
     core.mark('compacted-prefix');
     const compactedCount = log.baseIndex - request.prevIndex;
     acceptAppend(core, from, request, log.baseIndex, request.entries.slice(compactedCount));
-  } else rejectAppend(core, from, request);
+  } else {
+    if (!core.rules.rejectedAppendResetsTimer) core.electionElapsed = electionElapsed;
+    rejectAppend(core, from, request);
+  }
 }
 
 function acceptAppend(

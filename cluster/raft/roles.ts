@@ -47,6 +47,7 @@ function endLeadership(core: Core): void {
 /** Starts PreVote for the next term; term and vote are unchanged. */
 export function becomePreCandidate(core: Core): void {
   core.role = 'pre-candidate';
+  core.preVoteRounds++;
   core.votes.clear();
   core.campaignIsTransfer = false;
   core.statusChanged = true;

@@ -61,10 +61,14 @@ export interface RaftRules {
   readonly voteRequestResetsTimer: (granted: boolean, isPreVote: boolean) => boolean;
   /** Whether an AppendEntries of an earlier term resets the election timer. */
   readonly staleAppendResetsTimer: boolean;
+  /** Whether the leader's AppendEntries resets the election timer even if the logs do not match (paper, 5.2). */
+  readonly rejectedAppendResetsTimer: boolean;
   /** Turns a random 32-bit number into an election timeout between electionTicks and 2 * electionTicks - 1. */
   readonly electionTimeout: (electionTicks: number, random: number) => number;
   /** A node asks whether it could win before it raises its term (dissertation, section 9.6). */
   readonly preVote: boolean;
+  /** A candidate whose election times out asks again before it raises its term again. */
+  readonly candidateRepeatsPreVote: boolean;
   /** A leader that has not heard from a quorum for an election timeout steps down (dissertation, section 6.2). */
   readonly checkQuorum: boolean;
   /**
@@ -152,6 +156,8 @@ export interface RaftRules {
   readonly leaseTicks: (electionTicks: number, maxClockDriftPpm: number) => number;
   /** Once it has told another node to take over, a leader's lease proves nothing for the rest of its term. */
   readonly leaseEndsOnTransfer: boolean;
+  /** Giving up a transfer does not bring the lease back, because TimeoutNow may still arrive. */
+  readonly leaseStaysVoidAfterAbort: boolean;
 
   // ── membership ──
   /** Changes wait until an entry of the leader's own term has committed (Ongaro's correction of 2015). */
@@ -179,8 +185,10 @@ export const CORRECT_RULES: RaftRules = {
   lastTermOfSnapshot: (term) => term,
   voteRequestResetsTimer: (granted, isPreVote) => granted && !isPreVote,
   staleAppendResetsTimer: false,
+  rejectedAppendResetsTimer: true,
   electionTimeout: (electionTicks, random) => electionTicks + Math.floor((random * electionTicks) / 2 ** 32),
   preVote: true,
+  candidateRepeatsPreVote: true,
   checkQuorum: true,
   ignoresVotesNearLeader: true,
   yieldsToLeader: () => true,
@@ -212,6 +220,7 @@ export const CORRECT_RULES: RaftRules = {
   leaseTicks: (electionTicks, maxClockDriftPpm) =>
     Math.floor(((electionTicks - 1) * (1_000_000 - maxClockDriftPpm)) / (1_000_000 + maxClockDriftPpm)) - 1,
   leaseEndsOnTransfer: true,
+  leaseStaysVoidAfterAbort: true,
 
   changesAwaitOwnTerm: true,
   needsJoint: (from, to) => from.length !== to.length || from.some((node) => !to.includes(node)),

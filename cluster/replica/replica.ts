@@ -197,16 +197,43 @@ export class Replica {
     };
   }
 
+  /** The result reads the live state, so an invariant pays only for the fields that it uses. */
   backlog(): ReplicaBacklog {
-    return {
-      raft: this.#raft.backlog(),
-      pending: this.#commands.pending + this.#reads.pending,
-      sessions: this.#machine.sessionCount,
-      unbatchedRead: this.#forwardedReads[0],
-      awaitedIndex: this.#reads.awaitedIndex,
-      awaitsDisk: this.#wal.busy || this.#snapshots.busy || this.#heldPromises.length > 0 || this.#unapplied.length > 0,
-    };
+    return new Replica.#Backlog(this);
   }
+
+  /** Nested, so that it can read the private fields. */
+  static readonly #Backlog = class implements ReplicaBacklog {
+    readonly raft: RaftBacklog;
+    private readonly replica: Replica;
+
+    constructor(replica: Replica) {
+      this.raft = replica.#raft.backlog();
+      this.replica = replica;
+    }
+
+    get pending(): number {
+      return this.replica.#commands.pending + this.replica.#reads.pending;
+    }
+
+    get sessions(): number {
+      return this.replica.#machine.sessionCount;
+    }
+
+    get unbatchedRead(): object | undefined {
+      return this.replica.#forwardedReads[0];
+    }
+
+    get awaitedIndex(): number {
+      return this.replica.#reads.awaitedIndex;
+    }
+
+    get awaitsDisk(): boolean {
+      const { replica } = this;
+      const isWriting = replica.#wal.busy || replica.#snapshots.busy;
+      return isWriting || replica.#heldPromises.length > 0 || replica.#unapplied.length > 0;
+    }
+  };
 
   // ── start and end ──
 

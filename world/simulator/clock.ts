@@ -18,6 +18,11 @@ export class NodeClock {
     return this.rate;
   }
 
+  /** The virtual time at which the clock was last set. `read` is valid only from then on. */
+  get setAt(): number {
+    return this.baseTrue;
+  }
+
   /** The clock's reading at virtual time `now`, in nanoseconds. */
   read(now: number): number {
     const elapsed = now - this.baseTrue;

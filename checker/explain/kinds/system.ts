@@ -105,6 +105,11 @@ export const INVARIANTS: { readonly [name: string]: { readonly title: string; re
     meaning:
       'A node may confirm a vote, an entry or a commit only once it is on disk. Otherwise a crash can undo it and lose acknowledged writes.',
   },
+  'early timer': {
+    title: 'Timer that fired too early',
+    meaning:
+      'A node must wait for its whole timeout before it campaigns, resends or gives up. Otherwise it disrupts a healthy leader, or abandons work that would succeed.',
+  },
   'election safety': {
     title: 'Two leaders in one term',
     meaning:
@@ -216,8 +221,9 @@ export const INVARIANTS: { readonly [name: string]: { readonly title: string; re
       'A node may leave the cluster only after its removal has committed. Otherwise the cluster loses a node that it counts on.',
   },
   'justified step-down': {
-    title: 'Leader that gave up without a reason',
-    meaning: 'A leader that hears from a majority must stay leader. Otherwise clients wait for needless elections.',
+    title: 'Leader or candidate that gave up without a reason',
+    meaning:
+      'A leader that hears from a majority must stay leader, and a candidate must await its answers. Otherwise clients wait for needless elections.',
   },
   'justified term': {
     title: 'Term that nobody announced',
@@ -228,6 +234,11 @@ export const INVARIANTS: { readonly [name: string]: { readonly title: string; re
     title: 'Vote without a reason',
     meaning:
       'A node votes only for a candidate that asked, and whose log is at least as new as its own. Otherwise the new leader may lack committed entries.',
+  },
+  'late timer': {
+    title: 'Timer that fired too late',
+    meaning:
+      'A node must send heartbeats, resend and give up on time. Otherwise followers start needless elections, and clients wait.',
   },
   'leader append-only': {
     title: 'Leader that changed its log',

@@ -58,12 +58,12 @@ export function answerPreconditions(
   };
 
   const checkFailure = (
-    { id, view, replica }: ObservedReplica,
+    { id, view, backlog }: ObservedReplica,
     adminRequest: AdminRequest,
     isDefinite: boolean,
   ): void => {
     const isStillTransferring =
-      adminRequest.admin === 'transfer-leadership' && replica?.backlog().raft.transferTo === adminRequest.to;
+      adminRequest.admin === 'transfer-leadership' && backlog.raft.transferTo === adminRequest.to;
     if (!isDefinite && !isStillTransferring) return;
     const summary = `${id} reported that an admin request had failed, although it may still take effect`;
     context.reportViolation('justified error', summary, [id], { order: adminRequest.admin, term: view.term });

@@ -5,13 +5,13 @@
  * - justified term: a term rises only to that of a message, or by one with a campaign;
  * - higher term followed: a node adopts any higher term it sees; only vote requests and similar messages may be
  *   ignored;
- * - justified campaign: a pre-candidate campaigns only after a quorum granted pre-votes for that term; TimeoutNow
- *   starts a campaign only if it came from the leader of the node's own term;
+ * - justified campaign: in any role, a node campaigns only after a quorum granted pre-votes for that term, or after a
+ *   TimeoutNow from the leader of its own term;
  * - justified vote: a node votes only for a candidate that asked in this term and whose log is at least as up to date
  *   as its own;
  * - justified leader: a leader has the votes of a quorum in its term;
- * - justified hand-over: a leader hands over only to a node with its whole log (dissertation, section 3.10), unless it
- *   is leaving;
+ * - justified hand-over: a leader hands over only to the target of a transfer, once that has its whole log
+ *   (dissertation, section 3.10), unless the leader is leaving;
  * - election won: a candidate with a quorum of votes (its own counts once on disk) becomes leader.
  *
  * InvariantChecker calls these hooks while the built-in cluster runs in the simulator. A node's `view` is its state
@@ -20,6 +20,7 @@
 
 import type { CommittedHistory } from '../../../world/raft-rules/committed-history.ts';
 import type { SimulatorState } from '../../../world/simulator/state.ts';
+import { rulesFor } from '../../bugs/catalogue.ts';
 import type { RequestVote } from '../../raft/messages.ts';
 import type { RaftFrame, RaftNodeId } from '../../raft/types.ts';
 import type { RaftProtocol } from '../../replica/host.ts';
@@ -77,6 +78,8 @@ export function electionPreconditions(
   _history: CommittedHistory,
   simulator: SimulatorState<RaftProtocol>,
 ): Invariant {
+  // Raft without PreVote is still Raft, and some planted bugs need it. leadership.ts reports any harm that it does.
+  const usesPreVote = rulesFor(simulator.options.settings.bugs).raft.preVote;
   const votes = context.nodes.map(() => new Grants());
   const preVotes = context.nodes.map(() => new Grants());
 
@@ -135,7 +138,8 @@ export function electionPreconditions(
     },
     statusChanged(observed, cause) {
       const { id, view, term } = observed;
-      if (view.term > term + 1 && cause?.frame.term !== view.term)
+      const hasStartedCampaign = view.term === term + 1 && (view.role === 'candidate' || view.role === 'leader');
+      if (view.term > term && !hasStartedCampaign && cause?.frame.term !== view.term)
         context.reportViolation(
           'justified term',
           `${id} went from term ${term} to ${view.term} without receiving that term from any node`,
@@ -146,10 +150,9 @@ export function electionPreconditions(
             cause: cause?.frame.type ?? null,
           },
         );
-      const hasStartedCampaign = view.term === term + 1 && (view.role === 'candidate' || view.role === 'leader');
       const isTransfer = cause?.frame.type === 'timeout-now';
       // TimeoutNow replaces the pre-votes, but only if it is of the node's own term.
-      const needsPreVotes = isTransfer ? cause.frame.term !== term : observed.role === 'pre-candidate';
+      const needsPreVotes = usesPreVote && !(isTransfer && cause.frame.term === term);
       if (hasStartedCampaign && needsPreVotes && !hasQuorumOfGrants(preVotes, true, observed))
         context.reportViolation(
           'justified campaign',
@@ -177,8 +180,13 @@ export function electionPreconditions(
         },
       );
     },
-    sent({ id, view, lastIndex }, to) {
+    sent({ id, view, lastIndex, backlog }, to) {
       if (!view.membership.voters.includes(id)) return;
+      if (backlog.raft.transferTo !== to) {
+        const summary = `${id} told ${to} to take over, although no transfer to it was under way`;
+        context.reportViolation('justified hand-over', summary, [id, to], { term: view.term });
+        return;
+      }
       const target = context.find(to);
       // The event may have added an entry after it decided to hand over.
       const targetHolds = (index: number): boolean => target?.durable.holds(index, view.termAt(index)) ?? false;

@@ -45,6 +45,8 @@ export class FakeReplica implements InspectableReplica {
   durableIndex = 0;
   pending = 0;
   raftBacklog: ReplicaBacklog['raft'] = {
+    preVoteRounds: 0,
+    forwardedBatch: null,
     transferTo: null,
     catchUp: null,
     departed: 0,
@@ -149,9 +151,14 @@ export class FakeReplica implements InspectableReplica {
   }
 
   backlog(): ReplicaBacklog {
+    const state = this;
     return {
-      raft: this.raftBacklog,
-      pending: this.pending,
+      get raft() {
+        return state.raftBacklog;
+      },
+      get pending() {
+        return state.pending;
+      },
       sessions: 0,
       unbatchedRead: undefined,
       awaitedIndex: Infinity,

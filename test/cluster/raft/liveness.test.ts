@@ -63,6 +63,48 @@ const SITUATIONS: readonly Situation[] = [
     },
   },
   {
+    bug: 'vote-keeps-timer',
+    story: 'voters give their candidate time to announce its victory',
+    isWell: (start) => {
+      const cluster = start({ founders: ['A', 'B', 'C'], timeoutTicks: { A: 11, B: 15, C: 19 } });
+      cluster.blocked = (_from, _to, message) => message.type === 'append';
+      cluster.run(20 * TICKS);
+      return cluster.leader() === 'A' && cluster.raft('B').inspect().term === 1;
+    },
+  },
+  {
+    bug: 'rejected-append-keeps-timer',
+    story: 'a lagging follower keeps following a leader that it hears',
+    isWell: (start) => {
+      const cluster = start({ founders: ['A', 'B', 'C'], timeoutTicks: { A: 10, B: 19, C: 12 } });
+      cluster.elect(['A']);
+      cluster.run(11 * TICKS);
+      // C misses an entry, so it rejects the next heartbeats, and its rejections are lost.
+      let hasCampaigned = false;
+      cluster.blocked = (from, to, message) => {
+        hasCampaigned ||= message.type === 'pre-vote';
+        return from === 'C' || (to === 'C' && message.type === 'append' && message.entries.length > 0);
+      };
+      cluster.propose('A');
+      cluster.run(60 * TICKS);
+      return !hasCampaigned;
+    },
+  },
+  {
+    bug: 'candidate-skips-prevote',
+    story: 'a candidate that was cut off for long returns without a change of term',
+    isWell: (start) => {
+      const cluster = start({ founders: ['A', 'B', 'C'], timeoutTicks: { A: 15, B: 60, C: 11 } });
+      cluster.until(() => cluster.raft('C').inspect().role === 'candidate');
+      cluster.partition(['A', 'B'], ['C']);
+      cluster.run(100 * TICKS);
+      const { term } = cluster.raft('A').inspect();
+      cluster.heal();
+      cluster.run(50 * TICKS);
+      return cluster.raft('A').inspect().term === term;
+    },
+  },
+  {
     bug: 'fixed-timeouts',
     story: 'nodes that start at the same instant elect a leader all the same',
     isWell: (start) => {

@@ -28,10 +28,25 @@ describe('every step needs a justification', () => {
     const { c, later, broken } = createFakeReplicaWorld(ACTION_INVARIANTS);
     c.term = 2;
     later();
-    expect(broken()).toEqual([]);
-    c.term = 4;
-    later();
     expect(broken()).toEqual(['justified term']);
+  });
+
+  it.each(['follower', 'pre-candidate', 'candidate'] as const)('justified campaign: a %s has no pre-votes', (role) => {
+    const { c, later, broken } = createFakeReplicaWorld(ACTION_INVARIANTS);
+    c.role = role;
+    later();
+    Object.assign(c, { role: 'candidate', term: 2, vote: 'n3' });
+    later();
+    expect(broken()).toEqual(['justified campaign']);
+  });
+
+  it.each(['pre-candidate', 'candidate', 'leader'] as const)('justified step-down: a new %s gives up', (role) => {
+    const { c, later, broken } = createFakeReplicaWorld(ACTION_INVARIANTS);
+    c.role = role;
+    later();
+    c.role = 'follower';
+    later();
+    expect(broken()).toContain('justified step-down');
   });
 
   it('higher term followed: a node receives a higher term but keeps its own', () => {
@@ -142,10 +157,18 @@ describe('every step needs a justification', () => {
     for (const replica of [a, b]) replica.entries = [command(1, 1)];
     b.store(b.entries);
     later();
+    Object.assign(a.raftBacklog, { transferTo: 'n2' });
     a.host.send('n2', frame('timeout-now', 1));
     expect(broken()).toEqual([]);
     c.store([]);
+    Object.assign(a.raftBacklog, { transferTo: 'n3' });
     a.host.send('n3', frame('timeout-now', 1));
+    expect(broken()).toEqual(['justified hand-over']);
+  });
+
+  it('justified hand-over: without a transfer', () => {
+    const { a, broken } = createFakeReplicaWorld(ACTION_INVARIANTS);
+    a.host.send('n2', frame('timeout-now', 1));
     expect(broken()).toEqual(['justified hand-over']);
   });
 
@@ -160,6 +183,7 @@ describe('every step needs a justification', () => {
       const command = { kind: 'command', id: 1, session: 1, sequence: 1, command: { f: 'delete', key: 'k' } } as const;
       world.request('n1', command, SECOND, () => {});
       later();
+      world.run(world.now + SECOND / 2);
       a.role = 'follower';
       later();
       expect(broken()).toEqual(answers ? before : [...before, 'forgotten requests']);
