@@ -159,11 +159,15 @@ describe("the hunt of a user's node", () => {
     expect(recording.faults).toContainEqual(expect.objectContaining({ kind: 'chase', bit: true }));
   });
 
-  it('brings clients to a leader whose followers do not forward', async () => {
+  it.each([
+    [{ clientsMoveOn: true }, 0.7],
+    // Two of these clients stay on the followers.
+    [{ followLeader: true, clients: 12 }, 0.6],
+  ])('gathers clients at a leader with %j', async (fields, okShareMin) => {
     const refusing: Edit[] = [['if (leader === null) return', "if (role !== 'leader') return"]];
-    const { ok, operations } = (await run(refusing, { clientsMoveOn: true, ratePerSecond: 400, bursts: false })).verdict
+    const { ok, operations } = (await run(refusing, { ...fields, ratePerSecond: 400, bursts: false })).verdict
       .statistics;
-    expect(ok / operations).toBeGreaterThan(0.7);
+    expect(ok / operations).toBeGreaterThan(okShareMin);
   });
 
   it('chases any node if none says that it leads', async () => {
