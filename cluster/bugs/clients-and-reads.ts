@@ -6,7 +6,7 @@
 import type { Bug, BugAid } from './bug.ts';
 
 /**
- * All lease bugs share this aid, because bugs can be enabled together only if they replace a rule by the same value.
+ * Lease bugs share this aid, because bugs can be enabled together only if they replace a rule by the same value.
  */
 const READS_BY_LEASE: BugAid = { why: 'lease reads are enabled', raft: { readMode: () => 'lease' } };
 
@@ -61,6 +61,15 @@ export const CLIENT_AND_READ_BUGS: readonly Bug[] = [
     source: 'dissertation, section 6.4.1 (leases and leadership transfer)',
     aid: READS_BY_LEASE,
     raft: { leaseEndsOnTransfer: false },
+  },
+  {
+    name: 'lease-after-aborted-transfer',
+    group: 'clients and reads',
+    what: 'a leader that gives up a transfer trusts its lease again',
+    exposedBy: 'with lease reads, hold back TimeoutNow until the transfer is aborted, then read at the old leader',
+    breaks: ['linearizability'],
+    source: 'dissertation, sections 3.10 and 6.4.1',
+    raft: { leaseStaysVoidAfterAbort: false },
   },
   {
     name: 'no-dedupe',

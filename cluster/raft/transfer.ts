@@ -44,6 +44,7 @@ export function tickTransfer(core: Core, count: number): void {
   if (core.transferElapsed < core.options.electionTicks) return;
   core.mark('transfer-aborted');
   core.transferTo = null;
+  core.handedOver &&= core.rules.leaseStaysVoidAfterAbort;
 }
 
 export function handleTimeoutNow(core: Core, from: RaftNodeId, message: TimeoutNow): void {
