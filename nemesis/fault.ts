@@ -24,6 +24,8 @@ export interface NemesisContext extends ClusterView {
   readonly lostNodes: LostNodes;
   /** If set, a network fault has no target unless this holds for one of its links. */
   readonly isLinkUsed?: (link: DirectedLink) => boolean;
+  /** How long the fault that is beginning is planned to last. */
+  readonly durationNs?: number;
   readonly clientLinks?: ClientLinks | undefined;
   /** Runs the custom faults that the user's system file defines. */
   readonly ownFaults?: CustomFaultRunner | undefined;
@@ -47,6 +49,8 @@ export interface ActiveFault {
 export interface FaultEffect {
   readonly evidence: Json;
   readonly tookEffect: boolean;
+  /** For a fault that makes a choice while it runs: its new summary, and the parameters that repeat the choice. */
+  readonly resolved?: { readonly summary: string; readonly params: Json };
 }
 
 /** The reason why a fault had no effect is stored with its evidence. */

@@ -30,5 +30,14 @@ export function readRecordedTargets({ asked, targets }: FaultRecord): RecordedTa
 }
 
 export function addEffect(record: FaultRecord, fault: ActiveFault, effect: FaultEffect): FaultRecord {
-  return { ...record, effect: { atBegin: fault.evidence, whileItLasted: effect.evidence }, bit: effect.tookEffect };
+  const { resolved } = effect;
+  const asked = resolved
+    ? { ...(record.asked as object), summary: resolved.summary, drawn: resolved.params }
+    : record.asked;
+  return {
+    ...record,
+    asked,
+    effect: { atBegin: fault.evidence, whileItLasted: effect.evidence },
+    bit: effect.tookEffect,
+  };
 }

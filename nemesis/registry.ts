@@ -14,6 +14,7 @@ import { damagedFile } from './faults/machine/damaged-file.ts';
 import { hostedPower, power } from './faults/machine/power.ts';
 import { wallClock } from './faults/machine/wall-clock.ts';
 import { membership } from './faults/membership.ts';
+import { messageType } from './faults/message-type.ts';
 import { partition } from './faults/partition.ts';
 import { pause } from './faults/pause.ts';
 import { slow } from './faults/slow-links.ts';
@@ -22,10 +23,9 @@ import { wipe } from './faults/wipe.ts';
 
 /** The basic faults, which run both in the simulator and on processes. BUILT_IN_FAULTS below is the full list. */
 export const FAULTS: ReadonlyMap<string, Fault> = new Map(
-  [partition, kill, pause, clock, slow, lossy, disk, membership, transfer, compact, wipe, flip, chase].map((fault) => [
-    fault.name,
-    fault,
-  ]),
+  [partition, kill, pause, clock, slow, lossy, disk, membership, transfer, compact, wipe, flip, chase, messageType].map(
+    (fault) => [fault.name, fault],
+  ),
 );
 
 /**

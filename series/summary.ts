@@ -10,6 +10,7 @@ import type { Fingerprint } from '../history/store/nightly-run.ts';
 import type { FaultRecord, TrialOutcome } from '../history/trial-records.ts';
 import { listProvedChaseFaults } from '../nemesis/faults/chase/chase.ts';
 import { describeFaultDifferences, listIneffectiveKinds } from '../nemesis/rerun/differences.ts';
+import type { ScheduledFault } from '../nemesis/scheduling/schedule.ts';
 import { listCoverageGaps } from '../reports/trial/coverage.ts';
 import { summarizeVerdict } from '../reports/trial/sentence/short-verdict.ts';
 import { escapeToOneLine } from '../runtime/escape-invisible.ts';
@@ -28,6 +29,7 @@ import { findUnsyncedCuts } from '../trial/verdict/power-cuts.ts';
 import { isSanitizerReport } from '../trial/verdict/sanitizer-reports.ts';
 import { traitsOf, type WorldKind } from '../world/traits.ts';
 import { listSymptoms } from './equivalent-anomalies.ts';
+import { listEffectivePairs } from './hunt/pairs/effective.ts';
 import { buildRunData, type RunRecord } from './run-data.ts';
 import type { FrozenRun } from './shrink/servers/freeze.ts';
 
@@ -83,6 +85,8 @@ export interface TrialSummary {
   readonly marks: { readonly [name: string]: number };
   /** The workload, and the kinds of fault that took effect. */
   readonly tested: readonly string[];
+  /** The pairs of faults that took effect, if any. */
+  readonly pairs?: readonly string[] | undefined;
   /** Set if the faults of a rerun differed from those of the recorded trial: a sentence for each. */
   readonly differences?: readonly string[] | undefined;
   /** In a rerun: the kinds of faults that had no effect in the recorded trial. */
@@ -137,6 +141,8 @@ export interface ExecutionDetails
     Pick<SimulatedTrial, 'loadedFiles' | 'hasOnlyRecordedVariables'> {
   /** When the first anomaly showed, from the start of the clients. */
   readonly shownAfterNs: number;
+  /** By their index in the schedule, the parameters that faults ran with, including what they chose as they ran. */
+  readonly faultParams?: { readonly [index: number]: ScheduledFault['asked'] };
 }
 
 type FinishedRun = RunRecord & Pick<TrialSummary, 'traceHash' | 'marks' | 'methods'>;
@@ -153,7 +159,10 @@ export function summarizeTrial(spec: CompleteSpec, run: FinishedRun): TrialSumma
   ];
   const differences = describeFaultDifferences(spec, faults);
   const originallyIneffective = listIneffectiveKinds(spec.schedule);
+  const effective = findEffectiveFaults(faults, verdict);
+  const pairs = listEffectivePairs(spec, effective);
   return {
+    ...(pairs.length > 0 && { pairs }),
     ...(differences.length > 0 && { differences }),
     ...(originallyIneffective.length > 0 && { originallyIneffective }),
     seed: spec.seed,
@@ -172,7 +181,7 @@ export function summarizeTrial(spec: CompleteSpec, run: FinishedRun): TrialSumma
     traceHash,
     marks,
     methods,
-    tested: [spec.workload, ...new Set(findEffectiveFaults(faults, verdict).flatMap(namesOf))],
+    tested: [spec.workload, ...new Set(effective.flatMap(namesOf))],
     peersConnected: verdict.coverage?.peersConnected ?? undefined,
     independentNodes: verdict.coverage?.independentNodes,
     peerDatagrams: verdict.coverage?.datagrams?.betweenNodes,

@@ -7,6 +7,7 @@
 import type { Json } from '../history/operation.ts';
 import type { Reason } from '../history/reasons/reason.ts';
 import type { LogLine, MessageRecord, NodeEvent } from '../history/trial-records.ts';
+import type { FirstMatch, MessageFilter, RemoveFilter } from './message-filters.ts';
 import type { WorldKind } from './traits.ts';
 
 /** A node's name, such as "n1". It is stable across restarts. */
@@ -161,6 +162,8 @@ export interface Links {
   readonly set: (rules: readonly RuledLink[], done: () => void) => void;
   /** Absent if Ordeal does not see the traffic. */
   readonly counts?: (done: Done<readonly LinkCounts[]>) => void;
+  /** Stops one type of message on all links. Works only with the ability 'messages'. */
+  readonly addFilter?: (filter: MessageFilter, onFirstMatch: Done<FirstMatch>) => RemoveFilter;
 }
 
 export interface Crashes {

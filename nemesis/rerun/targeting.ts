@@ -51,7 +51,7 @@ export class RerunTargeting {
     waitedNs: number,
     done: (active: ActiveFault | null, params: Json) => void,
   ): void {
-    const context = this.#context;
+    const context = { ...this.#context, durationNs };
     const unelected = this.remapLeaders(recorded?.leaders ?? []);
     const params = recorded === undefined ? (drawn as Json) : this.#renameNodes(drawn as Json);
     const beginAsPlanned = (): void => begin(context, params, (active) => done(active, params));

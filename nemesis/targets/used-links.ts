@@ -16,7 +16,11 @@ const REDRAW_SEED = 0;
 
 /** The schedule must allow it (`movable`), and the world must count traffic. A rerun keeps its `recorded` links. */
 export const canRetarget = ({ world }: NemesisContext, fault: Fault, { movable, recorded }: ScheduledFault): boolean =>
-  movable === true && recorded === undefined && isNetworkFault(fault) && world.links?.counts !== undefined;
+  movable === true &&
+  recorded === undefined &&
+  isNetworkFault(fault) &&
+  !fault.followsCluster &&
+  world.links?.counts !== undefined;
 
 /**
  * Begins the fault with its planned targets, or else with redrawn ones, as soon as they include a link in use. If no

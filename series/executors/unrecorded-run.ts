@@ -35,7 +35,14 @@ export async function simulateUnrecorded(
     ...(examines && { fingerprints: listAllFingerprints(spec, verdict, recording.operations) }),
     ...(simulated.onlyPreflightFailed && { onlyPreflightFailed: true }),
     ...(withExecution && {
-      execution: { performed, shownAfterNs, elections, loadedFiles, hasOnlyRecordedVariables },
+      execution: {
+        faultParams: Object.fromEntries(simulated.faults.map(({ index, asked }) => [index, Object(asked).drawn])),
+        performed,
+        shownAfterNs,
+        elections,
+        loadedFiles,
+        hasOnlyRecordedVariables,
+      },
     }),
   };
 }

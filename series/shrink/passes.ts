@@ -5,6 +5,7 @@
  */
 
 import { MS } from '../../history/time-units.ts';
+import { messageType } from '../../nemesis/faults/message-type.ts';
 import type { ScheduledFault } from '../../nemesis/scheduling/schedule.ts';
 import { draws } from '../../seed/draw.ts';
 import type { CompleteSpec } from '../../trial/spec/schema.ts';
@@ -29,6 +30,7 @@ export interface ShrinkPass {
 }
 
 export const SHRINK_PASSES: readonly ShrinkPass[] = [
+  { name: 'named message types', begin: nameMessageTypes },
   { name: 'an earlier end', begin: endEarlier },
   { name: 'no background faults', begin: removeAllBackgroundFaults },
   { name: 'fewer faults', begin: removeFaults },
@@ -42,6 +44,15 @@ export const SHRINK_PASSES: readonly ShrinkPass[] = [
   { name: 'smaller numbers', begin: simplifySettings },
   { name: 'fewer operations, with different random choices', begin: halveWithOtherSeeds },
 ];
+
+/** Names the types that faults chose from the traffic. In a smaller trial they would choose others. */
+function* nameMessageTypes(spec: CompleteSpec, { faultParams }: ExecutionDetails): CandidateGenerator {
+  const schedule = spec.schedule.map((fault, index) => {
+    const choosesType = fault.kind === messageType.name && Object(fault.asked).type === undefined;
+    return choosesType ? { ...fault, asked: faultParams?.[index] ?? fault.asked } : fault;
+  });
+  if (!isSameJson(schedule, spec.schedule)) yield { ...spec, schedule };
+}
 
 /** Tries ending the trial earlier, for example right after the anomaly. */
 function* endEarlier(spec: CompleteSpec, { shownAfterNs }: ExecutionDetails): CandidateGenerator {

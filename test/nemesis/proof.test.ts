@@ -20,7 +20,9 @@ function deafWorld(counted: Partial<LinkCounts> = {}) {
   const after = (delayNs: number, fire: () => void): (() => void) => {
     const event = { at: now + delayNs, fire };
     waiting.push(event);
-    return () => void waiting.splice(waiting.indexOf(event), 1);
+    return () => {
+      if (waiting.includes(event)) waiting.splice(waiting.indexOf(event), 1);
+    };
   };
   const says =
     (evidence: Evidence) =>
@@ -43,6 +45,7 @@ function deafWorld(counted: Partial<LinkCounts> = {}) {
     links: {
       abilities: ['close', 'delay', 'messages'],
       set: says({}),
+      addFilter: () => says({ lost: 0, held: 0 }),
       counts: (done: (counts: readonly LinkCounts[]) => void) => {
         const none = { sent: 0, delivered: 0, dropped: 0, delayed: 0, duplicated: 0, reordered: 0 };
         // The counters grow with each read.

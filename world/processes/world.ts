@@ -38,7 +38,12 @@ export function createTestbedLinks({ network, restarts }: Testbed, abilities = B
     restarts.noteLinks(rules);
     network.setLinks(rules, done);
   };
-  return { abilities, set, counts: (done) => network.counts(done) };
+  return {
+    abilities,
+    set,
+    counts: (done) => network.counts(done),
+    addFilter: (filter, onFirstMatch) => network.addFilter(filter, onFirstMatch),
+  };
 }
 
 export class ProcessesWorld implements World {

@@ -17,6 +17,8 @@ export class FaultConditions {
   readonly #nodes: number;
   readonly #linkSince: number[];
   readonly #linkClear: boolean[];
+  /** Since when no message filter has been active. Infinity while one is. */
+  #unfilteredSince = 0;
 
   constructor(nodes: number) {
     this.#nodes = nodes;
@@ -41,6 +43,12 @@ export class FaultConditions {
     this.#linkSince[link] = now;
   }
 
+  /** A message filter makes every link faulty, because any type may be one that progress depends on. */
+  noteFilterChange(isAnyActive: boolean, now: number): void {
+    this.changedAt = Math.max(this.changedAt, now);
+    this.#unfilteredSince = isAnyActive ? Number.POSITIVE_INFINITY : now;
+  }
+
   /**
    * The time since which the links between two nodes have been healthy in both directions. Infinity if either is faulty
    * now.
@@ -49,6 +57,6 @@ export class FaultConditions {
     const outbound = a * this.#nodes + b;
     const inbound = b * this.#nodes + a;
     if (!this.#linkClear[outbound] || !this.#linkClear[inbound]) return Number.POSITIVE_INFINITY;
-    return Math.max(this.#linkSince[outbound] as number, this.#linkSince[inbound] as number);
+    return Math.max(this.#linkSince[outbound] as number, this.#linkSince[inbound] as number, this.#unfilteredSince);
   }
 }

@@ -8,6 +8,7 @@ import { STILL_IN_FLIGHT } from '../../history/trial-records.ts';
 import { below, chance, type Draw, draws } from '../../seed/draw.ts';
 import type { PeerFrame } from '../hosted-node.ts';
 import { summarizeFrame } from '../message-content.ts';
+import { type FirstMatch, type MessageFilter, MessageFilters, type RemoveFilter } from '../message-filters.ts';
 import type { LinkCounts, NodeId } from '../world.ts';
 import { SimulatedLink, scaleToRange } from './network.ts';
 import type { SimulatedIncarnation, SimulatedNode } from './node.ts';
@@ -47,6 +48,7 @@ const OLD_REPLY_LATENCIES = 4;
 export class MessageTransport {
   private readonly state: SimulatorState;
   private readonly links: SimulatedLink[] = [];
+  private readonly filters = new MessageFilters();
   private messages = 0;
   /** The replies that have arrived, indexed by receiver, sender and type. */
   private readonly replies: readonly (readonly Map<string, SimulatedMessage[]>[])[];
@@ -71,6 +73,17 @@ export class MessageTransport {
 
   unclog(): void {
     for (const link of this.links) link.unclog();
+  }
+
+  addFilter(filter: MessageFilter, onFirstMatch: (match: FirstMatch) => void): RemoveFilter {
+    const { state, filters } = this;
+    const remove = filters.add(filter, onFirstMatch);
+    state.conditions.noteFilterChange(true, state.now);
+    return (done) => {
+      const counts = remove(state.now);
+      state.conditions.noteFilterChange(!filters.isEmpty, state.now);
+      state.after(0, () => done(counts));
+    };
   }
 
   send(sender: SimulatedIncarnation, to: NodeId, frame: PeerFrame): void {
@@ -107,6 +120,7 @@ export class MessageTransport {
     const isLinkOpen = link.onArrival(message.number, message.connection);
     const arrived = isLinkOpen && node.up;
     if (arrived) {
+      if (!this.filters.isEmpty && this.intercept(node, message)) return false;
       link.delivered++;
       const { oldMessagesPpm, oldRepliesPpm } = this.state.network;
       if (oldMessagesPpm || (oldRepliesPpm > 0 && frame.type.endsWith('-reply'))) this.keepForReplay(node, message);
@@ -118,6 +132,23 @@ export class MessageTransport {
       this.record(link, frame, sentAt, arrived ? this.state.now : null, id, lost);
     }
     return arrived;
+  }
+
+  /** Returns true if a filter has taken the message. */
+  private intercept(node: SimulatedNode, message: SimulatedMessage): boolean {
+    const { state } = this;
+    const { link, frame, sentAt, id } = message;
+    if (message.from === node) return false;
+    return this.filters.intercept(frame.type, state.now, {
+      lose: () => {
+        if (state.options.recordMessages)
+          this.record(link, frame, sentAt, null, id, { loss: 'dropped', lostAt: state.now });
+      },
+      release: () => {
+        link.inFlight++;
+        state.heap.push(state.now, EVENT.message, node.index, message);
+      },
+    });
   }
 
   /** Replays some of a node's earlier replies when it starts or wins a campaign. */
@@ -189,6 +220,7 @@ export class MessageTransport {
   end(): void {
     const { state } = this;
     if (!state.options.recordMessages) return;
+    this.filters.removeAll(state.now);
     for (const message of state.heap.listPending(EVENT.message) as SimulatedMessage[]) {
       const { link, sentAt, id } = message;
       this.record(link, frameAsSent(message), sentAt, null, id, {

@@ -282,6 +282,7 @@ export class SimulatedWorld<P extends NodeProtocol = NodeProtocol> implements Ho
         }
         this.state.after(0, done);
       },
+      addFilter: (filter, onFirstMatch) => this.transport.addFilter(filter, onFirstMatch),
       counts: (done) => {
         const counts = this.transport.counts();
         this.state.after(0, () => done(counts));

@@ -35,6 +35,7 @@ export function describeFaultRecord(fault: FaultRecord): string {
   if ((fault.kind === 'kill' || fault.kind === 'pause') && targets !== '') return `${kind} of ${targets}`;
   if (fault.kind === 'power' && targets !== '') return `power cut of ${targets}`;
   if (fault.kind === 'stall') return `sync stall of ${targets}`;
+  if (fault.kind === 'message-type' && summary !== null) return summary;
   const hasSides =
     fault.kind === 'partition' && !SHAPES_WITHOUT_SIDES.includes(fieldOf(fieldOf(fault.asked, 'drawn'), 'shape'));
   if (summary !== null) return hasSides ? `${kind} ${summary}` : `${kind} fault (${summary})`;

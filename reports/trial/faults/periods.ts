@@ -76,7 +76,9 @@ function findPeriods({ faults, nodeEvents, trial }: RecordedTrial): FaultPeriod[
     if (strikes.length > 0 && strikes.every(({ endedAt }) => endedAt !== undefined))
       return strikes.map((strike) => buildStrikePeriod(fault, strike, trial.nodes, events));
     const stops = mergeStops(findStops(fault, events), (a, b) => Math.abs(a - b) <= toleranceNs);
-    return (stops.length > 0 ? [...findStall(fault, stops), ...stops] : [fault]).map(addDescription);
+    return (stops.length > 0 ? [...findStall(fault, stops), ...stops] : [startAtFirstMessage(fault)]).map(
+      addDescription,
+    );
   });
   return periods.sort((a, b) => a.startedAt - b.startedAt);
 }
@@ -92,6 +94,12 @@ export function findBandsDuring(data: RecordedTrial, from: number, to: number): 
 }
 
 const addDescription = (period: FaultRecord): FaultPeriod => ({ ...period, words: describeFaultRecord(period) });
+
+/** A fault on one type of message does nothing until the first message of that type arrives. */
+function startAtFirstMessage(fault: FaultRecord): FaultRecord {
+  const startedAt = numberFieldOf(fieldOf(fault.effect, 'whileItLasted'), 'firstMessageAt');
+  return startedAt === null ? fault : { ...fault, startedAt };
+}
 
 function findStall(fault: FaultRecord, stops: readonly FaultRecord[]): FaultRecord[] {
   const endedAt = Math.max(...stops.map(({ startedAt }) => startedAt));

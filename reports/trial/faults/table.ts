@@ -109,9 +109,19 @@ function describeEffect(period: FaultPeriod, data: TrialData): string {
     case 'partition':
     case 'chase':
       return dropped === null ? '' : `${pluralize(dropped, 'message')} dropped`;
+    case 'message-type':
+      return period.bit ? describeFilteredMessages(finalEvidence) : '';
     default:
       return formatEvidence(finalEvidence ?? effect);
   }
+}
+
+/** The counts are missing if the trial ended before the fault did. */
+function describeFilteredMessages(evidence: Json): string {
+  const held = numberFieldOf(evidence, 'held');
+  const lost = numberFieldOf(evidence, 'lost');
+  const parts = [held && `${pluralize(held, 'message')} held back`, lost && `${pluralize(lost, 'message')} dropped`];
+  return parts.filter(Boolean).join(', ') || 'at least 1 message stopped';
 }
 
 /** Process ids and clock readings are evidence, but only clutter a table. The raw record keeps them. */

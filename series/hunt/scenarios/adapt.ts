@@ -27,6 +27,7 @@ export function adaptToUserNode(scenario: Scenario, usualSize: number): Scenario
   return {
     ...scenario,
     timeShare: 1,
+    electionNs: ELECTION_MS * MS,
     // A single node or a pair is a design of its own, not a small cluster.
     memberCount: usualSize < 3 || chance(draw(0), 250_000) ? usualSize : scenario.memberCount,
     spares: 0,

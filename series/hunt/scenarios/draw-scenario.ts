@@ -9,6 +9,7 @@
  */
 
 import { MS, US } from '../../../history/time-units.ts';
+import { messageType } from '../../../nemesis/faults/message-type.ts';
 import { below, between, chance, type Draw, draws, pick } from '../../../seed/draw.ts';
 import {
   type ClockOptions,
@@ -19,6 +20,7 @@ import {
   type NetworkOptions,
   type ProcessOptions,
 } from '../../../world/simulator/options.ts';
+import { drawMessageTypes } from './message-types.ts';
 import {
   COMMON_REORDER_PPM,
   drawHeartbeatTicks,
@@ -61,8 +63,12 @@ const USER_NODE_SUBSTITUTES = new Map([
   [drawRestarts, drawChased],
 ]);
 
-/** Draws the scenario of a seed. `faults`: names of the nemesis' faults to choose from. */
-export function drawScenario(seed: number, faults: readonly string[], isBuiltIn = true): Scenario {
+/** Draws the scenario of a seed. `allowed`: names of the nemesis' faults to choose from. */
+export function drawScenario(seed: number, allowed: readonly string[], isBuiltIn = true): Scenario {
+  // Faults on one type of message have seeds of their own: as large a share as they have among the allowed faults.
+  if (allowed.includes(messageType.name) && below(draws(seed, 'swarm.has message types')(), allowed.length) === 0)
+    return drawMessageTypes(seed, allowed);
+  const faults = allowed.filter((name) => name !== messageType.name);
   // The other kinds need the chase fault, which attacks each new leader in turn.
   if (!faults.includes('chase')) return drawBroad(seed, faults);
   const generator = pick(draws(seed, 'swarm.kind')(), GENERATOR_SLOTS);

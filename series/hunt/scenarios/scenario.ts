@@ -7,8 +7,17 @@ import type { ClockOptions, DiskOptions, NetworkOptions, ProcessOptions } from '
 
 export interface Scenario {
   readonly seed: number;
-  /** 'broad' is drawn from the full range of scenarios; targeted.ts and stale-messages.ts describe the others. */
-  readonly kind: 'broad' | 'chased' | 'gentle' | 'lagging' | 'installs' | 'changes' | 'retries' | 'restarts';
+  /** 'broad' is drawn from the full range of scenarios; the other kinds are described with their generators. */
+  readonly kind:
+    | 'broad'
+    | 'chased'
+    | 'gentle'
+    | 'lagging'
+    | 'installs'
+    | 'changes'
+    | 'retries'
+    | 'restarts'
+    | 'message-types';
   /** The trial's virtual duration, as a fraction of the usual one. */
   readonly timeShare: number;
   /**
@@ -30,6 +39,8 @@ export interface Scenario {
   readonly faults: readonly string[];
   /** Speed-up factor for starting and healing faults. */
   readonly pace: number;
+  /** For a user's node, which ignores `replica`: the election timeout that it is assumed to have. */
+  readonly electionNs?: number;
   /** The Raft settings of each node. */
   readonly replica: {
     readonly tickNs: number;

@@ -14,6 +14,7 @@ import { FAULTS } from '../../../nemesis/registry.ts';
 import { drawSchedule, type ScheduledFault } from '../../../nemesis/scheduling/schedule.ts';
 import { below, draws } from '../../../seed/draw.ts';
 import { nodeNames } from '../../../trial/spec/spec.ts';
+import { drawMessageTypeRounds } from './message-types.ts';
 import type { Scenario } from './scenario.ts';
 
 /**
@@ -24,15 +25,14 @@ const CHASE_ENDS_AT = 0.75;
 const OTHERS_END_AT = 0.85;
 
 /** The scenario's `pace` sets how often faults occur. */
-export function drawScenarioSchedule(
-  { seed, faults, memberCount, spares, pace, kind }: Scenario,
-  timeMs: number,
-): ScheduledFault[] {
+export function drawScenarioSchedule(scenario: Scenario, timeMs: number): ScheduledFault[] {
+  const { seed, faults, memberCount, spares, pace, kind } = scenario;
   const nodes = nodeNames(memberCount + spares);
   const windowNs = timeMs * 1_000_000;
   const hasLongChase = kind !== 'broad' && faults.includes('chase');
   const timedFaults = faults.filter((name) => !hasLongChase || name !== 'chase');
   const kinds = timedFaults.flatMap((name) => (name === hostedPower.name ? hostedPower : (FAULTS.get(name) ?? [])));
+  if (kind === 'message-types') return drawMessageTypeRounds(scenario, kinds, nodes, windowNs);
   const schedule = drawSchedule(
     seed,
     kinds,

@@ -52,10 +52,11 @@ export function describeShrunkScenario(
 }
 
 function describeFaultStep(
-  { kind, durationNs, asked: parameters, until }: ScheduledFault,
+  { kind, durationNs, asked: parameters, until, lingerNs }: ScheduledFault,
   record: FaultRecord | undefined,
 ): string {
-  const length = until === undefined ? `for ${formatTime(durationNs)}` : 'until another node leads';
+  const linger = lingerNs ? `${formatTime(lingerNs)} after ` : '';
+  const length = until === undefined ? `for ${formatTime(durationNs)}` : `until ${linger}another node leads`;
   const summary = fieldOf(record?.asked ?? null, 'summary');
   if (record === undefined || typeof summary !== 'string') return `apply the fault "${kind}" ${length}`;
   const nodes = joinWithAnd(record.targets);
@@ -72,6 +73,8 @@ function describeFaultStep(
       return `cut the power of ${nodes} ${length}`;
     case 'pause':
       return `pause ${nodes} ${length}`;
+    case 'message-type':
+      return `cause the ${summary} ${length}`;
     case 'slow':
       return `delay messages ${length} (${summary})`;
     default:

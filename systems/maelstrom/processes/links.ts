@@ -5,6 +5,7 @@
  */
 
 import { MS } from '../../../history/time-units.ts';
+import { MessageFilters } from '../../../world/message-filters.ts';
 import { encodeFrame, HEADER_BYTES } from '../../../world/processes/network/messages/frames.ts';
 import { MessageJournal } from '../../../world/processes/network/messages/journal.ts';
 import { MessageLink } from '../../../world/processes/network/messages/link.ts';
@@ -27,6 +28,7 @@ export class ProcessLinks implements MaelstromTransport {
   readonly #deliver: Deliver;
   readonly #journal: MessageJournal;
   readonly #links = new Map<string, MessageLink>();
+  readonly #filters = new MessageFilters();
   /** For each link that holds messages, when its next delivery is scheduled. */
   readonly #wakeAt = new Map<MessageLink, number>();
   #delayedBytes = 0;
@@ -57,6 +59,11 @@ export class ProcessLinks implements MaelstromTransport {
   readonly counts: NonNullable<Links['counts']> = (done) => {
     const counts = allLinks(this.#testbed.nodes).map(({ from, to }) => this.#ensureLink(from, to).counts());
     setImmediate(done, counts);
+  };
+
+  readonly addFilter: NonNullable<Links['addFilter']> = (filter, onFirstMatch) => {
+    const remove = this.#filters.add(filter, onFirstMatch);
+    return (done) => setImmediate(done, remove(this.#testbed.clock.now()));
   };
 
   close(): void {
@@ -108,8 +115,11 @@ export class ProcessLinks implements MaelstromTransport {
 
   #ensureLink(from: string, to: string): MessageLink {
     const deliver = (frame: Buffer): boolean => this.#deliver(from, to, frame.toString('utf8', HEADER_BYTES));
+    const { nodes, seed } = this.#testbed;
+    // Services are beyond the reach of faults.
+    const filters = from !== to && nodes.includes(from) && nodes.includes(to) ? this.#filters : undefined;
     const link =
-      this.#links.get(`${from}>${to}`) ?? new MessageLink(from, to, this.#testbed.seed, deliver, this.#journal.add);
+      this.#links.get(`${from}>${to}`) ?? new MessageLink(from, to, seed, deliver, this.#journal.add, filters);
     this.#links.set(`${from}>${to}`, link);
     return link;
   }

@@ -4,6 +4,7 @@
  */
 
 import type { Reason } from '../../../history/reasons/reason.ts';
+import type { FilterCounts, FirstMatch, MessageFilter } from '../../message-filters.ts';
 import type { LinkCounts, NodeId, RuledLink } from '../../world.ts';
 import type { ClockOrigin } from '../trial-clock.ts';
 
@@ -56,6 +57,8 @@ export interface NetworkBackend {
   setRules(rules: readonly RuledLink[]): void | Promise<void>;
   counts(): readonly LinkCounts[] | Promise<readonly LinkCounts[]>;
   setPort?(node: NodeId, port: number | null): void;
+  addFilter?(filterId: number, filter: MessageFilter, onFirstMatch: (match: FirstMatch) => void): void;
+  removeFilter?(filterId: number): FilterCounts | undefined;
   /** Frees all ports and connections. */
   close?(): Promise<void>;
 }
@@ -70,10 +73,18 @@ export type ToNetwork =
   /** Where a node receives its messages; null while it is down. */
   | { readonly type: 'node-port'; readonly node: NodeId; readonly port: number | null }
   | { readonly type: 'links'; readonly id: number; readonly rules: readonly RuledLink[] }
+  | { readonly type: 'add-filter'; readonly filterId: number; readonly filter: MessageFilter }
+  | { readonly type: 'remove-filter'; readonly id: number; readonly filterId: number }
   | { readonly type: 'counts'; readonly id: number };
 
 export type FromNetwork =
   | { readonly type: 'listening'; readonly addresses: Addresses }
-  | { readonly type: 'ack'; readonly id: number; readonly counts?: readonly LinkCounts[] }
+  | {
+      readonly type: 'ack';
+      readonly id: number;
+      readonly counts?: readonly LinkCounts[];
+      readonly filtered?: FilterCounts | undefined;
+    }
+  | { readonly type: 'first-match'; readonly filterId: number; readonly match: FirstMatch }
   /** Reports that two nodes are connected although their link is cut. Sent only once. */
   | { readonly type: 'bypass'; readonly reason: Reason };

@@ -57,6 +57,14 @@ process.on('message', async (message: ToNetwork) => {
       await network.setRules(message.rules);
       sendToTrial({ type: 'ack', id: message.id });
       break;
+    case 'add-filter': {
+      const { filterId, filter } = message;
+      network.addFilter?.(filterId, filter, (match) => sendToTrial({ type: 'first-match', filterId, match }));
+      break;
+    }
+    case 'remove-filter':
+      sendToTrial({ type: 'ack', id: message.id, filtered: network.removeFilter?.(message.filterId) });
+      break;
     case 'counts':
       sendToTrial({ type: 'ack', id: message.id, counts: await network.counts() });
       break;

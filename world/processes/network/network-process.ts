@@ -6,6 +6,7 @@
 import { because, ReasonError } from '../../../history/reasons/reason.ts';
 import { compiledPath } from '../../../runtime/compiled.ts';
 import type { LogLevel } from '../../host.ts';
+import type { FilterCounts, FirstMatch, MessageFilter, RemoveFilter } from '../../message-filters.ts';
 import type { LinkCounts, RuledLink, WorldObserver } from '../../world.ts';
 import { describeExit, findExitCauseLine } from '../supervisor/exit-output.ts';
 import { buildOrdealCommand, NodeProcess, type ProcessEnd } from '../supervisor/node-process.ts';
@@ -70,7 +71,8 @@ export class NetworkProcess {
   /** Resolves once the process listens, or rejects with an Error that says why it does not. */
   readonly listening: Promise<Addresses>;
   #pooled!: PooledProcess;
-  readonly #waiting = new Map<number, () => void>();
+  readonly #waiting = new Map<number, (filtered?: FilterCounts) => void>();
+  readonly #matchListeners = new Map<number, (match: FirstMatch) => void>();
   readonly #hasProxies: boolean;
   /** 'passed on' means that the process has gone back to the pool, and may serve another trial. */
   #state: 'starting' | 'listening' | 'ending' | 'passed on' = 'starting';
@@ -89,7 +91,8 @@ export class NetworkProcess {
       this.#pooled = acquireProcess(config, {
         onMessage: (message) => {
           if (message.type === 'bypass') observer.failure(message.reason, null);
-          else if (message.type === 'ack') this.#onReply(message.id, message.counts);
+          else if (message.type === 'ack') this.#onReply(message.id, message.counts, message.filtered);
+          else if (message.type === 'first-match') this.#matchListeners.get(message.filterId)?.(message.match);
           else {
             clearTimeout(timer);
             this.#state = 'listening';
@@ -120,6 +123,19 @@ export class NetworkProcess {
     this.send({ type: 'links', id: this.#registerRequest(done), rules });
   }
 
+  addFilter(filter: MessageFilter, onFirstMatch: (match: FirstMatch) => void): RemoveFilter {
+    const filterId = ++this.#lastRequestId;
+    this.#matchListeners.set(filterId, onFirstMatch);
+    this.send({ type: 'add-filter', filterId, filter });
+    return (done) => {
+      const id = this.#registerRequest((filtered = { lost: 0, held: 0 }) => {
+        this.#matchListeners.delete(filterId);
+        done(filtered);
+      });
+      this.send({ type: 'remove-filter', id, filterId });
+    };
+  }
+
   /** Reports the last known counts if the network process has exited. */
   counts(done: (counts: readonly LinkCounts[]) => void): void {
     this.send({ type: 'counts', id: this.#registerRequest(() => done(this.#counts)) });
@@ -138,7 +154,7 @@ export class NetworkProcess {
     this.#state = 'ending';
     const timer = setTimeout(() => child.kill(), CLOSING_TIMEOUT_MS);
     await new Promise<void>((resolve) => {
-      const id = this.#registerRequest(resolve);
+      const id = this.#registerRequest(() => resolve());
       if (isReusable) this.send({ type: 'close', id });
       else child.kill();
     });
@@ -151,16 +167,16 @@ export class NetworkProcess {
   }
 
   /** Returns a new request id. Calls `done` when that request is answered, or when the process is gone. */
-  #registerRequest(done: () => void): number {
+  #registerRequest(done: (filtered?: FilterCounts) => void): number {
     const id = ++this.#lastRequestId;
     if (this.#state === 'passed on' || this.#pooled.child.ended) setImmediate(done);
     else this.#waiting.set(id, done);
     return id;
   }
 
-  #onReply(id: number, counts = this.#counts): void {
+  #onReply(id: number, counts = this.#counts, filtered?: FilterCounts): void {
     this.#counts = counts;
-    this.#waiting.get(id)?.();
+    this.#waiting.get(id)?.(filtered);
     this.#waiting.delete(id);
   }
 }

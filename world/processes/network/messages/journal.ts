@@ -83,7 +83,7 @@ export function takeJournal(directory: string, choose: (lines: JournalLine[]) =>
 }
 
 /** Parses a hosted node's frame or a Maelstrom envelope with a `body`. Either may have been truncated. */
-function parseLoggedFrame(text: string): PeerFrame {
+export function parseLoggedFrame(text: string): PeerFrame {
   const type = /"type":\s*"([^"]*)"/.exec(text)?.[1] ?? 'message';
   try {
     const frame = parseExactly(text) as unknown as PeerFrame & { readonly body?: { readonly [name: string]: Json } };

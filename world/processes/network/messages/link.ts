@@ -8,8 +8,10 @@
 
 import { countLeading } from '../../../../history/lists.ts';
 import { chance, type Draw, draws } from '../../../../seed/draw.ts';
+import { MessageFilters } from '../../../message-filters.ts';
 import { CLEAR_LINK, isSameLinkRule, type LinkCounts, type LinkRule, type NodeId } from '../../../world.ts';
-import { forEachFrame } from './frames.ts';
+import { forEachFrame, HEADER_BYTES } from './frames.ts';
+import { parseLoggedFrame } from './journal.ts';
 
 /** Maximum number of messages queued on a link; further ones are dropped and counted. */
 export const QUEUE_FRAMES_MAX = 20_000;
@@ -56,6 +58,7 @@ export class MessageLink {
   readonly #draw: Draw;
   readonly #deliver: Deliver;
   readonly #observe: ((outcome: MessageOutcome) => void) | undefined;
+  readonly #filters: MessageFilters;
   #rule: LinkRule = CLEAR_LINK;
   #isPassThrough = true;
   /** In the order in which they are due; those that are due together, in the order of sending. */
@@ -68,7 +71,15 @@ export class MessageLink {
   #highestArrived = -1;
   readonly #counts = { sent: 0, delivered: 0, dropped: 0, delayed: 0, duplicated: 0, reordered: 0 };
 
-  constructor(from: NodeId, to: NodeId, seed: number, deliver: Deliver, observe?: (outcome: MessageOutcome) => void) {
+  constructor(
+    from: NodeId,
+    to: NodeId,
+    seed: number,
+    deliver: Deliver,
+    observe?: (outcome: MessageOutcome) => void,
+    filters = new MessageFilters(),
+  ) {
+    this.#filters = filters;
     this.#observe = observe;
     this.from = from;
     this.to = to;
@@ -101,7 +112,7 @@ export class MessageLink {
     this.#counts.sent += count;
     if (this.#rule.drop || this.#rule.cut) {
       forEachMessage((sent) => this.#drop(sent, now, 'cut'));
-    } else if (this.#isPassThrough && this.#queue.length === 0) {
+    } else if (this.#isPassThrough && this.#queue.length === 0 && this.#filters.isEmpty) {
       this.#highestArrived = this.#counts.sent - 1;
       const isDelivered = this.#deliver(batch, count);
       forEachMessage((sent) => this.#arrive(sent, now, isDelivered));
@@ -137,8 +148,21 @@ export class MessageLink {
       this.#queuedBytes -= held.frame.length;
       if (held.number < this.#highestArrived) this.#counts.reordered++;
       else this.#highestArrived = held.number;
-      this.#arrive(held, now, this.#deliver(held.frame, 1));
+      this.#deliverUnlessFiltered(held, now);
     }
+  }
+
+  #deliverUnlessFiltered(sent: SentMessage, now: number): void {
+    const isIntercepted =
+      !this.#filters.isEmpty &&
+      this.#filters.intercept(parseLoggedFrame(sent.frame.toString('utf8', HEADER_BYTES)).type, now, {
+        lose: () => this.#report(sent, now, 'dropped'),
+        release: (at) => {
+          if (this.#rule.drop || this.#rule.cut) this.#drop(sent, at, 'cut');
+          else this.#deliverUnlessFiltered(sent, at);
+        },
+      });
+    if (!isIntercepted) this.#arrive(sent, now, this.#deliver(sent.frame, 1));
   }
 
   #arrive(sent: SentMessage, at: number, isDelivered: boolean): void {

@@ -1,11 +1,13 @@
 /**
  * Links that carry messages. Every message between two nodes passes through the relay. A node connects once for each
- * peer; for each such link there is one onward connection to the receiver. The relay never parses payloads.
+ * peer; for each such link there is one onward connection to the receiver. The relay parses payloads only while a
+ * message filter is active.
  */
 
 import { once } from 'node:events';
 import net from 'node:net';
 import { MS } from '../../../../history/time-units.ts';
+import { type FilterCounts, type FirstMatch, type MessageFilter, MessageFilters } from '../../../message-filters.ts';
 import { allLinks, type LinkCounts, type NodeId, type RuledLink } from '../../../world.ts';
 import { createTrialClock } from '../../trial-clock.ts';
 import type { Addresses, NetworkBackend, NetworkConfig } from '../control.ts';
@@ -27,9 +29,15 @@ class RelayRoute {
   #target: net.Socket | null = null;
   #port: number | null = null;
 
-  constructor(from: NodeId, to: NodeId, { seed, token }: NetworkConfig, journal: MessageJournal) {
+  constructor(
+    from: NodeId,
+    to: NodeId,
+    { seed, token }: NetworkConfig,
+    journal: MessageJournal,
+    filters: MessageFilters,
+  ) {
     this.#hello = encodeFrame(JSON.stringify({ hello: 'peer', token, from, to } satisfies Hello));
-    this.link = new MessageLink(from, to, seed, (frames) => this.#deliver(frames), journal.add);
+    this.link = new MessageLink(from, to, seed, (frames) => this.#deliver(frames), journal.add, filters);
   }
 
   /** Where the receiver listens, or null while it is down. */
@@ -88,6 +96,8 @@ export class Relay implements NetworkBackend {
   readonly #token: string;
   readonly #now: () => number;
   readonly #routes = new Map<string, RelayRoute>();
+  readonly #filters = new MessageFilters();
+  readonly #filterRemovers = new Map<number, (now: number) => FilterCounts>();
   /** Fires when the next queued message is due. */
   #timer: NodeJS.Timeout | undefined;
   #timerAt = Number.POSITIVE_INFINITY;
@@ -97,7 +107,7 @@ export class Relay implements NetworkBackend {
     this.#token = config.token;
     this.#now = createTrialClock(config.origin).now;
     for (const { from, to } of allLinks(config.nodes))
-      this.#routes.set(`${from}>${to}`, new RelayRoute(from, to, config, this.#journal));
+      this.#routes.set(`${from}>${to}`, new RelayRoute(from, to, config, this.#journal, this.#filters));
   }
 
   async listen(): Promise<Addresses> {
@@ -119,6 +129,16 @@ export class Relay implements NetworkBackend {
       if (rule.cut) route?.close();
       else route?.connect();
     }
+  }
+
+  addFilter(filterId: number, filter: MessageFilter, onFirstMatch: (match: FirstMatch) => void): void {
+    this.#filterRemovers.set(filterId, this.#filters.add(filter, onFirstMatch));
+  }
+
+  removeFilter(filterId: number): FilterCounts | undefined {
+    const counts = this.#filterRemovers.get(filterId)?.(this.#now());
+    this.#filterRemovers.delete(filterId);
+    return counts;
   }
 
   counts(): readonly LinkCounts[] {
