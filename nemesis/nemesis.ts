@@ -10,7 +10,7 @@
 import type { Json } from '../history/operation.ts';
 import type { FaultRecord } from '../history/trial-records.ts';
 import { allLinks, CLEAR_LINK, type NodeId, type NodeState } from '../world/world.ts';
-import type { ActiveFault, NemesisContext } from './fault.ts';
+import type { ActiveFault, Fault, NemesisContext } from './fault.ts';
 import { createClockRateReset } from './faults/clock.ts';
 import { addEffect, buildFaultRecord } from './records.ts';
 import { FAULTS } from './registry.ts';
@@ -19,6 +19,7 @@ import { currentLeaders, RerunTargeting } from './rerun/targeting.ts';
 import { type LastWriteTimes, waitForFailover } from './scheduling/failover.ts';
 import type { ScheduledFault } from './scheduling/schedule.ts';
 import { ServiceWait } from './scheduling/service-wait.ts';
+import { aimPairedFault } from './targets/paired.ts';
 import { currentLeader, mapConcurrently } from './targets/targets.ts';
 import { beginOnUsedLinks, canRetarget } from './targets/used-links.ts';
 import { wrapWithWitness } from './witnessed.ts';
@@ -41,7 +42,7 @@ export interface Nemesis {
   active(): readonly string[];
   /** How long the schedule has stood still, waiting for failovers. */
   heldNs(): number;
-  /** How far waits for service have moved the end of the trial. */
+  /** How far waits for service, and those of lingering faults for a failover, have moved the end of the trial. */
   postponedNs(): number;
   /** Whether a fault has yet to finish that a rerun must reproduce, or for which the trial waits. */
   hasRequiredFaultsLeft(): boolean;
@@ -82,8 +83,16 @@ export function startNemesis(
   const serviceWait = new ServiceWait(world.clock, lastWriteTimes);
   const postponed = { totalNs: 0, since: Infinity };
   const postponedNs = (): number => postponed.totalNs + Math.max(0, world.clock.now() - postponed.since);
+  const stopPostponing = (): void => {
+    postponed.totalNs = postponedNs();
+    postponed.since = Infinity;
+  };
   /** How many faults have healed, or found no target. */
   let finishedCount = 0;
+  /** The entry that holds the schedule until a failover. */
+  let holdingIndex: number | null = null;
+  /** The first node that each fault hit, by its index. */
+  const firstTargets = new Map<number, NodeId | undefined>();
 
   const rerunTargeting = new RerunTargeting(context);
   const requiredFaults = new Set(
@@ -119,10 +128,13 @@ export function startNemesis(
     const definition = faults.get(planned.kind);
     if (onStopped !== null || definition === undefined) return;
     if (planned.until !== undefined) {
-      failoverWait.since = firstTriedAt;
-      if (currentLeader(context) === null && world.nodes.some(mayLead)) {
-        // Without a leader there is nothing to fail over from.
-        if (world.clock.now() - firstTriedAt >= Math.min(TARGET_WAIT_NS, planned.durationNs / 2)) finishEntry(index);
+      const lingers = planned.lingerNs !== undefined;
+      holdingIndex = index;
+      (lingers ? postponed : failoverWait).since = firstTriedAt;
+      const isOverdue = world.clock.now() - firstTriedAt >= Math.min(TARGET_WAIT_NS, planned.durationNs / 2);
+      // Without a leader there is nothing to fail over from. A lingering fault still begins, as the next builds on it.
+      if (currentLeader(context) === null && world.nodes.some(mayLead) && !(isOverdue && lingers)) {
+        if (isOverdue) finishEntry(index);
         else cancels.push(world.clock.after(RETRY_NS, () => beginFault(planned, index, firstTriedAt)));
         return;
       }
@@ -152,6 +164,7 @@ export function startNemesis(
         observer.fault(record);
         fault.watch?.((soFar) => observer.faultActed?.(addEffect(record, fault, soFar)));
         activeFaults.set(index, { record, fault });
+        firstTargets.set(index, fault.targets[0]);
         if (onStopped !== null) healFault(index);
         else if (planned.until !== undefined) healAfterFailover(index, fault, planned.durationNs - triedNs);
         else
@@ -161,8 +174,11 @@ export function startNemesis(
       }
       stepDone();
     };
+    const { asked, pinned } = aimPairedFault(context, planned, firstTargets.get(index - 1));
+    const begin: Fault['begin'] = (cluster, params, done) =>
+      wrapWithWitness(definition, world.witness)(pinned ? { ...cluster, pinned } : cluster, params, done);
     if (canRetarget(context, definition, planned)) beginOnUsedLinks(context, definition, planned, onBegun);
-    else rerunTargeting.begin(wrapWithWitness(definition, world.witness), planned, startedAt - firstTriedAt, onBegun);
+    else rerunTargeting.begin(begin, { ...planned, asked }, startedAt - firstTriedAt, onBegun);
   };
 
   const beginAfterBurst = (planned: ScheduledFault, index: number): void => {
@@ -174,14 +190,20 @@ export function startNemesis(
   };
 
   const healAfterFailover = (index: number, { targets }: ActiveFault, limitNs: number): void => {
+    const { withoutStatusNs = BRIEF_FAILOVER_WAIT_NS, lingerNs } = schedule[index] as ScheduledFault;
+    const endWait = (): void => {
+      if (lingerNs === undefined) healFault(index);
+      else {
+        cancels.push(world.clock.after(lingerNs, () => healFault(index)));
+        releaseSchedule(index);
+      }
+    };
     const ended = (failedOver: boolean): void => {
       failoverWait.isBrief = !failedOver && !failoverWait.isBrief;
-      healFault(index);
+      endWait();
     };
-    const { withoutStatusNs = BRIEF_FAILOVER_WAIT_NS } = schedule[index] as ScheduledFault;
     // Nodes that report no leader cannot show a failover, so the fault lasts a fixed time.
-    if (!targets.some(mayLead))
-      cancels.push(world.clock.after(Math.min(withoutStatusNs, limitNs), () => healFault(index)));
+    if (!targets.some(mayLead)) cancels.push(world.clock.after(Math.min(withoutStatusNs, limitNs), endWait));
     else
       cancels.push(
         waitForFailover(
@@ -209,8 +231,7 @@ export function startNemesis(
   const beginAfterService = (planned: ScheduledFault, index: number, dueAt: number): void => {
     if (!planned.optional) postponed.since = dueAt;
     const onServing = (): void => {
-      postponed.totalNs = postponedNs();
-      postponed.since = Infinity;
+      stopPostponing();
       beginAfterBurst(planned, index);
       if (planned.until === undefined) scheduleFrom(index + 1, planned.at);
     };
@@ -218,13 +239,19 @@ export function startNemesis(
   };
 
   const finishEntry = (index: number): void => {
-    const planned = schedule[index] as ScheduledFault;
-    requiredFaults.delete(planned);
+    requiredFaults.delete(schedule[index] as ScheduledFault);
     finishedCount++;
-    if (planned.until === undefined || onStopped !== null) return;
+    releaseSchedule(index);
+  };
+
+  /** Lets the schedule go on, if this entry holds it. */
+  const releaseSchedule = (index: number): void => {
+    if (holdingIndex !== index || onStopped !== null) return;
+    holdingIndex = null;
+    stopPostponing();
     failoverWait.totalNs = heldNs();
     failoverWait.since = null;
-    scheduleFrom(index + 1, planned.at);
+    scheduleFrom(index + 1, (schedule[index] as ScheduledFault).at);
   };
 
   scheduleFrom(0, 0);

@@ -46,6 +46,16 @@ export const scheduledFaultSchema = z.object({
   /** With `until`: how long it lasts, in nanoseconds, if its nodes turn out to report no leader. Default: 3 s. */
   withoutStatusNs: z.number().int().nonnegative().optional(),
   /**
+   * With `until`: the fault lasts this many nanoseconds longer, while the schedule goes on. The end of the trial moves
+   * by the wait for the failover.
+   */
+  lingerNs: z.number().int().nonnegative().optional(),
+  /**
+   * Makes it the second of a pair with the fault before it, and says whom it hits: that fault's node, the leader among
+   * the other nodes, all of those, all nodes, or any. The target in `asked` must match, with `one` for `same`.
+   */
+  paired: z.enum(['same', 'leader', 'others', 'all', 'any']).optional(),
+  /**
    * Waits at most this long, in nanoseconds, until earlier faults have healed and the system acknowledges writes again.
    * Later faults and the end of the trial move by the wait.
    */

@@ -31,8 +31,11 @@ export function narrowToGroup(cluster: ClusterView, order: readonly NodeId[]): C
 
 export const TARGET_KINDS = ['one', 'minority', 'majority', 'all', 'leader'] as const;
 
-/** `order` is a permutation of all nodes: the first ones that qualify are taken. */
-export const targetSchema = z.object({ target: z.enum(TARGET_KINDS), order: z.array(z.string()) });
+/**
+ * `order` is a permutation of all nodes: the first ones that qualify are taken. 'others' is all but the first of them.
+ * It is never drawn, and serves the second fault of a pair (paired.ts).
+ */
+export const targetSchema = z.object({ target: z.enum([...TARGET_KINDS, 'others']), order: z.array(z.string()) });
 export type FaultTarget = z.infer<typeof targetSchema>;
 
 /** Draws a target. `from` may repeat a kind to make it likelier. */
@@ -92,6 +95,8 @@ export function resolveTargets(
       return eligible.slice(0, majority);
     case 'all':
       return eligible;
+    case 'others':
+      return eligible.filter((node) => node !== params.order[0]);
     case 'leader': {
       const leader = likelyLeader(cluster);
       return leader !== null && eligible.includes(leader) ? [leader] : eligible.slice(0, 1);

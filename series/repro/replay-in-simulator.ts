@@ -82,10 +82,11 @@ export function planReplay(
 ): ReplayPlan {
   const { beganAtNs } = moments;
   const recordsByIndex = new Map(faults.map((fault) => [fault.index, fault]));
-  // The recorded times already include the waits for service.
+  // The recorded times already include the waits for service, and those of a lingering fault.
   const schedule = spec.schedule
     .map(dropRecordedTargets)
-    .flatMap(({ awaitServiceNs, optional: _, ...planned }, index) => {
+    .flatMap(({ awaitServiceNs, optional: _, lingerNs, ...planned }, index) => {
+      if (lingerNs !== undefined) delete planned.until;
       const record = recordsByIndex.get(index);
       // A fault that never began keeps its planned time, unless that time depended on a wait.
       if (record === undefined) return awaitServiceNs === undefined ? planned : [];

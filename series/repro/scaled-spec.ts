@@ -26,6 +26,7 @@ export function stretchSchedule(spec: CompleteSpec, factor: number): CompleteSpe
       ...fault,
       at: scaleNs(fault.at),
       durationNs: scaleNs(fault.at + fault.durationNs) - scaleNs(fault.at),
+      ...(fault.lingerNs !== undefined && { lingerNs: scaleNs(fault.lingerNs) }),
       asked: JSON.parse(JSON.stringify(fault.asked), (name, value) =>
         WAIT_PARAMETERS.includes(name) ? scaleNs(value) : value,
       ),

@@ -8,13 +8,17 @@ import { trialTraits } from './traits.ts';
 const WAITING_PHASES = 3;
 
 /**
- * Some faults wait for the system to serve again. Returns the time that this adds to a trial if each wait takes
- * `eachMs`; by default, the most that it can add.
+ * Some faults wait for the system to serve again, or linger after a wait for a failover. Returns the time that this
+ * adds to a trial if each wait takes `eachMs`; by default, the most that it can add.
  */
 export function serviceWaitsMs({ schedule }: Pick<CompleteSpec, 'schedule'>, eachMs = Infinity): number {
   return schedule
     .filter(({ optional }) => !optional)
-    .reduce((sum, { awaitServiceNs = 0 }) => sum + Math.min(eachMs, Math.ceil(awaitServiceNs / MS)), 0);
+    .flatMap(({ awaitServiceNs = 0, lingerNs, durationNs }) => [
+      awaitServiceNs,
+      lingerNs === undefined ? 0 : durationNs,
+    ])
+    .reduce((sum, limitNs) => sum + Math.min(eachMs, Math.ceil(limitNs / MS)), 0);
 }
 
 /** How long a trial's phases may take together on a slow but working system. */

@@ -33,7 +33,7 @@ export function rankSuspectFaults(
     .flatMap(({ index, startedAt, endedAt }) => {
       const planned = schedule[index];
       if (planned === undefined || startedAt > Math.max(...anomalyTimes)) return [];
-      const { until, withoutStatusNs: _, ...fault } = planned;
+      const { until, withoutStatusNs: _, lingerNs: __, ...fault } = planned;
       const end = endedAt ?? startedAt + fault.durationNs;
       const durationNs =
         until === undefined ? fault.durationNs : Math.ceil((end - startedAt) / DURATION_STEP_NS) * DURATION_STEP_NS;

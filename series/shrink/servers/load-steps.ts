@@ -55,7 +55,11 @@ function proposeFewerFaults({ spec, faults, proof }: FailingRun): CompleteSpec[]
     Math.min(...[proof.fromNs, proof.toNs].map((ns) => Math.max(0, frozen.fault.at - ns, ns - endOf(frozen))));
   const suspects = faults
     .toSorted((a, b) => distanceOf(a) - distanceOf(b))
-    .map(({ fault, index }) => ({ ...dropRecordedTargets(fault), rushNs: spec.schedule[index]?.rushNs }));
+    .map(({ fault, index }) => ({
+      ...dropRecordedTargets(fault),
+      rushNs: spec.schedule[index]?.rushNs,
+      paired: spec.schedule[index]?.paired,
+    }));
   const likeliest = [1, 2, Math.ceil(suspects.length / 2)].map((count) => suspects.slice(0, count));
   const withoutOne = suspects.map((_, at) => suspects.toSpliced(at, 1)).reverse();
   return [...likeliest, ...withoutOne]
