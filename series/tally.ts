@@ -85,6 +85,8 @@ export class Tally {
   readonly marks = new Map<string, { readonly times: number; readonly seeds: number }>();
   /** In how many passes each workload and fault took effect. */
   readonly tested = new Map<string, number>();
+  /** In how many passes and violations each pair of faults took effect. */
+  readonly pairs = new Map<string, number>();
   /** The faults that had no effect in some trial. */
   readonly ineffectiveFaults = new Set<string>();
   /** In a hunt on processes: the outcomes of each standard scenario's trials. */
@@ -161,6 +163,8 @@ export class Tally {
       this.#effective.add(name);
       if (outcome === 'pass') increment(this.tested, name);
     }
+    if (outcome === 'pass' || outcome === 'violation')
+      for (const name of trial.pairs ?? []) increment(this.pairs, name);
     for (const { code, data } of reasons) {
       const name = String(data.name);
       if (INEFFECTIVE_FAULT_REASONS.includes(code) && !trial.originallyIneffective?.includes(name))

@@ -1,4 +1,4 @@
-/** Says what a hunt did not test: in one line of gaps, and with the reasons among the details. */
+/** Says what a hunt covered: one line of gaps, and among the details their reasons and the pairs of faults. */
 
 import { pluralize } from '../../reports/wording.ts';
 import type { Hunt } from '../../series/hunt/hunt.ts';
@@ -39,6 +39,10 @@ export function explainHuntGaps(hunt: Hunt, tally: Tally): Row[] {
     ...labelRows('why', describeLeftOut(findOmissions(hunt, tally).leftOut)),
     ['states', listNames('not reached', listUnreachedStates(hunt, tally))],
   ];
+}
+
+export function listPairRows({ pairs }: Tally): Row[] {
+  return labelRows('pairs', [...pairs].map(([name, seeds]) => `${name}: ${pluralize(seeds, 'seed')}`).sort());
 }
 
 /** The most frequent cause comes first. */

@@ -30,7 +30,7 @@ import { buildStoreArgs, type OutputFlags } from '../flags/parsers.ts';
 import { describeReduction, describeSizeBriefly, linkToTrial } from '../output/failures.ts';
 import { formatResult, type Result, type Row } from '../output/result.ts';
 import { validityOf } from '../run/output.ts';
-import { explainHuntGaps, listHuntGaps, listVacuousCauses } from './coverage.ts';
+import { explainHuntGaps, listHuntGaps, listPairRows, listVacuousCauses } from './coverage.ts';
 
 export interface HuntFlags extends ProjectFlags, OutputFlags {
   readonly queue?: string;
@@ -164,6 +164,7 @@ function listSeedDetails({ tally, main, onProcesses, finds, brokenOrUnknown }: H
       `${violation} violation, ${broken} broken, ${unknown} unknown, ${vacuous} vacuous, ${pass} pass${besides}`,
     ],
     ['worlds', onProcesses && `${tally.trials - tally.onProcesses} simulated, ${tally.onProcesses} on processes`],
+    ...listPairRows(tally),
     ...tally.stopped.map((seed): Row => ['stopped', formatSeedCommand({ seed }, onProcesses ?? main, flags)]),
   ];
 }
@@ -321,6 +322,7 @@ export function buildHuntJson(result: HuntResult, flags: HuntFlags): object {
     vacuous: Object.fromEntries([...tally.vacuous.values()].map(({ text, trials }) => [text, trials])),
     ...findOmissions(main, tally),
     classics: computeStandardCoverage(main, tally),
+    pairs: Object.fromEntries(tally.pairs),
     silentNodes: tally.gaps.shared.silentNodes ?? [],
     peersConnected: tally.peersConnected ?? null,
     interrupted: tally.interrupted,

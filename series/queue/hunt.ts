@@ -86,6 +86,7 @@ const summarySchema = z.object({
   answersDigest: nameSchema.optional(),
   marks: z.record(nameSchema, countSchema),
   tested: z.array(nameSchema),
+  pairs: z.array(nameSchema).optional(),
   gaps: z.object({ uncovered: z.array(z.string()), allowed: z.array(z.string()) }).optional(),
   methods: z.object({ offered: z.array(nameSchema), succeeded: z.array(nameSchema) }).optional(),
   worlds: worldsSchema.optional(),

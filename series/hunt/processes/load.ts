@@ -36,6 +36,9 @@ export const SPARSE_LOAD: ClientLoad = { keys: 200, clients: 18, readPercent: 20
 /** Many readers of one key observe each write while it replicates. */
 export const HOT_KEY_LOAD: ClientLoad = { keys: 1, clients: 24, readPercent: 93, operationsPerKey: 500 };
 
+/** One client stays on each node. With this many, most are free to follow the leader. */
+export const CLIENTS_PER_NODE = 3;
+
 /** A store that does its work after answering cannot slow its clients down, and its backlog would look like a loss. */
 const BACKLOG_RATE_MAX = 1500;
 
@@ -59,6 +62,8 @@ export function drawLoad(seed: number, choices: LoadChoices, spec: CompleteSpec)
   const load = {
     keys,
     bursts: true,
+    followLeader: true,
+    writeOnceKeys: true,
     readers: choices.hasReaders ?? false,
     operationsPerKey: workload.operationsPerKey ?? pick(draw(2), isRegister ? [30, 150, 500] : [30, 100]),
     ratePerSecond: rate === Infinity ? 0 : rate,
@@ -66,5 +71,6 @@ export function drawLoad(seed: number, choices: LoadChoices, spec: CompleteSpec)
     ...(isAdjustable && isRegister && pick(draw(5), choices.registerLoads)),
     ...(isAdjustable && workload.needs?.includes('txn') && choices.transactionLoad),
   };
-  return { ...load, clients: Math.max(nodes, load.clients ?? Math.min(pick(draw(1), choices.clients), clientsMax)) };
+  const clients = Math.max(CLIENTS_PER_NODE * nodes, pick(draw(1), choices.clients));
+  return { ...load, clients: Math.max(nodes, load.clients ?? Math.min(clients, clientsMax)) };
 }

@@ -104,9 +104,12 @@ function chooseDefaultFaults(spec: CompleteSpec, leftOut: Record<string, string>
   // If the system declares which faults it survives, use those. Timing faults are added unless it declares none.
   const declared = system.faults?.(spec.workload);
   if (declared === undefined) return possible;
-  const selected = possible.filter(
-    (name) => declared.includes(name) || (declared.length > 0 && TIMING_FAULTS.includes(name)),
-  );
+  const implied = [
+    ...(declared.length > 0 ? TIMING_FAULTS : []),
+    // Whatever survives partitions must survive lost and late messages.
+    ...(declared.includes('partition') ? ['message-type'] : []),
+  ];
+  const selected = possible.filter((name) => declared.includes(name) || implied.includes(name));
   for (const name of possible.filter((fault) => !selected.includes(fault))) leftOut[name] = OPT_IN_FAULT_REASON;
   return selected;
 }

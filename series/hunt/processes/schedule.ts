@@ -29,8 +29,6 @@ export interface FaultTiming {
   readonly atLeaderPpm: number;
   /** If set, a fault-free gap follows every fault, so that none overlap. */
   readonly alwaysLeavesGap?: boolean;
-  /** If set, a fault on the leader lasts until the failover, at most this long. */
-  readonly holdMs?: number;
 }
 
 /**
@@ -64,13 +62,6 @@ export function drawFaultSequence(
     ) as ScheduledFault['asked'];
     const planned = { kind: fault.name, at: atMs * MS, durationNs: lengthMs * MS, asked: parameters };
     const gapMs = between(draw(index, 4), ...timing.gapMs);
-    if (targetsLeader && timing.holdMs !== undefined) {
-      // `withoutStatusNs` is the fault's length if the nodes turn out to report no leader.
-      schedule.push({ ...planned, durationNs: timing.holdMs * MS, until: 'failover', withoutStatusNs: lengthMs * MS });
-      // The schedule's clock stands still until the failover, so this fault's length is not added.
-      atMs += gapMs;
-      continue;
-    }
     schedule.push({ ...planned, ...(isNetworkFault(fault) && { movable: true }) });
     earliestStartMs.set(fault, atMs + lengthMs + 1);
     const overlappingMs = between(draw(index, 5), 1, lengthMs);

@@ -13,11 +13,11 @@ export interface FailoverInfo {
   /** How long the system takes to fail over, as stated or guessed. */
   readonly failoverMs: number;
   readonly isStated: boolean;
-  /** Whether a fault on the leader should last until the system reports a new one. */
-  readonly waitsForLeader: boolean;
 }
 
 export interface ScenarioTemplate extends LoadChoices {
+  /** The trial gets pairs of faults (../pairs/). The fields about faults and delays apply only if no pair fits. */
+  readonly hasPairs?: boolean;
   /** Which faults to draw. `none`: only network delays. `removing`: those that can take the leader away. */
   readonly faults: 'none' | 'any' | 'removing';
   /** A fault that is chosen first, with the probability `preferredFaultPpm`. */
@@ -113,62 +113,43 @@ export const mixedFaults: ScenarioTemplate = {
   }),
 };
 
-/** The leader is taken away again and again. Only a partition leaves it serving its clients. */
-const failover: ScenarioTemplate = {
-  ...briefFaults,
-  preferredFault: 'partition',
-  extraFaultPpm: 0,
-  faultTiming: ({ failoverMs, waitsForLeader }) => ({
-    trialMs: BASE_TRIAL_MS + 3 * failoverMs,
-    lengthMs: [Math.ceil(0.8 * failoverMs), 3 * failoverMs],
-    gapMs: [300, 1000],
-    atLeaderPpm: 800_000,
-    ...(waitsForLeader && { holdMs: BASE_TRIAL_MS + 3 * failoverMs - 1500 }),
-  }),
-  hasReaders: true,
-  registerLoads: [{}, {}, READ_MOSTLY_LOAD, SPARSE_LOAD],
-};
-
 /** The old leader comes back just as a new one takes over, while its clients are still waiting. */
 const returningLeader: ScenarioTemplate = {
-  ...failover,
+  ...briefFaults,
+  // Only a partition leaves the old leader serving its clients.
+  preferredFault: 'partition',
   preferredFaultPpm: 600_000,
   faultKindCounts: [1],
-  faultTiming: (timing) => ({
-    ...failover.faultTiming(timing),
-    lengthMs: [Math.ceil(0.7 * timing.failoverMs), Math.ceil(1.3 * timing.failoverMs)],
+  extraFaultPpm: 0,
+  faultTiming: ({ failoverMs }) => ({
+    trialMs: BASE_TRIAL_MS + 3 * failoverMs,
+    lengthMs: [Math.ceil(0.7 * failoverMs), Math.ceil(1.3 * failoverMs)],
     gapMs: [400, 600],
     atLeaderPpm: 1_000_000,
     alwaysLeavesGap: true,
   }),
   delayedPpm: 0,
   timeoutsMs: [3000],
+  hasReaders: true,
   rates: [300, 500],
   registerLoads: [SPARSE_LOAD],
 };
 
-/**
- * Each new leader is taken away as soon as it has served. This tests the state that a leader inherits from two terms
- * back.
- */
-const successiveFailovers: ScenarioTemplate = {
+const faultPairs: ScenarioTemplate = {
   ...returningLeader,
-  preferredFaultPpm: 850_000,
-  faultTiming: ({ failoverMs }) => ({
-    trialMs: Math.max(BASE_TRIAL_MS, Math.min(12 * failoverMs, 8000 + 5 * failoverMs)),
-    lengthMs: [Math.ceil(1.4 * failoverMs), Math.ceil(1.8 * failoverMs)],
-    gapMs: [400, 700],
-    atLeaderPpm: 1_000_000,
-    alwaysLeavesGap: true,
-  }),
-  timeoutsMs: [400],
+  hasPairs: true,
+  timeoutsMs: [400, 400, 1000],
+  clients: [12, 18],
   rates: [200],
-  registerLoads: [READ_MOSTLY_LOAD],
+  registerLoads: [{}, READ_MOSTLY_LOAD, READ_MOSTLY_LOAD, SPARSE_LOAD],
 };
 
 /** Faults that outlast long timeouts and leases. */
 const longOutage: ScenarioTemplate = {
-  ...failover,
+  ...briefFaults,
+  preferredFault: 'partition',
+  extraFaultPpm: 0,
+  hasReaders: true,
   faultTiming({ failoverMs, isStated }) {
     const longestMs = Math.max(3 * failoverMs, isStated ? 8000 : 16_000);
     const lengthMs = [Math.ceil(longestMs / 3), longestMs] as const;
@@ -179,4 +160,4 @@ const longOutage: ScenarioTemplate = {
 };
 
 // biome-ignore format: one turn of the cycle
-export const TEMPLATE_ROTATION: readonly ScenarioTemplate[] = [longOutage, failover, hotKeyRace, briefFaults, mixedFaults, straggler, powerCuts, successiveFailovers, returningLeader, mixedFaults, straggler, briefFaults, successiveFailovers];
+export const TEMPLATE_ROTATION: readonly ScenarioTemplate[] = [longOutage, faultPairs, hotKeyRace, briefFaults, mixedFaults, straggler, powerCuts, faultPairs, returningLeader, faultPairs, straggler, briefFaults, faultPairs];

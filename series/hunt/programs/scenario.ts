@@ -4,7 +4,8 @@
  * election timeout.
  *
  * Many trials use the chase fault, which attacks each new leader in turn. One attack is a hop: it waits up to
- * `patienceNs` for the leader to reach a state (`moment`), and then applies a fault (`strike`).
+ * `patienceNs` for the leader to reach a state (`moment`), and then applies a fault (`strike`). Many of the others
+ * have a pair of faults (../pairs/).
  *
  * `draw(n)` is the seed's n-th random number, so each independent choice needs its own n. Probabilities are in parts
  * per million.
@@ -26,6 +27,9 @@ import {
   FAULT_FREE_PROCESS,
   type NetworkOptions,
 } from '../../../world/simulator/options.ts';
+import { choosePairs, listFaultPairs } from '../pairs/catalogue.ts';
+import { drawPairSchedule, pairLengthMsOf } from '../pairs/schedule.ts';
+import { CLIENTS_PER_NODE } from '../processes/load.ts';
 import { drawLogUniform } from '../scenarios/ranges.ts';
 import type { HuntTarget } from '../target.ts';
 import type { ProgramHuntPlan } from './plan.ts';
@@ -58,6 +62,8 @@ const STRANDED_SPANS = [
 ];
 /** Nodes often give up on a request after up to 5 s. Waiting for that costs as much as a trial, so few seeds do. */
 const LATE_REPLIES = { ppm: 40_000, waitMs: 6000 };
+/** The share of 'busy' and 'quiet' trials that have pairs of faults. The rest have faults at random times. */
+const PAIRS_PPM = 700_000;
 
 /**
  * Under load, a leader always has a write under way, which hides what it does when it is idle. So 'quiet' trials have
@@ -96,7 +102,9 @@ export function buildProgramSpec(
   const isIdle = style === 'quiet' || style === 'stranded';
   const chase = style === 'chased' ? drawChase(context) : [];
   const others = style === 'stranded' ? drawStranding(context, timeMs * MS) : drawFaults(context, chase.length > 0);
-  const schedule = [...chase, ...others].sort((a, b) => a.at - b.at);
+  const mayHavePairs = (style === 'busy' || style === 'quiet') && chance(draw(16), PAIRS_PPM);
+  const pairs = mayHavePairs ? drawPairs(context, timeMs) : [];
+  const schedule = pairs.length > 0 ? pairs : [...chase, ...others].sort((a, b) => a.at - b.at);
   const operationsPerElection = pick(draw(7), style === 'quiet' ? [4, 5] : [9, 9, 12, 12, 12, 30]);
   const crashes = plan.faults.includes('kill') && chance(draw(3), 250_000);
   // A node that acknowledges before its write is done loses data only if it crashes during that write.
@@ -115,6 +123,7 @@ export function buildProgramSpec(
     bursts: true,
     // Clients that have gathered at the stranded leader would leave nobody to write.
     ...(style === 'stranded' ? { targetsOnlyRead: true } : { clientsMoveOn: chance(draw(6), 850_000) }),
+    ...(pairs.length > 0 && { clients: CLIENTS_PER_NODE * nodes, followLeader: true, writeOnceKeys: !isIdle }),
     ...(chance(draw(14), LATE_REPLIES.ppm) && { lateRepliesMs: LATE_REPLIES.waitMs }),
     ratePerSecond: Math.ceil((operationsPerElection * 1000) / electionMs),
     operationTimeoutMs:
@@ -168,6 +177,15 @@ function drawStranding({ seed, plan, nodeNames }: ScheduleContext, timeNs: numbe
     const parameters = kind === 'pause' ? { target: 'leader', order } : { shape, mode: 'drop', order };
     return { kind, at: Math.floor(from * timeNs), durationNs: Math.floor((to - from) * timeNs), asked: parameters };
   });
+}
+
+/** Empty if the hunt's faults form no pair, or the trial is too short for one. */
+function drawPairs({ seed, plan, electionMs, nodeNames }: ScheduleContext, timeMs: number): ScheduledFault[] {
+  const timing = { failoverMs: electionMs, servingMs: Math.ceil(1.2 * electionMs) };
+  const faults = plan.faults.flatMap((name) => FAULTS.get(name) ?? []);
+  const count = Math.floor(timeMs / pairLengthMsOf(timing));
+  const pairs = choosePairs(listFaultPairs(faults, nodeNames.length), seed, count);
+  return drawPairSchedule(pairs, { ...timing, seed, nodes: nodeNames }).schedule;
 }
 
 /** A few kinds at a time, so that none hides another. */

@@ -11,6 +11,8 @@ import type { ScheduledFault } from '../../../nemesis/scheduling/schedule.ts';
 import { systemOf } from '../../../trial/spec/definitions.ts';
 import type { CompleteSpec } from '../../../trial/spec/schema.ts';
 import { parseSpec } from '../../../trial/spec/spec.ts';
+import { serviceWaitsMs } from '../../../trial/spec/time-limit.ts';
+import { countPairTurns } from '../pairs/catalogue.ts';
 import { allowsDelaysOnly, drawSpecFromTemplate, type PlannedHunt } from '../processes/scenario.ts';
 import { SERVER_TEMPLATE_ROTATION, type ServerTemplate } from './templates.ts';
 
@@ -26,9 +28,11 @@ const AFTERMATH_MS = 600;
 export function buildServerSpec(seed: number, hunt: PlannedHunt): CompleteSpec {
   const templates = SERVER_TEMPLATE_ROTATION.filter((candidate) => isApplicable(candidate, hunt));
   const template = templates[seed % templates.length] as ServerTemplate;
-  const spec = drawSpecFromTemplate(seed, template, hunt);
+  const pairTurn = countPairTurns(seed, templates.length, (slot) => templates[slot]?.hasPairs === true);
+  const spec = drawSpecFromTemplate(seed, template, pairTurn, hunt);
   const { failoverMs = 0 } = systemOf(spec);
-  const trialMs = spec.timeMs + (template.awaitsService ? spec.schedule.length * failoverMs : 0);
+  const trialMs =
+    spec.timeMs + (template.awaitsService ? spec.schedule.length * failoverMs : serviceWaitsMs(spec, failoverMs));
   const affordableRate = Math.max(RATE_MIN, Math.floor((1000 * OPERATIONS_MAX) / trialMs));
   const serviceWait = { awaitServiceNs: spec.recoveryMs * MS, ...(hunt.plan.timeMs !== null && { optional: true }) };
   const schedule = withRushes(addCrashPoints(spec.schedule, seed, CRASH_POINT_PPM));
@@ -36,17 +40,12 @@ export function buildServerSpec(seed: number, hunt: PlannedHunt): CompleteSpec {
     ...spec,
     ...(template.awaitsService && hunt.plan.timeMs === null && { timeMs: findLastFaultEndMs(schedule) + AFTERMATH_MS }),
     ratePerSecond: Math.min(spec.ratePerSecond, affordableRate),
-    schedule: schedule.map((planned) => ({
-      ...planned,
-      ...(template.awaitsService && serviceWait),
-      ...(planned.until && { withoutStatusNs: planned.durationNs / 2 }),
-    })),
+    schedule: template.awaitsService ? schedule.map((planned) => ({ ...planned, ...serviceWait })) : schedule,
   });
 }
 
-/** A fault that lasts `until` a failover takes no time on the schedule's clock. */
 const findLastFaultEndMs = (schedule: readonly ScheduledFault[]): number =>
-  Math.ceil(Math.max(0, ...schedule.map(({ at, durationNs, until }) => at + (until ? 0 : durationNs))) / MS);
+  Math.ceil(Math.max(0, ...schedule.map(({ at, durationNs }) => at + durationNs)) / MS);
 
 function isApplicable(
   { faults, preferredFault, precondition }: ServerTemplate,

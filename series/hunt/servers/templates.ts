@@ -8,7 +8,7 @@ import { drawStragglerDelays, drawUnevenDelays } from '../processes/schedule.ts'
 import type { ScenarioTemplate } from '../processes/templates.ts';
 
 export interface ServerTemplate extends ScenarioTemplate {
-  /** Each fault waits until the system serves again. The trial gets longer by that, and by waits for a failover. */
+  /** Each fault waits until the system serves again. The trial gets longer by that. */
   readonly awaitsService: boolean;
   /**
    * The template is skipped unless the hunt allows its `preferredFault` ('favourite'), or has several nodes ('peers').
@@ -44,20 +44,11 @@ const crashes: ServerTemplate = {
 
 const powerCuts: ServerTemplate = { ...crashes, preferredFault: 'power' };
 
-/** The leader is taken away until a new one has served, and then the new one is taken away. */
-const failover: ServerTemplate = {
-  ...crashes,
+const { precondition: _, ...unconditional } = crashes;
+
+const baseTemplate: ServerTemplate = {
+  ...unconditional,
   preferredFault: 'partition',
-  preferredFaultPpm: 750_000,
-  precondition: 'peers',
-  faultTiming: ({ failoverMs, waitsForLeader }) => ({
-    trialMs: waitsForLeader ? 1500 : 1500 + 4 * failoverMs,
-    lengthMs: waitsForLeader ? [400, 1000] : [Math.ceil(1.5 * failoverMs), 3 * failoverMs],
-    gapMs: [500, 700],
-    atLeaderPpm: 1_000_000,
-    alwaysLeavesGap: true,
-    ...(waitsForLeader && { holdMs: 5000 + 3 * failoverMs }),
-  }),
   hasReaders: true,
   keys: [1, 2, 4],
   clients: [6, 9],
@@ -65,7 +56,23 @@ const failover: ServerTemplate = {
   registerLoads: [{}],
 };
 
-const { precondition: _, ...baseTemplate } = failover;
+/** Pairs bring their own waits for service. If none fits, single faults hit the leader. */
+const faultPairs: ServerTemplate = {
+  ...baseTemplate,
+  hasPairs: true,
+  awaitsService: false,
+  preferredFaultPpm: 750_000,
+  faultTiming: ({ failoverMs }) => ({
+    trialMs: 1500 + 4 * failoverMs,
+    lengthMs: [Math.ceil(1.5 * failoverMs), 3 * failoverMs],
+    gapMs: [500, 700],
+    atLeaderPpm: 1_000_000,
+    alwaysLeavesGap: true,
+  }),
+};
+
+/** A single node has few pairs, and gets fewer seeds for them. */
+const clusterPairs: ServerTemplate = { ...faultPairs, precondition: 'peers' };
 
 /** One fault that outlasts long timeouts and leases. */
 const longOutage: ServerTemplate = {
@@ -109,24 +116,12 @@ const sequentialFaults: ServerTemplate = {
   readPercents: [undefined, undefined, 20, 70],
 };
 
-/** Any faults over uneven links, some of them while the store recovers from another. */
-const mixedFaults: ServerTemplate = {
-  ...sequentialFaults,
-  faultTiming: ({ failoverMs }) => ({
-    trialMs: 3000 + 2 * failoverMs,
-    lengthMs: [200, 500 + failoverMs],
-    gapMs: [400, 400 + failoverMs],
-    atLeaderPpm: 300_000,
-  }),
-  awaitsService: false,
-  delayedPpm: 500_000,
-};
-
 /** A moment of many clients on a hot key, over uneven links. */
 const hotKeyRace: ServerTemplate = {
-  ...mixedFaults,
+  ...sequentialFaults,
+  awaitsService: false,
   faults: 'none',
-  faultTiming: (timing) => ({ ...mixedFaults.faultTiming(timing), trialMs: 1000 }),
+  faultTiming: (timing) => ({ ...sequentialFaults.faultTiming(timing), trialMs: 1000 }),
   delaysMaxMs: [5, 10, 20, 40],
   keys: [1, 1, 2],
   clients: [9, 12],
@@ -143,4 +138,4 @@ const straggler: ServerTemplate = {
 };
 
 // biome-ignore format: one turn of the cycle
-export const SERVER_TEMPLATE_ROTATION: readonly ServerTemplate[] = [longOutage, failover, crashes, powerCuts, lossyDatagrams, hotKeyRace, sequentialFaults, crashes, mixedFaults, straggler, failover, powerCuts, sequentialFaults, crashes];
+export const SERVER_TEMPLATE_ROTATION: readonly ServerTemplate[] = [longOutage, clusterPairs, crashes, powerCuts, lossyDatagrams, hotKeyRace, sequentialFaults, crashes, faultPairs, straggler, clusterPairs, powerCuts, clusterPairs, crashes, sequentialFaults, clusterPairs];

@@ -29,6 +29,8 @@ const SCENARIOS_BY_SLOT = new Map<number, readonly StandardScenarioName[]>([
   [17, ['leader cut off', 'restart of all nodes', 'power cut']],
 ]);
 
+export const isStandardSeed = (seed: number): boolean => SCENARIOS_BY_SLOT.has(seed % STANDARD_SEED_PERIOD);
+
 const TRIAL_MIN_MS = 5000;
 /** The system serves for this long before and after each fault. */
 const FAULT_FREE_MS = 1200;

@@ -1,0 +1,45 @@
+/**
+ * Names the pairs of faults that took effect in a trial, such as "partition of the leader, during it kill of the
+ * others". A name comes from the records, because a fault may begin later or hit other nodes than was planned.
+ */
+
+import { qualifyFaultKind } from '../../../history/fault-names.ts';
+import type { FaultRecord } from '../../../history/trial-records.ts';
+import { readRecordedTargets } from '../../../nemesis/records.ts';
+import type { CompleteSpec } from '../../../trial/spec/schema.ts';
+
+/** `effective` has only the faults that took effect. */
+export function listEffectivePairs(
+  { schedule, nodes }: Pick<CompleteSpec, 'schedule' | 'nodes'>,
+  effective: readonly FaultRecord[],
+): string[] {
+  const names = effective.flatMap((second) => {
+    const first = schedule[second.index]?.paired && effective.find(({ index }) => index === second.index - 1);
+    if (!first || second.startedAt < first.startedAt) return [];
+    const when = second.startedAt < (first.endedAt ?? Infinity) ? 'during' : 'after';
+    const secondTargets = describeRelativeTargets(first, second, nodes) ?? describeTargets(second, nodes);
+    return `${describeFault(first, describeTargets(first, nodes))}, ${when} it ${describeFault(second, secondTargets)}`;
+  });
+  return [...new Set(names)];
+}
+
+const describeFault = ({ kind, asked, targets }: FaultRecord, whom: string): string =>
+  `${qualifyFaultKind(kind, asked)}${targets.length > 0 ? ` of ${whom}` : ''}`;
+
+const hitsLeader = (record: FaultRecord): boolean =>
+  readRecordedTargets(record)?.leaders?.some((leader) => record.targets.includes(leader)) ?? false;
+
+function describeTargets(record: FaultRecord, clusterSize: number): string {
+  if (record.targets.length === 1) return hitsLeader(record) ? 'the leader' : 'a node';
+  return record.targets.length >= clusterSize ? 'all nodes' : 'several nodes';
+}
+
+/** Null if the second fault's nodes have no simple relation to those of the first. */
+function describeRelativeTargets(first: FaultRecord, second: FaultRecord, clusterSize: number): string | null {
+  const { targets } = second;
+  if (first.targets.length !== 1) return null;
+  if (targets.some((node) => first.targets.includes(node))) return targets.length === 1 ? 'the same node' : null;
+  if (targets.length > 1) return targets.length >= clusterSize - 1 ? 'the others' : 'several others';
+  if (!hitsLeader(second)) return 'another node';
+  return hitsLeader(first) ? 'the new leader' : 'the leader';
+}
