@@ -9,6 +9,8 @@ import { formatEntryRecord, HEADER_BYTES, writeHeader } from './log-format.ts';
 const BUFFER_BYTES = 1 << 16;
 /** The buffer is released if a large batch has grown it beyond this size. */
 const BUFFER_KEPT_BYTES = 1 << 22;
+/** Up to this length, a loop is faster than a call of native code. */
+const SHORT_BYTES_MAX = 64;
 
 const encoder = new TextEncoder();
 let buffer = new Uint8Array(BUFFER_BYTES);
@@ -52,10 +54,10 @@ export function finishBatch(number: number): Uint8Array {
   return buffer.subarray(0, end);
 }
 
-/** Fast path for short ASCII text, which covers most records: faster than TextEncoder. */
+/** Fast path for short ASCII text: faster than TextEncoder. */
 function tryAddAscii(text: string): boolean {
   const { length } = text;
-  if (length > 1024) return false;
+  if (length > SHORT_BYTES_MAX) return false;
   ensureCapacity(length);
   const bytes = buffer;
   let at = end;
@@ -78,9 +80,9 @@ function ensureCapacity(bytes: number): void {
 // Recent entries are cached in a ring buffer. Entries are immutable, so a lookup by index only has to compare identity.
 
 const CACHE_SLOTS = 256;
-const RING_BYTES = 1 << 17;
-/** Larger entries are not worth caching. */
-const CACHED_ENTRY_BYTES_MAX = 512;
+const RING_BYTES = 1 << 19;
+/** A larger entry would displace too many others. */
+const CACHED_ENTRY_BYTES_MAX = RING_BYTES / 4;
 
 const ring = new Uint8Array(RING_BYTES);
 /** Total bytes written to the ring. No entry wraps around its end. */
@@ -96,7 +98,7 @@ function cacheEntry(slot: number, entry: Entry, start: number): void {
   const bytesUntilWrap = RING_BYTES - (ringWritten % RING_BYTES);
   if (bytesUntilWrap < length) ringWritten += bytesUntilWrap;
   const at = ringWritten % RING_BYTES;
-  for (let i = 0; i < length; i++) ring[at + i] = buffer[start + i] as number;
+  ring.set(buffer.subarray(start, end), at);
   cachedEntries[slot] = entry;
   cachedFrom[slot] = ringWritten;
   ringWritten += length;
@@ -105,7 +107,6 @@ function cacheEntry(slot: number, entry: Entry, start: number): void {
 
 function copyFromRing(from: number, length: number): void {
   ensureCapacity(length);
-  const bytes = buffer;
-  for (let i = 0; i < length; i++) bytes[end + i] = ring[from + i] as number;
+  buffer.set(ring.subarray(from, from + length), end);
   end += length;
 }

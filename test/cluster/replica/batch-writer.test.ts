@@ -7,7 +7,7 @@ const command = (index: number, data: string): Entry => ({ index, term: 1, kind:
 
 test('a batch equals its plain encoding while the cache wraps around and the buffer grows', () => {
   const old = command(1, 'é');
-  const rewrites = Array.from({ length: 700 }, (_, at) => command(2, `${at}`.padEnd(400, 'x')));
+  const rewrites = Array.from({ length: 700 }, (_, at) => command(2, `${at}`.padEnd(1600, 'x')));
   const entries = [old, command(3, '€'.repeat(100_000)), ...rewrites.flatMap((entry) => [entry, entry]), old];
   beginBatch();
   for (const entry of entries) addEntry(entry);
