@@ -22,6 +22,7 @@ import type { CommittedHistory } from '../../../world/raft-rules/committed-histo
 import type { SimulatorState } from '../../../world/simulator/state.ts';
 import { rulesFor } from '../../bugs/catalogue.ts';
 import type { RequestVote } from '../../raft/messages.ts';
+import { CORRECT_RULES } from '../../raft/rules.ts';
 import type { RaftFrame, RaftNodeId } from '../../raft/types.ts';
 import type { RaftProtocol } from '../../replica/host.ts';
 import type { Invariant, InvariantContext } from '../invariant.ts';
@@ -78,8 +79,10 @@ export function electionPreconditions(
   _history: CommittedHistory,
   simulator: SimulatorState<RaftProtocol>,
 ): Invariant {
-  // Raft without PreVote is still Raft, and some planted bugs need it. leadership.ts reports any harm that it does.
-  const usesPreVote = rulesFor(simulator.options.settings.bugs).raft.preVote;
+  // Planted bugs that turn PreVote off, or miscount majorities, skip the role of pre-candidate. Other invariants report
+  // them, and stored failures carry those names.
+  const rules = rulesFor(simulator.options.settings.bugs).raft;
+  const maySkipPreVote = !rules.preVote || rules.majority !== CORRECT_RULES.majority;
   const votes = context.nodes.map(() => new Grants());
   const preVotes = context.nodes.map(() => new Grants());
 
@@ -152,7 +155,9 @@ export function electionPreconditions(
         );
       const isTransfer = cause?.frame.type === 'timeout-now';
       // TimeoutNow replaces the pre-votes, but only if it is of the node's own term.
-      const needsPreVotes = usesPreVote && !(isTransfer && cause.frame.term === term);
+      const needsPreVotes = isTransfer
+        ? cause.frame.term !== term
+        : observed.role === 'pre-candidate' || !maySkipPreVote;
       if (hasStartedCampaign && needsPreVotes && !hasQuorumOfGrants(preVotes, true, observed))
         context.reportViolation(
           'justified campaign',
