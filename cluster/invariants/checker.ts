@@ -144,6 +144,8 @@ export class InvariantChecker implements InvariantWatch, InvariantContext {
       statusChanged: collect('statusChanged'),
       responded: collect('responded'),
       afterEvent: collect('afterEvent'),
+      afterLeaderEvent: collect('afterLeaderEvent'),
+      afterNonLeaderEvent: collect('afterNonLeaderEvent'),
       ended: collect('ended'),
     };
   }
@@ -221,7 +223,9 @@ export class InvariantChecker implements InvariantWatch, InvariantContext {
     if (wasMessage && observed.role === 'leader' && view.role === 'leader')
       for (const hook of hooks.afterLeaderMessage) hook(observed);
     if (hasNewStatus || observed.logDiffers()) this.afterChange(observed, hasNewStatus, cause);
-    for (const hook of hooks.afterEvent) hook(observed, cause);
+    for (const hook of hooks.afterEvent) hook(observed);
+    const hooksOfRole = observed.role === 'leader' ? hooks.afterLeaderEvent : hooks.afterNonLeaderEvent;
+    for (const hook of hooksOfRole) hook(observed, cause);
   }
 
   private afterChange(observed: ObservedReplica, hasNewStatus: boolean, cause: ReceivedMessage | null): void {

@@ -103,7 +103,8 @@ export class DurableState {
 
   private readRecords(bytes: Uint8Array, from: number, end: number): void {
     for (let lineStart = from; lineStart < end; ) {
-      const nextLineStart = offsetAfter(bytes, '\n', lineStart, end);
+      const lineEnd = bytes.indexOf(LINE_END, lineStart);
+      const nextLineStart = lineEnd < 0 ? end : Math.min(lineEnd + 1, end);
       switch (bytes[lineStart]) {
         case ENTRY_RECORD:
           this.readEntry(bytes, lineStart);

@@ -59,7 +59,10 @@ export interface Invariant {
     cause: ReceivedMessage | null,
   ): void;
   /** The node has handled any event. Called last, when the copy of its state has been updated. */
-  afterEvent?(node: ObservedReplica, cause: ReceivedMessage | null): void;
+  afterEvent?(node: ObservedReplica): void;
+  /** Like `afterEvent`, but only for a node that now leads, or only for one that does not. This saves calls. */
+  afterLeaderEvent?(node: ObservedReplica, cause: ReceivedMessage | null): void;
+  afterNonLeaderEvent?(node: ObservedReplica, cause: ReceivedMessage | null): void;
   /** The node is stopping, for any reason. If it exited on its own, `node.lastExit` says why. */
   ended?(node: ObservedReplica): void;
 }

@@ -127,7 +127,8 @@ const dataBytes = (entries: readonly Entry[]): number =>
 function textBytes(value: unknown): number {
   if (typeof value === 'string') return value.length;
   let bytes = 0;
-  if (typeof value === 'object' && value !== null) for (const part of Object.values(value)) bytes += textBytes(part);
+  if (Array.isArray(value)) for (const part of value) bytes += textBytes(part);
+  else if (typeof value === 'object') for (const name in value) bytes += textBytes(value[name as keyof object]);
   return bytes;
 }
 

@@ -34,7 +34,7 @@ export function newVotersCatchUp(
     context.reportViolation('time to catch up', `${id} ${what}`, [id], { term, membershipIndex });
 
   const hasEndedEarly = ({ node, view }: ObservedReplica, { catchUp, term, since }: CatchUpWait): boolean => {
-    if (view.role !== 'leader' || view.term !== term) return false;
+    if (view.term !== term) return false;
     if (catchUp.voters.every((voter) => view.membership.voters.includes(voter))) return false;
     // Elapsed time is unknown if a fault has affected the node since, because it may have set the clock.
     if ((simulator.conditions.nodeDisturbedAt[node.index] as number) >= since) return false;
@@ -50,10 +50,10 @@ export function newVotersCatchUp(
       );
       if (lagging !== undefined) report(observed, `made ${lagging} a voter before it had caught up`);
     },
-    afterEvent(observed) {
-      const { node, view, backlog, role, membership } = observed;
+    afterLeaderEvent(observed) {
+      const { node, view, backlog, membership } = observed;
       const wait = waits[node.index] ?? null;
-      if (wait === null && (role !== 'leader' || membership.learners.length === 0)) return;
+      if (wait === null && membership.learners.length === 0) return;
       // The leader keeps the same object throughout one wait, so another value means that a wait began or ended.
       const { catchUp } = backlog.raft;
       if (catchUp === wait?.catchUp) return;

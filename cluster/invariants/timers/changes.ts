@@ -38,8 +38,7 @@ export function changeTimers(
     statusChanged({ node }) {
       (waitsByNode[node.index] as LeaderWaits).notifyingSince = NEVER;
     },
-    afterEvent(leader) {
-      if (leader.role !== 'leader') return;
+    afterLeaderEvent(leader) {
       const waits = waitsByNode[leader.node.index] as LeaderWaits;
       const { transferTo, departed } = leader.backlog.raft;
       if (transferTo !== waits.transferTo) {

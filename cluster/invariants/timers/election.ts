@@ -58,8 +58,7 @@ export function electionTimer(
       if (!isFollowing(role)) restartWait(observed, 'became a follower');
       else if (view.vote !== null && (view.vote !== vote || view.term > term)) restartWait(observed, 'granted a vote');
     },
-    afterEvent(observed, cause) {
-      if (observed.role === 'leader') return;
+    afterNonLeaderEvent(observed, cause) {
       if (hasBegunPreVote(observed)) checkCampaign(observed);
       if (cause === null || !isFollowing(observed.role)) return;
       const { type, term } = cause.frame;

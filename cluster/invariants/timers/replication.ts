@@ -115,8 +115,7 @@ export function replicationTimers(
       follower.chunk = message;
       follower.chunkAt = simulator.now;
     },
-    afterEvent(leader, cause) {
-      if (leader.role !== 'leader') return;
+    afterLeaderEvent(leader, cause) {
       const sent = sentBy(leader);
       if (simulator.now >= sent.nextCheckAt) {
         sent.nextCheckAt = simulator.now + heartbeatTicks * tickNs;

@@ -59,7 +59,7 @@ export function requestTimers(
       forwarded.sends++;
       forwarded.sentAt = simulator.now;
     },
-    afterEvent(observed) {
+    afterNonLeaderEvent(observed) {
       const forwarded = trackBatch(observed);
       if (forwarded === null) return;
       bounds.requireAtMost(observed, forwarded.since, READ_TIMEOUTS * electionTicks, 'kept waiting for a read index');
