@@ -34,7 +34,7 @@ import { describeStoredResult } from '../../series/describe-failure.ts';
 import type { RecordedTrial } from '../../series/summary.ts';
 import { faultsLackedTime } from '../../trial/remedy.ts';
 import { modelOf, systemOf } from '../../trial/spec/definitions.ts';
-import { chooseDefaultFaults, explainExcludedFaults } from '../../trial/spec/possible-faults.ts';
+import { chooseDefaultFaults, explainExcludedFaults, LEFT_OUT_OF_ALL } from '../../trial/spec/possible-faults.ts';
 import type { CompleteSpec } from '../../trial/spec/schema.ts';
 import { nodesOf } from '../../trial/spec/spec.ts';
 import { describeOracle } from '../../trial/verdict/oracle.ts';
@@ -58,7 +58,9 @@ export function describeTrialStart(
       ? chooseDefaultFaults(spec).leftOut.filter((name) => !spec.faults.includes(name))
       : [];
   const excludedFromAll = requestedFaults?.includes('all')
-    ? [...explainExcludedFaults(spec)].filter(([name]) => !requestedFaults.includes(name))
+    ? [...new Map([...LEFT_OUT_OF_ALL, ...explainExcludedFaults(spec)])].filter(
+        ([name]) => !requestedFaults.includes(name),
+      )
     : [];
   const unavailableHere = requestedFaults === undefined ? chooseDefaultFaults(spec).unavailableHere : [];
   const explained = [...unavailableHere, ...excludedFromAll];

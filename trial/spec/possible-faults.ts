@@ -4,6 +4,7 @@
  */
 
 import type { Fault } from '../../nemesis/fault.ts';
+import { messageType } from '../../nemesis/faults/message-type.ts';
 import type { TrialSystem } from '../../systems/running-system.ts';
 import type { Capability, HostRequirement } from '../../world/capabilities.ts';
 import type { WorldKind } from '../../world/traits.ts';
@@ -15,7 +16,18 @@ import { faultsOf, whyNotOnMachine, whyNotOnSystem, whyOptIn } from './system-fa
 type SpecInWorld = SpecNames & Pick<Spec, 'world'> & { readonly nodes?: number };
 
 /**
- * Expands `--faults all` to the faults that the system and this machine allow. Opt-in faults and those for one role are
+ * The possible faults that `--faults all` still leaves out of a single trial, with the reason. One more kind would
+ * change the schedule of every seed that users have kept.
+ */
+export const LEFT_OUT_OF_ALL: ReadonlyMap<string, string> = new Map([
+  [messageType.name, 'must be named, so that the seeds of "all" keep their trials; hunts include it'],
+]);
+
+export const expandAllFaults = (spec: SpecInWorld): string[] =>
+  listPossibleFaults(spec).filter((name) => !LEFT_OUT_OF_ALL.has(name));
+
+/**
+ * The faults that the system and this machine allow. Opt-in faults and those for one role are
  * included only if the user has `named` them.
  */
 export function listPossibleFaults(spec: SpecInWorld, named: readonly string[] = []): string[] {

@@ -26,7 +26,7 @@ import { deletesByDefault } from './deletes.ts';
 import { requireCheckableExpectation } from './expect.ts';
 import { requireHoldTime } from './hold-time.ts';
 import { isTooDeep, TOO_DEEP } from './nesting.ts';
-import { capabilitiesOf, chooseDefaultFaults, listPossibleFaults, requireSupportedFaults } from './possible-faults.ts';
+import { capabilitiesOf, chooseDefaultFaults, expandAllFaults, requireSupportedFaults } from './possible-faults.ts';
 import { type CompleteSpec, DEFAULT_RATE, type Spec, type SpecInput, specSchema } from './schema.ts';
 import { computeScriptDefaults, requireValidScript } from './script.ts';
 import { requireSupportedWorkload } from './supported.ts';
@@ -147,7 +147,7 @@ function computeDefaults(spec: ParsedFields, given: SpecInput, system: TrialSyst
   // A script is edited by hand, so its schedule overrules a list of faults that may be out of date.
   const scripted = spec.script && (spec.schedule?.map(qualifiedFaultName) ?? given.faults ?? []);
   const named = scripted ?? given.faults ?? scheduled ?? chooseDefaultFaults(sized).taken;
-  const faults = [...new Set(named.flatMap((name) => (name === 'all' ? listPossibleFaults(sized) : name)))];
+  const faults = [...new Set(named.flatMap((name) => (name === 'all' ? expandAllFaults(sized) : name)))];
   return {
     nodes: sized.nodes,
     ...(given.timeMs === undefined && defaultLength(sized, system)),
