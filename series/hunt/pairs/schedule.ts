@@ -64,13 +64,15 @@ function drawPair(pair: FaultPair, index: number, startMs: number, context: Pair
   const startsAtLeader = isLikely(pair) || chance(draw(DRAW_KEY.atLeader), AT_LEADER_PPM);
   const [firstParams, secondParams] = drawParameters(pair, index, context);
   const { firstLength, secondLength, offsetMs } = drawTimes(pair, startsAtLeader && isOutage(first), draw, context);
+  // An open connection would deliver its backlog at the heal, and tell the old leader what the others have forgotten.
+  const connections = isLikely(pair) && target === 'others' && { mode: 'cut' };
   const serviceWait = serviceWaitMs !== undefined && { awaitServiceNs: serviceWaitMs * MS };
   return {
     schedule: [
       {
         kind: first.name,
         at: startMs * MS,
-        asked: { ...firstParams, ...buildAim(first, startsAtLeader ? 'leader' : 'same') },
+        asked: { ...firstParams, ...connections, ...buildAim(first, startsAtLeader ? 'leader' : 'same') },
         ...firstLength.fields,
         ...(index > 0 && serviceWait),
       },
@@ -105,8 +107,9 @@ function drawTimes(pair: FaultPair, deposesLeader: boolean, draw: Draw, timing: 
     ? fixLength(Math.ceil(servingMs / 2))
     : drawLength(endsInFailover(pair), 0, draw, timing);
   if (when === 'during') {
-    // Restarted nodes either meet the first fault's node at once, or first carry on without it.
-    const overlapMs = secondLength.ms + (isRestart ? pick(draw(DRAW_KEY.outlasts), [0, outageMs]) : 0);
+    // The first fault may outlast a restart. But the other side mostly meets the old leader before it can elect again.
+    const outlastsMs = pick(draw(DRAW_KEY.outlasts), pair.target === 'same' ? [0, outageMs] : [0, 0, 0, outageMs]);
+    const overlapMs = secondLength.ms + (isRestart ? outlastsMs : 0);
     const firstLength = drawLength(deposesLeader, overlapMs, draw, timing);
     return { firstLength, secondLength, offsetMs: firstLength.ms - overlapMs };
   }

@@ -185,7 +185,10 @@ function drawPairs({ seed, plan, electionMs, nodeNames }: ScheduleContext, timeM
   const faults = plan.faults.flatMap((name) => FAULTS.get(name) ?? []);
   const count = Math.floor(timeMs / pairLengthMsOf(timing));
   const pairs = choosePairs(listFaultPairs(faults, nodeNames.length), seed, count);
-  return drawPairSchedule(pairs, { ...timing, seed, nodes: nodeNames }).schedule;
+  const { schedule } = drawPairSchedule(pairs, { ...timing, seed, nodes: nodeNames });
+  // The spare time comes first, because the nodes have yet to elect a leader.
+  const spareNs = (timeMs % pairLengthMsOf(timing)) * MS;
+  return schedule.map((planned) => ({ ...planned, at: planned.at + spareNs }));
 }
 
 /** A few kinds at a time, so that none hides another. */
