@@ -13,7 +13,7 @@ import { type SpecNames, systemOf } from './definitions.ts';
 import { type CompleteSpec, DEFAULT_FAULTS, type Spec } from './schema.ts';
 import { faultsOf, whyNotOnMachine, whyNotOnSystem, whyOptIn } from './system-faults.ts';
 
-type SpecInWorld = SpecNames & Pick<Spec, 'world'> & { readonly nodes?: number };
+type SpecInWorld = SpecNames & Pick<Spec, 'world'> & { readonly nodes?: number | undefined };
 
 /**
  * The possible faults that `--faults all` still leaves out of a single trial, with the reason. One more kind would
