@@ -75,6 +75,7 @@ void note_closed(struct fd_copy);
 void watch_mapped_file(int descriptor, ino_t, const char *path);
 bool is_watched(ino_t);
 void forget_mapped_files(void);
+void watch_if_mapped(const struct thread *thread, const char *real_path, const char *path);
 void scan_mapped_file(ino_t);
 void scan_mapped_files(void);
 void scan_mapped_files_if_due(void);

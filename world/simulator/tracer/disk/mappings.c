@@ -129,6 +129,33 @@ void watch_mapped_file(int descriptor, ino_t inode, const char *path) {
   copy_changed_blocks(file, 0, INT64_MAX, NULL);
 }
 
+/* Only a mapping whose path is in the folder counts, because the syncs of any other are not seen. */
+static bool has_shared_mapping(const struct thread *thread, ino_t inode) {
+  char line[PATH_MAX + 128], path[PATH_MAX];
+  snprintf(path, sizeof path, "/proc/%d/maps", thread->tid);
+  FILE *maps = fopen(path, "re");
+  if (maps == NULL) return false;
+  bool is_found = false;
+  while (!is_found && fgets(line, sizeof line, maps) != NULL) {
+    unsigned long mapped_inode;
+    char permissions[5], *real_path = strchr(line, '/');
+    if (real_path == NULL || sscanf(line, "%*s %4s %*s %*s %lu", permissions, &mapped_inode) != 2) continue;
+    is_found = mapped_inode == inode && permissions[3] == 's' && to_node_path(real_path, path);
+  }
+  fclose(maps);
+  return is_found;
+}
+
+/* For a file that has just got its first name in the folder, such as one made with O_TMPFILE. */
+void watch_if_mapped(const struct thread *thread, const char *real_path, const char *path) {
+  struct stat status;
+  int descriptor = open(real_path, O_PATH | O_NOFOLLOW | O_CLOEXEC);
+  if (descriptor < 0) return;
+  if (fstat(descriptor, &status) == 0 && S_ISREG(status.st_mode) && has_shared_mapping(thread, status.st_ino))
+    watch_mapped_file(descriptor, status.st_ino, path);
+  close(descriptor);
+}
+
 void scan_mapped_file(ino_t inode) {
   struct mapped_file *file = find_mapped_file(inode);
   if (file != NULL && current_drive()->is_modelled) scan_range(file, 0, INT64_MAX);

@@ -150,6 +150,7 @@ void after_path_call(struct thread *thread, long result) {
   if (!first.is_inside && !second.is_inside) return;
   require_host_space(result);
   if (result < 0) return;
+  if (second.is_inside && !did_exist(&first)) watch_if_mapped(thread, second.real_path, second.path);
   switch (operation.action) {
   case OPEN:
     if (!did_exist(&first)) note_new_file();

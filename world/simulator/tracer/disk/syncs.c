@@ -98,7 +98,7 @@ static bool find_next_mapping(const struct thread *thread, FILE *maps, struct ma
 
 /* As on a mount, this keeps the mapped writes in the range, and all that the model already knows of the file. */
 static void sync_mapped_range(const struct mapped_range *range) {
-  // A file is not watched if it was mapped before it had a name in the folder.
+  // A file is not watched if it was mapped before another process, or the move of a directory, brought it here.
   if (range->is_writable && !is_watched(range->inode)) report_change(REPORT_UNWATCHED, range->path, 0, 0);
   flush_mapped_range(range->inode, range->start, range->end);
   note_synced(range->path, range->inode, true);

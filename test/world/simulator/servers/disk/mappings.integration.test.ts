@@ -37,6 +37,15 @@ describe.skipIf(lacks('python3') || (await lacksPtrace()))('a simulated power cu
     expect({ unseen: machine.cut().unseen, left: readLetters(machine) }).toEqual({ unseen: [], left });
   });
 
+  it('reaches a file that was mapped before it had a name', async () => {
+    const machine = await createMachine();
+    machine.run("f = open('.', O_TMPFILE | O_RDWR); ftruncate(f, 1); m = mmap.mmap(f, 0)");
+    machine.run("check(libc.linkat(-100, b'/proc/self/fd/%d' % f, -100, b't', 0x400)); rename('t', 'f')");
+    machine.run("m[:] = b'N'; m.flush(); m[:] = b'x'");
+    machine.cut();
+    expect(readLetters(machine)).toBe('N');
+  });
+
   it('loses what a killed process wrote, and counts only the writes after the setup', async () => {
     const machine = await createMappedFile();
     machine.run("m[:1] = b'N'");
