@@ -4,7 +4,8 @@
  * arrives once and in order. A datagram to an address that no program of the trial has is dropped and counted.
  */
 
-import { type Draw, draws, pick } from '../../../../seed/draw.ts';
+import { MS } from '../../../../history/time-units.ts';
+import { between, type Draw, draws, pick } from '../../../../seed/draw.ts';
 import type { PeerFrame } from '../../../hosted-node.ts';
 import type { Clock, DatagramCounts, LinkCounts, RuledLink } from '../../../world.ts';
 import { SimulatedLink } from '../../network.ts';
@@ -47,12 +48,16 @@ export interface UdpSocket {
 const INADDR_ANY = 0;
 const LOOPBACK_NET = 127;
 const NAMED_ADDRESSES_MAX = 3;
+/** Each duplicate draws one of these limits for its extra delay. Only a late copy can undo a newer update. */
+const COPY_DELAY_LIMITS_MS = [0, 20, 200, 2000];
 
 export class DatagramNetwork {
   readonly #plan: DatagramPlan;
   readonly #links: readonly SimulatedLink[];
   readonly #options: NetworkOptions;
   readonly #drawSocket: Draw;
+  readonly #drawCopyDelay: Draw;
+  #copies = 0;
   #sockets: UdpSocket[] = [];
   /** Who has bound each port most recently. */
   readonly #owners = new Map<number, MachineId>();
@@ -66,6 +71,7 @@ export class DatagramNetwork {
     this.#links = routes.links.map(({ from, to }) => new SimulatedLink(from, to, seed, sizeOfFrame));
     this.#options = { ...FAULT_FREE_NETWORK, latencyNs: routes.latencies.latencyNs };
     this.#drawSocket = draws(seed, 'udp.socket');
+    this.#drawCopyDelay = draws(seed, 'udp.copy');
   }
 
   /** Port 0 removes the socket. */
@@ -172,8 +178,16 @@ export class DatagramNetwork {
     const { clock } = this.#plan;
     const { sent: number, connection } = link;
     link.decideDelivery(atNs, this.#options, toFrame(bytes));
-    for (const arrival of [link.firstArrival, link.secondArrival])
-      if (arrival >= 0) clock.after(arrival - clock.now(), () => link.onArrival(number, connection) && deliver());
+    const arriveAt = (arrivalNs: number) =>
+      clock.after(arrivalNs - clock.now(), () => link.onArrival(number, connection) && deliver());
+    if (link.firstArrival >= 0) arriveAt(link.firstArrival);
+    if (link.secondArrival >= 0) arriveAt(link.secondArrival + this.#nextCopyDelayNs());
+  }
+
+  #nextCopyDelayNs(): number {
+    const copy = this.#copies++;
+    const limitMs = pick(this.#drawCopyDelay(copy, 0), COPY_DELAY_LIMITS_MS);
+    return between(this.#drawCopyDelay(copy, 1), 0, limitMs) * MS;
   }
 
   /** ICMP's answer from a closed port, which only a connected socket notices. */
