@@ -43,7 +43,8 @@ export function formatCatalogue(): string {
       summary,
       ...FAULT_VARIANTS.flatMap((other) => (other.name === name && other.summary !== summary ? other.summary : [])),
     ].join('. Other programs: '),
-    describeSupportingSystems(name, (system) => listSupportedFaults(system)),
+    describeSupportingSystems(name, (system) => listSupportedFaults(system)) +
+      (name === 'lossy' ? ', and your own simulated servers if they use UDP' : ''),
   ]);
   const workloads = [...WORKLOADS.values()].map(({ name, summary, model }) => [
     code(name),

@@ -82,6 +82,8 @@ export function whyNotOnSystem(
     return `is not possible with --network namespaces, which can only drop packets: ${system.needsNamespaces ? 'leave it out' : 'use --network proxies'}`;
   if (missing.includes('power') && system.worlds.processes?.has('power')) return 'needs --world processes';
   if (nodes === 1 && missing.includes('links')) return 'needs at least 2 nodes';
+  if (system.size.isFixed && system.size.usual === 1 && missing.includes('links'))
+    return `needs at least 2 nodes, but the system "${system.name}" is defined with one: change "nodes" in its file`;
   if (missing.length > 0)
     return `needs ${missing.map((need) => CAPABILITY_DESCRIPTIONS[need] ?? need).join(', ')}, which the system "${system.name}" (${world}) does not support`;
   const declaredReason = system.unsupportedFaults?.[fault.kind ?? fault.name];

@@ -48,3 +48,8 @@ it.skipIf(await lacksPtrace())('datagrams prove faults, are recorded, and stay i
   expect(arrived.length).toBeLessThan(datagrams.length);
   for (const send of arrived) expect(receives.get(send)).toMatchObject({ peer: send.node, bytes: send.bytes });
 });
+
+it('blames "nodes: 1" in the file for the lack of links', async () => {
+  const file = writeProject(folder, { 'system.mjs': formatSystemFile('nodes: 1') });
+  await expect(buildSpec(file, { faults: ['lossy'], nodes: 3 })).rejects.toThrow('change "nodes" in its file');
+});
