@@ -106,6 +106,8 @@ export interface TrialSummary {
   readonly independentNodes?: boolean | undefined;
   /** How many datagrams simulated servers sent each other. Undefined if they did not use UDP at all. */
   readonly peerDatagrams?: number | undefined;
+  /** How many they sent to addresses outside the trial. */
+  readonly droppedDatagrams?: number | undefined;
   /** What a pass did not cover, and what it had to take on trust. */
   readonly gaps?: { readonly uncovered: readonly string[]; readonly allowed: readonly string[] } | undefined;
   /** The nodes through which no operation succeeded. Only on processes. */
@@ -185,6 +187,7 @@ export function summarizeTrial(spec: CompleteSpec, run: FinishedRun): TrialSumma
     peersConnected: verdict.coverage?.peersConnected ?? undefined,
     independentNodes: verdict.coverage?.independentNodes,
     peerDatagrams: verdict.coverage?.datagrams?.betweenNodes,
+    droppedDatagrams: verdict.coverage?.datagrams?.toOutside,
     silentNodes: trialTraits(spec).startsFaultFree ? verdict.coverage?.silentNodes : undefined,
     uncalledMethods: verdict.coverage?.uncalledMethods,
     gaps: findCoverageGaps(spec, verdict),

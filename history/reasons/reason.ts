@@ -59,5 +59,6 @@ export function hasReason(verdict: VerdictReasons, ...codes: readonly ReasonCode
   return reasonsOf(verdict).some(({ code }) => codes.includes(code as ReasonCode));
 }
 
-/** Whether the reason names a call that the simulator has refused. */
-export const namesRefusedCall = ({ code }: Reason): boolean => code === 'call-refused' || code === 'call-tolerated';
+/** Whether the reason names a call that the simulator has refused, other than a routine probe. */
+export const namesRefusedCall = ({ code }: Reason): boolean =>
+  code === 'call-refused' || code === 'call-tolerated' || code === 'datagram-dropped';

@@ -71,9 +71,17 @@ export const SENTENCES = {
     `node ${node} ${how}; try --world processes`,
   'call-refused': ({ node, how }: StringFields<'node' | 'name' | 'how'>) => `node ${node} ${how}`,
   'call-tolerated': ({ node, how }: StringFields<'node' | 'name' | 'how'>) =>
-    `node ${node} ${how}, but became ready all the same`,
-  'failed-after-refusal': ({ calls, comparison, failure }: StringFields<'name' | 'calls' | 'comparison' | 'failure'>) =>
-    `the simulator may be at fault, so try --world processes: ${calls}. ${comparison} The failure: ${failure}`,
+    `node ${node} ${how}, but its first start succeeded all the same`,
+  'call-probed': ({ node, how }: StringFields<'node' | 'name' | 'how'>) =>
+    `node ${node} ${how}, but most programs can do without it`,
+  'datagram-dropped': ({ node, how }: StringFields<'node' | 'name' | 'how'>) => `node ${node} ${how}`,
+  'failed-after-refusal': ({
+    flags,
+    calls,
+    comparison,
+    failure,
+  }: StringFields<'name' | 'flags' | 'calls' | 'comparison' | 'failure'>) =>
+    `the simulator may be at fault, so try ${flags}: ${calls}. ${comparison} The failure: ${failure}`,
   'file-outlasts-trial': ({ node, file }: StringFields<'node' | 'file'>) =>
     `node ${node} wrote to ${file}, which outlasts a trial and may change the next one; keep its data in its "directory"`,
   'program-ran-away': ({ node, how }: StringFields<'node' | 'name' | 'how'>) => `node ${node} ${how}, and was stopped`,

@@ -1,9 +1,10 @@
 /**
- * Tries a simulated crash or outage on real processes, with its faults, because the simulator had refused a call. Code
+ * Tries a simulated failure on real processes, with its faults, because the simulator had refused a call. Code
  * that recovers from a fault runs in no fault-free trial, so only this comparison can tell its bugs from our gaps.
  *
- * After a suspect call, the violation stands only if processes fail too. After a call that the node had tolerated at
- * its first start, it is withdrawn only if processes are clean and it is not rare in the simulator.
+ * After a suspect call, a crash or outage stands only if processes fail too. A contradiction among answers after such a
+ * call, or a crash or outage after one that the node had tolerated at its first start, is withdrawn only if processes
+ * are clean and it is not rare in the simulator.
  */
 
 import type { CrossWorldResult } from '../../checker/verdict.ts';
@@ -18,25 +19,33 @@ import { whyInconclusive } from '../evidence.ts';
 import type { TrialSummary } from '../summary.ts';
 import { buildAuxiliarySpec } from './fault-free-spec.ts';
 import { FURTHER_SEEDS, failsInFurtherSeeds, type RunAuxiliaryTrial } from './further-seeds.ts';
+import { whyNotOnProcesses } from './udp-limits.ts';
 
-/** A contradiction among answers has no `doubt`, and is final whatever was refused. */
-export const followsRefusal = ({ doubt, reasons }: TrialSummary): boolean =>
-  doubt !== undefined && reasons.some(namesRefusedCall);
+/** A contradiction among answers has no `doubt`, and only a suspect call puts it in question. */
+export const followsRefusal = (trial: TrialSummary): boolean =>
+  followsSuspectCall(trial) ||
+  (trial.doubt !== undefined && (trial.reasons.some(namesRefusedCall) || followsOnlyProbes(trial)));
 
-export const followsSuspectCall = ({ doubt, reasons }: TrialSummary): boolean =>
-  doubt !== undefined && reasons.some(({ code }) => code === 'call-refused');
+/** Processes may not check an invariant at all, so a clean trial there says nothing about it. */
+export const followsSuspectCall = ({ oracle, reasons }: TrialSummary): boolean =>
+  oracle?.violation !== 'invariant' && reasons.some(({ code }) => code === 'call-refused');
+
+export const followsOnlyProbes = ({ reasons }: TrialSummary): boolean =>
+  reasons.some(({ code }) => code === 'call-probed');
 
 export async function compareWithFaults(
   spec: CompleteSpec,
   failed: TrialSummary,
   run: RunAuxiliaryTrial,
 ): Promise<CrossWorldResult> {
-  const isSuspect = followsSuspectCall(failed);
+  const needsConfirmation = followsSuspectCall(failed) && failed.doubt !== undefined;
   const buildUndecided = (why: string): CrossWorldResult => ({
     agree: null,
-    withdrawn: isSuspect,
+    withdrawn: needsConfirmation,
     text: `Whether real processes have this failure is not known: ${truncate(why, 200)}.`,
   });
+  const obstacle = whyNotOnProcesses(failed);
+  if (obstacle !== null) return buildUndecided(obstacle);
   const { leftOut, ...realFaults } = selectRealFaults(spec);
   let realSpec: CompleteSpec;
   try {
@@ -45,6 +54,10 @@ export async function compareWithFaults(
     if (error instanceof InputError) return buildUndecided(error.message);
     throw error;
   }
+  const isCommon = () => failsInFurtherSeeds(buildAuxiliarySpec(spec, realFaults), failed, run);
+  // Every Go or Node program probes, so there the cheaper condition comes first.
+  const isRoutine = followsOnlyProbes(failed);
+  if (isRoutine && !(await isCommon())) return buildUndecided('they were not tried');
   const real = await run(realSpec);
   if (real === null) return buildUndecided('the comparison was stopped');
   if (isSameOracle(real.oracle, failed.oracle))
@@ -60,8 +73,8 @@ export async function compareWithFaults(
 
   const except = leftOut.length === 0 ? '' : ` except ${joinWithAnd(leftOut)}`;
   const clean = `Tried once on real processes with its scheduled faults${except}, this kind of failure did not show`;
-  if (isSuspect) return { agree: false, withdrawn: true, text: `${clean}.` };
-  return (await failsInFurtherSeeds(buildAuxiliarySpec(spec, realFaults), failed, run))
+  if (needsConfirmation) return { agree: false, withdrawn: true, text: `${clean}.` };
+  return isRoutine || (await isCommon())
     ? { agree: false, withdrawn: true, text: `${clean}, but ${FURTHER_SEEDS} further simulated seeds all have it.` }
     : { agree: false, withdrawn: false, text: `${clean}. It may need timing that is rare there.` };
 }

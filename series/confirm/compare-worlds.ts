@@ -9,7 +9,7 @@
  *
  * If the simulator had refused a call, the failure is tried on processes even if it needs faults (after-refusal.ts).
  *
- * Only a crash or a missed deadline (a trial with `doubt`) can be withdrawn. An inconsistent history never is.
+ * Otherwise only a crash or a missed deadline (a trial with `doubt`) can be withdrawn, never an inconsistent history.
  */
 
 import type { CrossWorldResult } from '../../checker/verdict.ts';
@@ -19,9 +19,10 @@ import type { CompleteSpec } from '../../trial/spec/schema.ts';
 import { isSameOracle } from '../../trial/verdict/oracle.ts';
 import { whyInconclusive } from '../evidence.ts';
 import type { TrialSummary } from '../summary.ts';
-import { compareWithFaults, followsRefusal, followsSuspectCall } from './after-refusal.ts';
+import { compareWithFaults, followsOnlyProbes, followsRefusal, followsSuspectCall } from './after-refusal.ts';
 import { buildFaultFreeSpec, isFaultFree } from './fault-free-spec.ts';
 import { FURTHER_SEEDS, failsInFurtherSeeds, failsSameCheck, type RunAuxiliaryTrial } from './further-seeds.ts';
+import { whyNotOnProcesses } from './udp-limits.ts';
 
 /** Limits for the trial on real processes, for which the user waits in real time. */
 const TIME_MAX_MS = 15_000;
@@ -41,8 +42,8 @@ export class WorldComparison {
   #queueTail: Promise<unknown> = Promise.resolve();
 
   /**
-   * Resolves to undefined if nothing was compared. Comparisons run one at a time, so that each can use the cached
-   * results of earlier ones.
+   * Resolves to undefined if nothing was compared, or only routine probes were ruled out. Comparisons run one at a
+   * time, so that each can use the cached results of earlier ones.
    */
   compare(spec: CompleteSpec, failed: TrialSummary, run: RunAuxiliaryTrial): Promise<CrossWorldResult | undefined> {
     const result = this.#queueTail.then(() => this.#compare(spec, failed, run));
@@ -58,11 +59,12 @@ export class WorldComparison {
     const withoutFaults = followsSuspectCall(failed) ? undefined : await this.#compareWithoutFaults(spec, failed, run);
     if (withoutFaults !== undefined || !followsRefusal(failed)) return withoutFaults;
     const calls = failed.reasons.map(({ code, data }) => [code, data.name]);
-    const kind = JSON.stringify([identifyKind(spec, failed), failed.symptoms, calls]);
+    const kind = JSON.stringify([identifyKind(spec, failed), failed.symptoms, calls, whyNotOnProcesses(failed)]);
     const worlds = this.#resultsByKind.get(kind) ?? (await compareWithFaults(spec, failed, run));
     // Another seed's faults may yet show a real bug on processes, so a withdrawal holds only for this trial.
-    if (!worlds.withdrawn) this.#resultsByKind.set(kind, worlds);
-    return worlds;
+    if (worlds.withdrawn) return worlds;
+    this.#resultsByKind.set(kind, worlds);
+    return followsOnlyProbes(failed) ? undefined : worlds;
   }
 
   async #compareWithoutFaults(
@@ -81,6 +83,8 @@ export class WorldComparison {
       if (systemOf(spec).runsServers && failed.doubt === undefined) this.#kindsNeedingFaults.add(kind);
       return undefined;
     }
+    const obstacle = whyNotOnProcesses(failed) ?? whyNotOnProcesses(faultFree);
+    if (obstacle !== null) return buildUndecidedResult(obstacle);
     const worlds = cached ?? (await tryOnProcesses(spec, failed, run));
     if (worlds === null) return buildUndecidedResult('the comparison was stopped');
     this.#resultsByKind.set(kind, worlds);

@@ -11,6 +11,7 @@ import { truncate } from '../../reports/wording.ts';
 import { parseStoredVerdict } from '../../trial/stored.ts';
 import { writeReport } from '../../trial/trial-report.ts';
 import { summarizeWithoutVerdict, type TrialSummary } from '../summary.ts';
+import { formatProcessFlags } from './udp-limits.ts';
 
 /** Withdraws a violation. The outcome becomes unknown, never a pass. */
 export function withdrawViolation(
@@ -46,13 +47,16 @@ export function applyWorldComparison(
   return withdrawViolation(compared, explainWithdrawal(trial, worlds), database);
 }
 
-function explainWithdrawal({ summary, shape, reasons }: TrialSummary, worlds: CrossWorldResult): Reason {
+function explainWithdrawal(trial: TrialSummary, worlds: CrossWorldResult): Reason {
+  const { summary, shape, reasons } = trial;
   const failure = truncate(summary, 400);
-  const refusals = reasons.filter(namesRefusedCall);
+  const refusals = reasons.filter((reason) => namesRefusedCall(reason) || reason.code === 'call-probed');
   const [latest] = refusals;
   if (latest === undefined) return because('worlds-disagree', { name: shape ?? '', failure });
   const calls = refusals.map(({ text }) => text).join('; ');
-  return because('failed-after-refusal', { name: String(latest.data.name), calls, comparison: worlds.text, failure });
+  const name = String(latest.data.name);
+  const flags = formatProcessFlags(trial);
+  return because('failed-after-refusal', { name, flags, calls, comparison: worlds.text, failure });
 }
 
 /** Adds a reason to the stored verdict, without changing its outcome. */

@@ -60,9 +60,12 @@ export class CoverageCounter {
     this.#killLosesUnsynced = killLosesUnsynced(world);
   }
 
-  /** Call this at the end of a trial, before the world stops. */
-  async inspectLinks({ system: { world, seemIndependent }, advance, simulated }: SystemRun): Promise<void> {
+  countDatagrams({ simulated }: SystemRun): void {
     this.#datagrams = simulated?.datagrams?.();
+  }
+
+  /** Call this at the end of a trial, before the world stops. */
+  async inspectLinks({ system: { world, seemIndependent }, advance }: SystemRun): Promise<void> {
     const { links } = world;
     // Only links that can close connections see all traffic between nodes.
     if (world.nodes.length === 1 || !links?.abilities.includes('close')) return;

@@ -10,6 +10,7 @@ import { formatPercent } from '../../../reports/wording.ts';
 import type { CompleteSpec } from '../../../trial/spec/schema.ts';
 import { explainNondeterminism } from '../../../world/simulator/programs/nondeterminism.ts';
 import { buildFaultFreeSpec } from '../../confirm/fault-free-spec.ts';
+import { whyNotOnProcesses } from '../../confirm/udp-limits.ts';
 import { SIMULATOR_REFUSALS } from '../../purposes.ts';
 import type { Runner } from '../../runner.ts';
 import type { TrialSummary } from '../../summary.ts';
@@ -78,6 +79,7 @@ export class DeterminismCheck {
     const [simulated] = await this.#simulate(faultFree);
     if (!simulated || !needsComparison(faultFree, simulated)) return;
     requireNoLeftoverFile(simulated);
+    if ((whyNotOnProcesses(probed) ?? whyNotOnProcesses(simulated)) !== null) return;
     const onProcesses = buildFaultFreeSpec(spec, { ...PROCESS_SETTINGS, startMs: spec.startMs ?? REAL_START_MS });
     const real = await this.#run(onProcesses);
     // A trial that is broken in both worlds is not the simulator's fault. The hunt will report its cause.

@@ -73,11 +73,12 @@ it('a failure that needs faults and follows a refused call is tried on processes
     fc.asyncProperty(
       fc.record({
         first: fc.constantFrom<End>('loss', 'contradiction'),
-        code: fc.constantFrom('call-refused', 'call-tolerated'),
-        others: mostly('loss'),
+        code: fc.constantFrom('call-refused', 'call-tolerated', 'call-probed'),
+        isCommon: fc.boolean(),
         real: fc.oneof(fc.constant<End>('pass'), ends, fc.constant(null)),
       }),
-      async ({ first, code, others, real }) => {
+      async ({ first, code, isCommon, real }) => {
+        const others = isCommon ? first : 'pass';
         const realSchedules: CompleteSpec['schedule'][] = [];
         const run = async (one: CompleteSpec) => {
           if (one.world === 'simulator') return ended(one, one.schedule.length === 0 ? 'pass' : others);
@@ -91,16 +92,32 @@ it('a failure that needs faults and follows a refused call is tried on processes
         const worlds = await new WorldComparison().compare(spec, failed, run);
         const { outcome, reasons } = worlds === undefined ? failed : applyWorldComparison(failed, worlds, undefined);
         const failsOnProcesses = real !== null && ENDS[real].outcome === 'violation';
-        const isOurs = code === 'call-refused' ? !failsOnProcesses : real === 'pass' && others === 'loss';
+        const isSuspect = code === 'call-refused';
+        const isTried = isSuspect || (first === 'loss' && (code === 'call-tolerated' || isCommon));
+        const isOurs = isSuspect && first === 'loss' ? !failsOnProcesses : real === 'pass' && isCommon;
+        if (code === 'call-probed' && !isOurs) expect(worlds).toBeUndefined();
         expect({ outcome, realSchedules, reason: reasons[0]?.text }).toEqual({
-          outcome: first === 'loss' && isOurs ? 'unknown' : 'violation',
-          realSchedules: first === 'loss' ? [spec.schedule] : [],
+          outcome: isTried && isOurs ? 'unknown' : 'violation',
+          realSchedules: isTried ? [spec.schedule] : [],
           reason: expect.stringContaining('tried bpf'),
         });
       },
     ),
     { seed: 1, numRuns: 200 },
   ));
+
+it.each([
+  [{ droppedDatagrams: 1 }, 'datagram-dropped', 'pass', false, /safe, try it yourself with --world processes\.$/],
+  [{ droppedDatagrams: 1 }, 'datagram-dropped', 'loss', false, /needs no fault.*would really send/],
+  [{ peerDatagrams: 1 }, 'call-refused', 'pass', true, /--network namespaces/],
+] as const)('a failure with %j after %s starts no processes', async (counts, code, faultFree, withdrawn, text) => {
+  const failed = { ...ended(spec, 'loss'), ...counts, reasons: [because(code, { node: 'n1', name: '', how: '' })] };
+  const worlds = await new WorldComparison().compare(spec, failed, async (one) => {
+    expect(one.world).toBe('simulator');
+    return ended(one, faultFree);
+  });
+  expect(worlds).toEqual({ agree: null, withdrawn, text: expect.stringMatching(text) });
+});
 
 it.each([
   ['pass', 'pass', false, 2, 'vacuous'],

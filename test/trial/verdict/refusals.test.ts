@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { judge } from '../../../checker/judge.ts';
 import type { Anomaly } from '../../../checker/verdict.ts';
-import { namesRefusedCall, reasonsOf } from '../../../history/reasons/reason.ts';
+import { reasonsOf } from '../../../history/reasons/reason.ts';
 import { parseSpec } from '../../../trial/spec/spec.ts';
 import { conclude } from '../../../trial/verdict/conclude.ts';
 import { buildUnfinishedJudgeOptions } from '../../../trial/verdict/judging.ts';
@@ -16,8 +16,10 @@ it.each([
   [{ wasTolerated: true, isUnreachable: true }, 'liveness', ['call-refused']],
   [{ node: null, isUnreachable: true }, 'liveness', ['call-refused']],
   [{ node: null, isUnreachable: true }, 'crash', []],
+  [{ wasTolerated: true, isRoutine: true }, 'crash', ['call-probed']],
+  [{ name: 'udp', isUnreachable: true }, 'liveness', ['datagram-dropped']],
   [{ name: 'reverse-dns' }, 'liveness', []],
-  [{ name: 'udp', isUnreachable: true }, 'crash', []],
+  [{ name: 'udp', isUnreachable: true }, 'invariant', []],
 ])('after a refused call with %j, a violation of the kind %s has the reasons %j', async (call, violation, codes) => {
   const spec = parseSpec({ seed: 1 });
   const verdict = conclude({
@@ -29,7 +31,7 @@ it.each([
   expect(verdict.outcome).toBe('violation');
   expect(
     reasonsOf(verdict)
-      .filter(namesRefusedCall)
+      .filter(({ data }) => data.how === 'tried')
       .map(({ code }) => code),
   ).toEqual(codes);
 });

@@ -31,6 +31,8 @@ export class RefusalLog {
   readonly #entries = new Map<string, Entry>();
   /** For each node that has been ready: the features of the network that it had been refused by then. */
   readonly #toleratedFeatures = new Map<NodeId | null, ReadonlySet<string>>();
+  /** The nodes whose latest run has not become ready. */
+  readonly #starting = new Set<NodeId | null>();
   readonly #listNetworkCalls: () => readonly RefusedCall[];
 
   /** The network is asked each time, because a connection to a closed port stops counting once a node listens there. */
@@ -54,11 +56,13 @@ export class RefusalLog {
   }
 
   noteStart(node: NodeId): void {
+    this.#starting.add(node);
     for (const entry of this.#entriesOf(node)) entry.triesSinceStart = 0;
   }
 
   /** Only the first time counts: after a restart, a node may open its port although its recovery has failed. */
   noteReady(node: NodeId): void {
+    this.#starting.delete(node);
     if (this.#hasBeenReady(node)) return;
     const networkCalls = this.#listNetworkCalls().filter((call) => call.node === node);
     this.#toleratedFeatures.set(node, new Set(networkCalls.map(({ name }) => name)));
@@ -68,11 +72,11 @@ export class RefusalLog {
     }
   }
 
-  /** The latest comes first. A common probe is listed only if a node has made it more often than at its first start. */
+  /** The latest comes first. A common probe is listed only for a node that has been ready. */
   list(): RefusedCall[] {
     const systemCalls = [...this.#entries.values()]
-      .filter(({ node, isProbe, wasTolerated }) => !isProbe || (this.#hasBeenReady(node) && !wasTolerated))
-      .map(toRefusedCall);
+      .filter(({ node, isProbe }) => !isProbe || this.#hasBeenReady(node))
+      .map((entry) => ({ ...toRefusedCall(entry), isRoutine: this.#isRoutine(entry) }));
     const networkCalls = this.#listNetworkCalls().map((call) => ({
       ...call,
       wasTolerated: this.#toleratedFeatures.get(call.node)?.has(call.name) ?? false,
@@ -93,6 +97,10 @@ export class RefusalLog {
     if (probes.length === 0) return failure;
     const hint = `the simulator had refused ${probes.join(' and ')}, which most programs can do without`;
     return { ...failure, text: `${failure.text}; ${hint}` };
+  }
+
+  #isRoutine({ node, isProbe, wasTolerated, triesSinceStart }: Entry): boolean {
+    return isProbe && wasTolerated && !(this.#starting.has(node) && triesSinceStart > 0);
   }
 
   #hasBeenReady(node: NodeId | null): boolean {

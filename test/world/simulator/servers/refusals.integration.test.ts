@@ -16,7 +16,8 @@ async function start(script: string) {
 
 describe.skipIf((await lacksPtrace()) || lacks('python3'))('the log of refused calls', () => {
   it.each([
-    ['leaves out a probe at every start', PROBE, 'true', []],
+    ['marks a probe at every start as routine', PROBE, 'true', [{ isRoutine: true }]],
+    ['has a probe before a failed restart', PROBE, 'exit 1', [{ wasTolerated: true, isRoutine: false }]],
     ['has a probe that a restart adds', PROBE, PROBE, [{ name: 'pidfd_open', wasTolerated: false }]],
     ['marks what every start tolerates', GET_ATTRIBUTE, 'true', [{ name: 'getxattr', wasTolerated: true }]],
     ['has a clone of a file', 'true', python('fcntl.ioctl(1, 0x40049409, 0)'), [{ name: 'ioctl' }]],
