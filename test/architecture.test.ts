@@ -29,6 +29,7 @@ const MAY_IMPORT: readonly (readonly [layer: string, may: readonly string[]])[] 
       'world/operator.ts',
       'world/capabilities.ts',
       'world/system-faults.ts',
+      'world/message-filters.ts',
       'world/roles.ts',
       'history',
       'seed',

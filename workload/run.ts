@@ -24,7 +24,9 @@ const TRIES_MAX = 1000;
 /** How many operations to draw in search of the workload's kinds, or of one kind. */
 const SAMPLES = 200;
 
-/** Some workloads build unique values from a turn's count. Writes to write-once keys count from here, above any client. */
+/**
+ * Some workloads build unique values from a turn's count. Writes to write-once keys count from here, above any client.
+ */
 const FIRST_WRITE_ONCE_COUNT = 100_000_000;
 
 const removesElement = hasRole('takes');

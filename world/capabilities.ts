@@ -39,6 +39,7 @@ export const HOSTED_CAPABILITIES: readonly Capability[] = [
   'close',
   'delay',
   'messages',
+  'message-types',
   'kill',
   'pause',
   'clock',

@@ -154,7 +154,9 @@ export type LinkAbility =
   /** They can add latency and limit bandwidth. */
   | 'delay'
   /** They can lose, duplicate and reorder single messages, which is impossible on byte streams. */
-  | 'messages';
+  | 'messages'
+  /** They can read each message's type, which a datagram does not show. */
+  | 'message-types';
 
 export interface Links {
   readonly abilities: readonly LinkAbility[];
@@ -162,7 +164,7 @@ export interface Links {
   readonly set: (rules: readonly RuledLink[], done: () => void) => void;
   /** Absent if Ordeal does not see the traffic. */
   readonly counts?: (done: Done<readonly LinkCounts[]>) => void;
-  /** Stops one type of message on all links. Works only with the ability 'messages'. */
+  /** Stops one type of message on all links. Works only with the ability 'message-types'. */
   readonly addFilter?: (filter: MessageFilter, onFirstMatch: Done<FirstMatch>) => RemoveFilter;
 }
 

@@ -38,7 +38,7 @@ type Params = z.infer<typeof schema>;
 export const messageType: Fault = {
   name: 'message-type',
   summary: 'every message of one type is lost or held back, sometimes right after an election',
-  needs: ['links', 'messages'],
+  needs: ['links', 'message-types'],
   paramsSchema: schema,
   followsCluster: true,
   draw: (draw, occurrence) => ({

@@ -70,7 +70,9 @@ export class WriteOnceChecks {
     };
   }
 
-  /** A key to read through this node, if any. A deposed leader gets none, because it cannot show the new one's state. */
+  /**
+   * A key to read through this node, if any. A deposed leader gets none, because it cannot show the new one's state.
+   */
   takeUnreadKey(node: NodeId): string | undefined {
     return this.#writersSinceFailover.has(node) ? this.#unread.pop() : undefined;
   }

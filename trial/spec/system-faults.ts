@@ -30,7 +30,8 @@ import { BUILT_IN_DEFINITIONS } from './definitions.ts';
 export { setMountRoot } from '../../world/processes/disk/mount.ts';
 
 const CAPABILITY_DESCRIPTIONS: { readonly [need in Capability]?: string } = {
-  messages: 'messages that Ordeal can read (those of a Maelstrom or defineNode node, not a stream of bytes)',
+  messages: 'messages (those of a Maelstrom or defineNode node, or UDP datagrams in the simulator)',
+  'message-types': 'messages that Ordeal can read (those of a Maelstrom or defineNode node, not a stream of bytes)',
   power: 'nodes that Ordeal starts from a "command"',
   membership: 'membership changes ("admin" with "add" and "remove")',
   transfer: 'a handover of leadership ("admin" with "transfer")',

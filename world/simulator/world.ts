@@ -54,7 +54,7 @@ export class SimulatedWorld<P extends NodeProtocol = NodeProtocol> implements Ho
     requireValidOptions(options);
     const state = new SimulatorState(options, observer, parts);
     this.state = state;
-    const { linkAbilities = ['close', 'delay', 'messages'], usesHostDisks = true } = parts;
+    const { linkAbilities = ['close', 'delay', 'messages', 'message-types'], usesHostDisks = true } = parts;
     this.links = this.createLinks(linkAbilities);
     this.hostDisks = usesHostDisks ? createDiskFaults(state) : undefined;
     this.wipe = usesHostDisks ? createWipeAction(state) : undefined;

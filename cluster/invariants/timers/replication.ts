@@ -4,7 +4,8 @@
  * - heartbeat: each follower gets an AppendEntries in every heartbeat interval, and rounds that no read needs are at
  *   least that far apart. A round is a numbered broadcast (../../raft/read-index.ts);
  * - lease: it outlasts a heartbeat interval. ../preconditions/read.ts checks its upper bound;
- * - snapshot chunk: one without a reply is resent after two to three heartbeat intervals, if the follower is responding.
+ * - snapshot chunk: one without a reply is resent after two to three heartbeat intervals, if the follower is
+ *   responding.
  */
 
 import type { CommittedHistory } from '../../../world/raft-rules/committed-history.ts';

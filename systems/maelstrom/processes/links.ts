@@ -49,7 +49,7 @@ export class ProcessLinks implements MaelstromTransport {
     return this.#delayedBytes > DELAYED_BYTES_MAX;
   }
 
-  readonly abilities = ['delay', 'messages'] as const;
+  readonly abilities = ['delay', 'messages', 'message-types'] as const;
 
   readonly set: Links['set'] = (rules, done) => {
     for (const { from, to, rule } of rules) this.#ensureLink(from, to).setRule(rule, this.#testbed.clock.now());

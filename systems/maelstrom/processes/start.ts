@@ -19,6 +19,7 @@ export const PROCESS_CAPABILITIES: ReadonlySet<Capability> = new Set([
   'links',
   'delay',
   'messages',
+  'message-types',
   ...MACHINE_CAPABILITIES,
 ]);
 

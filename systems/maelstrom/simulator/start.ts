@@ -27,6 +27,7 @@ export const SIMULATOR_CAPABILITIES: ReadonlySet<Capability> = new Set([
   'links',
   'delay',
   'messages',
+  'message-types',
   'kill',
   'pause',
   'clock',
@@ -63,7 +64,7 @@ export async function startSimulated(
     { ...observer, invariantBroken: (violation) => observer.invariantBroken(violation, null) },
     {
       createNode: (host) => new ProgramNode(context, host as SimulatedIncarnation),
-      linkAbilities: ['delay', 'messages'],
+      linkAbilities: ['delay', 'messages', 'message-types'],
       usesHostDisks: false,
       ...(trace && { trace }),
       ...(asksForState &&

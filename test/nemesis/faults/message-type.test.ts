@@ -46,3 +46,7 @@ it.each([
   expect(asked).toMatchObject({ type: expect.any(String), afterElection });
   expect((await simulate(asked, others)).fault.effect).toEqual(fault.effect);
 });
+
+it.each(['processes', 'simulator'] as const)('is refused for servers, whose bytes show no types: %s', (world) => {
+  expect(() => parseSpec({ seed: 1, system: 'etcd', world, faults: ['message-type'] })).toThrow('Ordeal can read');
+});

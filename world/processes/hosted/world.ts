@@ -45,7 +45,7 @@ export class HostedProcesses<P extends NodeProtocol> extends ProcessesWorld impl
       ready: ({ id }) => channel(id).client.connected(),
       status: (id) => channel(id).status,
     };
-    super(testbed, system, createTestbedLinks(testbed, ['close', 'delay', 'messages']));
+    super(testbed, system, createTestbedLinks(testbed, ['close', 'delay', 'messages', 'message-types']));
     this.#channel = channel;
   }
 

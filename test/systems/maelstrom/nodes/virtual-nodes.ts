@@ -50,7 +50,7 @@ export function runVirtualNodes(spec: CompleteSpec) {
             status: () => ({ role: 'running', term: 0, voters: [] }),
           };
         },
-        linkAbilities: ['delay', 'messages'],
+        linkAbilities: ['delay', 'messages', 'message-types'],
         usesHostDisks: false,
       },
     );

@@ -6,13 +6,11 @@
 
 import fs from 'node:fs';
 import path from 'node:path';
-import { parseExactly } from '../../../../history/large-integers.ts';
-import type { Json } from '../../../../history/operation.ts';
 import type { MessageRecord } from '../../../../history/trial-records.ts';
-import type { PeerFrame } from '../../../hosted-node.ts';
 import { summarizeFrame } from '../../../message-content.ts';
 import { HEADER_BYTES } from './frames.ts';
 import type { MessageOutcome } from './link.ts';
+import { parseFrame } from './parse-frame.ts';
 
 const FILE_BYTES_MAX = 16 * 1024 * 1024;
 const FRAME_BYTES_KEPT = 2000;
@@ -76,22 +74,8 @@ export function takeJournal(directory: string, choose: (lines: JournalLine[]) =>
     const name = `${from} ${to} ${number}`;
     const id = ids.get(name) ?? ids.size;
     ids.set(name, id);
-    const frame = parseLoggedFrame(content.join(' '));
+    const frame = parseFrame(content.join(' '));
     const detail = { ...summarizeFrame(frame), ...(loss && { loss, lostAt: Number(at) }) };
     return { id, from, to, type: frame.type, term: frame.term, sentAt, arrivedAt: loss ? null : Number(at), detail };
   });
-}
-
-/** Parses a hosted node's frame or a Maelstrom envelope with a `body`. Either may have been truncated. */
-export function parseLoggedFrame(text: string): PeerFrame {
-  const type = /"type":\s*"([^"]*)"/.exec(text)?.[1] ?? 'message';
-  try {
-    const frame = parseExactly(text) as unknown as PeerFrame & { readonly body?: { readonly [name: string]: Json } };
-    const { body } = frame;
-    return body === undefined
-      ? frame
-      : { type: typeof body.type === 'string' ? body.type : type, term: 0, message: body };
-  } catch {
-    return { type, term: Number(/"term":\s*([1-9]\d{0,14})/.exec(text)?.[1] ?? 0), message: text };
-  }
 }

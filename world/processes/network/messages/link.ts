@@ -11,7 +11,7 @@ import { chance, type Draw, draws } from '../../../../seed/draw.ts';
 import { MessageFilters } from '../../../message-filters.ts';
 import { CLEAR_LINK, isSameLinkRule, type LinkCounts, type LinkRule, type NodeId } from '../../../world.ts';
 import { forEachFrame, HEADER_BYTES } from './frames.ts';
-import { parseLoggedFrame } from './journal.ts';
+import { parseFrame } from './parse-frame.ts';
 
 /** Maximum number of messages queued on a link; further ones are dropped and counted. */
 export const QUEUE_FRAMES_MAX = 20_000;
@@ -155,7 +155,7 @@ export class MessageLink {
   #deliverUnlessFiltered(sent: SentMessage, now: number): void {
     const isIntercepted =
       !this.#filters.isEmpty &&
-      this.#filters.intercept(parseLoggedFrame(sent.frame.toString('utf8', HEADER_BYTES)).type, now, {
+      this.#filters.intercept(parseFrame(sent.frame.toString('utf8', HEADER_BYTES)).type, now, {
         lose: () => this.#report(sent, now, 'dropped'),
         release: (at) => {
           if (this.#rule.drop || this.#rule.cut) this.#drop(sent, at, 'cut');
