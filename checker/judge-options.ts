@@ -60,6 +60,8 @@ export interface JudgeOptions {
   readonly everyKind?: boolean;
   /** Reports as many anomalies as one pass can find, and not just enough for a verdict. See every-anomaly.ts. */
   readonly everyAnomaly?: boolean;
+  /** For a history that no trial recorded: judges every argument and answer, or says that it did not (unjudged.ts). */
+  readonly everyAnswer?: boolean;
   readonly signal?: AbortSignal;
   readonly onProgress?: NonNullable<CheckOptions['onProgress']>;
 }

@@ -15,9 +15,11 @@ import { type HistoryModel, ModelError } from './models/history-model.ts';
 import { resolveModel } from './models/registry.ts';
 import { applyDefaultExpect, whyOptionsUnsupported } from './models/settings.ts';
 import type { WholeModel } from './models/whole/whole-model.ts';
+import { ModelContractError } from './porcupine-ts/src/model.ts';
 import { HistoryError } from './porcupine-ts/src/operation.ts';
 import { findSurvivingConsistency, judgeWeakConsistency } from './sessions/verdict.ts';
 import { countHistory } from './statistics.ts';
+import { addAuditReasons, auditRecord, type RecordAudit } from './unjudged.ts';
 import type { Verdict } from './verdict.ts';
 
 /** Judges a history. An invalid history never throws: its verdict is `broken`, with the reason. */
@@ -40,22 +42,27 @@ export function judgeOrError(
   requested: JudgeOptions = {},
 ): Verdict | ModelError | HistoryError {
   const judged = judgeWellFormed(operations, requested);
-  return judged instanceof Error ? judged : accountForMalformed(judged.verdict, judged.malformed, operations);
+  if (judged instanceof Error) return judged;
+  return accountForMalformed(addAuditReasons(judged.verdict, judged.audit), judged.malformed, operations);
 }
 
 /**
- * Judges only the well-formed answers. Pass the result to `accountForMalformed` for the verdict on the whole history.
+ * Judges only the well-formed answers. Pass the result to `addAuditReasons` and `accountForMalformed` for the verdict
+ * on the whole history.
  */
 export function judgeWellFormed(
   operations: readonly Operation[],
   requested: JudgeOptions,
-): (SeparatedAnswers & { readonly verdict: Verdict }) | ModelError | HistoryError {
+): (SeparatedAnswers & { readonly verdict: Verdict; readonly audit: RecordAudit | null }) | ModelError | HistoryError {
   const startedMs = performance.now();
   try {
-    const model = resolveModel(requested.model ?? 'auto', operations);
+    const detected = resolveModel(requested.model ?? 'auto', operations);
     // An empty history does not show which model is meant.
-    const options = operations.length === 0 ? requested : resolveOptions(model, requested);
-    const { wellFormed, malformed } = separateMalformed(model, operations);
+    const options = operations.length === 0 ? requested : resolveOptions(detected, requested);
+    const { everyAnswer } = options;
+    const audit = everyAnswer === undefined ? null : auditRecord(detected, operations, options);
+    const model = audit?.assumed.length ? resolveModel(detected.name, audit.operations) : detected;
+    const { wellFormed, malformed } = separateMalformed(model, audit?.operations ?? operations);
     const work = (): Verdict =>
       'judge' in model
         ? judgeWholeHistory(model, wellFormed, options)
@@ -64,12 +71,25 @@ export function judgeWellFormed(
     const timeoutMs = Math.min(2 ** 31, Math.ceil(requested.timeMs ?? DEFAULT_TIME_MS) + OVERTIME_MS);
     const verdict: Verdict =
       typeof requested.model === 'object' ? runInNewContext('work()', { work }, { timeout: timeoutMs }) : work();
-    return { verdict: { ...verdict, judging: toStoredJudging(options) }, wellFormed, malformed };
+    const judging = { ...toStoredJudging(options), ...(audit !== null && { everyAnswer: everyAnswer === true }) };
+    // Rewriting turns a failed compare-and-set into a successful read.
+    const statistics = { ...verdict.statistics, ...(audit?.assumed.length && countHistory(operations)) };
+    return { verdict: { ...verdict, statistics, judging }, wellFormed, malformed, audit };
   } catch (error) {
     if (error instanceof ModelError || error instanceof HistoryError) return error;
+    if (error instanceof ModelContractError) return new ModelError(error.message);
     if ((error as NodeJS.ErrnoException | null)?.code !== 'ERR_SCRIPT_EXECUTION_TIMEOUT') throw error;
     return new ModelError('the model was still running a minute after the time limit: look for an endless loop in it');
   }
+}
+
+/**
+ * Rewrites the answers whose meaning the verdict assumed. A short part of the history is then judged the same way,
+ * although it would not show that meaning.
+ */
+export function rewriteAssumedAnswers(operations: readonly Operation[], { judging }: Verdict): readonly Operation[] {
+  if (!judging?.everyAnswer) return operations;
+  return auditRecord(resolveModel(judging.model, operations), operations, judging)?.operations ?? operations;
 }
 
 /**

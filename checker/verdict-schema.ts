@@ -39,6 +39,8 @@ export const judgingSchema = z.object({
     z.object({ from: z.number(), to: z.number().exactOptional(), gainMs: z.number().min(0).exactOptional() }),
   ).exactOptional(),
   cutShort: z.literal(true).exactOptional(),
+  /** Whether answers beyond those that the model declares were looked at. Absent if there are none, and for trials. */
+  everyAnswer: z.boolean().exactOptional(),
   waitedMs: z.number().exactOptional(),
   timeMs: z.number().exactOptional(),
   memoryBytes: z.number().exactOptional(),
@@ -55,6 +57,7 @@ export const exportedJudgingSchema = judgingSchema
     holdMs: true,
     clockFaults: true,
     cutShort: true,
+    everyAnswer: true,
   })
   .extend({ model: z.string().exactOptional() })
   .strict();

@@ -30,6 +30,8 @@ export type FileTraits = {
   readonly untold?: string;
   /** Set if some operations have no client: a sentence that says so, and how to name the clients. */
   readonly unnamed?: string;
+  /** The ignored fields that seem to hold arguments or answers, separated by commas. */
+  readonly unjudgedFields?: string;
 };
 
 export type Notation = {

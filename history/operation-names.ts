@@ -25,6 +25,7 @@ export type OperationRoles = { readonly [name: string]: OperationRole };
 
 export const REGISTER: OperationRoles = { read: 'reads', write: 'puts', delete: 'other' };
 export const CAS_REGISTER: OperationRoles = { read: 'reads', write: 'puts', cas: 'tries', delete: 'other' };
+export const PUT_IF_VERSION = 'put-if-version';
 export const KV: OperationRoles = {
   get: 'reads',
   put: 'puts',
@@ -32,6 +33,7 @@ export const KV: OperationRoles = {
   cas: 'tries',
   delete: 'other',
   txn: 'other',
+  [PUT_IF_VERSION]: 'tries',
 };
 export const SET: OperationRoles = { add: 'puts', remove: 'other', contains: 'asks', read: 'reads' };
 export const COUNTER: OperationRoles = {

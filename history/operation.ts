@@ -14,6 +14,23 @@ export type OperationOutcome = 'ok' | 'fail' | 'info';
  */
 export const KEY_ABSENT_ERROR = 'mismatch: the key does not exist';
 
+const FOUND_ERROR_PREFIX = 'mismatch: found ';
+
+/** The error of a compare-and-set that returned false together with another value, usually the present one. */
+export const formatFoundError = (found: Json): string => `${FOUND_ERROR_PREFIX}${JSON.stringify(found)}`;
+
+/** The value that came with the refusal of a compare-and-set; undefined if there is none. */
+export function valueShownByRefusal({ outcome, result, error }: Operation): Json | undefined {
+  if (outcome === 'fail') return result && result !== true ? result : undefined;
+  if (result !== false || !error?.startsWith(FOUND_ERROR_PREFIX)) return undefined;
+  try {
+    return JSON.parse(error.slice(FOUND_ERROR_PREFIX.length));
+  } catch {
+    // A store's own error began with the same words.
+    return undefined;
+  }
+}
+
 /** The value of a read that its history marks as final, as Jepsen does with `:final? true`. */
 export const FINAL_READ = 'final';
 

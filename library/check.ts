@@ -8,6 +8,7 @@ import { createUserModel } from '../checker/models/registry.ts';
 import type { Judge, Model } from '../checker/models/user/user-model.ts';
 import { markVacuousIfUntested } from '../checker/vacuous.ts';
 import type { Verdict } from '../checker/verdict.ts';
+import { reasonsOf } from '../history/reasons/reason.ts';
 import { renderReport } from '../reports/trial/report.ts';
 import { describeTrialVerdict } from '../reports/trial/sentence/verdict.ts';
 import { trialOfHistory } from '../reports/trial/trial-data.ts';
@@ -58,6 +59,7 @@ export async function check(
   const resolvedModel = typeof model === 'string' ? model : createUserModel(model.name || 'your model', model);
   const options = {
     model: resolvedModel,
+    everyAnswer: true,
     timeMs,
     ...(holdMs !== undefined && { holdMs }),
     ...(cutShort && { cutShort }),
@@ -66,11 +68,18 @@ export async function check(
   const sessions = await collectSessions(history, options);
   const { operations } = sessions;
   const verdict = markVacuousIfUntested(await judgeSessions(sessions, options), operations, resolvedModel);
-  if (verdict.outcome === 'pass') return verdict;
+  if (verdict.outcome === 'pass') {
+    // Few tests look at the verdict of a check that passed.
+    for (const { code, text } of reasonsOf(verdict)) if (code === 'not-judged') console.warn(`ordeal: ${text}`);
+    return verdict;
+  }
   // The timestamp is YYYYMMDDhhmmss, followed by milliseconds.
   const name = `history-${new Date().toISOString().replace(/\D/g, '').slice(0, 17)}`;
   const data = trialOfHistory(name, operations, verdict, { ...collectProvenance() }, []);
-  const sentence = describeTrialVerdict(data);
+  const assumptions = reasonsOf(verdict).flatMap(({ code, text }) =>
+    code === 'answers-assumed' ? `Note: ${text}.` : [],
+  );
+  const sentence = [describeTrialVerdict(data), ...assumptions].join('\n');
   const reportPath = path.join(reports, `${name}.html`);
   const html = renderReport(data);
   try {

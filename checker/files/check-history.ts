@@ -4,12 +4,13 @@
  */
 
 import { describeLocation, type ReadHistory } from '../../history/formats/file-history.ts';
-import { buildVerdictReasons, reasonsOf } from '../../history/reasons/reason.ts';
+import { because, buildVerdictReasons, reasonsOf } from '../../history/reasons/reason.ts';
 import { judgeWellFormed } from '../judge.ts';
 import type { JudgeOptions } from '../judge-options.ts';
 import { accountForMalformed } from '../malformed.ts';
 import { ModelError } from '../models/history-model.ts';
 import { lacksRealTimes, NEEDS_REAL_TIMES } from '../models/lease/real-times.ts';
+import { addAuditReasons } from '../unjudged.ts';
 import { markVacuousIfUntested } from '../vacuous.ts';
 import { tryAlternativeInterpretations } from './alternative-interpretations.ts';
 import { buildBrokenResult, type CheckedFile, type FileCheckOptions } from './checked-file.ts';
@@ -32,19 +33,21 @@ export async function checkHistory(
   const options = await applyExportedJudging(requested, history.judging ?? null);
   if (options instanceof Error)
     return buildBrokenResult(file, `${file}: ${options.message}`, performance.now() - startedMs);
-  const judgeOptions = {
+  // Only the first verdict audits the record. Later ones judge the operations that it has rewritten.
+  const { everyAnswer = true, ...judgeOptions } = {
     ...options,
     ...formatDefaultsOf(history, options),
     drained: notation?.traits?.drained === true,
   };
+  const placeOf = (index: number): string | null => describeLocation(index, history);
   // Report an invalid history as an error in the file, not as a checker failure.
   const reportInvalid = ({ operation, message }: Error & { readonly operation: number | null }): CheckedFile => {
-    const location = operation === null ? null : describeLocation(operation, history);
+    const location = operation === null ? null : placeOf(operation);
     const error = [file, location ?? [], message].flat().join(': ');
     return { ...buildBrokenResult(file, error, performance.now() - startedMs), ...fileFields };
   };
   if (options.holdMs && lacksRealTimes(operations, notation)) return reportInvalid(new ModelError(NEEDS_REAL_TIMES));
-  const judged = judgeWellFormed(operations, judgeOptions);
+  const judged = judgeWellFormed(operations, { ...judgeOptions, everyAnswer });
   if (judged instanceof Error) return reportInvalid(judged);
   const { verdict: plainVerdict, wellFormed, malformed } = judged;
   // An excerpt lacks the start of its history, so the store's initial state is unknown.
@@ -56,16 +59,19 @@ export async function checkHistory(
   const isInitialSettled = isExcerpt || options.initial !== undefined;
   const afterAlternatives =
     afterExcerpt.outcome === 'violation'
-      ? await tryAlternativeInterpretations(wellFormed, afterExcerpt, judgeOptions, isInitialSettled)
+      ? await tryAlternativeInterpretations(wellFormed, afterExcerpt, judgeOptions, isInitialSettled, placeOf)
       : afterExcerpt;
-  const combined = accountForMalformed(afterAlternatives, malformed, operations);
+  const combined = accountForMalformed(addAuditReasons(afterAlternatives, judged.audit), malformed, operations);
   if (combined instanceof Error) return reportInvalid(combined);
   const caveats = combined.outcome === 'pass' ? await listPassCaveats(history, combined, judgeOptions) : [];
+  const fields = combined.outcome === 'pass' ? notation?.traits?.unjudgedFields : undefined;
+  const fieldReasons =
+    fields === undefined ? [] : [because('partly-judged', { what: `what the file has in ${fields}` })];
   // Store the options of the first verdict, without guessed initial values: a later check makes the same guesses.
   const withCaveats = {
     ...combined,
     judging: plainVerdict.judging,
-    ...buildVerdictReasons([...caveats, ...reasonsOf(combined)]),
+    ...buildVerdictReasons([...caveats, ...reasonsOf(combined), ...fieldReasons]),
   };
   const judgedBy = typeof options.model === 'object' ? options.model : combined.model;
   const verdict = retractSessionGuarantees(markVacuousIfUntested(withCaveats, operations, judgedBy), notation);
@@ -74,7 +80,7 @@ export async function checkHistory(
   const locators = {
     lineOf: history.lineOf,
     fileOf: history.fileOf,
-    placeOf: (index: number) => describeLocation(index, history),
+    placeOf,
   };
   return { ...result, ...fileFields, ...locators, notes, operations, ...(notation && { notation }) };
 }

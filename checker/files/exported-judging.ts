@@ -8,6 +8,7 @@ import type { Json, Operation } from '../../history/operation.ts';
 import type { JudgeOptions } from '../judge-options.ts';
 import { ModelError } from '../models/history-model.ts';
 import { isBuiltInModel, resolveModel } from '../models/registry.ts';
+import { listUnjudged } from '../unjudged.ts';
 import type { Judging } from '../verdict.ts';
 
 /**
@@ -18,17 +19,20 @@ export function buildExportedJudging(judging: Judging, operations: readonly Oper
   const { model, expect, nilReads, total, negativeBalances, holdMs, clockFaults, cutShort } = judging;
   if (!isBuiltInModel(model)) return cutShort ? { cutShort } : null;
   const initial = judging.initial ?? judging.initialOfFormat;
-  const all = { expect, initial, nilReads, total, negativeBalances, holdMs, clockFaults, cutShort };
+  const everyAnswer = judging.everyAnswer || undefined;
+  const all = { expect, initial, nilReads, total, negativeBalances, holdMs, clockFaults, cutShort, everyAnswer };
   const settings = Object.entries(all).filter((entry): entry is [string, Json & {}] => entry[1] !== undefined);
-  if (settings.length === 0 && (model === 'auto' || model === detectModelName(operations))) return null;
+  if (settings.length === 0 && (model === 'auto' || needsNoJudging(model, operations))) return null;
   return { model, ...Object.fromEntries(settings) };
 }
 
-function detectModelName(operations: readonly Operation[]): string | null {
+/** Whether `ordeal check` detects this model, and finds no answers that the trial's workload chose to ignore. */
+function needsNoJudging(model: string, operations: readonly Operation[]): boolean {
   try {
-    return resolveModel('auto', operations).name;
+    const detected = resolveModel('auto', operations);
+    return detected.name === model && listUnjudged(detected, operations).length === 0;
   } catch (error) {
-    if (error instanceof ModelError) return null;
+    if (error instanceof ModelError) return false;
     throw error;
   }
 }
@@ -54,5 +58,5 @@ export async function applyExportedJudging<T extends JudgeOptions>(
   const { cutShort, clockFaults } = data;
   if (model !== 'auto' && model !== data.model)
     return { ...(cutShort && { cutShort }), ...(clockFaults && { clockFaults }), ...explicit };
-  return { ...data, ...explicit, model: data.model ?? model };
+  return { everyAnswer: false, ...data, ...explicit, model: data.model ?? model };
 }

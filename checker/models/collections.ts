@@ -41,8 +41,11 @@ import {
   suggestEventualModel,
   type TranslatedOperation,
 } from './history-model.ts';
+import { ANSWER, ARGUMENT, ARGUMENT_AND_ANSWER } from './judged-parts.ts';
 import { TOTAL_ORDER_TRAITS } from './traits.ts';
 import { checkListReadForm } from './whole/elements.ts';
+
+const ELEMENT_AND_FLAG = { argument: true, answer: ({ result }: Operation) => parseBooleanResult(result) !== null };
 
 export const setModel: HistoryModel = {
   name: 'set',
@@ -50,6 +53,7 @@ export const setModel: HistoryModel = {
   conventions:
     'add v, remove v (result true or false: whether it changed anything, if reported), contains v → true or false, read → list',
   traits: { ...TOTAL_ORDER_TRAITS, holds: 'set', readBack: 'list' },
+  reads: { add: ELEMENT_AND_FLAG, remove: ELEMENT_AND_FLAG, contains: ARGUMENT_AND_ANSWER, read: ANSWER },
   expectedForm(operation) {
     if (operation.f !== 'contains') return checkListReadForm(operation);
     return parseBooleanResult(operation.result) === null ? 'true or false' : null;
@@ -95,6 +99,9 @@ const buildQueueFields = (
   );
   return {
     conventions: `${put} v, ${take} → v, ${peek} → v; null if empty${functions !== STACK ? '; drain → [v, …], read as that many dequeues' : ''}`,
+    reads: Object.fromEntries(
+      Object.entries(functions).map(([f, role]) => [f, role === 'puts' ? ARGUMENT : ARGUMENT_AND_ANSWER]),
+    ),
     expectedForm: acceptAnyForm,
     functions,
     acceptedOptions: ['initial'],

@@ -25,14 +25,20 @@ import {
   suggestEventualModel,
   type TranslatedOperation,
 } from './history-model.ts';
+import { ANSWER, ARGUMENT, ARGUMENT_AND_ANSWER, ARGUMENT_AND_FLAG } from './judged-parts.ts';
+import { ownerOf } from './lock-owner.ts';
 import { guessIncrementResults, type IncrementResultKind, numberReturnedBy, totalAfter } from './totals.ts';
 import { TOTAL_ORDER_TRAITS } from './traits.ts';
+
+/** `specialiseCounter` judges the numbers that increments return, or says that it did not. */
+const INCREMENT = { argument: true, answer: (operation: Operation) => numberReturnedBy(operation) !== undefined };
 
 export const counterModel: HistoryModel = {
   name: 'counter',
   summary: 'a counter with adds and reads',
   conventions: 'add n, inc n, dec n (n defaults to 1), read → n, add-and-get n → n',
   traits: { ...TOTAL_ORDER_TRAITS, holds: 'count', readBack: 'sum' },
+  reads: { add: ARGUMENT, inc: INCREMENT, dec: INCREMENT, 'add-and-get': ARGUMENT_AND_ANSWER, read: ANSWER },
   expectedForm({ f, result }) {
     if (f !== 'read' && f !== 'add-and-get') return null;
     if (typeof result === 'number' || (f === 'read' && result === null)) return null;
@@ -169,11 +175,8 @@ function amountOf(operation: Operation, defaultAmount: number | null): number {
 }
 
 const translateLockOperation = (operation: Operation): TranslatedOperation => {
-  const { f, key, process, value, result, outcome } = operation;
-  const owner = value ?? process;
-  if (typeof owner !== 'number' && typeof owner !== 'string')
-    throw createOperationError(operation, `has the value ${shortJson(value)}`, 'the name of an owner, or none');
-  return { input: { f, key, owner }, output: outcome === 'ok' ? result !== false : undefined };
+  const { f, key, result, outcome } = operation;
+  return { input: { f, key, owner: ownerOf(operation) }, output: outcome === 'ok' ? result !== false : undefined };
 };
 
 export const mutexModel: HistoryModel = {
@@ -181,6 +184,7 @@ export const mutexModel: HistoryModel = {
   summary: 'a lock that only its owner can release; not reentrant',
   conventions: 'acquire, release; both return false if refused. The value names the owner (default: the process)',
   traits: { ...TOTAL_ORDER_TRAITS, holds: 'other', readBack: null, finalReads: 'none' },
+  reads: { acquire: ARGUMENT_AND_FLAG, release: ARGUMENT_AND_FLAG },
   expectedForm: acceptAnyForm,
   explainers: { classifyCore: classifyLockCore },
   functions: LOCK,
@@ -196,6 +200,7 @@ export const semaphoreModel: HistoryModel = {
   conventions:
     'acquire, release; both return false if refused. Each moves one permit, so the value must be a name, 1 or empty',
   traits: { ...TOTAL_ORDER_TRAITS, holds: 'other', readBack: null, finalReads: 'none' },
+  reads: { acquire: ARGUMENT_AND_FLAG, release: ARGUMENT_AND_FLAG },
   expectedForm: acceptAnyForm,
   explainers: { classifyCore: classifyLockCore },
   acceptedOptions: ['initial'],

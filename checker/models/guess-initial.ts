@@ -5,6 +5,7 @@
 
 import { pushToGroup } from '../../history/lists.ts';
 import type { Json, Operation } from '../../history/operation.ts';
+import { PUT_IF_VERSION } from '../../history/operation-names.ts';
 import { sameJson } from '../../history/same-json.ts';
 import { toMapKey } from '../explain/detection.ts';
 import type { JudgeOptions } from '../judge-options.ts';
@@ -50,6 +51,8 @@ export function guessInitialValues(
 ): InitialGuess[] {
   const { holds: dataType } = model.traits;
   if (!model.acceptedOptions?.includes('initial') || dataType === 'balances') return [];
+  // `--initial` cannot give a key a version.
+  if (operations.some(({ f }) => f === PUT_IF_VERSION)) return [];
   const hasElements = isCollection(model.traits);
   const empty = hasElements ? [] : (model.initial ?? null);
   const ignoresRealTime =
@@ -63,6 +66,8 @@ export function guessInitialValues(
   const knowsFailedKeys = !hasElements && keyGuesses.some(({ key }) => failedKeys.has(key));
   // Judging transactions again is slow, and an initial value can't explain most of their anomalies.
   const mayHelp = isolation === undefined || anomalies.some(({ shape }) => UNWRITTEN_VALUE_ANOMALIES.includes(shape));
+  // One value for all keys would turn a late read that found its key empty into a value that nobody wrote.
+  const hasKeyFoundEmpty = keyGuesses.some(({ needed, possible }) => needed === undefined && possible === null);
   // First guess only the values that nothing else explains, then the bolder ones. A key that passed keeps the cautious
   // guess.
   const guesses = (mayHelp ? [true, false] : [true]).map((isNeeded) => {
@@ -73,7 +78,7 @@ export function guessInitialValues(
     const values = all.filter(([, value]) => !sameJson(value, initialOfFormat ?? empty));
     const [key = null, sharedValue = null] = values[0] ?? [];
     const valueByKey = Object.fromEntries(all.filter(([, value]) => !sameJson(value, empty)));
-    const isShared = values.length > 0 && all.every(([, value]) => sameJson(value, sharedValue));
+    const isShared = values.length > 0 && !hasKeyFoundEmpty && all.every(([, value]) => sameJson(value, sharedValue));
     return {
       shared: isShared ? [{ initial: sharedValue, values, isNeeded }] : [],
       byKey: key === null ? [] : [{ initial: valueByKey, values, isNeeded }],

@@ -7,10 +7,12 @@
 import { groupBy } from '../../history/lists.ts';
 import type { Json, Operation } from '../../history/operation.ts';
 import { type OperationRoles, returnsFoundValue } from '../../history/operation-names.ts';
+import type { Reason } from '../../history/reasons/reason.ts';
 import type { Explainers } from '../explain/explainers.ts';
 import type { JudgeOptions } from '../judge-options.ts';
 import type { Model, Partition, Value } from '../porcupine-ts/src/model.ts';
 import type { Verdict } from '../verdict.ts';
+import type { JudgedPartsByFunction } from './judged-parts.ts';
 import type { ModelTraits } from './traits.ts';
 
 /** The model cannot interpret an operation. `operation` is its index, or null if no single operation is at fault. */
@@ -51,6 +53,14 @@ export const suggestEventualModel = (model: string): AlternativeInterpretation =
   note: `a violation only if reads must be up to date; as an eventually consistent store it passes: --model ${model}`,
 });
 
+export interface InterpretedAnswers {
+  readonly operations: readonly Operation[];
+  /** The meanings that were chosen. */
+  readonly assumed: readonly Reason[];
+  /** The operations that were left as they are, although their function's answers have a meaning. */
+  readonly unclear: ReadonlySet<Operation>;
+}
+
 /** What every model has, whether it is checked for linearizability or judges a whole history itself. */
 export interface NamedModel {
   /** The name that --model accepts. */
@@ -61,6 +71,12 @@ export interface NamedModel {
   /** A one-line description of the operation format, shown in --help and the reference. */
   readonly conventions: string;
   readonly traits: ModelTraits;
+  /** The arguments and answers that it judges. A pass names all others: see unjudged.ts. */
+  readonly reads: JudgedPartsByFunction | 'everything';
+  /** What it leaves unchecked in the parts that it reads, as in "not judged: …". */
+  readonly blindSpot?: string;
+  /** Rewrites answers that `reads` does not cover, if the whole history shows what they mean. */
+  interpretAnswers?(operations: readonly Operation[], options: JudgeOptions): InterpretedAnswers;
   /**
    * For a successful operation whose answer has the wrong form, what was expected, such as "a number"; otherwise null.
    * The model never gets such an answer: see malformed.ts.

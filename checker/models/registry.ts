@@ -13,7 +13,14 @@
  */
 
 import { type Json, KEY_ABSENT_ERROR, type Operation } from '../../history/operation.ts';
-import { CAS_REGISTER, collectFunctionNames, isReadOnly, KV, REGISTER } from '../../history/operation-names.ts';
+import {
+  CAS_REGISTER,
+  collectFunctionNames,
+  isReadOnly,
+  KV,
+  PUT_IF_VERSION,
+  REGISTER,
+} from '../../history/operation-names.ts';
 import { findRefusedCas, findRegisterAnomalies } from '../explain/registers.ts';
 import { findTextAnomalies } from '../explain/texts.ts';
 import { classifyTransactionCore } from '../explain/transactions.ts';
@@ -38,6 +45,10 @@ import {
   stripColon,
   supportsFunction,
 } from './history-model.ts';
+import { ANSWER, ARGUMENT, ARGUMENT_AND_ANSWER } from './judged-parts.ts';
+import { interpretUpdateAnswers } from './kv/answers.ts';
+import { addExistenceChecks, saysExisted } from './kv/existence.ts';
+import { versionedKvModel } from './kv/versions.ts';
 import { leaseModel } from './lease/lease.ts';
 import { lockOrLeaseModel } from './lease/lock-or-lease.ts';
 import { isObservedMismatch } from './mismatch.ts';
@@ -54,11 +65,14 @@ import { setFullModel } from './whole/set-full.ts';
 import { totalQueueModel } from './whole/total-queue.ts';
 import type { WholeModel } from './whole/whole-model.ts';
 
+const EXISTED = { argument: false, answer: saysExisted };
+
 const registerModel: HistoryModel = {
   name: 'register',
   summary: 'registers without compare-and-set',
   conventions: 'read → v, write v, delete',
   traits: { ...TOTAL_ORDER_TRAITS, holds: 'value', readBack: 'value' },
+  reads: { read: ANSWER, write: ARGUMENT },
   expectedForm: acceptAnyForm,
   alternatives: [NIL_AS_UNKNOWN],
   explainers: { scanners: [findRegisterAnomalies] },
@@ -69,7 +83,6 @@ const registerModel: HistoryModel = {
   createStateMachine: (initial) => partitionByKey(register({ initial })),
   translate(operation) {
     const { f, key, result, outcome } = operation;
-    // Stores differ in what a delete returns: true may mean that the key existed, or only that the call worked.
     if (f === 'delete') return { input: { f: 'write', key, value: null }, output: outcome === 'ok' ? null : undefined };
     // A read or write is its own input, which saves an object per operation.
     if (f !== 'cas') return { input: operation, output: outcome !== 'ok' ? undefined : f === 'read' ? result : null };
@@ -87,6 +100,10 @@ const casRegisterModel: HistoryModel = {
   conventions: 'read → v, write v, cas [expected, new], delete; a cas that did not match fails, or returns false',
   explainers: { scanners: [findRegisterAnomalies], classifyCore: findRefusedCas },
   functions: CAS_REGISTER,
+  reads: { read: ANSWER, write: ARGUMENT, cas: ARGUMENT_AND_ANSWER, delete: EXISTED },
+  interpretAnswers: (operations, options) => interpretUpdateAnswers(casRegisterModel, operations, options),
+  specialiseFor: (operations) =>
+    operations.some(saysExisted) ? addExistenceChecks(casRegisterModel) : casRegisterModel,
   createStateMachine: (initial) => partitionByKey(casRegister({ initial })),
 };
 
@@ -96,12 +113,25 @@ const kvModel: HistoryModel = {
   conventions:
     'with a key: get → v, put v, append text, cas [expected, new] → true or false, delete; txn [["put", key, v], …] → list',
   traits: { ...TOTAL_ORDER_TRAITS, holds: 'value', readBack: 'text' },
+  reads: {
+    get: ANSWER,
+    put: ARGUMENT,
+    append: { argument: true, answer: ({ result }) => typeof result === 'string' },
+    cas: ARGUMENT_AND_ANSWER,
+    delete: EXISTED,
+    txn: { argument: true, answer: areStepResultsJudged },
+  },
   expectedForm: acceptAnyForm,
   explainers: {
     scanners: [findRegisterAnomalies, findTextAnomalies],
     classifyCore: (part, core) => findRefusedCas(part, core) ?? classifyTransactionCore(part, core),
   },
   functions: KV,
+  interpretAnswers: (operations, options) => interpretUpdateAnswers(kvModel, operations, options),
+  specialiseFor(operations) {
+    if (operations.some(({ f }) => f === PUT_IF_VERSION)) return versionedKvModel;
+    return operations.some(saysExisted) ? addExistenceChecks(kvModel) : kvModel;
+  },
   acceptedOptions: ['initial', 'nilReads', 'sessions'],
   initial: null,
   byKey: false,
@@ -370,6 +400,14 @@ function parseStepResults(steps: readonly KvStep[], { value, result: recorded }:
     answers.push(f === 'get' ? (answer[2] ?? null) : f === 'cas' ? true : null);
   }
   return answers;
+}
+
+/** Inside a transaction, the model does not read what a put or a delete returns. */
+function areStepResultsJudged(operation: Operation): boolean {
+  const steps = parseKvSteps(operation);
+  const results = parseStepResults(steps, operation);
+  if (!Array.isArray(results)) return true;
+  return steps.every(({ f }, at) => (f !== 'put' && f !== 'delete') || results[at] === null);
 }
 
 const lengthOf = (step: Json | undefined): number => (Array.isArray(step) ? step.length : 0);

@@ -9,24 +9,26 @@ import { IDS, LOCK } from '../../history/operation-names.ts';
 import { classifyIdCore, classifyLockCore, findTokensNotHigher, findTwoHolders } from '../explain/locks.ts';
 import { type Model, VETTED } from '../porcupine-ts/src/model.ts';
 import { type HistoryModel, partitionByKey } from './history-model.ts';
+import { ANSWER, ARGUMENT_AND_ANSWER, ARGUMENT_AND_FLAG } from './judged-parts.ts';
 import { isToken } from './lease/tokens.ts';
+import { type LockOwner, ownerOf } from './lock-owner.ts';
 import { TOTAL_ORDER_TRAITS } from './traits.ts';
 
 interface LockInput {
   readonly f: string;
-  readonly owner: string;
+  readonly owner: LockOwner;
 }
 
 interface Lock {
-  readonly owner: string | null;
-  /** The highest token that is known to have been given out. */
-  readonly token: number;
+  readonly owner: LockOwner | null;
+  /** The highest token that is known to have been given out; null before the first. */
+  readonly token: number | null;
 }
 
 const fencedLock: Model<Lock, LockInput, number | boolean> = {
   name: 'fenced-lock',
   [VETTED]: true,
-  init: () => ({ owner: null, token: 0 }),
+  init: () => ({ owner: null, token: null }),
   // The output is a token for a grant, true for a release, false for a refusal, and undefined if unknown. Returns
   // undefined if that output is illegal.
   step({ owner, token }, input, output) {
@@ -34,7 +36,7 @@ const fencedLock: Model<Lock, LockInput, number | boolean> = {
     if (output === false) return isPossible ? undefined : { owner, token };
     if (!isPossible) return output === undefined ? { owner, token } : undefined;
     if (input.f === 'release') return { owner: null, token };
-    if (typeof output === 'number' && output <= token) return undefined;
+    if (typeof output === 'number' && token !== null && output <= token) return undefined;
     return { owner: input.owner, token: typeof output === 'number' ? output : token };
   },
   key: ({ owner, token }) => JSON.stringify([owner, token]),
@@ -54,7 +56,8 @@ const fencedLock: Model<Lock, LockInput, number | boolean> = {
   describe: ({ f, owner }, output) =>
     `${f} by ${owner}${output === false ? ' → refused' : typeof output === 'number' ? ` → token ${output}` : output === undefined ? ' → ?' : ''}`,
   describeState: ({ owner, token }) =>
-    owner === null ? `free, last token ${token}` : `held by ${owner}, token ${token}`,
+    (owner === null ? 'free' : `held by ${owner}`) +
+    (token === null ? '' : `, ${owner === null ? 'last ' : ''}token ${token}`),
 };
 
 /** The JSON of protobuf and etcd has 64-bit numbers in quotes. */
@@ -67,6 +70,7 @@ export const fencedLockModel: HistoryModel = {
   conventions:
     'acquire → the token, release; both return false if refused. The value names the owner (default: the process)',
   traits: { ...TOTAL_ORDER_TRAITS, holds: 'other', readBack: null, finalReads: 'none' },
+  reads: { acquire: ARGUMENT_AND_ANSWER, release: ARGUMENT_AND_FLAG },
   expectedForm({ f, result }) {
     if (f !== 'acquire' || result === false || typeof unquoteToken(result) === 'number') return null;
     if (isToken(result)) return 'a token of at most 15 digits; --model lease compares longer ones';
@@ -81,12 +85,9 @@ export const fencedLockModel: HistoryModel = {
   byKey: true,
   createStateMachine: () => partitionByKey(fencedLock),
   translate(operation) {
-    const { f, key, process, value, result, outcome } = operation;
-    if (outcome !== 'ok') return { input: { f, key, owner: String(value ?? process) }, output: undefined };
-    return {
-      input: { f, key, owner: String(value ?? process) },
-      output: f === 'acquire' ? unquoteToken(result) : result !== false,
-    };
+    const { f, key, result, outcome } = operation;
+    const answer = f === 'acquire' ? unquoteToken(result) : result !== false;
+    return { input: { f, key, owner: ownerOf(operation) }, output: outcome === 'ok' ? answer : undefined };
   },
 };
 
@@ -114,6 +115,7 @@ export const uniqueIdsModel: HistoryModel = {
   summary: 'unique ids: none is given out twice',
   conventions: 'generate → the id',
   traits: { ...TOTAL_ORDER_TRAITS, holds: 'other', readBack: null, finalReads: 'none', needsLeader: false },
+  reads: { generate: ANSWER },
   expectedForm: ({ result }) => (result === null ? 'an id' : null),
   explainers: { classifyCore: classifyIdCore },
   functions: IDS,

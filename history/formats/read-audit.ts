@@ -33,6 +33,8 @@ export class ReadAudit {
   readonly #ignoredFields = new Set<string>();
   clientHint: string | null = null;
   used = 0;
+  /** The name of the id that pairs events, once their clients have not sufficed for that. */
+  pairedBy: string | null = null;
   /** Whether `--columns` takes outcomes from this field, so that it does not count as ignored. */
   readonly isMarked: (name: string) => boolean;
 
@@ -66,28 +68,38 @@ export class ReadAudit {
     for (const { name } of plan.unknown) if (name !== '' && !this.isMarked(name)) this.#ignoredFields.add(name);
   }
 
+  #listIgnoredFields(): string[] {
+    return [...this.#ignoredFields].filter((name) => name !== this.pairedBy);
+  }
+
   reading(dialect: Dialect): FileReading {
     const fields: { [field: string]: string[] } = {};
     for (const { slot, name } of this.#usedColumns.values())
       fields[`${FIELDS[slot]}`] = [...(fields[`${FIELDS[slot]}`] ?? []), name];
     const ignored = [...this.ignored].map(([what, counted]) => ({ what, ...counted }));
     const { clientHint, used } = this;
-    return { ...dialect, fields, ignoredFields: [...this.#ignoredFields], clientHint, used, ignored };
+    return { ...dialect, fields, ignoredFields: this.#listIgnoredFields(), clientHint, used, ignored };
   }
 
   notes(isTable: boolean): string[] {
     const aliases = [...this.#usedColumns.values()].flatMap((column) =>
       column.isAlias ? `${column.name} as ${FIELDS[column.slot]}` : [],
     );
-    const unread =
-      [...this.#ignoredFields].slice(0, NAMES_MAX).join(', ') + (this.#ignoredFields.size > NAMES_MAX ? ', …' : '');
+    const ignoredFields = this.#listIgnoredFields();
     return [
       ...[...this.#assumed.keys()].map((what) => this.formatNote(what)),
+      this.pairedBy && `invocations and completions were paired by "${this.pairedBy}"`,
       aliases.length > 0 && `fields were mapped: ${aliases.join(', ')}`,
-      unread && `${isTable ? 'columns' : 'fields'} were ignored: ${unread}`,
+      describeIgnoredFields(ignoredFields, isTable),
       ...[...this.ignored.keys()].map((what) => this.formatNote(what, this.ignored, ' were ignored')),
     ].flatMap((note) => note || []);
   }
+}
+
+/** Empty if there are none. */
+export function describeIgnoredFields(names: readonly string[], isTable: boolean): string {
+  const list = names.slice(0, NAMES_MAX).join(', ') + (names.length > NAMES_MAX ? ', …' : '');
+  return list && `${isTable ? 'columns' : 'fields'} were ignored: ${list}`;
 }
 
 function increment(counts: Counts, what: string, firstLine: number): void {

@@ -228,8 +228,16 @@ export const SENTENCES = {
   'jobs-unread': () => 'no read succeeded after the last job was submitted, so it is not known which jobs were done',
   'jobs-still-running': ({ count }: NumberFields<'count'>) =>
     `${count} ${count === 1 ? 'job was' : 'jobs were'} not done yet, but the workers were still catching up: lower --rate, or raise --recovery-time`,
+  'not-judged': ({ part, name, count, example }: { part: string; name: string; count: number; example: string }) =>
+    `not judged: ${count === 1 ? `one ${part} of ${name},` : `${count} ${part}s of ${name}, such as`} ${example}`,
+  'partly-judged': ({ what }: { what: string }) => `not judged: ${what}`,
+  'answers-assumed': ({ name, meaning }: { name: string; meaning: string }) =>
+    `what ${name} returns was taken to tell ${meaning}; if it is something else, leave it out`,
   'totals-unjudged': () =>
     'the numbers that increments return do not look like totals, and were not judged; those of add-and-get always are',
+  'holds-unjudged': ({ count, grants }: { count: number; grants: number }) =>
+    `exclusion was not judged for ${count} of ${grants} grants: the hold may have expired or been released ` +
+    'before its grant arrived, as after a release that timed out',
   'totals-assumed': ({ totals }: { totals: string }) =>
     `what increments return was taken for the ${totals === 'previous' ? 'previous total, and their amount was added' : 'new total'}; ` +
     'if it is something else, leave it out',

@@ -8,6 +8,7 @@ import { checkRun } from '../../checker/files/check-run.ts';
 import type { CheckedFile } from '../../checker/files/checked-file.ts';
 import { buildBrokenResult } from '../../checker/files/checked-file.ts';
 import { createRereadableHistory } from '../../checker/files/sources.ts';
+import { rewriteAssumedAnswers } from '../../checker/judge.ts';
 import type { JudgeOptions } from '../../checker/judge-options.ts';
 import { rewriteAsAddAndGet } from '../../checker/models/totals.ts';
 import { extractSmallHistory } from '../../checker/transactions/small-history.ts';
@@ -48,7 +49,10 @@ export interface ShrunkFile extends OperationCounts {
 /** Extracts and renumbers the operations of a verdict's first core. Returns null if no anomaly has a core. */
 function extractCore(verdict: Verdict, recorded: readonly Operation[]): Operation[] | null {
   // Apply the checker's own rewrites first, because the core refers to the operations as it saw them.
-  const operations = rewriteAsAddAndGet(markMalformedIndeterminate(recorded, verdict), verdict);
+  const operations = rewriteAsAddAndGet(
+    markMalformedIndeterminate(rewriteAssumedAnswers(recorded, verdict), verdict),
+    verdict,
+  );
   const anomaly = verdict.anomalies.find(({ core }) => core.length > 0);
   if (anomaly === undefined) return null;
   // For transactions, `facts.example` is an index into the isolation checker's anomalies.

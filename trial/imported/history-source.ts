@@ -16,13 +16,22 @@ const historySourceSchema = judgingSchema.extend({
   format: z.string(),
   tuples: z.boolean().exactOptional(),
   columns: z.string().exactOptional(),
+  /** The file that `--map` named. It is only printed, never loaded. */
+  mapFile: z.string().exactOptional(),
   /** Notes from the file's parser. */
   notes: z.array(z.string()),
   /** What the file could not express, and how it wrote clients and times, so that reports can do the same. */
   notation: z
     .object({
       traits: z
-        .object({ timeless: trait, excerpt: trait, drained: trait, untold: sentence, unnamed: sentence })
+        .object({
+          timeless: trait,
+          excerpt: trait,
+          drained: trait,
+          untold: sentence,
+          unnamed: sentence,
+          unjudgedFields: sentence,
+        })
         .exactOptional(),
       clients: z.record(z.string(), z.string()).exactOptional(),
       anonymous: z.boolean().exactOptional(),

@@ -10,6 +10,7 @@ import { type Model, VETTED } from '../../porcupine-ts/src/model.ts';
 import { type Decision, decideFirst } from '../../porcupine-ts/src/search/decide.ts';
 import { createGeneralSearch } from '../../porcupine-ts/src/search/general.ts';
 import { createOperationError, type HistoryModel, partitionByKey, shortJson } from '../history-model.ts';
+import { ARGUMENT_AND_ANSWER } from '../judged-parts.ts';
 import { TOTAL_ORDER_TRAITS } from '../traits.ts';
 import { followKeys } from './follow.ts';
 import { findLinearization } from './order.ts';
@@ -80,6 +81,13 @@ export const etcdModel: HistoryModel = {
     'an etcd that starts empty, with its revisions, range reads, conditional transactions, leases and compaction',
   conventions: "the files client-N/operations.json of etcd's robustness tests, with --join",
   traits: { ...TOTAL_ORDER_TRAITS, holds: 'other', readBack: null },
+  reads: {
+    range: ARGUMENT_AND_ANSWER,
+    transaction: ARGUMENT_AND_ANSWER,
+    grant: ARGUMENT_AND_ANSWER,
+    revoke: ARGUMENT_AND_ANSWER,
+    compact: ARGUMENT_AND_ANSWER,
+  },
   expectedForm: ({ result }) =>
     result === null || isAnswer(result) ? null : "an answer from a report of etcd's robustness tests",
   explainers: { byRevisions: findRevisionAnomaly },

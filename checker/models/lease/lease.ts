@@ -4,13 +4,14 @@
  */
 
 import type { Operation } from '../../../history/operation.ts';
+import { because, buildVerdictReasons } from '../../../history/reasons/reason.ts';
 import { MS } from '../../../history/time-units.ts';
 import { classifyAs } from '../../explain/detection.ts';
-import type { JudgeOptions } from '../../judge-options.ts';
 import { ModelError } from '../history-model.ts';
+import { ARGUMENT, ARGUMENT_AND_ANSWER } from '../judged-parts.ts';
 import type { Finding } from '../user/user-model.ts';
 import { createPerKeyJudge, type KeyCheckResult, type WholeModel } from '../whole/whole-model.ts';
-import { computeHolds, findFirstOverlap, type HoldOverlap, isGrant } from './holds.ts';
+import { computeHolds, findFirstOverlap, type HoldOverlap, isGrant, type LeaseHold } from './holds.ts';
 import { hasContention } from './refusals.ts';
 import { checkTokens, isToken } from './tokens.ts';
 
@@ -33,24 +34,35 @@ export const leaseModel: WholeModel = {
     needsLeader: true,
   },
   acceptedOptions: ['holdMs', 'clockFaults'],
+  reads: { acquire: ARGUMENT_AND_ANSWER, release: ARGUMENT },
   expectedForm: ({ f, result }) =>
     f !== 'acquire' || typeof result === 'boolean' || isToken(result) ? null : GRANT_FORM,
   judge(operations, options) {
-    const { holdMs = 0 } = options;
-    if (!Number.isFinite(holdMs) || holdMs < 0)
+    const { holdMs, clockFaults = [] } = options;
+    if (holdMs !== undefined && (!Number.isFinite(holdMs) || holdMs < 0))
       throw new ModelError(`holdMs must be a number of milliseconds, not ${holdMs}`);
-    const hasTokens = operations.some((operation) => isGrant(operation) && isToken(operation.result));
-    return createPerKeyJudge(['acquire', 'release'], (keyOperations) => checkLease(keyOperations, hasTokens, options))(
-      operations,
-      options,
-    );
+    const grants = operations.filter(isGrant);
+    const hasTokens = grants.some(({ result }) => isToken(result));
+    let holdCount = 0;
+    const judgeKeys = createPerKeyJudge(['acquire', 'release'], (keyOperations) => {
+      const holds = holdMs === undefined ? [] : computeHolds(keyOperations, holdMs, clockFaults);
+      holdCount += holds.length;
+      return checkLease(keyOperations, holds, hasTokens, holdMs);
+    });
+    const verdict = judgeKeys(operations, options);
+    if (verdict.outcome !== 'pass' || holdMs === undefined || holdCount === grants.length) return verdict;
+    const note = because('holds-unjudged', { count: grants.length - holdCount, grants: grants.length });
+    return { ...verdict, ...buildVerdictReasons([note]) };
   },
 };
 
 /** Checks the operations of one key. A string as the result makes the outcome unknown, and says why. */
-function checkLease(operations: readonly Operation[], hasTokens: boolean, options: JudgeOptions): KeyCheckResult {
-  const { holdMs, clockFaults = [] } = options;
-  const holds = holdMs === undefined ? [] : computeHolds(operations, holdMs, clockFaults);
+function checkLease(
+  operations: readonly Operation[],
+  holds: readonly LeaseHold[],
+  hasTokens: boolean,
+  holdMs: number | undefined,
+): KeyCheckResult {
   const overlap = findFirstOverlap(holds);
   if (overlap !== null) return [reportOverlap(overlap, holdMs ?? 0)];
   const grants = operations.filter(isGrant);

@@ -28,10 +28,11 @@ function adaptStateMachine(name: string, userModel: Model, operations: readonly 
     summary: '',
     conventions: '',
     traits: UNKNOWN_TRAITS,
+    reads: 'everything',
     expectedForm: acceptAnyForm,
     functions: Object.fromEntries([...new Set(operations.map(({ f }) => f))].map((f) => [f, 'other'])),
     initial: null,
-    byKey: true,
+    byKey: model.partition === undefined,
     createStateMachine: () => partitionByKey(model),
     translate(operation) {
       const { f, key, value, result, outcome } = operation;
@@ -49,6 +50,7 @@ function adaptJudge(name: string, judge: Judge): WholeModel {
     summary: '',
     conventions: '',
     traits: UNKNOWN_TRAITS,
+    reads: 'everything',
     expectedForm: acceptAnyForm,
     listsEveryKind: true,
     judge(operations, options) {

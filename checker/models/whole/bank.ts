@@ -8,6 +8,7 @@ import { isRecord, type Json, type Operation } from '../../../history/operation.
 import { classifyAs } from '../../explain/detection.ts';
 import { parseDecimal, sumOf } from '../decimals.ts';
 import { ModelError, NIL_AS_UNKNOWN, shortJson } from '../history-model.ts';
+import { ANSWER, ARGUMENT } from '../judged-parts.ts';
 import { TOTAL_ORDER_TRAITS } from '../traits.ts';
 import type { Finding } from '../user/user-model.ts';
 import { createPerKeyJudge, type KeyCheckOptions, type KeyCheckResult, type WholeModel } from './whole-model.ts';
@@ -18,6 +19,8 @@ export const bankModel: WholeModel = {
     'transfers between accounts, and reads of all balances: the sum stays the same, and no balance is below zero',
   conventions: 'read → {"0": 10, "1": 5} or [10, 5], transfer {"from": 0, "to": 1, "amount": 3}',
   traits: { ...TOTAL_ORDER_TRAITS, holds: 'balances', readBack: 'balances' },
+  reads: { transfer: ARGUMENT, read: ANSWER },
+  blindSpot: 'whether the transfers explain each balance',
   expectedForm: ({ f, result }) => (f !== 'read' || hasOnlyAmounts(result) ? null : 'the balance of each account'),
   alternatives: [
     {

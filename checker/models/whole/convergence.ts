@@ -13,6 +13,7 @@ import { classifyAs, toMapKey } from '../../explain/detection.ts';
 import { DEFAULT_MEMORY_BYTES } from '../../porcupine-ts/src/limits.ts';
 import { isHighPrecision, parseDecimal, sumOf } from '../decimals.ts';
 import { createOperationError, ModelError, shortJson } from '../history-model.ts';
+import { ANSWER, ARGUMENT } from '../judged-parts.ts';
 import type { Finding } from '../user/user-model.ts';
 import {
   checkListReadForm,
@@ -182,6 +183,7 @@ export const CONVERGENCE_MODELS: readonly WholeModel[] = [
     summary: 'an eventually consistent set: the final read of each node (or client) has every element',
     conventions: 'add v, read → list',
     traits: { ...CONVERGING, holds: 'set', readBack: 'list' },
+    reads: { add: ARGUMENT, read: ANSWER },
     expectedForm: checkListReadForm,
     listsEveryKind: true,
     judge: createConvergenceJudge(['add', 'read'], buildSetCheck, findNeverAdded),
@@ -191,6 +193,7 @@ export const CONVERGENCE_MODELS: readonly WholeModel[] = [
     summary: 'the final read of each node (or client) has every message',
     conventions: 'broadcast v, read → list',
     traits: { ...CONVERGING, holds: 'set', readBack: 'list' },
+    reads: { broadcast: ARGUMENT, read: ANSWER },
     expectedForm: checkListReadForm,
     recognises: (operations) => operations.some(({ f }) => f === 'broadcast'),
     listsEveryKind: true,
@@ -202,6 +205,8 @@ export const CONVERGENCE_MODELS: readonly WholeModel[] = [
     summary: 'an eventually consistent counter: the final read of each node (or client) has the sum',
     conventions: 'add n, inc n, dec n, read → n',
     traits: { ...CONVERGING, holds: 'count', readBack: 'sum' },
+    reads: { add: ARGUMENT, inc: ARGUMENT, dec: ARGUMENT, 'add-and-get': ARGUMENT, read: ANSWER },
+    blindSpot: 'any read before the final ones',
     expectedForm: ({ f, result }) => (f !== 'read' || parseDecimal(result ?? 0) !== null ? null : 'a number'),
     acceptedOptions: ['initial'],
     listsEveryKind: true,

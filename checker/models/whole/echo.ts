@@ -20,6 +20,7 @@ export const echoModel: WholeModel = {
     needsOverlap: false,
     needsLeader: false,
   },
+  reads: 'everything',
   expectedForm: acceptAnyForm,
   recognises: (operations) => operations[0]?.f === 'echo',
   listsEveryKind: true,

@@ -8,6 +8,7 @@ import { because } from '../../../history/reasons/reason.ts';
 import { findQuiescenceTime } from '../../absence.ts';
 import { classifyAs, formatBriefly, toMapKey } from '../../explain/detection.ts';
 import { wasMalformed } from '../../malformed.ts';
+import { ANSWER, ARGUMENT } from '../judged-parts.ts';
 import type { Finding } from '../user/user-model.ts';
 import { checkListReadForm, elementsOf, findUnexpectedElement, indexAddsByElement } from './elements.ts';
 import {
@@ -33,6 +34,7 @@ export const jobsModel: WholeModel = {
     needsOverlap: false,
     needsLeader: false,
   },
+  reads: { submit: ARGUMENT, read: ANSWER },
   expectedForm: checkListReadForm,
   acceptedOptions: ['jobs'],
   listsEveryKind: true,

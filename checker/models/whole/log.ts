@@ -6,13 +6,14 @@
 
 import { mentionProcess } from '../../../history/notation.ts';
 import type { Json, Operation } from '../../../history/operation.ts';
-import { LIST_COMMITTED, LOG } from '../../../history/operation-names.ts';
+import { COMMIT, LIST_COMMITTED, LOG } from '../../../history/operation-names.ts';
 import { findQuiescenceTime } from '../../absence.ts';
 import { classifyAs, formatBriefly, toMapKey } from '../../explain/detection.ts';
 import type { LOG_KINDS } from '../../explain/kinds/logs.ts';
 import type { JudgeOptions } from '../../judge-options.ts';
 import { wasMalformed } from '../../malformed.ts';
 import { createOperationError, shortJson } from '../history-model.ts';
+import { ANSWER, ARGUMENT, ARGUMENT_AND_ANSWER } from '../judged-parts.ts';
 import { TOTAL_ORDER_TRAITS } from '../traits.ts';
 import type { Finding } from '../user/user-model.ts';
 import { checkCommitsSurvive, findListingTooHigh } from './committed-offsets.ts';
@@ -31,6 +32,13 @@ export const logModel: WholeModel = {
   conventions:
     'append (or send) message → offset, poll offset → [[offset, message], …]; messages are unique per key; optionally commit_offsets offset, list_committed_offsets → offset',
   traits: { ...TOTAL_ORDER_TRAITS, holds: 'other', readBack: 'log', finalReads: 'repeated' },
+  reads: {
+    append: ARGUMENT_AND_ANSWER,
+    send: ARGUMENT_AND_ANSWER,
+    poll: ARGUMENT_AND_ANSWER,
+    [COMMIT]: ARGUMENT,
+    [LIST_COMMITTED]: ANSWER,
+  },
   expectedForm(operation) {
     const { f, result } = operation;
     if (isAppend(operation)) return isOffset(result) ? null : 'an offset: a whole number';

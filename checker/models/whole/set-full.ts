@@ -3,6 +3,7 @@
 import type { Json, Operation } from '../../../history/operation.ts';
 import { formatBriefly, toMapKey } from '../../explain/detection.ts';
 import { wasMalformed } from '../../malformed.ts';
+import { ANSWER, ARGUMENT } from '../judged-parts.ts';
 import type { Finding } from '../user/user-model.ts';
 import {
   checkListReadForm,
@@ -36,6 +37,7 @@ export const setFullModel: WholeModel = {
     // Such stores usually have a leader, so it is a gap in coverage if no fault could target one.
     needsLeader: true,
   },
+  reads: { add: ARGUMENT, read: ANSWER },
   expectedForm: checkListReadForm,
   listsEveryKind: true,
   judge: createPerKeyJudge(['add', 'read'], checkSet),

@@ -8,6 +8,7 @@ import { because } from '../../../history/reasons/reason.ts';
 import { findQuiescenceTime } from '../../absence.ts';
 import { classifyAs, formatBriefly, toMapKey } from '../../explain/detection.ts';
 import { acceptAnyForm } from '../history-model.ts';
+import { ARGUMENT, ARGUMENT_AND_ANSWER } from '../judged-parts.ts';
 import type { Finding } from '../user/user-model.ts';
 import { findUnexpectedElement, indexAddsByElement } from './elements.ts';
 import {
@@ -35,6 +36,7 @@ export const totalQueueModel: WholeModel = {
     // Such stores usually have a leader, so it is a gap in coverage if no fault could target one.
     needsLeader: true,
   },
+  reads: { enqueue: ARGUMENT, dequeue: ARGUMENT_AND_ANSWER },
   expectedForm: acceptAnyForm,
   listsEveryKind: true,
   judge: createPerKeyJudge(['enqueue', 'dequeue'], checkQueue),

@@ -7,10 +7,9 @@
 
 import { isWrite } from '../../formats/builder/contradictions.ts';
 import { isPair } from '../../formats/dialect/shapes.ts';
-import { createErrorAt, describeLocation, type RawHistory } from '../../formats/file-history.ts';
+import { createErrorAt, type RawHistory } from '../../formats/file-history.ts';
 import { isRecord, type Json, type MutableOperation, type Operation } from '../../operation.ts';
-import { collectFunctionNames, isRead, putsValue, returnsFoundValue } from '../../operation-names.ts';
-import { sameJson } from '../../same-json.ts';
+import { collectFunctionNames, isRead, returnsFoundValue } from '../../operation-names.ts';
 
 interface Convention {
   /** What the user is told. */
@@ -24,7 +23,6 @@ interface Convention {
 type ConventionDetector = (operations: readonly Operation[], functionNames: ReadonlySet<string>) => Convention | null;
 
 const isIncOrDec = (f: string): boolean => f === 'inc' || f === 'dec';
-const mayReturnNumber = (f: string): boolean => isIncOrDec(f) || f === 'acquire';
 const writtenValueOf = (operation: Operation): Json =>
   operation.f === 'txn' ? null : (operation.value ?? (isWrite(operation) ? operation.result : null));
 const NOT_FOUND_WORD = /^[<(]?(?:empty|nothing|missing|absent|not[ _]?found)[>)]?$/i;
@@ -124,39 +122,15 @@ const describeRenaming = (names: readonly (readonly [f: string, name: string])[]
 
 /** A register has read and write, and a store with keys get and put. */
 const detectSynonyms: ConventionDetector = (operations, functionNames) => {
-  if (
-    ['append', 'txn', 'delete'].some((f) => functionNames.has(f)) ||
-    !(functionNames.has('get') || functionNames.has('put'))
-  )
+  if (['append', 'txn'].some((f) => functionNames.has(f)) || !(functionNames.has('get') || functionNames.has('put')))
     return null;
-  const names = operations.some(({ key }) => key !== null)
-    ? { read: 'get', write: 'put' }
-    : { get: 'read', put: 'write' };
+  const names =
+    functionNames.has('delete') || operations.some(({ key }) => key !== null)
+      ? { read: 'get', write: 'put' }
+      : { get: 'read', put: 'write' };
   const needed = Object.entries(names).filter(([f]) => functionNames.has(f));
   return needed.length === 0 ? null : createRenaming(Object.fromEntries(needed));
 };
-
-/**
- * Notes updates whose result differs from their argument, and is not judged. Three functions are exempt: a write's
- * result was already compared with its value, an append may return the new text, and a send returns its offset.
- */
-function describeIgnoredResults(history: RawHistory, functionNames: ReadonlySet<string>): string[] {
-  const ignored = [...functionNames].filter(
-    (f) => (putsValue(f) && !['write', 'append', 'send'].includes(f)) || mayReturnNumber(f),
-  );
-  const [first, ...others] = (ignored.length === 0 ? [] : history.operations).filter(
-    ({ f, value, result, outcome }) => {
-      // An add may return its value followed by a flag that says whether it was new.
-      const returned: Json = f === 'add' && Array.isArray(result) ? (result.at(-1) ?? null) : result;
-      const differs = result !== null && typeof returned !== 'boolean' && !sameJson(value, returned);
-      // A number is not ignored: it is a counter's total or a lock's fencing token, which the models check.
-      if (mayReturnNumber(f) && /^-?[\d.]+N?$/.test(String(result))) return false;
-      return differs && outcome === 'ok' && ignored.includes(f);
-    },
-  );
-  const what = 'operations that were completed with a different value, taken with the invoked one';
-  return first ? [`${what}: ${others.length + 1}, the first on ${describeLocation(first.index, history)}`] : [];
-}
 
 /** In a history with one of these, `poll` reads a log. Elsewhere it is a synonym of `dequeue`. */
 const LOG_FUNCTIONS = ['send', 'append', 'assign', 'subscribe', 'txn'];
@@ -188,8 +162,6 @@ export function applyConventions(history: RawHistory, mayBeSet: boolean): string
   const conventions = detectors.flatMap((detect) => detect(operations, functionNames) ?? []);
   const notes = [...(renamed.length === 0 ? [] : [describeRenaming(renamed)]), ...conventions.map(({ note }) => note)];
   for (const { apply, renames } of conventions) if (!renames) operations.forEach(apply);
-  // Renamings come last, because `describeIgnoredResults` goes by the function names from before them.
-  notes.push(...describeIgnoredResults(history, functionNames));
   for (const { apply, renames } of conventions) if (renames) operations.forEach(apply);
   const write = takesValuesLiterally ? undefined : operations.find(isWrite);
   // Without the written values, every read would seem to return a value that nobody wrote.

@@ -4,6 +4,7 @@
  * searches again. Its limit is in steps, not time, so that the same trial always gives the same page.
  */
 
+import { rewriteAssumedAnswers } from '../../../checker/judge.ts';
 import { isNotNilRead, translateOperations } from '../../../checker/linearizability.ts';
 import { ModelError } from '../../../checker/models/history-model.ts';
 import { resolveInitial } from '../../../checker/models/initial-values.ts';
@@ -56,9 +57,14 @@ export function findKeyOrders(data: TrialData, shown: readonly Operation[]): Key
   }
 }
 
-function searchKeys(data: TrialData, shown: readonly Operation[]): KeyOrder[] {
-  const historyModel = findPerKeyModel(data);
-  if (historyModel === null) return [];
+function searchKeys(data: TrialData, recorded: readonly Operation[]): KeyOrder[] {
+  const plainModel = findPerKeyModel(data);
+  if (plainModel === null) return [];
+  // An order must also explain the answers whose meaning the checker worked out.
+  const judged = rewriteAssumedAnswers(data.operations, data.verdict);
+  const historyModel = plainModel.specialiseFor?.(judged) ?? plainModel;
+  const indexes = new Set(recorded.map(({ index }) => index));
+  const shown = judged === data.operations ? recorded : judged.filter(({ index }) => indexes.has(index));
   const settings = checkerSettingsOf(data.verdict);
   const { initial, initialWrites } = resolveInitial(
     historyModel,

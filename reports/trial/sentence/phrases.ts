@@ -4,7 +4,8 @@
  */
 
 import type { OperationPhrases, ResultExcerpt } from '../../../checker/explain/kinds/kind.ts';
-import { endTimeOf, KEY_ABSENT_ERROR, type Operation } from '../../../history/operation.ts';
+import { endTimeOf, KEY_ABSENT_ERROR, type Operation, valueShownByRefusal } from '../../../history/operation.ts';
+import { PUT_IF_VERSION } from '../../../history/operation-names.ts';
 import { computeDisplayedGap, formatGap, formatTime, formatTimeRange, type TimeScale } from '../../times.ts';
 import {
   describeKey,
@@ -81,9 +82,12 @@ function describeAnswer({ anomaly }: SentenceContext, operation: Operation, asid
     return operation.index === anomaly.culprit && typeof keyRead === 'string'
       ? `read ${keyRead} = ${valueRead}`
       : 'seen a newer value';
+  const shown = f === 'cas' ? valueShownByRefusal(operation) : undefined;
+  if (shown !== undefined) return `was refused and returned ${formatValue(shown)}`;
+  if (f === PUT_IF_VERSION) return result === false ? 'was refused' : 'succeeded';
   if (f === 'cas') return operation.error === KEY_ABSENT_ERROR ? 'was told that the key does not exist' : 'succeeded';
   // Some histories store the answer in the argument field.
-  const answer = result ?? (isRead(operation) ? null : argument);
+  const answer = result ?? (isRead(operation) || f === 'put' || f === 'write' ? null : argument);
   if (typeof answer === 'boolean') return answer ? 'found it' : 'did not find it';
   if (answer === null || (Array.isArray(answer) && answer.length === 0)) return 'found nothing';
   const needsAside = Array.isArray(answer) ? answer.length > 1 || aside?.isLacking : answer !== relevantPart;

@@ -94,9 +94,7 @@ it('names a bad line and what was expected, and notes what it skipped', async ()
   const { code, out } = await ordeal('check', misspelt, answered5);
   expect(code).toBe(4);
   expect(out).toMatch(/^broken .*misspelt: line 2: an unknown field "outcom"; expected only index, process, /);
-  expect(out).toMatch(
-    /\npass .*\n( +note: .*\n)* +note: operations that were completed with a different value, .* on line 1\n/,
-  );
+  expect(out).toMatch(/\npass .*\n( +note: .*\n)* +note: not judged: one answer of enqueue, 5\n/);
 });
 
 it('lists the valid values of --nil-reads when given an invalid one', async () => {

@@ -270,12 +270,6 @@ test.each<[string, Json, Json]>([
   expect((await answered(f, value, result)).notes).toEqual([]);
 });
 
-test.each(['enqueue', 'put', 'add'])('NDJSON notes an ok %s that returned a different value', async (f) => {
-  expect((await answered(f, 1, 5)).notes).toEqual([
-    'operations that were completed with a different value, taken with the invoked one: 1, the first on line 1',
-  ]);
-});
-
 test('NDJSON notes a mix of operations with and without keys, except for transactions', async () => {
   const keyed = operation({ key: 'x' });
   const bare = operation({ index: 1, process: 1 });
@@ -292,11 +286,9 @@ test.each(['fail', 'info'])('a write that is %s may carry any value', async (typ
     expect((await readText(written('write', '1', '9', type))).operations).toHaveLength(1);
 });
 
-test('a put that returned a different value gets a note', async () => {
+test('a put that returned a different value keeps both', async () => {
   for (const written of EVENT_FORMATS)
-    expect((await readText(written('put', '1', '9'))).notes).toContain(
-      'operations that were completed with a different value, taken with the invoked one: 1, the first on line 1',
-    );
+    expect((await readText(written('put', '1', '9'))).operations).toMatchObject([{ value: 1, result: 9 }]);
 });
 
 test('tuple values are compared without their keys, however late they are detected as tuples', async () => {

@@ -5,7 +5,9 @@
  * read, this looks at which functions ever set each flag, and corrects outcomes and results in place.
  */
 
+import { formatFoundError, type MutableOperation, type Operation } from '../../../operation.ts';
 import { collectFunctionNames, isRead, putsValue, returnsFoundValue } from '../../../operation-names.ts';
+import { sameJson } from '../../../same-json.ts';
 import { isBlank } from '../../dialect/vocabulary.ts';
 import type { FileReading } from '../../read-audit.ts';
 import type { HistoryBuilder } from '../builder.ts';
@@ -18,6 +20,7 @@ const FOUND_NOTHING_NOTE = 'reads that were answered but report no success, take
 const OMITTED_FALSE_NOTE = 'operations that leave out the true that others of their function return, taken as refused';
 const FLAG_MISSING_NOTE =
   'operations that lack the true or false of others of their function, taken to have an unknown outcome';
+const SWAP_RESULT_NOTE = 'successful compare-and-sets that return a third value, which is not judged';
 
 export function resolveFlags(builder: HistoryBuilder, reading: FileReading): void {
   const { signalsInFile } = builder.replies;
@@ -25,6 +28,30 @@ export function resolveFlags(builder: HistoryBuilder, reading: FileReading): voi
   if (signalsInFile & (SIGNAL.found | SIGNAL.notFound)) resolveFoundFlag(builder);
   if (signalsInFile & (SIGNAL.swapped | SIGNAL.notSwapped))
     for (const f of ['cas', 'acquire', 'release']) resolveSwappedFlag(builder, f);
+  resolveFoundOnUpdates(builder);
+}
+
+/** Whether a cas returned more than a flag, a blank or its own pair. */
+const hasOwnValue = ({ f, value, result }: Operation): boolean =>
+  f === 'cas' && !isBlank(result) && typeof result !== 'boolean' && !sameJson(value, result);
+const isPartOfArgument = ({ value, result }: Operation): boolean =>
+  [value].flat().some((part) => sameJson(part, result));
+
+/** Sets the result to false. The value that it held moves to the error. */
+function markRefused(operation: MutableOperation): void {
+  if (hasOwnValue(operation)) operation.error = formatFoundError(operation.result);
+  operation.result = false;
+}
+
+/** `found` is the result of a put or a delete that has no other, unless it is never true for that function. */
+function resolveFoundOnUpdates(builder: HistoryBuilder): void {
+  const { foundOnUpdates } = builder.replies;
+  if (!foundOnUpdates.includes(true)) return;
+  for (const f of ['put', 'delete']) {
+    const all = findOkPositions(builder, (name) => name === f);
+    if (all.some((at) => foundOnUpdates[at]) && all.every((at) => isBlank(builder.at(at).result)))
+      for (const at of all) builder.at(at).result = foundOnUpdates[at] ?? null;
+  }
 }
 
 /**
@@ -84,7 +111,7 @@ function resolveSuccessFlag(builder: HistoryBuilder, { fields }: FileReading): v
     const hasStoreReplied =
       replies.has(position, SIGNAL.hasStatus) || (hasErrorField && !somePutHasTrue && functionsWithTrue.size > 0);
     if (isConditional(f)) {
-      if (hasStoreReplied || isUnusedByReadsAndPuts) operation.result = false;
+      if (hasStoreReplied || isUnusedByReadsAndPuts) markRefused(operation);
       else if (failuresComeWithError) operation.outcome = 'fail';
       else builder.markIndeterminate(position, NO_REASON_NOTE);
     } else if (returnsFoundValue(f)) {
@@ -135,8 +162,9 @@ function resolveSwappedFlag(builder: HistoryBuilder, f: string): void {
   const isOrdealExport = builder.dialect.records === 'own operations';
   for (const position of all) {
     const operation = builder.at(position);
-    if (replies.has(position, SIGNAL.notSwapped)) operation.result = false;
+    if (replies.has(position, SIGNAL.notSwapped)) markRefused(operation);
     else if (replies.has(position, SIGNAL.swapped)) {
+      if (hasOwnValue(operation) && !isPartOfArgument(operation)) builder.assume(position, SWAP_RESULT_NOTE);
       // A lock may return its token as well.
       if (f !== 'acquire' || isBlank(operation.result)) operation.result = true;
     } else if (
@@ -149,7 +177,7 @@ function resolveSwappedFlag(builder: HistoryBuilder, f: string): void {
     else if (f === 'acquire' && !isBlank(operation.result)) continue;
     else if (hasFalse) builder.markIndeterminate(position, FLAG_MISSING_NOTE);
     else {
-      operation.result = false;
+      markRefused(operation);
       builder.assume(position, OMITTED_FALSE_NOTE);
     }
   }

@@ -44,6 +44,8 @@ export class ReplySignals {
   readonly #signals = new Int32List();
   /** By position, the value field of each read whose record also has a result field. */
   readonly valueFields: (Json | undefined)[] = [];
+  /** By position, the `found` flag of each update that has one. */
+  readonly foundOnUpdates: (boolean | undefined)[] = [];
   /** The union of all operations' signals. */
   signalsInFile = 0;
   /** Whether some answer has a "" or a 0. */
@@ -60,6 +62,8 @@ export class ReplySignals {
       signals |= bitFor(readSuccessFlag(fields), SIGNAL.succeeded, SIGNAL.notSucceeded);
       if ((record[FIELD.found] ?? record[FIELD.absent]) !== undefined && returnsFoundValue(f))
         signals |= bitFor(readFoundFlag(fields), SIGNAL.found, SIGNAL.notFound);
+      else if (record[FIELD.found] !== undefined && isUpdate(f))
+        this.foundOnUpdates[position] = parseBoolean(record[FIELD.found]);
     }
     const answer =
       (fields.plan.hasFlags ? parseBoolean(readSwappedField(fields, f)) : undefined) ?? record[FIELD.result];
@@ -117,6 +121,7 @@ export function readResult(fields: RecordFields, f: string): Json | undefined {
   const result = record[FIELD.result];
   if (!plan.hasFlags || !isBlank(result) || returnsFoundValue(f) || isUpdate(f)) return result;
   const flag = isConditional(f) ? readSwappedField(fields, f) : (record[FIELD.swapped] ?? record[FIELD.found]);
+  if (f === 'cas' && flag !== undefined) return parseBoolean(flag) ?? flag;
   return flag === undefined || (result === 0 && !isConditional(f)) ? result : flag;
 }
 

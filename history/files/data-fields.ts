@@ -1,0 +1,37 @@
+/**
+ * Deals with ignored fields whose names suggest an argument or an answer. Versions are read if the model kv can judge
+ * them. The others are listed in the history's traits, so that a pass can name them.
+ */
+
+import { splitIntoWords } from '../formats/doubts/unread-fields.ts';
+import type { RawHistory } from '../formats/file-history.ts';
+import { describeIgnoredFields } from '../formats/read-audit.ts';
+import { adoptVersions } from './workloads/versions.ts';
+
+const DATA_WORD =
+  /^(?:ver|version|rev|revision|etag|prev|previous|old|replaced|existed|deleted|removed|current|actual|expected|if|nx)$/;
+
+/** Changes the operations in place. */
+export function resolveDataFields(history: RawHistory, mayBeKv: boolean): Pick<RawHistory, 'notes' | 'notation'> {
+  const { unread, reading, notation } = history;
+  let { notes } = history;
+  if (unread === undefined) return { notes };
+  const adopted = mayBeKv ? adoptVersions(unread).map(({ name }) => name) : [];
+  if (adopted.length > 0 && reading !== undefined) {
+    const isTable = reading.syntax === 'table';
+    const outdated = describeIgnoredFields(reading.ignoredFields, isTable);
+    const stillIgnored = reading.ignoredFields.filter((name) => !adopted.includes(name));
+    notes = [
+      `puts expect a version, and add one to it: read from ${adopted.join(' and ')}`,
+      ...notes.flatMap((note) => (note === outdated ? describeIgnoredFields(stillIgnored, isTable) || [] : note)),
+    ];
+  }
+  const unjudgedFields = unread.fields
+    .filter(({ name }) => reading?.ignoredFields.includes(name) && !adopted.includes(name))
+    .filter(({ name }) => splitIntoWords(name).some((word) => DATA_WORD.test(word)))
+    .filter(({ atInvocation, atCompletion }) => atInvocation.some(Boolean) || atCompletion.some(Boolean))
+    .map(({ name }) => name)
+    .join(', ');
+  if (unjudgedFields === '') return { notes };
+  return { notes, notation: { ...notation, traits: { ...notation?.traits, unjudgedFields } } };
+}

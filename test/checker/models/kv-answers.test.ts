@@ -1,0 +1,131 @@
+/** What the updates of a key-value store answer: previous values, "existed", present values and versions. */
+
+import { Readable } from 'node:stream';
+import fc from 'fast-check';
+import { expect, test } from 'vitest';
+import { checkRun } from '../../../checker/files/check-run.ts';
+import { judge, rewriteAssumedAnswers } from '../../../checker/judge.ts';
+import type { Verdict } from '../../../checker/verdict.ts';
+import { readRawHistory } from '../../../history/files/read-history.ts';
+import { formatFoundError, type Json, type Operation } from '../../../history/operation.ts';
+import { check } from '../../../library/check.ts';
+import { record } from '../../../library/record.ts';
+import { seriesLength } from '../../series-length.ts';
+
+/** The records follow each other in time. */
+async function checkRecords(...records: object[]) {
+  const lines = records.map((fields, at) => ({ client: 1, key: 'k', start: 10 * at, end: 10 * at + 5, ...fields }));
+  const text = lines.map((line) => `${JSON.stringify(line)}\n`).join('');
+  const { verdict, operations } = await checkRun(
+    'h.jsonl',
+    (flags) => readRawHistory(Readable.from([text]), flags),
+    {},
+  );
+  return { ...(verdict as Verdict), operations };
+}
+
+const put = (value: Json, result: Json = null) => ({ op: 'put', value, result });
+const get = (result: Json) => ({ op: 'get', result });
+const remove = (result: Json) => ({ op: 'delete', result });
+const removeWithFlag = (found: boolean) => ({ op: 'delete', found });
+const refusal = (result: Json) => ({ op: 'cas', expected: 'x', value: 'y', swapped: false, result });
+const putAt = (version: number, value: Json, err = 'OK') => ({ op: 'put', value, version, err });
+const getAt = (version: number, result: Json) => ({ op: 'get', result, version });
+
+test.each([
+  ['a value that is replaced twice', [put('a'), put('b', 'a'), put('c', 'a')]],
+  ['a number that is replaced twice', [put(10), put(20, 10), put(30, 10)]],
+  ['a put that finds nothing after another', [put('a'), put('b'), put('c', 'b')]],
+  ['a value that is deleted twice', [put('a'), remove(true), remove(true), remove(false)]],
+  ['the same in counts', [put('a'), remove(1), remove(1), remove(0)]],
+  ['the same in a flag', [put('a'), ...[true, true, false].map(removeWithFlag)]],
+  ['the same in values', [put('a'), remove('a'), remove('a'), remove(null)]],
+  ['a refusal that shows an old value', [put('a'), put('b'), refusal('a')]],
+  ['a version that is matched twice', [putAt(0, 'a'), putAt(1, 'b'), putAt(1, 'c'), getAt(2, 'c')]],
+  ['a refusal of the right version', [putAt(0, 'a'), putAt(1, 'b', 'ErrVersion'), getAt(1, 'a')]],
+])('%s is a violation, and so is its core alone', async (_, records) => {
+  const { operations, ...verdict } = await checkRecords(...records);
+  expect(verdict.outcome).toBe('violation');
+  const core = rewriteAssumedAnswers(operations, verdict).filter(({ index }) =>
+    verdict.anomalies[0]?.core.includes(index),
+  );
+  expect((await judge(core)).outcome).toBe('violation');
+});
+
+test.each([
+  ['previous values', [put('a'), put('b', 'a'), refusal('b'), remove(true), remove(false), get(null)], 0],
+  ['echoes and "OK"', [put('a', 'a'), put('b', 'OK'), get('b')], 0],
+  ['versions', [putAt(0, 'a'), putAt(0, 'b', 'ErrVersion'), putAt(1, 'c', 'ErrMaybe'), getAt(2, 'c')], 0],
+  ['deletes that are always true', [put('a'), get('a'), remove(true), remove(true)], 1],
+  ['counts of rows', [put(1, 1), put(2, 1), put(3, 1), get(3)], 1],
+  ['versions that puts created', [putAt(0, 'a'), putAt(1, 'b'), getAt(1, 'b')], 1],
+  ['expected global revisions', [putAt(0, 'a'), putAt(5, 'b'), putAt(5, 'c', 'ErrVersion'), getAt(9, 'b')], 1],
+])('%s pass', async (_, records, unjudgedCount) => {
+  const { outcome, reasons } = await checkRecords(...records);
+  expect({ outcome, reasons }).toEqual({
+    outcome: 'pass',
+    reasons: Array(unjudgedCount).fill(expect.stringMatching(/^not judged: /)),
+  });
+});
+
+test('the library judges what the deletes of a recorded map return', async () => {
+  const answers = [true, true, false];
+  const map = record({ write: (_key: string, _value: number) => {}, delete: (_key: string) => answers.shift() });
+  await map.write('k', 1);
+  while (answers.length > 0) await map.delete('k');
+  // A folder below a file cannot be made, so no report is left behind.
+  await expect(check(map, 'auto', { reports: import.meta.filename })).rejects.toThrow('whether the key existed');
+});
+
+interface Update {
+  readonly value: Json;
+  readonly before: Json;
+  readonly version: number;
+  readonly revision: number;
+  readonly size: number;
+}
+
+const ANSWER_STYLES: { readonly [style: string]: (update: Update) => Json } = {
+  'the previous value': ({ before }) => before,
+  'the previous value, unless it is the argument': ({ before, value }) => (before === value ? null : before),
+  'the argument': ({ value }) => value,
+  'whether the key existed': ({ before }) => before !== null,
+  'whether the key was missing': ({ before }) => before === null,
+  'a count of rows': ({ before }) => Number(before !== null),
+  'a status code': ({ before }) => Number(before === null),
+  'the size of the store': ({ size }) => size,
+  'a revision': ({ revision }) => revision,
+  'the previous version': ({ version }) => version,
+  'the previous version, without zeros': ({ version }) => version || null,
+};
+
+const call = fc.record({
+  f: fc.constantFrom('put', 'put', 'put', 'get', 'delete', 'cas'),
+  key: fc.constantFrom('x', 'y'),
+  number: fc.integer({ min: 1, max: 5 }),
+  lateBy: fc.nat(25),
+  timesOut: fc.nat(9).map((draw) => draw === 5),
+});
+
+test.each(Object.entries(ANSWER_STYLES))('a correct store whose updates return %s passes', async (_, answer) => {
+  const calls = fc.array(call, { minLength: 2, maxLength: 30, size: 'max' });
+  const property = fc.asyncProperty(calls, fc.nat(2), async (drawn, valueStyle) => {
+    const store = new Map<string, { value: Json; version: number }>();
+    const history = drawn.map(({ f, key, number, lateBy, timesOut }, index): Operation => {
+      const { value: before = null, version = 0 } = store.get(key) ?? {};
+      const value = f === 'put' ? ([number, index + 1, `v${number}`][valueStyle] as Json) : null;
+      const result = f === 'get' ? before : answer({ value, before, version, revision: index, size: store.size });
+      if (f === 'put') store.set(key, { value, version: version + 1 });
+      if (f === 'delete') store.delete(key);
+      const times = { invokedAt: 10 * index, completedAt: 10 * index + lateBy };
+      return {
+        ...{ index, process: index, f, key, value, outcome: 'ok', result, error: null, node: null, ...times },
+        ...(f === 'cas' && { value: [-1, -2], result: false, error: result ? formatFoundError(result) : null }),
+        ...(timesOut && { outcome: 'info', result: null }),
+      };
+    });
+    const told = history.map(({ f, key, value, result, error, outcome }) => [f, key, value, error ?? result, outcome]);
+    expect((await judge(history, { model: 'kv', everyAnswer: true })).outcome, told.join(' | ')).toBe('pass');
+  });
+  await fc.assert(property, { numRuns: seriesLength({ suite: 40, nightly: 2000 }) });
+});
