@@ -138,7 +138,7 @@ function listCaveats(data: TrialData): string[] {
   const { outcome, coverage } = verdict;
   const caveats = [
     ...reasonsOf(verdict).flatMap(({ code, text }) =>
-      code === 'totals-unjudged' || code === 'totals-assumed' ? text : [],
+      code === 'totals-unjudged' || code === 'totals-assumed' || code === 'holds-unjudged' ? text : [],
     ),
     ...describeUndecidedKeys(verdict),
     describeCommonError(data),

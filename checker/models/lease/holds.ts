@@ -8,13 +8,14 @@ import { groupBy } from '../../../history/lists.ts';
 import { endTimeOf, type Operation } from '../../../history/operation.ts';
 import { MS } from '../../../history/time-units.ts';
 import type { ClockFault } from '../../judge-options.ts';
+import { type LockOwner, ownerOf } from '../lock-owner.ts';
 
 /** Stores round their times, and no two clocks run at quite the same rate. */
 const MARGIN = { ms: 2, share: 0.01 };
 
 export interface LeaseHold {
   readonly grant: Operation;
-  readonly owner: string;
+  readonly owner: LockOwner;
   readonly from: number;
   /** Infinite if nothing ends it. */
   readonly until: number;
@@ -28,10 +29,10 @@ export interface HoldOverlap {
 export const isGrant = ({ f, outcome, result }: Operation): boolean =>
   f === 'acquire' && outcome === 'ok' && result !== false;
 
-export const ownerOf = ({ value, process }: Operation): string =>
-  value === null ? `process ${process}` : JSON.stringify(value);
-
-/** The holds of one key, in the order of their beginnings. With a hold time of 0, none expires. */
+/**
+ * The holds of one key, in the order of their beginnings. With a hold time of 0, none expires. A grant has no hold if
+ * that may have ended before the grant arrived.
+ */
 export function computeHolds(
   operations: readonly Operation[],
   holdMs: number,
@@ -42,10 +43,7 @@ export function computeHolds(
     operations.toSorted((a, b) => a.invokedAt - b.invokedAt),
     ownerOf,
   );
-  // A release whose owner never tried to acquire the key may end anybody's hold.
-  const strayReleases = [...owners.values()]
-    .filter((ownerOperations) => ownerOperations.every(({ f }) => f === 'release'))
-    .flat();
+  const strayReleases = [...owners.values()].flatMap(findStrayReleases);
   const strayEndAfter = createEndFinder(strayReleases.sort((a, b) => a.invokedAt - b.invokedAt));
   // A client whose renewal does not succeed may give up the lease, as with a release.
   const endFinders = new Map(
@@ -73,14 +71,26 @@ export function computeHolds(
 }
 
 /**
+ * A release whose owner never tried to acquire the key may end anybody's hold. So may a release without a name whose
+ * process only happens to have the number of a named owner.
+ */
+function findStrayReleases(ownerOperations: readonly Operation[]): Operation[] {
+  const namedAndUnnamed = groupBy(ownerOperations, ({ value }) => value === null);
+  return [...namedAndUnnamed.values()].filter((group) => group.every(({ f }) => f === 'release')).flat();
+}
+
+/** A release that timed out may still reach the store. An acquire that arrives late can only prolong a hold. */
+const mayEndHoldsUntil = (ending: Operation): number =>
+  ending.f === 'release' && ending.outcome === 'info' ? Infinity : endTimeOf(ending);
+
+/**
  * Returns a function that gives the earliest invocation among the `endings` that can still take effect at a given time.
  * `endings` must be sorted by invocation, and the times asked for must not decrease.
  */
 function createEndFinder(endings: readonly Operation[]): (time: number) => number {
   let next = 0;
   return (time) => {
-    const isOver = (operation?: Operation): boolean =>
-      operation !== undefined && operation.outcome !== 'info' && endTimeOf(operation) < time;
+    const isOver = (operation?: Operation): boolean => operation !== undefined && mayEndHoldsUntil(operation) < time;
     while (isOver(endings[next])) next++;
     return endings[next]?.invokedAt ?? Infinity;
   };

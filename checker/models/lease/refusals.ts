@@ -6,7 +6,8 @@
 import { groupBy } from '../../../history/lists.ts';
 import { endTimeOf, type Operation } from '../../../history/operation.ts';
 import { MS } from '../../../history/time-units.ts';
-import { isGrant, type LeaseHold, ownerOf } from './holds.ts';
+import { ownerOf } from '../lock-owner.ts';
+import { isGrant, type LeaseHold } from './holds.ts';
 
 /** Some locks let an acquire wait instead of refusing it. A shorter wait than this may be mere latency. */
 const WAIT_MIN_NS = 50 * MS;

@@ -5,6 +5,7 @@
 
 import { endTimeOf, type Json, type Operation } from '../../../history/operation.ts';
 import { classifyAs } from '../../explain/detection.ts';
+import { ownerOf } from '../lock-owner.ts';
 import type { Finding } from '../user/user-model.ts';
 import type { KeyCheckResult } from '../whole/whole-model.ts';
 
@@ -30,12 +31,14 @@ export function checkTokens(granted: readonly Operation[]): KeyCheckResult {
       return [reportToken('token-given-twice', grant, sameTokenGrant)];
     byToken.set(tokenOf(grant), grant);
   }
-  return highest === undefined ? { vacuous: 'no lease was granted twice, so no tokens could be compared' } : [];
+  // A single token shows only that one owner renewed its lease.
+  const hasCompared = highest !== undefined && byToken.size > 1;
+  return hasCompared ? [] : { vacuous: 'no lease was granted twice, so no tokens could be compared' };
 }
 
 /** An integer that is too large for a number comes as a string of digits, perhaps with EDN's suffix N. */
 export const isToken = (result: Json): boolean =>
-  typeof result === 'number' || (typeof result === 'string' && /^\d{1,100}N?$/.test(result));
+  typeof result === 'number' || (typeof result === 'string' && /^-?\d{1,100}N?$/.test(result));
 
 const tokenOf = ({ result }: Operation): number | bigint =>
   typeof result === 'string'
@@ -45,7 +48,7 @@ const tokenOf = ({ result }: Operation): number | bigint =>
       : (result as number);
 
 const isRenewal = (grant: Operation, earlier: Operation): boolean =>
-  grant.result === earlier.result && grant.value !== null && grant.value === earlier.value;
+  tokenOf(grant) === tokenOf(earlier) && ownerOf(grant) === ownerOf(earlier);
 
 function reportToken(kind: 'token-not-higher' | 'token-given-twice', grant: Operation, other: Operation): Finding {
   return {

@@ -53,7 +53,10 @@ it('finds two holders exactly if asking at every millisecond does', () =>
         const age = felt.reduce((sum, { gainMs }) => sum + gainMs, now - grant.from);
         const isGivenUp = all
           .filter((one) => !isGranted(one) && (one.owner === grant.owner || !isKnown(one.owner)))
-          .some(({ from, length, outcome }) => from <= now && (outcome === 'info' || from + length >= grant.from));
+          .some(
+            ({ f, from, length, outcome }) =>
+              from <= now && ((f === 'release' && outcome === 'info') || from + length >= grant.from),
+          );
         return isGranted(grant) && now >= grant.from + grant.length && (holdMs === 0 || age < 97) && !isGivenUp;
       };
       const ownersAt = (now: number) => new Set(all.filter((one) => holds(one, now)).map(({ owner }) => owner));
@@ -94,12 +97,16 @@ const acquire = (owner: string, result: Json, at: number, ms = 1): Step => ['acq
 const EXPIRED = [acquire('a', 1, 0), acquire('b', false, 50), acquire('c', 2, 110)];
 const TOKENLESS = [acquire('a', true, 0), acquire('b', false, 50), acquire('c', true, 110)];
 const UNREFUSED = [acquire('a', 1, 0), acquire('c', 2, 110)];
+const timeOut = (f: string): Step => [f, 'a', null, 300, 310, 'info'];
+const HELD_TWICE = [...EXPIRED, acquire('a', 3, 900), acquire('b', 4, 910)];
 const EITHER = { model: 'lock-or-lease' };
 
 it.each<[string, Step[], JudgeOptions, string]>([
   ['expires in time', EXPIRED, { holdMs: 100 }, 'pass'],
   ['expires early', EXPIRED, { holdMs: 200 }, 'lease-held-twice'],
   ['expires early under a clock fault', EXPIRED, { holdMs: 200, clockFaults: [{ from: 60 * MS }] }, 'pass'],
+  ['is held twice long after a timeout', [...HELD_TWICE, timeOut('acquire')], { holdMs: 100 }, 'lease-held-twice'],
+  ['is only renewed', [acquire('a', 1, 0), acquire('a', 1, 10)], {}, 'vacuous'],
   ['has no tokens', TOKENLESS, { holdMs: 100 }, 'pass'],
   ['has neither tokens nor a hold time', TOKENLESS, {}, 'vacuous'],
   ['has a token only sometimes', [...EXPIRED, acquire('d', true, 300)], { holdMs: 100 }, 'unknown'],
@@ -112,6 +119,13 @@ it.each<[string, Step[], JudgeOptions, string]>([
   ['may be a lock, and has no tokens', TOKENLESS.slice(0, 2), EITHER, 'unknown'],
 ])('a lease that %s', async (_, steps, options, expected) => {
   expect(await outcomeOf(steps, options)).toBe(expected);
+});
+
+it('a pass counts the holds that a late release may have ended', async () => {
+  expect(await judge(historyOf([...HELD_TWICE, timeOut('release')]), { model: 'lease', holdMs: 100 })).toMatchObject({
+    outcome: 'pass',
+    reasons: [expect.stringContaining('not judged for 1 of 4 grants')],
+  });
 });
 
 it('the library takes a hold time, but not for times that cannot be nanoseconds', async () => {
