@@ -15,6 +15,7 @@ import { suspectRareWords } from './detectors/rare-words.ts';
 import { suspectStatusInResult } from './detectors/status-in-result.ts';
 import type { Doubt, RecordLocation, Suspicion } from './doubt.ts';
 import { matchesFieldName } from './marks.ts';
+import { isRequestField } from './no-outcome.ts';
 import type { UnreadField } from './unread-fields.ts';
 
 /** What the reader did not understand, by the positions in `operations`. */
@@ -42,10 +43,11 @@ export function findDoubts(unread: UnreadData, { marks, ignored }: ColumnsFlag):
   };
   const hasDeclaredOutcomes = ({ name }: UnreadField): boolean =>
     marks.some(({ field }) => matchesFieldName(name, field));
+  const replyFields = fields.filter((field) => !isRequestField(field));
   const runDetectors = (field: UnreadField): Suspicion | null => {
-    const likely =
-      suspectDataField(field, operations, wasWritten, resultName) ??
-      suspectOutcomeField(field, operations, wasWritten, hasDeclaredOutcomes(field));
+    const asData = suspectDataField(field, operations, wasWritten, resultName);
+    if (!replyFields.includes(field)) return asData;
+    const likely = asData ?? suspectOutcomeField(field, operations, wasWritten, hasDeclaredOutcomes(field));
     // The two weaker detectors run only if the first two suggest no fix, and `--columns` declares no outcome in this
     // field.
     if (likely?.choices.length || likely?.remedy || hasDeclaredOutcomes(field)) return likely;
@@ -53,7 +55,7 @@ export function findDoubts(unread: UnreadData, { marks, ignored }: ColumnsFlag):
   };
   return [
     ...fields.map(runDetectors),
-    ...[...failures, ...fields].flatMap((field) =>
+    ...[...failures, ...replyFields].flatMap((field) =>
       [suspectFailedReads, suspectFailedUpdates].map((detect) =>
         detect(field, operations, unexplainedFailures, failures.includes(field)),
       ),
@@ -79,7 +81,11 @@ export function joinUnread(files: readonly (UnreadData & { readonly file: string
           const valuesInFile = part[which].find((field) => field.name === name)?.[when];
           return part.operations.map((_, at) => valuesInFile?.[at]);
         });
-      return { name, atInvocation: values('atInvocation'), atCompletion: values('atCompletion') };
+      const atCompletion = values('atCompletion');
+      const isOnWholeOperations = parts.some((part) =>
+        part[which].some((field) => field.name === name && field.atInvocation === field.atCompletion),
+      );
+      return { name, atInvocation: isOnWholeOperations ? atCompletion : values('atInvocation'), atCompletion };
     });
   return {
     operations: parts.flatMap(({ operations }) => operations),

@@ -4,12 +4,12 @@
  */
 
 import type { Json, Operation } from '../../../operation.ts';
-import { hasRole, returnsFoundValue } from '../../../operation-names.ts';
+import { returnsFoundValue } from '../../../operation-names.ts';
 import { findPositions, hasContent, type Suspicion } from '../doubt.ts';
 import { sanitiseFieldName } from '../marks.ts';
+import { hasComputedResult } from '../no-outcome.ts';
 import type { UnreadField } from '../unread-fields.ts';
 
-const hasComputedResult = hasRole('counts', 'issues', 'asks');
 const mayReturnData = (f: string): boolean => hasComputedResult(f) || f === 'add' || f === 'acquire';
 
 /**

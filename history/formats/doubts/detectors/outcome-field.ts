@@ -5,7 +5,8 @@
  *
  * The ok operations are grouped by their word. A read that returned a value did succeed, so an outcome field has one
  * word on all such reads, and few words in all, whereas a node, a serial number or a size has many. That word, or else
- * the commonest one on updates, is taken to mean success, and the other groups are suspects.
+ * the commonest one on updates, is taken to mean success, and the other groups are suspects. Any other operation that
+ * returned data, such as an id or a total, counts like such a read.
  *
  * `suspectOutcomeField` goes through these steps:
  * 1. Give up on a measurement (`size`), on too few or too many words, and on a text that a client wrote.
@@ -22,8 +23,9 @@
 import { isRecord, type Json, type Operation } from '../../../operation.ts';
 import { hasRole, returnsFoundValue } from '../../../operation-names.ts';
 import { parseOutcome } from '../../dialect/vocabulary.ts';
-import { type AlternativeReading, buildAlternative, hasContent, isLabel, type Suspicion } from '../doubt.ts';
+import { type AlternativeReading, buildAlternative, isLabel, type Suspicion } from '../doubt.ts';
 import { isBlankWord, type MarkMeaning, NO_WORD, type OutcomeMark, toMarkWord } from '../marks.ts';
+import { hasAnswer } from '../no-outcome.ts';
 import { splitIntoWords, type UnreadField } from '../unread-fields.ts';
 
 /** The successful operations that have one word in the field. */
@@ -33,8 +35,9 @@ interface WordGroup {
   readonly positions: number[];
   /** Their number, by function. */
   readonly counts: Map<string, number>;
-  /** How many of them are reads that returned a value. */
-  readsWithValue: number;
+  /** How many of them returned data from the store, and the functions of those. */
+  answerCount: number;
+  readonly answered: Set<string>;
 }
 
 const WORDS_MAX = 12;
@@ -58,8 +61,6 @@ const isConditional = hasRole('tries');
 const isBooleanGroup = ({ value }: WordGroup): boolean => typeof value === 'boolean';
 const countOperations = ({ counts }: WordGroup, matches: (f: string) => boolean): number =>
   [...counts].reduce((sum, [f, count]) => sum + (matches(f) ? count : 0), 0);
-const isReadWithValue = (operation: Operation): boolean =>
-  returnsFoundValue(operation.f) && hasContent(operation.result);
 const isUpdate = (f: string): boolean => !returnsFoundValue(f);
 
 /**
@@ -76,17 +77,16 @@ export function suspectOutcomeField(
   if (MEASUREMENT_NAME.test(lastWord)) return null;
   const isFreeText =
     FREE_TEXT_NAME.test(lastWord) ||
-    (MESSAGE_NAME.test(lastWord) &&
-      operations.some((operation, at) => field.atCompletion[at] && isReadWithValue(operation)));
+    (MESSAGE_NAME.test(lastWord) && operations.some((operation, at) => field.atCompletion[at] && hasAnswer(operation)));
   const groups = groupByWord(field, operations, isFreeText, false) ?? groupByWord(field, operations, isFreeText, true);
   if (groups === null || groups.length < 2) return null;
   if (groups.some(({ value }) => typeof value === 'string' && value !== '' && wasWritten(value))) return null;
-  const [readGroup, secondReadGroup] = groups.filter(({ readsWithValue }) => readsWithValue > 0);
+  const [readGroup, secondReadGroup] = groups.filter(({ answerCount }) => answerCount > 0);
   if (secondReadGroup !== undefined) {
     // Reads may have words of their own, such as "hit" and "cached".
     const isOnlyOnReads = (group: WordGroup): boolean =>
       typeof group.value === 'string' && countOperations(group, isUpdate) === 0;
-    if (!groups.every((group) => group.readsWithValue === 0 || isOnlyOnReads(group)))
+    if (!groups.every((group) => group.answerCount === 0 || isOnlyOnReads(group)))
       return suspectRareFlag(field, groups);
     const atCompletion = operations.map(({ f }, at) => (isUpdate(f) ? field.atCompletion[at] : null));
     return (
@@ -122,9 +122,8 @@ export function suspectOutcomeField(
     return countOperations(successGroup, isUpdate) > 0 && countOperations(group, (name) => name === f) <= 2;
   };
   const toSuspects = (group: WordGroup): Suspect[] => {
-    const functions = [...group.counts.keys()].filter(
-      (f) => mayMarkFailureOf(group, f) && (group !== readGroup || isUpdate(f)),
-    );
+    const mayHaveFailed = (f: string): boolean => group !== readGroup || (isUpdate(f) && !group.answered.has(f));
+    const functions = [...group.counts.keys()].filter((f) => mayMarkFailureOf(group, f) && mayHaveFailed(f));
     return functions.length === 0 ? [] : [{ group, functions }];
   };
   const suspects = groups.filter((group) => group !== successGroup && group !== readGroup).flatMap(toSuspects);
@@ -166,7 +165,7 @@ export function suspectOutcomeField(
 
 /** The share of a group's cas operations whose new value some read returned. */
 function shareOfObservedCas({ positions }: WordGroup, operations: readonly Operation[]): number {
-  const found = new Set(operations.filter(isReadWithValue).map(({ result }) => result));
+  const found = new Set(operations.filter(hasAnswer).map(({ result }) => result));
   const swaps = positions.map((at) => operations[at] as Operation).filter(({ f }) => f === 'cas');
   return swaps.filter(({ value }) => Array.isArray(value) && found.has(value[1])).length / Math.max(1, swaps.length);
 }
@@ -196,12 +195,14 @@ function groupByWord(
     let group = groups.get(word);
     if (group === undefined) {
       if (groups.size === WORDS_MAX) return null;
-      group = { word, value, positions: [], counts: new Map(), readsWithValue: 0 };
+      group = { word, value, positions: [], counts: new Map(), answerCount: 0, answered: new Set() };
       groups.set(word, group);
     }
     group.positions.push(at);
     group.counts.set(f, (group.counts.get(f) ?? 0) + 1);
-    if (isReadWithValue(operation)) group.readsWithValue++;
+    if (!hasAnswer(operation)) continue;
+    group.answerCount++;
+    group.answered.add(f);
   }
   return [...groups.values()];
 }
@@ -230,7 +231,7 @@ function areOutcomeWords(
     });
     if (isBlankWord(successGroup.word)) return !isRising || nonEmpty.length <= 2;
     const seemsSuccessCode =
-      successGroup.value === 1 || (successGroup.readsWithValue > 1 && countOperations(successGroup, isUpdate) > 0);
+      successGroup.value === 1 || (successGroup.answerCount > 1 && countOperations(successGroup, isUpdate) > 0);
     return !isRising && (seemsSuccessCode || (nonEmpty.length === 2 && nonEmpty.some(({ value }) => value === 0)));
   }
   if (isLabel(successGroup.value)) return false;

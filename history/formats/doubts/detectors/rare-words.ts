@@ -7,8 +7,9 @@
 import { groupBy } from '../../../lists.ts';
 import type { Json, Operation } from '../../../operation.ts';
 import { returnsFoundValue } from '../../../operation-names.ts';
-import { buildAlternative, findPositions, hasContent, isLabel, type Suspicion } from '../doubt.ts';
+import { buildAlternative, findPositions, isLabel, type Suspicion } from '../doubt.ts';
 import { NO_WORD, type OutcomeMark, toMarkWord } from '../marks.ts';
+import { hasAnswer } from '../no-outcome.ts';
 import type { UnreadField } from '../unread-fields.ts';
 
 const WORDS_MAX = 12;
@@ -28,14 +29,11 @@ export function suspectRareWords(
     [...groupBy(findOutliers(all, atCompletion, wasWritten), wordAt)].map(([word, group]) => ({ f, word, group })),
   );
   if (rare.length === 0) return null;
-  // A read that returned a value did succeed, so its word is no failure. But reads may not use the field at all.
-  const readsWithValue = findPositions(
-    operations,
-    (operation) => returnsFoundValue(operation.f) && hasContent(operation.result),
-  );
-  const wordsOnReads = new Set(readsWithValue.map(wordAt));
+  // An operation that returned data did succeed, so its word is no failure. But reads may not use the field at all.
+  const wordsOnAnswers = new Set(findPositions(operations, hasAnswer).map(wordAt));
   const suspects = rare.filter(
-    ({ f, word }) => !wordsOnReads.has(word) || (word === NO_WORD && wordsOnReads.size === 1 && !returnsFoundValue(f)),
+    ({ f, word }) =>
+      !wordsOnAnswers.has(word) || (word === NO_WORD && wordsOnAnswers.size === 1 && !returnsFoundValue(f)),
   );
   const positions = suspects.flatMap(({ group }) => group);
   if (positions[0] === undefined || suspects.length > WORDS_MAX) return null;

@@ -11,6 +11,7 @@ import { suspectOutcomeField } from '../../../../history/formats/doubts/detector
 import { suspectRareWords } from '../../../../history/formats/doubts/detectors/rare-words.ts';
 import type { Suspicion } from '../../../../history/formats/doubts/doubt.ts';
 import { toMarkWord } from '../../../../history/formats/doubts/marks.ts';
+import { isRequestField } from '../../../../history/formats/doubts/no-outcome.ts';
 import type { Json, Operation } from '../../../../history/operation.ts';
 import { operation, readText } from '../text.ts';
 
@@ -21,6 +22,8 @@ const OPERATIONS: Record<string, Partial<Operation>> = {
   miss: { f: 'get' },
   cas: { f: 'cas', value: 7 },
   inc: { f: 'inc' },
+  id: { f: 'generate', result: 42 },
+  noId: { f: 'generate', result: 0 },
 };
 const isData = (value: Json): boolean => value === 7;
 const flagsOf = (suspicion: Suspicion | null) => suspicion?.choices.map(({ columns }) => columns).join(' ') ?? null;
@@ -59,6 +62,7 @@ test.each([
 test.each([
   ['put=9 put=1 put=1 put=1', 'info=x:9@put'],
   ['put=9 put=1 put=1', null],
+  ['id=9 id=1 id=1 id=1', null],
   ['put=1 put=1 put=1 put=9', null],
   ['put?=9 put=1 put=1 put=1', null],
   ['put=9 put=1 put=1 put=1 hit=9', null],
@@ -110,6 +114,8 @@ test.each([
 
 test.each([
   ['x', 'hit=true put=true put=false', 'info=x:false fail=x:false'],
+  ['x', 'id=[1] id=[2] id=null id=null', ''],
+  ['x', 'id=false id=false noId=true', 'info=x:true fail=x:true'],
   ['size', 'hit=1 put=1 put=0', null],
   ['level', 'hit="aa" put="aa" put="bb"', 'info=level:bb'],
   ['tag', 'hit="aa" put="aa" put="bb"', null],
@@ -121,6 +127,19 @@ test.each([
 ])('a word in "%s" that answered reads lack may be an outcome: %s gives %j', (name, script, flags) => {
   const { field, operations } = parseScript(script, name);
   expect(flagsOf(suspectOutcomeField(field, operations, isData, false))).toBe(flags);
+});
+
+const ON_WHOLE_OPERATIONS = [true, false];
+
+test.each([
+  ['x', [true, false], [true, false], true],
+  ['x', [true, true], [true, undefined], true],
+  ['x', [true, false], [true, true], false],
+  ['x', [false, undefined], [false, undefined], false],
+  ['x', ON_WHOLE_OPERATIONS, ON_WHOLE_OPERATIONS, false],
+  ['Input.x', ON_WHOLE_OPERATIONS, ON_WHOLE_OPERATIONS, true],
+])('"%s", invoked with %j and completed with %j, is of the request: %s', (name, atInvocation, atCompletion, is) => {
+  expect(isRequestField({ name, atInvocation, atCompletion })).toBe(is);
 });
 
 test('a sentence loses its key and serial numbers, but keeps a short code', () => {
