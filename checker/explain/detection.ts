@@ -49,6 +49,8 @@ export interface RejectedPartition {
   readonly finalFrom: number;
   /** Whether the time for explaining is over. */
   readonly isOutOfTime: () => boolean;
+  /** For transactions: the initial value of each key, where these differ. */
+  readonly initialByKey?: ReadonlyMap<string, Value>;
 }
 
 export interface ClassifiedAnomaly {

@@ -104,11 +104,14 @@ const writersOf = (
     return candidate !== reader && toReadsAndWrites(candidate, initial)?.some(wrote) === true;
   });
 
+const isInitialValue = ({ initial, initialByKey }: RejectedPartition, key: string, value: Value): boolean =>
+  toMapKey(value) === toMapKey(initialByKey?.get(key) ?? initial);
+
 /** Finds a read of a value that no transaction could have committed by then. */
 function findReadWithoutWriter(part: RejectedPartition, core: readonly Transaction[]): ClassifiedAnomaly | null {
   for (const { call, reads } of core)
     for (const [key, value] of reads) {
-      if (toMapKey(value) === toMapKey(part.initial)) continue;
+      if (isInitialValue(part, key, value)) continue;
       const writers = writersOf(part, call, key, value);
       const facts = { of: key, found: formatBriefly(value) };
       const [writer] = writers;
@@ -150,7 +153,7 @@ function findCycleAnomaly(part: RejectedPartition, core: readonly Transaction[])
   const readsFrom = core.flatMap((reader) =>
     [...reader.reads].flatMap(([key, value]) => {
       const [only, another] = writersOf(part, reader.call, key, value);
-      const isInitial = toMapKey(value) === toMapKey(part.initial);
+      const isInitial = isInitialValue(part, key, value);
       if (another !== undefined || (isInitial && only !== undefined)) return [];
       const writer = core.find(({ call }) => call === only) ?? null;
       return writer === null && !isInitial ? [] : [{ reader, key, writer }];

@@ -5,7 +5,7 @@
  */
 
 import { pushToGroup } from '../../history/lists.ts';
-import type { Json, Operation } from '../../history/operation.ts';
+import { isRecord, type Json, type Operation } from '../../history/operation.ts';
 import { stepsOf } from '../explain/describe-isolation.ts';
 import type { CheckedCall, RejectedPartition } from '../explain/detection.ts';
 import { ANOMALY_KINDS } from '../explain/kinds.ts';
@@ -20,7 +20,7 @@ import { isRead, type MicroOperation, stepKey } from './steps.ts';
 export const classifyRegisterAnomaly = (anomaly: Anomaly, operations: readonly Operation[], initial: Json): Anomaly => {
   const calls = operations.filter(({ outcome }) => outcome !== 'fail').map(toCall);
   const part: RejectedPartition = {
-    initial,
+    ...(isRecord(initial) ? { initial: null, initialByKey: mapInitialValues(initial, operations) } : { initial }),
     calls,
     recorded: operations,
     // No read counts as a final read.
@@ -51,6 +51,18 @@ export const classifyRegisterAnomaly = (anomaly: Anomaly, operations: readonly O
     at: operations[match.answer]?.completedAt ?? anomaly.at,
     facts: { ...anomaly.facts, ...match.facts },
   };
+};
+
+/** The initial values under the names that `stepKey` gives their keys. */
+const mapInitialValues = (
+  initial: Readonly<Record<string, Json>>,
+  operations: readonly Operation[],
+): Map<string, Json> => {
+  const given = new Map(Object.entries(initial));
+  const values = new Map<string, Json>();
+  for (const operation of operations)
+    for (const step of stepsOf(operation)) values.set(stepKey(operation, step), given.get(String(step[1])) ?? null);
+  return values;
 };
 
 /**
