@@ -29,8 +29,10 @@ export const SESSION_KINDS = {
     meaning:
       'All clients must see the values of a register in one order, which agrees with the order of their own operations.',
     roles: ['read', 'earlier'],
-    sentence: ({ read, earlier }, { before: earlierValue, after: laterValue }) =>
-      `${read.call} followed ${earlier.call}, but ${laterValue === undefined ? 'the order of their values is the opposite' : `its value, ${laterValue}, is older than ${earlierValue}`}`,
+    sentence: ({ read, earlier }, { before: earlierValue, after: laterValue, ...indexes }) =>
+      indexes.read === indexes.earlier
+        ? `${read.call} took effect, but the value that it expected cannot have been written before it`
+        : `${read.call} followed ${earlier.call}, but ${laterValue === undefined ? 'the order of their values is the opposite' : `its value, ${laterValue}, is older than ${earlierValue}`}`,
   }),
   'no-write-fits': defineKind({
     title: 'No write fits',
