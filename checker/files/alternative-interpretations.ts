@@ -1,7 +1,7 @@
 /**
  * Before reporting a violation in a third-party history, checks other interpretations: different initial values,
- * numeric strings as numbers, or a weaker model. The outcome stays a violation, but the user needs to know if the
- * history passes under one of them.
+ * numeric strings as numbers, or a weaker model. The user needs to know if the history passes under one of them. They
+ * are only guesses, so they add a note, and never change the verdict's outcome, anomalies or levels.
  */
 
 import type { Operation } from '../../history/operation.ts';
@@ -23,13 +23,14 @@ const ATTEMPT_MS_MAX = 5000;
 
 /**
  * Adds a note on the interpretation under which the history passes. If an initial value explains only the first reads,
- * reports the anomaly that remains with that value instead.
+ * the note names the anomaly that remains with that value.
  */
 export async function tryAlternativeInterpretations(
   operations: readonly Operation[],
   verdict: Verdict,
   options: JudgeOptions,
   isInitialSettled: boolean,
+  placeOf: (index: number) => string | null,
 ): Promise<Verdict> {
   const model = findBuiltInModel(verdict.model);
   if (model === undefined) return verdict;
@@ -44,9 +45,9 @@ export async function tryAlternativeInterpretations(
   };
   const passes = async (overrides: JudgeOptions, history = operations): Promise<boolean> =>
     performance.now() < deadlineMs && (await judgeWith(overrides, history)).outcome === 'pass';
-  const addNote = (base: Verdict, note: string): Verdict => ({
-    ...base,
-    ...buildVerdictReasons([note, ...reasonsOf(base)]),
+  const addNote = (note: string): Verdict => ({
+    ...verdict,
+    ...buildVerdictReasons([note, ...reasonsOf(verdict)]),
   });
 
   const guesses = isInitialSettled
@@ -54,32 +55,18 @@ export async function tryAlternativeInterpretations(
     : guessInitialValues(operations, model, verdict, options, Math.min(deadlineMs, performance.now() + attemptMs));
   // Passing --initial also turns off a format's default for reads of nil, so do the same here.
   const nilReads = options.nilReads === 'any' ? 'any' : 'value';
-  const initialGuess = await findInitialHint(guesses, (flags) => judgeWith({ ...flags, nilReads }));
-  if (initialGuess?.verdict.valid === true) return addNote(verdict, initialGuess.note);
+  const initialGuess = await findInitialHint(guesses, (flags) => judgeWith({ ...flags, nilReads }), placeOf);
+  if (initialGuess?.verdict.valid === true) return addNote(initialGuess.note);
   // For transactions, another value type can only explain a read of a value that was never written.
   const mayBeTypeMismatch = verdict.isolation?.anomalies.some(({ name }) => name === 'garbage-read') ?? true;
   const coerced = mayBeTypeMismatch ? coerceNumericStrings(operations) : null;
-  if (coerced !== null && (await passes({}, coerced.operations))) return addNote(verdict, coerced.note);
+  if (coerced !== null && (await passes({}, coerced.operations))) return addNote(coerced.note);
   // Each anomaly's core (its minimal violating subhistory) is a violation by itself, so ignoring reads of nil helps
   // only if every core has one.
   const nilReadIndexes = new Set(operations.filter((operation) => !isNotNilRead(operation)).map(({ index }) => index));
   const hasNilRead =
     nilReadIndexes.size > 0 && verdict.anomalies.every(({ core }) => core.some((index) => nilReadIndexes.has(index)));
   for (const { options: overrides, note } of model.alternatives ?? [])
-    if ((overrides.nilReads === undefined || hasNilRead) && (await passes(overrides))) return addNote(verdict, note);
-  if (initialGuess?.verdict.valid !== false)
-    return initialGuess === null ? verdict : addNote(verdict, initialGuess.note);
-  // A violation remains even with the guessed initial value. Its core must also be a violation without that guess. If
-  // it is not, merge in the original core, whose first read shows the initial value.
-  const [first, ...others] = initialGuess.verdict.anomalies;
-  const coreOperations = operations.filter(({ index }) => first?.core.includes(index));
-  if (
-    first === undefined ||
-    verdict.isolation ||
-    (await judgeWith({ onlyPass: false }, coreOperations)).valid === false
-  )
-    return addNote(initialGuess.verdict, initialGuess.note);
-  const original = verdict.anomalies.find(({ key }) => key === first.key) ?? verdict.anomalies[0];
-  const core = [...new Set([...first.core, ...(original?.core ?? [])])].sort((a, b) => a - b);
-  return addNote({ ...initialGuess.verdict, anomalies: [{ ...first, core }, ...others] }, initialGuess.note);
+    if ((overrides.nilReads === undefined || hasNilRead) && (await passes(overrides))) return addNote(note);
+  return initialGuess === null ? verdict : addNote(initialGuess.note);
 }

@@ -1,13 +1,21 @@
-/** The weaker promises and the models of whole histories, each against a judge that tries all possibilities. */
+/**
+ * Compares the whole of `ordeal check`, with its sentences and levels, against judges that try all possibilities: for
+ * registers, transactions, and the models of whole histories.
+ */
 
 import { expect, it } from 'vitest';
 import { WEAK_CONSISTENCY_MODELS, type WeakConsistency } from '../../checker/expectations.ts';
-import { createRandom } from '../../checker/isolation/test/random-histories.ts';
+import { propagateToStronger, summariseLevels } from '../../checker/isolation/src/levels/levels.ts';
+import { judgeByBruteForce } from '../../checker/isolation/test/brute-force.ts';
+import { createRandom, drawHistory } from '../../checker/isolation/test/random-histories.ts';
 import { judge } from '../../checker/judge.ts';
 import type { JudgeOptions } from '../../checker/judge-options.ts';
+import type { Verdict } from '../../checker/verdict.ts';
 import { groupByKey } from '../../history/lists.ts';
 import type { Json, Operation } from '../../history/operation.ts';
 import { seriesLength } from '../series-length.ts';
+import { checkAsFile, describeVerdict } from './check-as-file.ts';
+import { hasOrder } from './random-histories.ts';
 
 type Draw = (limit: number) => number;
 type History = readonly Operation[];
@@ -46,19 +54,30 @@ const orders = (items: History): History[] =>
     ? [[]]
     : items.flatMap((item, at) => orders(items.toSpliced(at, 1)).map((rest) => [item, ...rest]));
 
+/** Checks a history as a file. A violation must be told as the search found it, whatever was guessed afterwards. */
+async function checkWhole(history: History, options: JudgeOptions, seed: number): Promise<Verdict> {
+  const { verdict, error } = await checkAsFile(history, options);
+  if (verdict === null) throw new Error(`seed ${seed}: ${error}`);
+  const text = describeVerdict(history, verdict);
+  expect(text, `seed ${seed}`).not.toMatch(/undefined|NaN|\[object/);
+  if (verdict.outcome === 'violation')
+    expect(text, `seed ${seed}`).toBe(describeVerdict(history, await judge(history, options)));
+  return verdict;
+}
+
 async function agree(
   options: JudgeOptions,
   drawn: (draw: Draw) => History,
   isValid: (history: History) => boolean,
-  checkCore?: (core: History) => void,
+  checkDetails?: (verdict: Verdict, history: History) => void,
 ) {
   let valid = 0;
   for (let seed = 0; seed < SEEDS; seed++) {
     const history = drawn(createRandom(seed));
     const truth = isValid(history);
-    const verdict = await judge(history, options);
+    const verdict = await checkWhole(history, options, seed);
     expect({ seed, valid: verdict.valid }).toEqual({ seed, valid: truth });
-    for (const { core } of verdict.anomalies) checkCore?.(history.filter(({ index }) => core.includes(index)));
+    checkDetails?.(verdict, history);
     valid += Number(truth);
   }
   expect(Math.min(valid, SEEDS - valid)).toBeGreaterThan(SEEDS / 20);
@@ -151,15 +170,44 @@ function keptOnEachKey(draw: Draw): History {
   return keeps('sequential', history) ? history : keptOnEachKey(draw);
 }
 
+const coresOf = ({ anomalies }: Verdict, history: History): History[] =>
+  anomalies.map(({ core }) => history.filter(({ index }) => core.includes(index)));
+
+function expectTrueLevels({ promises }: Verdict, history: History): void {
+  for (const promise of WEAK_CONSISTENCY_MODELS) {
+    if (promises?.holds.includes(promise)) expect(keeps(promise, history), promise).toBe(true);
+    if (promises?.broken.includes(promise)) expect(keeps(promise, history), promise).toBe(false);
+  }
+}
+
 it.each(WEAK_CONSISTENCY_MODELS)('%s holds if some order keeps it, and its core has none', (promise) =>
   agree(
     { model: 'cas-register', expect: [promise] },
     (draw) =>
       promise === 'sequential-across-keys' && draw(2) === 0 ? keptOnEachKey(draw) : registerHistory(draw, 1 + draw(2)),
     (history) => keeps(promise, history),
-    (core) => expect(keeps(promise, core)).toBe(false),
+    (verdict, history) => {
+      expect(coresOf(verdict, history).filter((core) => keeps(promise, core))).toEqual([]);
+      expectTrueLevels(verdict, history);
+    },
   ),
 );
+
+it('a register is linearizable if some order explains it, and the weaker levels that it is given are true', () =>
+  agree({ model: 'cas-register' }, (draw) => registerHistory(draw, 1), hasOrder, expectTrueLevels));
+
+it.each(['list-append', 'rw-register'] as const)('%s gets the levels that some order keeps', async (model) => {
+  for (let seed = 0; seed < SEEDS; seed++) {
+    const transactions = drawHistory(model, createRandom(seed), 4).sort((a, b) => a.invokedAt - b.invokedAt);
+    const history = inARow(
+      transactions.map((one) => ({ ...one, f: 'txn', result: one.outcome === 'ok' ? (one.result ?? null) : null })),
+    );
+    if (history.every(({ outcome }) => outcome !== 'ok')) continue;
+    const { isolation } = await checkWhole(history, { model }, seed);
+    const levels = summariseLevels(propagateToStronger(judgeByBruteForce(model, transactions)));
+    expect(isolation, `seed ${seed}`).toMatchObject(levels);
+  }
+});
 
 const added = (draw: Draw, f: string) => some(3, (value) => ({ f, value, outcome: outcomeOf(draw) }));
 const setHistory = (f: string) => (draw: Draw) =>

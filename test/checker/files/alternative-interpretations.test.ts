@@ -7,6 +7,7 @@ import { checkFiles } from '../../../checker/files/check-files.ts';
 import { checkHistory } from '../../../checker/files/check-history.ts';
 import type { FileCheckOptions } from '../../../checker/files/checked-file.ts';
 import { createRandom } from '../../../checker/isolation/test/random-histories.ts';
+import { judge } from '../../../checker/judge.ts';
 import type { Json, Operation } from '../../../history/operation.ts';
 import { parseLooseJson } from '../../../trial/imported/loose-json.ts';
 import { ednHistory } from '../../history/edn-history.ts';
@@ -65,7 +66,7 @@ test('a violation that holds for any initial value is reported without a caveat'
   expect(await checked(TIMED(stale))).toMatchObject({ outcome: 'violation', reasons: [] });
 });
 
-test('blames the fault that remains when an initial value explains the first read', async () => {
+test('keeps the verdict, and notes the fault that remains when an initial value explains the first read', async () => {
   const history = ednHistory(
     ['read', 'nil', '0'],
     ['write', '2', '2'],
@@ -75,9 +76,17 @@ test('blames the fault that remains when an initial value explains the first rea
   );
   expect(await checked(TIMED(history))).toMatchObject({
     outcome: 'violation',
-    shapes: ['stale-read'],
-    reasons: [expect.stringMatching(/remains even with --initial 0$/)],
+    shapes: ['from-the-future'],
+    reasons: [expect.stringMatching(/\(Stale read, .+\) remains even with --initial 0$/)],
   });
+});
+
+test('a transaction that reads a later write gets a note that is true of each key', async () => {
+  const history = ednHistory(
+    ['txn', '[[:r "b" nil] [:w "a" 7]]', '[[:r "b" 5] [:w "a" 7]]'],
+    ['txn', '[[:r "a" nil] [:w "b" 5]]', '[[:r "a" nil] [:w "b" 5]]'],
+  );
+  expect((await checked(TIMED(history))).reasons[0]).toMatch(/\(Stale read, .+ --initial '{"b":5}'$/);
 });
 
 /**
@@ -133,7 +142,7 @@ test.each(['register', 'kv', 'txn'])('the printed --initial does what its note s
       valid: !isFlawed,
     });
     if (isShared) expect({ seed, flag }).toEqual({ seed, flag: '0' });
-    if (isFlawed) expect(verdict?.anomalies).toEqual(again.verdict?.anomalies);
+    expect(verdict?.anomalies).toEqual((await judge(operations)).anomalies);
   }
   expect(notes).toBeGreaterThan(10);
 });
