@@ -9,6 +9,7 @@ import { importHistory } from '../trial/imported/import-history.ts';
 import { InputError } from '../trial/input-error.ts';
 import { writeReport } from '../trial/trial-report.ts';
 import { addJudgeFlags, type JudgeFlags, resolveJudgeFlags } from './flags/checker.ts';
+import { createMapOption, resolveMapFlag } from './flags/map.ts';
 import { DEFAULT_RESULTS_FOLDER, parseColumnsFlag } from './flags/parsers.ts';
 import { print, printStderr } from './output/print.ts';
 import { findOrImportTrial, openDatabaseFor } from './trial-argument.ts';
@@ -17,6 +18,7 @@ interface ImportFlags extends JudgeFlags {
   readonly store: string;
   readonly json?: boolean;
   readonly columns?: string;
+  readonly map?: string;
 }
 
 export function createImportCommand(setExitCode: (exitCode: number) => void): Command {
@@ -25,13 +27,17 @@ export function createImportCommand(setExitCode: (exitCode: number) => void): Co
     .argument('<file>', 'a bundle from `ordeal export TRIAL --bundle FILE`, or any file that `ordeal check` reads')
     .option('--store <dir>', 'the results folder', DEFAULT_RESULTS_FOLDER)
     .option('--columns <names>', 'field names in a table or in JSON, as for `ordeal check`', parseColumnsFlag)
+    .addOption(createMapOption())
     .option('--json', 'print one JSON object')
-    .action(async (file: string, { columns, ...flags }: ImportFlags) => {
+    .action(async (file: string, { columns, map: mapFile, ...flags }: ImportFlags) => {
       const bundle = { kind: 'bundle', file } as const;
       // A missing file is treated as a bundle, whose reader reports it before a database is created.
       const isHistory = existsSync(file) && !isBundle(file);
       if (!isHistory && (flags.model ?? flags.workload ?? flags.expect) !== undefined)
         throw new InputError(`--model, --workload and --expect are for a history file, which ${file} is not`);
+      if (!isHistory && mapFile !== undefined)
+        throw new InputError(`--map is for a history file, which ${file} is not`);
+      const source = { name: basename(file), mapFile, ...(await resolveMapFlag(mapFile)) };
       const checkerSettings = isHistory
         ? await resolveJudgeFlags(flags, columns === undefined ? {} : { columns })
         : null;
@@ -40,7 +46,7 @@ export function createImportCommand(setExitCode: (exitCode: number) => void): Co
         const { id, outcome } =
           checkerSettings === null
             ? findOrImportTrial(database, bundle)
-            : await importHistory(database, file, { ...checkerSettings.importOptions, name: basename(file) }, 'import');
+            : await importHistory(database, file, { ...checkerSettings.importOptions, ...source }, 'import');
         const { reportPath: report } = writeReport(database, id);
         print(flags.json ? `${JSON.stringify({ trial: id, outcome, report })}\n` : `${id}\n`);
         if (!flags.json && outcome !== 'pass') printStderr(`its verdict is: ${outcome}\n`);

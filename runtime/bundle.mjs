@@ -57,7 +57,7 @@ const AGENT = {
   'agent-imports': 'systems/define/simulator/agent/imports.ts',
 };
 /** `check` imports these on demand, for the command lines that cli/check/fast-start.ts leaves to the whole program. */
-const EXCLUDED_FROM_FAST_START = ['*/report.ts', '*/provenance.ts', '*/project/judges.ts'];
+const EXCLUDED_FROM_FAST_START = ['*/report.ts', '*/provenance.ts', '*/project/judges.ts', '*/map-file.ts'];
 const BROWSER = {
   'report-page': 'reports/browser/main.ts',
   page: 'reports/page.css',

@@ -234,6 +234,7 @@ function buildCheckCommands(trial: TrialRow, storeArgs: readonly string[]): Sugg
           format: source.format,
           tuples: source.tuples,
           columns: source.columns,
+          mapFile: source.mapFile,
         });
   return [{ name: 'check', command, expect: describeExpectedRecheck(parseStoredVerdict(trial)) }];
 }

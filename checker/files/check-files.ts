@@ -16,6 +16,8 @@ import { UnrecognisedError } from '../../history/files/unrecognised.ts';
 import { parseColumns, requireColumnsPresent } from '../../history/formats/dialect/columns.ts';
 import type { RawHistory } from '../../history/formats/file-history.ts';
 import { HistoryError } from '../../history/formats/format.ts';
+import { buildStarterMap } from '../../history/formats/map/starter.ts';
+import { FullHeapError } from '../../runtime/heap.ts';
 import { checkRun } from './check-run.ts';
 import { buildBrokenResult, type CheckedFile, type FileCheckOptions } from './checked-file.ts';
 import { createReread } from './rereading.ts';
@@ -46,7 +48,7 @@ export async function* checkFiles(
     const read = createRereadableHistory(file);
     try {
       if (options.join === true) toJoin.push({ ...(await readPart(read, options)), path, read });
-      else yield await checkRun(path, read, options);
+      else yield await addStarterMap(await checkRun(path, read, options), read, options);
     } catch (error) {
       if (!isNamedByUser && error instanceof UnrecognisedError && !mustBeHistory(path, error.holds)) {
         if (options.join === true) unrecognised.set(path, error.message);
@@ -54,13 +56,13 @@ export async function* checkFiles(
       } else {
         // An error in one file must not stop the others from being read.
         isComplete = false;
-        const message = error instanceof HistoryError ? error.message : `${path}: the check failed: ${error}`;
         // What the parser had recognised before the error, such as the file's fields.
         const parseSummary = READING_BY_ERROR.get(error as object);
-        yield {
-          ...buildBrokenResult(path, message, performance.now() - fileStartedMs),
+        const broken = {
+          ...buildBrokenResult(path, describeFailure(error, path), performance.now() - fileStartedMs),
           ...(parseSummary && { reading: parseSummary }),
         };
+        yield error instanceof HistoryError ? await addStarterMap(broken, read, options) : broken;
       }
     }
   }
@@ -83,11 +85,32 @@ export async function* checkFiles(
       for (const { path, read } of toJoin) parts.push({ ...(await read(flags)), path });
       return joinParts(parts, flags);
     };
-    yield await checkRun(first.path, read, options, name, startedMs);
+    yield await addStarterMap(await checkRun(first.path, read, options, name, startedMs), first.read, options);
   } catch (error) {
     if (!(error instanceof HistoryError)) throw error;
-    yield buildBrokenResult(name, error.message, performance.now() - startedMs);
+    yield await addStarterMap(
+      buildBrokenResult(name, error.message, performance.now() - startedMs),
+      first.read,
+      options,
+    );
   }
+}
+
+function describeFailure(error: unknown, path: string): string {
+  if (error instanceof HistoryError) return error.message;
+  return `${path}: ${error instanceof FullHeapError ? error.message : `the check failed: ${error}`}`;
+}
+
+/** Offers a map for a refused file, unless the user has one, or the refusal came from the user's own model. */
+async function addStarterMap(
+  checked: CheckedFile,
+  read: RereadableHistory,
+  options: FileCheckOptions,
+): Promise<CheckedFile> {
+  const isFromUserModel = typeof options.model === 'object' && checked.ops > 0;
+  if (checked.error === null || options.map !== undefined || isFromUserModel) return checked;
+  const starterMap = await buildStarterMap(read, options);
+  return starterMap === null ? checked : { ...checked, starterMap };
 }
 
 /**

@@ -14,10 +14,10 @@ export type RereadableHistory = (options: ReadHistoryOptions) => Promise<RawHist
 
 export function createRereadableHistory({ path, bytes }: Omit<HistoryFile, 'named'>): RereadableHistory {
   if (path === STANDARD_INPUT) {
-    let chunks: Buffer[] | undefined;
+    let chunks: Promise<Buffer[]> | undefined;
     return async (options) => {
-      chunks ??= await readStandardInput();
-      return readNamedStream(Readable.from(chunks), 'standard input', options);
+      chunks ??= readStandardInput();
+      return readNamedStream(Readable.from(await chunks), 'standard input', options);
     };
   }
   if (bytes !== undefined) return (options) => readNamedStream(createReadStream(bytes), path, options);

@@ -27,11 +27,13 @@ import { joinRepeatedFlag, parseDurationFlag } from '../../trial/spec/flag-value
 import { createWriteError, requireReplaceablePage, writeAtomically } from '../../trial/write-file.ts';
 import { addJudgeFlags, type JudgeFlags, resolveJudgeFlags } from '../flags/checker.ts';
 import { addRenamedOption } from '../flags/deprecated.ts';
+import { createMapOption, resolveMapFlag } from '../flags/map.ts';
 import { parseColumnsFlag, parseJsonFlag, parsePositiveDurationFlag, parsePositiveFlag } from '../flags/parsers.ts';
 import { formatExamples, type HelpExample } from '../output/help-text.ts';
 import { print, printJson, printProblem, printStderr } from '../output/print.ts';
 import { explainFileReading } from './explain.ts';
 import { buildCheckedFileJson } from './json.ts';
+import { reportProgress } from './watched-process.ts';
 
 interface CheckFlags extends JudgeFlags {
   readonly format: string;
@@ -44,6 +46,7 @@ interface CheckFlags extends JudgeFlags {
   readonly nilReads?: 'value' | 'any';
   readonly tuples?: boolean;
   readonly columns?: string;
+  readonly map?: string;
   readonly consistencyModels?: string;
   readonly total?: string;
   readonly negativeBalances?: true;
@@ -102,6 +105,7 @@ export function createCheckCommand(setExitCode: (exitCode: number) => void): Com
         'and what a status means: info=gave_up:true (or ok, fail, absent, refused), ignore=cached',
       parseColumnsFlag,
     )
+    .addOption(createMapOption())
     .addOption(
       new Option(
         '--nil-reads <meaning>',
@@ -141,7 +145,8 @@ export function createCheckCommand(setExitCode: (exitCode: number) => void): Com
 }
 
 async function runCheck(flags: CheckFlags): Promise<number> {
-  const { model, workload, expect, consistencyModels, config, initial, budget, memory, holdTime, ...settings } = flags;
+  const { model, workload, expect, consistencyModels, config, initial, budget, memory, holdTime, map, ...settings } =
+    flags;
   if (flags.total !== undefined && parseDecimal(flags.total) === null)
     throw new InputError(`--total must be a number, not "${flags.total}"`);
   const { options } = await resolveJudgeFlags(
@@ -161,19 +166,23 @@ async function runCheck(flags: CheckFlags): Promise<number> {
   );
   const formats = ['auto', ...FORMATS.map(({ name }) => name)];
   if (!formats.includes(flags.format)) throw new InputError(describeUnknownName('format', flags.format, formats));
+  const mapOption = await resolveMapFlag(map);
   if (flags.out !== undefined) makeReportDirectory(flags.out);
   const outcomes: CheckedFile['outcome'][] = [];
   const reportNames = new Set<string>();
   const skipped: string[] = [];
   const onSkipped = (path: string, reason: string): void => {
     skipped.push(path);
+    reportProgress('file');
     printStderr(`skipped ${escapeToOneLine(reason)}\n`);
   };
   const onlyVerdict = flags.out === undefined;
   const clientsByFile: string[][] = [];
+  let hasOfferedMap = false;
   try {
     for await (const checked of checkFiles(flags.files, {
       ...options,
+      ...mapOption,
       join: flags.join === true,
       onSkipped,
       onlyVerdict,
@@ -187,8 +196,14 @@ async function runCheck(flags: CheckFlags): Promise<number> {
         print(
           (flags.explain ? explainFileReading(checked, flags.join === true) : '') + formatCheckedFile(checked, flags),
         );
+      if (checked.starterMap !== undefined && !flags.json && !hasOfferedMap) {
+        print(formatStarterMap(checked.starterMap));
+        hasOfferedMap = true;
+      }
+      reportProgress(checked.outcome);
       if (flags.out !== undefined && checked.verdict !== null)
         if (!(await writeFileReport(flags.out, checked, flags, reportNames))) outcomes.push('broken');
+      reportProgress('file');
     }
   } catch (error) {
     if (error instanceof HistoryError) throw new InputError(error.message);
@@ -231,12 +246,15 @@ function formatCheckedFile(checked: CheckedFile, flags: CheckFlags): string {
   return `${outcome.padEnd(10)} ${escapeToOneLine(file)}  (${ops} operations, ${model}, ${format}, ${ms} ms)${sentence}${levels}${noteLines}\n`;
 }
 
+const formatStarterMap = (source: string): string =>
+  `           If the records are misread, save this as map.mjs, edit it, and pass --map map.mjs:\n${source.replace(/^/gm, ' '.repeat(13))}\n`;
+
 /** Presents a checked file as a trial, which is what the report code takes. Returns null if it was not judged. */
 function buildTrialData(checked: CheckedFile, flags: CheckFlags, provenance: ReportProvenance): TrialData | null {
   // `judging` holds the checker settings that led to the verdict.
   if (checked.verdict?.judging === undefined) return null;
-  const { format, tuples, columns } = flags;
-  const checkOptions = { ...checked.verdict.judging, format, tuples, columns };
+  const { format, tuples, columns, map: mapFile } = flags;
+  const checkOptions = { ...checked.verdict.judging, format, tuples, columns, mapFile };
   const command = formatCheckCommand(flags.join ? flags.files : checked.file, checkOptions, flags.config);
   const expectedResult =
     checked.outcome === 'unknown' ? 'may reach a verdict with a larger --budget or more --memory' : 'the same verdict';

@@ -7,6 +7,7 @@ import { CommanderError } from 'commander';
 import { reportFatalError } from '../fatal-error.ts';
 import { needsProject } from '../flags/checker.ts';
 import { createCheckCommand } from './command.ts';
+import { needsWatching, runWatchedCheck, type WatchFlags } from './watched-process.ts';
 
 /**
  * Returns the exit code. Returns null, before anything was read or printed, if the command line needs the whole
@@ -18,14 +19,16 @@ export async function runFastCheck(args: readonly string[]): Promise<number | nu
     exitCode = code;
   });
   command.exitOverride().configureOutput({ writeOut() {}, writeErr() {} });
-  // The error is silent and is caught below, so that the whole program takes over.
-  command.hook('preAction', () => {
-    if (command.opts().out !== undefined || needsProject(command.opts())) command.error('');
+  command.hook('preAction', async () => {
+    const flags = command.opts<WatchFlags & { out?: string; map?: string }>();
+    if (needsWatching(command.args, flags)) exitCode = await runWatchedCheck(command.args, flags);
+    // The error is silent and is caught below. It skips the action, which a child has run or the whole program will.
+    if (exitCode !== null || (flags.out ?? flags.map) !== undefined || needsProject(flags)) command.error('');
   });
   try {
     await command.parseAsync([...args], { from: 'user' });
     return exitCode;
   } catch (error) {
-    return error instanceof CommanderError ? null : reportFatalError(error);
+    return error instanceof CommanderError ? exitCode : reportFatalError(error);
   }
 }

@@ -10,7 +10,7 @@ import { formatFileTime } from '../../history/notation.ts';
 export function buildCheckedFileJson(checked: CheckedFile): object {
   const { file, valid, outcome, ops, ms, model, format, notes, error, verdict } = checked;
   const common = { file, valid, outcome, ops, ms, model, format, notes };
-  if (verdict === null) return { ...common, error };
+  if (verdict === null) return { ...common, error, starterMap: checked.starterMap };
   const { reasons, anomalies, keys, promises, isolation } = verdict;
   const findings =
     isolation === undefined

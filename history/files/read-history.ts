@@ -1,6 +1,7 @@
 /** Reads a history from a file or stream, decompressing, decoding and parsing it incrementally. */
 
 import type { Readable } from 'node:stream';
+import { createHeapGuard } from '../../runtime/heap.ts';
 import type { RawHistory, ReadHistory } from '../formats/file-history.ts';
 import { HistoryError, type ParserOptions } from '../formats/format.ts';
 import type { FileReading } from '../formats/read-audit.ts';
@@ -69,7 +70,9 @@ async function feedReader(
   requestedFormat: string | null,
 ): Promise<RawHistory> {
   let head = Buffer.alloc(0);
+  const requireFreeHeap = createHeapGuard();
   for await (const chunk of text) {
+    requireFreeHeap();
     if (head.length === 0) requireNotArchive(chunk);
     if (head.length < HEAD_BYTES) head = Buffer.concat([head, chunk.subarray(0, HEAD_BYTES)]);
     reader.document.push(chunk);

@@ -53,6 +53,10 @@ export const READ_LIMITS = {
   nestingMax: 200,
 } as const;
 
+/** Turns a record of a history file into an operation or an event, a list of them, or null to skip it. */
+// biome-ignore lint/suspicious/noExplicitAny: only the user knows the types of the file's fields
+export type RecordMap = (record: { readonly [name: string]: any }) => object | null;
+
 export interface ParserOptions {
   /** Whether values are the `[key value]` tuples of Jepsen's independent tests. Detected by default. */
   readonly tuples?: boolean;
@@ -61,6 +65,8 @@ export interface ParserOptions {
    * `info=gave_up:true`.
    */
   readonly columns?: string;
+  /** Turns each record of the file into an operation or an event, as `--map` does. */
+  readonly map?: RecordMap;
   /** Whether other files hold the rest of the run. */
   readonly join?: boolean;
   /** Saves memory on a large file of transactions, at the price of building their steps anew whenever they are used. */

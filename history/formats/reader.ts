@@ -4,7 +4,7 @@
  * `syntax/` finds the records in the text, and passes them to `add`. The first ones are buffered until `dialect/` has
  * inferred how the file is to be read. `builder/` then turns records into operations. The audit tracks what was ignored
  * or assumed. `doubts/` collects the fields that were not understood, and applies marks: words that the user declares
- * to be outcomes, as in `--columns info=gave_up:true`.
+ * to be outcomes, as in `--columns info=gave_up:true`. If the user gave a map, `map/` first rewrites each record.
  */
 
 import type { Json, MutableOperation } from '../operation.ts';
@@ -14,6 +14,7 @@ import { EventsBuilder } from './builder/events.ts';
 import { ExportedEventsBuilder } from './builder/exported-events.ts';
 import { finishHistory } from './builder/finish.ts';
 import { PackedSteps } from './builder/packed-steps.ts';
+import { UnreadTimes } from './builder/time/unread-times.ts';
 import { WholeOperationsBuilder } from './builder/whole-operations.ts';
 import { type ColumnsFlag, describeMissingColumn, parseColumns, requireColumnsPresent } from './dialect/columns.ts';
 import { DialectDetector, describeDialect, isEventDialect } from './dialect/dialect.ts';
@@ -28,6 +29,7 @@ import { UnknownOutcomes } from './doubts/unknown-outcomes.ts';
 import { UnreadFieldCollector } from './doubts/unread-fields.ts';
 import type { RawHistory } from './file-history.ts';
 import { HistoryError, type ParserOptions } from './format.ts';
+import { EXPECTED_OF_MAP, RecordMapper, SKIPPED_BY_MAP } from './map/record-mapper.ts';
 import { type FileReading, INVOCATIONS_WITHOUT_PROCESS, OTHER_LINES, ReadAudit } from './read-audit.ts';
 import { formatOf } from './registry.ts';
 import { DocumentParser } from './syntax/document.ts';
@@ -58,6 +60,8 @@ export class HistoryReader implements RecordSink {
   #failures: FailureCollector | null = null;
   /** Failures that the user's marks turn into results: false for a refused cas, null for an empty dequeue. */
   readonly #declaredResults = new Map<MutableOperation, false | null>();
+  readonly #mapper: RecordMapper | null;
+  readonly #unreadTimes = new UnreadTimes();
   readonly #packed = new PackedSteps();
   readonly #detector: DialectDetector;
   /** Records wait here until the dialect is decided. */
@@ -74,16 +78,19 @@ export class HistoryReader implements RecordSink {
     this.#marks = marks.length === 0 ? null : new MarkFinder(marks);
     this.#audit = new ReadAudit((name) => marks.some(({ field }) => matchesFieldName(name, field)));
     this.#unread = new UnreadFieldCollector(ignored);
-    this.#names = new FieldNames(columns);
+    this.#names = new FieldNames(columns, options.map !== undefined);
     this.#fields = new RecordFields(this.#names);
     this.#detector = new DialectDetector(options.tuples);
-    this.document = new DocumentParser(this.#names, this, this.#audit);
+    this.#mapper = options.map === undefined ? null : new RecordMapper(options.map, this, this.#audit);
+    this.document = new DocumentParser(this.#names, this.#mapper ?? this, this.#audit);
   }
 
   add(layout: RecordLayout, values: RecordValues, line: number): void {
     const fields = this.#fields;
     fields.read(layout, values, line, this.#detector.first?.wrapped !== false);
     const kind = classifyRecord(fields, this.#isEventFile);
+    if (kind === null && this.#mapper !== null)
+      throw fields.error(`the map returned { ${layout.names.join(', ')} }; expected ${EXPECTED_OF_MAP}`);
     if (kind === null || kind === 'fault') this.#audit.ignore(kind === null ? OTHER_LINES : NEMESIS, line);
     else if (this.#builder !== null) this.#build(this.#builder, kind);
     else {
@@ -110,6 +117,8 @@ export class HistoryReader implements RecordSink {
     const beginsOperation = position === countBefore;
     const isFromUnknownTool = this.#failures !== null;
     this.#unread.observe(fields, position, beginsOperation, isCompletion, isFromUnknownTool);
+    if (kind !== 'operation' && fields.record[FIELD.time] === undefined)
+      this.#unreadTimes.observe(fields, position, !isCompletion);
     if (!isCompletion) return;
     const operation = operations[position] as MutableOperation;
     if (meaning === 'refused' && isConditional(operation.f)) this.#declaredResults.set(operation, false);
@@ -149,12 +158,15 @@ export class HistoryReader implements RecordSink {
   end(): RawHistory | null {
     const { document } = this;
     document.end();
+    // The file of one client may lack fields that the others have.
+    if (this.#options.join !== true) this.#mapper?.requireNoMisspeltName();
     this.#startBuilding();
     const builder = this.#builder;
     const audit = this.#audit;
     const reading = this.reading;
     const { missing } = this.#names;
     if (builder === null || reading === null) {
+      if (audit.ignored.has(SKIPPED_BY_MAP)) throw new HistoryError('the map skipped every record');
       if (audit.ignored.has(NEMESIS)) return { ...EMPTY_HISTORY, notes: audit.notes(false), format: 'jepsen-edn' };
       if (document.isTable) throw new HistoryError('the table has a header row but no operations');
       return null;
@@ -170,6 +182,7 @@ export class HistoryReader implements RecordSink {
     // record.
     const misspelt = marksWithoutField.find(({ word }) => word === NO_WORD && this.#options.join !== true);
     if (misspelt !== undefined) throw new HistoryError(describeMissingColumn(misspelt.field));
+    if (this.#columnsFlag.columns.time === undefined) this.#unreadTimes.requireNone(this.#columnsFlag.ignored);
     const parsed = finishHistory(builder, reading);
     this.#unknownOutcomes.requireNone(builder.operations);
     const mayBeClient = reading.fields.process ? [] : reading.ignoredFields;
@@ -186,7 +199,7 @@ export class HistoryReader implements RecordSink {
       ...[...absentFieldNames].map(describeMissingColumn),
     );
     if (this.#options.join !== true) parsed.notes.push(...(this.#marks?.notes ?? []));
-    parsed.notes.push(...audit.notes(document.isTable), ...document.notes);
+    parsed.notes.push(...audit.notes(document.isTable), ...document.notes, ...(this.#mapper?.notes ?? []));
     const format = formatOf(reading, document.hadVector && builder.timeless && !reading.fields.index);
     const checkerSettings = this.#checkerSettings;
     return {

@@ -7,7 +7,12 @@ import { ordealCommand } from '../../runtime/shell-quoting.ts';
 export const CHECK_TIME_MS = 60_000;
 export const CHECK_MEMORY_MB = 1024;
 
-type ParseOptions = { format?: string; tuples?: boolean | undefined; columns?: string | undefined };
+type ParseOptions = {
+  format?: string;
+  tuples?: boolean | undefined;
+  columns?: string | undefined;
+  mapFile?: string | undefined;
+};
 
 /**
  * Omits flags that have their default value. A list of files is joined into one history. `config` is the configuration
@@ -33,6 +38,7 @@ export function formatCheckCommand(
   if (nilReads === 'value' || nilReads === 'any') args.push('--nil-reads', nilReads);
   if (tuples !== undefined) args.push(tuples ? '--tuples' : '--no-tuples');
   if (columns !== undefined) args.push('--columns', columns);
+  if (options.mapFile !== undefined) args.push('--map', options.mapFile);
   if (expect !== undefined) args.push('--expect', expect.join());
   if (timeMs !== undefined && timeMs !== CHECK_TIME_MS)
     args.push('--budget', timeMs % 1000 === 0 ? `${timeMs / 1000}s` : `${timeMs}ms`);

@@ -5,7 +5,7 @@
 
 import { checkRun } from '../../checker/files/check-run.ts';
 import { createRereadableHistory, type RereadableHistory } from '../../checker/files/sources.ts';
-import { HistoryError } from '../../history/formats/format.ts';
+import { HistoryError, type ParserOptions } from '../../history/formats/format.ts';
 import type { Json } from '../../history/operation.ts';
 import type { ResultsDatabase } from '../../history/store/results-database.ts';
 import type { TrialRow } from '../../history/store/stored-trial.ts';
@@ -29,9 +29,12 @@ export async function importHistory(
   path: string,
   {
     name,
+    mapFile,
     definitions = BUILT_IN_DEFINITIONS,
     ...requested
-  }: ImportOptions & WithDefinitions & { readonly name: string },
+  }: ImportOptions &
+    WithDefinitions &
+    Pick<ParserOptions, 'map'> & { readonly name: string; readonly mapFile?: string | undefined },
   jobMark: string,
 ): Promise<TrialRow> {
   const options = resolveModelOption({ ...requested, definitions });
@@ -56,7 +59,7 @@ export async function importHistory(
   for (const { node } of operations) if (node !== null && nodes.size < NODES_MAX) nodes.add(node);
   const names = { model: requested.model, workload: requested.workload };
   const files = storedFilesOf({ ...names, definitions });
-  const parseInfo = { format, tuples: requested.tuples, columns: requested.columns, notes, notation };
+  const parseInfo = { format, tuples: requested.tuples, columns: requested.columns, mapFile, notes, notation };
   // The spec includes the checker's options, so that an import that is killed before its verdict can be judged later.
   const source = { history: name, ...verdict.judging, ...names, ...parseInfo, operations: operations.length };
   const id = database.createTrial({

@@ -1,13 +1,15 @@
 /**
  * Builds operations from a history file of events, such as Jepsen's, by pairing each invocation with the next
- * completion of its client. A completion without an invocation, as in an excerpt of a run, becomes an operation too.
+ * completion of its client. Where that does not suffice, they are paired by id. A completion without an invocation, as
+ * in an excerpt of a run, becomes an operation too.
  */
 
+import { pushToGroup } from '../../lists.ts';
 import type { FileTraits } from '../../notation.ts';
 import { FINAL_READ, type Json, type MutableOperation, type OperationOutcome } from '../../operation.ts';
 import { changesState, isRead, returnsFoundValue } from '../../operation-names.ts';
 import { sameJson } from '../../same-json.ts';
-import { addClientAdvice } from '../dialect/columns.ts';
+import { addClientAdvice, addColumnsAdvice } from '../dialect/columns.ts';
 import { FIELD } from '../dialect/field-names.ts';
 import type { RecordFields } from '../dialect/fields.ts';
 import type { RecordKind } from '../dialect/record-kind.ts';
@@ -15,35 +17,34 @@ import { extractResult, hasKeys, isPair, PLAIN_SHAPE } from '../dialect/shapes.t
 import { isStepList } from '../dialect/steps.ts';
 import {
   bareName,
+  type EventType,
   parseClientId,
   parseOutcome,
   type ReportedOutcome,
   standardFunctionName,
 } from '../dialect/vocabulary.ts';
-import { EXPECTED_EVENT, shortJson } from '../format.ts';
+import { EXPECTED_EVENT, type HistoryError, shortJson } from '../format.ts';
 import { INVOCATIONS_WITHOUT_PROCESS } from '../read-audit.ts';
 import { type ClientId, HistoryBuilder } from './builder.ts';
 import { requireConsistentResult } from './contradictions.ts';
 import { backdateInvocations, EventOrder } from './event-order.ts';
+import { type Call, type CallId, IDLE, OpenCalls, readCallId } from './open-calls.ts';
 import { errorText, readError, readOutcome, readStatus, readVagueStatus, toOperationOutcome } from './outcomes.ts';
 import { readResult } from './replies/signals.ts';
 
-/** A client's open operation. `position` is IDLE if it has none. */
-interface ClientState {
-  position: number;
-  f: string;
-  invokedValue: Json;
-}
-
-const IDLE = -1;
+const OVERLAP_NOTE = 'calls that returned after their client had begun another, taken to have no client';
+const CLIENT_SUGGESTIONS_MAX = 3;
 export const TAKEN_AS_TXN_NOTE = 'operations whose values are micro-operations, taken as transactions (txn)';
 
 export class EventsBuilder extends HistoryBuilder {
-  /** The clients that have an invocation in the file. */
-  readonly #clients: { [clientId: string]: ClientState | undefined } = Object.create(null);
+  readonly #calls = new OpenCalls();
   readonly #order = new EventOrder();
   /** The positions of completions without an invocation. */
   readonly #unpaired: number[] = [];
+  /** Whether some completion has neither an invocation nor a client. */
+  #isUnordered = false;
+  /** Whether a completion had another id than its invocation, so that ids do not identify calls. */
+  #idsDiffer = false;
 
   get timeless(): boolean {
     return this.#order.timeless;
@@ -54,47 +55,96 @@ export class EventsBuilder extends HistoryBuilder {
     if (kind === 'operation') throw fields.error('a whole operation among events; expected one or the other');
     const clientId = parseClientId(fields.record[FIELD.process]) as ClientId;
     const time = this.times.readTime(FIELD.time);
-    let client = clientId === undefined ? clientId : this.#clients[clientId];
-    if (!Number.isSafeInteger(clientId) && this.#isIgnored(clientId, kind, client)) return -1;
+    const latest = clientId === undefined ? clientId : this.#calls.latest[clientId];
+    const id = readCallId(fields);
+    if (id !== undefined && this.#needsId(kind, clientId, latest)) return this.#addById(kind, clientId, id, time);
+    if (!Number.isSafeInteger(clientId) && this.#isIgnored(clientId, kind, latest)) return -1;
     const f = this.#readFunction();
-    if (client === undefined) {
-      if (kind !== 'invoke') return this.#addUnpairedCompletion(clientId, kind, f, time);
-      client = { position: IDLE, f, invokedValue: null };
-      this.#clients[clientId as string] = client;
+    if (kind === 'invoke') return this.#addInvocation(clientId, id, f, time, latest);
+    if (this.audit.pairedBy !== null)
+      throw fields.error(`there is no "${this.audit.pairedBy}" to find the invocation by`);
+    if (latest === undefined) return this.#addUnpairedCompletion(clientId, kind, f, time);
+    if (id !== latest.id) this.#idsDiffer = true;
+    return this.#addCompletion(latest, kind, f, time);
+  }
+
+  /** Whether an event that has an id must be paired by it. After the first such event, all are. */
+  #needsId(kind: EventType, clientId: ClientId, latest: Call | undefined): boolean {
+    if (this.#idsDiffer || this.dialect.records !== 'events') return false;
+    if (clientId === undefined) return true;
+    if (latest?.id === undefined) return false;
+    if (this.audit.pairedBy !== null) return true;
+    const { record } = this.fields;
+    const lacksFunction = record[FIELD.f] === undefined && latest.f !== 'txn';
+    return latest.position !== IDLE && (kind === 'invoke' || lacksFunction);
+  }
+
+  #addById(kind: EventType, clientId: ClientId, id: CallId, time: number | null): number {
+    const { fields } = this;
+    this.audit.pairedBy ??= fields.plan.callId?.name ?? null;
+    const calls = this.#calls.findById(id, clientId);
+    if (calls.length !== (kind === 'invoke' ? 0 : 1)) {
+      const subject = kind === 'invoke' ? 'another' : calls.length === 0 ? 'no' : 'more than one';
+      const error = fields.error(`${subject} open invocation has the "${this.audit.pairedBy}" ${shortJson(id)}`);
+      throw clientId === undefined ? this.#adviseClientField(error) : error;
     }
-    const position = kind === 'invoke' ? this.operations.length : client.position;
-    const isIdle = client.position === IDLE;
-    const isExpectedEvent = kind === 'invoke' ? isIdle : !isIdle && client.f === f;
-    if (!isExpectedEvent) throw fields.error(describeUnexpectedEvent(clientId, kind, f, client));
-    const eventTime = this.#order.add(position, time, kind === 'invoke', fields.line);
-    if (kind === 'invoke') {
-      client.position = position;
-      client.f = f;
-      client.invokedValue = this.readInvokedValue(f);
-      this.invoke(clientId, f, client.invokedValue, eventTime);
-    } else {
-      client.position = IDLE;
-      this.#complete(position, kind, client.invokedValue, eventTime);
-    }
+    if (kind === 'invoke') return this.#addInvocation(clientId, id, this.#readFunction(), time);
+    const call = calls[0] as Call;
+    if (this.#calls.removeDetached(call) && call.clientId !== undefined) this.#removeFromClient(call);
+    return this.#addCompletion(call, kind, fields.record[FIELD.f] === undefined ? call.f : this.#readFunction(), time);
+  }
+
+  /** A process runs one operation at a time, so an overlapping call cannot stay with its client. */
+  #removeFromClient({ clientId, position }: Call): void {
+    const positions = typeof clientId === 'string' ? this.unnumbered.get(clientId) : undefined;
+    positions?.splice(positions.lastIndexOf(position), 1);
+    pushToGroup(this.unnumbered, undefined, position);
+    this.audit.assume(OVERLAP_NOTE, this.fields.line);
+  }
+
+  /** @param previous a call that must be complete by now */
+  #addInvocation(clientId: ClientId, id: CallId | undefined, f: string, time: number | null, previous?: Call): number {
+    if (previous !== undefined && previous.position !== IDLE)
+      throw this.fields.error(describeUnexpectedEvent('invoke', f, previous));
+    const call = this.#calls.begin(clientId, id);
+    call.position = this.operations.length;
+    call.f = f;
+    call.invokedValue = this.readInvokedValue(f);
+    this.invoke(clientId, f, call.invokedValue, this.#order.add(call.position, time, true, this.fields.line));
+    return call.position;
+  }
+
+  #addCompletion(call: Call, type: OperationOutcome, f: string, time: number | null): number {
+    const { position } = call;
+    if (position === IDLE || call.f !== f) throw this.fields.error(describeUnexpectedEvent(type, f, call));
+    call.position = IDLE;
+    this.#complete(position, type, call.invokedValue, this.#order.add(position, time, false, this.fields.line));
     return position;
+  }
+
+  /** Suggests the unknown field that is named like a client, or else each of the first few. */
+  #adviseClientField(error: HistoryError): HistoryError {
+    const names = this.fields.plan.unknown.map(({ name }) => name).filter(Boolean);
+    if (addClientAdvice(error, names).advice.length > 0) return error;
+    for (const name of names.slice(0, CLIENT_SUGGESTIONS_MAX))
+      addColumnsAdvice(error, `; if "${name}" is the client, pass`, [['process', name]]);
+    return error;
   }
 
   /**
    * Whether to skip an event whose process is not a number. Other tools name their clients, but a named process that
    * only logs :info events is a nemesis.
    */
-  #isIgnored(clientId: ClientId, kind: RecordKind, client: ClientState | undefined): boolean {
+  #isIgnored(clientId: ClientId, kind: RecordKind, client: Call | undefined): boolean {
     const { fields } = this;
     const hasNoProcess =
       clientId === undefined && (this.dialect.records === 'completions' || isStepList(fields.record[FIELD.value]));
     if (!hasNoProcess && typeof clientId !== 'string') {
-      const error = fields.error(
-        `:process is ${shortJson(clientId)}${fields.clientHint() ? '' : `; ${EXPECTED_EVENT}`}`,
-      );
-      throw addClientAdvice(
-        error,
-        fields.plan.unknown.map(({ name }) => name),
-      );
+      const problem =
+        clientId === undefined && fields.plan.unknown.length > 0
+          ? 'the event names no client'
+          : `:process is ${shortJson(clientId)}; ${EXPECTED_EVENT}`;
+      throw this.#adviseClientField(fields.error(problem));
     }
     const isIdle = (client?.position ?? IDLE) === IDLE;
     const cannotBePaired = hasNoProcess ? kind === 'invoke' : kind === 'info' && isIdle;
@@ -161,7 +211,7 @@ export class EventsBuilder extends HistoryBuilder {
     // Reject a completion that matches the open invocation of a named client. That name is probably a corrupted process
     // number, and the file would be mistaken for an excerpt.
     for (const name of typeof clientId === 'number' ? this.unnumbered.keys() : []) {
-      const open = this.#clients[name as string];
+      const open = this.#calls.latest[name as string];
       if (open?.f === f && open.position !== IDLE && sameJson(open.invokedValue, invokedValue))
         throw this.fields.error(
           `process ${clientId} completes what ${shortJson(name)} invoked on line ${this.invocationLines.at(open.position)}`,
@@ -175,6 +225,7 @@ export class EventsBuilder extends HistoryBuilder {
         : this.#order.add(position, time, invokes, line);
     this.invoke(clientId, f, invokedValue, registerEvent(true));
     this.#complete(position, type, invokedValue, registerEvent(false));
+    this.#isUnordered ||= clientId === undefined;
     if (clientId === undefined) return position;
     this.#unpaired.push(position);
     this.audit.assume('completions without an invocation are taken to have begun as early as possible', line);
@@ -224,7 +275,7 @@ export class EventsBuilder extends HistoryBuilder {
   order(operations: MutableOperation[], notes: string[]): FileTraits {
     const unpaired = this.#unpaired.map((at) => operations[at] as MutableOperation);
     const excerpt = unpaired.length > 0 && unpaired.length < operations.length;
-    const isUnordered = this.unnumbered.has(undefined);
+    const isUnordered = this.#isUnordered;
     notes.push(...this.#order.reconcileTimes(operations, unpaired.length > 0));
     backdateInvocations(unpaired, operations);
     if (excerpt) notes.push('the file seems to be an excerpt, so what the store held at its start is unknown');
@@ -239,7 +290,9 @@ const typeOrAbsence = ({ record }: RecordFields, type: OperationOutcome, f: stri
     ? 'absent'
     : type;
 
-function describeUnexpectedEvent(clientId: ClientId, kind: RecordKind, f: string, open: ClientState): string {
+function describeUnexpectedEvent(kind: EventType, f: string, open: Call): string {
+  const { clientId } = open;
+  if (clientId === undefined) return `:${kind} of :${f} has the id of an invocation of :${open.f}`;
   if (kind === 'invoke')
     return `process ${clientId} invokes :${f} while its :${open.f} is still open (expected its :ok, :fail or :info first)`;
   return open.position === IDLE

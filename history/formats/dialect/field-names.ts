@@ -131,8 +131,11 @@ export class FieldNames {
    * The names in `--columns` that may lead into an object, such as `meta.gave_up`, split at the dots and normalised.
    */
   readonly paths: { readonly name: string; readonly segments: readonly string[]; readonly match: FieldMatch }[] = [];
+  /** Whether a user's map reads the records, so that any name may matter. */
+  readonly isMapped: boolean;
 
-  constructor(columns: Columns) {
+  constructor(columns: Columns, isMapped = false) {
+    this.isMapped = isMapped;
     for (const [field, given] of Object.entries(columns)) {
       const slot = FIELD[field as RecordField];
       const [, name = given, declared = ''] = (TIME_SLOTS.has(slot) && WITH_DECLARED_UNIT.exec(given)) || [];

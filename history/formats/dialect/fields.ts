@@ -10,7 +10,7 @@
 import { isRecord, type Json, type Operation } from '../../operation.ts';
 import { putsValue } from '../../operation-names.ts';
 import { HistoryError, shortJson } from '../format.ts';
-import { parseCell } from '../syntax/cells.ts';
+import { parseCell, replaceDecimalComma } from '../syntax/cells.ts';
 import type { RecordLayout, RecordValues } from '../syntax/record.ts';
 import { describeDuplicateKey } from '../syntax/value-reader.ts';
 import { addColumnsAdvice, formatColumnsOption, guessFieldNames } from './columns.ts';
@@ -48,6 +48,8 @@ export interface FieldPlan {
   /** Other columns of the same fields, which count where the primary one has no value. */
   readonly secondary: readonly FileColumn[];
   readonly unknown: readonly FileColumn[];
+  /** The unknown column that may pair an invocation with its completion. It may as well be the key, or mean nothing. */
+  readonly callId: FileColumn | undefined;
   /** All columns of the outcome. */
   readonly outcomes: readonly FileColumn[];
   /** Whether it has a field such as `ok`, `found` or `swapped`. */
@@ -85,6 +87,8 @@ const MAY_BE_SPLIT: ReadonlySet<number> = new Set([
   FIELD.outcome,
   FIELD.swapped,
 ]);
+/** The earlier name wins. */
+const CALL_ID_NAMES = ['opid', 'operationid', 'callid', 'requestid', 'reqid', 'id'];
 const FLAG_SLOTS: ReadonlySet<number> = new Set([FIELD.found, FIELD.absent, FIELD.swapped]);
 const NESTING_SLOTS: ReadonlySet<number> = new Set([FIELD.f, FIELD.value, FIELD.result]);
 /**
@@ -266,6 +270,7 @@ export class RecordFields {
       primary: inFileOrder(primary),
       secondary,
       unknown: inFileOrder(unknown),
+      callId: CALL_ID_NAMES.flatMap((id) => unknown.filter(({ name }) => normaliseName(name) === id))[0],
       flattenableColumns,
       flattenedPlans: new Map(),
       ...traits,
@@ -276,7 +281,7 @@ export class RecordFields {
     const values = cells.slice();
     for (const { at, isText } of this.plan.columns) {
       const cell = cells[at] as string | undefined;
-      const text = decimalComma ? cell?.replace(/^(-?\d+),(\d+(?:E[+-]\d+)?)$/, '$1.$2') : cell;
+      const text = decimalComma && cell !== undefined ? replaceDecimalComma(cell) : cell;
       values[at] = text === undefined || isText ? text : parseCell(text);
     }
     return values;

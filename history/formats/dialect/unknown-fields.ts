@@ -18,7 +18,7 @@ import { collapseValue, type UnreadField } from '../doubts/unread-fields.ts';
 import { HistoryError } from '../format.ts';
 import { addClientAdvice, addColumnsAdvice, formatColumnsOption } from './columns.ts';
 import { type Columns, FIELD, guessField, normaliseName } from './field-names.ts';
-import { isGenericStatus, parseOutcome } from './vocabulary.ts';
+import { isBlank, isGenericStatus, parseOutcome } from './vocabulary.ts';
 
 /** Fields that vary between operations but are not keys. */
 const HARMLESS =
@@ -38,6 +38,7 @@ export function requireNoEssentialFieldIgnored(
 ): void {
   const fields = unknown.filter(({ name }) => !isHarmless(name));
   if (fields.length === 0) return;
+  requireNoSwappedValueIgnored(fields, operations);
   const hasNoData = ({ value, result }: Operation): boolean =>
     value === null && (result === null || isGenericStatus(result));
   /** The positions of some operations, if none of them has a value. */
@@ -98,6 +99,22 @@ function requireUnambiguousKey(field: UnreadField, operations: readonly Operatio
     error.advising(`; if ${condition}, pass ${formatColumnsOption(columns)}`, { columns });
   addColumnsAdvice(error, '; if it is the key, pass', [['key', field.name]]);
   throw addColumnsAdvice(error, '; if it means nothing, pass', [['ignore', field.name]]);
+}
+
+/** Throws HistoryError if no compare-and-set has a new value, and an unknown field is on all of them and nowhere else. */
+function requireNoSwappedValueIgnored(fields: readonly UnreadField[], operations: readonly Operation[]): void {
+  const swaps = operations.filter(({ f }) => f === 'cas');
+  if (swaps.length === 0 || swaps.some(({ value }) => (Array.isArray(value) ? value[1] : value) !== null)) return;
+  const isData = (value: Json = null): boolean => value !== null && typeof value !== 'boolean';
+  const names = fields
+    .filter(({ atInvocation }) =>
+      operations.every(({ f }, at) => (f === 'cas' ? isData(atInvocation[at]) : isBlank(atInvocation[at]))),
+    )
+    .map(({ name }) => `"${name}"`);
+  if (names.length === 0) return;
+  throw new HistoryError(
+    `no cas has a new value, but each has ${names.join(' and ')}: give it the value [expected, new] with --map`,
+  );
 }
 
 /** The first field with the highest score above zero. */

@@ -144,7 +144,7 @@ const FUNCTIONS = buildSynonymMap({
   dequeue: 'dequeue deq poll',
   acquire: 'acquire lock',
   release: 'release unlock',
-  ...{ get: 'get', put: 'put', append: 'append', delete: 'delete', add: 'add' },
+  ...{ get: 'get', put: 'put', append: 'append', delete: 'delete del', add: 'add' },
 });
 
 /** A function's name without its syntax, so that :read, "read" and read are the same. */

@@ -23,6 +23,8 @@ export function splitCells(line: string, separator: string): string[] {
   return cells;
 }
 
+export const replaceDecimalComma = (cell: string): string => cell.replace(/^(-?\d+),(\d+(?:E[+-]\d+)?)$/, '$1.$2');
+
 /** Parses a cell as a number, nil, boolean or list, and otherwise as a string. */
 export function parseCell(cell: string): Json {
   if (/^(?:0|[1-9]\d{0,14})$/.test(cell)) return Number(cell);

@@ -155,7 +155,8 @@ export class DocumentParser {
       // Outside a vector, a map that does not parse is an error only if it has an event type or begins with a known
       // field.
       const name = /^(?:#[^{]*)?\{\s*:?["“”]?([\w:/-]+)/.exec(text)?.[1] ?? '';
-      if (this.#vector === null && !EVENT_TYPE_FIELD.test(text) && !this.#fields.isField(name)) return null;
+      const isField = this.#fields.isMapped || this.#fields.isField(name);
+      if (this.#vector === null && !EVENT_TYPE_FIELD.test(text) && !isField) return null;
       // A missing bracket or quote is detected several lines later, so also report the line where the event began.
       if (thrown.line === null || thrown.line <= line) throw thrown;
       throw new HistoryError(`${thrown.what} (in the event that began on line ${line})`, thrown.line);

@@ -11,6 +11,8 @@ import { ValueReader } from './value-reader.ts';
 export const EVENT_TYPE_FIELD = /^(?:[^{]*\{)?[^{]*[:"]type"?\s*:?\s*[:"]+(?:invoke|ok|fail|info)\b/;
 /** Matches a field of a structured log line: client=1 op=read key="a b". */
 const FIELD_OF_LOG = /(?:^|[\s,[({])([\w.-]+)=("(?:[^"\\]|\\.)*"|\[[^\]]*\]|\S*?)(?=[,;)}\]]*(?:\s|$)|,[\w.-]+=)/g;
+/** Matches the first brace of a line, if it opens a JSON object or a whole EDN map. */
+const MAP_AFTER_PREFIX = /\{(?<=^[^{]*\{)(?<!=\{)(?:\s*"[^"]*"\s*:|:.*\}\s*$)/;
 
 /** A dictionary as Python prints it: like JSON, but with single quotes. */
 const PYTHON = /\{'\w+': /;
@@ -44,16 +46,20 @@ export class LineParser {
     const usual = parseUsualRow(given);
     if (usual !== null) return usual;
     const text = PYTHON.test(given) ? convertPythonToJson(given) : GO.test(given) ? convertGoToNameValue(given) : given;
-    if (text.includes('{') && (EVENT_TYPE_FIELD.test(text) || this.#fields.canFormRecord(findJsonNames(text)))) {
-      const map = text.slice(text.indexOf('{'));
-      const reader = Object.assign(ValueReader.of(map), { json: JSON_OBJECT.test(map), line });
-      return { layout: this.#maps.read(reader), values: this.#maps.values };
-    }
+    if (text.includes('{') && (EVENT_TYPE_FIELD.test(text) || this.#fields.canFormRecord(findJsonNames(text))))
+      return this.#parseMap(text.slice(text.indexOf('{')), line);
     const row = parseJepsenRow(text, line, this.#hadCells);
     this.#hadCells ||= row?.inCells === true;
+    const mapStart = row === null && this.#fields.isMapped ? text.search(MAP_AFTER_PREFIX) : -1;
+    if (mapStart >= 0) return this.#parseMap(text.slice(mapStart), line);
     const record = row ?? (text.includes('=') ? this.#parseNameValuePairs(text) : null);
     if (record === null) requireNotDamagedRow(text, line);
     return record;
+  }
+
+  #parseMap(map: string, line: number): LineRecord {
+    const reader = Object.assign(ValueReader.of(map), { json: JSON_OBJECT.test(map), line });
+    return { layout: this.#maps.read(reader), values: this.#maps.values };
   }
 
   #parseNameValuePairs(text: string): LineRecord | null {
@@ -66,7 +72,7 @@ export class LineParser {
       names.push('type');
       values.push(message);
     }
-    if (!this.#fields.canFormRecord(names)) return null;
+    if (this.#fields.isMapped ? names.length < 2 : !this.#fields.canFormRecord(names)) return null;
     const layout = this.#layouts.get(names.join()) ?? { syntax: 'name=value', names, cells: { decimalComma: false } };
     this.#layouts.set(names.join(), layout);
     return { layout, values };

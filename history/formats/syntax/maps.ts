@@ -96,7 +96,7 @@ export class MapParser {
       throw reader.error(
         'found curly quotes or special spaces from a word processor: replace them with " and plain spaces',
       );
-    const name = createNode(last, text, this.#fields.isField(text));
+    const name = createNode(last, text, this.#fields.isField(text) || (this.#fields.isMapped && reader.json));
     last.children.set(text, name);
     this.#nodeCount++;
     return name;

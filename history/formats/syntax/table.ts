@@ -10,6 +10,8 @@ import type { RecordLayout, RecordValues } from './record.ts';
 
 const CELL_LINES_MAX = 1000;
 const OTHER_ROWS = 'rows without an operation';
+/** Tells a header from data and prose: at most three words, which do not begin with a digit. */
+const COLUMN_NAME = /^(?:[^\s\d[{]\S*(?: \S+){0,2})?$/;
 const hasOddQuotes = (line: string): boolean => line.split('"').length % 2 === 0;
 
 export class TableParser {
@@ -19,15 +21,21 @@ export class TableParser {
   /** The columns of which an operation fills at least one, and those of its function. */
   readonly #typeAndTimeColumns: readonly number[];
   readonly #functionColumns: readonly number[];
+  readonly #isMapped: boolean;
   #isFirst = true;
 
-  /** The table that this line is the header of. A header must name a function column, and a type or a start. */
+  /** The table that this line is the header of. Without a map, it must name a function, and a type or a start. */
   static fromHeader(line: string, fields: FieldNames, audit: ReadAudit): TableParser | null {
     for (const separator of [...SEPARATORS, BLANKS]) {
       const names = line.includes(separator) ? splitCells(line, separator).map((cell) => cell.trim()) : [];
       // Ordinary prose may contain these words too.
       const isProse = separator === BLANKS && (names.length < 4 || !names.every((name) => fields.isField(name)));
       if (!isProse && fields.canFormRecord(names)) return new TableParser(names, separator, fields, audit);
+    }
+    for (const separator of fields.isMapped ? SEPARATORS : []) {
+      const names = splitCells(line, separator).map((cell) => cell.trim());
+      if (names.filter(Boolean).length >= 3 && names.every((name) => COLUMN_NAME.test(name)))
+        return new TableParser(names, separator, fields, audit);
     }
     return null;
   }
@@ -36,6 +44,7 @@ export class TableParser {
     this.layout = { syntax: 'table', names, cells: { decimalComma: separator === ';' } };
     this.#separator = separator;
     this.#audit = audit;
+    this.#isMapped = fields.isMapped;
     const columnsOf = (...slots: number[]): number[] =>
       names.flatMap((name, at) => (slots.includes(fields.slotOf(name)) ? at : []));
     this.#typeAndTimeColumns = columnsOf(FIELD.type, FIELD.time, FIELD.invokedAt, FIELD.completedAt);
@@ -68,9 +77,13 @@ export class TableParser {
     // Concatenated tables repeat their header.
     if (cells.every((cell, at) => cell === undefined || cell === names[at])) return null;
     // The header may be followed by a row of units or a divider, and the table by notes or totals.
+    // A map gets all but the divider.
     const holdsNoOperation =
-      (this.#isFirst && !/\d/.test(text) && cells.every((cell) => parseEventType(cell) === null)) ||
-      (this.#typeAndTimeColumns.every((at) => cells[at] === undefined) &&
+      (this.#isFirst &&
+        !(this.#isMapped ? /[\p{L}\d]/u : /\d/).test(text) &&
+        cells.every((cell) => parseEventType(cell) === null)) ||
+      (!this.#isMapped &&
+        this.#typeAndTimeColumns.every((at) => cells[at] === undefined) &&
         !this.#functionColumns.some((at) => /[a-z]/i.test(cells[at] ?? '')));
     this.#isFirst = false;
     if (holdsNoOperation && /[\p{L}\d]/u.test(text)) this.#audit.ignore(OTHER_ROWS, line);

@@ -33,6 +33,7 @@ export class WrapperScanner {
     const reader = this.#reader;
     this.#outerResemblesOperation = this.#fields.resemblesOperation(this.#peekNames());
     if (this.#outerResemblesOperation === 'surely') return false;
+    if (this.#fields.isMapped && !this.found && this.#isFollowedByObject()) return false;
     const { position, line } = reader;
     reader.position++;
     this.depth = 1;
@@ -45,6 +46,23 @@ export class WrapperScanner {
     this.depth = 0;
     reader.rewind(position, line);
     return false;
+  }
+
+  /** The names in a mapped file tell nothing, so one object among several counts as a record. */
+  #isFollowedByObject(): boolean {
+    const reader = this.#reader;
+    const { position, line } = reader;
+    try {
+      reader.readLeniently(0);
+      return reader.next() === OPEN_BRACE;
+    } catch (thrown) {
+      if (thrown !== NEED_MORE && !(thrown instanceof HistoryError)) throw thrown;
+      reader.rewind(position, line);
+      reader.requireBuffered(LOOKAHEAD_BYTES);
+      return false;
+    } finally {
+      reader.rewind(position, line);
+    }
   }
 
   /** Advances to the next list of records, or past the end of the wrapper. */

@@ -183,6 +183,7 @@ it.each([
   ['workload=./mine.js', 'query.workload'],
   ['model=counter&initial=word', 'query.initial'],
   ['columns=nonsense', 'query.columns'],
+  ['map=./map.mjs', 'query'],
 ])('an upload with %s is refused before its file is read', async (query, path) => {
   expect((await service.api('POST', `/checks?${query}`)).json).toMatchObject({ status: 400, errors: [{ path }] });
 });

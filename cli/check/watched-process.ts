@@ -1,0 +1,101 @@
+/**
+ * Runs `ordeal check` in a child process if it may run out of memory, so that the parent can print a refusal in place
+ * of V8's crash. A second process costs more than most checks, so small files are checked without one.
+ */
+
+import { once } from 'node:events';
+import { statSync, writeSync } from 'node:fs';
+import { constants } from 'node:os';
+import { buildBrokenResult } from '../../checker/files/checked-file.ts';
+import { type HistoryFile, listHistoryFiles, STANDARD_INPUT } from '../../history/files/history-files.ts';
+import { exitCodeOf, worstOf } from '../../history/outcome.ts';
+import type { TrialOutcome } from '../../history/trial-records.ts';
+import { escapeToOneLine } from '../../runtime/escape-invisible.ts';
+import { describeFullHeap, readHeapLimitBytes } from '../../runtime/heap.ts';
+import { type JudgeFlags, needsProject } from '../flags/checker.ts';
+import { print, printJson, printProblem } from '../output/print.ts';
+import { buildCheckedFileJson } from './json.ts';
+
+export interface WatchFlags extends JudgeFlags {
+  readonly memory: number;
+  readonly json?: boolean;
+  readonly join?: true;
+}
+
+/** What the child has finished: printing a verdict, or all work on a file. */
+type Progress = TrialOutcome | 'file';
+
+const PARENT_ENV = 'ORDEAL_CHECK_PARENT';
+const PROGRESS_DESCRIPTOR = 3;
+/** Generous bounds on the heap that a byte of input needs, and on how far gzip packs a history. */
+const HEAP_PER_BYTE = 100;
+const GZIP_RATIO = 50;
+const FORWARDED_SIGNALS = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const;
+const CRASH_DUMP = /\n?<--- Last few GCs|FATAL ERROR: |\n*#\n# Fatal /;
+const OUT_OF_MEMORY = /out of memory|\bOOM\b|invalid (?:table )?size/i;
+const KILLED = 'the check was killed, probably for too little memory; lower --memory, or use a larger machine';
+
+const isWatched = process.env[PARENT_ENV] === String(process.ppid);
+
+export function reportProgress(progress: Progress): void {
+  if (isWatched) writeSync(PROGRESS_DESCRIPTOR, `${progress}\n`);
+}
+
+export function needsWatching(paths: readonly string[], flags: WatchFlags): boolean {
+  const isDebugged = [...process.execArgv, process.env.NODE_OPTIONS].some((flag) => flag?.includes('--inspect'));
+  if (isWatched || isDebugged) return false;
+  // The states of a user's model may have any size.
+  if (needsProject(flags)) return true;
+  try {
+    const sizes = listHistoryFiles(paths).map(estimateBytes);
+    const inputBytes = sizes.reduce((total, size) => (flags.join ? total + size : Math.max(total, size)), 0);
+    const limitBytes = Math.min(readHeapLimitBytes(), process.constrainedMemory() || Number.POSITIVE_INFINITY);
+    return HEAP_PER_BYTE * inputBytes + flags.memory * 1e6 > limitBytes;
+  } catch {
+    // The check itself reports a wrong path.
+    return false;
+  }
+}
+
+const estimateBytes = ({ path, bytes }: HistoryFile): number =>
+  path === STANDARD_INPUT
+    ? Number.POSITIVE_INFINITY
+    : statSync(bytes ?? path).size * (path.endsWith('.gz') ? GZIP_RATIO : 1);
+
+/** Runs this process's command line again. Returns the exit code. */
+export async function runWatchedCheck(paths: readonly string[], flags: WatchFlags): Promise<number> {
+  const { spawn } = await import('node:child_process');
+  const child = spawn(process.execPath, [...process.execArgv, ...process.argv.slice(1)], {
+    stdio: ['inherit', 'inherit', 'pipe', 'pipe'],
+    env: { ...process.env, [PARENT_ENV]: String(process.pid) },
+  });
+  for (const signal of FORWARDED_SIGNALS) process.on(signal, () => child.kill(signal));
+  let progress = '';
+  let dump = '';
+  child.stdio[PROGRESS_DESCRIPTOR]?.on('data', (text) => {
+    progress += text;
+  });
+  child.stderr?.setEncoding('utf8').on('data', (text: string) => {
+    const dumpStart = dump === '' ? (CRASH_DUMP.exec(text)?.index ?? text.length) : 0;
+    process.stderr.write(text.slice(0, dumpStart));
+    dump += text.slice(dumpStart);
+  });
+  const [code, signal] = (await once(child, 'close')) as [number | null, NodeJS.Signals];
+  const hasCrashed = code === null || code > 128;
+  const why = hasCrashed && OUT_OF_MEMORY.test(dump) ? describeFullHeap() : signal === 'SIGKILL' ? KILLED : null;
+  if (why !== null) return printRefusal(why, progress.split('\n').slice(0, -1) as Progress[], paths, flags);
+  process.stderr.write(dump);
+  return code ?? 128 + constants.signals[signal];
+}
+
+/** Returns the exit code, in which the verdicts that were already printed still count. */
+function printRefusal(why: string, progress: readonly Progress[], paths: readonly string[], flags: WatchFlags): number {
+  const finishedCount = progress.filter((step) => step === 'file').length;
+  const [current, ...later] = flags.join ? [] : listHistoryFiles(paths).slice(finishedCount);
+  const file = current?.path ?? paths.join(', ');
+  if ((progress.at(-1) ?? 'file') !== 'file') printProblem(`the report of ${file} could not be written: ${why}`);
+  else if (flags.json) printJson(buildCheckedFileJson(buildBrokenResult(file, `${file}: ${why}`, performance.now())));
+  else print(`broken     ${escapeToOneLine(file)}: ${why}\n`);
+  if (later.length > 0) printProblem(`files that were not checked: ${later.length}, from ${later[0]?.path} on`);
+  return exitCodeOf(worstOf([...progress.filter((step) => step !== 'file'), 'broken']));
+}

@@ -1,0 +1,148 @@
+/**
+ * Applies a user's map (`--map FILE`) to the records of a history file. It stands between the parsers and the reader,
+ * so it works for every syntax, and what the map returns is read as if the file had held it on that line.
+ */
+
+import { cloneViaJson, describeNonJsonPart, hasToJson } from '../../../runtime/plain-data.ts';
+import { messageOf, WrongResultError } from '../../../runtime/user-code/user-results.ts';
+import type { Json } from '../../operation.ts';
+import { HistoryError, type RecordMap } from '../format.ts';
+import type { ReadAudit } from '../read-audit.ts';
+import { parseCell, replaceDecimalComma } from '../syntax/cells.ts';
+import type { RecordLayout, RecordSink, RecordValues } from '../syntax/record.ts';
+import { describeDuplicateKey } from '../syntax/value-reader.ts';
+
+type FileRecord = { readonly [name: string]: Json | undefined };
+
+export const SKIPPED_BY_MAP = 'records that the map skipped';
+export const EXPECTED_OF_MAP =
+  'an operation { process, f, key, value, result, start, end }, an event { process, type, f, key, value, time }, or null to skip the record';
+/** If one of these is missing throughout, another history is judged. A run without failures has no `error`. */
+const ESSENTIAL_FIELD = /^(?:process|key|value|result|time|end|completedAt)(?:_|$)/;
+const NAMES_MAX = 8;
+
+const formatNames = (names: readonly string[]): string =>
+  names.slice(0, NAMES_MAX).join(', ') + (names.length > NAMES_MAX ? ', …' : '');
+
+export class RecordMapper implements RecordSink {
+  readonly #map: RecordMap;
+  readonly #sink: RecordSink;
+  readonly #audit: ReadAudit;
+  /** For each layout of the file, the layouts of the map's results, by their names. */
+  readonly #layouts = new WeakMap<RecordLayout, Map<string, RecordLayout>>();
+  readonly #namesInFile = new Set<string>();
+  readonly #namesRead = new Set<string>();
+  /** The first line on which each returned field was undefined; null once it has had a value. */
+  readonly #undefinedSince = new Map<string, number | null>();
+  readonly #readTracker: ProxyHandler<FileRecord> = {
+    get: (record, name) => {
+      if (typeof name === 'string') this.#namesRead.add(name);
+      return Reflect.get(record, name);
+    },
+  };
+
+  constructor(map: RecordMap, sink: RecordSink, audit: ReadAudit) {
+    if (typeof map !== 'function') throw new TypeError('the option "map" must be a function');
+    this.#map = map;
+    this.#sink = sink;
+    this.#audit = audit;
+  }
+
+  get hasRecords(): boolean {
+    return this.#sink.hasRecords;
+  }
+
+  add(layout: RecordLayout, values: RecordValues, line: number): void {
+    const record = buildRecord(layout, values);
+    if (record.process === ':nemesis' || record.process === 'nemesis') {
+      this.#sink.add(layout, values, line);
+      return;
+    }
+    const layouts = this.#layouts.get(layout) ?? this.#registerLayout(layout, line);
+    const results = this.#callMap(record, line);
+    if (results.length === 0) this.#audit.ignore(SKIPPED_BY_MAP, line);
+    for (const result of results) {
+      const names = this.#listDefinedNames(result, line);
+      const key = names.join('\0');
+      const resultLayout = layouts.get(key) ?? { syntax: layout.syntax, isJson: layout.isJson === true, names };
+      layouts.set(key, resultLayout);
+      // The map may use an object again for the next record.
+      const copies = names.map((name) => cloneViaJson(result[name]));
+      this.#sink.add(resultLayout, copies, line);
+    }
+  }
+
+  #registerLayout(layout: RecordLayout, line: number): Map<string, RecordLayout> {
+    const names = new Set<string>();
+    for (const name of layout.names.filter((name) => name !== '')) {
+      if (names.has(name)) throw new HistoryError(describeDuplicateKey(name), line);
+      names.add(name);
+      this.#namesInFile.add(name);
+    }
+    const layouts = new Map<string, RecordLayout>();
+    this.#layouts.set(layout, layouts);
+    return layouts;
+  }
+
+  #callMap(record: FileRecord, line: number): FileRecord[] {
+    try {
+      const returned: unknown = this.#map(new Proxy(record, this.#readTracker));
+      const results = (Array.isArray(returned) ? returned : [returned]).filter((result) => result !== null);
+      for (const result of results) {
+        if (Object.prototype.toString.call(result) !== '[object Object]')
+          throw new WrongResultError(returned, EXPECTED_OF_MAP);
+        for (const name in result) {
+          const part = describeNonJsonPart(result[name], isSerializable);
+          if (part !== null) throw new Error(`it returned ${part} in "${name}", which is not a JSON value`);
+        }
+      }
+      return results;
+    } catch (cause) {
+      throw Object.assign(new HistoryError(`the map failed: ${messageOf(cause)}`, line), { cause });
+    }
+  }
+
+  #listDefinedNames(result: FileRecord, line: number): string[] {
+    const names = Object.keys(result);
+    for (const name of names) {
+      if (result[name] !== undefined) this.#undefinedSince.set(name, null);
+      else if (!this.#undefinedSince.has(name)) this.#undefinedSince.set(name, line);
+    }
+    return names.filter((name) => result[name] !== undefined);
+  }
+
+  /** Throws HistoryError if a field never had a value, and the map asked for a name that the file lacks. */
+  requireNoMisspeltName(): void {
+    const missing = [...this.#namesRead].filter((name) => !this.#namesInFile.has(name));
+    const [field] = this.#listEmptyFields().filter((name) => ESSENTIAL_FIELD.test(name));
+    if (field === undefined || missing.length === 0) return;
+    throw new HistoryError(
+      `the map's "${field}" is undefined for every record; it reads ${formatNames(missing)}, but the file has ${formatNames([...this.#namesInFile])}`,
+      this.#undefinedSince.get(field),
+    );
+  }
+
+  #listEmptyFields(): string[] {
+    return [...this.#undefinedSince].flatMap(([name, line]) => (line === null ? [] : name));
+  }
+
+  get notes(): string[] {
+    const unread = [...this.#namesInFile].filter((name) => !this.#namesRead.has(name));
+    const empty = this.#listEmptyFields();
+    return [
+      ...(unread.length > 0 ? [`fields that the map did not read are not judged: ${formatNames(unread)}`] : []),
+      ...(empty.length > 0 ? [`fields that the map always left undefined: ${formatNames(empty)}`] : []),
+    ];
+  }
+}
+
+/** An invalid date would silently become null. */
+const isSerializable = (part: unknown): boolean => hasToJson(part) && cloneViaJson(part) !== null;
+
+function buildRecord({ names, cells }: RecordLayout, values: RecordValues): FileRecord {
+  const parse = (value: Json | undefined): Json | undefined =>
+    cells === undefined || typeof value !== 'string'
+      ? value
+      : parseCell(cells.decimalComma ? replaceDecimalComma(value) : value);
+  return Object.fromEntries(names.map((name, at) => [name, parse(values[at])]));
+}

@@ -1,0 +1,39 @@
+/** Node ends a process whose heap is full, and no code can catch that. This notices it in time, and words the advice. */
+
+import { getHeapSpaceStatistics, getHeapStatistics } from 'node:v8';
+
+/** Above this share, V8 does little but collect garbage, and soon gives up. */
+const FULL_SHARE = 0.85;
+
+export const readHeapLimitBytes = (): number => getHeapStatistics().heap_size_limit;
+
+export function describeFullHeap(): string {
+  const largerMb = Math.max(4096, 1024 * Math.round((2 * readHeapLimitBytes()) / 2 ** 30));
+  return `too little memory: Node's heap is full; raise its limit, as with NODE_OPTIONS=--max-old-space-size=${largerMb}`;
+}
+
+export class FullHeapError extends Error {
+  override readonly name = 'FullHeapError';
+}
+
+/** Returns a function for a growing task to call now and then. It throws FullHeapError if the task fills the heap. */
+export function createHeapGuard(): () => void {
+  let lowestShare = 1;
+  return () => {
+    const share = measureOldGenerationShare();
+    lowestShare = Math.min(lowestShare, share);
+    // A heap that was crowded all along may hold only the garbage of an earlier task.
+    if (share > FULL_SHARE && lowestShare < FULL_SHARE / 2) throw new FullHeapError(describeFullHeap());
+  };
+}
+
+function measureOldGenerationShare(): number {
+  let usedBytes = 0;
+  let limitBytes = readHeapLimitBytes();
+  for (const space of getHeapSpaceStatistics()) {
+    // The limit includes the young generation, which may take half as much again as its main space.
+    if (space.space_name === 'new_space') limitBytes -= 1.5 * space.space_size;
+    else usedBytes += space.space_used_size;
+  }
+  return usedBytes / limitBytes;
+}
