@@ -67,8 +67,9 @@ export class StepTable<S, I, O> {
     const row = 3 * ((hash ^ (hash >>> 15)) & this.mask);
     if (rows[row] === state + 1 && rows[row + 1] === index) return rows[row + 2]!;
     const { input, output } = this.operations[index]!;
-    const next = this.model.step(this.states[state]!, input, output);
-    const stateNumber = next === undefined ? ILLEGAL : this.numberOf(next);
+    const before = this.states[state]!;
+    const next = this.model.step(before, input, output);
+    const stateNumber = next === undefined ? ILLEGAL : Object.is(next, before) ? state : this.numberOf(next);
     rows[row] = state + 1;
     rows[row + 1] = index;
     rows[row + 2] = stateNumber;
