@@ -19,10 +19,12 @@ import {
 } from './models/history-model.ts';
 import { removeInitialWrites, resolveInitial } from './models/initial-values.ts';
 import { isConstraining } from './models/registry.ts';
+import { createProbeHooks } from './models/user/probe-hooks.ts';
 import { checkPartitions } from './porcupine-ts/src/check.ts';
 import type { Value } from './porcupine-ts/src/model.ts';
 import type { CheckOperation } from './porcupine-ts/src/operation.ts';
 import type { CheckOptions, CheckResult, PartitionResult } from './porcupine-ts/src/outcome.ts';
+import { withRejectionProbe } from './porcupine-ts/src/probes/rejects-nothing.ts';
 import { countHistory, type HistoryCounts } from './statistics.ts';
 import type { Verdict } from './verdict.ts';
 
@@ -43,7 +45,14 @@ export function judgeLinearizable(
       : removeInitialWrites(
           searchAndCertify([...initialWrites, ...subhistory], counts, model, options, initialValue, startedMs),
         );
-  return judgeWithNilReadPolicy(model, operations, options, initial, judgeFrom);
+  const judgeAll = (): Verdict => judgeWithNilReadPolicy(model, operations, options, initial, judgeFrom);
+  if (typeof options.model !== 'object') return judgeAll();
+  return withRejectionProbe(
+    model.createStateMachine(initial),
+    () => translateOperations(operations, model),
+    judgeAll,
+    createProbeHooks(operations),
+  );
 }
 
 /**

@@ -208,6 +208,8 @@ export const SENTENCES = {
   'none-succeeded': ({ count }: NumberFields<'count'>) => `none of the ${count} operations succeeded`,
   'none-returned': ({ count }: NumberFields<'count'>) =>
     `none of the ${count} operations that succeeded returned a value: no answer could have been wrong`,
+  'model-rejects-nothing': ({ name }: { readonly name: string }) =>
+    `step of the model accepts every answer that was tried, also for ${name}: no answer could have been wrong`,
   'nothing-written': () => 'nothing was ever written, and nothing was found: no answer was put to the test',
   'script-unanswered': () => 'no call of the script succeeded; note that its times are in nanoseconds',
   'never-refused': () =>

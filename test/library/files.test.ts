@@ -59,7 +59,8 @@ describe('checkFiles', () => {
       (await checkFiles(fileWith(`${STALE}bob,read,x,2,6,7\n`), options).next()).value.outcome;
     expect(await outcomeWith({})).toBe('violation');
     expect(await outcomeWith({ expect: 'sequential' })).toBe('pass');
-    expect(await outcomeWith({ model: { init: () => 0, step: () => 0 } })).toBe('pass');
+    const step = (_state: unknown, _call: unknown, result: unknown) => (Number(result) < 0 ? undefined : 0);
+    expect(await outcomeWith({ model: { init: () => 0, step } })).toBe('pass');
   });
 
   async function checked(...given: Parameters<typeof checkFiles>): Promise<CheckedFile[]> {

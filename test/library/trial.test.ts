@@ -59,7 +59,9 @@ it.each([
 describe("a user's objects", () => {
   it('judge only their own trial, even if several run at once', async () => {
     const ends = await Promise.allSettled(
-      [undefined, 0].map((next) => run({ model: { init: () => 0, step: () => next } })),
+      [undefined, 0].map((next) =>
+        run({ model: { init: () => 0, step: (_state, _call, result) => (Number(result) < 0 ? undefined : next) } }),
+      ),
     );
     expect(ends).toMatchObject([{ reason: { outcome: 'violation' } }, { value: { verdict: { outcome: 'pass' } } }]);
     const { reason } = ends[0] as PromiseRejectedResult;

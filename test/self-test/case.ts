@@ -112,6 +112,8 @@ export const MISTAKES = {
   'model-is-async': DESCRIPTIONS,
   'model-returns-boolean': DESCRIPTIONS,
   'model-returns-null': DESCRIPTIONS,
+  'model-returns-pair': DESCRIPTIONS,
+  'model-forgets-timeouts': DESCRIPTIONS,
   'model-changes-its-state': DESCRIPTIONS,
   'model-hides-its-state': DESCRIPTIONS,
   'hooks-do-nothing': ['hooks'],

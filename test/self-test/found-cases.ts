@@ -70,6 +70,17 @@ export const SIMULATED_NODES: FoundCases = {
     outcome: 'broken',
     says: /null is a state/,
   },
+  'a model that returns [ok, state]': {
+    fields: { ...SIMULATED, mistake: 'model-returns-pair' },
+    outcome: 'broken',
+    says: /rejects no answer/,
+  },
+  'a model that forgets timeouts': {
+    fields: { ...SIMULATED, mistake: 'model-forgets-timeouts', quirks: ['drops-replies', 'slow'] },
+    patience: 8,
+    outcome: 'broken',
+    says: /forgets timeouts/,
+  },
   'a text written to the disk': {
     fields: { ...SIMULATED, mistake: 'disk-gets-text' },
     outcome: 'broken',

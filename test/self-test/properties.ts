@@ -43,6 +43,8 @@ const MAY_PASS: readonly (Mistake | null)[] = [
   'hooks-never-heal',
   'peers-use-udp',
   'data-elsewhere',
+  // It only rules out orders, so a pass is still right.
+  'model-forgets-timeouts',
 ];
 
 /** More than the failure's own seed and the short trials with which Ordeal probes a store. */

@@ -2,7 +2,7 @@
 
 import { isMainThread } from 'node:worker_threads';
 import { z } from 'zod';
-import type { Model } from '../../checker/models/user/user-model.ts';
+import { type Model, OPTIONAL_FUNCTIONS, type OptionalFunction } from '../../checker/models/user/user-model.ts';
 import { BUILT_IN_FAULTS } from '../../nemesis/registry.ts';
 import { functionSchema, schemaMatching } from '../../runtime/matching-schema.ts';
 import { nodeSchema, systemSchema } from '../../systems/define/schema.ts';
@@ -10,8 +10,19 @@ import type { System } from '../../systems/define/system.ts';
 import type { Workload } from '../../workload/workload.ts';
 import { findClosestName } from '../input-error.ts';
 
+const optionalFunctions = Object.fromEntries(OPTIONAL_FUNCTIONS.map((name) => [name, functionSchema.optional()])) as {
+  [Name in OptionalFunction]: z.ZodOptional<typeof functionSchema>;
+};
+
 const modelSchema = schemaMatching<Model>()(
-  z.object({ name: z.string().optional(), init: functionSchema, step: functionSchema, key: functionSchema.optional() }),
+  z.object({
+    name: z.string().optional(),
+    init: functionSchema,
+    step: functionSchema,
+    key: functionSchema.optional(),
+    nondeterministic: z.boolean().optional(),
+    ...optionalFunctions,
+  }),
 );
 
 const workloadSchema = schemaMatching<Workload>()(

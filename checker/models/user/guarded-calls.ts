@@ -6,10 +6,10 @@
 import type { Invocation, Json, Operation } from '../../../history/operation.ts';
 import { isReadOnly } from '../../../history/operation-names.ts';
 import { guardModel, inspectValue } from '../../porcupine-ts/src/guard-model.ts';
-import type { Model as CheckedModel } from '../../porcupine-ts/src/model.ts';
+import type { Model as CheckedModel, GivenModel } from '../../porcupine-ts/src/model.ts';
 import { ModelError } from '../history-model.ts';
 import { createDefaultStateKey } from './state-key.ts';
-import type { Finding, Judge, Model } from './user-model.ts';
+import { type Finding, type Judge, type Model, OPTIONAL_FUNCTIONS } from './user-model.ts';
 
 export function guardUserModel(name: string, userModel: Model): CheckedModel<unknown, Invocation, Json> {
   const errorPrefixOf = (method: string): string => `${method} of the model ${name} threw: `;
@@ -20,8 +20,19 @@ export function guardUserModel(name: string, userModel: Model): CheckedModel<unk
     (state, { f, key, value }, result) => userModel.step(state, { f, key, value: deepCopy(value) }, deepCopy(result)),
     errorPrefixOf('step'),
   );
-  const usable = guardModel<unknown, Invocation, Json>({
+  const optional = OPTIONAL_FUNCTIONS.flatMap((method) => {
+    const given: unknown = userModel[method];
+    return typeof given === 'function'
+      ? [[method, wrapErrors(given.bind(userModel), errorPrefixOf(method))] as const]
+      : [];
+  });
+  const key = wrapErrors((state: unknown) => userModel.key?.(state) ?? keyOf(state), errorPrefixOf('key'));
+  const comparesByEqual = userModel.key === undefined && typeof userModel.equal === 'function';
+  const usable = guardModel({
+    ...Object.fromEntries(optional),
+    ...(!comparesByEqual && { key }),
     name,
+    nondeterministic: userModel.nondeterministic,
     init,
     step(state, operation, result) {
       const next = step(state, operation, result);
@@ -34,9 +45,14 @@ export function guardUserModel(name: string, userModel: Model): CheckedModel<unk
           'null is a state, so return undefined if the step is impossible',
       );
     },
-    key: wrapErrors((state) => userModel.key?.(state) ?? keyOf(state), errorPrefixOf('key')),
-  });
-  return { ...usable, init: wrapErrors(usable.init), step: wrapErrors(usable.step), key: wrapErrors(usable.key) };
+  } as GivenModel<unknown, Invocation, Json>);
+  return {
+    ...usable,
+    init: wrapErrors(usable.init),
+    step: wrapErrors(usable.step),
+    key: wrapErrors(usable.key),
+    ...(usable.partition && { partition: wrapErrors(usable.partition) }),
+  };
 }
 
 export function runUserJudge(name: string, judge: Judge, operations: readonly Operation[]): ReturnType<Judge> {
@@ -79,5 +95,7 @@ function wrapErrors<Args extends unknown[], Result>(action: (...args: Args) => R
 function deepCopy<T>(value: T): T {
   if (typeof value !== 'object' || value === null) return value;
   if (Array.isArray(value)) return value.map(deepCopy) as T;
-  return Object.fromEntries(Object.entries(value).map(([name, item]) => [name, deepCopy(item)])) as T;
+  const copy = { ...value };
+  for (const name in copy) copy[name] = deepCopy(copy[name]);
+  return copy;
 }

@@ -2,18 +2,45 @@
 
 import type { Invocation, Json, Operation } from '../../../history/operation.ts';
 import type { ClassifiedAnomaly } from '../../explain/detection.ts';
+import type { ModelByEquality } from '../../porcupine-ts/src/model.ts';
 import type { Anomaly } from '../../verdict.ts';
 
-/** Each key is judged separately. The functions must be pure and must not modify their arguments. */
-export interface Model<State = unknown> {
+/** The optional functions that mean the same as in `ordeal/checker`. */
+export const OPTIONAL_FUNCTIONS = [
+  'equal',
+  'hash',
+  'observes',
+  'effect',
+  'stateAfter',
+  'cutStates',
+  'provides',
+  'describe',
+  'describeState',
+  'misfit',
+  'partition',
+  'replay',
+  'keyAmong',
+  'focus',
+  'specialised',
+] as const;
+export type OptionalFunction = (typeof OPTIONAL_FUNCTIONS)[number];
+
+/**
+ * Each key is judged separately. The functions must be pure and must not modify their arguments. A nondeterministic
+ * model has the type `Model<State, State[]>`.
+ */
+export interface Model<State = unknown, Next = State>
+  extends Partial<Pick<ModelByEquality<State, Invocation, Json>, OptionalFunction>> {
   readonly name?: string;
+  /** If true, `init` and `step` return a list of all possible states, which is empty if `result` is impossible. */
+  readonly nondeterministic?: boolean;
   /** The state before any operation. Not undefined. */
-  init(): State;
+  init(): Next;
   /**
    * The state after an operation, or undefined if `result` is impossible in this state. An undefined `result` means
    * that the response is unknown: accept whichever response this state would produce.
    */
-  step(state: State, operation: Invocation, result: Json | undefined): State | undefined;
+  step(state: State, operation: Invocation, result: Json | undefined): Next | undefined;
   /** Identifies a state: keys must be equal exactly when states are. Defaults to the state's contents. */
   key?(state: State): string | number;
 }

@@ -19,6 +19,7 @@ import {
   type UnknownReason,
   validateLimits,
 } from './outcome.ts';
+import { withRejectionProbe } from './probes/rejects-nothing.ts';
 import { buildUndecidedResult } from './undecided.ts';
 import { importModel, type ModelReference, type WorkerTask } from './worker.ts';
 
@@ -155,5 +156,7 @@ export const checkInWorkers = async (
     const finalCause = endedAtOwnLimit ? (workerCause ?? 'steps') : cause;
     return buildUndecidedResult(part, finalCause, options, result);
   });
-  return summariseResults(model.name, partitionResults, operations.length, performance.now() - started);
+  const summarise = () =>
+    summariseResults(model.name, partitionResults, operations.length, performance.now() - started);
+  return withRejectionProbe(model, () => operations, summarise);
 };

@@ -3,7 +3,7 @@
 import { buildRejection, explainViolation, type Rejection } from './explain/violation.ts';
 import { guardModel } from './guard-model.ts';
 import { EXPLAIN_MAX, Limits } from './limits.ts';
-import type { GivenModel, Model, Partition } from './model.ts';
+import { type GivenModel, type Model, type NondeterministicModel, type Partition, USER_DEFINED } from './model.ts';
 import { type CheckOperation, requireObjects, validateOperations } from './operation.ts';
 import {
   type CheckOptions,
@@ -13,11 +13,14 @@ import {
   type UnknownReason,
   validateLimits,
 } from './outcome.ts';
+import { TimeoutProbe } from './probes/forgotten-timeouts.ts';
+import { withRejectionProbe } from './probes/rejects-nothing.ts';
 import { REGISTER_METHOD } from './register/search.ts';
 import { createGeneralSearch } from './search/general.ts';
 import type { Search, SearchStatus } from './search/search.ts';
 import { withSecondSearch } from './search/second-search.ts';
 import { createShortcuts, type Shortcut } from './search/shortcuts.ts';
+import { Portfolio } from './search/user-models/portfolio.ts';
 import { buildTimeline, type Timeline } from './timeline.ts';
 import { buildUndecidedResult, NO_EFFORT } from './undecided.ts';
 import { validateForModel } from './validate-operation.ts';
@@ -44,11 +47,28 @@ const PROGRESS_EVERY_MS = 100;
  * @throws HistoryError for an invalid history; RangeError for an invalid limit; TypeError if the model breaks its
  * contract
  */
-export const check = <S, I, O>(
+export function check<S, I, O>(
+  model: NondeterministicModel<S, I, O>,
+  operations: readonly CheckOperation<I, O>[],
+  options?: CheckOptions,
+): CheckResult;
+export function check<S, I, O>(
   model: GivenModel<S, I, O>,
   operations: readonly CheckOperation<I, O>[],
+  options?: CheckOptions,
+): CheckResult;
+export function check<I, O>(
+  given: GivenModel<unknown, I, O>,
+  operations: readonly CheckOperation<I, O>[],
   options: CheckOptions = {},
-): CheckResult => checkPartitions(model, operations, options).result;
+): CheckResult {
+  const model = guardModel(given);
+  return withRejectionProbe(
+    model,
+    () => operations,
+    () => checkPartitions(model, operations, options).result,
+  );
+}
 
 /** One key of a history while it is checked. */
 export interface PartitionState<I, O> extends Partition<I, O> {
@@ -68,7 +88,7 @@ type ConfirmViolation<I, O> = (part: PartitionState<I, O>, parts: readonly Parti
 
 /**
  * Like `check`, but also returns each partition's operations and rejection, for callers that verify and explain the
- * results themselves.
+ * results themselves. They must also apply `withRejectionProbe` to the whole history.
  */
 export const checkPartitions = <S, I, O>(
   given: GivenModel<S, I, O>,
@@ -161,7 +181,9 @@ const runTurn = <S, I, O>(
   const stepsBefore = effort.steps;
   const began = performance.now() - effort.ms;
   const timeline = buildTimeline(operations);
-  const search = createSearch(model, timeline);
+  const needsProbe = model[USER_DEFINED] === true && operations.some(({ output }) => output === undefined);
+  const timeoutProbe = needsProbe ? new TimeoutProbe(model) : null;
+  const search = createSearch(timeoutProbe?.sampling ?? model, timeline, limits.memoryMax - tableBytes);
   const tryShortcuts = createShortcuts(model, timeline, search, limits);
   let shortcut: Shortcut | null = null;
   let status: SearchStatus = 'more';
@@ -189,15 +211,18 @@ const runTurn = <S, I, O>(
     concurrencyMax: timeline.concurrencyMax,
     ...effort,
   };
-  if (status === 'violation') part.rejection = buildRejection(search, timeline);
+  if (status === 'pass') return;
+  part.rejection = buildRejection(search, timeline);
+  timeoutProbe?.requireTimeoutsHandled(part.rejection, limits.interrupted);
 };
 
 /**
  * Prefers the model's specialised search. The register search is far faster than the general one, but must try every
  * use of the unreturned operations before it can reject. So the general search runs beside it if there are any.
  */
-const createSearch = <S, I, O>(model: Model<S, I, O>, timeline: Timeline<I, O>): Search => {
-  const general = (): Search => createGeneralSearch(model, timeline);
+const createSearch = <S, I, O>(model: Model<S, I, O>, timeline: Timeline<I, O>, memoryMax: number): Search => {
+  const general = (): Search =>
+    model[USER_DEFINED] ? new Portfolio(model, timeline, memoryMax) : createGeneralSearch(model, timeline);
   const search = model.specialised?.(timeline) ?? general();
   const needsSecondSearch = search.method === REGISTER_METHOD && timeline.completed < timeline.operations.length;
   return needsSecondSearch ? withSecondSearch(search, general) : search;

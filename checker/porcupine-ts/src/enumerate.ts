@@ -4,6 +4,7 @@ import { guardModel } from './guard-model.ts';
 import type { GivenModel } from './model.ts';
 import type { CheckOperation } from './operation.ts';
 import type { Outcome } from './outcome.ts';
+import { withRejectionProbe } from './probes/rejects-nothing.ts';
 
 export const ENUMERATION_MAX = 8;
 
@@ -26,6 +27,12 @@ export const enumerate = <S, I, O>(
   interrupted: () => boolean = () => false,
 ): Enumeration<S> => {
   const model = guardModel(given);
+  if (model !== given)
+    return withRejectionProbe(
+      model,
+      () => operations,
+      () => enumerate(model, operations, interrupted),
+    );
   if (operations.length > ENUMERATION_MAX)
     throw new RangeError(`enumeration takes at most ${ENUMERATION_MAX} operations, not ${operations.length}`);
   let isLinearizable = false;

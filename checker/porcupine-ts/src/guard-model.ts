@@ -1,11 +1,21 @@
 /**
- * Guards against mistakes in a user's model. Not everyone checks types, and some mistakes would make every history
- * pass: a step that returns a promise, or returns null, false or [false, state] instead of undefined. The model's
- * functions are therefore wrapped to throw on invalid return values.
+ * Wraps a user's model so that its functions throw on invalid return values. Not everyone checks types, and a step
+ * that returns null or false for "impossible" may do so in one rare branch only. Mistakes that show in the behaviour
+ * of the whole model are left to `probes/`.
  */
 
-import { describeState, type GivenModel, type Model, type ModelByEquality, type Partition, VETTED } from './model.ts';
-import { StateSerializer } from './state-serializer.ts';
+import {
+  describeState,
+  type GivenModel,
+  type Model,
+  type ModelByEquality,
+  type Partition,
+  USER_DEFINED,
+  VETTED,
+} from './model.ts';
+import { determinize } from './nondeterministic.ts';
+import { guardAgainstMutation } from './states/mutation-guard.ts';
+import { createStateKey } from './states/state-key.ts';
 import { isPlainObject, whyNotJson } from './value.ts';
 
 /**
@@ -21,18 +31,16 @@ export const guardModel = <S, I, O>(model: GivenModel<S, I, O>): Model<S, I, O> 
   if (typeof model.key !== 'function' && typeof (model as ModelByEquality<S, I, O>).equal !== 'function')
     throw new TypeError(`the model ${model.name} has neither a function key nor a function equal: one is needed`);
   const { partition } = model;
-  const key = model.key === undefined ? deriveKeyFromEquality(model) : guardKey(model);
-  const serializer = new StateSerializer();
-  // To detect mutation, `equal` is of no use: a state that was changed in place still equals itself.
-  const snapshot = model.key === undefined ? (state: S) => serializer.serialize(state) : key;
-  return {
+  const key = createStateKey(model);
+  const guarded: Model<S, I, O> = {
     // `equal` may compare objects by identity, so inputs with equal contents need not be interchangeable. An undefined
     // `effect` tells the search so.
     ...(model.key === undefined ? { effect: () => undefined } : {}),
     ...model,
     [VETTED]: true,
+    [USER_DEFINED]: true,
     init: () => requireInitialState(model),
-    step: guardAgainstMutation(model.name, guardStep(model), snapshot),
+    step: guardAgainstMutation(model, guardStep(model), key, inspectValue),
     key,
     describeState: (state) =>
       model.describeState === undefined && whyNotJson(state) !== null
@@ -40,6 +48,9 @@ export const guardModel = <S, I, O>(model: GivenModel<S, I, O>): Model<S, I, O> 
         : describeState(model, state),
     ...(partition === undefined ? {} : { partition: guardPartition(model, partition) }),
   };
+  // Callers never look inside a state, so a set of states can stand in for one.
+  const isNondeterministic = 'nondeterministic' in model && Boolean(model.nondeterministic);
+  return isNondeterministic ? (determinize(guarded) as unknown as Model<S, I, O>) : guarded;
 };
 
 /** Formats a value for a message. Node's `inspect` would tie the search to Node. */
@@ -53,13 +64,12 @@ export function inspectValue(value: unknown, depth = 3): string {
   const parts = Object.entries(value)
     .slice(0, 10)
     .map(([name, part]) => `${isList ? '' : `${name}: `}${inspectValue(part, depth - 1)}`);
+  if (parts.length === 0) return isList ? '[]' : '{}';
   return (isList ? `[ ${parts.join(', ')} ]` : `{ ${parts.join(', ')} }`).slice(0, 200);
 }
 
 const isPromise = (value: unknown): boolean =>
   typeof value === 'object' && value !== null && typeof (value as { then?: unknown }).then === 'function';
-
-const isPair = (value: unknown): boolean => Array.isArray(value) && value.length === 2 && typeof value[0] === 'boolean';
 
 const requireInitialState = <S, I, O>(model: GivenModel<S, I, O>): S => {
   const initial = model.init();
@@ -68,12 +78,8 @@ const requireInitialState = <S, I, O>(model: GivenModel<S, I, O>): S => {
   return initial;
 };
 
-/**
- * Rejects null, booleans and [boolean, state] pairs, unless the initial state's type suggests that they are real
- * states. Only the first result is checked for a pair, since a step returns pairs either always or never.
- */
+/** Rejects null and booleans, unless the initial state's type suggests that they are real states. */
 const guardStep = <S, I, O>(model: GivenModel<S, I, O>): Model<S, I, O>['step'] => {
-  let isFirst = true;
   let mayBeNull: boolean | null = null;
   let mayBeFalse: boolean | null = null;
   let mayBeTrue: boolean | null = null;
@@ -97,72 +103,7 @@ const guardStep = <S, I, O>(model: GivenModel<S, I, O>): Model<S, I, O>['step'] 
       Promise.resolve(next).catch(() => {});
       throwInvalidResult('a promise');
     } else if (next instanceof Error) throwInvalidResult(`the error "${next.message}"`);
-    if (isFirst && next !== undefined) {
-      isFirst = false;
-      if (isPair(next) && !Array.isArray(requireInitialState(model)))
-        throwInvalidResult('a pair that begins with a boolean');
-    }
     return next;
-  };
-};
-
-/** A search returns to earlier states, so a step that changes one could give either verdict. */
-const guardAgainstMutation = <S, I, O>(
-  name: string,
-  step: Model<S, I, O>['step'],
-  snapshot: (state: S) => string | number,
-): typeof step => {
-  let latest: S | undefined;
-  let before: string | number;
-  return (state, input, output) => {
-    const isPrimitive = Object(state) !== state;
-    if (isPrimitive) return step(state, input, output);
-    if (state !== latest) before = snapshot(state);
-    latest = state;
-    const next = step(state, input, output);
-    if (snapshot(state) === before) return next;
-    throw new TypeError(
-      `step of the model ${name} changed its state to ${inspectValue(state)} on ${inspectValue(input)}; return a changed copy instead`,
-    );
-  };
-};
-
-const guardKey = <S, I, O>(model: Model<S, I, O>): Model<S, I, O>['key'] => {
-  const serializer = new StateSerializer();
-  return (state) => {
-    const key: unknown = model.key(state);
-    if (typeof key === 'string') return omitsContents(key, state) ? `${key} ${serializer.serialize(state)}` : key;
-    if (typeof key === 'number' && !Number.isNaN(key)) return key;
-    throw new TypeError(`key of the model ${model.name} answers ${key}: expected a string or a number`);
-  };
-};
-
-/** Whether a key seems to come from `String` or `JSON.stringify`, applied to something that these cannot show. */
-const omitsContents = (key: string, state: unknown): boolean => {
-  if (key.includes('[object ')) return true;
-  const looksLikeJson = /^(?:[[{]|null$)/.test(key);
-  if (!looksLikeJson || whyNotJson(state) === null) return false;
-  try {
-    return key.includes('{}') || key === JSON.stringify(state);
-  } catch {
-    return false;
-  }
-};
-
-/** Numbers the states in order of first appearance. */
-const deriveKeyFromEquality = <S, I, O>(model: ModelByEquality<S, I, O>): Model<S, I, O>['key'] => {
-  const seen = new Map<string | number, { readonly state: S; readonly number: number }[]>();
-  let count = 0;
-  return (state) => {
-    const hash = model.hash?.(state) ?? 0;
-    let bucket = seen.get(hash);
-    if (bucket === undefined) {
-      bucket = [];
-      seen.set(hash, bucket);
-    }
-    for (const other of bucket) if (model.equal(other.state, state)) return other.number;
-    bucket.push({ state, number: count });
-    return count++;
   };
 };
 

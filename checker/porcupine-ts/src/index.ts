@@ -3,7 +3,7 @@
 export { check } from './check.ts';
 export { checkInWorkers, type ModelReference, type WorkerOptions } from './check-in-workers.ts';
 export { type Enumeration, enumerate } from './enumerate.ts';
-export type { GivenModel, Model, ModelByEquality, Partition, Value } from './model.ts';
+export type { GivenModel, Model, ModelByEquality, NondeterministicModel, Partition, Value } from './model.ts';
 export { partitionBy } from './model.ts';
 export { counter } from './models/counter.ts';
 export { ABORTED, kv } from './models/kv.ts';

@@ -13,10 +13,16 @@ export type Value = null | boolean | number | string | readonly Value[] | { read
 
 /** Marks a model whose functions are trusted or already wrapped in runtime checks (`guard-model.ts`). */
 export const VETTED: unique symbol = Symbol('vetted');
+/** Marks a model that was wrapped, and so is not built in. It gets `probes/` and `search/user-models/`. */
+export const USER_DEFINED: unique symbol = Symbol('user-defined');
+
+/** A user's model does not behave as `Model` requires. */
+export class ModelContractError extends TypeError {}
 
 export interface Model<State, Input, Output> {
   readonly name: string;
   readonly [VETTED]?: true;
+  readonly [USER_DEFINED]?: true;
 
   /**
    * The initial state, never undefined. Later states may be null only if this is null, and false only if this is a
@@ -93,7 +99,7 @@ export interface Model<State, Input, Output> {
    * Like `key`, but states may share a key if no sequence of these operations tells them apart. It lets the textbook
    * search confirm a core in which many operations never returned.
    */
-  keyAmong?(operations: readonly CheckOperation<Input, Output>[]): ((state: State) => string | number) | undefined;
+  keyAmong?(operations: readonly CheckOperation<Input, Output>[]): Model<State, Input, Output>['key'] | undefined;
 
   /**
    * Returns the state after this operation, or undefined if that depends on the previous state. Used for explanations.
@@ -122,12 +128,21 @@ export interface ModelByEquality<State, Input, Output> extends Omit<Model<State,
   /** Whether two states are equivalent, meaning that they allow the same future operations. */
   equal(a: State, b: State): boolean;
 
-  /** Must be the same for equal states. Without it, each state is compared with every state seen so far. */
+  /** Must be the same for equal states. Without it, one is guessed from the states' contents. */
   hash?(state: State): string | number;
 }
 
 /** Either form of model that a check accepts. */
 export type GivenModel<State, Input, Output> = Model<State, Input, Output> | ModelByEquality<State, Input, Output>;
+
+/** A model in which an operation may lead to several states. `key` and `equal` are still about one state. */
+export type NondeterministicModel<State, Input, Output> = {
+  readonly nondeterministic: true;
+  /** Every possible initial state. */
+  init(): readonly State[];
+  /** Every possible state after the operation; empty if it can't give this output in this state. */
+  step(state: State, input: Input, output: Output | undefined): readonly State[];
+} & (Omit<Model<State, Input, Output>, 'init' | 'step'> | Omit<ModelByEquality<State, Input, Output>, 'init' | 'step'>);
 
 export interface Focus<Input, Output> {
   /** A subset of the operations, with weakened outputs. Any order that explains the originals also explains these. */
@@ -199,7 +214,7 @@ export const partitionByConnected =
 export const describeOperation = <S, I, O>(model: Model<S, I, O>, input: I, output: O | undefined): string =>
   model.describe?.(input, output) ?? `${formatJson(input)} → ${output === undefined ? '?' : formatJson(output)}`;
 
-export const describeState = <S, I, O>(model: GivenModel<S, I, O>, state: S): string =>
+export const describeState = <S, I, O>(model: Pick<Model<S, I, O>, 'describeState'>, state: S): string =>
   model.describeState?.(state) ?? formatJson(state);
 
 const formatJson = (value: unknown): string => {

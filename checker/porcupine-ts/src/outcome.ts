@@ -57,6 +57,17 @@ export interface Violation {
   readonly stuckAt: number;
   /** The longest legal prefixes of an order of the core. */
   readonly longest: readonly LegalPrefix[];
+  /** Set if the core is too large to read. */
+  readonly impasse?: Impasse;
+}
+
+/** The first operation whose return no order gets past. The history before that return has a legal order. */
+export interface Impasse {
+  readonly id: number;
+  /** A description of the operation with its output. */
+  readonly operation: string;
+  /** Descriptions of states that were possible while it ran. None allows its output. There may be more. */
+  readonly states: readonly string[];
 }
 
 export interface LegalPrefix {

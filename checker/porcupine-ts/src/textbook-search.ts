@@ -10,6 +10,7 @@ import { guardModel } from './guard-model.ts';
 import { Limits } from './limits.ts';
 import type { GivenModel, Model } from './model.ts';
 import type { CheckOperation } from './operation.ts';
+import { withRejectionProbe } from './probes/rejects-nothing.ts';
 
 type Cache = Map<number, { readonly linearized: Int32Array; readonly keys: Set<string | number> }[]>;
 
@@ -54,7 +55,10 @@ export const textbookSearch = <S, I, O>(
   const { stepsMax = Number.POSITIVE_INFINITY, memoryBytes = Number.POSITIVE_INFINITY } = limits;
   const { interrupted } = new Limits(limits, performance.now());
   const isOver = (steps: number, bytes: number): boolean => steps > stepsMax || bytes >= memoryBytes || interrupted();
-  return resumableTextbookSearch(guardModel(given), operations, isOver).next().value;
+  const model = guardModel(given);
+  const search = (): TextbookResult => resumableTextbookSearch(model, operations, isOver).next().value;
+  // A model that is already guarded comes from a check, which probes it on the whole history.
+  return model === given ? search() : withRejectionProbe(model, () => operations, search);
 };
 
 /** Yields `unknown` whenever `mustPause` returns true for the steps and bytes used so far. */

@@ -3,6 +3,7 @@
 import { guardModel } from './guard-model.ts';
 import type { GivenModel, Model } from './model.ts';
 import type { CheckOperation } from './operation.ts';
+import { withRejectionProbe } from './probes/rejects-nothing.ts';
 
 /**
  * Returns why the order is invalid, or null if it is valid. A valid order has each completed operation once and each
@@ -30,7 +31,14 @@ export const verify = <S, I, O>(
     if (!allows(operation.input, operation.output)) return `operation ${id} is not allowed at its place`;
   }
   const missing = operations.find((operation, at) => isPlaced[at] === 0 && operation.return !== null);
-  return missing === undefined ? null : `operation ${missing.id} returned, but is not in the order`;
+  if (missing !== undefined) return `operation ${missing.id} returned, but is not in the order`;
+  if (model !== given)
+    withRejectionProbe(
+      model,
+      () => operations,
+      () => ({ outcome: 'pass' }),
+    );
+  return null;
 };
 
 /**

@@ -1,6 +1,6 @@
 /** The part of `checkInWorkers` that runs in a worker: judges one key. */
 
-import { check } from './check.ts';
+import { checkPartitions } from './check.ts';
 import { guardModel } from './guard-model.ts';
 import type { Model, Partition } from './model.ts';
 import type { CheckOptions, PartitionResult } from './outcome.ts';
@@ -34,5 +34,5 @@ export const importModel = async (reference: ModelReference): Promise<Model<unkn
 
 export const judgePart = async ({ reference, part, options }: WorkerTask): Promise<PartitionResult> => {
   const model = await importModel(reference);
-  return check({ ...model, partition: () => [part] }, part.operations, options).partitions[0]!;
+  return checkPartitions({ ...model, partition: () => [part] }, part.operations, options).result.partitions[0]!;
 };

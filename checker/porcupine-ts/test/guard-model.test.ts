@@ -36,14 +36,14 @@ const withStep = (change: (next: number | undefined) => unknown): Counting => ({
 
 describe('a step that returns an invalid state', () => {
   const wrong: readonly (readonly [string, Counting])[] = [
-    ['a promise', withStep(async (next) => next)],
-    ['null', withStep((next) => next ?? null)],
-    ['false', withStep((next) => next ?? false)],
-    ['a pair that begins with a boolean', withStep((next) => [next !== undefined, next])],
+    ['answers a promise', withStep(async (next) => next)],
+    ['answers null', withStep((next) => next ?? null)],
+    ['answers false', withStep((next) => next ?? false)],
+    ['rejects no answer', withStep((next) => [next !== undefined, next])],
   ];
   for (const [answer, model] of wrong)
     it(`is reported: ${answer}`, () => {
-      const complaint = `step of the model counting answers ${answer}`;
+      const complaint = `step of the model counting ${answer}`;
       expect(() => check(model, ILLEGAL)).toThrow(complaint);
       expect(() => check(model, ILLEGAL)).toThrow(TypeError);
       expect(() => textbookSearch(model, ILLEGAL)).toThrow(complaint);
@@ -71,16 +71,17 @@ describe('a step that returns an invalid state', () => {
       step: (state, input) => (input === 'add' ? (state === null ? 1 : null) : state),
       key: String,
     };
-    expect(check(nullable, sequential(['add', 0], ['add', 0])).outcome).toBe('pass');
+    const adds = sequential(['add', 0], ['add', 0]);
+    expect(check(nullable, adds).outcome).toBe('pass');
     const pairs: Model<readonly [boolean, number], Input, number> = {
       name: 'pairs',
       init: () => [false, 0],
       step: ([is, count], input) => [input === 'add' ? !is : is, count],
       key: JSON.stringify,
     };
-    expect(check(pairs, LEGAL).outcome).toBe('pass');
+    expect(check(pairs, adds).outcome).toBe('pass');
     const light: Model<boolean, Input, number> = { name: 'light', init: () => true, step: (on) => !on, key: String };
-    expect(check(light, LEGAL).outcome).toBe('pass');
+    expect(check(light, adds).outcome).toBe('pass');
   });
 });
 

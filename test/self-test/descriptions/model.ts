@@ -45,7 +45,8 @@ function step(state: unknown, operation: Invocation, result: Json | undefined): 
   if (makes('model-throws')) throw new TypeError('state.get is not a function');
   if (makes('model-is-async')) return Promise.resolve(state);
   const [value, expected] = apply(holder().unwrap(state as never) ?? null, operation);
-  const isPossible = result === undefined || result === expected;
+  const isPossible = result === undefined ? !makes('model-forgets-timeouts') : result === expected;
+  if (makes('model-returns-pair')) return [isPossible, holder().wrap(value)];
   if (makes('model-returns-boolean')) return isPossible;
   const readsOtherValue = operation.f === 'read' && state !== null && result !== null;
   if (!isPossible) return readsOtherValue && makes('model-returns-null') ? null : undefined;
