@@ -16,7 +16,7 @@ import type { Json, Operation } from '../../history/operation.ts';
 import type { HistoryModel } from '../models/history-model.ts';
 import type { Rejection } from '../porcupine-ts/src/explain/violation.ts';
 import type { Value } from '../porcupine-ts/src/model.ts';
-import type { Violation } from '../porcupine-ts/src/outcome.ts';
+import type { Impasse, Violation } from '../porcupine-ts/src/outcome.ts';
 import type { Anomaly } from '../verdict.ts';
 import {
   type CheckedCall,
@@ -167,7 +167,9 @@ function buildAnomaly(
   const isOnlyOne = blocked !== undefined && another === undefined;
   // Do not blame the operation that established the starting state.
   const suspect = stuckAt === startsFrom?.operation ? (core.findLast((id) => id !== stuckAt) ?? stuckAt) : stuckAt;
-  const culprit = classified?.answer ?? (isOnlyOne ? blocked.id : suspect);
+  const impasse = classified === null ? violation.impasse : undefined;
+  if (impasse !== undefined) shownIds.add(impasse.id);
+  const culprit = classified?.answer ?? impasse?.id ?? (isOnlyOne ? blocked.id : suspect);
   const culpritOperation = operations.find(({ index }) => index === culprit);
   const isSet = historyModel.traits.holds === 'set';
   return {
@@ -178,16 +180,26 @@ function buildAnomaly(
     confirmedBy,
     culprit,
     at: culpritOperation?.completedAt ?? culpritOperation?.invokedAt ?? 0,
-    argument: describeStuckOrders(violation, isSet, (id) =>
-      isSet ? describeSetRead(operations, id, classified) : null,
-    ),
+    argument:
+      impasse !== undefined
+        ? describeImpasse(impasse)
+        : describeStuckOrders(violation, isSet, (id) => (isSet ? describeSetRead(operations, id, classified) : null)),
     facts: {
       ...classified?.facts,
       ...(classified === null ? { minimal } : {}),
+      ...(impasse === undefined ? {} : { possibleStates: [...impasse.states] }),
       ...(about === null ? {} : { about }),
       ...(startsFrom === null ? {} : { startsFrom }),
     },
   };
+}
+
+function describeImpasse({ id, operation, states }: Impasse): Anomaly['argument'] {
+  return [
+    { text: 'Some order explains every answer before this one.', operations: [id] },
+    { text: `While it ran, the possible states included ${states.join('; ')}.`, operations: [] },
+    { text: `No order also explains ${operation}.`, operations: [id] },
+  ];
 }
 
 const LISTED_ELEMENTS_MAX = 2;

@@ -53,6 +53,15 @@ export function findSmallCore(
   if (whole.outcome === 'pass') return { order: whole.linearization ?? [] };
   if (whole.outcome !== 'violation') return null;
   const core = calls.map(({ id }) => id);
-  const stuckAt = core.at(-1) ?? 0;
-  return { core, about: null, startsFrom: null, confirmedBy: 'textbook search', minimal: false, stuckAt, longest: [] };
+  const stuckAt = whole.stuckAt ?? violation.stuckAt;
+  return {
+    ...violation,
+    core,
+    about: null,
+    startsFrom: null,
+    confirmedBy: 'textbook search',
+    minimal: false,
+    stuckAt,
+    longest: [],
+  };
 }

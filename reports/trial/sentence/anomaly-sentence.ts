@@ -19,6 +19,7 @@ import {
   formatCount,
   formatKeyName,
   formatValue,
+  isRead,
   nameProcessesAsClients,
   pluralize,
   spellNumber,
@@ -214,7 +215,7 @@ export function buildStatement(context: SentenceContext, scale: TimeScale, detai
     return { lead: String(facts.summary), circumstance: NO_CIRCUMSTANCE };
   const opening = `The anomaly appears at ${formatTime(anomaly.at, scale)}`;
   return {
-    lead: describeUnorderable(context, scale, detail),
+    lead: describeImpasse(context, scale, detail) ?? describeUnorderable(context, scale, detail),
     circumstance: describeFaultsAt(data, anomaly.at, opening),
   };
 }
@@ -305,6 +306,24 @@ function describeLuck(stale: StaleAnswer): string {
   if (isWrongAnswer(stale) || stale.correctAnswer === undefined) return '';
   const subject = stale.unappliedCount === 1 ? 'that entry does' : 'they do';
   return `. The answer was right by luck, because ${subject} not touch ${describeKey(stale.key)}`;
+}
+
+const STATES_MAX = 3;
+const STATE_CHARACTERS_MAX = 80;
+
+/** For a core that is too large to list: the answer at which every order fails. Null for other anomalies. */
+function describeImpasse(context: SentenceContext, scale: TimeScale, detail: Detail): string | null {
+  const { facts, culprit } = context.anomaly;
+  const operation = context.byIndex.get(culprit ?? -1);
+  if (operation === undefined || !Array.isArray(facts.possibleStates)) return null;
+  const { outcome, result } = operation;
+  const hasResult = result !== null || isRead(operation);
+  const answer = outcome !== 'ok' ? 'was refused' : hasResult ? `returned ${formatValue(result)}` : 'was acknowledged';
+  const states = facts.possibleStates
+    .slice(0, detail === 'full' ? STATES_MAX : 1)
+    .map((state) => truncate(String(state), STATE_CHARACTERS_MAX));
+  const { call } = buildPhrases(context, scale, operation, detail);
+  return `${call} ${answer}, the first answer that no order explains; possible states there include ${states.join(' and ')}`;
 }
 
 /** The fallback for anomalies without a sentence of their own. */

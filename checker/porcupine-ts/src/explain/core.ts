@@ -39,7 +39,7 @@ const WINDOW_STEPS = 10_000;
 /** In longer histories, known suspects are not minimized, because each test would take too long. */
 const LONG_HISTORY_OPERATIONS = 2000;
 /** If the core is larger than this, minimization is retried from the other end. */
-const SMALL_CORE_OPERATIONS = 6;
+export const SMALL_CORE_OPERATIONS = 6;
 /** Maximum number of times the core is minimized again after its writers are added. */
 const ROUNDS_MAX = 3;
 /** Maximum number of writers shown. */
@@ -51,12 +51,14 @@ const REMEMBERED_MAX = 32;
  * @param operations a history or prefix that is known to be a violation, in call order
  * @param suspects a subset that is a violation whatever the others did; null if unknown
  * @param isOver whether time has run out
+ * @param searchStepsMax minimization ends at the first search that needs more steps
  */
 export const findCore = <S, I, O>(
   model: Model<S, I, O>,
   operations: Operations<I, O>,
   suspects: Operations<I, O> | null,
   isOver: () => boolean,
+  searchStepsMax = Number.POSITIVE_INFINITY,
 ): Core<S, I, O> => {
   if (suspects !== null && operations.length > LONG_HISTORY_OPERATIONS)
     return { operations: addPossibleWriters(model, suspects, operations), start: null, minimal: suspects.length === 1 };
@@ -73,7 +75,7 @@ export const findCore = <S, I, O>(
     if (legal.some((known) => required.every((operation) => known.has(operation)))) return false;
     if (violating.every((operation) => members.has(operation))) return true;
     const optional = [...scope.optional, ...scope.required.filter((operation) => !members.has(operation))];
-    const status = searchScope(model, { ...scope, required, optional }, isOver);
+    const status = searchScope(model, { ...scope, required, optional }, isOver, searchStepsMax);
     // Treat a timeout as linearizable, so that nothing more is dropped.
     hasGivenUp = status === 'more';
     if (status === 'violation') violating = required;

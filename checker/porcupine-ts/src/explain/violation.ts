@@ -3,12 +3,13 @@
  * shrinks it to a core (a few operations that no order explains), and has an independent method confirm the core.
  */
 
-import { describeState, type Focus, type Model } from '../model.ts';
+import { describeState, type Focus, type Model, USER_DEFINED } from '../model.ts';
 import type { Violation } from '../outcome.ts';
 import { listCalledBefore, type Operations } from '../search/relaxed.ts';
 import type { Search } from '../search/search.ts';
 import { buildTimeline, type Timeline } from '../timeline.ts';
-import { findCore } from './core.ts';
+import { type Core, findCore, SMALL_CORE_OPERATIONS } from './core.ts';
+import { findImpasse } from './impasse.ts';
 import { confirmCore } from './proof.ts';
 
 /** Default time limit. */
@@ -17,12 +18,18 @@ const EXPLAIN_MS = 15_000;
 const CORE_TIME_SHARE = 0.8;
 /** Step budget for finding a witness in a projected history. */
 const WITNESS_STEPS = 20_000;
+/** With a user's model, seeking a core may take this many steps more than the search did. */
+const EXTRA_CORE_STEPS = 15_000;
+/** Fraction of the time after which an unconfirmed core is sought again, without a limit on steps. */
+const QUICK_TIME_SHARE = 0.5;
 
 /** A search's findings about a violation. */
 export interface Rejection<I, O> {
   readonly timeline: Timeline<I, O>;
   /** The return event at which the search got stuck: no legal order extends beyond it. */
   readonly furthestEvent: number;
+  /** The steps that the search took. */
+  readonly steps: number;
   /** A few operations that no order explains, whatever the others did; null if unknown. */
   readonly witness: Operations<I, O> | null;
 }
@@ -30,6 +37,7 @@ export interface Rejection<I, O> {
 export const buildRejection = <I, O>(search: Search, timeline: Timeline<I, O>): Rejection<I, O> => ({
   timeline,
   furthestEvent: search.furthestEvent,
+  steps: search.steps,
   witness: search.witness?.()?.map((index) => timeline.operations[index]!) ?? null,
 });
 
@@ -50,19 +58,47 @@ export const explainViolation = <S, I, O>(
   const { timeline, furthestEvent, witness } =
     projection === null ? rejection : searchProjection(model, projection, isOver);
   const history = listCalledBefore(timeline, furthestEvent);
-  const suspects = new Set(witness);
-  const core = findCore(model, history, witness && history.filter((operation) => suspects.has(operation)), isOver);
-  const { start } = core;
-  const modelFromStart = start === null ? model : { ...model, init: () => start.state };
-  const ids = core.operations.map(({ id }) => id);
-  return {
-    core: start === null ? ids : [start.operation.id, ...ids],
-    about: projection?.about ?? null,
-    startsFrom: start === null ? null : { operation: start.operation.id, state: describeState(model, start.state) },
-    ...confirmCore(modelFromStart, core.operations, timeLeft),
-    minimal: core.minimal,
-    stuckAt: operations[stuckIndex]!.id,
+  const witnessed = new Set(witness);
+  const suspects = witness && history.filter((operation) => witnessed.has(operation));
+  const buildViolation = ({ start, ...core }: Core<S, I, O>, timeShare: number): Violation => {
+    const modelFromStart = start === null ? model : { ...model, init: () => start.state };
+    const ids = core.operations.map(({ id }) => id);
+    return {
+      core: start === null ? ids : [start.operation.id, ...ids],
+      about: projection?.about ?? null,
+      startsFrom: start === null ? null : { operation: start.operation.id, state: describeState(model, start.state) },
+      ...confirmCore(modelFromStart, core.operations, () => timeLeft(timeShare)),
+      minimal: core.minimal,
+      stuckAt: operations[stuckIndex]!.id,
+    };
   };
+  // Most users' models have no small core, and each operation that is made optional multiplies their states.
+  const quick = model[USER_DEFINED]
+    ? buildViolation(
+        findCoreWithin(EXTRA_CORE_STEPS + rejection.steps, model, history, suspects, isOver),
+        QUICK_TIME_SHARE,
+      )
+    : null;
+  const violation = quick?.confirmedBy ? quick : buildViolation(findCore(model, history, suspects, isOver), 1);
+  if (violation.core.length <= SMALL_CORE_OPERATIONS || projection !== null) return violation;
+  const impasse = findImpasse(model, rejection, () => timeLeft() <= 0);
+  return impasse === null ? violation : { ...violation, stuckAt: impasse.id, impasse };
+};
+
+/** Limits both the calls of `step` and the length of each search, which may run on cached steps alone. */
+const findCoreWithin = <S, I, O>(
+  stepsMax: number,
+  model: Model<S, I, O>,
+  history: Operations<I, O>,
+  suspects: Operations<I, O> | null,
+  isOver: () => boolean,
+): Core<S, I, O> => {
+  let steps = 0;
+  const step: typeof model.step = (state, input, output) => {
+    steps++;
+    return model.step(state, input, output);
+  };
+  return findCore({ ...model, step }, history, suspects, () => steps > stepsMax || isOver(), stepsMax);
 };
 
 /**
@@ -77,5 +113,5 @@ const searchProjection = <S, I, O>(
   const timeline = buildTimeline(projection.operations);
   const search = model.specialised?.(timeline) ?? null;
   if (search?.advance(WITNESS_STEPS, isOver) === 'violation') return buildRejection(search, timeline);
-  return { timeline, furthestEvent: timeline.events.length, witness: null };
+  return { timeline, furthestEvent: timeline.events.length, steps: 0, witness: null };
 };
