@@ -1,4 +1,4 @@
-/** docs/guides/histories.md: its commands, run on its files, print what it shows. */
+/** The guides about history files: their commands, run on their files, print what they show. */
 
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -6,7 +6,9 @@ import { join } from 'node:path';
 import { afterAll, expect, it } from 'vitest';
 import { ordealInProcess } from '../cli/in-process.ts';
 
-const page = readFileSync(new URL('../../docs/guides/histories.md', import.meta.url), 'utf8');
+const page = ['histories', 'porcupine']
+  .map((name) => readFileSync(new URL(`../../docs/guides/${name}.md`, import.meta.url), 'utf8'))
+  .join('\n');
 const folder = mkdtempSync(join(tmpdir(), 'ordeal-guide-'));
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
