@@ -84,7 +84,7 @@ export function* findRegisterAnomalies(part: RejectedPartition, timeline: Events
     // A value that was stored twice may legally be replaced twice.
     const timesStored = writers + Number(value === toMapKey(part.initial));
     if (timesStored !== 1) continue;
-    const proof = addWriters(part, [firstWriter, firstCas, secondCas]);
+    const proof = addWriters(part, [asPlainWrite(part, firstWriter), firstCas, secondCas]);
     yield classifyAs('double-cas', { first: firstCas.id, second: secondCas.id }, {}, proof);
     break;
   }
@@ -206,7 +206,8 @@ function classifyStaleRead(
   part: RejectedPartition,
   { read, newer, source, effectiveBy }: StaleRead,
 ): ClassifiedAnomaly {
-  const proof = addWriters(part, [source, effectiveBy, newer, read]);
+  const witness = effectiveBy === source ? undefined : effectiveBy;
+  const proof = addWriters(part, [asPlainWrite(part, source), witness, asPlainWrite(part, newer), read]);
   const facts = { ...(source === undefined ? {} : { write: source.id }), staleByNs: startOf(read) - endOf(newer) };
   if (writtenBy(newer, part.initial) === undefined)
     return classifyAs('newer-then-older', { read: read.id, newer: newer.id }, facts, proof);
@@ -215,6 +216,19 @@ function classifyStaleRead(
   if (source === undefined && part.initial === null)
     return classifyAs('nil-after-write', { read: read.id, write: newer.id }, { staleByNs: facts.staleByNs }, proof);
   return classifyAs('stale-read', { read: read.id, overwrittenBy: newer.id }, facts, proof);
+}
+
+/** An update that returned the previous value, rewritten as a compare-and-set from that value. */
+export interface Swap extends Operation {
+  /** The function that writes the same without a condition. */
+  readonly plainWrite: 'put' | 'write';
+}
+
+/** Drops the answer of a `Swap` that a proof needs only as a writer. Otherwise each would need the one before it. */
+function asPlainWrite({ recorded }: RejectedPartition, call: CheckedCall | undefined): CheckedCall | undefined {
+  if (call?.input.f !== 'cas' || writtenBy(call, null) === undefined) return call;
+  const { plainWrite }: Partial<Swap> = recorded.find(({ index }) => index === call.id) ?? {};
+  return plainWrite === undefined ? call : { ...call, input: { ...call.input, f: plainWrite }, output: null };
 }
 
 /** Adds a writer for each value that these operations saw. Otherwise they would be rejected for the wrong reason. */

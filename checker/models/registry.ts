@@ -404,10 +404,16 @@ function parseStepResults(steps: readonly KvStep[], { value, result: recorded }:
 
 /** Inside a transaction, the model does not read what a put or a delete returns. */
 function areStepResultsJudged(operation: Operation): boolean {
-  const steps = parseKvSteps(operation);
-  const results = parseStepResults(steps, operation);
-  if (!Array.isArray(results)) return true;
-  return steps.every(({ f }, at) => (f !== 'put' && f !== 'delete') || results[at] === null);
+  try {
+    const steps = parseKvSteps(operation);
+    const results = parseStepResults(steps, operation);
+    if (!Array.isArray(results)) return true;
+    return steps.every(({ f }, at) => (f !== 'put' && f !== 'delete') || results[at] === null);
+  } catch (error) {
+    // The check itself refuses invalid steps, with better advice.
+    if (error instanceof ModelError) return true;
+    throw error;
+  }
 }
 
 const lengthOf = (step: Json | undefined): number => (Array.isArray(step) ? step.length : 0);

@@ -16,6 +16,7 @@ import { because, type Reason } from '../../../history/reasons/reason.ts';
 import { sameJson } from '../../../history/same-json.ts';
 import { isWeakConsistency } from '../../expectations.ts';
 import { toMapKey } from '../../explain/detection.ts';
+import type { Swap } from '../../explain/registers.ts';
 import type { JudgeOptions } from '../../judge-options.ts';
 import { checkPartitions } from '../../porcupine-ts/src/check.ts';
 import { type HistoryModel, type InterpretedAnswers, supportsFunction } from '../history-model.ts';
@@ -57,6 +58,7 @@ export function interpretUpdateAnswers(
     return { operations, assumed, unclear };
   const { initial, initialWrites } = resolveInitial(model, operations, options.initial ?? options.initialOfFormat);
   const read = 'get' in model.functions ? 'get' : 'read';
+  const plainWrite = read === 'get' ? 'put' : 'write';
   // Only then is `initial` the state of a key that does not exist, and of no other.
   const knowsAbsence =
     (initial === null || (initial === '' && read === 'get')) &&
@@ -65,10 +67,16 @@ export function interpretUpdateAnswers(
   const keys = [...groupByKey([...initialWrites, ...operations]).values()];
   const deleteCount = operations.filter(({ f }) => f === 'delete').length;
 
-  const rewriteAsFinding = (operation: Operation, found: Json): Operation => {
+  const rewriteAsFinding = (operation: Operation, found: Json): Operation | Swap => {
     if (operation.f === 'cas' || (operation.f === 'delete' && found === initial))
       return { ...operation, f: read, value: null, outcome: 'ok', result: found, error: null };
-    return { ...operation, f: 'cas', value: [found, isPut(operation) ? operation.value : initial], result: true };
+    return {
+      ...operation,
+      f: 'cas',
+      value: [found, isPut(operation) ? operation.value : initial],
+      result: true,
+      plainWrite,
+    };
   };
   const rewriteFlags = (flags: readonly Answer[], yes: boolean): Map<Operation, Operation> =>
     new Map(

@@ -68,6 +68,12 @@ test.each([
   });
 });
 
+test('the proof leaves out the chain of puts before the contradiction', async () => {
+  const chain = Array.from({ length: 20 }, (_, at) => put(`v${at + 1}`, `v${at}`));
+  const { anomalies } = await checkRecords(put('v0'), ...chain, put('last', 'v19'));
+  expect(anomalies).toMatchObject([{ shape: 'double-cas', core: [19, 20, 21] }]);
+});
+
 test('the library judges what the deletes of a recorded map return', async () => {
   const answers = [true, true, false];
   const map = record({ write: (_key: string, _value: number) => {}, delete: (_key: string) => answers.shift() });
