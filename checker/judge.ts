@@ -8,6 +8,7 @@ import { runInNewContext } from 'node:vm';
 import type { Operation } from '../history/operation.ts';
 import { buildVerdictReasons } from '../history/reasons/reason.ts';
 import { isWeakConsistency } from './expectations.ts';
+import type { Swap } from './explain/registers.ts';
 import { DEFAULT_TIME_MS, type JudgeOptions, OVERTIME_MS, toStoredJudging } from './judge-options.ts';
 import { isNotNilRead, judgeLinearizable, NIL_READS_IGNORED_NOTE, withReason } from './linearizability.ts';
 import { accountForMalformed, MalformedAnswer, type SeparatedAnswers, separateMalformed } from './malformed.ts';
@@ -89,7 +90,9 @@ export function judgeWellFormed(
  */
 export function rewriteAssumedAnswers(operations: readonly Operation[], { judging }: Verdict): readonly Operation[] {
   if (!judging?.everyAnswer) return operations;
-  return auditRecord(resolveModel(judging.model, operations), operations, judging)?.operations ?? operations;
+  const audit = auditRecord(resolveModel(judging.model, operations), operations, judging);
+  if (!audit?.assumed.length) return operations;
+  return audit.operations.map(({ plainWrite: _, ...operation }: Operation & Partial<Swap>) => operation);
 }
 
 /**

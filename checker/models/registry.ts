@@ -129,8 +129,9 @@ const kvModel: HistoryModel = {
   functions: KV,
   interpretAnswers: (operations, options) => interpretUpdateAnswers(kvModel, operations, options),
   specialiseFor(operations) {
-    if (operations.some(({ f }) => f === PUT_IF_VERSION)) return versionedKvModel;
-    return operations.some(saysExisted) ? addExistenceChecks(kvModel) : kvModel;
+    const used = collectFunctionNames(operations);
+    if (used.has(PUT_IF_VERSION)) return versionedKvModel;
+    return used.has('delete') && operations.some(saysExisted) ? addExistenceChecks(kvModel) : kvModel;
   },
   acceptedOptions: ['initial', 'nilReads', 'sessions'],
   initial: null,

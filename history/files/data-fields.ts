@@ -9,7 +9,7 @@ import { describeIgnoredFields } from '../formats/read-audit.ts';
 import { adoptVersions } from './workloads/versions.ts';
 
 const DATA_WORD =
-  /^(?:ver|version|rev|revision|etag|prev|previous|old|replaced|existed|deleted|removed|current|actual|expected|if|nx)$/;
+  /^(?:ver(?:sion)?|rev(?:ision)?|etag|prev(?:ious)?|old|replaced|existed|deleted|removed|current|actual|expected|if)$/;
 
 /** Changes the operations in place. */
 export function resolveDataFields(history: RawHistory, mayBeKv: boolean): Pick<RawHistory, 'notes' | 'notation'> {

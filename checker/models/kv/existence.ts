@@ -29,7 +29,11 @@ export function addExistenceChecks(model: HistoryModel): HistoryModel {
     // The checks of weaker consistency models do not read these answers.
     acceptedOptions: ['initial', 'nilReads'],
     createStateMachine: (initial) =>
-      extendStateMachine(model.createStateMachine(initial) as StateMachine, initial === '' ? '' : null),
+      extendStateMachine(model.createStateMachine(initial) as StateMachine, initial === '' ? '' : null) as Model<
+        unknown,
+        unknown,
+        Value
+      >,
     translate(operation) {
       const { input, output } = model.translate(operation);
       const existed = operation.outcome === 'ok' && saysExisted(operation);
