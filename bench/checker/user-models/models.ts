@@ -7,7 +7,8 @@ export type Draw = (bound: number) => number;
 export type Request<Change> = { readonly f: 'read' } | { readonly f: 'change'; readonly value: Change };
 export type Answer = readonly number[] | number | null;
 
-export interface Subject<State, Change> extends Model<State, Request<Change>, Answer> {
+export interface Subject<State, Change>
+  extends Pick<Model<State, Request<Change>, Answer>, 'name' | 'init' | 'step' | 'key'> {
   equal(a: State, b: State): boolean;
   drawRequest(draw: Draw, id: number, state: State): Request<Change>;
   /** What a correct store answers; undefined if it refuses. */

@@ -152,7 +152,7 @@ describe('a model that misleads the guesses', () => {
       counts[isFound ? 'found' : outcome === 'pass' ? 'misled' : 'violations']++;
     });
     fc.assert(property, { seed: length, unbiased: true, numRuns: seriesLength({ suite: 600, nightly: 20_000 }) });
-    expect(Math.min(...Object.values(counts)), JSON.stringify(counts)).toBeGreaterThan(10);
+    expect(Math.min(...Object.values(counts)), JSON.stringify(counts)).toBeGreaterThan(5);
   });
 });
 

@@ -6,7 +6,7 @@ export type AttemptStatus = SearchStatus | 'given up';
 
 export interface Attempt extends Omit<Search, 'advance'> {
   advance(steps: number, interrupted: () => boolean): AttemptStatus;
-  /** The steps taken beyond those that its progress justifies. It waits until the general search has taken as many. */
+  /** The steps taken beyond those that its progress justifies. While positive, the general search gets turns. */
   readonly excessSteps: number;
 }
 

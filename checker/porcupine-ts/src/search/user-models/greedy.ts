@@ -2,7 +2,7 @@
  * A quick attempt to find an order, for a model without hints. It always extends the most promising prefix (best-first
  * search), and makes these guesses:
  *
- * - An operation that leaves the state as it is, and was never seen to change one, is a read. It is linearized at once.
+ * - An operation that leaves the state unchanged, and does not answer as changes do, is a read: linearize it at once.
  * - An operation took effect near the middle of its interval.
  * - A prefix is more likely to be right if a read has just confirmed its state.
  * - Two sets of operations with the same hash are the same.
@@ -18,12 +18,15 @@ import { type Attempt, type AttemptStatus, listTrail, type Trail } from './attem
 
 /** This many steps show whether the model returns copies of unchanged states, which only their keys can reveal. */
 const PROBED_STEPS = 20;
+const CHANGE_ANSWERS_MAX = 4;
 /** A change adds doubt, and more for each likelier one that it overtakes. Doubt fades, and a read removes it. */
 const DOUBT_PER_CHANGE = 1;
 const DOUBT_PER_RANK = 3;
 const DOUBT_FADING_SHIFT = 4;
 /** The search gives up when the best score has fallen by this much for each operation that can be open at once. */
 const SETBACK_PER_SLOT = 16;
+/** It also gives up when it is stuck for this many steps for each, or when too many operations stay open. */
+const GIVE_UP_STEPS_PER_SLOT = 1600;
 const OPEN_MAX = 64;
 /** It runs alone until it is stuck for this many steps for each such operation, or is slower than this. */
 const STUCK_STEPS_PER_SLOT = 400;
@@ -60,7 +63,8 @@ export class GreedySearch<S, I, O> implements Attempt {
   private readonly model: Model<S, I, O>;
   private readonly timeline: Timeline<I, O>;
   private readonly calls: Int32Array;
-  private readonly hasChangedState: Uint8Array;
+  /** The first answers of operations that changed a state. These include a write's usual one, such as null or "OK". */
+  private readonly changeAnswers = new Set<O | undefined>();
   /** The prefixes to extend, by score: the length less the doubt. */
   private readonly waiting: (Prefix<S> | null)[];
   private bestScore = 0;
@@ -76,7 +80,6 @@ export class GreedySearch<S, I, O> implements Attempt {
     this.model = model;
     this.timeline = timeline;
     this.calls = findCallPositions(timeline);
-    this.hasChangedState = new Uint8Array(timeline.operations.length);
     this.waiting = new Array(timeline.operations.length + 1).fill(null);
     this.waiting[0] = {
       index: -1,
@@ -102,6 +105,7 @@ export class GreedySearch<S, I, O> implements Attempt {
 
   advance(budget: number, interrupted: () => boolean): AttemptStatus {
     const { waiting } = this;
+    if (this.steps - this.stepsAtProgress > GIVE_UP_STEPS_PER_SLOT * this.timeline.returningSlots) return 'given up';
     for (let spent = 0; spent < budget; spent++) {
       while (waiting[this.bestScore] === null) this.bestScore--;
       const prefix = waiting[this.bestScore];
@@ -148,7 +152,7 @@ export class GreedySearch<S, I, O> implements Attempt {
    * @param open receives the operations that stay open
    */
   private extend(prefix: Prefix<S>, open: number[], interrupted: () => boolean): AttemptStatus {
-    const { model, hasChangedState } = this;
+    const { model, changeAnswers } = this;
     const { events, operations } = this.timeline;
     const { state } = prefix;
     const candidates: Candidate<S>[] = [];
@@ -167,8 +171,8 @@ export class GreedySearch<S, I, O> implements Attempt {
       const next = model.step(state, operation.input, operation.output);
       if (next !== undefined) {
         const isSame = Object.is(next, state) || (this.probesLeft > 0 && this.isCopy(next, state));
-        if (!isSame) hasChangedState[index] = 1;
-        if (hasChangedState[index] === 0 && operation.return !== null) {
+        if (!isSame && changeAnswers.size < CHANGE_ANSWERS_MAX) changeAnswers.add(operation.output);
+        if (isSame && operation.return !== null && !changeAnswers.has(operation.output)) {
           earlier = { index, earlier };
           length++;
           doubt = 0;

@@ -13,6 +13,8 @@ import { GreedySearch } from './greedy.ts';
 import { Sweep } from './sweep.ts';
 
 const SLICE_STEPS = 200;
+/** An attempt that is in trouble gets this share of the general search's steps. */
+const EXCESS_SHARE = 1 / 2;
 
 export class Portfolio<S, I, O> implements Search {
   steps = 0;
@@ -64,7 +66,7 @@ export class Portfolio<S, I, O> implements Search {
   }
 
   private chooseSearch(): Attempt | Search {
-    const attempt = this.attempts.find(({ excessSteps }) => excessSteps <= (this.general?.steps ?? 0));
+    const attempt = this.attempts.find(({ excessSteps }) => excessSteps <= EXCESS_SHARE * (this.general?.steps ?? 0));
     if (attempt !== undefined) return attempt;
     this.general ??= this.createGeneral();
     return this.general;

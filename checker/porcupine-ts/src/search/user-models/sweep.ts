@@ -23,7 +23,7 @@ const WORK_PER_TRANSITION = 8;
 const WORK_PER_STEP = 512;
 /** The sweep runs alone while it takes no more steps than these. */
 const FREE_STEPS_PER_EVENT = 50;
-const FREE_STEPS_MAX = 60_000;
+const FREE_STEPS_MAX = 20_000;
 
 interface Configuration {
   readonly state: number;
