@@ -1,4 +1,4 @@
-/** Node ends a process whose heap is full, and no code can catch that. This notices it in time, and words the advice. */
+/** Node ends a process whose heap is full, and no code can catch that. This notices it in time. */
 
 import { getHeapSpaceStatistics, getHeapStatistics } from 'node:v8';
 

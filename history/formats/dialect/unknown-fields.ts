@@ -101,7 +101,7 @@ function requireUnambiguousKey(field: UnreadField, operations: readonly Operatio
   throw addColumnsAdvice(error, '; if it means nothing, pass', [['ignore', field.name]]);
 }
 
-/** Throws HistoryError if no compare-and-set has a new value, and an unknown field is on all of them and nowhere else. */
+/** Throws HistoryError if no cas has a new value, and an unknown field is on all of them and nowhere else. */
 function requireNoSwappedValueIgnored(fields: readonly UnreadField[], operations: readonly Operation[]): void {
   const swaps = operations.filter(({ f }) => f === 'cas');
   if (swaps.length === 0 || swaps.some(({ value }) => (Array.isArray(value) ? value[1] : value) !== null)) return;
