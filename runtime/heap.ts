@@ -12,7 +12,8 @@ export function describeFullHeap(): string {
   return `too little memory: Node's heap is full; raise its limit, as with NODE_OPTIONS=--max-old-space-size=${largerMb}`;
 }
 
-export class FullHeapError extends Error {
+/** No HistoryError, because it says nothing about the file or about the flags that were being tried. */
+class FullHeapError extends Error {
   override readonly name = 'FullHeapError';
 }
 

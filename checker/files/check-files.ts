@@ -17,7 +17,6 @@ import { parseColumns, requireColumnsPresent } from '../../history/formats/diale
 import type { RawHistory } from '../../history/formats/file-history.ts';
 import { HistoryError } from '../../history/formats/format.ts';
 import { buildStarterMap } from '../../history/formats/map/starter.ts';
-import { FullHeapError } from '../../runtime/heap.ts';
 import { checkRun } from './check-run.ts';
 import { buildBrokenResult, type CheckedFile, type FileCheckOptions } from './checked-file.ts';
 import { createReread } from './rereading.ts';
@@ -98,7 +97,7 @@ export async function* checkFiles(
 
 function describeFailure(error: unknown, path: string): string {
   if (error instanceof HistoryError) return error.message;
-  return `${path}: ${error instanceof FullHeapError ? error.message : `the check failed: ${error}`}`;
+  return `${path}: ${error instanceof Error && error.name === 'FullHeapError' ? error.message : `the check failed: ${error}`}`;
 }
 
 /** Offers a map for a refused file, unless the user has one, or the refusal came from the user's own model. */
