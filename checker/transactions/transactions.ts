@@ -92,10 +92,10 @@ const buildTransactionHistory = (
 ): TransactionHistory => {
   const totalSteps = operations.reduce((sum, operation) => sum + stepCount(operation), 0);
   const builder = new HistoryBuilder(kind, operations.length, totalSteps);
-  /** Maps a register's initial value to null, as the builder expects. */
+  /** Maps a register's initial value to null, as the builder expects. Where that is not nil, nil is another value. */
   const toRegisterValue = (key: Json, value: Json): Value => {
     const initialValue = isRecord(initial) ? (initial[String(key)] ?? null) : initial;
-    return sameJson(initialValue, value) ? null : toScalar(value);
+    return sameJson(initialValue, value) ? null : toScalar(value ?? 'nil');
   };
   let current: Operation;
   let stepsAdded = 0;

@@ -7,6 +7,7 @@ import { checkHistory } from '../../../checker/files/check-history.ts';
 import type { FileCheckOptions } from '../../../checker/files/checked-file.ts';
 import { readCases } from '../../../checker/isolation/test/data.ts';
 import { extractSmallHistory } from '../../../checker/transactions/small-history.ts';
+import { judgeTransactions } from '../../../checker/transactions/transactions.ts';
 import type { Verdict } from '../../../checker/verdict.ts';
 import { buildCheckedFileJson } from '../../../cli/check/json.ts';
 import type { Operation } from '../../../history/operation.ts';
@@ -132,4 +133,42 @@ test('a level that implies no other passes with a stronger one, and fails only o
   // It is a promise about sessions, and this file names no clients.
   expect(await outcomeOf('elle/paper-example.edn')).toBe('unknown');
   expect(await outcomeOf('elle-cli/elle--rw-register.edn')).toBe('violation');
+});
+
+it.each([
+  { initial: 5, read: 5, outcome: 'pass' },
+  { initial: 5, read: null, outcome: 'violation' },
+  { initial: { x: 5 }, read: null, outcome: 'violation' },
+  { initial: { y: 5 }, read: null, outcome: 'pass' },
+])('a read of $read from registers that start as $initial: $outcome', ({ initial, read, outcome }) => {
+  const common = {
+    f: 'txn',
+    key: null,
+    error: null,
+    node: null,
+    invokedAt: 0,
+    value: [
+      ['r', 'x', null],
+      ['w', 'z', 1],
+    ],
+  };
+  const operations: Operation[] = [
+    { ...common, index: 0, process: 0, outcome: 'info', completedAt: null, result: null },
+    {
+      ...common,
+      index: 1,
+      process: 1,
+      outcome: 'ok',
+      completedAt: 1,
+      value: [
+        ['r', 'x', null],
+        ['r', 'z', null],
+      ],
+      result: [
+        ['r', 'x', read],
+        ['r', 'z', 1],
+      ],
+    },
+  ];
+  expect(judgeTransactions(operations, { model: 'rw-register', initial }).outcome).toBe(outcome);
 });
