@@ -10,8 +10,7 @@ import { createGeneralSearch } from '../search/general.ts';
 import { listCalledBefore, type Operations } from '../search/relaxed.ts';
 import { Portfolio } from '../search/user-models/portfolio.ts';
 import { textbookSearch } from '../textbook-search.ts';
-import { buildTimeline } from '../timeline.ts';
-import type { Rejection } from './violation.ts';
+import { buildTimeline, type Timeline } from '../timeline.ts';
 
 const STATES_MAX = 8;
 const MEMORY_MAX_BYTES = 2 ** 28;
@@ -23,7 +22,7 @@ const REORDER_STEPS = 2000;
 /** Null if no order up to the stuck operation is found with about the effort of the search itself. */
 export const findImpasse = <S, I, O>(
   model: Model<S, I, O>,
-  rejection: Rejection<I, O>,
+  rejection: { readonly timeline: Timeline<I, O>; readonly furthestEvent: number; readonly steps: number },
   isOver: () => boolean,
 ): Impasse | null => {
   let { timeline, furthestEvent } = rejection;
