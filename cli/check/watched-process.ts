@@ -44,6 +44,8 @@ export function reportProgress(progress: Progress): void {
 export function needsWatching(paths: readonly string[], flags: WatchFlags): boolean {
   const isDebugged = [...process.execArgv, process.env.NODE_OPTIONS].some((flag) => flag?.includes('--inspect'));
   if (isWatched || isDebugged) return false;
+  // A child would not inherit the descriptor that a shell opens for `<(command)`.
+  if (paths.some((path) => /^\/(?:dev|proc\/self)\/fd\//.test(path))) return false;
   // The states of a user's model may have any size.
   if (needsProject(flags)) return true;
   try {
