@@ -6,7 +6,17 @@
 import { execFile, spawn } from 'node:child_process';
 import { createHash } from 'node:crypto';
 import { once } from 'node:events';
-import { cpSync, existsSync, mkdtempSync, readFileSync, rmSync, statSync, symlinkSync, writeFileSync } from 'node:fs';
+import {
+  cpSync,
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  readFileSync,
+  rmSync,
+  statSync,
+  symlinkSync,
+  writeFileSync,
+} from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from 'vitest';
@@ -175,6 +185,47 @@ export function testExports(data: string): void {
   const entries: Record<string, object> = { ordeal, 'ordeal/checker': checker };
   it.each(listsIn(data, 'exports.txt'))('%s has lost no export', (entry, names) => {
     expect(names.filter((name) => !(name in entries[entry]!))).toEqual([]);
+  });
+}
+
+interface Schema {
+  readonly properties?: { readonly [key: string]: Schema };
+  readonly additionalProperties?: Schema | boolean;
+  readonly items?: Schema;
+  readonly anyOf?: readonly Schema[];
+  readonly oneOf?: readonly Schema[];
+  readonly allOf?: readonly Schema[];
+  readonly $ref?: string;
+}
+
+/** The keys at any depth of a JSON Schema, as paths such as "system.ready.port". */
+function listKeys(root: Schema, schema: Schema | boolean | undefined, prefix = ''): string[] {
+  if (typeof schema !== 'object') return [];
+  const { properties = {}, additionalProperties, items, anyOf, oneOf, allOf, $ref } = schema;
+  const referenced = $ref
+    ?.split('/')
+    .slice(1)
+    .reduce<Schema>((at, step) => Reflect.get(at, step), root);
+  return [
+    ...Object.entries(properties).flatMap(([key, inner]) => [
+      prefix + key,
+      ...listKeys(root, inner, `${prefix}${key}.`),
+    ]),
+    ...[additionalProperties, items, anyOf, oneOf, allOf, referenced]
+      .flat()
+      .flatMap((inner) => listKeys(root, inner, prefix)),
+  ];
+}
+
+/** Defines a test of the keys of ordeal.yaml in `keys.txt`. `folder` is the copy of the data. */
+export function testKeys(folder: string): void {
+  it('ordeal.yaml has lost no key', async () => {
+    mkdirSync(join(folder, 'fresh'));
+    const { code, err } = await ordealInProcess(folder, 'init', '--system', 'raft', '--out', 'fresh');
+    expect(code, err).toBe(0);
+    const schema: Schema = JSON.parse(readFileSync(join(folder, 'fresh/ordeal.schema.json'), 'utf8'));
+    const keys = new Set(listKeys(schema, schema));
+    expect(lines(readFileSync(join(folder, 'keys.txt'), 'utf8')).filter((key) => !keys.has(key))).toEqual([]);
   });
 }
 
