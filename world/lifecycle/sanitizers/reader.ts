@@ -39,6 +39,8 @@ const ERROR_HEADING = /==ERROR: ((?:Address|Thread|UndefinedBehavior)Sanitizer):
 /** Interpreters print runtime errors in the same form, so the file must be C or C++. */
 const UBSAN_HEADING =
   /(\S+\.(?:[ch](?:c|h|pp|xx|\+\+)?|in[cl]|ipp|tcc):\d+(?::\d+)?|\/c\+\+\/\S+:\d+|<unknown>): runtime error: (.*)/i;
+/** UBSan starts no new line, so the file's name may follow the program's own output, as in "loading 12...". */
+const UNFINISHED_LINE = /^(?:.*(?:\.\.|[^\p{L}\w.+-]))?[.-]*(?=[\p{L}\w][\p{L}\w.+-]*\.[\w+]+:\d)/u;
 /** The machine's limit is no mistake of the program. */
 const OUT_OF_MEMORY = /Sanitizer: (?:allocator is )?out of memory/;
 const RACING_ACCESS = /\b(?:read|write) (?:of size \d+ )?at 0x\w+ by /i;
@@ -115,7 +117,12 @@ function parseHeading(line: string): Heading | null {
   if (tool !== undefined) return OUT_OF_MEMORY.test(line) ? null : { tool, kind };
   const [, source, message = ''] = UBSAN_HEADING.exec(line) ?? [];
   if (source === undefined) return null;
-  return { tool: 'UBSan', kind: 'undefined behavior', place: stripFolders(source), message };
+  return {
+    tool: 'UBSan',
+    kind: 'undefined behavior',
+    place: stripFolders(source).replace(UNFINISHED_LINE, ''),
+    message,
+  };
 }
 
 const nameOf = (report: OpenReport): string => `${report.kind} at ${placeOf(report) || 'an unknown place'}`;
