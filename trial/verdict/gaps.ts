@@ -8,10 +8,11 @@ import { modelTraits } from '../../checker/models/registry.ts';
 import { faultEvidenceOf } from '../../checker/vacuous.ts';
 import type { Coverage } from '../../checker/verdict.ts';
 import { qualifyFaultKind } from '../../history/fault-names.ts';
-import type { Operation } from '../../history/operation.ts';
+import type { Json, Operation } from '../../history/operation.ts';
 import { werePeersSilent } from '../../history/reasons/legacy-sentences.ts';
 import { because, type Reason } from '../../history/reasons/reason.ts';
 import type { FaultRecord } from '../../history/trial-records.ts';
+import { fieldOf } from '../../reports/json-field.ts';
 import { CLIENTS } from '../../world/roles.ts';
 import type { DriveResult } from '../phases/driver.ts';
 import { modelOf, systemOf, workloadOf } from '../spec/definitions.ts';
@@ -69,6 +70,7 @@ export function classifyGaps(
     allowed: [
       ...allowed,
       ...describeUnprovedTargets(faults),
+      ...describeMissedMessageTypes(spec, faults),
       ...describeSparedFiles(faults),
       ...describeUncheckedInvariants(spec),
       ...describeDroppedDatagrams(coverage),
@@ -106,6 +108,25 @@ function describeUnprovedTargets(faults: readonly FaultRecord[]): string[] {
     faults.filter((fault) => faultEvidenceOf(fault).mayHaveHit !== undefined).map(({ kind }) => kind),
   );
   return [...kinds].map((kind) => `a ${kind} may have hit another node than its target: several fell silent together`);
+}
+
+/** Covers only faults whose spec names the type. Those that a seed draws often miss, and nobody relies on one. */
+function describeMissedMessageTypes({ schedule }: CompleteSpec, faults: readonly FaultRecord[]): string[] {
+  const planned = schedule.filter(({ kind }) => kind === 'message-type').map(({ asked }) => asked);
+  const types = new Set(planned.flatMap((params) => fieldOf(params, 'type') ?? []));
+  return [...types].flatMap((type) => {
+    const hasType = (params: Json): boolean => fieldOf(params, 'type') === type;
+    const countWithoutElection = (all: readonly Json[]): number =>
+      all.filter((params) => hasType(params) && !fieldOf(params, 'afterElection')).length;
+    const records = faults.filter(({ kind, asked }) => kind === 'message-type' && hasType(fieldOf(asked, 'drawn')));
+    // A fault that met no election is recorded as if it had not waited for one.
+    const recorded = records.map(({ asked }) => fieldOf(asked, 'drawn'));
+    const name = `a message-type fault for ${JSON.stringify(type)}`;
+    return [
+      ...(records.some(({ bit }) => !bit) ? [`${name} stopped no message`] : []),
+      ...(countWithoutElection(recorded) > countWithoutElection(planned) ? [`${name} met no election`] : []),
+    ];
+  });
 }
 
 function describeDroppedDatagrams(coverage: Coverage | undefined): string[] {

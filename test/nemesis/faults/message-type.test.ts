@@ -37,6 +37,15 @@ it('a type that is never sent makes the trial vacuous', async () => {
   expect(fault.effect).toMatchObject({ whileItLasted: { noEffect: 'no "gossip" message arrived' } });
 });
 
+it('a pass names a fault that stopped nothing, and one that met no election', async () => {
+  const mistyped = { kind: 'message-type', at: 2500 * MS, durationNs: MS, asked: { action: 'lose', type: 'Append' } };
+  const { verdict } = await simulate({ action: 'hold', type: 'append', afterElection: true }, [mistyped]);
+  expect(verdict.coverage?.allowedGaps).toEqual([
+    'a message-type fault for "append" met no election',
+    'a message-type fault for "Append" stopped no message',
+  ]);
+});
+
 it.each([
   { nth: 2, others: [TRANSFER], afterElection: true },
   { nth: 16, others: [], afterElection: false },
