@@ -98,9 +98,12 @@ export function describePlan(plan: NightlyPlan, shard: Shard | null): string {
   const part = shard === null ? '' : `, shard ${shard.index} of ${shard.count}`;
   const bugs = plan.bugs.length === 0 ? '' : `, with the bug ${plan.bugs.join(' and ')} planted everywhere`;
   const minutes = (plan.budgetMs / (shard?.count ?? 1) / 60_000).toFixed(1).replace(/\.0$/, '');
-  const lines = plan.items.map(({ id, system, estimateMs }) => {
+  const lines = plan.items.map((item) => {
+    const { id, system, estimateMs } = item;
+    const worlds =
+      item.kind === 'hunt' && item.mayUseBothWorlds ? ', on processes and, if possible, in the simulator' : '';
     const estimate = estimateMs === 0 ? 'what remains' : `${(estimateMs / 1000).toFixed(0)} s`;
-    return `  ${escapeToOneLine(id).padEnd(64)} ${estimate.padStart(12)}  ${escapeToOneLine(system)}`;
+    return `  ${escapeToOneLine(id).padEnd(64)} ${estimate.padStart(12)}  ${escapeToOneLine(system)}${worlds}`;
   });
   const head = `plan ${plan.hash} of ${plan.date}${part}: ${plan.items.length} items in at most ${minutes} min${bugs}`;
   return `${head}\n${lines.join('\n')}\n`;

@@ -33,6 +33,11 @@ export function formatConfigTemplate(target: TestTarget = {}, network?: NetworkM
   });
   const canaries = selfTestOf(target.system).canaries?.map((canary) => `  - ${formatFlowYaml(canary)}`);
   const extraMatrices = listExtraMatrices(target).map((matrix) => `  - ${formatFlowYaml(matrix)}\n`);
+  const { runsPrograms, runsServers, worlds } = systemOf(spec);
+  const worldsNote =
+    runsPrograms || (runsServers && worlds.simulator !== undefined)
+      ? '# It runs on processes and, if possible, in the simulator. To use only one, set its "world".\n'
+      : '';
   return `# yaml-language-server: $schema=./${SCHEMA_FILE}
 # What every command tests, unless a flag says otherwise: system (or node), set, workload, model. Files are relative to this one.
 ${Object.keys(targetFields).length === 0 ? '# system: ./my-store.js\n' : stringify(targetFields)}
@@ -58,7 +63,7 @@ ${extraMatrices.join('')}
 ${canaries === undefined ? '# canaries:\n#   - { set: { OPTION: UNSAFE-VALUE }, faults: [partition] }' : `canaries:\n${canaries.join('\n')}`}
 
 # Hunting with random trials: at least this share of the budget.
-hunt:
+${worldsNote}hunt:
   ${systemOf(spec).selfTest === undefined ? 'share: 0.25' : '# share: 0.6'}
   finds: 3
 

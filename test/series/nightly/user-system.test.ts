@@ -1,8 +1,10 @@
 import { expect, it } from 'vitest';
+import { describePlan } from '../../../cli/nightly/output.ts';
 import { buildCanarySpec } from '../../../series/nightly/build-items.ts';
 import { planNightlyRun } from '../../../series/nightly/plan.ts';
 import type { CanaryItem } from '../../../series/nightly/plan-item.ts';
 import { parseConfig } from '../../../trial/project/config-file.ts';
+import { formatConfigTemplate } from '../../../trial/project/templates.ts';
 import { formatRunCommand } from '../../../trial/spec/fields.ts';
 import type { CompleteSpec } from '../../../trial/spec/schema.ts';
 import { whyCannotMount } from '../../../world/processes/disk/mount.ts';
@@ -35,8 +37,13 @@ it.each([
   ['budget: 110s\nhunt: { time: 2s }', undefined],
   ['hunt: { world: processes }', undefined],
 ])('servers are hunted in both worlds if there is time and no world is named: %j', (text, expected) => {
-  const { items } = planNightlyRun(parseConfig(`system: etcd\n${text}`, 'a test'), { date: '2026-12-18', bugs: [] });
-  expect(items.filter((item) => item.kind === 'hunt').map((hunt) => hunt.mayUseBothWorlds)).toEqual([expected]);
+  const plan = planNightlyRun(parseConfig(`system: etcd\n${text}`, 'a test'), { date: '2026-12-18', bugs: [] });
+  expect(describePlan(plan, null).includes('in the simulator')).toBe(expected === true);
+  expect(plan.items.filter((item) => item.kind === 'hunt').map((hunt) => hunt.mayUseBothWorlds)).toEqual([expected]);
+});
+
+it('a new configuration says that servers are hunted in the simulator too', () => {
+  expect(formatConfigTemplate({ system: 'etcd' })).toMatch(/in the simulator.*\nhunt:/);
 });
 
 it('a matrix is obeyed or refused', () => {
