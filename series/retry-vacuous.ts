@@ -12,11 +12,13 @@ import { draws } from '../seed/draw.ts';
 import { systemOf } from '../trial/spec/definitions.ts';
 import type { CompleteSpec } from '../trial/spec/schema.ts';
 import { parseSpec } from '../trial/spec/spec.ts';
+import { isAlsoVacuous } from '../trial/verdict/sanitizer-reports.ts';
 import type { TrialSummary } from './summary.ts';
 
 const REPLACEMENTS_MAX = 3;
 
 const RETRYABLE_REASONS: readonly ReasonCode[] = [
+  'also-vacuous',
   'fault-never-happened',
   'fault-without-effect',
   'few-succeeded',
@@ -26,18 +28,20 @@ const RETRYABLE_REASONS: readonly ReasonCode[] = [
 
 /**
  * Runs a spec with a randomly drawn schedule. Returns the last trial, and a `note` that names the seeds it replaced
- * (empty if none).
+ * (empty if none). A vacuous trial with sanitizers' reports is replaced only if `isExcused` says that all are expected.
  */
 export async function runWithVacuousRetries<Trial extends TrialSummary>(
   firstSpec: CompleteSpec,
   run: (spec: CompleteSpec) => Promise<Trial>,
   canRetry = (): boolean => true,
+  isExcused: (trial: Trial) => boolean = () => false,
 ): Promise<{ spec: CompleteSpec; trial: Trial; note: string }> {
   const original = await run(firstSpec);
   const replacedSeeds: number[] = [];
   let spec = firstSpec;
   let trial = original;
-  while (replacedSeeds.length < REPLACEMENTS_MAX && isRetryable(spec, trial) && canRetry()) {
+  const isVacuous = (): boolean => trial.outcome === 'vacuous' || (isAlsoVacuous(trial) && isExcused(trial));
+  while (replacedSeeds.length < REPLACEMENTS_MAX && isVacuous() && isRetryable(spec, trial) && canRetry()) {
     replacedSeeds.push(spec.seed);
     spec = parseSpec({
       ...firstSpec,
@@ -50,8 +54,8 @@ export async function runWithVacuousRetries<Trial extends TrialSummary>(
   return { spec, trial, note: replacedSeeds.length === 0 ? '' : `${note}: ${original.summary}.` };
 }
 
-function isRetryable(spec: CompleteSpec, { outcome, reasons }: TrialSummary): boolean {
-  if (outcome !== 'vacuous' || spec.faults.length === 0) return false;
+function isRetryable(spec: CompleteSpec, { reasons }: TrialSummary): boolean {
+  if (spec.faults.length === 0) return false;
   const codes = reasons.map(({ code }) => code as ReasonCode);
   // On an existing cluster, the user's hooks inject the faults, and the trial has already retried one that had no
   // effect. Another seed could hide that the hook hits the wrong node.

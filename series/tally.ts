@@ -10,6 +10,7 @@
 import { EXIT_INTERRUPTED, exitCodeOf, worstOf } from '../history/outcome.ts';
 import type { TrialOutcome } from '../history/trial-records.ts';
 import { DEFAULT_FAULTS } from '../trial/spec/schema.ts';
+import { isAlsoVacuous } from '../trial/verdict/sanitizer-reports.ts';
 import { traitsOf } from '../world/traits.ts';
 import { CoverageGaps } from './coverage-gaps.ts';
 import { whyInconclusive } from './evidence.ts';
@@ -170,10 +171,12 @@ export class Tally {
       if (INEFFECTIVE_FAULT_REASONS.includes(code) && !trial.originallyIneffective?.includes(name))
         this.ineffectiveFaults.add(name);
     }
-    if (outcome === 'vacuous') {
+    if (outcome === 'vacuous' || isAlsoVacuous(trial)) {
       const isSimulatedSeed = traitsOf(trial).isDeterministic && purposeOf(trial) === 'seed';
       if (isSimulatedSeed && (trial.ok === 0 || reasons.some(({ code }) => UNSERVED_REASONS.includes(code))))
         this.#unservedSeeds++;
+    }
+    if (outcome === 'vacuous') {
       const { code = '', data, text = '' } = reasons[0] ?? {};
       const cause = this.vacuous.get(`${code} ${data?.name}`) ?? { text: text.slice(0, 300), trials: 0 };
       this.vacuous.set(`${code} ${data?.name}`, { ...cause, trials: cause.trials + 1 });

@@ -30,7 +30,7 @@ import { nodesOf, parseSpec } from './spec/spec.ts';
 import { trialTraits } from './spec/traits.ts';
 import { startSystem } from './start-system.ts';
 import { TrialRun } from './trial-run.ts';
-import { isSanitizerReport } from './verdict/sanitizer-reports.ts';
+import { isSanitizerReport, markAlsoVacuous } from './verdict/sanitizer-reports.ts';
 
 export type { SimulatedTrial, SimulateOptions };
 
@@ -57,7 +57,8 @@ async function simulateWithPreflight(spec: CompleteSpec, options: SimulateOption
   const isShrunk = hasPickedOperations(spec) || spec.idle;
   if (preflight?.failed === undefined || isShrunk || outranksPreflight(trial, preflight.failed)) return trial;
   const { traceHash, events, marks, loadedFiles } = trial;
-  return { ...preflight.failed, traceHash, events, marks, loadedFiles, onlyPreflightFailed: true };
+  const verdict = adoptVacuity(preflight.failed, trial);
+  return { ...preflight.failed, verdict, traceHash, events, marks, loadedFiles, onlyPreflightFailed: true };
 }
 
 /** Sanitizers' reports may be in every run, so they must not displace another finding. */
@@ -65,6 +66,14 @@ function outranksPreflight(trial: SimulatedTrial, preflight: SimulatedTrial): bo
   const { outcome } = trial.verdict;
   if (hasOnlySanitizerReports(preflight)) return outcome === 'violation' || outcome === 'broken';
   return outcome === 'violation' && !hasOnlySanitizerReports(trial);
+}
+
+/** The preflight's verdict. Beside mere reports, it is the trial that decides whether enough was tested. */
+function adoptVacuity(preflight: SimulatedTrial, trial: SimulatedTrial): SimulatedTrial['verdict'] {
+  const { verdict } = preflight;
+  if (!hasOnlySanitizerReports(preflight) || hasReason(verdict, 'also-broken')) return verdict;
+  if (trial.verdict.outcome === 'vacuous') return { ...verdict, ...markAlsoVacuous(trial.verdict) };
+  return hasReason(verdict, 'also-vacuous') ? { ...verdict, reasons: [], codedReasons: [] } : verdict;
 }
 
 const hasOnlySanitizerReports = ({ verdict: { anomalies } }: SimulatedTrial): boolean =>

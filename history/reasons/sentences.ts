@@ -57,6 +57,7 @@ export const SENTENCES = {
   }: StringFields<'node' | 'tool' | 'kind' | 'place' | 'name' | 'message'>) =>
     `${name}, reported by ${tool} on ${node}${message && `: ${message}`}`,
   'also-broken': ({ why }: StringFields<'why'>) => `the trial was also broken: ${why}`,
+  'also-vacuous': () => 'the trial was also vacuous',
   'link-bypassed': ({ node, to, how }: StringFields<'node' | 'to' | 'how'>) =>
     `${node} stayed connected to ${to} while their link was cut: it reached it ${how}, bypassing Ordeal's network. ` +
     'If nodes exchange addresses, each must advertise its shared address.',

@@ -15,8 +15,9 @@ export function describeExpected({ reason, until, hasExpired }: ExpectedFailure)
  */
 export function describeUnusedExpectations({ expected = [], items, endedAt, shard }: NightlyRun): string[] {
   if (endedAt === null || shard !== null) return [];
+  const seen = items.flatMap(({ fingerprint, symptoms = [] }) => [fingerprint, ...symptoms]);
   return expected
-    .filter(({ failure }) => !items.some(({ fingerprint }) => fingerprint?.id === failure))
+    .filter(({ failure }) => !seen.some((fingerprint) => fingerprint?.id === failure))
     .map(
       ({ failure, reason }) =>
         `${failure} (${reason}) was not seen: check its id in "expectedFailures", or remove it if it is fixed`,

@@ -50,3 +50,8 @@ export function describeFailure({ fingerprint, items }: FailedItems): FailureTex
 export function failureTitle({ title, outcome }: Fingerprint): string {
   return title.startsWith(`${outcome}: `) ? title.slice(outcome.length + 2) : title;
 }
+
+/** For a fingerprint with a code: what its title says between the name and the system. */
+export function messageOf({ title }: Fingerprint): string {
+  return capitalize(truncate(title.replace(SYSTEM_SUFFIX, '').replace(/^.*?: /, ''), HEADLINE_CHARS_MAX));
+}

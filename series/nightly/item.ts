@@ -11,6 +11,7 @@ import {
 } from '../../history/store/nightly-run.ts';
 import type { ResultsDatabase } from '../../history/store/results-database.ts';
 import type { TrialOutcome } from '../../history/trial-records.ts';
+import { messageOf } from '../../reports/nightly/failure-text.ts';
 import type { SharedGaps } from '../../reports/shared-gaps.ts';
 import type { WithDefinitions } from '../../trial/spec/definitions.ts';
 import { formatRunCommand } from '../../trial/spec/fields.ts';
@@ -63,6 +64,8 @@ export interface ItemResult
   readonly outcome: TrialOutcome;
   readonly sentence: string;
   readonly fingerprint: Fingerprint | null;
+  /** Set if a matrix trial would have been vacuous without its sanitizers' reports. It is not stored. */
+  readonly vacuity?: Fingerprint | undefined;
   /** The id of its trial in the results database. */
   readonly trial: string | null;
   readonly seed: number | null;
@@ -95,5 +98,25 @@ export function buildFailedResult(item: PlanItem, problem: Reason, interrupted: 
     ...buildBareResult(item, interrupted ? 'unknown' : 'broken', problem.text),
     fingerprint: interrupted ? null : fingerprintOfReason('broken', problem, item.system),
     again: item.kind === 'trial' ? formatRunCommand(item.spec) : null,
+  };
+}
+
+/** A further result of the same trial, so that expected reports do not hide that it tested too little. */
+export function buildVacuousResult(
+  { id, title, trial, seed, report }: ItemResult,
+  fingerprint: Fingerprint,
+): ItemResult {
+  return {
+    id: `${id}/vacuous`,
+    title,
+    outcome: 'vacuous',
+    sentence: messageOf(fingerprint),
+    fingerprint,
+    trial,
+    seed,
+    report,
+    bundle: null,
+    again: null,
+    measures: NOTHING_MEASURED,
   };
 }

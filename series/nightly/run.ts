@@ -11,7 +11,12 @@
 import { existsSync } from 'node:fs';
 import { hostname } from 'node:os';
 import path from 'node:path';
-import { NIGHTLY_ITEMS_MAX, type NightlyItem, type NightlyRun } from '../../history/store/nightly-run.ts';
+import {
+  NIGHTLY_ITEMS_MAX,
+  type NightlyItem,
+  type NightlyRun,
+  NOTHING_MEASURED,
+} from '../../history/store/nightly-run.ts';
 import { openResultsDatabase } from '../../history/store/results-database.ts';
 import type { FailureHistory } from '../../reports/nightly/failure-history.ts';
 import { selectCountedItems } from '../../reports/nightly/outcome.ts';
@@ -25,7 +30,7 @@ import { runPlanItem } from './execute/run-item.ts';
 import { KnownFailures } from './failures/known-failures.ts';
 import { type FailureMemory, NO_MEMORY } from './failures/memory.ts';
 import { type FailureReplayResult, replayFailure } from './failures/replay.ts';
-import type { ItemContext, ItemOptions, ItemResult, OutputPaths } from './item.ts';
+import { buildVacuousResult, type ItemContext, type ItemOptions, type ItemResult, type OutputPaths } from './item.ts';
 import { createPendingItem, type NightlyPlan, type Shard } from './plan.ts';
 import type { PlanItem } from './plan-item.ts';
 import { listFaultsBySystem } from './possible-faults.ts';
@@ -110,6 +115,21 @@ export async function executeNightlyRun(plan: NightlyPlan, options: NightlyRunOp
     const before = items.get(id);
     if (before !== undefined) items.set(id, { ...before, ...change });
   };
+  const listedFailures = new Set<string | undefined>();
+  /** Adds a result for each further failure of the same trial that the run does not list yet. */
+  const identifyFailures = ({ vacuity, ...result }: ItemResult, system: string, replayOf?: string): ItemResult[] => {
+    const primary = known.identify(result, system, replayOf);
+    const results: ItemResult[] = [primary];
+    if (primary.isExpected && vacuity !== undefined) results.push(buildVacuousResult(result, vacuity));
+    listedFailures.add(primary.fingerprint?.id);
+    for (const failure of known.identifySeparate(result, system)) {
+      const id = failure.fingerprint?.id;
+      if (listedFailures.has(id)) continue;
+      listedFailures.add(id);
+      results.push({ ...result, ...failure, id: `${result.id}/${id}`, measures: NOTHING_MEASURED, wallMs: 0 });
+    }
+    return results;
+  };
 
   const hunts = plan.items.filter((item) => item.kind === 'hunt');
   const tracker: RunTracker = {
@@ -139,7 +159,7 @@ export async function executeNightlyRun(plan: NightlyPlan, options: NightlyRunOp
     },
     end(planned, results, wallMs) {
       if (planned.kind === 'corpus') extensionMs += Math.max(0, wallMs - planned.estimateMs);
-      for (const result of markExpectedHunt(results.map((itemResult) => known.identify(itemResult, planned.system)))) {
+      for (const result of markExpectedHunt(results.flatMap((one) => identifyFailures(one, planned.system)))) {
         if (!items.has(result.id)) items.set(result.id, { ...createWaitingItem(planned), startedAt: Date.now() });
         updateItem(result.id, { wallMs: result.id === planned.id ? wallMs : null, ...result, state: 'done' });
       }
@@ -150,9 +170,9 @@ export async function executeNightlyRun(plan: NightlyPlan, options: NightlyRunOp
       if (replayed.isGone) known.markGone(id);
       if (violation !== undefined && system !== null) {
         const { systemName, node, check } = violation.finder;
-        const result = known.identify(violation.result, system, violation.isSame ? id : undefined);
         const ran = { shard: shard?.index ?? null, startedAt: Date.now() - wallMs, wallMs };
-        failedReplays.push({ ...result, ...ran, kind: 'replay', state: 'done', system, systemName, node, check });
+        for (const result of identifyFailures(violation.result, system, violation.isSame ? id : undefined))
+          failedReplays.push({ ...ran, ...result, kind: 'replay', state: 'done', system, systemName, node, check });
       }
       publish({ replays: [...(record.replays ?? []), { failure: id, ...replayed }] });
     },

@@ -54,8 +54,11 @@ export function formatMissingBundleHint(missing: string): string {
  * just one.
  */
 export function countCellFailures(run: NightlyRun, failed: NightlyItem): FailureRate | undefined {
-  const cell = run.items.filter((item) => item.kind === 'trial' && item.state === 'done' && isSameCheck(item, failed));
-  if (failed.kind !== 'trial' || cell.length < 2) return undefined;
+  const items = run.items.filter((item) => item.kind === 'trial' && item.state === 'done' && isSameCheck(item, failed));
+  // A trial's further failures are items too, with ids below its own.
+  const isFurther = (item: NightlyItem): boolean => items.some(({ id }) => item.id.startsWith(`${id}/`));
+  const cell = items.filter((item) => !isFurther(item));
+  if (failed.kind !== 'trial' || isFurther(failed) || cell.length < 2) return undefined;
   return {
     same: cell.filter(({ fingerprint }) => fingerprint?.id === failed.fingerprint?.id).length,
     tries: cell.length,

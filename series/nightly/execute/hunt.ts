@@ -10,6 +10,7 @@ import { formatDuration } from '../../../reports/times.ts';
 import { NO_PEER_CONNECTED } from '../../../reports/trial/coverage.ts';
 import { pluralize } from '../../../reports/wording.ts';
 import { abortAfter } from '../../../runtime/abort-after.ts';
+import { isAlsoVacuous } from '../../../trial/verdict/sanitizer-reports.ts';
 import { traitsOf } from '../../../world/traits.ts';
 import { createCutoffSignal, GRACE_MS } from '../../hunt/budget.ts';
 import { runHunt } from '../../hunt/driver.ts';
@@ -97,12 +98,13 @@ export async function runHuntItem(item: HuntItem, context: ItemContext): Promise
   // by a fault that never took effect.
   const brokenOrUnknown = tally.brokenOrUnknown.toSorted(compareCountedFirst);
   const problemTrial = brokenOrUnknown.find(({ outcome }) => outcome === 'broken') ?? brokenOrUnknown[0];
-  const tested = new Set([...tally.tested.keys(), ...[...tally.finds.keys()].flatMap((find) => find.tested)]);
+  const conclusiveFinds = [...tally.finds.keys()].filter((find) => !isAlsoVacuous(find));
+  const tested = new Set([...tally.tested.keys(), ...conclusiveFinds.flatMap((find) => find.tested)]);
   const neverEffective = tally.untested.filter((name) => !tested.has(name));
-  // Known failures may be expected, and must not then hide that a fault never worked.
-  const hasIneffectiveFault =
-    finds.counts.known > 0 && finds.counts.new === 0 && neverEffective.length > 0 && !tally.interrupted;
-  const outcome = problemTrial?.outcome ?? (hasIneffectiveFault ? 'vacuous' : tally.outcome);
+  // Known failures may be expected, and must not then hide that the hunt tested too little.
+  const testedTooLittle = neverEffective.length > 0 || tally.hardlyServed || countVacuous(tally) === tally.trials;
+  const isVacuous = finds.counts.known > 0 && finds.counts.new === 0 && testedTooLittle && !tally.interrupted;
+  const outcome = problemTrial?.outcome ?? (isVacuous ? 'vacuous' : tally.outcome);
   const problemResult =
     problemTrial === undefined || !canBeKept(problemTrial)
       ? null
@@ -130,6 +132,9 @@ export async function runHuntItem(item: HuntItem, context: ItemContext): Promise
   return [huntResult, ...finds.results];
 }
 
+const countVacuous = ({ outcomes, finds }: Tally): number =>
+  outcomes.vacuous + [...finds.keys()].filter(isCounted).filter(isAlsoVacuous).length;
+
 /** Short phrases for the run's "not tested" line. The hunt's sentence explains them. */
 function listHuntOmissions({ main, unsimulated }: HuntParts, tally: Tally): string[] {
   const { missed = [], inconclusive = [] } = computeStandardCoverage(main, tally) ?? {};
@@ -148,7 +153,7 @@ function describeHunt(
   { counts }: HuntFinds,
   problemTrial: TrialSummary | undefined,
 ): string {
-  const { trials, outcome, outcomes, untested } = tally;
+  const { trials, outcome, untested } = tally;
   const where =
     parts.onProcesses === undefined
       ? `${formatDuration(tally.virtualNs)} ${traitsOf(parts.main).hasRealTime ? 'on processes' : 'of virtual time'}`
@@ -158,7 +163,7 @@ function describeHunt(
     ...(counts.known > 0 ? [`${pluralize(counts.known, 'trial')} with a known failure`] : []),
   ];
   const found = violations.join(', and ') || 'no violation';
-  const vacuous = outcomes.vacuous === 0 ? '' : `, ${outcomes.vacuous} inconclusive`;
+  const vacuous = countVacuous(tally) === 0 ? '' : `, ${countVacuous(tally)} inconclusive`;
   const clauses = [`${pluralize(trials, 'seed')}, ${where}: ${found}${vacuous}`];
   const hasFixedTrialLength = parts.main.kind === 'processes' && parts.main.plan.timeMs !== null;
   const formatRemedy = (budget: string): string =>

@@ -3,14 +3,16 @@
  * hunt. It is called by the nightly run itself and by queue workers. Only the hunt returns more than one result.
  */
 
-import { reasonFor } from '../../../history/reasons/reason.ts';
+import { because, reasonFor } from '../../../history/reasons/reason.ts';
 import { openResultsDatabase, type ResultsDatabase } from '../../../history/store/results-database.ts';
 import { abortAfter } from '../../../runtime/abort-after.ts';
 import { formatRunCommand } from '../../../trial/spec/fields.ts';
 import type { CompleteSpec } from '../../../trial/spec/schema.ts';
+import { isAlsoVacuous } from '../../../trial/verdict/sanitizer-reports.ts';
 import { runWithVacuousRetries } from '../../retry-vacuous.ts';
 import { createSingleTrialOptions } from '../../runner.ts';
 import type { TrialEvent } from '../../summary.ts';
+import { fingerprintOfReason } from '../fingerprint.ts';
 import { buildFailedResult, type ItemContext, type ItemResult } from '../item.ts';
 import type { PlanItem, TrialItem } from '../plan-item.ts';
 import { exportTrialResult } from '../trial-result.ts';
@@ -45,15 +47,23 @@ export async function runPlanItem(item: PlanItem, options: Omit<ItemContext, 'st
 }
 
 async function runTrialItem(item: TrialItem, context: ItemContext): Promise<ItemResult> {
-  const { runner, store: database, signal, onProgress } = context;
+  const { runner, store: database, signal, known, onProgress } = context;
   const onEvent = (event: TrialEvent): void => {
     if ('progress' in event) onProgress(`${(event.progress.elapsedNs / 1e9).toFixed(0)} s, ${event.progress.ok} ok`);
   };
   const single = createSingleTrialOptions();
-  const run = (spec: CompleteSpec) => runner.record(spec, { ...single, store: database, signal, onEvent });
+  const run = (spec: CompleteSpec) =>
+    runner.record(spec, { ...single, store: database, signal, onEvent, examines: known?.expectsAny });
   const hasTime = (): boolean => !signal.aborted && single.tally.effort.wallMs + item.estimateMs < context.limitMs;
-  const { spec, trial, note } = await runWithVacuousRetries(item.spec, run, hasTime);
+  const { spec, trial, note } = await runWithVacuousRetries(
+    item.spec,
+    run,
+    hasTime,
+    known?.createExcuseTest(item.system),
+  );
   const result = exportTrialResult({ ...item, again: formatRunCommand(spec) }, trial.stored, context);
   const sentence = `${result.sentence} ${note.slice(0, 1000)}`.trim();
-  return { ...result, ...single.tally.gaps.shared, sentence, tested: trial.tested };
+  const vacuity =
+    isAlsoVacuous(trial) && fingerprintOfReason('vacuous', trial.reasons[1] ?? because('also-vacuous'), item.system);
+  return { ...result, ...single.tally.gaps.shared, sentence, tested: trial.tested, ...(vacuity && { vacuity }) };
 }

@@ -65,6 +65,9 @@ function examineHistory({ definitions }: Tested, verdict: Verdict, operations: r
   const { anomalies, model, judging = { model } } = verdict;
   // After a crash, for example, the checker may have found nothing, and then it has not stopped early.
   if (anomalies.every(({ violation }) => violation !== 'linearizability'))
-    return { anomalies: [], isComplete: !hasUnjudgedPart(verdict) && !hasReason(verdict, 'also-broken') };
+    return {
+      anomalies: [],
+      isComplete: !hasUnjudgedPart(verdict) && !hasReason(verdict, 'also-broken', 'ended-early'),
+    };
   return findEveryAnomaly(operations, resolveModelOption({ ...judging, definitions }), EXAMINE_MS);
 }

@@ -11,13 +11,11 @@
 
 import type { ExpectedFailure, Fingerprint, NightlyItem } from '../../../history/store/nightly-run.ts';
 import { collectSymptoms, type FailureHistory } from '../../../reports/nightly/failure-history.ts';
+import { messageOf } from '../../../reports/nightly/failure-text.ts';
 import type { TrialSummary } from '../../summary.ts';
 import { findEquivalentIds, fingerprintOfUnexamined } from '../fingerprint.ts';
 
 type FailureFields = Pick<NightlyItem, 'fingerprint' | 'symptoms' | 'isExpected' | 'finding'>;
-
-/** Replaces a report's name and headline if these belong to another failure in the same trial. */
-const SECOND_FINDING = { headline: 'It occurred beside a known failure, with which the trial’s report opens.' };
 
 interface TrackedFailure {
   readonly id: string;
@@ -34,10 +32,13 @@ interface TrackedFailure {
 export class KnownFailures {
   readonly #failures = new Map<string, TrackedFailure>();
   readonly #expected: ReadonlySet<string>;
+  /** Also has the entries that have expired. */
+  readonly #configured: ReadonlySet<string>;
 
   constructor(histories: readonly FailureHistory[] = [], expected: readonly ExpectedFailure[] = []) {
     this.#expected = new Set(expected.filter(({ hasExpired }) => !hasExpired).map(({ failure }) => failure));
-    for (const { failure: id } of expected) this.#failures.set(id, { id, symptoms: new Set([id]), state: 'open' });
+    this.#configured = new Set(expected.map(({ failure }) => failure));
+    for (const id of this.#configured) this.#failures.set(id, { id, symptoms: new Set([id]), state: 'open' });
     for (const history of histories) {
       const { fingerprint, isGone } = history;
       const symptoms = new Set([fingerprint, ...(isGone ? [] : collectSymptoms(history))].map(({ id }) => id));
@@ -83,7 +84,8 @@ export class KnownFailures {
    * failure, and failed the same check. The first rule that applies chooses the failure:
    *
    * 1. An unknown crash beside a tracked anomaly is a new failure.
-   * 2. A replay belongs to the replayed failure, unless that is expected, or all that the replay shows is.
+   * 2. A replay belongs to the replayed failure, unless that is expected, or all that the replay shows is. A
+   *    sanitizer's report is matched only by its name.
    * 3. The failure that owns the primary symptom takes the result.
    * 4. Otherwise a new failure is created.
    */
@@ -92,13 +94,17 @@ export class KnownFailures {
     const primary = this.#findPrimarySymptom(symptoms, system);
     if (primary === undefined) return result;
     const crash = this.#findNewCrash(symptoms, system);
-    const replaceFinding = (symptom: Fingerprint) => (symptom === symptoms[0] ? {} : { finding: SECOND_FINDING });
+    const replaceFinding = (symptom: Fingerprint) =>
+      symptom === symptoms[0] ? {} : { finding: buildSecondFinding(symptom) };
     const isTracked = replayOf !== undefined || this.#findOwner(primary, system) !== undefined;
     if (crash !== undefined && isTracked)
       return this.identify({ ...result, symptoms: [crash], ...replaceFinding(crash) }, system);
     // An expected failure gains no symptoms: they might be those of a new bug, which would then never fail a run.
     const replayed =
-      replayOf === undefined || this.#expected.has(replayOf) || this.#excuses(symptoms, system)
+      replayOf === undefined ||
+      this.#expected.has(replayOf) ||
+      standsAlone(this.#failures.get(replayOf)?.fingerprint) ||
+      this.#excuses(symptoms, system)
         ? undefined
         : this.#failures.get(replayOf);
     const failure = replayed ?? this.#findOwner(primary, system) ?? this.#addFailure(primary);
@@ -116,6 +122,19 @@ export class KnownFailures {
       symptoms: symptoms.filter((symptom) => includesSymptom(failure.symptoms, symptom, system)),
       ...(isExpected && { isExpected }),
     };
+  }
+
+  /**
+   * `identify` chooses one failure for a trial. This returns those that must be listed even if they were not chosen:
+   * sanitizers' reports, and the failures that the configuration names.
+   */
+  identifySeparate({ symptoms = [] }: FailureFields, system: string): FailureFields[] {
+    return symptoms
+      .filter((symptom) => standsAlone(symptom) || this.#configured.has(this.#findOwner(symptom, system)?.id ?? ''))
+      .map((symptom) => ({
+        ...this.identify({ fingerprint: symptom, symptoms: [symptom] }, system),
+        ...(symptom !== symptoms[0] && { finding: buildSecondFinding(symptom) }),
+      }));
   }
 
   /**
@@ -153,6 +172,12 @@ export class KnownFailures {
     this.#failures.set(failure.id, failure);
     return failure;
   }
+}
+
+/** Replaces a report's name and headline if these belong to another failure in the same trial. */
+function buildSecondFinding(symptom: Fingerprint): NightlyItem['finding'] {
+  const note = 'It occurred beside another failure, with which the trial’s report opens.';
+  return { headline: symptom.code === undefined ? note : `${messageOf(symptom)}. ${note}` };
 }
 
 /** A sanitizer's report shares its failure with no other symptom, so that expecting one never excuses the other. */

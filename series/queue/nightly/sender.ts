@@ -5,7 +5,7 @@
 
 import { z } from 'zod';
 import { reasonFor } from '../../../history/reasons/reason.ts';
-import { nightlyItemSchema } from '../../../history/store/nightly-run.ts';
+import { fingerprintSchema, nightlyItemSchema } from '../../../history/store/nightly-run.ts';
 import { openResultsDatabase } from '../../../history/store/results-database.ts';
 import { pluralize } from '../../../reports/wording.ts';
 import { abortAfter } from '../../../runtime/abort-after.ts';
@@ -40,6 +40,7 @@ const resultSchema = z.object({
   }).shape,
   outcome: nightlyItemSchema.shape.outcome.unwrap(),
   wallMs: z.number().min(0),
+  vacuity: fingerprintSchema.optional(),
   /** The bundle (the whole record) of a trial that did not pass, in base64. */
   packed: z.string().optional(),
 });

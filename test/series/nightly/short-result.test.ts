@@ -95,5 +95,12 @@ it('a new failure does not borrow the name and headline of an expected one in th
   const both = { ...excused, isExpected: false, symptoms: [excused.fingerprint, lost.fingerprint] };
   const item = new KnownFailures([], expected).identify(both, 'raft');
   const text = inTerminal(buildNightlyPage(buildNightlyRun(1, [item]), []));
-  expect(text).toContain('Acknowledged write lost: It occurred beside a known failure');
+  expect(text).toContain('Acknowledged write lost: It occurred beside another failure');
+});
+
+it('an expected failure is listed even behind another one in the same trial', () => {
+  const both = { ...lost, symptoms: [lost.fingerprint, excused.fingerprint] };
+  expect(new KnownFailures([], expected).identifySeparate(both, 'raft')).toMatchObject([
+    { fingerprint: excused.fingerprint, isExpected: true },
+  ]);
 });

@@ -1,14 +1,17 @@
 import { expect, it } from 'vitest';
 import type { Verdict } from '../../../checker/verdict.ts';
 import type { Json } from '../../../history/operation.ts';
-import { because } from '../../../history/reasons/reason.ts';
+import { because, buildVerdictReasons, reasonsOf } from '../../../history/reasons/reason.ts';
 import { MemoryRecorder } from '../../../history/store/memory-recorder.ts';
 import { isSameFailure, listSymptoms } from '../../../series/equivalent-anomalies.ts';
 import { listAllFingerprints } from '../../../series/nightly/failures/examine.ts';
 import { KnownFailures } from '../../../series/nightly/failures/known-failures.ts';
+import { runWithVacuousRetries } from '../../../series/retry-vacuous.ts';
+import type { TrialSummary } from '../../../series/summary.ts';
 import { parseSpec } from '../../../trial/spec/spec.ts';
 import { TrialRun } from '../../../trial/trial-run.ts';
 import { oracleOf } from '../../../trial/verdict/oracle.ts';
+import { addSanitizerReports, isAlsoVacuous } from '../../../trial/verdict/sanitizer-reports.ts';
 import { SanitizerReader } from '../../../world/lifecycle/sanitizers/reader.ts';
 
 const renderRace = (first: number, second: number) => `WARNING: ThreadSanitizer: data race (pid=${first})
@@ -49,6 +52,10 @@ it.each([
   [['data race at a.go:17 (main.(*Store).put)'], `${GO_RACE}\nWARNING: DATA RACE`],
   [['double-free at an unknown place'], '\x1b[31m==7==ERROR: AddressSanitizer: attempting double-free on 0x60'],
   [['SEGV at store+0x12'], '==7==ERROR: AddressSanitizer: SEGV on unknown address\n    #0 0x55  (/bin/store+0x12)'],
+  [
+    ['undefined behavior at a-2.pb.cc:1:2'],
+    ['', 'at 30...', '9%', 'n:', '.', '[1]../'].map((text) => `${text}a-2.pb.cc:1:2: runtime error: x`).join('\n'),
+  ],
   [[], 'panic: runtime error: index out of range\nrule.lua:1:2: runtime error: nil'],
   [[], 'FATAL: ThreadSanitizer: unexpected memory mapping\n==7==ERROR: AddressSanitizer: out of memory: 9'],
 ])('the output has the reports %j', async (names, output) => {
@@ -71,4 +78,31 @@ it('a later crash is a finding of its own, which the report alone does not repro
   const signatureOf = (verdict: Verdict) => ({ oracle: oracleOf(verdict), symptoms: listSymptoms(verdict.anomalies) });
   expect(crashed.anomalies.map(({ shape }) => shape)).toEqual(['crash', 'sanitizer-report']);
   expect(isSameFailure(signatureOf(await judgeOutput(GO_RACE)), signatureOf(crashed))).toBe(false);
+});
+
+it('a second report is listed with its place, and is not taken for the first in a replay', async () => {
+  const symptoms = fingerprintsOf(await judgeOutput(renderRace(5, 5) + renderRace(6, 6)));
+  const known = new KnownFailures();
+  const [first, second] = known.identifySeparate({ fingerprint: null, symptoms }, 'raft');
+  expect(second?.finding?.headline).toMatch(/^Data race at a.cc:6 \(put\(int, int\)\)\. /);
+  expect(known.identify(first!, 'raft', second?.fingerprint?.id).fingerprint).toEqual(symptoms[0]);
+});
+
+it.each([true, false])('a vacuous trial with a report is retried only if that is expected: %s', async (isExpected) => {
+  const spec = parseSpec({ seed: 1, faults: ['kill'] });
+  const reported = await judgeOutput(GO_RACE);
+  const reasons = buildVerdictReasons([{ code: 'few-overlapped', text: 'too few', data: {} }]);
+  const verdict = addSanitizerReports(
+    { ...reported, outcome: 'vacuous', anomalies: [], ...reasons },
+    reported.anomalies,
+  );
+  const trial = { outcome: verdict.outcome, reasons: reasonsOf(verdict) } as unknown as TrialSummary;
+  const last = await runWithVacuousRetries(
+    spec,
+    async () => trial,
+    undefined,
+    () => isExpected,
+  );
+  expect(isAlsoVacuous(trial)).toBe(true);
+  expect(last.spec !== spec).toBe(isExpected);
 });
