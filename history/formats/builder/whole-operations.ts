@@ -125,7 +125,11 @@ export class WholeOperationsBuilder extends HistoryBuilder {
     const { fields } = this;
     const hint = this.dialect.records === 'operations' ? ': name that field with --columns end=…' : '';
     if (reported === 'ok' || (reported === 'absent' && isRead(f)))
-      throw fields.error(`an operation with outcome "ok" needs its ${fields.nameOf(FIELD.completedAt)}${hint}`);
+      throw fields.error(
+        fields.isMapped
+          ? 'the map returned no "end" for an operation with outcome "ok": check the name that it reads'
+          : `an operation with outcome "ok" needs its ${fields.nameOf(FIELD.completedAt)}${hint}`,
+      );
     const isInValue = isRead(f) && this.dialect.shape === PLAIN_SHAPE && fields.record[FIELD.value] !== FINAL_READ;
     const answer = fields.record[FIELD.result] ?? (isInValue ? fields.record[FIELD.value] : null) ?? '';
     const status = typeof answer === 'string' ? parseOutcome(answer) : undefined;

@@ -130,7 +130,11 @@ export class RecordFields {
     throw new HistoryError(`"${name}" is ${shortJson(word)}; expected ${EXPECTED_OUTCOME}`, line);
   };
 
+  /** Whether the records come from a user's map. */
+  readonly isMapped: boolean;
+
   constructor(names: FieldNames) {
+    this.isMapped = names.isMapped;
     this.#names = names;
     this.#objects = new NestedObjects(names);
     this.plan = this.#planOfLayout = this.#buildPlan([]);

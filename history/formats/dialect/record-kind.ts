@@ -28,6 +28,9 @@ export function classifyRecord(fields: RecordFields, isEventFile: boolean): Reco
     return hasSpan && type !== 'invoke' && !isEventFile ? 'operation' : type;
   }
   if (record[FIELD.invokedAt] !== undefined && record[FIELD.f] !== undefined) return 'operation';
+  // The reader tells what a map must return.
+  if (fields.isMapped && !hasAny(record, FIELD.type, FIELD.message, FIELD.invokedAt, FIELD.completedAt, FIELD.duration))
+    return null;
   const names = hasAny(record, FIELD.invokedAt, FIELD.duration) ? [] : fields.plan.unknown.map(({ name }) => name);
   const proposed = proposeColumns(names);
   if (proposed !== null)

@@ -5,7 +5,7 @@
 
 import { cloneViaJson, describeNonJsonPart, hasToJson } from '../../../runtime/plain-data.ts';
 import { messageOf, WrongResultError } from '../../../runtime/user-code/user-results.ts';
-import type { Json } from '../../operation.ts';
+import { isRecord, type Json } from '../../operation.ts';
 import { HistoryError, type RecordMap } from '../format.ts';
 import type { ReadAudit } from '../read-audit.ts';
 import { parseCell, replaceDecimalComma } from '../syntax/cells.ts';
@@ -31,6 +31,8 @@ export class RecordMapper implements RecordSink {
   /** For each layout of the file, the layouts of the map's results, by their names. */
   readonly #layouts = new WeakMap<RecordLayout, Map<string, RecordLayout>>();
   readonly #namesInFile = new Set<string>();
+  /** The fields that have held an object. What the map reads inside them is not tracked. */
+  readonly #namesOfObjects = new Set<string>();
   readonly #namesRead = new Set<string>();
   /** The first line on which each returned field was undefined; null once it has had a value. */
   readonly #undefinedSince = new Map<string, number | null>();
@@ -59,6 +61,8 @@ export class RecordMapper implements RecordSink {
       return;
     }
     const layouts = this.#layouts.get(layout) ?? this.#registerLayout(layout, line);
+    if (layout.cells === undefined)
+      for (const name of layout.names) if (isRecord(record[name])) this.#namesOfObjects.add(name);
     const results = this.#callMap(record, line);
     if (results.length === 0) this.#audit.ignore(SKIPPED_BY_MAP, line);
     for (const result of results) {
@@ -111,13 +115,18 @@ export class RecordMapper implements RecordSink {
     return names.filter((name) => result[name] !== undefined);
   }
 
-  /** Throws HistoryError if a field never had a value, and the map asked for a name that the file lacks. */
+  /** Throws HistoryError if a field never had a value, and the map read a name that the file lacks, or an object. */
   requireNoMisspeltName(): void {
     const missing = [...this.#namesRead].filter((name) => !this.#namesInFile.has(name));
     const [field] = this.#listEmptyFields().filter((name) => ESSENTIAL_FIELD.test(name));
-    if (field === undefined || missing.length === 0) return;
+    const objects = [...this.#namesRead].filter((name) => this.#namesOfObjects.has(name));
+    if (field === undefined || missing.length + objects.length === 0) return;
+    const hint =
+      missing.length > 0
+        ? `it reads ${formatNames(missing)}, but the file has ${formatNames([...this.#namesInFile])}`
+        : `check the names that it reads inside ${formatNames(objects)}, or leave "${field}" out`;
     throw new HistoryError(
-      `the map's "${field}" is undefined for every record; it reads ${formatNames(missing)}, but the file has ${formatNames([...this.#namesInFile])}`,
+      `the map's "${field}" is undefined for every record; ${hint}`,
       this.#undefinedSince.get(field),
     );
   }

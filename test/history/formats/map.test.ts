@@ -58,12 +58,20 @@ describe('a map', () => {
     [(record) => record.missing, /it returned undefined/],
     [async (record) => record.missing.field, /it returned a promise/],
     [() => ({}), /expected an operation/],
+    [() => ({ process: 1, req: 0 }), /expected an operation .* start, end/],
+    [(record) => ({ ...map(record), outcome: 'ok', end: record.zz }), /the map returned no "end"/],
     [(record) => ({ ...map(record), value: Number.NaN }), /NaN in "value"/],
     [(record) => ({ ...map(record), end: 1 }), /end \(1\) is before start/],
     [(record) => ({ ...map(record), key: record.kye }), /"key" is undefined for every record; it reads kye/],
   ])("has its mistake %# told with the record's line", async (mistake, message) => {
     const reading = readText(JSON_LINES, { map: (record) => (record.c === 0 ? map : mistake)(record) });
     await expect(reading).rejects.toMatchObject({ line: 2, message: expect.stringMatching(message) });
+  });
+
+  it('is refused for a misspelt name inside an object', async () => {
+    const text = toLines(...RECORDS.map((record) => ({ ...record, reply: { body: 7 } })));
+    const reading = readText(text, { map: (record) => ({ ...map(record), result: record.reply.bdy }) });
+    await expect(reading).rejects.toThrow(/"result" is undefined for every record; .* inside reply/);
   });
 
   it('is offered by a refusal, and stays in the commands that reports suggest', async () => {
