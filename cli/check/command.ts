@@ -213,8 +213,7 @@ async function runCheck(flags: CheckFlags): Promise<number> {
     printProblem(
       `${skipped.length} ${skipped.length === 1 ? 'file was' : 'files were'} skipped: not recognised as a history; pass a file by name to check it anyway`,
     );
-  if (isLikelyOneRun(clientsByFile))
-    printProblem('each file has clients of its own and was judged alone; if they recorded one run, pass --join');
+  if (isLikelyOneRun(clientsByFile)) printProblem('each file was judged alone; if they recorded one run, pass --join');
   if (outcomes.length === 0) printProblem('there was no history among these files');
   return exitCodeOf(worstOf(outcomes));
 }
