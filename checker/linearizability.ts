@@ -6,7 +6,7 @@
 
 import type { Operation } from '../history/operation.ts';
 import { collectFunctionNames, isRead } from '../history/operation-names.ts';
-import { buildVerdictReasons } from '../history/reasons/reason.ts';
+import { buildVerdictReasons, reasonsOf } from '../history/reasons/reason.ts';
 import { dropEasyKeys, LONG_HISTORY_OPERATIONS } from './easy-keys.ts';
 import { DEFAULT_TIME_MS, type JudgeOptions } from './judge-options.ts';
 import { KeyVerdicts, whyCertificateInvalid } from './key-verdicts.ts';
@@ -19,6 +19,7 @@ import {
 } from './models/history-model.ts';
 import { removeInitialWrites, resolveInitial } from './models/initial-values.ts';
 import { isConstraining } from './models/registry.ts';
+import { describeIgnoredAnswers } from './models/user/ignored-answers.ts';
 import { createProbeHooks } from './models/user/probe-hooks.ts';
 import { checkPartitions } from './porcupine-ts/src/check.ts';
 import type { Value } from './porcupine-ts/src/model.ts';
@@ -47,12 +48,15 @@ export function judgeLinearizable(
         );
   const judgeAll = (): Verdict => judgeWithNilReadPolicy(model, operations, options, initial, judgeFrom);
   if (typeof options.model !== 'object') return judgeAll();
-  return withRejectionProbe(
+  const verdict = withRejectionProbe(
     model.createStateMachine(initial),
     () => translateOperations(operations, model),
     judgeAll,
     createProbeHooks(operations),
   );
+  if (verdict.outcome !== 'pass' || !options.everyAnswer) return verdict;
+  const ignored = describeIgnoredAnswers(model, operations);
+  return ignored.length === 0 ? verdict : { ...verdict, ...buildVerdictReasons([...reasonsOf(verdict), ...ignored]) };
 }
 
 /**

@@ -11,6 +11,7 @@ import { because, buildVerdictReasons, type Reason, reasonsOf } from '../history
 import type { FaultRecord } from '../history/trial-records.ts';
 import { type HistoryModel, moveValueToResult } from './models/history-model.ts';
 import { resolveModel } from './models/registry.ts';
+import { listAnswered, listIgnored } from './models/user/ignored-answers.ts';
 import type { UserModel } from './models/user/user-model.ts';
 import type { CheckStatistics, Verdict } from './verdict.ts';
 
@@ -119,6 +120,14 @@ export function findVacuousHistoryReasons(operations: readonly Operation[], mode
   if (resolvedModel !== undefined && !('judge' in resolvedModel) && hasStateDependentAnswer(resolvedModel, ok))
     return [];
   const observations = ok.filter(observesState);
+  // The names of a user's functions do not tell whether their answers can be wrong.
+  if (typeof model === 'object' && resolvedModel !== undefined && !('judge' in resolvedModel)) {
+    const answered = listAnswered(ok).filter(({ result }) => result !== null);
+    const ignored = new Set(listIgnored(resolvedModel, operations));
+    if (answered.some((operation) => !ignored.has(operation))) return [];
+    if (answered[0] !== undefined && observations.length === 0)
+      return [because('model-rejects-nothing', { name: answered[0].f })];
+  }
   if (observations.length === 0) return [because('none-returned', { count: ok.length })];
   const hasWrites = operations.some(
     ({ f, value, outcome }) => outcome !== 'fail' && !isReadOnly(f) && (f !== 'txn' || !isReadOnlyTransaction(value)),

@@ -14,6 +14,7 @@ import {
   validateLimits,
 } from './outcome.ts';
 import { TimeoutProbe } from './probes/forgotten-timeouts.ts';
+import { requireMergedStatesAlike } from './probes/merged-states.ts';
 import { withRejectionProbe } from './probes/rejects-nothing.ts';
 import { REGISTER_METHOD } from './register/search.ts';
 import { createGeneralSearch } from './search/general.ts';
@@ -213,6 +214,7 @@ const runTurn = <S, I, O>(
   };
   if (status === 'pass') return;
   part.rejection = buildRejection(search, timeline);
+  if (model[USER_DEFINED] === true) requireMergedStatesAlike(model, timeline.operations, limits.interrupted);
   timeoutProbe?.requireTimeoutsHandled(part.rejection, limits.interrupted);
 };
 

@@ -13,6 +13,9 @@ export type Value = null | boolean | number | string | readonly Value[] | { read
 
 /** Marks a model whose functions are trusted or already wrapped in runtime checks (`guard-model.ts`). */
 export const VETTED: unique symbol = Symbol('vetted');
+/** Holds the nondeterministic model that a model over sets of states was made from. */
+export const BRANCHING: unique symbol = Symbol('branching');
+
 /** Marks a model that was wrapped, and so is not built in. It gets `probes/` and `search/user-models/`. */
 export const USER_DEFINED: unique symbol = Symbol('user-defined');
 
@@ -22,6 +25,7 @@ export class ModelContractError extends TypeError {}
 export interface Model<State, Input, Output> {
   readonly name: string;
   readonly [VETTED]?: true;
+  readonly [BRANCHING]?: unknown;
   readonly [USER_DEFINED]?: true;
 
   /**

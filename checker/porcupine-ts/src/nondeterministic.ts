@@ -3,7 +3,7 @@
  * set of all states that the system may be in. Every search and the verifier then work unchanged.
  */
 
-import { describeState, type Model, ModelContractError, USER_DEFINED, VETTED } from './model.ts';
+import { BRANCHING, describeState, type Model, ModelContractError, USER_DEFINED, VETTED } from './model.ts';
 
 export interface StateSet<S> {
   readonly states: readonly S[];
@@ -35,6 +35,7 @@ export const determinize = <S, I, O>(model: Branching<S, I, O>): Model<StateSet<
   };
   return {
     name,
+    [BRANCHING]: model,
     [VETTED]: true,
     [USER_DEFINED]: true,
     init() {

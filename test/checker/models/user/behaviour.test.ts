@@ -5,6 +5,7 @@ import { describe, expect, it } from 'vitest';
 import { judge } from '../../../../checker/judge.ts';
 import type { Model } from '../../../../checker/models/user/user-model.ts';
 import { check, partitionBy } from '../../../../checker/porcupine-ts/src/index.ts';
+import { findVacuousHistoryReasons } from '../../../../checker/vacuous.ts';
 import type { Invocation, Json, Operation } from '../../../../history/operation.ts';
 import { describeTrialVerdict } from '../../../../reports/trial/sentence/verdict.ts';
 import { trialOfHistory } from '../../../../reports/trial/trial-data.ts';
@@ -88,6 +89,46 @@ describe('a model that rejects no answer', () => {
       'vacuous',
     ),
   );
+});
+
+it.each<[Json, string[]]>([
+  [5, ['not judged: one answer of bump, 5']],
+  [0, ['not judged: one answer of bump, 0']],
+  ['OK', []],
+  [{ value: '' }, []],
+])('a pass names the ignored answer %j, unless it only acknowledges', async (answer, reasons) => {
+  const options = { model: { name: 'mine', own: summing() }, everyAnswer: true };
+  expect(await judge(historyOf([bump(1, answer), level(1)]), options)).toMatchObject({ outcome: 'pass', reasons });
+});
+
+it('an answer that fits the initial state could have been wrong', () => {
+  const reasonsFor = (call: Call) => findVacuousHistoryReasons(historyOf([call]), { name: 'mine', own: summing() });
+  expect(reasonsFor(level(0))).toEqual([]);
+  expect(reasonsFor(bump(1))).toMatchObject([{ code: 'none-returned' }]);
+});
+
+describe('a model that merges states', () => {
+  const { init, step } = summing();
+  const branching: Model<Sum, unknown> = {
+    nondeterministic: true,
+    init: () => [init()],
+    step: (state, call, result) =>
+      call.f === 'bump' ? [state, step(state, call, result)] : step(state, call, result) && [state],
+  };
+  it.each<[string, Model]>([
+    ['equal', { init, step, equal: () => true }],
+    ['key', { init, step, key: () => 0 }],
+    ['key', { ...branching, key: () => 0 }],
+  ])('accuses nobody if its %s merges too much', (name, model) =>
+    expectBoth(
+      model,
+      [bump(1), ['bump', 2], level(model.nondeterministic ? 2 : 3)],
+      `${name} of the model mine takes different states`,
+    ),
+  );
+
+  it('still accuses if they answer alike', () =>
+    expectBoth({ ...summing(), init: () => ({ sum: 0, isNew: true }) }, [bump(0), level(1)], 'violation'));
 });
 
 describe('a model that forgets timeouts', () => {
