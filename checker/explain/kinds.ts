@@ -4,7 +4,7 @@ import { ISOLATION_KINDS } from './kinds/isolation.ts';
 import { type AnomalyFacts, type AnomalyKind, defineKind } from './kinds/kind.ts';
 import { LOG_KINDS } from './kinds/logs.ts';
 import { OBJECT_KINDS } from './kinds/objects.ts';
-import { REGISTER_KINDS } from './kinds/registers.ts';
+import { REGISTER_KINDS, REPLACED_TWICE } from './kinds/registers.ts';
 import { SESSION_KINDS } from './kinds/sessions.ts';
 import { INVARIANTS, SYSTEM_KINDS } from './kinds/system.ts';
 import { TRANSACTION_KINDS } from './kinds/transactions.ts';
@@ -71,6 +71,7 @@ export function toCurrentKindName(name: string): AnomalyKindName {
  */
 export function kindOf({ shape, facts }: { readonly shape: string; readonly facts: AnomalyFacts }): AnomalyKind {
   const entry: AnomalyKind = ANOMALY_KINDS[toCurrentKindName(shape)] as AnomalyKind;
+  if (shape === 'double-cas' && facts.hasSwap === true) return { ...entry, ...REPLACED_TWICE };
   const { invariant } = facts;
   const known =
     typeof invariant === 'string' && Object.hasOwn(INVARIANTS, invariant) ? INVARIANTS[invariant] : undefined;

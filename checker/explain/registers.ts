@@ -85,7 +85,8 @@ export function* findRegisterAnomalies(part: RejectedPartition, timeline: Events
     const timesStored = writers + Number(value === toMapKey(part.initial));
     if (timesStored !== 1) continue;
     const proof = addWriters(part, [asPlainWrite(part, firstWriter), firstCas, secondCas]);
-    yield classifyAs('double-cas', { first: firstCas.id, second: secondCas.id }, {}, proof);
+    const hasSwap = [firstCas, secondCas].some((call) => asPlainWrite(part, call) !== call);
+    yield classifyAs('double-cas', { first: firstCas.id, second: secondCas.id }, hasSwap ? { hasSwap } : {}, proof);
     break;
   }
   for (const staleRead of replaced) yield withPremises(classifyStaleRead(part, staleRead), firstReadOf(staleRead));
@@ -186,6 +187,12 @@ function classifyUnwrittenRead(
 ): ClassifiedAnomaly {
   if (laterWriter !== undefined)
     return classifyAs('from-the-future', { read: read.id, write: laterWriter.id }, {}, [read, laterWriter]);
+  // A write that returned its own value as the previous one does not count as a writer.
+  const swap = part.recorded.find(
+    (operation) => 'plainWrite' in operation && toMapKey(requestedValueOf(operation)) === toMapKey(value),
+  );
+  const own = swap && part.calls.find(({ id }) => id === swap.index);
+  if (own !== undefined) return classifyAs('from-the-future', { read: own.id, write: own.id }, {}, [own]);
   const failed = part.recorded.find(
     (operation) =>
       operation.outcome === 'fail' &&

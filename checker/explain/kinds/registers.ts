@@ -22,6 +22,12 @@ export const buildExcerpt = (
 const describeMissedWrite = (read: OperationPhrases, write: OperationPhrases, facts: AnomalyFacts): string =>
   `${read.answered(buildExcerpt('without', facts))}, although ${write.name} ${write.acknowledgedBefore(read)}`;
 
+/** The wording of 'double-cas' if a put or a delete that returned the previous value takes part. */
+export const REPLACED_TWICE = {
+  title: 'Value replaced twice',
+  meaning: 'A value that was stored once can be replaced only once. Here two updates both say that they replaced it.',
+};
+
 export const REGISTER_KINDS = {
   'never-written': defineKind({
     title: 'Value never written',
@@ -41,7 +47,9 @@ export const REGISTER_KINDS = {
     meaning: 'A read returned a value before anybody asked to write it.',
     roles: ['read', 'write'],
     sentence: ({ read, write }, facts) =>
-      `${read.answered(buildExcerpt('with', facts))}, but ${write.name} began only after that`,
+      facts.read === facts.write
+        ? `${read.answered()} as the previous value, but the key cannot have held that before this write`
+        : `${read.answered(buildExcerpt('with', facts))}, but ${write.name} began only after that`,
   }),
   'stale-read': defineKind({
     title: 'Stale read',

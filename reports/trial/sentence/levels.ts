@@ -6,6 +6,7 @@
 import type { RegisterConsistency } from '../../../checker/expectations.ts';
 import { describeLevels } from '../../../checker/explain/describe-isolation.ts';
 import type { Verdict } from '../../../checker/verdict.ts';
+import { isRead } from '../../../history/operation-names.ts';
 import { chooseTimeScale, formatGap, SECONDS } from '../../times.ts';
 import { joinWithAnd } from '../../wording.ts';
 import type { TrialData } from '../trial-data.ts';
@@ -37,8 +38,9 @@ export function describeConsistencyLevels(
   if (stalestRead !== null) {
     const scale = data === undefined ? SECONDS : chooseTimeScale(data.trial.durationNs, data);
     const location = data?.placeOf?.(stalestRead.read) ?? null;
+    const { f = 'read' } = data?.operations.find(({ index }) => index === stalestRead.read) ?? {};
     parts.push(
-      `the worst read${location === null ? '' : ` (${location})`} was stale by ${formatGap(stalestRead.staleByNs, scale)}`,
+      `the worst ${isRead(f) ? 'read' : 'answer'}${location === null ? '' : ` (${location})`} was stale by ${formatGap(stalestRead.staleByNs, scale)}`,
     );
   }
   return parts.length === 0 ? null : parts.join('; ');
