@@ -74,7 +74,10 @@ export function judgeWellFormed(
       typeof requested.model === 'object' ? runInNewContext('work()', { work }, { timeout: timeoutMs }) : work();
     const judging = { ...toStoredJudging(options), ...(audit !== null && { everyAnswer: everyAnswer === true }) };
     // Rewriting turns a failed compare-and-set into a successful read.
-    const statistics = { ...verdict.statistics, ...(audit?.assumed.length && countHistory(operations)) };
+    const statistics = {
+      ...verdict.statistics,
+      ...(audit !== null && audit.operations !== operations && countHistory(operations)),
+    };
     return { verdict: { ...verdict, statistics, judging }, wellFormed, malformed, audit };
   } catch (error) {
     if (error instanceof ModelError || error instanceof HistoryError) return error;
@@ -91,7 +94,7 @@ export function judgeWellFormed(
 export function rewriteAssumedAnswers(operations: readonly Operation[], { judging }: Verdict): readonly Operation[] {
   if (!judging?.everyAnswer) return operations;
   const audit = auditRecord(resolveModel(judging.model, operations), operations, judging);
-  if (!audit?.assumed.length) return operations;
+  if (audit === null) return operations;
   return audit.operations.map(({ plainWrite: _, ...operation }: Operation & Partial<Swap>) => operation);
 }
 

@@ -11,6 +11,8 @@ import { because, buildVerdictReasons, type Reason, reasonsOf } from '../history
 import { sameJson } from '../history/same-json.ts';
 import type { JudgeOptions } from './judge-options.ts';
 import { type NamedModel, shortJson } from './models/history-model.ts';
+import type { JudgedParts } from './models/judged-parts.ts';
+import { describeRefusals, type PossibleRefusal } from './refusals.ts';
 import type { Verdict } from './verdict.ts';
 
 export interface RecordAudit {
@@ -18,6 +20,8 @@ export interface RecordAudit {
   readonly operations: readonly Operation[];
   /** What a violation must mention. */
   readonly assumed: readonly Reason[];
+  /** What a violation must mention if it involves them. */
+  readonly refusals: readonly PossibleRefusal[];
   /** What a pass must mention. */
   readonly unjudged: readonly Reason[];
 }
@@ -28,17 +32,42 @@ export function auditRecord(
   recorded: readonly Operation[],
   options: JudgeOptions,
 ): RecordAudit | null {
-  const unjudged = listUnjudged(model, recorded);
-  if (unjudged.length === 0) return null;
-  if (!options.everyAnswer) return { operations: recorded, assumed: [], unjudged: [] };
-  if (model.interpretAnswers === undefined) return { operations: recorded, assumed: [], unjudged };
-  const { operations, assumed, unclear } = model.interpretAnswers(recorded, options);
-  return { operations, assumed, unjudged: listUnjudged(model, operations, unclear) };
+  const revised = model.reviseAnswers?.(recorded, options) ?? null;
+  if (revised === null && listUnjudged(model, recorded).length === 0) return null;
+  if (!options.everyAnswer) return { operations: recorded, assumed: [], refusals: [], unjudged: [] };
+  const interpreted = model.interpretAnswers?.(revised?.operations ?? recorded, options);
+  const operations = (interpreted ?? revised)?.operations ?? recorded;
+  const unclear = new Set([...(revised?.unclear ?? []), ...(interpreted?.unclear ?? [])]);
+  return {
+    operations,
+    assumed: [...(revised?.assumed ?? []), ...(interpreted?.assumed ?? [])],
+    refusals: findPossibleRefusals(model, recorded, operations),
+    unjudged: listUnjudged(model, operations, unclear),
+  };
 }
 
-export function addAuditReasons(verdict: Verdict, audit: RecordAudit | null): Verdict {
-  if (audit === null) return verdict;
-  const added = verdict.outcome === 'pass' ? audit.unjudged : verdict.outcome === 'violation' ? audit.assumed : [];
+/** Of the answers that the model does not read: every false, and texts and numbers below 1 that got no meaning. */
+function findPossibleRefusals(
+  { reads }: NamedModel,
+  recorded: readonly Operation[],
+  judged: readonly Operation[],
+): PossibleRefusal[] {
+  if (reads === 'everything') return [];
+  return recorded.flatMap((operation, at) => {
+    const { f, outcome, result } = operation;
+    const mayBeCode = typeof result === 'string' || (typeof result === 'number' && result <= 0);
+    const maySayNo = result === false || (mayBeCode && judged[at] === operation);
+    if (outcome !== 'ok' || !maySayNo || !hasUnreadAnswer(operation, reads[f])) return [];
+    return { operation, isTakenAsFailed: judged[at]?.outcome === 'fail' };
+  });
+}
+
+/** @param resultField the file's name for the answers, if it is known */
+export function addAuditReasons(verdict: Verdict, audit: RecordAudit | null, resultField?: string): Verdict {
+  if (audit === null || (verdict.outcome !== 'pass' && verdict.outcome !== 'violation')) return verdict;
+  const { unjudged, assumed, refusals } = audit;
+  const added =
+    verdict.outcome === 'pass' ? unjudged : [...assumed, ...describeRefusals(refusals, verdict, resultField)];
   return added.length === 0 ? verdict : { ...verdict, ...buildVerdictReasons([...reasonsOf(verdict), ...added]) };
 }
 
@@ -65,16 +94,18 @@ export function listUnjudged(
     const { f, outcome } = operation;
     const shown = f === 'cas' ? valueShownByRefusal(operation) : undefined;
     if (shown !== undefined) count('answer', f, shown);
-    if (outcome !== 'ok') continue;
+    if (outcome !== 'ok' && !unclear?.has(operation)) continue;
     const parts = partsByFunction.get(f);
     if (!parts?.argument && hasArgument(operation)) count('argument', f, operation.value);
-    const readsAnswer = parts?.answer ?? false;
-    if (readsAnswer === true) continue;
-    const isUnread =
-      operation.result !== null && (readsAnswer === false || !readsAnswer(operation)) && !isAcknowledgement(operation);
-    if (isUnread || unclear?.has(operation)) count('answer', f, operation.result);
+    if (hasUnreadAnswer(operation, parts) || unclear?.has(operation)) count('answer', f, operation.result);
   }
   return [...reasons, ...[...found.values()].map((entry) => because('not-judged', entry))];
+}
+
+function hasUnreadAnswer(operation: Operation, parts: JudgedParts | undefined): boolean {
+  const readsAnswer = parts?.answer ?? false;
+  if (readsAnswer === true || operation.result === null) return false;
+  return (readsAnswer === false || !readsAnswer(operation)) && !isAcknowledgement(operation);
 }
 
 /** Loggers fill an unused argument with a blank, the key or the answer. */

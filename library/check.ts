@@ -77,7 +77,7 @@ export async function check(
   const name = `history-${new Date().toISOString().replace(/\D/g, '').slice(0, 17)}`;
   const data = trialOfHistory(name, operations, verdict, { ...collectProvenance() }, []);
   const assumptions = reasonsOf(verdict).flatMap(({ code, text }) =>
-    code === 'answers-assumed' ? `Note: ${text}.` : [],
+    code === 'answers-assumed' || code === 'refusal-assumed' ? `Note: ${text}.` : [],
   );
   const sentence = [describeTrialVerdict(data), ...assumptions].join('\n');
   const reportPath = path.join(reports, `${name}.html`);

@@ -61,7 +61,10 @@ export async function checkHistory(
     afterExcerpt.outcome === 'violation'
       ? await tryAlternativeInterpretations(wellFormed, afterExcerpt, judgeOptions, isInitialSettled, placeOf)
       : afterExcerpt;
-  const combined = accountForMalformed(addAuditReasons(afterAlternatives, judged.audit), malformed, operations);
+  // With a field such as `found`, an update's answer may have come from either.
+  const resultField = parseSummary?.fields.found === undefined ? parseSummary?.fields.result?.[0] : undefined;
+  const audited = addAuditReasons(afterAlternatives, judged.audit, resultField);
+  const combined = accountForMalformed(audited, malformed, operations);
   if (combined instanceof Error) return reportInvalid(combined);
   const caveats = combined.outcome === 'pass' ? await listPassCaveats(history, combined, judgeOptions) : [];
   const fields = combined.outcome === 'pass' ? notation?.traits?.unjudgedFields : undefined;

@@ -8,7 +8,7 @@ import type { Json, Operation } from '../../history/operation.ts';
 import type { JudgeOptions } from '../judge-options.ts';
 import { ModelError } from '../models/history-model.ts';
 import { isBuiltInModel, resolveModel } from '../models/registry.ts';
-import { listUnjudged } from '../unjudged.ts';
+import { auditRecord } from '../unjudged.ts';
 import type { Judging } from '../verdict.ts';
 
 /**
@@ -30,7 +30,7 @@ export function buildExportedJudging(judging: Judging, operations: readonly Oper
 function needsNoJudging(model: string, operations: readonly Operation[]): boolean {
   try {
     const detected = resolveModel('auto', operations);
-    return detected.name === model && listUnjudged(detected, operations).length === 0;
+    return detected.name === model && auditRecord(detected, operations, {}) === null;
   } catch (error) {
     if (error instanceof ModelError) return false;
     throw error;

@@ -32,6 +32,7 @@ import { createUnambiguousDecider } from '../porcupine-ts/src/queues/intervals.t
 import { ANY_ORDER } from '../porcupine-ts/src/queues/skipped.ts';
 import { decideFirst } from '../porcupine-ts/src/search/decide.ts';
 import { createGeneralSearch } from '../porcupine-ts/src/search/general.ts';
+import { interpretRefusedInsertions } from '../refusals.ts';
 import {
   type AlternativeInterpretation,
   acceptAnyForm,
@@ -102,6 +103,7 @@ const buildQueueFields = (
     reads: Object.fromEntries(
       Object.entries(functions).map(([f, role]) => [f, role === 'puts' ? ARGUMENT : ARGUMENT_AND_ANSWER]),
     ),
+    interpretAnswers: interpretRefusedInsertions,
     expectedForm: acceptAnyForm,
     functions,
     acceptedOptions: ['initial'],

@@ -57,7 +57,7 @@ export interface InterpretedAnswers {
   readonly operations: readonly Operation[];
   /** The meanings that were chosen. */
   readonly assumed: readonly Reason[];
-  /** The operations that were left as they are, although their function's answers have a meaning. */
+  /** The operations whose answers are not fully judged, although their function's answers have a meaning. */
   readonly unclear: ReadonlySet<Operation>;
 }
 
@@ -75,6 +75,8 @@ export interface NamedModel {
   readonly reads: JudgedPartsByFunction | 'everything';
   /** What it leaves unchecked in the parts that it reads, as in "not judged: …". */
   readonly blindSpot?: string;
+  /** Rewrites answers that `reads` covers, if this history gives them another meaning than the usual one. */
+  reviseAnswers?(operations: readonly Operation[], options: JudgeOptions): InterpretedAnswers | null;
   /** Rewrites answers that `reads` does not cover, if the whole history shows what they mean. */
   interpretAnswers?(operations: readonly Operation[], options: JudgeOptions): InterpretedAnswers;
   /**

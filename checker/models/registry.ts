@@ -47,6 +47,7 @@ import {
 } from './history-model.ts';
 import { ANSWER, ARGUMENT, ARGUMENT_AND_ANSWER } from './judged-parts.ts';
 import { interpretUpdateAnswers } from './kv/answers.ts';
+import { interpretAppendAnswers } from './kv/appends.ts';
 import { addExistenceChecks, saysExisted } from './kv/existence.ts';
 import { versionedKvModel } from './kv/versions.ts';
 import { leaseModel } from './lease/lease.ts';
@@ -66,6 +67,7 @@ import { totalQueueModel } from './whole/total-queue.ts';
 import type { WholeModel } from './whole/whole-model.ts';
 
 const EXISTED = { argument: false, answer: saysExisted };
+const ARGUMENT_AND_EXISTED = { ...EXISTED, argument: true };
 
 const registerModel: HistoryModel = {
   name: 'register',
@@ -100,7 +102,7 @@ const casRegisterModel: HistoryModel = {
   conventions: 'read → v, write v, cas [expected, new], delete; a cas that did not match fails, or returns false',
   explainers: { scanners: [findRegisterAnomalies], classifyCore: findRefusedCas },
   functions: CAS_REGISTER,
-  reads: { read: ANSWER, write: ARGUMENT, cas: ARGUMENT_AND_ANSWER, delete: EXISTED },
+  reads: { read: ANSWER, write: ARGUMENT_AND_EXISTED, cas: ARGUMENT_AND_ANSWER, delete: EXISTED },
   interpretAnswers: (operations, options) => interpretUpdateAnswers(casRegisterModel, operations, options),
   specialiseFor: (operations) =>
     operations.some(saysExisted) ? addExistenceChecks(casRegisterModel) : casRegisterModel,
@@ -115,7 +117,7 @@ const kvModel: HistoryModel = {
   traits: { ...TOTAL_ORDER_TRAITS, holds: 'value', readBack: 'text' },
   reads: {
     get: ANSWER,
-    put: ARGUMENT,
+    put: ARGUMENT_AND_EXISTED,
     append: { argument: true, answer: ({ result }) => typeof result === 'string' },
     cas: ARGUMENT_AND_ANSWER,
     delete: EXISTED,
@@ -127,11 +129,11 @@ const kvModel: HistoryModel = {
     classifyCore: (part, core) => findRefusedCas(part, core) ?? classifyTransactionCore(part, core),
   },
   functions: KV,
+  reviseAnswers: (operations, options) => interpretAppendAnswers(kvModel, operations, options),
   interpretAnswers: (operations, options) => interpretUpdateAnswers(kvModel, operations, options),
   specialiseFor(operations) {
-    const used = collectFunctionNames(operations);
-    if (used.has(PUT_IF_VERSION)) return versionedKvModel;
-    return used.has('delete') && operations.some(saysExisted) ? addExistenceChecks(kvModel) : kvModel;
+    if (collectFunctionNames(operations).has(PUT_IF_VERSION)) return versionedKvModel;
+    return operations.some(saysExisted) ? addExistenceChecks(kvModel) : kvModel;
   },
   acceptedOptions: ['initial', 'nilReads', 'sessions'],
   initial: null,

@@ -234,6 +234,10 @@ export const SENTENCES = {
   'not-judged': ({ part, name, count, example }: { part: string; name: string; count: number; example: string }) =>
     `not judged: ${count === 1 ? `one ${part} of ${name},` : `${count} ${part}s of ${name}, such as`} ${example}`,
   'partly-judged': ({ what }: { what: string }) => `not judged: ${what}`,
+  'refusal-assumed': (data: { name: string; answer: string; isTakenAsFailed: boolean; remedy: string }) =>
+    data.isTakenAsFailed
+      ? `${data.name} answered ${data.answer}, which was taken as a refusal; if such a call may have had an effect, ${data.remedy}`
+      : `${data.name} answered ${data.answer}, which was not taken as a failure; if such a call failed and had no effect, ${data.remedy}`,
   'answers-assumed': ({ name, meaning }: { name: string; meaning: string }) =>
     `what ${name} returns was taken to tell ${meaning}; if it is something else, leave it out`,
   'totals-unjudged': () =>

@@ -6,11 +6,12 @@
  * - A refused compare-and-set that shows the present value becomes a read.
  *
  * Stores also answer with echoes, counts and revisions, and mistaking these would accuse a correct store. So all
- * answers of a function must support a meaning together. In doubt they stay, and unjudged.ts reports them.
+ * answers of a function must support a meaning together. In doubt they stay, and unjudged.ts reports them. Answers
+ * with a label, `{existed: true}` or `{previous: "a"}`, state their meaning.
  */
 
 import { groupBy, groupByKey } from '../../../history/lists.ts';
-import { endTimeOf, type Json, type Operation, valueShownByRefusal } from '../../../history/operation.ts';
+import { endTimeOf, isRecord, type Json, type Operation, valueShownByRefusal } from '../../../history/operation.ts';
 import { isRead } from '../../../history/operation-names.ts';
 import { because, type Reason } from '../../../history/reasons/reason.ts';
 import { sameJson } from '../../../history/same-json.ts';
@@ -28,6 +29,8 @@ import { addExistenceChecks, KEY_EXISTED } from './existence.ts';
 interface Answer {
   readonly operation: Operation;
   readonly value: Json;
+  /** The name under which the answer held `value`, if any. */
+  readonly label: 'existed' | 'previous' | null;
   /** It is null, or a "" that nobody wrote. */
   readonly isBlank: boolean;
   /** It repeats an argument. */
@@ -94,14 +97,19 @@ export function interpretUpdateAnswers(
     if (f === 'delete' && !knowsAbsence) continue;
     const passesIf = (yes: boolean): boolean =>
       passesBriefly(addExistenceChecks(model), initial, [...initialWrites, ...replace(rewriteFlags(answers, yes))]);
-    if (f === 'delete' && areFlags(answers, all) && tellExistence(answers, operations.length, passesIf)) {
+    if (answers.every(({ label }) => label === 'existed')) {
+      if (!knowsAbsence || f === 'cas') continue;
+      assumed.push(because('answers-assumed', { name: f, meaning: 'whether the key existed' }));
+      const flags = answers.filter(({ value }) => typeof value === 'boolean');
+      for (const [operation, judged] of rewriteFlags(flags, true)) rewritten.set(operation, judged);
+    } else if (f === 'delete' && areFlags(answers, all) && tellExistence(answers, operations.length, passesIf)) {
       assumed.push(because('answers-assumed', { name: f, meaning: 'whether the key existed' }));
       for (const [operation, judged] of rewriteFlags(answers, true)) rewritten.set(operation, judged);
     } else if (tellValues(answers, f === 'delete' ? answers.length : keys.length + deleteCount, deleteCount > 0)) {
       const meaning = f === 'cas' ? 'the present value, if it is refused' : 'the previous value';
       assumed.push(because('answers-assumed', { name: f, meaning }));
       // In a file of events, an answer that equals the argument is read as no answer.
-      const keepsEchoes = answers.some(({ isEcho }) => isEcho);
+      const keepsEchoes = answers.some(({ isEcho, label }) => isEcho || label !== null);
       for (const { operation, value, isBlank, isKnown, isEcho, isRepeatedWrite } of answers) {
         const isClear = isBlank
           ? knowsAbsence && (keepsEchoes || !isRepeatedWrite)
@@ -115,7 +123,7 @@ export function interpretUpdateAnswers(
 }
 
 /** What a put, an append or a compare-and-set may have written. */
-function valueWrittenBy(operation: Operation): Json | undefined {
+export function valueWrittenBy(operation: Operation): Json | undefined {
   const { f, value, outcome, result } = operation;
   if (outcome === 'fail') return undefined;
   if (f === 'cas') return result !== false && Array.isArray(value) ? value[1] : undefined;
@@ -129,6 +137,12 @@ function answerOf(operation: Operation): Json | undefined {
     return outcome === 'ok' || isObservedMismatch(operation) ? valueShownByRefusal(operation) : undefined;
   // The writes of initial values have negative indexes.
   return outcome === 'ok' && index >= 0 && (isPut(operation) || f === 'delete') ? result : undefined;
+}
+
+function splitLabel(answer: Json | undefined): { label: Answer['label']; value: Json | undefined } {
+  if (isRecord(answer) && Object.keys(answer).length === 1)
+    for (const label of ['existed', 'previous'] as const) if (label in answer) return { label, value: answer[label] };
+  return { label: null, value: answer };
 }
 
 /** The answers of one key's updates, in the order of their arrival. */
@@ -148,11 +162,14 @@ function collectAnswers(operations: readonly Operation[], initial: Json): Answer
   let likelyVersion = 0;
   for (const operation of operations.toSorted((a, b) => endTimeOf(a) - endTimeOf(b))) {
     const { f, value: argument, outcome } = operation;
-    const value = answerOf(operation);
+    const answer = answerOf(operation);
+    const isStored = isRecord(answer) && timesWritten.has(toMapKey(answer));
+    const { label, value } = isStored ? { label: null, value: answer } : splitLabel(answer);
     if (value !== undefined)
       answers.push({
         operation,
         value,
+        label,
         isBlank: value === null || (value === '' && !timesWritten.has('')),
         isEcho: value !== null && (f === 'cas' ? [argument].flat() : [argument]).some((part) => sameJson(part, value)),
         isKnown: timesWritten.has(toMapKey(value)) || seen.has(toMapKey(value)),
@@ -189,7 +206,7 @@ function areFlags(deletes: readonly Answer[], all: readonly Answer[]): boolean {
   );
 }
 
-const GUESS_LIMITS = { operationsMax: 2000, stepsMax: 50_000 };
+export const GUESS_LIMITS = { operationsMax: 2000, stepsMax: 50_000 };
 
 /**
  * A flag may as well say "not found". Timeouts and overlaps can hide that in a short history, so a search decides.
@@ -200,7 +217,7 @@ function tellExistence(flags: readonly Answer[], operationCount: number, passesI
   return shareMatchingExistence(flags) > 0.25 && (!passesIf(false) || passesIf(true));
 }
 
-function passesBriefly(model: HistoryModel, initial: Json, operations: readonly Operation[]): boolean {
+export function passesBriefly(model: HistoryModel, initial: Json, operations: readonly Operation[]): boolean {
   const calls = operations.flatMap((operation) => {
     const { index: id, f, outcome, invokedAt: call, completedAt } = operation;
     if (outcome === 'fail' || (outcome === 'info' && isRead(f)) || !supportsFunction(model, f)) return [];
@@ -221,7 +238,9 @@ function tellValues(answers: readonly Answer[], absencesMax: number, hasDeletes:
   const filled = answers.filter(({ isBlank }) => !isBlank);
   const blanks = answers.length - filled.length;
   if (filled.length === 0 || blanks > 2 * absencesMax) return false;
-  if (shareOf(filled, ({ isKnown }) => isKnown) <= 0.5 || shareOf(filled, ({ isEcho }) => isEcho) >= 0.5) return false;
+  if (shareOf(filled, ({ isKnown }) => isKnown) <= 0.5) return false;
+  if (answers.every(({ label }) => label === 'previous')) return true;
+  if (shareOf(filled, ({ isEcho }) => isEcho) >= 0.5) return false;
   // A flag may equal a stored value by chance, and so may a key's name.
   if (filled.every(({ value, operation }) => typeof value === 'boolean' || value === operation.key)) return false;
   const agreement = shareOf(filled, ({ value, likelyValue }) => sameJson(value, likelyValue));

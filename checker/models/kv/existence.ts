@@ -1,9 +1,10 @@
 /**
- * Extends a register or a key-value store with deletes whose answer is `KEY_EXISTED`. The fast register search cannot
- * express "any value but none", so a key with such a delete gets the general search.
+ * Extends a register or a key-value store with updates whose answer is `KEY_EXISTED`. The fast register search cannot
+ * express "any value but none", so a key with such an update gets the general search.
  */
 
 import { isRecord, type Operation } from '../../../history/operation.ts';
+import { isRead } from '../../../history/operation-names.ts';
 import { describeOperation, type Model, type Value } from '../../porcupine-ts/src/model.ts';
 import type { HistoryModel } from '../history-model.ts';
 
@@ -17,11 +18,11 @@ interface Input {
 
 type StateMachine = Model<unknown, Input, Value>;
 
-/** No store answers this by itself: answers.ts decides which deletes get it. */
+/** No store answers this by itself: answers.ts decides which updates get it. */
 export const KEY_EXISTED = { 'ordeal/existed': true };
 
 export const saysExisted = ({ f, result }: Operation): boolean =>
-  f === 'delete' && isRecord(result) && result['ordeal/existed'] === true;
+  !isRead(f) && isRecord(result) && result['ordeal/existed'] === true;
 
 export function addExistenceChecks(model: HistoryModel): HistoryModel {
   return {
@@ -50,7 +51,8 @@ function extendStateMachine({ replay: _, keyAmong: __, ...base }: StateMachine, 
     ...base,
     step: (state, input, output) =>
       input.existed && !exists(state, input) ? undefined : base.step(state, input, output),
-    effect: (input, output) => (input.existed ? `existed ${input.key}` : base.effect?.(input, output)),
+    effect: (input, output) =>
+      input.existed ? `existed ${JSON.stringify([input.key, input.value])}` : base.effect?.(input, output),
     specialised: (timeline, relaxation) =>
       timeline.operations.some(({ input }) => input.existed)
         ? null
@@ -60,6 +62,9 @@ function extendStateMachine({ replay: _, keyAmong: __, ...base }: StateMachine, 
       const creates = (writer.input.value ?? absent) !== absent && !base.observes?.(writer.input, writer.output);
       return creates ? 'some value' : undefined;
     },
-    describe: (input, output) => (input.existed ? 'delete → the key existed' : describeOperation(base, input, output)),
+    describe(input, output) {
+      const plain = describeOperation(base, input, output);
+      return input.existed ? `${(input.value ?? null) === null ? 'delete' : plain} → the key existed` : plain;
+    },
   };
 }

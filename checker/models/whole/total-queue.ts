@@ -7,6 +7,7 @@ import { endTimeOf, type Operation } from '../../../history/operation.ts';
 import { because } from '../../../history/reasons/reason.ts';
 import { findQuiescenceTime } from '../../absence.ts';
 import { classifyAs, formatBriefly, toMapKey } from '../../explain/detection.ts';
+import { interpretRefusedInsertions } from '../../refusals.ts';
 import { acceptAnyForm } from '../history-model.ts';
 import { ARGUMENT, ARGUMENT_AND_ANSWER } from '../judged-parts.ts';
 import type { Finding } from '../user/user-model.ts';
@@ -37,6 +38,7 @@ export const totalQueueModel: WholeModel = {
     needsLeader: true,
   },
   reads: { enqueue: ARGUMENT, dequeue: ARGUMENT_AND_ANSWER },
+  interpretAnswers: interpretRefusedInsertions,
   expectedForm: acceptAnyForm,
   listsEveryKind: true,
   judge: createPerKeyJudge(['enqueue', 'dequeue'], checkQueue),

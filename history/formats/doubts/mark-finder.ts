@@ -35,6 +35,8 @@ export class MarkFinder {
     };
     for (const columns of [plan.primary, plan.secondary, plan.unknown])
       for (const { path, at } of columns) visitNested(path, values[at], visit);
+    // If `Input.value` and `Output.value` both fit the name, the answer tells the outcome.
+    for (const { path, at, slot } of plan.primary) if (slot === FIELD.result) visit(path, values[at]);
     const matching = this.#marks.filter((mark) => {
       const word = words.get(mark) ?? NO_WORD;
       if (mark.word === undefined ? isBlankWord(word) : word !== mark.word) return false;

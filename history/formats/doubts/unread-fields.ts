@@ -13,6 +13,8 @@ export interface UnreadField {
   /** The field's value at invocation and at completion, by the operation's position. One list for whole operations. */
   readonly atInvocation: (Json | undefined)[];
   readonly atCompletion: (Json | undefined)[];
+  /** Set once the whole run has shown what the field means, and its values are part of the operations. */
+  isAdopted?: boolean;
 }
 
 /**

@@ -3,6 +3,7 @@
 import { Readable } from 'node:stream';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
+import { kindOf } from '../../../checker/explain/kinds.ts';
 import { checkRun } from '../../../checker/files/check-run.ts';
 import { judge, rewriteAssumedAnswers } from '../../../checker/judge.ts';
 import type { Verdict } from '../../../checker/verdict.ts';
@@ -28,6 +29,9 @@ const put = (value: Json, result: Json = null) => ({ op: 'put', value, result })
 const get = (result: Json) => ({ op: 'get', result });
 const remove = (result: Json) => ({ op: 'delete', result });
 const removeWithFlag = (found: boolean) => ({ op: 'delete', found });
+const append = (value: string, result: Json) => ({ op: 'append', value, result });
+const enqueue = (value: Json, result: Json) => ({ op: 'enqueue', value, result });
+const dequeue = (result: Json) => ({ op: 'dequeue', result });
 const refusal = (result: Json) => ({ op: 'cas', expected: 'x', value: 'y', swapped: false, result });
 const putAt = (version: number, value: Json, err = 'OK') => ({ op: 'put', value, version, err });
 const getAt = (version: number, result: Json) => ({ op: 'get', result, version });
@@ -39,7 +43,12 @@ test.each([
   ['a value that is deleted twice', [put('a'), remove(true), remove(true), remove(false)]],
   ['the same in counts', [put('a'), remove(1), remove(1), remove(0)]],
   ['the same in a flag', [put('a'), ...[true, true, false].map(removeWithFlag)]],
+  ['the same in a field "existed"', [put('a'), ...[true, true].map((existed) => ({ op: 'delete', existed }))]],
   ['the same in values', [put('a'), remove('a'), remove('a'), remove(null)]],
+  ['a key that is created twice', [false, false, true].map((existed, at) => ({ ...put(at + 1), existed }))],
+  ['a put that finds a deleted key', [put('a'), remove(null), { ...put('b'), existed: true }]],
+  ['a stale field "prev"', [put(1), { ...put(2), prev: 1 }, { ...put(3), prev: 1 }]],
+  ['an append that returns a stale previous value', [put('a'), append('b', 'a'), append('c', 'a')]],
   ['a refusal that shows an old value', [put('a'), put('b'), refusal('a')]],
   ['a version that is matched twice', [putAt(0, 'a'), putAt(1, 'b'), putAt(1, 'c'), getAt(2, 'c')]],
   ['a refusal of the right version', [putAt(0, 'a'), putAt(1, 'b', 'ErrVersion'), getAt(1, 'a')]],
@@ -54,6 +63,10 @@ test.each([
 
 test.each([
   ['previous values', [put('a'), put('b', 'a'), refusal('b'), remove(true), remove(false), get(null)], 0],
+  ['appends that return the previous value', [append('a', ''), append('b', 'a'), append('c', 'ab'), get('abc')], 0],
+  ['such appends of one text', [put('a'), append('a', 'a'), append('a', 'aa'), get('aaa')], 0],
+  ['named fields', [put('a'), { ...put('b'), previous: 'a' }, { op: 'delete', existed: true }, get(null)], 0],
+  ['refused enqueues', [enqueue('a', true), enqueue('b', false), dequeue('a'), dequeue(null)], 1],
   ['echoes and "OK"', [put('a', 'a'), put('b', 'OK'), get('b')], 0],
   ['versions', [putAt(0, 'a'), putAt(0, 'b', 'ErrVersion'), putAt(1, 'c', 'ErrMaybe'), getAt(2, 'c')], 0],
   ['deletes that are always true', [put('a'), get('a'), remove(true), remove(true)], 1],
@@ -66,6 +79,23 @@ test.each([
     outcome: 'pass',
     reasons: Array(unjudgedCount).fill(expect.stringMatching(/^not judged: /)),
   });
+});
+
+test.each([
+  ['fail=result:false@delete', [put('a', true), remove(false), get('a'), remove(true), get(null)]],
+  ['fail=result:-1@enqueue', [enqueue('a', 1), enqueue('b', -1), dequeue('a'), dequeue(null)]],
+  ['info=result:false@enqueue', [enqueue('a', true), enqueue('b', false), dequeue('a'), dequeue('b')]],
+])('a violation that rests on a possible refusal offers %s', async (flag, records) => {
+  const { outcome, reasons } = await checkRecords(...records);
+  expect(outcome).toBe('violation');
+  expect(reasons).toContainEqual(expect.stringContaining(flag));
+});
+
+test.each([
+  ['Value replaced twice', [put('a'), put('b', 'a'), put('c', 'a')]],
+  ['Value from the future', [put('a'), put('b', 'a'), put('c', 'c'), put('d', 'c')]],
+])('a wrong previous value can be a "%s"', async (title, records) => {
+  expect((await checkRecords(...records)).anomalies.map(kindOf)).toMatchObject([{ title }]);
 });
 
 test('the proof leaves out the chain of puts before the contradiction', async () => {
@@ -94,6 +124,8 @@ interface Update {
 const ANSWER_STYLES: { readonly [style: string]: (update: Update) => Json } = {
   'the previous value': ({ before }) => before,
   'the previous value, unless it is the argument': ({ before, value }) => (before === value ? null : before),
+  'the previous value, with a label': ({ before }) => ({ previous: before }),
+  'whether the key existed, with a label': ({ before }) => ({ existed: before !== null }),
   'the argument': ({ value }) => value,
   'whether the key existed': ({ before }) => before !== null,
   'whether the key was missing': ({ before }) => before === null,

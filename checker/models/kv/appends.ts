@@ -1,0 +1,62 @@
+/**
+ * Recognises appends that return the previous value, as in MIT's key-value lab, and rewrites their answers to the new
+ * value, which the model reads. All appends of a history get the same meaning.
+ */
+
+import { isGenericStatus } from '../../../history/formats/dialect/vocabulary.ts';
+import { groupBy } from '../../../history/lists.ts';
+import type { Operation } from '../../../history/operation.ts';
+import { because } from '../../../history/reasons/reason.ts';
+import type { JudgeOptions } from '../../judge-options.ts';
+import type { HistoryModel, InterpretedAnswers } from '../history-model.ts';
+import { resolveInitial } from '../initial-values.ts';
+import { GUESS_LIMITS, passesBriefly, valueWrittenBy } from './answers.ts';
+
+const isAnsweredAppend = ({ f, outcome, value }: Operation): boolean =>
+  f === 'append' && outcome === 'ok' && typeof value === 'string';
+
+/** Null if the appends return the new value, or no value. */
+export function interpretAppendAnswers(
+  model: HistoryModel,
+  recorded: readonly Operation[],
+  options: JudgeOptions,
+): InterpretedAnswers | null {
+  const appends = recorded.filter(isAnsweredAppend);
+  const texts = appends.filter(({ result }) => typeof result === 'string');
+  if (texts.every(({ result }) => result === '' || isGenericStatus(result))) return null;
+  // A new value ends with the appended text. A previous one does so only where texts repeat.
+  const misfitShare = texts.filter(({ value, result }) => !`${result}`.endsWith(`${value}`)).length / texts.length;
+  const isShort = recorded.length <= GUESS_LIMITS.operationsMax;
+  const isEvident = misfitShare > (isShort ? 0.5 : 0.1);
+  if (!isEvident && (!isShort || recorded.some(({ f }) => f === 'txn'))) return null;
+
+  const unclear = findUnclearBlanks(recorded, appends);
+  const operations = recorded.map((operation) => {
+    const previous = operation.result ?? '';
+    if (!isAnsweredAppend(operation) || typeof previous !== 'string' || unclear.has(operation)) return operation;
+    return { ...operation, result: previous + operation.value };
+  });
+  const { initial, initialWrites } = resolveInitial(model, recorded, options.initial ?? options.initialOfFormat);
+  const passes = (history: readonly Operation[]): boolean =>
+    passesBriefly(model, initial, [...initialWrites, ...history]);
+  if (!isEvident && (!passes(operations) || passes(recorded))) return null;
+  const assumed = [because('answers-assumed', { name: 'append', meaning: 'the previous value' })];
+  return { operations, assumed, unclear };
+}
+
+/** The appends whose missing answer need not mean that the key was empty. */
+function findUnclearBlanks(operations: readonly Operation[], appends: readonly Operation[]): Set<Operation> {
+  const blanks = appends.filter(({ result }) => result === null);
+  const keyCount = new Set(appends.map(({ key }) => key)).size;
+  const absencesMax = keyCount + operations.filter(({ f }) => f === 'delete').length;
+  if (blanks.length > 2 * absencesMax) return new Set(blanks);
+  // In a file of events, an answer that equals the argument is read as no answer.
+  const writers = groupBy(operations, (operation) => `${operation.key} ${valueWrittenBy(operation)}`);
+  const mayHaveEchoed = (append: Operation): boolean => {
+    const text = `${append.value}`;
+    for (let from = 0; from < text.length; from++)
+      if (writers.get(`${append.key} ${text.slice(from)}`)?.some((other) => other !== append)) return true;
+    return false;
+  };
+  return new Set(blanks.filter(mayHaveEchoed));
+}
