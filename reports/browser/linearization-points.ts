@@ -7,7 +7,7 @@
  */
 
 import { endTimeOf, type Operation } from '../../history/operation.ts';
-import type { KeyOrder } from '../trial/page-data/orders.ts';
+import type { KeyOrder } from '../trial/page-data/page-data.ts';
 import type { TimelineModel } from './model.ts';
 
 export interface LinearizationPoint {

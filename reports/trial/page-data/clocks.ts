@@ -4,17 +4,20 @@
  */
 
 import { countLeading, groupBy } from '../../../history/lists.ts';
+import type { Json } from '../../../history/operation.ts';
 import type { NodeEvent } from '../../../history/trial-records.ts';
 import { fieldOf, numberFieldOf } from '../../json-field.ts';
 import { clockOffsetOf } from '../nodes/timeline.ts';
-import type { ReportedTrial } from '../trial-data.ts';
 
 /** In nanoseconds. A jump is two points with the same time. */
 export type ClockPoint = readonly [at: number, offset: number];
 export type Clocks = { readonly [node: string]: readonly ClockPoint[] };
 
 /** Has only the nodes whose offset was recorded at some time. */
-export function buildClockLines(events: readonly NodeEvent[], { spec, durationNs }: ReportedTrial): Clocks {
+export function buildClockLines(
+  events: readonly NodeEvent[],
+  { spec, durationNs }: { readonly spec: Json; readonly durationNs: number },
+): Clocks {
   // The simulator can skew clocks from the start, which no event records.
   const skew = fieldOf(fieldOf(spec, 'simulation'), 'clock');
   const startsUnskewed = !numberFieldOf(skew, 'offsetMaxNs') && !numberFieldOf(skew, 'rateMaxPpm');

@@ -19,6 +19,7 @@ import type { Operation } from '../../../history/operation.ts';
 import { truncate } from '../../wording.ts';
 import type { TrialData } from '../trial-data.ts';
 import { checkerSettingsOf, findPerKeyModel } from './judging.ts';
+import type { KeyOrder } from './page-data.ts';
 
 /** Limits for all keys of a page together. Failing keys come first. */
 const OPERATIONS_MAX = 20_000;
@@ -28,16 +29,6 @@ const SEARCH_STEPS_MAX = 100_000;
 /** The state of a set or a queue grows with its history, so describing each one takes quadratic time. */
 const COLLECTION_OPERATIONS_MAX = 2000;
 const STATE_CHARACTERS_MAX = 60;
-
-export interface KeyOrder {
-  readonly key: string | null;
-  /** Indexes of operations. Those that certainly had no effect and say nothing about the state are left out. */
-  readonly steps: readonly number[];
-  /** The state at first, and then after each step. */
-  readonly states: readonly string[];
-  /** For a failing key, the first operation that no order can include. `steps` has all that ended before it. */
-  readonly stuckAt: number | null;
-}
 
 type KeyModel = Model<unknown, unknown, Value>;
 type KeyHistory = readonly CheckOperation<unknown, Value>[];

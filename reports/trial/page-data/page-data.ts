@@ -10,7 +10,6 @@ import type { FaultRecord, LogLine, MessageRecord, NodeEvent } from '../../../hi
 import type { TimeScale } from '../../times.ts';
 import type { Clocks } from './clocks.ts';
 import type { PackedLocations } from './locations.ts';
-import type { KeyOrder } from './orders.ts';
 import type { ChartSeries, Density } from './series.ts';
 
 export interface PageAnomaly {
@@ -86,4 +85,15 @@ export interface PageSample {
 
 export interface PageData extends PageRecord, PageSample {
   readonly operations: readonly Operation[];
+}
+
+/** A linearization of one key (orders.ts). */
+export interface KeyOrder {
+  readonly key: string | null;
+  /** Indexes of operations. Those that certainly had no effect and say nothing about the state are left out. */
+  readonly steps: readonly number[];
+  /** The state at first, and then after each step. */
+  readonly states: readonly string[];
+  /** For a failing key, the first operation that no order can include. `steps` has all that ended before it. */
+  readonly stuckAt: number | null;
 }
