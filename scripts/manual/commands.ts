@@ -46,6 +46,7 @@ export const SHARED_FLAGS: { readonly [flag: string]: string } = {
   '--out <dir>': 'the directory that the command writes its files to',
   '--format <name>': 'the format of the file that is read or printed',
   '--columns <names>': "the names of a history's fields, in a table or in JSON",
+  '--map <file>': 'a function from each record of a history to an operation',
   '--dry-run': 'prints what would be done, and does nothing',
   '--hold-time <duration>': 'how long a lease lasts',
   '--json': 'prints [JSON](json-output.md) instead of text',

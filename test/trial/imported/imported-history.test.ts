@@ -114,7 +114,8 @@ it.each(HISTORIES)(
         expect({ said, outcome: judged.outcome, reasons: judged.reasons }).toEqual({
           said,
           outcome,
-          reasons: verdict?.reasons,
+          // A stored history has no lines.
+          reasons: verdict?.reasons.map((reason) => reason.replace(/, line \d+\)/, ')')),
         });
         seen.add(outcome);
         const trial = store.getTrial(id);

@@ -46,7 +46,9 @@ it.each([
     lineOf: () => null,
   };
   const { outcome, verdict } = await checkHistory('run', history, { model: 'pn-counter' });
-  expect([outcome, ...(verdict?.reasons ?? [])].join(' ')).toMatch(expected);
+  // Every pass of this model says so.
+  const reasons = verdict?.reasons.filter((text) => text !== 'not judged: any read before the final ones');
+  expect([outcome, ...(reasons ?? [])].join(' ')).toMatch(expected);
 });
 
 it('holds every read to a linearizable model, marked or not', async () => {
