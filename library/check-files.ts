@@ -8,7 +8,7 @@ import { createUserModel } from '../checker/models/registry.ts';
 import type { Judge, Model } from '../checker/models/user/user-model.ts';
 import { parseExpectations } from '../trial/spec/expect.ts';
 
-export interface CheckFilesOptions extends Omit<Options, 'model' | 'expect'> {
+export interface CheckFilesOptions extends Omit<Options, 'model' | 'expect' | 'everyAnswer'> {
   readonly model?: NonNullable<Options['model']> | Model | Judge;
   readonly expect?: Options['expect'] | string;
 }
