@@ -308,13 +308,14 @@ describe.skipIf(await lacksPtrace())('simulated TCP and UDP', () => {
     [{ drop: true }, ['dropped']],
     [{ cut: true }, ['dropped']],
     [{ lossPpm: 300_000 }, ['dropped', 'lost']],
-    [{ duplicatePpm: 300_000 }, ['duplicated']],
+    [{ duplicatePpm: 300_000 }, ['duplicated', 'reordered']],
     [{ delayNs: 20 * MS, jitterNs: 20 * MS }, ['delayed']],
     [{ reorderPpm: 300_000 }, ['reordered']],
   ])('counts what the rule %j does to datagrams, as their receiver sees it', (rule, effects) => {
     const { client, server } = connectedOverUdp();
     setRule(rule);
-    call(client, 'send-numbers 100');
+    // A copy may be up to two seconds late.
+    call(client, 'send-numbers 100', 3 * SECOND);
     const numbers = echoNumbers(server);
     const distinct = new Set(numbers).size;
     expect(counts()).toMatchObject({
