@@ -67,7 +67,7 @@ const listStatesDuring = <S, I, O>(
       texts.add(describeState(model, state));
   };
   const apply = (state: S, { input, output }: CheckOperation<I, O>): S => model.step(state, input, output)!;
-  const earliest = 1 + order.findLastIndex((operation) => (operation.return ?? stuck.call) < stuck.call);
+  const earliest = 1 + order.map((operation) => (operation.return ?? stuck.call) < stuck.call).lastIndexOf(true);
   const cut = Math.max(0, earliest - REORDERED_OPERATIONS);
   const stateAtCut = order.slice(0, cut).reduce(apply, model.init());
   let state = order.slice(cut, earliest).reduce(apply, stateAtCut);
