@@ -121,13 +121,16 @@ describe.skipIf((await lacksPtrace()) || lacks('perl'))('the world of simulated 
 
   const CALL_NOBODY = `perl -MIO::Socket::INET -e 'IO::Socket::INET->new("127.0.0.1:" . ($ENV{PORT} + 1))'`;
 
-  it.each([
-    ['floods', 'yes $(seq 1000)'],
-    ['port', `${CALL_NOBODY}; exit 1`],
-  ])('names the limit "%s", and does not blame the node', async (name, script) => {
-    const { seen, runUntil } = await started([`echo ready; sleep 1; ${script}`]);
+  it('names the limit on output, and does not blame the node', async () => {
+    const { seen, runUntil } = await started(['echo ready; sleep 1; yes $(seq 1000)']);
     await runUntil(() => seen.failures.length > 0);
-    expect(seen.failures).toMatchObject([{ reason: { data: { name } }, detail: null }]);
+    expect(seen.failures).toMatchObject([{ reason: { data: { name: 'floods' } }, detail: null }]);
+  });
+
+  it('records a refused connection before a crash, for the verdict to weigh', async () => {
+    const { world, seen, runUntil } = await started([`echo ready; sleep 1; ${CALL_NOBODY}; exit 1`]);
+    await runUntil(() => seen.failures.length > 0);
+    expect(world.simulated.refusals?.()).toMatchObject([{ node: 'n1', name: 'port', wasTolerated: false }]);
   });
 
   it('does not excuse a crash by a refusal in spite of which the node has served', async () => {

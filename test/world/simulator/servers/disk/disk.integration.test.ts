@@ -38,11 +38,6 @@ describe.skipIf(lacks('python3') || (await lacksPtrace()))("a simulated server's
   it.each([
     ['as standard error', "dup2(opened('f'), 2); write(2, b'new'); fsync(2)"],
     ['elsewhere', "write(opened('/tmp/elsewhere.dat'), b'new'); rename('/tmp/elsewhere.dat', 'f'); fsync(opened('f'))"],
-    [
-      'by a mapping from elsewhere, and overwritten',
-      "f = opened('/tmp/f'); write(f, b'old'); m = mmap.mmap(f, 0); rename('/tmp/f', 'f'); fsync(f); " +
-        "m[:] = b'mid'; m.flush(); pwrite(f, b'new', 0)",
-    ],
   ])('spares a file that was written %s, and only that', async (_, line) => {
     const machine = await createMachine();
     expect(machine.run(`g = opened('g'); ${line}`)).toBe('ok');
@@ -50,6 +45,14 @@ describe.skipIf(lacks('python3') || (await lacksPtrace()))("a simulated server's
     machine.cut();
     expect(machine.read('f')).toBe('new');
     expect(machine.read('g')).toBe('');
+  });
+
+  it('keeps what was synced through a mapping from elsewhere, and loses a later write', async () => {
+    const machine = await createMachine();
+    machine.run("f = opened('/tmp/f'); write(f, b'old'); m = mmap.mmap(f, 0); rename('/tmp/f', 'f'); fsync(f)");
+    expect(machine.run("m[:] = b'mid'; m.flush(); pwrite(f, b'new', 0)")).toBe('ok');
+    machine.cut();
+    expect(machine.read('f')).toBe('mid');
   });
 
   it('does not take writes to a spared file as proof that a cut had an effect', async () => {
