@@ -11,9 +11,9 @@ import type { CheckOperation } from '../operation.ts';
 import { searchScope } from '../search/relaxed.ts';
 import { StateSerializer } from '../state-serializer.ts';
 
-const SEARCH_STEPS_MAX = 10_000;
+const SEARCH_STEPS_MAX = 500;
 /** Ends the search early if states are large. */
-const SERIALIZED_CHARACTERS_MAX = 2_000_000;
+const SERIALIZED_CHARACTERS_MAX = 50_000;
 
 /** @throws ModelContractError */
 export const requireMergedStatesAlike = <S, I, O>(
