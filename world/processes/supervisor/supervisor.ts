@@ -235,7 +235,11 @@ export class Supervisor {
 
   async #onReady(incarnation: ProcessIncarnation): Promise<void> {
     // Only the clients' port is probed: a connection to another one can disturb a transfer between nodes.
-    const port = await this.#findForeignPort(() => incarnation.processes.roots(), this.#ports.slice(0, 1));
+    const port = await this.#findPortLeftOpen(
+      incarnation,
+      () => incarnation.processes.roots(),
+      this.#ports.slice(0, 1),
+    );
     if (!this.#isAlive(incarnation)) return;
     if (port !== null)
       return this.lifecycle.onEscaped(incarnation, `answers at port ${port}, but from a process outside its command`);
@@ -300,13 +304,17 @@ export class Supervisor {
     return processes.hasLeftovers() ? 'processes' : 'nothing';
   }
 
-  /** A port that keeps answering after the node's processes have ended. */
-  async #findPortLeftOpen(incarnation: ProcessIncarnation): Promise<number | null> {
+  /** A foreign port that keeps answering. That of an exiting process may answer for a moment without an owner. */
+  async #findPortLeftOpen(
+    incarnation: ProcessIncarnation,
+    roots = (): readonly number[] => [],
+    names = this.#ports,
+  ): Promise<number | null> {
     const { clock } = this.#testbed;
     const deadline = clock.now() + PORT_CLOSE_TIMEOUT_NS;
     while (!this.lifecycle.isTrialOver) {
       const isLate = clock.now() > deadline;
-      const port = await this.#findForeignPort(() => []);
+      const port = await this.#findForeignPort(roots, names);
       if (port === null || incarnation !== this.lifecycle.current) break;
       if (isLate) return port;
       await sleep(20);

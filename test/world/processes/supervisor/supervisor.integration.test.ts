@@ -188,6 +188,19 @@ describe('a server that leaves its command', () => {
     ready: ({ id, port }) => id !== 'n2' || fetch(`http://127.0.0.1:${port}`),
   });
 
+  it('is not suspected because of a port that closes a moment later', async () => {
+    const closing = net.createServer((socket) => {
+      socket.destroy();
+      closing.close();
+    });
+    onTestFinished(() => void closing.close());
+    const system: NodeCommands = {
+      ...launched('exec sleep 1000'),
+      ready: ({ id, port }) => id !== 'n2' || once(closing.listen(port, '127.0.0.1'), 'listening'),
+    };
+    expect((await start({}, system)).view('n2').state).toBe('running');
+  });
+
   it('fails to start if the command exits', async () => {
     await expect(start({}, launched('"$@" >out 2>&1 &'))).rejects.toThrow(FOREGROUND);
   });
