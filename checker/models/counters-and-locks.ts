@@ -9,10 +9,10 @@ import { COUNTER, LOCK } from '../../history/operation-names.ts';
 import { because, buildVerdictReasons, type Reason, reasonsOf } from '../../history/reasons/reason.ts';
 import { classifyCounterCore, confirmByRecounting } from '../explain/counters.ts';
 import { classifyLockCore } from '../explain/locks.ts';
-import { checkPartitions } from '../porcupine-ts/src/check.ts';
 import { counter } from '../porcupine-ts/src/models/counter.ts';
 import { mutex, semaphore } from '../porcupine-ts/src/models/locks.ts';
 import type { Verdict } from '../verdict.ts';
+import { searchBriefly } from './brief-search.ts';
 import { readResultsOf } from './collections.ts';
 import { countDecimalPlaces, isHighPrecision, parseDecimal, withoutRoundingError } from './decimals.ts';
 import {
@@ -72,8 +72,6 @@ export const counterModel: HistoryModel = {
   },
 };
 
-const GUESS_LIMITS = { operationsMax: 2000, stepsMax: 20_000 };
-
 const addNoteOnOutcome =
   (outcome: Verdict['outcome'], note: Reason) =>
   (verdict: Verdict): Verdict =>
@@ -102,30 +100,15 @@ function translateWithTotals(totals: IncrementResultKind, operation: Operation):
   return { input, output: withoutRoundingError(totalAfter(operation, totals)) };
 }
 
-/**
- * Whether a short search passes the history under this guess. It only helps to choose a guess, so it skips malformed
- * operations. The verdict comes from the usual check.
- */
+/** Whether a brief search passes the history under this guess. It skips malformed operations. */
 function passesWithTotals(totals: IncrementResultKind, operations: readonly Operation[]): boolean {
-  if (operations.length > GUESS_LIMITS.operationsMax) return false;
-  const calls = operations.flatMap((operation) => {
-    const { index: id, f, value, outcome, invokedAt: call, completedAt } = operation;
+  const wellFormed = operations.filter((operation) => {
+    const { f, value, outcome } = operation;
     const hasAmount = typeof value === 'number' || (value === null && (f === 'inc' || f === 'dec'));
-    const isUsable = f === 'read' ? outcome === 'ok' : outcome !== 'fail' && hasAmount;
-    if (!isUsable) return [];
-    if (outcome === 'ok' && counterModel.expectedForm(operation) !== null) return [];
-    return {
-      id,
-      process: id,
-      call,
-      return: outcome === 'ok' ? completedAt : null,
-      ...translateWithTotals(totals, operation),
-    };
+    return (f === 'read' || hasAmount) && (outcome !== 'ok' || counterModel.expectedForm(operation) === null);
   });
-  return (
-    checkPartitions(counterModel.createStateMachine(0), calls, { stepsMax: GUESS_LIMITS.stepsMax }).result.outcome ===
-    'pass'
-  );
+  const translate = (operation: Operation) => translateWithTotals(totals, operation);
+  return searchBriefly({ ...counterModel, translate }, 0, wellFormed) === 'pass';
 }
 
 /** Whether this is a number too precise for a double, which the parsers keep as a string with EDN's suffix M or N. */

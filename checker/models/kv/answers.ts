@@ -19,8 +19,8 @@ import { isWeakConsistency } from '../../expectations.ts';
 import { toMapKey } from '../../explain/detection.ts';
 import type { Swap } from '../../explain/registers.ts';
 import type { JudgeOptions } from '../../judge-options.ts';
-import { checkPartitions } from '../../porcupine-ts/src/check.ts';
-import { type HistoryModel, type InterpretedAnswers, supportsFunction } from '../history-model.ts';
+import { searchBriefly } from '../brief-search.ts';
+import type { HistoryModel, InterpretedAnswers } from '../history-model.ts';
 import { resolveInitial } from '../initial-values.ts';
 import { isObservedMismatch } from '../mismatch.ts';
 import { addExistenceChecks, KEY_EXISTED } from './existence.ts';
@@ -96,7 +96,8 @@ export function interpretUpdateAnswers(
   for (const [f, answers] of groupBy(all, ({ operation }) => operation.f)) {
     if (f === 'delete' && !knowsAbsence) continue;
     const passesIf = (yes: boolean): boolean =>
-      passesBriefly(addExistenceChecks(model), initial, [...initialWrites, ...replace(rewriteFlags(answers, yes))]);
+      searchBriefly(addExistenceChecks(model), initial, [...initialWrites, ...replace(rewriteFlags(answers, yes))]) ===
+      'pass';
     if (answers.every(({ label }) => label === 'existed')) {
       if (!knowsAbsence || f === 'cas') continue;
       assumed.push(because('answers-assumed', { name: f, meaning: 'whether the key existed' }));
@@ -206,25 +207,16 @@ function areFlags(deletes: readonly Answer[], all: readonly Answer[]): boolean {
   );
 }
 
-export const GUESS_LIMITS = { operationsMax: 2000, stepsMax: 50_000 };
+/** In a longer history, chance hardly affects which share of the answers fits a meaning. */
+export const SHORT_HISTORY_MAX = 2000;
 
 /**
  * A flag may as well say "not found". Timeouts and overlaps can hide that in a short history, so a search decides.
  * @param passesIf whether the history passes if this answer means that the key existed
  */
 function tellExistence(flags: readonly Answer[], operationCount: number, passesIf: (yes: boolean) => boolean): boolean {
-  if (operationCount > GUESS_LIMITS.operationsMax) return shareMatchingExistence(flags) > 0.5;
+  if (operationCount > SHORT_HISTORY_MAX) return shareMatchingExistence(flags) > 0.5;
   return shareMatchingExistence(flags) > 0.25 && (!passesIf(false) || passesIf(true));
-}
-
-export function passesBriefly(model: HistoryModel, initial: Json, operations: readonly Operation[]): boolean {
-  const calls = operations.flatMap((operation) => {
-    const { index: id, f, outcome, invokedAt: call, completedAt } = operation;
-    if (outcome === 'fail' || (outcome === 'info' && isRead(f)) || !supportsFunction(model, f)) return [];
-    return { id, process: id, call, return: outcome === 'ok' ? completedAt : null, ...model.translate(operation) };
-  });
-  const limits = { stepsMax: GUESS_LIMITS.stepsMax, explainMax: 0 };
-  return checkPartitions(model.createStateMachine(initial), calls, limits).result.outcome === 'pass';
 }
 
 /** With a lead of fewer answers, chance may have made the wrong meaning look better. */

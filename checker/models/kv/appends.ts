@@ -8,9 +8,10 @@ import { groupBy } from '../../../history/lists.ts';
 import type { Operation } from '../../../history/operation.ts';
 import { because } from '../../../history/reasons/reason.ts';
 import type { JudgeOptions } from '../../judge-options.ts';
+import { searchBriefly } from '../brief-search.ts';
 import type { HistoryModel, InterpretedAnswers } from '../history-model.ts';
 import { resolveInitial } from '../initial-values.ts';
-import { GUESS_LIMITS, passesBriefly, valueWrittenBy } from './answers.ts';
+import { SHORT_HISTORY_MAX, valueWrittenBy } from './answers.ts';
 
 const isAnsweredAppend = ({ f, outcome, value }: Operation): boolean =>
   f === 'append' && outcome === 'ok' && typeof value === 'string';
@@ -26,9 +27,9 @@ export function interpretAppendAnswers(
   if (texts.every(({ result }) => result === '' || isGenericStatus(result))) return null;
   // A new value ends with the appended text. A previous one does so only where texts repeat.
   const misfitShare = texts.filter(({ value, result }) => !`${result}`.endsWith(`${value}`)).length / texts.length;
-  const isShort = recorded.length <= GUESS_LIMITS.operationsMax;
+  const isShort = recorded.length <= SHORT_HISTORY_MAX;
   const isEvident = misfitShare > (isShort ? 0.5 : 0.1);
-  if (!isEvident && (!isShort || recorded.some(({ f }) => f === 'txn'))) return null;
+  if (!isEvident && recorded.some(({ f }) => f === 'txn')) return null;
 
   const unclear = findUnclearBlanks(recorded, appends);
   const operations = recorded.map((operation) => {
@@ -37,9 +38,13 @@ export function interpretAppendAnswers(
     return { ...operation, result: previous + operation.value };
   });
   const { initial, initialWrites } = resolveInitial(model, recorded, options.initial ?? options.initialOfFormat);
-  const passes = (history: readonly Operation[]): boolean =>
-    passesBriefly(model, initial, [...initialWrites, ...history]);
-  if (!isEvident && (!passes(operations) || passes(recorded))) return null;
+  const outcomeOf = (history: readonly Operation[]) => searchBriefly(model, initial, [...initialWrites, ...history]);
+  if (!isEvident) {
+    const asPrevious = outcomeOf(operations);
+    if (asPrevious === 'violation') return null;
+    const asNew = misfitShare > 0 ? 'violation' : outcomeOf(recorded);
+    if (asNew === 'pass' || asNew === asPrevious) return null;
+  }
   const assumed = [because('answers-assumed', { name: 'append', meaning: 'the previous value' })];
   return { operations, assumed, unclear };
 }

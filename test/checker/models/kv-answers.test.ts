@@ -167,3 +167,43 @@ test.each(Object.entries(ANSWER_STYLES))('a correct store whose updates return %
   });
   await fc.assert(property, { numRuns: seriesLength({ suite: 40, nightly: 2000 }) });
 });
+
+test.each(['previous', 'new'] as const)(
+  'appends that return the %s value are judged at any length',
+  async (meaning) => {
+    const shape = fc.record({
+      length: fc.constantFrom(12, 300, 2500),
+      otherTextEvery: fc.constantFrom(2, 9, 70, Number.POSITIVE_INFINITY),
+      lateBy: fc.nat(25),
+    });
+    const property = fc.asyncProperty(shape, async ({ length, otherTextEvery, lateBy }) => {
+      let stored = '';
+      const history = Array.from({ length }, (_, index): Operation => {
+        const f = index % 100 === 0 ? 'put' : 'append';
+        const value = (index + 1) % otherTextEvery === 0 ? 'y' : 'x';
+        const previous = stored;
+        stored = f === 'put' ? value : stored + value;
+        const result = f === 'put' ? null : { previous, new: stored }[meaning];
+        const times = { invokedAt: 10 * index, completedAt: 10 * index + lateBy };
+        return {
+          index,
+          process: index % 5,
+          f,
+          key: 'k',
+          value,
+          outcome: 'ok',
+          result,
+          error: null,
+          node: null,
+          ...times,
+        };
+      });
+      const outcomeOf = async (operations: Operation[]) =>
+        (await judge(operations, { model: 'kv', everyAnswer: true })).outcome;
+      expect(await outcomeOf(history)).toBe('pass');
+      const stale = { ...(history.at(-1) as Operation), result: history.at(-8)?.result ?? null };
+      expect(await outcomeOf(history.with(-1, stale))).toBe('violation');
+    });
+    await fc.assert(property, { numRuns: seriesLength({ suite: 15, nightly: 300 }) });
+  },
+);
