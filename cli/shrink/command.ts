@@ -35,6 +35,7 @@ import { traitsOf, WORLD_KINDS } from '../../world/traits.ts';
 import { buildStore } from '../build.ts';
 import { createExpectOption, resolveJudgeFlags } from '../flags/checker.ts';
 import { addRenamedOption } from '../flags/deprecated.ts';
+import { createMapOption, resolveMapFlag } from '../flags/map.ts';
 import { addOutputFlags, parseThreadsFlag } from '../flags/parsers.ts';
 import { addRerunFlags } from '../flags/project.ts';
 import { withInterruptibleRunner } from '../interruptible.ts';
@@ -92,7 +93,8 @@ export function createShrinkCommand(setExitCode: (exitCode: number) => void): Co
     )
     .addOption(new Option('--world <kind>', 'shrink a trial on processes in this world only').choices(WORLD_KINDS))
     .option('--threads <n>', 'the most reruns at once (default: as many as the machine can handle)', parseThreadsFlag)
-    .addOption(createExpectOption());
+    .addOption(createExpectOption())
+    .addOption(createMapOption());
   const core = new Option('--core <file>', 'where to write a shrunk history (default: its name plus .core.ndjson)');
   return addOutputFlags(addRenamedOption(command, core, '--out'))
     .addHelpText('after', METHODS_HELP)
@@ -152,7 +154,8 @@ function findOriginalTrial(database: ResultsDatabase, trial: TrialRow): TrialRow
 
 async function shrinkFile(file: string, flags: ShrinkFlags): Promise<number> {
   const { options } = await resolveJudgeFlags(flags);
-  const result = await shrinkHistoryFile(file, flags.core ?? `${basename(file)}.core.ndjson`, options);
+  const target = flags.core ?? `${basename(file)}.core.ndjson`;
+  const result = await shrinkHistoryFile(file, target, { ...options, ...(await resolveMapFlag(flags.map)) });
   const text: Result = {
     headline: `${file}: ${describeShrunkHistory(result)}`,
     notes: [['history', result.file]],

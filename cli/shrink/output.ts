@@ -28,6 +28,7 @@ export interface ShrinkFlags extends ProjectFlags, OutputFlags {
   readonly budget?: number;
   readonly world?: WorldKind;
   readonly core?: string;
+  readonly map?: string;
 }
 
 /** The result of shrinking in the simulator, with the stored run of the smaller trial. */

@@ -5,11 +5,10 @@
  */
 
 import { checkRun } from '../../checker/files/check-run.ts';
-import type { CheckedFile } from '../../checker/files/checked-file.ts';
+import type { CheckedFile, FileCheckOptions } from '../../checker/files/checked-file.ts';
 import { buildBrokenResult } from '../../checker/files/checked-file.ts';
 import { createRereadableHistory } from '../../checker/files/sources.ts';
 import { rewriteAssumedAnswers } from '../../checker/judge.ts';
-import type { JudgeOptions } from '../../checker/judge-options.ts';
 import { rewriteAsAddAndGet } from '../../checker/models/totals.ts';
 import { extractSmallHistory } from '../../checker/transactions/small-history.ts';
 import type { Judging, Verdict } from '../../checker/verdict.ts';
@@ -96,7 +95,11 @@ export async function shrinkHistory(
  * Writes the core of a history's first violation as a separate history. Throws InputError if the history is unreadable
  * or has no violation, or if the core alone is not rejected.
  */
-export async function shrinkHistoryFile(file: string, target: string, options: JudgeOptions = {}): Promise<ShrunkFile> {
+export async function shrinkHistoryFile(
+  file: string,
+  target: string,
+  options: FileCheckOptions = {},
+): Promise<ShrunkFile> {
   if (isWithinOutput(target, file))
     throw new InputError(`${target} holds the history to shrink: give --core another file`);
   const { verdict, error, operations, format } = await checkFile(file, options);
@@ -106,7 +109,8 @@ export async function shrinkHistoryFile(file: string, target: string, options: J
   writeAtomically(target, [...writeNdjson(core)].join(''), 'give --core another file');
   // The core alone might suggest another model. It is read back, so that the command for it is known to work.
   const model = typeof options.model === 'object' ? options.model : (verdict.judging?.model ?? verdict.model);
-  const { verdict: coreVerdict } = await checkFile(target, { ...options, model });
+  const { map: _, ...coreOptions } = options;
+  const { verdict: coreVerdict } = await checkFile(target, { ...coreOptions, model });
   if (coreVerdict?.outcome !== 'violation' || coreVerdict.judging === undefined)
     throw new InputError(
       `${core.length} operations contradict each other only under the conventions of ${format ?? 'its format'} ` +
@@ -122,7 +126,7 @@ export async function shrinkHistoryFile(file: string, target: string, options: J
 }
 
 /** Judges one file as `ordeal check` does. Throws InputError if it is not a history at all. */
-export async function checkFile(file: string, options: JudgeOptions = {}): Promise<CheckedFile> {
+export async function checkFile(file: string, options: FileCheckOptions = {}): Promise<CheckedFile> {
   try {
     return await checkRun(file, createRereadableHistory({ path: file }), options);
   } catch (error) {
