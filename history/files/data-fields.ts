@@ -12,8 +12,11 @@ import { adoptVersions } from './workloads/versions.ts';
 const DATA_WORD =
   /^(?:ver(?:sion)?|rev(?:ision)?|etag|prev(?:ious)?|old|replaced|existed|deleted|removed|current|actual|expected|if)$/;
 
-/** Changes the operations in place. */
-export function resolveDataFields(history: RawHistory, mayBeKv: boolean): Pick<RawHistory, 'notes' | 'notation'> {
+/** Changes the operations in place. A user's model may need a field of any name. */
+export function resolveDataFields(
+  history: RawHistory,
+  { mayBeKv, isUserModel }: { readonly mayBeKv: boolean; readonly isUserModel: boolean },
+): Pick<RawHistory, 'notes' | 'notation'> {
   const { unread, reading, notation } = history;
   let { notes } = history;
   if (unread === undefined) return { notes };
@@ -32,7 +35,7 @@ export function resolveDataFields(history: RawHistory, mayBeKv: boolean): Pick<R
   }
   const unjudgedFields = unread.fields
     .filter(({ name }) => reading?.ignoredFields.includes(name) && !adopted.includes(name))
-    .filter(({ name }) => splitIntoWords(name).some((word) => DATA_WORD.test(word)))
+    .filter(({ name }) => isUserModel || splitIntoWords(name).some((word) => DATA_WORD.test(word)))
     .filter(({ atInvocation, atCompletion }) => atInvocation.some(Boolean) || atCompletion.some(Boolean))
     .map(({ name }) => name)
     .join(', ');

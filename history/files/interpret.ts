@@ -46,7 +46,8 @@ export function interpretHistory(
     const mayBeSet = typeof model === 'string' && /^auto$|\bset\b/.test(model);
     const conventionNotes = applyConventions(typeof model === 'string' ? raw : restoreDel(raw), mayBeSet);
     const isLinearizable = (options.expect ?? []).every((level) => level === 'linearizable');
-    const resolved = resolveDataFields(raw, (model === 'auto' || model === 'kv') && isLinearizable);
+    const mayBeKv = (model === 'auto' || model === 'kv') && isLinearizable;
+    const resolved = resolveDataFields(raw, { mayBeKv, isUserModel: typeof model !== 'string' });
     const notes = [...conventionNotes, ...resolved.notes];
     const isKeyedEdn = dialect?.syntax === 'EDN' && dialect.keyed && isEventDialect(dialect);
     const detected = isKeyedEdn && operations.every(fitsPorcupineKv) ? 'porcupine-kv' : history.format;

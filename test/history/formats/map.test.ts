@@ -84,6 +84,16 @@ describe('a map', () => {
     for (const report of [join(folder, 'h.jsonl.html'), JSON.parse(out).report])
       expect(readFileSync(report, 'utf8').includes('--map map.mjs')).toBe(true);
   });
+
+  it('lets shrink write a core that needs no map', async () => {
+    const folder = scratchDirectory();
+    writeFileSync(join(folder, 'h.jsonl'), toLines(...RECORDS, { c: 1, q: 'read/8', a: 40, z: 50 }));
+    writeFileSync(join(folder, 'map.mjs'), `export default ${map}`);
+    expect((await ordealInProcess(folder, 'shrink', '--map', 'map.mjs', '--core', 'core.ndjson', 'h.jsonl')).code).toBe(
+      1,
+    );
+    expect((await ordealInProcess(folder, 'check', 'core.ndjson')).out).toMatch(/^violation.*returned 8/s);
+  });
 });
 
 it('a starter map runs and keeps every field, whatever its name and value', async () => {
@@ -107,4 +117,11 @@ it("DEL needs no map, and keeps its name for a user's model", async () => {
   expect((await readText(text)).operations.map(({ f }) => f)).toEqual(['put', 'delete', 'get']);
   const withUserModel = { format: 'auto', model: {} };
   expect((await readText(text, withUserModel)).operations[1]?.f).toBe('DEL');
+});
+
+it("a field of any name counts as unjudged with a user's model", async () => {
+  const text = 'client,op,value,fee,host,start,end\n0,write,1,5,a,0,1\n0,read,1,,b,2,3\n';
+  const withUserModel = { format: 'auto', model: {} };
+  expect((await readText(text, withUserModel)).notation?.traits?.unjudgedFields).toBe('fee');
+  expect((await readText(text)).notation?.traits?.unjudgedFields).toBeUndefined();
 });
