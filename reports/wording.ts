@@ -1,7 +1,7 @@
 /** Formats numbers, values and operations, so that they read the same in every part of a report and on the terminal. */
 
 import { type Notation, replaceProcessMentions } from '../history/notation.ts';
-import { isFinalRead, type Json, type Operation } from '../history/operation.ts';
+import { isFinalRead, isRecord, type Json, type Operation } from '../history/operation.ts';
 import { hasRole } from '../history/operation-names.ts';
 import { escapeInvisible } from '../runtime/escape-invisible.ts';
 import { stripTrailingZeros } from './times.ts';
@@ -196,7 +196,7 @@ export function formatOperationLabel(operation: Operation): string {
   // Bars are short, so keep the abbreviation. The caption explains "cas".
   let text = operation.f === 'cas' || operation.f === 'txn' ? operation.f : truncate(operationNounOf(operation.f), 16);
   const steps = formatTransactionSteps(operation, true);
-  if (cas !== null) text += ` ${truncate(formatValueOrNil(cas[0]), 20)}→${truncate(formatValueOrNil(cas[1]), 20)}`;
+  if (cas !== null) text += ` ${cas.map((part) => (part === null ? 'nil' : formatShortValue(part))).join('→')}`;
   else if (steps !== null) text += ` ${limitItems(steps, BAR_CHARACTERS_MAX).join('; ')}`;
   else if (isFinalRead(operation)) text = `final ${text}`;
   else if (operation.value !== null) text += ` ${formatShortValue(operation.value)}`;
@@ -216,8 +216,12 @@ export function formatValueOrNil(recorded: Json): string {
   return recorded === null ? 'nil' : formatValue(recorded);
 }
 
+/** Such a value is shown whole where it fits, because each of its few fields matters. */
+export const isSmallRecord = (recorded: Json): boolean =>
+  isRecord(recorded) && JSON.stringify(recorded).length <= VALUE_CHARACTERS_MAX;
+
 function formatShortValue(recorded: Json): string {
-  return truncate(formatValue(recorded), 20);
+  return isSmallRecord(recorded) ? formatValue(recorded) : truncate(formatValue(recorded), 20);
 }
 
 /** A client's name in its file, or else its process number. A client gets a new number after each unknown outcome. */

@@ -93,3 +93,9 @@ test('a shortened text keeps the part that tells it from others', () => {
   const writes = [1, 2].map((at) => operation(at, 'write', `${'x'.repeat(60)}${at}`));
   expect(writes.map((one) => trimCommonPrefixes(one, writes).value)).toEqual(['…xxxx1', '…xxxx2']);
 });
+
+test('a label shows a small record whole', () => {
+  const transfers = [1, 2].map((to) => operation(to, 'transfer', { from: 0, to, amount: 5 }));
+  const labels = transfers.map((one) => formatOperationLabel(trimCommonPrefixes(one, transfers)));
+  expect(labels[1]).toBe('transfer {"from":0,"to":2,"amount":5}');
+});

@@ -11,6 +11,8 @@ import { trimToRelevantSteps } from './transaction-steps.ts';
 
 /** More operations than this are unreadable; only those nearest to the anomaly are drawn. */
 const OPERATIONS_MAX = 36;
+/** If a large core is explained by one answer and the states at that time, a few of its neighbours are enough. */
+const NEAR_CULPRIT_MAX = 8;
 
 /** The core operations that the picture and tables show, in invocation order. `total` also counts those left out. */
 export interface ShownCore {
@@ -24,9 +26,10 @@ export function selectShownCore(byIndex: ReadonlyMap<number, Operation>, anomaly
   const nearest = [...all].sort(
     (a, b) => distanceFromAnomaly(a, anomaly) - distanceFromAnomaly(b, anomaly) || a.index - b.index,
   );
+  const showsOnlyNeighbours = all.length > OPERATIONS_MAX && anomaly.facts.possibleStates !== undefined;
   return {
     operations: nearest
-      .slice(0, OPERATIONS_MAX)
+      .slice(0, showsOnlyNeighbours ? NEAR_CULPRIT_MAX : OPERATIONS_MAX)
       .sort((a, b) => a.invokedAt - b.invokedAt || a.index - b.index)
       .map((operation, _, shown) => trimCommonPrefixes(trimToRelevantSteps(operation, anomaly), shown)),
     total: all.length,

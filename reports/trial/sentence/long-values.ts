@@ -4,7 +4,7 @@
  */
 
 import type { Json, Operation } from '../../../history/operation.ts';
-import { truncate } from '../../wording.ts';
+import { isSmallRecord, truncate } from '../../wording.ts';
 
 /** A common prefix up to this length is kept, since the difference still fits in every label. */
 const COMMON_PREFIX_MAX = 12;
@@ -56,7 +56,8 @@ const valuesOf = ({ f, value, result }: Operation): readonly Json[] =>
 
 /** Lists are left alone, because sentences name the element that matters. */
 function longTextOf(json: Json): string | null {
-  const text = typeof json === 'string' ? json : Array.isArray(json) ? '' : JSON.stringify(json);
+  if (Array.isArray(json) || isSmallRecord(json)) return null;
+  const text = typeof json === 'string' ? json : JSON.stringify(json);
   return text.length > SHORT_VALUE_MAX ? text : null;
 }
 

@@ -13,6 +13,8 @@ it('a large core keeps the impossible answer and the operations nearest to the a
   const core = [...byIndex.keys()];
   const { operations, total } = selectShownCore(byIndex, anomaly(40, { core, culprit: 0 }));
   expect({ total, shown: operations.map(({ index }) => index) }).toEqual({ total: 40, shown: [0, ...core.slice(5)] });
+  const withStates = anomaly(40, { core, culprit: 39, facts: { possibleStates: ['2'] } });
+  expect(selectShownCore(byIndex, withStates).operations.map(({ index }) => index)).toEqual(core.slice(-8));
 });
 
 it('a transaction is cut to the steps and the elements that matter', () => {
