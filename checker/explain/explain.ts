@@ -27,6 +27,7 @@ import {
 } from './detection.ts';
 import { ANOMALY_KINDS } from './kinds.ts';
 import { type CheckedModel, findSmallCore, searchBriefly, tryEveryOrder } from './proof.ts';
+import type { Swap } from './registers.ts';
 
 export interface ExplainRequest {
   readonly model: CheckedModel;
@@ -183,7 +184,9 @@ function buildAnomaly(
     argument:
       impasse !== undefined
         ? describeImpasse(impasse)
-        : describeStuckOrders(violation, isSet, (id) => (isSet ? describeSetRead(operations, id, classified) : null)),
+        : describeStuckOrders(violation, isSet, (id) =>
+            isSet ? describeSetRead(operations, id, classified) : describeSwap(operations, id),
+          ),
     facts: {
       ...classified?.facts,
       ...(classified === null ? { minimal } : {}),
@@ -200,6 +203,12 @@ function describeImpasse({ id, operation, states }: Impasse): Anomaly['argument'
     { text: `While it ran, the possible states included ${states.join('; ')}.`, operations: [] },
     { text: `No order also explains ${operation}.`, operations: [id] },
   ];
+}
+
+/** The search took an update that returned the previous value for a compare-and-set. Null for other operations. */
+function describeSwap(operations: readonly Operation[], id: number): string | null {
+  const { plainWrite, value }: Partial<Swap> = operations.find(({ index }) => index === id) ?? {};
+  return plainWrite && Array.isArray(value) ? `an update that finds ${formatBriefly(value[0] ?? null)}` : null;
 }
 
 const LISTED_ELEMENTS_MAX = 2;

@@ -239,7 +239,7 @@ export const SENTENCES = {
       ? `${data.name} answered ${data.answer}, which was taken as a refusal; if such a call may have had an effect, ${data.remedy}`
       : `${data.name} answered ${data.answer}, which was not taken as a failure; if such a call failed and had no effect, ${data.remedy}`,
   'answers-assumed': ({ name, meaning }: { name: string; meaning: string }) =>
-    `what ${name} returns was taken to tell ${meaning}; if it is something else, leave it out`,
+    `this assumes that ${name} returns ${meaning}; if that is wrong, leave its answers out of the history`,
   'totals-unjudged': () =>
     'the numbers that increments return do not look like totals, and were not judged; those of add-and-get always are',
   'holds-unjudged': ({ count, grants }: { count: number; grants: number }) =>

@@ -102,6 +102,7 @@ test('the proof leaves out the chain of puts before the contradiction', async ()
   const chain = Array.from({ length: 20 }, (_, at) => put(`v${at + 1}`, `v${at}`));
   const { anomalies } = await checkRecords(put('v0'), ...chain, put('last', 'v19'));
   expect(anomalies).toMatchObject([{ shape: 'double-cas', core: [19, 20, 21] }]);
+  expect(anomalies[0]?.argument.at(-1)?.text).toBe('Then an update that finds "v19" is impossible.');
 });
 
 test('the library judges what the deletes of a recorded map return', async () => {
