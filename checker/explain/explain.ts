@@ -205,7 +205,7 @@ function describeImpasse({ id, operation, states }: Impasse): Anomaly['argument'
   ];
 }
 
-/** The search took an update that returned the previous value for a compare-and-set. Null for other operations. */
+/** Describes a `Swap` as an update, because the user's history has no compare-and-set there. Otherwise null. */
 function describeSwap(operations: readonly Operation[], id: number): string | null {
   const { plainWrite, value }: Partial<Swap> = operations.find(({ index }) => index === id) ?? {};
   return plainWrite && Array.isArray(value) ? `an update that finds ${formatBriefly(value[0] ?? null)}` : null;

@@ -12,7 +12,6 @@ import { classifyLockCore } from '../explain/locks.ts';
 import { counter } from '../porcupine-ts/src/models/counter.ts';
 import { mutex, semaphore } from '../porcupine-ts/src/models/locks.ts';
 import type { Verdict } from '../verdict.ts';
-import { searchBriefly } from './brief-search.ts';
 import { readResultsOf } from './collections.ts';
 import { countDecimalPlaces, isHighPrecision, parseDecimal, withoutRoundingError } from './decimals.ts';
 import {
@@ -29,6 +28,7 @@ import { ANSWER, ARGUMENT, ARGUMENT_AND_ANSWER, ARGUMENT_AND_FLAG } from './judg
 import { ownerOf } from './lock-owner.ts';
 import { guessIncrementResults, type IncrementResultKind, numberReturnedBy, totalAfter } from './totals.ts';
 import { TOTAL_ORDER_TRAITS } from './traits.ts';
+import { tryMeaning } from './try-meaning.ts';
 
 /** `specialiseCounter` judges the numbers that increments return, or says that it did not. */
 const INCREMENT = { argument: true, answer: (operation: Operation) => numberReturnedBy(operation) !== undefined };
@@ -108,7 +108,7 @@ function passesWithTotals(totals: IncrementResultKind, operations: readonly Oper
     return (f === 'read' || hasAmount) && (outcome !== 'ok' || counterModel.expectedForm(operation) === null);
   });
   const translate = (operation: Operation) => translateWithTotals(totals, operation);
-  return searchBriefly({ ...counterModel, translate }, 0, wellFormed) === 'pass';
+  return tryMeaning({ ...counterModel, translate }, 0, wellFormed) === 'pass';
 }
 
 /** Whether this is a number too precise for a double, which the parsers keep as a string with EDN's suffix M or N. */

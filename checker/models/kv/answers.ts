@@ -19,10 +19,10 @@ import { isWeakConsistency } from '../../expectations.ts';
 import { toMapKey } from '../../explain/detection.ts';
 import type { Swap } from '../../explain/registers.ts';
 import type { JudgeOptions } from '../../judge-options.ts';
-import { searchBriefly } from '../brief-search.ts';
 import type { HistoryModel, InterpretedAnswers } from '../history-model.ts';
 import { resolveInitial } from '../initial-values.ts';
 import { isObservedMismatch } from '../mismatch.ts';
+import { tryMeaning } from '../try-meaning.ts';
 import { addExistenceChecks, KEY_EXISTED } from './existence.ts';
 
 /** An update's answer, with what the other operations on its key suggest about it. */
@@ -96,7 +96,7 @@ export function interpretUpdateAnswers(
   for (const [f, answers] of groupBy(all, ({ operation }) => operation.f)) {
     if (f === 'delete' && !knowsAbsence) continue;
     const passesIf = (yes: boolean): boolean =>
-      searchBriefly(addExistenceChecks(model), initial, [...initialWrites, ...replace(rewriteFlags(answers, yes))]) ===
+      tryMeaning(addExistenceChecks(model), initial, [...initialWrites, ...replace(rewriteFlags(answers, yes))]) ===
       'pass';
     if (answers.every(({ label }) => label === 'existed')) {
       if (!knowsAbsence || f === 'cas') continue;

@@ -8,9 +8,9 @@ import { groupBy } from '../../../history/lists.ts';
 import type { Operation } from '../../../history/operation.ts';
 import { because } from '../../../history/reasons/reason.ts';
 import type { JudgeOptions } from '../../judge-options.ts';
-import { searchBriefly } from '../brief-search.ts';
 import type { HistoryModel, InterpretedAnswers } from '../history-model.ts';
 import { resolveInitial } from '../initial-values.ts';
+import { tryMeaning } from '../try-meaning.ts';
 import { SHORT_HISTORY_MAX, valueWrittenBy } from './answers.ts';
 
 const isAnsweredAppend = ({ f, outcome, value }: Operation): boolean =>
@@ -38,7 +38,7 @@ export function interpretAppendAnswers(
     return { ...operation, result: previous + operation.value };
   });
   const { initial, initialWrites } = resolveInitial(model, recorded, options.initial ?? options.initialOfFormat);
-  const outcomeOf = (history: readonly Operation[]) => searchBriefly(model, initial, [...initialWrites, ...history]);
+  const outcomeOf = (history: readonly Operation[]) => tryMeaning(model, initial, [...initialWrites, ...history]);
   if (!isEvident) {
     const asPrevious = outcomeOf(operations);
     if (asPrevious === 'violation') return null;

@@ -32,6 +32,7 @@ test.each(['previous', 'new'] as const)(
       });
       expect((await judge(history, { model: 'counter' })).outcome).toBe('pass');
     });
-    await fc.assert(property, { numRuns: seriesLength({ suite: 20, nightly: 200 }) });
+    const tiedScores = { length: 2500, readEvery: 7, failsAroundReads: true, firstTimeouts: 1, lateBy: 5 } as const;
+    await fc.assert(property, { examples: [[tiedScores]], numRuns: seriesLength({ suite: 20, nightly: 200 }) });
   },
 );

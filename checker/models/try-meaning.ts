@@ -11,7 +11,7 @@ import { type HistoryModel, supportsFunction } from './history-model.ts';
 const STEPS_MIN = 50_000;
 const STEPS_PER_OPERATION = 25;
 
-export function searchBriefly(model: HistoryModel, initial: Json, operations: readonly Operation[]): Outcome {
+export function tryMeaning(model: HistoryModel, initial: Json, operations: readonly Operation[]): Outcome {
   const calls = operations.flatMap((operation) => {
     const { index: id, f, outcome, invokedAt: call, completedAt } = operation;
     if (outcome === 'fail' || (outcome === 'info' && isRead(f)) || !supportsFunction(model, f)) return [];
