@@ -146,9 +146,15 @@ class QueueWorker {
     const { redis } = this.#connection;
     const { lockMs, silenceMs } = this.#options.limits ?? LIMITS;
     let done = 0;
-    // BullMQ passes a signal only to a function that declares three parameters.
-    const processJob = async (job: Job, token?: string, cancelled?: AbortSignal): Promise<string> => {
-      const stop = AbortSignal.any([runEnded, cancelled ?? runEnded]);
+    const attempts = new Map<Job['id'], AbortController>();
+    const cancel = (id: Job['id']): void => attempts.get(id)?.abort();
+    const processJob = async (job: Job, token?: string): Promise<string> => {
+      // A job that lost its lock can come back here before a renewal has failed. BullMQ then forgets the earlier
+      // attempt, and would never cancel it.
+      cancel(job.id);
+      const attempt = new AbortController();
+      attempts.set(job.id, attempt);
+      const stop = AbortSignal.any([runEnded, attempt.signal]);
       const perform = (signal: AbortSignal) => assignment.run(job.data, signal);
       try {
         stop.throwIfAborted();
@@ -158,6 +164,8 @@ class QueueWorker {
         if (result !== null && !stop.aborted) return encodePayload('result', result);
       } catch (error) {
         if (!stop.aborted) throw error;
+      } finally {
+        if (attempts.get(job.id) === attempt) attempts.delete(job.id);
       }
       // Discard any partial result, and return the job to the queue.
       if (!runEnded.aborted) this.#options.notify(`job ${job.id} lost its lock, and will run again`);
@@ -174,8 +182,8 @@ class QueueWorker {
       prefix: KEY_PREFIX,
       concurrency: assignment.capacity(),
     };
-    const worker: Worker = new Worker(run, processJob, settings)
-      .on('lockRenewalFailed', (ids) => ids.map((id) => worker.cancelJob(id)))
+    const worker = new Worker(run, processJob, settings)
+      .on('lockRenewalFailed', (ids) => ids.forEach(cancel))
       .on('error', () => {})
       .on('completed', () => done++)
       .on('failed', (job, error) => this.#options.notify(`job ${job?.id} failed: ${error.message}`));

@@ -1,5 +1,6 @@
 import { once } from 'node:events';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { Queue } from 'bullmq';
 import { describe, expect, it, type TestContext } from 'vitest';
 import { lacks } from '../../needs.ts';
 import { until } from '../../until.ts';
@@ -62,6 +63,18 @@ describe.skipIf(lacks('redis-server')).concurrent('trials on an existing cluster
     scene.finish();
     expect(scene.trials.overlaps).toBe(0);
     expect(await scene.results).toEqual([{ number: 2 }, { number: 3 }]);
+  });
+
+  it('stop when their worker takes the same job again, before it has noticed the loss of the lock', async (context) => {
+    const { redis, trials, results } = await duringFirstTrial(context);
+    const [run = ''] = await redis.zrange('ordeal:runs', 0, 0);
+    const queue = new Queue(run, { connection: redis, prefix: 'ordeal' });
+    context.onTestFinished(() => queue.close());
+    const job = await queue.getJob('a');
+    await job?.moveToWait((await redis.get(`ordeal:${run}:a:lock`)) ?? '');
+    await until(() => trials.begun === 3, 'both jobs to run');
+    expect(trials.overlaps).toBe(0);
+    expect(await results).toEqual([{ number: 2 }, { number: 3 }]);
   });
 
   it('are handed out one at a time, and a resumed sender takes over the one that runs', async (context) => {
