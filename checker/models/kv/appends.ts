@@ -29,7 +29,6 @@ export function interpretAppendAnswers(
   const misfitShare = texts.filter(({ value, result }) => !`${result}`.endsWith(`${value}`)).length / texts.length;
   const isShort = recorded.length <= SHORT_HISTORY_MAX;
   const isEvident = misfitShare > (isShort ? 0.5 : 0.1);
-  if (!isEvident && recorded.some(({ f }) => f === 'txn')) return null;
 
   const unclear = findUnclearBlanks(recorded, appends);
   const operations = recorded.map((operation) => {

@@ -176,8 +176,9 @@ test.each(['previous', 'new'] as const)(
       length: fc.constantFrom(12, 300, 2500),
       otherTextEvery: fc.constantFrom(2, 9, 70, Number.POSITIVE_INFINITY),
       lateBy: fc.nat(25),
+      putsByTxn: fc.boolean(),
     });
-    const property = fc.asyncProperty(shape, async ({ length, otherTextEvery, lateBy }) => {
+    const property = fc.asyncProperty(shape, async ({ length, otherTextEvery, lateBy, putsByTxn }) => {
       let stored = '';
       const history = Array.from({ length }, (_, index): Operation => {
         const f = index % 100 === 0 ? 'put' : 'append';
@@ -197,6 +198,7 @@ test.each(['previous', 'new'] as const)(
           error: null,
           node: null,
           ...times,
+          ...(f === 'put' && putsByTxn && { f: 'txn', key: null, value: [[f, 'k', value]], result: [null] }),
         };
       });
       const outcomeOf = async (operations: Operation[]) =>
@@ -205,6 +207,9 @@ test.each(['previous', 'new'] as const)(
       const stale = { ...(history.at(-1) as Operation), result: history.at(-8)?.result ?? null };
       expect(await outcomeOf(history.with(-1, stale))).toBe('violation');
     });
-    await fc.assert(property, { numRuns: seriesLength({ suite: 15, nightly: 300 }) });
+    await fc.assert(property, {
+      numRuns: seriesLength({ suite: 15, nightly: 300 }),
+      examples: [[{ length: 12, otherTextEvery: 9, lateBy: 0, putsByTxn: true }]],
+    });
   },
 );
