@@ -106,6 +106,7 @@ async function runShrink(reference: string, flags: ShrinkFlags): Promise<number>
   if (!isHistoryFile(reference)) buildStore(flags);
   const input = await resolveInput(reference, flags);
   if (input.kind === 'history') return shrinkFile(input.file, flags);
+  if (flags.map !== undefined) throw new InputError(`--map is for a history file, which ${reference} is not`);
   if (input.kind === 'spec' && !traitsOf(input.spec).isDeterministic)
     throw new InputError(
       `${reference} is a spec of a trial on processes, which does not repeat exactly: ` +

@@ -94,6 +94,13 @@ describe('a map', () => {
     );
     expect((await ordealInProcess(folder, 'check', 'core.ndjson')).out).toMatch(/^violation.*returned 8/s);
   });
+
+  it('is refused for a stored trial, which shrink would read without it', async () => {
+    const folder = scratchDirectory();
+    const { code, err } = await ordealInProcess(folder, 'shrink', '--store', folder, '--map', 'map.mjs', 'latest');
+    expect(code).toBe(64);
+    expect(err).toContain('--map is for a history file, which latest is not');
+  });
 });
 
 it('a starter map runs and keeps every field, whatever its name and value', async () => {
