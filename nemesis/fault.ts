@@ -22,6 +22,8 @@ export interface NemesisContext extends ClusterView {
   readonly links: LinkTable;
   /** Permanently lost nodes, and the lock on membership changes. */
   readonly lostNodes: LostNodes;
+  /** Power cuts do not reorder a file's writes, so that a spec of version 1 loses the data that it always has. */
+  readonly keepsWriteOrder?: boolean;
   /** If set, a network fault has no target unless this holds for one of its links. */
   readonly isLinkUsed?: (link: DirectedLink) => boolean;
   /** How long the fault that is beginning is planned to last. */

@@ -209,11 +209,14 @@ export interface FileSystems {
   readonly damage: (node: NodeId, damage: FileDamage, done: Done) => void;
 }
 
+/** Selects the unsynced data that survives a power cut. With null none does, and with `inOrder` a prefix of each file's. */
+export type TearSeed = number | null | { readonly inOrder: number };
+
 export interface Power {
   /** Holds back syncs until the next cut, so that even a careful store has writes to lose. */
   readonly stallSyncs: (node: NodeId, done: Done<void>) => void;
   /** Kills the node and drops what it had not synced: all of it, or with a seed a random part. */
-  readonly cut: (node: NodeId, tearSeed: number | null, done: Done) => void;
+  readonly cut: (node: NodeId, tearSeed: TearSeed, done: Done) => void;
 }
 
 /** A moment between two system calls of a node: just before or after its `count`-th such call from now, from 1. */

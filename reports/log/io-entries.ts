@@ -58,7 +58,9 @@ function describeEnd({ number, at, end }: WriteEvent | SyncEvent): string {
 function describeLoss({ lost, length }: WriteEvent): string {
   if (lost === undefined) return '';
   const isWhole = lost.ranges.reduce((sum, [start, end]) => sum + end - start, 0) === length;
-  const part = isWhole ? '' : `bytes ${lost.ranges.map(([start, end]) => `${start} to ${end - 1}`).join(' and ')} `;
+  const ranges = lost.ranges.map(([start, end]) => `${start} to ${end - 1}`);
+  const listed = ranges.length > 3 ? [...ranges.slice(0, 2), `${ranges.length - 2} more ranges`] : ranges;
+  const part = isWhole ? '' : `bytes ${listed.join(' and ')} `;
   return `, ${part}lost in the power cut at ${formatSeconds(lost.at)}`;
 }
 

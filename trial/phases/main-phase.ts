@@ -84,6 +84,7 @@ export class MainPhase {
         initialMembers,
         links: new LinkTable(world),
         lostNodes: this.lostNodes,
+        keepsWriteOrder: spec.version === 1,
         guessLeader: this.#createLeaderGuesser(),
       };
       const faults = faultsOf(systemOf(spec), spec.world);

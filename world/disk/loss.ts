@@ -6,6 +6,8 @@
 export type LostData = {
   readonly path: string;
   readonly bytes: number;
+  /** Unsynced bytes that were written after lost ones have survived. */
+  readonly reordered?: true;
   readonly syncedAgoMs: number | null;
   /** The number of sync calls on this file. */
   readonly syncs: number;

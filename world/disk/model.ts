@@ -11,13 +11,15 @@
  * - A direct write is durable at once where it replaces durable bytes. Elsewhere it waits in the journal.
  * - A file that replaces another, by a rename or by a truncation to nothing and a close, puts its data in the journal
  *   (auto_da_alloc).
- * - Of a file's other unsynced writes a prefix survives, which may end at any sector.
+ * - A file's other unsynced writes survive sector by sector, in any order (survivors.ts).
  */
 
+import type { TearSeed } from '../world.ts';
 import { FileBlocks } from './blocks.ts';
 import { collectPaths, Errno, type FileContents, hasType, type Inode, type Ownership } from './inode.ts';
 import type { PowerCutLoss, UndoneChange } from './loss.ts';
-import { type FileChange, RECORD_BYTES, type SurvivorDraw, type UndoListener, UndoLog } from './undo-log.ts';
+import { createSurvivors } from './survivors.ts';
+import { type FileChange, RECORD_BYTES, type UndoListener, UndoLog } from './undo-log.ts';
 
 /** Linux writes dirty data back after this long. */
 const WRITE_BACK_MS = 30_000;
@@ -45,6 +47,8 @@ interface JournalRecord {
   readonly replaced: readonly DirectoryEntry[];
   /** The inode's changes that become durable with this record. */
   readonly dataChanges: FileChange[];
+  /** The number of the undo log's latest change at that time. */
+  readonly lastChange: number;
   /**
    * The number of sync calls on the inode and its directories before this record. It shows whether another followed.
    */
@@ -168,7 +172,9 @@ export class DiskModel {
     const until = Math.min(end, file.size);
     for (let from = at; from < until; from += ZEROS_BYTES_MAX) {
       const zeros = new Uint8Array(Math.min(ZEROS_BYTES_MAX, until - from));
-      this.#addToJournal('data', file, [], [this.#undoLog.write(file, from, zeros)]);
+      const change = this.#undoLog.write(file, from, zeros);
+      change.isMetadata = true;
+      this.#addToJournal('data', file, [], [change]);
     }
     file.blocks.free(at, end);
     this.#uncommitted.set(file, 'layout');
@@ -226,20 +232,22 @@ export class DiskModel {
     }
   }
 
-  /** Rolls back the unsynced changes, except for the prefixes that `drawSurvivors` keeps. Returns what was lost. */
-  cutPower(drawSurvivors: SurvivorDraw): PowerCutLoss {
+  /** Rolls back the unsynced changes, except for those that the seed keeps. Returns what was lost. */
+  cutPower(tearSeed: TearSeed): PowerCutLoss {
+    const survivors = createSurvivors(tearSeed);
     const paths = collectPaths(this.root);
-    this.#commit(drawSurvivors(this.#journal.length));
+    this.#commit(survivors.drawCommitted(this.#journal.length));
     const records = this.#journal.splice(0);
+    const lastCommitted = records[0]?.lastChange ?? this.#undoLog.lastNumber;
     for (const { replaced } of records.toReversed()) for (const entry of replaced) this.#setEntry(entry);
     const busiest = this.#undoLog.files
       .map((file) => ({ file, unsyncedCount: this.#undoLog.unsynced(file).length }))
       .sort((a, b) => b.unsyncedCount - a.unsyncedCount);
     const files = busiest.flatMap(({ file }) => {
       const path = paths.get(file);
-      const bytes = this.#undoLog.undo(file, drawSurvivors);
+      const lost = this.#undoLog.undo(file, (log) => survivors.drawRanges(log, lastCommitted));
       const syncedAgoMs = file.syncedAtMs === null ? null : this.#nowMs() - file.syncedAtMs;
-      return path === undefined || bytes === 0 ? [] : [{ path, bytes, syncedAgoMs, syncs: file.syncs }];
+      return path === undefined || lost.bytes === 0 ? [] : [{ path, ...lost, syncedAgoMs, syncs: file.syncs }];
     });
     const allPaths = new Map([...collectPaths(this.root), ...paths]);
     return {
@@ -283,7 +291,9 @@ export class DiskModel {
     dataChanges: FileChange[] = [],
   ): void {
     const replaced = entries.map((entry) => this.#setEntry(entry));
-    this.#journal.push({ atMs: this.#nowMs(), kind, inode, replaced, dataChanges, syncs: countSyncs(inode, replaced) });
+    const lastChange = this.#undoLog.lastNumber;
+    const syncs = countSyncs(inode, replaced);
+    this.#journal.push({ atMs: this.#nowMs(), kind, inode, replaced, dataChanges, lastChange, syncs });
     this.touch(inode);
     this.#limitMemory();
   }

@@ -3,32 +3,22 @@
  * it replaced until it is durable, so that a simulated power cut can roll it back.
  */
 
-import { below, draws } from '../../seed/draw.ts';
 import type { FileContents, Inode } from './inode.ts';
+import type { LostData } from './loss.ts';
 
-const SECTOR_BYTES = 512;
 /** A generous estimate of the memory of one record, without its data. */
 export const RECORD_BYTES = 400;
 const NO_BYTES = new Uint8Array(0);
 
-/**
- * Draws how many of `count` unsynced items (changes, sectors or journal records) had reached the drive before a power
- * cut.
- */
-export type SurvivorDraw = (count: number) => number;
-
-/** Without a seed, nothing that is unsynced survives. */
-export function createSurvivorDraw(tearSeed: number | null): SurvivorDraw {
-  const draw = draws(tearSeed ?? 0, 'disk.tear');
-  let drawn = 0;
-  return (count) => (tearSeed === null ? 0 : below(draw(drawn++), count + 1));
-}
+export type ByteRange = readonly [start: number, end: number];
 
 /** Is told which range of a file a power cut has taken from one write. */
 export type UndoListener = (start: number, end: number) => void;
 
 /** A write, or with length 0 a change of size. */
 export interface FileChange {
+  /** Counts the changes of all files, from 1. */
+  readonly number: number;
   readonly atMs: number;
   /** The offset of a write, or the new size. */
   readonly at: number;
@@ -37,6 +27,8 @@ export interface FileChange {
   readonly sizeBefore: number;
   /** It replaces durable bytes, so it can reach the drive without a commit of the journal. */
   readonly isInPlace: boolean;
+  /** A truncation, or the zeros of a punched hole. */
+  isMetadata: boolean;
   /** No blocks are allocated for it yet (delayed allocation). */
   needsSpace: boolean;
   /** A durable change stays in the log while an earlier one is not durable. */
@@ -49,6 +41,7 @@ export class UndoLog {
   readonly #nowMs: () => number;
   readonly #changes = new Map<Inode, FileChange[]>();
   #bytes = 0;
+  #lastNumber = 0;
 
   constructor(contents: FileContents, nowMs: () => number) {
     this.#contents = contents;
@@ -58,6 +51,10 @@ export class UndoLog {
   /** The memory in use. */
   get bytes(): number {
     return this.#bytes;
+  }
+
+  get lastNumber(): number {
+    return this.#lastNumber;
   }
 
   get files(): Inode[] {
@@ -108,28 +105,36 @@ export class UndoLog {
     if (log.length === 0) this.#changes.delete(file);
   }
 
-  /**
-   * Rolls a file's changes back to a surviving prefix, then reapplies those that were durable. Returns the number of
-   * written bytes that were lost.
-   */
-  undo(file: Inode, drawSurvivors: SurvivorDraw): number {
+  /** Rolls a file back to the first change that lost anything, and reapplies the ranges that `selectKept` returns. */
+  undo(file: Inode, selectKept: (log: readonly FileChange[]) => ByteRange[][]): Pick<LostData, 'bytes' | 'reordered'> {
     const log = this.#changes.get(file) ?? [];
-    const [torn, ...later] = log.slice(drawSurvivors(log.length));
-    const undone = torn === undefined ? [] : [tearWrite(torn, drawSurvivors), ...later];
-    const durable: (FileChange & { readonly bytes: Uint8Array })[] = [];
-    for (const change of undone.reverse()) {
-      if (change.isDurable) durable.push({ ...change, bytes: this.read(file, change.at, change.length) });
-      else change.onUndo?.(change.at, change.at + change.length);
+    const fates = selectKept(log).map((kept, index) => {
+      const change = log[index] as FileChange;
+      return { change, kept, lost: findLostRanges(change, kept) };
+    });
+    const firstLoss = fates.findIndex(({ kept, lost }) => kept.length === 0 || lost.length > 0);
+    const redo: { change: FileChange; at: number; bytes: Uint8Array }[] = [];
+    let lostBytes = 0;
+    let keepsLaterWrite = false;
+    let reordered = false;
+    for (const { change, kept, lost } of firstLoss < 0 ? [] : fates.slice(firstLoss).reverse()) {
+      for (const [at, end] of kept) redo.push({ change, at, bytes: this.read(file, at, end - at) });
+      for (const [start, end] of lost.toReversed()) {
+        change.onUndo?.(start, end);
+        lostBytes += end - start;
+        reordered ||= keepsLaterWrite || end < change.at + change.length;
+      }
+      keepsLaterWrite ||= kept.length > 0 && !change.isDurable;
       if (file.size !== change.sizeBefore) this.#resize(file, change.sizeBefore);
       if (change.replaced.length > 0) this.#contents.write(file.id, change.at, change.replaced);
     }
-    for (const { at, length, isInPlace, bytes } of durable.reverse())
-      if (length === 0) this.#resize(file, at);
-      else if (!isInPlace) this.#writeContents(file, at, bytes);
+    for (const { change, at, bytes } of redo.reverse())
+      if (change.length === 0) this.#resize(file, at);
+      else if (!change.isInPlace) this.#writeContents(file, at, bytes);
       else if (at < file.size) this.#writeContents(file, at, bytes.subarray(0, file.size - at));
     this.#changes.delete(file);
     for (const { replaced } of log) this.#bytes -= RECORD_BYTES + replaced.length;
-    return undone.reduce((sum, { length, isDurable }) => sum + (isDurable ? 0 : length), 0);
+    return { bytes: lostBytes, ...(reordered && { reordered }) };
   }
 
   #writeContents(file: Inode, at: number, bytes: Uint8Array): void {
@@ -144,27 +149,30 @@ export class UndoLog {
 
   #appendChange(file: Inode, at: number, length: number, replaced: Uint8Array): FileChange {
     const end = at + length;
-    const isInPlace = length > 0 && end <= file.size && file.blocks.areDurable(at, end);
-    const needsSpace = length > 0 && file.blocks.needSpace(at, end);
-    const atMs = this.#nowMs();
-    const change = { atMs, at, length, replaced, sizeBefore: file.size, isInPlace, needsSpace, isDurable: false };
+    const change: FileChange = {
+      number: ++this.#lastNumber,
+      atMs: this.#nowMs(),
+      at,
+      length,
+      replaced,
+      sizeBefore: file.size,
+      isInPlace: length > 0 && end <= file.size && file.blocks.areDurable(at, end),
+      isMetadata: length === 0,
+      needsSpace: length > 0 && file.blocks.needSpace(at, end),
+      isDurable: false,
+    };
     const log = this.#changes.get(file) ?? [];
     log.push(change);
     this.#changes.set(file, log);
     this.#bytes += RECORD_BYTES + replaced.length;
-    file.modifiedAtMs = atMs;
+    file.modifiedAtMs = change.atMs;
     return change;
   }
 }
 
-/** Tears a write at a sector boundary, and returns the part that did not reach the drive. */
-function tearWrite(change: FileChange, drawSurvivors: SurvivorDraw): FileChange {
-  const firstSector = Math.floor(change.at / SECTOR_BYTES);
-  const boundaries = Math.floor((change.at + change.length - 1) / SECTOR_BYTES) - firstSector;
-  const sectors = boundaries > 0 ? drawSurvivors(boundaries) : 0;
-  if (sectors === 0) return change;
-  const at = (firstSector + sectors) * SECTOR_BYTES;
-  const kept = at - change.at;
-  const sizeBefore = Math.max(change.sizeBefore, at);
-  return { ...change, at, length: change.length - kept, replaced: change.replaced.subarray(kept), sizeBefore };
+/** The parts of a write that lie outside the kept ranges. */
+function findLostRanges({ at, length }: FileChange, kept: readonly ByteRange[]): ByteRange[] {
+  return [at, ...kept.map(([, end]) => end)]
+    .map((start, index): ByteRange => [start, kept[index]?.[0] ?? at + length])
+    .filter(([start, end]) => start < end);
 }

@@ -67,8 +67,10 @@ export const power: Fault = {
     // A killed node's unsynced data is still in its machine's memory.
     const nodes = target.target === 'all' ? (context.scope ?? world.nodes) : running;
     const { stallSyncs, cut } = requireControl(world, 'power');
-    const cutNode = (node: NodeId, then: Done): void =>
-      cut(node, tearSeed === null ? null : tearSeed + nodes.indexOf(node), then);
+    const cutNode = (node: NodeId, then: Done): void => {
+      const seed = tearSeed === null ? null : tearSeed + nodes.indexOf(node);
+      cut(node, seed !== null && context.keepsWriteOrder ? { inOrder: seed } : seed, then);
+    };
     const onCut = (cuts: Evidence[], facts: Evidence): void => {
       // The files that the cut could not affect: those outside the node's directory, and those with unseen writes.
       const spared = [...new Set(cuts.flatMap(({ elsewhere = [], unseen = [] }) => [elsewhere, unseen].flat()))];

@@ -147,7 +147,11 @@ const asList = (json: Json): readonly Json[] => (Array.isArray(json) ? json : []
 function describeLostBytes(file: Json): string {
   // The time of the last sync would mislead, because Ordeal may have stalled a later one.
   const isUnsynced = fieldOf(file, 'syncs') === 0 && fieldOf(file, 'syncedAgoMs') === null;
-  return `${formatBytes(Number(fieldOf(file, 'bytes')))} of ${formatPath(fieldOf(file, 'path'))}${isUnsynced ? ' (not synced since the start)' : ''}`;
+  const notes = [
+    ...(isUnsynced ? ['not synced since the start'] : []),
+    ...(fieldOf(file, 'reordered') === true ? ['bytes that were written later survived'] : []),
+  ];
+  return `${formatBytes(Number(fieldOf(file, 'bytes')))} of ${formatPath(fieldOf(file, 'path'))}${notes.length > 0 ? ` (${notes.join('; ')})` : ''}`;
 }
 
 function formatBytes(bytes: number): string {

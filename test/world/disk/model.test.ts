@@ -1,33 +1,7 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { below, draws } from '../../../seed/draw.ts';
-import { FILE_TYPE, type FileContents, type Inode } from '../../../world/disk/inode.ts';
-import { DiskModel } from '../../../world/disk/model.ts';
-
-const resized = (bytes: Buffer, size: number): Buffer => Buffer.concat([bytes], size);
-
-function written(before: Buffer, at: number, bytes: Uint8Array): Buffer {
-  const after = resized(before, Math.max(before.length, at + bytes.length));
-  after.set(bytes, at);
-  return after;
-}
-
-function inMemory(undoBytesMax?: number) {
-  const files = new Map<number, Buffer>();
-  const bytesOf = (id: number): Buffer => files.get(id) ?? Buffer.alloc(0);
-  const contents: FileContents = {
-    read: (id, at, length) => bytesOf(id).subarray(at, at + length),
-    endOfData: (id, at, end) => at + 1 + bytesOf(id).subarray(at, end).findLastIndex(Boolean),
-    write: (id, at, bytes) => files.set(id, written(bytesOf(id), at, bytes)),
-    resize: (id, size) => files.set(id, resized(bytesOf(id), size)),
-    free: (id) => files.delete(id),
-  };
-  const clock = { ms: 0 };
-  const disk = new DiskModel({ mode: FILE_TYPE.directory, uid: 0, gid: 0 }, contents, () => clock.ms, undoBytesMax);
-  const open = (name: string): Inode =>
-    disk.root.entries.get(name) ?? disk.create(disk.root, name, { mode: FILE_TYPE.file, uid: 0, gid: 0 });
-  return { disk, files, clock, open, read: (file: Inode) => Buffer.from(disk.read(file, 0, file.size)) };
-}
+import type { Inode } from '../../../world/disk/inode.ts';
+import { inMemory, resized, written } from './in-memory.ts';
 
 const name = fc.constantFrom('a', 'b', 'c');
 const step = fc.record({
@@ -39,7 +13,7 @@ const step = fc.record({
 });
 
 describe('the disk model', () => {
-  it('leaves each file and directory as it was at some moment since its last sync, within its memory limit', () => {
+  it('cut in order, leaves each file and directory as at some moment since its last sync, within its memory limit', () => {
     const steps = fc.array(step, { maxLength: 40, size: 'max' });
     const property = fc.property(steps, fc.nat(), fc.constantFrom(1000, 6000, 1e9), (all, seed, undoBytesMax) => {
       const { disk, open, read } = inMemory(undoBytesMax);
@@ -73,8 +47,7 @@ describe('the disk model', () => {
         listings.push(listing());
         expect(disk.undoBytes).toBeLessThanOrEqual(undoBytesMax);
       }
-      let drawn = 0;
-      disk.cutPower((count) => below(draws(seed, 'cut')(drawn++), count + 1));
+      disk.cutPower({ inOrder: seed });
       expect(listings).toContain(listing());
       for (const file of disk.root.entries.values())
         expect(states.get(file)?.some((state) => state.equals(read(file)))).toBe(true);
@@ -90,7 +63,7 @@ describe('the disk model', () => {
     clock.ms = 31_000;
     disk.write(log, 3, Buffer.from('recent'));
     disk.runWriteback();
-    expect(disk.cutPower(() => 0).files).toEqual([{ path: 'log', bytes: 6, syncedAgoMs: 31_000, syncs: 0 }]);
+    expect(disk.cutPower(null).files).toEqual([{ path: 'log', bytes: 6, syncedAgoMs: 31_000, syncs: 0 }]);
     expect(String(read(log))).toBe('old');
   });
 
@@ -104,7 +77,7 @@ describe('the disk model', () => {
       disk.rename(disk.root, 'a', disk.root, 'b');
       clock.ms = ms;
       disk.runWriteback();
-      disk.cutPower(() => 0);
+      disk.cutPower(null);
       expect([...disk.root.entries.keys()]).toEqual([left]);
     }
   });
@@ -114,7 +87,7 @@ describe('the disk model', () => {
     disk.write(open('a'), 0, Buffer.from('data'));
     disk.truncate(open('a'), 6);
     disk.sync(disk.root);
-    disk.cutPower(() => 0);
+    disk.cutPower(null);
     expect(read(open('a'))).toEqual(Buffer.alloc(6));
   });
 
@@ -125,7 +98,7 @@ describe('the disk model', () => {
     disk.sync(file);
     disk.write(file, 0, Buffer.from('buffered'));
     disk.writeDirect(file, 4096, Buffer.alloc(8192, 'd'));
-    expect(disk.cutPower(() => 0).files).toMatchObject([{ bytes: 4104 }]);
+    expect(disk.cutPower(null).files).toMatchObject([{ bytes: 4104 }]);
     expect(String(read(file))).toBe('o'.repeat(4096) + 'd'.repeat(4096));
   });
 
@@ -138,7 +111,7 @@ describe('the disk model', () => {
     disk.truncate(file, 0);
     disk.write(file, 0, Buffer.from('new'));
     disk.close(file);
-    disk.cutPower(() => 0);
+    disk.cutPower(null);
     expect(String(read(file))).toBe('o'.repeat(4096));
   });
 
@@ -167,8 +140,7 @@ describe('the disk model', () => {
           safe = new Map([...safe].filter(([offset]) => offset < at || (step.f !== 'truncate' && offset >= end)));
         }
       }
-      let drawn = 0;
-      disk.cutPower((count) => (seed % 2 === 0 ? 0 : below(draws(seed, 'cut')(drawn++), count + 1)));
+      disk.cutPower(seed % 4 === 0 ? null : seed);
       const left = read(file);
       expect([...safe].filter(([offset, byte]) => left[offset] !== byte)).toEqual([]);
       expect(disk.undoBytes).toBe(0);

@@ -4,7 +4,7 @@
  */
 
 import type { PowerCutLoss } from '../../disk/loss.ts';
-import type { DiskCounts, FileSystemFault } from '../../world.ts';
+import type { DiskCounts, FileSystemFault, TearSeed } from '../../world.ts';
 
 export type DiskCommand =
   /** Sets or clears the injected disk fault. */
@@ -17,7 +17,7 @@ export type DiskCommand =
    * Cuts the power. `tearSeed` selects unsynced data that survives; with null, none does. This command and 'unmount'
    * end the process and leave a plain folder.
    */
-  | { readonly order: 'cut'; readonly tearSeed: number | null }
+  | { readonly order: 'cut'; readonly tearSeed: TearSeed }
   | { readonly order: 'unmount' };
 
 export interface DiskReply {

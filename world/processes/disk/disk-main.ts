@@ -7,7 +7,6 @@
 import fs from 'node:fs';
 import { createInterface } from 'node:readline';
 import { type PowerCutLoss, summarizeLoss } from '../../disk/loss.ts';
-import { createSurvivorDraw } from '../../disk/undo-log.ts';
 import { backingPathsOf, type DiskCommand, type DiskMessage } from './control.ts';
 import { Drive } from './drive.ts';
 import { FilePool, loadFolder, saveFolder } from './folder.ts';
@@ -60,7 +59,7 @@ function handleCommand(command: DiskCommand): void {
   else if (kind === 'sync') disk.syncAll();
   else if (kind === 'cut') {
     // The seed selects the unsynced writes that survive the power cut.
-    const loss = disk.cutPower(createSurvivorDraw(command.tearSeed));
+    const loss = disk.cutPower(command.tearSeed);
     unmountAndExit(summarizeLoss(loss));
   } else unmountAndExit();
   send({ counts: drive.counts });

@@ -10,7 +10,7 @@ import type { HostRequirement } from '../../capabilities.ts';
 import { damageFiles } from '../../disk/damage.ts';
 import { judgeClockRead, judgeTimeAnswer, queryNodeTime } from '../../lifecycle/clock-evidence.ts';
 import { DiskFaultHistory } from '../../lifecycle/disk-fault-history.ts';
-import type { DiskCounts, Evidence, FileDamage, FileSystemFault } from '../../world.ts';
+import type { DiskCounts, Evidence, FileDamage, FileSystemFault, TearSeed } from '../../world.ts';
 import type { DiskCommand, DiskReply } from '../disk/control.ts';
 import { MountedDisk } from '../disk/mounted-disk.ts';
 import { findFileWrittenOutside } from '../disk/outside-writes.ts';
@@ -120,7 +120,7 @@ export class NodeMachine {
     await this.#enqueue(() => this.#sendToDisk({ order: 'stall', ms: STALL_MS_MAX }));
   }
 
-  async cutPower(tearSeed: number | null): Promise<Evidence> {
+  async cutPower(tearSeed: TearSeed): Promise<Evidence> {
     const askedAt = this.#testbed.clock.now();
     const serving = this.#serving;
     const fileWrittenOutside =

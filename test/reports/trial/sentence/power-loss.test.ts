@@ -39,7 +39,7 @@ function store() {
       disk.sync(inode);
     },
     rename: (name: string, to: string) => disk.rename(root, name, root, to),
-    notes: (provenance = {}) => notesOn(summarizeLoss(disk.cutPower(() => 0)), provenance),
+    notes: (provenance = {}) => notesOn(summarizeLoss(disk.cutPower(null)), provenance),
   };
 }
 

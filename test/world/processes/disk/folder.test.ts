@@ -13,6 +13,6 @@ it.each([10, 131_081, 131_082, 499_999])('a power cut restores a truncated file 
   const log = disk.find(disk.root, 'log');
   disk.truncate(log, 10);
   disk.write(log, 300_000, Buffer.from('not synced'));
-  disk.cutPower(() => 0);
+  disk.cutPower(null);
   expect(bytes.equals(disk.read(log, 0, log.size))).toBe(true);
 });

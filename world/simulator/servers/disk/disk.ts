@@ -9,8 +9,7 @@ import { SECOND } from '../../../../history/time-units.ts';
 import { draws, pick } from '../../../../seed/draw.ts';
 import { damageRecentFiles } from '../../../disk/damage.ts';
 import { decodePath, type PowerCutLoss, summarizeLoss } from '../../../disk/loss.ts';
-import { createSurvivorDraw } from '../../../disk/undo-log.ts';
-import type { Clock, DiskCounts, Evidence, FileDamage, FileSystemFault } from '../../../world.ts';
+import type { Clock, DiskCounts, Evidence, FileDamage, FileSystemFault, TearSeed } from '../../../world.ts';
 import type { EmittedRecord, StepRecord } from '../../programs/records.ts';
 import type { IoRecorder } from '../io/recorder.ts';
 import { emptyDirectory, listNames } from './access.ts';
@@ -146,10 +145,10 @@ export class ServerDisk {
   }
 
   /** The node must be down, as for `damage` and `wipe`. */
-  cutPower(tearSeed: number | null): CutEvidence {
+  cutPower(tearSeed: TearSeed): CutEvidence {
     const { writes, syncs } = this.#counts;
     const before = this.#boot.beforeServing ?? this.#counts;
-    const { loss, unseen = [], restored = [] } = this.#tracker?.cutPower(createSurvivorDraw(tearSeed)) ?? {};
+    const { loss, unseen = [], restored = [] } = this.#tracker?.cutPower(tearSeed) ?? {};
     this.#restoredFiles.push(...restored);
     this.#reboot();
     return {

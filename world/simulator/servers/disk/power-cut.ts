@@ -7,20 +7,15 @@ import fs from 'node:fs';
 import { collectPaths, hasType, type Inode, joinPathBytes } from '../../../disk/inode.ts';
 import type { PowerCutLoss } from '../../../disk/loss.ts';
 import type { DiskModel } from '../../../disk/model.ts';
-import type { SurvivorDraw } from '../../../disk/undo-log.ts';
+import type { TearSeed } from '../../../world.ts';
 import { removeRecursively, withAccess } from './access.ts';
 import type { PageStore } from './pages.ts';
 
-/** The model must match the real folder beforehand. `drawSurvivors` chooses which unsynced changes are kept. */
-export function applyPowerCut(
-  folder: Buffer,
-  model: DiskModel,
-  pages: PageStore,
-  drawSurvivors: SurvivorDraw,
-): PowerCutLoss {
+/** The model must match the real folder beforehand. `tearSeed` chooses which unsynced changes are kept. */
+export function applyPowerCut(folder: Buffer, model: DiskModel, pages: PageStore, tearSeed: TearSeed): PowerCutLoss {
   const entriesBefore = new Map([...collectPaths(model.root).keys()].map((inode) => [inode, new Map(inode.entries)]));
   pages.changed.clear();
-  const loss = model.cutPower(drawSurvivors);
+  const loss = model.cutPower(tearSeed);
   const realPaths = new Map<Inode, Buffer>();
   /** Missing entries are created last, because a hard link needs the path of a name that has survived. */
   const missing: { parent: Buffer; name: string; inode: Inode }[] = [];

@@ -9,8 +9,8 @@ import { MS, SECOND } from '../../../../history/time-units.ts';
 import { collectPaths, Errno, type Inode, joinPathBytes } from '../../../disk/inode.ts';
 import type { PowerCutLoss } from '../../../disk/loss.ts';
 import { DiskModel } from '../../../disk/model.ts';
-import type { SurvivorDraw, UndoListener } from '../../../disk/undo-log.ts';
-import type { Clock } from '../../../world.ts';
+import type { UndoListener } from '../../../disk/undo-log.ts';
+import type { Clock, TearSeed } from '../../../world.ts';
 import { adoptFolder } from './adopt.ts';
 import { PageStore } from './pages.ts';
 import { applyPowerCut } from './power-cut.ts';
@@ -100,13 +100,13 @@ export class DiskTracker {
   }
 
   /** Do not use the tracker afterwards. */
-  cutPower(drawSurvivors: SurvivorDraw): PowerCut {
+  cutPower(tearSeed: TearSeed): PowerCut {
     const differing = this.catchUp();
     const paths = collectPaths(this.#model.root);
     const untracked = [...this.#untrackedFiles].flatMap((file) => paths.get(file) ?? []);
     for (const file of this.#untrackedFiles) this.#model.makeDurable(file);
     this.#runWriteback();
-    const loss = applyPowerCut(this.#folder, this.#model, this.#pages, drawSurvivors);
+    const loss = applyPowerCut(this.#folder, this.#model, this.#pages, tearSeed);
     const restored = [...collectPaths(this.#model.root)].flatMap(([inode, path]) => {
       const inodeNumber = this.#inodeNumbers.get(inode);
       return inodeNumber === undefined ? [] : [{ realPath: joinPathBytes(this.#folder, path), inodeNumber }];

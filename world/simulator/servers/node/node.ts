@@ -7,7 +7,7 @@ import type { Reason } from '../../../../history/reasons/reason.ts';
 import { DiskFaultHistory } from '../../../lifecycle/disk-fault-history.ts';
 import { type Incarnation, ProgramNodeLifecycle } from '../../../lifecycle/node-lifecycle.ts';
 import { ProgramOutput } from '../../../lifecycle/program-output.ts';
-import type { DiskCounts, Done, Evidence, FileDamage, FileSystemFault, NodeId } from '../../../world.ts';
+import type { DiskCounts, Done, Evidence, FileDamage, FileSystemFault, NodeId, TearSeed } from '../../../world.ts';
 import { explainEnding, parseWaitStatus } from '../../programs/ending.ts';
 import type { StepResult } from '../../programs/tracer.ts';
 import { EVENT } from '../../trace.ts';
@@ -94,7 +94,7 @@ export class ServerNode {
     this.machine.disk.stallSyncs();
   }
 
-  cutPower(tearSeed: number | null): Evidence {
+  cutPower(tearSeed: TearSeed): Evidence {
     const { clock, network } = this.#site;
     // Without power, no peer is told that its connections have closed.
     network.setPower(this.#id, false);
