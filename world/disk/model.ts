@@ -75,7 +75,7 @@ export class DiskModel {
     this.#nowMs = nowMs;
     this.#undoBytesMax = undoBytesMax;
     this.#undoLog = new UndoLog(contents, nowMs);
-    this.root = this.#allocate(root);
+    this.root = this.allocate(root);
     this.root.links = 1;
   }
 
@@ -93,7 +93,7 @@ export class DiskModel {
 
   create(directory: Inode, name: string, ownership: Ownership): Inode {
     if (directory.entries.has(name)) throwErrno('EEXIST');
-    return this.link(directory, name, this.#allocate(ownership));
+    return this.link(directory, name, this.allocate(ownership));
   }
 
   link(directory: Inode, name: string, inode: Inode): Inode {
@@ -118,6 +118,27 @@ export class DiskModel {
     const destination = { directory: to, name: newName, inode: moved };
     const dataChanges = replaced === undefined || exchange ? [] : this.#flush(moved);
     this.#addToJournal('rename', moved, [source, destination], dataChanges);
+  }
+
+  /**
+   * Gives a name to an inode from outside the root, or without one, moves the name's inode out. The other end of the move
+   * is never undone, so this end is durable at once, unless it would overtake other changes in the journal.
+   */
+  moveAcross(directory: Inode, name: string, arriving?: Inode): void {
+    const inode = arriving ?? this.find(directory, name);
+    const dataChanges = arriving ? [] : this.#undoLog.unsynced(inode);
+    this.#addToJournal(arriving ? 'create' : 'delete', inode, [{ directory, name, inode: arriving }], dataChanges);
+    if (this.#journal.length === 1) this.#commit(1);
+  }
+
+  /** Fills a directory that has come from outside the root. */
+  addDurableEntry(directory: Inode, name: string, inode: Inode): void {
+    this.#setEntry({ directory, name, inode });
+  }
+
+  /** A sync through a name outside the root is not seen, so the writes so far count as synced. */
+  linkOutside(file: Inode): void {
+    this.#undoLog.markDurable(file);
   }
 
   /** Notes a change of an inode's mode, owner or times. A power cut does not undo it. */
@@ -226,6 +247,8 @@ export class DiskModel {
     for (const inode of this.#unlinked) {
       if (inode.references > 0 || restorable.has(inode)) continue;
       this.#undoLog.markDurable(inode);
+      // A directory that was moved out still has its entries.
+      for (const name of inode.entries.keys()) this.#setEntry({ directory: inode, name, inode: undefined });
       this.#unlinked.delete(inode);
       this.#inodes.delete(inode.id);
       if (hasType('file', inode)) this.#contents.free(inode.id);
@@ -257,7 +280,8 @@ export class DiskModel {
     };
   }
 
-  #allocate({ mode, uid, gid }: Ownership): Inode {
+  /** Makes an inode that has no name yet. */
+  allocate({ mode, uid, gid }: Ownership): Inode {
     if (this.#inodes.size >= INODES_MAX) throw new Error(`a node may have at most ${INODES_MAX} files`);
     const empty = { size: 0, links: 0, references: 0, syncs: 0, syncedAtMs: null, entries: new Map(), target: '' };
     const id = ++this.#lastId;

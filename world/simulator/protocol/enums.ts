@@ -82,7 +82,7 @@ export const DISK_REPORTS = [
   'closed',
   'mapped',
   'measured',
-  'moved-across',
+  'moved-out',
   'recent',
   'sync-called',
   'synced',
@@ -92,6 +92,10 @@ export const DISK_REPORTS = [
   'mapped-write',
   'unwatched',
   'identified',
+  'linked-out',
+  'moved-in',
+  'moved-along',
+  'moved-data',
 ] as const;
 
 /** The fault that the disk command 'set-condition' injects. */

@@ -24,8 +24,14 @@ export type DiskReport = { readonly path: string } & (
   | { readonly kind: 'punched' | 'reserved'; readonly start: number; readonly end: number }
   /** The file's real size, just before it is truncated or unlinked. */
   | { readonly kind: 'measured'; readonly size: number }
-  /** A link or a rename with one end outside the folder. */
-  | { readonly kind: 'moved-across' }
+  /** A rename or a link to a name outside the folder. */
+  | { readonly kind: 'moved-out' | 'linked-out' }
+  /**
+   * A rename or a link from outside, or an entry of a directory that came that way. `target` is that of a symbolic link,
+   * or another name that a file has in the folder. Without such a name, the file's data follows.
+   */
+  | { readonly kind: 'moved-in' | 'moved-along'; readonly mode: number; readonly size: number; readonly target: string }
+  | { readonly kind: 'moved-data'; readonly offset: number; readonly bytes: Buffer }
   /** When a program ends: one of the most recently written files. The latest has rank 0. */
   | { readonly kind: 'recent'; readonly rank: number }
   | { readonly kind: 'sync-called'; readonly isSlowed: boolean }
@@ -55,6 +61,11 @@ export function decodeDiskReport(record: EmittedRecord): DiskReport {
       return { kind, path, offset: values[0], isDirect: values[1] === 1, bytes: payload };
     case 'mapped-write':
       return { kind, path, offset: values[0], sinceNs: values[1], bytes: payload };
+    case 'moved-in':
+    case 'moved-along':
+      return { kind, path, mode: values[0], size: values[1], target: payload.toString('latin1') };
+    case 'moved-data':
+      return { kind, path, offset: values[0], bytes: payload };
     case 'identified':
       return { kind, path, inodeNumber: values[0] };
     case 'resized':
@@ -78,9 +89,16 @@ export function decodeDiskReport(record: EmittedRecord): DiskReport {
 
 /**
  * These may differ between two runs that behave alike. A file elsewhere may be a log with a new name, a mapping may
- * hold addresses, and files are identified in the order of the host's file system.
+ * hold addresses, and a folder's files are reported in the order of the host's file system.
  */
-const UNTRACED_KINDS: readonly DiskReport['kind'][] = ['elsewhere', 'mapped-write', 'unwatched', 'identified'];
+const UNTRACED_KINDS: readonly DiskReport['kind'][] = [
+  'elsewhere',
+  'mapped-write',
+  'unwatched',
+  'identified',
+  'moved-along',
+  'moved-data',
+];
 
 export const isUntracedDiskReport = ({ subject, kind }: EmittedRecord): boolean =>
   subject === 'disk' && UNTRACED_KINDS.includes(decodeEnum(DISK_REPORTS, kind));

@@ -6,7 +6,7 @@
 
 import fs from 'node:fs';
 import { MS, SECOND } from '../../../../history/time-units.ts';
-import { collectPaths, Errno, type Inode, joinPathBytes } from '../../../disk/inode.ts';
+import { collectPaths, Errno, hasType, type Inode, joinPathBytes } from '../../../disk/inode.ts';
 import type { PowerCutLoss } from '../../../disk/loss.ts';
 import { DiskModel } from '../../../disk/model.ts';
 import type { UndoListener } from '../../../disk/undo-log.ts';
@@ -35,6 +35,8 @@ export class DiskTracker {
    * bytes that a write, a truncation or a removal has replaced are unknown too.
    */
   readonly #untrackedFiles = new Set<Inode>();
+  /** Files that came from outside the folder since the setup. The data that they brought counts as synced. */
+  #movedFiles = new WeakSet<Inode>();
   /** The paths of the reports that did not fit the model. */
   readonly #mismatchedPaths = new Set<string>();
   /** Set after such a report. Further reports are ignored until a scheduled `catchUp` has read the real folder. */
@@ -97,6 +99,7 @@ export class DiskTracker {
     this.catchUp();
     this.#model.syncAll();
     this.#mismatchedPaths.clear();
+    this.#movedFiles = new WeakSet();
   }
 
   /** Do not use the tracker afterwards. */
@@ -107,11 +110,18 @@ export class DiskTracker {
     for (const file of this.#untrackedFiles) this.#model.makeDurable(file);
     this.#runWriteback();
     const loss = applyPowerCut(this.#folder, this.#model, this.#pages, tearSeed);
-    const restored = [...collectPaths(this.#model.root)].flatMap(([inode, path]) => {
+    const remaining = [...collectPaths(this.#model.root)];
+    const damaged = new Set(loss.files.map(({ path }) => path));
+    const moved = remaining.flatMap(([inode, path]) => (this.#movedFiles.has(inode) && !damaged.has(path) ? path : []));
+    const restored = remaining.flatMap(([inode, path]) => {
       const inodeNumber = this.#inodeNumbers.get(inode);
       return inodeNumber === undefined ? [] : [{ realPath: joinPathBytes(this.#folder, path), inodeNumber }];
     });
-    return { loss, restored, unseen: [...new Set([...untracked, ...differing, ...this.#mismatchedPaths])] };
+    return {
+      loss,
+      restored,
+      unseen: [...new Set([...untracked, ...differing, ...moved.sort(), ...this.#mismatchedPaths])],
+    };
   }
 
   #runWriteback(): void {
@@ -172,9 +182,23 @@ export class DiskTracker {
         // A real size that differs from the model's reveals unreported writes.
         if (this.#findInode(path).size !== report.size) this.#untrackedFiles.add(this.#findInode(path));
         break;
-      case 'moved-across':
-        // A link or rename into or out of the folder cannot be replayed, so force a `catchUp`.
-        throw new Errno('ENOENT');
+      case 'moved-out':
+        // The model has no sockets or pipes. The empty path is the folder itself, whose move does not fit the model.
+        if (path === '' || this.#lookUp(path) !== undefined) model.moveAcross(...this.#findEntry(path));
+        break;
+      case 'linked-out':
+        model.linkOutside(this.#findInode(path));
+        break;
+      case 'moved-in':
+        if (path === '') throw new Errno('EEXIST');
+        model.moveAcross(...this.#findEntry(path), this.#adoptInode(report));
+        break;
+      case 'moved-along':
+        model.addDurableEntry(...this.#findEntry(path), this.#adoptInode(report));
+        break;
+      case 'moved-data':
+        this.#pages.write(this.#findInode(path).id, report.offset, report.bytes);
+        break;
       case 'sync-called':
         this.#findInode(path).syncs++;
         break;
@@ -186,6 +210,16 @@ export class DiskTracker {
       case 'all-synced':
         model.syncAll();
     }
+  }
+
+  #adoptInode({ mode, size, target }: { mode: number; size: number; target: string }): Inode {
+    const ownership = { mode, uid: 0, gid: 0 };
+    if (hasType('file', ownership) && target !== '') return this.#findInode(target);
+    const inode = Object.assign(this.#model.allocate(ownership), { size, target });
+    inode.blocks.markWritten(0, size);
+    inode.blocks.markDurable(0, size);
+    if (size > 0) this.#movedFiles.add(inode);
+    return inode;
   }
 
   #lookUp(path: string): Inode | undefined {

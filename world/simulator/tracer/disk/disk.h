@@ -44,6 +44,7 @@ void require_host_space(long result);
 /* folder.c. These paths are relative to the node's folder. Each function returns false for what lies elsewhere. */
 bool to_node_path(const char *real_path, char path[PATH_MAX]);
 bool find_path_by_inode(ino_t, char path[PATH_MAX]);
+bool find_other_path(ino_t, const char *known_path, char path[PATH_MAX]);
 bool find_path_by_fd(int descriptor, char path[PATH_MAX]);
 
 /* written-files.c */
@@ -52,7 +53,11 @@ struct written_file *note_written(ino_t);
 void forget_written(ino_t);
 void report_recent_files(void);
 
+/* moves.c */
+void report_move(const char *real_path, const char *path);
+
 /* names.c */
+bool is_modelled_type(mode_t);
 bool before_path_call(struct thread *, const char *path, const char *second_path);
 void after_path_call(struct thread *, long result);
 

@@ -21,6 +21,7 @@ bool to_node_path(const char *real_path, char path[PATH_MAX]) {
 
 static struct search {
   ino_t inode;
+  const char *known_path;
   char *path;
   bool is_found;
 } search;
@@ -30,6 +31,7 @@ static int visit_entry(const char *real_path, const struct stat *status, int kin
   (void)position;
   char path[PATH_MAX];
   if (kind == FTW_NS || status->st_ino != search.inode || !to_node_path(real_path, path)) return 0;
+  if (search.known_path != NULL && strcmp(path, search.known_path) == 0) return 0;
   if (!search.is_found || strcmp(path, search.path) < 0) strcpy(search.path, path);
   search.is_found = true;
   // A nonzero result ends the walk: the file has no other name.
@@ -37,11 +39,13 @@ static int visit_entry(const char *real_path, const struct stat *status, int kin
 }
 
 /* Walks the whole folder, so avoid it on frequent paths. */
-bool find_path_by_inode(ino_t inode, char path[PATH_MAX]) {
-  search = (struct search){inode, path, false};
+bool find_other_path(ino_t inode, const char *known_path, char path[PATH_MAX]) {
+  search = (struct search){inode, known_path, path, false};
   nftw(current_drive()->folder, visit_entry, 16, FTW_PHYS);
   return search.is_found;
 }
+
+bool find_path_by_inode(ino_t inode, char path[PATH_MAX]) { return find_other_path(inode, NULL, path); }
 
 /* For one of our own descriptors. A file that has lost its last name gets the empty path, like the folder itself. */
 bool find_path_by_fd(int descriptor, char path[PATH_MAX]) {

@@ -69,7 +69,7 @@ static bool is_creating(void) {
   return operation.action == CREATE || (operation.action == OPEN && operation.flags & O_CREAT);
 }
 /* Sockets and pipes hold no data. */
-static bool is_modelled_type(mode_t mode) { return S_ISREG(mode) || S_ISDIR(mode) || S_ISLNK(mode); }
+bool is_modelled_type(mode_t mode) { return S_ISREG(mode) || S_ISDIR(mode) || S_ISLNK(mode); }
 
 static int report_inode_number(const char *real_path, const struct stat *status, int kind, struct FTW *position) {
   (void)status, (void)kind, (void)position;
@@ -132,8 +132,13 @@ static void report_two_paths(enum disk_report kind, bool is_exchange) {
   // Moving a socket or a pipe matters to the model only if that replaces another file.
   bool affects_no_data = did_exist(&first) && !is_modelled_type(first.status.st_mode) && !did_exist(&second);
   if (!current_drive()->is_modelled || affects_no_data) return;
-  if (!first.is_inside || !second.is_inside)
-    return report_change(REPORT_MOVED_ACROSS, first.is_inside ? first.path : second.path, 0, 0);
+  // A file that was made with O_TMPFILE has no first name.
+  if (!did_exist(&first)) {
+    if (second.is_inside) report_move(second.real_path, second.path);
+    return;
+  }
+  if (!second.is_inside && kind == REPORT_LINKED) return report_change(REPORT_LINKED_OUT, first.path, 0, 0);
+  if (!second.is_inside) return report_move(first.real_path, first.path);
   size_t length = strlen(second.path);
   memcpy(report_with_data(kind, first.path, is_exchange, 0, length), second.path, length);
 }
