@@ -12,6 +12,7 @@ import type { Json, Operation } from '../../history/operation.ts';
 import { werePeersSilent } from '../../history/reasons/legacy-sentences.ts';
 import { because, type Reason } from '../../history/reasons/reason.ts';
 import type { FaultRecord } from '../../history/trial-records.ts';
+import { isCrashFault } from '../../nemesis/crash-point.ts';
 import { fieldOf } from '../../reports/json-field.ts';
 import { CLIENTS } from '../../world/roles.ts';
 import type { DriveResult } from '../phases/driver.ts';
@@ -45,9 +46,14 @@ export function classifyGaps(
   const { allowsGaps } = systemOf(spec).guarantees ?? {};
   const isSilent = drive?.peersSilent ?? coverage?.peersSilent ?? werePeersSilent(coverage?.allowedGaps);
   const mayLackDelete = workloadOf(spec).traits.deletePercent > 0 && (coverage?.load?.ok ?? Infinity) < OK_FOR_A_DELETE;
-  const hasCheckedWriteOnceKeys = (): boolean =>
-    spec.writeOnceKeys === true &&
-    hasSurvivingWrites(operations, markIneffectiveCuts(markBypassedFaults(faults, coverage), spec.nodes));
+  const hasTestedDurability = (): boolean => {
+    const marked = markIneffectiveCuts(markBypassedFaults(faults, coverage), spec.nodes);
+    // Write-once keys are written and read around every fault, so with them a failover tests as much as a crash.
+    return hasSurvivingWrites(
+      operations,
+      spec.writeOnceKeys ? marked : marked.filter(({ kind }) => isCrashFault(kind)),
+    );
+  };
   const vacuous = findNodesOutsideCluster(spec, coverage);
   const allowed = new Set<string>(spec.byHand ? ['operations were typed one at a time'] : []);
   if (lacksHoldTime(spec)) allowed.add(EXCLUSION_UNCHECKED);
@@ -61,7 +67,7 @@ export function classifyGaps(
     if (isSequential && !modelTraits(modelOf(spec)).needsOverlap) continue;
     if (isSilent && LINK_FAULTS.includes(ineffectiveFault)) allowed.add(SILENT_PEERS_GAP);
     else if (allowsGaps && ineffectiveFault === 'partition') allowed.add('no partition dropped a message');
-    else if (isSequential && (allowsGaps || hasCheckedWriteOnceKeys())) allowed.add('hardly any operations overlapped');
+    else if (isSequential && (allowsGaps || hasTestedDurability())) allowed.add('hardly any operations overlapped');
     else if (lacksDelete && mayLackDelete) allowed.add('no delete succeeded while the workload ran');
     else vacuous.push(reason);
   }

@@ -1,27 +1,66 @@
 /**
- * Looks in the record for keys that were written once, and read back across a fault. A store can fail that test even if
- * no two operations overlap, so it keeps a trial with few overlaps from being vacuous.
+ * Looks in the record for acknowledged writes that were read back across a fault. A store can fail that test even if no
+ * two operations overlap, so it keeps a trial with few overlaps from being vacuous.
  */
 
-import { groupByKey } from '../../history/lists.ts';
-import { endTimeOf, type Operation } from '../../history/operation.ts';
+import { groupBy } from '../../history/lists.ts';
+import { endTimeOf, type Json, type Operation } from '../../history/operation.ts';
+import { returnsFoundValue } from '../../history/operation-names.ts';
 import type { FaultRecord } from '../../history/trial-records.ts';
-import { isReadOnlyOperation } from '../../workload/operation-kinds.ts';
+import { isCrashFault } from '../../nemesis/crash-point.ts';
+import { fieldOf, numberFieldOf } from '../../reports/json-field.ts';
+import { isReadOnlyOperation, microOpsOf } from '../../workload/operation-kinds.ts';
 
 const SURVIVING_WRITES_MIN = 3;
 
+/** A value that an operation wrote to a key, or found there. */
+type KeyValue = readonly [key: string | null, value: Json];
+
 /** Only a fault that took effect counts, and added latency does not: it endangers no write. */
 export function hasSurvivingWrites(operations: readonly Operation[], faults: readonly FaultRecord[]): boolean {
-  const faultTimes = faults
-    .filter(({ kind, bit: tookEffect }) => tookEffect && kind !== 'slow')
-    .flatMap(({ startedAt, endedAt }) => [startedAt, endedAt ?? startedAt]);
-  const byKey = groupByKey(operations.filter(({ outcome }) => outcome !== 'fail'));
-  return [...byKey.values()].filter((ofKey) => isReadBackAcross(ofKey, faultTimes)).length >= SURVIVING_WRITES_MIN;
+  const hazards = faults.filter(({ kind, bit: tookEffect }) => tookEffect && kind !== 'slow').flatMap(listHazardTimes);
+  if (hazards.length === 0) return false;
+  const lastReadAt = new Map<string, number>();
+  for (const operation of operations)
+    for (const found of listFound(operation)) lastReadAt.set(JSON.stringify(found), operation.invokedAt);
+  const writes = operations.flatMap((operation) =>
+    listWritten(operation).map((written) => ({ id: JSON.stringify(written), operation })),
+  );
+  const survivors = [...groupBy(writes, ({ id }) => id)].filter(([id, [write, another]]) => {
+    // A second write of the same value could have repaired a loss.
+    if (write?.operation.outcome !== 'ok' || another !== undefined) return false;
+    return hazards.some((at) => endTimeOf(write.operation) < at && at < (lastReadAt.get(id) ?? -1));
+  });
+  return survivors.length >= SURVIVING_WRITES_MIN;
 }
 
-function isReadBackAcross(operations: readonly Operation[], faultTimes: readonly number[]): boolean {
-  const [write, another] = operations.filter((operation) => !isReadOnlyOperation(operation));
-  if (write?.outcome !== 'ok' || write.value === null || another !== undefined) return false;
-  const read = operations.findLast((operation) => operation.outcome === 'ok' && isReadOnlyOperation(operation));
-  return read?.result === write.value && faultTimes.some((at) => endTimeOf(write) < at && at < read.invokedAt);
+/** The moments that a write may fail to survive: a crash, or either end of another fault. */
+function listHazardTimes({ kind, asked, startedAt, endedAt }: FaultRecord): number[] {
+  if (!isCrashFault(kind)) return [startedAt, endedAt ?? startedAt];
+  // A crash may first wait for its crash point, or stall syncs.
+  return [numberFieldOf(asked, 'struckAt') ?? startedAt + (numberFieldOf(fieldOf(asked, 'drawn'), 'holdNs') ?? 0)];
+}
+
+function listWritten(operation: Operation): KeyValue[] {
+  const { f, key, value, outcome, result } = operation;
+  if (outcome === 'fail' || result === false || value === null || isReadOnlyOperation(operation)) return [];
+  if (f === 'txn') return microOpsOf(operation).flatMap(([step, ...written]) => (step === 'r' ? [] : [written]));
+  return [[key, f === 'cas' && Array.isArray(value) ? value[1] : value]];
+}
+
+function listFound(operation: Operation): KeyValue[] {
+  const { f, key, outcome, result } = operation;
+  if (outcome !== 'ok') return [];
+  if (f === 'poll' && Array.isArray(result)) return result.map((entry) => [key, entry?.[1]]);
+  if (f !== 'txn') return returnsFoundValue(f) ? listParts(key, result) : [];
+  return microOpsOf({ ...operation, value: result }).flatMap(([step, ...found]) =>
+    step === 'r' ? listParts(...found) : [],
+  );
+}
+
+/** A value, and the elements or words that were appended to make it. */
+function listParts(key: string | null, value: Json): KeyValue[] {
+  if (value === null) return [];
+  const parts = typeof value === 'string' ? value.split(/(?<= )/) : Array.isArray(value) ? value : [];
+  return [value, ...parts].map((part) => [key, part]);
 }

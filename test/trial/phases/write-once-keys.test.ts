@@ -40,7 +40,8 @@ describe.each(['register', 'kv'])('the write-once keys of %s', (workload) => {
   it('let a trial pass with few overlaps, and the pass says so', async () => {
     expect(trial.verdict.outcome).toBe('pass');
     expect(trial.verdict.coverage?.allowedGaps).toContain('hardly any operations overlapped');
-    for (const without of [{ writeOnceKeys: false }, { schedule: [] }])
+    const pauses = schedule.map((fault) => ({ ...fault, kind: 'pause' }));
+    for (const without of [{ writeOnceKeys: false, schedule: pauses }, { schedule: [] }])
       expect((await simulateTrial(parseSpec({ ...fields, ...without }))).verdict.outcome).toBe('vacuous');
   });
 
@@ -57,6 +58,15 @@ describe.each(['register', 'kv'])('the write-once keys of %s', (workload) => {
     expect(parseSpec({ ...fields, script }).script).toHaveLength(script.length);
   });
 });
+
+it.each(['register', 'kv', 'set', 'list-append'])(
+  'one client of %s tests durability across a kill',
+  async (workload) => {
+    const { verdict } = await simulateTrial(parseSpec({ ...BASE, workload, schedule, clients: 1, keys: 8 }));
+    expect(verdict.outcome).toBe('pass');
+    expect(verdict.coverage?.allowedGaps).toContain('hardly any operations overlapped');
+  },
+);
 
 it('if no leader is reported, the keys are read through the next node that takes a change', () => {
   const checks = new WriteOnceChecks(() => null);
@@ -104,6 +114,12 @@ describe('a key shows that a write survived', () => {
     ['the fault only added latency', [write, read], { kind: 'slow' }],
     ['the write came after the fault', [{ ...write, completedAt: 25 }, read], {}],
     ['the read began before the fault', [write, { ...read, invokedAt: 7 }], {}],
+    [
+      'the read began while the crash waited for its point',
+      [write, { ...read, invokedAt: 12 }],
+      { asked: { struckAt: 15 } },
+    ],
+    ['the write came between the crash and the restart', [{ ...write, completedAt: 15 }, read], {}],
     ['the write was not acknowledged', [{ ...write, outcome: 'info' }, read], {}],
     ['the read found nothing, as a weak model allows', [write, { ...read, result: null }], {}],
     ['it may have been written again', [write, { ...write, outcome: 'info' }, read], {}],
